@@ -3,6 +3,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "common/static_voters.h"
 #include "info/info.h"
 
 static const struct option_word info_formats[] = {
@@ -11,12 +12,24 @@ static const struct option_word info_formats[] = {
 	{ "", NULL }
 };
 
+static void info_take_static_voters(struct common *c, const struct command_option *option,
+                                    const char *value)
+{
+	struct info *i = (struct info *)c;
+
+	(void)option;
+	static_voters_take(c, value, &i->static_voters, &i->verifying);
+}
+
 static const struct command_option info_options[] = {
 	{ .name = "partitions",
 	  .help = "compare directories of partitions with the state",
 	  .manual = "Compare the directories of partitions in a log directory with the state in "
 	            "its metadata log; see [PARTITIONS].",
 	  TO_FLAG(struct info, partitions) },
+	STATIC_VOTERS_OPTION(
+		info_take_static_voters,
+		"The ids of the voters in `controller.quorum.voters`, which is not on the disks. Without it, each given controller counts as a possible voter; see [ELECTIONS]."),
 	OUTPUT_OPTION(struct info, format, info_formats, "JSON"),
 };
 
@@ -65,7 +78,8 @@ static enum kmeta_status read_addresses(struct info *i, struct kmeta_finding *wh
 		                                    .context = c };
 
 	i->at = calloc(c->operands_count + 1, sizeof(struct kmeta_info *));
-	if (!i->at)
+	i->standings = calloc(c->operands_count + 1, sizeof(*i->standings));
+	if (!i->at || !i->standings)
 		common_usage(c, "out of memory");
 	for (size_t n = 0; n < c->operands_count; n++) {
 		c->address = c->operands[n];
@@ -79,32 +93,22 @@ static enum kmeta_status read_addresses(struct info *i, struct kmeta_finding *wh
 	return KMETA_OK;
 }
 
-/* Sets the exit status: 1 if something does not fit, 2 if something cannot be read. */
-static void take_status(struct info *i)
-{
-	for (size_t n = 0; n < i->count; n++) {
-		i->common.trouble |= i->at[n]->unread.size > 0;
-		i->common.different |=
-			i->standings[n].is_stranger || i->standings[n].is_twin ||
-			i->standings[n].is_other || i->at[n]->damage[0] ||
-			(i->at[n]->state_fault[0] && i->at[n]->kind != KMETA_INFO_FILE);
-	}
-	i->common.different |= i->count > 1 && i->voters && i->winner < 0;
-}
-
 static enum kmeta_status print_standing(struct info *i)
 {
-	if (!info_judge(i))
+	info_verify(i);
+	if (!info_find_voters(i))
 		common_usage(&i->common, "out of memory");
+	info_hold_election(i);
 	info_remark(i);
-	info_advise(i);
+	i->common.different = !info_advise(i);
 	if (i->format == INFO_JSON)
 		info_print_json(i);
 	else if (i->count == 1)
 		info_print_screen(i, i->at[0]);
 	else
 		info_print_table(i);
-	take_status(i);
+	for (size_t n = 0; n < i->count; n++)
+		i->common.trouble |= i->at[n]->unread.size > 0;
 	return KMETA_OK;
 }
 
@@ -137,8 +141,8 @@ static const struct command info_command = {
 		"Says whose disk this is: node, cluster, log, checkpoint, voters. Compares several "
 		"disks: which agree, which can be elected, which records would be lost. The last "
 		"line says what to do first.",
-	.notes = "Exit status: 0 all is well; 1 something does not fit, or there is no majority; 2 "
-		 "something cannot be read.",
+	.notes =
+		"Exit status: 0 all is well; 1 damage, a risk, or no majority; 2 something cannot be read.",
 	.own_group = "What",
 	.options = info_options,
 	.options_count = sizeof(info_options) / sizeof(info_options[0]),
@@ -151,13 +155,18 @@ static const struct command info_command = {
 
 int main(int argc, char **argv)
 {
-	struct info i = { .common.command = &info_command, .winner = -1 };
+	struct info i = { .common.command = &info_command };
 	const int status = common_main(&i.common, argc, argv);
 
-	for (size_t n = 0; n < i.count; n++)
+	for (size_t n = 0; n < i.count; n++) {
 		kmeta_info_free(i.at[n]);
+		verdict_release(&i.standings[n].verdict);
+	}
 	free(i.at);
 	free(i.standings);
+	free(i.configured.at);
+	kmeta_buffer_release(&i.static_voters);
+	kmeta_buffer_release(&i.headline);
 	kmeta_buffer_release(&i.remarks);
 	kmeta_buffer_release(&i.first);
 	return status;

@@ -168,6 +168,8 @@ static void put_json(struct stat_command *c)
 	    (long long)s->last_time, s->first_epoch, s->last_epoch, (long long)s->leader_changes,
 	    (long long)s->metadata_version, lowest, highest, (long long)s->lowest_level,
 	    (long long)s->open_transaction, (long long)s->largest_batch, (long long)s->time_width);
+	if (s->needs_unstable)
+		PUT(c, ",\"needsUnstable\":true");
 	put_json_migration(c);
 	put_json_lists(c);
 }

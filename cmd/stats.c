@@ -271,6 +271,8 @@ void stats_print(const struct stats_text *c)
 		PUT(c, "not set in this log");
 	PUT(c, "\nto read it         ");
 	put_releases(c);
+	if (s->needs_unstable)
+		PUT(c, " with unstable.feature.versions.enable=true");
 	if (s->lowest_level) {
 		PUT(c, "; metadata.version ");
 		put_level(c, s->lowest_level);

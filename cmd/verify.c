@@ -4,6 +4,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "common/static_voters.h"
 #include "verify/verify.h"
 
 enum { FINDINGS_LIMIT = 1000000 };
@@ -19,6 +20,12 @@ const struct option_word verify_severities[] = {
 	[KMETA_NOTE] = { "note", "any finding" },
 	[KMETA_WARNING] = { "warning", "warnings and errors, the default" },
 	[KMETA_ERROR] = { "error", "errors" },
+	{ "", NULL }
+};
+
+static const struct option_word verify_roles[] = {
+	[KMETA_AS_CONTROLLER] = { "controller", "it also replays the log into its managers" },
+	[KMETA_AS_BROKER] = { "broker", "it replays the log into its image" },
 	{ "", NULL }
 };
 
@@ -67,20 +74,8 @@ static void take_static_voters(struct common *c, const struct command_option *op
 {
 	struct verify *v = (struct verify *)c;
 
-	v->voters.size = 0;
-	for (const char *at = value; at;) {
-		char *end;
-		const long number = strtol(at, &end, 10);
-		const int32_t id = (int32_t)number;
-
-		if (end == at || (*end && *end != ',') || *at < '0' || *at > '9' ||
-		    number > INT32_MAX)
-			common_usage(c, "--%s takes ids as 1,2,3, not '%s'", option->name, value);
-		kmeta_buffer_add(&v->voters, &id, sizeof(id));
-		at = *end ? end + 1 : NULL;
-	}
-	if (v->voters.failed)
-		common_usage(c, "out of memory");
+	(void)option;
+	static_voters_take(c, value, &v->voters, &v->library);
 }
 
 static const struct command_option verify_options[] = {
@@ -141,12 +136,21 @@ static const struct command_option verify_options[] = {
 	  TO_FUNCTION(take_release),
 	  .vocabulary = start_releases,
 	  .value = "release" },
-	{ .name = "static-voters",
-	  .argument = "ID,...",
-	  .help = "the voters that the servers are configured with",
-	  .manual = "Check for servers with these ids of voters in `controller.quorum.voters`.",
-	  TO_FUNCTION(take_static_voters),
-	  .value = "ids of voters" },
+	{ .name = "role",
+	  .argument = "ROLE,...",
+	  .help = "check whether a controller or a broker starts",
+	  .manual =
+	          "Check the start only for this role: {words}. By default both must start. See [START].",
+	  TO_SET(struct verify, library.roles),
+	  .words = verify_roles,
+	  .value = "role" },
+	{ .name = "unstable",
+	  .help = "the servers accept unstable levels of features",
+	  .manual = "Check for servers that have `unstable.feature.versions.enable=true`.",
+	  TO_FLAG(struct verify, library.unstable) },
+	STATIC_VOTERS_OPTION(
+		take_static_voters,
+		"Check for servers with these ids of voters in `controller.quorum.voters`."),
 	{ .name = "fail-on",
 	  .argument = "SEVERITY",
 	  .group = GROUP_OUTPUT,
@@ -199,10 +203,22 @@ static void verify_progress(void *context, int64_t done, int64_t total)
 }
 
 /* Uses the totals, which include findings beyond --max-findings. */
-bool verify_is_failed(const struct verify *v, const struct kmeta_verify_totals *t)
+bool verify_is_failed(const struct verify *v, const struct verdict *verdict,
+                      const struct kmeta_verify_totals *t)
 {
+	if (verdict_is_about_start(verdict) && (verdict_refuses(verdict, t) || t->unknown_states))
+		return true;
+	if (v->fail_on <= KMETA_WARNING && verdict->outlook == OUTLOOK_REFUSED)
+		return true;
 	return t->errors || (v->fail_on <= KMETA_WARNING && t->warnings) ||
 	       (v->fail_on <= KMETA_NOTE && t->notes);
+}
+
+static void verify_judged(void *context, const struct kmeta_start *start)
+{
+	struct verify *v = context;
+
+	verdict_take_start(&v->verdict, start);
 }
 
 /* Sets the library's options. */
@@ -210,8 +226,9 @@ static void set_library(struct verify *v)
 {
 	v->library.size = sizeof(v->library);
 	v->library.dialect = v->common.dialect;
-	v->library.static_voters = (const int32_t *)(const void *)v->voters.at;
-	v->library.static_voters_count = v->voters.size / sizeof(int32_t);
+	v->library.judged = verify_judged;
+	v->verdict = (struct verdict){ .options = &v->library,
+		                       .names_address = v->common.operands_count > 1 };
 	v->library.context = &v->common;
 	v->library.progress = v->common.progress.wanted ? verify_progress : NULL;
 }
@@ -233,12 +250,12 @@ static enum kmeta_status verify_addresses(struct common *c, struct kmeta_finding
 		status = kmeta_verify((const char *const *)paths, c->operands_count, &v->library,
 		                      verify_report, v, &totals, why);
 		progress_hide(&c->progress);
+		c->different = verify_is_failed(v, &v->verdict, &totals);
 		verify_print_summary(v, &totals);
 		/* Only for text: the JSON summary has the number of findings. */
 		if (v->format == VERIFY_TEXT)
 			common_note_more(c,
 			                 totals.errors + totals.warnings + totals.notes - v->told);
-		c->different = verify_is_failed(v, &totals);
 		c->trouble = status != KMETA_OK;
 	}
 	/*
@@ -291,6 +308,7 @@ int main(int argc, char **argv)
 	const int status = common_main(&v.common, argc, argv);
 
 	free(v.grouped);
+	verdict_release(&v.verdict);
 	kmeta_buffer_release(&v.voters);
 	return status;
 }

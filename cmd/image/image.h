@@ -33,7 +33,7 @@ struct image {
 	/* --problems */
 	bool problems, strict;
 	enum kmeta_severity severity; /* the lowest to print */
-	struct kmeta_problem_counts counts;
+	size_t counts[KMETA_PROBLEM_COUNT];
 	int group;                /* the current enum kmeta_problem_code; -1: none */
 	size_t shown;             /* how many problems of it were printed */
 	struct kmeta_buffer next; /* the command for the first of them */

@@ -33,9 +33,9 @@ static void end_group(struct image *i)
 
 	if (i->group < 0)
 		return;
-	if (i->counts.of[i->group] > i->shown)
+	if (i->counts[i->group] > i->shown)
 		kmeta_buffer_format(out, "  ... %zu more; --limit=N prints N of each kind\n",
-		                    i->counts.of[i->group] - i->shown);
+		                    i->counts[i->group] - i->shown);
 	kmeta_buffer_format(out, "  next: %s\n", i->next.at ? i->next.at : "");
 	i->group = -1;
 }
@@ -158,11 +158,11 @@ static void put_json_summary(struct image *i, const size_t of[])
 	                    "\"warnings\":%zu,\"notes\":%zu,\"problems\":{",
 	                    (long long)moment.end_offset, (long long)moment.timestamp,
 	                    of[KMETA_ERROR], of[KMETA_WARNING], of[KMETA_NOTE]);
-	for (int code = 0, n = 0; code < KMETA_PROBLEM_CODES; code++)
-		if (i->counts.of[code])
+	for (int code = 0, n = 0; code < KMETA_PROBLEM_COUNT; code++)
+		if (i->counts[code])
 			kmeta_buffer_format(out, "%s\"%s\":%zu", n++ ? "," : "",
 			                    kmeta_problem_name((enum kmeta_problem_code)code),
-			                    i->counts.of[code]);
+			                    i->counts[code]);
 	kmeta_buffer_format(out, "}}}\n");
 }
 
@@ -188,8 +188,8 @@ static bool put_problem(void *context, const struct kmeta_problem *problem)
 
 static void sum_severities(const struct image *i, size_t of[KMETA_ERROR + 1])
 {
-	for (int code = 0; code < KMETA_PROBLEM_CODES; code++)
-		of[kmeta_problem_severity((enum kmeta_problem_code)code)] += i->counts.of[code];
+	for (int code = 0; code < KMETA_PROBLEM_COUNT; code++)
+		of[kmeta_problem_severity((enum kmeta_problem_code)code)] += i->counts[code];
 }
 
 /* True for a directory, which has checkpoints to check. */
@@ -219,6 +219,8 @@ enum kmeta_status image_print_problems(struct image *i, struct kmeta_finding *wh
 		.checkpoints = is_directory(i->common.address) && !i->load.from_log,
 		.seen = i->limit ? put_problem : NULL,
 		.context = i,
+		.all_counts = i->counts,
+		.all_counts_length = KMETA_PROBLEM_COUNT,
 	};
 	size_t of[KMETA_ERROR + 1] = { 0 };
 	enum kmeta_status status;
@@ -226,7 +228,7 @@ enum kmeta_status image_print_problems(struct image *i, struct kmeta_finding *wh
 	i->group = -1;
 	if (!json)
 		put_moment(i);
-	status = kmeta_problems(i->state, &options, &i->counts, why);
+	status = kmeta_problems(i->state, &options, NULL, why);
 	if (status != KMETA_OK)
 		return status;
 	end_group(i);

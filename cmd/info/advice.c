@@ -1,233 +1,146 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* advice.c: finds what does not fit together, and says what to do first. */
-#include <string.h>
-
+/* advice.c: gives the verdict of kmeta-info, and says what to do first. */
 #include "info.h"
 
-#define REMARK(i, ...) kmeta_buffer_format(&(i)->remarks, __VA_ARGS__)
-#define FIRST(i, ...)  kmeta_buffer_format(&(i)->first, __VA_ARGS__)
+#define HEADLINE(i, ...) kmeta_buffer_format(&(i)->headline, __VA_ARGS__)
+#define FIRST(i, ...)    kmeta_buffer_format(&(i)->first, __VA_ARGS__)
 
-/* ---- remarks ---- */
-
-static struct kmeta_bytes next_line(struct kmeta_bytes *lines)
+static void advise_path(struct info *i, const char *before, const char *path, const char *after)
 {
-	const uint8_t *end = memchr(lines->data, '\n', lines->size);
-	const size_t size = end ? (size_t)(end - lines->data) : lines->size;
-	const struct kmeta_bytes line = { lines->data, size };
-
-	lines->data += size + (end != NULL);
-	lines->size -= size + (end != NULL);
-	return line;
+	FIRST(i, "%s", before);
+	info_put_path(&i->first, path);
+	FIRST(i, "%s", after);
 }
 
-static void remark_unread(struct info *i, const struct kmeta_info *info)
+static void advise_order(struct info *i, const char *before)
 {
-	struct kmeta_bytes lines = kmeta_buffer_bytes(&info->unread);
-
-	while (lines.size) {
-		const struct kmeta_bytes line = next_line(&lines);
-
-		info_put_name(&i->remarks, info);
-		REMARK(i, ": %.*s\n", (int)line.size, (const char *)line.data);
-	}
-}
-
-/* Lists the first names, and the number of others. */
-static void remark_others(struct info *i, const struct kmeta_info *info)
-{
-	enum { NAMED = 5 };
-	struct kmeta_bytes lines = kmeta_buffer_bytes(&info->others);
-	size_t count = 0;
-
-	while (lines.size) {
-		const struct kmeta_bytes line = next_line(&lines);
-
-		if (!count)
-			info_put_name(&i->remarks, info);
-		if (count++ < NAMED)
-			REMARK(i, "%s%.*s",
-			       count > 1 ? ", " : ": these do not belong there: ", (int)line.size,
-			       (const char *)line.data);
-	}
-	if (count > NAMED)
-		REMARK(i, " and %zu more", count - NAMED);
-	if (count)
-		REMARK(i, "\n");
-}
-
-static bool is_same_set(const struct kmeta_info_voters *a, const struct kmeta_info_voters *b)
-{
-	for (size_t v = 0; v < a->count; v++)
-		if (!info_is_voter_id(b, a->at[v].id))
-			return false;
-	return a->count == b->count;
-}
-
-static void remark_voter_sets(struct info *i, const struct kmeta_info *info)
-{
-	if (!info->file_voters.known || !info->elected_voters.known ||
-	    is_same_set(&info->file_voters, &info->elected_voters))
+	if (!i->has_order || i->nodes < 2)
 		return;
-	info_put_name(&i->remarks, info);
-	REMARK(i, ": quorum-state names the voters ");
-	info_put_voter_ids(&i->remarks, &info->file_voters);
-	REMARK(i, ", the last election in the log ");
-	info_put_voter_ids(&i->remarks, &info->elected_voters);
-	REMARK(i, "\n");
+	FIRST(i, "%s", before);
+	info_put_order(i, &i->first);
 }
 
-static void remark_voter_directory(struct info *i, const struct kmeta_info *info)
+/* ---- faults of one directory: each returns false if it does not apply ---- */
+
+static bool advise_unread(struct info *i, const struct kmeta_info *info, const struct standing *s)
 {
-	for (size_t v = 0; v < i->voters->count; v++) {
-		const struct kmeta_info_voter *voter = &i->voters->at[v];
-
-		if (voter->id != info->node_id)
-			continue;
-		info_put_name(&i->remarks, info);
-		REMARK(i,
-		       ": its directory.id is %s, but the log has voter %d with %s: it only observes\n",
-		       info->directory_id, voter->id, voter->directory);
-	}
+	if (!info->unread.size && !s->totals.unreadable)
+		return false;
+	advise_path(i, "make sure that ", info->address, " can be read");
+	return true;
 }
 
-static void remark_properties(struct info *i, const struct kmeta_info *info)
+static bool advise_damaged(struct info *i, const struct kmeta_info *info, const struct standing *s)
 {
-	static const char name[] = "/meta.properties: ";
-
-	if (info->kind == KMETA_INFO_NOTHING || info->kind == KMETA_INFO_FILE ||
-	    info->kind == KMETA_INFO_TOPIC)
-		return;
-	/* The file exists but cannot be read, which is reported elsewhere. */
-	if (info->unread.size &&
-	    memmem(info->unread.at, info->unread.size, name, sizeof(name) - 1) != NULL)
-		return;
-	if (!info->has_properties) {
-		info_put_name(&i->remarks, info);
-		REMARK(i, ": there is no meta.properties, so its node is unknown\n");
-		return;
-	}
-	if (info->node_id < 0)
-		REMARK(i, "%s: meta.properties has no node.id\n", info->address);
-	if (!info->cluster_id[0]) {
-		info_put_name(&i->remarks, info);
-		REMARK(i, ": the cluster.id in meta.properties is %s\n",
-		       info->has_cluster_id ? "empty" : "missing");
-	}
+	if (!info->damage[0] && !s->verdict.has_lost_end &&
+	    (!info->state_fault[0] || info->kind == KMETA_INFO_FILE))
+		return false;
+	advise_path(
+		i, "copy ", info->address,
+		i->nodes > 1
+			? " before Kafka starts on it: kmeta-salvage can combine what all of these have"
+			: " before Kafka starts on it, and run kmeta-verify on the copy");
+	return true;
 }
 
-static void remark_one(struct info *i, size_t n)
+static bool advise_stranger(struct info *i, const struct kmeta_info *info, const struct standing *s)
 {
-	const struct kmeta_info *info = i->at[n];
-	const struct standing *standing = &i->standings[n];
-
-	remark_properties(i, info);
-	if (standing->is_stranger) {
-		info_put_name(&i->remarks, info);
-		REMARK(i,
-		       ": its cluster.id is %s, unlike that of the others: it was formatted "
-		       "again, or belongs to another cluster\n",
-		       info->cluster_id);
-	}
-	if (standing->is_twin)
-		REMARK(i, "%s: another directory has node id %d as well\n", info->address,
-		       info->node_id);
-	if (standing->is_other)
-		remark_voter_directory(i, info);
-	if (standing->is_blank) {
-		info_put_name(&i->remarks, info);
-		REMARK(i, ": its log is empty, as after formatting%s\n",
-		       standing->is_voter ? ": it votes for anybody" : "");
-	}
-	remark_voter_sets(i, info);
-	if (info->damage[0]) {
-		info_put_name(&i->remarks, info);
-		if (info->damage_offset < 0)
-			REMARK(i, ": the log is damaged from its first batch on: %s\n",
-			       info->damage);
-		else
-			REMARK(i, ": the log is damaged at offset %lld, %s: %s\n",
-			       (long long)info->damage_offset,
-			       info->is_cut ? "where Kafka cuts it" : "where Kafka does not cut it",
-			       info->damage);
-	}
-	if (info->state_fault[0]) {
-		info_put_name(&i->remarks, info);
-		REMARK(i, ": the state is unknown: %s\n", info->state_fault);
-	}
-	remark_unread(i, info);
-	remark_others(i, info);
+	if (s->is_stranger)
+		advise_path(i, "do not start ", info->address,
+		            " together with the others: it belongs to another cluster");
+	return s->is_stranger;
 }
 
-/* Reports nodes that know different leaders for the same epoch. */
-static void remark_leaders(struct info *i)
+static bool advise_twin(struct info *i, const struct kmeta_info *info, const struct standing *s)
 {
-	for (size_t a = 0; a < i->count; a++)
-		for (size_t b = a + 1; b < i->count; b++) {
-			const struct kmeta_info *x = i->at[a], *y = i->at[b];
-
-			if (x->leader_id < 0 || y->leader_id < 0 ||
-			    x->leader_epoch != y->leader_epoch || x->leader_id == y->leader_id)
-				continue;
-			info_put_name(&i->remarks, x);
-			REMARK(i, ": it names node %d the leader of epoch %d, but ", x->leader_id,
-			       x->leader_epoch);
-			info_put_name(&i->remarks, y);
-			REMARK(i, " names node %d\n", y->leader_id);
-		}
+	if (s->is_twin)
+		FIRST(i, "find out which of the directories of node %d is the right one",
+		      info->node_id);
+	return s->is_twin;
 }
 
-void info_remark(struct info *i)
+static bool advise_alone(struct info *i, const struct kmeta_info *info, const struct standing *s)
+{
+	if (s->leads_alone)
+		FIRST(i,
+		      "do not start node %d, which would lead a quorum of its own: move its metadata directory away",
+		      info->node_id);
+	return s->leads_alone;
+}
+
+static bool advise_apart(struct info *i, const struct kmeta_info *info, const struct standing *s)
+{
+	if (s->apart_at < 0)
+		return false;
+	info_put_name(&i->first, info);
+	FIRST(i,
+	      " cannot follow node %d: see with kmeta-diff --log which log is right, move the other metadata directory away so that its node is empty, and ask again",
+	      i->at[i->newest]->node_id);
+	return true;
+}
+
+static bool advise_replaced(struct info *i, const struct kmeta_info *info, const struct standing *s)
+{
+	if (!s->is_other || (i->nodes > 1 && !i->has_order))
+		return false;
+	FIRST(i, "node %d has another directory than its voter: ", info->node_id);
+	advise_order(i, "");
+	FIRST(i,
+	      "%s, remove the old voter and add the new one (kafka-metadata-quorum.sh remove-controller, add-controller)",
+	      i->nodes > 1 ? "; then" : "with a majority of the others");
+	return true;
+}
+
+static bool advise_faulty(struct info *i, const struct kmeta_info *info, const struct standing *s)
+{
+	if (s->is_faulty)
+		advise_path(i, "do not start it yet, and see what is wrong: kmeta-verify ",
+		            info->address, "");
+	return s->is_faulty;
+}
+
+static bool advise_on_faults(struct info *i)
+{
+	static bool (*const worst_first[])(struct info *, const struct kmeta_info *,
+	                                   const struct standing *) = {
+		advise_unread, advise_damaged, advise_stranger, advise_twin,
+		advise_alone,  advise_apart,   advise_replaced, advise_faulty
+	};
+
+	for (size_t a = 0; a < sizeof(worst_first) / sizeof(worst_first[0]); a++)
+		for (size_t n = 0; n < i->count; n++)
+			if (worst_first[a](i, i->at[n], &i->standings[n]))
+				return true;
+	return false;
+}
+
+/* ---- risks of the quorum ---- */
+
+/* False for the disks of one node, of a new cluster, and of brokers and observers alone. */
+static bool is_about_quorum(const struct info *i)
+{
+	bool has_voter = false, has_records = false;
+
+	for (size_t n = 0; n < i->count; n++) {
+		has_voter |= i->standings[n].is_voter || i->standings[n].is_other;
+		has_records |= i->at[n]->kind == KMETA_INFO_METADATA;
+	}
+	return i->nodes > 1 && has_voter && has_records;
+}
+
+static bool has_blank_voter(const struct info *i)
 {
 	for (size_t n = 0; n < i->count; n++)
-		remark_one(i, n);
-	remark_leaders(i);
-}
-
-/* ---- what to do first ---- */
-
-/* Returns the first directory for which "is" returns true. NULL: none. */
-typedef bool info_is(const struct info *i, size_t n);
-
-static const struct kmeta_info *first_that(const struct info *i, info_is *is)
-{
-	for (size_t n = 0; n < i->count; n++)
-		if (is(i, n))
-			return i->at[n];
-	return NULL;
-}
-
-static bool is_unread(const struct info *i, size_t n)
-{
-	return i->at[n]->unread.size > 0;
-}
-
-static bool is_damaged(const struct info *i, size_t n)
-{
-	return i->at[n]->damage[0] ||
-	       (i->at[n]->state_fault[0] && i->at[n]->kind != KMETA_INFO_FILE);
-}
-
-static bool is_stranger(const struct info *i, size_t n)
-{
-	return i->standings[n].is_stranger;
-}
-
-static bool is_twin(const struct info *i, size_t n)
-{
-	return i->standings[n].is_twin;
-}
-
-static bool is_other_voter(const struct info *i, size_t n)
-{
-	return i->standings[n].is_other;
+		if (i->standings[n].is_blank && i->standings[n].is_voter)
+			return true;
+	return false;
 }
 
 static void advise_missing(struct info *i)
 {
 	size_t count = 0;
 
-	FIRST(i, "no majority: %zu of %zu voters are given and %zu are needed; look for ", i->given,
-	      i->voters->count, i->majority);
+	FIRST(i, "look for ");
 	for (size_t v = 0; v < i->voters->count; v++) {
 		bool given = false;
 
@@ -237,129 +150,194 @@ static void advise_missing(struct info *i)
 		if (!given)
 			FIRST(i, "%snode %d", count++ ? ", " : "", i->voters->at[v].id);
 	}
-	FIRST(i, " before anything is formatted");
 }
 
-/*
- * True for an empty voter. A majority of these would elect each other, and the other nodes would
- * lose their log.
- */
-static bool has_blank_voter(const struct info *i, size_t n)
+static bool advise_on_risks(struct info *i)
 {
-	return i->standings[n].is_blank && i->standings[n].is_voter;
+	if (!is_about_quorum(i))
+		return false;
+	if (i->given < i->majority) {
+		FIRST(i, "no majority: %zu of %zu voters are given and %zu are needed; ", i->given,
+		      i->voters->count, i->majority);
+		advise_missing(i);
+		FIRST(i, " before anything is formatted");
+	} else if (i->loss <= LOSS_UNCOMMITTED && !has_blank_voter(i) && i->worst >= 0) {
+		return false;
+	} else if (!i->has_order) {
+		FIRST(i, "start nothing yet: %s",
+		      i->is_assumed ? "name controller.quorum.voters with --static-voters"
+		                    : "no order is safe; copy every directory");
+	} else if (kmeta_info_compare(info_newest_log(i), i->at[i->newest]) > 0 &&
+	           info_loss(i, (size_t)i->newest) > LOSS_UNCOMMITTED) {
+		advise_path(i, "start nothing yet: no voter has the newest records; copy ",
+		            info_newest_log(i)->address, ", and see kmeta-snapshot(1)");
+	} else if (info_may_lack_records(i) && i->given < i->voters->count) {
+		advise_missing(i);
+		advise_order(i, ", which may have newer records; failing that, ");
+	} else {
+		advise_order(i, "");
+	}
+	return true;
 }
 
-static void advise_blank(struct info *i)
+static bool advise_unreachable(struct info *i)
 {
-	size_t blank = 0;
+	size_t at = 0;
+	const struct kmeta_info_voter *voter = info_next_unreachable(i, &at);
 
-	for (size_t n = 0; n < i->count; n++)
-		blank += has_blank_voter(i, n);
-	if (i->given - blank >= i->majority)
+	if (voter)
 		FIRST(i,
-		      "start the voters with a log, and those that are empty only when there is a "
-		      "leader; ");
+		      "correct advertised.listeners of node %d and restart it while there is a leader: the next election may fail",
+		      voter->id);
+	return voter;
+}
+
+/* ---- nothing is wrong ---- */
+
+static void advise_all_well(struct info *i)
+{
+	bool needs_setting = false, needs_mount = false;
+
+	for (size_t n = 0; n < i->count; n++) {
+		const struct verdict *verdict = &i->standings[n].verdict;
+
+		needs_setting |= verdict->needs_unstable;
+		needs_mount |= verdict->outlook == OUTLOOK_CONDITION && !verdict->needs_unstable;
+	}
+	FIRST(i, "all is well%s: ",
+	      needs_setting ? " if Kafka has unstable.feature.versions.enable=true"
+	      : needs_mount ? " once Kafka can write there"
+	                    : "");
+}
+
+static void advise_sound_log(struct info *i, const struct kmeta_info *info,
+                             const struct standing *s)
+{
+	if (info->node_id < 0) {
+		FIRST(i,
+		      "find its meta.properties, one directory above the log: only this file says which node it is");
+		return;
+	}
+	advise_all_well(i);
+	if (i->nodes > 1)
+		FIRST(i, "these are disks of brokers or observers, which follow the quorum");
+	else if (!i->voters)
+		FIRST(i, "only controller.quorum.voters says whether it is a voter");
+	else if (s->is_broker)
+		FIRST(i, "it is the disk of a broker, which follows the quorum");
+	else if (!s->is_voter)
+		FIRST(i, "it follows the quorum as an observer, until it is added to the voters");
+	else if (!s->can_win)
+		FIRST(i, "%zu of %zu voters are needed; name the others too, to see who can lead",
+		      i->majority, i->voters->count);
 	else
-		FIRST(i, "copy everything: the voters with a log are no majority without the empty "
-		         "ones, and these may elect one of themselves, which loses everything; ");
-	info_put_name(&i->first, i->at[i->winner]);
-	FIRST(i, " has the newest log");
+		FIRST(i, "it is the only voter and can start alone%s",
+		      i->is_assumed ? ", if controller.quorum.voters still says so" : "");
 }
 
-static void advise_start(struct info *i)
-{
-	const struct kmeta_info *winner = i->at[i->winner];
-
-	FIRST(i, "start the voters that are given: ");
-	info_put_name(&i->first, winner);
-	FIRST(i, " can win, with the newest log (epoch %d, end offset %lld), and ",
-	      winner->last_epoch, (long long)winner->end_offset);
-	info_put_loss(i, (size_t)i->winner, &i->first);
-}
-
-static bool has_log(const struct info *i, size_t n)
-{
-	return i->standings[n].has_log;
-}
-
-static void advise_one(struct info *i, const struct kmeta_info *info)
+static void advise_one(struct info *i, const struct kmeta_info *info, const struct standing *s)
 {
 	switch (info->kind) {
 	case KMETA_INFO_NOTHING:
 		if (info->below)
-			FIRST(i, "look below it: kmeta-info %s", info->below);
+			advise_path(i, "look below it: kmeta-info ", info->below, "");
 		else if (info->log_directory)
-			FIRST(i, "nothing of Kafka is here: see whether the right volume is "
-			         "mounted");
+			FIRST(i,
+			      "nothing of Kafka is here: see whether the right volume is mounted");
 		else
 			FIRST(i, "name the log directory that it is from");
-		return;
+		break;
 	case KMETA_INFO_TOPIC:
-		FIRST(i, "name the directory above it: the metadata log is in "
-		         "__cluster_metadata-0 there, or in that of metadata.log.dir");
-		return;
+		FIRST(i,
+		      "name the directory above it: the metadata log is in __cluster_metadata-0 there, or in that of metadata.log.dir");
+		break;
 	case KMETA_INFO_PARTITIONS:
-		FIRST(i, "the metadata log is in another directory of this node "
-		         "(metadata.log.dir, or the first of log.dirs): name that one");
-		return;
+		FIRST(i,
+		      "the metadata log is in another directory of this node (metadata.log.dir, or the first of log.dirs): name that one");
+		break;
 	case KMETA_INFO_FORMATTED:
-		FIRST(i, "it was formatted and never had a leader's record: start it, or format it "
-		         "again");
-		return;
+		advise_all_well(i);
+		FIRST(i,
+		      "it was only formatted; if the cluster is not new, name the other controllers too before you start it");
+		break;
 	case KMETA_INFO_FILE:
 		FIRST(i, "name the directory that it is from, to see whose it is");
-		return;
+		break;
 	case KMETA_INFO_METADATA:
+		advise_sound_log(i, info, s);
 		break;
 	}
-	if (!i->voters)
-		FIRST(i, "the voters are unknown: see controller.quorum.voters of the node");
-	else if (info->node_id < 0)
-		FIRST(i,
-		      "find its meta.properties, one directory above the log: only this file says "
-		      "which node it is");
-	else if (i->winner >= 0)
-		FIRST(i, "start it: it is the only voter");
-	else if (i->given)
-		FIRST(i, "%zu of %zu voters are needed: name the directories of the others as well",
-		      i->majority, i->voters->count);
-	else
-		FIRST(i, "it is no voter and cannot lead: look at the voters");
 }
 
-void info_advise(struct info *i)
+static void advise_sound_quorum(struct info *i)
 {
-	const struct kmeta_info *info;
+	advise_all_well(i);
+	FIRST(i, "start the %svoters in any order", i->given < i->voters->count ? "given " : "");
+}
 
-	if ((info = first_that(i, is_unread)) != NULL)
-		FIRST(i, "make sure that %s can be read", info->address);
-	else if ((info = first_that(i, is_damaged)) != NULL)
-		FIRST(i,
-		      i->count == 1
-		              ? "copy %s before Kafka starts on it, and run kmeta-verify on the copy"
-		              : "copy %s before Kafka starts on it: kmeta-salvage can combine all of "
-		                "these to one whole log",
-		      info->address);
-	else if ((info = first_that(i, is_stranger)) != NULL)
-		FIRST(i, "do not start %s together with the others: it belongs to another cluster",
-		      info->address);
-	else if ((info = first_that(i, is_twin)) != NULL)
-		FIRST(i, "find out which of the directories of node %d is the right one",
-		      info->node_id);
-	else if ((info = first_that(i, is_other_voter)) != NULL)
-		FIRST(i,
-		      "node %d has another directory than its voter: with a majority of the "
-		      "others, remove the old voter and add the new one "
-		      "(kafka-metadata-quorum.sh remove-controller, add-controller)",
-		      info->node_id);
-	else if (i->count == 1 || !first_that(i, has_log))
-		advise_one(i, i->at[0]);
-	else if (!i->voters)
-		FIRST(i, "the voters are unknown: see controller.quorum.voters of the nodes");
-	else if (i->winner < 0)
-		advise_missing(i);
-	else if (first_that(i, has_blank_voter))
-		advise_blank(i);
-	else
-		advise_start(i);
+/* ---- the headline ---- */
+
+static int weigh_directory(const struct info *i, size_t n)
+{
+	const struct standing *s = &i->standings[n];
+
+	if (s->is_faulty)
+		return 4 + (int)s->verdict.outlook;
+	return i->at[n]->kind != KMETA_INFO_METADATA ? s->is_node : s->totals.warnings ? 3 : 2;
+}
+
+/* Returns the worst directory, or else the first one with a log. */
+static size_t main_directory(const struct info *i)
+{
+	size_t best = 0;
+
+	for (size_t n = 1; n < i->count; n++)
+		if (weigh_directory(i, n) > weigh_directory(i, best))
+			best = n;
+	return best;
+}
+
+static void write_headline(struct info *i, size_t n, bool is_well)
+{
+	const struct standing *s = &i->standings[n];
+	const bool is_quorum = is_about_quorum(i);
+
+	if (is_quorum && i->loss > LOSS_UNCOMMITTED) {
+		HEADLINE(i, "at risk: node %d can be elected %s, and the others then lose records",
+		         i->at[i->worst]->node_id,
+		         i->standings[i->worst].is_blank ? "with an empty log"
+		                                         : "without all of the log");
+	} else if (s->is_faulty || (s->totals.judged && is_well && i->nodes < 2)) {
+		if (i->nodes > 1) {
+			info_put_name(&i->headline, i->at[n]);
+			HEADLINE(i, ": ");
+		}
+		verdict_put(&i->headline, &s->verdict, &s->totals);
+	} else if (is_quorum && i->worst < 0) {
+		HEADLINE(i, "no majority: these disks alone cannot elect a leader");
+	} else if (s->totals.judged && !is_well) {
+		HEADLINE(i, "at risk: %s",
+		         has_blank_voter(i)
+		                 ? "a voter has an empty log"
+		                 : "no log is damaged, but the nodes do not fit together");
+	} else if (s->totals.judged) {
+		HEADLINE(
+			i, "%s: %s", s->totals.warnings ? "whole" : "clean",
+			is_quorum
+				? "these voters can elect a leader, and keep all that was committed"
+				: "no log is damaged");
+	}
+}
+
+bool info_advise(struct info *i)
+{
+	const size_t n = main_directory(i);
+	const bool is_well = !advise_on_faults(i) && !advise_on_risks(i) && !advise_unreachable(i);
+
+	if (is_well && is_about_quorum(i))
+		advise_sound_quorum(i);
+	else if (is_well)
+		advise_one(i, i->at[n], &i->standings[n]);
+	write_headline(i, n, is_well);
+	return is_well;
 }

@@ -4,65 +4,134 @@
 #define INFO_INFO_H
 
 #include "../common.h"
+#include "../common/verdict.h"
 
 enum info_format { INFO_TEXT, INFO_JSON };
 
+/* What the other disks lose if a node is elected, the worst last. */
+enum loss { LOSS_NONE, LOSS_UNCOMMITTED, LOSS_MAYBE_COMMITTED, LOSS_ON_MAJORITY, LOSS_COMMITTED };
+
 /* The role of a directory in the quorum. */
 struct standing {
+	/* From start.c. */
+	struct verdict verdict;
+	struct kmeta_verify_totals totals;
+	bool is_faulty; /* it is damaged, or Kafka does not start from it */
+
+	/* From voters.c. */
 	bool has_log;     /* it has a metadata log, or a checkpoint */
+	bool is_stranger; /* it belongs to another cluster than most directories */
+	bool is_twin;     /* an earlier directory has a log of the same node */
+	bool is_further;  /* it is one more log directory of a node */
+	bool is_node;     /* none of these three: it stands for its node */
+	bool is_blank;    /* it is empty while others have a log: it votes for any node */
+	bool is_broker;   /* and no controller */
 	bool is_voter;    /* its node id, and its directory id if known, are those of a voter */
 	bool is_other;    /* it has the node id of a voter, but another directory id */
-	bool is_stranger; /* it belongs to another cluster than most directories */
-	bool is_twin;     /* an earlier directory has the same node id */
-	bool is_blank;    /* it is empty while others have a log: it votes for any node */
-	size_t votes;     /* how many of the given voters would vote for it, itself included */
+	/* The voters that it would ask for votes. NULL: it does not take itself for one. */
+	const struct kmeta_info_voters *electors;
+
+	/* From election.c. */
+	size_t votes; /* how many of the given nodes would vote for it, itself included */
 	bool can_win;
+	bool leads_alone; /* it wrongly takes itself for the only voter */
+	bool starts_first;
+	int64_t apart_at;   /* here it differs from the newest log within an epoch; -1: nowhere */
+	bool ends_in_batch; /* that offset is its end, and inside a batch of that log */
 };
 
 struct info {
 	struct common common;
 	enum info_format format;
 	bool partitions;
+	struct kmeta_verify_options verifying;
+	struct kmeta_buffer static_voters; /* the memory of verifying.static_voters */
 	struct kmeta_info **at;
 	struct standing *standings;
 	size_t count;
 
-	/* The current voters, and their source. Borrowed. */
-	const struct kmeta_info_voters *voters;
-	const char *voters_from; /* NULL: the voters are unknown */
-	size_t majority, given;  /* votes needed to win, and voters among the directories */
-	int winner;              /* the directory with the newest log that can win; -1: none */
+	/* The voters that the disks name, and where. NULL: none. Borrowed. */
+	const struct kmeta_info_voters *recorded;
+	const char *recorded_in;
+	/* controller.quorum.voters: from --static-voters, or all nodes that it may have. */
+	struct kmeta_info_voters configured;
+	const struct kmeta_info_voters *voters; /* one of the two; NULL: unknown */
+	bool is_dynamic;                        /* the log names the voters */
+	bool is_assumed;                        /* neither the log nor --static-voters does */
+	size_t nodes, given,
+		majority; /* nodes and voters among the directories; votes needed to win */
 
+	int newest;     /* the voter with the newest log; -1: none */
+	int worst;      /* the node that can win with the worst loss; -1: none can */
+	enum loss loss; /* that loss */
+	bool has_order; /* "starts_first" marks nodes that can elect only the newest log */
+
+	struct kmeta_buffer headline;
 	struct kmeta_buffer remarks; /* what does not fit, one line each */
 	struct kmeta_buffer first;   /* what to do first */
 	size_t strays;
 };
 
+/* ---- start.c ---- */
+
+/* Verifies each directory, as kmeta-verify does. */
+void info_verify(struct info *i);
+
+/* ---- voters.c ---- */
+
 /* Appends "node 3", or the address if the id is unknown. */
 void info_put_name(struct kmeta_buffer *out, const struct kmeta_info *info);
+
+/* Appends a path, so that a shell takes it as one word. */
+void info_put_path(struct kmeta_buffer *out, const char *path);
 
 bool info_is_voter_id(const struct kmeta_info_voters *voters, int32_t id);
 void info_put_voter_ids(struct kmeta_buffer *out, const struct kmeta_info_voters *voters);
 
-/* Compares the directories. False: out of memory. */
-bool info_judge(struct info *i);
+/* True if a directory is that of one of these voters. */
+bool info_is_among(const struct kmeta_info_voters *voters, const struct kmeta_info *info);
 
-/* Find what does not fit, and what to do first. */
-void info_remark(struct info *i);
-void info_advise(struct info *i);
+/* Finds the voters, and the role of each directory. False: out of memory. */
+bool info_find_voters(struct info *i);
 
-/*
- * Appends "node 1 loses offsets 16..17 (2 records)" for each node that would lose records, or
- * "nothing is lost".
- */
+/* Returns the directory with the newest log of the cluster. NULL: there is none. */
+const struct kmeta_info *info_newest_log(const struct info *i);
+
+/* The same, but prefers a controller in the same epoch. */
+const struct kmeta_info *info_log_of_voters(const struct info *i);
+
+/* ---- loss.c ---- */
+
+enum loss info_loss(const struct info *i, size_t winner);
+
+/* True if a majority of the voters is missing, or has lost records. */
+bool info_may_lack_records(const struct info *i);
+
+/* Appends "node 1 loses offsets 16..17, ..." for each node that would, or "nothing is lost". */
 void info_put_loss(const struct info *i, size_t winner, struct kmeta_buffer *out);
 
-/*
- * Finds the releases that start, with kmeta_verify(). False: unknown, since part of the directory
- * cannot be read.
- */
-bool info_judge_start(const struct info *i, const struct kmeta_info *info,
-                      struct kmeta_verify_totals *totals);
+/* ---- election.c ---- */
+
+void info_hold_election(struct info *i);
+
+/* True for a controller that can join after those that start first. */
+bool info_starts_later(const struct info *i, size_t n);
+
+/* Appends "start nodes 0 and 1; start node 2 only when node 1 has caught up". */
+void info_put_order(const struct info *i, struct kmeta_buffer *out);
+
+/* ---- remarks.c, advice.c ---- */
+
+/* Finds what does not fit. */
+void info_remark(struct info *i);
+
+/* Returns the next voter from "*at" on that the others cannot reach. NULL: there are no more. */
+const struct kmeta_info_voter *info_next_unreachable(const struct info *i, size_t *at);
+
+/* Writes the headline and what to do first. False: not all is well. */
+bool info_advise(struct info *i);
+
+/* ---- output ---- */
 
 void info_print_screen(struct info *i, const struct kmeta_info *info);
 void info_print_table(struct info *i);

@@ -78,19 +78,6 @@ static void put_checkpoint_json(struct info *i, const struct kmeta_info *info)
 	    (long long)info->bytes_behind);
 }
 
-static void put_start_json(struct info *i, const struct kmeta_info *info)
-{
-	struct kmeta_verify_totals totals;
-
-	if (!info_judge_start(i, info, &totals))
-		return;
-	PUT(i, ",\"starts\":%s", totals.first_release ? "true" : "false");
-	if (!totals.first_release)
-		return;
-	put_info_string(i, "firstRelease", totals.first_release);
-	put_info_string(i, "lastRelease", totals.last_release);
-}
-
 static void put_directory_json(struct info *i, size_t n)
 {
 	static const char *const kinds[] = { [KMETA_INFO_METADATA] = "metadata",
@@ -131,7 +118,8 @@ static void put_directory_json(struct info *i, size_t n)
 	} else if (info->state_fault[0]) {
 		put_info_string(i, "stateUnknown", info->state_fault);
 	}
-	put_start_json(i, info);
+	if (standing->totals.judged)
+		verdict_put_json(&i->common.out.buffer, &standing->verdict, &standing->totals);
 	put_voters_json(i, "voters", &info->log_voters);
 	put_voters_json(i, "electedBy", &info->elected_voters);
 	PUT(i, ",\"partitionDirectories\":%zu,", info->partition_directories);
@@ -139,6 +127,17 @@ static void put_directory_json(struct info *i, size_t n)
 	PUT(i, ",\"isVoter\":%s,\"votes\":%zu,\"canWin\":%s}\n",
 	    standing->is_voter ? "true" : "false", standing->votes,
 	    standing->can_win ? "true" : "false");
+}
+
+static void put_order_json(struct info *i, const char *key, bool first)
+{
+	size_t count = 0;
+
+	PUT(i, ",\"%s\":[", key);
+	for (size_t n = 0; n < i->count; n++)
+		if (first ? i->standings[n].starts_first : info_starts_later(i, n))
+			PUT(i, "%s%d", count++ ? "," : "", i->at[n]->node_id);
+	PUT(i, "]");
 }
 
 void info_print_json(struct info *i)
@@ -153,9 +152,16 @@ void info_print_json(struct info *i)
 	    i->given, i->majority);
 	if (i->voters)
 		put_voters_json(i, "voters", i->voters);
+	PUT(i, ",\"votersAssumed\":%s", i->is_assumed ? "true" : "false");
+	if (i->has_order) {
+		put_order_json(i, "startFirst", true);
+		put_order_json(i, "startLater", false);
+	}
+	kmeta_buffer_add(&i->headline, "", 1);
+	put_info_string(i, "verdict", i->headline.failed ? "" : i->headline.at);
 	PUT(i, ",\"elections\":[");
 	for (size_t n = 0; n < i->count; n++) {
-		if (!i->standings[n].is_voter)
+		if (!i->voters || (!i->standings[n].is_voter && !i->standings[n].electors))
 			continue;
 		text.size = 0;
 		info_put_loss(i, n, &text);

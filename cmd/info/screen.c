@@ -181,29 +181,40 @@ static void put_voter_lines(struct info *i, const struct kmeta_info *info)
 		PUT(i, "%d  %s  %s%s\n", voter->id, voter->directory, voter->endpoints,
 		    voter->id == info->node_id ? "  (this node)" : "");
 	}
-	if (info->log_voters.known || !info->elected_voters.known)
+	if (info->log_voters.known || !info->has_state || info->kind == KMETA_INFO_FILE)
 		return;
-	put_label(i, "voters");
-	info_put_voter_ids(&i->common.out.buffer, &info->elected_voters);
-	PUT(i, ", as the last election in the log names them\n");
+	if (info->elected_voters.known) {
+		put_label(i, "voters");
+		info_put_voter_ids(&i->common.out.buffer, &info->elected_voters);
+		PUT(i, ", as the last election in the log names them\n");
+	}
+	if (info->kind == KMETA_INFO_METADATA && info->kraft_version < 1) {
+		put_label(i, "quorum");
+		PUT(i, "static (kraft.version 0): each server needs controller.quorum.voters\n");
+	}
 }
 
-static void put_starting(struct info *i, const struct kmeta_info *info)
+static void put_starting(struct info *i, const struct standing *s)
 {
-	struct kmeta_verify_totals totals;
-
-	if (!info_judge_start(i, info, &totals))
+	if (!s->totals.first_release || s->totals.unknown_states ||
+	    verdict_refuses(&s->verdict, &s->totals))
 		return;
 	put_label(i, "starts on");
-	if (!totals.first_release)
-		PUT(i, "no Kafka: kmeta-verify --only=start says why\n");
-	else if (totals.first_release == totals.last_release)
-		PUT(i, "Kafka %s\n", totals.first_release);
-	else
-		PUT(i, "Kafka %s to %s\n", totals.first_release, totals.last_release);
+	verdict_put_releases(&i->common.out.buffer, s->totals.first_release,
+	                     s->totals.last_release);
+	PUT(i, "\n");
 }
 
-/* ---- the last lines ---- */
+/* ---- the first and the last lines ---- */
+
+static void put_info_headline(struct info *i)
+{
+	const bool color = i->common.flags & KMETA_SHOW_COLOR;
+
+	if (i->headline.size)
+		PUT(i, "%s%.*s%s\n\n", color ? "\x1b[1m" : "", (int)i->headline.size,
+		    i->headline.at, color ? "\x1b[0m" : "");
+}
 
 static void put_advice(struct info *i)
 {
@@ -220,6 +231,7 @@ static void put_advice(struct info *i)
 
 void info_print_screen(struct info *i, const struct kmeta_info *info)
 {
+	put_info_headline(i);
 	put_kind(i, info);
 	put_identity(i, info);
 	put_quorum_state(i, info);
@@ -227,7 +239,7 @@ void info_print_screen(struct info *i, const struct kmeta_info *info)
 	put_checkpoint(i, info);
 	put_state(i, info);
 	put_voter_lines(i, info);
-	put_starting(i, info);
+	put_starting(i, i->standings);
 	if (info->partition_directories) {
 		put_label(i, "partitions");
 		output_count(&i->common.out.buffer, (int64_t)info->partition_directories,
@@ -254,9 +266,9 @@ static void put_standing(struct info *i, size_t n)
 	const struct standing *standing = &i->standings[n];
 	char wins[32] = "-";
 
-	if (standing->is_voter)
+	if (standing->electors)
 		snprintf(wins, sizeof(wins), "%s, %zu of %zu", standing->can_win ? "yes" : "no",
-		         standing->votes, i->voters->count);
+		         standing->votes, standing->electors->count);
 	put_number(i, 4, info->node_id);
 	put_number(i, 5, info->last_epoch);
 	put_number(i, 10, info->end_offset);
@@ -270,29 +282,59 @@ static void put_standing(struct info *i, size_t n)
 	    wins, info->address);
 }
 
+static void put_voters_source(struct info *i)
+{
+	const bool has_more = !i->recorded || i->recorded->count < i->voters->count;
+
+	PUT(i, "\nvoters ");
+	info_put_voter_ids(&i->common.out.buffer, i->voters);
+	if (i->is_assumed && has_more)
+		PUT(i, " (assumed)");
+	else
+		PUT(i, " (from %s)",
+		    i->is_assumed || i->is_dynamic ? i->recorded_in : "--static-voters");
+	PUT(i, ": %zu %s, and %zu of the voters %s given\n", i->majority,
+	    i->majority == 1 ? "vote wins" : "votes win", i->given, i->given == 1 ? "is" : "are");
+	if (i->is_assumed)
+		PUT(i,
+		    "controller.quorum.voters is not on the disks: without --static-voters, each given controller counts as a possible voter\n");
+}
+
+/* An empty node of a dynamic quorum asks for votes only if it is configured to. */
+static void put_candidate(struct info *i, size_t n)
+{
+	const struct standing *s = &i->standings[n];
+	const bool needs_setting =
+		i->is_dynamic && s->electors == &i->configured && !i->verifying.static_voters_count;
+
+	PUT(i, s->can_win ? "if node %d wins" : "cannot win; if node %d won", i->at[n]->node_id);
+	PUT(i, "%s: ", s->can_win && needs_setting ? " (only with controller.quorum.voters)" : "");
+	info_put_loss(i, n, &i->common.out.buffer);
+	PUT(i, "\n");
+}
+
 static void put_elections(struct info *i)
 {
-	struct kmeta_buffer *out = &i->common.out.buffer;
-
-	if (!i->voters)
+	if (!i->voters || i->nodes < 2)
 		return;
-	PUT(i, "\nvoters ");
-	info_put_voter_ids(out, i->voters);
-	PUT(i, " (from %s): %zu votes win, and %zu of the voters %s given\n", i->voters_from,
-	    i->majority, i->given, i->given == 1 ? "is" : "are");
-	for (size_t n = 0; n < i->count; n++) {
-		if (!i->standings[n].is_voter)
-			continue;
-		PUT(i, i->standings[n].can_win ? "if " : "cannot win; if ");
-		info_put_name(out, i->at[n]);
-		PUT(i, i->standings[n].can_win ? " wins: " : " won: ");
-		info_put_loss(i, n, out);
+	put_voters_source(i);
+	for (size_t n = 0; n < i->count; n++)
+		if (i->standings[n].electors)
+			put_candidate(i, n);
+	if (i->loss && i->has_order) {
+		PUT(i, "to elect the newest log: ");
+		info_put_order(i, &i->common.out.buffer);
 		PUT(i, "\n");
 	}
+	if (i->loss && i->majority > 1)
+		PUT(i,
+		    "if only some are up: fewer than %zu elect nobody, and any %zu elect the newest log among them\n",
+		    i->majority, i->majority);
 }
 
 void info_print_table(struct info *i)
 {
+	put_info_headline(i);
 	PUT(i, "%4s  %5s  %10s  %8s  %6s  %5s  %-5s  %-11s  %s\n", "NODE", "EPOCH", "END OFFSET",
 	    "ELECTION", "LEADER", "VOTED", "VOTER", "CAN WIN", "DIRECTORY");
 	for (size_t n = 0; n < i->count; n++)

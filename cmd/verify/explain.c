@@ -27,7 +27,7 @@ static _Noreturn void refuse_code(const struct common *c, const struct command_o
 	struct kmeta_buffer nearest = { 0 };
 	struct near near;
 
-	for (int problem = 0; problem < KMETA_PROBLEM_CODES; problem++)
+	for (int problem = 0; problem < KMETA_PROBLEM_COUNT; problem++)
 		if (!strcmp(kmeta_problem_name((enum kmeta_problem_code)problem), name))
 			common_usage(c,
 			             "--%s: '%s' is a problem of the state, not of the log: see "

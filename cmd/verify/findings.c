@@ -56,12 +56,12 @@ bool verify_report(void *context, const struct kmeta_finding *finding)
 
 	progress_hide(&v->common.progress);
 	v->told++;
-	v->has_bad_disk |= finding->code == KMETA_UNREADABLE;
+	verdict_take_finding(&v->verdict, finding);
 	if (v->common.quiet && severity < v->fail_on)
 		return true;
 	if (v->format == VERIFY_JSON)
 		kmeta_json_finding(&v->common.out.buffer, finding);
 	else
 		put_finding_text(v, finding);
-	return output_drain(&v->common.out);
+	return v->format == VERIFY_TEXT || output_drain(&v->common.out);
 }

@@ -15,6 +15,7 @@ struct metered {
 	char *path;
 	struct kmeta_point point;
 	struct kmeta_verify_totals totals;
+	struct verdict verdict;
 	size_t codes[KMETA_CODE_COUNT];
 	bool is_unreadable;
 	int64_t milliseconds; /* the duration of the check */
@@ -35,7 +36,7 @@ static int64_t metered_status(const struct metered *m)
 {
 	if (m->is_unreadable || m->totals.unreadable)
 		return EXIT_TROUBLE;
-	return verify_is_failed(m->verify, &m->totals) ? EXIT_DIFFERENT : EXIT_CLEAN;
+	return verify_is_failed(m->verify, &m->verdict, &m->totals) ? EXIT_DIFFERENT : EXIT_CLEAN;
 }
 
 /* Returns a sample of a metric. "labelled" is the number of the label's word. False: unknown. */
@@ -271,6 +272,13 @@ static void look_at_checkpoint(struct metered *m)
 	free(file);
 }
 
+static void meter_start(void *context, const struct kmeta_start *start)
+{
+	struct metered *m = context;
+
+	verdict_take_start(&m->verdict, start);
+}
+
 /* Makes all checks of one log. */
 static void verify_one(struct metered *m)
 {
@@ -282,6 +290,7 @@ static void verify_one(struct metered *m)
 
 	options.checks &= ~(unsigned)KMETA_CHECK_NODES;
 	options.points = &m->point;
+	options.judged = meter_start;
 	if (options.checks &&
 	    kmeta_verify(paths, 1, &options, count_finding, m, &m->totals, &why) != KMETA_OK) {
 		m->is_unreadable = true;
@@ -365,6 +374,7 @@ static void take_log(struct meter *meter, const char *address)
 
 	*m = (struct metered){ .address = address,
 		               .verify = meter->verify,
+		               .verdict.options = &meter->verify->library,
 		               .totals = { .last_offset = -1, .last_epoch = -1, .last_time = -1 },
 		               .checkpoint_end = -1,
 		               .checkpoint_time = -1 };
@@ -402,6 +412,7 @@ void verify_prometheus(struct verify *v)
 		c->trouble |= status == EXIT_TROUBLE;
 		c->different |= status == EXIT_DIFFERENT;
 		free(meter.logs[i].path);
+		verdict_release(&meter.logs[i].verdict);
 	}
 	free(meter.logs);
 }

@@ -4,6 +4,7 @@
 #define VERIFY_VERIFY_H
 
 #include "../common.h"
+#include "../common/verdict.h"
 
 enum verify_format { VERIFY_TEXT, VERIFY_JSON, VERIFY_PROMETHEUS };
 
@@ -12,11 +13,11 @@ struct verify {
 	enum verify_format format;
 	enum kmeta_severity fail_on;
 	struct kmeta_verify_options library;
+	struct verdict verdict;
 	bool explains;              /* --explain: check nothing */
 	enum kmeta_code explain;    /* the finding to explain; KMETA_SOUND: all */
 	struct kmeta_buffer voters; /* of --static-voters, as int32_t */
 	int64_t told;               /* the number of findings, also those that --quiet hides */
-	bool has_bad_disk;          /* some bytes of a file could not be read */
 	char *grouped;              /* the current file */
 };
 
@@ -34,8 +35,9 @@ option_words verify_codes;
 void verify_take_code(struct common *c, const struct command_option *option, const char *name);
 void verify_explain(struct verify *v);
 
-/* True if there are findings of the severity in --fail-on, or worse. */
-bool verify_is_failed(const struct verify *v, const struct kmeta_verify_totals *t);
+/* True if there are findings of the severity in --fail-on or worse, or if Kafka does not start. */
+bool verify_is_failed(const struct verify *v, const struct verdict *verdict,
+                      const struct kmeta_verify_totals *t);
 
 /* Verifies each address, compares them, and prints metrics. */
 void verify_prometheus(struct verify *v);

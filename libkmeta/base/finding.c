@@ -69,6 +69,11 @@ bool finding_is_fatal(enum kmeta_code code)
 	       (code >= KMETA_CANNOT_CONNECT && code <= KMETA_LOG_GONE);
 }
 
+bool finding_cuts_log(enum kmeta_code code)
+{
+	return code >= KMETA_TRUNCATED && code <= KMETA_CRC_MISMATCH;
+}
+
 /* Line separators, and marks that turn the direction of what follows */
 static bool turns_text(const uint8_t *at)
 {

@@ -22,6 +22,9 @@ void finding_tame(struct kmeta_finding *finding);
 /* True for codes after which the call cannot go on, so that the rest of the input was not read. */
 bool finding_is_fatal(enum kmeta_code code);
 
+/* True for faults of a segment at which Kafka truncates the log when it starts (LogLoader). */
+bool finding_cuts_log(enum kmeta_code code);
+
 /* Fills in CANNOT_READ with the text of the errno, or OUT_OF_MEMORY for ENOMEM. */
 enum kmeta_status finding_system(struct kmeta_finding *why, const char *file, int error,
                                  const char *doing);

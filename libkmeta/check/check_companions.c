@@ -99,15 +99,29 @@ static void check_offset(struct companions *c, const char *path, const struct co
 {
 	const int64_t offset = strtoll(strrchr(path, '/') + 1, NULL, 10);
 
-	if (c->end_offset < 0)
+	if (c->end_offset < 0 || (c->is_empty && c->was_longer))
 		return;
 	if (kind->is_snapshot && offset > c->end_offset)
-		findings_add(c->findings, KMETA_WAS_LONGER, path, -1, offset,
-		             "the log went on to offset %lld, but ends at %lld", (long long)offset,
-		             (long long)c->end_offset);
-	else if (!kind->is_snapshot && offset >= c->end_offset && !has_segment(c, offset))
-		findings_add(c->findings, KMETA_PAST_LOG, path, -1, offset,
-		             "its segment is missing, and so is the end of the log");
+		findings_add(c->findings, c->is_empty ? KMETA_LOG_MISSING : KMETA_WAS_LONGER, path,
+		             -1, offset, "the log went on to offset %lld, but ends at %lld",
+		             (long long)offset, (long long)c->end_offset);
+	else if (!kind->is_snapshot && (offset >= c->end_offset || !c->segments->count) &&
+	         !has_segment(c, offset))
+		findings_add(c->findings, c->is_empty ? KMETA_LOG_MISSING : KMETA_PAST_LOG, path,
+		             -1, offset, "its segment is missing, and so is the end of the log");
+	else
+		return;
+	c->was_longer = true;
+}
+
+/* Kafka creates its first segment before it writes quorum-state, and always keeps one. */
+static void check_any_segment(struct companions *c, bool has_run)
+{
+	if (!has_run || c->segments->count || c->was_longer || c->end_offset < 0)
+		return;
+	c->was_longer = true;
+	findings_add(c->findings, KMETA_LOG_MISSING, c->directory, -1, c->end_offset,
+	             "quorum-state shows that Kafka ran here, but every segment is missing");
 }
 
 static void check_path(struct companions *c, const char *path)
@@ -144,18 +158,22 @@ enum kmeta_status companions_check(struct companions *c, struct kmeta_finding *w
 {
 	DIR *directory = opendir(c->directory);
 	const struct dirent *entry;
-	bool kept = true;
+	bool kept = true, has_run = false;
 
-	while (directory && kept && (entry = readdir(directory)) != NULL)
+	while (directory && kept && (entry = readdir(directory)) != NULL) {
 		kept = !companion_of(entry->d_name) || keep_path(c, entry->d_name);
+		has_run |= !strcmp(entry->d_name, "quorum-state");
+	}
 	if (directory)
 		closedir(directory);
 	if (!kept)
 		return finding_memory(why);
 	if (c->count)
 		qsort(c->paths, c->count, sizeof(*c->paths), by_name);
+	/* An empty log is reported once, by the file with the highest offset. */
 	for (size_t i = 0; i < c->count; i++)
-		check_path(c, c->paths[i]);
+		check_path(c, c->paths[c->is_empty ? c->count - 1 - i : i]);
+	check_any_segment(c, has_run);
 	return KMETA_OK;
 }
 

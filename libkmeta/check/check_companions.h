@@ -13,6 +13,8 @@ struct companions {
 	const char *directory;
 	const struct logdir_files *segments;
 	int64_t end_offset; /* of the log; -1: unknown, or do not compare it */
+	bool is_empty;      /* the segments have no batches, or there are none */
+	bool was_longer;    /* the result */
 	struct findings *findings;
 	char **paths; /* findings borrow them */
 	size_t count, capacity;

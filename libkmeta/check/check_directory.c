@@ -6,6 +6,7 @@
 #include "check/check_directory.h"
 
 #include <errno.h>
+#include <limits.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -14,6 +15,7 @@
 #include "base/finding.h"
 #include "base/threads.h"
 #include "check/check_replay.h"
+#include "check/info.h"
 #include "record/batch.h"
 
 enum { JOBS_LIMIT = 64 };
@@ -86,32 +88,52 @@ static char *find_bootstrap(const char *directory)
 	return NULL;
 }
 
+static struct timespec election_time(const char *directory)
+{
+	char path[PATH_MAX];
+	struct stat st;
+
+	snprintf(path, sizeof(path), "%s/quorum-state", directory);
+	return stat(path, &st) == 0 ? st.st_mtim : (struct timespec){ 0 };
+}
+
+/* False: out of memory. */
+static bool find_parent(struct check_directory *d, const char *path)
+{
+	const bool is_given = strlen(d->dir.path) > strlen(path);
+
+	if (!is_given && d->identity.is_missing)
+		return true;
+	d->parent = is_given ? strdup(path) : info_join(d->dir.path, "..");
+	return d->parent;
+}
+
 static enum kmeta_status list_directory(struct check_directory *d, const char *path,
                                         struct kmeta_finding *why)
 {
 	const struct logdir *dir = &d->dir;
 	enum kmeta_status status = logdir_open(&d->dir, path, false, why);
 
-	/* Kafka starts on a directory without a log, so only the checks of the start apply. */
-	d->is_new = status != KMETA_OK && why->code == KMETA_NOT_A_LOG && d->wishes->start_alone;
+	/* Kafka starts on a directory that was only formatted. */
+	d->is_new = status != KMETA_OK && why->code == KMETA_NOT_A_LOG &&
+	            d->wishes->checks & KMETA_CHECK_START;
 	if (status != KMETA_OK && !d->is_new)
 		return KMETA_FAILED;
 	if (d->is_new)
 		d->dir.path = identity_metadata(path);
 	if (!dir->path || !identity_read(&d->identity, dir->path))
 		return finding_memory(why);
-	if (d->is_new && d->identity.is_missing)
+	if (d->is_new && (d->identity.is_missing || !info_awaits_log(path)))
 		return KMETA_FAILED;
 	d->is_directory = true;
+	d->elected = election_time(dir->path);
 	if (d->until.kind == KMETA_POINT_OFFSET) {
 		cut_list(&d->dir.segments, d->until.value);
 		cut_list(&d->dir.checkpoints, d->until.value + 1);
 	} else if (d->until.kind == KMETA_POINT_TIME) {
 		cut_segments(&d->dir.segments, d->until.value);
 	}
-	d->has_log_directory = strlen(dir->path) > strlen(path);
-	d->parent = strdup(path);
-	if (!d->parent)
+	if (!find_parent(d, path))
 		return finding_memory(why);
 	if (d->until.kind == KMETA_POINT_END)
 		d->bootstrap = find_bootstrap(dir->path);
@@ -154,6 +176,7 @@ enum kmeta_status check_directory_open(struct check_directory *d, const struct c
 		                       .until = until,
 		                       .findings = { .limit = wishes->findings_limit },
 		                       .comparisons = { .limit = wishes->findings_limit } };
+	start_stops_begin(&d->stops);
 	pthread_mutex_init(&d->lock, NULL);
 	if (strcmp(path, "-") != 0 && stat(path, &st) < 0)
 		return finding_system(why, NULL, errno, "cannot open");
@@ -172,12 +195,21 @@ int64_t check_directory_size(const struct check_directory *d)
 	return size;
 }
 
+/* The small files are read after the log, so an election meanwhile makes them contradict it. */
+static bool has_raced_election(const struct check_directory *d)
+{
+	const struct timespec now = election_time(d->dir.path);
+
+	return (d->findings.severities[KMETA_ERROR] || d->findings.severities[KMETA_WARNING]) &&
+	       (now.tv_sec != d->elected.tv_sec || now.tv_nsec != d->elected.tv_nsec);
+}
+
 bool check_directory_is_stale(const struct check_directory *d)
 {
 	for (size_t i = 0; d->is_directory && i < d->count; i++)
 		if (d->files[i].why.system_error == ENOENT)
 			return true;
-	return false;
+	return d->is_directory && has_raced_election(d);
 }
 
 void check_directory_release(struct check_directory *d)
@@ -193,6 +225,7 @@ void check_directory_release(struct check_directory *d)
 	side_files_release(&d->side_files);
 	companions_release(&d->companions);
 	identity_release(&d->identity);
+	start_stops_release(&d->stops);
 	quorum_end_release(&d->quorum);
 	logdir_release(&d->dir);
 	pthread_mutex_destroy(&d->lock);
@@ -244,18 +277,25 @@ static enum kmeta_status begin_replay(struct check_directory *d, struct replay_c
 }
 
 /*
- * Takes the state at the end of the replay as that with which Kafka starts. If there is a
- * checkpoint past offset 0, load_start_state() loads the state as Kafka does instead. False: out of
- * memory.
+ * Without checkpoints and damage, a server replays just what the checks did. Otherwise
+ * start_check() replays the directory again. False: out of memory.
  */
-static bool take_start_state(struct check_directory *d, const struct replay_check *replay)
+static bool take_start_state(struct check_directory *d, struct replay_check *replay)
 {
-	const struct logdir_files *checkpoints = &d->dir.checkpoints;
+	bool is_same = !replay->stopped && !start_replay_is_new(replay->start), has_memory = true;
 
-	if (!check_directory_is_judged(d) || replay->stopped || !replay->image ||
-	    (checkpoints->count && checkpoints->at[checkpoints->count - 1].offset))
-		return true;
-	return start_state_take(&d->state, replay->image);
+	for (size_t i = 0; i + 1 < d->segments; i++)
+		is_same &= d->files[i].cut_offset < 0 &&
+		           d->files[i].last_offset < d->dir.segments.at[i + 1].offset;
+	if (is_same) {
+		has_memory = start_replay_end(replay->start, d->dir.path, &d->state) == KMETA_OK;
+	} else {
+		start_stops_release(&d->stops);
+		start_stops_begin(&d->stops);
+	}
+	start_replay_release(replay->start);
+	replay->start = NULL;
+	return has_memory;
 }
 
 /* Replays the segments into one state, and makes all other checks of them in the same pass. */
@@ -263,8 +303,11 @@ static enum kmeta_status replay_segments(struct check_directory *d)
 {
 	struct replay_check replay;
 	struct check_observer observer;
+	struct start_replay start;
 	enum kmeta_status status = begin_replay(d, &replay);
 
+	if (check_directory_is_judged(d) && replay.image && !d->dir.checkpoints.count)
+		replay_check_share(&replay, &start, &d->stops);
 	observer = replay_check_observer(&replay);
 	for (size_t i = 0; i < d->segments; i++) {
 		struct check_file *f = &d->files[i];
@@ -279,7 +322,7 @@ static enum kmeta_status replay_segments(struct check_directory *d)
 		}
 		f->observer = NULL;
 	}
-	if (!take_start_state(d, &replay))
+	if (replay.start && !take_start_state(d, &replay))
 		d->findings.failed = true;
 	if (!d->files[0].is_checkpoint)
 		replay_check_end(&replay, d->files[d->segments - 1].path);
@@ -401,7 +444,7 @@ static int64_t begin_of(const struct check_file *f)
 	return logdir_segment_name(f->path, &named) ? named : -1;
 }
 
-static int64_t base_offset(const struct check_directory *d)
+int64_t check_directory_base(const struct check_directory *d)
 {
 	const struct logdir_files *checkpoints = &d->dir.checkpoints;
 
@@ -415,7 +458,7 @@ static int64_t base_offset(const struct check_directory *d)
 static bool is_end_of_log(const struct check_directory *d, const struct check_file *f)
 {
 	return f->last_offset < 0 && f == &d->files[d->segments - 1] &&
-	       begin_of(f) > base_offset(d);
+	       begin_of(f) > check_directory_base(d);
 }
 
 /*
@@ -525,7 +568,8 @@ static bool has_rolled(const struct check_directory *d)
 	if (logdir_open(&now, d->dir.path, true, &ignored) != KMETA_OK)
 		return false;
 	rolled = now.segments.count &&
-	         now.segments.at[now.segments.count - 1].offset > seen->at[seen->count - 1].offset;
+	         (!seen->count || now.segments.at[now.segments.count - 1].offset >
+	                                  seen->at[seen->count - 1].offset);
 	logdir_release(&now);
 	return rolled;
 }
@@ -605,10 +649,27 @@ static void check_identity(struct check_directory *d)
 		             identity->says.node_id, voter, identity->says.directory_id);
 }
 
+static enum kmeta_status check_files_beside(struct check_directory *d, int64_t end)
+{
+	struct companions *c = &d->companions;
+	struct kmeta_finding ignored; /* only for out of memory, as the status says */
+
+	*c = (struct companions){ .directory = d->dir.path,
+		                  .segments = &d->dir.segments,
+		                  .end_offset = end,
+		                  .is_empty = !d->damaged && !d->epochs.count &&
+		                              d->until.kind == KMETA_POINT_END,
+		                  .findings = &d->findings };
+	if (c->is_empty && end < check_directory_base(d))
+		c->end_offset = check_directory_base(d);
+	if (c->end_offset >= 0 && has_rolled(d))
+		c->end_offset = -1;
+	return companions_check(c, &ignored);
+}
+
 static enum kmeta_status check_directory(struct check_directory *d)
 {
 	const int64_t end = settled_end(d);
-	struct kmeta_finding ignored; /* only for out of memory, as the status says */
 
 	d->side_files =
 		(struct side_files){ .directory = d->dir.path,
@@ -621,155 +682,7 @@ static enum kmeta_status check_directory(struct check_directory *d)
 	side_files_check(&d->side_files);
 	check_identity(d);
 	check_checkpoint_names(d, end);
-	if (d->is_new)
-		return KMETA_OK;
-	d->companions = (struct companions){ .directory = d->dir.path,
-		                             .segments = &d->dir.segments,
-		                             .end_offset = end >= 0 && has_rolled(d) ? -1 : end,
-		                             .findings = &d->findings };
-	return companions_check(&d->companions, &ignored);
-}
-
-/* Takes the quorum from a checkpoint, if there are no segments. */
-static bool take_quorum(struct check_directory *d, const struct kmeta_image *image)
-{
-	struct quorum_check nothing = { 0 };
-
-	return d->quorum.is_known ||
-	       quorum_check_end(&nothing, image, d->identity.says.node, &d->quorum);
-}
-
-/* Loads the state with which Kafka would start. Other checks report why it cannot be loaded. */
-static enum kmeta_status load_as_kafka(struct check_directory *d, const char *path,
-                                       struct start_state *state)
-{
-	const struct kmeta_point end = { .kind = KMETA_POINT_END };
-	const struct kmeta_load_options options = { .size = sizeof(options),
-		                                    .dialect = d->wishes->dialect };
-	struct kmeta_image *image = NULL;
-	struct kmeta_finding why;
-	enum kmeta_status status = kmeta_image_load(&image, path, end, &options, &why);
-
-	if (status != KMETA_OK)
-		return why.code == KMETA_OUT_OF_MEMORY ? KMETA_FAILED : KMETA_OK;
-	status = start_state_take(state, image) && take_quorum(d, image) ? KMETA_OK : KMETA_FAILED;
-	kmeta_image_free(image);
-	return status;
-}
-
-/*
- * Finds the state with which Kafka starts: the newest checkpoint and the records after it. If there
- * are no records, the active controller writes those of bootstrap.checkpoint
- * (ActivationRecordsGenerator).
- */
-static enum kmeta_status load_start_state(struct check_directory *d)
-{
-	struct start_state log, begin = { 0 };
-	enum kmeta_status status = KMETA_OK;
-
-	if (d->is_new)
-		d->state = (struct start_state){ .is_known = true, .is_new = true };
-	else if (!d->state.is_known)
-		status = load_as_kafka(d, d->dir.path, &d->state);
-
-	if (status != KMETA_OK || !d->state.is_new || !d->bootstrap)
-		return status;
-	log = d->state;
-	status = load_as_kafka(d, d->bootstrap, &begin);
-	if (!begin.is_known)
-		return status;
-	d->state = begin;
-	d->state.is_new = true;
-	d->state.kraft_version = log.kraft_version;
-	d->state.voters = log.voters;
-	return status;
-}
-
-static int stopped_from(const struct check_directory *d, const struct kmeta_finding *finding)
-{
-	const struct logdir_files *checkpoints = &d->dir.checkpoints;
-
-	return start_stopped_from(
-		finding, checkpoints->count ? &checkpoints->at[checkpoints->count - 1] : NULL);
-}
-
-static bool concerns_start(void *context, const struct kmeta_finding *finding)
-{
-	const struct check_directory *d = context;
-	const int from = stopped_from(d, finding);
-
-	return (from >= 0 && (d->wishes->release < 0 || from <= d->wishes->release)) ||
-	       (start_allowed_from(finding) > 0 &&
-	        d->wishes->release < start_allowed_from(finding)) ||
-	       finding_is_fatal(finding->code);
-}
-
-static void bound_releases(struct check_directory *d, struct findings *findings)
-{
-	for (size_t i = 0; i < findings->count; i++) {
-		const int from = stopped_from(d, &findings->at[i]);
-
-		const int again = start_allowed_from(&findings->at[i]);
-
-		if (from >= 0 && d->last_release >= from)
-			d->last_release = from - 1;
-		if (d->first_release < again)
-			d->first_release = again;
-	}
-}
-
-static void keep_start_alone(struct check_directory *d)
-{
-	for (size_t i = 0; i < d->count; i++)
-		findings_select(&d->files[i].findings, concerns_start, d);
-	findings_select(&d->findings, concerns_start, d);
-}
-
-/*
- * If offsets go back in a segment, Kafka may stop at its index (OffsetIndex.append()), or at records
- * that it replays twice.
- */
-static void doubt_start(struct check_directory *d)
-{
-	for (size_t i = 0; i < d->count; i++) {
-		const struct check_file *f = &d->files[i];
-
-		if (f->is_checkpoint || !f->goes_back)
-			continue;
-		d->state.is_known = false;
-		findings_add(&d->findings, KMETA_NOT_CHECKED, f->path, -1, -1,
-		             "start: offsets go back in this segment, so Kafka may not start");
-	}
-}
-
-/* Uses the findings of all other checks, so it must be the last one. */
-static enum kmeta_status check_start(struct check_directory *d)
-{
-	struct start_check check = { .dir = &d->dir,
-		                     .identity = &d->identity,
-		                     .has_log_directory = d->has_log_directory,
-		                     .state = &d->state,
-		                     .release = d->wishes->release,
-		                     .quorum = &d->quorum,
-		                     .quorum_voters =
-		                             kmeta_buffer_bytes(&d->side_files.quorum_voters),
-		                     .static_voters = d->wishes->static_voters,
-		                     .findings = &d->findings,
-		                     .directory = d->parent };
-
-	if (load_start_state(d) != KMETA_OK)
-		return KMETA_FAILED;
-	d->state.has_later_quorum_state = d->side_files.has_later_quorum_state;
-	d->state.has_quorum_records = d->quorum.is_known && d->quorum.last_record >= base_offset(d);
-	if (d->wishes->start_alone)
-		keep_start_alone(d);
-	start_check(&check);
-	start_releases(&d->state, d->wishes->release, &d->first_release, &d->last_release);
-	for (size_t i = 0; i < d->count; i++)
-		bound_releases(d, &d->files[i].findings);
-	bound_releases(d, &d->findings);
-	doubt_start(d);
-	return KMETA_OK;
+	return check_files_beside(d, end);
 }
 
 /* Reports all findings about a checkpoint together, also those of its comparison with the log. */
@@ -786,9 +699,16 @@ static void sort_findings(struct check_directory *d)
 	}
 }
 
+/* No later release reads the log of release 2.8, which is no fault unless one is asked for. */
+static bool is_early_access(const struct check_directory *d)
+{
+	return d->wishes->releases == RELEASES_ALL && !d->wishes->start_alone &&
+	       strstr(d->dir.path, "@metadata-0");
+}
+
 bool check_directory_is_judged(const struct check_directory *d)
 {
-	return d->is_directory && d->until.kind == KMETA_POINT_END &&
+	return d->is_directory && !is_early_access(d) && d->until.kind == KMETA_POINT_END &&
 	       d->wishes->checks & KMETA_CHECK_START && !d->wishes->checksum_only;
 }
 
@@ -805,7 +725,5 @@ enum kmeta_status check_directory_run(struct check_directory *d)
 	    !d->wishes->checksum_only && check_directory(d) != KMETA_OK)
 		return KMETA_FAILED;
 	sort_findings(d);
-	if (check_directory_is_judged(d) && check_start(d) != KMETA_OK)
-		return KMETA_FAILED;
 	return status;
 }

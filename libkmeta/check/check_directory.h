@@ -4,19 +4,22 @@
 #define KMETA_CHECK_CHECK_DIRECTORY_H
 
 #include <pthread.h>
+#include <time.h>
 
 #include "check/check_companions.h"
 #include "check/check_file.h"
 #include "check/check_side_files.h"
-#include "check/check_start.h"
 #include "check/identity.h"
+#include "check/start_replay.h"
 #include "kmeta/check.h"
 #include "log/logdir.h"
 
 /* What to check at all addresses. */
 struct check_wishes {
 	unsigned checks, jobs;
-	int release;                      /* to check for; -1: all known ones */
+	release_set releases;             /* to check the start for */
+	struct servers servers;           /* those releases in the roles to check for */
+	bool unstable;                    /* they have unstable.feature.versions.enable */
 	struct kmeta_bytes static_voters; /* int32_t, sorted; empty: unknown */
 	bool start_alone;                 /* keep only findings about the start */
 	bool checksum_only;
@@ -31,7 +34,7 @@ struct check_directory {
 	const struct check_wishes *wishes;
 	struct kmeta_point until;
 	struct logdir dir;
-	bool is_directory, has_log_directory;
+	bool is_directory;
 	bool is_new;              /* there is no log yet */
 	struct check_file *files; /* segments, then checkpoints, then bootstrap.checkpoint */
 	char *bootstrap;          /* its path; NULL: there is none */
@@ -41,10 +44,12 @@ struct check_directory {
 	struct side_files side_files;
 	struct companions companions;
 	struct identity identity;
-	struct quorum_end quorum;        /* after the replay of the segments */
-	struct start_state state;        /* as Kafka would load it */
-	int first_release, last_release; /* that start; first above last: none */
-	char *parent;                    /* the path that was given */
+	struct quorum_end quorum; /* after the replay of the segments */
+	struct start_state state; /* as Kafka would load it */
+	struct start_stops stops;
+	struct kmeta_start start; /* the result of the check of the start */
+	struct timespec elected;  /* when quorum-state was written, before any check */
+	char *parent;             /* the log directory; NULL: the log was copied alone */
 	struct check_epochs epochs;
 	bool damaged; /* part of a segment could not be read */
 	pthread_mutex_t lock;
@@ -69,7 +74,10 @@ KMETA_CHECKED enum kmeta_status check_directory_run(struct check_directory *d);
 /* True if the check of the start applies to this address. */
 bool check_directory_is_judged(const struct check_directory *d);
 
-/* True if Kafka deleted a file before it was read. */
+/* The end offset of the newest checkpoint. 0: there is none. */
+int64_t check_directory_base(const struct check_directory *d);
+
+/* True if Kafka deleted a file before it was read, or if an election may have caused a finding. */
 bool check_directory_is_stale(const struct check_directory *d);
 
 void check_directory_release(struct check_directory *d);

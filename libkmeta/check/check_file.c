@@ -401,8 +401,9 @@ static enum kmeta_status check_batch(struct checker *c, const struct kmeta_batch
 
 	if (wants(c, KMETA_CHECK_BYTES))
 		check_attributes(c, batch);
-	if (c->f->first_offset >= 0 && batch->base_offset <= c->f->last_offset)
-		c->f->goes_back = true;
+	if (c->f->first_offset >= 0 && batch->base_offset <= c->f->last_offset &&
+	    c->f->back_offset < 0)
+		c->f->back_offset = offset_after(c->f->last_offset);
 	if (wants(c, KMETA_CHECK_ORDER))
 		check_offsets(c, batch);
 	check_epoch(c, batch);
@@ -530,6 +531,8 @@ static void check_damage(struct checker *c, const struct kmeta_batch *batch,
 	const bool framed = batch->size && why->code != KMETA_CRC_MISMATCH;
 	const int64_t first = next_offset(c);
 
+	if (c->f->cut_offset < 0 && finding_cuts_log(why->code))
+		c->f->cut_offset = first;
 	c->f->lost_start |= error && !c->f->batches;
 	if (error)
 		loss_begin(&c->f->lost, findings, framed ? batch->base_offset : first,
@@ -648,7 +651,7 @@ enum kmeta_status check_file(struct check_file *f)
 
 	f->first_offset = f->last_offset = f->first_time = f->last_time = f->last_position =
 		f->contained_time = -1;
-	f->lost.first = f->lost.last = -1;
+	f->lost.first = f->lost.last = f->cut_offset = f->back_offset = -1;
 	if (!kmeta_dialect_init(&c.dialect, f->dialect)) {
 		finding_set(&why, KMETA_BAD_ARGUMENT, "no release '%s' is known", f->dialect);
 		return check_fail(&c, &why);

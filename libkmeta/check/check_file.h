@@ -58,8 +58,9 @@ struct check_file {
 	int64_t first_time, last_time;
 	int64_t contained_time; /* lastContainedLogTimestamp of a checkpoint; -1: unknown */
 	int64_t last_position;  /* of the last batch */
+	int64_t cut_offset;     /* where Kafka truncates it; -1: nowhere */
+	int64_t back_offset;    /* the offset in whose place an earlier one comes; -1: none */
 	struct check_epochs epochs;
-	bool goes_back;  /* a batch has offsets that were before */
 	bool damaged;    /* part of it could not be read */
 	bool lost_start; /* there is damage before the first sound batch */
 	/* reading failed, for the reason "why" */

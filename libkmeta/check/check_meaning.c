@@ -13,6 +13,7 @@
 #include "record/decode.h"
 #include "record/encode.h"
 #include "record/kind.h"
+#include "record/releases.h"
 #include "record/settings.h"
 #include "state/rules.h"
 
@@ -167,30 +168,14 @@ static void check_broker_change(struct meaning_check *m)
 		odd(m, "it changes nothing");
 }
 
-/* The highest level of each feature in the newest release. */
-static const struct {
-	const char *name;
-	int64_t highest;
-} feature_levels[] = {
-	{ "kraft.version", 1 },
-	{ "transaction.version", 2 },
-	{ "eligible.leader.replicas.version", 1 },
-	{ "group.version", 1 },
-	{ "share.version", 2 },
-	{ "streams.version", 1 },
-};
-
 static void check_feature(struct meaning_check *m)
 {
 	const struct kmeta_bytes name = fields_must_have(m->now->fields, "name")->value.bytes;
 	const int64_t level = integer_of(m, "featureLevel");
 
-	if (bytes_are(name, "metadata.version") && !kmeta_metadata_version_name(level))
-		odd(m, "no known release has metadata.version %lld", (long long)level);
-	for (size_t i = 0; i < sizeof(feature_levels) / sizeof(feature_levels[0]); i++)
-		if (bytes_are(name, feature_levels[i].name) && level > feature_levels[i].highest)
-			odd(m, "no known release has %s %lld", feature_levels[i].name,
-			    (long long)level);
+	if (releases_of_feature(name, 1).unstable && !releases_of_feature(name, level).unstable)
+		odd(m, "no known release has %.*s %lld", (int)name.size, (const char *)name.data,
+		    (long long)level);
 }
 
 /* Checks that a block of producer ids follows the last one, and is for a registered broker. */

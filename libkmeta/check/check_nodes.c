@@ -7,9 +7,12 @@
 #include <string.h>
 
 #include "base/finding.h"
+#include "check/check_quorum.h"
+#include "check/compare_checkpoint.h"
 #include "check/nodes.h"
 #include "kmeta/check.h"
 #include "kmeta/state.h"
+#include "state/image.h"
 
 enum { NAMED = 10 }; /* list so many entities, and count the others */
 
@@ -188,6 +191,9 @@ static int64_t common_end(const struct comparing *c)
 struct states {
 	struct comparing *c;
 	const struct node *first, *second;
+	const struct kmeta_image *image; /* of the first */
+	bool has_observer;               /* one of the nodes does not take itself for a voter */
+	bool has_other_voters;
 	int64_t end, differences;
 	struct kmeta_buffer path;
 };
@@ -197,6 +203,12 @@ static bool see_state_difference(void *context, const struct kmeta_change *chang
 	struct states *s = context;
 	const struct kmeta_entity *entity = change->before ? change->before : change->after;
 
+	if ((!change->before || !change->after) && setting_may_be_dropped(s->image, entity))
+		return true;
+	if (entity->kind == KMETA_VOTER && s->has_observer) {
+		s->has_other_voters = true;
+		return true;
+	}
 	if (s->differences++ >= NAMED)
 		return true;
 	s->path.size = 0;
@@ -223,14 +235,26 @@ static enum kmeta_status load_node(const struct comparing *c, const struct node 
 	return kmeta_image_load(image, node->address, point, &options, why);
 }
 
+static bool is_observer(const struct node *node, const struct kmeta_image *image)
+{
+	return node->identity.says.node >= 0 && image->voters.size &&
+	       !has_voter_id(&image->voters, node->identity.says.node);
+}
+
 static void compare_states(struct states *s, const struct kmeta_image *first)
 {
 	struct kmeta_image *second = NULL;
 	struct kmeta_finding why;
 	enum kmeta_status status = load_node(s->c, s->second, s->end, &second, &why);
 
-	if (status == KMETA_OK)
+	s->image = first;
+	if (status == KMETA_OK) {
+		s->has_observer = is_observer(s->first, first) || is_observer(s->second, second);
 		status = kmeta_diff(first, second, see_state_difference, s, &why);
+	}
+	if (s->has_other_voters)
+		TELL(s->c, s->second->address, VOTERS_REPLACED, s->second->address, -1, s->end,
+		     "it knows other voters than %s, as after a restore", s->first->address);
 	if (status != KMETA_OK)
 		tell_not_compared(s->c, s->second->address, s->first->address, why.message);
 	else if (s->differences)

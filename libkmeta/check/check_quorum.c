@@ -12,10 +12,8 @@
 #include "record/decode.h"
 #include "record/encode.h"
 #include "record/kind.h"
+#include "record/releases.h"
 #include "state/image.h"
-
-/* The highest kraft.version of all releases (KRaftVersion). */
-enum { LATEST_KRAFT_VERSION = 1 };
 
 /* The control record to check. */
 struct quorum_record {
@@ -31,7 +29,7 @@ struct quorum_record {
 	findings_add((r)->findings, KMETA_##code, (r)->batch->file, (r)->record->position, \
 	             (r)->record->offset, __VA_ARGS__)
 
-static bool has_voter_id(const struct kmeta_buffer *numbers, int64_t number)
+bool has_voter_id(const struct kmeta_buffer *numbers, int64_t number)
 {
 	for (size_t at = 0; at < numbers->size; at += sizeof(int32_t)) {
 		int32_t each;
@@ -71,24 +69,31 @@ static void check_granting(const struct quorum_record *r, int32_t id)
 		       id);
 }
 
-/* Compares the voters in LEADER_CHANGE with those in the log. */
+/*
+ * Compares the voters in LEADER_CHANGE with those in the log. One changed id among several is taken
+ * for damage, and any other difference for a restore.
+ */
 static void check_named(const struct quorum_record *r)
 {
 	const struct kmeta_buffer *named = &r->q->named, *voters = &r->image->voters;
+	const struct kmeta_field *leader = kmeta_fields_find(r->fields, "leaderId");
+	const bool has_leader = leader && has_voter_id(named, leader->value.integer);
+	size_t strangers = 0;
+	int32_t id, stranger = -1;
 
-	if (!voters->size)
-		return;
-	if (named->size != voters->size)
-		OBJECT(r, ODD_VALUE, "LEADER_CHANGE: it names %zu voters, but the log has %zu",
-		       named->size / sizeof(int32_t), voters->size / sizeof(int32_t));
-	for (size_t at = 0; at < named->size && named->size == voters->size;
-	     at += sizeof(int32_t)) {
-		int32_t id;
-
+	for (size_t at = 0; named->size == voters->size && at < named->size && strangers < 2;
+	     at += sizeof(id)) {
 		memcpy(&id, named->at + at, sizeof(id));
-		if (!has_voter_id(voters, id))
-			OBJECT(r, ODD_VALUE, "LEADER_CHANGE: %d is not a voter in the log", id);
+		if (!has_voter_id(voters, id) && !strangers++)
+			stranger = id;
 	}
+	if (!voters->size || (named->size == voters->size && !strangers))
+		return;
+	if (strangers == 1 && (named->size > sizeof(id) || !has_leader))
+		OBJECT(r, ODD_VALUE, "LEADER_CHANGE: %d is not a voter in the log", stranger);
+	else
+		OBJECT(r, VOTERS_REPLACED,
+		       "LEADER_CHANGE: it names other voters than the log, as after a restore");
 }
 
 /*
@@ -123,7 +128,7 @@ static void check_kraft_version(const struct quorum_record *r)
 	const struct kmeta_field *field = kmeta_fields_find(r->fields, "kRaftVersion");
 	const int64_t version = field ? field->value.integer : 0;
 
-	if (version < 0 || version > LATEST_KRAFT_VERSION)
+	if (!releases_of_feature(bytes_of("kraft.version"), version).unstable)
 		OBJECT(r, BAD_VALUE, "KRAFT_VERSION: no release knows kraft.version %lld",
 		       (long long)version);
 	else if (version < r->image->quorum.kraft_version)
@@ -225,11 +230,6 @@ void quorum_check_record(struct quorum_check *q, const struct kmeta_image *image
 {
 	const struct quorum_record r = { q, image, findings, batch, record, fields };
 
-	if (record->type == KMETA_CONTROL_KRAFT_VERSION ||
-	    record->type == KMETA_CONTROL_KRAFT_VOTERS) {
-		q->has_record = true;
-		q->last_record = record->offset;
-	}
 	/* Compare the name, since release 2.8 wrote LEADER_CHANGE as another type. */
 	if (!strcmp(fields->schema->name, "LEADER_CHANGE"))
 		check_leader(&r);
@@ -262,15 +262,14 @@ static enum kmeta_status print_directory(const struct kmeta_image *image, int32_
 bool quorum_check_end(struct quorum_check *q, const struct kmeta_image *image, int32_t node_id,
                       struct quorum_end *end)
 {
-	const struct kmeta_buffer *voters = image->voters.size ? &image->voters : &q->named;
 	enum kmeta_status status = KMETA_END;
 
 	*end = (struct quorum_end){ .is_known = true,
 		                    .leader = image->quorum.leader,
 		                    .leader_epoch = image->quorum.leader_epoch,
-		                    .has_voters = q->has_voters_record,
-		                    .last_record = q->has_record ? q->last_record : -1 };
-	buffer_add(&end->voters, voters->at, voters->size);
+		                    .has_voters = q->has_voters_record };
+	buffer_add(&end->voters, image->voters.at, image->voters.size);
+	buffer_add(&end->voters, q->named.at, q->named.size);
 	if (node_id >= 0)
 		status = print_directory(image, node_id, end->voter_directory);
 	if (status != KMETA_FAILED && image->voters.size == sizeof(end->only_voter)) {

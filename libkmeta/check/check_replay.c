@@ -143,6 +143,8 @@ static enum kmeta_status replay_record(void *context, const struct kmeta_batch *
 	compare_checkpoints(m, batch, record->offset);
 	if (m->violations && record->control)
 		quorum_check_record(&m->quorum, m->image, m->findings, batch, record, r->fields);
+	if (m->start)
+		return start_replay_record(m->start, batch, r, why);
 	return ahead_apply(r, m->image, batch, keep_comparison, m, why);
 }
 
@@ -252,6 +254,15 @@ enum kmeta_status replay_check_begin(struct replay_check *m, const struct logdir
 		return KMETA_OK;
 	m->image = kmeta_image_new();
 	return m->image ? watch(m) : KMETA_FAILED;
+}
+
+void replay_check_share(struct replay_check *m, struct start_replay *start,
+                        struct start_stops *stops)
+{
+	start_replay_begin(start, m->image, stops);
+	start->report = keep_comparison;
+	start->context = m;
+	m->start = start;
 }
 
 void replay_check_end(struct replay_check *m, const char *file)

@@ -6,6 +6,7 @@
 #include "check/check_file.h"
 #include "check/check_meaning.h"
 #include "check/check_quorum.h"
+#include "check/start_replay.h"
 #include "kmeta/check.h"
 #include "log/logdir.h"
 #include "state/rejoin.h"
@@ -23,6 +24,7 @@ struct replay_check {
 	struct rejoin rejoin;
 	struct quorum_check quorum;
 	struct meaning_check meaning;
+	struct start_replay *start; /* it applies the records; may be NULL */
 	const char *dialect;
 };
 
@@ -32,6 +34,10 @@ struct check_observer replay_check_observer(struct replay_check *m);
 /* Begins with an empty state, or with that of a checkpoint. */
 KMETA_CHECKED enum kmeta_status replay_check_begin(struct replay_check *m,
                                                    const struct logdir_file *base);
+
+/* Lets the check of the start see the same replay, which must begin with an empty state. */
+void replay_check_share(struct replay_check *m, struct start_replay *start,
+                        struct start_stops *stops);
 
 /* Reports that the state is unknown because the log begins late. */
 void replay_check_give_up(struct replay_check *m, const char *file, int64_t start);

@@ -242,14 +242,14 @@ static json_int_t quorum_number(const json_t *state, const char *name)
 	return json_is_integer(value) ? json_integer_value(value) : -1;
 }
 
-/* True if the file has no list of voters, or the list has this one. */
+/* True if the list of voters has this one. A node that still looks for its quorum has no list. */
 static bool is_listed(const json_t *state, json_int_t id)
 {
 	const json_t *voters = json_object_get(state, "currentVoters");
 	size_t i;
 	const json_t *voter;
 
-	if (!json_is_array(voters))
+	if (!json_array_size(voters))
 		return true;
 	json_array_foreach(voters, i, voter) if (quorum_number(voter, "voterId") == id) return true;
 	return false;

@@ -6,100 +6,119 @@
 #include "check/check_start.h"
 
 #include <dirent.h>
+#include <fnmatch.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 #include <sys/stat.h>
 
 #include "base/finding.h"
+#include "check/check_disk.h"
+#include "check/info.h"
 
-/* ---- findings that keep Kafka from starting ---- */
+/* ---- findings about files that keep Kafka from starting; start_rules.c has the records ---- */
 
-/*
- * From this release on, Kafka does not compare the voters of quorum-state with the configuration
- * (KIP-853).
- */
-#define FREE_VOTERS "3.9"
+enum stop_place { ANYWHERE, IN_NEWEST_CHECKPOINT, IN_BOOTSTRAP };
 
-/* Earlier releases delete a quorum-state that they cannot read. */
-#define QUORUM_STATE_KEPT "3.9"
-
-/* From this release on, nodes read their log to the end before an election (KIP-853). */
-#define LOG_READ_TO_END "3.8"
-
-/* Codes that keep Kafka from starting: wherever they are, or also in a checkpoint that it loads. */
+/* testdata/boots/verdicts.tsv has what real servers did for each row. */
 static const struct {
 	enum kmeta_code code;
-	bool in_checkpoint;
-	const char *from; /* the first release that does not start; NULL: all */
+	enum stop_place place;
+	struct servers servers;
 } stops[] = {
-	{ .code = KMETA_CRC_MISMATCH, .in_checkpoint = true },
-	{ .code = KMETA_BAD_LENGTH, .in_checkpoint = true },
-	{ .code = KMETA_BAD_MAGIC, .in_checkpoint = true },
-	{ .code = KMETA_TRUNCATED, .in_checkpoint = true },
-	{ .code = KMETA_BAD_PAYLOAD, .in_checkpoint = true },
-	{ .code = KMETA_BAD_COUNT, .in_checkpoint = true },
-	{ .code = KMETA_BAD_RECORD, .in_checkpoint = true },
-	{ .code = KMETA_NO_HEADER, .in_checkpoint = true },
-	{ .code = KMETA_NO_VALUE },
-	{ .code = KMETA_BAD_FRAME },
-	{ .code = KMETA_UNKNOWN_FRAME },
-	{ .code = KMETA_BAD_FIELD },
-	{ .code = KMETA_BAD_CONTROL_KEY },
-	{ .code = KMETA_UNKNOWN_RECORD },
-	{ .code = KMETA_UNKNOWN_VERSION },
-	{ .code = KMETA_TRAILING_BYTES },
-	{ .code = KMETA_UNKNOWN_TOPIC },
-	{ .code = KMETA_UNKNOWN_PARTITION },
-	{ .code = KMETA_UNKNOWN_BROKER },
-	{ .code = KMETA_STALE_EPOCH },
-	{ .code = KMETA_UNKNOWN_ACL },
-	{ .code = KMETA_BAD_VALUE },
-	{ .code = KMETA_NO_TRANSACTION },
-	{ .code = KMETA_NESTED_TRANSACTION },
-	{ .code = KMETA_UNSUPPORTED },
-	{ .code = KMETA_BAD_EPOCHS },
-	{ .code = KMETA_BAD_QUORUM_STATE, .from = QUORUM_STATE_KEPT },
-	{ .code = KMETA_BAD_PROPERTIES },
-	{ .code = KMETA_NO_CHECKPOINT },
-	{ .code = KMETA_INSIDE_BATCH },
-	{ .code = KMETA_INSIDE_TRANSACTION },
-	{ .code = KMETA_WRONG_RELEASE },
-	{ .code = KMETA_NO_VOTERS },
-	{ .code = KMETA_NO_PROPERTIES },
-	{ .code = KMETA_NEVER_LEADS },
-	{ .code = KMETA_PAST_LOG, .in_checkpoint = true },
-	{ .code = KMETA_GAP_AT_END, .from = LOG_READ_TO_END },
+	{ KMETA_NO_HEADER, IN_NEWEST_CHECKPOINT, BOTH_ROLES(RELEASES_ALL) },
+	{ KMETA_PAST_LOG, IN_NEWEST_CHECKPOINT, BOTH_ROLES(RELEASES_ALL) },
+	{ KMETA_NO_HEADER, IN_BOOTSTRAP, BOTH_ROLES(RELEASES_ALL) },
+	{ KMETA_BAD_EPOCHS, ANYWHERE, BOTH_ROLES(RELEASES_ALL) },
+	{ KMETA_BAD_PROPERTIES, ANYWHERE, BOTH_ROLES(RELEASES_ALL) },
+	{ KMETA_NO_PROPERTIES, ANYWHERE, BOTH_ROLES(RELEASES_ALL) },
+	{ KMETA_NO_CHECKPOINT, ANYWHERE, BOTH_ROLES(RELEASES_ALL) },
+	{ KMETA_STRAY_FILE, ANYWHERE, BOTH_ROLES(RELEASES_ALL) },
+	{ KMETA_NO_VOTERS, ANYWHERE, BOTH_ROLES(RELEASES_ALL) },
+	{ KMETA_NEVER_LEADS, ANYWHERE, BOTH_ROLES(RELEASES_ALL) },
+	/* Earlier releases delete a quorum-state that they cannot read. */
+	{ KMETA_BAD_QUORUM_STATE, ANYWHERE, BOTH_ROLES(RELEASES_FROM(KAFKA_3_9)) },
+	/* Later ones do not compare its voters with the configuration (KIP-853). */
+	{ KMETA_OTHER_VOTERS, ANYWHERE, BOTH_ROLES(RELEASES_UNTIL(KAFKA_3_8)) },
+	/* Earlier ones do not read their log to the end before an election. */
+	{ KMETA_GAP_AT_END, ANYWHERE, BOTH_ROLES(RELEASES_FROM(KAFKA_3_8)) },
 };
 
-enum { STOPS = sizeof(stops) / sizeof(stops[0]) };
-
-int start_stopped_from(const struct kmeta_finding *finding, const struct logdir_file *newest)
+static const struct logdir_file *loaded_checkpoint(const struct check_directory *d)
 {
-	int64_t offset;
-	const bool in_checkpoint =
-		finding->file && kmeta_file_named(finding->file, &offset) == KMETA_NAMED_CHECKPOINT;
-	size_t i = 0;
-	bool reads;
+	const struct logdir_files *checkpoints = &d->dir.checkpoints;
 
-	while (i < STOPS && stops[i].code != finding->code)
-		i++;
-	if (i == STOPS)
-		return -1;
-	if (in_checkpoint)
-		reads = logdir_is_bootstrap(finding->file) ||
-		        (newest && !strcmp(finding->file, newest->path));
-	else
-		reads = !stops[i].in_checkpoint &&
-		        (finding->offset < 0 || !newest || finding->offset >= newest->offset);
-	if (!reads)
-		return -1;
-	return stops[i].from ? release_find(stops[i].from) : 0;
+	return checkpoints->count ? &checkpoints->at[checkpoints->count - 1] : NULL;
 }
 
-int start_allowed_from(const struct kmeta_finding *finding)
+static enum stop_place place_of_finding(const struct check_directory *d,
+                                        const struct kmeta_finding *finding)
 {
-	return finding->code == KMETA_OTHER_VOTERS ? release_find(FREE_VOTERS) : 0;
+	const struct logdir_file *newest = loaded_checkpoint(d);
+
+	if (finding->file && logdir_is_bootstrap(finding->file))
+		return IN_BOOTSTRAP;
+	return finding->file && newest && !strcmp(finding->file, newest->path)
+	               ? IN_NEWEST_CHECKPOINT
+	               : ANYWHERE;
+}
+
+static struct servers stopped_by(const struct check_directory *d,
+                                 const struct kmeta_finding *finding)
+{
+	const enum stop_place place = place_of_finding(d, finding);
+	const enum kmeta_code code = finding->code;
+
+	/* Every start decodes all of bootstrap.checkpoint. */
+	if (place == IN_BOOTSTRAP && code >= KMETA_TRUNCATED && code <= KMETA_BAD_VALUE &&
+	    (kmeta_code_severity(code) == KMETA_ERROR || code == KMETA_UNKNOWN_RECORD))
+		return (struct servers)BOTH_ROLES(RELEASES_ALL);
+	for (size_t i = 0; i < sizeof(stops) / sizeof(stops[0]); i++)
+		if (stops[i].code == code &&
+		    (stops[i].place == ANYWHERE || stops[i].place == place))
+			return stops[i].servers;
+	return (struct servers){ 0 };
+}
+
+static void take_stops(struct check_directory *d, const struct findings *findings)
+{
+	for (const struct kmeta_finding *f = findings->at; f && f < findings->at + findings->count;
+	     f++) {
+		start_stops_add(&d->stops, stopped_by(d, f), f);
+		if (finding_is_fatal(f->code) || f->code == KMETA_UNREADABLE)
+			start_stops_doubt(&d->stops, f->file, f->offset, f->message);
+	}
+}
+
+static void take_all_stops(struct check_directory *d)
+{
+	for (size_t i = 0; i < d->count; i++)
+		take_stops(d, &d->files[i].findings);
+	take_stops(d, &d->findings);
+}
+
+/* Keeps what concerns the start of the servers asked for, and counts the rest. */
+static bool concerns_start(void *context, const struct kmeta_finding *finding)
+{
+	struct check_directory *d = context;
+	const enum kmeta_severity severity = kmeta_code_severity(finding->code);
+	int64_t ignored;
+	const bool goes_back = finding->code == KMETA_OFFSET_OVERLAP && finding->position > 0 &&
+	                       logdir_segment_name(finding->file, &ignored);
+
+	if (servers_releases(servers_common(stopped_by(d, finding), d->wishes->servers)) ||
+	    finding_is_fatal(finding->code) || finding->code == KMETA_UNREADABLE || goes_back)
+		return true;
+	d->start.other_errors += severity == KMETA_ERROR;
+	d->start.other_warnings += severity == KMETA_WARNING;
+	return false;
+}
+
+static void keep_start_alone(struct check_directory *d)
+{
+	for (size_t i = 0; i < d->count; i++)
+		findings_select(&d->files[i].findings, concerns_start, d);
+	findings_select(&d->findings, concerns_start, d);
 }
 
 /* ---- the log and its checkpoints: Kafka's KafkaMetadataLog ---- */
@@ -132,12 +151,12 @@ static bool reaches_start_now(const struct logdir *dir)
 	return reaches;
 }
 
-static void check_log_start(struct start_check *c)
+static void check_log_start(struct check_directory *d)
 {
-	const struct logdir_file *first = c->dir->segments.at;
+	const struct logdir_file *first = d->dir.segments.at;
 
-	if (!reaches_start_now(c->dir))
-		findings_add(c->findings, KMETA_NO_CHECKPOINT, first->path, -1, first->offset,
+	if (!reaches_start_now(&d->dir))
+		findings_add(&d->findings, KMETA_NO_CHECKPOINT, first->path, -1, first->offset,
 		             "the log starts at offset %lld, and no checkpoint covers the records "
 		             "before it: \"there must be a snapshot at an offset larger than the "
 		             "current log start offset\"",
@@ -192,147 +211,232 @@ static bool is_fetched(const char *directory)
 	return stat(path, &st) == 0;
 }
 
-static void check_folders(struct start_check *c)
+/* Only a broker looks at the folders, and only in log.dirs, where its partitions are. */
+static void check_folders(struct check_directory *d)
 {
-	DIR *directory = opendir(c->directory);
+	const bool is_of_broker = !d->wishes->servers.controllers || info_has_partitions(d->parent);
+	const bool is_given = strlen(d->parent) < strlen(d->dir.path);
+	DIR *directory = is_of_broker || is_given ? opendir(d->parent) : NULL;
 	const struct dirent *entry;
+	struct kmeta_finding why;
 
-	while (directory && (entry = readdir(directory)) != NULL)
-		if (strcmp(entry->d_name, ".") != 0 && strcmp(entry->d_name, "..") != 0 &&
-		    strcmp(entry->d_name, "remote-log-index-cache") != 0 &&
-		    !is_partition_folder(entry->d_name) && is_folder(c->directory, entry->d_name))
-			findings_add(c->findings, KMETA_STRAY_FOLDER, c->directory, -1, -1,
-			             "a broker does not start: '%.100s' \"is not in the form of "
-			             "topic-partition\"",
-			             entry->d_name);
+	while (directory && (entry = readdir(directory)) != NULL) {
+		if (!strcmp(entry->d_name, ".") || !strcmp(entry->d_name, "..") ||
+		    !strcmp(entry->d_name, "remote-log-index-cache") ||
+		    is_partition_folder(entry->d_name) || !is_folder(d->parent, entry->d_name))
+			continue;
+		finding_set(&why, KMETA_STRAY_FOLDER,
+		            "'%.100s' \"is not in the form of topic-partition\", which stops a "
+		            "broker if this is one of its log.dirs",
+		            entry->d_name);
+		why.file = d->parent;
+		findings_keep(&d->findings, &why);
+		if (is_of_broker)
+			start_stops_add(&d->stops, (struct servers)BROKERS(RELEASES_ALL), &why);
+	}
 	if (directory)
 		closedir(directory);
 }
 
-static void check_properties_exist(struct start_check *c)
+static void check_properties_exist(struct check_directory *d)
 {
-	if (!c->identity->is_missing)
+	if (!d->identity.is_missing)
 		return;
-	if (c->has_log_directory && is_fetched(c->directory))
-		findings_add(c->findings, KMETA_NOT_CHECKED, c->directory, -1, -1,
+	if (d->parent && is_fetched(d->parent))
+		findings_add(&d->findings, KMETA_NOT_CHECKED, d->parent, -1, -1,
 		             "start: a copy by kmeta-fetch has no meta.properties: use "
 		             "kmeta-snapshot to write a directory that Kafka starts on");
-	else if (c->has_log_directory)
-		findings_add(c->findings, KMETA_NO_PROPERTIES, c->directory, -1, -1,
+	else if (d->parent)
+		findings_add(&d->findings, KMETA_NO_PROPERTIES, d->parent, -1, -1,
 		             "\"No readable meta.properties files found.\"");
 	else
-		findings_add(c->findings, KMETA_NOT_CHECKED, c->dir->path, -1, -1,
+		findings_add(&d->findings, KMETA_NOT_CHECKED, d->dir.path, -1, -1,
 		             "start: meta.properties is missing, and Kafka needs it");
 }
 
 /* ---- the quorum and the state ---- */
 
 /* As Kafka's QuorumState.initialize() up to release 3.8. */
-static void check_static_voters(struct start_check *c)
+static void check_static_voters(struct check_directory *d)
 {
-	const struct kmeta_bytes own = c->quorum_voters, wanted = c->static_voters;
+	const struct kmeta_bytes own = kmeta_buffer_bytes(&d->side_files.quorum_voters),
+				 wanted = d->wishes->static_voters;
 
-	if (!own.size || !wanted.size || c->release >= release_find(FREE_VOTERS) ||
+	if (!own.size || !wanted.size || !(d->wishes->releases & RELEASES_UNTIL(KAFKA_3_8)) ||
 	    (own.size == wanted.size && !memcmp(own.data, wanted.data, own.size)))
 		return;
 	findings_add(
-		c->findings, KMETA_OTHER_VOTERS, c->dir->path, -1, -1,
+		&d->findings, KMETA_OTHER_VOTERS, d->dir.path, -1, -1,
 		"quorum-state does not name the voters of the configuration: \"Configured voter "
 		"set is different from the voter set read from the state file\"");
 }
 
 /* Reports a single voter that is not this node with this directory. */
-static void check_only_voter(struct start_check *c)
+static void check_only_voter(struct check_directory *d)
 {
-	const char *voter = c->quorum->only_directory, *own = c->identity->says.directory_id;
-	const bool is_node = c->quorum->only_voter == c->identity->says.node,
+	const char *voter = d->quorum.only_directory, *own = d->identity.says.directory_id;
+	const bool is_node = d->quorum.only_voter == d->identity.says.node,
 		   is_directory = !strcmp(voter, own);
 
-	if (c->state->kraft_version < 1 || !voter[0] || is_node == is_directory)
+	if (d->state.kraft_version < 1 || !voter[0] || is_node == is_directory)
 		return;
-	findings_add(c->findings, KMETA_NEVER_LEADS, c->dir->path, -1, -1,
+	findings_add(&d->findings, KMETA_NEVER_LEADS, d->dir.path, -1, -1,
 	             "the only voter is node %d with directory %s, and this is node %s with "
 	             "directory %s",
-	             c->quorum->only_voter, voter,
-	             c->identity->says.node_id[0] ? c->identity->says.node_id : "none",
+	             d->quorum.only_voter, voter,
+	             d->identity.says.node_id[0] ? d->identity.says.node_id : "none",
 	             own[0] ? own : "none");
 }
 
-static void check_any_voter(struct start_check *c)
+static void check_any_voter(struct check_directory *d)
 {
-	const bool expects = c->state->kraft_version > 0 || c->quorum->has_voters;
+	const bool expects = d->state.kraft_version > 0 || d->quorum.has_voters;
 
-	if (c->state->voters)
+	if (d->state.voters)
 		return;
 	if (expects)
 		findings_add(
-			c->findings, KMETA_NO_VOTERS, c->dir->path, -1, -1,
+			&d->findings, KMETA_NO_VOTERS, d->dir.path, -1, -1,
 			"the voters should be in the log, but there are none: no node can become "
 			"leader");
-	else if (c->state->is_new && !c->static_voters.size)
+	else if (d->start.is_new && !d->wishes->static_voters.size)
 		findings_add(
-			c->findings, KMETA_NOT_CHECKED, c->dir->path, -1, -1,
+			&d->findings, KMETA_NOT_CHECKED, d->dir.path, -1, -1,
 			"start: the log is empty and names no voter, so controller.quorum.voters "
 			"must name them");
 }
 
-/* Finds the releases that start, with or without unstable levels. */
-static void find_releases(const struct start_state *state, bool unstable, int *first, int *last)
+static void check_quorum_state_version(struct check_directory *d)
 {
-	char why[200];
+	struct kmeta_finding why;
 
-	*first = 0;
-	*last = -1;
-	for (size_t i = 0; release_at(i); i++) {
-		if (state->is_known && (release_refuses(state, i, why, sizeof(why)) ||
-		                        (!unstable && release_is_unstable(state, i))))
-			continue;
-		*first = *last < 0 ? (int)i : *first;
-		*last = (int)i;
-	}
-}
-
-void start_releases(const struct start_state *state, int release, int *first, int *last)
-{
-	find_releases(state, release >= 0, first, last);
-	if (*last < 0)
-		find_releases(state, true, first, last);
-}
-
-static void check_release(struct start_check *c)
-{
-	char why[200];
-	int first, last;
-
-	start_releases(c->state, c->release, &first, &last);
-	if (c->release >= 0 && release_refuses(c->state, (size_t)c->release, why, sizeof(why)))
-		findings_add(c->findings, KMETA_WRONG_RELEASE, c->dir->path, -1, -1, "Kafka %s: %s",
-		             release_at((size_t)c->release)->name, why);
-	else if (last >= 0 &&
-	         release_is_unstable(c->state, (size_t)(c->release < 0 ? last : c->release)))
-		findings_add(
-			c->findings, KMETA_NOT_CHECKED, c->dir->path, -1, -1,
-			"start: metadata.version %lld is not for production in Kafka %s, which "
-			"needs unstable.feature.versions.enable=true for it",
-			(long long)c->state->level,
-			release_at((size_t)(c->release < 0 ? last : c->release))->name);
-	else if (c->release < 0 && last < 0)
-		findings_add(c->findings, KMETA_WRONG_RELEASE, c->dir->path, -1, -1,
-		             "no known release starts on metadata.version %lld with the other "
-		             "features",
-		             (long long)c->state->level);
-}
-
-void start_check(struct start_check *c)
-{
-	check_properties_exist(c);
-	if (c->has_log_directory)
-		check_folders(c);
-	check_log_start(c);
-	check_static_voters(c);
-	check_only_voter(c);
-	if (!c->state->is_known)
+	if (!d->side_files.has_later_quorum_state)
 		return;
-	check_any_voter(c);
-	check_release(c);
+	finding_set(
+		&why, KMETA_WRONG_RELEASE,
+		"this quorum-state needs Kafka 3.9 or later: \"QuorumStateData: unable to locate field\"");
+	why.file = d->dir.path;
+	start_stops_add(&d->stops, (struct servers)BOTH_ROLES(RELEASES_UNTIL(KAFKA_3_8)), &why);
+}
+
+/* ---- the part of the log that Kafka keeps: its LogLoader ---- */
+
+/* Zeros at the end of the last segment hide no record. -1: Kafka deletes nothing. */
+static int64_t find_cut(const struct check_directory *d)
+{
+	for (size_t i = 0; i < d->segments; i++)
+		if (d->files[i].cut_offset >= 0 && (d->files[i].damaged || i + 1 < d->segments))
+			return d->files[i].cut_offset;
+	return -1;
+}
+
+static struct kmeta_range replayed_offsets(const struct check_directory *d)
+{
+	const struct logdir_file *newest = loaded_checkpoint(d);
+	const struct check_epochs *epochs = &d->epochs;
+	const int64_t cut = d->start.cut_offset;
+	struct kmeta_range offsets = { check_directory_base(d), cut < 0 ? INT64_MAX : cut - 1 };
+
+	/* Kafka drops a log that is older than its checkpoint. */
+	if (newest && epochs->count && newest->epoch > epochs->at[epochs->count - 1].epoch)
+		offsets.last = -1;
+	return offsets;
+}
+
+/* What Kafka does here depends on where the entries of its index fall (OffsetIndex.append()). */
+static void doubt_order(struct check_directory *d)
+{
+	const int64_t cut = d->start.cut_offset;
+
+	for (size_t i = 0; i < d->segments; i++)
+		if (d->files[i].back_offset >= 0 && (cut < 0 || d->files[i].back_offset <= cut))
+			start_stops_doubt(
+				&d->stops, d->files[i].path, d->files[i].back_offset,
+				"offsets go back in a segment, and Kafka may end, refuse all changes or delete the segment");
+}
+
+/* kmeta reads files that were compressed as a whole, and Kafka does not see them. */
+static void doubt_compressed(struct check_directory *d)
+{
+	for (size_t i = 0; i < d->count; i++)
+		if (fnmatch(i < d->segments ? "*.log" : "*.checkpoint", d->files[i].path, 0) != 0)
+			start_stops_doubt(&d->stops, d->files[i].path, -1,
+			                  "it does not see compressed files: unpack them first");
+}
+
+/* ---- the replay ---- */
+
+static enum kmeta_status replay_as_server(struct check_directory *d, struct start_replay *replay,
+                                          struct kmeta_dialect *dialect)
+{
+	const struct logdir_file *newest = loaded_checkpoint(d);
+	struct quorum_check nothing = { 0 };
+
+	if (newest && start_replay_checkpoint(replay, newest->path, dialect) != KMETA_OK)
+		return KMETA_FAILED;
+	if (newest && !replay->image->moment.level && replay->image->counts[KMETA_FEATURE])
+		start_stops_doubt(&d->stops, newest->path, -1,
+		                  "the checkpoint has features, but no metadata.version");
+	if (start_replay_log(replay, &d->dir.segments, replayed_offsets(d), dialect) != KMETA_OK)
+		return KMETA_FAILED;
+	/* The first active controller writes these records (ActivationRecordsGenerator). */
+	if (d->bootstrap && start_replay_is_new(replay) &&
+	    start_replay_checkpoint(replay, d->bootstrap, dialect) != KMETA_OK)
+		return KMETA_FAILED;
+	if (d->stops.doubt.code != KMETA_SOUND || !servers_releases(d->stops.unstable))
+		return KMETA_OK;
+	if (!d->quorum.is_known &&
+	    !quorum_check_end(&nothing, replay->image, d->identity.says.node, &d->quorum))
+		return KMETA_FAILED;
+	return start_replay_end(replay, d->dir.path, &d->state);
+}
+
+static enum kmeta_status load_start_state(struct check_directory *d)
+{
+	struct kmeta_image *image;
+	struct start_replay replay;
+	struct kmeta_dialect dialect;
+	enum kmeta_status status;
+
+	/* The checks of the files report a wrong dialect. */
+	if (d->state.is_known || !kmeta_dialect_init(&dialect, d->wishes->dialect))
+		return KMETA_OK;
+	image = kmeta_image_new();
+	if (!image)
+		return KMETA_FAILED;
+	start_replay_begin(&replay, image, &d->stops);
+	status = replay_as_server(d, &replay, &dialect);
+	start_replay_release(&replay);
+	kmeta_image_free(image);
+	return status;
+}
+
+enum kmeta_status start_check(struct check_directory *d)
+{
+	d->start.cut_offset = find_cut(d);
+	d->start.missing_offset = d->companions.was_longer ? d->companions.end_offset : -1;
+	d->start.is_new = !d->epochs.count && !d->damaged && !check_directory_base(d) &&
+	                  !d->companions.was_longer;
+	if (d->wishes->start_alone) {
+		take_all_stops(d);
+		keep_start_alone(d);
+	}
+	check_properties_exist(d);
+	if (d->parent)
+		check_folders(d);
+	check_disk(d->dir.path, d->parent, &d->findings);
+	check_log_start(d);
+	check_static_voters(d);
+	take_all_stops(d);
+	if (load_start_state(d) != KMETA_OK)
+		return KMETA_FAILED;
+	if (d->state.is_known) {
+		check_only_voter(d);
+		check_any_voter(d);
+		take_stops(d, &d->findings);
+	}
+	check_quorum_state_version(d);
+	doubt_order(d);
+	doubt_compressed(d);
+	return d->stops.reasons.failed ? KMETA_FAILED : KMETA_OK;
 }

@@ -4,6 +4,9 @@
 
 #include "base/finding.h"
 #include "check/left_behind.h"
+#include "record/decode.h"
+#include "record/kind.h"
+#include "record/releases.h"
 #include "state/rejoin.h"
 
 enum { NAMED = 10 }; /* list so many entities, and count the others */
@@ -12,6 +15,7 @@ struct comparison {
 	const struct checkpoint_comparison *c;
 	const struct kmeta_image *image; /* the checkpoint's */
 	int64_t differences, left;       /* entities that differ; settings left behind by Kafka */
+	int64_t dropped;                 /* settings that Kafka dropped */
 	struct left_behind left_behind;
 	struct kmeta_buffer path;
 	bool failed; /* out of memory */
@@ -36,12 +40,29 @@ static void add_difference(struct comparison *w, const struct kmeta_entity *enti
 	add_compared_entity(w, KMETA_CHECKPOINT_DIFFERS, w->differences++, entity, about);
 }
 
+bool setting_may_be_dropped(const struct kmeta_image *image, const struct kmeta_entity *entity)
+{
+	const release_set dropping = RELEASES_FROM(KAFKA_4_2) &
+	                             releases_of_level(kmeta_image_moment(image).level).unstable;
+	int64_t resource;
+
+	if (entity->kind != KMETA_CONFIG)
+		return false;
+	resource = fields_must_have(entity->fields, "resourceType")->value.integer;
+	return resource != RESOURCE_BROKER &&
+	       dropping & ~releases_of_setting(
+				  resource, fields_must_have(entity->fields, "name")->value.bytes);
+}
+
 static bool see_checkpoint_difference(void *context, const struct kmeta_change *change)
 {
 	struct comparison *w = context;
 
 	if (!change->before && left_behind_may_be(change->after))
 		w->failed |= !left_behind_add(&w->left_behind, w->image, change->after);
+	else if (!change->after && setting_may_be_dropped(w->image, change->before))
+		add_compared_entity(w, KMETA_SETTING_DROPPED, w->dropped++, change->before,
+		                    "Kafka dropped it, since its release has no such setting");
 	else
 		add_difference(w, change->after ? change->after : change->before,
 		               !change->before  ? "only in the checkpoint"

@@ -18,4 +18,7 @@ struct checkpoint_comparison {
 
 void compare_checkpoint(const struct checkpoint_comparison *c);
 
+/* True for a setting that some release drops when it replays this state (KAFKA-19851). */
+bool setting_may_be_dropped(const struct kmeta_image *image, const struct kmeta_entity *entity);
+
 #endif

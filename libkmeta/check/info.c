@@ -17,9 +17,17 @@
 #include "log/logdir.h"
 #include "print/scalar.h"
 #include "record/batch.h"
+#include "record/decode.h"
 #include "state/image.h"
+#include "state/local_voters.h"
 
 static const char *const own_names[] = { "__cluster_metadata-0", "@metadata-0" };
+
+/* An overview with what the public struct has no room for. */
+struct whole_info {
+	struct kmeta_info info;
+	struct kmeta_buffer nodes[KMETA_NODE_FACT_COUNT]; /* ids as int32_t, sorted */
+};
 
 /* The state of kmeta_info_read(). */
 struct reader {
@@ -212,11 +220,17 @@ static enum kmeta_status measure(struct reader *r, struct kmeta_source *source)
 	struct kmeta_info *info = r->info;
 	struct kmeta_batch batch;
 	size_t capacity = 0;
+	bool has_zeros = false;
 	enum kmeta_status status;
 
 	while ((status = kmeta_source_next(source, &batch, r->why)) != KMETA_END) {
 		if (status == KMETA_FAILED)
 			return status;
+		if (has_zeros) {
+			note_damage(r, true, "a segment before the last one ends in zeros");
+			return KMETA_OK;
+		}
+		has_zeros = status == KMETA_DAMAGED && r->why->code == KMETA_ZERO_TAIL;
 		if (status == KMETA_DAMAGED && kmeta_code_severity(r->why->code) != KMETA_ERROR)
 			continue;
 		if (status == KMETA_DAMAGED && r->why->code == KMETA_UNREADABLE)
@@ -364,6 +378,56 @@ static enum kmeta_status take_migration_state(struct reader *r, const struct kme
 	return status == KMETA_FAILED ? status : KMETA_OK;
 }
 
+static enum kmeta_status take_node_ids(struct reader *r, const struct kmeta_image *image,
+                                       enum kmeta_entity_kind kind, const char *field,
+                                       struct kmeta_buffer *ids)
+{
+	struct kmeta_walk *walk = NULL;
+	struct kmeta_entity node;
+	enum kmeta_status status =
+		kmeta_walk_open_kind(&walk, image, kind, NULL, KMETA_WALK_NEWEST, r->why);
+
+	while (status == KMETA_OK && (status = kmeta_walk_next(walk, &node, r->why)) == KMETA_OK) {
+		const int32_t id = (int32_t)fields_must_have(node.fields, field)->value.integer;
+
+		buffer_add(ids, &id, sizeof(id));
+	}
+	kmeta_walk_close(walk);
+	return status == KMETA_END ? KMETA_OK : status;
+}
+
+static void take_local_voter(void *ids, const struct voter_address *voter)
+{
+	buffer_add(ids, &voter->id, sizeof(voter->id));
+}
+
+static enum kmeta_status take_node_facts(struct reader *r, const struct kmeta_image *image)
+{
+	struct kmeta_buffer *nodes = ((struct whole_info *)r->info)->nodes;
+
+	if (take_node_ids(r, image, KMETA_BROKER, "brokerId", &nodes[KMETA_NODE_BROKER]) !=
+	            KMETA_OK ||
+	    take_node_ids(r, image, KMETA_CONTROLLER, "controllerId",
+	                  &nodes[KMETA_NODE_CONTROLLER]) != KMETA_OK ||
+	    local_voters_find(image, take_local_voter, &nodes[KMETA_NODE_UNREACHABLE], r->why) !=
+	            KMETA_OK)
+		return KMETA_FAILED;
+	for (int fact = 0; fact < KMETA_NODE_FACT_COUNT; fact++) {
+		if (nodes[fact].failed)
+			return finding_memory(r->why);
+		numbers_sort(nodes[fact].at, nodes[fact].size / sizeof(int32_t));
+	}
+	return KMETA_OK;
+}
+
+bool kmeta_info_node_is(const struct kmeta_info *info, int32_t node_id, enum kmeta_node_fact fact)
+{
+	const struct kmeta_buffer *nodes = ((const struct whole_info *)info)->nodes;
+
+	return fact < KMETA_NODE_FACT_COUNT &&
+	       numbers_have(nodes[fact].at, nodes[fact].size / sizeof(int32_t), node_id);
+}
+
 static enum kmeta_status take_state(struct reader *r, const struct kmeta_image *image)
 {
 	struct kmeta_info *info = r->info;
@@ -389,6 +453,8 @@ static enum kmeta_status take_state(struct reader *r, const struct kmeta_image *
 	status = take_log_voters(r, image);
 	if (status == KMETA_OK)
 		status = take_elected_voters(r, image);
+	if (status == KMETA_OK)
+		status = take_node_facts(r, image);
 	return status == KMETA_OK ? take_migration_state(r, image) : status;
 }
 
@@ -476,6 +542,29 @@ static bool belongs_to_log_directory(struct kmeta_info *info, const char *name)
 		return false;
 	info->partition_directories++;
 	return true;
+}
+
+bool info_has_partitions(const char *directory)
+{
+	DIR *stream = opendir(directory);
+	const struct dirent *entry;
+	struct info_name parts;
+	bool has = false;
+
+	if (!stream)
+		return false;
+	while (!has && (entry = readdir(stream)) != NULL)
+		has = !is_among(entry->d_name, own_names, COUNT_OF(own_names)) &&
+		      info_take_name(&parts, entry->d_name);
+	closedir(stream);
+	return has;
+}
+
+bool info_awaits_log(const char *directory)
+{
+	/* Kafka creates the metadata directory before it writes the first record. */
+	return exists_in(directory, own_names[0]) || exists_in(directory, own_names[1]) ||
+	       !info_has_partitions(directory);
 }
 
 static void add_other(struct kmeta_info *info, const char *name)
@@ -599,15 +688,10 @@ static enum kmeta_status read_without_metadata(struct reader *r)
 		return KMETA_OK;
 	}
 	read_properties(r);
-	info->kind = KMETA_INFO_PARTITIONS;
+	info->kind = info_awaits_log(info->address) ? KMETA_INFO_FORMATTED : KMETA_INFO_PARTITIONS;
 	list_others(info, info->address, false);
-	/* Kafka creates the metadata directory before it writes the first record. */
-	if (exists_in(info->address, own_names[0]) || exists_in(info->address, own_names[1]))
-		info->kind = KMETA_INFO_FORMATTED;
-	if (exists_in(info->address, "bootstrap.checkpoint")) {
-		info->kind = KMETA_INFO_FORMATTED;
+	if (info->kind == KMETA_INFO_FORMATTED && exists_in(info->address, "bootstrap.checkpoint"))
 		status = read_state(r, r->bootstrap);
-	}
 	return status;
 }
 
@@ -659,7 +743,7 @@ enum kmeta_status kmeta_info_read(struct kmeta_info **info, const char *address,
                                   const struct kmeta_info_options *options,
                                   struct kmeta_finding *why)
 {
-	struct kmeta_info *i = calloc(1, sizeof(*i));
+	struct kmeta_info *i = calloc(1, sizeof(struct whole_info));
 	struct reader r = { .info = i, .sound_end = -1, .why = why };
 	struct stat st;
 	enum kmeta_status status = options_take(&r.options, sizeof(r.options), options, why);
@@ -704,6 +788,8 @@ void kmeta_info_free(struct kmeta_info *info)
 	free(info->elected_voters.at);
 	kmeta_buffer_release(&info->others);
 	kmeta_buffer_release(&info->unread);
+	for (int fact = 0; fact < KMETA_NODE_FACT_COUNT; fact++)
+		kmeta_buffer_release(&((struct whole_info *)info)->nodes[fact]);
 	free(info);
 }
 

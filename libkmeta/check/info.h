@@ -18,6 +18,12 @@ struct info_name {
  */
 bool info_take_name(struct info_name *parts, const char *name);
 
+/* True if a log directory has the directory of a topic's partition. */
+bool info_has_partitions(const char *directory);
+
+/* True if a log directory without a metadata log is meant to get one, and not just for partitions. */
+bool info_awaits_log(const char *directory);
+
 /* Replaces control characters by '?'. */
 void info_tame(char *text);
 

@@ -8,6 +8,7 @@
 #include "base/finding.h"
 #include "base/options.h"
 #include "base/table.h"
+#include "check/record_needs.h"
 #include "check/stat_times.h"
 #include "kmeta/check.h"
 #include "log/logdir.h"
@@ -41,14 +42,15 @@ struct controller {
 struct counter {
 	struct kmeta_stat_options options;
 	struct kmeta_stats *stats;
-	struct kmeta_dialect dialect, any;
+	struct kmeta_dialect dialect;
 	const struct kmeta_fields *fields; /* of the current record */
 	struct kmeta_fields trial;
-	const struct kmeta_schema *only_layout; /* of the last record; NULL: several */
 	struct table topics, brokers, controllers;
 	bool is_directory;
 	struct kmeta_seam seam;
-	int64_t least_level, most_level; /* of metadata.version in a replay; 0: not set */
+	struct release_support releases; /* that support the records from "replayed" on */
+	int64_t replayed;                /* the end offset of the newest checkpoint */
+	bool has_level;                  /* these set a metadata.version */
 	uint64_t seed;
 	struct stat_times times;
 	size_t types_capacity;
@@ -57,40 +59,34 @@ struct counter {
 
 /* ---- types ---- */
 
-static void note_level(struct kmeta_stats *stats, const struct kmeta_schema *schema)
+static void note_level(struct counter *c, const struct kmeta_schema *schema)
 {
 	const int64_t level = schema->control ? 0 : record_level(schema->type, schema->version);
 
-	if (level > stats->lowest_level)
-		stats->lowest_level = level;
+	if (level <= c->stats->lowest_level)
+		return;
+	c->stats->lowest_level = level;
+	/* The part of a log that does not set the level shows it by its records. */
+	if (!c->has_level)
+		c->releases.unstable &= RELEASES_FROM(dialect_release_of_level(level));
 }
 
-/* Narrows the releases that can read the log to those with a layout for this record. */
-static void note_release(struct counter *c, const struct kmeta_record *record,
-                         const struct kmeta_schema *schema)
+static void keep_supporting(struct counter *c, struct release_support support)
 {
-	const struct kmeta_schema *candidates[DIALECT_CANDIDATES];
-	size_t lowest = schema->first_release, highest = schema->last_release, count;
-	struct kmeta_finding ignored; /* the result is enough */
+	c->releases.unstable &= support.unstable;
+	c->releases.stable &= support.stable;
+}
 
-	/* The fast path for consecutive records of the same type. */
-	if (schema == c->only_layout)
-		return;
-	count = dialect_candidates(&c->any, record, candidates);
-	c->only_layout = count == 1 ? schema : NULL;
-	for (size_t i = 0; i < count; i++) {
-		const struct kmeta_schema *s = candidates[i];
+/* Keeps the releases that can replay a record. False: out of memory. */
+static bool note_release(struct counter *c, const struct ahead_record *r)
+{
+	struct feature_level feature;
 
-		if ((s->first_release >= lowest && s->last_release <= highest) ||
-		    decode_as(s, record, &c->trial, &ignored) != KMETA_OK)
-			continue;
-		lowest = s->first_release < lowest ? s->first_release : lowest;
-		highest = s->last_release > highest ? s->last_release : highest;
+	if (record_sets_feature(r->fields, &feature)) {
+		keep_supporting(c, releases_of_feature(feature.name, feature.level));
+		c->has_level |= bytes_are(feature.name, "metadata.version");
 	}
-	if (lowest > c->stats->lowest_release)
-		c->stats->lowest_release = lowest;
-	if (highest < c->stats->highest_release)
-		c->stats->highest_release = highest;
+	return record_keep_readers(&c->releases.unstable, r, &c->trial);
 }
 
 static bool count_type(struct counter *c, const struct kmeta_schema *schema, int64_t bytes)
@@ -112,7 +108,7 @@ static bool count_type(struct counter *c, const struct kmeta_schema *schema, int
 		stats->types[i] = (struct kmeta_type_count){ .schema = schema };
 		stats->types_count++;
 		if (schema)
-			note_level(stats, schema);
+			note_level(c, schema);
 	}
 	stats->types[i].count.records++;
 	stats->types[i].count.bytes += bytes;
@@ -275,22 +271,6 @@ static bool note_controller(struct counter *c, const struct kmeta_record *record
 
 /* ---- records and batches ---- */
 
-/* Ignores records that the newest checkpoint contains, since a node does not replay them. */
-static void note_set_level(struct counter *c, int64_t offset, int64_t level)
-{
-	const struct kmeta_stats *stats = c->stats;
-	const int64_t replayed =
-		stats->checkpoints_count
-			? stats->checkpoints[stats->checkpoints_count - 1].end_offset
-			: 0;
-
-	if (!c->least_level || offset < replayed || level < c->least_level)
-		c->least_level = level;
-	if (offset < replayed || level > c->most_level)
-		c->most_level = level;
-	c->stats->metadata_version = level;
-}
-
 static void note_state(struct counter *c, const struct kmeta_record *record,
                        const struct kmeta_fields *fields)
 {
@@ -309,7 +289,7 @@ static void note_state(struct counter *c, const struct kmeta_record *record,
 		field = kmeta_fields_find(fields, "name");
 		if (bytes_are(field->value.bytes, "metadata.version")) {
 			field = kmeta_fields_find(fields, "featureLevel");
-			note_set_level(c, record->offset, field ? field->value.integer : 0);
+			stats->metadata_version = field ? field->value.integer : 0;
 		}
 		break;
 	case KMETA_ZK_MIGRATION_STATE_RECORD:
@@ -330,7 +310,6 @@ static bool count_partition_record(struct counter *c, const struct kmeta_record 
 	const int32_t leader = partition->state.leader;
 	struct broker *broker = leader < 0 ? NULL : counter_of_broker(c, leader);
 
-	note_release(c, record, partition->schema);
 	if (broker)
 		broker->count.leaderships++;
 	return (broker || leader < 0) && count_topic_record(c, partition->topic_id, record) &&
@@ -345,6 +324,8 @@ static bool count_record(struct counter *c, const struct ahead_record *r)
 	const int64_t size = (int64_t)record->value.size;
 
 	c->stats->records++;
+	if (record->offset >= c->replayed && !note_release(c, r))
+		return false;
 	if (r->partition)
 		return count_partition_record(c, record, r->partition);
 	c->fields = fields;
@@ -354,7 +335,6 @@ static bool count_record(struct counter *c, const struct ahead_record *r)
 			c->options.report(c->options.context, r->fault);
 		return count_type(c, NULL, size);
 	}
-	note_release(c, record, fields->schema);
 	if (record->control)
 		c->stats->leader_changes += !strcmp(fields->schema->name, "LEADER_CHANGE");
 	else
@@ -552,6 +532,50 @@ static bool list_brokers(struct counter *c)
 	return true;
 }
 
+/*
+ * Kafka writes the features before the partitions, so the beginning of a checkpoint is
+ * enough. kmeta_verify() reports a checkpoint that cannot be read. False: out of memory.
+ */
+static bool note_checkpoint(struct counter *c, const struct logdir_file *checkpoint)
+{
+	const struct kmeta_source_options plain = { .size = sizeof(plain), .regular = true };
+	const struct ahead_options reading = { .scans = true, .alone = true };
+	struct kmeta_dialect dialect = c->dialect;
+	struct kmeta_source *source = NULL;
+	struct kmeta_finding why = { .code = KMETA_SOUND };
+	struct kmeta_batch batch;
+	struct ahead_record r;
+	struct ahead *reader;
+	bool has_memory, has_partitions = false;
+
+	if (kmeta_source_open(&source, checkpoint->path, &plain, &why) != KMETA_OK)
+		return why.code != KMETA_OUT_OF_MEMORY;
+	reader = ahead_open(source, &dialect, &reading);
+	has_memory = reader;
+	while (has_memory && !has_partitions && ahead_batch(reader, &batch, &why) == KMETA_OK)
+		while (has_memory && ahead_record(reader, &r, &why) == KMETA_OK) {
+			has_memory = note_release(c, &r);
+			has_partitions |= record_is_about_partition(r.record);
+		}
+	if (why.code == KMETA_SOUND)
+		c->replayed = checkpoint->offset;
+	ahead_close(reader);
+	kmeta_source_close(source);
+	return has_memory && why.code != KMETA_OUT_OF_MEMORY;
+}
+
+/* Does so for the newest checkpoint that is known to be before the end of the count. */
+static bool note_newest_checkpoint(struct counter *c, const struct logdir_files *checkpoints)
+{
+	const struct kmeta_point until = c->options.until;
+
+	for (size_t i = checkpoints->count; i-- > 0;)
+		if (until.kind == KMETA_POINT_END ||
+		    (until.kind == KMETA_POINT_OFFSET && checkpoints->at[i].offset <= until.value))
+			return note_checkpoint(c, &checkpoints->at[i]);
+	return true;
+}
+
 static enum kmeta_status list_checkpoints(struct counter *c, const char *path,
                                           struct kmeta_finding *why)
 {
@@ -575,8 +599,10 @@ static enum kmeta_status list_checkpoints(struct counter *c, const char *path,
 			dir.checkpoints.at[i].offset, dir.checkpoints.at[i].epoch,
 			stat(dir.checkpoints.at[i].path, &st) == 0 ? st.st_size : 0
 		};
+	if (!stats->checkpoints || !note_newest_checkpoint(c, &dir.checkpoints))
+		status = finding_memory(why);
 	logdir_release(&dir);
-	return stats->checkpoints ? KMETA_OK : finding_memory(why);
+	return status;
 }
 
 void kmeta_topic_text(struct kmeta_buffer *out, const struct kmeta_topic_count *topic)
@@ -639,49 +665,30 @@ void kmeta_stats_free(struct kmeta_stats *stats)
 	free(stats);
 }
 
-static bool accepts_levels(const struct counter *c, size_t release)
-{
-	return (!c->least_level || dialect_accepts_level(release, c->least_level)) &&
-	       (!c->most_level || dialect_accepts_level(release, c->most_level));
-}
-
-/*
- * True if a log begins without a metadata.version. Kafka 3 assumes level 1, Kafka 4 throws an
- * exception.
- */
+/* True if a whole log has no metadata.version. */
 static bool is_without_level(const struct counter *c)
 {
-	const struct kmeta_stats *stats = c->stats;
-
-	return c->is_directory && !stats->checkpoints_count && !stats->first_offset &&
-	       !stats->metadata_version;
+	return c->is_directory && !c->has_level && (c->replayed || !c->stats->first_offset);
 }
 
-/* Excludes releases that do not support each metadata.version in the log. */
-static void narrow_releases(struct counter *c)
+static void name_releases(struct counter *c)
 {
-	struct kmeta_stats *stats = c->stats;
-	size_t lowest, highest, release;
+	release_set stable;
+	struct release_range range;
 
 	if (is_without_level(c))
-		c->least_level = 1;
-	/* A release may have levels of the next one, but does not start on them by default. */
-	release = dialect_release_of_level(
-		c->most_level > stats->lowest_level ? c->most_level : stats->lowest_level);
-	lowest = release > stats->lowest_release ? release : stats->lowest_release;
-	highest = stats->highest_release;
-	while (lowest <= highest && !accepts_levels(c, lowest))
-		lowest++;
-	while (highest > lowest && !accepts_levels(c, highest))
-		highest--;
-	stats->lowest_release = lowest;
-	stats->highest_release = highest;
+		keep_supporting(c, releases_of_level(0));
+	stable = c->releases.stable & c->releases.unstable;
+	range = releases_range(stable ? stable : c->releases.unstable);
+	c->stats->needs_unstable = !stable && c->releases.unstable;
+	c->stats->lowest_release = range.last < 0 ? KAFKA_RELEASES : (size_t)range.first;
+	c->stats->highest_release = range.last < 0 ? KAFKA_NEWEST : (size_t)range.last;
 }
 
 enum kmeta_status kmeta_stat(struct kmeta_stats **stats, const char *path,
                              const struct kmeta_stat_options *options, struct kmeta_finding *why)
 {
-	struct counter c = { .why = why };
+	struct counter c = { .releases = { RELEASES_ALL, RELEASES_ALL }, .why = why };
 	const struct kmeta_source_options window = { .size = sizeof(window),
 		                                     .until = &c.options.until };
 	const struct ahead_options reading = { .scans = true };
@@ -695,8 +702,7 @@ enum kmeta_status kmeta_stat(struct kmeta_stats **stats, const char *path,
 	if (!c.stats)
 		return finding_memory(why);
 	c.seed = (uint64_t)(uintptr_t)c.stats;
-	*c.stats = (struct kmeta_stats){ .highest_release = schema_releases_count - 1,
-		                         .first_offset = -1,
+	*c.stats = (struct kmeta_stats){ .first_offset = -1,
 		                         .last_offset = -1,
 		                         .first_time = -1,
 		                         .last_time = -1,
@@ -706,7 +712,7 @@ enum kmeta_status kmeta_stat(struct kmeta_stats **stats, const char *path,
 		                         .migration_state = -1,
 		                         .migration_offset = -1,
 		                         .migration_time = -1 };
-	if (!kmeta_dialect_init(&c.any, NULL) || !kmeta_dialect_init(&c.dialect, c.options.dialect))
+	if (!kmeta_dialect_init(&c.dialect, c.options.dialect))
 		status = finding_set(why, KMETA_BAD_ARGUMENT, "no release '%s' is known",
 		                     c.options.dialect);
 	else
@@ -721,7 +727,7 @@ enum kmeta_status kmeta_stat(struct kmeta_stats **stats, const char *path,
 		status = finding_memory(why);
 	if (status == KMETA_OK) {
 		stat_tell_times(&c.times, c.stats);
-		narrow_releases(&c);
+		name_releases(&c);
 		if (c.stats->types_count)
 			qsort(c.stats->types, c.stats->types_count, sizeof(*c.stats->types),
 			      by_type_bytes);

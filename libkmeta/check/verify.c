@@ -9,6 +9,7 @@
 #include "base/options.h"
 #include "check/check_directory.h"
 #include "check/check_nodes.h"
+#include "check/check_start.h"
 
 /* TRIES: how often to check a directory again if Kafka deletes files meanwhile. */
 enum { FINDINGS_LIMIT = 10000, TRIES = 8 };
@@ -25,8 +26,8 @@ struct verifier {
 	bool stopped; /* "report" returned false */
 	struct node *nodes;
 	size_t nodes_count;
-	int first_release, last_release; /* by number */
-	struct kmeta_buffer voters;      /* the voters in the configuration, sorted */
+	release_set releases;       /* that start from all directories so far */
+	struct kmeta_buffer voters; /* the voters in the configuration, sorted */
 	pthread_mutex_t lock;
 	int64_t bytes, bytes_total; /* progress so far, and in all */
 };
@@ -46,6 +47,11 @@ const char *kmeta_check_name(size_t number)
 #undef NAME
 
 	return number < KMETA_CHECK_COUNT ? names[number] : NULL;
+}
+
+const char *kmeta_start_release(size_t number)
+{
+	return number < KAFKA_RELEASES ? release_series(KAFKA_PRODUCTION + (int)number) : NULL;
 }
 
 /* ---- progress ---- */
@@ -149,19 +155,13 @@ static void tell_one(struct verifier *v, const char *address, const struct kmeta
 	findings_release(&findings);
 }
 
-/* Reduces the releases to those that start on all directories so far. */
-static void add_releases(struct verifier *v, const struct check_directory *p)
+static void report_start(struct verifier *v, const struct check_directory *p)
 {
-	const bool first = !v->totals->judged;
-
-	if (!check_directory_is_judged(p))
-		return;
 	v->totals->judged++;
-	v->totals->unknown_states += !p->state.is_known;
-	if (first || p->first_release > v->first_release)
-		v->first_release = p->first_release;
-	if (first || p->last_release < v->last_release)
-		v->last_release = p->last_release;
+	v->totals->unknown_states += p->start.doubt != NULL;
+	v->releases &= start_releases(p);
+	if (v->options.judged)
+		v->options.judged(v->report_context, &p->start);
 }
 
 static void tell_place(struct verifier *v, const char *address, const struct check_directory *p)
@@ -173,7 +173,8 @@ static void tell_place(struct verifier *v, const char *address, const struct che
 			add_totals(v, &p->files[i]);
 	}
 	report_findings(v, address, &p->findings);
-	add_releases(v, p);
+	if (p->start.address)
+		report_start(v, p);
 }
 
 /* ---- addresses ---- */
@@ -205,6 +206,12 @@ static enum kmeta_status check_address(struct verifier *v, struct check_director
 		if (!check_directory_is_stale(p) || tries == TRIES)
 			break;
 		check_directory_release(p);
+	}
+	if (check_directory_is_judged(p)) {
+		if (start_check(p) == KMETA_OK)
+			start_answer(p, address);
+		else
+			status = KMETA_FAILED;
 	}
 	tell_place(v, address, p);
 	if (status != KMETA_OK)
@@ -247,6 +254,8 @@ static enum kmeta_status take_wishes(struct verifier *v, struct kmeta_finding *w
 {
 	const struct kmeta_verify_options *own = &v->options;
 	const bool start_alone = own->checks == KMETA_CHECK_START;
+	const int release = own->release ? release_find(own->release) : -1;
+	const release_set releases = release < 0 ? RELEASES_ALL : RELEASE_ONLY(release);
 
 	buffer_add(&v->voters, own->static_voters, own->static_voters_count * sizeof(int32_t));
 	if (!v->nodes || v->voters.failed)
@@ -256,7 +265,10 @@ static enum kmeta_status take_wishes(struct verifier *v, struct kmeta_finding *w
 		.checks = !own->checks || start_alone ? KMETA_CHECK_ALL : own->checks,
 		.start_alone = start_alone,
 		.jobs = own->jobs,
-		.release = own->release ? release_find(own->release) : -1,
+		.releases = releases,
+		.servers = { own->roles == 1u << KMETA_AS_BROKER ? 0 : releases,
+		             own->roles == 1u << KMETA_AS_CONTROLLER ? 0 : releases },
+		.unstable = own->unstable,
 		.static_voters = kmeta_buffer_bytes(&v->voters),
 		.checksum_only = own->checksum_only,
 		.dialect = own->dialect,
@@ -264,7 +276,7 @@ static enum kmeta_status take_wishes(struct verifier *v, struct kmeta_finding *w
 		.progress = own->progress ? add_progress : NULL,
 		.context = v,
 	};
-	if (own->release && v->wishes.release < 0)
+	if (own->release && release < KAFKA_PRODUCTION)
 		return finding_set(why, KMETA_BAD_ARGUMENT, "no release '%s' is known",
 		                   own->release);
 	return KMETA_OK;
@@ -282,9 +294,9 @@ static void verify_all(struct verifier *v, const char *const *addresses, size_t 
 	    check_nodes(v->nodes, v->nodes_count, v->wishes.dialect, report_findings, v, &why) !=
 	            KMETA_OK)
 		verify_fail(v, why.file, &why);
-	if (v->totals->judged && v->first_release <= v->last_release) {
-		v->totals->first_release = release_at((size_t)v->first_release)->name;
-		v->totals->last_release = release_at((size_t)v->last_release)->name;
+	if (v->totals->judged) {
+		v->totals->first_release = release_series(releases_range(v->releases).first);
+		v->totals->last_release = release_series(releases_range(v->releases).last);
 	}
 	pthread_mutex_destroy(&v->lock);
 }
@@ -297,6 +309,7 @@ enum kmeta_status kmeta_verify(const char *const *addresses, size_t count,
 	struct verifier v = { .report = report,
 		              .report_context = context,
 		              .totals = totals,
+		              .releases = RELEASES_ALL,
 		              .why = why,
 		              .nodes = calloc(count + 1, sizeof(*v.nodes)) };
 	enum kmeta_status status = options_take(&v.options, sizeof(v.options), options, why);

@@ -90,7 +90,7 @@ enum kmeta_status {
  * severity belongs to the code and not to the place: kmeta_code_severity() gives it.
  *
  * - KMETA_NOTE: worth knowing, but no fault, such as a check that was not made.
- * - KMETA_WARNING: something is unusual, but Kafka accepts it.
+ * - KMETA_WARNING: no data is lost, but something is unusual, or stops only some servers.
  * - KMETA_ERROR: data is wrong or missing, or Kafka would stop here.
  */
 enum kmeta_severity { KMETA_NOTE, KMETA_WARNING, KMETA_ERROR };
@@ -188,7 +188,8 @@ enum kmeta_severity { KMETA_NOTE, KMETA_WARNING, KMETA_ERROR };
 	  "the file ends in zeros, as after a power cut or preallocation", \
 	  "File systems leave zeros after a power cut, and Kafka preallocates files. No record is lost " \
 	  "unless a batch was there before.", \
-	  "Nothing, if a power cut or a crash explains it; Kafka cuts the zeros when it starts.") \
+	  "In the newest segment: nothing, Kafka cuts the zeros when it starts. In an older one, copy " \
+	  "the directory first: Kafka deletes all later segments.") \
 	X(BAD_LENGTH, ERROR, "bad-length", \
 	  "a batch length is below the header's size or above the limit", \
 	  "The length field is damaged, or these bytes are not a batch at all. The reader looks for " \
@@ -283,30 +284,30 @@ enum kmeta_severity { KMETA_NOTE, KMETA_WARNING, KMETA_ERROR };
 	/* ---- meaning of records: Kafka's image throws on errors, only its controller objects to warnings ---- */ \
 	X(UNKNOWN_TOPIC, ERROR, "unknown-topic", \
 	  "a record names a topic that does not exist", \
-	  "The topic's record is missing, or it was removed before. Kafka stops with an exception.", \
+	  "The topic's record is missing, or it was removed before. A controller ends with an exception.", \
 	  "Do not start Kafka on it: loading ends here. Take the log of another node, or a checkpoint " \
 	  "from before.") \
 	X(UNKNOWN_PARTITION, ERROR, "unknown-partition", \
 	  "a record changes a partition that does not exist", \
-	  "A PARTITION_CHANGE_RECORD without an earlier PARTITION_RECORD. Kafka stops with an " \
+	  "A PARTITION_CHANGE_RECORD without an earlier PARTITION_RECORD. A controller ends with an " \
 	  "exception.", \
 	  "Do not start Kafka on it: loading ends here. Take the log of another node, or a checkpoint " \
 	  "from before.") \
 	X(UNKNOWN_BROKER, ERROR, "unknown-broker", \
 	  "a record changes a broker that is not registered", \
-	  "The broker's registration is missing, or it was unregistered before. Kafka stops with an " \
+	  "The broker's registration is missing, or it was unregistered before. A controller ends with an " \
 	  "exception.", \
 	  "Do not start Kafka on it: loading ends here. Take the log of another node, or a checkpoint " \
 	  "from before.") \
 	X(STALE_EPOCH, ERROR, "stale-broker-epoch", \
 	  "a record has another broker epoch than the registration", \
-	  "The change was meant for an earlier registration of the broker. Kafka stops with an " \
+	  "The change was meant for an earlier registration of the broker. A controller ends with an " \
 	  "exception.", \
 	  "Do not start Kafka on it: loading ends here. Take the log of another node, or a checkpoint " \
 	  "from before.") \
 	X(UNKNOWN_ACL, ERROR, "unknown-acl", \
 	  "a record removes an ACL that does not exist", \
-	  "The ACL was removed before, or its record is missing. Kafka stops with an exception.", \
+	  "The ACL was removed before, or its record is missing. A controller ends with an exception.", \
 	  "Do not start Kafka on it: loading ends here. Take the log of another node, or a checkpoint " \
 	  "from before.") \
 	X(BAD_VALUE, ERROR, "bad-value", \
@@ -328,15 +329,15 @@ enum kmeta_severity { KMETA_NOTE, KMETA_WARNING, KMETA_ERROR };
 	  "Do not start Kafka on it: loading ends here. Another program wrote the record.") \
 	X(DUPLICATE_TOPIC, WARNING, "duplicate-topic", \
 	  "a topic is created whose name or id is in use", \
-	  "Kafka's image accepts the new topic, but its controller would not write such a record.", \
+	  "A broker accepts the new topic. From release 3.6 on, a controller ends if the name is in use.", \
 	  "Compare with another node: records before it may be missing.") \
 	X(NOTHING_THERE, WARNING, "nothing-there", \
 	  "a record removes something that does not exist", \
-	  "The record has no effect. Kafka's controller would not write it.", \
+	  "The record has no effect on a broker. A controller that replays it ends.", \
 	  "Compare with another node: records before it may be missing.") \
 	X(OTHER_EPOCH, WARNING, "other-broker-epoch", \
 	  "a broker is unregistered under another epoch than its own", \
-	  "The broker is unregistered nevertheless, as in Kafka's image.", \
+	  "A broker's image unregisters it nevertheless. A controller that replays the record ends.", \
 	  "Compare with another node: records before it may be missing.") \
 	X(MISSING_RECORDS, ERROR, "missing-records", \
 	  "the state is unknown, because records are missing", \
@@ -351,7 +352,7 @@ enum kmeta_severity { KMETA_NOTE, KMETA_WARNING, KMETA_ERROR };
 	  "are whole.") \
 	X(PRODUCER_IDS_BACK, WARNING, "producer-ids-back", \
 	  "the next producer id goes back", \
-	  "Blocks of producer ids only ever rise. Two producers may get the same id.", \
+	  "Two producers may get the same id. A controller that replays the record ends.", \
 	  "Compare with another node. Idempotent producers may collide: restart those that began since.") \
 	X(ODD_VALUE, WARNING, "odd-value", \
 	  "a field has a value that no Kafka writes", \
@@ -597,7 +598,7 @@ enum kmeta_severity { KMETA_NOTE, KMETA_WARNING, KMETA_ERROR };
 	  "Look for the missing segment. If there is none, move the empty segment with its indexes away.") \
 	X(OFFSET_OVERLAP, ERROR, "offset-overlap", \
 	  "offsets go back", \
-	  "Batches were written twice, or segments overlap.", \
+	  "Batches were written twice, or segments overlap. Kafka may end, or delete the segment.", \
 	  "Copy the directory first, and compare with another node.") \
 	/* ---- later ones: programs have the numbers of those above compiled in ---- */ \
 	X(INSIDE_TRANSACTION, ERROR, "inside-transaction", \
@@ -610,7 +611,61 @@ enum kmeta_severity { KMETA_NOTE, KMETA_WARNING, KMETA_ERROR };
 	  "A bad sector, or a wrong checksum of the file system: \"system_error\" is the errno. The " \
 	  "bytes before and after them are read. Kafka fails when it reads them.", \
 	  "Check dmesg, and first copy what can be read with ddrescue. kmeta-salvage takes the missing " \
-	  "batches from other nodes.")
+	  "batches from other nodes.") \
+	X(CONTROLLER_ENDS, WARNING, "controller-ends", \
+	  "a controller ends at a record that a broker accepts", \
+	  "A controller also replays the log into managers of its own, which are stricter than " \
+	  "the image. Such a fault ends its process.", \
+	  "Do not start a controller on it. Take the log of another node, or write the state as" \
+	  " a checkpoint with kmeta-snapshot and verify that.") \
+	X(NEEDS_UNSTABLE, NOTE, "needs-unstable", \
+	  "a feature has a level that the release supports only for tests", \
+	  "With its default settings, a controller ends at such a level, and a broker cannot " \
+	  "register.", \
+	  "Use a later release, or set unstable.feature.versions.enable=true; kmeta-verify " \
+	  "--unstable checks for such servers.") \
+	X(LOG_MISSING, ERROR, "log-missing", \
+	  "the segments are gone or empty, but other files show that there was a log", \
+	  "Somebody deleted *.log, or did not copy it. Kafka starts from the newest checkpoint," \
+	  " or empty, without the records after it.", \
+	  "Look for the segments, also on brokers. Start this node only when other voters have " \
+	  "elected a leader.") \
+	X(STRAY_FILE, WARNING, "stray-file", \
+	  "a file has the suffix of a segment, index or checkpoint, but no offset in its name", \
+	  "Kafka reads an offset from the name of every such file in the metadata directory, " \
+	  "and ends if there is none.", \
+	  "Move the file out of the directory.") \
+	X(DISK_FULL, WARNING, "disk-full", \
+	  "the file system has no space or no inodes left", \
+	  "Kafka writes files at each start. It maps its index files, so it may end with an " \
+	  "InternalError that does not name the disk.", \
+	  "Make room, but delete nothing in the metadata directory. Nothing, if Kafka does not " \
+	  "run on this copy.") \
+	X(DISK_NEARLY_FULL, NOTE, "disk-nearly-full", \
+	  "the file system has room for a start, but not for the index files and a checkpoint", \
+	  "Kafka ends when it cannot write its metadata log.", \
+	  "Make room, but delete nothing in the metadata directory.") \
+	X(READ_ONLY, NOTE, "read-only", \
+	  "the file system is mounted read-only, or the owner may not use a file", \
+	  "Kafka opens all segments and indexes for writing, and ends if it cannot. The kernel " \
+	  "makes a file system read-only after errors of the disk.", \
+	  "Nothing for a copy, or if Kafka has another mount. Otherwise check dmesg, or the " \
+	  "rights of the file.") \
+	X(OTHER_OWNER, WARNING, "other-owner", \
+	  "a file belongs to another user than the rest, who may not use it", \
+	  "Usual after a copy by root. Kafka ends if it runs as the owner of the other files, " \
+	  "unless an ACL or another group gives it the right.", \
+	  "Give the files to the user that Kafka runs as: chown -R.") \
+	X(SETTING_DROPPED, NOTE, "setting-dropped", \
+	  "a checkpoint lacks a setting that a release does not define", \
+	  "From release 4.2.1 on, Kafka drops such settings of topics, groups and client " \
+	  "metrics when it replays the log.", \
+	  "Nothing: the setting has no effect in that release.") \
+	X(VOTERS_REPLACED, NOTE, "voters-replaced", \
+	  "a log still names the voters from before a restore", \
+	  "A restore puts other voters into a checkpoint, not into the log. Nodes that kept their " \
+	  "log follow the new leader, and learn the voters at their next change.", \
+	  "Nothing on a broker after a restore. Otherwise compare with the log of a voter.")
 /* clang-format on */
 
 /*

@@ -167,6 +167,60 @@ KMETA_API const char *kmeta_check_name(size_t number);
  */
 KMETA_API const char *kmeta_start_release(size_t number);
 
+/* The roles of a server, as in process.roles. */
+enum kmeta_server_role { KMETA_AS_CONTROLLER, KMETA_AS_BROKER, KMETA_AS_COUNT };
+
+/* Whether the content of a directory lets a server of one role start. */
+struct kmeta_role_start {
+	/* The release that was asked for starts; or some release, if none was. */
+	bool starts;
+
+	/* The oldest and the newest release that start, whichever was asked for. NULL: none. */
+	const char *first_release, *last_release;
+
+	/* If "starts" is false: a release that starts with unstable.feature.versions.enable, or NULL. */
+	const char *unstable_release;
+
+	/* Why "starts" is false. If it is true: a fault that stops other releases, or NULL. */
+	const struct kmeta_finding *stop;
+};
+
+/*
+ * What happens when Kafka starts from a directory. Everything in it is valid until the function that
+ * gets it returns.
+ */
+struct kmeta_start {
+	/* sizeof(struct kmeta_start) in the library */
+	size_t size;
+
+	/* The address, as the caller gave it. */
+	const char *address;
+
+	/* By enum kmeta_server_role. */
+	struct kmeta_role_start roles[KMETA_AS_COUNT];
+
+	/* What stops every server on this disk, but not on a copy: space or rights. May be NULL. */
+	const struct kmeta_finding *obstacle;
+
+	/* Why a role may not start although "starts" is true. May be NULL. */
+	const struct kmeta_finding *doubt;
+
+	/* Kafka truncates the log at this offset. -1: it does not. */
+	int64_t cut_offset;
+
+	/* Other files show that the log had records from this offset on. -1: none do. */
+	int64_t missing_offset;
+
+	/* Findings that were left out because KMETA_CHECK_START was the only class. */
+	int64_t other_errors, other_warnings;
+
+	/* The directory was only formatted. */
+	bool is_new;
+
+	/* The log was copied without meta.properties. "roles" are for a node that has one. */
+	bool lacks_properties;
+};
+
 /*
  * What to verify, and how. Set "size" to sizeof the struct and leave the rest zero to make all
  * checks, one file after another.
@@ -226,6 +280,18 @@ struct kmeta_verify_options {
 
 	/* Passed to "progress". "report" has a context of its own. */
 	void *context;
+
+	/* The roles for which KMETA_CHECK_START checks, as bits 1 << enum kmeta_server_role. 0: both. */
+	unsigned roles;
+
+	/* The servers have unstable.feature.versions.enable=true. */
+	bool unstable;
+
+	/*
+	 * Gets the result of KMETA_CHECK_START for each directory, after its findings and with the
+	 * context of "report". May be NULL.
+	 */
+	void (*judged)(void *context, const struct kmeta_start *start);
 };
 
 /* What was verified and found, as sums over all addresses. */
@@ -258,14 +324,15 @@ struct kmeta_verify_totals {
 	int32_t first_epoch, last_epoch;
 
 	/*
-	 * The oldest and the newest Kafka release that starts on all the directories, as "3.9".
-	 * NULL: none does, or KMETA_CHECK_START checked no directory. Constant.
+	 * The oldest and the newest Kafka release that starts on all the directories in the
+	 * roles asked for, as "3.9". NULL: none does, or KMETA_CHECK_START checked no directory.
+	 * Constant.
 	 */
 	const char *first_release, *last_release;
 
 	/*
-	 * How many directories KMETA_CHECK_START checked, and in how many of these some records
-	 * could not be read. Such a record may keep a release from starting.
+	 * How many directories KMETA_CHECK_START checked, and how many of these leave a doubt:
+	 * see struct kmeta_start.
 	 */
 	int64_t judged, unknown_states;
 };
@@ -413,8 +480,9 @@ struct kmeta_stats {
 	int64_t metadata_version;
 
 	/*
-	 * The oldest and the newest release that know all layouts and every metadata.version in the
-	 * log, for kmeta_release_name(). "lowest_release" above "highest_release": there is none.
+	 * The oldest and the newest release that know the layouts and support the levels of
+	 * features from the newest checkpoint on, for kmeta_release_name(). "lowest_release" above
+	 * "highest_release": there is none. See "needs_unstable". kmeta_verify() finds damage too.
 	 */
 	size_t lowest_release, highest_release;
 
@@ -422,10 +490,15 @@ struct kmeta_stats {
 	int64_t lowest_level;
 
 	/*
-	 * The last state of the ZooKeeper migration (KIP-866) as Kafka numbers it, and the offset
-	 * and time of its record. -1: the log has no such record.
+	 * The last state of the ZooKeeper migration (KIP-866) as Kafka numbers it. -1: the log has
+	 * no such record.
 	 */
 	int32_t migration_state;
+
+	/* The releases above need unstable.feature.versions.enable=true. */
+	bool needs_unstable;
+
+	/* The offset and time of the record with "migration_state". */
 	int64_t migration_offset, migration_time;
 
 	/*
@@ -635,6 +708,18 @@ KMETA_CHECKED enum kmeta_status kmeta_info_read(struct kmeta_info **info, const 
 
 /* Frees an overview. NULL is fine. */
 KMETA_API void kmeta_info_free(struct kmeta_info *info);
+
+/* What a state can say about a node. */
+enum kmeta_node_fact {
+	KMETA_NODE_BROKER,     /* it is registered as a broker */
+	KMETA_NODE_CONTROLLER, /* it is registered as a controller, which releases from 3.7 on do */
+	KMETA_NODE_UNREACHABLE, /* it has the problem "voter-unreachable" */
+	KMETA_NODE_FACT_COUNT
+};
+
+/* True if the state in an overview says this about a node. "info" is from kmeta_info_read(). */
+KMETA_API bool kmeta_info_node_is(const struct kmeta_info *info, int32_t node_id,
+                                  enum kmeta_node_fact fact);
 
 /*
  * Returns the offset up to which two logs are the same according to their epochs. Kafka finds it in

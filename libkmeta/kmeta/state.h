@@ -691,12 +691,27 @@ KMETA_CHECKED enum kmeta_status kmeta_image_offline(const struct kmeta_image *im
 	  "release 4.0 and later do not start with this metadata.version") \
 	X(LEVEL_CAN_RISE, NOTE, "level-can-rise", \
 	  "all nodes support a higher metadata.version")
+
+/*
+ * Problems that struct kmeta_problem_counts has no room for. A release adds new ones at the end, and
+ * only callers that set "all_counts" get them.
+ */
+#define KMETA_LATER_PROBLEMS(X) \
+	X(VOTER_UNREACHABLE, WARNING, "voter-unreachable", \
+	  "a voter has the address localhost, and other voters are on other hosts")
 /* clang-format on */
 
 #define KMETA_PROBLEM_ENUM(identifier, severity, name, meaning) KMETA_PROBLEM_##identifier,
 
-/* KMETA_PROBLEM_NO_LEADER and so on, and their number. */
-enum kmeta_problem_code { KMETA_PROBLEMS(KMETA_PROBLEM_ENUM) KMETA_PROBLEM_CODES };
+/*
+ * KMETA_PROBLEM_NO_LEADER and so on. KMETA_PROBLEM_CODES is the number of those in KMETA_PROBLEMS,
+ * KMETA_PROBLEM_COUNT that of all.
+ */
+enum kmeta_problem_code {
+	KMETA_PROBLEMS(KMETA_PROBLEM_ENUM) KMETA_PROBLEM_CODES,
+	KMETA_PROBLEM_BEFORE_LATER_ = KMETA_PROBLEM_CODES - 1,
+	KMETA_LATER_PROBLEMS(KMETA_PROBLEM_ENUM) KMETA_PROBLEM_COUNT
+};
 
 /* Returns the name, as "no-leader", and what it means, in a line. The strings are constant. */
 KMETA_API const char *kmeta_problem_name(enum kmeta_problem_code code);
@@ -757,6 +772,13 @@ struct kmeta_problem_options {
 	/* Gets the problems, with "context". NULL: only count them. */
 	kmeta_problem_seen *seen;
 	void *context;
+
+	/*
+	 * An array that gets the number of problems of each code, and its length: KMETA_PROBLEM_COUNT.
+	 * NULL: do not look for KMETA_LATER_PROBLEMS.
+	 */
+	size_t *all_counts;
+	size_t all_counts_length;
 };
 
 /* How many problems there are of each code. */
@@ -765,8 +787,10 @@ struct kmeta_problem_counts {
 };
 
 /*
- * Finds what is wrong with a state, worst first: by code, and then by path. "counts" is set to the
- * number of problems of each code. Partitions are judged as Kafka's Partition, DirectoryId and
+ * Finds what is wrong with a state, worst first: by severity, code and path. "counts", which may be
+ * NULL, is set to the number of problems of each code.
+ *
+ * Partitions are judged as Kafka's Partition, DirectoryId and
  * PartitionChangeBuilder do, features as its QuorumFeatures does.
  *
  * The log has no settings from the brokers' own files, and no consumer groups. If part of the state

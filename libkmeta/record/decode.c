@@ -23,7 +23,7 @@ enum {
 struct decoder {
 	struct wire wire;
 	struct kmeta_fields *fields;
-	bool flexible;
+	bool flexible, ignores_tag_sizes;
 	bool no_memory;
 	const struct kmeta_schema_field *fault_field;
 };
@@ -329,11 +329,12 @@ static void take_tagged(struct decoder *d, const struct kmeta_schema_field *fiel
 	const uint8_t *const end = w->end;
 	const size_t index = d->fields->count;
 
-	w->end = w->at + size;
+	if (!d->ignores_tag_sizes)
+		w->end = w->at + size;
 	take_field(d, field);
 	if (w->fault)
 		return;
-	if (w->at != w->end) {
+	if (w->at != w->end && !d->ignores_tag_sizes) {
 		wire_fail(w, "a tagged field whose value is shorter than its size");
 		d->fault_field = field;
 		return;
@@ -372,7 +373,8 @@ static void take_tags(struct decoder *d, const struct kmeta_schema_field *field,
 	for (uint32_t i = 0; i < count && !w->fault; i++) {
 		const uint32_t tag = wire_uvarint(w), size = wire_uvarint(w);
 
-		if (size > wire_left(w))
+		if (size > wire_left(w) &&
+		    (!d->ignores_tag_sizes || find_tag(field, end, tag) == end))
 			wire_fail(w, "a tagged field longer than the rest of the record");
 		if (w->fault)
 			return;
@@ -443,12 +445,14 @@ static void drop_last(struct kmeta_fields *fields)
 		fields->unknown_count--;
 }
 
-enum kmeta_status decode_as(const struct kmeta_schema *schema, const struct kmeta_record *record,
-                            struct kmeta_fields *fields, struct kmeta_finding *why)
+static enum kmeta_status decode_layout(const struct kmeta_schema *schema,
+                                       const struct kmeta_record *record, bool ignores_tag_sizes,
+                                       struct kmeta_fields *fields, struct kmeta_finding *why)
 {
 	struct decoder d = { .wire = wire_over(record->value.data, record->value.size),
 		             .fields = fields,
-		             .flexible = schema->flexible };
+		             .flexible = schema->flexible,
+		             .ignores_tag_sizes = ignores_tag_sizes };
 
 	fields->schema = schema;
 	fields->count = fields->unknown_count = 0;
@@ -472,6 +476,12 @@ enum kmeta_status decode_as(const struct kmeta_schema *schema, const struct kmet
 		return decode_damaged(record, (size_t)(d.wire.at - d.wire.start), why);
 	}
 	return KMETA_OK;
+}
+
+enum kmeta_status decode_as(const struct kmeta_schema *schema, const struct kmeta_record *record,
+                            struct kmeta_fields *fields, struct kmeta_finding *why)
+{
+	return decode_layout(schema, record, false, fields, why);
 }
 
 static enum kmeta_status frame_fault(const struct kmeta_record *record, struct kmeta_finding *why)
@@ -536,6 +546,17 @@ static bool fits_newest(const struct kmeta_record *record, struct kmeta_fields *
 	       !has_structs(type->versions[type->versions_count - 1]) &&
 	       decode_as(type->versions[type->versions_count - 1], record, fields, &ignored) ==
 	               KMETA_OK;
+}
+
+enum kmeta_status decode_as_server(const struct kmeta_schema *schema,
+                                   const struct kmeta_record *record, struct kmeta_fields *fields)
+{
+	struct kmeta_finding ignored; /* the status is enough */
+
+	if (check_head(record, &ignored) != KMETA_OK ||
+	    (record->version != schema->version && (record->control || has_structs(schema))))
+		return KMETA_DAMAGED;
+	return decode_layout(schema, record, true, fields, &ignored);
 }
 
 static enum kmeta_status unknown(const struct kmeta_record *record, struct kmeta_fields *fields,

@@ -12,6 +12,14 @@ KMETA_CHECKED enum kmeta_status decode_as(const struct kmeta_schema *schema,
                                           const struct kmeta_record *record,
                                           struct kmeta_fields *fields, struct kmeta_finding *why);
 
+/*
+ * Decodes as leniently as a server: it ignores the sizes of tagged fields that it knows, and takes a
+ * version above that of the layout. DAMAGED: the server throws an exception.
+ */
+KMETA_CHECKED enum kmeta_status decode_as_server(const struct kmeta_schema *schema,
+                                                 const struct kmeta_record *record,
+                                                 struct kmeta_fields *fields);
+
 /* True if a value is the default of this tagged field. */
 bool decode_holds_default(const struct kmeta_schema_field *field, const struct kmeta_field *value);
 

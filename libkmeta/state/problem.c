@@ -8,7 +8,7 @@
 
 bool problem_begin(struct problems *p)
 {
-	const size_t number = ++p->counts->of[p->code];
+	const size_t number = ++p->counts[p->code];
 
 	if (!p->options.seen || p->stopped || (p->options.most && number > p->options.most))
 		return false;

@@ -30,7 +30,9 @@ struct problems {
 	const struct kmeta_image *image;
 	const struct since *since; /* NULL: unknown */
 	struct kmeta_problem_options options;
-	struct kmeta_problem_counts *counts;
+	size_t *counts;                         /* by code */
+	size_t codes;                           /* how many the caller knows */
+	struct kmeta_problem_counts own_counts; /* if the caller wants none */
 	struct problem_brokers brokers;
 	uint16_t *partitions;        /* bits for each, in the order of a walk */
 	const struct topic **topics; /* in the order of a walk */
@@ -58,7 +60,7 @@ problem_find problems_transaction, problems_producer_ids, problems_checkpoints, 
 
 /* In problems_cluster.c. */
 problem_find problems_levels, problems_old_level, problems_brokers, problems_voters,
-	problems_controllers, problems_migration;
+	problems_local_voters, problems_controllers, problems_migration;
 
 /*
  * Counts a problem. True: the caller wants it, so fill in path, message and command, and call

@@ -16,9 +16,10 @@ struct problem_kind {
 
 #define PROBLEM_KIND(identifier, severity, name, meaning) { KMETA_##severity, name, meaning },
 
-static const struct problem_kind problem_kinds[] = { KMETA_PROBLEMS(PROBLEM_KIND) };
+static const struct problem_kind problem_kinds[] = { KMETA_PROBLEMS(PROBLEM_KIND)
+	                                                     KMETA_LATER_PROBLEMS(PROBLEM_KIND) };
 
-static problem_find *const finders[KMETA_PROBLEM_CODES] = {
+static problem_find *const finders[KMETA_PROBLEM_COUNT] = {
 	[KMETA_PROBLEM_NO_LEADER] = problems_of_partitions,
 	[KMETA_PROBLEM_LEADER_OFFLINE] = problems_of_partitions,
 	[KMETA_PROBLEM_UNDER_MIN_ISR] = problems_of_partitions,
@@ -47,6 +48,7 @@ static problem_find *const finders[KMETA_PROBLEM_CODES] = {
 	[KMETA_PROBLEM_NO_OP_RATE] = problems_no_ops,
 	[KMETA_PROBLEM_OLD_METADATA_VERSION] = problems_old_level,
 	[KMETA_PROBLEM_LEVEL_CAN_RISE] = problems_levels,
+	[KMETA_PROBLEM_VOTER_UNREACHABLE] = problems_local_voters,
 };
 
 const char *kmeta_problem_name(enum kmeta_problem_code code)
@@ -100,9 +102,11 @@ static enum kmeta_status find_all(struct problems *p)
 
 	if (status == KMETA_OK)
 		status = problems_judge_partitions(p);
-	for (p->code = 0; status == KMETA_OK && p->code < KMETA_PROBLEM_CODES && !p->stopped;
-	     p->code++)
-		status = finders[p->code](p);
+	for (int severity = KMETA_ERROR; severity >= KMETA_NOTE; severity--)
+		for (p->code = 0; status == KMETA_OK && p->code < p->codes && !p->stopped;
+		     p->code++)
+			if ((int)problem_kinds[p->code].severity == severity)
+				status = finders[p->code](p);
 	if (status == KMETA_OK &&
 	    (p->path.failed || p->message.failed || p->command.failed || p->key.failed))
 		status = finding_memory(p->why);
@@ -124,6 +128,19 @@ static void problems_free(struct problems *p)
 	free(p);
 }
 
+/* Counts in the caller's array, which its function may read meanwhile. */
+static void choose_counts(struct problems *p, struct kmeta_problem_counts *counts)
+{
+	const size_t length = p->options.all_counts ? p->options.all_counts_length : 0;
+
+	p->codes = KMETA_PROBLEM_CODES;
+	p->counts = counts ? counts->of : p->own_counts.of;
+	if (length < KMETA_PROBLEM_CODES)
+		return;
+	p->codes = length < KMETA_PROBLEM_COUNT ? length : KMETA_PROBLEM_COUNT;
+	p->counts = memset(p->options.all_counts, 0, length * sizeof(*p->counts));
+}
+
 enum kmeta_status kmeta_problems(const struct kmeta_image *image,
                                  const struct kmeta_problem_options *options,
                                  struct kmeta_problem_counts *counts, struct kmeta_finding *why)
@@ -131,17 +148,20 @@ enum kmeta_status kmeta_problems(const struct kmeta_image *image,
 	struct problems *p = calloc(1, sizeof(*p));
 	enum kmeta_status status;
 
-	memset(counts, 0, sizeof(*counts));
+	if (counts)
+		memset(counts, 0, sizeof(*counts));
 	if (!p)
 		return finding_memory(why);
 	status = options_take(&p->options, sizeof(p->options), options, why);
 	p->image = image;
 	p->since = since_of(image);
-	p->counts = counts;
+	choose_counts(p, counts);
 	p->why = why;
 	p->snapshot = (struct snapshot){ .image = image, .flags = KMETA_WALK_NEWEST };
 	if (status == KMETA_OK)
 		status = find_all(p);
+	if (counts && p->counts != counts->of)
+		memcpy(counts->of, p->counts, sizeof(counts->of));
 	problems_free(p);
 	return status;
 }

@@ -5,8 +5,9 @@
 
 #include "base/buffer.h"
 #include "base/finding.h"
-#include "record/dialect.h"
 #include "record/kind.h"
+#include "record/releases.h"
+#include "state/local_voters.h"
 #include "state/problem.h"
 
 /* Controllers register from this metadata.version on, 3.7-IV0 (KIP-919). */
@@ -118,6 +119,26 @@ enum kmeta_status problems_voters(struct problems *p)
 		problem_end(p, problem_always());
 	}
 	return KMETA_OK;
+}
+
+static void say_local_voter(void *context, const struct voter_address *voter)
+{
+	struct problems *p = context;
+
+	if (!problem_begin(p))
+		return;
+	buffer_format(&p->path, "voters/%d", voter->id);
+	problem_say(
+		p,
+		"voters on other hosts cannot reach voter %d at %.*s:%u, so the next election may fail: correct its advertised.listeners and restart it while there is a leader",
+		voter->id, (int)voter->host.size, (const char *)voter->host.data, voter->port);
+	problem_command(p, "kafka-metadata-quorum.sh " BOOTSTRAP " describe --status");
+	problem_end(p, problem_always());
+}
+
+enum kmeta_status problems_local_voters(struct problems *p)
+{
+	return local_voters_find(p->image, say_local_voter, p, p->why);
 }
 
 static bool find_controller(struct problems *p, const struct kmeta_entity *entity, void *context)
@@ -382,13 +403,9 @@ enum kmeta_status problems_levels(struct problems *p)
 	return status == KMETA_OK ? inner : status;
 }
 
-static size_t newest_release(void)
+static bool is_level_of_newest(int64_t level)
 {
-	size_t release = 0;
-
-	while (kmeta_release_name(release + 1))
-		release++;
-	return release;
+	return releases_of_level(level).unstable & RELEASE_ONLY(KAFKA_NEWEST);
 }
 
 /* True for a new log, in which the level is not set yet. */
@@ -403,13 +420,12 @@ enum kmeta_status problems_old_level(struct problems *p)
 {
 	const int64_t level = p->image->moment.level;
 	const char *name = kmeta_metadata_version_name(level);
-	const size_t newest = newest_release();
 	int64_t lowest = level + 1;
 
-	if (dialect_accepts_level(newest, level) || p->image->is_partial || (level && !name) ||
+	if (is_level_of_newest(level) || p->image->is_partial || (level && !name) ||
 	    is_level_to_come(p->image) || !problem_begin(p))
 		return KMETA_OK;
-	while (kmeta_metadata_version_name(lowest) && !dialect_accepts_level(newest, lowest))
+	while (kmeta_metadata_version_name(lowest) && !is_level_of_newest(lowest))
 		lowest++;
 	buffer_format(&p->path, "features/metadata.version");
 	if (level)

@@ -7,8 +7,8 @@
 #include <string.h>
 
 #include "base/buffer.h"
-#include "record/dialect.h"
 #include "record/kind.h"
+#include "record/releases.h"
 #include "record/settings.h"
 #include "state/problem.h"
 
@@ -57,38 +57,11 @@ enum kmeta_status problems_configs(struct problems *p)
 
 /* ---- unknown settings ---- */
 
-/* The number of a release in the table of settings. */
-static size_t release_named(const char *name)
+static void say_removed(struct problems *p, struct kmeta_bytes name, int last)
 {
-	size_t release = 0;
-
-	while (dialect_release_series(release + 1) &&
-	       strcmp(dialect_release_series(release), name) != 0)
-		release++;
-	return release;
-}
-
-/* The first release that supports the metadata.version of the state. */
-static size_t first_running(const struct problems *p)
-{
-	size_t release = 0;
-
-	while (dialect_release_series(release + 1) &&
-	       !dialect_accepts_level(release, p->image->moment.level))
-		release++;
-	return release;
-}
-
-/* The releases to compare settings with. */
-struct known_releases {
-	size_t oldest;      /* the first that supports the metadata.version of the state */
-	const char *newest; /* the name of the newest release */
-};
-
-static void say_removed(struct problems *p, const struct setting *setting, size_t last)
-{
-	problem_say(p, "%s was the last release with %s: Kafka %s and later ignore it",
-	            dialect_release_series(last), setting->name, dialect_release_series(last + 1));
+	problem_say(p, "%s was the last release with %.*s: Kafka %s and later ignore it",
+	            release_series(last), (int)name.size, (const char *)name.data,
+	            release_series(last + 1));
 }
 
 static void say_unknown(struct problems *p, struct kmeta_bytes name)
@@ -143,28 +116,20 @@ static bool may_be_unknown(int64_t resource)
 
 static bool find_setting(struct problems *p, const struct kmeta_entity *entity, void *context)
 {
-	const struct known_releases *known = context;
+	const int *oldest = context;
 	const bool wants_unknown = p->code == KMETA_PROBLEM_SETTING_UNKNOWN;
 	const int64_t resource = problem_number(entity, "resourceType", 0);
 	const struct kmeta_field *field = kmeta_fields_find(entity->fields, "name");
 	const struct kmeta_bytes name = field ? field->value.bytes : (struct kmeta_bytes){ 0 };
-	const struct setting *setting = setting_find(resource, name);
-	size_t last = 0;
-	bool is;
+	const int last = releases_range(releases_of_setting(resource, name)).last;
+	const bool is = last < 0 ? wants_unknown && !may_be_unknown(resource)
+	                         : last < KAFKA_NEWEST && wants_unknown == (last < *oldest);
 
-	if (setting && !strcmp(setting->last, known->newest)) {
-		is = false;
-	} else if (setting) {
-		last = release_named(setting->last);
-		is = wants_unknown == (last < known->oldest);
-	} else {
-		is = wants_unknown && !may_be_unknown(resource);
-	}
 	if (!is || !problem_begin(p))
 		return true;
 	kmeta_entity_path(&p->path, entity, 0);
-	if (setting)
-		say_removed(p, setting, last);
+	if (last >= 0)
+		say_removed(p, name, last);
 	else
 		say_unknown(p, name);
 	put_delete(p, entity, name);
@@ -174,9 +139,8 @@ static bool find_setting(struct problems *p, const struct kmeta_entity *entity, 
 
 enum kmeta_status problems_settings(struct problems *p)
 {
-	struct known_releases known = { .oldest = first_running(p) };
+	const release_set running = releases_of_level(p->image->moment.level).unstable;
+	int oldest = running ? releases_range(running).first : KAFKA_NEWEST;
 
-	for (size_t i = 0; dialect_release_series(i); i++)
-		known.newest = dialect_release_series(i);
-	return problem_each(p, KMETA_CONFIG, find_setting, &known);
+	return problem_each(p, KMETA_CONFIG, find_setting, &oldest);
 }

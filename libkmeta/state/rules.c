@@ -119,8 +119,7 @@ enum kmeta_status rule_drop(struct replay *r)
 	return KMETA_OK;
 }
 
-/* Unknown values of enumerations become 0 (UNKNOWN), as in Kafka. */
-static bool copy_known_values(struct replay *r)
+bool rule_copy_known_values(struct replay *r)
 {
 	struct kmeta_fields *own = &r->image->fields;
 
@@ -135,7 +134,7 @@ static bool copy_known_values(struct replay *r)
 
 enum kmeta_status rule_put_enumerated(struct replay *r)
 {
-	if (!copy_known_values(r))
+	if (!rule_copy_known_values(r))
 		return finding_memory(r->why);
 	return rule_put_fields(r, r->kind, &r->image->fields);
 }
@@ -171,7 +170,7 @@ enum kmeta_status rule_put_config(struct replay *r)
 	const bool is_of_4 = r->image->past_zookeeper || r->image->moment.level > LAST_ZOOKEEPER;
 	int64_t type;
 
-	if (!copy_known_values(r))
+	if (!rule_copy_known_values(r))
 		return finding_memory(r->why);
 	type = fields_must_have(&r->image->fields, "resourceType")->value.integer;
 	if (!is_of_4 && (type == 0 || type == RESOURCE_GROUP))
@@ -197,6 +196,9 @@ enum kmeta_status rule_put_feature(struct replay *r)
 	const int64_t level =
 		rule_integer(r, "featureLevel", rule_integer(r, "maxFeatureLevel", 0));
 
+	/* Release 4.0.0 writes this record, but only the quorum sets the level (KAFKA-18979). */
+	if (bytes_are(rule_bytes(r, "name"), "kraft.version"))
+		return KMETA_OK;
 	if (bytes_are(rule_bytes(r, "name"), "metadata.version")) {
 		r->image->moment.level = level;
 		/* Only release 4.0 and later support this level. */

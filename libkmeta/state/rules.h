@@ -85,6 +85,9 @@ struct kmeta_bytes rule_bytes(const struct replay *r, const char *name);
 /* Copies the fields of the record to image->fields, to change them there. False: out of memory. */
 KMETA_CHECKED bool rule_copy_fields(struct replay *r);
 
+/* Does the same, but unknown values of enumerations become 0 (UNKNOWN), as in Kafka. */
+KMETA_CHECKED bool rule_copy_known_values(struct replay *r);
+
 /* Returns the item of this kind with the key in the record, or NULL. */
 struct item *rule_named_item(struct replay *r, enum kmeta_entity_kind kind);
 

@@ -20,3 +20,19 @@ load support
 	done <"$TESTDATA/boots/verdicts.tsv"
 	[ -z "$wrong" ] || { echo "$wrong" && false; }
 }
+
+# starting DIRECTORY ROLE: prints the releases from 3.6 on that start, as replays.tsv has them
+starting() {
+	local release releases=()
+	for release in 3.6 3.7 3.8 3.9 4.0 4.1 4.2 4.3 4.4; do
+		! "$KMETA_BIN/kmeta-verify" --only=start --role="$2" --release=$release "$1" >/dev/null || releases+=("$release")
+	done
+	echo "${releases[*]:-none}"
+}
+
+@test "kmeta-verify predicts for each role and release which records stop Kafka's own classes" {
+	"$BATS_TEST_DIRNAME/replays.py" logs
+	for directory in logs/*; do
+		printf '%s\t%s\t%s\n' "${directory#logs/}" "$(starting "$directory" controller)" "$(starting "$directory" broker)"
+	done | LC_ALL=C sort | diff "$TESTDATA/boots/replays.tsv" -
+}

@@ -282,4 +282,5 @@ def main():
             FAULTS[fault](Node(copy))
 
 
-main()
+if __name__ == '__main__':
+    main()

@@ -39,9 +39,9 @@ first() {
 	has "@580, 2026-11-24T14:15:36.220Z; after it 594 records, "
 	has "metadata.version 29 (4.2-IV1), kraft.version 1, 2 brokers, 44 topics, 143 partitions"
 	has "3  Cc3Cc3Cc3Cc3Cc3Cc3Cc3A  CONTROLLER://localhost:19107  (this node)"
-	first "2 of 2 voters are needed"
+	first "all is well: 2 of 2 voters are needed"
 	info "$quorum/node-1"
-	first "it is no voter and cannot lead"
+	first "all is well: it follows the quorum as an observer"
 	# The metadata directory has the same result.
 	info -o json "$quorum/node-3"
 	jq -s '.[0] | del(.address)' <<<"$output" >whole
@@ -52,14 +52,15 @@ first() {
 @test "which nodes can be elected, how they voted, and which records would be lost" {
 	info "$cases"/who-can-be-elected/node-{1,2,3}
 	[ "$status" -eq 0 ]
-	[[ ${lines[1]} =~ ^' '+1' '+1' '+16' '+12' '+-' '+3' '+yes' '+no,\ 1\ of\ 3 ]]
-	[[ ${lines[2]} =~ ^' '+2' '+4' '+22' '+11' '+-' '+-' '+yes' '+yes,\ 3\ of\ 3 ]]
-	[[ ${lines[3]} =~ ^' '+3' '+1' '+26' '+12' '+-' '+3' '+yes' '+yes,\ 2\ of\ 3 ]]
+	[[ ${lines[2]} =~ ^' '+1' '+1' '+16' '+12' '+-' '+3' '+yes' '+no,\ 1\ of\ 3 ]]
+	[[ ${lines[3]} =~ ^' '+2' '+4' '+22' '+11' '+-' '+-' '+yes' '+yes,\ 3\ of\ 3 ]]
+	[[ ${lines[4]} =~ ^' '+3' '+1' '+26' '+12' '+-' '+3' '+yes' '+yes,\ 2\ of\ 3 ]]
 	has "voters [1,2,3] (from quorum-state): 2 votes win, and 3 of the voters are given"
 	has "cannot win; if node 1 won: node 2 loses offsets 16..21, which no majority has; node 3 loses offsets 16..25"
 	has "if node 2 wins: node 3 loses offsets 16..25, which no majority has"
 	has "if node 3 wins: node 2 loses offsets 16..21, which no majority has"
-	first "start the voters that are given: node 2 can win"
+	has "to elect the newest log: start nodes 2 and 3; start node 1 only when node 3 has caught up"
+	first "all is well: start the voters in any order"
 	# kmeta-diff finds the same offset where the logs differ.
 	run "$KMETA_BIN/kmeta-diff" --log "$cases"/who-can-be-elected/node-{1,2}
 	has "in common: offsets 0 to 15"
@@ -121,9 +122,9 @@ first() {
 	info blank-1 blank-2 "$cases/who-can-be-elected/node-3"
 	has "node 1: its log is empty, as after formatting: it votes for anybody"
 	has "if node 1 wins: node 3 loses offsets 0..25"
-	first "copy everything: the voters with a log are no majority without the empty ones"
+	first "start nodes 1 and 3; start node 2 only when node 1 has caught up"
 	info "$cases"/who-can-be-elected/node-{2,3} blank-1
-	first "start the voters with a log, and those that are empty only when there is a leader; node 2 has"
+	first "start nodes 2 and 3; start node 1 only when node 3 has caught up"
 }
 
 @test "voters differ between quorum-state and the log" {
@@ -141,7 +142,7 @@ first() {
 	info "$cases/directory-with-checkpoints-only/fresh"
 	has "formatted, and without a record of a cluster yet"
 	has "metadata.version 33 (4.4-IV2), kraft.version 1"
-	first "it was formatted and never had a leader's record"
+	first "all is well: it was only formatted"
 	mkdir boot empty empty/__cluster_metadata-0
 	cp "$quorum"/node-1/{meta.properties,bootstrap.checkpoint} boot
 	cp "$quorum"/node-1/meta.properties empty
@@ -153,7 +154,7 @@ first() {
 	info "$cases/empty-cluster-id/in"
 	[ "$status" -eq 0 ]
 	has "node 1: the cluster.id in meta.properties is empty"
-	first "start it: it is the only voter"
+	first "all is well: it is the only voter"
 }
 
 @test "an empty volume, one mounted a level higher, and a log directory without metadata" {
@@ -200,7 +201,7 @@ first() {
 	has "offsets 0 to 1142"
 	first "copy node-1 before Kafka starts on it, and run kmeta-verify"
 	info node-1 "$quorum/node-2"
-	first "copy node-1 before Kafka starts on it: kmeta-salvage can combine all of these"
+	first "copy node-1 before Kafka starts on it: kmeta-salvage can combine what all of these have"
 }
 
 @test "segments that overlap, and missing offsets: Kafka reads the records after them" {
@@ -337,7 +338,7 @@ first() {
 	chmod -R u+w a
 	echo nonsense >a/__cluster_metadata-0/leader-epoch-checkpoint
 	run --separate-stderr "$KMETA_BIN/kmeta-info" a
-	[[ $output == *"starts on     no Kafka: kmeta-verify --only=start says why"* ]]
+	[[ ${lines[0]} == "damaged: no release of Kafka starts from it: leader-epoch-checkpoint: "* ]]
 }
 
 # of_topic DIRECTORY: writes the log of a topic's partition, like a broker

@@ -57,10 +57,10 @@ summary() {
 	"$BATS_TEST_DIRNAME/spoil.py" twice/__cluster_metadata-0/00000000000000000310.log 20 repeat
 	verify twice
 	[ "$status" -eq 1 ]
-	[[ ${lines[-1]} == "damaged: "* ]]
+	[[ ${lines[0]} == "damaged"* ]]
 	verify --only=start twice
-	[[ $output == *"start: offsets go back in this segment, so Kafka may not start"* ]]
-	[[ ${lines[-1]} != *"start on it"* ]]
+	[[ $output == *"a controller ends at offset 585: TOPIC_RECORD: "* ]]
+	[[ ${lines[0]} != *"can start"* ]]
 }
 
 @test "names in a log reach the terminal without control characters" {
@@ -209,27 +209,27 @@ spoilt_node() {
 @test "status 0 for a clean log: a directory, the one above, a segment, a checkpoint" {
 	for address in "$log" "$log/" "$log/.." "$segment" "$checkpoint"; do
 		ends 0 "$address"
-		[[ ${lines[-1]} == "clean"*": 0 errors, 0 warnings in "* ]]
-		[ "$(grep -vc stray-folder <<<"$output")" -le 2 ]
+		[[ ${lines[0]} == "clean"* && ${lines[-1]} == [0-9]" file"* ]]
+		[ "$(grep -vc stray-folder <<<"$output")" -le 3 ]
 	done
 }
 
 @test "status 1 for an error" {
 	ends 1 "$faults/bitflip-crc/00000000000000000000.log"
-	[[ ${lines[-1]} == "damaged: 1 error, 0 warnings in 1 file, "* ]]
+	[[ ${lines[0]} == "damaged at offset "* && ${lines[-1]} == "1 error, 0 warnings in 1 file, "* ]]
 }
 
 @test "--fail-on sets the lowest severity for status 1" {
 	warned=$faults/zeros-at-end/00000000000000000000.log
 	ends 1 "$warned"
-	[[ ${lines[-1]} == "whole: 0 errors, 1 warning in 1 file, "* ]]
+	[[ ${lines[0]} == whole && ${lines[-1]} == "0 errors, 1 warning in 1 file, "* ]]
 	ends 0 --fail-on=error "$warned"
 	ends 1 --fail-on=warning "$warned"
 	ends 1 --fail-on=note "$warned"
 	# This segment alone begins late, so the state there is unknown.
 	noted=$log/00000000000000000310.log
 	ends 0 --fail-on=warning "$noted"
-	[[ ${lines[-1]} == "clean: 0 errors, 0 warnings in 1 file, "* ]]
+	[[ ${lines[0]} == clean && ${lines[-1]} == "1 file, "* ]]
 	ends 1 --fail-on=note "$noted"
 }
 
@@ -247,9 +247,9 @@ spoilt_node() {
 		done
 	done
 	verify nowhere.log
-	[ "${lines[0]}" = nowhere.log ]
-	[ "${lines[1]}" = "  error    cannot-read         cannot open: No such file or directory" ]
-	[ "${#lines[@]}" -eq 3 ]
+	[ "${lines[1]}" = nowhere.log ]
+	[ "${lines[2]}" = "  error    cannot-read         cannot open: No such file or directory" ]
+	[ "${#lines[@]}" -eq 4 ]
 }
 
 @test "status 2 wins over 1, and the other files are still checked" {
@@ -262,7 +262,7 @@ spoilt_node() {
 	[ "$(tail -n 1 <<<"$output" | jq -c '.summary | [.files, .errors, .unreadable]')" = '[2,4,2]' ]
 	[ -z "$stderr" ]
 	verify nowhere.log "$segment"
-	[[ ${lines[-1]} == "not checked: 1 error, 0 warnings in 1 file, 24565 bytes, "*"; 1 could not be read" ]]
+	[[ ${lines[0]} == "not checked: 1 file or directory could not be read" && ${lines[-1]} == "1 error, 0 warnings in 1 file, 24565 bytes, "* ]]
 }
 
 @test "an unreadable file in a directory: the others are still checked" {
@@ -382,14 +382,14 @@ is_unread() {
 @test "standard input: a segment, or a checkpoint by its first record" {
 	run --separate-stderr "$KMETA_BIN/kmeta-verify" - <"$segment"
 	[ "$status" -eq 0 ]
-	[[ $output == "clean: 0 errors, 0 warnings in 1 file, 24565 bytes, 46 batches, 310 records, "* ]]
+	[[ ${lines[0]} == clean && ${lines[1]} == "1 file, 24565 bytes, 46 batches, 310 records, "* ]]
 	run --separate-stderr "$KMETA_BIN/kmeta-verify" -o json - <"$faults/bitflip-crc/00000000000000000000.log"
 	[ "$status" -eq 1 ]
 	[ "$(jq -r 'select(.code) | .file, .code' <<<"$output" | paste -sd ' ')" = \
 		"- crc-mismatch - not-checked" ]
 	run --separate-stderr "$KMETA_BIN/kmeta-verify" --fail-on=note - <"$checkpoint"
 	[ "$status" -eq 0 ]
-	[[ $output == "clean: 0 errors, 0 warnings in 1 file, 15024 bytes, 3 batches, 182 records" ]]
+	[[ ${lines[0]} == clean && ${lines[1]} == "1 file, 15024 bytes, 3 batches, 182 records" ]]
 	run --separate-stderr "$KMETA_BIN/kmeta-verify" -o json - <"$(echo "$faults/checkpoint-no-footer/"*.checkpoint)"
 	[ "$status" -eq 1 ]
 	[ "$(jq -r 'select(.code).code' <<<"$output")" = no-footer ]
@@ -398,8 +398,8 @@ is_unread() {
 @test "a checkpoint is recognized under any name" {
 	cp "$checkpoint" backup
 	ends 0 backup
-	[[ ${lines[1]} == *"  odd-name  "*"the name of a checkpoint is its end offset"* ]]
-	[[ ${lines[-1]} == "clean: "*" 182 records" ]]
+	[[ ${lines[2]} == *"  odd-name  "*"the name of a checkpoint is its end offset"* ]]
+	[[ $output == "clean"*" 182 records" ]]
 }
 
 @test "a pipe has the same result as the file" {
@@ -446,16 +446,17 @@ is_unread() {
 	cp "$segment" .
 	poke 00000000000000000000.log $poke_at
 	ends 1 00000000000000000000.log
-	[ "${#lines[@]}" -eq 4 ]
-	[ "${lines[0]}" = 00000000000000000000.log ]
-	[[ ${lines[1]} =~ ^\ \ error\ \ \ \ crc-mismatch\ +byte\ 2[0-9]{4}\ \(offset\ [0-9]+\):\ . ]]
-	[[ ${lines[2]} =~ ^\ \ note\ \ \ \ \ not-checked\ +byte\ 2[0-9]{4}\ \(offset\ [0-9]+\):\ replay\ ends\ here ]]
-	[[ ${lines[3]} =~ ^damaged:\ 1\ error,\ 0\ warnings\ in\ 1\ file,\ [0-9]+\ bytes,\ 45\ batches,\ .*\;\ [0-9]+\ bytes\ lost, ]]
+	[ "${#lines[@]}" -eq 5 ]
+	[ "${lines[1]}" = 00000000000000000000.log ]
+	[[ ${lines[2]} =~ ^\ \ error\ \ \ \ crc-mismatch\ +byte\ 2[0-9]{4}\ \(offset\ [0-9]+\):\ . ]]
+	[[ ${lines[3]} =~ ^\ \ note\ \ \ \ \ not-checked\ +byte\ 2[0-9]{4}\ \(offset\ [0-9]+\):\ replay\ ends\ here ]]
+	[[ ${lines[4]} =~ ^1\ error,\ 0\ warnings\ in\ 1\ file,\ [0-9]+\ bytes,\ 45\ batches,\ .*\;\ [0-9]+\ bytes\ lost, ]]
 }
 
 @test "text: the content of a clean log" {
 	ends 0 --utc "$log"
-	[ "$output" = "clean, Kafka 4.2 to 4.4 start on it: 0 errors, 0 warnings in 6 files, 90600 bytes, 155 batches, 1360 records, offsets \
+	[ "$output" = "clean: Kafka 4.2 to 4.4 can start from it
+6 files, 90600 bytes, 155 batches, 1360 records, offsets \
 0..1173, epochs 1..3, 2026-11-24T14:15:21.357Z to 2026-11-24T14:16:06.093Z" ]
 }
 
@@ -491,7 +492,7 @@ is_unread() {
 	[ -z "$output" ]
 	spoilt_node a
 	ends 1 -q a
-	run -1 grep -E '^  note|^(damaged|whole|clean):' <<<"$output"
+	run -1 grep -E '^  note|^(damaged|whole|clean)' <<<"$output"
 	ends 1 -q --fail-on=error -o json a
 	[ "$(jq -r 'select(.code).severity' <<<"$output" | sort -u)" = error ]
 	jq -e .summary <<<"${lines[-1]}"
@@ -518,8 +519,8 @@ is_unread() {
 
 @test "json: the summary of a clean log" {
 	ends 0 -o json "$log"
-	[ "$output" = '{"summary":{"files":6,"batches":155,"records":1360,"bytes":90600,"lostBytes":0,"errors":0,"warnings":0,"notes":0,"firstOffset":0,"lastOffset":1173,"firstEpoch":1,"lastEpoch":3,"firstTimestamp":1795529721357,"lastTimestamp":1795529766093,"starts":true,"firstRelease":"4.2","lastRelease":"4.4"}}' ]
-	[ "$(summary 'keys_unsorted[-2:]' "$checkpoint")" = '["warnings","notes"]' ]
+	[ "$output" = '{"summary":{"files":6,"batches":155,"records":1360,"bytes":90600,"lostBytes":0,"errors":0,"warnings":0,"notes":0,"firstOffset":0,"lastOffset":1173,"firstEpoch":1,"lastEpoch":3,"firstTimestamp":1795529721357,"lastTimestamp":1795529766093,"starts":true,"firstRelease":"4.2","lastRelease":"4.4","controllerStarts":true,"brokerStarts":true,"verdict":"clean: Kafka 4.2 to 4.4 can start from it"}}' ]
+	[ "$(summary 'keys_unsorted[-3:]' "$checkpoint")" = '["warnings","notes","verdict"]' ]
 }
 
 @test "json: the same findings as in text" {
@@ -666,7 +667,7 @@ is_unread() {
 	node a
 	in=a/__cluster_metadata-0
 	ends 1 "$faults/bitflip-crc/00000000000000000000.log"
-	[[ ${lines[1]} == *"; 6647 bytes lost, offsets 38..117" ]]
+	[[ ${lines[2]} == *"; 6647 bytes lost, offsets 38..117" ]]
 	[[ ${lines[-1]} == *"; 6647 bytes lost, offsets 38..117" ]]
 	ends 1 "$faults/bitflip-magic/00000000000000000000.log"
 	[[ ${lines[-1]} == *"; 112 bytes lost, offset 283" ]]
@@ -683,7 +684,7 @@ is_unread() {
 	[ "$(summary '[.firstLostOffset, .lastLostOffset]' a)" = '[309,309]' ]
 	{ head -c 292 "$segment"; printf 'between batches'; tail -c +293 "$segment"; } >00000000000000000000.log
 	ends 1 00000000000000000000.log
-	[[ ${lines[1]} == *"; 15 bytes lost, no offset is missing" ]]
+	[[ ${lines[2]} == *"; 15 bytes lost, no offset is missing" ]]
 	[[ ${lines[-1]} == *"; 15 bytes lost" ]]
 }
 
@@ -725,13 +726,13 @@ is_unread() {
 @test "singular and plural match the numbers" {
 	head -c 316 "$log/00000000000000000310.log" | tail -c 72 >00000000000000000315.log
 	ends 0 00000000000000000315.log
-	[[ $output == *"clean: 0 errors, 0 warnings in 1 file, 72 bytes, 1 batch, 1 record, "* ]]
+	[[ ${lines[0]} == clean && ${lines[-1]} == "1 file, 72 bytes, 1 batch, 1 record, "* ]]
 	printf '\0' >>00000000000000000315.log
 	ends 1 00000000000000000315.log
 	[[ $output == *"): the file ends 1 byte into a batch header, all zeros; 1 byte lost, "* ]]
 	head -c 60 /dev/zero >>00000000000000000315.log
 	ends 1 00000000000000000315.log
-	[[ $output == *"): 61 zero bytes up to the end"*"whole: 0 errors, 1 warning in"* ]]
+	[[ $output == whole*"): 61 zero bytes up to the end"*"0 errors, 1 warning in"* ]]
 	printf '\0' >0.log
 	ends 1 0.log
 	head -c 300 /dev/zero >0.log
@@ -840,7 +841,7 @@ is_unread() {
 
 @test "nodes that agree, one with a shorter log" {
 	ends 0 "$quorum"/node-1 "$quorum"/node-2 "$quorum"/node-3 "$quorum"/node-11 "$quorum"/node-12
-	[[ ${lines[-1]} == "clean, Kafka 4.2 to 4.4 start on it: "* ]]
+	[[ ${lines[0]} == "clean: Kafka 4.2 to 4.4 can start from "* ]]
 	[ "$(summary '[.files, .firstOffset, .lastOffset]' "$quorum"/node-1 "$quorum"/node-2)" = '[11,0,1173]' ]
 }
 
@@ -928,8 +929,8 @@ is_unread() {
 	cp "$log/00000000000000000000.log" early
 	cp "$log/00000000000000000730.log" late
 	ends 0 --only=nodes early late
-	[ "${lines[0]}" = late ]
-	[[ ${lines[1]} == "  note     not-checked         not compared with early: they have no offset in common" ]]
+	[ "${lines[1]}" = late ]
+	[[ ${lines[2]} == "  note     not-checked         not compared with early: they have no offset in common" ]]
 	ends 1 --only=nodes --fail-on=note early late
 	# Logs of other clusters differ in their first batch.
 	ends 1 --only=nodes "$log" "$TESTDATA/real/kraft-3.0/node-1"
@@ -939,7 +940,7 @@ is_unread() {
 @test "nodes that cannot be compared are reported, and the others are compared" {
 	ends 0 --only=nodes - "$quorum/node-1" "$quorum/node-2" <"$segment"
 	[ "$(grep -c not-checked <<<"$output")" -eq 1 ]
-	[[ ${lines[1]} == *"not compared with the others: standard input can be read only once" ]]
+	[[ ${lines[2]} == *"not compared with the others: standard input can be read only once" ]]
 	mkdir new
 	cp "$checkpoint" new
 	ends 0 --only=nodes "$quorum/node-1" new "$quorum/node-2"
@@ -1080,7 +1081,7 @@ verify_slowly() {
 	node a
 	truncate -s -1 a/__cluster_metadata-0/00000000000000001148.log
 	ends 1 a
-	[[ ${lines[1]} == "  error    truncated  "* ]]
+	[[ ${lines[2]} == "  error    truncated  "* ]]
 	# Only the newest segment can still grow.
 	node b
 	truncate -s -1 b/__cluster_metadata-0/00000000000000000730.log
@@ -1169,13 +1170,13 @@ unfound() {
 	[ -z "$output" ]
 }
 
-@test "after missing records, the state is not checked" {
+@test "after missing records, only the first record that stops Kafka is reported" {
 	mkdir gap
 	cp "$log"/*.log gap/
 	rm -f gap/*310.log
 	verify -o json gap
 	[ "$status" -eq 1 ]
-	[ "$(jq -r 'select(.severity == "error").code' <<<"$output")" = offset-gap ]
+	[ "$(jq -r 'select(.severity == "error").code' <<<"$output" | paste -sd ' ')" = "unknown-topic offset-gap" ]
 }
 
 @test "two checkpoints are not compared as nodes" {
@@ -1199,16 +1200,17 @@ unfound() {
 @test "an unreadable part is reported once, with its name, and nothing is reported as clean" {
 	verify nowhere.log
 	[ "$status" -eq 2 ]
-	[ "$output" = "nowhere.log
+	[ "$output" = "not checked: 1 file or directory could not be read
+nowhere.log
   error    cannot-read         cannot open: No such file or directory
-not checked: 1 error, 0 warnings in 0 files, 0 bytes, 0 batches; 1 could not be read" ]
+1 error, 0 warnings in 0 files, 0 bytes, 0 batches" ]
 	[ -z "$stderr" ]
 	mkdir empty
 	verify empty
 	[ "$status" -eq 2 ]
 	[ "$(grep -c "neither a metadata directory nor a log directory" <<<"$output")" -eq 1 ]
 	[ -z "$stderr" ]
-	[ "${lines[-1]}" = "not checked: 1 error, 0 warnings in 0 files, 0 bytes, 0 batches; 1 could not be read" ]
+	[ "${lines[-1]}" = "1 error, 0 warnings in 0 files, 0 bytes, 0 batches" ]
 }
 
 @test "bootstrap.checkpoint beside meta.properties is checked like other checkpoints" {
@@ -1373,32 +1375,34 @@ altered() {
 	chmod -R u+w a
 	rm -rf a/expected-images
 	ends 0 --fail-on=note a
-	[[ $output == "clean, Kafka 4.2 to 4.4 start on it: "* ]]
+	[[ ${lines[0]} == "clean: Kafka 4.2 to 4.4 can start from "* ]]
 	ends 0 --release 4.2.1 a
-	[[ $output == "clean, Kafka 4.2.1 starts on it: "* ]]
+	[[ ${lines[0]} == "clean: Kafka 4.2.1 can start from "* ]]
 	ends 1 --release 3.9 a
-	[[ $output == *"  error    wrong-release       Kafka 3.9: No MetadataVersion with feature level 29. Valid feature levels are from 1 to 23."* ]]
-	[[ ${lines[-1]} == "damaged, and Kafka 3.9 does not start on it: "* ]]
+	[[ $output == *"  error    wrong-release       byte 384 (offset 4): metadata.version 27 needs Kafka 4.1 or later"* ]]
+	[[ ${lines[0]} == "cannot start: Kafka 3.9 does not start from it"* ]]
 	refused "--release: no release '9.9' is known that could start: use 3.3 to 4.4" --release 9.9 a
 	ends 0 "$TESTDATA/real/kraft-3.0/node-1"
-	[[ ${lines[-1]} == "clean, Kafka 3.3 to 3.9 start on it: "* ]]
+	[[ ${lines[0]} == "clean: Kafka 3.3 to 3.9 can start from "* ]]
 	# A directory that is not that of a partition, which a broker refuses.
 	mkdir a/lost+found a/orders-0 a/orders.dotted-11 a/orders-0.0123456789abcdef0123456789abcdef-delete
-	ends 0 a
+	ends 0 --role=controller a
+	ends 1 a
+	[[ ${lines[0]} == "cannot start: a controller starts; a broker does not start: "* ]]
 	[ "$(grep -c stray-folder <<<"$output")" -eq 1 ]
 	[[ $output == *"'lost+found'"* ]]
 	# meta.properties must be in its place.
 	mv a/meta.properties kept
 	ends 1 a
 	[[ $output == *"  error    no-properties "*"No readable meta.properties files found."* ]]
-	[[ ${lines[-1]} == "damaged, and no release of Kafka starts on it: "* ]]
+	[[ ${lines[0]} == "damaged: no release of Kafka starts from it: "* ]]
 	ends 0 a/__cluster_metadata-0
 	[[ $output == *"  note     not-checked         start: meta.properties is missing"* ]]
 	mv kept a/meta.properties
 	# Kafka truncates damage silently.
 	poke a/__cluster_metadata-0/00000000000000001148.log 100
 	ends 1 a
-	[[ ${lines[-1]} == "damaged, and Kafka truncates the log at offset 1148 when it starts, without a message: copy it first: "* ]]
+	[[ ${lines[0]} == "damaged at offset 1148: copy the directory before you start Kafka, which deletes everything after it" ]]
 	[ "$(summary .starts a)" = null ]
 }
 
@@ -1413,7 +1417,7 @@ altered() {
 	done
 	[ "$(found --only=order a)" = "gap-at-end offset-gap" ]
 	verify --only=start --release=3.9 a
-	[[ ${lines[-1]} == "damaged, and Kafka 3.9 does not start on it: "* ]]
+	[[ ${lines[0]} == "damaged: Kafka 3.9 does not start from it"* ]]
 }
 
 @test "a checkpoint inside a transaction, which stops Kafka 3.9.2" {
@@ -1427,9 +1431,9 @@ altered() {
 		verify a
 		if [ "$end" = 23 ] || [ "$end" = 84 ]; then
 			[[ $output == *"  error    inside-transaction  (offset $end): end offset $end is inside the transaction that begins at offset 20: "* ]]
-			[[ ${lines[-1]} == "damaged, and no release of Kafka starts on it: "* ]]
+			[[ ${lines[0]} == "damaged: no release of Kafka starts from it: "* ]]
 		else
-			[[ $output != *"inside-transaction"* && ${lines[-1]} == *" start on it: 0 errors, "* ]]
+			[[ $output != *"inside-transaction"* && ${lines[0]} == *" can start from it"* ]]
 		fi
 		rm a/*/*.checkpoint
 	done
@@ -1441,20 +1445,20 @@ altered() {
 	# A fault before the newest checkpoint is ignored, one after it is not.
 	python3 "$project/tests/cmd/reseal.py" $in/00000000000000000000.log 'metadata.version\x00\x1b' 'metadata.version\x00\x63'
 	ends 1 a
-	[[ ${lines[-1]} == "whole, Kafka 4.2 to 4.4 start on it: "* ]]
+	[[ ${lines[0]} == "whole: Kafka 4.2 to 4.4 can start from "* ]]
 	rm -r a
 	node a
 	# Kafka loads the newest checkpoint, complete or not.
 	poke $in/00000000000000000580-0000000002.checkpoint 2000
 	ends 1 a
-	[[ ${lines[-1]} == "damaged, and no release of Kafka starts on it: "* ]]
+	[[ ${lines[0]} == "damaged: no release of Kafka starts from it: "* ]]
 	rm $in/*580-*
 	ends 0 a
 	# A log that begins late needs a checkpoint at its beginning or after it.
 	rm $in/00000000000000000000.log $in/00000000000000000000.*index
 	ends 1 a
 	[[ $output == *"  error    no-checkpoint       (offset 310): the log starts at offset 310, and no checkpoint covers the records before it: "* ]]
-	[[ ${lines[-1]} == "damaged, and no release of Kafka starts on it: "* ]]
+	[[ ${lines[0]} == "damaged: no release of Kafka starts from it: "* ]]
 	# If a checkpoint ends inside a batch, Kafka reads records twice.
 	rm -r a
 	node a
@@ -1467,11 +1471,11 @@ altered() {
 	poke $in/00000000000000001148.log 100
 	: >$in/00000000000000000310.snapshot
 	ends 0 --only=start a
-	[ "${#lines[@]}" -eq 1 ]
+	[ "${#lines[@]}" -eq 2 ]
 	printf nonsense >$in/leader-epoch-checkpoint
 	[ "$(found --only=start a)" = bad-epochs ]
 	ends 1 --only=start --release=4.3 a
-	[[ ${lines[-1]} == "damaged, and Kafka 4.3 does not start on it: 1 error, 0 warnings in "* ]]
+	[[ ${lines[0]} == "damaged: Kafka 4.3 does not start from it"* ]]
 }
 
 @test "the voters in the configuration of servers, and a single voter" {
@@ -1485,16 +1489,16 @@ altered() {
 	cp a/__cluster_metadata-0/quorum-state b/__cluster_metadata-0
 	ends 1 --only=start --static-voters=1 b
 	[[ $output == *"  error    other-voters "*"Configured voter set is different from the voter set read from the state file"* ]]
-	[[ ${lines[-1]} == "damaged, Kafka 3.9 to 4.4 start on it: "* ]]
+	[[ ${lines[0]} == "whole: only Kafka 3.9 to 4.4 can start from "* ]]
 	ends 1 --only=start --release=3.6 --static-voters=1 b
-	[[ ${lines[-1]} == "damaged, and Kafka 3.6 does not start on it: "* ]]
+	[[ ${lines[0]} == "cannot start: Kafka 3.6 does not start from it"* ]]
 	ends 0 --only=start --release=4.3 --static-voters=1 b
 	ends 0 --only=start --release=3.6 --static-voters=3,1 b
 	refused "--static-voters takes ids as 1,2,3, not '1,'" --static-voters=1, b
 	# In the log, the only voter has another directory, so the node waits forever.
 	cp -r "$TESTDATA/real/kraft-4.4/node-1" c
 	chmod -R u+w c
-	ends 0 --only=start c
+	ends 0 --only=start --unstable c
 	sed -i 's/^directory.id=.*/directory.id=Zz1Zz1Zz1Zz1Zz1Zz1Zz1A/' c/meta.properties
 	ends 1 --only=start c
 	[[ $output == *"  error    never-leads "*"the only voter is node 1 with directory AA1AA1AA1AA1AA1AA1AA1A, and this is node 1 with directory Zz1Zz1Zz1Zz1Zz1Zz1Zz1A"* ]]
@@ -1503,10 +1507,10 @@ altered() {
 @test "whether Kafka starts on a directory without records" {
 	mkdir new empty
 	cp "$TESTDATA/boots/dynamic-4.3"/{meta.properties,bootstrap.checkpoint} new
-	ends 2 new
+	ends 0 new
 	ends 0 --only=start new
 	[[ $output == *"the log is empty and names no voter, so controller.quorum.voters must name them"* ]]
-	[[ ${lines[-1]} == "clean, Kafka 4.3 to 4.4 start on it: 0 errors, 0 warnings in 0 files, "* ]]
+	[[ ${lines[0]} == "clean: formatted, and still empty; Kafka 4.3 to 4.4 can start from "* ]]
 	mkdir new/__cluster_metadata-0
 	for address in new new/__cluster_metadata-0; do
 		ends 0 --only=start --static-voters=1 "$address"

@@ -22,7 +22,7 @@ static const struct {
 /* The problems of a tree, one after another. */
 struct walk {
 	struct tree *t;
-	const struct kmeta_problem_counts *counts;
+	const size_t *counts;
 	struct kmeta_buffer key; /* of a line */
 	int code;                /* of the last line; -1: none */
 	bool open;               /* that line is unfolded */
@@ -60,7 +60,7 @@ static void put_code(struct walk *w, enum kmeta_problem_code code)
 	w->open = is_unfolded(t, kmeta_buffer_bytes(&w->key));
 	tree_branch(t, 1, kmeta_buffer_bytes(&w->key), name, strlen(name), true);
 	tree_color(t, severities[kmeta_problem_severity(code)].color);
-	kmeta_buffer_format(&t->content->bytes, " (%zu)  %s", w->counts->of[code],
+	kmeta_buffer_format(&t->content->bytes, " (%zu)  %s", w->counts[code],
 	                    kmeta_problem_meaning(code));
 	tree_end_line(t);
 }
@@ -88,7 +88,7 @@ static bool any_open(const struct tree *t)
 	struct kmeta_buffer key = { 0 };
 	bool open = false;
 
-	for (int code = 0; code < KMETA_PROBLEM_CODES && !open; code++) {
+	for (int code = 0; code < KMETA_PROBLEM_COUNT && !open; code++) {
 		key.size = 0;
 		kmeta_buffer_format(&key, GROUP "/%s",
 		                    kmeta_problem_name((enum kmeta_problem_code)code));
@@ -105,33 +105,35 @@ static void put_failure(struct tree *t, const struct kmeta_finding *why)
 }
 
 /* Adds a line for each code with the number of its problems, and the problems of unfolded codes. */
-static void put_problems(struct tree *t, const struct kmeta_problem_counts *counts)
+static void put_problems(struct tree *t, const size_t *counts)
 {
 	struct walk walk = { .t = t, .counts = counts, .code = -1 };
+	size_t again[KMETA_PROBLEM_COUNT];
 	const struct kmeta_problem_options options = { .size = sizeof(options),
 		                                       .most = any_open(t) ? 0 : 1,
 		                                       .seen = put_problem_line,
-		                                       .context = &walk };
-	struct kmeta_problem_counts again;
+		                                       .context = &walk,
+		                                       .all_counts = again,
+		                                       .all_counts_length = KMETA_PROBLEM_COUNT };
 	struct kmeta_finding why;
 
-	if (kmeta_problems(t->image, &options, &again, &why) != KMETA_OK)
+	if (kmeta_problems(t->image, &options, NULL, &why) != KMETA_OK)
 		put_failure(t, &why);
 	kmeta_buffer_release(&walk.key);
 }
 
-static size_t count_of(const struct kmeta_problem_counts *counts, enum kmeta_severity severity)
+static size_t count_of(const size_t *counts, enum kmeta_severity severity)
 {
 	size_t count = 0;
 
-	for (int code = 0; code < KMETA_PROBLEM_CODES; code++)
+	for (int code = 0; code < KMETA_PROBLEM_COUNT; code++)
 		if (kmeta_problem_severity((enum kmeta_problem_code)code) == severity)
-			count += counts->of[code];
+			count += counts[code];
 	return count;
 }
 
 /* "problems: 2 errors, 1 note" */
-static void put_sum(struct tree *t, const struct kmeta_problem_counts *counts)
+static void put_sum(struct tree *t, const size_t *counts)
 {
 	const char *between = ": ";
 	unsigned color = 0;
@@ -153,8 +155,10 @@ static void put_sum(struct tree *t, const struct kmeta_problem_counts *counts)
 
 void tree_problems(struct tree *t)
 {
-	const struct kmeta_problem_options options = { .size = sizeof(options) };
-	struct kmeta_problem_counts counts;
+	size_t counts[KMETA_PROBLEM_COUNT];
+	const struct kmeta_problem_options options = { .size = sizeof(options),
+		                                       .all_counts = counts,
+		                                       .all_counts_length = KMETA_PROBLEM_COUNT };
 	struct kmeta_finding why;
 	size_t all = 0;
 
@@ -165,14 +169,14 @@ void tree_problems(struct tree *t)
 		tree_end_line(t);
 		return;
 	}
-	if (kmeta_problems(t->image, &options, &counts, &why) != KMETA_OK) {
+	if (kmeta_problems(t->image, &options, NULL, &why) != KMETA_OK) {
 		put_failure(t, &why);
 		return;
 	}
-	for (int code = 0; code < KMETA_PROBLEM_CODES; code++)
-		all += counts.of[code];
+	for (int code = 0; code < KMETA_PROBLEM_COUNT; code++)
+		all += counts[code];
 	if (all)
-		put_sum(t, &counts);
+		put_sum(t, counts);
 	if (all && is_unfolded(t, group_key()) && !tree_is_enough(t))
-		put_problems(t, &counts);
+		put_problems(t, counts);
 }

@@ -1,8 +1,9 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* verdict.c: prints the summary of kmeta-verify. */
-#include <string.h>
-
+/* summary.c: prints the verdict and the counts of kmeta-verify. */
 #include "verify.h"
+
+/* After more findings than this, the verdict may have left the screen. */
+enum { SCREENFUL = 15 };
 
 static void put_summary_json(struct verify *v, const struct kmeta_verify_totals *t)
 {
@@ -29,24 +30,8 @@ static void put_summary_json(struct verify *v, const struct kmeta_verify_totals 
 			"\"lastEpoch\":%d,\"firstTimestamp\":%lld,\"lastTimestamp\":%lld",
 			(long long)t->first_offset, (long long)t->last_offset, t->first_epoch,
 			t->last_epoch, (long long)t->first_time, (long long)t->last_time);
-	if (t->judged && (!t->first_release || !t->unknown_states))
-		kmeta_buffer_format(&v->common.out.buffer, ",\"starts\":%s",
-		                    t->first_release ? "true" : "false");
-	if (t->first_release && !t->unknown_states)
-		kmeta_buffer_format(&v->common.out.buffer,
-		                    ",\"firstRelease\":\"%s\",\"lastRelease\":\"%s\"",
-		                    t->first_release, t->last_release);
+	verdict_put_json(&v->common.out.buffer, &v->verdict, t);
 	verify_put(v, "}}\n");
-}
-
-/* A file that could not be read may be sound: it counts as not checked. */
-static const char *verdict(const struct kmeta_verify_totals *t)
-{
-	if (t->errors > t->unreadable)
-		return "damaged";
-	if (t->unreadable)
-		return "not checked";
-	return t->warnings ? "whole" : "clean";
 }
 
 static void put_contents(struct verify *v, const struct kmeta_verify_totals *t)
@@ -94,73 +79,44 @@ static void put_loss(struct verify *v, const struct kmeta_verify_totals *t)
 		                    (long long)t->last_lost);
 }
 
-/* True if a release is between the first and the last that start. */
-static bool is_among_releases(const struct kmeta_verify_totals *t, const char *release)
+static void put_verdict_line(struct verify *v, const struct kmeta_verify_totals *t)
 {
-	bool within = false;
+	const bool is_bad =
+		t->errors || verdict_is_damaged(&v->verdict, t) || v->verdict.outlook > OUTLOOK_NEW;
 
-	for (size_t i = 0; t->first_release && kmeta_start_release(i); i++) {
-		const char *name = kmeta_start_release(i);
-		const size_t size = strlen(name);
-
-		within |= name == t->first_release;
-		if (!strncmp(name, release, size) && (!release[size] || release[size] == '.'))
-			return within;
-		if (name == t->last_release)
-			return false;
-	}
-	return false;
-}
-
-/* Warns that Kafka truncates the log at the damage when it starts. */
-static void put_start(struct verify *v, const struct kmeta_verify_totals *t)
-{
-	struct kmeta_buffer *out = &v->common.out.buffer;
-	const char *release = v->library.release;
-
-	if (!t->judged)
-		return;
-	if (release && !is_among_releases(t, release))
-		kmeta_buffer_format(out, ", and Kafka %s does not start on it", release);
-	else if (!t->first_release)
-		kmeta_buffer_format(out, ", and no release of Kafka starts on it");
-	else if (v->has_bad_disk)
-		kmeta_buffer_format(
-			out, ", and the disk cannot read all of it: copy the readable part before "
-			     "Kafka starts");
-	else if (t->first_lost >= 0)
-		kmeta_buffer_format(out,
-		                    ", and Kafka truncates the log at offset %lld when it starts, "
-		                    "without a message: copy it first",
-		                    (long long)t->first_lost);
-	else if (t->unknown_states)
-		return;
-	else if (release || t->first_release == t->last_release)
-		kmeta_buffer_format(out, ", Kafka %s starts on it",
-		                    release ? release : t->first_release);
-	else
-		kmeta_buffer_format(out, ", Kafka %s to %s start on it", t->first_release,
-		                    t->last_release);
-}
-
-static void put_summary_text(struct verify *v, const struct kmeta_verify_totals *t)
-{
-	verify_put_color(v, t->errors ? "\x1b[1;31m" : "\x1b[1;32m");
-	verify_put(v, verdict(t));
-	put_start(v, t);
-	verify_put(v, ": ");
+	verify_put_color(v, is_bad ? "\x1b[1;31m" : "\x1b[1;32m");
+	verdict_put(&v->common.out.buffer, &v->verdict, t);
 	verify_put_color(v, "\x1b[0m");
-	output_count(&v->common.out.buffer, t->errors, "error", "errors");
-	verify_put(v, ", ");
-	output_count(&v->common.out.buffer, t->warnings, "warning", "warnings");
-	verify_put(v, " in ");
+	verify_put(v, "\n");
+}
+
+static void put_counts_line(struct verify *v, const struct kmeta_verify_totals *t)
+{
+	if (t->errors || t->warnings) {
+		output_count(&v->common.out.buffer, t->errors, "error", "errors");
+		verify_put(v, ", ");
+		output_count(&v->common.out.buffer, t->warnings, "warning", "warnings");
+		verify_put(v, " in ");
+	}
 	put_contents(v, t);
-	if (t->unreadable)
-		kmeta_buffer_format(&v->common.out.buffer, "; %lld could not be read",
-		                    (long long)t->unreadable);
 	if (t->lost_gaps)
 		put_loss(v, t);
 	verify_put(v, "\n");
+}
+
+/* The findings have waited in the buffer, since the verdict comes first. */
+static void put_summary_text(struct verify *v, const struct kmeta_verify_totals *t)
+{
+	struct kmeta_buffer *out = &v->common.out.buffer;
+	struct kmeta_buffer findings = *out;
+
+	*out = (struct kmeta_buffer){ .failed = findings.failed };
+	put_verdict_line(v, t);
+	kmeta_buffer_add(out, findings.at, findings.size);
+	kmeta_buffer_release(&findings);
+	put_counts_line(v, t);
+	if (v->told > SCREENFUL)
+		put_verdict_line(v, t);
 }
 
 void verify_print_summary(struct verify *v, const struct kmeta_verify_totals *t)
@@ -169,4 +125,6 @@ void verify_print_summary(struct verify *v, const struct kmeta_verify_totals *t)
 		put_summary_json(v, t);
 	else if (!v->common.quiet)
 		put_summary_text(v, t);
+	else if (v->common.different && !v->common.out.buffer.size)
+		put_verdict_line(v, t);
 }

@@ -1,0 +1,227 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* remarks.c: finds what does not fit together. */
+#include <string.h>
+
+#include "info.h"
+
+#define REMARK(i, ...) kmeta_buffer_format(&(i)->remarks, __VA_ARGS__)
+
+static struct kmeta_bytes next_line(struct kmeta_bytes *lines)
+{
+	const uint8_t *end = memchr(lines->data, '\n', lines->size);
+	const size_t size = end ? (size_t)(end - lines->data) : lines->size;
+	const struct kmeta_bytes line = { lines->data, size };
+
+	lines->data += size + (end != NULL);
+	lines->size -= size + (end != NULL);
+	return line;
+}
+
+static void remark_unread(struct info *i, const struct kmeta_info *info)
+{
+	struct kmeta_bytes lines = kmeta_buffer_bytes(&info->unread);
+
+	while (lines.size) {
+		const struct kmeta_bytes line = next_line(&lines);
+
+		info_put_name(&i->remarks, info);
+		REMARK(i, ": %.*s\n", (int)line.size, (const char *)line.data);
+	}
+}
+
+/* Lists the first names, and the number of others. */
+static void remark_others(struct info *i, const struct kmeta_info *info)
+{
+	enum { NAMED = 5 };
+	struct kmeta_bytes lines = kmeta_buffer_bytes(&info->others);
+	size_t count = 0;
+
+	while (lines.size) {
+		const struct kmeta_bytes line = next_line(&lines);
+
+		if (!count)
+			info_put_name(&i->remarks, info);
+		if (count++ < NAMED)
+			REMARK(i, "%s%.*s",
+			       count > 1 ? ", " : ": these do not belong there: ", (int)line.size,
+			       (const char *)line.data);
+	}
+	if (count > NAMED)
+		REMARK(i, " and %zu more", count - NAMED);
+	if (count)
+		REMARK(i, "\n");
+}
+
+static bool is_same_set(const struct kmeta_info_voters *a, const struct kmeta_info_voters *b)
+{
+	for (size_t v = 0; v < a->count; v++)
+		if (!info_is_voter_id(b, a->at[v].id))
+			return false;
+	return a->count == b->count;
+}
+
+static void remark_voter_sets(struct info *i, const struct kmeta_info *info)
+{
+	if (!info->file_voters.count || !info->elected_voters.known ||
+	    is_same_set(&info->file_voters, &info->elected_voters))
+		return;
+	info_put_name(&i->remarks, info);
+	REMARK(i, ": quorum-state names the voters ");
+	info_put_voter_ids(&i->remarks, &info->file_voters);
+	REMARK(i, ", the last election in the log ");
+	info_put_voter_ids(&i->remarks, &info->elected_voters);
+	REMARK(i, "\n");
+}
+
+static void remark_voter_directory(struct info *i, const struct kmeta_info *info)
+{
+	for (size_t v = 0; v < i->voters->count; v++) {
+		const struct kmeta_info_voter *voter = &i->voters->at[v];
+
+		if (voter->id != info->node_id)
+			continue;
+		info_put_name(&i->remarks, info);
+		REMARK(i,
+		       ": its directory.id is %s, but the log has voter %d with %s: it only observes\n",
+		       info->directory_id, voter->id, voter->directory);
+	}
+}
+
+static void remark_properties(struct info *i, const struct kmeta_info *info)
+{
+	static const char name[] = "/meta.properties: ";
+
+	if (info->kind == KMETA_INFO_NOTHING || info->kind == KMETA_INFO_FILE ||
+	    info->kind == KMETA_INFO_TOPIC)
+		return;
+	/* The file exists but cannot be read, which is reported elsewhere. */
+	if (info->unread.size &&
+	    memmem(info->unread.at, info->unread.size, name, sizeof(name) - 1) != NULL)
+		return;
+	if (!info->has_properties) {
+		info_put_name(&i->remarks, info);
+		REMARK(i, ": there is no meta.properties, so its node is unknown\n");
+		return;
+	}
+	if (info->node_id < 0)
+		REMARK(i, "%s: meta.properties has no node.id\n", info->address);
+	if (!info->cluster_id[0]) {
+		info_put_name(&i->remarks, info);
+		REMARK(i, ": the cluster.id in meta.properties is %s\n",
+		       info->has_cluster_id ? "empty" : "missing");
+	}
+}
+
+static void remark_election(struct info *i, const struct kmeta_info *info,
+                            const struct standing *standing)
+{
+	if (standing->is_blank) {
+		info_put_name(&i->remarks, info);
+		REMARK(i, ": its log is empty, %s%s\n",
+		       info->kind == KMETA_INFO_PARTITIONS
+		               ? "unless it is in a directory that is not given"
+		               : "as after formatting",
+		       standing->is_voter ? ": it votes for anybody" : "");
+	}
+	if (standing->leads_alone)
+		REMARK(i, "node %d: its own log names it as the only voter, so it elects itself\n",
+		       info->node_id);
+	if (standing->apart_at < 0)
+		return;
+	info_put_name(&i->remarks, info);
+	REMARK(i,
+	       standing->ends_in_batch
+	               ? ": its log ends at offset %lld, inside a batch of node %d\n"
+	               : ": at offset %lld it has another batch than node %d, in the same epoch\n",
+	       (long long)standing->apart_at, i->at[i->newest]->node_id);
+}
+
+static void remark_one(struct info *i, size_t n)
+{
+	const struct kmeta_info *info = i->at[n];
+	const struct standing *standing = &i->standings[n];
+
+	remark_properties(i, info);
+	if (standing->is_stranger) {
+		info_put_name(&i->remarks, info);
+		REMARK(i,
+		       ": its cluster.id is %s, unlike that of the others: it was formatted "
+		       "again, or belongs to another cluster\n",
+		       info->cluster_id);
+	}
+	if (standing->is_twin)
+		REMARK(i, "%s: another directory has node id %d as well\n", info->address,
+		       info->node_id);
+	if (standing->is_other)
+		remark_voter_directory(i, info);
+	remark_election(i, info, standing);
+	remark_voter_sets(i, info);
+	if (info->damage[0]) {
+		info_put_name(&i->remarks, info);
+		if (info->damage_offset < 0)
+			REMARK(i, ": the log is damaged from its first batch on: %s\n",
+			       info->damage);
+		else
+			REMARK(i, ": the log is damaged at offset %lld, %s: %s\n",
+			       (long long)info->damage_offset,
+			       info->is_cut ? "where Kafka cuts it" : "where Kafka does not cut it",
+			       info->damage);
+	}
+	if (info->state_fault[0]) {
+		info_put_name(&i->remarks, info);
+		REMARK(i, ": the state is unknown: %s\n", info->state_fault);
+	}
+	if (i->count > 1 && !info->damage[0] &&
+	    (standing->is_faulty || standing->verdict.outlook == OUTLOOK_CONDITION)) {
+		info_put_name(&i->remarks, info);
+		REMARK(i, ": ");
+		verdict_put(&i->remarks, &standing->verdict, &standing->totals);
+		REMARK(i, "\n");
+	}
+	remark_unread(i, info);
+	remark_others(i, info);
+}
+
+/* Reports nodes that know different leaders for the same epoch. */
+static void remark_leaders(struct info *i)
+{
+	for (size_t a = 0; a < i->count; a++)
+		for (size_t b = a + 1; b < i->count; b++) {
+			const struct kmeta_info *x = i->at[a], *y = i->at[b];
+
+			if (x->leader_id < 0 || y->leader_id < 0 ||
+			    x->leader_epoch != y->leader_epoch || x->leader_id == y->leader_id)
+				continue;
+			info_put_name(&i->remarks, x);
+			REMARK(i, ": it names node %d the leader of epoch %d, but ", x->leader_id,
+			       x->leader_epoch);
+			info_put_name(&i->remarks, y);
+			REMARK(i, " names node %d\n", y->leader_id);
+		}
+}
+
+const struct kmeta_info_voter *info_next_unreachable(const struct info *i, size_t *at)
+{
+	const struct kmeta_info *newest = info_log_of_voters(i);
+
+	while (newest && *at < newest->log_voters.count) {
+		const struct kmeta_info_voter *voter = &newest->log_voters.at[(*at)++];
+
+		if (kmeta_info_node_is(newest, voter->id, KMETA_NODE_UNREACHABLE))
+			return voter;
+	}
+	return NULL;
+}
+
+void info_remark(struct info *i)
+{
+	const struct kmeta_info_voter *voter;
+	size_t at = 0;
+
+	for (size_t n = 0; n < i->count; n++)
+		remark_one(i, n);
+	remark_leaders(i);
+	while ((voter = info_next_unreachable(i, &at)) != NULL)
+		REMARK(i, "node %d: voters on other hosts cannot reach it at %s\n", voter->id,
+		       voter->endpoints);
+}

@@ -1,0 +1,14 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* check_disk.h: finds out whether a server can use the files of a directory: names, rights, space. */
+#ifndef KMETA_CHECK_CHECK_DISK_H
+#define KMETA_CHECK_CHECK_DISK_H
+
+#include "base/findings.h"
+
+/*
+ * Adds findings about a metadata directory, which may be missing, and the log directory above it,
+ * which may be NULL. They borrow both paths.
+ */
+void check_disk(const char *metadata, const char *log_directory, struct findings *findings);
+
+#endif

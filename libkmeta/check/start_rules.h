@@ -1,0 +1,34 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* start_rules.h: the records on which a server fails, by role and release. */
+#ifndef KMETA_CHECK_START_RULES_H
+#define KMETA_CHECK_START_RULES_H
+
+#include "base/byte_set.h"
+#include "check/start_stops.h"
+#include "state/rules.h"
+
+/* What a controller knows besides the image. */
+struct start_rules {
+	struct start_stops *stops;
+	struct byte_set directories; /* of all registered brokers */
+	struct byte_set acls;        /* without their ids */
+	struct byte_set doubled;     /* brokers that were in the ISR of a partition twice */
+	struct kmeta_fields fields;
+	struct kmeta_buffer scratch;
+	int32_t type; /* of the last record */
+	bool failed;  /* out of memory */
+};
+
+/* Begins with an empty state, or with a copy of "from". */
+void start_rules_begin(struct start_rules *s, struct start_stops *stops, uint64_t seed,
+                       const struct start_rules *from);
+
+/* An image_watch for struct start_rules: judges a record before the image applies it. */
+enum kmeta_status start_rules_before(void *context, const struct replay *r);
+
+/* A kmeta_report for struct start_rules: judges what the image found wrong with that record. */
+bool start_rules_violated(void *context, const struct kmeta_finding *finding);
+
+void start_rules_release(struct start_rules *s);
+
+#endif

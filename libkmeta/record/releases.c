@@ -1,0 +1,105 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* releases.c: the releases of Kafka, and the levels of features that each supports. */
+#include "record/releases.h"
+
+#include <string.h>
+
+#include "base/buffer.h"
+#include "record/settings.h"
+
+/*
+ * The levels of metadata.version. Releases before 3.3 did not have the feature; they can read the
+ * levels that later got their names.
+ */
+static const struct {
+	const char *series;
+	int16_t lowest, stable, highest;
+} releases[KAFKA_RELEASES] = {
+	{ "2.8", 1, 1, 1 },   { "3.0", 1, 1, 1 },   { "3.1", 1, 2, 2 },   { "3.2", 1, 3, 3 },
+	{ "3.3", 1, 7, 7 },   { "3.4", 1, 8, 8 },   { "3.5", 1, 11, 11 }, { "3.6", 1, 14, 14 },
+	{ "3.7", 1, 19, 20 }, { "3.8", 1, 20, 21 }, { "3.9", 1, 21, 23 }, { "4.0", 7, 25, 26 },
+	{ "4.1", 7, 27, 29 }, { "4.2", 7, 29, 30 }, { "4.3", 7, 30, 31 }, { "4.4", 7, 33, 34 },
+};
+
+/* The first release that supports a feature up to a level, by rising level. */
+static const struct {
+	const char *name;
+	int64_t level;
+	enum release stable, unstable;
+} features[] = {
+	{ "eligible.leader.replicas.version", 1, KAFKA_4_0, KAFKA_4_0 },
+	{ "group.version", 1, KAFKA_4_0, KAFKA_4_0 },
+	{ "kraft.version", 1, KAFKA_3_9, KAFKA_3_9 },
+	{ "share.version", 1, KAFKA_4_1, KAFKA_4_1 },
+	{ "share.version", 2, KAFKA_4_4, KAFKA_4_4 },
+	{ "streams.version", 1, KAFKA_4_2, KAFKA_4_1 },
+	{ "transaction.version", 2, KAFKA_4_0, KAFKA_3_9 },
+};
+
+const char *release_series(int release)
+{
+	return release >= 0 && release < KAFKA_RELEASES ? releases[release].series : NULL;
+}
+
+int release_find(const char *name)
+{
+	for (int i = 0; i < KAFKA_RELEASES; i++) {
+		const size_t size = strlen(releases[i].series);
+
+		if (!strncmp(name, releases[i].series, size) && (!name[size] || name[size] == '.'))
+			return i;
+	}
+	return -1;
+}
+
+struct release_range releases_range(release_set set)
+{
+	int first, last = KAFKA_NEWEST;
+
+	while (last >= 0 && !(set & RELEASE_ONLY(last)))
+		last--;
+	for (first = last; first > 0 && set & RELEASE_ONLY(first - 1);)
+		first--;
+	return (struct release_range){ first, last };
+}
+
+static struct release_support of_metadata_version(int64_t level)
+{
+	struct release_support support = { 0 };
+
+	for (int i = 0; i < KAFKA_RELEASES; i++) {
+		if (level >= releases[i].lowest && level <= releases[i].stable)
+			support.stable |= RELEASE_ONLY(i);
+		if (level >= releases[i].lowest && level <= releases[i].highest)
+			support.unstable |= RELEASE_ONLY(i);
+	}
+	return support;
+}
+
+struct release_support releases_of_feature(struct kmeta_bytes name, int64_t level)
+{
+	if (bytes_are(name, "metadata.version"))
+		return of_metadata_version(level);
+	/* Every release accepts that a feature is off, also one that it does not know. */
+	if (!level)
+		return (struct release_support){ RELEASES_ALL, RELEASES_ALL };
+	for (size_t i = 0; level > 0 && i < sizeof(features) / sizeof(features[0]); i++)
+		if (bytes_are(name, features[i].name) && level <= features[i].level)
+			return (struct release_support){ RELEASES_FROM(features[i].stable),
+				                         RELEASES_FROM(features[i].unstable) };
+	return (struct release_support){ 0 };
+}
+
+struct release_support releases_of_level(int64_t level)
+{
+	return of_metadata_version(level ? level : 1);
+}
+
+release_set releases_of_setting(int64_t resource, struct kmeta_bytes name)
+{
+	const struct setting *setting = setting_find(resource, name);
+	const int first = setting ? release_find(setting->first) : -1;
+	const int last = setting ? release_find(setting->last) : -1;
+
+	return first < 0 || last < 0 ? 0 : RELEASES_BETWEEN(first, last);
+}
