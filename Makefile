@@ -283,6 +283,24 @@ check-servers:  ## restore a real cluster, report an incident of one, follow one
 
 SOAK_SECONDS ?= 1200
 
+# Checks that take kmeta and the oracle as arguments, and the real logs that they change.
+CHECKS       ?= $(abspath ../shared/check)
+CORPUS       ?= $(abspath ../shared/corpus/real)
+DIRECTORIES  ?= 2500
+QUORUMS      ?= 60
+WITH_SERVERS := ORACLE=$(ORACLE) KMETA_BIN=$(abspath $(OUT)) python3
+
+check-starts: all  ## hold verdicts on the start against Kafka, for DIRECTORIES (2500) by SEED; needs ORACLE and root
+	@$(WITH_SERVERS) tests/servers/starts.py $(CHECKS) $(DIRECTORIES) $(SEED)
+	@for release in 3.9.2 4.3.1; do $(WITH_SERVERS) tests/servers/disks.py $$release || exit 1; done
+
+check-elections: all  ## hold kmeta-info against real elections in QUORUMS (60) by SEED; needs ORACLE and root
+	@set -e; for release in 3.9.2 4.3.1; do \
+	    for voters in dynamic static; do \
+	        $(WITH_SERVERS) tests/servers/elections.py $$voters $$release $(QUORUMS) $(SEED); done; \
+	    unshare --net sh -c 'ip link set lo up && exec "$$@"' sh python3 $(CHECKS)/elections.py \
+	        $(OUT)/kmeta-info $(ORACLE) $$release $(QUORUMS) $(SEED) $(CORPUS)/kraft-3.6/node-[123]; done
+
 # Repeats the segments, to make a log that is large enough for several threads.
 races:  ## run code with threads under the thread sanitizer
 	@tools/setup build
@@ -444,4 +462,4 @@ show-%:
 -include $(wildcard $(OUT)/*/*.d $(OUT)/*/*/*.d $(OUT)/*/*/*/*.d)
 .DELETE_ON_ERROR:
 .SECONDARY:
-.PHONY: FORCE all commands static check-static dist-static deb tests check check-servers check-spark races coverage mutate fuzz bench lint generate demo install uninstall dist clean help
+.PHONY: FORCE all commands static check-static dist-static deb tests check check-servers check-starts check-elections check-spark races coverage mutate fuzz bench lint generate demo install uninstall dist clean help

@@ -17,7 +17,7 @@ static void output_fail(struct output *out, const char *what, const char *why)
 
 /* ---- terminals ---- */
 
-/* Marks a message among the lines in the buffer. No line begins with this byte. */
+/* Marks a message, or another line that is never cut. No line begins with this byte. */
 enum { MESSAGE = '\0' };
 
 /* Reads a line without its end and removes it from "text". */
@@ -145,14 +145,19 @@ static bool is_behind_held_lines(const struct output *out)
 	       isatty(STDERR_FILENO);
 }
 
-void output_message(struct output *out, struct kmeta_bytes message)
+void output_keep_whole(struct output *out)
 {
 	static const char sign = MESSAGE;
 
+	kmeta_buffer_add(&out->buffer, &sign, 1);
+	out->has_messages = true;
+}
+
+void output_message(struct output *out, struct kmeta_bytes message)
+{
 	if (is_behind_held_lines(out)) {
-		kmeta_buffer_add(&out->buffer, &sign, 1);
+		output_keep_whole(out);
 		kmeta_buffer_add(&out->buffer, message.data, message.size);
-		out->has_messages = true;
 		return;
 	}
 	if (out->pager.running)

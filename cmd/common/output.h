@@ -31,6 +31,9 @@ bool output_flush(struct output *out);
 /* Writes the rest at the end, without a pager if everything fits on the screen. */
 bool output_end(struct output *out);
 
+/* Begins a line that is not cut at the width of the terminal: half of a verdict misleads. */
+void output_keep_whole(struct output *out);
+
 /* Writes a message to standard error, after all lines before it. */
 void output_message(struct output *out, struct kmeta_bytes message);
 

@@ -105,13 +105,25 @@ static void compare_with_leader(struct standing *s, const struct kmeta_info *own
 
 /* ---- the order of the start ---- */
 
-/* Of equal logs, prefers a sound one, and then the lower node id. */
+/* A server that does not lead ends when a response names it as the leader. */
+static bool has_forgotten_lead(const struct info *i, const struct kmeta_info *own)
+{
+	for (size_t n = 0; n < i->count; n++)
+		if (i->standings[n].is_voter && i->at[n]->leader_id == own->node_id &&
+		    i->at[n]->leader_epoch > own->leader_epoch)
+			return true;
+	return false;
+}
+
+/* Of equal logs, prefers a sound one, then one whose server stays up, then the lower node id. */
 static bool comes_before(const struct info *i, size_t a, size_t b)
 {
 	if (is_as_new(i->at[a], i->at[b]) != is_as_new(i->at[b], i->at[a]))
 		return is_as_new(i->at[a], i->at[b]);
 	if (i->standings[a].is_faulty != i->standings[b].is_faulty)
 		return i->standings[b].is_faulty;
+	if (i->standings[a].forgot_lead != i->standings[b].forgot_lead)
+		return i->standings[b].forgot_lead;
 	return i->at[a]->node_id < i->at[b]->node_id;
 }
 
@@ -161,6 +173,8 @@ static void find_order(struct info *i)
 
 void info_hold_election(struct info *i)
 {
+	for (size_t n = 0; n < i->count; n++)
+		i->standings[n].forgot_lead = has_forgotten_lead(i, i->at[n]);
 	i->newest = next_voter(i, -1);
 	i->worst = -1;
 	for (size_t n = 0; n < i->count; n++) {
@@ -197,20 +211,25 @@ static size_t count_nodes(const struct info *i, node_test *is)
 	return count;
 }
 
+static int32_t next_node_id(const struct info *i, node_test *is, int32_t after)
+{
+	int32_t next = INT32_MAX;
+
+	for (size_t n = 0; n < i->count; n++)
+		if (is(i, n) && i->at[n]->node_id > after && i->at[n]->node_id < next)
+			next = i->at[n]->node_id;
+	return next;
+}
+
 /* "node 1", "nodes 1, 2 and 3" */
 static void put_node_list(const struct info *i, node_test *is, struct kmeta_buffer *out)
 {
 	size_t left = count_nodes(i, is);
 
 	kmeta_buffer_format(out, "node%s ", left > 1 ? "s" : "");
-	for (size_t n = 0; n < i->count; n++) {
-		if (!is(i, n))
-			continue;
-		left--;
-		kmeta_buffer_format(out, "%d%s", i->at[n]->node_id,
-		                    left > 1 ? ", "
-		                    : left   ? " and "
-		                             : "");
+	for (int32_t id = -1; left-- > 0;) {
+		id = next_node_id(i, is, id);
+		kmeta_buffer_format(out, "%d%s", id, left > 1 ? ", " : left ? " and " : "");
 	}
 }
 
@@ -221,6 +240,12 @@ void info_put_order(const struct info *i, struct kmeta_buffer *out)
 
 	kmeta_buffer_format(out, "start ");
 	put_node_list(i, starts_first, out);
+	for (size_t n = 0; n < i->count; n++)
+		if (starts_first(i, n) && i->standings[n].forgot_lead)
+			kmeta_buffer_format(
+				out,
+				" (start node %d again if it ends: another node still takes it for the leader)",
+				i->at[n]->node_id);
 	if (!later && i->given == i->voters->count)
 		return;
 	kmeta_buffer_format(out, "; start ");

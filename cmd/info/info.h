@@ -36,6 +36,7 @@ struct standing {
 	bool can_win;
 	bool leads_alone; /* it wrongly takes itself for the only voter */
 	bool starts_first;
+	bool forgot_lead;   /* another node takes it for the leader, but its own disk does not */
 	int64_t apart_at;   /* here it differs from the newest log within an epoch; -1: nowhere */
 	bool ends_in_batch; /* that offset is its end, and inside a batch of that log */
 };

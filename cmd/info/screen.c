@@ -211,9 +211,11 @@ static void put_info_headline(struct info *i)
 {
 	const bool color = i->common.flags & KMETA_SHOW_COLOR;
 
-	if (i->headline.size)
-		PUT(i, "%s%.*s%s\n\n", color ? "\x1b[1m" : "", (int)i->headline.size,
-		    i->headline.at, color ? "\x1b[0m" : "");
+	if (!i->headline.size)
+		return;
+	output_keep_whole(&i->common.out);
+	PUT(i, "%s%.*s%s\n\n", color ? "\x1b[1m" : "", (int)i->headline.size, i->headline.at,
+	    color ? "\x1b[0m" : "");
 }
 
 static void put_advice(struct info *i)
@@ -225,7 +227,9 @@ static void put_advice(struct info *i)
 		PUT(i, "\n");
 		kmeta_buffer_add(out, i->remarks.at, i->remarks.size);
 	}
-	PUT(i, "\n%sfirst%s: %.*s\n", color ? "\x1b[1m" : "", color ? "\x1b[0m" : "",
+	PUT(i, "\n");
+	output_keep_whole(&i->common.out);
+	PUT(i, "%sfirst%s: %.*s\n", color ? "\x1b[1m" : "", color ? "\x1b[0m" : "",
 	    (int)i->first.size, i->first.at);
 }
 

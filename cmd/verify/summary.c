@@ -84,6 +84,7 @@ static void put_verdict_line(struct verify *v, const struct kmeta_verify_totals 
 	const bool is_bad =
 		t->errors || verdict_is_damaged(&v->verdict, t) || v->verdict.outlook > OUTLOOK_NEW;
 
+	output_keep_whole(&v->common.out);
 	verify_put_color(v, is_bad ? "\x1b[1;31m" : "\x1b[1;32m");
 	verdict_put(&v->common.out.buffer, &v->verdict, t);
 	verify_put_color(v, "\x1b[0m");

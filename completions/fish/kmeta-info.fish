@@ -9,6 +9,7 @@ end
 
 complete -c kmeta-info -f -a '(__kmeta_info_addresses)'
 complete -c kmeta-info -l partitions -d 'Compare directories of partitions with the state'
+complete -c kmeta-info -l static-voters -x -d 'The voters that the servers are configured with'
 complete -c kmeta-info -l dialect -x -a 'auto 2.8 3.0 3.1 3.2 3.3 3.4 3.5 3.6 3.7 3.8 3.9 4.0 4.1 4.2 4.3 4.4' -d 'Use the record layouts of this release: 2.8, 3.2, ...; default auto'
 complete -c kmeta-info -s o -l output -x -a 'text\t"for people, the default" json\t"one line per directory"' -d 'The format'
 complete -c kmeta-info -l wide -d 'Do not cut lines on a terminal'

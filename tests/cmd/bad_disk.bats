@@ -70,8 +70,7 @@ dump_offsets() {
 	on_bad_disk "$page" verify node
 	[ "$status" -eq 1 ]
 	[[ $output == *"error    unreadable  "*"the disk cannot read bytes 4096 to 8191"* ]]
-	[[ $output == *"damaged, and the disk cannot read all of it: copy the readable part before Kafka starts"* ||
-		$output == *"damaged, and no release of Kafka starts on it"* ]]
+	[[ ${lines[0]} == damaged*": the disk cannot read all of it: copy the readable part before you start Kafka" ]]
 	on_bad_disk "$page" info node
 	[[ $output == *"node: 00000000000000000000.log: byte "*"the disk cannot read bytes 4096 to 8191"* ]]
 	[[ $output != *"Kafka cuts it"* ]]

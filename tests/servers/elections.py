@@ -94,9 +94,17 @@ class Quorums:
         self.copy_to_run()
         with contextlib.ExitStack() as stack:
             servers = {}
+
+            def have_caught_up():
+                for node, server in servers.items():
+                    if server.has_ended() and f'start node {node} again' in said['first']:
+                        print(f'node {node} ended, and starts again', flush=True)
+                        server.start()
+                return all(len(self.log('running', node)) > len(newest) for node in servers)
+
             for step in (said['startFirst'], *([node] for node in said['startLater'])):
                 servers.update(self.start(stack, 'running', step))
-                if not wait_for(lambda: all(len(self.log('running', node)) > len(newest) for node in servers), 90):
+                if not wait_for(have_caught_up, 180):
                     return f'{step} did not catch up'
         return None if all(self.has(node, newest) for node in servers) else 'the order lost records'
 
