@@ -111,10 +111,10 @@ LINK    = $(CC) $(SANITIZERS) $(if $(STATIC),-static-pie) $(CFLAGS) $(LDFLAGS) -
 
 # ---- Sources: a file of the library uses only files before it (tools/lint checks this) ----
 
-ROOMS  := base record log net print state check
+ROOMS  := base record log net print state check merge
 base   := buffer finding findings options table byte_set threads ring
 record := snappy codec batch seam schema settings setting releases dialect kind decode scan encode pack write
-log    := stream file reverse logdir end watch source spool page pages page_ahead
+log    := stream file reverse logdir end watch splice source spool page pages page_ahead
 net    := packet errors requests responses properties jaas settings waiting stores tls dial connection scram kerberos login endpoints \
           quorum quorum_log quorum_checkpoint quorum_status
 print  := scalar secret timestamp address needle topics color text_words text_strings text_values text vocabulary json dumplog quick_json quick_text filter filter_look printer matcher subject entity arrow_stream \
@@ -127,6 +127,7 @@ check  := loss check_index check_file side_text properties node info_partitions 
           left_behind compare_checkpoint known_nodes record_needs start_stops start_rules start_replay \
           check_partition value_rules check_meaning check_replay \
           check_disk check_directory check_start start_answer nodes check_nodes verify stat_times stat
+merge  := survey vote choose merge
 
 # The files of the browser, in the same order.
 term   := grid theme ask_ground keys user_files own_keys pattern wrap outline prompt input terminal
@@ -196,7 +197,6 @@ $(OUT)/descriptions.c: tools/terminal-descriptions
 	@mkdir -p $(@D)
 	$(call say,GEN )tools/terminal-descriptions >$@
 $(OUT)/kmeta-stat $(OUT)/kmeta-browse: $(OUT)/cmd/stats.o
-$(OUT)/kmeta-salvage $(OUT)/kmeta-report: $(call objects_of,merge)
 $(OUT)/kmeta-browse: EXTRA_LIBS = $(shell $(PKG_CONFIG) --libs $(BROWSE_LIBS))
 $(OUT)/kmeta-fetch: EXTRA_LIBS = $(NET_LIBS)
 $(OUT)/kmeta-sql: $(SQL_SHARED)
@@ -277,7 +277,7 @@ ORACLE ?= $(abspath ../shared/oracle)
 check-servers:  ## restore a real cluster, report an incident of one, follow one for SOAK_SECONDS (1200); needs ORACLE
 	@tools/setup check
 	$(AGAIN) all
-	@for test in restore incident 'soak $(SOAK_SECONDS)'; do \
+	@for test in restore salvaged incident 'soak $(SOAK_SECONDS)'; do \
 	    ORACLE=$(ORACLE) KMETA_BIN=$(abspath $(OUT)) python3 tests/servers/$${test%% *}.py \
 	        $${test#$${test%% *}} || exit 1; done
 

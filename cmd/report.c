@@ -196,11 +196,11 @@ static enum kmeta_status open_story(struct report *r, struct kmeta_finding *why)
 	options.context = r;
 	if (r->log.nodes_count > 1) {
 		status = nodes_join(r, &r->log, why);
-		options.parts = r->log.parts;
-		options.parts_count = r->log.parts_count;
-		return status == KMETA_OK
-		               ? kmeta_story_open(&r->story, r->log.parts[0].path, &options, why)
-		               : status;
+		if (status == KMETA_OK)
+			status = kmeta_merge_story(&r->story, r->log.merge, &options, why);
+		if (status == KMETA_OK)
+			nodes_say_losses(r);
+		return status;
 	}
 	r->log.best = r->log.nodes[0].path;
 	status = common_address(c, r->log.nodes[0].address, &path, &until, why);
@@ -243,7 +243,7 @@ static void report_log(struct report *r, struct kmeta_finding *why)
 		common_report(c, why);
 	kmeta_story_close(r->story);
 	r->story = NULL;
-	free(r->log.parts);
+	kmeta_merge_close(r->log.merge);
 	forget(r);
 }
 

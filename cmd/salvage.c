@@ -5,6 +5,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "common/merging.h"
 #include "common/properties.h"
 #include "common/reread.h"
 
@@ -86,99 +87,36 @@ static void salvage_check(struct common *c)
 static enum kmeta_status open_inputs(struct salvage *s, struct kmeta_finding *why)
 {
 	struct common *c = &s->common;
+	const struct kmeta_merge_options options = common_merge_options(c);
 
-	s->merge.common = c;
-	s->merge.dropped = report_branch;
-	s->merge.context = s;
-	if (merge_open(&s->merge, c->operands, c->operands_count, why) != KMETA_OK)
-		return KMETA_FAILED;
-	for (size_t i = 0; i < s->merge.inputs_count; i++) {
-		const struct input *in = &s->merge.inputs[i];
+	s->paths = calloc(c->operands_count + 1, sizeof(*s->paths));
+	if (!s->paths)
+		return common_fault(why, KMETA_OUT_OF_MEMORY, NULL, "out of memory");
+	for (size_t i = 0; i < c->operands_count; i++) {
+		struct kmeta_point point;
 
-		if (in->point.kind != KMETA_POINT_END)
-			return common_fault(why, KMETA_BAD_ARGUMENT, in->address,
+		if (kmeta_address_parse(c->operands[i], common_now(), &s->paths[i], &point, why) !=
+		            KMETA_OK ||
+		    place_check_outside(&s->place, s->paths[i], why) != KMETA_OK)
+			return KMETA_FAILED;
+		if (point.kind != KMETA_POINT_END)
+			return common_fault(why, KMETA_BAD_ARGUMENT, c->operands[i],
 			                    "kmeta-salvage takes a whole log, without @POINT");
-		if (place_check_outside(&s->place, in->path, why) != KMETA_OK)
-			return KMETA_FAILED;
 	}
+	if (kmeta_merge_open(&s->merge, (const char *const *)s->paths, c->operands_count, &options,
+	                     why) != KMETA_OK)
+		return KMETA_FAILED;
+	s->merged = kmeta_merge_outcome(s->merge);
 	return KMETA_OK;
 }
 
-static enum kmeta_status check_clusters(const struct salvage *s, struct kmeta_finding *why)
+/* "begin" is that of the log, or -1. "newest" is the end offset of the newest checkpoint, or 0. */
+static enum kmeta_status check_begin(int64_t begin, int64_t newest, struct kmeta_finding *why)
 {
-	const struct input *known = NULL;
-
-	for (size_t i = 0; i < s->merge.inputs_count; i++) {
-		const struct input *in = &s->merge.inputs[i];
-
-		if (!in->has_node || !*in->node.cluster_id)
-			continue;
-		if (known && strcmp(known->node.cluster_id, in->node.cluster_id) != 0)
-			return common_fault(
-				why, KMETA_BAD_ARGUMENT, in->address,
-				"it belongs to another cluster: cluster.id is %s, and %s in %s",
-				in->node.cluster_id, known->node.cluster_id, known->address);
-		known = known ? known : in;
-	}
-	return KMETA_OK;
-}
-
-static enum kmeta_status check_for_checkpoints(const struct salvage *s, struct kmeta_finding *why)
-{
-	for (size_t i = 0; i < s->merge.inputs_count; i++) {
-		const struct input *in = &s->merge.inputs[i];
-
-		if (in->has_checkpoint)
-			return common_fault(
-				why, KMETA_BAD_ARGUMENT, in->address,
-				"it begins with a checkpoint and is not a log: kmeta-snapshot makes "
-				"a directory of its state");
-	}
-	return KMETA_OK;
-}
-
-/* ---- combining the logs ---- */
-
-/*
- * Continues after missing records if a later checkpoint has the state: only history is lost then.
- */
-static enum kmeta_status pass_hole(struct salvage *s, int64_t first, int64_t later,
-                                   struct kmeta_finding *why)
-{
-	s->is_lost = true;
-	report_hole(s, first, later - 1,
-	            "a checkpoint has the state after them, and the log begins there now");
-	return log_drop(s, why);
-}
-
-static enum kmeta_status end_at_hole(struct salvage *s, int64_t first, int64_t later,
-                                     struct kmeta_finding *why)
-{
-	int64_t last = -1;
-
-	s->is_lost = s->ended_at_hole = true;
-	if (s->past_holes) {
-		report_end_stretch(s);
-		if (log_drop(s, why) != KMETA_OK)
-			return KMETA_FAILED;
-		return past_holes_make_state(s, first, why);
-	}
-	report_hole(s, first, later - 1, "the log ends there, where Kafka would truncate it");
-	for (size_t i = 0; i < s->merge.inputs_count; i++)
-		if (!s->merge.inputs[i].is_dropped && s->merge.inputs[i].end > last)
-			last = s->merge.inputs[i].end;
-	report_line(s, "lost",
-	            "offsets %lld..%lld, which exist but are after the hole: --past-holes makes a "
-	            "checkpoint with them",
-	            (long long)later, (long long)last - 1);
-	return KMETA_OK;
-}
-
-/* A log may begin late only if a checkpoint has the state there. */
-static enum kmeta_status check_begin(const struct salvage *s, int64_t begin,
-                                     struct kmeta_finding *why)
-{
-	if (!begin || checkpoints_cover(s, begin))
+	if (begin < 0 && !newest)
+		return common_fault(why, KMETA_NOT_A_LOG, NULL,
+		                    "no input has a sound batch or a sound checkpoint");
+	if (begin <= newest)
 		return KMETA_OK;
 	return common_fault(why, KMETA_MISSING_RECORDS, NULL,
 	                    "the log begins at offset %lld, and no sound checkpoint has the state "
@@ -186,88 +124,91 @@ static enum kmeta_status check_begin(const struct salvage *s, int64_t begin,
 	                    (long long)begin);
 }
 
-static enum kmeta_status merge_inputs(struct salvage *s, struct kmeta_finding *why)
+static enum kmeta_status check_inputs(const struct salvage *s, struct kmeta_finding *why)
 {
-	int64_t offset = -1, later;
-	struct input *in;
+	for (size_t i = 0; i < s->merged->copies_count; i++)
+		if (s->merged->copies[i].is_mixed)
+			return common_fault(
+				why, KMETA_BAD_ARGUMENT, s->common.operands[i],
+				"it begins with a checkpoint and is not a log: kmeta-snapshot makes "
+				"a directory of its state");
+	return check_begin(s->merged->first, checkpoints_newest(s), why);
+}
+
+/* ---- writing the merged log ---- */
+
+static void end_at_hole(struct salvage *s, struct kmeta_range hole, const struct kmeta_batch *after)
+{
+	report_hole(s, hole, after, "the log ends there");
+	if (!after)
+		return;
+	report_line(s, "lost",
+	            "offsets %lld..%lld, which exist but are after the hole: --past-holes makes a "
+	            "checkpoint with them",
+	            (long long)after->base_offset, (long long)s->merged->last);
+	for (size_t i = 0; i < s->merged->gaps_count; i++)
+		if (s->merged->gaps[i].first > hole.first)
+			report_hole(s, s->merged->gaps[i], NULL, "this is a further hole");
+}
+
+/* Deals with the gap of a step, and reads the next step. END also if the log cannot go on. */
+static enum kmeta_status pass_hole(struct salvage *s, struct kmeta_merge_step *step,
+                                   struct kmeta_finding *why)
+{
+	const struct kmeta_range hole = step->gap;
+	const bool is_covered = checkpoints_newest(s) > hole.last;
+	const struct kmeta_batch *after;
 	enum kmeta_status status;
 
-	while ((status = merge_next(&s->merge, offset, &in, &later, why)) != KMETA_FAILED) {
-		if (status == KMETA_OK) {
-			if (log_append(s, in, why) != KMETA_OK ||
-			    merge_advance(&s->merge, in, why) != KMETA_OK)
-				return KMETA_FAILED;
-			offset = s->end;
-			continue;
-		}
-		if (later < 0)
-			return KMETA_OK;
-		if (offset < 0)
-			status = check_begin(s, later, why);
-		else if (checkpoints_cover(s, later))
-			status = pass_hole(s, offset, later, why);
-		else
-			return end_at_hole(s, offset, later, why);
-		if (status != KMETA_OK)
-			return KMETA_FAILED;
-		offset = later;
+	if (!is_covered && hole.last < INT64_MAX && s->past_holes) {
+		report_end_stretch(s);
+		return log_drop(s, why) == KMETA_OK &&
+		                       past_holes_make_state(s, hole, why) == KMETA_OK
+		               ? KMETA_END
+		               : KMETA_FAILED;
 	}
-	return status;
+	status = kmeta_merge_next(s->merge, step, why);
+	if (status == KMETA_FAILED)
+		return status;
+	after = status == KMETA_OK ? &step->batch : NULL;
+	if (!is_covered) {
+		end_at_hole(s, hole, after);
+		return KMETA_END;
+	}
+	report_hole(s, hole, after,
+	            "a checkpoint has the state after them, and the log begins there now");
+	if (s->has_log && !after)
+		report_line(s, "dropped",
+		            "the log up to offset %lld: a checkpoint is newer than its end",
+		            (long long)s->end - 1);
+	return log_drop(s, why) == KMETA_OK ? status : KMETA_FAILED;
 }
 
-/* Warns that there may have been more batches after the last sound one. */
-static void say_damaged_end(struct salvage *s)
+static enum kmeta_status write_merged_log(struct salvage *s, struct kmeta_finding *why)
 {
-	if (s->ended_at_hole || !s->has_log)
-		return;
-	for (size_t i = 0; i < s->merge.inputs_count; i++) {
-		const struct input *in = &s->merge.inputs[i];
+	struct kmeta_merge_step step;
+	enum kmeta_status status = kmeta_merge_next(s->merge, &step, why);
 
-		if (in->is_dropped || !in->damaged_at_end || in->end < s->end)
-			continue;
-		s->is_lost = true;
-		report_line(s, "lost", "%s is damaged after offset %lld", in->address,
-		            (long long)in->end - 1);
+	while (status == KMETA_OK || status == KMETA_DAMAGED) {
+		if (status == KMETA_DAMAGED)
+			status = pass_hole(s, &step, why);
+		else if ((status = log_append(s, &step, why)) == KMETA_OK)
+			status = kmeta_merge_next(s->merge, &step, why);
 	}
-}
-
-/*
- * Notes an incomplete batch that a running node is writing. It is not committed, so nothing is
- * lost.
- */
-static void say_unfinished(struct salvage *s)
-{
-	for (size_t i = 0; i < s->merge.inputs_count; i++) {
-		const struct input *in = &s->merge.inputs[i];
-
-		if (!in->is_dropped && in->is_being_written && in->expected == s->end)
-			report_line(s, "left out",
-			            "the batch at offset %lld of %s, which is still being written",
-			            (long long)in->expected, in->address);
-	}
+	return status == KMETA_END ? log_end_segment(s, why) : status;
 }
 
 static enum kmeta_status put_together(struct salvage *s, struct kmeta_finding *why)
 {
-	enum kmeta_status status;
-
-	if (merge_begin(&s->merge, false, why) != KMETA_OK)
+	if (write_merged_log(s, why) != KMETA_OK)
 		return KMETA_FAILED;
-	status = merge_inputs(s, why);
-	if (status == KMETA_OK)
-		status = log_end_segment(s, why);
-	if (status != KMETA_OK || s->state_name[0])
-		return status;
-	report_end_stretch(s);
-	say_damaged_end(s);
-	say_unfinished(s);
-	status = checkpoints_write(s, why);
-	if (status == KMETA_OK && s->has_log)
-		status = check_begin(s, s->begin, why);
-	if (status == KMETA_OK && !s->has_log && !checkpoints_cover(s, 1))
-		status = common_fault(why, KMETA_NOT_A_LOG, NULL,
-		                      "no input has a sound batch or a sound checkpoint");
-	return status;
+	report_choices(s);
+	if (s->state_name[0])
+		return KMETA_OK;
+	if (checkpoints_write(s, why) != KMETA_OK)
+		return KMETA_FAILED;
+	/* A running node may have deleted the checkpoint meanwhile. */
+	return check_begin(s->begin, s->newest_checkpoint, why);
 }
 
 /* ---- the command ---- */
@@ -294,8 +235,8 @@ static enum kmeta_status finish_place(struct salvage *s, struct kmeta_finding *w
 
 	if (s->dry_run)
 		return KMETA_OK;
-	if (s->merge.inputs[0].has_node)
-		status = properties_write(&s->place, &s->merge.inputs[0].node, why);
+	if (s->merged->copies[0].node.id >= 0)
+		status = properties_write(&s->place, &s->merged->copies[0].node, why);
 	if (status == KMETA_OK && !s->no_verify)
 		status = reread_verify(&s->common, s->place.work, s->out, CHECKS, why);
 	if (status == KMETA_OK)
@@ -313,13 +254,7 @@ static enum kmeta_status salvage_run(struct common *c, struct kmeta_finding *why
 	if (status == KMETA_OK)
 		status = open_inputs(s, why);
 	if (status == KMETA_OK)
-		status = check_clusters(s, why);
-	if (status == KMETA_OK)
-		status = merge_survey(&s->merge, why);
-	if (status == KMETA_OK)
-		status = check_for_checkpoints(s, why);
-	if (status == KMETA_OK)
-		status = checkpoints_find(s, why);
+		status = check_inputs(s, why);
 	if (status == KMETA_OK)
 		status = begin_place(s, why);
 	if (status == KMETA_OK)
@@ -358,9 +293,11 @@ int main(int argc, char **argv)
 	struct salvage s = { .common.command = &salvage_command, .begin = -1, .end = -1 };
 	const int status = common_main(&s.common, argc, argv);
 
-	merge_close(&s.merge);
+	kmeta_merge_close(s.merge);
+	for (size_t i = 0; s.paths && s.paths[i]; i++)
+		free(s.paths[i]);
+	free(s.paths);
 	free(s.segments);
-	checkpoints_release(&s);
 	kmeta_buffer_release(&s.buffer);
 	return status;
 }

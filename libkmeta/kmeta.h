@@ -12,6 +12,7 @@
  * - kmeta/print.h: records, values and entities as text and JSON; filters; addresses
  * - kmeta/state.h: the cluster's state at any point of a log: load, search, compare and write it
  * - kmeta/check.h: whether logs are whole, whether nodes agree, and what fills a log
+ * - kmeta/merge.h: several damaged copies of a log as one log
  *
  * A whole program is in libkmeta(3). In short, reading a log goes like this:
  *
@@ -70,6 +71,7 @@
 #include <kmeta/state.h>
 #include <kmeta/events.h>
 #include <kmeta/check.h>
+#include <kmeta/merge.h>
 /* clang-format on */
 
 #endif

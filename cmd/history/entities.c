@@ -150,6 +150,8 @@ bool history_idle(void *context)
 
 /* ---- the whole history ---- */
 
+static const char partial_hint[] = "--partial accepts this log, and marks what is unknown";
+
 static void note_begin(struct history *h)
 {
 	struct kmeta_buffer time = { 0 };
@@ -165,7 +167,7 @@ static void note_begin(struct history *h)
 	            h->span.first_time >= 0 && !time.failed ? time.at : "");
 	kmeta_buffer_release(&time);
 	if (h->common.trouble && !h->at_start && !h->partial)
-		common_note(&h->common, "--partial accepts this log, and marks what is unknown");
+		common_note(&h->common, "%s", partial_hint);
 }
 
 static bool all_found(const struct history *h)
@@ -203,6 +205,12 @@ static void note_nothing(struct history *h)
 		            (long long)h->span.first_offset, (long long)h->span.end_offset);
 }
 
+/* Without the first state, most records of a late log would look wrong. */
+static bool report_or_refuse(void *context, const struct kmeta_finding *finding)
+{
+	return finding->code != KMETA_NO_CHECKPOINT && common_report(context, finding);
+}
+
 static enum kmeta_status read_history(struct history *h, struct kmeta_point until,
                                       struct kmeta_finding *why)
 {
@@ -217,7 +225,7 @@ static enum kmeta_status read_history(struct history *h, struct kmeta_point unti
 		                                       .only_printed = !h->elections,
 		                                       .follow = h->follow,
 		                                       .seen = see_event,
-		                                       .report = common_report,
+		                                       .report = report_or_refuse,
 		                                       .idle = history_idle,
 		                                       .progress = common_progress,
 		                                       .context = h };
@@ -246,6 +254,11 @@ enum kmeta_status history_entities(struct history *h, struct kmeta_finding *why)
 	h->events = h->at_start = h->changed = 0;
 	status = read_history(h, h->until, why);
 	output_flush(&h->common.out);
+	if (status != KMETA_OK && why->code == KMETA_NO_CHECKPOINT) {
+		const struct kmeta_finding late = *why;
+
+		return common_fault(why, late.code, NULL, "%s; %s", late.message, partial_hint);
+	}
 	if (status != KMETA_OK)
 		return status;
 	note_begin(h);

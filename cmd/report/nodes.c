@@ -5,29 +5,70 @@
 #include <string.h>
 #include <sys/stat.h>
 
-#include "../common/room.h"
-#include "../merge/merge.h"
+#include "../common/merging.h"
 #include "report.h"
 
 /* ---- clusters ---- */
 
-/*
- * True if two logs have a batch in common. If they have no offsets in common, their cluster ids
- * decide.
- */
-static bool is_same_log(const struct node_log *a, const struct node_log *b)
+/* Reads the header of the batch at offset 0. False: the log has no sound one. */
+static bool read_origin(const char *path, struct kmeta_batch *batch)
 {
-	struct kmeta_logs logs;
-	struct kmeta_finding why; /* reading the story reports it */
-	const bool is_same_cluster = !strcmp(a->cluster_id, b->cluster_id);
+	struct kmeta_source *source = NULL;
+	struct kmeta_finding ignored; /* the merge reports it */
+	int64_t named;
+	const bool has_one = kmeta_source_open(&source, path, NULL, &ignored) == KMETA_OK &&
+	                     kmeta_source_next(source, batch, &ignored) == KMETA_OK &&
+	                     kmeta_file_named(batch->file, &named) == KMETA_NAMED_SEGMENT &&
+	                     !named && !batch->base_offset;
 
-	/* Standard input can be read only once. */
-	if (!strcmp(a->path, "-") || !strcmp(b->path, "-"))
+	kmeta_source_close(source);
+	return has_one;
+}
+
+/* An epoch has one leader, so two first batches in one epoch prove that an id was used twice. */
+static bool have_two_origins(const struct node_log *a, const struct node_log *b)
+{
+	struct kmeta_batch x, y;
+
+	return read_origin(a->path, &x) && read_origin(b->path, &y) && x.epoch == y.epoch &&
+	       x.crc != y.crc;
+}
+
+/* True if two logs differ from the first offset on that both have. */
+static bool share_nothing(const struct node_log *a, const struct node_log *b)
+{
+	const char *const paths[] = { a->path, b->path };
+	const struct kmeta_merge_copy *copies;
+	struct kmeta_merge *merge;
+	struct kmeta_finding ignored; /* the report of that log says it */
+	bool differ = false;
+
+	if (kmeta_merge_open(&merge, paths, 2, NULL, &ignored) != KMETA_OK)
+		return true;
+	copies = kmeta_merge_outcome(merge)->copies;
+	for (size_t i = 0; i < 2; i++) {
+		const int64_t from = copies[i].differs_from;
+
+		differ |= from >= 0 && (from <= copies[0].first || from <= copies[1].first);
+	}
+	kmeta_merge_close(merge);
+	return differ;
+}
+
+/* The cluster id decides. Without one, the batches do. */
+static bool is_of_cluster(const struct report *r, size_t cluster, const struct node_log *node)
+{
+	const struct node_log *member = NULL;
+
+	for (const struct node_log *other = r->nodes; other < node; other++)
+		if (other->cluster == cluster &&
+		    (!member || (!*member->cluster_id && *other->cluster_id)))
+			member = other;
+	if (member->is_pipe || node->is_pipe)
 		return false;
-	/* A checkpoint cannot be compared with a log. */
-	if (kmeta_compare_logs(a->path, b->path, NULL, NULL, NULL, &logs, &why) != KMETA_OK)
-		return why.code == KMETA_BAD_ARGUMENT && is_same_cluster;
-	return logs.first_common >= 0 || (!logs.differ && is_same_cluster);
+	if (!*member->cluster_id || !*node->cluster_id)
+		return !share_nothing(member, node);
+	return !strcmp(member->cluster_id, node->cluster_id) && !have_two_origins(member, node);
 }
 
 static enum kmeta_status take_node(struct node_log *node, const char *address,
@@ -48,6 +89,7 @@ static enum kmeta_status take_node(struct node_log *node, const char *address,
 		free(node->path);
 		return KMETA_FAILED;
 	}
+	node->is_pipe = !strcmp(node->path, "-") || S_ISFIFO(st.st_mode);
 	if (kmeta_node_read(node->path, &known, why) == KMETA_OK) {
 		node->id = known.id;
 		memcpy(node->cluster_id, known.cluster_id, sizeof(node->cluster_id));
@@ -75,18 +117,16 @@ enum kmeta_status nodes_find(struct report *r, struct kmeta_finding *why)
 	if (!r->nodes)
 		return common_fault(why, KMETA_OUT_OF_MEMORY, NULL, "out of memory");
 	for (size_t i = 0; i < c->operands_count; i++) {
-		const size_t number = r->nodes_count;
-		struct node_log *node = &r->nodes[number];
-		size_t same = 0;
+		struct node_log *node = &r->nodes[r->nodes_count];
 
 		if (take_node(node, c->operands[i], why) != KMETA_OK) {
 			common_report(&r->common, why);
 			continue;
 		}
 		r->nodes_count++;
-		while (same < number && !is_same_log(&r->nodes[same], node))
-			same++;
-		node->cluster = same < number ? r->nodes[same].cluster : r->clusters++;
+		while (node->cluster < r->clusters && !is_of_cluster(r, node->cluster, node))
+			node->cluster++;
+		r->clusters += node->cluster == r->clusters;
 	}
 	sort_by_cluster(r);
 	return KMETA_OK;
@@ -101,71 +141,18 @@ void nodes_release(struct report *r)
 
 /* ---- the log of several nodes ---- */
 
-static struct node_log *node_of_input(struct story_log *log, const struct input *in)
+static void note_copies(struct story_log *log)
 {
-	return &log->nodes[in->number];
-}
+	for (size_t i = 0; i < log->nodes_count; i++) {
+		const struct kmeta_merge_copy *copy = &kmeta_merge_outcome(log->merge)->copies[i];
+		struct node_log *node = &log->nodes[i];
 
-static void note_branch(void *context, const struct input *loser, const struct input *winner)
-{
-	(void)winner;
-	node_of_input(context, loser)->differs_from = loser->head.base;
-}
-
-/* Adds a batch to the last part, or begins a new one. False: out of memory. */
-static bool add_piece(struct story_log *log, const struct input *in)
-{
-	struct kmeta_story_part *last = log->parts_count ? &log->parts[log->parts_count - 1] : NULL;
-	struct kmeta_story_part *parts;
-
-	if (last && last->path == node_of_input(log, in)->path && last->last + 1 == in->head.base) {
-		last->last = in->head.last;
-		return true;
-	}
-	parts = room_for_one(log->parts, &log->capacity, log->parts_count, sizeof(*parts));
-	if (!parts)
-		return false;
-	log->parts = parts;
-	log->parts[log->parts_count++] = (struct kmeta_story_part){ node_of_input(log, in)->path,
-		                                                    in->head.base, in->head.last };
-	return true;
-}
-
-/* Finds the parts up to the first missing record, where the story ends. */
-static enum kmeta_status find_parts(struct story_log *log, struct merge *merge,
-                                    struct kmeta_finding *why)
-{
-	int64_t offset = -1, later;
-	struct input *in;
-	enum kmeta_status status;
-
-	while ((status = merge_next(merge, offset, &in, &later, why)) != KMETA_FAILED) {
-		if (status == KMETA_END && later < 0)
-			return KMETA_OK;
-		if (status == KMETA_END) {
-			offset = later;
-			continue;
-		}
-		offset = in->head.last + 1;
-		if (!add_piece(log, in))
-			return common_fault(why, KMETA_OUT_OF_MEMORY, NULL, "out of memory");
-		if (merge_advance(merge, in, why) != KMETA_OK)
-			return KMETA_FAILED;
-	}
-	return status;
-}
-
-static void note_inputs(struct story_log *log, const struct merge *merge)
-{
-	for (size_t i = 0; i < merge->inputs_count; i++) {
-		const struct input *in = &merge->inputs[i];
-		struct node_log *node = node_of_input(log, in);
-
-		node->first = in->begin;
-		node->last = in->end - 1;
-		node->is_damaged = in->was_damaged;
-		node->damage =
-			(struct damage){ in->damage.code, in->damage.position, in->damage.offset };
+		node->first = copy->first;
+		node->last = copy->last;
+		node->differs_from = copy->differs_from;
+		node->is_damaged = copy->damage.code != KMETA_SOUND;
+		node->damage = (struct damage){ copy->damage.code, copy->damage.position,
+			                        copy->damage.offset };
 	}
 }
 
@@ -187,42 +174,64 @@ static const char *best_path(const struct story_log *log)
 
 enum kmeta_status nodes_join(struct report *r, struct story_log *log, struct kmeta_finding *why)
 {
-	const char **addresses = calloc(log->nodes_count, sizeof(*addresses));
-	struct merge merge = {
-		.common = &r->common, .dropped = note_branch, .context = log, .no_strays = true
-	};
+	const struct kmeta_merge_options options = common_merge_options(&r->common);
+	const char **paths = calloc(log->nodes_count, sizeof(*paths));
+	const struct kmeta_merged *merged;
 	enum kmeta_status status;
 
-	if (!addresses)
+	if (!paths)
 		return common_fault(why, KMETA_OUT_OF_MEMORY, NULL, "out of memory");
 	for (size_t i = 0; i < log->nodes_count; i++)
-		addresses[i] = log->nodes[i].address;
-	status = merge_open(&merge, addresses, log->nodes_count, why);
-	if (status == KMETA_OK)
-		status = merge_survey(&merge, why);
-	if (status == KMETA_OK)
-		status = merge_begin(&merge, false, why);
-	if (status == KMETA_OK)
-		status = find_parts(log, &merge, why);
-	if (status == KMETA_OK && !log->parts_count)
-		status = common_fault(why, KMETA_NOT_A_LOG, NULL, "no node has a sound batch");
-	if (status == KMETA_OK) {
-		note_inputs(log, &merge);
-		log->best = best_path(log);
+		paths[i] = log->nodes[i].path;
+	status = kmeta_merge_open(&log->merge, paths, log->nodes_count, &options, why);
+	free(paths);
+	if (status != KMETA_OK)
+		return status;
+	merged = kmeta_merge_outcome(log->merge);
+	if (merged->first < 0)
+		return common_fault(why, KMETA_NOT_A_LOG, NULL, "no node has a sound batch");
+	note_copies(log);
+	log->best = best_path(log);
+	return KMETA_OK;
+}
+
+void nodes_say_losses(struct report *r)
+{
+	const struct kmeta_merged *merged = kmeta_merge_outcome(r->log.merge);
+	const struct kmeta_moment start = kmeta_image_moment(kmeta_story_image(r->story));
+	const int64_t begin = start.end_offset > merged->first ? start.end_offset : merged->first;
+	const struct kmeta_point *from = &r->story_options.from;
+	struct kmeta_finding loss;
+
+	for (size_t i = 0; i < merged->doubts_count; i++)
+		report_finding(r, &merged->doubts[i]);
+	/* If the range begins with a whole state, it needs nothing before that. */
+	if (r->story_options.has_from && start.end_offset &&
+	    kmeta_image_partial_from(kmeta_story_image(r->story)) < 0 &&
+	    from->value >= (from->kind == KMETA_POINT_TIME ? start.timestamp : start.end_offset))
+		return;
+	for (size_t i = 0; i < merged->gaps_count && merged->gaps[i].last < begin; i++) {
+		common_fault(&loss, KMETA_MISSING_RECORDS, NULL,
+		             "the records %lld to %lld are lost in every copy",
+		             (long long)merged->gaps[i].first, (long long)merged->gaps[i].last);
+		loss.offset = merged->gaps[i].first;
+		report_finding(r, &loss);
 	}
-	merge_close(&merge);
-	free(addresses);
-	return status;
+	if (merged->lacks_start) {
+		common_fault(
+			&loss, KMETA_NO_CHECKPOINT, NULL,
+			"the log begins at offset %lld, and its first state is lost in every copy",
+			(long long)merged->first);
+		report_finding(r, &loss);
+	}
 }
 
 /* ---- descriptions ---- */
 
 void report_node(struct kmeta_buffer *out, const struct story_log *log, const struct node_log *node)
 {
-	int64_t last = -1;
+	const int64_t last = kmeta_merge_outcome(log->merge)->last;
 
-	for (size_t i = 0; i < log->parts_count; i++)
-		last = log->parts[i].last;
 	if (node->first < 0)
 		kmeta_buffer_format(out, "no sound batch");
 	else

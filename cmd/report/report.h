@@ -108,6 +108,7 @@ struct node_log {
 	const char *address;
 	char *path;
 	struct kmeta_point point;
+	bool is_pipe;         /* it can be read only once, so it has a report of its own */
 	size_t cluster;       /* the number of its cluster */
 	int32_t id;           /* -1: unknown */
 	char cluster_id[128]; /* empty: unknown */
@@ -122,9 +123,8 @@ struct node_log {
 struct story_log {
 	struct node_log *nodes; /* borrowed */
 	size_t nodes_count;
-	struct kmeta_story_part *parts; /* if there are several nodes: the part to read from each */
-	size_t parts_count, capacity;
-	const char *best; /* the path of the node with the best log */
+	struct kmeta_merge *merge; /* if there are several nodes */
+	const char *best;          /* the path of the node with the best log */
 };
 
 struct report {
@@ -189,8 +189,11 @@ bool report_finding(void *context, const struct kmeta_finding *finding);
 enum kmeta_status nodes_find(struct report *r, struct kmeta_finding *why);
 void nodes_release(struct report *r);
 
-/* Combines the logs of several nodes, by finding undamaged parts. */
+/* Merges the logs of several nodes. */
 enum kmeta_status nodes_join(struct report *r, struct story_log *log, struct kmeta_finding *why);
+
+/* Reports the losses and doubts of the merge that the open story will not meet itself. */
+void nodes_say_losses(struct report *r);
 
 /* Describes the log of one of several nodes: "offsets 0 to 1233; 12 records behind". */
 void report_node(struct kmeta_buffer *out, const struct story_log *log,

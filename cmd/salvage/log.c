@@ -53,36 +53,26 @@ static enum kmeta_status begin_segment(struct salvage *s, int64_t offset, struct
 	return KMETA_OK;
 }
 
-/* True if a segment of the first input, or of the batch's input, begins here. */
-static bool begins_segment(const struct salvage *s, const struct input *in)
+enum kmeta_status log_append(struct salvage *s, const struct kmeta_merge_step *step,
+                             struct kmeta_finding *why)
 {
-	return !s->has_segment || s->segment_bytes + in->head.size > SEGMENT_LIMIT ||
-	       input_has_segment(in, in->head.base) ||
-	       input_has_segment(&s->merge.inputs[0], in->head.base);
-}
+	const struct kmeta_batch *batch = &step->batch;
+	const bool rolls = !s->has_segment || !batch->position ||
+	                   s->segment_bytes + batch->size > SEGMENT_LIMIT;
 
-enum kmeta_status log_append(struct salvage *s, struct input *in, struct kmeta_finding *why)
-{
-	const struct piece *piece = &in->head;
-
-	if (begins_segment(s, in) &&
-	    (log_end_segment(s, why) != KMETA_OK || begin_segment(s, piece->base, why) != KMETA_OK))
+	if (rolls && (log_end_segment(s, why) != KMETA_OK ||
+	              begin_segment(s, batch->base_offset, why) != KMETA_OK))
 		return KMETA_FAILED;
-	if (!input_copy_head(in, &s->buffer)) {
-		if (s->buffer.failed)
-			return common_fault(why, KMETA_OUT_OF_MEMORY, NULL, "out of memory");
-		return common_fault(why, KMETA_CANNOT_READ, input_file_name(in, piece->file),
-		                    "the file changed while it was read");
-	}
-	s->segment_bytes += piece->size;
+	kmeta_buffer_add(&s->buffer, step->bytes.data, step->bytes.size);
+	s->segment_bytes += batch->size;
 	if (!s->has_log)
-		s->begin = piece->base;
+		s->begin = batch->base_offset;
 	s->has_log = true;
-	s->end = piece->last + 1;
-	s->epoch = piece->epoch;
-	s->time = piece->time;
-	checkpoints_hold(s, piece);
-	report_piece(s, in, piece);
+	s->end = batch->last_offset + 1;
+	s->epoch = batch->epoch;
+	s->time = batch->max_timestamp;
+	report_batch(s, step);
+	common_progress(&s->common, s->bytes += batch->size, s->merged->bytes);
 	return s->buffer.size >= WRITE_AT ? write_buffer(s, why) : KMETA_OK;
 }
 

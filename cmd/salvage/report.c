@@ -28,11 +28,9 @@ static void end_line(struct salvage *s)
 
 void report_line(struct salvage *s, const char *what, const char *format, ...)
 {
-	char text[400];
+	char text[4096];
 	va_list arguments;
 
-	if (s->is_replaying)
-		return;
 	va_start(arguments, format);
 	vsnprintf(text, sizeof(text), format, arguments);
 	va_end(arguments);
@@ -52,7 +50,7 @@ void report_end_stretch(struct salvage *s)
 {
 	const struct stretch *t = &s->stretch;
 
-	if (!t->batches || s->is_replaying)
+	if (!t->batches)
 		return;
 	if (is_json(s)) {
 		kmeta_buffer_format(lines(s),
@@ -60,11 +58,11 @@ void report_end_stretch(struct salvage *s)
 		                    "\"batches\":%lld,\"bytes\":%lld,\"from\":",
 		                    (long long)t->first, (long long)t->last, (long long)t->batches,
 		                    (long long)t->bytes);
-		kmeta_string_json(lines(s), t->input->address);
+		kmeta_string_json(lines(s), s->common.operands[t->input]);
 		kmeta_buffer_add(lines(s), "}", 1);
 	} else {
 		kmeta_buffer_format(lines(s), "%lld..%lld from %s, ", (long long)t->first,
-		                    (long long)t->last, t->input->address);
+		                    (long long)t->last, s->common.operands[t->input]);
 		output_count(lines(s), t->batches, "batch", "batches");
 		kmeta_buffer_format(lines(s), " in ");
 		output_count(lines(s), t->bytes, "byte", "bytes");
@@ -73,17 +71,17 @@ void report_end_stretch(struct salvage *s)
 	s->stretch = (struct stretch){ 0 };
 }
 
-void report_piece(struct salvage *s, const struct input *in, const struct piece *piece)
+void report_batch(struct salvage *s, const struct kmeta_merge_step *step)
 {
 	struct stretch *t = &s->stretch;
 
-	if (t->batches && (t->input != in || t->last + 1 != piece->base))
+	if (t->batches && (t->input != step->copy || t->last + 1 != step->batch.base_offset))
 		report_end_stretch(s);
 	if (!t->batches)
-		*t = (struct stretch){ .input = in, .first = piece->base };
-	t->last = piece->last;
+		*t = (struct stretch){ .input = step->copy, .first = step->batch.base_offset };
+	t->last = step->batch.last_offset;
 	t->batches++;
-	t->bytes += piece->size;
+	t->bytes += step->batch.size;
 }
 
 /* ---- missing records ---- */
@@ -94,68 +92,74 @@ static void put_report_time(const struct salvage *s, struct kmeta_buffer *out, i
 	kmeta_buffer_add(out, "", 1);
 }
 
-/* Returns the first batch after missing records. */
-static const struct piece *piece_at(const struct salvage *s, int64_t offset)
+void report_hole(struct salvage *s, struct kmeta_range hole, const struct kmeta_batch *after,
+                 const char *meaning)
 {
-	for (size_t i = 0; i < s->merge.inputs_count; i++)
-		if (s->merge.inputs[i].has_head && !s->merge.inputs[i].is_dropped &&
-		    s->merge.inputs[i].head.base == offset)
-			return &s->merge.inputs[i].head;
-	return NULL;
-}
-
-void report_hole(struct salvage *s, int64_t first, int64_t last, const char *meaning)
-{
-	const struct piece *after = piece_at(s, last + 1);
 	struct kmeta_buffer before_time = { 0 }, after_time = { 0 };
 
+	s->is_lost = true;
 	report_end_stretch(s);
 	put_report_time(s, &before_time, s->time);
-	put_report_time(s, &after_time, after ? after->time : 0);
-	if (s->has_log && after && !before_time.failed && !after_time.failed)
+	put_report_time(s, &after_time, after ? after->max_timestamp : 0);
+	if (hole.last == INT64_MAX)
+		report_line(
+			s, "lost",
+			"offsets from %lld on: an input shows that the log went on, but none has a sound batch there",
+			(long long)hole.first);
+	else if (s->has_log && after && !before_time.failed && !after_time.failed)
 		report_line(s, "lost",
 		            "offsets %lld..%lld, which no input has: between %s in epoch %d and %s "
 		            "in epoch %d; %s",
-		            (long long)first, (long long)last, before_time.at, s->epoch,
+		            (long long)hole.first, (long long)hole.last, before_time.at, s->epoch,
 		            after_time.at, after->epoch, meaning);
 	else
 		report_line(s, "lost", "offsets %lld..%lld, which no input has; %s",
-		            (long long)first, (long long)last, meaning);
+		            (long long)hole.first, (long long)hole.last, meaning);
 	kmeta_buffer_release(&before_time);
 	kmeta_buffer_release(&after_time);
 }
 
-void report_branch(void *context, const struct input *loser, const struct input *winner)
+static void report_input(struct salvage *s, size_t number)
 {
-	struct salvage *s = context;
+	const struct kmeta_merge_copy *in = &s->merged->copies[number],
+				      *winner = &s->merged->copies[in->winner];
+	const char *const *addresses = s->common.operands;
 
-	s->is_lost = true;
-	report_end_stretch(s);
-	if (winner)
+	s->is_lost |= in->differs_from >= 0;
+	if (in->differs_from >= 0)
 		report_line(s, "dropped",
 		            "%s from offset %lld (epoch %d) up to %lld: it is on another branch "
-		            "than %s, which ends at %lld in epoch %d",
-		            loser->address, (long long)loser->head.base, loser->head.epoch,
-		            (long long)loser->end - 1, winner->address, (long long)winner->end - 1,
-		            winner->last_epoch);
-	else
+		            "than %s, which ends in epoch %d",
+		            addresses[number], (long long)in->differs_from, in->differs_epoch,
+		            (long long)in->last, addresses[in->winner], winner->last_epoch);
+	else if (in->is_being_written && in->last + 1 == s->end)
+		report_line(s, "left out",
+		            "the batch at offset %lld of %s, which is still being written",
+		            (long long)s->end, addresses[number]);
+}
+
+void report_choices(struct salvage *s)
+{
+	const struct kmeta_merged *m = s->merged;
+
+	report_end_stretch(s);
+	for (size_t i = 0; i < m->copies_count; i++)
+		report_input(s, i);
+	for (size_t i = 0; i < m->checkpoints_count; i++) {
+		if (!m->checkpoints[i].contradicts)
+			continue;
+		s->is_lost = true;
 		report_line(s, "dropped",
-		            "%s from offset %lld (epoch %d) up to %lld: its batches begin at other "
-		            "offsets",
-		            loser->address, (long long)loser->head.base, loser->head.epoch,
-		            (long long)loser->end - 1);
+		            "%s contradicts the log: no batch of its epoch ends there",
+		            basename(m->checkpoints[i].path));
+	}
+	s->is_lost |= m->doubts_count > 0;
+	for (size_t i = 0; i < m->doubts_count; i++)
+		report_line(s, "doubtful", "offset %lld in %s: %s", (long long)m->doubts[i].offset,
+		            m->doubts[i].file, m->doubts[i].message);
 }
 
 /* ---- the result ---- */
-
-static size_t kept_count(const struct salvage *s)
-{
-	size_t count = 0;
-
-	for (size_t i = 0; i < s->checkpoints_count; i++)
-		count += !s->checkpoints[i].is_useless;
-	return count;
-}
 
 static void put_what_was_made(const struct salvage *s, struct kmeta_buffer *out)
 {
@@ -169,18 +173,18 @@ static void put_what_was_made(const struct salvage *s, struct kmeta_buffer *out)
 		output_count(out, (int64_t)s->segments_count, "segment", "segments");
 		kmeta_buffer_format(out, ", ");
 	}
-	output_count(out, (int64_t)kept_count(s), "checkpoint", "checkpoints");
+	output_count(out, (int64_t)s->checkpoints_count, "checkpoint", "checkpoints");
 }
 
 static void say_next_step(struct salvage *s)
 {
-	const struct kmeta_node *node = &s->merge.inputs[0].node;
+	const struct kmeta_node *node = &s->merged->copies[0].node;
 
-	if (s->merge.inputs[0].has_node)
-		report_line(s, "next",
-		            "stop node %d, replace its log directory by this one, and start it; or "
-		            "make it lead alone with kmeta-snapshot(1)",
-		            node->id);
+	if (node->id >= 0)
+		report_line(
+			s, "next",
+			"stop node %d, move only its __cluster_metadata-0 out of its log directory, put the new one there with the same owner, and start it; it leads only with a majority of its voters: without one, see kmeta-snapshot(1)",
+			node->id);
 	else
 		report_line(s, "next", "put a meta.properties into it: the first input has none");
 	report_line(
@@ -196,7 +200,7 @@ static void put_summary(struct salvage *s)
 	                    "\"checkpoints\":%zu,\"lost\":%s,\"out\":",
 	                    (long long)(s->has_log ? s->begin : -1),
 	                    (long long)(s->has_log ? s->end - 1 : -1), s->segments_count,
-	                    kept_count(s), s->is_lost ? "true" : "false");
+	                    s->checkpoints_count, s->is_lost ? "true" : "false");
 	if (s->out)
 		kmeta_string_json(lines(s), s->out);
 	else
@@ -209,7 +213,6 @@ void report_made(struct salvage *s)
 {
 	struct kmeta_buffer content = { 0 };
 
-	report_end_stretch(s);
 	put_what_was_made(s, &content);
 	kmeta_buffer_add(&content, "", 1);
 	report_line(s, s->dry_run ? "would write" : "wrote", "%s%s%s%s", s->out ? s->out : "",

@@ -983,8 +983,8 @@ struct kmeta_history_options {
 
 	/*
 	 * If the log begins late and no checkpoint has the state there, begin with an empty state,
-	 * as in struct kmeta_load_options. Without it, records that refer to unknown entities are
-	 * reported.
+	 * as in struct kmeta_load_options. Without it, "report" gets KMETA_NO_CHECKPOINT, and then
+	 * the records that refer to unknown entities.
 	 */
 	bool partial;
 

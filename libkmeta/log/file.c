@@ -489,6 +489,18 @@ static bool report_skipped_place(struct log_file *f, struct kmeta_batch *batch,
 	return true;
 }
 
+/* A length that leads past the end may be damaged, and must not hide the batches after it. */
+static void skip_unwanted(struct stream *s, int64_t size)
+{
+	struct scan scan = { 0 };
+
+	if (s->seekable ? s->position + size <= s->size
+	                : stream_need(s, (size_t)size) >= (size_t)size)
+		stream_skip(s, size);
+	else
+		scan_forward(s, 1, &scan);
+}
+
 static enum kmeta_status file_take(struct log_file *f, struct kmeta_batch *batch,
                                    struct kmeta_finding *why)
 {
@@ -531,7 +543,7 @@ static enum kmeta_status file_take(struct log_file *f, struct kmeta_batch *batch
 			break;
 		if (file_is_past(f) || (f->growing && s->position + batch->size > s->size))
 			return KMETA_END;
-		stream_skip(s, batch->size);
+		skip_unwanted(s, batch->size);
 	}
 	if (stream_need(s, (size_t)batch->size) < (size_t)batch->size) {
 		const struct kmeta_batch cut = *batch;

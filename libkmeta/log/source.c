@@ -14,6 +14,7 @@
 #include "log/file.h"
 #include "log/logdir.h"
 #include "log/reverse.h"
+#include "log/splice.h"
 #include "log/watch.h"
 
 struct kmeta_source {
@@ -36,6 +37,7 @@ struct kmeta_source {
 	int64_t done, total; /* bytes of the files before the current one, and of all files */
 	int64_t seen_size;   /* the size of the current file at the last wait */
 	bool told_removed;
+	struct splice_reader spliced; /* read instead of an address, if it has a splice */
 };
 
 /* ---- opening files ---- */
@@ -236,11 +238,27 @@ enum kmeta_status kmeta_source_open(struct kmeta_source **source, const char *ad
 	return KMETA_OK;
 }
 
+enum kmeta_status source_of_splice(struct kmeta_source **source, struct splice_reader reader,
+                                   const struct kmeta_point *until, struct kmeta_finding *why)
+{
+	struct kmeta_source *s = calloc(1, sizeof(*s));
+
+	if (!s)
+		return finding_memory(why);
+	s->spliced = reader;
+	s->total = reader.splice->bytes;
+	if (until)
+		s->until = *until;
+	*source = s;
+	return KMETA_OK;
+}
+
 void kmeta_source_close(struct kmeta_source *source)
 {
 	if (!source)
 		return;
 	close_file(source);
+	splice_close(&source->spliced);
 	reverse_release(&source->reverse);
 	logdir_release(&source->dir);
 	for (size_t i = 0; i < source->names_count; i++)
@@ -337,9 +355,27 @@ static enum kmeta_status read_onwards(struct kmeta_source *source, struct kmeta_
 	return KMETA_END;
 }
 
+static enum kmeta_status read_spliced(struct kmeta_source *s, struct kmeta_batch *batch,
+                                      struct kmeta_finding *why)
+{
+	const enum kmeta_status status =
+		s->ended ? KMETA_END : splice_next(&s->spliced, batch, why);
+
+	if (status == KMETA_OK)
+		s->ended = source_is_past(&s->until, batch);
+	else if (status == KMETA_DAMAGED)
+		s->ended = s->until.kind == KMETA_POINT_OFFSET && why->offset >= s->until.value;
+	if (s->ended)
+		*batch = (struct kmeta_batch){ 0 };
+	s->done += batch->size;
+	return s->ended ? KMETA_END : status;
+}
+
 enum kmeta_status kmeta_source_next(struct kmeta_source *source, struct kmeta_batch *batch,
                                     struct kmeta_finding *why)
 {
+	if (source->spliced.splice)
+		return read_spliced(source, batch, why);
 	return source_result(source, read_onwards(source, batch, why), why);
 }
 

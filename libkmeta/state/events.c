@@ -1,5 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* events.c: reads a log and returns its events one by one. */
+#include "state/events.h"
+
 #include <stdlib.h>
 #include <string.h>
 #include <sys/stat.h>
@@ -28,7 +30,8 @@ struct kmeta_story {
 	struct kmeta_source *source;
 	struct ahead *ahead;
 	char *path;
-	size_t part; /* the index of the current part */
+	const struct splice *splice; /* read instead of the path; may be NULL */
+	size_t part;                 /* the index of the current part */
 	struct kmeta_batch batch;
 	bool has_batch, has_begun, is_over;
 	bool is_mixed; /* a file that may begin with a checkpoint, whose offsets are its own */
@@ -172,7 +175,7 @@ static void look_at_fencing(struct kmeta_story *s, struct event_record *r)
 	r->was_stopped =
 		!is_early && strcmp(s->path, "-") != 0 &&
 		event_was_stopped(s->options.parts_count ? s->options.parts[s->part].path : s->path,
-	                          &s->dialect, r);
+	                          s->splice, &s->dialect, r);
 }
 
 static void name_partition(struct event_record *r, const struct partition_record *named)
@@ -484,7 +487,10 @@ static enum kmeta_status open_log(struct kmeta_story *s, const struct kmeta_poin
 	const struct kmeta_source_options window = { .size = sizeof(window),
 		                                     .offsets = s->is_mixed ? NULL : &offsets,
 		                                     .until = s->is_mixed ? NULL : until };
-	enum kmeta_status status = kmeta_source_open(&s->source, part->path, &window, why);
+	enum kmeta_status status =
+		s->splice
+			? source_of_splice(&s->source, splice_from(s->splice, s->from), until, why)
+			: kmeta_source_open(&s->source, part->path, &window, why);
 
 	if (status != KMETA_OK)
 		return status;
@@ -530,6 +536,14 @@ static enum kmeta_status read_begin(struct kmeta_story *s, const struct kmeta_lo
 	               : KMETA_OK;
 }
 
+static enum kmeta_status load_state_at(struct kmeta_story *s, struct kmeta_point point,
+                                       const struct kmeta_load_options *load,
+                                       struct kmeta_finding *why)
+{
+	return s->splice ? load_splice(&s->image, s->splice, point, load, why)
+	                 : kmeta_image_load(&s->image, s->path, point, load, why);
+}
+
 static enum kmeta_status load_begin(struct kmeta_story *s, struct kmeta_finding *why)
 {
 	const struct kmeta_point start = { .kind = KMETA_POINT_START };
@@ -544,20 +558,19 @@ static enum kmeta_status load_begin(struct kmeta_story *s, struct kmeta_finding 
 	if (!strcmp(s->path, "-") && s->options.has_from)
 		return finding_set(why, KMETA_BAD_ARGUMENT,
 		                   "standard input can be read only once: a range needs a file");
-	if (!has_from && !s->options.parts_count && !names_directory(s->path))
+	if (!has_from && !s->options.parts_count && !s->splice && !names_directory(s->path))
 		return read_begin(s, &load, why);
 	/*
 	 * Not for a file without a range: without its header, a checkpoint would look like a log.
 	 */
 	load.partial = true;
-	status = kmeta_image_load(&s->image, s->path, has_from ? s->options.from : start, &load,
-	                          why);
+	status = load_state_at(s, has_from ? s->options.from : start, &load, why);
 	if (status != KMETA_OK || !has_from || s->image->moment.end_offset)
 		return status;
 	/* If the range begins before the log, begin with the first known state. */
 	kmeta_image_free(s->image);
 	s->image = NULL;
-	return kmeta_image_load(&s->image, s->path, start, &load, why);
+	return load_state_at(s, start, &load, why);
 }
 
 /* Replays the parts up to the beginning of the story, since no single path may have all records. */
@@ -611,7 +624,7 @@ static enum kmeta_status open_behind(struct kmeta_story *s, struct kmeta_finding
 
 	if (s->ahead)
 		return KMETA_OK;
-	if (!s->image->has_base || s->options.parts_count)
+	if (!s->image->has_base || s->options.parts_count || s->splice)
 		return open_log(s, &s->options.until, why);
 	if (logdir_open(&dir, s->path, false, why) == KMETA_OK) {
 		s->is_over = !dir.segments.count;
@@ -661,9 +674,9 @@ static enum kmeta_status begin(struct kmeta_story *s, const char *path, struct k
 	return open_behind(s, why);
 }
 
-enum kmeta_status kmeta_story_open(struct kmeta_story **story, const char *path,
-                                   const struct kmeta_story_options *options,
-                                   struct kmeta_finding *why)
+enum kmeta_status story_open(struct kmeta_story **story, const char *path,
+                             const struct splice *splice, const struct kmeta_story_options *options,
+                             struct kmeta_finding *why)
 {
 	struct kmeta_story *s = calloc(1, sizeof(*s));
 	enum kmeta_status status;
@@ -673,6 +686,9 @@ enum kmeta_status kmeta_story_open(struct kmeta_story **story, const char *path,
 		return finding_memory(why);
 	s->end_offset = -1;
 	status = options_take(&s->options, sizeof(s->options), options, why);
+	s->splice = splice;
+	if (splice)
+		s->options.parts_count = 0;
 	if (status == KMETA_OK)
 		status = begin(s, path, why);
 	if (status == KMETA_OK) {
@@ -682,6 +698,13 @@ enum kmeta_status kmeta_story_open(struct kmeta_story **story, const char *path,
 	finding_detach(why, path);
 	kmeta_story_close(s);
 	return status;
+}
+
+enum kmeta_status kmeta_story_open(struct kmeta_story **story, const char *path,
+                                   const struct kmeta_story_options *options,
+                                   struct kmeta_finding *why)
+{
+	return story_open(story, path, NULL, options, why);
 }
 
 void kmeta_story_close(struct kmeta_story *s)

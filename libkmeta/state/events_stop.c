@@ -32,8 +32,8 @@ static bool is_fenced_again(const struct kmeta_batch *batch, struct kmeta_dialec
 	return false;
 }
 
-bool event_was_stopped(const char *path, const struct kmeta_dialect *known,
-                       const struct event_record *r)
+bool event_was_stopped(const char *path, const struct splice *splice,
+                       const struct kmeta_dialect *known, const struct event_record *r)
 {
 	enum { LONGEST_SESSION = 60000 };
 	const struct kmeta_range offsets = { r->record->offset + 1, INT64_MAX };
@@ -49,7 +49,8 @@ bool event_was_stopped(const char *path, const struct kmeta_dialect *known,
 	struct kmeta_finding ignored; /* the story will report it */
 	bool is_found = false, is_again = false;
 
-	if (kmeta_source_open(&source, path, &window, &ignored) != KMETA_OK)
+	if ((splice ? source_of_splice(&source, splice_at(splice, r->batch), &until, &ignored)
+	            : kmeta_source_open(&source, path, &window, &ignored)) != KMETA_OK)
 		return false;
 	while (!is_found && kmeta_source_next(source, &batch, &ignored) == KMETA_OK)
 		is_again = is_fenced_again(&batch, &dialect, &fields, r, &is_found);

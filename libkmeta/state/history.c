@@ -131,10 +131,16 @@ static bool report_history_gap(struct history *h, const struct kmeta_batch *batc
 	return history_report(h, why);
 }
 
-/*
- * Reports records that are missing between two batches, unless damage there was reported. A log may
- * begin late.
- */
+static bool report_late_begin(struct history *h, const struct kmeta_batch *batch,
+                              struct kmeta_finding *why)
+{
+	finding_set(why, KMETA_NO_CHECKPOINT,
+	            "the log begins at offset %lld, and no usable checkpoint has the state there",
+	            (long long)batch->base_offset);
+	return history_report(h, why);
+}
+
+/* Reports records that are missing before a batch, unless damage there was reported. */
 static bool check_gap(struct history *h, const struct kmeta_batch *batch, struct kmeta_finding *why)
 {
 	struct kmeta_history_span *span = h->span;
@@ -145,6 +151,8 @@ static bool check_gap(struct history *h, const struct kmeta_batch *batch, struct
 		span->first_offset = batch->base_offset;
 		if (h->options.partial && batch->base_offset > 0)
 			partial_begin(h->image, batch->base_offset);
+		else if (batch->base_offset > 0 && !was_damaged)
+			return report_late_begin(h, batch, why);
 	} else if (batch->base_offset > span->end_offset) {
 		rejoin_lose(&h->rejoin);
 		h->is_away = rejoin_is_ahead(&h->rejoin, batch->base_offset);

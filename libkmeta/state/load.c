@@ -26,6 +26,7 @@ struct loader {
 	struct kmeta_image *image;
 	const struct changes_filter *chosen; /* partitions to load; NULL: all */
 	struct kmeta_dialect dialect;
+	const struct splice *splice; /* read instead of the segments at the path; may be NULL */
 	struct kmeta_source *source;
 	struct ahead *ahead; /* reads the source */
 	struct kmeta_finding *why;
@@ -110,16 +111,28 @@ static enum kmeta_status load_progress(const struct loader *l)
 
 /* ---- files ---- */
 
+static enum kmeta_status load_ahead(struct loader *l)
+{
+	const struct ahead_options options = { .scans = true, .image = l->image };
+
+	l->ahead = ahead_open(l->source, &l->dialect, &options);
+	return l->ahead ? KMETA_OK : finding_memory(l->why);
+}
+
 static enum kmeta_status open_source(struct loader *l, const char *path,
                                      const struct kmeta_source_options *window)
 {
-	const struct ahead_options options = { .scans = true, .image = l->image };
 	const enum kmeta_status status = kmeta_source_open(&l->source, path, window, l->why);
 
-	if (status != KMETA_OK)
-		return status;
-	l->ahead = ahead_open(l->source, &l->dialect, &options);
-	return l->ahead ? KMETA_OK : finding_memory(l->why);
+	return status == KMETA_OK ? load_ahead(l) : status;
+}
+
+static enum kmeta_status open_splice(struct loader *l, int64_t from)
+{
+	const enum kmeta_status status =
+		source_of_splice(&l->source, splice_from(l->splice, from), NULL, l->why);
+
+	return status == KMETA_OK ? load_ahead(l) : status;
 }
 
 static void close_source(struct loader *l)
@@ -243,7 +256,7 @@ static enum kmeta_status try_checkpoint(struct loader *l, const struct logdir_fi
 	if (status == KMETA_OK)
 		status = open_source(l, checkpoint->path, &plain);
 	if (status == KMETA_OK)
-		status = read_checkpoint(l, true);
+		status = read_checkpoint(l, !l->splice);
 	if (status == KMETA_OK)
 		place_at_checkpoint(l, checkpoint->offset, checkpoint->epoch);
 	if (status == KMETA_OK && l->point.kind == KMETA_POINT_TIME &&
@@ -439,7 +452,8 @@ static enum kmeta_status load_segments(struct loader *l, const char *path)
 {
 	const struct kmeta_range from = { kmeta_image_moment(l->image).end_offset, INT64_MAX };
 	const struct kmeta_source_options window = { .size = sizeof(window), .offsets = &from };
-	enum kmeta_status status = open_source(l, path, &window);
+	enum kmeta_status status =
+		l->splice ? open_splice(l, from.first) : open_source(l, path, &window);
 
 	if (status == KMETA_OK)
 		status = read_segments(l, false);
@@ -508,6 +522,7 @@ static enum kmeta_status watch_from_oldest(struct loader *l, const struct logdir
 	struct loader older = { .point = { .kind = KMETA_POINT_OFFSET, .value = end_offset },
 		                .options = l->options,
 		                .dialect = l->dialect,
+		                .splice = l->splice,
 		                .why = &unknown };
 	enum kmeta_status status;
 
@@ -532,6 +547,36 @@ static enum kmeta_status watch_from_oldest(struct loader *l, const struct logdir
 	return KMETA_FAILED;
 }
 
+static enum kmeta_status load_listed(struct loader *l, const struct logdir *dir, const char *path)
+{
+	enum kmeta_status status;
+
+	settle_start(l, dir);
+	status = load_base(l, dir);
+	if (status == KMETA_OK && l->options.since)
+		status = watch_from_oldest(l, dir, path);
+	if (status == KMETA_OK)
+		status = wants_nearest(l, dir) ? load_nearest(l, dir) : KMETA_END;
+	if (status == KMETA_END && dir->segments.count)
+		status = load_segments(l, path);
+	else if (status == KMETA_END)
+		status = KMETA_OK;
+	if (status != KMETA_OK)
+		finding_detach(l->why, path);
+	return status;
+}
+
+/* A splice loads like a directory with one segment. */
+static enum kmeta_status load_spliced(struct loader *l, const char *path)
+{
+	const struct splice *s = l->splice;
+	struct logdir_file all = { .offset = s->count ? s->extents[0].base : INT64_MAX };
+	const struct logdir dir = { .segments = { .at = &all, .count = s->count || s->gaps_count },
+		                    .checkpoints = s->checkpoints };
+
+	return load_listed(l, &dir, path);
+}
+
 static enum kmeta_status load_directory(struct loader *l, const char *path)
 {
 	struct logdir dir;
@@ -539,18 +584,7 @@ static enum kmeta_status load_directory(struct loader *l, const char *path)
 
 	if (status != KMETA_OK)
 		return status;
-	settle_start(l, &dir);
-	status = load_base(l, &dir);
-	if (status == KMETA_OK && l->options.since)
-		status = watch_from_oldest(l, &dir, path);
-	if (status == KMETA_OK)
-		status = wants_nearest(l, &dir) ? load_nearest(l, &dir) : KMETA_END;
-	if (status == KMETA_END && dir.segments.count)
-		status = load_segments(l, path);
-	else if (status == KMETA_END)
-		status = KMETA_OK;
-	if (status != KMETA_OK)
-		finding_detach(l->why, path);
+	status = load_listed(l, &dir, path);
 	logdir_release(&dir);
 	return status;
 }
@@ -739,11 +773,10 @@ enum kmeta_status load_advance(struct kmeta_image *image, const char *path,
 	return load_segments(&l, path);
 }
 
-enum kmeta_status load_chosen(struct kmeta_image **image, const char *path,
-                              struct kmeta_point point, const struct kmeta_load_options *options,
-                              const struct changes_filter *chosen, struct kmeta_finding *why)
+static enum kmeta_status run_loader(struct kmeta_image **image, struct loader l, const char *path,
+                                    const struct kmeta_load_options *options)
 {
-	struct loader l = { .point = point, .chosen = chosen, .why = why };
+	struct kmeta_finding *const why = l.why;
 	enum kmeta_status status = options_take(&l.options, sizeof(l.options), options, why);
 	struct stat st;
 
@@ -752,8 +785,10 @@ enum kmeta_status load_chosen(struct kmeta_image **image, const char *path,
 	if (!kmeta_dialect_init(&l.dialect, l.options.dialect))
 		return finding_set(why, KMETA_BAD_ARGUMENT, "no release '%s' is known",
 		                   l.options.dialect);
-	if (strcmp(path, "-") != 0 && !l.options.regular && stat(path, &st) == 0 &&
-	    S_ISDIR(st.st_mode))
+	if (l.splice)
+		status = load_spliced(&l, path);
+	else if (strcmp(path, "-") != 0 && !l.options.regular && stat(path, &st) == 0 &&
+	         S_ISDIR(st.st_mode))
 		status = load_directory(&l, path);
 	else
 		status = load_file(&l, path);
@@ -762,6 +797,24 @@ enum kmeta_status load_chosen(struct kmeta_image **image, const char *path,
 	else
 		kmeta_image_free(l.image);
 	return status == KMETA_OK ? KMETA_OK : KMETA_FAILED;
+}
+
+enum kmeta_status load_chosen(struct kmeta_image **image, const char *path,
+                              struct kmeta_point point, const struct kmeta_load_options *options,
+                              const struct changes_filter *chosen, struct kmeta_finding *why)
+{
+	const struct loader l = { .point = point, .chosen = chosen, .why = why };
+
+	return run_loader(image, l, path, options);
+}
+
+enum kmeta_status load_splice(struct kmeta_image **image, const struct splice *splice,
+                              struct kmeta_point point, const struct kmeta_load_options *options,
+                              struct kmeta_finding *why)
+{
+	const struct loader l = { .point = point, .splice = splice, .why = why };
+
+	return run_loader(image, l, "", options);
 }
 
 enum kmeta_status kmeta_image_load(struct kmeta_image **image, const char *path,

@@ -4,6 +4,7 @@
 #define KMETA_STATE_LOAD_H
 
 #include "kmeta/state.h"
+#include "log/splice.h"
 #include "state/ahead.h"
 #include "state/image.h"
 
@@ -24,6 +25,12 @@ KMETA_CHECKED enum kmeta_status load_chosen(struct kmeta_image **image, const ch
                                             struct kmeta_point point,
                                             const struct kmeta_load_options *options,
                                             const struct changes_filter *chosen,
+                                            struct kmeta_finding *why);
+
+/* Does the same as kmeta_image_load(), for a splice and its checkpoints. */
+KMETA_CHECKED enum kmeta_status load_splice(struct kmeta_image **image, const struct splice *splice,
+                                            struct kmeta_point point,
+                                            const struct kmeta_load_options *options,
                                             struct kmeta_finding *why);
 
 /*

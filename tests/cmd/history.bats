@@ -412,3 +412,11 @@ kmeta-history: there is no 'brokers/13'; did you mean brokers/11 or brokers/12?"
 	done
 	"$KMETA_BIN/kmeta-history" --partial "$odd" topics | grep -q "topics/"
 }
+
+@test "a late segment alone is refused in one line that names --partial" {
+	history_of "$log/00000000000000000730.log" orders
+	[ "$status" -eq 2 ]
+	[ -z "$output" ]
+	[ "$(wc -l <<<"$stderr")" -eq 1 ]
+	said "the log begins at offset 730, and no usable checkpoint has the state there; --partial accepts"
+}

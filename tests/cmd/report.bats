@@ -673,3 +673,13 @@ acts() {
 		rm -r mixed
 	done
 }
+
+@test "a damaged length before the checkpoint does not hide the rest of the segment" {
+	mkdir late
+	cp "$checkpoint" "$log"/*0310.log late
+	"$KMETA_BIN/kmeta-report" -o json late >wanted
+	printf '\x10' | dd of=late/00000000000000000310.log bs=1 seek=9 conv=notrunc status=none
+	"$KMETA_BIN/kmeta-report" -o json late | diff wanted -
+	gzip late/*.log
+	"$KMETA_BIN/kmeta-report" -o json late | diff wanted -
+}

@@ -89,7 +89,8 @@ summary() {
 	node 2
 	number=$("$KMETA_BIN/kmeta-dump" -o json --batch "n2/$metadata/00000000000000000730.log" |
 		jq -s '(map(.batch.position) | unique) as $all | (map(select(.type == "LEADER_CHANGE"))[0].batch.position) as $at | $all | index($at)')
-	spoil 2 730 "$number" epoch
+	spoil 2 730 "$number" branch
+	sed -i 's/^3 833$/11 833/' "n2/$metadata/leader-epoch-checkpoint"
 	spoil 2 730 $((number + 1)) end
 	rm "n2/$metadata/00000000000000001148.log"
 	report_of n1 n2

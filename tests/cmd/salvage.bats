@@ -242,7 +242,8 @@ meta.properties" ]
 	# Node 2 ends with the first batch of a leader of epoch 11, where others have one of epoch 3.
 	number=$("$KMETA_BIN/kmeta-dump" -o json --batch "n2/$metadata/00000000000000000730.log" |
 		jq -s '(map(.batch.position) | unique) as $all | (map(select(.type == "LEADER_CHANGE"))[0].batch.position) as $at | $all | index($at)')
-	spoil n2 730 "$number" epoch
+	spoil n2 730 "$number" branch
+	sed -i 's/^3 833$/11 833/' "n2/$metadata/leader-epoch-checkpoint"
 	spoil n2 730 $((number + 1)) end
 	rm "n2/$metadata/00000000000000001148.log"
 	salvage --out=out n1 n2

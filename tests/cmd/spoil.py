@@ -5,7 +5,8 @@
 usage: spoil.py FILE NUMBER HOW    the batch with this number, from 0 on, or from the last, which is -1
        spoil.py FILE random SEED   a random change
 
-HOW is flip, zero, cut, drop, end, base, epoch, swap, far, move or repeat. flip changes a byte that the checksum covers,
+HOW is flip, zero, cut, drop, end, base, epoch, branch, swap, far, move or repeat.
+branch makes it another sound batch in another epoch. flip changes a byte that the checksum covers,
 base and epoch a bit of the header that it does not cover; cut ends the file inside the batch, end before it;
 swap exchanges the batch with the next one, far with the fourth one behind it, and move puts it behind that one;
 repeat appends it and all later ones to the file again.
@@ -14,6 +15,8 @@ repeat appends it and all later ones to the file again.
 import random
 import struct
 import sys
+
+from hostile_log import crc32c
 
 
 def batches(data):
@@ -50,6 +53,11 @@ def spoil(data, at, size, how):
         data[at + 6] ^= 4
     elif how == 'epoch':
         data[at + 15] ^= 8
+    elif how == 'branch':
+        spoil(data, at, size, 'epoch')
+        for time in (at + 27, at + 35):
+            struct.pack_into('>q', data, time, struct.unpack_from('>q', data, time)[0] + 1)
+        struct.pack_into('>I', data, at + 17, crc32c(data[at + 21:at + size]))
 
 
 def main():

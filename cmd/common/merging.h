@@ -1,0 +1,21 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* merging.h: how commands watch a merge. */
+#ifndef COMMON_MERGING_H
+#define COMMON_MERGING_H
+
+#include "command.h"
+
+/* Damage in one copy does not change the exit status, since another copy may have the batch. */
+static inline bool say_damage_of_copy(void *context, const struct kmeta_finding *finding)
+{
+	common_say(context, finding);
+	return true;
+}
+
+static inline struct kmeta_merge_options common_merge_options(struct common *c)
+{
+	return (struct kmeta_merge_options){ sizeof(struct kmeta_merge_options), say_damage_of_copy,
+		                             common_progress, c };
+}
+
+#endif

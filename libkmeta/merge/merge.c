@@ -1,0 +1,268 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* merge.c: runs the steps of a merge, sums up what is lost, and reads the merged log. */
+#include <stdlib.h>
+#include <string.h>
+
+#include "base/finding.h"
+#include "base/options.h"
+#include "base/search.h"
+#include "merge/copy.h"
+#include "state/events.h"
+#include "state/load.h"
+
+enum { DOUBTS_KEPT = 100 };
+
+/* ---- the copies ---- */
+
+static int by_node_and_path(const void *a, const void *b)
+{
+	const struct copy *x = a, *y = b;
+
+	return order_by(x->facts->node.id, y->facts->node.id, strcmp(x->path, y->path));
+}
+
+static enum kmeta_status list_copies(struct kmeta_merge *m, const char *const *paths, size_t count,
+                                     struct kmeta_finding *why)
+{
+	const struct copy *known = NULL;
+
+	m->facts = calloc(count + 1, sizeof(*m->facts));
+	m->copies = calloc(count + 1, sizeof(*m->copies));
+	if (!m->facts || !m->copies)
+		return finding_memory(why);
+	for (m->count = 0; m->count < count; m->count++) {
+		struct copy *c = &m->copies[m->count];
+		struct kmeta_node *node = &m->facts[m->count].node;
+
+		*c = (struct copy){ .facts = &m->facts[m->count], .path = paths[m->count] };
+		*c->facts = (struct kmeta_merge_copy){
+			.first = -1, .last = -1, .last_epoch = -1, .differs_from = -1
+		};
+		if (kmeta_node_read(c->path, node, why) == KMETA_FAILED) {
+			if (why->code == KMETA_OUT_OF_MEMORY)
+				return KMETA_FAILED;
+			node->id = -1;
+			copy_report(m, c, c->path, why);
+		}
+		if (!*node->cluster_id)
+			continue;
+		known = known ? known : c;
+		if (strcmp(known->facts->node.cluster_id, node->cluster_id) != 0) {
+			finding_set(why, KMETA_OTHER_CLUSTER,
+			            "it belongs to another cluster: cluster.id is %s, and %s in %s",
+			            node->cluster_id, known->facts->node.cluster_id, known->path);
+			why->file = c->path;
+			return KMETA_FAILED;
+		}
+	}
+	/* All later steps see the copies in this order, so that of the paths cannot matter. */
+	qsort(m->copies, count, sizeof(*m->copies), by_node_and_path);
+	return KMETA_OK;
+}
+
+/* ---- the outcome ---- */
+
+static int by_end_and_epoch(const void *a, const void *b)
+{
+	const struct kmeta_merge_checkpoint *x = a, *y = b;
+
+	return order_by(x->end_offset, y->end_offset, order_by(x->epoch, y->epoch, 0));
+}
+
+/* Lists the checkpoints that a state may begin with. The list borrows their paths. */
+static void list_starts(struct kmeta_merge *m)
+{
+	struct logdir_files *starts = &m->splice.checkpoints;
+
+	for (size_t i = 0; i < m->checkpoints_count; i++) {
+		const struct kmeta_merge_checkpoint *c = &m->checkpoints[i];
+
+		if (!c->contradicts && c->end_offset >= m->outcome.first)
+			starts->at[starts->count++] =
+				(struct logdir_file){ (char *)c->path, c->end_offset, c->epoch };
+	}
+}
+
+/* True if a directory shows that the late log had an earlier first state than it has now. */
+static bool had_earlier_start(const struct kmeta_merge *m, const struct copy *c)
+{
+	const struct logdir_files *starts = &m->splice.checkpoints, *own = &c->dir.checkpoints;
+	const int64_t first = m->outcome.first;
+	const size_t i = COUNT_UP_TO(own->at, own->count, offset, first - 1);
+
+	if (first <= 0 || !c->dir.path)
+		return false;
+	/* Kafka begins leader-epoch-checkpoint at its oldest checkpoint or segment. */
+	return !starts->count || (i < own->count && own->at[i].offset < starts->at[0].offset) ||
+	       (c->epochs_count && c->epochs[0].offset > first &&
+	        c->epochs[0].offset > c->files[0].named &&
+	        c->epochs[0].offset < starts->at[0].offset);
+}
+
+/* True if a copy on the chosen branch shows that the log went on after "end". */
+static bool went_on(const struct kmeta_merge *m, const struct copy *c, int64_t end)
+{
+	const bool has_newer_state = end > m->outcome.last + 1 && end > c->tail;
+
+	return c->facts->differs_from < 0 &&
+	       ((c->tail_bytes > 0 && !has_newer_state) ||
+	        (c->tail > end && c->tail > c->facts->last + 1) ||
+	        (c->epochs_count && c->epochs[c->epochs_count - 1].offset > end));
+}
+
+static void list_gaps(struct kmeta_merge *m)
+{
+	struct splice *s = &m->splice;
+	const int64_t newest =
+		s->checkpoints.count ? s->checkpoints.at[s->checkpoints.count - 1].offset : 0;
+	int64_t end = s->count ? m->outcome.first : newest;
+	bool is_end_lost = false;
+
+	/* The log began with the first segment that any copy has, even if nothing in it is sound. */
+	for (const struct copy *c = m->copies; c < m->copies + m->count; c++)
+		if (c->files_count && c->files[0].named >= 0 && c->files[0].named < end)
+			end = c->files[0].named;
+	for (size_t i = 0; i <= s->count; i++) {
+		const int64_t next = i < s->count ? s->extents[i].base : newest;
+
+		if (next > end)
+			s->gaps[s->gaps_count++] = (struct kmeta_range){ end, next - 1 };
+		end = i < s->count ? s->extents[i].end : next > end ? next : end;
+	}
+	for (size_t i = 0; i < m->count; i++)
+		is_end_lost |= went_on(m, &m->copies[i], end);
+	if (is_end_lost)
+		s->gaps[s->gaps_count++] = (struct kmeta_range){ end, INT64_MAX };
+}
+
+static int32_t raise_epoch(int32_t epoch, const struct copy *c)
+{
+	const int64_t seen[] = { c->facts->last_epoch, c->facts->node.leader_epoch,
+		                 c->checkpoint.epoch,
+		                 c->epochs_count ? c->epochs[c->epochs_count - 1].epoch : -1 };
+
+	for (size_t i = 0; i < sizeof(seen) / sizeof(seen[0]); i++)
+		epoch = seen[i] > epoch ? (int32_t)seen[i] : epoch;
+	return epoch;
+}
+
+static enum kmeta_status sum_up_merge(struct kmeta_merge *m, struct kmeta_finding *why)
+{
+	struct splice *s = &m->splice;
+	struct kmeta_merged *o = &m->outcome;
+
+	s->gaps = calloc(s->count + 2, sizeof(*s->gaps));
+	s->checkpoints.at = calloc(m->checkpoints_count + 1, sizeof(*s->checkpoints.at));
+	if (!s->gaps || !s->checkpoints.at || m->doubts.failed)
+		return finding_memory(why);
+	*o = (struct kmeta_merged){ .size = sizeof(*o),
+		                    .first = s->count ? s->extents[0].base : -1,
+		                    .last = s->count ? s->extents[s->count - 1].end - 1 : -1,
+		                    .highest_epoch = s->count ? s->extents[s->count - 1].epoch : 0,
+		                    .bytes = s->bytes,
+		                    .copies = m->facts,
+		                    .copies_count = m->count,
+		                    .checkpoints = m->checkpoints,
+		                    .checkpoints_count = m->checkpoints_count,
+		                    .doubts = m->doubts.at,
+		                    .doubts_count = m->doubts.count,
+		                    .gaps = s->gaps };
+	list_starts(m);
+	list_gaps(m);
+	o->gaps_count = s->gaps_count;
+	for (size_t i = 0; i < m->count; i++) {
+		o->lacks_start |= had_earlier_start(m, &m->copies[i]);
+		o->highest_epoch = raise_epoch(o->highest_epoch, &m->copies[i]);
+	}
+	return KMETA_OK;
+}
+
+/* ---- the merge ---- */
+
+static enum kmeta_status run_merge(struct kmeta_merge *m, struct kmeta_finding *why)
+{
+	for (struct copy *c = m->copies; c < m->copies + m->count; c++)
+		if (survey_copy(m, c, why) != KMETA_OK) {
+			finding_detach(why, c->path);
+			why->file = c->path;
+			return KMETA_FAILED;
+		}
+	if (m->checkpoints_count)
+		qsort(m->checkpoints, m->checkpoints_count, sizeof(*m->checkpoints),
+		      by_end_and_epoch);
+	if (vote_on_runs(m, why) == KMETA_OK && choose_batches(m, why) == KMETA_OK)
+		return sum_up_merge(m, why);
+	finding_detach(why, "");
+	return KMETA_FAILED;
+}
+
+enum kmeta_status kmeta_merge_open(struct kmeta_merge **merge, const char *const *paths,
+                                   size_t count, const struct kmeta_merge_options *options,
+                                   struct kmeta_finding *why)
+{
+	struct kmeta_merge *m = calloc(1, sizeof(*m));
+
+	if (!m)
+		return finding_memory(why);
+	m->doubts.limit = DOUBTS_KEPT;
+	m->reader.splice = &m->splice;
+	if (options_take(&m->options, sizeof(m->options), options, why) != KMETA_OK ||
+	    list_copies(m, paths, count, why) != KMETA_OK || run_merge(m, why) != KMETA_OK) {
+		kmeta_merge_close(m);
+		return KMETA_FAILED;
+	}
+	*merge = m;
+	return KMETA_OK;
+}
+
+void kmeta_merge_close(struct kmeta_merge *m)
+{
+	if (!m)
+		return;
+	splice_close(&m->reader);
+	for (size_t i = 0; i < m->count; i++)
+		copy_release(&m->copies[i]);
+	findings_release(&m->doubts);
+	free(m->splice.extents);
+	free(m->splice.gaps);
+	free(m->splice.checkpoints.at);
+	free(m->checkpoints);
+	free(m->copies);
+	free(m->facts);
+	free(m);
+}
+
+const struct kmeta_merged *kmeta_merge_outcome(const struct kmeta_merge *m)
+{
+	return &m->outcome;
+}
+
+enum kmeta_status kmeta_merge_next(struct kmeta_merge *m, struct kmeta_merge_step *step,
+                                   struct kmeta_finding *why)
+{
+	const enum kmeta_status status = splice_next(&m->reader, &step->batch, why);
+
+	if (status == KMETA_DAMAGED)
+		step->gap = m->splice.gaps[m->reader.gap - 1];
+	if (status != KMETA_OK)
+		return status;
+	step->bytes =
+		(struct kmeta_bytes){ stream_at(&m->reader.file.stream), (size_t)step->batch.size };
+	step->copy = m->splice.extents[m->reader.extent].copy;
+	return KMETA_OK;
+}
+
+enum kmeta_status kmeta_merge_load(struct kmeta_image **image, const struct kmeta_merge *m,
+                                   struct kmeta_point point,
+                                   const struct kmeta_load_options *options,
+                                   struct kmeta_finding *why)
+{
+	return load_splice(image, &m->splice, point, options, why);
+}
+
+enum kmeta_status kmeta_merge_story(struct kmeta_story **story, const struct kmeta_merge *m,
+                                    const struct kmeta_story_options *options,
+                                    struct kmeta_finding *why)
+{
+	return story_open(story, "", &m->splice, options, why);
+}

@@ -1,0 +1,372 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* survey.c: reads the files of one copy, and decides nothing. */
+#include <errno.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <sys/stat.h>
+#include <unistd.h>
+
+#include "base/buffer.h"
+#include "base/finding.h"
+#include "base/table.h"
+#include "check/side_text.h"
+#include "log/spool.h"
+#include "merge/copy.h"
+#include "record/batch.h"
+
+/* Bounds the memory for hostile input. */
+enum { RUNS_LIMIT = 1 << 18 };
+
+static bool keep_first_error(void *context, const struct kmeta_finding *finding)
+{
+	struct kmeta_finding *first = context;
+
+	if (first->code == KMETA_SOUND && kmeta_code_severity(finding->code) == KMETA_ERROR) {
+		*first = *finding;
+		first->file = NULL;
+	}
+	return true;
+}
+
+void copy_report(const struct kmeta_merge *m, struct copy *c, const char *file,
+                 struct kmeta_finding *finding)
+{
+	finding->file = file;
+	keep_first_error(&c->facts->damage, finding);
+	if (m->options.report)
+		m->options.report(m->options.context, finding);
+}
+
+void copy_blame(const struct kmeta_merge *m, struct copy *c, const struct run *run,
+                const char *message)
+{
+	struct kmeta_finding finding;
+
+	finding_set(&finding, KMETA_BAD_BASE, "%s", message);
+	finding.position = run->position;
+	finding.offset = run->stored_base;
+	copy_report(m, c, run->file->name, &finding);
+}
+
+/* ---- headers ---- */
+
+/* Stands for the bytes under the checksum. */
+static int64_t batch_id(const struct kmeta_batch *batch)
+{
+	const int64_t parts[] = { batch->crc, batch->size, batch->count, batch->max_timestamp };
+
+	return (int64_t)(table_hash(0, parts, sizeof(parts)) >> 1);
+}
+
+void head_close(struct head *h)
+{
+	if (h->file)
+		stream_close(&h->stream);
+	h->file = NULL;
+}
+
+void head_begin(struct head *h, const struct run *run)
+{
+	h->position = run->position;
+	h->size = 0;
+	h->end = run->base;
+}
+
+enum kmeta_status head_next(struct head *h, const struct run *run, struct kmeta_finding *why)
+{
+	struct kmeta_batch batch;
+
+	if (h->end >= run->base + run->records)
+		return KMETA_END;
+	if (h->file != run->file) {
+		head_close(h);
+		if (stream_open(&h->stream, run->file->path, run->file->name, true, why) !=
+		    KMETA_OK)
+			return KMETA_FAILED;
+		h->file = run->file;
+	}
+	h->position += h->size;
+	stream_seek(&h->stream, h->position);
+	if (stream_need(&h->stream, BATCH_HEADER) < BATCH_HEADER)
+		return splice_changed(run->file->name, h->position, why);
+	batch_read_header(&batch, stream_at(&h->stream));
+	if (batch.count <= 0 || batch.size < BATCH_HEADER || batch.epoch != run->stored_epoch)
+		return splice_changed(run->file->name, h->position, why);
+	h->id = batch_id(&batch);
+	h->size = batch.size;
+	h->base = h->end;
+	h->end += batch.count;
+	return h->end <= run->base + run->records ? KMETA_OK : KMETA_END;
+}
+
+/* ---- checkpoints ---- */
+
+static enum kmeta_status list_checkpoint(struct kmeta_merge *m, const char *path, int64_t end,
+                                         int32_t epoch, struct kmeta_finding *why)
+{
+	struct kmeta_merge_checkpoint *at = array_room(m->checkpoints, &m->checkpoints_capacity,
+	                                               m->checkpoints_count + 1, sizeof(*at));
+
+	if (!at)
+		return finding_memory(why);
+	m->checkpoints = at;
+	at[m->checkpoints_count++] = (struct kmeta_merge_checkpoint){ path, end, epoch, false };
+	return KMETA_OK;
+}
+
+/* Lists a checkpoint if it is sound, and no other copy had it. */
+static enum kmeta_status survey_checkpoint(struct kmeta_merge *m, struct copy *c, const char *path,
+                                           int64_t end, int32_t epoch, struct kmeta_finding *why)
+{
+	const struct kmeta_verify_options options = { .size = sizeof(options),
+		                                      .checks = KMETA_CHECK_BYTES |
+		                                                KMETA_CHECK_RECORDS |
+		                                                KMETA_CHECK_ORDER |
+		                                                KMETA_CHECK_CHECKPOINT };
+	struct kmeta_finding first = { .code = KMETA_SOUND };
+	struct kmeta_verify_totals totals;
+	struct stat st;
+	bool is_new = true;
+
+	for (size_t i = 0; i < m->checkpoints_count; i++)
+		is_new &= m->checkpoints[i].end_offset != end || m->checkpoints[i].epoch != epoch;
+	if (stat(path, &st) == 0 && !S_ISREG(st.st_mode))
+		finding_set(&first, KMETA_CANNOT_READ, "not a regular file");
+	else if (is_new && kmeta_verify(&path, 1, &options, keep_first_error, &first, &totals,
+	                                why) != KMETA_OK)
+		first = *why;
+	if (first.code == KMETA_OUT_OF_MEMORY)
+		return finding_memory(why);
+	if (first.code != KMETA_SOUND) {
+		finding_set(why, KMETA_UNUSABLE_CHECKPOINT, "not kept: %s", first.message);
+		copy_report(m, c, path, why);
+		return KMETA_OK;
+	}
+	c->checkpoint = (struct epoch_start){ end, epoch };
+	return is_new ? list_checkpoint(m, path, end, epoch, why) : KMETA_OK;
+}
+
+/* ---- segments ---- */
+
+static bool has_leader_change(const struct kmeta_batch *batch)
+{
+	struct kmeta_cursor cursor = { 0 };
+	struct kmeta_row row = { .damage = -1 };
+	struct kmeta_finding ignored; /* then it has none */
+
+	return kmeta_batch_next(batch, &cursor, &row.record, &ignored) == KMETA_OK &&
+	       kmeta_row_is_leader_change(&row);
+}
+
+static enum kmeta_status add_to_runs(struct copy *c, const struct copy_file *file,
+                                     const struct kmeta_batch *batch, struct kmeta_finding *why)
+{
+	const int64_t base = batch->base_offset < 0 || batch->base_offset > OFFSET_LIMIT
+	                             ? -1
+	                             : batch->base_offset;
+	const bool opens_epoch =
+		batch->attributes & KMETA_BATCH_CONTROL && has_leader_change(batch);
+	struct run *run = c->runs_count ? &c->runs[c->runs_count - 1] : NULL;
+
+	if (!run || opens_epoch || run->file != file ||
+	    run->position + run->size != batch->position || run->base < 0 ||
+	    run->base + run->records != base || run->stored_epoch != batch->epoch) {
+		if (c->runs_count == RUNS_LIMIT) {
+			finding_set(why, KMETA_TOO_LARGE, "the log is in more than %d pieces",
+			            RUNS_LIMIT);
+			return KMETA_FAILED;
+		}
+		run = array_room(c->runs, &c->runs_capacity, c->runs_count + 1, sizeof(*run));
+		if (!run)
+			return finding_memory(why);
+		c->runs = run;
+		run += c->runs_count++;
+		*run = (struct run){ .file = file,
+			             .position = batch->position,
+			             .id = batch_id(batch),
+			             .stored_base = base,
+			             .base = base,
+			             .stored_epoch = batch->epoch,
+			             .opens_epoch = opens_epoch };
+	}
+	run->size += batch->size;
+	run->records += batch->count;
+	run->batches++;
+	return KMETA_OK;
+}
+
+static enum kmeta_status survey_batches(struct kmeta_merge *m, struct copy *c,
+                                        struct copy_file *file, struct kmeta_source *source,
+                                        struct kmeta_finding *why)
+{
+	struct kmeta_seam seam = { 0 };
+	struct kmeta_batch batch;
+	enum kmeta_status status;
+	int64_t done, total;
+
+	kmeta_source_progress(source, &done, &total);
+	while ((status = kmeta_source_next(source, &batch, why)) != KMETA_END) {
+		if (status == KMETA_OK &&
+		    (batch.count <= 0 || batch.last_offset_delta != batch.count - 1)) {
+			status = finding_set(why, KMETA_BAD_BASE,
+			                     "a batch with an impossible header");
+			why->position = batch.position;
+		}
+		if (status == KMETA_OK && kmeta_seam_take(&seam, &batch) == KMETA_SIDE_CHECKPOINT)
+			c->facts->is_mixed = true;
+		else if (status == KMETA_OK)
+			status = add_to_runs(c, file, &batch, why);
+		if (status == KMETA_FAILED)
+			return status;
+		if (status == KMETA_DAMAGED)
+			copy_report(m, c, file->name, why);
+		if (status == KMETA_OK || why->code != KMETA_ZERO_TAIL)
+			file->size = status == KMETA_OK ? batch.position + batch.size : total;
+		if (m->options.progress &&
+		    !m->options.progress(m->options.context, batch.position, total))
+			return finding_stopped(why);
+	}
+	c->facts->is_being_written = batch.size > 0;
+	return seam.is_whole && seam.end_offset >= 0
+	               ? list_checkpoint(m, file->name, seam.end_offset, seam.epoch, why)
+	               : KMETA_OK;
+}
+
+/* Copies a pipe or a compressed file, which cannot be read again at any position. */
+static enum kmeta_status make_seekable(struct copy_file *file, bool member, bool *is_cut,
+                                       struct kmeta_finding *cause, struct kmeta_finding *why)
+{
+	struct stream stream;
+	struct stat st;
+	bool is_seekable = false;
+
+	if (strcmp(file->name, "-") != 0 && stat(file->name, &st) == 0 && S_ISREG(st.st_mode)) {
+		file->size = st.st_size;
+		if (stream_open(&stream, file->name, file->name, true, why) != KMETA_OK)
+			return KMETA_FAILED;
+		is_seekable = stream.seekable;
+		stream_close(&stream);
+	}
+	if (is_seekable)
+		return KMETA_OK;
+	if (spool_content(file->name, member, &file->spool, is_cut, cause, why) != KMETA_OK)
+		return KMETA_FAILED;
+	snprintf(file->spool_path, sizeof(file->spool_path), "/proc/self/fd/%d", file->spool);
+	file->path = file->spool_path;
+	return KMETA_OK;
+}
+
+static enum kmeta_status survey_file(struct kmeta_merge *m, struct copy *c, const char *name,
+                                     struct kmeta_finding *why)
+{
+	struct copy_file *file = &c->files[c->files_count++];
+	struct kmeta_source *source = NULL;
+	struct kmeta_finding cause;
+	enum kmeta_status status;
+	bool is_cut = false;
+
+	*file = (struct copy_file){ .name = name, .path = name, .spool = -1 };
+	if (!logdir_segment_name(name, &file->named) || file->named > OFFSET_LIMIT)
+		file->named = -1;
+	status = make_seekable(file, c->dir.path != NULL, &is_cut, &cause, why);
+	if (status == KMETA_OK)
+		status = kmeta_source_open(&source, file->path, NULL, why);
+	if (status == KMETA_OK) {
+		file->size = 0;
+		status = survey_batches(m, c, file, source, why);
+	}
+	kmeta_source_close(source);
+	why->file = name;
+	/* Another copy may have what the disk cannot read, or what a running node has deleted. */
+	if (status != KMETA_OK && !stream_is_disk_error(why->system_error) &&
+	    !(c->dir.path && why->system_error == ENOENT))
+		return KMETA_FAILED;
+	if (status != KMETA_OK || is_cut)
+		copy_report(m, c, name, is_cut ? &cause : why);
+	/* At least one byte is missing. */
+	file->size += is_cut;
+	return KMETA_OK;
+}
+
+/* ---- leader-epoch-checkpoint ---- */
+
+/* Takes the lines "EPOCH OFFSET" that rise. The vote deals with wrong and missing ones. */
+static bool take_epoch_starts(struct copy *c, struct kmeta_bytes left)
+{
+	struct epoch_start last = { -1, -1 }, next;
+	struct kmeta_bytes line, epoch, offset;
+
+	c->epochs = calloc(left.size / strlen("0 0") + 1, sizeof(*c->epochs));
+	while (c->epochs && side_text_line(&left, &line))
+		if (side_text_word(&line, &epoch) && side_text_word(&line, &offset) &&
+		    side_text_number(epoch, last.epoch + 1, INT32_MAX, &next.epoch) &&
+		    side_text_number(offset, last.offset + 1, OFFSET_LIMIT, &next.offset))
+			c->epochs[c->epochs_count++] = last = next;
+	return c->epochs != NULL;
+}
+
+static enum kmeta_status survey_epochs(struct kmeta_merge *m, struct copy *c,
+                                       struct kmeta_finding *why)
+{
+	struct side_text text = { 0 };
+	enum kmeta_status status;
+	char *path;
+
+	if (asprintf(&path, "%s/leader-epoch-checkpoint", c->dir.path) < 0)
+		return finding_memory(why);
+	status = side_text_read(&text, path, why);
+	if (status == KMETA_OK &&
+	    !take_epoch_starts(c, (struct kmeta_bytes){ (uint8_t *)text.at, text.size }))
+		status = finding_memory(why);
+	if (status == KMETA_FAILED && why->code != KMETA_OUT_OF_MEMORY) {
+		copy_report(m, c, path, why);
+		status = KMETA_OK;
+	}
+	side_text_release(&text);
+	free(path);
+	return status == KMETA_FAILED ? finding_memory(why) : KMETA_OK;
+}
+
+/* ---- the copy ---- */
+
+enum kmeta_status survey_copy(struct kmeta_merge *m, struct copy *c, struct kmeta_finding *why)
+{
+	const struct logdir_files *segments = &c->dir.segments, *checkpoints = &c->dir.checkpoints;
+	struct logdir_file named;
+	enum kmeta_status status;
+	struct stat st;
+	const bool exists = strcmp(c->path, "-") != 0 && stat(c->path, &st) == 0;
+
+	/* A node may have lost all its files. */
+	if (exists && S_ISDIR(st.st_mode) &&
+	    logdir_open(&c->dir, c->path, c->facts->node.id >= 0, why) != KMETA_OK)
+		return KMETA_FAILED;
+	c->files = calloc(segments->count + 1, sizeof(*c->files));
+	if (!c->files)
+		return finding_memory(why);
+	if (!c->dir.path)
+		return exists && logdir_checkpoint_name(c->path, &named.offset, &named.epoch)
+		               ? survey_checkpoint(m, c, c->path, named.offset, named.epoch, why)
+		               : survey_file(m, c, c->path, why);
+	status = survey_epochs(m, c, why);
+	for (size_t i = 0; i < segments->count && status == KMETA_OK; i++)
+		status = survey_file(m, c, segments->at[i].path, why);
+	for (size_t i = 0; i < checkpoints->count && status == KMETA_OK; i++) {
+		named = checkpoints->at[i];
+		status = survey_checkpoint(m, c, named.path, named.offset, named.epoch, why);
+	}
+	return status;
+}
+
+void copy_release(struct copy *c)
+{
+	head_close(&c->head);
+	for (size_t i = 0; i < c->files_count; i++)
+		if (c->files[i].spool >= 0)
+			close(c->files[i].spool);
+	logdir_release(&c->dir);
+	free(c->files);
+	free(c->runs);
+	free(c->epochs);
+}

@@ -1,0 +1,158 @@
+#!/usr/bin/env bats
+# SPDX-License-Identifier: Apache-2.0
+# merge.bats: the rule by which kmeta-salvage and kmeta-report make one log of several copies.
+
+# shellcheck disable=SC2154,SC2034 # variables come from and go to support.bash and bats
+load support
+
+metadata=__cluster_metadata-0
+
+# gives STATUS COMMAND ARGUMENT...
+gives() {
+	run "-$1" --separate-stderr "$KMETA_BIN/kmeta-$2" "${@:3}"
+}
+
+take_case() {
+	rm -rf a b c out
+	cp -r "$TESTDATA/cases/$1"/{a,b,c} .
+}
+
+# copies NAME...: of the sound node
+copies() {
+	local name
+	for name; do
+		cp -r "${log%/*}" "$name"
+	done
+}
+
+# spoil COPY SEGMENT NUMBER HOW
+spoil() {
+	"$project/tests/cmd/spoil.py" "$1/$metadata/$(printf %020d "$2").log" "$3" "$4"
+}
+
+is_restored() {
+	cmp <(cat "$log"/*.log) <(cat out/$metadata/*.log)
+}
+
+@test "random faults and branches, in every order of the arguments" {
+	"$project/tests/cmd/merge_trials.py" "$KMETA_BIN" "${log%/*}" 1 60
+}
+
+@test "one bit in an epoch is no branch, and is not written" {
+	for name in salvage-one-bit-outvotes-two-nodes salvage-wrong-epoch-status-0; do
+		take_case $name
+		gives 0 salvage --out=out a b c
+		said "the epoch of the batch does not fit"
+		is_restored
+	done
+}
+
+@test "the report of a damaged node and two sound ones is that of a sound one" {
+	for name in report-nothing-went-wrong report-ignores-sound-checkpoint report-one-cluster-as-two; do
+		take_case $name
+		gives 0 report -o json a b c
+		diff <(jq -c 'del(.summary.nodes)' <<<"$output") <("$KMETA_BIN/kmeta-report" -o json c | jq -c 'del(.summary.nodes)')
+		[ "$(jq -c '.summary.nodes // empty | map(has("damage"))' <<<"$output")" = '[true,false,false]' ]
+	done
+}
+
+@test "a lost beginning is a loss, unless the range does not need it" {
+	take_case salvage-lost-beginning
+	gives 1 salvage --out=out a b c
+	[[ ${lines[0]} == "lost: offsets 0.."* ]]
+	gives 2 report a b c
+	[[ ${lines[0]} == "The log is damaged (missing-records, offset 0)"* ]]
+	gives 2 report --offset=100..900 a b c
+	gives 0 report --offset=600..900 a b c
+}
+
+@test "a lost end is a loss, also if the damage begins before the end of another copy" {
+	copies a b
+	spoil a 1148 -1 flip
+	spoil a 1148 -2 flip
+	spoil b 1148 -1 end
+	gives 1 salvage --out=out a b
+	[[ $output == *"lost: offsets from 1173 on"* ]]
+	gives 2 report a b
+	gives 0 report --offset=..1172 a b
+	# Only leader-epoch-checkpoint shows this one.
+	rm {a,b}/$metadata/*{0730,1148}.log
+	gives 1 salvage -n a b
+	[[ $output == *"lost: offsets from 730 on"* ]]
+}
+
+@test "a late log without its checkpoint has no complete report" {
+	take_case report-ignores-sound-checkpoint
+	rm {b,c}/$metadata/*.checkpoint
+	gives 2 report a b c
+	said "its first state is lost in every copy"
+}
+
+@test "the neighbours correct a header that is wrong in every copy" {
+	copies a b
+	for name in a b; do
+		spoil $name 730 5 base
+		spoil $name 310 9 epoch
+	done
+	gives 0 salvage --out=out a b
+	is_restored
+}
+
+@test "even evidence is reported" {
+	copies a b
+	spoil a 1148 -1 base
+	gives 1 salvage -n a
+	said "the evidence for the base offset of the batch is even"
+	rm b/$metadata/leader-epoch-checkpoint
+	spoil b 1148 -1 epoch
+	spoil b 1148 -2 flip
+	spoil a 1148 -1 end
+	gives 1 salvage --out=out a b
+	[[ $output == *"doubtful: offset 1173 in b/"*"the evidence for the epoch of the batch is even"* ]]
+	is_restored
+	gives 2 report a b
+}
+
+@test "a last batch whose damaged offset is inside another batch does not vanish" {
+	copies a b
+	# Only "a" has offset 1173. It says 1150, and the batches before it are zeros.
+	file=a/$metadata/00000000000000001148.log
+	size=$(stat -c %s $file)
+	head -c $((size - 72)) /dev/zero | dd of=$file conv=notrunc status=none
+	printf '\x7e' | dd of=$file bs=1 seek=$((size - 72 + 7)) conv=notrunc status=none
+	spoil b 1148 -1 end
+	gives 1 salvage -n a b
+	[[ $output == *"doubtful: offset 1150 in a/"* ]]
+}
+
+@test "the same bytes before and after a hole do not hide it" {
+	gives 1 salvage -n "$faults/gzip-cut"
+	[[ $output == *"lost: offsets 1.."* ]]
+}
+
+@test "a node that lost all its files does not stop the others" {
+	copies a b
+	rm a/$metadata/*
+	gives 0 salvage --out=out a b
+	is_restored
+}
+
+@test "the cluster id says what is one cluster; without one, the batches do" {
+	copies a b
+	sed -i 's/^cluster.id=.*/cluster.id=other/' b/meta.properties
+	gives 0 report a b
+	said "logs of 2 clusters"
+	rm b/meta.properties
+	spoil b 0 0 epoch
+	gives 0 report b a
+	[ "$(grep -c '^Story' <<<"$output")" = 1 ]
+	gives 0 report b "$TESTDATA/real/kraft-3.0/node-1"
+	said "logs of 2 clusters"
+}
+
+@test "the checkpoint in a stream can be the first state" {
+	make_stream
+	cp stream second
+	gives 0 report -o json stream second
+	diff <(jq -c 'select(.event)' <<<"$output") <("$KMETA_BIN/kmeta-report" -o json late | jq -c 'select(.event)')
+}
