@@ -136,7 +136,7 @@ views  := choice way named log_view record_view tree_lines state_problems state_
 BROWSE := $(foreach layer,term model views,$($(layer):%=$(layer)/%)) selects screen take past session_file session finds completes asks moves mouse actions browser
 
 # The tables of SQL, used by the command and by the extension.
-SQL_TABLES := tables values states records_plan records_ahead records_scan records_nearby records_columns records partitions entities pull changed judged pulled register
+SQL_TABLES := tables values states records_terms records_plan records_ahead records_scan records_nearby records_columns records partitions entities pull changed judged pulled register
 
 LIBRARY := $(foreach room,$(ROOMS),$($(room):%=$(room)/%))
 TOOLS   := dump verify image diff history stat info report snapshot salvage fetch $(if $(SQL),sql) $(if $(REDACTS),redact) $(if $(BROWSER),browse)

@@ -135,7 +135,7 @@ static void plan_topic(sqlite3_index_info *info, enum kmeta_entity_kind kind, ch
 	for (int i = 0; kind == KMETA_PARTITION && i < info->nConstraint; i++) {
 		if (info->aConstraint[i].iColumn != partitions_topic ||
 		    info->aConstraint[i].op != SQLITE_INDEX_CONSTRAINT_EQ ||
-		    !info->aConstraint[i].usable)
+		    !info->aConstraint[i].usable || !sql_is_binary(info, i))
 			continue;
 		letters[(*count)++] = 't';
 		info->aConstraintUsage[i].argvIndex = *count;
@@ -189,6 +189,8 @@ static void entities_reset(struct entities_cursor *c)
 	kmeta_walk_close(c->walk);
 	sql_state_give_back(c->common.sql, c->state);
 	free(c->leaders);
+	free(c->led);
+	c->led = NULL;
 	c->walk = NULL;
 	c->state = NULL;
 	c->leaders = NULL;
@@ -240,7 +242,10 @@ static int open_walk(struct entities_cursor *c, const char *letters, int count,
 	uint8_t id[16];
 	bool known = false;
 
-	if (c->kind == KMETA_PARTITION && count < 2) {
+	/* A number may equal several names, such as 7 and 007: SQLite compares them all. */
+	if (c->kind == KMETA_PARTITION &&
+	    (count < 2 || sqlite3_value_type(values[1]) == SQLITE_INTEGER ||
+	     sqlite3_value_type(values[1]) == SQLITE_FLOAT)) {
 		status = kmeta_walk_open(&c->walk, image, KMETA_WALK_ALL, &why);
 		return status == KMETA_OK ? SQLITE_OK : SQLITE_NOMEM;
 	}
@@ -262,9 +267,10 @@ static int entities_filter(sqlite3_vtab_cursor *cursor, int number, const char *
 	int code;
 
 	entities_reset(c);
-	c->common.salvage = c->common.sql->options.salvage;
 	c->kind = kind_of_table(cursor->pVtab);
-	code = sql_state_take(&c->common, sql_argument(letters, count, values, 0), &c->state);
+	code = sql_begin_scan(&c->common, letters, count, values);
+	if (code == SQLITE_OK)
+		code = sql_state_take(&c->common, sql_argument(&c->common, 0), &c->state);
 	if (code == SQLITE_OK)
 		code = open_walk(c, letters, count, values);
 	if (code == SQLITE_OK && number & PLAN_LEADERS)
@@ -314,8 +320,10 @@ static int entities_column(sqlite3_vtab_cursor *cursor, sqlite3_context *result,
 		return SQLITE_OK;
 	}
 	wanted = field_of_column(c->kind, column, &as_text);
-	if (!wanted)
+	if (!wanted) {
+		sql_result_argument(result, &c->common, 0);
 		return SQLITE_OK;
+	}
 	field = kmeta_fields_find(c->entity.fields, wanted->name);
 	if (c->kind == KMETA_QUOTA && !strcmp(wanted->name, "entity"))
 		entity_put_quota(c, result);
@@ -332,7 +340,11 @@ static int entities_column(sqlite3_vtab_cursor *cursor, sqlite3_context *result,
 
 static int entities_rowid(sqlite3_vtab_cursor *cursor, sqlite3_int64 *rowid)
 {
-	*rowid = ((struct entities_cursor *)cursor)->row;
+	struct entities_cursor *c = (struct entities_cursor *)cursor;
+
+	if (c->kind == KMETA_PARTITION)
+		return partitions_rowid(c, rowid);
+	*rowid = sql_rowid(&c->common, 0, c->row);
 	return SQLITE_OK;
 }
 

@@ -19,6 +19,7 @@ struct entities_cursor {
 	/* For PLAN_LEADERS: the leaders of all partitions, sorted. */
 	int32_t *leaders;
 	size_t leaders_count;
+	struct led_partition *led; /* their rowids; NULL until SQLite asks for one */
 };
 
 /* ---- partitions.c ---- */
@@ -31,5 +32,7 @@ void partitions_put_column(struct entities_cursor *c, sqlite3_context *result, i
 
 /* Sorts the leaders of all partitions, for statements that count by them. */
 int partitions_gather_leaders(struct entities_cursor *c);
+
+int partitions_rowid(struct entities_cursor *c, sqlite3_int64 *rowid);
 
 #endif

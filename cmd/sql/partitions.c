@@ -81,10 +81,12 @@ static void partition_put_field(struct entities_cursor *c, sqlite3_context *resu
 
 void partitions_put_column(struct entities_cursor *c, sqlite3_context *result, int column)
 {
-	if (c->leaders) {
+	if (c->leaders && column == PARTITION_LEADER) {
 		sqlite3_result_int(result, c->leaders[c->row]);
 		return;
 	}
+	if (c->leaders && column != PARTITION_ADDRESS)
+		return;
 	switch ((enum partition_column)column) {
 	case PARTITION_TOPIC:
 		sqlite3_result_text64(result, (const char *)c->entity.topic_name.data,
@@ -113,6 +115,7 @@ void partitions_put_column(struct entities_cursor *c, sqlite3_context *result, i
 		                   partition_is(c, (struct kmeta_query){ .reassigning = true }));
 		break;
 	case PARTITION_ADDRESS:
+		sql_result_argument(result, &c->common, 0);
 		break;
 	default:
 		partition_put_field(c, result, column);
@@ -183,4 +186,61 @@ int partitions_gather_leaders(struct entities_cursor *c)
 	if (status == KMETA_FAILED)
 		return sql_fail(c->common.base.pVtab, &why, NULL);
 	return sort_leaders(c->leaders, c->leaders_count) ? SQLITE_OK : SQLITE_NOMEM;
+}
+
+/* ---- rowids ---- */
+
+struct led_partition {
+	int32_t leader; /* first, for leaders_by_number() */
+	sqlite3_int64 rowid;
+};
+
+static int64_t partition_number(const struct kmeta_entity *partition, enum partition_column column)
+{
+	const struct kmeta_field *field =
+		kmeta_fields_find(partition->fields, partition_fields[column]);
+
+	return field ? field->value.integer : -1;
+}
+
+static sqlite3_int64 rowid_of(const struct entities_cursor *c, const struct kmeta_entity *partition)
+{
+	const struct kmeta_field *id =
+		kmeta_fields_find(partition->fields, partition_fields[PARTITION_TOPIC_ID]);
+
+	return sql_rowid(&c->common,
+	                 id ? sql_hash(0, id->value.bytes.data, id->value.bytes.size) : 0,
+	                 partition_number(partition, PARTITION_NUMBER));
+}
+
+/* Takes a second walk, since few statements that count by leader need rowids. */
+static int gather_rowids(struct entities_cursor *c)
+{
+	struct kmeta_walk *walk = NULL;
+	struct kmeta_entity entity;
+	struct kmeta_finding ignored; /* the first walk succeeded, so only memory can be missing */
+	size_t count = 0;
+
+	c->led = calloc(c->leaders_count, sizeof(*c->led));
+	if (!c->led ||
+	    kmeta_walk_open(&walk, sql_state_image(c->state), KMETA_WALK_ALL, &ignored) != KMETA_OK)
+		return SQLITE_NOMEM;
+	while (count < c->leaders_count && kmeta_walk_next(walk, &entity, &ignored) == KMETA_OK)
+		if (entity.kind == KMETA_PARTITION)
+			c->led[count++] =
+				(struct led_partition){ (int32_t)partition_number(&entity,
+				                                                  PARTITION_LEADER),
+				                        rowid_of(c, &entity) };
+	kmeta_walk_close(walk);
+	qsort(c->led, count, sizeof(*c->led), leaders_by_number);
+	return count == c->leaders_count ? SQLITE_OK : SQLITE_NOMEM;
+}
+
+int partitions_rowid(struct entities_cursor *c, sqlite3_int64 *rowid)
+{
+	const int code = c->leaders && !c->led ? gather_rowids(c) : SQLITE_OK;
+
+	if (code == SQLITE_OK)
+		*rowid = c->leaders ? c->led[c->row].rowid : rowid_of(c, &c->entity);
+	return code;
 }

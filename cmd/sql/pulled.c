@@ -46,10 +46,6 @@ static void pulled_reset(struct pulled_cursor *c)
 		sql_state_give_back(c->common.sql, c->states[i]);
 		c->states[i] = NULL;
 	}
-	for (size_t i = 0; i < SQL_ARGUMENTS; i++) {
-		free(c->arguments[i]);
-		c->arguments[i] = NULL;
-	}
 	free(c->path);
 	c->path = NULL;
 	c->is_at_end = false;
@@ -79,19 +75,6 @@ static int pulled_step(struct pulled_cursor *c)
 	return SQLITE_OK;
 }
 
-static int take_arguments(struct pulled_cursor *c, const char *letters, int count,
-                          sqlite3_value **values)
-{
-	for (int i = 0; i < SQL_ARGUMENTS; i++) {
-		const char *text = sql_argument(letters, count, values, i);
-
-		c->arguments[i] = text ? strdup(text) : NULL;
-		if (text && !c->arguments[i])
-			return SQLITE_NOMEM;
-	}
-	return SQLITE_OK;
-}
-
 static int pulled_filter(sqlite3_vtab_cursor *cursor, int number, const char *letters, int count,
                          sqlite3_value **values)
 {
@@ -101,9 +84,10 @@ static int pulled_filter(sqlite3_vtab_cursor *cursor, int number, const char *le
 
 	(void)number;
 	pulled_reset(c);
-	c->common.salvage = c->common.sql->options.salvage;
 	c->row = -1;
-	code = take_arguments(c, letters, count, values);
+	code = sql_begin_scan(&c->common, letters, count, values);
+	for (int i = 0; i < SQL_ARGUMENTS; i++)
+		c->arguments[i] = sql_argument(&c->common, i);
 	if (code == SQLITE_OK)
 		code = kind->prepare(c);
 	if (code != SQLITE_OK)
@@ -128,8 +112,10 @@ static int pulled_column(sqlite3_vtab_cursor *cursor, sqlite3_context *result, i
 	const struct pulled_kind *kind = kind_of(cursor->pVtab);
 	const struct pull_value *value = &c->values[column < kind->columns ? column : 0];
 
-	if (column >= kind->columns)
+	if (column >= kind->columns) {
+		sql_result_argument(result, &c->common, column - kind->columns);
 		return SQLITE_OK;
+	}
 	switch (value->type) {
 	case PULL_NULL:
 		break;
@@ -152,7 +138,9 @@ static int pulled_column(sqlite3_vtab_cursor *cursor, sqlite3_context *result, i
 
 static int pulled_rowid(sqlite3_vtab_cursor *cursor, sqlite3_int64 *rowid)
 {
-	*rowid = ((struct pulled_cursor *)cursor)->row;
+	const struct pulled_cursor *c = (const struct pulled_cursor *)cursor;
+
+	*rowid = sql_rowid(&c->common, 0, c->row);
 	return SQLITE_OK;
 }
 

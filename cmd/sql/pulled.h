@@ -15,8 +15,8 @@ struct pulled_cursor {
 	bool is_at_end;
 	struct kmeta_buffer scratch;
 
-	/* The arguments of the table function. */
-	char *arguments[SQL_ARGUMENTS];
+	/* The arguments of the table function, for the thread, which must not call SQLite. */
+	const char *arguments[SQL_ARGUMENTS];
 	char *path;
 	struct kmeta_point point;
 	struct sql_state *states[PULLED_ADDRESSES];

@@ -49,12 +49,14 @@ static int records_filter(sqlite3_vtab_cursor *cursor, int number, const char *l
                           sqlite3_value **values)
 {
 	struct records_cursor *c = (struct records_cursor *)cursor;
-	const char *address = records_address(letters, count, values);
+	const char *address;
 	int code;
 
 	records_reset(c);
-	c->common.salvage = c->common.sql->options.salvage;
-	code = records_wish_take(c, number, letters, count, values);
+	code = sql_begin_scan(&c->common, letters, count, values);
+	address = sql_argument(&c->common, 0);
+	if (code == SQLITE_OK)
+		code = records_wish_take(c, number, letters, count, values);
 	if (code != SQLITE_OK)
 		return code;
 	c->is_at_end = c->wish.is_empty;
@@ -85,21 +87,15 @@ static int records_column_of(sqlite3_vtab_cursor *cursor, sqlite3_context *resul
 	return records_put_column((struct records_cursor *)cursor, result, column);
 }
 
-/*
- * Returns the position of a record in the log. It must be the same in every scan, since SQLite
- * recognizes rows by it if a condition with OR needs two scans. An offset would not do: a damaged
- * log may have it twice.
- */
+/* Uses the position of the record. Its offset would not do: a damaged log may have it twice. */
 static int records_rowid(sqlite3_vtab_cursor *cursor, sqlite3_int64 *rowid)
 {
 	const struct records_cursor *c = (const struct records_cursor *)cursor;
-	uint64_t hash = UINT64_C(14695981039346656037);
+	const uint64_t file = sql_hash(0, c->batch.file, strlen(c->batch.file));
 
-	for (const char *at = c->batch.file; *at; at++)
-		hash = (hash ^ (unsigned char)*at) * UINT64_C(1099511628211);
-	hash ^= (uint64_t)c->batch.position * UINT64_C(0x9e3779b97f4a7c15);
-	hash = (hash ^ hash >> 29) * UINT64_C(0xbf58476d1ce4e5b9);
-	*rowid = (sqlite3_int64)(hash + (uint64_t)c->number);
+	*rowid =
+		sql_rowid(&c->common, sql_hash(file, &c->batch.position, sizeof(c->batch.position)),
+	                  c->number);
 	return SQLITE_OK;
 }
 

@@ -28,11 +28,26 @@ enum records_column {
 	RECORDS_ADDRESS
 };
 
-/* The conditions of a statement: ranges for the source, and a filter for the rest. */
+/* SQLite leaves at most 16 conditions to a table, and the address is one. */
+enum { RECORDS_TERMS = 15 };
+
+/*
+ * A comparison of type, topic, partition or broker by = or IN. A constant means the same as the option
+ * of kmeta-dump, which is more than the column shows: a record may name several brokers. Any other value
+ * must equal the column, as it does if SQLite joins in another order and compares by itself.
+ */
+struct records_term {
+	enum records_column column;
+	struct kmeta_filter *filter; /* the constants; NULL: none */
+	struct kmeta_buffer values;  /* the others: each has a size_t, and that many bytes */
+};
+
+/* The conditions of a statement: ranges for the source, and terms for the rest. */
 struct records_wish {
 	struct kmeta_range offsets, times, epochs;
-	struct kmeta_filter *filter; /* NULL: every record */
-	struct kmeta_buffer topics;  /* names that the filter cannot express, each with a NUL */
+	struct records_term terms[RECORDS_TERMS];
+	size_t terms_count;
+	bool compares_fields;        /* a term needs the decoded record */
 	bool is_empty;               /* no record can match */
 	bool is_ordered, is_reverse; /* by offset */
 	bool needs_names;            /* of topics */
@@ -106,6 +121,23 @@ struct records_cursor {
 	struct records_nearby nearby;
 };
 
+/* ---- records_terms.c ---- */
+
+/* Returns a whole number. False: the value is none. */
+bool records_whole_number(sqlite3_value *value, int64_t *number);
+
+/* Returns the column "type", which may be in "room". NULL: the record has no type. */
+enum { RECORDS_TYPE_ROOM = 24 };
+const char *records_type_name(const struct kmeta_record *record, char room[RECORDS_TYPE_ROOM]);
+
+/* Adds a value to the alternatives of a term, unless no record can have it. */
+int records_term_add(struct records_cursor *c, struct records_term *term, sqlite3_value *value,
+                     bool is_constant);
+
+/* True if the record matches all terms about its type, or all about its decoded fields. */
+bool records_terms_match_type(const struct records_cursor *c);
+bool records_terms_match_fields(struct records_cursor *c);
+
 /* ---- records_plan.c ---- */
 
 int records_plan(sqlite3_vtab *table, sqlite3_index_info *info);
@@ -114,9 +146,6 @@ int records_plan(sqlite3_vtab *table, sqlite3_index_info *info);
 int records_wish_take(struct records_cursor *c, int number, const char *letters, int count,
                       sqlite3_value **values);
 void records_wish_release(struct records_wish *wish);
-
-/* Return the address and the flag among the values. */
-const char *records_address(const char *letters, int count, sqlite3_value **values);
 
 /* ---- records_scan.c ---- */
 

@@ -4,29 +4,12 @@
 
 #include "records.h"
 
-static const char *column_type_name(const struct kmeta_record *record)
+static void column_put_type(const struct records_cursor *c, sqlite3_context *result)
 {
-	int32_t type = record->type;
+	char room[RECORDS_TYPE_ROOM];
+	const char *name = records_type_name(c->record, room);
 
-	if (record->control && type == KMETA_CONTROL_SNAPSHOT_HEADER &&
-	    record->value.size != KMETA_SNAPSHOT_HEADER_SIZE)
-		type = KMETA_CONTROL_LEADER_CHANGE;
-	return kmeta_type_name(record->control, type);
-}
-
-static void column_put_type(struct records_cursor *c, sqlite3_context *result)
-{
-	const char *name = column_type_name(c->record);
-
-	if (name) {
-		sqlite3_result_text(result, name, -1, SQLITE_STATIC);
-		return;
-	}
-	if (c->record->type < 0 && !c->record->control)
-		return;
-	c->scratch.size = 0;
-	kmeta_buffer_format(&c->scratch, "UNKNOWN(%d)", c->record->type);
-	sql_result_buffer(result, &c->scratch);
+	sqlite3_result_text(result, name, -1, name == room ? SQLITE_TRANSIENT : SQLITE_STATIC);
 }
 
 /* Returns "data" without decoding the record, if possible. */
@@ -153,6 +136,7 @@ int records_put_column(struct records_cursor *c, sqlite3_context *result, int co
 		sqlite3_result_int64(result, (sqlite3_int64)c->record->value.size);
 		break;
 	case RECORDS_ADDRESS:
+		sql_result_argument(result, &c->common, 0);
 		break;
 	}
 	return SQLITE_OK;

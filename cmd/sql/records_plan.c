@@ -2,10 +2,6 @@
 /*
  * records_plan.c: chooses the conditions that the scan of the log can use, and parses their values.
  */
-#include <stdio.h>
-#include <stdlib.h>
-#include <string.h>
-
 #include "records.h"
 
 /*
@@ -19,7 +15,13 @@ enum { PLAN_ORDERED = 1, PLAN_REVERSE = 2, PLAN_NAMES = 4, PLAN_DATA = 8, PLAN_F
 	(COLUMN(RECORDS_TOPIC) | COLUMN(RECORDS_PARTITION) | COLUMN(RECORDS_BROKER) | \
 	 COLUMN(RECORDS_ERROR))
 
-enum { PLAN_LETTERS = 24, PLAN_TYPES = 256 };
+/* The bits from this one on say which values of xFilter are literals. */
+enum { PLAN_LITERAL = 32 };
+
+enum { PLAN_LETTERS = 24 };
+
+/* Makes a plan dearer than any other that has an address. */
+static const double last_resort = 1e30;
 
 static const struct sql_arguments records_arguments = { .first = RECORDS_ADDRESS,
 	                                                .names = { "address" },
@@ -27,8 +29,7 @@ static const struct sql_arguments records_arguments = { .first = RECORDS_ADDRESS
 
 /*
  * The supported conditions, each with its letter in a plan. A capital letter means a list of
- * values. SQLite does not check terms of the filter again, since they match more than the column
- * shows: a record may have several brokers.
+ * values. SQLite checks ranges again, but not terms: see struct records_term.
  */
 static const struct condition {
 	int column;
@@ -70,38 +71,52 @@ static const struct condition *condition_of(int column, unsigned char op)
 	return NULL;
 }
 
-/*
- * True if the plan has this condition already: several values of one term are alternatives, so
- * SQLite must check the second one.
- */
-static bool is_taken(const struct condition *condition, const char *letters, int count)
+struct records_choice {
+	char letters[PLAN_LETTERS];
+	int count, terms;
+	double share;
+};
+
+static bool can_use(sqlite3_index_info *info, int i, const struct condition *condition)
 {
-	for (int i = 0; condition->is_term && i < count; i++)
-		if ((letters[i] | 0x20) == condition->letter)
-			return true;
-	return false;
+	const bool is_text =
+		condition->column == RECORDS_TYPE || condition->column == RECORDS_TOPIC;
+
+	return info->aConstraint[i].usable && (!is_text || sql_is_binary(info, i));
 }
 
-static void plan_conditions(sqlite3_index_info *info, char *letters, int *count, double *share)
+static void plan_condition(sqlite3_index_info *info, int i, const struct condition *condition,
+                           struct records_choice *choice)
 {
-	for (int i = 0; i < info->nConstraint && *count < PLAN_LETTERS - 1; i++) {
+	/* Take all values of IN (...) at once. */
+	const bool is_list = sqlite3_vtab_in(info, i, 1);
+	sqlite3_value *literal;
+
+	if (sqlite3_vtab_rhs_value(info, i, &literal) == SQLITE_OK)
+		info->idxNum |= PLAN_LITERAL << choice->count;
+	choice->letters[choice->count++] =
+		(char)(is_list ? condition->letter & ~0x20 : condition->letter);
+	choice->terms += condition->is_term;
+	info->aConstraintUsage[i].argvIndex = choice->count;
+	info->aConstraintUsage[i].omit = condition->is_term;
+	/*
+	 * SQLite does not say whether a list has only constants. If a list promises no gain, SQLite
+	 * keeps one with columns of other tables for itself.
+	 */
+	if (!is_list || !condition->is_term)
+		choice->share *= condition->share;
+}
+
+static void plan_conditions(sqlite3_index_info *info, bool terms, struct records_choice *choice)
+{
+	for (int i = 0; i < info->nConstraint && choice->count < PLAN_LETTERS &&
+	                (!terms || choice->terms < RECORDS_TERMS);
+	     i++) {
 		const struct condition *condition =
 			condition_of(info->aConstraint[i].iColumn, info->aConstraint[i].op);
-		char letter;
 
-		if (!condition || !info->aConstraint[i].usable ||
-		    is_taken(condition, letters, *count))
-			continue;
-		letter = condition->letter;
-		/* Take all values of IN (...) at once. */
-		if (sqlite3_vtab_in(info, i, -1)) {
-			sqlite3_vtab_in(info, i, 1);
-			letter = (char)(letter & ~0x20);
-		}
-		letters[(*count)++] = letter;
-		info->aConstraintUsage[i].argvIndex = *count;
-		info->aConstraintUsage[i].omit = condition->is_term;
-		*share *= condition->share;
+		if (condition && condition->is_term == terms && can_use(info, i, condition))
+			plan_condition(info, i, condition, choice);
 	}
 }
 
@@ -115,16 +130,16 @@ static int plan_order(sqlite3_index_info *info)
 
 int records_plan(sqlite3_vtab *table, sqlite3_index_info *info)
 {
-	char letters[PLAN_LETTERS + SQL_ARGUMENTS] = "";
-	double share = 1;
-	int count = 0, code;
+	const bool is_branch = sql_is_branch(table, info);
+	struct records_choice choice = { .share = 1 };
+	const int code =
+		sql_take_arguments(info, &records_arguments, choice.letters, &choice.count);
 
-	(void)table;
-	code = sql_take_arguments(info, &records_arguments, letters, &count);
 	if (code != SQLITE_OK)
 		return code;
-	plan_conditions(info, letters, &count, &share);
 	info->idxNum = plan_order(info);
+	plan_conditions(info, true, &choice);
+	plan_conditions(info, false, &choice);
 	if (info->colUsed & COLUMN(RECORDS_TOPIC))
 		info->idxNum |= PLAN_NAMES;
 	if (info->colUsed & COLUMN(RECORDS_DATA))
@@ -132,22 +147,23 @@ int records_plan(sqlite3_vtab *table, sqlite3_index_info *info)
 	if (info->colUsed & FIELD_COLUMNS)
 		info->idxNum |= PLAN_FIELDS;
 	/* Conditions without a seek save little, since the whole log is read. */
-	info->estimatedCost = 100 + 1000000 * share;
-	info->estimatedRows = 1 + (sqlite3_int64)(1000000 * share);
-	return sql_end_plan(info, &records_arguments, letters, count);
+	info->estimatedCost = 100 + 1000000 * choice.share;
+	info->estimatedRows = 1 + (sqlite3_int64)(1000000 * choice.share);
+	/*
+	 * With a scan for each branch of an OR, terms would change their meaning: SQLite would leave
+	 * those in a branch to the scan, and compare those outside of it with the column.
+	 */
+	if (is_branch && choice.terms)
+		info->estimatedCost *= last_resort;
+	return sql_end_plan(info, &records_arguments, choice.letters, choice.count);
 }
 
 /* ---- values ---- */
 
-const char *records_address(const char *letters, int count, sqlite3_value **values)
-{
-	return sql_argument(letters, count, values, 0);
-}
-
 /* The values of a condition: one, or a list. */
 struct value_list {
 	sqlite3_value *list, *at;
-	bool is_list;
+	bool is_list, is_constant;
 };
 
 static sqlite3_value *first_value(struct value_list *v)
@@ -165,24 +181,6 @@ static sqlite3_value *next_value(struct value_list *v)
 	return v->at;
 }
 
-/* Returns a whole number. False: the value is none, so no record matches. */
-static bool whole_number(sqlite3_value *value, int64_t *number)
-{
-	double real;
-
-	switch (sqlite3_value_numeric_type(value)) {
-	case SQLITE_INTEGER:
-		*number = sqlite3_value_int64(value);
-		return true;
-	case SQLITE_FLOAT:
-		real = sqlite3_value_double(value);
-		*number = real > -9e18 && real < 9e18 ? (int64_t)real : 0;
-		return (double)*number == real;
-	default:
-		return false;
-	}
-}
-
 /* ---- ranges: they may be too wide, since SQLite checks the rows again ---- */
 
 static void narrow(struct kmeta_range *range, int64_t first, int64_t last)
@@ -198,7 +196,7 @@ static void take_equal(struct records_wish *wish, struct kmeta_range *range,
 	int64_t number, first = INT64_MAX, last = INT64_MIN;
 
 	for (sqlite3_value *value = first_value(values); value; value = next_value(values)) {
-		if (!whole_number(value, &number))
+		if (!records_whole_number(value, &number))
 			continue;
 		first = number < first ? number : first;
 		last = number > last ? number : last;
@@ -216,7 +214,7 @@ static void take_bound(struct records_wish *wish, struct kmeta_range *range, boo
 
 	if (sqlite3_value_type(value) == SQLITE_NULL)
 		wish->is_empty = true;
-	else if (!whole_number(value, &number))
+	else if (!records_whole_number(value, &number))
 		return;
 	else if (is_first)
 		narrow(range, number, INT64_MAX);
@@ -224,148 +222,31 @@ static void take_bound(struct records_wish *wish, struct kmeta_range *range, boo
 		narrow(range, INT64_MIN, number);
 }
 
-/* ---- terms of the filter ---- */
-
-static int plan_add_term(struct records_cursor *c, const char *term, const char *value)
-{
-	struct kmeta_finding why;
-
-	if (!c->wish.filter)
-		c->wish.filter = kmeta_filter_new();
-	if (!c->wish.filter)
-		return SQLITE_NOMEM;
-	if (kmeta_filter_add(c->wish.filter, term, value, (struct kmeta_clock){ 0 }, &why) !=
-	    KMETA_OK)
-		return sql_fail(c->common.base.pVtab, &why, NULL);
-	return SQLITE_OK;
-}
-
-static int take_numbers(struct records_cursor *c, const char *term, struct value_list *values)
-{
-	int code = SQLITE_OK;
-	bool any = false;
-
-	for (sqlite3_value *value = first_value(values); value && code == SQLITE_OK;
-	     value = next_value(values)) {
-		char text[24];
-		int64_t number;
-
-		if (!whole_number(value, &number))
-			continue;
-		any = true;
-		snprintf(text, sizeof(text), "%lld", (long long)number);
-		code = plan_add_term(c, term, text);
-	}
-	c->wish.is_empty |= !any;
-	return code;
-}
-
-/* Returns a type by its name, with or without _RECORD. NULL: unknown. */
-static const char *type_named(const char *text)
-{
-	for (int32_t i = 0; i < 2 * PLAN_TYPES; i++) {
-		const char *name = kmeta_type_name(i >= PLAN_TYPES, i % PLAN_TYPES);
-		const size_t size = strlen(text);
-
-		if (name && !sqlite3_strnicmp(name, text, (int)size) &&
-		    (!name[size] || !strcmp(name + size, "_RECORD")))
-			return name;
-	}
-	return NULL;
-}
-
-static int take_types(struct records_cursor *c, struct value_list *values)
-{
-	int code = SQLITE_OK;
-	bool any = false;
-
-	for (sqlite3_value *value = first_value(values); value && code == SQLITE_OK;
-	     value = next_value(values)) {
-		const char *text = (const char *)sqlite3_value_text(value);
-		const char *name = text ? type_named(text) : NULL;
-		char number[16];
-
-		if (!text)
-			continue;
-		any = true;
-		if (!name && sscanf(text, "UNKNOWN(%10[0-9])", number) == 1)
-			name = number;
-		if (!name)
-			return sql_fail_text(c->common.base.pVtab,
-			                     "no type of record is called '%s': kmeta-dump "
-			                     "--type=list prints all",
-			                     text);
-		code = plan_add_term(c, "type", name);
-	}
-	c->wish.is_empty |= !any;
-	return code;
-}
-
-/*
- * Appends a name with pattern characters escaped. False: it has a comma, which cannot be escaped.
- */
-static bool put_literal(struct kmeta_buffer *out, const char *name)
-{
-	out->size = 0;
-	for (; *name; name++) {
-		if (*name == ',')
-			return false;
-		if (strchr("*?[]\\", *name))
-			kmeta_buffer_add(out, "\\", 1);
-		kmeta_buffer_add(out, name, 1);
-	}
-	kmeta_buffer_add(out, "", 1);
-	return true;
-}
-
-/* False if the filter cannot express a name, which is then compared with the column. */
-static bool are_literal(struct kmeta_buffer *scratch, struct value_list *values)
-{
-	for (sqlite3_value *value = first_value(values); value; value = next_value(values)) {
-		const char *text = (const char *)sqlite3_value_text(value);
-
-		if (text && (!*text || !put_literal(scratch, text)))
-			return false;
-	}
-	return true;
-}
-
-static int plan_add_topic(struct records_cursor *c, const char *name, bool is_literal)
-{
-	if (!is_literal) {
-		kmeta_buffer_add(&c->wish.topics, name, strlen(name) + 1);
-		return c->wish.topics.failed ? SQLITE_NOMEM : SQLITE_OK;
-	}
-	put_literal(&c->scratch, name);
-	return c->scratch.failed ? SQLITE_NOMEM : plan_add_term(c, "topic", c->scratch.at);
-}
-
-static int plan_take_topics(struct records_cursor *c, struct value_list *values)
-{
-	const bool is_literal = are_literal(&c->scratch, values);
-	int code = SQLITE_OK;
-	bool any = false;
-
-	c->wish.needs_names = true;
-	for (sqlite3_value *value = first_value(values); value && code == SQLITE_OK;
-	     value = next_value(values)) {
-		const char *text = (const char *)sqlite3_value_text(value);
-
-		any |= text != NULL;
-		if (text)
-			code = plan_add_topic(c, text, is_literal);
-	}
-	c->wish.is_empty |= !any;
-	return code;
-}
-
 /* ---- all conditions ---- */
 
-static int plan_take_value(struct records_cursor *c, char letter, sqlite3_value *value)
+static int plan_take_term(struct records_cursor *c, enum records_column column,
+                          struct value_list *values)
+{
+	struct records_term *term = &c->wish.terms[c->wish.terms_count++];
+	int code = SQLITE_OK;
+
+	term->column = column;
+	for (sqlite3_value *value = first_value(values); value && code == SQLITE_OK;
+	     value = next_value(values))
+		code = records_term_add(c, term, value, values->is_constant);
+	c->wish.needs_names |= column == RECORDS_TOPIC;
+	c->wish.compares_fields |= column != RECORDS_TYPE;
+	c->wish.is_empty |= !term->filter && !term->values.size;
+	return code;
+}
+
+static int plan_take_value(struct records_cursor *c, char letter, bool is_literal,
+                           sqlite3_value *value)
 {
 	struct records_wish *w = &c->wish;
 	struct value_list values = { .list = value, .is_list = letter < 'a' };
 
+	values.is_constant = is_literal || values.is_list || sqlite3_value_frombind(value);
 	switch (letter | 0x20) {
 	case 'o':
 		take_equal(w, &w->offsets, &values);
@@ -389,13 +270,13 @@ static int plan_take_value(struct records_cursor *c, char letter, sqlite3_value 
 		take_bound(w, &w->epochs, letter == 'f', value);
 		return SQLITE_OK;
 	case 'k':
-		return take_types(c, &values);
+		return plan_take_term(c, RECORDS_TYPE, &values);
 	case 'n':
-		return plan_take_topics(c, &values);
+		return plan_take_term(c, RECORDS_TOPIC, &values);
 	case 'i':
-		return take_numbers(c, "partition", &values);
+		return plan_take_term(c, RECORDS_PARTITION, &values);
 	case 'b':
-		return take_numbers(c, "broker", &values);
+		return plan_take_term(c, RECORDS_BROKER, &values);
 	default:
 		return SQLITE_OK;
 	}
@@ -417,7 +298,8 @@ int records_wish_take(struct records_cursor *c, int number, const char *letters,
 		                         .needs_fields = number & PLAN_FIELDS };
 	for (int i = 0; i < count && code == SQLITE_OK; i++)
 		if (letters[i] > '9')
-			code = plan_take_value(c, letters[i], values[i]);
+			code = plan_take_value(c, letters[i], number & PLAN_LITERAL << i,
+			                       values[i]);
 	if (c->wish.offsets.first > c->wish.offsets.last ||
 	    c->wish.times.first > c->wish.times.last || c->wish.epochs.first > c->wish.epochs.last)
 		c->wish.is_empty = true;
@@ -426,7 +308,9 @@ int records_wish_take(struct records_cursor *c, int number, const char *letters,
 
 void records_wish_release(struct records_wish *wish)
 {
-	kmeta_filter_free(wish->filter);
-	kmeta_buffer_release(&wish->topics);
-	*wish = (struct records_wish){ 0 };
+	for (size_t i = 0; i < wish->terms_count; i++) {
+		kmeta_filter_free(wish->terms[i].filter);
+		kmeta_buffer_release(&wish->terms[i].values);
+	}
+	wish->terms_count = 0;
 }

@@ -67,7 +67,7 @@ int records_open_log(struct records_cursor *c, const char *address)
 	}
 	if (code == SQLITE_OK)
 		code = scan_open_source(c);
-	if (code == SQLITE_OK && !c->wish.needs_fields && !c->wish.filter && !c->wish.topics.size &&
+	if (code == SQLITE_OK && !c->wish.needs_fields && !c->wish.terms_count &&
 	    !c->wish.is_reverse && strcmp(c->path, "-") != 0)
 		records_ahead_begin(c);
 	return code;
@@ -251,39 +251,13 @@ static bool is_in(const struct kmeta_range *range, int64_t number)
 	return number >= range->first && number <= range->last;
 }
 
-static bool has_topic_of_wish(struct records_cursor *c)
-{
-	const struct kmeta_buffer *names = &c->wish.topics;
-
-	c->scratch.size = 0;
-	if (!kmeta_fields_topic(&c->fields, c->topics, &c->scratch))
-		return false;
-	for (size_t at = 0; at < names->size; at += strlen(names->at + at) + 1)
-		if (strlen(names->at + at) == c->scratch.size &&
-		    !memcmp(names->at + at, c->scratch.at ? c->scratch.at : "", c->scratch.size))
-			return true;
-	return false;
-}
-
-static bool needs_fields(const struct records_wish *wish)
-{
-	return wish->topics.size || (wish->filter && kmeta_filter_needs_fields(wish->filter));
-}
-
 static bool has_wanted_header(const struct records_cursor *c)
 {
 	const struct records_wish *w = &c->wish;
 
 	return is_in(&w->offsets, c->record->offset) && is_in(&w->times, c->record->timestamp) &&
 	       is_in(&w->epochs, c->batch.epoch) &&
-	       (!w->filter || kmeta_filter_record(w->filter, &c->batch, c->record));
-}
-
-static bool has_wanted_fields(struct records_cursor *c)
-{
-	return c->decoded == RECORDS_DECODED &&
-	       (!c->wish.filter || kmeta_filter_fields(c->wish.filter, c->topics, &c->fields)) &&
-	       (!c->wish.topics.size || has_topic_of_wish(c));
+	       (!w->terms_count || records_terms_match_type(c));
 }
 
 /*
@@ -317,10 +291,10 @@ static int scan_is_wanted(struct records_cursor *c, bool *wanted)
 	if (c->topics)
 		code = learn_record(c);
 	*wanted = has_wanted_header(c);
-	if (!*wanted || code != SQLITE_OK || !needs_fields(&c->wish))
+	if (!*wanted || code != SQLITE_OK || !c->wish.compares_fields)
 		return code;
 	code = records_decode(c);
-	*wanted = has_wanted_fields(c);
+	*wanted = c->decoded == RECORDS_DECODED && records_terms_match_fields(c);
 	return code;
 }
 

@@ -22,17 +22,29 @@ struct sql {
 	bool has_read_stdin;
 };
 
+enum { SQL_ARGUMENTS = 3 };
+
+/* Identifies the conditions for which SQLite has asked for a plan. */
+struct sql_clause {
+	uint64_t hash;
+	int count; /* 0: there is none */
+	int first; /* the place of the first one among the terms of the statement */
+};
+
 /* The first member of all tables, and below that of all cursors. */
 struct sql_table {
 	sqlite3_vtab base;
 	struct sql *sql;
-	const void *about; /* depends on the module */
+	const void *about;         /* depends on the module */
+	struct sql_clause planned; /* see sql_is_branch() */
 };
 
 struct sql_cursor {
 	sqlite3_vtab_cursor base;
 	struct sql *sql;
-	bool salvage; /* damage does not end the statement */
+	bool salvage;                            /* damage does not end the statement */
+	sqlite3_value *arguments[SQL_ARGUMENTS]; /* of the scan; NULL: not given */
+	uint64_t arguments_hash;
 };
 
 /* The data of a registered module. */
@@ -78,8 +90,6 @@ bool sql_goes_on(const struct sql_cursor *cursor, int64_t done, int64_t total);
 
 /* ---- arguments of table functions, which are hidden columns ---- */
 
-enum { SQL_ARGUMENTS = 3 };
-
 /* The arguments, which are the columns from "first" on. */
 struct sql_arguments {
 	int first;
@@ -98,8 +108,34 @@ int sql_take_arguments(sqlite3_index_info *info, const struct sql_arguments *arg
 int sql_end_plan(sqlite3_index_info *info, const struct sql_arguments *arguments,
                  const char *letters, int count);
 
+/* Keeps the arguments among the values of xFilter. */
+int sql_begin_scan(struct sql_cursor *cursor, const char *letters, int count,
+                   sqlite3_value **values);
+
 /* Returns an argument as text, or NULL. */
-const char *sql_argument(const char *letters, int count, sqlite3_value **values, int number);
+const char *sql_argument(const struct sql_cursor *cursor, int number);
+
+/* Returns the hidden column of an argument. SQLite may compare it with the argument again. */
+void sql_result_argument(sqlite3_context *result, const struct sql_cursor *cursor, int number);
+
+/* ---- plans and rows ---- */
+
+/* True if a constraint compares texts byte by byte, and not by another collation. */
+bool sql_is_binary(sqlite3_index_info *info, int constraint);
+
+/*
+ * True if SQLite seems to ask for the plan of one branch of an OR. Call it for every plan. Now and
+ * then it is true for another plan too, so only the cost may depend on it.
+ */
+bool sql_is_branch(sqlite3_vtab *table, const sqlite3_index_info *info);
+
+uint64_t sql_hash(uint64_t hash, const void *data, size_t size);
+
+/*
+ * Returns the rowid of a row, by its number in a group such as a batch or a topic. It must not
+ * depend on the plan: with OR and outer joins, SQLite recognizes the rows of earlier scans by it.
+ */
+sqlite3_int64 sql_rowid(const struct sql_cursor *cursor, uint64_t group, int64_t number);
 
 /* ---- addresses and states ---- */
 

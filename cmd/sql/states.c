@@ -23,22 +23,12 @@ struct sql_state {
 
 /* ---- files ---- */
 
-static uint64_t mix_bytes(uint64_t hash, const void *data, size_t size)
-{
-	const unsigned char *at = data;
-
-	for (size_t i = 0; i < size; i++)
-		hash = (hash ^ at[i]) * UINT64_C(1099511628211);
-	return hash;
-}
-
 static uint64_t mark_of_file(const char *name, const struct stat *st)
 {
 	const int64_t facts[] = { (int64_t)st->st_size, (int64_t)st->st_mtim.tv_sec,
 		                  (int64_t)st->st_mtim.tv_nsec, (int64_t)st->st_ino };
 
-	return mix_bytes(mix_bytes(UINT64_C(14695981039346656037), name, strlen(name)), facts,
-	                 sizeof(facts));
+	return sql_hash(sql_hash(0, name, strlen(name)), facts, sizeof(facts));
 }
 
 /* Returns a sum, which does not depend on the order of the files. */
@@ -103,7 +93,10 @@ int sql_address(struct sql_cursor *cursor, const char *address, char **path,
 	if (!address)
 		return sql_fail_text(
 			cursor->base.pVtab,
-			"the address of a log is missing, as in kmeta_records('ADDRESS')");
+			"the address of a log is missing, as in kmeta_records('ADDRESS')%s",
+			sqlite3_libversion_number() < 3042000
+				? "; this SQLite may drop it after RIGHT JOIN: write RIGHT JOIN (SELECT * FROM ...)"
+				: "");
 	if (kmeta_address_parse(address, cursor->sql->now, path, point, &why) != KMETA_OK)
 		return sql_fail(cursor->base.pVtab, &why, NULL);
 	settle_point(*path, point);

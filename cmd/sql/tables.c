@@ -53,6 +53,7 @@ int sql_open(sqlite3_vtab *table, size_t size, sqlite3_vtab_cursor **cursor)
 	if (!c)
 		return SQLITE_NOMEM;
 	c->sql = ((struct sql_table *)table)->sql;
+	((struct sql_table *)table)->planned.count = 0;
 	/* Set the time once for a statement, so that "@-10m" always means the same moment in it. */
 	if (!c->sql->cursors++)
 		c->sql->now = sql_clock();
@@ -63,6 +64,8 @@ int sql_open(sqlite3_vtab *table, size_t size, sqlite3_vtab_cursor **cursor)
 void sql_close(struct sql_cursor *cursor)
 {
 	cursor->sql->cursors--;
+	for (int i = 0; i < SQL_ARGUMENTS; i++)
+		sqlite3_value_free(cursor->arguments[i]);
 	free(cursor);
 }
 
@@ -126,24 +129,23 @@ bool sql_goes_on(const struct sql_cursor *cursor, int64_t done, int64_t total)
 int sql_take_arguments(sqlite3_index_info *info, const struct sql_arguments *arguments,
                        char *letters, int *count)
 {
-	bool given[SQL_ARGUMENTS] = { false };
+	bool given[SQL_ARGUMENTS] = { false }, named[SQL_ARGUMENTS] = { false };
 
 	for (int i = 0; i < info->nConstraint; i++) {
 		const int number = info->aConstraint[i].iColumn - arguments->first;
 
 		if (number < 0 || info->aConstraint[i].op != SQLITE_INDEX_CONSTRAINT_EQ)
 			continue;
-		/* The argument depends on another table, which must come first. */
-		if (!info->aConstraint[i].usable)
-			return SQLITE_CONSTRAINT;
-		if (given[number])
+		named[number] = true;
+		if (given[number] || !info->aConstraint[i].usable)
 			continue;
 		given[number] = true;
 		letters[(*count)++] = (char)('0' + number);
 		info->aConstraintUsage[i].argvIndex = *count;
 		info->aConstraintUsage[i].omit = 1;
 	}
-	return SQLITE_OK;
+	/* An argument may depend on another table, which must then come first. */
+	return memcmp(given, named, sizeof(given)) != 0 ? SQLITE_CONSTRAINT : SQLITE_OK;
 }
 
 /* SQLite also asks for plans with only some of the conditions, which it must not choose. */
@@ -158,10 +160,117 @@ int sql_end_plan(sqlite3_index_info *info, const struct sql_arguments *arguments
 	return info->idxStr ? SQLITE_OK : SQLITE_NOMEM;
 }
 
-const char *sql_argument(const char *letters, int count, sqlite3_value **values, int number)
+/* A join begins a scan for each row, nearly always with the same arguments. */
+static bool is_same_text(sqlite3_value *a, sqlite3_value *b)
 {
-	for (int i = 0; i < count; i++)
-		if (letters[i] == '0' + number)
-			return (const char *)sqlite3_value_text(values[i]);
-	return NULL;
+	const char *left, *right;
+
+	if (!a || !b || sqlite3_value_type(a) != SQLITE_TEXT ||
+	    sqlite3_value_type(b) != SQLITE_TEXT)
+		return a == b;
+	left = (const char *)sqlite3_value_text(a);
+	right = (const char *)sqlite3_value_text(b);
+	return left && right && !strcmp(left, right);
+}
+
+int sql_begin_scan(struct sql_cursor *cursor, const char *letters, int count,
+                   sqlite3_value **values)
+{
+	bool has_changed = false;
+
+	cursor->salvage = cursor->sql->options.salvage;
+	for (int i = 0; i < SQL_ARGUMENTS; i++) {
+		const char *letter = count ? memchr(letters, '0' + i, (size_t)count) : NULL;
+		sqlite3_value *value = letter ? values[letter - letters] : NULL;
+
+		if (is_same_text(cursor->arguments[i], value))
+			continue;
+		has_changed = true;
+		sqlite3_value_free(cursor->arguments[i]);
+		cursor->arguments[i] = sqlite3_value_dup(value);
+		if (value && !cursor->arguments[i])
+			return SQLITE_NOMEM;
+	}
+	for (int i = 0; has_changed && i < SQL_ARGUMENTS; i++) {
+		const char *text = sql_argument(cursor, i);
+
+		cursor->arguments_hash =
+			sql_hash(i ? cursor->arguments_hash : 0, text, text ? strlen(text) + 1 : 0);
+	}
+	return SQLITE_OK;
+}
+
+const char *sql_argument(const struct sql_cursor *cursor, int number)
+{
+	sqlite3_value *value = cursor->arguments[number];
+
+	return value ? (const char *)sqlite3_value_text(value) : NULL;
+}
+
+void sql_result_argument(sqlite3_context *result, const struct sql_cursor *cursor, int number)
+{
+	if (cursor->arguments[number])
+		sqlite3_result_value(result, cursor->arguments[number]);
+}
+
+/* ---- plans and rows ---- */
+
+bool sql_is_binary(sqlite3_index_info *info, int constraint)
+{
+	return !sqlite3_stricmp(sqlite3_vtab_collation(info, constraint), "BINARY");
+}
+
+/* Describes the constraints from one on. */
+static struct sql_clause clause_from(const sqlite3_index_info *info, int from)
+{
+	struct sql_clause clause = { .hash = info->colUsed, .count = info->nConstraint - from };
+
+	clause.first = clause.count ? info->aConstraint[from].iTermOffset : 0;
+	for (int i = from; i < info->nConstraint; i++) {
+		const int facts[] = { info->aConstraint[i].iColumn, info->aConstraint[i].op,
+			              info->aConstraint[i].iTermOffset - clause.first };
+
+		clause.hash = sql_hash(clause.hash, facts, sizeof(facts));
+	}
+	return clause;
+}
+
+/*
+ * SQLite has no function for this. It asks for the whole clause first. From 3.47 on, it then asks for
+ * each branch with the terms of the branch in front of those of the clause. Earlier releases leave
+ * the clause out, so that a branch has no address and no plan.
+ */
+bool sql_is_branch(sqlite3_vtab *table, const sqlite3_index_info *info)
+{
+	struct sql_clause *whole = &((struct sql_table *)table)->planned;
+	const int own = info->nConstraint - whole->count;
+
+	if (whole->count && own >= 0) {
+		const struct sql_clause rest = clause_from(info, own);
+		const int last_own = own ? info->aConstraint[own - 1].iTermOffset : 0;
+
+		if (rest.hash == whole->hash && last_own < rest.first - whole->first)
+			return true;
+	}
+	*whole = clause_from(info, 0);
+	return false;
+}
+
+/* FNV-1a. */
+uint64_t sql_hash(uint64_t hash, const void *data, size_t size)
+{
+	const unsigned char *at = data;
+
+	hash ^= UINT64_C(14695981039346656037);
+	for (size_t i = 0; i < size; i++)
+		hash = (hash ^ at[i]) * UINT64_C(1099511628211);
+	return hash;
+}
+
+sqlite3_int64 sql_rowid(const struct sql_cursor *cursor, uint64_t group, int64_t number)
+{
+	uint64_t hash = cursor->arguments_hash ^ group * UINT64_C(0x9e3779b97f4a7c15);
+
+	hash = (hash ^ hash >> 29) * UINT64_C(0xbf58476d1ce4e5b9);
+	return (sqlite3_int64)(hash + (uint64_t)number);
 }

@@ -71,6 +71,36 @@ needs_loading() {
 	[ "${lines[1]}" = "610,$((300 * 299 / 2 + 310 * 309 / 2))" ]
 }
 
+@test "random queries have the same rows as on plain copies of the tables" {
+	python3 "$BATS_TEST_DIRNAME/sql_random.py" "$KMETA_BIN" "$log" "$log@200" "${SQL_QUERIES:-400}" 1
+}
+
+@test "random queries on another SQLite" {
+	[ -n "${OTHER_SQLITE-}" ] || skip "OTHER_SQLITE names no directory with a libsqlite3.so.0"
+	LD_LIBRARY_PATH=$OTHER_SQLITE python3 "$BATS_TEST_DIRNAME/sql_random.py" "$KMETA_BIN" "$log" "$log@200" \
+		"${SQL_QUERIES:-400}" 1
+}
+
+@test "rows keep their rowid and their address in every plan" {
+	sql -o csv "$log" "select count(*), sum(a.topic is null) from kmeta_partitions('$log@300') a
+		full join kmeta_partitions('$log') b using(topic, partition)"
+	[ "${lines[1]}" = 150,77 ]
+	sql -o csv "$log" "select count(*) from kmeta_topics where address = '$log' and topic > '' or address = '$log@500' and topic > ''"
+	[ "${lines[1]}" = 76 ]
+	sql -o csv "$log" "select rowid, leader, address from kmeta_partitions('$log@500') order by leader"
+	by_leader=$(sort <<<"$output")
+	sql -o csv "$log" "select rowid, leader, address from kmeta_partitions('$log@500')"
+	[ "$(sort <<<"$output")" = "$by_leader" ]
+}
+
+@test "a join compares the column, in either order" {
+	for from in 'brokers b cross join records r on r.broker = b.broker' 'records r cross join brokers b using(broker)' \
+		'brokers b join records r on r.broker in (b.broker, 4711)'; do
+		sql -o csv "$log" "select count(*) from $from"
+		[ "${lines[1]}" = 353 ]
+	done
+}
+
 @test "entities are those of kmeta-image, with all fields" {
 	# shellcheck disable=SC2046
 	compare entities $(directories) $(find "$TESTDATA/generated" -name '*.checkpoint' -path '*image-*' | head -n 5) \
@@ -355,6 +385,9 @@ python_with_extensions() {
 		db.load_extension(sys.argv[1])
 		one = lambda query, *values: db.execute(query, values).fetchone()[0]
 		assert one('select end_offset from kmeta_state(?)', sys.argv[2]) == 1174
+		# A parameter is a constant.
+		named = 'select count(*) from kmeta_records(?) where '
+		assert one(named + 'broker = ?', sys.argv[2], 11) == one(named + 'broker = 11', sys.argv[2]) > one(named + '+broker = 11', sys.argv[2])
 		os.remove(sys.argv[2] + '/00000000000000001148.log')
 		assert one('select end_offset from kmeta_state(?)', sys.argv[2]) == 1148
 		# Rows that are not used.
