@@ -112,14 +112,14 @@ LINK    = $(CC) $(SANITIZERS) $(if $(STATIC),-static-pie) $(CFLAGS) $(LDFLAGS) -
 # ---- Sources: a file of the library uses only files before it (tools/lint checks this) ----
 
 ROOMS  := base record log net print state check merge
-base   := buffer finding findings options table byte_set threads ring
+base   := buffer levels entity_path finding findings options table byte_set threads ring
 record := snappy codec batch seam schema settings setting releases dialect kind decode scan encode pack write
 log    := stream file reverse logdir end watch splice source spool page pages page_ahead
 net    := packet errors requests responses properties jaas settings waiting stores tls dial connection scram kerberos login endpoints \
           quorum quorum_log quorum_checkpoint quorum_status
 print  := scalar secret timestamp address needle topics color text_words text_strings text_values text vocabulary json dumplog quick_json quick_text filter filter_look printer matcher subject entity arrow_stream \
           arrow_fields arrow
-state  := directory_ids javamap partitions pending image partition_record partial freeze snapshot walk list checkpoint diff partition_change difference changes since rules rules_broker rules_quorum rules_topic \
+state  := directory_ids javamap partitions pending image partition_record partial health freeze snapshot walk list checkpoint diff partition_change difference changes since rules rules_broker rules_quorum rules_topic \
           replay expect query block ahead load rejoin document digest local_voters problem problems_partition problems_config problems_log problems_cluster problems targets history \
           kept_states timeline_find timeline_state timeline_changes timeline \
           events_cause events_json events_partition events_downtime events_rules events_stop events_run events

@@ -50,14 +50,17 @@ static const struct command_option image_options[] = {
 	  TO_FLAG(struct image, query.leaderless) },
 	{ .name = "under-replicated",
 	  .help = "only partitions with replicas out of sync",
-	  .manual = "Only partitions with fewer in-sync replicas than replicas.",
+	  .manual = "Only partitions with fewer in-sync replicas than replicas. "
+	            "Replicas that a reassignment is adding do not count, as in Kafka.",
 	  TO_FLAG(struct image, query.under_replicated) },
 	{ .name = "under-min-isr",
 	  .help = "only partitions below min.insync.replicas",
 	  .manual = "Only partitions with fewer in-sync replicas than `min.insync.replicas`. The "
 	            "minimum is the topic's setting, or else that of `configs/broker/(default)`, "
 	            "or else 1. Settings in a broker's properties file, or in the configuration of "
-	            "a single broker, are not considered.",
+	            "a single broker, are not considered. The minimum is never above the number of "
+	            "replicas: brokers of 4.3 take records with acks=all there, although "
+	            "`kafka-topics.sh` lists such a partition. All commands use this rule.",
 	  TO_FLAG(struct image, query.under_min_isr) },
 	{ .name = "reassigning",
 	  .help = "only partitions that are being moved",

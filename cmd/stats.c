@@ -5,6 +5,7 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "base/levels.h"
 #include "common.h"
 
 enum { SMALLEST_BAR = 8 };
@@ -209,13 +210,6 @@ static void put_migration(const struct stats_text *c)
 	}
 }
 
-static void put_level(const struct stats_text *c, int64_t level)
-{
-	const char *name = kmeta_metadata_version_name(level);
-
-	PUT(c, "%lld%s%s%s", (long long)level, name ? " (" : "", name ? name : "", name ? ")" : "");
-}
-
 /* Prints no upper bound if the newest known release can read the log. */
 static void put_releases(const struct stats_text *c)
 {
@@ -266,7 +260,7 @@ void stats_print(const struct stats_text *c)
 	}
 	PUT(c, "metadata.version   ");
 	if (s->metadata_version)
-		put_level(c, s->metadata_version);
+		level_put_metadata(c->out, s->metadata_version);
 	else
 		PUT(c, "not set in this log");
 	PUT(c, "\nto read it         ");
@@ -275,7 +269,7 @@ void stats_print(const struct stats_text *c)
 		PUT(c, " with unstable.feature.versions.enable=true");
 	if (s->lowest_level) {
 		PUT(c, "; metadata.version ");
-		put_level(c, s->lowest_level);
+		level_put_metadata(c->out, s->lowest_level);
 		PUT(c, " or later");
 	}
 	PUT(c, "\n");

@@ -328,12 +328,21 @@ static void complete_session(struct completion *c, const char *text, size_t from
 
 /* ---- prompts ---- */
 
+/* Some tables have an action with their name, which is offered with the others. */
+static void offer_tables(struct browser *b, struct completion *c)
+{
+	for (size_t i = 0; i < KMETA_ENTITY_KINDS; i++) {
+		const char *group = kmeta_entity_kind_group(kmeta_entity_kind_listed(i));
+
+		if (!browser_action(&b->screen, group))
+			offer_action(c, group);
+	}
+}
+
 static void complete_command(struct browser *b, struct completion *c, const char *text,
                              size_t *start)
 {
-	static const char *const commands[] = { "voters",       "scram",        "tokens",
-		                                "producer-ids", "zk-migration", "quit",
-		                                "w ",           "session ",     NULL };
+	static const char *const commands[] = { "quit", "w ", "session ", NULL };
 	const size_t size = strcspn(text, " ");
 	const enum kmeta_entity_kind kind = kmeta_entity_kind_find(text, size);
 
@@ -341,6 +350,7 @@ static void complete_command(struct browser *b, struct completion *c, const char
 		offer_paths(b, c, text, start);
 	} else if (!text[size]) {
 		begin_word(c, text, 0, start);
+		offer_tables(b, c);
 		offer_all(c, commands);
 		browser_offer_actions(&b->screen, offer_action, c);
 	} else if (!strncmp(text, "session ", 8)) {

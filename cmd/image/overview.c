@@ -1,12 +1,12 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* overview.c: prints the moment and the counts of a state. */
+#include "base/levels.h"
 #include "image.h"
 
 static void put_position(struct image *i)
 {
 	const struct kmeta_moment moment = kmeta_image_moment(i->state);
 	const struct kmeta_quorum quorum = kmeta_image_quorum(i->state);
-	const char *version = kmeta_metadata_version_name(moment.level);
 	const int64_t partial_from = kmeta_image_partial_from(i->state);
 	struct kmeta_buffer *out = &i->common.out.buffer;
 
@@ -23,11 +23,10 @@ static void put_position(struct image *i)
 			"partial", (long long)partial_from);
 	kmeta_buffer_format(out, "%-17s ", "metadata.version");
 	if (moment.level)
-		kmeta_buffer_format(out, "%lld%s%s%s\n", (long long)moment.level,
-		                    version ? " (" : "", version ? version : "",
-		                    version ? ")" : "");
+		level_put_metadata(out, moment.level);
 	else
-		kmeta_buffer_format(out, partial_from >= 0 ? "unknown\n" : "not in the log\n");
+		kmeta_buffer_format(out, partial_from >= 0 ? "unknown" : "not in the log");
+	kmeta_buffer_format(out, "\n");
 	if (quorum.leader >= 0)
 		kmeta_buffer_format(out, "%-17s leader %d since epoch %d\n", "quorum",
 		                    quorum.leader, quorum.leader_epoch);

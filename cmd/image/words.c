@@ -7,6 +7,7 @@
 #include <string.h>
 
 #include "../common/absent.h"
+#include "base/entity_path.h"
 #include "image.h"
 
 /* ---- matching ---- */
@@ -19,6 +20,15 @@ bool image_chooses_partitions(const struct image *i)
 	       q->on_broker || q->on_directory;
 }
 
+/* Resources have two parts, and names of users may have slashes. */
+static bool matches_across(const char *glob)
+{
+	const char *rest = glob + strcspn(glob, "/*?[");
+
+	return *rest == '/' && strncmp(glob, "topics/", 7) != 0 &&
+	       (rest[1] == '*' || strstr(rest, "*/"));
+}
+
 /*
  * A glob matches entities and everything below them, but "topics" alone does not match partitions.
  */
@@ -27,7 +37,7 @@ static bool glob_matches(const char *glob, const char *path)
 	const char *slash = strchr(path, '/');
 	const bool deep = slash && !strncmp(path, "topics/", 7) && strchr(slash + 1, '/');
 
-	return fnmatch(glob, path, FNM_PATHNAME | FNM_LEADING_DIR) == 0 &&
+	return entity_path_matches(glob, path, matches_across(glob)) &&
 	       (strchr(glob, '/') || !deep);
 }
 
@@ -72,7 +82,7 @@ bool image_wants(void *context, const struct kmeta_entity *entity)
 		return false;
 	if (i->words_count) {
 		i->path.size = 0;
-		kmeta_entity_path(&i->path, entity, i->common.flags);
+		kmeta_entity_path(&i->path, entity, KMETA_SHOW_SECRETS);
 		wanted = match_words(i, false);
 	}
 	i->path.size = 0;

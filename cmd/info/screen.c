@@ -3,6 +3,7 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "base/levels.h"
 #include "info.h"
 
 #define PUT(i, ...) kmeta_buffer_format(&(i)->common.out.buffer, __VA_ARGS__)
@@ -148,16 +149,13 @@ static void put_state(struct info *i, const struct kmeta_info *info)
 {
 	static const char *const migrations[] = { "none", "migration", "pre-migration",
 		                                  "post-migration" };
-	const char *name = kmeta_metadata_version_name(info->level);
 
 	if (!info->has_state)
 		return;
 	put_label(i, "state");
+	PUT(i, info->level ? "metadata.version " : "no metadata.version");
 	if (info->level)
-		PUT(i, "metadata.version %lld%s%s%s", (long long)info->level, name ? " (" : "",
-		    name ? name : "", name ? ")" : "");
-	else
-		PUT(i, "no metadata.version");
+		level_put_metadata(&i->common.out.buffer, info->level);
 	if (info->kraft_version >= 0)
 		PUT(i, ", kraft.version %d", info->kraft_version);
 	PUT(i, ", ");

@@ -341,9 +341,8 @@ struct kmeta_downtime {
 
 /*
  * Sums up how long partitions were down in the part of the log that was read. A partition that was
- * down at the beginning or is at the end counts from there, or up to there. A new
- * min.insync.replicas applies to a partition from its next change on. Memory is constant, and the
- * time grows with the number of partitions that were down.
+ * down at the beginning or is at the end counts from there, or up to there. Memory is constant,
+ * and the time grows with the number of partitions that were down.
  */
 KMETA_API void kmeta_story_downtime(struct kmeta_story *story, enum kmeta_downtime_kind kind,
                                     struct kmeta_downtime *downtime);

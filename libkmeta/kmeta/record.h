@@ -322,6 +322,9 @@ KMETA_API enum kmeta_entity_kind kmeta_entity_kind_find(const char *word, size_t
  */
 KMETA_API bool kmeta_entity_kind_is_single(enum kmeta_entity_kind kind);
 
+/* Returns the kind at a place below KMETA_ENTITY_KINDS in lists for people: topics come first. */
+KMETA_API enum kmeta_entity_kind kmeta_entity_kind_listed(size_t place);
+
 /* ---- Batches ---- */
 
 /*
@@ -593,7 +596,13 @@ enum {
 	KMETA_VALUE_ELEMENT = 2,
 
 	/* A tagged field that holds its default. Kafka never writes such a field. */
-	KMETA_VALUE_DEFAULT = 4
+	KMETA_VALUE_DEFAULT = 4,
+
+	/*
+	 * The fields only name a partition, and the library keeps the rest of its change with them:
+	 * see "only_printed" in struct kmeta_history_options. Only the library sets this.
+	 */
+	KMETA_VALUE_OF_PACKED_CHANGE = 8
 };
 
 /*

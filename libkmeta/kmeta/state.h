@@ -569,14 +569,14 @@ struct kmeta_query {
 	/* It has no leader ("leader" is -1), so no client can read or write it. */
 	bool leaderless;
 
-	/* It has fewer replicas in sync (ISR) than replicas. */
+	/* It has fewer replicas in sync (ISR) than replicas, without those that are being added. */
 	bool under_replicated;
 
 	/*
 	 * It has fewer replicas in sync than min.insync.replicas asks for, so producers with
 	 * acks=all fail. The setting of the topic applies, else the default for all brokers in the
 	 * log, else Kafka's default of 1. The log does not have settings from the brokers' own
-	 * files.
+	 * files. The minimum is never above the number of replicas.
 	 */
 	bool under_min_isr;
 

@@ -6,6 +6,7 @@
 
 #include "base/buffer.h"
 #include "base/finding.h"
+#include "base/levels.h"
 #include "print/json.h"
 #include "print/printer.h"
 #include "print/scalar.h"
@@ -197,15 +198,13 @@ static void put_partition_path(struct kmeta_buffer *out, const struct kmeta_enti
 	buffer_integer(out, fields_must_have(entity->fields, "partitionId")->value.integer);
 }
 
-void kmeta_entity_path(struct kmeta_buffer *out, const struct kmeta_entity *entity, unsigned flags)
+/* Appends the path, as far as its template goes up to "end". */
+static void put_path_until(struct kmeta_buffer *out, const struct kmeta_entity *entity,
+                           const char *end, unsigned flags)
 {
 	const char *at = kinds[entity->kind].path;
 
-	if (entity->kind == KMETA_PARTITION) {
-		put_partition_path(out, entity);
-		return;
-	}
-	while (*at) {
+	while (at < end) {
 		const char *open = strchr(at, '{'), *close = open ? strchr(open, '}') : NULL;
 		const size_t size = open ? (size_t)(close - open - 1) : 0;
 		const struct kmeta_field *field;
@@ -220,6 +219,21 @@ void kmeta_entity_path(struct kmeta_buffer *out, const struct kmeta_entity *enti
 			put_name(out, entity->topic_name, "");
 		at = close + 1;
 	}
+}
+
+void kmeta_entity_path(struct kmeta_buffer *out, const struct kmeta_entity *entity, unsigned flags)
+{
+	if (entity->kind == KMETA_PARTITION)
+		put_partition_path(out, entity);
+	else
+		put_path_until(out, entity, strchr(kinds[entity->kind].path, '\0'), flags);
+}
+
+void entity_owner_path(struct kmeta_buffer *out, const struct kmeta_entity *entity, unsigned flags)
+{
+	const char *path = kinds[entity->kind].path, *last = strrchr(path, '/');
+
+	put_path_until(out, entity, last != strchr(path, '/') ? last : strchr(path, '\0'), flags);
 }
 
 /* ---- words of users ---- */
@@ -265,17 +279,6 @@ static bool is_in_path(const struct kmeta_entity *entity, const struct quick_tex
 	       !(entity->kind == KMETA_TOPIC && field->schema->kind == KMETA_UUID);
 }
 
-static void put_version_of_level(struct kmeta_buffer *out, const struct kmeta_fields *fields)
-{
-	const struct kmeta_bytes name = fields_must_have(fields, "name")->value.bytes;
-	const int64_t level = fields_must_have(fields, "featureLevel")->value.integer;
-	const char *version =
-		bytes_are(name, "metadata.version") ? kmeta_metadata_version_name(level) : NULL;
-
-	if (version)
-		buffer_format(out, " (%s)", version);
-}
-
 static void put_entity_text(struct kmeta_buffer *out, const struct kmeta_entity *entity,
                             const struct quick_text *quick, unsigned flags)
 {
@@ -295,7 +298,8 @@ static void put_entity_text(struct kmeta_buffer *out, const struct kmeta_entity 
 		entity_value(out, entity, quick, field, flags);
 	}
 	if (entity->kind == KMETA_FEATURE && !entity->unknown)
-		put_version_of_level(out, fields);
+		level_put_name(out, fields_must_have(fields, "name")->value.bytes,
+		               fields_must_have(fields, "featureLevel")->value.integer);
 	if (!entity->unknown)
 		return;
 	buffer_text(out, out->size > start ? " unknown: " : "unknown: ");

@@ -18,6 +18,9 @@ bool entity_is_key(const struct kmeta_entity *entity, const struct quick_text *q
 void entity_value(struct kmeta_buffer *out, const struct kmeta_entity *entity,
                   const struct quick_text *quick, const struct kmeta_field *field, unsigned flags);
 
+/* Appends the path without the last of several names: "configs/topic/orders", "acls/ID". */
+void entity_owner_path(struct kmeta_buffer *out, const struct kmeta_entity *entity, unsigned flags);
+
 /* True if "ignored", a list of fields such as "isr,leader" or NULL, has the field "name". */
 bool entity_ignores(const char *ignored, const char *name);
 

@@ -5,10 +5,8 @@
 
 #include <string.h>
 
+#include "base/entity_path.h"
 #include "kmeta/print.h"
-
-/* Printed in place of a secret. */
-#define SECRET_HIDDEN "[hidden]"
 
 /* True if the record is a config whose field "value" is sensitive. */
 bool secret_is_config(const struct kmeta_fields *fields);

@@ -5,6 +5,7 @@
 #include <string.h>
 
 #include "base/buffer.h"
+#include "base/levels.h"
 #include "print/color.h"
 #include "print/scalar.h"
 #include "print/secret.h"
@@ -300,13 +301,9 @@ static void put_level_name(struct printer *p)
 {
 	const struct kmeta_field *name = kmeta_fields_find(p->line->fields, "name");
 	const struct kmeta_field *level = kmeta_fields_find(p->line->fields, "featureLevel");
-	const char *version;
 
-	if (!name || !level || !bytes_are(name->value.bytes, "metadata.version"))
-		return;
-	version = kmeta_metadata_version_name(level->value.integer);
-	if (version)
-		buffer_format(p->out, " (%s)", version);
+	if (name && level)
+		level_put_name(p->out, name->value.bytes, level->value.integer);
 }
 
 bool text_is_left_out(const struct kmeta_schema *schema, const struct kmeta_schema_field *field)

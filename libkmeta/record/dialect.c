@@ -5,25 +5,13 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "base/levels.h"
 #include "record/schema.h"
-
-/*
- * The names of metadata.version levels begin with the release that introduced them (Kafka's
- * MetadataVersion).
- */
-static const char *const levels[] = {
-	NULL,      "3.0-IV1", "3.1-IV0", "3.2-IV0", "3.3-IV0", "3.3-IV1", "3.3-IV2",
-	"3.3-IV3", "3.4-IV0", "3.5-IV0", "3.5-IV1", "3.5-IV2", "3.6-IV0", "3.6-IV1",
-	"3.6-IV2", "3.7-IV0", "3.7-IV1", "3.7-IV2", "3.7-IV3", "3.7-IV4", "3.8-IV0",
-	"3.9-IV0", "4.0-IV0", "4.0-IV1", "4.0-IV2", "4.0-IV3", "4.1-IV0", "4.1-IV1",
-	"4.2-IV0", "4.2-IV1", "4.3-IV0", "4.4-IV0", "4.4-IV1", "4.4-IV2", "4.5-IV0",
-};
-
-enum { LEVELS = sizeof(levels) / sizeof(levels[0]) };
+#include "base/buffer.h"
 
 const char *kmeta_metadata_version_name(int64_t level)
 {
-	return level > 0 && level < LEVELS ? levels[level] : NULL;
+	return level_name(bytes_of(METADATA_VERSION), level);
 }
 
 const char *kmeta_release_name(size_t release)

@@ -183,6 +183,19 @@ bool kmeta_entity_kind_is_single(enum kmeta_entity_kind kind)
 	return kind < KMETA_ENTITY_KINDS && !kinds[kind].keys[0].field;
 }
 
+enum kmeta_entity_kind kmeta_entity_kind_listed(size_t place)
+{
+	/* The most used ones first. Later kinds follow by their numbers. */
+	static const enum kmeta_entity_kind first[] = {
+		KMETA_TOPIC,   KMETA_PARTITION,    KMETA_BROKER,      KMETA_CONTROLLER, KMETA_VOTER,
+		KMETA_CONFIG,  KMETA_ACL,          KMETA_QUOTA,       KMETA_SCRAM,      KMETA_TOKEN,
+		KMETA_FEATURE, KMETA_PRODUCER_IDS, KMETA_ZK_MIGRATION
+	};
+
+	return place < sizeof(first) / sizeof(first[0]) ? first[place]
+	                                                : (enum kmeta_entity_kind)place;
+}
+
 /* ---- words ---- */
 
 static size_t singular_size(const char *word, size_t size)

@@ -207,8 +207,6 @@ static enum kmeta_status look_up(struct kmeta_story *s, struct event_record *r,
 	if (status != KMETA_OK)
 		return status;
 	look_at_fencing(s, r);
-	if (r->record->type == KMETA_CONFIG_RECORD)
-		downtimes_note_setting(&s->downtimes, r->fields);
 	return KMETA_OK;
 }
 
@@ -258,6 +256,10 @@ static enum kmeta_status story_take(struct kmeta_story *s, struct ahead_record *
 	status = apply(s, a, why);
 	if (status != KMETA_OK)
 		return status;
+	if (!was_in_transaction && !record->control && record->type == KMETA_CONFIG_RECORD &&
+	    !a->fault &&
+	    !downtimes_note_setting(&s->downtimes, s->image, a->fields, record->timestamp))
+		return finding_memory(why);
 	if (was_in_transaction && !s->image->in_transaction &&
 	    !downtimes_scan(&s->downtimes, s->image, record->timestamp))
 		return finding_memory(why);

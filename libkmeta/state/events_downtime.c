@@ -6,7 +6,8 @@
 
 #include "base/buffer.h"
 #include "record/decode.h"
-#include "state/query.h"
+#include "record/kind.h"
+#include "state/health.h"
 
 int64_t kmeta_time_span(int64_t from, int64_t to)
 {
@@ -66,55 +67,11 @@ static struct down *new_down(struct downtimes *d, const struct partition *p, uin
 	return table_add(&d->table, hash, down) ? down : NULL;
 }
 
-/* False if the arrays are unknown. */
-static bool is_under_replicated(struct event_partition p)
+static unsigned event_health(const struct kmeta_image *image, struct event_partition p)
 {
-	enum { SETS = 1 << PARTITION_ISR | 1 << PARTITION_REPLICAS };
-
-	return p.at && p.at->counts[PARTITION_ISR] < p.at->counts[PARTITION_REPLICAS] &&
-	       !(p.unknown & SETS);
-}
-
-static bool is_leaderless(struct event_partition p)
-{
-	return p.at && p.at->leader == NO_LEADER && !(p.unknown & UNKNOWN_LEADER);
-}
-
-static const char min_isr[] = "min.insync.replicas";
-
-void downtimes_note_setting(struct downtimes *d, const struct kmeta_fields *setting)
-{
-	const struct kmeta_field *name = kmeta_fields_find(setting, "name");
-
-	d->may_set_min_isr |= name && bytes_are(name->value.bytes, min_isr);
-}
-
-/*
- * True if any resource has a min.insync.replicas. Searches the keys of configs, which contain their
- * names.
- */
-static bool has_min_isr(const struct kmeta_image *image)
-{
-	for (size_t i = 0; i < image->resources.capacity; i++) {
-		const struct resource *resource = image->resources.slots[i].value;
-		const struct item *item = resource ? resource->first : NULL;
-
-		for (; item; item = item->next)
-			if (memmem(item->key, item->key_size, min_isr, sizeof(min_isr) - 1))
-				return true;
-	}
-	return false;
-}
-
-static bool is_under_min_isr(const struct downtimes *d, const struct kmeta_image *image,
-                             struct event_partition p)
-{
-	struct kmeta_bytes name;
-
-	if (!is_under_replicated(p))
-		return false;
-	name = topic_name(p.at->topic);
-	return p.at->counts[PARTITION_ISR] < (d->may_set_min_isr ? query_min_isr(image, name) : 1);
+	return p.at ? health_if_known(image, p.at) & ~health_unknown(p.unknown & UNKNOWN_LEADER,
+	                                                             p.unknown & 1 << PARTITION_ISR)
+	            : 0;
 }
 
 static void set_down(struct down *down, enum kmeta_downtime_kind kind, bool is, int64_t time)
@@ -133,10 +90,10 @@ static void set_down(struct down *down, enum kmeta_downtime_kind kind, bool is, 
  * deleted.
  */
 static bool set_partition(struct downtimes *d, const struct kmeta_image *image,
-                          const struct partition *p, struct event_partition now, int64_t time)
+                          const struct partition *p, unsigned health, int64_t time)
 {
-	const bool leaderless = is_leaderless(now);
-	const bool under = is_under_min_isr(d, image, now);
+	const bool leaderless = health & HEALTH_LEADERLESS;
+	const bool under = health & HEALTH_UNDER_MIN_ISR;
 	uint64_t hash;
 	struct down *down;
 
@@ -159,27 +116,48 @@ static bool set_partition(struct downtimes *d, const struct kmeta_image *image,
 bool downtimes_note(struct downtimes *d, const struct kmeta_image *image,
                     struct event_partition before, struct event_partition after, int64_t time)
 {
-	d->leaderless += is_leaderless(after) - is_leaderless(before);
-	d->under_replicated += is_under_replicated(after) - is_under_replicated(before);
-	return (!after.at && !before.at) ||
-	       set_partition(d, image, after.at ? after.at : before.at, after, time);
+	const unsigned was = event_health(image, before), is = event_health(image, after);
+
+	d->leaderless += !!(is & HEALTH_LEADERLESS) - !!(was & HEALTH_LEADERLESS);
+	d->under_replicated += !!(is & HEALTH_UNDER_REPLICATED) - !!(was & HEALTH_UNDER_REPLICATED);
+	return !((was ^ is) & (HEALTH_LEADERLESS | HEALTH_UNDER_MIN_ISR)) ||
+	       set_partition(d, image, after.at ? after.at : before.at, is, time);
+}
+
+static bool scan_topic_downtimes(struct downtimes *d, const struct kmeta_image *image,
+                                 const struct topic *topic, int64_t time)
+{
+	const struct partition *p;
+	size_t slot = 0;
+
+	while (topic && (p = topic_next(topic, &slot)) != NULL)
+		if (!set_partition(d, image, p, health_of_partition(image, p), time))
+			return false;
+	return true;
 }
 
 bool downtimes_scan(struct downtimes *d, const struct kmeta_image *image, int64_t time)
 {
-	d->leaderless = d->under_replicated = 0;
-	d->may_set_min_isr |= has_min_isr(image);
-	for (size_t i = 0; i < image->topics.capacity; i++) {
-		const struct topic *topic = image->topics.slots[i].value;
-		const struct partition *p;
-		size_t slot = 0;
+	const struct kmeta_partition_counts counts = kmeta_image_partitions(image);
 
-		while (topic && (p = topic_next(topic, &slot)) != NULL)
-			if (!downtimes_note(d, image, (struct event_partition){ 0 },
-			                    event_partition(image, p), time))
-				return false;
-	}
+	d->leaderless = (int64_t)counts.leaderless;
+	d->under_replicated = (int64_t)counts.under_replicated;
+	for (size_t i = 0; i < image->topics.capacity; i++)
+		if (!scan_topic_downtimes(d, image, image->topics.slots[i].value, time))
+			return false;
 	return true;
+}
+
+bool downtimes_note_setting(struct downtimes *d, const struct kmeta_image *image,
+                            const struct kmeta_fields *setting, int64_t time)
+{
+	const struct kmeta_bytes resource = fields_must_have(setting, "resourceName")->value.bytes;
+
+	if (!bytes_are(fields_must_have(setting, "name")->value.bytes, MIN_ISR_SETTING))
+		return true;
+	if (fields_must_have(setting, "resourceType")->value.integer == RESOURCE_TOPIC)
+		return scan_topic_downtimes(d, image, image_topic_named(image, resource), time);
+	return resource.size || downtimes_scan(d, image, time);
 }
 
 void downtimes_begin(struct downtimes *d, int64_t time)

@@ -10,13 +10,11 @@ struct downtimes {
 	struct table table;
 	struct pool pool;
 	int64_t leaderless, under_replicated;
-	bool may_set_min_isr; /* min.insync.replicas was ever set */
 };
 
-/*
- * Call this for each record that changes a setting. downtimes_scan() finds the settings of a state.
- */
-void downtimes_note_setting(struct downtimes *d, const struct kmeta_fields *setting);
+/* Call this after a CONFIG_RECORD has taken effect. False: out of memory. */
+KMETA_CHECKED bool downtimes_note_setting(struct downtimes *d, const struct kmeta_image *image,
+                                          const struct kmeta_fields *setting, int64_t time);
 
 /*
  * Call this when a partition changes, is created ("before" empty) or deleted ("after" empty).

@@ -5,7 +5,9 @@
 #include <string.h>
 
 #include "base/buffer.h"
+#include "base/levels.h"
 #include "kmeta/types.h"
+#include "print/entity.h"
 #include "print/text_strings.h"
 #include "record/decode.h"
 #include "record/kind.h"
@@ -229,6 +231,7 @@ static const struct event_rule rules[] = {
 };
 
 static const struct event_rule other = { CAUSE(OTHER) };
+static const struct event_rule without_row = { CAUSE(OTHER), .about = ABOUT_ENTITY };
 
 const struct event_rule *event_rule_of(const struct event_record *r)
 {
@@ -241,7 +244,7 @@ const struct event_rule *event_rule_of(const struct event_record *r)
 		    (!rule->when || rule->when(r)))
 			return rule;
 	}
-	return &other;
+	return &without_row;
 }
 
 unsigned event_effects_of(const struct event_change *change)
@@ -295,62 +298,15 @@ static void about_topic(struct kmeta_buffer *out, const struct event_record *r)
 		put_field(out, r, "topicId");
 }
 
-static const char *resource_word(int64_t type)
-{
-	switch (type) {
-	case RESOURCE_TOPIC:
-		return "topic";
-	case RESOURCE_BROKER:
-		return "broker";
-	case RESOURCE_BROKER_LOGGER:
-		return "broker-logger";
-	case RESOURCE_CLIENT_METRICS:
-		return "client-metrics";
-	case RESOURCE_GROUP:
-		return "group";
-	default:
-		return "other";
-	}
-}
-
-static void put_setting(struct kmeta_buffer *out, const struct event_record *r)
-{
-	const struct kmeta_field *name = kmeta_fields_find(r->fields, "resourceName");
-
-	buffer_format(out, "configs/%s/",
-	              resource_word(event_integer(r->fields, "resourceType", 0)));
-	if (name && name->value.bytes.size)
-		text_string(out, name->value.bytes);
-	else
-		buffer_text(out, "<default>");
-}
-
+/* The name of a setting, quota or mechanism is in the detail of the event. */
 static void put_entity(struct kmeta_buffer *out, const struct event_record *r)
 {
-	static const struct {
-		int16_t type;
-		const char *path, *field;
-	} paths[] = {
-		{ KMETA_CLIENT_QUOTA_RECORD, "quotas/", "entity" },
-		{ KMETA_ACCESS_CONTROL_ENTRY_RECORD, "acls/", "id" },
-		{ KMETA_REMOVE_ACCESS_CONTROL_ENTRY_RECORD, "acls/", "id" },
-		{ KMETA_USER_SCRAM_CREDENTIAL_RECORD, "scram/", "name" },
-		{ KMETA_REMOVE_USER_SCRAM_CREDENTIAL_RECORD, "scram/", "name" },
-		{ KMETA_DELEGATION_TOKEN_RECORD, "tokens/", "tokenId" },
-		{ KMETA_REMOVE_DELEGATION_TOKEN_RECORD, "tokens/", "tokenId" },
-		{ KMETA_FEATURE_LEVEL_RECORD, "features/", "name" },
-		{ KMETA_REMOVE_FEATURE_LEVEL_RECORD, "features/", "name" },
-	};
+	const struct record_kind *kind = record_kind(r->record->control, r->record->type);
 
-	if (r->record->type == KMETA_CONFIG_RECORD) {
-		put_setting(out, r);
-		return;
-	}
-	for (size_t i = 0; i < sizeof(paths) / sizeof(paths[0]); i++)
-		if (paths[i].type == r->record->type) {
-			buffer_text(out, paths[i].path);
-			put_field(out, r, paths[i].field);
-		}
+	if (kind && kind->has_entity)
+		entity_owner_path(
+			out, &(struct kmeta_entity){ .kind = kind->entity, .fields = r->fields },
+			r->flags);
 }
 
 void event_about(struct kmeta_buffer *out, const struct event_rule *rule,
@@ -442,29 +398,19 @@ static void put_assignment(struct kmeta_buffer *out, const struct event_record *
 		put_field(out, r, "value");
 }
 
-/* "14 (3.6-IV2)" */
-static void put_event_level(struct kmeta_buffer *out, const struct event_record *r, int64_t level)
-{
-	const struct kmeta_field *name = kmeta_fields_find(r->fields, "name");
-
-	buffer_integer(out, level);
-	if (name && bytes_are(name->value.bytes, "metadata.version") &&
-	    kmeta_metadata_version_name(level))
-		buffer_format(out, " (%s)", kmeta_metadata_version_name(level));
-}
-
 static void put_levels(struct kmeta_buffer *out, const struct event_record *r)
 {
+	const struct kmeta_bytes feature = fields_must_have(r->fields, "name")->value.bytes;
 	const int64_t level = event_integer(r->fields, "featureLevel", 0),
 		      before = event_integer(r->known, "featureLevel", 0);
 
 	buffer_text(out, "featureLevel=");
-	put_event_level(out, r, level);
+	level_put(out, feature, level);
 	if (r->known && level == before) {
 		buffer_text(out, ", as before");
 	} else if (r->known) {
 		buffer_text(out, ", before ");
-		put_event_level(out, r, before);
+		level_put(out, feature, before);
 	}
 }
 

@@ -6,6 +6,7 @@
 #include <string.h>
 
 #include "base/buffer.h"
+#include "base/wire.h"
 #include "print/scalar.h"
 #include "record/kind.h"
 #include "state/pending.h"
@@ -198,7 +199,9 @@ bool image_name_topic(struct kmeta_image *image, struct topic *topic)
 	const struct kmeta_bytes name = { topic->name, topic->name_size };
 	const uint64_t hash = table_hash(image->seed, name.data, name.size);
 	struct topic *const before = image_topic_named(image, name);
+	const struct resource *configs = image_resource(image, RESOURCE_TOPIC, name);
 
+	topic->min_isr = configs ? configs->min_isr : 0;
 	if (before)
 		table_drop(&image->names, hash, before);
 	return table_add(&image->names, hash, topic);
@@ -339,23 +342,70 @@ static bool set_value(struct kmeta_image *image, struct item *item, struct kmeta
 	return true;
 }
 
+static struct item *add_image_item(struct kmeta_image *image, enum kmeta_entity_kind kind,
+                                   struct kmeta_bytes key, struct kmeta_bytes value)
+{
+	struct item *item = pool_get(&image->pool, sizeof(*item) + key.size);
+
+	if (!item)
+		return NULL;
+	*item = (struct item){ .kind = kind, .key_size = (uint32_t)key.size };
+	memcpy(item->key, key.data, key.size);
+	if (!set_value(image, item, value) ||
+	    !table_add(&image->items, item_hash(image, kind, key), item))
+		return NULL;
+	image->counts[kind]++;
+	return kind != KMETA_CONFIG || join_resource(image, item, resource_part(key)) ? item : NULL;
+}
+
+static struct kmeta_bytes take_config_string(struct wire *w)
+{
+	const uint32_t size = wire_uvarint(w);
+	const uint8_t *data = size ? wire_take(w, size - 1) : NULL;
+
+	return data ? (struct kmeta_bytes){ data, size - 1 } : bytes_of("");
+}
+
+/* 0: Kafka takes no such value. */
+static uint16_t parse_min_isr(struct kmeta_bytes value)
+{
+	char text[24] = "";
+	long long number;
+
+	memcpy(text, value.data, value.size < sizeof(text) ? value.size : 0);
+	number = strtoll(text, NULL, 10);
+	return (uint16_t)(number < 0 ? 0 : number < UINT16_MAX ? number : UINT16_MAX);
+}
+
+static void note_min_isr(struct kmeta_image *image, const struct item *config, bool is_set)
+{
+	struct wire w = wire_over(config->value + IMAGE_FRAME, config->value_size - IMAGE_FRAME);
+	const int8_t type = wire_int8(&w);
+	const struct kmeta_bytes resource = take_config_string(&w);
+	struct topic *topic;
+
+	if (!bytes_are(take_config_string(&w), MIN_ISR_SETTING))
+		return;
+	config->resource->min_isr = is_set ? parse_min_isr(take_config_string(&w)) : 0;
+	topic = type == RESOURCE_TOPIC ? image_topic_named(image, resource) : NULL;
+	if (topic)
+		topic->min_isr = config->resource->min_isr;
+	if (type == RESOURCE_BROKER && !resource.size)
+		image->min_isr = config->resource->min_isr;
+}
+
 bool image_put_item(struct kmeta_image *image, enum kmeta_entity_kind kind, struct kmeta_bytes key,
                     struct kmeta_bytes value)
 {
 	struct item *item = image_item(image, kind, key);
 
-	if (item)
-		return set_value(image, item, value);
-	item = pool_get(&image->pool, sizeof(*item) + key.size);
 	if (!item)
+		item = add_image_item(image, kind, key, value);
+	else if (!set_value(image, item, value))
 		return false;
-	*item = (struct item){ .kind = kind, .key_size = (uint32_t)key.size };
-	memcpy(item->key, key.data, key.size);
-	if (!set_value(image, item, value) ||
-	    !table_add(&image->items, item_hash(image, kind, key), item))
-		return false;
-	image->counts[kind]++;
-	return kind != KMETA_CONFIG || join_resource(image, item, resource_part(key));
+	if (item && item->resource)
+		note_min_isr(image, item, true);
+	return item;
 }
 
 void image_drop_item(struct kmeta_image *image, struct item *item)
@@ -363,6 +413,8 @@ void image_drop_item(struct kmeta_image *image, struct item *item)
 	const struct kmeta_bytes key = { item->key, item->key_size };
 
 	table_drop(&image->items, item_hash(image, item->kind, key), item);
+	if (item->resource)
+		note_min_isr(image, item, false);
 	leave_resource(image, item);
 	image->counts[item->kind]--;
 	pool_put(&image->pool, item->value, item->value_size);
@@ -466,7 +518,10 @@ bool image_key(struct kmeta_buffer *out, enum kmeta_entity_kind kind,
 struct resource *image_resource(const struct kmeta_image *image, int64_t type,
                                 struct kmeta_bytes name)
 {
-	struct kmeta_buffer key = { 0 };
+	/* Enough for the key of any legal name, so that the buffer never grows. */
+	char room[1024];
+	const bool fits = name.size <= sizeof(room) / 4;
+	struct kmeta_buffer key = { .at = fits ? room : NULL, .capacity = fits ? sizeof(room) : 0 };
 	struct resource *resource = NULL;
 
 	image_key_number(&key, type);
@@ -474,7 +529,8 @@ struct resource *image_resource(const struct kmeta_image *image, int64_t type,
 	if (!key.failed)
 		resource =
 			find_resource(image, (struct kmeta_bytes){ (uint8_t *)key.at, key.size });
-	kmeta_buffer_release(&key);
+	if (!fits)
+		kmeta_buffer_release(&key);
 	return resource;
 }
 

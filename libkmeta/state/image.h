@@ -61,6 +61,7 @@ struct topic {
 	struct partition **near; /* partitions by number, below "room"; NULL: none */
 	uint32_t room;
 	uint32_t name_size;
+	uint16_t min_isr;     /* that of its resource */
 	bool has_simple_name; /* see scalar_is_simple() */
 	uint8_t name[];
 };
@@ -70,10 +71,13 @@ static inline struct kmeta_bytes topic_name(const struct topic *topic)
 	return (struct kmeta_bytes){ topic->name, topic->name_size };
 }
 
+#define MIN_ISR_SETTING "min.insync.replicas"
+
 /* The configs of one resource. */
 struct resource {
 	struct item *first;
-	uint32_t delta; /* the delta that set the first one: see image_enter_batch() */
+	uint32_t delta;   /* the delta that set the first one: see image_enter_batch() */
+	uint16_t min_isr; /* its MIN_ISR_SETTING, which each change of a partition needs; 0: none */
 	size_t key_size;
 	uint8_t key[];
 };
@@ -153,6 +157,7 @@ struct kmeta_image {
 	bool is_partial;      /* the log begins late, and the state before it is unknown */
 	int64_t partial_from; /* where the log begins */
 	struct table unknown; /* entities with unknown fields: see partial.h */
+	uint16_t min_isr;     /* that of the resource of all brokers */
 	bool past_zookeeper;  /* a node with release 4.0 or later has registered */
 	uint32_t delta;       /* the number of the current delta, and */
 	int64_t delta_base;   /* the base offset of its batch */

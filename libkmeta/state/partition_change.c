@@ -29,7 +29,9 @@ static bool learn_schema(struct partition_change *change)
 
 	assert(schema->count <= LAYOUT_FIELDS);
 	for (size_t i = 0; i < PARTITION_NAMES; i++)
-		change->names[i] = (struct kmeta_field){ .schema = &schema->fields[i], .span = 1 };
+		change->names[i] = (struct kmeta_field){ .schema = &schema->fields[i],
+			                                 .span = 1,
+			                                 .flags = KMETA_VALUE_OF_PACKED_CHANGE };
 	change->fields = (struct kmeta_fields){ .schema = schema,
 		                                .at = change->names,
 		                                .count = PARTITION_NAMES };
@@ -139,7 +141,6 @@ static void name_entity(struct partition_change *change)
 
 	change->names[0].value.integer = partition->id;
 	change->names[1].value.bytes = (struct kmeta_bytes){ topic->id, IMAGE_ID };
-	change->entity.key.data = (const uint8_t *)change;
 	change->entity.topic_name = (struct kmeta_bytes){ topic->name, topic->name_size };
 }
 

@@ -14,11 +14,11 @@ enum { PARTITION_NAMES = 2 };
 
 /* Set it to { 0 } first. The members before "schema" describe the current change. */
 struct partition_change {
+	struct kmeta_fields fields; /* of "entity"; the first member, for partition_change_of() */
 	const struct partition *before, *after; /* "before" NULL: the partition is new */
 	uint32_t differing;                     /* fields of the schema, as bits */
-	/* The partition, with only the fields that name it: see partition_change_of(). */
+	/* The partition, with only the fields that name it. */
 	struct kmeta_entity entity;
-	struct kmeta_fields fields;
 	struct kmeta_field names[PARTITION_NAMES];
 
 	const struct kmeta_schema *schema; /* NULL: the members below are not set yet */
@@ -33,17 +33,13 @@ struct partition_change {
 bool partition_change_take(struct partition_change *change, const struct partition *before,
                            const struct partition *after);
 
-/*
- * Returns the partition_change behind a kmeta_change, or NULL if it has normal entities. The public
- * structs have no member for it: the entity has a key of size 0, unlike other partitions, and
- * key.data points to the partition_change.
- */
+/* Returns the partition_change behind a kmeta_change, or NULL if it has normal entities. */
 static inline const struct partition_change *partition_change_of(const struct kmeta_change *change)
 {
-	const struct kmeta_entity *entity = change->after;
+	const struct kmeta_fields *fields = change->after ? change->after->fields : NULL;
 
-	return entity && entity->kind == KMETA_PARTITION && !entity->key.size
-	               ? (const void *)entity->key.data
+	return fields && fields->count && fields->at->flags & KMETA_VALUE_OF_PACKED_CHANGE
+	               ? (const struct partition_change *)fields
 	               : NULL;
 }
 

@@ -5,6 +5,7 @@
 
 #include "base/buffer.h"
 #include "base/finding.h"
+#include "base/levels.h"
 #include "record/kind.h"
 #include "record/releases.h"
 #include "state/local_voters.h"
@@ -320,16 +321,6 @@ static bool find_unsupporting(struct problems *p, const struct kmeta_entity *nod
 	return true;
 }
 
-static void put_feature_level(struct problems *p, const struct feature *feature, int64_t level)
-{
-	const char *name = bytes_are(feature->name, "metadata.version")
-	                           ? kmeta_metadata_version_name(level)
-	                           : NULL;
-
-	problem_say(p, "%lld%s%s%s", (long long)level, name ? " (" : "", name ? name : "",
-	            name ? ")" : "");
-}
-
 static enum kmeta_status say_level(struct problems *p, struct feature *feature,
                                    const struct kmeta_entity *entity)
 {
@@ -339,7 +330,7 @@ static enum kmeta_status say_level(struct problems *p, struct feature *feature,
 		return KMETA_OK;
 	entity_path(p, entity);
 	problem_say(p, "%.*s is ", (int)feature->name.size, (const char *)feature->name.data);
-	put_feature_level(p, feature, feature->level);
+	level_put(&p->message, feature->name, feature->level);
 	feature->listed = 0;
 	switch (p->code) {
 	case KMETA_PROBLEM_LEVEL_UNSUPPORTED:
@@ -351,16 +342,16 @@ static enum kmeta_status say_level(struct problems *p, struct feature *feature,
 		break;
 	case KMETA_PROBLEM_LEVEL_HELD_BACK:
 		problem_say(p, " and can be ");
-		put_feature_level(p, feature, feature->all);
+		level_put(&p->message, feature->name, feature->all);
 		problem_say(p, " at most, though others support ");
-		put_feature_level(p, feature, feature->some);
+		level_put(&p->message, feature->name, feature->some);
 		problem_say(p, "; held back by ");
 		status = each_node(p, put_node, feature);
 		problem_command(p, "kafka-features.sh " BOOTSTRAP " describe");
 		break;
 	default:
 		problem_say(p, ", and all nodes support up to ");
-		put_feature_level(p, feature, feature->all);
+		level_put(&p->message, feature->name, feature->all);
 		problem_command(p,
 		                "kafka-features.sh " BOOTSTRAP
 		                " upgrade --feature metadata.version=%lld",
@@ -428,12 +419,13 @@ enum kmeta_status problems_old_level(struct problems *p)
 	while (kmeta_metadata_version_name(lowest) && !is_level_of_newest(lowest))
 		lowest++;
 	buffer_format(&p->path, "features/metadata.version");
+	problem_say(p, level ? "metadata.version is "
+	                     : "the log sets no metadata.version, as those of releases before 3.3");
 	if (level)
-		problem_say(p, "metadata.version is %lld (%s)", (long long)level, name);
-	else
-		problem_say(p, "the log sets no metadata.version, as those of releases before 3.3");
-	problem_say(p, ": release 4.0 and later do not start, they need %lld (%s) or a later one",
-	            (long long)lowest, kmeta_metadata_version_name(lowest));
+		level_put_metadata(&p->message, level);
+	problem_say(p, ": release 4.0 and later do not start, they need ");
+	level_put_metadata(&p->message, lowest);
+	problem_say(p, " or a later one");
 	problem_command(p, "kafka-features.sh " BOOTSTRAP " upgrade --metadata 3.9");
 	problem_end(p, problem_always());
 	return KMETA_OK;

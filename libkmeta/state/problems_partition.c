@@ -11,9 +11,8 @@
 #include "base/wire.h"
 #include "print/scalar.h"
 #include "record/kind.h"
-#include "state/partial.h"
+#include "state/health.h"
 #include "state/problem.h"
-#include "state/query.h"
 #include "state/walk.h"
 
 enum { NUMBER = 4, RECOVERING = 1 };
@@ -88,27 +87,6 @@ static bool waits_for_offline(const struct problems *p, struct kmeta_bytes addin
 
 /* ---- checking partitions ---- */
 
-/* The settings of the current topic, which are looked up when first needed. */
-struct topic_settings {
-	const struct topic *topic;
-	bool known;
-	int64_t min_isr;
-};
-
-/* As Partition.effectiveMinIsr(): the minimum is never higher than the number of replicas. */
-static bool is_under_min(const struct problems *p, const struct partition *partition,
-                         struct topic_settings *settings)
-{
-	const int64_t replicas = partition->counts[PARTITION_REPLICAS];
-
-	if (!settings->known) {
-		settings->min_isr = query_min_isr(p->image, topic_name(settings->topic));
-		settings->known = true;
-	}
-	return partition->counts[PARTITION_ISR] <
-	       (settings->min_isr < replicas ? settings->min_isr : replicas);
-}
-
 static bool is_stuck(const struct problems *p, const struct partition *partition,
                      const struct partition_state *state)
 {
@@ -138,25 +116,21 @@ static uint16_t judge_replicas(const struct problems *p, const struct partition_
 
 /* Returns only the worst of these problems, since the others follow from it. */
 static uint16_t judge_isr(const struct problems *p, const struct partition *partition,
-                          unsigned troubles, struct topic_settings *settings)
+                          unsigned health)
 {
-	const bool lacks = partition->counts[PARTITION_ISR] < partition->counts[PARTITION_REPLICAS];
-
-	if (troubles & 1u << TROUBLE_LEADERLESS)
+	if (health & HEALTH_LEADERLESS)
 		return problem_bit(KMETA_PROBLEM_NO_LEADER);
-	if (!problem_is_online(p, partition->leader))
+	/* In a partial state, an unknown broker may be online. */
+	if (!p->image->is_partial && !problem_is_online(p, partition->leader))
 		return problem_bit(KMETA_PROBLEM_LEADER_OFFLINE);
-	if (lacks && is_under_min(p, partition, settings))
+	if (health & HEALTH_UNDER_MIN_ISR)
 		return problem_bit(KMETA_PROBLEM_UNDER_MIN_ISR);
-	return troubles & 1u << TROUBLE_UNDER_REPLICATED
-	               ? problem_bit(KMETA_PROBLEM_UNDER_REPLICATED)
-	               : 0;
+	return health & HEALTH_UNDER_REPLICATED ? problem_bit(KMETA_PROBLEM_UNDER_REPLICATED) : 0;
 }
 
-static uint16_t judge(const struct problems *p, const struct partition *partition,
-                      struct topic_settings *settings)
+static uint16_t judge(const struct problems *p, const struct partition *partition)
 {
-	const unsigned troubles = partition_troubles(partition);
+	const unsigned health = health_of_partition(p->image, partition);
 	const struct since_partition *known =
 		p->since ? since_partition(p->since, partition->topic->id, partition->id) : NULL;
 	struct partition_room room;
@@ -164,35 +138,14 @@ static uint16_t judge(const struct problems *p, const struct partition *partitio
 	uint16_t is;
 
 	partition_unpack(&state, partition, &room);
-	is = judge_replicas(p, &state) | judge_isr(p, partition, troubles, settings);
-	if (troubles & 1u << TROUBLE_REASSIGNING)
+	is = judge_isr(p, partition, health);
+	if (!p->image->is_partial)
+		is |= judge_replicas(p, &state);
+	if (health & HEALTH_REASSIGNING)
 		is |= problem_bit(is_stuck(p, partition, &state) ? KMETA_PROBLEM_REASSIGNMENT_STUCK
 		                                                 : KMETA_PROBLEM_REASSIGNING);
 	if (state.recovery_state == RECOVERING || (known && known->unclean))
 		is |= problem_bit(KMETA_PROBLEM_UNCLEAN_ELECTION);
-	return is;
-}
-
-/* Removes problems that may only be due to unknown fields. */
-static uint16_t excuse(const struct problems *p, const struct partition *partition, uint16_t is)
-{
-	uint8_t bytes[PARTIAL_KEY];
-	uint64_t unknown;
-
-	if (!p->image->is_partial)
-		return is;
-	unknown = partial_unknown(p->image, KMETA_PARTITION,
-	                          partial_key(bytes, partition->topic->id, partition->id));
-	/* An unknown broker may be registered. */
-	is &= (uint16_t) ~(problem_bit(KMETA_PROBLEM_REPLICA_WITHOUT_BROKER) |
-	                   problem_bit(KMETA_PROBLEM_REPLICA_WITHOUT_DIRECTORY) |
-	                   problem_bit(KMETA_PROBLEM_LEADER_OFFLINE));
-	if (unknown & kind_field_bit(KMETA_PARTITION, "leader"))
-		is &= (uint16_t)~problem_bit(KMETA_PROBLEM_NO_LEADER);
-	if (unknown &
-	    (kind_field_bit(KMETA_PARTITION, "isr") | kind_field_bit(KMETA_PARTITION, "replicas")))
-		is &= (uint16_t) ~(problem_bit(KMETA_PROBLEM_UNDER_MIN_ISR) |
-		                   problem_bit(KMETA_PROBLEM_UNDER_REPLICATED));
 	return is;
 }
 
@@ -206,13 +159,10 @@ enum kmeta_status problems_judge_partitions(struct problems *p)
 	if (!p->topics || !p->topics_are || !p->partitions)
 		return finding_memory(p->why);
 	for (size_t t = 0; t < topics; t++) {
-		struct topic_settings settings = { .topic = p->topics[t] };
-
 		if (!partition_list_fill(&p->list, p->topics[t]))
 			return finding_memory(p->why);
 		for (size_t i = 0; i < p->list.count; i++) {
-			const uint16_t is =
-				excuse(p, p->list.at[i], judge(p, p->list.at[i], &settings));
+			const uint16_t is = judge(p, p->list.at[i]);
 
 			p->partitions[number++] = is;
 			p->topics_are[t] |= is;
@@ -357,7 +307,7 @@ static void say_under_min_isr(struct problems *p, const struct partition *partit
                               const struct partition_state *state)
 {
 	problem_say(p, "min.insync.replicas is %lld; ",
-	            (long long)query_min_isr(p->image, topic_name(partition->topic)));
+	            (long long)health_setting(p->image, partition->topic));
 	say_isr(p, state);
 	problem_put_own(p, "kmeta-history", problem_path(p));
 }
@@ -479,12 +429,10 @@ static struct since_mark later_of(struct since_mark a, struct since_mark b)
 
 static struct since_mark since_config(struct problems *p, int64_t type, struct kmeta_bytes resource)
 {
-	static const char name[] = "min.insync.replicas";
-
 	p->key.size = 0;
 	image_key_number(&p->key, type);
 	image_key_text(&p->key, resource);
-	image_key_text(&p->key, bytes_of(name));
+	image_key_text(&p->key, bytes_of(MIN_ISR_SETTING));
 	return p->key.failed ? problem_always()
 	                     : problem_since_item(p, KMETA_CONFIG, kmeta_buffer_bytes(&p->key));
 }
@@ -493,10 +441,8 @@ static struct since_mark since_config(struct problems *p, int64_t type, struct k
 static struct since_mark since_under_min(struct problems *p, const struct partition *partition,
                                          const struct since_partition *known)
 {
-	const int64_t min = query_min_isr(p->image, topic_name(partition->topic));
-	const int64_t size = partition->counts[PARTITION_REPLICAS] < min
-	                             ? partition->counts[PARTITION_REPLICAS]
-	                             : min;
+	const size_t size = health_min_isr(health_setting(p->image, partition->topic),
+	                                   partition->counts[PARTITION_REPLICAS]);
 	const struct since_mark isr = size <= 3 ? known->marks[TROUBLE_NO_ISR + size - 1]
 	                                        : known->marks[TROUBLE_UNDER_REPLICATED];
 	const struct since_mark config =

@@ -10,6 +10,7 @@
 #include "record/decode.h"
 #include "record/encode.h"
 #include "record/kind.h"
+#include "state/health.h"
 #include "state/rules.h"
 
 /* The partition of the current record, as it was before. */
@@ -45,31 +46,19 @@ struct since {
 
 /* ---- partitions: their troubles ---- */
 
-/* How many replicas should be in sync: all except those that a reassignment is adding. */
-static size_t partition_wanted_isr(const struct partition *partition)
+static unsigned partition_troubles(const struct kmeta_image *image,
+                                   const struct partition *partition)
 {
-	const size_t replicas = partition->counts[PARTITION_REPLICAS],
-		     adding = partition->counts[PARTITION_ADDING];
+	const size_t isr = partition->counts[PARTITION_ISR],
+		     replicas = partition->counts[PARTITION_REPLICAS];
+	const unsigned health = health_if_known(image, partition);
 
-	return replicas > adding ? replicas - adding : replicas;
-}
-
-unsigned partition_troubles(const struct partition *partition)
-{
-	const uint16_t *counts = partition->counts;
-	const bool lacks = counts[PARTITION_ISR] < counts[PARTITION_REPLICAS];
-	unsigned troubles = 0;
-
-	if (partition->leader == NO_LEADER)
-		troubles |= 1u << TROUBLE_LEADERLESS;
-	if (counts[PARTITION_ADDING] || counts[PARTITION_REMOVING])
-		troubles |= 1u << TROUBLE_REASSIGNING;
-	if (counts[PARTITION_ISR] < partition_wanted_isr(partition))
-		troubles |= 1u << TROUBLE_UNDER_REPLICATED;
-	for (unsigned size = 0; lacks && size <= 2; size++)
-		if (counts[PARTITION_ISR] <= size)
-			troubles |= 1u << (TROUBLE_NO_ISR + size);
-	return troubles;
+	return (health & HEALTH_LEADERLESS ? 1u << TROUBLE_LEADERLESS : 0) |
+	       (health & HEALTH_UNDER_REPLICATED ? 1u << TROUBLE_UNDER_REPLICATED : 0) |
+	       (health & HEALTH_REASSIGNING ? 1u << TROUBLE_REASSIGNING : 0) |
+	       (isr < health_min_isr(1, replicas) ? 1u << TROUBLE_NO_ISR : 0) |
+	       (isr < health_min_isr(2, replicas) ? 1u << TROUBLE_ISR_OF_ONE : 0) |
+	       (isr < health_min_isr(3, replicas) ? 1u << TROUBLE_ISR_OF_TWO : 0);
 }
 
 /* ---- partitions: since when ---- */
@@ -180,7 +169,7 @@ static bool see_partition(struct since *since, const struct replay *r)
 		return true;
 	was->id = record->id;
 	partition = image_partition(since->image, was->topic, was->id);
-	was->troubles = partition ? partition_troubles(partition) : 0;
+	was->troubles = partition ? partition_troubles(r->image, partition) : 0;
 	return partition_keep(&was->copy, record->state.leader < 0 ? NULL : partition);
 }
 
@@ -286,7 +275,8 @@ static bool note_partition(struct since *since, struct since_mark here)
 {
 	const struct before *was = &since->was;
 	const struct partition *now = image_partition(since->image, was->topic, was->id);
-	const unsigned is = now ? partition_troubles(now) : 0, begun = is & ~was->troubles;
+	const unsigned is = now ? partition_troubles(since->image, now) : 0,
+		       begun = is & ~was->troubles;
 	const struct partition *copy = partition_kept(&was->copy);
 	const bool unclean = now && copy && partition_elected_unclean(copy, now, true);
 	struct since_partition *partition;

@@ -80,7 +80,4 @@ struct since_mark since_item(const struct since *since, enum kmeta_entity_kind k
 /* Borrowed. */
 const struct since_no_ops *since_no_ops(const struct since *since);
 
-/* Returns the troubles of a partition as bits. */
-unsigned partition_troubles(const struct partition *partition);
-
 #endif

@@ -7,6 +7,7 @@
 #include <string.h>
 
 #include "base/buffer.h"
+#include "base/entity_path.h"
 #include "base/finding.h"
 #include "print/scalar.h"
 #include "record/decode.h"
@@ -152,12 +153,6 @@ bool targets_number(const struct targets *t, int32_t id)
 	return false;
 }
 
-/* A path matches everything below it. */
-static bool path_matches(const char *glob, const char *path)
-{
-	return fnmatch(glob, path, FNM_LEADING_DIR) == 0;
-}
-
 /* The target of a topic includes its configs. */
 static bool is_config_of_topic(struct targets *t, const struct kmeta_entity *entity)
 {
@@ -177,7 +172,7 @@ bool targets_item(struct targets *t, const struct kmeta_entity *entity)
 	kmeta_entity_path(&t->path, entity, KMETA_SHOW_SECRETS);
 	buffer_add(&t->path, "", 1);
 	for (size_t i = 0; i < t->count && !t->path.failed; i++)
-		if (t->at[i].path && path_matches(t->at[i].path, t->path.at))
+		if (t->at[i].path && entity_path_matches(t->at[i].path, t->path.at, true))
 			t->at[i].found = is_one = true;
 	return is_one;
 }

@@ -310,6 +310,7 @@ quotas/user:""/producer_byte_rate  value=1000.0' ]
 	in=$cases/newer-checkpoint-behind-a-hole/in
 	answers 1 verify -o json "$in"
 	[ "$(jq -r 'select(.code) | "\(.code) \(.offset)"' <<<"$output")" = "nothing-there 508
+controller-ends 508
 unknown-broker 509" ]
 	answers 2 history "$in" brokers
 	[ "$(awk '{ print $1, $4, $5, $6 }' <<<"$output")" = "508 checkpoint + brokers/2" ]

@@ -40,7 +40,7 @@ tool() {
 	for file in both early; do
 		tool verify $file
 		[ "$status" -eq 0 ]
-		[[ ${#lines[@]} -eq 1 && $output == "clean: "*"..1173, "* ]]
+		[[ ${#lines[@]} -eq 2 && $output == clean*"..1173, "* ]]
 		tool verify - <$file
 		[[ $status -eq 0 && $output == "clean: "* ]]
 		tool sql $file 'SELECT count(*) FROM findings'
@@ -128,5 +128,5 @@ tool() {
 		said "records may be missing"
 	done
 	tool verify gap
-	[[ $status -eq 1 && $output == *offset-gap* && $output == *"damaged: 1 error"* ]]
+	[[ $status -eq 1 && $output == *offset-gap* && $output == damaged*"1 error"* ]]
 }

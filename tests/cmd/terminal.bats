@@ -81,7 +81,8 @@ pager() {
 	name=$(echo 漢字漢字é漢字/*)
 	for width in $(seq 2 13); do
 		on_terminal "$width" 0 'kmeta-verify --no-pager 漢字漢字é漢字'
-		python3 - "$width" "$name" "${lines[0]}" <<-'END'
+		[[ ${lines[0]} == damaged:*"make a copy first" ]]
+		python3 - "$width" "$name" "${lines[1]}" <<-'END'
 			import sys, unicodedata
 			width, name, shown = int(sys.argv[1]), sys.argv[2], sys.argv[3]
 			columns = sum(2 if unicodedata.east_asian_width(c) == "W" else 1 for c in shown)

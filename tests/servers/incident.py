@@ -270,7 +270,7 @@ def make_topics():
 
 def change_settings():
     for operation, event, about in (('config TOPIC orders retention.ms=86400000', 'setting', 'configs/topic/orders'),
-                                    ('config BROKER <default> log.retention.ms=1234567', 'setting', 'configs/broker/<default>'),
+                                    ('config BROKER <default> log.retention.ms=1234567', 'setting', 'configs/broker/(default)'),
                                     ('config BROKER 12 log.cleaner.threads=2', 'setting', 'configs/broker/12'),
                                     ('delconfig TOPIC orders retention.ms', 'setting', 'configs/topic/orders'),
                                     ('quota user=alice producer_byte_rate=1048576', 'quota', None),
@@ -281,8 +281,8 @@ def change_settings():
                                     ('delacl TOPIC orders LITERAL', 'acl-removed', None),
                                     ('config TOPIC orders min.insync.replicas=2 retention.ms=1000', 'setting', 'configs/topic/orders'),
                                     ('delconfig TOPIC orders min.insync.replicas retention.ms', 'setting', 'configs/topic/orders'),
-                                    ('config BROKER <default> min.insync.replicas=2', 'setting', 'configs/broker/<default>'),
-                                    ('config BROKER <default> min.insync.replicas=1', 'setting', 'configs/broker/<default>')):
+                                    ('config BROKER <default> min.insync.replicas=2', 'setting', 'configs/broker/(default)'),
+                                    ('config BROKER <default> min.insync.replicas=1', 'setting', 'configs/broker/(default)')):
         began, ended = ask(operation + '\n')
         for _ in range(max(1, operation.startswith(('config', 'delconfig')) * len(operation.split()[3:]))):  # each is an event
             did(event, about=about, at=began, until=ended)
@@ -417,7 +417,7 @@ def everything_at_once():
     for event, about, numbers in (('topic-made', 'topics/brief', {'partitions': 4}), ('setting', 'configs/topic/brief', {}),
                                   ('topic-grown', 'topics/brief', {'partitions': 2}), ('topic-deleted', 'topics/brief', {'partitions': 6}),
                                   ('topic-made-again', 'topics/brief', {'partitions': 1}),
-                                  ('quota', 'quotas/[user:eve]', {}), ('topic-made', 'topics/other', {'partitions': 2}),
+                                  ('quota', 'quotas/user:eve', {}), ('topic-made', 'topics/other', {'partitions': 2}),
                                   ('topic-deleted', 'topics/other', {'partitions': 2}), ('topic-deleted', 'topics/brief', {'partitions': 1})):
         did(event, about=about, at=began, until=ended, **numbers)
 

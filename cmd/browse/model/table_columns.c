@@ -7,6 +7,7 @@
 #include <strings.h>
 
 #include "../../common/ids.h"
+#include "base/levels.h"
 #include "table.h"
 
 static void cell_word(struct kmeta_buffer *text, const char *word)
@@ -112,6 +113,15 @@ static void cell_field(const struct table_row *row, const struct column *column,
 		kmeta_field_text(text, row->entity->fields, field, row->table->flags);
 }
 
+static void cell_all_fields(const struct table_row *row, const struct column *column,
+                            struct table_value *value, struct kmeta_buffer *text)
+{
+	(void)column;
+	value->kind = VALUE_TEXT;
+	if (text)
+		kmeta_entity_text(text, row->entity, row->table->flags);
+}
+
 /* The settings of all brokers have no resource. */
 static void cell_resource(const struct table_row *row, const struct column *column,
                           struct table_value *value, struct kmeta_buffer *text)
@@ -147,11 +157,9 @@ static void cell_level(const struct table_row *row, const struct column *column,
 {
 	const struct kmeta_field *name = kmeta_fields_find(row->entity->fields, "name");
 	const struct kmeta_field *level = kmeta_fields_find(row->entity->fields, column->field);
-	const char *word = NULL;
+	const char *word =
+		name && level ? level_name(name->value.bytes, level->value.integer) : NULL;
 
-	if (name && level && name->value.bytes.size == 16 &&
-	    !memcmp(name->value.bytes.data, "metadata.version", 16))
-		word = kmeta_metadata_version_name(level->value.integer);
 	if (!word) {
 		cell_nothing(value, text, VALUE_NONE);
 		return;
@@ -365,130 +373,148 @@ enum {
 /* Colours in the numbers of cells. */
 enum { ALARM = 1, CAUTION = 3 };
 
+static const char digits[] = "0123456789,+-? none", yes_or_no[] = "yes-?";
+
+#define FROM(characters, ...) (&(const struct column_source){ characters, { __VA_ARGS__ } })
+
 static const struct column partition_columns[] = {
-	{ "topic", cell_path, NULL, 1, 32, FIRST, 0 },
-	{ "partition", cell_field, "partitionId", 0, 9, NUMBER_KEY, 0 },
-	{ "leader", cell_field, "leader", 0, 10, RIGHT | COLUMN_WRONG_NONE, ALARM },
-	{ "isr", cell_field, "isr", 0, 16, 0, 0 },
-	{ "replicas", cell_field, "replicas", 0, 16, 0, 0 },
-	{ "missing", cell_missing, NULL, 0, 7, RIGHT | WRONG, CAUTION },
-	{ "offline", cell_offline, NULL, 0, 16, WRONG, CAUTION },
-	{ "reassigning", cell_reassigning, NULL, 0, 16, WRONG, CAUTION },
-	{ "elr", cell_field, "eligibleLeaderReplicas", 0, 12, 0, 0 },
-	{ "last-elr", cell_field, "lastKnownElr", 0, 12, 0, 0 },
-	{ "epoch", cell_field, "partitionEpoch", 0, 10, RIGHT, 0 },
-	{ "leader-epoch", cell_field, "leaderEpoch", 0, 12, RIGHT, 0 },
-	{ "recovery", cell_field, "leaderRecoveryState", 0, 10, WRONG, CAUTION },
-	{ "under-min-isr", cell_query, "isr", QUERY_UNDER_MIN_ISR, 13, FLAG | WRONG, ALARM },
-	{ "directories", cell_field, "directories", 0, 48, 0, 0 },
-	{ "topic-id", cell_field, "topicId", 0, 22, TEXT, 0 },
-	{ "rf", cell_size, "replicas", 0, 4, RIGHT | HIDDEN, 0 },
-	{ "leaderless", cell_query, "leader", QUERY_LEADERLESS, 10, FLAG | HIDDEN | WRONG, ALARM },
+	{ "topic", cell_path, NULL, 1, 32, FIRST, 0, FROM(NULL, "topicId") },
+	{ "partition", cell_field, "partitionId", 0, 9, NUMBER_KEY, 0,
+	  FROM(digits, "partitionId") },
+	{ "leader", cell_field, "leader", 0, 10, RIGHT | COLUMN_WRONG_NONE, ALARM,
+	  FROM(digits, "leader") },
+	{ "isr", cell_field, "isr", 0, 16, 0, 0, FROM(digits, "isr") },
+	{ "replicas", cell_field, "replicas", 0, 16, 0, 0, FROM(digits, "replicas") },
+	{ "missing", cell_missing, NULL, 0, 7, RIGHT | WRONG, CAUTION,
+	  FROM(digits, "replicas", "isr") },
+	{ "offline", cell_offline, NULL, 0, 16, WRONG, CAUTION, FROM(digits, "replicas") },
+	{ "reassigning", cell_reassigning, NULL, 0, 16, WRONG, CAUTION,
+	  FROM(digits, "addingReplicas", "removingReplicas") },
+	{ "elr", cell_field, "eligibleLeaderReplicas", 0, 12, 0, 0,
+	  FROM(digits, "eligibleLeaderReplicas") },
+	{ "last-elr", cell_field, "lastKnownElr", 0, 12, 0, 0, FROM(digits, "lastKnownElr") },
+	{ "epoch", cell_field, "partitionEpoch", 0, 10, RIGHT, 0, FROM(digits, "partitionEpoch") },
+	{ "leader-epoch", cell_field, "leaderEpoch", 0, 12, RIGHT, 0, FROM(digits, "leaderEpoch") },
+	{ "recovery", cell_field, "leaderRecoveryState", 0, 10, WRONG, CAUTION,
+	  FROM(NULL, "leaderRecoveryState") },
+	{ "under-min-isr", cell_query, "isr", QUERY_UNDER_MIN_ISR, 13, FLAG | WRONG, ALARM,
+	  FROM(yes_or_no, "topicId", "replicas", "isr") },
+	{ "directories", cell_field, "directories", 0, 48, 0, 0, FROM(NULL, "directories") },
+	{ "topic-id", cell_field, "topicId", 0, 22, TEXT, 0, FROM(NULL, "topicId") },
+	{ "rf", cell_size, "replicas", 0, 4, RIGHT | HIDDEN, 0, FROM(digits, "replicas") },
+	{ "leaderless", cell_query, "leader", QUERY_LEADERLESS, 10, FLAG | HIDDEN | WRONG, ALARM,
+	  FROM(yes_or_no, "leader") },
 	{ "under-replicated", cell_query, "isr", QUERY_UNDER_REPLICATED, 16, FLAG | HIDDEN | WRONG,
-	  CAUTION },
+	  CAUTION, FROM(yes_or_no, "replicas", "isr", "addingReplicas") },
 };
 
 static const struct column topic_columns[] = {
-	{ "topic", cell_path, NULL, 0, 48, FIRST, 0 },
-	{ "partitions", cell_tally, NULL, TALLY_PARTITIONS, 10, RIGHT, 0 },
-	{ "rf", cell_factor, NULL, 0, 6, RIGHT, 0 },
-	{ "leaderless", cell_tally, NULL, TALLY_LEADERLESS, 10, RIGHT | WRONG, ALARM },
-	{ "under-replicated", cell_tally, NULL, TALLY_UNDER_REPLICATED, 16, RIGHT | WRONG,
-	  CAUTION },
-	{ "reassigning", cell_tally, NULL, TALLY_REASSIGNING, 11, RIGHT | WRONG, CAUTION },
-	{ "overrides", cell_tally, NULL, TALLY_OVERRIDES, 9, RIGHT, 0 },
-	{ "id", cell_field, "topicId", 0, 22, TEXT, 0 },
+	{ "topic", cell_path, NULL, 0, 48, FIRST, 0, NULL },
+	{ "partitions", cell_tally, NULL, TALLY_PARTITIONS, 10, RIGHT, 0, NULL },
+	{ "rf", cell_factor, NULL, 0, 6, RIGHT, 0, NULL },
+	{ "leaderless", cell_tally, NULL, TALLY_LEADERLESS, 10, RIGHT | WRONG, ALARM, NULL },
+	{ "under-replicated", cell_tally, NULL, TALLY_UNDER_REPLICATED, 16, RIGHT | WRONG, CAUTION,
+	  NULL },
+	{ "reassigning", cell_tally, NULL, TALLY_REASSIGNING, 11, RIGHT | WRONG, CAUTION, NULL },
+	{ "overrides", cell_tally, NULL, TALLY_OVERRIDES, 9, RIGHT, 0, NULL },
+	{ "id", cell_field, "topicId", 0, 22, TEXT, 0, NULL },
 };
 
 static const struct column broker_columns[] = {
-	{ "broker", cell_field, "brokerId", 0, 10, NUMBER_KEY, 0 },
-	{ "fenced", cell_field, "fenced", 0, 6, FLAG | WRONG, ALARM },
-	{ "in-shutdown", cell_field, "inControlledShutdown", 0, 11, FLAG | WRONG, CAUTION },
-	{ "leaders", cell_tally, NULL, TALLY_LEADERS, 9, RIGHT, 0 },
-	{ "replicas", cell_tally, NULL, TALLY_REPLICAS, 9, RIGHT, 0 },
-	{ "behind", cell_tally, NULL, TALLY_BEHIND, 9, RIGHT | WRONG, CAUTION },
-	{ "rack", cell_field, "rack", 0, 16, TEXT, 0 },
-	{ "endpoints", cell_field, "endPoints", 0, 48, TEXT, 0 },
-	{ "directories", cell_field, "logDirs", 0, 48, 0, 0 },
-	{ "cordoned", cell_field, "cordonedLogDirs", 0, 24, 0, 0 },
-	{ "epoch", cell_field, "brokerEpoch", 0, 10, RIGHT, 0 },
-	{ "incarnation", cell_field, "incarnationId", 0, 22, TEXT, 0 },
-	{ "of-zookeeper", cell_field, "isMigratingZkBroker", 0, 12, FLAG | WRONG, CAUTION },
-	{ "features", cell_field, "features", 0, 64, TEXT, 0 },
+	{ "broker", cell_field, "brokerId", 0, 10, NUMBER_KEY, 0, NULL },
+	{ "fenced", cell_field, "fenced", 0, 6, FLAG | WRONG, ALARM, NULL },
+	{ "in-shutdown", cell_field, "inControlledShutdown", 0, 11, FLAG | WRONG, CAUTION, NULL },
+	{ "leaders", cell_tally, NULL, TALLY_LEADERS, 9, RIGHT, 0, NULL },
+	{ "replicas", cell_tally, NULL, TALLY_REPLICAS, 9, RIGHT, 0, NULL },
+	{ "behind", cell_tally, NULL, TALLY_BEHIND, 9, RIGHT | WRONG, CAUTION, NULL },
+	{ "rack", cell_field, "rack", 0, 16, TEXT, 0, NULL },
+	{ "endpoints", cell_field, "endPoints", 0, 48, TEXT, 0, NULL },
+	{ "directories", cell_field, "logDirs", 0, 48, 0, 0, NULL },
+	{ "cordoned", cell_field, "cordonedLogDirs", 0, 24, 0, 0, NULL },
+	{ "epoch", cell_field, "brokerEpoch", 0, 10, RIGHT, 0, NULL },
+	{ "incarnation", cell_field, "incarnationId", 0, 22, TEXT, 0, NULL },
+	{ "of-zookeeper", cell_field, "isMigratingZkBroker", 0, 12, FLAG | WRONG, CAUTION, NULL },
+	{ "features", cell_field, "features", 0, 64, TEXT, 0, NULL },
 };
 
 static const struct column controller_columns[] = {
-	{ "controller", cell_field, "controllerId", 0, 10, NUMBER_KEY, 0 },
-	{ "endpoints", cell_field, "endPoints", 0, 48, TEXT, 0 },
-	{ "migration-ready", cell_field, "zkMigrationReady", 0, 15, FLAG, 0 },
-	{ "incarnation", cell_field, "incarnationId", 0, 22, TEXT, 0 },
-	{ "features", cell_field, "features", 0, 64, TEXT, 0 },
+	{ "controller", cell_field, "controllerId", 0, 10, NUMBER_KEY, 0, NULL },
+	{ "endpoints", cell_field, "endPoints", 0, 48, TEXT, 0, NULL },
+	{ "migration-ready", cell_field, "zkMigrationReady", 0, 15, FLAG, 0, NULL },
+	{ "incarnation", cell_field, "incarnationId", 0, 22, TEXT, 0, NULL },
+	{ "features", cell_field, "features", 0, 64, TEXT, 0, NULL },
 };
 
 static const struct column voter_columns[] = {
-	{ "voter", cell_field, "voterId", 0, 10, NUMBER_KEY, 0 },
-	{ "endpoints", cell_field, "endpoints", 0, 48, TEXT, 0 },
-	{ "directory", cell_field, "voterDirectoryId", 0, 22, TEXT, 0 },
-	{ "kraft-version", cell_range, "kRaftVersionFeature", 0, 13, TEXT, 0 },
+	{ "voter", cell_field, "voterId", 0, 10, NUMBER_KEY, 0, NULL },
+	{ "endpoints", cell_field, "endpoints", 0, 48, TEXT, 0, NULL },
+	{ "directory", cell_field, "voterDirectoryId", 0, 22, TEXT, 0, NULL },
+	{ "kraft-version", cell_range, "kRaftVersionFeature", 0, 13, TEXT, 0, NULL },
 };
 
 static const struct column config_columns[] = {
-	{ "type", cell_field, "resourceType", 0, 14, TEXT_KEY, 0 },
-	{ "resource", cell_resource, "resourceName", 0, 28, TEXT_KEY, 0 },
-	{ "name", cell_field, "name", 0, 36, TEXT, 0 },
-	{ "value", cell_field, "value", 0, 48, TEXT, 0 },
+	{ "type", cell_field, "resourceType", 0, 14, TEXT_KEY, 0, NULL },
+	{ "resource", cell_resource, "resourceName", 0, 28, TEXT_KEY, 0, NULL },
+	{ "name", cell_field, "name", 0, 36, TEXT, 0, NULL },
+	{ "value", cell_field, "value", 0, 48, TEXT, 0, NULL },
 };
 
 static const struct column acl_columns[] = {
-	{ "principal", cell_field, "principal", 0, 24, TEXT_KEY, 0 },
-	{ "permission", cell_field, "permissionType", 0, 10, TEXT, 0 },
-	{ "operation", cell_field, "operation", 0, 16, TEXT, 0 },
-	{ "type", cell_field, "resourceType", 0, 16, TEXT, 0 },
-	{ "resource", cell_field, "resourceName", 0, 28, TEXT, 0 },
-	{ "pattern", cell_field, "patternType", 0, 8, TEXT, 0 },
-	{ "host", cell_field, "host", 0, 24, TEXT, 0 },
-	{ "id", cell_field, "id", 0, 22, TEXT, 0 },
+	{ "principal", cell_field, "principal", 0, 24, TEXT_KEY, 0, NULL },
+	{ "permission", cell_field, "permissionType", 0, 10, TEXT, 0, NULL },
+	{ "operation", cell_field, "operation", 0, 16, TEXT, 0, NULL },
+	{ "type", cell_field, "resourceType", 0, 16, TEXT, 0, NULL },
+	{ "resource", cell_field, "resourceName", 0, 28, TEXT, 0, NULL },
+	{ "pattern", cell_field, "patternType", 0, 8, TEXT, 0, NULL },
+	{ "host", cell_field, "host", 0, 24, TEXT, 0, NULL },
+	{ "id", cell_field, "id", 0, 22, TEXT, 0, NULL },
 };
 
 static const struct column quota_columns[] = {
-	{ "entity", cell_path, NULL, 1, 48, TEXT_KEY, 0 },
-	{ "quota", cell_field, "key", 0, 28, TEXT, 0 },
-	{ "value", cell_field, "value", 0, 20, RIGHT, 0 },
+	{ "entity", cell_path, NULL, 1, 48, TEXT_KEY, 0, NULL },
+	{ "quota", cell_field, "key", 0, 28, TEXT, 0, NULL },
+	{ "value", cell_field, "value", 0, 20, RIGHT, 0, NULL },
 };
 
 static const struct column feature_columns[] = {
-	{ "feature", cell_field, "name", 0, 36, TEXT_KEY, 0 },
-	{ "level", cell_field, "featureLevel", 0, 6, RIGHT, 0 },
-	{ "called", cell_level, "featureLevel", 0, 12, TEXT, 0 },
+	{ "feature", cell_field, "name", 0, 36, TEXT_KEY, 0, NULL },
+	{ "level", cell_field, "featureLevel", 0, 6, RIGHT, 0, NULL },
+	{ "called", cell_level, "featureLevel", 0, 12, TEXT, 0, NULL },
 };
 
 static const struct column scram_columns[] = {
-	{ "user", cell_field, "name", 0, 32, TEXT_KEY, 0 },
-	{ "mechanism", cell_field, "mechanism", 0, 14, TEXT, 0 },
-	{ "iterations", cell_field, "iterations", 0, 10, RIGHT, 0 },
-	{ "salt", cell_field, "salt", 0, 24, TEXT | HIDDEN, 0 },
-	{ "stored-key", cell_field, "storedKey", 0, 48, TEXT | HIDDEN, 0 },
-	{ "server-key", cell_field, "serverKey", 0, 48, TEXT | HIDDEN, 0 },
+	{ "user", cell_field, "name", 0, 32, TEXT_KEY, 0, NULL },
+	{ "mechanism", cell_field, "mechanism", 0, 14, TEXT, 0, NULL },
+	{ "iterations", cell_field, "iterations", 0, 10, RIGHT, 0, NULL },
+	{ "salt", cell_field, "salt", 0, 24, TEXT | HIDDEN, 0, NULL },
+	{ "stored-key", cell_field, "storedKey", 0, 48, TEXT | HIDDEN, 0, NULL },
+	{ "server-key", cell_field, "serverKey", 0, 48, TEXT | HIDDEN, 0, NULL },
 };
 
 static const struct column token_columns[] = {
-	{ "owner", cell_field, "owner", 0, 24, TEXT_KEY, 0 },
-	{ "requester", cell_field, "requester", 0, 24, TEXT, 0 },
-	{ "expires", cell_time, "expirationTimestamp", 0, 29, 0, 0 },
-	{ "issued", cell_time, "issueTimestamp", 0, 29, 0, 0 },
-	{ "at-most", cell_time, "maxTimestamp", 0, 29, 0, 0 },
-	{ "renewers", cell_field, "renewers", 0, 32, TEXT, 0 },
-	{ "id", cell_field, "tokenId", 0, 22, TEXT, 0 },
+	{ "owner", cell_field, "owner", 0, 24, TEXT_KEY, 0, NULL },
+	{ "requester", cell_field, "requester", 0, 24, TEXT, 0, NULL },
+	{ "expires", cell_time, "expirationTimestamp", 0, 29, 0, 0, NULL },
+	{ "issued", cell_time, "issueTimestamp", 0, 29, 0, 0, NULL },
+	{ "at-most", cell_time, "maxTimestamp", 0, 29, 0, 0, NULL },
+	{ "renewers", cell_field, "renewers", 0, 32, TEXT, 0, NULL },
+	{ "id", cell_field, "tokenId", 0, 22, TEXT, 0, NULL },
 };
 
 static const struct column producer_ids_columns[] = {
-	{ "next", cell_field, "nextProducerId", 0, 20, NUMBER_KEY, 0 },
-	{ "broker", cell_field, "brokerId", 0, 10, RIGHT, 0 },
-	{ "broker-epoch", cell_field, "brokerEpoch", 0, 12, RIGHT, 0 },
+	{ "next", cell_field, "nextProducerId", 0, 20, NUMBER_KEY, 0, NULL },
+	{ "broker", cell_field, "brokerId", 0, 10, RIGHT, 0, NULL },
+	{ "broker-epoch", cell_field, "brokerEpoch", 0, 12, RIGHT, 0, NULL },
 };
 
 static const struct column migration_columns[] = {
-	{ "state", cell_field, "zkMigrationState", 0, 24, TEXT_KEY, 0 },
+	{ "state", cell_field, "zkMigrationState", 0, 24, TEXT_KEY, 0, NULL },
+};
+
+/* For a kind without columns of its own. */
+static const struct column any_columns[] = {
+	{ "name", cell_path, NULL, 0, 48, TEXT_KEY, 0, NULL },
+	{ "fields", cell_all_fields, NULL, 0, 96, TEXT, 0, NULL },
 };
 
 #define COLUMNS(of) of, sizeof(of) / sizeof((of)[0])
@@ -511,7 +537,9 @@ static const struct table_kind table_kinds[KMETA_ENTITY_KINDS] = {
 
 const struct table_kind *table_kind(enum kmeta_entity_kind kind)
 {
-	return &table_kinds[kind];
+	static const struct table_kind any = { COLUMNS(any_columns), 0, false };
+
+	return table_kinds[kind].columns ? &table_kinds[kind] : &any;
 }
 
 static bool same_name(const char *name, const char *word, size_t size)

@@ -41,6 +41,14 @@ enum {
 	COLUMN_WRONG_NONE = 128 /* "none", a number below 0, is a problem */
 };
 
+enum { COLUMN_SOURCES = 3 };
+
+/* What the cells of a column are made of, so that a search need not print each of them. */
+struct column_source {
+	const char *characters; /* all that they may have; NULL: any */
+	const char *fields[COLUMN_SOURCES];
+};
+
 struct column {
 	const char *name; /* at its head, and in terms */
 	column_put *put;
@@ -48,7 +56,8 @@ struct column {
 	unsigned number;   /* for "put": of a tally */
 	int width;         /* at most, if others need room */
 	unsigned flags;
-	unsigned color; /* of problems */
+	unsigned color;                     /* of problems */
+	const struct column_source *source; /* may be NULL */
 };
 
 /* Counts of partitions for each topic and broker. */

@@ -12,38 +12,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-enum { SOURCES = 3, SLOTS_OF_COLUMN = 4096, SOURCE_BYTES = 126 };
-
-/* The fields from which the cells of a column of partitions are made. */
-struct judge_source {
-	const char *column;
-	const char *says; /* their possible characters; NULL: any */
-	const char *fields[SOURCES];
-};
-
-static const char numbers[] = "0123456789,+-? none", flags[] = "yes-?";
-
-static const struct judge_source partition_sources[] = {
-	{ "topic", NULL, { "topicId" } },
-	{ "partition", numbers, { "partitionId" } },
-	{ "leader", numbers, { "leader" } },
-	{ "isr", numbers, { "isr" } },
-	{ "replicas", numbers, { "replicas" } },
-	{ "missing", numbers, { "replicas", "isr" } },
-	{ "offline", numbers, { "replicas" } },
-	{ "reassigning", numbers, { "addingReplicas", "removingReplicas" } },
-	{ "elr", numbers, { "eligibleLeaderReplicas" } },
-	{ "last-elr", numbers, { "lastKnownElr" } },
-	{ "epoch", numbers, { "partitionEpoch" } },
-	{ "leader-epoch", numbers, { "leaderEpoch" } },
-	{ "recovery", NULL, { "leaderRecoveryState" } },
-	{ "under-min-isr", flags, { "topicId", "replicas", "isr" } },
-	{ "directories", NULL, { "directories" } },
-	{ "topic-id", NULL, { "topicId" } },
-	{ "rf", numbers, { "replicas" } },
-	{ "leaderless", flags, { "leader" } },
-	{ "under-replicated", flags, { "replicas", "isr" } },
-};
+enum { SLOTS_OF_COLUMN = 4096, SOURCE_BYTES = 126 };
 
 /* The result for a cell, identified by the bytes of its fields. */
 struct judged {
@@ -53,9 +22,9 @@ struct judged {
 };
 
 struct judge_column {
-	const struct judge_source *source; /* NULL: each cell is printed */
-	bool never;                        /* no cell can match */
-	size_t at[SOURCES];                /* last positions of the fields */
+	const struct column_source *source; /* NULL: each cell is printed */
+	bool never;                         /* no cell can match */
+	size_t at[COLUMN_SOURCES];          /* last positions of the fields */
 	struct judged *slots;
 };
 
@@ -84,16 +53,6 @@ static bool has_signs(const char *expression)
 	return expression[strcspn(expression, "\\^$*+?()[]{}|.")];
 }
 
-static const struct judge_source *source_of(const struct table_kind *kind, size_t column)
-{
-	const size_t count = sizeof(partition_sources) / sizeof(partition_sources[0]);
-
-	for (size_t i = 0; kind == table_kind(KMETA_PARTITION) && i < count; i++)
-		if (!strcmp(partition_sources[i].column, kind->columns[column].name))
-			return &partition_sources[i];
-	return NULL;
-}
-
 /* "word" is in every match, or NULL. */
 static struct table_judge *judge_for(const struct table_kind *kind, const char *word)
 {
@@ -103,11 +62,11 @@ static struct table_judge *judge_for(const struct table_kind *kind, const char *
 		return NULL;
 	j->kind = kind;
 	for (size_t i = 0; i < kind->count; i++) {
-		const struct judge_source *source = source_of(kind, i);
+		const struct column_source *source = kind->columns[i].source;
 
 		j->columns[i].source = source;
 		j->columns[i].never =
-			source && source->says && word && !has_only(word, source->says);
+			source && source->characters && word && !has_only(word, source->characters);
 	}
 	return j;
 }
@@ -167,12 +126,12 @@ static bool add_source(struct judged *cell, const struct kmeta_field *field)
 static bool take_sources(struct judge_column *column, const struct table_row *row,
                          struct judged *cell)
 {
-	const struct judge_source *source = column->source;
+	const struct column_source *source = column->source;
 
 	cell->size = 0;
 	if (!source || row->entity->unknown)
 		return false;
-	for (size_t i = 0; i < SOURCES && source->fields[i]; i++)
+	for (size_t i = 0; i < COLUMN_SOURCES && source->fields[i]; i++)
 		if (!add_source(cell, table_field(row->entity->fields, source->fields[i],
 		                                  &column->at[i])))
 			return false;

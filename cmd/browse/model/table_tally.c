@@ -68,14 +68,22 @@ static void count_for_topic(const struct tally *c, size_t replicas, bool leaderl
 	tallies[TALLY_REASSIGNING] += reassigning;
 }
 
+/* The library decides, but only few partitions need to be asked about. */
+static bool tally_asks(const struct tally *c, const struct kmeta_entity *entity,
+                       struct kmeta_query query)
+{
+	return kmeta_query_matches(&query, c->t->image, entity);
+}
+
 static void count_partition(struct tally *c, const struct kmeta_entity *entity)
 {
 	const struct kmeta_field *field = table_field(entity->fields, "leader", &c->leader_at);
 	const struct kmeta_bytes replicas = tally_ids(entity, "replicas", &c->replicas_at);
 	const struct kmeta_bytes isr = tally_ids(entity, "isr", &c->isr_at);
-	const bool knows_isr = !entity->unknown || !kmeta_entity_is_unknown(entity, "isr");
-	const bool leaderless = field && field->value.integer < 0;
-	const bool behind = knows_isr && isr.size < replicas.size;
+	const bool leaderless = field && field->value.integer < 0 &&
+	                        tally_asks(c, entity, (struct kmeta_query){ .leaderless = true });
+	const bool behind = isr.size < replicas.size &&
+	                    tally_asks(c, entity, (struct kmeta_query){ .under_replicated = true });
 	const bool reassigning = tally_ids(entity, "addingReplicas", &c->adding_at).size ||
 	                         tally_ids(entity, "removingReplicas", &c->removing_at).size;
 

@@ -106,16 +106,16 @@ static void put_partitions(struct tree *t, const struct kmeta_entity *topic)
 	kmeta_buffer_release(&group);
 }
 
-/* The groups, the most used ones first. */
-static const enum kmeta_entity_kind groups[] = {
-	KMETA_TOPIC,  KMETA_BROKER,  KMETA_CONTROLLER,   KMETA_VOTER,
-	KMETA_CONFIG, KMETA_ACL,     KMETA_QUOTA,        KMETA_SCRAM,
-	KMETA_TOKEN,  KMETA_FEATURE, KMETA_PRODUCER_IDS, KMETA_ZK_MIGRATION,
-};
-
-static void put_group(struct tree *t, enum kmeta_entity_kind kind, const char *path)
+/* Partitions have no group: they are below their topics. */
+static size_t count_in_group(const struct tree *t, enum kmeta_entity_kind kind)
 {
-	const size_t count = kmeta_image_count(t->image, kind);
+	return kind == KMETA_PARTITION ? 0 : kmeta_image_count(t->image, kind);
+}
+
+static void put_group(struct tree *t, enum kmeta_entity_kind kind)
+{
+	const char *path = kmeta_entity_kind_group(kind);
+	const size_t count = count_in_group(t, kind);
 	const struct kmeta_bytes key = { (const uint8_t *)path, strlen(path) };
 	bool open;
 
@@ -188,8 +188,8 @@ static void put_tree(struct tree *t)
 		tree_look(t);
 	if (!tree_is_enough(t))
 		tree_problems(t);
-	for (size_t i = 0; i < sizeof(groups) / sizeof(groups[0]) && !tree_is_enough(t); i++)
-		put_group(t, groups[i], kmeta_entity_kind_group(groups[i]));
+	for (size_t i = 0; i < KMETA_ENTITY_KINDS && !tree_is_enough(t); i++)
+		put_group(t, kmeta_entity_kind_listed(i));
 	kmeta_buffer_release(&t->path);
 }
 
@@ -216,7 +216,7 @@ void state_tree_search(struct state_state *state, const struct model *m, struct 
 		          .search = &state->search };
 
 	t.total = (int64_t)kmeta_image_count(t.image, KMETA_PARTITION);
-	for (size_t i = 0; i < sizeof(groups) / sizeof(groups[0]); i++)
-		t.total += (int64_t)kmeta_image_count(t.image, groups[i]);
+	for (size_t i = 0; i < KMETA_ENTITY_KINDS; i++)
+		t.total += (int64_t)count_in_group(&t, kmeta_entity_kind_listed(i));
 	put_tree(&t);
 }

@@ -1,0 +1,63 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* health.c: applies the rules of health.h to partitions whose fields may be unknown. */
+#include "state/health.h"
+
+#include "record/kind.h"
+
+static unsigned health_left_open(uint64_t unknown)
+{
+	return unknown ? health_unknown(unknown & kind_field_bit(KMETA_PARTITION, "leader"),
+	                                unknown & kind_field_bit(KMETA_PARTITION, "isr"))
+	               : 0;
+}
+
+unsigned health_of_partition(const struct kmeta_image *image, const struct partition *p)
+{
+	const unsigned health = health_if_known(image, p);
+	uint8_t key[PARTIAL_KEY];
+
+	if (!health || !image->is_partial)
+		return health;
+	return health & ~health_left_open(partial_unknown(image, KMETA_PARTITION,
+	                                                  partial_key(key, p->topic->id, p->id)));
+}
+
+static size_t count_of_ids(const struct kmeta_entity *entity, const char *name)
+{
+	const struct kmeta_field *field = kmeta_fields_find(entity->fields, name);
+
+	return field ? field->value.bytes.size / sizeof(int32_t) : 0;
+}
+
+static unsigned health_of_isr(const struct kmeta_image *image, const struct kmeta_entity *entity,
+                              unsigned wanted)
+{
+	const size_t isr = count_of_ids(entity, "isr"), replicas = count_of_ids(entity, "replicas");
+	unsigned health = 0;
+
+	if (isr >= replicas)
+		return 0;
+	if (health_is_under_replicated(isr, replicas, count_of_ids(entity, "addingReplicas")))
+		health |= HEALTH_UNDER_REPLICATED;
+	if (wanted & HEALTH_UNDER_MIN_ISR &&
+	    isr < health_min_isr(
+			  health_setting(image, image_topic_named(image, entity->topic_name)),
+			  replicas))
+		health |= HEALTH_UNDER_MIN_ISR;
+	return health;
+}
+
+unsigned health_of_entity(const struct kmeta_image *image, const struct kmeta_entity *entity,
+                          unsigned wanted)
+{
+	const struct kmeta_field *leader =
+		wanted & HEALTH_LEADERLESS ? kmeta_fields_find(entity->fields, "leader") : NULL;
+	unsigned health = leader && leader->value.integer == NO_LEADER ? HEALTH_LEADERLESS : 0;
+
+	if (wanted & (HEALTH_UNDER_REPLICATED | HEALTH_UNDER_MIN_ISR))
+		health |= health_of_isr(image, entity, wanted);
+	if (wanted & HEALTH_REASSIGNING &&
+	    (count_of_ids(entity, "addingReplicas") || count_of_ids(entity, "removingReplicas")))
+		health |= HEALTH_REASSIGNING;
+	return health & wanted & ~health_left_open(entity->unknown);
+}

@@ -1,0 +1,67 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/*
+ * health.h: says when a partition is leaderless, under-replicated, under its minimum ISR or
+ * reassigning. Every command gets its answer from here.
+ */
+#ifndef KMETA_STATE_HEALTH_H
+#define KMETA_STATE_HEALTH_H
+
+#include "state/partial.h"
+
+/* What may be wrong with a partition, as bits. */
+enum {
+	HEALTH_LEADERLESS = 1,
+	HEALTH_UNDER_REPLICATED = 2,
+	HEALTH_REASSIGNING = 4,
+	HEALTH_UNDER_MIN_ISR = 8
+};
+
+/* As Kafka's Partition.isUnderReplicated(): replicas that a reassignment adds do not count. */
+static inline bool health_is_under_replicated(size_t isr, size_t replicas, size_t adding)
+{
+	return isr < (replicas > adding ? replicas - adding : replicas);
+}
+
+/* As Kafka's Partition.effectiveMinIsr(): the minimum is never above the number of replicas. */
+static inline size_t health_min_isr(size_t setting, size_t replicas)
+{
+	return setting < replicas ? setting : replicas;
+}
+
+/* min.insync.replicas of the topic, which may be NULL; else that of all brokers; else 1. */
+static inline size_t health_setting(const struct kmeta_image *image, const struct topic *topic)
+{
+	if (topic && topic->min_isr)
+		return topic->min_isr;
+	return image->min_isr ? image->min_isr : 1;
+}
+
+/* Judges a partition as if all its fields were known. */
+static inline unsigned health_if_known(const struct kmeta_image *image, const struct partition *p)
+{
+	const size_t isr = p->counts[PARTITION_ISR], replicas = p->counts[PARTITION_REPLICAS];
+	const size_t adding = p->counts[PARTITION_ADDING];
+	const size_t min_isr = health_min_isr(health_setting(image, p->topic), replicas);
+	unsigned health = p->leader == NO_LEADER ? HEALTH_LEADERLESS : 0;
+
+	health |= health_is_under_replicated(isr, replicas, adding) ? HEALTH_UNDER_REPLICATED : 0;
+	health |= adding | p->counts[PARTITION_REMOVING] ? HEALTH_REASSIGNING : 0;
+	health |= isr < min_isr ? HEALTH_UNDER_MIN_ISR : 0;
+	return health;
+}
+
+/* The bits that unknown fields leave open. Unknown replicas are empty, which sets none. */
+static inline unsigned health_unknown(bool leader_is_unknown, bool isr_is_unknown)
+{
+	return (leader_is_unknown ? HEALTH_LEADERLESS : 0u) |
+	       (isr_is_unknown ? HEALTH_UNDER_REPLICATED | HEALTH_UNDER_MIN_ISR : 0u);
+}
+
+/* Returns what is known to be wrong with a partition of the image. */
+unsigned health_of_partition(const struct kmeta_image *image, const struct partition *p);
+
+/* The same for its entity. Looks only at the fields that the "wanted" bits need. */
+unsigned health_of_entity(const struct kmeta_image *image, const struct kmeta_entity *entity,
+                          unsigned wanted);
+
+#endif
