@@ -111,7 +111,7 @@ LINK    = $(CC) $(SANITIZERS) $(if $(STATIC),-static-pie) $(CFLAGS) $(LDFLAGS) -
 
 # ---- Sources: a file of the library uses only files before it (tools/lint checks this) ----
 
-ROOMS  := base record log net print state check merge
+ROOMS  := base record log net print state changes problems timeline events check merge deprecated
 base   := buffer levels entity_path finding findings options table byte_set threads ring
 record := snappy codec batch seam schema settings setting releases dialect kind decode scan encode pack write
 log    := stream file reverse logdir end watch splice source spool page pages page_ahead
@@ -119,21 +119,25 @@ net    := packet errors requests responses properties jaas settings waiting stor
           quorum quorum_log quorum_checkpoint quorum_status
 print  := scalar secret timestamp address needle topics color text_words text_strings text_values text vocabulary json dumplog quick_json quick_text filter filter_look printer matcher subject entity arrow_stream \
           arrow_fields arrow
-state  := directory_ids javamap partitions pending image partition_record partial health freeze snapshot walk list checkpoint diff partition_change difference changes since rules rules_broker rules_quorum rules_topic \
-          replay expect query block ahead load rejoin document digest local_voters problem problems_partition problems_config problems_log problems_cluster problems targets history \
-          kept_states timeline_find timeline_state timeline_changes timeline \
-          events_cause events_json events_partition events_downtime events_rules events_stop events_run events
+state  := directory_ids javamap partitions pending image partition_record partial health snapshot walk list checkpoint rules \
+          rules_broker rules_quorum rules_topic replay expect query block ahead load rejoin document digest
+changes := diff partition_change difference changes targets history
+problems := since since_load local_voters problem problems_partition problems_config problems_log problems_cluster problems
+timeline := freeze kept_states timeline_find timeline_state timeline_changes timeline
+events := events_cause events_json events_partition events_downtime events_rules events_stop events_run events
 check  := loss check_index check_file side_text properties node info_partitions info identity check_quorum check_side_files check_companions \
           left_behind compare_checkpoint known_nodes record_needs start_stops start_rules start_replay \
           check_partition value_rules check_meaning check_replay \
           check_disk check_directory check_start start_answer nodes check_nodes verify stat_times stat
 merge  := survey vote choose merge
+deprecated := deprecated
 
 # The files of the browser, in the same order.
 term   := grid theme ask_ground keys user_files own_keys pattern wrap outline prompt input terminal
 model  := apart job index row_pages rows message task cursor jumps marks filter sieve passing search names pair epochs table_columns table_judge table_terms table_tally table model events
 views  := choice way named log_view record_view tree_lines state_problems state_tree state_steps state_view table_draw table_view history_view diff_search diff_view statistics_view events_view nodes_draw nodes_view help_view
-BROWSE := $(foreach layer,term model views,$($(layer):%=$(layer)/%)) selects screen take past session_file session finds completes asks moves mouse actions browser
+control := selects screen take past session_file session finds completes asks moves mouse actions browser
+BROWSE := $(foreach layer,term model views control,$($(layer):%=$(layer)/%))
 
 # The tables of SQL, used by the command and by the extension.
 SQL_TABLES := tables values states records_terms records_plan records_ahead records_scan records_nearby records_columns records partitions entities pull changed judged pulled register

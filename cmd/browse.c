@@ -7,7 +7,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "browse/browser.h"
+#include "browse/control/browser.h"
 
 enum { DEFAULT_WIDTH = 80, DEFAULT_HEIGHT = 24, SIZE_LIMIT = 1000 };
 

@@ -16,13 +16,6 @@ static const struct option_word verify_formats[] = {
 	{ "", NULL }
 };
 
-const struct option_word verify_severities[] = {
-	[KMETA_NOTE] = { "note", "any finding" },
-	[KMETA_WARNING] = { "warning", "warnings and errors, the default" },
-	[KMETA_ERROR] = { "error", "errors" },
-	{ "", NULL }
-};
-
 static const struct option_word verify_roles[] = {
 	[KMETA_AS_CONTROLLER] = { "controller", "it also replays the log into its managers" },
 	[KMETA_AS_BROKER] = { "broker", "it replays the log into its image" },
@@ -200,18 +193,6 @@ static void verify_check(struct common *c)
 static void verify_progress(void *context, int64_t done, int64_t total)
 {
 	common_progress(context, done, total);
-}
-
-/* Uses the totals, which include findings beyond --max-findings. */
-bool verify_is_failed(const struct verify *v, const struct verdict *verdict,
-                      const struct kmeta_verify_totals *t)
-{
-	if (verdict_is_about_start(verdict) && (verdict_refuses(verdict, t) || t->unknown_states))
-		return true;
-	if (v->fail_on <= KMETA_WARNING && verdict->outlook == OUTLOOK_REFUSED)
-		return true;
-	return t->errors || (v->fail_on <= KMETA_WARNING && t->warnings) ||
-	       (v->fail_on <= KMETA_NOTE && t->notes);
 }
 
 static void verify_judged(void *context, const struct kmeta_start *start)

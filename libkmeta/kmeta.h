@@ -2,15 +2,19 @@
 /*
  * kmeta.h: read, replay, compare and check the metadata log of a Kafka KRaft quorum.
  *
- * This header includes one header for each room of the library, lowest first. Each begins with an
- * example and documents every call:
+ * This header includes one header for each room of the library, lowest first. Each documents
+ * its calls; those that few programs need are in kmeta/ROOM_extra.h.
  *
  * - kmeta/base.h: how a call ends, findings, bytes and buffers
  * - kmeta/record.h: batches, records, and their fields; batches to write
  * - kmeta/log.h: a log as a stream of batches, or as pages
  * - kmeta/net.h: the log of a live quorum, and its checkpoints
  * - kmeta/print.h: records, values and entities as text and JSON; filters; addresses
- * - kmeta/state.h: the cluster's state at any point of a log: load, search, compare and write it
+ * - kmeta/state.h: the cluster's state at any point of a log: load, search and write it
+ * - kmeta/changes.h: differences between states, and the history of entities
+ * - kmeta/problems.h: what is wrong with a state
+ * - kmeta/timeline.h: many states of one log, quickly
+ * - kmeta/events.h: what happened, with causes and effects
  * - kmeta/check.h: whether logs are whole, whether nodes agree, and what fills a log
  * - kmeta/merge.h: several damaged copies of a log as one log
  *
@@ -52,8 +56,8 @@
  * - Offsets count records, sizes and positions are bytes, times are milliseconds since 1970 UTC.
  * - Structs of options begin with their size. Set it to sizeof the struct. Members that a later
  *   release adds are zero for programs that were built before. NULL stands for a struct of zeros. A
- *   call fails with KMETA_BAD_ARGUMENT if the size is 0, or if the program sets a member that an
- *   older library does not have.
+ *   size of 0 stands for the members of release 1.0.0. A call fails with KMETA_BAD_ARGUMENT if the
+ *   program sets a member that an older library does not have.
  * - Formats are Kafka's: batches are DefaultRecordBatch with magic 2 (KIP-98), metadata records and
  *   control records follow the message definitions in Kafka's source, and records change the state
  *   as in MetadataDelta and the classes that it calls.
@@ -69,9 +73,13 @@
 #include <kmeta/net.h>
 #include <kmeta/print.h>
 #include <kmeta/state.h>
+#include <kmeta/changes.h>
+#include <kmeta/problems.h>
+#include <kmeta/timeline.h>
 #include <kmeta/events.h>
 #include <kmeta/check.h>
 #include <kmeta/merge.h>
+#include <kmeta/deprecated.h>
 /* clang-format on */
 
 #endif

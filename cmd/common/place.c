@@ -12,8 +12,8 @@
 #include <sys/syscall.h>
 #include <unistd.h>
 
+#include "base/buffer.h"
 #include "command.h"
-#include "room.h"
 
 /* ---- failures ---- */
 
@@ -220,7 +220,7 @@ enum kmeta_status place_check_outside(const struct place *p, const char *directo
 static bool note_made(struct place *p, char *path, bool is_directory)
 {
 	struct place_made *made =
-		path ? room_for_one(p->made, &p->capacity, p->count, sizeof(*made)) : NULL;
+		path ? array_room(p->made, &p->capacity, p->count + 1, sizeof(*made)) : NULL;
 
 	if (!made) {
 		free(path);

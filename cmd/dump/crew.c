@@ -10,7 +10,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "../common/thread.h"
+#include "base/threads.h"
 
 /*
  * PIECE: large enough that passing a piece to another thread costs little. COPIED: larger batches
@@ -154,7 +154,7 @@ static void start_crew(struct dump *d)
 	while (crew->members_count < d->jobs) {
 		struct member *member = &crew->members[crew->members_count];
 
-		if (!equip(member, crew, d) || !start_thread(&member->thread, work, member)) {
+		if (!equip(member, crew, d) || !thread_start(&member->thread, work, member)) {
 			release_member(member);
 			break;
 		}

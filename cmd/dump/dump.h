@@ -120,10 +120,10 @@ bool dump_records(struct dump *d, struct printed_batch *printed);
 /* Says if no record has matched. */
 void dump_say_nothing(struct dump *d);
 
-/* ---- source.c ---- */
-
 /* Prints a batch. False: there is damage inside, and --salvage was not given. */
 bool dump_batch(struct dump *d, struct printed_batch *printed);
+
+/* ---- source.c ---- */
 
 void dump_address(struct dump *d, const char *address);
 

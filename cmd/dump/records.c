@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* records.c: filters and prints the records of one batch, forwards or backwards. */
-#include "../common/room.h"
+#include "base/buffer.h"
 #include "dump.h"
 
 /* True for records after the point of the address, in the last batch. */
@@ -188,7 +188,7 @@ static bool dump_forwards(struct dump *d, struct printed_batch *printed)
 static bool keep_cursor(struct dump *d, size_t count, struct kmeta_cursor cursor)
 {
 	struct kmeta_cursor *at =
-		room_for_one(d->cursors, &d->cursors_capacity, count, sizeof(*at));
+		array_room(d->cursors, &d->cursors_capacity, count + 1, sizeof(*at));
 
 	if (!at)
 		return false;
@@ -239,4 +239,20 @@ bool dump_records(struct dump *d, struct printed_batch *printed)
 {
 	announce_bytes(d, printed);
 	return d->reverse ? dump_backwards(d, printed) : dump_forwards(d, printed);
+}
+
+bool dump_batch(struct dump *d, struct printed_batch *printed)
+{
+	const struct kmeta_batch *batch = printed->batch;
+	bool sound;
+
+	if (kmeta_filter_is_empty(d->filter))
+		dump_announce(d, printed);
+	sound = dump_records(d, printed);
+	dump_settle_names(d);
+	if (printed->damage && printed->records < batch->count && !dump_is_done(d))
+		common_note(&d->common, "%s: byte %lld: %d of the batch's %d records can be read",
+		            batch->file, (long long)batch->position, printed->records,
+		            batch->count);
+	return sound;
 }

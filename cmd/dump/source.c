@@ -60,22 +60,6 @@ static void check_order(struct dump *d, const struct kmeta_batch *batch)
 		            (long long)expected - 1);
 }
 
-bool dump_batch(struct dump *d, struct printed_batch *printed)
-{
-	const struct kmeta_batch *batch = printed->batch;
-	bool sound;
-
-	if (kmeta_filter_is_empty(d->filter))
-		dump_announce(d, printed);
-	sound = dump_records(d, printed);
-	dump_settle_names(d);
-	if (printed->damage && printed->records < batch->count && !dump_is_done(d))
-		common_note(&d->common, "%s: byte %lld: %d of the batch's %d records can be read",
-		            batch->file, (long long)batch->position, printed->records,
-		            batch->count);
-	return sound;
-}
-
 /*
  * Learns names of topics: all of them for a filter by name, otherwise only as many as can be read
  * quickly.

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* elections.c: finds changes of a partition that are elections of a leader, and unclean ones. */
-#include "../common/ids.h"
+#include "base/wire.h"
 #include "history.h"
 
 static int64_t side_number(const struct kmeta_entity *entity, const char *name, int64_t absent)
@@ -14,7 +14,7 @@ static bool side_lists(const struct kmeta_entity *entity, const char *name, int6
 {
 	const struct kmeta_field *field = kmeta_fields_find(entity->fields, name);
 
-	return field && ids_have(field->value.bytes, (int32_t)broker);
+	return field && wire_has32(field->value.bytes, (int32_t)broker);
 }
 
 bool history_is_election(const struct kmeta_change *change)

@@ -7,7 +7,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "../common/room.h"
+#include "base/buffer.h"
 #include "report.h"
 
 enum { LINES_KEPT = 4000, DETAIL_SIZE = 160 };
@@ -254,7 +254,7 @@ void lines_add(struct lines *lines, const struct kmeta_story_event *event)
 	}
 	if (lines->count == LINES_KEPT)
 		lines_make_room(lines);
-	at = room_for_one(lines->at, &lines->capacity, lines->count, sizeof(*at));
+	at = array_room(lines->at, &lines->capacity, lines->count + 1, sizeof(*at));
 	if (!at) {
 		lines->failed = true;
 		return;

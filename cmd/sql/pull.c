@@ -7,7 +7,7 @@
 
 #include <string.h>
 
-#include "../common/thread.h"
+#include "base/threads.h"
 
 enum { BLOCK_BYTES = 256 << 10 };
 
@@ -157,7 +157,7 @@ enum kmeta_status pull_next(struct pull *pull, struct pull_value *values, size_t
 	if (pull->at == pull->rows.size && !pull->is_done) {
 		pull->at = pull->rows.size = 0;
 		if (!pull->is_started)
-			pull->is_started = start_thread(&pull->thread, run_call, pull);
+			pull->is_started = thread_start(&pull->thread, run_call, pull);
 		if (!pull->is_started) {
 			*why = no_thread;
 			return KMETA_FAILED;

@@ -8,8 +8,8 @@
 #include <string.h>
 #include <unistd.h>
 
-#include "../common/room.h"
-#include "../common/thread.h"
+#include "base/buffer.h"
+#include "base/threads.h"
 #include "records.h"
 
 /*
@@ -79,8 +79,8 @@ static bool put_record_data(struct records_ahead *a, struct kmeta_buffer *text,
 static enum kmeta_status add_made_record(struct records_ahead *a, struct made_block *block,
                                          const struct kmeta_batch *batch, struct kmeta_cursor *at)
 {
-	struct made_record *records = room_for_one(block->records, &block->records_capacity,
-	                                           block->records_count, sizeof(*records));
+	struct made_record *records = array_room(block->records, &block->records_capacity,
+	                                         block->records_count + 1, sizeof(*records));
 	struct made_record *made;
 	struct kmeta_finding ignored; /* records_step() reports it */
 	enum kmeta_status status;
@@ -109,8 +109,8 @@ static bool add_made_batch(struct records_ahead *a, struct made_block *block,
 	const size_t records = block->records_count, text = block->text.size;
 	struct kmeta_cursor at = { 0 };
 	enum kmeta_status status = KMETA_OK;
-	struct kmeta_batch *batches = room_for_one(block->batches, &block->batches_capacity,
-	                                           block->batches_count, sizeof(*batches));
+	struct kmeta_batch *batches = array_room(block->batches, &block->batches_capacity,
+	                                         block->batches_count + 1, sizeof(*batches));
 
 	if (!batches)
 		return false;
@@ -203,7 +203,7 @@ void records_ahead_begin(struct records_cursor *c)
 	pthread_mutex_init(&a->lock, NULL);
 	pthread_cond_init(&a->turned, NULL);
 	a->printer = c->wish.needs_data ? kmeta_printer_new(KMETA_LINE_JSON, a->flags) : NULL;
-	if ((a->printer || !c->wish.needs_data) && start_thread(&a->thread, run_ahead, a))
+	if ((a->printer || !c->wish.needs_data) && thread_start(&a->thread, run_ahead, a))
 		c->ahead = a;
 	else
 		free_ahead(a);

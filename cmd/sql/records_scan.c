@@ -4,8 +4,8 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "../common/room.h"
 #include "../dump/names.h"
+#include "base/buffer.h"
 #include "records.h"
 
 /* ---- opening ---- */
@@ -147,8 +147,8 @@ static int scan_find_places(struct records_cursor *c)
 
 	c->places_left = 0;
 	while (status != KMETA_END) {
-		struct kmeta_cursor *places = room_for_one(c->places, &c->places_capacity,
-		                                           c->places_left, sizeof(*places));
+		struct kmeta_cursor *places = array_room(c->places, &c->places_capacity,
+		                                         c->places_left + 1, sizeof(*places));
 
 		if (!places)
 			return SQLITE_NOMEM;

@@ -11,6 +11,13 @@ void verify_put_color(struct verify *v, const char *code)
 		kmeta_buffer_add(&v->common.out.buffer, code, strlen(code));
 }
 
+const struct option_word verify_severities[] = {
+	[KMETA_NOTE] = { "note", "any finding" },
+	[KMETA_WARNING] = { "warning", "warnings and errors, the default" },
+	[KMETA_ERROR] = { "error", "errors" },
+	{ "", NULL }
+};
+
 void verify_put(struct verify *v, const char *text)
 {
 	kmeta_buffer_add(&v->common.out.buffer, text, strlen(text));
@@ -64,4 +71,16 @@ bool verify_report(void *context, const struct kmeta_finding *finding)
 	else
 		put_finding_text(v, finding);
 	return v->format == VERIFY_TEXT || output_drain(&v->common.out);
+}
+
+/* Uses the totals, which include findings beyond --max-findings. */
+bool verify_is_failed(const struct verify *v, const struct verdict *verdict,
+                      const struct kmeta_verify_totals *t)
+{
+	if (verdict_is_about_start(verdict) && (verdict_refuses(verdict, t) || t->unknown_states))
+		return true;
+	if (v->fail_on <= KMETA_WARNING && verdict->outlook == OUTLOOK_REFUSED)
+		return true;
+	return t->errors || (v->fail_on <= KMETA_WARNING && t->warnings) ||
+	       (v->fail_on <= KMETA_NOTE && t->notes);
 }

@@ -16,7 +16,8 @@ static bool is_all_zero(const uint8_t *at, size_t size)
 	return true;
 }
 
-enum kmeta_status options_take(void *own, size_t size, const void *given, struct kmeta_finding *why)
+enum kmeta_status options_take(void *own, size_t size, size_t first_size, const void *given,
+                               struct kmeta_finding *why)
 {
 	size_t given_size = size;
 
@@ -24,9 +25,12 @@ enum kmeta_status options_take(void *own, size_t size, const void *given, struct
 	if (!given)
 		return KMETA_OK;
 	memcpy(&given_size, given, sizeof(given_size));
+	if (!given_size)
+		given_size = first_size;
 	if (given_size < sizeof(given_size))
-		return finding_set(why, KMETA_BAD_ARGUMENT,
-		                   "the options have no size: set \"size\" to sizeof the struct");
+		return finding_set(
+			why, KMETA_BAD_ARGUMENT,
+			"the options have a wrong size: set \"size\" to sizeof the struct");
 	if (given_size > size && !is_all_zero((const uint8_t *)given + size, given_size - size))
 		return finding_set(why, KMETA_BAD_ARGUMENT,
 		                   "the options need a newer release of the library than %s",

@@ -9,10 +9,15 @@
 
 /*
  * Copies a struct of options, which begins with its own size in bytes, to "own" of "size" bytes.
- * Members that an older caller does not have become zero. BAD_ARGUMENT: the caller set no size, or
- * sets a member that this release does not have. "given" NULL: all zero.
+ * Members that an older caller does not have become zero. BAD_ARGUMENT: the caller sets a member
+ * that this release does not have. "given" NULL: all zero. A size of 0 stands for "first_size".
  */
-KMETA_CHECKED enum kmeta_status options_take(void *own, size_t size, const void *given,
-                                             struct kmeta_finding *why);
+KMETA_CHECKED enum kmeta_status options_take(void *own, size_t size, size_t first_size,
+                                             const void *given, struct kmeta_finding *why);
+
+/* "last" is the last member that the struct had when it was first released. */
+#define OPTIONS_TAKE(own, last, given, why) \
+	options_take(&(own), sizeof(own),   \
+	             (size_t)((const char *)(&(own).last + 1) - (const char *)&(own)), given, why)
 
 #endif

@@ -65,6 +65,12 @@ static inline uint32_t wire_get32(const uint8_t *at)
 	return (uint32_t)at[0] << 24 | (uint32_t)at[1] << 16 | (uint32_t)at[2] << 8 | at[3];
 }
 
+/* Returns an element of an array of int32, such as node ids. */
+static inline int32_t wire_at32(struct kmeta_bytes array, size_t number)
+{
+	return (int32_t)wire_get32(array.data + number * sizeof(int32_t));
+}
+
 static inline uint64_t wire_get64(const uint8_t *at)
 {
 	return (uint64_t)wire_get32(at) << 32 | wire_get32(at + 4);

@@ -16,10 +16,10 @@
 #include "check/properties.h"
 #include "log/logdir.h"
 #include "print/scalar.h"
+#include "problems/local_voters.h"
 #include "record/batch.h"
 #include "record/decode.h"
 #include "state/image.h"
-#include "state/local_voters.h"
 
 static const char *const own_names[] = { "__cluster_metadata-0", "@metadata-0" };
 
@@ -746,7 +746,7 @@ enum kmeta_status kmeta_info_read(struct kmeta_info **info, const char *address,
 	struct kmeta_info *i = calloc(1, sizeof(struct whole_info));
 	struct reader r = { .info = i, .sound_end = -1, .why = why };
 	struct stat st;
-	enum kmeta_status status = options_take(&r.options, sizeof(r.options), options, why);
+	enum kmeta_status status = OPTIONS_TAKE(r.options, context, options, why);
 
 	if (!i || !(i->address = strdup(address))) {
 		free(i);

@@ -8,7 +8,7 @@
 #include "record/batch.h"
 #include "record/encode.h"
 #include "record/kind.h"
-#include "state/freeze.h"
+#include "timeline/freeze.h"
 
 /* Entities that try_transaction() may copy: at once, and more for each record. */
 enum { FIRST_COPY_BUDGET = 1 << 20, COPIES_PER_RECORD = 1 };

@@ -694,7 +694,7 @@ enum kmeta_status kmeta_stat(struct kmeta_stats **stats, const char *path,
 	const struct ahead_options reading = { .scans = true };
 	struct kmeta_source *source = NULL;
 	struct ahead *ahead = NULL;
-	enum kmeta_status status = options_take(&c.options, sizeof(c.options), options, why);
+	enum kmeta_status status = OPTIONS_TAKE(c.options, context, options, why);
 
 	if (status != KMETA_OK)
 		return status;

@@ -312,7 +312,7 @@ enum kmeta_status kmeta_verify(const char *const *addresses, size_t count,
 		              .releases = RELEASES_ALL,
 		              .why = why,
 		              .nodes = calloc(count + 1, sizeof(*v.nodes)) };
-	enum kmeta_status status = options_take(&v.options, sizeof(v.options), options, why);
+	enum kmeta_status status = OPTIONS_TAKE(v.options, context, options, why);
 
 	*totals = (struct kmeta_verify_totals){ .first_lost = -1,
 		                                .last_lost = -1,

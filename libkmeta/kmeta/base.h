@@ -731,14 +731,6 @@ KMETA_API const char *kmeta_code_name(enum kmeta_code code);
 KMETA_API const char *kmeta_code_meaning(enum kmeta_code code);
 
 /*
- * Returns what causes a finding and what Kafka does about it, and what to do now, as sentences. The
- * strings are constant; their wording may change. Empty for KMETA_SOUND and for a number that is no
- * code.
- */
-KMETA_API const char *kmeta_code_cause(enum kmeta_code code);
-KMETA_API const char *kmeta_code_advice(enum kmeta_code code);
-
-/*
  * Returns how bad a code is. The severity of a code does not depend on where it is found.
  * KMETA_NOTE for a number that is no code.
  */
@@ -847,5 +839,8 @@ KMETA_API void kmeta_buffer_format(struct kmeta_buffer *buffer, const char *form
 #ifdef __cplusplus
 }
 #endif
+
+/* Programs may rely on this header to declare these too. */
+#include <kmeta/base_extra.h>
 
 #endif

@@ -269,18 +269,6 @@ struct kmeta_row {
 	struct kmeta_record record;
 };
 
-/*
- * True for the NO_OP_RECORD that an active controller writes twice a second when nothing else
- * happens (KIP-835). False for damage.
- */
-KMETA_API bool kmeta_row_is_no_op(const struct kmeta_row *row);
-
-/*
- * True for the LEADER_CHANGE record that a new leader writes first. Release 2.8 gave it the number
- * that is now the header of a checkpoint, so that header counts too. False for damage.
- */
-KMETA_API bool kmeta_row_is_leader_change(const struct kmeta_row *row);
-
 /* Damage in a page. */
 struct kmeta_page_damage {
 	/* The number of the batch in the page that holds the damage or follows it. */
@@ -322,12 +310,6 @@ struct kmeta_page {
 
 /* Frees what a page holds and sets it to { 0 }. The struct itself stays the caller's. */
 KMETA_API void kmeta_page_release(struct kmeta_page *page);
-
-/*
- * Returns how many bytes of memory a page takes: usually some hundred thousand, but a small
- * compressed batch may hold very many records. For programs that keep several pages.
- */
-KMETA_API size_t kmeta_page_memory(const struct kmeta_page *page);
 
 /*
  * The files of an address, to read pages from. Opaque; free it with kmeta_pages_close(). A program
@@ -387,13 +369,6 @@ KMETA_CHECKED enum kmeta_status kmeta_pages_open(struct kmeta_pages **pages, con
 KMETA_API void kmeta_pages_close(struct kmeta_pages *pages);
 
 /*
- * Returns a second object for the same files, for another thread: one object belongs to one thread
- * at a time, as it keeps a file open. The caller closes the copy before the first object, which
- * owns the temporary files. NULL: out of memory.
- */
-KMETA_CHECKED struct kmeta_pages *kmeta_pages_copy(const struct kmeta_pages *pages);
-
-/*
  * Returns a file by its number, from 0 on in the order of the log. Past the last file all members
  * are NULL and 0, so a loop over the files can end there. The strings are valid until the pages are
  * closed.
@@ -429,19 +404,11 @@ KMETA_API int64_t kmeta_pages_find(struct kmeta_pages *pages, size_t file, int64
 KMETA_API size_t kmeta_pages_bytes(struct kmeta_pages *pages, size_t file, int64_t position,
                                    void *at, size_t size);
 
-/*
- * Checks, without waiting, whether files have grown or there are new segments. It does not change
- * pages that were read. Temporary copies never grow.
- *
- * OK: there is more to read. END: nothing changed. DAMAGED: a file was cut, replaced or removed, or
- * a new one cannot be read, as "why" says; the log may no longer have rows that were read before.
- * It never returns FAILED.
- */
-KMETA_CHECKED enum kmeta_status kmeta_pages_refresh(struct kmeta_pages *pages,
-                                                    struct kmeta_finding *why);
-
 #ifdef __cplusplus
 }
 #endif
+
+/* Programs may rely on this header to declare these too. */
+#include <kmeta/log_extra.h>
 
 #endif

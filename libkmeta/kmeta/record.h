@@ -210,13 +210,6 @@ KMETA_API const struct kmeta_schema *kmeta_schema_find(bool control, int32_t typ
 KMETA_API const char *kmeta_type_name(bool control, int32_t type);
 
 /*
- * Returns what Kafka writes a type of record for, in a line without a full stop: "a topic was
- * deleted, with its partitions and settings". NULL: no release in the tables knows the type, or
- * kmeta does not know what it is for. The string is constant.
- */
-KMETA_API const char *kmeta_type_about(bool control, int32_t type);
-
-/*
  * Returns the name of a release that the tables hold, as "2.8.2". Releases are numbered from 0 on,
  * oldest first; NULL for a number past the newest one. The string is constant.
  */
@@ -303,12 +296,6 @@ KMETA_API const char *kmeta_entity_kind_name(enum kmeta_entity_kind kind);
 KMETA_API const char *kmeta_entity_kind_group(enum kmeta_entity_kind kind);
 
 /*
- * Returns the newest layout of the record that holds an entity of this kind: the fields that it can
- * have. NULL for a number that is no kind. Constant.
- */
-KMETA_API const struct kmeta_schema *kmeta_entity_kind_schema(enum kmeta_entity_kind kind);
-
-/*
  * Returns the kind that a word of "size" bytes means, which need not be NUL-terminated. The word
  * may be the name of the kind or the first word of its paths, each in singular or plural, or the
  * name of a type of record about it, with or without _RECORD. Case does not matter, and "_" may
@@ -321,9 +308,6 @@ KMETA_API enum kmeta_entity_kind kmeta_entity_kind_find(const char *word, size_t
  * False for a number that is no kind.
  */
 KMETA_API bool kmeta_entity_kind_is_single(enum kmeta_entity_kind kind);
-
-/* Returns the kind at a place below KMETA_ENTITY_KINDS in lists for people: topics come first. */
-KMETA_API enum kmeta_entity_kind kmeta_entity_kind_listed(size_t place);
 
 /* ---- Batches ---- */
 
@@ -527,12 +511,6 @@ KMETA_CHECKED enum kmeta_status kmeta_batch_next(const struct kmeta_batch *batch
                                                  struct kmeta_cursor *cursor,
                                                  struct kmeta_record *record,
                                                  struct kmeta_finding *why);
-
-/*
- * True if the batch is the footer, which ends a checkpoint. In a stream of kmeta-fetch the log
- * follows it, with offsets that do not continue those of the checkpoint's batches.
- */
-KMETA_API bool kmeta_batch_is_footer(const struct kmeta_batch *batch);
 
 /* The part that a batch belongs to, in a file or stream that may begin with a checkpoint. */
 enum kmeta_side {
@@ -763,72 +741,11 @@ KMETA_CHECKED enum kmeta_status kmeta_decode(struct kmeta_dialect *dialect,
                                              struct kmeta_fields *fields,
                                              struct kmeta_finding *why);
 
-/* ---- Writing: records as a batch ---- */
-
-/*
- * A record to write. A metadata record has no key, and its value begins with the frame. The key of
- * a control record is the version 0 and then its type, two bytes each. The caller owns the bytes.
- */
-struct kmeta_new_record {
-	/* Milliseconds since 1970 UTC. */
-	int64_t timestamp;
-
-	/* "data" NULL: null. */
-	struct kmeta_bytes key, value;
-};
-
-/* A batch to write. { 0 } means metadata records from offset 0 on, in epoch 0, not compressed. */
-struct kmeta_new_batch {
-	/* The offset of the first record; the others follow without gaps. */
-	int64_t base_offset;
-
-	/* The leader epoch. */
-	int32_t epoch;
-
-	/* How to compress the records. Kafka itself does not compress its metadata log. */
-	enum kmeta_codec codec;
-
-	/* The records are control records. */
-	bool control;
-};
-
-/*
- * Appends a batch (magic 2) with its checksum to "out", as Kafka's MemoryRecordsBuilder does
- * without a producer. A program that makes a batch of one record:
- *
- *	const struct kmeta_new_batch batch = { .base_offset = 1500, .epoch = 3 };
- *	const struct kmeta_new_record record = { .timestamp = now, .value = value };
- *
- *	if (kmeta_write_batch(&out, &batch, &record, 1, &why) == KMETA_OK)
- *		fwrite(out.at, 1, out.size, file);
- *
- * OK: the batch was appended. FAILED: there is no record, the offset is below 0
- * (KMETA_BAD_ARGUMENT), the codec is unknown or was left out of this build (KMETA_BAD_CODEC), the
- * records are above KMETA_BATCH_LIMIT (KMETA_TOO_LARGE), or memory ran out. "out" is then
- * unchanged. Kafka accepts no batch above 8 MiB, but this call does not check that.
- */
-KMETA_CHECKED enum kmeta_status kmeta_write_batch(struct kmeta_buffer *out,
-                                                  const struct kmeta_new_batch *batch,
-                                                  const struct kmeta_new_record *records,
-                                                  size_t count, struct kmeta_finding *why);
-
-/*
- * Appends a copy of a batch with other records. The copy keeps the offsets, times, epoch,
- * attributes and codec, and gets its own length and checksum. "records" are one after the other as
- * in batch->records, and are copied. There must be as many as the header says; the call does not
- * check that.
- *
- * OK: the batch was appended. FAILED: the codec was left out of this build (KMETA_BAD_CODEC), the
- * records are above KMETA_BATCH_LIMIT (KMETA_TOO_LARGE), or memory ran out. "out" is then
- * unchanged.
- */
-KMETA_CHECKED enum kmeta_status kmeta_rewrite_batch(struct kmeta_buffer *out,
-                                                    const struct kmeta_batch *batch,
-                                                    struct kmeta_bytes records,
-                                                    struct kmeta_finding *why);
-
 #ifdef __cplusplus
 }
 #endif
+
+/* Programs may rely on this header to declare these too. */
+#include <kmeta/record_extra.h>
 
 #endif

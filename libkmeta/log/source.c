@@ -220,7 +220,7 @@ enum kmeta_status kmeta_source_open(struct kmeta_source **source, const char *ad
                                     struct kmeta_finding *why)
 {
 	struct kmeta_source_options own;
-	enum kmeta_status status = options_take(&own, sizeof(own), options, why);
+	enum kmeta_status status = OPTIONS_TAKE(own, context, options, why);
 	struct kmeta_source *s;
 
 	if (status != KMETA_OK)

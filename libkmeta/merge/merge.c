@@ -6,9 +6,9 @@
 #include "base/finding.h"
 #include "base/options.h"
 #include "base/search.h"
+#include "events/events.h"
 #include "merge/copy.h"
-#include "state/events.h"
-#include "state/load.h"
+#include "problems/since.h"
 
 enum { DOUBTS_KEPT = 100 };
 
@@ -206,7 +206,7 @@ enum kmeta_status kmeta_merge_open(struct kmeta_merge **merge, const char *const
 		return finding_memory(why);
 	m->doubts.limit = DOUBTS_KEPT;
 	m->reader.splice = &m->splice;
-	if (options_take(&m->options, sizeof(m->options), options, why) != KMETA_OK ||
+	if (OPTIONS_TAKE(m->options, context, options, why) != KMETA_OK ||
 	    list_copies(m, paths, count, why) != KMETA_OK || run_merge(m, why) != KMETA_OK) {
 		kmeta_merge_close(m);
 		return KMETA_FAILED;
@@ -257,7 +257,7 @@ enum kmeta_status kmeta_merge_load(struct kmeta_image **image, const struct kmet
                                    const struct kmeta_load_options *options,
                                    struct kmeta_finding *why)
 {
-	return load_splice(image, &m->splice, point, options, why);
+	return since_load(image, "", &m->splice, point, options, why);
 }
 
 enum kmeta_status kmeta_merge_story(struct kmeta_story **story, const struct kmeta_merge *m,

@@ -121,7 +121,7 @@ static enum kmeta_status prepare_quorum(struct kmeta_quorum *q, const char *addr
                                         const struct kmeta_quorum_options *options,
                                         struct kmeta_finding *why)
 {
-	enum kmeta_status status = options_take(&q->options, sizeof(q->options), options, why);
+	enum kmeta_status status = OPTIONS_TAKE(q->options, context, options, why);
 
 	if (status != KMETA_OK)
 		return status;

@@ -32,11 +32,11 @@ static int64_t wrapping_add(int64_t a, int64_t b)
 void batch_read_header(struct kmeta_batch *batch, const uint8_t *at)
 {
 	batch->base_offset = (int64_t)wire_get64(at);
-	batch->size = (int64_t)(int32_t)wire_get32(at + 8) + BATCH_OVERHEAD;
+	batch->size = batch_frame_size(at);
 	batch->epoch = (int32_t)wire_get32(at + 12);
 	batch->magic = (int8_t)at[16];
 	batch->crc = wire_get32(at + 17);
-	batch->attributes = wire_get16(at + 21);
+	batch->attributes = batch_frame_attributes(at);
 	batch->last_offset_delta = (int32_t)wire_get32(at + 23);
 	batch->base_timestamp = (int64_t)wire_get64(at + 27);
 	batch->max_timestamp = (int64_t)wire_get64(at + 35);

@@ -3,10 +3,8 @@
 #ifndef KMETA_RECORD_BATCH_H
 #define KMETA_RECORD_BATCH_H
 
+#include "base/batch_frame.h"
 #include "kmeta/record.h"
-
-/* The size of a header with magic 2, and how many of its bytes the length field does not count. */
-enum { BATCH_HEADER = 61, BATCH_OVERHEAD = 12 };
 
 /*
  * Reads the header at "at", which must have BATCH_HEADER bytes. Does not set file, position and

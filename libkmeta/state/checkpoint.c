@@ -262,7 +262,7 @@ enum kmeta_status kmeta_write_checkpoint(const struct kmeta_image *image,
 	struct checkpoint c = {
 		.image = image, .drain = drain, .out = out, .totals = totals, .why = why
 	};
-	enum kmeta_status status = options_take(&c.options, sizeof(c.options), options, why);
+	enum kmeta_status status = OPTIONS_TAKE(c.options, context, options, why);
 
 	*totals = (struct kmeta_checkpoint_totals){ 0 };
 	if (status == KMETA_OK)

@@ -12,7 +12,6 @@
 #include "state/image.h"
 #include "state/load.h"
 #include "state/partial.h"
-#include "state/since.h"
 
 /*
  * With these levels of metadata.version, snapshots depend on the release that writes them: see
@@ -24,9 +23,8 @@ struct loader {
 	struct kmeta_load_options options;
 	struct kmeta_point point;
 	struct kmeta_image *image;
-	const struct changes_filter *chosen; /* partitions to load; NULL: all */
+	struct load_extras extras;
 	struct kmeta_dialect dialect;
-	const struct splice *splice; /* read instead of the segments at the path; may be NULL */
 	struct kmeta_source *source;
 	struct ahead *ahead; /* reads the source */
 	struct kmeta_finding *why;
@@ -130,7 +128,7 @@ static enum kmeta_status open_source(struct loader *l, const char *path,
 static enum kmeta_status open_splice(struct loader *l, int64_t from)
 {
 	const enum kmeta_status status =
-		source_of_splice(&l->source, splice_from(l->splice, from), NULL, l->why);
+		source_of_splice(&l->source, splice_from(l->extras.splice, from), NULL, l->why);
 
 	return status == KMETA_OK ? load_ahead(l) : status;
 }
@@ -238,7 +236,7 @@ static enum kmeta_status load_start_over(struct loader *l)
 	l->image = kmeta_image_new();
 	if (!l->image)
 		return finding_memory(l->why);
-	l->image->chosen = l->chosen;
+	l->image->chosen = l->extras.chosen;
 	return KMETA_OK;
 }
 
@@ -256,7 +254,7 @@ static enum kmeta_status try_checkpoint(struct loader *l, const struct logdir_fi
 	if (status == KMETA_OK)
 		status = open_source(l, checkpoint->path, &plain);
 	if (status == KMETA_OK)
-		status = read_checkpoint(l, !l->splice);
+		status = read_checkpoint(l, !l->extras.splice);
 	if (status == KMETA_OK)
 		place_at_checkpoint(l, checkpoint->offset, checkpoint->epoch);
 	if (status == KMETA_OK && l->point.kind == KMETA_POINT_TIME &&
@@ -453,7 +451,7 @@ static enum kmeta_status load_segments(struct loader *l, const char *path)
 	const struct kmeta_range from = { kmeta_image_moment(l->image).end_offset, INT64_MAX };
 	const struct kmeta_source_options window = { .size = sizeof(window), .offsets = &from };
 	enum kmeta_status status =
-		l->splice ? open_splice(l, from.first) : open_source(l, path, &window);
+		l->extras.splice ? open_splice(l, from.first) : open_source(l, path, &window);
 
 	if (status == KMETA_OK)
 		status = read_segments(l, false);
@@ -522,11 +520,11 @@ static enum kmeta_status watch_from_oldest(struct loader *l, const struct logdir
 	struct loader older = { .point = { .kind = KMETA_POINT_OFFSET, .value = end_offset },
 		                .options = l->options,
 		                .dialect = l->dialect,
-		                .splice = l->splice,
+		                .extras = l->extras,
 		                .why = &unknown };
 	enum kmeta_status status;
 
-	if (!since_watch(l->image))
+	if (!l->extras.watch(l->image))
 		return finding_memory(l->why);
 	if (!end_offset || !dir->segments.count)
 		return KMETA_OK;
@@ -534,10 +532,10 @@ static enum kmeta_status watch_from_oldest(struct loader *l, const struct logdir
 	older.options.strict = older.options.partial = false;
 	status = load_oldest_base(&older, dir);
 	if (status == KMETA_OK && kmeta_image_moment(older.image).end_offset < end_offset) {
-		status = since_watch(older.image) ? load_segments(&older, path)
-		                                  : finding_memory(&unknown);
+		status = l->extras.watch(older.image) ? load_segments(&older, path)
+		                                      : finding_memory(&unknown);
 		if (status == KMETA_OK && kmeta_image_moment(older.image).end_offset == end_offset)
-			since_move(older.image, l->image);
+			l->extras.hand_over(older.image, l->image);
 	}
 	kmeta_image_free(older.image);
 	if (status != KMETA_FAILED ||
@@ -569,7 +567,7 @@ static enum kmeta_status load_listed(struct loader *l, const struct logdir *dir,
 /* A splice loads like a directory with one segment. */
 static enum kmeta_status load_spliced(struct loader *l, const char *path)
 {
-	const struct splice *s = l->splice;
+	const struct splice *s = l->extras.splice;
 	struct logdir_file all = { .offset = s->count ? s->extents[0].base : INT64_MAX };
 	const struct logdir dir = { .segments = { .at = &all, .count = s->count || s->gaps_count },
 		                    .checkpoints = s->checkpoints };
@@ -710,7 +708,7 @@ static enum kmeta_status begin_with_checkpoint(struct loader *l, const char *pat
 	status = read_first_checkpoint(l, path, batch);
 	if (status == KMETA_FAILED || check_not_before(l) != KMETA_OK)
 		return KMETA_FAILED;
-	if (l->options.since && !since_watch(l->image))
+	if (l->options.since && !l->extras.watch(l->image))
 		return finding_memory(l->why);
 	if (l->point.kind == KMETA_POINT_START)
 		return KMETA_END;
@@ -746,7 +744,7 @@ static enum kmeta_status load_file(struct loader *l, const char *path)
 		                                     .regular = l->options.regular };
 	enum kmeta_status status = load_start_over(l);
 
-	if (status == KMETA_OK && l->options.since && !since_watch(l->image))
+	if (status == KMETA_OK && l->options.since && !l->extras.watch(l->image))
 		status = finding_memory(l->why);
 	if (status == KMETA_OK)
 		status = open_source(l, path, &window);
@@ -763,7 +761,7 @@ enum kmeta_status load_advance(struct kmeta_image *image, const char *path,
                                struct kmeta_finding *why)
 {
 	struct loader l = { .point = point, .image = image, .why = why };
-	enum kmeta_status status = options_take(&l.options, sizeof(l.options), options, why);
+	enum kmeta_status status = OPTIONS_TAKE(l.options, walk_flags, options, why);
 
 	if (status != KMETA_OK)
 		return status;
@@ -773,11 +771,12 @@ enum kmeta_status load_advance(struct kmeta_image *image, const char *path,
 	return load_segments(&l, path);
 }
 
-static enum kmeta_status run_loader(struct kmeta_image **image, struct loader l, const char *path,
-                                    const struct kmeta_load_options *options)
+enum kmeta_status load_image(struct kmeta_image **image, const char *path, struct kmeta_point point,
+                             const struct kmeta_load_options *options, struct load_extras extras,
+                             struct kmeta_finding *why)
 {
-	struct kmeta_finding *const why = l.why;
-	enum kmeta_status status = options_take(&l.options, sizeof(l.options), options, why);
+	struct loader l = { .point = point, .extras = extras, .why = why };
+	enum kmeta_status status = OPTIONS_TAKE(l.options, walk_flags, options, why);
 	struct stat st;
 
 	if (status != KMETA_OK)
@@ -785,7 +784,7 @@ static enum kmeta_status run_loader(struct kmeta_image **image, struct loader l,
 	if (!kmeta_dialect_init(&l.dialect, l.options.dialect))
 		return finding_set(why, KMETA_BAD_ARGUMENT, "no release '%s' is known",
 		                   l.options.dialect);
-	if (l.splice)
+	if (l.extras.splice)
 		status = load_spliced(&l, path);
 	else if (strcmp(path, "-") != 0 && !l.options.regular && stat(path, &st) == 0 &&
 	         S_ISDIR(st.st_mode))
@@ -797,30 +796,4 @@ static enum kmeta_status run_loader(struct kmeta_image **image, struct loader l,
 	else
 		kmeta_image_free(l.image);
 	return status == KMETA_OK ? KMETA_OK : KMETA_FAILED;
-}
-
-enum kmeta_status load_chosen(struct kmeta_image **image, const char *path,
-                              struct kmeta_point point, const struct kmeta_load_options *options,
-                              const struct changes_filter *chosen, struct kmeta_finding *why)
-{
-	const struct loader l = { .point = point, .chosen = chosen, .why = why };
-
-	return run_loader(image, l, path, options);
-}
-
-enum kmeta_status load_splice(struct kmeta_image **image, const struct splice *splice,
-                              struct kmeta_point point, const struct kmeta_load_options *options,
-                              struct kmeta_finding *why)
-{
-	const struct loader l = { .point = point, .splice = splice, .why = why };
-
-	return run_loader(image, l, "", options);
-}
-
-enum kmeta_status kmeta_image_load(struct kmeta_image **image, const char *path,
-                                   struct kmeta_point point,
-                                   const struct kmeta_load_options *options,
-                                   struct kmeta_finding *why)
-{
-	return load_chosen(image, path, point, options, NULL, why);
 }

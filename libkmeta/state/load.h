@@ -17,21 +17,23 @@ KMETA_CHECKED enum kmeta_status load_advance(struct kmeta_image *image, const ch
                                              const struct kmeta_load_options *options,
                                              struct kmeta_finding *why);
 
-/*
- * Does the same as kmeta_image_load(), but the image has only the partitions that "chosen" wants.
- * NULL: all. It is borrowed as long as the image may change.
- */
-KMETA_CHECKED enum kmeta_status load_chosen(struct kmeta_image **image, const char *path,
-                                            struct kmeta_point point,
-                                            const struct kmeta_load_options *options,
-                                            const struct changes_filter *chosen,
-                                            struct kmeta_finding *why);
+/* What the library may ask of a load, beyond its public options. All members may be NULL. */
+struct load_extras {
+	/* The partitions to load. It is borrowed as long as the image may change. */
+	const struct changes_filter *chosen;
+	/* Read with its checkpoints instead of the path. */
+	const struct splice *splice;
+	/* For the option "since": begins to watch an image, and is false if memory ran out. */
+	bool (*watch)(struct kmeta_image *image);
+	/* Moves that watcher to another image of the same moment. */
+	void (*hand_over)(struct kmeta_image *from, struct kmeta_image *to);
+};
 
-/* Does the same as kmeta_image_load(), for a splice and its checkpoints. */
-KMETA_CHECKED enum kmeta_status load_splice(struct kmeta_image **image, const struct splice *splice,
-                                            struct kmeta_point point,
-                                            const struct kmeta_load_options *options,
-                                            struct kmeta_finding *why);
+/* Does the work of kmeta_image_load(), which is in problems/since_load.c. */
+KMETA_CHECKED enum kmeta_status load_image(struct kmeta_image **image, const char *path,
+                                           struct kmeta_point point,
+                                           const struct kmeta_load_options *options,
+                                           struct load_extras extras, struct kmeta_finding *why);
 
 /*
  * Reads the checkpoint at the beginning of a file or stream into an empty image. "batch" is the

@@ -3,6 +3,7 @@
 #include "state/rejoin.h"
 
 #include "record/batch.h"
+#include "state/load.h"
 
 void rejoin_lose(struct rejoin *r)
 {
@@ -44,5 +45,5 @@ enum kmeta_status rejoin_load(struct kmeta_image **image, const struct logdir_fi
 		                                    .regular = true,
 		                                    .dialect = dialect };
 
-	return kmeta_image_load(image, checkpoint->path, end, &options, why);
+	return load_image(image, checkpoint->path, end, &options, (struct load_extras){ 0 }, why);
 }

@@ -9,7 +9,7 @@ load browse
 # Prints the names of actions in the sources: a table and a name per line.
 names() {
 	local file
-	for file in "$project"/cmd/browse/actions.c "$project"/cmd/browse/views/*_view.c "$project"/cmd/browse/views/way.h; do
+	for file in "$project"/cmd/browse/control/actions.c "$project"/cmd/browse/views/*_view.c "$project"/cmd/browse/views/way.h; do
 		sed -nE '/binding [a-z]*_keys\[\]|define WAY_KEYS/,/^\};|clang-format on/s/.*"([a-z-]+)" \}.*/\1/p' "$file" |
 			sed "s|^|$(basename "$file") |"
 	done
@@ -20,7 +20,7 @@ names() {
 	[ "$(wc -l <names)" -gt 60 ]
 	[ -z "$(sort names | uniq -d)" ]
 	# Actions in the help have names. The jumps are in each view.
-	helped=$(cat "$project"/cmd/browse/actions.c "$project"/cmd/browse/views/*_view.c | tr '\n' ' ' |
+	helped=$(cat "$project"/cmd/browse/control/actions.c "$project"/cmd/browse/views/*_view.c | tr '\n' ' ' |
 		grep -oE "\{ ('[^']+'|'\\\\''|PRESS_[A-Z0-9_]+|CONTROL\('.'\)), \"[^}]*\}" | grep -cE 'NULL \}$' || true)
 	[ "$helped" -eq 0 ]
 	cut -d' ' -f2 names | sort -u | while read -r name; do

@@ -1395,7 +1395,7 @@ altered() {
 	mv a/meta.properties kept
 	ends 1 a
 	[[ $output == *"  error    no-properties "*"No readable meta.properties files found."* ]]
-	[[ ${lines[0]} == "damaged: no release of Kafka starts from it: "* ]]
+	[[ ${lines[0]} == "cannot start: no release of Kafka starts from it: "* ]]
 	ends 0 a/__cluster_metadata-0
 	[[ $output == *"  note     not-checked         start: meta.properties is missing"* ]]
 	mv kept a/meta.properties

@@ -8,7 +8,7 @@
 
 #include <kmeta.h>
 
-#include "state/freeze.h"
+#include "timeline/freeze.h"
 
 #include "input.h"
 

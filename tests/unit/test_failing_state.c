@@ -9,7 +9,7 @@
 
 #include <kmeta.h>
 
-#include "state/freeze.h"
+#include "timeline/freeze.h"
 
 #include "failing.h"
 #include "files.h"

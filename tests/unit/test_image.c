@@ -5,8 +5,8 @@
 #include <kmeta.h>
 
 #include "state/expect.h"
-#include "state/freeze.h"
 #include "state/image.h"
+#include "timeline/freeze.h"
 
 #include "apply.h"
 #include "rows.h"

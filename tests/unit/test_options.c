@@ -23,7 +23,7 @@ static enum kmeta_status take(struct today *own, const void *given)
 	enum kmeta_status status;
 
 	memset(own, 0xff, sizeof(*own));
-	status = options_take(own, sizeof(*own), given, &why);
+	status = options_take(own, sizeof(*own), sizeof(*own), given, &why);
 	cr_expect(status == KMETA_OK || why.code == KMETA_BAD_ARGUMENT);
 	return status;
 }

@@ -7,7 +7,7 @@
 
 #include <kmeta.h>
 
-#include "state/freeze.h"
+#include "timeline/freeze.h"
 
 #include "apply.h"
 

@@ -6,9 +6,9 @@
 
 #include <kmeta.h>
 
-#include "state/freeze.h"
-#include "state/kept_states.h"
-#include "state/timeline.h"
+#include "timeline/freeze.h"
+#include "timeline/kept_states.h"
+#include "timeline/timeline.h"
 
 #include "files.h"
 #include "rows.h"

@@ -4,7 +4,7 @@
 
 #include <stdlib.h>
 
-#include "../../common/room.h"
+#include "base/buffer.h"
 
 static bool epochs_add(struct epochs *epochs, const struct kmeta_batch *batch)
 {
@@ -12,7 +12,7 @@ static bool epochs_add(struct epochs *epochs, const struct kmeta_batch *batch)
 
 	if (epochs->count && epochs->at[epochs->count - 1].epoch == batch->epoch)
 		return true;
-	at = room_for_one(epochs->at, &epochs->capacity, epochs->count, sizeof(*at));
+	at = array_room(epochs->at, &epochs->capacity, epochs->count + 1, sizeof(*at));
 	if (!at)
 		return false;
 	epochs->at = at;

@@ -5,7 +5,7 @@
 #include <time.h>
 #include <unistd.h>
 
-#include "../../common/thread.h"
+#include "base/threads.h"
 
 static void *run(void *context)
 {
@@ -28,7 +28,7 @@ bool job_start(struct job *job, const char *what, job_work *work, void *context,
 	atomic_store(&job->stop, false);
 	atomic_store(&job->finished, false);
 	job_progress(job, 0, 0);
-	job->started = start_thread(&job->thread, run, job);
+	job->started = thread_start(&job->thread, run, job);
 	/* Without a thread, nobody may wait for the end. */
 	if (!job->started)
 		atomic_store(&job->finished, true);

@@ -5,7 +5,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "../../common/room.h"
+#include "base/buffer.h"
 #include "names.h"
 
 /* FOLD_LIMIT is the longest run of no-ops in one row, so that reading a row does not take long. */
@@ -178,7 +178,7 @@ struct kmeta_bytes pair_text(const struct pair_rows *rows, const struct pair_row
 
 static bool pair_add_row(struct pair_rows *rows, const struct pair_row *row)
 {
-	struct pair_row *at = room_for_one(rows->at, &rows->capacity, rows->count, sizeof(*at));
+	struct pair_row *at = array_room(rows->at, &rows->capacity, rows->count + 1, sizeof(*at));
 
 	if (!at)
 		return false;

@@ -4,8 +4,10 @@
 
 #include <stdlib.h>
 
-/* Positions in the header of a batch. Stretches above STRETCH_LIMIT are searched line by line. */
-enum { LENGTH_AT = 8, ATTRIBUTES_AT = 21, HEADER = 61, STRETCH_LIMIT = 1 << 20, FRAME = 12 };
+#include "base/batch_frame.h"
+
+/* Stretches above STRETCH_LIMIT are searched line by line. */
+enum { STRETCH_LIMIT = 1 << 20 };
 
 static bool stretch_holds(const struct kmeta_stretch *stretch, struct kmeta_place place)
 {
@@ -15,12 +17,11 @@ static bool stretch_holds(const struct kmeta_stretch *stretch, struct kmeta_plac
 
 static bool is_uncompressed(struct kmeta_bytes bytes)
 {
-	while (bytes.size >= HEADER) {
-		const uint8_t *at = bytes.data + LENGTH_AT;
-		const size_t size = FRAME + ((size_t)at[0] << 24 | (size_t)at[1] << 16 |
-		                             (size_t)at[2] << 8 | (size_t)at[3]);
+	while (bytes.size >= BATCH_HEADER) {
+		const size_t size = (size_t)batch_frame_size(bytes.data);
 
-		if (bytes.data[ATTRIBUTES_AT + 1] & KMETA_BATCH_CODEC || size > bytes.size)
+		if (batch_frame_attributes(bytes.data) & KMETA_BATCH_CODEC || size < BATCH_HEADER ||
+		    size > bytes.size)
 			return false;
 		bytes.data += size;
 		bytes.size -= size;

@@ -2,7 +2,7 @@
 /* row_pages.c: reads the pages of rows.c, and caches the last ones. */
 #include "row_pages.h"
 
-#include "../../common/room.h"
+#include "base/buffer.h"
 
 /* How many bytes all pages in memory may take. */
 enum { MEMORY_LIMIT = 32 << 20 };
@@ -63,7 +63,7 @@ static bool is_wanted(struct rows *rows, const struct slot *slot, const struct k
 static bool add_visible(struct slot *slot, size_t row)
 {
 	struct visible *visible =
-		room_for_one(slot->visible, &slot->capacity, slot->count, sizeof(*visible));
+		array_room(slot->visible, &slot->capacity, slot->count + 1, sizeof(*visible));
 
 	if (!visible)
 		return false;

@@ -5,7 +5,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "../../common/ids.h"
+#include "base/wire.h"
 #include "table_judge.h"
 
 enum { ROWS_EVERY = 4096, DIGITS = 8, VALUES = 256 };
@@ -109,7 +109,7 @@ static uint64_t key_of_list(const struct table_value *value)
 	uint64_t key = value->number < UINT16_MAX ? (uint64_t)value->number : UINT16_MAX;
 
 	for (size_t i = 0; i < 3; i++) {
-		const int32_t id = i < count ? id_at(value->ids, i) : 0;
+		const int32_t id = i < count ? wire_at32(value->ids, i) : 0;
 
 		key = key << 16 | (uint64_t)(id < 0 ? 0 : id > UINT16_MAX ? UINT16_MAX : id);
 	}

@@ -6,8 +6,8 @@
 #include <string.h>
 #include <strings.h>
 
-#include "../../common/ids.h"
 #include "base/levels.h"
+#include "base/wire.h"
 #include "table.h"
 
 static void cell_word(struct kmeta_buffer *text, const char *word)
@@ -269,7 +269,7 @@ static void cell_offline(const struct table_row *row, const struct column *colum
 	}
 	value->kind = VALUE_LIST;
 	for (size_t i = 0; i < replicas.size / 4; i++) {
-		const int32_t id = id_at(replicas, i);
+		const int32_t id = wire_at32(replicas, i);
 
 		const struct table_node *node = table_node(row->table, id);
 
@@ -302,7 +302,7 @@ static void cell_reassigning(const struct table_row *row, const struct column *c
 				                    i                   ? ","
 				                    : value->number > 0 ? " "
 				                                        : "",
-				                    i ? "" : sides[side].sign, id_at(ids, i));
+				                    i ? "" : sides[side].sign, wire_at32(ids, i));
 	}
 	if (value->number < 1)
 		cell_word(text, "-");

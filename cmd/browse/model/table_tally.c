@@ -2,7 +2,7 @@
 /* table_tally.c: counts the partitions of topics and brokers in one walk. */
 #include <stdlib.h>
 
-#include "../../common/ids.h"
+#include "base/wire.h"
 #include "table.h"
 
 enum { TALLY_EVERY = 4096 };
@@ -42,13 +42,13 @@ static void count_for_brokers(const struct tally *c, int64_t leader, struct kmet
 	if (tallies)
 		tallies[TALLY_LEADERS]++;
 	for (size_t i = 0; i < replicas.size / 4; i++) {
-		const int32_t id = id_at(replicas, i);
+		const int32_t id = wire_at32(replicas, i);
 
 		tallies = tallies_of_broker(c, id);
 		if (!tallies)
 			continue;
 		tallies[TALLY_REPLICAS]++;
-		tallies[TALLY_BEHIND] += !ids_have(isr, id);
+		tallies[TALLY_BEHIND] += !wire_has32(isr, id);
 	}
 }
 

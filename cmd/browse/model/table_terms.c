@@ -8,7 +8,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "../../common/ids.h"
+#include "base/wire.h"
 #include "table.h"
 #include "table_judge.h"
 
@@ -192,7 +192,7 @@ static bool is_value(const struct table_term *term, const struct table_value *va
 	if (term->column->flags & COLUMN_FLAG && (!strcmp(wanted, "no") || !strcmp(wanted, "yes")))
 		return (value->number > 0) == !strcmp(wanted, "yes");
 	if (value->kind == VALUE_LIST && is_number)
-		return ids_have(value->ids, (int32_t)number);
+		return wire_has32(value->ids, (int32_t)number);
 	if (value->kind == VALUE_NUMBER && is_number)
 		return !(value->number < number) && !(value->number > number);
 	return !fnmatch(wanted, cell, 0);

@@ -7,7 +7,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "../../common/room.h"
+#include "base/buffer.h"
 
 enum { INDENT = 2, SHIFT = 16, LINE_LIMIT = 1024 };
 
@@ -29,7 +29,7 @@ void content_release(struct content *content)
 bool content_add(struct content *content, const struct outline_line *line)
 {
 	struct outline_line *lines =
-		room_for_one(content->lines, &content->capacity, content->count, sizeof(*lines));
+		array_room(content->lines, &content->capacity, content->count + 1, sizeof(*lines));
 
 	if (!lines)
 		return false;
@@ -153,7 +153,7 @@ bool key_set_toggle(struct key_set *set, struct kmeta_bytes key)
 		memmove(set->keys + at, set->keys + at + 1, (set->count - at) * sizeof(*set->keys));
 		return true;
 	}
-	keys = room_for_one(set->keys, &set->capacity, set->count, sizeof(*keys));
+	keys = array_room(set->keys, &set->capacity, set->count + 1, sizeof(*keys));
 	if (!keys)
 		return false;
 	set->keys = keys;

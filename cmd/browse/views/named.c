@@ -4,7 +4,7 @@
 
 #include <string.h>
 
-#include "../../common/ids.h"
+#include "base/wire.h"
 
 /* Returns the text as a string that the caller frees, or NULL. */
 static char *end_text(struct kmeta_buffer *text)
@@ -41,11 +41,11 @@ static bool named_brokers(const struct kmeta_field *field, struct wish *wish, en
 	if (field->flags & KMETA_VALUE_NULL || !count)
 		return false;
 	if (count == 1)
-		return one_broker(is_array ? id_at(field->value.bytes, 0) : field->value.integer,
-		                  wish);
+		return one_broker(
+			is_array ? wire_at32(field->value.bytes, 0) : field->value.integer, wish);
 	for (size_t i = 0; i < count; i++)
 		kmeta_buffer_format(&terms, "%s%d",
-		                    i ? "," : "broker=", id_at(field->value.bytes, i));
+		                    i ? "," : "broker=", wire_at32(field->value.bytes, i));
 	wish->table = KMETA_BROKER;
 	wish->terms = end_text(&terms);
 	*view = VIEW_TABLE;

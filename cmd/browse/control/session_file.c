@@ -1,0 +1,246 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* session_file.c: reads the file of a session, and trusts none of its content. */
+#include "session_file.h"
+
+#include <errno.h>
+#include <inttypes.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include "../term/user_files.h"
+#include "../views/way.h"
+
+enum { FILE_LIMIT = 1 << 20 };
+
+const char session_first_line[] = "kmeta-browse session 1", session_last_line[] = "end";
+
+void session_release(struct session *session)
+{
+	free(session->filter);
+	wish_release(&session->wish);
+}
+
+/* ---- views by name ---- */
+
+const char *const session_view_names[VIEWS] = {
+	[VIEW_LOG] = "log",
+	[VIEW_RECORD] = "record",
+	[VIEW_STATE] = "state",
+	[VIEW_TABLE] = "table",
+	[VIEW_HISTORY] = "history",
+	[VIEW_DIFF] = "diff",
+	[VIEW_STATISTICS] = "statistics",
+	[VIEW_EVENTS] = "events",
+	[VIEW_NODES] = "nodes",
+	[VIEW_HELP] = "help",
+};
+
+static enum view_kind view_of_name(const char *name)
+{
+	for (enum view_kind kind = 0; kind < VIEWS; kind++)
+		if (!strcmp(session_view_names[kind], name))
+			return kind;
+	return VIEWS;
+}
+
+/* ---- reading ---- */
+
+/* Parses a line of a session. Returns false if it is wrong. */
+typedef bool take_line(struct session *session, const char *text);
+
+static bool take_point(struct session *session, int mark, const char *text)
+{
+	struct point *point = &session->points[session->points_count];
+	int end = -1;
+
+	if (session->points_count == POINTS ||
+	    sscanf(text, "%" SCNd64 " %" SCNd64 " %" SCNd64 "%n", &point->offset,
+	           &point->end_offset, &point->time, &end) != 3 ||
+	    text[end] || point->offset < 0 || point->end_offset <= point->offset)
+		return false;
+	point->mark = mark;
+	session->points_count++;
+	return true;
+}
+
+static bool take_place(struct session *session, const char *text)
+{
+	return take_point(session, -1, text);
+}
+
+static bool take_mark(struct session *session, const char *text)
+{
+	return text[0] >= 'a' && text[0] <= 'z' && text[1] == ' ' &&
+	       take_point(session, text[0] - 'a', text + 2);
+}
+
+static bool take_copy(char **to, const char *text)
+{
+	if (*to || !*text)
+		return false;
+	*to = strdup(text);
+	return *to != NULL;
+}
+
+static bool take_filter(struct session *session, const char *text)
+{
+	return take_copy(&session->filter, text);
+}
+
+static bool take_terms(struct session *session, const char *text)
+{
+	return take_copy(&session->wish.terms, text);
+}
+
+static bool take_path(struct session *session, const char *text)
+{
+	return take_copy(&session->wish.path, text);
+}
+
+static bool take_view(struct session *session, const char *text)
+{
+	session->view = view_of_name(text);
+	return session->view != VIEWS;
+}
+
+static bool take_kind(struct session *session, const char *text)
+{
+	session->wish.table = kmeta_entity_kind_find(text, strlen(text));
+	return session->wish.table != KMETA_ENTITY_KINDS;
+}
+
+static bool take_column_names(const struct table_kind *about, struct table_look *look,
+                              const char *text, size_t size)
+{
+	while (size) {
+		const char *comma = memchr(text, ',', size);
+		const size_t name = comma ? (size_t)(comma - text) : size;
+
+		if (look->count == about->count ||
+		    !table_column(about, text, name, &look->columns[look->count]))
+			return false;
+		for (size_t i = 0; i < look->count; i++)
+			if (look->columns[i] == look->columns[look->count])
+				return false;
+		look->count++;
+		text += name + (comma != NULL);
+		size -= name + (comma != NULL);
+	}
+	return look->count > 0;
+}
+
+/* KIND COLUMN,COLUMN... and, if it is sorted, COLUMN< or COLUMN> */
+static bool take_look(struct session *session, const char *text)
+{
+	const size_t word = strcspn(text, " ");
+	const enum kmeta_entity_kind kind = kmeta_entity_kind_find(text, word);
+	const char *columns = text + word + (text[word] == ' ');
+	const size_t size = strcspn(columns, " ");
+	const char *by = columns + size + (columns[size] == ' ');
+	const size_t name = strcspn(by, "<>");
+	struct kept_look *kept = &session->looks[session->looks_count];
+
+	if (kind == KMETA_ENTITY_KINDS || session->looks_count == KMETA_ENTITY_KINDS ||
+	    !take_column_names(table_kind(kind), &kept->look, columns, size))
+		return false;
+	kept->kind = kind;
+	session->looks_count++;
+	if (!*by)
+		return true;
+	kept->look.sorted = true;
+	kept->look.down = by[name] == '>';
+	return by[name] && !by[name + 1] &&
+	       table_column(table_kind(kind), by, name, &kept->look.by);
+}
+
+static bool take_zoom(struct session *session, const char *text)
+{
+	session->zoomed = true;
+	return !*text;
+}
+
+static bool take_wrap(struct session *session, const char *text)
+{
+	session->wraps = true;
+	return !*text;
+}
+
+/* The address of the log is only for people to read. */
+static bool take_address(struct session *session, const char *text)
+{
+	(void)session;
+	return *text != '\0';
+}
+
+static const struct {
+	const char *name;
+	take_line *take;
+} lines[] = {
+	{ "log", take_address },   { "at", take_place },    { "mark", take_mark },
+	{ "filter", take_filter }, { "table", take_look },  { "view", take_view },
+	{ "of", take_kind },       { "terms", take_terms }, { "path", take_path },
+	{ "zoomed", take_zoom },   { "wraps", take_wrap },
+};
+
+static bool take_session_line(struct session *session, const char *line)
+{
+	const size_t size = strcspn(line, " ");
+
+	for (size_t i = 0; i < sizeof(lines) / sizeof(lines[0]); i++)
+		if (strlen(lines[i].name) == size && !memcmp(lines[i].name, line, size))
+			return lines[i].take(session, line + size + (line[size] == ' '));
+	return false;
+}
+
+/* Returns false on failure, with the reason in "why". */
+static bool read_lines(struct session *session, FILE *file, char *why, size_t why_size)
+{
+	char line[SESSION_LINE];
+
+	for (int number = 1; fgets(line, sizeof(line), file); number++) {
+		const size_t size = strcspn(line, "\n");
+
+		if (number == 1 && (size != strlen(session_first_line) ||
+		                    memcmp(line, session_first_line, size) != 0)) {
+			snprintf(why, why_size, "it is not a session of kmeta-browse");
+			return false;
+		}
+		/* The line is too long or has a NUL in it. */
+		if (!line[size]) {
+			snprintf(why, why_size, "line %d is damaged", number);
+			return false;
+		}
+		line[size] = '\0';
+		if (!strcmp(line, session_last_line))
+			return true;
+		if (number > 1 && !take_session_line(session, line)) {
+			snprintf(why, why_size, "line %d is damaged, or from a later release",
+			         number);
+			return false;
+		}
+	}
+	snprintf(why, why_size, "it ends early");
+	return false;
+}
+
+bool session_read(struct session *session, const char *path, char *why, size_t why_size)
+{
+	struct stat info;
+	FILE *file = user_file_open(path, &info);
+	bool good;
+
+	if (!file) {
+		snprintf(why, why_size, "%s",
+		         info.st_mode ? "it is not a plain file" : strerror(errno));
+		return false;
+	}
+	if (info.st_size > FILE_LIMIT) {
+		fclose(file);
+		snprintf(why, why_size, "it is not a session of kmeta-browse");
+		return false;
+	}
+	good = read_lines(session, file, why, why_size);
+	fclose(file);
+	return good;
+}

@@ -1,0 +1,105 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* take.c: writes the screen, or the record under the cursor, to a file or the clipboard. */
+#include <errno.h>
+#include <stdio.h>
+#include <string.h>
+
+#include "../term/user_files.h"
+#include "browser.h"
+
+/* Never overwrite a file, so that a typing error cannot destroy one. */
+static void save(struct browser *b, const char *path, const struct kmeta_buffer *text)
+{
+	struct kmeta_buffer typed = { 0 };
+	FILE *file = *path && user_file_typed(&typed, path) ? fopen(typed.at, "wxe") : NULL;
+	const int reason = errno;
+	bool written;
+
+	kmeta_buffer_release(&typed);
+	if (!file) {
+		model_complain(&b->model, "%s: %s", *path ? path : "no file",
+		               *path ? strerror(reason) : "a name is needed");
+		return;
+	}
+	written = !text->failed && fwrite(text->at, 1, text->size, file) == text->size;
+	written &= fclose(file) == 0;
+	if (written)
+		model_say(&b->model, "written to %s", path);
+	else
+		model_complain(&b->model, "%s: %s", path, strerror(errno));
+}
+
+/* Takes the part of the screen that has the focus. */
+void take_screen(void *browser, const char *path)
+{
+	struct browser *b = browser;
+	const struct area *area =
+		b->screen.focus == FOCUS_LOG ? &b->screen.log_area : &b->screen.view_area;
+	struct kmeta_buffer text = { 0 };
+
+	browser_draw(b);
+	grid_print(&b->screen.grid, area->y, area->y + area->height, &text);
+	if (text.size)
+		save(b, path, &text);
+	else
+		model_complain(&b->model, "the screen is too small: there is nothing to write");
+	kmeta_buffer_release(&text);
+}
+
+/*
+ * Appends the selection, or else the record under the cursor. Returns false, after a message, if
+ * there is nothing.
+ */
+static bool put_chosen(struct browser *b, struct kmeta_buffer *out)
+{
+	struct kmeta_finding why;
+	struct line line;
+	const enum kmeta_status status = selection_print(&b->screen, out, &why);
+
+	if (status == KMETA_OK)
+		return true;
+	if (status == KMETA_FAILED) {
+		model_complain(&b->model, "%s", why.message);
+		return false;
+	}
+	if (!cursor_line(&b->model, &line)) {
+		model_say(&b->model, "there is no record");
+		return false;
+	}
+	selection_print_line(&b->model, &line, out);
+	return true;
+}
+
+void take_record(void *browser, const char *path)
+{
+	struct browser *b = browser;
+	struct kmeta_buffer text = { 0 };
+
+	if (put_chosen(b, &text))
+		save(b, path, &text);
+	kmeta_buffer_release(&text);
+}
+
+void copy_record(struct screen *s)
+{
+	struct browser *b = browser_of(s);
+	const bool selected = selection_is_on(s);
+	struct kmeta_buffer text = { 0 };
+
+	if (!put_chosen(b, &text)) {
+		kmeta_buffer_release(&text);
+		return;
+	}
+	if (!b->terminal) {
+		model_say(&b->model, "there is no terminal with a clipboard: Y writes a file");
+	} else if (text.failed || !terminal_copy(b->terminal, kmeta_buffer_bytes(&text))) {
+		model_complain(&b->model, "%zu KiB are too much for a clipboard: Y writes a file",
+		               text.size >> 10);
+	} else {
+		selection_end(s);
+		model_say(&b->model,
+		          selected ? "copied the selection to the terminal's clipboard"
+		                   : "copied the record as JSON to the terminal's clipboard");
+	}
+	kmeta_buffer_release(&text);
+}

@@ -1,0 +1,724 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* events.c: reads a log and returns its events one by one. */
+#include "events/events.h"
+
+#include <stdlib.h>
+#include <string.h>
+#include <sys/stat.h>
+
+#include "base/buffer.h"
+#include "base/finding.h"
+#include "base/options.h"
+#include "events/events_run.h"
+#include "events/events_stop.h"
+#include "kmeta/types.h"
+#include "log/file.h"
+#include "log/logdir.h"
+#include "record/batch.h"
+#include "record/encode.h"
+#include "record/kind.h"
+#include "state/ahead.h"
+#include "state/load.h"
+#include "state/partial.h"
+
+/* ---- the story ---- */
+
+struct kmeta_story {
+	struct kmeta_story_options options;
+	struct kmeta_image *image;
+	struct kmeta_dialect dialect;
+	struct kmeta_source *source;
+	struct ahead *ahead;
+	char *path;
+	const struct splice *splice; /* read instead of the path; may be NULL */
+	size_t part;                 /* the index of the current part */
+	struct kmeta_batch batch;
+	bool has_batch, has_begun, is_over;
+	bool is_mixed; /* a file that may begin with a checkpoint, whose offsets are its own */
+	bool is_held;  /* "batch" was read, but its records were not */
+	int64_t from, end_offset, last_time;
+	struct event_runs runs;
+	struct downtimes downtimes;
+	struct kmeta_buffer before; /* a copy of the partition before the record */
+	struct kmeta_fields known;
+};
+
+/* ---- the log ---- */
+
+/*
+ * The kind of entity that a record changes, if its previous fields are needed. KMETA_ENTITY_KINDS:
+ * they are not.
+ */
+static enum kmeta_entity_kind kind_to_know(const struct kmeta_record *record)
+{
+	switch (record->type) {
+	case KMETA_FEATURE_LEVEL_RECORD:
+		return KMETA_FEATURE;
+	case KMETA_REGISTER_BROKER_RECORD:
+	case KMETA_BROKER_REGISTRATION_CHANGE_RECORD:
+		return KMETA_BROKER;
+	case KMETA_REMOVE_ACCESS_CONTROL_ENTRY_RECORD:
+		return KMETA_ACL;
+	default:
+		return KMETA_ENTITY_KINDS;
+	}
+}
+
+/* Sets r->known to the fields of the broker, feature or ACL before the record changes it. */
+static enum kmeta_status look_at_known(struct kmeta_story *s, struct event_record *r,
+                                       struct kmeta_finding *why)
+{
+	const enum kmeta_entity_kind kind = kind_to_know(r->record);
+	struct kmeta_buffer key = { 0 };
+	const struct item *item;
+	enum kmeta_status status = KMETA_OK;
+
+	if (kind == KMETA_ENTITY_KINDS)
+		return KMETA_OK;
+	item = image_key(&key, kind, r->fields) && !key.failed
+	               ? image_item(s->image, kind, kmeta_buffer_bytes(&key))
+	               : NULL;
+	if (key.failed)
+		status = finding_memory(why);
+	if (item) {
+		status = encode_reread(kind_newest_schema(kind),
+		                       (struct kmeta_bytes){ item->value, item->value_size },
+		                       &s->known, why);
+		partial_strip(&s->known, kind,
+		              partial_unknown(s->image, kind, kmeta_buffer_bytes(&key)));
+		r->known = &s->known;
+	}
+	kmeta_buffer_release(&key);
+	return status;
+}
+
+/*
+ * True if the record removes partitions. TOPIC_RECORD replaces an existing topic by an empty one.
+ */
+static bool drops_topic(const struct ahead_record *r)
+{
+	return r->fields && !r->record->control &&
+	       (r->record->type == KMETA_REMOVE_TOPIC_RECORD ||
+	        r->record->type == KMETA_TOPIC_RECORD);
+}
+
+/* Ends the downtimes of a topic's partitions before the topic is deleted. */
+static bool note_deleted(struct kmeta_story *s, const struct topic *topic, int64_t time)
+{
+	const struct partition *p;
+	size_t slot = 0;
+
+	while (topic && (p = topic_next(topic, &slot)) != NULL)
+		if (!downtimes_note(&s->downtimes, s->image, event_partition(s->image, p),
+		                    (struct event_partition){ 0 }, time))
+			return false;
+	return true;
+}
+
+static bool story_report(void *context, const struct kmeta_finding *finding)
+{
+	const struct kmeta_story *s = context;
+
+	return !s->options.report || s->options.report(s->options.context, finding);
+}
+
+static enum kmeta_status apply(struct kmeta_story *s, const struct ahead_record *r,
+                               struct kmeta_finding *why)
+{
+	enum kmeta_status status;
+
+	if (r->fault) {
+		*why = *r->fault;
+		return story_report(s, why) ? KMETA_OK : KMETA_FAILED;
+	}
+	status = ahead_apply(r, s->image, &s->batch, story_report, s, why);
+	if (status == KMETA_OK)
+		kmeta_image_reach(s->image, &s->batch, r->record->offset + 1);
+	return status;
+}
+
+/*
+ * True if the record must be applied first, because only its effect on a partition tells the cause.
+ */
+static bool tells_by_effect(const struct kmeta_story *s, const struct ahead_record *a)
+{
+	return !a->fault && !s->image->in_transaction && record_is_about_partition(a->record);
+}
+
+/*
+ * The arrays of a partition that a record may change, as bits. A PARTITION_RECORD sets all of them.
+ */
+static unsigned given_by(const struct ahead_record *a)
+{
+	const unsigned early = a->record->version ? 0 : GIVES_ANY_LEADER;
+
+	return early | (a->partition && a->record->type == KMETA_PARTITION_CHANGE_RECORD
+	                        ? a->partition->state.given
+	                        : PARTITION_ALL_ARRAYS);
+}
+
+/* Finds out whether a fenced broker was shutting down, which the record itself does not tell. */
+static void look_at_fencing(struct kmeta_story *s, struct event_record *r)
+{
+	const bool is_early = r->record->type == KMETA_FENCE_BROKER_RECORD;
+
+	if (!is_early && (r->record->type != KMETA_BROKER_REGISTRATION_CHANGE_RECORD ||
+	                  event_integer(r->fields, "fenced", 0) <= 0))
+		return;
+	r->was_stopped = runs_was_shut_down(&s->runs, event_broker(r->fields), r->batch);
+	r->is_starting = runs_is_starting(&s->runs, event_broker(r->fields));
+	if (r->was_stopped || event_integer(r->known, "fenced", 0) ||
+	    event_integer(r->known, "inControlledShutdown", 0) ||
+	    runs_lead_away(&s->runs, event_broker(r->fields)))
+		return;
+	r->led_nothing = true;
+	r->was_stopped =
+		!is_early && strcmp(s->path, "-") != 0 &&
+		event_was_stopped(s->options.parts_count ? s->options.parts[s->part].path : s->path,
+	                          s->splice, &s->dialect, r);
+}
+
+static void name_partition(struct event_record *r, const struct partition_record *named)
+{
+	if (named) {
+		r->topic_id = named->topic_id;
+		r->partition = named->id;
+		return;
+	}
+	r->topic_id = event_topic_id(r->fields);
+	if (r->topic_id)
+		r->partition = (int32_t)event_integer(r->fields, "partitionId", -1);
+}
+
+/* Finds the entities in the state that a record refers to. */
+static enum kmeta_status look_up(struct kmeta_story *s, struct event_record *r,
+                                 const struct partition_record *named, struct kmeta_finding *why)
+{
+	enum kmeta_status status;
+
+	if (!r->fields || r->record->control)
+		return KMETA_OK;
+	name_partition(r, named);
+	if (r->topic_id)
+		r->topic = image_topic(s->image, r->topic_id);
+	if (named)
+		return KMETA_OK;
+	status = look_at_known(s, r, why);
+	if (status != KMETA_OK)
+		return status;
+	look_at_fencing(s, r);
+	return KMETA_OK;
+}
+
+/*
+ * Applies a record, and adds it to the open event or begins a new one. END: an event is complete.
+ */
+static enum kmeta_status story_take(struct kmeta_story *s, struct ahead_record *a,
+                                    struct kmeta_finding *why)
+{
+	const struct kmeta_record *record = a->record;
+	const bool was_in_transaction = s->image->in_transaction;
+	const bool by_effect = tells_by_effect(s, a);
+	/*
+	 * For a record of a partition, the states before and after are compared instead of its
+	 * fields.
+	 */
+	const struct kmeta_fields none = { .schema = a->schema };
+	struct event_record r = { .image = s->image,
+		                  .batch = &s->batch,
+		                  .last_time = s->last_time,
+		                  .record = record,
+		                  .fields = a->partition ? &none : a->fields,
+		                  .flags = s->options.flags,
+		                  .partition = -1,
+		                  .change.broker = -1 };
+	struct event_partition before = { 0 }, after;
+	enum kmeta_status status;
+	bool goes_on = true;
+
+	status = look_up(s, &r, a->partition, why);
+	if (status != KMETA_OK)
+		return status;
+	a->topic = r.topic;
+	if (by_effect) {
+		if (!partition_keep(&s->before,
+		                    r.topic ? image_partition(s->image, r.topic, r.partition)
+		                            : NULL))
+			return finding_memory(why);
+		before = event_partition(s->image, partition_kept(&s->before));
+	} else {
+		/* Use the topic now, since it may not exist after the record is applied. */
+		goes_on = runs_take(&s->runs, &r);
+		if (drops_topic(a) && !was_in_transaction &&
+		    !note_deleted(s, r.topic, record->timestamp))
+			return finding_memory(why);
+	}
+	status = apply(s, a, why);
+	if (status != KMETA_OK)
+		return status;
+	if (!was_in_transaction && !record->control && record->type == KMETA_CONFIG_RECORD &&
+	    !a->fault &&
+	    !downtimes_note_setting(&s->downtimes, s->image, a->fields, record->timestamp))
+		return finding_memory(why);
+	if (was_in_transaction && !s->image->in_transaction &&
+	    !downtimes_scan(&s->downtimes, s->image, record->timestamp))
+		return finding_memory(why);
+	if (by_effect) {
+		/* If the log begins late, an unknown topic appears with its first record. */
+		if (!r.topic && r.topic_id)
+			r.topic = image_topic(s->image, r.topic_id);
+		after = event_partition(
+			s->image, r.topic ? image_partition(s->image, r.topic, r.partition) : NULL);
+		event_change_of(&r.change, before, after, given_by(a));
+		runs_find_growth(&s->runs, &r.change);
+		goes_on = runs_take(&s->runs, &r);
+		if ((before.at || after.at) &&
+		    !downtimes_note(&s->downtimes, s->image, before, after, record->timestamp))
+			return finding_memory(why);
+	}
+	if (record->timestamp > s->last_time)
+		s->last_time = record->timestamp;
+	return goes_on ? KMETA_OK : KMETA_END;
+}
+
+static bool is_past_point(const struct kmeta_point *until, const struct kmeta_record *record)
+{
+	return until->kind == KMETA_POINT_OFFSET && record->offset >= until->value;
+}
+
+static enum kmeta_status open_log(struct kmeta_story *s, const struct kmeta_point *until,
+                                  struct kmeta_finding *why);
+
+static void close_log(struct kmeta_story *s)
+{
+	ahead_close(s->ahead);
+	kmeta_source_close(s->source);
+	s->ahead = NULL;
+	s->source = NULL;
+}
+
+/* True if the batch has the next offset of the current part. */
+static bool continues_part(const struct kmeta_story *s)
+{
+	const int64_t first = s->options.parts[s->part].first;
+	const int64_t from = first > s->from ? first : s->from;
+	const int64_t next = from > s->end_offset ? from : s->end_offset;
+
+	return s->batch.base_offset <= next && s->batch.last_offset >= next;
+}
+
+/*
+ * Reads the next batch of the current part, which has all its offsets in order. Skips damage and
+ * misplaced batches in between.
+ */
+static enum kmeta_status batch_of_part(struct kmeta_story *s, struct kmeta_finding *why)
+{
+	enum kmeta_status status;
+
+	if (s->end_offset > s->options.parts[s->part].last)
+		return KMETA_END;
+	do
+		status = ahead_batch(s->ahead, &s->batch, why);
+	while (status == KMETA_DAMAGED || (status == KMETA_OK && !continues_part(s)));
+	return status;
+}
+
+/* Reads the next batch of this part or a later one. */
+static enum kmeta_status batch_of_parts(struct kmeta_story *s, const struct kmeta_point *until,
+                                        struct kmeta_finding *why)
+{
+	enum kmeta_status status = batch_of_part(s, why);
+
+	while (status == KMETA_END && s->part + 1 < s->options.parts_count) {
+		close_log(s);
+		s->part++;
+		status = open_log(s, until, why);
+		if (status == KMETA_OK)
+			status = batch_of_part(s, why);
+	}
+	return status;
+}
+
+/*
+ * Reads the next batch. DAMAGED: records are missing, which ends the story, since later events
+ * depend on them.
+ */
+static enum kmeta_status events_next_batch(struct kmeta_story *s, const struct kmeta_point *until,
+                                           struct kmeta_finding *why)
+{
+	enum kmeta_status status;
+
+	if (s->has_batch && !ahead_go_on(s->ahead, s->options.progress, s->options.context))
+		return finding_stopped(why);
+	if (s->is_held)
+		status = KMETA_OK;
+	else
+		status = s->options.parts_count ? batch_of_parts(s, until, why)
+		                                : ahead_batch(s->ahead, &s->batch, why);
+	s->is_held = false;
+	if (status == KMETA_OK && source_is_past(until, &s->batch))
+		status = KMETA_END;
+	s->has_batch = status == KMETA_OK;
+	if (status != KMETA_OK)
+		return status;
+	if (s->end_offset < 0 && !s->from && s->batch.base_offset > 0)
+		partial_begin(s->image, s->batch.base_offset);
+	else if (s->end_offset < 0)
+		s->end_offset = s->from;
+	if (s->end_offset >= 0 && s->batch.base_offset > s->end_offset) {
+		finding_set(why, KMETA_MISSING_RECORDS, "the records %lld to %lld are missing",
+		            (long long)s->end_offset, (long long)s->batch.base_offset - 1);
+		why->file = s->batch.file;
+		why->position = s->batch.position;
+		why->offset = s->end_offset;
+		return KMETA_DAMAGED;
+	}
+	/* Skip records that were read before: the log may have some twice. */
+	if (s->end_offset > s->from)
+		s->from = s->end_offset;
+	if (offset_after(s->batch.last_offset) > s->end_offset)
+		s->end_offset = offset_after(s->batch.last_offset);
+	return KMETA_OK;
+}
+
+/*
+ * Reads a record or a batch. OK: no event is complete yet. END: one is, or the log has ended
+ * ("is_over").
+ */
+static enum kmeta_status story_step(struct kmeta_story *s, struct kmeta_finding *why)
+{
+	struct ahead_record r;
+	enum kmeta_status status = s->has_batch ? ahead_record(s->ahead, &r, why) : KMETA_END;
+
+	if (status == KMETA_END) {
+		status = events_next_batch(s, &s->options.until, why);
+		s->is_over = status != KMETA_OK;
+		return status;
+	}
+	if (status != KMETA_OK) {
+		s->is_over = true;
+		return status;
+	}
+	if (is_past_point(&s->options.until, r.record)) {
+		s->is_over = true;
+		return KMETA_END;
+	}
+	if (r.record->offset < s->from)
+		return KMETA_OK;
+	/* Count downtimes from the beginning of the story. */
+	if (!s->has_begun)
+		downtimes_begin(&s->downtimes, r.record->timestamp);
+	s->has_begun = true;
+	return story_take(s, &r, why);
+}
+
+/* Damage is reported before the last event is returned. */
+enum kmeta_status kmeta_story_next(struct kmeta_story *s, struct kmeta_story_event *event,
+                                   struct kmeta_finding *why)
+{
+	enum kmeta_status status = s->is_over ? KMETA_END : KMETA_OK;
+	struct kmeta_finding damage;
+
+	while (status == KMETA_OK)
+		status = story_step(s, &damage);
+	if (status == KMETA_FAILED) {
+		*why = damage;
+		s->is_over = true;
+		finding_detach(why, s->path);
+		return status;
+	}
+	if (status == KMETA_DAMAGED && !story_report(s, &damage)) {
+		*why = damage;
+		return KMETA_FAILED;
+	}
+	if (s->is_over && !runs_end(&s->runs))
+		return KMETA_END;
+	if (runs_failed(&s->runs)) {
+		s->is_over = true;
+		return finding_memory(why);
+	}
+	runs_ended(&s->runs, event);
+	return KMETA_OK;
+}
+
+const struct kmeta_image *kmeta_story_image(const struct kmeta_story *story)
+{
+	return story->image;
+}
+
+enum kmeta_status kmeta_story_count(const struct kmeta_story *story,
+                                    struct kmeta_story_counts *counts, struct kmeta_finding *why)
+{
+	const struct kmeta_image *image = story->image;
+	struct kmeta_walk *walk = NULL;
+	struct kmeta_entity entity;
+	enum kmeta_status status = kmeta_walk_open_kind(&walk, image, KMETA_BROKER, NULL, 0, why);
+
+	*counts = (struct kmeta_story_counts){
+		.brokers = (int64_t)kmeta_image_count(image, KMETA_BROKER),
+		.controllers = (int64_t)kmeta_image_count(image, KMETA_CONTROLLER),
+		.topics = (int64_t)kmeta_image_count(image, KMETA_TOPIC),
+		.partitions = (int64_t)kmeta_image_count(image, KMETA_PARTITION),
+		.leaderless = story->downtimes.leaderless,
+		.under_replicated = story->downtimes.under_replicated,
+	};
+	while (status == KMETA_OK && (status = kmeta_walk_next(walk, &entity, why)) == KMETA_OK)
+		counts->fenced += event_integer(entity.fields, "fenced", 0) > 0;
+	kmeta_walk_close(walk);
+	return status == KMETA_END ? KMETA_OK : status;
+}
+
+void kmeta_story_downtime(struct kmeta_story *story, enum kmeta_downtime_kind kind,
+                          struct kmeta_downtime *downtime)
+{
+	downtimes_sum(&story->downtimes, kind, story->last_time, downtime);
+}
+
+/* ---- opening ---- */
+
+/* Opens the log, or the current part of it. */
+static enum kmeta_status open_log(struct kmeta_story *s, const struct kmeta_point *until,
+                                  struct kmeta_finding *why)
+{
+	const struct kmeta_story_part all = { s->path, s->from, INT64_MAX };
+	const struct kmeta_story_part *part =
+		s->options.parts_count ? &s->options.parts[s->part] : &all;
+	/* No end: a misplaced batch with a later offset would end the part too early. */
+	const struct kmeta_range offsets = { part->first > s->from ? part->first : s->from,
+		                             INT64_MAX };
+	const struct kmeta_source_options window = { .size = sizeof(window),
+		                                     .offsets = s->is_mixed ? NULL : &offsets,
+		                                     .until = s->is_mixed ? NULL : until };
+	enum kmeta_status status =
+		s->splice
+			? source_of_splice(&s->source, splice_from(s->splice, s->from), until, why)
+			: kmeta_source_open(&s->source, part->path, &window, why);
+
+	if (status != KMETA_OK)
+		return status;
+	s->ahead = ahead_open(s->source, &s->dialect,
+	                      &(struct ahead_options){ .scans = true, .image = s->image });
+	return s->ahead ? KMETA_OK : finding_memory(why);
+}
+
+static bool names_directory(const char *path)
+{
+	struct stat st;
+
+	return strcmp(path, "-") != 0 && stat(path, &st) == 0 && S_ISDIR(st.st_mode);
+}
+
+/*
+ * Begins the story of a whole file, with the checkpoint at its beginning if there is one. This
+ * reads the file only once.
+ */
+static enum kmeta_status read_begin(struct kmeta_story *s, const struct kmeta_load_options *load,
+                                    struct kmeta_finding *why)
+{
+	enum kmeta_status status;
+
+	s->image = kmeta_image_new();
+	if (!s->image)
+		return finding_memory(why);
+	s->is_mixed = true;
+	status = open_log(s, &s->options.until, why);
+	if (status == KMETA_OK)
+		status = ahead_batch(s->ahead, &s->batch, why);
+	s->is_over = status != KMETA_OK;
+	if (status == KMETA_DAMAGED)
+		return story_report(s, why) ? KMETA_OK : KMETA_FAILED;
+	if (status != KMETA_OK)
+		return status == KMETA_END ? KMETA_OK : status;
+	status = load_first_checkpoint(s->image, s->ahead, s->path, load, &s->batch, why);
+	/* If records are missing after the checkpoint, the story is over. */
+	s->is_held = status == KMETA_END || (status == KMETA_OK && s->batch.size);
+	s->is_over = !s->is_held;
+	return status == KMETA_FAILED || (status == KMETA_DAMAGED && !story_report(s, why))
+	               ? KMETA_FAILED
+	               : KMETA_OK;
+}
+
+static enum kmeta_status load_state_at(struct kmeta_story *s, struct kmeta_point point,
+                                       const struct kmeta_load_options *load,
+                                       struct kmeta_finding *why)
+{
+	return load_image(&s->image, s->path, point, load,
+	                  (struct load_extras){ .splice = s->splice }, why);
+}
+
+static enum kmeta_status load_begin(struct kmeta_story *s, struct kmeta_finding *why)
+{
+	const struct kmeta_point start = { .kind = KMETA_POINT_START };
+	const bool has_from = s->options.has_from && !s->options.parts_count;
+	enum kmeta_status status;
+	struct kmeta_load_options load = { .size = sizeof(load),
+		                           .dialect = s->options.dialect,
+		                           .report = story_report,
+		                           .context = s,
+		                           .walk_flags = KMETA_WALK_NEWEST };
+
+	if (!strcmp(s->path, "-") && s->options.has_from)
+		return finding_set(why, KMETA_BAD_ARGUMENT,
+		                   "standard input can be read only once: a range needs a file");
+	if (!has_from && !s->options.parts_count && !s->splice && !names_directory(s->path))
+		return read_begin(s, &load, why);
+	/*
+	 * Not for a file without a range: without its header, a checkpoint would look like a log.
+	 */
+	load.partial = true;
+	status = load_state_at(s, has_from ? s->options.from : start, &load, why);
+	if (status != KMETA_OK || !has_from || s->image->moment.end_offset)
+		return status;
+	/* If the range begins before the log, begin with the first known state. */
+	kmeta_image_free(s->image);
+	s->image = NULL;
+	return load_state_at(s, start, &load, why);
+}
+
+/* Replays the parts up to the beginning of the story, since no single path may have all records. */
+static enum kmeta_status replay_parts(struct kmeta_story *s, struct kmeta_finding *why)
+{
+	const struct kmeta_point *until = &s->options.from;
+	enum kmeta_status status = open_log(s, until, why);
+	struct ahead_record r;
+
+	while (status == KMETA_OK && (status = events_next_batch(s, until, why)) == KMETA_OK) {
+		while ((status = ahead_record(s->ahead, &r, why)) == KMETA_OK &&
+		       !is_past_point(until, r.record))
+			if (r.record->offset >= s->from && apply(s, &r, why) != KMETA_OK)
+				return KMETA_FAILED;
+		if (status == KMETA_END)
+			status = KMETA_OK;
+		else if (status == KMETA_OK)
+			break;
+	}
+	close_log(s);
+	s->has_batch = false;
+	s->part = 0;
+	s->end_offset = -1;
+	return status == KMETA_DAMAGED ? KMETA_FAILED : KMETA_OK;
+}
+
+/*
+ * Skips the checkpoint at the beginning of the file, which is loaded already. A log may follow it.
+ */
+static enum kmeta_status pass_checkpoint(struct kmeta_story *s, struct kmeta_finding *why)
+{
+	enum kmeta_status status;
+
+	s->is_mixed = true;
+	status = open_log(s, &s->options.until, why);
+	while (status == KMETA_OK && (status = ahead_batch(s->ahead, &s->batch, why)) == KMETA_OK &&
+	       !kmeta_batch_is_footer(&s->batch))
+		;
+	return status == KMETA_FAILED ? KMETA_FAILED : KMETA_OK;
+}
+
+/*
+ * Opens the log after the first state. There is none after a file with the name of a checkpoint, or
+ * in a directory without segments, such as that of a node that was formatted but never started.
+ */
+static enum kmeta_status open_behind(struct kmeta_story *s, struct kmeta_finding *why)
+{
+	struct logdir dir;
+	int64_t end_offset;
+	int32_t epoch;
+
+	if (s->ahead)
+		return KMETA_OK;
+	if (!s->image->has_base || s->options.parts_count || s->splice)
+		return open_log(s, &s->options.until, why);
+	if (logdir_open(&dir, s->path, false, why) == KMETA_OK) {
+		s->is_over = !dir.segments.count;
+		logdir_release(&dir);
+		return open_log(s, &s->options.until, why);
+	}
+	if (why->code == KMETA_OUT_OF_MEMORY)
+		return KMETA_FAILED;
+	s->is_over = logdir_checkpoint_name(s->path, &end_offset, &epoch);
+	return s->is_over ? KMETA_OK : pass_checkpoint(s, why);
+}
+
+/* Moves to the part that has the beginning of the story. */
+static void find_part(struct kmeta_story *s)
+{
+	while (s->part + 1 < s->options.parts_count && s->options.parts[s->part].last < s->from)
+		s->part++;
+}
+
+static enum kmeta_status begin(struct kmeta_story *s, const char *path, struct kmeta_finding *why)
+{
+	enum kmeta_status status;
+
+	s->path = strdup(path);
+	if (!s->path)
+		return finding_memory(why);
+	if (!kmeta_dialect_init(&s->dialect, s->options.dialect))
+		return finding_set(why, KMETA_BAD_ARGUMENT, "no release '%s' is known",
+		                   s->options.dialect);
+	status = load_begin(s, why);
+	if (status != KMETA_OK)
+		return status;
+	s->from = s->image->moment.end_offset;
+	if (s->options.parts_count && s->options.has_from) {
+		status = replay_parts(s, why);
+		if (status != KMETA_OK)
+			return status;
+		s->from = s->image->moment.end_offset;
+	}
+	s->last_time = s->image->moment.timestamp;
+	s->runs.image = s->image;
+	s->runs.downtimes = &s->downtimes;
+	s->runs.topic = s->options.topic;
+	if (!downtimes_scan(&s->downtimes, s->image, s->last_time))
+		return finding_memory(why);
+	find_part(s);
+	return open_behind(s, why);
+}
+
+enum kmeta_status story_open(struct kmeta_story **story, const char *path,
+                             const struct splice *splice, const struct kmeta_story_options *options,
+                             struct kmeta_finding *why)
+{
+	struct kmeta_story *s = calloc(1, sizeof(*s));
+	enum kmeta_status status;
+
+	*story = NULL;
+	if (!s)
+		return finding_memory(why);
+	s->end_offset = -1;
+	status = OPTIONS_TAKE(s->options, parts_count, options, why);
+	s->splice = splice;
+	if (splice)
+		s->options.parts_count = 0;
+	if (status == KMETA_OK)
+		status = begin(s, path, why);
+	if (status == KMETA_OK) {
+		*story = s;
+		return KMETA_OK;
+	}
+	finding_detach(why, path);
+	kmeta_story_close(s);
+	return status;
+}
+
+enum kmeta_status kmeta_story_open(struct kmeta_story **story, const char *path,
+                                   const struct kmeta_story_options *options,
+                                   struct kmeta_finding *why)
+{
+	return story_open(story, path, NULL, options, why);
+}
+
+void kmeta_story_close(struct kmeta_story *s)
+{
+	if (!s)
+		return;
+	close_log(s);
+	kmeta_image_free(s->image);
+	downtimes_release(&s->downtimes);
+	runs_release(&s->runs);
+	kmeta_buffer_release(&s->before);
+	kmeta_fields_release(&s->known);
+	free(s->path);
+	free(s);
+}

@@ -1,0 +1,254 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* kmeta/changes.h: compares two states, and finds the records that changed an entity. */
+
+/* Before the guard, since that header includes this one at its end. */
+#include <kmeta/state.h>
+
+#ifndef KMETA_CHANGES_H
+#define KMETA_CHANGES_H
+
+#ifdef __cplusplus
+extern "C" {
+#endif
+
+/* ---- Comparing states ---- */
+
+/*
+ * An entity that differs between two states. "before" NULL: it was added. "after" NULL: it was
+ * removed. Neither NULL: its fields changed. Both are in the newest version of their record, and
+ * borrowed until the function that gets them returns.
+ */
+struct kmeta_change {
+	const struct kmeta_entity *before, *after;
+};
+
+/* The kinds of changes. */
+enum kmeta_change_kind { KMETA_ADDED, KMETA_REMOVED, KMETA_CHANGED };
+
+/*
+ * Returns the kind of a change. In a state that was loaded with "partial", "before" may be NULL for
+ * an entity that existed before: this counts as KMETA_CHANGED.
+ */
+KMETA_API enum kmeta_change_kind kmeta_change_kind(const struct kmeta_change *change);
+
+/* Returns "added", "removed" or "changed". The string is constant. */
+KMETA_API const char *kmeta_change_kind_name(enum kmeta_change_kind kind);
+
+/* Returns the entity after the change, or before it if the change removed it. */
+KMETA_API const struct kmeta_entity *kmeta_change_entity(const struct kmeta_change *change);
+
+/*
+ * In the kmeta_change_ functions, "ignored" is a list of fields to leave out, between commas:
+ * "partitionEpoch". NULL: leave out none. "flags" are KMETA_SHOW_ bits; secrets are hidden without
+ * KMETA_SHOW_SECRETS.
+ *
+ * kmeta_change_shows() returns false if only ignored fields changed.
+ */
+KMETA_API bool kmeta_change_shows(const struct kmeta_change *change, const char *ignored);
+
+/*
+ * Appends a change as text, without a newline: "~ topics/orders/3 leader 1 -> 2, isr [1,2] -> [2]".
+ * Added and removed entities have + or - and all fields. "printer" makes it faster for many
+ * changes, as in kmeta_printer_entity(), and may be NULL.
+ */
+KMETA_API void kmeta_change_text(struct kmeta_buffer *out, struct kmeta_printer *printer,
+                                 const struct kmeta_change *change, const char *ignored,
+                                 unsigned flags);
+
+/*
+ * Appends a change as members of a JSON object, without the braces, so that the caller can add
+ * members: "change":"changed","entity":"partition","key":{...},"fields":{"leader":[1,2]}.
+ */
+KMETA_API void kmeta_change_json(struct kmeta_buffer *out, const struct kmeta_change *change,
+                                 const char *ignored, unsigned flags);
+
+/*
+ * A function of the caller that gets changes one by one. "context" is the pointer that the caller
+ * passed with it. Return false to get no more. One that prints each change:
+ *
+ *	static bool print_change(void *context, const struct kmeta_change *change)
+ *	{
+ *		struct kmeta_buffer *out = context;
+ *
+ *		kmeta_change_text(out, NULL, change, NULL, 0);
+ *		kmeta_buffer_add(out, "\n", 1);
+ *		return !out->failed;
+ *	}
+ */
+typedef bool kmeta_change_seen(void *context, const struct kmeta_change *change);
+
+/*
+ * Compares two states and passes every entity that differs to "seen", in the order of a walk and in
+ * the newest version. A topic that was deleted and created again has another id: the topic and its
+ * partitions are both removed and added. The states may be from different logs.
+ *
+ * OK: "seen" got all differences, or returned false. FAILED: out of memory.
+ */
+KMETA_CHECKED enum kmeta_status kmeta_diff(const struct kmeta_image *before,
+                                           const struct kmeta_image *after, kmeta_change_seen *seen,
+                                           void *context, struct kmeta_finding *why);
+
+/* ---- History: which record changed what ---- */
+
+/*
+ * A change of one entity, and the record that made it. A record that changes several entities
+ * causes several events, such as REMOVE_TOPIC_RECORD for a topic and each of its partitions.
+ * Everything in it is valid until the function that gets it returns.
+ */
+struct kmeta_event {
+	/*
+	 * The batch of the record. For a record in a transaction, only "file" and "epoch" are set.
+	 */
+	const struct kmeta_batch *batch;
+
+	/* The record. In a transaction, it has no key and no headers. */
+	const struct kmeta_record *record;
+
+	/*
+	 * The type of the record, as "PARTITION_CHANGE_RECORD". The string is constant. NULL: the
+	 * entity is in the state that the history begins with. "checkpoint": the records that made
+	 * the change are missing, and the next checkpoint shows it. In these two cases "record" and
+	 * "batch" have only the offset, time and epoch of that state.
+	 */
+	const char *by;
+
+	/* The entity before and after the record. */
+	struct kmeta_change change;
+};
+
+/*
+ * A function of the caller that gets events in the order of the log. "context" is the pointer that
+ * the caller passed with it. It must not change the image. Return false to get no more events; each
+ * call says whether it goes on then.
+ */
+typedef bool kmeta_event_seen(void *context, const struct kmeta_event *event);
+
+/*
+ * What kmeta_history() looks for, and where it reports it. Set "size" to sizeof the struct. All
+ * pointers are borrowed during the call. To get every change of a topic, of its partitions and its
+ * configs:
+ *
+ *	static const char *const targets[] = { "orders" };
+ *	const struct kmeta_history_options options = {
+ *		.size = sizeof(options),
+ *		.targets = targets,
+ *		.targets_count = 1,
+ *		.seen = print_event,
+ *		.context = &out,
+ *	};
+ *	struct kmeta_history_span span;
+ *
+ *	if (kmeta_history("/var/kafka/__cluster_metadata-0", &options, &span, &why) != KMETA_OK)
+ *		return 2;
+ */
+struct kmeta_history_options {
+	/* sizeof(struct kmeta_history_options) */
+	size_t size;
+
+	/*
+	 * The entities to look for, and the number of these words. Each is a topic or partition as
+	 * "orders" or "orders/3" (name, glob or id), or the path of any entity, with globs, as
+	 * kmeta_entity_word() takes it. A topic includes its partitions and configs, and a path
+	 * includes everything below it.
+	 */
+	const char *const *targets;
+	size_t targets_count;
+
+	/*
+	 * An array with an element for each target, which is set to true if the log has a matching
+	 * entity. May be NULL.
+	 */
+	bool *found;
+
+	/* The release that wrote the log, as kmeta_dialect_init() takes it. NULL: auto. */
+	const char *dialect;
+
+	/* Where the history ends. { 0 }: at the end of the log. */
+	struct kmeta_point until;
+
+	/*
+	 * If the log begins late and no checkpoint has the state there, begin with an empty state,
+	 * as in struct kmeta_load_options. Without it, "report" gets KMETA_NO_CHECKPOINT, and then
+	 * the records that refer to unknown entities.
+	 */
+	bool partial;
+
+	/*
+	 * At the end of the log, wait for more until "seen", "idle" or "progress" returns false.
+	 * Only plain files and directories can be followed.
+	 */
+	bool follow;
+
+	/*
+	 * Gets the changes of the targets. Not NULL. If it returns false, the history ends with OK.
+	 */
+	kmeta_event_seen *seen;
+
+	/*
+	 * Gets damage, gaps, and records that Kafka would reject, which may explain odd changes
+	 * after them. Records of partitions that no target matches are not checked. May be NULL. If
+	 * it returns false, the history fails with that finding.
+	 */
+	kmeta_report *report;
+
+	/*
+	 * With "follow": called about once a second while the log does not grow. If it returns
+	 * false, the history ends with OK. May be NULL.
+	 */
+	bool (*idle)(void *context);
+
+	/*
+	 * Called after each batch with the bytes read so far and in all. May be NULL. If it returns
+	 * false, the history fails with KMETA_STOPPED.
+	 */
+	kmeta_progress *progress;
+
+	/* Passed to "seen", "report", "idle" and "progress". */
+	void *context;
+
+	/*
+	 * Set this if "seen" only prints changes of partitions, with kmeta_change_text() and the
+	 * functions next to it, and does not read their fields. This takes a third less time: such
+	 * entities have only the fields that name them, and no key.
+	 */
+	bool only_printed;
+};
+
+/* The part of a log that a history covers. Changes before the first offset are unknown. */
+struct kmeta_history_span {
+	/*
+	 * The end offset of the state that the history began with, which is that of the first
+	 * record after it, and the offset after the last record that was read.
+	 */
+	int64_t first_offset, end_offset;
+
+	/*
+	 * The time of the first batch that was read, and the latest of all, in milliseconds since
+	 * 1970 UTC. -1: no batch was read.
+	 */
+	int64_t first_time, last_time;
+};
+
+/*
+ * Replays a log from the oldest known state, and passes every change of the targets to "seen".
+ * "path" is as for kmeta_image_load(). Targets that exist in the oldest state come first, as events
+ * without "by". Damage is reported and skipped. The call may read ahead with a thread of its own
+ * until it returns; the functions of the caller run in the caller's thread.
+ *
+ * OK: the end of the log was reached, or "seen" or "idle" asked to stop. FAILED: the log cannot be
+ * read, an option is wrong, memory ran out, or "report" or "progress" asked to stop. "span" is set
+ * in both cases, and covers what was read until then.
+ */
+KMETA_CHECKED enum kmeta_status kmeta_history(const char *path,
+                                              const struct kmeta_history_options *options,
+                                              struct kmeta_history_span *span,
+                                              struct kmeta_finding *why);
+
+#ifdef __cplusplus
+}
+#endif
+
+/* Programs may rely on this header to declare these too. */
+#include <kmeta/changes_extra.h>
+
+#endif

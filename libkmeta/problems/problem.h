@@ -1,0 +1,103 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* problem.h: helpers for all searches for problems: reporting, and looking up brokers. */
+#ifndef KMETA_PROBLEMS_PROBLEM_H
+#define KMETA_PROBLEMS_PROBLEM_H
+
+#include "problems/since.h"
+#include "state/image.h"
+#include "state/snapshot.h"
+
+/* The option of Kafka's commands for the address of a broker. */
+#define BOOTSTRAP "--bootstrap-server HOST:PORT"
+
+/* A registered broker. */
+struct problem_broker {
+	int32_t id;
+	bool fenced, shutting_down, of_zookeeper;
+	struct kmeta_bytes directories; /* ids, borrowed from the image */
+};
+
+/* Brokers with lower ids are found without a search. */
+enum { NEAR_BROKERS = 4096 };
+
+struct problem_brokers {
+	struct problem_broker *at; /* by id */
+	size_t count;
+	int32_t near[NEAR_BROKERS]; /* indexes in "at"; -1: none */
+};
+
+struct problems {
+	const struct kmeta_image *image;
+	const struct since *since; /* NULL: unknown */
+	struct kmeta_problem_options options;
+	size_t *counts;                         /* by code */
+	size_t codes;                           /* how many the caller knows */
+	struct kmeta_problem_counts own_counts; /* if the caller wants none */
+	struct problem_brokers brokers;
+	uint16_t *partitions;        /* bits for each, in the order of a walk */
+	const struct topic **topics; /* in the order of a walk */
+	uint16_t *topics_are;        /* the bits of all partitions of each topic */
+	struct partition_list list;  /* the partitions of one topic */
+	struct snapshot snapshot;
+	struct kmeta_buffer path, message, command, key;
+	enum kmeta_problem_code code; /* the code to search for */
+	bool stopped;
+	struct kmeta_finding *why;
+};
+
+/* Finds the problems of one code. */
+typedef enum kmeta_status problem_find(struct problems *p);
+
+/* In problems_partition.c. */
+enum kmeta_status problems_judge_partitions(struct problems *p);
+problem_find problems_of_partitions;
+
+/* In problems_config.c. */
+problem_find problems_configs, problems_settings;
+
+/* In problems_log.c. */
+problem_find problems_transaction, problems_producer_ids, problems_checkpoints, problems_no_ops;
+
+/* In problems_cluster.c. */
+problem_find problems_levels, problems_old_level, problems_brokers, problems_voters,
+	problems_local_voters, problems_controllers, problems_migration;
+
+/*
+ * Counts a problem. True: the caller wants it, so fill in path, message and command, and call
+ * problem_end().
+ */
+bool problem_begin(struct problems *p);
+void problem_end(struct problems *p, struct since_mark since);
+
+/* For a problem without a known beginning. */
+struct since_mark problem_always(void);
+
+/* When an item changed last. */
+struct since_mark problem_since_item(struct problems *p, enum kmeta_entity_kind kind,
+                                     struct kmeta_bytes key);
+struct since_mark problem_since_broker(struct problems *p, int32_t id);
+
+#define problem_say(p, ...)     kmeta_buffer_format(&(p)->message, __VA_ARGS__)
+#define problem_command(p, ...) kmeta_buffer_format(&(p)->command, __VA_ARGS__)
+
+/* Appends "kmeta-COMMAND ADDRESS", and then "word" unless it is empty. */
+void problem_put_own(struct problems *p, const char *command, struct kmeta_bytes word);
+
+/* Returns a registered broker, or NULL. */
+const struct problem_broker *problem_broker(const struct problems *p, int32_t id);
+
+/* True if the broker is registered and not fenced. */
+bool problem_is_online(const struct problems *p, int32_t id);
+
+/* Returns "fenced", "not registered" or "online". */
+const char *problem_standing(const struct problems *p, int32_t id);
+
+/* Calls a function for each entity of a kind, in order, until it returns false. */
+typedef bool problem_entity(struct problems *p, const struct kmeta_entity *entity, void *context);
+enum kmeta_status problem_each(struct problems *p, enum kmeta_entity_kind kind,
+                               problem_entity *function, void *context);
+
+/* Returns a number or boolean in an entity's record, or "absent" if the field is missing. */
+int64_t problem_number(const struct kmeta_entity *entity, const char *name, int64_t absent);
+
+#endif

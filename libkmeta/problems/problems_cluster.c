@@ -1,0 +1,432 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* problems_cluster.c: finds problems with brokers, controllers, and the levels of features. */
+#include <stdlib.h>
+#include <string.h>
+
+#include "base/buffer.h"
+#include "base/finding.h"
+#include "base/levels.h"
+#include "problems/local_voters.h"
+#include "problems/problem.h"
+#include "record/kind.h"
+#include "record/releases.h"
+
+/* Controllers register from this metadata.version on, 3.7-IV0 (KIP-919). */
+enum { FIRST_REGISTERED_CONTROLLERS = 15 };
+
+/* The values of Kafka's ZkMigrationState during a migration. */
+enum { MIGRATION = 1, PRE_MIGRATION = 2 };
+
+static void entity_path(struct problems *p, const struct kmeta_entity *entity)
+{
+	kmeta_entity_path(&p->path, entity, 0);
+}
+
+/* ---- brokers ---- */
+
+static bool find_broker(struct problems *p, const struct kmeta_entity *entity, void *context)
+{
+	const int32_t id = (int32_t)problem_number(entity, "brokerId", -1);
+	const struct problem_broker *broker = problem_broker(p, id);
+	const bool fenced = p->code == KMETA_PROBLEM_BROKER_FENCED,
+		   zookeeper = p->code == KMETA_PROBLEM_BROKER_OF_ZOOKEEPER;
+
+	(void)context;
+	if (!broker || kmeta_entity_is_unknown(entity, "fenced") ||
+	    !(fenced      ? broker->fenced
+	      : zookeeper ? broker->of_zookeeper
+	                  : broker->shutting_down && !broker->fenced) ||
+	    !problem_begin(p))
+		return true;
+	entity_path(p, entity);
+	if (fenced)
+		problem_say(p,
+		            "broker %d is fenced%s: it leads no partition until it sends "
+		            "heartbeats and has caught up",
+		            id, broker->shutting_down ? " after its shutdown" : "");
+	else if (zookeeper)
+		problem_say(p,
+		            "broker %d is still registered as a broker of ZooKeeper: restart it "
+		            "as a broker of KRaft",
+		            id);
+	else
+		problem_say(p, "broker %d is shutting down", id);
+	problem_put_own(p, "kmeta-history", kmeta_buffer_bytes(&p->path));
+	problem_end(p, fenced ? problem_since_broker(p, id) : problem_always());
+	return true;
+}
+
+enum kmeta_status problems_brokers(struct problems *p)
+{
+	return problem_each(p, KMETA_BROKER, find_broker, NULL);
+}
+
+/* ---- controllers and voters ---- */
+
+/* The ids of the voters: from KRAFT_VOTERS, or else from the last LEADER_CHANGE. */
+static struct kmeta_bytes voters(const struct problems *p)
+{
+	const struct kmeta_buffer *ids =
+		p->image->voters.size ? &p->image->voters : &p->image->electors;
+
+	return kmeta_buffer_bytes(ids);
+}
+
+static int32_t voter_at(struct kmeta_bytes ids, size_t at)
+{
+	int32_t id;
+
+	memcpy(&id, ids.data + at, sizeof(id));
+	return id;
+}
+
+static bool is_voter(const struct problems *p, int32_t id)
+{
+	const struct kmeta_bytes ids = voters(p);
+
+	for (size_t at = 0; at < ids.size; at += sizeof(id))
+		if (voter_at(ids, at) == id)
+			return true;
+	return false;
+}
+
+static struct item *controller(struct problems *p, int32_t id)
+{
+	p->key.size = 0;
+	image_key_number(&p->key, id);
+	return p->key.failed ? NULL
+	                     : image_item(p->image, KMETA_CONTROLLER, kmeta_buffer_bytes(&p->key));
+}
+
+enum kmeta_status problems_voters(struct problems *p)
+{
+	const struct kmeta_bytes ids = voters(p);
+
+	/* If no controller is registered at all, this is no problem of a single voter. */
+	if (p->image->moment.level < FIRST_REGISTERED_CONTROLLERS || p->image->is_partial ||
+	    !p->image->counts[KMETA_CONTROLLER])
+		return KMETA_OK;
+	for (size_t at = 0; at < ids.size; at += sizeof(int32_t)) {
+		const int32_t id = voter_at(ids, at);
+
+		if (controller(p, id) || !problem_begin(p))
+			continue;
+		buffer_format(&p->path, "voters/%d", id);
+		problem_say(p,
+		            "voter %d has never registered as a controller: it may not run, or "
+		            "may not have this metadata.version",
+		            id);
+		problem_command(p, "kafka-metadata-quorum.sh " BOOTSTRAP " describe --replication");
+		problem_end(p, problem_always());
+	}
+	return KMETA_OK;
+}
+
+static void say_local_voter(void *context, const struct voter_address *voter)
+{
+	struct problems *p = context;
+
+	if (!problem_begin(p))
+		return;
+	buffer_format(&p->path, "voters/%d", voter->id);
+	problem_say(
+		p,
+		"voters on other hosts cannot reach voter %d at %.*s:%u, so the next election may fail: correct its advertised.listeners and restart it while there is a leader",
+		voter->id, (int)voter->host.size, (const char *)voter->host.data, voter->port);
+	problem_command(p, "kafka-metadata-quorum.sh " BOOTSTRAP " describe --status");
+	problem_end(p, problem_always());
+}
+
+enum kmeta_status problems_local_voters(struct problems *p)
+{
+	return local_voters_find(p->image, say_local_voter, p, p->why);
+}
+
+static bool find_controller(struct problems *p, const struct kmeta_entity *entity, void *context)
+{
+	const int32_t id = (int32_t)problem_number(entity, "controllerId", -1);
+	const bool ready = p->code == KMETA_PROBLEM_CONTROLLER_NOT_READY;
+
+	(void)context;
+	if ((ready ? problem_number(entity, "zkMigrationReady", 1) != 0 : is_voter(p, id)) ||
+	    !problem_begin(p))
+		return true;
+	entity_path(p, entity);
+	if (ready) {
+		problem_say(p,
+		            "controller %d is not ready for the migration from ZooKeeper: set "
+		            "zookeeper.metadata.migration.enable and zookeeper.connect there",
+		            id);
+		problem_put_own(p, "kmeta-history", kmeta_buffer_bytes(&p->path));
+	} else {
+		problem_say(p, "controller %d is registered, but not among the voters [", id);
+		for (size_t at = 0; at < voters(p).size; at += sizeof(int32_t))
+			problem_say(p, "%s%d", at ? "," : "", voter_at(voters(p), at));
+		problem_say(p, "]: it may wait to become one, or no longer exist");
+		problem_command(p, "kafka-metadata-quorum.sh " BOOTSTRAP " describe --replication");
+	}
+	problem_end(p, problem_since_item(p, KMETA_CONTROLLER, entity->key));
+	return true;
+}
+
+static bool take_migration(struct problems *p, const struct kmeta_entity *entity, void *context)
+{
+	(void)p;
+	*(int64_t *)context = problem_number(entity, "zkMigrationState", 0);
+	return false;
+}
+
+enum kmeta_status problems_controllers(struct problems *p)
+{
+	int64_t state = 0;
+	enum kmeta_status status = KMETA_OK;
+
+	if (p->code == KMETA_PROBLEM_CONTROLLER_NOT_READY) {
+		status = problem_each(p, KMETA_ZK_MIGRATION, take_migration, &state);
+		if (status != KMETA_OK || (state != MIGRATION && state != PRE_MIGRATION))
+			return status;
+	} else if (!voters(p).size) {
+		return KMETA_OK;
+	}
+	return problem_each(p, KMETA_CONTROLLER, find_controller, NULL);
+}
+
+/* ---- the migration from ZooKeeper ---- */
+
+/* Appends a node that the migration waits for, and counts it in "context". */
+static bool put_unready(struct problems *p, const struct kmeta_entity *entity, void *context)
+{
+	const bool broker = entity->kind == KMETA_BROKER;
+	size_t *count = context;
+
+	if (broker ? !problem_number(entity, "isMigratingZkBroker", 0)
+	           : problem_number(entity, "zkMigrationReady", 1) != 0)
+		return true;
+	problem_say(p, "%s%s %lld", (*count)++ ? ", " : "; waits for ",
+	            broker ? "broker" : "controller",
+	            (long long)problem_number(entity, broker ? "brokerId" : "controllerId", -1));
+	return true;
+}
+
+static bool find_migration(struct problems *p, const struct kmeta_entity *entity, void *context)
+{
+	const int64_t state = problem_number(entity, "zkMigrationState", 0);
+	size_t waits = 0;
+	enum kmeta_status *status = context;
+
+	if ((state != MIGRATION && state != PRE_MIGRATION) || !problem_begin(p))
+		return true;
+	entity_path(p, entity);
+	problem_say(p, "the migration from ZooKeeper is in the state %s",
+	            state == MIGRATION ? "migration" : "pre-migration");
+	*status = problem_each(p, KMETA_BROKER, put_unready, &waits);
+	if (*status == KMETA_OK)
+		*status = problem_each(p, KMETA_CONTROLLER, put_unready, &waits);
+	if (!waits)
+		problem_say(p, "; no node keeps it: %s",
+		            state == MIGRATION ? "it can be finished by restarting the controllers "
+		                                 "without zookeeper.metadata.migration.enable"
+		                               : "the controller still copies from ZooKeeper");
+	problem_put_own(p, "kmeta-stat", bytes_of("--utc"));
+	problem_end(p, problem_since_item(p, KMETA_ZK_MIGRATION, entity->key));
+	return true;
+}
+
+enum kmeta_status problems_migration(struct problems *p)
+{
+	enum kmeta_status inner = KMETA_OK;
+	const enum kmeta_status status =
+		problem_each(p, KMETA_ZK_MIGRATION, find_migration, &inner);
+
+	return status == KMETA_OK ? inner : status;
+}
+
+/* ---- levels of features ---- */
+
+/* A feature, and the levels that the nodes support. */
+struct feature {
+	struct kmeta_bytes name;
+	int64_t level;
+	size_t nodes;
+	int64_t all;  /* the highest level that all nodes support */
+	int64_t some; /* the highest level that any node supports */
+	size_t listed;
+	bool put_unsupported; /* list nodes that do not support "level", not those behind "some" */
+};
+
+/*
+ * False for ZooKeeper brokers, which register only their current level, and for nodes that do not
+ * have the feature.
+ */
+static bool counts_for(const struct kmeta_entity *node, struct support support)
+{
+	return support.named && !problem_number(node, "isMigratingZkBroker", 0);
+}
+
+static bool sum_support(struct problems *p, const struct kmeta_entity *node, void *context)
+{
+	struct feature *feature = context;
+	const struct support support = image_support(node->fields, feature->name);
+
+	(void)p;
+	if (!counts_for(node, support))
+		return true;
+	if (!feature->nodes++ || support.highest < feature->all)
+		feature->all = support.highest;
+	if (support.highest > feature->some)
+		feature->some = support.highest;
+	return true;
+}
+
+static bool is_unsupported(const struct feature *feature, struct support support)
+{
+	return feature->level && support.named &&
+	       (feature->level < support.lowest || feature->level > support.highest);
+}
+
+static bool put_node(struct problems *p, const struct kmeta_entity *node, void *context)
+{
+	enum { SHOWN = 20 };
+	struct feature *feature = context;
+	const bool broker = node->kind == KMETA_BROKER;
+	const struct support support = image_support(node->fields, feature->name);
+	const int32_t id = (int32_t)problem_number(node, broker ? "brokerId" : "controllerId", -1);
+
+	if (feature->put_unsupported
+	            ? !is_unsupported(feature, support)
+	            : !counts_for(node, support) || support.highest == feature->some)
+		return true;
+	if (feature->listed++ < SHOWN)
+		problem_say(p, "%s%s %d (%lld to %lld%s)", feature->listed > 1 ? ", " : "",
+		            broker ? "broker" : "controller", id, (long long)support.lowest,
+		            (long long)support.highest,
+		            !broker && voters(p).size && !is_voter(p, id) ? ", no voter" : "");
+	return true;
+}
+
+static enum kmeta_status each_node(struct problems *p, problem_entity *function,
+                                   struct feature *feature)
+{
+	const enum kmeta_status status = problem_each(p, KMETA_BROKER, function, feature);
+
+	return status == KMETA_OK ? problem_each(p, KMETA_CONTROLLER, function, feature) : status;
+}
+
+static bool find_unsupporting(struct problems *p, const struct kmeta_entity *node, void *context)
+{
+	struct feature *feature = context;
+
+	(void)p;
+	feature->listed += is_unsupported(feature, image_support(node->fields, feature->name));
+	return true;
+}
+
+static enum kmeta_status say_level(struct problems *p, struct feature *feature,
+                                   const struct kmeta_entity *entity)
+{
+	enum kmeta_status status = KMETA_OK;
+
+	if (!problem_begin(p))
+		return KMETA_OK;
+	entity_path(p, entity);
+	problem_say(p, "%.*s is ", (int)feature->name.size, (const char *)feature->name.data);
+	level_put(&p->message, feature->name, feature->level);
+	feature->listed = 0;
+	switch (p->code) {
+	case KMETA_PROBLEM_LEVEL_UNSUPPORTED:
+		feature->put_unsupported = true;
+		problem_say(p, "; not supported by ");
+		status = each_node(p, put_node, feature);
+		problem_put_own(p, "kmeta-image", bytes_of("brokers"));
+		problem_command(p, " controllers");
+		break;
+	case KMETA_PROBLEM_LEVEL_HELD_BACK:
+		problem_say(p, " and can be ");
+		level_put(&p->message, feature->name, feature->all);
+		problem_say(p, " at most, though others support ");
+		level_put(&p->message, feature->name, feature->some);
+		problem_say(p, "; held back by ");
+		status = each_node(p, put_node, feature);
+		problem_command(p, "kafka-features.sh " BOOTSTRAP " describe");
+		break;
+	default:
+		problem_say(p, ", and all nodes support up to ");
+		level_put(&p->message, feature->name, feature->all);
+		problem_command(p,
+		                "kafka-features.sh " BOOTSTRAP
+		                " upgrade --feature metadata.version=%lld",
+		                (long long)feature->all);
+	}
+	problem_end(p, p->code == KMETA_PROBLEM_LEVEL_CAN_RISE
+	                       ? problem_since_item(p, KMETA_FEATURE, entity->key)
+	                       : problem_always());
+	return status;
+}
+
+static bool find_level(struct problems *p, const struct kmeta_entity *entity, void *context)
+{
+	enum kmeta_status *status = context;
+	const struct kmeta_field *name = kmeta_fields_find(entity->fields, "name");
+	struct feature feature = { .name = name ? name->value.bytes : (struct kmeta_bytes){ 0 },
+		                   .level = problem_number(entity, "featureLevel", 0) };
+	bool is = false;
+
+	*status = each_node(p, sum_support, &feature);
+	if (*status == KMETA_OK && p->code == KMETA_PROBLEM_LEVEL_UNSUPPORTED) {
+		*status = each_node(p, find_unsupporting, &feature);
+		is = feature.listed > 0;
+	} else if (p->code == KMETA_PROBLEM_LEVEL_HELD_BACK) {
+		is = feature.nodes && feature.all < feature.some && feature.level < feature.some;
+	} else {
+		is = feature.nodes && feature.level < feature.all &&
+		     bytes_are(feature.name, "metadata.version");
+	}
+	if (*status == KMETA_OK && is)
+		*status = say_level(p, &feature, entity);
+	return *status == KMETA_OK;
+}
+
+enum kmeta_status problems_levels(struct problems *p)
+{
+	enum kmeta_status inner = KMETA_OK;
+	const enum kmeta_status status = problem_each(p, KMETA_FEATURE, find_level, &inner);
+
+	return status == KMETA_OK ? inner : status;
+}
+
+static bool is_level_of_newest(int64_t level)
+{
+	return releases_of_level(level).unstable & RELEASE_ONLY(KAFKA_NEWEST);
+}
+
+/* True for a new log, in which the level is not set yet. */
+static bool is_level_to_come(const struct kmeta_image *image)
+{
+	return !image->moment.level && !kmeta_image_count(image, KMETA_BROKER) &&
+	       !kmeta_image_count(image, KMETA_TOPIC);
+}
+
+/* Reports a metadata.version that the newest release does not start with. */
+enum kmeta_status problems_old_level(struct problems *p)
+{
+	const int64_t level = p->image->moment.level;
+	const char *name = kmeta_metadata_version_name(level);
+	int64_t lowest = level + 1;
+
+	if (is_level_of_newest(level) || p->image->is_partial || (level && !name) ||
+	    is_level_to_come(p->image) || !problem_begin(p))
+		return KMETA_OK;
+	while (kmeta_metadata_version_name(lowest) && !is_level_of_newest(lowest))
+		lowest++;
+	buffer_format(&p->path, "features/metadata.version");
+	problem_say(p, level ? "metadata.version is "
+	                     : "the log sets no metadata.version, as those of releases before 3.3");
+	if (level)
+		level_put_metadata(&p->message, level);
+	problem_say(p, ": release 4.0 and later do not start, they need ");
+	level_put_metadata(&p->message, lowest);
+	problem_say(p, " or a later one");
+	problem_command(p, "kafka-features.sh " BOOTSTRAP " upgrade --metadata 3.9");
+	problem_end(p, problem_always());
+	return KMETA_OK;
+}

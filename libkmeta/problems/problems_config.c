@@ -1,0 +1,146 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/*
+ * problems_config.c: finds settings of missing topics and brokers, and settings that releases do
+ * not know.
+ */
+#include <stdlib.h>
+#include <string.h>
+
+#include "base/buffer.h"
+#include "problems/problem.h"
+#include "record/kind.h"
+#include "record/releases.h"
+#include "record/settings.h"
+
+/* ---- settings of missing topics and brokers ---- */
+
+static bool has_broker(const struct problems *p, struct kmeta_bytes resource)
+{
+	char text[16] = "";
+	char *end;
+	long id;
+
+	if (!resource.size || resource.size >= sizeof(text))
+		return false;
+	memcpy(text, resource.data, resource.size);
+	id = strtol(text, &end, 10);
+	return !*end && id >= 0 && id <= INT32_MAX && problem_broker(p, (int32_t)id);
+}
+
+static bool find_config(struct problems *p, const struct kmeta_entity *entity, void *context)
+{
+	const bool topic = p->code == KMETA_PROBLEM_CONFIG_WITHOUT_TOPIC;
+	const struct kmeta_field *resource = kmeta_fields_find(entity->fields, "resourceName");
+	const struct kmeta_bytes name =
+		resource ? resource->value.bytes : (struct kmeta_bytes){ 0 };
+
+	(void)context;
+	if (problem_number(entity, "resourceType", 0) !=
+	            (topic ? RESOURCE_TOPIC : RESOURCE_BROKER) ||
+	    !name.size ||
+	    (topic ? image_topic_named(p->image, name) != NULL : has_broker(p, name)) ||
+	    !problem_begin(p))
+		return true;
+	kmeta_entity_path(&p->path, entity, 0);
+	problem_say(p, topic ? "there is no such topic; Kafka itself keeps such settings if a "
+	                       "topic was created and deleted at once"
+	                     : "no such broker is registered");
+	problem_put_own(p, "kmeta-history", kmeta_buffer_bytes(&p->path));
+	problem_end(p, problem_since_item(p, KMETA_CONFIG, entity->key));
+	return true;
+}
+
+enum kmeta_status problems_configs(struct problems *p)
+{
+	return p->image->is_partial ? KMETA_OK : problem_each(p, KMETA_CONFIG, find_config, NULL);
+}
+
+/* ---- unknown settings ---- */
+
+static void say_removed(struct problems *p, struct kmeta_bytes name, int last)
+{
+	problem_say(p, "%s was the last release with %.*s: Kafka %s and later ignore it",
+	            release_series(last), (int)name.size, (const char *)name.data,
+	            release_series(last + 1));
+}
+
+static void say_unknown(struct problems *p, struct kmeta_bytes name)
+{
+	const char *near = setting_near(name);
+
+	problem_say(p, "no known release has this setting");
+	if (near)
+		problem_say(p, "; did you mean %s?", near);
+}
+
+/* The --entity-type of kafka-configs.sh for a kind of resource. */
+static const char *entity_type(int64_t resource)
+{
+	switch (resource) {
+	case RESOURCE_TOPIC:
+		return "topics";
+	case RESOURCE_GROUP:
+		return "groups";
+	case RESOURCE_CLIENT_METRICS:
+		return "client-metrics";
+	default:
+		return "brokers";
+	}
+}
+
+static void put_delete(struct problems *p, const struct kmeta_entity *entity,
+                       struct kmeta_bytes setting)
+{
+	const struct kmeta_field *resource = kmeta_fields_find(entity->fields, "resourceName");
+	const struct kmeta_bytes name =
+		resource ? resource->value.bytes : (struct kmeta_bytes){ 0 };
+
+	problem_command(p, "kafka-configs.sh " BOOTSTRAP " --entity-type %s ",
+	                entity_type(problem_number(entity, "resourceType", 0)));
+	if (name.size) {
+		problem_command(p, "--entity-name ");
+		kmeta_shell_word(&p->command, name);
+	} else {
+		problem_command(p, "--entity-default");
+	}
+	problem_command(p, " --alter --delete-config ");
+	kmeta_shell_word(&p->command, setting);
+}
+
+/* True if unknown settings are no problem: plugins and listeners of brokers have their own. */
+static bool may_be_unknown(int64_t resource)
+{
+	return resource != RESOURCE_TOPIC && resource != RESOURCE_GROUP &&
+	       resource != RESOURCE_CLIENT_METRICS;
+}
+
+static bool find_setting(struct problems *p, const struct kmeta_entity *entity, void *context)
+{
+	const int *oldest = context;
+	const bool wants_unknown = p->code == KMETA_PROBLEM_SETTING_UNKNOWN;
+	const int64_t resource = problem_number(entity, "resourceType", 0);
+	const struct kmeta_field *field = kmeta_fields_find(entity->fields, "name");
+	const struct kmeta_bytes name = field ? field->value.bytes : (struct kmeta_bytes){ 0 };
+	const int last = releases_range(releases_of_setting(resource, name)).last;
+	const bool is = last < 0 ? wants_unknown && !may_be_unknown(resource)
+	                         : last < KAFKA_NEWEST && wants_unknown == (last < *oldest);
+
+	if (!is || !problem_begin(p))
+		return true;
+	kmeta_entity_path(&p->path, entity, 0);
+	if (last >= 0)
+		say_removed(p, name, last);
+	else
+		say_unknown(p, name);
+	put_delete(p, entity, name);
+	problem_end(p, problem_since_item(p, KMETA_CONFIG, entity->key));
+	return true;
+}
+
+enum kmeta_status problems_settings(struct problems *p)
+{
+	const release_set running = releases_of_level(p->image->moment.level).unstable;
+	int oldest = running ? releases_range(running).first : KAFKA_NEWEST;
+
+	return problem_each(p, KMETA_CONFIG, find_setting, &oldest);
+}
