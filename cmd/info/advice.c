@@ -136,6 +136,14 @@ static bool has_blank_voter(const struct info *i)
 	return false;
 }
 
+static bool needs_order(const struct info *i)
+{
+	for (size_t n = 0; n < i->count; n++)
+		if (i->standings[n].forgot_lead && i->standings[n].is_voter)
+			return true;
+	return i->loss > LOSS_UNCOMMITTED || has_blank_voter(i) || i->worst < 0;
+}
+
 static void advise_missing(struct info *i)
 {
 	size_t count = 0;
@@ -161,7 +169,7 @@ static bool advise_on_risks(struct info *i)
 		      i->voters->count, i->majority);
 		advise_missing(i);
 		FIRST(i, " before anything is formatted");
-	} else if (i->loss <= LOSS_UNCOMMITTED && !has_blank_voter(i) && i->worst >= 0) {
+	} else if (!needs_order(i)) {
 		return false;
 	} else if (!i->has_order) {
 		FIRST(i, "start nothing yet: %s",

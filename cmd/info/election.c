@@ -106,11 +106,15 @@ static void compare_with_leader(struct standing *s, const struct kmeta_info *own
 /* ---- the order of the start ---- */
 
 /* A server that does not lead ends when a response names it as the leader. */
+static bool takes_for_leader(const struct kmeta_info *voter, const struct kmeta_info *former)
+{
+	return voter->leader_id == former->node_id && voter->leader_epoch > former->leader_epoch;
+}
+
 static bool has_forgotten_lead(const struct info *i, const struct kmeta_info *own)
 {
 	for (size_t n = 0; n < i->count; n++)
-		if (i->standings[n].is_voter && i->at[n]->leader_id == own->node_id &&
-		    i->at[n]->leader_epoch > own->leader_epoch)
+		if (i->standings[n].is_voter && takes_for_leader(i->at[n], own))
 			return true;
 	return false;
 }
@@ -202,6 +206,15 @@ static bool must_catch_up(const struct info *i, size_t n)
 	return starts_first(i, n) && !is_as_new(i->at[n], i->at[i->newest]);
 }
 
+static bool must_forget_leader(const struct info *i, size_t voter)
+{
+	for (size_t n = 0; n < i->count; n++)
+		if (starts_first(i, voter) && starts_first(i, n) &&
+		    takes_for_leader(i->at[voter], i->at[n]))
+			return true;
+	return false;
+}
+
 static size_t count_nodes(const struct info *i, node_test *is)
 {
 	size_t count = 0;
@@ -238,14 +251,13 @@ void info_put_order(const struct info *i, struct kmeta_buffer *out)
 	const size_t later = count_nodes(i, info_starts_later),
 		     behind = count_nodes(i, must_catch_up);
 
+	if (count_nodes(i, must_forget_leader)) {
+		kmeta_buffer_format(out, "set leaderId to -1 in the file quorum-state of ");
+		put_node_list(i, must_forget_leader, out);
+		kmeta_buffer_format(out, ", or the former leader ends; then ");
+	}
 	kmeta_buffer_format(out, "start ");
 	put_node_list(i, starts_first, out);
-	for (size_t n = 0; n < i->count; n++)
-		if (starts_first(i, n) && i->standings[n].forgot_lead)
-			kmeta_buffer_format(
-				out,
-				" (start node %d again if it ends: another node still takes it for the leader)",
-				i->at[n]->node_id);
 	if (!later && i->given == i->voters->count)
 		return;
 	kmeta_buffer_format(out, "; start ");

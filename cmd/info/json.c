@@ -156,6 +156,9 @@ void info_print_json(struct info *i)
 	if (i->has_order) {
 		put_order_json(i, "startFirst", true);
 		put_order_json(i, "startLater", false);
+		info_put_order(i, &text);
+		kmeta_buffer_add(&text, "", 1);
+		put_info_string(i, "order", text.failed ? "" : text.at);
 	}
 	kmeta_buffer_add(&i->headline, "", 1);
 	put_info_string(i, "verdict", i->headline.failed ? "" : i->headline.at);

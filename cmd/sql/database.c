@@ -10,11 +10,19 @@
 
 KMETA_API int sqlite3_kmeta_init(sqlite3 *db, char **error, const struct sqlite3_api_routines *api);
 
-/* The views. Each has the name of its table function without "kmeta_". */
-static const char *const views[] = {
-	"records", "topics", "partitions", "brokers",  "controllers", "voters",  "configs",  "acls",
-	"quotas",  "scram",  "tokens",     "features", "state",       "history", "findings",
-};
+/* Returns the name of a view: that of its table function without "kmeta_". NULL: no more. */
+static const char *view_at(size_t number)
+{
+	static const char *const others[] = { "records", "state", "history", "findings", NULL };
+
+	for (size_t i = 0; i < KMETA_ENTITY_KINDS; i++) {
+		const char *table = sql_table_of_kind(kmeta_entity_kind_listed(i));
+
+		if (table && !number--)
+			return table;
+	}
+	return others[number];
+}
 
 /* Suggests columns of all tables, since SQLite does not say which table it searched. */
 static void offer_sql_columns(struct near *near, sqlite3 *db)
@@ -50,8 +58,8 @@ static void put_nearest(struct kmeta_buffer *out, sqlite3 *db, const char *error
 	if (!is_table && strchr(name, '.'))
 		name = strrchr(name, '.') + 1;
 	near_begin(&near, name, strlen(name));
-	for (size_t i = 0; is_table && i < sizeof(views) / sizeof(views[0]); i++)
-		near_add(&near, views[i], strlen(views[i]));
+	for (size_t i = 0; is_table && view_at(i); i++)
+		near_add(&near, view_at(i), strlen(view_at(i)));
 	if (!is_table)
 		offer_sql_columns(&near, db);
 	near_put(&near, out);
@@ -111,8 +119,8 @@ static int create_views(const struct asked *a)
 
 	for (size_t i = 0; i < a->addresses_count && code == SQLITE_OK; i++)
 		code = run_statement(a->db, "INSERT INTO temp.logs VALUES(%Q)", a->addresses[i]);
-	for (size_t i = 0; i < sizeof(views) / sizeof(views[0]) && code == SQLITE_OK; i++)
-		code = create_view(a, views[i]);
+	for (size_t i = 0; view_at(i) && code == SQLITE_OK; i++)
+		code = create_view(a, view_at(i));
 	if (code == SQLITE_OK && a->addresses_count == 2)
 		code = run_statement(a->db,
 		                     "CREATE TEMP VIEW changes AS SELECT * FROM kmeta_diff(%Q, %Q)",

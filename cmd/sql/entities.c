@@ -28,12 +28,6 @@ static const struct {
 	{ KMETA_QUOTA, "remove", NULL },
 };
 
-/* The kind for each module. */
-static const enum kmeta_entity_kind module_kinds[] = {
-	KMETA_TOPIC, KMETA_PARTITION, KMETA_BROKER, KMETA_CONTROLLER, KMETA_VOTER,   KMETA_CONFIG,
-	KMETA_ACL,   KMETA_QUOTA,     KMETA_SCRAM,  KMETA_TOKEN,      KMETA_FEATURE,
-};
-
 /* NULL: the field is no column. */
 static const char *column_name(enum kmeta_entity_kind kind, const char *field)
 {
@@ -348,28 +342,13 @@ static int entities_rowid(sqlite3_vtab_cursor *cursor, sqlite3_int64 *rowid)
 	return SQLITE_OK;
 }
 
-static const sqlite3_module entities_module = { .xConnect = entities_connect,
-	                                        .xBestIndex = entities_plan,
-	                                        .xDisconnect = sql_disconnect,
-	                                        .xOpen = entities_open,
-	                                        .xClose = entities_close,
-	                                        .xFilter = entities_filter,
-	                                        .xNext = entities_next,
-	                                        .xEof = entities_eof,
-	                                        .xColumn = entities_column,
-	                                        .xRowid = entities_rowid };
-
-const struct sql_row_of_modules sql_entities_modules[] = {
-	{ "kmeta_topics", &entities_module, &module_kinds[0] },
-	{ "kmeta_partitions", &entities_module, &module_kinds[1] },
-	{ "kmeta_brokers", &entities_module, &module_kinds[2] },
-	{ "kmeta_controllers", &entities_module, &module_kinds[3] },
-	{ "kmeta_voters", &entities_module, &module_kinds[4] },
-	{ "kmeta_configs", &entities_module, &module_kinds[5] },
-	{ "kmeta_acls", &entities_module, &module_kinds[6] },
-	{ "kmeta_quotas", &entities_module, &module_kinds[7] },
-	{ "kmeta_scram", &entities_module, &module_kinds[8] },
-	{ "kmeta_tokens", &entities_module, &module_kinds[9] },
-	{ "kmeta_features", &entities_module, &module_kinds[10] },
-	{ NULL, NULL, NULL }
-};
+const sqlite3_module sql_entities_module = { .xConnect = entities_connect,
+	                                     .xBestIndex = entities_plan,
+	                                     .xDisconnect = sql_disconnect,
+	                                     .xOpen = entities_open,
+	                                     .xClose = entities_close,
+	                                     .xFilter = entities_filter,
+	                                     .xNext = entities_next,
+	                                     .xEof = entities_eof,
+	                                     .xColumn = entities_column,
+	                                     .xRowid = entities_rowid };

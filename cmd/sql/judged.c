@@ -115,20 +115,41 @@ static void pull_put_single(struct pull *p, const struct kmeta_image *image,
 	kmeta_walk_close(walk);
 }
 
+/* The kinds that have no count in the table. */
+enum { UNCOUNTED_KINDS = 4, STATE_COLUMNS = 12 + KMETA_ENTITY_KINDS - UNCOUNTED_KINDS };
+
+static bool is_counted_kind(enum kmeta_entity_kind kind)
+{
+	return kind != KMETA_VOTER && kind != KMETA_FEATURE && kind != KMETA_PRODUCER_IDS &&
+	       kind != KMETA_ZK_MIGRATION;
+}
+
+static void declare_counts(struct kmeta_buffer *out)
+{
+	for (size_t i = 0; i < KMETA_ENTITY_KINDS; i++) {
+		const enum kmeta_entity_kind kind = kmeta_entity_kind_listed(i);
+		const char *table = sql_table_of_kind(kind);
+
+		if (is_counted_kind(kind))
+			kmeta_buffer_format(out, " \"%s\" INTEGER,",
+			                    table ? table : kmeta_entity_kind_name(kind));
+	}
+	kmeta_buffer_format(out,
+	                    " next_producer_id INTEGER, zk_migration_state TEXT, address HIDDEN)");
+}
+
 static bool run_state(struct pull *pull, void *context, struct kmeta_finding *why)
 {
-	static const enum kmeta_entity_kind counted[] = {
-		KMETA_TOPIC, KMETA_PARTITION, KMETA_BROKER, KMETA_CONTROLLER, KMETA_CONFIG,
-		KMETA_ACL,   KMETA_QUOTA,     KMETA_SCRAM,  KMETA_TOKEN
-	};
 	struct pulled_cursor *c = context;
 	const struct kmeta_image *image = sql_state_image(c->states[0]);
 
 	(void)why;
 	pull_put_moment(pull, image);
 	pull_put_quorum(pull, image);
-	for (size_t i = 0; i < sizeof(counted) / sizeof(counted[0]); i++)
-		pull_put_number(pull, (int64_t)kmeta_image_count(image, counted[i]));
+	for (size_t i = 0; i < KMETA_ENTITY_KINDS; i++)
+		if (is_counted_kind(kmeta_entity_kind_listed(i)))
+			pull_put_number(pull, (int64_t)kmeta_image_count(
+						      image, kmeta_entity_kind_listed(i)));
 	pull_put_single(pull, image, KMETA_PRODUCER_IDS, "nextProducerId");
 	pull_put_single(pull, image, KMETA_ZK_MIGRATION, "zkMigrationState");
 	pull_end_row(pull);
@@ -139,13 +160,11 @@ const struct pulled_kind pulled_state = {
 	.declaration = "CREATE TABLE state(end_offset INTEGER, timestamp INTEGER, time TEXT,"
 		       " epoch INTEGER, metadata_level INTEGER, metadata_version TEXT,"
 		       " leader INTEGER, leader_epoch INTEGER, kraft_version INTEGER,"
-		       " open_transaction INTEGER, topics INTEGER, partitions INTEGER,"
-		       " brokers INTEGER, controllers INTEGER, configs INTEGER, acls INTEGER,"
-		       " quotas INTEGER, scram INTEGER, tokens INTEGER,"
-		       " next_producer_id INTEGER, zk_migration_state TEXT, address HIDDEN)",
-	.columns = 21,
+		       " open_transaction INTEGER,",
+	.declare_rest = declare_counts,
+	.columns = STATE_COLUMNS,
 	.time = 2,
-	.arguments = { .first = 21, .names = { "address" }, .needed = 1 },
+	.arguments = { .first = STATE_COLUMNS, .names = { "address" }, .needed = 1 },
 	.prepare = prepare_state,
 	.run = run_state,
 };

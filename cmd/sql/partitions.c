@@ -5,51 +5,44 @@
 
 #include "entities.h"
 
-enum partition_column {
-	PARTITION_TOPIC,
-	PARTITION_NUMBER,
-	PARTITION_LEADER,
-	PARTITION_LEADER_EPOCH,
-	PARTITION_EPOCH,
-	PARTITION_REPLICAS,
-	PARTITION_ISR,
-	PARTITION_REPLICA_COUNT,
-	PARTITION_ISR_COUNT,
-	PARTITION_UNDER_REPLICATED,
-	PARTITION_LEADERLESS,
-	PARTITION_UNDER_MIN_ISR,
-	PARTITION_REASSIGNING,
-	PARTITION_ADDING,
-	PARTITION_REMOVING,
-	PARTITION_ELR,
-	PARTITION_LAST_KNOWN_ELR,
-	PARTITION_DIRECTORIES,
-	PARTITION_RECOVERY,
-	PARTITION_TOPIC_ID,
-	PARTITION_ADDRESS
-};
+/* X(identifier, declaration, the field that it shows or NULL) */
+/* clang-format off */
+#define PARTITION_COLUMNS(X) \
+	X(TOPIC, "topic TEXT", NULL) \
+	X(NUMBER, "\"partition\" INTEGER", "partitionId") \
+	X(LEADER, "leader INTEGER", "leader") \
+	X(LEADER_EPOCH, "leader_epoch INTEGER", "leaderEpoch") \
+	X(EPOCH, "partition_epoch INTEGER", "partitionEpoch") \
+	X(REPLICAS, "replicas JSON TEXT", "replicas") \
+	X(ISR, "isr JSON TEXT", "isr") \
+	X(REPLICA_COUNT, "replica_count INTEGER", NULL) \
+	X(ISR_COUNT, "isr_count INTEGER", NULL) \
+	X(UNDER_REPLICATED, "under_replicated BOOLEAN", NULL) \
+	X(LEADERLESS, "leaderless BOOLEAN", NULL) \
+	X(UNDER_MIN_ISR, "under_min_isr BOOLEAN", NULL) \
+	X(REASSIGNING, "reassigning BOOLEAN", NULL) \
+	X(ADDING, "adding JSON TEXT", "addingReplicas") \
+	X(REMOVING, "removing JSON TEXT", "removingReplicas") \
+	X(ELR, "elr JSON TEXT", "eligibleLeaderReplicas") \
+	X(LAST_KNOWN_ELR, "last_known_elr JSON TEXT", "lastKnownElr") \
+	X(DIRECTORIES, "directories JSON TEXT", "directories") \
+	X(RECOVERY, "leader_recovery_state TEXT", "leaderRecoveryState") \
+	X(TOPIC_ID, "topic_id TEXT", "topicId")
+/* clang-format on */
+
+#define AS_NUMBER(identifier, declaration, field)      PARTITION_##identifier,
+#define AS_DECLARATION(identifier, declaration, field) declaration ", "
+#define AS_FIELD(identifier, declaration, field)       field,
+
+enum partition_column { PARTITION_COLUMNS(AS_NUMBER) PARTITION_ADDRESS };
+
+static const char *const partition_fields[] = { PARTITION_COLUMNS(AS_FIELD) };
 
 const char *const partitions_declaration =
-	"CREATE TABLE partitions(topic TEXT, \"partition\" INTEGER, leader INTEGER,"
-	" leader_epoch INTEGER, partition_epoch INTEGER, replicas JSON TEXT, isr JSON TEXT,"
-	" replica_count INTEGER, isr_count INTEGER, under_replicated BOOLEAN,"
-	" leaderless BOOLEAN, under_min_isr BOOLEAN, reassigning BOOLEAN, adding JSON TEXT,"
-	" removing JSON TEXT, elr JSON TEXT, last_known_elr JSON TEXT, directories JSON TEXT,"
-	" leader_recovery_state TEXT, topic_id TEXT, address HIDDEN)";
+	"CREATE TABLE partitions(" PARTITION_COLUMNS(AS_DECLARATION) "address HIDDEN)";
 
 const int partitions_address = PARTITION_ADDRESS, partitions_topic = PARTITION_TOPIC,
 	  partitions_leader = PARTITION_LEADER;
-
-/* The field for each column. */
-static const char *const partition_fields[] = {
-	[PARTITION_NUMBER] = "partitionId",         [PARTITION_LEADER] = "leader",
-	[PARTITION_LEADER_EPOCH] = "leaderEpoch",   [PARTITION_EPOCH] = "partitionEpoch",
-	[PARTITION_REPLICAS] = "replicas",          [PARTITION_ISR] = "isr",
-	[PARTITION_ADDING] = "addingReplicas",      [PARTITION_REMOVING] = "removingReplicas",
-	[PARTITION_ELR] = "eligibleLeaderReplicas", [PARTITION_LAST_KNOWN_ELR] = "lastKnownElr",
-	[PARTITION_DIRECTORIES] = "directories",    [PARTITION_RECOVERY] = "leaderRecoveryState",
-	[PARTITION_TOPIC_ID] = "topicId",           [PARTITION_ADDRESS] = NULL
-};
 
 static int count_numbers(const struct entities_cursor *c, const char *name)
 {

@@ -13,11 +13,18 @@ static const struct pulled_kind *kind_of(const sqlite3_vtab *table)
 static int pulled_connect(sqlite3 *db, void *aux, int argc, const char *const *argv,
                           sqlite3_vtab **table, char **error)
 {
-	const struct sql_module *module = aux;
-	const struct pulled_kind *kind = module->about;
+	const struct pulled_kind *kind = ((const struct sql_module *)aux)->about;
+	struct kmeta_buffer columns = { 0 };
+	int code;
 
 	(void)argc, (void)argv, (void)error;
-	return sql_connect(db, aux, kind->declaration, table);
+	kmeta_buffer_format(&columns, "%s", kind->declaration);
+	if (kind->declare_rest)
+		kind->declare_rest(&columns);
+	kmeta_buffer_add(&columns, "", 1);
+	code = columns.failed ? SQLITE_NOMEM : sql_connect(db, aux, columns.at, table);
+	kmeta_buffer_release(&columns);
+	return code;
 }
 
 static int pulled_plan(sqlite3_vtab *table, sqlite3_index_info *info)

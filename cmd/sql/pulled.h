@@ -5,7 +5,7 @@
 
 #include "pull.h"
 
-enum { PULLED_COLUMNS = 32, PULLED_ADDRESSES = 2 };
+enum { PULLED_COLUMNS = 12 + KMETA_ENTITY_KINDS, PULLED_ADDRESSES = 2 };
 
 struct pulled_cursor {
 	struct sql_cursor common;
@@ -26,8 +26,9 @@ struct pulled_cursor {
 /* A table: its columns, its arguments, and the call that makes its rows. */
 struct pulled_kind {
 	const char *declaration;
-	int columns; /* without the arguments */
-	int time;    /* the column that has the number before it as a time; -1: none */
+	void (*declare_rest)(struct kmeta_buffer *out); /* appends to it; may be NULL */
+	int columns;                                    /* without the arguments */
+	int time; /* the column that has the number before it as a time; -1: none */
 	struct sql_arguments arguments;
 	/* Loads states, before the thread is started. */
 	int (*prepare)(struct pulled_cursor *c);

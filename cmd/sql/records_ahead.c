@@ -3,12 +3,11 @@
  * records_ahead.c: reads the log in a thread while SQLite uses earlier rows, and makes the column
  * "data" if needed. The thread ends at the first damage, and leaves the rest to records_scan.c.
  */
-#include <pthread.h>
 #include <stdlib.h>
 #include <string.h>
-#include <unistd.h>
 
 #include "base/buffer.h"
+#include "base/ring.h"
 #include "base/threads.h"
 #include "records.h"
 
@@ -32,6 +31,7 @@ struct made_block {
 	size_t batches_count, batches_capacity, records_count, records_capacity;
 	struct kmeta_buffer text;
 	int64_t done, total; /* bytes of the log */
+	bool is_last;
 };
 
 struct records_ahead {
@@ -45,11 +45,7 @@ struct records_ahead {
 	struct made_block *block; /* the current one; NULL: none yet */
 	size_t next;              /* the next of its records */
 
-	pthread_t thread;
-	pthread_mutex_t lock; /* guards the next four */
-	pthread_cond_t turned;
-	size_t filled, taken; /* blocks */
-	bool stop, has_ended;
+	struct ring ring;
 
 	/* The last result of kmeta_source_next() in the thread. */
 	enum kmeta_status status;
@@ -146,19 +142,12 @@ static void *run_ahead(void *context)
 	struct records_ahead *a = context;
 	bool goes_on = true;
 
-	while (goes_on) {
-		pthread_mutex_lock(&a->lock);
-		while (a->filled - a->taken == BLOCKS && !a->stop)
-			pthread_cond_wait(&a->turned, &a->lock);
-		goes_on = !a->stop;
-		pthread_mutex_unlock(&a->lock);
-		if (goes_on)
-			goes_on = fill_block(a, &a->blocks[a->filled % BLOCKS]);
-		pthread_mutex_lock(&a->lock);
-		a->filled += !a->stop;
-		a->has_ended = !goes_on;
-		pthread_cond_signal(&a->turned);
-		pthread_mutex_unlock(&a->lock);
+	while (goes_on && ring_wait_for_place(&a->ring, BLOCKS)) {
+		struct made_block *block = &a->blocks[a->ring.filled % BLOCKS];
+
+		goes_on = fill_block(a, block);
+		block->is_last = !goes_on;
+		ring_filled(&a->ring);
 	}
 	return NULL;
 }
@@ -174,7 +163,7 @@ static bool is_worth_it(const struct records_cursor *c)
 	if ((uint64_t)offsets->last - (uint64_t)offsets->first < BLOCK_RECORDS)
 		return false;
 	kmeta_source_progress(c->source, &done, &total);
-	return total - done >= START_AT && sysconf(_SC_NPROCESSORS_ONLN) > 1;
+	return total - done >= START_AT && processors_count() > 1;
 }
 
 static void free_ahead(struct records_ahead *a)
@@ -184,8 +173,6 @@ static void free_ahead(struct records_ahead *a)
 		free(a->blocks[i].records);
 		kmeta_buffer_release(&a->blocks[i].text);
 	}
-	pthread_mutex_destroy(&a->lock);
-	pthread_cond_destroy(&a->turned);
 	kmeta_fields_release(&a->fields);
 	kmeta_printer_free(a->printer);
 	free(a);
@@ -200,13 +187,16 @@ void records_ahead_begin(struct records_cursor *c)
 	a->source = c->source;
 	a->dialect = c->dialect;
 	a->flags = c->common.sql->options.flags;
-	pthread_mutex_init(&a->lock, NULL);
-	pthread_cond_init(&a->turned, NULL);
+	ring_begin(&a->ring);
 	a->printer = c->wish.needs_data ? kmeta_printer_new(KMETA_LINE_JSON, a->flags) : NULL;
-	if ((a->printer || !c->wish.needs_data) && thread_start(&a->thread, run_ahead, a))
+	if (a->printer || !c->wish.needs_data)
+		ring_start(&a->ring, run_ahead, a);
+	if (a->ring.threaded) {
 		c->ahead = a;
-	else
-		free_ahead(a);
+		return;
+	}
+	ring_end(&a->ring);
+	free_ahead(a);
 }
 
 void records_ahead_progress(const struct records_cursor *c, int64_t *done, int64_t *total)
@@ -221,11 +211,7 @@ void records_ahead_end(struct records_cursor *c)
 
 	if (!a)
 		return;
-	pthread_mutex_lock(&a->lock);
-	a->stop = true;
-	pthread_cond_signal(&a->turned);
-	pthread_mutex_unlock(&a->lock);
-	pthread_join(a->thread, NULL);
+	ring_end(&a->ring);
 	c->dialect = a->dialect;
 	c->has_rest = true;
 	c->rest = a->status;
@@ -239,24 +225,17 @@ void records_ahead_end(struct records_cursor *c)
 /* Returns the current block, or the next one if that is used up. NULL: there are no more. */
 static struct made_block *block_at_hand(struct records_ahead *a)
 {
-	struct made_block *block = NULL;
+	for (;;) {
+		struct made_block *block = &a->blocks[a->ring.taken % BLOCKS];
 
-	pthread_mutex_lock(&a->lock);
-	while (!block) {
-		while (a->filled == a->taken && !a->has_ended)
-			pthread_cond_wait(&a->turned, &a->lock);
-		if (a->filled == a->taken)
-			break;
-		block = &a->blocks[a->taken % BLOCKS];
-		if (a->next == block->records_count) {
-			block = NULL;
-			a->next = 0;
-			a->taken++;
-			pthread_cond_signal(&a->turned);
-		}
+		ring_wait_for_more(&a->ring);
+		if (a->next < block->records_count)
+			return block;
+		if (block->is_last)
+			return NULL;
+		a->next = 0;
+		ring_taken(&a->ring);
 	}
-	pthread_mutex_unlock(&a->lock);
-	return block;
 }
 
 bool records_ahead_next(struct records_cursor *c, bool *is_new_batch)

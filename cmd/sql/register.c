@@ -2,6 +2,7 @@
 /* register.c: adds the tables to a connection. */
 #include "register.h"
 
+#include <stdio.h>
 #include <stdlib.h>
 
 #include "sql.h"
@@ -19,21 +20,38 @@ static void release_module(void *aux)
 }
 
 /* SQLite calls release_module() itself if it cannot add the module. */
+static int add_module(sqlite3 *db, struct sql *sql, const struct sql_row_of_modules *row,
+                      enum kmeta_entity_kind kind)
+{
+	struct sql_module *module = malloc(sizeof(*module));
+
+	if (!module)
+		return SQLITE_NOMEM;
+	*module = (struct sql_module){ sql, kind < KMETA_ENTITY_KINDS ? &module->kind : row->about,
+		                       kind };
+	sql->users++;
+	return sqlite3_create_module_v2(db, row->name, row->module, module, release_module);
+}
+
 static int add_modules(sqlite3 *db, struct sql *sql, const struct sql_row_of_modules *rows)
 {
 	int code = SQLITE_OK;
 
-	for (; rows->name && code == SQLITE_OK; rows++) {
-		struct sql_module *module = malloc(sizeof(*module));
-
-		if (!module)
-			return SQLITE_NOMEM;
-		*module = (struct sql_module){ sql, rows->about };
-		sql->users++;
-		code = sqlite3_create_module_v2(db, rows->name, rows->module, module,
-		                                release_module);
-	}
+	for (; rows->name && code == SQLITE_OK; rows++)
+		code = add_module(db, sql, rows, KMETA_ENTITY_KINDS);
 	return code;
+}
+
+static int add_module_of_kind(sqlite3 *db, struct sql *sql, enum kmeta_entity_kind kind)
+{
+	const char *table = sql_table_of_kind(kind);
+	char name[64];
+
+	if (!table)
+		return SQLITE_OK;
+	snprintf(name, sizeof(name), "kmeta_%s", table);
+	return add_module(db, sql, &(struct sql_row_of_modules){ name, &sql_entities_module, NULL },
+	                  kind);
 }
 
 int sql_register(sqlite3 *db, const sqlite3_api_routines *api, const struct sql_options *options)
@@ -49,8 +67,9 @@ int sql_register(sqlite3 *db, const sqlite3_api_routines *api, const struct sql_
 	sql->options = *options;
 	sql->users = 1;
 	code = add_modules(db, sql, sql_records_modules);
-	if (code == SQLITE_OK)
-		code = add_modules(db, sql, sql_entities_modules);
+	for (enum kmeta_entity_kind kind = 0; kind < KMETA_ENTITY_KINDS && code == SQLITE_OK;
+	     kind++)
+		code = add_module_of_kind(db, sql, kind);
 	if (code == SQLITE_OK)
 		code = add_modules(db, sql, sql_pulled_modules);
 	if (!--sql->users)

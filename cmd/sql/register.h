@@ -26,4 +26,12 @@ struct sql_options {
 int sql_register(struct sqlite3 *db, const struct sqlite3_api_routines *api,
                  const struct sql_options *options);
 
+/* Returns the name of a kind's table. NULL: a state has only one such entity, and it has none. */
+static inline const char *sql_table_of_kind(enum kmeta_entity_kind kind)
+{
+	if (kmeta_entity_kind_is_single(kind))
+		return NULL;
+	return kind == KMETA_PARTITION ? "partitions" : kmeta_entity_kind_group(kind);
+}
+
 #endif

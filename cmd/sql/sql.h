@@ -51,6 +51,7 @@ struct sql_cursor {
 struct sql_module {
 	struct sql *sql;
 	const void *about;
+	enum kmeta_entity_kind kind; /* "about" of a table of entities */
 };
 
 /* Makes a table with these columns, for xConnect. */
@@ -69,8 +70,10 @@ struct sql_row_of_modules {
 	const void *about;
 };
 
-extern const struct sql_row_of_modules sql_records_modules[], sql_entities_modules[],
-	sql_pulled_modules[];
+extern const struct sql_row_of_modules sql_records_modules[], sql_pulled_modules[];
+
+/* The module of each kind of entity. */
+extern const sqlite3_module sql_entities_module;
 
 /* ---- errors ---- */
 

@@ -24,14 +24,14 @@ PATH=$KMETA_BIN:$PATH
 	run -2 kmeta info --static-voters=zero "$cases"/empty-voters-outvote-the-log/node-*
 }
 
-@test "a former leader with an empty disk starts last, or is started again" {
+@test "a former leader with an empty disk starts last, or the others must forget it" {
 	cp -r "$cases"/empty-voters-outvote-the-log/node-* .
 	sed -i 's/"leaderId": *0/"leaderId":1/; s/"currentVoters": *\[/&{"voterId":1},{"voterId":2},/' \
 		node-0/$metadata/quorum-state
 	run -1 kmeta info node-*
 	[[ ${lines[-1]} == "first: start nodes 0 and 2; start node 1 only when"* ]]
 	run -1 kmeta info node-[01]
-	[[ ${lines[-1]} == *"start nodes 0 and 1 (start node 1 again if it ends"* ]]
+	[[ ${lines[-1]} == *"set leaderId to -1 in the file quorum-state of node 0, "*"then start nodes 0 and 1"* ]]
 }
 
 @test "a log that ends inside a batch of another cannot follow it" {

@@ -9,12 +9,14 @@ import contextlib
 import json
 import os
 import random
+import re
 import shutil
 import struct
 import subprocess
 import sys
 import tempfile
 import time
+from pathlib import Path
 
 from kafka import COMMANDS, METADATA, Server, batches, isolate, port, wait_for
 
@@ -92,19 +94,14 @@ class Quorums:
     def start_in_order(self, nodes, said):
         newest = max((self.log('given', node) for node in nodes), key=age)
         self.copy_to_run()
+        for node in re.findall(r'set leaderId to -1 in the file quorum-state of node (\d)', said['order']):
+            state = Path(f'{self.work}/running/{node}/{METADATA}/quorum-state')
+            state.write_text(json.dumps({**json.loads(state.read_text()), 'leaderId': -1}))
         with contextlib.ExitStack() as stack:
             servers = {}
-
-            def have_caught_up():
-                for node, server in servers.items():
-                    if server.has_ended() and f'start node {node} again' in said['first']:
-                        print(f'node {node} ended, and starts again', flush=True)
-                        server.start()
-                return all(len(self.log('running', node)) > len(newest) for node in servers)
-
             for step in (said['startFirst'], *([node] for node in said['startLater'])):
                 servers.update(self.start(stack, 'running', step))
-                if not wait_for(have_caught_up, 180):
+                if not wait_for(lambda: all(len(self.log('running', node)) > len(newest) for node in servers), 90):
                     return f'{step} did not catch up'
         return None if all(self.has(node, newest) for node in servers) else 'the order lost records'
 

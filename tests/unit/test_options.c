@@ -23,7 +23,7 @@ static enum kmeta_status take(struct today *own, const void *given)
 	enum kmeta_status status;
 
 	memset(own, 0xff, sizeof(*own));
-	status = options_take(own, sizeof(*own), sizeof(*own), given, &why);
+	status = OPTIONS_TAKE(*own, first, given, &why);
 	cr_expect(status == KMETA_OK || why.code == KMETA_BAD_ARGUMENT);
 	return status;
 }
@@ -59,21 +59,12 @@ Test(options, newer_program, .timeout = 5)
 	cr_assert(take(&own, &given) == KMETA_FAILED);
 }
 
+/* Only the members of the first release are read. */
 Test(options, without_a_size, .timeout = 5)
 {
-	const struct today given = { .first = 1 };
-	const struct kmeta_load_options load = { .strict = true };
-	struct kmeta_source *source = NULL;
-	struct kmeta_image *image = NULL;
-	struct kmeta_finding why = { 0 };
-	struct today own;
+	struct today given = { .first = 1, .second = 2 }, own;
 
+	cr_assert(take(&own, &given) == KMETA_OK && own.first == 1 && own.second == 0);
+	given.size = 1;
 	cr_assert(take(&own, &given) == KMETA_FAILED);
-	cr_assert(kmeta_image_load(&image, "/dev/null", (struct kmeta_point){ 0 }, &load, &why) ==
-	                  KMETA_FAILED &&
-	          why.code == KMETA_BAD_ARGUMENT && strstr(why.message, "size"));
-	cr_assert(kmeta_source_open(&source, "/dev/null",
-	                            &(struct kmeta_source_options){ .reverse = true },
-	                            &why) == KMETA_FAILED &&
-	          why.code == KMETA_BAD_ARGUMENT);
 }
