@@ -7,6 +7,8 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "base/entity_path.h"
+
 static const char topics[] = "topics/";
 
 void absent_check_word(const struct common *c, const char *word)
@@ -131,6 +133,30 @@ void absent_put_topics(struct kmeta_buffer *out, const struct common *c, const c
 	if (!near.count || near.kept[0].distance)
 		near_put(&near, out);
 	kmeta_image_free(state);
+}
+
+bool absent_is_in_state(const struct kmeta_image *state, const char *word)
+{
+	struct kmeta_buffer wanted = { 0 }, path = { 0 };
+	struct kmeta_walk *walk = NULL;
+	struct kmeta_entity entity;
+	struct kmeta_finding ignored; /* then it is not found */
+	bool found = false;
+	const bool can_look = kmeta_entity_word(&wanted, word, &ignored) == KMETA_OK &&
+	                      kmeta_walk_open(&walk, state, 0, &ignored) == KMETA_OK;
+
+	kmeta_buffer_add(&wanted, "", 1);
+	while (can_look && !found && kmeta_walk_next(walk, &entity, &ignored) == KMETA_OK) {
+		path.size = 0;
+		kmeta_entity_path(&path, &entity, KMETA_SHOW_SECRETS);
+		kmeta_buffer_add(&path, "", 1);
+		found = !wanted.failed && !path.failed &&
+		        entity_path_matches(wanted.at, path.at, false);
+	}
+	kmeta_walk_close(walk);
+	kmeta_buffer_release(&path);
+	kmeta_buffer_release(&wanted);
+	return found;
 }
 
 /* ---- the extent of the log ---- */

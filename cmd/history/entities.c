@@ -190,7 +190,11 @@ static void say_absent(struct history *h)
 		return;
 	state = absent_state(h->common.address, h->until);
 	for (size_t i = 0; i < h->targets_count; i++)
-		if (!h->found[i])
+		if (!h->found[i] && state && absent_is_in_state(state, h->targets[i]))
+			common_note(&h->common,
+			            "'%s' exists, but no record that was read changes it",
+			            h->targets[i]);
+		else if (!h->found[i])
 			absent_say(&h->common, state, h->targets[i]);
 	kmeta_image_free(state);
 }

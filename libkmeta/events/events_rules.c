@@ -11,6 +11,7 @@
 #include "print/text_strings.h"
 #include "record/decode.h"
 #include "record/kind.h"
+#include "state/javamap.h"
 
 int64_t event_integer(const struct kmeta_fields *fields, const char *name, int64_t otherwise)
 {
@@ -302,11 +303,18 @@ static void about_topic(struct kmeta_buffer *out, const struct event_record *r)
 static void put_entity(struct kmeta_buffer *out, const struct event_record *r)
 {
 	const struct record_kind *kind = record_kind(r->record->control, r->record->type);
+	struct kmeta_entity entity = { .fields = r->fields };
+	struct kmeta_fields ordered = { 0 };
 
-	if (kind && kind->has_entity)
-		entity_owner_path(
-			out, &(struct kmeta_entity){ .kind = kind->entity, .fields = r->fields },
-			r->flags);
+	if (!kind || !kind->has_entity)
+		return;
+	entity.kind = kind->entity;
+	/* The state has the parts of a quota's entity in an order of its own. */
+	if (entity.kind == KMETA_QUOTA && fields_copy(&ordered, r->fields) &&
+	    javamap_order(&ordered, "entity", JAVAMAP_GROWN))
+		entity.fields = &ordered;
+	entity_owner_path(out, &entity, r->flags);
+	kmeta_fields_release(&ordered);
 }
 
 void event_about(struct kmeta_buffer *out, const struct event_rule *rule,

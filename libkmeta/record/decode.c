@@ -667,3 +667,17 @@ bool decode_next_voter(const struct kmeta_fields *record, size_t *at, struct kme
 	*at += element->span;
 	return true;
 }
+
+bool fields_copy(struct kmeta_fields *own, const struct kmeta_fields *from)
+{
+	own->count = own->unknown_count = 0;
+	for (size_t i = 0; i < from->count; i++) {
+		struct kmeta_field *copy = decode_append(own, from->at[i].schema);
+
+		if (!copy)
+			return false;
+		*copy = from->at[i];
+	}
+	own->schema = from->schema;
+	return true;
+}

@@ -43,4 +43,7 @@ static inline const struct kmeta_field *fields_must_have(const struct kmeta_fiel
 	return field;
 }
 
+/* Replaces "own" by a copy without unknown tags. Values stay borrowed. False: out of memory. */
+KMETA_CHECKED bool fields_copy(struct kmeta_fields *own, const struct kmeta_fields *from);
+
 #endif

@@ -54,18 +54,7 @@ struct kmeta_bytes rule_bytes(const struct replay *r, const char *name)
 
 bool rule_copy_fields(struct replay *r)
 {
-	struct kmeta_fields *own = &r->image->fields;
-
-	own->count = own->unknown_count = 0;
-	for (size_t i = 0; i < r->fields->count; i++) {
-		struct kmeta_field *copy = decode_append(own, r->fields->at[i].schema);
-
-		if (!copy)
-			return false;
-		*copy = r->fields->at[i];
-	}
-	own->schema = r->fields->schema;
-	return true;
+	return fields_copy(&r->image->fields, r->fields);
 }
 
 /* ---- adding and removing whole entities ---- */

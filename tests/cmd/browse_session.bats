@@ -188,3 +188,14 @@ refused() {
 		press ':session load ./odd<Enter>' 100x30
 	done
 }
+
+@test "a session that the first release saved is loaded whole" {
+	install -D -m 600 "$project/tests/promises/stored/browser" state/kmeta/sessions/it
+	press ':20<Enter>ma:1016<Enter>:partitions leader=none<Enter><Right><Right>>' 100x30
+	without_message >before
+	press ':session load it<Enter>' 100x30
+	answers 'the session is loaded'
+	without_message | diff before -
+	press ":session load it<Enter><Esc>'a" 100x30
+	shows '^ offset 20 '
+}

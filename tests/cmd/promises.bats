@@ -97,3 +97,62 @@ keys() {
 	echo '#include <kmeta.h>' | cc -std=c17 -I"$project/libkmeta" -g -fno-eliminate-unused-debug-types -c -o types.o -x c -
 	readelf --debug-dump=info --wide types.o | awk -f "$recorded/layouts.awk" | holds layouts
 }
+
+# prototypes HEADER: prints the functions that it declares
+prototypes() {
+	echo "#include <$1>" | gcc -std=c17 -I"$project/libkmeta" -aux-info declared -fsyntax-only -x c -
+	sed -nE 's|^/\*.*\*/ (extern\|static) (.*kmeta_.*\));.*|\2|p' declared
+}
+
+@test "prototypes, and the lowest header that declares each" {
+	command -v gcc >/dev/null || skip "needs gcc"
+	prototypes kmeta.h | holds prototypes
+	for header in base record log net print state events check; do
+		prototypes "kmeta/$header.h" | grep -oE 'kmeta_[a-z0-9_]+ \(' | sed "s|(|kmeta/$header.h|"
+	done | awk '!seen[$1]++' | holds headers
+}
+
+@test "columns of SQL" {
+	[ -x "$KMETA_BIN/kmeta-sql" ] || skip "built without kmeta-sql"
+	"$KMETA_BIN/kmeta-sql" -o json "$node" "SELECT m.name || ' ' || c.name || ' ' ||
+		iif(c.hidden, 'argument', c.cid || ' ' || c.type) AS line
+		FROM pragma_module_list m, pragma_table_xinfo(m.name) c WHERE m.name GLOB 'kmeta_*'
+		UNION SELECT 'view ' || name FROM sqlite_temp_schema" | jq -r '.line | rtrimstr(" ")' | holds sql
+}
+
+@test "columns of Arrow" {
+	{
+		"$KMETA_BIN/kmeta-dump" -o arrow "$node" | python3 "$recorded/arrow_columns.py" records
+		for type in $("$KMETA_BIN/kmeta-dump" -o json "$node" | jq -r .type | sort -u); do
+			"$KMETA_BIN/kmeta-dump" -o arrow --type="$type" "$node" | python3 "$recorded/arrow_columns.py" "$type"
+		done
+		for kind in $("$KMETA_BIN/kmeta-diff" -o json "$node@0" "$node" | jq -r .entity | sort -u); do
+			"$KMETA_BIN/kmeta-image" -o arrow --kind="$kind" "$node" | python3 "$recorded/arrow_columns.py" "$kind"
+		done
+	} | holds arrow
+}
+
+@test "signatures of Python" {
+	python3 "$recorded/signatures.py" "$project/python/kmeta" | holds python
+}
+
+@test "a program of the first release runs with this library, built then or now" {
+	! is_sanitized || skip "the library needs the sanitizers' runtime"
+	for headers in "$recorded/1.0.0" "$project/libkmeta"; do
+		cc -std=c17 -Wall -Werror -I"$headers" -o program "$recorded/program.c" "$KMETA_BIN/libkmeta.so.0"
+		LD_LIBRARY_PATH=$KMETA_BIN ./program "$node" | diff "$recorded/program.txt" -
+	done
+	readelf --dyn-syms --wide program | grep 'kmeta_verify@KMETA_1 '
+}
+
+@test "a stored copy of kmeta-fetch opens, is restored, and is continued" {
+	load fetch
+	cp -r "$recorded/stored/copy" .
+	[ "$("$KMETA_BIN/kmeta-image" -o hash copy)" = "$("$KMETA_BIN/kmeta-image" -o hash "$node@600")" ]
+	"$KMETA_BIN/kmeta-snapshot" -q --node-id=2 --out=restored copy
+	grep -x "cluster.id=$(jq -r .clusterId copy/fetch.json)" restored/meta.properties
+	serve
+	fetch "$at" --out copy
+	[ "$status" -eq 0 ]
+	[ "$("$KMETA_BIN/kmeta-image" -o hash copy)" = "$("$KMETA_BIN/kmeta-image" -o hash "$node")" ]
+}

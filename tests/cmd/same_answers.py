@@ -15,6 +15,7 @@ import kmeta
 
 COMMANDS = os.environ['KMETA_BIN']
 TROUBLES = ('leaderless', 'under-replicated', 'under-min-isr', 'reassigning')
+ABOUT_WHAT_IS_MISSING = ('voter-not-registered', 'old-metadata-version')
 
 
 def run(command, *arguments):
@@ -103,7 +104,10 @@ def moments(directory, end):
 
 
 def partitions(directory, last):
-    for end in moments(directory, last['endOffset']) if objects('dump', '-n1', directory) else ():
+    # The browser and the report follow the records, so these must reach the state.
+    if [record['offset'] + 1 for record in objects('dump', '--reverse', '-n1', directory)] != [last['endOffset']]:
+        return
+    for end in moments(directory, last['endOffset']):
         state = kmeta.image(directory, end)
         topics, brokers = state.get('topics', {}).values(), state.get('brokers', {}).values()
         right = {**by_the_manual(state), 'topics': len(topics), 'brokers': len(brokers),
@@ -123,10 +127,12 @@ def releases(directory, state):
         return
     stat = objects('stat', directory)[0]
     # Verdicts leave out the releases before 3.3, in which KRaft was not for production.
-    yield 'first release by stat', max(stat['lowestRelease'][:3], '3.3'), verify['firstRelease']
+    first = max(stat['lowestRelease'][:3], '3.3')
+    if 'quorum-state needs' not in run('verify', f'--release={first}', directory).stdout:
+        yield 'first release by stat', first, verify['firstRelease']
     yield 'last release by stat', (stat['highestRelease'] or verify['lastRelease'])[:3], verify['lastRelease']
     problems = objects('image', '--problems', directory)[-1]['summary']['problems']
-    yield 'too old for 4.0 by image', 'level-too-old' in problems, verify['lastRelease'] < '4.0'
+    yield 'too old for 4.0 by image', 'old-metadata-version' in problems, verify['lastRelease'] < '4.0'
     for kind in ('topics', 'brokers', 'controllers'):
         yield f'{kind} by info', info[kind], len(state.get(kind, ()))
 
@@ -134,11 +140,12 @@ def releases(directory, state):
 def paths(directory, _state):
     now = sorted(listed(directory, '*', 'partitions'))
     yield 'paths of image in image', listed(directory, *now or ['*']), set(now)
-    problems = {each['entity'] for each in objects('image', '--problems', directory)[:-1] if each.get('entity')}
+    problems = {each['entity'] for each in objects('image', '--problems', directory)[:-1]
+                if each.get('entity') and each['code'] not in ABOUT_WHAT_IS_MISSING}
     yield 'paths of problems in image', run('image', directory, *problems).returncode, 0
-    # The leader of an election need not be registered, and what a record removes need not exist.
+    # A leader need not be registered, Kafka skips kraft.version, and what a record removes need not exist.
     events = {each['about'] for each in objects('report', directory)[:-1]
-              if each['about'] and not each['about'].startswith('controllers/') and 'removed' not in json.dumps(each)}
+              if each['about'] and not re.search('controllers/|features/kraft|removed', json.dumps(each))}
     complaints = run('history', directory, *events, *now).stderr if now else ''
     yield 'paths in history', re.findall('.*(?:there is no|nothing matches|no topic is|not a path).*', complaints), []
 
