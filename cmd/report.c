@@ -65,9 +65,9 @@ static const struct command_option report_options[] = {
 	  .value = "event" },
 	{ .name = "topic",
 	  .argument = "TOPIC",
-	  .help = "only events that touch this topic: a name or a glob",
+	  .help = "only events that touch this topic: a name, id or glob",
 	  .manual =
-	          "Only events with a record of this topic: a name, or a pattern (`'bulk-*'`). The "
+	          "Only events with a record of this topic: a name, an id, or a pattern (`'bulk-*'`). The "
 	          "numbers of such an event still cover all its records.",
 	  TO_TEXT(struct report, topic),
 	  .value = "topic" },

@@ -21,3 +21,10 @@ bool entity_path_matches(const char *pattern, const char *path, bool across)
 	return is_pasted_path(pattern, path) ||
 	       fnmatch(pattern, path, FNM_LEADING_DIR | (across ? 0 : FNM_PATHNAME)) == 0;
 }
+
+const char *entity_path_topic(const char *word)
+{
+	static const char group[] = "topics/";
+
+	return strncmp(word, group, strlen(group)) == 0 ? word + strlen(group) : word;
+}

@@ -14,4 +14,7 @@
  */
 bool entity_path_matches(const char *pattern, const char *path, bool across);
 
+/* Returns "orders" for "topics/orders", and any other word as it is. */
+const char *entity_path_topic(const char *word);
+
 #endif

@@ -177,6 +177,20 @@ static void finish_event(struct event_runs *runs, struct open_event *o)
 /* Longer than any name of a topic. */
 enum { NAME_ROOM = 250 };
 
+static bool has_wanted_topic_id(const struct event_runs *runs, const struct event_record *r,
+                                struct kmeta_bytes name)
+{
+	const struct topic *named;
+	uint8_t id[IMAGE_ID];
+
+	if (!kmeta_uuid_parse(runs->topic, id))
+		return false;
+	if (r->topic_id)
+		return !memcmp(r->topic_id, id, IMAGE_ID);
+	named = name.size ? image_topic_named(r->image, name) : NULL;
+	return named && !memcmp(named->id, id, IMAGE_ID);
+}
+
 static bool is_of_topic(const struct event_runs *runs, const struct event_record *r)
 {
 	struct kmeta_bytes name;
@@ -185,6 +199,8 @@ static bool is_of_topic(const struct event_runs *runs, const struct event_record
 	if (!runs->topic)
 		return true;
 	name = event_topic_name(r);
+	if (has_wanted_topic_id(runs, r, name))
+		return true;
 	if (!name.size || name.size >= sizeof(text))
 		return false;
 	memcpy(text, name.data, name.size);
@@ -441,6 +457,20 @@ static bool takes_change(struct open_event *o, const struct event_record *r)
 	}
 	return e->broker == r->change.broker ||
 	       !(is_loss_run(o) || e->cause == KMETA_CAUSE_ISR_GROWN);
+}
+
+static bool has_wanted_topic_id(const struct event_runs *runs, const struct event_record *r,
+                                struct kmeta_bytes name)
+{
+	const struct topic *named;
+	uint8_t id[IMAGE_ID];
+
+	if (!kmeta_uuid_parse(runs->topic, id))
+		return false;
+	if (r->topic_id)
+		return !memcmp(r->topic_id, id, IMAGE_ID);
+	named = name.size ? image_topic_named(r->image, name) : NULL;
+	return named && !memcmp(named->id, id, IMAGE_ID);
 }
 
 static bool is_of_topics(enum kmeta_cause cause)

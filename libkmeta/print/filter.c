@@ -5,6 +5,7 @@
 #include <string.h>
 
 #include "base/buffer.h"
+#include "base/entity_path.h"
 #include "base/finding.h"
 #include "print/filter.h"
 #include "print/scalar.h"
@@ -198,8 +199,11 @@ static uint64_t types_of_word(bool control, const char *word)
 static enum kmeta_status add_topic_word(struct kmeta_filter *f, struct value value,
                                         struct kmeta_finding *why)
 {
+	const size_t prefix = (size_t)(entity_path_topic(value.at) - value.at);
 	uint8_t id[FILTER_ID];
 
+	value.at += prefix;
+	value.size -= prefix;
 	if (uuid_parse(value.at, value.size, id))
 		buffer_add(&f->ids, id, sizeof(id));
 	return f->ids.failed ? finding_memory(why) : add_word(&f->topics, value, why);

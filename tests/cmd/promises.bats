@@ -145,14 +145,21 @@ prototypes() {
 	readelf --dyn-syms --wide program | grep 'kmeta_verify@KMETA_1 '
 }
 
+@test "the program in the README compiles and runs" {
+	! is_sanitized || skip "the library needs the sanitizers' runtime"
+	sed -n '/^```c$/,/^```$/p' "$project/README.md" | sed '1d; $d' >example.c
+	cc -std=c17 -Wall -Wextra -Werror -I"$project/libkmeta" -o example example.c "$KMETA_BIN/libkmeta.so.0"
+	[ "$(LD_LIBRARY_PATH=$KMETA_BIN ./example "$node")" = "44 topics" ]
+}
+
 @test "a stored copy of kmeta-fetch opens, is restored, and is continued" {
 	load fetch
 	cp -r "$recorded/stored/copy" .
-	[ "$("$KMETA_BIN/kmeta-image" -o hash copy)" = "$("$KMETA_BIN/kmeta-image" -o hash "$node@600")" ]
+	[ "$("$KMETA_BIN/kmeta-image" -o hash copy | cut -d" " -f1)" = "$("$KMETA_BIN/kmeta-image" -o hash "$node@600" | cut -d" " -f1)" ]
 	"$KMETA_BIN/kmeta-snapshot" -q --node-id=2 --out=restored copy
 	grep -x "cluster.id=$(jq -r .clusterId copy/fetch.json)" restored/meta.properties
 	serve
 	fetch "$at" --out copy
 	[ "$status" -eq 0 ]
-	[ "$("$KMETA_BIN/kmeta-image" -o hash copy)" = "$("$KMETA_BIN/kmeta-image" -o hash "$node")" ]
+	[ "$("$KMETA_BIN/kmeta-image" -o hash copy | cut -d" " -f1)" = "$("$KMETA_BIN/kmeta-image" -o hash "$node" | cut -d" " -f1)" ]
 }

@@ -11,3 +11,14 @@
 	done
 	echo '#include <kmeta.h>' | cc -std=c17 -Iinclude -fsyntax-only -x c -
 }
+
+@test "uninstall leaves no file and no empty directory, and keeps those of others" {
+	root=$(cd "$BATS_TEST_DIRNAME/../.." && pwd)
+	cd "$BATS_TEST_TMPDIR"
+	unset MAKEFLAGS MFLAGS MAKELEVEL MAKEOVERRIDES
+	for each in $(make -s -C "$root" show-INSTALLED PREFIX=/prefix) :/prefix/bin/other; do
+		install -D /dev/null ".${each#*:}"
+	done
+	make -s -C "$root" uninstall PREFIX=/prefix DESTDIR="$PWD"
+	[ "$(find prefix | xargs)" = "prefix prefix/bin prefix/bin/other" ]
+}

@@ -1,0 +1,136 @@
+# SPDX-License-Identifier: Apache-2.0
+# develop.mk: the targets for those who work on kmeta. The Makefile includes it.
+
+# Needs Debian's chromium, and playwright from PyPI for PYTHON.
+PYTHON ?= python3
+
+check-html: all  ## open pages of kmeta-report in headless Chromium; needs chromium and playwright
+	@KMETA_BIN=$(abspath $(OUT)) TESTDATA=$(abspath testdata) $(PYTHON) tests/html/check.py
+
+# Needs a JDK, and pyspark 4, pyarrow and pandas from PyPI for PYTHON; with moto[server] it also tests a
+# bucket.
+check-spark: static  ## run kmeta.spark on a real cluster of Spark; needs pyspark, pyarrow, pandas and a JDK
+	$(AGAIN) all
+	@KMETA_BIN=$(abspath $(OUT)) KMETA_SHIPPED=$(abspath build/static-$(ARCH)) TESTDATA=$(abspath testdata) \
+	    $(PYTHON) tests/spark/check.py
+
+# The directory with Kafka's jars, and with scripts that run a cluster.
+ORACLE ?= $(abspath ../shared/oracle)
+
+check-servers:  ## restore a real cluster, report an incident of one, follow one for SOAK_SECONDS (1200); needs ORACLE
+	@tools/setup check
+	$(AGAIN) all
+	@for test in restore salvaged incident 'soak $(SOAK_SECONDS)'; do \
+	    ORACLE=$(ORACLE) KMETA_BIN=$(abspath $(OUT)) python3 tests/servers/$${test%% *}.py \
+	        $${test#$${test%% *}} || exit 1; done
+
+SOAK_SECONDS ?= 1200
+
+# Checks that take kmeta and the oracle as arguments, and the real logs that they change.
+CHECKS       ?= $(abspath ../shared/check)
+CORPUS       ?= $(abspath ../shared/corpus/real)
+DIRECTORIES  ?= 2500
+QUORUMS      ?= 60
+WITH_SERVERS := ORACLE=$(ORACLE) KMETA_BIN=$(abspath $(OUT)) python3
+
+check-starts: all  ## hold verdicts on the start against Kafka, for DIRECTORIES (2500) by SEED; needs ORACLE and root
+	@$(WITH_SERVERS) tests/servers/starts.py $(CHECKS) $(DIRECTORIES) $(SEED)
+	@for release in 3.9.2 4.3.1; do $(WITH_SERVERS) tests/servers/disks.py $$release || exit 1; done
+
+check-elections: all  ## hold kmeta-info against real elections in QUORUMS (60) by SEED; needs ORACLE and root
+	@set -e; for release in 3.9.2 4.3.1; do \
+	    for voters in dynamic static; do \
+	        $(WITH_SERVERS) tests/servers/elections.py $$voters $$release $(QUORUMS) $(SEED); done; \
+	    unshare --net sh -c 'ip link set lo up && exec "$$@"' sh python3 $(CHECKS)/elections.py \
+	        $(OUT)/kmeta-info $(ORACLE) $$release $(QUORUMS) $(SEED) $(CORPUS)/kraft-3.6/node-[123]; done
+
+# Repeats the segments, to make a log that is large enough for several threads.
+races:  ## run code with threads under the thread sanitizer
+	@tools/setup build
+	$(AGAIN) SANITIZE=thread build/sanitize-thread/kmeta-stat build/sanitize-thread/kmeta-verify \
+	    build/sanitize-thread/kmeta-dump build/sanitize-thread/kmeta-image $(SQL:yes=build/sanitize-thread/kmeta-sql) \
+	    $(BROWSER:yes=build/sanitize-thread/kmeta-browse)
+	@for i in $$(seq 60); do cat $(DEMO_LOG)/*.log; done >build/sanitize-thread/repeated.log
+	@build/sanitize-thread/kmeta-stat build/sanitize-thread/repeated.log >build/sanitize-thread/stat.txt
+	@build/sanitize-thread/kmeta-verify --quiet --jobs=3 $(DEMO_LOG)
+	@for format in text json kafka; do build/sanitize-thread/kmeta-dump --quiet --jobs=3 --salvage \
+	    --output=$$format build/sanitize-thread/repeated.log >build/sanitize-thread/dump.txt; done
+	@for filter in --topic='orders*' --grep=payments --broker=11; do build/sanitize-thread/kmeta-dump --quiet \
+	    --jobs=3 --salvage $$filter build/sanitize-thread/repeated.log >build/sanitize-thread/dump.txt; done
+	@$(if $(SQL),build/sanitize-thread/kmeta-sql --quiet --salvage --output=json build/sanitize-thread/repeated.log \
+	    'select offset$(comma) data from records' >build/sanitize-thread/dump.txt)
+	@$(if $(BROWSER),build/sanitize-thread/kmeta-browse --print --command=G build/sanitize-thread/repeated.log \
+	    >build/sanitize-thread/dump.txt)
+	@build/sanitize-thread/kmeta-image --output=hash testdata/cases/history-clear-elr/__cluster_metadata-0
+	@echo 'no races'
+
+# Creates the files of counters before the tests, writable for everyone: some tests run the commands as
+# another user, and a command that cannot write its counters prints an error.
+coverage:  ## run the tests with counters, and print how much of the library they ran
+	@tools/setup check
+	$(AGAIN) OUT=build/coverage CFLAGS='-O0 -g --coverage' LDFLAGS=--coverage all tests
+	@find build/coverage -name '*.gcno' | sed 's/gcno$$/gcda/' | while read -r counts; do \
+	    : >"$$counts" && chmod a+rw "$$counts"; done
+	@tests/run build/coverage
+	@tools/coverage build/coverage
+
+MUTANTS ?= 20
+SEED    ?= 1
+
+mutate:  ## change MUTANTS (20) operators of the library by SEED (1), list those that no test notices
+	@tools/setup check
+	@tools/mutate --count=$(MUTANTS) --seed=$(SEED)
+
+fuzz:  ## search with libFuzzer, each target for FUZZ_SECONDS (60)
+	@test -n "$(FUZZERS)" || { echo "there is no tests/fuzz/fuzz_*.c" >&2; exit 1; }
+	@tools/setup lint
+	$(AGAIN) CC=clang OUT=build/fuzz SANITIZERS='$(FUZZ_SANITIZERS)' $(FUZZERS:%=fuzz-%)
+
+FUZZ_SECONDS    ?= 60
+# The limit for a single input, in seconds. Some unpack to 64 MiB, so a busy machine needs more.
+FUZZ_TIMEOUT    ?= 20
+FUZZ_SANITIZERS := -fsanitize=fuzzer-no-link,address,undefined -fno-sanitize-recover=all
+
+HOURS ?= 2
+
+# Keeps only files that reach code which no other file reaches. gcov then prints how much all of them reach.
+fuzz-long:  ## search for HOURS (2) in all targets together; keep few files, and print what they reach
+	@tools/setup lint
+	$(AGAIN) fuzz FUZZ_SECONDS=$$(($(HOURS) * 3600 / $(words $(FUZZERS)))) FUZZ_SEED=1
+	$(AGAIN) CC=clang OUT=build/fuzz SANITIZERS='$(FUZZ_SANITIZERS)' $(FUZZERS:%=fuzz-keep-%)
+	$(AGAIN) OUT=build/fuzz-coverage CFLAGS='-O0 -g --coverage' LDFLAGS=--coverage \
+	    $(FUZZERS:%=build/fuzz-coverage/tests/fuzz/replay_%)
+	@for target in $(FUZZERS); do find build/fuzz/corpus/$$target -type f -exec \
+	    build/fuzz-coverage/tests/fuzz/replay_$$target {} + | tail -n 1; done
+	@tools/coverage build/fuzz-coverage
+
+fuzz-keep-%: $(OUT)/tests/fuzz/fuzz_%
+	@rm -rf $(OUT)/kept/$* && mkdir -p $(OUT)/kept/$*
+	@$< -merge=1 -timeout=$(FUZZ_TIMEOUT) -verbosity=0 $(OUT)/kept/$* $(OUT)/corpus/$* $(OUT)/seeds
+	@rm -rf $(OUT)/corpus/$* && mv $(OUT)/kept/$* $(OUT)/corpus/$*
+	@echo "fuzz_$*: $$(find $(OUT)/corpus/$* -type f | wc -l) files are kept in $(OUT)/corpus/$*"
+
+fuzz-%: $(OUT)/tests/fuzz/fuzz_% $(OUT)/seeds
+	@mkdir -p $(OUT)/corpus/$* $(OUT)/found
+	@echo "fuzz_$*: $(FUZZ_SECONDS) seconds; what it finds goes to $(OUT)/found/"
+	@$< -max_total_time=$(FUZZ_SECONDS) -timeout=$(FUZZ_TIMEOUT) -verbosity=0 -print_final_stats=1 \
+	    $(if $(FUZZ_SEED),-seed=$(FUZZ_SEED)) -artifact_prefix=$(OUT)/found/$*- $(OUT)/corpus/$* $(OUT)/seeds
+
+# Uses only small files, since a fuzzer learns most from inputs that run thousands of times a second.
+$(OUT)/seeds:
+	@mkdir -p $@
+	@find testdata -type f -size -17 \( -name '*.log' -o -name '*.checkpoint' -o -name '*.properties' \) | \
+	while read -r file; do \
+	    cp "$$file" "$@/$$(echo "$$file" | tr / -)"; done
+
+bench: all $(OUT)/tests/alter $(OUT)/tests/churn  ## measure speed and memory, compared with Kafka's own tools and commit BASE
+	@KMETA_BIN=$(abspath $(OUT)) BENCH_BASE=$(BASE) tests/bench/run
+
+lint:  ## check format, warnings, order of includes, manual, completions, scripts
+	@tools/setup lint
+	@tools/lint
+
+generate: all  ## write completions and options in the manual from the tables of the commands
+	@tools/generate $(OUT)
+
+.PHONY: check-html check-spark check-servers check-starts check-elections races coverage mutate fuzz fuzz-long bench lint generate
