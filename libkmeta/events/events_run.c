@@ -459,20 +459,6 @@ static bool takes_change(struct open_event *o, const struct event_record *r)
 	       !(is_loss_run(o) || e->cause == KMETA_CAUSE_ISR_GROWN);
 }
 
-static bool has_wanted_topic_id(const struct event_runs *runs, const struct event_record *r,
-                                struct kmeta_bytes name)
-{
-	const struct topic *named;
-	uint8_t id[IMAGE_ID];
-
-	if (!kmeta_uuid_parse(runs->topic, id))
-		return false;
-	if (r->topic_id)
-		return !memcmp(r->topic_id, id, IMAGE_ID);
-	named = name.size ? image_topic_named(r->image, name) : NULL;
-	return named && !memcmp(named->id, id, IMAGE_ID);
-}
-
 static bool is_of_topics(enum kmeta_cause cause)
 {
 	return cause == KMETA_CAUSE_TOPIC_MADE || cause == KMETA_CAUSE_TOPIC_MADE_AGAIN ||
