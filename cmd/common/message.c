@@ -30,6 +30,7 @@ static void say_line(struct common *c, struct kmeta_buffer *line)
 void common_say(struct common *c, const struct kmeta_finding *finding)
 {
 	const char *file = finding->file ? finding->file : c->address;
+	const char *wants_codes = getenv("KMETA_CODES");
 	struct kmeta_buffer line = { 0 };
 
 	/* With --quiet, still print what changes the exit status. */
@@ -47,6 +48,8 @@ void common_say(struct common *c, const struct kmeta_finding *finding)
 	kmeta_buffer_format(&line, "%s%s",
 	                    finding->position >= 0 || finding->offset >= 0 ? ": " : "",
 	                    finding->message);
+	if (wants_codes && *wants_codes)
+		kmeta_buffer_format(&line, " [%s]", kmeta_code_name(finding->code));
 	say_line(c, &line);
 }
 

@@ -3,10 +3,12 @@
 
 from __future__ import annotations
 
+import contextlib
+import os
 import subprocess
 import tempfile
 import threading
-from typing import IO, Any, Iterable, Iterator, Optional, Sequence, Union
+from typing import IO, Any, Iterable, Iterator, List, Optional, Sequence, Union
 
 from kmeta import pipes
 from kmeta.errors import KmetaError
@@ -26,18 +28,19 @@ class ArrowStream:
         self._said = tempfile.TemporaryFile()
         self._process = subprocess.Popen([pipes.find(command), '--output=arrow', *options, '--', *operands],
                                          stdin=subprocess.DEVNULL if feed is None else subprocess.PIPE,
-                                         stdout=subprocess.PIPE, stderr=self._said)
+                                         stdout=subprocess.PIPE, stderr=self._said, env=pipes.environment())
+        self._feed_error: Optional[Exception] = None
         self._fed: Optional[threading.Thread] = None
         if feed is not None:
             assert self._process.stdin
-            self._fed = threading.Thread(target=_pour, args=(feed, self._process.stdin), daemon=True)
+            self._fed = threading.Thread(target=self._pour, args=(feed, self._process.stdin), daemon=True)
             self._fed.start()
         try:
             assert self._process.stdout
             self._reader = pyarrow.ipc.open_stream(self._process.stdout)
         except pyarrow.ArrowInvalid:
-            self._end()
-            raise
+            # The command wrote no stream, and its messages give the reason.
+            raise KmetaError(command, self._close(), self.messages()) from self._feed_error
         self.schema: Any = self._reader.schema
 
     def __iter__(self) -> Iterator[Any]:
@@ -50,9 +53,10 @@ class ArrowStream:
             status = self._close()
         self._judge(status)
 
-    def _end(self) -> None:
-        """The command wrote no stream, and its messages give the reason."""
-        self._judge(self._close())
+    def messages(self) -> List[str]:
+        """What the command has said so far."""
+        said = self._said.fileno()
+        return pipes.complaints(self._command, os.pread(said, os.fstat(said).st_size, 0))
 
     def _close(self) -> int:
         assert self._process.stdout
@@ -63,20 +67,23 @@ class ArrowStream:
         return status
 
     def _judge(self, status: int) -> None:
-        if status not in (0, pipes.DIFFERENT):
-            self._said.seek(0)
-            raise KmetaError(self._command, status, pipes.complaints(self._command, self._said.read()))
-        self._said.close()
+        with self._said:
+            if self._feed_error:
+                raise self._feed_error
+            if status not in (0, pipes.DIFFERENT):
+                raise KmetaError(self._command, status, self.messages())
 
+    def _pour(self, feed: Iterable[Union[bytes, memoryview]], pipe: IO[bytes]) -> None:
+        """Writes the input. The command may end before it has read all of it; its messages then give the reason."""
+        with contextlib.suppress(BrokenPipeError), pipe:
+            pipe.writelines(self._watched(feed))
 
-def _pour(feed: Iterable[Union[bytes, memoryview]], pipe: IO[bytes]) -> None:
-    """Writes the input. The command may end before it has read all of it; its messages then give the reason."""
-    try:
-        for piece in feed:
-            pipe.write(piece)
-        pipe.close()
-    except BrokenPipeError:
-        pass
+    def _watched(self, feed: Iterable[Union[bytes, memoryview]]) -> Iterator[Union[bytes, memoryview]]:
+        """Keeps a failure of the input, which the command would take for the end of a file."""
+        try:
+            yield from feed
+        except Exception as error:  # noqa: BLE001 (the reader's thread raises it)
+            self._feed_error = error
 
 
 def table(command: str, options: Sequence[str], operands: Sequence[str]) -> Any:

@@ -9,6 +9,7 @@ from typing import List, Optional
 
 # The commands print "FILE: byte 23888 (offset 1143): MESSAGE", without unknown parts.
 _PLACE = re.compile(r'(?:(?P<file>.*?): )?byte (?P<position>\d+)(?: \(offset (?P<offset>\d+)\))?: (?P<message>.*)', re.DOTALL)
+_CODE = re.compile(r' \[([a-z-]+)\]$')
 
 
 @dataclass(frozen=True)
@@ -29,11 +30,13 @@ class Finding:
     @classmethod
     def from_line(cls, line: str) -> Finding:
         """Parses a line from the standard error of a command, without the name of the command."""
+        end = _CODE.search(line)
+        line, code = (line[:end.start()], end[1]) if end else (line, None)
         place = _PLACE.fullmatch(line)
         if not place:
-            return cls(line)
+            return cls(line, code=code)
         offset = place['offset']
-        return cls(place['message'], place['file'], int(place['position']), None if offset is None else int(offset))
+        return cls(place['message'], place['file'], int(place['position']), None if offset is None else int(offset), code)
 
 
 class KmetaError(Exception):
@@ -44,7 +47,7 @@ class KmetaError(Exception):
         self.status = status
         """the exit status, or the negative number of a signal"""
         self.findings = findings or [Finding.from_line(line) for line in lines]
-        texts = lines or [finding.message for finding in self.findings]
+        texts = [_CODE.sub('', line) for line in lines] or [finding.message for finding in self.findings]
         super().__init__('; '.join(texts) or f'{command} ended with status {status}')
 
     @property

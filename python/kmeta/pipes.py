@@ -15,6 +15,9 @@ from kmeta.errors import CommandMissing, KmetaError
 DIFFERENT = 1
 """The exit status of a command that found something or a difference, and did all of its work."""
 
+TROUBLE = 2
+"""The exit status of a command that could not do all of its work."""
+
 
 def find(command: str) -> str:
     """Returns the path of a command in $KMETA_BIN, if that is set, or in PATH."""
@@ -25,18 +28,23 @@ def find(command: str) -> str:
     return path
 
 
+def environment() -> Dict[str, str]:
+    """The environment in which a command ends each message with its code."""
+    return {**os.environ, 'KMETA_CODES': '1'}
+
+
 def complaints(command: str, said: bytes) -> List[str]:
-    """Returns the messages of a command, without its name."""
+    """Returns the messages of a command, without its name; or else those of the system, if it could not start."""
     prefix = f'{command}: '
     lines = said.decode('utf-8', 'replace').splitlines()
-    return [line[len(prefix):] for line in lines if line.startswith(prefix)]
+    return [line[len(prefix):] for line in lines if line.startswith(prefix)] or lines
 
 
 def lines(command: str, options: Sequence[str], operands: Sequence[str]) -> Iterator[Dict[str, Any]]:
     """Yields each line of the output as an object. Closing the iterator ends the command."""
     with tempfile.TemporaryFile() as said:
         process = subprocess.Popen([find(command), *options, '--', *operands], stdin=subprocess.DEVNULL, stdout=subprocess.PIPE,
-                                   stderr=said)
+                                   stderr=said, env=environment())
         assert process.stdout
         try:
             for line in process.stdout:

@@ -16,6 +16,9 @@ before it its ``cluster``; a single wildcard gives the cluster. For another orde
 both for the path of a directory. ``file`` is the file or directory of a row.
 
 A damaged file does not make a job fail: its rows end at the damage, and :func:`findings` returns position and cause.
+A state is then that before the damage. :func:`cut_short` tells the driver which logs these were. Every other failure fails
+the task: a missing command or library, no memory, records of a release that this kmeta does not know.
+
 Executors need pyarrow, and the commands, which :func:`ship` sends. A worker has one batch of whole files in memory: Spark
 ends a batch at 64 MiB (``spark.sql.execution.arrow.maxBytesPerBatch``), but it has at least one file. If Spark does not
 have that setting, set ``maxRecordsPerBatch`` in the same group to 1. Files above 1 GiB, which is more than Kafka's own
@@ -36,11 +39,12 @@ from typing import TYPE_CHECKING, Any, Callable, Dict, Iterable, Iterator, List,
 
 from kmeta import pipes
 from kmeta.arrow import ArrowStream
-from kmeta.errors import KmetaError
+from kmeta.errors import Finding, KmetaError
 from kmeta.questions import Point, Range, Words, as_range, as_words
 
 if TYPE_CHECKING:
     import pyarrow
+    from pyspark import Accumulator
     from pyspark.sql import DataFrame, SparkSession
 
 Paths = Union[str, Sequence[str]]
@@ -51,11 +55,21 @@ Wanted = Tuple['re.Pattern[str]', str]
 COMMANDS = ('kmeta-dump', 'kmeta-image', 'kmeta-verify')
 
 # The requested files, and a pattern with which Spark skips most others before it reads them.
-_SEGMENT = re.compile(r'\d{20}\.log(\.\w+)?'), '*.log*'
-_OF_STATE = re.compile(r'\d{20}\.log(\.\w+)?|\d{20}-\d{10}\.checkpoint(\.\w+)?'), '{*.log*,*.checkpoint*}'
-_OF_DIRECTORY = re.compile(r'\d{20}.*\.(log|checkpoint|snapshot|index|timeindex)|leader-epoch-checkpoint|quorum-state|partition\.metadata'), '*'
+_PACKED = r'(\.gz|\.zst|\.lz4)?'
+_SEGMENT = re.compile(r'\d{20}\.log' + _PACKED), '*.log*'
+_OF_STATE = re.compile(r'\d{20}(\.log|-\d{10}\.checkpoint)' + _PACKED), '{*.log*,*.checkpoint*}'
+_OF_DIRECTORY = re.compile(_OF_STATE[0].pattern + r'|\d{20}\.(snapshot|index|timeindex)|leader-epoch-checkpoint|quorum-state|partition\.metadata'), '*'
 _WILD = re.compile(r'[*?\[{]')
 _PIECE = 1 << 20
+
+# Findings that say nothing about the health of a log.
+_TROUBLE = {'cannot-read', 'cannot-write', 'out-of-memory', 'bad-argument', 'stopped', 'unreadable'}
+_NEWER = {'unknown-record', 'unknown-version', 'later-version'}
+_NO_CODEC = re.compile(r'compressed with \w+, .* is not (in this build|installed)')
+
+# What kmeta-image says about a point before the start of a log, and about damage.
+_TOO_EARLY = re.compile(r'the state (at time )?@-?\d+ is unknown')
+_KNOWN = re.compile(r'the state is known up to (@\d+)')
 
 # Spark reads a binary file as one value, of at most 2 GiB. Larger files are read as lines, which Spark does not change, with
 # these two bytes as separator. A log has them about once in a kilobyte. They cannot overlap, so it does not matter where
@@ -71,6 +85,28 @@ class _Place:
     file: str
     size: int = 0
     is_large: bool = False
+
+
+class _Union:
+    """How Spark adds up what is cut short. A task that runs twice adds nothing."""
+
+    def zero(self, _: Dict[str, str]) -> Dict[str, str]:
+        return {}
+
+    def addInPlace(self, known: Dict[str, str], more: Dict[str, str]) -> Dict[str, str]:
+        known.update(more)
+        return known
+
+
+def cut_short(spark: SparkSession) -> Accumulator[Dict[str, str]]:
+    """Returns an accumulator for :func:`records` and :func:`state`. After an action it has each damaged ``file``, with the cause.
+
+        cut = kmeta.spark.cut_short(spark)
+        kmeta.spark.state(spark, logs, cut_short=cut).write.parquet(...)
+        print(len(cut.value), 'logs are damaged')
+    """
+    union: Any = _Union()
+    return spark.sparkContext.accumulator({}, union)
 
 
 def ship(spark: SparkSession, commands: Optional[str] = None) -> None:
@@ -92,11 +128,11 @@ def ship(spark: SparkSession, commands: Optional[str] = None) -> None:
 
 def records(spark: SparkSession, path: Paths, *, type: Optional[Words] = None, offset: Optional[Range] = None,
             time: Optional[Range] = None, epoch: Optional[Range] = None, salvage: bool = False, show_secrets: bool = False,
-            names: Optional[Names] = None) -> DataFrame:
+            names: Optional[Names] = None, cut_short: Optional[Accumulator[Dict[str, str]]] = None) -> DataFrame:
     """The records of all segments: ``cluster, node, file``, and the columns of kmeta-dump -o arrow. Each segment is decoded alone.
 
     With a single ``type``, the fields of that type are columns; otherwise they are in ``data``, as JSON. ``offset``,
-    ``time``, ``epoch`` and ``salvage`` are as in :func:`kmeta.records`.
+    ``time``, ``epoch`` and ``salvage`` are as in :func:`kmeta.records`; ``salvage`` also lets unknown records pass.
     """
     ranges = {'offset': offset, 'time': time, 'epoch': epoch}
     options = ['--quiet', '--utc'] + ([] if type is None else [f'--type={as_words(type)}'])
@@ -108,24 +144,39 @@ def records(spark: SparkSession, path: Paths, *, type: Optional[Words] = None, o
     def decode(batches: Iterator[pyarrow.RecordBatch]) -> Iterator[pyarrow.RecordBatch]:
         _use_shipped()
         for file, content in _contents(batches, places):
-            yield from _rows('kmeta-dump', options, '-', schema, places[file], content)
+            try:
+                yield from _rows(ArrowStream('kmeta-dump', options, ['-'], content), schema, places[file])
+            except KmetaError as error:
+                _pass_damage(error, places[file], cut_short, salvage)
 
     return _files(spark, path, _SEGMENT, places).mapInArrow(decode, _for_spark(schema))
 
 
 def state(spark: SparkSession, path: Paths, *, kind: str = 'partition', at: Optional[Point] = None, show_secrets: bool = False,
-          names: Optional[Names] = None) -> DataFrame:
+          names: Optional[Names] = None, cut_short: Optional[Accumulator[Dict[str, str]]] = None) -> DataFrame:
     """The entities of one kind in the state of each node: ``cluster, node, file``, and the columns of kmeta-image -o arrow.
 
     ``at`` is a moment, as in :func:`kmeta.image`. The controllers of a cluster have the same state, so name one directory of
     each cluster, or filter the rows. An executor copies the files of a node to its own disk, since a state needs all of them.
+    If a log has deleted the records up to ``at``, the task fails.
     """
     options = ['--quiet', '--utc', f'--kind={kind}'] + ['--show-secrets'] * show_secrets
-    schema = _schema('kmeta-image', options)
     point = '' if at is None else f'@{at}'
+    schema = _schema('kmeta-image', options, point)
 
-    def load(directory: str, place: _Place) -> Iterator[pyarrow.RecordBatch]:
-        yield from _rows('kmeta-image', options, directory + point, schema, place)
+    def load(directory: str, place: _Place, until: str = point) -> Iterator[pyarrow.RecordBatch]:
+        try:
+            stream = ArrowStream('kmeta-image', options, [directory + until])
+            for number, batch in enumerate(_rows(stream, schema, place)):
+                # The command prints the next known state instead. With a limit, Spark would not wait for its status.
+                if not number and any(map(_TOO_EARLY.search, stream.messages())):
+                    raise KmetaError('kmeta-image', pipes.TROUBLE, stream.messages())
+                yield batch
+        except KmetaError as error:
+            _pass_damage(error, place, cut_short)
+            known = _KNOWN.search(str(error))
+            if known and known[1] != until:
+                yield from load(directory, place, known[1])
 
     return _by_node(spark, path, _OF_STATE, names, load, schema)
 
@@ -139,14 +190,19 @@ def findings(spark: SparkSession, path: Paths, *, names: Optional[Names] = None)
                             + [('position', pyarrow.int64()), ('offset', pyarrow.int64()), ('message', pyarrow.string())])
 
     def judge(directory: str, place: _Place) -> Iterator[pyarrow.RecordBatch]:
-        rows = []
+        rows: List[Dict[str, Any]] = []
+        status = pipes.DIFFERENT
         try:
-            for line in pipes.lines('kmeta-verify', ['--output=json', '--skip=start'], [directory]):
-                if 'summary' not in line:
-                    rows.append(line)
+            rows.extend(pipes.lines('kmeta-verify', ['--output=json', '--skip=start'], [directory]))
         except KmetaError as error:
-            if not rows:
-                rows.append({'severity': 'error', 'message': str(error)})
+            status = error.status
+            if status != pipes.TROUBLE or not rows:
+                raise
+        if not rows or 'summary' not in rows.pop():
+            raise KmetaError('kmeta-verify', status, [f'{place.file}: kmeta-verify did not finish'])
+        failures = [row['message'] for row in rows if _is_trouble(Finding(row['message'], code=row['code']))]
+        if failures:
+            raise KmetaError('kmeta-verify', status, [f'{place.file}: {failure}' for failure in failures])
         for row in rows:
             name = os.path.relpath(row.get('file') or directory, directory)
             row.update(cluster=place.cluster, node=place.node, file=place.file if name == '.' else f'{place.file}/{name}')
@@ -181,9 +237,13 @@ def _find(spark: SparkSession, path: Paths, wanted: Wanted, names: Optional[Name
     """The paths of the requested files. Only the driver lists directories."""
     patterns = [path] if isinstance(path, str) else list(path)
     places = {}
-    for row in _listed(spark, path, wanted).select('path', 'length').collect():
+    seen = set()
+    for row in sorted(_listed(spark, path, wanted).select('path', 'length').collect()):
         directory, name = row.path.rsplit('/', 1)
-        if wanted[0].fullmatch(name):
+        # A file and its compressed copy have the same records.
+        plain = re.sub(_PACKED + '$', '', row.path)
+        if wanted[0].fullmatch(name) and plain not in seen:
+            seen.add(plain)
             cluster, node = names(directory) if names else _names(directory, patterns)
             places[row.path] = _Place(cluster, node, row.path, row.length, row.length > _LARGE)
     if not places:
@@ -255,19 +315,29 @@ def _lines(lines: Iterator[memoryview], place: _Place) -> Iterator[Piece]:
         raise OSError(f'{place.file} has {place.size} bytes, and {size} came')
 
 
-def _rows(command: str, options: List[str], operand: str, schema: pyarrow.Schema, place: _Place,
-          feed: Optional[Iterable[Piece]] = None) -> Iterator[pyarrow.RecordBatch]:
-    """Yields the output of the command, until it fails."""
+def _rows(stream: ArrowStream, schema: pyarrow.Schema, place: _Place) -> Iterator[pyarrow.RecordBatch]:
+    """Yields the output of a command, with the columns of its place."""
     import pyarrow
 
-    try:
-        for batch in ArrowStream(command, options, [operand], feed):
-            where = [pyarrow.repeat(pyarrow.scalar(value, pyarrow.string()), batch.num_rows)
-                     for value in (place.cluster, place.node, place.file)]
-            values = [column.cast(field.type) for column, field in zip(batch.columns, list(schema)[3:])]
-            yield pyarrow.RecordBatch.from_arrays(where + values, schema=schema)
-    except KmetaError as error:
-        print(f'{place.file}: {error}')
+    for batch in stream:
+        where = [pyarrow.repeat(pyarrow.scalar(value, pyarrow.string()), batch.num_rows)
+                 for value in (place.cluster, place.node, place.file)]
+        values = [column.cast(field.type) for column, field in zip(batch.columns, list(schema)[3:])]
+        yield pyarrow.RecordBatch.from_arrays(where + values, schema=schema)
+
+
+def _is_trouble(finding: Finding) -> bool:
+    return finding.code in (None, *_TROUBLE) or any(words.search(finding.message) for words in (_NO_CODEC, _TOO_EARLY))
+
+
+def _pass_damage(error: KmetaError, place: _Place, cut: Optional[Accumulator[Dict[str, str]]], salvage: bool = False) -> None:
+    """Raises, unless damage in the log is the only cause of the error."""
+    is_newer = not salvage and any(finding.code in _NEWER for finding in error.findings)
+    if error.status != pipes.TROUBLE or not error.findings or is_newer or any(map(_is_trouble, error.findings)):
+        raise KmetaError(error.command, error.status, [f'{place.file}: {error}'], error.findings) from None
+    print(f'{place.file}: {error}')
+    if cut is not None:
+        cut.add({place.file: error.findings[0].message})
 
 
 def _by_node(spark: SparkSession, path: Paths, wanted: Wanted, names: Optional[Names],
@@ -294,15 +364,16 @@ def _by_node(spark: SparkSession, path: Paths, wanted: Wanted, names: Optional[N
 
 # ---- types ----
 
-def _schema(command: str, options: List[str]) -> pyarrow.Schema:
-    """The columns of the table, from the output of the local command for empty input."""
+def _schema(command: str, options: List[str], point: str = '') -> pyarrow.Schema:
+    """The columns of the table, from the output of the local command for empty input. Raises for a wrong argument."""
     import pyarrow
 
-    stream = ArrowStream(command, options, ['-'])
+    stream = ArrowStream(command, options, ['-' + point])
     try:
         list(stream)
-    except KmetaError:
-        pass  # the stream has a schema and no rows
+    except KmetaError as error:
+        if any(finding.code in _TROUBLE for finding in error.findings):
+            raise
     return pyarrow.schema([(name, pyarrow.string()) for name in ('cluster', 'node', 'file')]
                           + [(field.name, _signed(field.type)) for field in stream.schema])
 

@@ -7,6 +7,7 @@ Usage: check.py [PART-OF-A-NAME]    runs all tests, or those with this in their 
 KMETA_BIN has the commands to compare with, KMETA_SHIPPED those for the executors. Needs pyspark 4, pyarrow, pandas and a
 JDK. With moto[server], a bucket is read over s3a too; Spark then fetches hadoop-aws from Maven's repository.
 """
+import functools
 import logging
 import os
 import pathlib
@@ -171,6 +172,73 @@ def test_what_is_damaged_is_a_finding(spark):
         assert [row['file'] for row in found if row['code'] == 'crc-mismatch'][0].endswith('00000000000000000000.log')
         states = {row['cluster'] for row in kmeta.spark.state(spark, path, kind='topic').select('cluster').distinct().collect()}
         assert 'sound' in states
+
+
+def fails(text, action):
+    try:
+        action()
+    except Exception as error:  # noqa: BLE001 (Spark has several classes for a failed job)
+        assert text in str(error), error
+    else:
+        raise AssertionError(f'no failure with: {text}')
+
+
+def copy_log(folder, name):
+    return pathlib.Path(shutil.copytree(testdata / 'real/kraft-4.3-full/node-1/__cluster_metadata-0', f'{folder}/{name}/__cluster_metadata-0'))
+
+
+def test_a_failed_command_fails_the_job(spark):
+    def shipped(_):
+        from pyspark import SparkFiles
+        time.sleep(1)
+        return SparkFiles.getRootDirectory()
+
+    homes = set()
+    while len(homes) < 2:
+        homes.update(spark.sparkContext.parallelize(range(2), 2).map(shipped).collect())
+    commands = [pathlib.Path(home, command) for home in homes for command in kmeta.spark.COMMANDS]
+    path = str(testdata / 'real/kraft-4.3-full/node-1/__cluster_metadata-0')
+    for command in commands:
+        command.rename(f'{command}.real')
+    try:
+        for text, script in (('libisal.so.2', 'echo "$0: error while loading libisal.so.2" >&2; exit 127'),
+                             ('status -9', '"$0.real" "$@"; kill -9 $$'),
+                             ('out of memory', 'echo "${0##*/}: out of memory [out-of-memory]" >&2; exit 2')):
+            for command in commands:
+                command.write_text(f'#!/bin/sh\n{script}\n')
+                command.chmod(0o755)
+            for table in (kmeta.spark.records, kmeta.spark.state, kmeta.spark.findings):
+                with tempfile.TemporaryDirectory() as folder:
+                    fails(text, functools.partial(table(spark, path).write.parquet, f'{folder}/out'))
+                    assert not os.path.exists(f'{folder}/out/_SUCCESS')
+    finally:
+        for command in commands:
+            os.replace(f'{command}.real', command)
+
+
+def test_a_wrong_or_early_moment_fails(spark):
+    with tempfile.TemporaryDirectory() as folder:
+        log = copy_log(folder, 'late')
+        fails('teatime', lambda: kmeta.spark.state(spark, str(log), at='teatime'))
+        for file in log.glob('00000000000000000000*'):
+            file.unlink()
+        for at in (5, '2020-01-01'):
+            fails('is unknown', kmeta.spark.state(spark, str(log), at=at).first)
+
+
+def test_a_torn_log_has_its_state_and_is_counted(spark):
+    with tempfile.TemporaryDirectory() as folder:
+        sound, torn = copy_log(folder, 'sound'), copy_log(folder, 'torn')
+        last = max(torn.glob('*.log'))
+        os.truncate(last, last.stat().st_size - 5)
+        for suffix in ('bak', 'deleted', 'gz'):
+            shutil.copy(sound / last.name, sound / f'{last.name}.{suffix}')
+        path = f'{folder}/*/__cluster_metadata-0'
+        for table, counts, file in ((kmeta.spark.state, (143, 143), torn), (kmeta.spark.records, (1174, 1173), last)):
+            cut = kmeta.spark.cut_short(spark)
+            rows = table(spark, path, cut_short=cut).groupBy('cluster').count().collect()
+            assert dict(rows) == dict(zip(('sound', 'torn'), counts)), rows
+            assert list(cut.value) == [f'file:{file}'] and 'the file ends' in cut.value[f'file:{file}'], cut.value
 
 
 def executors(spark):
