@@ -112,10 +112,10 @@ LINK    = $(CC) $(SANITIZERS) $(if $(STATIC),-static-pie) $(CFLAGS) $(LDFLAGS) -
 # ---- Sources: a file of the library uses only files before it (tools/lint checks this) ----
 
 ROOMS  := base record log net print state changes problems timeline events check merge deprecated
-base   := buffer levels entity_path finding findings options table byte_set threads ring
+base   := buffer chars quote typed property levels entity_path finding findings options table byte_set threads ring
 record := snappy codec batch seam schema settings setting releases dialect kind decode scan encode pack write
 log    := stream file reverse logdir end watch splice source spool page pages page_ahead
-net    := packet errors requests responses properties jaas settings waiting stores tls dial connection scram kerberos login endpoints \
+net    := packet errors requests responses secrets providers jaas settings waiting jks store pkcs12 stores principal tls dial connection scram kerberos login endpoints \
           quorum quorum_log quorum_checkpoint quorum_status
 print  := scalar secret timestamp address needle topics color text_words text_strings text_values text vocabulary json dumplog quick_json quick_text filter filter_look printer matcher subject entity arrow_stream \
           arrow_fields arrow
@@ -241,6 +241,7 @@ $(OUT)/tests/unit/test_table_judge: $(patsubst %,$(OUT)/cmd/browse/%.o,$(filter 
 $(OUT)/tests/unit/test_table_judge: EXTRA_LIBS += $(shell $(PKG_CONFIG) --libs $(BROWSE_LIBS))
 
 $(OUT)/tests/%: EXTRA_LIBS = $(shell $(PKG_CONFIG) --libs jansson)
+$(OUT)/tests/leader: EXTRA_LIBS = $(NET_LIBS)
 $(OUT)/tests/%: $(OUT)/tests/oracle/%.o $(OUT)/libkmeta.a
 	$(call say,LD  )$(LINK)
 $(OUT)/tests/%: $(OUT)/tests/helpers/%.o $(OUT)/libkmeta.a

@@ -124,7 +124,7 @@ static const struct command_option fetch_options[] = {
 	  .help = "also fetch each new checkpoint of the leader",
 	  .manual =
 	          "Also fetch the newest checkpoint at the end, and with `--follow` each new one, "
-	          "so that kmeta-verify(1) can compare it with the log. A leader does not announce "
+	          "so that kmeta-verify(1) can compare it with the log. Before release 3.6, a leader does not announce "
 	          "checkpoints as long as its log begins at offset 0.",
 	  TO_FLAG(struct fetch, checkpoints) },
 	{ .name = "retain",
@@ -166,7 +166,7 @@ static const struct command_option fetch_options[] = {
 	  .group = GROUP_READING,
 	  .help = "fetch from this cluster only",
 	  .manual = "Fetch only from the cluster with this id. An existing copy remembers the id "
-	            "of its cluster.",
+	            "of its cluster. Give it if the controllers do not tell it: see [SECURITY].",
 	  TO_TEXT(struct fetch, cluster_id),
 	  .value = "id of the cluster" },
 	{ .name = "timeout",

@@ -20,7 +20,7 @@ ORACLE ?= $(abspath ../shared/oracle)
 check-servers:  ## restore a real cluster, report an incident of one, follow one for SOAK_SECONDS (1200); needs ORACLE
 	@tools/setup check
 	$(AGAIN) all
-	@for test in restore salvaged incident 'soak $(SOAK_SECONDS)'; do \
+	@for test in clients restore salvaged incident 'soak $(SOAK_SECONDS)'; do \
 	    ORACLE=$(ORACLE) KMETA_BIN=$(abspath $(OUT)) python3 tests/servers/$${test%% *}.py \
 	        $${test#$${test%% *}} || exit 1; done
 
@@ -119,7 +119,7 @@ fuzz-%: $(OUT)/tests/fuzz/fuzz_% $(OUT)/seeds
 # Uses only small files, since a fuzzer learns most from inputs that run thousands of times a second.
 $(OUT)/seeds:
 	@mkdir -p $@
-	@find testdata -type f -size -17 \( -name '*.log' -o -name '*.checkpoint' -o -name '*.properties' \) | \
+	@find testdata -type f -size -17 \( -name '*.log' -o -name '*.checkpoint' -o -name '*.properties' -o -name '*.jks' \) | \
 	while read -r file; do \
 	    cp "$$file" "$@/$$(echo "$$file" | tr / -)"; done
 

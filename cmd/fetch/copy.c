@@ -65,6 +65,73 @@ static enum kmeta_status begin_copy(struct fetch *f, bool newest, struct kmeta_f
 	return KMETA_OK;
 }
 
+/* A copy of the whole log also gets the newest checkpoint, which loads faster. */
+static enum kmeta_status begin_new_copy(struct fetch *f, struct kmeta_finding *why)
+{
+	const enum kmeta_status status = begin_copy(f, f->latest, why);
+
+	f->is_new = true;
+	if (status != KMETA_OK || f->to_stdout || f->latest ||
+	    kmeta_quorum_about(f->quorum).log_start != 0)
+		return status;
+	/* Unlike a stream, a directory has room for the records before a checkpoint. */
+	f->copy.offset = f->copy.epoch = 0;
+	kmeta_quorum_seek(f->quorum, 0, 0);
+	return kmeta_quorum_begin(f->quorum, true, &f->due, why);
+}
+
+/* Not before the log: a run that finds only a checkpoint would continue after it. */
+static enum kmeta_status fetch_due(struct fetch *f, struct kmeta_finding *why)
+{
+	const struct kmeta_checkpoint_id due = f->due;
+
+	if (!due.end_offset || f->copy.offset < due.end_offset)
+		return KMETA_OK;
+	f->due.end_offset = 0;
+	if (copy_has_checkpoint(&f->copy, due))
+		return KMETA_OK;
+	return copy_sync(&f->copy, why) != KMETA_OK || checkpoint_fetch(f, due, why) == KMETA_FAILED
+	               ? KMETA_FAILED
+	               : KMETA_OK;
+}
+
+/* "first" is the first batch of a new copy; NULL: there is none after its checkpoint. */
+static void say_beginning(struct fetch *f, const struct kmeta_batch *first)
+{
+	const int64_t offset = first ? first->base_offset : f->copy.offset;
+	struct kmeta_buffer time = { 0 };
+
+	if (!f->is_new || offset <= 0)
+		return;
+	if (first) {
+		kmeta_buffer_format(&time, ", ");
+		kmeta_print_time(&time, first->base_timestamp, f->common.flags);
+	}
+	common_note(
+		&f->common, "the copy begins at offset %lld%.*s: %s", (long long)offset,
+		(int)time.size, time.at ? time.at : "",
+		!f->copy.offset ? "the leader withholds only offset 0"
+		: f->latest
+			? "--latest leaves out the history before it"
+			: "the leader gives only the state of the records before it, not their history");
+	kmeta_buffer_release(&time);
+}
+
+/* Even with --quiet: after the loss of a cluster it is too late to ask it. */
+static void ask_for_cluster(struct fetch *f)
+{
+	struct kmeta_finding missing;
+
+	if (*f->cluster || f->to_stdout || (f->common.quiet && !f->is_new))
+		return;
+	common_fault(
+		&missing, KMETA_BAD_ARGUMENT, f->out,
+		"the copy lacks the id of the cluster, which a restore needs: run again with --cluster-id=ID, "
+		"the cluster.id in meta.properties of any node (controllers tell it only from release 3.7 on, "
+		"and only with the permission ALTER)");
+	common_say(&f->common, &missing);
+}
+
 /* Fetches the last batch of the copy again, to check that the log is still the same. */
 static enum kmeta_status prove_copy(struct fetch *f, struct kmeta_finding *why)
 {
@@ -127,13 +194,17 @@ static enum kmeta_status take_fetched(struct fetch *f, const struct kmeta_batch 
 	const bool new_segment = f->is_gap;
 
 	f->is_gap = false;
-	if (f->first_offset < 0)
+	if (f->first_offset < 0) {
 		f->first_offset = batch->base_offset;
+		say_beginning(f, batch);
+	}
 	f->batches++;
 	f->bytes += (int64_t)bytes.size;
 	common_progress(&f->common, f->bytes, -1);
 	if (!f->to_stdout)
-		return copy_append(&f->copy, batch, bytes, new_segment, why);
+		return copy_append(&f->copy, batch, bytes, new_segment, why) == KMETA_OK
+		               ? fetch_due(f, why)
+		               : KMETA_FAILED;
 	f->copy.offset = batch->last_offset + 1;
 	f->copy.epoch = batch->epoch;
 	kmeta_buffer_add(&f->common.out.buffer, bytes.data, bytes.size);
@@ -265,10 +336,14 @@ static enum kmeta_status judge_stop(struct fetch *f, enum kmeta_status status,
 static enum kmeta_status fetch_all(struct fetch *f, struct kmeta_finding *why)
 {
 	enum kmeta_status status =
-		f->copy.offset < 0 ? begin_copy(f, f->latest, why) : resume_copy(f, why);
+		f->copy.offset < 0 ? begin_new_copy(f, why) : resume_copy(f, why);
 
-	if (status == KMETA_OK)
-		status = fetch_batches(f, why);
+	if (status != KMETA_OK)
+		return status;
+	ask_for_cluster(f);
+	status = fetch_batches(f, why);
+	if (status == KMETA_OK && !f->batches)
+		say_beginning(f, NULL);
 	if (status == KMETA_OK && f->checkpoints && !f->to_stdout)
 		status = checkpoint_fetch_newest(f, why);
 	if (status == KMETA_OK && !f->to_stdout)

@@ -377,7 +377,7 @@ static enum kmeta_status cut_segment(struct copy *c, const char *path, int64_t p
 /* The epoch of the record before an offset, from a checkpoint that ends there. -1: unknown. */
 static int32_t epoch_below(const struct copy *c, int64_t offset)
 {
-	if (offset == 0)
+	if (offset <= 1)
 		return 0;
 	for (size_t i = c->checkpoints.count; i-- > 0;)
 		if (c->checkpoints.at[i].offset == offset)

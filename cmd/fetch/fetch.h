@@ -25,6 +25,8 @@ struct fetch {
 	int stop;         /* becomes readable after a signal to stop */
 
 	/* The state of this run. */
+	bool is_new;                       /* the copy began in this run */
+	struct kmeta_checkpoint_id due;    /* to fetch once the log is there; 0: none */
 	bool is_gap;                       /* records are missing before the next batch */
 	struct kmeta_checkpoint_id newest; /* the newest checkpoint in the copy */
 	int64_t first_offset;              /* -1: no batch came */

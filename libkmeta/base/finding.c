@@ -7,6 +7,8 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "base/chars.h"
+
 #define STRINGIFY_(x) #x
 #define STRINGIFY(x)  STRINGIFY_(x)
 
@@ -74,36 +76,16 @@ bool finding_cuts_log(enum kmeta_code code)
 	return code >= KMETA_TRUNCATED && code <= KMETA_CRC_MISMATCH;
 }
 
-/* Line separators, and marks that turn the direction of what follows */
-static bool turns_text(const uint8_t *at)
-{
-	return at[0] == 0xe2 && ((at[1] == 0x80 && at[2] >= 0xa8 && at[2] <= 0xae) ||
-	                         (at[1] == 0x81 && at[2] >= 0xa6 && at[2] <= 0xa9));
-}
-
-/* The size of a character that is UTF-8 and only shows itself; 0: it is another one. */
-static size_t harmless(const uint8_t *at)
-{
-	const size_t size = *at < 0x80 ? 1 : *at < 0xe0 ? 2 : *at < 0xf0 ? 3 : 4;
-
-	if (*at < ' ' || (*at >= 0x7f && *at < 0xc2) || *at > 0xf4 ||
-	    (*at == 0xc2 && at[1] < 0xa0) || turns_text(at))
-		return 0;
-	/* The NUL at the end is no part of a character. */
-	for (size_t i = 1; i < size; i++)
-		if (at[i] >> 6 != 2)
-			return 0;
-	return size;
-}
-
 void finding_tame(struct kmeta_finding *finding)
 {
-	size_t size;
+	const size_t size = strlen(finding->message);
+	struct kmeta_bytes rest = { (const uint8_t *)finding->message, size };
 
-	for (uint8_t *at = (uint8_t *)finding->message; *at; at += size ? size : 1) {
-		size = harmless(at);
-		if (!size)
-			*at = '?';
+	while (rest.size) {
+		const size_t left = rest.size;
+
+		if (!char_is_harmless(utf8_take(&rest)))
+			memset(finding->message + size - left, '?', left - rest.size);
 	}
 }
 

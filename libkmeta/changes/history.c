@@ -149,9 +149,9 @@ static bool check_gap(struct history *h, const struct kmeta_batch *batch, struct
 	h->damaged = false;
 	if (!span->end_offset) {
 		span->first_offset = batch->base_offset;
-		if (h->options.partial && batch->base_offset > 0)
+		if (h->options.partial && !batch_is_start(batch))
 			partial_begin(h->image, batch->base_offset);
-		else if (batch->base_offset > 0 && !was_damaged)
+		else if (!batch_is_start(batch) && !was_damaged)
 			return report_late_begin(h, batch, why);
 	} else if (batch->base_offset > span->end_offset) {
 		rejoin_lose(&h->rejoin);

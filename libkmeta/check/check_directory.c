@@ -269,7 +269,9 @@ static enum kmeta_status begin_replay(struct check_directory *d, struct replay_c
 		                    .dialect = d->wishes->dialect };
 	m->rejoin.dir = d->is_directory ? &d->dir : NULL;
 	m->compares = d->is_directory && d->wishes->checks & KMETA_CHECK_REPLAY_MATCH;
-	if (logdir_segment_name(path, &start) && start > 0 && !d->dir.checkpoints.count) {
+	if (logdir_segment_name(path, &start) && logdir_has_start(&d->dir))
+		start = 0;
+	if (start > 0 && !d->dir.checkpoints.count) {
 		replay_check_give_up(m, path, start);
 		return KMETA_OK;
 	}

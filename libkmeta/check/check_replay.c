@@ -133,7 +133,7 @@ static enum kmeta_status replay_record(void *context, const struct kmeta_batch *
 		replay_check_go_on(m, batch);
 	if (m->stopped || !m->image || record->offset < m->from)
 		return KMETA_OK;
-	if (batch->base_offset > m->image->moment.end_offset) {
+	if (batch->base_offset > m->image->moment.end_offset && !batch_is_start(batch)) {
 		if (m->image->moment.end_offset)
 			stop_at_gap(m, batch);
 		else

@@ -409,25 +409,26 @@ static bool is_node_id(const char *text)
 static void check_properties(const struct side_file *file)
 {
 	const struct side_text *text = &file->text;
-	char version[8], value[128];
+	struct properties says;
+	char value[128];
 	uint8_t uuid[16];
 	const char *node;
 
-	if (!side_text_property(text, "version", version, sizeof(version)) ||
-	    (strcmp(version, "0") && strcmp(version, "1"))) {
+	properties_take(&says, text);
+	if (says.version != 0 && says.version != 1) {
 		OBJECT(file, "its version is neither 0 nor 1");
 		return;
 	}
-	node = version[0] == '0' ? "broker.id" : "node.id";
+	node = says.version == 0 ? "broker.id" : "node.id";
 	if (!side_text_property(text, node, value, sizeof(value)))
 		OBJECT(file, "it has no %s", node);
 	else if (!is_node_id(value))
-		OBJECT(file, "its %s is not a number", node);
+		OBJECT(file, "its %s is not a number: '%s'", node, value);
 	if (!side_text_property(text, "cluster.id", value, sizeof(value)))
 		OBJECT(file, "it has no cluster.id");
 	if (side_text_property(text, "directory.id", value, sizeof(value)) &&
 	    !uuid_parse(value, strlen(value), uuid))
-		OBJECT(file, "its directory.id is not a UUID");
+		OBJECT(file, "its directory.id is not a UUID: '%s'", value);
 }
 
 static void check_meta_properties(struct side_files *d)

@@ -8,6 +8,7 @@
 #include <unistd.h>
 
 #include "base/finding.h"
+#include "base/property.h"
 #include "log/stream.h"
 #include "print/scalar.h"
 
@@ -134,122 +135,13 @@ bool side_text_number(struct kmeta_bytes word, int64_t least, int64_t most, int6
 
 /* ---- properties ---- */
 
-/* Reads the next line that is no comment and not empty, with its continuation lines. */
-static bool take_logical_line(struct kmeta_bytes *left, struct kmeta_bytes *line)
-{
-	struct kmeta_bytes next;
-
-	while (side_text_line(left, line)) {
-		while (line->size && is_blank(line->data[0]))
-			*line = skip(*line, 1);
-		if (!line->size || line->data[0] == '#' || line->data[0] == '!')
-			continue;
-		for (;;) {
-			size_t slashes = 0;
-
-			while (slashes < line->size && line->data[line->size - 1 - slashes] == '\\')
-				slashes++;
-			if (slashes % 2 == 0 || !side_text_line(left, &next))
-				return true;
-			line->size = (size_t)(next.data + next.size - line->data);
-		}
-	}
-	return false;
-}
-
-static int hex_digit(uint8_t c)
-{
-	if (c >= '0' && c <= '9')
-		return c - '0';
-	c |= 0x20;
-	return c >= 'a' && c <= 'f' ? c - 'a' + 10 : -1;
-}
-
-/*
- * Reads one character and decodes its escape. Characters beyond ASCII become '?', since the wanted
- * names and values never have any. -1: a continuation of the line.
- */
-static int take_character(struct kmeta_bytes *line)
-{
-	static const char named[] = "t\tn\nr\rf\f";
-	uint8_t c = line->data[0];
-	const char *found;
-	int code = 0;
-
-	*line = skip(*line, 1);
-	if (c != '\\' || !line->size)
-		return c < 0x80 ? c : '?';
-	c = line->data[0];
-	*line = skip(*line, 1);
-	if (c == '\n' || c == '\r') {
-		while (line->size && is_blank(line->data[0]))
-			*line = skip(*line, 1);
-		return -1;
-	}
-	if (c == 'u' && line->size >= 4) {
-		for (size_t i = 0; i < 4; i++)
-			code = code * 16 + hex_digit(line->data[i]);
-		*line = skip(*line, 4);
-		return code >= 0 && code < 0x80 ? code : '?';
-	}
-	found = c ? strchr(named, c) : NULL;
-	return found && (found - named) % 2 == 0 ? found[1] : c;
-}
-
-/*
- * Reads the name of a property, which ends at an unescaped '=', ':' or blank. True: it is the
- * wanted one.
- */
-static bool take_name(struct kmeta_bytes *line, const char *name)
-{
-	size_t matched = 0;
-	bool same = true;
-
-	while (line->size && line->data[0] != '=' && line->data[0] != ':' &&
-	       !is_blank(line->data[0])) {
-		const int c = take_character(line);
-
-		if (c < 0)
-			continue;
-		same = same && c && name[matched] == c;
-		matched += same;
-	}
-	return same && !name[matched];
-}
-
-static void skip_separator(struct kmeta_bytes *line)
-{
-	bool seen = false;
-
-	while (line->size) {
-		const uint8_t c = line->data[0];
-
-		if (!is_blank(c) && (seen || (c != '=' && c != ':')))
-			return;
-		seen |= c == '=' || c == ':';
-		*line = skip(*line, 1);
-	}
-}
-
 bool side_text_property(const struct side_text *text, const char *name, char *value, size_t room)
 {
-	struct kmeta_bytes left = { (const uint8_t *)text->at, text->size }, line;
-	bool found = false;
+	const struct kmeta_bytes all = { (const uint8_t *)text->at, text->size };
+	struct kmeta_bytes found;
 
-	while (take_logical_line(&left, &line)) {
-		size_t size = 0;
-
-		if (!take_name(&line, name))
-			continue;
-		found = true;
-		skip_separator(&line);
-		while (line.size) {
-			const int c = take_character(&line);
-
-			if (c >= 0 && size + 1 < room)
-				value[size++] = (char)c;
-		}
-		value[size] = '\0';
-	}
-	return found;
+	if (!property_find(all, PROPERTY_LATIN1, bytes_of(name), &found))
+		return false;
+	property_decode(found, PROPERTY_LATIN1, value, room);
+	return true;
 }

@@ -362,11 +362,12 @@ static enum kmeta_status events_next_batch(struct kmeta_story *s, const struct k
 	s->has_batch = status == KMETA_OK;
 	if (status != KMETA_OK)
 		return status;
-	if (s->end_offset < 0 && !s->from && s->batch.base_offset > 0)
+	if (s->end_offset < 0 && !s->from && !batch_is_start(&s->batch))
 		partial_begin(s->image, s->batch.base_offset);
 	else if (s->end_offset < 0)
 		s->end_offset = s->from;
-	if (s->end_offset >= 0 && s->batch.base_offset > s->end_offset) {
+	if (s->end_offset >= 0 && s->batch.base_offset > s->end_offset &&
+	    !batch_is_start(&s->batch)) {
 		finding_set(why, KMETA_MISSING_RECORDS, "the records %lld to %lld are missing",
 		            (long long)s->end_offset, (long long)s->batch.base_offset - 1);
 		why->file = s->batch.file;

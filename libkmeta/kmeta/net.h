@@ -42,7 +42,11 @@
 extern "C" {
 #endif
 
-/* A quorum to read from. Opaque; close it with kmeta_quorum_close(). */
+/*
+ * A quorum to read from; close it with kmeta_quorum_close(). Its "leader" and "leader_epoch" are what
+ * the servers said last, and "kraft_version" is -1. Private members follow, so the calls take only the
+ * pointer from kmeta_quorum_open(), never a copy or the result of kmeta_image_quorum().
+ */
 struct kmeta_quorum;
 
 /* How to read a quorum. Set "size" to sizeof the struct and leave the rest zero for plaintext. */
@@ -53,7 +57,8 @@ struct kmeta_quorum_options {
 	/*
 	 * A properties file as for --command-config of Kafka's own tools: security.protocol,
 	 * sasl.mechanism, sasl.jaas.config, ssl.truststore.*, ssl.keystore.* and so on. Values may
-	 * hold ${env:NAME}. The library reads a regular file again for each connection, and
+	 * hold ${env:NAME}, and references to Kafka's own config providers.
+	 * The library reads a regular file again for each connection, and
 	 * overwrites the secrets in memory once it is connected. It keeps the content of a pipe
 	 * until the quorum is closed. NULL: plaintext.
 	 */
@@ -94,7 +99,8 @@ struct kmeta_quorum_options {
 
 /*
  * Opens a quorum. "addresses" are those of controllers (the listener in controller.listener.names),
- * as HOST:PORT or [ADDRESS]:PORT, between commas. From release 3.7 on one is enough. The call reads
+ * as HOST:PORT or [ADDRESS]:PORT, between commas; ID@ or LISTENER:// may come first.
+ * From release 3.7 on one is enough. The call reads
  * the properties and does not connect yet. Strings are copied.
  *
  * OK: "quorum" is set, and the caller closes it. FAILED: KMETA_BAD_ARGUMENT for an address or a
@@ -113,7 +119,7 @@ KMETA_API void kmeta_quorum_close(struct kmeta_quorum *quorum);
  * texts belong to the quorum and are valid until the next call on it.
  */
 struct kmeta_quorum_info {
-	const char *cluster_id; /* before release 3.7 that of the options */
+	const char *cluster_id; /* that of the options, if the servers do not tell it */
 	const char *leader_address;
 	int32_t leader, epoch;
 	int64_t high_watermark; /* the offset after the last committed record */
@@ -140,7 +146,7 @@ struct kmeta_checkpoint_id {
 
 /*
  * Finds the checkpoint to begin with: the oldest one from which the leader's log goes on, or the
- * newest one if "newest" is true. A leader whose log begins at 0 names no checkpoints.
+ * newest one if "newest" is true. { 0, 0 }: the log that the leader gives needs none.
  *
  * OK: "from" is set. FAILED: KMETA_CANNOT_CONNECT, KMETA_NOT_A_CONTROLLER, KMETA_ACCESS_REFUSED,
  * KMETA_OTHER_CLUSTER, KMETA_BAD_RESPONSE, KMETA_STOPPED and so on.
@@ -179,7 +185,8 @@ KMETA_API void kmeta_quorum_seek(struct kmeta_quorum *quorum, int64_t offset, in
  * may replace those. "wait" is how many milliseconds to wait for a batch at the high watermark, 0
  * for not at all. "bytes", unless NULL, is set to the batch as it is in the leader's log. The batch
  * and its bytes are valid until the next call. Its records are not decompressed: Kafka does not
- * compress its metadata log.
+ * compress its metadata log. From release 3.6 on, a leader with a checkpoint withholds a batch that
+ * has only offset 0: the stream then begins at offset 1.
  *
  * OK: "batch" is set. END: there is none yet. FAILED: KMETA_DIVERGING or KMETA_LOG_GONE if the
  * leader's log does not have the offset, KMETA_CRC_MISMATCH if the checksum of a batch stayed wrong

@@ -263,7 +263,7 @@ KMETA_API void kmeta_base64(struct kmeta_buffer *out, struct kmeta_bytes bytes);
 
 /*
  * Appends a word for a shell command, with quotes if it needs them. Control characters become
- * question marks, so that a command with a hostile name in it is safe to paste.
+ * escapes that the shell turns back, so that a command with a hostile name in it is safe to paste.
  */
 KMETA_API void kmeta_shell_word(struct kmeta_buffer *out, struct kmeta_bytes word);
 

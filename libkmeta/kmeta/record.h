@@ -741,6 +741,25 @@ KMETA_CHECKED enum kmeta_status kmeta_decode(struct kmeta_dialect *dialect,
                                              struct kmeta_fields *fields,
                                              struct kmeta_finding *why);
 
+/*
+ * The state of the quorum, from the control records. Its voters are entities of the kind
+ * KMETA_VOTER. Kafka's MetadataImage does not have this, so kmeta_image_hash() ignores it.
+ * A live quorum of kmeta/net.h begins with this struct too.
+ */
+struct kmeta_quorum {
+	/*
+	 * The node id of the active controller and its epoch, from the last LEADER_CHANGE record.
+	 * Checkpoints have no such record, so both are -1 until the log has one.
+	 */
+	int32_t leader, leader_epoch;
+
+	/*
+	 * The level of the feature kraft.version from the last KRAFT_VERSION record (KIP-853): 1
+	 * allows voters to be added and removed. -1: no record has set it, which means 0.
+	 */
+	int32_t kraft_version;
+};
+
 #ifdef __cplusplus
 }
 #endif

@@ -15,6 +15,7 @@
 #include "base/finding.h"
 #include "base/wire.h"
 #include "log/stream.h"
+#include "record/batch.h"
 
 enum { OFFSET_DIGITS = 20, EPOCH_DIGITS = 10, TIME_ENTRY = 12 };
 
@@ -241,6 +242,18 @@ static bool read_start(const char *directory, const char *name, char *text, size
 		close(fd);
 	free(path);
 	return size >= 0;
+}
+
+bool logdir_has_start(const struct logdir *dir)
+{
+	const struct logdir_file *first = dir->segments.count ? dir->segments.at : NULL;
+	char header[BATCH_HEADER + 1] = "";
+	struct kmeta_batch batch;
+
+	if (!first || first->offset != 1)
+		return first && !first->offset;
+	return read_start(dir->path, basename(first->path), header, sizeof(header)) &&
+	       batch_may_be_sound(&batch, (const uint8_t *)header) && batch_is_start(&batch);
 }
 
 bool logdir_is_of_topic(const char *path)

@@ -61,4 +61,7 @@ bool logdir_is_named(const char *path);
  */
 bool logdir_last_time(const char *segment, int64_t *milliseconds);
 
+/* True if no metadata comes before the first segment; see batch_is_start(). */
+bool logdir_has_start(const struct logdir *dir);
+
 #endif

@@ -19,7 +19,7 @@ struct connection {
 	struct tls *tls; /* NULL: plaintext */
 	struct call_limits limits;
 	struct server_versions versions;
-	char principal[256];
+	char principal[1024];
 	int64_t expires;
 
 	enum request_kind kind; /* of the current request */
@@ -42,6 +42,16 @@ const char *connection_principal(const struct connection *c)
 	return c->principal;
 }
 
+void connection_set_limits(struct connection *c, const struct call_limits *limits)
+{
+	c->limits = *limits;
+}
+
+enum request_kind connection_last_request(const struct connection *c)
+{
+	return c->kind;
+}
+
 void connection_set_lifetime(struct connection *c, int64_t milliseconds)
 {
 	/* Log in again in good time: after that, the server closes the connection on a request. */
@@ -58,7 +68,7 @@ static enum kmeta_status connection_encrypt(struct connection *c, const char *ho
                                             const struct client_settings *settings,
                                             const struct waiting *w, struct kmeta_finding *why)
 {
-	char subject[200];
+	char subject[1000];
 	const enum kmeta_status status = tls_open(&c->tls, c->fd, host, settings, w, why);
 
 	if (status != KMETA_OK)

@@ -31,6 +31,9 @@ KMETA_CHECKED enum kmeta_status connection_open(struct connection **connection, 
                                                 struct kmeta_finding *why);
 void connection_close(struct connection *c);
 
+void connection_set_limits(struct connection *c, const struct call_limits *limits);
+enum request_kind connection_last_request(const struct connection *c);
+
 /* Begins a request and returns the buffer for its body. connection_call() sends it. */
 struct kmeta_buffer *connection_begin(struct connection *c, enum request_kind kind,
                                       int16_t version);

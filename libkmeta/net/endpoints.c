@@ -7,6 +7,7 @@
 
 #include "base/buffer.h"
 #include "base/finding.h"
+#include "base/typed.h"
 
 /* ---- addresses from the caller ---- */
 
@@ -22,7 +23,7 @@ static enum kmeta_status refuse_address(struct kmeta_finding *why, const char *t
 static bool is_host(const uint8_t *at, size_t size)
 {
 	for (size_t i = 0; i < size; i++)
-		if (at[i] <= 0x20 || at[i] >= 0x7f || at[i] == '[' || at[i] == ']')
+		if (at[i] <= 0x20 || at[i] >= 0x7f || strchr("[]@/=", at[i]))
 			return false;
 	return size && size < ENDPOINT_HOST;
 }
@@ -34,7 +35,7 @@ static struct endpoint *add_endpoint(struct endpoints *e, const char *host, size
 
 	if (e->count == ENDPOINTS)
 		return NULL;
-	*new = (struct endpoint){ .port = port, .node = -1 };
+	*new = (struct endpoint){ .port = port, .node = -1, .led_as = -1 };
 	memcpy(new->host, host, size);
 	snprintf(new->text, sizeof(new->text), memchr(host, ':', size) ? "[%s]:%u" : "%s:%u",
 	         new->host, port);
@@ -57,17 +58,29 @@ static bool parse_port(const char *at, const char *end, uint16_t *port)
 	return number > 0 && number <= UINT16_MAX;
 }
 
+/* Skips what Kafka's settings have before a host: "1@" in voters, "SSL://" in listeners. */
+static const char *start_of_host(const char *at, size_t size)
+{
+	const char *scheme = memmem(at, size, "://", 3);
+	const size_t digits = strspn(at, "0123456789");
+
+	if (scheme)
+		return scheme + 3;
+	return digits && digits < size && at[digits] == '@' ? at + digits + 1 : at;
+}
+
 static enum kmeta_status parse_one(struct endpoints *e, const char *at, size_t size,
                                    struct kmeta_finding *why)
 {
-	const char *end = at + size, *colon = memrchr(at, ':', size), *host = at;
-	size_t host_size = colon ? (size_t)(colon - at) : 0;
+	const char *end = at + size, *host = start_of_host(at, size);
+	const char *colon = memrchr(host, ':', (size_t)(end - host));
+	size_t host_size = colon ? (size_t)(colon - host) : 0;
 	uint16_t port;
 
-	if (host_size > 2 && *at == '[' && colon[-1] == ']') {
+	if (host_size > 2 && *host == '[' && colon[-1] == ']') {
 		host++;
 		host_size -= 2;
-	} else if (colon && memchr(at, ':', host_size)) {
+	} else if (colon && memchr(host, ':', host_size)) {
 		return refuse_address(why, at, size);
 	}
 	if (!colon || !is_host((const uint8_t *)host, host_size) ||
@@ -83,15 +96,14 @@ enum kmeta_status endpoints_parse(struct endpoints *e, const char *addresses,
                                   struct kmeta_finding *why)
 {
 	enum kmeta_status status = KMETA_OK;
+	struct kmeta_bytes list = bytes_of(addresses ? addresses : ""), item;
 
 	e->count = 0;
-	while (status == KMETA_OK && addresses) {
-		const size_t size = strcspn(addresses, ",");
-
-		status = parse_one(e, addresses, size, why);
-		addresses = addresses[size] ? addresses + size + 1 : NULL;
-	}
-	return status;
+	while (status == KMETA_OK && typed_item(&list, &item))
+		status = parse_one(e, (const char *)item.data, item.size, why);
+	for (size_t i = 0; i < e->count; i++)
+		e->at[i].is_given = true;
+	return status == KMETA_OK && !e->count ? refuse_address(why, "", 0) : status;
 }
 
 /* ---- addresses from servers ---- */
@@ -129,18 +141,44 @@ void endpoints_learn(struct endpoints *e, const struct server_nodes *nodes)
 
 /* ---- choosing the next controller ---- */
 
+/*
+ * An address of the caller that no server names may be a forwarded port. Then those that the servers
+ * name are out of reach, so they come later.
+ */
+static int promise_of(const struct endpoint *at, int32_t leader)
+{
+	const bool leads = leader >= 0 && at->node == leader;
+
+	if (leader >= 0 && at->led_as == leader)
+		return 4;
+	if (at->is_given && (leads || at->node < 0))
+		return 2 + leads;
+	return leads;
+}
+
 struct endpoint *endpoints_next(struct endpoints *e, int32_t leader)
 {
 	struct endpoint *next = NULL;
 
-	for (size_t i = e->count; i-- > 0;) {
-		if (e->at[i].tried)
-			continue;
-		if (leader >= 0 && e->at[i].node == leader)
-			return &e->at[i];
-		next = &e->at[i];
-	}
+	for (size_t i = 0; i < e->count; i++)
+		if (!e->at[i].tried && !e->at[i].is_refused &&
+		    (!next || promise_of(&e->at[i], leader) > promise_of(next, leader)))
+			next = &e->at[i];
 	return next;
+}
+
+bool endpoints_are_refused(const struct endpoints *e, int32_t leader)
+{
+	size_t refused = 0;
+
+	for (size_t i = 0; i < e->count; i++) {
+		const struct endpoint *at = &e->at[i];
+
+		if (at->is_refused && leader >= 0 && (at->node == leader || at->led_as == leader))
+			return true;
+		refused += at->is_refused;
+	}
+	return refused == e->count;
 }
 
 void endpoints_retry(struct endpoints *e)
@@ -154,7 +192,7 @@ bool endpoints_are_behind(const struct endpoints *e)
 	size_t behind = 0;
 
 	for (size_t i = 0; i < e->count; i++)
-		behind += e->at[i].is_behind;
+		behind += e->at[i].is_behind || e->at[i].is_refused;
 	return behind == e->count;
 }
 

@@ -15,6 +15,9 @@ struct endpoint {
 	bool tried;                   /* in this round */
 	char reason[256];             /* why it failed; empty: not tried */
 	bool is_behind;               /* its epoch is below the highest known one */
+	bool is_given;                /* by the caller */
+	bool is_refused; /* it is no controller of this cluster, or one side refuses the other */
+	int32_t led_as;  /* the leader that has answered here; -1: none */
 };
 
 struct endpoints {
@@ -22,21 +25,21 @@ struct endpoints {
 	size_t count;
 };
 
-/* Adds addresses of the form HOST:PORT,HOST:PORT,... */
+/* Adds addresses of the form HOST:PORT,HOST:PORT,...; each may begin with ID@ or LISTENER://. */
 KMETA_CHECKED enum kmeta_status endpoints_parse(struct endpoints *e, const char *addresses,
                                                 struct kmeta_finding *why);
 
 /* Adds the nodes from a response. Ignores invalid hosts and ports. */
 void endpoints_learn(struct endpoints *e, const struct server_nodes *nodes);
 
-/*
- * Returns the leader, or else the first controller that was not tried in this round. NULL: all were
- * tried.
- */
+/* Returns the most promising controller that was not tried in this round. NULL: all were tried. */
 struct endpoint *endpoints_next(struct endpoints *e, int32_t leader);
 
 /* Begins the next round. */
 void endpoints_retry(struct endpoints *e);
+
+/* True if the leader or all controllers are refused. */
+bool endpoints_are_refused(const struct endpoints *e, int32_t leader);
 
 /* True if the epochs of all controllers are below the highest known one. */
 bool endpoints_are_behind(const struct endpoints *e);

@@ -3,43 +3,80 @@
 #include "net/jaas.h"
 
 #include <string.h>
+#include <strings.h>
 
-static const char jaas_blanks[] = " \t\r\n";
+#include "base/chars.h"
 
-/*
- * Reads the next word or quoted text and ends it with a NUL. "after" is the character that the NUL
- * replaces.
- */
+/* Skips blanks and comments. */
+static void skip_jaas_blanks(struct jaas *j)
+{
+	for (;;) {
+		j->at += strspn(j->at, " \t\f\r\n");
+		if (!strncmp(j->at, "//", 2)) {
+			j->at += strcspn(j->at, "\r\n");
+		} else if (!strncmp(j->at, "/*", 2)) {
+			char *end = strstr(j->at + 2, "*/");
+
+			j->at = end ? end + 2 : strchr(j->at, '\0');
+		} else {
+			return;
+		}
+	}
+}
+
+/* Decodes what follows a backslash, and returns its size, which is less than that of the escape. */
+static size_t take_jaas_escape(struct jaas *j, char *to)
+{
+	static const char letters[] = "abfnrtv", meant[] = "\a\b\f\n\r\t\v";
+	const char *letter = strchr(letters, *j->at);
+	int32_t octal = 0;
+
+	if (*j->at < '0' || *j->at > '7') {
+		*to = *(letter ? &meant[letter - letters] : j->at);
+		j->at++;
+		return 1;
+	}
+	for (int left = *j->at <= '3' ? 3 : 2; left && *j->at >= '0' && *j->at <= '7'; left--)
+		octal = octal * 8 + (*j->at++ - '0');
+	return utf8_put(to, octal);
+}
+
+/* Decodes a quoted text to where its quote was, and returns its end. */
+static char *take_jaas_text(struct jaas *j)
+{
+	char *to = j->at;
+	const char quote = *j->at++;
+
+	while (*j->at && *j->at != quote) {
+		const char c = *j->at++;
+
+		if (c == '\\' && *j->at)
+			to += take_jaas_escape(j, to);
+		else
+			*to++ = c;
+	}
+	j->at += *j->at == quote;
+	return to;
+}
+
+/* Reads the next word or quoted text and ends it with a NUL. "after" is the next character that counts. */
 static char *take_jaas_word(struct jaas *j, char *after)
 {
-	char *start, *to;
+	char *start, *end;
 
-	j->at += strspn(j->at, jaas_blanks);
-	if (*j->at == '"' || *j->at == '\'') {
-		const char quote = *j->at++;
-
-		start = to = j->at;
-		while (*j->at && *j->at != quote) {
-			if (*j->at == '\\' && j->at[1])
-				j->at++;
-			*to++ = *j->at++;
-		}
-		j->at += *j->at == quote;
-		*after = *j->at;
-		/* There is room for the NUL, since the quotes are gone. */
-		*to = '\0';
-		return start;
-	}
+	skip_jaas_blanks(j);
 	start = j->at;
-	j->at += strcspn(j->at, " \t\r\n=;\"'");
-	*after = *j->at;
-	if (j->at == start || *after == '"' || *after == '\'')
-		return NULL;
-	if (*after) {
-		*j->at++ = '\0';
-		while (strchr(jaas_blanks, *after) && *j->at && strchr(" \t\r\n=;", *j->at))
-			*after = *j->at++;
+	if (*start == '"' || *start == '\'') {
+		end = take_jaas_text(j);
+	} else {
+		end = j->at += strcspn(j->at, " \t\f\r\n=;\"'");
+		if (end == start || *end == '"' || *end == '\'')
+			return NULL;
 	}
+	skip_jaas_blanks(j);
+	*after = *j->at;
+	j->at += *after == ';' ? strlen(j->at) : *after == '=';
+	*end = '\0';
 	return start;
 }
 
@@ -50,15 +87,10 @@ bool jaas_begin(struct jaas *j, char *text)
 	char after;
 
 	j->at = text;
-	if (!take_jaas_word(j, &after))
-		return false;
-	flag = take_jaas_word(j, &after);
+	flag = take_jaas_word(j, &after) ? take_jaas_word(j, &after) : NULL;
 	for (size_t i = 0; flag && i < sizeof(flags) / sizeof(flags[0]); i++)
-		if (!strcmp(flag, flags[i])) {
-			if (after == ';')
-				j->at = strchr(j->at, '\0');
+		if (!strcasecmp(flag, flags[i]))
 			return true;
-		}
 	return false;
 }
 
@@ -66,14 +98,7 @@ bool jaas_next(struct jaas *j, char **name, char **value)
 {
 	char after;
 
-	j->at += strspn(j->at, jaas_blanks);
-	if (!*j->at || *j->at == ';')
-		return false;
 	*name = take_jaas_word(j, &after);
-	if (!*name || after != '=')
-		return false;
-	*value = take_jaas_word(j, &after);
-	if (*value && after == ';')
-		j->at = strchr(j->at, '\0');
+	*value = *name && after == '=' ? take_jaas_word(j, &after) : NULL;
 	return *value != NULL;
 }

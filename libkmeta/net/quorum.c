@@ -10,6 +10,7 @@
 
 #include "base/finding.h"
 #include "base/options.h"
+#include "base/quote.h"
 #include "net/errors.h"
 #include "net/login.h"
 #include "net/waiting.h"
@@ -18,6 +19,8 @@ enum {
 	DEFAULT_TIMEOUT = 30000,
 	DEAD_ROUNDS = 3, /* give up after so many rounds without a connection */
 	SILENCE = 2000,
+	FIRST_PATIENCE = 3000, /* for each of several addresses, in the first round */
+	REFUSED_ROUNDS = 20,   /* so seldom a refused address gets another try */
 	FIRST_PAUSE = 100,
 	LONGEST_PAUSE = 5000,
 	BEHIND_ROUNDS = 6, /* give up after so many rounds in which all epochs are too low */
@@ -26,7 +29,7 @@ enum {
 
 /* ---- information for the caller ---- */
 
-void quorum_note(struct kmeta_quorum *q, const char *format, ...)
+void quorum_note(struct quorum *q, const char *format, ...)
 {
 	char text[sizeof(q->said)];
 	va_list arguments;
@@ -41,25 +44,29 @@ void quorum_note(struct kmeta_quorum *q, const char *format, ...)
 		q->options.note(q->options.context, text);
 }
 
-struct kmeta_quorum_info kmeta_quorum_about(const struct kmeta_quorum *q)
+struct kmeta_quorum_info kmeta_quorum_about(const struct kmeta_quorum *quorum)
 {
+	const struct quorum *q = (const struct quorum *)quorum;
+
 	return (struct kmeta_quorum_info){ .cluster_id = q->cluster_id,
 		                           .leader_address = q->at ? q->at->text : "",
-		                           .leader = q->leader,
-		                           .epoch = q->epoch,
+		                           .leader = q->known.leader,
+		                           .epoch = q->known.leader_epoch,
 		                           .high_watermark = q->high_watermark,
 		                           .log_start = q->log_start };
 }
 
-const char *kmeta_quorum_address(const struct kmeta_quorum *q, size_t number)
+const char *kmeta_quorum_address(const struct kmeta_quorum *quorum, size_t number)
 {
+	const struct quorum *q = (const struct quorum *)quorum;
+
 	return number < q->endpoints.count ? q->endpoints.at[number].text : NULL;
 }
 
 /* ---- opening ---- */
 
 /* Keeps the content of a pipe. A regular file is read again for each connection. */
-static enum kmeta_status keep_properties(struct kmeta_quorum *q, struct kmeta_finding *why)
+static enum kmeta_status keep_properties(struct quorum *q, struct kmeta_finding *why)
 {
 	struct stat st;
 
@@ -68,8 +75,7 @@ static enum kmeta_status keep_properties(struct kmeta_quorum *q, struct kmeta_fi
 	return secret_read(q->properties, &q->kept, &q->kept_size, why);
 }
 
-static enum kmeta_status read_client_properties(struct kmeta_quorum *q,
-                                                struct client_settings *settings,
+static enum kmeta_status read_client_properties(struct quorum *q, struct client_settings *settings,
                                                 struct kmeta_finding *why)
 {
 	char *text = NULL;
@@ -79,27 +85,19 @@ static enum kmeta_status read_client_properties(struct kmeta_quorum *q,
 	*settings = (struct client_settings){ 0 };
 	if (!q->properties)
 		return KMETA_OK;
-	if (q->kept) {
-		text = malloc(size + 1);
-		if (!text)
-			return finding_memory(why);
-		memcpy(text, q->kept, size + 1);
-	} else {
+	if (!q->kept)
 		status = secret_read(q->properties, &text, &size, why);
-	}
 	if (status == KMETA_OK)
-		status = settings_read(settings, text, size, q->properties,
+		status = settings_read(settings, text ? text : q->kept, size, q->properties,
 		                       q->has_noted ? NULL : q->options.note, q->options.context,
 		                       why);
 	q->has_noted = true;
-	if (text)
-		explicit_bzero(text, size);
-	free(text);
+	secret_free_bytes(text, size);
 	return status;
 }
 
 /* Reports mistakes in the properties before the first connection. */
-static enum kmeta_status try_properties(struct kmeta_quorum *q, struct kmeta_finding *why)
+static enum kmeta_status try_properties(struct quorum *q, struct kmeta_finding *why)
 {
 	struct client_settings settings;
 	const enum kmeta_status status = read_client_properties(q, &settings, why);
@@ -117,7 +115,7 @@ static bool copy_option(char **to, const char **from)
 	return *to != NULL;
 }
 
-static enum kmeta_status prepare_quorum(struct kmeta_quorum *q, const char *addresses,
+static enum kmeta_status prepare_quorum(struct quorum *q, const char *addresses,
                                         const struct kmeta_quorum_options *options,
                                         struct kmeta_finding *why)
 {
@@ -128,7 +126,7 @@ static enum kmeta_status prepare_quorum(struct kmeta_quorum *q, const char *addr
 	if (!q->options.timeout)
 		q->options.timeout = DEFAULT_TIMEOUT;
 	q->limits = (struct call_limits){ q->options.timeout, q->options.stop };
-	q->leader = q->epoch = -1;
+	q->known = (struct kmeta_quorum){ .leader = -1, .leader_epoch = -1, .kraft_version = -1 };
 	q->high_watermark = q->log_start = -1;
 	if (!copy_option(&q->properties, &q->options.properties) ||
 	    !copy_option(&q->cluster_given, &q->options.cluster_id))
@@ -147,31 +145,31 @@ enum kmeta_status kmeta_quorum_open(struct kmeta_quorum **quorum, const char *ad
                                     const struct kmeta_quorum_options *options,
                                     struct kmeta_finding *why)
 {
-	struct kmeta_quorum *q = calloc(1, sizeof(*q));
+	struct quorum *q = calloc(1, sizeof(*q));
 	enum kmeta_status status;
 
 	if (!q)
 		return finding_memory(why);
 	status = prepare_quorum(q, addresses, options, why);
 	if (status == KMETA_OK) {
-		*quorum = q;
+		*quorum = &q->known;
 		return KMETA_OK;
 	}
 	/* Return the caller's own string as the name of the file, since the copy is freed. */
 	if (why->file)
 		why->file = options ? options->properties : NULL;
-	kmeta_quorum_close(q);
+	kmeta_quorum_close(&q->known);
 	return status;
 }
 
-void kmeta_quorum_close(struct kmeta_quorum *q)
+void kmeta_quorum_close(struct kmeta_quorum *quorum)
 {
+	struct quorum *q = (struct quorum *)quorum;
+
 	if (!q)
 		return;
 	connection_close(q->connection);
-	if (q->kept)
-		explicit_bzero(q->kept, q->kept_size);
-	free(q->kept);
+	secret_free_bytes(q->kept, q->kept_size);
 	free(q->properties);
 	free(q->cluster_given);
 	free(q);
@@ -183,7 +181,7 @@ void kmeta_quorum_close(struct kmeta_quorum *q)
  * Before release 3.7, servers do not send the id. They check it if the caller gave one, since each
  * request has it.
  */
-static enum kmeta_status check_cluster(struct kmeta_quorum *q, struct kmeta_bytes id,
+static enum kmeta_status check_cluster(struct quorum *q, struct kmeta_bytes id,
                                        struct kmeta_finding *why)
 {
 	char text[sizeof(q->cluster_id)];
@@ -198,14 +196,14 @@ static enum kmeta_status check_cluster(struct kmeta_quorum *q, struct kmeta_byte
 	return KMETA_OK;
 }
 
-static enum kmeta_status ask_cluster(struct kmeta_quorum *q, struct connection *c,
+static enum kmeta_status ask_cluster(struct quorum *q, struct connection *c,
                                      struct kmeta_finding *why)
 {
 	struct cluster_response response;
 	struct wire answer;
 	enum kmeta_status status;
 
-	if (connection_version(c, REQUEST_CLUSTER) < 0)
+	if (q->hides_cluster || connection_version(c, REQUEST_CLUSTER) < 0)
 		return KMETA_OK;
 	request_put_cluster(connection_begin(c, REQUEST_CLUSTER, 1));
 	status = connection_call(c, 0, &answer, why);
@@ -214,17 +212,21 @@ static enum kmeta_status ask_cluster(struct kmeta_quorum *q, struct connection *
 	response_cluster(&answer, &response);
 	if (answer.fault)
 		return connection_bad_response(c, &answer, why);
+	/* It takes the permission ALTER. Ask only once, since the server logs each refusal. */
+	q->hides_cluster = response.error == SERVER_NOT_AUTHORIZED;
 	/* Brokers answer this request with an error. */
 	if (response.error)
 		return KMETA_OK;
+	if (check_cluster(q, response.cluster_id, why) != KMETA_OK)
+		return KMETA_FAILED;
 	endpoints_learn(&q->endpoints, &response.nodes);
 	if (response.controller >= 0)
-		q->leader = response.controller;
-	return check_cluster(q, response.cluster_id, why);
+		q->known.leader = response.controller;
+	return KMETA_OK;
 }
 
 /* Moves the name of a file from the settings into the message, because the settings are cleared. */
-static void name_file(const struct kmeta_quorum *q, struct kmeta_finding *why)
+static void name_file(const struct quorum *q, struct kmeta_finding *why)
 {
 	char message[sizeof(why->message)];
 
@@ -235,15 +237,44 @@ static void name_file(const struct kmeta_quorum *q, struct kmeta_finding *why)
 	why->file = NULL;
 }
 
-static enum kmeta_status quorum_connect(struct kmeta_quorum *q, struct endpoint *at,
+/* Gives up an address, since another one may still be right. */
+static void refuse_endpoint(struct quorum *q, struct endpoint *at, const struct kmeta_finding *why)
+{
+	at->is_refused = true;
+	q->refusal = *why;
+	q->refusal.file = at->text;
+}
+
+/* A wrong password is wrong everywhere, and more tries may lock the account. */
+static bool is_fault_of_address(const struct connection *c, enum kmeta_code code)
+{
+	return code == KMETA_OTHER_CLUSTER || code == KMETA_NOT_A_CONTROLLER ||
+	       (code == KMETA_ACCESS_REFUSED &&
+	        (!c || connection_last_request(c) == REQUEST_API_VERSIONS ||
+	         connection_last_request(c) == REQUEST_LOGIN_HANDSHAKE));
+}
+
+/* A silent address must not use up the time of the others. */
+static struct call_limits limits_to_connect(const struct quorum *q)
+{
+	const int64_t share = q->limits.timeout / (int64_t)(q->endpoints.count + 1);
+	struct call_limits limits = q->limits;
+
+	if (!q->rounds && q->endpoints.count > 1)
+		limits.timeout = share < FIRST_PATIENCE ? share : FIRST_PATIENCE;
+	return limits;
+}
+
+static enum kmeta_status quorum_connect(struct quorum *q, struct endpoint *at,
                                         struct kmeta_finding *why)
 {
 	struct client_settings settings;
 	struct connection *c = NULL;
+	const struct call_limits limits = limits_to_connect(q);
 	enum kmeta_status status = read_client_properties(q, &settings, why);
 
 	if (status == KMETA_OK)
-		status = connection_open(&c, at->host, at->port, &settings, &q->limits, why);
+		status = connection_open(&c, at->host, at->port, &settings, &limits, why);
 	if (status == KMETA_OK && settings.uses_login)
 		status = login_run(c, at->host, &settings, why);
 	if (status != KMETA_OK)
@@ -254,9 +285,12 @@ static enum kmeta_status quorum_connect(struct kmeta_quorum *q, struct endpoint 
 	if (status == KMETA_OK)
 		status = ask_cluster(q, c, why);
 	if (status != KMETA_OK) {
+		if (is_fault_of_address(c, why->code))
+			refuse_endpoint(q, at, why);
 		connection_close(c);
 		return status;
 	}
+	connection_set_limits(c, &q->limits);
 	q->ever_connected = true;
 	q->connection = c;
 	q->at = at;
@@ -264,7 +298,7 @@ static enum kmeta_status quorum_connect(struct kmeta_quorum *q, struct endpoint 
 	return KMETA_OK;
 }
 
-void quorum_drop(struct kmeta_quorum *q, const struct kmeta_finding *why)
+void quorum_drop(struct quorum *q, const struct kmeta_finding *why)
 {
 	if (q->at)
 		snprintf(q->at->reason, sizeof(q->at->reason), "%.250s", why->message);
@@ -276,7 +310,7 @@ void quorum_drop(struct kmeta_quorum *q, const struct kmeta_finding *why)
 
 /* ---- rounds over all known controllers ---- */
 
-static bool gives_up(const struct kmeta_quorum *q)
+static bool gives_up(const struct quorum *q)
 {
 	if (q->options.endless && q->ever_led)
 		return false;
@@ -285,13 +319,27 @@ static bool gives_up(const struct kmeta_quorum *q)
 	return waiting_now() - q->failing_since >= q->options.timeout;
 }
 
-static enum kmeta_status end_round(struct kmeta_quorum *q, struct kmeta_finding *why)
+static void forget_refusals(struct quorum *q)
+{
+	for (size_t i = 0; i < q->endpoints.count; i++)
+		q->endpoints.at[i].is_refused = false;
+	endpoints_retry(&q->endpoints);
+}
+
+static enum kmeta_status end_round(struct quorum *q, struct kmeta_finding *why)
 {
 	int64_t pause = (int64_t)FIRST_PAUSE << (q->rounds < 6 ? q->rounds : 6);
 	char reasons[400];
 
 	endpoints_put_reasons(&q->endpoints, reasons, sizeof(reasons));
 	q->rounds++;
+	if (endpoints_are_refused(&q->endpoints, q->known.leader)) {
+		*why = q->refusal;
+		forget_refusals(q);
+		return KMETA_FAILED;
+	}
+	if (q->rounds % REFUSED_ROUNDS == 0)
+		forget_refusals(q);
 	if (q->rounds >= BEHIND_ROUNDS && endpoints_are_behind(&q->endpoints))
 		return finding_set(why, KMETA_DIVERGING, "the quorum has lost the log: %s",
 		                   reasons);
@@ -310,12 +358,12 @@ static bool ends_search(enum kmeta_code code)
 	return code != KMETA_CANNOT_CONNECT && code != KMETA_BAD_RESPONSE;
 }
 
-static enum kmeta_status quorum_reach(struct kmeta_quorum *q, struct kmeta_finding *why)
+static enum kmeta_status quorum_reach(struct quorum *q, struct kmeta_finding *why)
 {
 	if (!q->failing_since)
 		q->failing_since = waiting_now();
 	for (;;) {
-		struct endpoint *next = endpoints_next(&q->endpoints, q->leader);
+		struct endpoint *next = endpoints_next(&q->endpoints, q->known.leader);
 		enum kmeta_status status;
 
 		if (!next) {
@@ -329,36 +377,45 @@ static enum kmeta_status quorum_reach(struct kmeta_quorum *q, struct kmeta_findi
 		status = quorum_connect(q, next, why);
 		if (status == KMETA_OK)
 			return KMETA_OK;
-		if (ends_search(why->code)) {
+		if (!next->is_refused && ends_search(why->code)) {
 			if (!why->file && why->code != KMETA_STOPPED)
 				why->file = next->text;
 			return KMETA_FAILED;
 		}
 		snprintf(next->reason, sizeof(next->reason), "%.250s", why->message);
+		if (!q->rounds && waiting_now() - q->failing_since >= SILENCE &&
+		    endpoints_next(&q->endpoints, -1))
+			quorum_note(q, "%s: %s; trying the next address", next->text, next->reason);
 	}
 }
 
-static void quorum_succeeds(struct kmeta_quorum *q)
+static void quorum_succeeds(struct quorum *q)
 {
-	endpoints_retry(&q->endpoints);
-	for (size_t i = 0; i < q->endpoints.count; i++)
-		*q->endpoints.at[i].reason = '\0';
+	for (size_t i = 0; i < q->endpoints.count; i++) {
+		struct endpoint *at = &q->endpoints.at[i];
+
+		if (at->is_refused)
+			quorum_note(q, "%s was skipped: %s", at->text, at->reason);
+		*at->reason = '\0';
+	}
+	forget_refusals(q);
+	q->at->led_as = q->known.leader;
 	q->ever_led = true;
 	q->failing_since = 0;
 	q->rounds = 0;
-	if (q->leader >= 0)
-		quorum_note(q, "%s leads: controller %d, epoch %d", q->at->text, q->leader,
-		            q->epoch);
+	if (q->known.leader >= 0)
+		quorum_note(q, "%s leads: controller %d, epoch %d", q->at->text, q->known.leader,
+		            q->known.leader_epoch);
 }
 
-static bool has_expired(const struct kmeta_quorum *q)
+static bool has_expired(const struct quorum *q)
 {
 	const int64_t end = q->connection ? connection_expires(q->connection) : 0;
 
 	return end && waiting_now() >= end;
 }
 
-enum kmeta_status quorum_ask(struct kmeta_quorum *q, quorum_attempt *attempt, void *context,
+enum kmeta_status quorum_ask(struct quorum *q, quorum_attempt *attempt, void *context,
                              struct kmeta_finding *why)
 {
 	unsigned again = 0;
@@ -378,7 +435,9 @@ enum kmeta_status quorum_ask(struct kmeta_quorum *q, quorum_attempt *attempt, vo
 			quorum_succeeds(q);
 			return KMETA_OK;
 		}
-		if (outcome == OUTCOME_FINAL) {
+		if (outcome == OUTCOME_FINAL && is_fault_of_address(q->connection, why->code)) {
+			refuse_endpoint(q, q->at, why);
+		} else if (outcome == OUTCOME_FINAL) {
 			if (!why->file && why->code != KMETA_STOPPED)
 				why->file = q->at->text;
 			return KMETA_FAILED;
@@ -392,7 +451,7 @@ enum kmeta_status quorum_ask(struct kmeta_quorum *q, quorum_attempt *attempt, vo
 /* ---- one request ---- */
 
 /* After a response, sets how long to wait so as not to exceed the caller's limit. */
-static void note_rate(struct kmeta_quorum *q, size_t size)
+static void note_rate(struct quorum *q, size_t size)
 {
 	const int64_t now = waiting_now();
 
@@ -403,7 +462,7 @@ static void note_rate(struct kmeta_quorum *q, size_t size)
 	q->allowed_after += (int64_t)size * 1000 / q->options.most_per_second;
 }
 
-enum kmeta_status quorum_call(struct kmeta_quorum *q, int64_t wait, struct wire *answer,
+enum kmeta_status quorum_call(struct quorum *q, int64_t wait, struct wire *answer,
                               struct kmeta_finding *why)
 {
 	enum kmeta_status status = KMETA_OK;
@@ -428,44 +487,52 @@ static enum outcome final(struct kmeta_finding *why, enum kmeta_code code, const
 	return OUTCOME_FINAL;
 }
 
-static enum outcome not_permitted(const struct kmeta_quorum *q, struct kmeta_finding *why)
+static enum outcome not_permitted(const struct quorum *q, struct kmeta_finding *why)
 {
+	/* A message has no room for a long subject twice. */
+	enum { LONG_PRINCIPAL = 100 };
 	const char *principal = connection_principal(q->connection);
+	const bool describes = connection_last_request(q->connection) == REQUEST_QUORUM;
+	struct kmeta_buffer word = { 0 };
 
+	quote_shell(&word, bytes_of(principal));
 	finding_set(why, KMETA_ACCESS_REFUSED,
-	            "%s lacks the permission CLUSTER_ACTION on the cluster: kafka-acls.sh "
-	            "--bootstrap-server HOST:PORT --add --cluster --operation ClusterAction "
-	            "--allow-principal '%s'",
-	            principal, principal);
+	            "%s lacks the permission %s on the cluster: kafka-acls.sh "
+	            "--bootstrap-server HOST:PORT --add --cluster --operation %s "
+	            "--allow-principal %.*s",
+	            word.size > LONG_PRINCIPAL ? "the client" : principal,
+	            describes ? "DESCRIBE" : "CLUSTER_ACTION",
+	            describes ? "Describe" : "ClusterAction", (int)word.size,
+	            word.at ? word.at : "");
+	kmeta_buffer_release(&word);
 	return OUTCOME_FINAL;
 }
 
-static enum outcome not_leading(const struct kmeta_quorum *q, int16_t error,
-                                struct kmeta_finding *why)
+static enum outcome not_leading(const struct quorum *q, int16_t error, struct kmeta_finding *why)
 {
-	bool is_known = q->leader < 0;
+	bool is_known = q->known.leader < 0;
 
 	for (size_t i = 0; i < q->endpoints.count; i++)
-		is_known |= q->endpoints.at[i].node == q->leader;
-	if (q->leader < 0)
+		is_known |= q->endpoints.at[i].node == q->known.leader;
+	if (q->known.leader < 0)
 		finding_set(why, KMETA_CANNOT_CONNECT, "it does not know a leader");
 	else
 		finding_set(why, KMETA_CANNOT_CONNECT, "controller %d leads, not this one (%s)%s",
-		            q->leader, server_error_name(error),
+		            q->known.leader, server_error_name(error),
 		            is_known ? "" : ", and its address is not known: name all controllers");
 	return OUTCOME_ELSEWHERE;
 }
 
-enum outcome quorum_judge(struct kmeta_quorum *q, int16_t error, int32_t leader, int32_t epoch,
+enum outcome quorum_judge(struct quorum *q, int16_t error, int32_t leader, int32_t epoch,
                           struct kmeta_finding *why)
 {
-	const bool is_newer = epoch > q->epoch;
+	const bool is_newer = epoch > q->known.leader_epoch;
 
 	if (is_newer) {
-		q->epoch = epoch;
-		q->leader = leader;
-	} else if (epoch == q->epoch && leader >= 0) {
-		q->leader = leader;
+		q->known.leader_epoch = epoch;
+		q->known.leader = leader;
+	} else if (epoch == q->known.leader_epoch && leader >= 0) {
+		q->known.leader = leader;
 	}
 	switch (error) {
 	case SERVER_OK:
@@ -480,7 +547,7 @@ enum outcome quorum_judge(struct kmeta_quorum *q, int16_t error, int32_t leader,
 			finding_set(why, KMETA_CANNOT_CONNECT,
 			            "its epoch is %d, but %d was seen before: it is behind, or the "
 			            "quorum has lost committed records, or it is another quorum",
-			            epoch, q->epoch);
+			            epoch, q->known.leader_epoch);
 			q->at->is_behind = true;
 			return OUTCOME_ELSEWHERE;
 		}
@@ -488,7 +555,7 @@ enum outcome quorum_judge(struct kmeta_quorum *q, int16_t error, int32_t leader,
 	case SERVER_NOT_LEADER:
 		/* This controller no longer leads and does not know who does. */
 		if (leader < 0)
-			q->leader = -1;
+			q->known.leader = -1;
 		return not_leading(q, error, why);
 	case SERVER_NOT_AUTHORIZED:
 		return not_permitted(q, why);
@@ -516,7 +583,7 @@ enum outcome quorum_judge(struct kmeta_quorum *q, int16_t error, int32_t leader,
 /* ---- fetching ---- */
 
 /* The bytes to ask for in one request; fewer if the rate is limited. */
-static int32_t fetch_size(const struct kmeta_quorum *q)
+static int32_t fetch_size(const struct quorum *q)
 {
 	enum { MOST = 1 << 20, LEAST = 1 << 14 };
 	const int64_t rate = q->options.most_per_second;
@@ -524,7 +591,7 @@ static int32_t fetch_size(const struct kmeta_quorum *q)
 	return !rate || rate > MOST ? MOST : rate < LEAST ? LEAST : (int32_t)rate;
 }
 
-static enum outcome fetch_attempt(struct kmeta_quorum *q, void *context, struct kmeta_finding *why)
+static enum outcome fetch_attempt(struct quorum *q, void *context, struct kmeta_finding *why)
 {
 	struct fetching *f = context;
 	struct fetch_response *r = &f->response;
@@ -541,9 +608,11 @@ static enum outcome fetch_attempt(struct kmeta_quorum *q, void *context, struct 
 		             "this listener does not serve the metadata log, so it is not a "
 		             "controller's: name the port of controller.listener.names");
 	/* The server refuses a leader epoch below that of the last record. */
-	if (q->epoch < f->last_epoch)
-		q->epoch = f->last_epoch;
-	request.leader_epoch = q->epoch < 0 ? 0 : q->epoch;
+	if (q->known.leader_epoch < f->last_epoch)
+		q->known.leader_epoch = f->last_epoch;
+	request.leader_epoch = q->known.leader_epoch < 0 ? 0 : q->known.leader_epoch;
+	if (f->any_epoch)
+		request.last_epoch = request.leader_epoch;
 	request_put_fetch(connection_begin(q->connection, REQUEST_FETCH, version), version,
 	                  &request);
 	if (quorum_call(q, f->wait, &answer, why) != KMETA_OK)
@@ -554,13 +623,12 @@ static enum outcome fetch_attempt(struct kmeta_quorum *q, void *context, struct 
 		return OUTCOME_BROKEN;
 	}
 	endpoints_learn(&q->endpoints, &r->nodes);
-	if (!r->error && r->leader < 0 && q->leader < 0)
-		q->leader = q->at->node;
+	if (!r->error && r->leader < 0 && q->known.leader < 0)
+		q->known.leader = q->at->node;
 	return quorum_judge(q, r->error, r->leader, r->leader_epoch, why);
 }
 
-enum kmeta_status quorum_fetch(struct kmeta_quorum *q, struct fetching *f,
-                               struct kmeta_finding *why)
+enum kmeta_status quorum_fetch(struct quorum *q, struct fetching *f, struct kmeta_finding *why)
 {
 	q->records = (struct kmeta_bytes){ 0 };
 	return quorum_ask(q, fetch_attempt, f, why);

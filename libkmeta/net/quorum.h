@@ -7,7 +7,8 @@
 #include "net/connection.h"
 #include "net/endpoints.h"
 
-struct kmeta_quorum {
+struct quorum {
+	struct kmeta_quorum known;           /* first: callers have a pointer to it */
 	struct kmeta_quorum_options options; /* its strings point to the two below */
 	char *properties, *cluster_given;
 	char *kept; /* the properties, if they came from a pipe */
@@ -17,7 +18,7 @@ struct kmeta_quorum {
 
 	char cluster_id[64];
 	struct endpoints endpoints;
-	int32_t leader, epoch;
+	bool hides_cluster; /* DescribeCluster is not permitted */
 
 	/* The connection to the leader, as far as is known. */
 	struct connection *connection;
@@ -30,6 +31,7 @@ struct kmeta_quorum {
 	int64_t failing_since; /* 0: it works */
 	unsigned rounds;
 	char said[512];
+	struct kmeta_finding refusal; /* why the last address was refused */
 
 	/* The stream of batches. */
 	int64_t offset; /* of the next batch */
@@ -51,29 +53,27 @@ enum outcome {
 	OUTCOME_FINAL      /* give up */
 };
 
-typedef enum outcome quorum_attempt(struct kmeta_quorum *q, void *context,
-                                    struct kmeta_finding *why);
+typedef enum outcome quorum_attempt(struct quorum *q, void *context, struct kmeta_finding *why);
 
 /* Calls "attempt" until it succeeds or the search for a leader fails. */
-KMETA_CHECKED enum kmeta_status quorum_ask(struct kmeta_quorum *q, quorum_attempt *attempt,
-                                           void *context, struct kmeta_finding *why);
+KMETA_CHECKED enum kmeta_status quorum_ask(struct quorum *q, quorum_attempt *attempt, void *context,
+                                           struct kmeta_finding *why);
 
 /* Sends a note to the caller, unless it is the same as the last one. */
-__attribute__((format(printf, 2, 3))) void quorum_note(struct kmeta_quorum *q, const char *format,
-                                                       ...);
+__attribute__((format(printf, 2, 3))) void quorum_note(struct quorum *q, const char *format, ...);
 
 /* Closes the connection, and keeps the reason for later messages. */
-void quorum_drop(struct kmeta_quorum *q, const struct kmeta_finding *why);
+void quorum_drop(struct quorum *q, const struct kmeta_finding *why);
 
 /* Sends the current request, after waiting if the caller limits the rate. */
-KMETA_CHECKED enum kmeta_status quorum_call(struct kmeta_quorum *q, int64_t wait,
-                                            struct wire *answer, struct kmeta_finding *why);
+KMETA_CHECKED enum kmeta_status quorum_call(struct quorum *q, int64_t wait, struct wire *answer,
+                                            struct kmeta_finding *why);
 
 /*
  * Decides what to do about the error code of a response, and learns the leader and epoch in it.
  * DONE: no error.
  */
-enum outcome quorum_judge(struct kmeta_quorum *q, int16_t error, int32_t leader, int32_t epoch,
+enum outcome quorum_judge(struct quorum *q, int16_t error, int32_t leader, int32_t epoch,
                           struct kmeta_finding *why);
 
 /* Decides what to do after quorum_call() failed. */
@@ -83,10 +83,11 @@ enum outcome quorum_judge_failure(const struct kmeta_finding *why);
 struct fetching {
 	int64_t offset, wait;
 	int32_t last_epoch;
-	bool only_one; /* batch: only the other fields of the response matter */
+	bool any_epoch; /* in place of "last_epoch": the leader's own fits every offset */
+	bool only_one;  /* batch: only the other fields of the response matter */
 	struct fetch_response response;
 };
-KMETA_CHECKED enum kmeta_status quorum_fetch(struct kmeta_quorum *q, struct fetching *f,
+KMETA_CHECKED enum kmeta_status quorum_fetch(struct quorum *q, struct fetching *f,
                                              struct kmeta_finding *why);
 
 #endif

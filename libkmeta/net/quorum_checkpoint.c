@@ -15,15 +15,11 @@ enum {
 
 /* ---- finding a checkpoint ---- */
 
-/* The epoch of the first batch in a response. -1: there is none. */
-static int32_t first_epoch(const struct fetch_response *response)
+/* Reads the header of the first batch in a response. False: there is none. */
+static bool first_of_response(const struct fetch_response *response, struct kmeta_batch *batch)
 {
-	struct kmeta_batch batch = { 0 };
-
-	if (response->records.size < BATCH_HEADER ||
-	    !batch_may_be_sound(&batch, response->records.data))
-		return -1;
-	return batch.epoch;
+	return response->records.size >= BATCH_HEADER &&
+	       batch_may_be_sound(batch, response->records.data);
 }
 
 /*
@@ -31,18 +27,26 @@ static int32_t first_epoch(const struct fetch_response *response)
  * send it, but accepts a fetch from there only with this epoch. So this tries the epoch of the
  * first batch, and then lower ones. END: not found.
  */
-static enum kmeta_status find_oldest(struct kmeta_quorum *q, int64_t log_start,
+static enum kmeta_status find_oldest(struct quorum *q, int64_t log_start,
                                      struct kmeta_checkpoint_id *from, struct kmeta_finding *why)
 {
-	struct fetching f = { .offset = log_start + 1,
-		              .last_epoch = q->epoch < 0 ? 0 : q->epoch,
-		              .only_one = true };
+	struct fetching f = { .offset = log_start + 1, .any_epoch = true, .only_one = true };
 	enum kmeta_status status = quorum_fetch(q, &f, why);
+	struct kmeta_batch first = { 0 };
 
 	if (status != KMETA_OK)
 		return status;
+	if (!first_of_response(&f.response, &first))
+		return KMETA_END;
+	/* A log from offset 0 has no checkpoint there. It needs the newest one if its start is withheld. */
+	if (log_start == 0) {
+		if (batch_is_start(&first))
+			*from = (struct kmeta_checkpoint_id){ 0, 0 };
+		return KMETA_OK;
+	}
 	f.offset = log_start;
-	f.last_epoch = first_epoch(&f.response);
+	f.any_epoch = false;
+	f.last_epoch = first.epoch;
 	for (int i = 0; i < EPOCH_TRIES && f.last_epoch >= 0; i++, f.last_epoch--) {
 		status = quorum_fetch(q, &f, why);
 		if (status != KMETA_OK)
@@ -57,9 +61,11 @@ static enum kmeta_status find_oldest(struct kmeta_quorum *q, int64_t log_start,
 	return KMETA_END;
 }
 
-enum kmeta_status kmeta_quorum_begin(struct kmeta_quorum *q, bool newest,
+enum kmeta_status kmeta_quorum_begin(struct kmeta_quorum *quorum, bool newest,
                                      struct kmeta_checkpoint_id *from, struct kmeta_finding *why)
 {
+	struct quorum *q = (struct quorum *)quorum;
+
 	for (int i = 0; i < BEGIN_TRIES; i++) {
 		struct fetching f = { .only_one = true };
 		const struct fetch_response *r = &f.response;
@@ -98,13 +104,14 @@ static bool is_gone(int16_t error)
 	       error == SERVER_BAD_POSITION;
 }
 
-static enum outcome snapshot_attempt(struct kmeta_quorum *q, void *context,
-                                     struct kmeta_finding *why)
+static enum outcome snapshot_attempt(struct quorum *q, void *context, struct kmeta_finding *why)
 {
 	struct snapshotting *s = context;
 	struct snapshot_request request = { .end_offset = s->id.end_offset,
 		                            .epoch = s->id.epoch,
-		                            .leader_epoch = q->epoch < 0 ? 0 : q->epoch,
+		                            .leader_epoch = q->known.leader_epoch < 0
+		                                                    ? 0
+		                                                    : q->known.leader_epoch,
 		                            .most = CHECKPOINT_PIECE,
 		                            .cluster_id = *q->cluster_id ? q->cluster_id : NULL };
 	struct wire answer;
@@ -141,10 +148,12 @@ static bool piece_fits(const struct snapshotting *s, int64_t total)
 	       (r->bytes.size || r->size == s->position);
 }
 
-enum kmeta_status kmeta_quorum_checkpoint(struct kmeta_quorum *q, struct kmeta_checkpoint_id id,
+enum kmeta_status kmeta_quorum_checkpoint(struct kmeta_quorum *quorum,
+                                          struct kmeta_checkpoint_id id,
                                           kmeta_checkpoint_write *write, void *context,
                                           struct kmeta_finding *why)
 {
+	struct quorum *q = (struct quorum *)quorum;
 	struct snapshotting s = { .id = id };
 	int64_t total = 0;
 

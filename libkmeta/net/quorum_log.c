@@ -9,8 +9,10 @@
 
 enum { BAD_LIMIT = 5, SHORTEST_LOOK = 20, LONGEST_LOOK = 500 };
 
-void kmeta_quorum_seek(struct kmeta_quorum *q, int64_t offset, int32_t last_epoch)
+void kmeta_quorum_seek(struct kmeta_quorum *quorum, int64_t offset, int32_t last_epoch)
 {
+	struct quorum *q = (struct quorum *)quorum;
+
 	q->offset = offset;
 	q->last_epoch = last_epoch;
 	q->records = (struct kmeta_bytes){ 0 };
@@ -28,7 +30,7 @@ static enum kmeta_status wrong_batch(struct kmeta_finding *why, enum kmeta_code 
 }
 
 /* Checks the checksum of a batch, and that it follows the last one. */
-static enum kmeta_status check_fetched(const struct kmeta_quorum *q, struct kmeta_batch *batch,
+static enum kmeta_status check_fetched(const struct quorum *q, struct kmeta_batch *batch,
                                        struct kmeta_finding *why)
 {
 	batch->computed_crc = batch_crc(q->records.data, (size_t)batch->size);
@@ -47,7 +49,7 @@ static enum kmeta_status check_fetched(const struct kmeta_quorum *q, struct kmet
 }
 
 /* Finds the next new batch that is committed. END: the response has no more. */
-static enum kmeta_status next_in_response(struct kmeta_quorum *q, struct kmeta_batch *batch,
+static enum kmeta_status next_in_response(struct quorum *q, struct kmeta_batch *batch,
                                           struct kmeta_finding *why)
 {
 	while (q->records.size >= BATCH_HEADER) {
@@ -67,8 +69,7 @@ static enum kmeta_status next_in_response(struct kmeta_quorum *q, struct kmeta_b
 	return KMETA_END;
 }
 
-static void take_committed(struct kmeta_quorum *q, struct kmeta_batch *batch,
-                           struct kmeta_bytes *bytes)
+static void take_committed(struct quorum *q, struct kmeta_batch *batch, struct kmeta_bytes *bytes)
 {
 	const struct kmeta_bytes all = { q->records.data, (size_t)batch->size };
 
@@ -87,8 +88,7 @@ static void take_committed(struct kmeta_quorum *q, struct kmeta_batch *batch,
 
 /* ---- responses ---- */
 
-static enum kmeta_status log_is_other(const struct kmeta_quorum *q,
-                                      const struct fetch_response *response,
+static enum kmeta_status log_is_other(const struct quorum *q, const struct fetch_response *response,
                                       struct kmeta_finding *why)
 {
 	finding_set(why, KMETA_DIVERGING,
@@ -101,8 +101,7 @@ static enum kmeta_status log_is_other(const struct kmeta_quorum *q,
 	return KMETA_FAILED;
 }
 
-static enum kmeta_status log_is_gone(const struct kmeta_quorum *q,
-                                     const struct fetch_response *response,
+static enum kmeta_status log_is_gone(const struct quorum *q, const struct fetch_response *response,
                                      struct kmeta_finding *why)
 {
 	finding_set(why, KMETA_LOG_GONE,
@@ -114,9 +113,12 @@ static enum kmeta_status log_is_gone(const struct kmeta_quorum *q,
 	return KMETA_FAILED;
 }
 
-static enum kmeta_status fetch_more(struct kmeta_quorum *q, int64_t wait, struct kmeta_finding *why)
+static enum kmeta_status fetch_more(struct quorum *q, int64_t wait, struct kmeta_finding *why)
 {
-	struct fetching f = { .offset = q->offset, .last_epoch = q->last_epoch, .wait = wait };
+	struct fetching f = { .offset = q->offset,
+		              .last_epoch = q->last_epoch,
+		              .any_epoch = q->offset == 1 && !q->last_epoch,
+		              .wait = wait };
 	const struct fetch_response *response = &f.response;
 	enum kmeta_status status = quorum_fetch(q, &f, why);
 
@@ -126,6 +128,14 @@ static enum kmeta_status fetch_more(struct kmeta_quorum *q, int64_t wait, struct
 	q->log_start = response->log_start;
 	if (response->diverging)
 		return log_is_other(q, response, why);
+	/*
+	 * The leader answers offset 0 with its checkpoint although it has the log (KAFKA-15078). It
+	 * answers offset 1 with the batch that has it.
+	 */
+	if (response->has_snapshot && q->offset == 0 && response->log_start == 0) {
+		kmeta_quorum_seek(&q->known, 1, 0);
+		return KMETA_OK;
+	}
 	if (response->has_snapshot)
 		return log_is_gone(q, response, why);
 	q->records = response->records;
@@ -135,7 +145,7 @@ static enum kmeta_status fetch_more(struct kmeta_quorum *q, int64_t wait, struct
 }
 
 /* After a wrong batch, closes the connection, so that another one fetches the batch again. */
-static enum kmeta_status after_wrong_batch(struct kmeta_quorum *q, struct kmeta_finding *why)
+static enum kmeta_status after_wrong_batch(struct quorum *q, struct kmeta_finding *why)
 {
 	if (++q->bad >= BAD_LIMIT && !q->options.endless) {
 		why->file = q->at ? q->at->text : NULL;
@@ -152,7 +162,7 @@ static enum kmeta_status after_wrong_batch(struct kmeta_quorum *q, struct kmeta_
  * True if there may be committed batches to fetch. A new leader does not know the high watermark at
  * first.
  */
-static bool lacks_committed(const struct kmeta_quorum *q)
+static bool lacks_committed(const struct quorum *q)
 {
 	return q->high_watermark < 0 || q->high_watermark > q->offset;
 }
@@ -169,7 +179,7 @@ struct look {
  * batch yet. The leader does not wait until a batch is committed before it answers, so the waiting
  * is done here.
  */
-static enum kmeta_status judge_response(struct kmeta_quorum *q, struct look *look,
+static enum kmeta_status judge_response(struct quorum *q, struct look *look,
                                         struct kmeta_finding *why)
 {
 	const int64_t now = waiting_now(), end = lacks_committed(q) ? look->patience : look->until;
@@ -190,9 +200,11 @@ static enum kmeta_status judge_response(struct kmeta_quorum *q, struct look *loo
 	return waiting_pause(q->options.stop, pause, why);
 }
 
-enum kmeta_status kmeta_quorum_next(struct kmeta_quorum *q, int64_t wait, struct kmeta_batch *batch,
-                                    struct kmeta_bytes *bytes, struct kmeta_finding *why)
+enum kmeta_status kmeta_quorum_next(struct kmeta_quorum *quorum, int64_t wait,
+                                    struct kmeta_batch *batch, struct kmeta_bytes *bytes,
+                                    struct kmeta_finding *why)
 {
+	struct quorum *q = (struct quorum *)quorum;
 	const int64_t now = waiting_now();
 	const int64_t longer = wait > q->options.timeout ? wait : q->options.timeout;
 	struct look look = { .until = now + wait,

@@ -66,8 +66,7 @@ static bool take_described(struct describing *d)
 	return true;
 }
 
-static enum outcome describe_attempt(struct kmeta_quorum *q, void *context,
-                                     struct kmeta_finding *why)
+static enum outcome describe_attempt(struct quorum *q, void *context, struct kmeta_finding *why)
 {
 	struct describing *d = context;
 	const int16_t version = connection_version(q->connection, REQUEST_QUORUM);
@@ -98,9 +97,11 @@ static enum outcome describe_attempt(struct kmeta_quorum *q, void *context,
 	return outcome;
 }
 
-enum kmeta_status kmeta_quorum_describe(struct kmeta_quorum *q, struct kmeta_quorum_status *status,
+enum kmeta_status kmeta_quorum_describe(struct kmeta_quorum *quorum,
+                                        struct kmeta_quorum_status *status,
                                         struct kmeta_finding *why)
 {
+	struct quorum *q = (struct quorum *)quorum;
 	struct describing *d = calloc(1, sizeof(*d));
 	enum kmeta_status result;
 

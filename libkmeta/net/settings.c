@@ -2,8 +2,6 @@
 /* settings.c: reads login and TLS settings from a properties file of Kafka's tools. */
 #include "net/settings.h"
 
-#include <errno.h>
-#include <fcntl.h>
 #include <stddef.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -11,10 +9,11 @@
 #include <strings.h>
 #include <unistd.h>
 
-#include "base/buffer.h"
+#include "base/chars.h"
 #include "base/finding.h"
+#include "base/property.h"
 #include "net/jaas.h"
-#include "net/properties.h"
+#include "net/providers.h"
 
 /* The member for each property. */
 static const struct {
@@ -74,16 +73,6 @@ static const char *const passed_over[] = {
 
 /* ---- secrets ---- */
 
-enum { SECRET_ROOM = 4096 };
-
-void secret_free(char *text)
-{
-	if (!text)
-		return;
-	explicit_bzero(text, strlen(text));
-	free(text);
-}
-
 /* Sets the member to NULL, since it may be in both tables (the Kerberos service). */
 static void secret_clear(char **text)
 {
@@ -105,56 +94,7 @@ void settings_clear(struct client_settings *settings)
 	*settings = (struct client_settings){ 0 };
 }
 
-/* Reads up to "room" bytes. Returns 0 or the errno. */
-static int read_whole(int fd, char *at, size_t room, size_t *size)
-{
-	*size = 0;
-	while (*size < room) {
-		const ssize_t n = read(fd, at + *size, room - *size);
-
-		if (n < 0 && errno == EINTR)
-			continue;
-		if (n < 0)
-			return errno;
-		if (n == 0)
-			return 0;
-		*size += (size_t)n;
-	}
-	return EFBIG;
-}
-
-enum kmeta_status secret_read(const char *path, char **text, size_t *size,
-                              struct kmeta_finding *why)
-{
-	enum { LIMIT = 4 << 20 };
-	const int fd = open(path, O_RDONLY | O_CLOEXEC);
-	char *all = fd >= 0 ? malloc(LIMIT) : NULL;
-	int error = fd < 0 ? errno : ENOMEM;
-
-	*size = 0;
-	if (all)
-		error = read_whole(fd, all, LIMIT, size);
-
-	if (fd >= 0)
-		close(fd);
-	/*
-	 * Copy the text to a block of its exact size, so that the larger one can be overwritten
-	 * now.
-	 */
-	*text = error ? NULL : malloc(*size + 1);
-	if (*text) {
-		memcpy(*text, all, *size);
-		(*text)[*size] = '\0';
-	} else if (!error) {
-		error = ENOMEM;
-	}
-	if (all)
-		explicit_bzero(all, *size);
-	free(all);
-	return error ? finding_system(why, path, error, "cannot read") : KMETA_OK;
-}
-
-/* ---- ${env:NAME} ---- */
+/* ---- refusals ---- */
 
 static enum kmeta_status refuse_property(struct kmeta_finding *why, const char *file,
                                          const char *name, const char *what)
@@ -164,56 +104,32 @@ static enum kmeta_status refuse_property(struct kmeta_finding *why, const char *
 	return KMETA_FAILED;
 }
 
-/* Appends the value of the variable that "at" refers to, and returns the end of the reference. */
-static const char *put_variable(struct kmeta_buffer *out, const char *at)
+/* Only for values that are no secret. Stops at "=", where a continued line may have one. */
+static enum kmeta_status refuse_value(struct kmeta_finding *why, const char *file, const char *name,
+                                      const char *takes, const char *value)
 {
-	const char *end = strchr(at, '}'), *value;
-	char name[256];
-	const size_t prefix = strlen("${env:");
+	const int shown = (int)strcspn(value, "=");
 
-	if (!end || strncmp(at, "${env:", prefix) != 0 ||
-	    (size_t)(end - at) - prefix >= sizeof(name))
-		return NULL;
-	memcpy(name, at + prefix, (size_t)(end - at) - prefix);
-	name[(size_t)(end - at) - prefix] = '\0';
-	value = getenv(name);
-	if (!value)
-		return NULL;
-	kmeta_buffer_add(out, value, strlen(value));
-	return end + 1;
+	finding_set(why, KMETA_BAD_ARGUMENT, "%s: it takes %s, not '%.*s%s'", name, takes, shown,
+	            value, value[shown] ? "=..." : "");
+	why->file = file;
+	return KMETA_FAILED;
 }
 
-/* Returns a copy of a value with its variables replaced. NULL: "problem" says why. */
-static char *resolve(const char *value, const char **problem)
+static enum kmeta_status check_properties_text(struct kmeta_bytes all, const char *file,
+                                               struct kmeta_finding *why)
 {
-	struct kmeta_buffer out = { 0 };
-	char *result = NULL;
-	const char *at = value;
+	struct kmeta_bytes raw;
+	char name[80];
 
-	*problem = NULL;
-	/*
-	 * Allocate enough now: growing the buffer later would leave copies of a secret in freed
-	 * memory.
-	 */
-	buffer_room(&out, strlen(value) + SECRET_ROOM);
-	while (at && *at) {
-		const char *next = strstr(at, "${");
-
-		kmeta_buffer_add(&out, at, next ? (size_t)(next - at) : strlen(at));
-		at = next ? put_variable(&out, next) : NULL;
-		if (next && !at)
-			*problem = "only ${env:NAME} is understood, with a NAME that there is in "
-				   "the environment";
-	}
-	kmeta_buffer_add(&out, "", 1);
-	if (!*problem && !out.failed)
-		result = strdup(out.at);
-	if (!*problem && !result)
-		*problem = "out of memory";
-	if (out.at)
-		explicit_bzero(out.at, out.size);
-	kmeta_buffer_release(&out);
-	return result;
+	if (memchr(all.data, '\0', all.size))
+		return refuse_property(why, file, "it is binary or UTF-16",
+		                       "Kafka's tools take a text in ISO-8859-1");
+	if (!property_is_malformed(all, &raw))
+		return KMETA_OK;
+	property_decode(raw, PROPERTY_LATIN1, name, sizeof(name));
+	return refuse_property(why, file, name,
+	                       "\\u lacks its four digits: write a backslash as \\\\");
 }
 
 /* ---- properties ---- */
@@ -223,42 +139,89 @@ static bool starts_with(const char *text, const char *prefix)
 	return !strncmp(text, prefix, strlen(prefix));
 }
 
-static void note_passed_over(const char *name, const char *file, settings_note *note, void *context)
+static bool may_matter(const char *name)
 {
-	char shown[80], message[256];
-
-	if (!note || !(starts_with(name, "ssl.") || starts_with(name, "sasl.")))
-		return;
 	for (size_t i = 0; i < sizeof(passed_over) / sizeof(passed_over[0]); i++)
 		if (!strcmp(passed_over[i], name))
-			return;
-	for (size_t i = 0; i < sizeof(shown); i++) {
-		shown[i] = name[i] >= 0x20 && name[i] < 0x7f ? name[i] : name[i] ? '?' : '\0';
-		if (!name[i])
-			break;
-	}
-	shown[sizeof(shown) - 1] = '\0';
-	snprintf(message, sizeof(message), "%.120s: %s is ignored", file, shown);
-	note(context, message);
+			return false;
+	return !strncasecmp(name, "ssl.", 4) || !strncasecmp(name, "sasl.", 5) ||
+	       !strncasecmp(name, "security.", 9);
 }
 
-static enum kmeta_status take_client_property(struct client_settings *settings,
-                                              const struct property *property, const char *file,
-                                              settings_note *note, void *context,
-                                              struct kmeta_finding *why)
+static bool has_utf8(struct kmeta_bytes text)
+{
+	while (text.size)
+		if (utf8_take(&text) >= 0x80)
+			return true;
+	return false;
+}
+
+/* Returns what may surprise the author of a property, or NULL. */
+static const char *surprise_in(struct client_settings *settings, const char *name,
+                               struct kmeta_bytes raw)
 {
 	for (size_t i = 0; i < sizeof(understood) / sizeof(understood[0]); i++) {
-		char **member = text_at(settings, understood[i].member);
-		const char *problem;
+		const char *value = *text_at(settings, understood[i].member);
 
-		if (strcmp(understood[i].name, property->name) != 0)
+		if (!value || strcmp(understood[i].name, name) != 0)
 			continue;
-		secret_free(*member);
-		*member = resolve(property->value, &problem);
-		return *member ? KMETA_OK : refuse_property(why, file, property->name, problem);
+		if (strstr(value, "${file:") || strstr(value, "${dir"))
+			return "names a provider that config.providers does not declare: it is taken as text";
+		return has_utf8(raw)
+		               ? "looks like UTF-8, but Kafka's clients read ISO-8859-1: write characters as \\u00e4"
+		               : NULL;
 	}
-	note_passed_over(property->name, file, note, context);
+	return may_matter(name) ? "is ignored" : NULL;
+}
+
+static void note_surprises(struct client_settings *settings, struct kmeta_bytes all,
+                           const char *file, settings_note *note, void *context)
+{
+	struct property property;
+
+	while (property_next(&all, &property)) {
+		struct kmeta_finding said;
+		const char *surprise;
+		char name[80];
+
+		property_decode(property.name, PROPERTY_LATIN1, name, sizeof(name));
+		surprise = surprise_in(settings, name, property.value);
+		if (!surprise)
+			continue;
+		finding_set(&said, KMETA_BAD_ARGUMENT, "%.120s: %s %s", file, name, surprise);
+		note(context, said.message);
+	}
+}
+
+static enum kmeta_status take_understood(struct client_settings *settings, struct kmeta_bytes all,
+                                         const char *file, struct kmeta_finding *why)
+{
+	for (size_t i = 0; i < sizeof(understood) / sizeof(understood[0]); i++) {
+		struct kmeta_finding cause;
+		struct kmeta_bytes raw;
+
+		if (property_find(all, PROPERTY_LATIN1, bytes_of(understood[i].name), &raw) &&
+		    providers_resolve(all, raw, text_at(settings, understood[i].member), &cause) !=
+		            KMETA_OK)
+			return refuse_property(why, file, understood[i].name, cause.message);
+	}
 	return KMETA_OK;
+}
+
+/* If only that file exists, takes a path as the bytes in the properties, which may be UTF-8. */
+static void settle_encoding(char *path)
+{
+	char *bytes = path && access(path, F_OK) != 0 ? strdup(path) : NULL;
+	size_t size = 0;
+
+	if (!bytes)
+		return;
+	for (struct kmeta_bytes rest = bytes_of(path); rest.size;)
+		bytes[size++] = (char)utf8_take(&rest);
+	bytes[size] = '\0';
+	if (access(bytes, F_OK) == 0)
+		memcpy(path, bytes, size + 1);
+	free(bytes);
 }
 
 static enum kmeta_status take_protocol(struct client_settings *settings, const char *file,
@@ -279,8 +242,8 @@ static enum kmeta_status take_protocol(struct client_settings *settings, const c
 		settings->uses_login = protocols[i].login;
 		return KMETA_OK;
 	}
-	return refuse_property(why, file, "security.protocol",
-	                       "it takes PLAINTEXT, SSL, SASL_PLAINTEXT or SASL_SSL");
+	return refuse_value(why, file, "security.protocol",
+	                    "PLAINTEXT, SSL, SASL_PLAINTEXT or SASL_SSL", settings->protocol);
 }
 
 /* ---- login ---- */
@@ -305,17 +268,21 @@ static enum kmeta_status take_jaas(struct client_settings *settings, const char 
 {
 	struct jaas jaas;
 	char *name, *value;
+	size_t size;
+	bool has_room = true;
 
 	if (!settings->jaas)
 		return KMETA_OK;
+	size = strlen(settings->jaas);
 	if (!jaas_begin(&jaas, settings->jaas))
 		return refuse_property(why, file, "sasl.jaas.config",
 		                       "it is not of the form: MODULE required username=\"...\" "
 		                       "password=\"...\";");
-	while (jaas_next(&jaas, &name, &value))
-		if (!take_jaas_option(settings, name, value))
-			return finding_memory(why);
-	return KMETA_OK;
+	while (has_room && jaas_next(&jaas, &name, &value))
+		has_room = take_jaas_option(settings, name, value);
+	/* The text has NULs now, so secret_free() would overwrite only its first word. */
+	explicit_bzero(settings->jaas, size);
+	return has_room ? KMETA_OK : finding_memory(why);
 }
 
 static enum kmeta_status check_password(struct client_settings *settings, const char *file,
@@ -330,13 +297,15 @@ static enum kmeta_status check_password(struct client_settings *settings, const 
 static enum kmeta_status check_token_file(struct client_settings *settings, const char *file,
                                           struct kmeta_finding *why)
 {
-	static const char scheme[] = "file://";
 	char *url = settings->token_file;
+	const char *path = url && starts_with(url, "file:") ? url + strlen("file:") : "";
 
-	if (!url || !starts_with(url, scheme) || url[sizeof(scheme) - 1] != '/')
-		return refuse_property(why, file, "sasl.oauthbearer.token.endpoint.url",
-		                       "it has to be file:///PATH of a file that holds the token");
-	memmove(url, url + sizeof(scheme) - 1, strlen(url) - sizeof(scheme) + 2);
+	path += starts_with(path, "//") ? 2 : 0;
+	if (!url || *path != '/')
+		return refuse_property(
+			why, file, "sasl.oauthbearer.token.endpoint.url",
+			"it has to be file:///PATH of a file that holds the token; a server of tokens is not supported");
+	memmove(url, path, strlen(path) + 1);
 	return KMETA_OK;
 }
 
@@ -367,26 +336,34 @@ static enum kmeta_status take_login(struct client_settings *settings, const char
 		if (!strcmp(settings->mechanism, mechanisms[i].mechanism))
 			return mechanisms[i].check ? mechanisms[i].check(settings, file, why)
 			                           : KMETA_OK;
-	return refuse_property(why, file, "sasl.mechanism",
-	                       "it takes PLAIN, SCRAM-SHA-256, SCRAM-SHA-512, OAUTHBEARER or "
-	                       "GSSAPI");
+	return refuse_value(why, file, "sasl.mechanism",
+	                    "PLAIN, SCRAM-SHA-256, SCRAM-SHA-512, OAUTHBEARER or GSSAPI",
+	                    settings->mechanism);
 }
 
-enum kmeta_status settings_read(struct client_settings *settings, char *text, size_t size,
+enum kmeta_status settings_read(struct client_settings *settings, const char *text, size_t size,
                                 const char *file, settings_note *note, void *context,
                                 struct kmeta_finding *why)
 {
-	struct properties all = properties_over(text, size);
-	struct property property;
-	enum kmeta_status status = KMETA_OK;
+	/* Editors of Windows begin with this mark, which would hide the first property. */
+	const size_t mark = size >= 3 && !memcmp(text, "\xef\xbb\xbf", 3) ? 3 : 0;
+	const struct kmeta_bytes all = { (const uint8_t *)text + mark, size - mark };
+	enum kmeta_status status = check_properties_text(all, file, why);
 
 	*settings = (struct client_settings){ 0 };
-	while (status == KMETA_OK && properties_next(&all, &property))
-		status = take_client_property(settings, &property, file, note, context, why);
+	if (status == KMETA_OK)
+		status = take_understood(settings, all, file, why);
+	if (status == KMETA_OK && note)
+		note_surprises(settings, all, file, note, context);
 	if (status == KMETA_OK)
 		status = take_protocol(settings, file, why);
 	if (status == KMETA_OK)
 		status = take_login(settings, file, why);
+	settle_encoding(settings->truststore);
+	settle_encoding(settings->keystore);
+	settle_encoding(settings->token_file);
+	settle_encoding(settings->keytab);
+	settle_encoding(settings->ticket_cache);
 	settings->any_name = settings->name_check && !*settings->name_check;
 	return status;
 }

@@ -3,7 +3,7 @@
 #ifndef KMETA_NET_SETTINGS_H
 #define KMETA_NET_SETTINGS_H
 
-#include "kmeta/base.h"
+#include "net/secrets.h"
 
 /* The struct owns all texts. NULL: not set. */
 struct client_settings {
@@ -25,22 +25,15 @@ struct client_settings {
 typedef void settings_note(void *context, const char *message);
 
 /*
- * Reads settings from the text of a properties file, and overwrites the text. It has a NUL after
- * its "size" bytes. "file" is only for the finding. FAILED: a value is invalid. Call
+ * Reads settings from the text of a properties file. "file"
+ * is only for the finding. FAILED: a value is invalid. Call
  * settings_clear() in any case.
  */
-KMETA_CHECKED enum kmeta_status settings_read(struct client_settings *settings, char *text,
+KMETA_CHECKED enum kmeta_status settings_read(struct client_settings *settings, const char *text,
                                               size_t size, const char *file, settings_note *note,
                                               void *context, struct kmeta_finding *why);
 
 /* Overwrites and frees all texts. */
 void settings_clear(struct client_settings *settings);
-
-/* Overwrites a text and frees it; NULL is fine. */
-void secret_free(char *text);
-
-/* Reads a file of up to 4 MiB that may have secrets, and adds a NUL. */
-KMETA_CHECKED enum kmeta_status secret_read(const char *path, char **text, size_t *size,
-                                            struct kmeta_finding *why);
 
 #endif

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* stores.c: loads certificates and keys from PEM and PKCS12 into OpenSSL. */
+/* stores.c: loads certificates and keys from PEM, JKS and PKCS12 into OpenSSL. */
 #ifdef KMETA_WITH_TLS
 
 #include "net/stores.h"
@@ -7,39 +7,14 @@
 #include <ctype.h>
 #include <openssl/err.h>
 #include <openssl/pem.h>
-#include <openssl/pkcs12.h>
 #include <openssl/ssl.h>
 #include <stdlib.h>
 #include <string.h>
 
+#include "base/buffer.h"
 #include "base/finding.h"
-
-/* The content of a store: the key, its certificate, and other certificates. */
-struct store {
-	EVP_PKEY *key;
-	X509 *own;
-	STACK_OF(X509) * others;
-};
-
-static void store_release(struct store *s)
-{
-	EVP_PKEY_free(s->key);
-	X509_free(s->own);
-	sk_X509_pop_free(s->others, X509_free);
-	*s = (struct store){ 0 };
-}
-
-static enum kmeta_status store_refuse(struct kmeta_finding *why, const char *file, const char *what)
-{
-	const unsigned long error = ERR_peek_last_error();
-	const char *reason = error ? ERR_reason_error_string(error) : NULL;
-
-	finding_set(why, KMETA_BAD_ARGUMENT, "%s%s%s", what, reason ? ": " : "",
-	            reason ? reason : "");
-	why->file = file;
-	ERR_clear_error();
-	return KMETA_FAILED;
-}
+#include "net/jks.h"
+#include "net/pkcs12.h"
 
 /* ---- PEM ---- */
 
@@ -97,177 +72,170 @@ static void *borrowed(const char *text)
 	return (void *)(uintptr_t)text;
 }
 
-/* Reads all certificates of a text. If the store has a key, the first one belongs to it. */
-static bool pem_certificates(struct store *s, const char *text)
+static enum kmeta_status pem_certificates(struct store *s, const char *text,
+                                          struct kmeta_finding *why)
 {
 	BIO *in = BIO_new_mem_buf(text, -1);
+	enum kmeta_status status = in ? KMETA_OK : finding_memory(why);
 	X509 *certificate;
 
-	s->others = s->others ? s->others : sk_X509_new_null();
-	while (in && s->others && (certificate = PEM_read_bio_X509(in, NULL, give_password, NULL)))
-		if (!sk_X509_push(s->others, certificate))
-			X509_free(certificate);
+	while (status == KMETA_OK &&
+	       (certificate = PEM_read_bio_X509(in, NULL, give_password, NULL)))
+		status = store_add_certificate(s, certificate, why);
 	ERR_clear_error();
 	BIO_free(in);
-	return s->others && sk_X509_num(s->others) > 0;
+	return status;
 }
 
-static bool pem_key(struct store *s, const char *text, const char *password)
+static enum kmeta_status pem_key(struct store *s, const char *text, struct kmeta_finding *why)
 {
 	BIO *in = BIO_new_mem_buf(text, -1);
+	X509_SIG *sealed = NULL;
+	enum kmeta_status status;
 
-	s->key = in ? PEM_read_bio_PrivateKey(in, NULL, give_password, borrowed(password)) : NULL;
+	if (!in)
+		return finding_memory(why);
+	if (strstr(text, PEM_STRING_PKCS8)) {
+		sealed = PEM_read_bio_PKCS8(in, NULL, give_password, NULL);
+		status = pkcs12_add_key(s, sealed, bytes_of(""), why);
+	} else {
+		status = store_add_key(
+			s,
+			PEM_read_bio_PrivateKey(in, NULL, give_password, borrowed(s->key_password)),
+			bytes_of(""), why);
+	}
+	X509_SIG_free(sealed);
 	BIO_free(in);
-	return s->key != NULL;
+	return status;
 }
 
 static enum kmeta_status read_pem(struct store *s, const char *keys, const char *certificates,
-                                  const char *password, const char *file, struct kmeta_finding *why)
+                                  struct kmeta_finding *why)
 {
-	if (!pem_certificates(s, certificates))
-		return store_refuse(why, file, "it has no certificate");
-	if (!keys)
-		return KMETA_OK;
-	if (!pem_key(s, keys, password))
-		return store_refuse(why, file,
-		                    password ? "cannot read the private key with ssl.key.password"
-		                             : "cannot read the private key (ssl.key.password "
-		                               "opens an encrypted one)");
-	s->own = sk_X509_shift(s->others);
-	return KMETA_OK;
+	const enum kmeta_status status = pem_certificates(s, certificates, why);
+
+	return status == KMETA_OK && s->wants_keys ? pem_key(s, keys, why) : status;
 }
 
 static enum kmeta_status read_pem_texts(struct store *s, const char *keys, const char *certificates,
-                                        const char *password, const char *name,
                                         struct kmeta_finding *why)
 {
-	char *key_lines = keys ? pem_with_lines(keys) : NULL;
-	char *lines = pem_with_lines(certificates);
-	enum kmeta_status status = lines && (!keys || key_lines)
-	                                   ? read_pem(s, key_lines, lines, password, name, why)
-	                                   : finding_memory(why);
+	char *key_lines = pem_with_lines(keys), *lines = pem_with_lines(certificates);
+	const enum kmeta_status status =
+		lines && key_lines ? read_pem(s, key_lines, lines, why) : finding_memory(why);
 
 	secret_free(key_lines);
-	free(lines);
+	secret_free(lines);
 	return status;
 }
 
-/* ---- files ---- */
+/* ---- JKS ---- */
 
-static enum kmeta_status read_pkcs12(struct store *s, const char *data, size_t size,
-                                     const char *password, const char *file,
-                                     struct kmeta_finding *why)
+static enum kmeta_status check_jks(const struct store *s, struct jks j, struct kmeta_finding *why)
 {
-	const unsigned char *at = (const unsigned char *)data;
-	PKCS12 *store = d2i_PKCS12(NULL, &at, (long)size);
-	bool done;
+	struct jks_item item;
+	char what[120];
 
-	if (!store)
-		return store_refuse(why, file, "it is neither PEM nor PKCS12");
-	done = PKCS12_parse(store, password ? password : "", &s->key, &s->own, &s->others) == 1;
-	PKCS12_free(store);
-	return done ? KMETA_OK : store_refuse(why, file, "cannot open it with its password");
+	while (jks_next(&j, &item))
+		continue;
+	if (j.wire.fault) {
+		snprintf(what, sizeof(what), "cannot read this JKS store: %s", j.wire.fault);
+		return store_refuse(s, why, what);
+	}
+	/* Like Java, checks nothing without a password. */
+	if (s->password && !jks_is_sealed(&j, s->password))
+		return store_refuse(s, why, "cannot open it with its password, or it was changed");
+	return KMETA_OK;
 }
 
-/* True for the store formats that only Java reads (JKS, JCEKS). */
-static bool is_java_store(const char *data, size_t size)
+static enum kmeta_status read_jks(struct store *s, struct jks j, struct kmeta_finding *why)
 {
-	static const uint8_t magics[2][4] = { { 0xfe, 0xed, 0xfe, 0xed },
-		                              { 0xce, 0xce, 0xce, 0xce } };
+	enum kmeta_status status = check_jks(s, j, why);
+	struct jks_item item;
 
-	return size >= 4 && (!memcmp(data, magics[0], 4) || !memcmp(data, magics[1], 4));
+	for (bool is_own = false; status == KMETA_OK && jks_next(&j, &item);
+	     is_own = item.kind == JKS_KEY) {
+		/* Java trusts the certificate of a key, but not the rest of its chain. */
+		const bool counts = s->wants_keys ? item.kind == JKS_OF_KEY
+		                                  : item.kind == JKS_TRUSTED || is_own;
+
+		if (item.kind == JKS_KEY && s->wants_keys) {
+			X509_SIG *sealed = d2i_X509_SIG(NULL, &item.der.data, (long)item.der.size);
+
+			status = pkcs12_add_key(s, sealed, item.alias, why);
+			X509_SIG_free(sealed);
+		} else if (item.kind != JKS_KEY && counts) {
+			status = store_add_certificate(
+				s, d2i_X509(NULL, &item.der.data, (long)item.der.size), why);
+		}
+	}
+	return status;
 }
 
-/* "has_key": the file must also have the key. */
-static enum kmeta_status read_store(struct store *s, const char *file, const char *password,
-                                    const char *key_password, bool has_key,
-                                    struct kmeta_finding *why)
+/* ---- the stores of a client ---- */
+
+/* The content decides, as in Java, which reads PKCS12 under the type JKS too. */
+static enum kmeta_status read_store(struct store *s, struct kmeta_finding *why)
 {
-	char *data;
-	size_t size;
-	enum kmeta_status status = secret_read(file, &data, &size, why);
+	char *text;
+	struct kmeta_bytes file;
+	struct jks jks;
+	enum kmeta_status status = secret_read(s->name, &text, &file.size, why);
 
 	if (status != KMETA_OK)
 		return status;
-	if (is_java_store(data, size)) {
-		finding_set(why, KMETA_BAD_ARGUMENT,
-		            "it is a JKS store, which only Java can read; convert it: keytool "
-		            "-importkeystore -srckeystore %.100s -destkeystore %.100s.p12 "
-		            "-deststoretype PKCS12",
-		            file, file);
-		why->file = file;
-		status = KMETA_FAILED;
-	} else if (memmem(data, size, "-----BEGIN", 10)) {
-		status = read_pem(s, has_key ? data : NULL, data, key_password, file, why);
-	} else {
-		status = read_pkcs12(s, data, size, password, file, why);
-	}
-	explicit_bzero(data, size);
-	free(data);
+	file.data = (const uint8_t *)text;
+	if (jks_begin(&jks, file))
+		status = read_jks(s, jks, why);
+	else if (strstr(text, "-----BEGIN"))
+		status = read_pem(s, text, text, why);
+	else
+		status = pkcs12_read(s, file, why);
+	secret_free_bytes(text, file.size);
 	return status;
-}
-
-/* ---- loading into OpenSSL ---- */
-
-static bool trust_certificate(X509_STORE *trusted, X509 *certificate)
-{
-	return !certificate || X509_STORE_add_cert(trusted, certificate) == 1;
 }
 
 enum kmeta_status stores_load_trust(SSL_CTX *context, const struct client_settings *settings,
                                     struct kmeta_finding *why)
 {
-	struct store s = { 0 };
+	const char *pem = settings->truststore_pem;
+	struct store s = { .name = pem ? "ssl.truststore.certificates" : settings->truststore,
+		           .password = settings->truststore_password };
 	X509_STORE *trusted = SSL_CTX_get_cert_store(context);
 	enum kmeta_status status;
-	bool done;
 
-	if (settings->truststore_pem)
-		status = read_pem_texts(&s, NULL, settings->truststore_pem, NULL,
-		                        "ssl.truststore.certificates", why);
-	else if (settings->truststore)
-		status = read_store(&s, settings->truststore, settings->truststore_password, NULL,
-		                    false, why);
-	else
+	if (!s.name)
 		return SSL_CTX_set_default_verify_paths(context) == 1 ? KMETA_OK
 		                                                      : finding_memory(why);
-	done = status == KMETA_OK && trust_certificate(trusted, s.own);
-	for (int i = 0; done && s.others && i < sk_X509_num(s.others); i++)
-		done = trust_certificate(trusted, sk_X509_value(s.others, i));
-	if (status == KMETA_OK && (!done || (!s.own && !s.others)))
-		status = store_refuse(why, settings->truststore, "it has no certificate");
+	/* Java trusts every certificate of the store, also one that is no root. */
+	X509_STORE_set_flags(trusted, X509_V_FLAG_PARTIAL_CHAIN);
+	status = pem ? read_pem_texts(&s, "", pem, why) : read_store(&s, why);
+	if (status == KMETA_OK && !s.certificates)
+		status = store_refuse(&s, why, "it has no certificate");
+	for (int i = 0; status == KMETA_OK && i < sk_X509_num(s.certificates); i++)
+		if (X509_STORE_add_cert(trusted, sk_X509_value(s.certificates, i)) != 1)
+			status = store_refuse(&s, why, "cannot trust a certificate");
 	store_release(&s);
 	return status;
 }
 
-static bool use_key(SSL_CTX *context, const struct store *s)
+enum kmeta_status stores_load_keys(struct store *s, const struct client_settings *settings,
+                                   struct kmeta_finding *why)
 {
-	bool done = s->own && s->key && SSL_CTX_use_certificate(context, s->own) == 1 &&
-	            SSL_CTX_use_PrivateKey(context, s->key) == 1;
-
-	for (int i = 0; done && s->others && i < sk_X509_num(s->others); i++)
-		done = SSL_CTX_add1_chain_cert(context, sk_X509_value(s->others, i)) == 1;
-	return done && SSL_CTX_check_private_key(context) == 1;
-}
-
-enum kmeta_status stores_load_key(SSL_CTX *context, const struct client_settings *settings,
-                                  struct kmeta_finding *why)
-{
-	struct store s = { 0 };
+	const bool is_inline = settings->key_pem && settings->chain_pem;
 	enum kmeta_status status;
 
-	if (settings->key_pem && settings->chain_pem)
-		status = read_pem_texts(&s, settings->key_pem, settings->chain_pem,
-		                        settings->key_password, "ssl.keystore.key", why);
-	else if (settings->keystore)
-		status = read_store(&s, settings->keystore, settings->keystore_password,
-		                    settings->key_password, true, why);
-	else
+	*s = (struct store){ .name = is_inline ? "ssl.keystore.key" : settings->keystore,
+		             .password = settings->keystore_password,
+		             .key_password = settings->key_password,
+		             .wants_keys = true };
+	if (!s->name)
 		return KMETA_OK;
-	if (status == KMETA_OK && !use_key(context, &s))
-		status = store_refuse(why, settings->keystore,
-		                      "it has no private key with its certificate");
-	store_release(&s);
+	status = is_inline ? read_pem_texts(s, settings->key_pem, settings->chain_pem, why)
+	                   : read_store(s, why);
+	/* With a login the client may need no key, and Java accepts a store without one. */
+	if (status == KMETA_OK && !settings->uses_login && !store_has_identity(s))
+		status = store_refuse(s, why, "it has no private key with its certificate");
 	return status;
 }
 

@@ -16,12 +16,15 @@
 #include <string.h>
 #include <sys/socket.h>
 
+#include "net/principal.h"
 #include "net/stores.h"
 
 struct tls {
 	SSL_CTX *context;
 	BIO_METHOD *method;
 	SSL *ssl;
+	struct store keys; /* until the handshake has ended */
+	bool uses_login;
 };
 
 /* ---- the socket: OpenSSL's own write would raise SIGPIPE ---- */
@@ -134,8 +137,12 @@ static enum kmeta_status handshake_failure(const struct tls *tls, const char *ho
 	const unsigned long error = ERR_peek_last_error();
 	const long verified = SSL_get_verify_result(tls->ssl);
 	const char *reason = error ? ERR_reason_error_string(error) : NULL;
+	const char *first = ERR_reason_error_string(ERR_peek_error());
 
 	ERR_clear_error();
+	if (ERR_GET_LIB(error) == ERR_LIB_SSL && ERR_GET_REASON(error) == SSL_R_CALLBACK_FAILED)
+		return finding_set(why, KMETA_BAD_ARGUMENT, "OpenSSL refuses the client's key: %s",
+		                   first ? first : "no reason");
 	if (verified != X509_V_OK)
 		return finding_set(why, KMETA_ACCESS_REFUSED,
 		                   "the server's certificate is not accepted for %.100s: %s%s",
@@ -155,14 +162,43 @@ static enum kmeta_status handshake_failure(const struct tls *tls, const char *ho
 
 /* ---- opening ---- */
 
-static bool check_the_name(SSL *ssl, const char *host)
+/* A server of Java ends the handshake if SNI has anything but a regular name of DNS. */
+static bool is_server_name(const char *name)
 {
-	X509_VERIFY_PARAM *parameters = SSL_get0_param(ssl);
-	unsigned char address[16];
+	for (;; name++) {
+		const size_t size = strspn(
+			name, "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789-");
 
-	if (inet_pton(AF_INET, host, address) == 1 || inet_pton(AF_INET6, host, address) == 1)
-		return X509_VERIFY_PARAM_set1_ip_asc(parameters, host) == 1;
-	return SSL_set1_host(ssl, host) == 1;
+		if (!size || size > 63 || name[0] == '-' || name[size - 1] == '-')
+			return false;
+		name += size;
+		if (*name != '.')
+			return !*name;
+	}
+}
+
+/* Says which server is wanted, and which name its certificate must have. */
+static bool name_the_server(SSL *ssl, const char *host, bool any_name)
+{
+	unsigned char address[16];
+	char name[256];
+	/* Neither the zone of an address nor a final dot is part of a certificate. */
+	int size = (int)strcspn(host, "%");
+
+	size -= size > 1 && host[size - 1] == '.';
+	snprintf(name, sizeof(name), "%.*s", size, host);
+	if (inet_pton(AF_INET, name, address) == 1 || inet_pton(AF_INET6, name, address) == 1)
+		return any_name || X509_VERIFY_PARAM_set1_ip_asc(SSL_get0_param(ssl), name) == 1;
+	if (is_server_name(name) && !SSL_set_tlsext_host_name(ssl, name))
+		return false;
+	return any_name || (*name && SSL_set1_host(ssl, name) == 1);
+}
+
+static int present_key(SSL *ssl, void *context)
+{
+	const struct tls *tls = context;
+
+	return store_present(&tls->keys, ssl, !tls->uses_login);
 }
 
 static enum kmeta_status prepare(struct tls *tls, int fd, const char *host,
@@ -180,7 +216,7 @@ static enum kmeta_status prepare(struct tls *tls, int fd, const char *host,
 	                 SSL_MODE_ENABLE_PARTIAL_WRITE | SSL_MODE_ACCEPT_MOVING_WRITE_BUFFER);
 	status = stores_load_trust(tls->context, settings, why);
 	if (status == KMETA_OK)
-		status = stores_load_key(tls->context, settings, why);
+		status = stores_load_keys(&tls->keys, settings, why);
 	if (status != KMETA_OK)
 		return status;
 	tls->ssl = SSL_new(tls->context);
@@ -188,11 +224,11 @@ static enum kmeta_status prepare(struct tls *tls, int fd, const char *host,
 	if (!bio)
 		return finding_memory(why);
 	SSL_set_bio(tls->ssl, bio, bio);
-	if (!strchr(host, ':') && !SSL_set_tlsext_host_name(tls->ssl, host))
-		return tls_failure(NULL, why);
-	if (!settings->any_name && !check_the_name(tls->ssl, host))
-		return tls_failure(NULL, why);
-	return KMETA_OK;
+	tls->uses_login = settings->uses_login;
+	SSL_set_cert_cb(tls->ssl, present_key, tls);
+	ERR_clear_error();
+	return name_the_server(tls->ssl, host, settings->any_name) ? KMETA_OK
+	                                                           : tls_failure(NULL, why);
 }
 
 static short events_wanted(int error)
@@ -229,6 +265,8 @@ enum kmeta_status tls_open(struct tls **result, int fd, const char *host,
 
 	if (status == KMETA_OK)
 		status = shake_hands(tls, fd, host, w, why);
+	if (tls)
+		store_release(&tls->keys);
 	if (status == KMETA_OK)
 		*result = tls;
 	else
@@ -273,13 +311,12 @@ ssize_t tls_write(struct tls *tls, const void *at, size_t size, short *events)
 void tls_subject(const struct tls *tls, char *text, size_t size)
 {
 	X509 *own = SSL_get_certificate(tls->ssl);
-	BIO *out = own ? BIO_new(BIO_s_mem()) : NULL;
-	int n = 0;
+	struct kmeta_buffer out = { 0 };
 
-	if (out && X509_NAME_print_ex(out, X509_get_subject_name(own), 0, XN_FLAG_RFC2253) >= 0)
-		n = BIO_read(out, text, (int)size - 1);
-	text[n > 0 ? n : 0] = '\0';
-	BIO_free(out);
+	if (own)
+		principal_put(&out, X509_get_subject_name(own));
+	snprintf(text, size, "%.*s", (int)out.size, out.at ? out.at : "");
+	kmeta_buffer_release(&out);
 }
 
 void tls_close(struct tls *tls)

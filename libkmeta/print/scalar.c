@@ -6,62 +6,8 @@
 #include <stdio.h>
 #include <stdlib.h>
 
+#include "base/quote.h"
 #include "base/wire.h"
-
-/* ---- UTF-8 ---- */
-
-static bool is_continuation(const uint8_t *at, size_t left, size_t i)
-{
-	return i < left && (at[i] & 0xc0) == 0x80;
-}
-
-static bool is_between(const uint8_t *at, size_t left, uint8_t low, uint8_t high)
-{
-	return left > 1 && at[1] >= low && at[1] <= high;
-}
-
-static size_t three_bytes(const uint8_t *at, size_t left, bool *valid)
-{
-	const uint8_t low = at[0] == 0xe0 ? 0xa0 : 0x80;
-
-	if (!is_between(at, left, low, 0xbf))
-		return 1;
-	if (!is_continuation(at, left, 2))
-		return 2;
-	/* Java replaces an encoded surrogate by one U+FFFD. */
-	*valid = at[0] != 0xed || at[1] < 0xa0;
-	return 3;
-}
-
-static size_t four_bytes(const uint8_t *at, size_t left, bool *valid)
-{
-	const uint8_t low = at[0] == 0xf0 ? 0x90 : 0x80, high = at[0] == 0xf4 ? 0x8f : 0xbf;
-
-	if (!is_between(at, left, low, high))
-		return 1;
-	for (size_t i = 2; i < 4; i++)
-		if (!is_continuation(at, left, i))
-			return i;
-	*valid = true;
-	return 4;
-}
-
-size_t utf8_step(const uint8_t *at, size_t left, bool *valid)
-{
-	*valid = false;
-	if (at[0] < 0x80) {
-		*valid = true;
-		return 1;
-	}
-	if (at[0] < 0xc2 || at[0] > 0xf4)
-		return 1;
-	if (at[0] >= 0xf0)
-		return four_bytes(at, left, valid);
-	if (at[0] >= 0xe0)
-		return three_bytes(at, left, valid);
-	*valid = is_continuation(at, left, 1);
-	return *valid ? 2 : 1;
-}
 
 /* ---- strings ---- */
 
@@ -452,31 +398,7 @@ void scalar_double(struct kmeta_buffer *out, double value)
 	buffer_integer(out, d.exponent);
 }
 
-/* ---- quoting for a shell ---- */
-
-static bool is_unquoted(uint8_t c)
-{
-	return (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z') || (c >= '0' && c <= '9') ||
-	       strchr("._-/:@+,%", c);
-}
-
 void kmeta_shell_word(struct kmeta_buffer *out, struct kmeta_bytes word)
 {
-	bool plain = word.size > 0;
-
-	for (size_t i = 0; i < word.size && plain; i++)
-		plain = word.data[i] && is_unquoted(word.data[i]);
-	if (plain) {
-		buffer_add(out, word.data, word.size);
-		return;
-	}
-	buffer_char(out, '\'');
-	for (size_t i = 0; i < word.size; i++)
-		if (word.data[i] == '\'')
-			buffer_text(out, "'\\''");
-		else if (word.data[i] >= ' ' && word.data[i] != 0x7f)
-			buffer_char(out, (char)word.data[i]);
-		else
-			buffer_char(out, '?');
-	buffer_char(out, '\'');
+	quote_shell(out, word);
 }

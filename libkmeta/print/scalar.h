@@ -4,6 +4,7 @@
 #define KMETA_PRINT_SCALAR_H
 
 #include "base/buffer.h"
+#include "base/chars.h"
 #include "kmeta/print.h"
 
 /* Appends a quoted JSON string. Bytes that are not UTF-8 become U+FFFD, as in Java. */
@@ -29,11 +30,5 @@ char *uuid_print(char *at, const uint8_t uuid[16]);
 
 /* Parses a uuid in that form. False: the text is no uuid. */
 bool uuid_parse(const char *text, size_t size, uint8_t uuid[16]);
-
-/*
- * Returns the size of the character at "at". *valid false: the size of the invalid bytes that
- * become one U+FFFD.
- */
-size_t utf8_step(const uint8_t *at, size_t left, bool *valid);
 
 #endif

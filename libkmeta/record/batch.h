@@ -28,6 +28,16 @@ uint32_t batch_crc(const uint8_t *at, size_t size);
  */
 bool batch_may_be_sound(struct kmeta_batch *batch, const uint8_t *at);
 
+/*
+ * True if no metadata comes before this batch. A leader may withhold offset 0 from kmeta-fetch. That
+ * is its first LEADER_CHANGE, unless this comes second, as it can in older releases.
+ */
+static inline bool batch_is_start(const struct kmeta_batch *batch)
+{
+	return batch->base_offset <= 0 ||
+	       (batch->base_offset == 1 && !(batch->attributes & KMETA_BATCH_CONTROL));
+}
+
 /* The offset after "last_offset". INT64_MAX stays. */
 static inline int64_t offset_after(int64_t last_offset)
 {

@@ -276,7 +276,8 @@ static enum kmeta_status try_checkpoint(struct loader *l, const struct logdir_fi
 /* True if the log has the record at "end_offset". */
 static bool is_followed(const struct logdir *dir, int64_t end_offset)
 {
-	return dir->segments.count && dir->segments.at[0].offset <= end_offset;
+	return dir->segments.count &&
+	       (dir->segments.at[0].offset <= end_offset || logdir_has_start(dir));
 }
 
 /*
@@ -386,7 +387,8 @@ static enum kmeta_status follow_batch(struct loader *l, const struct kmeta_batch
 	if (batch->last_offset < have)
 		return KMETA_OK;
 	/* Fail even if this batch is past the point, since the point may be in the missing part. */
-	if (batch->base_offset > have && !is_reached(l) && !begin_partial(l, batch))
+	if (batch->base_offset > have && !batch_is_start(batch) && !is_reached(l) &&
+	    !begin_partial(l, batch))
 		return missing(l, batch->base_offset);
 	*done = batch->base_offset >= end;
 	if (*done) {
@@ -466,7 +468,7 @@ static enum kmeta_status load_segments(struct loader *l, const char *path)
 /* Resolves @start to the first state of a directory: an empty one, or the oldest checkpoint. */
 static void settle_start(struct loader *l, const struct logdir *dir)
 {
-	const bool from_zero = dir->segments.count && !dir->segments.at[0].offset;
+	const bool from_zero = is_followed(dir, 0);
 
 	if (l->point.kind != KMETA_POINT_START)
 		return;
@@ -503,7 +505,7 @@ static enum kmeta_status load_nearest(struct loader *l, const struct logdir *dir
 static bool wants_nearest(const struct loader *l, const struct logdir *dir)
 {
 	return l->options.nearest && !l->options.from_log && l->point.kind != KMETA_POINT_END &&
-	       dir->segments.count && dir->segments.at[0].offset > 0 &&
+	       dir->segments.count && !is_followed(dir, 0) &&
 	       !kmeta_image_moment(l->image).end_offset;
 }
 

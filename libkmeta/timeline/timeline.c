@@ -332,7 +332,7 @@ static bool replay_row(struct kmeta_timeline *t, const struct kmeta_batch *batch
 	if (!t->image)
 		return true;
 	have = kmeta_image_moment(t->image).end_offset;
-	if (record->offset != have)
+	if (record->offset != have && (have || !batch_is_start(batch)))
 		return record->offset < have;
 	if (!no_op && ahead_apply(&read, t->image, batch, NULL, NULL, &ignored) != KMETA_OK)
 		return false;

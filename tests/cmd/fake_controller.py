@@ -195,6 +195,8 @@ def answer_cluster():
     nodes = [node(args.node, port) + string(None) + tags()]
     if args.leader_port:
         nodes.append(node(args.leader, args.leader_port) + string(None) + tags())
+    if 'no-alter' in faults:
+        return i32(0) + i16(31) + string(None) + i8(2) + string('') + i32(-1) + array([]) + i32(0) + tags()
     return i32(0) + i16(0) + string(None) + i8(2) + string(args.cluster) + i32(args.leader) + array(nodes) + i32(0) + tags()
 
 
@@ -262,7 +264,8 @@ def fetch(version, request):
         return i32(0) + i16(0) + i32(0) + unsigned(1 << 30)
     if error:
         return partition_of_fetch(error, b'', leader_tag())
-    if offset < args.log_start or (offset == args.log_start and args.log_start and last_epoch != epoch_of_start()):
+    withholds = offset == 0 and 'withholds' in faults
+    if withholds or offset < args.log_start or (offset == args.log_start and args.log_start and last_epoch != epoch_of_start()):
         newest = checkpoints[-1]
         return partition_of_fetch(0, b'', (2, i64(newest[0]) + i32(newest[1]) + tags()))
     found = end_of_epoch(last_epoch)

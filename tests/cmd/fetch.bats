@@ -399,3 +399,57 @@ load fetch
 		"$KMETA_BIN/kmeta-fetch" --help | grep -q -- "--$option"
 	done
 }
+
+@test "a leader that answers offset 0 with a checkpoint still gives its history" {
+	serve --faults withholds
+	fetch "$at" --out copy
+	[ "$status" -eq 0 ]
+	same_log
+	[ -e copy/$name/00000000000000000580-0000000002.checkpoint ]
+	fetch "$at" --out latest --latest
+	said "the copy begins at offset 580, 2026-11-24T"
+}
+
+@test "wrong addresses before a good one are skipped" {
+	serve --faults broker
+	broker=$at
+	serve --cluster zzzzzzzzzzzzzzzzzzzzzz
+	other=$at
+	serve
+	fetch "1@$broker, 2@$other, PLAINTEXT://$at" --out copy --cluster-id=a1B2c3D4e5F6g7H8i9J0kQ
+	[ "$status" -eq 0 ]
+	said "$broker was skipped"
+	said "$other was skipped"
+	same_log
+}
+
+@test "the members of a live quorum are its leader and epoch" {
+	serve --node 7 --leader 7 --epoch 41
+	[ "$("$KMETA_BIN/tests/leader" "$at")" = $'-1 -1 -1\n7 41 -1' ]
+}
+
+@test "a copy that lacks only offset 0 has every state" {
+	# Here offset 0 has metadata, and the election comes second.
+	served=$TESTDATA/real/kraft-3.3/node-1/$name
+	serve --faults withholds
+	fetch "$at" --out late
+	said "the copy begins at offset 1, "
+	run -0 "$KMETA_BIN/kmeta-verify" late
+	run -2 "$KMETA_BIN/kmeta-image" late@30
+	"$KMETA_BIN/kmeta-fetch" "$at" --out - | "$KMETA_BIN/kmeta-image" - features
+	served=$TESTDATA/real/upgrade-chain/final/node-1/$name
+	serve --faults withholds
+	fetch "$at" --out copy
+	said "the copy begins at offset 1, "
+	fetch "$at" --out copy
+	[ "$status" -eq 0 ]
+	run -0 "$KMETA_BIN/kmeta-verify" copy
+	[[ $output == clean* ]]
+	for question in 'image -o records LOG@30' 'image -o records --from-log LOG' 'history -q -o json LOG topics features' \
+		'report -o json --only=topic-made LOG'; do
+		# shellcheck disable=SC2086 # several words
+		"$KMETA_BIN/kmeta" ${question/LOG/copy} >got
+		# shellcheck disable=SC2086
+		diff <("$KMETA_BIN/kmeta" ${question/LOG/$served} | grep -v summary) <(grep -v summary got)
+	done
+}

@@ -161,5 +161,5 @@ krb5() {
 	serve --login "GSSAPI:alice@$realm:" --faults unauthorized
 	krb5 useKeyTab=true "keyTab=\"$PWD/alice.keytab\""
 	fetch "$at" --out copy --command-config client.properties
-	refused "User:alice lacks the permission CLUSTER_ACTION" "'User:alice'"
+	refused "User:alice lacks the permission CLUSTER_ACTION" "--allow-principal User:alice"
 }

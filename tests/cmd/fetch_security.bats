@@ -40,7 +40,7 @@ pki=$TESTDATA/pki
 	unset KMETA_TEST_PASSWORD
 	rm -r copy
 	fetch "$at" --out copy --command-config client.properties
-	refused 'sasl.jaas.config: only ${env:NAME} is understood'
+	refused 'sasl.jaas.config: the environment has no variable KMETA_TEST_PASSWORD'
 }
 
 @test "a refused login: one message with the principal, without the password" {
@@ -120,7 +120,7 @@ pki=$TESTDATA/pki
 	printf '\376\355\376\355\0\0\0\2' >store.jks
 	properties security.protocol=SSL ssl.truststore.location=store.jks ssl.truststore.password=secret
 	fetch "$at" --out copy --command-config client.properties
-	refused "keytool -importkeystore -srckeystore store.jks -destkeystore store.jks.p12 -deststoretype PKCS12"
+	refused "store.jks: cannot read this JKS store"
 	properties security.protocol=SSL "ssl.truststore.location=$pki/ca.pem" "ssl.keystore.location=$pki/client-encrypted.pem"
 	fetch "$at" --out copy --command-config client.properties
 	refused "ssl.key.password opens an encrypted one"
@@ -154,7 +154,7 @@ pki=$TESTDATA/pki
 	rm -r copy
 	properties security.protocol=KERBEROS
 	fetch "$at" --out copy --command-config client.properties
-	refused "client.properties: security.protocol: it takes PLAINTEXT, SSL, SASL_PLAINTEXT or SASL_SSL"
+	refused "client.properties: security.protocol: it takes PLAINTEXT, SSL, SASL_PLAINTEXT or SASL_SSL, not 'KERBEROS'"
 	properties security.protocol=SASL_SSL sasl.mechanism=DIGEST-MD5
 	fetch "$at" --out copy --command-config client.properties
 	refused "sasl.mechanism: it takes PLAIN"
@@ -163,4 +163,53 @@ pki=$TESTDATA/pki
 	refused "sasl.jaas.config: it is not of the form"
 	fetch "$at" --out copy --command-config nowhere
 	refused "nowhere: cannot read: No such file"
+}
+
+@test "JKS, and PKCS12 with the ciphers of older tools" {
+	need_tls
+	serve --tls "$pki/server.pem" --client-ca "$pki/ca.pem"
+	for store in client-old.p12 client.jks; do
+		properties 'security.protocol=SSL ' "ssl.truststore.location=$pki/ca.jks"$'\t' "ssl.keystore.location=$pki/$store" \
+			'ssl.keystore.password=secret '
+		logs_in
+	done
+	rm -r copy
+	echo ssl.key.password=wrong >>client.properties
+	fetch "$at" --out copy --command-config client.properties
+	refused "client.jks: cannot read the private key with ssl.key.password"
+	echo ssl.truststore.password=wrong >>client.properties
+	fetch "$at" --out copy --command-config client.properties
+	refused "ca.jks: cannot open it with its password"
+}
+
+@test "config providers" {
+	serve --login 'PLAIN:alice:ä${b'
+	printf alice >user
+	echo 'word=ä' >words
+	local kafka=org.apache.kafka.common.config.provider
+	properties security.protocol=SASL_PLAINTEXT sasl.mechanism=PLAIN config.providers=f,d \
+		config.providers.f.class=$kafka.FileConfigProvider config.providers.d.class=$kafka.DirectoryConfigProvider \
+		"$(jaas plain.PlainLoginModule '${d:.:user}' '${f:words:word}${b')"
+	logs_in
+	rm -r copy
+	echo config.providers.f.class=com.example.Vault >>client.properties
+	fetch "$at" --out copy --command-config client.properties
+	refused "the provider com.example.Vault is not supported"
+}
+
+@test "properties are read like java.util.Properties" {
+	command -v javac >/dev/null || skip "there is no JDK"
+	java -XX:TieredStopAtLevel=1 -XX:+UseSerialGC "$BATS_TEST_DIRNAME/CompareProperties.java" "$KMETA_BIN/tests/properties" 50000
+}
+
+@test "a copy without the id of its cluster says so, and takes it later" {
+	serve --faults no-alter
+	fetch -q "$at" --out copy
+	[ "$status" -eq 0 ]
+	said "--cluster-id=ID"
+	fetch "$at" --out copy --cluster-id=zzzzzzzzzzzzzzzzzzzzzz
+	[ "$status" -eq 2 ]
+	fetch "$at" --out copy --cluster-id=a1B2c3D4e5F6g7H8i9J0kQ
+	[[ $stderr != *--cluster-id* ]]
+	[ "$(jq -r .clusterId copy/fetch.json)" = a1B2c3D4e5F6g7H8i9J0kQ ]
 }

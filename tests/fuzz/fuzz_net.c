@@ -1,10 +1,12 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
  * fuzz_net.c: decodes its input as a response of a server, whose type is the first byte, and parses
- * it as a file of client properties. The content of a response must be inside of its bytes.
+ * it as a file of client properties and as a JKS store.
+ * The content of a response must be inside of its bytes.
  */
 #include "input.h"
 
+#include "net/jks.h"
 #include "net/responses.h"
 #include "net/settings.h"
 
@@ -73,15 +75,32 @@ static void read_settings(const uint8_t *data, size_t size)
 {
 	struct client_settings settings;
 	struct kmeta_finding why;
-	char *text = malloc(size + 1);
 
-	CHECK(text);
-	memcpy(text, data, size);
-	text[size] = '\0';
-	if (settings_read(&settings, text, size, "fuzz", NULL, NULL, &why) != KMETA_OK)
+	/* These would read whatever file the input names. */
+	if (memmem(data, size, "FileConfig", 10) || memmem(data, size, "DirectoryConfig", 15))
+		return;
+	if (settings_read(&settings, (const char *)data, size, "fuzz", NULL, NULL, &why) !=
+	    KMETA_OK)
 		CHECK(memchr(why.message, '\0', sizeof(why.message)));
 	settings_clear(&settings);
-	free(text);
+}
+
+static void read_jks(const uint8_t *data, size_t size)
+{
+	struct jks j;
+	struct jks_item item;
+
+	if (!jks_begin(&j, (struct kmeta_bytes){ data, size }))
+		return;
+	while (jks_next(&j, &item)) {
+		uint8_t *key = malloc(item.der.size + 1);
+
+		check_inside(&j.wire, item.alias);
+		check_inside(&j.wire, item.der);
+		CHECK(key && jks_decrypt(item.der, "secret", key) <= item.der.size);
+		free(key);
+	}
+	jks_is_sealed(&j, "secret");
 }
 
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
@@ -93,5 +112,6 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
 		read_quorum(wire_over(data + 1, size - 1), version);
 	read_small(wire_over(data + 1, size - 1), data[0]);
 	read_settings(data + 1, size - 1);
+	read_jks(data, size);
 	return 0;
 }

@@ -5,10 +5,10 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "base/property.h"
 #include "net/endpoints.h"
 #include "net/jaas.h"
 #include "net/packet.h"
-#include "net/properties.h"
 #include "net/responses.h"
 #include "net/scram.h"
 #include "net/settings.h"
@@ -171,13 +171,16 @@ Test(responses, mechanisms_of_a_server)
 
 /* ---- properties ---- */
 
-static void expect_property(struct properties *p, const char *name, const char *value)
+static void expect_property(struct kmeta_bytes *p, const char *name, const char *value)
 {
 	struct property property;
+	char text[64];
 
-	cr_assert(properties_next(p, &property));
-	cr_assert_str_eq(property.name, name);
-	cr_assert_str_eq(property.value, value);
+	cr_assert(property_next(p, &property));
+	property_decode(property.name, PROPERTY_LATIN1, text, sizeof(text));
+	cr_assert_str_eq(text, name);
+	property_decode(property.value, PROPERTY_LATIN1, text, sizeof(text));
+	cr_assert_str_eq(text, value);
 }
 
 Test(properties, as_java_reads_them)
@@ -195,7 +198,7 @@ Test(properties, as_java_reads_them)
 		      "empty=\n"
 		      "alone\n"
 		      "last=end";
-	struct properties p = properties_over(text, sizeof(text) - 1);
+	struct kmeta_bytes p = bytes_of(text);
 	struct property property;
 
 	expect_property(&p, "plain", "value");
@@ -206,17 +209,17 @@ Test(properties, as_java_reads_them)
 	expect_property(&p, "empty", "");
 	expect_property(&p, "alone", "");
 	expect_property(&p, "last", "end");
-	cr_assert_not(properties_next(&p, &property));
+	cr_assert_not(property_next(&p, &property));
 }
 
 Test(properties, a_backslash_at_the_very_end)
 {
 	char text[] = "a=b\\";
-	struct properties p = properties_over(text, sizeof(text) - 1);
+	struct kmeta_bytes p = bytes_of(text);
 	struct property property;
 
 	expect_property(&p, "a", "b");
-	cr_assert_not(properties_next(&p, &property));
+	cr_assert_not(property_next(&p, &property));
 }
 
 /* ---- JAAS ---- */
@@ -273,12 +276,7 @@ Test(jaas, truncated_text)
 static enum kmeta_status settings_of(struct client_settings *s, const char *text,
                                      struct kmeta_finding *why)
 {
-	char *copy = strdup(text);
-	const enum kmeta_status status =
-		settings_read(s, copy, strlen(copy), "FILE", NULL, NULL, why);
-
-	free(copy);
-	return status;
+	return settings_read(s, text, strlen(text), "FILE", NULL, NULL, why);
 }
 
 Test(settings, a_login_with_a_password_from_the_environment)
@@ -343,9 +341,9 @@ Test(settings, mistakes)
 		"sasl.jaas.config=M required username=\"u\";",
 		"security.protocol=SASL_PLAINTEXT\nsasl.mechanism=OAUTHBEARER\n"
 		"sasl.oauthbearer.token.endpoint.url=https://example.com",
-		"ssl.key.password=${file:/x:y}",
+		"config.providers=v\nconfig.providers.v.class=Vault\nssl.key.password=${v:/x:y}",
 		"ssl.key.password=${env:KMETA_THAT_IS_NOT_THERE}",
-		"ssl.key.password=${env:",
+		"ssl.keystore.location=C:\\users",
 	};
 
 	for (size_t i = 0; i < sizeof(wrong) / sizeof(wrong[0]); i++) {
@@ -449,13 +447,14 @@ Test(scram, wrong_challenges)
 
 Test(endpoints, addresses)
 {
-	static const char *const wrong[] = { "",        "host", "host:",    ":1",   "host:0",
-		                             "h:65536", "h:1,", ",h:1",     "h:1 ", "a b:1",
-		                             "::1:9",   "[]:1", "h:123456", "h:-1", "h:1x" };
+	static const char *const wrong[] = { "",        "host", "host:",    ":1",       "host:0",
+		                             "h:65536", " , ",  "x@h:1",    "SSL://:1", "a b:1",
+		                             "::1:9",   "[]:1", "h:123456", "h:-1",     "h:1x" };
 	struct endpoints e;
 	struct kmeta_finding why;
 
-	cr_assert_eq(endpoints_parse(&e, "a:1,[::1]:65535,c.example:9093", &why), KMETA_OK);
+	cr_assert_eq(endpoints_parse(&e, "1@a:1, SSL://[::1]:65535 ,c.example:9093,", &why),
+	             KMETA_OK);
 	cr_assert_eq(e.count, 3);
 	cr_assert_str_eq(e.at[1].host, "::1");
 	cr_assert_str_eq(e.at[1].text, "[::1]:65535");
@@ -481,6 +480,8 @@ Test(endpoints, endpoints_from_servers)
 	cr_assert_str_eq(e.at[1].text, "d:4");
 	cr_assert_eq(endpoints_next(&e, 4), &e.at[1]);
 	cr_assert_eq(endpoints_next(&e, -1), &e.at[0]);
+	e.at[0].led_as = 4;
+	cr_assert_eq(endpoints_next(&e, 4), &e.at[0]);
 	e.at[0].tried = e.at[1].tried = true;
 	cr_assert_null(endpoints_next(&e, 4));
 	/* A server that names too many endpoints does no harm. */

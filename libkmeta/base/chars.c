@@ -1,0 +1,95 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* chars.c: reads and writes the characters of UTF-8. */
+#include "base/chars.h"
+
+static bool is_continuation(const uint8_t *at, size_t left, size_t i)
+{
+	return i < left && (at[i] & 0xc0) == 0x80;
+}
+
+static bool is_between(const uint8_t *at, size_t left, uint8_t low, uint8_t high)
+{
+	return left > 1 && at[1] >= low && at[1] <= high;
+}
+
+static size_t three_bytes(const uint8_t *at, size_t left, bool *valid)
+{
+	const uint8_t low = at[0] == 0xe0 ? 0xa0 : 0x80;
+
+	if (!is_between(at, left, low, 0xbf))
+		return 1;
+	if (!is_continuation(at, left, 2))
+		return 2;
+	/* Java replaces an encoded surrogate by one U+FFFD. */
+	*valid = at[0] != 0xed || at[1] < 0xa0;
+	return 3;
+}
+
+static size_t four_bytes(const uint8_t *at, size_t left, bool *valid)
+{
+	const uint8_t low = at[0] == 0xf0 ? 0x90 : 0x80, high = at[0] == 0xf4 ? 0x8f : 0xbf;
+
+	if (!is_between(at, left, low, high))
+		return 1;
+	for (size_t i = 2; i < 4; i++)
+		if (!is_continuation(at, left, i))
+			return i;
+	*valid = true;
+	return 4;
+}
+
+size_t utf8_step(const uint8_t *at, size_t left, bool *valid)
+{
+	*valid = false;
+	if (at[0] < 0x80) {
+		*valid = true;
+		return 1;
+	}
+	if (at[0] < 0xc2 || at[0] > 0xf4)
+		return 1;
+	if (at[0] >= 0xf0)
+		return four_bytes(at, left, valid);
+	if (at[0] >= 0xe0)
+		return three_bytes(at, left, valid);
+	*valid = is_continuation(at, left, 1);
+	return *valid ? 2 : 1;
+}
+
+int32_t utf8_take(struct kmeta_bytes *text)
+{
+	bool valid;
+	const size_t size = utf8_step(text->data, text->size, &valid);
+	int32_t character = text->data[0] & 0xff >> size;
+
+	for (size_t i = 1; i < size; i++)
+		character = character << 6 | (text->data[i] & 0x3f);
+	text->data += size;
+	text->size -= size;
+	return valid ? character : -1;
+}
+
+size_t utf8_put(char at[UTF8_MOST], int32_t character)
+{
+	const size_t size =
+		1u + (character >= 0x80) + (character >= 0x800) + (character >= 0x10000);
+
+	for (size_t i = size - 1; i > 0; i--, character >>= 6)
+		at[i] = (char)(0x80 | (character & 0x3f));
+	at[0] = (char)(size > 1 ? (0xff00 >> size & 0xff) | character : character);
+	return size;
+}
+
+bool char_is_harmless(int32_t c)
+{
+	return c >= ' ' && (c < 0x7f || c >= 0xa0) && c != 0x61c && c != 0x200e && c != 0x200f &&
+	       (c < 0x2028 || c > 0x202e) && (c < 0x2066 || c > 0x2069);
+}
+
+struct kmeta_bytes chars_trim(struct kmeta_bytes text)
+{
+	while (text.size && text.data[0] <= ' ')
+		text = (struct kmeta_bytes){ text.data + 1, text.size - 1 };
+	while (text.size && text.data[text.size - 1] <= ' ')
+		text.size--;
+	return text;
+}
