@@ -111,7 +111,7 @@ LINK    = $(CC) $(SANITIZERS) $(if $(STATIC),-static-pie) $(CFLAGS) $(LDFLAGS) -
 
 # ---- Sources: a file of the library uses only files before it (tools/lint checks this) ----
 
-ROOMS  := base record log net print state changes problems timeline events check merge deprecated
+ROOMS  := base record log net print state changes problems timeline events check merge rewrite deprecated
 base   := buffer chars quote typed property levels entity_path finding findings options table byte_set threads ring
 record := snappy codec batch seam schema settings setting releases dialect kind decode scan encode pack write
 log    := stream file reverse logdir end watch splice source spool page pages page_ahead
@@ -130,6 +130,7 @@ check  := loss check_index check_file side_text properties node info_partitions 
           check_partition value_rules check_meaning check_replay \
           check_disk check_directory check_start start_answer nodes check_nodes verify stat_times stat
 merge  := survey vote choose merge
+rewrite := rewriter older brokers
 deprecated := deprecated
 
 # The files of the browser, in the same order.

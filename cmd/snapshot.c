@@ -2,8 +2,6 @@
 /* snapshot.c: kmeta-snapshot writes a state as a checkpoint with which Kafka starts. */
 #include "snapshot/snapshot.h"
 
-#include <ctype.h>
-#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 #include <unistd.h>
@@ -21,17 +19,19 @@ static const struct command_option snapshot_options[] = {
 	  .value = "new directory or file" },
 	{ .name = "voters",
 	  .argument = "VOTERS",
-	  .help = "keep (default), static, or ID@DIRECTORYID@HOST:PORT,...",
-	  .manual = "The voters: `keep` (the default) uses those of the state; `static` writes "
-	            "none, so that `controller.quorum.voters` in the configuration decides; or "
-	            "other voters, each as *ID*@*DIRECTORYID*@*HOST*:*PORT*. See [VOTERS].",
+	  .help = "keep (default), static, ID,..., or ID@DIRECTORYID@HOST:PORT,...",
+	  .manual =
+	          "The voters: `keep` (the default) uses those of the state; `static` writes "
+	          "none, so that `controller.quorum.voters` in the configuration decides; or "
+	          "other voters: their node ids, or each as *ID*@*DIRECTORYID*@*HOST*:*PORT*. See [VOTERS].",
 	  TO_TEXT(struct snapshot, voters_text),
 	  .value = "keep, static, or voters" },
 	{ .name = "epoch",
 	  .argument = "N",
-	  .help = "the epoch to write; default: that of the last batch",
-	  .manual = "Write this epoch, at least that of the last batch, which is the default. The "
-	            "next leader has a higher one. See [EPOCHS].",
+	  .help = "the epoch to write; default: the last one, or 100 more for a recovery",
+	  .manual =
+	          "Write this epoch, at least that of the last batch. The next leader has a higher "
+	          "one. See [EPOCHS] for the default.",
 	  TO_NUMBER(struct snapshot, epoch, 0, INT32_MAX - 1),
 	  .value = "epoch" },
 	{ .name = "node-id",
@@ -72,6 +72,28 @@ static const struct command_option snapshot_options[] = {
 	  .vocabulary = words_kinds,
 	  .find = words_find_kind,
 	  .value = "kind of entity" },
+	{ .name = "metadata-version",
+	  .argument = "RELEASE",
+	  .help = "rewrite the state for an older release, such as 3.9",
+	  .manual =
+	          "Rewrite the state for an older release, such as `3.9`, or for a level, such as "
+	          "`3.9-IV0` or `21`. See [AN OLDER RELEASE].",
+	  TO_TEXT(struct snapshot, level_text),
+	  .value = "release or level" },
+	{ .name = "keep-brokers",
+	  .argument = "ID,...",
+	  .help = "go on with only these brokers: cut replicas, ISR and leaders to them",
+	  .manual = "Go on with only these brokers. See [FEWER BROKERS].",
+	  TO_TEXT(struct snapshot, kept_text),
+	  .value = "ids of brokers" },
+	{ .name = "bootstrap",
+	  .argument = "DIR",
+	  .help = "write the bootstrap.checkpoint of this new node, with the old users, ACLs and quotas",
+	  .manual =
+	          "Write the `bootstrap.checkpoint` for this newly formatted controller, with the "
+	          "users, ACLs and quotas of the state. See [A NEW CLUSTER].",
+	  TO_TEXT(struct snapshot, bootstrap),
+	  .value = "formatted directory" },
 	{ .name = "force",
 	  .help = "write it even if no node could ever become leader from it",
 	  .manual = "Write the directory even if no node could ever become leader from it.",
@@ -112,7 +134,7 @@ static const struct option_text snapshot_texts[] = {
 };
 
 static const struct command_operand snapshot_operands[] = {
-	{ .title = "segment, checkpoint or directory" }, { .title = NULL }
+	{ .title = "segment, checkpoint or directory", .many = true }, { .title = NULL }
 };
 
 /* If --out has the name of a checkpoint, the output is this file and not a directory. */
@@ -148,222 +170,104 @@ static void snapshot_check_properties(const struct snapshot *s)
 		             s->cluster_id);
 }
 
+static void snapshot_check_rewrites(struct snapshot *s)
+{
+	s->level = s->level_text ? kmeta_metadata_version_find(s->level_text) : 0;
+	if (s->level_text && !s->level)
+		common_usage(
+			&s->common,
+			"--metadata-version takes a release from 3.3 on or its level, as 3.9, 3.9-IV0 or 21, not '%s'",
+			s->level_text);
+	if (s->kept_text && !node_set_parse(&s->kept, s->kept_text))
+		common_usage(&s->common, "--keep-brokers takes ids as 1,4, not '%s'", s->kept_text);
+	if (s->bootstrap && (s->voters_text || s->epoch >= 0 || s->level || s->kept_text))
+		common_usage(
+			&s->common,
+			"--bootstrap cannot be combined with --voters, --epoch, --metadata-version or --keep-brokers");
+	if (s->bootstrap && s->out_kind == OUT_DIRECTORY)
+		common_usage(&s->common,
+		             "--bootstrap writes one file: use --out=bootstrap.checkpoint");
+}
+
 static void snapshot_check(struct common *c)
 {
 	struct snapshot *s = (struct snapshot *)c;
 
-	c->address = c->operands[0];
+	c->address = c->operands_count == 1 ? c->operands[0] : NULL;
 	if (s->out ? !*s->out : !s->dry_run)
 		common_usage(c, "--out names the new directory, FILE.checkpoint or -");
-	s->out_kind = s->out ? out_kind_of(s) : OUT_DIRECTORY;
+	s->out_kind = s->out ? out_kind_of(s) : s->bootstrap ? OUT_FILE : OUT_DIRECTORY;
 	if (s->out_kind == OUT_STREAM && !s->dry_run && isatty(STDOUT_FILENO))
 		common_usage(c, "a checkpoint is binary: send it to a file or a pipe");
 	s->mode = place_parse_mode(c, s->mode_text);
 	snapshot_check_properties(s);
+	snapshot_check_rewrites(s);
 	snapshot_check_kinds(s);
 	snapshot_take_voters(s);
 }
 
-/* ---- the source ---- */
-
-/* Reports problems while loading. The result may then be incomplete. */
-static bool report_loading(void *context, const struct kmeta_finding *finding)
-{
-	struct snapshot *s = context;
-
-	common_say(&s->common, finding);
-	s->lost |= common_hides(finding->code);
-	return true;
-}
-
-static bool progress_loading(void *context, int64_t done, int64_t total)
-{
-	return common_progress(&((struct snapshot *)context)->common, done, total);
-}
-
-static enum kmeta_status snapshot_load(struct snapshot *s, struct kmeta_point point,
-                                       struct kmeta_finding *why)
-{
-	enum kmeta_status status;
-
-	s->load.size = sizeof(s->load);
-	s->load.dialect = s->common.dialect;
-	s->load.report = report_loading;
-	s->load.progress = progress_loading;
-	s->load.context = s;
-	status = kmeta_image_load(&s->state, s->path, point, &s->load, why);
-	if (status == KMETA_OK)
-		s->moment = kmeta_image_moment(s->state);
-	return status;
-}
-
-/* ---- name and epoch ---- */
-
-static enum kmeta_status settle_epoch(struct snapshot *s, struct kmeta_finding *why)
-{
-	if (s->epoch >= 0 && s->epoch < s->moment.epoch)
-		return common_fault(why, KMETA_BAD_ARGUMENT, NULL,
-		                    "--epoch %d is below the last batch's, %d: a leader would "
-		                    "write below its own log",
-		                    s->epoch, s->moment.epoch);
-	if (s->epoch < 0 && s->moment.epoch < 0 && s->moment.end_offset > 0)
-		return common_fault(why, KMETA_BAD_ARGUMENT, NULL,
-		                    "the epoch of the state is unknown: name it with --epoch");
-	s->epoch_written = s->epoch >= 0 ? s->epoch : s->moment.epoch > 0 ? s->moment.epoch : 0;
-	return KMETA_OK;
-}
-
-static bool names_another_state(const struct snapshot *s)
-{
-	const char *file = basename(s->out);
-	int64_t end_offset;
-
-	kmeta_file_named(file, &end_offset);
-	return end_offset >= 0 && strcmp(file, s->name) != 0;
-}
-
-/* The name of a checkpoint must have the end offset. */
-static enum kmeta_status settle_name(struct snapshot *s, struct kmeta_finding *why)
-{
-	if (s->moment.end_offset <= 0)
-		return common_fault(why, KMETA_BAD_ARGUMENT, NULL,
-		                    "it is the state @0, or a checkpoint whose name has no end "
-		                    "offset: Kafka starts from no checkpoint at offset 0");
-	snprintf(s->name, sizeof(s->name), "%020lld-%010d.checkpoint",
-	         (long long)s->moment.end_offset, s->epoch_written);
-	if (s->out_kind == OUT_FILE && names_another_state(s))
-		return common_fault(why, KMETA_BAD_ARGUMENT, s->out,
-		                    "Kafka would read another state from that name: this one is %s",
-		                    s->name);
-	return KMETA_OK;
-}
-
-/* ---- meta.properties ---- */
-
-static void settle_directory_id(struct snapshot *s)
-{
-	struct kmeta_node *node = &s->node;
-
-	if (s->out_kind != OUT_DIRECTORY)
-		return;
-	if (s->directory_id)
-		node->has_directory_id = kmeta_uuid_parse(s->directory_id, node->directory_id);
-	for (size_t i = 0; i < s->voters_count && !node->has_directory_id; i++) {
-		if (s->voters[i].id != node->id)
-			continue;
-		memcpy(node->directory_id, s->voters[i].directory, sizeof(node->directory_id));
-		node->has_directory_id = s->directory_id_from_voter = true;
-	}
-}
-
-/*
- * False if the id has unprintable characters, or question marks, by which the library replaces
- * bytes that are not ASCII.
- */
-static bool is_plain_id(const char *id)
-{
-	while (*id && isgraph((unsigned char)*id) && *id != '?')
-		id++;
-	return !*id;
-}
-
-static enum kmeta_status settle_node(struct snapshot *s, struct kmeta_finding *why)
-{
-	const enum kmeta_status status = kmeta_node_read(s->path, &s->node, why);
-	struct kmeta_node *node = &s->node;
-
-	if (s->out_kind != OUT_DIRECTORY)
-		return KMETA_OK;
-	if (status == KMETA_FAILED && (s->node_id < 0 || !s->cluster_id))
-		return status;
-	if (status == KMETA_END && (s->node_id < 0 || !s->cluster_id))
-		return common_fault(why, KMETA_BAD_ARGUMENT, NULL,
-		                    "there is no meta.properties: name the node with --node-id and "
-		                    "the cluster with --cluster-id");
-	/* Each node has its own directory id. */
-	if (s->node_id >= 0 && s->node_id != node->id) {
-		node->id = s->node_id;
-		node->has_directory_id = false;
-	}
-	if (s->cluster_id)
-		snprintf(node->cluster_id, sizeof(node->cluster_id), "%s", s->cluster_id);
-	if (!is_plain_id(node->cluster_id))
-		return common_fault(why, KMETA_BAD_ARGUMENT, NULL,
-		                    "the source's cluster.id is not valid: name it with "
-		                    "--cluster-id");
-	return KMETA_OK;
-}
-
 /* ---- the command ---- */
 
-static enum kmeta_status check_leadership(struct snapshot *s, struct kmeta_finding *why)
+/* Finds mistakes before a replay, which may take long. */
+static enum kmeta_status check_paths(struct snapshot *s, struct kmeta_finding *why)
 {
-	struct kmeta_buffer obstacle = { 0 };
-	enum kmeta_status status = KMETA_OK;
+	struct place place = { .path = s->out };
+	enum kmeta_status status = s->out_kind == OUT_STREAM ? KMETA_OK : place_check(&place, why);
+	int64_t end_offset, time;
 
-	snapshot_put_obstacle(s, &obstacle);
-	if (obstacle.size && (s->force || s->out_kind != OUT_DIRECTORY))
-		common_note(&s->common,
-		            "no node can become leader from it: "
-		            "%.*s",
-		            (int)obstacle.size, obstacle.at);
-	else if (obstacle.size)
-		status = common_fault(why, KMETA_BAD_ARGUMENT, NULL,
-		                      "%.*s (--force writes it nevertheless)", (int)obstacle.size,
-		                      obstacle.at);
-	kmeta_buffer_release(&obstacle);
+	if (status == KMETA_OK)
+		status = source_find(s, why);
+	for (size_t i = 0; i < s->disks_count && status == KMETA_OK && s->out_kind == OUT_DIRECTORY;
+	     i++)
+		status = place_check_outside(&place, s->disks[i].path, why);
+	place_close(&place);
+	/* If there is no log, loading reports the real problem. */
+	if (status == KMETA_OK && common_log_end(s->disks[0].path, &end_offset, &time) == KMETA_OK)
+		status = snapshot_check_node(s, why);
 	return status;
+}
+
+static enum kmeta_status make_result(struct snapshot *s, struct kmeta_finding *why)
+{
+	if (s->bootstrap)
+		return snapshot_make_bootstrap(s, why);
+	if (snapshot_read_nodes(s, why) != KMETA_OK || snapshot_rewrite(s, why) != KMETA_OK ||
+	    snapshot_settle(s, why) != KMETA_OK)
+		return KMETA_FAILED;
+	snapshot_explain_risks(s);
+	return KMETA_OK;
 }
 
 static enum kmeta_status snapshot_run(struct common *c, struct kmeta_finding *why)
 {
 	struct snapshot *s = (struct snapshot *)c;
-	struct place place = { .path = s->out };
-	struct kmeta_point point;
-	int64_t end_offset, time;
-	bool is_log;
-	enum kmeta_status status = s->out_kind == OUT_STREAM ? KMETA_OK : place_check(&place, why);
 
-	if (status == KMETA_OK)
-		status = common_address(c, c->address, &s->path, &point, why);
-	if (status == KMETA_OK && s->out_kind == OUT_DIRECTORY)
-		status = place_check_outside(&place, s->path, why);
-	place_close(&place);
-	/*
-	 * Report missing options before a replay, which may take long, but only if there is a log.
-	 * Otherwise loading reports the real problem.
-	 */
-	is_log = status == KMETA_OK && common_log_end(s->path, &end_offset, &time) == KMETA_OK;
-	if (is_log)
-		status = settle_node(s, why);
-	if (status == KMETA_OK)
-		status = snapshot_load(s, point, why);
-	if (status == KMETA_OK)
-		status = settle_epoch(s, why);
-	if (status == KMETA_OK)
-		status = settle_name(s, why);
-	if (status == KMETA_OK)
-		status = snapshot_settle_voters(s, why);
-	if (status == KMETA_OK && !is_log)
-		status = settle_node(s, why);
-	if (status == KMETA_OK)
-		settle_directory_id(s);
-	if (status == KMETA_OK)
-		status = check_leadership(s, why);
-	if (status == KMETA_OK)
-		status = snapshot_write(s, why);
-	if (status == KMETA_OK)
-		snapshot_report(s);
-	return status;
+	if (check_paths(s, why) != KMETA_OK || source_load(s, why) != KMETA_OK ||
+	    snapshot_explain_choice(s, why) != KMETA_OK || make_result(s, why) != KMETA_OK)
+		return KMETA_FAILED;
+	if (s->text.failed)
+		return finding_memory(why);
+	snapshot_print(s);
+	if (c->out.failed)
+		return common_fault(why, KMETA_CANNOT_WRITE, s->out,
+		                    "nothing was written, since the messages cannot be printed");
+	if (snapshot_write(s, why) != KMETA_OK) {
+		/* It is trouble also if the reader of the messages has gone. */
+		c->trouble |= s->out_kind != OUT_STREAM;
+		return KMETA_FAILED;
+	}
+	snapshot_report(s);
+	return s->text.failed ? finding_memory(why) : KMETA_OK;
 }
 
 static const struct command snapshot_command = {
 	.name = "kmeta-snapshot",
-	.synopsis = "[options] --out=PATH ADDRESS[@POINT]",
-	.about = "Writes the state of a cluster at an end offset (@1500), at a time "
-		 "(@2026-11-24T14:05:00Z, @-10m) or at the end (default) as a checkpoint, in a "
-		 "directory that a controller starts from: with the same or other voters, and a "
-		 "higher epoch if needed.",
+	.synopsis = "[options] --out=PATH ADDRESS[@POINT]...",
+	.about =
+		"Writes the state of a cluster at an end offset (@1500), at a time "
+		"(@2026-11-24T14:05:00Z, @-10m) or at the end (default) as a checkpoint, in a "
+		"directory that a controller starts from: with the same or other voters, and a "
+		"higher epoch if needed. Of several disks, controllers or brokers, it takes the most advanced log, and says what that keeps and loses.",
 	.notes = "Exit status: 0 done; 1 done, but something was lost; 2 nothing was written.",
 	.own_group = "What to write",
 	.options = snapshot_options,
@@ -371,8 +275,7 @@ static const struct command snapshot_command = {
 	.texts = snapshot_texts,
 	.operands = snapshot_operands,
 	.least = 1,
-	.most = 1,
-	.missing = "name one directory, checkpoint or segment",
+	.missing = "name one directory, checkpoint or segment, or several",
 	.check = snapshot_check,
 	.run = snapshot_run,
 };
@@ -387,7 +290,12 @@ int main(int argc, char **argv)
 
 	voters_release(&s.voters_of_state);
 	voters_release(&s.voters_given);
-	kmeta_image_free(s.state);
-	free(s.path);
+	voters_release(&s.controllers);
+	node_set_release(&s.voter_ids);
+	node_set_release(&s.brokers);
+	node_set_release(&s.kept);
+	kmeta_buffer_release(&s.text);
+	free(s.bootstrap_file);
+	source_release(&s);
 	return status;
 }

@@ -17,6 +17,7 @@
  * - kmeta/events.h: what happened, with causes and effects
  * - kmeta/check.h: whether logs are whole, whether nodes agree, and what fills a log
  * - kmeta/merge.h: several damaged copies of a log as one log
+ * - kmeta/rewrite.h: a state for an older release, or for fewer brokers
  *
  * A whole program is in libkmeta(3). In short, reading a log goes like this:
  *
@@ -79,6 +80,7 @@
 #include <kmeta/events.h>
 #include <kmeta/check.h>
 #include <kmeta/merge.h>
+#include <kmeta/rewrite.h>
 #include <kmeta/deprecated.h>
 /* clang-format on */
 

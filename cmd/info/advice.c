@@ -20,6 +20,22 @@ static void advise_order(struct info *i, const char *before)
 	info_put_order(i, &i->first);
 }
 
+/* Names every disk of the cluster, since a broker may have the newest log. */
+static void advise_recovery(struct info *i, const char *before)
+{
+	if (!i->voters || !i->voters->count)
+		return;
+	FIRST(i, "%s: kmeta-snapshot --voters=%d --out=new", before,
+	      i->newest >= 0 ? i->at[i->newest]->node_id : i->voters->at[0].id);
+	for (size_t n = 0; n < i->count; n++) {
+		const struct standing *s = &i->standings[n];
+
+		if (!s->is_stranger && !s->leads_alone && (s->has_log || i->at[n]->node_id >= 0))
+			advise_path(i, *i->at[n]->address == '-' ? " ./" : " ", i->at[n]->address,
+			            "");
+	}
+}
+
 /* ---- faults of one directory: each returns false if it does not apply ---- */
 
 static bool advise_unread(struct info *i, const struct kmeta_info *info, const struct standing *s)
@@ -177,8 +193,9 @@ static bool advise_on_risks(struct info *i)
 		                    : "no order is safe; copy every directory");
 	} else if (kmeta_info_compare(info_newest_log(i), i->at[i->newest]) > 0 &&
 	           info_loss(i, (size_t)i->newest) > LOSS_UNCOMMITTED) {
-		advise_path(i, "start nothing yet: no voter has the newest records; copy ",
-		            info_newest_log(i)->address, ", and see kmeta-snapshot(1)");
+		advise_path(i, "start nothing yet: no voter has the newest records, which ",
+		            info_newest_log(i)->address, " has");
+		advise_recovery(i, "; to keep them");
 	} else if (info_may_lack_records(i) && i->given < i->voters->count) {
 		advise_missing(i);
 		advise_order(i, ", which may have newer records; failing that, ");
@@ -346,6 +363,8 @@ bool info_advise(struct info *i)
 		advise_sound_quorum(i);
 	else if (is_well)
 		advise_one(i, i->at[n], &i->standings[n]);
+	if (i->nodes > 1 && i->given < i->majority && info_newest_log(i))
+		advise_recovery(i, "; if a majority of the voters is lost for good");
 	write_headline(i, n, is_well);
 	return is_well;
 }

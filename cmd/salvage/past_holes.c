@@ -156,9 +156,7 @@ static enum kmeta_status write_state(struct replay *r, struct kmeta_finding *why
 	if (status == KMETA_OK)
 		status =
 			kmeta_write_checkpoint(r->image, &options, drain_state, &out, &totals, why);
-	if (!s->dry_run && s->segment.error)
-		status = place_close_file(&s->segment, why);
-	else if (!s->dry_run && status == KMETA_OK)
+	if (!s->dry_run && (s->segment.error || status == KMETA_OK))
 		status = place_close_file(&s->segment, why);
 	kmeta_buffer_release(&out);
 	return status;

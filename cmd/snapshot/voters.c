@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* voters.c: decides on the voters of the result, and checks that one can become leader. */
+#include <ctype.h>
 #include <stdlib.h>
 #include <string.h>
 
@@ -43,12 +44,20 @@ void voters_release(struct voters *voters)
 	*voters = (struct voters){ 0 };
 }
 
-static const struct kmeta_voter *find_voter(const struct kmeta_voter *at, size_t count, int32_t id)
+const struct kmeta_voter *voters_find(const struct voters *voters, int32_t id)
 {
-	for (size_t i = 0; i < count; i++)
-		if (at[i].id == id)
-			return &at[i];
+	for (size_t i = 0; i < voters->count; i++)
+		if (voters->at[i].id == id)
+			return &voters->at[i];
 	return NULL;
+}
+
+bool voters_has_address(const struct kmeta_voter *voter)
+{
+	for (const char *at = voter->host; *at; at++)
+		if (!isalnum((unsigned char)*at) && !strchr(".-_:%", *at))
+			return false;
+	return voter->host[strspn(voter->host, "0.:")] && voter->port;
 }
 
 /* ---- the command line ---- */
@@ -134,7 +143,9 @@ void snapshot_take_voters(struct snapshot *s)
 
 	if (!text || !strcmp(text, "keep"))
 		return;
-	s->voters_choice = !strcmp(text, "static") ? VOTERS_STATIC : VOTERS_GIVEN;
+	s->voters_choice = !strcmp(text, "static")               ? VOTERS_STATIC
+	                   : node_set_parse(&s->voter_ids, text) ? VOTERS_BY_ID
+	                                                         : VOTERS_GIVEN;
 	while (s->voters_choice == VOTERS_GIVEN && text) {
 		const char *comma = strchr(text, ',');
 		const int size = (int)(comma ? (size_t)(comma - text) : strlen(text));
@@ -143,19 +154,21 @@ void snapshot_take_voters(struct snapshot *s)
 
 		if (!one || !take_voter(&s->voters_given, one))
 			common_usage(&s->common,
-			             "--voters takes keep, static, or "
+			             "--voters takes keep, static, node ids as 1,2, or "
 			             "ID@DIRECTORYID@HOST:PORT,..., not '%.*s': DIRECTORYID is the "
 			             "directory.id in that node's meta.properties",
 			             size, text);
 		free(one);
-		if (find_voter(v->at, v->count - 1, v->at[v->count - 1].id))
+		if (voters_find(v, v->at[v->count - 1].id) != &v->at[v->count - 1])
 			common_usage(&s->common, "--voters names node %d twice",
 			             v->at[v->count - 1].id);
+		node_set_add(&s->voter_ids, v->at[v->count - 1].id);
 		text = comma ? comma + 1 : NULL;
 	}
+	node_set_sort(&s->voter_ids);
 }
 
-/* ---- the voters of the state ---- */
+/* ---- the nodes of the source ---- */
 
 /* Returns the first field with this name after an array, in its first element. */
 static const struct kmeta_field *field_behind(const struct kmeta_fields *fields, const char *array,
@@ -175,170 +188,182 @@ static const char *keep_field(struct voters *v, const struct kmeta_field *field)
 	             : keep_text(v, "", 0);
 }
 
-static bool keep_voter(struct voters *v, const struct kmeta_fields *fields)
+static bool keep_node(struct snapshot *s, const struct kmeta_entity *entity)
 {
-	const struct kmeta_field *id = kmeta_fields_find(fields, "voterId"),
-				 *directory = kmeta_fields_find(fields, "voterDirectoryId"),
-				 *port = field_behind(fields, "endpoints", "port");
-	struct kmeta_voter *voter = id && directory ? add_voter(v) : NULL;
+	const struct kmeta_fields *fields = entity->fields;
+	const bool is_voter = entity->kind == KMETA_VOTER;
+	const char *const array = is_voter ? "endpoints" : "endPoints";
+	const struct kmeta_field *directory = kmeta_fields_find(fields, "voterDirectoryId"),
+				 *port = field_behind(fields, array, "port");
+	struct voters *v = is_voter ? &s->voters_of_state : &s->controllers;
+	/* The records of all three kinds begin with the id. */
+	const int32_t id = (int32_t)fields->at[0].value.integer;
+	struct kmeta_voter *voter;
 
+	if (entity->kind == KMETA_BROKER) {
+		node_set_add(&s->brokers, id);
+		return !s->brokers.ids.failed;
+	}
+	voter = add_voter(v);
 	if (!voter)
 		return false;
-	voter->id = (int32_t)id->value.integer;
-	memcpy(voter->directory, directory->value.bytes.data, sizeof(voter->directory));
+	voter->id = id;
+	if (directory)
+		memcpy(voter->directory, directory->value.bytes.data, sizeof(voter->directory));
 	voter->port = port ? (uint16_t)port->value.integer : 0;
-	voter->listener = keep_field(v, field_behind(fields, "endpoints", "name"));
-	voter->host = keep_field(v, field_behind(fields, "endpoints", "host"));
+	voter->listener = keep_field(v, field_behind(fields, array, "name"));
+	voter->host = keep_field(v, field_behind(fields, array, "host"));
 	return voter->listener && voter->host;
 }
 
-/* Calls "seen" with the fields of each entity of a kind until it returns false. */
-static enum kmeta_status each_of_kind(const struct snapshot *s, enum kmeta_entity_kind kind,
-                                      bool (*seen)(struct voters *, const struct kmeta_fields *),
-                                      struct voters *v, struct kmeta_finding *why)
+static enum kmeta_status keep_nodes(struct snapshot *s, const struct kmeta_image *state,
+                                    enum kmeta_entity_kind kind, struct kmeta_finding *why)
 {
-	struct kmeta_walk *walk;
+	struct kmeta_walk *walk = NULL;
 	struct kmeta_entity entity;
-	enum kmeta_status status = kmeta_walk_open_kind(&walk, s->state, kind, NULL, 0, why);
+	enum kmeta_status status = kmeta_walk_open_kind(&walk, state, kind, NULL, 0, why);
 
-	if (status != KMETA_OK)
-		return status;
-	while ((status = kmeta_walk_next(walk, &entity, why)) == KMETA_OK)
-		if (!seen(v, entity.fields)) {
-			status = common_fault(why, KMETA_OUT_OF_MEMORY, NULL, "out of memory");
-			break;
-		}
+	while (status == KMETA_OK && (status = kmeta_walk_next(walk, &entity, why)) == KMETA_OK)
+		if (!keep_node(s, &entity))
+			status = finding_memory(why);
 	kmeta_walk_close(walk);
 	return status == KMETA_END ? KMETA_OK : status;
 }
 
-/* ---- the listener ---- */
-
-/* Takes the name of the listener from the registration of a controller. */
-static bool keep_listener(struct voters *v, const struct kmeta_fields *fields)
+/* The nodes of today matter, also for an earlier state; unless its own voters are written. */
+enum kmeta_status snapshot_read_nodes(struct snapshot *s, struct kmeta_finding *why)
 {
-	const struct kmeta_field *name = field_behind(fields, "endPoints", "name");
+	const struct kmeta_image *today = s->latest ? s->latest : s->state;
 
-	return !name || keep_field(v, name) != NULL;
-}
-
-/*
- * Finds the name of the controller listener for voters without one, since Kafka looks up endpoints
- * by it.
- */
-static enum kmeta_status settle_listeners(struct snapshot *s, struct kmeta_finding *why)
-{
-	const struct voters *old = &s->voters_of_state;
-	struct voters *given = &s->voters_given;
-	const size_t before = given->texts_count;
-	const char *usual = old->count && old->at[0].listener[0] ? old->at[0].listener : NULL;
-
-	if (!usual && each_of_kind(s, KMETA_CONTROLLER, keep_listener, given, why) != KMETA_OK)
+	s->was_dynamic = kmeta_image_quorum(today).kraft_version > 0;
+	if (keep_nodes(s, s->voters_choice == VOTERS_KEEP ? s->state : today, KMETA_VOTER, why) !=
+	            KMETA_OK ||
+	    keep_nodes(s, today, KMETA_CONTROLLER, why) != KMETA_OK)
 		return KMETA_FAILED;
-	if (!usual)
-		usual = given->texts_count > before ? given->texts[before] : "CONTROLLER";
-	for (size_t i = 0; i < given->count; i++) {
-		const struct kmeta_voter *same = find_voter(old->at, old->count, given->at[i].id);
-
-		if (!given->at[i].listener)
-			given->at[i].listener = same && same->listener[0] ? same->listener : usual;
-	}
-	return KMETA_OK;
+	s->old_voters = s->voters_of_state.count ? &s->voters_of_state : &s->controllers;
+	return keep_nodes(s, today, KMETA_BROKER, why);
 }
 
 /* ---- deciding ---- */
 
-enum kmeta_status snapshot_settle_voters(struct snapshot *s, struct kmeta_finding *why)
+/* Kafka looks up the endpoint of a voter by the name of the controller listener. */
+static void settle_listeners(struct snapshot *s)
 {
-	const int32_t version = kmeta_image_quorum(s->state).kraft_version;
-	const struct voters *used = &s->voters_of_state;
+	const struct voters *old = s->old_voters;
+	const char *usual =
+		old->count && old->at[0].listener[0] ? old->at[0].listener : "CONTROLLER";
 
-	if (each_of_kind(s, KMETA_VOTER, keep_voter, &s->voters_of_state, why) != KMETA_OK)
-		return KMETA_FAILED;
-	s->kraft_version = version > 0 ? version : 0;
-	if (s->voters_choice == VOTERS_STATIC) {
-		s->kraft_version = 0;
-	} else if (s->voters_choice == VOTERS_GIVEN) {
-		if (settle_listeners(s, why) != KMETA_OK)
-			return KMETA_FAILED;
-		used = &s->voters_given;
-		s->kraft_version = MOST_VERSION;
+	for (size_t i = 0; i < s->voters_given.count; i++) {
+		struct kmeta_voter *voter = &s->voters_given.at[i];
+		const struct kmeta_voter *same = voters_find(old, voter->id);
+
+		if (!voter->listener)
+			voter->listener = same && same->listener[0] ? same->listener : usual;
 	}
-	if (s->kraft_version) {
-		s->voters = used->at;
-		s->voters_count = used->count;
-	}
+}
+
+/* The directory id of a given disk wins over that in the log, since the disk may be a new one. */
+static enum kmeta_status add_voter_by_id(struct snapshot *s, int32_t id, struct kmeta_finding *why)
+{
+	const struct kmeta_voter *const old = voters_find(&s->voters_of_state, id),
+					*const registered = voters_find(&s->controllers, id),
+					*const known =
+						old && (!registered || voters_has_address(old))
+							? old
+							: registered;
+	const struct disk *disk = source_disk_of(s, id);
+	const struct kmeta_node *node = id == s->node.id ? &s->node : disk ? &disk->node : NULL;
+	const uint8_t *directory = node && node->has_directory_id ? node->directory_id
+	                           : old                          ? old->directory
+	                                                          : NULL;
+	struct kmeta_voter *voter = add_voter(&s->voters_given);
+
+	if (!voter)
+		return finding_memory(why);
+	voter->id = id;
+	voter->host = known && (s->is_dynamic || !s->is_other_cluster) ? known->host : "";
+	voter->port = known ? known->port : 0;
+	if (directory)
+		memcpy(voter->directory, directory, sizeof(voter->directory));
+	if (s->is_dynamic && (!directory || !voters_has_address(voter)))
+		return common_fault(
+			why, KMETA_BAD_ARGUMENT, NULL,
+			"the log has no %s of a controller %d: name it as --voters=%d@DIRECTORYID@HOST:PORT",
+			voters_has_address(voter) ? "directory id" : "address", id, id);
+	if (!known && s->old_voters->count && s->voters_choice == VOTERS_BY_ID)
+		return common_fault(
+			why, KMETA_BAD_ARGUMENT, NULL,
+			"the log knows no controller %d: for a new one, use --voters=static --node-id=%d",
+			id, id);
 	return KMETA_OK;
 }
 
-size_t voters_majority(const struct snapshot *s)
+static enum kmeta_status settle_kind_of_quorum(struct snapshot *s, struct kmeta_finding *why)
 {
-	return s->voters_count / 2 + 1;
+	const bool is_too_old = s->level && s->level < kmeta_metadata_version_find("3.9");
+
+	if (s->voters_choice == VOTERS_GIVEN && is_too_old)
+		return common_fault(
+			why, KMETA_BAD_ARGUMENT, NULL,
+			"voters in the log need release 3.9 or later: give --voters only node ids");
+	s->is_dynamic = s->voters_choice == VOTERS_GIVEN ||
+	                (s->voters_choice != VOTERS_STATIC &&
+	                 kmeta_image_quorum(s->state).kraft_version > 0);
+	return KMETA_OK;
+}
+
+enum kmeta_status snapshot_settle_voters(struct snapshot *s, struct kmeta_finding *why)
+{
+	enum kmeta_status status = settle_kind_of_quorum(s, why);
+
+	s->voters = &s->voters_given;
+	if (s->voters_choice == VOTERS_KEEP && s->is_dynamic) {
+		s->voters = &s->voters_of_state;
+		for (size_t i = 0; i < s->voters->count; i++)
+			node_set_add(&s->voter_ids, s->voters->at[i].id);
+		node_set_sort(&s->voter_ids);
+	} else if (s->voters_choice != VOTERS_GIVEN) {
+		if (s->voters_choice != VOTERS_BY_ID)
+			node_set_add(&s->voter_ids, s->node.id);
+		for (size_t i = 0; i < node_set_count(&s->voter_ids) && status == KMETA_OK; i++)
+			status = add_voter_by_id(s, node_set_ids(&s->voter_ids)[i], why);
+	}
+	settle_listeners(s);
+	return s->voter_ids.ids.failed ? finding_memory(why) : status;
 }
 
 bool snapshot_changes_voters(const struct snapshot *s)
 {
-	const struct voters *old = &s->voters_of_state;
-	const bool was_dynamic = kmeta_image_quorum(s->state).kraft_version > 0;
-
-	if (s->voters_choice == VOTERS_KEEP)
+	if (s->voters == s->old_voters)
 		return false;
-	if (was_dynamic != (s->kraft_version > 0) || old->count != s->voters_count)
-		return was_dynamic || s->kraft_version > 0;
-	for (size_t i = 0; i < s->voters_count; i++) {
-		const struct kmeta_voter *same = find_voter(old->at, old->count, s->voters[i].id);
+	if (s->was_dynamic != s->is_dynamic || s->old_voters->count != s->voters->count)
+		return true;
+	for (size_t i = 0; i < s->voters->count; i++) {
+		const struct kmeta_voter *same = voters_find(s->old_voters, s->voters->at[i].id);
 
-		if (!same || memcmp(same->directory, s->voters[i].directory, 16) != 0)
+		if (!same ||
+		    (s->is_dynamic && memcmp(same->directory, s->voters->at[i].directory, 16) != 0))
 			return true;
 	}
 	return false;
 }
 
-int32_t snapshot_known_epoch(const struct snapshot *s)
-{
-	return s->node.leader_epoch > s->moment.epoch ? s->node.leader_epoch : s->moment.epoch;
-}
-
-/* ---- text ---- */
-
-void voters_put_servers(struct kmeta_buffer *out, const struct snapshot *s)
-{
-	for (size_t i = 0; i < s->voters_count; i++) {
-		const bool is_ipv6 = strchr(s->voters[i].host, ':') != NULL;
-
-		kmeta_buffer_format(out, is_ipv6 ? "%s[%s]:%u" : "%s%s:%u", i ? "," : "",
-		                    s->voters[i].host, s->voters[i].port);
-	}
-}
-
-void voters_put_ids(struct kmeta_buffer *out, const struct snapshot *s)
-{
-	for (size_t i = 0; i < s->voters_count; i++)
-		kmeta_buffer_format(out, "%s%d",
-		                    !i                        ? ""
-		                    : i + 1 < s->voters_count ? ", "
-		                                              : " and ",
-		                    s->voters[i].id);
-}
-
 void snapshot_put_obstacle(const struct snapshot *s, struct kmeta_buffer *out)
 {
-	const struct kmeta_voter *own = find_voter(s->voters, s->voters_count, s->node.id);
+	const struct kmeta_voter *own = voters_find(s->voters, s->node.id);
 
-	if (!s->kraft_version)
-		return;
-	if (!s->voters_count) {
+	if (!s->voters->count) {
 		kmeta_buffer_format(out,
 		                    "kraft.version is %d, but there are no voters: name them "
 		                    "with --voters, or use --voters=static",
-		                    s->kraft_version);
+		                    kmeta_image_quorum(s->state).kraft_version);
 	} else if (s->out_kind != OUT_DIRECTORY) {
 		return;
 	} else if (!own) {
 		kmeta_buffer_format(out, "node %d is not among the voters (", s->node.id);
-		voters_put_ids(out, s);
+		node_set_put(out, NULL, &s->voter_ids);
 		kmeta_buffer_format(out, "): name others with --voters, or another --node-id");
-	} else if (memcmp(own->directory, s->node.directory_id, 16) != 0) {
+	} else if (s->is_dynamic && memcmp(own->directory, s->node.directory_id, 16) != 0) {
 		kmeta_buffer_format(out, "voter %d has the directory id ", own->id);
 		properties_put_uuid(out, own->directory);
 		kmeta_buffer_format(out, ", but directory.id of meta.properties is ");

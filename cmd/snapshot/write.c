@@ -8,7 +8,7 @@
 #include "../common/reread.h"
 #include "snapshot.h"
 
-static const char directory_name[] = "__cluster_metadata-0";
+static const char directory_name[] = METADATA_DIRECTORY;
 
 /* ---- the checkpoint ---- */
 
@@ -48,14 +48,14 @@ static bool sink_drain(void *context, struct kmeta_buffer *out)
 static enum kmeta_status write_records(struct snapshot *s, struct place_file *file,
                                        struct kmeta_finding *why)
 {
-	const bool is_given = s->voters_choice == VOTERS_GIVEN;
+	const bool is_given = s->is_dynamic && s->voters_choice != VOTERS_KEEP;
 	struct sink sink = { s, file };
 	const struct kmeta_checkpoint_options options = {
 		.size = sizeof(options),
 		.epoch = s->epoch_written,
-		.voters = is_given ? s->voters : NULL,
-		.voters_count = is_given ? s->voters_count : 0,
-		.static_voters = s->voters_choice == VOTERS_STATIC,
+		.voters = is_given ? s->voters->at : NULL,
+		.voters_count = is_given ? s->voters->count : 0,
+		.static_voters = !s->is_dynamic && !s->bootstrap,
 		.wanted = sink_wants,
 		.context = &sink,
 	};

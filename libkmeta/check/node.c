@@ -125,6 +125,25 @@ static enum kmeta_status take_quorum_state(struct kmeta_node *node, const struct
 	return KMETA_OK;
 }
 
+/* ---- fetch.json: a copy by kmeta-fetch belongs to a cluster, but to no node ---- */
+
+static enum kmeta_status take_fetch_note(struct kmeta_node *node, const struct side_text *text,
+                                         struct kmeta_finding *why)
+{
+	json_t *note = json_loadb(text->at, text->size, 0, NULL);
+	const char *cluster = json_string_value(json_object_get(note, "clusterId"));
+	const json_int_t epoch = json_integer_value(json_object_get(note, "leaderEpoch"));
+
+	(void)why;
+	snprintf(node->cluster_id, sizeof(node->cluster_id), "%s", cluster ? cluster : "");
+	if (epoch > 0 && epoch > node->leader_epoch && epoch <= INT32_MAX)
+		node->leader_epoch = (int32_t)epoch;
+	json_decref(note);
+	return KMETA_END;
+}
+
+/* ---- the node ---- */
+
 /* Reads a file and passes it to "take". END: there is no such file. */
 static enum kmeta_status take_file(struct kmeta_node *node, const char *directory, const char *name,
                                    enum kmeta_status (*take)(struct kmeta_node *,
@@ -154,6 +173,11 @@ enum kmeta_status kmeta_node_read(const char *address, struct kmeta_node *node,
 		status = take_file(node, directory, "quorum-state", take_quorum_state, why);
 	if (directory && status != KMETA_FAILED)
 		status = take_file(node, directory, "../meta.properties", take_properties, why);
+	/* A log directory may have only partitions, or nothing yet. */
+	if (directory && status == KMETA_END)
+		status = take_file(node, directory, "meta.properties", take_properties, why);
+	if (directory && status == KMETA_END)
+		status = take_file(node, directory, "../fetch.json", take_fetch_note, why);
 	free(directory);
 	return status;
 }

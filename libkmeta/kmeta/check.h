@@ -107,7 +107,8 @@ struct kmeta_node {
  * Reads meta.properties and quorum-state (Kafka's MetaProperties and QuorumStateData) of a log
  * directory. The address is the log directory, its metadata directory, or a file in that.
  *
- * OK: "node" is set. END: there is no meta.properties, and only node->leader_epoch may be set.
+ * OK: "node" is set. END: there is no meta.properties, and only node->leader_epoch may be set,
+ * and node->cluster_id for a copy by kmeta-fetch.
  * FAILED: the file cannot be read, or has something that Kafka does not accept
  * (KMETA_BAD_PROPERTIES).
  */

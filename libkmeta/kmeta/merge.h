@@ -35,6 +35,7 @@ struct kmeta_merge_copy {
 	bool is_being_written; /* a running node has not finished the batch after "last" */
 	bool is_mixed;         /* a file begins with a checkpoint, but is not named like one */
 	struct kmeta_finding damage; /* the first error, without its file; KMETA_SOUND: none */
+	int64_t end_offset; /* of its log, or of a checkpoint after that; 0: it has neither */
 };
 
 /* A checkpoint that is sound in some copy. */

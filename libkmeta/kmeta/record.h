@@ -295,6 +295,9 @@ KMETA_API const char *kmeta_entity_kind_name(enum kmeta_entity_kind kind);
  */
 KMETA_API const char *kmeta_entity_kind_group(enum kmeta_entity_kind kind);
 
+/* Does the same with the words for so many entities in a sentence: "ACL", "SCRAM credentials". */
+KMETA_API const char *kmeta_entity_kind_noun(enum kmeta_entity_kind kind, int64_t count);
+
 /*
  * Returns the kind that a word of "size" bytes means, which need not be NUL-terminated. The word
  * may be the name of the kind or the first word of its paths, each in singular or plural, or the

@@ -68,7 +68,8 @@ static bool shares_head(const struct copy *c, const struct copy *with)
 
 static int order_in_raft(const struct copy *a, const struct copy *b)
 {
-	return order_by(a->facts->last_epoch, b->facts->last_epoch, order_by(a->end, b->end, 0));
+	return order_by(a->facts->last_epoch, b->facts->last_epoch,
+	                order_by(a->facts->end_offset, b->facts->end_offset, 0));
 }
 
 /* Above 0: the head of "a" is better. Where Raft sees no difference, more copies win. */
@@ -244,7 +245,7 @@ enum kmeta_status choose_batches(struct kmeta_merge *m, struct kmeta_finding *wh
 			if (c->next < c->runs_count && c->runs[c->next].base < later)
 				later = c->runs[c->next].base;
 		}
-		if (!chosen)
+		if (!chosen || !best)
 			offset = later;
 		else if (try_head(m, chosen, best, why) != KMETA_OK)
 			return KMETA_FAILED;

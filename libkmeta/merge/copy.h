@@ -53,7 +53,6 @@ struct copy {
 	struct epoch_start *epochs; /* of leader-epoch-checkpoint */
 	size_t files_count, runs_count, runs_capacity, epochs_count;
 	struct epoch_start checkpoint; /* the end of its newest one */
-	int64_t end;                   /* of its log or of that checkpoint */
 	int64_t tail, tail_bytes;      /* it ends with so many unusable bytes from this offset on */
 
 	/* while batches are chosen */

@@ -263,7 +263,7 @@ static void measure_tail(struct copy *c)
 	const struct copy_file *file = c->files_count ? &c->files[c->files_count - 1] : NULL;
 	const struct run *run = c->runs_count ? &c->runs[c->runs_count - 1] : NULL;
 
-	if (run && run->file == file) {
+	if (file && run && run->file == file) {
 		c->tail = run->base + run->records;
 		c->tail_bytes = file->size - run->position - run->size;
 	} else if (file && !c->facts->is_mixed) {
@@ -373,13 +373,13 @@ static void measure_copy(struct copy *c)
 		c->facts->first = c->runs[0].base;
 		if (run->base + run->records > c->facts->last)
 			c->facts->last = run->base + run->records - 1;
-		if (run->is_confirmed && run->base + run->records > c->end) {
-			c->end = run->base + run->records;
+		if (run->is_confirmed && run->base + run->records > c->facts->end_offset) {
+			c->facts->end_offset = run->base + run->records;
 			c->facts->last_epoch = run->epoch;
 		}
 	}
-	if (c->checkpoint.offset > c->end) {
-		c->end = c->checkpoint.offset;
+	if (c->checkpoint.offset > c->facts->end_offset) {
+		c->facts->end_offset = c->checkpoint.offset;
 		c->facts->last_epoch = (int32_t)c->checkpoint.epoch;
 	}
 }

@@ -23,6 +23,8 @@ const struct kind kinds[KMETA_ENTITY_KINDS] = {
 	                    .path = "features/{name}",
 	                    .members = { "featureLevel" } },
 	[KMETA_ZK_MIGRATION] = { .name = "zk-migration",
+	                         .one = "state of the migration",
+	                         .many = "states of the migration",
 	                         .type = KMETA_ZK_MIGRATION_STATE_RECORD,
 	                         .group = "zk-migration",
 	                         .path = "zk-migration",
@@ -46,6 +48,7 @@ const struct kind kinds[KMETA_ENTITY_KINDS] = {
 	                  .document = "topics/{name}/topicId",
 	                  .members = { "topicId" } },
 	[KMETA_PARTITION] = { .name = "partition",
+	                      .many = "partitions",
 	                      .type = KMETA_PARTITION_RECORD,
 	                      .keys = { { "topic", "topic" },
 	                                { "topicId", "topicId" },
@@ -68,23 +71,31 @@ const struct kind kinds[KMETA_ENTITY_KINDS] = {
 	                  .path = "quotas/{entity}/{key}",
 	                  .members = { "value" } },
 	[KMETA_PRODUCER_IDS] = { .name = "producer-ids",
+	                         .one = "block of producer ids",
+	                         .many = "blocks of producer ids",
 	                         .type = KMETA_PRODUCER_IDS_RECORD,
 	                         .group = "producer-ids",
 	                         .path = "producer-ids",
 	                         .document = "nextProducerId",
 	                         .members = { "nextProducerId" } },
 	[KMETA_ACL] = { .name = "acl",
+	                .one = "ACL",
+	                .many = "ACLs",
 	                .type = KMETA_ACCESS_CONTROL_ENTRY_RECORD,
 	                .keys = { { "id", "id" } },
 	                .group = "acls",
 	                .path = "acls/{id}" },
 	[KMETA_SCRAM] = { .name = "scram",
+	                  .one = "SCRAM credential",
+	                  .many = "SCRAM credentials",
 	                  .type = KMETA_USER_SCRAM_CREDENTIAL_RECORD,
 	                  .keys = { { "name", "user" }, { "mechanism", "mechanism" } },
 	                  .group = "scram",
 	                  .path = "scram/{name}/{mechanism}",
 	                  .members = { "iterations", "salt", "storedKey", "serverKey" } },
 	[KMETA_TOKEN] = { .name = "token",
+	                  .one = "delegation token",
+	                  .many = "delegation tokens",
 	                  .type = KMETA_DELEGATION_TOKEN_RECORD,
 	                  .keys = { { "tokenId", "tokenId" } },
 	                  .group = "tokens",
@@ -176,6 +187,15 @@ const char *kmeta_entity_kind_name(enum kmeta_entity_kind kind)
 const char *kmeta_entity_kind_group(enum kmeta_entity_kind kind)
 {
 	return kind < KMETA_ENTITY_KINDS ? kinds[kind].group : NULL;
+}
+
+const char *kmeta_entity_kind_noun(enum kmeta_entity_kind kind, int64_t count)
+{
+	if (kind >= KMETA_ENTITY_KINDS)
+		return NULL;
+	if (count == 1)
+		return kinds[kind].one ? kinds[kind].one : kinds[kind].name;
+	return kinds[kind].many ? kinds[kind].many : kinds[kind].group;
 }
 
 bool kmeta_entity_kind_is_single(enum kmeta_entity_kind kind)

@@ -9,9 +9,10 @@ enum { KIND_KEYS = 3, KIND_MEMBERS = 4, KIND_VERSIONS = 5 };
 
 /* A kind of entity. Slots like {name} in path and document are fields of its snapshot record. */
 struct kind {
-	const char *name; /* "partition" */
-	int16_t type;     /* the snapshot record of the entity: an enum kmeta_record_type */
-	bool control;     /* "type" is an enum kmeta_control_type; not in Kafka's image */
+	const char *name;       /* "partition" */
+	const char *one, *many; /* in a sentence; NULL: "name", and "group" */
+	int16_t type;           /* the snapshot record of the entity: an enum kmeta_record_type */
+	bool control;           /* "type" is an enum kmeta_control_type; not in Kafka's image */
 	/*
 	 * The fields that identify the entity, in the order of its key, and their names in JSON.
 	 * "topic" stands for the topic's name, which is no field of a partition's record.

@@ -220,7 +220,7 @@ cluster.id=a1B2c3D4e5F6g7H8i9J0kQ" ]
 	snapshot --dry-run --voters="$own" "$node"
 	[ "$status" -eq 0 ]
 	words=${words/write new with/write a directory with}
-	[ "$output" = "${words/dir="$PWD"\/new/dir=DIR}" ]
+	[ "$output" = "${words//"$PWD"\/new/\"\$NEW\"}" ]
 }
 
 @test "kinds that are left out, and others that depend on them" {
@@ -258,7 +258,6 @@ cluster.id=a1B2c3D4e5F6g7H8i9J0kQ" ]
 	refused "--out names" --out= "$node"
 	refused "names a compressed file" --out=state.checkpoint.gz "$node"
 	refused "name one directory" --out=new
-	refused "name one directory" --out=new "$node" "$node"
 	refused "--voters takes" --voters=1@short@h:1 --out=new "$node"
 	refused "--voters takes" --voters="1@Aa1Aa1Aa1Aa1Aa1Aa1Aa1A@h" --out=new "$node"
 	refused "--voters takes" --voters="1@Aa1Aa1Aa1Aa1Aa1Aa1Aa1A@h:0" --out=new "$node"

@@ -10,9 +10,9 @@ import sys
 import tempfile
 from pathlib import Path
 
-from kafka import isolate
-from servers import ORACLE, RELEASE, command, run
+from kafka import COMMANDS, ORACLE, isolate
 
+RELEASE = '4.3.1'
 PROJECT = Path(__file__).resolve().parents[2]
 NODE = PROJECT / 'testdata/real/kraft-3.3/node-1'
 META = '__cluster_metadata-0'
@@ -38,12 +38,12 @@ def trial(work, status, options, *faults):
     for copies, ending, *how in map(str.split, faults):
         for copy in copies:
             subprocess.run([PROJECT / 'tests/cmd/spoil.py', *work.glob(f'{copy}/{META}/*0{ending}'), *how], check=True)
-    assert subprocess.run([command('salvage'), *options, '--out=out', *'abc'], cwd=work, check=False).returncode == status
+    assert subprocess.run([f'{COMMANDS}/kmeta-salvage', *options, '--out=out', *'abc'], cwd=work, check=False).returncode == status
     (work / 'a' / META).rename(work / 'aside')
     (work / 'out' / META).rename(work / 'a' / META)
     subprocess.run([sys.executable, f'{ORACLE}/boot.py', work / 'a', '--release', RELEASE, '--wait', '180',
                     '--topics', work / 'topics'], check=True)
-    records = map(json.loads, run('image', '-o', 'records', work / 'a').splitlines())
+    records = map(json.loads, subprocess.check_output([f'{COMMANDS}/kmeta-image', '-o', 'records', work / 'a']).splitlines())
     topics = sorted(record['data']['name'] for record in records if record['type'] == 'TOPIC_RECORD')
     assert topics and (work / 'topics').read_text().split() == topics
 

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* choose.c: chooses the entities of the result, and counts references to missing ones. */
+/* kinds.c: chooses the entities of the result, and counts references to missing ones. */
 #include <string.h>
 
 #include "snapshot.h"
@@ -15,6 +15,11 @@ static unsigned left_out_kinds(const struct snapshot *s)
 	const unsigned out = s->only ? ~s->only : s->ignored;
 
 	return out & kind_bit(KMETA_TOPIC) ? out | kind_bit(KMETA_PARTITION) : out;
+}
+
+bool snapshot_wants_kind(const struct snapshot *s, enum kmeta_entity_kind kind)
+{
+	return !(left_out_kinds(s) & kind_bit(kind));
 }
 
 void snapshot_check_kinds(const struct snapshot *s)
@@ -70,6 +75,9 @@ bool snapshot_wants(void *context, const struct kmeta_entity *entity)
 	const unsigned out = left_out_kinds(s);
 	bool wanted;
 
+	/* bootstrap.c has chosen. The first leader writes the state of the migration itself. */
+	if (s->bootstrap)
+		return entity->kind != KMETA_ZK_MIGRATION;
 	if (!out)
 		return true;
 	wanted = is_chosen(entity, out);

@@ -1,0 +1,206 @@
+#!/usr/bin/env python3
+# SPDX-License-Identifier: Apache-2.0
+"""recovery.py [PATTERN]: breaks real clusters, follows the steps of kmeta-snapshot, and reads every acknowledged record.
+
+PATTERN chooses drills by their names, such as "4.3.1 dynamic stale_survivor". It needs root."""
+import json
+import re
+import shlex
+import shutil
+import subprocess
+import sys
+import tempfile
+import time
+import traceback
+from pathlib import Path
+
+from cluster import Cluster
+from kafka import TESTDATA, isolate, wait_for
+from steps import Operator
+
+SEPARATE = {1: 'controller', 2: 'controller', 3: 'controller', 11: 'broker', 12: 'broker'}
+COMBINED = dict.fromkeys((1, 2, 3), 'broker,controller')
+BROKERS = ('node-11', 'node-12')
+
+
+# ---- before a drill ----
+
+def live(c):
+    """A pure controller 1 dies before the topic "late" exists."""
+    c.configure(c.servers, 'min.insync.replicas', 2)
+    c.configure(c.servers, 'metadata.log.max.record.bytes.between.snapshots', 4000)
+    c.format()
+    c.start(c.servers)
+    c.client('create early', 'write early')
+    c.kill({1} - set(c.brokers))
+    c.client('create late', 'write late', 'write early')
+    c.kmeta('fetch', '--out=backup', c.addresses())
+
+
+def live_and_crash(c):
+    live(c)
+    c.kill(c.servers)
+
+
+def live_and_stop(c):
+    """Brokers that shut down leave every ISR empty, and are in the ELR."""
+    live(c)
+    for node in c.brokers:
+        c.servers[node].process.terminate()
+        c.servers[node].process.wait(120)
+    c.kill(c.servers)
+
+
+def only_format(c):
+    c.configure(c.servers, 'authorizer.class.name', 'org.apache.kafka.metadata.authorizer.StandardAuthorizer')
+    c.configure(c.servers, 'super.users', 'User:ANONYMOUS')
+    c.format("--add-scram 'SCRAM-SHA-256=[name=founder,password=of-this-test]'")
+
+
+# ---- drills ----
+
+def has_three_voters(c):
+    status = c.kmeta('fetch', '--status', '-o', 'json', c.addresses(), statuses=(0, 1, 2))
+    return status and json.loads(status)['votersInStep'] == len(c.controllers)
+
+
+def recover(c, *arguments, older_release=None):
+    output = c.kmeta('snapshot', '--out=new', *arguments)
+    Operator(c, older_release).follow(output)
+    assert wait_for(lambda: has_three_voters(c), 90)
+    topics = sorted({record.split()[0] for record in c.acknowledged})
+    read = c.client('create after', 'write after', *(f'write {topic}' for topic in topics), 'read')['read']
+    assert read == c.acknowledged, f'{len(c.acknowledged - read)} records lost, {len(read - c.acknowledged)} unexpected'
+    assert not any(server.has_ended() for server in c.servers.values())
+    return output
+
+
+def current_survivor(c):
+    """Controller 1 comes back with its old disk."""
+    c.lose(3)
+    assert 'not given: the logs of controllers 1 and 3 and of brokers 11 and 12' in recover(c, '--voters=2', 'node-2')
+
+
+def stale_survivor(c):
+    c.lose(2, 3)
+    advice = re.search(r'kmeta-snapshot (--voters.*)', c.kmeta('info', 'node-1', *BROKERS, statuses=(1,)))
+    assert 'node-1 lacks topic late' in recover(c, *shlex.split(advice[1]))
+
+
+def brokers_only(c):
+    c.lose(1, 2, 3)
+    recover(c, '--voters=1', *BROKERS)
+
+
+def backup_only(c):
+    c.lose(1, 2, 3)
+    recover(c, '--voters=3', 'backup')
+
+
+def combined_nodes(c):
+    c.lose(2, 3)
+    assert '--keep-brokers' in c.kmeta('snapshot', '-n', '--voters=1', 'node-1')
+    recover(c, '--voters=1', '--keep-brokers=1', 'node-1')
+
+
+def fewer_brokers(c):
+    """The broker that stopped last comes back with an empty disk."""
+    c.lose(12)
+    c.format(nodes=[12])
+    assert 'the ELR become the ISR' in recover(c, '--keep-brokers=11', 'node-2', 'node-11')
+
+
+def earlier_point(c, *options, older_release=None):
+    created = json.loads(c.kmeta('dump', '-o', 'json', '--type=TOPIC', '--topic=late', 'node-11'))['offset']
+    c.acknowledged = {record for record in c.acknowledged if not record.startswith('late ')}
+    output = recover(c, '--voters=1,2,3', *options, f'node-1@{created}', 'node-2', *BROKERS, older_release=older_release)
+    assert 'loses topic late' in output and 'late-0, late-1, late-2' in output
+    left = [path.name.rsplit('-', 1)[1] for path in c.directory(11).glob('late-*')]
+    assert set(left) <= {'delete'} if 'deletes these directories' in output else left == ['stray'] * 3, left
+
+
+def to_older(release):
+    def drill(c):
+        output = recover(c, '--voters=1', f'--metadata-version={release}', 'node-1', 'node-2', older_release=release)
+        assert ('the ELR become the ISR' in output) == release.startswith('3.')
+    return drill
+
+
+def strays_on(release):
+    return lambda c: earlier_point(c, f'--metadata-version={release}', older_release=release)
+
+
+def new_cluster(c):
+    old = f'{TESTDATA}/real/kraft-4.3-full/node-1'
+    Operator(c).follow(c.kmeta('snapshot', '--bootstrap=node-1', '--out=bootstrap.checkpoint', old))
+    answers = c.client('security', 'create after', 'write after', 'read')
+    assert answers['read'] == c.acknowledged and 'founder' in answers['user']
+    for group, word in ('scram', 'user'), ('acls', 'acl'), ('quotas', 'quota'):
+        before, after = (set(c.kmeta('image', '-o', 'records', '--show-secrets', log, group).splitlines()) for log in (old, 'node-2'))
+        assert before and before <= after
+        assert len(answers[word]) == len({json.loads(record)['data'].get('name', record) for record in after})
+
+
+def named(*drills):
+    return {drill.__name__: drill for drill in drills}
+
+
+def plans():
+    """Yields a kind of cluster, what happens to it first, and the drills that each begin with a copy of its disks."""
+    for release in '4.3.1', '3.9.2':
+        for dynamic in True, False:
+            drills = named(current_survivor, stale_survivor, brokers_only, backup_only, earlier_point)
+            if dynamic and release == '4.3.1':
+                drills |= {f'strays on {older}': strays_on(older) for older in ('3.6.2', '3.7.2')}
+            yield release, SEPARATE, dynamic, live_and_crash, drills
+            yield release, COMBINED, dynamic, live_and_crash, named(combined_nodes)
+    drills = {f'to {older}': to_older(older) for older in ('3.7.2', '3.9.2', '4.0.2', '4.2.1')}
+    yield '4.3.1', SEPARATE, True, live_and_stop, drills | named(fewer_brokers)
+    for release, dynamic in ('3.9.2', False), ('4.3.1', True), ('4.4.0', True):
+        yield release, COMBINED, dynamic, only_format, named(new_cluster)
+
+
+# ---- running them ----
+
+def passes(c, name, drill):
+    began = time.monotonic()
+    try:
+        drill(c)
+    except (AssertionError, subprocess.TimeoutExpired):
+        c.kill(c.servers)
+        kept = shutil.copytree(c.home, tempfile.mkdtemp(prefix='kmeta-drill-'), dirs_exist_ok=True)
+        print(f'FAIL  {name}; its files are in {kept}\n{traceback.format_exc()}', flush=True)
+        return False
+    print(f'ok    {name}: {len(c.acknowledged)} records read back ({time.monotonic() - began:.0f} s)', flush=True)
+    return True
+
+
+def run_drills(c, prepare, drills):
+    try:
+        prepare(c)
+        saved, release, acknowledged = c.home.rename(c.work / 'saved'), c.release, c.acknowledged
+        for name, drill in drills.items():
+            subprocess.run(['cp', '-a', saved, c.home], check=True)
+            c.release, c.acknowledged = release, set(acknowledged)
+            yield passes(c, name, drill)
+            c.kill(c.servers)
+            shutil.rmtree(c.home)
+    finally:
+        c.kill(c.servers)
+
+
+def main(pattern=''):
+    results = []
+    for release, roles, dynamic, prepare, drills in plans():
+        kind = f'{release} {"dynamic" if dynamic else "static"}'
+        chosen = {f'{kind} {name}': drill for name, drill in drills.items() if re.search(pattern, f'{kind} {name}')}
+        if chosen:
+            with tempfile.TemporaryDirectory() as work:
+                Path(work).chmod(0o755)
+                results += run_drills(Cluster(Path(work), release, roles, dynamic), prepare, chosen)
+    print(f'{sum(results)} passed, {results.count(False)} failed')
+    return not results or not all(results)
+
+
+isolate()
+sys.exit(main(*sys.argv[1:]))
