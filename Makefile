@@ -114,10 +114,10 @@ LINK    = $(CC) $(SANITIZERS) $(if $(STATIC),-static-pie) $(CFLAGS) $(LDFLAGS) -
 ROOMS  := base record log net print state changes problems timeline events check merge rewrite deprecated
 base   := buffer chars quote typed property levels entity_path finding findings options table byte_set threads ring
 record := snappy codec batch seam schema settings setting releases dialect kind decode scan encode pack write
-log    := stream file reverse logdir end watch splice source spool page pages page_ahead
+log    := stream logdir foreign file reverse end watch splice source spool page pages page_ahead
 net    := packet errors requests responses secrets providers jaas settings waiting jks store pkcs12 stores principal tls dial connection scram kerberos login endpoints \
           quorum quorum_log quorum_checkpoint quorum_status
-print  := scalar secret timestamp address needle topics color text_words text_strings text_values text vocabulary json dumplog quick_json quick_text filter filter_look printer matcher subject entity arrow_stream \
+print  := scalar secret timestamp time_hint address needle topics color text_words text_strings text_values text vocabulary json dumplog quick_json quick_text filter filter_look printer matcher subject entity arrow_stream \
           arrow_fields arrow
 state  := directory_ids javamap partitions pending image partition_record partial health snapshot walk list checkpoint rules \
           rules_broker rules_quorum rules_topic replay expect query block ahead load rejoin document digest

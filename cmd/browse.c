@@ -71,6 +71,13 @@ static const struct command_option browse_options[] = {
 	  TO_WORD(struct browse_command, wishes.ground),
 	  .words = themes,
 	  .value = "theme" },
+	{ .name = "raw-cells",
+	  .group = GROUP_OUTPUT,
+	  .help = "no apostrophe before cells that look like formulas",
+	  .manual =
+	          "Write text in copied rows of tables as it is. By default, text that begins with =, +, - or @ and is no "
+	          "number gets an apostrophe in front, so that a spreadsheet does not run it.",
+	  TO_FLAG(struct browse_command, browser.model.raw_cells) },
 };
 
 static const struct option_text browse_texts[] = {

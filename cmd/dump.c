@@ -4,6 +4,7 @@
 #include <string.h>
 #include <strings.h>
 
+#include "base/typed.h"
 #include "dump/dump.h"
 
 static const struct option_word dump_formats[] = { [DUMP_TEXT] = { "text",
@@ -180,8 +181,18 @@ static struct kmeta_clock dump_clock(const struct dump *d)
 	return (struct kmeta_clock){ 0 };
 }
 
-static void add_term(const struct dump *d, const struct option_value *term,
-                     struct kmeta_clock clock)
+/* True for 1,150, which may be one number or two. */
+static bool may_have_thousands(const char *value)
+{
+	const char *number = value + strspn(value, ". "), *dots = strstr(number, "..");
+	const struct kmeta_bytes first = { (const uint8_t *)number,
+		                           dots ? (size_t)(dots - number) : strlen(number) };
+	int64_t ignored;
+
+	return memchr(number, ',', first.size) && typed_number(first, &ignored);
+}
+
+static void add_term(struct dump *d, const struct option_value *term, struct kmeta_clock clock)
 {
 	/* Options have the same names as the filter's terms. */
 	const char *name = term->option->name;
@@ -189,8 +200,13 @@ static void add_term(const struct dump *d, const struct option_value *term,
 
 	if (!strcmp(name, "time"))
 		common_check_range(&d->common, term->value);
-	if (kmeta_filter_add(d->filter, name, term->value, clock, &why) == KMETA_OK)
+	if (kmeta_filter_add(d->filter, name, term->value, clock, &why) == KMETA_OK) {
+		if (!strcmp(name, "offset") && may_have_thousands(term->value))
+			common_note(&d->common,
+			            "--offset=%s is read as a list: write a number without commas",
+			            term->value);
 		return;
+	}
 	if (!strcmp(name, "type") || !strcmp(name, "not-type"))
 		dump_refuse_type(d, term);
 	common_usage(&d->common, "%s%s", why.code == KMETA_BAD_ARGUMENT ? "--" : "", why.message);
@@ -214,6 +230,7 @@ static void dump_check(struct common *c)
 		common_usage(c, "%s", c->command->missing);
 	if (d->follow && c->operands_count > 1)
 		common_usage(c, "--follow takes one address");
+	c->prints_harmless = !(c->flags & KMETA_SHOW_BATCH);
 	d->filter = kmeta_filter_new();
 	d->text = kmeta_text_new();
 	d->jobs = common_jobs(d->jobs);

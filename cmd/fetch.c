@@ -191,6 +191,7 @@ static const struct command_option fetch_options[] = {
 	  .help = "the format of --status",
 	  .manual = "The format of `--status`: {words}. `-` means `--out=-`.",
 	  TO_FUNCTION(take_output),
+	  .at = offsetof(struct fetch, format),
 	  .words = fetch_formats,
 	  .value = "format" },
 };

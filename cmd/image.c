@@ -2,11 +2,14 @@
 /* image.c: kmeta-image prints the state of a cluster at any point of its log. */
 #include "image/image.h"
 
+#include <string.h>
+#include <unistd.h>
+
 static const struct option_word image_formats[] = {
 	[IMAGE_TEXT] = { "text", "for people, the default" },
 	[IMAGE_JSON] = { "json", "one document" },
 	[IMAGE_RECORDS] = { "records", "JSON Lines, one per record" },
-	[IMAGE_HASH] = { "hash", "equal for equal states" },
+	[IMAGE_HASH] = { "hash", "equal for equal states, of one or more addresses" },
 	[IMAGE_ARROW] = { "arrow", "an Arrow stream of one kind" },
 	{ "", NULL }
 };
@@ -138,6 +141,19 @@ static const struct command_operand image_operands[] = {
 	{ .title = NULL }
 };
 
+/* A directory may have the name of a topic, so it must hold a log. The hash takes no topics. */
+static bool is_further_address(const struct image *i, const char *operand)
+{
+	int64_t end_offset, time;
+
+	if (i->format == IMAGE_HASH &&
+	    kmeta_entity_kind_find(operand, strcspn(operand, "/")) == KMETA_ENTITY_KINDS &&
+	    (strpbrk(operand, "/@.") || !strcmp(operand, "-") || access(operand, F_OK) == 0))
+		return true;
+	return common_log_end(operand, &end_offset, &time) == KMETA_OK &&
+	       strcmp(operand, i->common.address) != 0;
+}
+
 /* --output=hash excludes options that choose entities. */
 static void image_check(struct common *c)
 {
@@ -147,7 +163,17 @@ static void image_check(struct common *c)
 	i->printer = kmeta_printer_new(KMETA_LINE_TEXT, c->flags);
 	if (!i->printer)
 		common_usage(c, "out of memory");
-	image_take_words(i, c->operands + 1, c->operands_count - 1);
+	i->addresses_count = 1;
+	while (i->addresses_count < c->operands_count &&
+	       is_further_address(i, c->operands[i->addresses_count]))
+		i->addresses_count++;
+	if (i->addresses_count > 1 && i->format != IMAGE_HASH)
+		common_usage(
+			c,
+			"'%s' is a second address, and only --output=hash takes several; kmeta-diff compares two",
+			c->operands[1]);
+	image_take_words(i, c->operands + i->addresses_count,
+	                 c->operands_count - i->addresses_count);
 	if (i->format == IMAGE_HASH && (image_chooses_partitions(i) || i->words_count || i->kinds))
 		common_usage(c, "--output=hash covers the whole state: it cannot be combined with "
 		                "PATH-GLOBs or options that choose entities");
@@ -225,8 +251,14 @@ static enum kmeta_status load_and_print(struct image *i, struct kmeta_finding *w
 static enum kmeta_status image_run(struct common *c, struct kmeta_finding *why)
 {
 	struct image *i = (struct image *)c;
-	const enum kmeta_status status = load_and_print(i, why);
+	enum kmeta_status status = KMETA_OK;
 
+	for (size_t n = 0; n < i->addresses_count && status == KMETA_OK; n++) {
+		kmeta_image_free(i->state);
+		i->state = NULL;
+		c->address = c->operands[n];
+		status = load_and_print(i, why);
+	}
 	if (i->arrow)
 		kmeta_arrow_end(i->arrow, &c->out.buffer);
 	output_flush(&c->out);

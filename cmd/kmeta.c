@@ -5,6 +5,7 @@
 #include <string.h>
 #include <unistd.h>
 
+#include "base/quote.h"
 #include "common/near.h"
 #include "common/version.h"
 
@@ -87,11 +88,11 @@ static int refuse_command(const char *name)
 	near_begin(&near, name, strlen(name));
 	for (size_t i = 0; i < sizeof(commands) / sizeof(commands[0]); i++)
 		near_add(&near, commands[i].name, strlen(commands[i].name));
+	quote_terminal(&hint, bytes_of(name));
+	buffer_char(&hint, '\'');
 	near_put(&near, &hint);
-	fputs("kmeta: there is no command '", stderr);
-	for (const char *at = name; *at; at++)
-		fputc((unsigned char)*at >= 0x20 && *at != 0x7f ? *at : '?', stderr);
-	fprintf(stderr, "'%.*s (kmeta help)\n", (int)hint.size, hint.at ? hint.at : "");
+	fprintf(stderr, "kmeta: there is no command '%.*s (kmeta help)\n", (int)hint.size,
+	        hint.at ? hint.at : "");
 	kmeta_buffer_release(&hint);
 	return EXIT_TROUBLE;
 }

@@ -64,10 +64,10 @@ static const struct command_option report_options[] = {
 	  .is_list = true,
 	  .value = "event" },
 	{ .name = "topic",
-	  .argument = "TOPIC",
-	  .help = "only events that touch this topic: a name, id or glob",
+	  .argument = "TOPIC,...",
+	  .help = "only events that touch these topics: names, globs, ids",
 	  .manual =
-	          "Only events with a record of this topic: a name, an id, or a pattern (`'bulk-*'`). The "
+	          "Only events with a record of these topics: names, ids, or patterns (`'bulk-*'`). The "
 	          "numbers of such an event still cover all its records.",
 	  TO_TEXT(struct report, topic),
 	  .value = "topic" },
@@ -216,10 +216,7 @@ static void say_no_event(struct report *r)
 	struct common *c = &r->common;
 	struct kmeta_buffer text = { 0 };
 
-	if (r->topic)
-		absent_put_topics(&text, c, r->topic);
-	if (!text.size)
-		absent_put_span(&text, c, c->address);
+	absent_put_span(&text, c, c->address);
 	absent_nothing(c, "%s: no event %s%.*s", c->address,
 	               r->events || r->story_options.has_from ? "matches" : "is in the log",
 	               (int)text.size, text.at ? text.at : "");
@@ -281,6 +278,8 @@ static void report_clusters(struct report *r, struct kmeta_finding *why)
 		report_log(r, why);
 	}
 	c->address = NULL;
+	if (r->topic)
+		absent_say_values(c, "topic", r->topic, NULL);
 }
 
 static enum kmeta_status find_clusters(struct report *r, struct kmeta_finding *why)

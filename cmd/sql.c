@@ -6,6 +6,8 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
+#include "base/quote.h"
+#include "base/typed.h"
 #include "common/absent.h"
 #include "sql/command.h"
 
@@ -23,6 +25,13 @@ static const struct command_option sql_options[] = {
 	  .manual = "Continue after damage. By default, a statement fails at damage; see [DAMAGE].",
 	  TO_FLAG(struct asked, salvage) },
 	OUTPUT_OPTION(struct asked, format, sql_formats, "OUTPUT FORMATS"),
+	{ .name = "raw-cells",
+	  .group = GROUP_OUTPUT,
+	  .help = "no apostrophe before cells that look like formulas",
+	  .manual =
+	          "Write text in `csv` as it is. By default, text that begins with =, +, - or @ and is no "
+	          "number gets an apostrophe in front, so that a spreadsheet does not run it.",
+	  TO_FLAG(struct asked, raw_cells) },
 };
 
 static const struct option_text sql_texts[] = {
@@ -36,7 +45,7 @@ static const struct command_operand sql_operands[] = {
 	{ .title = "segment, checkpoint or directory", .many = true }, { .title = NULL }
 };
 
-/* True for an operand with blanks or brackets that is no address. */
+/* True for an operand that is no address, and has blanks or brackets, or is like .tables. */
 static bool is_query(const char *operand)
 {
 	struct kmeta_finding ignored; /* then it is no address */
@@ -49,20 +58,27 @@ static bool is_query(const char *operand)
 	    kmeta_address_parse(operand, common_now(), &path, &point, &ignored) == KMETA_OK)
 		exists = stat(path, &st) == 0;
 	free(path);
-	return !exists && strpbrk(operand, " \t\r\n(;*");
+	return !exists && (strpbrk(operand, " \t\r\n(;*") ||
+	                   (operand[0] == '.' && operand[1] >= 'a' && !strchr(operand, '/')));
 }
 
 static void sql_check(struct common *c)
 {
 	struct asked *a = (struct asked *)c;
+	const char *last = c->operands[c->operands_count - 1];
+	struct kmeta_finding what;
 	bool uses_stdin = false;
 
 	a->addresses = c->operands;
 	a->addresses_count = c->operands_count;
-	if (is_query(c->operands[c->operands_count - 1]))
+	if (is_query(last))
 		a->query = c->operands[--a->addresses_count];
 	if (!a->addresses_count)
 		common_usage(c, "%s", c->command->missing);
+	if (!a->query && a->addresses_count > 1 && common_is_foreign(last, &what) &&
+	    strstr(what.message, "is text"))
+		common_usage(c, "'%s' is no log; if it has the query, type: kmeta-sql %s <%s", last,
+		             quote_path(a->addresses[0]).at, quote_path(last).at);
 	for (size_t i = 0; i < a->addresses_count; i++)
 		uses_stdin |= !strcmp(a->addresses[i], "-") || !strncmp(a->addresses[i], "-@", 2);
 	if (uses_stdin && !a->query)
@@ -89,6 +105,37 @@ static enum kmeta_status read_query(struct asked *a, struct kmeta_finding *why)
 	return KMETA_OK;
 }
 
+/* Prepares the next statement, or a line with .tables or .schema as in the shell of SQLite. */
+static enum kmeta_status prepare_next(struct asked *a, const char **rest, sqlite3_stmt **statement,
+                                      struct kmeta_finding *why)
+{
+	static const char tables[] =
+		"SELECT name FROM sqlite_temp_schema WHERE ?1 = '' OR name LIKE ?1 ORDER BY name";
+	static const char schema[] = "SELECT t.name AS \"table\", c.name AS \"column\", c.type "
+				     "FROM sqlite_temp_schema t, pragma_table_info(t.name) c "
+				     "WHERE ?1 = '' OR t.name LIKE ?1 ORDER BY t.name, c.cid";
+	const char *line = *rest + strspn(*rest, " \t\r\n;");
+	const struct kmeta_bytes word = { (const uint8_t *)line, strcspn(line, " \t\r\n;") };
+	struct kmeta_bytes name;
+
+	if (*line != '.')
+		return sqlite3_prepare_v2(a->db, line, -1, statement, rest) == SQLITE_OK
+		               ? KMETA_OK
+		               : sql_database_fault(a, why);
+	if (!bytes_are(word, ".tables") && !bytes_are(word, ".schema"))
+		return common_fault(why, KMETA_BAD_ARGUMENT, NULL,
+		                    "there is no %.*s, only .tables and .schema [TABLE]",
+		                    (int)word.size, line);
+	*rest = line + strcspn(line, "\n;");
+	name = typed_trim(
+		(struct kmeta_bytes){ word.data + word.size, (size_t)(*rest - line) - word.size });
+	if (sqlite3_prepare_v2(a->db, bytes_are(word, ".tables") ? tables : schema, -1, statement,
+	                       NULL) != SQLITE_OK)
+		return sql_database_fault(a, why);
+	sqlite3_bind_text(*statement, 1, (const char *)name.data, (int)name.size, SQLITE_STATIC);
+	return KMETA_OK;
+}
+
 static enum kmeta_status run_query(struct asked *a, struct kmeta_finding *why)
 {
 	enum kmeta_status status = KMETA_OK;
@@ -98,8 +145,8 @@ static enum kmeta_status run_query(struct asked *a, struct kmeta_finding *why)
 	for (const char *rest = a->query; status == KMETA_OK && *rest;) {
 		sqlite3_stmt *statement = NULL;
 
-		if (sqlite3_prepare_v2(a->db, rest, -1, &statement, &rest) != SQLITE_OK)
-			return sql_database_fault(a, why);
+		if (prepare_next(a, &rest, &statement, why) != KMETA_OK)
+			return KMETA_FAILED;
 		/* Skip comments, for which SQLite returns no statement. */
 		if (!statement)
 			continue;
@@ -154,11 +201,12 @@ static enum kmeta_status sql_run(struct common *c, struct kmeta_finding *why)
 static const struct command sql_command = {
 	.name = "kmeta-sql",
 	.synopsis = "[options] ADDRESS... [QUERY]",
-	.about = "Runs SQL queries on metadata logs: their records, the state, its history, and "
-		 "findings. QUERY is in the SQL of SQLite; without it, queries come from standard "
-		 "input. The tables are records, topics, partitions, brokers, controllers, voters, "
-		 "configs, acls, quotas, scram, tokens, features, state, history and findings; "
-		 "with two addresses also changes.",
+	.about =
+		"Runs SQL queries on metadata logs: their records, the state, its history, and "
+		"findings. QUERY is in the SQL of SQLite; without it, queries come from standard "
+		"input. The tables are records, topics, partitions, brokers, controllers, voters, "
+		"configs, acls, quotas, scram, tokens, features, state, history and findings; "
+		"with two addresses also changes. .tables and .schema [TABLE] list them and their columns.",
 	.notes = "Exit status: 0 done; 1 no statement returned a row; 2 the query is wrong, or "
 		 "something could not be read.",
 	.options = sql_options,

@@ -105,36 +105,6 @@ static void absent_near_topics(struct near *near, const struct kmeta_image *stat
 	offer_kind(near, state, KMETA_TOPIC, NULL);
 }
 
-/* Loads the state at an address, for its names. NULL: it failed. */
-static struct kmeta_image *state_of(const char *address)
-{
-	struct kmeta_image *state = NULL;
-	struct kmeta_finding ignored; /* then there are no names to suggest */
-	struct kmeta_point point;
-	char *path = NULL;
-
-	if (kmeta_address_parse(address, common_now(), &path, &point, &ignored) == KMETA_OK &&
-	    strcmp(path, "-") != 0)
-		state = absent_state(path, point);
-	free(path);
-	return state;
-}
-
-void absent_put_topics(struct kmeta_buffer *out, const struct common *c, const char *word)
-{
-	struct kmeta_image *state = NULL;
-	struct near near;
-
-	for (size_t i = 0; !state && i < c->operands_count; i++)
-		state = state_of(c->operands[i]);
-	near_begin(&near, word, strlen(word));
-	if (state)
-		absent_near_topics(&near, state);
-	if (!near.count || near.kept[0].distance)
-		near_put(&near, out);
-	kmeta_image_free(state);
-}
-
 bool absent_is_in_state(const struct kmeta_image *state, const char *word)
 {
 	struct kmeta_buffer wanted = { 0 }, path = { 0 };
@@ -237,7 +207,10 @@ static bool put_other_meaning(struct kmeta_buffer *out, const struct kmeta_image
 		                           dash ? (size_t)(dash - word) : 0 };
 	uint8_t id[16];
 
-	if (ends_path(state, KMETA_CONFIG, word))
+	if (strpbrk(word, ", "))
+		kmeta_buffer_format(out,
+		                    "; give each name as an argument of its own, without commas");
+	else if (ends_path(state, KMETA_CONFIG, word))
 		kmeta_buffer_format(out, "; did you mean 'configs/*/%s'?", word);
 	else if (ends_path(state, KMETA_BROKER, word))
 		kmeta_buffer_format(out, "; did you mean 'brokers/%s'?", word);

@@ -27,8 +27,13 @@ void absent_say(struct common *c, const struct kmeta_image *state, const char *w
 /* True if a word is the path of an entity in the state, or a path above one. */
 bool absent_is_in_state(const struct kmeta_image *state, const char *word);
 
-/* Appends suggestions for a topic, unless it exists. */
-void absent_put_topics(struct kmeta_buffer *out, const struct common *c, const char *word);
+/*
+ * Names each value in a list for the term "topic" or "broker" that no operand has ever had, with similar
+ * names. The exit status then becomes EXIT_DIFFERENT. "used" is the filter that has read the logs and
+ * saves a search, or NULL.
+ */
+void absent_say_values(struct common *c, const char *term, const char *list,
+                       const struct kmeta_filter *used);
 
 /* Appends the extent of a log, or nothing if it is unknown. */
 void absent_put_span(struct kmeta_buffer *out, const struct common *c, const char *address);

@@ -48,7 +48,8 @@ struct command {
 struct common {
 	const struct command *command;
 	bool quiet, wide, no_pager;
-	unsigned flags; /* KMETA_SHOW_ */
+	bool prints_harmless; /* the library escapes all of its text, so a pipe needs no second look */
+	unsigned flags;       /* KMETA_SHOW_ */
 	enum when color, show_progress;
 	const char *dialect; /* NULL: auto */
 	const char *const *operands;
@@ -119,6 +120,15 @@ void command_print_table(const struct command *command);
  * --version.
  */
 void command_parse(struct common *c, int argc, char **argv);
+
+/*
+ * Where a shell has named every file of a Kafka directory, puts the directory in their place, since
+ * indexes and small files only make sense there. "operands" are those of "c", which this changes.
+ */
+void common_fold_directories(struct common *c, char **operands);
+
+/* True for a regular file that is known to be no log; "what" then says what it is. */
+bool common_is_foreign(const char *path, struct kmeta_finding *what);
 
 /* Prepares the output for a terminal: with a pager, or by cutting lines. */
 void common_prepare_terminal(struct common *c);

@@ -4,6 +4,7 @@
 #include <string.h>
 
 #include "absent.h"
+#include "base/typed.h"
 
 /* Higher than any record type and version. */
 enum { TYPES = 256, VERSIONS = 16, NAME_ROOM = 64 };
@@ -33,13 +34,13 @@ void absent_check_fields(const struct common *c, const char *option, const char 
 	struct kmeta_buffer text = { 0 };
 	struct near near;
 
-	for (const char *at = list; at; at = strchr(at, ',')) {
+	for (struct kmeta_bytes rest = bytes_of(list ? list : ""), item;
+	     typed_item(&rest, &item);) {
 		char name[NAME_ROOM];
 
-		at += *at == ',';
-		snprintf(name, sizeof(name), "%.*s", (int)strcspn(at, ","), at);
+		snprintf(name, sizeof(name), "%.*s", (int)item.size, (const char *)item.data);
 		near_begin(&near, name, strlen(name));
-		if (!*name || is_field(name, &near))
+		if (is_field(name, &near))
 			continue;
 		near_put(&near, &text);
 		common_usage(c, "--%s: no record has a field '%s'%.*s", option, name,

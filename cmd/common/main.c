@@ -36,12 +36,20 @@ static bool wants_progress(const struct common *c)
 static void prepare_command(struct common *c, int argc, char **argv)
 {
 	const struct command *command = c->command;
+	bool is_harmless = true;
 
+	/* Among our own colours, one in the name of a file would pass. */
+	for (int i = 1; i < argc; i++)
+		is_harmless &= !strchr(argv[i], '\x1b');
 	command_parse(c, argc, argv);
-	if (wants_color(c))
+	common_fold_directories(c, argv + 1);
+	if (is_harmless && wants_color(c))
 		c->flags |= KMETA_SHOW_COLOR;
-	if (c->operands_count < command->least ||
-	    (command->most && c->operands_count > command->most))
+	if (command->most && c->operands_count > command->most)
+		common_usage(c, "%s: it takes %zu, not %zu, so '%s' is one too many",
+		             command->missing, command->most, c->operands_count,
+		             c->operands[command->most]);
+	if (c->operands_count < command->least)
 		common_usage(c, "%s", command->missing);
 	if (command->check)
 		command->check(c);

@@ -6,24 +6,34 @@
 #include <stdio.h>
 #include <stdlib.h>
 
+#include "base/quote.h"
+
 void common_usage(const struct common *c, const char *format, ...)
 {
+	struct kmeta_buffer shown = { 0 };
 	va_list arguments;
+	char text[4096];
 
-	fprintf(stderr, "%s: ", c->command->name);
 	va_start(arguments, format);
-	vfprintf(stderr, format, arguments);
+	vsnprintf(text, sizeof(text), format, arguments);
 	va_end(arguments);
-	fprintf(stderr, " (%s --help)\n", c->command->name);
+	quote_terminal(&shown, bytes_of(text));
+	fprintf(stderr, "%s: %.*s (%s --help)\n", c->command->name, (int)shown.size,
+	        shown.at ? shown.at : "", c->command->name);
+	kmeta_buffer_release(&shown);
 	exit(EXIT_TROUBLE);
 }
 
 /* Prints a line with a newline. */
 static void say_line(struct common *c, struct kmeta_buffer *line)
 {
-	kmeta_buffer_add(line, "\n", 1);
+	struct kmeta_buffer shown = { 0 };
+
+	quote_terminal(&shown, kmeta_buffer_bytes(line));
+	buffer_char(&shown, '\n');
 	progress_hide(&c->progress);
-	output_message(&c->out, kmeta_buffer_bytes(line));
+	output_message(&c->out, kmeta_buffer_bytes(&shown));
+	kmeta_buffer_release(&shown);
 	kmeta_buffer_release(line);
 }
 

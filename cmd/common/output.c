@@ -7,6 +7,9 @@
 #include <string.h>
 #include <unistd.h>
 
+#include "base/chars.h"
+#include "base/quote.h"
+
 enum { DRAIN_AT = 256 << 10 };
 
 static void output_fail(struct output *out, const char *what, const char *why)
@@ -80,6 +83,50 @@ static struct kmeta_bytes as_shown(struct output *out, struct kmeta_bytes text)
 	return kmeta_buffer_bytes(&out->as_shown);
 }
 
+/* Returns the size of a line end, a tab or a colour at the start of a text, or 0. */
+static size_t own_control(const struct output *out, struct kmeta_bytes text)
+{
+	size_t size = 2;
+
+	if (text.data[0] == '\n' || text.data[0] == '\t')
+		return 1;
+	if (!out->has_colors || text.size < 3 || text.data[0] != '\x1b' || text.data[1] != '[')
+		return 0;
+	/* Our colours have only these digits. Others would hide text, or give it a background. */
+	while (size < text.size &&
+	       (text.data[size] == ';' || (text.data[size] >= '0' && text.data[size] <= '3')))
+		size++;
+	return size < text.size && text.data[size] == 'm' ? size + 1 : 0;
+}
+
+/* Escapes here, and not where lines are made, so that no name of a file or a host is forgotten. */
+static struct kmeta_bytes as_harmless(struct output *out, struct kmeta_bytes text)
+{
+	size_t done = 0;
+
+	out->harmless.size = 0;
+	for (size_t at = 0; out->is_for_people && at < text.size;) {
+		struct kmeta_bytes rest = { text.data + at, text.size - at };
+		size_t size = own_control(out, rest);
+
+		size = size ? size : chars_harmless(rest);
+		at += size;
+		if (size)
+			continue;
+		buffer_add(&out->harmless, text.data + done, at - done);
+		utf8_take(&rest);
+		done = text.size - rest.size;
+		quote_terminal(&out->harmless, (struct kmeta_bytes){ text.data + at, done - at });
+		at = done;
+	}
+	if (!done)
+		return text;
+	buffer_add(&out->harmless, text.data + done, text.size - done);
+	if (out->harmless.failed)
+		output_fail(out, "out of memory", "");
+	return kmeta_buffer_bytes(&out->harmless);
+}
+
 /* ---- writing ---- */
 
 static bool may_page(const struct output *out)
@@ -128,7 +175,7 @@ bool output_flush(struct output *out)
 	}
 	out->buffer.size = 0;
 	if (text.size && !out->closed && !out->failed)
-		write_output(out, as_shown(out, text));
+		write_output(out, as_harmless(out, as_shown(out, text)));
 	return !out->closed && !out->failed;
 }
 
@@ -170,6 +217,7 @@ void output_close(struct output *out)
 	pager_finish(&out->pager);
 	columns_close(&out->columns);
 	kmeta_buffer_release(&out->as_shown);
+	kmeta_buffer_release(&out->harmless);
 	kmeta_buffer_release(&out->buffer);
 }
 

@@ -16,7 +16,10 @@ struct output {
 	const char *command; /* the name of the command, for messages */
 	struct kmeta_buffer buffer;
 	struct pager pager;
-	bool cuts; /* cut lines at the width of the terminal if no pager runs */
+	bool cuts;                    /* cut lines at the width of the terminal if no pager runs */
+	bool is_for_people;           /* characters that are not harmless become escapes */
+	bool has_colors;              /* except for those of our own colours */
+	struct kmeta_buffer harmless; /* the text to write, if it needed escapes */
 	struct columns columns;
 	bool has_messages;            /* the buffer has messages */
 	struct kmeta_buffer as_shown; /* the text to write, if it differs from the buffer */

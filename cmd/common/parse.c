@@ -6,7 +6,9 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <strings.h>
 
+#include "base/typed.h"
 #include "command.h"
 #include "near.h"
 
@@ -22,7 +24,7 @@ struct parse {
 	struct option longs[OPTIONS_LIMIT + 1];
 	char letters[2 * OPTIONS_LIMIT + 8];
 	size_t count;
-	bool given[OPTIONS_LIMIT];
+	bool given[OPTIONS_LIMIT], repeated[OPTIONS_LIMIT];
 };
 
 static void list_options(struct parse *p, const struct command *command)
@@ -80,7 +82,7 @@ static int find_word(const struct command_option *option, const char *text, size
 	struct option_word word;
 
 	for (size_t i = 0; *(word = option_word(option, i)).word; i++)
-		if (strlen(word.word) == size && !strncmp(word.word, text, size))
+		if (strlen(word.word) == size && !strncasecmp(word.word, text, size))
 			return (int)i;
 	return option->find ? option->find(text, size) : -1;
 }
@@ -102,19 +104,18 @@ unsigned option_set(const struct common *c, const struct command_option *option,
 	unsigned set = 0;
 	char all[512];
 
-	while (value) {
-		const char *comma = strchr(value, ',');
-		const size_t size = comma ? (size_t)(comma - value) : strlen(value);
-		const int number = find_word(option, value, size);
+	join_words(option, all, sizeof(all));
+	for (struct kmeta_bytes list = bytes_of(value), item; typed_item(&list, &item);) {
+		const int number = find_word(option, (const char *)item.data, item.size);
 
-		if (number < 0) {
-			join_words(option, all, sizeof(all));
-			common_usage(c, "--%s: '%.*s' is no %s: use %s", option->name, (int)size,
-			             value, option->value, all);
-		}
+		if (number < 0)
+			common_usage(c, "--%s: '%.*s' is no %s: use %s", option->name,
+			             (int)item.size, (const char *)item.data, option->value, all);
 		set |= 1u << number;
-		value = comma ? comma + 1 : NULL;
 	}
+	if (!set)
+		common_usage(c, "--%s: '%s' is no %s: use %s", option->name, value, option->value,
+		             all);
 	return set;
 }
 
@@ -122,10 +123,12 @@ int64_t option_number(const struct common *c, const struct command_option *optio
                       const char *value)
 {
 	const int64_t most = option->most ? option->most : INT64_MAX;
-	char *end;
-	const long long number = strtoll(value, &end, 10);
+	/* Numbers with a limit are mostly ids, so 101,102 is meant as a list. */
+	const struct kmeta_bytes text = typed_trim(bytes_of(value));
+	const bool is_list = option->most && strcspn((const char *)text.data, ", ") < text.size;
+	int64_t number;
 
-	if (end != value && !*end && number >= option->least && number <= most)
+	if (!is_list && typed_number(text, &number) && number >= option->least && number <= most)
 		return number;
 	if (option->most)
 		common_usage(c, "--%s takes a number from %lld to %lld, not '%s'", option->name,
@@ -290,6 +293,19 @@ static void check_excluded(const struct common *c, const struct parse *p,
 		common_usage(c, "--%s and --%s cannot be combined", option->name, first);
 }
 
+/* The lists of kmeta-dump add up, so people expect that of the others. */
+static void note_replaced_lists(struct common *c, const struct parse *p)
+{
+	for (size_t i = 0; i < p->count; i++) {
+		const struct command_option *o = p->options[i];
+
+		if (p->repeated[i] && (o->target == OPTION_SET || o->target == OPTION_TEXT) &&
+		    strchr(o->argument, ','))
+			common_note(c, "only the last --%s counts: write --%s=A,B for several",
+			            o->name, o->name);
+	}
+}
+
 void command_parse(struct common *c, int argc, char **argv)
 {
 	struct parse p = { 0 };
@@ -309,12 +325,14 @@ void command_parse(struct common *c, int argc, char **argv)
 		if (id == ':' || id == '?')
 			refuse_option(c, &p, id, argv);
 		number = option_index(&p, id);
+		p.repeated[number] = p.given[number];
 		p.given[number] = true;
 		store_value(c, p.options[number], optarg);
 	}
 	for (size_t i = 0; i < p.count; i++)
 		if (p.given[i] && p.options[i]->excludes)
 			check_excluded(c, &p, p.options[i]);
+	note_replaced_lists(c, &p);
 	while (optind < argc)
 		argv[++operands] = argv[optind++];
 	for (int i = 1; i <= operands; i++)

@@ -5,20 +5,21 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "base/typed.h"
+
 void static_voters_take(const struct common *c, const char *value, struct kmeta_buffer *ids,
                         struct kmeta_verify_options *options)
 {
 	ids->size = options->static_voters_count = 0;
-	for (const char *at = value; at;) {
-		const char *digits = at + strspn(at, " ");
+	for (struct kmeta_bytes list = bytes_of(value), item; typed_item(&list, &item);) {
+		const char *digits = (const char *)item.data;
 		char *end;
 		const long number = strtol(digits, &end, 10);
 		const int32_t id = (int32_t)number;
 		bool is_new = true;
 
-		end += *end == '@' ? strcspn(end, ", ") : 0;
-		end += strspn(end, " ");
-		if (*digits < '0' || *digits > '9' || (*end && *end != ',') || number > INT32_MAX)
+		if (*digits < '0' || *digits > '9' || (end < digits + item.size && *end != '@') ||
+		    memchr(digits, ' ', item.size) || number > INT32_MAX)
 			common_usage(c, "--static-voters takes ids as 1,2,3, not '%s'", value);
 		for (size_t i = 0; i < options->static_voters_count; i++)
 			is_new &= options->static_voters[i] != id;
@@ -28,6 +29,7 @@ void static_voters_take(const struct common *c, const char *value, struct kmeta_
 			common_usage(c, "out of memory");
 		options->static_voters = (const int32_t *)(const void *)ids->at;
 		options->static_voters_count = ids->size / sizeof(id);
-		at = *end ? end + 1 : NULL;
 	}
+	if (!ids->size)
+		common_usage(c, "--static-voters takes ids as 1,2,3, not '%s'", value);
 }

@@ -18,12 +18,22 @@ bool command_prints(const struct command *command)
 	return own_option(command, "output");
 }
 
-static bool prints_text(const struct common *c)
+static bool prints_format(const struct common *c, const char *format)
 {
 	const struct command_option *output = own_option(c->command, "output");
-	const int number = *(const int *)(const void *)((const char *)c + output->at);
+	const int *number = output ? (const void *)((const char *)c + output->at) : NULL;
 
-	return !strcmp(output->words[number].word, "text");
+	return !strcmp(output ? output->words[*number].word : "text", format);
+}
+
+/* With --out=-, standard output is a log. */
+static bool prints_bytes(const struct common *c)
+{
+	const struct command_option *out = own_option(c->command, "out");
+	const char *path =
+		out ? *(const char *const *)(const void *)((const char *)c + out->at) : NULL;
+
+	return path && !strcmp(path, "-");
 }
 
 static bool is_following(const struct common *c)
@@ -35,11 +45,16 @@ static bool is_following(const struct common *c)
 
 void common_prepare_terminal(struct common *c)
 {
+	c->out.has_colors = c->flags & KMETA_SHOW_COLOR;
+	c->out.is_for_people = isatty(STDOUT_FILENO) ||
+	                       (!c->prints_harmless && !prints_bytes(c) &&
+	                        (prints_format(c, "text") || prints_format(c, "markdown") ||
+	                         prints_format(c, "hash")));
 	if (!command_prints(c->command) || !isatty(STDOUT_FILENO))
 		return;
 	if (!columns_open(&c->out.columns, c->flags & KMETA_SHOW_COLOR))
 		return;
-	c->out.cuts = prints_text(c) && !c->wide;
+	c->out.cuts = prints_format(c, "text") && !c->wide;
 	if (!c->no_pager && !is_following(c))
 		pager_choose(&c->out.pager, c->out.cuts);
 }

@@ -5,23 +5,38 @@
 #include "../common/absent.h"
 #include "dump.h"
 
-/* Suggests names for the first wanted topic that has similar ones. */
-static void put_near_topics(struct kmeta_buffer *out, const struct dump *d)
+/*
+ * A single value needs no search: it has matched, or nothing has. Only a topic is then searched, for
+ * similar names.
+ */
+static void say_absent_of_term(struct dump *d, const char *term)
 {
-	for (size_t i = 0; i < d->terms.count && !out->size; i++)
-		if (!strcmp(d->terms.at[i].option->name, "topic"))
-			absent_put_topics(out, &d->common, d->terms.at[i].value);
+	struct kmeta_buffer list = { 0 };
+
+	for (size_t i = 0; i < d->terms.count; i++)
+		if (!strcmp(d->terms.at[i].option->name, term))
+			kmeta_buffer_format(&list, "%s%s", list.size ? "," : "",
+			                    d->terms.at[i].value);
+	kmeta_buffer_add(&list, "", 1);
+	if (!list.failed && (strpbrk(list.at, ",\n") || (!d->printed && !strcmp(term, "topic"))))
+		absent_say_values(&d->common, term, list.at, dump_is_done(d) ? NULL : d->filter);
+	kmeta_buffer_release(&list);
 }
 
 void dump_say_nothing(struct dump *d)
 {
 	struct kmeta_buffer text = { 0 };
 
-	if (!d->was_opened || d->printed || d->folded || !d->limit ||
-	    kmeta_filter_is_empty(d->filter) || d->common.out.closed || d->common.out.failed)
+	if (!d->was_opened || !d->limit || kmeta_filter_is_empty(d->filter) ||
+	    d->common.out.closed || d->common.out.failed)
 		return;
-	put_near_topics(&text, d);
-	if (!text.size && d->common.operands_count == 1)
+	if (!d->common.trouble) {
+		say_absent_of_term(d, "topic");
+		say_absent_of_term(d, "broker");
+	}
+	if (d->printed || d->folded)
+		return;
+	if (!d->common.different && d->common.operands_count == 1)
 		absent_put_span(&text, &d->common, d->common.operands[0]);
 	absent_nothing(&d->common, "no record matches%.*s", (int)text.size, text.at ? text.at : "");
 	kmeta_buffer_release(&text);

@@ -3,6 +3,7 @@
 #include <string.h>
 #include <strings.h>
 
+#include "base/typed.h"
 #include "dump.h"
 
 /* LISTED_TYPES: higher than any type. */
@@ -81,12 +82,7 @@ static _Noreturn void refuse_word(const struct dump *d, const struct command_opt
 
 void dump_refuse_type(const struct dump *d, const struct option_value *term)
 {
-	for (const char *word = term->value; word;) {
-		const char *comma = strchr(word, ',');
-		const size_t size = comma ? (size_t)(comma - word) : strlen(word);
-
-		if (!is_some_type(word, size))
-			refuse_word(d, term->option, word, size);
-		word = comma ? comma + 1 : NULL;
-	}
+	for (struct kmeta_bytes list = bytes_of(term->value), item; typed_item(&list, &item);)
+		if (!is_some_type((const char *)item.data, item.size))
+			refuse_word(d, term->option, (const char *)item.data, item.size);
 }

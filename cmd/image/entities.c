@@ -24,6 +24,17 @@ void image_begin_arrow(struct image *i)
 		common_usage(&i->common, "out of memory");
 }
 
+/* By the time of the state, and not of today: the log may be old. */
+static bool is_expired_token(const struct image *i, const struct kmeta_entity *entity)
+{
+	const struct kmeta_field *end =
+		entity->kind == KMETA_TOKEN
+			? kmeta_fields_find(entity->fields, "expirationTimestamp")
+			: NULL;
+
+	return end && end->value.integer < kmeta_image_moment(i->state).timestamp;
+}
+
 static void image_put_entity(struct image *i, const struct kmeta_entity *entity)
 {
 	struct kmeta_buffer *out = &i->common.out.buffer;
@@ -44,6 +55,8 @@ static void image_put_entity(struct image *i, const struct kmeta_entity *entity)
 		kmeta_printer_entity(i->printer, out, entity, i->common.flags);
 		while (out->size && out->at[out->size - 1] == ' ')
 			out->size--;
+		if (is_expired_token(i, entity))
+			kmeta_buffer_format(out, " (expired)");
 	}
 	kmeta_buffer_add(out, "\n", 1);
 }

@@ -262,6 +262,8 @@ static void advise_sound_log(struct info *i, const struct kmeta_info *info,
 
 static void advise_one(struct info *i, const struct kmeta_info *info, const struct standing *s)
 {
+	struct kmeta_finding what;
+
 	switch (info->kind) {
 	case KMETA_INFO_NOTHING:
 		if (info->below)
@@ -269,6 +271,8 @@ static void advise_one(struct info *i, const struct kmeta_info *info, const stru
 		else if (info->log_directory)
 			FIRST(i,
 			      "nothing of Kafka is here: see whether the right volume is mounted");
+		else if (common_is_foreign(info->address, &what))
+			FIRST(i, "%s", what.message);
 		else
 			FIRST(i, "name the log directory that it is from");
 		break;

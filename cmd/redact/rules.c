@@ -15,7 +15,7 @@ enum treatment {
 	TREAT_PRINCIPAL,    /* User:NAME */
 	TREAT_LISTENER,     /* replaced, except for the usual names */
 	TREAT_CONFIG_OF,    /* the resource of a config, by its type */
-	TREAT_CONFIG_NAME,  /* kept, except for the name of a listener in it */
+	TREAT_CONFIG_NAME,  /* kept if it is Kafka's, except for a listener in it */
 	TREAT_CONFIG_VALUE, /* kept if it is a number or a word */
 	TREAT_ACL_OF,       /* the resource of an ACL, by its type */
 	TREAT_QUOTA_OF      /* the entity of a quota, by its type */
@@ -94,7 +94,7 @@ static bool is_of(const uint8_t *at, size_t size, const char *characters)
 	return true;
 }
 
-/* True for names of Kafka's features, configs and quotas. */
+/* True for names of Kafka's features and quotas. */
 static bool is_kafkas_word(const uint8_t *at, size_t size)
 {
 	return is_of(at, size, "abcdefghijklmnopqrstuvwxyz0123456789._-");
@@ -327,17 +327,18 @@ static bool replace_of_config(const struct treating *t, uint8_t *at, size_t size
 	               at, size);
 }
 
-/* Replaces the name of the listener in listener.name.NAME.ssl.keystore.location. */
+/* Replaces the name of a plugin's setting, and NAME in listener.name.NAME.ssl.keystore.location. */
 static bool replace_in_config_name(const struct treating *t, uint8_t *at, size_t size)
 {
 	static const char prefix[] = "listener.name.";
 	static const char *const usual[] = { "plaintext", "ssl", "sasl_plaintext", "sasl_ssl",
 		                             "controller" };
 	const size_t start = sizeof(prefix) - 1;
+	const size_t defined = kmeta_setting_defined((struct kmeta_bytes){ at, size }).size;
 	const uint8_t *dot;
 
-	if (size <= start || memcmp(at, prefix, start) != 0)
-		return is_kafkas_word(at, size) || replace(t->r, CLASS_TEXT, at, size);
+	if (!defined || defined == size)
+		return defined || replace(t->r, CLASS_TEXT, at, size);
 	dot = memchr(at + start, '.', size - start);
 	if (!dot || IS_ANY(at + start, (size_t)(dot - at) - start, usual))
 		return true;

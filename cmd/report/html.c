@@ -8,6 +8,7 @@
 
 #include <nettle/sha2.h>
 
+#include "base/chars.h"
 #include "report.h"
 
 /* Limits that keep a page below 2 MB. */
@@ -59,20 +60,20 @@ static void page_bytes(struct report *r, struct kmeta_bytes text)
 {
 	const size_t start = page_out(r)->size;
 
-	for (size_t i = 0; i < text.size; i++) {
-		const uint8_t c = text.data[i];
-		const bool begins = (c & 0xc0) != 0x80;
+	while (text.size) {
+		const uint8_t *at = text.data;
+		const int32_t c = utf8_take(&text);
 
-		if (begins && page_out(r)->size - start > CELL) {
+		if (page_out(r)->size - start > CELL) {
 			PUT(r, "...");
 			return;
 		}
 		if (c == '<' || c == '>' || c == '&' || c == '"' || c == '\'')
 			PUT(r, "&#%d;", c);
-		else if (c < ' ' || c == 0x7f)
+		else if (!char_is_harmless(c))
 			PUT(r, "&#xfffd;");
 		else
-			kmeta_buffer_add(page_out(r), &c, 1);
+			kmeta_buffer_add(page_out(r), at, (size_t)(text.data - at));
 	}
 }
 

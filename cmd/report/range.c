@@ -1,9 +1,11 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* range.c: parses the options that choose a part of the log or events. */
-#include <errno.h>
+#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <strings.h>
 
+#include "base/typed.h"
 #include "report.h"
 
 /* Splits "A..B" into copies; NULL where an end is open. False: there are no dots, or no memory. */
@@ -23,12 +25,10 @@ static bool split_range(const char *text, char **from, char **to)
 
 static int64_t take_offset(const struct common *c, const char *text)
 {
-	char *end;
 	int64_t number;
 
-	errno = 0;
-	number = strtoll(text, &end, 10);
-	if (errno || end == text || *end || number < 0 || number == INT64_MAX || text[0] == '+')
+	if (!typed_number(bytes_of(text), &number) || number < 0 || number == INT64_MAX ||
+	    text[0] == '+')
 		common_usage(
 			c,
 			"--offset: '%s' is not an offset or range of offsets: use A..B, A.. or "
@@ -46,7 +46,8 @@ static void take_offsets(struct report *r)
 		from = strdup(r->offset_text);
 		to = strdup(r->offset_text);
 	}
-	if (!from && !to)
+	/* 100,200 would be one number, but is a list for kmeta-dump. */
+	if ((!from && !to) || (!is_range && strchr(r->offset_text, ',')))
 		common_usage(&r->common,
 		             "--offset: '%s' is not a range of offsets: use A..B, A.. or ..B",
 		             r->offset_text);
@@ -68,17 +69,23 @@ static void take_offsets(struct report *r)
 
 static struct kmeta_point take_time(struct report *r, const char *text, bool last)
 {
+	const struct kmeta_clock clock = common_clock(r->common.operands, r->common.operands_count);
 	struct kmeta_point point;
-	struct kmeta_finding why;
+	struct kmeta_finding why = { 0 };
+	enum kmeta_status status = kmeta_point_parse(text, clock, last, &point, &why);
+	const char *hint = strstr(why.message, "; did you mean");
+	char marked[DIGITS_ROOM + 2];
 
-	/* Refuses --time=2..3, which would mean offsets. The user probably wants hours. */
-	if (kmeta_point_parse(text, common_clock(r->common.operands, r->common.operands_count),
-	                      last, &point, &why) != KMETA_OK ||
-	    point.kind == KMETA_POINT_OFFSET)
+	/* A number is a time if it looks like one. With --time=2..3 the user probably wants hours. */
+	if (status == KMETA_OK && kmeta_point_check("-", point, clock.now, &why) != KMETA_OK) {
+		snprintf(marked, sizeof(marked), "@%lld", (long long)point.value);
+		status = kmeta_point_parse(marked, clock, last, &point, &why);
+	}
+	if (status != KMETA_OK || point.kind == KMETA_POINT_OFFSET)
 		common_usage(&r->common,
 		             "--time: '%s' is not a time: use 2026-11-24T14:05[Z], 14:05 or -10m, "
-		             "and --offset for offsets",
-		             text);
+		             "and --offset for offsets%s",
+		             text, hint ? hint : "");
 	return point;
 }
 
@@ -109,7 +116,8 @@ static void take_times(struct report *r)
 	 */
 	if (!split_range(r->time_text, &from, &to) && !strstr(r->time_text, "..")) {
 		from = strdup(r->time_text);
-		to = r->time_text[0] == '-' ? NULL : strdup(r->time_text);
+		to = r->time_text[strspn(r->time_text, " nowNOW")] == '-' ? NULL
+		                                                          : strdup(r->time_text);
 	}
 	if (!from && !to)
 		common_usage(&r->common,
@@ -133,10 +141,13 @@ static void take_times(struct report *r)
 /* Marks the causes in a list. */
 static void take_causes(const struct common *c, const char *option, const char *list, bool *of)
 {
-	if (!*list)
+	struct kmeta_bytes rest = bytes_of(list), item;
+
+	if (!typed_item(&rest, &item))
 		common_usage(c, "--%s names no event", option);
-	for (const char *at = list; *at;) {
-		const size_t size = strcspn(at, ",");
+	for (rest = bytes_of(list); typed_item(&rest, &item);) {
+		const char *at = (const char *)item.data;
+		const size_t size = item.size;
 		struct kmeta_buffer text = { 0 };
 		struct near near;
 		bool found = false;
@@ -146,7 +157,7 @@ static void take_causes(const struct common *c, const char *option, const char *
 			const char *name = kmeta_cause_name((enum kmeta_cause)i);
 
 			near_add(&near, name, strlen(name));
-			if (strlen(name) == size && !strncmp(name, at, size))
+			if (strlen(name) == size && !strncasecmp(name, at, size))
 				of[i] = found = true;
 		}
 		if (!found) {
@@ -154,7 +165,6 @@ static void take_causes(const struct common *c, const char *option, const char *
 			common_usage(c, "--%s: there is no event '%.*s'%.*s", option, (int)size, at,
 			             (int)text.size, text.at ? text.at : "");
 		}
-		at += size + (at[size] == ',');
 	}
 }
 

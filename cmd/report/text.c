@@ -4,6 +4,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "base/quote.h"
 #include "report.h"
 
 /* Limits for markdown, and for the problems of each kind. */
@@ -22,15 +23,7 @@ static struct kmeta_buffer *say_out(struct report *r)
 /* Prints text that may have names, escaped for markdown. */
 static void say_safely(struct report *r, struct kmeta_bytes text)
 {
-	struct kmeta_buffer *out = say_out(r);
-
-	if (!is_markdown(r))
-		kmeta_buffer_add(out, text.data, text.size);
-	for (size_t i = 0; is_markdown(r) && i < text.size; i++) {
-		if (strchr("\\`*_{}[]<>#|&!~", text.data[i]) && text.data[i])
-			kmeta_buffer_add(out, "\\", 1);
-		kmeta_buffer_add(out, text.data + i, 1);
-	}
+	(is_markdown(r) ? quote_markdown : quote_terminal)(say_out(r), text);
 }
 
 static void say_buffer(struct report *r, struct kmeta_buffer *text)
@@ -74,7 +67,8 @@ static enum kmeta_status say_nodes(struct report *r, const char *end, struct kme
 		kmeta_buffer_format(out, "%s", is_one ? "" : is_markdown(r) ? "- " : "  ");
 		if (node->id >= 0)
 			kmeta_buffer_format(out, "node %-3d  ", node->id);
-		kmeta_buffer_format(out, is_markdown(r) ? "`%s`" : "%s", node->address);
+		(is_markdown(r) ? quote_markdown_code : quote_terminal)(out,
+		                                                        bytes_of(node->address));
 		if (!is_one) {
 			kmeta_buffer_format(out, "  ");
 			report_node(&text, log, node);

@@ -6,6 +6,7 @@
 #include <stdlib.h>
 
 #include "base/buffer.h"
+#include "base/typed.h"
 
 /* ---- nodes ---- */
 
@@ -48,18 +49,17 @@ void node_set_release(struct node_set *set)
 
 bool node_set_parse(struct node_set *set, const char *text)
 {
-	char *end;
+	for (struct kmeta_bytes list = bytes_of(text), item; typed_item(&list, &item);) {
+		char *end;
+		const long long id = strtoll((const char *)item.data, &end, 10);
 
-	do {
-		const long long id = strtoll(text, &end, 10);
-
-		if (!isdigit((unsigned char)*text) || id > INT32_MAX)
+		if (!isdigit(*item.data) || end != (const char *)item.data + item.size ||
+		    id > INT32_MAX)
 			return false;
 		node_set_add(set, (int32_t)id);
-		text = end + 1;
-	} while (*end == ',');
+	}
 	node_set_sort(set);
-	return !*end && !set->ids.failed;
+	return node_set_count(set) && !set->ids.failed;
 }
 
 void node_set_put(struct kmeta_buffer *out, const char *noun, const struct node_set *set)

@@ -6,6 +6,7 @@
  * Every node gives up its old metadata log. So none can be ahead of the new leader or remember other
  * voters, and the same steps serve a lost majority, an earlier point and a rewritten state.
  */
+#include "base/quote.h"
 #include "snapshot.h"
 
 #define COMMAND "     "
@@ -67,11 +68,13 @@ static void put_step_command(const struct steps *t, const struct disk *disk, con
 /* A host from a log may be anything. */
 static void put_voter_address(struct kmeta_buffer *out, const struct kmeta_voter *voter)
 {
-	if (!voters_has_address(voter))
+	if (!voters_has_address(voter)) {
 		buffer_text(out, "HOST:PORT");
-	else
-		buffer_format(out, strchr(voter->host, ':') ? "[%s]:%u" : "%s:%u", voter->host,
-		              voter->port);
+		return;
+	}
+	buffer_text(out, strchr(voter->host, ':') ? "[" : "");
+	quote_terminal(out, bytes_of(voter->host));
+	buffer_format(out, "%s:%u", strchr(voter->host, ':') ? "]" : "", voter->port);
 }
 
 static void put_listed_voter(const struct steps *t, const char *before,

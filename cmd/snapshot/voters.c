@@ -5,6 +5,7 @@
 #include <string.h>
 
 #include "../common/properties.h"
+#include "base/typed.h"
 #include "snapshot.h"
 
 /* The levels of kraft.version that nodes with voters in the log support. */
@@ -146,10 +147,10 @@ void snapshot_take_voters(struct snapshot *s)
 	s->voters_choice = !strcmp(text, "static")               ? VOTERS_STATIC
 	                   : node_set_parse(&s->voter_ids, text) ? VOTERS_BY_ID
 	                                                         : VOTERS_GIVEN;
-	while (s->voters_choice == VOTERS_GIVEN && text) {
-		const char *comma = strchr(text, ',');
-		const int size = (int)(comma ? (size_t)(comma - text) : strlen(text));
-		char *one = strndup(text, (size_t)size);
+	for (struct kmeta_bytes list = bytes_of(text), item = list;
+	     s->voters_choice == VOTERS_GIVEN &&
+	     (typed_item(&list, &item) || !s->voters_given.count);) {
+		char *one = strndup((const char *)item.data, item.size);
 		const struct voters *v = &s->voters_given;
 
 		if (!one || !take_voter(&s->voters_given, one))
@@ -157,13 +158,12 @@ void snapshot_take_voters(struct snapshot *s)
 			             "--voters takes keep, static, node ids as 1,2, or "
 			             "ID@DIRECTORYID@HOST:PORT,..., not '%.*s': DIRECTORYID is the "
 			             "directory.id in that node's meta.properties",
-			             size, text);
+			             (int)item.size, (const char *)item.data);
 		free(one);
 		if (voters_find(v, v->at[v->count - 1].id) != &v->at[v->count - 1])
 			common_usage(&s->common, "--voters names node %d twice",
 			             v->at[v->count - 1].id);
 		node_set_add(&s->voter_ids, v->at[v->count - 1].id);
-		text = comma ? comma + 1 : NULL;
 	}
 	node_set_sort(&s->voter_ids);
 }

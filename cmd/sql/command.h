@@ -14,7 +14,7 @@ enum sql_format { SQL_TEXT, SQL_JSON, SQL_CSV };
 struct asked {
 	struct common common;
 	enum sql_format format;
-	bool salvage;
+	bool salvage, raw_cells;
 	const char *const *addresses;
 	size_t addresses_count;
 	const char *query;         /* NULL: read it from standard input */

@@ -5,6 +5,7 @@
 #include <string.h>
 
 #include "../common/columns.h"
+#include "base/quote.h"
 #include "command.h"
 
 /* The width of columns depends on the first ROWS_LOOKED_AT rows. */
@@ -50,41 +51,6 @@ static void put_plain(struct kmeta_buffer *out, sqlite3_stmt *s, int column)
 	else if (sqlite3_column_text(s, column))
 		kmeta_buffer_add(out, sqlite3_column_text(s, column),
 		                 (size_t)sqlite3_column_bytes(s, column));
-}
-
-/* Returns the size of a control character at "at", or 0. */
-static size_t wild_bytes(const unsigned char *at, size_t left)
-{
-	if (*at < 0x20 || *at == 0x7f)
-		return 1;
-	if (left > 1 && at[0] == 0xc2 && at[1] < 0xa0)
-		return 2;
-	/* Characters that change the direction of text. */
-	if (left > 2 && at[0] == 0xe2 &&
-	    ((at[1] == 0x80 && at[2] >= 0x8e && at[2] <= 0xae &&
-	      (at[2] <= 0x8f || at[2] >= 0xa8)) ||
-	     (at[1] == 0x81 && at[2] >= 0xa6 && at[2] <= 0xa9)))
-		return 3;
-	return 0;
-}
-
-static void put_tame(struct kmeta_buffer *out, struct kmeta_bytes text)
-{
-	size_t done = 0, i = 0;
-
-	while (i < text.size) {
-		const bool is_plain = text.data[i] >= 0x20 && text.data[i] < 0x7f;
-		const size_t wild = is_plain ? 0 : wild_bytes(text.data + i, text.size - i);
-
-		if (!wild) {
-			i++;
-			continue;
-		}
-		kmeta_buffer_add(out, text.data + done, i - done);
-		for (done = i + wild; i < done; i++)
-			kmeta_buffer_format(out, "\\x%02x", text.data[i]);
-	}
-	kmeta_buffer_add(out, text.data + done, text.size - done);
 }
 
 /* Appends a JSON string. Handles NULs in the text, at which kmeta_string_json() would end. */
@@ -150,7 +116,7 @@ static void row_put_json_value(struct kmeta_buffer *out, sqlite3_stmt *s, int co
 }
 
 /* Appends a value, with quotes if RFC 4180 needs them. */
-static void put_csv_value(struct kmeta_buffer *out, struct kmeta_bytes text)
+static void put_csv_value(struct kmeta_buffer *out, struct kmeta_bytes text, bool is_raw)
 {
 	const uint8_t *quote;
 	bool quoted = false;
@@ -159,6 +125,8 @@ static void put_csv_value(struct kmeta_buffer *out, struct kmeta_bytes text)
 		quoted |= text.data[i] == ',' || text.data[i] == '"' || text.data[i] == '\r' ||
 		          text.data[i] == '\n';
 	kmeta_buffer_add(out, "\"", quoted);
+	if (!is_raw && quote_is_formula(text))
+		buffer_char(out, '\'');
 	while (quoted && (quote = memchr(text.data, '"', text.size)) != NULL) {
 		const size_t size = (size_t)(quote - text.data) + 1;
 
@@ -253,7 +221,7 @@ static void hold_cell(struct sheet *sheet, int column, struct kmeta_bytes text, 
 	struct cell *cell = &sheet->cells[sheet->rows * (size_t)sheet->columns + (size_t)column];
 
 	cell->at = sheet->text.size;
-	put_tame(&sheet->text, text);
+	quote_terminal(&sheet->text, text);
 	cell->size = sheet->text.size - cell->at;
 	cell->width = sheet->text.failed || !cell->size
 	                      ? 0
@@ -350,24 +318,25 @@ static void close_sheet(struct sheet *sheet)
 	kmeta_buffer_release(&sheet->scratch);
 }
 
-static void put_csv_head(struct kmeta_buffer *out, sqlite3_stmt *s)
+static void put_csv_head(struct kmeta_buffer *out, sqlite3_stmt *s, bool is_raw)
 {
 	for (int column = 0; column < sqlite3_column_count(s); column++) {
 		const char *name = sqlite3_column_name(s, column);
 
 		kmeta_buffer_add(out, ",", column ? 1 : 0);
-		put_csv_value(out, (struct kmeta_bytes){ (const uint8_t *)name, strlen(name) });
+		put_csv_value(out, bytes_of(name), is_raw);
 	}
 	kmeta_buffer_add(out, "\n", 1);
 }
 
-static void put_csv_row(struct sheet *sheet, struct kmeta_buffer *out, sqlite3_stmt *s)
+static void put_csv_row(struct sheet *sheet, struct kmeta_buffer *out, sqlite3_stmt *s, bool is_raw)
 {
 	for (int column = 0; column < sheet->columns; column++) {
 		kmeta_buffer_add(out, ",", column ? 1 : 0);
 		sheet->scratch.size = 0;
 		put_plain(&sheet->scratch, s, column);
-		put_csv_value(out, kmeta_buffer_bytes(&sheet->scratch));
+		put_csv_value(out, kmeta_buffer_bytes(&sheet->scratch),
+		              is_raw || is_number(sqlite3_column_type(s, column)));
 	}
 	kmeta_buffer_add(out, "\n", 1);
 }
@@ -390,7 +359,7 @@ static void sheet_put_row(struct asked *a, struct sheet *sheet, sqlite3_stmt *s)
 	if (a->format == SQL_JSON)
 		put_json_row(sheet, out, s);
 	else if (a->format == SQL_CSV)
-		put_csv_row(sheet, out, s);
+		put_csv_row(sheet, out, s, a->raw_cells);
 	else
 		hold_row(sheet, s, out);
 }
@@ -408,7 +377,7 @@ enum kmeta_status sql_print_rows(struct asked *a, sqlite3_stmt *statement, int64
 		return common_fault(why, KMETA_OUT_OF_MEMORY, NULL, "out of memory");
 	}
 	if (a->format == SQL_CSV && sheet.columns)
-		put_csv_head(out, statement);
+		put_csv_head(out, statement, a->raw_cells);
 	while (!a->common.out.closed && !a->common.out.failed &&
 	       (code = sqlite3_step(statement)) == SQLITE_ROW) {
 		sheet_put_row(a, &sheet, statement);

@@ -1,5 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* chars.c: reads and writes the characters of UTF-8. */
+#include <string.h>
+
 #include "base/chars.h"
 
 static bool is_continuation(const uint8_t *at, size_t left, size_t i)
@@ -83,6 +85,34 @@ bool char_is_harmless(int32_t c)
 {
 	return c >= ' ' && (c < 0x7f || c >= 0xa0) && c != 0x61c && c != 0x200e && c != 0x200f &&
 	       (c < 0x2028 || c > 0x202e) && (c < 0x2066 || c > 0x2069);
+}
+
+/* Returns the first byte that is not printable ASCII. Takes eight at once, since all output passes here. */
+static const uint8_t *skip_printable(const uint8_t *at, const uint8_t *end)
+{
+	const uint64_t each = UINT64_MAX / 0xff;
+
+	for (uint64_t word; end - at >= 8; at += 8) {
+		memcpy(&word, at, sizeof(word));
+		if (((word - each * ' ') | (word + each) | word) & each * 0x80)
+			break;
+	}
+	while (at < end && *at >= ' ' && *at < 0x7f)
+		at++;
+	return at;
+}
+
+size_t chars_harmless(struct kmeta_bytes text)
+{
+	for (struct kmeta_bytes rest = text; rest.size;) {
+		const size_t done =
+			(size_t)(skip_printable(rest.data, rest.data + rest.size) - text.data);
+
+		rest = (struct kmeta_bytes){ text.data + done, text.size - done };
+		if (!rest.size || rest.data[0] < 0x80 || !char_is_harmless(utf8_take(&rest)))
+			return done;
+	}
+	return text.size;
 }
 
 struct kmeta_bytes chars_trim(struct kmeta_bytes text)

@@ -24,6 +24,9 @@ size_t utf8_put(char at[UTF8_MOST], int32_t character);
  */
 bool char_is_harmless(int32_t character);
 
+/* Returns how many bytes at the start of a text are harmless characters. */
+size_t chars_harmless(struct kmeta_bytes text);
+
 /* Returns a text without blanks and controls at its ends, like Java's trim(). */
 struct kmeta_bytes chars_trim(struct kmeta_bytes text);
 

@@ -6,13 +6,17 @@
 
 void quote_terminal(struct kmeta_buffer *out, struct kmeta_bytes text)
 {
+	if (chars_harmless(text) == text.size) {
+		buffer_add(out, text.data, text.size);
+		return;
+	}
 	while (text.size) {
 		const uint8_t *at = text.data;
 		const int32_t c = utf8_take(&text);
 
 		if (char_is_harmless(c))
 			buffer_add(out, at, (size_t)(text.data - at));
-		else if (c >= 0x80)
+		else if (c >= 0x7f)
 			buffer_format(out, "\\u%04x", (unsigned)c);
 		else
 			for (; at < text.data; at++)
@@ -64,11 +68,53 @@ void quote_shell(struct kmeta_buffer *out, struct kmeta_bytes word)
 	buffer_char(out, '\'');
 }
 
+struct quoted_path quote_path(const char *path)
+{
+	struct quoted_path quoted = { "PATH" };
+	struct kmeta_buffer word = { 0 };
+
+	/* A command would take it for an option. */
+	buffer_text(&word, path[0] == '-' && path[1] ? "./" : "");
+	quote_shell(&word, bytes_of(path));
+	buffer_char(&word, '\0');
+	if (!word.failed && word.size <= sizeof(quoted.at))
+		memcpy(quoted.at, word.at, word.size);
+	kmeta_buffer_release(&word);
+	return quoted;
+}
+
+void quote_markdown(struct kmeta_buffer *out, struct kmeta_bytes text)
+{
+	while (text.size) {
+		const uint8_t *at = text.data;
+
+		utf8_take(&text);
+		if (*at && strchr("\\`*_{}[]<>#|&!~", *at))
+			buffer_char(out, '\\');
+		quote_terminal(out, (struct kmeta_bytes){ at, (size_t)(text.data - at) });
+	}
+}
+
+void quote_markdown_code(struct kmeta_buffer *out, struct kmeta_bytes text)
+{
+	/* A span has no escapes, and chats know no longer fences. */
+	if (!text.size || memchr(text.data, '`', text.size)) {
+		quote_markdown(out, text);
+		return;
+	}
+	buffer_char(out, '`');
+	quote_terminal(out, text);
+	buffer_char(out, '`');
+}
+
 bool quote_is_formula(struct kmeta_bytes cell)
 {
-	const struct kmeta_bytes text = chars_trim(cell);
+	struct kmeta_bytes text = chars_trim(cell);
 	size_t digits = 1;
 
+	/* A spreadsheet takes quotes off first. */
+	if (text.size && text.data[0] == '"')
+		text = chars_trim((struct kmeta_bytes){ text.data + 1, text.size - 1 });
 	if (!text.size || !strchr("=+-@", text.data[0]))
 		return false;
 	while (digits < text.size && text.data[digits] && strchr("0123456789.", text.data[digits]))

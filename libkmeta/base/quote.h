@@ -11,6 +11,16 @@ void quote_terminal(struct kmeta_buffer *out, struct kmeta_bytes text);
 /* For a shell: one word, which is also safe to show on a terminal. */
 void quote_shell(struct kmeta_buffer *out, struct kmeta_bytes word);
 
+/* The same for one expression, as in printf("%s", quote_path(path).at). "PATH" if it is too long. */
+struct quoted_path {
+	char at[400];
+};
+struct quoted_path quote_path(const char *path);
+
+/* For markdown, and so for a terminal too: as running text, and as a span of code. */
+void quote_markdown(struct kmeta_buffer *out, struct kmeta_bytes text);
+void quote_markdown_code(struct kmeta_buffer *out, struct kmeta_bytes text);
+
 /* For a spreadsheet: true if it would run the text of a cell, unless an apostrophe comes first. */
 bool quote_is_formula(struct kmeta_bytes cell);
 

@@ -13,6 +13,7 @@
 #include "log/file.h"
 #include "log/logdir.h"
 #include "print/scalar.h"
+#include "print/timestamp.h"
 #include "record/batch.h"
 #include "record/kind.h"
 
@@ -205,13 +206,13 @@ static void check_frame(struct checker *c, const struct kmeta_batch *batch,
 		if (is_of_nothing(c->f) && c->header_time &&
 		    record->timestamp - c->header_time > FORMATTING)
 			ADD(c, BAD_TIME, batch,
-			    "its header has time %lld, long before its own records, so it cannot "
+			    "its header has time %s, long before its own records, so it cannot "
 			    "cover a log",
-			    (long long)c->header_time);
+			    time_text(c->header_time).at);
 	}
 	if (record->timestamp < c->header_time)
-		ADD(c, BAD_TIME, batch, "time %lld is before the checkpoint's own, %lld",
-		    (long long)record->timestamp, (long long)c->header_time);
+		ADD(c, BAD_TIME, batch, "time %s is before the checkpoint's own, %s",
+		    time_text(record->timestamp).at, time_text(c->header_time).at);
 	c->has_footer = record->control && record->type == KMETA_CONTROL_SNAPSHOT_FOOTER;
 }
 
@@ -327,8 +328,8 @@ static void check_times(struct checker *c, const struct kmeta_batch *batch)
 {
 	if (c->latest > INT64_MIN && c->latest != batch->max_timestamp)
 		ADD(c, BAD_TIME, batch,
-		    "the latest time of its records is %lld, but its header says %lld",
-		    (long long)c->latest, (long long)batch->max_timestamp);
+		    "the latest time of its records is %s, but its header says %s",
+		    time_text(c->latest).at, time_text(batch->max_timestamp).at);
 }
 
 static void note_batch(struct checker *c, const struct kmeta_batch *batch)

@@ -7,6 +7,7 @@
 #include <string.h>
 
 #include "base/finding.h"
+#include "base/quote.h"
 #include "check/check_quorum.h"
 #include "check/compare_checkpoint.h"
 #include "check/nodes.h"
@@ -260,8 +261,9 @@ static void compare_states(struct states *s, const struct kmeta_image *first)
 	else if (s->differences)
 		TELL(s->c, s->second->address, STATES_DIFFER, s->second->address, -1, s->end,
 		     "%lld %s, shown by: kmeta-diff %s@%lld %s@%lld", (long long)s->differences,
-		     s->differences == 1 ? "entity differs" : "entities differ", s->first->address,
-		     (long long)s->end, s->second->address, (long long)s->end);
+		     s->differences == 1 ? "entity differs" : "entities differ",
+		     quote_path(s->first->address).at, (long long)s->end,
+		     quote_path(s->second->address).at, (long long)s->end);
 	kmeta_image_free(second);
 }
 

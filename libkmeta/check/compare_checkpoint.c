@@ -3,7 +3,9 @@
 #include "check/compare_checkpoint.h"
 
 #include "base/finding.h"
+#include "base/quote.h"
 #include "check/left_behind.h"
+#include "print/timestamp.h"
 #include "record/decode.h"
 #include "record/kind.h"
 #include "record/releases.h"
@@ -127,8 +129,8 @@ static void compare_moments(struct comparison *w)
 	if (checkpoint.timestamp < log.timestamp ||
 	    checkpoint.timestamp - log.timestamp > APPENDED_LATER)
 		findings_add(w->c->findings, KMETA_BAD_TIME, w->c->checkpoint->path, 0, 0,
-		             "the header has time %lld for the last batch, but the batch has %lld",
-		             (long long)checkpoint.timestamp, (long long)log.timestamp);
+		             "the header has time %s for the last batch, but the batch has %s",
+		             time_text(checkpoint.timestamp).at, time_text(log.timestamp).at);
 	if (log.epoch != checkpoint.epoch)
 		findings_add(w->c->findings, KMETA_OTHER_NAME, w->c->checkpoint->path, 0, 0,
 		             "the name says epoch %d, but the last batch before has %d",
@@ -146,8 +148,8 @@ static void add_counts(struct comparison *w)
 		             "--from-log %s@%lld %s",
 		             (long long)w->differences,
 		             w->differences == 1 ? "entity differs" : "entities differ",
-		             (long long)checkpoint->offset, w->c->dir->path,
-		             (long long)checkpoint->offset, checkpoint->path);
+		             (long long)checkpoint->offset, quote_path(w->c->dir->path).at,
+		             (long long)checkpoint->offset, quote_path(checkpoint->path).at);
 	if (w->left > NAMED)
 		findings_add(w->c->findings, KMETA_LEFT_BEHIND, checkpoint->path, 0,
 		             checkpoint->offset, "%lld more settings of topics that were deleted",

@@ -730,8 +730,9 @@ static enum kmeta_status read_file(struct reader *r)
 	 * A file without any batch that does not have the name of a segment either is no part of a
 	 * log.
 	 */
-	if (status == KMETA_OK && r->info->damage[0] && r->info->end_offset < 0 &&
-	    !logdir_segment_name(path, &end_offset) && !r->info->checkpoints) {
+	if ((status == KMETA_FAILED && r->why->code == KMETA_NOT_A_LOG && r->why->position < 0) ||
+	    (status == KMETA_OK && r->info->damage[0] && r->info->end_offset < 0 &&
+	     !logdir_segment_name(path, &end_offset) && !r->info->checkpoints)) {
 		r->info->kind = KMETA_INFO_NOTHING;
 		r->info->damage[0] = '\0';
 		return KMETA_OK;

@@ -436,17 +436,25 @@ static enum kmeta_status count_log(struct counter *c, struct ahead *ahead)
 static int by_type_bytes(const void *a, const void *b)
 {
 	const struct kmeta_type_count *x = a, *y = b;
+	int order;
 
-	return (x->count.bytes < y->count.bytes) - (x->count.bytes > y->count.bytes);
+	if (x->count.bytes != y->count.bytes)
+		return x->count.bytes < y->count.bytes ? 1 : -1;
+	if (!x->schema || !y->schema)
+		return !x->schema - !y->schema;
+	order = strcmp(x->schema->name, y->schema->name);
+	return order ? order : x->schema->version - y->schema->version;
 }
 
 static int by_topic_bytes(const void *a, const void *b)
 {
 	const struct kmeta_topic_count *x = a, *y = b;
+	int order;
 
 	if (x->count.bytes != y->count.bytes)
 		return x->count.bytes < y->count.bytes ? 1 : -1;
-	return memcmp(x->id, y->id, sizeof(x->id));
+	order = kmeta_bytes_compare(x->name, y->name);
+	return order ? order : memcmp(x->id, y->id, sizeof(x->id));
 }
 
 static int64_t broker_records(const struct kmeta_broker_count *b)

@@ -7,7 +7,6 @@
 #include <sys/stat.h>
 
 #include "base/buffer.h"
-#include "base/entity_path.h"
 #include "base/finding.h"
 #include "base/options.h"
 #include "events/events_run.h"
@@ -671,7 +670,7 @@ static enum kmeta_status begin(struct kmeta_story *s, const char *path, struct k
 	s->last_time = s->image->moment.timestamp;
 	s->runs.image = s->image;
 	s->runs.downtimes = &s->downtimes;
-	s->runs.topic = s->options.topic ? entity_path_topic(s->options.topic) : NULL;
+	s->runs.topic = s->options.topic;
 	if (!downtimes_scan(&s->downtimes, s->image, s->last_time))
 		return finding_memory(why);
 	find_part(s);

@@ -7,6 +7,8 @@
 #include <string.h>
 
 #include "base/buffer.h"
+#include "base/entity_path.h"
+#include "base/typed.h"
 #include "kmeta/types.h"
 #include "record/kind.h"
 
@@ -177,13 +179,13 @@ static void finish_event(struct event_runs *runs, struct open_event *o)
 /* Longer than any name of a topic. */
 enum { NAME_ROOM = 250 };
 
-static bool has_wanted_topic_id(const struct event_runs *runs, const struct event_record *r,
+static bool has_wanted_topic_id(const char *wanted, const struct event_record *r,
                                 struct kmeta_bytes name)
 {
 	const struct topic *named;
 	uint8_t id[IMAGE_ID];
 
-	if (!kmeta_uuid_parse(runs->topic, id))
+	if (!kmeta_uuid_parse(wanted, id))
 		return false;
 	if (r->topic_id)
 		return !memcmp(r->topic_id, id, IMAGE_ID);
@@ -191,21 +193,35 @@ static bool has_wanted_topic_id(const struct event_runs *runs, const struct even
 	return named && !memcmp(named->id, id, IMAGE_ID);
 }
 
-static bool is_of_topic(const struct event_runs *runs, const struct event_record *r)
+static bool is_wanted_topic(const char *wanted, const struct event_record *r)
 {
-	struct kmeta_bytes name;
+	const struct kmeta_bytes name = event_topic_name(r);
 	char text[NAME_ROOM];
 
-	if (!runs->topic)
-		return true;
-	name = event_topic_name(r);
-	if (has_wanted_topic_id(runs, r, name))
+	if (has_wanted_topic_id(wanted, r, name))
 		return true;
 	if (!name.size || name.size >= sizeof(text))
 		return false;
 	memcpy(text, name.data, name.size);
 	text[name.size] = '\0';
-	return !fnmatch(runs->topic, text, 0);
+	return !fnmatch(wanted, text, 0);
+}
+
+static bool is_of_topic(const struct event_runs *runs, const struct event_record *r)
+{
+	if (!runs->topic)
+		return true;
+	for (struct kmeta_bytes list = bytes_of(runs->topic), item; typed_item(&list, &item);) {
+		char wanted[2 * NAME_ROOM];
+
+		if (item.size >= sizeof(wanted))
+			continue;
+		memcpy(wanted, item.data, item.size);
+		wanted[item.size] = '\0';
+		if (is_wanted_topic(entity_path_topic(wanted), r))
+			return true;
+	}
+	return false;
 }
 
 /*

@@ -231,7 +231,7 @@ struct kmeta_story_options {
 	/* KMETA_SHOW_SECRETS, or 0. */
 	unsigned flags;
 
-	/* The name of a topic, or a shell pattern, for "touches_topic". NULL: none. Borrowed. */
+	/* Names, patterns or ids between commas, for "touches_topic". NULL: none. Borrowed. */
 	const char *topic;
 
 	/*

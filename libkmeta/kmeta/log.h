@@ -164,7 +164,8 @@ struct kmeta_source_options {
  * batch out and reports no damage.
  *
  * OK: "source" is set, and the caller closes it. FAILED: KMETA_CANNOT_READ with the errno,
- * KMETA_NOT_A_LOG for a directory without segments, KMETA_BAD_ARGUMENT for an option that does not
+ * KMETA_NOT_A_LOG for a directory without segments, or for a file that is certainly something else,
+ * such as an archive or a text, KMETA_BAD_ARGUMENT for an option that does not
  * go with the address, or KMETA_OUT_OF_MEMORY. "why" has no file; its message names the file if
  * that is not the address.
  */

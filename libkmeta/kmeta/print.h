@@ -318,6 +318,13 @@ KMETA_CHECKED enum kmeta_status kmeta_point_parse(const char *text, struct kmeta
                                                   bool last, struct kmeta_point *point,
                                                   struct kmeta_finding *why);
 
+/*
+ * FAILED with KMETA_BAD_ARGUMENT: the point is an offset that the log at "path" does not reach, and looks
+ * like seconds or milliseconds since 1970. kmeta_address_parse() checks this by itself.
+ */
+KMETA_CHECKED enum kmeta_status kmeta_point_check(const char *path, struct kmeta_point point,
+                                                  int64_t now, struct kmeta_finding *why);
+
 /* ---- Entities as text and JSON ---- */
 
 /*

@@ -206,6 +206,12 @@ KMETA_API const char *kmeta_field_word(const struct kmeta_schema *schema,
                                        const struct kmeta_schema_field *field, int64_t value);
 
 /*
+ * Returns the end of a setting's name that Kafka defines: all of it, or what follows
+ * "listener.name.NAME." and a SASL mechanism. Empty: no known release has it, so it is a plugin's.
+ */
+KMETA_API struct kmeta_bytes kmeta_setting_defined(struct kmeta_bytes name);
+
+/*
  * The next three functions return the topic, the partition and the broker that a record is about,
  * as the filter terms of these names match them. If a record has several brokers, this is the first
  * one outside of an array: the leader of a partition, not its replicas. False: the record has none.
@@ -285,6 +291,12 @@ KMETA_API bool kmeta_filter_needs_line(const struct kmeta_filter *filter);
 
 /* True if the filter has no conditions: it accepts every record. */
 KMETA_API bool kmeta_filter_is_empty(const struct kmeta_filter *filter);
+
+/*
+ * True if this value of the term "topic" has matched a name so far, so the topic exists. If several
+ * values match one name, only the first counts.
+ */
+KMETA_API bool kmeta_filter_has_met(const struct kmeta_filter *filter, struct kmeta_bytes topic);
 
 /* ---- The same, faster: filtering common records without decoding them ---- */
 

@@ -7,6 +7,7 @@
 #include <time.h>
 
 #include "base/finding.h"
+#include "log/foreign.h"
 #include "record/batch.h"
 #include "record/codec.h"
 
@@ -594,6 +595,27 @@ void file_seek_offset(struct log_file *f, int64_t offset)
 	file_seek(f, low);
 }
 
+/*
+ * Tries the first damage of a file: a terminal spoils all of it or nothing. A single file is then a bad
+ * copy, not a damaged log. In a directory, Kafka would still find damage.
+ */
+static enum kmeta_status blame_terminal(struct log_file *f, struct kmeta_batch *batch,
+                                        struct kmeta_finding *why)
+{
+	bool is_cause;
+
+	if (f->had_damage || !finding_cuts_log(why->code) || why->position != f->stream.position)
+		return KMETA_DAMAGED;
+	f->had_damage = true;
+	is_cause = foreign_blame_terminal(&f->stream, why);
+	if (batch->records.data)
+		batch->records.data = stream_at(&f->stream) + BATCH_HEADER;
+	if (!is_cause || !f->is_alone)
+		return KMETA_DAMAGED;
+	why->code = KMETA_NOT_A_LOG;
+	return KMETA_FAILED;
+}
+
 enum kmeta_status file_next(struct log_file *f, struct kmeta_batch *batch,
                             struct kmeta_finding *why)
 {
@@ -607,10 +629,10 @@ enum kmeta_status file_next(struct log_file *f, struct kmeta_batch *batch,
 		return status;
 	place = stream_lacks(&f->stream, why->position,
 	                     why->position + higher_of(why->size, BATCH_HEADER));
-	if (place) {
-		read_place(&f->stream, place, batch);
-		blame_disk(f, place, why);
-		f->lost_from = why->position;
-	}
+	if (!place)
+		return blame_terminal(f, batch, why);
+	read_place(&f->stream, place, batch);
+	blame_disk(f, place, why);
+	f->lost_from = why->position;
 	return status;
 }

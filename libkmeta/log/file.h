@@ -19,11 +19,13 @@ struct log_file {
 	int64_t next_offset;          /* the offset after the last batch; -1: no batch yet */
 	int beyond;                   /* consecutive batches past the wanted offsets */
 	bool growing;                 /* a batch cut off by the end of the file is not damage */
-	bool failure_told;            /* the failure of the stream was reported */
-	bool given_up;                /* reported that the rest of the file will not be read */
-	bool lost;                    /* damage was reported: search for the next sound batch */
-	int64_t lost_from;            /* where the damage begins */
-	int64_t lost_size;            /* the size of the damaged batch; 0: its length is wrong */
+	bool is_alone;                /* the user named this file, and not its directory */
+	bool had_damage;
+	bool failure_told; /* the failure of the stream was reported */
+	bool given_up;     /* reported that the rest of the file will not be read */
+	bool lost;         /* damage was reported: search for the next sound batch */
+	int64_t lost_from; /* where the damage begins */
+	int64_t lost_size; /* the size of the damaged batch; 0: its length is wrong */
 	bool is_found; /* the next sound batch was found, but skipped ranges are still to report */
 	int64_t named_end; /* after the last unreadable range that was reported */
 };

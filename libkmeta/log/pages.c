@@ -10,6 +10,7 @@
 #include "base/buffer.h"
 #include "base/finding.h"
 #include "log/file.h"
+#include "log/foreign.h"
 #include "log/logdir.h"
 #include "log/page.h"
 #include "log/pages.h"
@@ -76,8 +77,10 @@ static enum kmeta_status tell_seekable(const char *name, bool member, bool *seek
 	if (status != KMETA_OK)
 		return status;
 	*seekable = stream.seekable;
+	if (!member && stream.regular)
+		status = foreign_check(&stream, why);
 	stream_close(&stream);
-	return KMETA_OK;
+	return status;
 }
 
 static void note_size(struct pages_file *file)

@@ -12,6 +12,7 @@
 #include "base/finding.h"
 #include "base/options.h"
 #include "log/file.h"
+#include "log/foreign.h"
 #include "log/logdir.h"
 #include "log/reverse.h"
 #include "log/splice.h"
@@ -68,6 +69,9 @@ static enum kmeta_status source_open_file(struct kmeta_source *s, const char *pa
 	s->open = true;
 	s->seen_size = s->file.stream.size;
 	s->told_removed = false;
+	s->file.is_alone = !s->directory && !s->regular;
+	if (s->file.is_alone && foreign_check(&s->file.stream, why) != KMETA_OK)
+		return KMETA_FAILED;
 	if ((s->backwards || s->follow) && !s->file.stream.seekable) {
 		finding_set(why, KMETA_BAD_ARGUMENT,
 		            "only a plain file can be %s: decompress it first, or save it to one",

@@ -11,6 +11,7 @@
 #include "base/finding.h"
 #include "base/table.h"
 #include "check/side_text.h"
+#include "log/foreign.h"
 #include "log/spool.h"
 #include "merge/copy.h"
 #include "record/batch.h"
@@ -239,15 +240,18 @@ static enum kmeta_status make_seekable(struct copy_file *file, bool member, bool
 {
 	struct stream stream;
 	struct stat st;
-	bool is_seekable = false;
+	bool is_seekable = false, is_log = true;
 
 	if (strcmp(file->name, "-") != 0 && stat(file->name, &st) == 0 && S_ISREG(st.st_mode)) {
 		file->size = st.st_size;
 		if (stream_open(&stream, file->name, file->name, true, why) != KMETA_OK)
 			return KMETA_FAILED;
 		is_seekable = stream.seekable;
+		is_log = member || foreign_check(&stream, why) == KMETA_OK;
 		stream_close(&stream);
 	}
+	if (!is_log)
+		return KMETA_FAILED;
 	if (is_seekable)
 		return KMETA_OK;
 	if (spool_content(file->name, member, &file->spool, is_cut, cause, why) != KMETA_OK)

@@ -7,6 +7,7 @@
 #include "base/buffer.h"
 #include "base/finding.h"
 #include "base/levels.h"
+#include "base/typed.h"
 #include "print/json.h"
 #include "print/printer.h"
 #include "print/scalar.h"
@@ -48,15 +49,12 @@ bool kmeta_entity_is_key(const struct kmeta_entity *entity, const struct kmeta_f
 
 bool entity_ignores(const char *ignored, const char *name)
 {
-	const size_t size = strlen(name);
-
-	while (ignored) {
-		const char *comma = strchrnul(ignored, ',');
-
-		if ((size_t)(comma - ignored) == size && !memcmp(ignored, name, size))
+	/* Most names are nowhere in the list. */
+	if (!ignored || !strstr(ignored, name))
+		return false;
+	for (struct kmeta_bytes list = bytes_of(ignored), item; typed_item(&list, &item);)
+		if (bytes_are(item, name))
 			return true;
-		ignored = *comma ? comma + 1 : NULL;
-	}
 	return false;
 }
 

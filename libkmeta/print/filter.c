@@ -7,6 +7,7 @@
 #include "base/buffer.h"
 #include "base/entity_path.h"
 #include "base/finding.h"
+#include "base/typed.h"
 #include "print/filter.h"
 #include "print/scalar.h"
 #include "print/timestamp.h"
@@ -42,6 +43,7 @@ void kmeta_filter_free(struct kmeta_filter *filter)
 	free(filter->partitions.at);
 	free(filter->brokers.at);
 	free_words(&filter->topics);
+	free(filter->met);
 	free_words(&filter->greps);
 	kmeta_buffer_release(&filter->ids);
 	free(filter);
@@ -109,11 +111,28 @@ static bool parse_decimal(const char *text, size_t size, struct kmeta_clock cloc
 {
 	(void)clock;
 	(void)last;
-	return filter_decimal(text, size, number);
+	return typed_number((struct kmeta_bytes){ (const uint8_t *)text, size }, number);
 }
 
 typedef bool parser(const char *text, size_t size, struct kmeta_clock clock, bool last,
                     int64_t *result);
+
+/* "wrong" is the end of the range that cannot be parsed. A time may go on after a comma. */
+static enum kmeta_status refuse_range(const char *term, struct value value, const char *wrong,
+                                      struct kmeta_finding *why)
+{
+	const char *dots = strstr(wrong, "..");
+
+	if (strcmp(term, "time") != 0)
+		return finding_set(why, KMETA_BAD_ARGUMENT,
+		                   "%s '%.*s' is not a number or range: use A, A..B, A.. or ..B",
+		                   term, (int)value.size, value.at);
+	return finding_set(why, KMETA_BAD_ARGUMENT,
+	                   "time '%.*s' is not a time or range of times: use "
+	                   "2026-11-24T14:05[:00][Z], -10m, now, A..B, A.. or ..B%s",
+	                   (int)value.size, value.at,
+	                   time_hint(wrong, dots ? (size_t)(dots - wrong) : strlen(wrong)).at);
+}
 
 /* A, A..B, A.. or ..B; both ends are included. */
 static enum kmeta_status parse_range(struct ranges *ranges, const char *term, struct value value,
@@ -125,18 +144,12 @@ static enum kmeta_status parse_range(struct ranges *ranges, const char *term, st
 	const size_t second_size = (size_t)(value.at + value.size - second);
 	int64_t first = INT64_MIN, last = INT64_MAX;
 
-	if ((first_size && !parse(value.at, first_size, value.clock, false, &first)) ||
-	    (second_size && !parse(second, second_size, value.clock, true, &last)) ||
-	    (!first_size && !second_size))
-		return finding_set(why, KMETA_BAD_ARGUMENT,
-		                   parse == time_parse
-		                           ? "%s '%.*s' is not a time or range of times: use "
-		                             "2026-11-24T14:05[:00][Z], -10m, now, A..B, A.. or ..B"
-		                           : "%s '%.*s' is not a number or range: use A, A..B, A.. "
-		                             "or ..B",
-		                   term, (int)value.size, value.at);
+	if (first_size && !parse(value.at, first_size, value.clock, false, &first))
+		return refuse_range(term, value, value.at, why);
+	if (second_size ? !parse(second, second_size, value.clock, true, &last) : !first_size)
+		return refuse_range(term, value, second, why);
 	/* "-10m" alone means from then on. */
-	if (parse == time_parse && !dots && value.at[0] == '-')
+	if (parse == time_parse && !dots && time_is_relative(value.at, value.size))
 		last = INT64_MAX;
 	/* 22:00..06:00 ends on the next day. */
 	if (parse == time_parse && first > last && time_is_of_day(value.at, first_size) &&
@@ -200,10 +213,15 @@ static enum kmeta_status add_topic_word(struct kmeta_filter *f, struct value val
                                         struct kmeta_finding *why)
 {
 	const size_t prefix = (size_t)(entity_path_topic(value.at) - value.at);
+	atomic_bool *met = realloc(f->met, (f->topics.count + 1) * sizeof(*met));
 	uint8_t id[FILTER_ID];
 
 	value.at += prefix;
 	value.size -= prefix;
+	if (!met)
+		return finding_memory(why);
+	f->met = met;
+	atomic_init(&met[f->topics.count], false);
 	if (uuid_parse(value.at, value.size, id))
 		buffer_add(&f->ids, id, sizeof(id));
 	return f->ids.failed ? finding_memory(why) : add_word(&f->topics, value, why);
@@ -282,10 +300,47 @@ static enum kmeta_status add_value(struct kmeta_filter *f, const char *term, str
 	return finding_set(why, KMETA_BAD_ARGUMENT, "no filter is called '%s'", term);
 }
 
+/* True if a comma is part of a time, as in 14:15:30,123 and in 2026-11-24, 14:15. */
+static bool is_inside_time(struct kmeta_bytes before, struct kmeta_bytes after)
+{
+	const char *comma = (const char *)before.data + before.size,
+		   *next = (const char *)after.data;
+	const size_t digits = strspn(next, "0123456789");
+
+	if (before.size < sizeof("HH:MM:SS") - 1 || *comma != ',' || comma[-3] != comma[-6])
+		return false;
+	if (comma[-3] == '-')
+		return comma[1] == ' ' && digits && next[digits] == ':';
+	return comma[-3] == ':' && next == comma + 1 && digits && digits <= 9 &&
+	       next[digits] != ':' && (digits != 4 || next[digits] != '-');
+}
+
+/* True if a comma is part of a number, as in 1,050: no number of a list begins with a zero. */
+static bool is_inside_number(struct kmeta_bytes before, struct kmeta_bytes after)
+{
+	return after.data == before.data + before.size + 1 && before.data[0] != '0' &&
+	       after.data[0] == '0' && strspn((const char *)after.data, "0123456789") == 3;
+}
+
+/* Takes the next value of a list that ends with a NUL. */
+static bool next_of_term(const char *term, struct kmeta_bytes *list, struct kmeta_bytes *item)
+{
+	struct kmeta_bytes next;
+
+	if (!typed_item(list, item))
+		return false;
+	for (struct kmeta_bytes rest = *list;
+	     !strcmp(term, "time") && typed_item(&rest, &next) && is_inside_time(*item, next);
+	     *list = rest)
+		item->size = (size_t)(next.data + next.size - item->data);
+	return true;
+}
+
 enum kmeta_status kmeta_filter_add(struct kmeta_filter *filter, const char *term, const char *value,
                                    struct kmeta_clock clock, struct kmeta_finding *why)
 {
 	enum kmeta_status status = KMETA_OK;
+	struct kmeta_bytes list, item, before = { 0 };
 
 	filter->is_empty = false;
 	if (!strcmp(term, "control")) {
@@ -296,12 +351,17 @@ enum kmeta_status kmeta_filter_add(struct kmeta_filter *filter, const char *term
 		return finding_set(why, KMETA_BAD_ARGUMENT, "%s needs a value", term);
 	if (!strcmp(term, "grep"))
 		return add_grep(filter, (struct value){ value, strlen(value), clock }, why);
-	while (status == KMETA_OK && value) {
-		const char *comma = strchr(value, ',');
-		const size_t size = comma ? (size_t)(comma - value) : strlen(value);
-
-		status = add_value(filter, term, (struct value){ value, size, clock }, why);
-		value = comma ? comma + 1 : NULL;
+	for (list = bytes_of(value); status == KMETA_OK && next_of_term(term, &list, &item);
+	     before = item) {
+		if (before.size && strcmp(term, "topic") != 0 && is_inside_number(before, item))
+			return finding_set(
+				why, KMETA_BAD_ARGUMENT,
+				"%s '%s': a comma separates values here, so write numbers without one",
+				term, value);
+		status =
+			add_value(filter, term,
+		                  (struct value){ (const char *)item.data, item.size, clock }, why);
 	}
-	return status;
+	return before.size ? status
+	                   : finding_set(why, KMETA_BAD_ARGUMENT, "%s needs a value", term);
 }

@@ -3,6 +3,8 @@
 #ifndef KMETA_PRINT_FILTER_H
 #define KMETA_PRINT_FILTER_H
 
+#include <stdatomic.h>
+
 #include "kmeta/print.h"
 #include "print/needle.h"
 
@@ -33,6 +35,7 @@ struct kmeta_filter {
 	struct types types, not_types;
 	struct ranges offsets, times, epochs, partitions, brokers;
 	struct words topics, greps;
+	atomic_bool *met;        /* for each of "topics": it has matched a name, in any thread */
 	struct kmeta_buffer ids; /* topics given as ids, one after the other */
 	/*
 	 * A needle for each of "greps". There are fewer if a word has no needle, or if there are

@@ -6,6 +6,7 @@
 #include <fnmatch.h>
 #include <string.h>
 
+#include "base/buffer.h"
 #include "base/wire.h"
 #include "print/filter.h"
 #include "record/kind.h"
@@ -86,8 +87,20 @@ bool filter_wants_topic(const struct kmeta_filter *filter, struct kmeta_bytes na
 		return false;
 	memcpy(text, name.data, name.size);
 	text[name.size] = '\0';
+	for (size_t i = 0; i < filter->topics.count; i++) {
+		if (fnmatch(filter->topics.at[i], text, 0) != 0)
+			continue;
+		if (!filter->met[i])
+			filter->met[i] = true;
+		return true;
+	}
+	return false;
+}
+
+bool kmeta_filter_has_met(const struct kmeta_filter *filter, struct kmeta_bytes topic)
+{
 	for (size_t i = 0; i < filter->topics.count; i++)
-		if (fnmatch(filter->topics.at[i], text, 0) == 0)
+		if (filter->met[i] && bytes_are(topic, filter->topics.at[i]))
 			return true;
 	return false;
 }

@@ -49,7 +49,7 @@ static bool make_field(struct quick_field *field, const struct kmeta_schema *sch
 {
 	const size_t size = strlen(from->name);
 
-	if (size + 2 > sizeof(field->key) - QUICK_PIECE)
+	if (size + 2 > sizeof(field->key) - QUICK_PIECE || text_is_time(from))
 		return false;
 	field->key[0] = ' ';
 	memcpy(field->key + 1, from->name, size);

@@ -2,9 +2,14 @@
 /* secret.c: decides which values are secret. */
 #include "print/secret.h"
 
+#include <fnmatch.h>
+#include <stdio.h>
+#include <stdlib.h>
 #include <string.h>
 
+#include "base/typed.h"
 #include "record/kind.h"
+#include "record/settings.h"
 
 /*
  * A config with one of these words in its name is sensitive. They cover all of Kafka's configs of
@@ -63,7 +68,7 @@ static bool ends_plainly(struct kmeta_bytes name)
 	return false;
 }
 
-static bool is_sensitive(struct kmeta_bytes name)
+static bool has_sensitive_word(struct kmeta_bytes name)
 {
 	if (ends_plainly(name))
 		return false;
@@ -72,6 +77,54 @@ static bool is_sensitive(struct kmeta_bytes name)
 			if (has_part_at(name, at, sensitive[i]))
 				return true;
 	return false;
+}
+
+static struct kmeta_bytes after_dot(struct kmeta_bytes name)
+{
+	const uint8_t *dot = memchr(name.data, '.', name.size);
+	const size_t size = dot ? (size_t)(dot + 1 - name.data) : name.size;
+
+	return (struct kmeta_bytes){ name.data + size, name.size - size };
+}
+
+struct kmeta_bytes kmeta_setting_defined(struct kmeta_bytes name)
+{
+	static const char *const mechanisms[] = { "plain.", "scram-sha-256.", "scram-sha-512.",
+		                                  "gssapi.", "oauthbearer." };
+
+	if (has_part_at(name, 0, "listener.name.")) {
+		name = after_dot(after_dot(after_dot(name)));
+		for (size_t i = 0; i < sizeof(mechanisms) / sizeof(mechanisms[0]); i++)
+			if (has_part_at(name, 0, mechanisms[i]))
+				name = after_dot(name);
+	}
+	return setting_find(SETTING_ANY, name) ? name : (struct kmeta_bytes){ 0 };
+}
+
+static bool is_called_harmless(struct kmeta_bytes name)
+{
+	const char *patterns = getenv("KMETA_HARMLESS_SETTINGS");
+	char text[256], pattern[256];
+
+	if (!patterns || !name.size || name.size >= sizeof(text))
+		return false;
+	snprintf(text, sizeof(text), "%.*s", (int)name.size, (const char *)name.data);
+	for (struct kmeta_bytes list = bytes_of(patterns), item; typed_item(&list, &item);) {
+		snprintf(pattern, sizeof(pattern), "%.*s", (int)item.size, (const char *)item.data);
+		/* A pattern for a whole plugin must not open its password. */
+		if (bytes_are(name, pattern) ||
+		    (!fnmatch(pattern, text, 0) && !has_sensitive_word(name)))
+			return true;
+	}
+	return false;
+}
+
+/* Like Kafka's KafkaConfigSchema.isSensitive(): nobody knows what a plugin's setting holds. */
+static bool is_sensitive(struct kmeta_bytes name)
+{
+	const struct kmeta_bytes defined = kmeta_setting_defined(name);
+
+	return defined.size ? has_sensitive_word(defined) : !is_called_harmless(name);
 }
 
 bool secret_is_config(const struct kmeta_fields *fields)

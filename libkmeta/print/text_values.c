@@ -56,6 +56,14 @@ static void put_uuid(struct printer *p, const struct kmeta_schema_field *schema,
 		buffer_wrote(p->out, uuid_print(at, id));
 }
 
+/* The end of the year 9999. Later times, like 0 and -1, stand for "never" and stay numbers. */
+static const int64_t last_printable = INT64_C(253402200000000);
+
+bool text_is_time(const struct kmeta_schema_field *field)
+{
+	return field->kind == KMETA_INT64 && strstr(field->name, "Timestamp");
+}
+
 static void text_number(struct printer *p, const struct kmeta_field *field)
 {
 	const struct kmeta_schema *schema = p->line->fields->schema;
@@ -67,6 +75,10 @@ static void text_number(struct printer *p, const struct kmeta_field *field)
 
 	if (word || field->schema->kind == KMETA_BOOL) {
 		buffer_text(p->out, word ? word : value ? "true" : "false");
+		return;
+	}
+	if (value > 0 && value <= last_printable && text_is_time(field->schema)) {
+		kmeta_print_time(p->out, value, p->flags);
 		return;
 	}
 	at = buffer_room(p->out, DIGITS_ROOM);

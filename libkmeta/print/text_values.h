@@ -35,4 +35,7 @@ bool text_is_always(const struct kmeta_schema_field *field);
 /* True if the value is worth printing. Empty arrays and strings are not. */
 bool text_is_telling(const struct kmeta_field *field);
 
+/* True if the field has milliseconds since 1970, which text shows as a time. */
+bool text_is_time(const struct kmeta_schema_field *field);
+
 #endif

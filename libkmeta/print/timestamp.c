@@ -4,9 +4,11 @@
 
 #include <stdlib.h>
 #include <string.h>
+#include <strings.h>
 #include <time.h>
 
 #include "base/buffer.h"
+#include "base/typed.h"
 
 static char *two_digits(char *at, int value)
 {
@@ -76,6 +78,16 @@ void kmeta_print_time(struct kmeta_buffer *out, int64_t milliseconds, unsigned f
 	buffer_wrote(out, at + strlen(zone));
 }
 
+struct time_text time_text(int64_t milliseconds)
+{
+	struct time_text text = { "" };
+	/* It has all the room that printing asks for, so it never grows. */
+	struct kmeta_buffer out = { .at = text.at, .capacity = sizeof(text.at) - 1 };
+
+	kmeta_print_time(&out, milliseconds, KMETA_SHOW_UTC);
+	return text;
+}
+
 /* ---- parsing ---- */
 
 struct reader {
@@ -88,6 +100,31 @@ static bool take_char(struct reader *r, char c)
 		return false;
 	r->at++;
 	return true;
+}
+
+/* Takes a word in any letter case, and blanks before it. */
+static bool take_phrase(struct reader *r, const char *word)
+{
+	const struct kmeta_bytes rest = typed_trim(
+		(struct kmeta_bytes){ (const uint8_t *)r->at, (size_t)(r->end - r->at) });
+	const size_t size = strlen(word);
+
+	if (rest.size < size || strncasecmp((const char *)rest.data, word, size) != 0)
+		return false;
+	r->at = (const char *)rest.data + size;
+	return true;
+}
+
+/* Leaves out blanks, and the brackets or quotes that logs put around a time. */
+static struct reader reader_of_time(const char *text, size_t size)
+{
+	const struct kmeta_bytes trimmed =
+		typed_trim((struct kmeta_bytes){ (const uint8_t *)text, size });
+	struct reader r = { (const char *)trimmed.data, (const char *)trimmed.data + trimmed.size };
+
+	r.at += r.at < r.end && strchr("[\"'`", *r.at);
+	r.end -= r.at < r.end && strchr("]\"'`", r.end[-1]);
+	return r;
 }
 
 /* Parses exactly "digits" decimal digits. */
@@ -166,25 +203,11 @@ static bool parse_date(struct reader *r, struct tm *t)
 	return month >= 1 && month <= 12 && day >= 1 && day <= 31;
 }
 
-/* Parses HH:MM[:SS[.fff]]. Missing parts get their lowest value, or the highest with "last". */
-static bool parse_clock(struct reader *r, bool last, struct tm *t, int *milliseconds)
+static bool parse_fraction(struct reader *r, int *milliseconds)
 {
+	const char *start = r->at;
 	int64_t fraction;
-	const char *start;
 
-	if (!number(r, 2, &t->tm_hour) || !take_char(r, ':') || !number(r, 2, &t->tm_min))
-		return false;
-	t->tm_sec = last ? 59 : 0;
-	*milliseconds = last ? 999 : 0;
-	if (t->tm_hour > 23 || t->tm_min > 59)
-		return false;
-	if (!take_char(r, ':'))
-		return true;
-	if (!number(r, 2, &t->tm_sec) || t->tm_sec > 60)
-		return false;
-	if (!take_char(r, '.'))
-		return true;
-	start = r->at;
 	if (!long_number(r, &fraction) || r->at - start > 9)
 		return false;
 	for (long digits = r->at - start; digits < 3; digits++)
@@ -195,18 +218,65 @@ static bool parse_clock(struct reader *r, bool last, struct tm *t, int *millisec
 	return true;
 }
 
+/* Parses HH:MM[:SS[.fff]]. Missing parts get their lowest value, or the highest with "last". */
+static bool parse_clock(struct reader *r, bool last, struct tm *t, int *milliseconds)
+{
+	if (!number(r, 2, &t->tm_hour) || !take_char(r, ':') || !number(r, 2, &t->tm_min))
+		return false;
+	t->tm_sec = last ? 59 : 0;
+	*milliseconds = last ? 999 : 0;
+	if (t->tm_hour > 23 || t->tm_min > 59)
+		return false;
+	if (!take_char(r, ':'))
+		return true;
+	if (!number(r, 2, &t->tm_sec) || t->tm_sec > 60)
+		return false;
+	/* Kafka's own logs have a comma. */
+	return (!take_char(r, '.') && !take_char(r, ',')) || parse_fraction(r, milliseconds);
+}
+
+/*
+ * Parses a count since 1970. For the years of any log, its size tells the unit: seconds, milliseconds,
+ * microseconds or nanoseconds. Other counts are milliseconds, but only if "is_marked" by an @.
+ */
+static bool parse_count(struct reader r, bool is_marked, bool last, int64_t *milliseconds)
+{
+	const int64_t billion = 1000000000;
+	int fraction = last ? 999 : 0;
+	int64_t n;
+
+	if (!long_number(&r, &n))
+		return false;
+	if (n >= billion && n < 10 * billion) {
+		if (take_char(&r, '.') && !parse_fraction(&r, &fraction))
+			return false;
+		n = n * 1000 + fraction;
+	}
+	for (int64_t unit = 1000; unit <= 1000000; unit *= 1000)
+		if (n / unit / 1000 >= billion && n / unit / 1000 < 4 * billion)
+			n /= unit;
+	if (r.at != r.end || (!is_marked && (n / 1000 < billion || n / 1000 >= 2 * billion)))
+		return false;
+	*milliseconds = n;
+	return true;
+}
+
 /* The offsets of the extreme time zones, in seconds east of Greenwich. */
 enum { FARTHEST_WEST = -12 * 3600, FARTHEST_EAST = 14 * 3600 };
 
-/* Parses Z, +HH:MM or +HHMM. Without a zone, sets "local". */
+/* Parses Z, UTC, +HH:MM or +HHMM. Without a zone, sets "local". */
 static bool parse_zone(struct reader *r, bool *local, int *seconds_east)
 {
 	int hours, minutes, sign;
 
 	*local = r->at == r->end;
 	*seconds_east = 0;
-	if (*local || take_char(r, 'Z') || take_char(r, 'z'))
+	if (*local || take_phrase(r, "Z") ||
+	    ((take_phrase(r, "UTC") || take_phrase(r, "GMT")) && r->at == r->end))
 		return true;
+	/* After a blank only +HHMM, since "14:05 -10:00" may be a range. */
+	if (r->end - r->at == sizeof(" +HHMM") - 1 || (r->end - r->at > 1 && r->at[1] == '+'))
+		take_char(r, ' ');
 	sign = *r->at == '-' ? -1 : 1;
 	if (!take_char(r, '+') && !take_char(r, '-'))
 		return false;
@@ -277,22 +347,27 @@ static bool parse_calendar(struct reader *r, int64_t latest, bool last, int64_t 
 	struct tm t = { .tm_hour = last ? 23 : 0,
 		        .tm_min = last ? 59 : 0,
 		        .tm_sec = last ? 59 : 0 };
-	int milliseconds = last ? 999 : 0, length, east;
+	int milliseconds = last ? 999 : 0, length, east, hour;
 	const bool dated = parse_date(r, &t);
-	bool local;
+	bool local, has_clock;
 	int64_t seconds;
 
 	if (!dated)
 		*r = start;
-	if ((!dated || take_char(r, 'T') || take_char(r, ' ')) &&
-	    !parse_clock(r, last, &t, &milliseconds))
+	has_clock = !dated || take_char(r, 'T') || take_char(r, ' ') || take_phrase(r, ", ");
+	if (has_clock && !parse_clock(r, last, &t, &milliseconds))
 		return false;
+	/* server.log.2026-11-24-09 has an hour there, and no zone. */
+	if (!has_clock && r->end - r->at == sizeof("-HH") - 1 && *r->at == '-')
+		return false;
+	hour = has_clock && t.tm_sec < 60 ? t.tm_hour : -1;
 	length = last && r->at - start.at == sizeof("HH:MM") - 1 ? 59 : 0;
 	if ((!dated && looks_like_range(r)) || !parse_zone(r, &local, &east) || r->at != r->end)
 		return false;
 	if (!dated && !last_of_day(&t, length, latest, local, east, &seconds))
 		return false;
-	if (dated && !to_seconds(&t, local, east, &seconds))
+	/* mktime() moves an hour that summer time skips. */
+	if (dated && (!to_seconds(&t, local, east, &seconds) || (hour >= 0 && t.tm_hour != hour)))
 		return false;
 	*result = seconds * 1000 + milliseconds;
 	return true;
@@ -300,26 +375,34 @@ static bool parse_calendar(struct reader *r, int64_t latest, bool last, int64_t 
 
 bool time_is_of_day(const char *text, size_t size)
 {
-	return size >= 5 && text[2] == ':';
+	const struct reader r = reader_of_time(text, size);
+
+	return r.end - r.at >= 5 && r.at[2] == ':';
+}
+
+bool time_is_relative(const char *text, size_t size)
+{
+	struct reader r = reader_of_time(text, size);
+
+	return take_char(&r, '-') || take_phrase(&r, "now-");
 }
 
 bool time_parse(const char *text, size_t size, struct kmeta_clock clock, bool last,
                 int64_t *milliseconds)
 {
-	struct reader r = { text, text + size };
-	int64_t span;
+	struct reader r = reader_of_time(text, size);
+	const bool is_now = take_phrase(&r, "now");
+	int64_t span = 0;
 
-	if (size == 3 && !memcmp(text, "now", 3)) {
-		*milliseconds = clock.now;
-		return true;
-	}
-	if (take_char(&r, '@'))
-		return long_number(&r, milliseconds) && r.at == r.end;
-	if (take_char(&r, '-')) {
-		if (!parse_span(&r, &span) || __builtin_sub_overflow(clock.now, span, &span))
+	if (is_now || time_is_relative(text, size)) {
+		if ((r.at < r.end && (!take_char(&r, '-') || !parse_span(&r, &span))) ||
+		    __builtin_sub_overflow(clock.now, span, &span))
 			return false;
 		*milliseconds = span;
 		return true;
 	}
-	return parse_calendar(&r, clock.latest, last, milliseconds);
+	if (take_char(&r, '@'))
+		return parse_count(r, true, last, milliseconds);
+	return parse_count(r, false, last, milliseconds) ||
+	       parse_calendar(&r, clock.latest, last, milliseconds);
 }

@@ -26,7 +26,7 @@ const struct setting *setting_find(int64_t resource, struct kmeta_bytes name)
 			high = middle;
 	}
 	for (; low < settings_count && !compare_setting(settings[low].name, name); low++)
-		if (settings[low].resource == resource)
+		if (resource == SETTING_ANY || settings[low].resource == resource)
 			return &settings[low];
 	return NULL;
 }

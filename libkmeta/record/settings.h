@@ -21,6 +21,9 @@ struct setting {
 extern const struct setting settings[];
 extern const size_t settings_count;
 
+/* In place of a type of resource; no record has this number. */
+enum { SETTING_ANY = 256 };
+
 /* NULL: no known release has such a setting for this kind of resource. */
 const struct setting *setting_find(int64_t resource, struct kmeta_bytes name);
 

@@ -7,6 +7,7 @@
 #include "base/finding.h"
 #include "base/options.h"
 #include "log/logdir.h"
+#include "print/timestamp.h"
 #include "record/batch.h"
 #include "state/ahead.h"
 #include "state/image.h"
@@ -476,6 +477,17 @@ static void settle_start(struct loader *l, const struct logdir *dir)
 	l->point.value = from_zero || !dir->checkpoints.count ? 0 : dir->checkpoints.at[0].offset;
 }
 
+/* Returns an offset or a time as it stands after the @ of an address. */
+static struct time_text point_text(struct kmeta_point like, int64_t value)
+{
+	struct time_text text;
+
+	if (like.kind == KMETA_POINT_TIME)
+		return time_text(value);
+	snprintf(text.at, sizeof(text.at), "%lld", (long long)value);
+	return text;
+}
+
 /*
  * Loads the first usable checkpoint after the point, since the state at the point is unknown. END:
  * there is none.
@@ -493,10 +505,9 @@ static enum kmeta_status load_nearest(struct loader *l, const struct logdir *dir
 		return status == KMETA_END && load_start_over(l) != KMETA_OK ? KMETA_FAILED
 		                                                             : status;
 	finding_set(l->why, KMETA_MISSING_RECORDS,
-	            "the state %s%lld is unknown, since the log begins at offset %lld: this is the "
+	            "the state @%s is unknown, since the log begins at offset %lld: this is the "
 	            "next known state, @%lld",
-	            wanted.kind == KMETA_POINT_OFFSET ? "@" : "at time @", (long long)wanted.value,
-	            (long long)dir->segments.at[0].offset,
+	            point_text(wanted, wanted.value).at, (long long)dir->segments.at[0].offset,
 	            (long long)kmeta_image_moment(l->image).end_offset);
 	return load_report(l) ? KMETA_OK : KMETA_FAILED;
 }
@@ -595,13 +606,12 @@ static enum kmeta_status check_not_before(struct loader *l)
 	const struct kmeta_moment moment = kmeta_image_moment(l->image);
 	const bool is_time = l->point.kind == KMETA_POINT_TIME;
 	const int64_t own = is_time ? moment.timestamp : moment.end_offset;
-	const char *at = is_time ? "at time @" : "@";
 
 	if ((!is_time && l->point.kind != KMETA_POINT_OFFSET) || l->point.value >= own)
 		return KMETA_OK;
 	finding_set(l->why, KMETA_MISSING_RECORDS,
-	            "the state %s%lld is unknown: this checkpoint has the state %s%lld", at,
-	            (long long)l->point.value, at, (long long)own);
+	            "the state @%s is unknown: this checkpoint has the state @%s",
+	            point_text(l->point, l->point.value).at, point_text(l->point, own).at);
 	return KMETA_FAILED;
 }
 

@@ -70,8 +70,7 @@ class ArrowStream:
         with self._said:
             if self._feed_error:
                 raise self._feed_error
-            if status not in (0, pipes.DIFFERENT):
-                raise KmetaError(self._command, status, self.messages())
+            pipes.judge(self._command, status, self.messages())
 
     def _pour(self, feed: Iterable[Union[bytes, memoryview]], pipe: IO[bytes]) -> None:
         """Writes the input. The command may end before it has read all of it; its messages then give the reason."""

@@ -5,9 +5,11 @@ from __future__ import annotations
 
 import json
 import os
+import re
 import shutil
 import subprocess
 import tempfile
+import warnings
 from typing import Any, Dict, Iterator, List, Sequence
 
 from kmeta.errors import CommandMissing, KmetaError
@@ -40,6 +42,15 @@ def complaints(command: str, said: bytes) -> List[str]:
     return [line[len(prefix):] for line in lines if line.startswith(prefix)] or lines
 
 
+def judge(command: str, status: int, messages: List[str]) -> None:
+    """Raises if a command has failed, and warns of each name that its log never had."""
+    if status not in (0, DIFFERENT):
+        raise KmetaError(command, status, messages)
+    for message in messages:
+        if re.match(r"no \w+ is called '|there is no '", message):
+            warnings.warn(message, stacklevel=2)
+
+
 def lines(command: str, options: Sequence[str], operands: Sequence[str]) -> Iterator[Dict[str, Any]]:
     """Yields each line of the output as an object. Closing the iterator ends the command."""
     with tempfile.TemporaryFile() as said:
@@ -55,6 +66,5 @@ def lines(command: str, options: Sequence[str], operands: Sequence[str]) -> Iter
         finally:
             process.stdout.close()
             status = process.wait()
-        if status not in (0, DIFFERENT):
-            said.seek(0)
-            raise KmetaError(command, status, complaints(command, said.read()))
+        said.seek(0)
+        judge(command, status, complaints(command, said.read()))

@@ -68,7 +68,7 @@ _NEWER = {'unknown-record', 'unknown-version', 'later-version'}
 _NO_CODEC = re.compile(r'compressed with \w+, .* is not (in this build|installed)')
 
 # What kmeta-image says about a point before the start of a log, and about damage.
-_TOO_EARLY = re.compile(r'the state (at time )?@-?\d+ is unknown')
+_TOO_EARLY = re.compile(r'the state @\S+ is unknown')
 _KNOWN = re.compile(r'the state is known up to (@\d+)')
 
 # Spark reads a binary file as one value, of at most 2 GiB. Larger files are read as lines, which Spark does not change, with

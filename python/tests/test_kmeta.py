@@ -191,3 +191,8 @@ def test_wildcards_name_cluster_and_node():
     assert names('file:/data/eu/east/n1/@metadata-0', ['/data/*/*/__cluster_metadata-0', '/data/*/*/*/*metadata-0']) == ('eu/east', 'n1')
     assert names('file:/data/east/n1/__cluster_metadata-0', ['/data/{east,west}/n[12]/__cluster_metadata-0']) == ('east', 'n1')
     assert names('file:/data/east/__cluster_metadata-0', ['/data/east/__cluster_metadata-0']) == ('east', None)
+
+
+def test_a_misspelt_name_in_a_list_warns():
+    with pytest.warns(UserWarning, match="'paymnts'; did you mean payments"):
+        assert len(list(kmeta.records(node, topic='orders, paymnts'))) == 70

@@ -52,7 +52,7 @@ refused() {
 }
 
 @test "a file that is not a log is damage from start to end; an empty file has no records" {
-	echo 'just text, and no log at all, however long it goes on; kmeta cannot read it' >text
+	printf '\1 no text, and no log at all, however long it goes on; kmeta cannot read it' >text
 	press '' 80x24 text
 	shows 'DAMAGE at byte 0: .*magic'
 	run --separate-stderr "$KMETA_BIN/kmeta-browse" --print --utc - <text

@@ -73,8 +73,9 @@ found() {
 	done
 	press '/6-11-2<Enter>'
 	shows '^ offset 1 '
+	# Too little of a date finds only the times of a token.
 	press '/1-24<Enter>'
-	answers 'not found: 1-24'
+	shows '^ offset 291 '
 }
 
 @test "the state and its table find a partition by the name that its topic has in the log" {

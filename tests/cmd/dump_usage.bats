@@ -108,7 +108,7 @@ refused() {
 		--type=part "$segment"
 	refused "--type: 'brokr' is no record type, see --type=list; did you mean broker?" --type=brokr "$segment"
 	refused "--not-type: 'x*' is no record type, see --type=list (" --not-type='topic,x*' "$segment"
-	refused "--type: '' is no record type, see --type=list (" --type=topic, "$segment"
+	refused "--type needs a value" --type=, "$segment"
 }
 
 @test "--type=list: every type with number and purpose, without an address" {

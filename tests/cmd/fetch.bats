@@ -453,3 +453,9 @@ load fetch
 		diff <("$KMETA_BIN/kmeta" ${question/LOG/$served} | grep -v summary) <(grep -v summary got)
 	done
 }
+
+@test "--status on a terminal" {
+	serve
+	run -0 python3 -c 'import pty, sys; sys.exit(pty.spawn(sys.argv[1:]) != 0)' "$KMETA_BIN/kmeta-fetch" --no-pager --status "$at" </dev/null
+	[[ $output == *voter* ]]
+}

@@ -375,7 +375,7 @@ of_topic() {
 	info "$quorum/node-1/meta.properties"
 	[ "$status" -eq 0 ]
 	has "meta.properties: neither a segment nor a checkpoint"
-	first "name the log directory that it is from"
+	first "a side file with the ids of a node"
 }
 
 @test "standard input is refused" {

@@ -70,7 +70,7 @@ kmeta() {
 	[ "$stderr" = "kmeta: there is no command 'dmup'; did you mean dump? (kmeta help)" ]
 	kmeta help $'x\033[31m'
 	[ "$status" -eq 2 ]
-	[ "$stderr" = "kmeta: there is no command 'x?[31m' (kmeta help)" ]
+	[ "$stderr" = "kmeta: there is no command 'x\x1b[31m' (kmeta help)" ]
 	for name in ../kmeta-dump '' . kmeta- kmeta-kmeta-dump; do
 		kmeta "$name"
 		[ "$status" -eq 2 ]

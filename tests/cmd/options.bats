@@ -112,7 +112,7 @@ lacks_none() {
 @test "numbers: not a number, below and above the limits" {
 	refused kmeta-stat "--top takes a number of topics and brokers, not 'many'" --top=many "$log"
 	refused kmeta-stat "--top takes a number of topics and brokers, not '-1'" --top -1 "$log"
-	refused kmeta-dump "--limit takes a number of records, not '3 '" -n '3 ' "$segment"
+	refused kmeta-dump "--limit takes a number of records, not '3 4'" -n '3 4' "$segment"
 	refused kmeta-verify "--jobs takes a number from 1 to 64, not '0'" -j0 "$log"
 	refused kmeta-verify "--jobs takes a number from 1 to 64, not '65'" --jobs=65 "$log"
 	refused kmeta-image "--on-broker takes a number from 0 to 2147483647, not '2147483648'" \
@@ -122,16 +122,16 @@ lacks_none() {
 @test "words: an unknown one, and one that only begins like a known one" {
 	refused kmeta-image "--output takes text, json, records, hash or arrow, not 'js'" -o js "$log"
 	refused kmeta-verify "--fail-on takes note, warning or error, not ''" --fail-on= "$log"
-	refused kmeta-diff "--color takes auto, always or never, not 'Always'" --color=Always "$log" "$log"
+	refused kmeta-diff "--color takes auto, always or never, not 'alway'" --color=alway "$log" "$log"
 }
 
 @test "sets of words: the message names the first unknown word" {
 	refused kmeta-diff "--only: 'tables' is no kind of entity: use $(table kmeta-diff \
 		'.options[] | select(.name == "only").words | map(.[0]) | "\(.[:-1] | join(", ")) or \(last)"')" \
 		--only=topic,tables,lists "$log" "$log"
-	refused kmeta-verify "--skip: '' is no class of checks: use $(table kmeta-verify \
+	refused kmeta-verify "--skip: ',' is no class of checks: use $(table kmeta-verify \
 		'.options[] | select(.name == "skip").words | map(.[0]) | "\(.[:-1] | join(", ")) or \(last)"')" \
-		--skip=bytes, "$log"
+		--skip=, "$log"
 }
 
 @test "the last value of a repeated option counts" {

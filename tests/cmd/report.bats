@@ -171,7 +171,7 @@ events() {
 		'voters-changed voters=[1,2,3];voters-changed voters=[1,2];voters-changed voters=[1,2,3];' ]
 	# The event has an end.
 	python3 "$BATS_TEST_DIRNAME/hostile_log.py" 00000000000000000000.log a=1 a=2 a=3 a=4 a=5 "a=$(printf '%0150d' 6)" a=7 a=8
-	report_of 00000000000000000000.log
+	KMETA_HARMLESS_SETTINGS=a report_of 00000000000000000000.log
 	grep -qE '\(8 events\)  a=1, a=2, a=3, a=4, a=5, \.\.\.$' <<<"$output"
 }
 
@@ -656,7 +656,7 @@ acts() {
 	said ", and ends at @1174, 2026-11-24T14:16:06.093"
 	report_of --topic=order "$log"
 	[ "$status" -eq 1 ]
-	said "no event matches; did you mean orders or orders2?"
+	said "no topic is called 'order'; did you mean orders or orders2?"
 }
 
 @test "a node with misplaced batches, and one that has them in place" {

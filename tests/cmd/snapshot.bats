@@ -262,7 +262,7 @@ cluster.id=a1B2c3D4e5F6g7H8i9J0kQ" ]
 	refused "--voters takes" --voters="1@Aa1Aa1Aa1Aa1Aa1Aa1Aa1A@h" --out=new "$node"
 	refused "--voters takes" --voters="1@Aa1Aa1Aa1Aa1Aa1Aa1Aa1A@h:0" --out=new "$node"
 	refused "--voters takes" --voters="1@Aa1Aa1Aa1Aa1Aa1Aa1Aa1A@h:65536" --out=new "$node"
-	refused "--voters takes" --voters="$own," --out=new "$node"
+	refused "--voters takes" --voters=, --out=new "$node"
 	refused "--voters takes" --voters=keep,static --out=new "$node"
 	refused "names node 1 twice" --voters="$own,$own" --out=new "$node"
 	refused "--directory-id takes" --directory-id=x --out=new "$node"

@@ -12,13 +12,15 @@ enum { STEP = 300 };
 /* Collects the records of a source. */
 static size_t count_records(const char *path)
 {
+	/* As a file of a directory, which is read whatever it looks like. */
+	const struct kmeta_source_options options = { .size = sizeof(options), .regular = true };
 	struct kmeta_source *source;
 	struct kmeta_batch batch;
 	struct kmeta_finding why;
 	enum kmeta_status status;
 	size_t count = 0;
 
-	CHECK(kmeta_source_open(&source, path, NULL, &why) == KMETA_OK);
+	CHECK(kmeta_source_open(&source, path, &options, &why) == KMETA_OK);
 	while ((status = kmeta_source_next(source, &batch, &why)) == KMETA_OK ||
 	       status == KMETA_DAMAGED) {
 		struct kmeta_cursor cursor = { 0 };

@@ -35,7 +35,8 @@ static void verify_file(const uint8_t *data, size_t size)
 	const char *const addresses[] = { path };
 	const int fd = file_of(data, size, path);
 
-	CHECK(kmeta_verify(addresses, 1, &options, see, &seen, &totals, &why) == KMETA_OK);
+	CHECK(kmeta_verify(addresses, 1, &options, see, &seen, &totals, &why) == KMETA_OK ||
+	      why.code == KMETA_NOT_A_LOG);
 	CHECK(totals.errors == seen.count[KMETA_ERROR]);
 	CHECK(totals.warnings == seen.count[KMETA_WARNING]);
 	CHECK(totals.notes == seen.count[KMETA_NOTE]);

@@ -191,10 +191,12 @@ def test_a_failed_command_fails_the_job(spark):
     def shipped(_):
         from pyspark import SparkFiles
         time.sleep(1)
-        return SparkFiles.getRootDirectory()
+        return os.path.abspath(SparkFiles.getRootDirectory())
 
     homes = set()
+    deadline = time.time() + 120
     while len(homes) < 2:
+        assert time.time() < deadline, homes
         homes.update(spark.sparkContext.parallelize(range(2), 2).map(shipped).collect())
     commands = [pathlib.Path(home, command) for home in homes for command in kmeta.spark.COMMANDS]
     path = str(testdata / 'real/kraft-4.3-full/node-1/__cluster_metadata-0')

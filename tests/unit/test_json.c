@@ -228,9 +228,9 @@ static const struct {
 	{ "SSL.KEY.PASSWORD", true }, { "my.plugin.api.key", true }, { "aws.access.key.id", true },
 	{ "sasl.oauthbearer.client.credentials.client.secret", true },
 	{ "retention.ms", false }, { "cleanup.policy", false }, { "min.insync.replicas", false },
-	{ "password.encoder.cipher.algorithm", false }, { "my.credentials.provider.class", false },
+	{ "password.encoder.cipher.algorithm", false }, { "my.credentials.provider.class", true },
 	{ "ssl.keystore.location", false }, { "ssl.keystore.type", false }, { "max.message.bytes", false },
-	{ "leader.replication.throttled.replicas", false }, { "interval.ms", false }, { "k", false },
+	{ "leader.replication.throttled.replicas", false }, { "interval.ms", false }, { "k", true },
 };
 /* clang-format on */
 

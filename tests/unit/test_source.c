@@ -71,7 +71,7 @@ static const struct {
 	  BYTES("\0\0\0\0\0\0\0\0\0\0\0\0\0\0\0\0\0\0\0\0\0\0\0\0\0\0\0\0\0\0\0\0"
 	        "\0\0\0\0\0\0\0\0\0\0\0\0\0\0\0\0\0\0\0\0\0\0\0\0\0\0\0\0\0\0\0\0"), 2 * 94 + 61, 0,
 	  "0..2 3..5 !zero-tail@188 " },
-	{ "text", 0, BYTES("hello, this is no log at all, and long enough to be taken for a header"), 70, 0,
+	{ "no log", 0, BYTES("hello\1 this is no log at all, and long enough to be taken for a header"), 70, 0,
 	  "!bad-magic@0 " },
 };
 /* clang-format on */

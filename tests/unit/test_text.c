@@ -33,7 +33,7 @@ static const struct {
 	  "CONFIG                      broker 1 retention.ms=(empty)\n" },
 	{ BYTES("\x01\x04\x00\x04\x02" "1\x11ssl.key.password\x08hunter2\0"),
 	  "CONFIG                      broker 1 ssl.key.password=[hidden]\n" },
-	{ BYTES("\x01\x04\x00\x63\x02" "1\x02k\x02v\0"), "CONFIG                      99 1 k=v\n" },
+	{ BYTES("\x01\x04\x00\x63\x02" "1\x02k\x02v\0"), "CONFIG                      99 1 k=[hidden]\n" },
 	{ BYTES("\x01\x0c\x00\x11metadata.version\0\x15\0"),
 	  "FEATURE_LEVEL               metadata.version=21 (3.9-IV0)\n" },
 	{ BYTES("\x01\x0c\x00\x11metadata.version\x7f\xff\0"),

@@ -148,7 +148,7 @@ static const struct {
 	{ META, "version=2\n", "its version is neither 0 nor 1" },
 	{ META, "node.id=7\n", "its version is neither 0 nor 1" },
 	{ META, "version=1\nbroker.id=7\ncluster.id=c\n", "it has no node.id" },
-	{ META, "version=0\nbroker.id=x\ncluster.id=c\n", "its broker.id is not a number" },
+	{ META, "version=0\nbroker.id=x\ncluster.id=c\n", "its broker.id is not a number: 'x'" },
 	{ META, "version=1\nnode.id=7\n", "it has no cluster.id" },
 	{ META, "version=1\nnode.id=7\ncluster.id=\n", NULL },
 };

@@ -29,6 +29,7 @@ struct model {
 	struct other *others; /* borrowed */
 	size_t others_count;
 	unsigned flags;      /* KMETA_SHOW_ */
+	bool raw_cells;      /* copied cells get no guard against formulas */
 	bool is_interactive; /* false with --print: each key waits for all work */
 	int wake[2];         /* a pipe; jobs write to it when they end */
 

@@ -5,6 +5,7 @@
 #include <string.h>
 
 #include "../../common/columns.h"
+#include "base/quote.h"
 #include "table_view.h"
 
 enum { HEAD_LINE = 1, TABLE_HEAD = 2, GAP = 2, WORTH_CUTTING = 6 };
@@ -477,6 +478,7 @@ void table_print(struct screen *s, size_t from, size_t last, struct kmeta_buffer
 	struct table_state *v = table_of(s);
 	const struct table_look *look = look_of(v);
 	struct table_row row;
+	struct kmeta_buffer cell = { 0 };
 
 	if (!table_is_free(s))
 		return;
@@ -487,7 +489,13 @@ void table_print(struct screen *s, size_t from, size_t last, struct kmeta_buffer
 		for (size_t j = 0; j < look->count; j++) {
 			struct table_value value;
 
-			table_cell(&row, column_at(v, j), &value, out);
+			cell.size = 0;
+			table_cell(&row, column_at(v, j), &value, &cell);
+			if (!s->model->raw_cells && quote_is_formula(kmeta_buffer_bytes(&cell)))
+				buffer_char(out, '\'');
+			quote_terminal(out, kmeta_buffer_bytes(&cell));
 			kmeta_buffer_add(out, j + 1 < look->count ? "\t" : "\n", 1);
 		}
+	out->failed |= cell.failed;
+	kmeta_buffer_release(&cell);
 }

@@ -1,0 +1,168 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* absent_values.c: finds the topics or brokers of a list that a log has never had. */
+#include <stdlib.h>
+#include <sys/stat.h>
+
+#include "absent.h"
+#include "base/typed.h"
+#include "base/entity_path.h"
+
+struct sought {
+	char *text;
+	struct kmeta_filter *filter;
+	bool is_id;
+	struct near near;
+};
+
+struct seeking {
+	struct common *common;
+	bool of_topics;
+	struct sought *at; /* those that were not found yet */
+	size_t count, capacity;
+	bool is_unsure; /* a part of a log could not be read */
+	bool has_pipe;  /* which cannot be read again */
+	struct kmeta_dialect dialect;
+	struct kmeta_fields fields;
+	struct kmeta_buffer name;
+};
+
+static void sought_add(struct seeking *s, const char *term, struct kmeta_bytes value)
+{
+	struct sought *at = array_room(s->at, &s->capacity, s->count + 1, sizeof(*at));
+	struct kmeta_finding ignored; /* the command has checked the list */
+	uint8_t id[16];
+
+	s->is_unsure |= !at;
+	if (!at)
+		return;
+	s->at = at;
+	at += s->count++;
+	at->text = strndup((const char *)value.data, value.size);
+	at->filter = kmeta_filter_new();
+	at->is_id = !s->of_topics || (at->text && kmeta_uuid_parse(at->text, id));
+	near_begin(&at->near, (const char *)value.data, value.size);
+	s->is_unsure |= !at->text || !at->filter ||
+	                kmeta_filter_add(at->filter, term, at->text, (struct kmeta_clock){ 0 },
+	                                 &ignored) != KMETA_OK;
+}
+
+static void sought_remove(struct seeking *s, size_t i)
+{
+	free(s->at[i].text);
+	kmeta_filter_free(s->at[i].filter);
+	memmove(s->at + i, s->at + i + 1, (--s->count - i) * sizeof(*s->at));
+}
+
+static void seek_in_record(struct seeking *s, const struct kmeta_record *record)
+{
+	struct kmeta_finding ignored; /* the command has reported it */
+
+	if (kmeta_decode(&s->dialect, record, &s->fields, &ignored) != KMETA_OK)
+		return;
+	s->name.size = 0;
+	/* A record about all topics has an empty name, and would match every word. */
+	if (s->of_topics && (!kmeta_fields_topic(&s->fields, NULL, &s->name) || !s->name.size))
+		return;
+	for (size_t i = s->count; i-- > 0;)
+		if (kmeta_filter_fields(s->at[i].filter, NULL, &s->fields))
+			sought_remove(s, i);
+		else if (record->type == KMETA_TOPIC_RECORD)
+			near_add(&s->at[i].near, s->name.at, s->name.size);
+}
+
+static void seek_in_batch(struct seeking *s, const struct kmeta_batch *batch)
+{
+	struct kmeta_cursor cursor = { 0 };
+	struct kmeta_record record;
+	struct kmeta_finding ignored; /* the command has reported it */
+	bool wants_ids = false;
+
+	for (size_t i = 0; i < s->count; i++)
+		wants_ids |= s->at[i].is_id;
+	/* Nearly all records are about partitions, and have no names. */
+	while (s->count && kmeta_batch_next(batch, &cursor, &record, &ignored) == KMETA_OK)
+		if (wants_ids || (record.type != KMETA_PARTITION_RECORD &&
+		                  record.type != KMETA_PARTITION_CHANGE_RECORD))
+			seek_in_record(s, &record);
+}
+
+static void seek_in_path(struct seeking *s, const char *path)
+{
+	struct kmeta_source *source = NULL;
+	struct kmeta_batch batch;
+	struct kmeta_finding why;
+	enum kmeta_status status;
+
+	if (!s->count || s->is_unsure || !kmeta_dialect_init(&s->dialect, s->common->dialect))
+		return;
+	status = kmeta_source_open(&source, path, NULL, &why);
+	while (s->count && status == KMETA_OK &&
+	       (status = kmeta_source_next(source, &batch, &why)) == KMETA_OK)
+		seek_in_batch(s, &batch);
+	/* A log may end in zeros, or in a batch that is being written. */
+	s->is_unsure |= s->count && status != KMETA_END && why.code != KMETA_ZERO_TAIL &&
+	                why.code != KMETA_TRUNCATED;
+	kmeta_source_close(source);
+}
+
+/* Begins with the checkpoints, newest first, which mostly end the search. */
+static void seek_in_address(struct seeking *s, const char *address)
+{
+	struct kmeta_finding ignored; /* the command has reported it */
+	struct kmeta_point point;
+	struct stat st;
+	char *path = NULL, *checkpoint;
+
+	if (kmeta_address_parse(address, common_now(), &path, &point, &ignored) != KMETA_OK ||
+	    !strcmp(path, "-") || stat(path, &st) != 0 ||
+	    (!S_ISREG(st.st_mode) && !S_ISDIR(st.st_mode))) {
+		s->has_pipe = true;
+		free(path);
+		return;
+	}
+	for (int64_t end = INT64_MAX;
+	     s->count && S_ISDIR(st.st_mode) &&
+	     kmeta_newest_checkpoint(path, end, &checkpoint, &end, &ignored) == KMETA_OK;
+	     end--) {
+		seek_in_path(s, checkpoint);
+		free(checkpoint);
+	}
+	seek_in_path(s, path);
+	free(path);
+}
+
+static void say_sought(struct seeking *s, const struct sought *sought)
+{
+	s->name.size = 0;
+	near_put(&sought->near, &s->name);
+	if (!s->name.size && strpbrk(sought->text, " ;|"))
+		buffer_text(&s->name, "; put commas between names");
+	absent_nothing(s->common, "no %s is called '%s'%.*s", s->of_topics ? "topic" : "broker",
+	               sought->text, (int)s->name.size, s->name.at ? s->name.at : "");
+}
+
+void absent_say_values(struct common *c, const char *term, const char *list,
+                       const struct kmeta_filter *used)
+{
+	struct seeking s = { .common = c, .of_topics = !strcmp(term, "topic") };
+	/* Only the filter knows what came through a pipe, and a pattern hides later names from it. */
+	const bool knows_pipe = used && !strpbrk(list, "*?[");
+
+	for (struct kmeta_bytes rest = bytes_of(list), item; typed_item(&rest, &item);) {
+		const uint8_t *name = (const uint8_t *)entity_path_topic((const char *)item.data);
+
+		item = (struct kmeta_bytes){ name, item.size - (size_t)(name - item.data) };
+		if (!used || !s.of_topics || !kmeta_filter_has_met(used, item))
+			sought_add(&s, term, item);
+	}
+	for (size_t i = 0; i < c->operands_count && s.count; i++)
+		seek_in_address(&s, c->operands[i]);
+	for (size_t i = 0; i < s.count && !s.is_unsure; i++)
+		if (!s.has_pipe || (knows_pipe && !s.at[i].is_id))
+			say_sought(&s, &s.at[i]);
+	while (s.count)
+		sought_remove(&s, s.count - 1);
+	free(s.at);
+	kmeta_fields_release(&s.fields);
+	kmeta_buffer_release(&s.name);
+}

@@ -1,0 +1,95 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* fold.c: puts a directory in the place of all its files, as a shell names them for a wildcard. */
+#include <dirent.h>
+#include <limits.h>
+#include <stdio.h>
+#include <string.h>
+#include <sys/stat.h>
+
+#include "command.h"
+
+bool common_is_foreign(const char *path, struct kmeta_finding *what)
+{
+	struct kmeta_source *source = NULL;
+	struct stat st;
+	const bool is_foreign = stat(path, &st) == 0 && S_ISREG(st.st_mode) &&
+	                        kmeta_source_open(&source, path, NULL, what) != KMETA_OK &&
+	                        what->code == KMETA_NOT_A_LOG;
+
+	kmeta_source_close(source);
+	return is_foreign;
+}
+
+/* The size of a path up to its last slash, with it. */
+static size_t folder_size(const char *path)
+{
+	const char *slash = strrchr(path, '/');
+
+	return slash ? (size_t)(slash + 1 - path) : 0;
+}
+
+/* Counts the operands that are existing files in the directory of the first. */
+static size_t count_siblings(char *const *operands, size_t count)
+{
+	const size_t size = folder_size(operands[0]);
+	size_t n = 0;
+	struct stat st;
+
+	while (n < count && folder_size(operands[n]) == size &&
+	       !strncmp(operands[n], operands[0], size) && lstat(operands[n], &st) == 0)
+		n++;
+	return n;
+}
+
+static size_t count_visible(const char *path)
+{
+	DIR *directory = opendir(path);
+	size_t count = 0;
+
+	if (!directory)
+		return 0;
+	for (const struct dirent *entry; (entry = readdir(directory));)
+		count += entry->d_name[0] != '.';
+	closedir(directory);
+	return count;
+}
+
+static bool are_whole_directory(const char *path, char *const *files, size_t count)
+{
+	struct kmeta_source *source = NULL;
+	struct kmeta_finding ignored; /* the command reports what it cannot read */
+	bool has_foreign = false;
+
+	if (count < 2 || count_visible(path) != count ||
+	    kmeta_source_open(&source, path, NULL, &ignored) != KMETA_OK)
+		return false;
+	kmeta_source_close(source);
+	for (size_t i = 0; i < count && !has_foreign; i++)
+		has_foreign = common_is_foreign(files[i], &ignored);
+	return has_foreign;
+}
+
+void common_fold_directories(struct common *c, char **operands)
+{
+	size_t kept = 0;
+
+	for (size_t i = 0, count; i < c->operands_count; i += count) {
+		const size_t size = folder_size(operands[i]);
+		char path[PATH_MAX] = ".";
+
+		count = count_siblings(operands + i, c->operands_count - i);
+		count += !count;
+		if (size)
+			snprintf(path, sizeof(path), "%.*s", (int)(size - (size > 1)), operands[i]);
+		if (are_whole_directory(path, operands + i, count)) {
+			common_note(c, "these are all %zu files of %s, so the directory is read",
+			            count, path);
+			/* The directory's path is no longer than that of a file in it. */
+			operands[kept++] = memcpy(operands[i], path, strlen(path) + 1);
+			continue;
+		}
+		for (size_t k = 0; k < count; k++)
+			operands[kept++] = operands[i + k];
+	}
+	c->operands_count = kept;
+}

@@ -1,0 +1,252 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* foreign.c: recognizes files that are no metadata log, and says what to do with them. */
+#include "log/foreign.h"
+
+#include <fnmatch.h>
+#include <limits.h>
+#include <stdio.h>
+
+#include "base/finding.h"
+#include "base/quote.h"
+#include "log/logdir.h"
+#include "record/batch.h"
+#include "record/codec.h"
+
+/* How many bytes tell the kind of a file, and the largest batch to look into. */
+enum { FOREIGN_SAMPLE = 4096, FOREIGN_BATCH = 8 << 20 };
+
+#define FOREIGN(why, ...) finding_set(why, KMETA_NOT_A_LOG, __VA_ARGS__)
+
+/* ---- files without batches ---- */
+
+static enum kmeta_status tell_side_file(const char *name, const char *directory,
+                                        struct kmeta_finding *why)
+{
+	static const struct {
+		const char *pattern, *what;
+	} files[] = {
+		{ "*[0-9].index*", "an index of offsets" },
+		{ "*[0-9].timeindex*", "an index of times" },
+		{ "*[0-9].txnindex*", "an index of transactions" },
+		{ "0*[0-9].snapshot*",
+		  "a state of producers (snapshots of metadata end in .checkpoint)" },
+		{ "quorum-state", "the vote of a node" },
+		{ "leader-epoch-checkpoint", "a list of epochs" },
+		{ "*-offset-checkpoint", "a list of offsets" },
+		{ "partition.metadata", "the id of a topic" },
+		{ "meta.properties", "the ids of a node" },
+		{ "fetch.json", "the description of a copy" },
+	};
+
+	for (size_t i = 0; i < sizeof(files) / sizeof(files[0]); i++)
+		if (!fnmatch(files[i].pattern, name, 0))
+			return FOREIGN(
+				why,
+				"a side file with %s, not a log: name its directory, as in: kmeta-verify %s",
+				files[i].what, quote_path(directory).at);
+	return KMETA_OK;
+}
+
+static enum kmeta_status tell_archive(const char *path, struct kmeta_bytes start,
+                                      struct kmeta_finding *why)
+{
+	static const struct {
+		size_t at;
+		const char *magic, *what, *command;
+	} kinds[] = {
+		{ 257, "ustar", "a tar archive", "tar -xf" },
+		{ 0, "PK\3\4", "a zip archive", "unzip" },
+		{ 0, "7z\274\257", "a 7z archive", "7z x" },
+		{ 0, "\3757zXZ", "compressed by xz", "xz -dk" },
+		{ 4, "1AY&SY", "compressed by bzip2", "bzip2 -dk" },
+	};
+
+	/* A damaged log may have such letters in a name, but begins with a zero. */
+	for (size_t i = 0; i < sizeof(kinds) / sizeof(kinds[0]); i++)
+		if (start.size > kinds[i].at + strlen(kinds[i].magic) && start.data[0] &&
+		    !memcmp(start.data + kinds[i].at, kinds[i].magic, strlen(kinds[i].magic)))
+			return FOREIGN(why, "this is %s: unpack it, and name what comes out: %s %s",
+			               kinds[i].what,
+			               !fnmatch("*.tar.*", path, 0) ? "tar -xf" : kinds[i].command,
+			               quote_path(path).at);
+	return KMETA_OK;
+}
+
+/* Every batch has zeros and other controls in its header. PowerShell saves text as UTF-16, with this mark. */
+static bool is_all_text(struct kmeta_bytes start)
+{
+	if (start.size > 4 && !memcmp(start.data, "\377\376", 2) && start.data[2] && !start.data[3])
+		return true;
+	for (size_t i = 0; i < start.size; i++)
+		if (start.data[i] == 0xff ||
+		    (start.data[i] < ' ' &&
+		     (!start.data[i] || !strchr("\t\n\f\r\033", start.data[i]))))
+			return false;
+	return start.size > 0;
+}
+
+static enum kmeta_status tell_text(const char *path, struct kmeta_bytes start,
+                                   struct kmeta_finding *why)
+{
+	static const struct {
+		const char *pattern, *what;
+	} kinds[] = {
+		{ "Dumping *", "the text that kafka-dump-log prints" },
+		{ "*baseOffset: *", "the text that kafka-dump-log prints" },
+		{ "{\"offset\":*", "the text that kmeta-dump prints" },
+		{ "*\\[2*-*-?? ??:??:??,???]*",
+		  "the text of a server's messages, such as server.log" },
+	};
+	/* Under the name of a segment, other text has overwritten a log. */
+	const char *what = logdir_is_named(path) ? NULL : "text";
+	char first[256];
+
+	if (!is_all_text(start))
+		return KMETA_OK;
+	snprintf(first, sizeof(first), "%.*s", (int)start.size, (const char *)start.data);
+	for (size_t i = sizeof(kinds) / sizeof(kinds[0]); i-- > 0;)
+		if (!fnmatch(kinds[i].pattern, first, 0))
+			what = kinds[i].what;
+	if (!what)
+		return KMETA_OK;
+	return FOREIGN(
+		why,
+		"this is %s, not a metadata log: name the directory __cluster_metadata-0 in metadata.log.dir or log.dirs, or a .log or .checkpoint from it",
+		what);
+}
+
+/* ---- segments of other topics ---- */
+
+/*
+ * Metadata has no key and no producer, and begins with the version of its frame: 0 in release 2.8, now
+ * 1, and one day perhaps a little more.
+ */
+static bool is_message(const struct kmeta_batch *batch, const struct kmeta_record *record)
+{
+	enum { FRAMES = 8 };
+	const int frame = record->value.size ? record->value.data[0] : 0;
+
+	return frame >= FRAMES || (!frame && (record->key.size || batch->producer_id >= 0));
+}
+
+static bool has_only_messages(struct kmeta_batch batch, const uint8_t *at)
+{
+	const unsigned codec = batch.attributes & KMETA_BATCH_CODEC;
+	struct kmeta_buffer unpacked = { 0 };
+	struct kmeta_cursor cursor = { 0 };
+	struct kmeta_record record;
+	struct kmeta_finding ignored; /* then it counts as a log, whose reader reports it */
+	enum kmeta_status status = KMETA_OK;
+
+	if (batch.attributes & KMETA_BATCH_CONTROL)
+		return batch.producer_id >= 0;
+	batch.records =
+		(struct kmeta_bytes){ at + BATCH_HEADER, (size_t)batch.size - BATCH_HEADER };
+	if (codec) {
+		status = codec_unpack(codec, batch.records, &unpacked, FOREIGN_BATCH, &ignored);
+		batch.records = kmeta_buffer_bytes(&unpacked);
+	}
+	while (status == KMETA_OK &&
+	       (status = kmeta_batch_next(&batch, &cursor, &record, &ignored)) == KMETA_OK &&
+	       is_message(&batch, &record))
+		continue;
+	kmeta_buffer_release(&unpacked);
+	return status == KMETA_END && batch_crc(at, (size_t)batch.size) == batch.crc;
+}
+
+/* True if the first batches are sound, and have only what producers write. */
+static bool begins_with_messages(struct stream *s)
+{
+	struct kmeta_batch batch = { 0 };
+	bool any = false;
+
+	for (size_t at = 0;
+	     at < FOREIGN_SAMPLE && stream_need(s, at + BATCH_HEADER) >= at + BATCH_HEADER;
+	     at += (size_t)batch.size) {
+		if (!batch_may_be_sound(&batch, stream_at(s) + at) || batch.size > FOREIGN_BATCH ||
+		    stream_need(s, at + (size_t)batch.size) < at + (size_t)batch.size)
+			break;
+		if (!has_only_messages(batch, stream_at(s) + at))
+			return false;
+		any |= batch.count > 0 && !(batch.attributes & KMETA_BATCH_CONTROL);
+	}
+	return any;
+}
+
+static enum kmeta_status tell_foreign(struct stream *s, struct kmeta_finding *why)
+{
+	const char *name = basename(s->name);
+	char directory[PATH_MAX] = ".";
+	struct kmeta_batch first;
+	struct kmeta_bytes start;
+
+	if (name > s->name)
+		snprintf(directory, sizeof(directory), "%.*s",
+		         (int)(name - s->name - (name > s->name + 1)), s->name);
+	/* A time index may look like a batch by chance, with a time for its offset. */
+	if (stream_need(s, BATCH_HEADER) >= BATCH_HEADER &&
+	    batch_may_be_sound(&first, stream_at(s)) &&
+	    (!strstr(name, ".timeindex") || first.base_offset <= UINT32_MAX)) {
+		if ((logdir_is_named(name) && logdir_is_of_topic(directory)) ||
+		    (fnmatch("*[_@]metadata-0", directory, 0) != 0 && begins_with_messages(s)))
+			return FOREIGN(
+				why,
+				"the log of a topic's partition, and not the metadata log, which is in __cluster_metadata-0");
+		return KMETA_OK;
+	}
+	start.size = stream_need(s, FOREIGN_SAMPLE);
+	start = (struct kmeta_bytes){ stream_at(s),
+		                      start.size < FOREIGN_SAMPLE ? start.size : FOREIGN_SAMPLE };
+	if (tell_side_file(name, directory, why) != KMETA_OK ||
+	    tell_archive(s->name, start, why) != KMETA_OK)
+		return KMETA_FAILED;
+	return tell_text(s->name, start, why);
+}
+
+enum kmeta_status foreign_check(struct stream *s, struct kmeta_finding *why)
+{
+	if (tell_foreign(s, why) == KMETA_OK)
+		return KMETA_OK;
+	why->file = s->name;
+	return KMETA_FAILED;
+}
+
+/* ---- logs that went through a terminal ---- */
+
+/* Appends bytes from "*at" on without the CR before LF, up to a size. False: an LF has none, or the file ends. */
+static bool undo_line_ends(struct stream *s, size_t *at, size_t size, struct kmeta_buffer *out)
+{
+	while (out->size < size && !out->failed) {
+		const size_t have = stream_need(s, *at + 2);
+		const uint8_t *next = stream_at(s) + *at;
+
+		if (have <= *at || next[0] == '\n')
+			return false;
+		*at += have > *at + 1 && next[0] == '\r' && next[1] == '\n';
+		buffer_add(out, stream_at(s) + (*at)++, 1);
+	}
+	return !out->failed;
+}
+
+bool foreign_blame_terminal(struct stream *s, struct kmeta_finding *why)
+{
+	struct kmeta_buffer undone = { 0 };
+	struct kmeta_batch batch;
+	size_t at = 0;
+	const bool is_cause = undo_line_ends(s, &at, BATCH_HEADER, &undone) &&
+	                      batch_may_be_sound(&batch, (const uint8_t *)undone.at) &&
+	                      batch.size <= FOREIGN_BATCH &&
+	                      undo_line_ends(s, &at, (size_t)batch.size, &undone) &&
+	                      at > undone.size &&
+	                      batch_crc((const uint8_t *)undone.at, undone.size) == batch.crc;
+
+	kmeta_buffer_release(&undone);
+	if (!is_cause)
+		return false;
+	why->offset = batch.base_offset;
+	snprintf(
+		why->message, sizeof(why->message),
+		"a terminal wrote CR LF for every LF, as kubectl exec -t and ssh -t do: copy the file again without -t, or undo it: perl -pe 's/\\r\\n/\\n/' <%.300s >undone",
+		strcmp(s->name, "-") != 0 ? quote_path(s->name).at : "FILE");
+	return true;
+}

@@ -1,0 +1,20 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* foreign.h: recognizes files that are no metadata log, and says what to do with them. */
+#ifndef KMETA_LOG_FOREIGN_H
+#define KMETA_LOG_FOREIGN_H
+
+#include "log/stream.h"
+
+/*
+ * Looks at the start of a file that the user has named. FAILED with NOT_A_LOG: it is certainly something
+ * else. A file that may be a damaged log is OK.
+ */
+KMETA_CHECKED enum kmeta_status foreign_check(struct stream *s, struct kmeta_finding *why);
+
+/*
+ * True if the damaged batch at the start of the window is sound without the CR before each LF. Then it
+ * replaces the message of "why". It may move the window.
+ */
+bool foreign_blame_terminal(struct stream *s, struct kmeta_finding *why);
+
+#endif
