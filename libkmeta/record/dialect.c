@@ -5,9 +5,9 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "base/buffer.h"
 #include "base/levels.h"
 #include "record/schema.h"
-#include "base/buffer.h"
 
 const char *kmeta_metadata_version_name(int64_t level)
 {

@@ -37,7 +37,8 @@ static bool find_problems(const char *path, struct kmeta_finding *why)
 	                   kmeta_problems(image, &options, &counts, why) == KMETA_OK;
 
 	if (found)
-		printf("leader %d, %zu partitions without one\n", kmeta_image_quorum(image).leader, counts.of[KMETA_PROBLEM_NO_LEADER]);
+		printf("leader %d, %zu partitions without one\n", kmeta_image_quorum(image).leader,
+		       counts.of[KMETA_PROBLEM_NO_LEADER]);
 	kmeta_image_free(image);
 	return found;
 }
@@ -46,20 +47,27 @@ static bool follow_topic(const char *path, struct kmeta_finding *why)
 {
 	static const char *const targets[] = { "orders" };
 	int changes = 0;
-	const struct kmeta_history_options options = { .size = sizeof(options), .targets = targets, .targets_count = 1, .seen = count_change, .context = &changes };
+	const struct kmeta_history_options options = { .size = sizeof(options),
+		                                       .targets = targets,
+		                                       .targets_count = 1,
+		                                       .seen = count_change,
+		                                       .context = &changes };
 	struct kmeta_history_span span;
 
-	return kmeta_history(path, &options, &span, why) == KMETA_OK && printf("%d changes\n", changes) > 0;
+	return kmeta_history(path, &options, &span, why) == KMETA_OK &&
+	       printf("%d changes\n", changes) > 0;
 }
 
 static bool describe(const char *path, struct kmeta_finding *why)
 {
 	struct kmeta_info *info = NULL;
 	struct kmeta_stats *stats = NULL;
-	const bool described = kmeta_info_read(&info, path, NULL, why) == KMETA_OK && kmeta_stat(&stats, path, NULL, why) == KMETA_OK;
+	const bool described = kmeta_info_read(&info, path, NULL, why) == KMETA_OK &&
+	                       kmeta_stat(&stats, path, NULL, why) == KMETA_OK;
 
 	if (described)
-		printf("node %d, %zu topics, release %s\n", info->node_id, info->topics, kmeta_release_name(stats->lowest_release));
+		printf("node %d, %zu topics, release %s\n", info->node_id, info->topics,
+		       kmeta_release_name(stats->lowest_release));
 	kmeta_stats_free(stats);
 	kmeta_info_free(info);
 	return described;
@@ -69,7 +77,8 @@ int main(int argc, char **argv)
 {
 	struct kmeta_finding why = { .message = "usage: program DIRECTORY" };
 
-	if (argc == 2 && verify(argv[1], &why) && find_problems(argv[1], &why) && follow_topic(argv[1], &why) && describe(argv[1], &why))
+	if (argc == 2 && verify(argv[1], &why) && find_problems(argv[1], &why) &&
+	    follow_topic(argv[1], &why) && describe(argv[1], &why))
 		return 0;
 	puts(why.message);
 	return 2;
