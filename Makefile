@@ -120,7 +120,7 @@ net    := packet errors requests responses secrets providers jaas settings waiti
 print  := scalar secret timestamp time_hint address needle topics color text_words text_strings text_values text vocabulary json dumplog quick_json quick_text filter filter_look printer matcher subject entity arrow_stream \
           arrow_fields arrow
 state  := directory_ids javamap partitions pending image partition_record partial health snapshot walk list checkpoint rules \
-          rules_broker rules_quorum rules_topic replay expect query block ahead load rejoin document digest
+          rules_broker rules_quorum rules_topic replay expect query block ahead steps load rejoin document digest
 changes := diff partition_change difference changes targets history
 problems := since since_load local_voters problem problems_partition problems_config problems_log problems_cluster problems
 timeline := freeze kept_states timeline_find timeline_state timeline_changes timeline

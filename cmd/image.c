@@ -239,7 +239,8 @@ static enum kmeta_status load_and_print(struct image *i, struct kmeta_finding *w
 	i->load.progress = common_progress;
 	i->load.context = c;
 	i->load.walk_flags = flags_of_walk(i);
-	status = common_load(c, &i->state, c->address, &i->load, why);
+	status = i->problems ? image_load_for_problems(i, why)
+	                     : common_load(c, &i->state, c->address, &i->load, why);
 	progress_hide(&c->progress);
 	if (status == KMETA_OK)
 		return image_print(i, why);

@@ -51,8 +51,7 @@ static void info_check(struct common *c)
 }
 
 /* Refuses a point, since the node votes with its whole log. */
-static enum kmeta_status read_address(struct kmeta_info **info, const char *address,
-                                      const struct kmeta_info_options *options,
+static enum kmeta_status read_address(struct info *i, const char *address,
                                       struct kmeta_finding *why)
 {
 	struct kmeta_point point;
@@ -64,7 +63,7 @@ static enum kmeta_status read_address(struct kmeta_info **info, const char *addr
 		                      "kmeta-info takes a whole log, without @POINT; kmeta-image "
 		                      "shows the state there");
 	if (status == KMETA_OK)
-		status = kmeta_info_read(info, path, options, why);
+		status = info_add(i, path, why);
 	free(path);
 	return status;
 }
@@ -72,10 +71,6 @@ static enum kmeta_status read_address(struct kmeta_info **info, const char *addr
 static enum kmeta_status read_addresses(struct info *i, struct kmeta_finding *why)
 {
 	struct common *c = &i->common;
-	const struct kmeta_info_options options = { .size = sizeof(options),
-		                                    .dialect = c->dialect,
-		                                    .progress = common_progress,
-		                                    .context = c };
 
 	i->at = calloc(c->operands_count + 1, sizeof(struct kmeta_info *));
 	i->standings = calloc(c->operands_count + 1, sizeof(*i->standings));
@@ -83,9 +78,7 @@ static enum kmeta_status read_addresses(struct info *i, struct kmeta_finding *wh
 		common_usage(c, "out of memory");
 	for (size_t n = 0; n < c->operands_count; n++) {
 		c->address = c->operands[n];
-		if (read_address(&i->at[i->count], c->address, &options, why) == KMETA_OK)
-			i->count++;
-		else
+		if (read_address(i, c->address, why) != KMETA_OK)
 			common_report(c, why);
 	}
 	c->address = NULL;
@@ -95,7 +88,6 @@ static enum kmeta_status read_addresses(struct info *i, struct kmeta_finding *wh
 
 static enum kmeta_status print_standing(struct info *i)
 {
-	info_verify(i);
 	if (!info_find_voters(i))
 		common_usage(&i->common, "out of memory");
 	info_hold_election(i);

@@ -202,6 +202,7 @@ void verdict_take_start(struct verdict *v, const struct kmeta_start *start)
 	v->is_damaged |= start->other_errors > 0 || start->cut_offset >= 0;
 	v->has_warnings |= start->other_warnings > 0;
 	v->lacks_properties |= start->lacks_properties;
+	v->is_quick |= start->is_quick;
 	for (int role = 0; role < KMETA_AS_COUNT; role++) {
 		v->refuses[role] |= !start->roles[role].starts || obstacle;
 		if (asks_for_role(v, role))

@@ -29,6 +29,7 @@ struct verdict {
 	/* Of all directories. */
 	bool refuses[KMETA_AS_COUNT];
 	bool needs_unstable, lacks_properties, has_bad_disk, is_damaged, has_warnings;
+	bool is_quick;     /* see struct kmeta_start */
 	bool has_lost_end; /* the log had more records than Kafka keeps */
 	bool has_offset;
 	int64_t offset;          /* of the damage */

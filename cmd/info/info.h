@@ -75,8 +75,8 @@ struct info {
 
 /* ---- start.c ---- */
 
-/* Verifies each directory, as kmeta-verify does. */
-void info_verify(struct info *i);
+/* Reads and verifies one more address, in one pass if it is sound. */
+enum kmeta_status info_add(struct info *i, const char *path, struct kmeta_finding *why);
 
 /* ---- voters.c ---- */
 

@@ -220,6 +220,13 @@ void info_remark(struct info *i)
 
 	for (size_t n = 0; n < i->count; n++)
 		remark_one(i, n);
+	for (size_t n = 0; n < i->count; n++) {
+		if (!i->standings[n].verdict.is_quick)
+			continue;
+		info_put_name(&i->remarks, i->at[n]);
+		REMARK(i,
+		       ": only checksums were checked before the checkpoint; kmeta-verify checks the records too\n");
+	}
 	remark_leaders(i);
 	while ((voter = info_next_unreachable(i, &at)) != NULL)
 		REMARK(i, "node %d: voters on other hosts cannot reach it at %s\n", voter->id,

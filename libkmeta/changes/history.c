@@ -8,10 +8,7 @@
 #include "base/options.h"
 #include "changes/changes.h"
 #include "changes/targets.h"
-#include "log/file.h"
-#include "record/batch.h"
 #include "record/decode.h"
-#include "state/ahead.h"
 #include "state/load.h"
 #include "state/partial.h"
 #include "state/rejoin.h"
@@ -24,8 +21,7 @@ struct history {
 	struct changes_filter filter;
 	const char *path;
 	struct kmeta_image *image;
-	struct kmeta_dialect dialect;
-	struct ahead *ahead;
+	struct steps steps;
 	struct kmeta_history_span *span;
 	bool has_begun; /* the oldest state was reported */
 	bool stopped;
@@ -76,36 +72,6 @@ static bool history_report(void *context, const struct kmeta_finding *finding)
 	return !h->options.report || h->options.report(h->options.context, finding);
 }
 
-/* If the end is inside a batch, the whole batch is read. */
-static int64_t last_offset(const struct history *h)
-{
-	return h->options.until.kind == KMETA_POINT_OFFSET ? h->options.until.value - 1 : INT64_MAX;
-}
-
-static enum kmeta_status replay_batch(struct history *h, const struct kmeta_batch *batch,
-                                      int64_t from, struct kmeta_finding *why)
-{
-	struct ahead_record r;
-	enum kmeta_status status;
-
-	while (!h->stopped && (status = ahead_record(h->ahead, &r, why)) != KMETA_END) {
-		if (status == KMETA_OK &&
-		    (r.record->offset < from || r.record->offset > last_offset(h)))
-			continue;
-		if (status == KMETA_OK && r.fault) {
-			*why = *r.fault;
-			status = KMETA_DAMAGED;
-		}
-		if (status == KMETA_OK)
-			status = ahead_apply(&r, h->image, batch, history_report, h, why);
-		else if (status == KMETA_DAMAGED)
-			status = history_report(h, why) ? KMETA_OK : KMETA_FAILED;
-		if (status != KMETA_OK)
-			return status;
-	}
-	return KMETA_OK;
-}
-
 static void history_note(struct history *h, const struct kmeta_batch *batch)
 {
 	struct kmeta_history_span *span = h->span;
@@ -114,21 +80,7 @@ static void history_note(struct history *h, const struct kmeta_batch *batch)
 		span->first_time = batch->max_timestamp;
 	if (batch->max_timestamp > span->last_time)
 		span->last_time = batch->max_timestamp;
-	/* A followed log may be truncated, and then grow again. */
-	if (h->options.follow || offset_after(batch->last_offset) > span->end_offset)
-		span->end_offset = offset_after(batch->last_offset);
-}
-
-static bool report_history_gap(struct history *h, const struct kmeta_batch *batch,
-                               struct kmeta_finding *why)
-{
-	finding_set(why, KMETA_MISSING_RECORDS, "the records %lld to %lld are missing%s",
-	            (long long)h->span->end_offset, (long long)batch->base_offset - 1,
-	            h->is_away ? ": a checkpoint after them has the state" : "");
-	why->file = batch->file;
-	why->position = batch->position;
-	why->offset = h->span->end_offset;
-	return history_report(h, why);
+	span->end_offset = h->steps.end_offset;
 }
 
 static bool report_late_begin(struct history *h, const struct kmeta_batch *batch,
@@ -141,32 +93,29 @@ static bool report_late_begin(struct history *h, const struct kmeta_batch *batch
 }
 
 /* Reports records that are missing before a batch, unless damage there was reported. */
-static bool check_gap(struct history *h, const struct kmeta_batch *batch, struct kmeta_finding *why)
+static bool check_gap(struct history *h, struct kmeta_finding *why)
 {
-	struct kmeta_history_span *span = h->span;
-	const bool was_damaged = h->damaged;
+	const struct kmeta_batch *batch = &h->steps.batch;
 
-	h->damaged = false;
-	if (!span->end_offset) {
-		span->first_offset = batch->base_offset;
-		if (h->options.partial && !batch_is_start(batch))
+	if (!h->steps.end_offset) {
+		h->span->first_offset = batch->base_offset;
+		if (h->options.partial)
 			partial_begin(h->image, batch->base_offset);
-		else if (!batch_is_start(batch) && !was_damaged)
-			return report_late_begin(h, batch, why);
-	} else if (batch->base_offset > span->end_offset) {
-		rejoin_lose(&h->rejoin);
-		h->is_away = rejoin_is_ahead(&h->rejoin, batch->base_offset);
-		return was_damaged || report_history_gap(h, batch, why);
+		return h->options.partial || h->damaged || report_late_begin(h, batch, why);
 	}
-	return true;
+	rejoin_lose(&h->rejoin);
+	h->is_away = rejoin_is_ahead(&h->rejoin, batch->base_offset);
+	steps_describe_gap(&h->steps, h->is_away ? ": a checkpoint after them has the state" : "",
+	                   why);
+	return h->damaged || history_report(h, why);
 }
 
-static bool history_wait(struct history *h, struct kmeta_source *source, struct kmeta_finding *why)
+static bool history_wait(struct history *h, struct kmeta_finding *why)
 {
 	enum kmeta_status status = KMETA_END;
 
 	while (status == KMETA_END && (!h->options.idle || h->options.idle(h->options.context)))
-		status = kmeta_source_wait(source, WAIT_MILLISECONDS, why);
+		status = kmeta_source_wait(h->steps.source, WAIT_MILLISECONDS, why);
 	if (status == KMETA_DAMAGED)
 		history_report(h, why);
 	return status == KMETA_OK || status == KMETA_DAMAGED;
@@ -228,10 +177,9 @@ static enum kmeta_status begin_with_state(struct history *h, struct kmeta_findin
 
 /*
  * Begins with a file or stream, which is read only once. If it begins with a checkpoint, this loads
- * it, and sets "batch" to the first batch after it.
+ * it.
  */
-static enum kmeta_status begin_in_file(struct history *h, struct kmeta_batch *batch,
-                                       struct kmeta_finding *why)
+static enum kmeta_status begin_in_file(struct history *h, struct kmeta_finding *why)
 {
 	const struct kmeta_load_options options = { .size = sizeof(options),
 		                                    .partial = h->options.partial,
@@ -239,11 +187,12 @@ static enum kmeta_status begin_in_file(struct history *h, struct kmeta_batch *ba
 		                                    .report = history_report,
 		                                    .context = h };
 	const enum kmeta_status status =
-		load_first_checkpoint(h->image, h->ahead, h->path, &options, batch, why);
+		load_first_checkpoint(h->image, &h->steps, h->path, &options, why);
 
 	if (status == KMETA_FAILED || (status == KMETA_DAMAGED && !history_report(h, why)))
 		return KMETA_FAILED;
 	h->damaged = status == KMETA_DAMAGED;
+	steps_follow(&h->steps, h->image->moment.end_offset);
 	return begin_with_state(h, why);
 }
 
@@ -297,59 +246,46 @@ static enum kmeta_status leap_to(struct history *h, const struct logdir_file *ch
 	return status;
 }
 
-/* "from": the first offset that is not in the state yet. */
-static enum kmeta_status history_batch(struct history *h, const struct kmeta_batch *batch,
-                                       int64_t *from, struct kmeta_finding *why)
+static enum kmeta_status history_batch(struct history *h, struct kmeta_finding *why)
 {
-	enum kmeta_status status = check_gap(h, batch, why) ? KMETA_OK : KMETA_FAILED;
 	const struct logdir_file *checkpoint;
 
-	/* Report records only once if the log has them twice. */
-	if (!h->options.follow && h->span->end_offset > *from)
-		*from = h->span->end_offset;
-	history_note(h, batch);
-	while (status == KMETA_OK && h->is_away &&
-	       (checkpoint = rejoin_find(&h->rejoin, batch)) != NULL) {
-		status = leap_to(h, checkpoint, why);
-		*from = checkpoint->offset;
+	h->damaged = false;
+	history_note(h, &h->steps.batch);
+	while (h->is_away && (checkpoint = rejoin_find(&h->rejoin, &h->steps.batch)) != NULL) {
+		if (leap_to(h, checkpoint, why) != KMETA_OK)
+			return KMETA_FAILED;
+		h->steps.from = checkpoint->offset;
 	}
-	return status == KMETA_OK && !h->is_away ? replay_batch(h, batch, *from, why) : status;
+	if (h->is_away)
+		steps_skip(&h->steps);
+	return KMETA_OK;
 }
 
 /* Reports damage and continues. Later records may not fit the state without the lost ones. */
-static enum kmeta_status history_read(struct history *h, struct kmeta_source *source,
-                                      struct kmeta_finding *why)
+static enum kmeta_status history_step(struct history *h, struct kmeta_finding *why)
 {
-	int64_t from = h->span->first_offset;
-	enum kmeta_status status;
-
-	while (!h->stopped) {
-		struct kmeta_batch batch;
-
-		status = ahead_batch(h->ahead, &batch, why);
-		if (status == KMETA_END) {
-			if (!h->options.follow || !history_wait(h, source, why))
-				return KMETA_OK;
-			continue;
-		}
-		if (status == KMETA_OK && !h->has_begun) {
-			status = begin_in_file(h, &batch, why);
-			from = h->span->first_offset;
-		}
-		if (status == KMETA_OK) {
-			h->stopped |= source_is_past(&h->options.until, &batch);
-			if (!h->stopped && batch.size)
-				status = history_batch(h, &batch, &from, why);
-		} else if (status == KMETA_DAMAGED && history_report(h, why)) {
-			h->damaged = true;
-			status = KMETA_OK;
-		}
-		if (status != KMETA_OK)
-			return KMETA_FAILED;
-		if (!ahead_go_on(h->ahead, h->options.progress, h->options.context))
-			return finding_stopped(why);
+	switch (steps_next(&h->steps, why)) {
+	case STEP_RECORD:
+		return steps_is_past(&h->steps)
+		               ? KMETA_OK
+		               : steps_apply(&h->steps, h->image, history_report, h, why);
+	case STEP_GAP:
+		return check_gap(h, why) ? KMETA_OK : KMETA_FAILED;
+	case STEP_BATCH:
+		return h->has_begun ? history_batch(h, why) : begin_in_file(h, why);
+	case STEP_BATCH_END:
+		h->damaged = false;
+		return KMETA_OK;
+	case STEP_DAMAGE:
+		h->damaged = true;
+		return history_report(h, why) ? KMETA_OK : KMETA_FAILED;
+	case STEP_END:
+		h->stopped = h->steps.is_past || !h->options.follow || !history_wait(h, why);
+		return KMETA_OK;
+	default:
+		return KMETA_FAILED;
 	}
-	return KMETA_OK;
 }
 
 /* ---- the whole history ---- */
@@ -378,11 +314,11 @@ static enum kmeta_status history_begin(struct history *h, struct kmeta_finding *
 		targets_parse(&h->targets, h->options.targets, h->options.targets_count, why);
 	struct stat st;
 
-	if (status != KMETA_OK)
-		return status;
-	if (!kmeta_dialect_init(&h->dialect, h->options.dialect))
-		return finding_set(why, KMETA_BAD_ARGUMENT, "no release '%s' is known",
-		                   h->options.dialect);
+	h->steps = (struct steps){ .progress = h->options.progress,
+		                   .context = h->options.context,
+		                   .until = h->options.until };
+	if (status != KMETA_OK || steps_begin(&h->steps, h->options.dialect, why) != KMETA_OK)
+		return KMETA_FAILED;
 	h->filter = (struct changes_filter){ wants_topic, wants_partition, wants_number,
 		                             &h->targets, h->options.only_printed };
 	if (strcmp(h->path, "-") != 0 && stat(h->path, &st) == 0 && S_ISDIR(st.st_mode))
@@ -394,12 +330,10 @@ static enum kmeta_status history_begin(struct history *h, struct kmeta_finding *
 	return KMETA_OK;
 }
 
-static enum kmeta_status open_history(struct history *h, struct kmeta_source **source,
-                                      struct kmeta_finding *why)
+static enum kmeta_status open_history(struct history *h, struct kmeta_finding *why)
 {
 	const struct kmeta_range from = { h->span->first_offset, INT64_MAX };
-	struct kmeta_source_options window = { .size = sizeof(window),
-		                               .follow = h->options.follow };
+	struct kmeta_source_options window = { .follow = h->options.follow };
 	enum kmeta_status status;
 
 	/* The offsets in a checkpoint are its own. */
@@ -407,21 +341,16 @@ static enum kmeta_status open_history(struct history *h, struct kmeta_source **s
 		window.offsets = &from;
 		window.until = &h->options.until;
 	}
-	status = kmeta_source_open(source, h->path, &window, why);
-	if (status != KMETA_OK)
-		return status;
-	h->ahead =
-		ahead_open(*source, &h->dialect,
-	                   &(struct ahead_options){
-				   .scans = true, .alone = h->options.follow, .image = h->image });
-	return h->ahead ? KMETA_OK : finding_memory(why);
+	status = steps_open(&h->steps, h->path, NULL, window, h->image, why);
+	if (h->has_begun)
+		steps_follow(&h->steps, from.first);
+	return status;
 }
 
 enum kmeta_status kmeta_history(const char *path, const struct kmeta_history_options *options,
                                 struct kmeta_history_span *span, struct kmeta_finding *why)
 {
 	struct history h = { .path = path, .span = span };
-	struct kmeta_source *source = NULL;
 	enum kmeta_status status = OPTIONS_TAKE(h.options, only_printed, options, why);
 
 	*span = (struct kmeta_history_span){ .first_time = -1, .last_time = -1 };
@@ -429,17 +358,16 @@ enum kmeta_status kmeta_history(const char *path, const struct kmeta_history_opt
 		return status;
 	status = history_begin(&h, why);
 	if (status == KMETA_OK)
-		status = open_history(&h, &source, why);
-	if (status == KMETA_OK)
-		status = history_read(&h, source, why);
+		status = open_history(&h, why);
+	while (status == KMETA_OK && !h.stopped)
+		status = history_step(&h, why);
 	if (status == KMETA_OK && h.targets.path.failed)
 		status = finding_memory(why);
 	if (status != KMETA_OK)
 		finding_detach(why, path);
 	for (size_t i = 0; h.options.found && i < h.targets.count; i++)
 		h.options.found[i] = h.targets.at[i].found;
-	ahead_close(h.ahead);
-	kmeta_source_close(source);
+	steps_close(&h.steps);
 	targets_release(&h.targets);
 	logdir_release(&h.dir);
 	kmeta_image_free(h.image);

@@ -20,6 +20,9 @@
 
 enum { JOBS_LIMIT = 64 };
 
+/* A smaller directory is checked in full in a moment. */
+enum { QUICK_FROM = 16 << 20 };
+
 /* ---- the list of files ---- */
 
 static struct check_file file_of(const struct check_directory *d, const char *path,
@@ -212,6 +215,15 @@ bool check_directory_is_stale(const struct check_directory *d)
 	return d->is_directory && has_raced_election(d);
 }
 
+static void release_server(struct check_directory *d)
+{
+	struct kmeta_image *image = d->server.image;
+
+	start_replay_release(&d->server);
+	kmeta_image_free(image);
+	start_stops_release(&d->stops);
+}
+
 void check_directory_release(struct check_directory *d)
 {
 	for (size_t i = 0; i < d->count; i++)
@@ -225,7 +237,7 @@ void check_directory_release(struct check_directory *d)
 	side_files_release(&d->side_files);
 	companions_release(&d->companions);
 	identity_release(&d->identity);
-	start_stops_release(&d->stops);
+	release_server(d);
 	quorum_end_release(&d->quorum);
 	logdir_release(&d->dir);
 	pthread_mutex_destroy(&d->lock);
@@ -257,6 +269,63 @@ static const struct logdir_file *base_of(const struct logdir *dir, int64_t start
 	return NULL;
 }
 
+/* ---- the replay of a server, which the checks share as long as all is sound ---- */
+
+bool check_directory_begin_server(struct check_directory *d)
+{
+	struct kmeta_image *image = kmeta_image_new();
+
+	if (image)
+		start_replay_begin(&d->server, image, &d->stops);
+	return image;
+}
+
+/* start_check() then replays the directory by itself. */
+static void drop_server(struct check_directory *d)
+{
+	release_server(d);
+	start_stops_begin(&d->stops);
+}
+
+/* NULL: there is none, or no start to check. */
+static struct check_file *checkpoint_of_server(const struct check_directory *d)
+{
+	const size_t count = d->dir.checkpoints.count;
+
+	return count && check_directory_is_judged(d) ? &d->files[d->segments + count - 1] : NULL;
+}
+
+/* True if the checks of the segments begin with the same state as a server. */
+static bool begins_as_server(const struct check_directory *d)
+{
+	const struct logdir *dir = &d->dir;
+
+	if (!check_directory_is_judged(d) || !dir->segments.count)
+		return false;
+	return !dir->checkpoints.count || d->is_quick ||
+	       base_of(dir, dir->segments.at[0].offset) ==
+	               &dir->checkpoints.at[dir->checkpoints.count - 1];
+}
+
+static void keep_server_checkpoint(struct check_directory *d, const struct check_file *f,
+                                   bool is_whole)
+{
+	const struct logdir_file *name = &d->dir.checkpoints.at[d->dir.checkpoints.count - 1];
+	const struct kmeta_batch last = { .epoch = name->epoch,
+		                          .max_timestamp = f->contained_time };
+
+	if (!is_whole || f->findings.severities[KMETA_ERROR] ||
+	    !(f->checks & KMETA_CHECK_CHECKPOINT) || !(f->checks & KMETA_CHECK_ORDER)) {
+		drop_server(d);
+		return;
+	}
+	d->server.in_checkpoint = false;
+	start_replay_judge_checkpoint(&d->server, f->path);
+	kmeta_image_reach(d->server.image, &last, name->offset);
+	image_note_base(d->server.image);
+	d->is_replayed = !d->segments;
+}
+
 static enum kmeta_status begin_replay(struct check_directory *d, struct replay_check *m)
 {
 	const char *path = d->files[0].path;
@@ -275,46 +344,46 @@ static enum kmeta_status begin_replay(struct check_directory *d, struct replay_c
 		replay_check_give_up(m, path, start);
 		return KMETA_OK;
 	}
+	if (begins_as_server(d) && !d->dir.checkpoints.count && !check_directory_begin_server(d))
+		return KMETA_FAILED;
+	if (begins_as_server(d) && d->server.image)
+		return replay_check_share(m, &d->server);
 	return replay_check_begin(m, base_of(&d->dir, start));
 }
 
-/*
- * Without checkpoints and damage, a server replays just what the checks did. Otherwise
- * start_check() replays the directory again. False: out of memory.
- */
-static bool take_start_state(struct check_directory *d, struct replay_check *replay)
+static bool was_replayed_as_server(const struct check_directory *d,
+                                   const struct replay_check *replay)
 {
-	bool is_same = !replay->stopped && !start_replay_is_new(replay->start), has_memory = true;
+	bool is_same = !replay->stopped && !start_replay_is_new(replay->start) &&
+	               !d->comparisons.count &&
+	               replay->image->moment.epoch >= replay->image->base.epoch;
 
-	for (size_t i = 0; i + 1 < d->segments; i++)
-		is_same &= d->files[i].cut_offset < 0 &&
-		           d->files[i].last_offset < d->dir.segments.at[i + 1].offset;
-	if (is_same) {
-		has_memory = start_replay_end(replay->start, d->dir.path, &d->state) == KMETA_OK;
-	} else {
-		start_stops_release(&d->stops);
-		start_stops_begin(&d->stops);
+	for (size_t i = 0; i < d->segments; i++) {
+		const struct check_file *f = &d->files[i];
+
+		is_same &= !f->damaged && f->back_offset < 0;
+		if (i + 1 < d->segments)
+			is_same &= f->cut_offset < 0 &&
+			           f->last_offset < d->dir.segments.at[i + 1].offset;
 	}
-	start_replay_release(replay->start);
-	replay->start = NULL;
-	return has_memory;
+	return is_same;
 }
+
+/* ---- the segments ---- */
 
 /* Replays the segments into one state, and makes all other checks of them in the same pass. */
 static enum kmeta_status replay_segments(struct check_directory *d)
 {
 	struct replay_check replay;
 	struct check_observer observer;
-	struct start_replay start;
 	enum kmeta_status status = begin_replay(d, &replay);
 
-	if (check_directory_is_judged(d) && replay.image && !d->dir.checkpoints.count)
-		replay_check_share(&replay, &start, &d->stops);
 	observer = replay_check_observer(&replay);
 	for (size_t i = 0; i < d->segments; i++) {
 		struct check_file *f = &d->files[i];
 
 		replay.findings = &f->meaning;
+		f->records_from = d->is_quick ? check_directory_base(d) : 0;
 		f->observer = &observer;
 		if (check_file(f) != KMETA_OK) {
 			status = KMETA_FAILED;
@@ -324,14 +393,21 @@ static enum kmeta_status replay_segments(struct check_directory *d)
 		}
 		f->observer = NULL;
 	}
-	if (replay.start && !take_start_state(d, &replay))
-		d->findings.failed = true;
+	if (replay.start && was_replayed_as_server(d, &replay)) {
+		d->findings.failed |=
+			start_replay_end(replay.start, d->dir.path, &d->state) != KMETA_OK;
+		/* The last check applies an open transaction. */
+		d->is_replayed = !replay.image->in_transaction;
+		replay.image->watcher = d->server.other;
+	}
 	if (!d->files[0].is_checkpoint)
 		replay_check_end(&replay, d->files[d->segments - 1].path);
 	if (d->is_directory && !replay.stopped && replay.image &&
 	    !quorum_check_end(&replay.quorum, replay.image, d->identity.says.node, &d->quorum))
 		d->findings.failed = true;
 	replay_check_release(&replay);
+	if (replay.start && !d->state.is_known)
+		drop_server(d);
 	return status;
 }
 
@@ -356,19 +432,26 @@ static enum kmeta_status check_checkpoint(struct check_directory *d, struct chec
 	struct replay_check replay = { .findings = &f->meaning,
 		                       .violations = d->wishes->checks & KMETA_CHECK_MEANING,
 		                       .meaning.is_checkpoint = true };
-	const struct check_observer observer = replay_check_observer(&replay);
+	struct check_observer observer;
 	enum kmeta_status status = KMETA_OK;
 
-	if (replays(d)) {
+	if (f == checkpoint_of_server(d)) {
+		status = check_directory_begin_server(d) ? replay_check_share(&replay, &d->server)
+		                                         : KMETA_FAILED;
+		d->server.in_checkpoint = true;
+	} else if (replays(d) && !f->checksum_only) {
 		status = replay_check_begin(&replay, NULL);
-		f->observer = &observer;
 	}
+	observer = replay_check_observer(&replay);
+	f->observer = replay.image ? &observer : NULL;
 	if (check_file(f) != KMETA_OK)
 		status = KMETA_FAILED;
 	else if (f->path == d->bootstrap && replay.image)
 		check_bootstrap_level(f, kmeta_image_moment(replay.image).level);
 	f->observer = NULL;
 	replay_check_release(&replay);
+	if (replay.start)
+		keep_server_checkpoint(d, f, status == KMETA_OK && !replay.stopped);
 	return status;
 }
 
@@ -388,7 +471,11 @@ static enum kmeta_status do_task(struct check_directory *d, size_t task)
 {
 	if (!replays(d) || !d->segments)
 		return check_one(d, task);
-	return task ? check_one(d, d->segments + task - 1) : replay_segments(d);
+	if (!task)
+		return replay_segments(d);
+	return &d->files[d->segments + task - 1] == d->checked_first
+	               ? KMETA_OK
+	               : check_one(d, d->segments + task - 1);
 }
 
 /* ---- tasks in parallel ---- */
@@ -714,9 +801,29 @@ bool check_directory_is_judged(const struct check_directory *d)
 	       d->wishes->checks & KMETA_CHECK_START && !d->wishes->checksum_only;
 }
 
+/* Checks the newest checkpoint first if the checks of the segments continue from it. */
+static enum kmeta_status check_files_in_order(struct check_directory *d)
+{
+	struct check_file *newest = checkpoint_of_server(d);
+	enum kmeta_status status = KMETA_OK;
+
+	d->is_quick = d->wishes->quick && newest && check_directory_base(d) &&
+	              check_directory_size(d) > QUICK_FROM;
+	if (newest && begins_as_server(d)) {
+		d->checked_first = newest;
+		status = check_checkpoint(d, newest);
+		d->is_quick &= d->server.image != NULL;
+	}
+	for (struct check_file *f = &d->files[d->segments]; d->is_quick && f != newest; f++) {
+		f->checks = KMETA_CHECK_BYTES;
+		f->checksum_only = true;
+	}
+	return check_files(d) == KMETA_OK ? status : KMETA_FAILED;
+}
+
 enum kmeta_status check_directory_run(struct check_directory *d)
 {
-	enum kmeta_status status = check_files(d);
+	enum kmeta_status status = check_files_in_order(d);
 
 	/* A single file counts as a segment until its first record was read. */
 	if (d->count == 1 && d->files[0].is_checkpoint)

@@ -23,6 +23,7 @@ struct check_wishes {
 	struct kmeta_bytes static_voters; /* int32_t, sorted; empty: unknown */
 	bool start_alone;                 /* keep only findings about the start */
 	bool checksum_only;
+	bool quick; /* see struct kmeta_verify_options */
 	const char *dialect;
 	size_t findings_limit;
 	void (*progress)(void *context, int64_t bytes); /* called by any thread; may be NULL */
@@ -46,6 +47,11 @@ struct check_directory {
 	struct identity identity;
 	struct quorum_end quorum; /* after the replay of the segments */
 	struct start_state state; /* as Kafka would load it */
+	/* A server's replay, as far as the checks have made it. "image" is owned; NULL: not at all. */
+	struct start_replay server;
+	const struct check_file *checked_first; /* before all tasks; may be NULL */
+	bool is_replayed; /* that image is the state at the end of a sound log */
+	bool is_quick;    /* records before the newest checkpoint are not read */
 	struct start_stops stops;
 	struct kmeta_start start; /* the result of the check of the start */
 	struct timespec elected;  /* when quorum-state was written, before any check */
@@ -70,6 +76,9 @@ int64_t check_directory_size(const struct check_directory *d);
  * tells the reason.
  */
 KMETA_CHECKED enum kmeta_status check_directory_run(struct check_directory *d);
+
+/* Begins "server" with an empty state. False: out of memory. */
+KMETA_CHECKED bool check_directory_begin_server(struct check_directory *d);
 
 /* True if the check of the start applies to this address. */
 bool check_directory_is_judged(const struct check_directory *d);

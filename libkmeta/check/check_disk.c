@@ -102,7 +102,7 @@ static void vote_for_owner(struct disk *d, const struct stat *st)
 	d->lead = st->st_uid == d->user ? d->lead + 1 : d->lead - 1;
 }
 
-static void survey_file(struct disk *d, const struct used_file *file)
+static void survey_used_file(struct disk *d, const struct used_file *file)
 {
 	const size_t digits = strspn(file->name, "0123456789");
 	const uint64_t size = (uint64_t)file->st.st_size;
@@ -176,7 +176,7 @@ void check_disk(const char *metadata, const char *log_directory, struct findings
 	const char *path = !log_directory || access(metadata, F_OK) == 0 ? metadata : log_directory;
 	struct statvfs fs;
 
-	visit_used_files(&d, survey_file);
+	visit_used_files(&d, survey_used_file);
 	if (d.user)
 		visit_used_files(&d, check_access);
 	if (statvfs(path, &fs) < 0)

@@ -342,6 +342,7 @@ static void note_batch(struct checker *c, const struct kmeta_batch *batch)
 	}
 	f->last_offset = batch->last_offset;
 	f->last_position = batch->position;
+	f->end_time = batch->max_timestamp;
 	if (batch->max_timestamp > f->last_time)
 		f->last_time = batch->max_timestamp;
 	f->batches++;
@@ -631,6 +632,7 @@ static enum kmeta_status check_open(struct checker *c, struct kmeta_finding *why
 	const struct check_file *f = c->f;
 	const struct ahead_options options = { .undecoded = !decodes(f) && !f->is_nameless,
 		                               .scans = true,
+		                               .first_offset = f->records_from,
 		                               .alone = f->alone || !f->observer,
 		                               .image = f->observer ? f->observer->image : NULL };
 	const struct kmeta_source_options plain = { .size = sizeof(plain),
@@ -661,6 +663,7 @@ enum kmeta_status check_file(struct check_file *f)
 	status = check_open(&c, &why) == KMETA_OK ? check_stream(&c) : check_fail(&c, &why);
 	end_file(&c);
 	ahead_close(c.ahead);
+	f->learned = c.dialect;
 	kmeta_source_close(c.source);
 	return status;
 }

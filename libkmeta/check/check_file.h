@@ -43,8 +43,9 @@ struct check_file {
 	bool is_member;                  /* found in a directory: do not read a pipe or device */
 	const struct kmeta_point *until; /* where the check ends; NULL: at the end */
 	unsigned checks;
-	bool checksum_only; /* check only the checksums of batches */
-	bool alone;         /* do not start a thread for reading ahead */
+	bool checksum_only;   /* check only the checksums of batches */
+	int64_t records_from; /* the same, with their order, for batches that end before it */
+	bool alone;           /* do not start a thread for reading ahead */
 	const char *dialect;
 	const struct check_observer *observer; /* NULL: none */
 	void (*progress)(void *context, int64_t bytes);
@@ -57,9 +58,10 @@ struct check_file {
 	int64_t first_offset, last_offset; /* -1: no batch */
 	int64_t first_time, last_time;
 	int64_t contained_time; /* lastContainedLogTimestamp of a checkpoint; -1: unknown */
-	int64_t last_position;  /* of the last batch */
-	int64_t cut_offset;     /* where Kafka truncates it; -1: nowhere */
-	int64_t back_offset;    /* the offset in whose place an earlier one comes; -1: none */
+	int64_t last_position, end_time; /* of the last batch */
+	int64_t cut_offset;              /* where Kafka truncates it; -1: nowhere */
+	int64_t back_offset;          /* the offset in whose place an earlier one comes; -1: none */
+	struct kmeta_dialect learned; /* from its records */
 	struct check_epochs epochs;
 	bool damaged;    /* part of it could not be read */
 	bool lost_start; /* there is damage before the first sound batch */

@@ -256,13 +256,17 @@ enum kmeta_status replay_check_begin(struct replay_check *m, const struct logdir
 	return m->image ? watch(m) : KMETA_FAILED;
 }
 
-void replay_check_share(struct replay_check *m, struct start_replay *start,
-                        struct start_stops *stops)
+enum kmeta_status replay_check_share(struct replay_check *m, struct start_replay *start)
 {
-	start_replay_begin(start, m->image, stops);
-	start->report = keep_comparison;
-	start->context = m;
+	enum kmeta_status status;
+
+	m->image = start->image;
 	m->start = start;
+	begin_behind(m, m->image->moment.end_offset);
+	image_unwatch(m->image);
+	status = watch(m);
+	start_replay_share(start, keep_comparison, m);
+	return status;
 }
 
 void replay_check_end(struct replay_check *m, const char *file)
@@ -287,7 +291,10 @@ void replay_check_end(struct replay_check *m, const char *file)
 void replay_check_release(struct replay_check *m)
 {
 	quorum_check_release(&m->quorum);
-	kmeta_image_free(m->image);
+	if (m->start)
+		start_replay_share(m->start, NULL, NULL);
+	else
+		kmeta_image_free(m->image);
 	m->image = NULL;
 	meaning_check_release(&m->meaning);
 }

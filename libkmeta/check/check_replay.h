@@ -35,9 +35,9 @@ struct check_observer replay_check_observer(struct replay_check *m);
 KMETA_CHECKED enum kmeta_status replay_check_begin(struct replay_check *m,
                                                    const struct logdir_file *base);
 
-/* Lets the check of the start see the same replay, which must begin with an empty state. */
-void replay_check_share(struct replay_check *m, struct start_replay *start,
-                        struct start_stops *stops);
+/* Begins with the state of "start" instead, which then sees the same records. The image stays its own. */
+KMETA_CHECKED enum kmeta_status replay_check_share(struct replay_check *m,
+                                                   struct start_replay *start);
 
 /* Reports that the state is unknown because the log begins late. */
 void replay_check_give_up(struct replay_check *m, const char *file, int64_t start);

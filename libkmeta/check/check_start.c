@@ -372,13 +372,18 @@ static enum kmeta_status replay_as_server(struct check_directory *d, struct star
 	const struct logdir_file *newest = loaded_checkpoint(d);
 	struct quorum_check nothing = { 0 };
 
-	if (newest && start_replay_checkpoint(replay, newest->path, dialect) != KMETA_OK)
-		return KMETA_FAILED;
-	if (newest && !replay->image->moment.level && replay->image->counts[KMETA_FEATURE])
-		start_stops_doubt(&d->stops, newest->path, -1,
-		                  "the checkpoint has features, but no metadata.version");
+	if (replay->image) {
+		*dialect = d->files[d->segments + d->dir.checkpoints.count - 1].learned;
+	} else {
+		if (!check_directory_begin_server(d) ||
+		    (newest && start_replay_checkpoint(replay, newest->path, dialect) != KMETA_OK))
+			return KMETA_FAILED;
+		if (newest)
+			start_replay_judge_checkpoint(replay, newest->path);
+	}
 	if (start_replay_log(replay, &d->dir.segments, replayed_offsets(d), dialect) != KMETA_OK)
 		return KMETA_FAILED;
+	d->is_replayed &= !start_replay_is_new(replay);
 	/* The first active controller writes these records (ActivationRecordsGenerator). */
 	if (d->bootstrap && start_replay_is_new(replay) &&
 	    start_replay_checkpoint(replay, d->bootstrap, dialect) != KMETA_OK)
@@ -393,27 +398,21 @@ static enum kmeta_status replay_as_server(struct check_directory *d, struct star
 
 static enum kmeta_status load_start_state(struct check_directory *d)
 {
-	struct kmeta_image *image;
-	struct start_replay replay;
 	struct kmeta_dialect dialect;
-	enum kmeta_status status;
 
 	/* The checks of the files report a wrong dialect. */
 	if (d->state.is_known || !kmeta_dialect_init(&dialect, d->wishes->dialect))
 		return KMETA_OK;
-	image = kmeta_image_new();
-	if (!image)
-		return KMETA_FAILED;
-	start_replay_begin(&replay, image, &d->stops);
-	status = replay_as_server(d, &replay, &dialect);
-	start_replay_release(&replay);
-	kmeta_image_free(image);
-	return status;
+	return replay_as_server(d, &d->server, &dialect);
 }
 
 enum kmeta_status start_check(struct check_directory *d)
 {
 	d->start.cut_offset = find_cut(d);
+	d->start.is_quick =
+		d->is_quick &&
+		(d->dir.checkpoints.count > 1 ||
+	         (d->segments && d->dir.segments.at[0].offset < check_directory_base(d)));
 	d->start.missing_offset = d->companions.was_longer ? d->companions.end_offset : -1;
 	d->start.is_new = !d->epochs.count && !d->damaged && !check_directory_base(d) &&
 	                  !d->companions.was_longer;

@@ -34,8 +34,9 @@ struct reader {
 	struct kmeta_info *info;
 	char *bootstrap; /* bootstrap.checkpoint; NULL: there is none */
 	struct kmeta_info_options options;
-	struct kmeta_seam seam; /* for a single file, which may begin with a checkpoint */
-	int64_t sound_end;      /* of the part without damage; -1: there is none */
+	const struct info_known *known; /* may be NULL */
+	struct kmeta_seam seam;         /* for a single file, which may begin with a checkpoint */
+	int64_t sound_end;              /* of the part without damage; -1: there is none */
 	struct kmeta_finding *why;
 };
 
@@ -251,6 +252,23 @@ static enum kmeta_status measure(struct reader *r, struct kmeta_source *source)
 			return finding_memory(r->why);
 		if (!go_on(r, source))
 			return finding_stopped(r->why);
+	}
+	return KMETA_OK;
+}
+
+static enum kmeta_status take_known_extent(struct reader *r)
+{
+	const struct check_epochs *epochs = r->known->epochs;
+	struct kmeta_info *info = r->info;
+	size_t capacity = 0;
+
+	info->start_offset = r->known->start_offset;
+	info->end_offset = r->known->end_offset;
+	info->last_time = r->known->last_time;
+	for (size_t i = 0; i < epochs->count; i++) {
+		info->last_epoch = epochs->at[i].epoch;
+		if (!add_epoch(info, &capacity, epochs->at[i].epoch, epochs->at[i].offset))
+			return finding_memory(r->why);
 	}
 	return KMETA_OK;
 }
@@ -655,11 +673,11 @@ static enum kmeta_status read_metadata(struct reader *r, const struct logdir *di
 	if (!read_quorum_state(info))
 		return finding_memory(r->why);
 	if (dir->segments.count)
-		status = measure_log(r, dir->path);
+		status = r->known ? take_known_extent(r) : measure_log(r, dir->path);
 	if (status == KMETA_OK && dir->checkpoints.count)
 		status = begin_at_checkpoint(r, &dir->checkpoints.at[dir->checkpoints.count - 1]);
 	if (status == KMETA_OK && (dir->segments.count || dir->checkpoints.count))
-		status = read_state(r, dir->path);
+		status = r->known ? take_state(r, r->known->image) : read_state(r, dir->path);
 	list_others(info, dir->path, true);
 	if (r->info->log_directory)
 		list_others(info, r->info->log_directory, false);
@@ -740,12 +758,12 @@ static enum kmeta_status read_file(struct reader *r)
 	return status == KMETA_OK ? read_state(r, path) : status;
 }
 
-enum kmeta_status kmeta_info_read(struct kmeta_info **info, const char *address,
-                                  const struct kmeta_info_options *options,
-                                  struct kmeta_finding *why)
+enum kmeta_status info_read(struct kmeta_info **info, const char *address,
+                            const struct kmeta_info_options *options,
+                            const struct info_known *known, struct kmeta_finding *why)
 {
 	struct kmeta_info *i = calloc(1, sizeof(struct whole_info));
-	struct reader r = { .info = i, .sound_end = -1, .why = why };
+	struct reader r = { .info = i, .known = known, .sound_end = -1, .why = why };
 	struct stat st;
 	enum kmeta_status status = OPTIONS_TAKE(r.options, context, options, why);
 
@@ -773,6 +791,13 @@ enum kmeta_status kmeta_info_read(struct kmeta_info **info, const char *address,
 	}
 	kmeta_info_free(i);
 	return KMETA_FAILED;
+}
+
+enum kmeta_status kmeta_info_read(struct kmeta_info **info, const char *address,
+                                  const struct kmeta_info_options *options,
+                                  struct kmeta_finding *why)
+{
+	return info_read(info, address, options, NULL, why);
 }
 
 void kmeta_info_free(struct kmeta_info *info)

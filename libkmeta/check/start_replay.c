@@ -8,6 +8,7 @@
 #include "record/batch.h"
 #include "record/encode.h"
 #include "record/kind.h"
+#include "state/steps.h"
 #include "timeline/freeze.h"
 
 /* Entities that try_transaction() may copy: at once, and more for each record. */
@@ -164,7 +165,8 @@ static enum kmeta_status judge_marker(struct start_replay *s, struct site site,
 static enum kmeta_status before_record(void *context, const struct replay *r)
 {
 	struct start_replay *s = context;
-	const enum kmeta_status status = start_rules_before(&s->rules, r);
+	const enum kmeta_status status =
+		start_rules_may_object(&s->rules, r) ? start_rules_before(&s->rules, r) : KMETA_OK;
 
 	return status == KMETA_OK && s->other.before ? s->other.before(s->other.context, r)
 	                                             : status;
@@ -190,12 +192,19 @@ void start_replay_begin(struct start_replay *s, struct kmeta_image *image,
 {
 	*s = (struct start_replay){ .image = image,
 		                    .stops = stops,
-		                    .other = image->watcher,
 		                    .copy_budget = FIRST_COPY_BUDGET };
 	start_rules_begin(&s->rules, stops, image->seed, NULL);
-	image->watcher = (struct image_watcher){ .before = before_record,
-		                                 .after = s->other.after ? after_record : NULL,
-		                                 .context = s };
+	start_replay_share(s, NULL, NULL);
+}
+
+void start_replay_share(struct start_replay *s, kmeta_report *report, void *context)
+{
+	s->other = report ? s->image->watcher : (struct image_watcher){ 0 };
+	s->report = report;
+	s->context = context;
+	s->image->watcher = (struct image_watcher){ .before = before_record,
+		                                    .after = s->other.after ? after_record : NULL,
+		                                    .context = s };
 }
 
 static release_set still_starting(const struct start_replay *s)
@@ -279,68 +288,40 @@ enum kmeta_status start_replay_record(struct start_replay *s, const struct kmeta
 
 /* ---- files ---- */
 
-static enum kmeta_status replay_whole_batch(struct start_replay *s, struct ahead *reader,
-                                            const struct kmeta_batch *batch,
-                                            struct kmeta_finding *why)
-{
-	struct ahead_record r;
-	enum kmeta_status status;
-
-	while ((status = ahead_record(reader, &r, why)) != KMETA_END) {
-		if (status == KMETA_OK)
-			status = start_replay_record(s, batch, &r, why);
-		/* Kafka does not look at the offsets of records, or at bytes after the last one. */
-		else if (status == KMETA_DAMAGED &&
-		         (why->code == KMETA_BAD_OFFSET || why->code == KMETA_SLACK))
-			continue;
-		if (status != KMETA_OK)
-			return status;
-	}
-	return KMETA_OK;
-}
-
 /* "offsets" NULL: the file is a checkpoint. Otherwise it becomes the offsets that are left. */
-static enum kmeta_status replay_batches(struct start_replay *s, struct ahead *reader,
-                                        const char *path, struct kmeta_range *offsets,
-                                        struct kmeta_finding *why)
+static enum kmeta_status replay_step(struct start_replay *s, struct steps *steps,
+                                     struct kmeta_range *offsets, struct kmeta_finding *why)
 {
-	struct kmeta_batch batch;
-	enum kmeta_status status = KMETA_OK;
+	const enum log_step step = steps_next(steps, why);
 
-	while (status == KMETA_OK && still_starting(s)) {
-		status = ahead_batch(reader, &batch, why);
-		if (status == KMETA_DAMAGED && offsets && finding_cuts_log(why->code))
-			return KMETA_END;
-		if (status != KMETA_OK)
-			break;
-		batch.file = path;
-		status = replay_whole_batch(s, reader, &batch, why);
-		if (offsets)
-			offsets->first = offset_after(batch.last_offset);
-	}
-	return status;
+	if (step == STEP_RECORD)
+		return start_replay_record(s, &steps->batch, &steps->record, why);
+	if (step == STEP_BATCH && offsets)
+		offsets->first = offset_after(steps->batch.last_offset);
+	if (step != STEP_DAMAGE)
+		return steps_status(step);
+	/* Kafka does not look at the offsets of records, or at bytes after the last one. */
+	if (why->code == KMETA_BAD_OFFSET || why->code == KMETA_SLACK)
+		return KMETA_OK;
+	return offsets && finding_cuts_log(why->code) ? KMETA_END : KMETA_DAMAGED;
 }
 
 static enum kmeta_status replay_one_file(struct start_replay *s, const char *path,
                                          struct kmeta_range *offsets, struct kmeta_dialect *dialect)
 {
-	const struct kmeta_source_options window = { .size = sizeof(window),
-		                                     .offsets = offsets,
-		                                     .regular = true };
-	const struct ahead_options options = { .scans = true, .image = s->image };
-	struct kmeta_source *source = NULL;
-	struct ahead *reader = NULL;
+	const struct kmeta_source_options window = { .offsets = offsets, .regular = true };
+	struct steps steps = { .dialect = *dialect };
 	struct kmeta_finding why;
-	enum kmeta_status status = kmeta_source_open(&source, path, &window, &why);
+	enum kmeta_status status = steps_open(&steps, path, NULL, window, s->image, &why);
 
 	s->in_checkpoint = !offsets;
-	if (status == KMETA_OK) {
-		reader = ahead_open(source, dialect, &options);
-		status = reader ? replay_batches(s, reader, path, offsets, &why)
-		                : finding_memory(&why);
+	while (status == KMETA_OK && still_starting(s)) {
+		status = replay_step(s, &steps, offsets, &why);
+		/* Findings outlive the source, which owns the name in the batch. */
+		steps.batch.file = path;
 	}
-	ahead_close(reader);
-	kmeta_source_close(source);
+	steps_close(&steps);
+	*dialect = steps.dialect;
 	if (status == KMETA_OK || status == KMETA_END)
 		return KMETA_OK;
 	why.file = path;
@@ -355,6 +336,13 @@ enum kmeta_status start_replay_checkpoint(struct start_replay *s, const char *pa
                                           struct kmeta_dialect *dialect)
 {
 	return replay_one_file(s, path, NULL, dialect);
+}
+
+void start_replay_judge_checkpoint(struct start_replay *s, const char *path)
+{
+	if (!s->image->moment.level && s->image->counts[KMETA_FEATURE])
+		start_stops_doubt(s->stops, path, -1,
+		                  "the checkpoint has features, but no metadata.version");
 }
 
 enum kmeta_status start_replay_log(struct start_replay *s, const struct logdir_files *segments,
@@ -427,8 +415,10 @@ enum kmeta_status start_replay_end(struct start_replay *s, const char *directory
 
 void start_replay_release(struct start_replay *s)
 {
-	s->image->watcher = s->other;
+	if (s->image)
+		s->image->watcher = s->other;
 	start_rules_release(&s->rules);
 	kmeta_fields_release(&s->trial);
 	kmeta_buffer_release(&s->rewritten);
+	*s = (struct start_replay){ 0 };
 }

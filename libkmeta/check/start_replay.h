@@ -28,6 +28,12 @@ struct start_replay {
 void start_replay_begin(struct start_replay *s, struct kmeta_image *image,
                         struct start_stops *stops);
 
+/*
+ * Shares the replay with the check that has just made itself the image's watcher, and whose "report"
+ * gets the violations. NULL: with none.
+ */
+void start_replay_share(struct start_replay *s, kmeta_report *report, void *context);
+
 /* Judges a record and applies it. FAILED: out of memory. */
 KMETA_CHECKED enum kmeta_status start_replay_record(struct start_replay *s,
                                                     const struct kmeta_batch *batch,
@@ -43,6 +49,9 @@ KMETA_CHECKED enum kmeta_status start_replay_log(struct start_replay *s,
                                                  const struct logdir_files *segments,
                                                  struct kmeta_range offsets,
                                                  struct kmeta_dialect *dialect);
+
+/* Judges the state that the newest checkpoint gave. */
+void start_replay_judge_checkpoint(struct start_replay *s, const char *path);
 
 /* True if no leader has written a record of the cluster yet. */
 bool start_replay_is_new(const struct start_replay *s);

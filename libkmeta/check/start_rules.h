@@ -4,6 +4,7 @@
 #define KMETA_CHECK_START_RULES_H
 
 #include "base/byte_set.h"
+#include "base/wire.h"
 #include "check/start_stops.h"
 #include "state/rules.h"
 
@@ -30,5 +31,24 @@ enum kmeta_status start_rules_before(void *context, const struct replay *r);
 bool start_rules_violated(void *context, const struct kmeta_finding *finding);
 
 void start_rules_release(struct start_rules *s);
+
+/* False for nearly all records: those of a partition whose ISR is up to three different brokers. */
+static inline bool start_rules_may_object(struct start_rules *s, const struct replay *r)
+{
+	struct kmeta_bytes isr;
+
+	s->type = r->record->type;
+	if (!r->partition || s->doubled.table.count)
+		return true;
+	if (!(r->partition->state.given & 1u << PARTITION_ISR))
+		return false;
+	isr = r->partition->state.arrays[PARTITION_ISR];
+	if (isr.size / sizeof(int32_t) == 3)
+		return wire_at32(isr, 0) == wire_at32(isr, 1) ||
+		       wire_at32(isr, 0) == wire_at32(isr, 2) ||
+		       wire_at32(isr, 1) == wire_at32(isr, 2);
+	return isr.size / sizeof(int32_t) == 2 ? wire_at32(isr, 0) == wire_at32(isr, 1)
+	                                       : isr.size > sizeof(int32_t);
+}
 
 #endif

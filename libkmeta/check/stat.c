@@ -18,8 +18,8 @@
 #include "record/dialect.h"
 #include "record/kind.h"
 #include "record/schema.h"
-#include "state/ahead.h"
 #include "state/partition_record.h"
+#include "state/steps.h"
 
 /* Kafka's longest name of a topic has 249 bytes. Much longer ones come from damaged records. */
 enum { LONGEST_NAME = 1000 };
@@ -42,7 +42,7 @@ struct controller {
 struct counter {
 	struct kmeta_stat_options options;
 	struct kmeta_stats *stats;
-	struct kmeta_dialect dialect;
+	struct steps steps;
 	const struct kmeta_fields *fields; /* of the current record */
 	struct kmeta_fields trial;
 	struct table topics, brokers, controllers;
@@ -126,10 +126,13 @@ static bool is_topic(const void *value, const void *id)
 
 static struct topic_counter *counter_of_topic(struct counter *c, const uint8_t *id)
 {
+	const struct ahead_record *r = &c->steps.record;
 	const uint64_t hash =
-		table_hash(c->seed, id, sizeof(((struct topic_counter *)0)->count.id));
-	struct topic_counter *topic = table_find(&c->topics, hash, is_topic, id);
+		r->partition ? r->expected->topic_hash : table_hash(r->seed, id, IMAGE_ID);
+	struct topic_counter *topic = table_likely(&c->topics, hash);
 
+	if (topic && !is_topic(topic, id))
+		topic = table_find(&c->topics, hash, is_topic, id);
 	if (topic)
 		return topic;
 	topic = calloc(1, sizeof(*topic));
@@ -196,8 +199,10 @@ static bool has_node_id(const void *value, const void *id)
 static void *node_of(struct counter *c, struct table *nodes, int32_t id, size_t size)
 {
 	const uint64_t hash = table_hash(c->seed, &id, sizeof(id));
-	void *node = table_find(nodes, hash, has_node_id, &id);
+	void *node = table_likely(nodes, hash);
 
+	if (node && !has_node_id(node, &id))
+		node = table_find(nodes, hash, has_node_id, &id);
 	if (node)
 		return node;
 	node = calloc(1, size);
@@ -324,7 +329,8 @@ static bool count_record(struct counter *c, const struct ahead_record *r)
 	const int64_t size = (int64_t)record->value.size;
 
 	c->stats->records++;
-	if (record->offset >= c->replayed && !note_release(c, r))
+	if (record->offset >= c->replayed &&
+	    (r->fields || c->releases.unstable & ~record_sure_readers(r)) && !note_release(c, r))
 		return false;
 	if (r->partition)
 		return count_partition_record(c, record, r->partition);
@@ -379,56 +385,22 @@ static void count_batch(struct counter *c, const struct kmeta_batch *batch)
 		stats->last_time = batch->max_timestamp;
 }
 
-static void report_damage(const struct counter *c)
-{
-	if (c->options.report)
-		c->options.report(c->options.context, c->why);
-}
-
-/* True for records after the wanted end, since the source returns the last batch whole. */
-static bool is_behind_end(const struct counter *c, const struct kmeta_record *record)
-{
-	return c->options.until.kind == KMETA_POINT_OFFSET &&
-	       record->offset >= c->options.until.value;
-}
-
-static enum kmeta_status count_records(struct counter *c, struct ahead *ahead)
-{
-	struct ahead_record record;
-	enum kmeta_status status;
-
-	while ((status = ahead_record(ahead, &record, c->why)) != KMETA_END) {
-		if (status == KMETA_FAILED)
-			return status;
-		if (status == KMETA_DAMAGED)
-			report_damage(c);
-		else if (is_behind_end(c, record.record))
-			continue;
-		else if (!count_record(c, &record))
-			return finding_memory(c->why);
-	}
-	return KMETA_OK;
-}
-
 /* Reports damage and counts the records around it. */
-static enum kmeta_status count_log(struct counter *c, struct ahead *ahead)
+static enum kmeta_status count_log(struct counter *c)
 {
-	struct kmeta_batch batch;
-	enum kmeta_status status;
+	enum log_step step;
 
-	while ((status = ahead_batch(ahead, &batch, c->why)) != KMETA_END) {
-		if (status == KMETA_OK) {
-			count_batch(c, &batch);
-			status = count_records(c, ahead);
-		}
-		if (status == KMETA_FAILED)
-			return status;
-		if (status == KMETA_DAMAGED)
-			report_damage(c);
-		if (!ahead_go_on(ahead, c->options.progress, c->options.context))
-			return finding_stopped(c->why);
+	ahead_prefetch_in(c->steps.reader, &c->topics);
+	while ((step = steps_next(&c->steps, c->why)) != STEP_END && step != STEP_FAILED) {
+		if (step == STEP_RECORD && !steps_is_past(&c->steps) &&
+		    !count_record(c, &c->steps.record))
+			return finding_memory(c->why);
+		if (step == STEP_BATCH)
+			count_batch(c, &c->steps.batch);
+		if (step == STEP_DAMAGE && c->options.report)
+			c->options.report(c->options.context, c->why);
 	}
-	return KMETA_OK;
+	return step == STEP_END ? KMETA_OK : KMETA_FAILED;
 }
 
 /* ---- lists ---- */
@@ -546,30 +518,25 @@ static bool list_brokers(struct counter *c)
  */
 static bool note_checkpoint(struct counter *c, const struct logdir_file *checkpoint)
 {
-	const struct kmeta_source_options plain = { .size = sizeof(plain), .regular = true };
-	const struct ahead_options reading = { .scans = true, .alone = true };
-	struct kmeta_dialect dialect = c->dialect;
-	struct kmeta_source *source = NULL;
+	const struct kmeta_source_options plain = { .regular = true };
+	struct steps steps = { .dialect = c->steps.dialect };
 	struct kmeta_finding why = { .code = KMETA_SOUND };
-	struct kmeta_batch batch;
-	struct ahead_record r;
-	struct ahead *reader;
-	bool has_memory, has_partitions = false;
+	enum kmeta_status status = steps_open(&steps, checkpoint->path, NULL, plain, NULL, &why);
+	bool has_partitions = false;
 
-	if (kmeta_source_open(&source, checkpoint->path, &plain, &why) != KMETA_OK)
-		return why.code != KMETA_OUT_OF_MEMORY;
-	reader = ahead_open(source, &dialect, &reading);
-	has_memory = reader;
-	while (has_memory && !has_partitions && ahead_batch(reader, &batch, &why) == KMETA_OK)
-		while (has_memory && ahead_record(reader, &r, &why) == KMETA_OK) {
-			has_memory = note_release(c, &r);
-			has_partitions |= record_is_about_partition(r.record);
-		}
+	while (status == KMETA_OK) {
+		const enum log_step step = steps_next(&steps, &why);
+
+		status = step == STEP_BATCH_END && has_partitions ? KMETA_END : steps_status(step);
+		if (step == STEP_RECORD && !note_release(c, &steps.record))
+			status = finding_memory(&why);
+		has_partitions |=
+			step == STEP_RECORD && record_is_about_partition(steps.record.record);
+	}
 	if (why.code == KMETA_SOUND)
 		c->replayed = checkpoint->offset;
-	ahead_close(reader);
-	kmeta_source_close(source);
-	return has_memory && why.code != KMETA_OUT_OF_MEMORY;
+	steps_close(&steps);
+	return why.code != KMETA_OUT_OF_MEMORY;
 }
 
 /* Does so for the newest checkpoint that is known to be before the end of the count. */
@@ -697,11 +664,7 @@ enum kmeta_status kmeta_stat(struct kmeta_stats **stats, const char *path,
                              const struct kmeta_stat_options *options, struct kmeta_finding *why)
 {
 	struct counter c = { .releases = { RELEASES_ALL, RELEASES_ALL }, .why = why };
-	const struct kmeta_source_options window = { .size = sizeof(window),
-		                                     .until = &c.options.until };
-	const struct ahead_options reading = { .scans = true };
-	struct kmeta_source *source = NULL;
-	struct ahead *ahead = NULL;
+	const struct kmeta_source_options window = { .until = &c.options.until };
 	enum kmeta_status status = OPTIONS_TAKE(c.options, context, options, why);
 
 	if (status != KMETA_OK)
@@ -720,17 +683,16 @@ enum kmeta_status kmeta_stat(struct kmeta_stats **stats, const char *path,
 		                         .migration_state = -1,
 		                         .migration_offset = -1,
 		                         .migration_time = -1 };
-	if (!kmeta_dialect_init(&c.dialect, c.options.dialect))
-		status = finding_set(why, KMETA_BAD_ARGUMENT, "no release '%s' is known",
-		                     c.options.dialect);
-	else
+	c.steps = (struct steps){ .progress = c.options.progress,
+		                  .context = c.options.context,
+		                  .until = c.options.until };
+	status = steps_begin(&c.steps, c.options.dialect, why);
+	if (status == KMETA_OK)
 		status = list_checkpoints(&c, path, why);
 	if (status == KMETA_OK)
-		status = kmeta_source_open(&source, path, &window, why);
-	if (status == KMETA_OK) {
-		ahead = ahead_open(source, &c.dialect, &reading);
-		status = ahead ? count_log(&c, ahead) : finding_memory(why);
-	}
+		status = steps_open(&c.steps, path, NULL, window, NULL, why);
+	if (status == KMETA_OK)
+		status = count_log(&c);
 	if (status == KMETA_OK && (!list_topics(&c) || !list_brokers(&c) || !list_migration(&c)))
 		status = finding_memory(why);
 	if (status == KMETA_OK) {
@@ -744,8 +706,7 @@ enum kmeta_status kmeta_stat(struct kmeta_stats **stats, const char *path,
 		finding_detach(why, path);
 		kmeta_stats_free(c.stats);
 	}
-	ahead_close(ahead);
-	kmeta_source_close(source);
+	steps_close(&c.steps);
 	release_counter(&c);
 	return status;
 }

@@ -10,6 +10,8 @@
 #include "check/check_directory.h"
 #include "check/check_nodes.h"
 #include "check/check_start.h"
+#include "check/info.h"
+#include "record/batch.h"
 
 /* TRIES: how often to check a directory again if Kafka deletes files meanwhile. */
 enum { FINDINGS_LIMIT = 10000, TRIES = 8 };
@@ -235,12 +237,38 @@ static void keep_node(struct verifier *v, struct check_directory *p, const char 
 	p->identity = (struct identity){ 0 };
 }
 
-static void verify_address(struct verifier *v, const char *address, struct kmeta_point until)
+/* Sets "info" if the checks have read all that it needs. */
+static void give_overview(struct verifier *v, const struct check_directory *d, const char *address,
+                          struct kmeta_info **info)
+{
+	struct info_known known = { d->server.image, &d->epochs, -1, -1, -1 };
+	bool is_sound = d->is_replayed && !d->wishes->start_alone &&
+	                d->wishes->checks & KMETA_CHECK_ORDER &&
+	                !d->findings.severities[KMETA_ERROR];
+	struct kmeta_finding why;
+
+	for (const struct check_file *f = d->files; f < d->files + d->segments; f++) {
+		is_sound &= !f->findings.severities[KMETA_ERROR];
+		if (!f->batches)
+			continue;
+		if (known.start_offset < 0)
+			known.start_offset = f->first_offset;
+		known.end_offset = offset_after(f->last_offset);
+		known.last_time = f->end_time;
+	}
+	if (is_sound && info_read(info, address, NULL, &known, &why) != KMETA_OK)
+		verify_fail(v, address, &why);
+}
+
+static void verify_address(struct verifier *v, const char *address, struct kmeta_point until,
+                           struct kmeta_info **info)
 {
 	struct kmeta_finding why;
 	struct check_directory p;
 
 	if (check_address(v, &p, address, until, &why) == KMETA_OK) {
+		if (info)
+			give_overview(v, &p, address, info);
 		keep_node(v, &p, address);
 	} else {
 		why.file = why.file ? why.file : address;
@@ -265,6 +293,7 @@ static enum kmeta_status take_wishes(struct verifier *v, struct kmeta_finding *w
 		.checks = !own->checks || start_alone ? KMETA_CHECK_ALL : own->checks,
 		.start_alone = start_alone,
 		.jobs = own->jobs,
+		.quick = own->quick,
 		.releases = releases,
 		.servers = { own->roles == 1u << KMETA_AS_BROKER ? 0 : releases,
 		             own->roles == 1u << KMETA_AS_CONTROLLER ? 0 : releases },
@@ -289,7 +318,8 @@ static void verify_all(struct verifier *v, const char *const *addresses, size_t 
 
 	pthread_mutex_init(&v->lock, NULL);
 	for (size_t i = 0; i < count; i++)
-		verify_address(v, addresses[i], points ? points[i] : (struct kmeta_point){ 0 });
+		verify_address(v, addresses[i], points ? points[i] : (struct kmeta_point){ 0 },
+		               v->options.infos ? &v->options.infos[i] : NULL);
 	if (v->wishes.checks & KMETA_CHECK_NODES && !v->wishes.start_alone &&
 	    check_nodes(v->nodes, v->nodes_count, v->wishes.dialect, report_findings, v, &why) !=
 	            KMETA_OK)

@@ -12,12 +12,9 @@
 #include "events/events_run.h"
 #include "events/events_stop.h"
 #include "kmeta/types.h"
-#include "log/file.h"
 #include "log/logdir.h"
-#include "record/batch.h"
 #include "record/encode.h"
 #include "record/kind.h"
-#include "state/ahead.h"
 #include "state/load.h"
 #include "state/partial.h"
 
@@ -26,17 +23,12 @@
 struct kmeta_story {
 	struct kmeta_story_options options;
 	struct kmeta_image *image;
-	struct kmeta_dialect dialect;
-	struct kmeta_source *source;
-	struct ahead *ahead;
+	struct steps steps;
 	char *path;
 	const struct splice *splice; /* read instead of the path; may be NULL */
 	size_t part;                 /* the index of the current part */
-	struct kmeta_batch batch;
-	bool has_batch, has_begun, is_over;
-	bool is_mixed; /* a file that may begin with a checkpoint, whose offsets are its own */
-	bool is_held;  /* "batch" was read, but its records were not */
-	int64_t from, end_offset, last_time;
+	bool has_begun, is_over;
+	int64_t last_time;
 	struct event_runs runs;
 	struct downtimes downtimes;
 	struct kmeta_buffer before; /* a copy of the partition before the record */
@@ -122,18 +114,12 @@ static bool story_report(void *context, const struct kmeta_finding *finding)
 	return !s->options.report || s->options.report(s->options.context, finding);
 }
 
-static enum kmeta_status apply(struct kmeta_story *s, const struct ahead_record *r,
-                               struct kmeta_finding *why)
+static enum kmeta_status apply(struct kmeta_story *s, struct kmeta_finding *why)
 {
-	enum kmeta_status status;
+	const enum kmeta_status status = steps_apply(&s->steps, s->image, story_report, s, why);
 
-	if (r->fault) {
-		*why = *r->fault;
-		return story_report(s, why) ? KMETA_OK : KMETA_FAILED;
-	}
-	status = ahead_apply(r, s->image, &s->batch, story_report, s, why);
-	if (status == KMETA_OK)
-		kmeta_image_reach(s->image, &s->batch, r->record->offset + 1);
+	if (status == KMETA_OK && !s->steps.record.fault)
+		kmeta_image_reach(s->image, &s->steps.batch, s->steps.record.record->offset + 1);
 	return status;
 }
 
@@ -175,7 +161,7 @@ static void look_at_fencing(struct kmeta_story *s, struct event_record *r)
 	r->was_stopped =
 		!is_early && strcmp(s->path, "-") != 0 &&
 		event_was_stopped(s->options.parts_count ? s->options.parts[s->part].path : s->path,
-	                          s->splice, &s->dialect, r);
+	                          s->splice, &s->steps.dialect, r);
 }
 
 static void name_partition(struct event_record *r, const struct partition_record *named)
@@ -200,7 +186,9 @@ static enum kmeta_status look_up(struct kmeta_story *s, struct event_record *r,
 		return KMETA_OK;
 	name_partition(r, named);
 	if (r->topic_id)
-		r->topic = image_topic(s->image, r->topic_id);
+		r->topic = named ? image_topic_at(s->image, s->steps.record.expected->topic_hash,
+		                                  r->topic_id)
+		                 : image_topic(s->image, r->topic_id);
 	if (named)
 		return KMETA_OK;
 	status = look_at_known(s, r, why);
@@ -225,7 +213,7 @@ static enum kmeta_status story_take(struct kmeta_story *s, struct ahead_record *
 	 */
 	const struct kmeta_fields none = { .schema = a->schema };
 	struct event_record r = { .image = s->image,
-		                  .batch = &s->batch,
+		                  .batch = &s->steps.batch,
 		                  .last_time = s->last_time,
 		                  .record = record,
 		                  .fields = a->partition ? &none : a->fields,
@@ -253,7 +241,7 @@ static enum kmeta_status story_take(struct kmeta_story *s, struct ahead_record *
 		    !note_deleted(s, r.topic, record->timestamp))
 			return finding_memory(why);
 	}
-	status = apply(s, a, why);
+	status = apply(s, why);
 	if (status != KMETA_OK)
 		return status;
 	if (!was_in_transaction && !record->control && record->type == KMETA_CONFIG_RECORD &&
@@ -281,136 +269,80 @@ static enum kmeta_status story_take(struct kmeta_story *s, struct ahead_record *
 	return goes_on ? KMETA_OK : KMETA_END;
 }
 
-static bool is_past_point(const struct kmeta_point *until, const struct kmeta_record *record)
+/* Opens the log after an end offset: all of it, or the current part. */
+static enum kmeta_status open_log(struct kmeta_story *s, int64_t from, struct kmeta_finding *why)
 {
-	return until->kind == KMETA_POINT_OFFSET && record->offset >= until->value;
-}
-
-static enum kmeta_status open_log(struct kmeta_story *s, const struct kmeta_point *until,
-                                  struct kmeta_finding *why);
-
-static void close_log(struct kmeta_story *s)
-{
-	ahead_close(s->ahead);
-	kmeta_source_close(s->source);
-	s->ahead = NULL;
-	s->source = NULL;
-}
-
-/* True if the batch has the next offset of the current part. */
-static bool continues_part(const struct kmeta_story *s)
-{
-	const int64_t first = s->options.parts[s->part].first;
-	const int64_t from = first > s->from ? first : s->from;
-	const int64_t next = from > s->end_offset ? from : s->end_offset;
-
-	return s->batch.base_offset <= next && s->batch.last_offset >= next;
-}
-
-/*
- * Reads the next batch of the current part, which has all its offsets in order. Skips damage and
- * misplaced batches in between.
- */
-static enum kmeta_status batch_of_part(struct kmeta_story *s, struct kmeta_finding *why)
-{
+	const struct kmeta_story_part all = { s->path, from, INT64_MAX };
+	const struct kmeta_story_part *part =
+		s->options.parts_count ? &s->options.parts[s->part] : &all;
+	/* No end: a misplaced batch with a later offset would end the part too early. */
+	const struct kmeta_range offsets = { part->first > from ? part->first : from, INT64_MAX };
+	const struct kmeta_source_options window = { .offsets = &offsets,
+		                                     .until = &s->steps.until };
 	enum kmeta_status status;
 
-	if (s->end_offset > s->options.parts[s->part].last)
-		return KMETA_END;
-	do
-		status = ahead_batch(s->ahead, &s->batch, why);
-	while (status == KMETA_DAMAGED || (status == KMETA_OK && !continues_part(s)));
+	steps_close(&s->steps);
+	status = steps_open(&s->steps, part->path, s->splice, window, s->image, why);
+	steps_follow(&s->steps, from);
 	return status;
 }
 
-/* Reads the next batch of this part or a later one. */
-static enum kmeta_status batch_of_parts(struct kmeta_story *s, const struct kmeta_point *until,
-                                        struct kmeta_finding *why)
+/* A part has all its offsets in order, so damage and misplaced batches between them do not count. */
+static enum log_step step_of_parts(struct kmeta_story *s, struct kmeta_finding *why)
 {
-	enum kmeta_status status = batch_of_part(s, why);
+	for (;;) {
+		const struct kmeta_story_part *part = &s->options.parts[s->part];
+		const bool is_between = s->steps.phase == PHASE_READ;
+		const enum log_step step = is_between && s->steps.end_offset > part->last
+		                                   ? STEP_END
+		                                   : steps_next(&s->steps, why);
 
-	while (status == KMETA_END && s->part + 1 < s->options.parts_count) {
-		close_log(s);
-		s->part++;
-		status = open_log(s, until, why);
-		if (status == KMETA_OK)
-			status = batch_of_part(s, why);
+		if (step == STEP_END && s->part + 1 < s->options.parts_count) {
+			s->part++;
+			if (open_log(s, s->steps.end_offset, why) != KMETA_OK)
+				return STEP_FAILED;
+		} else if ((step == STEP_GAP && s->steps.batch.base_offset > part->first) ||
+		           (step == STEP_DAMAGE && is_between)) {
+			steps_skip(&s->steps);
+		} else {
+			return step;
+		}
 	}
-	return status;
 }
 
-/*
- * Reads the next batch. DAMAGED: records are missing, which ends the story, since later events
- * depend on them.
- */
-static enum kmeta_status events_next_batch(struct kmeta_story *s, const struct kmeta_point *until,
-                                           struct kmeta_finding *why)
+/* DAMAGED: records are missing, which ends the story, since later events depend on them. */
+static inline enum kmeta_status story_record(struct kmeta_story *s, struct kmeta_finding *why)
 {
-	enum kmeta_status status;
+	for (;;) {
+		const enum log_step step =
+			s->options.parts_count ? step_of_parts(s, why) : steps_next(&s->steps, why);
 
-	if (s->has_batch && !ahead_go_on(s->ahead, s->options.progress, s->options.context))
-		return finding_stopped(why);
-	if (s->is_held)
-		status = KMETA_OK;
-	else
-		status = s->options.parts_count ? batch_of_parts(s, until, why)
-		                                : ahead_batch(s->ahead, &s->batch, why);
-	s->is_held = false;
-	if (status == KMETA_OK && source_is_past(until, &s->batch))
-		status = KMETA_END;
-	s->has_batch = status == KMETA_OK;
-	if (status != KMETA_OK)
-		return status;
-	if (s->end_offset < 0 && !s->from && !batch_is_start(&s->batch))
-		partial_begin(s->image, s->batch.base_offset);
-	else if (s->end_offset < 0)
-		s->end_offset = s->from;
-	if (s->end_offset >= 0 && s->batch.base_offset > s->end_offset &&
-	    !batch_is_start(&s->batch)) {
-		finding_set(why, KMETA_MISSING_RECORDS, "the records %lld to %lld are missing",
-		            (long long)s->end_offset, (long long)s->batch.base_offset - 1);
-		why->file = s->batch.file;
-		why->position = s->batch.position;
-		why->offset = s->end_offset;
-		return KMETA_DAMAGED;
+		if (step == STEP_RECORD)
+			return steps_is_past(&s->steps) ? KMETA_END : KMETA_OK;
+		if (step == STEP_GAP && s->steps.end_offset) {
+			steps_describe_gap(&s->steps, "", why);
+			return KMETA_DAMAGED;
+		}
+		if (step == STEP_GAP)
+			partial_begin(s->image, s->steps.batch.base_offset);
+		if (steps_status(step) != KMETA_OK)
+			return steps_status(step);
 	}
-	/* Skip records that were read before: the log may have some twice. */
-	if (s->end_offset > s->from)
-		s->from = s->end_offset;
-	if (offset_after(s->batch.last_offset) > s->end_offset)
-		s->end_offset = offset_after(s->batch.last_offset);
-	return KMETA_OK;
 }
 
-/*
- * Reads a record or a batch. OK: no event is complete yet. END: one is, or the log has ended
- * ("is_over").
- */
+/* OK: no event is complete yet. END: one is, or the log has ended ("is_over"). */
 static enum kmeta_status story_step(struct kmeta_story *s, struct kmeta_finding *why)
 {
-	struct ahead_record r;
-	enum kmeta_status status = s->has_batch ? ahead_record(s->ahead, &r, why) : KMETA_END;
+	const enum kmeta_status status = story_record(s, why);
 
-	if (status == KMETA_END) {
-		status = events_next_batch(s, &s->options.until, why);
-		s->is_over = status != KMETA_OK;
+	s->is_over = status != KMETA_OK;
+	if (s->is_over)
 		return status;
-	}
-	if (status != KMETA_OK) {
-		s->is_over = true;
-		return status;
-	}
-	if (is_past_point(&s->options.until, r.record)) {
-		s->is_over = true;
-		return KMETA_END;
-	}
-	if (r.record->offset < s->from)
-		return KMETA_OK;
 	/* Count downtimes from the beginning of the story. */
 	if (!s->has_begun)
-		downtimes_begin(&s->downtimes, r.record->timestamp);
+		downtimes_begin(&s->downtimes, s->steps.record.record->timestamp);
 	s->has_begun = true;
-	return story_take(s, &r, why);
+	return story_take(s, &s->steps.record, why);
 }
 
 /* Damage is reported before the last event is returned. */
@@ -477,29 +409,13 @@ void kmeta_story_downtime(struct kmeta_story *story, enum kmeta_downtime_kind ki
 
 /* ---- opening ---- */
 
-/* Opens the log, or the current part of it. */
-static enum kmeta_status open_log(struct kmeta_story *s, const struct kmeta_point *until,
-                                  struct kmeta_finding *why)
+/* Opens a file that may begin with a checkpoint, whose offsets are its own, and reads a batch. */
+static enum kmeta_status open_whole_file(struct kmeta_story *s, struct kmeta_finding *why)
 {
-	const struct kmeta_story_part all = { s->path, s->from, INT64_MAX };
-	const struct kmeta_story_part *part =
-		s->options.parts_count ? &s->options.parts[s->part] : &all;
-	/* No end: a misplaced batch with a later offset would end the part too early. */
-	const struct kmeta_range offsets = { part->first > s->from ? part->first : s->from,
-		                             INT64_MAX };
-	const struct kmeta_source_options window = { .size = sizeof(window),
-		                                     .offsets = s->is_mixed ? NULL : &offsets,
-		                                     .until = s->is_mixed ? NULL : until };
-	enum kmeta_status status =
-		s->splice
-			? source_of_splice(&s->source, splice_from(s->splice, s->from), until, why)
-			: kmeta_source_open(&s->source, part->path, &window, why);
+	const enum kmeta_status status = steps_open(
+		&s->steps, s->path, NULL, (struct kmeta_source_options){ 0 }, s->image, why);
 
-	if (status != KMETA_OK)
-		return status;
-	s->ahead = ahead_open(s->source, &s->dialect,
-	                      &(struct ahead_options){ .scans = true, .image = s->image });
-	return s->ahead ? KMETA_OK : finding_memory(why);
+	return status == KMETA_OK ? steps_status(steps_next(&s->steps, why)) : status;
 }
 
 static bool names_directory(const char *path)
@@ -521,19 +437,16 @@ static enum kmeta_status read_begin(struct kmeta_story *s, const struct kmeta_lo
 	s->image = kmeta_image_new();
 	if (!s->image)
 		return finding_memory(why);
-	s->is_mixed = true;
-	status = open_log(s, &s->options.until, why);
-	if (status == KMETA_OK)
-		status = ahead_batch(s->ahead, &s->batch, why);
+	status = open_whole_file(s, why);
 	s->is_over = status != KMETA_OK;
 	if (status == KMETA_DAMAGED)
 		return story_report(s, why) ? KMETA_OK : KMETA_FAILED;
 	if (status != KMETA_OK)
 		return status == KMETA_END ? KMETA_OK : status;
-	status = load_first_checkpoint(s->image, s->ahead, s->path, load, &s->batch, why);
+	status = load_first_checkpoint(s->image, &s->steps, s->path, load, why);
+	steps_follow(&s->steps, s->image->moment.end_offset);
 	/* If records are missing after the checkpoint, the story is over. */
-	s->is_held = status == KMETA_END || (status == KMETA_OK && s->batch.size);
-	s->is_over = !s->is_held;
+	s->is_over = status == KMETA_DAMAGED;
 	return status == KMETA_FAILED || (status == KMETA_DAMAGED && !story_report(s, why))
 	               ? KMETA_FAILED
 	               : KMETA_OK;
@@ -579,25 +492,15 @@ static enum kmeta_status load_begin(struct kmeta_story *s, struct kmeta_finding 
 /* Replays the parts up to the beginning of the story, since no single path may have all records. */
 static enum kmeta_status replay_parts(struct kmeta_story *s, struct kmeta_finding *why)
 {
-	const struct kmeta_point *until = &s->options.from;
-	enum kmeta_status status = open_log(s, until, why);
-	struct ahead_record r;
+	enum kmeta_status status;
 
-	while (status == KMETA_OK && (status = events_next_batch(s, until, why)) == KMETA_OK) {
-		while ((status = ahead_record(s->ahead, &r, why)) == KMETA_OK &&
-		       !is_past_point(until, r.record))
-			if (r.record->offset >= s->from && apply(s, &r, why) != KMETA_OK)
-				return KMETA_FAILED;
-		if (status == KMETA_END)
-			status = KMETA_OK;
-		else if (status == KMETA_OK)
-			break;
-	}
-	close_log(s);
-	s->has_batch = false;
+	s->steps.until = s->options.from;
+	status = open_log(s, s->image->moment.end_offset, why);
+	while (status == KMETA_OK && (status = story_record(s, why)) == KMETA_OK)
+		status = apply(s, why);
+	s->steps.until = s->options.until;
 	s->part = 0;
-	s->end_offset = -1;
-	return status == KMETA_DAMAGED ? KMETA_FAILED : KMETA_OK;
+	return status == KMETA_END ? KMETA_OK : KMETA_FAILED;
 }
 
 /*
@@ -605,13 +508,12 @@ static enum kmeta_status replay_parts(struct kmeta_story *s, struct kmeta_findin
  */
 static enum kmeta_status pass_checkpoint(struct kmeta_story *s, struct kmeta_finding *why)
 {
-	enum kmeta_status status;
+	enum kmeta_status status = open_whole_file(s, why);
 
-	s->is_mixed = true;
-	status = open_log(s, &s->options.until, why);
-	while (status == KMETA_OK && (status = ahead_batch(s->ahead, &s->batch, why)) == KMETA_OK &&
-	       !kmeta_batch_is_footer(&s->batch))
-		;
+	while (status == KMETA_OK && !kmeta_batch_is_footer(&s->steps.batch))
+		status = steps_status(steps_next(&s->steps, why));
+	steps_skip(&s->steps);
+	steps_follow(&s->steps, s->image->moment.end_offset);
 	return status == KMETA_FAILED ? KMETA_FAILED : KMETA_OK;
 }
 
@@ -625,26 +527,19 @@ static enum kmeta_status open_behind(struct kmeta_story *s, struct kmeta_finding
 	int64_t end_offset;
 	int32_t epoch;
 
-	if (s->ahead)
+	if (s->steps.source && !s->options.parts_count)
 		return KMETA_OK;
 	if (!s->image->has_base || s->options.parts_count || s->splice)
-		return open_log(s, &s->options.until, why);
+		return open_log(s, s->image->moment.end_offset, why);
 	if (logdir_open(&dir, s->path, false, why) == KMETA_OK) {
 		s->is_over = !dir.segments.count;
 		logdir_release(&dir);
-		return open_log(s, &s->options.until, why);
+		return open_log(s, s->image->moment.end_offset, why);
 	}
 	if (why->code == KMETA_OUT_OF_MEMORY)
 		return KMETA_FAILED;
 	s->is_over = logdir_checkpoint_name(s->path, &end_offset, &epoch);
 	return s->is_over ? KMETA_OK : pass_checkpoint(s, why);
-}
-
-/* Moves to the part that has the beginning of the story. */
-static void find_part(struct kmeta_story *s)
-{
-	while (s->part + 1 < s->options.parts_count && s->options.parts[s->part].last < s->from)
-		s->part++;
 }
 
 static enum kmeta_status begin(struct kmeta_story *s, const char *path, struct kmeta_finding *why)
@@ -654,26 +549,22 @@ static enum kmeta_status begin(struct kmeta_story *s, const char *path, struct k
 	s->path = strdup(path);
 	if (!s->path)
 		return finding_memory(why);
-	if (!kmeta_dialect_init(&s->dialect, s->options.dialect))
-		return finding_set(why, KMETA_BAD_ARGUMENT, "no release '%s' is known",
-		                   s->options.dialect);
-	status = load_begin(s, why);
+	s->steps = (struct steps){ .progress = s->options.progress,
+		                   .context = s->options.context,
+		                   .until = s->options.until };
+	status = steps_begin(&s->steps, s->options.dialect, why);
+	if (status == KMETA_OK)
+		status = load_begin(s, why);
+	if (status == KMETA_OK && s->options.parts_count && s->options.has_from)
+		status = replay_parts(s, why);
 	if (status != KMETA_OK)
 		return status;
-	s->from = s->image->moment.end_offset;
-	if (s->options.parts_count && s->options.has_from) {
-		status = replay_parts(s, why);
-		if (status != KMETA_OK)
-			return status;
-		s->from = s->image->moment.end_offset;
-	}
 	s->last_time = s->image->moment.timestamp;
 	s->runs.image = s->image;
 	s->runs.downtimes = &s->downtimes;
 	s->runs.topic = s->options.topic;
 	if (!downtimes_scan(&s->downtimes, s->image, s->last_time))
 		return finding_memory(why);
-	find_part(s);
 	return open_behind(s, why);
 }
 
@@ -687,7 +578,6 @@ enum kmeta_status story_open(struct kmeta_story **story, const char *path,
 	*story = NULL;
 	if (!s)
 		return finding_memory(why);
-	s->end_offset = -1;
 	status = OPTIONS_TAKE(s->options, parts_count, options, why);
 	s->splice = splice;
 	if (splice)
@@ -714,7 +604,7 @@ void kmeta_story_close(struct kmeta_story *s)
 {
 	if (!s)
 		return;
-	close_log(s);
+	steps_close(&s->steps);
 	kmeta_image_free(s->image);
 	downtimes_release(&s->downtimes);
 	runs_release(&s->runs);

@@ -208,6 +208,9 @@ struct kmeta_start {
 
 	/* The log was copied without meta.properties. "roles" are for a node that has one. */
 	bool lacks_properties;
+
+	/* The option "quick" left records before the newest checkpoint unread. */
+	bool is_quick;
 };
 
 /*
@@ -281,6 +284,18 @@ struct kmeta_verify_options {
 	 * context of "report". May be NULL.
 	 */
 	void (*judged)(void *context, const struct kmeta_start *start);
+
+	/*
+ * In a directory of more than 16 MiB, check only checksums and the order of batches before the
+ * newest checkpoint: Kafka does not replay those records. Needs KMETA_CHECK_START.
+ */
+	bool quick;
+
+	/*
+ * An array that gets the result of kmeta_info_read() for each address that need not be read
+ * again for it, as most sound directories. Other elements stay as they are. May be NULL.
+ */
+	struct kmeta_info **infos;
 };
 
 /* What was verified and found, as sums over all addresses. */

@@ -212,6 +212,9 @@ struct kmeta_load_options {
 	 * faster.
 	 */
 	uint64_t walk_flags;
+
+	/* With "since": watch only the records after the loaded checkpoint, which is much faster. */
+	bool since_checkpoint;
 };
 
 /*

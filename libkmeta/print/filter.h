@@ -46,6 +46,13 @@ struct kmeta_filter {
 	bool control, is_empty;
 };
 
+/* The types of metadata records that the filter never takes, as bits. */
+static inline uint64_t filter_refused_types(const struct kmeta_filter *f)
+{
+	return f->control ? UINT64_MAX
+	                  : (f->types.any ? ~f->types.metadata : 0) | f->not_types.metadata;
+}
+
 /* Parses a decimal number, which may be negative. False: the text is no number, or too large. */
 bool filter_decimal(const char *text, size_t size, int64_t *number);
 

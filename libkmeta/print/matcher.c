@@ -11,6 +11,7 @@
 #include "print/printer.h"
 #include "print/scalar.h"
 #include "print/topics.h"
+#include "record/batch.h"
 
 /*
  * Marks of a topic's name. WANTED: the filter wants the topic. TELLING: the name may have a text
@@ -227,10 +228,12 @@ void kmeta_matcher_pass(struct kmeta_matcher *matcher, const struct kmeta_dialec
 {
 	const struct kmeta_filter *f = matcher->filter;
 	const struct line_plan *plan = NULL;
-	struct kmeta_cursor next = *cursor;
+	struct kmeta_cursor next;
 	struct kmeta_record record;
 	struct kmeta_finding ignored; /* the caller reads the record again */
 
+	batch_skip_types(batch, cursor, end, filter_refused_types(f) & ~TOPICS_WANTED_TYPES);
+	next = *cursor;
 	while (next.at < end && kmeta_batch_next(batch, &next, &record, &ignored) == KMETA_OK &&
 	       printer_takes(batch, &record, topics)) {
 		if (kmeta_filter_record(f, batch, &record)) {

@@ -7,10 +7,12 @@
 #include <stdlib.h>
 
 #include "print/dumplog.h"
+#include "print/filter.h"
 #include "print/json.h"
 #include "print/printer.h"
 #include "print/text.h"
 #include "print/topics.h"
+#include "record/batch.h"
 
 /* PLANS: two for each type, for even and odd versions. There are fewer than 32 types. */
 enum { PLANS = 64, LONGEST_VALUE = 1 << 16 };
@@ -323,12 +325,12 @@ struct ahead {
 };
 
 static void read_ahead(struct ahead *ahead, const struct kmeta_batch *batch,
-                       struct kmeta_cursor cursor, size_t end)
+                       struct kmeta_cursor cursor, size_t end, size_t most)
 {
 	struct kmeta_finding ignored; /* the caller will read the damaged record again */
 
 	ahead->count = 0;
-	while (ahead->count < PRINTER_EXPECTS && cursor.at < end &&
+	while (ahead->count < most && cursor.at < end &&
 	       kmeta_batch_next(batch, &cursor, &ahead->records[ahead->count], &ignored) ==
 	               KMETA_OK)
 		ahead->after[ahead->count++] = cursor;
@@ -340,6 +342,9 @@ int64_t kmeta_printer_pass(struct kmeta_printer *p, struct kmeta_buffer *out,
                            const struct kmeta_topics *topics)
 {
 	const bool wants_all = kmeta_filter_is_empty(filter);
+	const uint64_t refused = filter_refused_types(filter) & ~TOPICS_WANTED_TYPES;
+	/* Without the changes of partitions, few records are left, and far apart. */
+	const size_t most = refused >> KMETA_PARTITION_CHANGE_RECORD & 1 ? 1 : PRINTER_EXPECTS;
 	struct line_plan *plan = NULL;
 	struct ahead ahead; /* not initialized, because it is large */
 	int64_t lines = 0;
@@ -347,8 +352,11 @@ int64_t kmeta_printer_pass(struct kmeta_printer *p, struct kmeta_buffer *out,
 	if (!p->text || !takes_batch(batch))
 		return 0;
 	do {
-		read_ahead(&ahead, batch, *cursor, end);
-		printer_expect(p, dialect, ahead.records, ahead.count, topics);
+		if (refused)
+			batch_skip_types(batch, cursor, end, refused);
+		read_ahead(&ahead, batch, *cursor, end, most);
+		if (ahead.count > 1)
+			printer_expect(p, dialect, ahead.records, ahead.count, topics);
 		for (size_t i = 0; i < ahead.count; i++) {
 			const struct kmeta_record *record = &ahead.records[i];
 
@@ -364,7 +372,7 @@ int64_t kmeta_printer_pass(struct kmeta_printer *p, struct kmeta_buffer *out,
 			}
 			*cursor = ahead.after[i];
 		}
-	} while (ahead.count == PRINTER_EXPECTS);
+	} while (ahead.count == most);
 	return lines;
 }
 

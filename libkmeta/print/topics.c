@@ -197,18 +197,8 @@ static bool add_topic(struct kmeta_topics *t, const uint8_t *id, struct kmeta_by
 
 bool kmeta_topics_wants(const struct kmeta_record *record)
 {
-	if (record->control)
-		return false;
-	switch (record->type) {
-	case KMETA_TOPIC_RECORD:
-	case KMETA_REMOVE_TOPIC_RECORD:
-	case KMETA_BEGIN_TRANSACTION_RECORD:
-	case KMETA_END_TRANSACTION_RECORD:
-	case KMETA_ABORT_TRANSACTION_RECORD:
-		return true;
-	default:
-		return false;
-	}
+	return !record->control && (uint32_t)record->type < 64 &&
+	       TOPICS_WANTED_TYPES >> record->type & 1;
 }
 
 bool kmeta_topics_learn(struct kmeta_topics *topics, const struct kmeta_record *record,

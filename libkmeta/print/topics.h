@@ -33,4 +33,10 @@ bool topics_are_marked(const struct kmeta_topics *topics, const void *context);
 /* Returns the marks of the topic with this id. 0: none, or the name is unknown. */
 unsigned topics_marks(const struct kmeta_topics *topics, const uint8_t *id);
 
+/* The types of kmeta_topics_wants(), as bits. */
+#define TOPICS_WANTED_TYPES                                                                   \
+	((uint64_t)(1 << KMETA_TOPIC_RECORD | 1 << KMETA_REMOVE_TOPIC_RECORD |                \
+	            1 << KMETA_BEGIN_TRANSACTION_RECORD | 1 << KMETA_END_TRANSACTION_RECORD | \
+	            1 << KMETA_ABORT_TRANSACTION_RECORD))
+
 #endif

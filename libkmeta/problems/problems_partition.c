@@ -86,7 +86,7 @@ static bool is_stuck(const struct problems *p, const struct partition *partition
                      const struct partition_state *state)
 {
 	const struct since_partition *known =
-		p->since ? since_partition(p->since, partition->topic->id, partition->id) : NULL;
+		p->since ? since_partition(p->since, partition) : NULL;
 	int64_t moved = p->since ? since_begin(p->since).time : -1;
 
 	if (known && known->moved.offset != SINCE_BEFORE)
@@ -127,7 +127,7 @@ static uint16_t judge(const struct problems *p, const struct partition *partitio
 {
 	const unsigned health = health_of_partition(p->image, partition);
 	const struct since_partition *known =
-		p->since ? since_partition(p->since, partition->topic->id, partition->id) : NULL;
+		p->since ? since_partition(p->since, partition) : NULL;
 	struct partition_room room;
 	struct partition_state state;
 	uint16_t is;
@@ -378,7 +378,7 @@ static void say_reassignment(struct problems *p, const struct partition *partiti
 	const struct kmeta_bytes adding = state->arrays[PARTITION_ADDING],
 				 removing = state->arrays[PARTITION_REMOVING];
 	const struct since_partition *known =
-		p->since ? since_partition(p->since, partition->topic->id, partition->id) : NULL;
+		p->since ? since_partition(p->since, partition) : NULL;
 
 	if (adding.size)
 		put_ids(p, "adds", adding);
@@ -398,7 +398,7 @@ static void say_unclean(struct problems *p, const struct partition *partition,
                         const struct partition_state *state)
 {
 	const struct since_partition *known =
-		p->since ? since_partition(p->since, partition->topic->id, partition->id) : NULL;
+		p->since ? since_partition(p->since, partition) : NULL;
 	const struct unclean_election *unclean = known ? known->unclean : NULL;
 
 	if (unclean) {
@@ -450,7 +450,7 @@ static struct since_mark since_under_min(struct problems *p, const struct partit
 static struct since_mark since_partition_is(struct problems *p, const struct partition *partition)
 {
 	const struct since_partition *known =
-		p->since ? since_partition(p->since, partition->topic->id, partition->id) : NULL;
+		p->since ? since_partition(p->since, partition) : NULL;
 	const struct since_mark before = { .offset = SINCE_BEFORE };
 
 	if (!p->since)

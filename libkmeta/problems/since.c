@@ -34,7 +34,7 @@ struct since {
 	uint64_t seed; /* for the hashes of the tables, also if another image is watched later */
 	struct since_mark begin;
 	struct pool pool;
-	struct table partitions, items;
+	struct table items;
 	struct before was;
 	struct kmeta_buffer key; /* of the item that the current record changes */
 	int fenced;              /* of the broker before the record; -1: not registered */
@@ -63,35 +63,16 @@ static unsigned partition_troubles(const struct kmeta_image *image,
 
 /* ---- partitions: since when ---- */
 
-struct wanted_partition {
-	uint8_t topic_id[IMAGE_ID];
-	int32_t id;
-};
-
-static bool is_partition(const void *value, const void *key)
+static struct since_partition *known_partition(const struct since *since,
+                                               const struct partition *partition)
 {
-	const struct since_partition *partition = value;
-	const struct wanted_partition *wanted = key;
-
-	return partition->id == wanted->id &&
-	       !memcmp(partition->topic_id, wanted->topic_id, IMAGE_ID);
+	return (struct since_partition *)image_note_of(since->image, partition);
 }
 
-static uint64_t partition_hash(const struct since *since, const struct wanted_partition *wanted)
+const struct since_partition *since_partition(const struct since *since,
+                                              const struct partition *partition)
 {
-	return table_hash(since->seed, wanted, sizeof(*wanted));
-}
-
-const struct since_partition *since_partition(const struct since *since, const uint8_t *topic_id,
-                                              int32_t id)
-{
-	struct wanted_partition wanted = { .id = id };
-
-	if (!since->partitions.count)
-		return NULL;
-	memcpy(wanted.topic_id, topic_id, IMAGE_ID);
-	return table_find(&since->partitions, partition_hash(since, &wanted), is_partition,
-	                  &wanted);
+	return known_partition(since, partition);
 }
 
 static size_t unclean_size(size_t isr_count)
@@ -107,53 +88,38 @@ static void drop_unclean(struct since *since, struct since_partition *partition)
 	partition->unclean = NULL;
 }
 
-static void drop_partition(struct since *since, struct since_partition *partition)
+static bool drop_partition(struct since *since, const struct partition *partition)
 {
-	struct wanted_partition wanted = { .id = partition->id };
+	struct since_partition *known = known_partition(since, partition);
 
-	memcpy(wanted.topic_id, partition->topic_id, IMAGE_ID);
-	table_drop(&since->partitions, partition_hash(since, &wanted), partition);
-	drop_unclean(since, partition);
-	pool_put(&since->pool, partition, sizeof(*partition));
+	if (!known || !image_set_note(since->image, partition, NULL))
+		return !known;
+	drop_unclean(since, known);
+	pool_put(&since->pool, known, sizeof(*known));
+	return true;
 }
 
-static struct since_partition *add_partition(struct since *since, const uint8_t *topic_id,
-                                             int32_t id)
+static struct since_partition *add_partition(struct since *since, const struct partition *partition)
 {
-	struct since_partition *partition = pool_get(&since->pool, sizeof(*partition));
-	struct wanted_partition wanted = { .id = id };
+	struct since_partition *known = pool_get(&since->pool, sizeof(*known));
 
-	if (!partition)
+	if (!known)
 		return NULL;
-	memcpy(wanted.topic_id, topic_id, IMAGE_ID);
-	*partition = (struct since_partition){ .id = id };
-	memcpy(partition->topic_id, topic_id, IMAGE_ID);
+	*known = (struct since_partition){ .moved.offset = SINCE_BEFORE };
 	for (size_t i = 0; i < TROUBLES; i++)
-		partition->marks[i].offset = SINCE_BEFORE;
-	partition->moved.offset = SINCE_BEFORE;
-	if (table_add(&since->partitions, partition_hash(since, &wanted), partition))
-		return partition;
-	pool_put(&since->pool, partition, sizeof(*partition));
-	return NULL;
+		known->marks[i].offset = SINCE_BEFORE;
+	return image_set_note(since->image, partition, &known->note) ? known : NULL;
 }
 
-static struct since_partition *known_partition(struct since *since, const uint8_t *topic_id,
-                                               int32_t id)
+static bool forget_topic(struct since *since, const struct topic *topic)
 {
-	return (struct since_partition *)(uintptr_t)since_partition(since, topic_id, id);
-}
-
-static void forget_topic(struct since *since, const struct topic *topic)
-{
-	struct partition *partition;
+	const struct partition *partition;
 	size_t at = 0;
 
-	while (since->partitions.count && (partition = topic_next(topic, &at)) != NULL) {
-		struct since_partition *known = known_partition(since, topic->id, partition->id);
-
-		if (known)
-			drop_partition(since, known);
-	}
+	while (topic && (partition = topic_next(topic, &at)) != NULL)
+		if (!drop_partition(since, partition))
+			return false;
+	return true;
 }
 
 /* ---- the record: before ---- */
@@ -242,9 +208,7 @@ static enum kmeta_status since_before_record(void *context, const struct replay 
 	case KMETA_REMOVE_TOPIC_RECORD:
 		topic = image_topic(since->image,
 		                    fields_must_have(fields, "topicId")->value.bytes.data);
-		if (topic)
-			forget_topic(since, topic);
-		return KMETA_OK;
+		return forget_topic(since, topic) ? KMETA_OK : finding_memory(r->why);
 	default:
 		if (item_key(since, record, fields, &kind) && kind == KMETA_BROKER)
 			since->fenced = see_broker(since);
@@ -281,26 +245,23 @@ static bool note_partition(struct since *since, struct since_mark here)
 	const bool unclean = now && copy && partition_elected_unclean(copy, now, true);
 	struct since_partition *partition;
 
-	if (!is && !was->troubles && !unclean)
+	if (!now || (!is && !was->troubles && !unclean))
 		return true;
-	partition = known_partition(since, was->topic->id, was->id);
+	partition = known_partition(since, now);
 	if (!partition && (is || unclean)) {
-		partition = add_partition(since, was->topic->id, was->id);
+		partition = add_partition(since, now);
 		if (!partition)
 			return false;
 	}
 	if (!partition)
 		return true;
-	for (unsigned i = 0; i < TROUBLES; i++)
-		if (begun >> i & 1)
-			partition->marks[i] = here;
+	for (unsigned left = begun; left; left &= left - 1)
+		partition->marks[__builtin_ctz(left)] = here;
 	if (is >> TROUBLE_REASSIGNING & 1)
 		partition->moved = here;
 	if (unclean && !note_unclean(since, partition, copy, now->leader, here))
 		return false;
-	if (!is && !partition->unclean)
-		drop_partition(since, partition);
-	return true;
+	return is || partition->unclean || drop_partition(since, now);
 }
 
 struct wanted_item {
@@ -416,7 +377,6 @@ static void since_release(void *context)
 {
 	struct since *since = context;
 
-	table_release(&since->partitions);
 	table_release(&since->items);
 	pool_release(&since->pool);
 	kmeta_buffer_release(&since->was.copy);
@@ -450,7 +410,24 @@ struct since_mark since_begin(const struct since *since)
 	return since->begin;
 }
 
-void since_move(struct kmeta_image *from, struct kmeta_image *to)
+static bool move_notes(const struct kmeta_image *from, const struct topic *topic,
+                       struct kmeta_image *to)
+{
+	const struct topic *same = topic ? image_topic(to, topic->id) : NULL;
+	const struct partition *partition;
+	size_t at = 0;
+
+	while (same && (partition = topic_next(topic, &at)) != NULL) {
+		struct partition_note *note = image_note_of(from, partition);
+		const struct partition *other = note ? image_partition(to, same, note->id) : NULL;
+
+		if (other && !image_set_note(to, other, note))
+			return false;
+	}
+	return true;
+}
+
+bool since_move(struct kmeta_image *from, struct kmeta_image *to)
 {
 	struct since *since = from->watcher.context;
 
@@ -458,4 +435,8 @@ void since_move(struct kmeta_image *from, struct kmeta_image *to)
 	to->watcher = from->watcher;
 	from->watcher = (struct image_watcher){ 0 };
 	since->image = to;
+	for (size_t i = 0; i < from->topics.capacity; i++)
+		if (!move_notes(from, from->topics.slots[i].value, to))
+			return false;
+	return true;
 }

@@ -38,8 +38,7 @@ struct unclean_election {
 };
 
 struct since_partition {
-	uint8_t topic_id[IMAGE_ID];
-	int32_t id;
+	struct partition_note note;
 	struct since_mark marks[TROUBLES];
 	struct since_mark moved;          /* the last change during a reassignment */
 	struct unclean_election *unclean; /* NULL: none */
@@ -64,8 +63,8 @@ KMETA_CHECKED enum kmeta_status since_load(struct kmeta_image **image, const cha
 /* Begins to watch an image. False: out of memory. */
 KMETA_CHECKED bool since_watch(struct kmeta_image *image);
 
-/* Moves the watcher to another image of the same moment. */
-void since_move(struct kmeta_image *from, struct kmeta_image *to);
+/* Moves the watcher to another image of the same moment. False: out of memory. */
+KMETA_CHECKED bool since_move(struct kmeta_image *from, struct kmeta_image *to);
 
 /* Returns the watcher of an image, or NULL. */
 const struct since *since_of(const struct kmeta_image *image);
@@ -74,8 +73,8 @@ const struct since *since_of(const struct kmeta_image *image);
 struct since_mark since_begin(const struct since *since);
 
 /* NULL: the partition did not change, or has no troubles. */
-const struct since_partition *since_partition(const struct since *since, const uint8_t *topic_id,
-                                              int32_t id);
+const struct since_partition *since_partition(const struct since *since,
+                                              const struct partition *partition);
 
 /*
  * Returns the last change of another entity. For a broker, only registration and fencing count.

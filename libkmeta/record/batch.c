@@ -327,8 +327,9 @@ static inline int32_t short_signed(uint32_t number)
  * bytes, and enough bytes after it to read without bounds checks. False: the record may still be
  * valid, and the cursor stays.
  */
-static bool read_usual_record(const struct kmeta_batch *batch, struct kmeta_cursor *cursor,
-                              struct kmeta_record *record)
+__attribute__((always_inline)) static inline bool read_usual_record(const struct kmeta_batch *batch,
+                                                                    struct kmeta_cursor *cursor,
+                                                                    struct kmeta_record *record)
 {
 	const uint8_t *start, *at, *end;
 	uint32_t length, time, offset, size;
@@ -450,6 +451,20 @@ enum kmeta_status kmeta_batch_next(const struct kmeta_batch *batch, struct kmeta
 	return cursor->index < batch->count && read_usual_record(batch, cursor, record)
 	               ? KMETA_OK
 	               : read_any_record(batch, cursor, record, why);
+}
+
+void batch_skip_types(const struct kmeta_batch *batch, struct kmeta_cursor *cursor, size_t end,
+                      uint64_t types)
+{
+	const struct kmeta_batch own = *batch; /* so that its members stay in registers */
+	struct kmeta_cursor next = *cursor;
+	struct kmeta_record record;
+
+	while (next.at < end && next.index < own.count && read_usual_record(&own, &next, &record) &&
+	       record.type < 64 && types >> record.type & 1) {
+		cursor->at = next.at;
+		cursor->index = next.index;
+	}
 }
 
 bool kmeta_batch_is_footer(const struct kmeta_batch *batch)

@@ -38,6 +38,10 @@ static inline bool batch_is_start(const struct kmeta_batch *batch)
 	       (batch->base_offset == 1 && !(batch->attributes & KMETA_BATCH_CONTROL));
 }
 
+/* Moves the cursor past usual metadata records before byte "end" whose types are among these bits. */
+void batch_skip_types(const struct kmeta_batch *batch, struct kmeta_cursor *cursor, size_t end,
+                      uint64_t types);
+
 /* The offset after "last_offset". INT64_MAX stays. */
 static inline int64_t offset_after(int64_t last_offset)
 {

@@ -32,8 +32,9 @@ struct ahead {
 	bool (*wants)(const struct kmeta_record *record);
 
 	const struct kmeta_image *image;
-	const struct block *block; /* the current one; NULL: none yet */
-	size_t stretch;            /* in the current block */
+	const struct table *topics; /* prefetched if there is no image; may be NULL */
+	const struct block *block;  /* the current one; NULL: none yet */
+	size_t stretch;             /* in the current block */
 	size_t next_record;
 	size_t expected; /* how many records of the block were announced to the image */
 	struct kmeta_fields fields;
@@ -77,13 +78,15 @@ struct ahead *ahead_open(struct kmeta_source *source, struct kmeta_dialect *dial
 		return NULL;
 	kmeta_source_progress(source, &done, &total);
 	threaded = !options->alone && total - done >= WORTH_A_THREAD && processors_count() > 1;
-	a->reader = (struct block_reader){ .source = source,
-		                           .dialect = *dialect,
-		                           .undecoded = options->undecoded,
-		                           .scans = options->scans,
-		                           .seed = options->image ? options->image->seed : 0,
-		                           .enough = threaded ? MANY : FEW,
-		                           .one_batch = total < 0 };
+	a->reader =
+		(struct block_reader){ .source = source,
+		                       .dialect = *dialect,
+		                       .undecoded = options->undecoded,
+		                       .scans = options->scans,
+		                       .seed = options->image ? options->image->seed : (uintptr_t)a,
+		                       .first_offset = options->first_offset,
+		                       .enough = threaded ? MANY : FEW,
+		                       .one_batch = total < 0 };
 	a->dialect = dialect;
 	a->image = options->image;
 	ring_begin(&a->ring);
@@ -184,13 +187,21 @@ void ahead_skim(struct ahead *ahead, bool (*wants)(const struct kmeta_record *re
 	ahead->image = NULL;
 }
 
+void ahead_prefetch_in(struct ahead *ahead, const struct table *topics)
+{
+	ahead->topics = topics;
+}
+
 /* Announces the next records of the block to the image, also those of later batches. */
 static void expect(struct ahead *a)
 {
 	const size_t left = a->block->records_count - a->next_record;
 	const size_t count = left < IMAGE_EXPECT ? left : IMAGE_EXPECT;
 
-	image_expect(a->image, a->block->expected + a->next_record, count);
+	if (a->image)
+		image_expect(a->image, a->block->expected + a->next_record, count);
+	else if (a->topics)
+		expect_in_table(a->topics, a->block->expected + a->next_record, count);
 	a->expected = a->next_record + count;
 }
 
@@ -220,7 +231,7 @@ enum kmeta_status ahead_record(struct ahead *ahead, struct ahead_record *record,
 		if (!s)
 			return finding_memory(why);
 	}
-	if (a->image && a->next_record >= a->expected)
+	if (a->next_record >= a->expected)
 		expect(a);
 	r = &a->block->records[a->next_record];
 	*record = (struct ahead_record){ .record = &r->record,

@@ -14,6 +14,7 @@ struct ahead_options {
 	/* no thread: the caller may use the source between calls */
 	bool alone;
 	const struct kmeta_image *image; /* the image that the records will change, or NULL */
+	int64_t first_offset; /* batches that end before it come without records; 0: none do */
 };
 
 /*
@@ -36,6 +37,9 @@ KMETA_CHECKED enum kmeta_status ahead_batch(struct ahead *ahead, struct kmeta_ba
  * without schema and fields.
  */
 void ahead_skim(struct ahead *ahead, bool (*wants)(const struct kmeta_record *record));
+
+/* For callers without an image: prefetches the topics of the next records in this table. */
+void ahead_prefetch_in(struct ahead *ahead, const struct table *topics);
 
 /* Valid until the next call. */
 struct ahead_record {

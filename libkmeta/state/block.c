@@ -180,9 +180,10 @@ static void read_batch(struct block *b, struct block_reader *r, struct stretch *
 	s->status = kmeta_source_next(r->source, &r->batch, &s->why);
 	r->lent = false;
 	r->ended = s->status == KMETA_END || s->status == KMETA_FAILED;
-	r->in_batch = s->status == KMETA_OK;
+	r->in_batch = s->status == KMETA_OK &&
+	              (!r->first_offset || r->batch.last_offset >= r->first_offset);
 	r->cursor = (struct kmeta_cursor){ 0 };
-	if (s->status == KMETA_OK)
+	if (r->in_batch)
 		keep_bytes(b, r);
 	else
 		r->batch.records = (struct kmeta_bytes){ 0 };

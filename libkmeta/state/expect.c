@@ -11,6 +11,9 @@
 /* A partition with three replicas fits in two cache lines. */
 enum { ID_AND_TOPIC = 4 + IMAGE_ID, CACHE_LINE = 64, EXPECTED_SIZE = CACHE_LINE };
 
+/* A watcher writes to these first bytes of its note. */
+enum { EXPECTED_NOTE = 2 * CACHE_LINE };
+
 /* Most names are hardly longer. */
 enum { NAME_START = 16 };
 
@@ -59,8 +62,11 @@ void image_expect(const struct kmeta_image *image, const struct expected *expect
 		__builtin_prefetch(topics[i]->name + NAME_START);
 	}
 	for (size_t i = 0; i < count; i++)
-		if (has_place(topics[i], expected[i].id))
+		if (has_place(topics[i], expected[i].id)) {
 			__builtin_prefetch(&topics[i]->near[expected[i].id]);
+			if (topics[i]->notes)
+				__builtin_prefetch(&topics[i]->notes[expected[i].id]);
+		}
 	for (size_t i = 0; i < count; i++) {
 		const char *partition = has_place(topics[i], expected[i].id)
 		                                ? (const char *)topics[i]->near[expected[i].id]
@@ -68,5 +74,23 @@ void image_expect(const struct kmeta_image *image, const struct expected *expect
 
 		for (size_t at = 0; partition && at <= EXPECTED_SIZE; at += CACHE_LINE)
 			__builtin_prefetch(partition + at);
+		if (partition && topics[i]->notes && topics[i]->notes[expected[i].id])
+			for (size_t at = 0; at <= EXPECTED_NOTE; at += CACHE_LINE)
+				__builtin_prefetch((const char *)topics[i]->notes[expected[i].id] +
+				                   at);
+	}
+}
+
+void expect_in_table(const struct table *table, const struct expected *expected, size_t count)
+{
+	for (size_t i = 0; i < count; i++)
+		table_fetch(table, expected[i].topic_hash);
+	for (size_t i = 0; i < count; i++) {
+		const char *value = table_likely(table, expected[i].topic_hash);
+
+		if (value) {
+			__builtin_prefetch(value);
+			__builtin_prefetch(value + CACHE_LINE / 2);
+		}
 	}
 }

@@ -3,9 +3,10 @@
 #ifndef KMETA_STATE_EXPECT_H
 #define KMETA_STATE_EXPECT_H
 
+#include "base/table.h"
 #include "kmeta/state.h"
 
-enum { IMAGE_EXPECT = 16 };
+enum { IMAGE_EXPECT = 64 };
 
 /* The partition in a record, and the hash of its topic in images with the same seed. */
 struct expected {
@@ -20,5 +21,8 @@ struct expected expected_of(uint64_t seed, const struct kmeta_record *record);
  * replay much faster.
  */
 void image_expect(const struct kmeta_image *image, const struct expected *expected, size_t count);
+
+/* The same for values that a table has for their topics, by "topic_hash". */
+void expect_in_table(const struct table *table, const struct expected *expected, size_t count);
 
 #endif

@@ -70,8 +70,10 @@ static void release_partitions(struct kmeta_image *image)
 	for (size_t i = 0; i < image->topics.capacity; i++) {
 		struct topic *topic = image->topics.slots[i].value;
 
-		if (topic)
-			table_release(&topic->far);
+		if (!topic)
+			continue;
+		table_release(&topic->far);
+		table_release(&topic->far_notes);
 	}
 }
 

@@ -49,8 +49,14 @@ struct partition_state {
 	struct kmeta_bytes arrays[PARTITION_ARRAYS]; /* borrowed */
 };
 
+/* The first member of what the watcher of an image keeps about a partition. The watcher owns it. */
+struct partition_note {
+	int32_t id;
+};
+
 struct topic {
 	struct table far; /* partitions with numbers far above their count */
+	struct table far_notes;
 	size_t partitions;
 	/*
 	 * Members that nearly every record needs are together at the end, up to the name: see
@@ -58,7 +64,8 @@ struct topic {
 	 */
 	struct directory_ids *directory_ids; /* the image's */
 	uint8_t id[IMAGE_ID];
-	struct partition **near; /* partitions by number, below "room"; NULL: none */
+	struct partition **near;       /* partitions by number, below "room"; NULL: none */
+	struct partition_note **notes; /* the same for their notes; NULL: none has one */
 	uint32_t room;
 	uint32_t name_size;
 	uint16_t min_isr;     /* that of its resource */
@@ -216,6 +223,14 @@ KMETA_CHECKED bool image_put_partition(struct kmeta_image *image, struct topic *
                                        const struct partition_state *state);
 KMETA_CHECKED bool image_change_partition(struct kmeta_image *image, struct partition *partition,
                                           const struct partition_state *change);
+
+/* Notes are stored by number beside the partitions, and prefetched with them. NULL: it has none. */
+struct partition_note *image_note_of(const struct kmeta_image *image,
+                                     const struct partition *partition);
+
+/* Adds a note, or removes it for NULL. False: out of memory. */
+KMETA_CHECKED bool image_set_note(struct kmeta_image *image, const struct partition *partition,
+                                  struct partition_note *note);
 
 /* The partitions of a topic in order. */
 struct partition_list {

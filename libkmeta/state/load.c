@@ -9,7 +9,6 @@
 #include "log/logdir.h"
 #include "print/timestamp.h"
 #include "record/batch.h"
-#include "state/ahead.h"
 #include "state/image.h"
 #include "state/load.h"
 #include "state/partial.h"
@@ -25,9 +24,7 @@ struct loader {
 	struct kmeta_point point;
 	struct kmeta_image *image;
 	struct load_extras extras;
-	struct kmeta_dialect dialect;
-	struct kmeta_source *source;
-	struct ahead *ahead; /* reads the source */
+	struct steps *steps;
 	struct kmeta_finding *why;
 	bool stopped; /* the report asked to stop */
 	/* About the checkpoint that is being read. */
@@ -72,74 +69,9 @@ static bool load_report(struct loader *l)
 	return load_report_violation(l, l->why);
 }
 
-/*
- * Applies the records of the current batch from "first" to below "end". DAMAGED: the batch is
- * damaged inside.
- */
-static enum kmeta_status apply_batch(struct loader *l, const struct kmeta_batch *batch,
-                                     int64_t first, int64_t end)
+static enum kmeta_status load_record(struct loader *l)
 {
-	struct ahead_record r;
-	enum kmeta_status status;
-
-	while ((status = ahead_record(l->ahead, &r, l->why)) == KMETA_OK) {
-		if (r.record->offset >= end)
-			note_software(l, &r);
-		if (r.record->offset < first || r.record->offset >= end)
-			continue;
-		l->has_migration |=
-			!r.record->control && r.record->type == KMETA_ZK_MIGRATION_STATE_RECORD;
-		if (!r.fault)
-			status = ahead_apply(&r, l->image, batch, load_report_violation, l, l->why);
-		else if (!load_report_violation(l, r.fault)) {
-			*l->why = *r.fault;
-			status = KMETA_FAILED;
-		}
-		if (status != KMETA_OK)
-			return status;
-	}
-	return status == KMETA_END ? KMETA_OK : status;
-}
-
-static enum kmeta_status load_progress(const struct loader *l)
-{
-	return ahead_go_on(l->ahead, l->options.progress, l->options.context)
-	               ? KMETA_OK
-	               : finding_stopped(l->why);
-}
-
-/* ---- files ---- */
-
-static enum kmeta_status load_ahead(struct loader *l)
-{
-	const struct ahead_options options = { .scans = true, .image = l->image };
-
-	l->ahead = ahead_open(l->source, &l->dialect, &options);
-	return l->ahead ? KMETA_OK : finding_memory(l->why);
-}
-
-static enum kmeta_status open_source(struct loader *l, const char *path,
-                                     const struct kmeta_source_options *window)
-{
-	const enum kmeta_status status = kmeta_source_open(&l->source, path, window, l->why);
-
-	return status == KMETA_OK ? load_ahead(l) : status;
-}
-
-static enum kmeta_status open_splice(struct loader *l, int64_t from)
-{
-	const enum kmeta_status status =
-		source_of_splice(&l->source, splice_from(l->extras.splice, from), NULL, l->why);
-
-	return status == KMETA_OK ? load_ahead(l) : status;
-}
-
-static void close_source(struct loader *l)
-{
-	ahead_close(l->ahead);
-	kmeta_source_close(l->source);
-	l->ahead = NULL;
-	l->source = NULL;
+	return steps_apply(l->steps, l->image, load_report_violation, l, l->why);
 }
 
 /* ---- checkpoints ---- */
@@ -157,15 +89,26 @@ static enum kmeta_status check_whole(const struct loader *l)
 }
 
 /* DAMAGED: the offset does not follow the last batch, so records are missing or repeated. */
-static enum kmeta_status apply_checkpoint_batch(struct loader *l, const struct kmeta_batch *batch)
+static enum kmeta_status apply_checkpoint_batch(struct loader *l)
 {
+	const struct kmeta_batch *batch = &l->steps->batch;
+	enum log_step step;
+
 	if (batch->base_offset != l->next)
 		return finding_set(
 			l->why, KMETA_UNUSABLE_CHECKPOINT,
 			"the checkpoint is incomplete: its offset %lld is followed by %lld",
 			(long long)l->next - 1, (long long)batch->base_offset);
 	l->next = offset_after(batch->last_offset);
-	return apply_batch(l, batch, INT64_MIN, INT64_MAX);
+	while ((step = steps_next(l->steps, l->why)) == STEP_RECORD) {
+		const struct kmeta_record *record = l->steps->record.record;
+
+		l->has_migration |=
+			!record->control && record->type == KMETA_ZK_MIGRATION_STATE_RECORD;
+		if (load_record(l) != KMETA_OK)
+			return KMETA_FAILED;
+	}
+	return steps_status(step);
 }
 
 /*
@@ -174,17 +117,14 @@ static enum kmeta_status apply_checkpoint_batch(struct loader *l, const struct k
  */
 static enum kmeta_status read_checkpoint(struct loader *l, bool is_alone)
 {
-	struct kmeta_batch batch;
 	enum kmeta_status status = KMETA_OK;
 
 	while (status == KMETA_OK && (is_alone || !l->seam.is_whole)) {
-		status = ahead_batch(l->ahead, &batch, l->why);
+		status = steps_status(steps_next(l->steps, l->why));
 		if (status != KMETA_OK ||
-		    kmeta_seam_take(&l->seam, &batch) != KMETA_SIDE_CHECKPOINT)
+		    kmeta_seam_take(&l->seam, &l->steps->batch) != KMETA_SIDE_CHECKPOINT)
 			break;
-		status = apply_checkpoint_batch(l, &batch);
-		if (status == KMETA_OK)
-			status = load_progress(l);
+		status = apply_checkpoint_batch(l);
 	}
 	return status == KMETA_FAILED || status == KMETA_DAMAGED ? status : check_whole(l);
 }
@@ -249,11 +189,11 @@ static bool is_past(const struct loader *l, const struct logdir_file *checkpoint
 /* Loads a checkpoint. END: it is past the point, or unusable, which was reported. */
 static enum kmeta_status try_checkpoint(struct loader *l, const struct logdir_file *checkpoint)
 {
-	const struct kmeta_source_options plain = { .size = sizeof(plain), .regular = true };
+	const struct kmeta_source_options plain = { .regular = true };
 	enum kmeta_status status = load_start_over(l);
 
 	if (status == KMETA_OK)
-		status = open_source(l, checkpoint->path, &plain);
+		status = steps_open(l->steps, checkpoint->path, NULL, plain, l->image, l->why);
 	if (status == KMETA_OK)
 		status = read_checkpoint(l, !l->extras.splice);
 	if (status == KMETA_OK)
@@ -270,7 +210,7 @@ static enum kmeta_status try_checkpoint(struct loader *l, const struct logdir_fi
 	/* The source is closed next, and owns the old name. */
 	if (status == KMETA_FAILED && l->why->file)
 		l->why->file = checkpoint->path;
-	close_source(l);
+	steps_close(l->steps);
 	return status;
 }
 
@@ -332,17 +272,6 @@ static int64_t end_of(const struct loader *l, const struct kmeta_batch *batch)
 	}
 }
 
-/* Reads records after the point, which only show which release ran last. */
-static void skim_batch(struct loader *l)
-{
-	struct kmeta_finding ignored; /* damage after the point does not matter */
-	struct ahead_record r;
-
-	ahead_skim(l->ahead, tells_software);
-	while (ahead_record(l->ahead, &r, &ignored) == KMETA_OK)
-		note_software(l, &r);
-}
-
 /* Reports that records before "offset" are missing. */
 static enum kmeta_status missing(struct loader *l, int64_t offset)
 {
@@ -379,29 +308,26 @@ static bool begin_partial(struct loader *l, const struct kmeta_batch *batch)
 	return true;
 }
 
-static enum kmeta_status follow_batch(struct loader *l, const struct kmeta_batch *batch, bool *done)
+/* Applies the batch up to the point. "done": it is past the point, and only shows the release. */
+static enum kmeta_status follow_batch(struct loader *l, bool *done)
 {
-	const int64_t have = kmeta_image_moment(l->image).end_offset;
+	const struct kmeta_batch *batch = &l->steps->batch;
 	const int64_t end = end_of(l, batch);
-	enum kmeta_status status;
+	enum log_step step;
 
-	if (batch->last_offset < have)
-		return KMETA_OK;
-	/* Fail even if this batch is past the point, since the point may be in the missing part. */
-	if (batch->base_offset > have && !batch_is_start(batch) && !is_reached(l) &&
-	    !begin_partial(l, batch))
-		return missing(l, batch->base_offset);
-	*done = batch->base_offset >= end;
-	if (*done) {
-		skim_batch(l);
-		return KMETA_OK;
-	}
-	status = apply_batch(l, batch, have, end);
-	if (status == KMETA_OK)
+	*done |= batch->base_offset >= end;
+	if (*done)
+		ahead_skim(l->steps->reader, tells_software);
+	while ((step = steps_next(l->steps, l->why)) == STEP_RECORD)
+		if (*done || l->steps->record.record->offset >= end)
+			note_software(l, &l->steps->record);
+		else if (load_record(l) != KMETA_OK)
+			return KMETA_FAILED;
+	if (step == STEP_BATCH_END && !*done)
 		kmeta_image_reach(l->image, batch,
 		                  end <= batch->last_offset ? end
 		                                            : offset_after(batch->last_offset));
-	return status;
+	return steps_status(step);
 }
 
 /*
@@ -422,19 +348,26 @@ static enum kmeta_status load_damaged(struct loader *l)
 	return KMETA_FAILED;
 }
 
-/* "done": a batch past the point was read already. */
-static enum kmeta_status read_segments(struct loader *l, bool done)
+static enum kmeta_status read_segments(struct loader *l)
 {
-	struct kmeta_batch batch;
-	enum kmeta_status status;
+	const struct kmeta_batch *batch = &l->steps->batch;
+	bool done = is_reached(l);
+	enum log_step step;
 
-	while ((status = ahead_batch(l->ahead, &batch, l->why)) != KMETA_END) {
-		if (status == KMETA_DAMAGED && kmeta_code_severity(l->why->code) != KMETA_ERROR)
+	steps_follow(l->steps, l->image->moment.end_offset);
+	while ((step = steps_next(l->steps, l->why)) != STEP_END) {
+		enum kmeta_status status = steps_status(step);
+
+		/* Fail even if the batch is past the point, which may be in the gap. */
+		if (step == STEP_GAP && !done && batch->last_offset >= l->steps->from &&
+		    !begin_partial(l, batch))
+			return missing(l, batch->base_offset);
+		if (step == STEP_GAP ||
+		    (step == STEP_DAMAGE && kmeta_code_severity(l->why->code) != KMETA_ERROR))
 			continue;
-		if (done && status == KMETA_OK)
-			skim_batch(l);
-		else if (status == KMETA_OK)
-			status = follow_batch(l, &batch, &done);
+		if (step == STEP_BATCH && batch->last_offset >= l->steps->from)
+			status = follow_batch(l, &done);
+		steps_skip(l->steps);
 		done |= is_reached(l);
 		/* Damage after the point does not matter. */
 		if (status == KMETA_DAMAGED && !done)
@@ -443,8 +376,6 @@ static enum kmeta_status read_segments(struct loader *l, bool done)
 			return status;
 		if (done && !depends_on_rest(l))
 			break;
-		if (load_progress(l) != KMETA_OK)
-			return KMETA_FAILED;
 	}
 	return KMETA_OK;
 }
@@ -452,15 +383,15 @@ static enum kmeta_status read_segments(struct loader *l, bool done)
 static enum kmeta_status load_segments(struct loader *l, const char *path)
 {
 	const struct kmeta_range from = { kmeta_image_moment(l->image).end_offset, INT64_MAX };
-	const struct kmeta_source_options window = { .size = sizeof(window), .offsets = &from };
+	const struct kmeta_source_options window = { .offsets = &from };
 	enum kmeta_status status =
-		l->extras.splice ? open_splice(l, from.first) : open_source(l, path, &window);
+		steps_open(l->steps, path, l->extras.splice, window, l->image, l->why);
 
 	if (status == KMETA_OK)
-		status = read_segments(l, false);
+		status = read_segments(l);
 	if (status == KMETA_FAILED)
 		finding_detach(l->why, path);
-	close_source(l);
+	steps_close(l->steps);
 	return status;
 }
 
@@ -530,16 +461,17 @@ static enum kmeta_status watch_from_oldest(struct loader *l, const struct logdir
 {
 	const int64_t end_offset = kmeta_image_moment(l->image).end_offset;
 	struct kmeta_finding unknown; /* not reported, since the state itself is known */
+	struct steps steps = *l->steps;
 	struct loader older = { .point = { .kind = KMETA_POINT_OFFSET, .value = end_offset },
 		                .options = l->options,
-		                .dialect = l->dialect,
+		                .steps = &steps,
 		                .extras = l->extras,
 		                .why = &unknown };
 	enum kmeta_status status;
 
 	if (!l->extras.watch(l->image))
 		return finding_memory(l->why);
-	if (!end_offset || !dir->segments.count)
+	if (!end_offset || !dir->segments.count || l->options.since_checkpoint)
 		return KMETA_OK;
 	older.options.report = NULL;
 	older.options.strict = older.options.partial = false;
@@ -547,8 +479,10 @@ static enum kmeta_status watch_from_oldest(struct loader *l, const struct logdir
 	if (status == KMETA_OK && kmeta_image_moment(older.image).end_offset < end_offset) {
 		status = l->extras.watch(older.image) ? load_segments(&older, path)
 		                                      : finding_memory(&unknown);
-		if (status == KMETA_OK && kmeta_image_moment(older.image).end_offset == end_offset)
-			l->extras.hand_over(older.image, l->image);
+		if (status == KMETA_OK &&
+		    kmeta_image_moment(older.image).end_offset == end_offset &&
+		    !l->extras.hand_over(older.image, l->image))
+			status = finding_memory(&unknown);
 	}
 	kmeta_image_free(older.image);
 	if (status != KMETA_FAILED ||
@@ -616,16 +550,17 @@ static enum kmeta_status check_not_before(struct loader *l)
 }
 
 /*
- * Skips batches after a checkpoint that its state contains, and returns the first other one. Its
- * size is 0 if there is none. DAMAGED: records are missing before it.
+ * Skips batches after a checkpoint that its state contains, up to the first other one.
+ * DAMAGED: records are missing before it.
  */
-static enum kmeta_status pass_contained(struct loader *l, struct kmeta_batch *batch)
+static enum kmeta_status pass_contained(struct loader *l)
 {
+	struct kmeta_batch *batch = &l->steps->batch;
 	struct kmeta_finding damage;
 	enum kmeta_status status;
 	bool is_lost = false;
 
-	while ((status = ahead_batch(l->ahead, batch, l->why)) == KMETA_OK ||
+	while ((status = steps_status(steps_next(l->steps, l->why))) == KMETA_OK ||
 	       status == KMETA_DAMAGED) {
 		const bool hides =
 			status == KMETA_DAMAGED && kmeta_code_severity(l->why->code) == KMETA_ERROR;
@@ -639,8 +574,7 @@ static enum kmeta_status pass_contained(struct loader *l, struct kmeta_batch *ba
 		 * before it.
 		 */
 		is_lost = hides || (is_lost && status != KMETA_OK);
-		if (load_progress(l) != KMETA_OK)
-			return KMETA_FAILED;
+		steps_skip(l->steps);
 	}
 	if (status == KMETA_FAILED)
 		return status;
@@ -654,24 +588,22 @@ static enum kmeta_status pass_contained(struct loader *l, struct kmeta_batch *ba
 }
 
 /*
- * Reads the checkpoint that begins with "batch", and then sets "batch" as pass_contained() does. In
+ * Reads the checkpoint that begins with the current batch, and skips what it contains. In
  * a file with the name of a checkpoint, nothing may follow.
  */
-static enum kmeta_status read_first_checkpoint(struct loader *l, const char *path,
-                                               struct kmeta_batch *batch)
+static enum kmeta_status read_first_checkpoint(struct loader *l, const char *path)
 {
 	int64_t end_offset = 0;
 	int32_t epoch = -1;
 	const bool is_alone = logdir_checkpoint_name(path, &end_offset, &epoch);
-	enum kmeta_status status = apply_checkpoint_batch(l, batch);
+	enum kmeta_status status = apply_checkpoint_batch(l);
 
 	if (status == KMETA_OK)
 		status = read_checkpoint(l, is_alone);
 	if (status != KMETA_OK)
 		return KMETA_FAILED;
-	batch->size = 0;
 	if (!is_alone)
-		status = pass_contained(l, batch);
+		status = pass_contained(l);
 	if (l->seam.end_offset >= 0) {
 		end_offset = l->seam.end_offset;
 		epoch = l->seam.epoch;
@@ -698,26 +630,25 @@ static enum kmeta_status lacks_header(struct loader *l)
 	return KMETA_FAILED;
 }
 
-enum kmeta_status load_first_checkpoint(struct kmeta_image *image, struct ahead *ahead,
+enum kmeta_status load_first_checkpoint(struct kmeta_image *image, struct steps *steps,
                                         const char *path, const struct kmeta_load_options *options,
-                                        struct kmeta_batch *batch, struct kmeta_finding *why)
+                                        struct kmeta_finding *why)
 {
-	struct loader l = { .options = *options, .image = image, .ahead = ahead, .why = why };
+	struct loader l = { .options = *options, .image = image, .steps = steps, .why = why };
 
-	if (kmeta_seam_take(&l.seam, batch) == KMETA_SIDE_CHECKPOINT)
-		return read_first_checkpoint(&l, path, batch);
+	if (kmeta_seam_take(&l.seam, &steps->batch) == KMETA_SIDE_CHECKPOINT)
+		return read_first_checkpoint(&l, path);
 	return is_to_be_checkpoint(&l, path) ? lacks_header(&l) : KMETA_END;
 }
 
 /* Loads the checkpoint at the beginning of a file. END: this is the wanted state. */
-static enum kmeta_status begin_with_checkpoint(struct loader *l, const char *path,
-                                               struct kmeta_batch *batch)
+static enum kmeta_status begin_with_checkpoint(struct loader *l, const char *path)
 {
 	enum kmeta_status status;
 
 	/* Do not watch the records of the checkpoint, since they are no changes. */
 	image_unwatch(l->image);
-	status = read_first_checkpoint(l, path, batch);
+	status = read_first_checkpoint(l, path);
 	if (status == KMETA_FAILED || check_not_before(l) != KMETA_OK)
 		return KMETA_FAILED;
 	if (l->options.since && !l->extras.watch(l->image))
@@ -727,59 +658,62 @@ static enum kmeta_status begin_with_checkpoint(struct loader *l, const char *pat
 	/* Damage after the point does not matter. */
 	if (status == KMETA_DAMAGED)
 		return is_reached(l) ? KMETA_END : load_damaged(l);
-	return batch->size ? KMETA_OK : KMETA_END;
+	return KMETA_OK;
 }
 
 /* The first record, not the name, decides whether the file begins with a checkpoint. */
 static enum kmeta_status read_whole_file(struct loader *l, const char *path)
 {
-	struct kmeta_batch batch;
-	enum kmeta_status status = ahead_batch(l->ahead, &batch, l->why);
-	bool done = false;
+	enum kmeta_status status = steps_status(steps_next(l->steps, l->why));
 
-	if (status == KMETA_OK && kmeta_seam_take(&l->seam, &batch) == KMETA_SIDE_CHECKPOINT)
-		status = begin_with_checkpoint(l, path, &batch);
+	if (status == KMETA_OK &&
+	    kmeta_seam_take(&l->seam, &l->steps->batch) == KMETA_SIDE_CHECKPOINT)
+		status = begin_with_checkpoint(l, path);
 	else if ((status == KMETA_OK || status == KMETA_END) && is_to_be_checkpoint(l, path))
 		return lacks_header(l);
 	else if (l->point.kind == KMETA_POINT_START)
 		l->point = (struct kmeta_point){ .kind = KMETA_POINT_OFFSET };
 	if (status == KMETA_OK)
-		status = follow_batch(l, &batch, &done);
-	if (status == KMETA_OK)
-		status = read_segments(l, done);
+		status = read_segments(l);
 	return status == KMETA_DAMAGED ? load_damaged(l) : status == KMETA_END ? KMETA_OK : status;
 }
 
 static enum kmeta_status load_file(struct loader *l, const char *path)
 {
-	const struct kmeta_source_options window = { .size = sizeof(window),
-		                                     .regular = l->options.regular };
+	const struct kmeta_source_options window = { .regular = l->options.regular };
 	enum kmeta_status status = load_start_over(l);
 
 	if (status == KMETA_OK && l->options.since && !l->extras.watch(l->image))
 		status = finding_memory(l->why);
 	if (status == KMETA_OK)
-		status = open_source(l, path, &window);
+		status = steps_open(l->steps, path, NULL, window, l->image, l->why);
 	if (status == KMETA_OK)
 		status = read_whole_file(l, path);
 	if (status != KMETA_OK)
 		finding_detach(l->why, path);
-	close_source(l);
+	steps_close(l->steps);
 	return status;
+}
+
+static enum kmeta_status begin_loader(struct loader *l, const struct kmeta_load_options *options)
+{
+	const enum kmeta_status status = OPTIONS_TAKE(l->options, walk_flags, options, l->why);
+
+	l->steps->progress = l->options.progress;
+	l->steps->context = l->options.context;
+	return status == KMETA_OK ? steps_begin(l->steps, l->options.dialect, l->why) : status;
 }
 
 enum kmeta_status load_advance(struct kmeta_image *image, const char *path,
                                struct kmeta_point point, const struct kmeta_load_options *options,
                                struct kmeta_finding *why)
 {
-	struct loader l = { .point = point, .image = image, .why = why };
-	enum kmeta_status status = OPTIONS_TAKE(l.options, walk_flags, options, why);
+	struct steps steps = { 0 };
+	struct loader l = { .point = point, .steps = &steps, .image = image, .why = why };
+	enum kmeta_status status = begin_loader(&l, options);
 
 	if (status != KMETA_OK)
 		return status;
-	if (!kmeta_dialect_init(&l.dialect, l.options.dialect))
-		return finding_set(why, KMETA_BAD_ARGUMENT, "no release '%s' is known",
-		                   l.options.dialect);
 	return load_segments(&l, path);
 }
 
@@ -787,15 +721,13 @@ enum kmeta_status load_image(struct kmeta_image **image, const char *path, struc
                              const struct kmeta_load_options *options, struct load_extras extras,
                              struct kmeta_finding *why)
 {
-	struct loader l = { .point = point, .extras = extras, .why = why };
-	enum kmeta_status status = OPTIONS_TAKE(l.options, walk_flags, options, why);
+	struct steps steps = { 0 };
+	struct loader l = { .point = point, .steps = &steps, .extras = extras, .why = why };
+	enum kmeta_status status = begin_loader(&l, options);
 	struct stat st;
 
 	if (status != KMETA_OK)
 		return status;
-	if (!kmeta_dialect_init(&l.dialect, l.options.dialect))
-		return finding_set(why, KMETA_BAD_ARGUMENT, "no release '%s' is known",
-		                   l.options.dialect);
 	if (l.extras.splice)
 		status = load_spliced(&l, path);
 	else if (strcmp(path, "-") != 0 && !l.options.regular && stat(path, &st) == 0 &&

@@ -4,9 +4,8 @@
 #define KMETA_STATE_LOAD_H
 
 #include "kmeta/state.h"
-#include "log/splice.h"
-#include "state/ahead.h"
 #include "state/image.h"
+#include "state/steps.h"
 
 /*
  * Applies the records of the segments at "path" to an image, up to a later point. Uses no
@@ -25,8 +24,8 @@ struct load_extras {
 	const struct splice *splice;
 	/* For the option "since": begins to watch an image, and is false if memory ran out. */
 	bool (*watch)(struct kmeta_image *image);
-	/* Moves that watcher to another image of the same moment. */
-	void (*hand_over)(struct kmeta_image *from, struct kmeta_image *to);
+	/* Moves that watcher to another image of the same moment. False: out of memory. */
+	bool (*hand_over)(struct kmeta_image *from, struct kmeta_image *to);
 };
 
 /* Does the work of kmeta_image_load(), which is in problems/since_load.c. */
@@ -36,17 +35,14 @@ KMETA_CHECKED enum kmeta_status load_image(struct kmeta_image **image, const cha
                                            struct load_extras extras, struct kmeta_finding *why);
 
 /*
- * Reads the checkpoint at the beginning of a file or stream into an empty image. "batch" is the
- * first batch of the file. It is set to the first batch that the checkpoint's state does not
- * contain; its size is 0 if there is none. END: the file does not begin with a checkpoint, and
- * "batch" is unchanged. DAMAGED: the checkpoint is loaded, but records are missing between it and
- * "batch". FAILED also if the file has the name of a checkpoint but no header, unless "partial" is
- * set.
+ * Reads the checkpoint at the beginning of a file or stream into an empty image. Call it at the first
+ * STEP_BATCH, and steps_follow() after it. END: the file does not begin with a checkpoint. DAMAGED:
+ * the checkpoint is loaded, but records are missing after it. FAILED also if the file has the name
+ * of a checkpoint but no header, unless "partial" is set.
  */
 KMETA_CHECKED enum kmeta_status load_first_checkpoint(struct kmeta_image *image,
-                                                      struct ahead *ahead, const char *path,
+                                                      struct steps *steps, const char *path,
                                                       const struct kmeta_load_options *options,
-                                                      struct kmeta_batch *batch,
                                                       struct kmeta_finding *why);
 
 #endif

@@ -304,23 +304,37 @@ static struct partition *new_partition(struct kmeta_image *image, struct topic *
 
 /* ---- slots ---- */
 
+/* Returns "room" pointers that begin with those of "old", and frees these. NULL: out of memory. */
+static void *widen_slots(struct pool *pool, void *old, size_t count, size_t room)
+{
+	void *slots = pool_get(pool, room * sizeof(void *));
+
+	if (!slots)
+		return NULL;
+	memset(slots, 0, room * sizeof(void *));
+	if (old)
+		memcpy(slots, old, count * sizeof(void *));
+	pool_put(pool, old, count * sizeof(void *));
+	return slots;
+}
+
 static bool partition_room(struct kmeta_image *image, struct topic *topic, uint32_t wanted)
 {
 	uint32_t room = FEW_NUMBERS;
+	const size_t before = topic->room;
 	struct partition **near;
 
 	while (room < wanted)
 		room *= 2;
-	near = pool_get(&image->pool, room * sizeof(*near));
+	near = widen_slots(&image->pool, topic->near, before, room);
 	if (!near)
 		return false;
-	if (topic->room)
-		memcpy(near, topic->near, topic->room * sizeof(*near));
-	memset(near + topic->room, 0, (room - topic->room) * sizeof(*near));
-	pool_put(&image->pool, topic->near, topic->room * sizeof(*near));
 	topic->near = near;
 	topic->room = room;
-	return true;
+	if (!topic->notes)
+		return true;
+	topic->notes = widen_slots(&image->pool, topic->notes, before, room);
+	return topic->notes;
 }
 
 /*
@@ -344,15 +358,60 @@ static bool insert_partition(struct kmeta_image *image, struct topic *topic,
 	return true;
 }
 
+static bool is_stored_near(const struct partition *partition)
+{
+	return is_near(partition->topic, partition->id) &&
+	       partition->topic->near[partition->id] == partition;
+}
+
 static void replace_partition(struct kmeta_image *image, struct partition *before,
                               struct partition *after)
 {
 	struct topic *topic = before->topic;
 
-	if (is_near(topic, before->id) && topic->near[before->id] == before)
+	if (is_stored_near(before))
 		topic->near[before->id] = after;
 	else
 		table_replace(&topic->far, hash_of(image, before->id), before, after);
+}
+
+/* ---- notes ---- */
+
+static bool is_note_of(const void *note, const void *number)
+{
+	return ((const struct partition_note *)note)->id == *(const int32_t *)number;
+}
+
+struct partition_note *image_note_of(const struct kmeta_image *image,
+                                     const struct partition *partition)
+{
+	const struct topic *topic = partition->topic;
+
+	if (is_stored_near(partition))
+		return topic->notes ? topic->notes[partition->id] : NULL;
+	return table_find(&topic->far_notes, hash_of(image, partition->id), is_note_of,
+	                  &partition->id);
+}
+
+bool image_set_note(struct kmeta_image *image, const struct partition *partition,
+                    struct partition_note *note)
+{
+	struct topic *topic = partition->topic;
+
+	if (note)
+		note->id = partition->id;
+	if (!is_stored_near(partition)) {
+		const uint64_t hash = hash_of(image, partition->id);
+
+		if (!note)
+			table_drop(&topic->far_notes, hash, image_note_of(image, partition));
+		return !note || table_add(&topic->far_notes, hash, note);
+	}
+	if (!topic->notes)
+		topic->notes = widen_slots(&image->pool, NULL, 0, topic->room);
+	if (topic->notes)
+		topic->notes[partition->id] = note;
+	return topic->notes;
 }
 
 /* ---- changing ---- */
@@ -451,6 +510,9 @@ void image_drop_partitions(struct kmeta_image *image, struct topic *topic)
 		pool_put(&image->pool, partition, partition_size(partition));
 	pool_put(&image->pool, topic->near, topic->room * sizeof(*topic->near));
 	table_release(&topic->far);
+	pool_put(&image->pool, topic->notes, topic->room * sizeof(void *));
+	table_release(&topic->far_notes);
+	topic->notes = NULL;
 	image->counts[KMETA_PARTITION] -= topic->partitions;
 	topic->near = NULL;
 	topic->partitions = topic->room = 0;

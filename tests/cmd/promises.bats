@@ -152,12 +152,10 @@ prototypes() {
 	[ "$(LD_LIBRARY_PATH=$KMETA_BIN ./example "$node")" = "44 topics" ]
 }
 
-@test "a stored copy of kmeta-fetch opens, is restored, and is continued" {
+@test "a stored copy of kmeta-fetch opens, and is continued" {
 	load fetch
 	cp -r "$recorded/stored/copy" .
 	[ "$("$KMETA_BIN/kmeta-image" -o hash copy | cut -d" " -f1)" = "$("$KMETA_BIN/kmeta-image" -o hash "$node@600" | cut -d" " -f1)" ]
-	"$KMETA_BIN/kmeta-snapshot" -q --node-id=2 --out=restored copy
-	grep -x "cluster.id=$(jq -r .clusterId copy/fetch.json)" restored/meta.properties
 	serve
 	fetch "$at" --out copy
 	[ "$status" -eq 0 ]

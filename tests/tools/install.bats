@@ -20,5 +20,5 @@
 		install -D /dev/null ".${each#*:}"
 	done
 	make -s -C "$root" uninstall PREFIX=/prefix DESTDIR="$PWD"
-	[ "$(find prefix | xargs)" = "prefix prefix/bin prefix/bin/other" ]
+	[ "$(find prefix | paste -s -d ' ')" = "prefix prefix/bin prefix/bin/other" ]
 }

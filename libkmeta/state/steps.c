@@ -1,0 +1,102 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* steps.c: reads a log step by step for a replay. */
+#include "state/steps.h"
+
+#include "base/finding.h"
+#include "log/file.h"
+#include "record/batch.h"
+
+enum kmeta_status steps_begin(struct steps *s, const char *dialect, struct kmeta_finding *why)
+{
+	return kmeta_dialect_init(&s->dialect, dialect)
+	               ? KMETA_OK
+	               : finding_set(why, KMETA_BAD_ARGUMENT, "no release '%s' is known", dialect);
+}
+
+enum kmeta_status steps_open(struct steps *s, const char *path, const struct splice *splice,
+                             struct kmeta_source_options window, const struct kmeta_image *image,
+                             struct kmeta_finding *why)
+{
+	const struct ahead_options reading = { .scans = true,
+		                               .alone = window.follow,
+		                               .image = image };
+	enum kmeta_status status;
+
+	window.size = sizeof(window);
+	s->phase = PHASE_READ;
+	s->from = INT64_MIN;
+	s->is_ordered = s->has_read = s->is_past = false;
+	s->may_shrink = window.follow;
+	status = splice ? source_of_splice(&s->source, splice_from(splice, window.offsets->first),
+	                                   window.until, why)
+	                : kmeta_source_open(&s->source, path, &window, why);
+	if (status != KMETA_OK)
+		return status;
+	s->reader = ahead_open(s->source, &s->dialect, &reading);
+	return s->reader ? KMETA_OK : finding_memory(why);
+}
+
+void steps_close(struct steps *s)
+{
+	ahead_close(s->reader);
+	kmeta_source_close(s->source);
+	s->reader = NULL;
+	s->source = NULL;
+}
+
+void steps_follow(struct steps *s, int64_t end_offset)
+{
+	s->is_ordered = true;
+	s->from = s->end_offset = end_offset;
+	if (s->phase != PHASE_READ)
+		s->phase = PHASE_PLACE;
+}
+
+static enum kmeta_status steps_read(struct steps *s, struct kmeta_finding *why)
+{
+	if (s->has_read && !ahead_go_on(s->reader, s->progress, s->context))
+		return finding_stopped(why);
+	s->has_read = true;
+	return ahead_batch(s->reader, &s->batch, why);
+}
+
+/* A followed log may be truncated, and then has other records at the same offsets. */
+static void steps_enter(struct steps *s)
+{
+	const int64_t end_offset = offset_after(s->batch.last_offset);
+
+	if (s->is_ordered && !s->may_shrink && s->end_offset > s->from)
+		s->from = s->end_offset;
+	if (s->may_shrink || end_offset > s->end_offset)
+		s->end_offset = end_offset;
+	s->phase = PHASE_RECORDS;
+}
+
+enum log_step steps_between(struct steps *s, struct kmeta_finding *why)
+{
+	const enum kmeta_status status = s->phase == PHASE_READ ? steps_read(s, why) : KMETA_OK;
+
+	if (status != KMETA_OK)
+		return status == KMETA_END       ? STEP_END
+		       : status == KMETA_DAMAGED ? STEP_DAMAGE
+		                                 : STEP_FAILED;
+	if (s->is_ordered && s->phase != PHASE_BEGIN) {
+		s->phase = PHASE_BEGIN;
+		s->is_past = source_is_past(&s->until, &s->batch);
+		if (s->is_past)
+			return STEP_END;
+		if (s->batch.base_offset > s->end_offset)
+			return STEP_GAP;
+	}
+	steps_enter(s);
+	return STEP_BATCH;
+}
+
+void steps_describe_gap(const struct steps *s, const char *more, struct kmeta_finding *why)
+{
+	finding_set(why, KMETA_MISSING_RECORDS, "the records %lld to %lld are missing%s",
+	            (long long)s->end_offset, (long long)s->batch.base_offset - 1, more);
+	why->file = s->batch.file;
+	why->position = s->batch.position;
+	why->offset = s->end_offset;
+}
