@@ -117,7 +117,7 @@ static bool fold_detail(struct line *line, const struct kmeta_story_event *event
 		return true;
 	size = strlen(line->detail);
 	is_long = size + strlen(event->detail) > DETAIL_SIZE;
-	line->is_of_several |= strcmp(line->about, event->about) != 0;
+	line->is_of_several = line->is_of_several || strcmp(line->about, event->about) != 0;
 	if (line->is_of_several) {
 		if (event->broker < 0 || strcmp(line->detail, event->detail) != 0)
 			line->detail[0] = '\0';

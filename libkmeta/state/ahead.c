@@ -36,7 +36,8 @@ struct ahead {
 	const struct block *block;  /* the current one; NULL: none yet */
 	size_t stretch;             /* in the current block */
 	size_t next_record;
-	size_t expected; /* how many records of the block were announced to the image */
+	size_t expected; /* how many records of the block were announced to "topics" */
+	struct expectation expectation;
 	struct kmeta_fields fields;
 };
 
@@ -147,6 +148,7 @@ static const struct stretch *next_stretch(struct ahead *a)
 	} else {
 		next_block(a);
 		a->stretch = a->expected = 0;
+		a->expectation = (struct expectation){ 0 };
 	}
 	a->next_record = at_hand(a)->begin;
 	return at_hand(a);
@@ -192,16 +194,13 @@ void ahead_prefetch_in(struct ahead *ahead, const struct table *topics)
 	ahead->topics = topics;
 }
 
-/* Announces the next records of the block to the image, also those of later batches. */
+/* Announces the next records of the block to the table, also those of later batches. */
 static void expect(struct ahead *a)
 {
 	const size_t left = a->block->records_count - a->next_record;
 	const size_t count = left < IMAGE_EXPECT ? left : IMAGE_EXPECT;
 
-	if (a->image)
-		image_expect(a->image, a->block->expected + a->next_record, count);
-	else if (a->topics)
-		expect_in_table(a->topics, a->block->expected + a->next_record, count);
+	expect_in_table(a->topics, a->block->expected + a->next_record, count);
 	a->expected = a->next_record + count;
 }
 
@@ -231,7 +230,10 @@ enum kmeta_status ahead_record(struct ahead *ahead, struct ahead_record *record,
 		if (!s)
 			return finding_memory(why);
 	}
-	if (a->next_record >= a->expected)
+	if (a->image)
+		image_expect_next(a->image, &a->expectation, a->block->expected, a->next_record,
+		                  a->block->records_count);
+	else if (a->topics && a->next_record >= a->expected)
 		expect(a);
 	r = &a->block->records[a->next_record];
 	*record = (struct ahead_record){ .record = &r->record,

@@ -4,7 +4,9 @@
  * memory.
  */
 #include "state/expect.h"
+
 #include "state/image.h"
+#include <sys/param.h>
 
 #include "base/wire.h"
 
@@ -41,44 +43,73 @@ static bool has_place(const struct topic *topic, int32_t id)
 	return topic && (uint32_t)id < topic->room;
 }
 
-/*
- * Does each step for all records before the next step, to give the memory time: slot of the topic,
- * topic, slot of the partition, partition.
- */
+static inline const struct topic *expect_topic(const struct kmeta_image *image,
+                                               struct expected expected)
+{
+	const struct topic *topic =
+		expected.id < 0 ? NULL : table_likely(&image->topics, expected.topic_hash);
+
+	if (topic) {
+		__builtin_prefetch(&topic->directory_ids);
+		__builtin_prefetch(topic->name + NAME_START);
+	}
+	return topic;
+}
+
+/* Always inlined: GCC removes the call of a function that only prefetches. */
+__attribute__((always_inline)) static inline void expect_place(const struct topic *topic,
+                                                               int32_t id)
+{
+	if (!has_place(topic, id))
+		return;
+	__builtin_prefetch(&topic->near[id]);
+	if (topic->notes)
+		__builtin_prefetch(&topic->notes[id]);
+}
+
+__attribute__((always_inline)) static inline void expect_partition(const struct topic *topic,
+                                                                   int32_t id)
+{
+	const char *partition = has_place(topic, id) ? (const char *)topic->near[id] : NULL;
+	const char *note = partition && topic->notes ? (const char *)topic->notes[id] : NULL;
+
+	for (size_t at = 0; partition && at <= EXPECTED_SIZE; at += CACHE_LINE)
+		__builtin_prefetch(partition + at);
+	for (size_t at = 0; note && at <= EXPECTED_NOTE; at += CACHE_LINE)
+		__builtin_prefetch(note + at);
+}
+
+/* The steps: slot of the topic, topic, place of the partition, partition. Each runs "lead" further. */
+static inline void expect_until(const struct kmeta_image *image, struct expectation *e,
+                                const struct expected *expected, size_t end, size_t lead,
+                                size_t count)
+{
+	for (; e->slots < MIN(end + 3 * lead, count); e->slots++)
+		table_fetch(&image->topics, expected[e->slots].topic_hash);
+	for (; e->topics < MIN(end + 2 * lead, count); e->topics++)
+		e->found[e->topics % IMAGE_EXPECT] = expect_topic(image, expected[e->topics]);
+	for (; e->places < MIN(end + lead, count); e->places++)
+		expect_place(e->found[e->places % IMAGE_EXPECT], expected[e->places].id);
+	for (; e->partitions < MIN(end, count); e->partitions++)
+		expect_partition(e->found[e->partitions % IMAGE_EXPECT],
+		                 expected[e->partitions].id);
+}
+
 void image_expect(const struct kmeta_image *image, const struct expected *expected, size_t count)
 {
-	const struct topic *topics[IMAGE_EXPECT];
+	expect_until(image, &(struct expectation){ 0 }, expected, IMAGE_EXPECT, 0, count);
+}
 
-	count = count < IMAGE_EXPECT ? count : IMAGE_EXPECT;
-	for (size_t i = 0; i < count; i++)
-		table_fetch(&image->topics, expected[i].topic_hash);
-	for (size_t i = 0; i < count; i++) {
-		topics[i] = expected[i].id < 0
-		                    ? NULL
-		                    : table_likely(&image->topics, expected[i].topic_hash);
-		if (!topics[i])
-			continue;
-		__builtin_prefetch(&topics[i]->directory_ids);
-		__builtin_prefetch(topics[i]->name + NAME_START);
-	}
-	for (size_t i = 0; i < count; i++)
-		if (has_place(topics[i], expected[i].id)) {
-			__builtin_prefetch(&topics[i]->near[expected[i].id]);
-			if (topics[i]->notes)
-				__builtin_prefetch(&topics[i]->notes[expected[i].id]);
-		}
-	for (size_t i = 0; i < count; i++) {
-		const char *partition = has_place(topics[i], expected[i].id)
-		                                ? (const char *)topics[i]->near[expected[i].id]
-		                                : NULL;
+void image_expect_next(const struct kmeta_image *image, struct expectation *e,
+                       const struct expected *expected, size_t next, size_t count)
+{
+	enum { LEAD = IMAGE_EXPECT / 3 };
 
-		for (size_t at = 0; partition && at <= EXPECTED_SIZE; at += CACHE_LINE)
-			__builtin_prefetch(partition + at);
-		if (partition && topics[i]->notes && topics[i]->notes[expected[i].id])
-			for (size_t at = 0; at <= EXPECTED_NOTE; at += CACHE_LINE)
-				__builtin_prefetch((const char *)topics[i]->notes[expected[i].id] +
-				                   at);
+	if (e->generation != image->generation || e->partitions < next) {
+		e->generation = image->generation;
+		e->slots = e->topics = e->places = e->partitions = next;
 	}
+	expect_until(image, e, expected, next + LEAD, LEAD, count);
 }
 
 void expect_in_table(const struct table *table, const struct expected *expected, size_t count)

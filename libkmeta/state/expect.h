@@ -6,7 +6,7 @@
 #include "base/table.h"
 #include "kmeta/state.h"
 
-enum { IMAGE_EXPECT = 64 };
+enum { IMAGE_EXPECT = 16 };
 
 /* The partition in a record, and the hash of its topic in images with the same seed. */
 struct expected {
@@ -22,7 +22,23 @@ struct expected expected_of(uint64_t seed, const struct kmeta_record *record);
  */
 void image_expect(const struct kmeta_image *image, const struct expected *expected, size_t count);
 
-/* The same for values that a table has for their topics, by "topic_hash". */
+struct topic;
+
+/* How far each step of prefetching has come in an array of records. { 0 }: at its beginning. */
+struct expectation {
+	size_t slots, topics, places, partitions;
+	const struct topic *found[IMAGE_EXPECT];
+	uint64_t generation; /* of the image, when it had these topics */
+};
+
+/*
+ * Call this before record "next" of "count" is applied. Each step runs a few records before the next
+ * one, so that the memory works while the image does.
+ */
+void image_expect_next(const struct kmeta_image *image, struct expectation *e,
+                       const struct expected *expected, size_t next, size_t count);
+
+/* Prefetches the values that a table has for their topics, by "topic_hash". */
 void expect_in_table(const struct table *table, const struct expected *expected, size_t count);
 
 #endif

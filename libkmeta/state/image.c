@@ -62,6 +62,7 @@ void image_swap(struct kmeta_image *a, struct kmeta_image *b)
 	b->watcher = of_b;
 	a->chosen = chosen_a;
 	b->chosen = chosen_b;
+	a->generation = b->generation = a->generation + b->generation + 1;
 }
 
 /* Frees the memory of partitions that is not in the pool. */
@@ -578,6 +579,7 @@ void image_drop_topic(struct kmeta_image *image, struct topic *topic)
 {
 	const struct kmeta_bytes name = { topic->name, topic->name_size };
 
+	image->generation++;
 	image_drop_partitions(image, topic);
 	drop_topic_configs(image, topic);
 	if (image_topic_named(image, name) == topic)

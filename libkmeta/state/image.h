@@ -140,6 +140,8 @@ struct kmeta_image {
 	struct pool pool;
 	struct directory_ids *directory_ids;
 	uint64_t seed;
+	uint64_t
+		generation; /* changes whenever a pointer to one of its topics may become invalid */
 	struct image_watcher watcher;
 	const struct changes_filter *chosen; /* the partitions to store; NULL: all. Borrowed */
 	struct partition_layout layouts[2];  /* of PARTITION and PARTITION_CHANGE */
