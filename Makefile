@@ -111,7 +111,7 @@ LINK    = $(CC) $(SANITIZERS) $(if $(STATIC),-static-pie) $(CFLAGS) $(LDFLAGS) -
 
 # ---- Sources: a file of the library uses only files before it (tools/lint checks this) ----
 
-ROOMS  := base record log net print state changes problems timeline events check merge rewrite deprecated
+ROOMS  := base record log net print state changes problems whatif timeline events check merge rewrite deprecated
 base   := buffer chars quote typed property levels entity_path finding findings options table byte_set threads ring
 record := snappy codec batch seam schema settings setting releases dialect kind decode scan encode pack write
 log    := stream logdir foreign file reverse end watch splice source spool page pages page_ahead
@@ -123,6 +123,7 @@ state  := directory_ids javamap partitions pending image partition_record partia
           rules_broker rules_quorum rules_topic replay expect query block ahead steps load rejoin document digest
 changes := diff partition_change difference changes targets history
 problems := since since_load local_voters problem problems_partition problems_config problems_log problems_cluster problems
+whatif := departure without restarts
 timeline := freeze kept_states timeline_find timeline_state timeline_changes timeline
 events := events_cause events_json events_partition events_downtime events_rules events_stop events_run events
 check  := loss check_index check_file side_text properties node info_partitions info identity check_quorum check_side_files check_companions \

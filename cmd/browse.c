@@ -78,6 +78,7 @@ static const struct command_option browse_options[] = {
 	          "Write text in copied rows of tables as it is. By default, text that begins with =, +, - or @ and is no "
 	          "number gets an apostrophe in front, so that a spreadsheet does not run it.",
 	  TO_FLAG(struct browse_command, browser.model.raw_cells) },
+	WITHOUT_OPTION(struct browse_command, wishes.without),
 };
 
 static const struct option_text browse_texts[] = {

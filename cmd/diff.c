@@ -1,7 +1,10 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* diff.c: kmeta-diff prints what changed between two states, or where two logs begin to differ. */
 #include "diff/diff.h"
+
 #include "common/absent.h"
+#include <stdlib.h>
+#include <string.h>
 
 static const struct option_word diff_formats[] = { [DIFF_TEXT] = { "text",
 	                                                           "for people, the default" },
@@ -29,6 +32,35 @@ static const struct command_option diff_options[] = {
 	  TO_TEXT(struct diff, ignored),
 	  .value = "fields of records (brokerEpoch,directories)",
 	  .excludes = "log" },
+	{ .name = "by-name",
+	  .help = "compare two clusters: by names, without ids and leaders",
+	  .manual = "Compare two clusters by the names of what they have; see [TWO CLUSTERS].",
+	  TO_FLAG(struct diff, by_name),
+	  .excludes = "log" },
+	{ .name = "exclude",
+	  .argument = "PATTERN",
+	  .help = "with --by-name: leave out these topics or paths",
+	  .manual =
+	          "With --by-name: leave out what matches, as in kmeta-history(1): topics with their "
+	          "settings (`'__*'`), or paths (`'configs/*/retention.ms'`). May be repeated.",
+	  TO_LIST(struct diff, excluded),
+	  .value = "pattern" },
+	{ .name = "prefix",
+	  .argument = "TEXT",
+	  .help = "with --by-name: drop this from topics, such as prod.",
+	  .manual =
+	          "With --by-name: take this off the names of topics on both sides, also in settings "
+	          "and ACLs. MirrorMaker names its copies so: `prod.orders`.",
+	  TO_TEXT(struct diff, prefix),
+	  .value = "prefix" },
+	{ .name = "default",
+	  .argument = "SETTING",
+	  .help = "with --by-name: NAME=VALUE is the same as not set",
+	  .manual =
+	          "With --by-name: a setting with this name and value counts as not set, such as "
+	          "`cleanup.policy=delete`. The brokers' defaults are not in the log. May be repeated.",
+	  TO_LIST(struct diff, defaults),
+	  .value = "setting with its value" },
 	{ .name = "log",
 	  .group = GROUP_READING,
 	  .help = "compare two logs batch by batch instead",
@@ -87,6 +119,14 @@ static void diff_check(struct common *c)
 	if (is_standard_input(c->operands[0]) && is_standard_input(c->operands[1]))
 		common_usage(c, "standard input can be read only once: one of the two has to be a "
 		                "file");
+	if (!d->by_name && (d->excluded.count || d->prefix || d->defaults.count))
+		common_usage(c, "--exclude, --prefix and --default work only with --by-name");
+	for (size_t i = 0; i < d->excluded.count; i++)
+		absent_check_word(c, d->excluded.at[i].value);
+	for (size_t i = 0; i < d->defaults.count; i++)
+		if (!strchr(d->defaults.at[i].value, '='))
+			common_usage(c, "--default takes NAME=VALUE, not '%s'",
+			             d->defaults.at[i].value);
 	c->no_pager |= c->quiet && !d->stat;
 	d->printer = kmeta_printer_new(KMETA_LINE_TEXT, c->flags);
 	if (!d->printer)
@@ -97,7 +137,8 @@ static enum kmeta_status diff_run(struct common *c, struct kmeta_finding *why)
 {
 	struct diff *d = (struct diff *)c;
 
-	absent_check_fields(c, "ignore", d->ignored);
+	if (!d->by_name)
+		absent_check_fields(c, "ignore", d->ignored);
 	d->load.size = sizeof(d->load);
 	d->load.dialect = c->dialect;
 	d->load.report = common_report;
@@ -134,6 +175,8 @@ int main(int argc, char **argv)
 	const int status = common_main(&d.common, argc, argv);
 
 	kmeta_printer_free(d.printer);
+	free(d.excluded.at);
+	free(d.defaults.at);
 	kmeta_image_free(d.images[0]);
 	kmeta_image_free(d.images[1]);
 	return status;

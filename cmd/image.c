@@ -38,6 +38,15 @@ static void take_directory(struct common *c, const struct command_option *option
 		common_usage(c, "--%s takes an id of 22 characters, not '%s'", option->name, value);
 }
 
+static void take_restart(struct common *c, const struct command_option *option, const char *value)
+{
+	struct image *i = (struct image *)c;
+
+	(void)option;
+	i->restart = true;
+	i->restarted = value;
+}
+
 static const struct command_option image_options[] = {
 	{ .name = "kind",
 	  .argument = "KIND,...",
@@ -96,6 +105,26 @@ static const struct command_option image_options[] = {
 	  TO_WORD(struct image, severity),
 	  .words = image_severities,
 	  .value = "severity" },
+	{ .name = "restart",
+	  .argument = "WHO",
+	  .is_optional = true,
+	  .help = "is a restart safe: of each broker and rack, or of WHO",
+	  .manual =
+	          "Say for each broker and rack whether a restart is safe now. With *WHO* as for "
+	          "--without: say it for these together, and exit with status 1 if it is not. See [WHAT IF].",
+	  TO_FUNCTION(take_restart),
+	  .value = "brokers or racks",
+	  .excludes = "problems limit newest" },
+	WITHOUT_OPTION(struct image, without),
+	{ .name = "min-isr",
+	  .argument = "N",
+	  .group = GROUP_READING,
+	  .help = "min.insync.replicas of server.properties; default 1",
+	  .manual =
+	          "The `min.insync.replicas` in the brokers' own files, which is not in the log. It "
+	          "applies where the log sets none; by default 1.",
+	  TO_NUMBER(struct image, min_isr, 1, UINT16_MAX),
+	  .value = "number of replicas" },
 	{ .name = "from-log",
 	  .group = GROUP_READING,
 	  .help = "replay only segments, no checkpoints",
@@ -183,6 +212,11 @@ static void image_check(struct common *c)
 		                "PATH-GLOBs or options that choose entities or versions");
 	if (i->problems && i->format != IMAGE_TEXT && i->format != IMAGE_JSON)
 		common_usage(c, "--problems works only with --output=text and --output=json");
+	if (i->restart &&
+	    (image_chooses_partitions(i) || i->words_count || i->kinds || i->format > IMAGE_JSON))
+		common_usage(
+			c,
+			"--restart covers the whole state, in text or json; for one broker write --restart=3");
 	if (!i->problems && i->severity != KMETA_NOTE)
 		common_usage(c, "--severity works only with --problems");
 	if (i->problems)
@@ -242,8 +276,10 @@ static enum kmeta_status load_and_print(struct image *i, struct kmeta_finding *w
 	status = i->problems ? image_load_for_problems(i, why)
 	                     : common_load(c, &i->state, c->address, &i->load, why);
 	progress_hide(&c->progress);
+	if (status == KMETA_OK && image_suppose(i, why) != KMETA_OK)
+		return KMETA_FAILED;
 	if (status == KMETA_OK)
-		return image_print(i, why);
+		return i->restart ? image_print_restarts(i, why) : image_print(i, why);
 	say_no_state(i, why);
 	return KMETA_OK;
 }
@@ -273,7 +309,8 @@ static const struct command image_command = {
 		 "(@2026-11-24T14:05:00Z, @-10m), at the @start or the @end (default) of the log. "
 		 "A PATH-GLOB chooses entities: topics, 'topics/orders/*', brokers/11, "
 		 "'configs/topic/*/retention.ms', quotas, acls, ...",
-	.notes = "Exit status: 0 done; 1 a named entity does not exist, or no partition matches; 2 "
+	.notes = "Exit status: 0 done; 1 a named entity does not exist, no partition matches, "
+		 "or the restart is not safe; 2 "
 		 "the state is unknown or doubtful.",
 	.own_group = "Which entities",
 	.options = image_options,
@@ -287,7 +324,7 @@ static const struct command image_command = {
 
 int main(int argc, char **argv)
 {
-	struct image i = { .common.command = &image_command, .limit = -1 };
+	struct image i = { .common.command = &image_command, .limit = -1, .min_isr = 1 };
 	const int status = common_main(&i.common, argc, argv);
 
 	kmeta_image_free(i.state);

@@ -24,6 +24,7 @@ static const struct command_option sql_options[] = {
 	  .help = "continue after damage",
 	  .manual = "Continue after damage. By default, a statement fails at damage; see [DAMAGE].",
 	  TO_FLAG(struct asked, salvage) },
+	WITHOUT_OPTION(struct asked, without),
 	OUTPUT_OPTION(struct asked, format, sql_formats, "OUTPUT FORMATS"),
 	{ .name = "raw-cells",
 	  .group = GROUP_OUTPUT,

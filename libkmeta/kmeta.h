@@ -13,6 +13,7 @@
  * - kmeta/state.h: the cluster's state at any point of a log: load, search and write it
  * - kmeta/changes.h: differences between states, and the history of entities
  * - kmeta/problems.h: what is wrong with a state
+ * - kmeta/whatif.h: the state if brokers leave, and whether a restart is safe
  * - kmeta/timeline.h: many states of one log, quickly
  * - kmeta/events.h: what happened, with causes and effects
  * - kmeta/check.h: whether logs are whole, whether nodes agree, and what fills a log
@@ -76,6 +77,7 @@
 #include <kmeta/state.h>
 #include <kmeta/changes.h>
 #include <kmeta/problems.h>
+#include <kmeta/whatif.h>
 #include <kmeta/timeline.h>
 #include <kmeta/events.h>
 #include <kmeta/check.h>

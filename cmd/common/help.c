@@ -83,9 +83,12 @@ static void print_option(const struct command *command, const struct command_opt
 {
 	char left[64];
 
-	snprintf(left, sizeof(left), "  %c%c%s --%s%s%s", option->letter ? '-' : ' ',
+	snprintf(left, sizeof(left), "  %c%c%s --%s%s%s%s", option->letter ? '-' : ' ',
 	         option->letter ? option->letter : ' ', option->letter ? "," : " ", option->name,
-	         option->argument ? "=" : "", option->argument ? option->argument : "");
+	         option->is_optional ? "[="
+	         : option->argument  ? "="
+	                             : "",
+	         option->argument ? option->argument : "", option->is_optional ? "]" : "");
 	printf("%-*s", HELP_COLUMN, left);
 	if (strlen(left) >= HELP_COLUMN)
 		printf("\n%*s", HELP_COLUMN, "");

@@ -47,6 +47,7 @@ struct command_option {
 	char letter;          /* 0: none */
 	const char *name;     /* without dashes */
 	const char *argument; /* "TYPE,..."; NULL: the option takes no value */
+	bool is_optional;     /* the value may be left out; only after "=" is it one */
 	enum option_group group;
 	const char *help; /* a few words, for --help and the shells */
 	/*
@@ -99,6 +100,17 @@ struct command_option {
 		.letter = 'o', .name = "output", .argument = "FORMAT", .group = GROUP_OUTPUT, \
 		.help = "the format", .manual = "The format: {words}. See [" section "].",    \
 		TO_WORD(type, member), .words = (formats), .value = "format"                  \
+	}
+
+/* The row of --without. */
+#define WITHOUT_OPTION(type, member)                                                              \
+	{                                                                                         \
+		.name = "without", .argument = "WHO,...", .group = GROUP_READING,                 \
+		.help = "as if these left: 3, rack:NAME, directory:ID",                           \
+		.manual =                                                                         \
+			"Show each state as the controller would make it if these left: ids of "  \
+			"brokers, `rack:NAME` or `directory:ID`. See WHAT IF in kmeta-image(1).", \
+		TO_TEXT(type, member), .value = "brokers, racks or directories"                   \
 	}
 
 /* Returns a possible word by its number. Empty after the last, or if the option takes any text. */

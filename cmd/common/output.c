@@ -232,3 +232,19 @@ void output_count(struct kmeta_buffer *out, int64_t count, const char *one, cons
 {
 	kmeta_buffer_format(out, "%lld %s", (long long)count, count == 1 ? one : many);
 }
+
+void output_span(struct kmeta_buffer *out, int64_t milliseconds)
+{
+	static const struct {
+		int64_t milliseconds;
+		const char *one, *many;
+	} units[] = { { 86400000, "day", "days" },
+		      { 3600000, "hour", "hours" },
+		      { 60000, "minute", "minutes" },
+		      { 1000, "second", "seconds" } };
+	size_t u = 0;
+
+	while (u < 3 && milliseconds < 2 * units[u].milliseconds)
+		u++;
+	output_count(out, milliseconds / units[u].milliseconds, units[u].one, units[u].many);
+}

@@ -46,4 +46,7 @@ void output_close(struct output *out);
 /* Appends "1 batch" or "2 batches". */
 void output_count(struct kmeta_buffer *out, int64_t count, const char *one, const char *many);
 
+/* Appends "9 days", "3 hours" or "22 seconds". */
+void output_span(struct kmeta_buffer *out, int64_t milliseconds);
+
 #endif

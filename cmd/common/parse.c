@@ -35,9 +35,11 @@ static void list_options(struct parse *p, const struct command *command)
 	for (; (o = command_option_at(command, p->count)); p->count++) {
 		assert(p->count < OPTIONS_LIMIT);
 		p->options[p->count] = o;
-		p->longs[p->count] =
-			(struct option){ o->name, o->argument ? required_argument : no_argument,
-			                 NULL, FIRST_NUMBER + (int)p->count };
+		p->longs[p->count] = (struct option){ o->name,
+			                              o->is_optional ? optional_argument
+			                              : o->argument  ? required_argument
+			                                             : no_argument,
+			                              NULL, FIRST_NUMBER + (int)p->count };
 		if (o->letter)
 			p->letters[at++] = o->letter;
 		if (o->letter && o->argument)

@@ -46,7 +46,8 @@ static void put_option(struct kmeta_buffer *out, const struct command *command,
 	kmeta_buffer_format(out, "{\"name\":");
 	kmeta_string_json(out, option->name);
 	table_put_string(out, "letter", option->letter ? letter : NULL);
-	table_put_string(out, "argument", option->argument);
+	table_put_string(out, option->is_optional ? "optionalArgument" : "argument",
+	                 option->argument);
 	table_put_string(out, "group", command_group_title(command, option->group));
 	table_put_string(out, "help", text.help);
 	table_put_string(out, "manual", text.manual);

@@ -10,7 +10,9 @@ enum diff_format { DIFF_TEXT, DIFF_JSON };
 struct diff {
 	struct common common;
 	enum diff_format format;
-	bool stat, log;
+	bool stat, log, by_name;
+	const char *prefix; /* may be NULL */
+	struct option_list excluded, defaults;
 	unsigned kinds;               /* bits; 0: all */
 	int64_t limit, printed, more; /* changes; no limit: -1 */
 	const char *ignored;          /* fields to ignore, between commas; NULL: none */
@@ -19,6 +21,26 @@ struct diff {
 	struct kmeta_image *images[2];
 	size_t counts[KMETA_ENTITY_KINDS][3]; /* by enum kmeta_change_kind */
 };
+
+/* Counts a difference. True: print it. */
+static inline bool diff_count(struct diff *d, enum kmeta_entity_kind kind,
+                              enum kmeta_change_kind change)
+{
+	d->common.different = true;
+	d->counts[kind][change]++;
+	if (d->stat || d->common.quiet)
+		return false;
+	if (d->limit >= 0 && d->printed >= d->limit) {
+		d->more++;
+		return false;
+	}
+	progress_hide(&d->common.progress);
+	d->printed++;
+	return true;
+}
+
+/* Compares the two images as different clusters. */
+enum kmeta_status diff_by_name(struct diff *d, struct kmeta_finding *why);
 
 enum kmeta_status diff_states(struct diff *d, struct kmeta_finding *why);
 

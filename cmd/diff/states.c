@@ -50,17 +50,8 @@ static bool see_change(void *context, const struct kmeta_change *change)
 
 	if ((d->kinds && !(d->kinds >> kind & 1)) || !kmeta_change_shows(change, d->ignored))
 		return true;
-	d->common.different = true;
-	d->counts[kind][kmeta_change_kind(change)]++;
-	if (d->stat || d->common.quiet)
-		return true;
-	if (d->limit >= 0 && d->printed >= d->limit) {
-		d->more++;
-		return true;
-	}
-	progress_hide(&d->common.progress);
-	put_change(d, change);
-	d->printed++;
+	if (diff_count(d, kind, kmeta_change_kind(change)))
+		put_change(d, change);
 	return output_drain(&d->common.out);
 }
 
@@ -143,6 +134,18 @@ static bool is_one_log(const struct diff *d, const struct diff_side sides[2])
 	       stat(sides[0].path, &st) == 0 && S_ISDIR(st.st_mode);
 }
 
+static bool are_two_clusters(const struct diff_side sides[2])
+{
+	struct kmeta_finding ignored; /* then the cluster is unknown */
+	struct kmeta_node nodes[2] = { 0 };
+
+	for (size_t i = 0; i < 2; i++)
+		if (kmeta_node_read(sides[i].path, &nodes[i], &ignored) == KMETA_FAILED ||
+		    !nodes[i].cluster_id[0])
+			return false;
+	return strcmp(nodes[0].cluster_id, nodes[1].cluster_id) != 0;
+}
+
 static enum kmeta_status load_both(struct diff *d, struct kmeta_finding *why)
 {
 	struct diff_side sides[2] = { { 0 } };
@@ -156,6 +159,10 @@ static enum kmeta_status load_both(struct diff *d, struct kmeta_finding *why)
 	if (status == KMETA_OK)
 		status = is_one_log(d, sides) ? load_from_one_log(d, sides, why)
 		                              : load_one_by_one(d, sides, why);
+	if (status == KMETA_OK && !d->by_name && are_two_clusters(sides))
+		common_note(
+			&d->common,
+			"these are two clusters, whose ids all differ: --by-name compares their content");
 	free(sides[0].path);
 	free(sides[1].path);
 	return status;
@@ -167,7 +174,8 @@ enum kmeta_status diff_states(struct diff *d, struct kmeta_finding *why)
 
 	if (status != KMETA_OK)
 		return status;
-	status = kmeta_diff(d->images[0], d->images[1], see_change, d, why);
+	status = d->by_name ? diff_by_name(d, why)
+	                    : kmeta_diff(d->images[0], d->images[1], see_change, d, why);
 	if (d->stat)
 		put_stat(d);
 	common_note_more(&d->common, d->more);

@@ -31,7 +31,10 @@ struct image {
 	int64_t limit, printed; /* entities; no limit: -1 */
 	struct kmeta_image *state;
 	struct kmeta_buffer path;
-	/* --problems */
+	const char *without, *restarted; /* who leaves, and who restarts; may be NULL */
+	bool restart;
+	int32_t min_isr; /* of server.properties */
+			 /* --problems */
 	bool problems, strict;
 	enum kmeta_severity severity; /* the lowest to print */
 	size_t counts[KMETA_PROBLEM_COUNT];
@@ -61,6 +64,12 @@ void image_begin_arrow(struct image *i);
 /* True if the user has chosen no entities, so that only counts are printed. */
 bool image_is_overview(const struct image *i);
 void image_print_overview(struct image *i);
+
+/* Applies --min-isr and --without to the state. */
+enum kmeta_status image_suppose(struct image *i, struct kmeta_finding *why);
+
+/* Answers --restart. */
+enum kmeta_status image_print_restarts(struct image *i, struct kmeta_finding *why);
 
 /* Prints the problems of the state. */
 enum kmeta_status image_print_problems(struct image *i, struct kmeta_finding *why);

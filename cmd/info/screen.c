@@ -23,24 +23,6 @@ static void put_moment_of(struct info *i, int64_t time)
 	kmeta_print_time(&i->common.out.buffer, time, i->common.flags);
 }
 
-/* "9 days", "3 hours", "22 seconds" */
-static void put_span(struct info *i, int64_t milliseconds)
-{
-	static const struct {
-		int64_t milliseconds;
-		const char *one, *many;
-	} units[] = { { 86400000, "day", "days" },
-		      { 3600000, "hour", "hours" },
-		      { 60000, "minute", "minutes" },
-		      { 1000, "second", "seconds" } };
-	size_t u = 0;
-
-	while (u < 3 && milliseconds < 2 * units[u].milliseconds)
-		u++;
-	output_count(&i->common.out.buffer, milliseconds / units[u].milliseconds, units[u].one,
-	             units[u].many);
-}
-
 /* ---- one ---- */
 
 static void put_kind(struct info *i, const struct kmeta_info *info)
@@ -140,7 +122,7 @@ static void put_checkpoint(struct info *i, const struct kmeta_info *info)
 	output_count(&i->common.out.buffer, info->bytes_behind, "byte", "bytes");
 	if (info->last_time > info->checkpoint_time && info->checkpoint_time > 0) {
 		PUT(i, ", ");
-		put_span(i, info->last_time - info->checkpoint_time);
+		output_span(&i->common.out.buffer, info->last_time - info->checkpoint_time);
 	}
 	PUT(i, "\n");
 }

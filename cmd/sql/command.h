@@ -13,6 +13,7 @@ enum sql_format { SQL_TEXT, SQL_JSON, SQL_CSV };
 /* The options and the database. */
 struct asked {
 	struct common common;
+	const char *without;
 	enum sql_format format;
 	bool salvage, raw_cells;
 	const char *const *addresses;

@@ -134,6 +134,7 @@ enum kmeta_status sql_open_database(struct asked *a, struct kmeta_finding *why)
 	const struct sql_options options = {
 		.flags = c->flags & (KMETA_SHOW_SECRETS | KMETA_SHOW_UTC),
 		.salvage = a->salvage,
+		.without = a->without,
 		.dialect = c->dialect,
 		.report = common_report,
 		.progress = c->progress.wanted ? common_progress : NULL,

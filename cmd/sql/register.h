@@ -13,6 +13,7 @@ struct sql_options {
 	unsigned flags;      /* KMETA_SHOW_ */
 	bool salvage;        /* damage does not end a statement */
 	const char *dialect; /* NULL: auto */
+	const char *without; /* for kmeta_image_without(); may be NULL */
 	/* Gets findings that do not end the statement. Its result is ignored. May be NULL. */
 	kmeta_report *report;
 	kmeta_progress *progress; /* may be NULL */

@@ -204,9 +204,13 @@ static int load_kept_state(struct sql_cursor *cursor, char *path, struct kmeta_p
 	else if (!sql_may_read(cursor->sql, path))
 		code = sql_fail_text(cursor->base.pVtab,
 		                     "standard input can be read only once: save it to a file");
-	else if (kmeta_image_load(&state->image, path, point, &options, &why) != KMETA_OK)
+	else if (kmeta_image_load(&state->image, path, point, &options, &why) != KMETA_OK ||
+	         (cursor->sql->options.without &&
+	          kmeta_image_without(state->image, cursor->sql->options.without, &why) !=
+	                  KMETA_OK))
 		code = sql_fail(cursor->base.pVtab, &why, path);
 	if (code != SQLITE_OK) {
+		kmeta_image_free(state ? state->image : NULL);
 		free(state);
 		free(path);
 		return code;

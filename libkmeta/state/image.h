@@ -167,6 +167,7 @@ struct kmeta_image {
 	int64_t partial_from; /* where the log begins */
 	struct table unknown; /* entities with unknown fields: see partial.h */
 	uint16_t min_isr;     /* that of the resource of all brokers */
+	bool is_predicted;    /* kmeta_image_without() changed it: no log leads to it */
 	bool past_zookeeper;  /* a node with release 4.0 or later has registered */
 	uint32_t delta;       /* the number of the current delta, and */
 	int64_t delta_base;   /* the base offset of its batch */

@@ -343,6 +343,10 @@ enum kmeta_status kmeta_timeline_state(struct kmeta_timeline *timeline, struct k
 	};
 	enum kmeta_status status = OPTIONS_TAKE(r.options, keeps_nothing, options, why);
 
+	if (*image && (*image)->is_predicted) {
+		kmeta_image_free(*image);
+		*image = NULL;
+	}
 	if (status == KMETA_OK)
 		status = timeline->is_checkpoint            ? reach_load(&r, point, image)
 		         : point.kind == KMETA_POINT_OFFSET ? reach_offset(&r, image)

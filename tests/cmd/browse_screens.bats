@@ -816,7 +816,7 @@ key_of() {
 # Prints the tables of keys in the sources: a table and a key per line, with the names of --command.
 keys_bound() {
 	local file key
-	grep -lE 'struct binding [a-z]*_keys\[\]|define WAY_KEYS' "$project"/cmd/browse/*.c "$project"/cmd/browse/views/*.[ch] |
+	grep -lE 'struct binding [a-z]*_keys\[\]|define WAY_KEYS' "$project"/cmd/browse/control/*.c "$project"/cmd/browse/views/*.[ch] |
 		while read -r file; do
 		sed -nE "s/^\t\{ ('.*'|PRESS_[A-Z0-9_]+|CONTROL\('.'\)), (\"|NULL).*/\1/p" "$file" | while read -r key; do
 			case $key in

@@ -244,6 +244,7 @@ int browser_run(struct browser *b, const struct browser_wishes *wishes)
 
 	/* Show the start until the index reaches the wanted time. */
 	cursor_move(&b->model, TO_START, 1);
+	b->model.without = wishes->without;
 	cursor_go_point(&b->model, wishes->point);
 	browser_settle(b);
 	if (!open_terminal(b, wishes, &width, &height) ||

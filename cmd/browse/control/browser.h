@@ -144,6 +144,7 @@ void browser_close(struct browser *b);
 
 /* What to show, and how. "keys" may be NULL. */
 struct browser_wishes {
+	const char *without;   /* see struct model */
 	const char *keys_file; /* the file of own keys; NULL: the default one */
 	const char *keys;      /* of --command */
 	bool print;            /* use no terminal, and print the last screen */

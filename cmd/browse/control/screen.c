@@ -193,6 +193,8 @@ static void draw_status(struct browser *b, struct area area)
 	put_status(b, true, &text);
 	if (text.size > (size_t)area.width && model_is_busy(&b->model))
 		put_status(b, false, &text);
+	if (b->model.without)
+		kmeta_buffer_format(&text, "  as if without %s", b->model.without);
 	put_address(&text, b->model.address, area.width);
 	grid_format(&b->screen.grid, area, 0, 0, "%*s", area.width, "");
 	grid_put(&b->screen.grid, area, 0, 0, kmeta_buffer_bytes(&text), 0);

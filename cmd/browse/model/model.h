@@ -26,6 +26,7 @@ struct other {
 
 struct model {
 	const char *address, *dialect;
+	const char *without;  /* the state and its tables are as if these left; may be NULL */
 	struct other *others; /* borrowed */
 	size_t others_count;
 	unsigned flags;      /* KMETA_SHOW_ */

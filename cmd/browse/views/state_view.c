@@ -57,8 +57,15 @@ static enum kmeta_status find_state(struct screen *s)
 	if (s->model->is_checkpoint && view->image)
 		return KMETA_OK;
 	view->number++;
-	return kmeta_timeline_state(s->model->index->timeline, s->model->task.pages, point,
-	                            &view->image, &options, &s->model->task.why);
+	if (kmeta_timeline_state(s->model->index->timeline, s->model->task.pages, point,
+	                         &view->image, &options, &s->model->task.why) != KMETA_OK)
+		return KMETA_FAILED;
+	if (!s->model->without ||
+	    kmeta_image_without(view->image, s->model->without, &s->model->task.why) == KMETA_OK)
+		return KMETA_OK;
+	kmeta_image_free(view->image);
+	view->image = NULL;
+	return KMETA_FAILED;
 }
 
 bool state_have(struct screen *s, struct job *job)

@@ -1,0 +1,107 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* by_name.c: prints the differences between the contents of two clusters. */
+#include "base/buffer.h"
+#include "content.h"
+
+struct difference {
+	enum kmeta_change_kind change;
+	const struct content_row *before, *after; /* the same unless it is changed */
+	unsigned fields;                          /* to print, as bits */
+};
+
+static bool is_ignored_field(const char *list, const char *name)
+{
+	while (list && *(list += strspn(list, ", "))) {
+		const size_t size = strcspn(list, ", ");
+
+		if (size == strlen(name) && !memcmp(list, name, size))
+			return true;
+		list += size;
+	}
+	return false;
+}
+
+static void put_difference_text(struct kmeta_buffer *out, const struct difference *x)
+{
+	const char *between = "  ";
+
+	buffer_format(out, "%c %s", "+-~"[x->change], x -> after -> path);
+	for (unsigned left = x->fields; left; left &= left - 1) {
+		const int i = __builtin_ctz(left);
+
+		if (x->change == KMETA_CHANGED)
+			buffer_format(out, "%s%s %s -> %s", between, x->after->fields[i].name,
+			              x->before->fields[i].text, x->after->fields[i].text);
+		else
+			buffer_format(out, "%s%s=%s", between, x->after->fields[i].name,
+			              x->after->fields[i].text);
+		between = x->change == KMETA_CHANGED ? ", " : " ";
+	}
+	buffer_char(out, '\n');
+}
+
+static void put_difference_json(struct kmeta_buffer *out, const struct difference *x)
+{
+	buffer_format(out, "{\"change\":\"%s\",\"entity\":\"%s\",\"key\":{\"path\":",
+	              kmeta_change_kind_name(x->change), kmeta_entity_kind_name(x->after->kind));
+	kmeta_string_json(out, x->after->path);
+	buffer_text(out, "},\"fields\":{");
+	for (unsigned left = x->fields; left; left &= left - 1) {
+		const int i = __builtin_ctz(left);
+
+		buffer_format(out, "%s\"%s\":", left == x->fields ? "" : ",",
+		              x->after->fields[i].name);
+		if (x->change == KMETA_CHANGED)
+			buffer_format(out, "[%s,%s]", x->before->fields[i].json,
+			              x->after->fields[i].json);
+		else
+			buffer_text(out, x->after->fields[i].json);
+	}
+	buffer_text(out, "}}\n");
+}
+
+static void see_rows(struct diff *d, struct difference x)
+{
+	for (unsigned i = 0; i < CONTENT_FIELDS && x.after->fields[i].name; i++)
+		if (x.change != KMETA_CHANGED ||
+		    (strcmp(x.before->fields[i].exact, x.after->fields[i].exact) != 0 &&
+		     !is_ignored_field(d->ignored, x.after->fields[i].name)))
+			x.fields |= 1u << i;
+	if ((x.change == KMETA_CHANGED && !x.fields) || !diff_count(d, x.after->kind, x.change))
+		return;
+	if (d->format == DIFF_JSON)
+		put_difference_json(&d->common.out.buffer, &x);
+	else
+		put_difference_text(&d->common.out.buffer, &x);
+}
+
+static void compare_contents(struct diff *d, const struct content *a, const struct content *b)
+{
+	for (size_t i = 0, j = 0; (i < a->count || j < b->count) && output_drain(&d->common.out);) {
+		const int order = i == a->count   ? 1
+		                  : j == b->count ? -1
+		                                  : content_order(&a->rows[i], &b->rows[j]);
+
+		see_rows(d, (struct difference){ .change = !order      ? KMETA_CHANGED
+		                                           : order < 0 ? KMETA_REMOVED
+		                                                       : KMETA_ADDED,
+		                                 .before = order <= 0 ? &a->rows[i] : &b->rows[j],
+		                                 .after = order < 0 ? &a->rows[i] : &b->rows[j] });
+		i += order <= 0;
+		j += order >= 0;
+	}
+}
+
+enum kmeta_status diff_by_name(struct diff *d, struct kmeta_finding *why)
+{
+	struct content sides[2] = { 0 };
+	enum kmeta_status status = content_list(&sides[0], d, d->images[0], why);
+
+	if (status == KMETA_OK)
+		status = content_list(&sides[1], d, d->images[1], why);
+	if (status == KMETA_OK)
+		compare_contents(d, &sides[0], &sides[1]);
+	content_release(&sides[0]);
+	content_release(&sides[1]);
+	return status;
+}

@@ -1,0 +1,275 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* content.c: lists what a cluster has by name, without what differs between any two clusters. */
+#include "content.h"
+
+#include <stdlib.h>
+
+#include "base/buffer.h"
+#include "base/entity_path.h"
+#include "base/finding.h"
+
+/* Settings and ACLs have the same number for topics. */
+enum { OF_TOPIC = 2, SETTING_OF_BROKER = 4 };
+
+/* The kinds that are compared, with their one field. Salted credentials always differ. */
+static const struct {
+	enum kmeta_entity_kind kind;
+	const char *field;
+} compared[] = {
+	{ KMETA_FEATURE, "featureLevel" }, { KMETA_TOPIC, NULL }, { KMETA_CONFIG, "value" },
+	{ KMETA_QUOTA, "value" },          { KMETA_ACL, NULL },   { KMETA_SCRAM, "iterations" }
+};
+
+struct lister {
+	struct content *content;
+	const struct diff *d;
+	const struct kmeta_image *image;
+	struct kmeta_buffer text, pattern, fields; /* "text" also fails for the others */
+};
+
+/* Moves the text into the content. */
+static const char *keep_content_text(struct lister *l)
+{
+	char *kept;
+
+	buffer_char(&l->text, '\0');
+	kept = l->text.failed ? NULL : pool_get(&l->content->texts, l->text.size);
+	if (kept)
+		memcpy(kept, l->text.at, l->text.size);
+	l->text.failed = !kept;
+	l->text.size = 0;
+	return kept ? kept : "";
+}
+
+/* ---- what is meant to differ ---- */
+
+static bool is_excluded_path(struct lister *l, const char *path)
+{
+	struct kmeta_finding ignored; /* the patterns were checked */
+
+	for (size_t i = 0; i < l->d->excluded.count; i++) {
+		l->pattern.size = 0;
+		if (kmeta_entity_word(&l->pattern, l->d->excluded.at[i].value, &ignored) !=
+		    KMETA_OK)
+			continue;
+		buffer_char(&l->pattern, '\0');
+		l->text.failed |= l->pattern.failed;
+		if (!l->text.failed && entity_path_matches(l->pattern.at, path, true))
+			return true;
+	}
+	return false;
+}
+
+static bool is_default_setting(const struct diff *d, const struct kmeta_fields *setting)
+{
+	const struct kmeta_bytes name = kmeta_fields_find(setting, "name")->value.bytes;
+
+	for (size_t i = 0; i < d->defaults.count; i++) {
+		const char *given = d->defaults.at[i].value;
+
+		if (strcspn(given, "=") == name.size && !memcmp(given, name.data, name.size) &&
+		    bytes_are(kmeta_fields_find(setting, "value")->value.bytes,
+		              given + name.size + 1))
+			return true;
+	}
+	return false;
+}
+
+/* Takes the prefix off. A local topic with the name of a copy becomes "(local)NAME". */
+static void put_common_name(struct lister *l, struct kmeta_bytes name)
+{
+	const char *prefix = l->d->prefix ? l->d->prefix : "";
+	const size_t size = strlen(prefix);
+	const size_t cut = name.size > size && !memcmp(name.data, prefix, size) ? size : 0;
+	uint8_t id[16];
+
+	l->pattern.size = 0;
+	buffer_text(&l->pattern, prefix);
+	buffer_add(&l->pattern, name.data, name.size);
+	if (size && !cut && kmeta_image_topic_id(l->image, kmeta_buffer_bytes(&l->pattern), id))
+		buffer_text(&l->text, "(local)");
+	buffer_add(&l->text, name.data + cut, name.size - cut);
+}
+
+/* Gives the entity's topic, if it has one, its common name. False: the topic is excluded. */
+static bool rename_topic(struct lister *l, enum kmeta_entity_kind kind, struct kmeta_fields *fields)
+{
+	const struct kmeta_field *type = kmeta_fields_find(fields, "resourceType");
+	const struct kmeta_field *name = kmeta_fields_find(fields, type ? "resourceName" : "name");
+	const char *path;
+
+	if (type ? type->value.integer != OF_TOPIC : kind != KMETA_TOPIC)
+		return true;
+	buffer_text(&l->text, "topics/");
+	put_common_name(l, name->value.bytes);
+	path = keep_content_text(l);
+	fields->at[name - fields->at].value.bytes = bytes_of(entity_path_topic(path));
+	return !is_excluded_path(l, path);
+}
+
+static bool is_left_out_setting(const struct diff *d, const struct kmeta_fields *setting)
+{
+	return is_default_setting(d, setting) ||
+	       (kmeta_fields_find(setting, "resourceType")->value.integer == SETTING_OF_BROKER &&
+	        kmeta_fields_find(setting, "resourceName")->value.bytes.size);
+}
+
+/* ---- rows ---- */
+
+static void put_acl_path(struct kmeta_buffer *out, const struct kmeta_fields *acl)
+{
+	static const char *const names[] = { "principal",    "permissionType", "operation",
+		                             "resourceType", "patternType",    "resourceName",
+		                             "host" };
+
+	for (size_t i = 0; i < sizeof(names) / sizeof(names[0]); i++) {
+		buffer_text(out, i ? " " : "acls/");
+		kmeta_field_text(out, acl, kmeta_fields_find(acl, names[i]), 0);
+	}
+}
+
+static struct content_field content_of_field(struct lister *l, const struct kmeta_fields *fields,
+                                             const char *name)
+{
+	const struct kmeta_field *field = kmeta_fields_find(fields, name);
+	struct content_field made = { .name = name };
+
+	kmeta_field_json(&l->text, fields, field, KMETA_SHOW_SECRETS);
+	made.exact = keep_content_text(l);
+	kmeta_field_text(&l->text, fields, field, l->d->common.flags);
+	made.text = keep_content_text(l);
+	kmeta_field_json(&l->text, fields, field, l->d->common.flags);
+	made.json = keep_content_text(l);
+	return made;
+}
+
+static struct content_field content_of_number(struct lister *l, const char *name, size_t number)
+{
+	const char *text;
+
+	buffer_integer(&l->text, (int64_t)number);
+	text = keep_content_text(l);
+	return (struct content_field){ name, text, text, text };
+}
+
+/* The factor is that of the weakest partition, without the replicas that it is gaining. */
+static void measure_topic(struct lister *l, const struct kmeta_fields *topic,
+                          struct content_row *row)
+{
+	size_t partitions = 0, factor = 0;
+	struct kmeta_walk *walk = NULL;
+	struct kmeta_entity p;
+	struct kmeta_finding ignored; /* out of memory */
+	enum kmeta_status status = kmeta_walk_open_kind(
+		&walk, l->image, KMETA_PARTITION,
+		kmeta_fields_find(topic, "topicId")->value.bytes.data, KMETA_WALK_NEWEST, &ignored);
+
+	while (status == KMETA_OK && (status = kmeta_walk_next(walk, &p, &ignored)) == KMETA_OK) {
+		const size_t all = kmeta_fields_find(p.fields, "replicas")->value.bytes.size;
+		const size_t adding =
+			kmeta_fields_find(p.fields, "addingReplicas")->value.bytes.size;
+		const size_t own = (all > adding ? all - adding : all) / sizeof(int32_t);
+
+		if (!partitions++ || own < factor)
+			factor = own;
+	}
+	kmeta_walk_close(walk);
+	l->text.failed |= status != KMETA_END;
+	row->fields[0] = content_of_number(l, "partitions", partitions);
+	row->fields[1] = content_of_number(l, "replicationFactor", factor);
+}
+
+static void add_content_row(struct lister *l, const struct kmeta_entity *entity, const char *field)
+{
+	struct content *content = l->content;
+	struct content_row row = { .kind = entity->kind }, *rows;
+
+	if (row.kind == KMETA_ACL)
+		put_acl_path(&l->text, entity->fields);
+	else
+		kmeta_entity_path(&l->text, entity, 0);
+	row.path = keep_content_text(l);
+	if (is_excluded_path(l, row.path))
+		return;
+	if (field)
+		row.fields[0] = content_of_field(l, entity->fields, field);
+	else if (row.kind == KMETA_TOPIC)
+		measure_topic(l, entity->fields, &row);
+	rows = array_room(content->rows, &content->capacity, content->count + 1, sizeof(row));
+	l->text.failed |= !rows;
+	if (!rows)
+		return;
+	content->rows = rows;
+	rows[content->count++] = row;
+}
+
+static void list_entity(struct lister *l, struct kmeta_entity entity, const char *field)
+{
+	struct kmeta_fields copy = *entity.fields;
+
+	l->fields.size = 0;
+	buffer_add(&l->fields, copy.at, copy.count * sizeof(*copy.at));
+	l->text.failed |= l->fields.failed;
+	if (l->text.failed || !l->fields.at)
+		return;
+	copy.at = (void *)l->fields.at;
+	entity.fields = &copy;
+	if (!(entity.kind == KMETA_CONFIG && is_left_out_setting(l->d, &copy)) &&
+	    rename_topic(l, entity.kind, &copy))
+		add_content_row(l, &entity, field);
+}
+
+int content_order(const void *a, const void *b)
+{
+	const struct content_row *x = a, *y = b;
+
+	return x->kind != y->kind ? (int)x->kind - (int)y->kind : strcmp(x->path, y->path);
+}
+
+/* Equal ACLs may have several ids. */
+static void sort_content(struct content *content)
+{
+	size_t kept = 0;
+
+	if (content->count)
+		qsort(content->rows, content->count, sizeof(*content->rows), content_order);
+	for (size_t i = 0; i < content->count; i++)
+		if (!kept || content_order(&content->rows[i], &content->rows[kept - 1]) != 0)
+			content->rows[kept++] = content->rows[i];
+	content->count = kept;
+}
+
+enum kmeta_status content_list(struct content *content, const struct diff *d,
+                               const struct kmeta_image *image, struct kmeta_finding *why)
+{
+	/* Partitions count with their topic. */
+	const unsigned kinds = d->kinds | (d->kinds >> KMETA_PARTITION & 1) << KMETA_TOPIC;
+	struct lister l = { .content = content, .d = d, .image = image };
+	enum kmeta_status status = KMETA_END;
+
+	for (size_t i = 0; status == KMETA_END && i < sizeof(compared) / sizeof(compared[0]); i++) {
+		struct kmeta_walk *walk = NULL;
+		struct kmeta_entity entity;
+
+		if (!kinds || kinds >> compared[i].kind & 1)
+			status = kmeta_walk_open_kind(&walk, image, compared[i].kind, NULL,
+			                              KMETA_WALK_NEWEST, why);
+		while (status == KMETA_OK &&
+		       (status = kmeta_walk_next(walk, &entity, why)) == KMETA_OK)
+			list_entity(&l, entity, compared[i].field);
+		kmeta_walk_close(walk);
+	}
+	if (l.text.failed)
+		status = finding_memory(why);
+	sort_content(content);
+	kmeta_buffer_release(&l.text);
+	kmeta_buffer_release(&l.pattern);
+	kmeta_buffer_release(&l.fields);
+	return status == KMETA_END ? KMETA_OK : status;
+}
+
+void content_release(struct content *content)
+{
+	free(content->rows);
+	pool_release(&content->texts);
+}

@@ -1,0 +1,37 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* content.h: lists what a cluster has by name, without what differs between any two clusters. */
+#ifndef DIFF_CONTENT_H
+#define DIFF_CONTENT_H
+
+#include "base/table.h"
+#include "diff.h"
+
+enum { CONTENT_FIELDS = 2 };
+
+struct content_field {
+	const char *name;                /* NULL: no more */
+	const char *exact, *text, *json; /* only "exact" has a secret that is hidden */
+};
+
+struct content_row {
+	enum kmeta_entity_kind kind;
+	const char *path; /* of an ACL: with its fields instead of its id */
+	struct content_field fields[CONTENT_FIELDS];
+};
+
+/* The rows are sorted, and each is there once. */
+struct content {
+	struct content_row *rows;
+	size_t count, capacity;
+	struct pool texts;
+};
+
+/* Release it in any case. */
+enum kmeta_status content_list(struct content *content, const struct diff *d,
+                               const struct kmeta_image *image, struct kmeta_finding *why);
+void content_release(struct content *content);
+
+/* The order of rows, for qsort(). */
+int content_order(const void *a, const void *b);
+
+#endif

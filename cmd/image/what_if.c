@@ -1,0 +1,200 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* what_if.c: answers --without and --restart, and says what the answers assume. */
+#include <string.h>
+
+#include "base/buffer.h"
+#include "image.h"
+
+/* In the order of the table. */
+static const struct effect {
+	enum kmeta_restart_effect effect;
+	const char *head, *key, *sentence; /* "sentence" NULL: its partitions are not named */
+} effects[KMETA_RESTART_EFFECTS] = {
+	{ KMETA_RESTART_MOVES_LEADER, "LEADERS MOVE", "leadersMove", NULL },
+	{ KMETA_RESTART_LOSES_LEADER, "LOSE LEADER", "loseLeader", "would have no leader in sync" },
+	{ KMETA_RESTART_BELOW_MINIMUM, "BELOW MIN", "belowMinimum",
+	  "would be below min.insync.replicas" },
+	{ KMETA_RESTART_AT_MINIMUM, "AT MIN", "atMinimum", NULL },
+	{ KMETA_RESTART_CANNOT_SPARE, "CANNOT SPARE", "cannotSpare",
+	  "would refuse writes in any restart, for too few replicas" }
+};
+
+struct restart_output {
+	struct image *i;
+	struct kmeta_buffer who, reasons; /* the reasons follow the table */
+};
+
+/* -1: unknown. */
+static int64_t age_of_state(const struct image *i)
+{
+	const int64_t time = kmeta_image_moment(i->state).timestamp, now = common_now();
+
+	return time < 0 ? -1 : now > time ? now - time : 0;
+}
+
+static void put_assumptions(struct kmeta_buffer *out, const struct image *i)
+{
+	buffer_format(out, "the state @%lld is ",
+	              (long long)kmeta_image_moment(i->state).end_offset);
+	if (age_of_state(i) >= 0)
+		output_span(out, age_of_state(i));
+	buffer_format(
+		out,
+		"%s; assumed for server.properties: min.insync.replicas=%d (--min-isr), no unclean elections",
+		age_of_state(i) < 0 ? "of unknown age" : " old", i->min_isr);
+}
+
+enum kmeta_status image_suppose(struct image *i, struct kmeta_finding *why)
+{
+	struct kmeta_buffer note = { 0 };
+
+	kmeta_image_assume_min_isr(i->state, (uint16_t)i->min_isr);
+	if (!i->without)
+		return KMETA_OK;
+	if (kmeta_image_without(i->state, i->without, why) != KMETA_OK)
+		return KMETA_FAILED;
+	put_assumptions(&note, i);
+	common_note(&i->common, "a prediction, without %s: %.*s", i->without, (int)note.size,
+	            note.at);
+	kmeta_buffer_release(&note);
+	return KMETA_OK;
+}
+
+/* Appends the paths of the first partitions: as strings of JSON, or as words of a shell. */
+static void put_restart_paths(struct kmeta_buffer *out, const struct kmeta_restart_partitions *with,
+                              bool json)
+{
+	struct kmeta_buffer path = { 0 };
+
+	for (size_t n = 0; n < with->count && n < KMETA_RESTART_NAMED; n++) {
+		path.size = 0;
+		buffer_format(&path, "topics/%.*s/%d%c", (int)with->topics[n].size,
+		              (const char *)with->topics[n].data, with->numbers[n], '\0');
+		out->failed |= path.failed;
+		if (path.failed)
+			break;
+		buffer_text(out, !json ? " " : n ? "," : "");
+		if (json)
+			kmeta_string_json(out, path.at);
+		else
+			kmeta_shell_word(out, bytes_of(path.at));
+	}
+	kmeta_buffer_release(&path);
+}
+
+static void put_restart_json(struct image *i, const char *who, const struct kmeta_restart *r)
+{
+	struct kmeta_buffer *out = &i->common.out.buffer;
+
+	buffer_text(out, "{\"who\":");
+	kmeta_string_json(out, who);
+	if (r->broker >= 0)
+		buffer_format(out, ",\"broker\":%d", r->broker);
+	if (r->rack) {
+		buffer_text(out, ",\"rack\":");
+		kmeta_string_json(out, r->rack);
+	}
+	buffer_format(out, ",\"safe\":%s,\"down\":%s", r->is_safe ? "true" : "false",
+	              r->is_down ? "true" : "false");
+	for (const struct effect *e = effects; e < effects + KMETA_RESTART_EFFECTS; e++) {
+		buffer_format(out, ",\"%s\":{\"count\":%zu,\"first\":[", e->key,
+		              r->effects[e->effect].count);
+		put_restart_paths(out, &r->effects[e->effect], true);
+		buffer_text(out, "]}");
+	}
+	buffer_format(out, ",\"endOffset\":%lld,\"age\":%lld,\"assumedMinIsr\":%d}\n",
+	              (long long)kmeta_image_moment(i->state).end_offset,
+	              (long long)age_of_state(i), i->min_isr);
+}
+
+static void put_restart_reason(struct kmeta_buffer *out, const char *who, const struct effect *e,
+                               const struct kmeta_restart_partitions *with)
+{
+	buffer_text(out, "without ");
+	kmeta_shell_word(out, bytes_of(who));
+	buffer_text(out, ", ");
+	output_count(out, (int64_t)with->count, "partition", "partitions");
+	buffer_format(out, " %s:", e->sentence);
+	put_restart_paths(out, with, false);
+	buffer_text(out, with->count > KMETA_RESTART_NAMED ? " ...\n" : "\n");
+}
+
+static const char *restart_verdict(const struct kmeta_restart *r)
+{
+	if (!r->is_safe)
+		return "no, wait";
+	if (r->is_down)
+		return "is down";
+	return r->effects[KMETA_RESTART_CANNOT_SPARE].count ? "yes, but" : "yes";
+}
+
+static void put_restart_head(struct kmeta_buffer *out)
+{
+	buffer_format(out, "%-12s %-9s", "RESTART", "SAFE NOW");
+	for (size_t e = 0; e < KMETA_RESTART_EFFECTS; e++)
+		buffer_format(out, "%s%s", e ? "  " : "", effects[e].head);
+	buffer_char(out, '\n');
+}
+
+static void put_restart_row(struct restart_output *o, const struct kmeta_restart *r)
+{
+	enum { WHO_WIDTH = 12 };
+	struct kmeta_buffer *out = &o->i->common.out.buffer;
+	const size_t start = out->size;
+
+	kmeta_shell_word(out, bytes_of(o->who.at));
+	buffer_format(out, "%*s %-9s",
+	              out->size - start < WHO_WIDTH ? (int)(WHO_WIDTH - (out->size - start)) : 0,
+	              "", restart_verdict(r));
+	for (const struct effect *e = effects; e < effects + KMETA_RESTART_EFFECTS; e++) {
+		buffer_format(out, "%s%*zu", e > effects ? "  " : "", (int)strlen(e->head),
+		              r->effects[e->effect].count);
+		if (e->sentence && r->effects[e->effect].count)
+			put_restart_reason(&o->reasons, o->who.at, e, &r->effects[e->effect]);
+	}
+	buffer_char(out, '\n');
+}
+
+static void see_restart(void *context, const struct kmeta_restart *r)
+{
+	struct restart_output *o = context;
+	struct image *i = o->i;
+
+	if (!o->who.size && i->format == IMAGE_TEXT)
+		put_restart_head(&i->common.out.buffer);
+	o->who.size = 0;
+	if (i->restarted)
+		buffer_text(&o->who, i->restarted);
+	else if (r->broker < 0 && r->rack)
+		buffer_format(&o->who, "rack:%s", r->rack);
+	else
+		buffer_integer(&o->who, r->broker);
+	buffer_char(&o->who, '\0');
+	i->common.different |= i->restarted && !r->is_safe;
+	if (o->who.failed)
+		return;
+	if (i->format == IMAGE_JSON)
+		put_restart_json(i, o->who.at, r);
+	else
+		put_restart_row(o, r);
+}
+
+enum kmeta_status image_print_restarts(struct image *i, struct kmeta_finding *why)
+{
+	struct kmeta_buffer *out = &i->common.out.buffer;
+	struct restart_output o = { .i = i };
+	const enum kmeta_status status =
+		kmeta_restarts(i->state, i->restarted, see_restart, &o, why);
+
+	if (status == KMETA_OK && i->format == IMAGE_TEXT) {
+		buffer_text(out, o.who.size ? "\n" : "no broker is registered\n");
+		buffer_add(out, o.reasons.at, o.reasons.size);
+		output_keep_whole(&i->common.out);
+		put_assumptions(out, i);
+		buffer_char(out, '\n');
+	}
+	out->failed |= o.who.failed || o.reasons.failed;
+	kmeta_buffer_release(&o.who);
+	kmeta_buffer_release(&o.reasons);
+	return status;
+}

@@ -1,0 +1,84 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/*
+ * whatif.h: predicts what the controller does if brokers or log directories leave.
+ *
+ * "who" is a list between commas: ids of brokers, "rack:NAME", "directory:ID". Several brokers leave
+ * one after the other, by their ids. Settings in server.properties are not in the log: the calls
+ * assume no unclean elections there, and the min.insync.replicas that the caller names.
+ *
+ * Both calls fail with KMETA_BAD_ARGUMENT if the state does not have a word of "who", if it is
+ * partial, or if a partition has more than 64 replicas.
+ */
+#ifndef KMETA_WHATIF_H
+#define KMETA_WHATIF_H
+
+#include <kmeta/state.h>
+
+#ifdef __cplusplus
+extern "C" {
+#endif
+
+/* Sets min.insync.replicas for the topics for which the log has none. It is 1 otherwise. */
+KMETA_API void kmeta_image_assume_min_isr(struct kmeta_image *image, uint16_t min_isr);
+
+/*
+ * Changes a state as the controller would: brokers are fenced or lose the directory, ISRs shrink,
+ * leaders move. Apply no more records of the log to it. After a failure, free the image.
+ */
+KMETA_CHECKED enum kmeta_status kmeta_image_without(struct kmeta_image *image, const char *who,
+                                                    struct kmeta_finding *why);
+
+/* What a restart does to a partition. It has at most one of the first four. */
+enum kmeta_restart_effect {
+	KMETA_RESTART_LOSES_LEADER, /* or gets one by an unclean election; waiting may help */
+	KMETA_RESTART_BELOW_MINIMUM, /* its ISR shrinks, and is below the minimum; waiting may help */
+	KMETA_RESTART_CANNOT_SPARE, /* the other replicas are fewer than the minimum, however long you wait */
+	KMETA_RESTART_AT_MINIMUM, /* its ISR shrinks to the minimum */
+	KMETA_RESTART_MOVES_LEADER,
+	KMETA_RESTART_EFFECTS
+};
+
+enum { KMETA_RESTART_NAMED = 5 };
+
+/* The partitions with one effect. */
+struct kmeta_restart_partitions {
+	size_t count;
+
+	/* The first of them by name and number, as many as fit. The names belong to the image. */
+	struct kmeta_bytes topics[KMETA_RESTART_NAMED];
+	int32_t numbers[KMETA_RESTART_NAMED];
+};
+
+/* The restart of a broker, of a rack, or of "who". */
+struct kmeta_restart {
+	/* sizeof(struct kmeta_restart) in the library */
+	size_t size;
+
+	/* -1: a rack, or "who". */
+	int32_t broker;
+
+	/* NULL: none, or "who". */
+	const char *rack;
+
+	/* All its brokers are fenced already. */
+	bool is_down;
+
+	/* No partition loses its leader or falls below its minimum, except those that always would. */
+	bool is_safe;
+
+	struct kmeta_restart_partitions effects[KMETA_RESTART_EFFECTS];
+};
+
+/* Gets a restart, which is valid until it returns. */
+typedef void kmeta_restart_seen(void *context, const struct kmeta_restart *restart);
+
+/* Judges the restart of "who"; or for NULL that of each broker by id, and then of each rack by name. */
+KMETA_CHECKED enum kmeta_status kmeta_restarts(const struct kmeta_image *image, const char *who,
+                                               kmeta_restart_seen *seen, void *context,
+                                               struct kmeta_finding *why);
+
+#ifdef __cplusplus
+}
+#endif
+
+#endif
