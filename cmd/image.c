@@ -114,7 +114,7 @@ static const struct command_option image_options[] = {
 	          "--without: say it for these together, and exit with status 1 if it is not. See [WHAT IF].",
 	  TO_FUNCTION(take_restart),
 	  .value = "brokers or racks",
-	  .excludes = "problems limit newest" },
+	  .excludes = "problems limit" },
 	WITHOUT_OPTION(struct image, without),
 	{ .name = "min-isr",
 	  .argument = "N",

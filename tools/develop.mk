@@ -20,7 +20,8 @@ ORACLE ?= $(abspath ../shared/oracle)
 check-servers:  ## restore a real cluster, report an incident of one, follow one for SOAK_SECONDS (1200); needs ORACLE
 	@tools/setup check
 	$(AGAIN) all
-	@for test in clients restore salvaged recovery incident 'soak $(SOAK_SECONDS)'; do \
+	@for test in clients restore salvaged recovery incident 'departures 3.9.2' 'departures 4.3.1' \
+	        'soak $(SOAK_SECONDS)'; do \
 	    ORACLE=$(ORACLE) KMETA_BIN=$(abspath $(OUT)) python3 tests/servers/$${test%% *}.py \
 	        $${test#$${test%% *}} || exit 1; done
 

@@ -112,14 +112,14 @@ static void predict_isr(const struct prediction *p, struct predicted *change,
 {
 	const struct kmeta_bytes isr = partition_numbers(partition, PARTITION_ISR);
 
+	if (p->image->moment.level < FIRST_TO_KEEP_EPOCH)
+		change->state.leader = partition->leader;
 	if (!p->has_elr && partition->counts[PARTITION_ISR] == 1)
 		return;
 	predict_empty(change, PARTITION_ISR);
 	for (size_t i = 0; i < partition->counts[PARTITION_ISR]; i++)
 		if (wire_at32(isr, i) != leaver)
 			predict_member(change, PARTITION_ISR, wire_at32(isr, i));
-	if (p->image->moment.level < FIRST_TO_KEEP_EPOCH)
-		change->state.leader = partition->leader;
 }
 
 /* Kafka keeps the last leader in lastKnownElr while the ISR is empty. */

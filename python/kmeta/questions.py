@@ -151,6 +151,10 @@ def as_range(value: Range) -> str:
     return f'{"" if first is None else first}..{"" if last is None else last}'
 
 
+def _lists(**wishes: Optional[Words]) -> List[str]:
+    return [f'--{name.replace("_", "-")}={as_words(value)}' for name, value in wishes.items() if value is not None]
+
+
 def records(path: Path, *, type: Optional[Words] = None, offset: Optional[Range] = None, time: Optional[Range] = None,
             epoch: Optional[Range] = None, topic: Optional[Words] = None, partition: Optional[Words] = None,
             broker: Optional[Words] = None, limit: Optional[int] = None, batch: bool = False, salvage: bool = False,
@@ -161,10 +165,9 @@ def records(path: Path, *, type: Optional[Words] = None, offset: Optional[Range]
     value, a text such as ``'100..200'`` or ``'-10m..'``, or a pair whose ends may be None; both ends are included. With
     ``salvage``, damaged records are skipped, or have ``error``; :class:`KmetaError` is still raised at the end.
     """
-    wishes = {'type': type, 'topic': topic, 'partition': partition, 'broker': broker}
     ranges = {'offset': offset, 'time': time, 'epoch': epoch}
     options = ['--output=json', '--utc']
-    options += [f'--{name}={as_words(value)}' for name, value in wishes.items() if value is not None]
+    options += _lists(type=type, topic=topic, partition=partition, broker=broker)
     options += [f'--{name}={as_range(value)}' for name, value in ranges.items() if value is not None]
     options += [f'--limit={limit}'] * (limit is not None) + ['--batch'] * batch + ['--salvage'] * salvage
     options += ['--show-secrets'] * show_secrets
@@ -174,29 +177,48 @@ def records(path: Path, *, type: Optional[Words] = None, offset: Optional[Range]
                   lambda: arrow.table('kmeta-dump', without_batch, address))
 
 
-def image(path: Path, at: Optional[Point] = None, *entities: str, show_secrets: bool = False) -> Dict[str, Any]:
+def image(path: Path, at: Optional[Point] = None, *entities: str, show_secrets: bool = False,
+          without: Optional[Words] = None) -> Dict[str, Any]:
     """The state of the cluster, now or at an offset or time, as the document of ``kmeta-image -o json``.
 
-    ``entities`` are paths: ``'topics/orders'``, ``'brokers'``.
+    ``entities`` are paths: ``'topics/orders'``, ``'brokers'``. ``without`` predicts the state after brokers
+    have left: ``3``, ``[3, 4]``, ``'rack:b'``, ``'directory:ID'``.
     """
-    options = ['--output=json', '--utc'] + ['--show-secrets'] * show_secrets
+    options = ['--output=json', '--utc'] + _lists(without=without) + ['--show-secrets'] * show_secrets
     document, = pipes.lines('kmeta-image', options, [_address(path, at), *entities])
     return document
 
 
-def state(path: Path, kind: str, at: Optional[Point] = None, *entities: str, show_secrets: bool = False) -> Any:
+def state(path: Path, kind: str, at: Optional[Point] = None, *entities: str, show_secrets: bool = False,
+          without: Optional[Words] = None) -> Any:
     """The entities of one kind as a ``pyarrow.Table``, as ``kmeta-image -o arrow`` prints them: ``state(log, 'partition')``.
 
     Kinds are partition, topic, broker, controller, config, acl and so on. ``entities`` are paths: ``'topics/orders/*'``.
     """
-    options = [f'--kind={kind}', '--utc'] + ['--show-secrets'] * show_secrets
+    options = [f'--kind={kind}', '--utc'] + _lists(without=without) + ['--show-secrets'] * show_secrets
     return arrow.table('kmeta-image', options, [_address(path, at), *entities])
 
 
-def diff(a: Path, b: Path, *, only: Optional[Words] = None, ignore: Optional[Words] = None) -> Stream[Change]:
-    """Compares two states: ``diff('log@100', 'log@-10m')``. ``only`` takes kinds, ``ignore`` fields."""
-    options = ['--output=json', '--utc']
-    options += [f'--{name}={as_words(value)}' for name, value in (('only', only), ('ignore', ignore)) if value is not None]
+def restart(path: Path, who: Optional[Words] = None, *, min_isr: Optional[int] = None) -> List[Dict[str, Any]]:
+    """Says whether a restart is safe now, as ``kmeta-image --restart -o json``: ``restart(log, 3)[0]['safe']``.
+
+    There is one row for ``who``, or else one for each broker and rack. ``min_isr`` is that of server.properties.
+    """
+    options = ['--output=json', '--utc', *(_lists(restart=who) or ['--restart']), *_lists(min_isr=min_isr)]
+    return list(pipes.lines('kmeta-image', options, [_address(path)]))
+
+
+def diff(a: Path, b: Path, *, only: Optional[Words] = None, ignore: Optional[Words] = None, by_name: bool = False,
+         exclude: Union[str, Iterable[str]] = (), prefix: Optional[str] = None,
+         defaults: Optional[Dict[str, str]] = None) -> Stream[Change]:
+    """Compares two states: ``diff('log@100', 'log@-10m')``. ``only`` takes kinds, ``ignore`` fields.
+
+    ``by_name`` compares two clusters. It leaves out the patterns in ``exclude``, a ``prefix`` of topics, and settings
+    that have the value in ``defaults``.
+    """
+    options = ['--output=json', '--utc'] + _lists(only=only, ignore=ignore, prefix=prefix) + ['--by-name'] * by_name
+    options += [f'--exclude={pattern}' for pattern in ([exclude] if isinstance(exclude, str) else exclude)]
+    options += [f'--default={name}={value}' for name, value in (defaults or {}).items()]
     return Stream(pipes.lines('kmeta-diff', options, [_address(a), _address(b)]), _maker(Change))
 
 
@@ -222,8 +244,8 @@ def verify(*paths: Path, release: Optional[str] = None) -> Report:
     return report
 
 
-def sql(query: str, *paths: Path, salvage: bool = False) -> Stream[Dict[str, Any]]:
+def sql(query: str, *paths: Path, salvage: bool = False, without: Optional[Words] = None) -> Stream[Dict[str, Any]]:
     """The rows of a statement, as dictionaries: ``sql('SELECT topic FROM topics', log)``."""
-    options = ['--output=json', '--utc'] + ['--salvage'] * salvage
+    options = ['--output=json', '--utc'] + _lists(without=without) + ['--salvage'] * salvage
     # To the command, a single word is an address, and text with a blank is a query.
     return Stream(pipes.lines('kmeta-sql', options, [*map(_address, paths), f'{query} ']), dict)
