@@ -20,9 +20,6 @@ enum { NUMBER = 4, RECOVERING = 1 };
 /* A reassignment without any change for this long is stuck. */
 enum { STUCK_MILLISECONDS = 10 * 60 * 1000 };
 
-/* Reserved ids of Kafka's DirectoryId, which are no directories. */
-enum { DIRECTORY_MIGRATING = 0, DIRECTORY_UNASSIGNED = 1, DIRECTORY_LOST = 2 };
-
 /* The problems of partitions, in the order of their bits. */
 static const enum kmeta_problem_code partition_codes[] = {
 	KMETA_PROBLEM_NO_LEADER,
@@ -47,20 +44,6 @@ static uint16_t problem_bit(enum kmeta_problem_code code)
 
 /* ---- replicas ---- */
 
-/*
- * As Kafka's DirectoryId.isOnline(). A broker without directories has an older release, which did
- * not register them.
- */
-static bool is_online_directory(const struct problem_broker *broker, const uint8_t *id)
-{
-	if (!wire_get64(id) && wire_get64(id + 8) <= DIRECTORY_LOST)
-		return wire_get64(id + 8) != DIRECTORY_LOST;
-	for (size_t at = 0; at + IMAGE_ID <= broker->directories.size; at += IMAGE_ID)
-		if (!memcmp(broker->directories.data + at, id, IMAGE_ID))
-			return true;
-	return !broker->directories.size;
-}
-
 static bool lacks_directory(const struct problems *p, const struct partition_state *state,
                             size_t replica)
 {
@@ -69,7 +52,7 @@ static bool lacks_directory(const struct problems *p, const struct partition_sta
 		problem_broker(p, wire_at32(state->arrays[PARTITION_REPLICAS], replica));
 
 	return broker && (replica + 1) * IMAGE_ID <= directories.size &&
-	       !is_online_directory(broker, directories.data + replica * IMAGE_ID);
+	       !health_has_directory(broker->directories, directories.data + replica * IMAGE_ID);
 }
 
 static bool waits_for_offline(const struct problems *p, struct kmeta_bytes adding)

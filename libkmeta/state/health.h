@@ -6,6 +6,7 @@
 #ifndef KMETA_STATE_HEALTH_H
 #define KMETA_STATE_HEALTH_H
 
+#include "base/wire.h"
 #include "state/partial.h"
 
 /* What may be wrong with a partition, as bits. */
@@ -55,6 +56,23 @@ static inline unsigned health_unknown(bool leader_is_unknown, bool isr_is_unknow
 {
 	return (leader_is_unknown ? HEALTH_LEADERLESS : 0u) |
 	       (isr_is_unknown ? HEALTH_UNDER_REPLICATED | HEALTH_UNDER_MIN_ISR : 0u);
+}
+
+/* Kafka's DirectoryId reserves 0 for MIGRATING, 1 for UNASSIGNED and 2 for LOST. */
+enum { DIRECTORY_LOST = 2 };
+
+/*
+ * As Kafka's DirectoryId.isOnline(). A broker without directories has an older release, which did
+ * not register them. "id" NULL: the partition names none.
+ */
+static inline bool health_has_directory(struct kmeta_bytes online, const uint8_t *id)
+{
+	if (id && !wire_get64(id) && wire_get64(id + 8) <= DIRECTORY_LOST)
+		return wire_get64(id + 8) != DIRECTORY_LOST;
+	for (size_t at = 0; id && at + IMAGE_ID <= online.size; at += IMAGE_ID)
+		if (!memcmp(online.data + at, id, IMAGE_ID))
+			return true;
+	return !id || !online.size;
 }
 
 /* Returns what is known to be wrong with a partition of the image. */

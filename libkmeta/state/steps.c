@@ -85,7 +85,7 @@ enum log_step steps_between(struct steps *s, struct kmeta_finding *why)
 		s->is_past = source_is_past(&s->until, &s->batch);
 		if (s->is_past)
 			return STEP_END;
-		if (s->batch.base_offset > s->end_offset)
+		if (s->batch.base_offset > s->end_offset && !batch_is_start(&s->batch))
 			return STEP_GAP;
 	}
 	steps_enter(s);

@@ -10,9 +10,7 @@
 #include "base/wire.h"
 #include "print/filter.h"
 #include "record/decode.h"
-
-/* Kafka's DirectoryId has 0 for MIGRATING, 1 for UNASSIGNED and 2 for LOST. */
-enum { DIRECTORY_LOST = 2 };
+#include "state/health.h"
 
 static bool add_departure_broker(struct departure *d, const struct kmeta_fields *fields)
 {
@@ -158,14 +156,6 @@ static const struct departure_broker *find_departure_broker(const struct departu
 	return d->count && at->id == id ? at : NULL;
 }
 
-/* As Kafka's DirectoryId.isOnline(). "id" NULL: it is unknown. */
-static bool is_directory_online(const struct kmeta_buffer *online, const uint8_t *id)
-{
-	if (id && !wire_get64(id) && wire_get64(id + 8) <= DIRECTORY_LOST)
-		return wire_get64(id + 8) != DIRECTORY_LOST;
-	return !id || !online->size || place_of_directory(online, id) < online->size;
-}
-
 static void take_replica(struct replicas *r, size_t place, const struct departure_broker *b,
                          const uint8_t *directory)
 {
@@ -174,10 +164,11 @@ static void take_replica(struct replicas *r, size_t place, const struct departur
 	r->brokers[place] = b;
 	if (!b)
 		return;
-	is_online = is_directory_online(&b->directories, directory);
+	is_online = health_has_directory(kmeta_buffer_bytes(&b->directories), directory);
 	r->usable |= (uint64_t)(is_online && !b->is_fenced && !b->is_shutting_down) << place;
-	r->leaving |= (uint64_t)(b->leaves || (is_online && b->kept.size < b->directories.size &&
-	                                       !is_directory_online(&b->kept, directory)))
+	r->leaving |= (uint64_t)(b->leaves ||
+	                         (is_online && b->kept.size < b->directories.size &&
+	                          !health_has_directory(kmeta_buffer_bytes(&b->kept), directory)))
 	              << place;
 }
 

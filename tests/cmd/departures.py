@@ -21,11 +21,15 @@ def partitions(state):
 
 def departures(log):
     """Yields the offsets before and after each batch with one departure, and its record."""
-    batches = defaultdict(list)
+    batches, batch, first = defaultdict(list), None, None
     for record in ask('sql', log, "SELECT batch_offset, offset, type, broker, data FROM records WHERE type <> 'NO_OP_RECORD'"):
-        batches[record['batch_offset']].append(record)
+        # The controller splits what it writes at once into batches of 10,000 records.
+        if record['batch_offset'] != batch and (not batches or len(batches[first]) % 10000):
+            first = record['offset']
+        batch = record['batch_offset']
+        batches[first].append(record)
     for first, records in batches.items():
-        others = [record for record in records if record['type'] != 'PARTITION_CHANGE_RECORD']
+        others = [record for record in records if record['type'] != 'PARTITION_CHANGE_RECORD' or 'directories' in record['data']]
         data = others[0]['data'] if len(others) == 1 else None
         if data and (others[0]['type'] == 'FENCE_BROKER_RECORD' or others[0]['type'].startswith('BROKER_REGISTRATION')
                      and (data.get('fenced') == 1 or data.get('inControlledShutdown') or data.get('logDirs'))):

@@ -42,7 +42,7 @@ tool() {
 		[ "$status" -eq 0 ]
 		[[ ${#lines[@]} -eq 2 && $output == clean*"..1173, "* ]]
 		tool verify - <$file
-		[[ $status -eq 0 && $output == "clean: "* ]]
+		[[ $status -eq 0 && ${lines[0]} == clean ]]
 		tool sql $file 'SELECT count(*) FROM findings'
 		[[ $output == *0 ]]
 		tool sql $file 'SELECT max(offset) FROM records'
