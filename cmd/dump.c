@@ -257,6 +257,8 @@ static enum kmeta_status dump_run(struct common *c, struct kmeta_finding *why)
 		return KMETA_OK;
 	}
 	(void)why; /* dump_address() has reported its failures */
+	if (d->follow && strcmp(c->operands[0], "-") != 0)
+		dump_say_absent_so_far(d);
 	for (size_t i = 0; i < c->operands_count && !dump_is_done(d); i++)
 		dump_address(d, c->operands[i]);
 	if (d->arrow) {

@@ -4,8 +4,8 @@
 #include <sys/stat.h>
 
 #include "absent.h"
-#include "base/typed.h"
 #include "base/entity_path.h"
+#include "base/typed.h"
 
 struct sought {
 	char *text;

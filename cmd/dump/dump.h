@@ -120,6 +120,9 @@ bool dump_records(struct dump *d, struct printed_batch *printed);
 /* Says if no record has matched. */
 void dump_say_nothing(struct dump *d);
 
+/* For --follow, which has no end: names the topics and brokers that the log has not had yet. */
+void dump_say_absent_so_far(struct dump *d);
+
 /* Prints a batch. False: there is damage inside, and --salvage was not given. */
 bool dump_batch(struct dump *d, struct printed_batch *printed);
 

@@ -23,6 +23,14 @@ static void say_absent_of_term(struct dump *d, const char *term)
 	kmeta_buffer_release(&list);
 }
 
+void dump_say_absent_so_far(struct dump *d)
+{
+	say_absent_of_term(d, "topic");
+	say_absent_of_term(d, "broker");
+	/* They may still come. */
+	d->common.different = false;
+}
+
 void dump_say_nothing(struct dump *d)
 {
 	struct kmeta_buffer text = { 0 };
@@ -30,7 +38,7 @@ void dump_say_nothing(struct dump *d)
 	if (!d->was_opened || !d->limit || kmeta_filter_is_empty(d->filter) ||
 	    d->common.out.closed || d->common.out.failed)
 		return;
-	if (!d->common.trouble) {
+	if (!d->common.trouble && !d->follow) {
 		say_absent_of_term(d, "topic");
 		say_absent_of_term(d, "broker");
 	}

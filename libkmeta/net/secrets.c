@@ -74,7 +74,7 @@ enum kmeta_status secret_read(const char *path, char **text, size_t *size,
 	 * Copy the text to a block of its exact size, so that the larger one can be overwritten
 	 * now.
 	 */
-	*text = error ? NULL : malloc(*size + 1);
+	*text = error || !all ? NULL : malloc(*size + 1);
 	if (*text) {
 		memcpy(*text, all, *size);
 		(*text)[*size] = '\0';

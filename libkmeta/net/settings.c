@@ -298,10 +298,11 @@ static enum kmeta_status check_token_file(struct client_settings *settings, cons
                                           struct kmeta_finding *why)
 {
 	char *url = settings->token_file;
-	const char *path = url && starts_with(url, "file:") ? url + strlen("file:") : "";
+	const char *path = url && starts_with(url, "file:") ? url + strlen("file:") : NULL;
 
-	path += starts_with(path, "//") ? 2 : 0;
-	if (!url || *path != '/')
+	if (path && starts_with(path, "//"))
+		path += 2;
+	if (!path || *path != '/')
 		return refuse_property(
 			why, file, "sasl.oauthbearer.token.endpoint.url",
 			"it has to be file:///PATH of a file that holds the token; a server of tokens is not supported");

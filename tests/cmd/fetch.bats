@@ -459,3 +459,13 @@ load fetch
 	run -0 python3 -c 'import pty, sys; sys.exit(pty.spawn(sys.argv[1:]) != 0)' "$KMETA_BIN/kmeta-fetch" --no-pager --status "$at" </dev/null
 	[[ $output == *voter* ]]
 }
+
+@test "behind a forwarded port, the address that worked is tried first" {
+	serve
+	advertised=$errors
+	serve --leader-port "$port" --faults flip
+	fetch "$at" --out copy
+	said "asking again"
+	same_log
+	run -1 grep connection "$advertised"
+}

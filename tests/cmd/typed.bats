@@ -83,6 +83,9 @@ times=('dump LOG --time={}..' 'dump LOG --time=..{}' 'report -o json LOG --time=
 	while read -r a b line; do
 		same "$line" "$a,$b" "$a, $b" " $a ,$b, " "$a"$'\r\n'"$b" "$a,"$'\xc2\xa0'"$b"
 	done <<<"$lists"
+	ends 0 ' orders ' 'browse --print LOG --command={}' 'G:topics topic=payments, orders<Enter>'
+	ends 0 ' orders ' 'browse --print LOG --command=&topic={}<Enter>' 'payments, orders'
+	ends 0 ' orders ' 'browse --print LOG --command=&topic={}<Enter>' 'orders, payments'
 }
 
 @test "the table has every option that takes a list" {
@@ -105,6 +108,7 @@ times=('dump LOG --time={}..' 'dump LOG --time=..{}' 'report -o json LOG --time=
 		ends 0 tiny "$line" 'tiny,ord*,topics/orders'
 	done
 	ends 0 orders 'dump LOG -n 1 --topic=orders,last-5'
+	ends 0 "'paymnts'" 'dump LOG --follow -n 1 --topic=orders,paymnts'
 	ends 1 "no broker is called '99'" 'dump LOG --broker=11,99'
 	run -1 kmeta dump --topic=orders,paymnts - <"$segment"
 	[[ $output == *"'paymnts'"* ]]

@@ -37,7 +37,8 @@ issue() {  # NAME ISSUER SUBJECT EXTENSION [KEY]
 }
 pack() { name=$1 out=$2; shift 2; openssl pkcs12 -export -in $name.pem -name $name -passout pass:secret -out $out "$@"; }
 tool() { keytool -J-XX:TieredStopAtLevel=1 -J-XX:+UseSerialGC -noprompt "$@"; }
-add() { from=$1 to=$2 type=$3; shift 3; tool -importkeystore -srckeystore $from -srcstorepass secret -destkeystore $to -deststoretype $type -deststorepass secret "$@"; }
+add() { from=$1 to=$2 type=$3; shift 3; tool -importkeystore -srckeystore $from -srcstorepass secret \
+    -destkeystore $to -deststoretype $type -deststorepass secret "$@"; }
 trust() { to=$1 type=$2; shift 2; tool -importcert -file root.crt -keystore $to -storetype $type -storepass secret "$@"; }
 ca=basicConstraints=critical,CA:TRUE leaf=basicConstraints=CA:FALSE
 issue root root /CN=root $ca
@@ -87,7 +88,8 @@ def login(password='secret', user='admin', flag='required', more=''):
 
 
 def provider(name, kind, parameter=''):
-    return (f'config.providers={name}\nconfig.providers.{name}.class=org.apache.kafka.common.config.provider.{kind}ConfigProvider\n'
+    return (f'config.providers={name}\n'
+            f'config.providers.{name}.class=org.apache.kafka.common.config.provider.{kind}ConfigProvider\n'
             + (parameter and f'config.providers.{name}.param.{parameter}'))
 
 
@@ -103,16 +105,20 @@ def configurations():
     """Those that must work, and those that must be refused."""
     secrets, any_name = os.path.abspath('secrets'), 'ssl.endpoint.identification.algorithm= '
     good = [
-        *(tls(key) for key in ('client.pem', 'client.p12', 'client.jks', 'old.p12', 'rc4.p12', 'nomac.p12', 'two.p12', 'two.jks', 'first.jks')),
-        *(tls(trust=trust) for trust in ('trust.jks', 'trust.jceks', 'trust.p12', 'trust-old.p12', 'trust-open.p12', 'issuer.crt', 'server.crt')),
+        *(tls(key) for key in ('client.pem', 'client.p12', 'client.jks', 'old.p12', 'rc4.p12', 'nomac.p12',
+                               'two.p12', 'two.jks', 'first.jks')),
+        *(tls(trust=trust) for trust in ('trust.jks', 'trust.jceks', 'trust.p12', 'trust-old.p12', 'trust-open.p12',
+                                         'issuer.crt', 'server.crt')),
         *(tls(trust=trust, password=None) for trust in ('trust.jks', 'trust-open.p12')),
-        tls('empty.p12', password=''), tls('keypass.jks', more='ssl.key.password=another'), tls('sealed.pem', more='ssl.key.password=secret'),
+        tls('empty.p12', password=''), tls('keypass.jks', more='ssl.key.password=another'),
+        tls('sealed.pem', more='ssl.key.password=secret'),
         tls('client.p12', more='ssl.keystore.type=JKS'),
         (('security.protocol=ssl\nssl.keystore.type=PEM\nssl.truststore.type=PEM\n'
           f'ssl.keystore.key={inline("client.key")}\nssl.keystore.certificate.chain={inline("client.chain")}\n'
           f'ssl.truststore.certificates={inline("root.crt")}\n'), TLS),
         *((text.replace('\n', end), at) for text, at in (tls('client.jks', 'trust.p12'), login()) for end in (' \n', '\t\r\n')),
-        *(tls(at=at) for at in (f'SSL://{TLS}', host('127.0.0.1'), host('kafka.test'), host('kafka.test.'), f'localhost:1, {TLS}', f'missing.test:1,{TLS}')),
+        *(tls(at=at) for at in (f'SSL://{TLS}', host('127.0.0.1'), host('kafka.test'), host('kafka.test.'),
+                                f'localhost:1, {TLS}', f'missing.test:1,{TLS}')),
         *(tls(at=host(name), more=any_name) for name in ('kafka_1.test', 'kafka.test.', 'wrong.test')),
         login(), login(flag='REQUIRED'), login(flag='required /* of the backup */'), login('s\\\\145cret'),
         login('x${y:z}${', 'dollar'), login('ä', 'umlaut'), login('\\u00e4', 'umlaut'),
@@ -126,14 +132,16 @@ def configurations():
         *(tls(key) for key in ('stranger.pem', 'keypass.jks', 'sealed.pem', 'second.jks', 'curve.jks')),
         *(tls(key, password='wrong') for key in ('client.jks', 'client.p12', 'old.p12', 'nomac.p12')),
         *(tls(trust=trust, password='wrong') for trust in ('trust.jks', 'trust-old.p12')), tls(trust='trust.p12', password=None),
-        login('wrong'), login('\xc3\xa4', 'umlaut'), login(flag='maybe'), login(more='path=C:\\users'), login('${file:secrets/all:word}'),
+        login('wrong'), login('\xc3\xa4', 'umlaut'), login(flag='maybe'), login(more='path=C:\\users'),
+        login('${file:secrets/all:word}'),
         login('${e:WORD}', more=provider('e', 'EnvVar', 'allowlist.pattern=W')),
         login(f'${{dir:{secrets}:word}}', more=provider('dir', 'Directory', f'allowed.paths={os.path.abspath("data")}'))]
     return good, bad
 
 
 def kmeta(command, *arguments, check=True):
-    done = subprocess.run([f'{kafka.COMMANDS}/kmeta-{command}', *arguments], capture_output=True, text=True, check=False, timeout=60)
+    done = subprocess.run([f'{kafka.COMMANDS}/kmeta-{command}', *arguments], capture_output=True, text=True,
+                          check=False, timeout=60)
     assert not check or done.returncode == 0, done
     return done
 
@@ -153,8 +161,9 @@ def compare_clients():
     good, bad = configurations()
     for number, (text, _) in enumerate(good + bad):
         pathlib.Path(f'{number}.client').write_text(text, encoding='latin-1')
+    asked = ''.join(f'{number}.client {at}\n' for number, (_, at) in enumerate(good + bad))
     verdicts = subprocess.run([*kafka.java('4.3.1'), f'{HERE}/Clients.java'], capture_output=True, text=True, check=True,
-                              input=''.join(f'{number}.client {at}\n' for number, (_, at) in enumerate(good + bad))).stdout.splitlines()
+                              input=asked).stdout.splitlines()
     wrong = 0
     for configuration, verdict in zip(good + bad, verdicts, strict=True):
         done = fetch(configuration, check=False)
@@ -216,7 +225,8 @@ def main(home):
             {store('keystore', 'server.pem', None)}{store('truststore', 'root.crt', None)}
             ssl.client.auth=required
             sasl.enabled.mechanisms=PLAIN
-            listener.name.login.plain.sasl.jaas.config={PLAIN} required user_admin="secret" user_dollar="x${{y:z}}${{" user_umlaut="ä";
+            listener.name.login.plain.sasl.jaas.config={PLAIN} required \
+                user_admin="secret" user_dollar="x${{y:z}}${{" user_umlaut="ä";
             authorizer.class.name=org.apache.kafka.metadata.authorizer.StandardAuthorizer
             super.users=User:ANONYMOUS;User:CN=client;User:admin;User:dollar;User:umlaut
             metadata.log.max.record.bytes.between.snapshots=3000

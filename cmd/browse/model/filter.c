@@ -152,6 +152,10 @@ static bool add_terms(const struct model *m, struct kmeta_filter *filter, char *
 		struct kmeta_clock clock = { 0 };
 		enum kmeta_status status;
 
+		/* A blank after a comma continues a list. */
+		while (value && strncmp(term, "grep=", 5) != 0 && strchr(term, '\0')[-1] == ',' &&
+		       strtok_r(NULL, " ", &rest))
+			*strchr(term, '\0') = ' ';
 		if (value)
 			*value++ = '\0';
 		if (value && !is_name(term, why))

@@ -67,13 +67,15 @@ static bool say_unknown_column(const struct table_kind *kind, const char *name, 
 	return false;
 }
 
-/* Returns the size of a term, which ends at a blank without a backslash before it. */
+/* Returns the size of a term, which ends at a blank without a backslash or a comma before it. */
 static size_t term_size(const char *text)
 {
 	size_t size = 0;
 
 	while (text[size] && text[size] != ' ')
-		size += text[size] == '\\' && text[size + 1] ? 2 : 1;
+		size += (text[size] == '\\' && text[size + 1]) || !strncmp(text + size, ", ", 2)
+		                ? 2
+		                : 1;
 	return size;
 }
 
@@ -212,6 +214,7 @@ static bool is_any_value(const struct table_term *term, const struct table_value
 			size = 0;
 			if (!*at)
 				break;
+			at += at[1] == ' ';
 			continue;
 		}
 		if (*at == '\\' && at[1] && size + 2 < sizeof(wanted))
