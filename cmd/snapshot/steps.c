@@ -308,7 +308,7 @@ static void steps_for_directory(struct steps *t)
 		steps_add_static(t);
 }
 
-/* cp keeps owner and mode of the file that it overwrites. */
+/* cp keeps owner and mode of the file that it overwrites. Kafka must be able to read the old one too. */
 static void steps_for_bootstrap(struct steps *t)
 {
 	buffer_text(t->out, "next: start no node of the new cluster yet.\n");
@@ -319,7 +319,7 @@ static void steps_for_bootstrap(struct steps *t)
 	buffer_char(t->out, '\n');
 	put_step_command(
 		t, NULL,
-		"cp --backup=numbered \"$FILE\" \"${FILE%/*}\"/bootstrap.before && cp <N> \"$FILE\"");
+		"cp -p --backup=numbered \"$FILE\" \"${FILE%/*}\"/bootstrap.before && cp <N> \"$FILE\"");
 	begin_step(
 		t,
 		"Replace the same file on every other controller, since any of them may lead first.\n");
