@@ -232,7 +232,7 @@ step() {
 	says $'no leader for partition __transaction_state/0\n'
 	says "may lack records: partitions after-change-0/0, "
 	refused "broker 4 cannot be kept" --keep-brokers=11,4 controller-1
-	refused "--keep-brokers takes" --keep-brokers=11, controller-1
+	refused "--keep-brokers takes" --keep-brokers=11,x controller-1
 }
 
 @test "random histories stay coherent with half of their brokers, on an older release" {
