@@ -89,7 +89,7 @@ static bool report_bare_doubt(void *context, const struct kmeta_finding *finding
 	return true;
 }
 
-static enum kmeta_status replay_step(struct replay *r, struct kmeta_finding *why)
+static enum kmeta_status replay_merged_batch(struct replay *r, struct kmeta_finding *why)
 {
 	const struct kmeta_batch *batch = &r->step.batch;
 	struct kmeta_cursor cursor = { 0 };
@@ -122,7 +122,7 @@ static enum kmeta_status replay_all(struct replay *r, struct kmeta_range hole,
 	while ((status = kmeta_merge_next(s->merge, &r->step, why)) != KMETA_END) {
 		if (status == KMETA_DAMAGED)
 			say_hole(r, r->step.gap);
-		else if (status != KMETA_OK || replay_step(r, why) != KMETA_OK)
+		else if (status != KMETA_OK || replay_merged_batch(r, why) != KMETA_OK)
 			return KMETA_FAILED;
 	}
 	return KMETA_OK;

@@ -15,7 +15,7 @@ struct differences {
 	bool has_producer_ids;
 };
 
-static bool note_difference(void *context, const struct kmeta_change *change)
+static bool roll_change(void *context, const struct kmeta_change *change)
 {
 	struct differences *d = context;
 	const struct kmeta_entity *entity = kmeta_change_entity(change);
@@ -88,7 +88,7 @@ static enum kmeta_status explain_behind(struct snapshot *s, size_t n, struct kme
 		buffer_text(&s->text, " has no state to compare with\n");
 		return KMETA_OK;
 	}
-	status = kmeta_diff(own, s->state, note_difference, &d, why);
+	status = kmeta_diff(own, s->state, roll_change, &d, why);
 	buffer_text(&s->text, " lacks ");
 	end_with_differences(&s->text, &d);
 	kmeta_image_free(own);
@@ -104,7 +104,7 @@ static enum kmeta_status explain_branch(struct snapshot *s, size_t n, struct kme
 		fork ? source_other_state(s, s->disks[n].path, point_at(copy->end_offset)) : NULL;
 	struct differences d = { 0 };
 	const enum kmeta_status status =
-		own ? kmeta_diff(fork, own, note_difference, &d, why) : KMETA_OK;
+		own ? kmeta_diff(fork, own, roll_change, &d, why) : KMETA_OK;
 
 	s->lost |= !own || d.all;
 	begin_disk_line(s, !own || d.all ? "lost" : "dropped", n);
@@ -205,7 +205,7 @@ static enum kmeta_status explain_going_back(struct snapshot *s, struct kmeta_fin
 		buffer_format(&s->text, "undone: nothing, since the log ends @%lld\n", end);
 		return KMETA_OK;
 	}
-	status = kmeta_diff(s->state, s->latest, note_difference, &d, why);
+	status = kmeta_diff(s->state, s->latest, roll_change, &d, why);
 	buffer_format(&s->text, "undone: going back from @%lld to @%lld loses ", end,
 	              (long long)s->moment.end_offset);
 	end_with_differences(&s->text, &d);

@@ -188,7 +188,7 @@ static const char *keep_field(struct voters *v, const struct kmeta_field *field)
 	             : keep_text(v, "", 0);
 }
 
-static bool keep_node(struct snapshot *s, const struct kmeta_entity *entity)
+static bool keep_source_node(struct snapshot *s, const struct kmeta_entity *entity)
 {
 	const struct kmeta_fields *fields = entity->fields;
 	const bool is_voter = entity->kind == KMETA_VOTER;
@@ -224,7 +224,7 @@ static enum kmeta_status keep_nodes(struct snapshot *s, const struct kmeta_image
 	enum kmeta_status status = kmeta_walk_open_kind(&walk, state, kind, NULL, 0, why);
 
 	while (status == KMETA_OK && (status = kmeta_walk_next(walk, &entity, why)) == KMETA_OK)
-		if (!keep_node(s, &entity))
+		if (!keep_source_node(s, &entity))
 			status = finding_memory(why);
 	kmeta_walk_close(walk);
 	return status == KMETA_END ? KMETA_OK : status;

@@ -16,14 +16,14 @@ struct cutting {
 	struct kmeta_buffer arrays[PARTITION_ARRAYS]; /* what is left of the current partition */
 };
 
-static bool has_broker(const struct kmeta_buffer *sorted, int64_t id)
+static bool lists_broker(const struct kmeta_buffer *sorted, int64_t id)
 {
 	return numbers_have(sorted->at, sorted->size / ID, (int32_t)id);
 }
 
 static bool cut_registration(struct rewriter *r)
 {
-	if (!has_broker(&((struct cutting *)r)->kept, rewriter_integer(r, "brokerId")))
+	if (!lists_broker(&((struct cutting *)r)->kept, rewriter_integer(r, "brokerId")))
 		rewriter_drop(r, KMETA_REWRITE_GONE);
 	return true;
 }
@@ -34,14 +34,14 @@ static bool cut_config(struct rewriter *r)
 
 	if (rewriter_integer(r, "resourceType") == RESOURCE_BROKER &&
 	    side_text_number(rewriter_bytes(r, "resourceName"), 0, INT32_MAX, &id) &&
-	    !has_broker(&((struct cutting *)r)->kept, id))
+	    !lists_broker(&((struct cutting *)r)->kept, id))
 		rewriter_drop(r, KMETA_REWRITE_GONE);
 	return true;
 }
 
 /* ---- partitions ---- */
 
-/* Returns the ids of an array for has_broker(), valid until the next call. */
+/* Returns the ids of an array for lists_broker(), valid until the next call. */
 static const struct kmeta_buffer *sort_brokers(struct cutting *c, struct kmeta_bytes array)
 {
 	c->sorted.size = 0;
@@ -61,7 +61,7 @@ static bool cut_arrays(struct cutting *c, struct partition_state *state)
 
 		c->arrays[i].size = 0;
 		for (size_t at = 0; at < all.size; at += ID)
-			if (has_broker(wanted, (int32_t)wire_get32(all.data + at)))
+			if (lists_broker(wanted, (int32_t)wire_get32(all.data + at)))
 				buffer_add(&c->arrays[i], all.data + at, ID);
 		if (c->arrays[i].failed)
 			return false;
@@ -81,7 +81,7 @@ static const uint8_t *best_replica(struct cutting *c, const struct partition_sta
 	if (state->arrays[PARTITION_LAST_KNOWN_ELR].size)
 		return state->arrays[PARTITION_LAST_KNOWN_ELR].data;
 	for (size_t at = 0; at < replicas.size; at += ID)
-		if (!has_broker(adding, (int32_t)wire_get32(replicas.data + at)))
+		if (!lists_broker(adding, (int32_t)wire_get32(replicas.data + at)))
 			return replicas.data + at;
 	return replicas.data;
 }
@@ -91,7 +91,7 @@ static void elect_among_kept(struct cutting *c, struct partition_state *state)
 	struct kmeta_bytes *const isr = &state->arrays[PARTITION_ISR],
 				  *const elr = &state->arrays[PARTITION_ELR];
 
-	if (has_broker(sort_brokers(c, *isr), state->leader))
+	if (lists_broker(sort_brokers(c, *isr), state->leader))
 		return;
 	if (!isr->size && elr->size) {
 		rewriter_tell(&c->r, KMETA_REWRITE_ELIGIBLE);

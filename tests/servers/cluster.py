@@ -93,6 +93,7 @@ class Cluster:
         return answers
 
     def kmeta(self, name, *arguments, statuses=(0,)):
-        done = subprocess.run([f'{COMMANDS}/kmeta-{name}', *arguments], cwd=self.home, text=True, capture_output=True, check=False)
+        done = subprocess.run([f'{COMMANDS}/kmeta-{name}', *arguments], cwd=self.home, text=True, capture_output=True,
+                              check=False)
         assert done.returncode in statuses, done
         return done.stdout

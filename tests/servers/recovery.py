@@ -136,7 +136,8 @@ def new_cluster(c):
     answers = c.client('security', 'create after', 'write after', 'read')
     assert answers['read'] == c.acknowledged and 'founder' in answers['user']
     for group, word in ('scram', 'user'), ('acls', 'acl'), ('quotas', 'quota'):
-        before, after = (set(c.kmeta('image', '-o', 'records', '--show-secrets', log, group).splitlines()) for log in (old, 'node-2'))
+        before, after = (set(c.kmeta('image', '-o', 'records', '--show-secrets', log, group).splitlines())
+                         for log in (old, 'node-2'))
         assert before and before <= after
         assert len(answers[word]) == len({json.loads(record)['data'].get('name', record) for record in after})
 

@@ -38,7 +38,7 @@ def trial(work, status, options, *faults):
     for copies, ending, *how in map(str.split, faults):
         for copy in copies:
             subprocess.run([PROJECT / 'tests/cmd/spoil.py', *work.glob(f'{copy}/{META}/*0{ending}'), *how], check=True)
-    assert subprocess.run([f'{COMMANDS}/kmeta-salvage', *options, '--out=out', *'abc'], cwd=work, check=False).returncode == status
+    assert subprocess.call([f'{COMMANDS}/kmeta-salvage', *options, '--out=out', *'abc'], cwd=work) == status
     (work / 'a' / META).rename(work / 'aside')
     (work / 'out' / META).rename(work / 'a' / META)
     subprocess.run([sys.executable, f'{ORACLE}/boot.py', work / 'a', '--release', RELEASE, '--wait', '180',
