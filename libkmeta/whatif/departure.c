@@ -7,6 +7,7 @@
 #include "base/buffer.h"
 #include "base/finding.h"
 #include "base/levels.h"
+#include "base/typed.h"
 #include "base/wire.h"
 #include "print/filter.h"
 #include "record/decode.h"
@@ -95,17 +96,17 @@ static enum kmeta_status take_leaver(struct departure *d, const char *word,
 static enum kmeta_status take_leavers(struct departure *d, const char *who,
                                       struct kmeta_finding *why)
 {
-	char *list = strdup(who), *rest = list;
-	enum kmeta_status status = list ? KMETA_OK : finding_memory(why);
+	struct kmeta_bytes list = bytes_of(who), item;
+	enum kmeta_status status;
 
-	while (rest && status == KMETA_OK) {
-		char *word = strsep(&rest, ",");
+	if (!typed_item(&list, &item))
+		return take_leaver(d, "", why);
+	do {
+		char *word = strndup((const char *)item.data, item.size);
 
-		for (size_t size = strlen(word); size && word[size - 1] == ' ';)
-			word[--size] = '\0';
-		status = take_leaver(d, word + strspn(word, " "), why);
-	}
-	free(list);
+		status = word ? take_leaver(d, word, why) : finding_memory(why);
+		free(word);
+	} while (status == KMETA_OK && typed_item(&list, &item));
 	return status;
 }
 

@@ -59,6 +59,9 @@ TOPIC CONFIG dump LOG --not-type={}
 1 3 dump LOG --epoch={}
 1 3 dump LOG --partition={}
 11 12 dump LOG --broker={}
+11 12 image -o records LOG@300 --without={}
+11 12 sql LOG@300 select*from(partitions) --without={}
+11 12 browse --print --size=20x24 --command=s LOG@300 --without={}
 topic acl image LOG --kind={}
 topic acl diff LOG@100 LOG --only={}
 leader isr diff LOG@100 LOG --ignore={}
