@@ -122,7 +122,7 @@ print  := scalar secret timestamp time_hint address needle topics color text_wor
 state  := directory_ids javamap partitions pending image partition_record partial health snapshot walk list checkpoint rules \
           rules_broker rules_quorum rules_topic replay expect query block ahead steps load rejoin document digest
 changes := diff partition_change difference changes targets history
-problems := since since_load local_voters problem problems_partition problems_config problems_log problems_cluster problems
+problems := since since_load local_voters causes problem brokers cures problems_partition problems_config problems_log problems_cluster problems
 whatif := departure without restarts
 timeline := freeze kept_states timeline_find timeline_state timeline_changes timeline
 events := events_cause events_json events_partition events_downtime events_rules events_stop events_run events
@@ -138,7 +138,7 @@ deprecated := deprecated
 term   := grid theme ask_ground keys user_files own_keys pattern wrap outline prompt input terminal
 model  := apart job index row_pages rows message task cursor jumps marks filter sieve passing search names pair epochs table_columns table_judge table_terms table_tally table model events
 views  := choice way named log_view record_view tree_lines state_problems state_tree state_steps state_view table_draw table_view history_view diff_search diff_view statistics_view events_view nodes_draw nodes_view help_view
-control := selects screen take past session_file session finds completes asks moves mouse actions browser
+control := first_verdict selects screen take past session_file session finds completes asks moves mouse actions browser
 BROWSE := $(foreach layer,term model views control,$($(layer):%=$(layer)/%))
 
 # The tables of SQL, used by the command and by the extension.
@@ -223,7 +223,8 @@ $(OUT)/commit.o $(OUT)/descriptions.o: $(OUT)/%.o: $(OUT)/%.c $(OUT)/flags
 	$(call say,CC  )$(COMPILE) -I. -c -o $@ $<
 
 # kmeta only runs other commands.
-$(OUT)/kmeta: $(OUT)/cmd/kmeta.o $(OUT)/cmd/common/near.o $(OUT)/cmd/common/version.o $(OUT)/commit.o $(OUT)/libkmeta.a
+$(OUT)/kmeta: $(OUT)/cmd/kmeta.o $(OUT)/cmd/common/near.o $(OUT)/cmd/common/sibling.o $(OUT)/cmd/common/version.o \
+              $(OUT)/commit.o $(OUT)/libkmeta.a
 	$(call say,LD  )$(LINK)
 
 # ---- Tests: they link the archive, to use internal functions of the library ----

@@ -178,11 +178,9 @@ static enum kmeta_status browse_run(struct common *common, struct kmeta_finding 
 	status = common_address(common, common->address, &path, point, why);
 	if (status != KMETA_OK)
 		return status;
-	/*
-	 * For other commands, an address without a point means the end. The browser begins at the
-	 * start.
-	 */
-	if (point->kind == KMETA_POINT_END && !strcmp(path, common->address))
+	/* Scripts count their keys from the start. */
+	if (point->kind == KMETA_POINT_END && !strcmp(path, common->address) &&
+	    (c->wishes.print || c->wishes.keys))
 		point->kind = KMETA_POINT_START;
 	common->address = path;
 	if (c->wishes.keys_file) {

@@ -47,6 +47,21 @@ static void take_restart(struct common *c, const struct command_option *option, 
 	i->restarted = value;
 }
 
+#define PROBLEM_WORD(identifier, severity, name, meaning) { name, NULL },
+
+static const struct option_word problem_words[] = { KMETA_PROBLEMS(
+	PROBLEM_WORD) KMETA_LATER_PROBLEMS(PROBLEM_WORD){ "", NULL } };
+
+_Static_assert(KMETA_PROBLEM_COUNT <= 32, "a set of problems fits an unsigned");
+
+static void take_problems(struct common *c, const struct command_option *option, const char *value)
+{
+	struct image *i = (struct image *)c;
+
+	i->problems = true;
+	i->codes |= value ? option_set(c, option, value) : 0;
+}
+
 static const struct command_option image_options[] = {
 	{ .name = "kind",
 	  .argument = "KIND,...",
@@ -93,10 +108,20 @@ static const struct command_option image_options[] = {
 	  TO_FUNCTION(take_directory),
 	  .value = "id of a log directory" },
 	{ .name = "problems",
-	  .help = "what is wrong with the state, worst first",
-	  .manual = "Print what is wrong with the state, worst first, instead of the state; see "
-	            "[PROBLEMS]. In `text` and `json`.",
-	  TO_FLAG(struct image, problems) },
+	  .argument = "CODE,...",
+	  .is_optional = true,
+	  .help = "what is wrong, by cause; or what has these problems",
+	  .manual =
+	          "Print what is wrong with the state, by cause and worst first. With codes: list all entities that have these problems. See [PROBLEMS]. In `text` and `json`.",
+	  TO_FUNCTION(take_problems),
+	  .words = problem_words,
+	  .is_list = true,
+	  .value = "problem" },
+	{ .letter = 'v',
+	  .name = "verbose",
+	  .help = "with --problems: list the entities",
+	  .manual = "With --problems: list the entities by their problems, in place of the causes.",
+	  TO_FLAG(struct image, verbose) },
 	{ .name = "severity",
 	  .argument = "SEVERITY",
 	  .help = "only problems of at least this severity; default note",
@@ -217,6 +242,8 @@ static void image_check(struct common *c)
 		common_usage(
 			c,
 			"--restart covers the whole state, in text or json; for one broker write --restart=3");
+	if (!i->problems && i->verbose)
+		common_usage(c, "--verbose works only with --problems");
 	if (!i->problems && i->severity != KMETA_NOTE)
 		common_usage(c, "--severity works only with --problems");
 	if (i->problems)

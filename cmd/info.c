@@ -30,6 +30,26 @@ static const struct command_option info_options[] = {
 	STATIC_VOTERS_OPTION(
 		info_take_static_voters,
 		"The ids of the voters in `controller.quorum.voters`, which is not on the disks. Without it, each given controller counts as a possible voter; see [ELECTIONS]."),
+	{ .letter = 'v',
+	  .name = "verbose",
+	  .help = "all facts, causes and notes, however long",
+	  .manual =
+	          "Print all facts of a healthy node too, and all causes and notes, also beyond 24 lines.",
+	  TO_FLAG(struct info, verbose) },
+	{ .name = "command-config",
+	  .argument = "FILE",
+	  .group = GROUP_READING,
+	  .help = "with HOST:PORT: properties file of a client",
+	  .manual = "With *HOST:PORT*: the settings for TLS and login, as for kmeta-fetch(1).",
+	  TO_TEXT(struct info, client_settings),
+	  .value = "file" },
+	{ .name = "timeout",
+	  .argument = "TIME",
+	  .group = GROUP_READING,
+	  .help = "with HOST:PORT: how long to wait; default 10s",
+	  .manual = "With *HOST:PORT*: how long to wait for a leader; by default 10s.",
+	  TO_TEXT(struct info, timeout),
+	  .value = "time" },
 	OUTPUT_OPTION(struct info, format, info_formats, "JSON"),
 };
 
@@ -92,7 +112,11 @@ static enum kmeta_status print_standing(struct info *i)
 		common_usage(&i->common, "out of memory");
 	info_hold_election(i);
 	info_remark(i);
+	/* The state of a damaged log is that of some moment in the past. */
+	if (info_newest_log(i) && !info_newest_log(i)->damage[0])
+		info_take_causes(i, kmeta_info_causes(info_newest_log(i)));
 	i->common.different = !info_advise(i);
+	info_steps_for_causes(i);
 	if (i->format == INFO_JSON)
 		info_print_json(i);
 	else if (i->count == 1)
@@ -107,8 +131,11 @@ static enum kmeta_status print_standing(struct info *i)
 static enum kmeta_status info_run(struct common *c, struct kmeta_finding *why)
 {
 	struct info *i = (struct info *)c;
-	enum kmeta_status status = read_addresses(i, why);
+	enum kmeta_status status;
 
+	if (c->operands_count == 1 && !i->partitions && info_is_live(c->operands[0]))
+		return info_live(i, c->operands[0], why);
+	status = read_addresses(i, why);
 	if (status != KMETA_OK || !i->count)
 		return status;
 	if (!i->partitions) {
@@ -128,11 +155,11 @@ static enum kmeta_status info_run(struct common *c, struct kmeta_finding *why)
 
 static const struct command info_command = {
 	.name = "kmeta-info",
-	.synopsis = "[options] ADDRESS...",
+	.synopsis = "[options] ADDRESS... | HOST:PORT",
 	.about =
 		"Says whose disk this is: node, cluster, log, checkpoint, voters. Compares several "
-		"disks: which agree, which can be elected, which records would be lost. The last "
-		"line says what to do first.",
+		"disks: which agree, which can be elected, which records would be lost. Then it says "
+		"what is wrong with the cluster, by cause, and what to do.",
 	.notes =
 		"Exit status: 0 all is well; 1 damage, a risk, or no majority; 2 something cannot be read.",
 	.own_group = "What",
@@ -153,6 +180,7 @@ int main(int argc, char **argv)
 	for (size_t n = 0; n < i.count; n++) {
 		kmeta_info_free(i.at[n]);
 		verdict_release(&i.standings[n].verdict);
+		free(i.standings[n].in_the_way);
 	}
 	free(i.at);
 	free(i.standings);
@@ -160,6 +188,10 @@ int main(int argc, char **argv)
 	kmeta_buffer_release(&i.static_voters);
 	kmeta_buffer_release(&i.headline);
 	kmeta_buffer_release(&i.remarks);
-	kmeta_buffer_release(&i.first);
+	kmeta_buffer_release(&i.asides);
+	for (size_t n = 0; n <= MOST_STEPS; n++) {
+		kmeta_buffer_release(&i.steps[n].text);
+		kmeta_buffer_release(&i.steps[n].command);
+	}
 	return status;
 }

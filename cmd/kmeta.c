@@ -7,6 +7,7 @@
 
 #include "base/quote.h"
 #include "common/near.h"
+#include "common/sibling.h"
 #include "common/version.h"
 
 enum { EXIT_CLEAN = 0, EXIT_TROUBLE = 2 };
@@ -30,48 +31,10 @@ static const struct {
 	{ "redact", "a copy without names and secrets" },
 };
 
-/*
- * Makes the path of a file relative to the directory of this program. False: there is no such file.
- */
-static bool find_beside(char path[PATH_MAX], const char *format, const char *name, int mode)
-{
-	const ssize_t size = readlink("/proc/self/exe", path, PATH_MAX - 1);
-	char *end;
-	size_t room;
-	int more;
-
-	if (size <= 0)
-		return false;
-	path[size] = '\0';
-	end = strrchr(path, '/');
-	if (!end)
-		return false;
-	end++;
-	room = PATH_MAX - (size_t)(end - path);
-	more = snprintf(end, room, format, name);
-	return more > 0 && (size_t)more < room && access(path, mode) == 0;
-}
-
-/*
- * Runs kmeta-NAME from the directory of this program, or from PATH. Returns only if there is no
- * such command.
- */
-static void become_command(const char *name, char **argv)
-{
-	char path[PATH_MAX];
-
-	if (!*name || name[strspn(name, "abcdefghijklmnopqrstuvwxyz")])
-		return;
-	argv[0] = path;
-	if (find_beside(path, "kmeta-%s", name, X_OK))
-		execv(path, argv);
-	snprintf(path, sizeof(path), "kmeta-%s", name);
-	execvp(path, argv);
-}
-
 static int list_commands(FILE *to)
 {
-	fputs("usage: kmeta COMMAND [ARGUMENT...]      runs kmeta-COMMAND\n"
+	fputs("usage: kmeta DIR... | HOST:PORT         says what is wrong, and what to do\n"
+	      "       kmeta COMMAND [ARGUMENT...]      runs kmeta-COMMAND\n"
 	      "       kmeta help COMMAND               shows its manual\n\n",
 	      to);
 	for (size_t i = 0; i < sizeof(commands) / sizeof(commands[0]); i++)
@@ -108,9 +71,9 @@ static int help_command(const char *name)
 	char path[PATH_MAX];
 
 	for (size_t i = 0; i < sizeof(pages) / sizeof(pages[0]); i++)
-		if (isatty(STDOUT_FILENO) && find_beside(path, pages[i], name, R_OK))
+		if (isatty(STDOUT_FILENO) && sibling_find(path, pages[i], name, R_OK))
 			execlp("man", "man", path, NULL);
-	become_command(name, with_help);
+	sibling_become(name, with_help);
 	return refuse_command(name);
 }
 
@@ -122,9 +85,16 @@ static const char *short_name(const char *name)
 	return strncmp(name, prefix, sizeof(prefix) - 1) ? name : name + sizeof(prefix) - 1;
 }
 
+/* Anything else is more likely a misspelled command. */
+static bool is_for_info(const char *word)
+{
+	return *word == '-' || strpbrk(word, "/:") || access(word, F_OK) == 0;
+}
+
 int main(int argc, char **argv)
 {
-	const char *name = argc > 1 ? short_name(argv[1]) : NULL;
+	char *word = argc > 1 ? argv[1] : NULL;
+	const char *name = word ? short_name(word) : NULL;
 
 	if (!name)
 		return list_commands(stderr);
@@ -134,6 +104,9 @@ int main(int argc, char **argv)
 		version_print("kmeta");
 		return fflush(stdout) == 0 ? EXIT_CLEAN : EXIT_TROUBLE;
 	}
-	become_command(name, argv + 1);
+	sibling_become(name, argv + 1);
+	argv[1] = word;
+	if (is_for_info(word))
+		sibling_become("info", argv);
 	return refuse_command(name);
 }

@@ -104,7 +104,7 @@ static int option_choice(const struct common *c, const struct command_option *op
 unsigned option_set(const struct common *c, const struct command_option *option, const char *value)
 {
 	unsigned set = 0;
-	char all[512];
+	char all[1024];
 
 	join_words(option, all, sizeof(all));
 	for (struct kmeta_bytes list = bytes_of(value), item; typed_item(&list, &item);) {

@@ -74,11 +74,11 @@ static void put_replica(struct fetch *f, const struct kmeta_quorum_status *s,
 {
 	const bool leads = r->is_voter && r->id == s->leader;
 
-	PUT(f, "%6d  %-8s  %12lld  %8lld", r->id,
-	    leads         ? "leader"
-	    : r->is_voter ? "voter"
-	                  : "observer",
-	    (long long)r->end_offset, (long long)lag_of(s, r));
+	PUT(f, "%6d  %-8s", r->id, leads ? "leader" : r->is_voter ? "voter" : "observer");
+	if (r->end_offset < 0)
+		PUT(f, "  %12s  %8s", "never seen", "-");
+	else
+		PUT(f, "  %12lld  %8lld", (long long)r->end_offset, (long long)lag_of(s, r));
 	put_elapsed(f, time_since(s, r->last_fetch), 10);
 	put_elapsed(f, time_since(s, r->last_caught_up), 10);
 	PUT(f, "  %-7s  ", is_in_step(s, r) ? "yes" : "no");
@@ -159,13 +159,57 @@ static void print_status_json(struct fetch *f, const struct kmeta_quorum_status 
 	PUT(f, "]}\n");
 }
 
+/* ---- no leader ---- */
+
+static void put_tried_addresses(struct fetch *f)
+{
+	const char *address, *reason;
+	bool answers;
+
+	for (size_t n = 0; (address = kmeta_quorum_tried(f->quorum, n, &reason, &answers)); n++) {
+		if (f->format != FETCH_JSON) {
+			PUT(f, "  %s  %s\n", address,
+			    answers ? "answers, and does not lead" : reason);
+			continue;
+		}
+		PUT(f, "%s{\"answers\":%s", n ? "," : "", answers ? "true" : "false");
+		put_known_text(f, "address", address);
+		put_known_text(f, "reason", reason);
+		PUT(f, "}");
+	}
+}
+
+/* False: nobody answers, so nothing is known of the quorum. */
+static bool print_no_leader(struct fetch *f)
+{
+	const char *reason;
+	size_t count = 0, answering = 0;
+
+	for (bool answers; kmeta_quorum_tried(f->quorum, count, &reason, &answers); count++)
+		answering += answers;
+	if (!answering)
+		return false;
+	if (f->format == FETCH_JSON)
+		PUT(f, "{\"leader\":null,\"verdict\":\"");
+	PUT(f, "no leader: %zu of %zu controllers answer%s; %s", answering, count,
+	    answering == 1 ? "s" : "",
+	    answering * 2 > count ? "an election goes on, or these are not all voters"
+	                          : "a majority is missing, or cannot be reached from here");
+	PUT(f, f->format == FETCH_JSON ? "\",\"addresses\":[" : "\n");
+	put_tried_addresses(f);
+	if (f->format == FETCH_JSON)
+		PUT(f, "]}\n");
+	f->common.different = true;
+	return true;
+}
+
 enum kmeta_status status_run(struct fetch *f, struct kmeta_finding *why)
 {
 	struct kmeta_quorum_status s;
 	const enum kmeta_status status = kmeta_quorum_describe(f->quorum, &s, why);
 
 	if (status != KMETA_OK)
-		return status;
+		return why->code == KMETA_CANNOT_CONNECT && print_no_leader(f) ? KMETA_OK : status;
 	if (f->format == FETCH_JSON)
 		print_status_json(f, &s);
 	else

@@ -35,7 +35,8 @@ struct image {
 	bool restart;
 	int32_t min_isr; /* of server.properties */
 			 /* --problems */
-	bool problems, strict;
+	bool problems, strict, verbose;
+	unsigned codes;               /* to list, as bits; 0: all */
 	enum kmeta_severity severity; /* the lowest to print */
 	size_t counts[KMETA_PROBLEM_COUNT];
 	int group;                /* the current enum kmeta_problem_code; -1: none */

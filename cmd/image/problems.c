@@ -4,6 +4,7 @@
 #include <string.h>
 #include <sys/stat.h>
 
+#include "../common/cause.h"
 #include "image.h"
 
 /* How many problems of one kind to print without --limit. */
@@ -36,7 +37,8 @@ static void end_group(struct image *i)
 	if (i->counts[i->group] > i->shown)
 		kmeta_buffer_format(out, "  ... %zu more; --limit=N prints N of each kind\n",
 		                    i->counts[i->group] - i->shown);
-	kmeta_buffer_format(out, "  next: %s\n", i->next.at ? i->next.at : "");
+	if (i->next.at && *i->next.at)
+		kmeta_buffer_format(out, "  next: %s\n", i->next.at);
 	i->group = -1;
 }
 
@@ -83,6 +85,40 @@ static void put_text(struct image *i, const struct kmeta_problem *problem)
 	put_since(i, problem);
 	kmeta_buffer_format(out, "\n");
 	i->shown++;
+}
+
+static void put_causes(struct image *i, const struct kmeta_causes *causes)
+{
+	struct kmeta_buffer *out = &i->common.out.buffer;
+	const struct kmeta_problem_cause *cause;
+
+	for (size_t n = 0; (cause = kmeta_causes_at(causes, n)) && cause->severity >= i->severity;
+	     n++) {
+		kmeta_buffer_format(out, "%s", n ? "" : "\n");
+		output_keep_whole(&i->common.out);
+		put_severity(i, cause->severity);
+		kmeta_buffer_format(out, ": ");
+		cause_put(out, cause, i->common.flags);
+		kmeta_buffer_format(out, "\n");
+		output_keep_whole(&i->common.out);
+		kmeta_buffer_format(out, "  next: ");
+		cause_put_next(out, cause, ": ");
+		kmeta_buffer_format(out, "\n");
+	}
+}
+
+static void put_codes(struct image *i)
+{
+	const char *before = "\n-v lists the entities, and so does --problems=";
+
+	for (int code = 0; code < KMETA_PROBLEM_COUNT; code++) {
+		if (!i->counts[code] ||
+		    kmeta_problem_severity((enum kmeta_problem_code)code) < i->severity)
+			continue;
+		kmeta_buffer_format(&i->common.out.buffer, "%s%s", before,
+		                    kmeta_problem_name((enum kmeta_problem_code)code));
+		before = ",";
+	}
 }
 
 /* "2 errors, 1 warning, 0 notes" */
@@ -145,39 +181,38 @@ static void put_problem_json(struct image *i, const struct kmeta_problem *proble
 	kmeta_string_json(out, problem->message);
 	kmeta_buffer_format(out, ",\"next\":");
 	kmeta_string_json(out, problem->command);
+	kmeta_buffer_format(out, ",\"cause\":");
+	kmeta_string_json(out, kmeta_problem_cause_name(problem));
 	kmeta_buffer_format(out, "}\n");
 }
 
-static void put_json_summary(struct image *i, const size_t of[])
+static void put_json_summary(struct image *i, const size_t of[], const struct kmeta_causes *causes)
 {
 	struct kmeta_buffer *out = &i->common.out.buffer;
 	const struct kmeta_moment moment = kmeta_image_moment(i->state);
 
 	kmeta_buffer_format(out,
 	                    "{\"summary\":{\"endOffset\":%lld,\"timestamp\":%lld,\"errors\":%zu,"
-	                    "\"warnings\":%zu,\"notes\":%zu,\"problems\":{",
+	                    "\"warnings\":%zu,\"notes\":%zu",
 	                    (long long)moment.end_offset, (long long)moment.timestamp,
 	                    of[KMETA_ERROR], of[KMETA_WARNING], of[KMETA_NOTE]);
-	for (int code = 0, n = 0; code < KMETA_PROBLEM_COUNT; code++)
-		if (i->counts[code])
-			kmeta_buffer_format(out, "%s\"%s\":%zu", n++ ? "," : "",
-			                    kmeta_problem_name((enum kmeta_problem_code)code),
-			                    i->counts[code]);
-	kmeta_buffer_format(out, "}}}\n");
+	cause_put_counts_json(out, i->counts);
+	causes_put_json(out, causes);
+	kmeta_buffer_format(out, "}}\n");
 }
 
 /* ---- both formats ---- */
 
-static bool is_bad_enough(const struct image *i, enum kmeta_problem_code code)
+static bool is_chosen_problem(const struct image *i, enum kmeta_problem_code code)
 {
-	return kmeta_problem_severity(code) >= i->severity;
+	return kmeta_problem_severity(code) >= i->severity && (!i->codes || i->codes >> code & 1);
 }
 
 static bool put_problem(void *context, const struct kmeta_problem *problem)
 {
 	struct image *i = context;
 
-	if (!is_bad_enough(i, problem->code))
+	if (!is_chosen_problem(i, problem->code))
 		return true;
 	if (i->format == IMAGE_JSON)
 		put_problem_json(i, problem);
@@ -210,14 +245,17 @@ static bool is_directory(const char *address)
 enum kmeta_status image_print_problems(struct image *i, struct kmeta_finding *why)
 {
 	const bool json = i->format == IMAGE_JSON;
+	const bool lists = json || i->verbose || i->codes || i->limit >= 0;
+	struct kmeta_causes *causes = NULL;
 	const struct kmeta_problem_options options = {
 		.size = sizeof(options),
-		.most = i->limit > 0 ? (size_t)i->limit
-		        : json       ? 0
-		                     : SHOWN,
+		.most = i->limit > 0       ? (size_t)i->limit
+		        : json || i->codes ? 0
+		                           : SHOWN,
 		.address = i->common.address,
 		.checkpoints = is_directory(i->common.address) && !i->load.from_log,
-		.seen = i->limit ? put_problem : NULL,
+		.causes = &causes,
+		.seen = lists && i->limit ? put_problem : NULL,
 		.context = i,
 		.all_counts = i->counts,
 		.all_counts_length = KMETA_PROBLEM_COUNT,
@@ -232,12 +270,18 @@ enum kmeta_status image_print_problems(struct image *i, struct kmeta_finding *wh
 	if (status != KMETA_OK)
 		return status;
 	end_group(i);
+	if (!lists) {
+		put_causes(i, causes);
+		put_codes(i);
+	}
 	sum_severities(i, of);
 	if (json)
-		put_json_summary(i, of);
+		put_json_summary(i, of, causes);
 	else
 		put_counts(i, of);
-	for (int severity = (int)i->severity; severity <= KMETA_ERROR; severity++)
-		i->common.different |= i->strict && of[severity];
+	for (int code = 0; code < KMETA_PROBLEM_COUNT; code++)
+		i->common.different |= i->strict && i->counts[code] &&
+		                       is_chosen_problem(i, (enum kmeta_problem_code)code);
+	kmeta_causes_free(causes);
 	return KMETA_OK;
 }

@@ -3,12 +3,12 @@
 #include "info.h"
 
 #define HEADLINE(i, ...) kmeta_buffer_format(&(i)->headline, __VA_ARGS__)
-#define FIRST(i, ...)    kmeta_buffer_format(&(i)->first, __VA_ARGS__)
+#define FIRST(i, ...)    kmeta_buffer_format(&(i)->steps->text, __VA_ARGS__)
 
 static void advise_path(struct info *i, const char *before, const char *path, const char *after)
 {
 	FIRST(i, "%s", before);
-	info_put_path(&i->first, path);
+	info_put_path(&i->steps->text, path);
 	FIRST(i, "%s", after);
 }
 
@@ -17,7 +17,7 @@ static void advise_order(struct info *i, const char *before)
 	if (!i->has_order || i->nodes < 2)
 		return;
 	FIRST(i, "%s", before);
-	info_put_order(i, &i->first);
+	info_put_order(i, &i->steps->text);
 }
 
 /* Names every disk of the cluster, since a broker may have the newest log. */
@@ -56,15 +56,18 @@ static bool advise_damaged(struct info *i, const struct kmeta_info *info, const 
 		i->nodes > 1
 			? " before Kafka starts on it: kmeta-salvage can combine what all of these have"
 			: " before Kafka starts on it, and run kmeta-verify on the copy");
+	info_steps_refill(i, info, s);
 	return true;
 }
 
 static bool advise_stranger(struct info *i, const struct kmeta_info *info, const struct standing *s)
 {
-	if (s->is_stranger)
-		advise_path(i, "do not start ", info->address,
-		            " together with the others: it belongs to another cluster");
-	return s->is_stranger;
+	if (!s->is_stranger)
+		return false;
+	advise_path(i, "do not start ", info->address,
+	            " together with the others: it belongs to another cluster");
+	info_steps_format(i, info);
+	return true;
 }
 
 static bool advise_twin(struct info *i, const struct kmeta_info *info, const struct standing *s)
@@ -88,7 +91,7 @@ static bool advise_apart(struct info *i, const struct kmeta_info *info, const st
 {
 	if (s->apart_at < 0)
 		return false;
-	info_put_name(&i->first, info);
+	info_put_name(&i->steps->text, info);
 	FIRST(i,
 	      " cannot follow node %d: see with kmeta-diff --log which log is right, move the other metadata directory away so that its node is empty, and ask again",
 	      i->at[i->newest]->node_id);
@@ -101,15 +104,17 @@ static bool advise_replaced(struct info *i, const struct kmeta_info *info, const
 		return false;
 	FIRST(i, "node %d has another directory than its voter: ", info->node_id);
 	advise_order(i, "");
-	FIRST(i,
-	      "%s, remove the old voter and add the new one (kafka-metadata-quorum.sh remove-controller, add-controller)",
-	      i->nodes > 1 ? "; then" : "with a majority of the others");
+	if (i->nodes < 2)
+		FIRST(i, "see that the other voters have a leader");
+	info_steps_replace_voter(i, info);
 	return true;
 }
 
 static bool advise_faulty(struct info *i, const struct kmeta_info *info, const struct standing *s)
 {
-	if (s->is_faulty)
+	if (s->is_faulty && s->in_the_way && info->log_directory)
+		info_steps_move_file(i, info, s->in_the_way);
+	else if (s->is_faulty)
 		advise_path(i, "do not start it yet, and see what is wrong: kmeta-verify ",
 		            info->address, "");
 	return s->is_faulty;
@@ -229,7 +234,10 @@ static void advise_all_well(struct info *i)
 		needs_setting |= verdict->needs_unstable;
 		needs_mount |= verdict->outlook == OUTLOOK_CONDITION && !verdict->needs_unstable;
 	}
-	FIRST(i, "all is well%s: ",
+	FIRST(i, "all is well%s%s: ",
+	      !i->bad_causes ? ""
+	      : i->count > 1 ? " with the disks"
+	                     : " with the disk",
 	      needs_setting ? " if Kafka has unstable.feature.versions.enable=true"
 	      : needs_mount ? " once Kafka can write there"
 	                    : "");
@@ -358,17 +366,39 @@ static void write_headline(struct info *i, size_t n, bool is_well)
 	}
 }
 
+static void advise_observers(struct info *i)
+{
+	for (size_t n = 0; i->is_dynamic && n < i->count; n++)
+		if (i->standings[n].is_node && !i->standings[n].is_voter &&
+		    kmeta_info_node_is(i->at[n], i->at[n]->node_id, KMETA_NODE_CONTROLLER))
+			info_steps_add_voter(i, i->at[n]);
+}
+
+/* That a disk is well is no step, if the cluster needs some. */
+static void set_first_aside(struct info *i)
+{
+	kmeta_buffer_format(&i->asides, "%.*s\n", (int)i->steps->text.size, i->steps->text.at);
+	i->steps->text.size = i->steps_count = 0;
+}
+
 bool info_advise(struct info *i)
 {
 	const size_t n = main_directory(i);
-	const bool is_well = !advise_on_faults(i) && !advise_on_risks(i) && !advise_unreachable(i);
+	bool is_well;
 
+	info_step(i);
+	is_well = !advise_on_faults(i) && !advise_on_risks(i) && !advise_unreachable(i);
 	if (is_well && is_about_quorum(i))
 		advise_sound_quorum(i);
 	else if (is_well)
 		advise_one(i, i->at[n], &i->standings[n]);
 	if (i->nodes > 1 && i->given < i->majority && info_newest_log(i))
 		advise_recovery(i, "; if a majority of the voters is lost for good");
+	if (is_well && i->bad_causes && !is_about_quorum(i) && i->nodes < 2 &&
+	    i->at[n]->node_id >= 0)
+		set_first_aside(i);
+	if (is_well)
+		advise_observers(i);
 	write_headline(i, n, is_well);
 	return is_well;
 }

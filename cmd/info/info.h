@@ -16,7 +16,8 @@ struct standing {
 	/* From start.c. */
 	struct verdict verdict;
 	struct kmeta_verify_totals totals;
-	bool is_faulty; /* it is damaged, or Kafka does not start from it */
+	bool is_faulty;   /* it is damaged, or Kafka does not start from it */
+	char *in_the_way; /* a file that stops Kafka, and that it does not need; may be NULL */
 
 	/* From voters.c. */
 	bool has_log;     /* it has a metadata log, or a checkpoint */
@@ -41,10 +42,18 @@ struct standing {
 	bool ends_in_batch; /* that offset is its end, and inside a batch of that log */
 };
 
+/* Something to do: words, and a command that may be empty. */
+struct next_step {
+	struct kmeta_buffer text, command;
+};
+
+enum { MOST_STEPS = 32 };
+
 struct info {
 	struct common common;
 	enum info_format format;
-	bool partitions;
+	bool partitions, verbose;
+	const char *client_settings, *timeout; /* for kmeta-fetch; may be NULL */
 	struct kmeta_verify_options verifying;
 	struct kmeta_buffer static_voters; /* the memory of verifying.static_voters */
 	struct kmeta_info **at;
@@ -68,8 +77,13 @@ struct info {
 	bool has_order; /* "starts_first" marks nodes that can elect only the newest log */
 
 	struct kmeta_buffer headline;
-	struct kmeta_buffer remarks; /* what does not fit, one line each */
-	struct kmeta_buffer first;   /* what to do first */
+	struct kmeta_buffer remarks;            /* what does not fit, one line each */
+	struct kmeta_buffer asides;             /* the same for what is no fault */
+	const struct kmeta_causes *causes;      /* of the newest state; may be NULL. Borrowed */
+	size_t bad_causes;                      /* the first ones are worse than notes */
+	struct next_step steps[MOST_STEPS + 1]; /* the last takes what does not fit */
+	size_t steps_count;
+	size_t disk_steps; /* the first steps; each later one is for a cause */
 	size_t strays;
 };
 
@@ -132,9 +146,40 @@ const struct kmeta_info_voter *info_next_unreachable(const struct info *i, size_
 /* Writes the headline and what to do first. False: not all is well. */
 bool info_advise(struct info *i);
 
+/* ---- steps.c ---- */
+
+/* Adds an empty step. */
+struct next_step *info_step(struct info *i);
+
+/* Add the steps that cure a directory. */
+void info_steps_refill(struct info *i, const struct kmeta_info *info, const struct standing *s);
+void info_steps_move_file(struct info *i, const struct kmeta_info *info, const char *path);
+void info_steps_format(struct info *i, const struct kmeta_info *info);
+void info_steps_replace_voter(struct info *i, const struct kmeta_info *info);
+void info_steps_add_voter(struct info *i, const struct kmeta_info *info);
+
+void info_take_causes(struct info *i, const struct kmeta_causes *causes);
+
+/* Adds a step for each cause that is shown, and names the worst in the headline. */
+void info_steps_for_causes(struct info *i);
+
+/* ---- live.c ---- */
+
+bool info_is_live(const char *address);
+
+/* Asks a running quorum, and prints the answer. */
+enum kmeta_status info_live(struct info *i, const char *address, struct kmeta_finding *why);
+
 /* ---- output ---- */
 
 void info_print_screen(struct info *i, const struct kmeta_info *info);
+
+/* Prints the headline, one line of facts, and what is wrong. */
+void info_print_short(struct info *i, struct kmeta_bytes facts);
+
+/* Ends the summary with verdict, remarks, causes and steps. */
+void info_end_json(struct info *i);
+
 void info_print_table(struct info *i);
 void info_print_json(struct info *i);
 

@@ -3,6 +3,7 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "../common/cause.h"
 #include "info.h"
 
 #define PUT(i, ...) kmeta_buffer_format(&(i)->common.out.buffer, __VA_ARGS__)
@@ -140,9 +141,33 @@ static void put_order_json(struct info *i, const char *key, bool first)
 	PUT(i, "]");
 }
 
+static const char *ended_text(struct kmeta_buffer *text)
+{
+	kmeta_buffer_add(text, "", 1);
+	return text->failed ? "" : text->at;
+}
+
+void info_end_json(struct info *i)
+{
+	put_info_string(i, "verdict", ended_text(&i->headline));
+	PUT(i, ",");
+	kmeta_buffer_add(&i->remarks, i->asides.at, i->asides.size);
+	put_lines_json(i, "remarks", kmeta_buffer_bytes(&i->remarks));
+	causes_put_json(&i->common.out.buffer, i->causes);
+	PUT(i, ",\"steps\":[");
+	for (size_t n = 0; n < i->steps_count; n++) {
+		PUT(i, "%s{\"text\":", n ? "," : "");
+		kmeta_string_json(&i->common.out.buffer, ended_text(&i->steps[n].text));
+		put_info_string(i, "command", ended_text(&i->steps[n].command));
+		PUT(i, "}");
+	}
+	PUT(i, "]");
+	put_info_string(i, "first", ended_text(&i->steps->text));
+	PUT(i, "}}\n");
+}
+
 void info_print_json(struct info *i)
 {
-	struct kmeta_buffer *out = &i->common.out.buffer;
 	struct kmeta_buffer text = { 0 };
 	size_t count = 0;
 
@@ -157,29 +182,21 @@ void info_print_json(struct info *i)
 		put_order_json(i, "startFirst", true);
 		put_order_json(i, "startLater", false);
 		info_put_order(i, &text);
-		kmeta_buffer_add(&text, "", 1);
-		put_info_string(i, "order", text.failed ? "" : text.at);
+		put_info_string(i, "order", ended_text(&text));
 	}
-	kmeta_buffer_add(&i->headline, "", 1);
-	put_info_string(i, "verdict", i->headline.failed ? "" : i->headline.at);
 	PUT(i, ",\"elections\":[");
 	for (size_t n = 0; n < i->count; n++) {
 		if (!i->voters || (!i->standings[n].is_voter && !i->standings[n].electors))
 			continue;
 		text.size = 0;
 		info_put_loss(i, n, &text);
-		kmeta_buffer_add(&text, "", 1);
 		PUT(i, "%s{\"nodeId\":%d,\"canWin\":%s,\"votes\":%zu", count++ ? "," : "",
 		    i->at[n]->node_id, i->standings[n].can_win ? "true" : "false",
 		    i->standings[n].votes);
-		put_info_string(i, "loss", text.failed ? "" : text.at);
+		put_info_string(i, "loss", ended_text(&text));
 		PUT(i, "}");
 	}
-	PUT(i, "],");
-	put_lines_json(i, "remarks", kmeta_buffer_bytes(&i->remarks));
-	kmeta_buffer_add(&i->first, "", 1);
-	PUT(i, ",\"first\":");
-	kmeta_string_json(out, i->first.failed ? "" : i->first.at);
-	PUT(i, "}}\n");
+	PUT(i, "]");
+	info_end_json(i);
 	kmeta_buffer_release(&text);
 }

@@ -213,6 +213,19 @@ const struct kmeta_info_voter *info_next_unreachable(const struct info *i, size_
 	return NULL;
 }
 
+/* A quorum without brokers may have been made for a migration, which releases 3.4 to 3.9 can do. */
+static void remark_no_migration(struct info *i, const struct kmeta_info *info)
+{
+	enum { FIRST_LEVEL = 8, LAST_LEVEL = 21 };
+
+	if (info && info->kind == KMETA_INFO_METADATA && info->has_state && !info->brokers &&
+	    !info->topics && info->migration <= 0 && info->level >= FIRST_LEVEL &&
+	    info->level <= LAST_LEVEL)
+		kmeta_buffer_format(
+			&i->asides,
+			"it began without zookeeper.metadata.migration.enable, so it can no longer migrate from ZooKeeper\n");
+}
+
 void info_remark(struct info *i)
 {
 	const struct kmeta_info_voter *voter;
@@ -223,10 +236,12 @@ void info_remark(struct info *i)
 	for (size_t n = 0; n < i->count; n++) {
 		if (!i->standings[n].verdict.is_quick)
 			continue;
-		info_put_name(&i->remarks, i->at[n]);
-		REMARK(i,
-		       ": only checksums were checked before the checkpoint; kmeta-verify checks the records too\n");
+		info_put_name(&i->asides, i->at[n]);
+		kmeta_buffer_format(
+			&i->asides,
+			": only checksums were checked before the checkpoint; kmeta-verify checks the records too\n");
 	}
+	remark_no_migration(i, info_newest_log(i));
 	remark_leaders(i);
 	while ((voter = info_next_unreachable(i, &at)) != NULL)
 		REMARK(i, "node %d: voters on other hosts cannot reach it at %s\n", voter->id,

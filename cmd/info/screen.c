@@ -3,6 +3,7 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "../common/cause.h"
 #include "base/levels.h"
 #include "info.h"
 
@@ -187,35 +188,140 @@ static void put_starting(struct info *i, const struct standing *s)
 
 /* ---- the first and the last lines ---- */
 
-static void put_info_headline(struct info *i)
+static void put_info_headline(struct info *i, const char *more)
 {
 	const bool color = i->common.flags & KMETA_SHOW_COLOR;
 
 	if (!i->headline.size)
 		return;
 	output_keep_whole(&i->common.out);
-	PUT(i, "%s%.*s%s\n\n", color ? "\x1b[1m" : "", (int)i->headline.size, i->headline.at,
-	    color ? "\x1b[0m" : "");
+	PUT(i, "%s%.*s%s\n%s", color ? "\x1b[1m" : "", (int)i->headline.size, i->headline.at,
+	    color ? "\x1b[0m" : "", more);
 }
 
-static void put_advice(struct info *i)
+enum { SCREEN_LINES = 24 };
+
+static size_t count_screen_lines(const struct kmeta_buffer *text)
+{
+	size_t count = 0;
+
+	for (size_t at = 0; at < text->size; at++)
+		count += text->at[at] == '\n';
+	return count;
+}
+
+/* Returns how many lines were left out. */
+static size_t put_first_lines(struct info *i, const struct kmeta_buffer *text, size_t most)
+{
+	size_t size = 0, count = 0;
+
+	while (size < text->size && count < most)
+		count += text->at[size++] == '\n';
+	kmeta_buffer_add(&i->common.out.buffer, text->at, size);
+	return count_screen_lines(text) - count;
+}
+
+static void put_next_step(struct info *i, size_t n)
+{
+	const bool color = i->common.flags & KMETA_SHOW_COLOR;
+	const struct next_step *step = &i->steps[n];
+
+	output_keep_whole(&i->common.out);
+	PUT(i, "%s%s%s: %.*s%s\n", color ? "\x1b[1m" : "", n ? "then" : "first",
+	    color ? "\x1b[0m" : "", (int)step->text.size, step->text.at,
+	    step->command.size ? ":" : "");
+	if (!step->command.size)
+		return;
+	output_keep_whole(&i->common.out);
+	PUT(i, "    %.*s\n", (int)step->command.size, step->command.at);
+}
+
+/* Prints "most" remarks, and as many causes with their steps. */
+static void put_some_advice(struct info *i, size_t most)
+{
+	const size_t causes = i->verbose || most < i->bad_causes ? most : i->bad_causes;
+	const struct kmeta_problem_cause *cause;
+	size_t more = most < i->bad_causes ? i->bad_causes - most : 0;
+
+	if (i->remarks.size || i->asides.size || (causes && kmeta_causes_at(i->causes, 0)))
+		PUT(i, "\n");
+	more += put_first_lines(i, &i->remarks, i->count > 1 ? SIZE_MAX : most);
+	more += put_first_lines(i, &i->asides, most);
+	for (size_t n = 0; n < causes && (cause = kmeta_causes_at(i->causes, n)); n++) {
+		output_keep_whole(&i->common.out);
+		PUT(i, "%s: ", kmeta_severity_name(cause->severity));
+		cause_put(&i->common.out.buffer, cause, i->common.flags);
+		PUT(i, "\n");
+	}
+	if (more)
+		PUT(i, "and %zu more, which -v shows\n", more);
+	PUT(i, "\n");
+	for (size_t n = 0; n < i->steps_count && (n < i->disk_steps || n - i->disk_steps < most);
+	     n++)
+		put_next_step(i, n);
+}
+
+/* Prints as much as fits the screen. False: not all did. */
+static bool put_advice(struct info *i)
 {
 	struct kmeta_buffer *out = &i->common.out.buffer;
-	const bool color = i->common.flags & KMETA_SHOW_COLOR;
+	const size_t start = out->size;
+	size_t most = SCREEN_LINES;
 
-	if (i->remarks.size) {
-		PUT(i, "\n");
-		kmeta_buffer_add(out, i->remarks.at, i->remarks.size);
+	put_some_advice(i, SIZE_MAX);
+	while (!i->verbose && most > 1 && count_screen_lines(out) > SCREEN_LINES) {
+		out->size = start;
+		put_some_advice(i, --most);
 	}
-	PUT(i, "\n");
-	output_keep_whole(&i->common.out);
-	PUT(i, "%sfirst%s: %.*s\n", color ? "\x1b[1m" : "", color ? "\x1b[0m" : "",
-	    (int)i->first.size, i->first.at);
+	return most == SCREEN_LINES;
 }
 
-void info_print_screen(struct info *i, const struct kmeta_info *info)
+static bool is_healthy(const struct info *i)
 {
-	put_info_headline(i);
+	return !i->verbose && !i->common.different && !i->remarks.size && !i->bad_causes &&
+	       i->steps_count == 1;
+}
+
+void info_print_short(struct info *i, struct kmeta_bytes facts)
+{
+	put_info_headline(i, "");
+	output_keep_whole(&i->common.out);
+	kmeta_buffer_add(&i->common.out.buffer, (const char *)facts.data, facts.size);
+	for (size_t at = 0; is_healthy(i) && at < i->asides.size; at++)
+		if (i->asides.at[at] != '\n')
+			PUT(i, "%s%c", !at || i->asides.at[at - 1] == '\n' ? "; " : "",
+			    i->asides.at[at]);
+	PUT(i, "\n");
+	if (is_healthy(i))
+		put_next_step(i, 0);
+	else
+		put_advice(i);
+}
+
+static void print_short_disk(struct info *i, const struct kmeta_info *info)
+{
+	struct kmeta_buffer facts = { 0 };
+
+	info_put_name(&facts, info);
+	if (*info->cluster_id)
+		kmeta_buffer_format(&facts, " of cluster %s", info->cluster_id);
+	if (i->voters) {
+		kmeta_buffer_format(&facts, ", %svoters ", i->is_dynamic ? "" : "static ");
+		info_put_voter_ids(&facts, i->voters);
+	}
+	if (info->last_time >= 0) {
+		kmeta_buffer_format(&facts, "; the log ends ");
+		kmeta_print_time(&facts, info->last_time, i->common.flags);
+	}
+	kmeta_buffer_format(&facts, " (-v shows more)");
+	info_print_short(i, kmeta_buffer_bytes(&facts));
+	kmeta_buffer_release(&facts);
+}
+
+/* False: it does not fit the screen. */
+static bool print_long_disk(struct info *i, const struct kmeta_info *info)
+{
+	put_info_headline(i, "\n");
 	put_kind(i, info);
 	put_identity(i, info);
 	put_quorum_state(i, info);
@@ -231,7 +337,17 @@ void info_print_screen(struct info *i, const struct kmeta_info *info)
 		PUT(i, "%s\n",
 		    info->directory ? "; --partitions compares them with the state" : "");
 	}
-	put_advice(i);
+	return put_advice(i);
+}
+
+void info_print_screen(struct info *i, const struct kmeta_info *info)
+{
+	const size_t start = i->common.out.buffer.size;
+
+	if ((!is_healthy(i) || info->kind != KMETA_INFO_METADATA) && print_long_disk(i, info))
+		return;
+	i->common.out.buffer.size = start;
+	print_short_disk(i, info);
 }
 
 /* ---- several ---- */
@@ -318,7 +434,7 @@ static void put_elections(struct info *i)
 
 void info_print_table(struct info *i)
 {
-	put_info_headline(i);
+	put_info_headline(i, "\n");
 	PUT(i, "%4s  %5s  %10s  %8s  %6s  %5s  %-5s  %-11s  %s\n", "NODE", "EPOCH", "END OFFSET",
 	    "ELECTION", "LEADER", "VOTED", "VOTER", "CAN WIN", "DIRECTORY");
 	for (size_t n = 0; n < i->count; n++)

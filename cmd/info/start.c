@@ -1,18 +1,28 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* start.c: finds out whether each directory is sound, and whether Kafka starts from it. */
+#include <stdlib.h>
+#include <string.h>
 #include <sys/stat.h>
 
 #include "info.h"
 
-static bool info_take_finding(void *verdict, const struct kmeta_finding *finding)
+static bool info_take_finding(void *context, const struct kmeta_finding *finding)
 {
-	verdict_take_finding(verdict, finding);
+	struct standing *s = context;
+	const enum kmeta_code code = finding->code;
+	struct stat st;
+
+	if (!s->in_the_way && finding->file &&
+	    (code == KMETA_BAD_EPOCHS || code == KMETA_STRAY_FILE) &&
+	    stat(finding->file, &st) == 0 && S_ISREG(st.st_mode))
+		s->in_the_way = strdup(finding->file);
+	verdict_take_finding(&s->verdict, finding);
 	return true;
 }
 
-static void info_take_start(void *verdict, const struct kmeta_start *start)
+static void info_take_start(void *standing, const struct kmeta_start *start)
 {
-	verdict_take_start(verdict, start);
+	verdict_take_start(&((struct standing *)standing)->verdict, start);
 }
 
 static void info_progress(void *common, int64_t done, int64_t total)
@@ -35,8 +45,7 @@ static enum kmeta_status verify_directory(struct info *i, const char *path, stru
 	i->verifying.context = &i->common;
 	i->verifying.quick = true;
 	i->verifying.infos = &i->at[i->count];
-	return kmeta_verify(&path, 1, &i->verifying, info_take_finding, &s->verdict, &s->totals,
-	                    why);
+	return kmeta_verify(&path, 1, &i->verifying, info_take_finding, s, &s->totals, why);
 }
 
 static bool is_for_a_server(const struct kmeta_info *info)
@@ -61,6 +70,7 @@ enum kmeta_status info_add(struct info *i, const char *path, struct kmeta_findin
 
 	if (status != KMETA_OK || !is_for_a_server(*info)) {
 		verdict_release(&s.verdict);
+		free(s.in_the_way);
 		s = unverified;
 	} else if (verified != KMETA_OK && !(*info)->unread.size) {
 		common_report(&i->common, &failure);

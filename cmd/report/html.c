@@ -8,6 +8,7 @@
 
 #include <nettle/sha2.h>
 
+#include "../common/cause.h"
 #include "base/chars.h"
 #include "report.h"
 
@@ -487,26 +488,30 @@ static void page_settings(struct report *r)
 	PUT(r, "</ul>\n");
 }
 
-static bool page_problem(void *context, const struct kmeta_problem *problem)
+static void page_cause(struct report *r, const struct kmeta_problem_cause *cause)
 {
-	struct report *r = context;
+	struct kmeta_buffer text = { 0 };
 
-	PUT(r, "<tr><td>%s</td><td>", kmeta_problem_name(problem->code));
-	page_text(r, problem->path[0] ? problem->path : "cluster");
+	cause_put(&text, cause, r->common.flags & ~(unsigned)KMETA_SHOW_COLOR);
+	kmeta_buffer_add(&text, "", 1);
+	PUT(r, "<tr><td>%s</td><td>", kmeta_severity_name(cause->severity));
+	page_text(r, cause->name);
 	PUT(r, "</td><td class=\"what\">");
-	page_text(r, problem->message);
+	page_text(r, text.failed ? cause->message : text.at);
 	PUT(r, "</td></tr>\n");
-	return true;
+	kmeta_buffer_release(&text);
 }
 
 static enum kmeta_status page_problems(struct report *r, struct kmeta_finding *why)
 {
-	enum { EACH = 10 };
-	enum kmeta_status status;
+	struct kmeta_causes *causes = NULL;
+	const enum kmeta_status status = report_causes(r, &causes, why);
 
-	PUT(r, "<h2>Problems at the end</h2>\n<table><thead><tr><th scope=\"col\">Problem</th>"
-	       "<th scope=\"col\">Where</th><th scope=\"col\">What</th></tr></thead><tbody>\n");
-	status = report_problems(r, EACH, page_problem, why);
+	PUT(r, "<h2>Problems at the end</h2>\n<table><thead><tr><th scope=\"col\">Severity</th>"
+	       "<th scope=\"col\">Cause</th><th scope=\"col\">What</th></tr></thead><tbody>\n");
+	for (size_t n = 0; kmeta_causes_at(causes, n); n++)
+		page_cause(r, kmeta_causes_at(causes, n));
+	kmeta_causes_free(causes);
 	PUT(r, "</tbody></table>\n");
 	return status;
 }

@@ -143,17 +143,14 @@ static enum kmeta_status begin_lanes(struct report *r, struct kmeta_finding *why
 	return status == KMETA_END ? KMETA_OK : status;
 }
 
-enum kmeta_status report_problems(struct report *r, size_t most, kmeta_problem_seen *seen,
-                                  struct kmeta_finding *why)
+enum kmeta_status report_causes(const struct report *r, struct kmeta_causes **causes,
+                                struct kmeta_finding *why)
 {
 	const struct kmeta_problem_options options = { .size = sizeof(options),
-		                                       .most = most,
-		                                       .address = r->common.address,
-		                                       .seen = seen,
-		                                       .context = r };
-	struct kmeta_problem_counts ignored; /* the function counts what the verdict needs */
+		                                       .address = r->log.best,
+		                                       .causes = causes };
 
-	return kmeta_problems(kmeta_story_image(r->story), &options, &ignored, why);
+	return kmeta_problems(kmeta_story_image(r->story), &options, NULL, why);
 }
 
 /* Counts the entities and offline partitions of the current state. */

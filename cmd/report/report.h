@@ -156,7 +156,6 @@ struct report {
 	int64_t worst_leaderless; /* the highest number of partitions */
 	struct kmeta_story_counts before, after;
 	int64_t offline_before, offline_after; /* partitions whose leader is offline */
-	size_t problems;                       /* listed in markdown */
 	struct place_file *file;               /* NULL: standard output */
 	bool is_broken;                        /* the log has errors: "damage" is the first */
 	struct damage damage;
@@ -173,9 +172,9 @@ void report_take_range(struct report *r);
 /* Reads the open story. FAILED: memory ran out, or the log cannot be read. */
 enum kmeta_status report_read(struct report *r, struct kmeta_finding *why);
 
-/* Passes the problems of the last state to "seen", at most "most" of each kind. */
-enum kmeta_status report_problems(struct report *r, size_t most, kmeta_problem_seen *seen,
-                                  struct kmeta_finding *why);
+/* Finds the causes of the problems of the last state. */
+enum kmeta_status report_causes(const struct report *r, struct kmeta_causes **causes,
+                                struct kmeta_finding *why);
 
 /* A kmeta_report for struct report. */
 bool report_finding(void *context, const struct kmeta_finding *finding);

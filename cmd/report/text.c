@@ -4,11 +4,12 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "../common/cause.h"
 #include "base/quote.h"
 #include "report.h"
 
-/* Limits for markdown, and for the problems of each kind. */
-enum { MARKDOWN_LINES = 60, MARKDOWN_PROBLEMS = 5, MARKDOWN_LIST = 3, PROBLEMS_EACH = 3 };
+/* Limits for markdown. */
+enum { MARKDOWN_LINES = 60, MARKDOWN_PROBLEMS = 5, MARKDOWN_LIST = 3 };
 
 static bool is_markdown(const struct report *r)
 {
@@ -308,30 +309,32 @@ static void say_downtimes(struct report *r)
 	say_downtime(r, "Below min.insync.replicas", &under, &leaderless);
 }
 
-static bool say_problem(void *context, const struct kmeta_problem *problem)
+static void say_cause(struct report *r, const struct kmeta_problem_cause *cause)
 {
-	struct report *r = context;
 	struct kmeta_buffer text = { 0 };
 
-	if (is_markdown(r) && (kmeta_problem_severity(problem->code) == KMETA_NOTE ||
-	                       r->problems++ == MARKDOWN_PROBLEMS))
-		return true;
 	begin_item(r);
-	kmeta_buffer_format(&text, "%s  %s  %s", kmeta_problem_name(problem->code),
-	                    problem->path[0] ? problem->path : "cluster", problem->message);
+	kmeta_buffer_format(&text, "%s: ", kmeta_severity_name(cause->severity));
+	cause_put(&text, cause, r->common.flags & ~(unsigned)KMETA_SHOW_COLOR);
 	say_buffer(r, &text);
 	kmeta_buffer_format(say_out(r), "\n");
-	return true;
 }
 
 static enum kmeta_status say_problems(struct report *r, struct kmeta_finding *why)
 {
-	begin_part(r, "Problems at the end");
-	const size_t start = say_out(r)->size;
-	const enum kmeta_status status =
-		report_problems(r, is_markdown(r) ? 1 : PROBLEMS_EACH, say_problem, why);
+	const struct kmeta_problem_cause *cause;
+	struct kmeta_causes *causes = NULL;
+	const enum kmeta_status status = report_causes(r, &causes, why);
+	size_t count = 0;
 
-	if (status == KMETA_OK && say_out(r)->size == start) {
+	begin_part(r, "Problems at the end");
+	for (; (cause = kmeta_causes_at(causes, count)); count++) {
+		if (is_markdown(r) && (cause->severity == KMETA_NOTE || count == MARKDOWN_PROBLEMS))
+			break;
+		say_cause(r, cause);
+	}
+	kmeta_causes_free(causes);
+	if (status == KMETA_OK && !count) {
 		begin_item(r);
 		kmeta_buffer_format(say_out(r), "none%s\n",
 		                    is_markdown(r) ? " worse than a note" : "");
@@ -344,7 +347,10 @@ static void say_command(struct report *r, const char *command, const char *point
 	const struct kmeta_bytes address = { (const uint8_t *)r->log.best, strlen(r->log.best) };
 
 	kmeta_buffer_format(say_out(r), "%s%s ", is_markdown(r) ? "    " : "  ", command);
-	kmeta_shell_word(say_out(r), address);
+	if (quote_pipe(r->log.best))
+		buffer_text(say_out(r), quote_pipe(r->log.best));
+	else
+		kmeta_shell_word(say_out(r), address);
 	kmeta_buffer_format(say_out(r), "%s\n", point);
 }
 

@@ -24,4 +24,15 @@ void quote_markdown_code(struct kmeta_buffer *out, struct kmeta_bytes text);
 /* For a spreadsheet: true if it would run the text of a cell, unless an apostrophe comes first. */
 bool quote_is_formula(struct kmeta_bytes cell);
 
+/* Returns what a printed command has in place of a pipe, which cannot be read again. NULL: it is none. */
+static inline const char *quote_pipe(const char *address)
+{
+	const bool is_input = *address == '-' && (!address[1] || address[1] == '@');
+
+	return is_input || strstr(address, "/dev/fd/") == address ||
+	                       strstr(address, "/dev/stdin") == address
+	               ? "\"$LOG\""
+	               : NULL;
+}
+
 #endif

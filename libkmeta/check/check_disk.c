@@ -5,10 +5,14 @@
 #include <dirent.h>
 #include <fcntl.h>
 #include <fnmatch.h>
+#include <stdlib.h>
 #include <string.h>
 #include <sys/stat.h>
 #include <sys/statvfs.h>
 #include <unistd.h>
+
+#include "base/finding.h"
+#include "check/info.h"
 
 enum {
 	/* At each start Kafka writes its small files, a batch, and the indexes of all segments. */
@@ -102,6 +106,19 @@ static void vote_for_owner(struct disk *d, const struct stat *st)
 	d->lead = st->st_uid == d->user ? d->lead + 1 : d->lead - 1;
 }
 
+static void report_stray_file(struct disk *d, const struct used_file *file)
+{
+	char *path = info_join(file->directory, file->name);
+	struct kmeta_finding finding;
+
+	finding_set(&finding, KMETA_STRAY_FILE,
+	            "Kafka expects an offset in the name of '%.100s': move the file away",
+	            file->name);
+	finding.file = path ? path : file->directory;
+	findings_keep_copy(d->findings, &finding);
+	free(path);
+}
+
 static void survey_used_file(struct disk *d, const struct used_file *file)
 {
 	const size_t digits = strspn(file->name, "0123456789");
@@ -116,9 +133,7 @@ static void survey_used_file(struct disk *d, const struct used_file *file)
 	}
 	if (file->use->after_offset &&
 	    (!digits || fnmatch(file->use->after_offset, file->name + digits, 0) != 0))
-		findings_add(d->findings, KMETA_STRAY_FILE, file->directory, -1, -1,
-		             "Kafka expects an offset in the name of '%.100s': move the file away",
-		             file->name);
+		report_stray_file(d, file);
 }
 
 static void check_access(struct disk *d, const struct used_file *file)

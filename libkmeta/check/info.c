@@ -27,6 +27,7 @@ static const char *const own_names[] = { "__cluster_metadata-0", "@metadata-0" }
 struct whole_info {
 	struct kmeta_info info;
 	struct kmeta_buffer nodes[KMETA_NODE_FACT_COUNT]; /* ids as int32_t, sorted */
+	struct kmeta_causes *causes;
 };
 
 /* The state of kmeta_info_read(). */
@@ -446,6 +447,23 @@ bool kmeta_info_node_is(const struct kmeta_info *info, int32_t node_id, enum kme
 	       numbers_have(nodes[fact].at, nodes[fact].size / sizeof(int32_t), node_id);
 }
 
+const struct kmeta_causes *kmeta_info_causes(const struct kmeta_info *info)
+{
+	return ((const struct whole_info *)info)->causes;
+}
+
+static enum kmeta_status take_causes(struct reader *r, const struct kmeta_image *image)
+{
+	const struct kmeta_problem_options options = {
+		.size = sizeof(options),
+		.address = r->info->address,
+		.checkpoints = r->info->directory,
+		.causes = &((struct whole_info *)r->info)->causes
+	};
+
+	return kmeta_problems(image, &options, NULL, r->why);
+}
+
 static enum kmeta_status take_state(struct reader *r, const struct kmeta_image *image)
 {
 	struct kmeta_info *info = r->info;
@@ -473,6 +491,8 @@ static enum kmeta_status take_state(struct reader *r, const struct kmeta_image *
 		status = take_elected_voters(r, image);
 	if (status == KMETA_OK)
 		status = take_node_facts(r, image);
+	if (status == KMETA_OK)
+		status = take_causes(r, image);
 	return status == KMETA_OK ? take_migration_state(r, image) : status;
 }
 
@@ -814,6 +834,7 @@ void kmeta_info_free(struct kmeta_info *info)
 	free(info->elected_voters.at);
 	kmeta_buffer_release(&info->others);
 	kmeta_buffer_release(&info->unread);
+	kmeta_causes_free(((struct whole_info *)info)->causes);
 	for (int fact = 0; fact < KMETA_NODE_FACT_COUNT; fact++)
 		kmeta_buffer_release(&((struct whole_info *)info)->nodes[fact]);
 	free(info);

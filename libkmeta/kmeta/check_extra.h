@@ -176,6 +176,9 @@ enum kmeta_node_fact {
 KMETA_API bool kmeta_info_node_is(const struct kmeta_info *info, int32_t node_id,
                                   enum kmeta_node_fact fact);
 
+/* Returns the causes of the problems of its state, which "info" owns. NULL: the state is unknown. */
+KMETA_API const struct kmeta_causes *kmeta_info_causes(const struct kmeta_info *info);
+
 /*
  * Returns the offset up to which two logs are the same according to their epochs. Kafka finds it in
  * the same way when a follower fetches from a new leader (LeaderEpochFileCache.endOffsetFor()). It

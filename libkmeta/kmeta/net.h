@@ -233,6 +233,13 @@ KMETA_CHECKED enum kmeta_status kmeta_quorum_describe(struct kmeta_quorum *quoru
                                                       struct kmeta_quorum_status *status,
                                                       struct kmeta_finding *why);
 
+/*
+ * After a call has found no leader: returns an address that it tried, why that failed, and whether a
+ * controller answered there. The quorum owns the texts. NULL: there are no more.
+ */
+KMETA_API const char *kmeta_quorum_tried(const struct kmeta_quorum *quorum, size_t index,
+                                         const char **reason, bool *answers);
+
 /* Frees what a status holds, and sets it to { 0 }. */
 KMETA_API void kmeta_quorum_status_release(struct kmeta_quorum_status *status);
 

@@ -116,7 +116,7 @@ struct kmeta_problem {
 	/* A sentence for people: what is wrong, and which broker it waits for. */
 	const char *message;
 
-	/* A command that shows more or fixes the problem. HOST:PORT stands for a broker. */
+	/* A command that shows more or fixes the problem. HOST:PORT stands for a broker if the log knows no open port. */
 	const char *command;
 
 	/*
@@ -131,6 +131,43 @@ struct kmeta_problem {
 	 */
 	bool since_before;
 };
+
+/* Returns the name of the cause. "problem" is the pointer that a kmeta_problem_seen got. */
+KMETA_API const char *kmeta_problem_cause_name(const struct kmeta_problem *problem);
+
+/* What causes problems, and what cures it. Each problem has one cause. Texts may be empty. */
+struct kmeta_problem_cause {
+	/*
+	 * "brokers", "racks/b", "brokers/11", "brokers/11/directory", "brokers/11/lag", "controllers/7",
+	 * "settings/NAME", or else the name of the problems' code.
+	 */
+	const char *name;
+
+	/* That of its worst problem. */
+	enum kmeta_severity severity;
+
+	/* The number of its problems, by code. */
+	const size_t *counts;
+
+	/* "broker 11 is down", and "204 partitions have no leader". */
+	const char *message, *effects;
+
+	/* When it began, in milliseconds since 1970 UTC. -1: unknown. */
+	int64_t since_time;
+
+	/* What to do, in words and as a command for a shell. */
+	const char *next, *command;
+};
+
+/* The causes of a state's problems, worst first. */
+struct kmeta_causes;
+
+/* Returns a cause, which the list owns. NULL: after the last one, or the list is NULL. */
+KMETA_API const struct kmeta_problem_cause *kmeta_causes_at(const struct kmeta_causes *causes,
+                                                            size_t index);
+
+/* Frees a list, which may be NULL. */
+KMETA_API void kmeta_causes_free(struct kmeta_causes *causes);
 
 /* A function of the caller that gets problems one by one. Return false to get no more. */
 typedef bool kmeta_problem_seen(void *context, const struct kmeta_problem *problem);
@@ -160,10 +197,13 @@ struct kmeta_problem_options {
 
 	/*
 	 * An array that gets the number of problems of each code, and its length: KMETA_PROBLEM_COUNT.
-	 * NULL: do not look for KMETA_LATER_PROBLEMS.
+	 * NULL: look for KMETA_LATER_PROBLEMS only if the call wants causes and no counts.
 	 */
 	size_t *all_counts;
 	size_t all_counts_length;
+
+	/* Gets the causes on success, which the caller frees. May be NULL. */
+	struct kmeta_causes **causes;
 };
 
 /* How many problems there are of each code. */

@@ -373,7 +373,7 @@ static enum kmeta_status quorum_reach(struct quorum *q, struct kmeta_finding *wh
 			continue;
 		}
 		next->tried = true;
-		next->is_behind = false;
+		next->is_behind = next->answers = false;
 		status = quorum_connect(q, next, why);
 		if (status == KMETA_OK)
 			return KMETA_OK;
@@ -512,6 +512,7 @@ static enum outcome not_leading(const struct quorum *q, int16_t error, struct km
 {
 	bool is_known = q->known.leader < 0;
 
+	q->at->answers = true;
 	for (size_t i = 0; i < q->endpoints.count; i++)
 		is_known |= q->endpoints.at[i].node == q->known.leader;
 	if (q->known.leader < 0)

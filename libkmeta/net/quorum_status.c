@@ -91,6 +91,9 @@ static enum outcome describe_attempt(struct quorum *q, void *context, struct kme
 		            connection_principal(q->connection));
 		return OUTCOME_FINAL;
 	}
+	/* With an error, Kafka leaves both fields at 0. */
+	if (d->response.error && d->response.epoch <= 0)
+		d->response.leader = d->response.epoch = -1;
 	outcome = quorum_judge(q, d->response.error, d->response.leader, d->response.epoch, why);
 	if (outcome == OUTCOME_DONE)
 		d->no_memory = !take_described(d);
@@ -116,6 +119,18 @@ enum kmeta_status kmeta_quorum_describe(struct kmeta_quorum *quorum,
 		snprintf(status->cluster_id, sizeof(status->cluster_id), "%s", q->cluster_id);
 	free(d);
 	return result;
+}
+
+const char *kmeta_quorum_tried(const struct kmeta_quorum *quorum, size_t index, const char **reason,
+                               bool *answers)
+{
+	const struct endpoints *endpoints = &((const struct quorum *)quorum)->endpoints;
+
+	if (index >= endpoints->count)
+		return NULL;
+	*reason = endpoints->at[index].reason;
+	*answers = endpoints->at[index].answers;
+	return endpoints->at[index].text;
 }
 
 void kmeta_quorum_status_release(struct kmeta_quorum_status *status)

@@ -3,17 +3,87 @@
 #include "problems/problem.h"
 
 #include "base/buffer.h"
+#include "base/quote.h"
+
+/* ---- the codes ---- */
+
+struct problem_kind {
+	enum kmeta_severity severity;
+	const char *name, *meaning;
+};
+
+#define PROBLEM_KIND(identifier, severity, name, meaning) { KMETA_##severity, name, meaning },
+
+static const struct problem_kind problem_kinds[] = { KMETA_PROBLEMS(PROBLEM_KIND)
+	                                                     KMETA_LATER_PROBLEMS(PROBLEM_KIND) };
+
+const char *kmeta_problem_name(enum kmeta_problem_code code)
+{
+	return problem_kinds[code].name;
+}
+
+const char *kmeta_problem_meaning(enum kmeta_problem_code code)
+{
+	return problem_kinds[code].meaning;
+}
+
+enum kmeta_severity kmeta_problem_severity(enum kmeta_problem_code code)
+{
+	return problem_kinds[code].severity;
+}
 
 /* ---- reporting ---- */
 
+/* A problem with what the public struct has no room for. */
+struct whole_problem { struct kmeta_problem problem; const char *cause; };
+
+const char *kmeta_problem_cause_name(const struct kmeta_problem *problem)
+{
+return ((const struct whole_problem *)problem)->cause;
+}
+
+static bool is_problem_wanted(const struct problems *p)
+{
+	return p->options.seen && !p->stopped &&
+	       (!p->options.most || p->counts[p->code] <= p->options.most);
+}
+
+bool problem_begin_for(struct problems *p, struct blame blame)
+{
+	if (blame.kind == BLAME_CODE)
+		blame.name = bytes_of(kmeta_problem_name(p->code));
+	p->counts[p->code]++;
+	p->cause = causes_count(p->causes, blame, p->code);
+	p->path.size = p->message.size = p->next.size = p->command.size = 0;
+	return p->cause && (is_problem_wanted(p) || !p->cause->first_path);
+}
+
 bool problem_begin(struct problems *p)
 {
-	const size_t number = ++p->counts[p->code];
+	return problem_begin_for(p, (struct blame){ .kind = BLAME_CODE });
+}
 
-	if (!p->options.seen || p->stopped || (p->options.most && number > p->options.most))
-		return false;
-	p->path.size = p->message.size = p->command.size = 0;
-	return true;
+void problem_keep_texts(struct problems *p, struct cause *cause)
+{
+	cause->shown.message = causes_keep(p->causes, kmeta_buffer_bytes(&p->message));
+	cause->shown.next = causes_keep(p->causes, kmeta_buffer_bytes(&p->next));
+	cause->shown.command = causes_keep(p->causes, kmeta_buffer_bytes(&p->command));
+}
+
+/* The first problem of a cause is its worst, and stands for it. */
+static void keep_first_problem(struct problems *p, const struct kmeta_problem *problem)
+{
+	struct cause *cause = p->cause;
+
+	problem_keep_texts(p, cause);
+	cause->first_path = causes_keep(p->causes, bytes_of(problem->path));
+	cause->first_code = p->code;
+	cause->shown.severity = kmeta_problem_severity(p->code);
+	cause->shown.since_time = -1;
+	p->key.size = 0;
+	buffer_format(&p->key, "%s (%s): %s", *problem->path ? problem->path : "cluster",
+	              kmeta_problem_name(p->code), problem->message);
+	cause->shown.message = causes_keep(p->causes, kmeta_buffer_bytes(&p->key));
 }
 
 static const char *text_of(struct kmeta_buffer *buffer)
@@ -40,7 +110,10 @@ void problem_end(struct problems *p, struct since_mark since)
 	} else if (since.offset == SINCE_BEFORE) {
 		problem.since_offset = problem.since_time = -1;
 	}
-	p->stopped = !p->options.seen(p->options.context, &problem);
+	if (!p->cause->first_path)
+		keep_first_problem(p, &problem);
+	if (is_problem_wanted(p))
+		p->stopped = !p->options.seen(p->options.context, &(struct whole_problem){ problem, p->cause->shown.name }.problem);
 }
 
 struct since_mark problem_always(void)
@@ -67,14 +140,22 @@ struct since_mark problem_since_broker(struct problems *p, int32_t id)
 void problem_put_own(struct problems *p, const char *command, struct kmeta_bytes word)
 {
 	problem_command(p, "%s ", command);
-	if (p->options.address)
+	if (p->options.address && !quote_pipe(p->options.address))
 		kmeta_shell_word(&p->command, bytes_of(p->options.address));
 	else
-		problem_command(p, "ADDRESS");
+		problem_command(p, "%s",
+		                p->options.address ? quote_pipe(p->options.address) : "ADDRESS");
 	if (!word.size)
 		return;
 	buffer_char(&p->command, ' ');
 	kmeta_shell_word(&p->command, word);
+}
+
+void problem_put_tool(struct problems *p, const char *tool)
+{
+	problem_command(p, "%s --bootstrap-server ", tool);
+	kmeta_shell_word(&p->command,
+	                 p->server.size ? kmeta_buffer_bytes(&p->server) : bytes_of("HOST:PORT"));
 }
 
 /* ---- brokers ---- */
@@ -112,6 +193,14 @@ const char *problem_standing(const struct problems *p, int32_t id)
 	       : broker->fenced        ? "fenced"
 	       : broker->shutting_down ? "shutting down"
 	                               : "online";
+}
+
+bool problem_is_controller(struct problems *p, int32_t id)
+{
+	p->key.size = 0;
+	image_key_number(&p->key, id);
+	return !p->key.failed &&
+	       image_item(p->image, KMETA_CONTROLLER, kmeta_buffer_bytes(&p->key));
 }
 
 /* ---- entities ---- */

@@ -3,18 +3,20 @@
 #ifndef KMETA_PROBLEMS_PROBLEM_H
 #define KMETA_PROBLEMS_PROBLEM_H
 
+#include "problems/causes.h"
 #include "problems/since.h"
 #include "state/image.h"
 #include "state/snapshot.h"
 
-/* The option of Kafka's commands for the address of a broker. */
-#define BOOTSTRAP "--bootstrap-server HOST:PORT"
-
 /* A registered broker. */
 struct problem_broker {
 	int32_t id;
-	bool fenced, shutting_down, of_zookeeper;
+	bool fenced, shutting_down, of_zookeeper, has_replicas;
 	struct kmeta_bytes directories; /* ids, borrowed from the image */
+	struct kmeta_bytes rack;        /* borrowed too */
+	int64_t fenced_time;            /* see struct item */
+	struct blame if_down;
+	const struct problem_broker *next_down; /* with the same cause */
 };
 
 /* Brokers with lower ids are found without a search. */
@@ -32,14 +34,17 @@ struct problems {
 	struct kmeta_problem_options options;
 	size_t *counts;                         /* by code */
 	size_t codes;                           /* how many the caller knows */
-	struct kmeta_problem_counts own_counts; /* if the caller wants none */
+	size_t own_counts[KMETA_PROBLEM_COUNT]; /* if the caller wants none */
 	struct problem_brokers brokers;
 	uint16_t *partitions;        /* bits for each, in the order of a walk */
 	const struct topic **topics; /* in the order of a walk */
 	uint16_t *topics_are;        /* the bits of all partitions of each topic */
 	struct partition_list list;  /* the partitions of one topic */
 	struct snapshot snapshot;
-	struct kmeta_buffer path, message, command, key;
+	struct kmeta_buffer path, message, next, command, key;
+	struct kmeta_buffer server; /* the address of a live broker; may be empty */
+	struct kmeta_causes *causes;
+	struct cause *cause;          /* of the current problem */
 	enum kmeta_problem_code code; /* the code to search for */
 	bool stopped;
 	struct kmeta_finding *why;
@@ -47,6 +52,12 @@ struct problems {
 
 /* Finds the problems of one code. */
 typedef enum kmeta_status problem_find(struct problems *p);
+
+/* In brokers.c. */
+enum kmeta_status problems_list_brokers(struct problems *p);
+
+/* In cures.c. */
+void problems_describe_causes(struct problems *p);
 
 /* In problems_partition.c. */
 enum kmeta_status problems_judge_partitions(struct problems *p);
@@ -67,7 +78,11 @@ problem_find problems_levels, problems_old_level, problems_brokers, problems_vot
  * problem_end().
  */
 bool problem_begin(struct problems *p);
+bool problem_begin_for(struct problems *p, struct blame blame);
 void problem_end(struct problems *p, struct since_mark since);
+
+/* Gives a cause the current message, next step and command. */
+void problem_keep_texts(struct problems *p, struct cause *cause);
 
 /* For a problem without a known beginning. */
 struct since_mark problem_always(void);
@@ -78,10 +93,16 @@ struct since_mark problem_since_item(struct problems *p, enum kmeta_entity_kind 
 struct since_mark problem_since_broker(struct problems *p, int32_t id);
 
 #define problem_say(p, ...)     kmeta_buffer_format(&(p)->message, __VA_ARGS__)
+#define problem_next(p, ...)    kmeta_buffer_format(&(p)->next, __VA_ARGS__)
 #define problem_command(p, ...) kmeta_buffer_format(&(p)->command, __VA_ARGS__)
 
 /* Appends "kmeta-COMMAND ADDRESS", and then "word" unless it is empty. */
 void problem_put_own(struct problems *p, const char *command, struct kmeta_bytes word);
+
+/* Appends one of Kafka's commands, with the address of a broker. */
+void problem_put_tool(struct problems *p, const char *tool);
+
+bool problem_is_controller(struct problems *p, int32_t id);
 
 /* Returns a registered broker, or NULL. */
 const struct problem_broker *problem_broker(const struct problems *p, int32_t id);

@@ -9,16 +9,6 @@
 
 /* ---- the codes ---- */
 
-struct problem_kind {
-	enum kmeta_severity severity;
-	const char *name, *meaning;
-};
-
-#define PROBLEM_KIND(identifier, severity, name, meaning) { KMETA_##severity, name, meaning },
-
-static const struct problem_kind problem_kinds[] = { KMETA_PROBLEMS(PROBLEM_KIND)
-	                                                     KMETA_LATER_PROBLEMS(PROBLEM_KIND) };
-
 static problem_find *const finders[KMETA_PROBLEM_COUNT] = {
 	[KMETA_PROBLEM_NO_LEADER] = problems_of_partitions,
 	[KMETA_PROBLEM_LEADER_OFFLINE] = problems_of_partitions,
@@ -51,64 +41,24 @@ static problem_find *const finders[KMETA_PROBLEM_COUNT] = {
 	[KMETA_PROBLEM_VOTER_UNREACHABLE] = problems_local_voters,
 };
 
-const char *kmeta_problem_name(enum kmeta_problem_code code)
-{
-	return problem_kinds[code].name;
-}
-
-const char *kmeta_problem_meaning(enum kmeta_problem_code code)
-{
-	return problem_kinds[code].meaning;
-}
-
-enum kmeta_severity kmeta_problem_severity(enum kmeta_problem_code code)
-{
-	return problem_kinds[code].severity;
-}
-
-/* ---- the list of brokers ---- */
-
-static bool add_broker(struct problems *p, const struct kmeta_entity *entity, void *context)
-{
-	const struct kmeta_field *directories = kmeta_fields_find(entity->fields, "logDirs");
-	struct problem_broker *broker = &p->brokers.at[p->brokers.count];
-
-	(void)context;
-	broker->id = (int32_t)problem_number(entity, "brokerId", -1);
-	broker->fenced = problem_number(entity, "fenced", 0) != 0;
-	broker->shutting_down = problem_number(entity, "inControlledShutdown", 0) != 0;
-	broker->of_zookeeper = problem_number(entity, "isMigratingZkBroker", 0) != 0;
-	if (directories)
-		broker->directories = directories->value.bytes;
-	if (broker->id >= 0 && broker->id < NEAR_BROKERS)
-		p->brokers.near[broker->id] = (int32_t)p->brokers.count;
-	p->brokers.count++;
-	return true;
-}
-
-static enum kmeta_status list_registrations(struct problems *p)
-{
-	memset(p->brokers.near, 0xff, sizeof(p->brokers.near));
-	p->brokers.at = calloc(p->image->counts[KMETA_BROKER] + 1, sizeof(*p->brokers.at));
-	return p->brokers.at ? problem_each(p, KMETA_BROKER, add_broker, NULL)
-	                     : finding_memory(p->why);
-}
-
 /* ---- all codes ---- */
 
 static enum kmeta_status find_all(struct problems *p)
 {
-	enum kmeta_status status = list_registrations(p);
+	enum kmeta_status status = p->causes ? problems_list_brokers(p) : finding_memory(p->why);
 
 	if (status == KMETA_OK)
 		status = problems_judge_partitions(p);
 	for (int severity = KMETA_ERROR; severity >= KMETA_NOTE; severity--)
 		for (p->code = 0; status == KMETA_OK && p->code < p->codes && !p->stopped;
 		     p->code++)
-			if ((int)problem_kinds[p->code].severity == severity)
+			if ((int)kmeta_problem_severity(p->code) == severity)
 				status = finders[p->code](p);
+	if (status == KMETA_OK && p->options.causes && !p->causes->failed)
+		problems_describe_causes(p);
 	if (status == KMETA_OK &&
-	    (p->path.failed || p->message.failed || p->command.failed || p->key.failed))
+	    (p->causes->failed || p->next.failed || p->server.failed || p->path.failed ||
+	     p->message.failed || p->command.failed || p->key.failed))
 		status = finding_memory(p->why);
 	return status;
 }
@@ -125,6 +75,9 @@ static void problems_free(struct problems *p)
 	kmeta_buffer_release(&p->message);
 	kmeta_buffer_release(&p->command);
 	kmeta_buffer_release(&p->key);
+	kmeta_buffer_release(&p->next);
+	kmeta_buffer_release(&p->server);
+	kmeta_causes_free(p->causes);
 	free(p);
 }
 
@@ -133,8 +86,8 @@ static void choose_counts(struct problems *p, struct kmeta_problem_counts *count
 {
 	const size_t length = p->options.all_counts ? p->options.all_counts_length : 0;
 
-	p->codes = KMETA_PROBLEM_CODES;
-	p->counts = counts ? counts->of : p->own_counts.of;
+	p->codes = p->options.causes && !counts ? KMETA_PROBLEM_COUNT : KMETA_PROBLEM_CODES;
+	p->counts = counts ? counts->of : p->own_counts;
 	if (length < KMETA_PROBLEM_CODES)
 		return;
 	p->codes = length < KMETA_PROBLEM_COUNT ? length : KMETA_PROBLEM_COUNT;
@@ -157,9 +110,14 @@ enum kmeta_status kmeta_problems(const struct kmeta_image *image,
 	p->since = since_of(image);
 	choose_counts(p, counts);
 	p->why = why;
+	p->causes = calloc(1, sizeof(*p->causes));
 	p->snapshot = (struct snapshot){ .image = image, .flags = KMETA_WALK_NEWEST };
 	if (status == KMETA_OK)
 		status = find_all(p);
+	if (status == KMETA_OK && p->options.causes) {
+		*p->options.causes = p->causes;
+		p->causes = NULL;
+	}
 	if (counts && p->counts != counts->of)
 		memcpy(counts->of, p->counts, sizeof(counts->of));
 	problems_free(p);

@@ -14,6 +14,9 @@
 /* Controllers register from this metadata.version on, 3.7-IV0 (KIP-919). */
 enum { FIRST_REGISTERED_CONTROLLERS = 15 };
 
+/* They can be unregistered from this one on, 4.4-IV2 (KIP-1312). */
+enum { FIRST_UNREGISTERED_CONTROLLERS = 33 };
+
 /* The values of Kafka's ZkMigrationState during a migration. */
 enum { MIGRATION = 1, PRE_MIGRATION = 2 };
 
@@ -36,7 +39,7 @@ static bool find_broker(struct problems *p, const struct kmeta_entity *entity, v
 	    !(fenced      ? broker->fenced
 	      : zookeeper ? broker->of_zookeeper
 	                  : broker->shutting_down && !broker->fenced) ||
-	    !problem_begin(p))
+	    !(zookeeper ? problem_begin(p) : problem_begin_for(p, broker->if_down)))
 		return true;
 	entity_path(p, entity);
 	if (fenced)
@@ -90,12 +93,26 @@ static bool is_voter(const struct problems *p, int32_t id)
 	return false;
 }
 
-static struct item *controller(struct problems *p, int32_t id)
+static struct blame blame_controller(int32_t id)
 {
-	p->key.size = 0;
-	image_key_number(&p->key, id);
-	return p->key.failed ? NULL
-	                     : image_item(p->image, KMETA_CONTROLLER, kmeta_buffer_bytes(&p->key));
+	return (struct blame){ .kind = BLAME_CONTROLLER, .id = id };
+}
+
+static void cure_ghost(struct problems *p, int32_t id)
+{
+	problem_next(p, "if controller %d is gone for good, ", id);
+	if (p->image->moment.level < FIRST_UNREGISTERED_CONTROLLERS) {
+		problem_next(
+			p,
+			"only kmeta-snapshot can leave it out below metadata.version %d; see whether it fetches",
+			FIRST_UNREGISTERED_CONTROLLERS);
+		problem_put_tool(p, "kafka-metadata-quorum.sh");
+		problem_command(p, " describe --replication");
+		return;
+	}
+	problem_next(p, "unregister it");
+	problem_put_tool(p, "kafka-cluster.sh unregister-controller");
+	problem_command(p, " --id %d", id);
 }
 
 enum kmeta_status problems_voters(struct problems *p)
@@ -109,14 +126,16 @@ enum kmeta_status problems_voters(struct problems *p)
 	for (size_t at = 0; at < ids.size; at += sizeof(int32_t)) {
 		const int32_t id = voter_at(ids, at);
 
-		if (controller(p, id) || !problem_begin(p))
+		if (problem_is_controller(p, id) || !problem_begin_for(p, blame_controller(id)))
 			continue;
 		buffer_format(&p->path, "voters/%d", id);
 		problem_say(p,
 		            "voter %d has never registered as a controller: it may not run, or "
 		            "may not have this metadata.version",
 		            id);
-		problem_command(p, "kafka-metadata-quorum.sh " BOOTSTRAP " describe --replication");
+		problem_next(p, "start controller %d, and see whether it fetches", id);
+		problem_put_tool(p, "kafka-metadata-quorum.sh");
+		problem_command(p, " describe --replication");
 		problem_end(p, problem_always());
 	}
 	return KMETA_OK;
@@ -133,7 +152,8 @@ static void say_local_voter(void *context, const struct voter_address *voter)
 		p,
 		"voters on other hosts cannot reach voter %d at %.*s:%u, so the next election may fail: correct its advertised.listeners and restart it while there is a leader",
 		voter->id, (int)voter->host.size, (const char *)voter->host.data, voter->port);
-	problem_command(p, "kafka-metadata-quorum.sh " BOOTSTRAP " describe --status");
+	problem_put_tool(p, "kafka-metadata-quorum.sh");
+	problem_command(p, " describe --status");
 	problem_end(p, problem_always());
 }
 
@@ -149,7 +169,7 @@ static bool find_controller(struct problems *p, const struct kmeta_entity *entit
 
 	(void)context;
 	if ((ready ? problem_number(entity, "zkMigrationReady", 1) != 0 : is_voter(p, id)) ||
-	    !problem_begin(p))
+	    !(ready ? problem_begin(p) : problem_begin_for(p, blame_controller(id))))
 		return true;
 	entity_path(p, entity);
 	if (ready) {
@@ -163,7 +183,7 @@ static bool find_controller(struct problems *p, const struct kmeta_entity *entit
 		for (size_t at = 0; at < voters(p).size; at += sizeof(int32_t))
 			problem_say(p, "%s%d", at ? "," : "", voter_at(voters(p), at));
 		problem_say(p, "]: it may wait to become one, or no longer exist");
-		problem_command(p, "kafka-metadata-quorum.sh " BOOTSTRAP " describe --replication");
+		cure_ghost(p, id);
 	}
 	problem_end(p, problem_since_item(p, KMETA_CONTROLLER, entity->key));
 	return true;
@@ -223,10 +243,16 @@ static bool find_migration(struct problems *p, const struct kmeta_entity *entity
 	if (*status == KMETA_OK)
 		*status = problem_each(p, KMETA_CONTROLLER, put_unready, &waits);
 	if (!waits)
-		problem_say(p, "; no node keeps it: %s",
-		            state == MIGRATION ? "it can be finished by restarting the controllers "
-		                                 "without zookeeper.metadata.migration.enable"
-		                               : "the controller still copies from ZooKeeper");
+		problem_say(
+			p, "; no node keeps it: %s",
+			state == MIGRATION
+				? "it can be finished by restarting the controllers "
+				  "without zookeeper.metadata.migration.enable; that is final, with no way back to ZooKeeper"
+				: "the controller still copies from ZooKeeper");
+	if (state == MIGRATION && !p->image->counts[KMETA_TOPIC] && !p->image->is_partial)
+		problem_say(
+			p,
+			"; no topic was copied: if ZooKeeper has topics, do not finish, and look there for a node /migration that a rollback has left");
 	problem_put_own(p, "kmeta-stat", bytes_of("--utc"));
 	problem_end(p, problem_since_item(p, KMETA_ZK_MIGRATION, entity->key));
 	return true;
@@ -251,6 +277,7 @@ struct feature {
 	int64_t all;  /* the highest level that all nodes support */
 	int64_t some; /* the highest level that any node supports */
 	size_t listed;
+	int32_t ghost;        /* a controller that is no voter, and supports only "all"; -1: none */
 	bool put_unsupported; /* list nodes that do not support "level", not those behind "some" */
 };
 
@@ -268,11 +295,14 @@ static bool sum_support(struct problems *p, const struct kmeta_entity *node, voi
 	struct feature *feature = context;
 	const struct support support = image_support(node->fields, feature->name);
 
-	(void)p;
 	if (!counts_for(node, support))
 		return true;
-	if (!feature->nodes++ || support.highest < feature->all)
+	if (!feature->nodes++ || support.highest < feature->all) {
+		const int32_t id = (int32_t)problem_number(node, "controllerId", -1);
+
 		feature->all = support.highest;
+		feature->ghost = voters(p).size && !is_voter(p, id) ? id : -1;
+	}
 	if (support.highest > feature->some)
 		feature->some = support.highest;
 	return true;
@@ -324,9 +354,10 @@ static bool find_unsupporting(struct problems *p, const struct kmeta_entity *nod
 static enum kmeta_status say_level(struct problems *p, struct feature *feature,
                                    const struct kmeta_entity *entity)
 {
+	const bool by_ghost = p->code == KMETA_PROBLEM_LEVEL_HELD_BACK && feature->ghost >= 0;
 	enum kmeta_status status = KMETA_OK;
 
-	if (!problem_begin(p))
+	if (!(by_ghost ? problem_begin_for(p, blame_controller(feature->ghost)) : problem_begin(p)))
 		return KMETA_OK;
 	entity_path(p, entity);
 	problem_say(p, "%.*s is ", (int)feature->name.size, (const char *)feature->name.data);
@@ -347,14 +378,20 @@ static enum kmeta_status say_level(struct problems *p, struct feature *feature,
 		level_put(&p->message, feature->name, feature->some);
 		problem_say(p, "; held back by ");
 		status = each_node(p, put_node, feature);
-		problem_command(p, "kafka-features.sh " BOOTSTRAP " describe");
+		if (by_ghost) {
+			cure_ghost(p, feature->ghost);
+			break;
+		}
+		problem_next(p, "upgrade these nodes");
+		problem_put_tool(p, "kafka-features.sh");
+		problem_command(p, " describe");
 		break;
 	default:
 		problem_say(p, ", and all nodes support up to ");
 		level_put(&p->message, feature->name, feature->all);
-		problem_command(p,
-		                "kafka-features.sh " BOOTSTRAP
-		                " upgrade --feature metadata.version=%lld",
+		problem_next(p, "raise it once you will not go back to an older release");
+		problem_put_tool(p, "kafka-features.sh");
+		problem_command(p, " upgrade --feature metadata.version=%lld",
 		                (long long)feature->all);
 	}
 	problem_end(p, p->code == KMETA_PROBLEM_LEVEL_CAN_RISE
@@ -426,7 +463,9 @@ enum kmeta_status problems_old_level(struct problems *p)
 	problem_say(p, ": release 4.0 and later do not start, they need ");
 	level_put_metadata(&p->message, lowest);
 	problem_say(p, " or a later one");
-	problem_command(p, "kafka-features.sh " BOOTSTRAP " upgrade --metadata 3.9");
+	problem_put_tool(p, "kafka-features.sh");
+	problem_command(p, " upgrade --metadata 3.9");
+	problem_next(p, "run Kafka 3.9 on all nodes, and raise it with the tools of 3.9");
 	problem_end(p, problem_always());
 	return KMETA_OK;
 }

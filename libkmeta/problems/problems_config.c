@@ -95,7 +95,8 @@ static void put_delete(struct problems *p, const struct kmeta_entity *entity,
 	const struct kmeta_bytes name =
 		resource ? resource->value.bytes : (struct kmeta_bytes){ 0 };
 
-	problem_command(p, "kafka-configs.sh " BOOTSTRAP " --entity-type %s ",
+	problem_put_tool(p, "kafka-configs.sh");
+	problem_command(p, " --entity-type %s ",
 	                entity_type(problem_number(entity, "resourceType", 0)));
 	if (name.size) {
 		problem_command(p, "--entity-name ");
@@ -125,14 +126,19 @@ static bool find_setting(struct problems *p, const struct kmeta_entity *entity, 
 	const bool is = last < 0 ? wants_unknown && !may_be_unknown(resource)
 	                         : last < KAFKA_NEWEST && wants_unknown == (last < *oldest);
 
-	if (!is || !problem_begin(p))
+	if (!is || !problem_begin_for(p, (struct blame){ .kind = BLAME_SETTING, .name = name }))
 		return true;
 	kmeta_entity_path(&p->path, entity, 0);
 	if (last >= 0)
 		say_removed(p, name, last);
 	else
 		say_unknown(p, name);
-	put_delete(p, entity, name);
+	if (last >= 0 && resource == RESOURCE_TOPIC && wants_unknown) {
+		problem_next(p, "nothing from Kafka 4.2.1 on, which drops the setting%s",
+		             *oldest > release_find("4.2") ? "" : "; before that, delete it");
+	}
+	if (!p->next.size || *oldest <= release_find("4.2"))
+		put_delete(p, entity, name);
 	problem_end(p, problem_since_item(p, KMETA_CONFIG, entity->key));
 	return true;
 }

@@ -14,9 +14,8 @@ enum kmeta_status problems_transaction(struct problems *p)
 		return KMETA_OK;
 	problem_say(p, "a transaction is open since offset %lld: its records have no effect yet",
 	            (long long)offset);
-	problem_command(p, "kmeta-dump --offset=%lld.. ", (long long)offset);
-	kmeta_shell_word(&p->command,
-	                 bytes_of(p->options.address ? p->options.address : "ADDRESS"));
+	problem_put_own(p, "kmeta-dump", bytes_of(""));
+	problem_command(p, " --offset=%lld..", (long long)offset);
 	problem_end(p, (struct since_mark){ .offset = offset, .time = -1 });
 	return KMETA_OK;
 }

@@ -78,13 +78,17 @@ static bool is_stuck(const struct problems *p, const struct partition *partition
 	       (moved >= 0 && p->image->moment.timestamp - moved >= STUCK_MILLISECONDS);
 }
 
-static uint16_t judge_replicas(const struct problems *p, const struct partition_state *state)
+static uint16_t judge_replicas(struct problems *p, const struct partition_state *state)
 {
 	const struct kmeta_bytes replicas = state->arrays[PARTITION_REPLICAS];
 	uint16_t is = 0;
 
 	for (size_t i = 0; i < replicas.size / NUMBER; i++) {
-		if (!problem_broker(p, wire_at32(replicas, i)))
+		const struct problem_broker *broker = problem_broker(p, wire_at32(replicas, i));
+
+		if (broker)
+			p->brokers.at[broker - p->brokers.at].has_replicas = true;
+		if (!broker)
 			is |= problem_bit(KMETA_PROBLEM_REPLICA_WITHOUT_BROKER);
 		else if (lacks_directory(p, state, i))
 			is |= problem_bit(KMETA_PROBLEM_REPLICA_WITHOUT_DIRECTORY);
@@ -106,7 +110,7 @@ static uint16_t judge_isr(const struct problems *p, const struct partition *part
 	return health & HEALTH_UNDER_REPLICATED ? problem_bit(KMETA_PROBLEM_UNDER_REPLICATED) : 0;
 }
 
-static uint16_t judge(const struct problems *p, const struct partition *partition)
+static uint16_t judge(struct problems *p, const struct partition *partition)
 {
 	const unsigned health = health_of_partition(p->image, partition);
 	const struct since_partition *known =
@@ -247,8 +251,8 @@ static void say_no_leader(struct problems *p, const struct partition *partition,
 	if (!usable)
 		put_unclean_candidates(p, state);
 	if (usable) {
-		problem_command(p, "kafka-leader-election.sh " BOOTSTRAP
-		                   " --election-type preferred --topic ");
+		problem_put_tool(p, "kafka-leader-election.sh");
+		problem_command(p, " --election-type preferred --topic ");
 		kmeta_shell_word(&p->command, topic_name(partition->topic));
 		problem_command(p, " --partition %d", partition->id);
 	} else {
@@ -326,8 +330,7 @@ static void say_replica_without_broker(struct problems *p, const struct partitio
 		problem_say(p, count++ ? ", " : ": ");
 		say_missing_broker(p, wire_at32(replicas, i));
 	}
-	problem_command(p, "kafka-reassign-partitions.sh " BOOTSTRAP
-	                   " --reassignment-json-file FILE --execute");
+	problem_put_own(p, "kmeta-history", problem_path(p));
 }
 
 static void say_replica_without_directory(struct problems *p, const struct partition *partition,
@@ -352,7 +355,8 @@ static void say_replica_without_directory(struct problems *p, const struct parti
 			problem_say(p, "%sbroker %d has no directory %s", count++ ? "; " : "", id,
 			            uuid);
 	}
-	problem_command(p, "kafka-log-dirs.sh " BOOTSTRAP " --describe");
+	problem_put_tool(p, "kafka-log-dirs.sh");
+	problem_command(p, " --describe");
 }
 
 static void say_reassignment(struct problems *p, const struct partition *partition,
@@ -374,7 +378,8 @@ static void say_reassignment(struct problems *p, const struct partition *partiti
 	if (known && known->moved.offset != SINCE_BEFORE) {
 		problem_say(p, "; moved last at offset %lld", (long long)known->moved.offset);
 	}
-	problem_command(p, "kafka-reassign-partitions.sh " BOOTSTRAP " --list");
+	problem_put_tool(p, "kafka-reassign-partitions.sh");
+	problem_command(p, " --list");
 }
 
 static void say_unclean(struct problems *p, const struct partition *partition,
@@ -395,6 +400,7 @@ static void say_unclean(struct problems *p, const struct partition *partition,
 		problem_say(p, "it is still recovering from the election of a leader that was not "
 		               "in sync: records may be lost");
 	}
+	problem_next(p, "see when it happened, and check the topic for lost records");
 	problem_put_own(p, "kmeta-history --unclean", problem_path(p));
 }
 
@@ -457,6 +463,71 @@ static struct since_mark since_partition_is(struct problems *p, const struct par
 	}
 }
 
+/* ---- causes ---- */
+
+static struct blame blame_replica(const struct problems *p, const struct partition_state *state,
+                                  size_t replica)
+{
+	const int32_t id = wire_at32(state->arrays[PARTITION_REPLICAS], replica);
+	const struct problem_broker *broker = problem_broker(p, id);
+
+	if (!broker && p->image->is_partial)
+		return (struct blame){ .kind = BLAME_CODE };
+	if (!broker || lacks_directory(p, state, replica))
+		return (struct blame){ .kind = broker ? BLAME_DIRECTORY : BLAME_UNREGISTERED,
+			               .id = id };
+	return broker->fenced || broker->shutting_down
+	               ? broker->if_down
+	               : (struct blame){ .kind = BLAME_LAG, .id = id };
+}
+
+/* True if the current problem waits for this replica. */
+static bool is_awaited(const struct problems *p, const struct partition_state *state, int32_t id,
+                       enum blame_kind kind)
+{
+	const struct kmeta_bytes isr = state->arrays[PARTITION_ISR],
+				 elr = state->arrays[PARTITION_ELR];
+
+	switch (p->code) {
+	case KMETA_PROBLEM_NO_LEADER:
+		return kind != BLAME_LAG &&
+		       wire_has32(isr.size   ? isr
+		                  : elr.size ? elr
+		                             : state->arrays[PARTITION_LAST_KNOWN_ELR],
+		                  id);
+	case KMETA_PROBLEM_LEADER_OFFLINE:
+		return id == state->leader;
+	case KMETA_PROBLEM_UNDER_MIN_ISR:
+	case KMETA_PROBLEM_UNDER_REPLICATED:
+		return !wire_has32(isr, id);
+	case KMETA_PROBLEM_REPLICA_WITHOUT_BROKER:
+		return kind == BLAME_UNREGISTERED;
+	case KMETA_PROBLEM_REPLICA_WITHOUT_DIRECTORY:
+		return kind == BLAME_DIRECTORY;
+	case KMETA_PROBLEM_REASSIGNMENT_STUCK:
+		return wire_has32(state->arrays[PARTITION_ADDING], id) && !wire_has32(isr, id);
+	default:
+		return false;
+	}
+}
+
+static struct blame blame_partition(const struct problems *p, const struct partition_state *state)
+{
+	/* Only a hostile log has more replicas, and each costs a search in the ISR. */
+	enum { MOST = 64 };
+	const struct kmeta_bytes replicas = state->arrays[PARTITION_REPLICAS];
+	struct blame best = { .kind = BLAME_CODE };
+
+	for (size_t i = 0; i < replicas.size / NUMBER && i < MOST; i++) {
+		const struct blame blame = blame_replica(p, state, i);
+
+		if (blame.kind > best.kind &&
+		    is_awaited(p, state, wire_at32(replicas, i), blame.kind))
+			best = blame;
+	}
+	return best;
+}
+
 /* ---- all partitions with a code ---- */
 
 typedef void say_partition(struct problems *p, const struct partition *partition,
@@ -479,13 +550,17 @@ static bool say_partition_is(struct problems *p, const struct partition *partiti
 	struct partition_room room;
 	struct partition_state state;
 	struct kmeta_entity entity;
+	bool is_wanted;
 
-	if (!problem_begin(p))
+	partition_unpack(&state, partition, &room);
+	is_wanted = problem_begin_for(p, blame_partition(p, &state));
+	if (p->cause && p->code == KMETA_PROBLEM_NO_LEADER)
+		p->cause->only_replicas += partition->counts[PARTITION_REPLICAS] == 1;
+	if (!is_wanted)
 		return true;
 	if (!snapshot_partition(&p->snapshot, partition, &entity))
 		return false;
 	kmeta_entity_path(&p->path, &entity, 0);
-	partition_unpack(&state, partition, &room);
 	sayings[p->code](p, partition, &state);
 	problem_end(p, since_partition_is(p, partition));
 	return !p->message.failed;

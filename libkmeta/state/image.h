@@ -95,7 +95,11 @@ struct item {
 	uint32_t key_size, value_size;
 	uint8_t *value;
 	struct resource *resource; /* of a config */
-	struct item *next, *previous;
+	struct item *next;
+	union {
+		struct item *previous;
+		int64_t fenced_time; /* of a broker; 0: no record has fenced it */
+	};
 	uint8_t key[];
 };
 

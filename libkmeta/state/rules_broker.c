@@ -237,13 +237,21 @@ static struct item *registration(struct replay *r, const char *id, const char *e
 	return NULL;
 }
 
+static enum kmeta_status change_fenced(struct replay *r, struct item *broker, bool fenced)
+{
+	if (!fenced || !broker->fenced_time)
+		broker->fenced_time = fenced ? r->record->timestamp : 0;
+	return set_flag(r, "fenced", fenced);
+}
+
 static enum kmeta_status set_fenced(struct replay *r, bool fenced)
 {
 	enum kmeta_status status;
+	struct item *broker = registration(r, "id", "epoch", &status);
 
-	if (!registration(r, "id", "epoch", &status))
+	if (!broker)
 		return status;
-	status = set_flag(r, "fenced", fenced);
+	status = change_fenced(r, broker, fenced);
 	return status == KMETA_OK ? rule_put_fields(r, KMETA_BROKER, &r->image->fields) : status;
 }
 
@@ -265,14 +273,16 @@ enum kmeta_status rule_change_broker(struct replay *r)
 	const struct kmeta_field *dirs = rule_field(r, "logDirs"),
 				 *cordoned = rule_field(r, "cordonedLogDirs");
 	enum kmeta_status status;
+	struct item *broker;
 
 	if (fenced < -1 || fenced > 1 || shutdown < 0 || shutdown > 1)
 		return rule_object(r, KMETA_BAD_VALUE, "fenced %lld, inControlledShutdown %lld",
 		                   (long long)fenced, (long long)shutdown);
-	if (!registration(r, "brokerId", "brokerEpoch", &status))
+	broker = registration(r, "brokerId", "brokerEpoch", &status);
+	if (!broker)
 		return status;
 	if (fenced)
-		status = set_flag(r, "fenced", fenced > 0);
+		status = change_fenced(r, broker, fenced > 0);
 	if (status == KMETA_OK && shutdown)
 		status = set_flag(r, "inControlledShutdown", true);
 	if (status == KMETA_OK && dirs && dirs->value.bytes.size)

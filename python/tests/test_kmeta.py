@@ -62,6 +62,14 @@ def test_image_at_a_point():
     assert kmeta.image(node, '2026-11-24T14:15:54Z')['endOffset'] == 990
 
 
+def test_what_if_and_two_clusters():
+    assert [row['safe'] for row in kmeta.restart(f'{node}@900')] == [True, False]
+    assert kmeta.restart(f'{node}@900', 12)[0]['loseLeader']['count'] == 61
+    assert kmeta.image(node, 900, without=[11])['brokers']['11']['fenced']
+    changes = kmeta.diff(f'{node}@580', node, by_name=True, exclude='features', defaults={'retention.bytes': '5'})
+    assert {change.entity for change in changes} == {'topic', 'config'}
+
+
 def test_diff_and_history():
     assert [plain(change) for change in kmeta.diff(f'{node}@100', f'{node}@700', only='config')] == printed('diff', '--only=config', f'{node}@100', f'{node}@700')
     changes = list(kmeta.history(node, 'orders/3', since=100))

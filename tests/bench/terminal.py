@@ -128,7 +128,7 @@ class Terminal:
 
 def measure(browser, directory, last, terminfo):
     """Yields names, seconds and KiB."""
-    t = Terminal([browser, directory], terminfo)
+    t = Terminal([browser, directory + "@start"], terminfo)
     opened = t.begun
 
     def status():

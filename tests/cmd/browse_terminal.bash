@@ -41,11 +41,11 @@ start() {
 		resize-window -x "$width" -y "$height" \; respawn-pane -k "$*"
 }
 
-# within TERM ARGUMENT...: prints the command line of a browser in such a terminal
+# within TERM ARGUMENT...: prints the command line of a browser in such a terminal, at the start of the log
 within() {
 	local term=$1
 	shift
-	echo "TERM=$term ESCDELAY='${ESCDELAY-}' ASAN_OPTIONS='${ASAN_OPTIONS-}' $KMETA_BIN/kmeta-browse --utc $*; echo \"status \$?\"; sleep 30"
+	echo "TERM=$term ESCDELAY='${ESCDELAY-}' ASAN_OPTIONS='${ASAN_OPTIONS-}' $KMETA_BIN/kmeta-browse --utc --command= $*; echo \"status \$?\"; sleep 30"
 }
 
 # send KEYS: sends keys with the names of --command

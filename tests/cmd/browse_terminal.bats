@@ -87,7 +87,7 @@ has_color() {
 	same 80x24 '' "$node"
 	eventually is_coloured
 	for term in 'xterm-256color NO_COLOR=1' vt100; do
-		start 80 24 "TERM=$term $KMETA_BIN/kmeta-browse --utc $node"
+		start 80 24 "TERM=$term $KMETA_BIN/kmeta-browse --utc $node@start"
 		same 80x24 '' "$node"
 		run ! is_coloured
 	done
@@ -227,7 +227,7 @@ row_of() {
 # keys: <C-z>
 @test "^Z suspends, and fg continues" {
 	start 80 24 "TERM=xterm-256color bash --norc --noprofile -i"
-	send "$KMETA_BIN/kmeta-browse --utc $node<Enter>"
+	send "$KMETA_BIN/kmeta-browse --utc $node@start<Enter>"
 	same 80x24 '' "$node"
 	send '5j<C-z>'
 	sees 'Stopped'
@@ -250,7 +250,7 @@ left_as_it_was() {
 @test "the terminal is restored, however the browser ends" {
 	for end in q TERM HUP QUIT INT SEGV ABRT; do
 		rm -f before after status pid
-		start 80 24 "ulimit -c 0; echo before it; stty -g >before; TERM=xterm-256color sh -c 'echo \$\$ >pid; exec $KMETA_BIN/kmeta-browse --utc $node'; echo \$? >status; stty -g >after; sleep 30"
+		start 80 24 "ulimit -c 0; echo before it; stty -g >before; TERM=xterm-256color sh -c 'echo \$\$ >pid; exec $KMETA_BIN/kmeta-browse --utc $node@start'; echo \$? >status; stty -g >after; sleep 30"
 		same 80x24 '' "$node"
 		[ "$(mux display-message -p -t browse '#{alternate_on} #{mouse_any_flag}')" = '1 1' ]
 		if [ "$end" = q ]; then
@@ -272,7 +272,7 @@ ended() {
 }
 
 @test "the browser ends if its terminal goes away" {
-	start 80 24 "sh -c 'echo \$\$ >pid; TERM=xterm-256color exec $KMETA_BIN/kmeta-browse --utc $node'"
+	start 80 24 "sh -c 'echo \$\$ >pid; TERM=xterm-256color exec $KMETA_BIN/kmeta-browse --utc $node@start'"
 	same 80x24 '' "$node"
 	run ! ended
 	mux kill-ses -t browse
@@ -879,4 +879,16 @@ answered() {
 	# Keys typed meanwhile count, and a late answer is not taken for keys.
 	answered '8\x1b]11;rgb:ffff/ffff/ffff\x07'"$second"'j' $'\f' | grep -qF 'offset 8'
 	answered '' $'\e]11;rgb:ffff/ffff/ffff\a8j\f' | grep -qF 'offset 8'
+}
+
+@test "it opens at the end with the verdict, and marks the past" {
+	start 100 24 "TERM=xterm-256color $KMETA_BIN/kmeta-browse --utc $node"
+	sees '^clean: .*; but all brokers are down'
+	sees ' offset 1173 '
+	send P
+	sees '^── partitions ─ @1174, the end'
+	send ':14:15:50<Enter>'
+	sees 'IN THE PAST'
+	send ,
+	sees ' offset 610 '
 }

@@ -321,7 +321,8 @@ def quorum(version):
         return out + tags()
 
     voters = [replica(args.leader, 0, 0)] + [replica(n, args.lag, args.lag) for n in (8, 9)]
-    part = i32(0) + i16(error) + (string(None) if version >= 2 else b'') + i32(args.leader) + i32(epoch_now)
+    part = i32(0) + i16(error) + (string(None) if version >= 2 else b'')
+    part += i32(0) + i32(0) if error else i32(args.leader) + i32(epoch_now)
     part += i64(high_watermark()) + array(voters) + array([replica(21, 3, 700)]) + tags()
     out = i16(0) + (string(None) if version >= 2 else b'')
     out += array([string('__cluster_metadata') + array([part]) + tags()])

@@ -9,7 +9,7 @@ cases=$TESTDATA/cases
 quorum=$TESTDATA/real/kraft-4.3-full
 
 info() {
-	run --separate-stderr "$KMETA_BIN/kmeta-info" --utc "$@"
+	run --separate-stderr "$KMETA_BIN/kmeta-info" --utc -v "$@"
 }
 
 # has TEXT: the output contains it
@@ -20,10 +20,10 @@ has() {
 	}
 }
 
-# first TEXT: the last line begins with it
+# first TEXT: the first step begins with it
 first() {
-	[[ ${lines[-1]} == "first: $1"* ]] || {
-		echo "the last line is: ${lines[-1]}"
+	[[ ${output/ with the disks/} == *$'\n'"first: $1"* ]] || {
+		echo "no first step '$1' in: $output"
 		return 1
 	}
 }
@@ -39,7 +39,8 @@ first() {
 	has "@580, 2026-11-24T14:15:36.220Z; after it 594 records, "
 	has "metadata.version 29 (4.2-IV1), kraft.version 1, 2 brokers, 44 topics, 143 partitions"
 	has "3  Cc3Cc3Cc3Cc3Cc3Cc3Cc3A  CONTROLLER://localhost:19107  (this node)"
-	first "all is well: 2 of 2 voters are needed"
+	has "all is well with the disk: 2 of 2 voters are needed"
+	first "start brokers 11, 12"
 	info "$quorum/node-1"
 	first "all is well: it follows the quorum as an observer"
 	# The metadata directory has the same result.

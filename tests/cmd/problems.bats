@@ -8,7 +8,7 @@ load support
 cases=$TESTDATA/cases
 
 problems() {
-	run --separate-stderr "$KMETA_BIN/kmeta-image" --utc --problems "$@"
+	run --separate-stderr "$KMETA_BIN/kmeta-image" --utc --problems -v "$@"
 }
 
 # has TEXT: a line of the output contains it
@@ -53,7 +53,8 @@ has() {
 
 @test "an unfinished migration from ZooKeeper: what it waits for" {
 	problems "$cases/which-broker-is-not-migrated/in"
-	has "in the state migration; waits for broker 5, controller 3  since offset 9"
+	has "in the state migration; waits for broker 5, controller 3; no topic was copied"
+	has "/migration that a rollback has left  since offset 9"
 	has "brokers/5  broker 5 is still registered as a broker of ZooKeeper"
 }
 

@@ -36,7 +36,7 @@ agree() {
 		run -0 kmeta $command "$TESTDATA/cases/image-does-not-find-the-setting" 'configs/*/unclean.leader.election.enable'
 		[[ $output == *configs/topic/orders/unclean* ]]
 		[ "$(kmeta $command quotas.log 'quotas/*/*rate' | wc -l)" = 2 ]
-		run -0 kmeta $command quotas.log 'quotas/user:CN=a\b[1]'
+		run -0 kmeta $command quotas.log 'quotas/user:"CN=a\b[1]"'
 	done
 	run -1 kmeta image "$log" 'configs/topic/*.ms'
 }

@@ -143,9 +143,10 @@ def paths(directory, _state):
     problems = {each['entity'] for each in objects('image', '--problems', directory)[:-1]
                 if each.get('entity') and each['code'] not in ABOUT_WHAT_IS_MISSING}
     yield 'paths of problems in image', run('image', directory, *problems).returncode, 0
-    # A leader need not be registered, Kafka skips kraft.version, and what a record removes need not exist.
+    # A leader or the taker of producer ids need not be registered, Kafka skips kraft.version,
+    # and what a record removes need not exist.
     events = {each['about'] for each in objects('report', directory)[:-1]
-              if each['about'] and not re.search('controllers/|features/kraft|removed', json.dumps(each))}
+              if each['about'] and not re.search('controllers/|features/kraft|removed|producer-ids', json.dumps(each))}
     complaints = run('history', directory, *events, *now).stderr if now else ''
     yield 'paths in history', re.findall('.*(?:there is no|nothing matches|no topic is|not a path).*', complaints), []
 

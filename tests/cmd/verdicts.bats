@@ -42,7 +42,7 @@ PATH=$KMETA_BIN:$PATH
 
 @test "brokers and further log directories are no broken quorum" {
 	run -0 kmeta info "$cases/broker-disk-has-no-fault"
-	[[ ${lines[-1]} == "first: all is well: it is the disk of a broker"* ]]
+	[[ $output == *"all is well"*": it is the disk of a broker"* ]]
 	run -0 kmeta info "$quorum"/node-1[12]
 	[[ ${lines[-1]} == "first: all is well"* ]]
 	mkdir second
@@ -53,12 +53,12 @@ PATH=$KMETA_BIN:$PATH
 
 @test "a static quorum needs controller.quorum.voters" {
 	run -0 kmeta info "$cases/static-or-dynamic-quorum"
-	grep '^quorum  *static.*controller.quorum.voters' <<<"$output"
+	grep ', static voters ' <<<"$output"
 }
 
 @test "a voter at localhost among other hosts" {
 	run -1 kmeta info "$cases/voters-say-localhost"
-	[[ ${lines[-1]} == "first: correct advertised.listeners of node 2"* ]]
+	[[ $output == *"first: correct advertised.listeners of node 2"* ]]
 	run kmeta image --problems "$cases/voters-say-localhost"
 	[[ $output == *"warning voter-unreachable"*voters/2* ]]
 	run kmeta image --problems "$log"

@@ -12,7 +12,7 @@ import subprocess
 import sys
 import tempfile
 
-from kafka import COMMANDS, ORACLE, TESTDATA, Server, isolate, java, port, wait_for
+from kafka import COMMANDS, TESTDATA, Server, administer, isolate, wait_for
 
 RACKS = {11: 'a', 12: 'b', 13: 'b', 14: 'c'}
 CONTENT = """assign-topic orders 11,12,14;12,14,11;14,11,13;13,12,11;12,13,14;14,13,12
@@ -44,12 +44,6 @@ def state(log, *options):
                                      stdout=subprocess.PIPE, check=True).stdout)
 
 
-def administer(script):
-    said = subprocess.run([*java('4.3.1'), f'{ORACLE}/cluster/Work.java', f'localhost:{port(11) + 5000}'],
-                          input=script, capture_output=True, text=True, check=True).stdout
-    assert 'FAIL' not in said, said
-
-
 def start(stack, release, home):
     cluster, servers = base64.urlsafe_b64encode(b'k' + os.urandom(15)).decode().rstrip('='), {}
     for node in (1, *RACKS):
@@ -74,11 +68,11 @@ def run(release, home):
             servers[node].kill()
             assert wait_for(lambda: state(log)['brokers'][str(node)]['fenced'], 60)
 
-        administer(CONTENT + 'sleep 5000')
+        administer(11, CONTENT + 'sleep 5000')
         os.rename(f'{home}/second', f'{home}/lost')
         assert wait_for(lambda: len(state(log)['brokers']['14']['logDirs']) == 1, 120)
         kill(14)
-        administer(BEHIND)
+        administer(11, BEHIND)
         predicted = state(log, '--without=rack:b')['topics']
         kill(12)
         kill(13)

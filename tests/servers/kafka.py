@@ -51,6 +51,12 @@ def port(node):
     return 22092 + node
 
 
+def administer(broker, script):
+    said = subprocess.run([*java('4.3.1'), f'{ORACLE}/cluster/Work.java', f'localhost:{port(broker) + 5000}'],
+                          input=script, capture_output=True, text=True, check=True).stdout
+    assert 'FAIL' not in said, said
+
+
 class Server:
     """`voters` are node ids; `dynamic` uses them only to find the quorum. Files of the server go to `home`."""
 

@@ -184,8 +184,8 @@ static void enter_command(void *browser, const char *text)
 	text += strspn(text, " ");
 	if (!*text)
 		return;
-	if (*text == '@') {
-		go_to_time(b, text + 1);
+	if (*text == '@' || (*text >= '0' && *text <= '9' && strchr(text, ':'))) {
+		go_to_time(b, text + (*text == '@'));
 		return;
 	}
 	if (!strcmp(text, "q") || !strcmp(text, "q!") || !strcmp(text, "quit")) {

@@ -201,9 +201,11 @@ static void run_in_terminal(struct browser *b)
 		changed = press_next(b);
 		if (!changed)
 			terminal_wait(b->terminal, b->model.wake[0],
-			              browser_is_busy(b) ? BUSY_MILLISECONDS : IDLE_MILLISECONDS);
+			              browser_is_busy(b) || b->judge.process ? BUSY_MILLISECONDS
+			                                                     : IDLE_MILLISECONDS);
 		changed |= browser_tick(b, false);
 		changed |= take_keys(b);
+		changed |= first_verdict_show(b);
 	}
 }
 
@@ -263,7 +265,10 @@ int browser_run(struct browser *b, const struct browser_wishes *wishes)
 	}
 	b->shows_hints = past_is_none();
 	past_load(&b->prompt);
+	if (wishes->point.kind == KMETA_POINT_END && !wishes->keys)
+		first_verdict_ask(b);
 	run_in_terminal(b);
+	first_verdict_drop(b);
 	terminal_close(b->terminal);
 	return EXIT_CLEAN;
 }

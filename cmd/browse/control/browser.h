@@ -4,6 +4,7 @@
 #define BROWSE_BROWSER_H
 
 #include "../../common.h"
+#include "../../common/sibling.h"
 #include "../model/model.h"
 #include "../term/prompt.h"
 #include "../term/terminal.h"
@@ -26,7 +27,8 @@ struct browser {
 	struct prompt prompt;
 	struct script script;
 	struct own_keys own_keys;
-	bool shows_hints; /* on the first start, until a key is pressed */
+	struct sibling judge; /* kmeta-info */
+	bool shows_hints;     /* on the first start, until a key is pressed */
 	bool quit;
 };
 
@@ -39,6 +41,14 @@ static inline struct browser *browser_of(struct screen *s)
 /* ---- screen.c ---- */
 
 void browser_draw(struct browser *b);
+
+/* ---- first_verdict.c ---- */
+
+void first_verdict_ask(struct browser *b);
+void first_verdict_drop(struct browser *b);
+
+/* True if it has just arrived. */
+bool first_verdict_show(struct browser *b);
 
 /* ---- take.c ---- */
 

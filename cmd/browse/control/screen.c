@@ -48,6 +48,17 @@ static void divide(struct screen *s)
 	s->view_area = (struct area){ log + 1, 0, height - log - 1, width };
 }
 
+static bool shows_a_moment(const struct screen *s)
+{
+	return (s->kind == VIEW_STATE || s->kind == VIEW_TABLE) && s->model->cursor.there &&
+	       !s->model->is_checkpoint;
+}
+
+static bool shows_the_past(const struct screen *s)
+{
+	return shows_a_moment(s) && !cursor_is_at_end(s->model);
+}
+
 /*
  * Draws the titles of the views that led here, cut at the beginning, or only the title of the view.
  */
@@ -58,6 +69,9 @@ static void draw_title(struct browser *b, struct area area)
 	int width = 0, cut;
 
 	way_print(&b->screen, &text);
+	if (shows_a_moment(&b->screen))
+		kmeta_buffer_format(&text, " ─ @%lld, %s", (long long)b->model.cursor.end_offset,
+		                    shows_the_past(&b->screen) ? "IN THE PAST" : "the end");
 	for (struct kmeta_bytes left = kmeta_buffer_bytes(&text); left.size;)
 		width += wcwidth(columns_next_character(&left)) == 2 ? 2 : 1;
 	cut = width > inside.width - 2 ? width - (inside.width - 2) : 0;
@@ -81,7 +95,9 @@ static void draw_view(struct browser *b)
 		return;
 	draw_title(b, title);
 	grid_mark_row(&s->grid, title, 0,
-	              s->focus == FOCUS_LOG ? STYLE_DIM : STYLE_BOLD | (unsigned)CYAN);
+	              s->focus == FOCUS_LOG
+	                      ? STYLE_DIM
+	                      : STYLE_BOLD | (unsigned)(shows_the_past(s) ? YELLOW : CYAN));
 	for (int y = 0; s->view_area.x > 0 && y <= s->view_area.height; y++)
 		grid_format(&s->grid, (struct area){ y, s->view_area.x - 1, 1, 1 }, 0, STYLE_DIM,
 		            "│");
@@ -198,7 +214,7 @@ static void draw_status(struct browser *b, struct area area)
 	put_address(&text, b->model.address, area.width);
 	grid_format(&b->screen.grid, area, 0, 0, "%*s", area.width, "");
 	grid_put(&b->screen.grid, area, 0, 0, kmeta_buffer_bytes(&text), 0);
-	grid_mark_row(&b->screen.grid, area, 0, STYLE_REVERSE);
+	grid_mark_row(&b->screen.grid, area, 0, STYLE_REVERSE | (unsigned)BLUE);
 	kmeta_buffer_release(&text);
 }
 
@@ -253,19 +269,19 @@ static void draw_last_lines(struct browser *b, struct area area)
 		            b->screen.focus == FOCUS_LOG ? log_view.hint : view->hint);
 }
 
-/* Draws the hints over the last lines of the log, as far as there is room. */
+/* Draws the hints over the lines of the log that are far from the cursor, as far as there is room. */
 static void draw_hints(struct browser *b)
 {
 	static const char *const hints[HINTS] = {
-		"j k and arrows move; Enter shows a record, s the state there, E what happened",
+		"j k and arrows move; Enter: record, s: state, E: events; , . what went wrong",
 		"/ searches, & filters records; T, P, B: topics, partitions, brokers as tables",
 		"? lists all keys, q closes; the next key hides these hints for good",
 	};
+	const int first = cursor_is_last(&b->model) ? 1 : b->screen.log_area.height - HINTS;
 
 	for (int i = 0; i < HINTS && b->screen.log_area.height > 2 * HINTS; i++) {
-		const struct area row = { b->screen.log_area.y + b->screen.log_area.height - HINTS +
-			                          i,
-			                  0, 1, b->screen.grid.width };
+		const struct area row = { b->screen.log_area.y + first + i, 0, 1,
+			                  b->screen.grid.width };
 
 		grid_format(&b->screen.grid, row, 0, 0, "%*s", row.width, "");
 		grid_format(&b->screen.grid, row, 0, 0, "  %s", hints[i]);

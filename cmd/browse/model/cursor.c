@@ -309,6 +309,20 @@ bool cursor_is_last(struct model *m)
 	return m->cursor.there && cursor_step(m, true, &behind) == ROW_NONE;
 }
 
+bool cursor_is_at_end(struct model *m)
+{
+	struct kmeta_stretch last;
+
+	if (!m->filter.terms)
+		return cursor_is_last(m);
+	for (size_t n = kmeta_timeline_count(m->index->timeline); n && !index_is_coming(m->index);
+	     n--)
+		if (kmeta_timeline_stretch(m->index->timeline, n - 1, &last) &&
+		    last.last_offset >= 0)
+			return last.last_offset < m->cursor.end_offset;
+	return false;
+}
+
 static void move_lines(struct model *m, bool down, int64_t count)
 {
 	struct line line;

@@ -109,6 +109,9 @@ enum found cursor_step(struct model *m, bool down, struct line *line);
 /* True if no line follows that of the cursor: the state there is the last one. */
 bool cursor_is_last(struct model *m);
 
+/* True if no record follows the cursor, not even one that the filter hides. */
+bool cursor_is_at_end(struct model *m);
+
 /* True if the line at a place is selected. */
 bool cursor_selects(const struct cursor *cursor, struct kmeta_place place);
 

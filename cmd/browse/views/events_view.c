@@ -30,6 +30,9 @@ struct events_state {
 		int64_t begun, took, end_offset; /* milliseconds; the cursor's end offset then */
 	} reading;
 	struct chart chart;
+	int direction;  /* of the jump that waits for the events; 0: none */
+	int64_t bytes;  /* of the log when it was read */
+	bool is_whole;  /* the reading was not stopped */
 	bool is_broken; /* the log has errors; the first is: */
 	struct kmeta_finding damage;
 };
@@ -207,6 +210,30 @@ static void show_all_time(struct events_state *e)
 		e->chart.from = e->chart.end = 0;
 }
 
+static void go_to_trouble(struct screen *s, bool down)
+{
+	const struct events *events = events_of(s)->events;
+	const int64_t here = s->model->cursor.offset;
+	struct kmeta_buffer text = { 0 };
+
+	for (size_t i = 0; i < events_count(events); i++) {
+		const size_t number = down ? i : events_count(events) - 1 - i;
+		const struct events_line line = events_at(events, number);
+
+		if (line.severity == KMETA_NOTE ||
+		    (down ? line.first_offset <= here : line.first_offset >= here))
+			continue;
+		way_push(s);
+		cursor_go_offset(s->model, line.first_offset);
+		events_text(events, number, &text);
+		model_say(s->model, "%.*s", (int)text.size, text.at);
+		kmeta_buffer_release(&text);
+		return;
+	}
+	model_say(s->model, "no bad event %s here%s", down ? "after" : "before",
+	          events_of(s)->is_broken ? ", but the log is damaged: ( and ) go there" : "");
+}
+
 static void events_done(void *context)
 {
 	struct screen *s = context;
@@ -219,19 +246,34 @@ static void events_done(void *context)
 		             s->model->task.failed ? s->model->task.why.message : "out of memory");
 		outline_take(&e->outline, &content);
 		events_drop(s);
+		if (e->direction)
+			model_complain(s->model, "the events are unknown: E says why");
 		return;
 	}
+	e->is_whole = true;
 	show_all_time(e);
 	list_events(s);
+	if (e->direction)
+		go_to_trouble(s, e->direction > 0);
 	select_event(s);
 }
 
-/* Reads the whole log, as it is when the view opens. */
-static void open_events(struct screen *s)
+static int64_t bytes_of_log(const struct screen *s)
+{
+	int64_t done, total;
+
+	rows_extent(s->model->rows, s->model->cursor.place, &done, &total);
+	return total;
+}
+
+/* Reads the whole log, as it is now. */
+static void read_events(struct screen *s, int direction)
 {
 	task_stop(s->model);
 	events_drop(s);
-	events_of(s)->is_broken = false;
+	events_of(s)->is_broken = events_of(s)->is_whole = false;
+	events_of(s)->direction = direction;
+	events_of(s)->bytes = bytes_of_log(s);
 	events_of(s)->reading.begun = common_steady();
 	events_of(s)->reading.end_offset = s->model->cursor.end_offset;
 	events_of(s)->events = events_new();
@@ -240,6 +282,33 @@ static void open_events(struct screen *s)
 		return;
 	}
 	task_begin(s->model, "reading what happened", events_work, events_done, s);
+}
+
+static void open_events(struct screen *s)
+{
+	read_events(s, 0);
+}
+
+static void seek_trouble(struct screen *s, int direction)
+{
+	const struct events_state *e = events_of(s);
+
+	if (task_says_busy(s->model))
+		return;
+	if (e->is_whole && e->bytes == bytes_of_log(s))
+		go_to_trouble(s, direction > 0);
+	else
+		read_events(s, direction);
+}
+
+void events_next_trouble(struct screen *s)
+{
+	seek_trouble(s, 1);
+}
+
+void events_previous_trouble(struct screen *s)
+{
+	seek_trouble(s, -1);
 }
 
 static bool has_events(const struct screen *s)

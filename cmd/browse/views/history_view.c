@@ -222,7 +222,7 @@ static void history_close(struct screen *s)
 
 const struct view history_view = {
 	.title = "history",
-	.hint = "Enter its record  b p l jumps  / search  Backspace back  q close  ? help",
+	.hint = "Enter its record  b broker  p partitions  / search  Backspace back  ? help",
 	.state_size = sizeof(struct history_state),
 	.bindings = { history_keys, sizeof(history_keys) / sizeof(history_keys[0]) },
 	.is_beside = true,

@@ -2,6 +2,7 @@
 /* state_problems.c: the problems of a state, as a branch of its tree. */
 #include <string.h>
 
+#include "../../common/cause.h"
 #include "tree.h"
 
 #define GROUP "problems"
@@ -122,6 +123,26 @@ static void put_problems(struct tree *t, const size_t *counts)
 	kmeta_buffer_release(&walk.key);
 }
 
+static void put_cause_lines(struct tree *t, const struct kmeta_causes *causes)
+{
+	const struct kmeta_problem_cause *cause;
+	struct kmeta_buffer key = { 0 };
+
+	for (size_t n = 0; (cause = kmeta_causes_at(causes, n)) && cause->severity > KMETA_NOTE;
+	     n++) {
+		key.size = 0;
+		kmeta_buffer_format(&key, GROUP "/cause %zu/", n);
+		tree_branch(t, 1, kmeta_buffer_bytes(&key), "cause", strlen("cause"), false);
+		tree_color(t, severities[cause->severity].color);
+		kmeta_buffer_format(&t->content->bytes, ": ");
+		cause_put(&t->content->bytes, cause, t->flags);
+		if (*cause->next)
+			kmeta_buffer_format(&t->content->bytes, "; next: %s", cause->next);
+		tree_end_line(t);
+	}
+	kmeta_buffer_release(&key);
+}
+
 static size_t count_of(const size_t *counts, enum kmeta_severity severity)
 {
 	size_t count = 0;
@@ -156,7 +177,9 @@ static void put_sum(struct tree *t, const size_t *counts)
 void tree_problems(struct tree *t)
 {
 	size_t counts[KMETA_PROBLEM_COUNT];
+	struct kmeta_causes *causes = NULL;
 	const struct kmeta_problem_options options = { .size = sizeof(options),
+		                                       .causes = &causes,
 		                                       .all_counts = counts,
 		                                       .all_counts_length = KMETA_PROBLEM_COUNT };
 	struct kmeta_finding why;
@@ -177,6 +200,9 @@ void tree_problems(struct tree *t)
 		all += counts[code];
 	if (all)
 		put_sum(t, counts);
-	if (all && is_unfolded(t, group_key()) && !tree_is_enough(t))
+	if (all && is_unfolded(t, group_key()) && !tree_is_enough(t)) {
+		put_cause_lines(t, causes);
 		put_problems(t, counts);
+	}
+	kmeta_causes_free(causes);
 }

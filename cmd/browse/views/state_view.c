@@ -423,7 +423,7 @@ static void state_draw(struct screen *s, struct area area)
 
 const struct view state_view = {
 	.title = "state",
-	.hint = "Enter open  [ ] changes  b p l o jumps  J K record  / search  q close  ? help",
+	.hint = "Enter open  [ ] changes  o history  J K record  / search  q close  ? help",
 	.state_size = sizeof(struct state_state),
 	.bindings = { state_keys, sizeof(state_keys) / sizeof(state_keys[0]) },
 	.is_beside = true,

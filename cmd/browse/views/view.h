@@ -24,8 +24,8 @@ enum view_kind {
 	VIEWS
 };
 
-/* On narrower screens, the lines of records leave out the date. */
-enum { WIDE = 120 };
+/* Only screens wider than any terminal have the date in each line, since it takes room from the record. */
+enum { WIDE = 500 };
 
 enum focus { FOCUS_LOG, FOCUS_VIEW, FOCUS_BYTES };
 
@@ -203,6 +203,10 @@ static inline void log_up(struct screen *s)
 
 extern const struct view log_view, record_view, state_view, table_view, history_view, diff_view,
 	statistics_view, events_view, nodes_view, help_view;
+
+/* Move the log to the next or the previous event at which something went wrong. */
+void events_next_trouble(struct screen *s);
+void events_previous_trouble(struct screen *s);
 
 /* How many columns the name of a type has in the line of a record. */
 enum { NARROW_TYPE = 16, WIDE_TYPE = 26 };

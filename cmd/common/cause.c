@@ -1,0 +1,64 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* cause.c: prints the cause of problems, for every command that shows it. */
+#include "cause.h"
+
+#include "base/buffer.h"
+
+void cause_put(struct kmeta_buffer *out, const struct kmeta_problem_cause *cause, unsigned flags)
+{
+	buffer_text(out, cause->message);
+	if (cause->since_time >= 0) {
+		buffer_text(out, " since ");
+		kmeta_print_time(out, cause->since_time, flags);
+	}
+	if (*cause->effects)
+		buffer_format(out, "%s %s", strchr(cause->message, ':') ? ";" : ":",
+		              cause->effects);
+}
+
+void cause_put_next(struct kmeta_buffer *out, const struct kmeta_problem_cause *cause,
+                    const char *between)
+{
+	buffer_format(out, "%s%s%s", cause->next, *cause->next && *cause->command ? between : "",
+	              cause->command);
+}
+
+static void put_cause_json(struct kmeta_buffer *out, const struct kmeta_problem_cause *cause)
+{
+	const char *const texts[][2] = { { "cause", cause->name },
+		                         { "message", cause->message },
+		                         { "effects", cause->effects },
+		                         { "next", cause->next },
+		                         { "command", cause->command } };
+
+	buffer_format(out, "{\"severity\":\"%s\"", kmeta_severity_name(cause->severity));
+	for (size_t t = 0; t < sizeof(texts) / sizeof(texts[0]); t++) {
+		buffer_format(out, ",\"%s\":", texts[t][0]);
+		kmeta_string_json(out, texts[t][1]);
+	}
+	if (cause->since_time >= 0)
+		buffer_format(out, ",\"sinceTimestamp\":%lld", (long long)cause->since_time);
+	cause_put_counts_json(out, cause->counts);
+	buffer_char(out, '}');
+}
+
+void cause_put_counts_json(struct kmeta_buffer *out, const size_t *counts)
+{
+	buffer_text(out, ",\"problems\":{");
+	for (int code = 0, n = 0; code < KMETA_PROBLEM_COUNT; code++)
+		if (counts[code])
+			buffer_format(out, "%s\"%s\":%zu", n++ ? "," : "",
+			              kmeta_problem_name((enum kmeta_problem_code)code),
+			              counts[code]);
+	buffer_char(out, '}');
+}
+
+void causes_put_json(struct kmeta_buffer *out, const struct kmeta_causes *causes)
+{
+	buffer_text(out, ",\"causes\":[");
+	for (size_t n = 0; kmeta_causes_at(causes, n); n++) {
+		buffer_text(out, n ? "," : "");
+		put_cause_json(out, kmeta_causes_at(causes, n));
+	}
+	buffer_char(out, ']');
+}

@@ -1,0 +1,83 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* sibling.c: finds and runs the other commands of the same installation. */
+#include "sibling.h"
+
+#include <fcntl.h>
+#include <stdio.h>
+#include <string.h>
+#include <sys/wait.h>
+#include <unistd.h>
+
+bool sibling_find(char path[PATH_MAX], const char *format, const char *name, int mode)
+{
+	const ssize_t size = readlink("/proc/self/exe", path, PATH_MAX - 1);
+	char *end;
+	size_t room;
+	int more;
+
+	if (size <= 0)
+		return false;
+	path[size] = '\0';
+	end = strrchr(path, '/');
+	if (!end)
+		return false;
+	end++;
+	room = PATH_MAX - (size_t)(end - path);
+	more = snprintf(end, room, format, name);
+	return more > 0 && (size_t)more < room && access(path, mode) == 0;
+}
+
+void sibling_become(const char *name, char **argv)
+{
+	char path[PATH_MAX];
+
+	if (!*name || name[strspn(name, "abcdefghijklmnopqrstuvwxyz")])
+		return;
+	argv[0] = path;
+	if (sibling_find(path, "kmeta-%s", name, X_OK))
+		execv(path, argv);
+	snprintf(path, sizeof(path), "kmeta-%s", name);
+	execvp(path, argv);
+	argv[0] = NULL;
+}
+
+_Noreturn static void run_as_sibling(const char *const words[SIBLING_WORDS], int output,
+                                     bool is_quiet)
+{
+	enum { NOT_FOUND = 127 };
+	char *arguments[SIBLING_WORDS];
+
+	memcpy(arguments, words, sizeof(arguments));
+	dup2(output, STDOUT_FILENO);
+	if (is_quiet)
+		dup2(open("/dev/null", O_WRONLY), STDERR_FILENO);
+	sibling_become(words[0], arguments);
+	dprintf(STDERR_FILENO, "kmeta: this needs kmeta-%s, which is not installed\n", words[0]);
+	_exit(NOT_FOUND);
+}
+
+struct sibling sibling_start(const char *const words[SIBLING_WORDS], bool is_quiet)
+{
+	int ends[2];
+	pid_t process;
+
+	if (pipe(ends) < 0)
+		return (struct sibling){ 0 };
+	process = fork();
+	if (process <= 0)
+		close(ends[0]);
+	if (!process)
+		run_as_sibling(words, ends[1], is_quiet);
+	close(ends[1]);
+	return (struct sibling){ process < 0 ? 0 : process, ends[0] };
+}
+
+bool sibling_end(struct sibling *sibling)
+{
+	int status = -1;
+
+	close(sibling->output);
+	waitpid(sibling->process, &status, 0);
+	sibling->process = 0;
+	return status == 0;
+}

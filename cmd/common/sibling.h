@@ -1,0 +1,35 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* sibling.h: finds and runs the other commands of the same installation. */
+#ifndef COMMON_SIBLING_H
+#define COMMON_SIBLING_H
+
+#include <limits.h>
+#include <stdbool.h>
+#include <sys/types.h>
+
+/*
+ * Makes the path of a file relative to the directory of this program. False: there is no such file.
+ */
+bool sibling_find(char path[PATH_MAX], const char *format, const char *name, int mode);
+
+/*
+ * Runs kmeta-NAME from the directory of this program, or from PATH. Returns only if there is no
+ * such command. It overwrites argv[0].
+ */
+void sibling_become(const char *name, char **argv);
+
+/* A running command, and the pipe with its output. Process 0: there is none. */
+struct sibling {
+	pid_t process;
+	int output;
+};
+
+enum { SIBLING_WORDS = 12 };
+
+/* "words" are the name and the arguments, up to NULL. A quiet command has no standard error. */
+struct sibling sibling_start(const char *const words[SIBLING_WORDS], bool is_quiet);
+
+/* Waits for the command. False: its status is not 0. */
+bool sibling_end(struct sibling *sibling);
+
+#endif

@@ -1,0 +1,175 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* live.c: gives the first screen for a running quorum. kmeta-fetch asks it, so kmeta-info links no TLS. */
+#include <errno.h>
+#include <stdlib.h>
+#include <unistd.h>
+
+#include <jansson.h>
+
+#include "../common/sibling.h"
+#include "base/buffer.h"
+#include "info.h"
+
+bool info_is_live(const char *address)
+{
+	const char *port = strrchr(address, ':'), *at = strchr(address, '@');
+
+	/* Only a voter's id comes before an @ in a list of controllers. */
+	return port && port[1] && !port[1 + strspn(port + 1, "0123456789")] &&
+	       (!at || at == address + strspn(address, "0123456789")) &&
+	       (!strchr(address, '/') || strstr(address, "://")) && access(address, F_OK) != 0;
+}
+
+/* ---- kmeta-fetch ---- */
+
+static struct sibling start_fetch(const struct info *i, const char *address, bool for_status)
+{
+	const char *const words[SIBLING_WORDS] = { "fetch",
+		                                   "--quiet",
+		                                   for_status ? "--status" : "--latest",
+		                                   for_status ? "--output=json" : "--out=-",
+		                                   "--timeout",
+		                                   i->timeout ? i->timeout : "10s",
+		                                   address,
+		                                   i->client_settings ? "--command-config" : NULL,
+		                                   i->client_settings };
+	const struct sibling fetcher = sibling_start(words, false);
+
+	if (!fetcher.process)
+		common_usage(&i->common, "cannot run kmeta-fetch: %s", strerror(errno));
+	return fetcher;
+}
+
+/* Sets "causes" only if all of the log has arrived. */
+static enum kmeta_status fetch_causes(struct info *i, const char *address,
+                                      struct kmeta_causes **causes, struct kmeta_finding *why)
+{
+	struct sibling fetcher = start_fetch(i, address, false);
+	const struct kmeta_load_options load = { .size = sizeof(load),
+		                                 .dialect = i->common.dialect,
+		                                 .report = common_report,
+		                                 .context = &i->common };
+	const struct kmeta_problem_options search = { .size = sizeof(search),
+		                                      .address = "-",
+		                                      .causes = causes };
+	struct kmeta_image *image = NULL;
+	enum kmeta_status status;
+
+	dup2(fetcher.output, STDIN_FILENO);
+	status = kmeta_image_load(&image, "-", (struct kmeta_point){ .kind = KMETA_POINT_END },
+	                          &load, why);
+	close(STDIN_FILENO);
+	if (!sibling_end(&fetcher))
+		status = KMETA_OK;
+	else if (status == KMETA_OK)
+		status = kmeta_problems(image, &search, NULL, why);
+	kmeta_image_free(image);
+	return status;
+}
+
+/* ---- the quorum ---- */
+
+static const char *live_text(const json_t *object, const char *key)
+{
+	const char *text = json_string_value(json_object_get(object, key));
+
+	return text ? text : "unknown";
+}
+
+static long long live_number(const json_t *object, const char *key)
+{
+	return json_integer_value(json_object_get(object, key));
+}
+
+static void advise_leaderless(struct info *i, const json_t *quorum)
+{
+	const json_t *addresses = json_object_get(quorum, "addresses");
+
+	buffer_text(&i->headline, live_text(quorum, "verdict"));
+	for (size_t n = 0; n < json_array_size(addresses); n++) {
+		const json_t *each = json_array_get(addresses, n);
+
+		if (json_is_true(json_object_get(each, "answers")))
+			continue;
+		buffer_format(&i->remarks, "%s: %s\n", live_text(each, "address"),
+		              live_text(each, "reason"));
+		buffer_format(&info_step(i)->text,
+		              "start the controller at %s, if its disk is whole",
+		              live_text(each, "address"));
+	}
+	buffer_text(&info_step(i)->text,
+	            "if there is still no leader, run kmeta on the disks of all controllers");
+}
+
+static void advise_live_voters(struct info *i, const json_t *quorum)
+{
+	const json_t *replicas = json_object_get(quorum, "replicas");
+
+	for (size_t n = 0; n < json_array_size(replicas); n++) {
+		const json_t *each = json_array_get(replicas, n);
+
+		if (!json_is_true(json_object_get(each, "voter")) ||
+		    json_is_true(json_object_get(each, "inStep")))
+			continue;
+		buffer_format(&i->remarks, "controller %lld is down or behind\n",
+		              live_number(each, "id"));
+		buffer_format(
+			&info_step(i)->text,
+			"start controller %lld; if it runs or does not start, run kmeta on its disk",
+			live_number(each, "id"));
+		i->common.different = true;
+	}
+	buffer_format(&i->headline,
+	              "%s: controller %lld leads, and %lld of %lld voters are in step",
+	              i->common.different ? "at risk" : "running", live_number(quorum, "leader"),
+	              live_number(quorum, "votersInStep"), live_number(quorum, "voters"));
+	if (i->common.trouble)
+		buffer_text(
+			&info_step(i)->text,
+			"the log could not be read: mend what the message names, and ask again");
+	else if (!i->steps_count && !i->bad_causes)
+		buffer_text(&info_step(i)->text, "all is well: there is nothing to do");
+}
+
+static void print_live(struct info *i, const char *address, const json_t *quorum)
+{
+	struct kmeta_buffer facts = { 0 };
+	char *json = i->format == INFO_JSON ? json_dumps(quorum, JSON_COMPACT) : NULL;
+
+	info_steps_for_causes(i);
+	buffer_format(&facts, "%s, cluster %s", address, live_text(quorum, "clusterId"));
+	if (i->format == INFO_JSON) {
+		buffer_format(&i->common.out.buffer, "{\"summary\":{\"quorum\":%s",
+		              json ? json : "null");
+		info_end_json(i);
+	} else {
+		info_print_short(i, kmeta_buffer_bytes(&facts));
+	}
+	free(json);
+	kmeta_buffer_release(&facts);
+}
+
+enum kmeta_status info_live(struct info *i, const char *address, struct kmeta_finding *why)
+{
+	struct sibling fetcher = start_fetch(i, address, true);
+	json_t *quorum = json_loadfd(fetcher.output, 0, NULL);
+	struct kmeta_causes *causes = NULL;
+	enum kmeta_status status = KMETA_OK;
+
+	i->common.different = !sibling_end(&fetcher);
+	i->common.trouble = !quorum;
+	if (!quorum)
+		return KMETA_OK;
+	if (json_is_null(json_object_get(quorum, "leader"))) {
+		advise_leaderless(i, quorum);
+	} else {
+		status = fetch_causes(i, address, &causes, why);
+		i->common.trouble |= !causes;
+		info_take_causes(i, causes);
+		advise_live_voters(i, quorum);
+	}
+	print_live(i, address, quorum);
+	kmeta_causes_free(causes);
+	json_decref(quorum);
+	return status;
+}

@@ -1,0 +1,103 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* causes.c: groups problems by their causes. */
+#include "problems/causes.h"
+
+#include <stdlib.h>
+
+#include "base/buffer.h"
+
+const char *causes_keep(struct kmeta_causes *causes, struct kmeta_bytes text)
+{
+	char *kept = text.size ? pool_get(&causes->pool, text.size + 1) : NULL;
+
+	causes->failed |= text.size && !kept;
+	if (!kept)
+		return "";
+	kept[text.size] = '\0';
+	return memcpy(kept, text.data, text.size);
+}
+
+static const char *name_cause(struct kmeta_causes *causes, struct blame blame)
+{
+	static const struct {
+		const char *group, *part;
+	} names[] = {
+		[BLAME_CODE] = { "", NULL },
+		[BLAME_SETTING] = { "settings/", NULL },
+		[BLAME_CONTROLLER] = { "controllers/", "" },
+		[BLAME_LAG] = { "brokers/", "/lag" },
+		[BLAME_UNREGISTERED] = { "brokers/", "" },
+		[BLAME_DIRECTORY] = { "brokers/", "/directory" },
+		[BLAME_BROKER] = { "brokers/", "" },
+		[BLAME_RACK] = { "racks/", NULL },
+		[BLAME_ALL_BROKERS] = { "brokers", NULL },
+	};
+	struct kmeta_buffer name = { 0 };
+	const char *kept;
+
+	buffer_text(&name, names[blame.kind].group);
+	buffer_add(&name, blame.name.data, blame.name.size);
+	if (names[blame.kind].part)
+		buffer_format(&name, "%d%s", blame.id, names[blame.kind].part);
+	kept = causes_keep(causes, kmeta_buffer_bytes(&name));
+	causes->failed |= name.failed;
+	kmeta_buffer_release(&name);
+	return kept;
+}
+
+static bool is_cause_of(const void *value, const void *key)
+{
+	const struct blame *a = &((const struct cause *)value)->blame, *b = key;
+
+	return a->kind == b->kind && a->id == b->id && !bytes_compare(a->name, b->name);
+}
+
+static struct cause *add_cause(struct kmeta_causes *causes, struct blame blame, uint64_t hash)
+{
+	struct cause *cause = pool_get(&causes->pool, sizeof(*cause));
+	struct cause **more = array_grow(causes->at, &causes->capacity, causes->count + 1,
+	                                 sizeof(struct cause *));
+
+	causes->at = more ? more : causes->at;
+	if (!cause || !more)
+		return NULL;
+	*cause = (struct cause){ .shown = { .name = name_cause(causes, blame),
+		                            .counts = cause->counts },
+		                 .blame = blame };
+	cause->blame.name.data = (const uint8_t *)causes_keep(causes, blame.name);
+	if (causes->failed || !table_add(&causes->index, hash, cause))
+		return NULL;
+	return causes->at[causes->count++] = cause;
+}
+
+struct cause *causes_count(struct kmeta_causes *causes, struct blame blame,
+                           enum kmeta_problem_code code)
+{
+	const uint64_t key[] = { blame.kind, (uint64_t)blame.id };
+	const uint64_t seed = table_hash((uintptr_t)causes, key, sizeof(key));
+	const uint64_t hash =
+		blame.name.size ? table_hash(seed, blame.name.data, blame.name.size) : seed;
+	struct cause *cause = table_find(&causes->index, hash, is_cause_of, &blame);
+
+	if (!cause)
+		cause = add_cause(causes, blame, hash);
+	if (cause)
+		cause->counts[code]++;
+	causes->failed |= !cause;
+	return cause;
+}
+
+const struct kmeta_problem_cause *kmeta_causes_at(const struct kmeta_causes *causes, size_t index)
+{
+	return causes && index < causes->count ? &causes->at[index]->shown : NULL;
+}
+
+void kmeta_causes_free(struct kmeta_causes *causes)
+{
+	if (!causes)
+		return;
+	free(causes->at);
+	table_release(&causes->index);
+	pool_release(&causes->pool);
+	free(causes);
+}

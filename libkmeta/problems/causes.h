@@ -1,0 +1,53 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* causes.h: groups problems by their causes. */
+#ifndef KMETA_PROBLEMS_CAUSES_H
+#define KMETA_PROBLEMS_CAUSES_H
+
+#include "base/table.h"
+#include "kmeta/problems.h"
+
+enum blame_kind {
+	BLAME_CODE, /* nothing but the problem itself */
+	BLAME_SETTING,
+	BLAME_CONTROLLER,
+	/* These have a broker's id, and sentences of their own. Of two, the later is easier to cure. */
+	BLAME_LAG,
+	BLAME_UNREGISTERED,
+	BLAME_DIRECTORY,
+	BLAME_BROKER,
+	BLAME_RACK,
+	BLAME_ALL_BROKERS
+};
+
+/* What a problem is due to. */
+struct blame {
+	enum blame_kind kind;
+	int32_t id;
+	struct kmeta_bytes name; /* of the setting or rack */
+};
+
+struct cause {
+	struct kmeta_problem_cause shown;
+	struct blame blame;
+	size_t counts[KMETA_PROBLEM_COUNT];
+	size_t only_replicas;   /* partitions without leader that have one replica */
+	const char *first_path; /* NULL: no problem was described yet */
+	enum kmeta_problem_code first_code;
+};
+
+struct kmeta_causes {
+	struct cause **at;
+	size_t count, capacity;
+	struct table index;
+	struct pool pool;
+	bool failed;
+};
+
+/* Counts a problem under its cause, and returns that. NULL: out of memory. */
+struct cause *causes_count(struct kmeta_causes *causes, struct blame blame,
+                           enum kmeta_problem_code code);
+
+/* Returns a copy that the list owns. */
+const char *causes_keep(struct kmeta_causes *causes, struct kmeta_bytes text);
+
+#endif

@@ -1,0 +1,127 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* cures.c: says of each cause what it is, what it does, and what cures it. */
+#include "base/buffer.h"
+#include "problems/problem.h"
+
+static const struct {
+	enum kmeta_problem_code code;
+	const char *one, *many;
+} partition_effects[] = {
+	{ KMETA_PROBLEM_NO_LEADER, "has no leader", "have no leader" },
+	{ KMETA_PROBLEM_LEADER_OFFLINE, "has an offline leader", "have an offline leader" },
+	{ KMETA_PROBLEM_UNDER_MIN_ISR, "is below min.insync.replicas",
+	  "are below min.insync.replicas" },
+	{ KMETA_PROBLEM_UNDER_REPLICATED, "is under-replicated", "are under-replicated" },
+	{ KMETA_PROBLEM_REPLICA_WITHOUT_BROKER, "has a replica there", "have a replica there" },
+	{ KMETA_PROBLEM_REPLICA_WITHOUT_DIRECTORY, "has a replica there", "have a replica there" },
+	{ KMETA_PROBLEM_REASSIGNMENT_STUCK, "cannot finish its reassignment",
+	  "cannot finish their reassignment" },
+};
+
+static void put_partition_effects(struct kmeta_buffer *out, const struct cause *c)
+{
+	for (size_t e = 0; e < sizeof(partition_effects) / sizeof(partition_effects[0]); e++) {
+		const size_t count = c->counts[partition_effects[e].code];
+		const char *effect =
+			count == 1 ? partition_effects[e].one : partition_effects[e].many;
+
+		if (!count)
+			continue;
+		if (out->size)
+			buffer_format(out, ", %zu %s", count, effect);
+		else
+			buffer_format(out, "%zu partition%s %s", count, count == 1 ? "" : "s",
+			              effect);
+		if (partition_effects[e].code == KMETA_PROBLEM_NO_LEADER &&
+		    c->only_replicas == count)
+			buffer_format(out, " (%s only replica is there)",
+			              count == 1 ? "its" : "their");
+	}
+	if (out->size && c->first_code != KMETA_PROBLEM_BROKER_FENCED)
+		buffer_format(out, "; see %s", c->first_path);
+}
+
+/* Names the brokers that are down together, and returns when the last of them was fenced. */
+static int64_t put_down_brokers(struct problems *p, const struct problem_broker *first)
+{
+	enum { NAMED = 12 };
+	int64_t last = -1;
+	size_t count = 0;
+
+	problem_next(p, "start broker%s", first->next_down ? "s" : "");
+	for (const struct problem_broker *b = first; b; b = b->next_down, count++) {
+
+		if (count < NAMED)
+			problem_next(p, "%s %d", count ? "," : "", b->id);
+		if (b->fenced_time > 0 && b->fenced_time > last)
+			last = b->fenced_time;
+	}
+	if (count > NAMED)
+		problem_next(p, " and %zu more", count - NAMED);
+	return last;
+}
+
+static void cure_down_broker(struct problems *p, struct cause *c)
+{
+	const struct problem_broker *broker = problem_broker(p, c->blame.id);
+
+	if (!broker->fenced) {
+		problem_say(p, "broker %d is shutting down", broker->id);
+		problem_next(p, "start broker %d when it has stopped", broker->id);
+		return;
+	}
+	c->shown.since_time = put_down_brokers(p, broker);
+	if (c->blame.kind == BLAME_ALL_BROKERS)
+		problem_say(p, "all brokers are down");
+	else if (c->blame.kind == BLAME_RACK)
+		problem_say(p, "rack %s is down", (const char *)c->blame.name.data);
+	else
+		problem_say(p, "broker %d is down", broker->id);
+	if (broker->next_down || broker->has_replicas || p->image->is_partial)
+		return;
+	problem_next(p, "; or unregister it, if it is %s",
+	             problem_is_controller(p, broker->id) ? "only a controller now"
+	                                                  : "gone for good");
+	problem_put_tool(p, "kafka-cluster.sh unregister");
+	problem_command(p, " --id %d", broker->id);
+}
+
+static void cure_broker(struct problems *p, struct cause *c)
+{
+	const int32_t id = c->blame.id;
+
+	if (c->blame.kind == BLAME_LAG) {
+		problem_say(p, "broker %d is behind", id);
+		problem_next(
+			p,
+			"wait until broker %d has caught up; if it does not, look at its disk, network and throttles",
+			id);
+	} else if (c->blame.kind == BLAME_UNREGISTERED) {
+		problem_say(p, "broker %d is not registered", id);
+		problem_next(p, "start broker %d with its old disk, or reassign its partitions",
+		             id);
+	} else if (c->blame.kind == BLAME_DIRECTORY) {
+		problem_say(p, "broker %d has lost a log directory", id);
+		problem_next(p, "bring the directory back, and restart broker %d", id);
+	} else {
+		cure_down_broker(p, c);
+	}
+}
+
+void problems_describe_causes(struct problems *p)
+{
+	for (size_t i = 0; i < p->causes->count; i++) {
+		struct cause *c = p->causes->at[i];
+		struct kmeta_buffer *effects = &p->path;
+
+		effects->size = p->message.size = p->next.size = p->command.size = 0;
+		if (c->blame.kind >= BLAME_LAG) {
+			cure_broker(p, c);
+			put_partition_effects(effects, c);
+			problem_keep_texts(p, c);
+		} else if (c->counts[c->first_code] > 1) {
+			buffer_format(effects, "%zu more like it", c->counts[c->first_code] - 1);
+		}
+		c->shown.effects = causes_keep(p->causes, kmeta_buffer_bytes(effects));
+	}
+}

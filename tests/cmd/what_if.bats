@@ -1,0 +1,77 @@
+#!/usr/bin/env bats
+# SPDX-License-Identifier: Apache-2.0
+# what_if.bats: --without, --restart, and two clusters by name.
+# shellcheck disable=SC2154 # variables come from support.bash and bats
+load support
+
+PATH=$KMETA_BIN:$PATH
+new=$TESTDATA/departures/kraft-4.3
+old=$TESTDATA/departures/kraft-3.9
+
+# filled LOG: its address when it has all content, and before anything left
+filled() {
+	echo "$1@$(($(offsets --type=USER_SCRAM_CREDENTIAL "$1") + 1))"
+}
+
+@test "each prediction is what Kafka's controller then did" {
+	is_built sql || skip "built without kmeta-sql"
+	run -0 python3 "$BATS_TEST_DIRNAME/departures.py" "$new" "$old" "$TESTDATA"/incidents/{kraft*,early} \
+		"$TESTDATA"/real/kraft-{3.0,3.3,4.3-full}/node-1
+	jq -e '.departures > 100 and .directories and .unclean and .elr and .reassigning' <<<"$output"
+}
+
+@test "a rack is its brokers, and every command answers for the prediction" {
+	diff <(kmeta image -o json --without=rack:b "$(filled "$new")") <(kmeta image -o json --without='13, 12' "$(filled "$new")")
+	run -1 kmeta image --leaderless "$(filled "$new")"
+	run -0 --separate-stderr kmeta image --leaderless --without=rack:b "$(filled "$new")"
+	[[ ${#lines[@]} = 5 && $stderr == *"a prediction"*"min.insync.replicas=1"* ]]
+	run -0 kmeta image --problems --without=rack:b "$(filled "$new")"
+	[[ $output == *"rack b is down"*"5 partitions have no leader"* ]]
+	is_built sql && is_built browse || skip "built without kmeta-sql or kmeta-browse"
+	[ "$(kmeta sql -o json --without=rack:b "$(filled "$new")" 'SELECT sum(leaderless) AS n FROM partitions' | jq .n)" = 5 ]
+	run -0 kmeta browse --print --size=120x24 --without=rack:b --command=P "$(filled "$new")"
+	[[ $output == *"leaderless 5 "*"as if without rack:b"* ]]
+}
+
+@test "--restart ends with 1 while waiting can help" {
+	run -0 kmeta image --restart "$(filled "$new")"
+	[[ $output == *"rack:b "*"too few replicas: topics/single/0"*" old; assumed"* ]]
+	run -0 kmeta image --restart=11 "$log@900"
+	run -1 kmeta image --restart=12 "$log@900"
+	[[ $output == *"no, wait"*"61 partitions would have no leader in sync: topics/after-change-0/0"* ]]
+	cat "$log"/*.log >stream
+	run -1 kmeta image --restart=12 -- -@900 <stream
+}
+
+@test "--min-isr stands for server.properties" {
+	[ "$(kmeta image --restart=11 -o json "$(filled "$old")" | jq .cannotSpare.count)" = 1 ]
+	[ "$(kmeta image --restart=11 --min-isr=2 -o json "$(filled "$old")" | jq .cannotSpare.count)" = 4 ]
+}
+
+@test "who is not in the cluster is an error, never safe" {
+	for who in 99 rack:z directory:x directory:AAAAAAAAAAAAAAAAAAAAzA '' '11,' eleven; do
+		run -2 kmeta image --restart="$who" "$new"
+		run -2 kmeta image --without="$who" "$new"
+	done
+	run -2 kmeta image --restart "$new" 11
+}
+
+@test "two clusters with the same content are the same by name" {
+	run -1 --separate-stderr kmeta diff "$(filled "$old")" "$(filled "$new")"
+	[[ ${#lines[@]} -gt 40 && $stderr == *--by-name* ]]
+	run -1 kmeta diff --by-name "$(filled "$old")" "$(filled "$new")"
+	[ "$(grep -v features/ <<<"$output")" = "+ configs/broker/(default)/min.insync.replicas  value=1" ]
+	run -0 kmeta diff --by-name --exclude=features --default=min.insync.replicas=1 <(cat "$old"/*/*.log) <(cat "$new"/*/*.log)
+	[ -z "$output" ]
+}
+
+@test "by name: what differs, and what is left out" {
+	local other=$TESTDATA/real/kraft-3.3/node-1
+	run -1 kmeta diff --by-name "$log" "$other"
+	[[ $output == *"+ topics/placed  partitions=2 replicationFactor=1"*"value zstd -> lz4"*"+ quotas/"*" acls/"*" scram/"* ]]
+	run -1 kmeta diff --by-name --exclude='__*' --exclude='bulk-*' "$log" "$other"
+	[[ $output != *__transaction* && $output != *bulk-* ]]
+	run -1 kmeta diff --by-name --prefix=while- "$log" "$other"
+	[[ $output == *"+ topics/down "*"configs/topic/12-is-down/"* ]]
+	run -2 kmeta diff --prefix=x "$log" "$other"
+}
