@@ -397,7 +397,7 @@ bool info_advise(struct info *i)
 	if (is_well && i->bad_causes && !is_about_quorum(i) && i->nodes < 2 &&
 	    i->at[n]->node_id >= 0)
 		set_first_aside(i);
-	if (is_well)
+	if (is_well && !i->bad_causes)
 		advise_observers(i);
 	write_headline(i, n, is_well);
 	return is_well;

@@ -108,7 +108,7 @@ void info_steps_add_voter(struct info *i, const struct kmeta_info *info)
 
 	buffer_format(
 		&step->text,
-		"on node %d while it runs, with its server.properties as CONFIG, make it a voter",
+		"if node %d should vote, run this there while it runs, with its server.properties as CONFIG",
 		info->node_id);
 	put_quorum_tool(&step->command, i, info->node_id);
 	buffer_text(&step->command, " add-controller");

@@ -42,7 +42,7 @@ first() {
 	has "all is well with the disk: 2 of 2 voters are needed"
 	first "start brokers 11, 12"
 	info "$quorum/node-1"
-	first "all is well: it follows the quorum as an observer"
+	has ": it follows the quorum as an observer"
 	# The metadata directory has the same result.
 	info -o json "$quorum/node-3"
 	jq -s '.[0] | del(.address)' <<<"$output" >whole
@@ -155,7 +155,7 @@ first() {
 	info "$cases/empty-cluster-id/in"
 	[ "$status" -eq 0 ]
 	has "node 1: the cluster.id in meta.properties is empty"
-	first "all is well: it is the only voter"
+	has ": it is the only voter"
 }
 
 @test "an empty volume, one mounted a level higher, and a log directory without metadata" {

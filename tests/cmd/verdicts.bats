@@ -44,11 +44,11 @@ PATH=$KMETA_BIN:$PATH
 	run -0 kmeta info "$cases/broker-disk-has-no-fault"
 	[[ $output == *"all is well"*": it is the disk of a broker"* ]]
 	run -0 kmeta info "$quorum"/node-1[12]
-	[[ ${lines[-1]} == "first: all is well"* ]]
+	[[ $output == *"all is well"* ]]
 	mkdir second
 	grep -v directory.id "$quorum/node-11/meta.properties" >second/meta.properties
 	run -0 kmeta info second "$quorum/node-11"
-	[[ ${lines[-1]} == "first: all is well"* ]]
+	[[ $output == *"all is well"* ]]
 }
 
 @test "a static quorum needs controller.quorum.voters" {
@@ -60,7 +60,7 @@ PATH=$KMETA_BIN:$PATH
 	run -1 kmeta info "$cases/voters-say-localhost"
 	[[ $output == *"first: correct advertised.listeners of node 2"* ]]
 	run kmeta image --problems "$cases/voters-say-localhost"
-	[[ $output == *"warning voter-unreachable"*voters/2* ]]
+	[[ $output == *"warning: voters/2 (voter-unreachable)"* ]]
 	run kmeta image --problems "$log"
 	[[ $output == *no-leader* && $output != *voter-unreachable* ]]
 }

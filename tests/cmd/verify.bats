@@ -1392,6 +1392,7 @@ altered() {
 	[[ ${lines[0]} == "cannot start: a controller starts; a broker does not start: "* ]]
 	[ "$(grep -c stray-folder <<<"$output")" -eq 1 ]
 	[[ $output == *"'lost+found'"* ]]
+	rmdir a/lost+found
 	# meta.properties must be in its place.
 	mv a/meta.properties kept
 	ends 1 a

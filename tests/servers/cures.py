@@ -95,6 +95,7 @@ def begin(night, c):
     c.configure([12, 13], 'broker.rack', 'b')
     c.configure([13], 'log.dirs', f'{c.directory(13)},{c.home}/second')
     c.format('' if c.release < '4' else '--release-version 4.1')
+    c.start(c.controllers)
     c.start(c.servers)
     administer(12, TOPICS)
     c.kill([3])
