@@ -38,10 +38,14 @@ static void put_kind(struct info *i, const struct kmeta_info *info)
 	};
 
 	const bool is_file = info->kind == KMETA_INFO_NOTHING && !info->log_directory;
+	const bool is_emptied =
+		info->kind == KMETA_INFO_FORMATTED && i->standings->verdict.has_lost_end;
 
 	put_label(i, "address");
 	PUT(i, "%s: %s\n", info->address,
-	    is_file ? "neither a segment nor a checkpoint" : kinds[info->kind]);
+	    is_file      ? "neither a segment nor a checkpoint"
+	    : is_emptied ? "its segments are gone"
+	                 : kinds[info->kind]);
 }
 
 static void put_identity(struct info *i, const struct kmeta_info *info)

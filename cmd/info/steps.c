@@ -22,11 +22,11 @@ static void put_real_path(struct kmeta_buffer *out, const char *path)
 
 /* The new folder is outside, since a broker does not start with an unknown one in its directory. */
 static void put_move_aside(struct kmeta_buffer *out, const struct kmeta_info *info,
-                           const char *path, const char *glob)
+                           const char *path, const char *below)
 {
 	buffer_text(out, "mv ");
 	put_real_path(out, path);
-	buffer_format(out, "%s \"$(mktemp -d ", glob);
+	buffer_format(out, "%s \"$(mktemp -d ", below);
 	put_real_path(out, info->log_directory);
 	buffer_text(out, ".aside.XXXXXX)\"");
 }
@@ -41,14 +41,16 @@ void info_steps_refill(struct info *i, const struct kmeta_info *info, const stru
 {
 	struct next_step *step;
 
-	if (!info->log_directory || !info->directory || info->node_id < 0 || !i->voters ||
-	    (s->is_voter && i->voters->count <= i->majority))
+	if (!info->log_directory || info->node_id < 0 ||
+	    (s->is_voter && i->voters && i->voters->count <= i->majority))
 		return;
 	step = info_step(i);
 	buffer_format(&step->text,
 	              "only while the quorum has a leader without node %d, move its log away",
 	              info->node_id);
-	put_move_aside(&step->command, info, info->directory, "");
+	put_move_aside(&step->command, info,
+	               info->directory ? info->directory : info->log_directory,
+	               info->directory ? "" : "/__cluster_metadata-0");
 	add_start_step(i, info, ", which fetches the log again");
 }
 

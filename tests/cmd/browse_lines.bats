@@ -90,11 +90,11 @@ load browse_terminal
 	screen beside-record ':1016<Enter><Enter>' 220x40
 	# Tables and charts use the whole width, and so does a single part.
 	press ':1016<Enter>:partitions<Enter>' 250x40
-	shows '^── partitions ─+$'
+	shows '^── partitions ─ @.* ─+$'
 	press ':1016<Enter>sz' 250x40
-	shows '^── state ─+$'
+	shows '^── state ─ @.* ─+$'
 	press ':1016<Enter>s' 219x40
-	shows '^── state ─+$'
+	shows '^── state ─ @.* ─+$'
 }
 
 # ---- selecting ----

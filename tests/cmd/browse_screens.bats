@@ -553,13 +553,13 @@ bytes_shown() {
 
 @test "the state: its problems, and jumps to the entities that have them" {
 	local counts
-	screen problems 'Gs<Down><Enter><Down><Down><Enter>' 100x40
-	press 'Gs<Down><Enter><Down><Down><Enter><Down><Down><Enter>' 120x40
+	screen problems 'Gs<Down><Enter><Down><Down><Down><Enter>' 100x40
+	press 'Gs<Down><Enter><Down><Down><Down><Enter><Down><Down><Enter>' 120x40
 	shows '^  - __transaction_state '
 	shows '^    [+] 0  replicas='
-	press 'Gs<Down><Enter><Down><Down><Enter><Down><Down>[' 120x24
+	press 'Gs<Down><Enter><Down><Down><Down><Enter><Down><Down>[' 120x24
 	shows '__transaction_state/1: change 6 of 6'
-	press 'Gs<Down><Enter><Down><Down><Enter>/may lead: broker 11<Enter>' 120x60
+	press 'Gs<Down><Enter><Down><Down><Down><Enter>/may lead: broker 11<Enter>' 120x60
 	shows '^  - no-leader '
 	shows 'topics/__transaction_state/1  no leader; may lead: broker 11'
 	# They are the problems of kmeta-image.
@@ -971,7 +971,7 @@ tame() {
 @test "only cut lines end with a mark, also within a wide character" {
 	python3 "$BATS_TEST_DIRNAME/hostile_log.py" 00000000000000000000.log "$(printf '日本語%.0s' {1..15})" "$(printf 'x%.0s' {1..90})" short
 	for view in '' sz; do
-		press "$view" 1000x8 00000000000000000000.log
+		press "$view" 400x8 00000000000000000000.log
 		cat <<<"$output" >whole
 		for width in $(seq 120 130); do
 			press "$view" "${width}x8" 00000000000000000000.log

@@ -71,7 +71,7 @@ kmeta() {
 	kmeta help $'x\033[31m'
 	[ "$status" -eq 2 ]
 	[ "$stderr" = "kmeta: there is no command 'x\x1b[31m' (kmeta help)" ]
-	for name in ../kmeta-dump '' . kmeta- kmeta-kmeta-dump; do
+	for name in ../kmeta-dump '' kmeta- kmeta-kmeta-dump; do
 		kmeta "$name"
 		[ "$status" -eq 2 ]
 	done

@@ -77,7 +77,7 @@ lacks_none() {
 	for name in $(commands); do
 		table "$name" '.options[].name' | sort >options
 		[ "$(wc -l <options)" -gt 8 ]
-		"$KMETA_BIN/$name" --help | lacks_none "the help of $name" '(?<= --)[a-z0-9-]+(?=[= ])'
+		"$KMETA_BIN/$name" --help | lacks_none "the help of $name" '(?<= --)[a-z0-9-]+(?=[[= ])'
 		grep '^\.It ' "$project/man/$name.1" | lacks_none "man/$name.1" '(?<=Fl -)[a-z0-9-]+(?= |$)'
 		tr '\n\t' '  ' <"$project/completions/bash/$name" | lacks_none bash "(?<=[' ]--)[a-z0-9-]+(?=[= '])"
 		lacks_none zsh "(?<=[')*,]--)[a-z0-9-]+(?=[=[}])" <"$project/completions/zsh/_$name"
@@ -88,7 +88,7 @@ lacks_none() {
 @test "help has the letter and the argument of each option" {
 	local name
 	for name in $(commands); do
-		"$KMETA_BIN/$name" --help >help
+		"$KMETA_BIN/$name" --help | sed 's/\[=/ /' >help
 		table "$name" '.options[] | "\(if .letter then "-\(.letter), " else "    " end)--\(.name)\(if .argument then "=\(.argument)" else " " end)"' |
 			awk 'NR == FNR { help = help $0 "\n"; next } !index(help, $0) { print FILENAME ": " $0; lacks = 1 } END { exit lacks }' help -
 	done

@@ -199,8 +199,11 @@ struct events_line events_at(const struct events *events, size_t number)
 {
 	const struct kmeta_story_event *event = &events->lines.at[number].event;
 
-	return (struct events_line){ event->severity, event->first_offset, event->first_time,
-		                     event->last_time };
+	return (struct events_line){
+		event->severity, event->first_offset, event->first_time, event->last_time,
+		event->severity == KMETA_ERROR ||
+			(event->severity == KMETA_WARNING && event->effects.shrunk)
+	};
 }
 
 void events_text(const struct events *events, size_t number, struct kmeta_buffer *out)

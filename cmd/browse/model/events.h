@@ -25,6 +25,7 @@ enum events_lane {
 struct events_line {
 	enum kmeta_severity severity;
 	int64_t first_offset, first_time, last_time;
+	bool went_wrong; /* other warnings are for what people did on purpose */
 };
 
 struct events;

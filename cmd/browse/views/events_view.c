@@ -220,7 +220,7 @@ static void go_to_trouble(struct screen *s, bool down)
 		const size_t number = down ? i : events_count(events) - 1 - i;
 		const struct events_line line = events_at(events, number);
 
-		if (line.severity == KMETA_NOTE ||
+		if (!line.went_wrong ||
 		    (down ? line.first_offset <= here : line.first_offset >= here))
 			continue;
 		way_push(s);
