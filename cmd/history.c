@@ -239,6 +239,7 @@ static const struct command history_command = {
 	.least = 1,
 	.missing = "name a directory and an ENTITY",
 	.check = history_check,
+	.is_about_state = true,
 	.run = history_run,
 };
 

@@ -346,6 +346,7 @@ static const struct command image_command = {
 	.least = 1,
 	.missing = "name a directory, a checkpoint or a segment",
 	.check = image_check,
+	.is_about_state = true,
 	.run = image_run,
 };
 

@@ -169,6 +169,7 @@ static const struct command info_command = {
 	.least = 1,
 	.missing = "name one or more log directories",
 	.check = info_check,
+	.is_about_state = true,
 	.run = info_run,
 };
 

@@ -361,6 +361,7 @@ static const struct command report_command = {
 	.least = 1,
 	.missing = "name a directory or segment",
 	.check = report_check,
+	.is_about_state = true,
 	.run = report_run,
 };
 

@@ -94,8 +94,13 @@ static const struct command_option snapshot_options[] = {
 	          "users, ACLs and quotas of the state. See [A NEW CLUSTER].",
 	  TO_TEXT(struct snapshot, bootstrap),
 	  .value = "formatted directory" },
+	{ .name = "keep-log",
+	  .help = "copy the log as it is, and append the new voters",
+	  .manual =
+	          "Copy log and checkpoints byte for byte, and append an election with the new voters at a higher epoch. This keeps the history, and all that a newer release or another distribution wrote. Without it, such a log needs --force, and loses what kmeta does not know.",
+	  TO_FLAG(struct snapshot, keep_log) },
 	{ .name = "force",
-	  .help = "write it even if no node could ever become leader from it",
+	  .help = "write it even if no node can lead, or unknown records are lost",
 	  .manual = "Write the directory even if no node could ever become leader from it.",
 	  TO_FLAG(struct snapshot, force) },
 	{ .name = "from-log",
@@ -184,6 +189,11 @@ static void snapshot_check_rewrites(struct snapshot *s)
 		common_usage(
 			&s->common,
 			"--bootstrap cannot be combined with --voters, --epoch, --metadata-version or --keep-brokers");
+	if (s->keep_log &&
+	    (s->out_kind != OUT_DIRECTORY || s->only || s->ignored || s->level || s->kept_text))
+		common_usage(
+			&s->common,
+			"--keep-log writes a directory, and changes only its voters and epoch");
 	if (s->bootstrap && s->out_kind == OUT_DIRECTORY)
 		common_usage(&s->common,
 		             "--bootstrap writes one file: use --out=bootstrap.checkpoint");
@@ -243,6 +253,7 @@ static enum kmeta_status snapshot_run(struct common *c, struct kmeta_finding *wh
 	struct snapshot *s = (struct snapshot *)c;
 
 	if (check_paths(s, why) != KMETA_OK || source_load(s, why) != KMETA_OK ||
+	    snapshot_check_understood(s, why) != KMETA_OK ||
 	    snapshot_explain_choice(s, why) != KMETA_OK || make_result(s, why) != KMETA_OK)
 		return KMETA_FAILED;
 	if (s->text.failed)

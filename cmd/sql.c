@@ -217,6 +217,7 @@ static const struct command sql_command = {
 	.least = 1,
 	.missing = "name a directory, a checkpoint or a segment, and a query",
 	.check = sql_check,
+	.is_about_state = true,
 	.run = sql_run,
 };
 

@@ -246,6 +246,7 @@ static const struct command stat_command = {
 	.operands = stat_operands,
 	.least = 1,
 	.missing = "name a directory, segment or checkpoint",
+	.is_about_state = true,
 	.run = stat_run,
 };
 

@@ -152,6 +152,12 @@ static const struct command_option verify_options[] = {
 	  TO_WORD(struct verify, fail_on),
 	  .words = verify_severities,
 	  .value = "severity" },
+	{ .name = "accept-unknown",
+	  .group = GROUP_OUTPUT,
+	  .help = "status 0 for a whole log of unknown software",
+	  .manual =
+	          "Do not fail on what a newer release or another distribution wrote: unknown types, versions and features, and odd values beside them. Damage still gives status 1. JSON marks such a log with `unknownWriter`.",
+	  TO_FLAG(struct verify, accepts_unknown) },
 	{ .name = "max-findings",
 	  .argument = "N",
 	  .group = GROUP_OUTPUT,

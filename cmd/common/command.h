@@ -5,6 +5,7 @@
 
 #include <kmeta.h>
 
+#include "base/unknown.h"
 #include "option.h"
 #include "output.h"
 #include "progress.h"
@@ -35,6 +36,7 @@ struct command {
 	const struct command_operand *operands;
 	size_t least, most;  /* number of operands; most 0: no limit */
 	const char *missing; /* the message for a wrong number of operands */
+	bool is_about_state; /* so a record of an unknown type takes nothing from its answer */
 	/* Called after parsing, for options that depend on others. May be NULL. */
 	void (*check)(struct common *c);
 	/*
@@ -47,6 +49,7 @@ struct command {
 /* The first member of every command's own struct, so that a pointer to it can be cast to that. */
 struct common {
 	const struct command *command;
+	struct unknown_tally unknown; /* said at the end */
 	bool quiet, wide, no_pager;
 	bool prints_harmless; /* the library escapes all of its text, so a pipe needs no second look */
 	unsigned flags;       /* KMETA_SHOW_ */
@@ -82,6 +85,9 @@ __attribute__((format(printf, 4, 5))) enum kmeta_status common_fault(struct kmet
 
 /* True if records could not be read: for errors, and for unknown records. */
 bool common_hides(enum kmeta_code code);
+
+/* Says in one line which records were unknown, and forgets them. */
+void common_say_unknown(struct common *c);
 
 /* A kmeta_report for struct common: prints the finding, and sets "trouble" if common_hides(). */
 bool common_report(void *context, const struct kmeta_finding *finding);

@@ -71,6 +71,7 @@ int common_main(struct common *c, int argc, char **argv)
 	prepare_command(c, argc, argv);
 	progress_begin(&c->progress, wants_progress(c), &c->out.pager.running);
 	status = c->command->run(c, &why);
+	common_say_unknown(c);
 	progress_hide(&c->progress);
 	output_end(&c->out);
 	if (status != KMETA_OK && !c->out.closed) {

@@ -87,10 +87,30 @@ bool common_hides(enum kmeta_code code)
 bool common_report(void *context, const struct kmeta_finding *finding)
 {
 	struct common *c = context;
+	const bool is_about_state = c->command->is_about_state;
 
-	common_say(c, finding);
-	c->trouble |= common_hides(finding->code);
+	if (!is_about_state || !unknown_count(&c->unknown, finding, 1))
+		common_say(c, finding);
+	c->trouble |= common_hides(finding->code) &&
+	              !(is_about_state && finding->code == KMETA_UNKNOWN_RECORD);
 	return true;
+}
+
+void common_say_unknown(struct common *c)
+{
+	struct kmeta_buffer kinds = { 0 };
+	struct kmeta_finding all;
+
+	if (!c->unknown.kinds.count)
+		return;
+	all = c->unknown.kinds.at[0];
+	unknown_put(&kinds, &c->unknown);
+	snprintf(all.message, sizeof(all.message), UNKNOWN_WRITER ": %.*s", (int)kinds.size,
+	         kinds.at);
+	common_say(c, &all);
+	kmeta_buffer_release(&kinds);
+	findings_release(&c->unknown.kinds);
+	c->unknown = (struct unknown_tally){ 0 };
 }
 
 void common_note(struct common *c, const char *format, ...)

@@ -13,6 +13,7 @@
 #include <unistd.h>
 
 #include "base/buffer.h"
+#include "base/file_names.h"
 #include "command.h"
 
 /* ---- failures ---- */
@@ -448,4 +449,30 @@ void place_close(struct place *p)
 	p->made = NULL;
 	p->work = p->parent = p->target = NULL;
 	p->count = p->capacity = 0;
+}
+
+enum kmeta_status place_copy_checkpoint(struct place *p,
+                                        const struct kmeta_merge_checkpoint *checkpoint,
+                                        struct kmeta_finding *why)
+{
+	char name[80], bytes[64 << 10];
+	struct kmeta_pages *pages;
+	struct place_file file;
+	enum kmeta_status status = kmeta_pages_open(&pages, checkpoint->path, why);
+	size_t n;
+
+	if (status != KMETA_OK) {
+		why->file = checkpoint->path;
+		return status;
+	}
+	snprintf(name, sizeof(name), "__cluster_metadata-0/" CHECKPOINT_NAME,
+	         (long long)checkpoint->end_offset, checkpoint->epoch);
+	status = place_make_file(p, &file, name, why);
+	for (int64_t at = 0;
+	     status == KMETA_OK && (n = kmeta_pages_bytes(pages, 0, at, bytes, sizeof(bytes)));
+	     at += (int64_t)n)
+		if (!place_write(&file, bytes, n))
+			break;
+	kmeta_pages_close(pages);
+	return status == KMETA_OK ? place_close_file(&file, why) : status;
 }

@@ -82,6 +82,11 @@ bool place_write(struct place_file *file, const void *data, size_t size);
 /* Syncs and closes the file. FAILED also if an earlier write failed. */
 enum kmeta_status place_close_file(struct place_file *file, struct kmeta_finding *why);
 
+/* Copies a checkpoint, unpacked, into the metadata directory of the place. */
+enum kmeta_status place_copy_checkpoint(struct place *p,
+                                        const struct kmeta_merge_checkpoint *checkpoint,
+                                        struct kmeta_finding *why);
+
 /* Removes a closed file that is not needed. */
 void place_drop_file(struct place *p, const char *name);
 

@@ -41,6 +41,9 @@ void verdict_take_finding(struct verdict *v, const struct kmeta_finding *finding
 {
 	const enum kmeta_code code = finding->code;
 
+	unknown_count(&v->unknown, finding, 0);
+	v->unknown_warnings += kmeta_code_severity(code) == KMETA_WARNING &&
+	                       (unknown_is_code(code) || code == KMETA_ODD_VALUE);
 	v->has_bad_disk |= code == KMETA_UNREADABLE;
 	v->is_damaged |= code == KMETA_CONTROLLER_ENDS;
 	if (code == KMETA_WRONG_RELEASE || code == KMETA_OTHER_VOTERS ||
@@ -210,8 +213,12 @@ void verdict_take_start(struct verdict *v, const struct kmeta_start *start)
 	}
 	if (obstacle)
 		judge_obstacle(v, start);
-	if (start->doubt && is_worst_outlook(v, start, OUTLOOK_DOUBT))
+	if (start->doubt && unknown_is_code(start->doubt->code)) {
+		if (is_worst_outlook(v, start, OUTLOOK_UNKNOWN))
+			SAY(v, "kmeta cannot tell what starts from it");
+	} else if (start->doubt && is_worst_outlook(v, start, OUTLOOK_DOUBT)) {
 		SAY(v, "assume that Kafka does not start from it: %s", start->doubt->message);
+	}
 	judge_loss(v, start);
 	if (start->is_new && is_worst_outlook(v, start, OUTLOOK_NEW))
 		SAY(v, "formatted, and still empty; ");
@@ -237,13 +244,16 @@ static const char *verdict_word(const struct verdict *v, const struct kmeta_veri
 {
 	if (verdict_is_damaged(v, t))
 		return "damaged";
-	if (t->unreadable || (v->outlook == OUTLOOK_DOUBT && verdict_is_about_start(v)))
+	if (t->unreadable || ((v->outlook == OUTLOOK_DOUBT || v->outlook == OUTLOOK_UNKNOWN) &&
+	                      verdict_is_about_start(v)))
 		return "not checked";
 	if (v->outlook == OUTLOOK_REFUSED || (verdict_refuses(v, t) && verdict_is_about_start(v)))
 		return "cannot start";
 	if (v->outlook == OUTLOOK_MISSING)
 		return "incomplete";
-	return t->errors || t->warnings || v->has_warnings ? "whole" : "clean";
+	return t->errors || t->warnings || v->has_warnings || v->outlook == OUTLOOK_UNKNOWN
+	               ? "whole"
+	               : "clean";
 }
 
 static void put_who_starts(struct kmeta_buffer *out, const struct verdict *v,
@@ -268,6 +278,8 @@ void verdict_put(struct kmeta_buffer *out, const struct verdict *v,
                  const struct kmeta_verify_totals *t)
 {
 	const bool is_damaged = verdict_is_damaged(v, t);
+	const bool names_writer =
+		v->unknown.kinds.count && !is_damaged && v->outlook <= OUTLOOK_UNKNOWN;
 	const int64_t offset = !t->judged ? t->first_lost : v->has_offset ? v->offset : -1;
 
 	kmeta_buffer_format(out, "%s", verdict_word(v, t));
@@ -285,9 +297,13 @@ void verdict_put(struct kmeta_buffer *out, const struct verdict *v,
 		kmeta_buffer_format(out, " could not be read");
 		return;
 	}
+	if (names_writer) {
+		kmeta_buffer_format(out, ": " UNKNOWN_WRITER ": ");
+		unknown_put(out, &v->unknown);
+	}
 	if (!t->judged)
 		return;
-	kmeta_buffer_format(out, ": ");
+	kmeta_buffer_format(out, names_writer ? "; " : ": ");
 	kmeta_buffer_add(out, v->consequence.at, v->consequence.size);
 	out->failed |= v->consequence.failed;
 	if (v->outlook <= OUTLOOK_NEW)
@@ -313,6 +329,8 @@ void verdict_put_json(struct kmeta_buffer *out, const struct verdict *v,
 		if (v->refuses[role] || is_sure)
 			kmeta_buffer_format(out, ",\"%sStarts\":%s", roles[role].name,
 			                    v->refuses[role] ? "false" : "true");
+	if (v->unknown.kinds.count)
+		kmeta_buffer_format(out, ",\"unknownWriter\":true");
 	if (v->needs_unstable)
 		kmeta_buffer_format(out, ",\"needsUnstable\":true");
 	verdict_put(&text, v, t);
@@ -325,4 +343,5 @@ void verdict_put_json(struct kmeta_buffer *out, const struct verdict *v,
 void verdict_release(struct verdict *v)
 {
 	kmeta_buffer_release(&v->consequence);
+	findings_release(&v->unknown.kinds);
 }

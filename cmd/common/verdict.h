@@ -3,6 +3,7 @@
 #ifndef COMMON_VERDICT_H
 #define COMMON_VERDICT_H
 
+#include "base/unknown.h"
 #include "command.h"
 
 /* What happens at a start, the worst last. */
@@ -10,6 +11,7 @@ enum outlook {
 	OUTLOOK_STARTS,
 	OUTLOOK_NEW,       /* only formatted */
 	OUTLOOK_CONDITION, /* Kafka starts with another setting or mount */
+	OUTLOOK_UNKNOWN,   /* kmeta does not know the software that wrote it */
 	OUTLOOK_PARTLY,    /* a fault stops some releases */
 	OUTLOOK_MISSING,
 	OUTLOOK_DOUBT,
@@ -31,6 +33,8 @@ struct verdict {
 	bool needs_unstable, lacks_properties, has_bad_disk, is_damaged, has_warnings;
 	bool is_quick;     /* see struct kmeta_start */
 	bool has_lost_end; /* the log had more records than Kafka keeps */
+	struct unknown_tally unknown;
+	int64_t unknown_warnings; /* those that such software explains */
 	bool has_offset;
 	int64_t offset;          /* of the damage */
 	int64_t harmless_errors; /* those that a sound log can have */

@@ -13,6 +13,7 @@
 #include <unistd.h>
 
 #include "../common/place.h"
+#include "base/file_names.h"
 
 enum { FLUSH_AT = 256 << 10 };
 
@@ -29,12 +30,12 @@ enum kmeta_status copy_fault(struct kmeta_finding *why, const char *file, const 
 
 void copy_segment_name(char name[64], int64_t offset)
 {
-	snprintf(name, 64, "%020lld.log", (long long)offset);
+	snprintf(name, 64, SEGMENT_NAME, (long long)offset);
 }
 
 void copy_checkpoint_name(char name[64], int64_t offset, int32_t epoch)
 {
-	snprintf(name, 64, "%020lld-%010d.checkpoint", (long long)offset, epoch);
+	snprintf(name, 64, CHECKPOINT_NAME, (long long)offset, epoch);
 }
 
 char *copy_path(const char *directory, const char *name)

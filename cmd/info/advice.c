@@ -226,11 +226,12 @@ static bool advise_unreachable(struct info *i)
 
 static void advise_all_well(struct info *i)
 {
-	bool needs_setting = false, needs_mount = false;
+	bool needs_setting = false, needs_mount = false, is_unknown = false;
 
 	for (size_t n = 0; n < i->count; n++) {
 		const struct verdict *verdict = &i->standings[n].verdict;
 
+		is_unknown |= verdict->outlook == OUTLOOK_UNKNOWN;
 		needs_setting |= verdict->needs_unstable;
 		needs_mount |= verdict->outlook == OUTLOOK_CONDITION && !verdict->needs_unstable;
 	}
@@ -238,9 +239,11 @@ static void advise_all_well(struct info *i)
 	      !i->bad_causes ? ""
 	      : i->count > 1 ? " with the disks"
 	                     : " with the disk",
-	      needs_setting ? " if Kafka has unstable.feature.versions.enable=true"
-	      : needs_mount ? " once Kafka can write there"
-	                    : "");
+	      is_unknown
+	              ? " if the cluster runs such software (if not, take the log of another node)"
+	      : needs_setting ? " if Kafka has unstable.feature.versions.enable=true"
+	      : needs_mount   ? " once Kafka can write there"
+	                      : "");
 }
 
 static void advise_sound_log(struct info *i, const struct kmeta_info *info,
@@ -254,6 +257,8 @@ static void advise_sound_log(struct info *i, const struct kmeta_info *info,
 	advise_all_well(i);
 	if (i->nodes > 1)
 		FIRST(i, "these are disks of brokers or observers, which follow the quorum");
+	else if (s->verdict.outlook == OUTLOOK_UNKNOWN)
+		FIRST(i, "use only the software that wrote it");
 	else if (!i->voters)
 		FIRST(i, "only controller.quorum.voters says whether it is a voter");
 	else if (s->is_broker)

@@ -3,6 +3,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 
+#include "base/file_names.h"
 #include "salvage.h"
 
 /* SEGMENT_LIMIT: Kafka has 31 bits for positions in a segment. */
@@ -10,7 +11,7 @@ enum { WRITE_AT = 1 << 20, SEGMENT_LIMIT = 1 << 30 };
 
 static void segment_name(char name[64], int64_t offset)
 {
-	snprintf(name, 64, "__cluster_metadata-0/%020lld.log", (long long)offset);
+	snprintf(name, 64, "__cluster_metadata-0/" SEGMENT_NAME, (long long)offset);
 }
 
 static enum kmeta_status write_buffer(struct salvage *s, struct kmeta_finding *why)

@@ -23,6 +23,16 @@ static const char *out_name(const struct snapshot *s)
 	                                 : "a directory";
 }
 
+static void say_kept(struct snapshot *s, struct kmeta_buffer *out)
+{
+	for (size_t kind = 0; kind < KMETA_ENTITY_KINDS; kind++)
+		s->totals.entities[kind] =
+			(int64_t)kmeta_image_count(s->state, (enum kmeta_entity_kind)kind);
+	buffer_format(out, "%s %s: the log as it is, and at offset %lld an election in epoch %d\n",
+	              s->dry_run ? "would write" : "wrote", out_name(s),
+	              (long long)s->moment.end_offset, s->epoch_written);
+}
+
 static void say_made(const struct snapshot *s, struct kmeta_buffer *out)
 {
 	kmeta_buffer_format(out, "%s %s", s->dry_run ? "would write" : "wrote", out_name(s));
@@ -170,9 +180,13 @@ void snapshot_print(struct snapshot *s)
 
 void snapshot_report(struct snapshot *s)
 {
-	say_lost(s, &s->text);
-	say_left_out(s, &s->text);
-	say_made(s, &s->text);
+	if (s->keep_log) {
+		say_kept(s, &s->text);
+	} else {
+		say_lost(s, &s->text);
+		say_left_out(s, &s->text);
+		say_made(s, &s->text);
+	}
 	say_beware(s, &s->text);
 	snapshot_put_steps(s, &s->text);
 	s->common.different |= s->lost;

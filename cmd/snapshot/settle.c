@@ -3,6 +3,7 @@
 #include <ctype.h>
 #include <stdio.h>
 
+#include "base/file_names.h"
 #include "snapshot.h"
 
 /* ---- name and epoch ---- */
@@ -56,8 +57,8 @@ static enum kmeta_status settle_name(struct snapshot *s, struct kmeta_finding *w
 		return common_fault(why, KMETA_BAD_ARGUMENT, NULL,
 		                    "it is the state @0, or a checkpoint whose name has no end "
 		                    "offset: Kafka starts from no checkpoint at offset 0");
-	snprintf(s->name, sizeof(s->name), "%020lld-%010d.checkpoint",
-	         (long long)s->moment.end_offset, s->epoch_written);
+	snprintf(s->name, sizeof(s->name), CHECKPOINT_NAME, (long long)s->moment.end_offset,
+	         s->epoch_written);
 	if (s->out_kind == OUT_FILE && names_another_state(s))
 		return common_fault(why, KMETA_BAD_ARGUMENT, s->out,
 		                    "Kafka would read another state from that name: this one is %s",

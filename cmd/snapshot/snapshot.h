@@ -49,7 +49,7 @@ struct snapshot {
 	const char *level_text, *kept_text, *bootstrap;
 	int64_t level;
 	struct node_set kept;
-	bool force, dry_run, no_verify;
+	bool force, keep_log, dry_run, no_verify;
 	struct kmeta_load_options load;
 
 	/* the source */
@@ -164,6 +164,15 @@ enum kmeta_status snapshot_make_bootstrap(struct snapshot *s, struct kmeta_findi
 
 /* Compares the checkpoint in a file with the state. FAILED: they differ. */
 enum kmeta_status snapshot_compare(struct snapshot *s, const char *file, struct kmeta_finding *why);
+
+/* ---- keep_log.c ---- */
+
+/* FAILED: a checkpoint would drop what kmeta does not know, or the log cannot be kept. */
+enum kmeta_status snapshot_check_understood(struct snapshot *s, struct kmeta_finding *why);
+
+/* Copies checkpoints and log into the metadata directory, and appends an election. */
+enum kmeta_status snapshot_copy_log(struct snapshot *s, struct place *place,
+                                    struct kmeta_finding *why);
 
 /* ---- write.c ---- */
 

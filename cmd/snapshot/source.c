@@ -38,7 +38,7 @@ static void find_home(struct disk *disk)
 
 static bool is_merged(const struct snapshot *s)
 {
-	return s->common.operands_count > 1 || s->voters_choice == VOTERS_BY_ID;
+	return s->common.operands_count > 1 || s->voters_choice == VOTERS_BY_ID || s->keep_log;
 }
 
 /* A point is one of the merged log, so it may be after the end of the disk that it is written at. */
@@ -99,6 +99,8 @@ static bool report_loading(void *context, const struct kmeta_finding *finding)
 {
 	struct snapshot *s = context;
 
+	if (unknown_count(&s->common.unknown, finding, 1))
+		return true;
 	common_say(&s->common, finding);
 	s->lost |= common_hides(finding->code);
 	return true;

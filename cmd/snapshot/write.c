@@ -104,8 +104,9 @@ static enum kmeta_status read_back(struct snapshot *s, const struct place *place
 
 	if (!file)
 		return common_fault(why, KMETA_OUT_OF_MEMORY, NULL, "out of memory");
-	status = reread_verify(&s->common, is_directory ? place->work : file, s->out, FRAME, why);
-	if (status == KMETA_OK)
+	status = reread_verify(&s->common, is_directory ? place->work : file, s->out,
+	                       s->keep_log ? FRAME | KMETA_CHECK_START : FRAME, why);
+	if (status == KMETA_OK && !s->keep_log)
 		status = snapshot_compare(s, file, why);
 	free(file);
 	return status;
@@ -125,7 +126,8 @@ static enum kmeta_status fill_place(struct snapshot *s, struct place *place,
 	if (is_directory)
 		status = place_make_directory(place, directory_name, why);
 	if (status == KMETA_OK)
-		status = write_checkpoint_file(s, place, inside, why);
+		status = s->keep_log ? snapshot_copy_log(s, place, why)
+		                     : write_checkpoint_file(s, place, inside, why);
 	if (status == KMETA_OK && is_directory)
 		status = properties_write(place, &s->node, why);
 	if (status == KMETA_OK && !s->no_verify)

@@ -77,10 +77,13 @@ bool verify_report(void *context, const struct kmeta_finding *finding)
 bool verify_is_failed(const struct verify *v, const struct verdict *verdict,
                       const struct kmeta_verify_totals *t)
 {
+	const int64_t accepted =
+		v->accepts_unknown && verdict->unknown.kinds.count ? verdict->unknown_warnings : 0;
+
 	if (verdict_is_about_start(verdict) && (verdict_refuses(verdict, t) || t->unknown_states))
 		return true;
 	if (v->fail_on <= KMETA_WARNING && verdict->outlook == OUTLOOK_REFUSED)
 		return true;
-	return t->errors || (v->fail_on <= KMETA_WARNING && t->warnings) ||
+	return t->errors || (v->fail_on <= KMETA_WARNING && t->warnings > accepted) ||
 	       (v->fail_on <= KMETA_NOTE && t->notes);
 }

@@ -354,8 +354,8 @@ static enum kmeta_status begin_replay(struct check_directory *d, struct replay_c
 static bool was_replayed_as_server(const struct check_directory *d,
                                    const struct replay_check *replay)
 {
-	bool is_same = !replay->stopped && !start_replay_is_new(replay->start) &&
-	               !d->comparisons.count &&
+	bool is_same = !replay->stopped && !replay->has_skipped &&
+	               !start_replay_is_new(replay->start) && !d->comparisons.count &&
 	               replay->image->moment.epoch >= replay->image->base.epoch;
 
 	for (size_t i = 0; i < d->segments; i++) {
@@ -414,16 +414,21 @@ static enum kmeta_status replay_segments(struct check_directory *d)
 /* ---- files ---- */
 
 /* Kafka's BootstrapMetadata needs a metadata.version of 3.3 or later that the release supports. */
-static void check_bootstrap_level(struct check_file *f, int64_t level)
+static void check_bootstrap_level(struct check_file *f, const struct kmeta_image *image)
 {
+	const int64_t level = image->moment.level;
+
 	if (!f->batches || f->damaged)
 		return;
-	if (!level)
+	if (!level && image->has_other_level)
+		findings_add(&f->meaning, KMETA_UNKNOWN_FEATURE, f->path, -1, -1,
+		             "bootstrap.checkpoint has no metadata.version");
+	else if (!level)
 		findings_add(&f->meaning, KMETA_BAD_VALUE, f->path, -1, -1,
 		             "it has no metadata.version, so Kafka does not start on it");
 	else if (!kmeta_metadata_version_name(level))
-		findings_add(&f->meaning, KMETA_BAD_VALUE, f->path, -1, -1,
-		             "no known release starts on its metadata.version %lld",
+		findings_add(&f->meaning, level > 0 ? KMETA_UNKNOWN_FEATURE : KMETA_BAD_VALUE,
+		             f->path, -1, -1, "no known release has metadata.version %lld",
 		             (long long)level);
 }
 
@@ -447,11 +452,12 @@ static enum kmeta_status check_checkpoint(struct check_directory *d, struct chec
 	if (check_file(f) != KMETA_OK)
 		status = KMETA_FAILED;
 	else if (f->path == d->bootstrap && replay.image)
-		check_bootstrap_level(f, kmeta_image_moment(replay.image).level);
+		check_bootstrap_level(f, replay.image);
 	f->observer = NULL;
 	replay_check_release(&replay);
 	if (replay.start)
-		keep_server_checkpoint(d, f, status == KMETA_OK && !replay.stopped);
+		keep_server_checkpoint(
+			d, f, status == KMETA_OK && !replay.stopped && !replay.has_skipped);
 	return status;
 }
 

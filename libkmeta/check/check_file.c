@@ -128,6 +128,17 @@ static void check_irregular(struct checker *c, const struct kmeta_record *record
 			             kmeta_code_meaning(codes[i].code));
 }
 
+static void count_unknown_tag(struct checker *c, const struct kmeta_record *record)
+{
+	struct kmeta_finding finding;
+
+	finding_set(&finding, KMETA_UNKNOWN_TAG, "%s has an unknown tagged field", c->schema->name);
+	finding.file = c->f->path;
+	finding.position = record->position;
+	finding.offset = record->offset;
+	unknown_count(&c->f->unknown, &finding, 1);
+}
+
 static bool is_utf8(struct kmeta_bytes text)
 {
 	size_t i = 0;
@@ -257,8 +268,8 @@ static enum kmeta_status check_record(struct checker *c, const struct kmeta_batc
 		 * Report it whatever the classes of checks are, since all of them miss this record.
 		 */
 		fault.file = c->f->path;
-		findings_keep(&c->f->findings, &fault);
-		/* The state is unknown after an unknown record. */
+		if (!unknown_count(&c->f->unknown, &fault, 1))
+			findings_keep(&c->f->findings, &fault);
 		tell_lost(c, &fault);
 		c->f->records++;
 		return KMETA_OK;
@@ -267,6 +278,8 @@ static enum kmeta_status check_record(struct checker *c, const struct kmeta_batc
 	if (wants(c, KMETA_CHECK_RECORDS)) {
 		if (c->fields && c->fields->irregular)
 			check_irregular(c, record);
+		if (c->fields && c->fields->irregular & KMETA_IRREGULAR_UNKNOWN)
+			count_unknown_tag(c, record);
 		if (c->fields)
 			check_strings(c, record);
 		if (record->timestamp < 0)
@@ -675,6 +688,7 @@ bool check_file_ends_early(const struct check_file *f)
 
 void check_file_release(struct check_file *f)
 {
+	findings_release(&f->unknown.kinds);
 	findings_release(&f->findings);
 	findings_release(&f->meaning);
 	free(f->epochs.at);

@@ -4,6 +4,7 @@
 #define KMETA_CHECK_CHECK_FILE_H
 
 #include "base/findings.h"
+#include "base/unknown.h"
 #include "check/loss.h"
 #include "kmeta/check.h"
 #include "state/ahead.h"
@@ -52,6 +53,7 @@ struct check_file {
 	void *progress_context;
 
 	struct findings findings, meaning; /* from checking the file, and from replaying it */
+	struct unknown_tally unknown;      /* not among the findings yet */
 	char *index_paths[2];              /* findings borrow them */
 	int64_t batches, records, bytes;
 	struct loss lost;

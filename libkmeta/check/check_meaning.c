@@ -19,6 +19,14 @@
 
 /* ---- reporting ---- */
 
+static void report_at_record(const struct meaning_check *m, struct kmeta_finding *finding)
+{
+	finding->file = m->now->batch->file;
+	finding->position = m->now->record->position;
+	finding->offset = m->now->record->offset;
+	m->report(m->context, finding);
+}
+
 __attribute__((format(printf, 2, 3))) static void odd(void *context, const char *format, ...)
 {
 	struct meaning_check *m = context;
@@ -30,10 +38,7 @@ __attribute__((format(printf, 2, 3))) static void odd(void *context, const char 
 	vsnprintf(message, sizeof(message), format, arguments);
 	va_end(arguments);
 	finding_set(&finding, KMETA_ODD_VALUE, "%s: %s", m->now->schema->name, message);
-	finding.file = m->now->batch->file;
-	finding.position = m->now->record->position;
-	finding.offset = m->now->record->offset;
-	m->report(m->context, &finding);
+	report_at_record(m, &finding);
 }
 
 static void odd_field(void *context, const struct kmeta_field *field, const char *wanted)
@@ -172,10 +177,15 @@ static void check_feature(struct meaning_check *m)
 {
 	const struct kmeta_bytes name = fields_must_have(m->now->fields, "name")->value.bytes;
 	const int64_t level = integer_of(m, "featureLevel");
+	struct kmeta_finding finding;
 
-	if (releases_of_feature(name, 1).unstable && !releases_of_feature(name, level).unstable)
-		odd(m, "no known release has %.*s %lld", (int)name.size, (const char *)name.data,
-		    (long long)level);
+	if (level < 0 ||
+	    (releases_of_feature(name, 1).unstable && releases_of_feature(name, level).unstable))
+		return;
+	finding_set(&finding, KMETA_UNKNOWN_FEATURE, "no known release has %.*s %lld",
+	            name.size < 100 ? (int)name.size : 100, (const char *)name.data,
+	            (long long)level);
+	report_at_record(m, &finding);
 }
 
 /* Checks that a block of producer ids follows the last one, and is for a registered broker. */

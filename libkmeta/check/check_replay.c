@@ -164,6 +164,12 @@ static void lost(void *context, const struct kmeta_finding *why)
 {
 	struct replay_check *m = context;
 
+	/* Kafka's own entities go on, but a checkpoint may show what the record did to them. */
+	if (why->code == KMETA_UNKNOWN_RECORD) {
+		m->has_skipped = true;
+		m->compares = false;
+		return;
+	}
 	rejoin_lose(&m->rejoin);
 	if (why->offset < m->from && (why->offset >= 0 || m->from > 0))
 		return;

@@ -17,10 +17,11 @@ struct replay_check {
 	bool compares;                /* compare checkpoints with the state */
 	struct findings *comparisons; /* findings of these comparisons */
 	size_t next_checkpoint;
-	bool violations; /* report violations */
-	bool starts;     /* report checkpoints that end inside a batch */
-	bool stopped;    /* the state is unknown from here on */
-	int64_t from;    /* the end offset of the first state */
+	bool violations;  /* report violations */
+	bool starts;      /* report checkpoints that end inside a batch */
+	bool stopped;     /* the state is unknown from here on */
+	bool has_skipped; /* a record of an unknown type */
+	int64_t from;     /* the end offset of the first state */
 	struct rejoin rejoin;
 	struct quorum_check quorum;
 	struct meaning_check meaning;

@@ -69,6 +69,8 @@ static struct servers stopped_by(const struct check_directory *d,
 	const enum stop_place place = place_of_finding(d, finding);
 	const enum kmeta_code code = finding->code;
 
+	if (place == IN_BOOTSTRAP && code == KMETA_UNKNOWN_FEATURE && finding->position < 0)
+		return (struct servers)BOTH_ROLES(RELEASES_ALL);
 	/* Every start decodes all of bootstrap.checkpoint. */
 	if (place == IN_BOOTSTRAP && code >= KMETA_TRUNCATED && code <= KMETA_BAD_VALUE &&
 	    (kmeta_code_severity(code) == KMETA_ERROR || code == KMETA_UNKNOWN_RECORD))
@@ -80,11 +82,17 @@ static struct servers stopped_by(const struct check_directory *d,
 	return (struct servers){ 0 };
 }
 
+static bool names_release(const struct check_directory *d)
+{
+	return d->wishes->releases != RELEASES_ALL;
+}
+
 static void take_stops(struct check_directory *d, const struct findings *findings)
 {
 	for (const struct kmeta_finding *f = findings->at; f && f < findings->at + findings->count;
 	     f++) {
-		start_stops_add(&d->stops, stopped_by(d, f), f);
+		if (!unknown_is_code(f->code) || names_release(d))
+			start_stops_add(&d->stops, stopped_by(d, f), f);
 		if (finding_is_fatal(f->code) || f->code == KMETA_UNREADABLE)
 			start_stops_doubt(&d->stops, f->file, f->offset, f->message);
 	}
@@ -107,7 +115,8 @@ static bool concerns_start(void *context, const struct kmeta_finding *finding)
 	                       logdir_segment_name(finding->file, &ignored);
 
 	if (servers_releases(servers_common(stopped_by(d, finding), d->wishes->servers)) ||
-	    finding_is_fatal(finding->code) || finding->code == KMETA_UNREADABLE || goes_back)
+	    finding_is_fatal(finding->code) || finding->code == KMETA_UNREADABLE || goes_back ||
+	    (unknown_is_code(finding->code) && !names_release(d)))
 		return true;
 	d->start.other_errors += severity == KMETA_ERROR;
 	d->start.other_warnings += severity == KMETA_WARNING;
@@ -406,6 +415,42 @@ static enum kmeta_status load_start_state(struct check_directory *d)
 	return replay_as_server(d, &d->server, &dialect);
 }
 
+/* ---- logs of software that kmeta does not know ---- */
+
+static const struct kmeta_finding *first_unknown(const struct findings *findings)
+{
+	for (size_t i = 0; i < findings->count; i++)
+		if (unknown_is_code(findings->at[i].code))
+			return &findings->at[i];
+	return NULL;
+}
+
+/* That known releases refuse such a log says nothing of its writer. Faults still count. */
+static void doubt_unknown_writer(struct check_directory *d)
+{
+	struct start_stops known = d->stops;
+	const struct kmeta_finding *unknown = NULL;
+
+	for (size_t i = 0; i < d->count && !unknown; i++)
+		unknown = first_unknown(&d->files[i].findings);
+	if (!unknown && (unknown = first_unknown(&known.reasons)))
+		findings_keep_copy(&d->findings, unknown);
+	if (!unknown)
+		return;
+	start_stops_begin(&d->stops);
+	d->stops.doubt = known.doubt;
+	if (known.doubt.code == KMETA_SOUND) {
+		d->stops.doubt = *unknown;
+		d->stops.doubt.file = d->dir.path;
+	}
+	for (size_t i = 0; i < known.reasons.count; i++)
+		if (!unknown_is_code(known.reasons.at[i].code) &&
+		    !start_is_about_release(&known.reasons.at[i]))
+			start_stops_add(&d->stops, known.stopped[i], &known.reasons.at[i]);
+	take_all_stops(d);
+	start_stops_release(&known);
+}
+
 enum kmeta_status start_check(struct check_directory *d)
 {
 	d->start.cut_offset = find_cut(d);
@@ -437,5 +482,7 @@ enum kmeta_status start_check(struct check_directory *d)
 	check_quorum_state_version(d);
 	doubt_order(d);
 	doubt_compressed(d);
+	if (!names_release(d))
+		doubt_unknown_writer(d);
 	return d->stops.reasons.failed ? KMETA_FAILED : KMETA_OK;
 }

@@ -17,16 +17,10 @@ release_set start_releases(const struct check_directory *d)
 	       (asked.brokers ? starting.brokers : RELEASES_ALL);
 }
 
-/* A healthy log has such reasons too, since no log is for all releases. */
-static bool is_about_release(const struct kmeta_finding *reason)
-{
-	return reason->code == KMETA_WRONG_RELEASE || reason->code == KMETA_NEEDS_UNSTABLE;
-}
-
 /* True if a reason is a fault of the directory, and stops one of these servers. */
 static bool is_fault_for(const struct start_stops *stops, size_t number, struct servers servers)
 {
-	return !is_about_release(&stops->reasons.at[number]) &&
+	return !start_is_about_release(&stops->reasons.at[number]) &&
 	       servers_releases(servers_common(stops->stopped[number], servers));
 }
 
@@ -94,9 +88,9 @@ static void report_reasons(struct check_directory *d)
 	for (size_t i = 0; i < d->stops.reasons.count; i++)
 		if (is_fault_for(&d->stops, i, asked))
 			report_reason(d, &d->stops.reasons.at[i]);
-	if (controller && is_about_release(controller))
+	if (controller && start_is_about_release(controller))
 		report_reason(d, controller);
-	else if (broker && is_about_release(broker))
+	else if (broker && start_is_about_release(broker))
 		report_reason(d, broker);
 }
 

@@ -57,8 +57,8 @@ static void require_feature(struct start_replay *s, struct site site, struct fea
 		            release_series(is_current ? range.first : range.last),
 		            is_current ? "later" : "earlier");
 	else
-		finding_set(&why, KMETA_WRONG_RELEASE, "no known release has %.*s %lld", size, name,
-		            (long long)feature.level);
+		finding_set(&why, feature.level > 0 ? KMETA_UNKNOWN_FEATURE : KMETA_WRONG_RELEASE,
+		            "no known release has %.*s %lld", size, name, (long long)feature.level);
 	stop_at(s, site, servers_common(servers, lacking), &why);
 	finding_set(&why, KMETA_NEEDS_UNSTABLE,
 	            "%.*s %lld needs unstable.feature.versions.enable=true", size, name,

@@ -28,6 +28,12 @@ static inline release_set servers_releases(struct servers servers)
 	return servers.controllers | servers.brokers;
 }
 
+/* A healthy log has such reasons too, since no log is for all releases. */
+static inline bool start_is_about_release(const struct kmeta_finding *reason)
+{
+	return reason->code == KMETA_WRONG_RELEASE || reason->code == KMETA_NEEDS_UNSTABLE;
+}
+
 struct start_stops {
 	/* Servers that start: by default, and with unstable.feature.versions.enable. */
 	struct servers stable, unstable;

@@ -110,14 +110,6 @@ static const char *const quota_kinds[] = { "user", "client-id", "ip", NULL };
 static const char *const quota_keys[] = { "producer_byte_rate",       "consumer_byte_rate",
 	                                  "request_percentage",       "controller_mutation_rate",
 	                                  "connection_creation_rate", NULL };
-static const char *const features[] = { "metadata.version",
-	                                "kraft.version",
-	                                "transaction.version",
-	                                "group.version",
-	                                "eligible.leader.replicas.version",
-	                                "share.version",
-	                                "streams.version",
-	                                NULL };
 
 #define RANGE(low, high) .fits = is_within, .least = (low), .most = (high)
 #define WORDS(list)      .fits = is_word, .words = (list)
@@ -145,7 +137,6 @@ static const struct value_rule rules[] = {
 	{ KMETA_USER_SCRAM_CREDENTIAL_RECORD, "storedKey", "32 or 64 bytes", .fits = is_digest },
 	{ KMETA_USER_SCRAM_CREDENTIAL_RECORD, "serverKey", "32 or 64 bytes", .fits = is_digest },
 	{ KMETA_USER_SCRAM_CREDENTIAL_RECORD, "name", "a user", .fits = is_some_text },
-	{ KMETA_FEATURE_LEVEL_RECORD, "name", "a feature that a release has", WORDS(features) },
 	NUMBER(KMETA_FEATURE_LEVEL_RECORD, "featureLevel"),
 	{ KMETA_CLIENT_QUOTA_RECORD, "entity.entityType", "user, client-id or ip",
 	  WORDS(quota_kinds) },

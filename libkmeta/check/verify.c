@@ -166,6 +166,33 @@ static void report_start(struct verifier *v, const struct check_directory *p)
 		v->options.judged(v->report_context, &p->start);
 }
 
+static void report_unknown_in(struct check_file *f, const struct unknown_tally *t, size_t kind)
+{
+	struct kmeta_finding finding = unknown_finding(t, kind);
+
+	finding.file = f->path;
+	findings_keep(&f->findings, &finding);
+	findings_sort(&f->findings);
+}
+
+/* Each kind is reported at its first record. A server reads bootstrap.checkpoint by other rules. */
+static void report_unknown_once(struct check_directory *d)
+{
+	struct unknown_tally all = { 0 };
+
+	for (struct check_file *f = d->files; f < d->files + d->count; f++)
+		for (size_t k = 0; k < f->unknown.kinds.count; k++)
+			if (f->path == d->bootstrap ||
+			    !unknown_count(&all, &f->unknown.kinds.at[k], f->unknown.counts[k]))
+				report_unknown_in(f, &f->unknown, k);
+	for (struct check_file *f = d->files; f < d->files + d->count; f++)
+		for (size_t k = 0; k < all.kinds.count; k++)
+			if (all.kinds.at[k].file && !strcmp(all.kinds.at[k].file, f->path))
+				report_unknown_in(f, &all, k);
+	d->findings.failed |= all.kinds.failed;
+	findings_release(&all.kinds);
+}
+
 static void tell_place(struct verifier *v, const char *address, const struct check_directory *p)
 {
 	for (size_t i = 0; i < p->count; i++) {
@@ -209,6 +236,7 @@ static enum kmeta_status check_address(struct verifier *v, struct check_director
 			break;
 		check_directory_release(p);
 	}
+	report_unknown_once(p);
 	if (check_directory_is_judged(p)) {
 		if (start_check(p) == KMETA_OK)
 			start_answer(p, address);

@@ -665,7 +665,16 @@ enum kmeta_severity { KMETA_NOTE, KMETA_WARNING, KMETA_ERROR };
 	  "a log still names the voters from before a restore", \
 	  "A restore puts other voters into a checkpoint, not into the log. Nodes that kept their " \
 	  "log follow the new leader, and learn the voters at their next change.", \
-	  "Nothing on a broker after a restore. Otherwise compare with the log of a voter.")
+	  "Nothing on a broker after a restore. Otherwise compare with the log of a voter.") \
+	X(UNKNOWN_FEATURE, WARNING, "unknown-feature", \
+	  "no known release has this feature, or this level of it", \
+	  "A newer release or another distribution wrote it. Known releases do not start on it.", \
+	  "Start the software that ran before. If that was a known release, take the log of " \
+	  "another node.") \
+	X(UNKNOWN_TAG, NOTE, "unknown-tag", \
+	  "a record has a tagged field that no known release has", \
+	  "A newer release or another distribution wrote it. Kafka skips such fields.", \
+	  "Nothing. Use kmeta-snapshot only with --keep-log, which keeps them.")
 /* clang-format on */
 
 /*

@@ -143,7 +143,7 @@ struct kmeta_problem_cause {
 	 */
 	const char *name;
 
-	/* That of its worst problem. */
+	/* That of its worst problem; but unclean elections of only replicas are a note. */
 	enum kmeta_severity severity;
 
 	/* The number of its problems, by code. */

@@ -146,6 +146,21 @@ KMETA_API struct kmeta_partition_counts kmeta_image_partitions(const struct kmet
 KMETA_CHECKED enum kmeta_status kmeta_image_offline(const struct kmeta_image *image, int64_t *count,
                                                     struct kmeta_finding *why);
 
+/*
+ * False if a checkpoint of this state may lack something: its level is unknown, or its records had
+ * unknown tagged fields. The load reports records that it could not decode.
+ */
+KMETA_API bool kmeta_image_is_understood(const struct kmeta_image *image);
+
+/*
+ * Appends the batch with which the first of options->voters begins options->epoch, at the end offset
+ * of the image. Unless options->static_voters is set, it makes them the voters.
+ */
+KMETA_CHECKED enum kmeta_status kmeta_write_election(const struct kmeta_image *image,
+                                                     const struct kmeta_checkpoint_options *options,
+                                                     struct kmeta_buffer *out,
+                                                     struct kmeta_finding *why);
+
 #ifdef __cplusplus
 }
 #endif

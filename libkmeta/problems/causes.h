@@ -30,7 +30,7 @@ struct cause {
 	struct kmeta_problem_cause shown;
 	struct blame blame;
 	size_t counts[KMETA_PROBLEM_COUNT];
-	size_t only_replicas;   /* partitions without leader that have one replica */
+	size_t only_replicas;   /* partitions with one replica, and no leader or an unclean one */
 	const char *first_path; /* NULL: no problem was described yet */
 	enum kmeta_problem_code first_code;
 };

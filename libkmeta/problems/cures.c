@@ -108,8 +108,26 @@ static void cure_broker(struct problems *p, struct cause *c)
 	}
 }
 
+/* With an ELR, Kafka elects an only replica uncleanly after a crash, and it stays "recovering" for good. */
+static void lower_lasting_recovery(struct kmeta_causes *causes)
+{
+	for (size_t i = 0; i < causes->count; i++) {
+		struct cause *c = causes->at[i];
+
+		if (c->first_code != KMETA_PROBLEM_UNCLEAN_ELECTION ||
+		    c->only_replicas < c->counts[c->first_code])
+			continue;
+		c->shown.severity = KMETA_NOTE;
+		memmove(causes->at + i, causes->at + i + 1,
+		        (causes->count - i - 1) * sizeof(struct cause *));
+		causes->at[causes->count - 1] = c;
+		return;
+	}
+}
+
 void problems_describe_causes(struct problems *p)
 {
+	lower_lasting_recovery(p->causes);
 	for (size_t i = 0; i < p->causes->count; i++) {
 		struct cause *c = p->causes->at[i];
 		struct kmeta_buffer *effects = &p->path;

@@ -554,7 +554,8 @@ static bool say_partition_is(struct problems *p, const struct partition *partiti
 
 	partition_unpack(&state, partition, &room);
 	is_wanted = problem_begin_for(p, blame_partition(p, &state));
-	if (p->cause && p->code == KMETA_PROBLEM_NO_LEADER)
+	if (p->cause &&
+	    (p->code == KMETA_PROBLEM_NO_LEADER || p->code == KMETA_PROBLEM_UNCLEAN_ELECTION))
 		p->cause->only_replicas += partition->counts[PARTITION_REPLICAS] == 1;
 	if (!is_wanted)
 		return true;

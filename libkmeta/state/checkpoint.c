@@ -282,3 +282,60 @@ enum kmeta_status kmeta_write_checkpoint(const struct kmeta_image *image,
 	kmeta_buffer_release(&c.value);
 	return status == KMETA_OK ? KMETA_OK : KMETA_FAILED;
 }
+
+/* ---- logs that no checkpoint of kmeta can stand for ---- */
+
+bool kmeta_image_is_understood(const struct kmeta_image *image)
+{
+	return !image->tags_dropped && !image->has_other_level &&
+	       (!image->moment.level || kmeta_metadata_version_name(image->moment.level));
+}
+
+/* Writes a LeaderChangeMessage, version 0, in which all voters elect the first. */
+static void add_leader_change(struct checkpoint *c)
+{
+	const struct kmeta_voter *voters = c->options.voters;
+
+	c->value.size = 0;
+	buffer_big_endian(&c->value, 0, 2);
+	buffer_big_endian(&c->value, (uint32_t)voters->id, sizeof(voters->id));
+	for (int list = 0; list < 2; list++) {
+		buffer_varint(&c->value, c->options.voters_count + 1);
+		for (size_t i = 0; i < c->options.voters_count; i++) {
+			buffer_big_endian(&c->value, (uint32_t)voters[i].id, sizeof(voters->id));
+			buffer_varint(&c->value, 0);
+		}
+	}
+	buffer_varint(&c->value, 0);
+	add_control(c, KMETA_CONTROL_LEADER_CHANGE);
+}
+
+enum kmeta_status kmeta_write_election(const struct kmeta_image *image,
+                                       const struct kmeta_checkpoint_options *options,
+                                       struct kmeta_buffer *out, struct kmeta_finding *why)
+{
+	struct kmeta_checkpoint_totals totals = { 0 };
+	struct checkpoint c = { .image = image,
+		                .totals = &totals,
+		                .why = why,
+		                .timestamp =
+		                        image->moment.timestamp > 0 ? image->moment.timestamp : 0 };
+	enum kmeta_status status = OPTIONS_TAKE(c.options, context, options, why);
+
+	if (status != KMETA_OK)
+		return status;
+	if (!c.options.voters || !c.options.voters_count || c.options.epoch <= image->moment.epoch)
+		return finding_set(why, KMETA_BAD_ARGUMENT,
+		                   "an election needs voters, and an epoch above %d",
+		                   image->moment.epoch);
+	c.writer.batch.epoch = c.options.epoch;
+	c.writer.batch.base_offset = image->moment.end_offset;
+	add_leader_change(&c);
+	status = add_quorum(&c);
+	if (status == KMETA_OK)
+		status = c.value.failed ? finding_memory(why)
+		                        : batch_writer_end(&c.writer, out, why);
+	batch_writer_release(&c.writer);
+	kmeta_buffer_release(&c.value);
+	return status;
+}

@@ -172,6 +172,8 @@ struct kmeta_image {
 	struct table unknown; /* entities with unknown fields: see partial.h */
 	uint16_t min_isr;     /* that of the resource of all brokers */
 	bool is_predicted;    /* kmeta_image_without() changed it: no log leads to it */
+	bool has_other_level; /* a distribution's feature stands for metadata.version */
+	int64_t tags_dropped; /* records with unknown tagged fields */
 	bool past_zookeeper;  /* a node with release 4.0 or later has registered */
 	uint32_t delta;       /* the number of the current delta, and */
 	int64_t delta_base;   /* the base offset of its batch */

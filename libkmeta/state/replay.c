@@ -163,6 +163,7 @@ enum kmeta_status kmeta_image_apply(struct kmeta_image *image, const struct kmet
 
 	if (batch)
 		image_enter_batch(image, batch->base_offset);
+	image->tags_dropped += (fields->irregular & KMETA_IRREGULAR_UNKNOWN) != 0;
 	if (record->control)
 		return replay_fields(&r, fields);
 	switch (record->type) {

@@ -180,11 +180,21 @@ enum kmeta_status rule_put_quota(struct replay *r)
 	return rule_put_fields(r, r->kind, &r->image->fields);
 }
 
+/* Such as confluent.metadata.version. */
+static bool is_other_level(struct kmeta_bytes feature)
+{
+	static const char end[] = ".metadata.version";
+
+	return feature.size > strlen(end) &&
+	       !memcmp(feature.data + feature.size - strlen(end), end, strlen(end));
+}
+
 enum kmeta_status rule_put_feature(struct replay *r)
 {
 	const int64_t level =
 		rule_integer(r, "featureLevel", rule_integer(r, "maxFeatureLevel", 0));
 
+	r->image->has_other_level |= is_other_level(rule_bytes(r, "name"));
 	/* Release 4.0.0 writes this record, but only the quorum sets the level (KAFKA-18979). */
 	if (bytes_are(rule_bytes(r, "name"), "kraft.version"))
 		return KMETA_OK;

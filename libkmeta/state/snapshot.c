@@ -16,13 +16,13 @@
 
 /*
  * Returns the metadata.version. If no record has set it, this is the lowest one, or the highest if
- * the record may be missing.
+ * the record may be missing or a distribution has its own.
  */
 static int64_t level_of(const struct snapshot *s)
 {
-	return s->image->moment.level ? s->image->moment.level
-	       : s->image->is_partial ? INT16_MAX
-	                              : 1;
+	return s->image->moment.level                              ? s->image->moment.level
+	       : s->image->is_partial || s->image->has_other_level ? INT16_MAX
+	                                                           : 1;
 }
 
 static const struct kmeta_schema *schema_of(const struct snapshot *s, enum kmeta_entity_kind kind)

@@ -553,13 +553,13 @@ bytes_shown() {
 
 @test "the state: its problems, and jumps to the entities that have them" {
 	local counts
-	screen problems 'Gs<Down><Enter><Down><Down><Down><Enter>' 100x40
-	press 'Gs<Down><Enter><Down><Down><Down><Enter><Down><Down><Enter>' 120x40
+	screen problems 'Gs<Down><Enter><Down><Down><Enter>' 100x40
+	press 'Gs<Down><Enter><Down><Down><Enter><Down><Down><Enter>' 120x40
 	shows '^  - __transaction_state '
 	shows '^    [+] 0  replicas='
-	press 'Gs<Down><Enter><Down><Down><Down><Enter><Down><Down>[' 120x24
+	press 'Gs<Down><Enter><Down><Down><Enter><Down><Down>[' 120x24
 	shows '__transaction_state/1: change 6 of 6'
-	press 'Gs<Down><Enter><Down><Down><Down><Enter>/may lead: broker 11<Enter>' 120x60
+	press 'Gs<Down><Enter><Down><Down><Enter>/may lead: broker 11<Enter>' 120x60
 	shows '^  - no-leader '
 	shows 'topics/__transaction_state/1  no leader; may lead: broker 11'
 	# They are the problems of kmeta-image.

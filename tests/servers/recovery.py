@@ -87,6 +87,12 @@ def stale_survivor(c):
     assert 'node-1 lacks topic late' in recover(c, *shlex.split(advice[1]))
 
 
+def kept_log(c):
+    c.lose(2, 3)
+    recover(c, '--keep-log', '--voters=1', 'node-1', *BROKERS)
+    assert 'topics/early' in c.kmeta('report', 'node-1')
+
+
 def brokers_only(c):
     c.lose(1, 2, 3)
     recover(c, '--voters=1', *BROKERS)
@@ -150,7 +156,7 @@ def plans():
     """Yields a kind of cluster, what happens to it first, and the drills that each begin with a copy of its disks."""
     for release in '4.3.1', '3.9.2':
         for dynamic in True, False:
-            drills = named(current_survivor, stale_survivor, brokers_only, backup_only, earlier_point)
+            drills = named(current_survivor, stale_survivor, kept_log, brokers_only, backup_only, earlier_point)
             if dynamic and release == '4.3.1':
                 drills |= {f'strays on {older}': strays_on(older) for older in ('3.6.2', '3.7.2')}
             yield release, SEPARATE, dynamic, live_and_crash, drills

@@ -1,0 +1,12 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* file_names.h: the names that Kafka gives to segments and checkpoints, as formats of printf(). */
+#ifndef KMETA_BASE_FILE_NAMES_H
+#define KMETA_BASE_FILE_NAMES_H
+
+/* The base offset, as long long. */
+#define SEGMENT_NAME "%020lld.log"
+
+/* The end offset as long long, and the epoch. */
+#define CHECKPOINT_NAME "%020lld-%010d.checkpoint"
+
+#endif
