@@ -113,13 +113,13 @@ LINK    = $(CC) $(SANITIZERS) $(if $(STATIC),-static-pie) $(CFLAGS) $(LDFLAGS) -
 
 ROOMS  := base record log net print state changes problems whatif timeline events check merge rewrite deprecated
 base   := buffer chars quote typed property levels entity_path finding findings unknown options table byte_set threads ring
-record := snappy codec batch seam schema settings setting releases dialect kind decode scan encode pack write
+record := snappy codec batch seam schema settings setting releases definition defined dialect kind decode scan encode pack write
 log    := stream logdir foreign file reverse end watch splice source spool page pages page_ahead
 net    := packet errors requests responses secrets providers jaas settings waiting jks store pkcs12 stores principal tls dial connection scram kerberos login endpoints \
           quorum quorum_log quorum_checkpoint quorum_status
 print  := scalar secret timestamp time_hint address needle topics color text_words text_strings text_values text vocabulary json dumplog quick_json quick_text filter filter_look printer matcher subject entity arrow_stream \
           arrow_fields arrow
-state  := directory_ids javamap partitions pending image partition_record partial health snapshot walk list checkpoint rules \
+state  := directory_ids javamap partitions pending image partition_record partial health kept_tags snapshot walk list checkpoint rules \
           rules_broker rules_quorum rules_topic replay expect query block ahead steps load rejoin document digest
 changes := diff partition_change difference changes targets history
 problems := since since_load local_voters causes problem brokers cures problems_partition problems_config problems_log problems_cluster problems

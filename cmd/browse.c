@@ -79,6 +79,7 @@ static const struct command_option browse_options[] = {
 	          "number gets an apostrophe in front, so that a spreadsheet does not run it.",
 	  TO_FLAG(struct browse_command, browser.model.raw_cells) },
 	WITHOUT_OPTION(struct browse_command, wishes.without),
+	SCHEMAS_OPTION,
 };
 
 static const struct option_text browse_texts[] = {
@@ -218,6 +219,7 @@ static const struct command browse_command = {
 	.least = 1,
 	.missing = "name a segment, checkpoint or directory",
 	.check = browse_check,
+	.takes_schemas = true,
 	.run = browse_run,
 };
 

@@ -166,6 +166,7 @@ static const struct command diff_command = {
 	.most = 2,
 	.missing = "name two states, such as DIRECTORY@1500 DIRECTORY@end, or two checkpoints",
 	.check = diff_check,
+	.is_about_state = true,
 	.run = diff_run,
 };
 

@@ -158,6 +158,7 @@ static const struct command_option dump_options[] = {
 	          "second. In `text` one line gives their number between two other lines; otherwise a "
 	          "message gives it at the end.",
 	  TO_FLAG(struct dump, fold_noops) },
+	SCHEMAS_OPTION,
 };
 
 static const struct option_text dump_texts[] = {
@@ -288,6 +289,7 @@ static const struct command dump_command = {
 	.operands = dump_operands,
 	.missing = "name a segment, a checkpoint, a directory, or - for standard input",
 	.check = dump_check,
+	.takes_schemas = true,
 	.run = dump_run,
 };
 

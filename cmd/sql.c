@@ -33,6 +33,7 @@ static const struct command_option sql_options[] = {
 	          "Write text in `csv` as it is. By default, text that begins with =, +, - or @ and is no "
 	          "number gets an apostrophe in front, so that a spreadsheet does not run it.",
 	  TO_FLAG(struct asked, raw_cells) },
+	SCHEMAS_OPTION,
 };
 
 static const struct option_text sql_texts[] = {
@@ -218,6 +219,7 @@ static const struct command sql_command = {
 	.missing = "name a directory, a checkpoint or a segment, and a query",
 	.check = sql_check,
 	.is_about_state = true,
+	.takes_schemas = true,
 	.run = sql_run,
 };
 

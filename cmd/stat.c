@@ -41,6 +41,7 @@ static const struct command_option stat_options[] = {
 	  .manual = "Print the first *N* topics and brokers; by default 10.",
 	  TO_NUMBER(struct stat_command, top, 0, 0),
 	  .value = "number of topics and brokers" },
+	SCHEMAS_OPTION,
 };
 
 static const struct command_operand stat_operands[] = {
@@ -247,6 +248,7 @@ static const struct command stat_command = {
 	.least = 1,
 	.missing = "name a directory, segment or checkpoint",
 	.is_about_state = true,
+	.takes_schemas = true,
 	.run = stat_run,
 };
 

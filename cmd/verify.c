@@ -167,6 +167,7 @@ static const struct command_option verify_options[] = {
 	            "their number.",
 	  TO_NUMBER(struct verify, library.findings_limit, 1, FINDINGS_LIMIT),
 	  .value = "number of findings" },
+	SCHEMAS_OPTION,
 };
 
 static const struct option_text verify_texts[] = {
@@ -284,6 +285,7 @@ static const struct command verify_command = {
 	.texts = verify_texts,
 	.operands = verify_operands,
 	.check = verify_check,
+	.takes_schemas = true,
 	.run = verify_run,
 };
 

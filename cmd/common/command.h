@@ -36,6 +36,7 @@ struct command {
 	const struct command_operand *operands;
 	size_t least, most;  /* number of operands; most 0: no limit */
 	const char *missing; /* the message for a wrong number of operands */
+	bool takes_schemas;  /* it has SCHEMAS_OPTION */
 	bool is_about_state; /* so a record of an unknown type takes nothing from its answer */
 	/* Called after parsing, for options that depend on others. May be NULL. */
 	void (*check)(struct common *c);
@@ -50,6 +51,7 @@ struct command {
 struct common {
 	const struct command *command;
 	struct unknown_tally unknown; /* said at the end */
+	const char *schemas;          /* may be NULL */
 	bool quiet, wide, no_pager;
 	bool prints_harmless; /* the library escapes all of its text, so a pipe needs no second look */
 	unsigned flags;       /* KMETA_SHOW_ */

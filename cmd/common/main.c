@@ -33,6 +33,15 @@ static bool wants_progress(const struct common *c)
 	return c->show_progress == WHEN_ALWAYS || (c->show_progress == WHEN_AUTO && fitting);
 }
 
+static void load_schemas(const struct common *c)
+{
+	const char *path = c->schemas ? c->schemas : getenv("KMETA_SCHEMAS");
+	struct kmeta_finding why;
+
+	if (path && *path && kmeta_schemas_load(path, &why) != KMETA_OK)
+		common_usage(c, "%s: %s", path, why.message);
+}
+
 static void prepare_command(struct common *c, int argc, char **argv)
 {
 	const struct command *command = c->command;
@@ -51,6 +60,8 @@ static void prepare_command(struct common *c, int argc, char **argv)
 		             c->operands[command->most]);
 	if (c->operands_count < command->least)
 		common_usage(c, "%s", command->missing);
+	if (command->takes_schemas)
+		load_schemas(c);
 	if (command->check)
 		command->check(c);
 	common_prepare_terminal(c);

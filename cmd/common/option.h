@@ -102,6 +102,17 @@ struct command_option {
 		TO_WORD(type, member), .words = (formats), .value = "format"                  \
 	}
 
+/* The row of --schemas. */
+#define SCHEMAS_OPTION                                                                                        \
+	{                                                                                                     \
+		.name = "schemas", .argument = "DIR", .group = GROUP_READING,                                 \
+		.help = "decode unknown records by Kafka's JSON files there",                                 \
+		.manual =                                                                                     \
+			"Decode types and versions that are not built in by the message definitions in this " \
+			"directory; by default `KMETA_SCHEMAS`. See OTHER SOFTWARE in kmeta(7).",             \
+		TO_TEXT(struct common, schemas), .value = "directory"                                         \
+	}
+
 /* The row of --without. */
 #define WITHOUT_OPTION(type, member)                                                              \
 	{                                                                                         \

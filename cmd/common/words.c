@@ -5,9 +5,6 @@
 #include <stdio.h>
 #include <string.h>
 
-/* Higher than any record type. */
-enum { TYPES_LIMIT = 256 };
-
 static struct option_word word_of(const char *text, size_t size, const char *about)
 {
 	struct option_word word = { .about = about };
@@ -58,8 +55,8 @@ size_t words_type_size(const char *name)
 
 struct option_word words_types(size_t number)
 {
-	for (int32_t i = 0; i < 2 * TYPES_LIMIT; i++) {
-		const char *name = kmeta_type_name(i >= TYPES_LIMIT, i % TYPES_LIMIT);
+	for (int32_t i = 0; i < 2 * kmeta_types_end(); i++) {
+		const char *name = kmeta_type_name(i >= kmeta_types_end(), i % kmeta_types_end());
 
 		if (name && !number--)
 			return word_of(name, words_type_size(name), NULL);

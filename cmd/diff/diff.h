@@ -19,7 +19,8 @@ struct diff {
 	struct kmeta_printer *printer;
 	struct kmeta_load_options load;
 	struct kmeta_image *images[2];
-	size_t counts[KMETA_ENTITY_KINDS][3]; /* by enum kmeta_change_kind */
+	size_t counts[KMETA_ENTITY_KINDS + 1]
+		     [3]; /* by enum kmeta_change_kind; last, unknown records */
 };
 
 /* Counts a difference. True: print it. */
@@ -41,6 +42,9 @@ static inline bool diff_count(struct diff *d, enum kmeta_entity_kind kind,
 
 /* Compares the two images as different clusters. */
 enum kmeta_status diff_by_name(struct diff *d, struct kmeta_finding *why);
+
+/* Compares the records that kmeta does not know, if both addresses are checkpoints. */
+enum kmeta_status diff_unknown(struct diff *d, struct kmeta_finding *why);
 
 enum kmeta_status diff_states(struct diff *d, struct kmeta_finding *why);
 

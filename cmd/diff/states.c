@@ -59,7 +59,10 @@ static void put_stat(struct diff *d)
 {
 	struct kmeta_buffer *out = &d->common.out.buffer;
 
-	for (size_t k = 0; k < KMETA_ENTITY_KINDS; k++) {
+	for (size_t k = 0; k <= KMETA_ENTITY_KINDS; k++) {
+		const char *name = k < KMETA_ENTITY_KINDS
+		                           ? kmeta_entity_kind_name((enum kmeta_entity_kind)k)
+		                           : "unknown";
 		const size_t *counts = d->counts[k];
 
 		if (!counts[KMETA_ADDED] && !counts[KMETA_REMOVED] && !counts[KMETA_CHANGED])
@@ -68,12 +71,11 @@ static void put_stat(struct diff *d)
 			kmeta_buffer_format(
 				out,
 				"{\"entity\":\"%s\",\"added\":%zu,\"removed\":%zu,\"changed\":%zu}\n",
-				kmeta_entity_kind_name((enum kmeta_entity_kind)k),
-				counts[KMETA_ADDED], counts[KMETA_REMOVED], counts[KMETA_CHANGED]);
+				name, counts[KMETA_ADDED], counts[KMETA_REMOVED],
+				counts[KMETA_CHANGED]);
 		else
 			kmeta_buffer_format(out, "%-13s %zu added, %zu removed, %zu changed\n",
-			                    kmeta_entity_kind_name((enum kmeta_entity_kind)k),
-			                    counts[KMETA_ADDED], counts[KMETA_REMOVED],
+			                    name, counts[KMETA_ADDED], counts[KMETA_REMOVED],
 			                    counts[KMETA_CHANGED]);
 	}
 }
@@ -176,6 +178,8 @@ enum kmeta_status diff_states(struct diff *d, struct kmeta_finding *why)
 		return status;
 	status = d->by_name ? diff_by_name(d, why)
 	                    : kmeta_diff(d->images[0], d->images[1], see_change, d, why);
+	if (status == KMETA_OK && d->common.unknown.kinds.count && !d->by_name && !d->kinds)
+		status = diff_unknown(d, why);
 	if (d->stat)
 		put_stat(d);
 	common_note_more(&d->common, d->more);

@@ -70,7 +70,9 @@ static void dump_record(struct dump *d, struct printed_batch *printed,
 	if (match == KMETA_MATCH_NO ||
 	    (match == KMETA_MATCH_FIELDS && dump_print_usual(d, printed, record)))
 		return;
-	status = kmeta_decode(&d->dialect, record, &d->fields, &finding);
+	/* The columns of a table are those of the built-in layouts. */
+	status = (d->arrow ? kmeta_decode : kmeta_decode_to_print)(&d->dialect, record, &d->fields,
+	                                                           &finding);
 	if (status == KMETA_OK) {
 		line.fields = &d->fields;
 		if (learning && !kmeta_topics_learn(d->topics, record, &d->fields))

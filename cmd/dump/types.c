@@ -6,8 +6,7 @@
 #include "base/typed.h"
 #include "dump.h"
 
-/* LISTED_TYPES: higher than any type. */
-enum { LISTED_TYPES = 256, LISTED_NAME = 64 };
+enum { LISTED_NAME = 64 };
 
 static void list_type(struct dump *d, bool control, int32_t type)
 {
@@ -27,7 +26,7 @@ static void list_type(struct dump *d, bool control, int32_t type)
 void dump_list_types(struct dump *d)
 {
 	for (int control = 0; control < 2; control++)
-		for (int32_t type = 0; type < LISTED_TYPES; type++)
+		for (int32_t type = 0; type < kmeta_types_end(); type++)
 			list_type(d, control, type);
 }
 

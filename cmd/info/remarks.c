@@ -118,7 +118,8 @@ static void remark_election(struct info *i, const struct kmeta_info *info,
 	if (standing->is_blank) {
 		info_put_name(&i->remarks, info);
 		REMARK(i, ": its log is empty, %s%s\n",
-		       info->kind == KMETA_INFO_PARTITIONS
+		       info->damage[0] ? "once Kafka has truncated it"
+		       : info->kind == KMETA_INFO_PARTITIONS
 		               ? "unless it is in a directory that is not given"
 		               : "as after formatting",
 		       standing->is_voter ? ": it votes for anybody" : "");

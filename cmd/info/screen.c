@@ -173,7 +173,7 @@ static void put_voter_lines(struct info *i, const struct kmeta_info *info)
 		info_put_voter_ids(&i->common.out.buffer, &info->elected_voters);
 		PUT(i, ", as the last election in the log names them\n");
 	}
-	if (info->kind == KMETA_INFO_METADATA && info->kraft_version < 1) {
+	if (info->kind == KMETA_INFO_METADATA && info->kraft_version < 1 && !info->damage[0]) {
 		put_label(i, "quorum");
 		PUT(i, "static (kraft.version 0): each server needs controller.quorum.voters\n");
 	}

@@ -63,7 +63,8 @@ static bool put_record_data(struct records_ahead *a, struct kmeta_buffer *text,
 
 	made->at = text->size;
 	if (!kmeta_printer_fields(a->printer, text, &a->dialect, &made->record)) {
-		if (kmeta_decode(&a->dialect, &made->record, &a->fields, &ignored) != KMETA_OK)
+		if (kmeta_decode_to_print(&a->dialect, &made->record, &a->fields, &ignored) !=
+		    KMETA_OK)
 			return false;
 		kmeta_fields_json(text, &a->fields, a->flags);
 	}

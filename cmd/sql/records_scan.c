@@ -384,7 +384,7 @@ int records_decode(struct records_cursor *c)
 
 	if (c->decoded != RECORDS_NOT_TRIED)
 		return SQLITE_OK;
-	if (kmeta_decode(&c->dialect, c->record, &c->fields, &why) == KMETA_OK) {
+	if (kmeta_decode_to_print(&c->dialect, c->record, &c->fields, &why) == KMETA_OK) {
 		c->decoded = RECORDS_DECODED;
 		return SQLITE_OK;
 	}

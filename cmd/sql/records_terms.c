@@ -5,8 +5,6 @@
 
 #include "records.h"
 
-enum { TERM_TYPES = 256 };
-
 bool records_whole_number(sqlite3_value *value, int64_t *number)
 {
 	double real;
@@ -94,8 +92,8 @@ static int term_add_number(struct records_cursor *c, struct records_term *term,
 /* Returns a type by its name, with or without _RECORD. NULL: unknown. */
 static const char *type_named(const char *text)
 {
-	for (int32_t i = 0; i < 2 * TERM_TYPES; i++) {
-		const char *name = kmeta_type_name(i >= TERM_TYPES, i % TERM_TYPES);
+	for (int32_t i = 0; i < 2 * kmeta_types_end(); i++) {
+		const char *name = kmeta_type_name(i >= kmeta_types_end(), i % kmeta_types_end());
 		const size_t size = strlen(text);
 
 		if (name && !sqlite3_strnicmp(name, text, (int)size) &&

@@ -14,6 +14,7 @@ complete -c kmeta-browse -l print -d 'Use no terminal: print the screen after --
 complete -c kmeta-browse -l size -x -d 'The screen of --print; default 80x24'
 complete -c kmeta-browse -l theme -x -a 'auto\t"what COLORFGBG or the terminal says, or else dark" dark\t"for a dark background" light\t"for a light background" none\t"no colours"' -d 'Colours for this background'
 complete -c kmeta-browse -l without -x -d 'As if these left: 3, rack:NAME, directory:ID'
+complete -c kmeta-browse -l schemas -x -d 'Decode unknown records by Kafka\'s JSON files there'
 complete -c kmeta-browse -l dialect -x -a 'auto 2.8 3.0 3.1 3.2 3.3 3.4 3.5 3.6 3.7 3.8 3.9 4.0 4.1 4.2 4.3 4.4' -d 'Use the record layouts of this release: 2.8, 3.2, ...; default auto'
 complete -c kmeta-browse -l raw-cells -d 'No apostrophe before cells that look like formulas'
 complete -c kmeta-browse -l color -x -a 'auto\t"on a terminal" always never' -d 'Colours'

@@ -42,6 +42,7 @@ complete -c kmeta-dump -n 'not __fish_contains_opt -s f follow' -l reverse -d 'T
 complete -c kmeta-dump -n 'not __fish_contains_opt reverse' -s f -l follow -d 'Wait for new records, also after segment rolls and truncation'
 complete -c kmeta-dump -l salvage -d 'Continue after damage, at the next sound batch'
 complete -c kmeta-dump -s j -l jobs -x -d 'Print N batches in parallel; by default one for each processor'
+complete -c kmeta-dump -l schemas -x -d 'Decode unknown records by Kafka\'s JSON files there'
 complete -c kmeta-dump -l dialect -x -a 'auto 2.8 3.0 3.1 3.2 3.3 3.4 3.5 3.6 3.7 3.8 3.9 4.0 4.1 4.2 4.3 4.4' -d 'Use the record layouts of this release: 2.8, 3.2, ...; default auto'
 complete -c kmeta-dump -s o -l output -x -a 'text\t"for people, the default" json\t"one line per record" kafka\t"as kafka-dump-log" arrow\t"an Arrow stream"' -d 'The format'
 complete -c kmeta-dump -l batch -d 'Also print the fields of each record\'s batch'

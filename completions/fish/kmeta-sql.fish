@@ -10,6 +10,7 @@ end
 complete -c kmeta-sql -f -a '(__kmeta_sql_addresses)'
 complete -c kmeta-sql -l salvage -d 'Continue after damage'
 complete -c kmeta-sql -l without -x -d 'As if these left: 3, rack:NAME, directory:ID'
+complete -c kmeta-sql -l schemas -x -d 'Decode unknown records by Kafka\'s JSON files there'
 complete -c kmeta-sql -l dialect -x -a 'auto 2.8 3.0 3.1 3.2 3.3 3.4 3.5 3.6 3.7 3.8 3.9 4.0 4.1 4.2 4.3 4.4' -d 'Use the record layouts of this release: 2.8, 3.2, ...; default auto'
 complete -c kmeta-sql -s o -l output -x -a 'text\t"for people, in columns, the default" json\t"an object a row" csv\t"with the names of columns first"' -d 'The format'
 complete -c kmeta-sql -l raw-cells -d 'No apostrophe before cells that look like formulas'

@@ -20,7 +20,7 @@ static inline bool unknown_is_code(enum kmeta_code code)
 {
 	return code == KMETA_UNKNOWN_RECORD || code == KMETA_UNKNOWN_VERSION ||
 	       code == KMETA_LATER_VERSION || code == KMETA_UNKNOWN_FEATURE ||
-	       code == KMETA_UNKNOWN_TAG;
+	       code == KMETA_UNKNOWN_TAG || code == KMETA_DEFINED_RECORD;
 }
 
 /* False: it is about something else, or there are too many kinds. Then report it as it is. */

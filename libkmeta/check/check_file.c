@@ -5,6 +5,7 @@
  */
 #include "check/check_file.h"
 
+#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 
@@ -15,6 +16,7 @@
 #include "print/scalar.h"
 #include "print/timestamp.h"
 #include "record/batch.h"
+#include "record/decode.h"
 #include "record/kind.h"
 
 enum {
@@ -25,6 +27,7 @@ enum {
 
 struct checker {
 	struct check_file *f;
+	struct kmeta_fields defined; /* of a record that only --schemas knows */
 	struct kmeta_dialect dialect;
 	struct kmeta_source *source;
 	struct ahead *ahead;               /* NULL: do not read records */
@@ -126,6 +129,18 @@ static void check_irregular(struct checker *c, const struct kmeta_record *record
 			findings_add(&c->f->findings, codes[i].code, c->f->path, record->position,
 			             record->offset, "%s: %s", c->schema->name,
 			             kmeta_code_meaning(codes[i].code));
+}
+
+static void keep_undecoded(struct checker *c, const struct kmeta_record *record,
+                           struct kmeta_finding fault)
+{
+	if (decode_defined(record, &c->defined, &fault) == KMETA_OK) {
+		fault.code = KMETA_DEFINED_RECORD;
+		snprintf(fault.message, sizeof(fault.message), "%s fits its definition",
+		         c->defined.schema->name);
+	}
+	if (!unknown_count(&c->f->unknown, &fault, 1))
+		findings_keep(&c->f->findings, &fault);
 }
 
 static void count_unknown_tag(struct checker *c, const struct kmeta_record *record)
@@ -268,8 +283,7 @@ static enum kmeta_status check_record(struct checker *c, const struct kmeta_batc
 		 * Report it whatever the classes of checks are, since all of them miss this record.
 		 */
 		fault.file = c->f->path;
-		if (!unknown_count(&c->f->unknown, &fault, 1))
-			findings_keep(&c->f->findings, &fault);
+		keep_undecoded(c, record, fault);
 		tell_lost(c, &fault);
 		c->f->records++;
 		return KMETA_OK;
@@ -676,6 +690,7 @@ enum kmeta_status check_file(struct check_file *f)
 	status = check_open(&c, &why) == KMETA_OK ? check_stream(&c) : check_fail(&c, &why);
 	end_file(&c);
 	ahead_close(c.ahead);
+	kmeta_fields_release(&c.defined);
 	f->learned = c.dialect;
 	kmeta_source_close(c.source);
 	return status;

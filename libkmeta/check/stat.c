@@ -337,8 +337,12 @@ static bool count_record(struct counter *c, const struct ahead_record *r)
 	c->fields = fields;
 	c->stats->control_records += record->control;
 	if (!fields) {
+		struct kmeta_finding fault = *r->fault;
+
+		if (decode_defined(record, &c->trial, &fault) == KMETA_OK)
+			return count_type(c, c->trial.schema, size);
 		if (c->options.report)
-			c->options.report(c->options.context, r->fault);
+			c->options.report(c->options.context, &fault);
 		return count_type(c, NULL, size);
 	}
 	if (record->control)

@@ -674,7 +674,11 @@ enum kmeta_severity { KMETA_NOTE, KMETA_WARNING, KMETA_ERROR };
 	X(UNKNOWN_TAG, NOTE, "unknown-tag", \
 	  "a record has a tagged field that no known release has", \
 	  "A newer release or another distribution wrote it. Kafka skips such fields.", \
-	  "Nothing. Use kmeta-snapshot only with --keep-log, which keeps them.")
+	  "Nothing. Use kmeta-snapshot only with --keep-log, which keeps them.") \
+	X(DEFINED_RECORD, NOTE, "defined-record", \
+	  "a record fits a definition from --schemas", \
+	  "kmeta can print it, but does not know what it does to the state.", \
+	  "Nothing, if the cluster runs the software that the definitions are from.")
 /* clang-format on */
 
 /*

@@ -745,6 +745,22 @@ KMETA_CHECKED enum kmeta_status kmeta_decode(struct kmeta_dialect *dialect,
                                              struct kmeta_finding *why);
 
 /*
+ * Reads Kafka's message definitions, the JSON files in a directory, for types and versions that are
+ * not built in. Their strings and bytes are secret. They serve names, filters and
+ * kmeta_decode_to_print() in the whole process: call it once, before other threads use the library.
+ */
+KMETA_CHECKED enum kmeta_status kmeta_schemas_load(const char *path, struct kmeta_finding *why);
+
+/* As kmeta_decode(), but also by loaded definitions. Print or filter the fields; never replay them. */
+KMETA_CHECKED enum kmeta_status kmeta_decode_to_print(struct kmeta_dialect *dialect,
+                                                      const struct kmeta_record *record,
+                                                      struct kmeta_fields *fields,
+                                                      struct kmeta_finding *why);
+
+/* Returns a number above every type that kmeta_type_name() knows. */
+KMETA_API int32_t kmeta_types_end(void);
+
+/*
  * The state of the quorum, from the control records. Its voters are entities of the kind
  * KMETA_VOTER. Kafka's MetadataImage does not have this, so kmeta_image_hash() ignores it.
  * A live quorum of kmeta/net.h begins with this struct too.

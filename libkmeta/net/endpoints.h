@@ -15,7 +15,7 @@ struct endpoint {
 	bool tried;                   /* in this round */
 	char reason[256];             /* why it failed; empty: not tried */
 	bool is_behind;               /* its epoch is below the highest known one */
-	bool answers;                 /* at the last try, but it does not lead */
+	bool answers;                 /* in this search, but it does not lead */
 	bool is_given;                /* by the caller */
 	bool is_refused; /* it is no controller of this cluster, or one side refuses the other */
 	int32_t led_as;  /* the leader that has answered here; -1: none */

@@ -373,7 +373,7 @@ static enum kmeta_status quorum_reach(struct quorum *q, struct kmeta_finding *wh
 			continue;
 		}
 		next->tried = true;
-		next->is_behind = next->answers = false;
+		next->is_behind = false;
 		status = quorum_connect(q, next, why);
 		if (status == KMETA_OK)
 			return KMETA_OK;
@@ -397,6 +397,7 @@ static void quorum_succeeds(struct quorum *q)
 		if (at->is_refused)
 			quorum_note(q, "%s was skipped: %s", at->text, at->reason);
 		*at->reason = '\0';
+		at->answers = false;
 	}
 	forget_refusals(q);
 	q->at->led_as = q->known.leader;

@@ -327,6 +327,8 @@ void kmeta_entity_json(struct kmeta_buffer *out, const struct kmeta_entity *enti
 	buffer_integer(out, schema->version);
 	buffer_text(out, ",\"data\":");
 	json_fields(out, entity->fields, flags);
+	if (entity->fields->unknown_count)
+		json_unknown_tags(out, entity->fields);
 	if (entity->unknown)
 		entity_unknown_json(out, entity);
 	buffer_char(out, '}');

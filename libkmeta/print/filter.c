@@ -242,6 +242,7 @@ static enum kmeta_status parse_type(struct types *types, const char *term, struc
 	char pattern[64];
 	int64_t number;
 	uint64_t metadata, control;
+	bool is_defined = false;
 
 	types->any = true;
 	if (filter_decimal(value.at, value.size, &number)) {
@@ -263,7 +264,15 @@ static enum kmeta_status parse_type(struct types *types, const char *term, struc
 		metadata = types_of_word(false, pattern);
 		control = types_of_word(true, pattern);
 	}
-	if (!metadata && !control)
+	for (int32_t type = FILTER_TYPES; type < kmeta_types_end(); type++) {
+		if (!kmeta_type_name(false, type) ||
+		    !type_matches(pattern, kmeta_type_name(false, type)))
+			continue;
+		is_defined = true;
+		if (add_range(&types->others, type, type, why) != KMETA_OK)
+			return KMETA_FAILED;
+	}
+	if (!metadata && !control && !is_defined)
 		return finding_set(why, KMETA_BAD_ARGUMENT,
 		                   "%s '%s' matches no record type: use a name such as "
 		                   "PARTITION_CHANGE, a glob such as 'TOPIC*', or a number",

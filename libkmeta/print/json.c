@@ -340,7 +340,7 @@ static void put_headers(struct kmeta_buffer *out, const struct kmeta_record *rec
 	buffer_char(out, ']');
 }
 
-static void put_unknown_tags(struct kmeta_buffer *out, const struct kmeta_fields *fields)
+void json_unknown_tags(struct kmeta_buffer *out, const struct kmeta_fields *fields)
 {
 	const char *before = ",\"unknownTags\":[{\"tag\":";
 
@@ -429,7 +429,7 @@ void kmeta_json(struct kmeta_buffer *out, const struct kmeta_line *line, unsigne
 		buffer_text(out, JSON_DATA);
 		json_fields(out, line->fields, flags);
 		if (line->fields->unknown_count)
-			put_unknown_tags(out, line->fields);
+			json_unknown_tags(out, line->fields);
 	} else {
 		put_raw(out, line, flags);
 	}

@@ -20,4 +20,7 @@ void json_record_type(struct kmeta_buffer *out, const struct kmeta_schema *schem
 /* The text between the type and the fields. */
 #define JSON_DATA ",\"data\":"
 
+/* Appends ,"unknownTags":[...] for fields that have some. */
+void json_unknown_tags(struct kmeta_buffer *out, const struct kmeta_fields *fields);
+
 #endif

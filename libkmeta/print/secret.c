@@ -8,6 +8,7 @@
 #include <string.h>
 
 #include "base/typed.h"
+#include "record/defined.h"
 #include "record/kind.h"
 #include "record/settings.h"
 
@@ -141,5 +142,7 @@ bool secret_is_raw(const struct kmeta_batch *batch, const struct kmeta_record *r
 {
 	const struct record_kind *kind = record_kind(record->control, record->type);
 
-	return !batch->valid || (kind && kind->holds_secrets);
+	return !batch->valid || (kind && kind->holds_secrets) ||
+	       (!record->control && defined_type(record->type) &&
+	        !kmeta_schema_find(false, record->type, record->version));
 }

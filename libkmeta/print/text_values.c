@@ -342,7 +342,8 @@ const struct text_plan *text_plan_of(struct text_plans *plans, const struct kmet
 			plan->left_out |= bit_of(schema, field);
 		if (text_words(schema->name, field->name))
 			plan->in_words |= bit_of(schema, field);
-		plan->names_level |= !strcmp(field->name, "featureLevel");
+		plan->names_level |= schema->type == KMETA_FEATURE_LEVEL_RECORD &&
+		                     !strcmp(field->name, "featureLevel");
 	}
 	return plan;
 }

@@ -4,6 +4,7 @@
 #include <strings.h>
 
 #include "print/text_words.h"
+#include "record/defined.h"
 #include "record/kind.h"
 #include "record/schema.h"
 
@@ -47,7 +48,7 @@ bool kmeta_text_has_word(const char *part)
 {
 	const char *level;
 
-	if (text_any_word_holds(part) || is_of_tag(part))
+	if (defined_any() || text_any_word_holds(part) || is_of_tag(part))
 		return true;
 	for (size_t i = 0; i < schema_metadata_count; i++)
 		if (type_holds(&schema_metadata[i], record_kind(false, (int32_t)i), part))

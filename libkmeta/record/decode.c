@@ -5,12 +5,15 @@
  */
 #include "record/decode.h"
 
+#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 
 #include "base/buffer.h"
 #include "base/finding.h"
+#include "base/unknown.h"
 #include "base/wire.h"
+#include "record/defined.h"
 #include "record/dialect.h"
 #include "record/schema.h"
 
@@ -562,7 +565,9 @@ enum kmeta_status decode_as_server(const struct kmeta_schema *schema,
 static enum kmeta_status unknown(const struct kmeta_record *record, struct kmeta_fields *fields,
                                  struct kmeta_finding *why)
 {
-	const char *name = kmeta_type_name(record->control, record->type);
+	const char *name = record->control || kmeta_schema_find(false, record->type, 0)
+	                           ? kmeta_type_name(record->control, record->type)
+	                           : NULL;
 	const bool fits = name && fits_newest(record, fields);
 
 	fields->schema = NULL;
@@ -633,6 +638,33 @@ enum kmeta_status kmeta_decode(struct kmeta_dialect *dialect, const struct kmeta
 		status = decode_as(candidates[0], record, fields, &first);
 	*why = first;
 	return status;
+}
+
+enum kmeta_status decode_defined(const struct kmeta_record *record, struct kmeta_fields *fields,
+                                 struct kmeta_finding *why)
+{
+	const struct definition *d = record->control ? NULL : defined_type(record->type);
+	struct kmeta_finding misfit;
+
+	if (!d || !unknown_is_code(why->code) || (uint32_t)record->version >= DEFINITION_VERSIONS ||
+	    !d->versions[record->version])
+		return KMETA_DAMAGED;
+	if (decode_as(d->versions[record->version], record, fields, &misfit) == KMETA_OK)
+		return KMETA_OK;
+	snprintf(why->message, sizeof(why->message), "it does not fit its definition: %.400s",
+	         misfit.message);
+	fields->schema = NULL;
+	fields->count = fields->unknown_count = 0;
+	return KMETA_DAMAGED;
+}
+
+enum kmeta_status kmeta_decode_to_print(struct kmeta_dialect *dialect,
+                                        const struct kmeta_record *record,
+                                        struct kmeta_fields *fields, struct kmeta_finding *why)
+{
+	const enum kmeta_status status = kmeta_decode(dialect, record, fields, why);
+
+	return status == KMETA_DAMAGED ? decode_defined(record, fields, why) : status;
 }
 
 void kmeta_fields_release(struct kmeta_fields *fields)

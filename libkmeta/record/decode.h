@@ -7,6 +7,14 @@
 
 #include "kmeta/record.h"
 
+/*
+ * Tries a loaded definition after the fault in "why". If the bytes do not fit it, the record stays
+ * unknown, with a message that says so.
+ */
+KMETA_CHECKED enum kmeta_status decode_defined(const struct kmeta_record *record,
+                                               struct kmeta_fields *fields,
+                                               struct kmeta_finding *why);
+
 /* Decodes like kmeta_decode(), but only with this layout. */
 KMETA_CHECKED enum kmeta_status decode_as(const struct kmeta_schema *schema,
                                           const struct kmeta_record *record,

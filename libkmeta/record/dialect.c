@@ -7,6 +7,7 @@
 
 #include "base/buffer.h"
 #include "base/levels.h"
+#include "record/defined.h"
 #include "record/schema.h"
 
 const char *kmeta_metadata_version_name(int64_t level)
@@ -31,7 +32,9 @@ const char *kmeta_type_name(bool control, int32_t type)
 {
 	const struct schema_type *t = type_of(control, type);
 
-	return t ? t->name : NULL;
+	if (t)
+		return t->name;
+	return !control && defined_type(type) ? defined_type(type)->name : NULL;
 }
 
 const char *kmeta_type_about(bool control, int32_t type)

@@ -10,6 +10,7 @@
 #include "record/schema.h"
 #include "record/write.h"
 #include "state/image.h"
+#include "state/kept_tags.h"
 
 /* Kafka refuses batches above 8 MiB. */
 enum { BATCH_BYTES = 1 << 20 };
@@ -287,8 +288,7 @@ enum kmeta_status kmeta_write_checkpoint(const struct kmeta_image *image,
 
 bool kmeta_image_is_understood(const struct kmeta_image *image)
 {
-	return !image->tags_dropped && !image->has_other_level &&
-	       (!image->moment.level || kmeta_metadata_version_name(image->moment.level));
+	return !image->has_unknown_tags && !kept_tags_are_wanted(image);
 }
 
 /* Writes a LeaderChangeMessage, version 0, in which all voters elect the first. */

@@ -103,6 +103,7 @@ void kmeta_image_free(struct kmeta_image *image)
 	kmeta_buffer_release(&image->directories);
 	kmeta_buffer_release(&image->cordoned);
 	table_release(&image->unknown);
+	table_release(&image->kept_tags);
 	pending_drop(image);
 	kmeta_buffer_release(&image->pending);
 	kmeta_buffer_release(&image->pending_name);

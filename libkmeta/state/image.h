@@ -167,16 +167,17 @@ struct kmeta_image {
 	const char *kept_name;      /* the file name of the last record read from "pending" */
 	bool in_transaction;
 	int64_t transaction_offset;
-	bool is_partial;      /* the log begins late, and the state before it is unknown */
-	int64_t partial_from; /* where the log begins */
-	struct table unknown; /* entities with unknown fields: see partial.h */
-	uint16_t min_isr;     /* that of the resource of all brokers */
-	bool is_predicted;    /* kmeta_image_without() changed it: no log leads to it */
-	bool has_other_level; /* a distribution's feature stands for metadata.version */
-	int64_t tags_dropped; /* records with unknown tagged fields */
-	bool past_zookeeper;  /* a node with release 4.0 or later has registered */
-	uint32_t delta;       /* the number of the current delta, and */
-	int64_t delta_base;   /* the base offset of its batch */
+	bool is_partial;        /* the log begins late, and the state before it is unknown */
+	int64_t partial_from;   /* where the log begins */
+	struct table unknown;   /* entities with unknown fields: see partial.h */
+	uint16_t min_isr;       /* that of the resource of all brokers */
+	bool is_predicted;      /* kmeta_image_without() changed it: no log leads to it */
+	bool has_other_level;   /* a distribution's feature stands for metadata.version */
+	bool has_unknown_tags;  /* some record had unknown tagged fields */
+	struct table kept_tags; /* see kept_tags.h */
+	bool past_zookeeper;    /* a node with release 4.0 or later has registered */
+	uint32_t delta;         /* the number of the current delta, and */
+	int64_t delta_base;     /* the base offset of its batch */
 };
 
 /*

@@ -6,6 +6,7 @@
 #include "base/finding.h"
 #include "record/decode.h"
 #include "record/kind.h"
+#include "state/kept_tags.h"
 #include "state/pending.h"
 #include "state/rules.h"
 
@@ -69,6 +70,8 @@ static enum kmeta_status replay_one(struct replay *r)
 		status = apply_rule(r);
 	if (status == KMETA_OK && watcher->after)
 		status = watcher->after(watcher->context, r);
+	if (status == KMETA_OK && r->image->has_unknown_tags)
+		status = kept_tags_take(r->image, r->schema, r->record, r->why);
 	return status;
 }
 
@@ -163,7 +166,7 @@ enum kmeta_status kmeta_image_apply(struct kmeta_image *image, const struct kmet
 
 	if (batch)
 		image_enter_batch(image, batch->base_offset);
-	image->tags_dropped += (fields->irregular & KMETA_IRREGULAR_UNKNOWN) != 0;
+	image->has_unknown_tags |= (fields->irregular & KMETA_IRREGULAR_UNKNOWN) != 0;
 	if (record->control)
 		return replay_fields(&r, fields);
 	switch (record->type) {

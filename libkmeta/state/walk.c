@@ -5,6 +5,7 @@
 #include <string.h>
 
 #include "base/finding.h"
+#include "state/kept_tags.h"
 #include "state/snapshot.h"
 #include "state/walk.h"
 
@@ -19,6 +20,8 @@ struct kmeta_walk {
 	size_t next_partition;
 	size_t share, shares; /* return only every "shares"-th entity */
 	bool without_partitions;
+	struct kmeta_fields with_tags;
+	struct kmeta_buffer tags_key;
 };
 
 /* ---- order ---- */
@@ -150,6 +153,7 @@ void kmeta_walk_close(struct kmeta_walk *walk)
 	if (!walk)
 		return;
 	free(walk->items);
+	kmeta_buffer_release(&walk->tags_key);
 	free(walk->topics);
 	free(walk->partitions.at);
 	snapshot_release(&walk->snapshot);
@@ -192,10 +196,9 @@ static enum kmeta_status give_topic(struct kmeta_walk *w, struct kmeta_entity *e
 	return snapshot_topic(&w->snapshot, topic, entity) ? KMETA_OK : finding_memory(why);
 }
 
-enum kmeta_status kmeta_walk_next(struct kmeta_walk *walk, struct kmeta_entity *entity,
-                                  struct kmeta_finding *why)
+static enum kmeta_status give_next_entity(struct kmeta_walk *w, struct kmeta_entity *entity,
+                                          struct kmeta_finding *why)
 {
-	struct kmeta_walk *w = walk;
 	enum kmeta_status status = give_item(w, KMETA_TOPIC, entity, why);
 
 	while (status == KMETA_END) {
@@ -210,5 +213,15 @@ enum kmeta_status kmeta_walk_next(struct kmeta_walk *walk, struct kmeta_entity *
 			return give_item(w, KMETA_ENTITY_KINDS, entity, why);
 		status = give_topic(w, entity, why);
 	}
+	return status;
+}
+
+enum kmeta_status kmeta_walk_next(struct kmeta_walk *walk, struct kmeta_entity *entity,
+                                  struct kmeta_finding *why)
+{
+	const enum kmeta_status status = give_next_entity(walk, entity, why);
+
+	if (status == KMETA_OK && walk->snapshot.image->kept_tags.count)
+		kept_tags_show(walk->snapshot.image, entity, &walk->with_tags, &walk->tags_key);
 	return status;
 }

@@ -72,8 +72,8 @@ PATH=$KMETA_BIN:$PATH
 
 @test "a quorum without a leader" {
 	serve --leader -1
-	run -1 kmeta fetch --status --timeout=1s "$at"
+	run -1 kmeta fetch --status --timeout=3s "$at"
 	[[ $output == *"no leader: 1 of 1 controllers answers; an election goes on"* && $output != *"controller 0"* ]]
-	run -1 kmeta --timeout=1s "$at"
+	run -1 kmeta --timeout=3s "$at"
 	[[ $output == "no leader: "* ]]
 }

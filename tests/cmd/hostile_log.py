@@ -68,14 +68,14 @@ def record(name, number):
     return config(name) if b'=' in name else topic(name, number)
 
 
-def batch(values, keys=None, offset=0, time=1700000000000):
+def batch(values, keys=None, offset=0, time=1700000000000, control=False):
     records = b''
     for i, value in enumerate(values):
         key = varint(len(keys[i])) + keys[i] if keys else varint(-1)
         record = b'\x00' + varint(0) + varint(i) + key + varint(len(value)) + value + varint(0)
         records += varint(len(record)) + record
     count = len(values)
-    body = struct.pack('>hiqqqhii', 0, count - 1, time, time, -1, -1, -1, count) + records
+    body = struct.pack('>hiqqqhii', 32 * control, count - 1, time, time, -1, -1, -1, count) + records
     return struct.pack('>qiibI', offset, len(body) + 9, 1, 2, crc32c(body)) + body
 
 

@@ -11,7 +11,7 @@
 #include "session.h"
 
 /* Limits, since nobody reads longer lists. */
-enum { WORDS_LIMIT = 200, TYPES_LIMIT = 256 };
+enum { WORDS_LIMIT = 200 };
 
 /* The typed part of a word, and the words that begin with it. */
 struct completion {
@@ -227,8 +227,9 @@ static void offer_types(struct completion *c)
 {
 	static const char suffix[] = "_RECORD";
 
-	for (int32_t type = 0; type < 2 * TYPES_LIMIT; type++) {
-		const char *name = kmeta_type_name(type >= TYPES_LIMIT, type % TYPES_LIMIT);
+	for (int32_t type = 0; type < 2 * kmeta_types_end(); type++) {
+		const char *name =
+			kmeta_type_name(type >= kmeta_types_end(), type % kmeta_types_end());
 		size_t size = name ? strlen(name) : 0;
 
 		if (size > sizeof(suffix) - 1 &&

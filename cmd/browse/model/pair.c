@@ -196,7 +196,7 @@ static void print_record(const struct pair_printer *p, const struct reader *r,
 	struct kmeta_line line = { .batch = &r->batch, .record = &r->record };
 	struct kmeta_finding why;
 
-	if (kmeta_decode(&dialect, &r->record, &fields, &why) == KMETA_OK)
+	if (kmeta_decode_to_print(&dialect, &r->record, &fields, &why) == KMETA_OK)
 		line.fields = &fields;
 	else
 		line.error = &why;

@@ -391,7 +391,7 @@ bool rows_decode(const struct line *line, struct kmeta_fields *fields, struct km
 		*why = *line->damage;
 		return false;
 	}
-	return kmeta_decode(&dialect, &line->row->record, fields, why) == KMETA_OK;
+	return kmeta_decode_to_print(&dialect, &line->row->record, fields, why) == KMETA_OK;
 }
 
 static void put_damage(const struct line *line, struct kmeta_buffer *out)

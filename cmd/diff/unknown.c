@@ -1,0 +1,118 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* unknown.c: compares the records of two checkpoints that kmeta does not know, by their bytes. */
+#include <stdlib.h>
+
+#include "base/buffer.h"
+#include "base/entity_path.h"
+#include "base/finding.h"
+#include "base/table.h"
+#include "diff.h"
+
+struct unknown_record {
+	struct kmeta_bytes value;
+	int32_t type, version;
+	int balance; /* -1 in the first checkpoint, 1 in the second */
+};
+
+struct unknown_records {
+	struct kmeta_buffer list;
+	struct pool values;
+};
+
+static void keep_unknown_record(struct unknown_records *all, const struct kmeta_record *record,
+                                int balance)
+{
+	uint8_t *value = pool_get(&all->values, record->value.size);
+	const struct unknown_record kept = {
+		{ value, record->value.size }, record->type, record->version, balance
+	};
+
+	all->list.failed |= !value;
+	if (!value)
+		return;
+	memcpy(value, record->value.data, record->value.size);
+	buffer_add(&all->list, &kept, sizeof(kept));
+}
+
+static enum kmeta_status list_unknown_records(struct unknown_records *all, const char *path,
+                                              int balance, struct kmeta_finding *why)
+{
+	struct kmeta_source *source = NULL;
+	struct kmeta_batch batch;
+	struct kmeta_record record;
+	enum kmeta_status status = kmeta_source_open(&source, path, NULL, why);
+
+	while (status == KMETA_OK && (status = kmeta_source_next(source, &batch, why)) == KMETA_OK)
+		for (struct kmeta_cursor cursor = { 0 };
+		     kmeta_batch_next(&batch, &cursor, &record, why) == KMETA_OK;)
+			if (!record.control && record.type >= 0 &&
+			    !kmeta_schema_find(false, record.type, record.version))
+				keep_unknown_record(all, &record, balance);
+	kmeta_source_close(source);
+	why->file = path;
+	return all->list.failed      ? finding_memory(why)
+	       : status == KMETA_END ? KMETA_OK
+	                             : KMETA_FAILED;
+}
+
+static int by_unknown_value(const void *a, const void *b)
+{
+	return bytes_compare(((const struct unknown_record *)a)->value,
+	                     ((const struct unknown_record *)b)->value);
+}
+
+static void put_unknown_record(struct diff *d, const struct unknown_record *r, bool came)
+{
+	struct kmeta_buffer *out = &d->common.out.buffer;
+
+	if (!diff_count(d, KMETA_ENTITY_KINDS, came ? KMETA_ADDED : KMETA_REMOVED))
+		return;
+	if (d->format == DIFF_JSON)
+		buffer_format(
+			out,
+			"{\"change\":\"%s\",\"entity\":\"unknown\",\"key\":{\"type\":%d},\"fields\":{\"version\":%d,\"raw\":\"",
+			came ? "added" : "removed", r->type, r->version);
+	else
+		buffer_format(out,
+		              "%c unknown record of type %d  version=%d raw=", came ? '+' : '-',
+		              r->type, r->version);
+	if (d->common.flags & KMETA_SHOW_SECRETS)
+		kmeta_base64(out, r->value);
+	else
+		buffer_text(out, SECRET_HIDDEN);
+	buffer_text(out, d->format == DIFF_JSON ? "\"}}\n" : "\n");
+	output_drain(&d->common.out);
+}
+
+static void put_unknown_records(struct diff *d, struct unknown_record *at, size_t count)
+{
+	int balance = 0;
+
+	qsort(at, count, sizeof(*at), by_unknown_value);
+	for (size_t i = 0; i < count; i++) {
+		balance += at[i].balance;
+		if (i + 1 < count && !by_unknown_value(&at[i], &at[i + 1]))
+			continue;
+		for (; balance; balance += balance > 0 ? -1 : 1)
+			put_unknown_record(d, &at[i], balance > 0);
+	}
+}
+
+enum kmeta_status diff_unknown(struct diff *d, struct kmeta_finding *why)
+{
+	struct unknown_records all = { 0 };
+	enum kmeta_status status = KMETA_OK;
+
+	for (int side = 0; side < 2; side++)
+		if (!strstr(basename(d->common.operands[side]), ".checkpoint") ||
+		    strchr(basename(d->common.operands[side]), '@'))
+			return KMETA_OK;
+	for (int side = 0; side < 2 && status == KMETA_OK; side++)
+		status = list_unknown_records(&all, d->common.operands[side], side ? 1 : -1, why);
+	if (status == KMETA_OK && all.list.size)
+		put_unknown_records(d, (void *)all.list.at,
+		                    all.list.size / sizeof(struct unknown_record));
+	kmeta_buffer_release(&all.list);
+	pool_release(&all.values);
+	return status;
+}
