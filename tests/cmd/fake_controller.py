@@ -315,7 +315,7 @@ def quorum(version):
 
     def replica(number, behind, since):
         out = i32(number)
-        out += bytes([number] * 16) if version >= 2 else b''
+        out += bytes([number % 256] * 16) if version >= 2 else b''
         out += i64(end - behind)
         out += i64(now - since) + i64(now - since) if version >= 1 else b''
         return out + tags()
