@@ -206,11 +206,18 @@ static bool must_catch_up(const struct info *i, size_t n)
 	return starts_first(i, n) && !is_as_new(i->at[n], i->at[i->newest]);
 }
 
-static bool must_forget_leader(const struct info *i, size_t voter)
+/* In 3.9, a node that knows no voters ends when a former leader resigns at its start. */
+static bool is_ended_by(const struct info *i, const struct kmeta_info *own,
+                        const struct kmeta_info *voter)
 {
-	for (size_t n = 0; n < i->count; n++)
-		if (starts_first(i, voter) && starts_first(i, n) &&
-		    takes_for_leader(i->at[voter], i->at[n]))
+	return takes_for_leader(voter, own) || (i->is_dynamic && !own->log_voters.count &&
+	                                        own != voter && voter->leader_id == voter->node_id);
+}
+
+static bool must_forget_leader(const struct info *i, size_t n)
+{
+	for (size_t other = 0; starts_first(i, n) && other < i->count; other++)
+		if (starts_first(i, other) && is_ended_by(i, i->at[other], i->at[n]))
 			return true;
 	return false;
 }
@@ -254,7 +261,7 @@ void info_put_order(const struct info *i, struct kmeta_buffer *out)
 	if (count_nodes(i, must_forget_leader)) {
 		kmeta_buffer_format(out, "set leaderId to -1 in the file quorum-state of ");
 		put_node_list(i, must_forget_leader, out);
-		kmeta_buffer_format(out, ", or the former leader ends; then ");
+		kmeta_buffer_format(out, ", or another node may end; then ");
 	}
 	kmeta_buffer_format(out, "start ");
 	put_node_list(i, starts_first, out);

@@ -24,6 +24,13 @@ PATH=$KMETA_BIN:$PATH
 	run -2 kmeta info --static-voters=zero "$cases"/empty-voters-outvote-the-log/node-*
 }
 
+@test "a former leader must not resign to a node that knows no voters" {
+	cp -r "$TESTDATA"/situations/healthy-quorum/node-[23] .
+	rm -r node-3/__cluster_metadata-0
+	run -1 kmeta info node-*
+	[[ $output == *"set leaderId to -1 in the file quorum-state of node 2, "*"then start nodes 2 and 3"* ]]
+}
+
 @test "a former leader with an empty disk starts last, or the others must forget it" {
 	cp -r "$cases"/empty-voters-outvote-the-log/node-* .
 	sed -i 's/"leaderId": *0/"leaderId":1/; s/"currentVoters": *\[/&{"voterId":1},{"voterId":2},/' \
