@@ -114,14 +114,14 @@ struct command_option {
 	}
 
 /* The row of --without. */
-#define WITHOUT_OPTION(type, member)                                                              \
-	{                                                                                         \
-		.name = "without", .argument = "WHO,...", .group = GROUP_READING,                 \
-		.help = "as if these left: 3, rack:NAME, directory:ID",                           \
-		.manual =                                                                         \
-			"Show each state as the controller would make it if these left: ids of "  \
-			"brokers, `rack:NAME` or `directory:ID`. See WHAT IF in kmeta-image(1).", \
-		TO_TEXT(type, member), .value = "brokers, racks or directories"                   \
+#define WITHOUT_OPTION(type, member)                                                                                       \
+	{                                                                                                                  \
+		.name = "without", .argument = "WHO,...", .group = GROUP_READING,                                          \
+		.help = "as if these left: 3, rack:NAME, directory:ID",                                                    \
+		.manual =                                                                                                  \
+			"Show each state as the controller would make it if these left: ids of "                           \
+			"brokers, `rack:NAME` or `directory:ID`. The manual of kmeta-image has the rules, under WHAT IF.", \
+		TO_TEXT(type, member), .value = "brokers, racks or directories"                                            \
 	}
 
 /* Returns a possible word by its number. Empty after the last, or if the option takes any text. */

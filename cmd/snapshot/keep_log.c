@@ -37,7 +37,7 @@ enum kmeta_status snapshot_check_understood(struct snapshot *s, struct kmeta_fin
 				 "%s: --keep-log copies the log as it is, and --force writes what kmeta knows",
 				 has_records ? "a checkpoint would lack these records"
 					     : UNKNOWN_WRITER
-					 ", with a level or tagged fields that kmeta does not know");
+					 ", with a level that kmeta does not know");
 }
 
 /* ---- the copy ---- */

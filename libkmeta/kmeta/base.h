@@ -674,7 +674,7 @@ enum kmeta_severity { KMETA_NOTE, KMETA_WARNING, KMETA_ERROR };
 	X(UNKNOWN_TAG, NOTE, "unknown-tag", \
 	  "a record has a tagged field that no known release has", \
 	  "A newer release or another distribution wrote it. Kafka skips such fields.", \
-	  "Nothing. Use kmeta-snapshot only with --keep-log, which keeps them.") \
+	  "Nothing. kmeta-snapshot keeps them only with --keep-log.") \
 	X(DEFINED_RECORD, NOTE, "defined-record", \
 	  "a record fits a definition from --schemas", \
 	  "kmeta can print it, but does not know what it does to the state.", \

@@ -147,8 +147,8 @@ KMETA_CHECKED enum kmeta_status kmeta_image_offline(const struct kmeta_image *im
                                                     struct kmeta_finding *why);
 
 /*
- * False if a checkpoint of this state may lack something: its level is unknown, or its records had
- * unknown tagged fields. The load reports records that it could not decode.
+ * False if a checkpoint of this state may lack something, since its level is unknown.
+ * The load reports records that it could not decode.
  */
 KMETA_API bool kmeta_image_is_understood(const struct kmeta_image *image);
 

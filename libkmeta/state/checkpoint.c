@@ -288,7 +288,7 @@ enum kmeta_status kmeta_write_checkpoint(const struct kmeta_image *image,
 
 bool kmeta_image_is_understood(const struct kmeta_image *image)
 {
-	return !image->has_unknown_tags && !kept_tags_are_wanted(image);
+	return !kept_tags_are_wanted(image);
 }
 
 /* Writes a LeaderChangeMessage, version 0, in which all voters elect the first. */

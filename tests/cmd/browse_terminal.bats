@@ -843,7 +843,7 @@ copied() {
 # answered ANSWERS KEYS [BEFORE]: prints what the browser writes to a terminal that gives these answers to its
 # questions
 answered() {
-	python3 - "$KMETA_BIN/kmeta-browse" "$node" "$@" <<-'PYTHON'
+	python3 - "$KMETA_BIN/kmeta-browse" "$node@start" "$@" <<-'PYTHON'
 		import fcntl, os, pty, select, struct, sys, termios, time
 		command, node, answers, keys = sys.argv[1:5]
 		pid, fd = pty.fork()

@@ -79,8 +79,6 @@ bucket='b"\1" + unsigned(600) + b"\0\0\0\0\7\7s3cret\2\0\5\0\1\0\1\3"'
 	batch_of "[b'\1\x0c\0\x11metadata.version\0\x15\0', $tagged]" >known.log
 	kmeta image -o records newer.log topics | jq -e '.unknownTags == [{tag: 9, value: "aGk="}]'
 	kmeta image -o records known.log topics | jq -e 'has("unknownTags") | not'
-	run -2 kmeta snapshot --out=new.checkpoint known.log
-	[[ $output == *"tagged fields"* ]]
 }
 
 @test "kmeta-diff shows unknown records that came or went" {

@@ -30,6 +30,8 @@ def live(c):
     c.configure(c.servers, 'min.insync.replicas', 2)
     c.configure(c.servers, 'metadata.log.max.record.bytes.between.snapshots', 4000)
     c.format()
+    # A broker of 4.3 that starts during the first election may never find the leader.
+    c.start(c.controllers)
     c.start(c.servers)
     c.client('create early', 'write early')
     c.kill({1} - set(c.brokers))
