@@ -90,6 +90,7 @@ static const struct command_option diff_options[] = {
 	  .manual = "Print only how many of each kind were added, removed and changed.",
 	  TO_FLAG(struct diff, stat),
 	  .excludes = "log" },
+	ACCEPT_UNKNOWN_OPTION,
 };
 
 static const struct option_text diff_texts[] = {

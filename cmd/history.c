@@ -83,6 +83,7 @@ static const struct command_option history_options[] = {
 	  TO_FLAG(struct history, follow),
 	  .excludes = "reverse" },
 	OUTPUT_OPTION(struct history, format, history_formats, "OUTPUT"),
+	ACCEPT_UNKNOWN_OPTION,
 };
 
 static const struct option_text history_texts[] = {

@@ -187,6 +187,7 @@ static const struct command_option image_options[] = {
 	  .manual = "In `text`, `records` and `arrow`: print the newest version of each record, "
 	            "whatever the metadata.version is; see [WHERE KAFKA IS FOLLOWED].",
 	  TO_BITS(struct image, walk_flags, KMETA_WALK_NEWEST) },
+	ACCEPT_UNKNOWN_OPTION,
 };
 
 static const struct command_operand image_operands[] = {

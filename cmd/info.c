@@ -51,6 +51,7 @@ static const struct command_option info_options[] = {
 	  TO_TEXT(struct info, timeout),
 	  .value = "time" },
 	OUTPUT_OPTION(struct info, format, info_formats, "JSON"),
+	ACCEPT_UNKNOWN_OPTION,
 };
 
 static const struct command_operand info_operands[] = {

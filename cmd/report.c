@@ -102,6 +102,7 @@ static const struct command_option report_options[] = {
 	  TO_TEXT(struct report, out),
 	  .value = "file" },
 	OUTPUT_OPTION(struct report, format, report_formats, "OUTPUT"),
+	ACCEPT_UNKNOWN_OPTION,
 };
 
 static const struct command_operand report_operands[] = {

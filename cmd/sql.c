@@ -34,6 +34,7 @@ static const struct command_option sql_options[] = {
 	          "number gets an apostrophe in front, so that a spreadsheet does not run it.",
 	  TO_FLAG(struct asked, raw_cells) },
 	SCHEMAS_OPTION,
+	ACCEPT_UNKNOWN_OPTION,
 };
 
 static const struct option_text sql_texts[] = {

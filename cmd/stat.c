@@ -42,6 +42,7 @@ static const struct command_option stat_options[] = {
 	  TO_NUMBER(struct stat_command, top, 0, 0),
 	  .value = "number of topics and brokers" },
 	SCHEMAS_OPTION,
+	ACCEPT_UNKNOWN_OPTION,
 };
 
 static const struct command_operand stat_operands[] = {

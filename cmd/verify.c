@@ -152,12 +152,6 @@ static const struct command_option verify_options[] = {
 	  TO_WORD(struct verify, fail_on),
 	  .words = verify_severities,
 	  .value = "severity" },
-	{ .name = "accept-unknown",
-	  .group = GROUP_OUTPUT,
-	  .help = "status 0 for a whole log of unknown software",
-	  .manual =
-	          "Do not fail on what a newer release or another distribution wrote: unknown types, versions and features, and odd values beside them. Damage still gives status 1. JSON marks such a log with `unknownWriter`.",
-	  TO_FLAG(struct verify, accepts_unknown) },
 	{ .name = "max-findings",
 	  .argument = "N",
 	  .group = GROUP_OUTPUT,
@@ -168,6 +162,7 @@ static const struct command_option verify_options[] = {
 	  TO_NUMBER(struct verify, library.findings_limit, 1, FINDINGS_LIMIT),
 	  .value = "number of findings" },
 	SCHEMAS_OPTION,
+	ACCEPT_UNKNOWN_OPTION,
 };
 
 static const struct option_text verify_texts[] = {
@@ -285,6 +280,7 @@ static const struct command verify_command = {
 	.texts = verify_texts,
 	.operands = verify_operands,
 	.check = verify_check,
+	.is_about_state = true,
 	.takes_schemas = true,
 	.run = verify_run,
 };

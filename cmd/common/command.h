@@ -37,7 +37,7 @@ struct command {
 	size_t least, most;  /* number of operands; most 0: no limit */
 	const char *missing; /* the message for a wrong number of operands */
 	bool takes_schemas;  /* it has SCHEMAS_OPTION */
-	bool is_about_state; /* so a record of an unknown type takes nothing from its answer */
+	bool is_about_state; /* it counts unknown records in one line */
 	/* Called after parsing, for options that depend on others. May be NULL. */
 	void (*check)(struct common *c);
 	/*
@@ -52,7 +52,7 @@ struct common {
 	const struct command *command;
 	struct unknown_tally unknown; /* said at the end */
 	const char *schemas;          /* may be NULL */
-	bool quiet, wide, no_pager;
+	bool quiet, wide, no_pager, accepts_unknown;
 	bool prints_harmless; /* the library escapes all of its text, so a pipe needs no second look */
 	unsigned flags;       /* KMETA_SHOW_ */
 	enum when color, show_progress;

@@ -46,6 +46,7 @@ static void prepare_command(struct common *c, int argc, char **argv)
 {
 	const struct command *command = c->command;
 	bool is_harmless = true;
+	const char *accepts = getenv("KMETA_ACCEPT_UNKNOWN");
 
 	/* Among our own colours, one in the name of a file would pass. */
 	for (int i = 1; i < argc; i++)
@@ -60,6 +61,7 @@ static void prepare_command(struct common *c, int argc, char **argv)
 		             c->operands[command->most]);
 	if (c->operands_count < command->least)
 		common_usage(c, "%s", command->missing);
+	c->accepts_unknown |= command->is_about_state && accepts && !strcmp(accepts, "1");
 	if (command->takes_schemas)
 		load_schemas(c);
 	if (command->check)

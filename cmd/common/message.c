@@ -87,12 +87,11 @@ bool common_hides(enum kmeta_code code)
 bool common_report(void *context, const struct kmeta_finding *finding)
 {
 	struct common *c = context;
-	const bool is_about_state = c->command->is_about_state;
 
-	if (!is_about_state || !unknown_count(&c->unknown, finding, 1))
+	if (!c->command->is_about_state || !unknown_count(&c->unknown, finding, 1))
 		common_say(c, finding);
 	c->trouble |= common_hides(finding->code) &&
-	              !(is_about_state && finding->code == KMETA_UNKNOWN_RECORD);
+	              !(c->accepts_unknown && unknown_is_code(finding->code));
 	return true;
 }
 

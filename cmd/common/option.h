@@ -102,6 +102,18 @@ struct command_option {
 		TO_WORD(type, member), .words = (formats), .value = "format"                  \
 	}
 
+/* The row of --accept-unknown. */
+#define ACCEPT_UNKNOWN_OPTION                                                                          \
+	{                                                                                              \
+		.name = "accept-unknown", .group = GROUP_READING,                                      \
+		.help = "do not fail on records of newer or other software",                           \
+		.manual =                                                                              \
+			"What a newer release or another distribution wrote does not change the exit " \
+			"status; damage still does. `KMETA_ACCEPT_UNKNOWN=1` does the same. "          \
+			"See OTHER SOFTWARE in kmeta(7).",                                             \
+		TO_FLAG(struct common, accepts_unknown)                                                \
+	}
+
 /* The row of --schemas. */
 #define SCHEMAS_OPTION                                                                                        \
 	{                                                                                                     \

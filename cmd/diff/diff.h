@@ -43,7 +43,9 @@ static inline bool diff_count(struct diff *d, enum kmeta_entity_kind kind,
 /* Compares the two images as different clusters. */
 enum kmeta_status diff_by_name(struct diff *d, struct kmeta_finding *why);
 
-/* Compares the records that kmeta does not know, if both addresses are checkpoints. */
+bool diff_is_of_checkpoints(const struct diff *d);
+
+/* Compares the records of two checkpoints that kmeta does not know. */
 enum kmeta_status diff_unknown(struct diff *d, struct kmeta_finding *why);
 
 enum kmeta_status diff_states(struct diff *d, struct kmeta_finding *why);

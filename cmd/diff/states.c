@@ -172,13 +172,16 @@ static enum kmeta_status load_both(struct diff *d, struct kmeta_finding *why)
 
 enum kmeta_status diff_states(struct diff *d, struct kmeta_finding *why)
 {
-	enum kmeta_status status = load_both(d, why);
+	const bool compares_unknown = diff_is_of_checkpoints(d) && !d->by_name && !d->kinds;
+	enum kmeta_status status;
 
+	d->common.accepts_unknown |= compares_unknown;
+	status = load_both(d, why);
 	if (status != KMETA_OK)
 		return status;
 	status = d->by_name ? diff_by_name(d, why)
 	                    : kmeta_diff(d->images[0], d->images[1], see_change, d, why);
-	if (status == KMETA_OK && d->common.unknown.kinds.count && !d->by_name && !d->kinds)
+	if (status == KMETA_OK && d->common.unknown.kinds.count && compares_unknown)
 		status = diff_unknown(d, why);
 	if (d->stat)
 		put_stat(d);

@@ -98,15 +98,20 @@ static void put_unknown_records(struct diff *d, struct unknown_record *at, size_
 	}
 }
 
+bool diff_is_of_checkpoints(const struct diff *d)
+{
+	for (int side = 0; side < 2; side++)
+		if (!strstr(basename(d->common.operands[side]), ".checkpoint") ||
+		    strchr(basename(d->common.operands[side]), '@'))
+			return false;
+	return true;
+}
+
 enum kmeta_status diff_unknown(struct diff *d, struct kmeta_finding *why)
 {
 	struct unknown_records all = { 0 };
 	enum kmeta_status status = KMETA_OK;
 
-	for (int side = 0; side < 2; side++)
-		if (!strstr(basename(d->common.operands[side]), ".checkpoint") ||
-		    strchr(basename(d->common.operands[side]), '@'))
-			return KMETA_OK;
 	for (int side = 0; side < 2 && status == KMETA_OK; side++)
 		status = list_unknown_records(&all, d->common.operands[side], side ? 1 : -1, why);
 	if (status == KMETA_OK && all.list.size)

@@ -106,7 +106,7 @@ bool report_finding(void *context, const struct kmeta_finding *finding)
 {
 	struct report *r = context;
 
-	if (!r->is_broken && common_hides(finding->code) && finding->code != KMETA_UNKNOWN_RECORD) {
+	if (!r->is_broken && common_hides(finding->code)) {
 		r->is_broken = true;
 		r->damage.code = finding->code;
 		r->damage.position = finding->position;

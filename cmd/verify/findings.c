@@ -77,8 +77,9 @@ bool verify_report(void *context, const struct kmeta_finding *finding)
 bool verify_is_failed(const struct verify *v, const struct verdict *verdict,
                       const struct kmeta_verify_totals *t)
 {
-	const int64_t accepted =
-		v->accepts_unknown && verdict->unknown.kinds.count ? verdict->unknown_warnings : 0;
+	const int64_t accepted = v->common.accepts_unknown && verdict->unknown.kinds.count
+	                                 ? verdict->unknown_warnings
+	                                 : 0;
 
 	if (verdict_is_about_start(verdict) && (verdict_refuses(verdict, t) || t->unknown_states))
 		return true;

@@ -12,7 +12,6 @@ struct verify {
 	struct common common;
 	enum verify_format format;
 	enum kmeta_severity fail_on;
-	bool accepts_unknown;
 	struct kmeta_verify_options library;
 	struct verdict verdict;
 	bool explains;              /* --explain: check nothing */

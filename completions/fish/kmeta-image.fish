@@ -34,6 +34,7 @@ complete -c kmeta-image -l min-isr -x -d 'Min.insync.replicas of server.properti
 complete -c kmeta-image -l from-log -d 'Replay only segments, no checkpoints'
 complete -c kmeta-image -l partial -d 'Accept a log that begins late, and mark unknown fields'
 complete -c kmeta-image -l strict -d 'Stop at the first record that Kafka rejects'
+complete -c kmeta-image -l accept-unknown -d 'Do not fail on records of newer or other software'
 complete -c kmeta-image -l dialect -x -a 'auto 2.8 3.0 3.1 3.2 3.3 3.4 3.5 3.6 3.7 3.8 3.9 4.0 4.1 4.2 4.3 4.4' -d 'Use the record layouts of this release: 2.8, 3.2, ...; default auto'
 complete -c kmeta-image -s o -l output -x -a 'text\t"for people, the default" json\t"one document" records\t"JSON Lines, one per record" hash\t"equal for equal states, of one or more addresses" arrow\t"an Arrow stream of one kind"' -d 'The format'
 complete -c kmeta-image -n 'not __fish_contains_opt restart' -s n -l limit -x -d 'Print at most N entities'

@@ -24,6 +24,7 @@ complete -c kmeta-report -l only -x -a '(__kmeta_report_list controller-elected 
 complete -c kmeta-report -l ignore -x -a '(__kmeta_report_list controller-elected controller-registered controller-unregistered voters-changed kraft-version broker-registered broker-restarted broker-registered-again broker-unfenced broker-shutting-down broker-stopped broker-fenced broker-unregistered directory-lost directories-changed broker-changed unclean-election leaders-lost leaders-moved leaders-preferred isr-shrunk isr-grown recovered reassignment-begun reassignment-changed reassignment-done reassignment-cancelled directories-assigned epochs-raised elr-changed elr-cleared topic-made topic-made-again topic-grown topic-deleted setting quota acl-added acl-removed scram-set scram-removed token-set token-removed feature migration transaction transaction-aborted producer-ids no-op other isr-changed broker-silent)' -d 'All but these events'
 complete -c kmeta-report -l topic -x -d 'Only events that touch these topics: names, globs, ids'
 complete -c kmeta-report -l broker -x -d 'Only events of this node'
+complete -c kmeta-report -l accept-unknown -d 'Do not fail on records of newer or other software'
 complete -c kmeta-report -l dialect -x -a 'auto 2.8 3.0 3.1 3.2 3.3 3.4 3.5 3.6 3.7 3.8 3.9 4.0 4.1 4.2 4.3 4.4' -d 'Use the record layouts of this release: 2.8, 3.2, ...; default auto'
 complete -c kmeta-report -l gap -x -d 'Combine events of one kind at most this far apart; default 5'
 complete -c kmeta-report -l verbose -d 'One line for every event, including no-ops'

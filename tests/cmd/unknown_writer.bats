@@ -36,9 +36,12 @@ newer=$TESTDATA/cases/log-of-a-newer-release
 @test "one line counts the records, and Kafka's own entities are answered" {
 	for question in image 'image --problems' report 'history --brokers'; do
 		# shellcheck disable=SC2086 # several words
-		run -0 --separate-stderr kmeta $question "$records"
+		run -0 --separate-stderr kmeta $question --accept-unknown "$records"
 		[[ $(grep -c 511 <<<"$stderr") = 1 && $stderr == *"9 records of type 511 were not interpreted"* ]]
 	done
+	run -2 kmeta image "$records" topics
+	[[ $output == topics/* ]]
+	KMETA_ACCEPT_UNKNOWN=1 kmeta image "$records"
 	run -0 kmeta image -o records "$level"
 	[[ $output == *confluent.metadata.version*REGISTER_CONTROLLER*'"directories"'* ]]
 }
