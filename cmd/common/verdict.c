@@ -320,7 +320,8 @@ void verdict_put_json(struct kmeta_buffer *out, const struct verdict *v,
 	struct kmeta_buffer text = { 0 };
 	const bool refuses = verdict_refuses(v, t), is_sure = t->judged && !t->unknown_states;
 
-	if (refuses || is_sure)
+	/* A script must not take a start that truncates the log for a good one. */
+	if (refuses || (is_sure && v->outlook != OUTLOOK_CUT))
 		kmeta_buffer_format(out, ",\"starts\":%s", refuses ? "false" : "true");
 	if (is_sure && t->first_release)
 		kmeta_buffer_format(out, ",\"firstRelease\":\"%s\",\"lastRelease\":\"%s\"",

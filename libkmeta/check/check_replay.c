@@ -238,7 +238,8 @@ static void compare_checkpoints(struct replay_check *m, const struct kmeta_batch
 		if (checkpoint->offset > reached)
 			return;
 		/* There is no state to compare for checkpoints at or before the first one. */
-		if (m->compares && checkpoint->offset == reached && checkpoint->offset > m->from)
+		if (m->compares && kmeta_image_is_understood(m->image) &&
+		    checkpoint->offset == reached && checkpoint->offset > m->from)
 			compare_checkpoint(&comparison);
 		if (m->starts && batch && checkpoint->offset == reached)
 			check_place_of_checkpoint(m, checkpoint, batch);

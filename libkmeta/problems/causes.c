@@ -5,8 +5,9 @@
 #include <stdlib.h>
 
 #include "base/buffer.h"
+#include "base/quote.h"
 
-const char *causes_keep(struct kmeta_causes *causes, struct kmeta_bytes text)
+static const char *copy_cause_text(struct kmeta_causes *causes, struct kmeta_bytes text)
 {
 	char *kept = text.size ? pool_get(&causes->pool, text.size + 1) : NULL;
 
@@ -15,6 +16,20 @@ const char *causes_keep(struct kmeta_causes *causes, struct kmeta_bytes text)
 		return "";
 	kept[text.size] = '\0';
 	return memcpy(kept, text.data, text.size);
+}
+
+const char *causes_keep(struct kmeta_causes *causes, struct kmeta_bytes text)
+{
+	struct kmeta_buffer harmless = { 0 };
+	const char *kept;
+
+	text.size -= text.size && !text.data[text.size - 1];
+	if (text.size)
+		quote_terminal(&harmless, text);
+	kept = copy_cause_text(causes, kmeta_buffer_bytes(&harmless));
+	causes->failed |= harmless.failed;
+	kmeta_buffer_release(&harmless);
+	return kept;
 }
 
 static const char *name_cause(struct kmeta_causes *causes, struct blame blame)
@@ -64,7 +79,7 @@ static struct cause *add_cause(struct kmeta_causes *causes, struct blame blame, 
 	*cause = (struct cause){ .shown = { .name = name_cause(causes, blame),
 		                            .counts = cause->counts },
 		                 .blame = blame };
-	cause->blame.name.data = (const uint8_t *)causes_keep(causes, blame.name);
+	cause->blame.name.data = (const uint8_t *)copy_cause_text(causes, blame.name);
 	if (causes->failed || !table_add(&causes->index, hash, cause))
 		return NULL;
 	return causes->at[causes->count++] = cause;

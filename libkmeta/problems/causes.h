@@ -47,7 +47,7 @@ struct kmeta_causes {
 struct cause *causes_count(struct kmeta_causes *causes, struct blame blame,
                            enum kmeta_problem_code code);
 
-/* Returns a copy that the list owns. */
+/* Returns a copy that the list owns, without control characters. The text may end in NUL. */
 const char *causes_keep(struct kmeta_causes *causes, struct kmeta_bytes text);
 
 #endif

@@ -710,8 +710,8 @@ is_unread() {
 	cp "$log/00000000000000000730.log" b
 	[ "$(found b)" = "crc-mismatch not-checked" ]
 	[ "$(found --skip=start b)" = crc-mismatch ]
-	# Later records may also depend on a record of an unknown type.
-	unknown=$faults/unknown-record-type/00000000000000000000.log
+	# Later records may also depend on a record of an unknown version.
+	unknown=$faults/unknown-record-version/00000000000000000000.log
 	[[ " $(found "$unknown") " == *" not-checked "* ]]
 }
 
@@ -1233,7 +1233,7 @@ nowhere.log
 	"$BATS_TEST_DIRNAME/reseal.py" "$bootstrap" 'metadata.version\x00\x1b' 'metadata.version\x03\xe7'
 	verify node
 	[ "$status" -eq 1 ]
-	[[ $output == *"bad-value"*"no known release starts on its metadata.version 999"* ]]
+	[[ $output == *"unknown-feature"*"no known release has metadata.version 999"* ]]
 	cp sound "$bootstrap"
 	"$BATS_TEST_DIRNAME/reseal.py" "$bootstrap" metadata.version metadata.versiom
 	verify node
@@ -1357,9 +1357,9 @@ altered() {
 		altered 00000000000000000000.log "$old" "$new" || { echo "$old" && false; }
 		verify a
 		[ "$status" -eq 1 ]
-		[[ $output == *"  warning  odd-value  "*"$said"* ]] || { echo "$old: $output" && false; }
+		[[ $output == *"  warning  "@(odd-value|unknown-feature)*"$said"* ]] || { echo "$old: $output" && false; }
 	done <<-'EOF'
-		metadata.version\x00|metadata.versiom\x00|FEATURE_LEVEL_RECORD: name should be a feature that a release has
+		metadata.version\x00|metadata.versiom\x00|no known release has metadata.versiom
 		group.version\x00\x01|group.version\x00\x03|no known release has group.version 3
 		\x07orders|\x07or ers|TOPIC_RECORD: name should be a name that Kafka accepts
 		User:|Usur:|principal should be TYPE:NAME
@@ -1446,8 +1446,8 @@ altered() {
 	in=a/__cluster_metadata-0
 	# A fault before the newest checkpoint is ignored, one after it is not.
 	python3 "$project/tests/cmd/reseal.py" $in/00000000000000000000.log 'metadata.version\x00\x1b' 'metadata.version\x00\x63'
-	ends 1 a
-	[[ ${lines[0]} == "whole: Kafka 4.2 to 4.4 can start from "* ]]
+	ends 1 --release=4.3 a
+	[[ ${lines[0]} == "whole: "*"Kafka 4.3 can start from "* ]]
 	rm -r a
 	node a
 	# Kafka loads the newest checkpoint, complete or not.

@@ -48,7 +48,7 @@ _@FUNCTION@() {
 	elif [[ $COMP_CWORD -ge 3 && ${COMP_WORDS[COMP_CWORD - 1]} == = ]]; then
 		option=${COMP_WORDS[COMP_CWORD - 2]}
 	elif [[ $COMP_CWORD -ge 2 ]]; then
-		option=${COMP_WORDS[COMP_CWORD - 1]}
+		option=${COMP_WORDS[COMP_CWORD - 1]}@OPTIONAL@
 	fi
 
 	case $option in
