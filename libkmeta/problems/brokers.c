@@ -31,14 +31,15 @@ static bool add_broker(struct problems *p, const struct kmeta_entity *entity, vo
 {
 	const struct kmeta_field *directories = kmeta_fields_find(entity->fields, "logDirs");
 	const struct kmeta_field *rack = kmeta_fields_find(entity->fields, "rack");
-struct problem_broker *broker = &p->brokers.at[p->brokers.count];
+	struct problem_broker *broker = &p->brokers.at[p->brokers.count];
 
 	(void)context;
 	broker->id = (int32_t)problem_number(entity, "brokerId", -1);
 	broker->fenced = problem_number(entity, "fenced", 0) != 0;
 	broker->shutting_down = problem_number(entity, "inControlledShutdown", 0) != 0;
 	broker->of_zookeeper = problem_number(entity, "isMigratingZkBroker", 0) != 0;
-	if (rack) broker->rack = rack->value.bytes;
+	if (rack)
+		broker->rack = rack->value.bytes;
 	broker->fenced_time = image_item(p->image, KMETA_BROKER, entity->key)->fenced_time;
 	broker->if_down = (struct blame){ .kind = BLAME_BROKER, .id = broker->id };
 	if (!broker->fenced && !broker->shutting_down)

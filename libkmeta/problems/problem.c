@@ -35,11 +35,14 @@ enum kmeta_severity kmeta_problem_severity(enum kmeta_problem_code code)
 /* ---- reporting ---- */
 
 /* A problem with what the public struct has no room for. */
-struct whole_problem { struct kmeta_problem problem; const char *cause; };
+struct whole_problem {
+	struct kmeta_problem problem;
+	const char *cause;
+};
 
 const char *kmeta_problem_cause_name(const struct kmeta_problem *problem)
 {
-return ((const struct whole_problem *)problem)->cause;
+	return ((const struct whole_problem *)problem)->cause;
 }
 
 static bool is_problem_wanted(const struct problems *p)
@@ -113,7 +116,9 @@ void problem_end(struct problems *p, struct since_mark since)
 	if (!p->cause->first_path)
 		keep_first_problem(p, &problem);
 	if (is_problem_wanted(p))
-		p->stopped = !p->options.seen(p->options.context, &(struct whole_problem){ problem, p->cause->shown.name }.problem);
+		p->stopped = !p->options.seen(
+			p->options.context,
+			&(struct whole_problem){ problem, p->cause->shown.name }.problem);
 }
 
 struct since_mark problem_always(void)
