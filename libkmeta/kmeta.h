@@ -40,7 +40,8 @@
  *
  * These rules hold for every function:
  *
- * - The library prints nothing, handles no signal, ends no process, and has no globals.
+ * - The library prints nothing, handles no signal, ends no process, and has no globals
+ *   except what kmeta_schemas_load() reads.
  * - An object belongs to one thread at a time. Any number of objects may be used in parallel.
  *   Functions that take no object, such as kmeta_code_name(), may be called by any thread.
  * - A call that reads a large log (load, history, stat, verify) may have threads of its own until

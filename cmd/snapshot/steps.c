@@ -222,7 +222,7 @@ static void step_start(struct steps *t)
 {
 	begin_step_for(t, "Start ", &t->s->voter_ids,
 	               ", then the brokers, but no other controller.");
-	/* Until their sessions end, Kafka puts new partitions on brokers that do not run. */
+	/* Until they time out, Kafka puts new partitions on brokers that do not run. */
 	if (t->s->totals.entities[KMETA_BROKER])
 		buffer_text(
 			t->out,

@@ -452,7 +452,7 @@ const struct kmeta_causes *kmeta_info_causes(const struct kmeta_info *info)
 	return ((const struct whole_info *)info)->causes;
 }
 
-static enum kmeta_status take_causes(struct reader *r, const struct kmeta_image *image)
+static enum kmeta_status find_info_causes(struct reader *r, const struct kmeta_image *image)
 {
 	const struct kmeta_problem_options options = {
 		.size = sizeof(options),
@@ -492,7 +492,7 @@ static enum kmeta_status take_state(struct reader *r, const struct kmeta_image *
 	if (status == KMETA_OK)
 		status = take_node_facts(r, image);
 	if (status == KMETA_OK)
-		status = take_causes(r, image);
+		status = find_info_causes(r, image);
 	return status == KMETA_OK ? take_migration_state(r, image) : status;
 }
 

@@ -379,7 +379,7 @@ static void judge_activation(struct start_replay *s, struct site site)
 	const int64_t level = s->image->moment.level;
 	struct kmeta_finding why;
 
-	if (s->image->in_transaction && level &&
+	if (s->image->in_transaction && (level || !start_replay_is_new(s)) &&
 	    level < record_level(KMETA_BEGIN_TRANSACTION_RECORD, 0)) {
 		finding_set(&why, KMETA_CONTROLLER_ENDS,
 		            "a transaction is open, but metadata.version %lld has none",

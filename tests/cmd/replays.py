@@ -117,6 +117,7 @@ LOGS = {
     'transaction-aborted-with-fault': [OLD, BEGIN, unregister(5), ABORT],
     'transaction-open-with-fault': [OLD, BEGIN, unregister(5)],
     'transaction-open-too-early': [level(11), BEGIN],
+    'transaction-open-without-level': [ORDERS, BEGIN],
     'transaction-nested': [OLD, BEGIN, BEGIN],
     'tag-of-wrong-size': [OLD, ORDERS, partition(5), BEGIN, change(tag(0, ids(5), size=3)), END],
     'tag-of-later-version': [OLD, ORDERS, partition(5), change(tag(8, array([])))],

@@ -148,7 +148,7 @@ bucket='b"\1" + unsigned(600) + b"\0\0\0\0\7\7s3cret\2\0\5\0\1\0\1\3"'
 	[ -e "$jar" ] || skip "ORACLE has no jars of Kafka 4.4.0"
 	python3 -m zipfile -e "$jar" jar
 	kmeta dump -q -n 1 --schemas=jar/common/metadata "$log"
-	mapfile -t logs < <(find "$TESTDATA"/{real,generated} "$project/../shared/corpus" -name '*.log' -o -name '*.checkpoint')
+	mapfile -t logs < <(find "$TESTDATA"/{real,generated} ${CORPUS:+"$CORPUS"} -name '*.log' -o -name '*.checkpoint')
 	for file in jar/common/metadata/*.json; do
 		"$KMETA_BIN/tests/by_definition" "${logs[@]}" <"$file"
 	done

@@ -21,6 +21,7 @@ assign-topic moving 12,13
 config TOPIC orders min.insync.replicas=2
 sleep 3000
 """
+START = r'(?:ask again, and |when the quorum has a leader, )?start (?:brokers?|controller|node|the node) ([\d, ]*)'
 NOTHING_TO_TYPE = 'all is well|do not start|.* see that the other voters have a leader|if there is still no leader|copy '
 
 
@@ -49,7 +50,7 @@ class Night:
         for text, command in steps:
             if command:
                 c.shell(node, command, USER)
-            elif named := re.match(r'(?:ask again, and |when the quorum has a leader, )?start (?:brokers?|controller|node|the node) ([\d, ]*)', text):
+            elif named := re.match(START, text):
                 c.start([int(each) for each in re.findall(r'\d+', named[1])] or [node])
             elif named := re.match(r'start the controller at localhost:(\d+)', text):
                 c.start([int(named[1]) - port(0)])

@@ -26,7 +26,7 @@ static inline void made_release(struct made *m)
 {
 	free(m->at);
 	*m = (struct made){ 0 };
-}
+} /* NOLINT(clang-analyzer-unix.Malloc): the analyzer loses "at" in memcpy() */
 
 static inline void put(struct made *m, const void *data, size_t size)
 {
