@@ -57,8 +57,8 @@ static enum kmeta_status list_unknown_records(struct unknown_records *all, const
 
 static int by_unknown_value(const void *a, const void *b)
 {
-	return bytes_compare(((const struct unknown_record *)a)->value,
-	                     ((const struct unknown_record *)b)->value);
+	return kmeta_bytes_compare(((const struct unknown_record *)a)->value,
+	                           ((const struct unknown_record *)b)->value);
 }
 
 static void put_unknown_record(struct diff *d, const struct unknown_record *r, bool came)

@@ -116,13 +116,4 @@ static inline void buffer_varint(struct kmeta_buffer *b, uint64_t value)
 
 #define buffer_format kmeta_buffer_format
 
-/* As strcmp(). */
-static inline int bytes_compare(struct kmeta_bytes a, struct kmeta_bytes b)
-{
-	const size_t common = a.size < b.size ? a.size : b.size;
-	const int order = common ? memcmp(a.data, b.data, common) : 0;
-
-	return order ? order : (a.size > b.size) - (a.size < b.size);
-}
-
 #endif

@@ -56,7 +56,7 @@ static int by_rack_and_id(const void *a, const void *b)
 {
 	const struct problem_broker *x = *(struct problem_broker *const *)a,
 				    *y = *(struct problem_broker *const *)b;
-	const int order = bytes_compare(x->rack, y->rack);
+	const int order = kmeta_bytes_compare(x->rack, y->rack);
 
 	return order ? order : (x->id > y->id) - (x->id < y->id);
 }
@@ -81,7 +81,7 @@ static void join_racks(struct problem_broker **all, size_t count)
 	for (size_t first = 0, end = 0; first < count; first = end) {
 		const struct blame rack = { .kind = BLAME_RACK, .name = all[first]->rack };
 
-		while (end < count && !bytes_compare(all[end]->rack, rack.name))
+		while (end < count && !kmeta_bytes_compare(all[end]->rack, rack.name))
 			end++;
 		if (rack.name.size)
 			join_if_down(all + first, end - first, rack);

@@ -64,7 +64,7 @@ static bool is_cause_of(const void *value, const void *key)
 {
 	const struct blame *a = &((const struct cause *)value)->blame, *b = key;
 
-	return a->kind == b->kind && a->id == b->id && !bytes_compare(a->name, b->name);
+	return a->kind == b->kind && a->id == b->id && !kmeta_bytes_compare(a->name, b->name);
 }
 
 static struct cause *add_cause(struct kmeta_causes *causes, struct blame blame, uint64_t hash)

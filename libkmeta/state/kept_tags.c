@@ -16,7 +16,8 @@ struct kept_tags {
 
 static bool has_tags_key(const void *value, const void *key)
 {
-	return !bytes_compare(((const struct kept_tags *)value)->key, kmeta_buffer_bytes(key));
+	return !kmeta_bytes_compare(((const struct kept_tags *)value)->key,
+	                            kmeta_buffer_bytes(key));
 }
 
 static uint64_t make_tags_key(const struct kmeta_image *image, struct kmeta_buffer *key,

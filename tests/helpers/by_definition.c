@@ -32,8 +32,8 @@ static void try_record(struct trial *t, struct kmeta_dialect *dialect, const str
 	if (decode_as(t->definition.versions[r->version], r, &t->fields, &why) == KMETA_OK)
 		kmeta_fields_json(&t->defined, &t->fields, KMETA_SHOW_SECRETS);
 	t->count++;
-	t->wrong += bytes_compare(kmeta_buffer_bytes(&t->built_in),
-	                          kmeta_buffer_bytes(&t->defined)) != 0;
+	t->wrong += kmeta_bytes_compare(kmeta_buffer_bytes(&t->built_in),
+	                                kmeta_buffer_bytes(&t->defined)) != 0;
 }
 
 static void try_log(struct trial *t, const char *path)
