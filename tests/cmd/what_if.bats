@@ -49,7 +49,7 @@ filled() {
 }
 
 @test "who is not in the cluster is an error, never safe" {
-	for who in 99 rack:z directory:x directory:AAAAAAAAAAAAAAAAAAAAzA '' , eleven; do
+	for who in 99 rack:z directory:x directory:AAAAAAAAAAAAAAAAAAAAzA '' ',' eleven; do
 		run -2 kmeta image --restart="$who" "$new"
 		run -2 kmeta image --without="$who" "$new"
 	done
