@@ -320,8 +320,8 @@ void verdict_put_json(struct kmeta_buffer *out, const struct verdict *v,
 	struct kmeta_buffer text = { 0 };
 	const bool refuses = verdict_refuses(v, t), is_sure = t->judged && !t->unknown_states;
 
-	/* A script must not take a start that truncates the log for a good one. */
-	if (refuses || (is_sure && v->outlook != OUTLOOK_CUT))
+	/* A start that truncates the log counts only for those who ask about the start. */
+	if (refuses || (is_sure && (v->outlook != OUTLOOK_CUT || verdict_is_about_start(v))))
 		kmeta_buffer_format(out, ",\"starts\":%s", refuses ? "false" : "true");
 	if (is_sure && t->first_release)
 		kmeta_buffer_format(out, ",\"firstRelease\":\"%s\",\"lastRelease\":\"%s\"",
