@@ -93,8 +93,7 @@ static bool is_for_info(const char *word)
 
 int main(int argc, char **argv)
 {
-	char *word = argc > 1 ? argv[1] : NULL;
-	const char *name = word ? short_name(word) : NULL;
+	const char *name = argc > 1 ? short_name(argv[1]) : NULL;
 
 	if (!name)
 		return list_commands(stderr);
@@ -105,8 +104,7 @@ int main(int argc, char **argv)
 		return fflush(stdout) == 0 ? EXIT_CLEAN : EXIT_TROUBLE;
 	}
 	sibling_become(name, argv + 1);
-	argv[1] = word;
-	if (is_for_info(word))
+	if (is_for_info(argv[1]))
 		sibling_become("info", argv);
 	return refuse_command(name);
 }

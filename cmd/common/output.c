@@ -248,3 +248,12 @@ void output_span(struct kmeta_buffer *out, int64_t milliseconds)
 		u++;
 	output_count(out, milliseconds / units[u].milliseconds, units[u].one, units[u].many);
 }
+
+size_t output_lines(const struct kmeta_buffer *text, size_t from)
+{
+	size_t count = 0;
+
+	for (size_t i = from; i < text->size; i++)
+		count += text->at[i] == '\n';
+	return count;
+}

@@ -49,4 +49,7 @@ void output_count(struct kmeta_buffer *out, int64_t count, const char *one, cons
 /* Appends "9 days", "3 hours" or "22 seconds". */
 void output_span(struct kmeta_buffer *out, int64_t milliseconds);
 
+/* Counts the lines of a text, from a byte on. */
+size_t output_lines(const struct kmeta_buffer *text, size_t from);
+
 #endif

@@ -29,6 +29,7 @@ bool sibling_find(char path[PATH_MAX], const char *format, const char *name, int
 
 void sibling_become(const char *name, char **argv)
 {
+	char *const first = argv[0];
 	char path[PATH_MAX];
 
 	if (!*name || name[strspn(name, "abcdefghijklmnopqrstuvwxyz")])
@@ -38,7 +39,7 @@ void sibling_become(const char *name, char **argv)
 		execv(path, argv);
 	snprintf(path, sizeof(path), "kmeta-%s", name);
 	execvp(path, argv);
-	argv[0] = NULL;
+	argv[0] = first;
 }
 
 _Noreturn static void run_as_sibling(const char *const words[SIBLING_WORDS], int output,

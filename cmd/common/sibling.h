@@ -14,7 +14,7 @@ bool sibling_find(char path[PATH_MAX], const char *format, const char *name, int
 
 /*
  * Runs kmeta-NAME from the directory of this program, or from PATH. Returns only if there is no
- * such command. It overwrites argv[0].
+ * such command.
  */
 void sibling_become(const char *name, char **argv);
 

@@ -205,15 +205,6 @@ static void put_info_headline(struct info *i, const char *more)
 
 enum { SCREEN_LINES = 24 };
 
-static size_t count_screen_lines(const struct kmeta_buffer *text)
-{
-	size_t count = 0;
-
-	for (size_t at = 0; at < text->size; at++)
-		count += text->at[at] == '\n';
-	return count;
-}
-
 /* Returns how many lines were left out. */
 static size_t put_first_lines(struct info *i, const struct kmeta_buffer *text, size_t most)
 {
@@ -222,7 +213,7 @@ static size_t put_first_lines(struct info *i, const struct kmeta_buffer *text, s
 	while (size < text->size && count < most)
 		count += text->at[size++] == '\n';
 	kmeta_buffer_add(&i->common.out.buffer, text->at, size);
-	return count_screen_lines(text) - count;
+	return output_lines(text, 0) - count;
 }
 
 static void put_next_step(struct info *i, size_t n)
@@ -273,7 +264,7 @@ static bool put_advice(struct info *i)
 	size_t most = SCREEN_LINES;
 
 	put_some_advice(i, SIZE_MAX);
-	while (!i->verbose && most > 1 && count_screen_lines(out) > SCREEN_LINES) {
+	while (!i->verbose && most > 1 && output_lines(out, 0) > SCREEN_LINES) {
 		out->size = start;
 		put_some_advice(i, --most);
 	}

@@ -344,13 +344,8 @@ static enum kmeta_status say_problems(struct report *r, struct kmeta_finding *wh
 
 static void say_command(struct report *r, const char *command, const char *point)
 {
-	const struct kmeta_bytes address = { (const uint8_t *)r->log.best, strlen(r->log.best) };
-
 	kmeta_buffer_format(say_out(r), "%s%s ", is_markdown(r) ? "    " : "  ", command);
-	if (quote_pipe(r->log.best))
-		buffer_text(say_out(r), quote_pipe(r->log.best));
-	else
-		kmeta_shell_word(say_out(r), address);
+	quote_address(say_out(r), r->log.best);
 	kmeta_buffer_format(say_out(r), "%s\n", point);
 }
 
@@ -375,15 +370,6 @@ static void say_commands(struct report *r)
 	say_command(r, "kmeta-history --brokers", "");
 	snprintf(text, sizeof(text), "@%lld", (long long)r->last_offset + 1);
 	say_command(r, "kmeta-image --problems", text);
-}
-
-static size_t lines_of(const struct kmeta_buffer *text, size_t from)
-{
-	size_t count = 0;
-
-	for (size_t i = from; i < text->size; i++)
-		count += text->at[i] == '\n';
-	return count;
 }
 
 static enum kmeta_status say_tail(struct report *r, struct kmeta_finding *why)
@@ -420,7 +406,7 @@ enum kmeta_status report_text(struct report *r, struct kmeta_finding *why)
 	if (status == KMETA_OK)
 		status = say_frame(r, why);
 	if (is_markdown(r) && !r->verbose)
-		most = room_for_story(lines_of(out, begin) + lines_of(&tail, 0));
+		most = room_for_story(output_lines(out, begin) + output_lines(&tail, 0));
 	say_story(r, most);
 	kmeta_buffer_add(out, tail.at, tail.size);
 	out->failed |= tail.failed;

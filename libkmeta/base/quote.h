@@ -24,15 +24,16 @@ void quote_markdown_code(struct kmeta_buffer *out, struct kmeta_bytes text);
 /* For a spreadsheet: true if it would run the text of a cell, unless an apostrophe comes first. */
 bool quote_is_formula(struct kmeta_bytes cell);
 
-/* Returns what a printed command has in place of a pipe, which cannot be read again. NULL: it is none. */
-static inline const char *quote_pipe(const char *address)
+/* Appends an address for a printed command. A pipe cannot be read again, so it becomes "$LOG". */
+static inline void quote_address(struct kmeta_buffer *out, const char *address)
 {
 	const bool is_input = *address == '-' && (!address[1] || address[1] == '@');
 
-	return is_input || strstr(address, "/dev/fd/") == address ||
-	                       strstr(address, "/dev/stdin") == address
-	               ? "\"$LOG\""
-	               : NULL;
+	if (is_input || strstr(address, "/dev/fd/") == address ||
+	    strstr(address, "/dev/stdin") == address)
+		buffer_text(out, "\"$LOG\"");
+	else
+		quote_shell(out, bytes_of(address));
 }
 
 #endif

@@ -145,11 +145,7 @@ struct since_mark problem_since_broker(struct problems *p, int32_t id)
 void problem_put_own(struct problems *p, const char *command, struct kmeta_bytes word)
 {
 	problem_command(p, "%s ", command);
-	if (p->options.address && !quote_pipe(p->options.address))
-		kmeta_shell_word(&p->command, bytes_of(p->options.address));
-	else
-		problem_command(p, "%s",
-		                p->options.address ? quote_pipe(p->options.address) : "ADDRESS");
+	quote_address(&p->command, p->options.address ? p->options.address : "ADDRESS");
 	if (!word.size)
 		return;
 	buffer_char(&p->command, ' ');
