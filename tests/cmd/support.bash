@@ -88,6 +88,10 @@ golden() {
 	fi
 }
 
+is_built() {
+	[ -x "$KMETA_BIN/kmeta-${1%% *}" ]
+}
+
 # as_nobody COMMAND...: runs it without root's right to read and write everything
 as_nobody() {
 	if [ "$(id -u)" = 0 ]; then

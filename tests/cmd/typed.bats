@@ -27,10 +27,6 @@ teardown() {
 	echo "last: $asked: status $status: ${output:0:1000} $stderr"
 }
 
-is_built() {
-	[ -x "$KMETA_BIN/kmeta-${1%% *}" ]
-}
-
 # same LINE PLAIN FORM...: each form has the result of the plain one
 same() {
 	is_built "$1" || return 0
