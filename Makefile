@@ -4,7 +4,7 @@
 # Yours to set: CC CFLAGS CPPFLAGS LDFLAGS DESTDIR PREFIX LIBDIR. SANITIZE=1 builds with the address
 # and undefined behaviour sanitizers, SANITIZE=thread with that for threads, WITHOUT="snappy lz4 zstd
 # browse redact tls sasl sql" without codecs, the browser, kmeta-redact, TLS and SCRAM, Kerberos, and
-# kmeta-sql with the extension of SQLite, V=1 shows commands.
+# kmeta-sql with the extension of SQLite, ONE=1 one program with all commands inside, V=1 shows commands.
 
 # Make has built-in rules for many languages, and would try all of them for every header.
 MAKEFLAGS += --no-builtin-rules
@@ -12,7 +12,7 @@ MAKEFLAGS += --no-builtin-rules
 VERSION := 1.0.0
 SONAME  := libkmeta.so.0
 ARCH    := $(shell uname -m)
-OUT     := build/$(if $(SANITIZE),sanitize$(patsubst 1,,$(SANITIZE:thread=-thread)),$(if $(STATIC),static-$(ARCH),release))
+OUT     := build/$(if $(SANITIZE),sanitize$(patsubst 1,,$(SANITIZE:thread=-thread)),$(if $(STATIC),static-$(ARCH),$(if $(ONE),one,release)))
 PREFIX  ?= /usr/local
 LIBDIR  ?= $(PREFIX)/lib
 
@@ -30,6 +30,8 @@ STATIC_ISAL := build/isal-$(ARCH)
 ifdef STATIC
 override PKG_CONFIG := env PKG_CONFIG_LIBDIR=$(STATIC_ISAL):/usr/lib/$(ARCH)-linux-gnu/pkgconfig $(PKG_CONFIG) --static
 override WITHOUT += sasl
+ONE := 1
+STATIC_LINK := -static-pie -Wl,--gc-sections
 ifneq ($(ARCH),$(shell uname -m))
 CC := $(ARCH)-linux-gnu-gcc
 endif
@@ -95,7 +97,8 @@ COPIES     := $(shell $(CC) $(COPIES) -fsyntax-only -x c /dev/null 2>/dev/null &
 
 DEFINES    := -D_GNU_SOURCE -DKMETA_VERSION=$(VERSION) \
               $(shell echo '$(CODECS:%=-DKMETA_WITH_%)' | tr a-z A-Z) $(if $(TLS),-DKMETA_WITH_TLS) \
-              $(if $(SASL),-DKMETA_WITH_SASL) $(if $(STATIC),-DKMETA_STATIC -ffile-prefix-map=$(CURDIR)=.)
+              $(if $(SASL),-DKMETA_WITH_SASL) $(if $(ONE),-DKMETA_ONE) \
+              $(if $(STATIC),-DKMETA_STATIC -ffunction-sections -fdata-sections -ffile-prefix-map=$(CURDIR)=.)
 LIB_CFLAGS := $(shell $(PKG_CONFIG) --cflags $(MODULES) 2>/dev/null)
 # The library loads libsnappy when a batch needs it; tests and a static build link it.
 LIBS       := $(shell $(PKG_CONFIG) --libs $(if $(STATIC),$(MODULES),$(filter-out snappy,$(MODULES))) 2>/dev/null) \
@@ -106,7 +109,7 @@ NET_LIBS   := $(if $(TLS),$(shell $(PKG_CONFIG) --libs $(TLS_LIBS))) \
 
 COMPILE = $(CC) -std=c17 -fPIC -fvisibility=hidden -MMD -MP -Ilibkmeta $(DEFINES) $(LIB_CFLAGS) \
           $(WARNINGS) $(SANITIZERS) $(COPIES) $(EXTRA_CFLAGS) $(CPPFLAGS) $(CFLAGS)
-LINK    = $(CC) $(SANITIZERS) $(if $(STATIC),-static-pie) $(CFLAGS) $(LDFLAGS) -o $@ $(filter %.o,$^) $(filter %.a,$^) \
+LINK    = $(CC) $(SANITIZERS) $(if $(STATIC),$(STATIC_LINK)) $(CFLAGS) $(LDFLAGS) -o $@ $(filter %.o,$^) $(filter %.a,$^) \
           $(EXTRA_LIBS) $(LIBS) $(LDLIBS)
 
 # ---- Sources: a file of the library uses only files before it (tools/lint checks this) ----
@@ -164,7 +167,7 @@ $(OUT)/%.o: %.c $(OUT)/flags
 	$(call say,CC  )$(COMPILE) -c -o $@ $<
 
 # Every object depends on this file, which changes only when the flags do.
-FLAGS := $(subst ','\'',$(COMPILE) : $(LIBRARY) : $(BROWSER) $(REDACTS) $(SQL) : $(LDFLAGS) $(LIBS) $(LDLIBS))
+FLAGS := $(subst ','\'',$(COMPILE) : $(LIBRARY) : $(TOOLS) : $(LDFLAGS) $(LIBS) $(LDLIBS))
 $(OUT)/flags: FORCE
 	@$(if $(MISSING),echo "kmeta needs $(MISSING) (as Debian calls it) to be built; \
 	    tools/setup build and make demo do so" >&2; exit 1)
@@ -194,23 +197,38 @@ $(OUT)/kmeta.so: $(SQL_OBJECTS) $(OUT)/libkmeta.a cmd/sql/extension.map
 	$(call say,LD  )$(LINK) -shared -Wl,--version-script,cmd/sql/extension.map \
 	    $(if $(SANITIZERS),,-Wl,-z,defs)
 
-# A command has one file, a folder with its name, and the files that all commands share.
+# A command has one file, a folder with its name, and the files that all commands share. Some borrow files of
+# others, and need more libraries.
 objects_of     = $(patsubst %.c,$(OUT)/%.o,$(wildcard cmd/$(1)/*.c))
 BROWSE_OBJECTS := $(BROWSE:%=$(OUT)/cmd/browse/%.o)
-$(foreach tool,$(filter-out browse,$(TOOLS)),$(eval $(OUT)/kmeta-$(tool): $(call objects_of,$(tool))))
-$(OUT)/kmeta-browse: $(BROWSE_OBJECTS) $(OUT)/descriptions.o $(OUT)/cmd/report/lines.o $(OUT)/cmd/report/sentences.o
+objects_browse := $(BROWSE_OBJECTS) $(OUT)/descriptions.o $(OUT)/cmd/report/lines.o $(OUT)/cmd/report/sentences.o \
+                  $(OUT)/cmd/stats.o
+objects_stat   := $(OUT)/cmd/stats.o
+objects_sql    := $(SQL_SHARED)
+libs_browse    = $(shell $(PKG_CONFIG) --libs $(BROWSE_LIBS))
+libs_fetch     = $(NET_LIBS)
+libs_sql       = $(shell $(PKG_CONFIG) --libs $(SQL_LIBS))
+libs_redact    = $(shell $(PKG_CONFIG) --libs $(REDACT_LIBS))
+parts_of       = $(OUT)/cmd/$(1).o $(call objects_of,common) $(call objects_of,$(1)) $(objects_$(1))
+
+$(BROWSE_OBJECTS): EXTRA_CFLAGS = $(shell $(PKG_CONFIG) --cflags $(BROWSE_LIBS))
 $(OUT)/descriptions.c: tools/terminal-descriptions
 	@mkdir -p $(@D)
 	$(call say,GEN )tools/terminal-descriptions >$@
-$(OUT)/kmeta-stat $(OUT)/kmeta-browse: $(OUT)/cmd/stats.o
-$(OUT)/kmeta-browse: EXTRA_LIBS = $(shell $(PKG_CONFIG) --libs $(BROWSE_LIBS))
-$(OUT)/kmeta-fetch: EXTRA_LIBS = $(NET_LIBS)
-$(OUT)/kmeta-sql: $(SQL_SHARED)
-$(OUT)/kmeta-sql: EXTRA_LIBS = $(shell $(PKG_CONFIG) --libs $(SQL_LIBS))
-$(OUT)/kmeta-redact: EXTRA_LIBS = $(shell $(PKG_CONFIG) --libs $(REDACT_LIBS))
-$(BROWSE_OBJECTS): EXTRA_CFLAGS = $(shell $(PKG_CONFIG) --cflags $(BROWSE_LIBS))
-$(OUT)/kmeta-%: $(OUT)/cmd/%.o $(call objects_of,common) $(OUT)/commit.o $(OUT)/libkmeta.a
+
+ifdef ONE
+$(TOOLS:%=$(OUT)/cmd/%.o): private EXTRA_CFLAGS = -Dmain=main_of_$(notdir $*) -Wno-missing-prototypes
+$(OUT)/cmd/kmeta.o: private EXTRA_CFLAGS = '-DBUILT_IN(X)=$(foreach tool,$(TOOLS),X($(tool)))'
+$(OUT)/kmeta: EXTRA_LIBS = $(foreach tool,$(TOOLS),$(libs_$(tool)))
+$(OUT)/kmeta: $(foreach tool,$(TOOLS),$(call parts_of,$(tool)))
+$(TOOLS:%=$(OUT)/kmeta-%): $(OUT)/kmeta
+	@ln -sf kmeta $@
+else
+$(foreach tool,$(TOOLS),$(eval $(OUT)/kmeta-$(tool): $(call parts_of,$(tool))))
+$(TOOLS:%=$(OUT)/kmeta-%): EXTRA_LIBS = $(libs_$*)
+$(TOOLS:%=$(OUT)/kmeta-%): $(OUT)/kmeta-%: $(OUT)/commit.o $(OUT)/libkmeta.a
 	$(call say,LD  )$(LINK)
+endif
 
 # Written again only if the commit has changed.
 $(OUT)/commit.c: FORCE
@@ -222,7 +240,6 @@ $(OUT)/commit.c: FORCE
 $(OUT)/commit.o $(OUT)/descriptions.o: $(OUT)/%.o: $(OUT)/%.c $(OUT)/flags
 	$(call say,CC  )$(COMPILE) -I. -c -o $@ $<
 
-# kmeta only runs other commands.
 $(OUT)/kmeta: $(OUT)/cmd/kmeta.o $(OUT)/cmd/common/near.o $(OUT)/cmd/common/sibling.o $(OUT)/cmd/common/version.o \
               $(OUT)/commit.o $(OUT)/libkmeta.a
 	$(call say,LD  )$(LINK)

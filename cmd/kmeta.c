@@ -1,7 +1,11 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* kmeta.c: kmeta NAME runs kmeta-NAME, like git. */
+/*
+ * kmeta.c: kmeta NAME runs kmeta-NAME, like git. Built with ONE=1, it has the commands inside, and
+ * also answers to links with their names.
+ */
 #include <limits.h>
 #include <stdio.h>
+#include <stdlib.h>
 #include <string.h>
 #include <unistd.h>
 
@@ -30,6 +34,36 @@ static const struct {
 	{ "snapshot", "a checkpoint of any moment that Kafka starts from" },
 	{ "redact", "a copy without names and secrets" },
 };
+
+/* The build lists the commands that are inside, and renames the main() of each. */
+#ifndef BUILT_IN
+#define BUILT_IN(X)
+#endif
+
+#define DECLARE(name) int main_of_##name(int argc, char **argv);
+#define ROW(name)     { #name, main_of_##name },
+
+BUILT_IN(DECLARE)
+
+static const struct {
+	const char *name; /* NULL after the last */
+	int (*main)(int argc, char **argv);
+} built_in[] = { BUILT_IN(ROW){ 0 } };
+
+/* Returns only if the command is not inside. */
+static void become_built_in(const char *name, int argc, char **argv)
+{
+	for (size_t i = 0; built_in[i].name; i++)
+		if (!strcmp(name, built_in[i].name))
+			exit(built_in[i].main(argc, argv));
+}
+
+/* Returns only if there is no such command. */
+static void become_command(const char *name, int argc, char **argv)
+{
+	become_built_in(name, argc, argv);
+	sibling_become(name, argv);
+}
 
 static int list_commands(FILE *to)
 {
@@ -66,14 +100,14 @@ static int help_command(const char *name)
 	static const char *const pages[] = { "../share/man/man1/kmeta-%s.1",
 		                             "../share/man/man1/kmeta-%s.1.gz",
 		                             "../../man/kmeta-%s.1" };
-	char option[] = "--help";
-	char *with_help[] = { NULL, option, NULL };
+	char program[] = "kmeta", option[] = "--help";
+	char *with_help[] = { program, option, NULL };
 	char path[PATH_MAX];
 
 	for (size_t i = 0; i < sizeof(pages) / sizeof(pages[0]); i++)
 		if (isatty(STDOUT_FILENO) && sibling_find(path, pages[i], name, R_OK))
 			execlp("man", "man", path, NULL);
-	sibling_become(name, with_help);
+	become_command(name, 2, with_help);
 	return refuse_command(name);
 }
 
@@ -83,6 +117,14 @@ static const char *short_name(const char *name)
 	static const char prefix[] = "kmeta-";
 
 	return strncmp(name, prefix, sizeof(prefix) - 1) ? name : name + sizeof(prefix) - 1;
+}
+
+/* Returns only if the program was not called by the name of a command that is inside. */
+static void answer_to_link(int argc, char **argv)
+{
+	const char *slash = strrchr(argv[0], '/');
+
+	become_built_in(short_name(slash ? slash + 1 : argv[0]), argc, argv);
 }
 
 /* Anything else is more likely a misspelled command. */
@@ -95,6 +137,8 @@ int main(int argc, char **argv)
 {
 	const char *name = argc > 1 ? short_name(argv[1]) : NULL;
 
+	if (argc > 0)
+		answer_to_link(argc, argv);
 	if (!name)
 		return list_commands(stderr);
 	if (!strcmp(name, "help") || !strcmp(name, "--help") || !strcmp(name, "-h"))
@@ -103,8 +147,8 @@ int main(int argc, char **argv)
 		version_print("kmeta");
 		return fflush(stdout) == 0 ? EXIT_CLEAN : EXIT_TROUBLE;
 	}
-	sibling_become(name, argv + 1);
+	become_command(name, argc - 1, argv + 1);
 	if (is_for_info(argv[1]))
-		sibling_become("info", argv);
+		become_command("info", argc, argv);
 	return refuse_command(name);
 }

@@ -2,6 +2,7 @@
 /* sibling.c: finds and runs the other commands of the same installation. */
 #include "sibling.h"
 
+#include <errno.h>
 #include <fcntl.h>
 #include <stdio.h>
 #include <string.h>
@@ -42,6 +43,21 @@ void sibling_become(const char *name, char **argv)
 	argv[0] = first;
 }
 
+/* The one program may have been copied without its links, and into a root without /proc. */
+static void become_own_command(const char *const words[SIBLING_WORDS])
+{
+#if defined(KMETA_ONE) && defined(__linux__)
+	char name[] = "kmeta";
+	char *arguments[1 + SIBLING_WORDS] = { name };
+
+	memcpy(arguments + 1, words, SIBLING_WORDS * sizeof(*words));
+	execv("/proc/self/exe", arguments);
+	execvp(program_invocation_name, arguments);
+#else
+	(void)words;
+#endif
+}
+
 _Noreturn static void run_as_sibling(const char *const words[SIBLING_WORDS], int output,
                                      bool is_quiet)
 {
@@ -52,6 +68,7 @@ _Noreturn static void run_as_sibling(const char *const words[SIBLING_WORDS], int
 	dup2(output, STDOUT_FILENO);
 	if (is_quiet)
 		dup2(open("/dev/null", O_WRONLY), STDERR_FILENO);
+	become_own_command(words);
 	sibling_become(words[0], arguments);
 	dprintf(STDERR_FILENO, "kmeta: this needs kmeta-%s, which is not installed\n", words[0]);
 	_exit(NOT_FOUND);

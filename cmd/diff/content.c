@@ -268,7 +268,7 @@ enum kmeta_status content_list(struct content *content, const struct diff *d,
 	return status == KMETA_END ? KMETA_OK : status;
 }
 
-void content_release(struct content *content)
+void content_release_rows(struct content *content)
 {
 	free(content->rows);
 	pool_release(&content->texts);

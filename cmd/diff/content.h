@@ -29,7 +29,7 @@ struct content {
 /* Release it in any case. */
 enum kmeta_status content_list(struct content *content, const struct diff *d,
                                const struct kmeta_image *image, struct kmeta_finding *why);
-void content_release(struct content *content);
+void content_release_rows(struct content *content);
 
 /* The order of rows, for qsort(). */
 int content_order(const void *a, const void *b);
