@@ -115,7 +115,7 @@ LINK    = $(CC) $(SANITIZERS) $(if $(STATIC),$(STATIC_LINK)) $(CFLAGS) $(LDFLAGS
 # ---- Sources: a file of the library uses only files before it (tools/lint checks this) ----
 
 ROOMS  := base record log net print state changes problems whatif timeline events check merge rewrite deprecated
-base   := buffer chars quote typed property levels entity_path finding findings unknown options table byte_set threads ring
+base   := port buffer chars quote typed property levels entity_path finding findings unknown options table byte_set threads ring
 record := snappy codec batch seam schema settings setting releases definition defined dialect kind decode scan encode pack write
 log    := stream logdir foreign file reverse end watch splice source spool page pages page_ahead
 net    := packet errors requests responses secrets providers jaas settings waiting jks store pkcs12 stores principal tls dial connection scram kerberos login endpoints \

@@ -9,6 +9,7 @@
 #include <string.h>
 #include <unistd.h>
 
+#include "base/port.h"
 #include "base/quote.h"
 #include "common/near.h"
 #include "common/sibling.h"
@@ -122,9 +123,7 @@ static const char *short_name(const char *name)
 /* Returns only if the program was not called by the name of a command that is inside. */
 static void answer_to_link(int argc, char **argv)
 {
-	const char *slash = strrchr(argv[0], '/');
-
-	become_built_in(short_name(slash ? slash + 1 : argv[0]), argc, argv);
+	become_built_in(short_name(port_basename(argv[0])), argc, argv);
 }
 
 /* Anything else is more likely a misspelled command. */

@@ -10,6 +10,7 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
+#include "base/port.h"
 #include "common/reread.h"
 
 /* ---- options ---- */
@@ -151,7 +152,7 @@ enum {
 /* Verifies the copy. Errors are fine if the source has errors too. */
 static enum kmeta_status verify_copy(struct redact *r, struct kmeta_finding *why)
 {
-	char *inside = r->is_file ? place_inside(&r->place, basename(r->place.target))
+	char *inside = r->is_file ? place_inside(&r->place, port_basename(r->place.target))
 	                          : strdup(r->place.work);
 	struct kmeta_finding ignored; /* the result is enough */
 	enum kmeta_status status;
@@ -202,8 +203,8 @@ static enum kmeta_status make_copy(struct redact *r, struct place *map, struct k
 	if (status == KMETA_OK && r->map)
 		status = redact_write_map(r, map, why);
 	if (status == KMETA_OK)
-		status =
-			place_finish(&r->place, r->is_file ? basename(r->place.target) : NULL, why);
+		status = place_finish(&r->place, r->is_file ? port_basename(r->place.target) : NULL,
+		                      why);
 	return status;
 }
 

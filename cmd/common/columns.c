@@ -9,6 +9,8 @@
 #include <unistd.h>
 #include <wchar.h>
 
+#include "base/port.h"
+
 enum {
 	DEFAULT_WIDTH = 80,
 	DEFAULT_ROWS = 24,

@@ -11,6 +11,8 @@
 #include <sys/wait.h>
 #include <unistd.h>
 
+#include "base/port.h"
+
 enum { WORDS_LIMIT = 32 };
 
 /* With one of these characters, the command needs a shell. */
@@ -155,7 +157,7 @@ int pager_start(struct pager *p)
 {
 	int ends[2], error;
 
-	if (pipe2(ends, O_CLOEXEC))
+	if (port_pipe(ends, 0))
 		return errno;
 	error = spawn_pager(p, ends[0]);
 	close(ends[0]);

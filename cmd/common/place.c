@@ -9,11 +9,11 @@
 #include <stdlib.h>
 #include <string.h>
 #include <sys/stat.h>
-#include <sys/syscall.h>
 #include <unistd.h>
 
 #include "base/buffer.h"
 #include "base/file_names.h"
+#include "base/port.h"
 #include "command.h"
 
 /* ---- failures ---- */
@@ -185,7 +185,7 @@ static void put_outside(struct kmeta_finding *why, const struct place *p, char *
 	       (slash = strrchr(parent, '/')) != NULL)
 		*slash = '\0';
 	snprintf(why->message + used, sizeof(why->message) - used, "; %s/%s is outside", parent,
-	         basename(p->target));
+	         port_basename(p->target));
 }
 
 /* Refuses any log directory, since a copy cannot be told from that of a stopped broker. */
@@ -237,7 +237,7 @@ static int make_work(struct place *p)
 {
 	int error = 0;
 
-	if (asprintf(&p->work, "%s/.%s.XXXXXX", p->parent, basename(p->target)) < 0) {
+	if (asprintf(&p->work, "%s/.%s.XXXXXX", p->parent, port_basename(p->target)) < 0) {
 		p->work = NULL;
 		return ENOMEM;
 	}
@@ -334,7 +334,7 @@ bool place_write(struct place_file *file, const void *data, size_t size)
 enum kmeta_status place_close_file(struct place_file *file, struct kmeta_finding *why)
 {
 	if (file->fd >= 0) {
-		if (!file->error && fsync(file->fd) < 0)
+		if (!file->error && port_sync(file->fd) < 0)
 			file->error = errno;
 		if (close(file->fd) < 0 && !file->error)
 			file->error = errno;
@@ -370,7 +370,7 @@ int place_sync_directory(const char *path)
 
 	if (fd < 0)
 		return errno;
-	if (fsync(fd) < 0 && errno != EINVAL && errno != EROFS)
+	if (port_sync(fd) < 0 && errno != EINVAL && errno != EROFS)
 		error = errno;
 	close(fd);
 	return error;
@@ -391,14 +391,10 @@ static int rename_to_new(const char *from, const char *to)
 {
 	struct stat st;
 
-#ifdef SYS_renameat2
-	enum { NOREPLACE = 1 };
-
-	if (syscall(SYS_renameat2, AT_FDCWD, from, AT_FDCWD, to, NOREPLACE) == 0)
+	if (port_rename_to_new(from, to) == 0)
 		return 0;
-	if (errno != EINVAL && errno != ENOSYS)
+	if (errno != ENOTSUP)
 		return errno;
-#endif
 	if (lstat(to, &st) == 0)
 		return EEXIST;
 	return rename(from, to) < 0 ? errno : 0;

@@ -9,16 +9,16 @@
 #include <sys/wait.h>
 #include <unistd.h>
 
+#include "base/port.h"
+
 bool sibling_find(char path[PATH_MAX], const char *format, const char *name, int mode)
 {
-	const ssize_t size = readlink("/proc/self/exe", path, PATH_MAX - 1);
 	char *end;
 	size_t room;
 	int more;
 
-	if (size <= 0)
+	if (!port_own_path(path, PATH_MAX))
 		return false;
-	path[size] = '\0';
 	end = strrchr(path, '/');
 	if (!end)
 		return false;

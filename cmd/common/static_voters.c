@@ -14,7 +14,7 @@ void static_voters_take(const struct common *c, const char *value, struct kmeta_
 	for (struct kmeta_bytes list = bytes_of(value), item; typed_item(&list, &item);) {
 		const char *digits = (const char *)item.data;
 		char *end;
-		const long number = strtol(digits, &end, 10);
+		const long long number = strtoll(digits, &end, 10);
 		const int32_t id = (int32_t)number;
 		bool is_new = true;
 

@@ -5,6 +5,7 @@
 #include "base/buffer.h"
 #include "base/entity_path.h"
 #include "base/finding.h"
+#include "base/port.h"
 #include "base/table.h"
 #include "diff.h"
 
@@ -101,8 +102,8 @@ static void put_unknown_records(struct diff *d, struct unknown_record *at, size_
 bool diff_is_of_checkpoints(const struct diff *d)
 {
 	for (int side = 0; side < 2; side++)
-		if (!strstr(basename(d->common.operands[side]), ".checkpoint") ||
-		    strchr(basename(d->common.operands[side]), '@'))
+		if (!strstr(port_basename(d->common.operands[side]), ".checkpoint") ||
+		    strchr(port_basename(d->common.operands[side]), '@'))
 			return false;
 	return true;
 }

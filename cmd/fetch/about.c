@@ -8,6 +8,7 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
+#include "base/port.h"
 #include "fetch.h"
 
 static const char about_name[] = "fetch.json";
@@ -124,7 +125,7 @@ static int write_file(const char *path, const char *at, size_t size)
 			size -= (size_t)n;
 		}
 	}
-	if (!error && fsync(fd) < 0)
+	if (!error && port_sync(fd) < 0)
 		error = errno;
 	if (fd >= 0 && close(fd) < 0 && !error)
 		error = errno;

@@ -8,6 +8,7 @@
 #include <unistd.h>
 
 #include "../common/reread.h"
+#include "base/port.h"
 #include "fetch.h"
 
 enum { CHECKPOINT_TRIES = 3 };
@@ -89,7 +90,7 @@ static enum kmeta_status fetch_into_copy(struct fetch *f, struct kmeta_checkpoin
 		status = copy_fault(why, path, "cannot make it", errno);
 	if (status == KMETA_OK)
 		status = fetch_whole(f, id, &a, why);
-	if (status == KMETA_OK && fsync(a.fd) < 0)
+	if (status == KMETA_OK && port_sync(a.fd) < 0)
 		status = copy_fault(why, path, "cannot sync", errno);
 	if (a.fd >= 0)
 		close(a.fd);

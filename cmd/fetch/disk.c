@@ -14,6 +14,7 @@
 
 #include "../common/place.h"
 #include "base/file_names.h"
+#include "base/port.h"
 
 enum { FLUSH_AT = 256 << 10 };
 
@@ -180,7 +181,7 @@ enum kmeta_status copy_sync(struct copy *c, struct kmeta_finding *why)
 
 	if (status != KMETA_OK || !c->is_unsynced)
 		return status;
-	if (fdatasync(c->fd) < 0)
+	if (port_sync_data(c->fd) < 0)
 		return copy_fault(why, c->directory, "cannot sync", errno);
 	c->is_unsynced = false;
 	return KMETA_OK;

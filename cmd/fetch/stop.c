@@ -7,6 +7,7 @@
 #include <signal.h>
 #include <unistd.h>
 
+#include "base/port.h"
 #include "fetch.h"
 
 /* For the signal handler, which has no parameters. */
@@ -30,7 +31,7 @@ int stop_on_signals(void)
 	struct sigaction action = { .sa_handler = tell_to_stop, .sa_flags = (int)SA_RESETHAND },
 			 old;
 
-	if (pipe2(stop_pipe, O_CLOEXEC | O_NONBLOCK) < 0)
+	if (port_pipe(stop_pipe, O_NONBLOCK) < 0)
 		return -1;
 	sigemptyset(&action.sa_mask);
 	for (size_t i = 0; i < sizeof(signals) / sizeof(signals[0]); i++)

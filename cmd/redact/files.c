@@ -10,6 +10,7 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
+#include "base/port.h"
 #include "redact.h"
 
 enum { CHUNK = 64 << 10, WRITE_AT = 1 << 20 };
@@ -158,7 +159,7 @@ static enum kmeta_status copy_alone(struct redact *r, const char *path, const ch
 static void put_member_name(char *at, size_t room, const char *directory, const char *path,
                             const char *suffix)
 {
-	const char *name = basename(path), *end = strstr(name, suffix);
+	const char *name = port_basename(path), *end = strstr(name, suffix);
 	const size_t size = end ? (size_t)(end - name) + strlen(suffix) : strlen(name);
 
 	snprintf(at, room, "%s/%.*s", directory, (int)size, name);
@@ -402,7 +403,7 @@ static enum kmeta_status copy_directory(struct redact *r, struct kmeta_finding *
 {
 	char *from = metadata_path(r->path);
 	const char *directory =
-		from && is_old_name(basename(from)) ? "@metadata-0" : "__cluster_metadata-0";
+		from && is_old_name(port_basename(from)) ? "@metadata-0" : "__cluster_metadata-0";
 	enum kmeta_status status = KMETA_OK;
 
 	if (!from)
@@ -423,7 +424,7 @@ static enum kmeta_status copy_directory(struct redact *r, struct kmeta_finding *
 
 enum kmeta_status files_redact(struct redact *r, struct kmeta_finding *why)
 {
-	const char *name = r->dry_run ? "" : basename(r->place.target);
+	const char *name = r->dry_run ? "" : port_basename(r->place.target);
 
 	return r->is_file ? copy_alone(r, r->path, name, why) : copy_directory(r, why);
 }

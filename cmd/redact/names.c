@@ -8,6 +8,7 @@
 #include <openssl/evp.h>
 #include <openssl/hmac.h>
 
+#include "base/port.h"
 #include "redact.h"
 
 const struct option_word name_classes[] = {
@@ -310,8 +311,8 @@ void names_each(const struct names *n, name_seen *seen, void *context)
 
 void names_release(struct names *n)
 {
-	tdestroy(n->by_pseudonym, free);
-	tdestroy(n->by_name, free_name);
+	port_free_tree(n->by_pseudonym, compare_names, free);
+	port_free_tree(n->by_name, compare_names, free_name);
 	if (n->key)
 		OPENSSL_cleanse(n->key, n->key_size);
 	free(n->key);

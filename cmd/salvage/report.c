@@ -5,6 +5,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "base/port.h"
 #include "salvage.h"
 
 static struct kmeta_buffer *lines(struct salvage *s)
@@ -151,7 +152,7 @@ void report_choices(struct salvage *s)
 		s->is_lost = true;
 		report_line(s, "dropped",
 		            "%s contradicts the log: no batch of its epoch ends there",
-		            basename(m->checkpoints[i].path));
+		            port_basename(m->checkpoints[i].path));
 	}
 	s->is_lost |= m->doubts_count > 0;
 	for (size_t i = 0; i < m->doubts_count; i++)

@@ -4,6 +4,7 @@
 #include <stdlib.h>
 #include <unistd.h>
 
+#include "base/port.h"
 #include "snapshot.h"
 
 struct transfer {
@@ -104,6 +105,6 @@ enum kmeta_status snapshot_make_bootstrap(struct snapshot *s, struct kmeta_findi
 	if (t.status != KMETA_OK)
 		return KMETA_FAILED;
 	s->moment = kmeta_image_moment(s->state);
-	snprintf(s->name, sizeof(s->name), "%s", basename(s->bootstrap_file));
+	snprintf(s->name, sizeof(s->name), "%s", port_basename(s->bootstrap_file));
 	return KMETA_OK;
 }

@@ -4,6 +4,7 @@
 #include <stdio.h>
 
 #include "base/file_names.h"
+#include "base/port.h"
 #include "snapshot.h"
 
 /* ---- name and epoch ---- */
@@ -43,7 +44,7 @@ static enum kmeta_status settle_epoch(struct snapshot *s, struct kmeta_finding *
 
 static bool names_another_state(const struct snapshot *s)
 {
-	const char *file = basename(s->out);
+	const char *file = port_basename(s->out);
 	int64_t end_offset;
 
 	kmeta_file_named(file, &end_offset);

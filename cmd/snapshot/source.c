@@ -1,6 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* source.c: finds the given disks, and loads the state that they have together. */
-#include <libgen.h>
 #include <limits.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -20,6 +19,14 @@ static bool directory_has(const char *directory, const char *name)
 	       access(path, F_OK) == 0;
 }
 
+/* For an absolute path. Not every dirname() works in place. */
+static void go_to_parent(char *path)
+{
+	char *slash = strrchr(path, '/');
+
+	slash[slash == path] = '\0';
+}
+
 /* An address is the log directory, the metadata directory in it, or a file in that. */
 static void find_home(struct disk *disk)
 {
@@ -31,7 +38,7 @@ static void find_home(struct disk *disk)
 			disk->has_log = directory_has(path, METADATA_DIRECTORY);
 			return;
 		}
-		dirname(path);
+		go_to_parent(path);
 	}
 	free(path);
 }

@@ -7,6 +7,7 @@
 #include <string.h>
 
 #include "base/buffer.h"
+#include "base/port.h"
 #include "base/ring.h"
 #include "base/threads.h"
 #include "records.h"
@@ -164,7 +165,7 @@ static bool is_worth_it(const struct records_cursor *c)
 	if ((uint64_t)offsets->last - (uint64_t)offsets->first < BLOCK_RECORDS)
 		return false;
 	kmeta_source_progress(c->source, &done, &total);
-	return total - done >= START_AT && processors_count() > 1;
+	return total - done >= START_AT && port_processors() > 1;
 }
 
 static void free_ahead(struct records_ahead *a)

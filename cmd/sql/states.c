@@ -6,6 +6,7 @@
 #include <string.h>
 #include <sys/stat.h>
 
+#include "base/port.h"
 #include "sql.h"
 
 /* The most bytes of memory for states that no cursor uses. */

@@ -2,10 +2,11 @@
 /* buffer.c: a growing buffer of text, and numbers as decimal digits. */
 #include "base/buffer.h"
 
-#include <endian.h>
 #include <stdarg.h>
 #include <stdio.h>
 #include <stdlib.h>
+
+#include "base/port.h"
 
 enum { FIRST_ELEMENTS = 64 };
 

@@ -4,7 +4,8 @@
 
 #include <stdlib.h>
 #include <string.h>
-#include <sys/mman.h>
+
+#include "base/port.h"
 
 /* ---- hash table ---- */
 
@@ -120,7 +121,7 @@ static struct pool_block *add_block(struct pool_block **list, size_t size)
 		return NULL;
 	/* The pool works without large pages too. */
 	if (large_page)
-		(void)madvise(block, size, MADV_HUGEPAGE);
+		port_advise_large_pages(block, size);
 	*block = (struct pool_block){ .next = *list };
 	if (*list)
 		(*list)->previous = block;

@@ -1,25 +1,25 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* threads.c: starts the library's own threads, and counts processors. */
+/* threads.c: starts the library's own threads. */
 #include "base/threads.h"
 
-#include <sched.h>
 #include <signal.h>
 
-size_t processors_count(void)
-{
-	cpu_set_t ours;
-
-	return sched_getaffinity(0, sizeof(ours), &ours) == 0 ? (size_t)CPU_COUNT(&ours) : 1;
-}
+/* What glibc usually gives. The default is 128 KiB with musl, and 512 KiB on macOS. */
+enum { THREAD_STACK = 8 << 20 };
 
 bool thread_start(pthread_t *thread, void *(*run)(void *argument), void *argument)
 {
+	pthread_attr_t attributes;
 	sigset_t all, before;
 	bool started;
 
+	if (pthread_attr_init(&attributes) != 0)
+		return false;
+	pthread_attr_setstacksize(&attributes, THREAD_STACK);
 	sigfillset(&all);
 	pthread_sigmask(SIG_SETMASK, &all, &before);
-	started = pthread_create(thread, NULL, run, argument) == 0;
+	started = pthread_create(thread, &attributes, run, argument) == 0;
 	pthread_sigmask(SIG_SETMASK, &before, NULL);
+	pthread_attr_destroy(&attributes);
 	return started;
 }

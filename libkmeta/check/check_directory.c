@@ -13,6 +13,7 @@
 #include <sys/stat.h>
 
 #include "base/finding.h"
+#include "base/port.h"
 #include "base/threads.h"
 #include "check/check_replay.h"
 #include "check/info.h"

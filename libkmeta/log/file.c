@@ -7,6 +7,7 @@
 #include <time.h>
 
 #include "base/finding.h"
+#include "base/port.h"
 #include "log/foreign.h"
 #include "record/batch.h"
 #include "record/codec.h"

@@ -7,6 +7,7 @@
 #include <stdio.h>
 
 #include "base/finding.h"
+#include "base/port.h"
 #include "base/quote.h"
 #include "log/logdir.h"
 #include "record/batch.h"
@@ -175,7 +176,7 @@ static bool begins_with_messages(struct stream *s)
 
 static enum kmeta_status tell_foreign(struct stream *s, struct kmeta_finding *why)
 {
-	const char *name = basename(s->name);
+	const char *name = port_basename(s->name);
 	char directory[PATH_MAX] = ".";
 	struct kmeta_batch first;
 	struct kmeta_bytes start;

@@ -13,6 +13,7 @@
 
 #include "base/buffer.h"
 #include "base/finding.h"
+#include "base/port.h"
 #include "base/wire.h"
 #include "log/stream.h"
 #include "record/batch.h"
@@ -81,7 +82,7 @@ bool logdir_checkpoint_name(const char *path, int64_t *end_offset, int32_t *epoc
 {
 	struct logdir_file file;
 
-	if (!is_checkpoint(basename(path), &file))
+	if (!is_checkpoint(port_basename(path), &file))
 		return false;
 	*end_offset = file.offset;
 	*epoch = file.epoch;
@@ -92,7 +93,7 @@ bool logdir_segment_name(const char *path, int64_t *first_offset)
 {
 	struct logdir_file file;
 
-	if (!is_segment(basename(path), &file))
+	if (!is_segment(port_basename(path), &file))
 		return false;
 	*first_offset = file.offset;
 	return true;
@@ -103,7 +104,7 @@ enum kmeta_named kmeta_file_named(const char *path, int64_t *offset)
 	static const char *const suffixes[] = {
 		[KMETA_NAMED_SEGMENT] = ".log", [KMETA_NAMED_CHECKPOINT] = ".checkpoint"
 	};
-	const char *name = basename(path);
+	const char *name = port_basename(path);
 	struct logdir_file file;
 
 	*offset = is_segment(name, &file) || is_checkpoint(name, &file) ? file.offset : -1;
@@ -115,13 +116,13 @@ enum kmeta_named kmeta_file_named(const char *path, int64_t *offset)
 
 bool logdir_is_bootstrap(const char *path)
 {
-	return !strcmp(basename(path), "bootstrap.checkpoint");
+	return !strcmp(port_basename(path), "bootstrap.checkpoint");
 }
 
 bool logdir_is_named(const char *path)
 {
 	struct logdir_file file;
-	const char *name = basename(path);
+	const char *name = port_basename(path);
 
 	return is_segment(name, &file) || is_checkpoint(name, &file) || logdir_is_bootstrap(path);
 }
@@ -252,7 +253,7 @@ bool logdir_has_start(const struct logdir *dir)
 
 	if (!first || first->offset != 1)
 		return first && !first->offset;
-	return read_start(dir->path, basename(first->path), header, sizeof(header)) &&
+	return read_start(dir->path, port_basename(first->path), header, sizeof(header)) &&
 	       batch_may_be_sound(&batch, (const uint8_t *)header) && batch_is_start(&batch);
 }
 

@@ -7,6 +7,7 @@
 
 #include <stdlib.h>
 
+#include "base/port.h"
 #include "base/ring.h"
 #include "base/threads.h"
 
@@ -83,7 +84,7 @@ struct page_ahead *page_ahead_open(struct kmeta_pages *pages, size_t file, int64
 	a->position = position;
 	a->step = step;
 	ring_begin(&a->ring);
-	if (bytes_left(a) >= WORTH_A_THREAD && processors_count() > 1)
+	if (bytes_left(a) >= WORTH_A_THREAD && port_processors() > 1)
 		ring_start(&a->ring, read_pages, a);
 	return a;
 }

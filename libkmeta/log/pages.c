@@ -9,6 +9,7 @@
 
 #include "base/buffer.h"
 #include "base/finding.h"
+#include "base/port.h"
 #include "log/file.h"
 #include "log/foreign.h"
 #include "log/logdir.h"
@@ -58,7 +59,7 @@ static enum kmeta_status copy_content(struct pages_file *file, bool member,
 
 	if (status != KMETA_OK)
 		return status;
-	snprintf(path, sizeof(path), "/proc/self/fd/%d", file->spool);
+	snprintf(path, sizeof(path), PORT_DESCRIPTOR_PATH, file->spool);
 	file->path = strdup(path);
 	return file->path ? KMETA_OK : finding_memory(why);
 }

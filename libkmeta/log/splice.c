@@ -2,10 +2,10 @@
 /* splice.c: reads a log that is made of parts of several files. */
 #include "log/splice.h"
 
-#include <endian.h>
 #include <string.h>
 
 #include "base/finding.h"
+#include "base/port.h"
 #include "base/search.h"
 #include "record/batch.h"
 

@@ -10,6 +10,7 @@
 #include <unistd.h>
 
 #include "base/finding.h"
+#include "base/port.h"
 #include "record/codec.h"
 
 enum { CHUNK = 256 << 10, PACKED_CHUNK = 64 << 10, IDLE_WINDOW = 4 << 20 };

@@ -9,6 +9,7 @@
 
 #include "base/buffer.h"
 #include "base/finding.h"
+#include "base/port.h"
 #include "base/table.h"
 #include "check/side_text.h"
 #include "log/foreign.h"
@@ -256,7 +257,7 @@ static enum kmeta_status make_seekable(struct copy_file *file, bool member, bool
 		return KMETA_OK;
 	if (spool_content(file->name, member, &file->spool, is_cut, cause, why) != KMETA_OK)
 		return KMETA_FAILED;
-	snprintf(file->spool_path, sizeof(file->spool_path), "/proc/self/fd/%d", file->spool);
+	snprintf(file->spool_path, sizeof(file->spool_path), PORT_DESCRIPTOR_PATH, file->spool);
 	file->path = file->spool_path;
 	return KMETA_OK;
 }

@@ -11,6 +11,7 @@
 #include <unistd.h>
 
 #include "base/finding.h"
+#include "base/port.h"
 #include "net/dial.h"
 #include "net/tls.h"
 

@@ -14,6 +14,7 @@
 #include <unistd.h>
 
 #include "base/finding.h"
+#include "base/port.h"
 
 static enum kmeta_status dial_failed(struct kmeta_finding *why, int error)
 {
@@ -39,8 +40,7 @@ static enum kmeta_status finish_connect(int fd, const struct waiting *w, struct 
 static enum kmeta_status dial_one(const struct addrinfo *at, const struct waiting *w, int *result,
                                   struct kmeta_finding *why)
 {
-	const int fd = socket(at->ai_family, at->ai_socktype | SOCK_NONBLOCK | SOCK_CLOEXEC,
-	                      at->ai_protocol);
+	const int fd = port_socket(at->ai_family, at->ai_socktype, at->ai_protocol);
 	const int yes = 1;
 	enum kmeta_status status = KMETA_OK;
 

@@ -7,6 +7,7 @@
 
 #include "base/buffer.h"
 #include "base/finding.h"
+#include "base/port.h"
 #include "base/typed.h"
 
 /* ---- addresses from the caller ---- */

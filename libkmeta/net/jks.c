@@ -6,6 +6,7 @@
 
 #include "base/buffer.h"
 #include "base/chars.h"
+#include "base/port.h"
 
 static const uint32_t jks_magic = 0xfeedfeed, jceks_magic = 0xcececece;
 

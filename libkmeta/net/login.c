@@ -8,6 +8,7 @@
 
 #include "base/buffer.h"
 #include "base/finding.h"
+#include "base/port.h"
 #include "net/errors.h"
 #include "net/kerberos.h"
 #include "net/scram.h"

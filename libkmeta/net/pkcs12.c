@@ -12,6 +12,7 @@
 
 #include "base/buffer.h"
 #include "base/finding.h"
+#include "base/port.h"
 #include "net/jks.h"
 
 /* Java's limit. */

@@ -9,6 +9,7 @@
 
 #include "base/buffer.h"
 #include "base/finding.h"
+#include "base/port.h"
 
 enum { SECRET_LIMIT = 4 << 20 };
 

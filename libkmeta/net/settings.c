@@ -11,6 +11,7 @@
 
 #include "base/chars.h"
 #include "base/finding.h"
+#include "base/port.h"
 #include "base/property.h"
 #include "net/jaas.h"
 #include "net/providers.h"

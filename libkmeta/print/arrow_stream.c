@@ -7,9 +7,9 @@
  */
 #include "print/arrow_stream.h"
 
-#include <endian.h>
 #include <stdlib.h>
 
+#include "base/port.h"
 #include "base/wire.h"
 
 enum { ALIGNMENT = 8, SLOTS = 8, VERSION_5 = 4, DOUBLE_PRECISION = 2 };

@@ -5,6 +5,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "base/port.h"
 #include "print/json.h"
 #include "print/scalar.h"
 #include "print/secret.h"
@@ -33,7 +34,7 @@ static bool has_suffix(const char *name, const char *suffix)
 
 void kmeta_dumplog_file(struct kmeta_buffer *out, const char *file)
 {
-	const char *name = basename(file);
+	const char *name = port_basename(file);
 	char *end;
 
 	buffer_text(out, "Dumping ");
@@ -55,7 +56,7 @@ void kmeta_dumplog_file(struct kmeta_buffer *out, const char *file)
 void kmeta_dumplog_tail(struct kmeta_buffer *out, const char *file, int64_t bytes)
 {
 	buffer_format(out, "Found %lld invalid bytes at the end of ", (long long)bytes);
-	buffer_text(out, basename(file));
+	buffer_text(out, port_basename(file));
 	buffer_char(out, '\n');
 }
 

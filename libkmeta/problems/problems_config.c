@@ -18,12 +18,12 @@ static bool has_broker(const struct problems *p, struct kmeta_bytes resource)
 {
 	char text[16] = "";
 	char *end;
-	long id;
+	long long id;
 
 	if (!resource.size || resource.size >= sizeof(text))
 		return false;
 	memcpy(text, resource.data, resource.size);
-	id = strtol(text, &end, 10);
+	id = strtoll(text, &end, 10);
 	return !*end && id >= 0 && id <= INT32_MAX && problem_broker(p, (int32_t)id);
 }
 

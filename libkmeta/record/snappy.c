@@ -3,11 +3,11 @@
 #ifdef KMETA_WITH_SNAPPY
 #include "record/snappy.h"
 
-#include <dlfcn.h>
 #include <stddef.h>
 #include <string.h>
 
 #include "base/finding.h"
+#include "base/port.h"
 
 #ifdef KMETA_STATIC
 
@@ -21,6 +21,7 @@ enum kmeta_status snappy_find(struct snappy *snappy, struct kmeta_finding *why)
 }
 
 #else
+#include <dlfcn.h>
 
 static const struct {
 	const char *name;
@@ -36,7 +37,7 @@ static const struct {
 enum kmeta_status snappy_find(struct snappy *snappy, struct kmeta_finding *why)
 {
 	/* Keep the library loaded for the next batch. */
-	void *library = dlopen("libsnappy.so.1", RTLD_NOW | RTLD_NODELETE);
+	void *library = dlopen(PORT_LIBSNAPPY, RTLD_NOW | RTLD_NODELETE);
 	bool complete = library != NULL;
 
 	for (size_t i = 0; complete && i < sizeof(functions) / sizeof(functions[0]); i++) {
@@ -49,7 +50,7 @@ enum kmeta_status snappy_find(struct snappy *snappy, struct kmeta_finding *why)
 		dlclose(library);
 	return complete ? KMETA_OK
 	                : finding_set(why, KMETA_BAD_CODEC,
-	                              "compressed with snappy, and libsnappy.so.1 (Debian's "
+	                              "compressed with snappy, and " PORT_LIBSNAPPY " (Debian's "
 	                              "libsnappy1v5) is not installed");
 }
 

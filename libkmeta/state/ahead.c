@@ -5,6 +5,7 @@
 #include <stdlib.h>
 
 #include "base/finding.h"
+#include "base/port.h"
 #include "base/ring.h"
 #include "base/threads.h"
 #include "state/expect.h"
@@ -78,7 +79,7 @@ struct ahead *ahead_open(struct kmeta_source *source, struct kmeta_dialect *dial
 	if (!a)
 		return NULL;
 	kmeta_source_progress(source, &done, &total);
-	threaded = !options->alone && total - done >= WORTH_A_THREAD && processors_count() > 1;
+	threaded = !options->alone && total - done >= WORTH_A_THREAD && port_processors() > 1;
 	a->reader =
 		(struct block_reader){ .source = source,
 		                       .dialect = *dialect,

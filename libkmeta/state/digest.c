@@ -5,6 +5,7 @@
 #include <nettle/sha2.h>
 
 #include "base/finding.h"
+#include "base/port.h"
 #include "base/threads.h"
 #include "print/entity.h"
 #include "record/kind.h"
@@ -81,7 +82,7 @@ static void *add_share(void *argument)
 
 static size_t shares_of(const struct kmeta_image *image)
 {
-	const size_t processors = processors_count();
+	const size_t processors = port_processors();
 	const size_t worth =
 		1 + (image->items.count + image->counts[KMETA_PARTITION]) / WORTH_A_SHARE;
 	const size_t most = processors < MOST_SHARES ? processors : MOST_SHARES;

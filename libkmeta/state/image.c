@@ -6,6 +6,7 @@
 #include <string.h>
 
 #include "base/buffer.h"
+#include "base/port.h"
 #include "base/wire.h"
 #include "print/scalar.h"
 #include "record/kind.h"

@@ -3,11 +3,11 @@
  * without.c: makes the records that Kafka's controller writes when brokers leave, and replays them.
  * The rules are those of its PartitionChangeBuilder.
  */
-#include <endian.h>
 #include <strings.h>
 
 #include "base/buffer.h"
 #include "base/finding.h"
+#include "base/port.h"
 #include "base/wire.h"
 #include "record/decode.h"
 #include "record/encode.h"

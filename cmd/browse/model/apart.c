@@ -10,6 +10,8 @@
 #include <stdlib.h>
 #include <unistd.h>
 
+#include "base/port.h"
+
 enum { COPY_CHUNK = 1 << 16 };
 
 /* Where the log after the checkpoint begins. */
@@ -93,7 +95,7 @@ static bool make_part(struct apart *apart, int number, int from, int64_t begin, 
 	if (apart->files[number] < 0 || !apart->names[number] ||
 	    !copy_part(apart->files[number], from, begin, end))
 		return false;
-	snprintf(target, sizeof(target), "/proc/self/fd/%d", apart->files[number]);
+	snprintf(target, sizeof(target), PORT_DESCRIPTOR_PATH, apart->files[number]);
 	return symlink(target, apart->names[number]) == 0;
 }
 

@@ -7,6 +7,7 @@
 #include <unistd.h>
 
 #include "../../common.h"
+#include "base/port.h"
 
 /* How often to check the files for changes, in milliseconds. */
 enum { REFRESH_EVERY = 500 };
@@ -215,7 +216,7 @@ enum kmeta_status model_open(struct model *m, struct kmeta_finding *why)
 	if (!m->index)
 		return KMETA_FAILED;
 	m->rows = rows_new(m->pages, m->index);
-	if (!m->rows || pipe2(m->wake, O_CLOEXEC | O_NONBLOCK) < 0) {
+	if (!m->rows || port_pipe(m->wake, O_NONBLOCK) < 0) {
 		*why = (struct kmeta_finding){ .code = KMETA_OUT_OF_MEMORY,
 			                       .position = -1,
 			                       .offset = -1,

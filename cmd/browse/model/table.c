@@ -5,6 +5,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "base/port.h"
 #include "base/wire.h"
 #include "table_judge.h"
 
@@ -258,7 +259,7 @@ static bool sort_texts(struct table *t, const struct column *column, bool down, 
 	made = made && !texts.bytes.failed;
 	/* If all texts are empty, there is no buffer to sort by. */
 	if (made && texts.bytes.at)
-		qsort_r(slots, t->count, sizeof(*slots), slots_by_text, &texts);
+		port_sort(slots, t->count, sizeof(*slots), slots_by_text, &texts);
 	made = made && !job_should_stop(job);
 	if (made)
 		take_slots(t, slots);
