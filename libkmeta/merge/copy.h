@@ -18,26 +18,26 @@ struct copy_file {
 	int64_t size;  /* up to the end of its last batch or damage */
 };
 
+/* What the header of a batch says, apart from offset and epoch. */
+struct head {
+	int64_t id; /* stands for the bytes under the checksum */
+	int64_t position, size, records;
+};
+
 /*
  * Sound batches that follow each other in a file, with consecutive offsets and one epoch. A damaged
  * offset or epoch makes its batch a run of its own.
  */
 struct run {
 	const struct copy_file *file;
-	int64_t position, size, batches, records;
-	int64_t id;                  /* of the first batch */
+	struct head first;
+	int64_t end_position, batches, records;
 	int64_t stored_base, base;   /* in the header, and after the vote; -1: none */
 	int32_t stored_epoch, epoch; /* the same */
 	int64_t epoch_lead;          /* by how many votes the epoch won */
 	bool is_confirmed;           /* more than one witness has its offset */
 	bool opens_epoch;            /* it begins with a leader change */
-};
-
-/* Walks the headers of a run. */
-struct head {
-	const struct copy_file *file; /* the open one; NULL: none */
-	struct stream stream;
-	int64_t id, position, size, base, end;
+	bool was_moved; /* the batch that belongs in its place is elsewhere in the copy */
 };
 
 struct epoch_start {
@@ -55,10 +55,12 @@ struct copy {
 	struct epoch_start checkpoint; /* the end of its newest one */
 	int64_t tail, tail_bytes;      /* it ends with so many unusable bytes from this offset on */
 
-	/* while batches are chosen */
-	size_t next;           /* the run after "run" */
-	const struct run *run; /* that of the head; NULL: it has no batch at this offset */
+	/* the batch that a walk over the runs has reached */
+	const struct run *run; /* NULL: there are no more */
 	struct head head;
+	int64_t base, end;            /* INT64_MAX without a run */
+	const struct copy_file *open; /* that of the stream; NULL: none */
+	struct stream stream;
 	int64_t agreed; /* the end of the last batch that it shares with the merged log */
 };
 
@@ -87,11 +89,9 @@ void copy_report(const struct kmeta_merge *m, struct copy *c, const char *file,
 void copy_blame(const struct kmeta_merge *m, struct copy *c, const struct run *run,
                 const char *message);
 
-/* Moves before the first batch of a run, and to the next batch. END: the run has no more. */
-void head_begin(struct head *h, const struct run *run);
-KMETA_CHECKED enum kmeta_status head_next(struct head *h, const struct run *run,
-                                          struct kmeta_finding *why);
-void head_close(struct head *h);
+/* Moves to the first batch of the run with this number, and to the next batch of the copy. */
+void copy_enter(struct copy *c, size_t number);
+KMETA_CHECKED enum kmeta_status copy_step(struct copy *c, struct kmeta_finding *why);
 
 /* ---- vote.c ---- */
 

@@ -46,60 +46,67 @@ void copy_blame(const struct kmeta_merge *m, struct copy *c, const struct run *r
 	struct kmeta_finding finding;
 
 	finding_set(&finding, KMETA_BAD_BASE, "%s", message);
-	finding.position = run->position;
+	finding.position = run->first.position;
 	finding.offset = run->stored_base;
 	copy_report(m, c, run->file->name, &finding);
 }
 
-/* ---- headers ---- */
+/* ---- the walk ---- */
 
-/* Stands for the bytes under the checksum. */
-static int64_t batch_id(const struct kmeta_batch *batch)
+static struct head head_of_batch(const struct kmeta_batch *batch, int64_t position)
 {
 	const int64_t parts[] = { batch->crc, batch->size, batch->count, batch->max_timestamp };
+	const int64_t id = (int64_t)(table_hash(0, parts, sizeof(parts)) >> 1);
 
-	return (int64_t)(table_hash(0, parts, sizeof(parts)) >> 1);
+	return (struct head){ id, position, batch->size, batch->count };
 }
 
-void head_close(struct head *h)
+/* Reads nothing, so that a copy has no open file while it waits for its offsets. */
+void copy_enter(struct copy *c, size_t number)
 {
-	if (h->file)
-		stream_close(&h->stream);
-	h->file = NULL;
+	/* A run that gave way to another one may have no whole batch left. */
+	while (number < c->runs_count && c->runs[number].records < c->runs[number].first.records)
+		number++;
+	c->run = number < c->runs_count ? &c->runs[number] : NULL;
+	if (c->open && (!c->run || c->run->file != c->open)) {
+		stream_close(&c->stream);
+		c->open = NULL;
+	}
+	c->head = c->run ? c->run->first : (struct head){ 0 };
+	c->base = c->run ? c->run->base : INT64_MAX;
+	c->end = c->base + c->head.records;
 }
 
-void head_begin(struct head *h, const struct run *run)
+static enum kmeta_status read_next_head(struct copy *c, struct kmeta_finding *why)
 {
-	h->position = run->position;
-	h->size = 0;
-	h->end = run->base;
-}
-
-enum kmeta_status head_next(struct head *h, const struct run *run, struct kmeta_finding *why)
-{
+	const struct copy_file *file = c->run->file;
+	const int64_t position = c->head.position + c->head.size;
 	struct kmeta_batch batch;
 
-	if (h->end >= run->base + run->records)
-		return KMETA_END;
-	if (h->file != run->file) {
-		head_close(h);
-		if (stream_open(&h->stream, run->file->path, run->file->name, true, why) !=
-		    KMETA_OK)
-			return KMETA_FAILED;
-		h->file = run->file;
-	}
-	h->position += h->size;
-	stream_seek(&h->stream, h->position);
-	if (stream_need(&h->stream, BATCH_HEADER) < BATCH_HEADER)
-		return splice_changed(run->file->name, h->position, why);
-	batch_read_header(&batch, stream_at(&h->stream));
-	if (batch.count <= 0 || batch.size < BATCH_HEADER || batch.epoch != run->stored_epoch)
-		return splice_changed(run->file->name, h->position, why);
-	h->id = batch_id(&batch);
-	h->size = batch.size;
-	h->base = h->end;
-	h->end += batch.count;
-	return h->end <= run->base + run->records ? KMETA_OK : KMETA_END;
+	if (!c->open && stream_open(&c->stream, file->path, file->name, true, why) != KMETA_OK)
+		return KMETA_FAILED;
+	c->open = file;
+	stream_seek(&c->stream, position);
+	if (stream_need(&c->stream, BATCH_HEADER) < BATCH_HEADER)
+		return splice_changed(file->name, position, why);
+	batch_read_header(&batch, stream_at(&c->stream));
+	if (batch.count <= 0 || batch.size < BATCH_HEADER || batch.epoch != c->run->stored_epoch)
+		return splice_changed(file->name, position, why);
+	c->head = head_of_batch(&batch, position);
+	return KMETA_OK;
+}
+
+enum kmeta_status copy_step(struct copy *c, struct kmeta_finding *why)
+{
+	const int64_t end = c->run->base + c->run->records;
+
+	if (c->end < end && read_next_head(c, why) != KMETA_OK)
+		return KMETA_FAILED;
+	c->base = c->end;
+	c->end += c->head.records;
+	if (c->end > end)
+		copy_enter(c, (size_t)(c->run - c->runs) + 1);
+	return KMETA_OK;
 }
 
 /* ---- checkpoints ---- */
@@ -157,7 +164,8 @@ static bool has_leader_change(const struct kmeta_batch *batch)
 	struct kmeta_row row = { .damage = -1 };
 	struct kmeta_finding ignored; /* then it has none */
 
-	return kmeta_batch_next(batch, &cursor, &row.record, &ignored) == KMETA_OK &&
+	return batch->attributes & KMETA_BATCH_CONTROL &&
+	       kmeta_batch_next(batch, &cursor, &row.record, &ignored) == KMETA_OK &&
 	       kmeta_row_is_leader_change(&row);
 }
 
@@ -167,13 +175,12 @@ static enum kmeta_status add_to_runs(struct copy *c, const struct copy_file *fil
 	const int64_t base = batch->base_offset < 0 || batch->base_offset > OFFSET_LIMIT
 	                             ? -1
 	                             : batch->base_offset;
-	const bool opens_epoch =
-		batch->attributes & KMETA_BATCH_CONTROL && has_leader_change(batch);
+	const bool opens_epoch = has_leader_change(batch);
 	struct run *run = c->runs_count ? &c->runs[c->runs_count - 1] : NULL;
 
-	if (!run || opens_epoch || run->file != file ||
-	    run->position + run->size != batch->position || run->base < 0 ||
-	    run->base + run->records != base || run->stored_epoch != batch->epoch) {
+	if (!run || opens_epoch || run->file != file || run->end_position != batch->position ||
+	    run->base < 0 || run->base + run->records != base ||
+	    run->stored_epoch != batch->epoch) {
 		if (c->runs_count == RUNS_LIMIT) {
 			finding_set(why, KMETA_TOO_LARGE, "the log is in more than %d pieces",
 			            RUNS_LIMIT);
@@ -185,14 +192,13 @@ static enum kmeta_status add_to_runs(struct copy *c, const struct copy_file *fil
 		c->runs = run;
 		run += c->runs_count++;
 		*run = (struct run){ .file = file,
-			             .position = batch->position,
-			             .id = batch_id(batch),
+			             .first = head_of_batch(batch, batch->position),
 			             .stored_base = base,
 			             .base = base,
 			             .stored_epoch = batch->epoch,
 			             .opens_epoch = opens_epoch };
 	}
-	run->size += batch->size;
+	run->end_position = batch->position + batch->size;
 	run->records += batch->count;
 	run->batches++;
 	return KMETA_OK;
@@ -366,7 +372,8 @@ enum kmeta_status survey_copy(struct kmeta_merge *m, struct copy *c, struct kmet
 
 void copy_release(struct copy *c)
 {
-	head_close(&c->head);
+	if (c->open)
+		stream_close(&c->stream);
 	for (size_t i = 0; i < c->files_count; i++)
 		if (c->files[i].spool >= 0)
 			close(c->files[i].spool);

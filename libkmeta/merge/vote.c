@@ -2,6 +2,7 @@
 /* vote.c: decides the offset and the epoch of each run, which no checksum covers. */
 #include <stdlib.h>
 
+#include "base/byte_set.h"
 #include "base/finding.h"
 #include "base/search.h"
 #include "merge/copy.h"
@@ -46,17 +47,6 @@ struct candidate ballot_winner(const struct ballot *b)
 
 /* ---- offsets ---- */
 
-/* A run whose own copy does not prove its offset. */
-struct dispute {
-	int64_t id;
-	const struct copy *copy;
-	struct run *run;
-	bool was_moved; /* the batch that belongs in its place is elsewhere in the copy */
-	bool is_even;
-	bool is_repeated;    /* a copy has these bytes twice, so they do not tell the offset */
-	int64_t twin, twins; /* where confirmed runs have the same bytes, and how many do */
-};
-
 /* Returns the run before (-1) or after (1) this one in its file, if that has an offset. */
 static const struct run *neighbour(const struct copy *c, const struct run *run, int side)
 {
@@ -70,28 +60,27 @@ static int64_t offset_due(const struct copy *c, const struct run *run)
 {
 	const struct run *before = neighbour(c, run, -1);
 
-	if (before && before->position + before->size == run->position)
+	if (before && before->end_position == run->first.position)
 		return before->base + before->records;
-	return run->position ? -1 : run->file->named;
+	return run->first.position ? -1 : run->file->named;
 }
 
-static void vote_on_offset(struct ballot *b, const struct dispute *d)
+static void vote_on_offset(struct ballot *b, const struct copy *c, const struct run *run)
 {
-	const struct copy *c = d->copy;
-	const struct run *run = d->run, *before = neighbour(c, run, -1),
-			 *after = neighbour(c, run, 1);
+	const struct run *before = neighbour(c, run, -1), *after = neighbour(c, run, 1);
 	const size_t listed = COUNT_UP_TO(c->epochs, c->epochs_count, epoch, run->stored_epoch);
-	const int64_t due = offset_due(c, run), end = run->position + run->size;
+	const int64_t due = offset_due(c, run), end = run->end_position;
 
 	ballot_cast(b, run->stored_base, run->batches);
-	if (d->was_moved)
+	if (run->was_moved)
 		return;
 	ballot_cast(b, due, 1);
-	if (after && after->position == end)
+	if (after && after->first.position == end)
 		ballot_cast(b, after->base - run->records, 1);
 	/* A neighbour beyond damage only objects to an offset that leaves no room for the damage. */
 	if ((before && due < 0 && run->stored_base <= before->base + before->records) ||
-	    (after && after->position > end && run->stored_base + run->records >= after->base))
+	    (after && after->first.position > end &&
+	     run->stored_base + run->records >= after->base))
 		ballot_second(b, run->stored_base, -1);
 	/* These two only second: the file may be cut short, and the epoch may be damaged. */
 	if (end == run->file->size && run->file + 1 < c->files + c->files_count)
@@ -100,88 +89,75 @@ static void vote_on_offset(struct ballot *b, const struct dispute *d)
 		ballot_second(b, c->epochs[listed - 1].offset, 1);
 }
 
-static int by_stored_base(const void *a, const void *b)
-{
-	return order_by(*(const int64_t *)a, *(const int64_t *)b, 0);
-}
+/* ---- the copies of a batch ---- */
 
-/* Confirms the runs whose witnesses all agree, and lists the others. False: out of memory. */
-static bool list_disputes(struct copy *c, struct dispute *disputes, size_t *count)
-{
-	int64_t *bases = calloc(c->runs_count + 1, sizeof(*bases));
+/* A run whose own copy does not prove its offset. */
+struct dispute {
+	int64_t id;
+	const struct copy *copy;
+	struct run *run;
+	bool is_even;
 
-	if (!bases)
-		return false;
+	/* The first dispute about some bytes knows where else they are. */
+	int64_t twin, twins;        /* their offset in confirmed runs, and how many have them */
+	const struct copy *seen_in; /* the last copy that has them, at this offset: */
+	int64_t seen_at;
+	bool is_repeated; /* the log has them twice, so they do not tell the offset */
+};
+
+/* Confirms the runs whose witnesses all agree, and lists the others. */
+static void list_disputes(struct copy *c, struct kmeta_buffer *disputes)
+{
+	struct byte_set bases = { .seed = (uintptr_t)c };
+
 	for (size_t i = 0; i < c->runs_count; i++)
-		bases[i] = c->runs[i].stored_base;
-	qsort(bases, c->runs_count, sizeof(*bases), by_stored_base);
+		byte_set_add(&bases,
+		             (struct kmeta_bytes){ (uint8_t *)&c->runs[i].base, sizeof(int64_t) });
 	for (size_t i = 0; i < c->runs_count; i++) {
 		struct run *run = &c->runs[i];
+		const struct dispute d = { .id = run->first.id, .copy = c, .run = run, .twin = -1 };
 		const int64_t due = offset_due(c, run);
-		struct dispute d = { .id = run->id, .copy = c, .run = run, .twin = -1 };
+		const struct kmeta_bytes key = { (const uint8_t *)&due, sizeof(due) };
 		struct ballot b = { 0 };
 
 		/* A run that was moved misleads the next one too. */
-		d.was_moved = due >= 0 && due != run->stored_base &&
-		              (bsearch(&due, bases, c->runs_count, sizeof(due), by_stored_base) ||
-		               (i && *count && disputes[*count - 1].run == run - 1 &&
-		                disputes[*count - 1].was_moved));
-		vote_on_offset(&b, &d);
+		run->was_moved = due >= 0 && due != run->base &&
+		                 (byte_set_has(&bases, key) ||
+		                  (i && run[-1].was_moved && !run[-1].is_confirmed));
+		vote_on_offset(&b, c, run);
 		run->is_confirmed =
 			run->batches >= FIRM ||
 			(b.count == 1 && b.at[0].value == run->base && b.at[0].votes > 1);
 		if (!run->is_confirmed)
-			disputes[(*count)++] = d;
+			kmeta_buffer_add(disputes, &d, sizeof(d));
 	}
-	free(bases);
-	return true;
+	disputes->failed |= bases.failed;
+	byte_set_release(&bases);
 }
 
 static int by_disputed_id(const void *a, const void *b)
 {
 	const struct dispute *x = a, *y = b;
+	const int64_t listed = x->copy == y->copy ? x->run - y->run : x->copy - y->copy;
 
-	return order_by(
-		x->id, y->id,
-		order_by(x->copy - y->copy, 0, order_by(x->run->position, y->run->position, 0)));
+	return order_by(x->id, y->id, order_by(listed, 0, 0));
 }
 
-/* Tells the first dispute about the bytes of a head where a confirmed run has them. */
+/* Tells the first dispute about the bytes of the head where this copy has them. */
 static void note_twin(const struct copy *c, struct dispute *disputes, size_t count)
 {
-	const struct head *h = &c->head;
-	struct dispute *const first = disputes + COUNT_UP_TO(disputes, count, id, h->id - 1);
+	struct dispute *const d = disputes + COUNT_UP_TO(disputes, count, id, c->head.id - 1);
 
-	if (first == disputes + count || first->id != h->id)
+	if (d == disputes + count || d->id != c->head.id ||
+	    (!c->run->is_confirmed && c->base != c->run->base))
 		return;
-	first->is_repeated |= first->twins++ && first->twin != h->base;
-	first->twin = h->base;
-	for (const struct dispute *d = first;
-	     !first->is_repeated && d < disputes + count && d->id == h->id; d++)
-		first->is_repeated = d->copy == c && d->run->stored_base != h->base;
-}
-
-static enum kmeta_status find_twins(struct copy *c, struct dispute *disputes, size_t count,
-                                    struct kmeta_finding *why)
-{
-	enum kmeta_status status = KMETA_END;
-
-	for (size_t i = 0; i < c->runs_count && status == KMETA_END; i++) {
-		head_begin(&c->head, &c->runs[i]);
-		while (c->runs[i].is_confirmed &&
-		       (status = head_next(&c->head, &c->runs[i], why)) == KMETA_OK)
-			note_twin(c, disputes, count);
+	d->is_repeated |= d->seen_in == c && d->seen_at != c->base;
+	d->seen_in = c;
+	d->seen_at = c->base;
+	if (c->run->is_confirmed) {
+		d->is_repeated |= d->twins++ && d->twin != c->base;
+		d->twin = c->base;
 	}
-	head_close(&c->head);
-	return status == KMETA_END ? KMETA_OK : status;
-}
-
-/* Sorts by bytes, and tells the first dispute about them if a copy has them twice. */
-static void sort_disputes(struct dispute *disputes, size_t count)
-{
-	qsort(disputes, count, sizeof(*disputes), by_disputed_id);
-	for (struct dispute *d = disputes + count - 1; d > disputes; d--)
-		d[-1].is_repeated = d[-1].id == d->id && (d->is_repeated || d[-1].copy == d->copy);
 }
 
 /* Holds one vote for all runs that begin with the same bytes; if these are repeated, one for each. */
@@ -198,8 +174,8 @@ static void settle_disputes(struct dispute *disputes, size_t count)
 		if (!bytes->is_repeated || bytes->twin == disputes[first].run->stored_base)
 			ballot_cast(&b, bytes->twin, FIRM * bytes->twins);
 		do
-			vote_on_offset(&b, &disputes[end++]);
-		while (!bytes->is_repeated && end < count && disputes[end].id == bytes->id);
+			vote_on_offset(&b, disputes[end].copy, disputes[end].run);
+		while (++end < count && !bytes->is_repeated && disputes[end].id == bytes->id);
 		winner = ballot_winner(&b);
 		for (struct dispute *d = disputes + first; d < disputes + end; d++) {
 			d->is_even = !winner.votes;
@@ -209,30 +185,23 @@ static void settle_disputes(struct dispute *disputes, size_t count)
 	}
 }
 
-static enum kmeta_status decide_offsets(struct kmeta_merge *m, struct kmeta_finding *why)
+static enum kmeta_status decide_offsets(struct kmeta_merge *m, struct dispute *disputes,
+                                        size_t count, struct kmeta_finding *why)
 {
-	enum kmeta_status status = KMETA_OK;
-	struct dispute *disputes;
-	size_t count = 0, runs = 0;
-
-	for (size_t i = 0; i < m->count; i++)
-		runs += m->copies[i].runs_count;
-	disputes = calloc(runs + 1, sizeof(*disputes));
-	for (size_t i = 0; i < m->count && status == KMETA_OK; i++)
-		if (!disputes || !list_disputes(&m->copies[i], disputes, &count))
-			status = finding_memory(why);
-	if (count)
-		sort_disputes(disputes, count);
-	for (size_t i = 0; i < m->count && count && status == KMETA_OK; i++)
-		status = find_twins(&m->copies[i], disputes, count, why);
+	qsort(disputes, count, sizeof(*disputes), by_disputed_id);
+	for (struct copy *c = m->copies; c < m->copies + m->count; c++)
+		for (copy_enter(c, 0); c->run;) {
+			note_twin(c, disputes, count);
+			if (copy_step(c, why) != KMETA_OK)
+				return KMETA_FAILED;
+		}
 	/* A corrected run is a better witness for its neighbours in the next round. */
 	for (int round = 0; round < FIRM; round++)
 		settle_disputes(disputes, count);
 	for (size_t i = 0; i < count; i++)
 		if (disputes[i].is_even)
 			disputes[i].run->base = -1;
-	free(disputes);
-	return status;
+	return KMETA_OK;
 }
 
 /* ---- the order of a copy ---- */
@@ -265,7 +234,7 @@ static void measure_tail(struct copy *c)
 
 	if (file && run && run->file == file) {
 		c->tail = run->base + run->records;
-		c->tail_bytes = file->size - run->position - run->size;
+		c->tail_bytes = file->size - run->end_position;
 	} else if (file && !c->facts->is_mixed) {
 		c->tail = file->named;
 		c->tail_bytes = file->size;
@@ -274,7 +243,7 @@ static void measure_tail(struct copy *c)
 
 static int order_on_disk(const struct run *a, const struct run *b)
 {
-	return order_by(a->file - b->file, 0, order_by(a->position, b->position, 0));
+	return order_by(a->file - b->file, 0, order_by(a->first.position, b->first.position, 0));
 }
 
 static int by_voted_base(const void *a, const void *b)
@@ -302,7 +271,7 @@ static void sort_runs(struct kmeta_merge *m, struct copy *c)
 			                    : "the batch is in the wrong place for its offset");
 		}
 		/* A guess gives way to a confirmed run, and an old branch to a new leader. */
-		if (overlaps && run->is_confirmed && run->id != before->id &&
+		if (overlaps && run->is_confirmed && run->first.id != before->first.id &&
 		    (!before->is_confirmed ||
 		     (run->opens_epoch && run->stored_epoch > before->stored_epoch))) {
 			before->records = run->base - before->base;
@@ -386,14 +355,23 @@ static void measure_copy(struct copy *c)
 
 enum kmeta_status vote_on_runs(struct kmeta_merge *m, struct kmeta_finding *why)
 {
-	if (decide_offsets(m, why) != KMETA_OK)
-		return KMETA_FAILED;
-	for (struct copy *c = m->copies; c < m->copies + m->count; c++) {
+	struct kmeta_buffer disputes = { 0 };
+	enum kmeta_status status = KMETA_OK;
+
+	for (struct copy *c = m->copies; c < m->copies + m->count; c++)
+		list_disputes(c, &disputes);
+	if (disputes.failed)
+		status = finding_memory(why);
+	else if (disputes.size)
+		status = decide_offsets(m, (void *)disputes.at,
+		                        disputes.size / sizeof(struct dispute), why);
+	kmeta_buffer_release(&disputes);
+	for (struct copy *c = m->copies; c < m->copies + m->count && status == KMETA_OK; c++) {
 		remove_unplaced(m, c);
 		measure_tail(c);
 		sort_runs(m, c);
 		decide_epochs(c);
 		measure_copy(c);
 	}
-	return KMETA_OK;
+	return status;
 }

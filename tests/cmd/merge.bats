@@ -125,6 +125,16 @@ is_restored() {
 	[[ $output == *"doubtful: offset 1150 in a/"* ]]
 }
 
+@test "a last batch that a copy has twice after damage is one batch, and no loss" {
+	copies a b
+	spoil a 1148 -2 flip
+	spoil a 1148 -1 repeat
+	spoil b 1148 -1 end
+	gives 0 salvage --out=out a b
+	said "the batch repeats another one"
+	is_restored
+}
+
 @test "the same bytes before and after a hole do not hide it" {
 	gives 1 salvage -n "$faults/gzip-cut"
 	[[ $output == *"lost: offsets 1.."* ]]
