@@ -251,7 +251,8 @@ bool logdir_has_start(const struct logdir *dir)
 	char header[BATCH_HEADER + 1] = "";
 	struct kmeta_batch batch;
 
-	if (!first || first->offset != 1)
+	/* The one segment of a merged log is no file. */
+	if (!first || first->offset != 1 || !first->path)
 		return first && !first->offset;
 	return read_start(dir->path, port_basename(first->path), header, sizeof(header)) &&
 	       batch_may_be_sound(&batch, (const uint8_t *)header) && batch_is_start(&batch);

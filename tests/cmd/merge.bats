@@ -66,6 +66,15 @@ is_restored() {
 	gives 0 report --offset=600..900 a b c
 }
 
+@test "a log that lost only offset 0 has a report" {
+	for name in a b; do
+		cp -r "$TESTDATA/real/kraft-3.3/node-1" $name
+		spoil $name 0 0 flip
+	done
+	gives 2 report a b
+	said "the records 0 to 0 are lost in every copy"
+}
+
 @test "a lost end is a loss, also if the damage begins before the end of another copy" {
 	copies a b
 	spoil a 1148 -1 flip
