@@ -245,13 +245,8 @@ static _Noreturn void refuse_name(const struct common *c, const struct parse *p,
 	common_usage(c, "unknown option '%s'%s", word, nearest.failed ? "" : nearest.at);
 }
 
-static _Noreturn void refuse_option(const struct common *c, const struct parse *p, int id,
-                                    char **argv)
+static _Noreturn void refuse_option(const struct common *c, const struct parse *p, const char *word)
 {
-	const char *word = argv[optind - 1];
-
-	if (id == ':')
-		common_usage(c, "%s needs a value", word);
 	if (optopt && optopt < FIRST_NUMBER && !strchr(p->letters, optopt))
 		common_usage(c, "unknown option -%c", optopt);
 	if (optopt)
@@ -324,8 +319,11 @@ void command_parse(struct common *c, int argc, char **argv)
 		}
 		if (id == STDIN_POINT)
 			common_usage(c, "unknown option -%c", id);
-		if (id == ':' || id == '?')
-			refuse_option(c, &p, id, argv);
+		/* Only the last word can lack its value. musl has then moved optind past the end. */
+		if (id == ':')
+			common_usage(c, "%s needs a value", argv[argc - 1]);
+		if (id == '?')
+			refuse_option(c, &p, argv[optind - 1]);
 		number = option_index(&p, id);
 		p.repeated[number] = p.given[number];
 		p.given[number] = true;

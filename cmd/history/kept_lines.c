@@ -20,7 +20,7 @@ static bool kept_room(struct kept_lines *kept)
 
 bool kept_lines_take(struct kept_lines *kept, struct kmeta_buffer *line)
 {
-	const bool is_full = kept->most > 0 && kept->count == (size_t)kept->most;
+	const bool is_full = kept->most > 0 && kept->count == (uint64_t)kept->most;
 	const size_t slot = is_full ? kept->oldest : kept->count;
 	struct kmeta_buffer *text;
 

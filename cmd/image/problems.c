@@ -247,9 +247,10 @@ enum kmeta_status image_print_problems(struct image *i, struct kmeta_finding *wh
 	const bool json = i->format == IMAGE_JSON;
 	const bool lists = json || i->verbose || i->codes || i->limit >= 0;
 	struct kmeta_causes *causes = NULL;
+	const size_t limit = (uint64_t)i->limit < SIZE_MAX ? (size_t)i->limit : SIZE_MAX;
 	const struct kmeta_problem_options options = {
 		.size = sizeof(options),
-		.most = i->limit > 0       ? (size_t)i->limit
+		.most = i->limit > 0       ? limit
 		        : json || i->codes ? 0
 		                           : SHOWN,
 		.address = i->common.address,

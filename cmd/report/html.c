@@ -213,7 +213,7 @@ static double x_of(const struct report *r, int64_t time)
 	const double width = (double)page_end(r) - (double)r->bins.start;
 	const double share = width > 0 ? ((double)time - (double)r->bins.start) / width : 0;
 
-	return LEFT + (WIDTH - LEFT) * (share < 0 ? 0 : share > 1 ? 1 : share);
+	return (double)LEFT + (WIDTH - LEFT) * (share < 0 ? 0 : share > 1 ? 1 : share);
 }
 
 static void begin_chart(struct report *r, const char *title, int height)
@@ -261,7 +261,7 @@ static int64_t bin_start(const struct report *r, size_t bin)
 
 static double bin_width(const struct report *r)
 {
-	const double width = x_of(r, bin_start(r, 1)) - LEFT;
+	const double width = x_of(r, bin_start(r, 1)) - (double)LEFT;
 
 	return width < 2 ? 2 : width;
 }
@@ -280,7 +280,7 @@ static void page_bars(struct report *r)
 
 		for (int s = KMETA_ERROR; s >= KMETA_NOTE; s--) {
 			const double height =
-				(double)r->bins.at[i].events[s] * CHART / (double)most;
+				(double)r->bins.at[i].events[s] * (double)CHART / (double)most;
 
 			if (!r->bins.at[i].events[s])
 				continue;
@@ -343,16 +343,16 @@ static void page_counts(struct report *r)
 			break;
 		leaderless = bin->is_set ? bin->leaderless : leaderless;
 		under = bin->is_set ? bin->under_replicated : under;
-		height = (double)under * CHART / (double)most;
+		height = (double)under * (double)CHART / (double)most;
 		if (under)
 			PUT(r,
 			    "<rect class=\"f1\" x=\"%.1f\" y=\"%.1f\" width=\"%.1f\" height=\"%.1f\"/>",
-			    x_of(r, time), CHART - height, bin_width(r), height);
-		height = (double)leaderless * CHART / (double)most;
+			    x_of(r, time), (double)CHART - height, bin_width(r), height);
+		height = (double)leaderless * (double)CHART / (double)most;
 		if (leaderless)
 			PUT(r,
 			    "<rect class=\"f2\" x=\"%.1f\" y=\"%.1f\" width=\"%.1f\" height=\"%.1f\"/>",
-			    x_of(r, time), CHART - height, bin_width(r), height);
+			    x_of(r, time), (double)CHART - height, bin_width(r), height);
 	}
 	page_axis(r, CHART);
 }
@@ -368,7 +368,8 @@ static void page_lane(struct report *r, const struct lane *lane, int y, const ch
 	PUT(r, "<text x=\"0\" y=\"%d\">%d</text>", y + LANE - 5, lane->node);
 	for (size_t i = 0; i < lane->count; i++) {
 		const double x = x_of(r, lane->at[i].time),
-			     end = i + 1 < lane->count ? x_of(r, lane->at[i + 1].time) : WIDTH;
+			     end = i + 1 < lane->count ? x_of(r, lane->at[i + 1].time)
+		                                       : (double)WIDTH;
 		const enum lane_state state = lane->at[i].state;
 
 		if (state == LANE_GONE)

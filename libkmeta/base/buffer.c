@@ -33,6 +33,8 @@ void *array_grow(void *at, size_t *capacity, size_t wanted, size_t size)
 	size_t larger = *capacity ? *capacity : FIRST_ELEMENTS;
 	void *moved;
 
+	if (wanted > SIZE_MAX / 2 / size)
+		return NULL;
 	while (larger < wanted)
 		larger *= 2;
 	moved = realloc(at, larger * size);

@@ -89,6 +89,13 @@ void explicit_bzero(void *at, size_t size)
 		*byte++ = 0;
 }
 
+char *port_strchrnul(const char *text, int byte)
+{
+	char *found = strchr(text, byte);
+
+	return found ? found : strchr(text, '\0');
+}
+
 void *memrchr(const void *at, int byte, size_t size)
 {
 	const unsigned char *bytes = at;

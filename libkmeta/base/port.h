@@ -15,7 +15,7 @@
 #include <langinfo.h>
 #include <libkern/OSByteOrder.h>
 #include <sys/random.h> /* getentropy() */
-#include <xlocale.h>    /* nl_langinfo_l() */
+#include <xlocale.h>    /* locale_t, nl_langinfo_l() */
 
 #define htobe32 OSSwapHostToBigInt32
 #define htobe64 OSSwapHostToBigInt64
@@ -29,6 +29,10 @@ extern char **environ;
 
 void explicit_bzero(void *at, size_t size);
 void *memrchr(const void *at, int byte, size_t size);
+
+/* macOS has it only since 15.4. */
+#define strchrnul port_strchrnul
+char *port_strchrnul(const char *text, int byte);
 #else
 #include <endian.h>
 

@@ -93,7 +93,7 @@ static uint32_t differing_arrays(const struct partition_change *change, size_t s
 	    !memcmp(before->data, after->data, size - sizeof(*before)))
 		return 0;
 	if (!same_directories(before, after))
-		differing = 1u << change->places[ATTRIBUTE_ARRAYS + PARTITION_DIRECTORIES];
+		differing = 1u << change->places[ATTRIBUTE_ARRAYS + (int)PARTITION_DIRECTORIES];
 	for (size_t i = PARTITION_REPLICAS; i < PARTITION_ARRAYS; i++) {
 		const size_t numbers = before->counts[i] * sizeof(int32_t);
 

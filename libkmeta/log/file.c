@@ -26,8 +26,8 @@ enum {
  * Limits for a search through hostile input: it may compute checksums of SCAN_START bytes, and of
  * SCAN_COST bytes more for each byte that it has passed.
  */
-#define SCAN_COST  ((size_t)64)
-#define SCAN_START ((size_t)1 << 30)
+#define SCAN_COST  ((uint64_t)64)
+#define SCAN_START ((uint64_t)1 << 30)
 
 enum kmeta_status file_open(struct log_file *f, const char *path, const char *name,
                             const struct file_window *wanted, bool member, bool growing,
@@ -102,7 +102,7 @@ bool file_is_being_written(const char *path, const struct kmeta_finding *why)
 /* ---- finding the next sound batch ---- */
 
 struct scan {
-	size_t passed, cost;
+	uint64_t passed, cost;
 	int64_t end;   /* where the search ends; 0: at the end of the file */
 	int64_t zeros; /* the number of consecutive zeros so far */
 	bool given_up; /* there were too many zeros */
@@ -126,7 +126,7 @@ static void skip_empty(struct stream *s, size_t size, int64_t *read)
 /* Returns false for a batch whose checksum would exceed the limit of the search. */
 static bool is_sound_at(struct stream *s, size_t at, struct scan *scan)
 {
-	const size_t budget = SCAN_START + scan->passed * SCAN_COST - scan->cost;
+	const uint64_t budget = SCAN_START + scan->passed * SCAN_COST - scan->cost;
 	struct kmeta_batch batch;
 	size_t size;
 

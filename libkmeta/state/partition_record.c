@@ -18,14 +18,14 @@ static const struct {
 	{ "leaderEpoch", ATTRIBUTE_LEADER_EPOCH },
 	{ "partitionEpoch", ATTRIBUTE_EPOCH },
 	{ "leaderRecoveryState", ATTRIBUTE_RECOVERY_STATE },
-	{ "replicas", ATTRIBUTE_ARRAYS + PARTITION_REPLICAS },
-	{ "isr", ATTRIBUTE_ARRAYS + PARTITION_ISR },
-	{ "removingReplicas", ATTRIBUTE_ARRAYS + PARTITION_REMOVING },
-	{ "addingReplicas", ATTRIBUTE_ARRAYS + PARTITION_ADDING },
-	{ "directories", ATTRIBUTE_ARRAYS + PARTITION_DIRECTORIES },
-	{ "eligibleLeaderReplicas", ATTRIBUTE_ARRAYS + PARTITION_ELR },
-	{ "lastKnownElr", ATTRIBUTE_ARRAYS + PARTITION_LAST_KNOWN_ELR },
-	{ "lastKnownELR", ATTRIBUTE_ARRAYS + PARTITION_LAST_KNOWN_ELR },
+	{ "replicas", ATTRIBUTE_ARRAYS + (int)PARTITION_REPLICAS },
+	{ "isr", ATTRIBUTE_ARRAYS + (int)PARTITION_ISR },
+	{ "removingReplicas", ATTRIBUTE_ARRAYS + (int)PARTITION_REMOVING },
+	{ "addingReplicas", ATTRIBUTE_ARRAYS + (int)PARTITION_ADDING },
+	{ "directories", ATTRIBUTE_ARRAYS + (int)PARTITION_DIRECTORIES },
+	{ "eligibleLeaderReplicas", ATTRIBUTE_ARRAYS + (int)PARTITION_ELR },
+	{ "lastKnownElr", ATTRIBUTE_ARRAYS + (int)PARTITION_LAST_KNOWN_ELR },
+	{ "lastKnownELR", ATTRIBUTE_ARRAYS + (int)PARTITION_LAST_KNOWN_ELR },
 };
 
 enum { ATTRIBUTES = sizeof(attributes) / sizeof(attributes[0]) };

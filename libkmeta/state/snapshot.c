@@ -147,8 +147,8 @@ static unsigned silent_attributes(const struct snapshot *s, const struct partiti
 	for (size_t i = 0; i < PARTITION_ARRAYS; i++)
 		silent |= state->arrays[i].size ? 0 : 1u << (ATTRIBUTE_ARRAYS + i);
 	if (!s->with_elr)
-		silent |= 1u << (ATTRIBUTE_ARRAYS + PARTITION_ELR) |
-		          1u << (ATTRIBUTE_ARRAYS + PARTITION_LAST_KNOWN_ELR);
+		silent |= 1u << (ATTRIBUTE_ARRAYS + (int)PARTITION_ELR) |
+		          1u << (ATTRIBUTE_ARRAYS + (int)PARTITION_LAST_KNOWN_ELR);
 	return silent & s->tagged;
 }
 
