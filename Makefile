@@ -95,7 +95,7 @@ INLINE     := unrolled_loop:512:noalign,libcall:-1:noalign
 COPIES     := -mmemcpy-strategy=$(INLINE) -mmemset-strategy=$(INLINE)
 COPIES     := $(shell $(CC) $(COPIES) -fsyntax-only -x c /dev/null 2>/dev/null && echo '$(COPIES)')
 
-DEFINES    := -D_GNU_SOURCE -DKMETA_VERSION=$(VERSION) \
+DEFINES    := -D_GNU_SOURCE -D_DARWIN_C_SOURCE -DKMETA_VERSION=$(VERSION) \
               $(shell echo '$(CODECS:%=-DKMETA_WITH_%)' | tr a-z A-Z) $(if $(TLS),-DKMETA_WITH_TLS) \
               $(if $(SASL),-DKMETA_WITH_SASL) $(if $(ONE),-DKMETA_ONE) \
               $(if $(STATIC),-DKMETA_STATIC -ffunction-sections -fdata-sections -ffile-prefix-map=$(CURDIR)=.)
@@ -283,7 +283,7 @@ check:  ## build and run every test, or TESTS; installs missing packages (Debian
 	$(AGAIN) all tests
 	@tests/run $(OUT) $(TESTS)
 
-include tools/develop.mk
+include tools/develop.mk tools/portable.mk page/page.mk
 
 DEMO_LOG := testdata/real/kraft-4.3-full/node-1/__cluster_metadata-0
 
@@ -354,7 +354,7 @@ clean:  ## remove everything that was built
 	rm -rf build
 
 help:  ## list the targets
-	@sed -n 's/^\([a-z-]*\):.*  ## \(.*\)/make \1\t\2/p' Makefile tools/develop.mk | expand -t 20
+	@sed -n 's/^\([a-z-]*\):.*  ## \(.*\)/make \1\t\2/p' $(filter-out %.d,$(MAKEFILE_LIST)) | expand -t 20
 
 show-%:
 	@echo $($*)

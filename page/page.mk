@@ -1,0 +1,35 @@
+# SPDX-License-Identifier: Apache-2.0
+# page.mk: builds kmeta.html, with kmeta inside as WebAssembly. The Makefile includes it.
+
+PAGE       := build/kmeta.html
+PAGE_OUT   := build/page
+PAGE_TOOLS := info verify image history report
+
+WASM        := --target=wasm32-wasi
+WASM_CFLAGS := -O2 -msign-ext -mnontrapping-fptoint
+WASM_SYSTEM := -DKMETA_STATIC -D_WASI_EMULATED_SIGNAL -Ipage/system -include page/system/lacking.h
+# The stack comes first, so that an overflow traps. Below 2 GiB, no address is negative in JavaScript.
+WASM_LINK   := -Wl,--fatal-warnings,--strip-all,--stack-first,-z,stack-size=8388608,--max-memory=2147483648
+WASM_LIBS   := $(PAGE_OUT)/libraries/libraries.a -lc++ -lc++abi -lwasi-emulated-signal
+
+page:  ## write build/kmeta.html, which reads logs in a browser
+	@tools/setup page
+	$(AGAIN) their-sources
+	$(AGAIN) $(LIBRARIES) OUT=$(PAGE_OUT)/libraries CC='clang $(WASM)' CXX='clang++ $(WASM)' AR=llvm-ar CFLAGS='$(WASM_CFLAGS)'
+	$(AGAIN) OUT=$(PAGE_OUT) ONE=1 TOOLS='$(PAGE_TOOLS)' ROOMS='$(filter-out net,$(ROOMS))' \
+	    CC='clang $(WASM)' AR=llvm-ar CFLAGS='$(WASM_CFLAGS) -fno-PIC' CPPFLAGS='$(WASM_SYSTEM)' LDFLAGS=$(WASM_LINK) \
+	    $(THEIR_HEADERS) $(WITHOUT_OTHER) LIBS='$(WASM_LIBS)' $(PAGE_OUT)/kmeta $(PAGE_OUT)/unpack
+	@page/assemble $(PAGE_OUT) $(PAGE) "$(VERSION) $$(tools/commit)" $(FROM_SOURCE)
+	@echo "Open $(PAGE) in a browser, or send it to somebody."
+
+$(PAGE_OUT)/kmeta $(PAGE_OUT)/unpack: $(patsubst %.c,$(PAGE_OUT)/%.o,$(wildcard page/system/*.c)) $(filter %.a,$(WASM_LIBS))
+$(PAGE_OUT)/unpack: $(PAGE_OUT)/page/unpack.o $(PAGE_OUT)/libkmeta.a
+	$(call say,LD  )$(LINK)
+
+check-page:  ## drive the page in headless Chromium, and compare it with the commands
+	@tools/setup check-page
+	$(AGAIN) page commands $(OUT)/tests/churn
+	@KMETA_BIN=$(abspath $(OUT)) KMETA_PAGE=$(abspath $(PAGE)) \
+	    build/playwright/bin/python -B -m pytest -q -p no:cacheprovider --timeout=180 --timeout-method=thread tests/page
+
+.PHONY: page check-page

@@ -1,0 +1,114 @@
+// SPDX-License-Identifier: Apache-2.0
+// contents.js: the bytes of files. A content has a size, and read(target, position), which returns the count.
+
+const BLOCK = 1 << 20;
+const KEPT_BLOCKS = 16;
+
+// Each slice is a request to another process, so small reads share a block. The newest block is the last.
+const kept = [];
+
+function blockOf(blob, number) {
+  const index = kept.findIndex((block) => block.blob === blob && block.number === number);
+  const block = index >= 0 ? kept.splice(index, 1)[0] : { blob, number };
+
+  block.bytes ??= new Uint8Array(new FileReaderSync().readAsArrayBuffer(blob.slice(number * BLOCK, (number + 1) * BLOCK)));
+  if (kept.push(block) > KEPT_BLOCKS) kept.shift();
+  return block.bytes;
+}
+
+// Cuts bytes that belong at a position where blocks end.
+function* piecesOf(bytes, position) {
+  for (let done = 0; done < bytes.length; ) {
+    const inside = (position + done) % BLOCK;
+    const piece = bytes.subarray(done, done + BLOCK - inside);
+
+    yield { piece, inside, number: Math.floor((position + done) / BLOCK) };
+    done += piece.length;
+  }
+}
+
+function readBlocks(target, position, size, findBlock) {
+  const wanted = target.subarray(0, Math.max(0, size - position));
+
+  for (const { piece, inside, number } of piecesOf(wanted, position))
+    piece.set(findBlock(number).subarray(inside, inside + piece.length));
+  return wanted.length;
+}
+
+export function readBlob(blob, target, position) {
+  return readBlocks(target, position, blob.size, (number) => blockOf(blob, number));
+}
+
+// A file that lies in a blob. An extent has "size" bytes "from" the blob "at" a position; the rest is zeros.
+export class Stored {
+  constructor({ blob, size = blob.size, extents = [{ at: 0, from: 0, size }] }) {
+    Object.assign(this, { blob, size, extents });
+  }
+
+  read(target, position) {
+    const wanted = target.subarray(0, Math.max(0, this.size - position)).fill(0);
+
+    for (const { at, from, size } of this.extents) {
+      const start = Math.max(at, position);
+      const end = Math.min(at + size, position + wanted.length);
+
+      if (start < end) readBlob(this.blob, wanted.subarray(start - position, end - position), from + start - at);
+    }
+    return wanted.length;
+  }
+}
+
+// A temporary file, in memory.
+export class Scratch {
+  size = 0;
+  #blocks = [];
+
+  #block(number) {
+    return (this.#blocks[number] ??= new Uint8Array(BLOCK));
+  }
+
+  read(target, position) {
+    return readBlocks(target, position, this.size, (number) => this.#block(number));
+  }
+
+  write(bytes, position) {
+    for (const { piece, inside, number } of piecesOf(bytes, position)) this.#block(number).set(piece, inside);
+    this.size = Math.max(this.size, position + bytes.length);
+  }
+}
+
+// Collects output in a blob, which the browser may move to its disk.
+export class Collector {
+  isFull = false;
+  #room;
+  #blobs = [];
+  #pieces = [];
+  #waiting = 0;
+
+  constructor(limit) {
+    this.#room = limit;
+  }
+
+  // False: not all bytes had room.
+  write(bytes) {
+    const piece = bytes.slice(0, this.#room);
+
+    this.isFull ||= piece.length < bytes.length;
+    this.#room -= piece.length;
+    this.#pieces.push(piece);
+    this.#waiting += piece.length;
+    if (this.#waiting >= KEPT_BLOCKS * BLOCK) {
+      this.#blobs.push(new Blob(this.#pieces.splice(0)));
+      this.#waiting = 0;
+    }
+    return !this.isFull;
+  }
+
+  blob() {
+    return new Blob([...this.#blobs, ...this.#pieces]);
+  }
+
+  text() {
+    return new TextDecoder().decode(new FileReaderSync().readAsArrayBuffer(this.blob()));
+  }
+}

@@ -1,0 +1,47 @@
+// SPDX-License-Identifier: Apache-2.0
+// jobs.js: gives each job a new worker. Ending a worker is the only way to stop WebAssembly, and frees its memory.
+
+const programs = new Map();
+let workerUrl;
+
+// page/assemble puts the parts into the page, with gzip and Base64.
+function embedded(name) {
+  const packed = Uint8Array.from(atob(document.getElementById(`part-${name}`).textContent), (letter) => letter.charCodeAt(0));
+
+  return new Response(new Blob([packed]).stream().pipeThrough(new DecompressionStream('gzip'))).arrayBuffer();
+}
+
+function compiled(name) {
+  if (!programs.has(name)) programs.set(name, embedded(name).then(WebAssembly.compile));
+  return programs.get(name);
+}
+
+async function newWorker() {
+  workerUrl ??= URL.createObjectURL(new Blob([await embedded('worker')], { type: 'text/javascript' }));
+  return new Worker(workerUrl);
+}
+
+function resultOf(worker, request, signal, onProgress) {
+  return new Promise((resolve) => {
+    signal.addEventListener('abort', () => resolve({}));
+    worker.onmessage = ({ data }) => (data.progress ? onProgress(data.progress) : resolve(data));
+    worker.onerror = ({ message }) => resolve({ failure: `kmeta stopped: ${message ?? 'its worker does not start'}` });
+    worker.postMessage(request);
+  });
+}
+
+// Returns what worker.js answers, or { failure }. Once the signal is aborted, the result means nothing.
+export async function doJob(request, signal, onProgress) {
+  let worker;
+
+  try {
+    const program = await compiled(request.program);
+
+    worker = await newWorker();
+    return signal.aborted ? {} : await resultOf(worker, { ...request, program }, signal, onProgress);
+  } catch (error) {
+    return { failure: `This browser cannot run kmeta: ${error}` };
+  } finally {
+    worker?.terminate();
+  }
+}

@@ -1,0 +1,17 @@
+// SPDX-License-Identifier: Apache-2.0
+// limits.js: what keeps a tab alive with any input. docs/page.md names these too.
+
+export const MEBIBYTE = 2 ** 20;
+
+// The output of one command; a report in HTML always fits.
+export const OUTPUT_LIMIT = 2 * MEBIBYTE;
+
+// The contents of all compressed archives together, and so the temporary files of one command.
+export const UNPACKED_LIMIT = 1536 * MEBIBYTE;
+
+// For one archive.
+export const MEMBERS_LIMIT = 200_000;
+export const PATH_LIMIT = 1024;
+export const DEPTH_LIMIT = 32;
+export const HEADER_LIMIT = MEBIBYTE;
+export const EXTENTS_LIMIT = 10_000;

@@ -1,0 +1,176 @@
+// SPDX-License-Identifier: Apache-2.0
+// tar.js: lists the members of a tar archive (ustar, GNU, pax) with the places of their bytes. It reads only headers.
+import { readBlob } from './contents.js';
+import { EXTENTS_LIMIT, HEADER_LIMIT, MEMBERS_LIMIT } from './limits.js';
+
+export const TAR_BLOCK = 512;
+
+// Fields of a header: the first byte, and the size.
+const NAME = [0, 100];
+const SIZE = [124, 12];
+const TIME = [136, 12];
+const CHECKSUM = [148, 8];
+const TYPE = [156, 1];
+const LINK = [157, 100];
+const MAGIC = [257, 6];
+const PREFIX = [345, 155];
+const SPARSE_SIZE = [483, 12];
+
+const KINDS = { '': 'file', 0: 'file', 7: 'file', S: 'file', 1: 'hard link', 5: 'directory', D: 'directory' };
+const PAX_KEYS = /^(path|linkpath|size|GNU\.sparse\.(name|major|realsize|size))$/;
+
+const decoder = new TextDecoder();
+const padded = (size) => Math.ceil(size / TAR_BLOCK) * TAR_BLOCK;
+const isCount = (number) => Number.isSafeInteger(number) && number >= 0;
+const fieldOf = (header, [at, size]) => header.subarray(at, at + size);
+const textOf = (bytes) => decoder.decode(bytes).split('\0', 1)[0];
+
+function bytesOf(blob, position, size) {
+  const bytes = new Uint8Array(size);
+
+  return bytes.subarray(0, readBlob(blob, bytes, position));
+}
+
+// Octal digits, or from 8 GiB on the bytes of the number.
+function numberOf(bytes) {
+  if (bytes[0] === 0x80) return bytes.subarray(1).reduce((number, byte) => number * 256 + byte, 0);
+  return Number(`0o0${textOf(bytes).trim()}`);
+}
+
+// The checksum counts its own field as blanks.
+function isHeader(header) {
+  const sum = (bytes) => bytes.reduce((total, byte) => total + byte, 0);
+  const stored = fieldOf(header, CHECKSUM);
+
+  return header.length === TAR_BLOCK && numberOf(stored) === sum(header) - sum(stored) + 0x20 * stored.length;
+}
+
+export function isTar(blob) {
+  return isHeader(bytesOf(blob.slice(0, TAR_BLOCK), 0, TAR_BLOCK));
+}
+
+// ---- headers about the next member: each returns facts with the keys of pax, or nothing for damage ----
+
+// A record is "LENGTH KEY=VALUE\n".
+function paxFacts(bytes) {
+  const facts = {};
+
+  for (let at = 0, size; bytes[at]; at += size) {
+    size = parseInt(textOf(bytes.subarray(at, at + 10)), 10);
+    const record = size > 0 && /^\d+ ([^=]*)=(.*)\n$/s.exec(decoder.decode(bytes.subarray(at, at + size)));
+
+    if (!record) return undefined;
+    if (PAX_KEYS.test(record[1])) facts[record[1]] = record[2];
+  }
+  return facts;
+}
+
+const FACTS = {
+  x: paxFacts,
+  L: (bytes) => ({ path: textOf(bytes) }),
+  K: (bytes) => ({ linkpath: textOf(bytes) }),
+  g: () => ({}),
+  V: () => ({}),
+};
+
+// ---- layouts: "map" has position and size of each stored part; these lie "from" there on, and the member has an "end" ----
+
+// Kafka's indexes are sparse. GNU has four parts in the header, and 21 in each block that follows it.
+function gnuSparseLayout(blob, header, from, stored) {
+  const NUMBER = 12;
+  const map = [];
+
+  for (let block = header.subarray(386), count = 8; map.length <= 2 * EXTENTS_LIMIT; count = 42, from += TAR_BLOCK) {
+    for (let index = 0; index < count; index++) map.push(numberOf(fieldOf(block, [NUMBER * index, NUMBER])));
+    if (!block[NUMBER * count]) return { map, from, end: from + stored, size: numberOf(fieldOf(header, SPARSE_SIZE)) };
+    block = bytesOf(blob, from, TAR_BLOCK);
+  }
+  return undefined;
+}
+
+// Before the data are lines with the count of parts, and with the map.
+function paxSparseLayout(blob, size, from, stored) {
+  const LINE = 21;
+  const count = parseInt(textOf(bytesOf(blob, from, LINE)), 10);
+
+  if (!isCount(count) || count > EXTENTS_LIMIT) return undefined;
+  const lines = textOf(bytesOf(blob, from, (1 + 2 * count) * LINE)).split('\n', 1 + 2 * count);
+
+  return { map: lines.slice(1).map(Number), from: from + padded(lines.join('\n').length + 1), end: from + stored, size };
+}
+
+function layoutOf(blob, header, facts, from) {
+  const type = textOf(fieldOf(header, TYPE));
+  const stored = type === '5' ? 0 : Number(facts.size ?? numberOf(fieldOf(header, SIZE)));
+
+  if (!isCount(stored)) return undefined;
+  if (type === 'S') return gnuSparseLayout(blob, header, from, stored);
+  if (facts['GNU.sparse.major'] === '1') return paxSparseLayout(blob, Number(facts['GNU.sparse.realsize']), from, stored);
+  return { map: [0, stored], from, end: from + stored, size: stored };
+}
+
+// Nothing: the parts do not fit into the member. If the archive is cut, the file ends there too.
+function storageOf(blob, { map, from, end, size }) {
+  const extents = [];
+
+  if (![size, ...map].every(isCount)) return undefined;
+  for (let index = 0; index < map.length; from += map[index + 1], index += 2) {
+    if (!map[index + 1]) continue;
+    extents.push({ at: map[index], from, size: map[index + 1] });
+    if (from + map[index + 1] > blob.size) size = Math.min(size, map[index] + Math.max(0, blob.size - from));
+  }
+  return from <= end ? { blob, size, extents } : undefined;
+}
+
+// ---- members ----
+
+function describe(header, facts) {
+  // GNU has "ustar " and other fields in the place of the prefix.
+  const prefix = textOf(fieldOf(header, MAGIC)) === 'ustar' ? textOf(fieldOf(header, PREFIX)) : '';
+  const name = facts['GNU.sparse.name'] ?? facts.path ?? (prefix && `${prefix}/`) + textOf(fieldOf(header, NAME));
+  const isOldSparse = 'GNU.sparse.size' in facts;
+
+  return {
+    name,
+    kind: isOldSparse ? undefined : name.endsWith('/') ? 'directory' : KINDS[textOf(fieldOf(header, TYPE))],
+    link: facts.linkpath ?? textOf(fieldOf(header, LINK)),
+    modified: 1000 * numberOf(fieldOf(header, TIME)) || 0,
+  };
+}
+
+// Returns where the data of a header end, and the member or the facts for the next one. Nothing: damage.
+function takeHeader(blob, header, facts, from) {
+  const parse = FACTS[textOf(fieldOf(header, TYPE))];
+
+  if (parse) {
+    const size = numberOf(fieldOf(header, SIZE));
+    const more = size <= HEADER_LIMIT && parse(bytesOf(blob, from, size));
+
+    return more && { end: from + size, facts: { ...facts, ...more } };
+  }
+  const layout = layoutOf(blob, header, facts, from);
+  const storage = layout && storageOf(blob, layout);
+
+  return storage && { end: layout.end, facts: {}, member: { ...describe(header, facts), storage } };
+}
+
+// Calls visit() for each member; one without a kind cannot be read. Returns why the list is not complete, or nothing.
+export function walkTar(blob, visit) {
+  for (let at = 0, count = 0, facts = {}; count <= MEMBERS_LIMIT; ) {
+    const header = bytesOf(blob, at, TAR_BLOCK);
+
+    if (header.length < TAR_BLOCK) return 'it ends early';
+    if (!header.some(Boolean) && !bytesOf(blob, at + TAR_BLOCK, TAR_BLOCK).some(Boolean)) return undefined;
+    const taken = isHeader(header) && takeHeader(blob, header, facts, at + TAR_BLOCK);
+
+    if (!taken) return `the header at byte ${at} is damaged`;
+    if (taken.member) {
+      visit(taken.member);
+      // A sparse file takes as much memory as several others.
+      count += taken.member.storage.extents.length || 1;
+    }
+    facts = taken.facts;
+    at = padded(taken.end);
+  }
+  return `it has more than ${MEMBERS_LIMIT} files`;
+}

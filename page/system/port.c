@@ -1,0 +1,36 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* port.c: those calls of base/port.h that the commands of the page use. */
+#include "base/port.h"
+
+#include "lacking.h"
+
+size_t port_processors(void)
+{
+	return 1;
+}
+
+void port_advise_large_pages(void *at, size_t size)
+{
+	(void)at;
+	(void)size;
+}
+
+bool port_own_path(char *path, size_t room)
+{
+	return LACKING(path, room) == 0;
+}
+
+int port_pipe(int ends[2], int flags)
+{
+	return LACKING(ends, flags);
+}
+
+int port_sync(int fd)
+{
+	return page_fail(EROFS, fd);
+}
+
+int port_rename_to_new(const char *from, const char *to)
+{
+	return page_fail(EROFS, from, to);
+}

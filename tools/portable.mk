@@ -1,0 +1,54 @@
+# SPDX-License-Identifier: Apache-2.0
+# portable.mk: builds for musl and for macOS, on Debian. The Makefile includes it.
+
+# ---- Other people's libraries, also for the page ----
+
+SOURCES      := build/sources
+FROM_SOURCE  := $(PACKAGES) $(OPTIONAL:%=lib%-dev)
+ONLY_HEADERS := $(BROWSE_PACKAGES) $(TLS_PACKAGES) $(firstword $(SQL_PACKAGES)) krb5-multidev comerr-dev
+
+# Arguments of make: to build the libraries, and to build kmeta with their headers and without what needs others.
+LIBRARIES     := -f tools/libraries.mk SOURCES=$(SOURCES)
+THEIR_HEADERS := LIB_CFLAGS='-isystem $(SOURCES)/include'
+WITHOUT_OTHER := WITHOUT='browse redact tls sasl sql'
+
+their-headers:
+	@tools/debian-headers $(SOURCES)/include $(FROM_SOURCE) $(ONLY_HEADERS)
+
+their-sources: their-headers
+	@tools/debian-source $(SOURCES) $(FROM_SOURCE)
+
+# ---- Compiling: all files ----
+
+# The package has clang and the headers of macOS. Python would start for each file.
+ZIG = env ZIG_GLOBAL_CACHE_DIR=build/ziglang/cache ZIG_LOCAL_CACHE_DIR=build/ziglang/cache \
+      $(wildcard build/ziglang/lib/*/site-packages/ziglang/zig)
+
+objects: $(LIBRARY_OBJECTS) $(foreach tool,$(TOOLS),$(call parts_of,$(tool))) $(OUT)/cmd/kmeta.o
+
+compile-musl: their-headers
+	$(AGAIN) OUT=build/portable/musl CC=musl-gcc CFLAGS='-O0 -Werror' $(THEIR_HEADERS) objects
+
+compile-macos: their-headers
+	$(AGAIN) OUT=build/portable/macos CC='$(ZIG) cc -target aarch64-macos.13.0' COPIES= \
+	    CFLAGS='-O0 -g0 -fno-sanitize=all -Werror' $(THEIR_HEADERS) objects
+
+# ---- Running: the commands that need no more libraries than libkmeta ----
+
+MUSL := build/musl
+# Debian has no C++ library for musl. Of that, the used parts of snappy need little more than new and delete.
+MUSL_LIBS := $(MUSL)/libraries/libraries.a \
+             -Wl,--gc-sections,--defsym=_Znwm=malloc,--defsym=_ZdlPv=free,--defsym=__cxa_pure_virtual=abort
+MUSL_TESTS ?= oracle/ faults/ dump_usage dump_input image.bats info.bats report_nodes snapshot_recovery
+
+musl: their-sources
+	$(AGAIN) $(LIBRARIES) OUT=$(MUSL)/libraries CC=musl-gcc CXX='$(ZIG) c++ -target $(ARCH)-linux-musl' CFLAGS=-O1
+	$(AGAIN) OUT=$(MUSL) CC=musl-gcc CFLAGS=-O1 CPPFLAGS=-DKMETA_STATIC LDFLAGS=-static $(THEIR_HEADERS) $(WITHOUT_OTHER) \
+	    LIBS='$(MUSL_LIBS)' EXTRA_LIBS= commands $(HELPERS:%=$(MUSL)/%) $(FUZZERS:%=$(MUSL)/tests/fuzz/replay_%)
+
+portable:  ## compile all files for musl and for macOS, and test a build with musl
+	@tools/setup portable
+	$(AGAIN) compile-musl compile-macos musl
+	@tests/run $(MUSL) $(MUSL_TESTS)
+
+.PHONY: their-headers their-sources objects compile-musl compile-macos musl portable
