@@ -1,5 +1,6 @@
 # SPDX-License-Identifier: Apache-2.0
 """The controls of the page, and what it must never do."""
+import shlex
 import shutil
 import subprocess
 import sys
@@ -34,7 +35,9 @@ def test_a_page_that_is_not_on_the_disk(desk):
 
 
 def test_folders_with_the_same_name(desk):
-    assert desk.drop(*QUORUM.glob(f'*/{METADATA}')).command == f'kmeta info 1/{METADATA} 2/{METADATA} 3/{METADATA}'
+    """Chromium may number them itself."""
+    shown = desk.drop(*QUORUM.glob(f'*/{METADATA}'))
+    assert len(set(shlex.split(shown.command)[2:])) == 3 and not shown.messages
 
 
 def test_the_report_has_charts_and_its_filter_and_takes_a_drop(desk):
