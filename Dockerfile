@@ -1,18 +1,15 @@
-# SPDX-License-Identifier: Apache-2.0
-# Static commands on nothing: make dist-static && docker build -t kmeta .
+# The static program on nothing: make dist-static && docker build -t kmeta .
 #
-#   docker run --rm -v /var/lib/kafka/metadata:/log:ro kmeta verify /log/__cluster_metadata-0
+#   docker run --rm -v /var/lib/kafka/metadata:/log:ro kmeta /log
 #
 # --target=debug has a shell as well, for kubectl debug on the pod of a broker or controller.
 ARG VERSION=1.0.0
 ARG ARCH=x86_64
 
-FROM debian:13-slim AS unpacked
+FROM scratch AS unpacked
 ARG VERSION
 ARG ARCH
-COPY build/kmeta-${VERSION}-linux-${ARCH}.tar.zst /
-RUN apt-get update && apt-get install -y --no-install-recommends zstd && \
-    mkdir /kmeta && tar --zstd -xf /kmeta-${VERSION}-linux-${ARCH}.tar.zst -C /kmeta --strip-components=1
+COPY build/kmeta-${VERSION}-linux-${ARCH} /kmeta
 
 FROM debian:13-slim AS debug
 COPY --from=unpacked /kmeta /usr/local
@@ -22,5 +19,8 @@ CMD ["bash"]
 FROM scratch
 COPY --from=unpacked /kmeta/bin /bin
 COPY --from=unpacked /kmeta/LICENSE /kmeta/share/licenses /licenses/
+# Some input needs a temporary file, and there is no mkdir.
+WORKDIR /tmp
+WORKDIR /
 ENTRYPOINT ["/bin/kmeta"]
 CMD ["help"]

@@ -27,11 +27,14 @@ PKG_CONFIG ?= pkg-config
 # A static build uses libisal.a from tools/static-isal, and has no Kerberos: Debian has only a shared library.
 # For another ARCH, the compiler is that of Debian's crossbuild-essential.
 STATIC_ISAL := build/isal-$(ARCH)
+STATIC_SSL  := build/openssl-$(ARCH)
 ifdef STATIC
 override PKG_CONFIG := env PKG_CONFIG_LIBDIR=$(STATIC_ISAL):/usr/lib/$(ARCH)-linux-gnu/pkgconfig $(PKG_CONFIG) --static
 override WITHOUT += sasl
 ONE := 1
-STATIC_LINK := -static-pie -Wl,--gc-sections
+# Packed relocations need a C library that knows them, and Debian 12 has a linker for those of x86 only.
+STATIC_LINK := -static-pie -L$(STATIC_SSL) -Wl,--gc-sections,-T,packaging/static.ld \
+               $(shell [ $(ARCH) = x86_64 ] && grep -qsw DT_RELR /usr/include/elf.h && echo -Wl,-z,pack-relative-relocs)
 ifneq ($(ARCH),$(shell uname -m))
 CC := $(ARCH)-linux-gnu-gcc
 endif
@@ -216,11 +219,14 @@ $(OUT)/descriptions.c: tools/terminal-descriptions
 	@mkdir -p $(@D)
 	$(call say,GEN )tools/terminal-descriptions >$@
 
+# For the progress of tools/demo.
+PRODUCT_OBJECTS = $(sort $(LIBRARY_OBJECTS) $(OUT)/commit.o $(foreach tool,kmeta $(TOOLS),$(call parts_of,$(tool))))
+
 ifdef ONE
 $(TOOLS:%=$(OUT)/cmd/%.o): private EXTRA_CFLAGS = -Dmain=main_of_$(notdir $*) -Wno-missing-prototypes
 $(OUT)/cmd/kmeta.o: private EXTRA_CFLAGS = '-DBUILT_IN(X)=$(foreach tool,$(TOOLS),X($(tool)))'
 $(OUT)/kmeta: EXTRA_LIBS = $(foreach tool,$(TOOLS),$(libs_$(tool)))
-$(OUT)/kmeta: $(foreach tool,$(TOOLS),$(call parts_of,$(tool)))
+$(OUT)/kmeta: $(foreach tool,$(TOOLS),$(call parts_of,$(tool))) $(if $(STATIC),packaging/static.ld $(wildcard $(STATIC_SSL)/version))
 $(TOOLS:%=$(OUT)/kmeta-%): $(OUT)/kmeta
 	@ln -sf kmeta $@
 else
@@ -275,8 +281,9 @@ $(OUT)/tests/fuzz/fuzz_%: $(OUT)/tests/fuzz/fuzz_%.o $(OUT)/libkmeta.a
 
 tests: $(UNIT_TESTS:%=$(OUT)/%) $(HELPERS:%=$(OUT)/%) $(FUZZERS:%=$(OUT)/tests/fuzz/replay_%)
 
-# tools/setup may install libraries, so a new make must look for them.
-AGAIN = @+$(MAKE) --no-print-directory
+# tools/setup may install libraries, so a new make must look for them. It uses all processors, unless you gave -j.
+PARALLEL = $(if $(filter -j%,$(MAKEFLAGS)),,-j$(shell nproc 2>/dev/null || getconf _NPROCESSORS_ONLN))
+AGAIN    = @+$(MAKE) --no-print-directory $(PARALLEL)
 
 check:  ## build and run every test, or TESTS; installs missing packages (Debian, Ubuntu)
 	@tools/setup check
@@ -288,25 +295,12 @@ include tools/develop.mk tools/portable.mk page/page.mk
 DEMO_LOG := testdata/real/kraft-4.3-full/node-1/__cluster_metadata-0
 
 demo:  ## install what the build needs (Debian, Ubuntu), build, and show a real log
-	+@MAKE='$(MAKE)' tools/demo $(OUT)
+	+@tools/demo screen $(OUT) $(MAKE) $(PARALLEL)
 
-# ---- Static commands, which need no libraries ----
+tour:  ## the same, but show more commands
+	+@tools/demo tour $(OUT) $(MAKE) $(PARALLEL)
 
-static:  ## build commands that need no library, for ARCH (x86_64, aarch64)
-	@tools/setup static $(ARCH)
-	@tools/static-isal $(STATIC_ISAL) $(ARCH)
-	$(AGAIN) STATIC=1 ARCH=$(ARCH) commands
-
-check-static: static  ## run static commands in an empty root directory
-	$(AGAIN) all
-	@tests/static/run build/static-$(ARCH) $(OUT) $(ARCH)
-
-dist-static: static  ## pack static commands as build/kmeta-VERSION-linux-ARCH.tar.zst
-	@tools/dist-static $(VERSION) $(ARCH) build/static-$(ARCH)
-
-deb:  ## build Debian packages of the committed tree in build/deb
-	@tools/setup deb
-	@tools/deb $(VERSION)
+include packaging/packages.mk
 
 # ---- Installation: SOURCE:TARGET, and uninstall removes the same targets ----
 
@@ -362,4 +356,4 @@ show-%:
 -include $(wildcard $(OUT)/*/*.d $(OUT)/*/*/*.d $(OUT)/*/*/*/*.d)
 .DELETE_ON_ERROR:
 .SECONDARY:
-.PHONY: FORCE all commands static check-static dist-static deb tests check demo install uninstall dist clean help
+.PHONY: FORCE all commands tests check demo tour install uninstall dist clean help

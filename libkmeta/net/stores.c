@@ -10,6 +10,7 @@
 #include <openssl/ssl.h>
 #include <stdlib.h>
 #include <string.h>
+#include <unistd.h>
 
 #include "base/buffer.h"
 #include "base/finding.h"
@@ -195,6 +196,26 @@ static enum kmeta_status read_store(struct store *s, struct kmeta_finding *why)
 	return status;
 }
 
+/* The OpenSSL of a static program knows only the place of the system that it was built on. */
+static bool trust_system(SSL_CTX *context)
+{
+#ifdef KMETA_STATIC
+	static const char *const bundles[] = { "/etc/pki/tls/certs/ca-bundle.crt",
+		                               "/etc/pki/ca-trust/extracted/pem/tls-ca-bundle.pem",
+		                               "/etc/ssl/certs/ca-certificates.crt",
+		                               "/etc/ssl/ca-bundle.pem" };
+	const bool has_place = getenv(X509_get_default_cert_file_env()) ||
+	                       getenv(X509_get_default_cert_dir_env()) ||
+	                       access(X509_get_default_cert_dir(), F_OK) == 0;
+
+	for (size_t i = 0; !has_place && i < sizeof(bundles) / sizeof(bundles[0]); i++)
+		if (access(bundles[i], R_OK) == 0 &&
+		    SSL_CTX_load_verify_locations(context, bundles[i], NULL) == 1)
+			return true;
+#endif
+	return SSL_CTX_set_default_verify_paths(context) == 1;
+}
+
 enum kmeta_status stores_load_trust(SSL_CTX *context, const struct client_settings *settings,
                                     struct kmeta_finding *why)
 {
@@ -205,8 +226,7 @@ enum kmeta_status stores_load_trust(SSL_CTX *context, const struct client_settin
 	enum kmeta_status status;
 
 	if (!s.name)
-		return SSL_CTX_set_default_verify_paths(context) == 1 ? KMETA_OK
-		                                                      : finding_memory(why);
+		return trust_system(context) ? KMETA_OK : finding_memory(why);
 	/* Java trusts every certificate of the store, also one that is no root. */
 	X509_STORE_set_flags(trusted, X509_V_FLAG_PARTIAL_CHAIN);
 	status = pem ? read_pem_texts(&s, "", pem, why) : read_store(&s, why);

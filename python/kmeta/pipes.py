@@ -3,6 +3,8 @@
 
 from __future__ import annotations
 
+import functools
+import importlib.metadata
 import json
 import os
 import re
@@ -10,7 +12,7 @@ import shutil
 import subprocess
 import tempfile
 import warnings
-from typing import Any, Dict, Iterator, List, Sequence
+from typing import Any, Dict, Iterator, List, Optional, Sequence
 
 from kmeta.errors import CommandMissing, KmetaError
 
@@ -21,10 +23,23 @@ TROUBLE = 2
 """The exit status of a command that could not do all of its work."""
 
 
+@functools.lru_cache(maxsize=None)
+def _brought() -> Optional[str]:
+    """The directory of the commands, if they came in one wheel with this package. It need not be in PATH."""
+    site = os.path.dirname(os.path.dirname(os.path.abspath(__file__)))
+    for wheel in importlib.metadata.distributions(name='kmeta', path=[site]):
+        for line in (wheel.read_text('RECORD') or '').splitlines():
+            folder, name = os.path.split(line.split(',')[0])
+            if name == 'kmeta':
+                # pip install --target moves the commands after it has listed them.
+                moved = os.path.join(site, 'bin')
+                return moved if shutil.which(name, path=moved) else os.path.normpath(os.path.join(site, folder))
+    return None
+
+
 def find(command: str) -> str:
-    """Returns the path of a command in $KMETA_BIN, if that is set, or in PATH."""
-    folder = os.environ.get('KMETA_BIN')
-    path = shutil.which(command, path=folder) if folder else shutil.which(command)
+    """Returns the path of a command: in $KMETA_BIN, if that is set, or else that of the wheel, or else in PATH."""
+    path = shutil.which(command, path=os.environ.get('KMETA_BIN') or _brought())
     if not path:
         raise CommandMissing(command)
     return path

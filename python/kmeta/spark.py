@@ -31,6 +31,7 @@ import fnmatch
 import itertools
 import os
 import re
+import shutil
 import tempfile
 import zipfile
 from dataclasses import dataclass
@@ -112,13 +113,18 @@ def cut_short(spark: SparkSession) -> Accumulator[Dict[str, str]]:
 def ship(spark: SparkSession, commands: Optional[str] = None) -> None:
     """Sends the commands and this package to all executors, like ``spark.files`` and ``spark.submit.pyFiles``.
 
-    ``commands`` is the directory of the commands; the default is those that the driver uses. Use the static build, which
-    needs no libraries.
+    ``commands`` is the directory of the commands; the default is those that the driver uses. Use the static build or
+    the wheel, which need no libraries.
     """
     package = os.path.dirname(os.path.abspath(__file__))
-    for command in COMMANDS:
-        spark.sparkContext.addFile(os.path.join(commands, command) if commands else pipes.find(command))
-    archive = os.path.join(tempfile.mkdtemp(prefix='kmeta-'), 'kmeta.zip')
+    folder = tempfile.mkdtemp(prefix='kmeta-')
+    files = [os.path.join(commands, command) if commands else pipes.find(command) for command in COMMANDS]
+    # The commands of a wheel run the program beside them.
+    program = os.path.join(os.path.dirname(files[0]), 'kmeta')
+    for file in files + [program] * os.path.exists(program):
+        # Spark would send a link under the name of its target.
+        spark.sparkContext.addFile(shutil.copy(file, folder) if os.path.islink(file) else file)
+    archive = os.path.join(folder, 'kmeta.zip')
     with zipfile.ZipFile(archive, 'w') as whole:
         for name in sorted(os.listdir(package)):
             if name.endswith('.py'):

@@ -1,0 +1,114 @@
+# SPDX-License-Identifier: Apache-2.0
+"""Makes a wheel of the package in python/ that brings the commands.
+
+usage: wheel_backend.py STATIC-TREE ARCHITECTURE DIRECTORY      (make wheel calls it)
+
+pip calls build_wheel() instead, which compiles the commands for this machine.
+"""
+
+from __future__ import annotations
+
+import os
+import re
+import shutil
+import subprocess
+import sys
+import sysconfig
+import tempfile
+from pathlib import Path
+
+ROOT = Path(__file__).resolve().parent.parent
+
+# A static program asks nothing of the C library, so these are the oldest tags that both architectures have.
+STATIC_PLATFORMS = ('manylinux2014', 'manylinux_2_17', 'musllinux_1_1')
+
+# A wheel cannot hold links.
+LAUNCHER = """#!/bin/sh
+self=$0
+[ ! -L "$self" ] || self=$(readlink -f "$self")
+exec "${self%/*}/kmeta" NAME "$@"
+"""
+
+
+def run(*words: str | Path, folder: Path = ROOT) -> str:
+    """Returns the output of a program. Shows it only if the program fails."""
+    done = subprocess.run(words, cwd=folder, capture_output=True, text=True)
+    if done.returncode:
+        raise SystemExit(done.stdout + done.stderr)
+    return done.stdout.strip()
+
+
+def unpacked_package(work: Path) -> Path:
+    """Returns a directory with the files of the wheel without commands."""
+    source = work / 'source'
+    shutil.copytree(ROOT / 'python', source, ignore=shutil.ignore_patterns('build', '*.egg-info'))
+    run(sys.executable, '-c', 'from setuptools.build_meta import build_wheel; build_wheel("dist")', folder=source)
+    run(sys.executable, '-m', 'wheel', 'unpack', '--dest', work, next(source.glob('dist/*.whl')))
+    return next(work.glob('kmeta-*'))
+
+
+def add_commands(data: Path, commands: Path) -> None:
+    scripts = data / 'scripts'
+    scripts.mkdir(parents=True)
+    shutil.copy(commands / 'kmeta', scripts)
+    for link in commands.glob('kmeta-*'):
+        launcher = scripts / link.name
+        launcher.write_text(LAUNCHER.replace('NAME', link.name.removeprefix('kmeta-')))
+        launcher.chmod(0o755)
+    for page in ROOT.glob('man/*.[17]'):
+        section = data / 'data/share/man' / f'man{page.suffix[1:]}'
+        section.mkdir(parents=True, exist_ok=True)
+        shutil.copy(page, section)
+
+
+def describe(info: Path, platforms: list[str], licences: list[Path]) -> None:
+    tags = ''.join(f'Tag: py3-none-{platform}\n' for platform in platforms)
+    (info / 'WHEEL').write_text(f'Wheel-Version: 1.0\nGenerator: kmeta\nRoot-Is-Purelib: false\n{tags}')
+    (info / 'licenses').mkdir(exist_ok=True)
+    for licence in [ROOT / 'LICENSE', *licences]:
+        shutil.copy(licence, info / 'licenses')
+
+
+def pack(commands: Path, platforms: list[str], licences: list[Path], directory: str) -> str:
+    """Writes the wheel to the directory, and returns its name."""
+    with tempfile.TemporaryDirectory() as work:
+        files = unpacked_package(Path(work))
+        add_commands(files / f'{files.name}.data', commands)
+        describe(files / f'{files.name}.dist-info', platforms, licences)
+        run(sys.executable, '-m', 'wheel', 'pack', '--dest-dir', work, files)
+        wheel = next(Path(work).glob('*.whl'))
+        shutil.copy(wheel, Path(directory, wheel.name))
+        return wheel.name
+
+
+def missing_packages() -> list[str]:
+    compiler = (os.environ.get('CC') or 'cc').split()[0]
+    tools = [package for program, package in ((compiler, 'gcc libc6-dev'), ('make', 'make')) if not shutil.which(program)]
+    # Without make, nothing can look for the libraries.
+    return tools if 'make' in tools else tools + run('make', '-s', '--no-print-directory', 'show-MISSING').split()
+
+
+def build_wheel(wheel_directory: str, config_settings: object = None, metadata_directory: str | None = None) -> str:
+    """The hook of PEP 517."""
+    if missing := missing_packages():
+        raise SystemExit(f'kmeta cannot build its commands: install {" ".join(missing)} (as Debian calls them), '
+                         'or take the wheel of "make wheel", which needs nothing.')
+    run('make', f'-j{os.cpu_count() or 1}', 'ONE=1', f'CFLAGS={os.environ.get("CFLAGS", "-O2")}', 'commands')
+    return pack(ROOT / 'build/one', [re.sub(r'[-.]', '_', sysconfig.get_platform())], [], wheel_directory)
+
+
+def build_sdist(sdist_directory: str, config_settings: object = None) -> str:
+    """The hook of PEP 517."""
+    raise SystemExit('kmeta has no sdist: "make dist" packs the source, and pip installs that file.')
+
+
+def main() -> None:
+    if len(sys.argv) != 4:
+        raise SystemExit(__doc__)
+    tree, architecture, directory = sys.argv[1:]
+    platforms = [f'{platform}_{architecture}' for platform in STATIC_PLATFORMS]
+    print(Path(directory, pack(Path(tree, 'bin'), platforms, list(Path(tree, 'share/licenses').iterdir()), directory)))
+
+
+if __name__ == '__main__':
+    main()
