@@ -12,7 +12,7 @@ setup() {
 	ln -s "$TESTDATA" testdata
 	ln -s "$KMETA_BIN" build/release
 	printf '#!/bin/sh\n' >tools/setup
-	printf '#!/bin/sh\ncase $1 in -s) seq 60 ;; all) seq -f "  CC   %%g.o" 60 ;; *) echo "no compiler"; exit 1 ;; esac\n' >make
+	printf '#!/bin/sh\ncase $1 in -s) seq 60 ;; all) seq -f "  CC   %%g.o" 60 ;; *) echo "no compiler"; exit 1 ;; esac\n' >./make
 	chmod +x tools/setup make
 }
 
