@@ -52,7 +52,7 @@ says       = $(if $(1),$(2),none$(if $(filter $(3),$(WITHOUT)),,: it needs $(4) 
 found      = $(shell $(PKG_CONFIG) --exists '$(1)' 2>/dev/null && echo yes)
 MISSING   := $(strip $(if $(shell command -v $(firstword $(PKG_CONFIG)) 2>/dev/null),,pkg-config) \
                $(foreach module,$(REQUIRED),\
-                 $(if $(call found,$(module)),,$(filter $(module)%,$(PACKAGES)))))
+                 $(if $(call found,$(module)),,$(filter $(module)% lib$(module)%,$(PACKAGES)))))
 CODECS    := $(strip $(foreach codec,$(filter-out $(WITHOUT),$(OPTIONAL)),\
                $(if $(call found,$(filter %$(codec),$(CODEC_LIBS))),$(codec))))
 
