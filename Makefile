@@ -112,7 +112,7 @@ NET_LIBS   := $(if $(TLS),$(shell $(PKG_CONFIG) --libs $(TLS_LIBS))) \
 
 COMPILE = $(CC) -std=c17 -fPIC -fvisibility=hidden -MMD -MP -Ilibkmeta $(DEFINES) $(LIB_CFLAGS) \
           $(WARNINGS) $(SANITIZERS) $(COPIES) $(EXTRA_CFLAGS) $(CPPFLAGS) $(CFLAGS)
-LINK    = $(CC) $(SANITIZERS) $(if $(STATIC),$(STATIC_LINK)) $(CFLAGS) $(LDFLAGS) -o $@ $(filter %.o,$^) $(filter %.a,$^) \
+LINK    = $(CC) $(SANITIZERS) $(STATIC_LINK) $(CFLAGS) $(LDFLAGS) -o $@ $(filter %.o,$^) $(filter %.a,$^) \
           $(EXTRA_LIBS) $(LIBS) $(LDLIBS)
 
 # ---- Sources: a file of the library uses only files before it (tools/lint checks this) ----
@@ -219,7 +219,6 @@ $(OUT)/descriptions.c: tools/terminal-descriptions
 	@mkdir -p $(@D)
 	$(call say,GEN )tools/terminal-descriptions >$@
 
-# For the progress of tools/demo.
 PRODUCT_OBJECTS = $(sort $(LIBRARY_OBJECTS) $(OUT)/commit.o $(foreach tool,kmeta $(TOOLS),$(call parts_of,$(tool))))
 
 ifdef ONE
@@ -327,7 +326,8 @@ $(OUT)/libkmeta.pc: libkmeta/libkmeta.pc.in FORCE
 install: all $(OUT)/libkmeta.pc  ## install below DESTDIR and PREFIX (/usr/local)
 	@set -e; for each in $(INSTALLED); do \
 	    case $$each in *:$(PREFIX)/bin/*) mode=755 ;; *) mode=644 ;; esac; \
-	    install -D -m $$mode "$${each%%:*}" "$(DESTDIR)$${each#*:}"; done
+	    if [ -L "$${each%%:*}" ]; then copy='cp -Pf'; else copy="install -D -m $$mode"; fi; \
+	    $$copy "$${each%%:*}" "$(DESTDIR)$${each#*:}"; done
 	@ln -sf $(SONAME).$(VERSION) "$(DESTDIR)$(LIBDIR)/$(SONAME)"
 	@ln -sf $(SONAME) "$(DESTDIR)$(LIBDIR)/libkmeta.so"
 	@[ -n "$(DESTDIR)" ] || PATH="$$PATH:/sbin" ldconfig -p 2>/dev/null | grep -qF '=> $(LIBDIR)/$(SONAME)' || \

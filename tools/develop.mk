@@ -98,7 +98,7 @@ HOURS ?= 2
 # Keeps only files that reach code which no other file reaches. gcov then prints how much all of them reach.
 fuzz-long:  ## search for HOURS (2) in all targets together; keep few files, and print what they reach
 	@tools/setup lint
-	$(AGAIN) fuzz FUZZ_SECONDS=$$(($(HOURS) * 3600 / $(words $(FUZZERS)))) FUZZ_SEED=1
+	$(AGAIN) -j1 fuzz FUZZ_SECONDS=$$(($(HOURS) * 3600 / $(words $(FUZZERS)))) FUZZ_SEED=1
 	$(AGAIN) CC=clang OUT=build/fuzz SANITIZERS='$(FUZZ_SANITIZERS)' $(FUZZERS:%=fuzz-keep-%)
 	$(AGAIN) OUT=build/fuzz-coverage CFLAGS='-O0 -g --coverage' LDFLAGS=--coverage \
 	    $(FUZZERS:%=build/fuzz-coverage/tests/fuzz/replay_%)

@@ -24,7 +24,7 @@ their-sources: their-headers
 ZIG = env ZIG_GLOBAL_CACHE_DIR=build/ziglang/cache ZIG_LOCAL_CACHE_DIR=build/ziglang/cache \
       $(wildcard build/ziglang/lib/*/site-packages/ziglang/zig)
 
-objects: $(LIBRARY_OBJECTS) $(foreach tool,$(TOOLS),$(call parts_of,$(tool))) $(OUT)/cmd/kmeta.o
+objects: $(PRODUCT_OBJECTS)
 
 compile-musl: their-headers
 	$(AGAIN) OUT=build/portable/musl CC=musl-gcc CFLAGS='-O0 -Werror' $(THEIR_HEADERS) objects

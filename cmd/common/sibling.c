@@ -46,12 +46,13 @@ void sibling_become(const char *name, char **argv)
 /* The one program may have been copied without its links, and into a root without /proc. */
 static void become_own_command(const char *const words[SIBLING_WORDS])
 {
-#if defined(KMETA_ONE) && defined(__linux__)
-	char name[] = "kmeta";
+#ifdef KMETA_ONE
+	char name[] = "kmeta", path[PATH_MAX];
 	char *arguments[1 + SIBLING_WORDS] = { name };
 
 	memcpy(arguments + 1, words, SIBLING_WORDS * sizeof(*words));
-	execv("/proc/self/exe", arguments);
+	if (port_own_path(path, sizeof(path)))
+		execv(path, arguments);
 	execvp(program_invocation_name, arguments);
 #else
 	(void)words;

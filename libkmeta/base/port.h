@@ -12,6 +12,7 @@
 #include <string.h>
 
 #ifdef __APPLE__
+#include <crt_externs.h>
 #include <langinfo.h>
 #include <libkern/OSByteOrder.h>
 #include <sys/random.h> /* getentropy() */
@@ -24,6 +25,8 @@
 #define st_mtim st_mtimespec
 
 #define PORT_LIBSNAPPY "libsnappy.1.dylib"
+
+#define program_invocation_name (**_NSGetArgv())
 
 extern char **environ;
 

@@ -66,6 +66,8 @@ static inline int page_answer(int answer, ...)
 #define fchmod(...)          page_fail(EROFS, __VA_ARGS__)
 #define mkdtemp(path)        (page_fail(EROFS, path), (char *)NULL)
 
+#define program_invocation_name "kmeta"
+
 enum { SIG_BLOCK, SIG_SETMASK, SA_RESETHAND, SA_NODEFER, TIOCGWINSZ };
 
 struct sigaction {

@@ -140,4 +140,7 @@ add_python() {
 	[ "$(find "$(buildah mount "$container")/bin" -type f | wc -l)" = 1 ]
 	contained() { buildah run --isolation=chroot -v "$PWD/root/node-1:/node-1" "$container" "$@" 2> >(grep -v '^\(Error: \|subprocess exited\)'); }
 	does_main_job contained
+	# A compressed copy needs a temporary file.
+	gzip -c root/node-1/*/*0.log >root/node-1/packed.gz
+	contained kmeta salvage -q --out=/salvaged node-1/packed.gz
 }
