@@ -136,7 +136,7 @@ check  := loss check_index check_file side_text properties node info_partitions 
           left_behind compare_checkpoint known_nodes record_needs start_stops start_rules start_replay \
           check_partition value_rules check_meaning check_replay \
           check_disk check_directory check_start start_answer nodes check_nodes verify stat_times stat
-merge  := survey vote choose merge
+merge  := pieces survey vote choose merge
 rewrite := rewriter older brokers
 deprecated := deprecated
 

@@ -1,17 +1,13 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* pages.c: reads a log page by page, from any place and in any order. */
 #include <errno.h>
-#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 #include <sys/stat.h>
-#include <unistd.h>
 
 #include "base/buffer.h"
 #include "base/finding.h"
-#include "base/port.h"
 #include "log/file.h"
-#include "log/foreign.h"
 #include "log/logdir.h"
 #include "log/page.h"
 #include "log/pages.h"
@@ -22,15 +18,12 @@
 enum { PAGE_BYTES = 2 << 20 };
 
 struct pages_file {
-	char *name;   /* to show to people */
-	char *path;   /* the file to read: the file itself or its decompressed copy */
-	int spool;    /* the descriptor of the copy; -1: none */
+	char *name; /* to show to people */
+	struct spool spool;
 	int64_t size; /* at the last look */
 	dev_t device; /* which file it was */
 	ino_t number;
 	bool told_gone; /* its removal was reported */
-	bool broken;    /* the copy is incomplete, for this reason: */
-	struct kmeta_finding cause;
 };
 
 struct kmeta_pages {
@@ -46,49 +39,11 @@ struct kmeta_pages {
 
 /* ---- files ---- */
 
-/*
- * Copies the content of a pipe or compressed file to a temporary file, which can be read at any
- * position.
- */
-static enum kmeta_status copy_content(struct pages_file *file, bool member,
-                                      struct kmeta_finding *why)
-{
-	char path[40];
-	const enum kmeta_status status =
-		spool_content(file->name, member, &file->spool, &file->broken, &file->cause, why);
-
-	if (status != KMETA_OK)
-		return status;
-	snprintf(path, sizeof(path), PORT_DESCRIPTOR_PATH, file->spool);
-	file->path = strdup(path);
-	return file->path ? KMETA_OK : finding_memory(why);
-}
-
-/* Sets "seekable" if the file can be read at any position. */
-static enum kmeta_status tell_seekable(const char *name, bool member, bool *seekable,
-                                       struct kmeta_finding *why)
-{
-	struct stream stream;
-	enum kmeta_status status;
-
-	*seekable = false;
-	if (!strcmp(name, "-"))
-		return KMETA_OK;
-	status = stream_open(&stream, name, name, member, why);
-	if (status != KMETA_OK)
-		return status;
-	*seekable = stream.seekable;
-	if (!member && stream.regular)
-		status = foreign_check(&stream, why);
-	stream_close(&stream);
-	return status;
-}
-
 static void note_size(struct pages_file *file)
 {
 	struct stat st;
 
-	if (stat(file->path, &st) < 0)
+	if (stat(file->spool.path, &st) < 0)
 		return;
 	file->size = st.st_size;
 	file->device = st.st_dev;
@@ -98,18 +53,10 @@ static void note_size(struct pages_file *file)
 static enum kmeta_status add_file(struct kmeta_pages *p, const char *name,
                                   struct kmeta_finding *why)
 {
-	struct pages_file file = { .name = strdup(name), .spool = -1 };
-	enum kmeta_status status = file.name ? KMETA_OK : finding_memory(why);
-	bool seekable;
+	struct pages_file file = { .name = strdup(name), .spool.fd = -1 };
+	enum kmeta_status status = file.name ? spool_open(&file.spool, file.name, p->directory, why)
+	                                     : finding_memory(why);
 
-	if (status == KMETA_OK)
-		status = tell_seekable(name, p->directory, &seekable, why);
-	if (status == KMETA_OK && !seekable)
-		status = copy_content(&file, p->directory, why);
-	else if (status == KMETA_OK)
-		file.path = strdup(name);
-	if (status == KMETA_OK && !file.path)
-		status = finding_memory(why);
 	if (status == KMETA_OK) {
 		struct pages_file *files =
 			array_room(p->files, &p->capacity, p->count + 1, sizeof(*files));
@@ -122,10 +69,8 @@ static enum kmeta_status add_file(struct kmeta_pages *p, const char *name,
 	if (status != KMETA_OK) {
 		/* The finding borrows the file's name, which is freed here. */
 		finding_detach(why, p->address);
-		if (file.spool >= 0)
-			close(file.spool);
+		spool_close(&file.spool);
 		free(file.name);
-		free(file.path);
 		return status;
 	}
 	note_size(&file);
@@ -202,10 +147,8 @@ void kmeta_pages_close(struct kmeta_pages *pages)
 		return;
 	close_open(pages);
 	for (size_t i = 0; i < pages->count; i++) {
-		if (pages->files[i].spool >= 0)
-			close(pages->files[i].spool);
+		spool_close(&pages->files[i].spool);
 		free(pages->files[i].name);
-		free(pages->files[i].path);
 	}
 	free(pages->files);
 	free(pages->address);
@@ -229,10 +172,10 @@ struct kmeta_pages *kmeta_pages_copy(const struct kmeta_pages *pages)
 		struct pages_file *file = &copy->files[copy->count++];
 
 		*file = pages->files[i];
-		file->spool = -1;
+		file->spool.fd = -1;
 		file->name = strdup(file->name);
-		file->path = strdup(file->path);
-		whole = file->name && file->path;
+		file->spool.path = strdup(file->spool.path);
+		whole = file->name && file->spool.path;
 	}
 	if (whole)
 		return copy;
@@ -252,7 +195,7 @@ struct kmeta_pages_file kmeta_pages_file(const struct kmeta_pages *pages, size_t
 	if (file >= pages->count)
 		return info;
 	info.name = pages->files[file].name;
-	info.path = pages->files[file].path;
+	info.path = pages->files[file].spool.path;
 	info.size = pages->files[file].size;
 	return info;
 }
@@ -265,14 +208,14 @@ static enum kmeta_status pages_open_file(struct kmeta_pages *p, size_t file,
 	if (p->is_open && p->open_file == file)
 		return KMETA_OK;
 	close_open(p);
-	status = file_open(&p->open, p->files[file].path, p->files[file].name, &p->everything,
+	status = file_open(&p->open, p->files[file].spool.path, p->files[file].name, &p->everything,
 	                   p->directory, false, why);
 	p->is_open = status == KMETA_OK;
 	p->open_file = file;
 	/* The temporary copy ends where reading failed: report that failure instead of an end. */
-	if (p->is_open && p->files[file].broken) {
+	if (p->is_open && p->files[file].spool.cut.code != KMETA_SOUND) {
 		p->open.stream.failed = true;
-		p->open.stream.failure = p->files[file].cause;
+		p->open.stream.failure = p->files[file].spool.cut;
 		p->open.stream.failure.file = p->files[file].name;
 	}
 	return status;
@@ -294,7 +237,7 @@ static enum kmeta_status look_at_file(struct pages_file *file, bool *grown,
 	const struct pages_file before = *file;
 	struct stat st;
 
-	if (stat(file->path, &st) < 0) {
+	if (stat(file->spool.path, &st) < 0) {
 		file->told_gone = true;
 		return before.told_gone ? KMETA_OK : file_changed(file, why, "was removed");
 	}
@@ -339,7 +282,7 @@ enum kmeta_status kmeta_pages_refresh(struct kmeta_pages *pages, struct kmeta_fi
 	/* Close the file, since its window may have an incomplete batch that has changed. */
 	close_open(pages);
 	for (size_t i = 0; i < pages->count && status == KMETA_OK; i++)
-		if (pages->files[i].spool < 0)
+		if (pages->files[i].spool.fd < 0)
 			status = look_at_file(&pages->files[i], &grown, why);
 	if (status == KMETA_OK && pages->directory)
 		status = look_at_directory(pages, &grown, why);

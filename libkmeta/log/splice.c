@@ -67,14 +67,9 @@ static enum kmeta_status read_extent(struct splice_reader *r, const struct exten
 	if (status == KMETA_FAILED || (status == KMETA_OK && batch->epoch == e->stored_epoch &&
 	                               batch->count > 0 && batch->count <= e->end - r->offset))
 		return status;
-	return splice_changed(e->name, e->position + r->done, why);
-}
-
-enum kmeta_status splice_changed(const char *name, int64_t position, struct kmeta_finding *why)
-{
 	finding_set(why, KMETA_CANNOT_READ, "the file changed while it was read");
-	why->file = name;
-	why->position = position;
+	why->file = e->name;
+	why->position = e->position + r->done;
 	return KMETA_FAILED;
 }
 

@@ -10,7 +10,7 @@
 struct extent {
 	const char *name, *path;
 	size_t copy;
-	int64_t position, size, base, end;
+	int64_t position, base, end;
 	int32_t epoch, stored_epoch;
 };
 
@@ -42,9 +42,6 @@ struct splice_reader splice_at(const struct splice *splice, const struct kmeta_b
 KMETA_CHECKED enum kmeta_status splice_next(struct splice_reader *r, struct kmeta_batch *batch,
                                             struct kmeta_finding *why);
 void splice_close(struct splice_reader *r);
-
-/* Returns FAILED, for a file that no longer has the batch that it had at a position. */
-enum kmeta_status splice_changed(const char *name, int64_t position, struct kmeta_finding *why);
 
 /* Makes a source of a new reader. "until" as in struct kmeta_source_options. */
 KMETA_CHECKED enum kmeta_status source_of_splice(struct kmeta_source **source,

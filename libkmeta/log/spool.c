@@ -7,9 +7,12 @@
 #include <limits.h>
 #include <stdio.h>
 #include <stdlib.h>
+#include <string.h>
 #include <unistd.h>
 
 #include "base/finding.h"
+#include "base/port.h"
+#include "log/foreign.h"
 #include "log/stream.h"
 
 enum { SPOOL_CHUNK = 1 << 20 };
@@ -49,31 +52,51 @@ bool spool_write(int fd, const void *data, size_t size, int64_t at)
 	return true;
 }
 
-enum kmeta_status spool_content(const char *name, bool member, int *fd, bool *broken,
-                                struct kmeta_finding *cause, struct kmeta_finding *why)
+static enum kmeta_status spool_content(struct spool *spool, struct stream *stream,
+                                       struct kmeta_finding *why)
 {
-	struct stream stream;
 	size_t have;
-	int64_t at = 0;
-	bool written = true;
-	enum kmeta_status status;
 
-	*fd = spool_new_file();
-	if (*fd < 0)
-		return finding_system(why, name, errno, "cannot make a temporary file");
-	status = stream_open(&stream, name, name, member, why);
+	spool->fd = spool_new_file();
+	if (spool->fd < 0)
+		return finding_system(why, stream->name, errno, "cannot make a temporary file");
+	while ((have = stream_need(stream, SPOOL_CHUNK)) > 0) {
+		if (!spool_write(spool->fd, stream_at(stream), have, stream->position))
+			return finding_system(why, stream->name, errno,
+			                      "cannot write a temporary file");
+		stream_skip(stream, (int64_t)have);
+	}
+	if (stream_failure(stream))
+		spool->cut = *stream_failure(stream);
+	return KMETA_OK;
+}
+
+enum kmeta_status spool_open(struct spool *spool, const char *name, bool member,
+                             struct kmeta_finding *why)
+{
+	const bool is_input = !strcmp(name, "-");
+	enum kmeta_status status = KMETA_OK;
+	struct stream stream;
+	char copy[40];
+
+	*spool = (struct spool){ .fd = -1, .cut.code = KMETA_SOUND };
+	if (stream_open(&stream, name, name, member, why) != KMETA_OK)
+		return KMETA_FAILED;
+	if (!member && stream.regular)
+		status = foreign_check(&stream, why);
+	if (status == KMETA_OK && (is_input || !stream.seekable))
+		status = spool_content(spool, &stream, why);
+	stream_close(&stream);
 	if (status != KMETA_OK)
 		return status;
-	while (written && (have = stream_need(&stream, SPOOL_CHUNK)) > 0) {
-		written = spool_write(*fd, stream_at(&stream), have, at);
-		at += (int64_t)have;
-		stream_skip(&stream, (int64_t)have);
-	}
-	if (!written)
-		status = finding_system(why, name, errno, "cannot write a temporary file");
-	*broken = stream_failure(&stream) != NULL;
-	if (*broken)
-		*cause = *stream_failure(&stream);
-	stream_close(&stream);
-	return status;
+	snprintf(copy, sizeof(copy), PORT_DESCRIPTOR_PATH, spool->fd);
+	spool->path = strdup(spool->fd < 0 ? name : copy);
+	return spool->path ? KMETA_OK : finding_memory(why);
+}
+
+void spool_close(struct spool *spool)
+{
+	if (spool->fd >= 0)
+		close(spool->fd);
+	free(spool->path);
 }

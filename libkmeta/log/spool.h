@@ -11,14 +11,19 @@ int spool_new_file(void);
 /* Writes all bytes at a position. False: it failed, and errno is set. */
 KMETA_CHECKED bool spool_write(int fd, const void *data, size_t size, int64_t at);
 
+/* A file that can be read at any position. */
+struct spool {
+	char *path;               /* of the file itself, or of a temporary copy of its content */
+	int fd;                   /* of the copy; -1: none */
+	struct kmeta_finding cut; /* why the copy is incomplete; KMETA_SOUND: it is whole */
+};
+
 /*
- * Copies the decompressed content of a file, or of standard input for "-", to a temporary file
- * without a name, in TMPDIR or /tmp. "broken": the content could be read only in part, for the
- * reason "cause". The caller closes "fd" unless it is -1, even if the call fails. "member" as for
- * stream_open().
+ * Copies the content if "name" is a pipe, compressed, or "-". "member" as for stream_open(). The
+ * caller closes "spool", even if the call fails.
  */
-KMETA_CHECKED enum kmeta_status spool_content(const char *name, bool member, int *fd, bool *broken,
-                                              struct kmeta_finding *cause,
-                                              struct kmeta_finding *why);
+KMETA_CHECKED enum kmeta_status spool_open(struct spool *spool, const char *name, bool member,
+                                           struct kmeta_finding *why);
+void spool_close(struct spool *spool);
 
 #endif

@@ -1,242 +1,137 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* choose.c: walks all copies by offset, and chooses between their branches. */
-#include "base/buffer.h"
-#include "base/finding.h"
+/*
+ * choose.c: lays the pieces into the merged log, those of Raft's choice first. A piece that does
+ * not fit between those that are there is on another branch.
+ */
+#include <stdlib.h>
+
 #include "base/search.h"
 #include "merge/copy.h"
 
-static struct extent *last_extent(const struct kmeta_merge *m)
+static int order_in_raft(const struct kmeta_merge_copy *a, const struct kmeta_merge_copy *b,
+                         int then)
 {
-	return m->splice.count ? &m->splice.extents[m->splice.count - 1] : NULL;
+	return order_by(b->last_epoch, a->last_epoch, order_by(b->end_offset, a->end_offset, then));
 }
 
-static void doubt(struct kmeta_merge *m, const struct copy *c, enum kmeta_code code,
-                  const char *message)
+/* Where Raft sees no difference between copies, the later leader wins, then the one with more twins. */
+static int order_of_choice(const struct piece *x, const struct piece *y, int then)
 {
-	findings_add(&m->doubts, code, c->run->file->name, c->head.position, c->base, "%s",
-	             message);
+	then = order_by(y->epoch.value, x->epoch.value, order_by(y->twins, x->twins, then));
+	then = order_in_raft(x->copy->facts, y->copy->facts,
+	                     order_by(x->base.value, y->base.value, then));
+	return order_by(y->is_confirmed, x->is_confirmed, then);
 }
 
-/* Gives up a copy from its head on; or only this run, if one damaged header would explain it. */
-static void drop_branch(struct kmeta_merge *m, struct copy *c, size_t winner, bool is_certain)
+static int by_choice(const void *a, const void *b)
 {
-	if (is_certain && c->run->is_confirmed) {
-		c->facts->differs_from = c->base;
-		c->facts->differs_epoch = c->run->epoch;
-		c->facts->winner = winner;
-		copy_enter(c, c->runs_count);
-	} else {
-		doubt(m, c, KMETA_NODES_DIFFER,
-		      "the batch is left out: its header is damaged, or it is on another branch");
-		copy_enter(c, (size_t)(c->run - c->runs) + 1);
-	}
+	const struct piece *const *x = a, *const *y = b;
+
+	return order_of_choice(*x, *y, order_by(*x - *y, 0, 0));
 }
 
-/* Moves a copy past the merged log. A batch on the way is not in it, unless the copy has it twice. */
-static enum kmeta_status pass_merged(struct kmeta_merge *m, struct copy *c,
-                                     struct kmeta_finding *why)
+/* An epoch begins with a leader change. */
+static bool may_follow(const struct piece *a, const struct piece *b)
 {
-	const struct extent *last = last_extent(m);
-
-	while (last && c->base < last->end)
-		if (c->end > c->agreed || !c->run->is_confirmed)
-			drop_branch(m, c, last->copy, true);
-		else if (copy_step(c, why) != KMETA_OK)
-			return KMETA_FAILED;
-	return KMETA_OK;
+	if (piece_end(a) > b->base.value || a->epoch.value > b->epoch.value)
+		return false;
+	return !a->copy || piece_end(a) < b->base.value || a->epoch.value == b->epoch.value ||
+	       b->first_twin->opens_epoch;
 }
 
-/* ---- which batch ---- */
-
-static bool shares_head(const struct copy *c, const struct copy *with)
+/* True if the list of epochs or the checkpoint of a copy shows that it never had this piece. */
+static bool rules_out(const struct copy *c, const struct piece *p)
 {
-	return c->run && c->head.id == with->head.id && c->end == with->end;
-}
-
-static int order_in_raft(const struct copy *a, const struct copy *b)
-{
-	return order_by(a->facts->last_epoch, b->facts->last_epoch,
-	                order_by(a->facts->end_offset, b->facts->end_offset, 0));
-}
-
-/* Above 0: the head of "a" is earlier or better. Where Raft sees no difference, more copies win. */
-static int order_of_heads(const struct kmeta_merge *m, const struct copy *a, const struct copy *b)
-{
-	int order = order_by(a->run->is_confirmed, b->run->is_confirmed, order_in_raft(a, b));
-
-	order = order_by(b->base, a->base, order);
-	if (!order && !shares_head(a, b))
-		for (const struct copy *c = m->copies; c < m->copies + m->count; c++)
-			order += shares_head(c, a) - shares_head(c, b);
-	return order;
-}
-
-/* Joins the votes of all copies of a batch, and that of the batch before it in the merged log. */
-static struct candidate joint_epoch(const struct kmeta_merge *m, const struct copy *chosen)
-{
-	const struct extent *last = last_extent(m);
-	struct ballot b;
-
-	b.count = 0;
-	if (last && last->end == chosen->base && last->epoch <= chosen->run->epoch &&
-	    !(chosen->run->opens_epoch && chosen->run->base == chosen->base))
-		ballot_cast(&b, last->epoch, 1);
-	for (const struct copy *c = m->copies; c < m->copies + m->count; c++)
-		if (shares_head(c, chosen))
-			ballot_cast(&b, c->run->epoch, c->run->epoch_lead);
-	return ballot_winner(&b);
-}
-
-/* True if a copy that lacks the offsets of a batch shows that it never had this batch there. */
-static bool rules_out(const struct copy *c, const struct copy *chosen, int64_t epoch)
-{
-	const size_t i = COUNT_UP_TO(c->epochs, c->epochs_count, offset, chosen->base);
+	const size_t i = COUNT_UP_TO(c->epochs, c->epochs_count, offset, p->base.value);
+	const int order = i ? order_by(p->epoch.value, c->epochs[i - 1].epoch, 0) : 0;
 
 	/* The last listed epoch is only a lower bound, since Kafka writes the list late. */
-	if (i && (i < c->epochs_count ? epoch != c->epochs[i - 1].epoch
-	                              : epoch < c->epochs[i - 1].epoch))
-		return true;
-	if (chosen->end >= c->checkpoint.offset && epoch < c->checkpoint.epoch)
-		return true;
-	return c->run && c->run->is_confirmed &&
-	       (c->base < chosen->end || (c->run->epoch_lead > 1 && c->run->epoch < epoch));
+	return order < 0 || (order && i < c->epochs_count) ||
+	       (piece_end(p) >= c->checkpoint.offset && p->epoch.value < c->checkpoint.epoch);
 }
 
-/* ---- the merged log ---- */
-
-/*
- * An epoch begins with a leader change. If it would begin without one, and no copy has both sides,
- * the batches before it came from another branch.
- */
-static void undo_false_joint(struct kmeta_merge *m, const struct copy *chosen, int32_t epoch)
+static void doubt(struct kmeta_merge *m, const struct piece *p, enum kmeta_code code,
+                  const char *message)
 {
-	const struct extent *last = last_extent(m);
-	int64_t agreed = 0;
+	findings_add(&m->doubts, code, p->file->name, p->position, p->base.value, "%s", message);
+}
 
-	if (!last || last->end != chosen->base || last->epoch == epoch ||
-	    (chosen->run->opens_epoch && chosen->run->base == chosen->base))
+/* Two branches in one epoch may part inside a piece. */
+static int64_t first_difference(const struct kmeta_merge *m, const struct piece *p,
+                                const struct piece *rival)
+{
+	struct extent extents[] = { piece_extent(m, p), piece_extent(m, rival) };
+	const struct splice both = { .extents = extents, .count = 2 };
+	struct splice_reader a = { .splice = &both }, b = { .splice = &both, .extent = 1 };
+	struct kmeta_finding ignored; /* the rest counts as different */
+	struct kmeta_batch x, y;
+	int64_t offset = p->base.value;
+
+	while (splice_next(&a, &x, &ignored) == KMETA_OK &&
+	       splice_next(&b, &y, &ignored) == KMETA_OK && x.crc == y.crc &&
+	       y.base_offset == offset)
+		offset += x.count;
+	splice_close(&a);
+	splice_close(&b);
+	return offset;
+}
+
+/* Gives up a copy from this piece on; or only the piece, if one damaged header would explain it. */
+static void drop_branch(struct kmeta_merge *m, const struct piece *p, const struct copy *winner,
+                        const struct piece *rival)
+{
+	const bool is_proven = p->epoch.lead > 1 || (rival && rival->base.value == p->base.value);
+
+	if (!is_proven || !p->is_confirmed || !winner || winner == p->copy) {
+		doubt(m, p, KMETA_NODES_DIFFER,
+		      "the batch is left out: its header is damaged, or it is on another branch");
 		return;
+	}
+	if (rival && !order_of_choice(p, rival, 0))
+		doubt(m, p, KMETA_NODES_DIFFER,
+		      "the evidence for this branch and for the chosen one is even");
+	p->copy->facts->differs_from = rival ? first_difference(m, p, rival) : p->base.value;
+	p->copy->facts->differs_epoch = (int32_t)p->epoch.value;
+	p->copy->facts->winner = (size_t)(winner->facts - m->facts);
+}
+
+static void lay_piece(struct kmeta_merge *m, struct piece *before, struct piece *p,
+                      const struct copy *best)
+{
+	if (!may_follow(before, p)) {
+		drop_branch(m, p, before->copy, before);
+	} else if (before->next && !may_follow(p, before->next)) {
+		drop_branch(m, p, before->next->copy, before->next);
+	} else if (p->copy != best && rules_out(best, p)) {
+		drop_branch(m, p, best, NULL);
+	} else {
+		p->next = before->next;
+		before->next = p;
+		if (!p->epoch.lead)
+			doubt(m, p, KMETA_OTHER_EPOCHS,
+			      "the evidence for the epoch of the batch is even");
+	}
+}
+
+void choose_pieces(struct kmeta_merge *m)
+{
+	const struct copy *best = m->copies;
+	struct piece *before = &m->start;
+
 	for (const struct copy *c = m->copies; c < m->copies + m->count; c++)
-		if (shares_head(c, chosen) && c->agreed > agreed)
-			agreed = c->agreed;
-	while (m->splice.count && last_extent(m)->base >= agreed)
-		m->splice.count--;
-	if (m->splice.count && last_extent(m)->end > agreed)
-		last_extent(m)->end = agreed;
-}
+		best = order_in_raft(c->facts, best->facts, 0) < 0 ? c : best;
+	qsort(m->sorted, m->pieces_count, sizeof(struct piece *), by_choice);
+	for (size_t i = 0; i < m->pieces_count; i++) {
+		struct piece *p = m->sorted[i];
+		const int64_t base = p->base.value, dropped = p->copy->facts->differs_from;
 
-/* False: out of memory. */
-static bool extend_splice(struct kmeta_merge *m, const struct copy *c, int32_t epoch)
-{
-	const struct copy_file *file = c->run->file;
-	struct extent *e = last_extent(m);
-
-	if (!e || e->path != file->path || e->position + e->size != c->head.position ||
-	    e->end != c->base || e->epoch != epoch || e->stored_epoch != c->run->stored_epoch) {
-		e = array_room(m->splice.extents, &m->extents_capacity, m->splice.count + 1,
-		               sizeof(*e));
-		if (!e)
-			return false;
-		m->splice.extents = e;
-		e += m->splice.count++;
-		*e = (struct extent){ .name = file->name,
-			              .path = file->path,
-			              .copy = (size_t)(c->facts - m->facts),
-			              .position = c->head.position,
-			              .base = c->base,
-			              .epoch = epoch,
-			              .stored_epoch = c->run->stored_epoch };
-	}
-	e->end = c->end;
-	e->size += c->head.size;
-	m->splice.bytes += c->head.size;
-	return true;
-}
-
-static void hold_checkpoints(struct kmeta_merge *m, const struct copy *chosen, int32_t epoch)
-{
-	for (size_t i = COUNT_UP_TO(m->checkpoints, m->checkpoints_count, end_offset, chosen->base);
-	     i < m->checkpoints_count && m->checkpoints[i].end_offset <= chosen->end; i++)
-		m->checkpoints[i].contradicts = m->checkpoints[i].end_offset < chosen->end ||
-		                                m->checkpoints[i].epoch != epoch;
-}
-
-/* Drops the copies that differ from the chosen batch. Returns the first one that has it. */
-static const struct copy *hold_copies(struct kmeta_merge *m, const struct copy *chosen,
-                                      int32_t epoch)
-{
-	const struct copy *first = NULL;
-
-	for (struct copy *c = m->copies; c < m->copies + m->count; c++) {
-		if (chosen->base >= c->tail)
-			c->tail_bytes -= chosen->head.size;
-		if (shares_head(c, chosen)) {
-			if (c->run->stored_epoch != epoch && c->run->base == c->base)
-				copy_blame(
-					m, c, c->run,
-					"the epoch of the batch does not fit the batches around it or its other copies");
-			c->agreed = c->end;
-			first = first ? first : c;
-		} else if (c->run && c->base == chosen->base) {
-			if (!order_of_heads(m, c, chosen))
-				doubt(m, c, KMETA_NODES_DIFFER,
-				      "the evidence for this branch and for the chosen one is even");
-			drop_branch(m, c, (size_t)(chosen->facts - m->facts), true);
-		}
-	}
-	return first;
-}
-
-/* Appends the head of a copy, or drops it if it cannot be in the log of the best copy. */
-static enum kmeta_status try_head(struct kmeta_merge *m, struct copy *chosen,
-                                  const struct copy *best, struct kmeta_finding *why)
-{
-	const struct candidate vote = joint_epoch(m, chosen);
-	const int32_t epoch = (int32_t)vote.value;
-	const struct extent *last = last_extent(m);
-
-	if (epoch < (last ? last->epoch : 0)) {
-		drop_branch(m, chosen, last ? last->copy : 0, vote.votes > 1 && chosen != best);
-		return KMETA_OK;
-	}
-	if (best->base > chosen->base && rules_out(best, chosen, epoch)) {
-		drop_branch(m, chosen, (size_t)(best->facts - m->facts), vote.votes > 1);
-		return KMETA_OK;
-	}
-	if (!vote.votes)
-		doubt(m, chosen, KMETA_OTHER_EPOCHS,
-		      "the evidence for the epoch of the batch is even");
-	undo_false_joint(m, chosen, epoch);
-	hold_checkpoints(m, chosen, epoch);
-	if (!extend_splice(m, hold_copies(m, chosen, epoch), epoch))
-		return finding_memory(why);
-	for (struct copy *c = m->copies; c < m->copies + m->count; c++)
-		if (c->agreed == last_extent(m)->end && copy_step(c, why) != KMETA_OK)
-			return KMETA_FAILED;
-	return !m->options.progress || m->options.progress(m->options.context, m->splice.bytes, -1)
-	               ? KMETA_OK
-	               : finding_stopped(why);
-}
-
-enum kmeta_status choose_batches(struct kmeta_merge *m, struct kmeta_finding *why)
-{
-	for (struct copy *c = m->copies; c < m->copies + m->count; c++)
-		copy_enter(c, 0);
-	for (;;) {
-		struct copy *chosen = NULL, *best = NULL;
-
-		for (struct copy *c = m->copies; c < m->copies + m->count; c++)
-			if (pass_merged(m, c, why) != KMETA_OK)
-				return KMETA_FAILED;
-		for (struct copy *c = m->copies; c < m->copies + m->count; c++) {
-			if (c->run && (!chosen || order_of_heads(m, c, chosen) > 0))
-				chosen = c;
-			if (c->facts->differs_from < 0 && (!best || order_in_raft(c, best) > 0))
-				best = c;
-		}
-		if (!chosen || !best)
-			return KMETA_OK;
-		if (try_head(m, chosen, best, why) != KMETA_OK)
-			return KMETA_FAILED;
+		if (base < 0 || (dropped >= 0 && base >= dropped))
+			continue;
+		if (base < before->base.value)
+			before = &m->start;
+		while (before->next && before->next->base.value <= base)
+			before = before->next;
+		if (before->first_twin != p->first_twin)
+			lay_piece(m, before, p, best);
 	}
 }

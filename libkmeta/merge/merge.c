@@ -66,16 +66,23 @@ static int by_end_and_epoch(const void *a, const void *b)
 {
 	const struct kmeta_merge_checkpoint *x = a, *y = b;
 
-	return order_by(x->end_offset, y->end_offset, order_by(x->epoch, y->epoch, 0));
+	return order_by(x->end_offset, y->end_offset,
+	                order_by(x->epoch, y->epoch, strcmp(x->path, y->path)));
 }
 
 /* Lists the checkpoints that a state may begin with. The list borrows their paths. */
 static void list_starts(struct kmeta_merge *m)
 {
 	struct logdir_files *starts = &m->splice.checkpoints;
+	const struct splice *s = &m->splice;
 
 	for (size_t i = 0; i < m->checkpoints_count; i++) {
-		const struct kmeta_merge_checkpoint *c = &m->checkpoints[i];
+		struct kmeta_merge_checkpoint *c = &m->checkpoints[i];
+		const struct extent *e =
+			s->extents + COUNT_UP_TO(s->extents, s->count, end, c->end_offset - 1);
+
+		c->contradicts = e < s->extents + s->count && e->base < c->end_offset &&
+		                 (e->end != c->end_offset || e->epoch != c->epoch);
 
 		if (!c->contradicts && c->end_offset >= m->outcome.first)
 			starts->at[starts->count++] =
@@ -99,15 +106,29 @@ static bool had_earlier_start(const struct kmeta_merge *m, const struct copy *c)
 	        c->epochs[0].offset < starts->at[0].offset);
 }
 
-/* True if a copy on the chosen branch shows that the log went on after "end". */
+static struct epoch_start last_listed(const struct copy *c)
+{
+	return c->epochs_count ? c->epochs[c->epochs_count - 1] : (struct epoch_start){ -1, -1 };
+}
+
+/* True if a copy shows that the log went on after "end", or on the branch of a later leader. */
 static bool went_on(const struct kmeta_merge *m, const struct copy *c, int64_t end)
 {
-	const bool has_newer_state = end > m->outcome.last + 1 && end > c->tail;
+	const struct copy_file *file = &c->files[c->files_count ? c->files_count - 1 : 0];
+	const struct epoch_start listed = last_listed(c);
+	const bool has_batch = c->tail && c->tail->file == file;
+	const int64_t tail = has_batch ? piece_end(c->tail) : file->named;
+	int64_t unexplained = has_batch            ? file->size - c->tail->end_position
+	                      : c->facts->is_mixed ? 0
+	                                           : file->size;
 
-	return c->facts->differs_from < 0 &&
-	       ((c->tail_bytes > 0 && !has_newer_state) ||
-	        (c->tail > end && c->tail > c->facts->last + 1) ||
-	        (c->epochs_count && c->epochs[c->epochs_count - 1].offset > end));
+	for (const struct piece *p = m->start.next; p; p = p->next) {
+		unexplained -= p->base.value >= tail ? p->end_position - p->position : 0;
+		if (piece_end(p) == end && listed.offset < end && listed.epoch > p->epoch.value)
+			return true;
+	}
+	return (unexplained > 0 && (end <= m->outcome.last + 1 || end <= tail)) ||
+	       (tail > end && tail > c->facts->last + 1) || listed.offset > end;
 }
 
 static void list_gaps(struct kmeta_merge *m)
@@ -130,7 +151,8 @@ static void list_gaps(struct kmeta_merge *m)
 		end = i < s->count ? s->extents[i].end : next > end ? next : end;
 	}
 	for (size_t i = 0; i < m->count; i++)
-		is_end_lost |= went_on(m, &m->copies[i], end);
+		is_end_lost |=
+			m->copies[i].facts->differs_from < 0 && went_on(m, &m->copies[i], end);
 	if (is_end_lost)
 		s->gaps[s->gaps_count++] = (struct kmeta_range){ end, INT64_MAX };
 }
@@ -138,8 +160,7 @@ static void list_gaps(struct kmeta_merge *m)
 static int32_t raise_epoch(int32_t epoch, const struct copy *c)
 {
 	const int64_t seen[] = { c->facts->last_epoch, c->facts->node.leader_epoch,
-		                 c->checkpoint.epoch,
-		                 c->epochs_count ? c->epochs[c->epochs_count - 1].epoch : -1 };
+		                 c->checkpoint.epoch, last_listed(c).epoch };
 
 	for (size_t i = 0; i < sizeof(seen) / sizeof(seen[0]); i++)
 		epoch = seen[i] > epoch ? (int32_t)seen[i] : epoch;
@@ -151,10 +172,15 @@ static enum kmeta_status sum_up_merge(struct kmeta_merge *m, struct kmeta_findin
 	struct splice *s = &m->splice;
 	struct kmeta_merged *o = &m->outcome;
 
-	s->gaps = calloc(s->count + 2, sizeof(*s->gaps));
+	s->extents = calloc(m->pieces_count + 1, sizeof(*s->extents));
+	s->gaps = calloc(m->pieces_count + 2, sizeof(*s->gaps));
 	s->checkpoints.at = calloc(m->checkpoints_count + 1, sizeof(*s->checkpoints.at));
-	if (!s->gaps || !s->checkpoints.at || m->doubts.failed)
+	if (!s->extents || !s->gaps || !s->checkpoints.at || m->doubts.failed)
 		return finding_memory(why);
+	for (const struct piece *p = m->start.next; p; p = p->next) {
+		s->extents[s->count++] = piece_extent(m, p->first_twin);
+		s->bytes += p->end_position - p->position;
+	}
 	*o = (struct kmeta_merged){ .size = sizeof(*o),
 		                    .first = s->count ? s->extents[0].base : -1,
 		                    .last = s->count ? s->extents[s->count - 1].end - 1 : -1,
@@ -190,8 +216,10 @@ static enum kmeta_status run_merge(struct kmeta_merge *m, struct kmeta_finding *
 	if (m->checkpoints_count)
 		qsort(m->checkpoints, m->checkpoints_count, sizeof(*m->checkpoints),
 		      by_end_and_epoch);
-	if (vote_on_runs(m, why) == KMETA_OK && choose_batches(m, why) == KMETA_OK)
+	if (pieces_cut(m, why) == KMETA_OK && vote_on_pieces(m, why) == KMETA_OK) {
+		choose_pieces(m);
 		return sum_up_merge(m, why);
+	}
 	finding_detach(why, "");
 	return KMETA_FAILED;
 }
@@ -226,6 +254,8 @@ void kmeta_merge_close(struct kmeta_merge *m)
 	free(m->splice.extents);
 	free(m->splice.gaps);
 	free(m->splice.checkpoints.at);
+	free(m->pieces);
+	free(m->sorted);
 	free(m->checkpoints);
 	free(m->copies);
 	free(m->facts);

@@ -5,20 +5,11 @@
 #include <stdlib.h>
 #include <string.h>
 #include <sys/stat.h>
-#include <unistd.h>
 
 #include "base/buffer.h"
 #include "base/finding.h"
-#include "base/port.h"
-#include "base/table.h"
 #include "check/side_text.h"
-#include "log/foreign.h"
-#include "log/spool.h"
 #include "merge/copy.h"
-#include "record/batch.h"
-
-/* Bounds the memory for hostile input. */
-enum { RUNS_LIMIT = 1 << 18 };
 
 static bool keep_first_error(void *context, const struct kmeta_finding *finding)
 {
@@ -38,75 +29,6 @@ void copy_report(const struct kmeta_merge *m, struct copy *c, const char *file,
 	keep_first_error(&c->facts->damage, finding);
 	if (m->options.report)
 		m->options.report(m->options.context, finding);
-}
-
-void copy_blame(const struct kmeta_merge *m, struct copy *c, const struct run *run,
-                const char *message)
-{
-	struct kmeta_finding finding;
-
-	finding_set(&finding, KMETA_BAD_BASE, "%s", message);
-	finding.position = run->first.position;
-	finding.offset = run->stored_base;
-	copy_report(m, c, run->file->name, &finding);
-}
-
-/* ---- the walk ---- */
-
-static struct head head_of_batch(const struct kmeta_batch *batch, int64_t position)
-{
-	const int64_t parts[] = { batch->crc, batch->size, batch->count, batch->max_timestamp };
-	const int64_t id = (int64_t)(table_hash(0, parts, sizeof(parts)) >> 1);
-
-	return (struct head){ id, position, batch->size, batch->count };
-}
-
-/* Reads nothing, so that a copy has no open file while it waits for its offsets. */
-void copy_enter(struct copy *c, size_t number)
-{
-	/* A run that gave way to another one may have no whole batch left. */
-	while (number < c->runs_count && c->runs[number].records < c->runs[number].first.records)
-		number++;
-	c->run = number < c->runs_count ? &c->runs[number] : NULL;
-	if (c->open && (!c->run || c->run->file != c->open)) {
-		stream_close(&c->stream);
-		c->open = NULL;
-	}
-	c->head = c->run ? c->run->first : (struct head){ 0 };
-	c->base = c->run ? c->run->base : INT64_MAX;
-	c->end = c->base + c->head.records;
-}
-
-static enum kmeta_status read_next_head(struct copy *c, struct kmeta_finding *why)
-{
-	const struct copy_file *file = c->run->file;
-	const int64_t position = c->head.position + c->head.size;
-	struct kmeta_batch batch;
-
-	if (!c->open && stream_open(&c->stream, file->path, file->name, true, why) != KMETA_OK)
-		return KMETA_FAILED;
-	c->open = file;
-	stream_seek(&c->stream, position);
-	if (stream_need(&c->stream, BATCH_HEADER) < BATCH_HEADER)
-		return splice_changed(file->name, position, why);
-	batch_read_header(&batch, stream_at(&c->stream));
-	if (batch.count <= 0 || batch.size < BATCH_HEADER || batch.epoch != c->run->stored_epoch)
-		return splice_changed(file->name, position, why);
-	c->head = head_of_batch(&batch, position);
-	return KMETA_OK;
-}
-
-enum kmeta_status copy_step(struct copy *c, struct kmeta_finding *why)
-{
-	const int64_t end = c->run->base + c->run->records;
-
-	if (c->end < end && read_next_head(c, why) != KMETA_OK)
-		return KMETA_FAILED;
-	c->base = c->end;
-	c->end += c->head.records;
-	if (c->end > end)
-		copy_enter(c, (size_t)(c->run - c->runs) + 1);
-	return KMETA_OK;
 }
 
 /* ---- checkpoints ---- */
@@ -153,56 +75,12 @@ static enum kmeta_status survey_checkpoint(struct kmeta_merge *m, struct copy *c
 		return KMETA_OK;
 	}
 	c->checkpoint = (struct epoch_start){ end, epoch };
+	c->facts->end_offset = end;
+	c->facts->last_epoch = end ? epoch : -1;
 	return is_new ? list_checkpoint(m, path, end, epoch, why) : KMETA_OK;
 }
 
 /* ---- segments ---- */
-
-static bool has_leader_change(const struct kmeta_batch *batch)
-{
-	struct kmeta_cursor cursor = { 0 };
-	struct kmeta_row row = { .damage = -1 };
-	struct kmeta_finding ignored; /* then it has none */
-
-	return batch->attributes & KMETA_BATCH_CONTROL &&
-	       kmeta_batch_next(batch, &cursor, &row.record, &ignored) == KMETA_OK &&
-	       kmeta_row_is_leader_change(&row);
-}
-
-static enum kmeta_status add_to_runs(struct copy *c, const struct copy_file *file,
-                                     const struct kmeta_batch *batch, struct kmeta_finding *why)
-{
-	const int64_t base = batch->base_offset < 0 || batch->base_offset > OFFSET_LIMIT
-	                             ? -1
-	                             : batch->base_offset;
-	const bool opens_epoch = has_leader_change(batch);
-	struct run *run = c->runs_count ? &c->runs[c->runs_count - 1] : NULL;
-
-	if (!run || opens_epoch || run->file != file || run->end_position != batch->position ||
-	    run->base < 0 || run->base + run->records != base ||
-	    run->stored_epoch != batch->epoch) {
-		if (c->runs_count == RUNS_LIMIT) {
-			finding_set(why, KMETA_TOO_LARGE, "the log is in more than %d pieces",
-			            RUNS_LIMIT);
-			return KMETA_FAILED;
-		}
-		run = array_room(c->runs, &c->runs_capacity, c->runs_count + 1, sizeof(*run));
-		if (!run)
-			return finding_memory(why);
-		c->runs = run;
-		run += c->runs_count++;
-		*run = (struct run){ .file = file,
-			             .first = head_of_batch(batch, batch->position),
-			             .stored_base = base,
-			             .base = base,
-			             .stored_epoch = batch->epoch,
-			             .opens_epoch = opens_epoch };
-	}
-	run->end_position = batch->position + batch->size;
-	run->records += batch->count;
-	run->batches++;
-	return KMETA_OK;
-}
 
 static enum kmeta_status survey_batches(struct kmeta_merge *m, struct copy *c,
                                         struct copy_file *file, struct kmeta_source *source,
@@ -211,9 +89,8 @@ static enum kmeta_status survey_batches(struct kmeta_merge *m, struct copy *c,
 	struct kmeta_seam seam = { 0 };
 	struct kmeta_batch batch;
 	enum kmeta_status status;
-	int64_t done, total;
+	int64_t used = 0;
 
-	kmeta_source_progress(source, &done, &total);
 	while ((status = kmeta_source_next(source, &batch, why)) != KMETA_END) {
 		if (status == KMETA_OK &&
 		    (batch.count <= 0 || batch.last_offset_delta != batch.count - 1)) {
@@ -223,49 +100,21 @@ static enum kmeta_status survey_batches(struct kmeta_merge *m, struct copy *c,
 		}
 		if (status == KMETA_OK && kmeta_seam_take(&seam, &batch) == KMETA_SIDE_CHECKPOINT)
 			c->facts->is_mixed = true;
-		else if (status == KMETA_OK)
-			status = add_to_runs(c, file, &batch, why);
+		else if (status == KMETA_OK &&
+		         pieces_add(m, c, file, &batch, false, why) != KMETA_OK)
+			return KMETA_FAILED;
 		if (status == KMETA_FAILED)
 			return status;
 		if (status == KMETA_DAMAGED)
 			copy_report(m, c, file->name, why);
 		if (status == KMETA_OK || why->code != KMETA_ZERO_TAIL)
-			file->size = status == KMETA_OK ? batch.position + batch.size : total;
-		if (m->options.progress &&
-		    !m->options.progress(m->options.context, batch.position, total))
-			return finding_stopped(why);
+			used = status == KMETA_OK ? batch.position + batch.size : file->size;
 	}
+	file->size = used;
 	c->facts->is_being_written = batch.size > 0;
 	return seam.is_whole && seam.end_offset >= 0
 	               ? list_checkpoint(m, file->name, seam.end_offset, seam.epoch, why)
 	               : KMETA_OK;
-}
-
-/* Copies a pipe or a compressed file, which cannot be read again at any position. */
-static enum kmeta_status make_seekable(struct copy_file *file, bool member, bool *is_cut,
-                                       struct kmeta_finding *cause, struct kmeta_finding *why)
-{
-	struct stream stream;
-	struct stat st;
-	bool is_seekable = false, is_log = true;
-
-	if (strcmp(file->name, "-") != 0 && stat(file->name, &st) == 0 && S_ISREG(st.st_mode)) {
-		file->size = st.st_size;
-		if (stream_open(&stream, file->name, file->name, true, why) != KMETA_OK)
-			return KMETA_FAILED;
-		is_seekable = stream.seekable;
-		is_log = member || foreign_check(&stream, why) == KMETA_OK;
-		stream_close(&stream);
-	}
-	if (!is_log)
-		return KMETA_FAILED;
-	if (is_seekable)
-		return KMETA_OK;
-	if (spool_content(file->name, member, &file->spool, is_cut, cause, why) != KMETA_OK)
-		return KMETA_FAILED;
-	snprintf(file->spool_path, sizeof(file->spool_path), PORT_DESCRIPTOR_PATH, file->spool);
-	file->path = file->spool_path;
-	return KMETA_OK;
 }
 
 static enum kmeta_status survey_file(struct kmeta_merge *m, struct copy *c, const char *name,
@@ -273,20 +122,18 @@ static enum kmeta_status survey_file(struct kmeta_merge *m, struct copy *c, cons
 {
 	struct copy_file *file = &c->files[c->files_count++];
 	struct kmeta_source *source = NULL;
-	struct kmeta_finding cause;
-	enum kmeta_status status;
-	bool is_cut = false;
+	enum kmeta_status status = spool_open(&file->spool, name, c->dir.path != NULL, why);
+	const bool is_cut = file->spool.cut.code != KMETA_SOUND;
+	struct stat st;
 
-	*file = (struct copy_file){ .name = name, .path = name, .spool = -1 };
+	file->name = name;
+	file->size = stat(status == KMETA_OK ? file->spool.path : name, &st) == 0 ? st.st_size : 0;
 	if (!logdir_segment_name(name, &file->named) || file->named > OFFSET_LIMIT)
 		file->named = -1;
-	status = make_seekable(file, c->dir.path != NULL, &is_cut, &cause, why);
 	if (status == KMETA_OK)
-		status = kmeta_source_open(&source, file->path, NULL, why);
-	if (status == KMETA_OK) {
-		file->size = 0;
+		status = kmeta_source_open(&source, file->spool.path, NULL, why);
+	if (status == KMETA_OK)
 		status = survey_batches(m, c, file, source, why);
-	}
 	kmeta_source_close(source);
 	why->file = name;
 	/* Another copy may have what the disk cannot read, or what a running node has deleted. */
@@ -294,7 +141,7 @@ static enum kmeta_status survey_file(struct kmeta_merge *m, struct copy *c, cons
 	    !(c->dir.path && why->system_error == ENOENT))
 		return KMETA_FAILED;
 	if (status != KMETA_OK || is_cut)
-		copy_report(m, c, name, is_cut ? &cause : why);
+		copy_report(m, c, name, is_cut ? &file->spool.cut : why);
 	/* At least one byte is missing. */
 	file->size += is_cut;
 	return KMETA_OK;
@@ -372,13 +219,10 @@ enum kmeta_status survey_copy(struct kmeta_merge *m, struct copy *c, struct kmet
 
 void copy_release(struct copy *c)
 {
-	if (c->open)
-		stream_close(&c->stream);
+
 	for (size_t i = 0; i < c->files_count; i++)
-		if (c->files[i].spool >= 0)
-			close(c->files[i].spool);
+		spool_close(&c->files[i].spool);
 	logdir_release(&c->dir);
 	free(c->files);
-	free(c->runs);
 	free(c->epochs);
 }

@@ -90,6 +90,26 @@ is_restored() {
 	[[ $output == *"lost: offsets from 730 on"* ]]
 }
 
+@test "a branch is not the whole log if leader-epoch-checkpoint knows a later leader" {
+	copies a b
+	spoil b 1148 -3 end
+	printf '0\n2\n3 833\n4 1170\n' >b/$metadata/leader-epoch-checkpoint
+	gives 1 salvage -n a b
+	[[ $output == *"lost: "*"an input shows that the log went on"* ]]
+	gives 2 report a b
+}
+
+@test "two copies outvote a third that has other bytes in the same epoch" {
+	copies a b c
+	spoil a 730 20 branch
+	spoil a 730 20 epoch
+	gives 1 salvage --out=out a b c
+	[[ $output == *"dropped: a from offset 988 "* && $output != *doubtful* ]]
+	is_restored
+	gives 1 salvage -n a b
+	[[ $output == *"the evidence for this branch and for the chosen one is even"* ]]
+}
+
 @test "a late log without its checkpoint has no complete report" {
 	take_case report-ignores-sound-checkpoint
 	rm {b,c}/$metadata/*.checkpoint

@@ -1,0 +1,172 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* pieces.c: groups batches into pieces, and cuts those of all copies at the same places. */
+#include <stdlib.h>
+
+#include "base/buffer.h"
+#include "base/finding.h"
+#include "base/search.h"
+#include "base/table.h"
+#include "merge/copy.h"
+
+/* For each copy, to bound the memory for hostile input. */
+enum { PIECES_LIMIT = 1 << 18 };
+
+int64_t piece_end(const struct piece *p)
+{
+	return p->base.value + p->records;
+}
+
+struct extent piece_extent(const struct kmeta_merge *m, const struct piece *p)
+{
+	return (struct extent){ p->file->name,
+		                p->file->spool.path,
+		                (size_t)(p->copy->facts - m->facts),
+		                p->position,
+		                p->base.value,
+		                piece_end(p),
+		                (int32_t)p->epoch.value,
+		                (int32_t)p->epoch.stored };
+}
+
+static uint64_t id_of_batch(const struct kmeta_batch *batch)
+{
+	const int64_t parts[] = { batch->crc, batch->size, batch->count, batch->max_timestamp };
+
+	return table_hash(0, parts, sizeof(parts));
+}
+
+static bool has_leader_change(const struct kmeta_batch *batch)
+{
+	struct kmeta_cursor cursor = { 0 };
+	struct kmeta_row row = { .damage = -1 };
+	struct kmeta_finding ignored; /* then it has none */
+
+	return batch->attributes & KMETA_BATCH_CONTROL &&
+	       kmeta_batch_next(batch, &cursor, &row.record, &ignored) == KMETA_OK &&
+	       kmeta_row_is_leader_change(&row);
+}
+
+enum kmeta_status pieces_add(struct kmeta_merge *m, struct copy *c, const struct copy_file *file,
+                             const struct kmeta_batch *batch, bool is_cut,
+                             struct kmeta_finding *why)
+{
+	const int64_t base = (uint64_t)batch->base_offset > OFFSET_LIMIT ? -1 : batch->base_offset;
+	const bool opens_epoch = has_leader_change(batch);
+	struct piece *p = m->pieces_count ? &m->pieces[m->pieces_count - 1] : &m->start;
+
+	if (is_cut || opens_epoch || p->file != file || p->end_position != batch->position ||
+	    p->base.value < 0 || piece_end(p) != base || p->epoch.value != batch->epoch) {
+		if (m->pieces_count / m->count == PIECES_LIMIT)
+			return finding_set(why, KMETA_TOO_LARGE, "the logs are in too many pieces");
+		p = array_room(m->pieces, &m->pieces_capacity, m->pieces_count + 1, sizeof(*p));
+		if (!p)
+			return finding_memory(why);
+		m->pieces = p;
+		p += m->pieces_count++;
+		*p = (struct piece){ .copy = c,
+			             .file = file,
+			             .position = batch->position,
+			             .base = { base, base, 0 },
+			             .epoch = { batch->epoch, batch->epoch, 0 },
+			             .opens_epoch = opens_epoch };
+	}
+	p->last_id = id_of_batch(batch);
+	p->id = p->id * 31 + p->last_id;
+	p->end_position = batch->position + batch->size;
+	p->records += batch->count;
+	p->headers++;
+	if (m->options.progress &&
+	    !m->options.progress(m->options.context, p->end_position, file->size))
+		return finding_stopped(why);
+	return KMETA_OK;
+}
+
+static void add_cut(struct kmeta_buffer *cuts, int64_t number)
+{
+	buffer_add(cuts, &number, sizeof(number));
+}
+
+static bool has_cut(const struct kmeta_buffer *cuts, int64_t first, int64_t last)
+{
+	const int64_t *at = (const void *)cuts->at;
+	const size_t i = count_up_to(at, cuts->size / sizeof(*at), sizeof(*at), last);
+
+	return i && at[i - 1] >= first;
+}
+
+static int by_cut(const void *a, const void *b)
+{
+	return order_by(*(const int64_t *)a, *(const int64_t *)b, 0);
+}
+
+/* Lists the offsets where anything begins or ends, and the ids of batches whose offset is in doubt. */
+static void list_cuts(const struct kmeta_merge *m, struct kmeta_buffer *cuts)
+{
+	for (size_t i = 0; i < m->pieces_count; i++) {
+		add_cut(cuts, m->pieces[i].base.value);
+		add_cut(cuts, piece_end(&m->pieces[i]));
+		if (m->pieces[i].headers < FIRM)
+			add_cut(cuts, (int64_t)m->pieces[i].last_id);
+	}
+	for (size_t i = 0; i < m->checkpoints_count; i++) {
+		add_cut(cuts, m->checkpoints[i].end_offset - 1);
+		add_cut(cuts, m->checkpoints[i].end_offset);
+	}
+	for (const struct copy *c = m->copies; c < m->copies + m->count; c++) {
+		for (size_t i = 0; i < c->epochs_count; i++)
+			add_cut(cuts, c->epochs[i].offset);
+		for (size_t i = 0; i < c->files_count; i++)
+			add_cut(cuts, c->files[i].named);
+	}
+	if (cuts->size)
+		qsort(cuts->at, cuts->size / sizeof(int64_t), sizeof(int64_t), by_cut);
+}
+
+static enum kmeta_status cut_piece(struct kmeta_merge *m, struct splice_reader *reader,
+                                   const struct piece *whole, const struct kmeta_buffer *cuts,
+                                   struct kmeta_finding *why)
+{
+	bool was_in_doubt = false;
+	uint64_t last_id = 0;
+	struct kmeta_batch batch;
+
+	do {
+		if (splice_next(reader, &batch, why) != KMETA_OK)
+			return KMETA_FAILED;
+		const uint64_t id = id_of_batch(&batch);
+		const bool is_in_doubt = has_cut(cuts, (int64_t)id, (int64_t)id);
+		const bool is_cut = has_cut(cuts, batch.base_offset, batch.last_offset) ||
+		                    (id != last_id && (is_in_doubt || was_in_doubt));
+
+		if (pieces_add(m, whole->copy, whole->file, &batch, is_cut, why) != KMETA_OK)
+			return KMETA_FAILED;
+		m->pieces[m->pieces_count - 1].headers = whole->headers;
+		was_in_doubt = is_in_doubt;
+		last_id = id;
+	} while (reader->offset < piece_end(whole));
+	return KMETA_OK;
+}
+
+enum kmeta_status pieces_cut(struct kmeta_merge *m, struct kmeta_finding *why)
+{
+	struct piece *const whole = m->pieces;
+	const struct splice all = { .extents = calloc(m->pieces_count + 1, sizeof(*all.extents)),
+		                    .count = m->pieces_count };
+	struct splice_reader reader = { .splice = &all };
+	struct kmeta_buffer cuts = { 0 };
+	enum kmeta_status status;
+
+	list_cuts(m, &cuts);
+	status = cuts.failed || !all.extents ? finding_memory(why) : KMETA_OK;
+	m->pieces = NULL;
+	m->pieces_count = m->pieces_capacity = 0;
+	for (size_t i = 0; i < all.count && status == KMETA_OK; i++) {
+		all.extents[i] = piece_extent(m, &whole[i]);
+		status = cut_piece(m, &reader, &whole[i], &cuts, why);
+	}
+	splice_close(&reader);
+	kmeta_buffer_release(&cuts);
+	free(all.extents);
+	free(whole);
+	return status;
+}
