@@ -360,6 +360,7 @@ static bool foresee_part(struct dump *d, const struct kmeta_batch *batch,
 	const size_t start = cursor->at;
 	bool foreseen = true;
 
+	kmeta_filter_pass(NULL, batch, cursor, start + PIECE);
 	while (cursor->at < batch->records.size && cursor->at - start < PIECE) {
 		struct kmeta_record record;
 		struct kmeta_finding ignored; /* printing the batch reports it */
@@ -369,6 +370,7 @@ static bool foresee_part(struct dump *d, const struct kmeta_batch *batch,
 			return false;
 		}
 		foreseen = foreseen && foresee_name(d, &record);
+		kmeta_filter_pass(NULL, batch, cursor, start + PIECE);
 	}
 	return foreseen;
 }

@@ -37,6 +37,7 @@ struct dump {
 	int64_t printed, next_offset;
 	int64_t skipped;   /* damaged bytes since the last sound batch */
 	int64_t read;      /* bytes of batches, until there is a crew */
+	int64_t refused;   /* bytes of unwanted batches since all threads last caught up */
 	struct crew *crew; /* NULL: no threads */
 	bool crew_tried;
 	bool ended;                   /* by damage inside a batch */

@@ -8,7 +8,7 @@
 #include "dump.h"
 #include "names.h"
 
-enum { WAIT_MILLISECONDS = 1000, LEARN_FOR_SHOW = 64 << 20 };
+enum { WAIT_MILLISECONDS = 1000, LEARN_FOR_SHOW = 64 << 20, CATCH_UP_AT = 16 << 20 };
 
 /* ---- batches ---- */
 
@@ -136,10 +136,25 @@ static bool dump_wait(struct dump *d, struct kmeta_source *source)
 	return status == KMETA_OK || status == KMETA_DAMAGED;
 }
 
+static bool is_refused(const struct dump *d, const struct kmeta_batch *batch)
+{
+	struct kmeta_cursor cursor = { 0 };
+
+	kmeta_filter_pass(d->filter, batch, &cursor, batch->records.size);
+	return cursor.index && cursor.index == batch->count && cursor.at == batch->records.size;
+}
+
 static bool dump_sound_batch(struct dump *d, const struct kmeta_batch *batch)
 {
 	check_order(d, batch);
-	return !d->ended && crew_take(d, batch);
+	if (d->ended || !is_refused(d, batch))
+		return !d->ended && crew_take(d, batch);
+	/* Lines must not wait for more wanted records, which may never come. */
+	d->refused += batch->size;
+	if (d->refused < CATCH_UP_AT)
+		return true;
+	d->refused = 0;
+	return crew_catch_up(d);
 }
 
 static void dump_source(struct dump *d, struct kmeta_source *source)

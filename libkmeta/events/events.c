@@ -17,6 +17,7 @@
 #include "record/kind.h"
 #include "state/load.h"
 #include "state/partial.h"
+#include "state/rules.h"
 
 /* ---- the story ---- */
 
@@ -31,7 +32,8 @@ struct kmeta_story {
 	int64_t last_time;
 	struct event_runs runs;
 	struct downtimes downtimes;
-	struct kmeta_buffer before; /* a copy of the partition before the record */
+	struct event_partition before; /* the partition before the record */
+	struct kmeta_buffer copy;      /* which is here */
 	struct kmeta_fields known;
 };
 
@@ -87,7 +89,7 @@ static enum kmeta_status look_at_known(struct kmeta_story *s, struct event_recor
 /*
  * True if the record removes partitions. TOPIC_RECORD replaces an existing topic by an empty one.
  */
-static bool drops_topic(const struct ahead_record *r)
+static bool drops_topic(const struct replay *r)
 {
 	return r->fields && !r->record->control &&
 	       (r->record->type == KMETA_REMOVE_TOPIC_RECORD ||
@@ -105,6 +107,57 @@ static bool note_deleted(struct kmeta_story *s, const struct topic *topic, int64
 		                    (struct event_partition){ 0 }, time))
 			return false;
 	return true;
+}
+
+static inline const struct partition *partition_in(const struct kmeta_story *s,
+                                                   const struct topic *topic, int32_t id)
+{
+	return topic ? image_partition(s->image, topic, id) : NULL;
+}
+
+/* False: out of memory. */
+static inline bool keep_before(struct kmeta_story *s, const struct partition *partition)
+{
+	const bool is_kept = partition_keep(&s->copy, partition);
+
+	s->before = event_partition(s->image, partition_kept(&s->copy));
+	return is_kept;
+}
+
+/* The records of a transaction take effect at the time of its end. */
+static int64_t time_of_effect(const struct kmeta_story *s)
+{
+	return s->steps.record.record->timestamp;
+}
+
+static enum kmeta_status before_effect(void *context, const struct replay *r)
+{
+	struct kmeta_story *s = context;
+	bool is_noted = true;
+
+	if (r->partition)
+		is_noted = keep_before(s, partition_in(s, replay_topic(r), r->partition->id));
+	else if (drops_topic(r))
+		is_noted = note_deleted(s, image_topic(s->image, event_topic_id(r->fields)),
+		                        time_of_effect(s));
+	return is_noted ? KMETA_OK : finding_memory(r->why);
+}
+
+static enum kmeta_status after_effect(void *context, const struct replay *r)
+{
+	struct kmeta_story *s = context;
+	bool is_noted = true;
+
+	if (r->partition) {
+		const struct partition *after = partition_in(s, replay_topic(r), r->partition->id);
+
+		is_noted = downtimes_note(&s->downtimes, s->image, s->before,
+		                          event_partition(s->image, after), time_of_effect(s));
+	} else if (!r->record->control && r->record->type == KMETA_CONFIG_RECORD) {
+		is_noted = downtimes_note_setting(&s->downtimes, s->image, r->fields,
+		                                  time_of_effect(s));
+	}
+	return is_noted ? KMETA_OK : finding_memory(r->why);
 }
 
 static bool story_report(void *context, const struct kmeta_finding *finding)
@@ -198,15 +251,49 @@ static enum kmeta_status look_up(struct kmeta_story *s, struct event_record *r,
 	return KMETA_OK;
 }
 
+/* The event needs the state before the record, whose topic may not exist afterwards. */
+static enum kmeta_status take_by_record(struct kmeta_story *s, const struct event_record *r,
+                                        struct kmeta_finding *why)
+{
+	const bool goes_on = runs_take(&s->runs, r);
+	enum kmeta_status status;
+
+	s->image->watcher = (struct image_watcher){ before_effect, after_effect, NULL, s };
+	status = apply(s, why);
+	image_unwatch(s->image);
+	return status != KMETA_OK || goes_on ? status : KMETA_END;
+}
+
+static enum kmeta_status take_by_effect(struct kmeta_story *s, struct event_record *r,
+                                        struct kmeta_finding *why)
+{
+	const enum kmeta_status status = keep_before(s, partition_in(s, r->topic, r->partition))
+	                                         ? apply(s, why)
+	                                         : finding_memory(why);
+	struct event_partition after;
+	bool goes_on;
+
+	if (status != KMETA_OK)
+		return status;
+	/* If the log begins late, an unknown topic appears with its first record. */
+	if (!r->topic && r->topic_id)
+		r->topic = image_topic(s->image, r->topic_id);
+	after = event_partition(s->image, partition_in(s, r->topic, r->partition));
+	event_change_of(&r->change, s->before, after, given_by(&s->steps.record));
+	if (r->change.is_open)
+		runs_find_growth(&s->runs, &r->change);
+	goes_on = runs_take(&s->runs, r);
+	if (!downtimes_note(&s->downtimes, s->image, s->before, after, time_of_effect(s)))
+		return finding_memory(why);
+	return goes_on ? KMETA_OK : KMETA_END;
+}
+
 /*
  * Applies a record, and adds it to the open event or begins a new one. END: an event is complete.
  */
 static enum kmeta_status story_take(struct kmeta_story *s, struct ahead_record *a,
                                     struct kmeta_finding *why)
 {
-	const struct kmeta_record *record = a->record;
-	const bool was_in_transaction = s->image->in_transaction;
-	const bool by_effect = tells_by_effect(s, a);
 	/*
 	 * For a record of a partition, the states before and after are compared instead of its
 	 * fields.
@@ -215,58 +302,19 @@ static enum kmeta_status story_take(struct kmeta_story *s, struct ahead_record *
 	struct event_record r = { .image = s->image,
 		                  .batch = &s->steps.batch,
 		                  .last_time = s->last_time,
-		                  .record = record,
+		                  .record = a->record,
 		                  .fields = a->partition ? &none : a->fields,
 		                  .flags = s->options.flags,
 		                  .partition = -1,
 		                  .change.broker = -1 };
-	struct event_partition before = { 0 }, after;
-	enum kmeta_status status;
-	bool goes_on = true;
+	const enum kmeta_status status = look_up(s, &r, a->partition, why);
 
-	status = look_up(s, &r, a->partition, why);
 	if (status != KMETA_OK)
 		return status;
 	a->topic = r.topic;
-	if (by_effect) {
-		if (!partition_keep(&s->before,
-		                    r.topic ? image_partition(s->image, r.topic, r.partition)
-		                            : NULL))
-			return finding_memory(why);
-		before = event_partition(s->image, partition_kept(&s->before));
-	} else {
-		/* Use the topic now, since it may not exist after the record is applied. */
-		goes_on = runs_take(&s->runs, &r);
-		if (drops_topic(a) && !was_in_transaction &&
-		    !note_deleted(s, r.topic, record->timestamp))
-			return finding_memory(why);
-	}
-	status = apply(s, why);
-	if (status != KMETA_OK)
-		return status;
-	if (!was_in_transaction && !record->control && record->type == KMETA_CONFIG_RECORD &&
-	    !a->fault &&
-	    !downtimes_note_setting(&s->downtimes, s->image, a->fields, record->timestamp))
-		return finding_memory(why);
-	if (was_in_transaction && !s->image->in_transaction &&
-	    !downtimes_scan(&s->downtimes, s->image, record->timestamp))
-		return finding_memory(why);
-	if (by_effect) {
-		/* If the log begins late, an unknown topic appears with its first record. */
-		if (!r.topic && r.topic_id)
-			r.topic = image_topic(s->image, r.topic_id);
-		after = event_partition(
-			s->image, r.topic ? image_partition(s->image, r.topic, r.partition) : NULL);
-		event_change_of(&r.change, before, after, given_by(a));
-		runs_find_growth(&s->runs, &r.change);
-		goes_on = runs_take(&s->runs, &r);
-		if ((before.at || after.at) &&
-		    !downtimes_note(&s->downtimes, s->image, before, after, record->timestamp))
-			return finding_memory(why);
-	}
-	if (record->timestamp > s->last_time)
-		s->last_time = record->timestamp;
-	return goes_on ? KMETA_OK : KMETA_END;
+	if (a->record->timestamp > s->last_time)
+		s->last_time = a->record->timestamp;
+	return tells_by_effect(s, a) ? take_by_effect(s, &r, why) : take_by_record(s, &r, why);
 }
 
 /* Opens the log after an end offset: all of it, or the current part. */
@@ -608,7 +656,7 @@ void kmeta_story_close(struct kmeta_story *s)
 	kmeta_image_free(s->image);
 	downtimes_release(&s->downtimes);
 	runs_release(&s->runs);
-	kmeta_buffer_release(&s->before);
+	kmeta_buffer_release(&s->copy);
 	kmeta_fields_release(&s->known);
 	free(s->path);
 	free(s);

@@ -639,7 +639,7 @@ bool runs_is_starting(const struct event_runs *runs, int32_t broker)
 
 void runs_find_growth(const struct event_runs *runs, struct event_change *change)
 {
-	if (!change->is_open || change->cause != KMETA_CAUSE_ISR_CHANGED)
+	if (change->cause != KMETA_CAUSE_ISR_CHANGED)
 		return;
 	for (size_t i = 0; i < runs->returned_count && change->is_open; i++)
 		if (event_isr_has(change, runs->returned[i])) {

@@ -317,6 +317,13 @@ KMETA_API void kmeta_matcher_pass(struct kmeta_matcher *matcher,
                                   const struct kmeta_batch *batch, struct kmeta_cursor *cursor,
                                   size_t end, const struct kmeta_topics *topics);
 
+/*
+ * Moves the cursor past records before byte "end" that the filter refuses by their type; NULL refuses
+ * all. Stops at those that kmeta_topics_wants(), and may stop at any other.
+ */
+KMETA_API void kmeta_filter_pass(const struct kmeta_filter *filter, const struct kmeta_batch *batch,
+                                 struct kmeta_cursor *cursor, size_t end);
+
 #ifdef __cplusplus
 }
 #endif

@@ -532,7 +532,8 @@ static enum kmeta_status file_take(struct log_file *f, struct kmeta_batch *batch
 			                       .skipped = skipped };
 		if (have < BATCH_HEADER)
 			return ends_early(f, NULL, have, why);
-		if (is_zeros(stream_at(s), BATCH_HEADER))
+		if (batch_frame_size(stream_at(s)) == BATCH_OVERHEAD &&
+		    is_zeros(stream_at(s), BATCH_HEADER))
 			return zeros(f, why);
 		batch_read_header(batch, stream_at(s));
 		if (batch_check_header(batch, why) != KMETA_OK) {
@@ -623,7 +624,7 @@ enum kmeta_status file_next(struct log_file *f, struct kmeta_batch *batch,
 	const struct unreadable_place *place;
 	enum kmeta_status status;
 
-	if (!f->lost)
+	if (!f->lost && f->stream.unreadable.count)
 		stream_forget_unreadable(&f->stream);
 	status = file_take(f, batch, why);
 	if (status != KMETA_DAMAGED || why->code == KMETA_UNREADABLE)

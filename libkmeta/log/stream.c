@@ -178,7 +178,7 @@ static bool window_room(struct stream *s, size_t size)
 /*
  * The window grows only with the bytes that were read, since "size" may come from a damaged length.
  */
-size_t stream_need(struct stream *s, size_t size)
+size_t stream_fill(struct stream *s, size_t size)
 {
 	while (s->end - s->start < size && !s->ended) {
 		const size_t inside = s->end - s->start;
@@ -196,7 +196,7 @@ size_t stream_need(struct stream *s, size_t size)
 	return s->end - s->start;
 }
 
-void stream_skip(struct stream *s, int64_t size)
+void stream_skip_far(struct stream *s, int64_t size)
 {
 	while (size > (int64_t)(s->end - s->start)) {
 		const size_t inside = s->end - s->start;

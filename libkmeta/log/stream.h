@@ -61,12 +61,19 @@ KMETA_CHECKED enum kmeta_status stream_open(struct stream *s, const char *path, 
 int stream_open_member(const char *path, struct kmeta_finding *why);
 void stream_close(struct stream *s);
 
+/* The slow parts of stream_need() and stream_skip(). */
+size_t stream_fill(struct stream *s, size_t size);
+void stream_skip_far(struct stream *s, int64_t size);
+
 /*
  * Reads until the window has "size" bytes, and returns how many it has. There are fewer only at the
  * end or after a read error; stream_failure() tells which. Bytes read before an error stay in the
  * window.
  */
-size_t stream_need(struct stream *s, size_t size);
+static inline size_t stream_need(struct stream *s, size_t size)
+{
+	return s->end - s->start >= size ? s->end - s->start : stream_fill(s, size);
+}
 
 /* The read error that ended the stream early, or NULL. */
 static inline const struct kmeta_finding *stream_failure(const struct stream *s)
@@ -81,7 +88,15 @@ static inline const uint8_t *stream_at(const struct stream *s)
 }
 
 /* Moves forward by "size" bytes, also beyond the window, and stops at the end. */
-void stream_skip(struct stream *s, int64_t size);
+static inline void stream_skip(struct stream *s, int64_t size)
+{
+	if (size > (int64_t)(s->end - s->start)) {
+		stream_skip_far(s, size);
+		return;
+	}
+	s->start += (size_t)size;
+	s->position += size;
+}
 
 /* Returns the first unreadable place between "from" and "end", or NULL. */
 const struct unreadable_place *stream_lacks(const struct stream *s, int64_t from, int64_t end);

@@ -222,6 +222,15 @@ enum kmeta_match kmeta_matcher_record(struct kmeta_matcher *matcher,
 	                     record, topics);
 }
 
+void kmeta_filter_pass(const struct kmeta_filter *filter, const struct kmeta_batch *batch,
+                       struct kmeta_cursor *cursor, size_t end)
+{
+	const uint64_t refused = filter ? filter_refused_types(filter) : UINT64_MAX;
+
+	if (refused)
+		batch_skip_types(batch, cursor, end, refused & ~TOPICS_WANTED_TYPES);
+}
+
 void kmeta_matcher_pass(struct kmeta_matcher *matcher, const struct kmeta_dialect *dialect,
                         const struct kmeta_batch *batch, struct kmeta_cursor *cursor, size_t end,
                         const struct kmeta_topics *topics)
@@ -232,7 +241,7 @@ void kmeta_matcher_pass(struct kmeta_matcher *matcher, const struct kmeta_dialec
 	struct kmeta_record record;
 	struct kmeta_finding ignored; /* the caller reads the record again */
 
-	batch_skip_types(batch, cursor, end, filter_refused_types(f) & ~TOPICS_WANTED_TYPES);
+	kmeta_filter_pass(f, batch, cursor, end);
 	next = *cursor;
 	while (next.at < end && kmeta_batch_next(batch, &next, &record, &ignored) == KMETA_OK &&
 	       printer_takes(batch, &record, topics)) {

@@ -16,11 +16,9 @@ enum {
 	LARGEST_TYPE = 32767,
 	FRAME = 3, /* bytes of frame version, type and version, one each */
 
-	/*
-	 * The most bytes of a usual record before its fields: four varints of up to three bytes,
-	 * attributes, key size, and the frame.
-	 */
-	USUAL_ROOM = 4 * 3 + 2 + FRAME,
+	/* The fewest bytes of a usual record, and those from the size of its key on. */
+	USUAL_SIZE = 10,
+	USUAL_REST = 6,
 	NO_KEY = 0x01 /* a key size of -1 */
 };
 
@@ -323,9 +321,9 @@ static inline int32_t short_signed(uint32_t number)
 }
 
 /*
- * The fast path for usual records: no key, no headers, the next offset, numbers of up to three
- * bytes, and enough bytes after it to read without bounds checks. False: the record may still be
- * valid, and the cursor stays.
+ * The fast path for usual records: no key, no headers, the next offset, and numbers of up to three
+ * bytes. Those before the key fit into USUAL_SIZE, so they need no bounds checks. False: the record
+ * may still be valid, and the cursor stays.
  */
 __attribute__((always_inline)) static inline bool read_usual_record(const struct kmeta_batch *batch,
                                                                     struct kmeta_cursor *cursor,
@@ -334,7 +332,7 @@ __attribute__((always_inline)) static inline bool read_usual_record(const struct
 	const uint8_t *start, *at, *end;
 	uint32_t length, time, offset, size;
 
-	if (batch->records.size - cursor->at < USUAL_ROOM ||
+	if (batch->records.size - cursor->at < USUAL_SIZE ||
 	    batch->attributes & (KMETA_BATCH_CONTROL | KMETA_BATCH_LOG_APPEND_TIME))
 		return false;
 	start = batch->records.data + cursor->at;
@@ -345,7 +343,8 @@ __attribute__((always_inline)) static inline bool read_usual_record(const struct
 	end = at + length / 2;
 	at = take_short(at + 1, &time);
 	at = at ? take_short(at, &offset) : NULL;
-	if (!at || *at++ != NO_KEY || offset != (uint32_t)cursor->index * 2)
+	if (!at || end - at < USUAL_REST || *at++ != NO_KEY ||
+	    offset != (uint32_t)cursor->index * 2)
 		return false;
 	at = take_short(at, &size);
 	/* Only the empty list of headers may follow the value. */
@@ -448,6 +447,8 @@ __attribute__((noinline)) static enum kmeta_status read_any_record(const struct 
 enum kmeta_status kmeta_batch_next(const struct kmeta_batch *batch, struct kmeta_cursor *cursor,
                                    struct kmeta_record *record, struct kmeta_finding *why)
 {
+	if (cursor->index == batch->count && cursor->at == batch->records.size)
+		return end_walk(batch, cursor);
 	return cursor->index < batch->count && read_usual_record(batch, cursor, record)
 	               ? KMETA_OK
 	               : read_any_record(batch, cursor, record, why);
