@@ -104,8 +104,10 @@ static struct kmeta_bytes as_harmless(struct output *out, struct kmeta_bytes tex
 {
 	size_t done = 0;
 
+	if (!out->is_for_people)
+		return text;
 	out->harmless.size = 0;
-	for (size_t at = 0; out->is_for_people && at < text.size;) {
+	for (size_t at = chars_plain_lines(text); at < text.size;) {
 		struct kmeta_bytes rest = { text.data + at, text.size - at };
 		size_t size = own_control(out, rest);
 

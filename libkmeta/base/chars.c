@@ -87,7 +87,7 @@ bool char_is_harmless(int32_t c)
 	       (c < 0x2028 || c > 0x202e) && (c < 0x2066 || c > 0x2069);
 }
 
-/* Returns the first byte that is not printable ASCII. Takes eight at once, since all output passes here. */
+/* Returns the first byte that is not printable ASCII. Takes eight at once. */
 static const uint8_t *skip_printable(const uint8_t *at, const uint8_t *end)
 {
 	const uint64_t each = UINT64_MAX / 0xff;
@@ -100,6 +100,24 @@ static const uint8_t *skip_printable(const uint8_t *at, const uint8_t *end)
 	while (at < end && *at >= ' ' && *at < 0x7f)
 		at++;
 	return at;
+}
+
+size_t chars_plain_lines(struct kmeta_bytes text)
+{
+	/* Compilers make vector instructions of a loop with a constant count and no branch. */
+	enum { AT_ONCE = 128 };
+	size_t done = 0;
+
+	for (; text.size - done >= AT_ONCE; done += AT_ONCE) {
+		const uint8_t *at = text.data + done;
+		uint8_t other = 0;
+
+		for (size_t i = 0; i < AT_ONCE; i++)
+			other |= (uint8_t)(((uint8_t)(at[i] - ' ') > '~' - ' ') & (at[i] != '\n'));
+		if (other)
+			break;
+	}
+	return done;
 }
 
 size_t chars_harmless(struct kmeta_bytes text)

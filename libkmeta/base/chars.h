@@ -27,6 +27,9 @@ bool char_is_harmless(int32_t character);
 /* Returns how many bytes at the start of a text are harmless characters. */
 size_t chars_harmless(struct kmeta_bytes text);
 
+/* Returns how many bytes at the beginning are printable ASCII or line feeds, or some fewer. */
+size_t chars_plain_lines(struct kmeta_bytes text);
+
 /* Returns a text without blanks and controls at its ends, like Java's trim(). */
 struct kmeta_bytes chars_trim(struct kmeta_bytes text);
 

@@ -36,7 +36,8 @@ bool ring_wait_for_place(struct ring *ring, size_t limit)
 	bool stop;
 
 	pthread_mutex_lock(&ring->lock);
-	while (ring->filled - ring->taken >= limit && !ring->stop)
+	ring->wake_at = ring->filled - ring->taken >= limit ? limit / 2 : limit;
+	while (ring->filled - ring->taken > ring->wake_at && !ring->stop)
 		pthread_cond_wait(&ring->turned, &ring->lock);
 	stop = ring->stop;
 	pthread_mutex_unlock(&ring->lock);
@@ -45,10 +46,14 @@ bool ring_wait_for_place(struct ring *ring, size_t limit)
 
 static void ring_turn(struct ring *ring, size_t *count)
 {
+	bool wakes;
+
 	pthread_mutex_lock(&ring->lock);
 	(*count)++;
-	pthread_cond_signal(&ring->turned);
+	wakes = count == &ring->filled || ring->filled - ring->taken <= ring->wake_at;
 	pthread_mutex_unlock(&ring->lock);
+	if (wakes)
+		pthread_cond_signal(&ring->turned);
 }
 
 void ring_filled(struct ring *ring)

@@ -13,9 +13,10 @@
 struct ring {
 	bool threaded; /* false: no thread, the caller must fill places itself */
 	pthread_t thread;
-	pthread_mutex_t lock; /* guards the next three */
+	pthread_mutex_t lock; /* guards the next four */
 	pthread_cond_t turned;
 	size_t filled, taken; /* only one thread writes each; it may read it without the lock */
+	size_t wake_at;       /* waking costs much, so a full ring first drains to so many places */
 	bool stop;
 };
 

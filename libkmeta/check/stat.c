@@ -24,6 +24,8 @@
 /* Kafka's longest name of a topic has 249 bytes. Much longer ones come from damaged records. */
 enum { LONGEST_NAME = 1000 };
 
+enum { RECENT_BROKERS = 256 };
+
 struct topic_counter {
 	struct kmeta_topic_count count; /* its "name" belongs to this struct */
 };
@@ -46,6 +48,8 @@ struct counter {
 	const struct kmeta_fields *fields; /* of the current record */
 	struct kmeta_fields trial;
 	struct table topics, brokers, controllers;
+	struct pool pool;                      /* of their values */
+	struct broker *recent[RECENT_BROKERS]; /* by the low bits of the id */
 	bool is_directory;
 	struct kmeta_seam seam;
 	struct release_support releases; /* that support the records from "replayed" on */
@@ -135,14 +139,12 @@ static struct topic_counter *counter_of_topic(struct counter *c, const uint8_t *
 		topic = table_find(&c->topics, hash, is_topic, id);
 	if (topic)
 		return topic;
-	topic = calloc(1, sizeof(*topic));
+	topic = pool_get(&c->pool, sizeof(*topic));
 	if (!topic)
 		return NULL;
+	*topic = (struct topic_counter){ 0 };
 	memcpy(topic->count.id, id, sizeof(topic->count.id));
-	if (table_add(&c->topics, hash, topic))
-		return topic;
-	free(topic);
-	return NULL;
+	return table_add(&c->topics, hash, topic) ? topic : NULL;
 }
 
 static bool name_topic(struct topic_counter *topic, struct kmeta_bytes name)
@@ -199,20 +201,15 @@ static bool has_node_id(const void *value, const void *id)
 static void *node_of(struct counter *c, struct table *nodes, int32_t id, size_t size)
 {
 	const uint64_t hash = table_hash(c->seed, &id, sizeof(id));
-	void *node = table_likely(nodes, hash);
+	void *node = table_find(nodes, hash, has_node_id, &id);
 
-	if (node && !has_node_id(node, &id))
-		node = table_find(nodes, hash, has_node_id, &id);
 	if (node)
 		return node;
-	node = calloc(1, size);
+	node = pool_get(&c->pool, size);
 	if (!node)
 		return NULL;
-	memcpy(node, &id, sizeof(id));
-	if (table_add(nodes, hash, node))
-		return node;
-	free(node);
-	return NULL;
+	memcpy(memset(node, 0, size), &id, sizeof(id));
+	return table_add(nodes, hash, node) ? node : NULL;
 }
 
 /* Returns the field with the broker that the record is about, or with the new leader. */
@@ -229,7 +226,11 @@ static const struct kmeta_field *broker_field(const struct counter *c,
 
 static struct broker *counter_of_broker(struct counter *c, int64_t id)
 {
-	return node_of(c, &c->brokers, (int32_t)id, sizeof(struct broker));
+	struct broker **recent = &c->recent[(size_t)id % RECENT_BROKERS];
+
+	if (!*recent || (*recent)->count.broker != id)
+		*recent = node_of(c, &c->brokers, (int32_t)id, sizeof(struct broker));
+	return *recent;
 }
 
 static bool count_broker(struct counter *c, const struct kmeta_record *record)
@@ -617,14 +618,10 @@ static void release_counter(struct counter *c)
 
 		if (topic)
 			free((void *)(uintptr_t)topic->count.name.data);
-		free(topic);
 	}
-	for (size_t i = 0; i < c->brokers.capacity; i++)
-		free(c->brokers.slots[i].value);
+	pool_release(&c->pool);
 	table_release(&c->topics);
 	table_release(&c->brokers);
-	for (size_t i = 0; i < c->controllers.capacity; i++)
-		free(c->controllers.slots[i].value);
 	table_release(&c->controllers);
 	kmeta_fields_release(&c->trial);
 }

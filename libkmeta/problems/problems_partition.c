@@ -12,6 +12,7 @@
 #include "print/scalar.h"
 #include "problems/problem.h"
 #include "record/kind.h"
+#include "state/expect.h"
 #include "state/health.h"
 #include "state/walk.h"
 
@@ -141,6 +142,7 @@ enum kmeta_status problems_judge_partitions(struct problems *p)
 	if (!p->topics || !p->topics_are || !p->partitions)
 		return finding_memory(p->why);
 	for (size_t t = 0; t < topics; t++) {
+		expect_topics(p->topics + t, topics - t);
 		if (!partition_list_fill(&p->list, p->topics[t]))
 			return finding_memory(p->why);
 		for (size_t i = 0; i < p->list.count; i++) {
@@ -576,6 +578,8 @@ enum kmeta_status problems_of_partitions(struct problems *p)
 		const size_t count = p->topics[t]->partitions;
 		const bool any = p->topics_are[t] & bit;
 
+		if (any)
+			expect_topics(p->topics + t, p->image->topics.count - t);
 		if (any && !partition_list_fill(&p->list, p->topics[t]))
 			return finding_memory(p->why);
 		for (size_t i = 0; any && i < count; i++)

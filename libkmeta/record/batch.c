@@ -125,7 +125,7 @@ bool batch_may_be_sound(struct kmeta_batch *batch, const uint8_t *at)
 	struct kmeta_finding ignored; /* the result is enough */
 
 	batch_read_header(batch, at);
-	return batch_check_header(batch, &ignored) == KMETA_OK && is_plausible(batch);
+	return is_plausible(batch) && batch_check_header(batch, &ignored) == KMETA_OK;
 }
 
 int32_t batch_sequence(const struct kmeta_batch *batch, int32_t delta)

@@ -8,16 +8,17 @@
 #include "base/port.h"
 #include "base/ring.h"
 #include "base/threads.h"
+#include "record/batch.h"
 #include "state/expect.h"
 #include "state/rules.h"
 
-enum { BLOCKS = 4, WORTH_A_THREAD = 1 << 20 /* bytes */ };
+enum { BLOCKS = 8, WORTH_A_THREAD = 1 << 20 /* bytes */ };
 
 /*
  * How many records fill a block. FEW fit into the first-level cache, for use without a thread. With
  * MANY, passing a block between threads costs little.
  */
-enum { FEW = 64, MANY = 512 };
+enum { FEW = 128, MANY = 1024 };
 
 /*
  * Members that one thread writes for every record are not in the same cache lines as those that the
@@ -37,9 +38,11 @@ struct ahead {
 	const struct block *block;  /* the current one; NULL: none yet */
 	size_t stretch;             /* in the current block */
 	size_t next_record;
-	size_t expected; /* how many records of the block were announced to "topics" */
 	struct expectation expectation;
 	struct kmeta_fields fields;
+	struct kmeta_record record; /* of a partition; it has no key and no headers */
+	struct partition_record partition;
+	uint64_t seed; /* as that of "reader" */
 };
 
 /* ---- the thread ---- */
@@ -90,6 +93,8 @@ struct ahead *ahead_open(struct kmeta_source *source, struct kmeta_dialect *dial
 		                       .enough = threaded ? MANY : FEW,
 		                       .one_batch = total < 0 };
 	a->dialect = dialect;
+	a->seed = a->reader.seed;
+	a->record.body = IMAGE_FRAME;
 	a->image = options->image;
 	ring_begin(&a->ring);
 	while (blocks < (threaded ? BLOCKS : 1) && (a->blocks[blocks] = block_new()) != NULL)
@@ -118,6 +123,15 @@ void ahead_close(struct ahead *ahead)
 }
 
 /* ---- the caller ---- */
+
+/* The arrays of a block are in the cache of the other processor. An address past the end does no harm. */
+__attribute__((always_inline)) static inline void prefetch_later(const void *at)
+{
+	enum { LEAD = 640 };
+
+	__builtin_prefetch((const void *)((uintptr_t)at + LEAD));
+	__builtin_prefetch((const void *)((uintptr_t)at + LEAD + CACHE_LINE));
+}
 
 static const struct stretch *at_hand(const struct ahead *a)
 {
@@ -148,10 +162,11 @@ static const struct stretch *next_stretch(struct ahead *a)
 		return NULL;
 	} else {
 		next_block(a);
-		a->stretch = a->expected = 0;
+		a->stretch = 0;
 		a->expectation = (struct expectation){ 0 };
 	}
 	a->next_record = at_hand(a)->begin;
+	prefetch_later(at_hand(a));
 	return at_hand(a);
 }
 
@@ -177,7 +192,7 @@ enum kmeta_status ahead_batch(struct ahead *ahead, struct kmeta_batch *batch,
 	}
 	*batch = s->batch;
 	if (s->status != KMETA_OK)
-		*why = s->why;
+		*why = ahead->block->whys[ahead->stretch];
 	return s->status;
 }
 
@@ -195,16 +210,6 @@ void ahead_prefetch_in(struct ahead *ahead, const struct table *topics)
 	ahead->topics = topics;
 }
 
-/* Announces the next records of the block to the table, also those of later batches. */
-static void expect(struct ahead *a)
-{
-	const size_t left = a->block->records_count - a->next_record;
-	const size_t count = left < IMAGE_EXPECT ? left : IMAGE_EXPECT;
-
-	expect_in_table(a->topics, a->block->expected + a->next_record, count);
-	a->expected = a->next_record + count;
-}
-
 static const struct kmeta_fields *fields_of(struct ahead *a, const struct block_record *r)
 {
 	if (!r->schema)
@@ -217,12 +222,33 @@ static const struct kmeta_fields *fields_of(struct ahead *a, const struct block_
 	return &a->fields;
 }
 
+static inline void expand_entry(struct ahead *a, const struct kmeta_batch *batch,
+                                const struct block_entry *entry)
+{
+	struct kmeta_record *r = &a->record;
+	const bool is_packed = batch->attributes & KMETA_BATCH_CODEC;
+
+	r->offset = (int64_t)((uint64_t)batch->base_offset + entry->index);
+	r->timestamp = entry->timestamp;
+	prefetch_later(entry->value);
+	r->value = (struct kmeta_bytes){ entry->value, entry->size };
+	r->value_position =
+		is_packed ? -1
+			  : batch->position + BATCH_HEADER + (entry->value - batch->records.data);
+	r->position = is_packed ? batch->position : r->value_position - entry->head;
+	r->frame = entry->value[0];
+	r->type = entry->value[1];
+	r->version = entry->value[2];
+	partition_record_expand(&a->partition, &entry->scan, r);
+}
+
 enum kmeta_status ahead_record(struct ahead *ahead, struct ahead_record *record,
                                struct kmeta_finding *why)
 {
 	struct ahead *a = ahead;
 	const struct stretch *s = at_hand(a);
 	const struct block_record *r;
+	const struct block_entry *entry;
 
 	while (a->next_record == s->end) {
 		if (!s->goes_on)
@@ -233,18 +259,26 @@ enum kmeta_status ahead_record(struct ahead *ahead, struct ahead_record *record,
 	}
 	if (a->image)
 		image_expect_next(a->image, &a->expectation, a->block->expected, a->next_record,
-		                  a->block->records_count);
-	else if (a->topics && a->next_record >= a->expected)
-		expect(a);
-	r = &a->block->records[a->next_record];
-	*record = (struct ahead_record){ .record = &r->record,
-		                         .schema = r->schema,
+		                  a->block->entries_count);
+	else if (a->topics)
+		expect_in_table(a->topics, a->block->expected + a->next_record,
+		                a->block->entries_count - a->next_record);
+	entry = &a->block->entries[a->next_record];
+	prefetch_later(entry);
+	prefetch_later(&a->block->expected[a->next_record]);
+	*record = (struct ahead_record){ .record = &a->record,
+		                         .schema = entry->scan.schema,
 		                         .expected = &a->block->expected[a->next_record++],
-		                         .seed = a->reader.seed };
-	if (r->is_scanned) {
-		record->partition = &a->block->partitions[r->first_field];
+		                         .seed = a->seed };
+	if (record->schema) {
+		expand_entry(a, &s->batch, entry);
+		record->partition = &a->partition;
 		return KMETA_OK;
 	}
+	r = &a->block->records[entry->index];
+	prefetch_later(r);
+	record->record = &r->record;
+	record->schema = r->schema;
 	record->fields = fields_of(a, r);
 	if (r->fault >= 0)
 		record->fault = &a->block->faults[r->fault];

@@ -15,36 +15,39 @@ enum {
 
 /* ---- arrays ---- */
 
-/* Makes room for one more record. */
-static bool has_room_for_record(struct block *b)
+static bool has_room_for_entry(struct block *b)
 {
-	const size_t count = b->records_count + 1;
-	struct block_record *records;
+	const size_t count = b->entries_count + 1;
+	struct block_entry *entries;
 	struct expected *expected;
 
-	if (count <= b->records_capacity && count <= b->expected_capacity)
+	if (count <= b->entries_capacity && count <= b->expected_capacity)
 		return true;
-	records = array_room(b->records, &b->records_capacity, count, sizeof(*records));
-	if (records)
-		b->records = records;
+	entries = array_room(b->entries, &b->entries_capacity, count, sizeof(*entries));
+	if (entries)
+		b->entries = entries;
 	expected = array_room(b->expected, &b->expected_capacity, count, sizeof(*expected));
 	if (expected)
 		b->expected = expected;
-	return records && expected;
+	b->no_memory = !entries || !expected;
+	return !b->no_memory;
 }
 
-static struct block_record *add_record(struct block *b)
+static struct block_record *add_record(struct block *b, struct block_entry *entry,
+                                       enum kmeta_status status, const struct kmeta_record *record)
 {
-	struct block_record *at;
+	struct block_record *at =
+		array_room(b->records, &b->records_capacity, b->records_count + 1, sizeof(*at));
 
-	b->no_memory = !has_room_for_record(b);
-	if (b->no_memory)
+	b->no_memory = !at;
+	if (!at)
 		return NULL;
-	at = &b->records[b->records_count++];
-	at->fault = -1;
-	at->schema = NULL;
-	at->is_scanned = false;
-	return at;
+	b->records = at;
+	entry->scan.schema = NULL;
+	entry->index = (uint32_t)b->records_count++;
+	at[entry->index] =
+		(struct block_record){ .record = *record, .status = status, .fault = -1 };
+	return at + entry->index;
 }
 
 static void add_fault(struct block *b, struct block_record *record, const struct kmeta_finding *why)
@@ -99,60 +102,62 @@ static void decode(struct block *b, struct block_reader *r, struct block_record 
 }
 
 /* Reads the record of a partition without decoding it. False: it must be decoded. */
-static bool scan_partition(struct block *b, struct block_reader *r, struct block_record *record)
+static bool scan_partition(struct block_entry *entry, struct block_reader *r,
+                           const struct kmeta_record *record)
 {
-	struct partition_record *at;
-
-	if (!r->scans || !record_is_about_partition(&record->record))
+	if (!r->scans || !record_is_about_partition(record) || record->key.data ||
+	    record->headers.data || record->body != IMAGE_FRAME ||
+	    !partition_record_scan(&entry->scan, &r->scanner, &r->dialect, record))
 		return false;
-	at = array_room(b->partitions, &b->partitions_capacity, b->partitions_count + 1,
-	                sizeof(*at));
-	b->no_memory = !at;
-	if (!at)
-		return true;
-	b->partitions = at;
-	at += b->partitions_count;
-	if (!partition_record_scan(at, &r->scanner, &r->dialect, &record->record))
-		return false;
-	record->schema = at->schema;
-	record->first_field = b->partitions_count++;
-	record->is_scanned = true;
+	entry->value = record->value.data;
+	entry->timestamp = record->timestamp;
+	entry->index = (uint32_t)r->cursor.index - 1;
+	entry->size = (uint16_t)record->value.size;
+	entry->head = (uint16_t)(record->value_position - record->position);
 	return true;
+}
+
+static void fill_entry(struct block *b, struct block_reader *r, enum kmeta_status status,
+                       const struct kmeta_record *record, const struct kmeta_finding *why)
+{
+	struct block_entry *entry = &b->entries[b->entries_count];
+	const bool is_wanted =
+		status == KMETA_OK && !r->undecoded && (!r->wants || r->wants(record));
+	struct block_record *whole;
+
+	b->expected[b->entries_count] =
+		is_wanted ? expected_of(r->seed, record) : (struct expected){ .id = -1 };
+	if (is_wanted && scan_partition(entry, r, record))
+		return;
+	whole = add_record(b, entry, status, record);
+	if (whole && status == KMETA_DAMAGED)
+		add_fault(b, whole, why);
+	else if (whole && is_wanted)
+		decode(b, r, whole);
 }
 
 static bool has_enough(const struct block *b, const struct block_reader *r)
 {
-	return b->records_count >= r->enough || b->fields_count >= ENOUGH_FIELDS;
+	return b->entries_count >= r->enough || b->fields_count >= ENOUGH_FIELDS;
 }
 
 /* Adds records of the current batch until the block is full. */
 static void fill_records(struct block *b, struct block_reader *r, struct stretch *s)
 {
-	s->begin = b->records_count;
+	s->begin = b->entries_count;
 	/* Only a borrowed batch may continue in the next block. */
 	while (r->in_batch && !b->no_memory && !(r->lent && has_enough(b, r))) {
 		struct kmeta_finding why;
-		struct block_record *record = add_record(b);
+		const enum kmeta_status status =
+			kmeta_batch_next(&r->batch, &r->cursor, &r->record, &why);
 
-		if (!record)
+		r->in_batch = status != KMETA_END;
+		if (!r->in_batch || !has_room_for_entry(b))
 			break;
-		record->status = kmeta_batch_next(&r->batch, &r->cursor, &record->record, &why);
-		b->expected[b->records_count - 1] = record->status == KMETA_OK
-		                                            ? expected_of(r->seed, &record->record)
-		                                            : (struct expected){ .id = -1 };
-		if (record->status == KMETA_END) {
-			b->records_count--;
-			r->in_batch = false;
-		} else if (record->status == KMETA_DAMAGED) {
-			add_fault(b, record, &why);
-		} else if (!r->undecoded && (!r->wants || r->wants(&record->record)) &&
-		           !scan_partition(b, r, record)) {
-			decode(b, r, record);
-		}
+		fill_entry(b, r, status, &r->record, &why);
+		b->entries_count += !b->no_memory;
 	}
-	if (b->no_memory && b->records_count > s->begin)
-		b->records_count--;
-	s->end = b->records_count;
+	s->end = b->entries_count;
 	s->goes_on = r->in_batch;
 }
 
@@ -177,7 +182,7 @@ static void keep_bytes(struct block *b, struct block_reader *r)
 static void read_batch(struct block *b, struct block_reader *r, struct stretch *s)
 {
 	r->batch = (struct kmeta_batch){ 0 };
-	s->status = kmeta_source_next(r->source, &r->batch, &s->why);
+	s->status = kmeta_source_next(r->source, &r->batch, &b->whys[s - b->stretches]);
 	r->lent = false;
 	r->ended = s->status == KMETA_END || s->status == KMETA_FAILED;
 	r->in_batch = s->status == KMETA_OK &&
@@ -211,7 +216,7 @@ void block_free(struct block *block)
 	free(block->records);
 	free(block->expected);
 	free(block->fields);
-	free(block->partitions);
+	free(block->entries);
 	free(block->faults);
 	free(block->bytes);
 	free(block);
@@ -227,7 +232,7 @@ void block_fill(struct block *block, struct block_reader *reader)
 {
 	struct block *b = block;
 
-	b->stretches_count = b->records_count = b->fields_count = b->partitions_count = 0;
+	b->stretches_count = b->records_count = b->fields_count = b->entries_count = 0;
 	b->faults_count = b->bytes_count = 0;
 	b->no_memory = false;
 	do {

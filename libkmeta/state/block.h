@@ -19,30 +19,41 @@ struct block_record {
 	int32_t fault;                     /* in the block's array, -1: none */
 	const struct kmeta_schema *schema; /* NULL: not decoded */
 	size_t first_field, fields_count;
-	bool is_scanned; /* "first_field" is an index in the block's partitions */
 	unsigned irregular;
+};
+
+/*
+ * Each record has one. Most are usual records of partitions, and have nothing else: every cache line
+ * costs time on its way to the other processor.
+ */
+struct block_entry {
+	struct partition_scan scan; /* without a schema, "index" is that of a block_record */
+	const uint8_t *value;
+	int64_t timestamp;
+	uint32_t index;      /* in its batch */
+	uint16_t size, head; /* of the value, and of the record before that */
 };
 
 /* The result of one call to the source: a batch, and its records in this block. */
 struct stretch {
 	enum kmeta_status status;
-	struct kmeta_finding why; /* if the status is not OK */
+	bool goes_on; /* the batch continues in the next block */
 	struct kmeta_batch batch;
-	size_t begin, end; /* of its records in the block */
-	bool goes_on;      /* the batch continues in the next block */
+	size_t begin, end; /* of its entries in the block */
 };
 
 struct block {
 	struct stretch stretches[BLOCK_BATCHES];
+	struct kmeta_finding whys[BLOCK_BATCHES]; /* of stretches whose status is not OK */
+	struct block_entry *entries;
+	struct expected *expected; /* of each entry */
 	struct block_record *records;
-	struct expected *expected; /* of each record */
 	struct kmeta_field *fields;
-	struct partition_record *partitions;
 	struct kmeta_finding *faults;
 	uint8_t *bytes; /* of copied batches */
-	size_t stretches_count, records_count, fields_count, partitions_count, faults_count,
+	size_t stretches_count, records_count, fields_count, entries_count, faults_count,
 		bytes_count;
-	size_t records_capacity, expected_capacity, fields_capacity, partitions_capacity,
+	size_t records_capacity, expected_capacity, fields_capacity, entries_capacity,
 		faults_capacity;
 	int64_t done, total; /* bytes of the source */
 	bool no_memory;      /* after these records */
@@ -61,6 +72,7 @@ struct block_reader {
 	bool one_batch; /* one batch a block, without copying it */
 
 	struct partition_scanner scanner;
+	struct kmeta_record record;
 	struct kmeta_fields fields; /* of the current record */
 	struct kmeta_batch batch;   /* the current one */
 	struct kmeta_cursor cursor;

@@ -11,7 +11,7 @@
 #include "base/wire.h"
 
 /* A partition with three replicas fits in two cache lines. */
-enum { ID_AND_TOPIC = 4 + IMAGE_ID, CACHE_LINE = 64, EXPECTED_SIZE = CACHE_LINE };
+enum { ID_AND_TOPIC = 4 + IMAGE_ID, EXPECTED_SIZE = CACHE_LINE };
 
 /* A watcher writes to these first bytes of its note. */
 enum { EXPECTED_NOTE = 2 * CACHE_LINE };
@@ -112,16 +112,13 @@ void image_expect_next(const struct kmeta_image *image, struct expectation *e,
 	expect_until(image, e, expected, next + LEAD, LEAD, count);
 }
 
-void expect_in_table(const struct table *table, const struct expected *expected, size_t count)
+void expect_topics(const struct topic *const *topics, size_t count)
 {
-	for (size_t i = 0; i < count; i++)
-		table_fetch(table, expected[i].topic_hash);
-	for (size_t i = 0; i < count; i++) {
-		const char *value = table_likely(table, expected[i].topic_hash);
-
-		if (value) {
-			__builtin_prefetch(value);
-			__builtin_prefetch(value + CACHE_LINE / 2);
-		}
-	}
+	if (count <= 3)
+		return;
+	__builtin_prefetch(&topics[3]->near);
+	expect_place(topics[2], 0);
+	for (int32_t id = 0; id < 2 * IMAGE_EXPECT && has_place(topics[1], id); id++)
+		if (topics[1]->near[id])
+			__builtin_prefetch(topics[1]->near[id]->data);
 }

@@ -6,7 +6,7 @@
 #include "base/table.h"
 #include "kmeta/state.h"
 
-enum { IMAGE_EXPECT = 16 };
+enum { IMAGE_EXPECT = 16, CACHE_LINE = 64 };
 
 /* The partition in a record, and the hash of its topic in images with the same seed. */
 struct expected {
@@ -38,7 +38,24 @@ struct expectation {
 void image_expect_next(const struct kmeta_image *image, struct expectation *e,
                        const struct expected *expected, size_t next, size_t count);
 
-/* Prefetches the values that a table has for their topics, by "topic_hash". */
-void expect_in_table(const struct table *table, const struct expected *expected, size_t count);
+/* For a walk over all partitions: prefetches those of the topics after the first of "count". */
+void expect_topics(const struct topic *const *topics, size_t count);
+
+/* Call this for each record, with "count" from it on: prefetches what a table has for later topics. */
+__attribute__((always_inline)) static inline void expect_in_table(const struct table *table,
+                                                                  const struct expected *expected,
+                                                                  size_t count)
+{
+	const char *value;
+
+	if (count <= IMAGE_EXPECT)
+		return;
+	table_fetch(table, expected[IMAGE_EXPECT].topic_hash);
+	value = table_likely(table, expected[IMAGE_EXPECT / 2].topic_hash);
+	if (value) {
+		__builtin_prefetch(value);
+		__builtin_prefetch(value + CACHE_LINE / 2);
+	}
+}
 
 #endif

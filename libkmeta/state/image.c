@@ -161,18 +161,9 @@ static bool has_name(const void *value, const void *key)
 	return topic->name_size == name->size && !memcmp(topic->name, name->data, name->size);
 }
 
-struct topic *image_topic_at(const struct kmeta_image *image, uint64_t hash, const uint8_t *id)
-{
-	struct topic *const likely = table_likely(&image->topics, hash);
-
-	return likely && !memcmp(likely->id, id, IMAGE_ID)
-	               ? likely
-	               : table_find(&image->topics, hash, image_has_id, id);
-}
-
 struct topic *image_topic(const struct kmeta_image *image, const uint8_t *id)
 {
-	return image_topic_at(image, table_hash(image->seed, id, IMAGE_ID), id);
+	return table_find(&image->topics, table_hash(image->seed, id, IMAGE_ID), image_has_id, id);
 }
 
 struct topic *image_topic_named(const struct kmeta_image *image, struct kmeta_bytes name)

@@ -201,7 +201,14 @@ KMETA_CHECKED struct kmeta_image *image_new_seeded(uint64_t seed);
 struct topic *image_topic(const struct kmeta_image *image, const uint8_t *id);
 
 /* Does the same if the hash of the id is known: see expect.h. */
-struct topic *image_topic_at(const struct kmeta_image *image, uint64_t hash, const uint8_t *id);
+static inline struct topic *image_topic_at(const struct kmeta_image *image, uint64_t hash,
+                                           const uint8_t *id)
+{
+	struct topic *const likely = table_likely(&image->topics, hash);
+
+	return !likely || !memcmp(likely->id, id, IMAGE_ID) ? likely : image_topic(image, id);
+}
+
 struct topic *image_topic_named(const struct kmeta_image *image, struct kmeta_bytes name);
 
 /* Adds a topic. It can be found by its name only after image_name_topic(). NULL: out of memory. */
@@ -216,8 +223,16 @@ KMETA_CHECKED bool image_add_topic(struct kmeta_image *image, const uint8_t *id,
 /* Removes a topic with its partitions and configs. */
 void image_drop_topic(struct kmeta_image *image, struct topic *topic);
 
-struct partition *image_partition(const struct kmeta_image *image, const struct topic *topic,
-                                  int32_t id);
+struct partition *image_far_partition(const struct kmeta_image *image, const struct topic *topic,
+                                      int32_t id);
+
+static inline struct partition *image_partition(const struct kmeta_image *image,
+                                                const struct topic *topic, int32_t id)
+{
+	return (uint32_t)id < topic->room && topic->near[id]
+	               ? topic->near[id]
+	               : image_far_partition(image, topic, id);
+}
 
 /*
  * Returns the next partition. Begin with "slot" 0. NULL: there are no more. They are in order if
@@ -278,7 +293,10 @@ size_t partition_size(const struct partition *partition);
 /* Copies a partition to a buffer, or clears the buffer for NULL. False: out of memory. */
 bool partition_keep(struct kmeta_buffer *to, const struct partition *partition);
 /* The partition that partition_keep() copied, or NULL. */
-const struct partition *partition_kept(const struct kmeta_buffer *from);
+static inline const struct partition *partition_kept(const struct kmeta_buffer *from)
+{
+	return from->size ? (const void *)from->at : NULL;
+}
 
 /* Room to expand the numbers of directories to ids. */
 enum { FEW_DIRECTORIES = 16 };

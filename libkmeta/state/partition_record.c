@@ -133,6 +133,8 @@ static bool begins_with_head(const struct partition_layout *layout)
 static void make_plan(struct partition_plan *plan, const struct kmeta_dialect *dialect,
                       const struct kmeta_record *record)
 {
+	struct partition_record nothing;
+
 	*plan = (struct partition_plan){ .is_made = true,
 		                         .frame = record->frame,
 		                         .version = record->version };
@@ -141,7 +143,9 @@ static void make_plan(struct partition_plan *plan, const struct kmeta_dialect *d
 		return;
 	use_layout(&plan->layout, plan->scan.schema);
 	plan->is_usable = begins_with_head(&plan->layout);
-	say_nothing(&plan->start, plan->scan.schema);
+	say_nothing(&nothing, plan->scan.schema);
+	memcpy(plan->start.numbers, &nothing.state, sizeof(plan->start.numbers));
+	plan->start.schema = nothing.schema;
 	plan->start.sets = 1u << ATTRIBUTE_ID | 1u << ATTRIBUTE_TOPIC;
 }
 
@@ -156,7 +160,7 @@ static inline bool is_plan_for(const struct partition_plan *plan,
 	       made_for->highest == dialect->highest;
 }
 
-bool partition_record_scan(struct partition_record *partition, struct partition_scanner *scanner,
+bool partition_record_scan(struct partition_scan *scan, struct partition_scanner *scanner,
                            const struct kmeta_dialect *dialect, const struct kmeta_record *record)
 {
 	struct partition_plan *plan = &scanner->plans[place_of(record->type)];
@@ -164,23 +168,25 @@ bool partition_record_scan(struct partition_record *partition, struct partition_
 
 	if (!is_plan_for(plan, dialect, record))
 		make_plan(plan, dialect, record);
-	if (!plan->is_usable || !scan_record(&plan->scan, record, &scanned))
+	if (!plan->is_usable || record->value.size > UINT16_MAX ||
+	    !scan_record(&plan->scan, record, &scanned))
 		return false;
-	*partition = plan->start;
-	partition->id = (int32_t)wire_get32(scanned.values[FIELD_ID].data);
-	partition->topic_id = scanned.values[FIELD_TOPIC].data;
+	*scan = plan->start;
 	for (uint64_t left = scanned.present >> HEAD_FIELDS << HEAD_FIELDS; left;
 	     left &= left - 1) {
 		const size_t i = (size_t)__builtin_ctzll(left);
 		const uint8_t attribute = plan->layout.attributes[i];
 		const struct kmeta_bytes value = scanned.values[i];
 
-		partition->sets |= 1u << attribute;
-		if (attribute >= ATTRIBUTE_ARRAYS)
-			note_bytes(partition, attribute, value);
-		else
-			note_number(partition, attribute,
-			            (int32_t)scan_number(&plan->scan.steps[i], value.data));
+		scan->sets |= 1u << attribute;
+		if (attribute >= ATTRIBUTE_ARRAYS) {
+			scan->arrays[attribute - ATTRIBUTE_ARRAYS].at =
+				(uint16_t)(value.data - record->value.data);
+			scan->arrays[attribute - ATTRIBUTE_ARRAYS].size = (uint16_t)value.size;
+		} else if (attribute >= ATTRIBUTE_LEADER) {
+			scan->numbers[attribute - ATTRIBUTE_LEADER] =
+				(int32_t)scan_number(&plan->scan.steps[i], value.data);
+		}
 	}
 	return true;
 }

@@ -17,7 +17,7 @@ enum partition_attribute {
 	ATTRIBUTE_OTHER, /* unknown: from a later release */
 	ATTRIBUTE_ID,
 	ATTRIBUTE_TOPIC,
-	ATTRIBUTE_LEADER,
+	ATTRIBUTE_LEADER, /* these four in the order of struct partition_state */
 	ATTRIBUTE_LEADER_EPOCH,
 	ATTRIBUTE_EPOCH,
 	ATTRIBUTE_RECOVERY_STATE,
@@ -48,13 +48,23 @@ static inline bool record_is_about_partition(const struct kmeta_record *record)
 void partition_record_take(struct partition_record *partition, struct partition_layout layouts[2],
                            const struct kmeta_fields *fields);
 
+/* The same in a third of the memory, since one thread hands it to another. */
+struct partition_scan {
+	const struct kmeta_schema *schema;
+	int32_t numbers[ATTRIBUTE_ARRAYS - ATTRIBUTE_LEADER];
+	struct {
+		uint16_t at, size; /* in the value of the record */
+	} arrays[PARTITION_ARRAYS];
+	uint32_t sets;
+};
+
 /* How to read records of one type and version from their bytes. */
 struct partition_plan {
 	bool is_made, is_usable; /* false: decode these records */
 	int32_t frame, version;
 	struct scan_plan scan;
 	struct partition_layout layout;
-	struct partition_record start; /* the defaults of all fields */
+	struct partition_scan start; /* the defaults of all fields */
 };
 
 /* The plans for both types. Begin with { 0 }. */
@@ -66,8 +76,26 @@ struct partition_scanner {
  * Reads a record of a partition from its bytes. False: decode it instead. True: the dialect would
  * learn nothing from it.
  */
-bool partition_record_scan(struct partition_record *partition, struct partition_scanner *scanner,
+bool partition_record_scan(struct partition_scan *scan, struct partition_scanner *scanner,
                            const struct kmeta_dialect *dialect, const struct kmeta_record *record);
+
+static inline void partition_record_expand(struct partition_record *restrict p,
+                                           const struct partition_scan *restrict scan,
+                                           const struct kmeta_record *record)
+{
+	const uint8_t *const value = record->value.data, *const body = value + record->body;
+
+	p->schema = scan->schema;
+	p->id = (int32_t)wire_get32(body);
+	p->topic_id = body + sizeof(p->id);
+	p->sets = scan->sets;
+	memcpy(&p->state, scan->numbers, sizeof(scan->numbers));
+	p->state.given = scan->sets >> ATTRIBUTE_ARRAYS;
+#pragma GCC unroll 7
+	for (size_t i = 0; i < PARTITION_ARRAYS; i++)
+		p->state.arrays[i] =
+			(struct kmeta_bytes){ value + scan->arrays[i].at, scan->arrays[i].size };
+}
 
 /* Returns the fields of the partition that the record sets, as bits of kind_field_bit(). */
 uint64_t partition_record_known(const struct partition_record *partition);

@@ -27,11 +27,10 @@ static bool is_near(const struct topic *topic, int32_t id)
 	return id >= 0 && (uint32_t)id < topic->room;
 }
 
-struct partition *image_partition(const struct kmeta_image *image, const struct topic *topic,
-                                  int32_t id)
+struct partition *image_far_partition(const struct kmeta_image *image, const struct topic *topic,
+                                      int32_t id)
 {
-	if (is_near(topic, id) && topic->near[id])
-		return topic->near[id];
+
 	return topic->far.count ? table_find(&topic->far, hash_of(image, id), has_number, &id)
 	                        : NULL;
 }
@@ -112,11 +111,6 @@ bool partition_keep(struct kmeta_buffer *to, const struct partition *partition)
 	if (partition)
 		buffer_add(to, partition, partition_size(partition));
 	return !to->failed;
-}
-
-const struct partition *partition_kept(const struct kmeta_buffer *from)
-{
-	return from->size ? (const void *)from->at : NULL;
 }
 
 /* Returns the arrays as they are stored: directories may be numbers. */

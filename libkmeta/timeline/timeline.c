@@ -314,14 +314,17 @@ static bool replay_row(struct kmeta_timeline *t, const struct kmeta_batch *batch
 	const struct kmeta_record *record = &row->record;
 	const bool no_op = kmeta_row_is_no_op(row);
 	struct partition_record partition;
+	struct partition_scan scan;
 	const bool is_scanned = record_is_about_partition(record) &&
-	                        partition_record_scan(&partition, &t->scanner, &t->stream, record);
+	                        partition_record_scan(&scan, &t->scanner, &t->stream, record);
 	const struct ahead_record read = { .record = record,
 		                           .fields = &t->fields,
 		                           .partition = is_scanned ? &partition : NULL };
 	struct kmeta_finding ignored; /* the stretch is marked; reading its page reports it */
 	int64_t have;
 
+	if (is_scanned)
+		partition_record_expand(&partition, &scan, record);
 	if (!no_op && !is_scanned &&
 	    kmeta_decode(&t->stream, record, &t->fields, &ignored) != KMETA_OK) {
 		stretch->flags |= KMETA_STRETCH_DAMAGE;

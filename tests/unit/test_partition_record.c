@@ -45,8 +45,9 @@ static void compare(struct pass *p, const struct kmeta_record *record)
 {
 	const struct kmeta_dialect before = p->dialect;
 	struct partition_record quick, slow;
+	struct partition_scan scan;
 	struct kmeta_finding why;
-	const bool is_usual = partition_record_scan(&quick, &p->scanner, &p->dialect, record);
+	const bool is_usual = partition_record_scan(&scan, &p->scanner, &p->dialect, record);
 	const bool is_sound = kmeta_decode(&p->dialect, record, &p->fields, &why) == KMETA_OK;
 
 	decoded += is_sound;
@@ -57,6 +58,7 @@ static void compare(struct pass *p, const struct kmeta_record *record)
 	cr_assert(!p->fields.irregular);
 	cr_assert(!memcmp(&before, &p->dialect, sizeof(before)));
 	partition_record_take(&slow, p->layouts, &p->fields);
+	partition_record_expand(&quick, &scan, record);
 	expect_same(&quick, &slow);
 }
 
