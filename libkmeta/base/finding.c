@@ -79,13 +79,13 @@ bool finding_cuts_log(enum kmeta_code code)
 void finding_tame(struct kmeta_finding *finding)
 {
 	const size_t size = strlen(finding->message);
-	struct kmeta_bytes rest = { (const uint8_t *)finding->message, size };
 
-	while (rest.size) {
-		const size_t left = rest.size;
-
-		if (!char_is_harmless(utf8_take(&rest)))
-			memset(finding->message + size - left, '?', left - rest.size);
+	for (size_t at = 0; at < size; at++) {
+		at += chars_harmless(
+			(struct kmeta_bytes){ (const uint8_t *)finding->message + at, size - at });
+		/* The other bytes of a character then are no UTF-8, and follow. */
+		if (at < size)
+			finding->message[at] = '?';
 	}
 }
 

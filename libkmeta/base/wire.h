@@ -79,10 +79,12 @@ static inline uint64_t wire_get64(const uint8_t *at)
 /* True if an array of int32 has the number. */
 static inline bool wire_has32(struct kmeta_bytes array, int32_t number)
 {
+	bool has = false;
+
+	/* The arrays are short, and the processor could not predict an early return. */
 	for (size_t at = 0; at + 4 <= array.size; at += 4)
-		if ((int32_t)wire_get32(array.data + at) == number)
-			return true;
-	return false;
+		has |= (int32_t)wire_get32(array.data + at) == number;
+	return has;
 }
 
 static inline int8_t wire_int8(struct wire *w)

@@ -604,12 +604,33 @@ static enum kmeta_status check_fail(struct checker *c, const struct kmeta_findin
 	return KMETA_FAILED;
 }
 
-/* Reads the next batch, from the thread that decodes records if there is one. */
+static enum kmeta_status begin_records(struct checker *c, struct kmeta_batch *first,
+                                       struct kmeta_finding *why)
+{
+	const struct check_file *f = c->f;
+	const struct ahead_options options = { .undecoded = !decodes(f) && !f->is_nameless,
+		                               .scans = true,
+		                               .first = first,
+		                               .alone = f->alone || !f->observer,
+		                               .image = f->observer ? f->observer->image : NULL };
+
+	c->ahead = ahead_open(c->source, &c->dialect, &options);
+	return c->ahead ? ahead_batch(c->ahead, first, why) : finding_memory(why);
+}
+
+/* Reads the next batch: from the source, until the first one whose records are checked. */
 static enum kmeta_status check_next_batch(struct checker *c, struct kmeta_batch *batch,
                                           struct kmeta_finding *why)
 {
-	return c->ahead ? ahead_batch(c->ahead, batch, why)
-	                : kmeta_source_next(c->source, batch, why);
+	enum kmeta_status status;
+
+	if (c->ahead)
+		return ahead_batch(c->ahead, batch, why);
+	status = kmeta_source_next(c->source, batch, why);
+	if (status != KMETA_OK || c->f->checksum_only ||
+	    (c->f->records_from && batch->last_offset < c->f->records_from))
+		return status;
+	return begin_records(c, batch, why);
 }
 
 /*
@@ -657,20 +678,11 @@ static enum kmeta_status check_stream(struct checker *c)
 static enum kmeta_status check_open(struct checker *c, struct kmeta_finding *why)
 {
 	const struct check_file *f = c->f;
-	const struct ahead_options options = { .undecoded = !decodes(f) && !f->is_nameless,
-		                               .scans = true,
-		                               .first_offset = f->records_from,
-		                               .alone = f->alone || !f->observer,
-		                               .image = f->observer ? f->observer->image : NULL };
 	const struct kmeta_source_options plain = { .size = sizeof(plain),
 		                                    .until = f->is_nameless ? NULL : f->until,
 		                                    .regular = f->is_member };
-	const enum kmeta_status status = kmeta_source_open(&c->source, f->path, &plain, why);
 
-	if (status != KMETA_OK || f->checksum_only)
-		return status;
-	c->ahead = ahead_open(c->source, &c->dialect, &options);
-	return c->ahead ? KMETA_OK : finding_memory(why);
+	return kmeta_source_open(&c->source, f->path, &plain, why);
 }
 
 enum kmeta_status check_file(struct check_file *f)

@@ -238,10 +238,9 @@ static enum kmeta_status look_up(struct kmeta_story *s, struct event_record *r,
 	if (!r->fields || r->record->control)
 		return KMETA_OK;
 	name_partition(r, named);
-	if (r->topic_id)
-		r->topic = named ? image_topic_at(s->image, s->steps.record.expected->topic_hash,
-		                                  r->topic_id)
-		                 : image_topic(s->image, r->topic_id);
+	r->topic = s->steps.record.topic;
+	if (!r->topic && r->topic_id)
+		r->topic = image_topic(s->image, r->topic_id);
 	if (named)
 		return KMETA_OK;
 	status = look_at_known(s, r, why);
@@ -291,7 +290,7 @@ static enum kmeta_status take_by_effect(struct kmeta_story *s, struct event_reco
 /*
  * Applies a record, and adds it to the open event or begins a new one. END: an event is complete.
  */
-static enum kmeta_status story_take(struct kmeta_story *s, struct ahead_record *a,
+static enum kmeta_status story_take(struct kmeta_story *s, const struct ahead_record *a,
                                     struct kmeta_finding *why)
 {
 	/*
@@ -311,7 +310,6 @@ static enum kmeta_status story_take(struct kmeta_story *s, struct ahead_record *
 
 	if (status != KMETA_OK)
 		return status;
-	a->topic = r.topic;
 	if (a->record->timestamp > s->last_time)
 		s->last_time = a->record->timestamp;
 	return tells_by_effect(s, a) ? take_by_effect(s, &r, why) : take_by_record(s, &r, why);

@@ -67,7 +67,7 @@ static struct down *new_down(struct downtimes *d, const struct partition *p, uin
 	return table_add(&d->table, hash, down) ? down : NULL;
 }
 
-static unsigned event_health(const struct kmeta_image *image, struct event_partition p)
+static inline unsigned event_health(const struct kmeta_image *image, struct event_partition p)
 {
 	return p.at ? health_if_known(image, p.at) & ~health_unknown(p.unknown & UNKNOWN_LEADER,
 	                                                             p.unknown & 1 << PARTITION_ISR)

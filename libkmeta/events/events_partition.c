@@ -103,7 +103,7 @@ static struct kmeta_bytes is(const struct step *s, enum partition_array array)
 	return partition_numbers(s->after, array);
 }
 
-static bool array_differs(const struct step *s, enum partition_array array)
+static inline bool array_differs(const struct step *s, enum partition_array array)
 {
 	return s->given >> array & 1 && !set_is_same(was(s, array), is(s, array));
 }

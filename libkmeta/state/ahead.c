@@ -89,7 +89,9 @@ struct ahead *ahead_open(struct kmeta_source *source, struct kmeta_dialect *dial
 		                       .undecoded = options->undecoded,
 		                       .scans = options->scans,
 		                       .seed = options->image ? options->image->seed : (uintptr_t)a,
-		                       .first_offset = options->first_offset,
+		                       .has_first = options->first,
+		                       .batch = options->first ? *options->first
+		                                               : (struct kmeta_batch){ 0 },
 		                       .enough = threaded ? MANY : FEW,
 		                       .one_batch = total < 0 };
 	a->dialect = dialect;
@@ -249,6 +251,7 @@ enum kmeta_status ahead_record(struct ahead *ahead, struct ahead_record *record,
 	const struct stretch *s = at_hand(a);
 	const struct block_record *r;
 	const struct block_entry *entry;
+	struct topic *likely = NULL;
 
 	while (a->next_record == s->end) {
 		if (!s->goes_on)
@@ -258,8 +261,8 @@ enum kmeta_status ahead_record(struct ahead *ahead, struct ahead_record *record,
 			return finding_memory(why);
 	}
 	if (a->image)
-		image_expect_next(a->image, &a->expectation, a->block->expected, a->next_record,
-		                  a->block->entries_count);
+		likely = image_expect_next(a->image, &a->expectation, a->block->expected,
+		                           a->next_record, a->block->entries_count);
 	else if (a->topics)
 		expect_in_table(a->topics, a->block->expected + a->next_record,
 		                a->block->entries_count - a->next_record);
@@ -269,10 +272,13 @@ enum kmeta_status ahead_record(struct ahead *ahead, struct ahead_record *record,
 	*record = (struct ahead_record){ .record = &a->record,
 		                         .schema = entry->scan.schema,
 		                         .expected = &a->block->expected[a->next_record++],
+		                         .generation = a->expectation.generation,
 		                         .seed = a->seed };
 	if (record->schema) {
 		expand_entry(a, &s->batch, entry);
 		record->partition = &a->partition;
+		if (likely && !memcmp(likely->id, a->partition.topic_id, IMAGE_ID))
+			record->topic = likely;
 		return KMETA_OK;
 	}
 	r = &a->block->records[entry->index];
@@ -301,13 +307,11 @@ enum kmeta_status ahead_apply(const struct ahead_record *record, struct kmeta_im
 		                  .record = record->record,
 		                  .schema = record->partition->schema,
 		                  .partition = record->partition,
-		                  .topic = record->topic,
+		                  .topic = record->generation == image->generation ? record->topic
+		                                                                   : NULL,
 		                  .report = report,
 		                  .context = context,
 		                  .why = why };
-	if (!replay.topic && record->seed == image->seed)
-		replay.topic = image_topic_at(image, record->expected->topic_hash,
-		                              record->partition->topic_id);
 	return replay_partition(&replay);
 }
 

@@ -14,7 +14,7 @@ struct ahead_options {
 	/* no thread: the caller may use the source between calls */
 	bool alone;
 	const struct kmeta_image *image; /* the image that the records will change, or NULL */
-	int64_t first_offset; /* batches that end before it come without records; 0: none do */
+	const struct kmeta_batch *first; /* the batch that the caller has just read, or NULL */
 };
 
 /*
@@ -47,8 +47,9 @@ struct ahead_record {
 	const struct kmeta_schema *schema;
 	const struct kmeta_fields *fields;        /* without unknown tags; NULL: not decoded */
 	const struct partition_record *partition; /* instead of the fields, or NULL */
-	struct topic *topic;                      /* of the partition, if the caller knows it */
-	const struct expected *expected;          /* for image_expect() */
+	struct topic *topic; /* of the partition in the image of the options; NULL: unknown */
+	uint64_t generation; /* of that image, when it had the topic */
+	const struct expected *expected; /* with a hash by "seed" */
 	uint64_t seed;
 	const struct kmeta_finding *fault; /* why it could not be decoded, or NULL */
 };
@@ -57,7 +58,10 @@ struct ahead_record {
 KMETA_CHECKED enum kmeta_status ahead_record(struct ahead *ahead, struct ahead_record *record,
                                              struct kmeta_finding *why);
 
-/* Does the same as kmeta_image_apply(). The record must have no fault. */
+/*
+ * Does the same as kmeta_image_apply(). The record must have no fault. If the options named an
+ * image, "image" must be that one.
+ */
 KMETA_CHECKED enum kmeta_status ahead_apply(const struct ahead_record *record,
                                             struct kmeta_image *image,
                                             const struct kmeta_batch *batch, kmeta_report *report,

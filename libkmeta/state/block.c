@@ -181,12 +181,14 @@ static void keep_bytes(struct block *b, struct block_reader *r)
 
 static void read_batch(struct block *b, struct block_reader *r, struct stretch *s)
 {
-	r->batch = (struct kmeta_batch){ 0 };
-	s->status = kmeta_source_next(r->source, &r->batch, &b->whys[s - b->stretches]);
-	r->lent = false;
+	if (!r->has_first)
+		r->batch = (struct kmeta_batch){ 0 };
+	s->status = r->has_first
+	                    ? KMETA_OK
+	                    : kmeta_source_next(r->source, &r->batch, &b->whys[s - b->stretches]);
+	r->lent = r->has_first = false;
 	r->ended = s->status == KMETA_END || s->status == KMETA_FAILED;
-	r->in_batch = s->status == KMETA_OK &&
-	              (!r->first_offset || r->batch.last_offset >= r->first_offset);
+	r->in_batch = s->status == KMETA_OK;
 	r->cursor = (struct kmeta_cursor){ 0 };
 	if (r->in_batch)
 		keep_bytes(b, r);

@@ -68,7 +68,7 @@ struct block_reader {
 	uint64_t seed;  /* of the image that the records will change */
 	bool (*wants)(const struct kmeta_record *record); /* decode only these; NULL: all */
 	size_t enough;                                    /* about how many records fill a block */
-	int64_t first_offset;                             /* see struct ahead_options */
+	bool has_first;                                   /* "batch" is the next one */
 	bool one_batch; /* one batch a block, without copying it */
 
 	struct partition_scanner scanner;

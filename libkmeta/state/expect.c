@@ -8,10 +8,8 @@
 #include "state/image.h"
 #include <sys/param.h>
 
-#include "base/wire.h"
-
 /* A partition with three replicas fits in two cache lines. */
-enum { ID_AND_TOPIC = 4 + IMAGE_ID, EXPECTED_SIZE = CACHE_LINE };
+enum { EXPECTED_SIZE = CACHE_LINE };
 
 /* A watcher writes to these first bytes of its note. */
 enum { EXPECTED_NOTE = 2 * CACHE_LINE };
@@ -19,34 +17,14 @@ enum { EXPECTED_NOTE = 2 * CACHE_LINE };
 /* Most names are hardly longer. */
 enum { NAME_START = 16 };
 
-/* In all layouts, these records begin with the partition's number and the topic id. */
-static bool is_about_partition(const struct kmeta_record *record)
-{
-	return !record->control &&
-	       (record->type == KMETA_PARTITION_RECORD ||
-	        record->type == KMETA_PARTITION_CHANGE_RECORD) &&
-	       record->value.size >= (size_t)record->body + ID_AND_TOPIC;
-}
-
-struct expected expected_of(uint64_t seed, const struct kmeta_record *record)
-{
-	const uint8_t *at;
-
-	if (!is_about_partition(record))
-		return (struct expected){ .id = -1 };
-	at = record->value.data + record->body;
-	return (struct expected){ table_hash(seed, at + 4, IMAGE_ID), (int32_t)wire_get32(at) };
-}
-
 static bool has_place(const struct topic *topic, int32_t id)
 {
 	return topic && (uint32_t)id < topic->room;
 }
 
-static inline const struct topic *expect_topic(const struct kmeta_image *image,
-                                               struct expected expected)
+static inline struct topic *expect_topic(const struct kmeta_image *image, struct expected expected)
 {
-	const struct topic *topic =
+	struct topic *topic =
 		expected.id < 0 ? NULL : table_likely(&image->topics, expected.topic_hash);
 
 	if (topic) {
@@ -100,8 +78,8 @@ void image_expect(const struct kmeta_image *image, const struct expected *expect
 	expect_until(image, &(struct expectation){ 0 }, expected, IMAGE_EXPECT, 0, count);
 }
 
-void image_expect_next(const struct kmeta_image *image, struct expectation *e,
-                       const struct expected *expected, size_t next, size_t count)
+struct topic *image_expect_next(const struct kmeta_image *image, struct expectation *e,
+                                const struct expected *expected, size_t next, size_t count)
 {
 	enum { LEAD = IMAGE_EXPECT / 3 };
 
@@ -109,7 +87,20 @@ void image_expect_next(const struct kmeta_image *image, struct expectation *e,
 		e->generation = image->generation;
 		e->slots = e->topics = e->places = e->partitions = next;
 	}
-	expect_until(image, e, expected, next + LEAD, LEAD, count);
+	/* In the middle of a block, each step moves by one record. */
+	if (e->partitions + 1 == next + LEAD && e->slots < count) {
+		table_fetch(&image->topics, expected[e->slots++].topic_hash);
+		e->found[e->topics % IMAGE_EXPECT] = expect_topic(image, expected[e->topics]);
+		expect_place(e->found[e->places % IMAGE_EXPECT], expected[e->places].id);
+		expect_partition(e->found[e->partitions % IMAGE_EXPECT],
+		                 expected[e->partitions].id);
+		e->topics++;
+		e->places++;
+		e->partitions++;
+	} else {
+		expect_until(image, e, expected, next + LEAD, LEAD, count);
+	}
+	return e->found[next % IMAGE_EXPECT];
 }
 
 void expect_topics(const struct topic *const *topics, size_t count)

@@ -4,7 +4,7 @@
 #define KMETA_STATE_EXPECT_H
 
 #include "base/table.h"
-#include "kmeta/state.h"
+#include "state/partition_record.h"
 
 enum { IMAGE_EXPECT = 16, CACHE_LINE = 64 };
 
@@ -14,7 +14,18 @@ struct expected {
 	int32_t id;          /* -1: the record is not about a partition */
 };
 
-struct expected expected_of(uint64_t seed, const struct kmeta_record *record);
+/* In all layouts, these records begin with the partition's number and the topic id. */
+static inline struct expected expected_of(uint64_t seed, const struct kmeta_record *record)
+{
+	const uint8_t *at;
+
+	if (!record_is_about_partition(record) ||
+	    record->value.size < record->body + sizeof(int32_t) + IMAGE_ID)
+		return (struct expected){ .id = -1 };
+	at = record->value.data + record->body;
+	return (struct expected){ table_hash(seed, at + sizeof(int32_t), IMAGE_ID),
+		                  (int32_t)wire_get32(at) };
+}
 
 /*
  * Prefetches the partitions of up to IMAGE_EXPECT records that will be applied next. This makes
@@ -22,21 +33,19 @@ struct expected expected_of(uint64_t seed, const struct kmeta_record *record);
  */
 void image_expect(const struct kmeta_image *image, const struct expected *expected, size_t count);
 
-struct topic;
-
 /* How far each step of prefetching has come in an array of records. { 0 }: at its beginning. */
 struct expectation {
 	size_t slots, topics, places, partitions;
-	const struct topic *found[IMAGE_EXPECT];
+	struct topic *found[IMAGE_EXPECT];
 	uint64_t generation; /* of the image, when it had these topics */
 };
 
 /*
  * Call this before record "next" of "count" is applied. Each step runs a few records before the next
- * one, so that the memory works while the image does.
+ * one, so that the memory works while the image does. Returns the likely topic of the record, or NULL.
  */
-void image_expect_next(const struct kmeta_image *image, struct expectation *e,
-                       const struct expected *expected, size_t next, size_t count);
+struct topic *image_expect_next(const struct kmeta_image *image, struct expectation *e,
+                                const struct expected *expected, size_t next, size_t count);
 
 /* For a walk over all partitions: prefetches those of the topics after the first of "count". */
 void expect_topics(const struct topic *const *topics, size_t count);

@@ -200,15 +200,6 @@ KMETA_CHECKED struct kmeta_image *image_new_seeded(uint64_t seed);
 
 struct topic *image_topic(const struct kmeta_image *image, const uint8_t *id);
 
-/* Does the same if the hash of the id is known: see expect.h. */
-static inline struct topic *image_topic_at(const struct kmeta_image *image, uint64_t hash,
-                                           const uint8_t *id)
-{
-	struct topic *const likely = table_likely(&image->topics, hash);
-
-	return !likely || !memcmp(likely->id, id, IMAGE_ID) ? likely : image_topic(image, id);
-}
-
 struct topic *image_topic_named(const struct kmeta_image *image, struct kmeta_bytes name);
 
 /* Adds a topic. It can be found by its name only after image_name_topic(). NULL: out of memory. */

@@ -469,11 +469,29 @@ static bool change_stored(struct kmeta_image *image, struct partition *partition
 	return true;
 }
 
+/* Most changes set only the ISR. False: its memory has the wrong size. */
+static inline bool change_isr(struct partition *partition, const struct partition_state *change)
+{
+	const struct kmeta_bytes before = partition_numbers(partition, PARTITION_ISR),
+				 isr = change->arrays[PARTITION_ISR];
+	const size_t size = partition_size(partition), at = (size_t)(before.data - partition->data);
+	const size_t rest = size - sizeof(*partition) - at - before.size;
+
+	if (pool_class(size - before.size + isr.size) != pool_class(size))
+		return false;
+	memmove(partition->data + at + isr.size, before.data + before.size, rest);
+	pack_array(partition, PARTITION_ISR, isr, partition->data + at);
+	pack_numbers(partition, change);
+	return true;
+}
+
 bool image_change_partition(struct kmeta_image *image, struct partition *partition,
                             const struct partition_state *change)
 {
 	struct stored_state stored;
 
+	if (change->given == 1u << PARTITION_ISR && change_isr(partition, change))
+		return true;
 	if (!is_given(change, PARTITION_DIRECTORIES))
 		return change_stored(image, partition, change, partition->has_ids);
 	stored.state = *change;

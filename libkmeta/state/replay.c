@@ -17,7 +17,6 @@ static const struct rule rules[] = {
 	[KMETA_TOPIC_RECORD] = { rule_put_topic, KMETA_SOUND },
 	[KMETA_PARTITION_RECORD] = { rule_put_partition, KMETA_SOUND },
 	[KMETA_CONFIG_RECORD] = { rule_put_config, KMETA_SOUND },
-	[KMETA_PARTITION_CHANGE_RECORD] = { rule_change_partition, KMETA_SOUND },
 	[KMETA_ACCESS_CONTROL_RECORD] = { rule_unsupported, KMETA_SOUND },
 	[KMETA_FENCE_BROKER_RECORD] = { rule_fence, KMETA_SOUND },
 	[KMETA_UNFENCE_BROKER_RECORD] = { rule_unfence, KMETA_SOUND },
@@ -48,10 +47,14 @@ static const struct rule rules[] = {
 /* Types that no release knows change nothing. */
 static enum kmeta_status apply_rule(struct replay *r)
 {
-	const struct record_kind *kind = record_kind(false, r->record->type);
+	const struct record_kind *kind;
 
 	if (r->record->control)
 		return rule_control(r);
+	/* Nearly all records are of this type, and the tables cost time. */
+	if (r->record->type == KMETA_PARTITION_CHANGE_RECORD)
+		return rule_change_partition(r);
+	kind = record_kind(false, r->record->type);
 	if (!kind || (size_t)r->record->type >= sizeof(rules) / sizeof(rules[0]))
 		return KMETA_OK;
 	r->rule = &rules[r->record->type];

@@ -72,7 +72,8 @@ static bool too_long(const struct replay *r)
 }
 
 /* Checks the record as Kafka does. */
-static enum kmeta_status check_change(struct replay *r, bool *sound)
+__attribute__((always_inline)) static inline enum kmeta_status check_change(struct replay *r,
+                                                                            bool *sound)
 {
 	const struct partition_state *change = &r->partition->state;
 	const int recovery_state = change->recovery_state;
@@ -114,7 +115,7 @@ static enum kmeta_status no_partition(struct replay *r, const struct topic *topi
 }
 
 /* Returns the topic of a partition. NULL: there is none, which was reported. */
-static struct topic *topic_of(struct replay *r, enum kmeta_status *status)
+static inline struct topic *topic_of(struct replay *r, enum kmeta_status *status)
 {
 	struct topic *topic = replay_topic(r);
 

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
  * measure.c: runs a command several times, its output thrown away, and prints the shortest wall
- * time in seconds and the largest resident memory in KiB.
+ * time in seconds, the largest resident memory in KiB, and the mean user time.
  *
  * usage: measure RUNS CPU COMMAND [ARGUMENT...]      (CPU: the one to run on, -1 for any)
  *
@@ -46,7 +46,7 @@ static _Noreturn void become(int cpu, char **command)
 int main(int argc, char **argv)
 {
 	const int runs = argc > 3 ? atoi(argv[1]) : 0;
-	double best = 0;
+	double best = 0, user = 0;
 	long memory = 0;
 
 	if (runs < 1) {
@@ -72,8 +72,9 @@ int main(int argc, char **argv)
 		}
 		seconds = seconds_now() - begin;
 		best = i == 0 || seconds < best ? seconds : best;
+		user += (double)usage.ru_utime.tv_sec + (double)usage.ru_utime.tv_usec / 1e6;
 		memory = usage.ru_maxrss > memory ? usage.ru_maxrss : memory;
 	}
-	printf("%.6f %ld\n", best, memory);
+	printf("%.6f %ld %.6f\n", best, memory, user / runs);
 	return 0;
 }

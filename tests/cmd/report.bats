@@ -683,3 +683,11 @@ acts() {
 	gzip late/*.log
 	"$KMETA_BIN/kmeta-report" -o json late | diff wanted -
 }
+
+@test "a topic that a transaction deletes is not down afterwards" {
+	for log in "$TESTDATA"/generated/history-{3.9.2-11,4.3.1-12}; do
+		report_of -o json "$log"
+		jq -e '.summary | .withoutLeader.still == .after.leaderless' <<<"${lines[-1]}"
+		"$KMETA_BIN/kmeta-image" "$log" | grep ": $(jq .summary.after.leaderless <<<"${lines[-1]}") without a leader"
+	done
+}

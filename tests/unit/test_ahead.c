@@ -25,8 +25,22 @@ enum ingredient {
 	ODD_OFFSETS, /* records whose offsets are not consecutive */
 	CUT_RECORD,  /* the second record is longer than the rest of the batch */
 	BAD_CHECKSUM,
+	PARTITIONS, /* some with a key or a header */
 	INGREDIENTS
 };
+
+static void put_partition_change(struct made *value, struct record_plan *plan, int32_t number)
+{
+	static const uint8_t header[] = { 2, 2, 'k', 1 };
+	const uint8_t change[24] = { 1, KMETA_PARTITION_CHANGE_RECORD, [6] = (uint8_t)number };
+
+	put_all(value, (struct kmeta_bytes){ change, sizeof(change) });
+	plan->timestamp_delta = number * number * number;
+	if (number % 7 == 0)
+		plan->key = (struct kmeta_bytes){ header, (size_t)number % 2 };
+	if (number % 11 == 0)
+		plan->headers = (struct kmeta_bytes){ header, sizeof(header) };
+}
 
 static void put_records_of(struct made *records, enum ingredient kind, int32_t count)
 {
@@ -34,7 +48,10 @@ static void put_records_of(struct made *records, enum ingredient kind, int32_t c
 		struct made value = { 0 };
 		struct record_plan plan = { .offset_delta = i };
 
-		put_topic(&value, "orders", (uint64_t)i);
+		if (kind == PARTITIONS)
+			put_partition_change(&value, &plan, i);
+		else
+			put_topic(&value, "orders", (uint64_t)i);
 		if (kind == UNKNOWN_TYPE && i % 2)
 			value.at[1] = 99;
 		if (kind == ODD_OFFSETS && i % 3 == 1)
@@ -52,7 +69,7 @@ static void put_ingredient(struct made *log, enum ingredient kind, int64_t *offs
 	static const int32_t counts[INGREDIENTS] = {
 		[ORDINARY] = 3,     [LARGER_THAN_A_BLOCK] = 1500, [LENT] = 9000,
 		[UNKNOWN_TYPE] = 5, [ODD_OFFSETS] = 40,           [CUT_RECORD] = 10,
-		[BAD_CHECKSUM] = 2,
+		[BAD_CHECKSUM] = 2, [PARTITIONS] = 200,
 	};
 	const int32_t count = counts[kind];
 	struct made records = { 0 };
@@ -112,8 +129,12 @@ static void put_record_line(struct kmeta_buffer *out, const struct kmeta_record 
 {
 	kmeta_buffer_format(out, "record %lld %lld ", (long long)record->offset,
 	                    (long long)record->position);
+	kmeta_buffer_format(out, "%lld %lld %d %d %d %u %d %d ", (long long)record->value_position,
+	                    (long long)record->timestamp, record->frame, record->type,
+	                    record->version, record->body, record->header_count,
+	                    record->key.data != NULL);
 	kmeta_base64(out, record->value);
-	for (size_t i = 0; fields && i < fields->count; i++) {
+	for (size_t i = 0; fields && !record_is_about_partition(record) && i < fields->count; i++) {
 		const struct kmeta_field *field = &fields->at[i];
 
 		kmeta_buffer_format(out, " %s %u+%u", field->schema->name, field->at, field->size);
@@ -208,6 +229,9 @@ static void read_ahead(struct kmeta_buffer *out, const struct ahead_options *opt
 				put_finding(out, &why);
 			if (inside != KMETA_OK)
 				continue;
+			if (options->scans && record_is_about_partition(r.record))
+				cr_assert_eq(!r.partition,
+				             r.record->key.data || r.record->header_count);
 			put_record_line(out, r.record, r.fields);
 			if (r.fault)
 				put_finding(out, r.fault);
@@ -234,6 +258,7 @@ static const struct {
 	size_t size;
 } ways[] = {
 	{ "by a thread", { 0 }, 3 * LARGE },
+	{ "by a thread, scanned", { .scans = true }, 2 * LARGE },
 	{ "by a thread, undecoded", { .undecoded = true }, 2 * LARGE },
 	{ "alone", { .alone = true }, 2 * LARGE },
 	{ "a small log", { 0 }, LARGE / 8 },
