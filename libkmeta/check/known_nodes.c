@@ -7,19 +7,14 @@
 enum { DIRECTORY = 16 };
 
 struct known {
-	int32_t id;
-	bool has_directory;
+	int64_t id_and_flag; /* one word, as the hash reads it; the lowest bit: it has a directory */
 	uint8_t directory[DIRECTORY];
 };
 
 static struct known known_of(int32_t id, const uint8_t *directory)
 {
-	struct known k;
+	struct known k = { .id_and_flag = (int64_t)id * 2 + (directory != NULL) };
 
-	/* Clear the padding between the members, which is part of the hash. */
-	memset(&k, 0, sizeof(k));
-	k.id = id;
-	k.has_directory = directory;
 	if (directory)
 		memcpy(k.directory, directory, DIRECTORY);
 	return k;

@@ -18,7 +18,7 @@ struct before {
 	const struct topic *topic; /* NULL: no existing partition */
 	int32_t id;
 	unsigned troubles;
-	struct kmeta_buffer copy; /* empty unless the record may elect a leader */
+	struct kmeta_buffer copy; /* empty unless the record may be an unclean election */
 };
 
 /* The last change of another entity. */
@@ -46,19 +46,20 @@ struct since {
 
 /* ---- partitions: their troubles ---- */
 
-static unsigned partition_troubles(const struct kmeta_image *image,
-                                   const struct partition *partition)
+static inline unsigned partition_troubles(const struct kmeta_image *image,
+                                          const struct partition *partition)
 {
 	const size_t isr = partition->counts[PARTITION_ISR],
 		     replicas = partition->counts[PARTITION_REPLICAS];
 	const unsigned health = health_if_known(image, partition);
 
-	return (health & HEALTH_LEADERLESS ? 1u << TROUBLE_LEADERLESS : 0) |
-	       (health & HEALTH_UNDER_REPLICATED ? 1u << TROUBLE_UNDER_REPLICATED : 0) |
-	       (health & HEALTH_REASSIGNING ? 1u << TROUBLE_REASSIGNING : 0) |
-	       (isr < health_min_isr(1, replicas) ? 1u << TROUBLE_NO_ISR : 0) |
-	       (isr < health_min_isr(2, replicas) ? 1u << TROUBLE_ISR_OF_ONE : 0) |
-	       (isr < health_min_isr(3, replicas) ? 1u << TROUBLE_ISR_OF_TWO : 0);
+	/* Shifts, since the processor could not predict branches. */
+	return (unsigned)!!(health & HEALTH_LEADERLESS) << TROUBLE_LEADERLESS |
+	       (unsigned)!!(health & HEALTH_UNDER_REPLICATED) << TROUBLE_UNDER_REPLICATED |
+	       (unsigned)!!(health & HEALTH_REASSIGNING) << TROUBLE_REASSIGNING |
+	       (unsigned)(isr < health_min_isr(1, replicas)) << TROUBLE_NO_ISR |
+	       (unsigned)(isr < health_min_isr(2, replicas)) << TROUBLE_ISR_OF_ONE |
+	       (unsigned)(isr < health_min_isr(3, replicas)) << TROUBLE_ISR_OF_TWO;
 }
 
 /* ---- partitions: since when ---- */
@@ -129,6 +130,8 @@ static bool see_partition(struct since *since, const struct replay *r)
 	const struct partition_record *record = r->partition;
 	struct before *was = &since->was;
 	const struct partition *partition;
+	const struct partition elected = { .leader = record->state.leader,
+		                           .recovery_state = record->state.recovery_state > 0 };
 
 	was->topic = replay_topic(r);
 	if (!was->topic)
@@ -136,7 +139,10 @@ static bool see_partition(struct since *since, const struct replay *r)
 	was->id = record->id;
 	partition = image_partition(since->image, was->topic, was->id);
 	was->troubles = partition ? partition_troubles(r->image, partition) : 0;
-	return partition_keep(&was->copy, record->state.leader < 0 ? NULL : partition);
+	was->copy.size = 0;
+	return !partition || elected.leader < 0 ||
+	       !partition_elected_unclean(partition, &elected, true) ||
+	       partition_keep(&was->copy, partition);
 }
 
 /* Returns whether the broker is fenced. -1: it is not registered. */
