@@ -28,11 +28,12 @@ struct extent piece_extent(const struct kmeta_merge *m, const struct piece *p)
 		                (int32_t)p->epoch.stored };
 }
 
+/* The highest bit sets it apart from all offsets. */
 static uint64_t id_of_batch(const struct kmeta_batch *batch)
 {
-	const int64_t parts[] = { batch->crc, batch->size, batch->count, batch->max_timestamp };
-
-	return table_hash(0, parts, sizeof(parts));
+	return table_mix(table_mix(0, (uint64_t)batch->max_timestamp),
+	                 (uint64_t)batch->size << 32 | batch->crc) |
+	       UINT64_C(1) << 63;
 }
 
 static bool has_leader_change(const struct kmeta_batch *batch)
@@ -41,8 +42,7 @@ static bool has_leader_change(const struct kmeta_batch *batch)
 	struct kmeta_row row = { .damage = -1 };
 	struct kmeta_finding ignored; /* then it has none */
 
-	return batch->attributes & KMETA_BATCH_CONTROL &&
-	       kmeta_batch_next(batch, &cursor, &row.record, &ignored) == KMETA_OK &&
+	return kmeta_batch_next(batch, &cursor, &row.record, &ignored) == KMETA_OK &&
 	       kmeta_row_is_leader_change(&row);
 }
 
@@ -51,7 +51,8 @@ enum kmeta_status pieces_add(struct kmeta_merge *m, struct copy *c, const struct
                              struct kmeta_finding *why)
 {
 	const int64_t base = (uint64_t)batch->base_offset > OFFSET_LIMIT ? -1 : batch->base_offset;
-	const bool opens_epoch = has_leader_change(batch);
+	const bool opens_epoch =
+		batch->attributes & KMETA_BATCH_CONTROL && has_leader_change(batch);
 	struct piece *p = m->pieces_count ? &m->pieces[m->pieces_count - 1] : &m->start;
 
 	if (is_cut || opens_epoch || p->file != file || p->end_position != batch->position ||
@@ -86,7 +87,7 @@ static void add_cut(struct kmeta_buffer *cuts, int64_t number)
 	buffer_add(cuts, &number, sizeof(number));
 }
 
-static bool has_cut(const struct kmeta_buffer *cuts, int64_t first, int64_t last)
+static inline bool has_cut(const struct kmeta_buffer *cuts, int64_t first, int64_t last)
 {
 	const int64_t *at = (const void *)cuts->at;
 	const size_t i = count_up_to(at, cuts->size / sizeof(*at), sizeof(*at), last);
