@@ -50,7 +50,8 @@ check-elections: all  ## hold kmeta-info against real elections in QUORUMS (60) 
 races:  ## run code with threads under the thread sanitizer
 	@tools/setup build
 	$(AGAIN) SANITIZE=thread build/sanitize-thread/kmeta-stat build/sanitize-thread/kmeta-verify \
-	    build/sanitize-thread/kmeta-dump build/sanitize-thread/kmeta-image $(SQL:yes=build/sanitize-thread/kmeta-sql) \
+	    build/sanitize-thread/kmeta-dump build/sanitize-thread/kmeta-image build/sanitize-thread/kmeta-report \
+	    $(SQL:yes=build/sanitize-thread/kmeta-sql) \
 	    $(BROWSER:yes=build/sanitize-thread/kmeta-browse)
 	@for i in $$(seq 60); do cat $(DEMO_LOG)/*.log; done >build/sanitize-thread/repeated.log
 	@build/sanitize-thread/kmeta-stat build/sanitize-thread/repeated.log >build/sanitize-thread/stat.txt
@@ -64,6 +65,7 @@ races:  ## run code with threads under the thread sanitizer
 	@$(if $(BROWSER),build/sanitize-thread/kmeta-browse --print --command=G build/sanitize-thread/repeated.log \
 	    >build/sanitize-thread/dump.txt)
 	@build/sanitize-thread/kmeta-image --output=hash testdata/cases/history-clear-elr/__cluster_metadata-0
+	@build/sanitize-thread/kmeta-report testdata/cases/history-clear-elr >build/sanitize-thread/dump.txt
 	@echo 'no races'
 
 # Creates the files of counters before the tests, writable for everyone: some tests run the commands as
