@@ -51,7 +51,7 @@ races:  ## run code with threads under the thread sanitizer
 	@tools/setup build
 	$(AGAIN) SANITIZE=thread build/sanitize-thread/kmeta-stat build/sanitize-thread/kmeta-verify \
 	    build/sanitize-thread/kmeta-dump build/sanitize-thread/kmeta-image build/sanitize-thread/kmeta-report \
-	    $(SQL:yes=build/sanitize-thread/kmeta-sql) \
+	    build/sanitize-thread/tests/churn $(SQL:yes=build/sanitize-thread/kmeta-sql) \
 	    $(BROWSER:yes=build/sanitize-thread/kmeta-browse)
 	@for i in $$(seq 60); do cat $(DEMO_LOG)/*.log; done >build/sanitize-thread/repeated.log
 	@build/sanitize-thread/kmeta-stat build/sanitize-thread/repeated.log >build/sanitize-thread/stat.txt
@@ -64,8 +64,9 @@ races:  ## run code with threads under the thread sanitizer
 	    'select offset$(comma) data from records' >build/sanitize-thread/dump.txt)
 	@$(if $(BROWSER),build/sanitize-thread/kmeta-browse --print --command=G build/sanitize-thread/repeated.log \
 	    >build/sanitize-thread/dump.txt)
-	@build/sanitize-thread/kmeta-image --output=hash testdata/cases/history-clear-elr/__cluster_metadata-0
-	@build/sanitize-thread/kmeta-report testdata/cases/history-clear-elr >build/sanitize-thread/dump.txt
+	@mkdir -p build/sanitize-thread/busy && build/sanitize-thread/tests/churn 8 build/sanitize-thread/busy
+	@for tool in image verify report; do build/sanitize-thread/kmeta-$$tool build/sanitize-thread/busy \
+	    >build/sanitize-thread/dump.txt || exit; done
 	@echo 'no races'
 
 # Creates the files of counters before the tests, writable for everyone: some tests run the commands as

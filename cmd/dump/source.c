@@ -136,7 +136,7 @@ static bool dump_wait(struct dump *d, struct kmeta_source *source)
 	return status == KMETA_OK || status == KMETA_DAMAGED;
 }
 
-static bool is_refused(const struct dump *d, const struct kmeta_batch *batch)
+static bool is_batch_refused(const struct dump *d, const struct kmeta_batch *batch)
 {
 	struct kmeta_cursor cursor = { 0 };
 
@@ -147,7 +147,7 @@ static bool is_refused(const struct dump *d, const struct kmeta_batch *batch)
 static bool dump_sound_batch(struct dump *d, const struct kmeta_batch *batch)
 {
 	check_order(d, batch);
-	if (d->ended || !is_refused(d, batch))
+	if (d->ended || !is_batch_refused(d, batch))
 		return !d->ended && crew_take(d, batch);
 	/* Lines must not wait for more wanted records, which may never come. */
 	d->refused += batch->size;

@@ -53,9 +53,9 @@ enum kmeta_status pieces_add(struct kmeta_merge *m, struct copy *c, const struct
 	const int64_t base = (uint64_t)batch->base_offset > OFFSET_LIMIT ? -1 : batch->base_offset;
 	const bool opens_epoch =
 		batch->attributes & KMETA_BATCH_CONTROL && has_leader_change(batch);
-	struct piece *p = m->pieces_count ? &m->pieces[m->pieces_count - 1] : &m->start;
+	struct piece *p = m->pieces_count ? &m->pieces[m->pieces_count - 1] : NULL;
 
-	if (is_cut || opens_epoch || p->file != file || p->end_position != batch->position ||
+	if (!p || is_cut || opens_epoch || p->file != file || p->end_position != batch->position ||
 	    p->base.value < 0 || piece_end(p) != base || p->epoch.value != batch->epoch) {
 		if (m->pieces_count / m->count == PIECES_LIMIT)
 			return finding_set(why, KMETA_TOO_LARGE, "the logs are in too many pieces");
@@ -132,12 +132,16 @@ static enum kmeta_status cut_piece(struct kmeta_merge *m, struct splice_reader *
 	struct kmeta_batch batch;
 
 	do {
+		uint64_t id;
+		bool is_in_doubt, is_cut;
+
 		if (splice_next(reader, &batch, why) != KMETA_OK)
 			return KMETA_FAILED;
-		const uint64_t id = id_of_batch(&batch);
-		const bool is_in_doubt = has_cut(cuts, (int64_t)id, (int64_t)id);
-		const bool is_cut = has_cut(cuts, batch.base_offset, batch.last_offset) ||
-		                    (id != last_id && (is_in_doubt || was_in_doubt));
+		id = id_of_batch(&batch);
+		is_in_doubt = has_cut(cuts, (int64_t)id, (int64_t)id);
+		/* A row of equal batches stays one piece. */
+		is_cut = has_cut(cuts, batch.base_offset, batch.last_offset) ||
+		         (id != last_id && (is_in_doubt || was_in_doubt));
 
 		if (pieces_add(m, whole->copy, whole->file, &batch, is_cut, why) != KMETA_OK)
 			return KMETA_FAILED;

@@ -42,7 +42,7 @@ struct ahead {
 	struct kmeta_fields fields;
 	struct kmeta_record record; /* of a partition; it has no key and no headers */
 	struct partition_record partition;
-	uint64_t seed; /* as that of "reader" */
+	uint64_t seed; /* a copy, since the thread writes beside that of "reader" */
 };
 
 /* ---- the thread ---- */

@@ -17,6 +17,7 @@ static const struct rule rules[] = {
 	[KMETA_TOPIC_RECORD] = { rule_put_topic, KMETA_SOUND },
 	[KMETA_PARTITION_RECORD] = { rule_put_partition, KMETA_SOUND },
 	[KMETA_CONFIG_RECORD] = { rule_put_config, KMETA_SOUND },
+	[KMETA_PARTITION_CHANGE_RECORD] = { rule_change_partition, KMETA_SOUND },
 	[KMETA_ACCESS_CONTROL_RECORD] = { rule_unsupported, KMETA_SOUND },
 	[KMETA_FENCE_BROKER_RECORD] = { rule_fence, KMETA_SOUND },
 	[KMETA_UNFENCE_BROKER_RECORD] = { rule_unfence, KMETA_SOUND },

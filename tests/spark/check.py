@@ -201,10 +201,10 @@ def test_a_failed_command_fails_the_job(spark):
     commands = [pathlib.Path(home, command) for home in homes for command in kmeta.spark.COMMANDS]
     path = str(testdata / 'real/kraft-4.3-full/node-1/__cluster_metadata-0')
     for command in commands:
-        command.rename(f'{command}.real')
+        os.renames(command, f'{command}.real/{command.name}')  # the static program goes by its name
     try:
         for text, script in (('libisal.so.2', 'echo "$0: error while loading libisal.so.2" >&2; exit 127'),
-                             ('status -9', '"$0.real" "$@"; kill -9 $$'),
+                             ('status -9', '"$0.real/${0##*/}" "$@"; kill -9 $$'),
                              ('out of memory', 'echo "${0##*/}: out of memory [out-of-memory]" >&2; exit 2')):
             for command in commands:
                 command.write_text(f'#!/bin/sh\n{script}\n')
@@ -215,7 +215,7 @@ def test_a_failed_command_fails_the_job(spark):
                     assert not os.path.exists(f'{folder}/out/_SUCCESS')
     finally:
         for command in commands:
-            os.replace(f'{command}.real', command)
+            os.renames(f'{command}.real/{command.name}', command)
 
 
 def test_a_wrong_or_early_moment_fails(spark):

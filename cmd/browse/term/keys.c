@@ -71,7 +71,7 @@ int press_parse(const char **keys)
 			*keys = end + 1;
 		return key;
 	}
-	key = columns_next_character(&text);
+	key = (int)columns_next_character(&text);
 	*keys = (const char *)text.data;
 	return key;
 }
