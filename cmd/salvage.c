@@ -78,7 +78,7 @@ static void salvage_check(struct common *c)
 
 	if (s->out ? !*s->out || !strcmp(s->out, "-") : !s->dry_run)
 		common_usage(c, "--out names the new directory");
-	s->mode = place_parse_mode(c, s->mode_text);
+	s->place = (struct place){ .path = s->out, .mode = place_parse_mode(c, s->mode_text) };
 	c->no_pager |= c->quiet;
 }
 
@@ -91,7 +91,7 @@ static enum kmeta_status open_inputs(struct salvage *s, struct kmeta_finding *wh
 
 	s->paths = calloc(c->operands_count + 1, sizeof(*s->paths));
 	if (!s->paths)
-		return common_fault(why, KMETA_OUT_OF_MEMORY, NULL, "out of memory");
+		return finding_memory(why);
 	for (size_t i = 0; i < c->operands_count; i++) {
 		struct kmeta_point point;
 
@@ -110,121 +110,42 @@ static enum kmeta_status open_inputs(struct salvage *s, struct kmeta_finding *wh
 	return KMETA_OK;
 }
 
-/* "begin" is that of the log, or -1. "newest" is the end offset of the newest checkpoint, or 0. */
-static enum kmeta_status check_begin(int64_t begin, int64_t newest, struct kmeta_finding *why)
-{
-	if (begin < 0 && !newest)
-		return common_fault(why, KMETA_NOT_A_LOG, NULL,
-		                    "no input has a sound batch or a sound checkpoint");
-	if (begin <= newest)
-		return KMETA_OK;
-	return common_fault(why, KMETA_MISSING_RECORDS, NULL,
-	                    "the log begins at offset %lld, and no sound checkpoint has the state "
-	                    "there: Kafka would refuse the log",
-	                    (long long)begin);
-}
-
 static enum kmeta_status check_inputs(const struct salvage *s, struct kmeta_finding *why)
 {
-	for (size_t i = 0; i < s->merged->copies_count; i++)
-		if (s->merged->copies[i].is_mixed)
+	const struct kmeta_merged *m = s->merged;
+
+	for (size_t i = 0; i < m->copies_count; i++)
+		if (m->copies[i].is_mixed)
 			return common_fault(
 				why, KMETA_BAD_ARGUMENT, s->common.operands[i],
 				"it begins with a checkpoint and is not a log: kmeta-snapshot makes "
 				"a directory of its state");
-	return check_begin(s->merged->first, checkpoints_newest(s), why);
-}
-
-/* ---- writing the merged log ---- */
-
-static void end_at_hole(struct salvage *s, struct kmeta_range hole, const struct kmeta_batch *after)
-{
-	report_hole(s, hole, after, "the log ends there");
-	if (!after)
-		return;
-	report_line(s, "lost",
-	            "offsets %lld..%lld, which exist but are after the hole: --past-holes makes a "
-	            "checkpoint with them",
-	            (long long)after->base_offset, (long long)s->merged->last);
-	for (size_t i = 0; i < s->merged->gaps_count; i++)
-		if (s->merged->gaps[i].first > hole.first)
-			report_hole(s, s->merged->gaps[i], NULL, "this is a further hole");
-}
-
-/* Deals with the gap of a step, and reads the next step. END also if the log cannot go on. */
-static enum kmeta_status pass_hole(struct salvage *s, struct kmeta_merge_step *step,
-                                   struct kmeta_finding *why)
-{
-	const struct kmeta_range hole = step->gap;
-	const bool is_covered = checkpoints_newest(s) > hole.last;
-	const struct kmeta_batch *after;
-	enum kmeta_status status;
-
-	if (!is_covered && hole.last < INT64_MAX && s->past_holes) {
-		report_end_stretch(s);
-		return log_drop(s, why) == KMETA_OK &&
-		                       past_holes_make_state(s, hole, why) == KMETA_OK
-		               ? KMETA_END
-		               : KMETA_FAILED;
-	}
-	status = kmeta_merge_next(s->merge, step, why);
-	if (status == KMETA_FAILED)
-		return status;
-	after = status == KMETA_OK ? &step->batch : NULL;
-	if (!is_covered) {
-		end_at_hole(s, hole, after);
-		return KMETA_END;
-	}
-	report_hole(s, hole, after,
-	            "a checkpoint has the state after them, and the log begins there now");
-	if (s->has_log && !after)
-		report_line(s, "dropped",
-		            "the log up to offset %lld: a checkpoint is newer than its end",
-		            (long long)s->end - 1);
-	return log_drop(s, why) == KMETA_OK ? status : KMETA_FAILED;
-}
-
-static enum kmeta_status write_merged_log(struct salvage *s, struct kmeta_finding *why)
-{
-	struct kmeta_merge_step step;
-	enum kmeta_status status = kmeta_merge_next(s->merge, &step, why);
-
-	while (status == KMETA_OK || status == KMETA_DAMAGED) {
-		if (status == KMETA_DAMAGED)
-			status = pass_hole(s, &step, why);
-		else if ((status = log_append(s, &step, why)) == KMETA_OK)
-			status = kmeta_merge_next(s->merge, &step, why);
-	}
-	return status == KMETA_END ? log_end_segment(s, why) : status;
-}
-
-static enum kmeta_status put_together(struct salvage *s, struct kmeta_finding *why)
-{
-	if (write_merged_log(s, why) != KMETA_OK)
-		return KMETA_FAILED;
-	report_choices(s);
-	if (s->state_name[0])
+	if (m->first < 0 && !m->newest_checkpoint)
+		return common_fault(why, KMETA_NOT_A_LOG, NULL,
+		                    "no input has a sound batch or a sound checkpoint");
+	if (m->first <= m->newest_checkpoint)
 		return KMETA_OK;
-	if (checkpoints_write(s, why) != KMETA_OK)
-		return KMETA_FAILED;
-	/* A running node may have deleted the checkpoint meanwhile. */
-	return check_begin(s->begin, s->newest_checkpoint, why);
+	return common_fault(why, KMETA_MISSING_RECORDS, NULL,
+	                    "the log begins at offset %lld, and no sound checkpoint has the state "
+	                    "there: Kafka would refuse the log",
+	                    (long long)m->first);
 }
 
 /* ---- the command ---- */
 
-static enum kmeta_status begin_place(struct salvage *s, struct kmeta_finding *why)
+static enum kmeta_status fill_new_directory(struct salvage *s, struct kmeta_finding *why)
 {
-	if (s->dry_run)
-		return KMETA_OK;
-	if (place_open(&s->place, why) != KMETA_OK)
+	if (!s->dry_run && (place_open(&s->place, why) != KMETA_OK ||
+	                    place_make_directory(&s->place, METADATA_DIRECTORY, why) != KMETA_OK))
 		return KMETA_FAILED;
-	return place_make_directory(&s->place, "__cluster_metadata-0", why);
+	s->past_holes &= s->merged->usable.last < s->merged->last;
+	if ((s->past_holes ? past_holes_write(s, why) : log_write(s, why)) != KMETA_OK)
+		return KMETA_FAILED;
+	report_losses(s);
+	return KMETA_OK;
 }
 
-/*
- * The checks for the result. The content of records needs no check, since the batches were copied.
- */
+/* The content of records needs no check, since the batches were copied. */
 static enum kmeta_status finish_place(struct salvage *s, struct kmeta_finding *why)
 {
 	enum {
@@ -233,8 +154,6 @@ static enum kmeta_status finish_place(struct salvage *s, struct kmeta_finding *w
 	};
 	enum kmeta_status status = KMETA_OK;
 
-	if (s->dry_run)
-		return KMETA_OK;
 	if (s->merged->copies[0].node.id >= 0)
 		status = properties_write(&s->place, &s->merged->copies[0].node, why);
 	if (status == KMETA_OK && !s->no_verify)
@@ -247,19 +166,15 @@ static enum kmeta_status finish_place(struct salvage *s, struct kmeta_finding *w
 static enum kmeta_status salvage_run(struct common *c, struct kmeta_finding *why)
 {
 	struct salvage *s = (struct salvage *)c;
-	enum kmeta_status status;
+	enum kmeta_status status = place_check(&s->place, why);
 
-	s->place = (struct place){ .path = s->out, .mode = s->mode };
-	status = place_check(&s->place, why);
 	if (status == KMETA_OK)
 		status = open_inputs(s, why);
 	if (status == KMETA_OK)
 		status = check_inputs(s, why);
 	if (status == KMETA_OK)
-		status = begin_place(s, why);
-	if (status == KMETA_OK)
-		status = put_together(s, why);
-	if (status == KMETA_OK)
+		status = fill_new_directory(s, why);
+	if (status == KMETA_OK && !s->dry_run)
 		status = finish_place(s, why);
 	if (status == KMETA_OK)
 		report_made(s);
@@ -290,14 +205,12 @@ static const struct command salvage_command = {
 
 int main(int argc, char **argv)
 {
-	struct salvage s = { .common.command = &salvage_command, .begin = -1, .end = -1 };
+	struct salvage s = { .common.command = &salvage_command, .log.place = &s.place };
 	const int status = common_main(&s.common, argc, argv);
 
 	kmeta_merge_close(s.merge);
 	for (size_t i = 0; s.paths && s.paths[i]; i++)
 		free(s.paths[i]);
 	free(s.paths);
-	free(s.segments);
-	kmeta_buffer_release(&s.buffer);
 	return status;
 }

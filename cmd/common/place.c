@@ -12,7 +12,6 @@
 #include <unistd.h>
 
 #include "base/buffer.h"
-#include "base/file_names.h"
 #include "base/port.h"
 #include "command.h"
 
@@ -297,11 +296,13 @@ enum kmeta_status place_make_directory(struct place *p, const char *name, struct
 enum kmeta_status place_make_file(struct place *p, struct place_file *file, const char *name,
                                   struct kmeta_finding *why)
 {
-	char *path = place_inside(p, name);
+	char *path = p->work ? place_inside(p, name) : NULL;
 	sigset_t before;
 	int error = 0;
 
 	*file = (struct place_file){ .place = p, .fd = -1 };
+	if (!p->work)
+		return KMETA_OK;
 	block_signals(&before);
 	if (!note_made(p, path, false)) {
 		error = ENOMEM;
@@ -314,11 +315,9 @@ enum kmeta_status place_make_file(struct place *p, struct place_file *file, cons
 	return error ? place_fault(p, why, error, "cannot make a file") : KMETA_OK;
 }
 
-bool place_write(struct place_file *file, const void *data, size_t size)
+static void write_unbuffered(struct place_file *file, const char *at, size_t size)
 {
-	const char *at = data;
-
-	while (size && !file->error) {
+	while (size && file->fd >= 0 && !file->error) {
 		const ssize_t n = write(file->fd, at, size);
 
 		if (n >= 0) {
@@ -328,12 +327,27 @@ bool place_write(struct place_file *file, const void *data, size_t size)
 			file->error = errno;
 		}
 	}
+}
+
+bool place_write(struct place_file *file, const void *data, size_t size)
+{
+	if (size > sizeof(file->buffer) - file->buffered) {
+		write_unbuffered(file, file->buffer, file->buffered);
+		file->buffered = 0;
+	}
+	if (size > sizeof(file->buffer)) {
+		write_unbuffered(file, data, size);
+	} else if (size) {
+		memcpy(file->buffer + file->buffered, data, size);
+		file->buffered += size;
+	}
 	return !file->error;
 }
 
 enum kmeta_status place_close_file(struct place_file *file, struct kmeta_finding *why)
 {
 	if (file->fd >= 0) {
+		write_unbuffered(file, file->buffer, file->buffered);
 		if (!file->error && port_sync(file->fd) < 0)
 			file->error = errno;
 		if (close(file->fd) < 0 && !file->error)
@@ -341,24 +355,6 @@ enum kmeta_status place_close_file(struct place_file *file, struct kmeta_finding
 		file->fd = -1;
 	}
 	return file->error ? place_fault(file->place, why, file->error, "cannot write") : KMETA_OK;
-}
-
-void place_drop_file(struct place *p, const char *name)
-{
-	char *path = place_inside(p, name);
-	sigset_t before;
-
-	block_signals(&before);
-	for (size_t i = p->count; path && i-- > 0;) {
-		if (strcmp(p->made[i].path, path) != 0)
-			continue;
-		unlink(path);
-		free(p->made[i].path);
-		memmove(&p->made[i], &p->made[i + 1], (--p->count - i) * sizeof(*p->made));
-		break;
-	}
-	restore_signals(&before);
-	free(path);
 }
 
 /* ---- finishing ---- */
@@ -445,30 +441,4 @@ void place_close(struct place *p)
 	p->made = NULL;
 	p->work = p->parent = p->target = NULL;
 	p->count = p->capacity = 0;
-}
-
-enum kmeta_status place_copy_checkpoint(struct place *p,
-                                        const struct kmeta_merge_checkpoint *checkpoint,
-                                        struct kmeta_finding *why)
-{
-	char name[80], bytes[64 << 10];
-	struct kmeta_pages *pages;
-	struct place_file file;
-	enum kmeta_status status = kmeta_pages_open(&pages, checkpoint->path, why);
-	size_t n;
-
-	if (status != KMETA_OK) {
-		why->file = checkpoint->path;
-		return status;
-	}
-	snprintf(name, sizeof(name), "__cluster_metadata-0/" CHECKPOINT_NAME,
-	         (long long)checkpoint->end_offset, checkpoint->epoch);
-	status = place_make_file(p, &file, name, why);
-	for (int64_t at = 0;
-	     status == KMETA_OK && (n = kmeta_pages_bytes(pages, 0, at, bytes, sizeof(bytes)));
-	     at += (int64_t)n)
-		if (!place_write(&file, bytes, n))
-			break;
-	kmeta_pages_close(pages);
-	return status == KMETA_OK ? place_close_file(&file, why) : status;
 }

@@ -66,11 +66,13 @@ char *place_inside(const struct place *p, const char *name);
 enum kmeta_status place_make_directory(struct place *p, const char *name,
                                        struct kmeta_finding *why);
 
-/* An open file in the temporary directory. */
+/* A file in the temporary directory. If the place is not open, as in a dry run, it takes no bytes. */
 struct place_file {
 	struct place *place;
 	int fd;
-	int error; /* errno of the first failed write; 0: none */
+	int error;       /* errno of the first failed write; 0: none */
+	size_t buffered; /* bytes that wait in the buffer */
+	char buffer[64 << 10];
 };
 
 enum kmeta_status place_make_file(struct place *p, struct place_file *file, const char *name,
@@ -81,14 +83,6 @@ bool place_write(struct place_file *file, const void *data, size_t size);
 
 /* Syncs and closes the file. FAILED also if an earlier write failed. */
 enum kmeta_status place_close_file(struct place_file *file, struct kmeta_finding *why);
-
-/* Copies a checkpoint, unpacked, into the metadata directory of the place. */
-enum kmeta_status place_copy_checkpoint(struct place *p,
-                                        const struct kmeta_merge_checkpoint *checkpoint,
-                                        struct kmeta_finding *why);
-
-/* Removes a closed file that is not needed. */
-void place_drop_file(struct place *p, const char *name);
 
 /*
  * Renames the temporary directory to the final path, or only the file "member" in it. FAILED: the

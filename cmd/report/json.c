@@ -26,7 +26,7 @@ void report_json_event(struct report *r, const struct kmeta_story_event *e)
 	kmeta_buffer_add(out, "\n", 1);
 }
 
-static void member_damage(struct kmeta_buffer *out, const struct damage *damage)
+static void member_damage(struct kmeta_buffer *out, const struct kmeta_finding *damage)
 {
 	kmeta_buffer_format(out, ",\"damage\":{\"code\":\"%s\"", kmeta_code_name(damage->code));
 	if (damage->position >= 0)
@@ -34,6 +34,18 @@ static void member_damage(struct kmeta_buffer *out, const struct damage *damage)
 	if (damage->offset >= 0)
 		member_number(out, "offset", damage->offset);
 	kmeta_buffer_format(out, "}");
+}
+
+static void member_copy(struct kmeta_buffer *out, const struct kmeta_merge_copy *copy)
+{
+	if (copy->first >= 0) {
+		member_number(out, "firstOffset", copy->first);
+		member_number(out, "lastOffset", copy->last);
+	}
+	if (copy->differs_from >= 0)
+		member_number(out, "differsFrom", copy->differs_from);
+	if (copy->damage.code != KMETA_SOUND)
+		member_damage(out, &copy->damage);
 }
 
 static void member_nodes(struct kmeta_buffer *out, const struct story_log *log)
@@ -48,14 +60,8 @@ static void member_nodes(struct kmeta_buffer *out, const struct story_log *log)
 		kmeta_string_json(out, node->address);
 		if (node->id >= 0)
 			member_number(out, "node", node->id);
-		if (node->first >= 0) {
-			member_number(out, "firstOffset", node->first);
-			member_number(out, "lastOffset", node->last);
-		}
-		if (node->differs_from >= 0)
-			member_number(out, "differsFrom", node->differs_from);
-		if (node->is_damaged)
-			member_damage(out, &node->damage);
+		if (node->copy)
+			member_copy(out, node->copy);
 		kmeta_buffer_format(out, "}");
 	}
 	kmeta_buffer_format(out, "]");

@@ -6,6 +6,7 @@
 #include <sys/stat.h>
 
 #include "../common/merging.h"
+#include "base/search.h"
 #include "report.h"
 
 /* ---- clusters ---- */
@@ -78,9 +79,7 @@ static enum kmeta_status take_node(struct node_log *node, const char *address,
 	struct stat st;
 	enum kmeta_status status;
 
-	*node = (struct node_log){
-		.address = address, .id = -1, .first = -1, .last = -1, .differs_from = -1
-	};
+	*node = (struct node_log){ .address = address, .id = -1 };
 	status = kmeta_address_parse(address, common_now(), &node->path, &node->point, why);
 	if (status != KMETA_OK)
 		return status;
@@ -97,16 +96,15 @@ static enum kmeta_status take_node(struct node_log *node, const char *address,
 	return KMETA_OK;
 }
 
-/* Sorts the nodes by cluster, and keeps the order of their addresses. There are few. */
-static void sort_by_cluster(struct report *r)
+/* Keeps the nodes sorted by cluster, and those of a cluster in the order of their addresses. */
+static void sort_in_last_node(struct report *r)
 {
-	for (size_t i = 1; i < r->nodes_count; i++)
-		for (size_t at = i; at && r->nodes[at - 1].cluster > r->nodes[at].cluster; at--) {
-			const struct node_log node = r->nodes[at];
+	struct node_log *at = &r->nodes[r->nodes_count - 1];
+	const struct node_log node = *at;
 
-			r->nodes[at] = r->nodes[at - 1];
-			r->nodes[at - 1] = node;
-		}
+	for (; at > r->nodes && at[-1].cluster > node.cluster; at--)
+		at[0] = at[-1];
+	*at = node;
 }
 
 enum kmeta_status nodes_find(struct report *r, struct kmeta_finding *why)
@@ -127,8 +125,8 @@ enum kmeta_status nodes_find(struct report *r, struct kmeta_finding *why)
 		while (node->cluster < r->clusters && !is_of_cluster(r, node->cluster, node))
 			node->cluster++;
 		r->clusters += node->cluster == r->clusters;
+		sort_in_last_node(r);
 	}
-	sort_by_cluster(r);
 	return KMETA_OK;
 }
 
@@ -141,41 +139,16 @@ void nodes_release(struct report *r)
 
 /* ---- the log of several nodes ---- */
 
-static void note_copies(struct story_log *log)
+static bool is_sound_copy(const struct kmeta_merge_copy *copy)
 {
-	for (size_t i = 0; i < log->nodes_count; i++) {
-		const struct kmeta_merge_copy *copy = &kmeta_merge_outcome(log->merge)->copies[i];
-		struct node_log *node = &log->nodes[i];
-
-		node->first = copy->first;
-		node->last = copy->last;
-		node->differs_from = copy->differs_from;
-		node->is_damaged = copy->damage.code != KMETA_SOUND;
-		node->damage = (struct damage){ copy->damage.code, copy->damage.position,
-			                        copy->damage.offset };
-	}
-}
-
-/* Returns the node with the best log: undamaged, and the longest. */
-static const char *best_path(const struct story_log *log)
-{
-	const struct node_log *best = &log->nodes[0];
-
-	for (size_t i = 1; i < log->nodes_count; i++) {
-		const struct node_log *node = &log->nodes[i];
-		const bool is_sound = !node->is_damaged && node->differs_from < 0,
-			   was_sound = !best->is_damaged && best->differs_from < 0;
-
-		if (is_sound > was_sound || (is_sound == was_sound && node->last > best->last))
-			best = node;
-	}
-	return best->path;
+	return copy->damage.code == KMETA_SOUND && copy->differs_from < 0;
 }
 
 enum kmeta_status nodes_join(struct report *r, struct story_log *log, struct kmeta_finding *why)
 {
 	const struct kmeta_merge_options options = common_merge_options(&r->common);
 	const char **paths = calloc(log->nodes_count, sizeof(*paths));
+	const struct node_log *best = log->nodes;
 	const struct kmeta_merged *merged;
 	enum kmeta_status status;
 
@@ -190,8 +163,14 @@ enum kmeta_status nodes_join(struct report *r, struct story_log *log, struct kme
 	merged = kmeta_merge_outcome(log->merge);
 	if (merged->first < 0)
 		return common_fault(why, KMETA_NOT_A_LOG, NULL, "no node has a sound batch");
-	note_copies(log);
-	log->best = best_path(log);
+	for (size_t i = 0; i < log->nodes_count; i++) {
+		const struct kmeta_merge_copy *copy = log->nodes[i].copy = &merged->copies[i];
+
+		if (order_by(is_sound_copy(copy), is_sound_copy(best->copy),
+		             copy->last > best->copy->last) > 0)
+			best = &log->nodes[i];
+	}
+	log->best = best->path;
 	return KMETA_OK;
 }
 
@@ -230,28 +209,29 @@ void nodes_say_losses(struct report *r)
 
 void report_node(struct kmeta_buffer *out, const struct story_log *log, const struct node_log *node)
 {
+	const struct kmeta_merge_copy *copy = node->copy;
 	const int64_t last = kmeta_merge_outcome(log->merge)->last;
 
-	if (node->first < 0)
+	if (copy->first < 0)
 		kmeta_buffer_format(out, "no sound batch");
 	else
-		kmeta_buffer_format(out, "offsets %lld to %lld", (long long)node->first,
-		                    (long long)node->last);
-	if (node->differs_from >= 0)
+		kmeta_buffer_format(out, "offsets %lld to %lld", (long long)copy->first,
+		                    (long long)copy->last);
+	if (copy->differs_from >= 0)
 		kmeta_buffer_format(out, "; it differs from offset %lld on, and is not used there",
-		                    (long long)node->differs_from);
-	else if (node->first >= 0 && node->last < last) {
+		                    (long long)copy->differs_from);
+	else if (copy->first >= 0 && copy->last < last) {
 		kmeta_buffer_format(out, "; ");
-		output_count(out, last - node->last, "record", "records");
+		output_count(out, last - copy->last, "record", "records");
 		kmeta_buffer_format(out, " behind");
 	}
-	if (!node->is_damaged)
+	if (copy->damage.code == KMETA_SOUND)
 		return;
-	kmeta_buffer_format(out, "; damaged (%s", kmeta_code_name(node->damage.code));
-	if (node->damage.position >= 0)
-		kmeta_buffer_format(out, " at byte %lld", (long long)node->damage.position);
-	if (node->damage.offset >= 0)
-		kmeta_buffer_format(out, ", offset %lld", (long long)node->damage.offset);
+	kmeta_buffer_format(out, "; damaged (%s", kmeta_code_name(copy->damage.code));
+	if (copy->damage.position >= 0)
+		kmeta_buffer_format(out, " at byte %lld", (long long)copy->damage.position);
+	if (copy->damage.offset >= 0)
+		kmeta_buffer_format(out, ", offset %lld", (long long)copy->damage.offset);
 	kmeta_buffer_format(out, ")");
 }
 

@@ -108,9 +108,7 @@ bool report_finding(void *context, const struct kmeta_finding *finding)
 
 	if (!r->is_broken && common_hides(finding->code)) {
 		r->is_broken = true;
-		r->damage.code = finding->code;
-		r->damage.position = finding->position;
-		r->damage.offset = finding->offset;
+		r->damage = *finding;
 	}
 	return common_report(&r->common, finding);
 }

@@ -98,11 +98,6 @@ struct lanes {
 
 /* ---- nodes ---- */
 
-struct damage {
-	enum kmeta_code code;
-	int64_t position, offset; /* -1: unknown */
-};
-
 /* An address, and the part of its cluster's log that it has. */
 struct node_log {
 	const char *address;
@@ -112,11 +107,7 @@ struct node_log {
 	size_t cluster;       /* the number of its cluster */
 	int32_t id;           /* -1: unknown */
 	char cluster_id[128]; /* empty: unknown */
-	/* If there are several nodes: */
-	int64_t first, last;  /* the offsets that it has; -1: none */
-	int64_t differs_from; /* the first offset with other records; -1: none */
-	bool is_damaged;
-	struct damage damage; /* the first damage */
+	const struct kmeta_merge_copy *copy; /* NULL: it is the only node */
 };
 
 /* The log to report, and the nodes that have it. */
@@ -158,7 +149,7 @@ struct report {
 	int64_t offline_before, offline_after; /* partitions whose leader is offline */
 	struct place_file *file;               /* NULL: standard output */
 	bool is_broken;                        /* the log has errors: "damage" is the first */
-	struct damage damage;
+	struct kmeta_finding damage;
 };
 
 /* Writes the buffer if it is large. False: stop. */

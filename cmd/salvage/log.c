@@ -1,94 +1,59 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* log.c: writes the segments of the combined log. */
-#include <stdio.h>
-#include <stdlib.h>
+/* log.c: reads the merged log, and writes its segments and checkpoints. */
+#include <errno.h>
 
-#include "base/file_names.h"
 #include "salvage.h"
 
-/* SEGMENT_LIMIT: Kafka has 31 bits for positions in a segment. */
-enum { WRITE_AT = 1 << 20, SEGMENT_LIMIT = 1 << 30 };
-
-static void segment_name(char name[64], int64_t offset)
-{
-	snprintf(name, 64, "__cluster_metadata-0/" SEGMENT_NAME, (long long)offset);
-}
-
-static enum kmeta_status write_buffer(struct salvage *s, struct kmeta_finding *why)
-{
-	if (s->buffer.failed)
-		return common_fault(why, KMETA_OUT_OF_MEMORY, NULL, "out of memory");
-	if (!s->dry_run && !place_write(&s->segment, s->buffer.at, s->buffer.size))
-		return place_close_file(&s->segment, why);
-	s->buffer.size = 0;
-	return KMETA_OK;
-}
-
-enum kmeta_status log_end_segment(struct salvage *s, struct kmeta_finding *why)
+enum kmeta_status log_next_batch(struct salvage *s, struct kmeta_finding *why)
 {
 	enum kmeta_status status;
 
-	if (!s->has_segment)
-		return KMETA_OK;
-	status = write_buffer(s, why);
-	s->has_segment = false;
-	if (s->dry_run || status != KMETA_OK)
+	s->before = s->step.batch;
+	do
+		status = kmeta_merge_next(s->merge, &s->step, why);
+	while (status == KMETA_DAMAGED);
+	if (status != KMETA_OK)
 		return status;
-	return place_close_file(&s->segment, why);
-}
-
-static enum kmeta_status begin_segment(struct salvage *s, int64_t offset, struct kmeta_finding *why)
-{
-	int64_t *segments = realloc(s->segments, (s->segments_count + 1) * sizeof(*segments));
-	char name[64];
-
-	if (!segments)
-		return common_fault(why, KMETA_OUT_OF_MEMORY, NULL, "out of memory");
-	s->segments = segments;
-	segments[s->segments_count++] = offset;
-	segment_name(name, offset);
-	s->segment_bytes = 0;
-	if (!s->dry_run && place_make_file(&s->place, &s->segment, name, why) != KMETA_OK)
-		return KMETA_FAILED;
-	s->has_segment = true;
+	report_batch(s);
+	common_progress(&s->common, s->bytes_read += s->step.batch.size, s->merged->bytes);
 	return KMETA_OK;
 }
 
-enum kmeta_status log_append(struct salvage *s, const struct kmeta_merge_step *step,
-                             struct kmeta_finding *why)
+/* A segment begins where one of the input does. */
+static enum kmeta_status write_segments(struct salvage *s, struct kmeta_finding *why)
 {
-	const struct kmeta_batch *batch = &step->batch;
-	const bool rolls = !s->has_segment || !batch->position ||
-	                   s->segment_bytes + batch->size > SEGMENT_LIMIT;
+	const struct kmeta_batch *batch = &s->step.batch;
+	const struct kmeta_range usable = s->merged->usable;
+	enum kmeta_status status;
 
-	if (rolls && (log_end_segment(s, why) != KMETA_OK ||
-	              begin_segment(s, batch->base_offset, why) != KMETA_OK))
-		return KMETA_FAILED;
-	kmeta_buffer_add(&s->buffer, step->bytes.data, step->bytes.size);
-	s->segment_bytes += batch->size;
-	if (!s->has_log)
-		s->begin = batch->base_offset;
-	s->has_log = true;
-	s->end = batch->last_offset + 1;
-	s->epoch = batch->epoch;
-	s->time = batch->max_timestamp;
-	report_batch(s, step);
-	common_progress(&s->common, s->bytes += batch->size, s->merged->bytes);
-	return s->buffer.size >= WRITE_AT ? write_buffer(s, why) : KMETA_OK;
+	while ((status = log_next_batch(s, why)) == KMETA_OK && batch->base_offset <= usable.last) {
+		if (batch->base_offset < usable.first)
+			continue;
+		if ((!batch->position && new_log_end_segment(&s->log, why) != KMETA_OK) ||
+		    new_log_add(&s->log, batch->base_offset, s->step.bytes, why) != KMETA_OK)
+			return KMETA_FAILED;
+	}
+	return status == KMETA_FAILED ? status : new_log_end_segment(&s->log, why);
 }
 
-enum kmeta_status log_drop(struct salvage *s, struct kmeta_finding *why)
+enum kmeta_status log_write(struct salvage *s, struct kmeta_finding *why)
 {
-	const enum kmeta_status status = log_end_segment(s, why);
+	const struct kmeta_merged *m = s->merged;
 
-	for (size_t i = 0; i < s->segments_count && !s->dry_run; i++) {
-		char name[64];
-
-		segment_name(name, s->segments[i]);
-		place_drop_file(&s->place, name);
+	if (write_segments(s, why) != KMETA_OK)
+		return KMETA_FAILED;
+	for (const struct kmeta_merge_checkpoint *c = m->checkpoints;
+	     c < m->checkpoints + m->checkpoints_count; c++) {
+		/* Kafka would delete a checkpoint before the log when it starts. */
+		if (c->contradicts || (s->log.segments && c->end_offset < m->usable.first))
+			continue;
+		if (new_log_copy_checkpoint(&s->log, c, why) == KMETA_OK)
+			s->checkpoints_count++;
+		/* A running node deletes old checkpoints, and the newest one replaces them. */
+		else if (why->system_error == ENOENT && c->end_offset < m->newest_checkpoint)
+			common_note(&s->common, "%s: not kept: it was removed meanwhile", c->path);
+		else
+			return KMETA_FAILED;
 	}
-	s->segments_count = 0;
-	s->has_log = false;
-	s->begin = s->end = -1;
-	return status;
+	return KMETA_OK;
 }

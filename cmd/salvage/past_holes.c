@@ -1,10 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/*
- * past_holes.c: replays all sound records, in spite of missing ones, and writes the state as a
- * checkpoint.
- */
+/* past_holes.c: replays all sound records in spite of missing ones, and writes a checkpoint. */
 #include <stdio.h>
-#include <string.h>
 
 #include "salvage.h"
 
@@ -12,73 +8,11 @@ struct replay {
 	struct salvage *salvage;
 	struct kmeta_image *image;
 	struct kmeta_dialect dialect;
-	struct kmeta_fields fields;
 	struct kmeta_topics *topics;
 	struct kmeta_text *text;
-	struct kmeta_merge_step step;
-	struct kmeta_record record; /* the current one of the step */
+	struct kmeta_record record; /* the current one of the batch */
+	struct kmeta_fields fields;
 };
-
-/* ---- doubts ---- */
-
-/* Reports a record that cannot be applied, as kmeta-dump prints it. */
-static void say_doubt(struct replay *r, const struct kmeta_finding *finding, bool decoded)
-{
-	struct salvage *s = r->salvage;
-	const struct kmeta_line line = { .batch = &r->step.batch,
-		                         .record = &r->record,
-		                         .fields = decoded ? &r->fields : NULL,
-		                         .error = decoded ? NULL : finding,
-		                         .topics = r->topics };
-	struct kmeta_buffer words = { 0 };
-
-	kmeta_text(&words, r->text, &line, s->common.flags);
-	while (words.size && words.at[words.size - 1] == '\n')
-		words.size--;
-	report_line(s, "doubtful", "%s: %.*s", finding->message, (int)words.size,
-	            words.at ? words.at : "");
-	kmeta_buffer_release(&words);
-}
-
-static bool report_doubt(void *context, const struct kmeta_finding *finding)
-{
-	struct replay *r = context;
-
-	if (kmeta_code_severity(finding->code) != KMETA_NOTE)
-		say_doubt(r, finding, true);
-	return true;
-}
-
-static void say_hole(struct replay *r, struct kmeta_range hole)
-{
-	struct salvage *s = r->salvage;
-	const int64_t open = kmeta_image_open_transaction(r->image);
-
-	report_hole(s, hole, NULL, "the records after them are replayed");
-	if (open >= 0)
-		report_line(
-			s, "doubtful",
-			"the transaction that began at offset %lld: some of its records are lost",
-			(long long)open);
-}
-
-/* ---- replay ---- */
-
-static enum kmeta_status replay_over_holes(struct replay *r, struct kmeta_finding *why)
-{
-	const struct kmeta_record *record = &r->record;
-
-	if (kmeta_decode(&r->dialect, record, &r->fields, why) == KMETA_FAILED)
-		return KMETA_FAILED;
-	if (!r->fields.schema) {
-		say_doubt(r, why, false);
-		return KMETA_OK;
-	}
-	if (!kmeta_topics_learn(r->topics, record, &r->fields))
-		return common_fault(why, KMETA_OUT_OF_MEMORY, NULL, "out of memory");
-	return kmeta_image_apply(r->image, &r->step.batch, record, &r->fields, report_doubt, r,
-	                         why);
-}
 
 /* Reports a finding that comes without its record. */
 static bool report_bare_doubt(void *context, const struct kmeta_finding *finding)
@@ -89,12 +23,54 @@ static bool report_bare_doubt(void *context, const struct kmeta_finding *finding
 	return true;
 }
 
+/* Reports a record that cannot be applied, as kmeta-dump prints it. */
+static bool report_doubt(void *context, const struct kmeta_finding *finding)
+{
+	struct replay *r = context;
+	const struct kmeta_line line = { .batch = &r->salvage->step.batch,
+		                         .record = &r->record,
+		                         .fields = r->fields.schema ? &r->fields : NULL,
+		                         .error = r->fields.schema ? NULL : finding,
+		                         .topics = r->topics };
+	struct kmeta_buffer words = { 0 };
+
+	if (line.fields && kmeta_code_severity(finding->code) == KMETA_NOTE)
+		return true;
+	kmeta_text(&words, r->text, &line, r->salvage->common.flags);
+	while (words.size && words.at[words.size - 1] == '\n')
+		words.size--;
+	report_line(r->salvage, "doubtful", "%s: %.*s", finding->message, (int)words.size,
+	            words.at ? words.at : "");
+	kmeta_buffer_release(&words);
+	return true;
+}
+
+static enum kmeta_status replay_over_holes(struct replay *r, struct kmeta_finding *why)
+{
+	if (kmeta_decode(&r->dialect, &r->record, &r->fields, why) == KMETA_FAILED)
+		return KMETA_FAILED;
+	if (!r->fields.schema) {
+		report_doubt(r, why);
+		return KMETA_OK;
+	}
+	if (!kmeta_topics_learn(r->topics, &r->record, &r->fields))
+		return finding_memory(why);
+	return kmeta_image_apply(r->image, &r->salvage->step.batch, &r->record, &r->fields,
+	                         report_doubt, r, why);
+}
+
 static enum kmeta_status replay_merged_batch(struct replay *r, struct kmeta_finding *why)
 {
-	const struct kmeta_batch *batch = &r->step.batch;
+	const struct kmeta_batch *batch = &r->salvage->step.batch;
+	const int64_t open = kmeta_image_open_transaction(r->image);
 	struct kmeta_cursor cursor = { 0 };
 	enum kmeta_status status;
 
+	if (open >= 0 && batch->base_offset > kmeta_image_moment(r->image).end_offset)
+		report_line(
+			r->salvage, "doubtful",
+			"the transaction that began at offset %lld: some of its records are lost",
+			(long long)open);
 	while ((status = kmeta_batch_next(batch, &cursor, &r->record, why)) != KMETA_END) {
 		if (status != KMETA_OK)
 			report_bare_doubt(r->salvage, why);
@@ -105,75 +81,65 @@ static enum kmeta_status replay_merged_batch(struct replay *r, struct kmeta_find
 	return KMETA_OK;
 }
 
-static enum kmeta_status replay_all(struct replay *r, struct kmeta_range hole,
-                                    struct kmeta_finding *why)
+/* The newest checkpoint may end inside the hole, and then has some of the lost records. */
+static enum kmeta_status replay_all(struct replay *r, struct kmeta_finding *why)
 {
 	struct salvage *s = r->salvage;
-	const struct kmeta_point before = { .kind = KMETA_POINT_OFFSET, .value = hole.first };
+	const int64_t hole = s->merged->usable.last + 1, newest = s->merged->newest_checkpoint;
+	const struct kmeta_point known = { .kind = KMETA_POINT_OFFSET,
+		                           .value = newest > hole ? newest : hole };
 	const struct kmeta_load_options options = { .size = sizeof(options),
 		                                    .dialect = s->common.dialect,
 		                                    .report = report_bare_doubt,
 		                                    .context = s };
-	enum kmeta_status status;
+	enum kmeta_status status = kmeta_merge_load(&r->image, s->merge, known, &options, why);
 
-	if (kmeta_merge_load(&r->image, s->merge, before, &options, why) != KMETA_OK)
-		return KMETA_FAILED;
-	say_hole(r, hole);
-	while ((status = kmeta_merge_next(s->merge, &r->step, why)) != KMETA_END) {
-		if (status == KMETA_DAMAGED)
-			say_hole(r, r->step.gap);
-		else if (status != KMETA_OK || replay_merged_batch(r, why) != KMETA_OK)
-			return KMETA_FAILED;
-	}
-	return KMETA_OK;
+	while (status == KMETA_OK && (status = log_next_batch(s, why)) == KMETA_OK)
+		if (s->step.batch.base_offset >= known.value)
+			status = replay_merged_batch(r, why);
+	return status == KMETA_END ? KMETA_OK : status;
 }
 
-/* ---- the checkpoint ---- */
-
-static bool drain_state(void *context, struct kmeta_buffer *out)
+static bool drain_state(void *file, struct kmeta_buffer *out)
 {
-	struct salvage *s = context;
-	const bool written = s->dry_run || place_write(&s->segment, out->at, out->size);
+	const bool is_written = place_write(file, out->at, out->size);
 
 	out->size = 0;
-	return written;
+	return is_written;
 }
 
-static enum kmeta_status write_state(struct replay *r, struct kmeta_finding *why)
+static enum kmeta_status write_state(struct salvage *s, const struct kmeta_image *image,
+                                     struct kmeta_finding *why)
 {
-	struct salvage *s = r->salvage;
-	const struct kmeta_moment moment = kmeta_image_moment(r->image);
-	const struct kmeta_checkpoint_options options = { .size = sizeof(options), .context = s };
+	const struct kmeta_moment moment = kmeta_image_moment(image);
+	struct place_file file;
+	const struct kmeta_checkpoint_options options = { .size = sizeof(options),
+		                                          .context = &file };
 	struct kmeta_checkpoint_totals totals;
 	struct kmeta_buffer out = { 0 };
 	char name[80];
-	enum kmeta_status status = KMETA_OK;
+	enum kmeta_status status;
 
-	checkpoints_name(s->state_name, moment.end_offset, moment.epoch);
-	snprintf(name, sizeof(name), "__cluster_metadata-0/%s", s->state_name);
-	if (!s->dry_run)
-		status = place_make_file(&s->place, &s->segment, name, why);
+	snprintf(s->state_name, sizeof(s->state_name), CHECKPOINT_NAME,
+	         (long long)moment.end_offset, moment.epoch);
+	snprintf(name, sizeof(name), METADATA_DIRECTORY "/%s", s->state_name);
+	status = place_make_file(&s->place, &file, name, why);
 	if (status == KMETA_OK)
-		status =
-			kmeta_write_checkpoint(r->image, &options, drain_state, &out, &totals, why);
-	if (!s->dry_run && (s->segment.error || status == KMETA_OK))
-		status = place_close_file(&s->segment, why);
+		status = kmeta_write_checkpoint(image, &options, drain_state, &out, &totals, why);
 	kmeta_buffer_release(&out);
-	return status;
+	return place_close_file(&file, why) == KMETA_OK ? status : KMETA_FAILED;
 }
 
-enum kmeta_status past_holes_make_state(struct salvage *s, struct kmeta_range hole,
-                                        struct kmeta_finding *why)
+enum kmeta_status past_holes_write(struct salvage *s, struct kmeta_finding *why)
 {
 	struct replay r = { .salvage = s, .topics = kmeta_topics_new(), .text = kmeta_text_new() };
-	enum kmeta_status status = KMETA_OK;
+	enum kmeta_status status =
+		r.topics && r.text && kmeta_dialect_init(&r.dialect, s->common.dialect)
+			? replay_all(&r, why)
+			: finding_memory(why);
 
-	if (!r.topics || !r.text || !kmeta_dialect_init(&r.dialect, s->common.dialect))
-		status = common_fault(why, KMETA_OUT_OF_MEMORY, NULL, "out of memory");
 	if (status == KMETA_OK)
-		status = replay_all(&r, hole, why);
-	if (status == KMETA_OK)
-		status = write_state(&r, why);
+		status = write_state(s, r.image, why);
 	kmeta_image_free(r.image);
 	kmeta_fields_release(&r.fields);
 	kmeta_topics_free(r.topics);

@@ -2,8 +2,6 @@
 /* report.c: prints the source of each part, what was lost, and what to do next. */
 #include <stdarg.h>
 #include <stdio.h>
-#include <stdlib.h>
-#include <string.h>
 
 #include "base/port.h"
 #include "salvage.h"
@@ -47,7 +45,7 @@ void report_line(struct salvage *s, const char *what, const char *format, ...)
 
 /* ---- stretches ---- */
 
-void report_end_stretch(struct salvage *s)
+static void end_stretch(struct salvage *s)
 {
 	const struct stretch *t = &s->stretch;
 
@@ -72,52 +70,70 @@ void report_end_stretch(struct salvage *s)
 	s->stretch = (struct stretch){ 0 };
 }
 
-void report_batch(struct salvage *s, const struct kmeta_merge_step *step)
-{
-	struct stretch *t = &s->stretch;
-
-	if (t->batches && (t->input != step->copy || t->last + 1 != step->batch.base_offset))
-		report_end_stretch(s);
-	if (!t->batches)
-		*t = (struct stretch){ .input = step->copy, .first = step->batch.base_offset };
-	t->last = step->batch.last_offset;
-	t->batches++;
-	t->bytes += step->batch.size;
-}
-
 /* ---- missing records ---- */
 
-static void put_report_time(const struct salvage *s, struct kmeta_buffer *out, int64_t time)
+static const char *meaning_of_hole(const struct salvage *s, struct kmeta_range hole)
 {
-	kmeta_print_time(out, time, s->common.flags);
-	kmeta_buffer_add(out, "", 1);
+	if (hole.last < s->merged->usable.first)
+		return "a checkpoint has the state after them, and the log begins there now";
+	if (s->past_holes)
+		return "the records after them are replayed";
+	return hole.first == s->merged->usable.last + 1 ? "the log ends there"
+	                                                : "this is a further hole";
 }
 
-void report_hole(struct salvage *s, struct kmeta_range hole, const struct kmeta_batch *after,
-                 const char *meaning)
+static void put_batch_time(struct kmeta_buffer *out, const struct salvage *s, const char *word,
+                           const struct kmeta_batch *batch)
 {
-	struct kmeta_buffer before_time = { 0 }, after_time = { 0 };
+	kmeta_buffer_format(out, "%s ", word);
+	kmeta_print_time(out, batch->max_timestamp, s->common.flags);
+	kmeta_buffer_format(out, " in epoch %d", batch->epoch);
+}
+
+static void report_hole(struct salvage *s, struct kmeta_range hole)
+{
+	struct kmeta_buffer between = { 0 };
 
 	s->is_lost = true;
-	report_end_stretch(s);
-	put_report_time(s, &before_time, s->time);
-	put_report_time(s, &after_time, after ? after->max_timestamp : 0);
+	if (s->before.size && s->step.batch.base_offset - 1 == hole.last) {
+		put_batch_time(&between, s, ": between", &s->before);
+		put_batch_time(&between, s, " and", &s->step.batch);
+	}
 	if (hole.last == INT64_MAX)
 		report_line(
 			s, "lost",
 			"offsets from %lld on: an input shows that the log went on, but none has a sound batch there",
 			(long long)hole.first);
-	else if (s->has_log && after && !before_time.failed && !after_time.failed)
-		report_line(s, "lost",
-		            "offsets %lld..%lld, which no input has: between %s in epoch %d and %s "
-		            "in epoch %d; %s",
-		            (long long)hole.first, (long long)hole.last, before_time.at, s->epoch,
-		            after_time.at, after->epoch, meaning);
 	else
-		report_line(s, "lost", "offsets %lld..%lld, which no input has; %s",
-		            (long long)hole.first, (long long)hole.last, meaning);
-	kmeta_buffer_release(&before_time);
-	kmeta_buffer_release(&after_time);
+		report_line(s, "lost", "offsets %lld..%lld, which no input has%.*s; %s",
+		            (long long)hole.first, (long long)hole.last, (int)between.size,
+		            between.at ? between.at : "", meaning_of_hole(s, hole));
+	kmeta_buffer_release(&between);
+}
+
+static void report_holes_before(struct salvage *s, int64_t offset)
+{
+	const struct kmeta_merged *m = s->merged;
+
+	end_stretch(s);
+	while (s->holes_reported < m->gaps_count && m->gaps[s->holes_reported].first < offset)
+		report_hole(s, m->gaps[s->holes_reported++]);
+}
+
+void report_batch(struct salvage *s)
+{
+	const struct kmeta_batch *batch = &s->step.batch;
+	struct stretch *t = &s->stretch;
+
+	if (!t->batches || t->input != s->step.copy || t->last + 1 != batch->base_offset) {
+		report_holes_before(s, batch->base_offset);
+		*t = (struct stretch){ .input = s->step.copy, .first = batch->base_offset };
+	}
+	if (batch->base_offset > s->merged->usable.last && !s->past_holes)
+		return;
+	t->last = batch->last_offset;
+	t->batches++;
+	t->bytes += batch->size;
 }
 
 static void report_input(struct salvage *s, size_t number)
@@ -133,17 +149,27 @@ static void report_input(struct salvage *s, size_t number)
 		            "than %s, which ends in epoch %d",
 		            addresses[number], (long long)in->differs_from, in->differs_epoch,
 		            (long long)in->last, addresses[in->winner], winner->last_epoch);
-	else if (in->is_being_written && in->last + 1 == s->end)
+	else if (in->is_being_written && in->last == s->merged->usable.last)
 		report_line(s, "left out",
 		            "the batch at offset %lld of %s, which is still being written",
-		            (long long)s->end, addresses[number]);
+		            (long long)in->last + 1, addresses[number]);
 }
 
-void report_choices(struct salvage *s)
+void report_losses(struct salvage *s)
 {
 	const struct kmeta_merged *m = s->merged;
 
-	report_end_stretch(s);
+	if (!s->past_holes && m->usable.last < m->last)
+		report_line(
+			s, "lost",
+			"offsets %lld..%lld, which exist but are after the hole: --past-holes makes a "
+			"checkpoint with them",
+			(long long)s->step.batch.base_offset, (long long)m->last);
+	report_holes_before(s, INT64_MAX);
+	if (m->first >= 0 && m->last < m->usable.first)
+		report_line(s, "dropped",
+		            "the log up to offset %lld: a checkpoint is newer than its end",
+		            (long long)m->last);
 	for (size_t i = 0; i < m->copies_count; i++)
 		report_input(s, i);
 	for (size_t i = 0; i < m->checkpoints_count; i++) {
@@ -168,10 +194,11 @@ static void put_what_was_made(const struct salvage *s, struct kmeta_buffer *out)
 		kmeta_buffer_format(out, "the state as %s", s->state_name);
 		return;
 	}
-	if (s->has_log) {
-		kmeta_buffer_format(out, "offsets %lld..%lld in ", (long long)s->begin,
-		                    (long long)s->end - 1);
-		output_count(out, (int64_t)s->segments_count, "segment", "segments");
+	if (s->log.segments) {
+		kmeta_buffer_format(out, "offsets %lld..%lld in ",
+		                    (long long)s->merged->usable.first,
+		                    (long long)s->merged->usable.last);
+		output_count(out, (int64_t)s->log.segments, "segment", "segments");
 		kmeta_buffer_format(out, ", ");
 	}
 	output_count(out, (int64_t)s->checkpoints_count, "checkpoint", "checkpoints");
@@ -199,9 +226,9 @@ static void put_summary(struct salvage *s)
 	kmeta_buffer_format(lines(s),
 	                    "{\"summary\":{\"first\":%lld,\"last\":%lld,\"segments\":%zu,"
 	                    "\"checkpoints\":%zu,\"lost\":%s,\"out\":",
-	                    (long long)(s->has_log ? s->begin : -1),
-	                    (long long)(s->has_log ? s->end - 1 : -1), s->segments_count,
-	                    s->checkpoints_count, s->is_lost ? "true" : "false");
+	                    (long long)(s->log.segments ? s->merged->usable.first : -1),
+	                    (long long)(s->log.segments ? s->merged->usable.last : -1),
+	                    s->log.segments, s->checkpoints_count, s->is_lost ? "true" : "false");
 	if (s->out)
 		kmeta_string_json(lines(s), s->out);
 	else

@@ -1,12 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* keep_log.c: recovers without understanding the records: it copies them, and appends an election. */
-#include <stdio.h>
-
-#include "base/file_names.h"
+#include "../common/new_log.h"
 #include "snapshot.h"
-
-/* Kafka's default for metadata.log.segment.bytes. */
-enum { KEPT_SEGMENT_BYTES = 1 << 30 };
 
 static enum kmeta_status check_keeping(const struct snapshot *s, struct kmeta_finding *why)
 {
@@ -42,51 +37,7 @@ enum kmeta_status snapshot_check_understood(struct snapshot *s, struct kmeta_fin
 
 /* ---- the copy ---- */
 
-struct kept_log {
-	struct place *place;
-	struct place_file file;
-	size_t size; /* of that segment; 0: none is open */
-};
-
-static enum kmeta_status end_kept_segment(struct kept_log *log, struct kmeta_finding *why)
-{
-	const bool is_open = log->size;
-
-	log->size = 0;
-	return is_open ? place_close_file(&log->file, why) : KMETA_OK;
-}
-
-static enum kmeta_status add_kept_batch(struct kept_log *log, int64_t offset,
-                                        struct kmeta_bytes batch, struct kmeta_finding *why)
-{
-	char name[64];
-
-	if (log->size + batch.size > KEPT_SEGMENT_BYTES && end_kept_segment(log, why) != KMETA_OK)
-		return KMETA_FAILED;
-	if (!log->size) {
-		snprintf(name, sizeof(name), METADATA_DIRECTORY "/" SEGMENT_NAME,
-		         (long long)offset);
-		if (place_make_file(log->place, &log->file, name, why) != KMETA_OK)
-			return KMETA_FAILED;
-	}
-	log->size += batch.size;
-	return place_write(&log->file, batch.data, batch.size) ? KMETA_OK
-	                                                       : end_kept_segment(log, why);
-}
-
-/* A log has no holes, so it begins after the last one. The state was loaded from there on. */
-static int64_t first_kept_offset(const struct snapshot *s)
-{
-	const struct kmeta_merged *m = kmeta_merge_outcome(s->merge);
-	int64_t first = m->last < s->moment.end_offset - 1 ? s->moment.end_offset : m->first;
-
-	for (size_t i = 0; i < m->gaps_count; i++)
-		if (m->gaps[i].last < s->moment.end_offset && m->gaps[i].last >= first)
-			first = m->gaps[i].last + 1;
-	return first;
-}
-
-static enum kmeta_status copy_kept_batches(struct snapshot *s, struct kept_log *log, int64_t first,
+static enum kmeta_status copy_kept_batches(struct snapshot *s, struct new_log *log, int64_t first,
                                            struct kmeta_finding *why)
 {
 	struct kmeta_merge_step step;
@@ -96,7 +47,7 @@ static enum kmeta_status copy_kept_batches(struct snapshot *s, struct kept_log *
 	       status == KMETA_DAMAGED) {
 		if (status != KMETA_OK || step.batch.base_offset < first)
 			continue;
-		if (add_kept_batch(log, step.batch.base_offset, step.bytes, why) != KMETA_OK)
+		if (new_log_add(log, step.batch.base_offset, step.bytes, why) != KMETA_OK)
 			return KMETA_FAILED;
 		s->bytes_written += (int64_t)step.bytes.size;
 		common_progress(&s->common, s->bytes_written, kmeta_merge_outcome(s->merge)->bytes);
@@ -104,7 +55,7 @@ static enum kmeta_status copy_kept_batches(struct snapshot *s, struct kept_log *
 	return status == KMETA_END ? KMETA_OK : status;
 }
 
-static enum kmeta_status add_kept_election(const struct snapshot *s, struct kept_log *log,
+static enum kmeta_status add_kept_election(const struct snapshot *s, struct new_log *log,
                                            struct kmeta_finding *why)
 {
 	const struct kmeta_voter own = { .id = s->node.id };
@@ -120,7 +71,7 @@ static enum kmeta_status add_kept_election(const struct snapshot *s, struct kept
 	enum kmeta_status status = kmeta_write_election(s->state, &options, &batch, why);
 
 	if (status == KMETA_OK)
-		status = add_kept_batch(log, s->moment.end_offset, kmeta_buffer_bytes(&batch), why);
+		status = new_log_add(log, s->moment.end_offset, kmeta_buffer_bytes(&batch), why);
 	kmeta_buffer_release(&batch);
 	return status;
 }
@@ -129,18 +80,19 @@ enum kmeta_status snapshot_copy_log(struct snapshot *s, struct place *place,
                                     struct kmeta_finding *why)
 {
 	const struct kmeta_merged *m = kmeta_merge_outcome(s->merge);
-	const int64_t first = first_kept_offset(s);
-	struct kept_log log = { .place = place };
+	const int64_t first = m->usable.first;
+	struct new_log log = { .place = place };
 	struct kmeta_finding later;
 	enum kmeta_status status = KMETA_OK;
 
 	for (size_t i = 0; status == KMETA_OK && i < m->checkpoints_count; i++)
 		if (!m->checkpoints[i].contradicts && m->checkpoints[i].end_offset >= first)
-			status = place_copy_checkpoint(place, &m->checkpoints[i], why);
+			status = new_log_copy_checkpoint(&log, &m->checkpoints[i], why);
 	if (status == KMETA_OK)
 		status = copy_kept_batches(s, &log, first, why);
 	if (status == KMETA_OK)
 		status = add_kept_election(s, &log, why);
-	return end_kept_segment(&log, status == KMETA_OK ? why : &later) == KMETA_OK ? status
-	                                                                             : KMETA_FAILED;
+	return new_log_end_segment(&log, status == KMETA_OK ? why : &later) == KMETA_OK
+	               ? status
+	               : KMETA_FAILED;
 }

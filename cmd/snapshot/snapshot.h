@@ -6,10 +6,9 @@
 #include "../common.h"
 #include "../common/place.h"
 #include "base/buffer.h"
+#include "base/file_names.h"
 #include "base/finding.h"
 #include "names.h"
-
-#define METADATA_DIRECTORY "__cluster_metadata-0"
 
 /* Lost voters may have held elections that no given disk knows of, and each takes one epoch. */
 enum { EPOCH_MARGIN = 100 };

@@ -1,7 +1,9 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* file_names.h: the names that Kafka gives to segments and checkpoints, as formats of printf(). */
+/* file_names.h: the names that Kafka gives to the files of a log; formats are for printf(). */
 #ifndef KMETA_BASE_FILE_NAMES_H
 #define KMETA_BASE_FILE_NAMES_H
+
+#define METADATA_DIRECTORY "__cluster_metadata-0"
 
 /* The base offset, as long long. */
 #define SEGMENT_NAME "%020lld.log"

@@ -59,23 +59,6 @@ static enum kmeta_status find_around(const char *address, char **path, struct km
 	return KMETA_END;
 }
 
-/* Reads a file of the directory. END: there is none. */
-static enum kmeta_status read_member(struct side_text *text, const char *directory,
-                                     const char *name, struct kmeta_finding *why)
-{
-	const size_t size = strlen(directory) + strlen(name) + 2;
-	char *path = malloc(size);
-	enum kmeta_status status;
-
-	if (path)
-		snprintf(path, size, "%s/%s", directory, name);
-	status = side_text_read(text, path, why);
-	if (status == KMETA_FAILED)
-		finding_detach(why, directory);
-	free(path);
-	return status;
-}
-
 /* ---- meta.properties: Kafka's MetaProperties ---- */
 
 static enum kmeta_status wrong(struct kmeta_finding *why, const char *what)
@@ -152,7 +135,7 @@ static enum kmeta_status take_file(struct kmeta_node *node, const char *director
                                    struct kmeta_finding *why)
 {
 	struct side_text text = { 0 };
-	enum kmeta_status status = read_member(&text, directory, name, why);
+	enum kmeta_status status = side_text_read_in(&text, directory, name, why);
 
 	if (status == KMETA_OK)
 		status = take(node, &text, why);

@@ -3,6 +3,7 @@
 #include "check/side_text.h"
 
 #include <errno.h>
+#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 #include <unistd.h>
@@ -49,6 +50,21 @@ enum kmeta_status side_text_read(struct side_text *text, const char *path,
 	text->at = malloc(TEXT_LIMIT);
 	status = text->at ? read_all(text, fd, path, why) : finding_memory(why);
 	close(fd);
+	return status;
+}
+
+enum kmeta_status side_text_read_in(struct side_text *text, const char *directory, const char *name,
+                                    struct kmeta_finding *why)
+{
+	enum kmeta_status status;
+	char *path;
+
+	if (asprintf(&path, "%s/%s", directory, name) < 0)
+		return finding_memory(why);
+	status = side_text_read(text, path, why);
+	if (status == KMETA_FAILED)
+		finding_detach(why, directory);
+	free(path);
 	return status;
 }
 

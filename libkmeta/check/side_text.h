@@ -18,6 +18,10 @@ struct side_text {
  */
 KMETA_CHECKED enum kmeta_status side_text_read(struct side_text *text, const char *path,
                                                struct kmeta_finding *why);
+
+/* Does the same for a file in a directory. The message of a failure names the file. */
+KMETA_CHECKED enum kmeta_status side_text_read_in(struct side_text *text, const char *directory,
+                                                  const char *name, struct kmeta_finding *why);
 void side_text_release(struct side_text *text);
 
 /* True if the text is valid UTF-8. Java's readers fail on other bytes. */

@@ -59,6 +59,9 @@ struct kmeta_merged {
 	const struct kmeta_range *gaps; /* lost offsets, rising; up to INT64_MAX: the end is lost */
 	const struct kmeta_finding *doubts; /* the first 100 choices that the evidence left open */
 	size_t copies_count, checkpoints_count, gaps_count, doubts_count;
+
+	int64_t newest_checkpoint; /* the end offset of the newest one that fits the log; 0: none */
+	struct kmeta_range usable; /* from the last gap before that to the next one; may be empty */
 };
 
 struct kmeta_merge_options {

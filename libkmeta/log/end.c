@@ -17,12 +17,9 @@ struct end {
 /* END: the file has no batch, or it cannot be read backwards. */
 static enum kmeta_status end_of_file(const struct end *e, const char *path, bool member)
 {
-	static const struct file_window everything = { { INT64_MIN, INT64_MAX },
-		                                       { INT64_MIN, INT64_MAX },
-		                                       { INT64_MIN, INT64_MAX } };
 	struct kmeta_batch batch;
 	struct log_file file;
-	enum kmeta_status status = file_open(&file, path, path, &everything, member, false, e->why);
+	enum kmeta_status status = file_open(&file, path, path, &file_whole, member, false, e->why);
 	bool found = false;
 
 	if (status != KMETA_OK)

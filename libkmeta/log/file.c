@@ -22,6 +22,10 @@ enum {
 	BEYOND_ENOUGH = 2          /* batches past the range: one may have a flipped bit */
 };
 
+const struct file_window file_whole = { { INT64_MIN, INT64_MAX },
+	                                { INT64_MIN, INT64_MAX },
+	                                { INT64_MIN, INT64_MAX } };
+
 /*
  * Limits for a search through hostile input: it may compute checksums of SCAN_START bytes, and of
  * SCAN_COST bytes more for each byte that it has passed.

@@ -11,6 +11,8 @@ struct file_window {
 	struct kmeta_range offsets, times, epochs;
 };
 
+extern const struct file_window file_whole;
+
 struct log_file {
 	struct stream stream;
 	const struct file_window *wanted;

@@ -31,7 +31,6 @@ struct kmeta_pages {
 	bool directory;
 	struct pages_file *files;
 	size_t count, capacity;
-	struct file_window everything;
 	struct log_file open; /* the file read last */
 	size_t open_file;
 	bool is_open;
@@ -116,8 +115,6 @@ enum kmeta_status kmeta_pages_open(struct kmeta_pages **pages, const char *addre
 
 	if (!p)
 		return finding_memory(why);
-	p->everything.offsets = p->everything.times = p->everything.epochs =
-		(struct kmeta_range){ INT64_MIN, INT64_MAX };
 	p->address = strdup(address);
 	if (!p->address)
 		status = finding_memory(why);
@@ -162,7 +159,6 @@ struct kmeta_pages *kmeta_pages_copy(const struct kmeta_pages *pages)
 
 	if (!copy)
 		return NULL;
-	copy->everything = pages->everything;
 	copy->directory = pages->directory;
 	copy->address = strdup(pages->address);
 	copy->files = calloc(pages->count + 1, sizeof(*copy->files));
@@ -208,7 +204,7 @@ static enum kmeta_status pages_open_file(struct kmeta_pages *p, size_t file,
 	if (p->is_open && p->open_file == file)
 		return KMETA_OK;
 	close_open(p);
-	status = file_open(&p->open, p->files[file].spool.path, p->files[file].name, &p->everything,
+	status = file_open(&p->open, p->files[file].spool.path, p->files[file].name, &file_whole,
 	                   p->directory, false, why);
 	p->is_open = status == KMETA_OK;
 	p->open_file = file;

@@ -48,17 +48,27 @@ static enum kmeta_status describe_gap(struct kmeta_range gap, struct kmeta_findi
 	return KMETA_DAMAGED;
 }
 
+static void relabel(struct stream *s, struct kmeta_batch *batch, int64_t offset, int32_t epoch)
+{
+	const uint64_t offset_bytes = htobe64((uint64_t)offset);
+	const uint32_t epoch_bytes = htobe32((uint32_t)epoch);
+
+	memcpy(s->window + s->start, &offset_bytes, sizeof(offset_bytes));
+	memcpy(s->window + s->start + BATCH_OVERHEAD, &epoch_bytes, sizeof(epoch_bytes));
+	batch->base_offset = offset;
+	batch->last_offset = offset + batch->count - 1;
+	batch->epoch = epoch;
+}
+
 static enum kmeta_status read_extent(struct splice_reader *r, const struct extent *e,
                                      struct kmeta_batch *batch, struct kmeta_finding *why)
 {
-	static const struct file_window all = { { INT64_MIN, INT64_MAX },
-		                                { INT64_MIN, INT64_MAX },
-		                                { INT64_MIN, INT64_MAX } };
 	enum kmeta_status status;
 
 	if (r->path != e->path) {
 		splice_close(r);
-		if (file_open(&r->file, e->path, e->name, &all, true, false, why) != KMETA_OK)
+		if (file_open(&r->file, e->path, e->name, &file_whole, true, false, why) !=
+		    KMETA_OK)
 			return KMETA_FAILED;
 		r->path = e->path;
 	}
@@ -73,40 +83,36 @@ static enum kmeta_status read_extent(struct splice_reader *r, const struct exten
 	return KMETA_FAILED;
 }
 
-static void relabel(struct stream *s, struct kmeta_batch *batch, int64_t offset, int32_t epoch)
+enum kmeta_status splice_next_in(struct splice_reader *r, const struct extent *e,
+                                 struct kmeta_batch *batch, struct kmeta_finding *why)
 {
-	const uint64_t offset_bytes = htobe64((uint64_t)offset);
-	const uint32_t epoch_bytes = htobe32((uint32_t)epoch);
-
-	memcpy(s->window + s->start, &offset_bytes, sizeof(offset_bytes));
-	memcpy(s->window + s->start + BATCH_OVERHEAD, &epoch_bytes, sizeof(epoch_bytes));
-	batch->base_offset = offset;
-	batch->last_offset = offset + batch->count - 1;
-	batch->epoch = epoch;
-}
-
-enum kmeta_status splice_next(struct splice_reader *r, struct kmeta_batch *batch,
-                              struct kmeta_finding *why)
-{
-	const struct splice *s = r->splice;
-	const struct extent *e;
-
-	if (r->done && r->offset == s->extents[r->extent].end) {
-		r->extent++;
+	r->offset = r->done ? r->offset : e->base;
+	if (r->offset == e->end) {
 		r->done = 0;
-	}
-	e = r->extent < s->count ? &s->extents[r->extent] : NULL;
-	*batch = (struct kmeta_batch){ 0 };
-	if (r->gap < s->gaps_count && (!e || s->gaps[r->gap].first < e->base))
-		return describe_gap(s->gaps[r->gap++], why);
-	if (!e)
 		return KMETA_END;
-	if (!r->done)
-		r->offset = e->base;
+	}
 	if (read_extent(r, e, batch, why) != KMETA_OK)
 		return KMETA_FAILED;
 	relabel(&r->file.stream, batch, r->offset, e->epoch);
 	r->offset += batch->count;
 	r->done += batch->size;
 	return KMETA_OK;
+}
+
+enum kmeta_status splice_next(struct splice_reader *r, struct kmeta_batch *batch,
+                              struct kmeta_finding *why)
+{
+	const struct splice *s = r->splice;
+
+	for (;; r->extent++) {
+		const struct extent *e = r->extent < s->count ? &s->extents[r->extent] : NULL;
+		enum kmeta_status status;
+
+		*batch = (struct kmeta_batch){ 0 };
+		if (r->gap < s->gaps_count && (!e || s->gaps[r->gap].first < e->base))
+			return describe_gap(s->gaps[r->gap++], why);
+		status = e ? splice_next_in(r, e, batch, why) : KMETA_END;
+		if (!e || status != KMETA_END)
+			return status;
+	}
 }

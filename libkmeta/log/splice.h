@@ -41,6 +41,11 @@ struct splice_reader splice_at(const struct splice *splice, const struct kmeta_b
 /* Does the same as file_next(). DAMAGED: a gap. The bytes of a batch begin the file's window. */
 KMETA_CHECKED enum kmeta_status splice_next(struct splice_reader *r, struct kmeta_batch *batch,
                                             struct kmeta_finding *why);
+
+/* Reads any extent, and needs no splice. After END, the reader may go on with another one. */
+KMETA_CHECKED enum kmeta_status splice_next_in(struct splice_reader *r, const struct extent *e,
+                                               struct kmeta_batch *batch,
+                                               struct kmeta_finding *why);
 void splice_close(struct splice_reader *r);
 
 /* Makes a source of a new reader. "until" as in struct kmeta_source_options. */

@@ -57,18 +57,16 @@ static void doubt(struct kmeta_merge *m, const struct piece *p, enum kmeta_code 
 }
 
 /* Two branches in one epoch may part inside a piece. */
-static int64_t first_difference(const struct kmeta_merge *m, const struct piece *p,
-                                const struct piece *rival)
+static int64_t first_difference(const struct piece *p, const struct piece *rival)
 {
-	struct extent extents[] = { piece_extent(m, p), piece_extent(m, rival) };
-	const struct splice both = { .extents = extents, .count = 2 };
-	struct splice_reader a = { .splice = &both }, b = { .splice = &both, .extent = 1 };
+	const struct extent own = piece_extent(p), other = piece_extent(rival);
+	struct splice_reader a = { 0 }, b = { 0 };
 	struct kmeta_finding ignored; /* the rest counts as different */
 	struct kmeta_batch x, y;
-	int64_t offset = p->base.value;
+	int64_t offset = own.base;
 
-	while (splice_next(&a, &x, &ignored) == KMETA_OK &&
-	       splice_next(&b, &y, &ignored) == KMETA_OK && x.crc == y.crc &&
+	while (splice_next_in(&a, &own, &x, &ignored) == KMETA_OK &&
+	       splice_next_in(&b, &other, &y, &ignored) == KMETA_OK && x.crc == y.crc &&
 	       y.base_offset == offset)
 		offset += x.count;
 	splice_close(&a);
@@ -90,9 +88,9 @@ static void drop_branch(struct kmeta_merge *m, const struct piece *p, const stru
 	if (rival && !order_of_choice(p, rival, 0))
 		doubt(m, p, KMETA_NODES_DIFFER,
 		      "the evidence for this branch and for the chosen one is even");
-	p->copy->facts->differs_from = rival ? first_difference(m, p, rival) : p->base.value;
+	p->copy->facts->differs_from = rival ? first_difference(p, rival) : p->base.value;
 	p->copy->facts->differs_epoch = (int32_t)p->epoch.value;
-	p->copy->facts->winner = (size_t)(winner->facts - m->facts);
+	p->copy->facts->winner = winner->number;
 }
 
 static void lay_piece(struct kmeta_merge *m, struct piece *before, struct piece *p,

@@ -15,6 +15,7 @@
 enum { FIRM = 3 };
 
 struct copy_file {
+	struct copy *copy;
 	const char *name;
 	struct spool spool;
 	int64_t named; /* the offset in its name; -1: none */
@@ -28,10 +29,12 @@ struct epoch_start {
 struct copy {
 	struct kmeta_merge_copy *facts;
 	const char *path;
+	size_t number;     /* of that path */
 	struct logdir dir; /* all zero if the path is a file */
 	struct copy_file *files;
 	struct epoch_start *epochs; /* of leader-epoch-checkpoint */
 	size_t files_count, epochs_count;
+	struct epoch_start listed;       /* the last of these; -1: none */
 	struct epoch_start checkpoint;   /* the end of its newest one */
 	const struct piece *last, *tail; /* its last one by offset, and on the disk; NULL: none */
 	const struct copy_file *blamed;  /* the last one that was reported for its order */
@@ -76,19 +79,20 @@ struct kmeta_merge {
 };
 
 /* Adds a batch to the last piece if it continues that, and if there is no cut before it. */
-enum kmeta_status pieces_add(struct kmeta_merge *m, struct copy *c, const struct copy_file *file,
+enum kmeta_status pieces_add(struct kmeta_merge *m, const struct copy_file *file,
                              const struct kmeta_batch *batch, bool is_cut,
                              struct kmeta_finding *why);
 int64_t piece_end(const struct piece *p);
-struct extent piece_extent(const struct kmeta_merge *m, const struct piece *p);
-void copy_report(const struct kmeta_merge *m, struct copy *c, const char *file,
-                 struct kmeta_finding *finding);
+struct extent piece_extent(const struct piece *p);
+
+/* Reports a fault of one copy, which does not end the merge. FAILED: the fault is lack of memory. */
+enum kmeta_status copy_report(const struct kmeta_merge *m, struct copy *c, const char *file,
+                              struct kmeta_finding *finding);
 
 /* The steps, in their order. */
 enum kmeta_status survey_copy(struct kmeta_merge *m, struct copy *c, struct kmeta_finding *why);
 enum kmeta_status pieces_cut(struct kmeta_merge *m, struct kmeta_finding *why);
 enum kmeta_status vote_on_pieces(struct kmeta_merge *m, struct kmeta_finding *why);
 void choose_pieces(struct kmeta_merge *m);
-void copy_release(struct copy *c);
 
 #endif

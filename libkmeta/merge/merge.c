@@ -2,6 +2,7 @@
 /* merge.c: runs the steps of a merge, sums up what is lost, and reads the merged log. */
 #include <stdlib.h>
 #include <string.h>
+#include <sys/param.h>
 
 #include "base/finding.h"
 #include "base/options.h"
@@ -34,15 +35,17 @@ static enum kmeta_status list_copies(struct kmeta_merge *m, const char *const *p
 		struct copy *c = &m->copies[m->count];
 		struct kmeta_node *node = &m->facts[m->count].node;
 
-		*c = (struct copy){ .facts = &m->facts[m->count], .path = paths[m->count] };
+		*c = (struct copy){ .facts = &m->facts[m->count],
+			            .path = paths[m->count],
+			            .number = m->count,
+			            .listed = { -1, -1 } };
 		*c->facts = (struct kmeta_merge_copy){
 			.first = -1, .last = -1, .last_epoch = -1, .differs_from = -1
 		};
 		if (kmeta_node_read(c->path, node, why) == KMETA_FAILED) {
-			if (why->code == KMETA_OUT_OF_MEMORY)
-				return KMETA_FAILED;
 			node->id = -1;
-			copy_report(m, c, c->path, why);
+			if (copy_report(m, c, c->path, why) != KMETA_OK)
+				return KMETA_FAILED;
 		}
 		if (!*node->cluster_id)
 			continue;
@@ -83,8 +86,10 @@ static void list_starts(struct kmeta_merge *m)
 
 		c->contradicts = e < s->extents + s->count && e->base < c->end_offset &&
 		                 (e->end != c->end_offset || e->epoch != c->epoch);
-
-		if (!c->contradicts && c->end_offset >= m->outcome.first)
+		if (c->contradicts)
+			continue;
+		m->outcome.newest_checkpoint = c->end_offset;
+		if (c->end_offset >= m->outcome.first)
 			starts->at[starts->count++] =
 				(struct logdir_file){ (char *)c->path, c->end_offset, c->epoch };
 	}
@@ -106,16 +111,10 @@ static bool had_earlier_start(const struct kmeta_merge *m, const struct copy *c)
 	        c->epochs[0].offset < starts->at[0].offset);
 }
 
-static struct epoch_start last_listed(const struct copy *c)
-{
-	return c->epochs_count ? c->epochs[c->epochs_count - 1] : (struct epoch_start){ -1, -1 };
-}
-
 /* True if a copy shows that the log went on after "end", or on the branch of a later leader. */
 static bool went_on(const struct kmeta_merge *m, const struct copy *c, int64_t end)
 {
 	const struct copy_file *file = &c->files[c->files_count ? c->files_count - 1 : 0];
-	const struct epoch_start listed = last_listed(c);
 	const bool has_batch = c->tail && c->tail->file == file;
 	const int64_t tail = has_batch ? piece_end(c->tail) : file->named;
 	int64_t unexplained = has_batch            ? file->size - c->tail->end_position
@@ -124,47 +123,49 @@ static bool went_on(const struct kmeta_merge *m, const struct copy *c, int64_t e
 
 	for (const struct piece *p = m->start.next; p; p = p->next) {
 		unexplained -= p->base.value >= tail ? p->end_position - p->position : 0;
-		if (piece_end(p) == end && listed.offset < end && listed.epoch > p->epoch.value)
+		if (piece_end(p) == end && c->listed.offset < end &&
+		    c->listed.epoch > p->epoch.value)
 			return true;
 	}
 	return (unexplained > 0 && (end <= m->outcome.last + 1 || end <= tail)) ||
-	       (tail > end && tail > c->facts->last + 1) || listed.offset > end;
+	       (tail > end && tail > c->facts->last + 1) || c->listed.offset > end;
+}
+
+static void add_gap(struct kmeta_merge *m, int64_t first, int64_t last)
+{
+	struct kmeta_merged *o = &m->outcome;
+
+	m->splice.gaps[m->splice.gaps_count++] = (struct kmeta_range){ first, last };
+	if (last < o->newest_checkpoint)
+		o->usable.first = last + 1;
+	else
+		o->usable.last = MIN(o->usable.last, first - 1);
 }
 
 static void list_gaps(struct kmeta_merge *m)
 {
-	struct splice *s = &m->splice;
-	const int64_t newest =
-		s->checkpoints.count ? s->checkpoints.at[s->checkpoints.count - 1].offset : 0;
-	int64_t end = s->count ? m->outcome.first : newest;
+	const struct splice *s = &m->splice;
+	struct kmeta_merged *o = &m->outcome;
+	int64_t end = s->count ? o->first : o->newest_checkpoint;
 	bool is_end_lost = false;
 
+	o->usable = (struct kmeta_range){ end, o->last };
 	/* The log began with the first segment that any copy has, even if nothing in it is sound. */
 	for (const struct copy *c = m->copies; c < m->copies + m->count; c++)
-		if (c->files_count && c->files[0].named >= 0 && c->files[0].named < end)
-			end = c->files[0].named;
+		if (c->files_count && c->files[0].named >= 0)
+			end = MIN(end, c->files[0].named);
 	for (size_t i = 0; i <= s->count; i++) {
-		const int64_t next = i < s->count ? s->extents[i].base : newest;
+		const int64_t next = i < s->count ? s->extents[i].base : o->newest_checkpoint;
 
 		if (next > end)
-			s->gaps[s->gaps_count++] = (struct kmeta_range){ end, next - 1 };
-		end = i < s->count ? s->extents[i].end : next > end ? next : end;
+			add_gap(m, end, next - 1);
+		end = i < s->count ? s->extents[i].end : MAX(next, end);
 	}
-	for (size_t i = 0; i < m->count; i++)
-		is_end_lost |=
-			m->copies[i].facts->differs_from < 0 && went_on(m, &m->copies[i], end);
+	for (const struct copy *c = m->copies; c < m->copies + m->count; c++)
+		is_end_lost |= c->facts->differs_from < 0 && went_on(m, c, end);
 	if (is_end_lost)
-		s->gaps[s->gaps_count++] = (struct kmeta_range){ end, INT64_MAX };
-}
-
-static int32_t raise_epoch(int32_t epoch, const struct copy *c)
-{
-	const int64_t seen[] = { c->facts->last_epoch, c->facts->node.leader_epoch,
-		                 c->checkpoint.epoch, last_listed(c).epoch };
-
-	for (size_t i = 0; i < sizeof(seen) / sizeof(seen[0]); i++)
-		epoch = seen[i] > epoch ? (int32_t)seen[i] : epoch;
-	return epoch;
+		add_gap(m, end, INT64_MAX);
+	o->gaps_count = s->gaps_count;
 }
 
 static enum kmeta_status sum_up_merge(struct kmeta_merge *m, struct kmeta_finding *why)
@@ -178,7 +179,7 @@ static enum kmeta_status sum_up_merge(struct kmeta_merge *m, struct kmeta_findin
 	if (!s->extents || !s->gaps || !s->checkpoints.at || m->doubts.failed)
 		return finding_memory(why);
 	for (const struct piece *p = m->start.next; p; p = p->next) {
-		s->extents[s->count++] = piece_extent(m, p->first_twin);
+		s->extents[s->count++] = piece_extent(p->first_twin);
 		s->bytes += p->end_position - p->position;
 	}
 	*o = (struct kmeta_merged){ .size = sizeof(*o),
@@ -195,10 +196,12 @@ static enum kmeta_status sum_up_merge(struct kmeta_merge *m, struct kmeta_findin
 		                    .gaps = s->gaps };
 	list_starts(m);
 	list_gaps(m);
-	o->gaps_count = s->gaps_count;
-	for (size_t i = 0; i < m->count; i++) {
-		o->lacks_start |= had_earlier_start(m, &m->copies[i]);
-		o->highest_epoch = raise_epoch(o->highest_epoch, &m->copies[i]);
+	for (const struct copy *c = m->copies; c < m->copies + m->count; c++) {
+		const int64_t highest = MAX(MAX(c->facts->last_epoch, c->facts->node.leader_epoch),
+		                            MAX(c->checkpoint.epoch, c->listed.epoch));
+
+		o->highest_epoch = MAX(o->highest_epoch, (int32_t)highest);
+		o->lacks_start |= had_earlier_start(m, c);
 	}
 	return KMETA_OK;
 }
@@ -248,8 +251,13 @@ void kmeta_merge_close(struct kmeta_merge *m)
 	if (!m)
 		return;
 	splice_close(&m->reader);
-	for (size_t i = 0; i < m->count; i++)
-		copy_release(&m->copies[i]);
+	for (struct copy *c = m->copies; c < m->copies + m->count; c++) {
+		for (size_t i = 0; i < c->files_count; i++)
+			spool_close(&c->files[i].spool);
+		logdir_release(&c->dir);
+		free(c->files);
+		free(c->epochs);
+	}
 	findings_release(&m->doubts);
 	free(m->splice.extents);
 	free(m->splice.gaps);

@@ -16,16 +16,16 @@ int64_t piece_end(const struct piece *p)
 	return p->base.value + p->records;
 }
 
-struct extent piece_extent(const struct kmeta_merge *m, const struct piece *p)
+struct extent piece_extent(const struct piece *p)
 {
-	return (struct extent){ p->file->name,
-		                p->file->spool.path,
-		                (size_t)(p->copy->facts - m->facts),
-		                p->position,
-		                p->base.value,
-		                piece_end(p),
-		                (int32_t)p->epoch.value,
-		                (int32_t)p->epoch.stored };
+	return (struct extent){ .name = p->file->name,
+		                .path = p->file->spool.path,
+		                .copy = p->copy->number,
+		                .position = p->position,
+		                .base = p->base.value,
+		                .end = piece_end(p),
+		                .epoch = (int32_t)p->epoch.value,
+		                .stored_epoch = (int32_t)p->epoch.stored };
 }
 
 /* The highest bit sets it apart from all offsets. */
@@ -46,7 +46,7 @@ static bool has_leader_change(const struct kmeta_batch *batch)
 	       kmeta_row_is_leader_change(&row);
 }
 
-enum kmeta_status pieces_add(struct kmeta_merge *m, struct copy *c, const struct copy_file *file,
+enum kmeta_status pieces_add(struct kmeta_merge *m, const struct copy_file *file,
                              const struct kmeta_batch *batch, bool is_cut,
                              struct kmeta_finding *why)
 {
@@ -64,7 +64,7 @@ enum kmeta_status pieces_add(struct kmeta_merge *m, struct copy *c, const struct
 			return finding_memory(why);
 		m->pieces = p;
 		p += m->pieces_count++;
-		*p = (struct piece){ .copy = c,
+		*p = (struct piece){ .copy = file->copy,
 			             .file = file,
 			             .position = batch->position,
 			             .base = { base, base, 0 },
@@ -123,55 +123,43 @@ static void list_cuts(const struct kmeta_merge *m, struct kmeta_buffer *cuts)
 		qsort(cuts->at, cuts->size / sizeof(int64_t), sizeof(int64_t), by_cut);
 }
 
-static enum kmeta_status cut_piece(struct kmeta_merge *m, struct splice_reader *reader,
-                                   const struct piece *whole, const struct kmeta_buffer *cuts,
-                                   struct kmeta_finding *why)
+static enum kmeta_status cut_piece(struct kmeta_merge *m, const struct piece *whole,
+                                   const struct kmeta_buffer *cuts, struct kmeta_finding *why)
 {
-	bool was_in_doubt = false;
-	uint64_t last_id = 0;
+	const struct extent extent = piece_extent(whole);
+	uint64_t last_doubted = 0;
 	struct kmeta_batch batch;
+	enum kmeta_status status;
 
-	do {
-		uint64_t id;
-		bool is_in_doubt, is_cut;
-
-		if (splice_next(reader, &batch, why) != KMETA_OK)
-			return KMETA_FAILED;
-		id = id_of_batch(&batch);
-		is_in_doubt = has_cut(cuts, (int64_t)id, (int64_t)id);
+	while ((status = splice_next_in(&m->reader, &extent, &batch, why)) == KMETA_OK) {
+		const uint64_t id = id_of_batch(&batch);
+		const uint64_t doubted = has_cut(cuts, (int64_t)id, (int64_t)id) ? id : 0;
 		/* A row of equal batches stays one piece. */
-		is_cut = has_cut(cuts, batch.base_offset, batch.last_offset) ||
-		         (id != last_id && (is_in_doubt || was_in_doubt));
+		const bool is_cut = doubted != last_doubted ||
+		                    has_cut(cuts, batch.base_offset, batch.last_offset);
 
-		if (pieces_add(m, whole->copy, whole->file, &batch, is_cut, why) != KMETA_OK)
+		if (pieces_add(m, whole->file, &batch, is_cut, why) != KMETA_OK)
 			return KMETA_FAILED;
 		m->pieces[m->pieces_count - 1].headers = whole->headers;
-		was_in_doubt = is_in_doubt;
-		last_id = id;
-	} while (reader->offset < piece_end(whole));
-	return KMETA_OK;
+		last_doubted = doubted;
+	}
+	return status == KMETA_END ? KMETA_OK : status;
 }
 
 enum kmeta_status pieces_cut(struct kmeta_merge *m, struct kmeta_finding *why)
 {
 	struct piece *const whole = m->pieces;
-	const struct splice all = { .extents = calloc(m->pieces_count + 1, sizeof(*all.extents)),
-		                    .count = m->pieces_count };
-	struct splice_reader reader = { .splice = &all };
+	const size_t count = m->pieces_count;
 	struct kmeta_buffer cuts = { 0 };
 	enum kmeta_status status;
 
 	list_cuts(m, &cuts);
-	status = cuts.failed || !all.extents ? finding_memory(why) : KMETA_OK;
+	status = cuts.failed ? finding_memory(why) : KMETA_OK;
 	m->pieces = NULL;
 	m->pieces_count = m->pieces_capacity = 0;
-	for (size_t i = 0; i < all.count && status == KMETA_OK; i++) {
-		all.extents[i] = piece_extent(m, &whole[i]);
-		status = cut_piece(m, &reader, &whole[i], &cuts, why);
-	}
-	splice_close(&reader);
+	for (size_t i = 0; i < count && status == KMETA_OK; i++)
+		status = cut_piece(m, &whole[i], &cuts, why);
 	kmeta_buffer_release(&cuts);
-	free(all.extents);
 	free(whole);
 	return status;
 }

@@ -1,7 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* survey.c: reads the files of one copy, and decides nothing. */
 #include <errno.h>
-#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 #include <sys/stat.h>
@@ -22,13 +21,16 @@ static bool keep_first_error(void *context, const struct kmeta_finding *finding)
 	return true;
 }
 
-void copy_report(const struct kmeta_merge *m, struct copy *c, const char *file,
-                 struct kmeta_finding *finding)
+enum kmeta_status copy_report(const struct kmeta_merge *m, struct copy *c, const char *file,
+                              struct kmeta_finding *finding)
 {
+	if (finding->code == KMETA_OUT_OF_MEMORY)
+		return KMETA_FAILED;
 	finding->file = file;
 	keep_first_error(&c->facts->damage, finding);
 	if (m->options.report)
 		m->options.report(m->options.context, finding);
+	return KMETA_OK;
 }
 
 /* ---- checkpoints ---- */
@@ -67,12 +69,12 @@ static enum kmeta_status survey_checkpoint(struct kmeta_merge *m, struct copy *c
 	else if (is_new && kmeta_verify(&path, 1, &options, keep_first_error, &first, &totals,
 	                                why) != KMETA_OK)
 		first = *why;
-	if (first.code == KMETA_OUT_OF_MEMORY)
-		return finding_memory(why);
 	if (first.code != KMETA_SOUND) {
-		finding_set(why, KMETA_UNUSABLE_CHECKPOINT, "not kept: %s", first.message);
-		copy_report(m, c, path, why);
-		return KMETA_OK;
+		finding_set(why,
+		            first.code == KMETA_OUT_OF_MEMORY ? first.code
+		                                              : KMETA_UNUSABLE_CHECKPOINT,
+		            "not kept: %s", first.message);
+		return copy_report(m, c, path, why);
 	}
 	c->checkpoint = (struct epoch_start){ end, epoch };
 	c->facts->end_offset = end;
@@ -82,10 +84,10 @@ static enum kmeta_status survey_checkpoint(struct kmeta_merge *m, struct copy *c
 
 /* ---- segments ---- */
 
-static enum kmeta_status survey_batches(struct kmeta_merge *m, struct copy *c,
-                                        struct copy_file *file, struct kmeta_source *source,
-                                        struct kmeta_finding *why)
+static enum kmeta_status survey_batches(struct kmeta_merge *m, struct copy_file *file,
+                                        struct kmeta_source *source, struct kmeta_finding *why)
 {
+	struct copy *c = file->copy;
 	struct kmeta_seam seam = { 0 };
 	struct kmeta_batch batch;
 	enum kmeta_status status;
@@ -100,8 +102,7 @@ static enum kmeta_status survey_batches(struct kmeta_merge *m, struct copy *c,
 		}
 		if (status == KMETA_OK && kmeta_seam_take(&seam, &batch) == KMETA_SIDE_CHECKPOINT)
 			c->facts->is_mixed = true;
-		else if (status == KMETA_OK &&
-		         pieces_add(m, c, file, &batch, false, why) != KMETA_OK)
+		else if (status == KMETA_OK && pieces_add(m, file, &batch, false, why) != KMETA_OK)
 			return KMETA_FAILED;
 		if (status == KMETA_FAILED)
 			return status;
@@ -126,6 +127,7 @@ static enum kmeta_status survey_file(struct kmeta_merge *m, struct copy *c, cons
 	const bool is_cut = file->spool.cut.code != KMETA_SOUND;
 	struct stat st;
 
+	file->copy = c;
 	file->name = name;
 	file->size = stat(status == KMETA_OK ? file->spool.path : name, &st) == 0 ? st.st_size : 0;
 	if (!logdir_segment_name(name, &file->named) || file->named > OFFSET_LIMIT)
@@ -133,57 +135,42 @@ static enum kmeta_status survey_file(struct kmeta_merge *m, struct copy *c, cons
 	if (status == KMETA_OK)
 		status = kmeta_source_open(&source, file->spool.path, NULL, why);
 	if (status == KMETA_OK)
-		status = survey_batches(m, c, file, source, why);
+		status = survey_batches(m, file, source, why);
 	kmeta_source_close(source);
 	why->file = name;
 	/* Another copy may have what the disk cannot read, or what a running node has deleted. */
 	if (status != KMETA_OK && !stream_is_disk_error(why->system_error) &&
 	    !(c->dir.path && why->system_error == ENOENT))
 		return KMETA_FAILED;
-	if (status != KMETA_OK || is_cut)
-		copy_report(m, c, name, is_cut ? &file->spool.cut : why);
 	/* At least one byte is missing. */
 	file->size += is_cut;
-	return KMETA_OK;
+	return status == KMETA_OK && !is_cut
+	               ? KMETA_OK
+	               : copy_report(m, c, name, is_cut ? &file->spool.cut : why);
 }
 
 /* ---- leader-epoch-checkpoint ---- */
 
 /* Takes the lines "EPOCH OFFSET" that rise. The vote deals with wrong and missing ones. */
-static bool take_epoch_starts(struct copy *c, struct kmeta_bytes left)
-{
-	struct epoch_start last = { -1, -1 }, next;
-	struct kmeta_bytes line, epoch, offset;
-
-	c->epochs = calloc(left.size / strlen("0 0") + 1, sizeof(*c->epochs));
-	while (c->epochs && side_text_line(&left, &line))
-		if (side_text_word(&line, &epoch) && side_text_word(&line, &offset) &&
-		    side_text_number(epoch, last.epoch + 1, INT32_MAX, &next.epoch) &&
-		    side_text_number(offset, last.offset + 1, OFFSET_LIMIT, &next.offset))
-			c->epochs[c->epochs_count++] = last = next;
-	return c->epochs != NULL;
-}
-
 static enum kmeta_status survey_epochs(struct kmeta_merge *m, struct copy *c,
                                        struct kmeta_finding *why)
 {
 	struct side_text text = { 0 };
-	enum kmeta_status status;
-	char *path;
+	const enum kmeta_status status =
+		side_text_read_in(&text, c->dir.path, "leader-epoch-checkpoint", why);
+	struct kmeta_bytes left = { (uint8_t *)text.at, text.size }, line, epoch, offset;
+	struct epoch_start next;
 
-	if (asprintf(&path, "%s/leader-epoch-checkpoint", c->dir.path) < 0)
-		return finding_memory(why);
-	status = side_text_read(&text, path, why);
-	if (status == KMETA_OK &&
-	    !take_epoch_starts(c, (struct kmeta_bytes){ (uint8_t *)text.at, text.size }))
-		status = finding_memory(why);
-	if (status == KMETA_FAILED && why->code != KMETA_OUT_OF_MEMORY) {
-		copy_report(m, c, path, why);
-		status = KMETA_OK;
-	}
+	c->epochs = calloc(left.size / strlen("0 0") + 1, sizeof(*c->epochs));
+	while (c->epochs && status == KMETA_OK && side_text_line(&left, &line))
+		if (side_text_word(&line, &epoch) && side_text_word(&line, &offset) &&
+		    side_text_number(epoch, c->listed.epoch + 1, INT32_MAX, &next.epoch) &&
+		    side_text_number(offset, c->listed.offset + 1, OFFSET_LIMIT, &next.offset))
+			c->epochs[c->epochs_count++] = c->listed = next;
 	side_text_release(&text);
-	free(path);
-	return status == KMETA_FAILED ? finding_memory(why) : KMETA_OK;
+	if (!c->epochs)
+		return finding_memory(why);
+	return status == KMETA_FAILED ? copy_report(m, c, c->dir.path, why) : KMETA_OK;
 }
 
 /* ---- the copy ---- */
@@ -215,14 +202,4 @@ enum kmeta_status survey_copy(struct kmeta_merge *m, struct copy *c, struct kmet
 		status = survey_checkpoint(m, c, named.path, named.offset, named.epoch, why);
 	}
 	return status;
-}
-
-void copy_release(struct copy *c)
-{
-
-	for (size_t i = 0; i < c->files_count; i++)
-		spool_close(&c->files[i].spool);
-	logdir_release(&c->dir);
-	free(c->files);
-	free(c->epochs);
 }
