@@ -227,12 +227,8 @@ void report_node(struct kmeta_buffer *out, const struct story_log *log, const st
 	}
 	if (copy->damage.code == KMETA_SOUND)
 		return;
-	kmeta_buffer_format(out, "; damaged (%s", kmeta_code_name(copy->damage.code));
-	if (copy->damage.position >= 0)
-		kmeta_buffer_format(out, " at byte %lld", (long long)copy->damage.position);
-	if (copy->damage.offset >= 0)
-		kmeta_buffer_format(out, ", offset %lld", (long long)copy->damage.offset);
-	kmeta_buffer_format(out, ")");
+	kmeta_buffer_format(out, "; damaged ");
+	report_damage(out, &copy->damage);
 }
 
 /* Appends the ids of a kind, such as "brokers 11, 12", or only the first ones of many. */

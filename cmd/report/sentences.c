@@ -205,19 +205,24 @@ void report_down(struct kmeta_buffer *out, const struct kmeta_downtime_row *row)
 
 /* ---- the verdict ---- */
 
+void report_damage(struct kmeta_buffer *out, const struct kmeta_finding *damage)
+{
+	kmeta_buffer_format(out, "(%s", kmeta_code_name(damage->code));
+	if (damage->position >= 0)
+		kmeta_buffer_format(out, " at byte %lld", (long long)damage->position);
+	if (damage->offset >= 0)
+		kmeta_buffer_format(out, ", offset %lld", (long long)damage->offset);
+	kmeta_buffer_format(out, ")");
+}
+
 /* Says that the log is damaged, since the report may be incomplete. */
 static void word_damage(struct kmeta_buffer *out, const struct report *r)
 {
-	kmeta_buffer_format(out, "%s (%s",
-	                    kmeta_code_severity(r->damage.code) == KMETA_ERROR
-	                            ? "The log is damaged"
-	                            : "A record was not understood",
-	                    kmeta_code_name(r->damage.code));
-	if (r->damage.position >= 0)
-		kmeta_buffer_format(out, " at byte %lld", (long long)r->damage.position);
-	if (r->damage.offset >= 0)
-		kmeta_buffer_format(out, ", offset %lld", (long long)r->damage.offset);
-	kmeta_buffer_format(out, "), and the report may be incomplete. ");
+	kmeta_buffer_format(out, kmeta_code_severity(r->damage.code) == KMETA_ERROR
+	                                 ? "The log is damaged "
+	                                 : "A record was not understood ");
+	report_damage(out, &r->damage);
+	kmeta_buffer_format(out, ", and the report may be incomplete. ");
 }
 
 /* Appends how many partitions have no leader at the end. */

@@ -6,6 +6,7 @@
 
 #include "base/buffer.h"
 #include "base/finding.h"
+#include "record/batch.h"
 
 /*
  * PAGE_KEPT: a page frees its memory if it grew beyond this size. BATCH_ROWS: the largest batches
@@ -133,12 +134,10 @@ bool kmeta_row_is_no_op(const struct kmeta_row *row)
 	return row->damage < 0 && !row->record.control && row->record.type == KMETA_NO_OP_RECORD;
 }
 
-/* Release 2.8 wrote LEADER_CHANGE with the type that is now SNAPSHOT_HEADER. */
 bool kmeta_row_is_leader_change(const struct kmeta_row *row)
 {
 	return row->damage < 0 && row->record.control &&
-	       (row->record.type == KMETA_CONTROL_LEADER_CHANGE ||
-	        row->record.type == KMETA_CONTROL_SNAPSHOT_HEADER);
+	       control_is_leader_change((int)row->record.type);
 }
 
 static struct kmeta_row *add_row(struct kmeta_page *page, int64_t position, int32_t index)

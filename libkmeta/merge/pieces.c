@@ -7,6 +7,7 @@
 #include "base/search.h"
 #include "base/table.h"
 #include "merge/copy.h"
+#include "record/batch.h"
 
 /* For each copy, to bound the memory for hostile input. */
 enum { PIECES_LIMIT = 1 << 18 };
@@ -36,23 +37,12 @@ static uint64_t id_of_batch(const struct kmeta_batch *batch)
 	       UINT64_C(1) << 63;
 }
 
-static bool has_leader_change(const struct kmeta_batch *batch)
-{
-	struct kmeta_cursor cursor = { 0 };
-	struct kmeta_row row = { .damage = -1 };
-	struct kmeta_finding ignored; /* then it has none */
-
-	return kmeta_batch_next(batch, &cursor, &row.record, &ignored) == KMETA_OK &&
-	       kmeta_row_is_leader_change(&row);
-}
-
 enum kmeta_status pieces_add(struct kmeta_merge *m, const struct copy_file *file,
                              const struct kmeta_batch *batch, bool is_cut,
                              struct kmeta_finding *why)
 {
 	const int64_t base = (uint64_t)batch->base_offset > OFFSET_LIMIT ? -1 : batch->base_offset;
-	const bool opens_epoch =
-		batch->attributes & KMETA_BATCH_CONTROL && has_leader_change(batch);
+	const bool opens_epoch = control_is_leader_change(batch_control_type(batch));
 	struct piece *p = m->pieces_count ? &m->pieces[m->pieces_count - 1] : NULL;
 
 	if (!p || is_cut || opens_epoch || p->file != file || p->end_position != batch->position ||

@@ -468,15 +468,21 @@ void batch_skip_types(const struct kmeta_batch *batch, struct kmeta_cursor *curs
 	}
 }
 
-bool kmeta_batch_is_footer(const struct kmeta_batch *batch)
+int batch_control_type(const struct kmeta_batch *batch)
 {
 	struct kmeta_cursor cursor = { 0 };
 	struct kmeta_record record;
-	struct kmeta_finding ignored; /* then the batch is no footer */
+	struct kmeta_finding ignored; /* then the batch has no type */
 
 	return batch->attributes & KMETA_BATCH_CONTROL &&
-	       kmeta_batch_next(batch, &cursor, &record, &ignored) == KMETA_OK &&
-	       record.type == KMETA_CONTROL_SNAPSHOT_FOOTER;
+	                       kmeta_batch_next(batch, &cursor, &record, &ignored) == KMETA_OK
+	               ? (int)record.type
+	               : -1;
+}
+
+bool kmeta_batch_is_footer(const struct kmeta_batch *batch)
+{
+	return batch_control_type(batch) == KMETA_CONTROL_SNAPSHOT_FOOTER;
 }
 
 bool kmeta_header_next(struct kmeta_bytes *headers, struct kmeta_bytes *key,

@@ -59,4 +59,13 @@ KMETA_CHECKED enum kmeta_status seam_check(const struct kmeta_seam *seam,
                                            const struct kmeta_batch *batch,
                                            struct kmeta_finding *why);
 
+/* The type of the first record of a control batch. -1: it is another batch, or damaged. */
+int batch_control_type(const struct kmeta_batch *batch);
+
+/* Release 2.8 wrote LEADER_CHANGE with the type that is now SNAPSHOT_HEADER. */
+static inline bool control_is_leader_change(int type)
+{
+	return type == KMETA_CONTROL_LEADER_CHANGE || type == KMETA_CONTROL_SNAPSHOT_HEADER;
+}
+
 #endif
