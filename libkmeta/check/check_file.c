@@ -366,10 +366,13 @@ static void note_batch(struct checker *c, const struct kmeta_batch *batch)
 	if (f->first_offset < 0) {
 		f->first_offset = batch->base_offset;
 		f->first_time = batch->max_timestamp;
+	} else if (batch->base_offset != offset_after(f->last_offset)) {
+		f->has_jump = true;
 	}
 	f->last_offset = batch->last_offset;
 	f->last_position = batch->position;
 	f->end_time = batch->max_timestamp;
+	f->end_epoch = batch->epoch;
 	if (batch->max_timestamp > f->last_time)
 		f->last_time = batch->max_timestamp;
 	f->batches++;

@@ -61,11 +61,13 @@ struct check_file {
 	int64_t first_time, last_time;
 	int64_t contained_time; /* lastContainedLogTimestamp of a checkpoint; -1: unknown */
 	int64_t last_position, end_time; /* of the last batch */
-	int64_t cut_offset;              /* where Kafka truncates it; -1: nowhere */
-	int64_t back_offset;          /* the offset in whose place an earlier one comes; -1: none */
+	int32_t end_epoch;   /* of the last batch, even if an earlier one has a higher one */
+	int64_t cut_offset;  /* where Kafka truncates it; -1: nowhere */
+	int64_t back_offset; /* the offset in whose place an earlier one comes; -1: none */
 	struct kmeta_dialect learned; /* from its records */
 	struct check_epochs epochs;
 	bool damaged;    /* part of it could not be read */
+	bool has_jump;   /* a batch does not begin where the one before it ends */
 	bool lost_start; /* there is damage before the first sound batch */
 	/* reading failed, for the reason "why" */
 	bool failed;

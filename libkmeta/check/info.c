@@ -266,11 +266,10 @@ static enum kmeta_status take_known_extent(struct reader *r)
 	info->start_offset = r->known->start_offset;
 	info->end_offset = r->known->end_offset;
 	info->last_time = r->known->last_time;
-	for (size_t i = 0; i < epochs->count; i++) {
-		info->last_epoch = epochs->at[i].epoch;
+	info->last_epoch = r->known->last_epoch;
+	for (size_t i = 0; i < epochs->count; i++)
 		if (!add_epoch(info, &capacity, epochs->at[i].epoch, epochs->at[i].offset))
 			return finding_memory(r->why);
-	}
 	return KMETA_OK;
 }
 

@@ -30,6 +30,7 @@ struct info_known {
 	const struct kmeta_image *image; /* its state at the end */
 	const struct check_epochs *epochs;
 	int64_t start_offset, end_offset, last_time; /* -1: there is no batch */
+	int32_t last_epoch;
 };
 
 /* Does the same as kmeta_info_read(). With "known" it reads only the small files. */

@@ -269,22 +269,23 @@ static void keep_node(struct verifier *v, struct check_directory *p, const char 
 static void give_overview(struct verifier *v, const struct check_directory *d, const char *address,
                           struct kmeta_info **info)
 {
-	struct info_known known = { d->server.image, &d->epochs, -1, -1, -1 };
-	bool is_sound = d->is_replayed && !d->wishes->start_alone &&
-	                d->wishes->checks & KMETA_CHECK_ORDER &&
-	                !d->findings.severities[KMETA_ERROR];
+	struct info_known known = { d->server.image, &d->epochs, -1, -1, -1, -1 };
 	struct kmeta_finding why;
 
+	if (!d->is_replayed || d->wishes->start_alone || !(d->wishes->checks & KMETA_CHECK_ORDER))
+		return;
 	for (const struct check_file *f = d->files; f < d->files + d->segments; f++) {
-		is_sound &= !f->findings.severities[KMETA_ERROR];
 		if (!f->batches)
 			continue;
+		if (f->has_jump || (known.end_offset >= 0 && f->first_offset != known.end_offset))
+			return;
 		if (known.start_offset < 0)
 			known.start_offset = f->first_offset;
 		known.end_offset = offset_after(f->last_offset);
 		known.last_time = f->end_time;
+		known.last_epoch = f->end_epoch;
 	}
-	if (is_sound && info_read(info, address, NULL, &known, &why) != KMETA_OK)
+	if (info_read(info, address, NULL, &known, &why) != KMETA_OK)
 		verify_fail(v, address, &why);
 }
 

@@ -27,6 +27,22 @@ setup_file() {
 		jq -c '[.endOffset, .epoch, (.topics | length), ([.topics[].partitions | length] | add)]' | diff said -
 }
 
+@test "kmeta-info reads the log once also if a file beside it has an error" {
+	need_strace
+	cp -r "${long%/*}" node
+	echo wrong >node/meta.properties
+	run -1 strace -f -e trace=/^open -o opened kmeta-info node
+	[ "$(grep -cE '[0-9]\.(log|checkpoint)"' opened)" = "$(find "$long" -type f | wc -l)" ]
+}
+
+@test "kmeta-info names a gap that only the part before the checkpoint has" {
+	cp -r "$TESTDATA/real/kraft-4.3-full/node-1" node
+	rm node/*/*0000.log
+	"$project/tests/cmd/spoil.py" node/*/*0310.log 3 drop
+	run -1 kmeta info -o json node
+	[[ $output == *'"damage":"records are missing before the next batch"'* ]]
+}
+
 @test "kmeta-info finds damage before the checkpoint, and in an older checkpoint" {
 	for kind in log checkpoint; do
 		cp -r "$long" "$kind"
