@@ -10,6 +10,9 @@
 #include <stdint.h>
 #include <string.h>
 
+/* GCC takes an early return for the rare case, and would jump for each number of one byte. */
+#define USUALLY(condition) __builtin_expect(condition, 1)
+
 /*
  * Reads from "at" up to "end". After a failure it returns zeros, does not move, and keeps the first
  * fault.
@@ -156,7 +159,7 @@ static inline const uint8_t *wire_small(const uint8_t *at, const uint8_t *end, s
 {
 	if (at == end)
 		return NULL;
-	if (*at < 0x80) {
+	if (USUALLY(*at < 0x80)) {
 		*number = *at;
 		return at + 1;
 	}

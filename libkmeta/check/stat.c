@@ -57,7 +57,7 @@ struct counter {
 	bool has_level;                  /* these set a metadata.version */
 	uint64_t seed;
 	struct stat_times times;
-	size_t types_capacity;
+	size_t types_capacity, last_type; /* the index of the last record's type */
 	struct kmeta_finding *why;
 };
 
@@ -96,10 +96,12 @@ static bool note_release(struct counter *c, const struct ahead_record *r)
 static bool count_type(struct counter *c, const struct kmeta_schema *schema, int64_t bytes)
 {
 	struct kmeta_stats *stats = c->stats;
-	size_t i = 0;
+	size_t i = c->last_type;
 
-	while (i < stats->types_count && stats->types[i].schema != schema)
-		i++;
+	if (i >= stats->types_count || stats->types[i].schema != schema)
+		for (i = 0; i < stats->types_count && stats->types[i].schema != schema;)
+			i++;
+	c->last_type = i;
 	if (i == c->types_capacity) {
 		struct kmeta_type_count *types =
 			array_grow(stats->types, &c->types_capacity, i + 1, sizeof(*types));

@@ -306,7 +306,7 @@ static const char *read_record(const struct kmeta_batch *batch, struct kmeta_cur
 static inline const uint8_t *take_short(const uint8_t *at, uint32_t *number)
 {
 	*number = at[0];
-	if (*number < 0x80)
+	if (USUALLY(*number < 0x80))
 		return at + 1;
 	*number = (*number & 0x7f) | (uint32_t)at[1] << 7;
 	if (at[1] < 0x80)

@@ -3,11 +3,8 @@
 #include "record/scan.h"
 
 #include "record/dialect.h"
+#include "record/scan_values.h"
 #include "record/schema.h"
-
-enum { STRING_LIMIT = 32767 /* Kafka's limit */ };
-
-/* ---- plans ---- */
 
 static uint8_t scan_form_of(const struct kmeta_schema_field *field)
 {
@@ -103,90 +100,17 @@ void scan_plan_make(struct scan_plan *plan, const struct kmeta_dialect *dialect,
 	find_fixed(plan);
 }
 
-/* ---- values: each function returns the end of what it read, or NULL: decode the record ---- */
-
-static inline const uint8_t *scan_value(const struct scan_step *step, const uint8_t *at,
-                                        const uint8_t *end, struct kmeta_bytes *value)
+static inline void keep_scanned(void *context, size_t field, struct kmeta_bytes value)
 {
-	size_t size = step->size;
+	struct scanned *scanned = context;
 
-	if (step->form >= SCAN_TEXT) {
-		at = wire_small(at, end, &size);
-		/* A compact length of 0 means null. */
-		if (!at || !size)
-			return NULL;
-		size = (size - 1) * step->size;
-		if (step->form == SCAN_TEXT && size > STRING_LIMIT)
-			return NULL;
-	}
-	if (size > (size_t)(end - at) || (step->form == SCAN_BOOL && *at > 1))
-		return NULL;
-	*value = (struct kmeta_bytes){ at, size };
-	return at + size;
-}
-
-/* Kafka never writes a tagged field that holds its default. */
-static inline bool holds_default(const struct scan_step *step, struct kmeta_bytes value)
-{
-	if (step->defaults_to_null)
-		return false;
-	if (step->form >= SCAN_TEXT)
-		return !value.size;
-	return step->form != SCAN_ID && scan_number(step, value.data) == step->default_value;
-}
-
-/* Tags must be in rising order, as Kafka writes them. */
-static bool scan_tags(const struct scan_plan *plan, const uint8_t *at, const uint8_t *end,
-                      struct scanned *scanned)
-{
-	uint64_t present = plan->untagged;
-	size_t count, size, lowest = 0;
-
-	at = wire_small(at, end, &count);
-	for (; at && count; count--) {
-		const size_t tag = at < end ? *at : SCAN_TAGS;
-		size_t i;
-		const uint8_t *stop;
-
-		if (tag < lowest || tag >= SCAN_TAGS)
-			return false;
-		lowest = tag + 1;
-		i = plan->tagged[tag];
-		at = wire_small(at + 1, end, &size);
-		if (!i || !at || size > (size_t)(end - at))
-			return false;
-		stop = at + size;
-		if (scan_value(&plan->steps[i], at, stop, &scanned->values[i]) != stop ||
-		    holds_default(&plan->steps[i], scanned->values[i]))
-			return false;
-		present |= (uint64_t)1 << i;
-		at = stop;
-	}
-	scanned->present = present;
-	return at == end;
+	scanned->values[field] = value;
+	scanned->present |= (uint64_t)1 << field;
 }
 
 bool scan_record(const struct scan_plan *plan, const struct kmeta_record *record,
                  struct scanned *scanned)
 {
-	const uint8_t *at = record->value.data + record->body;
-	const uint8_t *const end = record->value.data + record->value.size;
-
-	if (end - at < plan->fixed_size)
-		return false;
-	for (size_t i = 0; i < plan->fixed; i++) {
-		scanned->values[i] = (struct kmeta_bytes){ at, plan->steps[i].size };
-		at += plan->steps[i].size;
-	}
-	for (size_t i = plan->fixed; i < plan->untagged_end; i++) {
-		if (plan->steps[i].is_tagged)
-			continue;
-		at = scan_value(&plan->steps[i], at, end, &scanned->values[i]);
-		if (!at)
-			return false;
-	}
-	scanned->present = plan->untagged;
-	if (at < end && *at == 0)
-		return at + 1 == end;
-	return scan_tags(plan, at, end, scanned);
+	scanned->present = 0;
+	return scan_values(plan, record, 0, keep_scanned, scanned);
 }

@@ -7,6 +7,7 @@
 #include <string.h>
 
 #include "record/kind.h"
+#include "record/scan_values.h"
 
 static const struct {
 	const char *name;
@@ -160,35 +161,40 @@ static inline bool is_plan_for(const struct partition_plan *plan,
 	       made_for->highest == dialect->highest;
 }
 
+struct partition_filler {
+	struct partition_scan *scan;
+	const struct partition_plan *plan;
+	const uint8_t *start; /* of the record's value */
+};
+
+__attribute__((always_inline)) static inline void fill_scan(void *context, size_t field,
+                                                            struct kmeta_bytes value)
+{
+	const struct partition_filler *f = context;
+	const uint8_t attribute = f->plan->layout.attributes[field];
+
+	f->scan->sets |= 1u << attribute;
+	if (attribute >= ATTRIBUTE_ARRAYS) {
+		f->scan->arrays[attribute - ATTRIBUTE_ARRAYS].at =
+			(uint16_t)(value.data - f->start);
+		f->scan->arrays[attribute - ATTRIBUTE_ARRAYS].size = (uint16_t)value.size;
+	} else if (attribute >= ATTRIBUTE_LEADER) {
+		f->scan->numbers[attribute - ATTRIBUTE_LEADER] =
+			(int32_t)scan_number(&f->plan->scan.steps[field], value.data);
+	}
+}
+
 bool partition_record_scan(struct partition_scan *scan, struct partition_scanner *scanner,
                            const struct kmeta_dialect *dialect, const struct kmeta_record *record)
 {
 	struct partition_plan *plan = &scanner->plans[place_of(record->type)];
-	struct scanned scanned;
+	struct partition_filler filler = { scan, plan, record->value.data };
 
 	if (!is_plan_for(plan, dialect, record))
 		make_plan(plan, dialect, record);
-	if (!plan->is_usable || record->value.size > UINT16_MAX ||
-	    !scan_record(&plan->scan, record, &scanned))
-		return false;
 	*scan = plan->start;
-	for (uint64_t left = scanned.present >> HEAD_FIELDS << HEAD_FIELDS; left;
-	     left &= left - 1) {
-		const size_t i = (size_t)__builtin_ctzll(left);
-		const uint8_t attribute = plan->layout.attributes[i];
-		const struct kmeta_bytes value = scanned.values[i];
-
-		scan->sets |= 1u << attribute;
-		if (attribute >= ATTRIBUTE_ARRAYS) {
-			scan->arrays[attribute - ATTRIBUTE_ARRAYS].at =
-				(uint16_t)(value.data - record->value.data);
-			scan->arrays[attribute - ATTRIBUTE_ARRAYS].size = (uint16_t)value.size;
-		} else if (attribute >= ATTRIBUTE_LEADER) {
-			scan->numbers[attribute - ATTRIBUTE_LEADER] =
-				(int32_t)scan_number(&plan->scan.steps[i], value.data);
-		}
-	}
-	return true;
+	return plan->is_usable && record->value.size <= UINT16_MAX &&
+	       scan_values(&plan->scan, record, HEAD_FIELDS, fill_scan, &filler);
 }
 
 /* ---- known fields ---- */
