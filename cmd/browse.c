@@ -7,6 +7,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "base/path.h"
 #include "browse/control/browser.h"
 
 enum { DEFAULT_WIDTH = 80, DEFAULT_HEIGHT = 24, SIZE_LIMIT = 1000 };
@@ -134,9 +135,10 @@ static enum kmeta_status check_other(const struct other *other, struct kmeta_fin
 	struct kmeta_source *source = NULL;
 	enum kmeta_status status;
 
-	if (!strcmp(other->path, "-"))
+	if (path_is_read_once(other->path))
 		return common_fault(why, KMETA_BAD_ARGUMENT, other->address,
-		                    "standard input can be read only once: save it to a file");
+		                    "%s can be read only once: save it to a file",
+		                    path_pipe_name(other->path));
 	status = kmeta_source_open(&source, other->path, NULL, why);
 	kmeta_source_close(source);
 	return status;

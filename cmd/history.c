@@ -3,6 +3,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "base/path.h"
 #include "common/absent.h"
 #include "history/history.h"
 
@@ -186,6 +187,7 @@ static enum kmeta_status history_of(struct history *h, const char *path, struct 
 	enum kmeta_status status = KMETA_OK;
 
 	h->common.address = path;
+	h->is_read_once = path_is_read_once(path);
 	h->leader = -1;
 	h->leader_offset = -1;
 	if (h->addresses_count > 1 && h->format == HISTORY_TEXT)

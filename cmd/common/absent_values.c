@@ -5,6 +5,7 @@
 
 #include "absent.h"
 #include "base/entity_path.h"
+#include "base/path.h"
 #include "base/typed.h"
 
 struct sought {
@@ -114,8 +115,7 @@ static void seek_in_address(struct seeking *s, const char *address)
 	char *path = NULL, *checkpoint;
 
 	if (kmeta_address_parse(address, common_now(), &path, &point, &ignored) != KMETA_OK ||
-	    !strcmp(path, "-") || stat(path, &st) != 0 ||
-	    (!S_ISREG(st.st_mode) && !S_ISDIR(st.st_mode))) {
+	    path_is_read_once(path) || stat(path, &st) != 0) {
 		s->has_pipe = true;
 		free(path);
 		return;

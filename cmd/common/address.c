@@ -4,6 +4,7 @@
 #include <string.h>
 #include <time.h>
 
+#include "base/path.h"
 #include "command.h"
 
 int64_t common_now(void)
@@ -59,7 +60,7 @@ bool common_log_start(const char *path, int64_t *offset, int64_t *time)
 	struct kmeta_seam seam = { 0 };
 	bool found;
 
-	if (!strcmp(path, "-") || kmeta_source_open(&source, path, NULL, &ignored) != KMETA_OK)
+	if (path_is_read_once(path) || kmeta_source_open(&source, path, NULL, &ignored) != KMETA_OK)
 		return false;
 	/* Skip a checkpoint, which has its own offsets and times. */
 	do

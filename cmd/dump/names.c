@@ -52,14 +52,6 @@ static void learn_from(const struct names *n, const char *address, bool regular,
 	kmeta_source_close(source);
 }
 
-bool names_can_be_read(const char *address)
-{
-	struct stat st;
-
-	return strcmp(address, "-") != 0 && stat(address, &st) == 0 &&
-	       (S_ISREG(st.st_mode) || S_ISDIR(st.st_mode));
-}
-
 static bool is_directory_address(const char *address)
 {
 	struct stat st;

@@ -20,7 +20,4 @@ struct names {
  */
 void names_learn(const struct names *names, const char *address, int64_t first_offset);
 
-/* False for standard input and other pipes, which cannot be read a second time for names. */
-bool names_can_be_read(const char *address);
-
 #endif

@@ -4,6 +4,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "base/path.h"
 #include "crew.h"
 #include "dump.h"
 #include "names.h"
@@ -73,7 +74,7 @@ static void dump_learn_names(struct dump *d, int64_t first_offset)
 		                                                                   : LEARN_FOR_SHOW,
 		                     .progress = &d->common.progress };
 
-	if (!d->topics || first_offset <= 0 || !names_can_be_read(d->common.address))
+	if (!d->topics || first_offset <= 0 || path_is_read_once(d->common.address))
 		return;
 	names_learn(&names, d->common.address, first_offset);
 	dump_settle_names(d);
@@ -223,7 +224,7 @@ void dump_address(struct dump *d, const char *address)
 	/*
 	 * A pipe can be read only once, so read all of it if the filter needs names of topics.
 	 */
-	if (names_can_be_read(path) || !kmeta_filter_needs_topics(d->filter))
+	if (!path_is_read_once(path) || !kmeta_filter_needs_topics(d->filter))
 		kmeta_filter_window(d->filter, &window);
 	if (kmeta_source_open(&source, path, &window, &finding) != KMETA_OK)
 		common_report(&d->common, &finding);

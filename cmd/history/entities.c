@@ -105,18 +105,13 @@ static void put_event_text(struct history *h, const struct kmeta_event *event)
 	kmeta_buffer_add(out, "\n", 1);
 }
 
-static bool is_read_once(const struct history *h)
-{
-	return !strcmp(h->common.address, "-");
-}
-
 /*
  * Print the first state if the log is complete. Otherwise print it only if nothing changed, which
- * is unknown for standard input.
+ * is unknown for a pipe.
  */
 static bool is_to_be_printed(const struct history *h, const struct kmeta_event *event)
 {
-	if (!event->by && !h->start_only && h->span.first_offset > 0 && !is_read_once(h))
+	if (!event->by && !h->start_only && h->span.first_offset > 0 && !h->is_read_once)
 		return false;
 	if (h->elections && !history_is_election(&event->change))
 		return false;
@@ -269,7 +264,7 @@ enum kmeta_status history_entities(struct history *h, struct kmeta_finding *why)
 	note_nothing(h);
 	say_absent(h);
 	if (!h->changed && h->at_start && h->span.first_offset > 0 && !h->elections &&
-	    !is_read_once(h))
+	    !h->is_read_once)
 		status = print_unchanged(h, why);
 	output_flush(&h->common.out);
 	return status;

@@ -38,10 +38,11 @@ struct history {
 	struct kmeta_text *text;
 	struct kmeta_printer *printer;
 	struct line_head head;
-	int64_t events;   /* how many were printed */
-	int64_t at_start; /* how many targets the oldest state has */
-	int64_t changed;  /* how many events the targets have, printed or not */
-	bool start_only;  /* print only the targets in the oldest state */
+	int64_t events;    /* how many were printed */
+	int64_t at_start;  /* how many targets the oldest state has */
+	int64_t changed;   /* how many events the targets have, printed or not */
+	bool is_read_once; /* the log comes from a pipe */
+	bool start_only;   /* print only the targets in the oldest state */
 	struct kmeta_history_span span;
 	int32_t leader;        /* -1: not known */
 	int64_t leader_offset; /* the offset of the last record that named a leader; -1: none */

@@ -6,6 +6,7 @@
 #include <sys/stat.h>
 
 #include "../common/merging.h"
+#include "base/path.h"
 #include "base/search.h"
 #include "report.h"
 
@@ -88,7 +89,7 @@ static enum kmeta_status take_node(struct node_log *node, const char *address,
 		free(node->path);
 		return KMETA_FAILED;
 	}
-	node->is_pipe = !strcmp(node->path, "-") || S_ISFIFO(st.st_mode);
+	node->is_pipe = path_is_read_once(node->path);
 	if (kmeta_node_read(node->path, &known, why) == KMETA_OK) {
 		node->id = known.id;
 		memcpy(node->cluster_id, known.cluster_id, sizeof(node->cluster_id));

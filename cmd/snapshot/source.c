@@ -7,6 +7,7 @@
 #include <unistd.h>
 
 #include "../common/merging.h"
+#include "base/path.h"
 #include "snapshot.h"
 
 /* ---- disks ---- */
@@ -146,17 +147,14 @@ struct kmeta_image *source_other_state(struct snapshot *s, const char *path,
 	struct kmeta_load_options options = s->load;
 	struct kmeta_image *state = NULL;
 	struct kmeta_finding ignored; /* the caller says that the state is unknown */
-	struct stat st;
 	enum kmeta_status status = KMETA_FAILED;
 
 	options.report = NULL;
 	options.walk_flags = KMETA_WALK_NEWEST;
-	/* A pipe cannot be read twice. */
 	if (!path)
 		status = kmeta_merge_load(&state, s->merge, before_lost_end(s, point), &options,
 		                          &ignored);
-	else if (strcmp(path, "-") != 0 && stat(path, &st) == 0 &&
-	         (S_ISDIR(st.st_mode) || S_ISREG(st.st_mode)))
+	else if (!path_is_read_once(path))
 		status = kmeta_image_load(&state, path, point, &options, &ignored);
 	return status == KMETA_OK ? state : NULL;
 }

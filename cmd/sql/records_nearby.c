@@ -7,6 +7,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "base/path.h"
 #include "records.h"
 
 /* The largest distance between close offsets, and how many bytes of the log to keep. */
@@ -138,7 +139,7 @@ void records_nearby_keep(struct records_cursor *c, const char *address)
 	const bool is_same = is_kept_log(n, address);
 
 	/* Keep no page if the log ends at a time, which may be within the page. */
-	if (!is_lookup(c) || !n->file || !strcmp(c->path, "-") ||
+	if (!is_lookup(c) || !n->file || path_is_read_once(c->path) ||
 	    (c->until.kind != KMETA_POINT_END && c->until.kind != KMETA_POINT_OFFSET))
 		return;
 	n->offset = offset;

@@ -6,6 +6,7 @@
 
 #include "../dump/names.h"
 #include "base/buffer.h"
+#include "base/path.h"
 #include "records.h"
 
 /* ---- opening ---- */
@@ -23,7 +24,7 @@ static const struct kmeta_range *window_of(const struct kmeta_range *range)
 /* A pipe can be read only once, so read all of it if names of topics are needed. */
 static void take_window(const struct records_cursor *c, struct kmeta_source_options *options)
 {
-	if (!names_can_be_read(c->path) && c->wish.needs_names)
+	if (path_is_read_once(c->path) && c->wish.needs_names)
 		return;
 	options->offsets = window_of(&c->wish.offsets);
 	options->times = window_of(&c->wish.times);
@@ -36,13 +37,14 @@ static int scan_open_source(struct records_cursor *c)
 		                                .until = &c->until,
 		                                .reverse = c->wish.is_reverse };
 	struct kmeta_finding why;
+	int code;
 
 	take_window(c, &options);
 	if (!kmeta_dialect_init(&c->dialect, c->common.sql->options.dialect))
 		return SQLITE_ERROR;
-	if (!sql_may_read(c->common.sql, c->path))
-		return sql_fail_text(c->common.base.pVtab,
-		                     "standard input can be read only once: save it to a file");
+	code = sql_begin_reading(&c->common, c->path);
+	if (code != SQLITE_OK)
+		return code;
 	if (kmeta_source_open(&c->source, c->path, &options, &why) == KMETA_OK)
 		return SQLITE_OK;
 	if (c->wish.is_reverse && why.code == KMETA_BAD_ARGUMENT)
@@ -68,7 +70,7 @@ int records_open_log(struct records_cursor *c, const char *address)
 	if (code == SQLITE_OK)
 		code = scan_open_source(c);
 	if (code == SQLITE_OK && !c->wish.needs_fields && !c->wish.terms_count &&
-	    !c->wish.is_reverse && strcmp(c->path, "-") != 0)
+	    !c->wish.is_reverse && !path_is_read_once(c->path))
 		records_ahead_begin(c);
 	return code;
 }
@@ -100,7 +102,7 @@ void records_learn_names(struct kmeta_topics *topics, struct kmeta_dialect *dial
 		                     .limit = INT64_MAX,
 		                     .progress = &none };
 
-	if (topics && first > 0 && names_can_be_read(path))
+	if (topics && first > 0 && !path_is_read_once(path))
 		names_learn(&names, path, first);
 }
 

@@ -16,6 +16,7 @@ static void release_module(void *aux)
 	if (--sql->users)
 		return;
 	sql_states_free(sql);
+	byte_set_release(&sql->pipes);
 	free(sql);
 }
 

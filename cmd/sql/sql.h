@@ -6,6 +6,7 @@
 #include <kmeta.h>
 #include <sqlite3ext.h>
 
+#include "base/byte_set.h"
 #include "register.h"
 SQLITE_EXTENSION_INIT3
 
@@ -19,7 +20,7 @@ struct sql {
 	struct sql_state *states; /* most recently used first */
 	int64_t now;              /* the time of the statement */
 	size_t cursors;           /* how many cursors are open; 0 between two statements */
-	bool has_read_stdin;
+	struct byte_set pipes;    /* the paths of those that were read */
 };
 
 enum { SQL_ARGUMENTS = 3 };
@@ -146,8 +147,8 @@ sqlite3_int64 sql_rowid(const struct sql_cursor *cursor, uint64_t group, int64_t
 int sql_address(struct sql_cursor *cursor, const char *address, char **path,
                 struct kmeta_point *point);
 
-/* False for standard input that was read before. */
-bool sql_may_read(struct sql *sql, const char *path);
+/* Call this before a path is opened. Fails for a pipe that was read before. */
+int sql_begin_reading(struct sql_cursor *cursor, const char *path);
 
 /* Loads the state at an address, or uses the kept one if no file has changed. */
 int sql_state_take(struct sql_cursor *cursor, const char *address, struct sql_state **state);

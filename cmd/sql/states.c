@@ -6,6 +6,7 @@
 #include <string.h>
 #include <sys/stat.h>
 
+#include "base/path.h"
 #include "base/port.h"
 #include "sql.h"
 
@@ -104,13 +105,19 @@ int sql_address(struct sql_cursor *cursor, const char *address, char **path,
 	return SQLITE_OK;
 }
 
-bool sql_may_read(struct sql *sql, const char *path)
+int sql_begin_reading(struct sql_cursor *cursor, const char *path)
 {
-	const bool is_stdin = !strcmp(path, "-");
-	const bool may = !is_stdin || !sql->has_read_stdin;
+	const struct kmeta_bytes name = { (const uint8_t *)path, strlen(path) };
+	struct byte_set *pipes = &cursor->sql->pipes;
 
-	sql->has_read_stdin |= is_stdin;
-	return may;
+	if (!path_is_read_once(path))
+		return SQLITE_OK;
+	if (byte_set_has(pipes, name))
+		return sql_fail_text(cursor->base.pVtab,
+		                     "%s can be read only once: save it to a file",
+		                     path_pipe_name(path));
+	byte_set_add(pipes, name);
+	return pipes->failed ? SQLITE_NOMEM : SQLITE_OK;
 }
 
 /* ---- states ---- */
@@ -198,17 +205,12 @@ static int load_kept_state(struct sql_cursor *cursor, char *path, struct kmeta_p
 		                                    .context = cursor };
 	struct sql_state *state = calloc(1, sizeof(*state));
 	struct kmeta_finding why;
-	int code = SQLITE_OK;
+	int code = state ? sql_begin_reading(cursor, path) : SQLITE_NOMEM;
 
-	if (!state)
-		code = SQLITE_NOMEM;
-	else if (!sql_may_read(cursor->sql, path))
-		code = sql_fail_text(cursor->base.pVtab,
-		                     "standard input can be read only once: save it to a file");
-	else if (kmeta_image_load(&state->image, path, point, &options, &why) != KMETA_OK ||
-	         (cursor->sql->options.without &&
-	          kmeta_image_without(state->image, cursor->sql->options.without, &why) !=
-	                  KMETA_OK))
+	if (code == SQLITE_OK &&
+	    (kmeta_image_load(&state->image, path, point, &options, &why) != KMETA_OK ||
+	     (cursor->sql->options.without &&
+	      kmeta_image_without(state->image, cursor->sql->options.without, &why) != KMETA_OK)))
 		code = sql_fail(cursor->base.pVtab, &why, path);
 	if (code != SQLITE_OK) {
 		kmeta_image_free(state ? state->image : NULL);

@@ -7,6 +7,7 @@
 #include "base/buffer.h"
 #include "base/finding.h"
 #include "base/options.h"
+#include "base/path.h"
 #include "check/check_directory.h"
 #include "check/check_nodes.h"
 #include "check/check_start.h"
@@ -256,8 +257,9 @@ static void keep_node(struct verifier *v, struct check_directory *p, const char 
 	if (!p->is_directory && (!p->segments || p->files[0].failed))
 		return;
 	*node = (struct node){ .address = address, .until = p->until };
-	if (!strcmp(address, "-"))
-		node->obstacle = "standard input can be read only once";
+	if (path_is_read_once(address))
+		node->obstacle = strcmp(address, "-") ? "a pipe can be read only once"
+		                                      : "standard input can be read only once";
 	else if (!p->segments)
 		node->obstacle = "it has no segment";
 	v->nodes_count++;

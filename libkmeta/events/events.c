@@ -9,6 +9,7 @@
 #include "base/buffer.h"
 #include "base/finding.h"
 #include "base/options.h"
+#include "base/path.h"
 #include "events/events_run.h"
 #include "events/events_stop.h"
 #include "kmeta/types.h"
@@ -28,10 +29,11 @@ struct kmeta_story {
 	char *path;
 	const struct splice *splice; /* read instead of the path; may be NULL */
 	size_t part;                 /* the index of the current part */
-	bool has_begun, is_over;
+	bool has_begun, is_over, is_read_once;
 	int64_t last_time;
 	struct event_runs runs;
 	struct downtimes downtimes;
+	struct stop_search stops;
 	struct event_partition before; /* the partition before the record */
 	struct kmeta_buffer copy;      /* which is here */
 	struct kmeta_fields known;
@@ -212,9 +214,7 @@ static void look_at_fencing(struct kmeta_story *s, struct event_record *r)
 		return;
 	r->led_nothing = true;
 	r->was_stopped =
-		!is_early && strcmp(s->path, "-") != 0 &&
-		event_was_stopped(s->options.parts_count ? s->options.parts[s->part].path : s->path,
-	                          s->splice, &s->steps.dialect, r);
+		!is_early && !s->is_read_once && stop_search_finds(&s->stops, &s->steps.dialect, r);
 }
 
 static void name_partition(struct event_record *r, const struct partition_record *named)
@@ -328,6 +328,8 @@ static enum kmeta_status open_log(struct kmeta_story *s, int64_t from, struct km
 	enum kmeta_status status;
 
 	steps_close(&s->steps);
+	stop_search_release(&s->stops);
+	s->stops = (struct stop_search){ .path = part->path, .splice = s->splice };
 	status = steps_open(&s->steps, part->path, s->splice, window, s->image, why);
 	steps_follow(&s->steps, from);
 	return status;
@@ -517,9 +519,10 @@ static enum kmeta_status load_begin(struct kmeta_story *s, struct kmeta_finding 
 		                           .context = s,
 		                           .walk_flags = KMETA_WALK_NEWEST };
 
-	if (!strcmp(s->path, "-") && s->options.has_from)
+	if (s->is_read_once && s->options.has_from)
 		return finding_set(why, KMETA_BAD_ARGUMENT,
-		                   "standard input can be read only once: a range needs a file");
+		                   "%s can be read only once: a range needs a file",
+		                   path_pipe_name(s->path));
 	if (!has_from && !s->options.parts_count && !s->splice && !names_directory(s->path))
 		return read_begin(s, &load, why);
 	/*
@@ -595,6 +598,8 @@ static enum kmeta_status begin(struct kmeta_story *s, const char *path, struct k
 	s->path = strdup(path);
 	if (!s->path)
 		return finding_memory(why);
+	s->stops.path = s->path;
+	s->is_read_once = path_is_read_once(path);
 	s->steps = (struct steps){ .progress = s->options.progress,
 		                   .context = s->options.context,
 		                   .until = s->options.until };
@@ -653,6 +658,7 @@ void kmeta_story_close(struct kmeta_story *s)
 	steps_close(&s->steps);
 	kmeta_image_free(s->image);
 	downtimes_release(&s->downtimes);
+	stop_search_release(&s->stops);
 	runs_release(&s->runs);
 	kmeta_buffer_release(&s->copy);
 	kmeta_fields_release(&s->known);

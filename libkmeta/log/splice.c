@@ -20,15 +20,6 @@ struct splice_reader splice_from(const struct splice *splice, int64_t offset)
 	};
 }
 
-struct splice_reader splice_at(const struct splice *splice, const struct kmeta_batch *batch)
-{
-	struct splice_reader r = splice_from(splice, batch->base_offset);
-
-	r.offset = batch->base_offset;
-	r.done = batch->position - splice->extents[r.extent].position;
-	return r;
-}
-
 void splice_close(struct splice_reader *r)
 {
 	if (r->path)

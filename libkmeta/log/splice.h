@@ -35,9 +35,6 @@ struct splice_reader {
 /* Begins at "offset" or some batches before it, but not with a gap before the first batch. */
 struct splice_reader splice_from(const struct splice *splice, int64_t offset);
 
-/* Begins with a batch that another reader has returned. */
-struct splice_reader splice_at(const struct splice *splice, const struct kmeta_batch *batch);
-
 /* Does the same as file_next(). DAMAGED: a gap. The bytes of a batch begin the file's window. */
 KMETA_CHECKED enum kmeta_status splice_next(struct splice_reader *r, struct kmeta_batch *batch,
                                             struct kmeta_finding *why);

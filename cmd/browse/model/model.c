@@ -7,6 +7,7 @@
 #include <unistd.h>
 
 #include "../../common.h"
+#include "base/path.h"
 #include "base/port.h"
 
 /* How often to check the files for changes, in milliseconds. */
@@ -180,7 +181,7 @@ static bool may_be_both(const struct kmeta_pages_file *file)
 }
 
 /*
- * Sets "path" to the address for loading states. For standard input, which cannot be read again,
+ * Sets "path" to the address for loading states. For a pipe, which cannot be read again,
  * that is a copy. A checkpoint followed by its log is split into two files.
  */
 static enum kmeta_status open_pages(struct model *m, const char **path, struct kmeta_finding *why)
@@ -192,7 +193,7 @@ static enum kmeta_status open_pages(struct model *m, const char **path, struct k
 	if (status != KMETA_OK)
 		return status;
 	first = kmeta_pages_file(m->pages, 0);
-	if (!strcmp(m->address, "-"))
+	if (path_is_read_once(m->address))
 		*path = first.path;
 	if (!may_be_both(&first) || !apart_take(&m->apart, first.path))
 		return KMETA_OK;
