@@ -20,7 +20,7 @@ static-tree: static
 dist-static: static-tree  ## pack the static program as build/kmeta-VERSION-linux-ARCH.tar.xz and .tar.zst
 	@tar -C build --sort=name --owner=0 --group=0 --numeric-owner --mtime=@$(PACKED_AT) -cf build/$(PACKED).tar $(PACKED)
 	@zstd -q -19 -f build/$(PACKED).tar
-	@xz -f -T1 --check=crc32 --lzma2=preset=7e,pb=0 build/$(PACKED).tar
+	@xz -f -T1 --check=crc32 --lzma2=preset=7e,pb=0,lc=4 build/$(PACKED).tar
 	@ls build/$(PACKED).tar.*
 
 rpm: static-tree  ## pack the static program as build/kmeta-VERSION-1.ARCH.rpm
