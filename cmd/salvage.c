@@ -212,5 +212,6 @@ int main(int argc, char **argv)
 	for (size_t i = 0; s.paths && s.paths[i]; i++)
 		free(s.paths[i]);
 	free(s.paths);
+	kmeta_buffer_release(&s.log.buffer);
 	return status;
 }

@@ -9,14 +9,16 @@
 #include "base/finding.h"
 
 /* Kafka's default for metadata.log.segment.bytes. Positions in a segment have 31 bits. */
-enum { SEGMENT_BYTES = 1 << 30 };
+enum { SEGMENT_BYTES = 1 << 30, WRITE_AT = 1 << 20 };
 
 enum kmeta_status new_log_end_segment(struct new_log *log, struct kmeta_finding *why)
 {
-	const bool is_open = log->size;
-
+	if (!log->size)
+		return KMETA_OK;
 	log->size = 0;
-	return is_open ? place_close_file(&log->segment, why) : KMETA_OK;
+	place_drain(&log->segment, &log->buffer);
+	kmeta_buffer_release(&log->buffer);
+	return place_close_file(&log->segment, why);
 }
 
 enum kmeta_status new_log_add(struct new_log *log, int64_t offset, struct kmeta_bytes batch,
@@ -34,8 +36,10 @@ enum kmeta_status new_log_add(struct new_log *log, int64_t offset, struct kmeta_
 		log->segments++;
 	}
 	log->size += batch.size;
-	return place_write(&log->segment, batch.data, batch.size) ? KMETA_OK
-	                                                          : new_log_end_segment(log, why);
+	kmeta_buffer_add(&log->buffer, batch.data, batch.size);
+	return log->buffer.size < WRITE_AT || place_drain(&log->segment, &log->buffer)
+	               ? KMETA_OK
+	               : new_log_end_segment(log, why);
 }
 
 enum kmeta_status new_log_copy_checkpoint(struct new_log *log,

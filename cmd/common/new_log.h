@@ -5,10 +5,11 @@
 
 #include "place.h"
 
-/* Set "place", and call new_log_end_segment() at the end, also after a failure. */
+/* Set "place", and call new_log_end_segment() at the end, which also frees the buffer. */
 struct new_log {
 	struct place *place;
 	struct place_file segment;
+	struct kmeta_buffer buffer;
 	size_t size; /* of that segment; 0: none is open */
 	size_t segments;
 };

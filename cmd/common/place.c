@@ -315,8 +315,10 @@ enum kmeta_status place_make_file(struct place *p, struct place_file *file, cons
 	return error ? place_fault(p, why, error, "cannot make a file") : KMETA_OK;
 }
 
-static void write_unbuffered(struct place_file *file, const char *at, size_t size)
+bool place_write(struct place_file *file, const void *data, size_t size)
 {
+	const char *at = data;
+
 	while (size && file->fd >= 0 && !file->error) {
 		const ssize_t n = write(file->fd, at, size);
 
@@ -327,27 +329,23 @@ static void write_unbuffered(struct place_file *file, const char *at, size_t siz
 			file->error = errno;
 		}
 	}
+	return !file->error;
 }
 
-bool place_write(struct place_file *file, const void *data, size_t size)
+bool place_drain(void *file, struct kmeta_buffer *bytes)
 {
-	if (size > sizeof(file->buffer) - file->buffered) {
-		write_unbuffered(file, file->buffer, file->buffered);
-		file->buffered = 0;
-	}
-	if (size > sizeof(file->buffer)) {
-		write_unbuffered(file, data, size);
-	} else if (size) {
-		memcpy(file->buffer + file->buffered, data, size);
-		file->buffered += size;
-	}
-	return !file->error;
+	struct place_file *to = file;
+	const size_t size = bytes->size;
+
+	bytes->size = 0;
+	if (bytes->failed && !to->error)
+		to->error = ENOMEM;
+	return place_write(to, bytes->at, size);
 }
 
 enum kmeta_status place_close_file(struct place_file *file, struct kmeta_finding *why)
 {
 	if (file->fd >= 0) {
-		write_unbuffered(file, file->buffer, file->buffered);
 		if (!file->error && port_sync(file->fd) < 0)
 			file->error = errno;
 		if (close(file->fd) < 0 && !file->error)

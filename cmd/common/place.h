@@ -70,9 +70,7 @@ enum kmeta_status place_make_directory(struct place *p, const char *name,
 struct place_file {
 	struct place *place;
 	int fd;
-	int error;       /* errno of the first failed write; 0: none */
-	size_t buffered; /* bytes that wait in the buffer */
-	char buffer[64 << 10];
+	int error; /* errno of the first failed write; 0: none */
 };
 
 enum kmeta_status place_make_file(struct place *p, struct place_file *file, const char *name,
@@ -80,6 +78,9 @@ enum kmeta_status place_make_file(struct place *p, struct place_file *file, cons
 
 /* False: writing failed. Later calls write nothing. */
 bool place_write(struct place_file *file, const void *data, size_t size);
+
+/* A kmeta_drain for struct place_file: writes the buffer, and empties it. */
+bool place_drain(void *file, struct kmeta_buffer *bytes);
 
 /* Syncs and closes the file. FAILED also if an earlier write failed. */
 enum kmeta_status place_close_file(struct place_file *file, struct kmeta_finding *why);

@@ -90,15 +90,10 @@ bool report_drain(struct report *r)
 {
 	enum { MUCH = 1 << 16 };
 	struct kmeta_buffer *out = &r->common.out.buffer;
-	bool written = true;
 
 	if (!r->file)
 		return output_drain(&r->common.out);
-	if (out->size >= MUCH) {
-		written = place_write(r->file, out->at, out->size);
-		out->size = 0;
-	}
-	return written;
+	return out->size < MUCH || place_drain(r->file, out);
 }
 
 /* Reports a finding, and keeps the first error for the report. */

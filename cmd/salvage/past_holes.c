@@ -100,14 +100,6 @@ static enum kmeta_status replay_all(struct replay *r, struct kmeta_finding *why)
 	return status == KMETA_END ? KMETA_OK : status;
 }
 
-static bool drain_state(void *file, struct kmeta_buffer *out)
-{
-	const bool is_written = place_write(file, out->at, out->size);
-
-	out->size = 0;
-	return is_written;
-}
-
 static enum kmeta_status write_state(struct salvage *s, const struct kmeta_image *image,
                                      struct kmeta_finding *why)
 {
@@ -125,7 +117,7 @@ static enum kmeta_status write_state(struct salvage *s, const struct kmeta_image
 	snprintf(name, sizeof(name), METADATA_DIRECTORY "/%s", s->state_name);
 	status = place_make_file(&s->place, &file, name, why);
 	if (status == KMETA_OK)
-		status = kmeta_write_checkpoint(image, &options, drain_state, &out, &totals, why);
+		status = kmeta_write_checkpoint(image, &options, place_drain, &out, &totals, why);
 	kmeta_buffer_release(&out);
 	return place_close_file(&file, why) == KMETA_OK ? status : KMETA_FAILED;
 }

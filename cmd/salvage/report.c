@@ -188,22 +188,6 @@ void report_losses(struct salvage *s)
 
 /* ---- the result ---- */
 
-static void put_what_was_made(const struct salvage *s, struct kmeta_buffer *out)
-{
-	if (s->state_name[0]) {
-		kmeta_buffer_format(out, "the state as %s", s->state_name);
-		return;
-	}
-	if (s->log.segments) {
-		kmeta_buffer_format(out, "offsets %lld..%lld in ",
-		                    (long long)s->merged->usable.first,
-		                    (long long)s->merged->usable.last);
-		output_count(out, (int64_t)s->log.segments, "segment", "segments");
-		kmeta_buffer_format(out, ", ");
-	}
-	output_count(out, (int64_t)s->checkpoints_count, "checkpoint", "checkpoints");
-}
-
 static void say_next_step(struct salvage *s)
 {
 	const struct kmeta_node *node = &s->merged->copies[0].node;
@@ -241,7 +225,16 @@ void report_made(struct salvage *s)
 {
 	struct kmeta_buffer content = { 0 };
 
-	put_what_was_made(s, &content);
+	if (s->log.segments) {
+		kmeta_buffer_format(&content, "offsets %lld..%lld in ",
+		                    (long long)s->merged->usable.first,
+		                    (long long)s->merged->usable.last);
+		output_count(&content, (int64_t)s->log.segments, "segment, ", "segments, ");
+	}
+	if (s->past_holes)
+		kmeta_buffer_format(&content, "the state as %s", s->state_name);
+	else
+		output_count(&content, (int64_t)s->checkpoints_count, "checkpoint", "checkpoints");
 	kmeta_buffer_add(&content, "", 1);
 	report_line(s, s->dry_run ? "would write" : "wrote", "%s%s%s%s", s->out ? s->out : "",
 	            s->out ? ": " : "", content.failed ? "" : content.at,

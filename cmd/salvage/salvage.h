@@ -39,7 +39,7 @@ struct salvage {
 	struct new_log log;
 	bool is_lost; /* something was lost */
 	size_t checkpoints_count;
-	char state_name[48]; /* the checkpoint of past_holes.c; "": none */
+	char state_name[48]; /* the checkpoint of past_holes.c */
 };
 
 /* ---- report.c ---- */

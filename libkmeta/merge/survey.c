@@ -7,6 +7,7 @@
 
 #include "base/buffer.h"
 #include "base/finding.h"
+#include "base/path.h"
 #include "check/side_text.h"
 #include "merge/copy.h"
 
@@ -48,38 +49,36 @@ static enum kmeta_status list_checkpoint(struct kmeta_merge *m, const char *path
 	return KMETA_OK;
 }
 
-/* Lists a checkpoint if it is sound, and no other copy had it. */
+/* Lists a checkpoint if it is sound. If another copy had it, only its checksums are of interest. */
 static enum kmeta_status survey_checkpoint(struct kmeta_merge *m, struct copy *c, const char *path,
                                            int64_t end, int32_t epoch, struct kmeta_finding *why)
 {
-	const struct kmeta_verify_options options = { .size = sizeof(options),
-		                                      .checks = KMETA_CHECK_BYTES |
-		                                                KMETA_CHECK_RECORDS |
-		                                                KMETA_CHECK_ORDER |
-		                                                KMETA_CHECK_CHECKPOINT };
+	enum {
+		CHECKS = KMETA_CHECK_BYTES | KMETA_CHECK_RECORDS | KMETA_CHECK_ORDER |
+		         KMETA_CHECK_CHECKPOINT
+	};
+	struct kmeta_verify_options options = { .size = sizeof(options), .checks = CHECKS };
 	struct kmeta_finding first = { .code = KMETA_SOUND };
 	struct kmeta_verify_totals totals;
-	struct stat st;
-	bool is_new = true;
 
 	for (size_t i = 0; i < m->checkpoints_count; i++)
-		is_new &= m->checkpoints[i].end_offset != end || m->checkpoints[i].epoch != epoch;
-	if (stat(path, &st) == 0 && !S_ISREG(st.st_mode))
+		options.checksum_only |=
+			m->checkpoints[i].end_offset == end && m->checkpoints[i].epoch == epoch;
+	if (path_is_read_once(path))
 		finding_set(&first, KMETA_CANNOT_READ, "not a regular file");
-	else if (is_new && kmeta_verify(&path, 1, &options, keep_first_error, &first, &totals,
-	                                why) != KMETA_OK)
+	else if (kmeta_verify(&path, 1, &options, keep_first_error, &first, &totals, why) !=
+	         KMETA_OK)
 		first = *why;
+	if (first.code == KMETA_OUT_OF_MEMORY)
+		return finding_memory(why);
 	if (first.code != KMETA_SOUND) {
-		finding_set(why,
-		            first.code == KMETA_OUT_OF_MEMORY ? first.code
-		                                              : KMETA_UNUSABLE_CHECKPOINT,
-		            "not kept: %s", first.message);
+		finding_set(why, KMETA_UNUSABLE_CHECKPOINT, "not kept: %s", first.message);
 		return copy_report(m, c, path, why);
 	}
 	c->checkpoint = (struct epoch_start){ end, epoch };
 	c->facts->end_offset = end;
 	c->facts->last_epoch = end ? epoch : -1;
-	return is_new ? list_checkpoint(m, path, end, epoch, why) : KMETA_OK;
+	return options.checksum_only ? KMETA_OK : list_checkpoint(m, path, end, epoch, why);
 }
 
 /* ---- segments ---- */

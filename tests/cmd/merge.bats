@@ -117,6 +117,23 @@ is_restored() {
 	said "its first state is lost in every copy"
 }
 
+@test "a damaged checkpoint is named, also if a copy before it has a sound one" {
+	copies a b
+	"$project/tests/cmd/spoil.py" b/$metadata/*0580-*.checkpoint 1 flip
+	gives 0 report -o json a b
+	[ "$(jq -c '.summary.nodes // empty | map(has("damage"))' <<<"$output")" = '[false,true]' ]
+}
+
+@test "--past-holes begins with a checkpoint that ends inside the hole" {
+	copies a
+	for number in $(seq 12 21); do
+		spoil a 310 "$number" flip
+	done
+	gives 1 salvage --past-holes --out=out a
+	[[ $output == *"lost: offsets 488..580"* ]]
+	"$KMETA_BIN/kmeta-diff" out "$log"
+}
+
 @test "the neighbours correct a header that is wrong in every copy" {
 	copies a b
 	for name in a b; do
