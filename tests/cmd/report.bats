@@ -250,6 +250,17 @@ acts() {
 	run -1 grep -E "broker-(fenced|stopped)" <<<"$output"
 }
 
+@test "a broker was stopped if it is fenced again within a minute: random logs, alone and merged" {
+	for seed in 1 2 3; do
+		"$project/tests/cmd/stopped_brokers.py" log "$seed" >stopped
+		[ "$(wc -l <stopped)" -gt 50 ]
+		for logs in log 'log log'; do
+			# shellcheck disable=SC2086 # words
+			"$KMETA_BIN/kmeta-report" -o json $logs | jq 'select(.event == "broker-stopped").offset' | diff stopped -
+		done
+	done
+}
+
 @test "a broker without leaders can be away too, and return in another rack" {
 	report_of "$TESTDATA/incidents/moved-broker"/*.log
 	[[ "${lines[0]}" == "1 broker shut down; at the end every partition has a leader." ]]
