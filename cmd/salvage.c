@@ -110,6 +110,20 @@ static enum kmeta_status open_inputs(struct salvage *s, struct kmeta_finding *wh
 	return KMETA_OK;
 }
 
+/* "begin" is that of the log, or -1. "newest" is the end offset of the newest checkpoint, or 0. */
+static enum kmeta_status check_begin(int64_t begin, int64_t newest, struct kmeta_finding *why)
+{
+	if (begin < 0 && !newest)
+		return common_fault(why, KMETA_NOT_A_LOG, NULL,
+		                    "no input has a sound batch or a sound checkpoint");
+	if (begin <= newest)
+		return KMETA_OK;
+	return common_fault(why, KMETA_MISSING_RECORDS, NULL,
+	                    "the log begins at offset %lld, and no sound checkpoint has the state "
+	                    "there: Kafka would refuse the log",
+	                    (long long)begin);
+}
+
 static enum kmeta_status check_inputs(const struct salvage *s, struct kmeta_finding *why)
 {
 	const struct kmeta_merged *m = s->merged;
@@ -120,15 +134,7 @@ static enum kmeta_status check_inputs(const struct salvage *s, struct kmeta_find
 				why, KMETA_BAD_ARGUMENT, s->common.operands[i],
 				"it begins with a checkpoint and is not a log: kmeta-snapshot makes "
 				"a directory of its state");
-	if (m->first < 0 && !m->newest_checkpoint)
-		return common_fault(why, KMETA_NOT_A_LOG, NULL,
-		                    "no input has a sound batch or a sound checkpoint");
-	if (m->first <= m->newest_checkpoint)
-		return KMETA_OK;
-	return common_fault(why, KMETA_MISSING_RECORDS, NULL,
-	                    "the log begins at offset %lld, and no sound checkpoint has the state "
-	                    "there: Kafka would refuse the log",
-	                    (long long)m->first);
+	return check_begin(m->first, m->newest_checkpoint, why);
 }
 
 /* ---- the command ---- */
@@ -142,7 +148,10 @@ static enum kmeta_status fill_new_directory(struct salvage *s, struct kmeta_find
 	if ((s->past_holes ? past_holes_write(s, why) : log_write(s, why)) != KMETA_OK)
 		return KMETA_FAILED;
 	report_losses(s);
-	return KMETA_OK;
+	if (s->past_holes)
+		return KMETA_OK;
+	/* A running node may have deleted the checkpoint meanwhile. */
+	return check_begin(s->log.segments ? s->merged->usable.first : -1, s->newest_copied, why);
 }
 
 /* The content of records needs no check, since the batches were copied. */

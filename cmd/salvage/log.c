@@ -47,13 +47,14 @@ enum kmeta_status log_write(struct salvage *s, struct kmeta_finding *why)
 		/* Kafka would delete a checkpoint before the log when it starts. */
 		if (c->contradicts || (s->log.segments && c->end_offset < m->usable.first))
 			continue;
-		if (new_log_copy_checkpoint(&s->log, c, why) == KMETA_OK)
+		if (s->dry_run || new_log_copy_checkpoint(&s->log, c, why) == KMETA_OK) {
 			s->checkpoints_count++;
-		/* A running node deletes old checkpoints, and the newest one replaces them. */
-		else if (why->system_error == ENOENT && c->end_offset < m->newest_checkpoint)
+			s->newest_copied = c->end_offset;
+		} else if (why->file == c->path && why->system_error == ENOENT) {
 			common_note(&s->common, "%s: not kept: it was removed meanwhile", c->path);
-		else
+		} else {
 			return KMETA_FAILED;
+		}
 	}
 	return KMETA_OK;
 }

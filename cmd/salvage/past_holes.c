@@ -45,6 +45,17 @@ static bool report_doubt(void *context, const struct kmeta_finding *finding)
 	return true;
 }
 
+static void doubt_open_transaction(const struct replay *r)
+{
+	const int64_t open = kmeta_image_open_transaction(r->image);
+
+	if (open >= 0)
+		report_line(
+			r->salvage, "doubtful",
+			"the transaction that began at offset %lld: some of its records are lost",
+			(long long)open);
+}
+
 static enum kmeta_status replay_over_holes(struct replay *r, struct kmeta_finding *why)
 {
 	if (kmeta_decode(&r->dialect, &r->record, &r->fields, why) == KMETA_FAILED)
@@ -62,15 +73,11 @@ static enum kmeta_status replay_over_holes(struct replay *r, struct kmeta_findin
 static enum kmeta_status replay_merged_batch(struct replay *r, struct kmeta_finding *why)
 {
 	const struct kmeta_batch *batch = &r->salvage->step.batch;
-	const int64_t open = kmeta_image_open_transaction(r->image);
 	struct kmeta_cursor cursor = { 0 };
 	enum kmeta_status status;
 
-	if (open >= 0 && batch->base_offset > kmeta_image_moment(r->image).end_offset)
-		report_line(
-			r->salvage, "doubtful",
-			"the transaction that began at offset %lld: some of its records are lost",
-			(long long)open);
+	if (batch->base_offset > kmeta_image_moment(r->image).end_offset)
+		doubt_open_transaction(r);
 	while ((status = kmeta_batch_next(batch, &cursor, &r->record, why)) != KMETA_END) {
 		if (status != KMETA_OK)
 			report_bare_doubt(r->salvage, why);
@@ -97,6 +104,8 @@ static enum kmeta_status replay_all(struct replay *r, struct kmeta_finding *why)
 	while (status == KMETA_OK && (status = log_next_batch(s, why)) == KMETA_OK)
 		if (s->step.batch.base_offset >= known.value)
 			status = replay_merged_batch(r, why);
+	if (status == KMETA_END && s->merged->gaps[s->merged->gaps_count - 1].last == INT64_MAX)
+		doubt_open_transaction(r);
 	return status == KMETA_END ? KMETA_OK : status;
 }
 

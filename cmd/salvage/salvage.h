@@ -39,7 +39,8 @@ struct salvage {
 	struct new_log log;
 	bool is_lost; /* something was lost */
 	size_t checkpoints_count;
-	char state_name[48]; /* the checkpoint of past_holes.c */
+	int64_t newest_copied; /* the end offset of the newest of these */
+	char state_name[48];   /* the checkpoint of past_holes.c */
 };
 
 /* ---- report.c ---- */

@@ -7,7 +7,6 @@
 
 #include "base/buffer.h"
 #include "base/finding.h"
-#include "base/path.h"
 #include "check/side_text.h"
 #include "merge/copy.h"
 
@@ -60,11 +59,12 @@ static enum kmeta_status survey_checkpoint(struct kmeta_merge *m, struct copy *c
 	struct kmeta_verify_options options = { .size = sizeof(options), .checks = CHECKS };
 	struct kmeta_finding first = { .code = KMETA_SOUND };
 	struct kmeta_verify_totals totals;
+	struct stat st;
 
 	for (size_t i = 0; i < m->checkpoints_count; i++)
 		options.checksum_only |=
 			m->checkpoints[i].end_offset == end && m->checkpoints[i].epoch == epoch;
-	if (path_is_read_once(path))
+	if (stat(path, &st) == 0 && !S_ISREG(st.st_mode))
 		finding_set(&first, KMETA_CANNOT_READ, "not a regular file");
 	else if (kmeta_verify(&path, 1, &options, keep_first_error, &first, &totals, why) !=
 	         KMETA_OK)

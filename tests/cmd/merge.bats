@@ -124,6 +124,52 @@ is_restored() {
 	[ "$(jq -c '.summary.nodes // empty | map(has("damage"))' <<<"$output")" = '[false,true]' ]
 }
 
+@test "a directory with the name of a checkpoint is none" {
+	copies a
+	cp -r "$log" a/$metadata/00000000000000001174-0000000003.checkpoint
+	gives 0 salvage --out=out a
+	said "not kept: not a regular file"
+	[ ! -e out/$metadata/00000000000000001174-0000000003.checkpoint ]
+}
+
+# remove_meanwhile OUT: stops kmeta-salvage when it begins to write, and removes the newest checkpoint of "a"
+remove_meanwhile() {
+	local tracer
+	strace -f -qq -o trace -e trace=/^mkdir -e inject=/^mkdir:signal=STOP:when=1 "$KMETA_BIN/kmeta-salvage" --out="$1" a 3>&- &
+	tracer=$!
+	timeout 60 sh -c 'until grep -qs "stopped by SIGSTOP" trace; do sleep 0.05; done'
+	rm a/$metadata/*0580-*.checkpoint trace
+	pkill -CONT -P $tracer
+	wait $tracer
+}
+
+@test "a checkpoint that is removed meanwhile stops only a log that needs it" {
+	need_strace
+	copies a
+	run -0 --separate-stderr remove_meanwhile out
+	said "it was removed meanwhile"
+	is_restored
+	cp "$log"/*0580-*.checkpoint a/$metadata
+	rm a/$metadata/*0000.log
+	run -2 --separate-stderr remove_meanwhile late
+	said "Kafka would refuse the log"
+	[ ! -e late ]
+}
+
+@test "--past-holes doubts a transaction that is open where the end is lost" {
+	PYTHONPATH=$BATS_TEST_DIRNAME python3 -B - >00000000000000000000.log <<-'END'
+		import sys
+		from hostile_log import batch
+		from replays import OLD, record
+		log = [batch([OLD]), *(batch([record(kind, 0)], offset=at, time=at) for at, kind in enumerate((20, 20, 20, 20, 23, 20, 20), 1))]
+		for lost in 3, 7:
+		    log[lost] = log[lost][:-1] + b'x'
+		sys.stdout.buffer.write(b''.join(log))
+	END
+	gives 1 salvage -n --past-holes 00000000000000000000.log
+	[[ $output == *"doubtful: the transaction that began at offset 5: some of its records are lost"* ]]
+}
+
 @test "--past-holes begins with a checkpoint that ends inside the hole" {
 	copies a
 	for number in $(seq 12 21); do
