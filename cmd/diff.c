@@ -2,6 +2,7 @@
 /* diff.c: kmeta-diff prints what changed between two states, or where two logs begin to differ. */
 #include "diff/diff.h"
 
+#include "base/path.h"
 #include "common/absent.h"
 #include <stdlib.h>
 #include <string.h>
@@ -106,20 +107,33 @@ static const struct command_operand diff_operands[] = {
 	{ .title = NULL }
 };
 
-/* True for "-" and "-@POINT". */
-static bool is_standard_input(const char *address)
+/* Returns what to call the pipe that both addresses name, with or without a point. NULL: they do not. */
+static const char *shared_pipe(const struct common *c)
 {
-	return address[0] == '-' && (!address[1] || address[1] == '@');
+	struct kmeta_finding ignored; /* reading the address reports it */
+	struct kmeta_point point;
+	char *a = NULL, *b = NULL;
+	const bool is_shared = kmeta_address_parse(c->operands[0], common_now(), &a, &point,
+	                                           &ignored) == KMETA_OK &&
+	                       kmeta_address_parse(c->operands[1], common_now(), &b, &point,
+	                                           &ignored) == KMETA_OK &&
+	                       !strcmp(a, b) && path_is_read_once(a);
+	const char *name = is_shared ? path_pipe_name(a) : NULL;
+
+	free(a);
+	free(b);
+	return name;
 }
 
 /* Without output, no pager is needed. */
 static void diff_check(struct common *c)
 {
 	struct diff *d = (struct diff *)c;
+	const char *shared = shared_pipe(c);
 
-	if (is_standard_input(c->operands[0]) && is_standard_input(c->operands[1]))
-		common_usage(c, "standard input can be read only once: one of the two has to be a "
-		                "file");
+	if (shared)
+		common_usage(c, "%s can be read only once: one of the two has to be a file",
+		             shared);
 	if (!d->by_name && (d->excluded.count || d->prefix || d->defaults.count))
 		common_usage(c, "--exclude, --prefix and --default work only with --by-name");
 	for (size_t i = 0; i < d->excluded.count; i++)

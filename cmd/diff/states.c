@@ -5,7 +5,6 @@
 #include <string.h>
 #include <sys/stat.h>
 
-#include "base/path.h"
 #include "diff.h"
 
 /* True if the other state has a topic of the same name with another id. */
@@ -159,10 +158,6 @@ static enum kmeta_status load_both(struct diff *d, struct kmeta_finding *why)
 		status = common_address(&d->common, d->common.address, &sides[i].path,
 		                        &sides[i].point, why);
 	}
-	if (status == KMETA_OK && !strcmp(sides[0].path, sides[1].path) &&
-	    path_is_read_once(sides[0].path))
-		status = common_fault(why, KMETA_BAD_ARGUMENT, NULL,
-		                      "a pipe can be read only once: save it to a file");
 	if (status == KMETA_OK)
 		status = is_one_log(d, sides) ? load_from_one_log(d, sides, why)
 		                              : load_one_by_one(d, sides, why);

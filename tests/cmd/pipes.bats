@@ -37,6 +37,8 @@ events() {
 	said "a pipe can be read only once"
 	run -2 --separate-stderr piped kmeta diff /dev/fd/5@1000 /dev/fd/5@5000
 	said "a pipe can be read only once"
+	run -2 --separate-stderr piped kmeta diff --log /dev/fd/5 /dev/fd/5
+	said "a pipe can be read only once"
 	run -0 piped kmeta verify /dev/fd/5 "$busy"
 	[[ $output == *"not compared with the others: a pipe can be read only once"* ]]
 }
