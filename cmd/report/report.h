@@ -185,7 +185,7 @@ enum kmeta_status nodes_join(struct report *r, struct story_log *log, struct kme
 /* Reports the losses and doubts of the merge that the open story will not meet itself. */
 void nodes_say_losses(struct report *r);
 
-/* Appends "(bad-checksum at byte 12, offset 3)". */
+/* Appends "(crc-mismatch at byte 12, offset 3)". */
 void report_damage(struct kmeta_buffer *out, const struct kmeta_finding *damage);
 
 /* Describes the log of one of several nodes: "offsets 0 to 1233; 12 records behind". */

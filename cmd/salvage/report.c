@@ -229,7 +229,8 @@ void report_made(struct salvage *s)
 		kmeta_buffer_format(&content, "offsets %lld..%lld in ",
 		                    (long long)s->merged->usable.first,
 		                    (long long)s->merged->usable.last);
-		output_count(&content, (int64_t)s->log.segments, "segment, ", "segments, ");
+		output_count(&content, (int64_t)s->log.segments, "segment", "segments");
+		kmeta_buffer_format(&content, ", ");
 	}
 	if (s->past_holes)
 		kmeta_buffer_format(&content, "the state as %s", s->state_name);

@@ -59,8 +59,9 @@ static void keep_changes(struct stop_search *s, struct kmeta_dialect *dialect,
 		batch_skip_types(batch, &at, batch->records.size, ~REGISTRATION_TYPES);
 		if (kmeta_batch_next(batch, &at, &record, &ignored) != KMETA_OK)
 			return;
-		if (record.control || (uint32_t)record.type >= 64 ||
-		    !(REGISTRATION_TYPES >> record.type & 1) ||
+		if (record.control ||
+		    (record.type != KMETA_REGISTER_BROKER_RECORD &&
+		     record.type != KMETA_BROKER_REGISTRATION_CHANGE_RECORD) ||
 		    kmeta_decode(dialect, &record, &s->fields, &ignored) != KMETA_OK)
 			continue;
 		change = (struct registration_change){

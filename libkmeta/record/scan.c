@@ -89,7 +89,6 @@ void scan_plan_make(struct scan_plan *plan, const struct kmeta_dialect *dialect,
 		if (!step_make(step, &candidates[0]->fields[i]))
 			return;
 		if (!step->is_tagged) {
-			plan->untagged |= (uint64_t)1 << i;
 			plan->untagged_end = (uint8_t)(i + 1);
 		} else if (step->tag < SCAN_TAGS) {
 			plan->tagged[step->tag] = (uint8_t)i;

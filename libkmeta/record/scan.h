@@ -38,8 +38,7 @@ struct scan_step {
 struct scan_plan {
 	const struct kmeta_schema *schema; /* NULL: decode these records */
 	struct kmeta_dialect dialect;      /* the dialect that chose the schema */
-	uint64_t untagged;                 /* the bits of all fields without a tag */
-	uint8_t untagged_end;              /* the index after the last of them */
+	uint8_t untagged_end;              /* the index after the last field without a tag */
 	uint8_t fixed, fixed_size;         /* leading fields of constant size, and their bytes */
 	uint8_t count;
 	uint8_t tagged[SCAN_TAGS]; /* the index of the field with each tag; 0: none */
