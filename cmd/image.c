@@ -5,6 +5,8 @@
 #include <string.h>
 #include <unistd.h>
 
+#include "problems/rule.h"
+
 static const struct option_word image_formats[] = {
 	[IMAGE_TEXT] = { "text", "for people, the default" },
 	[IMAGE_JSON] = { "json", "one document" },
@@ -49,17 +51,17 @@ static void take_restart(struct common *c, const struct command_option *option, 
 
 #define PROBLEM_WORD(identifier, severity, name, meaning) { name, NULL },
 
-static const struct option_word problem_words[] = { KMETA_PROBLEMS(
-	PROBLEM_WORD) KMETA_LATER_PROBLEMS(PROBLEM_WORD){ "", NULL } };
-
-_Static_assert(KMETA_PROBLEM_COUNT <= 32, "a set of problems fits an unsigned");
+static const struct option_word problem_words[] = { ALL_PROBLEMS(PROBLEM_WORD){ "", NULL } };
 
 static void take_problems(struct common *c, const struct command_option *option, const char *value)
 {
 	struct image *i = (struct image *)c;
 
 	i->problems = true;
-	i->codes |= value ? option_set(c, option, value) : 0;
+	if (!value)
+		return;
+	i->has_codes = true;
+	option_choose(c, option, value, i->codes);
 }
 
 static const struct command_option image_options[] = {

@@ -115,9 +115,10 @@ static const struct command_option verify_options[] = {
 	OUTPUT_OPTION(struct verify, format, verify_formats, "OUTPUT FORMATS"),
 	{ .name = "explain",
 	  .argument = "CODE",
-	  .help = "explain a finding and what to do, and check nothing",
-	  .manual = "Explain what the finding with this name means, what Kafka does about it and "
-	            "what to do now, and check nothing; `all` explains all findings.",
+	  .help = "explain a finding or a problem, and check nothing",
+	  .manual = "Explain what the finding or the problem with this name means, what Kafka does "
+	            "about it and what to do now, and check nothing. `all` explains all findings, "
+	            "and `problems` all problems of kmeta-image(1).",
 	  TO_FUNCTION(verify_take_code),
 	  .vocabulary = verify_codes,
 	  .value = "finding" },
@@ -185,9 +186,9 @@ static void verify_check(struct common *c)
 	v->library.jobs = common_jobs(v->library.jobs);
 	if (!v->library.checks)
 		common_usage(c, "nothing is left to check");
-	if (!v->explains && !c->operands_count)
+	if (!v->explain && !c->operands_count)
 		common_usage(c, "name a segment, a checkpoint or a directory");
-	if (v->explains && c->operands_count)
+	if (v->explain && c->operands_count)
 		common_usage(c, "--explain checks nothing, but '%s' is given", c->operands[0]);
 }
 
@@ -259,7 +260,7 @@ static enum kmeta_status verify_run(struct common *c, struct kmeta_finding *why)
 	struct verify *v = (struct verify *)c;
 
 	set_library(v);
-	if (v->explains)
+	if (v->explain)
 		verify_explain(v);
 	else if (v->format == VERIFY_PROMETHEUS)
 		verify_prometheus(v);

@@ -12,8 +12,7 @@ void cause_put(struct kmeta_buffer *out, const struct kmeta_problem_cause *cause
 		kmeta_print_time(out, cause->since_time, flags);
 	}
 	if (*cause->effects)
-		buffer_format(out, "%s %s", strchr(cause->message, ':') ? ";" : ":",
-		              cause->effects);
+		buffer_format(out, "%s %s", cause_is_brief(cause) ? ":" : ";", cause->effects);
 }
 
 void cause_put_next(struct kmeta_buffer *out, const struct kmeta_problem_cause *cause,

@@ -147,4 +147,8 @@ int64_t option_number(const struct common *c, const struct command_option *optio
                       const char *value);
 unsigned option_set(const struct common *c, const struct command_option *option, const char *value);
 
+/* As option_set(), for any number of words: sets the element of "chosen" for each. */
+void option_choose(const struct common *c, const struct command_option *option, const char *value,
+                   bool *chosen);
+
 #endif

@@ -101,23 +101,40 @@ static int option_choice(const struct common *c, const struct command_option *op
 	common_usage(c, "--%s takes %s, not '%s'", option->name, all, value);
 }
 
-unsigned option_set(const struct common *c, const struct command_option *option, const char *value)
+static _Noreturn void refuse_item(const struct common *c, const struct command_option *option,
+                                  struct kmeta_bytes item)
 {
-	unsigned set = 0;
 	char all[1024];
 
 	join_words(option, all, sizeof(all));
+	common_usage(c, "--%s: '%.*s' is no %s: use %s", option->name, (int)item.size,
+	             (const char *)item.data, option->value, all);
+}
+
+void option_choose(const struct common *c, const struct command_option *option, const char *value,
+                   bool *chosen)
+{
+	bool any = false;
+
 	for (struct kmeta_bytes list = bytes_of(value), item; typed_item(&list, &item);) {
 		const int number = find_word(option, (const char *)item.data, item.size);
 
 		if (number < 0)
-			common_usage(c, "--%s: '%.*s' is no %s: use %s", option->name,
-			             (int)item.size, (const char *)item.data, option->value, all);
-		set |= 1u << number;
+			refuse_item(c, option, item);
+		any = chosen[number] = true;
 	}
-	if (!set)
-		common_usage(c, "--%s: '%s' is no %s: use %s", option->name, value, option->value,
-		             all);
+	if (!any)
+		refuse_item(c, option, bytes_of(value));
+}
+
+unsigned option_set(const struct common *c, const struct command_option *option, const char *value)
+{
+	bool chosen[sizeof(unsigned) * CHAR_BIT] = { 0 };
+	unsigned set = 0;
+
+	option_choose(c, option, value, chosen);
+	for (size_t number = 0; number < sizeof(chosen); number++)
+		set |= (unsigned)chosen[number] << number;
 	return set;
 }
 

@@ -36,8 +36,8 @@ struct image {
 	int32_t min_isr; /* of server.properties */
 			 /* --problems */
 	bool problems, strict, verbose;
-	unsigned codes;               /* to list, as bits; 0: all */
-	enum kmeta_severity severity; /* the lowest to print */
+	bool has_codes, codes[KMETA_PROBLEM_COUNT]; /* to list; without any: all */
+	enum kmeta_severity severity;               /* the lowest to print */
 	size_t counts[KMETA_PROBLEM_COUNT];
 	int group;                /* the current enum kmeta_problem_code; -1: none */
 	size_t shown;             /* how many problems of it were printed */

@@ -205,7 +205,7 @@ static void put_json_summary(struct image *i, const size_t of[], const struct km
 
 static bool is_chosen_problem(const struct image *i, enum kmeta_problem_code code)
 {
-	return kmeta_problem_severity(code) >= i->severity && (!i->codes || i->codes >> code & 1);
+	return kmeta_problem_severity(code) >= i->severity && (!i->has_codes || i->codes[code]);
 }
 
 static bool put_problem(void *context, const struct kmeta_problem *problem)
@@ -245,14 +245,14 @@ static bool is_directory(const char *address)
 enum kmeta_status image_print_problems(struct image *i, struct kmeta_finding *why)
 {
 	const bool json = i->format == IMAGE_JSON;
-	const bool lists = json || i->verbose || i->codes || i->limit >= 0;
+	const bool lists = json || i->verbose || i->has_codes || i->limit >= 0;
 	struct kmeta_causes *causes = NULL;
 	const size_t limit = (uint64_t)i->limit < SIZE_MAX ? (size_t)i->limit : SIZE_MAX;
 	const struct kmeta_problem_options options = {
 		.size = sizeof(options),
-		.most = i->limit > 0       ? limit
-		        : json || i->codes ? 0
-		                           : SHOWN,
+		.most = i->limit > 0           ? limit
+		        : json || i->has_codes ? 0
+		                               : SHOWN,
 		.address = i->common.address,
 		.checkpoints = is_directory(i->common.address) && !i->load.from_log,
 		.causes = &causes,

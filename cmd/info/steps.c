@@ -3,6 +3,7 @@
 #include <stdlib.h>
 
 #include "base/buffer.h"
+#include "../common/cause.h"
 #include "info.h"
 
 struct next_step *info_step(struct info *i)
@@ -148,10 +149,10 @@ void info_steps_for_causes(struct info *i)
 	const struct kmeta_problem_cause *cause = kmeta_causes_at(i->causes, 0);
 
 	if (i->bad_causes && i->headline.size && !i->common.different)
-		buffer_format(
-			&i->headline, "; %s %s",
-			i->count && i->standings->verdict.outlook > OUTLOOK_NEW ? "also," : "but",
-			strchr(cause->message, ':') ? "the cluster has problems" : cause->message);
+		buffer_format(&i->headline, "; %s %s",
+		              i->count && i->standings->verdict.outlook > OUTLOOK_NEW ? "also,"
+		                                                                      : "but",
+		              cause_is_brief(cause) ? cause->message : "the cluster has problems");
 	i->disk_steps = i->steps_count;
 	for (size_t n = 0; n < i->bad_causes && n < MOST_STEPS; n++) {
 		struct next_step *step = info_step(i);

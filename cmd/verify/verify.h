@@ -14,8 +14,7 @@ struct verify {
 	enum kmeta_severity fail_on;
 	struct kmeta_verify_options library;
 	struct verdict verdict;
-	bool explains;              /* --explain: check nothing */
-	enum kmeta_code explain;    /* the finding to explain; KMETA_SOUND: all */
+	const char *explain;        /* the code to explain, and check nothing; or NULL */
 	struct kmeta_buffer voters; /* of --static-voters, as int32_t */
 	int64_t told;               /* the number of findings, also those that --quiet hides */
 	char *grouped;              /* the current file */
@@ -30,7 +29,7 @@ void verify_put_color(struct verify *v, const char *code);
 /* A kmeta_report for struct verify. */
 bool verify_report(void *context, const struct kmeta_finding *finding);
 
-/* The names of findings, for completion. */
+/* The names of findings and problems, for completion. */
 option_words verify_codes;
 void verify_take_code(struct common *c, const struct command_option *option, const char *name);
 void verify_explain(struct verify *v);

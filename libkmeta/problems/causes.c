@@ -102,6 +102,11 @@ struct cause *causes_count(struct kmeta_causes *causes, struct blame blame,
 	return cause;
 }
 
+bool cause_is_brief(const struct kmeta_problem_cause *cause)
+{
+	return ((const struct cause *)cause)->is_brief;
+}
+
 const struct kmeta_problem_cause *kmeta_causes_at(const struct kmeta_causes *causes, size_t index)
 {
 	return causes && index < causes->count ? &causes->at[index]->shown : NULL;

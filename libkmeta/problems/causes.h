@@ -33,6 +33,7 @@ struct cause {
 	size_t only_replicas;   /* partitions with one replica, and no leader or an unclean one */
 	const char *first_path; /* NULL: no problem was described yet */
 	enum kmeta_problem_code first_code;
+	bool is_brief; /* see cause_is_brief() */
 };
 
 struct kmeta_causes {
@@ -42,6 +43,12 @@ struct kmeta_causes {
 	struct pool pool;
 	bool failed;
 };
+
+/*
+ * True if the message is one clause, as "broker 11 is down", which fits into another sentence.
+ * Otherwise it is "PATH (CODE): what is wrong". "cause" is from kmeta_causes_at().
+ */
+bool cause_is_brief(const struct kmeta_problem_cause *cause);
 
 /* Counts a problem under its cause, and returns that. NULL: out of memory. */
 struct cause *causes_count(struct kmeta_causes *causes, struct blame blame,

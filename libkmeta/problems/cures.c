@@ -3,40 +3,28 @@
 #include "base/buffer.h"
 #include "problems/problem.h"
 
-static const struct {
-	enum kmeta_problem_code code;
-	const char *one, *many;
-} partition_effects[] = {
-	{ KMETA_PROBLEM_NO_LEADER, "has no leader", "have no leader" },
-	{ KMETA_PROBLEM_LEADER_OFFLINE, "has an offline leader", "have an offline leader" },
-	{ KMETA_PROBLEM_UNDER_MIN_ISR, "is below min.insync.replicas",
-	  "are below min.insync.replicas" },
-	{ KMETA_PROBLEM_UNDER_REPLICATED, "is under-replicated", "are under-replicated" },
-	{ KMETA_PROBLEM_REPLICA_WITHOUT_BROKER, "has a replica there", "have a replica there" },
-	{ KMETA_PROBLEM_REPLICA_WITHOUT_DIRECTORY, "has a replica there", "have a replica there" },
-	{ KMETA_PROBLEM_REASSIGNMENT_STUCK, "cannot finish its reassignment",
-	  "cannot finish their reassignment" },
-};
-
-static void put_partition_effects(struct kmeta_buffer *out, const struct cause *c)
+static void put_effect(struct kmeta_buffer *out, const struct problem_rule *rule, size_t count,
+                       const struct cause *c)
 {
-	for (size_t e = 0; e < sizeof(partition_effects) / sizeof(partition_effects[0]); e++) {
-		const size_t count = c->counts[partition_effects[e].code];
-		const char *effect =
-			count == 1 ? partition_effects[e].one : partition_effects[e].many;
+	const char *effect = count == 1 ? rule->one : rule->many;
 
-		if (!count)
-			continue;
-		if (out->size)
-			buffer_format(out, ", %zu %s", count, effect);
-		else
-			buffer_format(out, "%zu partition%s %s", count, count == 1 ? "" : "s",
-			              effect);
-		if (partition_effects[e].code == KMETA_PROBLEM_NO_LEADER &&
-		    c->only_replicas == count)
-			buffer_format(out, " (%s only replica is there)",
-			              count == 1 ? "its" : "their");
-	}
+	if (out->size)
+		buffer_format(out, ", %zu %s", count, effect);
+	else
+		buffer_format(out, "%zu partition%s %s", count, count == 1 ? "" : "s", effect);
+	if (rule->counts_only_replicas && c->only_replicas == count)
+		buffer_format(out, " (%s only replica is there)", count == 1 ? "its" : "their");
+}
+
+/* Problems of the ISR come first, since clients notice them. */
+static void put_partition_effects(const struct problems *p, struct kmeta_buffer *out,
+                                  const struct cause *c)
+{
+	for (int of_isr = 1; of_isr >= 0; of_isr--)
+		for (size_t code = 0; code < KMETA_PROBLEM_COUNT; code++)
+			if (c->counts[code] && p->rules[code]->one &&
+			    p->rules[code]->is_of_isr == of_isr)
+				put_effect(out, p->rules[code], c->counts[code], c);
 	if (out->size && c->first_code != KMETA_PROBLEM_BROKER_FENCED)
 		buffer_format(out, "; see %s", c->first_path);
 }
@@ -134,8 +122,9 @@ void problems_describe_causes(struct problems *p)
 
 		effects->size = p->message.size = p->next.size = p->command.size = 0;
 		if (c->blame.kind >= BLAME_LAG) {
+			c->is_brief = true;
 			cure_broker(p, c);
-			put_partition_effects(effects, c);
+			put_partition_effects(p, effects, c);
 			problem_keep_texts(p, c);
 		} else if (c->counts[c->first_code] > 1) {
 			buffer_format(effects, "%zu more like it", c->counts[c->first_code] - 1);

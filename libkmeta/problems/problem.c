@@ -14,8 +14,7 @@ struct problem_kind {
 
 #define PROBLEM_KIND(identifier, severity, name, meaning) { KMETA_##severity, name, meaning },
 
-static const struct problem_kind problem_kinds[] = { KMETA_PROBLEMS(PROBLEM_KIND)
-	                                                     KMETA_LATER_PROBLEMS(PROBLEM_KIND) };
+static const struct problem_kind problem_kinds[] = { ALL_PROBLEMS(PROBLEM_KIND) };
 
 const char *kmeta_problem_name(enum kmeta_problem_code code)
 {

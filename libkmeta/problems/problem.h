@@ -3,8 +3,7 @@
 #ifndef KMETA_PROBLEMS_PROBLEM_H
 #define KMETA_PROBLEMS_PROBLEM_H
 
-#include "problems/causes.h"
-#include "problems/since.h"
+#include "problems/rule.h"
 #include "state/image.h"
 #include "state/snapshot.h"
 
@@ -36,10 +35,12 @@ struct problems {
 	size_t codes;                           /* how many the caller knows */
 	size_t own_counts[KMETA_PROBLEM_COUNT]; /* if the caller wants none */
 	struct problem_brokers brokers;
-	uint16_t *partitions;        /* bits for each, in the order of a walk */
-	const struct topic **topics; /* in the order of a walk */
-	uint16_t *topics_are;        /* the bits of all partitions of each topic */
-	struct partition_list list;  /* the partitions of one topic */
+	const struct problem_rule *const *rules; /* by code */
+	const struct topic **topics;             /* in the order of a walk */
+	bool *has_problems;                      /* for each partition, in that order */
+	bool *topic_has_problems;
+	bool partitions_have[KMETA_PROBLEM_COUNT]; /* by code */
+	struct partition_list list;                /* the partitions of one topic */
 	struct snapshot snapshot;
 	struct kmeta_buffer path, message, next, command, key;
 	struct kmeta_buffer server; /* the address of a live broker; may be empty */
@@ -50,9 +51,6 @@ struct problems {
 	struct kmeta_finding *why;
 };
 
-/* Finds the problems of one code. */
-typedef enum kmeta_status problem_find(struct problems *p);
-
 /* In brokers.c. */
 enum kmeta_status problems_list_brokers(struct problems *p);
 
@@ -61,17 +59,7 @@ void problems_describe_causes(struct problems *p);
 
 /* In problems_partition.c. */
 enum kmeta_status problems_judge_partitions(struct problems *p);
-problem_find problems_of_partitions;
-
-/* In problems_config.c. */
-problem_find problems_configs, problems_settings;
-
-/* In problems_log.c. */
-problem_find problems_transaction, problems_producer_ids, problems_checkpoints, problems_no_ops;
-
-/* In problems_cluster.c. */
-problem_find problems_levels, problems_old_level, problems_brokers, problems_voters,
-	problems_local_voters, problems_controllers, problems_migration;
+enum kmeta_status problems_of_partitions(struct problems *p);
 
 /*
  * Counts a problem. True: the caller wants it, so fill in path, message and command, and call

@@ -9,37 +9,21 @@
 
 /* ---- the codes ---- */
 
-static problem_find *const finders[KMETA_PROBLEM_COUNT] = {
-	[KMETA_PROBLEM_NO_LEADER] = problems_of_partitions,
-	[KMETA_PROBLEM_LEADER_OFFLINE] = problems_of_partitions,
-	[KMETA_PROBLEM_UNDER_MIN_ISR] = problems_of_partitions,
-	[KMETA_PROBLEM_LEVEL_UNSUPPORTED] = problems_levels,
-	[KMETA_PROBLEM_OPEN_TRANSACTION] = problems_transaction,
-	[KMETA_PROBLEM_BROKER_FENCED] = problems_brokers,
-	[KMETA_PROBLEM_REPLICA_WITHOUT_BROKER] = problems_of_partitions,
-	[KMETA_PROBLEM_REPLICA_WITHOUT_DIRECTORY] = problems_of_partitions,
-	[KMETA_PROBLEM_UNDER_REPLICATED] = problems_of_partitions,
-	[KMETA_PROBLEM_REASSIGNMENT_STUCK] = problems_of_partitions,
-	[KMETA_PROBLEM_UNCLEAN_ELECTION] = problems_of_partitions,
-	[KMETA_PROBLEM_VOTER_NOT_REGISTERED] = problems_voters,
-	[KMETA_PROBLEM_LEVEL_HELD_BACK] = problems_levels,
-	[KMETA_PROBLEM_MIGRATION_UNFINISHED] = problems_migration,
-	[KMETA_PROBLEM_BROKER_OF_ZOOKEEPER] = problems_brokers,
-	[KMETA_PROBLEM_CONTROLLER_NOT_READY] = problems_controllers,
-	[KMETA_PROBLEM_CONFIG_WITHOUT_TOPIC] = problems_configs,
-	[KMETA_PROBLEM_SETTING_UNKNOWN] = problems_settings,
-	[KMETA_PROBLEM_PRODUCER_IDS_END] = problems_producer_ids,
-	[KMETA_PROBLEM_CHECKPOINTS_STOPPED] = problems_checkpoints,
-	[KMETA_PROBLEM_REASSIGNING] = problems_of_partitions,
-	[KMETA_PROBLEM_BROKER_SHUTTING_DOWN] = problems_brokers,
-	[KMETA_PROBLEM_CONTROLLER_NO_VOTER] = problems_controllers,
-	[KMETA_PROBLEM_CONFIG_WITHOUT_BROKER] = problems_configs,
-	[KMETA_PROBLEM_SETTING_REMOVED] = problems_settings,
-	[KMETA_PROBLEM_NO_OP_RATE] = problems_no_ops,
-	[KMETA_PROBLEM_OLD_METADATA_VERSION] = problems_old_level,
-	[KMETA_PROBLEM_LEVEL_CAN_RISE] = problems_levels,
-	[KMETA_PROBLEM_VOTER_UNREACHABLE] = problems_local_voters,
-};
+#define PROBLEM_ROW(identifier, ...) &problem_##identifier,
+
+static const struct problem_rule *const problem_rules[] = { ALL_PROBLEMS(PROBLEM_ROW) };
+
+const struct problem_rule *problem_rule(enum kmeta_problem_code code)
+{
+	return problem_rules[code];
+}
+
+static enum kmeta_status find_code(struct problems *p)
+{
+	const struct problem_rule *rule = p->rules[p->code];
+
+	return rule->find ? rule->find(p) : problems_of_partitions(p);
+}
 
 /* ---- all codes ---- */
 
@@ -53,7 +37,7 @@ static enum kmeta_status find_all(struct problems *p)
 		for (p->code = 0; status == KMETA_OK && p->code < p->codes && !p->stopped;
 		     p->code++)
 			if ((int)kmeta_problem_severity(p->code) == severity)
-				status = finders[p->code](p);
+				status = find_code(p);
 	if (status == KMETA_OK && p->options.causes && !p->causes->failed)
 		problems_describe_causes(p);
 	if (status == KMETA_OK &&
@@ -66,9 +50,9 @@ static enum kmeta_status find_all(struct problems *p)
 static void problems_free(struct problems *p)
 {
 	free(p->brokers.at);
-	free(p->partitions);
+	free(p->has_problems);
 	free(p->topics);
-	free(p->topics_are);
+	free(p->topic_has_problems);
 	free(p->list.at);
 	snapshot_release(&p->snapshot);
 	kmeta_buffer_release(&p->path);
@@ -107,6 +91,7 @@ enum kmeta_status kmeta_problems(const struct kmeta_image *image,
 		return finding_memory(why);
 	status = OPTIONS_TAKE(p->options, context, options, why);
 	p->image = image;
+	p->rules = problem_rules;
 	p->since = since_of(image);
 	choose_counts(p, counts);
 	p->why = why;

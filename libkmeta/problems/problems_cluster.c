@@ -59,7 +59,7 @@ static bool find_broker(struct problems *p, const struct kmeta_entity *entity, v
 	return true;
 }
 
-enum kmeta_status problems_brokers(struct problems *p)
+static enum kmeta_status problems_brokers(struct problems *p)
 {
 	return problem_each(p, KMETA_BROKER, find_broker, NULL);
 }
@@ -115,7 +115,7 @@ static void cure_ghost(struct problems *p, int32_t id)
 	problem_command(p, " --id %d", id);
 }
 
-enum kmeta_status problems_voters(struct problems *p)
+static enum kmeta_status problems_voters(struct problems *p)
 {
 	const struct kmeta_bytes ids = voters(p);
 
@@ -157,7 +157,7 @@ static void say_local_voter(void *context, const struct voter_address *voter)
 	problem_end(p, problem_always());
 }
 
-enum kmeta_status problems_local_voters(struct problems *p)
+static enum kmeta_status problems_local_voters(struct problems *p)
 {
 	return local_voters_find(p->image, say_local_voter, p, p->why);
 }
@@ -196,7 +196,7 @@ static bool take_migration(struct problems *p, const struct kmeta_entity *entity
 	return false;
 }
 
-enum kmeta_status problems_controllers(struct problems *p)
+static enum kmeta_status problems_controllers(struct problems *p)
 {
 	int64_t state = 0;
 	enum kmeta_status status = KMETA_OK;
@@ -258,7 +258,7 @@ static bool find_migration(struct problems *p, const struct kmeta_entity *entity
 	return true;
 }
 
-enum kmeta_status problems_migration(struct problems *p)
+static enum kmeta_status problems_migration(struct problems *p)
 {
 	enum kmeta_status inner = KMETA_OK;
 	const enum kmeta_status status =
@@ -423,7 +423,7 @@ static bool find_level(struct problems *p, const struct kmeta_entity *entity, vo
 	return *status == KMETA_OK;
 }
 
-enum kmeta_status problems_levels(struct problems *p)
+static enum kmeta_status problems_levels(struct problems *p)
 {
 	enum kmeta_status inner = KMETA_OK;
 	const enum kmeta_status status = problem_each(p, KMETA_FEATURE, find_level, &inner);
@@ -444,7 +444,7 @@ static bool is_level_to_come(const struct kmeta_image *image)
 }
 
 /* Reports a metadata.version that the newest release does not start with. */
-enum kmeta_status problems_old_level(struct problems *p)
+static enum kmeta_status problems_old_level(struct problems *p)
 {
 	const int64_t level = p->image->moment.level;
 	const char *name = kmeta_metadata_version_name(level);
@@ -469,3 +469,100 @@ enum kmeta_status problems_old_level(struct problems *p)
 	problem_end(p, problem_always());
 	return KMETA_OK;
 }
+
+/* ---- the rows ---- */
+
+const struct problem_rule problem_BROKER_FENCED = {
+	.find = problems_brokers,
+	.cause = "The broker has stopped, its heartbeats do not reach the active controller, "
+		 "or it has just started and still reads the metadata log.",
+	.advice = "Start the broker; if it runs, look whether it reaches the controllers. If it "
+		  "is gone for good, reassign its partitions, and then run kafka-cluster.sh "
+		  "unregister.",
+};
+
+const struct problem_rule problem_BROKER_OF_ZOOKEEPER = {
+	.find = problems_brokers,
+	.cause = "The broker takes part in a migration, and still runs in ZooKeeper mode. The "
+		 "migration cannot be finished before it has left that mode.",
+	.advice = "Restart it as a broker of KRaft, with process.roles=broker and without the "
+		  "settings for ZooKeeper.",
+};
+
+const struct problem_rule problem_BROKER_SHUTTING_DOWN = {
+	.find = problems_brokers,
+	.cause = "The broker has asked for a controlled shutdown. The controller moves its "
+		 "leaders away, and then fences it.",
+	.advice = "Wait until it has stopped, and start it again.",
+};
+
+const struct problem_rule problem_VOTER_NOT_REGISTERED = {
+	.find = problems_voters,
+	.cause = "Controllers register from metadata.version 3.7-IV0 on. This voter has not "
+		 "run since then, or has an older release.",
+	.advice = "Start the controller, and see with kafka-metadata-quorum.sh describe "
+		  "--replication whether it fetches.",
+};
+
+const struct problem_rule problem_VOTER_UNREACHABLE = {
+	.find = problems_local_voters,
+	.cause = "The voter has advertised localhost, and the quorum has stored that address. "
+		 "Voters on other hosts reach themselves there, so the next election may fail.",
+	.advice = "Correct its advertised.listeners, and restart it while there is a leader.",
+};
+
+const struct problem_rule problem_CONTROLLER_NOT_READY = {
+	.find = problems_controllers,
+	.cause = "The controller runs without the settings for the migration, which waits for "
+		 "all controllers.",
+	.advice = "Set zookeeper.metadata.migration.enable and zookeeper.connect there, and "
+		  "restart it.",
+};
+
+const struct problem_rule problem_CONTROLLER_NO_VOTER = {
+	.find = problems_controllers,
+	.cause = "The controller has not been added to the quorum yet, or was removed from it. "
+		 "Its registration stays, and may hold a feature back.",
+	.advice = "If it is new, add it with kafka-metadata-quorum.sh add-controller. If it is "
+		  "gone for good, run kafka-cluster.sh unregister-controller, which needs "
+		  "metadata.version 4.4-IV2.",
+};
+
+const struct problem_rule problem_MIGRATION_UNFINISHED = {
+	.find = problems_migration,
+	.cause = "The controller still copies from ZooKeeper, or writes every change there "
+		 "too. Kafka 4.0 and later cannot do that.",
+	.advice = "Restart all brokers as brokers of KRaft, and check that all topics were "
+		  "copied. Then restart the controllers without "
+		  "zookeeper.metadata.migration.enable; that is final.",
+};
+
+const struct problem_rule problem_LEVEL_UNSUPPORTED = {
+	.find = problems_levels,
+	.cause = "The node has registered with a release that is too old or too new for the "
+		 "cluster's level. It cannot run with this log.",
+	.advice = "Start the node with a release that supports the level, or unregister it if "
+		  "it is gone for good.",
+};
+
+const struct problem_rule problem_LEVEL_HELD_BACK = {
+	.find = problems_levels,
+	.cause = "Some nodes have registered with an older release. Kafka raises a feature "
+		 "only to a level that all registered nodes support.",
+	.advice = "Upgrade these nodes, and unregister those that are gone for good.",
+};
+
+const struct problem_rule problem_LEVEL_CAN_RISE = {
+	.find = problems_levels,
+	.cause = "The nodes were upgraded. Kafka does not raise metadata.version by itself.",
+	.advice = "Raise it with kafka-features.sh upgrade once you will not go back to an "
+		  "older release.",
+};
+
+const struct problem_rule problem_OLD_METADATA_VERSION = {
+	.find = problems_old_level,
+	.cause = "The cluster was formatted by an early release, and its metadata.version was "
+		 "never raised.",
+	.advice = "Run Kafka 3.9 on all nodes, and raise it with kafka-features.sh upgrade "
+		  "--metadata 3.9 before you install 4.0 or later.",
+};

@@ -50,7 +50,7 @@ static bool find_config(struct problems *p, const struct kmeta_entity *entity, v
 	return true;
 }
 
-enum kmeta_status problems_configs(struct problems *p)
+static enum kmeta_status problems_configs(struct problems *p)
 {
 	return p->image->is_partial ? KMETA_OK : problem_each(p, KMETA_CONFIG, find_config, NULL);
 }
@@ -143,10 +143,41 @@ static bool find_setting(struct problems *p, const struct kmeta_entity *entity, 
 	return true;
 }
 
-enum kmeta_status problems_settings(struct problems *p)
+static enum kmeta_status problems_settings(struct problems *p)
 {
 	const release_set running = releases_of_level(p->image->moment.level).unstable;
 	int oldest = running ? releases_range(running).first : KAFKA_NEWEST;
 
 	return problem_each(p, KMETA_CONFIG, find_setting, &oldest);
 }
+
+/* ---- the rows ---- */
+
+const struct problem_rule problem_CONFIG_WITHOUT_TOPIC = {
+	.find = problems_configs,
+	.cause = "Kafka keeps such settings if a topic is created, configured and deleted "
+		 "while a node catches up.",
+	.advice = "Nothing, unless a topic of that name is created again: then check its "
+		  "settings.",
+};
+
+const struct problem_rule problem_CONFIG_WITHOUT_BROKER = {
+	.find = problems_configs,
+	.cause = "The broker was unregistered, or has not registered yet. Kafka keeps its "
+		 "settings, and a new broker with that id gets them.",
+	.advice = "Check them before you use the id again.",
+};
+
+const struct problem_rule problem_SETTING_UNKNOWN = {
+	.find = problems_settings,
+	.cause = "The name is misspelled, or an earlier release has stored the setting. It has "
+		 "no effect.",
+	.advice = "Delete it with kafka-configs.sh --alter --delete-config.",
+};
+
+const struct problem_rule problem_SETTING_REMOVED = {
+	.find = problems_settings,
+	.cause = "A later release has removed the setting, and ignores it.",
+	.advice = "Check that nothing relies on it, and delete it with kafka-configs.sh --alter "
+		  "--delete-config before the upgrade.",
+};

@@ -6,7 +6,7 @@
 #include "base/buffer.h"
 #include "problems/problem.h"
 
-enum kmeta_status problems_transaction(struct problems *p)
+static enum kmeta_status problems_transaction(struct problems *p)
 {
 	const int64_t offset = kmeta_image_open_transaction(p->image);
 
@@ -36,7 +36,7 @@ static bool find_producer_ids(struct problems *p, const struct kmeta_entity *ent
 	return true;
 }
 
-enum kmeta_status problems_producer_ids(struct problems *p)
+static enum kmeta_status problems_producer_ids(struct problems *p)
 {
 	return problem_each(p, KMETA_PRODUCER_IDS, find_producer_ids, NULL);
 }
@@ -52,7 +52,7 @@ enum {
 	FIRST_HOURLY_LEVEL = 9 /* 3.5-IV0 */
 };
 
-enum kmeta_status problems_checkpoints(struct problems *p)
+static enum kmeta_status problems_checkpoints(struct problems *p)
 {
 	const struct kmeta_moment *base = &p->image->base, *now = &p->image->moment;
 	const bool old = base->timestamp >= 0 && now->level >= FIRST_HOURLY_LEVEL &&
@@ -85,7 +85,7 @@ enum kmeta_status problems_checkpoints(struct problems *p)
  */
 enum { USUAL_NO_OPS = 2, MANY_NO_OPS = 2 * USUAL_NO_OPS, LONG_ENOUGH = 60 * 1000, SECOND = 1000 };
 
-enum kmeta_status problems_no_ops(struct problems *p)
+static enum kmeta_status problems_no_ops(struct problems *p)
 {
 	const struct since_no_ops *seen = p->since ? since_no_ops(p->since) : NULL;
 	const int64_t span = seen ? seen->last.time - seen->first.time : 0;
@@ -110,3 +110,37 @@ enum kmeta_status problems_no_ops(struct problems *p)
 	problem_end(p, often ? seen->first : seen->before_silence);
 	return KMETA_OK;
 }
+
+/* ---- the rows ---- */
+
+const struct problem_rule problem_OPEN_TRANSACTION = {
+	.find = problems_transaction,
+	.cause = "The state ends inside a change of several batches. The controller was still "
+		 "writing it, or has lost its leadership; the next active controller aborts "
+		 "it.",
+	.advice = "Look at a later state. If the quorum has no leader, start its voters.",
+};
+
+const struct problem_rule problem_PRODUCER_IDS_END = {
+	.find = problems_producer_ids,
+	.cause = "Brokers take producer ids in blocks of 1000, which does not use them up. A "
+		 "record has set the next id far too high.",
+	.advice = "Find that record with kmeta-history ADDRESS producer-ids.",
+};
+
+const struct problem_rule problem_CHECKPOINTS_STOPPED = {
+	.find = problems_checkpoints,
+	.cause = "The node cannot write checkpoints, or "
+		 "metadata.log.max.record.bytes.between.snapshots and "
+		 "metadata.log.max.snapshot.interval.ms are far above their defaults. The log "
+		 "grows, and each start takes longer.",
+	.advice = "Look at these settings, at the free space, and at the server's output. "
+		  "kmeta-verify shows whether a record stops the node's loader.",
+};
+
+const struct problem_rule problem_NO_OP_RATE = {
+	.find = problems_no_ops,
+	.cause = "metadata.max.idle.interval.ms is far from its default of 500, or the active "
+		 "controller was blocked.",
+	.advice = "Look at that setting, and at pauses of the active controller at that time.",
+};

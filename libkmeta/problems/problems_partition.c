@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * problems_partition.c: finds problems of partitions. Checks each partition once and keeps its
- * problems as bits. Makes text only for those that the caller gets.
+ * problems_partition.c: finds problems of partitions. One pass notes which partitions have any.
+ * Makes text only for those that the caller gets.
  */
 #include <stdlib.h>
 #include <string.h>
@@ -21,27 +21,14 @@ enum { NUMBER = 4, RECOVERING = 1 };
 /* A reassignment without any change for this long is stuck. */
 enum { STUCK_MILLISECONDS = 10 * 60 * 1000 };
 
-/* The problems of partitions, in the order of their bits. */
-static const enum kmeta_problem_code partition_codes[] = {
-	KMETA_PROBLEM_NO_LEADER,
-	KMETA_PROBLEM_LEADER_OFFLINE,
-	KMETA_PROBLEM_UNDER_MIN_ISR,
-	KMETA_PROBLEM_REPLICA_WITHOUT_BROKER,
-	KMETA_PROBLEM_REPLICA_WITHOUT_DIRECTORY,
-	KMETA_PROBLEM_UNDER_REPLICATED,
-	KMETA_PROBLEM_REASSIGNMENT_STUCK,
-	KMETA_PROBLEM_UNCLEAN_ELECTION,
-	KMETA_PROBLEM_REASSIGNING,
+struct suspect {
+	const struct partition *partition;
+	struct partition_state state;
+	struct partition_room room;
+	const struct since_partition *known; /* NULL: it did not change, or nothing was watched */
+	unsigned health;
+	bool lacks_broker, lacks_directory; /* for any replica */
 };
-
-static uint16_t problem_bit(enum kmeta_problem_code code)
-{
-	unsigned bit = 0;
-
-	while (partition_codes[bit] != code)
-		bit++;
-	return (uint16_t)(1u << bit);
-}
 
 /* ---- replicas ---- */
 
@@ -64,95 +51,66 @@ static bool waits_for_offline(const struct problems *p, struct kmeta_bytes addin
 	return false;
 }
 
-/* ---- checking partitions ---- */
+/* ---- tests ---- */
 
-static bool is_stuck(const struct problems *p, const struct partition *partition,
-                     const struct partition_state *state)
+static bool has_no_leader(const struct problems *p, const struct suspect *s)
 {
-	const struct since_partition *known =
-		p->since ? since_partition(p->since, partition) : NULL;
-	int64_t moved = p->since ? since_begin(p->since).time : -1;
+	(void)p;
+	return s->health & HEALTH_LEADERLESS;
+}
 
-	if (known && known->moved.offset != SINCE_BEFORE)
-		moved = known->moved.time;
-	return waits_for_offline(p, state->arrays[PARTITION_ADDING]) ||
+/* In a partial state, an unknown broker may be online. */
+static bool has_offline_leader(const struct problems *p, const struct suspect *s)
+{
+	return !p->image->is_partial && !problem_is_online(p, s->partition->leader);
+}
+
+static bool has_small_isr(const struct problems *p, const struct suspect *s)
+{
+	(void)p;
+	return s->health & HEALTH_UNDER_MIN_ISR;
+}
+
+static bool has_replica_out_of_sync(const struct problems *p, const struct suspect *s)
+{
+	(void)p;
+	return s->health & HEALTH_UNDER_REPLICATED;
+}
+
+static bool has_replica_without_broker(const struct problems *p, const struct suspect *s)
+{
+	(void)p;
+	return s->lacks_broker;
+}
+
+static bool has_replica_without_directory(const struct problems *p, const struct suspect *s)
+{
+	(void)p;
+	return s->lacks_directory;
+}
+
+static bool has_stuck_reassignment(const struct problems *p, const struct suspect *s)
+{
+	int64_t moved;
+
+	if (!(s->health & HEALTH_REASSIGNING))
+		return false;
+	moved = p->since ? since_begin(p->since).time : -1;
+	if (s->known && s->known->moved.offset != SINCE_BEFORE)
+		moved = s->known->moved.time;
+	return waits_for_offline(p, s->state.arrays[PARTITION_ADDING]) ||
 	       (moved >= 0 && p->image->moment.timestamp - moved >= STUCK_MILLISECONDS);
 }
 
-static uint16_t judge_replicas(struct problems *p, const struct partition_state *state)
+static bool has_moving_reassignment(const struct problems *p, const struct suspect *s)
 {
-	const struct kmeta_bytes replicas = state->arrays[PARTITION_REPLICAS];
-	uint16_t is = 0;
-
-	for (size_t i = 0; i < replicas.size / NUMBER; i++) {
-		const struct problem_broker *broker = problem_broker(p, wire_at32(replicas, i));
-
-		if (broker)
-			p->brokers.at[broker - p->brokers.at].has_replicas = true;
-		if (!broker)
-			is |= problem_bit(KMETA_PROBLEM_REPLICA_WITHOUT_BROKER);
-		else if (lacks_directory(p, state, i))
-			is |= problem_bit(KMETA_PROBLEM_REPLICA_WITHOUT_DIRECTORY);
-	}
-	return is;
+	return s->health & HEALTH_REASSIGNING && !has_stuck_reassignment(p, s);
 }
 
-/* Returns only the worst of these problems, since the others follow from it. */
-static uint16_t judge_isr(const struct problems *p, const struct partition *partition,
-                          unsigned health)
+static bool has_unclean_election(const struct problems *p, const struct suspect *s)
 {
-	if (health & HEALTH_LEADERLESS)
-		return problem_bit(KMETA_PROBLEM_NO_LEADER);
-	/* In a partial state, an unknown broker may be online. */
-	if (!p->image->is_partial && !problem_is_online(p, partition->leader))
-		return problem_bit(KMETA_PROBLEM_LEADER_OFFLINE);
-	if (health & HEALTH_UNDER_MIN_ISR)
-		return problem_bit(KMETA_PROBLEM_UNDER_MIN_ISR);
-	return health & HEALTH_UNDER_REPLICATED ? problem_bit(KMETA_PROBLEM_UNDER_REPLICATED) : 0;
-}
-
-static uint16_t judge(struct problems *p, const struct partition *partition)
-{
-	const unsigned health = health_of_partition(p->image, partition);
-	const struct since_partition *known =
-		p->since ? since_partition(p->since, partition) : NULL;
-	struct partition_room room;
-	struct partition_state state;
-	uint16_t is;
-
-	partition_unpack(&state, partition, &room);
-	is = judge_isr(p, partition, health);
-	if (!p->image->is_partial)
-		is |= judge_replicas(p, &state);
-	if (health & HEALTH_REASSIGNING)
-		is |= problem_bit(is_stuck(p, partition, &state) ? KMETA_PROBLEM_REASSIGNMENT_STUCK
-		                                                 : KMETA_PROBLEM_REASSIGNING);
-	if (state.recovery_state == RECOVERING || (known && known->unclean))
-		is |= problem_bit(KMETA_PROBLEM_UNCLEAN_ELECTION);
-	return is;
-}
-
-enum kmeta_status problems_judge_partitions(struct problems *p)
-{
-	size_t topics, number = 0;
-
-	p->topics = walk_topics(p->image, &topics);
-	p->topics_are = calloc(topics + 1, sizeof(*p->topics_are));
-	p->partitions = calloc(p->image->counts[KMETA_PARTITION] + 1, sizeof(*p->partitions));
-	if (!p->topics || !p->topics_are || !p->partitions)
-		return finding_memory(p->why);
-	for (size_t t = 0; t < topics; t++) {
-		expect_topics(p->topics + t, topics - t);
-		if (!partition_list_fill(&p->list, p->topics[t]))
-			return finding_memory(p->why);
-		for (size_t i = 0; i < p->list.count; i++) {
-			const uint16_t is = judge(p, p->list.at[i]);
-
-			p->partitions[number++] = is;
-			p->topics_are[t] |= is;
-		}
-	}
-	return KMETA_OK;
+	(void)p;
+	return s->state.recovery_state == RECOVERING || (s->known && s->known->unclean);
 }
 
 /* ---- messages ---- */
@@ -229,45 +187,43 @@ static struct kmeta_bytes problem_path(struct problems *p)
 	return kmeta_buffer_bytes(&p->path);
 }
 
-static void say_no_leader(struct problems *p, const struct partition *partition,
-                          const struct partition_state *state)
+static void say_no_leader(struct problems *p, const struct suspect *s)
 {
-	const struct kmeta_bytes isr = state->arrays[PARTITION_ISR],
-				 elr = state->arrays[PARTITION_ELR],
-				 last = state->arrays[PARTITION_LAST_KNOWN_ELR];
+	const struct kmeta_bytes isr = s->state.arrays[PARTITION_ISR],
+				 elr = s->state.arrays[PARTITION_ELR],
+				 last = s->state.arrays[PARTITION_LAST_KNOWN_ELR];
 
 	const bool usable =
-		any_usable(p, state, PARTITION_ISR) || any_usable(p, state, PARTITION_ELR);
+		any_usable(p, &s->state, PARTITION_ISR) || any_usable(p, &s->state, PARTITION_ELR);
 
 	problem_say(p, "no leader; ");
 	if (isr.size || elr.size) {
 		problem_say(p, "may lead: ");
-		put_candidates(p, state, PARTITION_ELR, "ELR",
-		               put_candidates(p, state, PARTITION_ISR, "ISR", 0));
+		put_candidates(p, &s->state, PARTITION_ELR, "ELR",
+		               put_candidates(p, &s->state, PARTITION_ISR, "ISR", 0));
 	} else if (last.size) {
 		problem_say(p, "no replica is sure to have all records; led last: ");
-		put_candidates(p, state, PARTITION_LAST_KNOWN_ELR, "last known ELR", 0);
+		put_candidates(p, &s->state, PARTITION_LAST_KNOWN_ELR, "last known ELR", 0);
 	} else {
 		problem_say(p, "ISR and ELR are empty: no replica is sure to have all records");
 	}
 	if (!usable)
-		put_unclean_candidates(p, state);
+		put_unclean_candidates(p, &s->state);
 	if (usable) {
 		problem_put_tool(p, "kafka-leader-election.sh");
 		problem_command(p, " --election-type preferred --topic ");
-		kmeta_shell_word(&p->command, topic_name(partition->topic));
-		problem_command(p, " --partition %d", partition->id);
+		kmeta_shell_word(&p->command, topic_name(s->partition->topic));
+		problem_command(p, " --partition %d", s->partition->id);
 	} else {
 		problem_put_own(p, "kmeta-history", problem_path(p));
 	}
 }
 
-static void say_leader_offline(struct problems *p, const struct partition *partition,
-                               const struct partition_state *state)
+static void say_leader_offline(struct problems *p, const struct suspect *s)
 {
-	problem_say(p, "its leader, broker %d, is %s; ", partition->leader,
-	            problem_standing(p, partition->leader));
-	put_ids(p, "ISR", state->arrays[PARTITION_ISR]);
+	problem_say(p, "its leader, broker %d, is %s; ", s->partition->leader,
+	            problem_standing(p, s->partition->leader));
+	put_ids(p, "ISR", s->state.arrays[PARTITION_ISR]);
 	problem_put_own(p, "kmeta-history", problem_path(p));
 }
 
@@ -287,20 +243,17 @@ static void say_isr(struct problems *p, const struct partition_state *state)
 			            problem_standing(p, wire_at32(replicas, i)));
 }
 
-static void say_under_min_isr(struct problems *p, const struct partition *partition,
-                              const struct partition_state *state)
+static void say_under_min_isr(struct problems *p, const struct suspect *s)
 {
 	problem_say(p, "min.insync.replicas is %lld; ",
-	            (long long)health_setting(p->image, partition->topic));
-	say_isr(p, state);
+	            (long long)health_setting(p->image, s->partition->topic));
+	say_isr(p, &s->state);
 	problem_put_own(p, "kmeta-history", problem_path(p));
 }
 
-static void say_under_replicated(struct problems *p, const struct partition *partition,
-                                 const struct partition_state *state)
+static void say_under_replicated(struct problems *p, const struct suspect *s)
 {
-	(void)partition;
-	say_isr(p, state);
+	say_isr(p, &s->state);
 	problem_put_own(p, "kmeta-history", problem_path(p));
 }
 
@@ -318,13 +271,11 @@ static void say_missing_broker(struct problems *p, int32_t id)
 		problem_say(p, "is not registered");
 }
 
-static void say_replica_without_broker(struct problems *p, const struct partition *partition,
-                                       const struct partition_state *state)
+static void say_replica_without_broker(struct problems *p, const struct suspect *s)
 {
-	const struct kmeta_bytes replicas = state->arrays[PARTITION_REPLICAS];
+	const struct kmeta_bytes replicas = s->state.arrays[PARTITION_REPLICAS];
 	size_t count = 0;
 
-	(void)partition;
 	put_ids(p, "replicas", replicas);
 	for (size_t i = 0; i < replicas.size / NUMBER; i++) {
 		if (problem_broker(p, wire_at32(replicas, i)))
@@ -335,20 +286,18 @@ static void say_replica_without_broker(struct problems *p, const struct partitio
 	problem_put_own(p, "kmeta-history", problem_path(p));
 }
 
-static void say_replica_without_directory(struct problems *p, const struct partition *partition,
-                                          const struct partition_state *state)
+static void say_replica_without_directory(struct problems *p, const struct suspect *s)
 {
 	size_t count = 0;
 
-	(void)partition;
-	for (size_t i = 0; i < state->arrays[PARTITION_REPLICAS].size / NUMBER; i++) {
-		const int32_t id = wire_at32(state->arrays[PARTITION_REPLICAS], i);
+	for (size_t i = 0; i < s->state.arrays[PARTITION_REPLICAS].size / NUMBER; i++) {
+		const int32_t id = wire_at32(s->state.arrays[PARTITION_REPLICAS], i);
 		const uint8_t *directory;
 		char uuid[UUID_TEXT + 1] = "";
 
-		if (!lacks_directory(p, state, i))
+		if (!lacks_directory(p, &s->state, i))
 			continue;
-		directory = state->arrays[PARTITION_DIRECTORIES].data + i * IMAGE_ID;
+		directory = s->state.arrays[PARTITION_DIRECTORIES].data + i * IMAGE_ID;
 		*uuid_print(uuid, directory) = '\0';
 		if (!wire_get64(directory) && wire_get64(directory + 8) == DIRECTORY_LOST)
 			problem_say(p, "%sthe directory of the replica on broker %d is lost",
@@ -361,13 +310,10 @@ static void say_replica_without_directory(struct problems *p, const struct parti
 	problem_command(p, " --describe");
 }
 
-static void say_reassignment(struct problems *p, const struct partition *partition,
-                             const struct partition_state *state)
+static void say_reassignment(struct problems *p, const struct suspect *s)
 {
-	const struct kmeta_bytes adding = state->arrays[PARTITION_ADDING],
-				 removing = state->arrays[PARTITION_REMOVING];
-	const struct since_partition *known =
-		p->since ? since_partition(p->since, partition) : NULL;
+	const struct kmeta_bytes adding = s->state.arrays[PARTITION_ADDING],
+				 removing = s->state.arrays[PARTITION_REMOVING];
 
 	if (adding.size)
 		put_ids(p, "adds", adding);
@@ -377,19 +323,16 @@ static void say_reassignment(struct problems *p, const struct partition *partiti
 		if (!problem_is_online(p, wire_at32(adding, i)))
 			problem_say(p, "; broker %d is %s", wire_at32(adding, i),
 			            problem_standing(p, wire_at32(adding, i)));
-	if (known && known->moved.offset != SINCE_BEFORE) {
-		problem_say(p, "; moved last at offset %lld", (long long)known->moved.offset);
+	if (s->known && s->known->moved.offset != SINCE_BEFORE) {
+		problem_say(p, "; moved last at offset %lld", (long long)s->known->moved.offset);
 	}
 	problem_put_tool(p, "kafka-reassign-partitions.sh");
 	problem_command(p, " --list");
 }
 
-static void say_unclean(struct problems *p, const struct partition *partition,
-                        const struct partition_state *state)
+static void say_unclean(struct problems *p, const struct suspect *s)
 {
-	const struct since_partition *known =
-		p->since ? since_partition(p->since, partition) : NULL;
-	const struct unclean_election *unclean = known ? known->unclean : NULL;
+	const struct unclean_election *unclean = s->known ? s->known->unclean : NULL;
 
 	if (unclean) {
 		problem_say(p, "broker %d was elected although it was not in sync; the ISR was [",
@@ -397,7 +340,8 @@ static void say_unclean(struct problems *p, const struct partition *partition,
 		for (size_t i = 0; i < unclean->isr_count; i++)
 			problem_say(p, "%s%d", i ? "," : "", unclean->isr[i]);
 		problem_say(p, "]: records of other replicas may be lost%s",
-		            state->recovery_state == RECOVERING ? "; it is still recovering" : "");
+		            s->state.recovery_state == RECOVERING ? "; it is still recovering"
+		                                                  : "");
 	} else {
 		problem_say(p, "it is still recovering from the election of a leader that was not "
 		               "in sync: records may be lost");
@@ -423,46 +367,54 @@ static struct since_mark since_config(struct problems *p, int64_t type, struct k
 	                     : problem_since_item(p, KMETA_CONFIG, kmeta_buffer_bytes(&p->key));
 }
 
-/* The later of two changes: the ISR became too small, or the minimum was raised. */
-static struct since_mark since_under_min(struct problems *p, const struct partition *partition,
-                                         const struct since_partition *known)
+static struct since_mark since_trouble(const struct suspect *s, size_t trouble)
 {
-	const size_t size = health_min_isr(health_setting(p->image, partition->topic),
-	                                   partition->counts[PARTITION_REPLICAS]);
-	const struct since_mark isr = size <= 3 ? known->marks[TROUBLE_NO_ISR + size - 1]
-	                                        : known->marks[TROUBLE_UNDER_REPLICATED];
-	const struct since_mark config =
-		later_of(since_config(p, RESOURCE_TOPIC, topic_name(partition->topic)),
-	                 since_config(p, RESOURCE_BROKER, (struct kmeta_bytes){ 0 }));
-
-	return later_of(isr, config);
+	return s->known ? s->known->marks[trouble] : (struct since_mark){ .offset = SINCE_BEFORE };
 }
 
-static struct since_mark since_partition_is(struct problems *p, const struct partition *partition)
+static struct since_mark since_no_leader(struct problems *p, const struct suspect *s)
 {
-	const struct since_partition *known =
-		p->since ? since_partition(p->since, partition) : NULL;
-	const struct since_mark before = { .offset = SINCE_BEFORE };
+	(void)p;
+	return since_trouble(s, TROUBLE_LEADERLESS);
+}
 
-	if (!p->since)
-		return problem_always();
-	switch (p->code) {
-	case KMETA_PROBLEM_NO_LEADER:
-		return known ? known->marks[TROUBLE_LEADERLESS] : before;
-	case KMETA_PROBLEM_UNDER_MIN_ISR:
-		return known ? since_under_min(p, partition, known) : before;
-	case KMETA_PROBLEM_UNDER_REPLICATED:
-		return known ? known->marks[TROUBLE_UNDER_REPLICATED] : before;
-	case KMETA_PROBLEM_REASSIGNING:
-	case KMETA_PROBLEM_REASSIGNMENT_STUCK:
-		return known ? known->marks[TROUBLE_REASSIGNING] : before;
-	case KMETA_PROBLEM_UNCLEAN_ELECTION:
-		return known && known->unclean ? known->unclean->at : before;
-	case KMETA_PROBLEM_LEADER_OFFLINE:
-		return problem_since_broker(p, partition->leader);
-	default:
-		return problem_always();
-	}
+static struct since_mark since_leader_offline(struct problems *p, const struct suspect *s)
+{
+	return problem_since_broker(p, s->partition->leader);
+}
+
+/* The later of two changes: the ISR became too small, or the minimum was raised. */
+static struct since_mark since_under_min(struct problems *p, const struct suspect *s)
+{
+	const struct topic *topic = s->partition->topic;
+	const size_t size = health_min_isr(health_setting(p->image, topic),
+	                                   s->partition->counts[PARTITION_REPLICAS]);
+	const struct since_mark isr =
+		since_trouble(s, size <= 3 ? TROUBLE_NO_ISR + size - 1 : TROUBLE_UNDER_REPLICATED);
+
+	if (!s->known)
+		return isr;
+	return later_of(isr, later_of(since_config(p, RESOURCE_TOPIC, topic_name(topic)),
+	                              since_config(p, RESOURCE_BROKER, (struct kmeta_bytes){ 0 })));
+}
+
+static struct since_mark since_under_replicated(struct problems *p, const struct suspect *s)
+{
+	(void)p;
+	return since_trouble(s, TROUBLE_UNDER_REPLICATED);
+}
+
+static struct since_mark since_reassigning(struct problems *p, const struct suspect *s)
+{
+	(void)p;
+	return since_trouble(s, TROUBLE_REASSIGNING);
+}
+
+static struct since_mark since_unclean(struct problems *p, const struct suspect *s)
+{
+	(void)p;
+	return s->known && s->known->unclean ? s->known->unclean->at
+	                                     : (struct since_mark){ .offset = SINCE_BEFORE };
 }
 
 /* ---- causes ---- */
@@ -483,107 +435,297 @@ static struct blame blame_replica(const struct problems *p, const struct partiti
 	               : (struct blame){ .kind = BLAME_LAG, .id = id };
 }
 
-/* True if the current problem waits for this replica. */
-static bool is_awaited(const struct problems *p, const struct partition_state *state, int32_t id,
-                       enum blame_kind kind)
+static bool awaits_candidate(const struct suspect *s, struct blame replica)
 {
-	const struct kmeta_bytes isr = state->arrays[PARTITION_ISR],
-				 elr = state->arrays[PARTITION_ELR];
+	const struct kmeta_bytes isr = s->state.arrays[PARTITION_ISR],
+				 elr = s->state.arrays[PARTITION_ELR],
+				 last = s->state.arrays[PARTITION_LAST_KNOWN_ELR];
 
-	switch (p->code) {
-	case KMETA_PROBLEM_NO_LEADER:
-		return kind != BLAME_LAG &&
-		       wire_has32(isr.size   ? isr
-		                  : elr.size ? elr
-		                             : state->arrays[PARTITION_LAST_KNOWN_ELR],
-		                  id);
-	case KMETA_PROBLEM_LEADER_OFFLINE:
-		return id == state->leader;
-	case KMETA_PROBLEM_UNDER_MIN_ISR:
-	case KMETA_PROBLEM_UNDER_REPLICATED:
-		return !wire_has32(isr, id);
-	case KMETA_PROBLEM_REPLICA_WITHOUT_BROKER:
-		return kind == BLAME_UNREGISTERED;
-	case KMETA_PROBLEM_REPLICA_WITHOUT_DIRECTORY:
-		return kind == BLAME_DIRECTORY;
-	case KMETA_PROBLEM_REASSIGNMENT_STUCK:
-		return wire_has32(state->arrays[PARTITION_ADDING], id) && !wire_has32(isr, id);
-	default:
-		return false;
-	}
+	return replica.kind != BLAME_LAG && wire_has32(isr.size   ? isr
+	                                               : elr.size ? elr
+	                                                          : last,
+	                                               replica.id);
 }
 
-static struct blame blame_partition(const struct problems *p, const struct partition_state *state)
+static bool awaits_leader(const struct suspect *s, struct blame replica)
+{
+	return replica.id == s->state.leader;
+}
+
+static bool awaits_sync(const struct suspect *s, struct blame replica)
+{
+	return !wire_has32(s->state.arrays[PARTITION_ISR], replica.id);
+}
+
+static bool awaits_broker(const struct suspect *s, struct blame replica)
+{
+	(void)s;
+	return replica.kind == BLAME_UNREGISTERED;
+}
+
+static bool awaits_directory(const struct suspect *s, struct blame replica)
+{
+	(void)s;
+	return replica.kind == BLAME_DIRECTORY;
+}
+
+static bool awaits_addition(const struct suspect *s, struct blame replica)
+{
+	return wire_has32(s->state.arrays[PARTITION_ADDING], replica.id) && awaits_sync(s, replica);
+}
+
+static struct blame blame_partition(const struct problems *p, const struct suspect *s)
 {
 	/* Only a hostile log has more replicas, and each costs a search in the ISR. */
 	enum { MOST = 64 };
-	const struct kmeta_bytes replicas = state->arrays[PARTITION_REPLICAS];
+	const struct problem_rule *rule = p->rules[p->code];
+	const struct kmeta_bytes replicas = s->state.arrays[PARTITION_REPLICAS];
 	struct blame best = { .kind = BLAME_CODE };
 
-	for (size_t i = 0; i < replicas.size / NUMBER && i < MOST; i++) {
-		const struct blame blame = blame_replica(p, state, i);
+	for (size_t i = 0; rule->awaits && i < replicas.size / NUMBER && i < MOST; i++) {
+		const struct blame blame = blame_replica(p, &s->state, i);
+		/* The blame of a rack has the id of its first broker. */
+		const struct blame replica = { .kind = blame.kind, .id = wire_at32(replicas, i) };
 
-		if (blame.kind > best.kind &&
-		    is_awaited(p, state, wire_at32(replicas, i), blame.kind))
+		if (blame.kind > best.kind && rule->awaits(s, replica))
 			best = blame;
 	}
 	return best;
 }
 
-/* ---- all partitions with a code ---- */
+/* ---- the rows ---- */
 
-typedef void say_partition(struct problems *p, const struct partition *partition,
-                           const struct partition_state *state);
-
-static say_partition *const sayings[KMETA_PROBLEM_CODES] = {
-	[KMETA_PROBLEM_NO_LEADER] = say_no_leader,
-	[KMETA_PROBLEM_LEADER_OFFLINE] = say_leader_offline,
-	[KMETA_PROBLEM_UNDER_MIN_ISR] = say_under_min_isr,
-	[KMETA_PROBLEM_REPLICA_WITHOUT_BROKER] = say_replica_without_broker,
-	[KMETA_PROBLEM_REPLICA_WITHOUT_DIRECTORY] = say_replica_without_directory,
-	[KMETA_PROBLEM_UNDER_REPLICATED] = say_under_replicated,
-	[KMETA_PROBLEM_REASSIGNMENT_STUCK] = say_reassignment,
-	[KMETA_PROBLEM_UNCLEAN_ELECTION] = say_unclean,
-	[KMETA_PROBLEM_REASSIGNING] = say_reassignment,
+const struct problem_rule problem_NO_LEADER = {
+	.has = has_no_leader,
+	.say = say_no_leader,
+	.since = since_no_leader,
+	.awaits = awaits_candidate,
+	.one = "has no leader",
+	.many = "have no leader",
+	.is_of_isr = true,
+	.counts_only_replicas = true,
+	.cause = "All replicas that are sure to have every record are on brokers that are "
+		 "down, or in log directories that are lost. Kafka waits for one of them.",
+	.advice = "Start one of the brokers that may lead, with its old disk. Only if none "
+		  "comes back, elect another replica with kafka-leader-election.sh "
+		  "--election-type unclean: that loses the records it lacks.",
 };
 
-static bool say_partition_is(struct problems *p, const struct partition *partition)
+const struct problem_rule problem_LEADER_OFFLINE = {
+	.has = has_offline_leader,
+	.say = say_leader_offline,
+	.since = since_leader_offline,
+	.awaits = awaits_leader,
+	.one = "has an offline leader",
+	.many = "have an offline leader",
+	.is_of_isr = true,
+	.cause = "The controller moves leaders away when it fences or unregisters a broker. "
+		 "The state is from the middle of that change, or the change did not reach "
+		 "this partition.",
+	.advice = "Look at a later state. If the leader stays, start its broker.",
+};
+
+const struct problem_rule problem_UNDER_MIN_ISR = {
+	.has = has_small_isr,
+	.say = say_under_min_isr,
+	.since = since_under_min,
+	.awaits = awaits_sync,
+	.one = "is below min.insync.replicas",
+	.many = "are below min.insync.replicas",
+	.is_of_isr = true,
+	.cause = "Replicas have left the ISR because their brokers are down or behind, or the "
+		 "minimum was raised. The leader refuses records with acks=all until enough "
+		 "are back.",
+	.advice = "Start the brokers that are out of sync, and wait until they have caught up. "
+		  "A lower min.insync.replicas lets producers go on, with fewer copies of what "
+		  "they write.",
+};
+
+const struct problem_rule problem_UNDER_REPLICATED = {
+	.has = has_replica_out_of_sync,
+	.say = say_under_replicated,
+	.since = since_under_replicated,
+	.awaits = awaits_sync,
+	.one = "is under-replicated",
+	.many = "are under-replicated",
+	.is_of_isr = true,
+	.cause = "A replica has left the ISR because its broker is down, or has not fetched in "
+		 "time. The partition works, with fewer copies.",
+	.advice = "Start the broker. If it runs and does not catch up, look at its disk, "
+		  "network and throttles. Restart no other broker until then.",
+};
+
+const struct problem_rule problem_REPLICA_WITHOUT_BROKER = {
+	.has = has_replica_without_broker,
+	.say = say_replica_without_broker,
+	.awaits = awaits_broker,
+	.one = "has a replica there",
+	.many = "have a replica there",
+	.cause = "The broker was unregistered before its partitions were moved, or it has "
+		 "never registered. Kafka does not replace the replica by itself.",
+	.advice = "Start the broker with its old disk, or move the replica with "
+		  "kafka-reassign-partitions.sh.",
+};
+
+const struct problem_rule problem_REPLICA_WITHOUT_DIRECTORY = {
+	.has = has_replica_without_directory,
+	.say = say_replica_without_directory,
+	.awaits = awaits_directory,
+	.one = "has a replica there",
+	.many = "have a replica there",
+	.cause = "The log directory has failed, was replaced, or is no longer in log.dirs. The "
+		 "replica cannot lead or follow.",
+	.advice = "Bring the directory back and restart the broker, or move the replica with "
+		  "kafka-reassign-partitions.sh.",
+};
+
+const struct problem_rule problem_REASSIGNMENT_STUCK = {
+	.has = has_stuck_reassignment,
+	.say = say_reassignment,
+	.since = since_reassigning,
+	.awaits = awaits_addition,
+	.one = "cannot finish its reassignment",
+	.many = "cannot finish their reassignment",
+	.cause = "A broker that is to get a replica is not online, or the partition has not "
+		 "changed for ten minutes. A large partition may simply take that long.",
+	.advice = "Start the broker, or raise the throttle. kafka-reassign-partitions.sh "
+		  "--cancel takes the reassignment back.",
+};
+
+const struct problem_rule problem_REASSIGNING = {
+	.has = has_moving_reassignment,
+	.say = say_reassignment,
+	.since = since_reassigning,
+	.cause = "New replicas copy the partition. Kafka removes the old ones when the new "
+		 "ones are in sync.",
+	.advice = "Wait. Afterwards, kafka-reassign-partitions.sh --verify removes the "
+		  "throttles.",
+};
+
+const struct problem_rule problem_UNCLEAN_ELECTION = {
+	.has = has_unclean_election,
+	.say = say_unclean,
+	.since = since_unclean,
+	.counts_only_replicas = true,
+	.cause = "No replica in sync was available, and unclean.leader.election.enable or a "
+		 "person let another one lead. The other replicas cut their logs to match it.",
+	.advice = "See with kmeta-history --unclean when it happened, and check the topic for "
+		  "lost records. Copy the partition's folder from the former leader before its "
+		  "broker starts again.",
+};
+
+/* ---- all partitions ---- */
+
+static void examine_replicas(struct problems *p, struct suspect *s)
 {
-	struct partition_room room;
-	struct partition_state state;
+	const struct kmeta_bytes replicas = s->state.arrays[PARTITION_REPLICAS];
+
+	for (size_t i = 0; i < replicas.size / NUMBER; i++) {
+		const struct problem_broker *broker = problem_broker(p, wire_at32(replicas, i));
+
+		if (broker)
+			p->brokers.at[broker - p->brokers.at].has_replicas = true;
+		s->lacks_broker |= !broker;
+		s->lacks_directory |= lacks_directory(p, &s->state, i);
+	}
+}
+
+static void examine_partition(struct problems *p, const struct partition *partition,
+                              struct suspect *s)
+{
+	s->partition = partition;
+	s->known = p->since ? since_partition(p->since, partition) : NULL;
+	s->health = health_of_partition(p->image, partition);
+	s->lacks_broker = s->lacks_directory = false;
+	partition_unpack(&s->state, partition, &s->room);
+	if (!p->image->is_partial)
+		examine_replicas(p, s);
+}
+
+static bool has_problem(const struct problems *p, const struct suspect *s, size_t code)
+{
+	const struct problem_rule *rule = p->rules[code];
+
+	if (!rule->has || !rule->has(p, s))
+		return false;
+	for (size_t worse = 0; rule->is_of_isr && worse < code; worse++)
+		if (p->rules[worse]->is_of_isr && p->rules[worse]->has(p, s))
+			return false;
+	return true;
+}
+
+/* Notes which problems occur. True: this partition has one. */
+static bool judge(struct problems *p, const struct partition *partition)
+{
+	struct suspect s;
+	bool any = false;
+
+	examine_partition(p, partition, &s);
+	for (size_t code = 0; code < p->codes; code++)
+		if (has_problem(p, &s, code))
+			any = p->partitions_have[code] = true;
+	return any;
+}
+
+enum kmeta_status problems_judge_partitions(struct problems *p)
+{
+	size_t topics, number = 0;
+
+	p->topics = walk_topics(p->image, &topics);
+	p->topic_has_problems = calloc(topics + 1, sizeof(bool));
+	p->has_problems = calloc(p->image->counts[KMETA_PARTITION] + 1, sizeof(bool));
+	if (!p->topics || !p->topic_has_problems || !p->has_problems)
+		return finding_memory(p->why);
+	for (size_t t = 0; t < topics; t++) {
+		expect_topics(p->topics + t, topics - t);
+		if (!partition_list_fill(&p->list, p->topics[t]))
+			return finding_memory(p->why);
+		for (size_t i = 0; i < p->list.count; i++, number++) {
+			p->has_problems[number] = judge(p, p->list.at[i]);
+			p->topic_has_problems[t] |= p->has_problems[number];
+		}
+	}
+	return KMETA_OK;
+}
+
+/* Reports the current problem if the partition has it. False: out of memory. */
+static bool report_partition(struct problems *p, const struct partition *partition)
+{
+	const struct problem_rule *rule = p->rules[p->code];
 	struct kmeta_entity entity;
+	struct suspect s;
 	bool is_wanted;
 
-	partition_unpack(&state, partition, &room);
-	is_wanted = problem_begin_for(p, blame_partition(p, &state));
-	if (p->cause &&
-	    (p->code == KMETA_PROBLEM_NO_LEADER || p->code == KMETA_PROBLEM_UNCLEAN_ELECTION))
+	examine_partition(p, partition, &s);
+	if (!has_problem(p, &s, p->code))
+		return true;
+	is_wanted = problem_begin_for(p, blame_partition(p, &s));
+	if (p->cause && rule->counts_only_replicas)
 		p->cause->only_replicas += partition->counts[PARTITION_REPLICAS] == 1;
 	if (!is_wanted)
 		return true;
 	if (!snapshot_partition(&p->snapshot, partition, &entity))
 		return false;
 	kmeta_entity_path(&p->path, &entity, 0);
-	sayings[p->code](p, partition, &state);
-	problem_end(p, since_partition_is(p, partition));
+	rule->say(p, &s);
+	problem_end(p, p->since && rule->since ? rule->since(p, &s) : problem_always());
 	return !p->message.failed;
 }
 
 enum kmeta_status problems_of_partitions(struct problems *p)
 {
-	const uint16_t bit = problem_bit(p->code);
 	size_t first = 0;
 
-	for (size_t t = 0; t < p->image->topics.count; t++) {
+	for (size_t t = 0; p->partitions_have[p->code] && t < p->image->topics.count; t++) {
 		const size_t count = p->topics[t]->partitions;
-		const bool any = p->topics_are[t] & bit;
+		const bool any = p->topic_has_problems[t];
 
 		if (any)
 			expect_topics(p->topics + t, p->image->topics.count - t);
 		if (any && !partition_list_fill(&p->list, p->topics[t]))
 			return finding_memory(p->why);
 		for (size_t i = 0; any && i < count; i++)
-			if (p->partitions[first + i] & bit && !say_partition_is(p, p->list.at[i]))
+			if (p->has_problems[first + i] && !report_partition(p, p->list.at[i]))
 				return finding_memory(p->why);
 		first += count;
 	}

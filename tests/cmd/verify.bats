@@ -202,8 +202,18 @@ spoilt_node() {
 		"$(sed -nE 's/^\.It Sy ([a-z-]+) Ta (error|warning|note) Ta .*/\1 \2/p' "$project/man/kmeta.7" | sort)" ]
 	run -1 grep -E '^  .{82}' <<<"$output"
 	refused "'crc-mismach' is not a finding, see --explain=all; did you mean crc-mismatch?" --explain=crc-mismach
-	refused "'no-leader' is a problem of the state, not of the log: see PROBLEMS in kmeta-image(1)" --explain=no-leader
 	refused "--explain checks nothing, but '$segment' is given" --explain=slack "$segment"
+}
+
+@test "--explain takes the code of a problem" {
+	ends 0 --explain=no-leader
+	[ "${lines[0]}" = "no-leader (error): a partition has no leader: nobody can read or write it" ]
+	[[ $output == *"What to do now:"*"Start one of the brokers"* ]]
+	ends 0 --explain=problems
+	# It lists every problem of kmeta-image(1) with its severity.
+	[ "$(sed -nE 's/^([a-z-]+) \(([a-z]+)\): .*/\1 \2/p' <<<"$output" | sort)" = \
+		"$(sed -nE 's/^\.It Cm ([a-z-]+) Pq (error|warning|note)$/\1 \2/p' "$project/man/kmeta-image.1" | sort)" ]
+	refused "'reasigning' is not a finding, see --explain=all; did you mean reassigning?" --explain=reasigning
 }
 
 @test "status 0 for a clean log: a directory, the one above, a segment, a checkpoint" {

@@ -20,6 +20,13 @@ filled() {
 	jq -e '.departures > 100 and .directories and .unclean and .elr and .reassigning' <<<"$output"
 }
 
+@test "a colon in the name of a rack does not change the sentence" {
+	cat "$old"/*/*.log >"$BATS_TEST_TMPDIR/log"
+	python3 "$BATS_TEST_DIRNAME/reseal.py" "$BATS_TEST_TMPDIR/log" '\x02b\x01' '\x02:\x01'
+	run -0 kmeta image --utc --problems "$BATS_TEST_TMPDIR/log"
+	[[ $output =~ "rack : is down since "[^\ ]*"Z: " ]]
+}
+
 @test "a rack is its brokers, and every command answers for the prediction" {
 	diff <(kmeta image -o json --without=rack:b "$(filled "$new")") <(kmeta image -o json --without='13, 12' "$(filled "$new")")
 	run -1 kmeta image --leaderless "$(filled "$new")"

@@ -1,0 +1,47 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* rule.h: the row of a problem: its test, its words and its cure. */
+#ifndef KMETA_PROBLEMS_RULE_H
+#define KMETA_PROBLEMS_RULE_H
+
+#include "problems/causes.h"
+#include "problems/since.h"
+
+struct problems;
+struct suspect; /* a partition, with the facts that its tests share */
+
+struct problem_rule {
+	/* Finds and reports all problems of this kind. NULL: it is a problem of partitions. */
+	enum kmeta_status (*find)(struct problems *p);
+
+	/* For a problem of partitions: the test, and what writes message and command. */
+	bool (*has)(const struct problems *p, const struct suspect *s);
+	void (*say)(struct problems *p, const struct suspect *s);
+
+	/* When it began. NULL: no record begins it. */
+	struct since_mark (*since)(struct problems *p, const struct suspect *s);
+
+	/* True if it waits for this replica, whose broker then is the cause. NULL: for none. */
+	bool (*awaits)(const struct suspect *s, struct blame replica);
+
+	/* What that cause does to one partition and to many: "has no leader". */
+	const char *one, *many;
+
+	/* A partition has only the first such problem, since the others follow from it. */
+	bool is_of_isr;
+
+	/* Its cause tells whether the partitions have only one replica. */
+	bool counts_only_replicas;
+
+	/* For kmeta-verify --explain: how it comes about, and what to do. */
+	const char *cause, *advice;
+};
+
+#define ALL_PROBLEMS(X) KMETA_PROBLEMS(X) KMETA_LATER_PROBLEMS(X)
+
+/* Each row is beside its functions. A problem without a row does not link. */
+#define PROBLEM_RULE(identifier, ...) extern const struct problem_rule problem_##identifier;
+ALL_PROBLEMS(PROBLEM_RULE)
+
+const struct problem_rule *problem_rule(enum kmeta_problem_code code);
+
+#endif
