@@ -2,8 +2,8 @@
 /* steps.c: writes the steps that cure a directory or a cluster. tests/servers/cures.py runs them. */
 #include <stdlib.h>
 
-#include "base/buffer.h"
 #include "../common/cause.h"
+#include "base/buffer.h"
 #include "info.h"
 
 struct next_step *info_step(struct info *i)
