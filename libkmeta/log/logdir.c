@@ -170,10 +170,23 @@ static int by_offset(const void *a, const void *b)
 	return strcmp(x->path, y->path);
 }
 
-static void sort(struct logdir_files *files)
+/* gzip -k leaves a file beside its packed copy. The plain one sorts first, and is the one that Kafka reads. */
+static void sort_without_copies(struct logdir_files *files)
 {
-	if (files->count)
-		qsort(files->at, files->count, sizeof(*files->at), by_offset);
+	size_t kept = 1;
+
+	if (!files->count)
+		return;
+	qsort(files->at, files->count, sizeof(*files->at), by_offset);
+	for (size_t i = 1; i < files->count; i++) {
+		const struct logdir_file file = files->at[i], *last = &files->at[kept - 1];
+
+		if (file.offset == last->offset && file.epoch == last->epoch)
+			free(file.path);
+		else
+			files->at[kept++] = file;
+	}
+	files->count = kept;
 }
 
 static void release_files(struct logdir_files *files)
@@ -219,8 +232,8 @@ static enum kmeta_status list_files(struct logdir *dir, const char *path, struct
 		return finding_memory(why);
 	if (error)
 		return finding_system(why, NULL, error, "cannot read directory");
-	sort(&dir->segments);
-	sort(&dir->checkpoints);
+	sort_without_copies(&dir->segments);
+	sort_without_copies(&dir->checkpoints);
 	dir->path = strdup(path);
 	return dir->path ? KMETA_OK : finding_memory(why);
 }

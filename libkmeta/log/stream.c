@@ -362,7 +362,7 @@ static enum kmeta_status tell_codec(struct stream *s, struct kmeta_finding *why)
 	s->codec = codec_of_file(stream_at(s), have);
 	if (s->codec == KMETA_NONE)
 		return KMETA_OK;
-	if (codec_stream_open(&s->decoder, s->codec, why) != KMETA_OK) {
+	if (codec_file_open(&s->decoder, s->codec, why) != KMETA_OK) {
 		why->file = s->name;
 		return KMETA_FAILED;
 	}

@@ -26,6 +26,7 @@ struct codec_stream {
 	const struct decompressor *type;
 	void *state;
 	bool complete; /* the last frame has ended */
+	bool is_file;
 };
 
 /* "step" returns NULL, or what is wrong with the input. */
@@ -182,6 +183,9 @@ unsigned codec_of_file(const uint8_t *start, size_t size)
 		{ { 0x04, 0x22, 0x4d, 0x18 }, 4, KMETA_LZ4 },
 	};
 
+	/* pzstd begins with a skippable frame (RFC 8878, 3.1.2). */
+	if (size >= 4 && start[0] >> 4 == 5 && !memcmp(start + 1, "\x2a\x4d\x18", 3))
+		return KMETA_ZSTD;
 	for (size_t i = 0; i < sizeof(magics) / sizeof(magics[0]); i++)
 		if (size >= magics[i].size && !memcmp(start, magics[i].magic, magics[i].size))
 			return magics[i].codec;
@@ -217,6 +221,22 @@ enum kmeta_status codec_stream_open(struct codec_stream **stream, unsigned codec
 	return KMETA_OK;
 }
 
+enum kmeta_status codec_file_open(struct codec_stream **stream, unsigned codec,
+                                  struct kmeta_finding *why)
+{
+	const enum kmeta_status status = codec_stream_open(stream, codec, why);
+
+	if (status != KMETA_OK)
+		return status;
+	(*stream)->is_file = true;
+#ifdef KMETA_WITH_ZSTD
+	if (codec == KMETA_ZSTD)
+		ZSTD_DCtx_setParameter((*stream)->state, ZSTD_d_windowLogMax,
+		                       ZSTD_dParam_getBounds(ZSTD_d_windowLogMax).upperBound);
+#endif
+	return KMETA_OK;
+}
+
 void codec_stream_close(struct codec_stream *stream)
 {
 	if (!stream)
@@ -225,13 +245,23 @@ void codec_stream_close(struct codec_stream *stream)
 	free(stream);
 }
 
+/* No frame begins with a zero. Tapes, dd and bsdtar fill their last block with them. */
+static const char *step_or_skip_zeros(struct codec_stream *stream, struct codec_step *step)
+{
+	if (!stream->is_file || !stream->complete || *step->in)
+		return stream->type->step(stream, step);
+	for (; step->in_left && !*step->in; step->in_left--)
+		step->in++;
+	return NULL;
+}
+
 enum kmeta_status codec_stream_step(struct codec_stream *stream, struct codec_step *step,
                                     struct kmeta_finding *why)
 {
 	/* A codec may still have output after it has read all input: stop when neither changes. */
 	while (step->out_left && (step->in_left || !stream->complete)) {
 		const size_t in_left = step->in_left, out_left = step->out_left;
-		const char *fault = stream->type->step(stream, step);
+		const char *fault = step_or_skip_zeros(stream, step);
 
 		if (fault)
 			return finding_set(why, KMETA_BAD_PAYLOAD, "corrupt %s data: %s",

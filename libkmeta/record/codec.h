@@ -32,6 +32,10 @@ struct codec_step {
 
 KMETA_CHECKED enum kmeta_status codec_stream_open(struct codec_stream **stream, unsigned codec,
                                                   struct kmeta_finding *why);
+
+/* The same for a whole file, which may have zeros after a frame, and the window of zstd --long. */
+KMETA_CHECKED enum kmeta_status codec_file_open(struct codec_stream **stream, unsigned codec,
+                                                struct kmeta_finding *why);
 void codec_stream_close(struct codec_stream *stream);
 
 /* Decompresses until the input ends or the output is full. DAMAGED: the input is corrupt. */

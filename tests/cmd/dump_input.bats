@@ -10,6 +10,29 @@ records() {
 	"$KMETA_BIN/kmeta-dump" -o json --show-secrets "$@"
 }
 
+@test "a file beside its packed copy counts once" {
+	cp -r "$log/.." node
+	gzip -k node/*/*.log node/*/*.checkpoint
+	zstd -q node/*/*310.log
+	diff <(offsets node) <(offsets "$log")
+	diff <("$KMETA_BIN/kmeta-verify" node | tail -n 1) <("$KMETA_BIN/kmeta-verify" "$log/.." | tail -n 1)
+	[ ! -x "$KMETA_BIN/kmeta-redact" ] || "$KMETA_BIN/kmeta-redact" -q --out=copy node
+}
+
+@test "files by pzstd and zstd --long, and with zeros after them, are sound" {
+	pzstd -q -c "$segment" >parallel
+	zstd -q --long=29 <"$segment" >long
+	for tool in gzip zstd lz4; do
+		{ $tool -c "$segment" && head -c 100000 /dev/zero; } >"padded-$tool"
+	done
+	for file in parallel long padded-*; do
+		dump "$file"
+		[[ $status = 0 && ${#lines[@]} = 310 ]]
+	done
+	echo more >>padded-gzip
+	run -2 "$KMETA_BIN/kmeta-dump" padded-gzip
+}
+
 @test "a metadata directory, a log directory, all segments by name" {
 	records "$log" >wanted
 	[ "$(wc -l <wanted)" -eq 1174 ]
