@@ -68,8 +68,9 @@ static void cure_down_broker(struct problems *p, struct cause *c)
 	if (broker->next_down || broker->has_replicas || p->image->is_partial)
 		return;
 	problem_next(p, "; or unregister it, if it is %s",
-	             problem_is_controller(p, broker->id) ? "only a controller now"
-	                                                  : "gone for good");
+	             image_has_node(p->image, KMETA_CONTROLLER, broker->id)
+	                     ? "only a controller now"
+	                     : "gone for good");
 	problem_put_tool(p, "kafka-cluster.sh unregister");
 	problem_command(p, " --id %d", broker->id);
 }

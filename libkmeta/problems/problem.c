@@ -195,14 +195,6 @@ const char *problem_standing(const struct problems *p, int32_t id)
 	                               : "online";
 }
 
-bool problem_is_controller(struct problems *p, int32_t id)
-{
-	p->key.size = 0;
-	image_key_number(&p->key, id);
-	return !p->key.failed &&
-	       image_item(p->image, KMETA_CONTROLLER, kmeta_buffer_bytes(&p->key));
-}
-
 /* ---- entities ---- */
 
 enum kmeta_status problem_each(struct problems *p, enum kmeta_entity_kind kind,

@@ -90,8 +90,6 @@ void problem_put_own(struct problems *p, const char *command, struct kmeta_bytes
 /* Appends one of Kafka's commands, with the address of a broker. */
 void problem_put_tool(struct problems *p, const char *tool);
 
-bool problem_is_controller(struct problems *p, int32_t id);
-
 /* Returns a registered broker, or NULL. */
 const struct problem_broker *problem_broker(const struct problems *p, int32_t id);
 

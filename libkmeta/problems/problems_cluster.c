@@ -126,7 +126,8 @@ static enum kmeta_status problems_voters(struct problems *p)
 	for (size_t at = 0; at < ids.size; at += sizeof(int32_t)) {
 		const int32_t id = voter_at(ids, at);
 
-		if (problem_is_controller(p, id) || !problem_begin_for(p, blame_controller(id)))
+		if (image_has_node(p->image, KMETA_CONTROLLER, id) ||
+		    !problem_begin_for(p, blame_controller(id)))
 			continue;
 		buffer_format(&p->path, "voters/%d", id);
 		problem_say(p,

@@ -14,7 +14,7 @@
 
 /* ---- settings of missing topics and brokers ---- */
 
-static bool has_broker(const struct problems *p, struct kmeta_bytes resource)
+static bool has_node_named(const struct problems *p, struct kmeta_bytes resource)
 {
 	char text[16] = "";
 	char *end;
@@ -24,7 +24,8 @@ static bool has_broker(const struct problems *p, struct kmeta_bytes resource)
 		return false;
 	memcpy(text, resource.data, resource.size);
 	id = strtoll(text, &end, 10);
-	return !*end && id >= 0 && id <= INT32_MAX && problem_broker(p, (int32_t)id);
+	return !*end && id >= 0 && id <= INT32_MAX &&
+	       (problem_broker(p, (int32_t)id) || image_has_controller(p->image, (int32_t)id));
 }
 
 static bool find_config(struct problems *p, const struct kmeta_entity *entity, void *context)
@@ -38,7 +39,7 @@ static bool find_config(struct problems *p, const struct kmeta_entity *entity, v
 	if (problem_number(entity, "resourceType", 0) !=
 	            (topic ? RESOURCE_TOPIC : RESOURCE_BROKER) ||
 	    !name.size ||
-	    (topic ? image_topic_named(p->image, name) != NULL : has_broker(p, name)) ||
+	    (topic ? image_topic_named(p->image, name) != NULL : has_node_named(p, name)) ||
 	    !problem_begin(p))
 		return true;
 	kmeta_entity_path(&p->path, entity, 0);

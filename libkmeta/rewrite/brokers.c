@@ -28,13 +28,20 @@ static bool cut_registration(struct rewriter *r)
 	return true;
 }
 
+/* A node with both roles is one process, so its settings go with its broker. */
+static bool is_only_controller(const struct kmeta_image *image, int32_t id)
+{
+	return image_has_controller(image, id) && !image_has_node(image, KMETA_BROKER, id);
+}
+
 static bool cut_config(struct rewriter *r)
 {
 	int64_t id;
 
 	if (rewriter_integer(r, "resourceType") == RESOURCE_BROKER &&
 	    side_text_number(rewriter_bytes(r, "resourceName"), 0, INT32_MAX, &id) &&
-	    !lists_broker(&((struct cutting *)r)->kept, id))
+	    !lists_broker(&((struct cutting *)r)->kept, id) &&
+	    !is_only_controller(r->image, (int32_t)id))
 		rewriter_drop(r, KMETA_REWRITE_GONE);
 	return true;
 }
@@ -148,19 +155,6 @@ static bool cut_partition(struct rewriter *r)
 
 /* ---- the state ---- */
 
-static enum kmeta_status check_kept(struct kmeta_image *image, int32_t id,
-                                    struct kmeta_finding *why)
-{
-	image->scratch.size = 0;
-	image_key_number(&image->scratch, id);
-	if (image->scratch.failed)
-		return finding_memory(why);
-	if (!image_item(image, KMETA_BROKER, kmeta_buffer_bytes(&image->scratch)))
-		return finding_set(why, KMETA_BAD_ARGUMENT,
-		                   "broker %d cannot be kept: it is not registered", id);
-	return KMETA_OK;
-}
-
 enum kmeta_status kmeta_image_keep_brokers(struct kmeta_image *image, const int32_t *brokers,
                                            size_t count, kmeta_rewritten *seen, void *context,
                                            struct kmeta_finding *why)
@@ -169,12 +163,15 @@ enum kmeta_status kmeta_image_keep_brokers(struct kmeta_image *image, const int3
 	bool room;
 
 	for (size_t i = 0; i < count; i++)
-		if (check_kept(image, brokers[i], why) != KMETA_OK)
-			return KMETA_FAILED;
+		if (!image_has_node(image, KMETA_BROKER, brokers[i]))
+			return finding_set(why, KMETA_BAD_ARGUMENT,
+			                   "broker %d cannot be kept: it is not registered",
+			                   brokers[i]);
 	buffer_add(&c.kept, brokers, count * ID);
 	numbers_sort(c.kept.at, c.kept.size / ID);
-	room = !c.kept.failed && rewriter_each(&c.r, KMETA_BROKER, cut_registration) &&
-	       rewriter_each(&c.r, KMETA_CONFIG, cut_config) &&
+	/* Settings come first, while the registrations still tell the roles of the nodes. */
+	room = !c.kept.failed && rewriter_each(&c.r, KMETA_CONFIG, cut_config) &&
+	       rewriter_each(&c.r, KMETA_BROKER, cut_registration) &&
 	       rewriter_each(&c.r, KMETA_PARTITION, cut_partition) && !c.sorted.failed;
 	for (size_t i = 0; i < PARTITION_ARRAYS; i++)
 		kmeta_buffer_release(&c.arrays[i]);

@@ -420,11 +420,29 @@ void image_drop_item(struct kmeta_image *image, struct item *item)
 /* ---- keys ---- */
 
 /* With the sign bit flipped, the bytes of big-endian numbers sort correctly. */
+static uint64_t key_of_number(int64_t number)
+{
+	return htobe64((uint64_t)number ^ (uint64_t)1 << 63);
+}
+
 void image_key_number(struct kmeta_buffer *out, int64_t number)
 {
-	const uint64_t turned = htobe64((uint64_t)number ^ (uint64_t)1 << 63);
+	const uint64_t key = key_of_number(number);
 
-	buffer_add(out, &turned, sizeof(turned));
+	buffer_add(out, &key, sizeof(key));
+}
+
+bool image_has_node(const struct kmeta_image *image, enum kmeta_entity_kind kind, int32_t id)
+{
+	const uint64_t key = key_of_number(id);
+
+	return image_item(image, kind, (struct kmeta_bytes){ (const uint8_t *)&key, sizeof(key) });
+}
+
+bool image_has_controller(const struct kmeta_image *image, int32_t id)
+{
+	return image_has_node(image, KMETA_CONTROLLER, id) ||
+	       image_has_node(image, KMETA_VOTER, id);
 }
 
 /*

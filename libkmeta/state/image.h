@@ -329,6 +329,13 @@ struct resource *image_resource(const struct kmeta_image *image, int64_t type,
 
 struct item *image_item(const struct kmeta_image *image, enum kmeta_entity_kind kind,
                         struct kmeta_bytes key);
+
+/* True if the state has this node as a KMETA_BROKER, a KMETA_CONTROLLER or a KMETA_VOTER. */
+bool image_has_node(const struct kmeta_image *image, enum kmeta_entity_kind kind, int32_t id);
+
+/* True for a registered controller or a voter. Either may have dynamic settings of its own. */
+bool image_has_controller(const struct kmeta_image *image, int32_t id);
+
 KMETA_CHECKED bool image_put_item(struct kmeta_image *image, enum kmeta_entity_kind kind,
                                   struct kmeta_bytes key, struct kmeta_bytes value);
 void image_drop_item(struct kmeta_image *image, struct item *item);

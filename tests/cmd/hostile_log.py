@@ -68,7 +68,7 @@ def record(name, number):
     return config(name) if b'=' in name else topic(name, number)
 
 
-def batch(values, keys=None, offset=0, time=1700000000000, control=False):
+def batch(values, keys=None, offset=0, time=1700000000000, control=False, epoch=1):
     records = b''
     for i, value in enumerate(values):
         key = varint(len(keys[i])) + keys[i] if keys else varint(-1)
@@ -76,7 +76,7 @@ def batch(values, keys=None, offset=0, time=1700000000000, control=False):
         records += varint(len(record)) + record
     count = len(values)
     body = struct.pack('>hiqqqhii', 32 * control, count - 1, time, time, -1, -1, -1, count) + records
-    return struct.pack('>qiibI', offset, len(body) + 9, 1, 2, crc32c(body)) + body
+    return struct.pack('>qiibI', offset, len(body) + 9, epoch, 2, crc32c(body)) + body
 
 
 def main():

@@ -235,6 +235,14 @@ step() {
 	refused "--keep-brokers takes" --keep-brokers=11,x controller-1
 }
 
+@test "a controller's own setting is no problem, and stays with fewer brokers" {
+	cp -r "$full/node-2" node
+	python3 "$BATS_TEST_DIRNAME/appended.py" node settings 1 11 12 99
+	[ "$(kmeta-image --problems=config-without-broker -o json node | grep -o 'configs/broker/[0-9]*' | sort -u)" = configs/broker/99 ]
+	writes 1 --keep-brokers=11 node
+	[ "$(fields CONFIG 'select(.name == "max.connections").resourceName | tonumber')" = "1 11" ]
+}
+
 @test "random histories stay coherent with half of their brokers, on an older release" {
 	local history kept
 	for history in "$TESTDATA"/generated/{history-4.3.1-12,history-4.4.0-13e,image-4.3.1}; do
