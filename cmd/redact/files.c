@@ -312,7 +312,8 @@ static bool read_small(const char *path, char *text, size_t room)
 static enum kmeta_status copy_small(struct redact *r, const char *from, const char *directory,
                                     const struct small_file *small, struct kmeta_finding *why)
 {
-	enum { ROOM = 256 << 10 };
+	/* leader-epoch-checkpoint has a line for each election. */
+	enum { ROOM = 64 << 20 };
 	char name[320], *text = malloc(ROOM), *path = NULL;
 	struct place_file file;
 	enum kmeta_status status = KMETA_OK;

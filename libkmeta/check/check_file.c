@@ -9,6 +9,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "base/buffer.h"
 #include "base/finding.h"
 #include "check/check_index.h"
 #include "log/file.h"
@@ -20,7 +21,6 @@
 #include "record/kind.h"
 
 enum {
-	EPOCHS_LIMIT = 1 << 20,
 	PROGRESS_STEP = 1 << 20, /* bytes */
 	FORMATTING = 3600000     /* milliseconds; formatting a directory never takes longer */
 };
@@ -80,17 +80,12 @@ static void check_offsets(struct checker *c, const struct kmeta_batch *batch)
 
 static bool keep_epoch(struct check_epochs *epochs, int32_t epoch, int64_t offset)
 {
-	if (epochs->count == epochs->capacity) {
-		const size_t capacity = epochs->capacity ? epochs->capacity * 2 : 16;
-		struct check_epoch *at = capacity > EPOCHS_LIMIT
-		                                 ? NULL
-		                                 : realloc(epochs->at, capacity * sizeof(*at));
+	struct check_epoch *at =
+		array_room(epochs->at, &epochs->capacity, epochs->count + 1, sizeof(*at));
 
-		if (!at)
-			return false;
-		epochs->at = at;
-		epochs->capacity = capacity;
-	}
+	if (!at)
+		return false;
+	epochs->at = at;
 	epochs->at[epochs->count++] = (struct check_epoch){ epoch, offset };
 	return true;
 }

@@ -95,24 +95,26 @@ static bool is_cut(const struct side_files *d, int64_t start)
 	return false;
 }
 
-/* Reports an epoch that does not begin with its first batch. It may have no batches. */
-static void check_epoch_line(const struct side_file *file, int64_t epoch, int64_t start, bool first)
+/*
+ * Reports an epoch that does not begin with its first batch. It may have no batches. The lines rise,
+ * so "next" passes the epochs of the log only once.
+ */
+static void check_epoch_line(const struct side_file *file, size_t *next, int64_t epoch,
+                             int64_t start, bool first)
 {
 	const struct side_files *d = file->of;
+	const struct check_epoch *e;
 
-	for (size_t i = 0; i < d->epochs->count; i++) {
-		const struct check_epoch *e = &d->epochs->at[i];
-
-		if (e->epoch != epoch)
-			continue;
-		if (e->offset != start &&
-		    !(start < d->first_offset && e->offset == d->first_offset) &&
-		    !(first && start > e->offset && is_cut(d, start)))
-			MISFIT(file,
-			       "epoch %lld begins at offset %lld, but its first batch is at %lld",
-			       (long long)epoch, (long long)start, (long long)e->offset);
+	while (*next < d->epochs->count && d->epochs->at[*next].epoch < epoch)
+		++*next;
+	if (*next == d->epochs->count)
 		return;
-	}
+	e = &d->epochs->at[*next];
+	if (e->epoch == epoch && e->offset != start &&
+	    !(start < d->first_offset && e->offset == d->first_offset) &&
+	    !(first && start > e->offset && is_cut(d, start)))
+		MISFIT(file, "epoch %lld begins at offset %lld, but its first batch is at %lld",
+		       (long long)epoch, (long long)start, (long long)e->offset);
 }
 
 /*
@@ -167,6 +169,7 @@ static bool check_epoch_lines(const struct side_file *file, struct kmeta_bytes l
 {
 	int64_t lines = 0, epoch, start, last_start = -1;
 	struct kmeta_bytes line;
+	size_t next = 0;
 
 	while (side_text_line(&left, &line)) {
 		if (!take_epoch(line, &epoch, &start)) {
@@ -181,7 +184,7 @@ static bool check_epoch_lines(const struct side_file *file, struct kmeta_bytes l
 			return false;
 		}
 		if (!file->of->damaged)
-			check_epoch_line(file, epoch, start, !lines);
+			check_epoch_line(file, &next, epoch, start, !lines);
 		*last_epoch = epoch;
 		last_start = start;
 		lines++;

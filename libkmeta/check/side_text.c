@@ -8,22 +8,30 @@
 #include <string.h>
 #include <unistd.h>
 
+#include "base/buffer.h"
 #include "base/finding.h"
 #include "base/property.h"
 #include "log/stream.h"
 #include "print/scalar.h"
 
-/* Kafka writes some hundred bytes. */
-enum { TEXT_LIMIT = 1 << 20 };
+/* Most have some hundred bytes, but some have a line for each epoch or partition. */
+enum { TEXT_PIECE = 1 << 12, TEXT_LIMIT = 1 << 26 };
 
 /* ---- files ---- */
 
 static enum kmeta_status read_all(struct side_text *text, int fd, const char *path,
                                   struct kmeta_finding *why)
 {
-	while (text->size < TEXT_LIMIT) {
-		const ssize_t n = read(fd, text->at + text->size, TEXT_LIMIT - text->size);
+	size_t capacity = 0;
 
+	while (text->size < TEXT_LIMIT) {
+		char *at = array_room(text->at, &capacity, text->size + TEXT_PIECE, 1);
+		ssize_t n;
+
+		if (!at)
+			return finding_memory(why);
+		text->at = at;
+		n = read(fd, at + text->size, TEXT_PIECE);
 		if (n < 0 && errno == EINTR)
 			continue;
 		if (n < 0)
@@ -47,8 +55,7 @@ enum kmeta_status side_text_read(struct side_text *text, const char *path,
 	fd = stream_open_member(path, why);
 	if (fd < 0)
 		return why->system_error == ENOENT ? KMETA_END : KMETA_FAILED;
-	text->at = malloc(TEXT_LIMIT);
-	status = text->at ? read_all(text, fd, path, why) : finding_memory(why);
+	status = read_all(text, fd, path, why);
 	close(fd);
 	return status;
 }

@@ -1533,3 +1533,12 @@ altered() {
 	ends 1 --only=start new
 	ends 2 --only=start empty
 }
+
+@test "100,000 elections are no damage, and take no long time" {
+	cp -r "$TESTDATA/cases/restart-of-all-replicas/node" .
+	python3 "$BATS_TEST_DIRNAME/appended.py" node elections 100000
+	(ulimit -t 10 && "$KMETA_BIN/kmeta-verify" node)
+	sed -i 's/^99999 /&1/; /^10000[01] /d; 2s/.*/99999/' node/*/leader-epoch-checkpoint
+	run -1 "$KMETA_BIN/kmeta-verify" node
+	[[ $output == *"epoch 99999 begins at offset 1"* ]]
+}
