@@ -32,7 +32,7 @@ KMETA_CHECKED enum kmeta_status kmeta_image_without(struct kmeta_image *image, c
 enum kmeta_restart_effect {
 	KMETA_RESTART_LOSES_LEADER, /* or gets one by an unclean election; waiting may help */
 	KMETA_RESTART_BELOW_MINIMUM, /* its ISR shrinks, and is below the minimum; waiting may help */
-	KMETA_RESTART_CANNOT_SPARE, /* the other replicas are fewer than the minimum, however long you wait */
+	KMETA_RESTART_CANNOT_SPARE, /* it has too few replicas to spare any single one, however long you wait */
 	KMETA_RESTART_AT_MINIMUM, /* its ISR shrinks to the minimum */
 	KMETA_RESTART_MOVES_LEADER,
 	KMETA_RESTART_EFFECTS

@@ -83,20 +83,24 @@ static size_t count_replicas(uint64_t set)
 	return count;
 }
 
+/*
+ * A partition is excused only for what the restart of any one of its brokers would do as well.
+ * Otherwise they can be restarted one after the other.
+ */
 static void judge_restart(const struct restarts *s, struct kmeta_restart *row,
                           const struct partition *partition, const struct replicas *r,
                           uint64_t gone)
 {
 	const size_t minimum = health_min_isr(health_setting(s->image, partition->topic), r->count);
-	const size_t others = r->count - count_replicas(gone),
-		     in_sync = count_replicas(r->isr & ~gone);
-	const bool has_successor = replicas_electable(r, gone);
+	const size_t others = r->count - 1, in_sync = count_replicas(r->isr & ~gone);
+	const uint64_t electable = replicas_electable(r, gone);
 
 	if (!(gone & r->isr) || !r->leader)
 		return;
-	if (gone & r->leader && has_successor)
+	/* A change of the ISR also ends the term of a leader that is shutting down itself. */
+	if (electable && !(electable & r->leader))
 		add_effect(row, KMETA_RESTART_MOVES_LEADER, partition);
-	if (gone & r->leader && !has_successor && others)
+	if (!electable && others)
 		add_effect(row, KMETA_RESTART_LOSES_LEADER, partition);
 	else if (others < minimum)
 		add_effect(row, KMETA_RESTART_CANNOT_SPARE, partition);
