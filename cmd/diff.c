@@ -3,6 +3,7 @@
 #include "diff/diff.h"
 
 #include "base/path.h"
+#include "base/typed.h"
 #include "common/absent.h"
 #include <stdlib.h>
 #include <string.h>
@@ -11,6 +12,76 @@ static const struct option_word diff_formats[] = { [DIFF_TEXT] = { "text",
 	                                                           "for people, the default" },
 	                                           [DIFF_JSON] = { "json", "one line per change" },
 	                                           { "", NULL } };
+
+/* True if a comma is inside the name of a quota or principal, such as "user:a,client-id:b". */
+static bool is_inside_name(const char *item, const char *comma)
+{
+	const char *part = comma;
+
+	while (part > item && part[-1] != '/')
+		part--;
+	return strcspn(part, ":=") < strcspn(part, "/");
+}
+
+/* True if a comma is inside the value of a setting, such as "cleanup.policy=compact,delete". */
+static bool is_inside_value(const char *item, const char *comma)
+{
+	(void)item;
+	return comma[1 + strcspn(comma + 1, ",=")] != '=';
+}
+
+static void add_word(struct common *c, struct diff_words *words, struct kmeta_bytes text)
+{
+	struct diff_word *at =
+		array_room(words->at, &words->capacity, words->count + 1, sizeof(*at));
+	char *copy = at ? strndup((const char *)text.data, text.size) : NULL;
+
+	if (!copy)
+		common_usage(c, "out of memory");
+	words->at = at;
+	at[words->count++] = (struct diff_word){ .text = copy };
+}
+
+/* Adds the items of a list. "is_inside" tells the commas that belong to an item. */
+static void add_words(struct common *c, struct diff_words *words, const char *list,
+                      bool (*is_inside)(const char *item, const char *comma))
+{
+	struct kmeta_bytes left = bytes_of(list), item, more;
+
+	/* An empty list is taken as an item, which diff_check() refuses. */
+	if (!typed_item(&left, &item))
+		item = bytes_of(list);
+	while (typed_item(&left, &more)) {
+		const char *end = (const char *)item.data + item.size;
+
+		if (*end == ',' && is_inside((const char *)item.data, end)) {
+			item.size = (size_t)(more.data - item.data) + more.size;
+			continue;
+		}
+		add_word(c, words, item);
+		item = more;
+	}
+	add_word(c, words, item);
+}
+
+static void release_words(struct diff_words *words)
+{
+	for (size_t i = 0; i < words->count; i++)
+		free(words->at[i].text);
+	free(words->at);
+}
+
+static void take_excluded(struct common *c, const struct command_option *option, const char *value)
+{
+	(void)option;
+	add_words(c, &((struct diff *)c)->excluded, value, is_inside_name);
+}
+
+static void take_defaults(struct common *c, const struct command_option *option, const char *value)
+{
+	(void)option;
+	add_words(c, &((struct diff *)c)->defaults, value, is_inside_value);
+}
 
 static const struct command_option diff_options[] = {
 	{ .name = "only",
@@ -39,12 +110,12 @@ static const struct command_option diff_options[] = {
 	  TO_FLAG(struct diff, by_name),
 	  .excludes = "log" },
 	{ .name = "exclude",
-	  .argument = "PATTERN",
+	  .argument = "PATTERN,...",
 	  .help = "with --by-name: leave out these topics or paths",
 	  .manual =
 	          "With --by-name: leave out what matches, as in kmeta-history(1): topics with their "
 	          "settings (`'__*'`), or paths (`'configs/*/retention.ms'`). May be repeated.",
-	  TO_LIST(struct diff, excluded),
+	  TO_FUNCTION(take_excluded),
 	  .value = "pattern" },
 	{ .name = "prefix",
 	  .argument = "TEXT",
@@ -55,12 +126,12 @@ static const struct command_option diff_options[] = {
 	  TO_TEXT(struct diff, prefix),
 	  .value = "prefix" },
 	{ .name = "default",
-	  .argument = "SETTING",
+	  .argument = "SETTING,...",
 	  .help = "with --by-name: NAME=VALUE is the same as not set",
 	  .manual =
 	          "With --by-name: a setting with this name and value counts as not set, such as "
 	          "`cleanup.policy=delete`. The brokers' defaults are not in the log. May be repeated.",
-	  TO_LIST(struct diff, defaults),
+	  TO_FUNCTION(take_defaults),
 	  .value = "setting with its value" },
 	{ .name = "log",
 	  .group = GROUP_READING,
@@ -137,11 +208,11 @@ static void diff_check(struct common *c)
 	if (!d->by_name && (d->excluded.count || d->prefix || d->defaults.count))
 		common_usage(c, "--exclude, --prefix and --default work only with --by-name");
 	for (size_t i = 0; i < d->excluded.count; i++)
-		absent_check_word(c, d->excluded.at[i].value);
+		absent_check_word(c, d->excluded.at[i].text);
 	for (size_t i = 0; i < d->defaults.count; i++)
-		if (!strchr(d->defaults.at[i].value, '='))
+		if (!strchr(d->defaults.at[i].text, '='))
 			common_usage(c, "--default takes NAME=VALUE, not '%s'",
-			             d->defaults.at[i].value);
+			             d->defaults.at[i].text);
 	c->no_pager |= c->quiet && !d->stat;
 	d->printer = kmeta_printer_new(KMETA_LINE_TEXT, c->flags);
 	if (!d->printer)
@@ -191,8 +262,8 @@ int main(int argc, char **argv)
 	const int status = common_main(&d.common, argc, argv);
 
 	kmeta_printer_free(d.printer);
-	free(d.excluded.at);
-	free(d.defaults.at);
+	release_words(&d.excluded);
+	release_words(&d.defaults);
 	kmeta_image_free(d.images[0]);
 	kmeta_image_free(d.images[1]);
 	return status;

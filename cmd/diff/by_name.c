@@ -92,6 +92,15 @@ static void compare_contents(struct diff *d, const struct content *a, const stru
 	}
 }
 
+/* A pattern with wildcards may be meant for what does not exist yet. A plain name is probably mistyped. */
+static void say_unmatched(struct diff *d)
+{
+	for (size_t i = 0; i < d->excluded.count; i++)
+		if (!d->excluded.at[i].has_matched && !strpbrk(d->excluded.at[i].text, "*?["))
+			common_note(&d->common, "--exclude: '%s' is not among what is compared",
+			            d->excluded.at[i].text);
+}
+
 enum kmeta_status diff_by_name(struct diff *d, struct kmeta_finding *why)
 {
 	struct content sides[2] = { 0 };
@@ -99,8 +108,10 @@ enum kmeta_status diff_by_name(struct diff *d, struct kmeta_finding *why)
 
 	if (status == KMETA_OK)
 		status = content_list(&sides[1], d, d->images[1], why);
-	if (status == KMETA_OK)
+	if (status == KMETA_OK) {
+		say_unmatched(d);
 		compare_contents(d, &sides[0], &sides[1]);
+	}
 	content_release_rows(&sides[0]);
 	content_release_rows(&sides[1]);
 	return status;

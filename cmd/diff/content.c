@@ -7,9 +7,13 @@
 #include "base/buffer.h"
 #include "base/entity_path.h"
 #include "base/finding.h"
+#include "state/walk.h"
 
 /* Settings and ACLs have the same number for topics. */
 enum { OF_TOPIC = 2, SETTING_OF_BROKER = 4 };
+
+/* Kafka's PatternType. */
+enum { PATTERN_PREFIXED = 4 };
 
 /* The kinds that are compared, with their one field. Salted credentials always differ. */
 static const struct {
@@ -22,8 +26,10 @@ static const struct {
 
 struct lister {
 	struct content *content;
-	const struct diff *d;
+	struct diff *d;
 	const struct kmeta_image *image;
+	const struct topic **topics; /* by name */
+	size_t topics_count;
 	struct kmeta_buffer text, pattern, fields; /* "text" also fails for the others */
 };
 
@@ -46,18 +52,18 @@ static const char *keep_content_text(struct lister *l)
 static bool is_excluded_path(struct lister *l, const char *path)
 {
 	struct kmeta_finding ignored; /* the patterns were checked */
+	bool is_excluded = false;
 
 	for (size_t i = 0; i < l->d->excluded.count; i++) {
 		l->pattern.size = 0;
-		if (kmeta_entity_word(&l->pattern, l->d->excluded.at[i].value, &ignored) !=
-		    KMETA_OK)
+		if (kmeta_entity_word(&l->pattern, l->d->excluded.at[i].text, &ignored) != KMETA_OK)
 			continue;
 		buffer_char(&l->pattern, '\0');
 		l->text.failed |= l->pattern.failed;
 		if (!l->text.failed && entity_path_matches(l->pattern.at, path, true))
-			return true;
+			is_excluded = l->d->excluded.at[i].has_matched = true;
 	}
-	return false;
+	return is_excluded;
 }
 
 static bool is_default_setting(const struct diff *d, const struct kmeta_fields *setting)
@@ -65,7 +71,7 @@ static bool is_default_setting(const struct diff *d, const struct kmeta_fields *
 	const struct kmeta_bytes name = kmeta_fields_find(setting, "name")->value.bytes;
 
 	for (size_t i = 0; i < d->defaults.count; i++) {
-		const char *given = d->defaults.at[i].value;
+		const char *given = d->defaults.at[i].text;
 
 		if (strcspn(given, "=") == name.size && !memcmp(given, name.data, name.size) &&
 		    bytes_are(kmeta_fields_find(setting, "value")->value.bytes,
@@ -75,18 +81,50 @@ static bool is_default_setting(const struct diff *d, const struct kmeta_fields *
 	return false;
 }
 
-/* Takes the prefix off. A local topic with the name of a copy becomes "(local)NAME". */
-static void put_common_name(struct lister *l, struct kmeta_bytes name)
+static bool begins_with(struct kmeta_bytes name, struct kmeta_bytes start)
 {
-	const char *prefix = l->d->prefix ? l->d->prefix : "";
-	const size_t size = strlen(prefix);
-	const size_t cut = name.size > size && !memcmp(name.data, prefix, size) ? size : 0;
-	uint8_t id[16];
+	return name.size >= start.size &&
+	       (!start.size || !memcmp(name.data, start.data, start.size));
+}
+
+/* Returns the name of the first topic that is not before this name. Empty: there is none. */
+static struct kmeta_bytes first_topic_from(const struct lister *l, struct kmeta_bytes name)
+{
+	size_t low = 0, high = l->topics_count;
+
+	while (low < high) {
+		const size_t middle = low + (high - low) / 2;
+
+		if (kmeta_bytes_compare(topic_name(l->topics[middle]), name) < 0)
+			low = middle + 1;
+		else
+			high = middle;
+	}
+	return low < l->topics_count ? topic_name(l->topics[low]) : (struct kmeta_bytes){ 0 };
+}
+
+/* True if the cluster has a copy that the name would cover, were it not for the prefix. */
+static bool misses_copy(struct lister *l, struct kmeta_bytes name, bool is_prefixed)
+{
+	struct kmeta_bytes copy, found;
 
 	l->pattern.size = 0;
-	buffer_text(&l->pattern, prefix);
+	buffer_text(&l->pattern, l->d->prefix);
 	buffer_add(&l->pattern, name.data, name.size);
-	if (size && !cut && kmeta_image_topic_id(l->image, kmeta_buffer_bytes(&l->pattern), id))
+	l->text.failed |= l->pattern.failed;
+	copy = kmeta_buffer_bytes(&l->pattern);
+	found = first_topic_from(l, copy);
+	return begins_with(found, copy) &&
+	       (is_prefixed ? !begins_with(found, name) : found.size == copy.size);
+}
+
+/* Takes the prefix off. A name without it becomes "(local)NAME" if there is such a copy. */
+static void put_common_name(struct lister *l, struct kmeta_bytes name, bool is_prefixed)
+{
+	const struct kmeta_bytes prefix = bytes_of(l->d->prefix ? l->d->prefix : "");
+	const size_t cut = name.size > prefix.size && begins_with(name, prefix) ? prefix.size : 0;
+
+	if (prefix.size && !cut && misses_copy(l, name, is_prefixed))
 		buffer_text(&l->text, "(local)");
 	buffer_add(&l->text, name.data + cut, name.size - cut);
 }
@@ -96,12 +134,14 @@ static bool rename_topic(struct lister *l, enum kmeta_entity_kind kind, struct k
 {
 	const struct kmeta_field *type = kmeta_fields_find(fields, "resourceType");
 	const struct kmeta_field *name = kmeta_fields_find(fields, type ? "resourceName" : "name");
+	const struct kmeta_field *pattern = kmeta_fields_find(fields, "patternType");
 	const char *path;
 
 	if (type ? type->value.integer != OF_TOPIC : kind != KMETA_TOPIC)
 		return true;
 	buffer_text(&l->text, "topics/");
-	put_common_name(l, name->value.bytes);
+	put_common_name(l, name->value.bytes,
+	                pattern && pattern->value.integer == PATTERN_PREFIXED);
 	path = keep_content_text(l);
 	fields->at[name - fields->at].value.bytes = bytes_of(entity_path_topic(path));
 	return !is_excluded_path(l, path);
@@ -239,7 +279,7 @@ static void sort_content(struct content *content)
 	content->count = kept;
 }
 
-enum kmeta_status content_list(struct content *content, const struct diff *d,
+enum kmeta_status content_list(struct content *content, struct diff *d,
                                const struct kmeta_image *image, struct kmeta_finding *why)
 {
 	/* Partitions count with their topic. */
@@ -247,6 +287,9 @@ enum kmeta_status content_list(struct content *content, const struct diff *d,
 	struct lister l = { .content = content, .d = d, .image = image };
 	enum kmeta_status status = KMETA_END;
 
+	l.topics = walk_topics(image, &l.topics_count);
+	if (!l.topics)
+		return finding_memory(why);
 	for (size_t i = 0; status == KMETA_END && i < sizeof(compared) / sizeof(compared[0]); i++) {
 		struct kmeta_walk *walk = NULL;
 		struct kmeta_entity entity;
@@ -262,6 +305,7 @@ enum kmeta_status content_list(struct content *content, const struct diff *d,
 	if (l.text.failed)
 		status = finding_memory(why);
 	sort_content(content);
+	free(l.topics);
 	kmeta_buffer_release(&l.text);
 	kmeta_buffer_release(&l.pattern);
 	kmeta_buffer_release(&l.fields);

@@ -27,7 +27,7 @@ struct content {
 };
 
 /* Release it in any case. */
-enum kmeta_status content_list(struct content *content, const struct diff *d,
+enum kmeta_status content_list(struct content *content, struct diff *d,
                                const struct kmeta_image *image, struct kmeta_finding *why);
 void content_release_rows(struct content *content);
 

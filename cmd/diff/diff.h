@@ -7,12 +7,21 @@
 
 enum diff_format { DIFF_TEXT, DIFF_JSON };
 
+/* The items of an option with a list. */
+struct diff_words {
+	struct diff_word {
+		char *text;
+		bool has_matched; /* only for --exclude */
+	} * at;
+	size_t count, capacity;
+};
+
 struct diff {
 	struct common common;
 	enum diff_format format;
 	bool stat, log, by_name;
 	const char *prefix; /* may be NULL */
-	struct option_list excluded, defaults;
+	struct diff_words excluded, defaults;
 	unsigned kinds;               /* bits; 0: all */
 	int64_t limit, printed, more; /* changes; no limit: -1 */
 	const char *ignored;          /* fields to ignore, between commas; NULL: none */

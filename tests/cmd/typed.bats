@@ -61,6 +61,8 @@ TOPIC CONFIG dump LOG --not-type={}
 topic acl image LOG --kind={}
 topic acl diff LOG@100 LOG --only={}
 leader isr diff LOG@100 LOG --ignore={}
+orders payments diff --by-name LOG@5 LOG --exclude={}
+cleanup.policy=compact min.insync.replicas=2 diff --by-name LOG@5 LOG --default={}
 leader isr history LOG orders --ignore={}
 topic-made broker-fenced report -o json LOG --only={}
 topic-made broker-fenced report -o json LOG --ignore={}

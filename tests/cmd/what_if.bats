@@ -45,7 +45,7 @@ filled() {
 	[[ $output == *"rack:b "*"too few replicas: topics/single/0"*" old; assumed"* ]]
 	run -0 kmeta image --restart=11 "$log@900"
 	run -1 kmeta image --restart=12 "$log@900"
-	[[ $output == *"no, wait"*"61 partitions would have no leader in sync: topics/after-change-0/0"* ]]
+	[[ $output == *"no, wait"*"138 partitions would have no leader in sync: topics/after-change-0/0"* ]]
 	cat "$log"/*.log >stream
 	run -1 kmeta image --restart=12 -- -@900 <stream
 }
@@ -81,4 +81,38 @@ filled() {
 	run -1 kmeta diff --by-name --prefix=while- "$log" "$other"
 	[[ $output == *"+ topics/down "*"configs/topic/12-is-down/"* ]]
 	run -2 kmeta diff --prefix=x "$log" "$other"
+}
+
+@test "--restart excuses no partition that can spare each broker alone" {
+	local node=$TESTDATA/cases/restart-of-all-replicas/node
+	run -0 kmeta image --restart=11 "$node"
+	run -1 kmeta image --restart=11,12 -o json "$node"
+	jq -e '.safe == false and .loseLeader.count == 6 and .cannotSpare.count == 0' <<<"$output"
+}
+
+@test "--restart agrees with --without, for random sets of brokers and racks" {
+	run -0 python3 "$BATS_TEST_DIRNAME/restarts_random.py" 1 12 "$(filled "$new")" "$(filled "$old")" "$log@900" "$log" \
+		"$TESTDATA/cases/restart-of-all-replicas/node"
+	jq -e '.safe and .unsafe and .racks and .loseLeader and .belowMinimum and .cannotSpare' <<<"$output"
+}
+
+@test "by name: a prefixed ACL with the old name does not cover the copies" {
+	cd "$TESTDATA/cases/by-name-prefixed-acl"
+	run -1 kmeta diff --by-name --prefix=prod. prod standby
+	[[ ${#lines[@]} = 2 && $output == *"+ acls/"*"(local)ord"* && $output == *"- acls/"*" ord "* ]]
+	run -0 kmeta diff --by-name --prefix=prod. standby standby
+}
+
+@test "by name: --exclude and --default take lists, and a name that is not there is named" {
+	local other=$TESTDATA/real/kraft-3.3/node-1
+	differences() {
+		kmeta diff --by-name "$@" "$log" "$other" || [ $? = 1 ]
+	}
+	diff <(differences --exclude='__*' --exclude='bulk-*' --exclude=quotas) <(differences --exclude='__*, bulk-*,quotas,')
+	diff <(differences --default=compression.type=lz4 --default=compression.type=zstd) \
+		<(differences --default=cleanup.policy=compact,delete,compression.type=lz4,compression.type=zstd)
+	run -0 --separate-stderr differences --exclude='placed,plcaed,none-*,quotas/client-id:b,user:a'
+	[[ $output != *topics/placed* && $stderr != *none-* ]]
+	said "'plcaed' is not among"
+	said "'quotas/client-id:b,user:a' is not among"
 }
