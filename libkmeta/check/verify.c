@@ -25,6 +25,7 @@ struct verifier {
 	void *report_context;
 	struct kmeta_verify_totals *totals;
 	struct kmeta_finding *why; /* of the first failure */
+	bool is_of_first_release;  /* it has no "judged", and reads the totals for its "release" */
 	bool failed;
 	bool stopped; /* "report" returned false */
 	struct node *nodes;
@@ -342,6 +343,20 @@ static enum kmeta_status take_wishes(struct verifier *v, struct kmeta_finding *w
 	return KMETA_OK;
 }
 
+/* True for a program whose options end before "roles", as in the first release. */
+static bool is_first_release(const struct kmeta_verify_options *given)
+{
+	return given && given->size <= offsetof(struct kmeta_verify_options, roles);
+}
+
+static void set_releases(struct verifier *v)
+{
+	if (!v->totals->judged || (v->is_of_first_release && !(v->releases & v->wishes.releases)))
+		return;
+	v->totals->first_release = release_series(releases_range(v->releases).first);
+	v->totals->last_release = release_series(releases_range(v->releases).last);
+}
+
 static void verify_all(struct verifier *v, const char *const *addresses, size_t count)
 {
 	const struct kmeta_point *points = v->options.points;
@@ -355,10 +370,7 @@ static void verify_all(struct verifier *v, const char *const *addresses, size_t 
 	    check_nodes(v->nodes, v->nodes_count, v->wishes.dialect, report_findings, v, &why) !=
 	            KMETA_OK)
 		verify_fail(v, why.file, &why);
-	if (v->totals->judged) {
-		v->totals->first_release = release_series(releases_range(v->releases).first);
-		v->totals->last_release = release_series(releases_range(v->releases).last);
-	}
+	set_releases(v);
 	pthread_mutex_destroy(&v->lock);
 }
 
@@ -372,6 +384,7 @@ enum kmeta_status kmeta_verify(const char *const *addresses, size_t count,
 		              .totals = totals,
 		              .releases = RELEASES_ALL,
 		              .why = why,
+		              .is_of_first_release = is_first_release(options),
 		              .nodes = calloc(count + 1, sizeof(*v.nodes)) };
 	enum kmeta_status status = OPTIONS_TAKE(v.options, context, options, why);
 
