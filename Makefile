@@ -120,7 +120,7 @@ LINK    = $(CC) $(SANITIZERS) $(STATIC_LINK) $(CFLAGS) $(LDFLAGS) -o $@ $(filter
 ROOMS  := base record log net print state changes problems whatif timeline events check merge rewrite deprecated
 base   := port buffer chars quote typed property levels entity_path finding findings unknown options table byte_set threads ring
 record := snappy codec batch seam schema settings setting releases definition defined dialect kind decode scan encode pack write
-log    := stream logdir foreign file reverse end watch splice source spool page pages page_ahead
+log    := stream gaps logdir foreign file reverse end watch splice source spool page pages page_ahead
 net    := packet errors requests responses secrets providers jaas settings waiting jks store pkcs12 stores principal tls dial connection scram kerberos login endpoints \
           quorum quorum_log quorum_checkpoint quorum_status
 print  := scalar secret timestamp time_hint address needle topics color text_words text_strings text_values text vocabulary json dumplog quick_json quick_text filter filter_look printer matcher subject entity arrow_stream \

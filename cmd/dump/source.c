@@ -7,6 +7,7 @@
 #include "base/path.h"
 #include "crew.h"
 #include "dump.h"
+#include "log/gaps.h"
 #include "names.h"
 
 enum { WAIT_MILLISECONDS = 1000, LEARN_FOR_SHOW = 64 << 20, CATCH_UP_AT = 16 << 20 };
@@ -31,6 +32,7 @@ static void report_gap(struct dump *d, const struct kmeta_batch *batch, int64_t 
 
 	snprintf(finding.message, sizeof(finding.message), "the records %lld to %lld are missing",
 	         (long long)expected, (long long)batch->base_offset - 1);
+	gaps_excuse(&finding, expected, batch->base_offset - 1);
 	common_report(&d->common, &finding);
 }
 

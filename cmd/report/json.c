@@ -128,7 +128,7 @@ void report_json_summary(struct report *r)
 	member_counts(out, "after", &r->after, r->offline_after);
 	member_downtime(r, "withoutLeader", KMETA_DOWNTIME_LEADERLESS);
 	member_downtime(r, "underMinIsr", KMETA_DOWNTIME_UNDER_MIN_ISR);
-	kmeta_buffer_format(out, ",\"complete\":%s", r->is_broken ? "false" : "true");
+	kmeta_buffer_format(out, ",\"complete\":%s", r->is_broken || r->gaps ? "false" : "true");
 	if (r->is_broken)
 		member_damage(out, &r->damage);
 	kmeta_buffer_format(out, "}}\n");

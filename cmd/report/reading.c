@@ -100,15 +100,19 @@ bool report_drain(struct report *r)
 bool report_finding(void *context, const struct kmeta_finding *finding)
 {
 	struct report *r = context;
+	const bool is_gap = finding->code == KMETA_RECORDED_GAP;
 
 	if (!r->is_broken && common_hides(finding->code)) {
 		r->is_broken = true;
 		r->damage = *finding;
 	}
+	if (is_gap && !r->gaps++)
+		r->gap_offset = finding->offset;
+	r->has_leapt |= is_gap || finding->code == KMETA_MISSING_RECORDS;
 	return common_report(&r->common, finding);
 }
 
-/* Begins a lane for each broker in the first state. */
+/* Begins a lane for each broker in the first state, or in that after a gap. */
 static enum kmeta_status begin_lanes(struct report *r, struct kmeta_finding *why)
 {
 	const struct kmeta_image *image = kmeta_story_image(r->story);
@@ -121,6 +125,7 @@ static enum kmeta_status begin_lanes(struct report *r, struct kmeta_finding *why
 	struct kmeta_entity entity;
 	enum kmeta_status status = kmeta_walk_open_kind(&walk, image, KMETA_BROKER, NULL, 0, why);
 
+	r->has_leapt = false;
 	if (quorum.leader >= 0)
 		lanes_add(&r->brokers, &r->controllers, &event);
 	while (status == KMETA_OK && (status = kmeta_walk_next(walk, &entity, why)) == KMETA_OK) {
@@ -163,9 +168,13 @@ enum kmeta_status report_read(struct report *r, struct kmeta_finding *why)
 
 	if (status == KMETA_OK)
 		status = begin_lanes(r, why);
-	while (status == KMETA_OK && (status = kmeta_story_next(r->story, &event, why)) == KMETA_OK)
+	while (status == KMETA_OK &&
+	       (status = kmeta_story_next(r->story, &event, why)) == KMETA_OK) {
 		if (!take_event(r, &event))
 			break;
+		if (r->has_leapt)
+			status = begin_lanes(r, why);
+	}
 	progress_hide(&r->common.progress);
 	if (r->lines.failed)
 		return common_fault(why, KMETA_OUT_OF_MEMORY, NULL, "out of memory");

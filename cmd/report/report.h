@@ -150,6 +150,8 @@ struct report {
 	struct place_file *file;               /* NULL: standard output */
 	bool is_broken;                        /* the log has errors: "damage" is the first */
 	struct kmeta_finding damage;
+	int64_t gaps, gap_offset; /* how many gaps the copy records, and where the first begins */
+	bool has_leapt;           /* over a gap, since the lanes began */
 };
 
 /* Writes the buffer if it is large. False: stop. */

@@ -187,6 +187,10 @@ void report_gaps(struct kmeta_buffer *out, const struct report *r)
 	if (from >= 0)
 		kmeta_buffer_format(out, "; what was before offset %lld is unknown",
 		                    (long long)from);
+	if (r->gaps)
+		kmeta_buffer_format(out, "; the copy has %s at offset %lld",
+		                    r->gaps > 1 ? "gaps, the first" : "a gap",
+		                    (long long)r->gap_offset);
 	if (r->is_broken)
 		kmeta_buffer_format(out, "; the log has errors: the report may be incomplete");
 }
@@ -272,7 +276,7 @@ void report_verdict(struct kmeta_buffer *out, const struct report *r)
 	          "events are of an unknown kind");
 	if (out->size == start)
 		kmeta_buffer_format(out, "%s: no broker was fenced, no partition lost its leader",
-		                    r->is_broken ? "The part that was read is well"
+		                    r->is_broken || r->gaps ? "The part that was read is well"
 		                    : r->after.leaderless || r->offline_after
 		                            ? "Nothing more went wrong"
 		                            : "Nothing went wrong");

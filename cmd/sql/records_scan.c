@@ -7,6 +7,7 @@
 #include "../dump/names.h"
 #include "base/buffer.h"
 #include "base/path.h"
+#include "log/gaps.h"
 #include "records.h"
 
 /* ---- opening ---- */
@@ -136,6 +137,7 @@ static int scan_check_gap(struct records_cursor *c)
 		return SQLITE_OK;
 	snprintf(finding.message, sizeof(finding.message), "the records %lld to %lld are missing",
 	         (long long)expected, (long long)c->batch.base_offset - 1);
+	gaps_excuse(&finding, expected, c->batch.base_offset - 1);
 	return sql_meet(&c->common, &finding);
 }
 

@@ -105,8 +105,7 @@ static bool check_gap(struct history *h, struct kmeta_finding *why)
 	}
 	rejoin_lose(&h->rejoin);
 	h->is_away = rejoin_is_ahead(&h->rejoin, batch->base_offset);
-	steps_describe_gap(&h->steps, h->is_away ? ": a checkpoint after them has the state" : "",
-	                   why);
+	steps_describe_gap(&h->steps, h->is_away, why);
 	return h->damaged || history_report(h, why);
 }
 

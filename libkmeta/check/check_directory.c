@@ -12,11 +12,13 @@
 #include <string.h>
 #include <sys/stat.h>
 
+#include "base/buffer.h"
 #include "base/finding.h"
 #include "base/port.h"
 #include "base/threads.h"
 #include "check/check_replay.h"
 #include "check/info.h"
+#include "log/gaps.h"
 #include "record/batch.h"
 
 enum { JOBS_LIMIT = 64 };
@@ -573,25 +575,32 @@ static void check_succession(struct check_directory *d, int64_t expected,
                              const struct check_file *f, bool lost)
 {
 	const int64_t begin = begin_of(f);
+	struct kmeta_finding why;
 
 	/* A gap after damage is due to the damage. */
 	if (begin < 0 || expected < 0 || begin == expected || (lost && begin > expected))
 		return;
-	findings_add(&d->findings,
-	             begin < expected      ? KMETA_OFFSET_OVERLAP
-	             : is_end_of_log(d, f) ? KMETA_GAP_AT_END
-	                                   : KMETA_OFFSET_GAP,
-	             f->path, 0, begin,
-	             expected ? "the segment begins at offset %lld, but the one before it ends at "
-	                        "%lld"
-	                      : "the segment begins at offset %lld, but the one before it is empty",
-	             (long long)begin, (long long)expected - 1);
+	finding_set(
+		&why,
+		begin < expected      ? KMETA_OFFSET_OVERLAP
+		: is_end_of_log(d, f) ? KMETA_GAP_AT_END
+				      : KMETA_OFFSET_GAP,
+		expected ? "the segment begins at offset %lld, but the one before it ends at %lld"
+			 : "the segment begins at offset %lld, but the one before it is empty",
+		(long long)begin, (long long)expected - 1);
+	why.file = f->path;
+	why.position = 0;
+	why.offset = begin;
+	if (begin > expected)
+		gaps_excuse(&why, expected, begin - 1);
+	findings_keep(&d->findings, &why);
 }
 
 static bool join_epochs(struct check_directory *d, const struct check_file *f)
 {
 	struct check_epochs *all = &d->epochs;
-	struct check_epoch *at = realloc(all->at, (all->count + f->epochs.count + 1) * sizeof(*at));
+	struct check_epoch *at =
+		array_room(all->at, &all->capacity, all->count + f->epochs.count + 1, sizeof(*at));
 
 	if (!at)
 		return false;

@@ -123,23 +123,30 @@ static void replay_check_go_on(struct replay_check *m, const struct kmeta_batch 
 	}
 }
 
+/* Stops the replay if records are missing before the batch. */
+static void check_for_gap(struct replay_check *m, const struct kmeta_batch *batch)
+{
+	if (m->stopped || !m->image || batch->base_offset <= m->image->moment.end_offset ||
+	    batch_is_start(batch))
+		return;
+	if (m->image->moment.end_offset)
+		stop_at_gap(m, batch);
+	else
+		replay_check_give_up(m, batch->file, batch->base_offset);
+}
+
 static enum kmeta_status replay_record(void *context, const struct kmeta_batch *batch,
                                        const struct ahead_record *r, struct kmeta_finding *why)
 {
 	const struct kmeta_record *record = r->record;
 	struct replay_check *m = context;
 
+	/* A checkpoint may end right before the first record after a gap. */
+	check_for_gap(m, batch);
 	if (m->stopped)
 		replay_check_go_on(m, batch);
 	if (m->stopped || !m->image || record->offset < m->from)
 		return KMETA_OK;
-	if (batch->base_offset > m->image->moment.end_offset && !batch_is_start(batch)) {
-		if (m->image->moment.end_offset)
-			stop_at_gap(m, batch);
-		else
-			replay_check_give_up(m, batch->file, batch->base_offset);
-		return KMETA_OK;
-	}
 	compare_checkpoints(m, batch, record->offset);
 	if (m->violations && record->control)
 		quorum_check_record(&m->quorum, m->image, m->findings, batch, record, r->fields);

@@ -18,6 +18,7 @@
 #include "record/kind.h"
 #include "state/load.h"
 #include "state/partial.h"
+#include "state/rejoin.h"
 #include "state/rules.h"
 
 /* ---- the story ---- */
@@ -25,6 +26,7 @@
 struct kmeta_story {
 	struct kmeta_story_options options;
 	struct kmeta_image *image;
+	struct kmeta_image *after_gap; /* the state to go on with; NULL: there is none */
 	struct steps steps;
 	char *path;
 	const struct splice *splice; /* read instead of the path; may be NULL */
@@ -358,7 +360,63 @@ static enum log_step step_of_parts(struct kmeta_story *s, struct kmeta_finding *
 	}
 }
 
-/* DAMAGED: records are missing, which ends the story, since later events depend on them. */
+static bool names_directory(const char *path)
+{
+	struct stat st;
+
+	return strcmp(path, "-") != 0 && stat(path, &st) == 0 && S_ISDIR(st.st_mode);
+}
+
+static bool is_within_story(const struct kmeta_story *s, struct kmeta_moment moment)
+{
+	const struct kmeta_point until = s->options.until;
+
+	return until.kind == KMETA_POINT_OFFSET ? moment.end_offset <= until.value
+	       : until.kind == KMETA_POINT_TIME ? moment.timestamp <= until.value
+	                                        : true;
+}
+
+/* Returns the state of the first usable checkpoint after a gap. NULL: the story has none. */
+static struct kmeta_image *load_after_gap(const struct kmeta_story *s)
+{
+	struct kmeta_finding ignored; /* the gap is then reported as the end of the story */
+	struct kmeta_image *image = NULL;
+	struct logdir dir;
+
+	if (s->splice || s->options.parts_count || !names_directory(s->path) ||
+	    logdir_open(&dir, s->path, false, &ignored) != KMETA_OK)
+		return NULL;
+	for (size_t i = 0; i < dir.checkpoints.count; i++)
+		if (dir.checkpoints.at[i].offset >= s->steps.batch.base_offset &&
+		    rejoin_load(&image, &dir.checkpoints.at[i], s->options.dialect, &ignored) ==
+		            KMETA_OK)
+			break;
+	logdir_release(&dir);
+	if (!image || is_within_story(s, image->moment))
+		return image;
+	kmeta_image_free(image);
+	return NULL;
+}
+
+/* Goes on with the state after a gap. Nobody knows what was down meanwhile, so that time does not count. */
+static enum kmeta_status leap_over_gap(struct kmeta_story *s, struct kmeta_finding *why)
+{
+	/* The thread that reads ahead looks at the image. */
+	steps_close(&s->steps);
+	image_swap(s->image, s->after_gap);
+	kmeta_image_free(s->after_gap);
+	s->after_gap = NULL;
+	downtimes_end(&s->downtimes, s->last_time);
+	runs_forget_brokers(&s->runs);
+	if (s->image->moment.timestamp > s->last_time)
+		s->last_time = s->image->moment.timestamp;
+	if (!downtimes_scan(&s->downtimes, s->image, s->last_time))
+		return finding_memory(why);
+	s->is_over = false;
+	return open_log(s, s->image->moment.end_offset, why);
+}
+
+/* DAMAGED: records are missing, on which later events depend. "after_gap" may then be set. */
 static inline enum kmeta_status story_record(struct kmeta_story *s, struct kmeta_finding *why)
 {
 	for (;;) {
@@ -368,7 +426,8 @@ static inline enum kmeta_status story_record(struct kmeta_story *s, struct kmeta
 		if (step == STEP_RECORD)
 			return steps_is_past(&s->steps) ? KMETA_END : KMETA_OK;
 		if (step == STEP_GAP && s->steps.end_offset) {
-			steps_describe_gap(&s->steps, "", why);
+			s->after_gap = load_after_gap(s);
+			steps_describe_gap(&s->steps, s->after_gap, why);
 			return KMETA_DAMAGED;
 		}
 		if (step == STEP_GAP)
@@ -393,9 +452,8 @@ static enum kmeta_status story_step(struct kmeta_story *s, struct kmeta_finding 
 	return story_take(s, &s->steps.record, why);
 }
 
-/* Damage is reported before the last event is returned. */
-enum kmeta_status kmeta_story_next(struct kmeta_story *s, struct kmeta_story_event *event,
-                                   struct kmeta_finding *why)
+/* Reads until an event is complete. END: the log has ended or broken off, and none was open. */
+static enum kmeta_status complete_event(struct kmeta_story *s, struct kmeta_finding *why)
 {
 	enum kmeta_status status = s->is_over ? KMETA_END : KMETA_OK;
 	struct kmeta_finding damage;
@@ -404,7 +462,6 @@ enum kmeta_status kmeta_story_next(struct kmeta_story *s, struct kmeta_story_eve
 		status = story_step(s, &damage);
 	if (status == KMETA_FAILED) {
 		*why = damage;
-		s->is_over = true;
 		finding_detach(why, s->path);
 		return status;
 	}
@@ -414,12 +471,24 @@ enum kmeta_status kmeta_story_next(struct kmeta_story *s, struct kmeta_story_eve
 	}
 	if (s->is_over && !runs_end(&s->runs))
 		return KMETA_END;
-	if (runs_failed(&s->runs)) {
-		s->is_over = true;
-		return finding_memory(why);
-	}
-	runs_ended(&s->runs, event);
-	return KMETA_OK;
+	return runs_failed(&s->runs) ? finding_memory(why) : KMETA_OK;
+}
+
+/* Damage is reported before the last event in front of it is returned. */
+enum kmeta_status kmeta_story_next(struct kmeta_story *s, struct kmeta_story_event *event,
+                                   struct kmeta_finding *why)
+{
+	enum kmeta_status status;
+
+	do {
+		status = complete_event(s, why);
+		if (status != KMETA_FAILED && s->after_gap && leap_over_gap(s, why) != KMETA_OK)
+			status = KMETA_FAILED;
+	} while (status == KMETA_END && !s->is_over);
+	s->is_over |= status == KMETA_FAILED;
+	if (status == KMETA_OK)
+		runs_ended(&s->runs, event);
+	return status;
 }
 
 const struct kmeta_image *kmeta_story_image(const struct kmeta_story *story)
@@ -464,13 +533,6 @@ static enum kmeta_status open_whole_file(struct kmeta_story *s, struct kmeta_fin
 		&s->steps, s->path, NULL, (struct kmeta_source_options){ 0 }, s->image, why);
 
 	return status == KMETA_OK ? steps_status(steps_next(&s->steps, why)) : status;
-}
-
-static bool names_directory(const char *path)
-{
-	struct stat st;
-
-	return strcmp(path, "-") != 0 && stat(path, &st) == 0 && S_ISDIR(st.st_mode);
 }
 
 /*
@@ -657,6 +719,7 @@ void kmeta_story_close(struct kmeta_story *s)
 		return;
 	steps_close(&s->steps);
 	kmeta_image_free(s->image);
+	kmeta_image_free(s->after_gap);
 	downtimes_release(&s->downtimes);
 	stop_search_release(&s->stops);
 	runs_release(&s->runs);

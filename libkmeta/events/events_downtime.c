@@ -170,6 +170,16 @@ void downtimes_begin(struct downtimes *d, int64_t time)
 	}
 }
 
+void downtimes_end(struct downtimes *d, int64_t time)
+{
+	for (size_t i = 0; i < d->table.capacity; i++) {
+		struct down *down = d->table.slots[i].value;
+
+		for (size_t kind = 0; down && kind < KMETA_DOWNTIMES; kind++)
+			set_down(down, (enum kmeta_downtime_kind)kind, false, time);
+	}
+}
+
 /* Sorts by duration, longest first, and then by name and number. */
 static bool row_is_before(const struct kmeta_downtime_row *a, const struct kmeta_downtime_row *b)
 {

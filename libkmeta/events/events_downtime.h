@@ -34,6 +34,9 @@ KMETA_CHECKED bool downtimes_scan(struct downtimes *d, const struct kmeta_image 
 /* Restarts all downtimes at this time. */
 void downtimes_begin(struct downtimes *d, int64_t time);
 
+/* Ends all downtimes at this time. */
+void downtimes_end(struct downtimes *d, int64_t time);
+
 void downtimes_sum(const struct downtimes *d, enum kmeta_downtime_kind kind, int64_t now,
                    struct kmeta_downtime *sum);
 void downtimes_release(struct downtimes *d);

@@ -605,6 +605,11 @@ static bool takes(struct event_runs *runs, struct open_event *o, const struct ev
 
 /* ---- the sequence of events ---- */
 
+void runs_forget_brokers(struct event_runs *runs)
+{
+	runs->away_count = runs->starting_count = runs->returned_count = 0;
+}
+
 bool runs_end(struct event_runs *runs)
 {
 	struct open_event *o = open_of(runs);

@@ -71,6 +71,9 @@ bool runs_is_starting(const struct event_runs *runs, int32_t broker);
  */
 void runs_find_growth(const struct event_runs *runs, struct event_change *change);
 
+/* Forgets which brokers are away or starting, after records that are missing. */
+void runs_forget_brokers(struct event_runs *runs);
+
 /* Completes the open event. False: there is none. */
 bool runs_end(struct event_runs *runs);
 

@@ -678,7 +678,12 @@ enum kmeta_severity { KMETA_NOTE, KMETA_WARNING, KMETA_ERROR };
 	X(DEFINED_RECORD, NOTE, "defined-record", \
 	  "a record fits a definition from --schemas", \
 	  "kmeta can print it, but does not know what it does to the state.", \
-	  "Nothing, if the cluster runs the software that the definitions are from.")
+	  "Nothing, if the cluster runs the software that the definitions are from.") \
+	X(RECORDED_GAP, NOTE, "recorded-gap", \
+	  "a copy lacks records that the quorum had deleted", \
+	  "kmeta-fetch --over-gap continued after them, and wrote the gap into fetch.json. The " \
+	  "states inside the gap are unknown, up to the next checkpoint.", \
+	  "Nothing. To avoid gaps, fetch more often than the quorum deletes its log.")
 /* clang-format on */
 
 /*

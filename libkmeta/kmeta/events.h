@@ -271,8 +271,8 @@ KMETA_API void kmeta_story_close(struct kmeta_story *story);
 /*
  * Reads the next event. OK: "event" is set. END: there are no more. The story ends before damage
  * and missing records, since the events after them would be wrong; "report" gets the reason before
- * the last event is returned. FAILED: reading failed, memory ran out, or a function of the caller
- * returned false.
+ * the last event is returned. In a directory, it goes on with a checkpoint after missing records.
+ * FAILED: reading failed, memory ran out, or a function of the caller returned false.
  */
 KMETA_CHECKED enum kmeta_status kmeta_story_next(struct kmeta_story *story,
                                                  struct kmeta_story_event *event,

@@ -4,6 +4,7 @@
 
 #include "base/finding.h"
 #include "log/file.h"
+#include "log/gaps.h"
 #include "record/batch.h"
 
 enum kmeta_status steps_begin(struct steps *s, const char *dialect, struct kmeta_finding *why)
@@ -92,11 +93,14 @@ enum log_step steps_between(struct steps *s, struct kmeta_finding *why)
 	return STEP_BATCH;
 }
 
-void steps_describe_gap(const struct steps *s, const char *more, struct kmeta_finding *why)
+void steps_describe_gap(const struct steps *s, bool has_state_after, struct kmeta_finding *why)
 {
 	finding_set(why, KMETA_MISSING_RECORDS, "the records %lld to %lld are missing%s",
-	            (long long)s->end_offset, (long long)s->batch.base_offset - 1, more);
+	            (long long)s->end_offset, (long long)s->batch.base_offset - 1,
+	            has_state_after ? ": a checkpoint after them has the state" : "");
 	why->file = s->batch.file;
 	why->position = s->batch.position;
 	why->offset = s->end_offset;
+	if (has_state_after)
+		gaps_excuse(why, s->end_offset, s->batch.base_offset - 1);
 }

@@ -109,7 +109,7 @@ static inline enum kmeta_status steps_apply(const struct steps *s, struct kmeta_
 	return report(context, why) ? KMETA_OK : KMETA_FAILED;
 }
 
-/* Describes a STEP_GAP. "more" ends the message. */
-void steps_describe_gap(const struct steps *s, const char *more, struct kmeta_finding *why);
+/* Describes a STEP_GAP. It is only a note if a copy records it, and the replay can go on after it. */
+void steps_describe_gap(const struct steps *s, bool has_state_after, struct kmeta_finding *why);
 
 #endif

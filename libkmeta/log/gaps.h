@@ -1,0 +1,29 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* gaps.h: reads the gaps that kmeta-fetch has recorded in the fetch.json of a copy. */
+#ifndef KMETA_LOG_GAPS_H
+#define KMETA_LOG_GAPS_H
+
+#include "kmeta/log.h"
+
+/* Records that the quorum had deleted before they were fetched. Free "at". */
+struct gaps {
+	struct kmeta_range *at;
+	size_t count, capacity;
+};
+
+/*
+ * Reads the gaps of the copy that has this metadata directory. A fetch.json that is missing or cannot
+ * be understood has none. False: out of memory.
+ */
+KMETA_CHECKED bool gaps_read(struct gaps *gaps, const char *directory);
+
+/* Adds a gap after all others, in place of one that begins at the same offset. False: out of memory. */
+KMETA_CHECKED bool gaps_add(struct gaps *gaps, struct kmeta_range offsets);
+
+/*
+ * Takes a finding that these records are missing before a segment. If the copy records the gap, the
+ * finding becomes the note KMETA_RECORDED_GAP.
+ */
+void gaps_excuse(struct kmeta_finding *finding, int64_t first, int64_t last);
+
+#endif
