@@ -3,8 +3,8 @@
 #
 # Yours to set: CC CFLAGS CPPFLAGS LDFLAGS DESTDIR PREFIX LIBDIR. SANITIZE=1 builds with the address
 # and undefined behaviour sanitizers, SANITIZE=thread with that for threads, WITHOUT="snappy lz4 zstd
-# browse redact tls sasl sql" without codecs, the browser, kmeta-redact, TLS and SCRAM, Kerberos, and
-# kmeta-sql with the extension of SQLite, ONE=1 one program with all commands inside, V=1 shows commands.
+# browse redact tls sasl sql archive" without codecs, the browser, kmeta-redact, TLS and SCRAM, Kerberos,
+# kmeta-sql with the extension of SQLite, and archives, ONE=1 one program with all commands inside, V=1 shows commands.
 
 # Make has built-in rules for many languages, and would try all of them for every header.
 MAKEFLAGS += --no-builtin-rules
@@ -81,9 +81,14 @@ SQL_LIBS     := sqlite3
 SQL_PACKAGES := libsqlite3-dev (3.38 or later)
 SQL          := $(if $(filter sql,$(WITHOUT)),,$(call found,$(SQL_LIBS) >= 3.38))
 
+# Reading tar and zip; WITHOUT=archive leaves it out. Like libsnappy, the library is loaded when it is needed.
+ARCHIVE_LIBS     := libarchive
+ARCHIVE_PACKAGES := libarchive-dev
+ARCHIVE          := $(if $(filter archive,$(WITHOUT)),,$(call found,$(ARCHIVE_LIBS)))
+
 MODULES   := $(REQUIRED) $(foreach codec,$(CODECS),$(filter %$(codec),$(CODEC_LIBS)))
 
-$(if $(filter-out $(OPTIONAL) browse redact tls sasl sql,$(WITHOUT)),$(error WITHOUT may name $(OPTIONAL) browse redact tls sasl sql))
+$(if $(filter-out $(OPTIONAL) browse redact tls sasl sql archive,$(WITHOUT)),$(error WITHOUT may name $(OPTIONAL) browse redact tls sasl sql archive))
 
 # ---- Flags: ours first, so that yours override them. Two -fsanitize, since a comma would split $(if) ----
 
@@ -100,11 +105,11 @@ COPIES     := $(shell $(CC) $(COPIES) -fsyntax-only -x c /dev/null 2>/dev/null &
 
 DEFINES    := -D_GNU_SOURCE -D_DARWIN_C_SOURCE -DKMETA_VERSION=$(VERSION) \
               $(shell echo '$(CODECS:%=-DKMETA_WITH_%)' | tr a-z A-Z) $(if $(TLS),-DKMETA_WITH_TLS) \
-              $(if $(SASL),-DKMETA_WITH_SASL) $(if $(ONE),-DKMETA_ONE) \
+              $(if $(SASL),-DKMETA_WITH_SASL) $(if $(ARCHIVE),-DKMETA_WITH_ARCHIVE) $(if $(ONE),-DKMETA_ONE) \
               $(if $(STATIC),-DKMETA_STATIC -ffunction-sections -fdata-sections -ffile-prefix-map=$(CURDIR)=.)
-LIB_CFLAGS := $(shell $(PKG_CONFIG) --cflags $(MODULES) 2>/dev/null)
+LIB_CFLAGS := $(shell $(PKG_CONFIG) --cflags $(MODULES) $(if $(ARCHIVE),$(ARCHIVE_LIBS)) 2>/dev/null)
 # The library loads libsnappy when a batch needs it; tests and a static build link it.
-LIBS       := $(shell $(PKG_CONFIG) --libs $(if $(STATIC),$(MODULES),$(filter-out snappy,$(MODULES))) 2>/dev/null) \
+LIBS       := $(shell $(PKG_CONFIG) --libs $(if $(STATIC),$(if $(ARCHIVE),$(ARCHIVE_LIBS)) $(MODULES),$(filter-out snappy,$(MODULES))) 2>/dev/null) \
               $(if $(STATIC),-lstdc++) -lm -ldl -pthread
 # Only commands that read a live quorum link these.
 NET_LIBS   := $(if $(TLS),$(shell $(PKG_CONFIG) --libs $(TLS_LIBS))) \
@@ -120,7 +125,7 @@ LINK    = $(CC) $(SANITIZERS) $(STATIC_LINK) $(CFLAGS) $(LDFLAGS) -o $@ $(filter
 ROOMS  := base record log net print state changes problems whatif timeline events check merge rewrite deprecated
 base   := port buffer chars quote typed property levels entity_path finding findings unknown options table byte_set threads ring
 record := snappy codec batch seam schema settings setting releases definition defined dialect kind decode scan encode pack write
-log    := stream gaps logdir foreign file reverse end watch splice source spool page pages page_ahead
+log    := stream gaps logdir foreign file reverse end watch splice source spool page pages page_ahead search partition_end members unpack
 net    := packet errors requests responses secrets providers jaas settings waiting jks store pkcs12 stores principal tls dial connection scram kerberos login endpoints \
           quorum quorum_log quorum_checkpoint quorum_status
 print  := scalar secret timestamp time_hint address needle topics color text_words text_strings text_values text vocabulary json dumplog quick_json quick_text filter filter_look printer matcher subject entity arrow_stream \
@@ -156,7 +161,7 @@ TOOLS   := dump verify image diff history stat info report snapshot salvage fetc
 LIBRARY_OBJECTS := $(LIBRARY:%=$(OUT)/libkmeta/%.o)
 UNIT_TESTS      := $(patsubst %.c,%,$(wildcard tests/unit/test_*.c))
 HELPERS         := $(patsubst %.c,tests/%,$(notdir $(wildcard tests/oracle/*.c tests/helpers/*.c)))
-FUZZERS         := $(patsubst tests/fuzz/fuzz_%.c,%,$(wildcard tests/fuzz/fuzz_*.c))
+FUZZERS         := $(filter-out $(if $(ARCHIVE),,archive),$(patsubst tests/fuzz/fuzz_%.c,%,$(wildcard tests/fuzz/fuzz_*.c)))
 
 # ---- Rules ----
 
@@ -181,6 +186,7 @@ $(OUT)/flags: FORCE
         echo "  redact: $(call says,$(REDACTS),$(REDACT_LIBS),redact,$(REDACT_PACKAGES))"; \
         echo "  TLS: $(call says,$(TLS),$(TLS_LIBS),tls,$(TLS_PACKAGES))"; \
         echo "  GSSAPI: $(call says,$(SASL),$(SASL_LIBS),sasl,$(SASL_PACKAGES))"; \
+        echo "  archives: $(call says,$(ARCHIVE),$(ARCHIVE_LIBS),archive,$(ARCHIVE_PACKAGES))"; \
         echo "  sql: $(call says,$(SQL),$(SQL_LIBS),sql,$(SQL_PACKAGES))";) }
 
 $(OUT)/libkmeta.a: $(LIBRARY_OBJECTS)

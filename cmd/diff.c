@@ -248,6 +248,7 @@ static const struct command diff_command = {
 	.options_count = sizeof(diff_options) / sizeof(diff_options[0]),
 	.texts = diff_texts,
 	.operands = diff_operands,
+	.takes = TAKES_ONE_LOG,
 	.least = 2,
 	.most = 2,
 	.missing = "name two states, such as DIRECTORY@1500 DIRECTORY@end, or two checkpoints",

@@ -287,6 +287,7 @@ static const struct command dump_command = {
 	.options_count = sizeof(dump_options) / sizeof(dump_options[0]),
 	.texts = dump_texts,
 	.operands = dump_operands,
+	.takes = TAKES_ONE_LOG,
 	.missing = "name a segment, a checkpoint, a directory, or - for standard input",
 	.check = dump_check,
 	.takes_schemas = true,

@@ -316,6 +316,7 @@ static const struct command fetch_command = {
 	.options_count = sizeof(fetch_options) / sizeof(fetch_options[0]),
 	.texts = fetch_texts,
 	.operands = fetch_operands,
+	.takes = TAKES_NO_PATH,
 	.least = 1,
 	.most = 1,
 	.missing = "name the controllers as HOST:PORT,HOST:PORT",

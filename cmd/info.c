@@ -167,6 +167,7 @@ static const struct command info_command = {
 	.options = info_options,
 	.options_count = sizeof(info_options) / sizeof(info_options[0]),
 	.operands = info_operands,
+	.takes = TAKES_DISKS,
 	.least = 1,
 	.missing = "name one or more log directories",
 	.check = info_check,

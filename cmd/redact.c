@@ -246,6 +246,7 @@ static const struct command redact_command = {
 	.options_count = sizeof(redact_options) / sizeof(redact_options[0]),
 	.texts = redact_texts,
 	.operands = redact_operands,
+	.takes = TAKES_ONE_LOG,
 	.least = 1,
 	.most = 1,
 	.missing = "name one directory, segment or checkpoint",

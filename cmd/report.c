@@ -321,6 +321,7 @@ static enum kmeta_status fill_file(struct report *r, struct place *place, struct
 		return status;
 	r->file = &file;
 	report_clusters(r, why);
+	output_hide_temporary(&r->common.out, out);
 	place_write(&file, out->at, out->size);
 	out->size = 0;
 	r->file = NULL;

@@ -280,6 +280,7 @@ static const struct command verify_command = {
 	.options_count = sizeof(verify_options) / sizeof(verify_options[0]),
 	.texts = verify_texts,
 	.operands = verify_operands,
+	.takes = TAKES_NODES,
 	.check = verify_check,
 	.is_about_state = true,
 	.takes_schemas = true,

@@ -127,6 +127,9 @@ $(OUT)/seeds:
 	@find testdata -type f -size -17 \( -name '*.log' -o -name '*.checkpoint' -o -name '*.properties' -o -name '*.jks' \) | \
 	while read -r file; do \
 	    cp "$$file" "$@/$$(echo "$$file" | tr / -)"; done
+	@for form in ustar pax gnu; do tar -cf $@/$$form.tar --format=$$form -b1 -C testdata messages/late-1 \
+	    -C situations/healthy-quorum/node-1 meta.properties __cluster_metadata-0/quorum-state; done
+	@gzip -k $@/gnu.tar && cd testdata && python3 -m zipfile -c $(abspath $@)/late.zip messages/late-1
 
 bench: all $(OUT)/tests/alter $(OUT)/tests/churn  ## measure speed and memory, compared with Kafka's own tools and commit BASE
 	@KMETA_BIN=$(abspath $(OUT)) BENCH_BASE=$(BASE) tests/bench/run

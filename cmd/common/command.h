@@ -26,6 +26,15 @@ struct option_text {
 	const char *help, *manual;
 };
 
+/* What a command gets for an archive, or for a directory above log directories. */
+enum command_takes {
+	TAKES_LOGS,    /* all that have a metadata log */
+	TAKES_ONE_LOG, /* the only such one; several are listed, and the command ends */
+	TAKES_NODES,   /* those with a log, and those of nodes that have none */
+	TAKES_DISKS,   /* all, also the further ones of a broker */
+	TAKES_NO_PATH  /* its operands are not opened */
+};
+
 struct command {
 	const char *name, *synopsis;
 	const char *about, *notes; /* for --help, before and after the options */
@@ -36,6 +45,8 @@ struct command {
 	const struct command_operand *operands;
 	size_t least, most;  /* number of operands; most 0: no limit */
 	const char *missing; /* the message for a wrong number of operands */
+	enum command_takes takes;
+	bool takes_words;    /* operands after the first may be no addresses */
 	bool takes_schemas;  /* it has SCHEMAS_OPTION */
 	bool is_about_state; /* it counts unknown records in one line */
 	/* Called after parsing, for options that depend on others. May be NULL. */
@@ -59,6 +70,10 @@ struct common {
 	const char *dialect; /* NULL: auto */
 	const char *const *operands;
 	size_t operands_count;
+	struct operand_list {
+		char **at;
+		size_t count, capacity;
+	} opened; /* owns the operands after common_open_operands() */
 
 	const char *address; /* for messages whose finding has no file; may be NULL */
 	struct output out;
@@ -134,6 +149,16 @@ void command_parse(struct common *c, int argc, char **argv);
  * indexes and small files only make sense there. "operands" are those of "c", which this changes.
  */
 void common_fold_directories(struct common *c, char **operands);
+
+/*
+ * Unpacks archives, searches below directories, and puts the log directories that the command takes in
+ * their place; see path_is_unpacked(). Ends the process if that fails.
+ */
+void common_open_operands(struct common *c);
+void common_release_operands(struct common *c);
+
+/* True if the command has --follow, and it is given. */
+bool common_is_following(const struct common *c);
 
 /* True for a regular file that is known to be no log; "what" then says what it is. */
 bool common_is_foreign(const char *path, struct kmeta_finding *what);

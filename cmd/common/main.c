@@ -64,6 +64,8 @@ static void prepare_command(struct common *c, int argc, char **argv)
 	c->accepts_unknown |= command->is_about_state && accepts && !strcmp(accepts, "1");
 	if (command->takes_schemas)
 		load_schemas(c);
+	progress_begin(&c->progress, wants_progress(c), &c->out.pager.running);
+	common_open_operands(c);
 	if (command->check)
 		command->check(c);
 	common_prepare_terminal(c);
@@ -82,7 +84,6 @@ int common_main(struct common *c, int argc, char **argv)
 		return EXIT_CLEAN;
 	}
 	prepare_command(c, argc, argv);
-	progress_begin(&c->progress, wants_progress(c), &c->out.pager.running);
 	status = c->command->run(c, &why);
 	common_say_unknown(c);
 	progress_hide(&c->progress);
@@ -92,6 +93,7 @@ int common_main(struct common *c, int argc, char **argv)
 		c->trouble = true;
 	}
 	output_close(&c->out);
+	common_release_operands(c);
 	if (c->trouble || c->out.failed)
 		return EXIT_TROUBLE;
 	return c->different ? EXIT_DIFFERENT : EXIT_CLEAN;

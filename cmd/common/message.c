@@ -18,6 +18,7 @@ void common_usage(const struct common *c, const char *format, ...)
 	vsnprintf(text, sizeof(text), format, arguments);
 	va_end(arguments);
 	quote_terminal(&shown, bytes_of(text));
+	output_hide_temporary(&c->out, &shown);
 	fprintf(stderr, "%s: %.*s (%s --help)\n", c->command->name, (int)shown.size,
 	        shown.at ? shown.at : "", c->command->name);
 	kmeta_buffer_release(&shown);
@@ -29,6 +30,7 @@ static void say_line(struct common *c, struct kmeta_buffer *line)
 {
 	struct kmeta_buffer shown = { 0 };
 
+	output_hide_temporary(&c->out, line);
 	quote_terminal(&shown, kmeta_buffer_bytes(line));
 	buffer_char(&shown, '\n');
 	progress_hide(&c->progress);

@@ -8,6 +8,7 @@
 #include <unistd.h>
 
 #include "base/chars.h"
+#include "base/path.h"
 #include "base/quote.h"
 
 enum { DRAIN_AT = 256 << 10 };
@@ -131,6 +132,35 @@ static struct kmeta_bytes as_harmless(struct output *out, struct kmeta_bytes tex
 
 /* ---- writing ---- */
 
+/* Skips the numbered levels of the temporary directory, and the mark, which realpath() may have dropped. */
+static const char *after_temporary(const char *at, const char *end)
+{
+	const size_t mark = strlen(PATH_UNPACKED);
+
+	while (end - at > 1 && *at == '/' && at[1] >= '0' && at[1] <= '9')
+		for (at++; at < end && *at >= '0' && *at <= '9';)
+			at++;
+	return (size_t)(end - at) >= mark && !memcmp(at, PATH_UNPACKED, mark) ? at + mark : at;
+}
+
+/* Here, and not where lines are made, so that no message and no format is forgotten. */
+void output_hide_temporary(const struct output *out, struct kmeta_buffer *text)
+{
+	char *to = text->at;
+
+	if (!out->temporary || !text->size)
+		return;
+	for (const char *at = text->at, *end = at + text->size; at < end;) {
+		const char *found =
+			memmem(at, (size_t)(end - at), out->temporary, strlen(out->temporary));
+		const size_t size = (size_t)((found ? found : end) - at);
+
+		to = (char *)memmove(to, at, size) + size;
+		at = found ? after_temporary(found + strlen(out->temporary), end) : end;
+	}
+	buffer_wrote(text, to);
+}
+
 static bool may_page(const struct output *out)
 {
 	return out->pager.command && !out->pager.running;
@@ -166,8 +196,10 @@ static void write_output(struct output *out, struct kmeta_bytes text)
 
 bool output_flush(struct output *out)
 {
-	const struct kmeta_bytes text = kmeta_buffer_bytes(&out->buffer);
+	struct kmeta_bytes text;
 
+	output_hide_temporary(out, &out->buffer);
+	text = kmeta_buffer_bytes(&out->buffer);
 	if (out->buffer.failed && !out->failed)
 		output_fail(out, "out of memory", "");
 	if (text.size && may_page(out)) {
@@ -183,6 +215,7 @@ bool output_flush(struct output *out)
 
 bool output_end(struct output *out)
 {
+	output_hide_temporary(out, &out->buffer);
 	if (may_page(out) && fits_screen(out, kmeta_buffer_bytes(&out->buffer)))
 		out->pager.command = NULL;
 	return output_flush(out);

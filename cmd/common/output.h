@@ -15,6 +15,7 @@
 struct output {
 	const char *command; /* the name of the command, for messages */
 	struct kmeta_buffer buffer;
+	const char *temporary; /* the directory with unpacked archives; NULL: none */
 	struct pager pager;
 	bool cuts;                    /* cut lines at the width of the terminal if no pager runs */
 	bool is_for_people;           /* characters that are not harmless become escapes */
@@ -30,6 +31,9 @@ struct output {
 /* output_drain() writes the buffer if it is large, output_flush() always. False: stop. */
 bool output_drain(struct output *out);
 bool output_flush(struct output *out);
+
+/* Turns the paths of unpacked archives into their names for people. Writing and messages do this. */
+void output_hide_temporary(const struct output *out, struct kmeta_buffer *text);
 
 /* Writes the rest at the end, without a pager if everything fits on the screen. */
 bool output_end(struct output *out);

@@ -12,6 +12,7 @@
 #include <unistd.h>
 
 #include "base/port.h"
+#include "scratch.h"
 
 enum { WORDS_LIMIT = 32 };
 
@@ -84,12 +85,12 @@ static void leave_to_pager(int number)
 static void end_behind_pager(void)
 {
 	static const int numbers[] = { SIGINT, SIGTERM, SIGHUP, SIGQUIT };
-	struct sigaction action = { .sa_handler = leave_to_pager }, before;
+	struct sigaction action = { .sa_handler = leave_to_pager };
 
 	action.sa_flags = (int)SA_RESETHAND;
 	sigemptyset(&action.sa_mask);
 	for (size_t i = 0; i < sizeof(numbers) / sizeof(numbers[0]); i++)
-		if (sigaction(numbers[i], NULL, &before) == 0 && before.sa_handler == SIG_DFL)
+		if (scratch_signal_is_free(numbers[i]))
 			sigaction(numbers[i], &action, NULL);
 }
 

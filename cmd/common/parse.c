@@ -14,15 +14,15 @@
 
 /*
  * getopt_long() returns a letter, a number from FIRST_NUMBER on for a long name, or OPERAND.
- * "-@500" is standard input up to a point, and so an operand too.
+ * "-@500" is standard input up to a point, and "-/data" a directory in its archive: operands too.
  */
-enum { OPTIONS_LIMIT = 64, FIRST_NUMBER = UCHAR_MAX + 1, OPERAND = 1, STDIN_POINT = '@' };
+enum { OPTIONS_LIMIT = 64, FIRST_NUMBER = UCHAR_MAX + 1, OPERAND = 1 };
 
 /* The table in the form for getopt_long(), and the options that were given. */
 struct parse {
 	const struct command_option *options[OPTIONS_LIMIT];
 	struct option longs[OPTIONS_LIMIT + 1];
-	char letters[2 * OPTIONS_LIMIT + 8];
+	char letters[2 * OPTIONS_LIMIT + 12];
 	size_t count;
 	bool given[OPTIONS_LIMIT], repeated[OPTIONS_LIMIT];
 };
@@ -30,7 +30,7 @@ struct parse {
 static void list_options(struct parse *p, const struct command *command)
 {
 	const struct command_option *o;
-	size_t at = (size_t)snprintf(p->letters, sizeof(p->letters), "-:%c::", STDIN_POINT);
+	size_t at = (size_t)snprintf(p->letters, sizeof(p->letters), "-:@::/::");
 
 	for (; (o = command_option_at(command, p->count)); p->count++) {
 		assert(p->count < OPTIONS_LIMIT);
@@ -327,14 +327,15 @@ void command_parse(struct common *c, int argc, char **argv)
 
 	list_options(&p, c->command);
 	while ((id = getopt_long(argc, argv, p.letters, p.longs, NULL)) != -1) {
+		const bool is_of_stdin = id == '@' || id == '/';
 		size_t number;
 
 		/* Collect operands at the beginning of argv, which is parsed already. */
-		if (id == OPERAND || (id == STDIN_POINT && argv[optind - 1][1] == STDIN_POINT)) {
+		if (id == OPERAND || (is_of_stdin && argv[optind - 1][1] == id)) {
 			argv[++operands] = argv[optind - 1];
 			continue;
 		}
-		if (id == STDIN_POINT)
+		if (is_of_stdin)
 			common_usage(c, "unknown option -%c", id);
 		/* Only the last word can lack its value. musl has then moved optind past the end. */
 		if (id == ':')

@@ -14,6 +14,7 @@
 #include "base/buffer.h"
 #include "base/port.h"
 #include "command.h"
+#include "scratch.h"
 
 /* ---- failures ---- */
 
@@ -97,12 +98,11 @@ static void restore_signals(const sigset_t *before)
 static void catch_ending_signals(void)
 {
 	struct sigaction action = { .sa_handler = remove_and_die,
-		                    .sa_flags = (int)SA_RESETHAND | SA_NODEFER },
-			 old;
+		                    .sa_flags = (int)SA_RESETHAND | SA_NODEFER };
 
 	sigemptyset(&action.sa_mask);
 	for (size_t i = 0; i < ENDING_SIGNALS; i++)
-		if (sigaction(ending_signals[i], NULL, &old) == 0 && old.sa_handler == SIG_DFL)
+		if (scratch_signal_is_free(ending_signals[i]))
 			sigaction(ending_signals[i], &action, NULL);
 }
 

@@ -36,7 +36,7 @@ static bool prints_bytes(const struct common *c)
 	return path && !strcmp(path, "-");
 }
 
-static bool is_following(const struct common *c)
+bool common_is_following(const struct common *c)
 {
 	const struct command_option *follow = own_option(c->command, "follow");
 
@@ -55,6 +55,6 @@ void common_prepare_terminal(struct common *c)
 	if (!columns_open(&c->out.columns, c->flags & KMETA_SHOW_COLOR))
 		return;
 	c->out.cuts = prints_format(c, "text") && !c->wide;
-	if (!c->no_pager && !is_following(c))
+	if (!c->no_pager && !common_is_following(c))
 		pager_choose(&c->out.pager, c->out.cuts);
 }

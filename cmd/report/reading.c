@@ -93,7 +93,10 @@ bool report_drain(struct report *r)
 
 	if (!r->file)
 		return output_drain(&r->common.out);
-	return out->size < MUCH || place_drain(r->file, out);
+	if (out->size < MUCH)
+		return true;
+	output_hide_temporary(&r->common.out, out);
+	return place_drain(r->file, out);
 }
 
 /* Reports a finding, and keeps the first error for the report. */

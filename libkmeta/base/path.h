@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* path.h: tells whether a path can be read twice. */
+/* path.h: tells whether a path can be read twice, and whether it leads into an unpacked archive. */
 #ifndef KMETA_BASE_PATH_H
 #define KMETA_BASE_PATH_H
 
@@ -19,6 +19,26 @@ static inline bool path_is_read_once(const char *path)
 static inline const char *path_pipe_name(const char *path)
 {
 	return strcmp(path, "-") != 0 ? "a pipe" : "standard input";
+}
+
+/*
+ * Commands unpack an archive into TEMPORARY/.kmeta-unpacked/NAME, with the name that the user gave. So
+ * the end of each path is its name for people, and whatever quotes the path quotes that name.
+ */
+#define PATH_UNPACKED "/.kmeta-unpacked/"
+
+/* True for a path in an unpacked archive. It does not outlast the command, and Kafka does not run there. */
+static inline bool path_is_unpacked(const char *path)
+{
+	return strstr(path, PATH_UNPACKED) != NULL;
+}
+
+/* Returns the end of such a path, as "node.tar/data" or "-/data", and any other path as it is. */
+static inline const char *path_for_people(const char *path)
+{
+	const char *mark = strstr(path, PATH_UNPACKED);
+
+	return mark ? mark + strlen(PATH_UNPACKED) : path;
 }
 
 #endif

@@ -53,6 +53,20 @@ int port_pipe(int ends[2], int flags)
 	return pipe2(ends, O_CLOEXEC | flags);
 }
 
+int port_peek(int fd)
+{
+	unsigned char byte;
+	int ends[2];
+	bool has_byte;
+
+	if (port_pipe(ends, 0) < 0)
+		return -1;
+	has_byte = tee(fd, ends[1], 1, 0) == 1 && read(ends[0], &byte, 1) == 1;
+	close(ends[0]);
+	close(ends[1]);
+	return has_byte ? byte : -1;
+}
+
 int port_socket(int family, int type, int protocol)
 {
 	return socket(family, type | SOCK_NONBLOCK | SOCK_CLOEXEC, protocol);
@@ -171,6 +185,13 @@ int port_pipe(int ends[2], int flags)
 	set_descriptor_flags(ends[0], flags);
 	set_descriptor_flags(ends[1], flags);
 	return 0;
+}
+
+int port_peek(int fd)
+{
+	(void)fd;
+	errno = ENOTSUP;
+	return -1;
 }
 
 int port_socket(int family, int type, int protocol)

@@ -24,7 +24,8 @@
 #define htole64 OSSwapHostToLittleInt64
 #define st_mtim st_mtimespec
 
-#define PORT_LIBSNAPPY "libsnappy.1.dylib"
+#define PORT_LIBSNAPPY  "libsnappy.1.dylib"
+#define PORT_LIBARCHIVE "libarchive.13.dylib"
 
 #define program_invocation_name (**_NSGetArgv())
 
@@ -39,7 +40,8 @@ char *port_strchrnul(const char *text, int byte);
 #else
 #include <endian.h>
 
-#define PORT_LIBSNAPPY "libsnappy.so.1"
+#define PORT_LIBSNAPPY  "libsnappy.so.1"
+#define PORT_LIBARCHIVE "libarchive.so.13"
 #endif
 
 /* Errors of damaged file systems and disks. */
@@ -86,6 +88,9 @@ bool port_own_path(char *path, size_t room);
 
 /* Makes a pipe that exec() closes. "flags": O_NONBLOCK or 0. */
 int port_pipe(int ends[2], int flags);
+
+/* Returns the next byte of a pipe, and leaves it there. Fails where the system cannot do that. */
+int port_peek(int fd);
 
 /* Makes a socket that exec() closes, and that does not block. */
 int port_socket(int family, int type, int protocol);

@@ -12,6 +12,7 @@
 #include <unistd.h>
 
 #include "base/finding.h"
+#include "base/path.h"
 #include "check/info.h"
 
 enum {
@@ -192,6 +193,9 @@ void check_disk(const char *metadata, const char *log_directory, struct findings
 	struct statvfs fs;
 
 	visit_used_files(&d, survey_used_file);
+	/* An archive does not tell the free space, and its files here all belong to one user. */
+	if (path_is_unpacked(path))
+		return;
 	if (d.user)
 		visit_used_files(&d, check_access);
 	if (statvfs(path, &fs) < 0)

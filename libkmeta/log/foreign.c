@@ -37,6 +37,7 @@ static enum kmeta_status tell_side_file(const char *name, const char *directory,
 		{ "partition.metadata", "the id of a topic" },
 		{ "meta.properties", "the ids of a node" },
 		{ "fetch.json", "the description of a copy" },
+		{ "collect.json", "the ends of partitions" },
 	};
 
 	for (size_t i = 0; i < sizeof(files) / sizeof(files[0]); i++)
@@ -48,29 +49,57 @@ static enum kmeta_status tell_side_file(const char *name, const char *directory,
 	return KMETA_OK;
 }
 
+/* The label of a GNU tar archive is a header without magic. */
+static const struct archive_kind {
+	size_t at;
+	const char *magic, *what, *command;
+	bool is_unpacked; /* by unpack.c */
+} archive_kinds[] = {
+	{ 257, "ustar", "a tar archive", "tar -xf", true },
+	{ 512 + 257, "ustar", "a tar archive", "tar -xf", true },
+	{ 0, "PK\3\4", "a zip archive", "unzip", true },
+	{ 0, "7z\274\257", "a 7z archive", "7z x", false },
+	{ 0, "\3757zXZ", "compressed by xz", "xz -dk", true },
+	{ 4, "1AY&SY", "compressed by bzip2", "bzip2 -dk", true },
+};
+
+/* A damaged log may have such letters in a name, but begins with a zero. */
+static const struct archive_kind *kind_of_archive(struct kmeta_bytes start)
+{
+	for (size_t i = 0; i < sizeof(archive_kinds) / sizeof(archive_kinds[0]); i++) {
+		const struct archive_kind *kind = &archive_kinds[i];
+
+		if (start.size > kind->at + strlen(kind->magic) && start.data[0] &&
+		    !memcmp(start.data + kind->at, kind->magic, strlen(kind->magic)))
+			return kind;
+	}
+	return NULL;
+}
+
+bool foreign_may_be_archive(struct kmeta_bytes start)
+{
+	const struct archive_kind *kind = kind_of_archive(start);
+
+	return kind && kind->is_unpacked;
+}
+
+#ifdef KMETA_WITH_ARCHIVE
+#define WITHOUT_ARCHIVE ""
+#else
+#define WITHOUT_ARCHIVE ", and libarchive is not in this build"
+#endif
+
 static enum kmeta_status tell_archive(const char *path, struct kmeta_bytes start,
                                       struct kmeta_finding *why)
 {
-	static const struct {
-		size_t at;
-		const char *magic, *what, *command;
-	} kinds[] = {
-		{ 257, "ustar", "a tar archive", "tar -xf" },
-		{ 0, "PK\3\4", "a zip archive", "unzip" },
-		{ 0, "7z\274\257", "a 7z archive", "7z x" },
-		{ 0, "\3757zXZ", "compressed by xz", "xz -dk" },
-		{ 4, "1AY&SY", "compressed by bzip2", "bzip2 -dk" },
-	};
+	const struct archive_kind *kind = kind_of_archive(start);
 
-	/* A damaged log may have such letters in a name, but begins with a zero. */
-	for (size_t i = 0; i < sizeof(kinds) / sizeof(kinds[0]); i++)
-		if (start.size > kinds[i].at + strlen(kinds[i].magic) && start.data[0] &&
-		    !memcmp(start.data + kinds[i].at, kinds[i].magic, strlen(kinds[i].magic)))
-			return FOREIGN(why, "this is %s: unpack it, and name what comes out: %s %s",
-			               kinds[i].what,
-			               !fnmatch("*.tar.*", path, 0) ? "tar -xf" : kinds[i].command,
-			               quote_path(path).at);
-	return KMETA_OK;
+	if (!kind)
+		return KMETA_OK;
+	return FOREIGN(why,
+	               "this is %s" WITHOUT_ARCHIVE ": unpack it, and name what comes out: %s %s",
+	               kind->what, !fnmatch("*.tar.*", path, 0) ? "tar -xf" : kind->command,
+	               quote_path(path).at);
 }
 
 /* Every batch has zeros and other controls in its header. PowerShell saves text as UTF-16, with this mark. */
@@ -172,6 +201,24 @@ static bool begins_with_messages(struct stream *s)
 		any |= batch.count > 0 && !(batch.attributes & KMETA_BATCH_CONTROL);
 	}
 	return any;
+}
+
+bool foreign_begins_with_metadata(struct kmeta_bytes start)
+{
+	struct kmeta_cursor cursor = { 0 };
+	struct kmeta_batch batch = { 0 };
+	struct kmeta_record record;
+	struct kmeta_finding ignored; /* the result is enough */
+
+	if (start.size < BATCH_HEADER || !batch_may_be_sound(&batch, start.data) ||
+	    batch.producer_id >= 0 || batch.attributes & KMETA_BATCH_CODEC ||
+	    (uint64_t)batch.size > start.size)
+		return false;
+	batch.records = (struct kmeta_bytes){ start.data + BATCH_HEADER,
+		                              (size_t)batch.size - BATCH_HEADER };
+	return batch.attributes & KMETA_BATCH_CONTROL ||
+	       (kmeta_batch_next(&batch, &cursor, &record, &ignored) == KMETA_OK &&
+	        !record.key.size && record.value.size && record.value.data[0] == 1);
 }
 
 static enum kmeta_status tell_foreign(struct stream *s, struct kmeta_finding *why)

@@ -11,6 +11,13 @@
  */
 KMETA_CHECKED enum kmeta_status foreign_check(struct stream *s, struct kmeta_finding *why);
 
+/* True if these first bytes are those of tar or zip, or of xz or bzip2, which may hold a tar archive. */
+enum { FOREIGN_ARCHIVE_START = 1024 };
+bool foreign_may_be_archive(struct kmeta_bytes start);
+
+/* True if the first batch is among these bytes, and is one as a controller writes it. */
+bool foreign_begins_with_metadata(struct kmeta_bytes start);
+
 /*
  * True if the damaged batch at the start of the window is sound without the CR before each LF. Then it
  * replaces the message of "why". It may move the window.

@@ -6,6 +6,9 @@
 
 #include <dirent.h>
 #include <errno.h>
+#include <fcntl.h>
+#include <limits.h>
+#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 #include <sys/stat.h>
@@ -21,6 +24,10 @@
 enum { OFFSET_DIGITS = 20, EPOCH_DIGITS = 10, TIME_ENTRY = 12 };
 
 /* ---- names ---- */
+
+/* Since 3.0, and in 2.8. */
+static const char *const metadata_names[] = { "__cluster_metadata-0", "@metadata-0" };
+enum { METADATA_NAMES = sizeof(metadata_names) / sizeof(metadata_names[0]) };
 
 /*
  * Reads a number with exactly this many digits. False: it is larger than "largest", or there are
@@ -127,9 +134,34 @@ bool logdir_is_named(const char *path)
 	return is_segment(name, &file) || is_checkpoint(name, &file) || logdir_is_bootstrap(path);
 }
 
+bool logdir_has_offset(const char *name)
+{
+	int64_t offset;
+
+	return take_digits(&name, OFFSET_DIGITS, INT64_MAX, &offset);
+}
+
+bool logdir_is_metadata_name(const char *name)
+{
+	return !strcmp(name, metadata_names[0]) || !strcmp(name, metadata_names[1]);
+}
+
+bool logdir_is_partition_name(const char *name)
+{
+	static const char legal[] =
+		"abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789._-";
+	const char *dash = strrchr(name, '-');
+
+	if (!dash || dash == name || name[strspn(name, legal)] || logdir_is_metadata_name(name))
+		return false;
+	if (!strcmp(dash, "-delete") || !strcmp(dash, "-future") || !strcmp(dash, "-stray"))
+		return strchr(name, '.') != NULL;
+	return dash[1] && !dash[1 + strspn(dash + 1, "0123456789")];
+}
+
 /* ---- lists ---- */
 
-static char *join(const char *directory, const char *name)
+char *logdir_join(const char *directory, const char *name)
 {
 	const size_t size = strlen(directory);
 	const bool slash = size && directory[size - 1] == '/';
@@ -152,7 +184,7 @@ static bool append(struct logdir_files *files, struct logdir_file file, const ch
 	if (!at)
 		return false;
 	files->at = at;
-	file.path = join(directory, name);
+	file.path = logdir_join(directory, name);
 	if (!file.path)
 		return false;
 	files->at[files->count++] = file;
@@ -247,7 +279,7 @@ static bool has_files(const struct logdir *dir)
 static bool read_start(const char *directory, const char *name, char *text, size_t room)
 {
 	struct kmeta_finding ignored; /* the result is enough */
-	char *path = join(directory, name);
+	char *path = logdir_join(directory, name);
 	const int fd = path ? stream_open_member(path, &ignored) : -1;
 	const ssize_t size = fd < 0 ? -1 : read(fd, text, room - 1);
 
@@ -298,17 +330,26 @@ bool logdir_is_of_topic(const char *path)
 	return same < sizeof(metadata) / 2;
 }
 
-/*
- * Lists the metadata directory inside a log directory. Its name is the first one since 3.0, the
- * second one in 2.8.
- */
+bool logdir_is_log_directory(int at, const char *path)
+{
+	const char *const signs[] = { "meta.properties", metadata_names[0], metadata_names[1] };
+	char inside[PATH_MAX];
+	struct stat st;
+
+	for (size_t i = 0; i < sizeof(signs) / sizeof(signs[0]); i++)
+		if (snprintf(inside, sizeof(inside), "%s/%s", path, signs[i]) <
+		            (int)sizeof(inside) &&
+		    fstatat(at, inside, &st, AT_SYMLINK_NOFOLLOW) == 0)
+			return true;
+	return false;
+}
+
+/* Lists the metadata directory inside a log directory. */
 static enum kmeta_status list_inside(struct logdir *dir, const char *path,
                                      struct kmeta_finding *why)
 {
-	static const char *const names[] = { "__cluster_metadata-0", "@metadata-0" };
-
-	for (size_t i = 0; i < sizeof(names) / sizeof(names[0]); i++) {
-		char *inside = join(path, names[i]);
+	for (size_t i = 0; i < METADATA_NAMES; i++) {
+		char *inside = logdir_join(path, metadata_names[i]);
 		enum kmeta_status status = KMETA_END;
 		struct stat st;
 

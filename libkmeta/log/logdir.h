@@ -56,6 +56,21 @@ bool logdir_is_bootstrap(const char *path);
  */
 bool logdir_is_named(const char *path);
 
+/* True if the name begins with an offset, as those of segments, indexes and checkpoints do. */
+bool logdir_has_offset(const char *name);
+
+/* True for __cluster_metadata-0, and for its name in 2.8. */
+bool logdir_is_metadata_name(const char *name);
+
+/* True if a topic's partition may have this folder: orders-0, orders-0.ID-delete; but also node-1. */
+bool logdir_is_partition_name(const char *name);
+
+/* True if a directory has meta.properties or a metadata directory. "at" as for openat(). */
+bool logdir_is_log_directory(int at, const char *path);
+
+/* Returns a path, which the caller frees. NULL: out of memory. */
+char *logdir_join(const char *directory, const char *name);
+
 /*
  * The highest timestamp of a finished segment, from its time index. False: there is no such index.
  */

@@ -4,7 +4,6 @@
 
 #include <errno.h>
 #include <fcntl.h>
-#include <limits.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -17,19 +16,25 @@
 
 enum { SPOOL_CHUNK = 1 << 20 };
 
+bool spool_template(char path[PATH_MAX])
+{
+	const char *directory = getenv("TMPDIR");
+
+	if (snprintf(path, PATH_MAX, "%s/kmeta-XXXXXX",
+	             directory && *directory ? directory : "/tmp") < PATH_MAX)
+		return true;
+	errno = ENAMETOOLONG;
+	return false;
+}
+
 /* Not tmpfile(), which ignores TMPDIR. */
 int spool_new_file(void)
 {
-	const char *directory = getenv("TMPDIR");
 	char path[PATH_MAX];
 	int fd;
 
-	if (!directory || !*directory)
-		directory = "/tmp";
-	if (snprintf(path, sizeof(path), "%s/kmeta-XXXXXX", directory) >= (int)sizeof(path)) {
-		errno = ENAMETOOLONG;
+	if (!spool_template(path))
 		return -1;
-	}
 	fd = mkostemp(path, O_CLOEXEC);
 	if (fd >= 0)
 		unlink(path);

@@ -3,9 +3,14 @@
 #ifndef KMETA_LOG_SPOOL_H
 #define KMETA_LOG_SPOOL_H
 
+#include <limits.h>
+
 #include "kmeta/log.h"
 
-/* Opens a temporary file without a name, in TMPDIR or /tmp. -1: it failed, and errno is set. */
+/* Writes a template for mkstemp() or mkdtemp(), in TMPDIR or /tmp. False: errno is set. */
+KMETA_CHECKED bool spool_template(char path[PATH_MAX]);
+
+/* Opens a temporary file without a name there. -1: it failed, and errno is set. */
 int spool_new_file(void);
 
 /* Writes all bytes at a position. False: it failed, and errno is set. */

@@ -166,7 +166,7 @@ first() {
 	[ "$status" -eq 0 ]
 	has "nothing of Kafka"
 	info volume
-	first "look below it: kmeta-info volume/data/kafka-log0"
+	has "volume/data/kafka-log0"
 	info jbod jbod
 	first "the metadata log is in another directory of this node"
 	info jbod
@@ -392,11 +392,10 @@ of_topic() {
 	has "the log is damaged from its first batch on: "
 }
 
-@test "one directory above the nodes: the advice names the first of them" {
-	info "$quorum"
-	first "look below it: kmeta-info $quorum/node-1"
+@test "a directory with nothing of Kafka below it is no log" {
+	mkdir -p top/below
 	for command in image verify; do
-		run "$KMETA_BIN/kmeta-$command" "$quorum"
+		run "$KMETA_BIN/kmeta-$command" top
 		[ "$status" -eq 2 ]
 		has "no __cluster_metadata-0; kmeta-info says what it is"
 	done

@@ -179,9 +179,8 @@ times=('dump LOG --time={}..' 'dump LOG --time=..{}' 'report -o json LOG --time=
 }
 
 @test "files that are no log are named as what they are" {
-	tar -cf node.tar -C "$log" .
-	gzip -c node.tar >node.tgz
-	python3 -m zipfile -c node.zip "$segment"
+	printf '7z\274\257\047\034' >node.7z
+	python3 -c 'import lzma, sys; sys.stdout.buffer.write(lzma.compress(sys.stdin.buffer.read()))' <"$segment" >segment.xz
 	kmeta dump -o kafka "$segment" >dump.txt
 	echo '[2026-11-24 14:15:30,123] INFO Kafka Server started' >server.log
 	cp "$log"/{quorum-state,00000000000000000000.index} "$cases"/topic/*.log .
@@ -194,9 +193,8 @@ times=('dump LOG --time={}..' 'dump LOG --time=..{}' 'report -o json LOG --time=
 		done
 		ends 0 "$what" 'info {}' "$file"
 	done <<-'END'
-		node.tar tar -xf node.tar
-		node.tgz tar -xf node.tgz
-		node.zip unzip node.zip
+		node.7z 7z x node.7z
+		segment.xz xz -dk segment.xz
 		dump.txt kafka-dump-log prints
 		server.log a server's messages
 		quorum-state name its directory

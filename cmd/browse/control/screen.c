@@ -5,6 +5,7 @@
 #include "../../common/columns.h"
 #include "../term/wrap.h"
 #include "../views/nodes_view.h"
+#include "base/path.h"
 #include "browser.h"
 
 enum {
@@ -211,7 +212,7 @@ static void draw_status(struct browser *b, struct area area)
 		put_status(b, false, &text);
 	if (b->model.without)
 		kmeta_buffer_format(&text, "  as if without %s", b->model.without);
-	put_address(&text, b->model.address, area.width);
+	put_address(&text, path_for_people(b->model.address), area.width);
 	grid_format(&b->screen.grid, area, 0, 0, "%*s", area.width, "");
 	grid_put(&b->screen.grid, area, 0, 0, kmeta_buffer_bytes(&text), 0);
 	grid_mark_row(&b->screen.grid, area, 0, STYLE_REVERSE | (unsigned)BLUE);

@@ -4,6 +4,7 @@
  * session and compares it with the log before it changes anything.
  */
 #include "session.h"
+#include "base/path.h"
 
 #include <errno.h>
 #include <inttypes.h>
@@ -120,7 +121,7 @@ static bool put_session(struct browser *b, struct kmeta_buffer *out)
 	if (!rows)
 		return false;
 	kmeta_buffer_format(out, "%s\n", session_first_line);
-	put_session_text(out, "log", m->address);
+	put_session_text(out, "log", path_for_people(m->address));
 	if (m->cursor.there)
 		put_point(out, "at", m, rows, &here, m->cursor.end_offset);
 	put_marks(out, m, rows);

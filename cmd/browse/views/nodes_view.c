@@ -4,6 +4,7 @@
  * all nodes.
  */
 #include "nodes_view.h"
+#include "base/path.h"
 
 #include <stdlib.h>
 
@@ -108,9 +109,9 @@ static void open_nodes(struct screen *s)
 		model_complain(s->model, "out of memory");
 		return;
 	}
-	v->nodes[0].address = s->model->address;
+	v->nodes[0].address = path_for_people(s->model->address);
 	for (size_t i = 0; i < count; i++)
-		v->nodes[i + 1].address = s->model->others[i].address;
+		v->nodes[i + 1].address = path_for_people(s->model->others[i].address);
 	task_begin(s->model, "comparing", compare_nodes, nodes_done, s);
 }
 

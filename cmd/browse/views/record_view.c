@@ -4,6 +4,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "base/path.h"
 #include "named.h"
 #include "way.h"
 
@@ -53,7 +54,7 @@ static void put_batch_fields(struct screen *s, struct content *content,
 	const char *codec = kmeta_codec_name(batch->attributes & KMETA_BATCH_CODEC);
 	struct outline_line *line =
 		content_line(content, 0, "batch", "batch of %d at byte %lld of %s", batch->count,
-	                     (long long)batch->position, batch->file);
+	                     (long long)batch->position, path_for_people(batch->file));
 
 	if (!line)
 		return;
@@ -220,7 +221,7 @@ static void put_damage_fields(struct content *content, const struct kmeta_findin
 		line->style = STYLE_BOLD | (unsigned)RED;
 	content_line(content, 0, "", "%s", damage->message);
 	content_line(content, 0, "", "%s", kmeta_code_meaning(damage->code));
-	content_line(content, 0, "", "file=%s", damage->file ? damage->file : "");
+	content_line(content, 0, "", "file=%s", damage->file ? path_for_people(damage->file) : "");
 	content_line(content, 0, "", "position=%lld", (long long)damage->position);
 	if (damage->size >= 0)
 		content_line(content, 0, "", "size=%lld", (long long)damage->size);

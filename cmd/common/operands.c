@@ -1,0 +1,197 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* operands.c: replaces archives, and directories above logs, by the log directories that they stand for. */
+#include <stdio.h>
+#include <stdlib.h>
+#include <unistd.h>
+
+#include "archives.h"
+#include "base/finding.h"
+#include "base/path.h"
+#include "base/quote.h"
+#include "log/search.h"
+
+struct opener {
+	struct common *c;
+	struct archives archives;
+	const char *point; /* of the current operand, with its @; may be empty */
+	struct kmeta_finding why;
+};
+
+static enum kmeta_status add_operand(struct opener *o, const char *path)
+{
+	struct operand_list *list = &o->c->opened;
+	char **at = array_room(list->at, &list->capacity, list->count + 1, sizeof(*at));
+
+	if (!at)
+		return finding_memory(&o->why);
+	list->at = at;
+	if (asprintf(&at[list->count], "%s%s", path, o->point) < 0)
+		return finding_memory(&o->why);
+	list->count++;
+	return KMETA_OK;
+}
+
+/* ---- which of the directories a command takes ---- */
+
+static int32_t node_id_at(const char *path)
+{
+	struct kmeta_finding ignored; /* the command reports it */
+	struct kmeta_node node;
+
+	return kmeta_node_read(path, &node, &ignored) == KMETA_OK ? node.id : -1;
+}
+
+/* Leaves out the directories without a log; but not those of a node that has none, if "keeps_nodes". */
+static void drop_further_disks(struct search_result *found, bool keeps_nodes)
+{
+	int32_t with_log[SEARCH_FOUND];
+	size_t logs = 0, kept = 0;
+
+	for (size_t i = 0; i < found->count; i++)
+		if (found->at[i].has_log)
+			with_log[logs++] = keeps_nodes ? node_id_at(found->at[i].path) : -1;
+	/* Without any log, the command says what the directories are. */
+	if (!logs)
+		return;
+	numbers_sort(with_log, logs);
+	for (size_t i = 0; i < found->count; i++) {
+		const struct search_place place = found->at[i];
+
+		if (place.has_log ||
+		    (keeps_nodes && !numbers_have(with_log, logs, node_id_at(place.path))))
+			found->at[kept++] = place;
+		else
+			free(place.path);
+	}
+	found->count = kept;
+}
+
+static _Noreturn void refuse_several_logs(const struct opener *o, const char *path,
+                                          const struct search_result *found)
+{
+	enum { LISTED = 20 };
+	struct kmeta_buffer text = { 0 };
+
+	buffer_format(&text, "%s: ", o->c->command->name);
+	quote_terminal(&text, bytes_of(path_for_people(path)));
+	buffer_format(&text, " has %zu logs; name one of them:\n", found->count);
+	for (size_t i = 0; i < found->count && i < LISTED; i++) {
+		buffer_text(&text, "  ");
+		quote_shell(&text, bytes_of(path_for_people(found->at[i].path)));
+		buffer_char(&text, '\n');
+	}
+	if (found->count > LISTED)
+		buffer_format(&text, "  and %zu more\n", found->count - LISTED);
+	output_message(&o->c->out, kmeta_buffer_bytes(&text));
+	kmeta_buffer_release(&text);
+	exit(EXIT_TROUBLE);
+}
+
+static enum kmeta_status add_found_places(struct opener *o, const char *path,
+                                          struct search_result *found)
+{
+	const enum command_takes takes = o->c->command->takes;
+	enum kmeta_status status = KMETA_OK;
+
+	if (takes != TAKES_DISKS)
+		drop_further_disks(found, takes == TAKES_NODES);
+	if (takes == TAKES_ONE_LOG && found->count > 1 && found->at->has_log)
+		refuse_several_logs(o, path, found);
+	if (found->count == 1)
+		common_note(o->c, "found %s", found->at->path);
+	for (size_t i = 0; status == KMETA_OK && i < (takes == TAKES_ONE_LOG ? 1 : found->count);
+	     i++)
+		status = add_operand(o, found->at[i].path);
+	return status;
+}
+
+/* ---- operands ---- */
+
+static bool may_be_above_logs(const char *path)
+{
+	struct stat st;
+
+	return stat(path, &st) == 0 && S_ISDIR(st.st_mode) && access(path, R_OK) == 0 &&
+	       !search_ends_at(path);
+}
+
+/* A directory with nothing of Kafka stays: it may be the empty volume of a voter. */
+static enum kmeta_status open_below(struct opener *o, const char *path, bool must_have_log)
+{
+	struct search_result found;
+	enum kmeta_status status = search_below(&found, path, &o->why);
+
+	if (status == KMETA_OK && found.unseen.code != KMETA_SOUND)
+		common_report(o->c, &found.unseen);
+	if (status == KMETA_OK && found.count)
+		status = add_found_places(o, path, &found);
+	else if (status == KMETA_OK && !must_have_log)
+		status = add_operand(o, path);
+	else if (status == KMETA_OK)
+		status = common_fault(
+			&o->why, KMETA_NOT_A_LOG, NULL,
+			"this archive has no log directory: pack the one with meta.properties and __cluster_metadata-0");
+	search_result_release(&found);
+	return status;
+}
+
+static enum kmeta_status open_operand_path(struct opener *o, const char *path)
+{
+	struct unpacked now = { 0 };
+	enum kmeta_status status = archives_open(&o->archives, o->c, path, &now, &o->why);
+
+	if (now.path)
+		path = now.path;
+	if (status == KMETA_OK || status == KMETA_END)
+		status = may_be_above_logs(path) ? open_below(o, path, now.has_files)
+		                                 : add_operand(o, path);
+	free(now.path);
+	return status;
+}
+
+static enum kmeta_status open_operand(struct opener *o, const char *operand, bool may_be_word)
+{
+	struct kmeta_finding ignored; /* the command reports it */
+	struct kmeta_point point;
+	char *path = NULL;
+	enum kmeta_status status;
+
+	o->point = "";
+	/* A directory may have the name of a topic. */
+	if (may_be_word && !strpbrk(operand, "/.") && *operand != '-')
+		return add_operand(o, operand);
+	if (kmeta_address_parse(operand, common_now(), &path, &point, &ignored) != KMETA_OK)
+		return open_operand_path(o, operand);
+	o->point = operand + strlen(path);
+	status = *path ? open_operand_path(o, path) : add_operand(o, path);
+	free(path);
+	return status;
+}
+
+void common_open_operands(struct common *c)
+{
+	struct opener o = { .c = c };
+	enum kmeta_status status = KMETA_OK;
+
+	if (c->command->takes == TAKES_NO_PATH || !c->operands_count)
+		return;
+	for (size_t i = 0; status == KMETA_OK && i < c->operands_count; i++) {
+		c->address = c->operands[i];
+		status = open_operand(&o, c->operands[i], i && c->command->takes_words);
+	}
+	archives_release(&o.archives);
+	if (status != KMETA_OK) {
+		common_say(c, &o.why);
+		exit(EXIT_TROUBLE);
+	}
+	c->address = NULL;
+	c->operands = (const char *const *)c->opened.at;
+	c->operands_count = c->opened.count;
+}
+
+void common_release_operands(struct common *c)
+{
+	for (size_t i = 0; i < c->opened.count; i++)
+		free(c->opened.at[i]);
+	free(c->opened.at);
+}

@@ -1,0 +1,186 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* peek.c: tells whether a file or a pipe has an archive, without taking bytes from its reader. */
+#ifdef KMETA_WITH_ARCHIVE
+#include "peek.h"
+
+#include <errno.h>
+#include <fcntl.h>
+#include <limits.h>
+#include <pthread.h>
+#include <signal.h>
+#include <stdlib.h>
+#include <sys/stat.h>
+#include <unistd.h>
+
+#include "base/buffer.h"
+#include "base/finding.h"
+#include "base/port.h"
+#include "base/typed.h"
+#include "log/logdir.h"
+#include "log/unpack.h"
+
+enum { RELAY_PIECE = 64 << 10 };
+
+/* Reads on until "start" has this size. "from": the position in a file; -1: a pipe. False: the end. */
+static bool read_start_up_to(int fd, int64_t from, struct kmeta_buffer *start, size_t size)
+{
+	while (start->size < size) {
+		const size_t wanted = size - start->size;
+		char *at = buffer_room(start, wanted);
+		ssize_t got;
+
+		if (!at)
+			return false;
+		got = from < 0 ? read(fd, at, wanted)
+		               : pread(fd, at, wanted, from + (int64_t)start->size);
+		if (got == 0 || (got < 0 && errno != EINTR))
+			return false;
+		start->size += got > 0 ? (size_t)got : 0;
+	}
+	return true;
+}
+
+/* Reads little at first, since the writer of a pipe may pause. */
+static enum kmeta_status guess_by_start(int fd, int64_t from, struct kmeta_buffer *start)
+{
+	enum unpack_guess guess = UNPACK_NEEDS_MORE;
+	bool has_more = true;
+
+	for (size_t size = 1; guess == UNPACK_NEEDS_MORE && has_more && size <= UNPACK_GUESS_MOST;
+	     size *= 2) {
+		has_more = read_start_up_to(fd, from, start, size);
+		guess = unpack_guess(kmeta_buffer_bytes(start));
+	}
+	return guess == UNPACK_YES ? KMETA_OK : KMETA_END;
+}
+
+static enum kmeta_status peek_into_file(int fd)
+{
+	struct kmeta_buffer start = { 0 };
+	const enum kmeta_status status = guess_by_start(fd, lseek(fd, 0, SEEK_CUR), &start);
+
+	kmeta_buffer_release(&start);
+	return status;
+}
+
+/* ---- pipes ---- */
+
+/* Bytes cannot be put back into a pipe. So a new one takes its place, and a thread fills that. */
+struct relay {
+	int from, to;
+	struct kmeta_buffer bytes;
+};
+
+static bool relay_bytes(struct relay *r)
+{
+	for (size_t done = 0; done < r->bytes.size;) {
+		const ssize_t n = write(r->to, r->bytes.at + done, r->bytes.size - done);
+
+		if (n < 0)
+			return false;
+		done += (size_t)n;
+	}
+	return true;
+}
+
+static void relay_free(struct relay *r)
+{
+	close(r->from);
+	close(r->to);
+	kmeta_buffer_release(&r->bytes);
+	free(r);
+}
+
+static void *relay_rest(void *context)
+{
+	struct relay *r = context;
+	ssize_t got;
+
+	while (relay_bytes(r) && (got = read(r->from, r->bytes.at, RELAY_PIECE)) > 0)
+		r->bytes.size = (size_t)got;
+	relay_free(r);
+	return NULL;
+}
+
+/* The thread gets no signals, so nothing interrupts its calls. Returns 0, or an errno. */
+static int start_relay(struct relay *r, int fd)
+{
+	sigset_t all, before;
+	pthread_t thread;
+	int ends[2], error;
+
+	r->from = fcntl(fd, F_DUPFD_CLOEXEC, STDERR_FILENO + 1);
+	if (r->from < 0 || !buffer_room(&r->bytes, RELAY_PIECE) || port_pipe(ends, 0) < 0)
+		return errno;
+	r->to = ends[1];
+	dup2(ends[0], fd);
+	close(ends[0]);
+	sigfillset(&all);
+	pthread_sigmask(SIG_BLOCK, &all, &before);
+	error = pthread_create(&thread, NULL, relay_rest, r);
+	pthread_sigmask(SIG_SETMASK, &before, NULL);
+	if (!error)
+		pthread_detach(thread);
+	return error;
+}
+
+static enum kmeta_status peek_into_pipe(int fd, struct kmeta_finding *why)
+{
+	enum kmeta_status status;
+	struct relay *r;
+	int error;
+
+	/* A log begins with a zero, and should not pay for a second copy. */
+	if (port_peek(fd) == 0)
+		return KMETA_END;
+	r = calloc(1, sizeof(*r));
+	if (!r)
+		return finding_memory(why);
+	r->to = -1;
+	status = guess_by_start(fd, -1, &r->bytes);
+	error = start_relay(r, fd);
+	if (!error)
+		return status; /* NOLINT(clang-analyzer-unix.Malloc): the thread frees it */
+	relay_free(r);
+	return finding_system(why, NULL, error, "cannot read");
+}
+
+/* Returns the descriptor that a path stands for, as after <(COMMAND) in a shell; or -1. */
+static int descriptor_named(const char *path)
+{
+	static const char *const folders[] = { "/dev/fd/", "/proc/self/fd/" };
+	int64_t number;
+
+	if (!strcmp(path, "-") || !strcmp(path, "/dev/stdin"))
+		return STDIN_FILENO;
+	for (size_t i = 0; i < sizeof(folders) / sizeof(folders[0]); i++)
+		if (!strncmp(path, folders[i], strlen(folders[i])) &&
+		    typed_number(bytes_of(path + strlen(folders[i])), &number) && number >= 0 &&
+		    number <= INT_MAX)
+			return (int)number;
+	return -1;
+}
+
+enum kmeta_status peek_for_archive(const char *path, struct kmeta_finding *why)
+{
+	int fd = descriptor_named(path);
+	enum kmeta_status status;
+	struct stat st;
+
+	if (logdir_is_named(path) || (fd >= 0 ? fstat(fd, &st) < 0 : stat(path, &st) < 0))
+		return KMETA_END;
+	if (fd >= 0 && (S_ISFIFO(st.st_mode) || S_ISSOCK(st.st_mode)))
+		return peek_into_pipe(fd, why);
+	if (!S_ISREG(st.st_mode))
+		return KMETA_END;
+	if (fd >= 0)
+		return peek_into_file(fd);
+	fd = open(path, O_RDONLY | O_CLOEXEC | O_NONBLOCK);
+	if (fd < 0)
+		return KMETA_END;
+	status = peek_into_file(fd);
+	close(fd);
+	return status;
+}
+
+#endif

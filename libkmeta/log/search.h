@@ -1,0 +1,34 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* search.h: finds the log directories below a directory, such as the mount point of a volume. */
+#ifndef KMETA_LOG_SEARCH_H
+#define KMETA_LOG_SEARCH_H
+
+#include "kmeta/log.h"
+
+/* kmeta(7) states these. */
+enum { SEARCH_DEPTH = 16, SEARCH_ENTRIES = 200000, SEARCH_FOUND = 1000 };
+
+struct search_place {
+	char *path;
+	bool has_log; /* false: only formatted, or a further disk of a broker */
+};
+
+struct search_result {
+	struct search_place *at; /* by name, with numbers in their order */
+	size_t count, capacity;
+	struct kmeta_finding unseen; /* the first directory that was not searched; or KMETA_SOUND */
+};
+
+/* True for a log directory, a metadata directory or a partition. A search does not enter these. */
+bool search_ends_at(const char *path);
+
+/*
+ * Finds log directories, and metadata directories without one; "path" may be one itself. Follows
+ * links, but not upwards or to what it has seen. Skips hidden directories. FAILED: there are more
+ * entries or results than the limits allow. The caller releases "found", even then.
+ */
+KMETA_CHECKED enum kmeta_status search_below(struct search_result *found, const char *path,
+                                             struct kmeta_finding *why);
+void search_result_release(struct search_result *found);
+
+#endif

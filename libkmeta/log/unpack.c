@@ -1,0 +1,565 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* unpack.c: unpacks those files of an archive that kmeta reads. */
+#ifdef KMETA_WITH_ARCHIVE
+#include "log/unpack.h"
+
+#include <dirent.h>
+#include <errno.h>
+#include <fcntl.h>
+#include <fnmatch.h>
+#include <ftw.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <sys/stat.h>
+#include <unistd.h>
+
+#include <jansson.h>
+
+#include "base/buffer.h"
+#include "base/finding.h"
+#include "base/port.h"
+#include "base/table.h"
+#include "log/foreign.h"
+#include "log/logdir.h"
+#include "log/members.h"
+#include "log/partition_end.h"
+#include "log/spool.h"
+#include "record/codec.h"
+
+enum { NAME_SIZE = 1024, NAME_DEPTH = 32, OTHER_NAMES_SIZE = 32 << 20 };
+
+/* A name inside the directory. It begins with ".", and has no other ".", no ".." and no empty part. */
+struct inner_name {
+	char path[NAME_SIZE], folder[NAME_SIZE];
+	const char *base; /* in "path" */
+};
+
+/* A folder that has segments, and the name of a partition. */
+struct scanned_folder {
+	struct scanned_folder *next;
+	struct scanned_end end;
+	bool lacks_segment; /* one was passed over */
+	bool is_unknown;    /* one could not be read, so "end" may be too early */
+	char path[];
+};
+
+struct unpacker {
+	struct unpack *unpack;
+	struct members *members;
+	int directory;
+	struct unpack_limits left;
+	struct member member;
+	struct inner_name name; /* of that member */
+	char made[NAME_SIZE];   /* the last folder, which exists */
+	struct scanned_folder *folders;
+	struct table by_path;
+	struct pool pool;
+	struct kmeta_buffer
+		others; /* the names of files that kmeta does not read, each with its NUL */
+	struct kmeta_finding *why;
+};
+
+/* ---- the first bytes ---- */
+
+static enum unpack_guess guess_plain(struct kmeta_bytes start)
+{
+	if (foreign_may_be_archive(start))
+		return UNPACK_YES;
+	return start.size >= FOREIGN_ARCHIVE_START || (start.size && !start.data[0])
+	               ? UNPACK_NO
+	               : UNPACK_NEEDS_MORE;
+}
+
+enum unpack_guess unpack_guess(struct kmeta_bytes start)
+{
+	const unsigned codec = codec_of_file(start.data, start.size);
+	uint8_t plain[FOREIGN_ARCHIVE_START];
+	struct codec_step step = { start.data, start.size, plain, sizeof(plain) };
+	struct codec_stream *decoder = NULL;
+	struct kmeta_finding ignored; /* the reader of the file reports it */
+	enum unpack_guess guess;
+	bool is_sound;
+
+	if (codec == KMETA_NONE)
+		return guess_plain(start);
+	is_sound = codec_file_open(&decoder, codec, &ignored) == KMETA_OK &&
+	           codec_stream_step(decoder, &step, &ignored) == KMETA_OK;
+	codec_stream_close(decoder);
+	guess = guess_plain((struct kmeta_bytes){ plain, sizeof(plain) - step.out_left });
+	return guess == UNPACK_NEEDS_MORE && !is_sound ? UNPACK_NO : guess;
+}
+
+/* ---- names ---- */
+
+/* False: it has "..", or is too long or too deep. */
+static bool take_inner_name(struct inner_name *name, const char *text)
+{
+	size_t size = 1, folder = 1, depth = 0;
+
+	name->path[0] = '.';
+	for (size_t part; *text; text += part + (text[part] == '/')) {
+		part = strcspn(text, "/");
+		if (!part || (part == 1 && *text == '.'))
+			continue;
+		if ((part == 2 && !memcmp(text, "..", 2)) || ++depth > NAME_DEPTH ||
+		    size + 1 + part >= NAME_SIZE)
+			return false;
+		folder = size;
+		name->path[size] = '/';
+		memcpy(name->path + size + 1, text, part);
+		size += 1 + part;
+	}
+	name->path[size] = '\0';
+	name->base = port_basename(name->path);
+	memcpy(name->folder, name->path, folder);
+	name->folder[folder] = '\0';
+	return true;
+}
+
+static const char *without_dot(const char *path)
+{
+	return path[1] ? path + 2 : path;
+}
+
+/* Kafka would take ._00000000000000000000.log for a stray file. */
+static bool is_of_macos(const struct inner_name *name)
+{
+	return !strncmp(name->base, "._", 2) || !strcmp(name->base, ".DS_Store") ||
+	       strstr(name->path, "/__MACOSX");
+}
+
+static bool is_small_file_of_kafka(const char *name)
+{
+	static const char *const patterns[] = { "meta.properties",  "*-checkpoint",
+		                                "quorum-state",     "partition.metadata",
+		                                "fetch.json",       ".kafka_cleanshutdown",
+		                                PARTITION_ENDS_FILE };
+
+	for (size_t i = 0; i < sizeof(patterns) / sizeof(patterns[0]); i++)
+		if (!fnmatch(patterns[i], name, 0))
+			return true;
+	return false;
+}
+
+enum member_use { USE_CONTENT, USE_NAME, USE_BATCH_HEADERS, USE_NOTHING };
+
+static enum member_use use_of_name(const struct inner_name *name)
+{
+	const bool in_partition = logdir_is_partition_name(port_basename(name->folder));
+	int64_t offset;
+
+	if (in_partition && logdir_segment_name(name->base, &offset))
+		return USE_BATCH_HEADERS;
+	if (logdir_is_named(name->base) || is_small_file_of_kafka(name->base))
+		return USE_CONTENT;
+	if (!logdir_has_offset(name->base))
+		return USE_NAME;
+	return in_partition ? USE_NOTHING : USE_CONTENT;
+}
+
+/* ---- writing ---- */
+
+static enum kmeta_status beyond_limit(struct unpacker *u, int64_t limit, const char *what)
+{
+	return finding_set(
+		u->why, KMETA_CANNOT_READ,
+		"%.200s: the limit for an archive is %lld %s: unpack it, and name the directory",
+		without_dot(u->name.path), (long long)limit, what);
+}
+
+static enum kmeta_status too_many_bytes(struct unpacker *u)
+{
+	return beyond_limit(u, u->unpack->limits.bytes >> 20, "MiB of metadata");
+}
+
+static enum kmeta_status member_too_large(struct unpacker *u)
+{
+	return beyond_limit(u, u->unpack->limits.member_bytes >> 20, "MiB in one file");
+}
+
+static enum kmeta_status cannot_unpack(struct unpacker *u, const char *path)
+{
+	return finding_set(u->why, KMETA_CANNOT_READ, "%.200s: cannot unpack it into TMPDIR: %s",
+	                   without_dot(path), strerror(errno));
+}
+
+static enum kmeta_status count_new_file(struct unpacker *u)
+{
+	return u->left.files-- > 0
+	               ? KMETA_OK
+	               : beyond_limit(u, u->unpack->limits.files, "directories and files of Kafka");
+}
+
+static enum kmeta_status make_folders(struct unpacker *u, const char *path)
+{
+	enum kmeta_status status = KMETA_OK;
+
+	if (!strcmp(u->made, path))
+		return KMETA_OK;
+	for (size_t size = 1; status == KMETA_OK && path[size];) {
+		size += 1 + strcspn(path + size + 1, "/");
+		snprintf(u->made, sizeof(u->made), "%.*s", (int)size, path);
+		if (mkdirat(u->directory, u->made, S_IRWXU) == 0)
+			status = count_new_file(u);
+		else if (errno != EEXIST)
+			status = cannot_unpack(u, path);
+	}
+	return status;
+}
+
+static int create_unpacked(const struct unpacker *u, const char *path)
+{
+	return openat(u->directory, path, O_WRONLY | O_CREAT | O_EXCL | O_CLOEXEC,
+	              S_IRUSR | S_IWUSR);
+}
+
+/* Index files are mostly zeros, which need no space. */
+static bool write_unless_zeros(int fd, struct kmeta_bytes piece, int64_t at)
+{
+	const bool is_zeros = !piece.data[0] && !memcmp(piece.data, piece.data + 1, piece.size - 1);
+
+	return is_zeros || spool_write(fd, piece.data, piece.size, at);
+}
+
+static enum kmeta_status fill_unpacked(struct unpacker *u, int fd, struct kmeta_bytes piece,
+                                       struct segment_scan *scan)
+{
+	const struct timespec times[] = { { .tv_nsec = UTIME_OMIT },
+		                          { .tv_sec = u->member.modified } };
+	enum kmeta_status status = piece.size ? KMETA_OK : KMETA_END;
+	int64_t size = 0;
+
+	for (; status == KMETA_OK; status = members_read(u->members, &piece, u->why)) {
+		u->left.bytes -= (int64_t)piece.size;
+		if (u->left.bytes < 0)
+			return too_many_bytes(u);
+		if (!write_unless_zeros(fd, piece, size))
+			return cannot_unpack(u, u->name.path);
+		if (scan)
+			segment_scan_take(scan, piece);
+		size += (int64_t)piece.size;
+	}
+	if (status != KMETA_END)
+		return status;
+	return ftruncate(fd, size) < 0 || futimens(fd, times) < 0 ? cannot_unpack(u, u->name.path)
+	                                                          : KMETA_OK;
+}
+
+/* As with tar, a later member replaces an earlier one. "first" is read already; "scan" may be NULL. */
+static enum kmeta_status keep_content(struct unpacker *u, struct kmeta_bytes first,
+                                      struct segment_scan *scan)
+{
+	enum kmeta_status status =
+		u->member.size > u->left.bytes ? too_many_bytes(u) : count_new_file(u);
+	int fd;
+
+	if (status != KMETA_OK)
+		return status;
+	unlinkat(u->directory, u->name.path, 0);
+	fd = create_unpacked(u, u->name.path);
+	if (fd < 0)
+		return cannot_unpack(u, u->name.path);
+	status = fill_unpacked(u, fd, first, scan);
+	return close(fd) < 0 && status == KMETA_OK ? cannot_unpack(u, u->name.path) : status;
+}
+
+static enum kmeta_status keep_other_name(struct unpacker *u)
+{
+	buffer_add(&u->others, u->name.path, strlen(u->name.path) + 1);
+	if (u->others.size > OTHER_NAMES_SIZE)
+		return beyond_limit(u, OTHER_NAMES_SIZE >> 20, "MiB of other names");
+	return u->others.failed ? finding_memory(u->why) : KMETA_OK;
+}
+
+/* ---- links ---- */
+
+static enum kmeta_status refuse_link(struct unpacker *u)
+{
+	return finding_set(
+		u->why, KMETA_CANNOT_READ,
+		"%.200s is a link or a special file: pack what it stands for, as by tar -h --hard-dereference",
+		without_dot(u->name.path));
+}
+
+static enum kmeta_status keep_hard_link(struct unpacker *u, const struct inner_name *target)
+{
+	struct stat st;
+
+	if (fstatat(u->directory, target->path, &st, 0) < 0 || !S_ISREG(st.st_mode))
+		return refuse_link(u);
+	u->left.bytes -= st.st_size;
+	if (u->left.bytes < 0)
+		return too_many_bytes(u);
+	unlinkat(u->directory, u->name.path, 0);
+	if (linkat(u->directory, target->path, u->directory, u->name.path, 0) < 0)
+		return cannot_unpack(u, u->name.path);
+	return count_new_file(u);
+}
+
+/* ---- partitions ---- */
+
+static bool is_folder_at(const void *value, const void *path)
+{
+	return !strcmp(((const struct scanned_folder *)value)->path, path);
+}
+
+/* Returns that of the current member. NULL: out of memory. */
+static struct scanned_folder *find_scanned_folder(struct unpacker *u)
+{
+	const size_t size = strlen(u->name.folder) + 1;
+	const uint64_t hash = table_hash((uintptr_t)u, u->name.folder, size);
+	struct scanned_folder *folder = table_find(&u->by_path, hash, is_folder_at, u->name.folder);
+
+	if (folder)
+		return folder;
+	folder = pool_get(&u->pool, sizeof(*folder) + size);
+	if (!folder || !table_add(&u->by_path, hash, folder))
+		return NULL;
+	*folder = (struct scanned_folder){ .next = u->folders, .end = SCANNED_END_EMPTY };
+	memcpy(folder->path, u->name.folder, size);
+	return u->folders = folder;
+}
+
+static enum kmeta_status pass_messages(struct unpacker *u, struct kmeta_bytes piece,
+                                       struct segment_scan *scan)
+{
+	enum kmeta_status status = KMETA_OK;
+
+	for (int64_t size = 0; status == KMETA_OK;
+	     status = members_read(u->members, &piece, u->why)) {
+		size += (int64_t)piece.size;
+		if (size > u->unpack->limits.member_bytes)
+			return member_too_large(u);
+		segment_scan_take(scan, piece);
+	}
+	return status == KMETA_END ? KMETA_OK : status;
+}
+
+/* Whether node-1 is a partition shows only at the end, so a segment that may be metadata stays until then. */
+static enum kmeta_status take_partition_segment(struct unpacker *u)
+{
+	struct scanned_folder *folder = find_scanned_folder(u);
+	struct segment_scan scan;
+	struct kmeta_bytes first;
+	int64_t base_offset = 0;
+
+	if (!folder)
+		return finding_memory(u->why);
+	if (u->member.kind != MEMBER_FILE || fnmatch("*.log", u->name.base, 0) != 0) {
+		folder->is_unknown = folder->lacks_segment = true;
+		return KMETA_OK;
+	}
+	if (members_read(u->members, &first, u->why) == KMETA_FAILED)
+		return KMETA_FAILED;
+	logdir_segment_name(u->name.base, &base_offset);
+	segment_scan_begin(&scan, &folder->end, base_offset);
+	if (!first.size || foreign_begins_with_metadata(first))
+		return keep_content(u, first, &scan);
+	folder->lacks_segment = true;
+	return pass_messages(u, first, &scan);
+}
+
+static void remove_kept_segments(const char *path)
+{
+	DIR *directory = opendir(path);
+	int64_t offset;
+
+	if (!directory)
+		return;
+	for (const struct dirent *entry; (entry = readdir(directory));)
+		if (logdir_segment_name(entry->d_name, &offset))
+			unlinkat(dirfd(directory), entry->d_name, 0);
+	closedir(directory);
+}
+
+/* "files" has the content of each PARTITION_ENDS_FILE, by its log directory. False: out of memory. */
+static bool add_scanned_end(json_t *files, const struct inner_name *name,
+                            const struct scanned_end *end)
+{
+	if (!json_object_get(files, name->folder) &&
+	    json_object_set_new_nocheck(files, name->folder,
+	                                json_pack("{s:i,s:{}}", "version", 1, "partitions")) < 0)
+		return false;
+	return json_object_set_new(
+		       json_object_get(json_object_get(files, name->folder), "partitions"),
+		       name->base,
+		       json_pack("{s:I,s:i,s:I,s:I}", "endOffset", (json_int_t)end->end_offset,
+	                         "epoch", (int)end->epoch, "producerId",
+	                         (json_int_t)end->producer_id, "bytes", (json_int_t)end->bytes)) ==
+	       0;
+}
+
+static enum kmeta_status settle_folder(struct unpacker *u, const struct scanned_folder *folder,
+                                       json_t *files)
+{
+	char *path = logdir_join(u->unpack->directory, folder->path);
+	enum kmeta_status status = KMETA_OK;
+
+	if (!path)
+		return finding_memory(u->why);
+	take_inner_name(&u->name, folder->path);
+	if (logdir_is_log_directory(u->directory, u->name.folder) || logdir_is_of_topic(path)) {
+		remove_kept_segments(path);
+		if (!folder->is_unknown && !add_scanned_end(files, &u->name, &folder->end))
+			status = finding_memory(u->why);
+	} else if (folder->lacks_segment) {
+		status = finding_set(
+			u->why, KMETA_CANNOT_READ,
+			"%.200s is named like a partition, but is in no log directory: unpack it, and name the directory",
+			without_dot(folder->path));
+	}
+	free(path);
+	return status;
+}
+
+/* The file of kmeta-collect stays: its archive has no segments to tell the ends. */
+static enum kmeta_status write_scanned_ends(struct unpacker *u, const char *log_directory,
+                                            const json_t *content)
+{
+	char path[NAME_SIZE + sizeof(PARTITION_ENDS_FILE)];
+	char *text = json_dumps(content, JSON_COMPACT);
+	enum kmeta_status status = KMETA_OK;
+	int fd;
+
+	if (!text)
+		return finding_memory(u->why);
+	snprintf(path, sizeof(path), "%s/" PARTITION_ENDS_FILE, log_directory);
+	fd = create_unpacked(u, path);
+	if (fd < 0 ? errno != EEXIST : !spool_write(fd, text, strlen(text), 0))
+		status = cannot_unpack(u, path);
+	if (fd >= 0)
+		close(fd);
+	free(text);
+	return status;
+}
+
+static enum kmeta_status settle_partitions(struct unpacker *u)
+{
+	json_t *files = json_object();
+	enum kmeta_status status = files ? KMETA_OK : finding_memory(u->why);
+
+	for (const struct scanned_folder *f = u->folders; f && status == KMETA_OK; f = f->next)
+		status = settle_folder(u, f, files);
+	for (void *at = json_object_iter(files); at && status == KMETA_OK;
+	     at = json_object_iter_next(files, at))
+		status =
+			write_scanned_ends(u, json_object_iter_key(at), json_object_iter_value(at));
+	json_decref(files);
+	return status;
+}
+
+/* ---- all members ---- */
+
+/* A stray file can stop Kafka by its name. */
+static enum kmeta_status make_other_files(struct unpacker *u)
+{
+	enum kmeta_status status = KMETA_OK;
+
+	for (size_t at = 0; status == KMETA_OK && at < u->others.size;
+	     at += strlen(u->others.at + at) + 1) {
+		int fd;
+
+		take_inner_name(&u->name, u->others.at + at);
+		if (!logdir_is_metadata_name(port_basename(u->name.folder)) &&
+		    !logdir_is_log_directory(u->directory, u->name.folder))
+			continue;
+		fd = create_unpacked(u, u->name.path);
+		if (fd < 0 && errno != EEXIST)
+			return cannot_unpack(u, u->name.path);
+		if (fd >= 0)
+			close(fd);
+		status = count_new_file(u);
+	}
+	return status;
+}
+
+static enum kmeta_status take_file_member(struct unpacker *u)
+{
+	const enum member_use use = use_of_name(&u->name);
+	struct inner_name target;
+	struct kmeta_bytes first;
+	const bool has_target = u->member.target && take_inner_name(&target, u->member.target);
+
+	/* GNU tar writes a link to itself for a file that is named twice. */
+	if (use == USE_NOTHING || (has_target && !strcmp(target.path, u->name.path)))
+		return KMETA_OK;
+	if (use == USE_BATCH_HEADERS)
+		return take_partition_segment(u);
+	if (use == USE_NAME &&
+	    (u->member.kind == MEMBER_FILE || !logdir_is_metadata_name(u->name.base)))
+		return keep_other_name(u);
+	if (u->member.kind != MEMBER_FILE)
+		return has_target ? keep_hard_link(u, &target) : refuse_link(u);
+	if (members_read(u->members, &first, u->why) == KMETA_FAILED)
+		return KMETA_FAILED;
+	return keep_content(u, first, NULL);
+}
+
+static enum kmeta_status take_archive_member(struct unpacker *u)
+{
+	const bool is_inside = take_inner_name(&u->name, u->member.name);
+	enum kmeta_status status;
+
+	if (!is_inside)
+		take_inner_name(&u->name, "");
+	if (u->left.members-- <= 0)
+		return beyond_limit(u, u->unpack->limits.members, "members");
+	if (u->member.size > u->unpack->limits.member_bytes)
+		return member_too_large(u);
+	u->unpack->has_files |= u->member.kind != MEMBER_DIRECTORY;
+	if (!is_inside && u->unpack->left_out.code == KMETA_SOUND)
+		finding_set(&u->unpack->left_out, KMETA_CANNOT_READ,
+		            "names that have .. or are too long are left out, such as %.200s",
+		            u->member.name);
+	if (!is_inside || is_of_macos(&u->name))
+		return KMETA_OK;
+	if (u->member.kind == MEMBER_DIRECTORY)
+		return make_folders(u, u->name.path);
+	status = make_folders(u, u->name.folder);
+	return status == KMETA_OK ? take_file_member(u) : status;
+}
+
+static enum kmeta_status take_archive_members(struct unpacker *u)
+{
+	enum kmeta_status status;
+
+	while ((status = members_next(u->members, &u->member, u->why)) == KMETA_OK)
+		if (take_archive_member(u) != KMETA_OK)
+			return KMETA_FAILED;
+	if (status == KMETA_END)
+		status = settle_partitions(u);
+	return status == KMETA_OK ? make_other_files(u) : status;
+}
+
+enum kmeta_status unpack_archive(struct unpack *unpack, struct kmeta_finding *why)
+{
+	struct unpacker u = { .unpack = unpack, .left = unpack->limits, .why = why };
+	enum kmeta_status status =
+		members_open(&u.members, unpack->archive, unpack->progress, unpack->context, why);
+
+	unpack->left_out.code = KMETA_SOUND;
+	u.directory = open(unpack->directory, O_RDONLY | O_DIRECTORY | O_CLOEXEC);
+	if (status == KMETA_OK)
+		status = u.directory < 0 ? cannot_unpack(&u, ".") : take_archive_members(&u);
+	if (u.directory >= 0)
+		close(u.directory);
+	members_close(u.members);
+	table_release(&u.by_path);
+	pool_release(&u.pool);
+	kmeta_buffer_release(&u.others);
+	return status;
+}
+
+static int remove_unpacked(const char *path, const struct stat *st, int kind, struct FTW *place)
+{
+	(void)st, (void)kind, (void)place;
+	(void)remove(path);
+	return 0;
+}
+
+void unpack_remove(const char *directory)
+{
+	nftw(directory, remove_unpacked, NAME_DEPTH, FTW_DEPTH | FTW_PHYS);
+}
+
+#endif

@@ -1,0 +1,50 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* unpack.h: unpacks those files of an archive that kmeta reads. Only with KMETA_WITH_ARCHIVE. */
+#ifndef KMETA_LOG_UNPACK_H
+#define KMETA_LOG_UNPACK_H
+
+#include "kmeta/log.h"
+
+enum unpack_guess { UNPACK_NO, UNPACK_YES, UNPACK_NEEDS_MORE };
+
+/* Tells by the first bytes of a file, which may be compressed, whether to unpack it. */
+enum unpack_guess unpack_guess(struct kmeta_bytes start);
+
+/* lz4 yields nothing before the end of its first block, which may have 4 MiB. */
+enum { UNPACK_GUESS_MOST = 8 << 20 };
+
+struct unpack_limits {
+	int64_t members, member_bytes; /* of all, also of those that are passed over */
+	int64_t files, bytes;          /* that are written; directories count as files */
+};
+
+/* kmeta(7) states these. */
+#define UNPACK_LIMITS \
+	((struct unpack_limits){ 2000000, INT64_C(16) << 30, 100000, INT64_C(8) << 30 })
+
+struct unpack {
+	const char *archive;   /* its path, or "-" */
+	const char *directory; /* exists, is empty, and only this user can write there */
+	struct unpack_limits limits;
+	kmeta_progress *progress; /* may be NULL */
+	void *context;
+
+	bool has_files; /* not only directories */
+	struct kmeta_finding
+		left_out; /* the first member whose name cannot be used; or KMETA_SOUND */
+};
+
+/*
+ * Writes the metadata logs and the small files of log directories. Other files in these directories
+ * keep their names, and are empty. Of a topic's partition it keeps no segment, but notes the end in
+ * PARTITION_ENDS_FILE. It makes no symbolic link, and writes nothing outside the directory.
+ *
+ * END: the file is no archive after all. FAILED: the archive is cut, damaged or beyond the limits, or
+ * has a link in place of a log. Part of a node would get a wrong verdict, so nothing may be used then.
+ */
+KMETA_CHECKED enum kmeta_status unpack_archive(struct unpack *unpack, struct kmeta_finding *why);
+
+/* Removes a directory with all that is in it. */
+void unpack_remove(const char *directory);
+
+#endif
