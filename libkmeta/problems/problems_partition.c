@@ -689,7 +689,7 @@ enum kmeta_status problems_judge_partitions(struct problems *p)
 }
 
 /* Reports the current problem if the partition has it. False: out of memory. */
-static bool report_partition(struct problems *p, const struct partition *partition)
+static bool tell_if_partition_has(struct problems *p, const struct partition *partition)
 {
 	const struct problem_rule *rule = p->rules[p->code];
 	struct kmeta_entity entity;
@@ -725,7 +725,7 @@ enum kmeta_status problems_of_partitions(struct problems *p)
 		if (any && !partition_list_fill(&p->list, p->topics[t]))
 			return finding_memory(p->why);
 		for (size_t i = 0; any && i < count; i++)
-			if (p->has_problems[first + i] && !report_partition(p, p->list.at[i]))
+			if (p->has_problems[first + i] && !tell_if_partition_has(p, p->list.at[i]))
 				return finding_memory(p->why);
 		first += count;
 	}
