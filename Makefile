@@ -108,8 +108,10 @@ DEFINES    := -D_GNU_SOURCE -D_DARWIN_C_SOURCE -DKMETA_VERSION=$(VERSION) \
               $(if $(SASL),-DKMETA_WITH_SASL) $(if $(ARCHIVE),-DKMETA_WITH_ARCHIVE) $(if $(ONE),-DKMETA_ONE) \
               $(if $(STATIC),-DKMETA_STATIC -ffunction-sections -fdata-sections -ffile-prefix-map=$(CURDIR)=.)
 LIB_CFLAGS := $(shell $(PKG_CONFIG) --cflags $(MODULES) $(if $(ARCHIVE),$(ARCHIVE_LIBS)) 2>/dev/null)
-# The library loads libsnappy when a batch needs it; tests and a static build link it.
-LIBS       := $(shell $(PKG_CONFIG) --libs $(if $(STATIC),$(if $(ARCHIVE),$(ARCHIVE_LIBS)) $(MODULES),$(filter-out snappy,$(MODULES))) 2>/dev/null) \
+# The library loads libsnappy when a batch needs it; tests and a static build link it. That also links
+# libarchive, which needs neither ACLs nor XML to read tar and zip.
+LIBS       := $(if $(and $(STATIC),$(ARCHIVE)),$(filter-out -lacl -lxml2,$(shell $(PKG_CONFIG) --libs $(ARCHIVE_LIBS)))) \
+              $(shell $(PKG_CONFIG) --libs $(if $(STATIC),$(MODULES),$(filter-out snappy,$(MODULES))) 2>/dev/null) \
               $(if $(STATIC),-lstdc++) -lm -ldl -pthread
 # Only commands that read a live quorum link these.
 NET_LIBS   := $(if $(TLS),$(shell $(PKG_CONFIG) --libs $(TLS_LIBS))) \
