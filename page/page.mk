@@ -18,12 +18,12 @@ page:  ## write build/kmeta.html, which reads logs in a browser
 	$(AGAIN) $(LIBRARIES) OUT=$(PAGE_OUT)/libraries CC='clang $(WASM)' CXX='clang++ $(WASM)' AR=llvm-ar CFLAGS='$(WASM_CFLAGS)'
 	$(AGAIN) OUT=$(PAGE_OUT) ONE=1 TOOLS='$(PAGE_TOOLS)' ROOMS='$(filter-out net,$(ROOMS))' \
 	    CC='clang $(WASM)' AR=llvm-ar CFLAGS='$(WASM_CFLAGS) -fno-PIC' CPPFLAGS='$(WASM_SYSTEM)' LDFLAGS=$(WASM_LINK) \
-	    $(THEIR_HEADERS) $(WITHOUT_OTHER) LIBS='$(WASM_LIBS)' $(PAGE_OUT)/kmeta $(PAGE_OUT)/unpack
+	    $(THEIR_HEADERS) $(WITHOUT_OTHER) LIBS='$(WASM_LIBS)' $(PAGE_OUT)/kmeta $(PAGE_OUT)/helper
 	@page/assemble $(PAGE_OUT) $(PAGE) "$(VERSION) $$(tools/commit)" $(FROM_SOURCE)
 	@echo "Open $(PAGE) in a browser, or send it to somebody."
 
-$(PAGE_OUT)/kmeta $(PAGE_OUT)/unpack: $(patsubst %.c,$(PAGE_OUT)/%.o,$(wildcard page/system/*.c)) $(filter %.a,$(WASM_LIBS))
-$(PAGE_OUT)/unpack: $(PAGE_OUT)/page/unpack.o $(PAGE_OUT)/libkmeta.a
+$(PAGE_OUT)/kmeta $(PAGE_OUT)/helper: $(patsubst %.c,$(PAGE_OUT)/%.o,$(wildcard page/system/*.c)) $(filter %.a,$(WASM_LIBS))
+$(PAGE_OUT)/helper: $(PAGE_OUT)/page/helper.o $(PAGE_OUT)/libkmeta.a
 	$(call say,LD  )$(LINK)
 
 check-page:  ## drive the page in headless Chromium, and compare it with the commands

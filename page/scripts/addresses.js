@@ -1,28 +1,37 @@
 // SPDX-License-Identifier: Apache-2.0
-// addresses.js: finds what to name on the command line. Whether that is a log is for kmeta to say.
-import { newDirectory, plant } from './tree.js';
+// addresses.js: finds what to name on the command line, by the search of the commands.
+import { Collector } from './contents.js';
+import { OUTPUT_LIMIT } from './limits.js';
+import { runProgram } from './process.js';
 
-const METADATA_DIRECTORY = /^(__cluster_metadata|@metadata)-0$/;
-const LOG_FILE = /^\d{20}(\.log|-\d{10}\.checkpoint)(\.\w+)?$/;
+const asOperand = (name) => (name.startsWith('-') ? `./${name}` : name);
 
-const has = (directory, pattern) => [...directory.children.keys()].some((name) => pattern.test(name));
-const below = (path, name) => (path === '.' && !name.startsWith('-') ? name : `${path}/${name}`);
+function search(helper, entries, path) {
+  const [output, messages] = [new Collector(OUTPUT_LIMIT), new Collector(OUTPUT_LIMIT)];
 
-// The search ends at a log directory: the other folders in it are those of topics.
-function search(node, path) {
-  if (!node.children) return [];
-  if (has(node, METADATA_DIRECTORY) || has(node, LOG_FILE)) return [{ path, hasLog: true }];
-  if (node.children.has('meta.properties')) return [{ path, hasLog: false }];
-  return [...node.children].flatMap(([name, child]) => search(child, below(path, name)));
+  runProgram(helper, { words: ['helper', 'search', path], entries, output, messages, onRead() {} });
+  return {
+    addresses: output.text().split('\0').slice(0, -1).map((line) => ({ path: line.slice(1), hasLog: line[0] === '1' })),
+    notes: messages.text() ? [messages.text()] : [],
+  };
 }
 
-// Returns a list of { path, hasLog }. A further disk of a broker has no log.
-export function findAddresses(entries) {
-  const top = plant(newDirectory(), entries);
-  const items = [...top.children].map(([name, node]) => ({ node, path: below('.', name) }));
-  const areOneNode = items.length > 1 && (has(top, LOG_FILE) || top.children.has('meta.properties'));
-  const found = areOneNode ? search(top, '.') : items.flatMap(({ node, path }) => search(node, path));
-  const { compare } = new Intl.Collator('en', { numeric: true });
+// Files beside others may be those of one log directory.
+function placesToSearch(entries, items) {
+  if (!entries.some(({ path, blob }) => blob && !path.includes('/'))) return items;
+  return items.length > 1 ? ['.'] : [];
+}
 
-  return (found.length ? found : items.map(({ path }) => ({ path, hasLog: true }))).sort((a, b) => compare(a.path, b.path));
+// Returns a list of { path, hasLog }, and notes on what was not searched. A further disk of a broker has no log.
+// If there is no log directory, kmeta gets what was dropped, and says what that is.
+export function findAddresses(entries, helper) {
+  const { compare } = new Intl.Collator('en', { numeric: true });
+  const items = [...new Set(entries.map(({ path }) => asOperand(path.split('/')[0])))].sort(compare);
+  const results = placesToSearch(entries, items).map((path) => search(helper, entries, path));
+  const found = results.flatMap(({ addresses }) => addresses);
+
+  return {
+    addresses: found.length ? found : items.map((path) => ({ path, hasLog: true })),
+    notes: results.flatMap(({ notes }) => notes),
+  };
 }

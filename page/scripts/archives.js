@@ -23,8 +23,8 @@ class Opener {
   notes = [];
   #room = UNPACKED_LIMIT;
 
-  constructor(unpacker, onRead) {
-    Object.assign(this, { unpacker, onRead });
+  constructor(helper, onRead) {
+    Object.assign(this, { helper, onRead });
   }
 
   open(entry) {
@@ -47,7 +47,7 @@ class Opener {
     const [output, messages] = [new Collector(limit), new Collector(OUTPUT_LIMIT)];
     const entries = [{ ...entry, path: 'archive' }];
 
-    runProgram(this.unpacker, { words: ['unpack', 'archive'], entries, output, messages, onRead: this.onRead });
+    runProgram(this.helper, { words: ['helper', 'unpack', 'archive'], entries, output, messages, onRead: this.onRead });
     return { blob: output.blob(), isFull: output.isFull, fault: messages.text() };
   }
 
@@ -72,8 +72,8 @@ class Opener {
 }
 
 // Returns the new entries, and notes on what could not be read.
-export function openArchives(entries, unpacker, onRead) {
-  const opener = new Opener(unpacker, onRead);
+export function openArchives(entries, helper, onRead) {
+  const opener = new Opener(helper, onRead);
 
   return { entries: entries.flatMap((entry) => opener.open(entry)).filter((entry) => !isOfMacos(entry)), notes: opener.notes };
 }

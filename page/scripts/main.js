@@ -109,7 +109,7 @@ async function open(listing) {
   $('result').hidden = false;
   showText($('notes'), '');
   const listed = await listing;
-  const opened = listed.failure ? listed : await doJob({ job: 'open', program: 'unpack', ...listed }, signal, showProgress);
+  const opened = listed.failure ? listed : await doJob({ job: 'open', program: 'helper', ...listed }, signal, showProgress);
 
   if (!signal.aborted) takeOpened(opened);
 }

@@ -19,8 +19,9 @@ function onRead(size) {
 
 function open({ program, entries }) {
   const opened = openArchives(entries, program, onRead);
+  const { addresses, notes } = findAddresses(opened.entries, program);
 
-  return { ...opened, addresses: findAddresses(opened.entries) };
+  return { entries: opened.entries, addresses, notes: [...opened.notes, ...notes] };
 }
 
 function run({ program, entries, words }) {
