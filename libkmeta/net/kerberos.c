@@ -7,9 +7,11 @@
 #include <errno.h>
 #include <gssapi/gssapi_ext.h>
 #include <gssapi/gssapi_krb5.h>
+#include <limits.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <strings.h>
 #include <unistd.h>
 
 #include "base/buffer.h"
@@ -50,46 +52,84 @@ static enum kmeta_status refuse_ticket(struct kmeta_finding *why, OM_uint32 majo
 	return finding_set(why, KMETA_ACCESS_REFUSED, "Kerberos: %s %s: %s", failure, name, shown);
 }
 
-static bool is_set(const char *flag)
+/* Java takes a path with or without a type before it, in any case. */
+static const char *without_type(const char *name)
 {
-	return flag && !strcmp(flag, "true");
+	static const char *const types[] = { "FILE:", "WRFILE:", "ANY:", "SRVTAB:" };
+
+	for (size_t i = 0; i < sizeof(types) / sizeof(types[0]); i++)
+		if (!strncasecmp(name, types[i], strlen(types[i])))
+			return name + strlen(types[i]);
+	return name;
 }
 
-/* The keytab in the settings. NULL: none. */
+/* The path of the keytab in the settings. NULL: none. */
 static const char *chosen_keytab(const struct client_settings *s)
 {
-	if (!is_set(s->use_keytab))
+	if (!settings_is_true(s->use_keytab))
 		return NULL;
-	return s->keytab ? s->keytab : "/etc/krb5.keytab";
+	return s->keytab ? without_type(s->keytab) : "/etc/krb5.keytab";
 }
 
-/* Reports an unreadable keytab, because Kerberos would only say that there are no tickets. */
-static enum kmeta_status check_keytab(const char *keytab, struct kmeta_finding *why)
+/* "cache" NULL: the default one. "keytab" may be NULL. */
+static OM_uint32 acquire_from(gss_cred_id_t *credential, gss_name_t principal, const char *cache,
+                              const char *keytab, OM_uint32 *minor)
 {
-	if (!keytab || access(keytab, R_OK) == 0)
-		return KMETA_OK;
-	return finding_set(why, KMETA_BAD_ARGUMENT, "cannot read the key table %s: %s", keytab,
-	                   strerror(errno));
-}
-
-/* Gets credentials from the keytab or the ticket cache. */
-static OM_uint32 acquire_tickets(struct kerberos *k, const struct client_settings *s,
-                                 gss_name_t principal, OM_uint32 *minor)
-{
-	const char *keytab = chosen_keytab(s);
-	const bool by_cache = is_set(s->use_ticket_cache);
 	gss_key_value_element_desc places[2];
 	gss_key_value_set_desc store = { .count = 0, .elements = places };
 
+	if (cache)
+		places[store.count++] = (gss_key_value_element_desc){ "ccache", cache };
 	if (keytab)
 		places[store.count++] = (gss_key_value_element_desc){ "client_keytab", keytab };
-	if (by_cache && s->ticket_cache)
-		places[store.count++] = (gss_key_value_element_desc){ "ccache", s->ticket_cache };
-	else if (keytab && !by_cache)
-		places[store.count++] =
-			(gss_key_value_element_desc){ "ccache", "MEMORY:kmeta-fetch" };
 	return gss_acquire_cred_from(minor, principal, GSS_C_INDEFINITE, GSS_C_NO_OID_SET,
-	                             GSS_C_INITIATE, &store, &k->credential, NULL, NULL);
+	                             GSS_C_INITIATE, &store, credential, NULL, NULL);
+}
+
+/* Works with a copy of the user's cache, since Kerberos would add the tickets of services to it. */
+static OM_uint32 acquire_by_cache(struct kerberos *k, const struct client_settings *s,
+                                  gss_name_t principal, OM_uint32 *minor)
+{
+	gss_key_value_element_desc copy = { "ccache", "MEMORY:kmeta-fetch-copy" };
+	const gss_key_value_set_desc store = { .count = 1, .elements = &copy };
+	const char *cache = settings_is_true(s->use_ticket_cache) ? s->ticket_cache : NULL;
+	gss_cred_id_t own = GSS_C_NO_CREDENTIAL;
+	OM_uint32 major, ignored;
+
+	major = acquire_from(&own, principal, cache ? without_type(cache) : NULL,
+	                     chosen_keytab(s) ? "MEMORY:kmeta-fetch-none" : NULL, minor);
+	if (!GSS_ERROR(major))
+		major = gss_store_cred_into(minor, own, GSS_C_INITIATE, GSS_C_NO_OID, 1, 0, &store,
+		                            NULL, NULL);
+	gss_release_cred(&ignored, &own);
+	return GSS_ERROR(major) ? major
+	                        : acquire_from(&k->credential, principal, copy.value, NULL, minor);
+}
+
+/* As Java's Krb5LoginModule: the ticket cache first, and the keytab if that has no valid ticket. */
+static enum kmeta_status acquire_tickets(struct kerberos *k, const struct client_settings *s,
+                                         gss_name_t principal, struct kmeta_finding *why)
+{
+	const char *keytab = chosen_keytab(s);
+	OM_uint32 major = GSS_S_NO_CRED, minor = 0;
+	char typed[PATH_MAX + sizeof("FILE:")];
+
+	if (!keytab || settings_is_true(s->use_ticket_cache))
+		major = acquire_by_cache(k, s, principal, &minor);
+	if (GSS_ERROR(major) && keytab) {
+		/* Kerberos would only say that there are no tickets. */
+		if (access(keytab, R_OK) < 0)
+			return finding_set(why, KMETA_BAD_ARGUMENT,
+			                   "cannot read the key table %s: %s", keytab,
+			                   strerror(errno));
+		snprintf(typed, sizeof(typed), "FILE:%s", keytab);
+		major = acquire_from(&k->credential, principal, "MEMORY:kmeta-fetch", typed,
+		                     &minor);
+	}
+	if (GSS_ERROR(major))
+		return refuse_ticket(why, major, minor, "no tickets (kinit gets some) of",
+		                     s->principal ? s->principal : "this user");
+	return KMETA_OK;
 }
 
 /* Copies the principal from the credentials. */
@@ -119,9 +159,6 @@ enum kmeta_status kerberos_begin(struct kerberos **kerberos, const struct client
 	*kerberos = k;
 	if (!k)
 		return finding_memory(why);
-	status = check_keytab(chosen_keytab(settings), why);
-	if (status != KMETA_OK)
-		return status;
 	snprintf(k->target, sizeof(k->target), "%s@%s",
 	         settings->service ? settings->service : "kafka", host);
 	text = gss_text(k->target);
@@ -135,13 +172,11 @@ enum kmeta_status kerberos_begin(struct kerberos **kerberos, const struct client
 			return refuse_ticket(why, major, minor,
 			                     "no such principal:", settings->principal);
 	}
-	major = acquire_tickets(k, settings, principal, &minor);
+	status = acquire_tickets(k, settings, principal, why);
 	gss_release_name(&ignored, &principal);
-	if (GSS_ERROR(major))
-		return refuse_ticket(why, major, minor, "no tickets (kinit gets some) of",
-		                     settings->principal ? settings->principal : "this user");
-	note_principal(k);
-	return KMETA_OK;
+	if (status == KMETA_OK)
+		note_principal(k);
+	return status;
 }
 
 void kerberos_end(struct kerberos *k)

@@ -97,7 +97,7 @@ static enum kmeta_status login_scram(struct login *l, struct kmeta_finding *why)
 	struct scram scram = { .mechanism = s->mechanism,
 		               .username = s->username,
 		               .password = s->password,
-		               .by_token = s->by_token && !strcmp(s->by_token, "true") };
+		               .by_token = settings_is_true(s->by_token) };
 	enum kmeta_status status = scram_begin(&scram, why);
 	struct kmeta_bytes token;
 

@@ -72,6 +72,11 @@ static const char *const passed_over[] = {
 	"sasl.kerberos.ticket.renew.window.factor",
 };
 
+bool settings_is_true(const char *flag)
+{
+	return flag && !strcasecmp(flag, "true");
+}
+
 /* ---- secrets ---- */
 
 /* Sets the member to NULL, since it may be in both tables (the Kerberos service). */

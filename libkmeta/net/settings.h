@@ -14,7 +14,7 @@ struct client_settings {
 	char *username, *password, *by_token; /* options of the login module */
 	char *token_file;                     /* the file with the token of OAUTHBEARER */
 
-	/* Options of the Kerberos login module. The two flags are set if they are "true". */
+	/* Options of the Kerberos login module. */
 	char *principal, *use_keytab, *keytab, *use_ticket_cache, *ticket_cache, *service;
 
 	char *truststore, *truststore_password, *truststore_pem;
@@ -32,6 +32,9 @@ typedef void settings_note(void *context, const char *message);
 KMETA_CHECKED enum kmeta_status settings_read(struct client_settings *settings, const char *text,
                                               size_t size, const char *file, settings_note *note,
                                               void *context, struct kmeta_finding *why);
+
+/* True if a flag of a login module is set: Java takes "true" in any case. */
+bool settings_is_true(const char *flag);
 
 /* Overwrites and frees all texts. */
 void settings_clear(struct client_settings *settings);
