@@ -25,7 +25,7 @@ struct verifier {
 	void *report_context;
 	struct kmeta_verify_totals *totals;
 	struct kmeta_finding *why; /* of the first failure */
-	bool is_of_first_release;  /* it has no "judged", and reads the totals for its "release" */
+	bool is_of_first_release;  /* the caller knows neither "judged" nor "unstable" */
 	bool failed;
 	bool stopped; /* "report" returned false */
 	struct node *nodes;
@@ -329,7 +329,7 @@ static enum kmeta_status take_wishes(struct verifier *v, struct kmeta_finding *w
 		.releases = releases,
 		.servers = { own->roles == 1u << KMETA_AS_BROKER ? 0 : releases,
 		             own->roles == 1u << KMETA_AS_CONTROLLER ? 0 : releases },
-		.unstable = own->unstable,
+		.unstable = own->unstable || (v->is_of_first_release && own->release),
 		.static_voters = kmeta_buffer_bytes(&v->voters),
 		.checksum_only = own->checksum_only,
 		.dialect = own->dialect,

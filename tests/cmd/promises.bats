@@ -145,6 +145,16 @@ prototypes() {
 	readelf --dyn-syms --wide program | grep 'kmeta_verify@KMETA_1 '
 }
 
+@test "the commands of each release, built from its sources, answer as they did with their own library" {
+	! is_sanitized || skip "the library needs the sanitizers' runtime"
+	for answers in "$recorded"/answers-*.txt; do
+		commit=$(basename "$answers" .txt | cut -d- -f2)
+		git -C "$project" cat-file -e "$commit" 2>/dev/null || skip "needs the history of git"
+		mkdir "$commit"
+		(cd "$commit" && "$recorded/old_commands" "$commit" "$KMETA_BIN/libkmeta.so.0") | diff "$answers" -
+	done
+}
+
 @test "the program in the README compiles and runs" {
 	! is_sanitized || skip "the library needs the sanitizers' runtime"
 	sed -n '/^```c$/,/^```$/p' "$project/README.md" | sed '1d; $d' >example.c
