@@ -30,7 +30,7 @@ static bool is_inside_value(const char *item, const char *comma)
 	return comma[1 + strcspn(comma + 1, ",=")] != '=';
 }
 
-static void add_word(struct common *c, struct diff_words *words, struct kmeta_bytes text)
+static void add_list_item(struct common *c, struct diff_words *words, struct kmeta_bytes text)
 {
 	struct diff_word *at =
 		array_room(words->at, &words->capacity, words->count + 1, sizeof(*at));
@@ -43,8 +43,8 @@ static void add_word(struct common *c, struct diff_words *words, struct kmeta_by
 }
 
 /* Adds the items of a list. "is_inside" tells the commas that belong to an item. */
-static void add_words(struct common *c, struct diff_words *words, const char *list,
-                      bool (*is_inside)(const char *item, const char *comma))
+static void add_list_items(struct common *c, struct diff_words *words, const char *list,
+                           bool (*is_inside)(const char *item, const char *comma))
 {
 	struct kmeta_bytes left = bytes_of(list), item, more;
 
@@ -58,10 +58,10 @@ static void add_words(struct common *c, struct diff_words *words, const char *li
 			item.size = (size_t)(more.data - item.data) + more.size;
 			continue;
 		}
-		add_word(c, words, item);
+		add_list_item(c, words, item);
 		item = more;
 	}
-	add_word(c, words, item);
+	add_list_item(c, words, item);
 }
 
 static void release_words(struct diff_words *words)
@@ -74,13 +74,13 @@ static void release_words(struct diff_words *words)
 static void take_excluded(struct common *c, const struct command_option *option, const char *value)
 {
 	(void)option;
-	add_words(c, &((struct diff *)c)->excluded, value, is_inside_name);
+	add_list_items(c, &((struct diff *)c)->excluded, value, is_inside_name);
 }
 
 static void take_defaults(struct common *c, const struct command_option *option, const char *value)
 {
 	(void)option;
-	add_words(c, &((struct diff *)c)->defaults, value, is_inside_value);
+	add_list_items(c, &((struct diff *)c)->defaults, value, is_inside_value);
 }
 
 static const struct command_option diff_options[] = {

@@ -67,7 +67,7 @@ load browse_terminal
 	local keys
 	for keys in '' '<Enter>' s d mad t = E '?' 'G:topics<Enter>' 'G:topics<Enter>o'; do
 		press "$keys"
-		! grep '…$' <<<"${output##*$'\n'}"
+		[[ $output != *… ]]
 	done
 }
 

@@ -53,9 +53,8 @@ record() {
 }
 
 @test "a gap that is larger than the recorded one is damage" {
-	for gap in '4 99' '3 98' '"3" 99'; do
-		# shellcheck disable=SC2086 # two words
-		record $gap
+	for gap in '4 99' '3 98' 'null 99'; do
+		record "${gap% *}" "${gap#* }"
 		run -1 kmeta verify -q copy
 	done
 	echo '{"gaps":' >copy/fetch.json

@@ -76,9 +76,12 @@ needs_loading() {
 }
 
 @test "random queries on another SQLite" {
-	[ -n "${OTHER_SQLITE-}" ] || skip "OTHER_SQLITE names no directory with a libsqlite3.so.0"
-	LD_LIBRARY_PATH=$OTHER_SQLITE python3 "$BATS_TEST_DIRNAME/sql_random.py" "$KMETA_BIN" "$log" "$log@200" \
-		"${SQL_QUERIES:-400}" 1
+	local other=${OTHER_SQLITE:-$project/build/sqlite/only} own
+	[ -e "$other/libsqlite3.so.0" ] || skip "needs a second SQLite: tools/setup sqlite"
+	own=$("$KMETA_BIN/kmeta-sql" "$log" 'SELECT sqlite_version()')
+	export LD_LIBRARY_PATH=$other
+	[ "$("$KMETA_BIN/kmeta-sql" "$log" 'SELECT sqlite_version()')" != "$own" ]
+	python3 "$BATS_TEST_DIRNAME/sql_random.py" "$KMETA_BIN" "$log" "$log@200" "${SQL_QUERIES:-400}" 1
 }
 
 @test "rows keep their rowid and their address in every plan" {
