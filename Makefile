@@ -129,7 +129,7 @@ base   := port buffer chars quote typed property levels entity_path finding find
 record := snappy codec batch seam schema settings setting releases definition defined dialect kind decode scan encode pack write
 log    := stream gaps logdir foreign file reverse end watch splice source spool page pages page_ahead search partition_end members unpack
 net    := packet errors requests responses secrets providers jaas settings waiting jks store pkcs12 stores principal tls dial connection scram kerberos login endpoints \
-          quorum quorum_log quorum_checkpoint quorum_status
+          quorum quorum_start quorum_log quorum_checkpoint quorum_status
 print  := scalar secret timestamp time_hint address needle topics color text_words text_strings text_values text vocabulary json dumplog quick_json quick_text filter filter_look printer matcher subject entity arrow_stream \
           arrow_fields arrow
 state  := directory_ids javamap partitions pending image partition_record partial health kept_tags snapshot walk list checkpoint rules \

@@ -4,6 +4,7 @@
 
 #include <errno.h>
 #include <stdio.h>
+#include <stdlib.h>
 #include <string.h>
 #include <sys/resource.h>
 #include <unistd.h>
@@ -12,6 +13,9 @@ enum { DEFAULT_SYNC = 1000, DEFAULT_TIMEOUT = 30000, LEAST_TIMEOUT = 100 };
 
 /* Kafka has 31 bits for positions in a segment. */
 static const int64_t default_segment = 1LL << 30, largest_segment = INT32_MAX;
+
+/* To move the beginning of a copy into a segment, the rest of that is written again. */
+static const int64_t retained_segment = 64 << 20;
 
 /* ---- options ---- */
 
@@ -112,13 +116,15 @@ static const struct command_option fetch_options[] = {
 	  TO_FLAG(struct fetch, follow) },
 	{ .name = "latest",
 	  .help = "begin at the newest checkpoint, not the oldest",
-	  .manual = "Begin a new copy at the newest checkpoint. By default the copy begins at the "
-	            "oldest one from which the leader's log continues.",
+	  .manual =
+	          "Begin a new copy, or its part after a gap, at the newest checkpoint. By default "
+	          "the copy has all of the log that the leader gives.",
 	  TO_FLAG(struct fetch, latest) },
 	{ .name = "over-gap",
 	  .help = "continue after records that the quorum has deleted",
-	  .manual = "If the quorum has deleted the records after the copy, fetch the newest "
-	            "checkpoint, and continue after it in a new segment.",
+	  .manual =
+	          "If the quorum has deleted the records after the copy, continue in a new segment, as a "
+	          "new copy would begin, and record the gap in `fetch.json`.",
 	  TO_FLAG(struct fetch, over_gap) },
 	{ .name = "checkpoints",
 	  .help = "also fetch each new checkpoint of the leader",
@@ -130,16 +136,18 @@ static const struct command_option fetch_options[] = {
 	{ .name = "retain",
 	  .argument = "AMOUNT",
 	  .help = "keep this much of the log, such as 30d or 10GiB; default all",
-	  .manual = "Keep this much of the log: a time such as `30d`, or a size such as `10GiB`. "
-	            "Older segments are deleted, but only if the copy has a checkpoint after them; "
-	            "this implies `--checkpoints`. Choose a much smaller `--segment-bytes`. By "
-	            "default nothing is deleted.",
+	  .manual =
+	          "Keep this much of the log: at least a time such as `30d`, or at most a size such as "
+	          "`10GiB`. Give it twice for both; the size wins. This implies `--checkpoints`. By default nothing is "
+	          "deleted. See [RETENTION].",
 	  TO_FUNCTION(take_retain),
 	  .value = "time or size" },
 	{ .name = "segment-bytes",
 	  .argument = "SIZE",
 	  .help = "size of a segment; default 1GiB",
-	  .manual = "Begin another segment before one exceeds this size, by default `1GiB`.",
+	  .manual =
+	          "Begin another segment before one exceeds this size, by default `1GiB`, or `64MiB` with "
+	          "`--retain`. A segment has at most a sixteenth of a size in `--retain`.",
 	  TO_FUNCTION(take_segment_bytes),
 	  .value = "size of a segment" },
 	{ .name = "sync-every",
@@ -216,6 +224,9 @@ static void fetch_check(struct common *c)
 		common_usage(c, "--out names the directory of the copy, or - for standard output");
 	if (f->show_status && f->out)
 		common_usage(c, "--status and --out cannot be combined");
+	if (!f->segment_bytes)
+		f->segment_bytes =
+			f->retain_time || f->retain_bytes ? retained_segment : default_segment;
 	f->to_stdout = f->out && !strcmp(f->out, "-");
 	if (f->to_stdout && isatty(STDOUT_FILENO))
 		common_usage(c, "a log is binary: send it to a file or a pipe");
@@ -233,9 +244,17 @@ static void leave_no_core(void)
 	setrlimit(RLIMIT_CORE, &none);
 }
 
+/* The search for a leader may take as long as the outage, in which somebody needs all of the copy. */
 static void fetch_note(void *context, const char *message)
 {
-	common_note(context, "%s", message);
+	struct fetch *f = context;
+	struct kmeta_finding ignored; /* the next write fails too */
+
+	if (f->to_stdout)
+		output_flush(&f->common.out);
+	else if (f->copy.fd >= 0)
+		copy_sync(&f->copy, &ignored);
+	common_note(&f->common, "%s", message);
 }
 
 static enum kmeta_status open_quorum(struct fetch *f, struct kmeta_finding *why)
@@ -329,12 +348,13 @@ int main(int argc, char **argv)
 	struct fetch f = { .common.command = &fetch_command,
 		           .copy = { .fd = -1, .lock = -1, .offset = -1 },
 		           .first_offset = -1,
-		           .segment_bytes = default_segment,
+		           .gap_from = -1,
 		           .sync_every = DEFAULT_SYNC,
 		           .timeout = DEFAULT_TIMEOUT };
 	const int status = common_main(&f.common, argc, argv);
 
 	copy_close(&f.copy);
+	free(f.gaps.at);
 	kmeta_quorum_close(f.quorum);
 	return status;
 }

@@ -20,7 +20,7 @@ ORACLE ?= $(abspath ../shared/oracle)
 check-servers:  ## restore a real cluster, report an incident of one, follow one for SOAK_SECONDS (1200); needs ORACLE
 	@tools/setup check
 	$(AGAIN) all
-	@for test in clients restore salvaged recovery incident 'departures 3.9.2' 'departures 4.3.1' \
+	@for test in clients restore outage salvaged recovery incident 'departures 3.9.2' 'departures 4.3.1' \
 	        'cures 3.9.2' 'cures 4.3.1' \
 	        'soak $(SOAK_SECONDS)'; do \
 	    ORACLE=$(ORACLE) KMETA_BIN=$(abspath $(OUT)) python3 tests/servers/$${test%% *}.py \

@@ -1,14 +1,11 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* about.c: reads and writes fetch.json, which describes a copy. */
 #include <errno.h>
-#include <fcntl.h>
 #include <jansson.h>
 #include <stdlib.h>
 #include <string.h>
-#include <sys/stat.h>
 #include <unistd.h>
 
-#include "base/port.h"
 #include "fetch.h"
 
 static const char about_name[] = "fetch.json";
@@ -32,7 +29,7 @@ enum kmeta_status about_read(struct fetch *f, struct kmeta_finding *why)
 	const char *id = json_string_value(json_object_get(about, "clusterId"));
 	enum kmeta_status status = exists ? KMETA_OK : KMETA_END;
 
-	if (!path)
+	if (!path || !gaps_read(&f->gaps, f->copy.directory))
 		status = common_fault(why, KMETA_OUT_OF_MEMORY, NULL, "out of memory");
 	else if (!exists && has_log)
 		status = refuse_log(f, why);
@@ -75,13 +72,20 @@ static void put_about_time(struct kmeta_buffer *out, const char *key, int64_t ti
 	PUT("\"");
 }
 
-/* The first offset for which the copy has records or a state. */
-static int64_t start_of_copy(const struct copy *c)
+/* Gaps before the beginning of the copy no longer matter. */
+static void put_about_gaps(struct kmeta_buffer *out, const struct fetch *f)
 {
-	const int64_t log = c->segments.count ? c->segments.at[0].offset : -1;
-	const int64_t state = c->checkpoints.count ? c->checkpoints.at[0].offset : -1;
+	const char *between = "";
 
-	return log < 0 || (state >= 0 && state < log) ? state : log;
+	PUT(",\n  \"gaps\": [");
+	for (size_t i = 0; i < f->gaps.count; i++) {
+		if (f->gaps.at[i].last < copy_start(&f->copy))
+			continue;
+		PUT("%s{\"firstOffset\": %lld, \"lastOffset\": %lld}", between,
+		    (long long)f->gaps.at[i].first, (long long)f->gaps.at[i].last);
+		between = ", ";
+	}
+	PUT("]");
 }
 
 static void put_about(struct kmeta_buffer *out, const struct fetch *f)
@@ -101,51 +105,32 @@ static void put_about(struct kmeta_buffer *out, const struct fetch *f)
 	put_about_text(out, "leaderAddress", about.leader_address);
 	put_about_number(out, "leaderEpoch", about.epoch);
 	put_about_number(out, "highWatermark", about.high_watermark);
-	put_about_number(out, "startOffset", start_of_copy(&f->copy));
+	put_about_number(out, "startOffset", copy_start(&f->copy));
 	put_about_number(out, "endOffset", f->copy.offset);
 	put_about_number(out, "lastEpoch", f->copy.epoch);
+	put_about_gaps(out, f);
 	put_about_time(out, "began", f->began);
 	put_about_time(out, "written", common_now());
 	PUT("\n}\n");
 }
 
-/* Writes and syncs a new file. Returns 0 or the errno. */
-static int write_file(const char *path, const char *at, size_t size)
+static enum kmeta_status fill_about(void *context, struct copy_part *part,
+                                    struct kmeta_finding *why)
 {
-	const int fd = open(path, O_WRONLY | O_CREAT | O_TRUNC | O_CLOEXEC, 0600);
-	int error = fd < 0 ? errno : 0;
+	struct kmeta_buffer text = { 0 };
 
-	while (!error && size) {
-		const ssize_t n = write(fd, at, size);
-
-		if (n < 0 && errno != EINTR)
-			error = errno;
-		if (n > 0) {
-			at += n;
-			size -= (size_t)n;
-		}
-	}
-	if (!error && port_sync(fd) < 0)
-		error = errno;
-	if (fd >= 0 && close(fd) < 0 && !error)
-		error = errno;
-	return error;
+	(void)why;
+	put_about(&text, context);
+	if (text.failed)
+		part->error = ENOMEM;
+	copy_part_write(part, kmeta_buffer_bytes(&text));
+	kmeta_buffer_release(&text);
+	return KMETA_OK;
 }
 
 enum kmeta_status about_write(struct fetch *f, struct kmeta_finding *why)
 {
-	struct kmeta_buffer text = { 0 };
-	char *path = copy_path(f->out, "fetch.json.part");
-	enum kmeta_status status = KMETA_OK;
-	int error;
+	int64_t size;
 
-	put_about(&text, f);
-	error = !path || text.failed ? ENOMEM : write_file(path, text.at, text.size);
-	if (error)
-		status = copy_fault(why, path, "cannot write", error);
-	else
-		status = copy_rename(f->out, about_name, why);
-	kmeta_buffer_release(&text);
-	free(path);
-	return status;
+	return copy_write_whole(f->out, about_name, fill_about, f, &size, why);
 }

@@ -1,14 +1,13 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* checkpoints.c: fetches checkpoints of the leader, completely or not at all. */
+/* checkpoints.c: fetches checkpoints of the leader, or writes one, completely or not at all. */
 #include <errno.h>
 #include <fcntl.h>
-#include <stdio.h>
 #include <stdlib.h>
-#include <string.h>
 #include <unistd.h>
 
 #include "../common/reread.h"
 #include "base/port.h"
+#include "base/unknown.h"
 #include "fetch.h"
 
 enum { CHECKPOINT_TRIES = 3 };
@@ -16,95 +15,62 @@ enum { CHECKPOINT_TRIES = 3 };
 /* A checkpoint that is being written to a file. */
 struct arriving {
 	struct fetch *fetch;
-	const char *path;
-	int fd;
-	int error; /* errno of a failed write */
+	struct kmeta_checkpoint_id id;
+	struct copy_part *part;
+	const struct kmeta_image *state; /* to write, if it does not come from the leader */
 };
 
 static bool write_piece(void *context, int64_t position, struct kmeta_bytes bytes, int64_t total)
 {
 	struct arriving *a = context;
-	const uint8_t *at = bytes.data;
-	size_t left = bytes.size;
 
-	if (position == 0 && ftruncate(a->fd, 0) < 0)
-		a->error = errno;
-	while (left && !a->error) {
-		const ssize_t n = pwrite(a->fd, at, left, position);
+	if (position == 0 && ftruncate(a->part->fd, 0) < 0)
+		a->part->error = errno;
+	a->part->size = position;
+	common_progress(&a->fetch->common, position + (int64_t)bytes.size, total);
+	return copy_part_write(a->part, bytes);
+}
 
-		if (n < 0 && errno != EINTR)
-			a->error = errno;
-		if (n > 0) {
-			at += n;
-			left -= (size_t)n;
-			position += n;
-		}
-	}
-	common_progress(&a->fetch->common, position, total);
-	return !a->error;
+static enum kmeta_status verify_arrived(const struct arriving *a, struct kmeta_finding *why)
+{
+	return reread_verify(&a->fetch->common, a->part->path, NULL,
+	                     KMETA_CHECK_BYTES | KMETA_CHECK_CHECKPOINT, why);
 }
 
 /* Fetches a checkpoint, and again if it is damaged. */
-static enum kmeta_status fetch_whole(struct fetch *f, struct kmeta_checkpoint_id id,
-                                     struct arriving *a, struct kmeta_finding *why)
+static enum kmeta_status fetch_whole(void *context, struct copy_part *part,
+                                     struct kmeta_finding *why)
 {
+	struct arriving *a = context;
 	char name[64];
 
-	copy_checkpoint_name(name, id.end_offset, id.epoch);
+	a->part = part;
+	copy_checkpoint_name(name, a->id.end_offset, a->id.epoch);
 	for (int i = 0; i < CHECKPOINT_TRIES; i++) {
-		enum kmeta_status status =
-			kmeta_quorum_checkpoint(f->quorum, id, write_piece, a, why);
+		const enum kmeta_status status =
+			kmeta_quorum_checkpoint(a->fetch->quorum, a->id, write_piece, a, why);
 
-		if (a->error)
-			return copy_fault(why, a->path, "cannot write", a->error);
-		if (status != KMETA_OK)
+		if (part->error)
+			return copy_fault(why, part->path, "cannot write", part->error);
+		if (status != KMETA_OK || verify_arrived(a, why) == KMETA_OK)
 			return status;
-		status = reread_verify(&f->common, a->path, NULL,
-		                       KMETA_CHECK_BYTES | KMETA_CHECK_CHECKPOINT, why);
-		if (status == KMETA_OK)
-			return KMETA_OK;
-		common_note(&f->common, "%s: %s; asking again", name, why->message);
+		common_note(&a->fetch->common, "%s: %s; asking again", name, why->message);
 	}
 	why->file = NULL;
 	return KMETA_FAILED;
 }
 
-/* ---- into the copy ---- */
-
-static enum kmeta_status fetch_into_copy(struct fetch *f, struct kmeta_checkpoint_id id,
-                                         struct kmeta_finding *why)
+static enum kmeta_status add_to_copy(struct arriving *a, copy_fill *fill, struct kmeta_finding *why)
 {
-	struct arriving a = { .fetch = f };
-	char name[64], part[80], *path;
-	enum kmeta_status status = copy_make(&f->copy, why);
+	struct copy *c = &a->fetch->copy;
+	const struct copy_file file = { .offset = a->id.end_offset, .epoch = a->id.epoch };
 
-	if (status != KMETA_OK)
-		return status;
-	copy_checkpoint_name(name, id.end_offset, id.epoch);
-	snprintf(part, sizeof(part), "%s.part", name);
-	a.path = path = copy_path(f->copy.directory, part);
-	if (!path)
-		return copy_fault(why, part, "cannot write", ENOMEM);
-	a.fd = open(path, O_RDWR | O_CREAT | O_TRUNC | O_CLOEXEC, 0600);
-	if (a.fd < 0)
-		status = copy_fault(why, path, "cannot make it", errno);
-	if (status == KMETA_OK)
-		status = fetch_whole(f, id, &a, why);
-	if (status == KMETA_OK && port_sync(a.fd) < 0)
-		status = copy_fault(why, path, "cannot sync", errno);
-	if (a.fd >= 0)
-		close(a.fd);
-	if (status == KMETA_OK)
-		status = copy_rename(f->copy.directory, name, why);
-	else
-		unlink(path);
-	free(path);
-	return status == KMETA_OK ? copy_add_checkpoint(&f->copy, id, why) : status;
+	return copy_add_file(c, &c->checkpoints, file, fill, a, why);
 }
 
 /* ---- to standard output ---- */
 
-static enum kmeta_status pass_on(struct fetch *f, const struct arriving *a,
+static enum kmeta_status pass_on(struct fetch *f, const struct copy_part *part,
                                  struct kmeta_finding *why)
 {
 	enum { PIECE = 1 << 16 };
@@ -112,10 +78,10 @@ static enum kmeta_status pass_on(struct fetch *f, const struct arriving *a,
 	int64_t position = 0;
 
 	for (;;) {
-		const ssize_t n = pread(a->fd, piece, sizeof(piece), position);
+		const ssize_t n = pread(part->fd, piece, sizeof(piece), position);
 
 		if (n < 0)
-			return copy_fault(why, a->path, "cannot read", errno);
+			return copy_fault(why, part->path, "cannot read", errno);
 		if (n == 0)
 			return KMETA_OK;
 		position += n;
@@ -126,39 +92,38 @@ static enum kmeta_status pass_on(struct fetch *f, const struct arriving *a,
 }
 
 /* Fetches a checkpoint to a temporary file, and prints it when it is complete. */
-static enum kmeta_status fetch_to_stdout(struct fetch *f, struct kmeta_checkpoint_id id,
-                                         struct kmeta_finding *why)
+static enum kmeta_status fetch_to_stdout(struct arriving *a, struct kmeta_finding *why)
 {
 	const char *directory = getenv("TMPDIR");
-	struct arriving a = { .fetch = f };
 	char *path = copy_path(directory && *directory ? directory : "/tmp", "kmeta-fetch-XXXXXX");
+	struct copy_part part = { .path = path };
 	enum kmeta_status status;
 
 	if (!path)
 		return copy_fault(why, NULL, "cannot make a temporary file", ENOMEM);
-	a.path = path;
-	a.fd = mkostemp(path, O_CLOEXEC);
-	status = a.fd < 0 ? copy_fault(why, path, "cannot make a temporary file", errno)
-	                  : fetch_whole(f, id, &a, why);
-	if (a.fd >= 0)
+	part.fd = mkostemp(path, O_CLOEXEC);
+	status = part.fd < 0 ? copy_fault(why, path, "cannot make a temporary file", errno)
+	                     : fetch_whole(a, &part, why);
+	if (part.fd >= 0)
 		unlink(path);
 	if (status == KMETA_OK)
-		status = pass_on(f, &a, why);
-	if (a.fd >= 0)
-		close(a.fd);
+		status = pass_on(a->fetch, &part, why);
+	if (part.fd >= 0)
+		close(part.fd);
 	free(path);
 	return status;
 }
 
+/* ---- from the leader ---- */
+
 enum kmeta_status checkpoint_fetch(struct fetch *f, struct kmeta_checkpoint_id id,
                                    struct kmeta_finding *why)
 {
+	struct arriving a = { .fetch = f, .id = id };
 	const enum kmeta_status status =
-		f->to_stdout ? fetch_to_stdout(f, id, why) : fetch_into_copy(f, id, why);
+		f->to_stdout ? fetch_to_stdout(&a, why) : add_to_copy(&a, fetch_whole, why);
 
 	progress_hide(&f->common.progress);
-	if (status == KMETA_OK)
-		f->newest = id;
 	return status;
 }
 
@@ -167,9 +132,73 @@ enum kmeta_status checkpoint_fetch_newest(struct fetch *f, struct kmeta_finding 
 	struct kmeta_checkpoint_id id;
 	enum kmeta_status status = kmeta_quorum_begin(f->quorum, true, &id, why);
 
-	if (status != KMETA_OK || id.end_offset == 0 || copy_has_checkpoint(&f->copy, id))
+	/* One that the log has not reached waits for a later look. */
+	if (status != KMETA_OK || id.end_offset <= copy_newest_checkpoint(&f->copy) ||
+	    id.end_offset > f->copy.offset)
 		return status;
-	status = checkpoint_fetch(f, id, why);
+	status = copy_sync(&f->copy, why);
+	if (status == KMETA_OK)
+		status = checkpoint_fetch(f, id, why);
 	/* If the leader has deleted it meanwhile, take the next one later. */
 	return status == KMETA_END ? KMETA_OK : status;
+}
+
+/* ---- from the copy itself ---- */
+
+/* Stops at all that a checkpoint by kmeta would lose. */
+static bool is_harmless(void *context, const struct kmeta_finding *finding)
+{
+	(void)context;
+	return !common_hides(finding->code) && !unknown_is_code(finding->code);
+}
+
+static bool drain_state(void *context, struct kmeta_buffer *out)
+{
+	const bool is_written = copy_part_write(context, kmeta_buffer_bytes(out));
+
+	out->size = 0;
+	return is_written;
+}
+
+static enum kmeta_status write_own(void *context, struct copy_part *part, struct kmeta_finding *why)
+{
+	const struct kmeta_checkpoint_options options = { .size = sizeof(options),
+		                                          .context = part };
+	struct arriving *a = context;
+	struct kmeta_checkpoint_totals totals;
+	struct kmeta_buffer out = { 0 };
+	const enum kmeta_status status =
+		kmeta_write_checkpoint(a->state, &options, drain_state, &out, &totals, why);
+
+	kmeta_buffer_release(&out);
+	a->part = part;
+	return status == KMETA_OK && verify_arrived(a, why) == KMETA_OK ? KMETA_OK : KMETA_DAMAGED;
+}
+
+enum kmeta_status checkpoint_make(struct fetch *f, int64_t offset, int64_t *transaction,
+                                  struct kmeta_finding *why)
+{
+	const struct kmeta_point point = { .kind = KMETA_POINT_OFFSET, .value = offset };
+	const struct kmeta_load_options options = { .size = sizeof(options),
+		                                    .dialect = f->common.dialect,
+		                                    .report = is_harmless };
+	struct kmeta_image *state = NULL;
+	enum kmeta_status status =
+		kmeta_image_load(&state, f->copy.directory, point, &options, why);
+
+	*transaction = status == KMETA_OK ? kmeta_image_open_transaction(state) : -1;
+	if (*transaction >= 0) {
+		status = KMETA_END;
+	} else if (status != KMETA_OK || !kmeta_image_is_understood(state) ||
+	           kmeta_image_moment(state).end_offset != offset) {
+		status = KMETA_DAMAGED;
+	} else {
+		struct arriving a = { f, { offset, kmeta_image_moment(state).epoch }, NULL, state };
+
+		if (!copy_has_checkpoint(&f->copy, a.id))
+			status = add_to_copy(&a, write_own, why);
+	}
+	progress_hide(&f->common.progress);
+	kmeta_image_free(state);
+	return status;
 }

@@ -3,6 +3,7 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "base/search.h"
 #include "fetch.h"
 
 enum {
@@ -40,14 +41,29 @@ static enum kmeta_status prepare_copy(struct fetch *f, struct kmeta_finding *why
 	return status == KMETA_OK ? about_write(f, why) : status;
 }
 
-/* Begins a copy with a checkpoint, which the leader may delete meanwhile. */
-static enum kmeta_status begin_copy(struct fetch *f, bool newest, struct kmeta_finding *why)
+/* Unlike a stream, a directory has room for the records before a checkpoint. */
+static void continue_from(struct fetch *f, struct kmeta_checkpoint_id from)
+{
+	const int64_t log_start = kmeta_quorum_about(f->quorum).log_start;
+
+	if (!f->to_stdout && !f->latest && log_start >= 0 && log_start >= f->copy.offset &&
+	    log_start < from.end_offset)
+		from = (struct kmeta_checkpoint_id){ log_start, 0 };
+	f->copy.offset = from.end_offset;
+	f->copy.epoch = from.epoch;
+	kmeta_quorum_seek(f->quorum, from.end_offset, from.epoch);
+}
+
+/* Begins a copy, or its part after a gap, with a checkpoint that the leader may delete meanwhile. */
+static enum kmeta_status begin_copy(struct fetch *f, struct kmeta_finding *why)
 {
 	struct kmeta_checkpoint_id from;
 	enum kmeta_status status = KMETA_END;
 
 	for (int i = 0; i < BEGIN_TRIES && status == KMETA_END; i++) {
-		status = kmeta_quorum_begin(f->quorum, newest, &from, why);
+		status = kmeta_quorum_begin(f->quorum, f->latest, &from, why);
+		if (status == KMETA_OK && from.end_offset < f->copy.offset)
+			status = kmeta_quorum_begin(f->quorum, true, &from, why);
 		if (status == KMETA_OK)
 			status = prepare_copy(f, why);
 		if (status == KMETA_OK && from.end_offset > 0 &&
@@ -57,26 +73,19 @@ static enum kmeta_status begin_copy(struct fetch *f, bool newest, struct kmeta_f
 	if (status == KMETA_END)
 		return common_fault(why, KMETA_LOG_GONE, NULL,
 		                    "the leader deletes its checkpoints while they are fetched");
-	if (status != KMETA_OK)
-		return status;
-	f->copy.offset = from.end_offset;
-	f->copy.epoch = from.epoch;
-	kmeta_quorum_seek(f->quorum, from.end_offset, from.epoch);
-	return KMETA_OK;
+	if (status == KMETA_OK)
+		continue_from(f, from);
+	return status;
 }
 
 /* A copy of the whole log also gets the newest checkpoint, which loads faster. */
 static enum kmeta_status begin_new_copy(struct fetch *f, struct kmeta_finding *why)
 {
-	const enum kmeta_status status = begin_copy(f, f->latest, why);
+	const enum kmeta_status status = begin_copy(f, why);
 
 	f->is_new = true;
-	if (status != KMETA_OK || f->to_stdout || f->latest ||
-	    kmeta_quorum_about(f->quorum).log_start != 0)
+	if (status != KMETA_OK || f->to_stdout || f->copy.offset)
 		return status;
-	/* Unlike a stream, a directory has room for the records before a checkpoint. */
-	f->copy.offset = f->copy.epoch = 0;
-	kmeta_quorum_seek(f->quorum, 0, 0);
 	return kmeta_quorum_begin(f->quorum, true, &f->due, why);
 }
 
@@ -90,9 +99,22 @@ static enum kmeta_status fetch_due(struct fetch *f, struct kmeta_finding *why)
 	f->due.end_offset = 0;
 	if (copy_has_checkpoint(&f->copy, due))
 		return KMETA_OK;
-	return copy_sync(&f->copy, why) != KMETA_OK || checkpoint_fetch(f, due, why) == KMETA_FAILED
-	               ? KMETA_FAILED
-	               : KMETA_OK;
+	if (copy_sync(&f->copy, why) != KMETA_OK || checkpoint_fetch(f, due, why) == KMETA_FAILED)
+		return KMETA_FAILED;
+	return retain_size(f, why);
+}
+
+/* The log of a restarted leader begins before the only checkpoint that it names. */
+static void say_first_state(struct fetch *f, int64_t offset)
+{
+	const struct copy_files *checkpoints = &f->copy.checkpoints;
+	const size_t before = COUNT_UP_TO(checkpoints->at, checkpoints->count, offset, offset - 1);
+
+	if (f->copy.offset && before < checkpoints->count &&
+	    checkpoints->at[before].offset > offset)
+		common_note(&f->common,
+		            "the states before offset %lld are not known, only the records",
+		            (long long)checkpoints->at[before].offset);
 }
 
 /* "first" is the first batch of a new copy; NULL: there is none after its checkpoint. */
@@ -115,6 +137,7 @@ static void say_beginning(struct fetch *f, const struct kmeta_batch *first)
 			? "--latest leaves out the history before it"
 			: "the leader gives only the state of the records before it, not their history");
 	kmeta_buffer_release(&time);
+	say_first_state(f, offset);
 }
 
 /* Even with --quiet: after the loss of a cluster it is too late to ask it. */
@@ -170,7 +193,7 @@ static enum kmeta_status explain(struct fetch *f, enum kmeta_status status,
 	snprintf(why->message, sizeof(why->message), "%.300s; the copy in %.80s did not change: %s",
 	         message, f->out,
 	         why->code == KMETA_LOG_GONE
-	                 ? "--over-gap continues after the newest checkpoint"
+	                 ? "--over-gap continues with what the leader still has"
 	                 : "fetch into another directory, and see kmeta-diff --log");
 	return KMETA_FAILED;
 }
@@ -188,12 +211,35 @@ static enum kmeta_status resume_copy(struct fetch *f, struct kmeta_finding *why)
 
 /* ---- batches ---- */
 
+/* Writes the gap into fetch.json before the segment after it exists. */
+static enum kmeta_status record_gap(struct fetch *f, int64_t next, struct kmeta_finding *why)
+{
+	const struct kmeta_range gap = { f->gap_from, next - 1 };
+
+	f->gap_from = -1;
+	if (gap.last < gap.first)
+		return KMETA_OK;
+	if (!gaps_add(&f->gaps, gap))
+		return common_fault(why, KMETA_OUT_OF_MEMORY, NULL, "out of memory");
+	return about_write(f, why);
+}
+
+static enum kmeta_status append_fetched(struct fetch *f, const struct kmeta_batch *batch,
+                                        struct kmeta_bytes bytes, struct kmeta_finding *why)
+{
+	const bool is_gap = f->gap_from >= 0;
+	enum kmeta_status status = is_gap ? record_gap(f, batch->base_offset, why) : KMETA_OK;
+
+	if (status == KMETA_OK && (is_gap || copy_is_full(&f->copy, bytes.size)))
+		status = retain_size(f, why);
+	if (status == KMETA_OK)
+		status = copy_append(&f->copy, batch, bytes, is_gap, why);
+	return status == KMETA_OK ? fetch_due(f, why) : status;
+}
+
 static enum kmeta_status take_fetched(struct fetch *f, const struct kmeta_batch *batch,
                                       struct kmeta_bytes bytes, struct kmeta_finding *why)
 {
-	const bool new_segment = f->is_gap;
-
-	f->is_gap = false;
 	if (f->first_offset < 0) {
 		f->first_offset = batch->base_offset;
 		say_beginning(f, batch);
@@ -202,9 +248,7 @@ static enum kmeta_status take_fetched(struct fetch *f, const struct kmeta_batch 
 	f->bytes += (int64_t)bytes.size;
 	common_progress(&f->common, f->bytes, -1);
 	if (!f->to_stdout)
-		return copy_append(&f->copy, batch, bytes, new_segment, why) == KMETA_OK
-		               ? fetch_due(f, why)
-		               : KMETA_FAILED;
+		return append_fetched(f, batch, bytes, why);
 	f->copy.offset = batch->last_offset + 1;
 	f->copy.epoch = batch->epoch;
 	kmeta_buffer_add(&f->common.out.buffer, bytes.data, bytes.size);
@@ -250,15 +294,18 @@ static enum kmeta_status keep_up(struct fetch *f, bool is_idle, struct kmeta_fin
 static enum kmeta_status step_over_gap(struct fetch *f, struct kmeta_finding *why)
 {
 	const int64_t end = f->copy.offset;
-	enum kmeta_status status = begin_copy(f, true, why);
+	const enum kmeta_status status = begin_copy(f, why);
 
-	f->is_gap = true;
-	if (status == KMETA_OK)
+	if (status != KMETA_OK)
+		return status;
+	if (f->gap_from < 0)
+		f->gap_from = end;
+	if (f->copy.offset > end)
 		common_note(&f->common,
-		            "offsets %lld to %lld are lost: the copy continues after the "
-		            "checkpoint",
+		            "offsets %lld to %lld are lost: the copy continues after them",
 		            (long long)end, (long long)f->copy.offset - 1);
-	return status;
+	say_first_state(f, f->copy.offset);
+	return KMETA_OK;
 }
 
 static enum kmeta_status fetch_batches(struct fetch *f, struct kmeta_finding *why)
@@ -341,7 +388,9 @@ static enum kmeta_status fetch_all(struct fetch *f, struct kmeta_finding *why)
 	if (status != KMETA_OK)
 		return status;
 	ask_for_cluster(f);
-	status = fetch_batches(f, why);
+	status = retain_size(f, why);
+	if (status == KMETA_OK)
+		status = fetch_batches(f, why);
 	if (status == KMETA_OK && !f->batches)
 		say_beginning(f, NULL);
 	if (status == KMETA_OK && f->checkpoints && !f->to_stdout)

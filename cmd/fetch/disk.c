@@ -13,6 +13,7 @@
 #include <unistd.h>
 
 #include "../common/place.h"
+#include "base/buffer.h"
 #include "base/file_names.h"
 #include "base/port.h"
 
@@ -55,6 +56,19 @@ bool copy_has_checkpoint(const struct copy *c, struct kmeta_checkpoint_id id)
 	return false;
 }
 
+int64_t copy_start(const struct copy *c)
+{
+	const int64_t log = c->segments.count ? c->segments.at[0].offset : -1;
+	const int64_t state = c->checkpoints.count ? c->checkpoints.at[0].offset : -1;
+
+	return log < 0 || (state >= 0 && state < log) ? state : log;
+}
+
+int64_t copy_newest_checkpoint(const struct copy *c)
+{
+	return c->checkpoints.count ? c->checkpoints.at[c->checkpoints.count - 1].offset : 0;
+}
+
 /* ---- directories ---- */
 
 /* Locks the directory itself, which needs no file, and ends with the process. */
@@ -80,21 +94,6 @@ enum kmeta_status copy_make(struct copy *c, struct kmeta_finding *why)
 	return copy_lock(c, why);
 }
 
-enum kmeta_status copy_rename(const char *directory, const char *name, struct kmeta_finding *why)
-{
-	char *to = copy_path(directory, name), *from = NULL;
-	int error = ENOMEM;
-
-	if (to && asprintf(&from, "%s.part", to) >= 0) {
-		error = rename(from, to) < 0 ? errno : place_sync_directory(directory);
-		free(from);
-	}
-	if (error)
-		copy_fault(why, to, "cannot rename it from its temporary name", error);
-	free(to);
-	return error ? KMETA_FAILED : KMETA_OK;
-}
-
 enum kmeta_status copy_remove(struct copy *c, const char *name, struct kmeta_finding *why)
 {
 	if (unlinkat(c->lock, name, 0) == 0 || errno == ENOENT)
@@ -104,35 +103,114 @@ enum kmeta_status copy_remove(struct copy *c, const char *name, struct kmeta_fin
 
 /* ---- lists ---- */
 
-static enum kmeta_status note_copy_file(struct copy_files *files, int64_t offset, int32_t epoch,
-                                        struct kmeta_finding *why)
+static enum kmeta_status note_copy_file(struct copy *c, struct copy_files *files,
+                                        struct copy_file file, struct kmeta_finding *why)
 {
-	struct copy_file *at = realloc(files->at, (files->count + 1) * sizeof(*at));
+	struct copy_file *at =
+		array_room(files->at, &files->capacity, files->count + 1, sizeof(*at));
 	size_t place;
 
 	if (!at)
 		return copy_fault(why, NULL, "cannot list the files", ENOMEM);
 	files->at = at;
-	for (place = files->count; place > 0 && at[place - 1].offset > offset; place--)
+	for (place = files->count; place > 0 && at[place - 1].offset > file.offset; place--)
 		at[place] = at[place - 1];
-	at[place] = (struct copy_file){ offset, epoch };
+	at[place] = file;
 	files->count++;
+	c->bytes += file.size;
 	return KMETA_OK;
 }
 
-enum kmeta_status copy_add_checkpoint(struct copy *c, struct kmeta_checkpoint_id id,
-                                      struct kmeta_finding *why)
+static void grow_last_segment(struct copy *c, int64_t bytes)
 {
-	return note_copy_file(&c->checkpoints, id.end_offset, id.epoch, why);
+	c->segments.at[c->segments.count - 1].size += bytes;
+	c->bytes += bytes;
 }
 
-/* ---- writing ---- */
+/* ---- whole files ---- */
+
+bool copy_part_write(struct copy_part *part, struct kmeta_bytes bytes)
+{
+	for (size_t done = 0; done < bytes.size && !part->error;) {
+		const ssize_t n =
+			pwrite(part->fd, bytes.data + done, bytes.size - done, part->size);
+
+		if (n < 0 && errno != EINTR)
+			part->error = errno;
+		if (n > 0) {
+			done += (size_t)n;
+			part->size += n;
+		}
+	}
+	return !part->error;
+}
+
+static enum kmeta_status fill_part(struct copy_part *part, copy_fill *fill, void *context,
+                                   struct kmeta_finding *why)
+{
+	enum kmeta_status status;
+
+	part->fd = open(part->path, O_RDWR | O_CREAT | O_TRUNC | O_CLOEXEC, 0600);
+	if (part->fd < 0)
+		return copy_fault(why, part->path, "cannot make it", errno);
+	status = fill(context, part, why);
+	if (part->error)
+		status = copy_fault(why, part->path, "cannot write", part->error);
+	if (status == KMETA_OK && port_sync(part->fd) < 0)
+		status = copy_fault(why, part->path, "cannot sync", errno);
+	close(part->fd);
+	return status;
+}
+
+enum kmeta_status copy_write_whole(const char *directory, const char *name, copy_fill *fill,
+                                   void *context, int64_t *size, struct kmeta_finding *why)
+{
+	struct copy_part part = { 0 };
+	char *path = copy_path(directory, name), *temporary = NULL;
+	enum kmeta_status status;
+
+	if (!path || asprintf(&temporary, "%s.part", path) < 0) {
+		free(path);
+		return copy_fault(why, name, "cannot write", ENOMEM);
+	}
+	part.path = temporary;
+	status = fill_part(&part, fill, context, why);
+	if (status == KMETA_OK) {
+		const int error =
+			rename(temporary, path) < 0 ? errno : place_sync_directory(directory);
+
+		if (error)
+			status = copy_fault(why, path, "cannot rename it from its temporary name",
+			                    error);
+	}
+	if (status != KMETA_OK)
+		unlink(temporary);
+	*size = part.size;
+	free(temporary);
+	free(path);
+	return status;
+}
+
+enum kmeta_status copy_add_file(struct copy *c, struct copy_files *files, struct copy_file file,
+                                copy_fill *fill, void *context, struct kmeta_finding *why)
+{
+	enum kmeta_status status;
+	char name[64];
+
+	if (files == &c->segments)
+		copy_segment_name(name, file.offset);
+	else
+		copy_checkpoint_name(name, file.offset, file.epoch);
+	status = copy_write_whole(c->directory, name, fill, context, &file.size, why);
+	return status == KMETA_OK ? note_copy_file(c, files, file, why) : status;
+}
+
+/* ---- the log ---- */
 
 static enum kmeta_status open_copy_segment(struct copy *c, int64_t offset,
                                            struct kmeta_finding *why)
 {
 	enum kmeta_status status;
-	struct stat st;
 	char name[64];
 	int error;
 
@@ -140,12 +218,9 @@ static enum kmeta_status open_copy_segment(struct copy *c, int64_t offset,
 	c->fd = openat(c->lock, name, O_WRONLY | O_CREAT | O_APPEND | O_CLOEXEC, 0600);
 	if (c->fd < 0)
 		return copy_fault(why, name, "cannot open it", errno);
-	if (fstat(c->fd, &st) < 0)
-		return copy_fault(why, name, "cannot examine it", errno);
-	c->size = st.st_size;
 	if (c->segments.count && c->segments.at[c->segments.count - 1].offset == offset)
 		return KMETA_OK;
-	status = note_copy_file(&c->segments, offset, 0, why);
+	status = note_copy_file(c, &c->segments, (struct copy_file){ .offset = offset }, why);
 	error = status == KMETA_OK ? place_sync_directory(c->directory) : 0;
 	return error ? copy_fault(why, c->directory, "cannot sync it", error) : status;
 }
@@ -181,13 +256,15 @@ enum kmeta_status copy_sync(struct copy *c, struct kmeta_finding *why)
 
 	if (status != KMETA_OK || !c->is_unsynced)
 		return status;
-	if (port_sync_data(c->fd) < 0)
+	/* A second try would succeed, although the bytes are lost. */
+	c->has_failed = port_sync_data(c->fd) < 0;
+	if (c->has_failed)
 		return copy_fault(why, c->directory, "cannot sync", errno);
 	c->is_unsynced = false;
 	return KMETA_OK;
 }
 
-static enum kmeta_status end_copy_segment(struct copy *c, struct kmeta_finding *why)
+enum kmeta_status copy_end_segment(struct copy *c, struct kmeta_finding *why)
 {
 	const enum kmeta_status status = copy_sync(c, why);
 
@@ -195,6 +272,13 @@ static enum kmeta_status end_copy_segment(struct copy *c, struct kmeta_finding *
 		close(c->fd);
 	c->fd = -1;
 	return status;
+}
+
+bool copy_is_full(const struct copy *c, size_t size)
+{
+	const int64_t used = c->segments.count ? c->segments.at[c->segments.count - 1].size : 0;
+
+	return used && used + (int64_t)size > c->segment_bytes;
 }
 
 enum kmeta_status copy_append(struct copy *c, const struct kmeta_batch *batch,
@@ -206,7 +290,7 @@ enum kmeta_status copy_append(struct copy *c, const struct kmeta_batch *batch,
 	 * ends inside it.
 	 */
 	const bool is_next = new_segment || !c->segments.count || batch->base_offset == c->offset;
-	const bool is_full = c->size && c->size + (int64_t)bytes.size > c->segment_bytes;
+	const bool is_full = copy_is_full(c, bytes.size);
 
 	if (!is_next)
 		return common_fault(why, KMETA_DIVERGING, NULL,
@@ -214,7 +298,7 @@ enum kmeta_status copy_append(struct copy *c, const struct kmeta_batch *batch,
 		                    "offset %lld, before the copy's end at %lld",
 		                    (long long)batch->base_offset, (long long)c->offset);
 	if (c->fd >= 0 && (is_full || new_segment))
-		status = end_copy_segment(c, why);
+		status = copy_end_segment(c, why);
 	if (status == KMETA_OK && c->fd < 0) {
 		/* Continue the last segment, unless it is full. */
 		const bool has_room = !new_segment && !is_full && c->segments.count;
@@ -225,7 +309,7 @@ enum kmeta_status copy_append(struct copy *c, const struct kmeta_batch *batch,
 	if (status != KMETA_OK)
 		return status;
 	kmeta_buffer_add(&c->pending, bytes.data, bytes.size);
-	c->size += (int64_t)bytes.size;
+	grow_last_segment(c, (int64_t)bytes.size);
 	c->offset = batch->last_offset + 1;
 	c->epoch = batch->epoch;
 	return c->pending.size >= FLUSH_AT ? copy_flush(c, why) : KMETA_OK;
@@ -262,30 +346,32 @@ static int64_t take_name_digits(const char **at, size_t digits)
 static enum kmeta_status list_copy_file(struct copy *c, const char *name, struct kmeta_finding *why)
 {
 	const char *at = name;
-	const int64_t offset = take_name_digits(&at, 20);
+	struct copy_file file = { .offset = take_name_digits(&at, 20) };
+	struct stat st;
 	int64_t epoch;
 
-	if (offset < 0)
+	if (file.offset < 0)
 		return KMETA_OK;
+	file.size = fstatat(c->lock, name, &st, 0) == 0 ? st.st_size : 0;
 	if (!strcmp(at, ".log"))
-		return note_copy_file(&c->segments, offset, 0, why);
+		return note_copy_file(c, &c->segments, file, why);
 	if (*at++ != '-')
 		return KMETA_OK;
 	epoch = take_name_digits(&at, 10);
-	if (epoch < 0 || epoch > INT32_MAX)
+	if (epoch < 0 || epoch > INT32_MAX || strcmp(at, ".checkpoint") != 0)
 		return KMETA_OK;
-	if (!strcmp(at, ".checkpoint"))
-		return note_copy_file(&c->checkpoints, offset, (int32_t)epoch, why);
-	return KMETA_OK;
+	file.epoch = (int32_t)epoch;
+	return note_copy_file(c, &c->checkpoints, file, why);
 }
 
 /* Removes an incomplete file of a killed run. */
 static enum kmeta_status remove_part(struct copy *c, const char *name, struct kmeta_finding *why)
 {
-	static const char end[] = ".checkpoint.part";
-	const size_t size = strlen(name), own = sizeof(end) - 1;
+	const char *end = strchr(name, '.');
 
-	return size > own && !strcmp(name + size - own, end) ? copy_remove(c, name, why) : KMETA_OK;
+	return end && (!strcmp(end, ".checkpoint.part") || !strcmp(end, ".log.part"))
+	               ? copy_remove(c, name, why)
+	               : KMETA_OK;
 }
 
 typedef enum kmeta_status file_visit(struct copy *c, const char *name, struct kmeta_finding *why);
@@ -372,6 +458,7 @@ static enum kmeta_status cut_segment(struct copy *c, const char *path, int64_t p
 	c->cut = st.st_size - position;
 	if (!c->cut)
 		return KMETA_OK;
+	grow_last_segment(c, -c->cut);
 	return truncate(path, position) < 0 ? copy_fault(why, path, "cannot cut it", errno)
 	                                    : KMETA_OK;
 }
@@ -406,7 +493,10 @@ static enum kmeta_status find_segment_end(struct copy *c, size_t number, bool ma
 	return status;
 }
 
-/* Finds the end of the last segment, or of the one before if the last has no sound batch. */
+/*
+ * Finds the end of the last segment, or of the one before if the last has no sound batch. END: it has
+ * none, and nothing leads up to it.
+ */
 static enum kmeta_status find_copy_end(struct copy *c, struct kmeta_finding *why)
 {
 	const size_t last = c->segments.count - 1;
@@ -432,12 +522,17 @@ static enum kmeta_status find_copy_end(struct copy *c, struct kmeta_finding *why
 	c->last_size = end.last_size;
 	c->last_crc = end.last_crc;
 	c->before_epoch = end.before;
-	c->size = end.position;
-	if (c->epoch < 0)
-		return common_fault(why, KMETA_CANNOT_WRITE, c->root,
-		                    "the copy has neither a batch nor a checkpoint to continue "
-		                    "from: fetch into another directory");
-	return KMETA_OK;
+	return c->epoch < 0 ? KMETA_END : KMETA_OK;
+}
+
+/* Removes the empty last segment of a run that was killed right after a gap. */
+static enum kmeta_status drop_empty_segment(struct copy *c, struct kmeta_finding *why)
+{
+	char name[64];
+
+	copy_segment_name(name, c->segments.at[--c->segments.count].offset);
+	c->offset = -1;
+	return copy_remove(c, name, why);
 }
 
 enum kmeta_status copy_open(struct copy *c, struct kmeta_finding *why)
@@ -466,8 +561,12 @@ enum kmeta_status copy_settle(struct copy *c, struct kmeta_finding *why)
 	if (c->lock < 0)
 		return KMETA_OK;
 	status = visit_files(c, remove_part, why);
-	if (status == KMETA_OK && c->segments.count)
-		return find_copy_end(c, why);
+	while (status == KMETA_OK && c->segments.count) {
+		status = find_copy_end(c, why);
+		if (status != KMETA_END)
+			return status;
+		status = drop_empty_segment(c, why);
+	}
 	if (status == KMETA_OK && c->checkpoints.count) {
 		const struct copy_file *newest = &c->checkpoints.at[c->checkpoints.count - 1];
 

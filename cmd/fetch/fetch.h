@@ -5,6 +5,7 @@
 
 #include "../common.h"
 #include "disk.h"
+#include "log/gaps.h"
 
 enum fetch_format { FETCH_TEXT, FETCH_JSON };
 
@@ -21,15 +22,16 @@ struct fetch {
 
 	struct kmeta_quorum *quorum;
 	struct copy copy;
+	struct gaps gaps;
 	char cluster[64]; /* of the copy; empty: unknown */
 	int stop;         /* becomes readable after a signal to stop */
 
 	/* The state of this run. */
-	bool is_new;                       /* the copy began in this run */
-	struct kmeta_checkpoint_id due;    /* to fetch once the log is there; 0: none */
-	bool is_gap;                       /* records are missing before the next batch */
-	struct kmeta_checkpoint_id newest; /* the newest checkpoint in the copy */
-	int64_t first_offset;              /* -1: no batch came */
+	bool is_new;                    /* the copy began in this run */
+	struct kmeta_checkpoint_id due; /* to fetch once the log is there; 0: none */
+	int64_t gap_from;     /* the first missing offset before the next batch; -1: none is */
+	bool has_exceeded;    /* --retain, which was said */
+	int64_t first_offset; /* -1: no batch came */
 	int64_t batches, bytes, began;
 	int64_t flushed, synced, noted, looked; /* times of common_steady() */
 };
@@ -47,7 +49,7 @@ int stop_on_signals(void);
 
 /* ---- about.c: fetch.json ---- */
 
-/* Reads the id of the cluster that the copy is of. END: there is no fetch.json. */
+/* Reads the id of the cluster and the gaps. END: there is no fetch.json. */
 enum kmeta_status about_read(struct fetch *f, struct kmeta_finding *why);
 enum kmeta_status about_write(struct fetch *f, struct kmeta_finding *why);
 
@@ -57,13 +59,23 @@ enum kmeta_status about_write(struct fetch *f, struct kmeta_finding *why);
 enum kmeta_status checkpoint_fetch(struct fetch *f, struct kmeta_checkpoint_id id,
                                    struct kmeta_finding *why);
 
-/* Fetches the newest checkpoint, unless the copy has it. */
+/* Fetches the leader's newest checkpoint, if it is newer than those of the copy. */
 enum kmeta_status checkpoint_fetch_newest(struct fetch *f, struct kmeta_finding *why);
+
+/*
+ * Writes the state of the copy at an offset as a checkpoint. END: it is inside the transaction that
+ * begins at "transaction". DAMAGED: the state is not fully known.
+ */
+enum kmeta_status checkpoint_make(struct fetch *f, int64_t offset, int64_t *transaction,
+                                  struct kmeta_finding *why);
 
 /* ---- retain.c ---- */
 
-/* Deletes segments by --retain. */
+/* Deletes what is too old or too much for --retain, and checkpoints that are not needed. */
 enum kmeta_status retain_run(struct fetch *f, struct kmeta_finding *why);
+
+/* Only makes room for another segment, and sets the size of that. */
+enum kmeta_status retain_size(struct fetch *f, struct kmeta_finding *why);
 
 /* ---- copy.c and status.c: what the command does ---- */
 

@@ -1,101 +1,226 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* retain.c: deletes old segments of a copy, but only those before a checkpoint. */
-#include <stdlib.h>
-#include <string.h>
-#include <sys/stat.h>
+/*
+ * retain.c: keeps a copy within --retain. The copy then begins with a checkpoint, and the log after it
+ * leads to every later moment.
+ */
+#include <stdio.h>
 
+#include "base/search.h"
 #include "fetch.h"
+#include "past.h"
 
-static int64_t size_of_file(const struct copy *c, const char *name)
+enum {
+	STEPS = 16,            /* the beginning of the copy moves by this part of --retain */
+	NEAR_STEPS = 3,        /* a checkpoint of the leader that is no further away is used */
+	LOG_PER_CHECKPOINT = 4 /* within a size, most of the room is for the log */
+};
+
+/* ---- the room ---- */
+
+static int64_t newest_size(const struct copy *c)
 {
-	char *path = copy_path(c->directory, name);
-	struct stat st = { .st_size = 0 };
-
-	if (path && stat(path, &st) < 0)
-		st.st_size = 0;
-	free(path);
-	return st.st_size;
+	return c->checkpoints.count ? c->checkpoints.at[c->checkpoints.count - 1].size : 0;
 }
 
-static int64_t size_of_copy(const struct copy *c)
+/* Two steps are kept free: for the current segment, and for one that is being cut. */
+static bool is_too_small(const struct fetch *f)
 {
-	int64_t size = 0;
-	char name[64];
+	return newest_size(&f->copy) > f->retain_bytes - 2 * (f->retain_bytes / STEPS);
+}
 
-	for (size_t i = 0; i < c->segments.count; i++) {
-		copy_segment_name(name, c->segments.at[i].offset);
-		size += size_of_file(c, name);
+static int64_t bound_of(const struct fetch *f)
+{
+	return is_too_small(f) ? 2 * newest_size(&f->copy) : f->retain_bytes;
+}
+
+static int64_t step_of(const struct fetch *f)
+{
+	return bound_of(f) / STEPS + 1;
+}
+
+/* How many bytes must go, so that the bound also holds while the next files arrive. */
+static int64_t excess_of(const struct fetch *f)
+{
+	const int64_t state = newest_size(&f->copy), room = bound_of(f) - 2 * step_of(f) - state;
+	const int64_t for_checkpoints = 2 * state < room / 2 ? 2 * state : room / 2;
+
+	return f->copy.bytes - (state + room - for_checkpoints);
+}
+
+/* Even with --quiet, since the disk may fill up. */
+static void say_too_large(struct fetch *f, const char *reason)
+{
+	struct kmeta_finding warning;
+
+	if (f->has_exceeded)
+		return;
+	f->has_exceeded = true;
+	common_fault(&warning, KMETA_BAD_ARGUMENT, f->out, "the copy exceeds --retain=%lld: %s",
+	             (long long)f->retain_bytes, reason);
+	common_say(&f->common, &warning);
+}
+
+static void say_too_small(struct fetch *f)
+{
+	char reason[160];
+
+	snprintf(
+		reason, sizeof(reason),
+		"one checkpoint has %lld bytes, so the copy needs twice that; allow four times as much",
+		(long long)newest_size(&f->copy));
+	say_too_large(f, reason);
+}
+
+/* ---- moving the beginning ---- */
+
+/* Returns the first checkpoint after an offset that the log has reached. NULL: there is none. */
+static const struct copy_file *checkpoint_after(const struct copy *c, int64_t offset)
+{
+	const size_t next = COUNT_UP_TO(c->checkpoints.at, c->checkpoints.count, offset, offset);
+
+	return next < c->checkpoints.count && c->checkpoints.at[next].offset <= c->offset
+	               ? &c->checkpoints.at[next]
+	               : NULL;
+}
+
+static enum kmeta_status begin_at(struct fetch *f, int64_t offset, struct kmeta_finding *why)
+{
+	const int64_t before = copy_start(&f->copy);
+	const enum kmeta_status status = copy_drop_before(&f->copy, offset, why);
+
+	if (status == KMETA_OK && copy_start(&f->copy) > before)
+		common_note(&f->common, "deleted offsets %lld to %lld because of --retain",
+		            (long long)before, (long long)copy_start(&f->copy) - 1);
+	return status;
+}
+
+static enum kmeta_status keep_time(struct fetch *f, struct kmeta_finding *why)
+{
+	const int64_t oldest = common_now() - f->retain_time;
+	const struct copy_file *next;
+	int64_t start = copy_start(&f->copy);
+
+	while ((next = checkpoint_after(&f->copy, start)) &&
+	       copy_checkpoint_time(&f->copy, next) < oldest)
+		start = next->offset;
+	return begin_at(f, start, why);
+}
+
+/*
+ * Writes a checkpoint after "from": after so many bytes of the log, or at the beginning of a transaction
+ * that is open there. DAMAGED: the state is not known.
+ */
+static enum kmeta_status make_base(struct fetch *f, int64_t from, int64_t bytes, int64_t *base,
+                                   struct kmeta_finding *why)
+{
+	enum kmeta_status status;
+	int64_t transaction;
+
+	do {
+		*base = copy_offset_after(&f->copy, bytes, step_of(f));
+		bytes += step_of(f);
+		status = checkpoint_make(f, *base, &transaction, why);
+		if (transaction > from) {
+			*base = transaction;
+			status = checkpoint_make(f, *base, &transaction, why);
+			break;
+		}
+	} while (status == KMETA_END && *base < f->copy.offset);
+	return status == KMETA_END ? KMETA_DAMAGED : status;
+}
+
+/*
+ * Finds an offset after "from" at which the copy can begin. The leader's checkpoints may be too far
+ * apart for the bound. END: there is none.
+ */
+static enum kmeta_status find_base(struct fetch *f, int64_t from, int64_t *base,
+                                   struct kmeta_finding *why)
+{
+	const struct copy *c = &f->copy;
+	const int64_t step = step_of(f), bytes = excess_of(f) > step ? excess_of(f) : step;
+	const struct copy_file *next = checkpoint_after(c, from);
+	const int64_t next_offset = next ? next->offset : -1;
+	enum kmeta_status status;
+
+	if (next && next_offset <= copy_offset_after(c, bytes + (NEAR_STEPS - 1) * step, step)) {
+		*base = next_offset;
+		return KMETA_OK;
 	}
-	for (size_t i = 0; i < c->checkpoints.count; i++) {
-		copy_checkpoint_name(name, c->checkpoints.at[i].offset, c->checkpoints.at[i].epoch);
-		size += size_of_file(c, name);
-	}
-	return size;
+	if (copy_offset_after(c, bytes, step) <= from)
+		return KMETA_END;
+	status = make_base(f, from, bytes, base, why);
+	if (status != KMETA_DAMAGED)
+		return status;
+	if (next_offset >= 0)
+		*base = next_offset;
+	/* History without a state needs no checkpoint: the log has not reached its first one yet. */
+	if (next_offset >= 0 || copy_newest_checkpoint(c) > c->offset)
+		return KMETA_OK;
+	say_too_large(
+		f,
+		"the state after its newest checkpoint is not fully known, so the log stays until the leader's next one");
+	return KMETA_END;
 }
 
-/* The last batch decides how old a segment is. */
-static bool is_too_old(const struct fetch *f, const struct copy_file *segment)
-{
-	char name[64], *path;
-	int64_t end, time = INT64_MAX;
-	struct kmeta_finding ignored;
-
-	if (!f->retain_time)
-		return false;
-	copy_segment_name(name, segment->offset);
-	path = copy_path(f->copy.directory, name);
-	if (!path || kmeta_log_end(path, &end, &time, &ignored) != KMETA_OK)
-		time = INT64_MAX;
-	free(path);
-	return time < common_now() - f->retain_time;
-}
-
-static void forget_first(struct copy_files *files)
-{
-	memmove(files->at, files->at + 1, --files->count * sizeof(*files->at));
-}
-
-/* True if a checkpoint contains the whole first segment, and it is not the current one. */
-static bool is_covered(const struct copy *c)
-{
-	return c->segments.count > 1 && c->checkpoints.count &&
-	       c->checkpoints.at[c->checkpoints.count - 1].offset >= c->segments.at[1].offset;
-}
-
-/* Deletes checkpoints that the log does not continue. */
-static enum kmeta_status drop_checkpoints(struct copy *c, struct kmeta_finding *why)
+enum kmeta_status retain_size(struct fetch *f, struct kmeta_finding *why)
 {
 	enum kmeta_status status = KMETA_OK;
+	int64_t start = copy_start(&f->copy);
 
-	while (status == KMETA_OK && c->checkpoints.count > 1 && c->segments.count &&
-	       c->checkpoints.at[0].offset < c->segments.at[0].offset) {
-		char name[64];
+	if (!f->retain_bytes)
+		return KMETA_OK;
+	if (is_too_small(f))
+		say_too_small(f);
+	f->copy.segment_bytes = f->segment_bytes < step_of(f) ? f->segment_bytes : step_of(f);
+	if (excess_of(f) > 0)
+		status = copy_sync(&f->copy, why);
+	while (status == KMETA_OK && excess_of(f) > 0 &&
+	       (status = find_base(f, start, &start, why)) == KMETA_OK)
+		status = begin_at(f, start, why);
+	return status == KMETA_END ? KMETA_OK : status;
+}
 
-		copy_checkpoint_name(name, c->checkpoints.at[0].offset, c->checkpoints.at[0].epoch);
-		status = copy_remove(c, name, why);
-		if (status == KMETA_OK)
-			forget_first(&c->checkpoints);
+/* ---- thinning: checkpoints between the first and the last only let the beginning move ---- */
+
+static bool is_a_step_after(const struct fetch *f, const struct copy_file *kept,
+                            const struct copy_file *next)
+{
+	const struct copy *c = &f->copy;
+	const int64_t bytes = copy_bytes_between(c, kept->offset, next->offset);
+
+	return (f->retain_bytes && bytes >= step_of(f) &&
+	        bytes / LOG_PER_CHECKPOINT >= next->size) ||
+	       (f->retain_time &&
+	        kmeta_time_span(copy_checkpoint_time(c, kept), copy_checkpoint_time(c, next)) >=
+	                f->retain_time / STEPS);
+}
+
+static enum kmeta_status thin_checkpoints(struct fetch *f, struct kmeta_finding *why)
+{
+	struct copy *c = &f->copy;
+	enum kmeta_status status = KMETA_OK;
+
+	for (size_t i = 1; status == KMETA_OK && i + 1 < c->checkpoints.count;) {
+		const struct copy_file *kept = &c->checkpoints.at[i - 1], *next = kept + 1;
+
+		if (is_a_step_after(f, kept, next) || !copy_has_log(c, kept->offset, next->offset))
+			i++;
+		else
+			status = copy_drop_checkpoint(c, i, why);
 	}
 	return status;
 }
 
 enum kmeta_status retain_run(struct fetch *f, struct kmeta_finding *why)
 {
-	struct copy *c = &f->copy;
-	enum kmeta_status status = KMETA_OK;
+	enum kmeta_status status;
 
-	while (status == KMETA_OK && is_covered(c) &&
-	       (is_too_old(f, &c->segments.at[0]) ||
-	        (f->retain_bytes && size_of_copy(c) > f->retain_bytes))) {
-		char name[64];
-
-		copy_segment_name(name, c->segments.at[0].offset);
-		status = copy_remove(c, name, why);
-		if (status != KMETA_OK)
-			break;
-		common_note(&f->common, "deleted %s because of --retain", name);
-		forget_first(&c->segments);
-		status = drop_checkpoints(c, why);
-	}
-	return status;
+	if (!f->retain_time && !f->retain_bytes)
+		return KMETA_OK;
+	status = copy_sync(&f->copy, why);
+	if (status == KMETA_OK && f->retain_time)
+		status = keep_time(f, why);
+	if (status == KMETA_OK)
+		status = thin_checkpoints(f, why);
+	return status == KMETA_OK ? retain_size(f, why) : status;
 }

@@ -1,9 +1,11 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* status.c: kmeta-fetch --status: prints the state of the quorum according to its leader. */
+#include <stdio.h>
 #include <string.h>
 
 #include "../common/properties.h"
 #include "fetch.h"
+#include "net/quorum.h"
 
 /*
  * A voter is in step if it had all of the log within this time, which is five times the fetch
@@ -169,7 +171,8 @@ static void put_tried_addresses(struct fetch *f)
 	for (size_t n = 0; (address = kmeta_quorum_tried(f->quorum, n, &reason, &answers)); n++) {
 		if (f->format != FETCH_JSON) {
 			PUT(f, "  %s  %s\n", address,
-			    answers ? "answers, and does not lead" : reason);
+			    answers && !quorum_denies(f->quorum, n) ? "answers, and does not lead"
+			                                            : reason);
 			continue;
 		}
 		PUT(f, "%s{\"answers\":%s", n ? "," : "", answers ? "true" : "false");
@@ -179,28 +182,59 @@ static void put_tried_addresses(struct fetch *f)
 	}
 }
 
-/* False: nobody answers, so nothing is known of the quorum. */
-static bool print_no_leader(struct fetch *f)
-{
-	const char *reason;
-	size_t count = 0, answering = 0;
+static const char logins_need_leader[] =
+	"logins may fail for want of a leader: a restarted controller knows no SCRAM users and no ACLs until there is one";
 
-	for (bool answers; kmeta_quorum_tried(f->quorum, count, &reason, &answers); count++)
-		answering += answers;
-	if (!answering)
-		return false;
+/* How the addresses answered. */
+struct tried {
+	size_t count, answering, denying;
+};
+
+static struct tried count_tried(const struct fetch *f)
+{
+	struct tried t = { 0 };
+	const char *reason;
+
+	for (bool answers; kmeta_quorum_tried(f->quorum, t.count, &reason, &answers); t.count++) {
+		t.answering += answers;
+		t.denying += quorum_denies(f->quorum, t.count);
+	}
+	return t;
+}
+
+static void print_no_leader(struct fetch *f, struct tried t)
+{
 	if (f->format == FETCH_JSON)
 		PUT(f, "{\"leader\":null,\"verdict\":\"");
-	PUT(f, "no leader: %zu of %zu controllers answer%s; %s", answering, count,
-	    answering == 1 ? "s" : "",
-	    answering * 2 > count ? "an election goes on, or these are not all voters"
-	                          : "a majority is missing, or cannot be reached from here");
+	PUT(f, "no leader: %zu of %zu controllers answer%s; %s", t.answering, t.count,
+	    t.answering == 1 ? "s" : "",
+	    t.answering * 2 > t.count ? "an election goes on, or these are not all voters"
+	                              : "a majority is missing, or cannot be reached from here");
+	if (t.denying)
+		PUT(f, "%s%s", f->format == FETCH_JSON ? "; " : "\n", logins_need_leader);
 	PUT(f, f->format == FETCH_JSON ? "\",\"addresses\":[" : "\n");
 	put_tried_addresses(f);
 	if (f->format == FETCH_JSON)
 		PUT(f, "]}\n");
 	f->common.different = true;
-	return true;
+}
+
+/* If a majority answers and all of these refuse the client, its password is probably wrong. */
+static enum kmeta_status judge_failure(struct fetch *f, struct kmeta_finding *why)
+{
+	const struct tried t = count_tried(f);
+	const bool is_denied = why->code == KMETA_ACCESS_REFUSED && t.denying;
+	const size_t used = strlen(why->message);
+
+	if (t.answering &&
+	    (why->code == KMETA_CANNOT_CONNECT || (is_denied && t.answering * 2 <= t.count))) {
+		print_no_leader(f, t);
+		return KMETA_OK;
+	}
+	if (is_denied)
+		snprintf(why->message + used, sizeof(why->message) - used, "; %s",
+		         logins_need_leader);
+	return KMETA_FAILED;
 }
 
 enum kmeta_status status_run(struct fetch *f, struct kmeta_finding *why)
@@ -209,7 +243,7 @@ enum kmeta_status status_run(struct fetch *f, struct kmeta_finding *why)
 	const enum kmeta_status status = kmeta_quorum_describe(f->quorum, &s, why);
 
 	if (status != KMETA_OK)
-		return why->code == KMETA_CANNOT_CONNECT && print_no_leader(f) ? KMETA_OK : status;
+		return judge_failure(f, why);
 	if (f->format == FETCH_JSON)
 		print_status_json(f, &s);
 	else

@@ -2,6 +2,7 @@
 /* events.c: reads a log and returns its events one by one. */
 #include "events/events.h"
 
+#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 #include <sys/stat.h>
@@ -398,6 +399,19 @@ static struct kmeta_image *load_after_gap(const struct kmeta_story *s)
 	return NULL;
 }
 
+static void meet_gap(struct kmeta_story *s, struct kmeta_finding *why)
+{
+	size_t used;
+
+	s->after_gap = load_after_gap(s);
+	steps_describe_gap(&s->steps, s->after_gap, why);
+	used = strlen(why->message);
+	if (s->after_gap && s->after_gap->moment.end_offset > s->steps.batch.base_offset)
+		snprintf(why->message + used, sizeof(why->message) - used,
+		         "; the story goes on at offset %lld",
+		         (long long)s->after_gap->moment.end_offset);
+}
+
 /* Goes on with the state after a gap. Nobody knows what was down meanwhile, so that time does not count. */
 static enum kmeta_status leap_over_gap(struct kmeta_story *s, struct kmeta_finding *why)
 {
@@ -426,8 +440,7 @@ static inline enum kmeta_status story_record(struct kmeta_story *s, struct kmeta
 		if (step == STEP_RECORD)
 			return steps_is_past(&s->steps) ? KMETA_END : KMETA_OK;
 		if (step == STEP_GAP && s->steps.end_offset) {
-			s->after_gap = load_after_gap(s);
-			steps_describe_gap(&s->steps, s->after_gap, why);
+			meet_gap(s, why);
 			return KMETA_DAMAGED;
 		}
 		if (step == STEP_GAP)

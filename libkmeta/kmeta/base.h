@@ -159,8 +159,8 @@ enum kmeta_severity { KMETA_NOTE, KMETA_WARNING, KMETA_ERROR };
 	  "Name the port of the controller listener.") \
 	X(ACCESS_REFUSED, ERROR, "access-refused", \
 	  "a login, a certificate or a permission was refused", \
-	  "Reading the metadata log needs the permission CLUSTER_ACTION on the cluster. There is no " \
-	  "second attempt, since each one is an error in the server's log.", \
+	  "Reading the metadata log needs the permission CLUSTER_ACTION on the cluster. There is a " \
+	  "second attempt only if it has worked before: each one is an error in the server's log.", \
 	  "Give the right password, certificate or permission; the message says which.") \
 	X(BAD_RESPONSE, ERROR, "bad-response", \
 	  "a response of a server cannot be understood", \
@@ -175,7 +175,7 @@ enum kmeta_severity { KMETA_NOTE, KMETA_WARNING, KMETA_ERROR };
 	X(LOG_GONE, ERROR, "log-gone", \
 	  "the quorum has deleted the requested part of the log", \
 	  "Kafka deletes segments below its checkpoints. Too much time has passed since the last fetch.", \
-	  "Continue after the newest checkpoint (kmeta-fetch --over-gap), or fetch into a new " \
+	  "Continue with what is left (kmeta-fetch --over-gap), or fetch into a new " \
 	  "directory.") \
 	/* ---- bytes of a file: what follows cannot be trusted up to the next sound batch ---- */ \
 	X(TRUNCATED, ERROR, "truncated", \

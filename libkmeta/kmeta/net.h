@@ -30,8 +30,8 @@
  * The library does not trust what a server sends: it checks lengths and counts, and returns a batch
  * only if its checksum is right and its offset is the next. The client does not take part in the
  * quorum: its replica id is -1, and it sends one request at a time. After an error of the network
- * the library tries again, with growing pauses; after a refused login, certificate or permission it
- * does not.
+ * the library tries again, with growing pauses. After a refused login, certificate or permission it
+ * does so only if that has worked before: a restarted controller refuses until there is a leader.
  */
 #ifndef KMETA_NET_H
 #define KMETA_NET_H
@@ -146,7 +146,9 @@ struct kmeta_checkpoint_id {
 
 /*
  * Finds the checkpoint to begin with: the oldest one from which the leader's log goes on, or the
- * newest one if "newest" is true. { 0, 0 }: the log that the leader gives needs none.
+ * newest one if "newest" is true. { 0, 0 }: the log that the leader gives needs none. The log of a
+ * restarted leader begins at no checkpoint, and only its newest one can be found; "log_start" of
+ * kmeta_quorum_about() is then lower.
  *
  * OK: "from" is set. FAILED: KMETA_CANNOT_CONNECT, KMETA_NOT_A_CONTROLLER, KMETA_ACCESS_REFUSED,
  * KMETA_OTHER_CLUSTER, KMETA_BAD_RESPONSE, KMETA_STOPPED and so on.
@@ -176,7 +178,8 @@ KMETA_CHECKED enum kmeta_status kmeta_quorum_checkpoint(struct kmeta_quorum *quo
 
 /*
  * Sets the offset that kmeta_quorum_next() returns next. "last_epoch" is the epoch of the record
- * before it: that of the checkpoint which ends there, or 0 at offset 0. It does not connect.
+ * before it: that of the checkpoint which ends there, or 0 at the start of the leader's log. It
+ * does not connect.
  */
 KMETA_API void kmeta_quorum_seek(struct kmeta_quorum *quorum, int64_t offset, int32_t last_epoch);
 
@@ -225,7 +228,8 @@ struct kmeta_quorum_status {
 };
 
 /*
- * Asks the leader for the state of its quorum. Brokers answer too.
+ * Asks the leader for the state of its quorum. Brokers answer too. A refused login or permission is
+ * tried once at each address.
  *
  * OK: "status" is set, and the caller releases it. FAILED: as above.
  */

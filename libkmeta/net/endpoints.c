@@ -182,6 +182,14 @@ bool endpoints_are_refused(const struct endpoints *e, int32_t leader)
 	return refused == e->count;
 }
 
+bool endpoints_deny(const struct endpoints *e)
+{
+	for (size_t i = 0; i < e->count; i++)
+		if (e->at[i].denies)
+			return true;
+	return false;
+}
+
 void endpoints_retry(struct endpoints *e)
 {
 	for (size_t i = 0; i < e->count; i++)

@@ -16,6 +16,7 @@ struct endpoint {
 	char reason[256];             /* why it failed; empty: not tried */
 	bool is_behind;               /* its epoch is below the highest known one */
 	bool answers;                 /* in this search, but it does not lead */
+	bool denies;                  /* the client, for now: it gets another try in each round */
 	bool is_given;                /* by the caller */
 	bool is_refused; /* it is no controller of this cluster, or one side refuses the other */
 	int32_t led_as;  /* the leader that has answered here; -1: none */
@@ -41,6 +42,9 @@ void endpoints_retry(struct endpoints *e);
 
 /* True if the leader or all controllers are refused. */
 bool endpoints_are_refused(const struct endpoints *e, int32_t leader);
+
+/* True if some controller denies the client. */
+bool endpoints_deny(const struct endpoints *e);
 
 /* True if the epochs of all controllers are below the highest known one. */
 bool endpoints_are_behind(const struct endpoints *e);

@@ -7,7 +7,7 @@
 
 /*
  * Logs in. "host" is the name of the server, for Kerberos. FAILED with ACCESS_REFUSED: the server
- * refuses the login, so do not try again.
+ * refuses the login.
  */
 KMETA_CHECKED enum kmeta_status login_run(struct connection *c, const char *host,
                                           const struct client_settings *settings,

@@ -23,6 +23,9 @@ enum {
 	REFUSED_ROUNDS = 20,   /* so seldom a refused address gets another try */
 	FIRST_PAUSE = 100,
 	LONGEST_PAUSE = 5000,
+	DENIED_FACTOR =
+		10, /* for the pauses after a denial, which is an error in the server's log */
+	LONGEST_DENIED_PAUSE = 10000,
 	BEHIND_ROUNDS = 6, /* give up after so many rounds in which all epochs are too low */
 	AGAIN_LIMIT = 10
 };
@@ -237,14 +240,6 @@ static void name_file(const struct quorum *q, struct kmeta_finding *why)
 	why->file = NULL;
 }
 
-/* Gives up an address, since another one may still be right. */
-static void refuse_endpoint(struct quorum *q, struct endpoint *at, const struct kmeta_finding *why)
-{
-	at->is_refused = true;
-	q->refusal = *why;
-	q->refusal.file = at->text;
-}
-
 /* A wrong password is wrong everywhere, and more tries may lock the account. */
 static bool is_fault_of_address(const struct connection *c, enum kmeta_code code)
 {
@@ -252,6 +247,33 @@ static bool is_fault_of_address(const struct connection *c, enum kmeta_code code
 	       (code == KMETA_ACCESS_REFUSED &&
 	        (!c || connection_last_request(c) == REQUEST_API_VERSIONS ||
 	         connection_last_request(c) == REQUEST_LOGIN_HANDSHAKE));
+}
+
+/*
+ * True for a failure that may pass. A restarted controller knows no users and no ACLs until there is a
+ * leader, a Kerberos server may be away, and files with secrets may be in the middle of a change.
+ */
+static bool is_denial(const struct quorum *q, const struct connection *c, enum kmeta_code code)
+{
+	if (q->ever_led)
+		return code == KMETA_ACCESS_REFUSED || code == KMETA_BAD_ARGUMENT ||
+		       code == KMETA_CANNOT_READ;
+	return code == KMETA_ACCESS_REFUSED && !is_fault_of_address(c, code) &&
+	       (q->ever_admitted || q->asks_all);
+}
+
+/* Notes what a failure says about an address. False: it would be the same at all others. */
+static bool blame_endpoint(struct quorum *q, struct endpoint *at, const struct connection *c,
+                           const struct kmeta_finding *why)
+{
+	at->denies = is_denial(q, c, why->code);
+	at->is_refused = !at->denies && is_fault_of_address(c, why->code);
+	if (!at->denies && !at->is_refused)
+		return false;
+	at->answers |= at->denies && !is_fault_of_address(c, KMETA_ACCESS_REFUSED);
+	q->refusal = *why;
+	q->refusal.file = at->text;
+	return true;
 }
 
 /* A silent address must not use up the time of the others. */
@@ -285,8 +307,7 @@ static enum kmeta_status quorum_connect(struct quorum *q, struct endpoint *at,
 	if (status == KMETA_OK)
 		status = ask_cluster(q, c, why);
 	if (status != KMETA_OK) {
-		if (is_fault_of_address(c, why->code))
-			refuse_endpoint(q, at, why);
+		blame_endpoint(q, at, c, why);
 		connection_close(c);
 		return status;
 	}
@@ -326,14 +347,28 @@ static void forget_refusals(struct quorum *q)
 	endpoints_retry(&q->endpoints);
 }
 
+static int64_t pause_after_round(const struct quorum *q, bool is_denied)
+{
+	const int64_t pause = (int64_t)FIRST_PAUSE * (is_denied ? DENIED_FACTOR : 1)
+	                      << (q->rounds < 6 ? q->rounds : 6);
+	const int64_t left = q->failing_since + q->options.timeout - waiting_now();
+	int64_t longest = is_denied ? LONGEST_DENIED_PAUSE : LONGEST_PAUSE;
+
+	if (!(q->options.endless && q->ever_led) && left < longest)
+		longest = left > 0 ? left : 0;
+	return pause < longest ? pause : longest;
+}
+
 static enum kmeta_status end_round(struct quorum *q, struct kmeta_finding *why)
 {
-	int64_t pause = (int64_t)FIRST_PAUSE << (q->rounds < 6 ? q->rounds : 6);
+	const bool is_denied = endpoints_deny(&q->endpoints);
+	const int64_t pause = pause_after_round(q, is_denied);
 	char reasons[400];
 
 	endpoints_put_reasons(&q->endpoints, reasons, sizeof(reasons));
 	q->rounds++;
-	if (endpoints_are_refused(&q->endpoints, q->known.leader)) {
+	if ((is_denied && !q->ever_admitted) ||
+	    endpoints_are_refused(&q->endpoints, q->known.leader)) {
 		*why = q->refusal;
 		forget_refusals(q);
 		return KMETA_FAILED;
@@ -347,9 +382,10 @@ static enum kmeta_status end_round(struct quorum *q, struct kmeta_finding *why)
 		return finding_set(why, KMETA_CANNOT_CONNECT, "no controller leads: %s", reasons);
 	/* Say nothing if the search may soon succeed, or fail with the same message. */
 	if (q->ever_led || waiting_now() - q->failing_since >= SILENCE)
-		quorum_note(q, "looking for the leader: %s", reasons);
+		quorum_note(q, "looking for the leader%s: %s",
+		            is_denied ? ", without which logins may fail" : "", reasons);
 	endpoints_retry(&q->endpoints);
-	return waiting_pause(q->options.stop, pause < LONGEST_PAUSE ? pause : LONGEST_PAUSE, why);
+	return waiting_pause(q->options.stop, pause, why);
 }
 
 /* True if another try or another controller would fail in the same way. */
@@ -373,11 +409,11 @@ static enum kmeta_status quorum_reach(struct quorum *q, struct kmeta_finding *wh
 			continue;
 		}
 		next->tried = true;
-		next->is_behind = false;
+		next->is_behind = next->denies = false;
 		status = quorum_connect(q, next, why);
 		if (status == KMETA_OK)
 			return KMETA_OK;
-		if (!next->is_refused && ends_search(why->code)) {
+		if (!next->is_refused && !next->denies && ends_search(why->code)) {
 			if (!why->file && why->code != KMETA_STOPPED)
 				why->file = next->text;
 			return KMETA_FAILED;
@@ -397,7 +433,7 @@ static void quorum_succeeds(struct quorum *q)
 		if (at->is_refused)
 			quorum_note(q, "%s was skipped: %s", at->text, at->reason);
 		*at->reason = '\0';
-		at->answers = false;
+		at->answers = at->denies = false;
 	}
 	forget_refusals(q);
 	q->at->led_as = q->known.leader;
@@ -436,9 +472,7 @@ enum kmeta_status quorum_ask(struct quorum *q, quorum_attempt *attempt, void *co
 			quorum_succeeds(q);
 			return KMETA_OK;
 		}
-		if (outcome == OUTCOME_FINAL && is_fault_of_address(q->connection, why->code)) {
-			refuse_endpoint(q, q->at, why);
-		} else if (outcome == OUTCOME_FINAL) {
+		if (outcome == OUTCOME_FINAL && !blame_endpoint(q, q->at, q->connection, why)) {
 			if (!why->file && why->code != KMETA_STOPPED)
 				why->file = q->at->text;
 			return KMETA_FAILED;
@@ -530,6 +564,7 @@ enum outcome quorum_judge(struct quorum *q, int16_t error, int32_t leader, int32
 {
 	const bool is_newer = epoch > q->known.leader_epoch;
 
+	q->ever_admitted |= error != SERVER_NOT_AUTHORIZED;
 	if (is_newer) {
 		q->known.leader_epoch = epoch;
 		q->known.leader = leader;

@@ -28,6 +28,8 @@ struct quorum {
 	/* The search for a leader. */
 	bool ever_led;         /* a leader has answered */
 	bool ever_connected;   /* to a Kafka server */
+	bool ever_admitted;    /* a controller has accepted the login and the permission */
+	bool asks_all;         /* one controller's refusal does not end the search */
 	int64_t failing_since; /* 0: it works */
 	unsigned rounds;
 	char said[512];
@@ -89,5 +91,28 @@ struct fetching {
 };
 KMETA_CHECKED enum kmeta_status quorum_fetch(struct quorum *q, struct fetching *f,
                                              struct kmeta_finding *why);
+
+/* For an address of kmeta_quorum_tried(): true if it refused the login or the permission. */
+bool quorum_denies(const struct kmeta_quorum *quorum, size_t index);
+
+/* ---- quorum_start.c ---- */
+
+/* Reads the header of the first batch in the response. False: there is none. */
+bool quorum_first_batch(const struct fetching *f, struct kmeta_batch *batch);
+
+/* Where the leader's log begins. */
+struct quorum_start {
+	int64_t offset;
+	int32_t epoch;             /* of its oldest checkpoint */
+	bool is_before_checkpoint; /* false: the checkpoint may end here */
+};
+
+/* Takes the offset, which is above 0, and finds the rest. END: not found. */
+KMETA_CHECKED enum kmeta_status quorum_find_start(struct quorum *q, struct quorum_start *start,
+                                                  struct kmeta_finding *why);
+
+/* Fetches with whichever epoch the leader accepts, so it does not check that the logs match. */
+KMETA_CHECKED enum kmeta_status quorum_fetch_anyway(struct quorum *q, struct fetching *f,
+                                                    struct kmeta_finding *why);
 
 #endif

@@ -9,91 +9,15 @@
 
 enum {
 	CHECKPOINT_PIECE = 1 << 20,
-	BEGIN_TRIES = 5,   /* the start of the log may move meanwhile */
-	EPOCH_TRIES = 1000 /* epochs between two batches */
+	BEGIN_TRIES = 5 /* the start of the log may move meanwhile */
 };
-
-/* ---- finding a checkpoint ---- */
-
-/* Reads the header of the first batch in a response. False: there is none. */
-static bool first_of_response(const struct fetch_response *response, struct kmeta_batch *batch)
-{
-	return response->records.size >= BATCH_HEADER &&
-	       batch_may_be_sound(batch, response->records.data);
-}
-
-/*
- * Finds the epoch of the checkpoint that ends where the leader's log begins. The leader does not
- * send it, but accepts a fetch from there only with this epoch. So this tries the epoch of the
- * first batch, and then lower ones. END: not found.
- */
-static enum kmeta_status find_oldest(struct quorum *q, int64_t log_start,
-                                     struct kmeta_checkpoint_id *from, struct kmeta_finding *why)
-{
-	struct fetching f = { .offset = log_start + 1, .any_epoch = true, .only_one = true };
-	enum kmeta_status status = quorum_fetch(q, &f, why);
-	struct kmeta_batch first = { 0 };
-
-	if (status != KMETA_OK)
-		return status;
-	if (!first_of_response(&f.response, &first))
-		return KMETA_END;
-	/* A log from offset 0 has no checkpoint there. It needs the newest one if its start is withheld. */
-	if (log_start == 0) {
-		if (batch_is_start(&first))
-			*from = (struct kmeta_checkpoint_id){ 0, 0 };
-		return KMETA_OK;
-	}
-	f.offset = log_start;
-	f.any_epoch = false;
-	f.last_epoch = first.epoch;
-	for (int i = 0; i < EPOCH_TRIES && f.last_epoch >= 0; i++, f.last_epoch--) {
-		status = quorum_fetch(q, &f, why);
-		if (status != KMETA_OK)
-			return status;
-		if (f.response.log_start != log_start)
-			break;
-		if (!f.response.has_snapshot && !f.response.diverging) {
-			*from = (struct kmeta_checkpoint_id){ log_start, f.last_epoch };
-			return KMETA_OK;
-		}
-	}
-	return KMETA_END;
-}
-
-enum kmeta_status kmeta_quorum_begin(struct kmeta_quorum *quorum, bool newest,
-                                     struct kmeta_checkpoint_id *from, struct kmeta_finding *why)
-{
-	struct quorum *q = (struct quorum *)quorum;
-
-	for (int i = 0; i < BEGIN_TRIES; i++) {
-		struct fetching f = { .only_one = true };
-		const struct fetch_response *r = &f.response;
-		enum kmeta_status status = quorum_fetch(q, &f, why);
-
-		if (status != KMETA_OK)
-			return status;
-		*from = (struct kmeta_checkpoint_id){ 0, 0 };
-		q->high_watermark = r->high_watermark;
-		q->log_start = r->log_start;
-		if (!r->has_snapshot)
-			return KMETA_OK;
-		*from = (struct kmeta_checkpoint_id){ r->snapshot_end, r->snapshot_epoch };
-		if (newest || r->snapshot_end <= r->log_start)
-			return KMETA_OK;
-		status = find_oldest(q, r->log_start, from, why);
-		if (status != KMETA_END)
-			return status;
-	}
-	/* Return the newest one: it works too, but the log from it on is shorter. */
-	return KMETA_OK;
-}
 
 /* ---- fetching a checkpoint ---- */
 
 struct snapshotting {
 	struct kmeta_checkpoint_id id;
 	int64_t position;
+	int32_t most;        /* bytes in a response */
 	unsigned connection; /* the number of the connection that sent the bytes so far */
 	struct snapshot_response response;
 };
@@ -112,7 +36,7 @@ static enum outcome snapshot_attempt(struct quorum *q, void *context, struct kme
 		                            .leader_epoch = q->known.leader_epoch < 0
 		                                                    ? 0
 		                                                    : q->known.leader_epoch,
-		                            .most = CHECKPOINT_PIECE,
+		                            .most = s->most,
 		                            .cluster_id = *q->cluster_id ? q->cluster_id : NULL };
 	struct wire answer;
 
@@ -154,7 +78,7 @@ enum kmeta_status kmeta_quorum_checkpoint(struct kmeta_quorum *quorum,
                                           struct kmeta_finding *why)
 {
 	struct quorum *q = (struct quorum *)quorum;
-	struct snapshotting s = { .id = id };
+	struct snapshotting s = { .id = id, .most = CHECKPOINT_PIECE };
 	int64_t total = 0;
 
 	q->records = (struct kmeta_bytes){ 0 };
@@ -175,5 +99,72 @@ enum kmeta_status kmeta_quorum_checkpoint(struct kmeta_quorum *quorum,
 			return finding_stopped(why);
 		s.position += (int64_t)s.response.bytes.size;
 	} while (s.position < total);
+	return KMETA_OK;
+}
+
+/* ---- finding a checkpoint ---- */
+
+/* A log from offset 0 has no checkpoint there. It needs the newest one if its start is withheld. */
+static enum kmeta_status find_first_record(struct quorum *q, struct kmeta_checkpoint_id *from,
+                                           struct kmeta_finding *why)
+{
+	struct fetching f = { .offset = 1, .any_epoch = true, .only_one = true };
+	struct kmeta_batch first = { 0 };
+
+	if (quorum_fetch(q, &f, why) != KMETA_OK)
+		return KMETA_FAILED;
+	if (!quorum_first_batch(&f, &first))
+		return KMETA_END;
+	if (batch_is_start(&first))
+		*from = (struct kmeta_checkpoint_id){ 0, 0 };
+	return KMETA_OK;
+}
+
+/*
+ * Sets "from" to the checkpoint that ends where the leader's log begins, if there is one. Only asking
+ * for it tells, which leaves an error in the server's log if there is none. END: try again.
+ */
+static enum kmeta_status find_oldest(struct quorum *q, struct kmeta_checkpoint_id *from,
+                                     struct kmeta_finding *why)
+{
+	struct quorum_start start = { .offset = q->log_start };
+	struct snapshotting s = { .most = 1 };
+	enum kmeta_status status = quorum_find_start(q, &start, why);
+
+	if (status != KMETA_OK || start.is_before_checkpoint)
+		return status;
+	s.id = (struct kmeta_checkpoint_id){ start.offset, start.epoch };
+	status = quorum_ask(q, snapshot_attempt, &s, why);
+	if (status == KMETA_OK && !s.response.error)
+		*from = s.id;
+	return status;
+}
+
+enum kmeta_status kmeta_quorum_begin(struct kmeta_quorum *quorum, bool newest,
+                                     struct kmeta_checkpoint_id *from, struct kmeta_finding *why)
+{
+	struct quorum *q = (struct quorum *)quorum;
+
+	for (int i = 0; i < BEGIN_TRIES; i++) {
+		struct fetching f = { .only_one = true };
+		const struct fetch_response *r = &f.response;
+		enum kmeta_status status = quorum_fetch(q, &f, why);
+
+		if (status != KMETA_OK)
+			return status;
+		*from = (struct kmeta_checkpoint_id){ 0, 0 };
+		q->high_watermark = r->high_watermark;
+		q->log_start = r->log_start;
+		if (!r->has_snapshot)
+			return KMETA_OK;
+		*from = (struct kmeta_checkpoint_id){ r->snapshot_end, r->snapshot_epoch };
+		if (newest || r->snapshot_end <= r->log_start)
+			return KMETA_OK;
+		status = r->log_start > 0 ? find_oldest(q, from, why)
+		                          : find_first_record(q, from, why);
+		if (status != KMETA_END)
+			return status;
+	}
+	/* Return the newest one: it works too, but the log from it on is shorter. */
 	return KMETA_OK;
 }

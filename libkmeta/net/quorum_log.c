@@ -113,6 +113,47 @@ static enum kmeta_status log_is_gone(const struct quorum *q, const struct fetch_
 	return KMETA_FAILED;
 }
 
+/*
+ * Makes the check that the leader skips for an epoch before its oldest checkpoint: in Raft, two logs
+ * are the same up to a record with the same offset and epoch. END: that cannot be shown.
+ */
+static enum kmeta_status check_last_epoch_fetched(struct quorum *q, struct kmeta_finding *why)
+{
+	const bool has_record = q->offset > q->log_start;
+	struct fetching f = { .offset = q->offset - has_record, .only_one = true };
+	struct kmeta_batch batch = { 0 };
+
+	if (quorum_fetch_anyway(q, &f, why) != KMETA_OK)
+		return KMETA_FAILED;
+	if (f.response.diverging)
+		return log_is_other(q, &f.response, why);
+	if (!quorum_first_batch(&f, &batch))
+		return KMETA_END;
+	if (batch.epoch == q->last_epoch)
+		return KMETA_OK;
+	if (!has_record)
+		return KMETA_END;
+	finding_set(
+		why, KMETA_DIVERGING,
+		"offset %lld has epoch %d in the log of this quorum, not %d: it is another cluster, "
+		"or has lost committed records",
+		(long long)f.offset, batch.epoch, q->last_epoch);
+	why->file = q->at ? q->at->text : NULL;
+	return KMETA_FAILED;
+}
+
+/* Fetches records that the leader has, although it answered with its checkpoint. */
+static enum kmeta_status fetch_withheld(struct quorum *q, struct fetching *f,
+                                        struct kmeta_finding *why)
+{
+	const enum kmeta_status status =
+		q->last_epoch ? check_last_epoch_fetched(q, why) : KMETA_OK;
+
+	if (status == KMETA_OK)
+		return quorum_fetch_anyway(q, f, why);
+	return status == KMETA_END ? KMETA_OK : status;
+}
+
 static enum kmeta_status fetch_more(struct quorum *q, int64_t wait, struct kmeta_finding *why)
 {
 	struct fetching f = { .offset = q->offset,
@@ -124,16 +165,20 @@ static enum kmeta_status fetch_more(struct quorum *q, int64_t wait, struct kmeta
 
 	if (status != KMETA_OK)
 		return status;
-	q->high_watermark = response->high_watermark;
 	q->log_start = response->log_start;
+	if (response->has_snapshot && q->offset > 0 && q->offset >= q->log_start &&
+	    fetch_withheld(q, &f, why) != KMETA_OK)
+		return KMETA_FAILED;
+	q->high_watermark = response->high_watermark;
 	if (response->diverging)
 		return log_is_other(q, response, why);
 	/*
 	 * The leader answers offset 0 with its checkpoint although it has the log (KAFKA-15078). It
-	 * answers offset 1 with the batch that has it.
+	 * answers offset 1 with the batch that has it. The same helps at any other start of the log.
 	 */
-	if (response->has_snapshot && q->offset == 0 && response->log_start == 0) {
-		kmeta_quorum_seek(&q->known, 1, 0);
+	if (response->has_snapshot && !q->last_epoch && q->offset == response->log_start &&
+	    q->offset < response->snapshot_end) {
+		kmeta_quorum_seek(&q->known, q->offset + 1, 0);
 		return KMETA_OK;
 	}
 	if (response->has_snapshot)

@@ -112,7 +112,9 @@ enum kmeta_status kmeta_quorum_describe(struct kmeta_quorum *quorum,
 	if (!d)
 		return finding_memory(why);
 	d->status = status;
+	q->asks_all = true;
 	result = quorum_ask(q, describe_attempt, d, why);
+	q->asks_all = false;
 	if (result == KMETA_OK && d->no_memory)
 		result = finding_memory(why);
 	if (result == KMETA_OK)
@@ -131,6 +133,11 @@ const char *kmeta_quorum_tried(const struct kmeta_quorum *quorum, size_t index, 
 	*reason = endpoints->at[index].reason;
 	*answers = endpoints->at[index].answers;
 	return endpoints->at[index].text;
+}
+
+bool quorum_denies(const struct kmeta_quorum *quorum, size_t index)
+{
+	return ((const struct quorum *)quorum)->endpoints.at[index].denies;
 }
 
 void kmeta_quorum_status_release(struct kmeta_quorum_status *status)

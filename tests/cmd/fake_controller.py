@@ -37,6 +37,7 @@ parser.add_argument('--high-watermark', help='a file that holds it; it may chang
 parser.add_argument('--cluster', default='a1B2c3D4e5F6g7H8i9J0kQ')
 parser.add_argument('--release', default='4.3', help='3.3 or 4.3: which requests there are')
 parser.add_argument('--faults', default='', help='names between commas')
+parser.add_argument('--state', help='a file with one word, which may change: down, restarted (no users, ACLs, leader)')
 parser.add_argument('--tls', help='PEM of the key and certificate')
 parser.add_argument('--client-ca', help='PEM: clients need a certificate of it')
 parser.add_argument('--login', help='MECHANISM:USER:PASSWORD')
@@ -53,6 +54,17 @@ def once(fault):
     """True only the first time, and only if the fault was requested."""
     counts[fault] = counts.get(fault, 0) + 1
     return fault in faults and counts[fault] == 1
+
+
+def state() -> str:
+    if not args.state or not os.path.exists(args.state):
+        return ''
+    with open(args.state, encoding='ascii') as file:
+        return file.read().strip()
+
+
+def is_unauthorized() -> bool:
+    return 'unauthorized' in faults or state() == 'restarted'
 
 
 # ---- the log ----
@@ -97,7 +109,8 @@ def high_watermark():
 
 
 def epoch_of_start():
-    return next((e for o, e, _ in checkpoints if o == args.log_start), 0)
+    """That of the oldest checkpoint. After a restart, Kafka's log begins before it, at the first segment."""
+    return next((e for o, e, _ in checkpoints if o >= args.log_start), 0)
 
 
 @functools.cache
@@ -206,7 +219,7 @@ def leader_tag():
 
 def leader_error(asked):
     """The error for a request with this epoch, from a follower or a leader."""
-    if 'unauthorized' in faults:
+    if is_unauthorized():
         return 31
     if args.node != args.leader:
         return 6
@@ -265,7 +278,9 @@ def fetch(version, request):
     if error:
         return partition_of_fetch(error, b'', leader_tag())
     withholds = offset == 0 and 'withholds' in faults
-    if withholds or offset < args.log_start or (offset == args.log_start and args.log_start and last_epoch != epoch_of_start()):
+    # Kafka's validateOffsetAndEpoch().
+    if withholds or ((offset or args.log_start) and (offset < args.log_start or last_epoch < epoch_of_start() or
+                                                     (offset == args.log_start and last_epoch != epoch_of_start()))):
         newest = checkpoints[-1]
         return partition_of_fetch(0, b'', (2, i64(newest[0]) + i32(newest[1]) + tags()))
     found = end_of_epoch(last_epoch)
@@ -294,12 +309,12 @@ def snapshot(request):
     position = request.number('q')
     error, data = leader_error(asked), b''
     names = [n for o, e, n in checkpoints if (o, e) == (offset, epoch)]
-    if not error and (not names or once('snapshot-gone')):
+    if not error and (not names or most > 1 and once('snapshot-gone')):
         error = -1
     if not error:
         with open(names[0], 'rb') as file:
             data = file.read()
-        if once('snapshot-flip') or 'snapshot-flip-always' in faults:
+        if most > 1 and once('snapshot-flip') or 'snapshot-flip-always' in faults:
             data = data[:300] + bytes([data[300] ^ 1]) + data[301:]
     piece = data[position:position + min(most, 4096)]
     told = position + 1 if 'snapshot-position' in faults else position
@@ -310,7 +325,7 @@ def snapshot(request):
 
 
 def quorum(version):
-    error = 6 if args.node != args.leader else 0
+    error = 31 if is_unauthorized() else 6 if args.node != args.leader else 0
     now = int(time.time() * 1000)
 
     def replica(number, behind, since):
@@ -382,6 +397,8 @@ class Login:
     def scram(self, text):
         digest = 'sha512' if self.mechanism.endswith('512') else 'sha256'
         if self.first is None:
+            if state() == 'restarted':
+                return self.refused(), False
             bare = text.removeprefix('n,,')
             fields = dict(f.split('=', 1) for f in bare.split(','))
             nonce = fields['r'] + 'server'
@@ -446,7 +463,7 @@ def serve(stream):
         if misbehave(stream):
             return
         size = struct.unpack('>i', read_exactly(stream, 4))[0]
-        if not 0 < size < 1 << 20:
+        if not 0 < size < 1 << 20 or state() == 'down':
             return
         request = Request(read_exactly(stream, size))
         key, version, correlation = request.number('h'), request.number('h'), request.number('i')

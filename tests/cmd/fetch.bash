@@ -60,6 +60,7 @@ all_of() {
 	cat "$1"/*.log
 }
 
+# shellcheck disable=SC2120 # tests name another log
 same_log() {
 	cmp <(all_of "copy/$name") <(all_of "${1:-$log}")
 }
@@ -75,4 +76,14 @@ jaas() {
 # The build may lack TLS, and with it SCRAM.
 need_tls() {
 	grep -q SSL_connect "$KMETA_BIN/kmeta-fetch" || skip "kmeta-fetch is built without TLS"
+}
+
+# follow ARGUMENT...: starts a follower into "copy", whose messages go to "notes"
+follow() {
+	"$KMETA_BIN/kmeta-fetch" --follow --out copy "$@" 2>notes 3>&- &
+	follower=$!
+}
+
+copy_ends_at() {
+	[ "$(offsets copy/$name 2>/dev/null | tail -n 1)" = $(($1 - 1)) ]
 }

@@ -226,7 +226,7 @@ load fetch
 	fetch "$at" --out copy
 	[ "$status" -eq 2 ]
 	said "the leader has deleted the records after offset 295: its log begins at 580"
-	said "--over-gap continues after the newest checkpoint"
+	said "--over-gap continues with what the leader still has"
 	diff -r before copy
 	fetch "$at" --out copy --over-gap
 	[ "$status" -eq 0 ]
@@ -234,6 +234,66 @@ load fetch
 	[ "$(ls copy/$name | tr '\n' ' ')" = "00000000000000000000.log 00000000000000000580-0000000002.checkpoint 00000000000000000580.log " ]
 	fetch "$at" --out copy
 	[ "$status" -eq 0 ]
+	[ "$(jq -c .gaps copy/fetch.json)" = '[{"firstOffset":295,"lastOffset":579}]' ]
+	run -0 "$KMETA_BIN/kmeta-verify" -q copy/$name
+	[ -z "$output" ]
+}
+
+# restarted LOG-START: serves the log from there, and one checkpoint of a later epoch
+restarted() {
+	mkdir -p served
+	cp "$log"/*.log served
+	"$KMETA_BIN/kmeta-snapshot" -q --force --out=served/00000000000000001160-0000000003.checkpoint "$log@1160"
+	served=served
+	serve --log-start "$1" --epoch 40
+}
+
+@test "a restarted leader, whose log begins at no checkpoint, gives all of it" {
+	served=$TESTDATA/cases/fetch-from-restarted-leader/served
+	serve --log-start 100
+	fetch "$at" --out copy
+	[ "$status" -eq 0 ]
+	said "the states before offset 130 are not known"
+	same_log "$served"
+	"$KMETA_BIN/kmeta-verify" -q copy
+	"$KMETA_BIN/kmeta-fetch" -q "$at" --out - | "$KMETA_BIN/kmeta-image" - configs | grep 1000139
+	rm -r copy
+	restarted 310
+	fetch "$at" --out copy --max-rate 100K
+	[ "$status" -eq 0 ]
+	cmp <(all_of copy/$name) <(cat "$log"/*{0310,0730,1148}.log)
+	diff <(records_of copy) <(records_of "$log")
+}
+
+@test "a copy that ends before the epoch of the oldest checkpoint goes on, unless the log is another" {
+	echo 600 >hw
+	serve --high-watermark hw
+	fetch "$at" --out copy
+	cp -r copy other
+	restarted 310
+	fetch "$at" --out copy
+	[ "$status" -eq 0 ]
+	same_log
+	# The epoch of the last batch is outside of its checksum.
+	position=$("$KMETA_BIN/kmeta-dump" -o json --batch other | tail -n 1 | jq .batch.position)
+	printf '\1' | dd of=other/$name/00000000000000000000.log bs=1 seek=$((position + 15)) conv=notrunc status=none
+	fetch "$at" --out other --over-gap
+	[ "$status" -eq 2 ]
+	said "offset 599 has epoch 2 in the log of this quorum, not 1"
+}
+
+@test "--over-gap gets all that a restarted leader has, also after a kill" {
+	echo 200 >hw
+	serve --high-watermark hw
+	fetch "$at" --out copy
+	restarted 310
+	touch copy/$name/00000000000000000310.log
+	fetch "$at" --out copy --over-gap
+	[ "$status" -eq 0 ]
+	cmp copy/$name/00000000000000000310.log <(cat "$log"/*{0310,0730,1148}.log)
+	[ "$(jq .gaps[].lastOffset copy/fetch.json)" = 309 ]
+	"$KMETA_BIN/kmeta-verify" -q copy
+	"$KMETA_BIN/kmeta-report" copy 2>&1 | grep "the story goes on at offset 1160"
 }
 
 @test "a directory that is not a copy, and one that another run is writing" {
@@ -333,27 +393,6 @@ load fetch
 	diff <(jq -c .offset records) <(offsets "$log")
 	[ "$(jq .endOffset copy/fetch.json)" -eq 1174 ]
 	grep -q "copy ends at offset 1174" notes
-}
-
-@test "--retain deletes whole segments, only those before a checkpoint" {
-	serve
-	fetch "$at" --out copy --segment-bytes 20K
-	segments=$(ls copy/$name | wc -l)
-	fetch "$at" --out copy --segment-bytes 20K --retain 30K
-	[ "$status" -eq 0 ]
-	[ "$(ls copy/$name | wc -l)" -eq "$segments" ]
-	cp "$checkpoint" copy/$name
-	fetch "$at" --out copy --segment-bytes 20K --retain 30K
-	[ "$status" -eq 0 ]
-	said "deleted 00000000000000000000.log because of --retain"
-	[ "$(ls copy/$name | wc -l)" -lt "$((segments + 1))" ]
-	first=$(basename "$(ls copy/$name/*.log | head -n 1)" .log)
-	[ "$((10#$first))" -le 580 ]
-	diff <("$KMETA_BIN/kmeta-image" -o records copy/$name) <("$KMETA_BIN/kmeta-image" -o records "$log")
-	cp -r copy old
-	fetch "$at" --out old --segment-bytes 20K --retain 3650000d
-	[ "$status" -eq 0 ]
-	diff -r copy/$name old/$name
 }
 
 # ---- status ----

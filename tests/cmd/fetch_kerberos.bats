@@ -110,6 +110,59 @@ krb5() {
 	logs_in
 }
 
+@test "flags and paths as Java takes them" {
+	need_kerberos
+	serve --login "GSSAPI:alice@$realm:"
+	cp alice.keytab a:b
+	for keytab in "FILE:$PWD/alice.keytab" "file://$PWD/alice.keytab" WRFILE:alice.keytab a:b; do
+		krb5 useKeyTab=True "keyTab=\"$keytab\""
+		logs_in
+	done
+	kinit -c FILE:own -k -t alice.keytab alice
+	for cache in FILE:own "file://$PWD/own"; do
+		krb5 useTicketCache=TRUE "ticketCache=\"$cache\""
+		logs_in
+	done
+}
+
+@test "a cache and a key table: the first that has a ticket, and no cache is written" {
+	need_kerberos
+	serve --login "GSSAPI:alice@$realm:"
+	both="useTicketCache=true useKeyTab=true principal=\"alice@$realm\""
+	krb5 "$both" keyTab=alice.keytab
+	logs_in
+	[ ! -e "${KRB5CCNAME#FILE:}" ]
+	kinit -c FILE:own -k -t alice.keytab alice
+	kinit -c FILE:others -k -t "$KRB5_KTNAME" other/localhost
+	sha256sum own others >before
+	for places in 'ticketCache=own keyTab=absent' 'ticketCache=others keyTab=alice.keytab' 'ticketCache=absent keyTab=alice.keytab'; do
+		krb5 "$both $places"
+		logs_in
+	done
+	sha256sum -c before
+	[ ! -e absent ]
+}
+
+@test "a follower waits for a Kerberos server that is away" {
+	need_kerberos
+	echo 600 >hw
+	serve --login "GSSAPI:alice@$realm:" --high-watermark hw --state state
+	cp "$KRB5_CONFIG" krb5.conf
+	kinit -c FILE:own -k -t alice.keytab alice
+	krb5 useTicketCache=true ticketCache=own
+	KRB5_CONFIG=krb5.conf follow "$at" --command-config client.properties
+	eventually copy_ends_at 600
+	sed -i 's/kdc = .*/kdc = 127.0.0.1:1/' krb5.conf
+	touch -d tomorrow krb5.conf
+	echo down >state
+	eventually grep -q "looking for the leader" notes
+	rm state
+	eventually grep -q "Cannot contact any KDC" notes
+	cp "$KRB5_CONFIG" krb5.conf
+	echo 1174 >hw.new && mv hw.new hw
+	eventually copy_ends_at 1174
+}
+
 @test "the service has another name" {
 	need_kerberos
 	serve --login "GSSAPI:alice@$realm:"
