@@ -44,7 +44,8 @@ MUSL_TESTS ?= oracle/ faults/ dump_usage dump_input image.bats info.bats report_
 musl: their-sources
 	$(AGAIN) $(LIBRARIES) OUT=$(MUSL)/libraries CC=musl-gcc CXX='$(ZIG) c++ -target $(ARCH)-linux-musl' CFLAGS=-O1
 	$(AGAIN) OUT=$(MUSL) CC=musl-gcc CFLAGS=-O1 CPPFLAGS=-DKMETA_STATIC LDFLAGS=-static $(THEIR_HEADERS) $(WITHOUT_OTHER) \
-	    LIBS='$(MUSL_LIBS)' EXTRA_LIBS= commands $(HELPERS:%=$(MUSL)/%) $(FUZZERS:%=$(MUSL)/tests/fuzz/replay_%)
+	    LIBS='$(MUSL_LIBS)' EXTRA_LIBS= commands $(HELPERS:%=$(MUSL)/%) \
+	    $(patsubst %,$(MUSL)/tests/fuzz/replay_%,$(filter-out archive,$(FUZZERS)))
 
 portable:  ## compile all files for musl and for macOS, and test a build with musl
 	@tools/setup portable

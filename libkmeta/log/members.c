@@ -237,6 +237,11 @@ enum kmeta_status members_next(struct members *m, struct member *member, struct 
 	return KMETA_OK;
 }
 
+bool members_are_packed(const struct members *m)
+{
+	return m->stream.decoder || m->call.filter_count(m->archive) > 1;
+}
+
 enum kmeta_status members_read(struct members *m, struct kmeta_bytes *piece,
                                struct kmeta_finding *why)
 {

@@ -34,6 +34,9 @@ KMETA_CHECKED enum kmeta_status members_open(struct members **members, const cha
 KMETA_CHECKED enum kmeta_status members_next(struct members *m, struct member *member,
                                              struct kmeta_finding *why);
 
+/* True if the archive is compressed as a whole, so that a small one may take long to pass over. */
+bool members_are_packed(const struct members *m);
+
 /* Reads the next piece of the current member; all but the last have MEMBERS_PIECE bytes. END: no more. */
 enum { MEMBERS_PIECE = 256 << 10 };
 KMETA_CHECKED enum kmeta_status members_read(struct members *m, struct kmeta_bytes *piece,

@@ -54,8 +54,8 @@ struct unpacker {
 	struct scanned_folder *folders;
 	struct table by_path;
 	struct pool pool;
-	struct kmeta_buffer
-		others; /* the names of files that kmeta does not read, each with its NUL */
+	/* What kmeta does not read: names, each with its NUL, and with a slash if it is a directory. */
+	struct kmeta_buffer others;
 	struct kmeta_finding *why;
 };
 
@@ -265,7 +265,13 @@ static enum kmeta_status keep_content(struct unpacker *u, struct kmeta_bytes fir
 
 static enum kmeta_status keep_other_name(struct unpacker *u)
 {
-	buffer_add(&u->others, u->name.path, strlen(u->name.path) + 1);
+	if (u->member.size > 0 && members_are_packed(u->members))
+		u->left.other_bytes -= u->member.size;
+	if (u->left.other_bytes < 0)
+		return beyond_limit(u, u->unpack->limits.other_bytes >> 20,
+		                    "MiB of other files, if it is compressed");
+	buffer_format(&u->others, "%s%s%c", u->name.path,
+	              u->member.kind == MEMBER_DIRECTORY ? "/" : "", '\0');
 	if (u->others.size > OTHER_NAMES_SIZE)
 		return beyond_limit(u, OTHER_NAMES_SIZE >> 20, "MiB of other names");
 	return u->others.failed ? finding_memory(u->why) : KMETA_OK;
@@ -450,25 +456,40 @@ static enum kmeta_status settle_partitions(struct unpacker *u)
 
 /* ---- all members ---- */
 
-/* A stray file can stop Kafka by its name. */
-static enum kmeta_status make_other_files(struct unpacker *u)
+/* Makes the first part of a name that does not exist, if that is in a directory of Kafka. */
+static enum kmeta_status make_other_name(struct unpacker *u, char *path)
+{
+	char *slash = strchr(path + 1, '/');
+	int fd;
+
+	while (slash && (slash = strchr(slash + 1, '/'))) {
+		*slash = '\0';
+		if (faccessat(u->directory, path, F_OK, 0) < 0)
+			break;
+		*slash = '/';
+	}
+	take_inner_name(&u->name, path);
+	if (!logdir_is_metadata_name(port_basename(u->name.folder)) &&
+	    !logdir_is_log_directory(u->directory, u->name.folder))
+		return KMETA_OK;
+	if (slash)
+		return make_folders(u, u->name.path);
+	fd = create_unpacked(u, u->name.path);
+	if (fd < 0)
+		return errno == EEXIST || errno == ENOTDIR ? KMETA_OK
+		                                           : cannot_unpack(u, u->name.path);
+	close(fd);
+	return count_new_file(u);
+}
+
+/* A stray file or folder can stop Kafka by its name. Only now it is known where the log directories are. */
+static enum kmeta_status make_other_names(struct unpacker *u)
 {
 	enum kmeta_status status = KMETA_OK;
 
-	for (size_t at = 0; status == KMETA_OK && at < u->others.size;
-	     at += strlen(u->others.at + at) + 1) {
-		int fd;
-
-		take_inner_name(&u->name, u->others.at + at);
-		if (!logdir_is_metadata_name(port_basename(u->name.folder)) &&
-		    !logdir_is_log_directory(u->directory, u->name.folder))
-			continue;
-		fd = create_unpacked(u, u->name.path);
-		if (fd < 0 && errno != EEXIST)
-			return cannot_unpack(u, u->name.path);
-		if (fd >= 0)
-			close(fd);
-		status = count_new_file(u);
+	for (size_t at = 0, size; status == KMETA_OK && at < u->others.size; at += size) {
+		size = strlen(u->others.at + at) + 1;
+		status = make_other_name(u, u->others.at + at);
 	}
 	return status;
 }
@@ -483,11 +504,13 @@ static enum kmeta_status take_file_member(struct unpacker *u)
 	/* GNU tar writes a link to itself for a file that is named twice. */
 	if (use == USE_NOTHING || (has_target && !strcmp(target.path, u->name.path)))
 		return KMETA_OK;
-	if (use == USE_BATCH_HEADERS)
-		return take_partition_segment(u);
 	if (use == USE_NAME &&
 	    (u->member.kind == MEMBER_FILE || !logdir_is_metadata_name(u->name.base)))
 		return keep_other_name(u);
+	if (make_folders(u, u->name.folder) != KMETA_OK)
+		return KMETA_FAILED;
+	if (use == USE_BATCH_HEADERS)
+		return take_partition_segment(u);
 	if (u->member.kind != MEMBER_FILE)
 		return has_target ? keep_hard_link(u, &target) : refuse_link(u);
 	if (members_read(u->members, &first, u->why) == KMETA_FAILED)
@@ -498,7 +521,6 @@ static enum kmeta_status take_file_member(struct unpacker *u)
 static enum kmeta_status take_archive_member(struct unpacker *u)
 {
 	const bool is_inside = take_inner_name(&u->name, u->member.name);
-	enum kmeta_status status;
 
 	if (!is_inside)
 		take_inner_name(&u->name, "");
@@ -513,10 +535,10 @@ static enum kmeta_status take_archive_member(struct unpacker *u)
 		            u->member.name);
 	if (!is_inside || is_of_macos(&u->name))
 		return KMETA_OK;
-	if (u->member.kind == MEMBER_DIRECTORY)
-		return make_folders(u, u->name.path);
-	status = make_folders(u, u->name.folder);
-	return status == KMETA_OK ? take_file_member(u) : status;
+	if (u->member.kind != MEMBER_DIRECTORY)
+		return take_file_member(u);
+	return logdir_is_metadata_name(u->name.base) ? make_folders(u, u->name.path)
+	                                             : keep_other_name(u);
 }
 
 static enum kmeta_status take_archive_members(struct unpacker *u)
@@ -528,7 +550,7 @@ static enum kmeta_status take_archive_members(struct unpacker *u)
 			return KMETA_FAILED;
 	if (status == KMETA_END)
 		status = settle_partitions(u);
-	return status == KMETA_OK ? make_other_files(u) : status;
+	return status == KMETA_OK ? make_other_names(u) : status;
 }
 
 enum kmeta_status unpack_archive(struct unpack *unpack, struct kmeta_finding *why)

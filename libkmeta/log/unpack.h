@@ -16,11 +16,13 @@ enum { UNPACK_GUESS_MOST = 8 << 20 };
 struct unpack_limits {
 	int64_t members, member_bytes; /* of all, also of those that are passed over */
 	int64_t files, bytes;          /* that are written; directories count as files */
+	int64_t other_bytes;           /* of files that are not Kafka's, in a compressed archive */
 };
 
 /* kmeta(7) states these. */
-#define UNPACK_LIMITS \
-	((struct unpack_limits){ 2000000, INT64_C(16) << 30, 100000, INT64_C(8) << 30 })
+#define UNPACK_LIMITS                                                                  \
+	((struct unpack_limits){ 2000000, INT64_C(16) << 30, 100000, INT64_C(8) << 30, \
+	                         INT64_C(4) << 30 })
 
 struct unpack {
 	const char *archive;   /* its path, or "-" */

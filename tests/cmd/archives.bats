@@ -85,6 +85,12 @@ same_screens() {
 	tar czf volume.tgz -C volume .
 	same_screens verify
 	grep -q "gc.log" of-volume
+	same_screens info -v
+	grep -qw old of-volume
+	# Without members for the directories.
+	touch volume/data/old/file
+	(cd volume && find . -type f | tar czf ../volume.tgz -T -)
+	same_screens info -v
 }
 
 @test "each format, by name, from a file and from a pipe" {
@@ -208,6 +214,7 @@ made() {
 @test "archives beyond the limits are refused" {
 	made large-log && refused "the limit for an archive is 8192 MiB of metadata" large-log.tgz
 	made large-file && refused "the limit for an archive is 16384 MiB in one file" large-file.tgz
+	made large-other && refused "the limit for an archive is 4096 MiB of other files" large-other.tgz
 	made many && refused "the limit for an archive is 2000000 members" many.tgz
 }
 

@@ -35,6 +35,7 @@ def members_of(kind: str) -> bytes:
         'hard-link': link('node/meta.properties', f'../../../{here}/out/kept', tarfile.LNKTYPE),
         'directory-link': link('other/__cluster_metadata-0', '/'),
         'large-log': member(f'{LOG}/00000000000000000999.log', size=9 << 30) + bytes(1 << 20),
+        'large-other': member('other', size=5 << 30),
         'large-file': member('other', size=17 << 30),
     }[kind])
 

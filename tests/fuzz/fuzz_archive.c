@@ -14,9 +14,11 @@
 
 enum { BLOCK = 512, SUM_AT = 148, SUM_SIZE = 8, MAGIC_AT = 257 };
 
-static const struct unpack_limits limits = {
-	.members = 200, .member_bytes = 4 << 20, .files = 50, .bytes = 1 << 20
-};
+static const struct unpack_limits limits = { .members = 200,
+	                                     .member_bytes = 4 << 20,
+	                                     .files = 50,
+	                                     .bytes = 1 << 20,
+	                                     .other_bytes = 8 << 20 };
 
 /* For nftw(), which has no parameter for it. */
 static int64_t files;

@@ -79,10 +79,10 @@ Test(unpack, the_ends_that_an_archive_has_stay)
 Test(unpack, limits)
 {
 	enum { MANY = 1000000 };
-	static const struct unpack_limits limits[] = { { 9, MANY, MANY, MANY },
-		                                       { MANY, 5000, MANY, MANY },
-		                                       { MANY, MANY, 9, MANY },
-		                                       { MANY, MANY, MANY, 5000 } };
+	static const struct unpack_limits limits[] = { { 9, MANY, MANY, MANY, 0 },
+		                                       { MANY, 5000, MANY, MANY, 0 },
+		                                       { MANY, MANY, 9, MANY, 0 },
+		                                       { MANY, MANY, MANY, 5000, 0 } };
 	struct kmeta_finding why;
 
 	for (size_t i = 0; i < sizeof(limits) / sizeof(limits[0]); i++) {
