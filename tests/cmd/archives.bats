@@ -212,10 +212,14 @@ made() {
 }
 
 @test "archives beyond the limits are refused" {
-	made large-log && refused "the limit for an archive is 8192 MiB of metadata" large-log.tgz
-	made large-file && refused "the limit for an archive is 16384 MiB in one file" large-file.tgz
-	made large-other && refused "the limit for an archive is 4096 MiB of other files" large-other.tgz
-	made many && refused "the limit for an archive is 2000000 members" many.tgz
+	made large-log
+	refused "the limit for an archive is 8192 MiB of metadata" large-log.tgz
+	made large-file
+	refused "the limit for an archive is 16384 MiB in one file" large-file.tgz
+	made large-other
+	refused "the limit for an archive is 4096 MiB of other files" large-other.tgz
+	made many
+	refused "the limit for an archive is 2000000 members" many.tgz
 }
 
 has_unpacked() {
