@@ -303,7 +303,7 @@ refused() {
 	press 'Gs' 200x24 testdata/real/kraft-4.4/node-1
 	shows_no 'REGISTRATION_CHANGE   ? ? ?[^ b]'
 	press ':events<Enter>' 80x24 testdata/real/kraft-4.4/node-1
-	[ "$(sed -nE 's/^(  2[0-9-]+T[^ ]+  [a-z-]+ +).*/\1/p' <<<"$output" | awk '{ print length }' | sort -u | wc -l)" = 1 ]
+	[ "$(sed -nE 's/^(  [0-9:.]{12}  [a-z-]+ +).*/\1/p' <<<"$output" | awk '{ print length }' | sort -u | wc -l)" = 1 ]
 	# The whole match is visible.
 	press 'gg/REGISTRATION_CH<Enter>' 80x24 testdata/real/kraft-4.4/node-1
 	shows ' BROKER_REGISTRATION_CHANGE  broker 1 '
@@ -461,7 +461,7 @@ refused() {
 	shows 'grep=leader=[.]{3} finds it as text$'
 	press '&type=NO_SUCH_TYPE<Enter>'
 	shows NO_SUCH_TYPE
-	shows '^ +20 .* TOPIC '
+	shows '^ +4 .* FEATURE_LEVEL '
 	press '&type=TOPIC<Enter>&<Enter>'
 	answers 'no filter: everything is shown'
 	shows '^ +21 .* CONFIG '

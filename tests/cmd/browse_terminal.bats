@@ -534,38 +534,39 @@ click() {
 	[ "$(captured)" = "$shown" ]
 }
 
+# At this width no line wraps, so each row is one record.
 @test "the mouse: the bytes of its clicks may arrive together or separately" {
-	start 80 24 "$(within xterm-256color "$node")"
-	same 80x24 '' "$node"
+	start 100 24 "$(within xterm-256color "$node")"
+	same 100x24 '' "$node"
 	# Two clicks and a turn of the wheel in one piece.
 	raw $'\e[<0;10;5M\e[<0;10;5m\e[<0;10;12M\e[<0;10;12m\e[<65;10;5M'
-	same 80x24 13j "$node"
+	same 100x24 13j "$node"
 	# The button is pressed, a key comes, and the button is released.
 	raw $'\e[<0;10;9M'
-	same 80x24 7j "$node"
+	same 100x24 7j "$node"
 	raw $'j\e[<0;10;9m'
-	same 80x24 8j "$node"
+	same 100x24 8j "$node"
 	# The mouse may move within the line while the button is pressed.
 	raw $'\e[<0;10;12M\e[<32;11;12M\e[<0;12;12m'
-	same 80x24 10j "$node"
+	same 100x24 10j "$node"
 	# Two clicks on one line are no double click, and other buttons do nothing.
 	raw $'\e[<0;10;5M\e[<0;10;5m\e[<0;10;5M\e[<0;10;5m\e[<2;10;9M\e[<2;10;9m'
-	same 80x24 3j "$node"
+	same 100x24 3j "$node"
 	for row in 4 12 7 20 3 15 9; do
 		raw $'\e[<0;10;'"${row}M"
 		raw $'\e[<0;10;'"${row}m"
-		same 80x24 "$((row - 2))j" "$node"
+		same 100x24 "$((row - 2))j" "$node"
 	done
 	# The bytes arrive slowly.
 	raw $'\e[<0;1'
 	sleep 0.3
 	raw '0;5M'
-	same 80x24 3j "$node"
+	same 100x24 3j "$node"
 	raw $'\e[<0;10;5m'
 	# Keys after bytes that only look like a click are not delayed.
 	raw $'\e[<'
 	send j
-	same 80x24 4j "$node"
+	same 100x24 4j "$node"
 }
 
 @test "keys come from the terminal if the log comes from standard input" {

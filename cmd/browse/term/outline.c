@@ -343,7 +343,12 @@ static struct wrapped wrapped_of(const struct outline *o, const struct outline_l
 
 static bool wraps_line(const struct outline *o, size_t at)
 {
-	return o->wraps || (at == o->cursor && o->unfurled == at + 1);
+	const struct outline_line *line = &o->content.lines[at];
+	const struct wrapped wrapped = wrapped_of(o, line, NULL);
+
+	return o->wraps || (at == o->cursor && o->unfurled == at + 1) ||
+	       (o->unfurls && !o->shift && (at == o->cursor || line->unfurls) &&
+	        wrap_leaves_room(&wrapped, inside_of(line, o->area)));
 }
 
 static int height_of(const struct outline *o, size_t at)

@@ -11,7 +11,8 @@ struct outline_line {
 	size_t text, key;
 	uint32_t text_size, key_size;
 	int16_t depth;
-	bool foldable, open;
+	bool foldable : 1, open : 1;
+	bool unfurls : 1; /* as if the cursor were on it */
 	unsigned style;
 	int64_t from, size; /* for the view: a byte, an offset, a time */
 };
@@ -85,6 +86,7 @@ struct outline {
 	bool to_match;     /* the next drawing makes the match in the cursor's line visible: */
 	size_t shifted;    /* the line for which the shift was changed, or 0 */
 	size_t unfurled;   /* line that wraps while the cursor is there, counted from 1; 0: none */
+	bool unfurls;      /* the line of the cursor wraps, if that leaves room for others */
 	bool wraps;        /* long lines continue in the next row, */
 	int indent;        /* which has this indent; 0: a default */
 	struct selected selected;

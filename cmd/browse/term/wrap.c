@@ -75,6 +75,11 @@ int wrap_height(const struct wrapped *line, int width)
 	return rows;
 }
 
+bool wrap_leaves_room(const struct wrapped *line, struct area area)
+{
+	return wrap_height(line, area.width) <= area.height / LARGE_PART;
+}
+
 bool wrap_shows_match(const struct wrapped *line, struct area area, int *shift)
 {
 	int from, end;
@@ -84,7 +89,7 @@ bool wrap_shows_match(const struct wrapped *line, struct area area, int *shift)
 	/* The last column may have the mark of a cut line. */
 	if (from >= *shift && end < *shift + area.width)
 		return false;
-	if (wrap_height(line, area.width) <= area.height / LARGE_PART)
+	if (wrap_leaves_room(line, area))
 		return true;
 	*shift = from > area.width / LARGE_PART ? from - area.width / LARGE_PART : 0;
 	return false;

@@ -17,6 +17,9 @@ struct wrapped {
 /* Returns how many rows the line takes in an area of this width, at least one. */
 int wrap_height(const struct wrapped *line, int width);
 
+/* True if the wrapped line takes at most half of the area. */
+bool wrap_leaves_room(const struct wrapped *line, struct area area);
+
 /*
  * Returns true if the line has to wrap to make its first match visible. If it is too long for that,
  * "shift", the number of hidden columns on the left, is changed instead.

@@ -117,6 +117,26 @@ static size_t text_of_event(const struct events_state *e, size_t number, struct 
 	return end ? (size_t)(end - text->at) : text->size;
 }
 
+/* A narrow screen has no room for what the axis of the chart shows: the zone, and a single date. */
+static void put_time_of_event(const struct screen *s, struct kmeta_buffer *out, int64_t time)
+{
+	enum {
+		DAY = 86400000,
+		DATE = sizeof("2026-11-24T") - 1,
+		CLOCK = sizeof("14:05:00.000") - 1
+	};
+	const struct chart *chart = &events_of(s)->chart;
+	const size_t skipped = kmeta_time_span(chart->from, chart->end) < DAY ? DATE : 0;
+	struct kmeta_buffer text = { 0 };
+
+	kmeta_print_time(&text, time, s->model->flags);
+	if (s->grid.width < CRAMPED && text.size > DATE + CLOCK && text.at[DATE - 1] == 'T')
+		kmeta_buffer_add(out, text.at + skipped, DATE + CLOCK - skipped);
+	else
+		kmeta_buffer_add(out, text.at, text.size);
+	kmeta_buffer_release(&text);
+}
+
 /* Aligns the texts of all lines after the longest first word. */
 static void put_event(struct screen *s, struct content *content, size_t number, size_t column)
 {
@@ -133,7 +153,7 @@ static void put_event(struct screen *s, struct content *content, size_t number, 
 	line->style = style_of_severity(at.severity);
 	line->from = at.first_offset;
 	line->size = at.first_time;
-	kmeta_print_time(&content->bytes, at.first_time, s->model->flags);
+	put_time_of_event(s, &content->bytes, at.first_time);
 	word = text_of_event(events_of(s), number, &text);
 	kmeta_buffer_format(&content->bytes, "  %-*.*s", (int)column, (int)word,
 	                    text.at ? text.at : "");
@@ -507,8 +527,10 @@ static void draw_axis(struct screen *s, struct area area, int rows)
 	kmeta_buffer_format(&text, " to ");
 	kmeta_print_time(&text, e->chart.end - 1, s->model->flags);
 	grid_put(&s->grid, area, rows, 0, kmeta_buffer_bytes(&text), STYLE_UNDERLINE);
+	/* Reverse video would turn the highest bar into an empty cell. */
 	for (int row = 0; row < rows; row++)
-		grid_mark(&s->grid, area, row, NAME_COLUMNS + column, 1, STYLE_REVERSE);
+		grid_mark(&s->grid, area, row, NAME_COLUMNS + column, 1, STYLE_SELECTED);
+	grid_mark(&s->grid, area, rows, NAME_COLUMNS + column, 1, STYLE_REVERSE);
 	kmeta_buffer_release(&text);
 }
 
@@ -566,6 +588,7 @@ static void events_draw(struct screen *s, struct area area)
 
 	area.y += rows;
 	area.height -= rows;
+	events_of(s)->outline.unfurls = s->grid.width < CRAMPED;
 	outline_draw(&events_of(s)->outline, &s->grid, area, s->focus == FOCUS_VIEW,
 	             s->model->search.pattern);
 }

@@ -316,6 +316,26 @@ static void log_show_match(struct screen *s, struct area area)
 	kmeta_buffer_release(&texts[1]);
 }
 
+/* On a cramped screen, wraps the cursor's line if it would be cut. */
+static void log_show_whole_line(struct screen *s, struct area area)
+{
+	struct cursor *cursor = &s->model->cursor;
+	struct kmeta_buffer texts[2] = { 0 };
+	struct wrapped wrapped;
+	struct line line;
+
+	if (s->grid.width >= CRAMPED || cursor->unfurled.is_shifted ||
+	    !cursor_line(s->model, &line))
+		return;
+	cursor->unfurled.is_on = false;
+	wrapped = text_of_line(s, &line, texts);
+	cursor->unfurled.is_on = !cursor->shift && wrap_height(&wrapped, area.width) > 1 &&
+	                         wrap_leaves_room(&wrapped, area);
+	cursor->unfurled.at = cursor->place;
+	kmeta_buffer_release(&texts[0]);
+	kmeta_buffer_release(&texts[1]);
+}
+
 bool log_draw_nothing(struct screen *s, struct area area)
 {
 	if (s->model->cursor.there)
@@ -340,6 +360,8 @@ static void log_draw(struct screen *s, struct area area)
 	log_leave_match(&s->model->cursor);
 	if (s->model->cursor.to_match)
 		log_show_match(s, rows);
+	else
+		log_show_whole_line(s, rows);
 	draw_log_head(s, area, narrow);
 	s->is_certain = s->model->cursor.there;
 	s->model->cursor.height = rows.height;

@@ -175,8 +175,10 @@ static void put_changes(struct tree *t)
 		return;
 	}
 	content_text(t->content, text);
-	for (size_t i = before; i < t->content->count; i++)
+	for (size_t i = before; i < t->content->count; i++) {
 		t->content->lines[i].style = (unsigned)CYAN;
+		t->content->lines[i].unfurls = i == before;
+	}
 }
 
 static void put_tree(struct tree *t)

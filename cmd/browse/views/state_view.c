@@ -416,6 +416,7 @@ static void state_close(struct screen *s)
 
 static void state_draw(struct screen *s, struct area area)
 {
+	state_of(s)->outline.unfurls = s->grid.width < CRAMPED;
 	if (!log_draw_nothing(s, area))
 		outline_draw(&state_of(s)->outline, &s->grid, area, s->focus == FOCUS_VIEW,
 		             s->model->search.pattern);

@@ -162,8 +162,9 @@ static void draw_strip(struct screen *s, struct area area)
 			const int x = 2 + (int)i * (width > 0 ? width : 1) + j;
 
 			grid_format(&s->grid, (struct area){ area.y, area.x + x, 1, 1 }, 0,
-			            i == statistics_of(s)->selected ? STYLE_REVERSE
-			                                            : (unsigned)CYAN,
+			            i == statistics_of(s)->selected
+			                    ? STYLE_SELECTED | (unsigned)YELLOW
+			                    : (unsigned)CYAN,
 			            "%s", x < area.width ? grid_bar(level) : "");
 		}
 	}

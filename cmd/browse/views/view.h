@@ -27,6 +27,9 @@ enum view_kind {
 /* Only screens wider than any terminal have the date in each line, since it takes room from the record. */
 enum { WIDE = 500 };
 
+/* Below so many columns, most lines would be cut. */
+enum { CRAMPED = 100 };
+
 enum focus { FOCUS_LOG, FOCUS_VIEW, FOCUS_BYTES };
 
 struct screen;
