@@ -28,6 +28,7 @@ static const char style[] =
 	"svg rect{shape-rendering:crispEdges}.middle{text-anchor:middle}.end{text-anchor:end}"
 	".f0{fill:var(--n)}.f1{fill:var(--w)}.f2{fill:var(--e)}.ok{fill:var(--ok)}"
 	".stop{fill:var(--w)}.fence{fill:var(--e)}.axis{stroke:var(--line)}"
+	".key{margin:0 0 .4em}.key svg{display:inline;width:.8em;margin:0 .3em 0 1em}"
 	"td.what{overflow-wrap:anywhere}code{overflow-wrap:anywhere}.tools{display:none}"
 	"@media print{@page{size:A4;margin:12mm}body{font-size:10px;max-width:none}.tools{display:none!important}"
 	"tr{break-inside:avoid}}";
@@ -216,10 +217,32 @@ static double x_of(const struct report *r, int64_t time)
 	return (double)LEFT + (WIDTH - LEFT) * (share < 0 ? 0 : share > 1 ? 1 : share);
 }
 
-static void begin_chart(struct report *r, const char *title, int height)
+/* What a colour means. A list of them ends with class NULL. */
+struct chart_key {
+	const char *class, *meaning;
+};
+
+static const struct chart_key severity_key[] = {
+	{ "f2", "error" }, { "f1", "warning" }, { "f0", "note" }, { 0 }
+};
+static const struct chart_key partition_key[] = { { "f2", "without leader" },
+	                                          { "f1", "under-replicated" },
+	                                          { 0 } };
+static const struct chart_key broker_key[] = {
+	{ "ok", "in service" }, { "stop", "shutting down" }, { "fence", "fenced" }, { 0 }
+};
+static const struct chart_key controller_key[] = { { "ok", "led" }, { 0 } };
+
+static void begin_chart(struct report *r, const char *title, const struct chart_key *key,
+                        int height)
 {
-	PUT(r, "<h2>%s</h2>\n<svg viewBox=\"0 0 %d %d\" role=\"img\" aria-label=\"%s\">", title,
-	    WIDTH, height, title);
+	PUT(r, "<h2>%s</h2>\n<p class=\"key\">Key:", title);
+	for (; key->class; key++)
+		PUT(r,
+		    "<svg viewBox=\"0 0 1 1\" aria-hidden=\"true\"><rect class=\"%s\" width=\"1\" height=\"1\"/></svg>%s",
+		    key->class, key->meaning);
+	PUT(r, "</p>\n<svg viewBox=\"0 0 %d %d\" role=\"img\" aria-label=\"%s\">", WIDTH, height,
+	    title);
 }
 
 /* Writes a time of day, or the date if the story is longer than a day. */
@@ -272,7 +295,7 @@ static void page_bars(struct report *r)
 
 	for (size_t i = 0; i < BINS; i++)
 		most = sum_of(&r->bins.at[i]) > most ? sum_of(&r->bins.at[i]) : most;
-	begin_chart(r, "Events over time: errors, warnings, notes", CHART + AXIS);
+	begin_chart(r, "Events over time: errors, warnings, notes", severity_key, CHART + AXIS);
 	PUT(r, "<text x=\"0\" y=\"12\">%lld events</text>", (long long)most);
 	for (size_t i = 0; i < BINS; i++) {
 		const double x = x_of(r, bin_start(r, i));
@@ -306,7 +329,7 @@ static void page_kinds(struct report *r)
 		{ OF_SETTINGS, "settings" },       { OF_OTHERS, "other" },
 	};
 
-	begin_chart(r, "Events over time by kind", EVENT_KINDS * LANE + AXIS);
+	begin_chart(r, "Events over time by kind", severity_key, EVENT_KINDS * LANE + AXIS);
 	for (int k = 0; k < EVENT_KINDS; k++) {
 		const enum event_kind kind = rows[k].kind;
 
@@ -332,7 +355,8 @@ static void page_counts(struct report *r)
 		most = bin->under_replicated > most ? bin->under_replicated : most;
 		most = bin->leaderless > most ? bin->leaderless : most;
 	}
-	begin_chart(r, "Partitions under-replicated, and without leader, over time", CHART + AXIS);
+	begin_chart(r, "Partitions under-replicated, and without leader, over time", partition_key,
+	            CHART + AXIS);
 	PUT(r, "<text x=\"0\" y=\"12\">%lld partitions</text>", (long long)most);
 	for (size_t i = 0; i < BINS; i++) {
 		const struct bin *bin = &r->bins.at[i];
@@ -384,13 +408,13 @@ static void page_lane(struct report *r, const struct lane *lane, int y, const ch
 }
 
 static void page_lanes(struct report *r, const struct lanes *lanes, const char *title,
-                       const char *of_service)
+                       const struct chart_key *key)
 {
 	if (!lanes->count)
 		return;
-	begin_chart(r, title, (int)lanes->count * LANE + AXIS);
+	begin_chart(r, title, key, (int)lanes->count * LANE + AXIS);
 	for (size_t i = 0; i < lanes->count; i++)
-		page_lane(r, &lanes->at[i], (int)i * LANE, of_service);
+		page_lane(r, &lanes->at[i], (int)i * LANE, key->meaning);
 	page_axis(r, (int)lanes->count * LANE);
 	if (lanes->left_out)
 		PUT(r, "<p>%lld more changes are not drawn.</p>\n", (long long)lanes->left_out);
@@ -531,10 +555,8 @@ enum kmeta_status report_html(struct report *r, struct kmeta_finding *why)
 		page_bars(r);
 		page_kinds(r);
 		page_counts(r);
-		page_lanes(r, &r->brokers,
-		           "Brokers: in service (green), shutting down (orange), fenced (red)",
-		           "in service");
-		page_lanes(r, &r->controllers, "Active controllers", "led");
+		page_lanes(r, &r->brokers, "Brokers", broker_key);
+		page_lanes(r, &r->controllers, "Active controllers", controller_key);
 	}
 	page_events(r);
 	page_settings(r);
