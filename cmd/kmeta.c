@@ -18,22 +18,40 @@
 enum { EXIT_CLEAN = 0, EXIT_TROUBLE = 2 };
 
 static const struct {
+	const char *task; /* the heading of this command and the next ones; may be NULL */
 	const char *name, *about;
 } commands[] = {
-	{ "info", "which node a disk belongs to, who can be elected, what to do first" },
-	{ "verify", "is this log whole, will Kafka start from it, do nodes agree?" },
-	{ "dump", "the records of a log, as text, JSON or as kafka-dump-log prints them" },
-	{ "image", "the state of the cluster at any moment" },
-	{ "diff", "what differs between two moments, or two logs" },
-	{ "history", "every change of a topic, a partition, a broker, ..." },
-	{ "report", "what happened: causes and their effects" },
-	{ "sql", "answers to SQL over records, state and history" },
-	{ "stat", "what fills a log, and which release can read it" },
-	{ "browse", "log and state in the terminal" },
-	{ "fetch", "a copy of the log of a live quorum, and the state of the quorum" },
-	{ "salvage", "a whole log from damaged ones" },
-	{ "snapshot", "a checkpoint of any moment that Kafka starts from" },
-	{ "redact", "a copy without names and secrets" },
+	{ "Find out what is wrong", "info",
+	  "which node a disk belongs to, who can be elected, what to do first" },
+	{ NULL, "verify", "check for corruption: will Kafka start, do nodes agree?" },
+	{ NULL, "report", "what happened: causes and their effects" },
+	{ "Read the log and the state", "dump",
+	  "the records of a log, as text, JSON or as kafka-dump-log prints them" },
+	{ NULL, "browse", "log and state in the terminal" },
+	{ NULL, "image", "the state of the cluster at any moment" },
+	{ NULL, "diff", "what differs between two moments, or two logs" },
+	{ NULL, "history", "every change of a topic, a partition, a broker, ..." },
+	{ NULL, "sql", "answers to SQL over records, state and history" },
+	{ NULL, "stat", "what fills a log, and which release can read it" },
+	{ "Back up and share", "fetch",
+	  "back up the log of a live quorum, or show the state of the quorum" },
+	{ NULL, "redact", "a copy without names and secrets" },
+	{ "Bring a cluster back", "salvage", "repair: one sound log from damaged ones" },
+	{ NULL, "snapshot", "recover a lost quorum, or restore a backup or an earlier moment" },
+};
+
+/* What people type first. These run nothing: a command that writes must be asked for by its name. */
+static const struct {
+	const char *word, *hint;
+} usual_words[] = {
+	{ "recover",
+	  "kmeta snapshot recovers a lost quorum, and kmeta DIR... says whether you need it" },
+	{ "restore", "kmeta snapshot restores a backup or an earlier moment" },
+	{ "repair",
+	  "kmeta salvage repairs a damaged log, and kmeta DIR... says whether you need it" },
+	{ "backup", "kmeta fetch backs up the log of a live quorum" },
+	{ "check", "kmeta verify checks a log" },
+	{ "fsck", "kmeta verify checks a log, and kmeta salvage repairs it" },
 };
 
 /* The build lists the commands that are inside, and renames the main() of each. */
@@ -70,10 +88,13 @@ static int list_commands(FILE *to)
 {
 	fputs("usage: kmeta DIR... | HOST:PORT         says what is wrong, and what to do\n"
 	      "       kmeta COMMAND [ARGUMENT...]      runs kmeta-COMMAND\n"
-	      "       kmeta help COMMAND               shows its manual\n\n",
+	      "       kmeta help COMMAND               shows its manual\n",
 	      to);
-	for (size_t i = 0; i < sizeof(commands) / sizeof(commands[0]); i++)
+	for (size_t i = 0; i < sizeof(commands) / sizeof(commands[0]); i++) {
+		if (commands[i].task)
+			fprintf(to, "\n%s:\n", commands[i].task);
 		fprintf(to, "  %-10s%s\n", commands[i].name, commands[i].about);
+	}
 	fputs("\nkmeta(1) says which command answers which question.\n", to);
 	return fflush(to) == 0 && to == stdout ? EXIT_CLEAN : EXIT_TROUBLE;
 }
@@ -83,6 +104,12 @@ static int refuse_command(const char *name)
 	struct kmeta_buffer hint = { 0 };
 	struct near near;
 
+	for (size_t i = 0; i < sizeof(usual_words) / sizeof(usual_words[0]); i++)
+		if (!strcmp(name, usual_words[i].word)) {
+			fprintf(stderr, "kmeta: there is no command '%s': %s\n", name,
+			        usual_words[i].hint);
+			return EXIT_TROUBLE;
+		}
 	near_begin(&near, name, strlen(name));
 	for (size_t i = 0; i < sizeof(commands) / sizeof(commands[0]); i++)
 		near_add(&near, commands[i].name, strlen(commands[i].name));
