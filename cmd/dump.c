@@ -150,6 +150,13 @@ static const struct command_option dump_options[] = {
 	  .help = "also print the fields of each record's batch",
 	  .manual = "Also print the fields of each record's batch. `kafka` always has them.",
 	  TO_BITS(struct dump, common.flags, KMETA_SHOW_BATCH) },
+	{ .name = "names",
+	  .group = GROUP_OUTPUT,
+	  .help = "with -o json: add the name of each record's topic",
+	  .manual =
+	          "With `-o json`: add the key `topic` to each record that is about one, so that jq can "
+	          "select by its name.",
+	  TO_BITS(struct dump, common.flags, KMETA_SHOW_NAMES) },
 	{ .name = "fold",
 	  .group = GROUP_OUTPUT,
 	  .help = "hide no-op records, and say how many",
@@ -231,6 +238,8 @@ static void dump_check(struct common *c)
 		common_usage(c, "%s", c->command->missing);
 	if (d->follow && c->operands_count > 1)
 		common_usage(c, "--follow takes one address");
+	if (c->flags & KMETA_SHOW_NAMES && d->format != DUMP_JSON)
+		common_usage(c, "--names works only with -o json");
 	c->prints_harmless = !(c->flags & KMETA_SHOW_BATCH);
 	d->filter = kmeta_filter_new();
 	d->text = kmeta_text_new();
@@ -291,6 +300,7 @@ static const struct command dump_command = {
 	.missing = "name a segment, a checkpoint, a directory, or - for standard input",
 	.check = dump_check,
 	.takes_schemas = true,
+	.prints_records = true,
 	.run = dump_run,
 };
 

@@ -152,6 +152,7 @@ static void history_check(struct common *c)
 	const bool named = h->leaders || h->brokers;
 	struct kmeta_finding why;
 
+	c->out.records.may_drop_type = true;
 	h->elections |= h->unclean;
 	h->addresses_count = count_addresses(c);
 	if (h->since_text &&
@@ -245,6 +246,7 @@ static const struct command history_command = {
 	.missing = "name a directory and an ENTITY",
 	.check = history_check,
 	.is_about_state = true,
+	.prints_records = true,
 	.run = history_run,
 };
 

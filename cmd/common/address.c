@@ -6,6 +6,7 @@
 
 #include "base/path.h"
 #include "command.h"
+#include "print/timestamp.h"
 
 int64_t common_now(void)
 {
@@ -31,11 +32,38 @@ static void say_day(struct common *c, const char *address, int64_t time)
 	kmeta_buffer_release(&text);
 }
 
+/* The text after the @ of an address. */
+static const char *point_of(const char *address, const char *path)
+{
+	const char *rest = address + strlen(path);
+
+	return rest + (*rest == '@');
+}
+
+static enum kmeta_status check_end_is_known(const char *address, const char *path,
+                                            struct kmeta_finding *why)
+{
+	const char *given = point_of(address, path);
+	enum kmeta_status status;
+	int64_t end_offset, time;
+
+	if (!time_is_from_end(given, strlen(given)))
+		return KMETA_OK;
+	status = kmeta_log_end(path, &end_offset, &time, why);
+	if (status != KMETA_END)
+		return status;
+	return common_fault(
+		why, KMETA_BAD_ARGUMENT, address,
+		"the end of a pipe, a compressed log or a checkpoint is not known in advance: give the time itself");
+}
+
 /* Replaces a point after the end of the log by the end. */
 static void settle_end(struct common *c, const char *address, const char *path,
                        struct kmeta_point *point)
 {
 	const bool is_offset = point->kind == KMETA_POINT_OFFSET;
+	const char *given = point_of(address, path);
+	const char *span = time_is_relative(given, strlen(given)) ? strchr(given, '-') : NULL;
 	struct kmeta_buffer text = { 0 };
 	struct kmeta_finding ignored; /* the command reports it when it opens the log */
 	int64_t end_offset, time;
@@ -45,9 +73,13 @@ static void settle_end(struct common *c, const char *address, const char *path,
 	    point->value <= (is_offset ? end_offset : time))
 		return;
 	kmeta_print_time(&text, time, c->flags);
-	if (strcmp(address + strlen(path), "@now") != 0)
-		common_note(c, "%s is after the end of the log, @%lld at %.*s: this is the end",
-		            address, (long long)end_offset, (int)text.size, text.at ? text.at : "");
+	if (span)
+		kmeta_buffer_format(&text, ": this is the end; @end%s counts from there", span);
+	else
+		kmeta_buffer_format(&text, ": this is the end");
+	if (strcmp(given, "now") != 0)
+		common_note(c, "%s is after the end of the log, @%lld at %.*s", address,
+		            (long long)end_offset, (int)text.size, text.at ? text.at : "");
 	kmeta_buffer_release(&text);
 	*point = (struct kmeta_point){ .kind = KMETA_POINT_END };
 }
@@ -111,6 +143,12 @@ enum kmeta_status common_address(struct common *c, const char *address, char **p
 
 	if (status != KMETA_OK)
 		return status;
+	if (check_end_is_known(address, *path, why) != KMETA_OK) {
+		why->file = address;
+		free(*path);
+		*path = NULL;
+		return KMETA_FAILED;
+	}
 	has_start = point->kind == KMETA_POINT_TIME && common_log_start(*path, &offset, &start);
 	if (point->is_of_day) {
 		if (has_start)

@@ -89,8 +89,7 @@ wchar_t columns_next_character(struct kmeta_bytes *text)
 	return c;
 }
 
-/* Skips ESC [ NUMBERS LETTER. False: the text does not begin with that. */
-static bool skip_escape(struct kmeta_bytes *text)
+bool columns_skip_escape(struct kmeta_bytes *text)
 {
 	size_t size = 2;
 
@@ -149,7 +148,7 @@ static size_t part_that_fits(struct kmeta_bytes line, size_t width)
 	while (rest.size) {
 		const size_t before = line.size - rest.size;
 
-		if (skip_escape(&rest))
+		if (columns_skip_escape(&rest))
 			continue;
 		column += width_at(columns_next_character(&rest), column);
 		if (column >= width && !full)
@@ -180,8 +179,62 @@ size_t columns_of_line(const struct columns *c, struct kmeta_bytes line)
 	size_t column = 0;
 
 	while (line.size)
-		if (!skip_escape(&line))
+		if (!columns_skip_escape(&line))
 			column += width_at(columns_next_character(&line), column);
 	uselocale(before);
 	return column;
+}
+
+/* ---- wrapping ---- */
+
+/* Where a row may end. A later kind is better, unless it leaves most of the row empty. */
+enum row_end { END_ANYWHERE, END_AT_COMMA, END_AT_BLANK, END_AT_CLAUSE, ROW_ENDS };
+
+/* Returns how many bytes of a text go into a row: at least one character. */
+static size_t row_that_fits(struct kmeta_bytes text, size_t width)
+{
+	size_t ends[ROW_ENDS] = { 0 }, column = 0;
+	struct kmeta_bytes rest = text;
+	wchar_t last = 0;
+
+	while (rest.size) {
+		const size_t before = text.size - rest.size;
+		wchar_t c;
+
+		if (columns_skip_escape(&rest))
+			continue;
+		c = columns_next_character(&rest);
+		ends[END_ANYWHERE] = before;
+		if (column > width / 3 && (c == L' ' || last == L','))
+			ends[c != L' '      ? END_AT_COMMA
+			     : last == L',' ? END_AT_CLAUSE
+			                    : END_AT_BLANK] = before;
+		column += width_at(c, column);
+		for (size_t kind = ROW_ENDS; column > width && last && kind-- > 0;)
+			if (ends[kind])
+				return ends[kind];
+		last = c;
+	}
+	return text.size;
+}
+
+void columns_wrap(const struct columns *c, size_t width, size_t indent, struct kmeta_bytes line,
+                  struct kmeta_buffer *out)
+{
+	const locale_t before = uselocale(c->locale);
+
+	indent = indent < width / 2 ? indent : 0;
+	for (size_t room = width; line.size; room = width - indent) {
+		size_t size = row_that_fits(line, room), shown = size;
+
+		while (shown && size < line.size && line.data[shown - 1] == ' ')
+			shown--;
+		kmeta_buffer_add(out, line.data, shown);
+		while (size < line.size && line.data[size] == ' ')
+			size++;
+		line = (struct kmeta_bytes){ line.data + size, line.size - size };
+		if (line.size)
+			kmeta_buffer_format(out, "\n%*s", (int)indent, "");
+	}
+	uselocale(before);
 }

@@ -35,6 +35,13 @@ void columns_close(struct columns *c);
 void columns_cut(const struct columns *c, size_t width, struct kmeta_bytes line,
                  struct kmeta_buffer *out);
 
+/* Appends a line as rows of at most "width" columns, which end between words if they can. */
+void columns_wrap(const struct columns *c, size_t width, size_t indent, struct kmeta_bytes line,
+                  struct kmeta_buffer *out);
+
+/* Skips ESC [ NUMBERS LETTER. False: the text does not begin with that. */
+bool columns_skip_escape(struct kmeta_bytes *text);
+
 size_t columns_of_line(const struct columns *c, struct kmeta_bytes line);
 
 /*

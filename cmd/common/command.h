@@ -48,6 +48,7 @@ struct command {
 	enum command_takes takes;
 	bool takes_words;    /* operands after the first may be no addresses */
 	bool takes_schemas;  /* it has SCHEMAS_OPTION */
+	bool prints_records; /* its text has a line for each, which is wrapped and not cut */
 	bool is_about_state; /* it counts unknown records in one line */
 	/* Called after parsing, for options that depend on others. May be NULL. */
 	void (*check)(struct common *c);

@@ -70,6 +70,7 @@ struct command_option {
 	bool is_list;         /* several, between commas */
 	bool any_case;        /* ignore case */
 	const char *excludes; /* options that cannot be combined with it, between blanks */
+	const char *format;   /* it has no target, but stands for --output with this word */
 };
 
 /* Targets. A member with a wrong type causes a compiler error: an array with -1 elements. */

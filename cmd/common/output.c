@@ -84,6 +84,33 @@ static struct kmeta_bytes as_shown(struct output *out, struct kmeta_bytes text)
 	return kmeta_buffer_bytes(&out->as_shown);
 }
 
+/* Replaces the lines that are new in the buffer, before they are counted for the pager. */
+static void fit_records(struct output *out)
+{
+	struct kmeta_bytes text;
+	bool is_message;
+
+	if (!out->records.width || out->fitted >= out->buffer.size)
+		return;
+	text = (struct kmeta_bytes){ (uint8_t *)out->buffer.at + out->fitted,
+		                     out->buffer.size - out->fitted };
+	out->as_shown.size = 0;
+	while (text.size) {
+		const uint8_t *start = text.data;
+		const struct kmeta_bytes line = take_line(&text, &is_message);
+
+		if (!is_message) {
+			record_lines_put(&out->records, &out->columns, line, &out->as_shown);
+			start = line.data + line.size;
+		}
+		buffer_add(&out->as_shown, start, (size_t)(text.data - start));
+	}
+	out->buffer.size = out->fitted;
+	buffer_add(&out->buffer, out->as_shown.at, out->as_shown.size);
+	out->buffer.failed |= out->as_shown.failed;
+	out->fitted = out->buffer.size;
+}
+
 /* Returns the size of a line end, a tab or a colour at the start of a text, or 0. */
 static size_t own_control(const struct output *out, struct kmeta_bytes text)
 {
@@ -199,6 +226,7 @@ bool output_flush(struct output *out)
 	struct kmeta_bytes text;
 
 	output_hide_temporary(out, &out->buffer);
+	fit_records(out);
 	text = kmeta_buffer_bytes(&out->buffer);
 	if (out->buffer.failed && !out->failed)
 		output_fail(out, "out of memory", "");
@@ -207,7 +235,7 @@ bool output_flush(struct output *out)
 			return !out->failed;
 		begin_paging(out);
 	}
-	out->buffer.size = 0;
+	out->buffer.size = out->fitted = 0;
 	if (text.size && !out->closed && !out->failed)
 		write_output(out, as_harmless(out, as_shown(out, text)));
 	return !out->closed && !out->failed;
@@ -216,6 +244,7 @@ bool output_flush(struct output *out)
 bool output_end(struct output *out)
 {
 	output_hide_temporary(out, &out->buffer);
+	fit_records(out);
 	if (may_page(out) && fits_screen(out, kmeta_buffer_bytes(&out->buffer)))
 		out->pager.command = NULL;
 	return output_flush(out);
@@ -252,6 +281,7 @@ void output_close(struct output *out)
 	pager_finish(&out->pager);
 	columns_close(&out->columns);
 	kmeta_buffer_release(&out->as_shown);
+	kmeta_buffer_release(&out->records.line);
 	kmeta_buffer_release(&out->harmless);
 	kmeta_buffer_release(&out->buffer);
 }

@@ -7,6 +7,7 @@
 
 #include "columns.h"
 #include "pager.h"
+#include "record_lines.h"
 
 /*
  * The buffer collects whole lines until there are enough to write. If there is a pager, it waits
@@ -22,6 +23,8 @@ struct output {
 	bool has_colors;              /* except for those of our own colours */
 	struct kmeta_buffer harmless; /* the text to write, if it needed escapes */
 	struct columns columns;
+	struct record_lines records;
+	size_t fitted;                /* so many bytes of the buffer have passed "records" */
 	bool has_messages;            /* the buffer has messages */
 	struct kmeta_buffer as_shown; /* the text to write, if it differs from the buffer */
 	bool closed;                  /* the reader has closed the pipe: stop, without an error */

@@ -210,12 +210,13 @@ static void store_value(struct common *c, const struct command_option *option, c
 
 /* ---- the command line ---- */
 
-static bool has_option(const struct parse *p, const char *name)
+/* NULL: the command has none of this name. */
+static const struct command_option *option_named(const struct parse *p, const char *name)
 {
 	for (size_t i = 0; i < p->count; i++)
 		if (!strcmp(p->options[i]->name, name))
-			return true;
-	return false;
+			return p->options[i];
+	return NULL;
 }
 
 /*
@@ -230,6 +231,7 @@ static const char *same_elsewhere(const struct common *c, const struct parse *p,
 		{ " time since until from at ", "since", "; did you mean --since?" },
 		{ " time since until from at ", "[@POINT]",
 		  ": a moment is part of the address, as in DIR@14:05" },
+		{ " format ", "output", ": -o names the format, as in -o json" },
 		{ " topic ", "ENTITY", ": name the topic after the address" },
 		{ " topic ", "PATH-GLOB", ": name the topic after the address" },
 	};
@@ -237,8 +239,8 @@ static const char *same_elsewhere(const struct common *c, const struct parse *p,
 
 	snprintf(name, sizeof(name), " %.*s ", (int)strcspn(word + 2, "="), word + 2);
 	for (size_t i = 0; i < sizeof(others) / sizeof(others[0]); i++)
-		if (strstr(others[i].words, name) &&
-		    (has_option(p, others[i].here) || strstr(c->command->synopsis, others[i].here)))
+		if (strstr(others[i].words, name) && (option_named(p, others[i].here) ||
+		                                      strstr(c->command->synopsis, others[i].here)))
 			return others[i].hint;
 	return NULL;
 }
@@ -345,7 +347,10 @@ void command_parse(struct common *c, int argc, char **argv)
 		number = option_index(&p, id);
 		p.repeated[number] = p.given[number];
 		p.given[number] = true;
-		store_value(c, p.options[number], optarg);
+		if (p.options[number]->format)
+			store_value(c, option_named(&p, "output"), p.options[number]->format);
+		else
+			store_value(c, p.options[number], optarg);
 	}
 	for (size_t i = 0; i < p.count; i++)
 		if (p.given[i] && p.options[i]->excludes)

@@ -62,11 +62,17 @@ static void take_version(struct common *c, const struct command_option *option, 
 }
 
 static const struct command_option printing_options[] = {
+	{ .name = "json",
+	  .group = GROUP_OUTPUT,
+	  .help = "the same as -o json",
+	  .manual = "The same as `-o json`.",
+	  .format = "json" },
 	{ .name = "wide",
 	  .group = GROUP_OUTPUT,
-	  .help = "do not cut lines on a terminal",
-	  .manual = "Do not cut lines. By default those of `text` are cut at the width of the "
-	            "terminal; see kmeta(7).",
+	  .help = "do not cut or wrap lines on a terminal",
+	  .manual =
+	          "Print `text` as for a file. By default its lines are fitted to the width of the "
+	          "terminal; see kmeta(7).",
 	  TO_FLAG(struct common, wide) },
 	{ .name = "no-pager",
 	  .group = GROUP_OUTPUT,

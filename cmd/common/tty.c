@@ -55,6 +55,8 @@ void common_prepare_terminal(struct common *c)
 	if (!columns_open(&c->out.columns, c->flags & KMETA_SHOW_COLOR))
 		return;
 	c->out.cuts = prints_format(c, "text") && !c->wide;
+	if (c->out.cuts && c->command->prints_records)
+		c->out.records.width = columns_of_terminal();
 	if (!c->no_pager && !common_is_following(c))
 		pager_choose(&c->out.pager, c->out.cuts);
 }

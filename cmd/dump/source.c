@@ -63,8 +63,14 @@ static void check_order(struct dump *d, const struct kmeta_batch *batch)
 		            (long long)expected - 1);
 }
 
+/* Scripts select by these names, so none may be missing. */
+static bool needs_all_names(const struct dump *d)
+{
+	return kmeta_filter_needs_topics(d->filter) || d->common.flags & KMETA_SHOW_NAMES;
+}
+
 /*
- * Learns names of topics: all of them for a filter by name, otherwise only as many as can be read
+ * Learns names of topics: all of them if they are needed, otherwise only as many as can be read
  * quickly.
  */
 static void dump_learn_names(struct dump *d, int64_t first_offset)
@@ -72,8 +78,7 @@ static void dump_learn_names(struct dump *d, int64_t first_offset)
 	const struct names names = { .topics = d->topics,
 		                     .dialect = &d->dialect,
 		                     .backwards = d->reverse,
-		                     .limit = kmeta_filter_needs_topics(d->filter) ? INT64_MAX
-		                                                                   : LEARN_FOR_SHOW,
+		                     .limit = needs_all_names(d) ? INT64_MAX : LEARN_FOR_SHOW,
 		                     .progress = &d->common.progress };
 
 	if (!d->topics || first_offset <= 0 || path_is_read_once(d->common.address))
@@ -192,7 +197,7 @@ static void dump_source(struct dump *d, struct kmeta_source *source)
 
 static bool needs_topics(const struct dump *d)
 {
-	return d->format == DUMP_TEXT || kmeta_filter_needs_topics(d->filter);
+	return d->format == DUMP_TEXT || needs_all_names(d);
 }
 
 void dump_address(struct dump *d, const char *address)
@@ -224,9 +229,9 @@ void dump_address(struct dump *d, const char *address)
 	if (d->topics && d->matcher)
 		kmeta_matcher_mark(d->matcher, d->topics);
 	/*
-	 * A pipe can be read only once, so read all of it if the filter needs names of topics.
+	 * A pipe can be read only once, so read all of it if the names of topics are needed.
 	 */
-	if (!path_is_read_once(path) || !kmeta_filter_needs_topics(d->filter))
+	if (!path_is_read_once(path) || !needs_all_names(d))
 		kmeta_filter_window(d->filter, &window);
 	if (kmeta_source_open(&source, path, &window, &finding) != KMETA_OK)
 		common_report(&d->common, &finding);

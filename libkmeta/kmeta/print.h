@@ -103,7 +103,13 @@ enum {
 	KMETA_SHOW_COLOR = 8,
 
 	/* Print narrower text: times without date and zone, less padding. */
-	KMETA_SHOW_NARROW = 16
+	KMETA_SHOW_NARROW = 16,
+
+	/*
+	 * End the JSON of a record that is about a topic with "topic": its name, or null if the line's
+	 * "topics" do not know it.
+	 */
+	KMETA_SHOW_NAMES = 32
 };
 
 /* A record to print. Everything is borrowed during the call. */
@@ -120,7 +126,7 @@ struct kmeta_line {
 	/* Why the record is damaged or could not be decoded; NULL: nothing is wrong. */
 	const struct kmeta_finding *error;
 
-	/* The names of topics, for text. NULL: print ids. */
+	/* The names of topics, for text and KMETA_SHOW_NAMES. NULL: print ids. */
 	const struct kmeta_topics *topics;
 };
 
@@ -285,8 +291,8 @@ KMETA_API bool kmeta_uuid_parse(const char *text, uint8_t uuid[16]);
 
 /* The times that "-10m" and "14:05" refer to, in milliseconds since 1970. */
 struct kmeta_clock {
-	int64_t now;    /* for "now" and "-10m" */
-	int64_t latest; /* "14:05" is the last 14:05 before this: now, or the end of a log */
+	int64_t now; /* for "now" and "-10m" */
+	int64_t latest; /* the end of a log, or else now: for "end-10m", and "14:05" is the last one before it */
 };
 
 /*

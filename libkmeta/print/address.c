@@ -46,17 +46,20 @@ enum kmeta_status kmeta_point_parse(const char *text, struct kmeta_clock clock, 
 }
 
 /*
- * Finds the date of a time of day: the last one in the log, or today if the end of the log cannot
- * be read.
+ * Finds the time that refers to the end of the log: "end-1h", or a time of day, which is the last one
+ * in the log. If the end cannot be read, now stands for it.
  */
-static void settle_day(const char *path, const char *text, int64_t now, struct kmeta_point *point)
+static void settle_by_end(const char *path, const char *text, int64_t now,
+                          struct kmeta_point *point)
 {
+	const bool is_from_end = time_is_from_end(text, strlen(text));
 	struct kmeta_clock clock = { now, now };
 	struct kmeta_finding ignored; /* opening the log reports it */
 	int64_t end_offset, time;
 
-	if (!point->is_of_day || kmeta_log_end(path, &end_offset, &time, &ignored) != KMETA_OK ||
-	    time >= now)
+	if (!(point->is_of_day || is_from_end) ||
+	    kmeta_log_end(path, &end_offset, &time, &ignored) != KMETA_OK ||
+	    (time >= now && !is_from_end))
 		return;
 	clock.latest = time;
 	parse_point(text, clock, true, point);
@@ -107,7 +110,7 @@ enum kmeta_status kmeta_address_parse(const char *address, int64_t now, char **p
 	           parse_point(text, clock, true, point)) {
 		*path = strndup(address, (size_t)(at - address));
 		if (*path)
-			settle_day(*path, text, now, point);
+			settle_by_end(*path, text, now, point);
 	} else {
 		/* Dashboards have an @ of their own between date and time. */
 		const char *whole = strchr(address, '@') + 1;

@@ -8,6 +8,7 @@
 #include "base/wire.h"
 #include "print/scalar.h"
 #include "print/secret.h"
+#include "print/subject.h"
 #include "record/batch.h"
 #include "record/schema.h"
 
@@ -245,6 +246,11 @@ void json_fields(struct kmeta_buffer *out, const struct kmeta_fields *fields, un
 	json_struct(&p, 0, fields->count);
 }
 
+void kmeta_fields_json(struct kmeta_buffer *out, const struct kmeta_fields *fields, unsigned flags)
+{
+	json_fields(out, fields, flags);
+}
+
 void kmeta_field_json(struct kmeta_buffer *out, const struct kmeta_fields *fields,
                       const struct kmeta_field *field, unsigned flags)
 {
@@ -403,6 +409,19 @@ void json_epoch(struct kmeta_buffer *out, int32_t epoch)
 	key_number(out, ",\"epoch\":", epoch);
 }
 
+static void put_topic_of(struct kmeta_buffer *out, const struct kmeta_line *line)
+{
+	struct kmeta_bytes name;
+
+	if (!subject_topic(line->fields, line->topics, &name))
+		return;
+	buffer_text(out, JSON_TOPIC);
+	if (name.data)
+		scalar_string(out, name);
+	else
+		buffer_text(out, "null");
+}
+
 void kmeta_json(struct kmeta_buffer *out, const struct kmeta_line *line, unsigned flags)
 {
 	const struct kmeta_record *record = line->record;
@@ -430,6 +449,8 @@ void kmeta_json(struct kmeta_buffer *out, const struct kmeta_line *line, unsigne
 		json_fields(out, line->fields, flags);
 		if (line->fields->unknown_count)
 			json_unknown_tags(out, line->fields);
+		if (flags & KMETA_SHOW_NAMES)
+			put_topic_of(out, line);
 	} else {
 		put_raw(out, line, flags);
 	}

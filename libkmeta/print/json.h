@@ -20,6 +20,9 @@ void json_record_type(struct kmeta_buffer *out, const struct kmeta_schema *schem
 /* The text between the type and the fields. */
 #define JSON_DATA ",\"data\":"
 
+/* The text before the name of KMETA_SHOW_NAMES. */
+#define JSON_TOPIC ",\"topic\":"
+
 /* Appends ,"unknownTags":[...] for fields that have some. */
 void json_unknown_tags(struct kmeta_buffer *out, const struct kmeta_fields *fields);
 

@@ -15,7 +15,7 @@
 #include "record/batch.h"
 
 /* PLANS: two for each type, for even and odd versions. There are fewer than 32 types. */
-enum { PLANS = 64, LONGEST_VALUE = 1 << 16 };
+enum { PLANS = 64, LONGEST_VALUE = 1 << 16, LONGEST_NAME = 249 };
 
 /*
  * HEAD_PIECE: copying pieces of a constant size is faster. LAST: so many offsets share a head, and
@@ -140,7 +140,8 @@ static uint8_t topic_place(const struct line_plan *plan)
 	for (size_t i = 0; plan->is_usable && i < plan->scan.count; i++) {
 		const struct scan_step *step = &plan->scan.steps[i];
 
-		if (plan->text.fields[i].is_topic_id)
+		if (plan->scan.schema->fields[i].role == KMETA_ROLE_TOPIC_ID &&
+		    step->form == SCAN_ID)
 			return (uint8_t)at;
 		if (step->is_tagged || step->form >= SCAN_TEXT)
 			return 0;
@@ -232,12 +233,35 @@ bool printer_may_say(struct kmeta_printer *printer, const struct line_plan *plan
 	                                           : quick_json_says(&plan->scan, word));
 }
 
+/* Appends the key of KMETA_SHOW_NAMES if the record has a topic. NULL: it must be decoded. */
+static inline char *put_topic_key(char *at, const struct line_plan *plan,
+                                  const struct scanned *scanned, const struct kmeta_topics *topics)
+{
+	const uint64_t ids = plan->subjects.topic_ids;
+	struct kmeta_bytes name = { 0 };
+	bool is_known;
+
+	if (plan->subjects.topic_names || plan->subjects.has_resource || (ids && !plan->topic_at))
+		return NULL;
+	if (!ids)
+		return at;
+	if (topics)
+		name = topics_simple_name(topics, scanned->values[__builtin_ctzll(ids)].data,
+		                          &is_known);
+	if (!name.data || name.size > LONGEST_NAME)
+		return NULL;
+	at = PUT(at, JSON_TOPIC "\"");
+	memcpy(at, name.data, name.size);
+	return PUT(at + name.size, "\"");
+}
+
 static inline bool print_planned(struct kmeta_printer *p, struct kmeta_buffer *out,
                                  struct line_plan *plan, const struct kmeta_batch *batch,
                                  const struct kmeta_record *record,
                                  const struct kmeta_topics *topics)
 {
-	char *at = buffer_room(out, QUICK_ROOM + 2 * HEAD + 6 * record->value.size);
+	char *at =
+		buffer_room(out, QUICK_ROOM + 2 * HEAD + 2 * LONGEST_NAME + 6 * record->value.size);
 	struct scanned scanned;
 
 	if (!at || !scan_record(&plan->scan, record, &scanned) ||
@@ -251,6 +275,8 @@ static inline bool print_planned(struct kmeta_printer *p, struct kmeta_buffer *o
 			at--;
 	} else {
 		at = quick_json(at, &plan->scan, &scanned);
+		if (at && p->flags & KMETA_SHOW_NAMES)
+			at = put_topic_key(at, plan, &scanned, topics);
 		if (at)
 			*at++ = '}';
 	}
@@ -298,7 +324,7 @@ void printer_expect(struct kmeta_printer *p, const struct kmeta_dialect *dialect
 	uint64_t fetched[PRINTER_EXPECTS];
 	const struct line_plan *plan = NULL;
 
-	if (!p->text || p->format != KMETA_LINE_TEXT || !topics)
+	if (!p->text || !topics || (p->format != KMETA_LINE_TEXT && !(p->flags & KMETA_SHOW_NAMES)))
 		return;
 	for (size_t i = 0; i < count; i++) {
 		const struct kmeta_record *record = &records[i];

@@ -1,8 +1,9 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* subject.c: finds the topic, partition and broker that a record is about. */
+#include "print/subject.h"
+
 #include <string.h>
 
-#include "print/json.h"
 #include "print/scalar.h"
 #include "print/text_words.h"
 #include "record/kind.h"
@@ -29,20 +30,30 @@ static struct kmeta_bytes resource_of(const struct kmeta_fields *fields, int64_t
 	return name->value.bytes;
 }
 
+bool subject_topic(const struct kmeta_fields *fields, const struct kmeta_topics *topics,
+                   struct kmeta_bytes *text)
+{
+	const struct kmeta_field *id = field_of_role(fields, KMETA_ROLE_TOPIC_ID);
+	const struct kmeta_field *name = field_of_role(fields, KMETA_ROLE_TOPIC_NAME);
+
+	*text = (struct kmeta_bytes){ 0 };
+	if (name)
+		*text = name->value.bytes;
+	else if (id && topics)
+		*text = kmeta_topics_name(topics, id->value.bytes.data);
+	else if (!id)
+		*text = resource_of(fields, RESOURCE_TOPIC);
+	return text->data || id;
+}
+
 bool kmeta_fields_topic(const struct kmeta_fields *fields, const struct kmeta_topics *topics,
                         struct kmeta_buffer *out)
 {
 	const struct kmeta_field *id = field_of_role(fields, KMETA_ROLE_TOPIC_ID);
-	const struct kmeta_field *name = field_of_role(fields, KMETA_ROLE_TOPIC_NAME);
-	struct kmeta_bytes text = { 0 };
+	struct kmeta_bytes text;
 	char printed[UUID_TEXT];
 
-	if (name)
-		text = name->value.bytes;
-	else if (id && topics)
-		text = kmeta_topics_name(topics, id->value.bytes.data);
-	else if (!id)
-		text = resource_of(fields, RESOURCE_TOPIC);
+	subject_topic(fields, topics, &text);
 	if (!text.data && id)
 		text = (struct kmeta_bytes){ (const uint8_t *)printed,
 			                     (size_t)(uuid_print(printed, id->value.bytes.data) -
@@ -84,11 +95,6 @@ bool kmeta_fields_broker(const struct kmeta_fields *fields, int64_t *broker)
 	}
 	*broker = number;
 	return true;
-}
-
-void kmeta_fields_json(struct kmeta_buffer *out, const struct kmeta_fields *fields, unsigned flags)
-{
-	json_fields(out, fields, flags);
 }
 
 const char *kmeta_field_word(const struct kmeta_schema *schema,

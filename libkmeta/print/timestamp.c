@@ -384,7 +384,14 @@ bool time_is_relative(const char *text, size_t size)
 {
 	struct reader r = reader_of_time(text, size);
 
-	return take_char(&r, '-') || take_phrase(&r, "now-");
+	return take_char(&r, '-') || take_phrase(&r, "now-") || take_phrase(&r, "end-");
+}
+
+bool time_is_from_end(const char *text, size_t size)
+{
+	struct reader r = reader_of_time(text, size);
+
+	return take_phrase(&r, "end-");
 }
 
 bool time_parse(const char *text, size_t size, struct kmeta_clock clock, bool last,
@@ -392,11 +399,12 @@ bool time_parse(const char *text, size_t size, struct kmeta_clock clock, bool la
 {
 	struct reader r = reader_of_time(text, size);
 	const bool is_now = take_phrase(&r, "now");
+	const bool is_from_end = time_is_from_end(text, size) && take_phrase(&r, "end");
 	int64_t span = 0;
 
 	if (is_now || time_is_relative(text, size)) {
 		if ((r.at < r.end && (!take_char(&r, '-') || !parse_span(&r, &span))) ||
-		    __builtin_sub_overflow(clock.now, span, &span))
+		    __builtin_sub_overflow(is_from_end ? clock.latest : clock.now, span, &span))
 			return false;
 		*milliseconds = span;
 		return true;

@@ -16,7 +16,7 @@ char *time_print(char *at, int64_t seconds, bool utc, char zone[8]);
 
 /*
  * Parses "2026-11-24T14:05:00.123Z", "2026-11-24 14:05+02:00", "2026-11-24", "14:05" (the last one
- * that begins at or before clock.latest), "-10m", "now", or a count since 1970. A day, minute or
+ * that begins at or before clock.latest), "-10m", "now", "end-10m" (before clock.latest), or a count since 1970. A day, minute or
  * second means its first millisecond, or its last one with "last". Times without a zone are local.
  * "02:00-04:00" is refused.
  */
@@ -26,8 +26,11 @@ bool time_parse(const char *text, size_t size, struct kmeta_clock clock, bool la
 /* True if the text is a time of day. time_parse() must accept it. */
 bool time_is_of_day(const char *text, size_t size);
 
-/* True for "-10m" and "now-10m". */
+/* True for "-10m", "now-10m" and "end-10m". */
 bool time_is_relative(const char *text, size_t size);
+
+/* True for "end-10m". */
+bool time_is_from_end(const char *text, size_t size);
 
 /* A text for one expression, as in printf("%s", time_text(time).at). */
 struct time_text {

@@ -46,9 +46,9 @@ pager() {
 
 # ---- lines ----
 
-@test "every command that prints text cuts its lines, and marks the cut" {
-	printf '%s\n' 'kmeta-dump --limit=9 "$log"' 'kmeta-image "$log" "topics/orders/*"' \
-		'kmeta-diff --only=partition "$log@900" "$log"' 'kmeta-history "$log" orders/3' 'kmeta-stat "$log"' \
+@test "commands cut their lines of text, and marks the cut" {
+	printf '%s\n' 'kmeta-image "$log" "topics/orders/*"' \
+		'kmeta-diff --only=partition "$log@900" "$log"' 'kmeta-stat "$log"' \
 		'kmeta-verify "$TESTDATA"/faults/checkpoint-no-footer/*.checkpoint' >commands
 	while read -r command; do
 		echo "$command"
@@ -57,21 +57,51 @@ pager() {
 		on_terminal 50 0 "$command --no-pager"
 		diff <(cut_at 50 … whole) <(echo "$output")
 	done <commands
-	[ "$(wc -l <commands)" -eq 6 ]
+	[ "$(wc -l <commands)" -eq 4 ]
+}
+
+# Prints the lines of records without blanks, dates, zones and epochs. With an argument, also without types.
+said_by() {
+	sed -E "/^[0-9-]{10} \(.*\), epoch/d; s/[0-9-]{10}T([0-9:.]{12})\+00:00 +e[0-9]+ +${1:+[A-Z_]+}/\1/" | tr -d ' \n'
+}
+
+@test "the lines of records are wrapped, and lose nothing of what they say" {
+	for width in 40 80 120 200; do
+		on_terminal "$width" 0 'kmeta-dump --no-pager --fold --offset=..420 "$log"'
+		[ "$(wc -L <<<"$output")" -le "$width" ]
+		diff <(kmeta-dump --fold --offset=..420 "$log" | said_by) <(said_by <<<"$output")
+	done
+	[[ $output == *2026-11-24T14:15:21.357+00:00* ]]
+	on_terminal 80 0 'kmeta-history --no-pager "$log" orders/3'
+	diff <(kmeta-history "$log" orders/3 | said_by type) <(said_by <<<"$output")
+	[ "$(grep '^2026' <<<"$output" | paste -sd' ')" = \
+		"2026-11-24 (+00:00), epoch 1 2026-11-24 (+00:00), epoch 2 2026-11-24 (+00:00), epoch 3" ]
+	plain=$output
+	unset NO_COLOR
+	on_terminal 80 0 'kmeta-history --no-pager "$log" orders/3'
+	[[ $output == *$'\e['* && $(sed 's/\x1b\[[0-9;]*m//g' <<<"$output") = "$plain" ]]
+}
+
+@test "a pager gets the same wrapped lines, and is started by their number" {
+	pager 'cat >paged'
+	on_terminal 80 0 'kmeta-dump --no-pager --offset=11,12 "$log"'
+	wrapped=$output
+	on_terminal 80 10 'kmeta-dump --offset=11,12 "$log"'
+	[ "$(cat paged)" = "$wrapped" ]
 }
 
 @test "a line that just fits is not cut" {
-	kmeta-dump --limit=20 "$log" >whole
+	kmeta-image "$log" topics/orders >whole
 	width=$(awk '{ if (length > most) most = length } END { print most }' whole)
-	on_terminal "$width" 0 'kmeta-dump --no-pager --limit=20 "$log"'
+	on_terminal "$width" 0 'kmeta-image --no-pager "$log" topics/orders'
 	diff whole <(echo "$output")
-	on_terminal $((width - 1)) 0 'kmeta-dump --no-pager --limit=20 "$log"'
+	on_terminal $((width - 1)) 0 'kmeta-image --no-pager "$log" topics/orders'
 	[[ $output == *…* ]]
 }
 
 @test "the mark is ASCII if the locale is" {
-	kmeta-dump --limit=9 "$log" >whole
-	on_terminal 50 0 'LC_ALL=C kmeta-dump --no-pager --limit=9 "$log"'
+	kmeta-image "$log" topics/orders >whole
+	on_terminal 50 0 'LC_ALL=C kmeta-image --no-pager "$log" topics/orders'
 	diff <(cut_at 50 '>' whole) <(echo "$output")
 }
 
@@ -93,12 +123,12 @@ pager() {
 }
 
 @test "colours take no columns, and end at the mark" {
-	kmeta-dump --limit=9 "$log" >whole
+	kmeta-diff --only=partition "$log@900" "$log" >whole || true
 	unset NO_COLOR
-	on_terminal 50 0 'kmeta-dump --no-pager --limit=9 "$log"'
+	on_terminal 50 0 'kmeta-diff --no-pager --only=partition "$log@900" "$log"'
 	[[ ${lines[0]} == *$'\e['*$'\e[0;2m…\e[0m' ]]
 	diff <(cut_at 50 … whole) <(sed 's/\x1b\[[0-9;]*m//g' <<<"$output")
-	on_terminal 50 0 'kmeta-dump --color=never --no-pager --limit=9 "$log"'
+	on_terminal 50 0 'kmeta-diff --color=never --no-pager --only=partition "$log@900" "$log"'
 	[[ $output == *…* && $output != *$'\e'* ]]
 }
 
@@ -118,24 +148,24 @@ pager() {
 	on_terminal 0 0 'kmeta-dump --limit=9 --no-pager "$log"'
 	diff whole <(echo "$output")
 	on_terminal 0 0 'COLUMNS=50 kmeta-dump --limit=9 --no-pager "$log"'
-	diff <(cut_at 50 … whole) <(echo "$output")
+	[ "$(wc -L <<<"$output")" -le 50 ]
 }
 
 @test "messages are not cut" {
 	on_terminal 40 20 'kmeta-dump --no-pager "$TESTDATA"/faults/trailing-bytes/*.log'
 	[ "$status" -eq 2 ]
 	[[ $output == *"2 bytes after its last field"* ]]
-	[ "$(grep -c …$ <<<"$output")" -eq 3 ]
+	[ "$(grep -cE '.{41}' <<<"$output")" -eq "$(grep -c ^kmeta-dump: <<<"$output")" ]
 }
 
-# ---- the pager ----
+# ---- the pager: at 999 columns, the lines are those of a file ----
 
 @test "output that is longer than the screen goes through the pager, complete" {
 	pager 'cat >paged' 'echo "$LESS $LV" >told'
-	on_terminal 50 10 'kmeta-dump --limit=9 "$log"'
+	on_terminal 999 10 'kmeta-dump --limit=9 "$log"'
 	[ ! -e paged ]
 	[ "${#lines[@]}" -eq 9 ]
-	on_terminal 50 10 'kmeta-dump --limit=10 "$log"'
+	on_terminal 999 10 'kmeta-dump --limit=10 "$log"'
 	[ -z "$output" ]
 	diff <(kmeta-dump --limit=10 "$log") paged
 	[ "$(cat told)" = "FRSX -c" ]
@@ -166,7 +196,7 @@ pager() {
 	pager 'cat >paged-by-less'
 	paged_by() {
 		rm -f paged-by*
-		on_terminal 50 10 "$1 kmeta-dump \"\$log\""
+		on_terminal 999 10 "$1 kmeta-dump \"\$log\""
 		[ "$status" -eq 0 ]
 		ls paged-by* || { echo "$output" && false; }
 		[ "$(echo paged-by*)" = "$2" ]
@@ -184,14 +214,14 @@ pager() {
 	for command in 'kmeta-dump --no-pager' 'PAGER=cat kmeta-dump' 'PAGER=less KMETA_PAGER=cat kmeta-dump' \
 		'PAGER= kmeta-dump' 'KMETA_PAGER= PAGER=less kmeta-dump' 'TERM=dumb kmeta-dump' 'TERM= kmeta-dump' \
 		'kmeta-dump --follow --limit=50'; do
-		on_terminal 50 10 "$command \"\$log\" | cat; $command --limit=20 \"\$log\""
+		on_terminal 999 10 "$command \"\$log\" | cat; $command --limit=20 \"\$log\""
 		[ "$status" -eq 0 ]
 		[ ! -e paged ] || { echo "$command" && false; }
 		[ "${#lines[@]}" -ge 20 ]
 	done
-	on_terminal 50 10 'kmeta-dump --help'
+	on_terminal 999 10 'kmeta-dump --help'
 	[[ $output == usage* ]]
-	on_terminal 50 10 'kmeta-diff -q "$log@100" "$log"'
+	on_terminal 999 10 'kmeta-diff -q "$log@100" "$log"'
 	[ "$status" -eq 1 ]
 	[ -z "$output" ]
 	[ ! -e paged ]
@@ -199,25 +229,25 @@ pager() {
 
 @test "the settings of the user for less and lv are kept" {
 	pager 'cat >paged' 'echo "$LESS $LV" >told'
-	on_terminal 50 10 'LESS=R LV= kmeta-dump "$log"'
+	on_terminal 999 10 'LESS=R LV= kmeta-dump "$log"'
 	[ "$(cat told)" = "R " ]
 }
 
 @test "a pager that cannot be started is reported, and the output is printed" {
-	on_terminal 50 10 'PAGER=no-such-pager kmeta-dump --limit=30 "$log"'
+	on_terminal 999 10 'PAGER=no-such-pager kmeta-dump --limit=30 "$log"'
 	[ "$status" -eq 0 ]
 	[ "${lines[0]}" = "kmeta-dump: cannot start the pager 'no-such-pager': No such file or directory" ]
 	kmeta-dump --limit=30 "$log" >whole
-	diff <(cut_at 50 … whole) <(tail -n +2 <<<"$output")
+	diff whole <(tail -n +2 <<<"$output")
 }
 
 @test "messages go through the pager, in order, if standard error is a terminal" {
 	pager 'cat >paged'
-	on_terminal 50 10 'kmeta-dump "$TESTDATA"/faults/trailing-bytes/*.log "$log"'
+	on_terminal 999 10 'kmeta-dump "$TESTDATA"/faults/trailing-bytes/*.log "$log"'
 	[ "$status" -eq 2 ]
 	[ -z "$output" ]
 	[[ $(sed -n 2p paged) == "kmeta-dump: "*"2 bytes after its last field" ]]
-	on_terminal 50 10 'kmeta-dump "$TESTDATA"/faults/trailing-bytes/*.log "$log" 2>messages'
+	on_terminal 999 10 'kmeta-dump "$TESTDATA"/faults/trailing-bytes/*.log "$log" 2>messages'
 	[ "$status" -eq 2 ]
 	diff <(kmeta-dump "$TESTDATA"/faults/trailing-bytes/*.log "$log" 2>/dev/null) paged
 	[[ $(cat messages) == "kmeta-dump: "*"2 bytes after its last field" ]]
@@ -225,7 +255,7 @@ pager() {
 
 @test "a command without output prints its messages on the terminal" {
 	pager 'cat >paged'
-	on_terminal 50 10 'kmeta-dump nowhere'
+	on_terminal 999 10 'kmeta-dump nowhere'
 	[ "$status" -eq 2 ]
 	[[ $output == "kmeta-dump: nowhere: "* ]]
 	[ ! -e paged ]
@@ -234,25 +264,25 @@ pager() {
 @test "the exit status is that of the command, and leaving the pager early ends it quietly" {
 	pager 'head -n 1 >paged'
 	for ((i = 0; i < 300; i++)); do cat "$segment"; done >long.log
-	on_terminal 50 10 'kmeta-dump -o json long.log 2>/dev/null'
+	on_terminal 999 10 'kmeta-dump -o json long.log 2>/dev/null'
 	[ "$status" -eq 0 ]
 	[ -z "$output" ]
 	[ "$(wc -l <paged)" -eq 1 ]
 	pager 'cat >paged; exit 3'
-	on_terminal 50 10 'kmeta-diff "$log@100" "$log"'
+	on_terminal 999 10 'kmeta-diff "$log@100" "$log"'
 	[ "$status" -eq 1 ]
 }
 
 @test "an interrupted command leaves the terminal to the pager, and ends with the signal" {
 	pager 'trap "" INT' 'head -n 1 >paged' 'kill -INT $PPID' 'sleep 0.5' 'echo left >>paged' 'cat >>rest'
 	cp "$log"/*.log .
-	on_terminal 50 10 '(cat 00000000000000000000.log; sleep 3) | kmeta-dump -o json - ; echo "status $?" >ended'
+	on_terminal 999 10 '(cat 00000000000000000000.log; sleep 3) | kmeta-dump -o json - ; echo "status $?" >ended'
 	[ "$(tail -n 1 paged)" = left ]
 	[ "$(cat ended)" = "status 130" ]
 }
 
 @test "no line of progress while the pager runs" {
 	pager 'cat >paged'
-	on_terminal 50 10 'kmeta-dump --progress=always -o json "$log"'
+	on_terminal 999 10 'kmeta-dump --progress=always -o json "$log"'
 	diff <(kmeta-dump -o json "$log") paged
 }
