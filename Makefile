@@ -124,27 +124,33 @@ LINK    = $(CC) $(SANITIZERS) $(STATIC_LINK) $(CFLAGS) $(LDFLAGS) -o $@ $(filter
 
 # ---- Sources: a file of the library uses only files before it (tools/lint checks this) ----
 
-ROOMS  := base record log net print state changes problems whatif timeline events check merge rewrite deprecated
+ROOMS  := base record log net print state changes problems whatif timeline events node stat check quorum merge rewrite \
+          plan recovery deprecated
 base   := port buffer chars quote typed property levels entity_path finding findings unknown options table byte_set threads ring
 record := snappy codec batch seam schema settings setting releases definition defined dialect kind decode scan encode pack write
 log    := stream gaps logdir foreign file reverse end watch splice source spool page pages page_ahead search partition_end members unpack
 net    := packet errors requests responses secrets providers jaas settings waiting jks store pkcs12 stores principal tls dial connection scram kerberos login endpoints \
           quorum quorum_start quorum_log quorum_checkpoint quorum_status
-print  := scalar secret timestamp time_hint address needle topics color text_words text_strings text_values text vocabulary subject json dumplog quick_json quick_text filter filter_look printer matcher entity arrow_stream \
+print  := scalar names secret timestamp time_hint address needle topics color text_words text_strings text_values text vocabulary subject json dumplog quick_json quick_text filter filter_look printer matcher entity arrow_stream \
           arrow_fields arrow
 state  := directory_ids javamap partitions pending image partition_record partial health kept_tags snapshot walk list checkpoint rules \
-          rules_broker rules_quorum rules_topic replay expect query block ahead steps load rejoin document digest
+          rules_broker rules_quorum rules_topic replay expect query block ahead steps load rejoin document digest record_needs
 changes := diff partition_change difference changes targets history
 problems := since since_load local_voters causes problem brokers cures problems_partition problems_config problems_log problems_cluster problems
 whatif := departure without restarts
 timeline := freeze kept_states timeline_find timeline_state timeline_changes timeline
 events := events_cause events_json events_partition events_downtime events_rules events_stop events_run events
-check  := loss check_index check_file side_text properties node info_partitions info identity check_quorum check_side_files check_companions \
-          left_behind compare_checkpoint known_nodes record_needs start_stops start_rules start_replay \
+node   := side_text properties identity quorum_state small_files folders folder_end collected disk overview strays replicas
+stat   := stat_times stat
+check  := loss check_index check_file check_quorum check_side_files check_companions \
+          left_behind compare_checkpoint known_nodes start_stops start_rules start_replay \
           check_partition value_rules check_meaning check_replay \
-          check_disk check_directory check_start start_answer nodes check_nodes verify stat_times stat
-merge  := pieces survey vote choose merge
-rewrite := rewriter older brokers
+          check_disk check_directory check_start start_answer verdict verify
+quorum := newest history nodes check_nodes verify_all voters loss differences election remarks trouble members
+merge  := pieces survey vote choose merge past_holes
+rewrite := rewriter older brokers entities earlier
+plan   := plan kafka_tools plan_print plan_script choices cures advice
+recovery := lines source voters settle choice leaders topics follow risks rewrite bootstrap steps recovery
 deprecated := deprecated
 
 # The files of the browser, in the same order.
@@ -158,9 +164,9 @@ BROWSE := $(foreach layer,term model views control,$($(layer):%=$(layer)/%))
 SQL_TABLES := tables values states records_terms records_plan records_ahead records_scan records_nearby records_columns records partitions entities pull changed judged pulled register
 
 LIBRARY := $(foreach room,$(ROOMS),$($(room):%=$(room)/%))
-TOOLS   := dump verify image diff history stat info report snapshot salvage fetch $(if $(SQL),sql) $(if $(REDACTS),redact) $(if $(BROWSER),browse)
+TOOLS   := dump verify image diff history stat info report snapshot salvage collect fetch $(if $(SQL),sql) $(if $(REDACTS),redact) $(if $(BROWSER),browse)
 
-LIBRARY_OBJECTS := $(LIBRARY:%=$(OUT)/libkmeta/%.o)
+LIBRARY_OBJECTS := $(LIBRARY:%=$(OUT)/libkmeta/%.o) $(OUT)/script.o
 UNIT_TESTS      := $(patsubst %.c,%,$(wildcard tests/unit/test_*.c))
 HELPERS         := $(patsubst %.c,tests/%,$(notdir $(wildcard tests/oracle/*.c tests/helpers/*.c)))
 FUZZERS         := $(filter-out $(if $(ARCHIVE),,archive),$(patsubst tests/fuzz/fuzz_%.c,%,$(wildcard tests/fuzz/fuzz_*.c)))
@@ -249,8 +255,14 @@ $(OUT)/commit.c: FORCE
 	@printf '#include "cmd/common/version.h"\n\nconst char version_commit[] = "%s";\n' "$$(tools/commit)" >$@.new
 	@cmp -s $@.new $@ && rm $@.new || mv $@.new $@
 
+# One string for each line, since C promises no string longer than 4095 bytes.
+$(OUT)/script.c: libkmeta/plan/script.sh
+	@mkdir -p $(@D)
+	$(call say,GEN ){ printf '#include "plan/plan.h"\n\nconst char *const plan_script_lines[] = {\n'; \
+	    sed -n '/^. ---- the same in every plan/,$$ { s/[\\"?]/\\&/g; s/.*/"&",/; p; }' $<; echo 'NULL };'; } >$@
+
 # Files that the build generates.
-$(OUT)/commit.o $(OUT)/descriptions.o: $(OUT)/%.o: $(OUT)/%.c $(OUT)/flags
+$(OUT)/commit.o $(OUT)/descriptions.o $(OUT)/script.o: $(OUT)/%.o: $(OUT)/%.c $(OUT)/flags
 	$(call say,CC  )$(COMPILE) -I. -c -o $@ $<
 
 $(OUT)/kmeta: $(OUT)/cmd/kmeta.o $(OUT)/cmd/common/near.o $(OUT)/cmd/common/sibling.o $(OUT)/cmd/common/version.o \

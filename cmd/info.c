@@ -6,11 +6,7 @@
 #include "common/static_voters.h"
 #include "info/info.h"
 
-static const struct option_word info_formats[] = {
-	[INFO_TEXT] = { "text", "for people, the default" },
-	[INFO_JSON] = { "json", "one line per directory" },
-	{ "", NULL }
-};
+static const struct option_word info_formats[] = PLAN_FORMATS("one line per directory");
 
 static void info_take_static_voters(struct common *c, const struct command_option *option,
                                     const char *value)
@@ -18,7 +14,7 @@ static void info_take_static_voters(struct common *c, const struct command_optio
 	struct info *i = (struct info *)c;
 
 	(void)option;
-	static_voters_take(c, value, &i->static_voters, &i->verifying);
+	static_voters_take(c, value, &i->static_voters, &i->q.verifying);
 }
 
 static const struct command_option info_options[] = {
@@ -65,67 +61,88 @@ static void info_check(struct common *c)
 
 	if (i->partitions && c->operands_count != 1)
 		common_usage(c, "--partitions takes one log directory");
+	if (i->format == PLAN_AS_SCRIPT && (i->partitions || info_is_live(c->operands[0])))
+		common_usage(c, "-o sh takes disks, without --partitions");
 	for (size_t n = 0; n < c->operands_count; n++)
 		if (!strcmp(c->operands[n], "-"))
-			common_usage(c, "kmeta-info cannot read standard input; kmeta-verify and "
-			                "kmeta-stat can");
+			common_usage(
+				c,
+				"kmeta-info cannot read standard input; kmeta-verify and kmeta-stat can; an archive is taken there");
 }
 
 /* Refuses a point, since the node votes with its whole log. */
-static enum kmeta_status read_address(struct info *i, const char *address,
-                                      struct kmeta_finding *why)
+static enum kmeta_status take_whole_address(const char *address, char **path,
+                                            struct kmeta_finding *why)
 {
 	struct kmeta_point point;
-	char *path = NULL;
-	enum kmeta_status status = kmeta_address_parse(address, common_now(), &path, &point, why);
 
-	if (status == KMETA_OK && point.kind != KMETA_POINT_END)
-		status = common_fault(why, KMETA_BAD_ARGUMENT, address,
-		                      "kmeta-info takes a whole log, without @POINT; kmeta-image "
-		                      "shows the state there");
-	if (status == KMETA_OK)
-		status = info_add(i, path, why);
-	free(path);
-	return status;
+	if (kmeta_address_parse(address, common_now(), path, &point, why) != KMETA_OK)
+		return KMETA_FAILED;
+	if (point.kind == KMETA_POINT_END)
+		return KMETA_OK;
+	free(*path);
+	*path = NULL;
+	return common_fault(
+		why, KMETA_BAD_ARGUMENT, address,
+		"kmeta-info takes a whole log, without @POINT; kmeta-image shows the state there");
+}
+
+static void info_progress(void *context, int64_t done, int64_t total)
+{
+	common_progress(context, done, total);
 }
 
 static enum kmeta_status read_addresses(struct info *i, struct kmeta_finding *why)
 {
 	struct common *c = &i->common;
+	size_t count = 0;
 
-	i->at = calloc(c->operands_count + 1, sizeof(struct kmeta_info *));
-	i->standings = calloc(c->operands_count + 1, sizeof(*i->standings));
-	if (!i->at || !i->standings)
-		common_usage(c, "out of memory");
+	i->paths = calloc(c->operands_count + 1, sizeof(*i->paths));
+	if (!i->paths)
+		return finding_memory(why);
 	for (size_t n = 0; n < c->operands_count; n++) {
 		c->address = c->operands[n];
-		if (read_address(i, c->address, why) != KMETA_OK)
+		if (take_whole_address(c->address, &i->paths[count], why) == KMETA_OK)
+			count++;
+		else
 			common_report(c, why);
 	}
 	c->address = NULL;
-	progress_hide(&c->progress);
-	return KMETA_OK;
+	i->q.verifying.dialect = c->dialect;
+	i->q.verifying.jobs = common_jobs(0);
+	i->q.verifying.progress = info_progress;
+	i->q.verifying.context = c;
+	i->q.report = common_report;
+	i->q.flags = c->flags & ~(unsigned)KMETA_SHOW_COLOR;
+	return quorum_judge_disks(&i->q, (const char *const *)i->paths, count, why);
 }
 
-static enum kmeta_status print_standing(struct info *i)
+static void print_script(struct info *i)
 {
-	if (!info_find_voters(i))
-		common_usage(&i->common, "out of memory");
-	info_hold_election(i);
-	info_remark(i);
-	/* The state of a damaged log is that of some moment in the past. */
-	if (info_newest_log(i) && !info_newest_log(i)->damage[0])
-		info_take_causes(i, kmeta_info_causes(info_newest_log(i)));
-	i->common.different = !info_advise(i);
-	info_steps_for_causes(i);
-	if (i->format == INFO_JSON)
+	struct kmeta_buffer *report = &i->q.headline;
+
+	buffer_text(report, report->size ? "\n" : "");
+	buffer_add(report, i->q.remarks.at, i->q.remarks.size);
+	common_print_script(&i->common, &i->plan, kmeta_buffer_bytes(report));
+}
+
+static enum kmeta_status print_standing(struct info *i, struct kmeta_finding *why)
+{
+	plan_advise(&i->plan, &i->q);
+	i->disk_steps = i->plan.count;
+	plan_advise_on_causes(&i->plan, &i->q);
+	if (plan_has_failed(&i->plan))
+		return finding_memory(why);
+	i->common.different = i->q.trouble != TROUBLE_NONE;
+	i->common.trouble |= i->q.trouble == TROUBLE_UNREAD;
+	if (i->format == PLAN_AS_JSON)
 		info_print_json(i);
-	else if (i->count == 1)
-		info_print_screen(i, i->at[0]);
+	else if (i->format == PLAN_AS_SCRIPT)
+		print_script(i);
+	else if (i->q.count == 1)
+		info_print_screen(i, i->q.at[0]);
 	else
 		info_print_table(i);
-	for (size_t n = 0; n < i->count; n++)
-		i->common.trouble |= i->at[n]->unread.size > 0;
 	return KMETA_OK;
 }
 
@@ -137,18 +154,19 @@ static enum kmeta_status info_run(struct common *c, struct kmeta_finding *why)
 	if (c->operands_count == 1 && !i->partitions && info_is_live(c->operands[0]))
 		return info_live(i, c->operands[0], why);
 	status = read_addresses(i, why);
-	if (status != KMETA_OK || !i->count)
+	progress_hide(&c->progress);
+	if (status != KMETA_OK || !i->q.count)
 		return status;
 	if (!i->partitions) {
-		status = print_standing(i);
-	} else if (i->at[0]->kind == KMETA_INFO_METADATA && i->at[0]->log_directory) {
-		c->address = i->at[0]->address;
-		status = info_print_partitions(i, i->at[0], why);
+		status = print_standing(i, why);
+	} else if (i->q.at[0]->kind == KMETA_INFO_METADATA && i->q.at[0]->log_directory) {
+		c->address = i->q.at[0]->address;
+		status = info_print_partitions(i, i->q.at[0], why);
 		c->different |= i->strays > 0;
 	} else {
 		common_usage(c,
 		             "--partitions takes a log directory with a metadata log in it, not %s",
-		             i->at[0]->address);
+		             i->q.at[0]->address);
 	}
 	output_flush(&c->out);
 	return status;
@@ -180,21 +198,11 @@ int main(int argc, char **argv)
 	struct info i = { .common.command = &info_command };
 	const int status = common_main(&i.common, argc, argv);
 
-	for (size_t n = 0; n < i.count; n++) {
-		kmeta_info_free(i.at[n]);
-		verdict_release(&i.standings[n].verdict);
-		free(i.standings[n].in_the_way);
-	}
-	free(i.at);
-	free(i.standings);
-	free(i.configured.at);
+	for (size_t n = 0; i.paths && i.paths[n]; n++)
+		free(i.paths[n]);
+	free(i.paths);
+	plan_release(&i.plan);
+	quorum_release(&i.q);
 	kmeta_buffer_release(&i.static_voters);
-	kmeta_buffer_release(&i.headline);
-	kmeta_buffer_release(&i.remarks);
-	kmeta_buffer_release(&i.asides);
-	for (size_t n = 0; n <= MOST_STEPS; n++) {
-		kmeta_buffer_release(&i.steps[n].text);
-		kmeta_buffer_release(&i.steps[n].command);
-	}
 	return status;
 }

@@ -8,14 +8,12 @@
 #include "common/merging.h"
 #include "common/properties.h"
 #include "common/reread.h"
+#include "merge/merge_disks.h"
 
 /* ---- options ---- */
 
-static const struct option_word salvage_formats[] = {
-	[SALVAGE_TEXT] = { "text", "for people, the default" },
-	[SALVAGE_JSON] = { "json", "one line per stretch or loss, and a summary" },
-	{ "", NULL }
-};
+static const struct option_word salvage_formats[] =
+	PLAN_FORMATS("one line per stretch or loss, and a summary");
 
 static const struct command_option salvage_options[] = {
 	{ .name = "out",
@@ -84,6 +82,22 @@ static void salvage_check(struct common *c)
 
 /* ---- the inputs ---- */
 
+static enum kmeta_status refuse_other_histories(struct salvage *s, struct kmeta_finding *why)
+{
+	struct kmeta_buffer command = { 0 };
+
+	buffer_text(&command, "kmeta salvage --out=");
+	names_put_word(&command, s->out ? s->out : "new");
+	buffer_char(&command, '\0');
+	if (command.failed)
+		return finding_memory(why);
+	plan_refuse_histories(&s->plan, &s->report, &s->histories, s->disks,
+	                      (struct history_choice){ .words = command.at }, why);
+	common_print_choices(&s->common, s->format, &s->plan, &s->report);
+	kmeta_buffer_release(&command);
+	return KMETA_FAILED;
+}
+
 static enum kmeta_status open_inputs(struct salvage *s, struct kmeta_finding *why)
 {
 	struct common *c = &s->common;
@@ -103,8 +117,13 @@ static enum kmeta_status open_inputs(struct salvage *s, struct kmeta_finding *wh
 			return common_fault(why, KMETA_BAD_ARGUMENT, c->operands[i],
 			                    "kmeta-salvage takes a whole log, without @POINT");
 	}
-	if (kmeta_merge_open(&s->merge, (const char *const *)s->paths, c->operands_count, &options,
-	                     why) != KMETA_OK)
+	if (disk_list_open(&s->disks, (const char *const *)s->paths, c->operands_count, why) !=
+	            KMETA_OK ||
+	    histories_find(&s->histories, s->disks, why) != KMETA_OK)
+		return KMETA_FAILED;
+	if (s->histories.count > 1)
+		return refuse_other_histories(s, why);
+	if (merge_disks(&s->merge, s->disks, &options, why) != KMETA_OK)
 		return KMETA_FAILED;
 	s->merged = kmeta_merge_outcome(s->merge);
 	return KMETA_OK;
@@ -185,8 +204,10 @@ static enum kmeta_status salvage_run(struct common *c, struct kmeta_finding *why
 		status = fill_new_directory(s, why);
 	if (status == KMETA_OK && !s->dry_run)
 		status = finish_place(s, why);
-	if (status == KMETA_OK)
+	if (status == KMETA_OK) {
+		cure_by_salvaged_log(&s->plan, s->disks, s->out, s->is_lost);
 		report_made(s);
+	}
 	c->different |= s->is_lost;
 	place_close(&s->place);
 	return status;
@@ -218,6 +239,10 @@ int main(int argc, char **argv)
 	const int status = common_main(&s.common, argc, argv);
 
 	kmeta_merge_close(s.merge);
+	plan_release(&s.plan);
+	histories_release(&s.histories);
+	disk_list_release(&s.disks);
+	kmeta_buffer_release(&s.report);
 	for (size_t i = 0; s.paths && s.paths[i]; i++)
 		free(s.paths[i]);
 	free(s.paths);

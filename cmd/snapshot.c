@@ -8,6 +8,9 @@
 
 /* ---- options ---- */
 
+static const struct option_word snapshot_formats[] =
+	PLAN_FORMATS("one line, with report and steps");
+
 static const struct command_option snapshot_options[] = {
 	{ .name = "out",
 	  .argument = "PATH",
@@ -15,7 +18,7 @@ static const struct command_option snapshot_options[] = {
 	  .manual = "Where to write: a new directory, a new file if the name ends in "
 	            "`.checkpoint`, or `-` for standard output. It must not exist yet. Required, "
 	            "except with `--dry-run`, which then assumes a directory.",
-	  TO_TEXT(struct snapshot, out),
+	  TO_TEXT(struct snapshot, r.out),
 	  .value = "new directory or file" },
 	{ .name = "voters",
 	  .argument = "VOTERS",
@@ -32,27 +35,27 @@ static const struct command_option snapshot_options[] = {
 	  .manual =
 	          "Write this epoch, at least that of the last batch. The next leader has a higher "
 	          "one. See [EPOCHS] for the default.",
-	  TO_NUMBER(struct snapshot, epoch, 0, INT32_MAX - 1),
+	  TO_NUMBER(struct snapshot, r.epoch, 0, INT32_MAX - 1),
 	  .value = "epoch" },
 	{ .name = "node-id",
 	  .argument = "N",
 	  .help = "node.id of meta.properties; by default the source's",
 	  .manual = "`node.id` of the new `meta.properties`. By default it is that of the source.",
-	  TO_NUMBER(struct snapshot, node_id, 0, INT32_MAX),
+	  TO_NUMBER(struct snapshot, r.node_id, 0, INT32_MAX),
 	  .value = "id of a node" },
 	{ .name = "cluster-id",
 	  .argument = "ID",
 	  .help = "cluster.id of meta.properties; by default the source's",
 	  .manual =
 	          "`cluster.id` of the new `meta.properties`. By default it is that of the source.",
-	  TO_TEXT(struct snapshot, cluster_id),
+	  TO_TEXT(struct snapshot, r.cluster_id),
 	  .value = "id of a cluster" },
 	{ .name = "directory-id",
 	  .argument = "ID",
 	  .help = "directory.id of meta.properties; by default the source's",
 	  .manual = "`directory.id` of the new `meta.properties`, of 22 characters. By default it "
 	            "is that of the source, or of the node's own voter if the source has none.",
-	  TO_TEXT(struct snapshot, directory_id),
+	  TO_TEXT(struct snapshot, r.directory_id),
 	  .value = "id of a log directory" },
 	{ .name = "only",
 	  .argument = "KIND,...",
@@ -92,22 +95,58 @@ static const struct command_option snapshot_options[] = {
 	  .manual =
 	          "Write the `bootstrap.checkpoint` for this newly formatted controller, with the "
 	          "users, ACLs and quotas of the state. See [A NEW CLUSTER].",
-	  TO_TEXT(struct snapshot, bootstrap),
+	  TO_TEXT(struct snapshot, r.bootstrap),
 	  .value = "formatted directory" },
 	{ .name = "keep-log",
 	  .help = "copy the log as it is, and append the new voters",
 	  .manual =
 	          "Copy log and checkpoints byte for byte, and append an election with the new voters at a higher epoch. This keeps the history, and all that a newer release or another distribution wrote. Without it, such a log needs --force, and loses what kmeta does not know.",
-	  TO_FLAG(struct snapshot, keep_log) },
+	  TO_FLAG(struct snapshot, r.keep_log) },
+	{ .name = "topics",
+	  .argument = "NAME[:N],...",
+	  .help = "bring these topics back from the disks, with N partitions",
+	  .manual =
+	          "Bring these topics back from the folders on the disks, also if the log shows that somebody deleted them. *N* is the number of partitions, if the disks lack the last ones. See [FOLLOWING THE DISKS].",
+	  TO_TEXT(struct snapshot, r.topics),
+	  .value = "names of topics" },
+	{ .name = "exact",
+	  .help = "write the state as it was, even if the disks are newer",
+	  .manual =
+	          "Write the state as it was, and say what that risks. Without it, a recovery brings leaders, epochs and topics up to the partitions on the disks. See [FOLLOWING THE DISKS].",
+	  TO_FLAG(struct snapshot, r.exact),
+	  .excludes = "topics" },
 	{ .name = "force",
 	  .help = "write it even if no node can lead, or unknown records are lost",
-	  .manual = "Write the directory even if no node could ever become leader from it.",
-	  TO_FLAG(struct snapshot, force) },
+	  .manual =
+	          "Write the result even if no node could ever become leader from it, or if an older release would ignore an ACL that denies.",
+	  TO_FLAG(struct snapshot, r.force) },
 	{ .name = "from-log",
 	  .group = GROUP_READING,
 	  .help = "replay only segments, no checkpoints",
 	  .manual = "Replay only the segments, no checkpoints.",
-	  TO_FLAG(struct snapshot, load.from_log) },
+	  TO_FLAG(struct snapshot, r.load.from_log) },
+	{ .name = "log-of",
+	  .argument = "ADDRESS",
+	  .group = GROUP_READING,
+	  .help = "take this disk's log, and only partitions from disks with another",
+	  .manual =
+	          "If the disks have logs with no history in common, or two branches: take the log of this one of the addresses. The other disks still count with their partitions.",
+	  TO_TEXT(struct snapshot, r.log_of),
+	  .value = "directory" },
+	{ .name = "past-holes",
+	  .group = GROUP_READING,
+	  .help = "if the log is damaged, keep all its sound records",
+	  .manual =
+	          "If no disk has some records of the log, replay all sound ones before and after them, and take the rest from the partitions. See [FOLLOWING THE DISKS].",
+	  TO_FLAG(struct snapshot, r.past_holes),
+	  .excludes = "keep-log" },
+	OUTPUT_OPTION(struct snapshot, format, snapshot_formats, "STEPS"),
+	{ .letter = 'v',
+	  .name = "verbose",
+	  .group = GROUP_OUTPUT,
+	  .help = "all names and commands, however many",
+	  .manual = "Print all names of a list, and all commands of a step. JSON always has all.",
+	  TO_FLAG(struct snapshot, r.verbose) },
 	{ .letter = 'n',
 	  .name = "dry-run",
 	  .group = GROUP_OUTPUT,
@@ -147,15 +186,15 @@ static enum out_kind out_kind_of(struct snapshot *s)
 {
 	int64_t end_offset;
 
-	if (!strcmp(s->out, "-"))
+	if (!strcmp(s->r.out, "-"))
 		return OUT_STREAM;
-	if (kmeta_file_named(s->out, &end_offset) != KMETA_NAMED_CHECKPOINT)
+	if (kmeta_file_named(s->r.out, &end_offset) != KMETA_NAMED_CHECKPOINT)
 		return OUT_DIRECTORY;
-	if (strcmp(strrchr(s->out, '.'), ".checkpoint") != 0)
+	if (strcmp(strrchr(s->r.out, '.'), ".checkpoint") != 0)
 		common_usage(&s->common,
 		             "--out: '%s' names a compressed file, but the file is "
 		             "written uncompressed",
-		             s->out);
+		             s->r.out);
 	return OUT_FILE;
 }
 
@@ -163,38 +202,42 @@ static void snapshot_check_properties(const struct snapshot *s)
 {
 	uint8_t id[16];
 
-	if (s->out_kind != OUT_DIRECTORY && (s->node_id >= 0 || s->cluster_id || s->directory_id))
+	if (s->r.out_kind != OUT_DIRECTORY &&
+	    (s->r.node_id >= 0 || s->r.cluster_id || s->r.directory_id))
 		common_usage(&s->common, "--node-id, --cluster-id and --directory-id are for "
 		                         "meta.properties, which only a directory has");
-	if (s->directory_id && !kmeta_uuid_parse(s->directory_id, id))
+	if (s->r.directory_id && !kmeta_uuid_parse(s->r.directory_id, id))
 		common_usage(&s->common, "--directory-id takes an id of 22 characters, not '%s'",
-		             s->directory_id);
-	if (s->cluster_id && (!*s->cluster_id || strpbrk(s->cluster_id, "\r\n") ||
-	                      strlen(s->cluster_id) >= sizeof(s->node.cluster_id)))
+		             s->r.directory_id);
+	if (s->r.cluster_id && (!*s->r.cluster_id || strpbrk(s->r.cluster_id, "\r\n") ||
+	                        strlen(s->r.cluster_id) >= sizeof(s->r.node.cluster_id)))
 		common_usage(&s->common, "--cluster-id takes the id of a cluster, not '%s'",
-		             s->cluster_id);
+		             s->r.cluster_id);
 }
 
 static void snapshot_check_rewrites(struct snapshot *s)
 {
-	s->level = s->level_text ? kmeta_metadata_version_find(s->level_text) : 0;
-	if (s->level_text && !s->level)
+	s->r.level = s->level_text ? kmeta_metadata_version_find(s->level_text) : 0;
+	if (s->level_text && !s->r.level)
 		common_usage(
 			&s->common,
 			"--metadata-version takes a release from 3.3 on or its level, as 3.9, 3.9-IV0 or 21, not '%s'",
 			s->level_text);
-	if (s->kept_text && !node_set_parse(&s->kept, s->kept_text))
+	if (s->r.topics && !recovery_are_topics(s->r.topics))
+		common_usage(&s->common, "--topics takes names as orders,payments:12, not '%s'",
+		             s->r.topics);
+	if (s->kept_text && !node_set_parse(&s->r.kept, s->kept_text))
 		common_usage(&s->common, "--keep-brokers takes ids as 1,4, not '%s'", s->kept_text);
-	if (s->bootstrap && (s->voters_text || s->epoch >= 0 || s->level || s->kept_text))
+	if (s->r.bootstrap && (s->voters_text || s->r.epoch >= 0 || s->r.level || s->kept_text))
 		common_usage(
 			&s->common,
 			"--bootstrap cannot be combined with --voters, --epoch, --metadata-version or --keep-brokers");
-	if (s->keep_log &&
-	    (s->out_kind != OUT_DIRECTORY || s->only || s->ignored || s->level || s->kept_text))
+	if (s->r.keep_log &&
+	    (s->r.out_kind != OUT_DIRECTORY || s->only || s->ignored || s->r.level || s->kept_text))
 		common_usage(
 			&s->common,
 			"--keep-log writes a directory, and changes only its voters and epoch");
-	if (s->bootstrap && s->out_kind == OUT_DIRECTORY)
+	if (s->r.bootstrap && s->r.out_kind == OUT_DIRECTORY)
 		common_usage(&s->common,
 		             "--bootstrap writes one file: use --out=bootstrap.checkpoint");
 }
@@ -202,18 +245,26 @@ static void snapshot_check_rewrites(struct snapshot *s)
 static void snapshot_check(struct common *c)
 {
 	struct snapshot *s = (struct snapshot *)c;
+	struct kmeta_finding why;
 
+	c->wide = c->no_pager = true;
+	s->r.verbose |= s->format == PLAN_AS_JSON;
 	c->address = c->operands_count == 1 ? c->operands[0] : NULL;
-	if (s->out ? !*s->out : !s->dry_run)
+	if (s->r.out ? !*s->r.out : !s->dry_run)
 		common_usage(c, "--out names the new directory, FILE.checkpoint or -");
-	s->out_kind = s->out ? out_kind_of(s) : s->bootstrap ? OUT_FILE : OUT_DIRECTORY;
-	if (s->out_kind == OUT_STREAM && !s->dry_run && isatty(STDOUT_FILENO))
+	s->r.out_kind = s->r.out ? out_kind_of(s) : s->r.bootstrap ? OUT_FILE : OUT_DIRECTORY;
+	if (s->r.out_kind == OUT_STREAM && !s->dry_run && isatty(STDOUT_FILENO))
 		common_usage(c, "a checkpoint is binary: send it to a file or a pipe");
+	if (s->format != PLAN_AS_TEXT && s->r.out_kind == OUT_STREAM)
+		common_usage(c, "with --out=-, standard output has the checkpoint: leave out -o");
+	if (s->format == PLAN_AS_SCRIPT && s->r.out_kind == OUT_FILE && !s->r.bootstrap)
+		common_usage(c, "-o sh puts a directory in place: use --out=DIR");
 	s->mode = place_parse_mode(c, s->mode_text);
 	snapshot_check_properties(s);
 	snapshot_check_rewrites(s);
-	snapshot_check_kinds(s);
-	snapshot_take_voters(s);
+	snapshot_take_kinds(s);
+	if (recovery_take_voters(&s->r, s->voters_text, &why) != KMETA_OK)
+		common_usage(c, "%s", why.message);
 }
 
 /* ---- the command ---- */
@@ -221,54 +272,42 @@ static void snapshot_check(struct common *c)
 /* Finds mistakes before a replay, which may take long. */
 static enum kmeta_status check_paths(struct snapshot *s, struct kmeta_finding *why)
 {
-	struct place place = { .path = s->out };
-	enum kmeta_status status = s->out_kind == OUT_STREAM ? KMETA_OK : place_check(&place, why);
+	struct place place = { .path = s->r.out };
+	enum kmeta_status status =
+		s->r.out_kind == OUT_STREAM ? KMETA_OK : place_check(&place, why);
 	int64_t end_offset, time;
 
 	if (status == KMETA_OK)
-		status = source_find(s, why);
-	for (size_t i = 0; i < s->disks_count && status == KMETA_OK && s->out_kind == OUT_DIRECTORY;
-	     i++)
-		status = place_check_outside(&place, s->disks[i].path, why);
+		status = snapshot_open(s, why);
+	for (size_t i = 0;
+	     i < s->r.disks.count && status == KMETA_OK && s->r.out_kind == OUT_DIRECTORY; i++)
+		status = place_check_outside(&place, s->paths[i], why);
 	place_close(&place);
 	/* If there is no log, loading reports the real problem. */
-	if (status == KMETA_OK && common_log_end(s->disks[0].path, &end_offset, &time) == KMETA_OK)
-		status = snapshot_check_node(s, why);
+	if (status == KMETA_OK && common_log_end(s->paths[0], &end_offset, &time) == KMETA_OK)
+		status = recovery_check_node(&s->r, why);
 	return status;
-}
-
-static enum kmeta_status make_result(struct snapshot *s, struct kmeta_finding *why)
-{
-	if (s->bootstrap)
-		return snapshot_make_bootstrap(s, why);
-	if (snapshot_read_nodes(s, why) != KMETA_OK || snapshot_rewrite(s, why) != KMETA_OK ||
-	    snapshot_settle(s, why) != KMETA_OK)
-		return KMETA_FAILED;
-	snapshot_explain_risks(s);
-	return KMETA_OK;
 }
 
 static enum kmeta_status snapshot_run(struct common *c, struct kmeta_finding *why)
 {
 	struct snapshot *s = (struct snapshot *)c;
 
-	if (check_paths(s, why) != KMETA_OK || source_load(s, why) != KMETA_OK ||
+	if (check_paths(s, why) != KMETA_OK || recovery_load(&s->r, why) != KMETA_OK ||
 	    snapshot_check_understood(s, why) != KMETA_OK ||
-	    snapshot_explain_choice(s, why) != KMETA_OK || make_result(s, why) != KMETA_OK)
+	    recovery_decide(&s->r, why) != KMETA_OK)
 		return KMETA_FAILED;
-	if (s->text.failed)
-		return finding_memory(why);
 	snapshot_print(s);
 	if (c->out.failed)
-		return common_fault(why, KMETA_CANNOT_WRITE, s->out,
+		return common_fault(why, KMETA_CANNOT_WRITE, s->r.out,
 		                    "nothing was written, since the messages cannot be printed");
 	if (snapshot_write(s, why) != KMETA_OK) {
 		/* It is trouble also if the reader of the messages has gone. */
-		c->trouble |= s->out_kind != OUT_STREAM;
+		c->trouble |= s->r.out_kind != OUT_STREAM;
 		return KMETA_FAILED;
 	}
 	snapshot_report(s);
-	return s->text.failed ? finding_memory(why) : KMETA_OK;
+	return s->r.text.failed ? finding_memory(why) : KMETA_OK;
 }
 
 static const struct command snapshot_command = {
@@ -278,13 +317,15 @@ static const struct command snapshot_command = {
 		"Writes the state of a cluster at an end offset (@1500), at a time "
 		"(@2026-11-24T14:05:00Z, @-10m) or at the end (default) as a checkpoint, in a "
 		"directory that a controller starts from: with the same or other voters, and a "
-		"higher epoch if needed. Of several disks, controllers or brokers, it takes the most advanced log, and says what that keeps and loses.",
-	.notes = "Exit status: 0 done; 1 done, but something was lost; 2 nothing was written.",
+		"higher epoch if needed. Of several disks, controllers or brokers, it takes the most advanced log, and says what that keeps and loses. The partitions on the disks decide who leads, and bring back topics that the log lacks.",
+	.notes =
+		"Exit status: 0 done; 1 done, but something was lost or is at risk; 2 nothing was written.",
 	.own_group = "What to write",
 	.options = snapshot_options,
 	.options_count = sizeof(snapshot_options) / sizeof(snapshot_options[0]),
 	.texts = snapshot_texts,
 	.operands = snapshot_operands,
+	.takes = TAKES_DISKS,
 	.least = 1,
 	.missing = "name one directory, checkpoint or segment, or several",
 	.check = snapshot_check,
@@ -293,20 +334,15 @@ static const struct command snapshot_command = {
 
 int main(int argc, char **argv)
 {
-	struct snapshot s = { .common.command = &snapshot_command,
-		              .epoch = -1,
-		              .node_id = -1,
-		              .node = { .id = -1, .leader_epoch = -1 } };
+	struct snapshot s = {
+		.common.command = &snapshot_command,
+		.r = { .epoch = -1, .node_id = -1, .node = { .id = -1, .leader_epoch = -1 } }
+	};
 	const int status = common_main(&s.common, argc, argv);
 
-	voters_release(&s.voters_of_state);
-	voters_release(&s.voters_given);
-	voters_release(&s.controllers);
-	node_set_release(&s.voter_ids);
-	node_set_release(&s.brokers);
-	node_set_release(&s.kept);
-	kmeta_buffer_release(&s.text);
-	free(s.bootstrap_file);
-	source_release(&s);
+	recovery_release(&s.r);
+	for (size_t i = 0; s.paths && s.paths[i]; i++)
+		free(s.paths[i]);
+	free(s.paths);
 	return status;
 }

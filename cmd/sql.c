@@ -9,6 +9,7 @@
 #include "base/quote.h"
 #include "base/typed.h"
 #include "common/absent.h"
+#include "log/foreign.h"
 #include "sql/command.h"
 
 static const struct option_word sql_formats[] = {
@@ -78,7 +79,7 @@ static void sql_check(struct common *c)
 		a->query = c->operands[--a->addresses_count];
 	if (!a->addresses_count)
 		common_usage(c, "%s", c->command->missing);
-	if (!a->query && a->addresses_count > 1 && common_is_foreign(last, &what) &&
+	if (!a->query && a->addresses_count > 1 && source_is_foreign(last, &what) &&
 	    strstr(what.message, "is text"))
 		common_usage(c, "'%s' is no log; if it has the query, type: kmeta-sql %s <%s", last,
 		             quote_path(a->addresses[0]).at, quote_path(last).at);

@@ -16,7 +16,9 @@
  * - kmeta/whatif.h: the state if brokers leave, and whether a restart is safe
  * - kmeta/timeline.h: many states of one log, quickly
  * - kmeta/events.h: what happened, with causes and effects
- * - kmeta/check.h: whether logs are whole, whether nodes agree, and what fills a log
+ * - kmeta/node.h: what the disks of one node say
+ * - kmeta/stat.h: what fills a log
+ * - kmeta/check.h: whether logs are whole, and whether nodes agree
  * - kmeta/merge.h: several damaged copies of a log as one log
  * - kmeta/rewrite.h: a state for an older release, or for fewer brokers
  *
@@ -81,6 +83,8 @@
 #include <kmeta/whatif.h>
 #include <kmeta/timeline.h>
 #include <kmeta/events.h>
+#include <kmeta/node.h>
+#include <kmeta/stat.h>
 #include <kmeta/check.h>
 #include <kmeta/merge.h>
 #include <kmeta/rewrite.h>

@@ -5,6 +5,7 @@
 
 #include <kmeta.h>
 
+#include "base/finding.h"
 #include "base/unknown.h"
 #include "option.h"
 #include "output.h"
@@ -95,11 +96,7 @@ _Noreturn __attribute__((format(printf, 2, 3))) void common_usage(const struct c
 /* Prints "kmeta-NAME: FILE: byte N (offset M): MESSAGE" on standard error. */
 void common_say(struct common *c, const struct kmeta_finding *finding);
 
-/* Fills in a finding about a file, which may be NULL, and returns KMETA_FAILED. */
-__attribute__((format(printf, 4, 5))) enum kmeta_status common_fault(struct kmeta_finding *why,
-                                                                     enum kmeta_code code,
-                                                                     const char *file,
-                                                                     const char *format, ...);
+#define common_fault finding_refuse
 
 /* True if records could not be read: for errors, and for unknown records. */
 bool common_hides(enum kmeta_code code);
@@ -160,9 +157,6 @@ void common_release_operands(struct common *c);
 
 /* True if the command has --follow, and it is given. */
 bool common_is_following(const struct common *c);
-
-/* True for a regular file that is known to be no log; "what" then says what it is. */
-bool common_is_foreign(const char *path, struct kmeta_finding *what);
 
 /* Prepares the output for a terminal: with a pager, or by cutting lines. */
 void common_prepare_terminal(struct common *c);

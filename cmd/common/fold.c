@@ -7,18 +7,7 @@
 #include <sys/stat.h>
 
 #include "command.h"
-
-bool common_is_foreign(const char *path, struct kmeta_finding *what)
-{
-	struct kmeta_source *source = NULL;
-	struct stat st;
-	const bool is_foreign = stat(path, &st) == 0 && S_ISREG(st.st_mode) &&
-	                        kmeta_source_open(&source, path, NULL, what) != KMETA_OK &&
-	                        what->code == KMETA_NOT_A_LOG;
-
-	kmeta_source_close(source);
-	return is_foreign;
-}
+#include "log/foreign.h"
 
 /* The size of a path up to its last slash, with it. */
 static size_t folder_size(const char *path)
@@ -65,7 +54,7 @@ static bool are_whole_directory(const char *path, char *const *files, size_t cou
 		return false;
 	kmeta_source_close(source);
 	for (size_t i = 0; i < count && !has_foreign; i++)
-		has_foreign = common_is_foreign(files[i], &ignored);
+		has_foreign = source_is_foreign(files[i], &ignored);
 	return has_foreign;
 }
 

@@ -293,11 +293,6 @@ bool output_drain(struct output *out)
 	return output_flush(out);
 }
 
-void output_count(struct kmeta_buffer *out, int64_t count, const char *one, const char *many)
-{
-	kmeta_buffer_format(out, "%lld %s", (long long)count, count == 1 ? one : many);
-}
-
 void output_span(struct kmeta_buffer *out, int64_t milliseconds)
 {
 	static const struct {
@@ -311,7 +306,7 @@ void output_span(struct kmeta_buffer *out, int64_t milliseconds)
 
 	while (u < 3 && milliseconds < 2 * units[u].milliseconds)
 		u++;
-	output_count(out, milliseconds / units[u].milliseconds, units[u].one, units[u].many);
+	names_put_count(out, milliseconds / units[u].milliseconds, units[u].one, units[u].many);
 }
 
 size_t output_lines(const struct kmeta_buffer *text, size_t from)

@@ -7,6 +7,7 @@
 
 #include "columns.h"
 #include "pager.h"
+#include "print/names.h"
 #include "record_lines.h"
 
 /*
@@ -50,8 +51,7 @@ void output_message(struct output *out, struct kmeta_bytes message);
 /* Waits for the pager, and frees the memory. */
 void output_close(struct output *out);
 
-/* Appends "1 batch" or "2 batches". */
-void output_count(struct kmeta_buffer *out, int64_t count, const char *one, const char *many);
+#define output_count names_put_count
 
 /* Appends "9 days", "3 hours" or "22 seconds". */
 void output_span(struct kmeta_buffer *out, int64_t milliseconds);

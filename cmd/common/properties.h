@@ -9,7 +9,4 @@
 enum kmeta_status properties_write(struct place *place, const struct kmeta_node *node,
                                    struct kmeta_finding *why);
 
-/* Appends a uuid as Kafka prints it: URL-safe base64 without padding. */
-void properties_put_uuid(struct kmeta_buffer *out, const uint8_t id[16]);
-
 #endif

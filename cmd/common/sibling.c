@@ -3,7 +3,6 @@
 #include "sibling.h"
 
 #include <errno.h>
-#include <fcntl.h>
 #include <stdio.h>
 #include <string.h>
 #include <sys/wait.h>
@@ -59,23 +58,20 @@ static void become_own_command(const char *const words[SIBLING_WORDS])
 #endif
 }
 
-_Noreturn static void run_as_sibling(const char *const words[SIBLING_WORDS], int output,
-                                     bool is_quiet)
+_Noreturn static void run_as_sibling(const char *const words[SIBLING_WORDS], int output)
 {
 	enum { NOT_FOUND = 127 };
 	char *arguments[SIBLING_WORDS];
 
 	memcpy(arguments, words, sizeof(arguments));
 	dup2(output, STDOUT_FILENO);
-	if (is_quiet)
-		dup2(open("/dev/null", O_WRONLY), STDERR_FILENO);
 	become_own_command(words);
 	sibling_become(words[0], arguments);
 	dprintf(STDERR_FILENO, "kmeta: this needs kmeta-%s, which is not installed\n", words[0]);
 	_exit(NOT_FOUND);
 }
 
-struct sibling sibling_start(const char *const words[SIBLING_WORDS], bool is_quiet)
+struct sibling sibling_start(const char *const words[SIBLING_WORDS])
 {
 	int ends[2];
 	pid_t process;
@@ -86,7 +82,7 @@ struct sibling sibling_start(const char *const words[SIBLING_WORDS], bool is_qui
 	if (process <= 0)
 		close(ends[0]);
 	if (!process)
-		run_as_sibling(words, ends[1], is_quiet);
+		run_as_sibling(words, ends[1]);
 	close(ends[1]);
 	return (struct sibling){ process < 0 ? 0 : process, ends[0] };
 }

@@ -26,8 +26,8 @@ struct sibling {
 
 enum { SIBLING_WORDS = 12 };
 
-/* "words" are the name and the arguments, up to NULL. A quiet command has no standard error. */
-struct sibling sibling_start(const char *const words[SIBLING_WORDS], bool is_quiet);
+/* "words" are the name and the arguments, up to NULL. */
+struct sibling sibling_start(const char *const words[SIBLING_WORDS]);
 
 /* Waits for the command. False: its status is not 0. */
 bool sibling_end(struct sibling *sibling);

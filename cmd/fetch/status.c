@@ -3,9 +3,9 @@
 #include <stdio.h>
 #include <string.h>
 
-#include "../common/properties.h"
 #include "fetch.h"
 #include "net/quorum.h"
+#include "node/properties.h"
 
 /*
  * A voter is in step if it had all of the log within this time, which is five times the fetch
@@ -13,7 +13,7 @@
  */
 enum { IN_STEP_TIME = 10000, IN_STEP_OFFSETS = 100 };
 
-#define PUT(f, ...) kmeta_buffer_format(&(f)->common.out.buffer, __VA_ARGS__)
+#define SAY(f, ...) kmeta_buffer_format(&(f)->common.out.buffer, __VA_ARGS__)
 
 static int64_t leader_end(const struct kmeta_quorum_status *s)
 {
@@ -65,9 +65,9 @@ static int64_t time_since(const struct kmeta_quorum_status *s, int64_t time)
 static void put_elapsed(struct fetch *f, int64_t since, int width)
 {
 	if (since < 0)
-		PUT(f, "  %*s", width, "-");
+		SAY(f, "  %*s", width, "-");
 	else
-		PUT(f, "  %*lld.%lld s", width - 4, (long long)since / 1000,
+		SAY(f, "  %*lld.%lld s", width - 4, (long long)since / 1000,
 		    (long long)since / 100 % 10);
 }
 
@@ -76,30 +76,30 @@ static void put_replica(struct fetch *f, const struct kmeta_quorum_status *s,
 {
 	const bool leads = r->is_voter && r->id == s->leader;
 
-	PUT(f, "%6d  %-8s", r->id, leads ? "leader" : r->is_voter ? "voter" : "observer");
+	SAY(f, "%6d  %-8s", r->id, leads ? "leader" : r->is_voter ? "voter" : "observer");
 	if (r->end_offset < 0)
-		PUT(f, "  %12s  %8s", "never seen", "-");
+		SAY(f, "  %12s  %8s", "never seen", "-");
 	else
-		PUT(f, "  %12lld  %8lld", (long long)r->end_offset, (long long)lag_of(s, r));
+		SAY(f, "  %12lld  %8lld", (long long)r->end_offset, (long long)lag_of(s, r));
 	put_elapsed(f, time_since(s, r->last_fetch), 10);
 	put_elapsed(f, time_since(s, r->last_caught_up), 10);
-	PUT(f, "  %-7s  ", is_in_step(s, r) ? "yes" : "no");
+	SAY(f, "  %-7s  ", is_in_step(s, r) ? "yes" : "no");
 	if (knows_directory(r))
 		properties_put_uuid(&f->common.out.buffer, r->directory);
 	else
-		PUT(f, "%-22s", "-");
-	PUT(f, "  %s\n", *r->endpoints ? r->endpoints : "-");
+		SAY(f, "%-22s", "-");
+	SAY(f, "  %s\n", *r->endpoints ? r->endpoints : "-");
 }
 
 static void print_status(struct fetch *f, const struct kmeta_quorum_status *s)
 {
-	PUT(f, "cluster         %s\n", *s->cluster_id ? s->cluster_id : "(unknown)");
-	PUT(f, "leader          %d, epoch %d\n", s->leader, s->epoch);
-	PUT(f, "high watermark  %lld, end of the leader's log %lld\n", (long long)s->high_watermark,
+	SAY(f, "cluster         %s\n", *s->cluster_id ? s->cluster_id : "(unknown)");
+	SAY(f, "leader          %d, epoch %d\n", s->leader, s->epoch);
+	SAY(f, "high watermark  %lld, end of the leader's log %lld\n", (long long)s->high_watermark,
 	    (long long)leader_end(s));
-	PUT(f, "voters          %zu of %zu in step\n\n", count_voters(s, true),
+	SAY(f, "voters          %zu of %zu in step\n\n", count_voters(s, true),
 	    count_voters(s, false));
-	PUT(f, "%6s  %-8s  %12s  %8s  %10s  %10s  %-7s  %-22s  %s\n", "NODE", "IS", "END OFFSET",
+	SAY(f, "%6s  %-8s  %12s  %8s  %10s  %10s  %-7s  %-22s  %s\n", "NODE", "IS", "END OFFSET",
 	    "LAG", "FETCHED", "CAUGHT UP", "IN STEP", "DIRECTORY", "ENDPOINTS");
 	for (size_t i = 0; i < s->count; i++)
 		put_replica(f, s, &s->replicas[i]);
@@ -110,55 +110,55 @@ static void print_status(struct fetch *f, const struct kmeta_quorum_status *s)
 static void put_known(struct fetch *f, const char *key, int64_t number)
 {
 	if (number < 0)
-		PUT(f, ",\"%s\":null", key);
+		SAY(f, ",\"%s\":null", key);
 	else
-		PUT(f, ",\"%s\":%lld", key, (long long)number);
+		SAY(f, ",\"%s\":%lld", key, (long long)number);
 }
 
 static void put_known_text(struct fetch *f, const char *key, const char *text)
 {
-	PUT(f, ",\"%s\":", key);
+	SAY(f, ",\"%s\":", key);
 	if (*text)
 		kmeta_string_json(&f->common.out.buffer, text);
 	else
-		PUT(f, "null");
+		SAY(f, "null");
 }
 
 static void put_replica_json(struct fetch *f, const struct kmeta_quorum_status *s,
                              const struct kmeta_quorum_replica *r)
 {
-	PUT(f, "{\"id\":%d,\"voter\":%s,\"leader\":%s,\"inStep\":%s", r->id,
+	SAY(f, "{\"id\":%d,\"voter\":%s,\"leader\":%s,\"inStep\":%s", r->id,
 	    r->is_voter ? "true" : "false", r->is_voter && r->id == s->leader ? "true" : "false",
 	    is_in_step(s, r) ? "true" : "false");
 	put_known(f, "endOffset", r->end_offset);
 	put_known(f, "lag", lag_of(s, r));
 	put_known(f, "lastFetchTimestamp", r->last_fetch);
 	put_known(f, "lastCaughtUpTimestamp", r->last_caught_up);
-	PUT(f, ",\"directoryId\":");
+	SAY(f, ",\"directoryId\":");
 	if (knows_directory(r)) {
-		PUT(f, "\"");
+		SAY(f, "\"");
 		properties_put_uuid(&f->common.out.buffer, r->directory);
-		PUT(f, "\"");
+		SAY(f, "\"");
 	} else {
-		PUT(f, "null");
+		SAY(f, "null");
 	}
 	put_known_text(f, "endpoints", r->endpoints);
-	PUT(f, "}");
+	SAY(f, "}");
 }
 
 static void print_status_json(struct fetch *f, const struct kmeta_quorum_status *s)
 {
-	PUT(f, "{\"leader\":%d,\"epoch\":%d", s->leader, s->epoch);
+	SAY(f, "{\"leader\":%d,\"epoch\":%d", s->leader, s->epoch);
 	put_known_text(f, "clusterId", s->cluster_id);
 	put_known(f, "highWatermark", s->high_watermark);
 	put_known(f, "leaderTimestamp", s->leader_time);
-	PUT(f, ",\"voters\":%zu,\"votersInStep\":%zu,\"replicas\":[", count_voters(s, false),
+	SAY(f, ",\"voters\":%zu,\"votersInStep\":%zu,\"replicas\":[", count_voters(s, false),
 	    count_voters(s, true));
 	for (size_t i = 0; i < s->count; i++) {
-		PUT(f, "%s", i ? "," : "");
+		SAY(f, "%s", i ? "," : "");
 		put_replica_json(f, s, &s->replicas[i]);
 	}
-	PUT(f, "]}\n");
+	SAY(f, "]}\n");
 }
 
 /* ---- no leader ---- */
@@ -170,15 +170,15 @@ static void put_tried_addresses(struct fetch *f)
 
 	for (size_t n = 0; (address = kmeta_quorum_tried(f->quorum, n, &reason, &answers)); n++) {
 		if (f->format != FETCH_JSON) {
-			PUT(f, "  %s  %s\n", address,
+			SAY(f, "  %s  %s\n", address,
 			    answers && !quorum_denies(f->quorum, n) ? "answers, and does not lead"
 			                                            : reason);
 			continue;
 		}
-		PUT(f, "%s{\"answers\":%s", n ? "," : "", answers ? "true" : "false");
+		SAY(f, "%s{\"answers\":%s", n ? "," : "", answers ? "true" : "false");
 		put_known_text(f, "address", address);
 		put_known_text(f, "reason", reason);
-		PUT(f, "}");
+		SAY(f, "}");
 	}
 }
 
@@ -205,17 +205,17 @@ static struct tried count_tried(const struct fetch *f)
 static void print_no_leader(struct fetch *f, struct tried t)
 {
 	if (f->format == FETCH_JSON)
-		PUT(f, "{\"leader\":null,\"verdict\":\"");
-	PUT(f, "no leader: %zu of %zu controllers answer%s; %s", t.answering, t.count,
+		SAY(f, "{\"leader\":null,\"verdict\":\"");
+	SAY(f, "no leader: %zu of %zu controllers answer%s; %s", t.answering, t.count,
 	    t.answering == 1 ? "s" : "",
 	    t.answering * 2 > t.count ? "an election goes on, or these are not all voters"
 	                              : "a majority is missing, or cannot be reached from here");
 	if (t.denying)
-		PUT(f, "%s%s", f->format == FETCH_JSON ? "; " : "\n", logins_need_leader);
-	PUT(f, f->format == FETCH_JSON ? "\",\"addresses\":[" : "\n");
+		SAY(f, "%s%s", f->format == FETCH_JSON ? "; " : "\n", logins_need_leader);
+	SAY(f, f->format == FETCH_JSON ? "\",\"addresses\":[" : "\n");
 	put_tried_addresses(f);
 	if (f->format == FETCH_JSON)
-		PUT(f, "]}\n");
+		SAY(f, "]}\n");
 	f->common.different = true;
 }
 

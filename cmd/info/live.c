@@ -33,7 +33,7 @@ static struct sibling start_fetch(const struct info *i, const char *address, boo
 		                                   address,
 		                                   i->client_settings ? "--command-config" : NULL,
 		                                   i->client_settings };
-	const struct sibling fetcher = sibling_start(words, false);
+	const struct sibling fetcher = sibling_start(words);
 
 	if (!fetcher.process)
 		common_usage(&i->common, "cannot run kmeta-fetch: %s", strerror(errno));
@@ -85,20 +85,19 @@ static void advise_leaderless(struct info *i, const json_t *quorum)
 {
 	const json_t *addresses = json_object_get(quorum, "addresses");
 
-	buffer_text(&i->headline, live_text(quorum, "verdict"));
+	buffer_text(&i->q.headline, live_text(quorum, "verdict"));
 	for (size_t n = 0; n < json_array_size(addresses); n++) {
 		const json_t *each = json_array_get(addresses, n);
 
 		if (json_is_true(json_object_get(each, "answers")))
 			continue;
-		buffer_format(&i->remarks, "%s: %s\n", live_text(each, "address"),
+		buffer_format(&i->q.remarks, "%s: %s\n", live_text(each, "address"),
 		              live_text(each, "reason"));
-		buffer_format(&info_step(i)->text,
-		              "start the controller at %s, if its disk is whole",
-		              live_text(each, "address"));
+		plan_add(&i->plan, -1, "start the controller at %s, if its disk is whole",
+		         live_text(each, "address"));
 	}
-	buffer_text(&info_step(i)->text,
-	            "if there is still no leader, run kmeta on the disks of all controllers");
+	plan_add(&i->plan, -1,
+	         "if there is still no leader, run kmeta on the disks of all controllers");
 }
 
 static void advise_live_voters(struct info *i, const json_t *quorum)
@@ -111,34 +110,38 @@ static void advise_live_voters(struct info *i, const json_t *quorum)
 		if (!json_is_true(json_object_get(each, "voter")) ||
 		    json_is_true(json_object_get(each, "inStep")))
 			continue;
-		buffer_format(&i->remarks, "controller %lld is down or behind\n",
+		buffer_format(&i->q.remarks, "controller %lld is down or behind\n",
 		              live_number(each, "id"));
-		buffer_format(
-			&info_step(i)->text,
+		plan_add(
+			&i->plan, -1,
 			"start controller %lld; if it runs or does not start, run kmeta on its disk",
 			live_number(each, "id"));
 		i->common.different = true;
 	}
-	buffer_format(&i->headline,
+	buffer_format(&i->q.headline,
 	              "%s: controller %lld leads, and %lld of %lld voters are in step",
 	              i->common.different ? "at risk" : "running", live_number(quorum, "leader"),
 	              live_number(quorum, "votersInStep"), live_number(quorum, "voters"));
+}
+
+static void say_what_is_left(struct info *i)
+{
 	if (i->common.trouble)
-		buffer_text(
-			&info_step(i)->text,
-			"the log could not be read: mend what the message names, and ask again");
-	else if (!i->steps_count && !i->bad_causes)
-		buffer_text(&info_step(i)->text, "all is well: there is nothing to do");
+		plan_add(&i->plan, -1,
+		         "the log could not be read: mend what the message names, and ask again");
+	else if (!i->plan.count && !i->q.bad_causes)
+		plan_add(&i->plan, -1, "all is well: there is nothing to do");
 }
 
 static void print_live(struct info *i, const char *address, const json_t *quorum)
 {
 	struct kmeta_buffer facts = { 0 };
-	char *json = i->format == INFO_JSON ? json_dumps(quorum, JSON_COMPACT) : NULL;
+	char *json = i->format == PLAN_AS_JSON ? json_dumps(quorum, JSON_COMPACT) : NULL;
 
-	info_steps_for_causes(i);
+	i->disk_steps = i->plan.count;
+	plan_advise_on_causes(&i->plan, &i->q);
 	buffer_format(&facts, "%s, cluster %s", address, live_text(quorum, "clusterId"));
-	if (i->format == INFO_JSON) {
+	if (i->format == PLAN_AS_JSON) {
 		buffer_format(&i->common.out.buffer, "{\"summary\":{\"quorum\":%s",
 		              json ? json : "null");
 		info_end_json(i);
@@ -165,8 +168,10 @@ enum kmeta_status info_live(struct info *i, const char *address, struct kmeta_fi
 	} else {
 		status = fetch_causes(i, address, &causes, why);
 		i->common.trouble |= !causes;
-		info_take_causes(i, causes);
 		advise_live_voters(i, quorum);
+		i->q.trouble = i->common.different ? TROUBLE_ORDER : TROUBLE_NONE;
+		quorum_take_causes(&i->q, causes);
+		say_what_is_left(i);
 	}
 	print_live(i, address, quorum);
 	kmeta_causes_free(causes);

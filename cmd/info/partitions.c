@@ -31,7 +31,7 @@ static bool put_place(void *context, const struct kmeta_partition_directory *dir
 	struct kmeta_buffer *out = &i->common.out.buffer;
 
 	i->strays += !is_usual(directory->is);
-	if (i->format == INFO_JSON) {
+	if (i->format == PLAN_AS_JSON) {
 		kmeta_buffer_format(out, "{\"directory\":");
 		kmeta_string_json(out, directory->name);
 		kmeta_buffer_format(out, ",\"is\":\"%s\",\"topicId\":\"%s\",\"message\":",
@@ -64,7 +64,7 @@ enum kmeta_status info_print_partitions(struct info *i, const struct kmeta_info 
 		status = kmeta_partition_directories(image, info->log_directory, info->node_id,
 		                                     info->directory_id, put_place, i, why);
 	kmeta_image_free(image);
-	if (status != KMETA_OK || i->format == INFO_JSON)
+	if (status != KMETA_OK || i->format == PLAN_AS_JSON)
 		return status;
 	if (i->strays)
 		kmeta_buffer_format(

@@ -7,20 +7,20 @@
 #include "base/levels.h"
 #include "info.h"
 
-#define PUT(i, ...) kmeta_buffer_format(&(i)->common.out.buffer, __VA_ARGS__)
+#define SAY(i, ...) kmeta_buffer_format(&(i)->common.out.buffer, __VA_ARGS__)
 
 static void put_label(struct info *i, const char *title)
 {
 	const bool color = i->common.flags & KMETA_SHOW_COLOR;
 
-	PUT(i, "%s%-14s%s", color ? "\x1b[1m" : "", title, color ? "\x1b[0m" : "");
+	SAY(i, "%s%-14s%s", color ? "\x1b[1m" : "", title, color ? "\x1b[0m" : "");
 }
 
 static void put_moment_of(struct info *i, int64_t time)
 {
 	if (time < 0)
 		return;
-	PUT(i, ", ");
+	SAY(i, ", ");
 	kmeta_print_time(&i->common.out.buffer, time, i->common.flags);
 }
 
@@ -39,10 +39,10 @@ static void put_kind(struct info *i, const struct kmeta_info *info)
 
 	const bool is_file = info->kind == KMETA_INFO_NOTHING && !info->log_directory;
 	const bool is_emptied =
-		info->kind == KMETA_INFO_FORMATTED && i->standings->verdict.has_lost_end;
+		info->kind == KMETA_INFO_FORMATTED && i->q.standings->verdict.has_lost_end;
 
 	put_label(i, "address");
-	PUT(i, "%s: %s\n", info->address,
+	SAY(i, "%s: %s\n", info->address,
 	    is_file      ? "neither a segment nor a checkpoint"
 	    : is_emptied ? "its segments are gone"
 	                 : kinds[info->kind]);
@@ -54,14 +54,14 @@ static void put_identity(struct info *i, const struct kmeta_info *info)
 		return;
 	put_label(i, "node");
 	if (info->node_id >= 0)
-		PUT(i, "%d", info->node_id);
+		SAY(i, "%d", info->node_id);
 	else
-		PUT(i, "unknown");
+		SAY(i, "unknown");
 	if (info->directory_id[0])
-		PUT(i, ", directory %s", info->directory_id);
-	PUT(i, "\n");
+		SAY(i, ", directory %s", info->directory_id);
+	SAY(i, "\n");
 	put_label(i, "cluster");
-	PUT(i, "%s (meta.properties version %d)\n",
+	SAY(i, "%s (meta.properties version %d)\n",
 	    info->cluster_id[0]    ? info->cluster_id
 	    : info->has_cluster_id ? "empty"
 	                           : "none",
@@ -73,18 +73,18 @@ static void put_quorum_state(struct info *i, const struct kmeta_info *info)
 	if (!info->has_quorum_state)
 		return;
 	put_label(i, "quorum-state");
-	PUT(i, "epoch %d, ", info->leader_epoch);
+	SAY(i, "epoch %d, ", info->leader_epoch);
 	if (info->leader_id >= 0)
-		PUT(i, "leader %d", info->leader_id);
+		SAY(i, "leader %d", info->leader_id);
 	else
-		PUT(i, "no leader");
+		SAY(i, "no leader");
 	if (info->voted_id >= 0)
-		PUT(i, ", voted for %d", info->voted_id);
+		SAY(i, ", voted for %d", info->voted_id);
 	if (info->file_voters.known) {
-		PUT(i, "; voters ");
+		SAY(i, "; voters ");
 		info_put_voter_ids(&i->common.out.buffer, &info->file_voters);
 	}
-	PUT(i, "\n");
+	SAY(i, "\n");
 }
 
 static void put_log(struct info *i, const struct kmeta_info *info)
@@ -94,16 +94,16 @@ static void put_log(struct info *i, const struct kmeta_info *info)
 	put_label(i, "log");
 	if (info->segments) {
 		output_count(&i->common.out.buffer, (int64_t)info->segments, "segment", "segments");
-		PUT(i, ", ");
+		SAY(i, ", ");
 	}
 	if (info->end_offset > info->start_offset)
-		PUT(i, "offsets %lld to %lld, last epoch %d", (long long)info->start_offset,
+		SAY(i, "offsets %lld to %lld, last epoch %d", (long long)info->start_offset,
 		    (long long)info->end_offset - 1, info->last_epoch);
 	else
-		PUT(i, "ends @%lld, last epoch %d, no records after the checkpoint",
+		SAY(i, "ends @%lld, last epoch %d, no records after the checkpoint",
 		    (long long)info->end_offset, info->last_epoch);
 	put_moment_of(i, info->last_time);
-	PUT(i, "\n");
+	SAY(i, "\n");
 }
 
 static void put_checkpoint(struct info *i, const struct kmeta_info *info)
@@ -112,24 +112,24 @@ static void put_checkpoint(struct info *i, const struct kmeta_info *info)
 		return;
 	put_label(i, "checkpoint");
 	if (!info->has_checkpoint) {
-		PUT(i, "none\n");
+		SAY(i, "none\n");
 		return;
 	}
 	if (info->checkpoint_offset < 0) {
-		PUT(i, "without its name, which says where it ends\n");
+		SAY(i, "without its name, which says where it ends\n");
 		return;
 	}
-	PUT(i, "@%lld", (long long)info->checkpoint_offset);
+	SAY(i, "@%lld", (long long)info->checkpoint_offset);
 	put_moment_of(i, info->checkpoint_time);
-	PUT(i, "; after it ");
+	SAY(i, "; after it ");
 	output_count(&i->common.out.buffer, info->records_behind, "record", "records");
-	PUT(i, ", ");
+	SAY(i, ", ");
 	output_count(&i->common.out.buffer, info->bytes_behind, "byte", "bytes");
 	if (info->last_time > info->checkpoint_time && info->checkpoint_time > 0) {
-		PUT(i, ", ");
+		SAY(i, ", ");
 		output_span(&i->common.out.buffer, info->last_time - info->checkpoint_time);
 	}
-	PUT(i, "\n");
+	SAY(i, "\n");
 }
 
 static void put_state(struct info *i, const struct kmeta_info *info)
@@ -140,21 +140,21 @@ static void put_state(struct info *i, const struct kmeta_info *info)
 	if (!info->has_state)
 		return;
 	put_label(i, "state");
-	PUT(i, info->level ? "metadata.version " : "no metadata.version");
+	SAY(i, info->level ? "metadata.version " : "no metadata.version");
 	if (info->level)
 		level_put_metadata(&i->common.out.buffer, info->level);
 	if (info->kraft_version >= 0)
-		PUT(i, ", kraft.version %d", info->kraft_version);
-	PUT(i, ", ");
+		SAY(i, ", kraft.version %d", info->kraft_version);
+	SAY(i, ", ");
 	output_count(&i->common.out.buffer, (int64_t)info->brokers, "broker", "brokers");
-	PUT(i, ", ");
+	SAY(i, ", ");
 	output_count(&i->common.out.buffer, (int64_t)info->topics, "topic", "topics");
-	PUT(i, ", ");
+	SAY(i, ", ");
 	output_count(&i->common.out.buffer, (int64_t)info->partitions, "partition", "partitions");
 	if (info->migration > 0)
-		PUT(i, ", ZooKeeper: %s",
+		SAY(i, ", ZooKeeper: %s",
 		    info->migration < 4 ? migrations[info->migration] : "unknown");
-	PUT(i, "\n");
+	SAY(i, "\n");
 }
 
 static void put_voter_lines(struct info *i, const struct kmeta_info *info)
@@ -163,7 +163,7 @@ static void put_voter_lines(struct info *i, const struct kmeta_info *info)
 		const struct kmeta_info_voter *voter = &info->log_voters.at[v];
 
 		put_label(i, v ? "" : "voters");
-		PUT(i, "%d  %s  %s%s\n", voter->id, voter->directory, voter->endpoints,
+		SAY(i, "%d  %s  %s%s\n", voter->id, voter->directory, voter->endpoints,
 		    voter->id == info->node_id ? "  (this node)" : "");
 	}
 	if (info->log_voters.known || !info->has_state || info->kind == KMETA_INFO_FILE)
@@ -171,11 +171,11 @@ static void put_voter_lines(struct info *i, const struct kmeta_info *info)
 	if (info->elected_voters.known) {
 		put_label(i, "voters");
 		info_put_voter_ids(&i->common.out.buffer, &info->elected_voters);
-		PUT(i, ", as the last election in the log names them\n");
+		SAY(i, ", as the last election in the log names them\n");
 	}
 	if (info->kind == KMETA_INFO_METADATA && info->kraft_version < 1 && !info->damage[0]) {
 		put_label(i, "quorum");
-		PUT(i, "static (kraft.version 0): each server needs controller.quorum.voters\n");
+		SAY(i, "static (kraft.version 0): each server needs controller.quorum.voters\n");
 	}
 }
 
@@ -187,7 +187,7 @@ static void put_starting(struct info *i, const struct standing *s)
 	put_label(i, "starts on");
 	verdict_put_releases(&i->common.out.buffer, s->totals.first_release,
 	                     s->totals.last_release);
-	PUT(i, "\n");
+	SAY(i, "\n");
 }
 
 /* ---- the first and the last lines ---- */
@@ -196,10 +196,10 @@ static void put_info_headline(struct info *i, const char *more)
 {
 	const bool color = i->common.flags & KMETA_SHOW_COLOR;
 
-	if (!i->headline.size)
+	if (!i->q.headline.size)
 		return;
 	output_keep_whole(&i->common.out);
-	PUT(i, "%s%.*s%s\n%s", color ? "\x1b[1m" : "", (int)i->headline.size, i->headline.at,
+	SAY(i, "%s%.*s%s\n%s", color ? "\x1b[1m" : "", (int)i->q.headline.size, i->q.headline.at,
 	    color ? "\x1b[0m" : "", more);
 }
 
@@ -218,40 +218,35 @@ static size_t put_first_lines(struct info *i, const struct kmeta_buffer *text, s
 
 static void put_next_step(struct info *i, size_t n)
 {
-	const bool color = i->common.flags & KMETA_SHOW_COLOR;
-	const struct next_step *step = &i->steps[n];
+	struct kmeta_buffer lines = { 0 };
 
-	output_keep_whole(&i->common.out);
-	PUT(i, "%s%s%s: %.*s%s\n", color ? "\x1b[1m" : "", n ? "then" : "first",
-	    color ? "\x1b[0m" : "", (int)step->text.size, step->text.at,
-	    step->command.size ? ":" : "");
-	if (!step->command.size)
-		return;
-	output_keep_whole(&i->common.out);
-	PUT(i, "    %.*s\n", (int)step->command.size, step->command.at);
+	plan_put_step(&lines, &i->plan, n, i->verbose);
+	output_whole_lines(&i->common.out, kmeta_buffer_bytes(&lines));
+	i->common.out.buffer.failed |= lines.failed;
+	kmeta_buffer_release(&lines);
 }
 
 /* Prints "most" remarks, and as many causes with their steps. */
 static void put_some_advice(struct info *i, size_t most)
 {
-	const size_t causes = i->verbose || most < i->bad_causes ? most : i->bad_causes;
+	const size_t causes = i->verbose || most < i->q.bad_causes ? most : i->q.bad_causes;
 	const struct kmeta_problem_cause *cause;
-	size_t more = most < i->bad_causes ? i->bad_causes - most : 0;
+	size_t more = most < i->q.bad_causes ? i->q.bad_causes - most : 0;
 
-	if (i->remarks.size || i->asides.size || (causes && kmeta_causes_at(i->causes, 0)))
-		PUT(i, "\n");
-	more += put_first_lines(i, &i->remarks, i->count > 1 ? SIZE_MAX : most);
-	more += put_first_lines(i, &i->asides, most);
-	for (size_t n = 0; n < causes && (cause = kmeta_causes_at(i->causes, n)); n++) {
+	if (i->q.remarks.size || i->q.asides.size || (causes && kmeta_causes_at(i->q.causes, 0)))
+		SAY(i, "\n");
+	more += put_first_lines(i, &i->q.remarks, i->q.count > 1 ? SIZE_MAX : most);
+	more += put_first_lines(i, &i->q.asides, most);
+	for (size_t n = 0; n < causes && (cause = kmeta_causes_at(i->q.causes, n)); n++) {
 		output_keep_whole(&i->common.out);
-		PUT(i, "%s: ", kmeta_severity_name(cause->severity));
+		SAY(i, "%s: ", kmeta_severity_name(cause->severity));
 		cause_put(&i->common.out.buffer, cause, i->common.flags);
-		PUT(i, "\n");
+		SAY(i, "\n");
 	}
 	if (more)
-		PUT(i, "and %zu more, which -v shows\n", more);
-	PUT(i, "\n");
-	for (size_t n = 0; n < i->steps_count && (n < i->disk_steps || n - i->disk_steps < most);
+		SAY(i, "and %zu more, which -v shows\n", more);
+	SAY(i, "\n");
+	for (size_t n = 0; n < i->plan.count && (n < i->disk_steps || n - i->disk_steps < most);
 	     n++)
 		put_next_step(i, n);
 }
@@ -273,8 +268,8 @@ static bool put_advice(struct info *i)
 
 static bool is_healthy(const struct info *i)
 {
-	return !i->verbose && !i->common.different && !i->remarks.size && !i->bad_causes &&
-	       i->steps_count == 1;
+	return !i->verbose && !i->common.different && !i->q.remarks.size && !i->q.bad_causes &&
+	       i->plan.count == 1;
 }
 
 void info_print_short(struct info *i, struct kmeta_bytes facts)
@@ -282,11 +277,11 @@ void info_print_short(struct info *i, struct kmeta_bytes facts)
 	put_info_headline(i, "");
 	output_keep_whole(&i->common.out);
 	kmeta_buffer_add(&i->common.out.buffer, (const char *)facts.data, facts.size);
-	for (size_t at = 0; is_healthy(i) && at < i->asides.size; at++)
-		if (i->asides.at[at] != '\n')
-			PUT(i, "%s%c", !at || i->asides.at[at - 1] == '\n' ? "; " : "",
-			    i->asides.at[at]);
-	PUT(i, "\n");
+	for (size_t at = 0; is_healthy(i) && at < i->q.asides.size; at++)
+		if (i->q.asides.at[at] != '\n')
+			SAY(i, "%s%c", !at || i->q.asides.at[at - 1] == '\n' ? "; " : "",
+			    i->q.asides.at[at]);
+	SAY(i, "\n");
 	if (is_healthy(i))
 		put_next_step(i, 0);
 	else
@@ -300,9 +295,9 @@ static void print_short_disk(struct info *i, const struct kmeta_info *info)
 	info_put_name(&facts, info);
 	if (*info->cluster_id)
 		kmeta_buffer_format(&facts, " of cluster %s", info->cluster_id);
-	if (i->voters) {
-		kmeta_buffer_format(&facts, ", %svoters ", i->is_dynamic ? "" : "static ");
-		info_put_voter_ids(&facts, i->voters);
+	if (i->q.voters) {
+		kmeta_buffer_format(&facts, ", %svoters ", i->q.is_dynamic ? "" : "static ");
+		info_put_voter_ids(&facts, i->q.voters);
 	}
 	if (info->last_time >= 0) {
 		kmeta_buffer_format(&facts, "; the log ends ");
@@ -324,12 +319,12 @@ static bool print_long_disk(struct info *i, const struct kmeta_info *info)
 	put_checkpoint(i, info);
 	put_state(i, info);
 	put_voter_lines(i, info);
-	put_starting(i, i->standings);
+	put_starting(i, i->q.standings);
 	if (info->partition_directories) {
 		put_label(i, "partitions");
 		output_count(&i->common.out.buffer, (int64_t)info->partition_directories,
 		             "directory", "directories");
-		PUT(i, "%s\n",
+		SAY(i, "%s\n",
 		    info->directory ? "; --partitions compares them with the state" : "");
 	}
 	return put_advice(i);
@@ -350,15 +345,15 @@ void info_print_screen(struct info *i, const struct kmeta_info *info)
 static void put_number(struct info *i, int width, int64_t number)
 {
 	if (number >= 0)
-		PUT(i, "%*lld  ", width, (long long)number);
+		SAY(i, "%*lld  ", width, (long long)number);
 	else
-		PUT(i, "%*s  ", width, "-");
+		SAY(i, "%*s  ", width, "-");
 }
 
 static void put_standing(struct info *i, size_t n)
 {
-	const struct kmeta_info *info = i->at[n];
-	const struct standing *standing = &i->standings[n];
+	const struct kmeta_info *info = i->q.at[n];
+	const struct standing *standing = &i->q.standings[n];
 	char wins[32] = "-";
 
 	if (standing->electors)
@@ -370,7 +365,7 @@ static void put_standing(struct info *i, size_t n)
 	put_number(i, 8, info->leader_epoch);
 	put_number(i, 6, info->leader_id);
 	put_number(i, 5, info->voted_id);
-	PUT(i, "%-5s  %-11s  %s\n",
+	SAY(i, "%-5s  %-11s  %s\n",
 	    standing->is_voter   ? "yes"
 	    : standing->is_other ? "other"
 	                         : "no",
@@ -379,60 +374,61 @@ static void put_standing(struct info *i, size_t n)
 
 static void put_voters_source(struct info *i)
 {
-	const bool has_more = !i->recorded || i->recorded->count < i->voters->count;
+	const bool has_more = !i->q.recorded || i->q.recorded->count < i->q.voters->count;
 
-	PUT(i, "\nvoters ");
-	info_put_voter_ids(&i->common.out.buffer, i->voters);
-	if (i->is_assumed && has_more)
-		PUT(i, " (assumed)");
+	SAY(i, "\nvoters ");
+	info_put_voter_ids(&i->common.out.buffer, i->q.voters);
+	if (i->q.is_assumed && has_more)
+		SAY(i, " (assumed)");
 	else
-		PUT(i, " (from %s)",
-		    i->is_assumed || i->is_dynamic ? i->recorded_in : "--static-voters");
-	PUT(i, ": %zu %s, and %zu of the voters %s given\n", i->majority,
-	    i->majority == 1 ? "vote wins" : "votes win", i->given, i->given == 1 ? "is" : "are");
-	if (i->is_assumed)
-		PUT(i,
+		SAY(i, " (from %s)",
+		    i->q.is_assumed || i->q.is_dynamic ? i->q.recorded_in : "--static-voters");
+	SAY(i, ": %zu %s, and %zu of the voters %s given\n", i->q.majority,
+	    i->q.majority == 1 ? "vote wins" : "votes win", i->q.given,
+	    i->q.given == 1 ? "is" : "are");
+	if (i->q.is_assumed)
+		SAY(i,
 		    "controller.quorum.voters is not on the disks: without --static-voters, each given controller counts as a possible voter\n");
 }
 
 /* An empty node of a dynamic quorum asks for votes only if it is configured to. */
 static void put_candidate(struct info *i, size_t n)
 {
-	const struct standing *s = &i->standings[n];
-	const bool needs_setting =
-		i->is_dynamic && s->electors == &i->configured && !i->verifying.static_voters_count;
+	const struct standing *s = &i->q.standings[n];
+	const bool needs_setting = i->q.is_dynamic && s->electors == &i->q.configured &&
+	                           !i->q.verifying.static_voters_count;
 
-	PUT(i, s->can_win ? "if node %d wins" : "cannot win; if node %d won", i->at[n]->node_id);
-	PUT(i, "%s: ", s->can_win && needs_setting ? " (only with controller.quorum.voters)" : "");
-	info_put_loss(i, n, &i->common.out.buffer);
-	PUT(i, "\n");
+	SAY(i, s->can_win ? "if node %d wins" : "cannot win; if node %d won", i->q.at[n]->node_id);
+	SAY(i, "%s: ", s->can_win && needs_setting ? " (only with controller.quorum.voters)" : "");
+	quorum_put_loss(&i->q, n, &i->common.out.buffer);
+	SAY(i, "\n");
 }
 
 static void put_elections(struct info *i)
 {
-	if (!i->voters || i->nodes < 2)
+	if (!i->q.voters || i->q.nodes < 2)
 		return;
 	put_voters_source(i);
-	for (size_t n = 0; n < i->count; n++)
-		if (i->standings[n].electors)
+	for (size_t n = 0; n < i->q.count; n++)
+		if (i->q.standings[n].electors)
 			put_candidate(i, n);
-	if (i->loss && i->has_order) {
-		PUT(i, "to elect the newest log: ");
-		info_put_order(i, &i->common.out.buffer);
-		PUT(i, "\n");
+	if (i->q.loss && i->q.has_order) {
+		SAY(i, "to elect the newest log: ");
+		quorum_put_order(&i->q, &i->common.out.buffer);
+		SAY(i, "\n");
 	}
-	if (i->loss && i->majority > 1)
-		PUT(i,
+	if (i->q.loss && i->q.majority > 1)
+		SAY(i,
 		    "if only some are up: fewer than %zu elect nobody, and any %zu elect the newest log among them\n",
-		    i->majority, i->majority);
+		    i->q.majority, i->q.majority);
 }
 
 void info_print_table(struct info *i)
 {
 	put_info_headline(i, "\n");
-	PUT(i, "%4s  %5s  %10s  %8s  %6s  %5s  %-5s  %-11s  %s\n", "NODE", "EPOCH", "END OFFSET",
+	SAY(i, "%4s  %5s  %10s  %8s  %6s  %5s  %-5s  %-11s  %s\n", "NODE", "EPOCH", "END OFFSET",
 	    "ELECTION", "LEADER", "VOTED", "VOTER", "CAN WIN", "DIRECTORY");
-	for (size_t n = 0; n < i->count; n++)
+	for (size_t n = 0; n < i->q.count; n++)
 		put_standing(i, n);
 	put_elections(i);
 	put_advice(i);

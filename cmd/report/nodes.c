@@ -8,75 +8,14 @@
 #include "../common/merging.h"
 #include "base/path.h"
 #include "base/search.h"
+#include "quorum/history.h"
 #include "report.h"
 
 /* ---- clusters ---- */
 
-/* Reads the header of the batch at offset 0. False: the log has no sound one. */
-static bool read_origin(const char *path, struct kmeta_batch *batch)
-{
-	struct kmeta_source *source = NULL;
-	struct kmeta_finding ignored; /* the merge reports it */
-	int64_t named;
-	const bool has_one = kmeta_source_open(&source, path, NULL, &ignored) == KMETA_OK &&
-	                     kmeta_source_next(source, batch, &ignored) == KMETA_OK &&
-	                     kmeta_file_named(batch->file, &named) == KMETA_NAMED_SEGMENT &&
-	                     !named && !batch->base_offset;
-
-	kmeta_source_close(source);
-	return has_one;
-}
-
-/* An epoch has one leader, so two first batches in one epoch prove that an id was used twice. */
-static bool have_two_origins(const struct node_log *a, const struct node_log *b)
-{
-	struct kmeta_batch x, y;
-
-	return read_origin(a->path, &x) && read_origin(b->path, &y) && x.epoch == y.epoch &&
-	       x.crc != y.crc;
-}
-
-/* True if two logs differ from the first offset on that both have. */
-static bool share_nothing(const struct node_log *a, const struct node_log *b)
-{
-	const char *const paths[] = { a->path, b->path };
-	const struct kmeta_merge_copy *copies;
-	struct kmeta_merge *merge;
-	struct kmeta_finding ignored; /* the report of that log says it */
-	bool differ = false;
-
-	if (kmeta_merge_open(&merge, paths, 2, NULL, &ignored) != KMETA_OK)
-		return true;
-	copies = kmeta_merge_outcome(merge)->copies;
-	for (size_t i = 0; i < 2; i++) {
-		const int64_t from = copies[i].differs_from;
-
-		differ |= from >= 0 && (from <= copies[0].first || from <= copies[1].first);
-	}
-	kmeta_merge_close(merge);
-	return differ;
-}
-
-/* The cluster id decides. Without one, the batches do. */
-static bool is_of_cluster(const struct report *r, size_t cluster, const struct node_log *node)
-{
-	const struct node_log *member = NULL;
-
-	for (const struct node_log *other = r->nodes; other < node; other++)
-		if (other->cluster == cluster &&
-		    (!member || (!*member->cluster_id && *other->cluster_id)))
-			member = other;
-	if (member->is_pipe || node->is_pipe)
-		return false;
-	if (!*member->cluster_id || !*node->cluster_id)
-		return !share_nothing(member, node);
-	return !strcmp(member->cluster_id, node->cluster_id) && !have_two_origins(member, node);
-}
-
 static enum kmeta_status take_node(struct node_log *node, const char *address,
                                    struct kmeta_finding *why)
 {
-	struct kmeta_node known;
 	struct stat st;
 	enum kmeta_status status;
 
@@ -90,17 +29,12 @@ static enum kmeta_status take_node(struct node_log *node, const char *address,
 		return KMETA_FAILED;
 	}
 	node->is_pipe = path_is_read_once(node->path);
-	if (kmeta_node_read(node->path, &known, why) == KMETA_OK) {
-		node->id = known.id;
-		memcpy(node->cluster_id, known.cluster_id, sizeof(node->cluster_id));
-	}
 	return KMETA_OK;
 }
 
 /* Keeps the nodes sorted by cluster, and those of a cluster in the order of their addresses. */
-static void sort_in_last_node(struct report *r)
+static void sort_in_node(struct report *r, struct node_log *at)
 {
-	struct node_log *at = &r->nodes[r->nodes_count - 1];
 	const struct node_log node = *at;
 
 	for (; at > r->nodes && at[-1].cluster > node.cluster; at--)
@@ -108,27 +42,64 @@ static void sort_in_last_node(struct report *r)
 	*at = node;
 }
 
+/* Numbers the clusters in the order of the addresses. A pipe can be read once, so it stays alone. */
+static void number_clusters(struct report *r, const struct histories *h)
+{
+	for (size_t i = 0, disk = 0; i < r->nodes_count; i++) {
+		struct node_log *node = &r->nodes[i];
+
+		node->cluster = r->clusters;
+		for (size_t k = 0, other = 0; !node->is_pipe && k < i;
+		     other += !r->nodes[k++].is_pipe)
+			if (!r->nodes[k].is_pipe && h->of[other] == h->of[disk])
+				node->cluster = r->nodes[k].cluster;
+		r->clusters += node->cluster == r->clusters;
+		disk += !node->is_pipe;
+	}
+	for (size_t i = 0; i < r->nodes_count; i++)
+		sort_in_node(r, &r->nodes[i]);
+}
+
+static enum kmeta_status add_node(struct report *r, const char *address, struct disk_list *disks,
+                                  struct kmeta_finding *why)
+{
+	struct node_log *node = &r->nodes[r->nodes_count];
+	struct disk **disk = &disks->at[disks->count];
+
+	if (take_node(node, address, why) != KMETA_OK)
+		return KMETA_FAILED;
+	if (!node->is_pipe && disk_open(disk, node->path, why) != KMETA_OK) {
+		why->file = address;
+		free(node->path);
+		return KMETA_FAILED;
+	}
+	r->nodes_count++;
+	disks->count += !node->is_pipe;
+	if (!node->is_pipe && (*disk)->node.id >= 0) {
+		node->id = (*disk)->node.id;
+		memcpy(node->cluster_id, (*disk)->node.cluster_id, sizeof(node->cluster_id));
+	}
+	return KMETA_OK;
+}
+
 enum kmeta_status nodes_find(struct report *r, struct kmeta_finding *why)
 {
 	const struct common *c = &r->common;
+	struct disk_list disks = { .at = calloc(c->operands_count, sizeof(struct disk *)) };
+	struct histories histories = { 0 };
+	enum kmeta_status status;
 
 	r->nodes = calloc(c->operands_count, sizeof(*r->nodes));
-	if (!r->nodes)
-		return common_fault(why, KMETA_OUT_OF_MEMORY, NULL, "out of memory");
-	for (size_t i = 0; i < c->operands_count; i++) {
-		struct node_log *node = &r->nodes[r->nodes_count];
-
-		if (take_node(node, c->operands[i], why) != KMETA_OK) {
+	for (size_t i = 0; r->nodes && disks.at && i < c->operands_count; i++)
+		if (add_node(r, c->operands[i], &disks, why) != KMETA_OK)
 			common_report(&r->common, why);
-			continue;
-		}
-		r->nodes_count++;
-		while (node->cluster < r->clusters && !is_of_cluster(r, node->cluster, node))
-			node->cluster++;
-		r->clusters += node->cluster == r->clusters;
-		sort_in_last_node(r);
-	}
-	return KMETA_OK;
+	status =
+		r->nodes && disks.at ? histories_find(&histories, disks, why) : finding_memory(why);
+	if (status == KMETA_OK)
+		number_clusters(r, &histories);
+	histories_release(&histories);
+	disk_list_release(&disks);
+	return status;
 }
 
 void nodes_release(struct report *r)

@@ -4,7 +4,7 @@
 
 #include "salvage.h"
 
-enum kmeta_status log_next_batch(struct salvage *s, struct kmeta_finding *why)
+static enum kmeta_status log_next_batch(struct salvage *s, struct kmeta_finding *why)
 {
 	enum kmeta_status status;
 
@@ -15,7 +15,6 @@ enum kmeta_status log_next_batch(struct salvage *s, struct kmeta_finding *why)
 	if (status != KMETA_OK)
 		return status;
 	report_batch(s);
-	common_progress(&s->common, s->bytes_read += s->step.batch.size, s->merged->bytes);
 	return KMETA_OK;
 }
 

@@ -8,12 +8,12 @@
 
 static struct kmeta_buffer *lines(struct salvage *s)
 {
-	return &s->common.out.buffer;
+	return s->format == PLAN_AS_SCRIPT ? &s->report : &s->common.out.buffer;
 }
 
 static bool is_json(const struct salvage *s)
 {
-	return s->format == SALVAGE_JSON;
+	return s->format == PLAN_AS_JSON;
 }
 
 /* Ends a line, and writes the buffer if it is large. */
@@ -125,6 +125,7 @@ void report_batch(struct salvage *s)
 	const struct kmeta_batch *batch = &s->step.batch;
 	struct stretch *t = &s->stretch;
 
+	common_progress(&s->common, s->bytes_read += batch->size, s->merged->bytes);
 	if (!t->batches || t->input != s->step.copy || t->last + 1 != batch->base_offset) {
 		report_holes_before(s, batch->base_offset);
 		*t = (struct stretch){ .input = s->step.copy, .first = batch->base_offset };
@@ -188,21 +189,28 @@ void report_losses(struct salvage *s)
 
 /* ---- the result ---- */
 
-static void say_next_step(struct salvage *s)
+static void say_next_steps(struct salvage *s)
 {
-	const struct kmeta_node *node = &s->merged->copies[0].node;
+	struct kmeta_buffer text = { 0 };
 
-	if (node->id >= 0)
-		report_line(
-			s, "next",
-			"stop node %d, move only its __cluster_metadata-0 out of its log directory, put the new one there with the same owner, and start it; it leads only with a majority of its voters: without one, see kmeta-snapshot(1)",
-			node->id);
-	else
-		report_line(s, "next", "put a meta.properties into it: the first input has none");
 	report_line(
 		s, "beware",
 		"a node that lost records may help to elect a leader that lacks committed ones: "
 		"if other controllers still have a majority, let it copy their log");
+	if (s->format == PLAN_AS_SCRIPT) {
+		common_print_script(&s->common, &s->plan, kmeta_buffer_bytes(&s->report));
+	} else if (is_json(s)) {
+		for (size_t n = 0; n < s->plan.count; n++) {
+			buffer_text(&text, n ? "; " : "");
+			plan_put_sentence(&text, &s->plan.steps[n]);
+		}
+		report_line(s, "next", "%.*s", (int)text.size, text.size ? text.at : "");
+	} else if (!s->common.quiet) {
+		plan_put_text(&text, &s->plan, true);
+		output_whole_lines(&s->common.out, kmeta_buffer_bytes(&text));
+	}
+	lines(s)->failed |= text.failed;
+	kmeta_buffer_release(&text);
 }
 
 static void put_summary(struct salvage *s)
@@ -217,6 +225,8 @@ static void put_summary(struct salvage *s)
 		kmeta_string_json(lines(s), s->out);
 	else
 		kmeta_buffer_format(lines(s), "null");
+	buffer_text(lines(s), ",\"steps\":");
+	plan_put_json(lines(s), &s->plan);
 	kmeta_buffer_format(lines(s), "}}");
 	end_line(s);
 }
@@ -243,7 +253,7 @@ void report_made(struct salvage *s)
 	            : s->no_verify ? ", not read back"
 	                           : ", read back and verified");
 	kmeta_buffer_release(&content);
-	say_next_step(s);
+	say_next_steps(s);
 	if (is_json(s))
 		put_summary(s);
 }

@@ -5,10 +5,9 @@
 
 #include "../common.h"
 #include "../common/new_log.h"
+#include "../common/plan_output.h"
 #include "base/file_names.h"
-#include "base/finding.h"
-
-enum salvage_format { SALVAGE_TEXT, SALVAGE_JSON };
+#include "plan/advice.h"
 
 /* A part of the log, and the input that it came from. */
 struct stretch {
@@ -21,11 +20,13 @@ struct salvage {
 
 	/* what was asked for */
 	const char *out, *mode_text;
-	enum salvage_format format;
+	enum plan_format format;
 	bool past_holes, dry_run, no_verify;
 
 	/* the inputs */
 	char **paths;
+	struct disk_list disks;
+	struct histories histories;
 	struct kmeta_merge *merge;
 	const struct kmeta_merged *merged;
 	struct kmeta_merge_step step; /* the current batch */
@@ -37,7 +38,9 @@ struct salvage {
 	/* the result */
 	struct place place;
 	struct new_log log;
-	bool is_lost; /* something was lost */
+	struct plan plan;
+	struct kmeta_buffer report; /* its lines, until they go into a script */
+	bool is_lost;               /* something was lost */
 	size_t checkpoints_count;
 	int64_t newest_copied; /* the end offset of the newest of these */
 	char state_name[48];   /* the checkpoint of past_holes.c */
@@ -57,9 +60,6 @@ void report_losses(struct salvage *s);
 void report_made(struct salvage *s);
 
 /* ---- log.c ---- */
-
-/* Reads the next batch of the merge into "step", and reports it. */
-enum kmeta_status log_next_batch(struct salvage *s, struct kmeta_finding *why);
 
 /* Writes the usable part of the log, and the checkpoints that go with it. */
 enum kmeta_status log_write(struct salvage *s, struct kmeta_finding *why);

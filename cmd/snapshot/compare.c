@@ -66,7 +66,7 @@ static enum kmeta_status compare_batch(struct comparison *c, const struct kmeta_
 	while ((status = kmeta_batch_next(batch, &cursor, &record, why)) == KMETA_OK) {
 		if (kmeta_decode(&c->dialect, &record, &c->fields, why) != KMETA_OK)
 			return KMETA_FAILED;
-		if (record.offset != c->records || batch->epoch != c->snapshot->epoch_written)
+		if (record.offset != c->records || batch->epoch != c->snapshot->r.epoch_written)
 			return differs(&record, why);
 		status = record.control ? compare_control(c, &record, why)
 		                        : compare_entity(c, &record, why);
@@ -103,14 +103,14 @@ enum kmeta_status snapshot_compare(struct snapshot *s, const char *file, struct 
 	enum kmeta_status status = kmeta_source_open(&source, file, NULL, why);
 
 	if (status == KMETA_OK)
-		status = kmeta_walk_open(&c.walk, s->state, 0, why);
+		status = kmeta_walk_open(&c.walk, s->r.state, 0, why);
 	if (status == KMETA_OK && !kmeta_dialect_init(&c.dialect, NULL))
 		status = KMETA_FAILED;
 	if (status == KMETA_OK)
 		status = compare_file(&c, source, why);
 	/* Remove the borrowed file name, since the source is closed next. */
 	if (status != KMETA_OK)
-		why->file = s->out;
+		why->file = s->r.out;
 	kmeta_walk_close(c.walk);
 	kmeta_source_close(source);
 	kmeta_fields_release(&c.fields);

@@ -5,10 +5,10 @@
 
 static enum kmeta_status check_keeping(const struct snapshot *s, struct kmeta_finding *why)
 {
-	if (s->point.kind != KMETA_POINT_END)
+	if (s->r.point.kind != KMETA_POINT_END)
 		return common_fault(why, KMETA_BAD_ARGUMENT, NULL,
 		                    "--keep-log keeps all of the log, so it takes no @POINT");
-	if (s->voters_choice == VOTERS_STATIC && kmeta_image_quorum(s->state).kraft_version > 0)
+	if (s->r.voters_choice == VOTERS_STATIC && kmeta_image_quorum(s->r.state).kraft_version > 0)
 		return common_fault(
 			why, KMETA_BAD_ARGUMENT, NULL,
 			"this log names its voters, so it cannot become static: with --keep-log use --voters=ID");
@@ -20,12 +20,12 @@ enum kmeta_status snapshot_check_understood(struct snapshot *s, struct kmeta_fin
 	const bool has_records = s->common.unknown.kinds.count;
 
 	common_say_unknown(&s->common);
-	if (s->keep_log)
+	if (s->r.keep_log)
 		return check_keeping(s, why);
-	if (!has_records && kmeta_image_is_understood(s->state))
+	if (!has_records && kmeta_image_is_understood(s->r.state))
 		return KMETA_OK;
-	s->lost = true;
-	return s->force
+	s->r.lost = true;
+	return s->r.force
 	               ? KMETA_OK
 	               : common_fault(
 				 why, KMETA_BAD_ARGUMENT, NULL,
@@ -43,14 +43,15 @@ static enum kmeta_status copy_kept_batches(struct snapshot *s, struct new_log *l
 	struct kmeta_merge_step step;
 	enum kmeta_status status;
 
-	while ((status = kmeta_merge_next(s->merge, &step, why)) == KMETA_OK ||
+	while ((status = kmeta_merge_next(s->r.merge, &step, why)) == KMETA_OK ||
 	       status == KMETA_DAMAGED) {
 		if (status != KMETA_OK || step.batch.base_offset < first)
 			continue;
 		if (new_log_add(log, step.batch.base_offset, step.bytes, why) != KMETA_OK)
 			return KMETA_FAILED;
 		s->bytes_written += (int64_t)step.bytes.size;
-		common_progress(&s->common, s->bytes_written, kmeta_merge_outcome(s->merge)->bytes);
+		common_progress(&s->common, s->bytes_written,
+		                kmeta_merge_outcome(s->r.merge)->bytes);
 	}
 	return status == KMETA_END ? KMETA_OK : status;
 }
@@ -58,20 +59,22 @@ static enum kmeta_status copy_kept_batches(struct snapshot *s, struct new_log *l
 static enum kmeta_status add_kept_election(const struct snapshot *s, struct new_log *log,
                                            struct kmeta_finding *why)
 {
-	const struct kmeta_voter own = { .id = s->node.id };
-	const bool has_voters = s->voters && s->voters->count;
+	const struct kmeta_voter own = { .id = s->r.node.id };
+	const bool has_voters = s->r.voters && s->r.voters->count;
+	const struct voters *listed = s->r.endpoints.count ? &s->r.endpoints : s->r.voters;
 	const struct kmeta_checkpoint_options options = {
 		.size = sizeof(options),
-		.epoch = s->epoch_written,
-		.voters = has_voters ? s->voters->at : &own,
-		.voters_count = has_voters ? s->voters->count : 1,
-		.static_voters = !has_voters || !s->is_dynamic || s->voters_choice == VOTERS_KEEP
+		.epoch = s->r.epoch_written,
+		.voters = has_voters ? listed->at : &own,
+		.voters_count = has_voters ? listed->count : 1,
+		.static_voters =
+			!has_voters || !s->r.is_dynamic || s->r.voters_choice == VOTERS_KEEP
 	};
 	struct kmeta_buffer batch = { 0 };
-	enum kmeta_status status = kmeta_write_election(s->state, &options, &batch, why);
+	enum kmeta_status status = kmeta_write_election(s->r.state, &options, &batch, why);
 
 	if (status == KMETA_OK)
-		status = new_log_add(log, s->moment.end_offset, kmeta_buffer_bytes(&batch), why);
+		status = new_log_add(log, s->r.moment.end_offset, kmeta_buffer_bytes(&batch), why);
 	kmeta_buffer_release(&batch);
 	return status;
 }
@@ -79,7 +82,7 @@ static enum kmeta_status add_kept_election(const struct snapshot *s, struct new_
 enum kmeta_status snapshot_copy_log(struct snapshot *s, struct place *place,
                                     struct kmeta_finding *why)
 {
-	const struct kmeta_merged *m = kmeta_merge_outcome(s->merge);
+	const struct kmeta_merged *m = kmeta_merge_outcome(s->r.merge);
 	const int64_t first = m->usable.first;
 	struct new_log log = { .place = place };
 	struct kmeta_finding later;

@@ -9,23 +9,14 @@ static unsigned kind_bit(enum kmeta_entity_kind kind)
 	return 1u << kind;
 }
 
-/* Returns the kinds to leave out. Without topics, partitions are left out too. */
-static unsigned left_out_kinds(const struct snapshot *s)
+/* Without topics, partitions are left out too. */
+void snapshot_take_kinds(struct snapshot *s)
 {
 	const unsigned out = s->only ? ~s->only : s->ignored;
 
-	return out & kind_bit(KMETA_TOPIC) ? out | kind_bit(KMETA_PARTITION) : out;
-}
-
-bool snapshot_wants_kind(const struct snapshot *s, enum kmeta_entity_kind kind)
-{
-	return !(left_out_kinds(s) & kind_bit(kind));
-}
-
-void snapshot_check_kinds(const struct snapshot *s)
-{
 	if ((s->only | s->ignored) & kind_bit(KMETA_VOTER))
 		common_usage(&s->common, "--only and --ignore do not choose voters: --voters does");
+	s->r.left_out_kinds = out & kind_bit(KMETA_TOPIC) ? out | kind_bit(KMETA_PARTITION) : out;
 }
 
 static bool field_is(const struct kmeta_entity *entity, const char *name, const char *text)
@@ -72,11 +63,11 @@ static void count_references(struct snapshot *s, const struct kmeta_entity *enti
 bool snapshot_wants(void *context, const struct kmeta_entity *entity)
 {
 	struct snapshot *s = context;
-	const unsigned out = left_out_kinds(s);
+	const unsigned out = s->r.left_out_kinds;
 	bool wanted;
 
 	/* bootstrap.c has chosen. The first leader writes the state of the migration itself. */
-	if (s->bootstrap)
+	if (s->r.bootstrap)
 		return entity->kind != KMETA_ZK_MIGRATION;
 	if (!out)
 		return true;

@@ -17,37 +17,37 @@ static bool any_count(const int64_t counts[KMETA_ENTITY_KINDS])
 
 static const char *out_name(const struct snapshot *s)
 {
-	return s->out_kind == OUT_STREAM ? "standard output"
-	       : s->out                  ? s->out
-	       : s->bootstrap            ? "a file"
-	                                 : "a directory";
+	return s->r.out_kind == OUT_STREAM ? "standard output"
+	       : s->r.out                  ? s->r.out
+	       : s->r.bootstrap            ? "a file"
+	                                   : "a directory";
 }
 
 static void say_kept(struct snapshot *s, struct kmeta_buffer *out)
 {
 	for (size_t kind = 0; kind < KMETA_ENTITY_KINDS; kind++)
 		s->totals.entities[kind] =
-			(int64_t)kmeta_image_count(s->state, (enum kmeta_entity_kind)kind);
+			(int64_t)kmeta_image_count(s->r.state, (enum kmeta_entity_kind)kind);
 	buffer_format(out, "%s %s: the log as it is, and at offset %lld an election in epoch %d\n",
 	              s->dry_run ? "would write" : "wrote", out_name(s),
-	              (long long)s->moment.end_offset, s->epoch_written);
+	              (long long)s->r.moment.end_offset, s->r.epoch_written);
 }
 
 static void say_made(const struct snapshot *s, struct kmeta_buffer *out)
 {
 	kmeta_buffer_format(out, "%s %s", s->dry_run ? "would write" : "wrote", out_name(s));
-	if (s->out_kind == OUT_DIRECTORY)
-		kmeta_buffer_format(out, " with __cluster_metadata-0/%s", s->name);
-	if (s->bootstrap)
+	if (s->r.out_kind == OUT_DIRECTORY)
+		kmeta_buffer_format(out, " with __cluster_metadata-0/%s", s->r.name);
+	if (s->r.bootstrap)
 		buffer_text(out, ": the first records of a new cluster, as ");
 	else
 		kmeta_buffer_format(out, ": the state @%lld, epoch %d, as ",
-		                    (long long)s->moment.end_offset, s->epoch_written);
+		                    (long long)s->r.moment.end_offset, s->r.epoch_written);
 	output_count(out, s->totals.records, "record", "records");
 	kmeta_buffer_format(out, " in ");
 	output_count(out, s->totals.bytes, "byte", "bytes");
 	if (!s->dry_run)
-		kmeta_buffer_format(out, s->no_verify || s->out_kind == OUT_STREAM
+		kmeta_buffer_format(out, s->no_verify || s->r.out_kind == OUT_STREAM
 		                                 ? ", not read back"
 		                                 : ", read back and verified");
 	kmeta_buffer_format(out, "\nholds: ");
@@ -81,38 +81,39 @@ static void say_left_out(const struct snapshot *s, struct kmeta_buffer *out)
 
 static void say_voters(const struct snapshot *s, struct kmeta_buffer *out)
 {
-	const bool starts_quorum = s->out_kind == OUT_DIRECTORY || s->voters_choice != VOTERS_KEEP;
+	const bool starts_quorum =
+		s->r.out_kind == OUT_DIRECTORY || s->r.voters_choice != VOTERS_KEEP;
 
-	if (s->voters->count > 1 && starts_quorum) {
+	if (s->r.voters->count > 1 && starts_quorum) {
 		buffer_text(out, "beware: the voters are ");
-		node_set_put(out, NULL, &s->voter_ids);
+		node_set_put(out, NULL, &s->r.voter_ids);
 		buffer_format(out, ", and %zu of them have to run before one can lead\n",
-		              s->voters->count / 2 + 1);
+		              s->r.voters->count / 2 + 1);
 	}
-	if (starts_quorum && !s->is_other_cluster && snapshot_changes_voters(s) &&
-	    s->epoch_written <= s->highest_epoch)
+	if (starts_quorum && !s->r.is_other_cluster && recovery_changes_voters(&s->r) &&
+	    s->r.epoch_written <= s->r.highest_epoch)
 		buffer_format(
 			out,
 			"beware: other voters may have elected a leader since epoch %d; to stay above it, use --epoch %lld\n",
-			s->highest_epoch, (long long)s->highest_epoch + EPOCH_MARGIN);
+			s->r.highest_epoch, (long long)s->r.highest_epoch + EPOCH_MARGIN);
 }
 
 static void say_release(const struct snapshot *s, struct kmeta_buffer *out)
 {
-	const char *name = kmeta_metadata_version_name(s->moment.level);
+	const char *name = kmeta_metadata_version_name(s->r.moment.level);
 
-	if (s->voters_choice == VOTERS_GIVEN &&
-	    s->moment.level < kmeta_metadata_version_find("3.9"))
+	if (s->r.voters_choice == VOTERS_GIVEN &&
+	    s->r.moment.level < kmeta_metadata_version_find("3.9"))
 		buffer_format(out,
 		              "beware: voters in the log need release 3.9 or later, and the "
 		              "metadata.version is %s; --voters=static needs none\n",
 		              name ? name : "not set");
-	if (name && !kmeta_metadata_version_is_stable(s->moment.level))
+	if (name && !kmeta_metadata_version_is_stable(s->r.moment.level))
 		buffer_format(
 			out,
 			"beware: metadata.version %s is unstable: set unstable.feature.versions.enable=true\n",
 			name);
-	if (s->level)
+	if (s->r.level)
 		buffer_text(
 			out,
 			"beware: only the metadata is rewritten, not the records of groups and transactions on the brokers: the older release may not read __consumer_offsets and __transaction_state\n");
@@ -120,11 +121,11 @@ static void say_release(const struct snapshot *s, struct kmeta_buffer *out)
 
 static void say_beware(const struct snapshot *s, struct kmeta_buffer *out)
 {
-	const int64_t open = kmeta_image_open_transaction(s->state);
+	const int64_t open = kmeta_image_open_transaction(s->r.state);
 	const int64_t *entities = s->totals.entities;
-	const bool is_exposed = s->out_kind == OUT_STREAM || s->mode & (S_IRGRP | S_IROTH);
+	const bool is_exposed = s->r.out_kind == OUT_STREAM || s->mode & (S_IRGRP | S_IROTH);
 
-	if (!s->bootstrap)
+	if (!s->r.bootstrap)
 		say_voters(s, out);
 	say_release(s, out);
 	if (open >= 0)
@@ -132,7 +133,7 @@ static void say_beware(const struct snapshot *s, struct kmeta_buffer *out)
 		              "beware: a transaction is open since offset %lld; its "
 		              "records are not in the state\n",
 		              (long long)open);
-	if (entities[KMETA_TOKEN] && s->is_other_cluster)
+	if (entities[KMETA_TOKEN] && s->r.is_other_cluster)
 		buffer_text(out, "beware: delegation tokens need the old cluster's "
 		                 "delegation.token.secret.key (before 3.8: master.key)\n");
 	if (is_exposed &&
@@ -146,49 +147,76 @@ static void say_beware(const struct snapshot *s, struct kmeta_buffer *out)
  */
 static void say_lost(struct snapshot *s, struct kmeta_buffer *out)
 {
-	const char *version = kmeta_metadata_version_name(s->moment.level);
+	const char *version = kmeta_metadata_version_name(s->r.moment.level);
 	int64_t lost[KMETA_ENTITY_KINDS] = { 0 };
 
 	for (size_t i = 0; i < KMETA_ENTITY_KINDS; i++)
 		if (i != KMETA_VOTER && i != KMETA_ZK_MIGRATION)
-			lost[i] = (int64_t)kmeta_image_count(s->state, (enum kmeta_entity_kind)i) -
-			          s->totals.entities[i] - s->left_out[i];
+			lost[i] =
+				(int64_t)kmeta_image_count(s->r.state, (enum kmeta_entity_kind)i) -
+				s->totals.entities[i] - s->left_out[i];
 	if (!any_count(lost))
 		return;
-	s->lost = true;
+	s->r.lost = true;
 	kmeta_buffer_format(out, "lost: ");
 	names_put_counts(out, lost);
 	kmeta_buffer_format(out, ": the metadata.version, %s, cannot hold them\n",
 	                    version ? version : "which is not set");
 }
 
+/* ---- printing ---- */
+
 /* Prints to standard error if the checkpoint goes to standard output. */
 void snapshot_print(struct snapshot *s)
 {
 	struct common *c = &s->common;
 
-	if (!c->quiet && s->text.size) {
+	if (s->format != PLAN_AS_TEXT)
+		return;
+	if (!c->quiet && s->r.text.size) {
 		progress_hide(&c->progress);
-		if (s->out_kind == OUT_STREAM)
-			output_message(&c->out, kmeta_buffer_bytes(&s->text));
+		if (s->r.out_kind == OUT_STREAM)
+			output_message(&c->out, kmeta_buffer_bytes(&s->r.text));
 		else
-			buffer_add(&c->out.buffer, s->text.at, s->text.size);
+			buffer_add(&c->out.buffer, s->r.text.at, s->r.text.size);
 		output_flush(&c->out);
 	}
-	s->text.size = 0;
+	s->r.text.size = 0;
+}
+
+static void put_snapshot_json(const struct snapshot *s, struct kmeta_buffer *out)
+{
+	buffer_text(out, "{\"summary\":{\"out\":");
+	if (s->r.out)
+		kmeta_string_json(out, s->r.out);
+	else
+		buffer_text(out, "null");
+	buffer_format(out, ",\"endOffset\":%lld,\"epoch\":%d,\"lost\":%s,\"report\":",
+	              (long long)s->r.moment.end_offset, s->r.epoch_written,
+	              s->r.lost ? "true" : "false");
+	output_lines_as_json(out, kmeta_buffer_bytes(&s->r.text));
+	buffer_text(out, ",\"steps\":");
+	plan_put_json(out, &s->r.plan);
+	buffer_text(out, "}}\n");
 }
 
 void snapshot_report(struct snapshot *s)
 {
-	if (s->keep_log) {
-		say_kept(s, &s->text);
+	if (s->r.keep_log) {
+		say_kept(s, &s->r.text);
 	} else {
-		say_lost(s, &s->text);
-		say_left_out(s, &s->text);
-		say_made(s, &s->text);
+		say_lost(s, &s->r.text);
+		say_left_out(s, &s->r.text);
+		say_made(s, &s->r.text);
 	}
-	say_beware(s, &s->text);
-	snapshot_put_steps(s, &s->text);
-	s->common.different |= s->lost;
+	say_beware(s, &s->r.text);
+	s->common.different |= s->r.lost;
+	progress_hide(&s->common.progress);
+	if (s->format == PLAN_AS_JSON)
+		put_snapshot_json(s, &s->common.out.buffer);
+	else if (s->format == PLAN_AS_SCRIPT)
+		common_print_script(&s->common, &s->r.plan, kmeta_buffer_bytes(&s->r.text));
+	else
+		plan_put_text(&s->r.text, &s->r.plan, s->r.verbose);
 	snapshot_print(s);
 }

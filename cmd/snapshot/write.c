@@ -28,7 +28,7 @@ static bool drain_checkpoint(struct sink *sink, struct kmeta_buffer *out)
 		return false;
 	if (sink->file && !place_write(sink->file, out->at, out->size))
 		return false;
-	if (!sink->file && s->out_kind == OUT_STREAM && !s->dry_run)
+	if (!sink->file && s->r.out_kind == OUT_STREAM && !s->dry_run)
 		return output_flush(&s->common.out);
 	out->size = 0;
 	return true;
@@ -48,14 +48,14 @@ static bool sink_drain(void *context, struct kmeta_buffer *out)
 static enum kmeta_status write_records(struct snapshot *s, struct place_file *file,
                                        struct kmeta_finding *why)
 {
-	const bool is_given = s->is_dynamic && s->voters_choice != VOTERS_KEEP;
+	const bool is_given = s->r.is_dynamic && s->r.voters_choice != VOTERS_KEEP;
 	struct sink sink = { s, file };
 	const struct kmeta_checkpoint_options options = {
 		.size = sizeof(options),
-		.epoch = s->epoch_written,
-		.voters = is_given ? s->voters->at : NULL,
-		.voters_count = is_given ? s->voters->count : 0,
-		.static_voters = !s->is_dynamic && !s->bootstrap,
+		.epoch = s->r.epoch_written,
+		.voters = is_given ? s->r.endpoints.at : NULL,
+		.voters_count = is_given ? s->r.endpoints.count : 0,
+		.static_voters = !s->r.is_dynamic && !s->r.bootstrap,
 		.wanted = sink_wants,
 		.context = &sink,
 	};
@@ -63,8 +63,8 @@ static enum kmeta_status write_records(struct snapshot *s, struct place_file *fi
 	enum kmeta_status status;
 
 	s->is_counting = true;
-	status = kmeta_write_checkpoint(s->state, &options, sink_drain,
-	                                s->out_kind == OUT_STREAM ? &s->common.out.buffer : &own,
+	status = kmeta_write_checkpoint(s->r.state, &options, sink_drain,
+	                                s->r.out_kind == OUT_STREAM ? &s->common.out.buffer : &own,
 	                                &s->totals, why);
 	s->is_counting = false;
 	kmeta_buffer_release(&own);
@@ -99,14 +99,14 @@ static enum kmeta_status read_back(struct snapshot *s, const struct place *place
 {
 	enum { FRAME = KMETA_CHECK_BYTES | KMETA_CHECK_ORDER | KMETA_CHECK_DIRECTORY };
 	char *file = place_inside(place, inside);
-	const bool is_directory = s->out_kind == OUT_DIRECTORY;
+	const bool is_directory = s->r.out_kind == OUT_DIRECTORY;
 	enum kmeta_status status;
 
 	if (!file)
 		return common_fault(why, KMETA_OUT_OF_MEMORY, NULL, "out of memory");
-	status = reread_verify(&s->common, is_directory ? place->work : file, s->out,
-	                       s->keep_log ? FRAME | KMETA_CHECK_START : FRAME, why);
-	if (status == KMETA_OK && !s->keep_log)
+	status = reread_verify(&s->common, is_directory ? place->work : file, s->r.out,
+	                       s->r.keep_log ? FRAME | KMETA_CHECK_START : FRAME, why);
+	if (status == KMETA_OK && !s->r.keep_log)
 		status = snapshot_compare(s, file, why);
 	free(file);
 	return status;
@@ -117,32 +117,32 @@ static enum kmeta_status read_back(struct snapshot *s, const struct place *place
 static enum kmeta_status fill_place(struct snapshot *s, struct place *place,
                                     struct kmeta_finding *why)
 {
-	char inside[sizeof(directory_name) + sizeof(s->name)];
-	const bool is_directory = s->out_kind == OUT_DIRECTORY;
+	char inside[sizeof(directory_name) + sizeof(s->r.name)];
+	const bool is_directory = s->r.out_kind == OUT_DIRECTORY;
 	enum kmeta_status status = KMETA_OK;
 
 	snprintf(inside, sizeof(inside), "%s%s%s", is_directory ? directory_name : "",
-	         is_directory ? "/" : "", s->name);
+	         is_directory ? "/" : "", s->r.name);
 	if (is_directory)
 		status = place_make_directory(place, directory_name, why);
 	if (status == KMETA_OK)
-		status = s->keep_log ? snapshot_copy_log(s, place, why)
-		                     : write_checkpoint_file(s, place, inside, why);
+		status = s->r.keep_log ? snapshot_copy_log(s, place, why)
+		                       : write_checkpoint_file(s, place, inside, why);
 	if (status == KMETA_OK && is_directory)
-		status = properties_write(place, &s->node, why);
+		status = properties_write(place, &s->r.node, why);
 	if (status == KMETA_OK && !s->no_verify)
 		status = read_back(s, place, inside, why);
 	if (status == KMETA_OK)
-		status = place_finish(place, is_directory ? NULL : s->name, why);
+		status = place_finish(place, is_directory ? NULL : s->r.name, why);
 	return status;
 }
 
 enum kmeta_status snapshot_write(struct snapshot *s, struct kmeta_finding *why)
 {
-	struct place place = { .path = s->out, .mode = s->mode };
+	struct place place = { .path = s->r.out, .mode = s->mode };
 	enum kmeta_status status;
 
-	if (s->dry_run || s->out_kind == OUT_STREAM)
+	if (s->dry_run || s->r.out_kind == OUT_STREAM)
 		return write_records(s, NULL, why);
 	status = place_open(&place, why);
 	if (status == KMETA_OK)

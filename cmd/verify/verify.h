@@ -4,7 +4,7 @@
 #define VERIFY_VERIFY_H
 
 #include "../common.h"
-#include "../common/verdict.h"
+#include "check/verdict.h"
 
 enum verify_format { VERIFY_TEXT, VERIFY_JSON, VERIFY_PROMETHEUS };
 

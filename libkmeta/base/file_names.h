@@ -5,10 +5,16 @@
 
 #define METADATA_DIRECTORY "__cluster_metadata-0"
 
+/* Its name in release 2.8. */
+#define OLD_METADATA_DIRECTORY "@metadata-0"
+
 /* The base offset, as long long. */
 #define SEGMENT_NAME "%020lld.log"
 
 /* The end offset as long long, and the epoch. */
 #define CHECKPOINT_NAME "%020lld-%010d.checkpoint"
+
+/* Says where the partitions end, in a log directory that was packed without their messages. */
+#define COLLECTED_FILE "collect.json"
 
 #endif

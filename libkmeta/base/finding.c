@@ -145,3 +145,17 @@ void finding_detach(struct kmeta_finding *why, const char *path)
 		snprintf(why->message + used, sizeof(message) - (size_t)used, "%s", message);
 	why->position = why->offset = -1;
 }
+
+enum kmeta_status finding_refuse(struct kmeta_finding *why, enum kmeta_code code, const char *file,
+                                 const char *format, ...)
+{
+	va_list arguments;
+
+	*why = (struct kmeta_finding){
+		.code = code, .file = file, .position = -1, .size = -1, .offset = -1
+	};
+	va_start(arguments, format);
+	vsnprintf(why->message, sizeof(why->message), format, arguments);
+	va_end(arguments);
+	return KMETA_FAILED;
+}

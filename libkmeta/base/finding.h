@@ -13,6 +13,12 @@ __attribute__((format(printf, 3, 4))) enum kmeta_status finding_set(struct kmeta
                                                                     enum kmeta_code code,
                                                                     const char *format, ...);
 
+/* Does the same for a file, which may be NULL, and always returns FAILED. */
+__attribute__((format(printf, 4, 5))) enum kmeta_status finding_refuse(struct kmeta_finding *why,
+                                                                       enum kmeta_code code,
+                                                                       const char *file,
+                                                                       const char *format, ...);
+
 /*
  * Replaces control characters and invalid UTF-8 in a message by question marks, since it may have
  * names from a log. finding_set() calls it.

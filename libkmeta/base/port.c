@@ -222,3 +222,32 @@ int port_rename_to_new(const char *from, const char *to)
 }
 
 #endif
+
+int64_t port_end_of_data(int fd)
+{
+	off_t end = -1;
+
+#ifdef SEEK_HOLE
+	end = lseek(fd, 0, SEEK_HOLE);
+#endif
+	if (end < 0)
+		end = lseek(fd, 0, SEEK_END);
+	return end < 0 ? 0 : end;
+}
+
+bool port_is_locked(const char *path)
+{
+	bool is_locked = false;
+#ifdef F_GETLK
+	struct flock lock = { .l_type = F_WRLCK, .l_whence = SEEK_SET };
+	const int fd = open(path, O_RDONLY | O_NONBLOCK | O_NOCTTY | O_CLOEXEC);
+
+	if (fd < 0)
+		return false;
+	is_locked = fcntl(fd, F_GETLK, &lock) == 0 && lock.l_type != F_UNLCK;
+	close(fd);
+#else
+	(void)path;
+#endif
+	return is_locked;
+}

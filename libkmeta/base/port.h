@@ -9,6 +9,7 @@
 #include <errno.h>
 #include <stdbool.h>
 #include <stddef.h>
+#include <stdint.h>
 #include <string.h>
 
 #ifdef __APPLE__
@@ -83,6 +84,12 @@ void port_free_tree(void *root, int (*compare)(const void *, const void *),
 
 /* Finds the file of the running program, behind any links. False: it is unknown, or too long. */
 bool port_own_path(char *path, size_t room);
+
+/* Where the first hole of an open file begins, or else its size. 0: it is unknown. */
+int64_t port_end_of_data(int fd);
+
+/* True if another process has a POSIX lock on the file, as Java's FileLock is. */
+bool port_is_locked(const char *path);
 
 /* ---- These return -1 and set errno if they fail. ---- */
 

@@ -11,7 +11,7 @@
 #include "base/buffer.h"
 #include "base/finding.h"
 #include "base/wire.h"
-#include "check/side_text.h"
+#include "node/side_text.h"
 #include "record/batch.h"
 
 enum {

@@ -17,7 +17,6 @@
 #include "base/port.h"
 #include "base/threads.h"
 #include "check/check_replay.h"
-#include "check/info.h"
 #include "log/gaps.h"
 #include "record/batch.h"
 
@@ -110,7 +109,7 @@ static bool find_parent(struct check_directory *d, const char *path)
 
 	if (!is_given && d->identity.is_missing)
 		return true;
-	d->parent = is_given ? strdup(path) : info_join(d->dir.path, "..");
+	d->parent = is_given ? strdup(path) : identity_parent(d->dir.path);
 	return d->parent;
 }
 

@@ -9,10 +9,10 @@
 #include "check/check_companions.h"
 #include "check/check_file.h"
 #include "check/check_side_files.h"
-#include "check/identity.h"
 #include "check/start_replay.h"
 #include "kmeta/check.h"
 #include "log/logdir.h"
+#include "node/identity.h"
 
 /* What to check at all addresses. */
 struct check_wishes {

@@ -13,7 +13,7 @@
 
 #include "base/finding.h"
 #include "base/path.h"
-#include "check/info.h"
+#include "node/identity.h"
 
 enum {
 	/* At each start Kafka writes its small files, a batch, and the indexes of all segments. */

@@ -7,6 +7,7 @@
 #include "base/unknown.h"
 #include "check/loss.h"
 #include "kmeta/check.h"
+#include "node/disk.h"
 #include "state/ahead.h"
 
 /* Functions that get each sound record, to replay it. */
@@ -22,17 +23,6 @@ struct check_observer {
 	/* the image that the records change; may be NULL */
 	const struct kmeta_image *image;
 	void *context;
-};
-
-/* The first offset of an epoch. */
-struct check_epoch {
-	int32_t epoch;
-	int64_t offset;
-};
-
-struct check_epochs {
-	struct check_epoch *at;
-	size_t count, capacity;
 };
 
 /* One file: what to check, and what was found. */

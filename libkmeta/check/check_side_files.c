@@ -12,11 +12,11 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include <jansson.h>
-
 #include "base/buffer.h"
 #include "base/finding.h"
-#include "check/identity.h"
+#include "node/identity.h"
+#include "node/quorum_state.h"
+#include "node/small_files.h"
 #include "print/scalar.h"
 
 #define COUNT_OF(array) (sizeof(array) / sizeof((array)[0]))
@@ -45,15 +45,6 @@ static const char *keep_side_path(struct side_files *d, char *path)
 	return path ? d->paths[d->paths_count++] = path : NULL;
 }
 
-static char *member_path(const struct side_files *d, const char *name)
-{
-	char *path = malloc(strlen(d->directory) + strlen(name) + 2);
-
-	if (path)
-		sprintf(path, "%s/%s", d->directory, name);
-	return path;
-}
-
 /*
  * Reads a file, and takes ownership of "path". False: it does not exist, or cannot be read, which
  * is reported.
@@ -74,11 +65,6 @@ static bool open_text(struct side_file *file, struct side_files *d, char *path,
 		OBJECT(file, "it is larger than %zu bytes, and only these were checked",
 		       file->text.size);
 	return status == KMETA_OK;
-}
-
-static struct kmeta_bytes content_of(const struct side_file *file)
-{
-	return (struct kmeta_bytes){ (const uint8_t *)file->text.at, file->text.size };
 }
 
 /* ---- leader-epoch-checkpoint: Kafka's CheckpointFile and LeaderEpochCheckpointFile ---- */
@@ -137,32 +123,6 @@ static void check_last_epoch(const struct side_file *file, int64_t last_epoch)
 		       (long long)last_epoch, (long long)last->offset, last->epoch);
 }
 
-/*
- * Reads the first two lines. The file of a new log is empty, and Kafka accepts one with only a
- * version. False: Kafka would throw an exception.
- */
-static bool take_version_and_count(struct kmeta_bytes *left, int64_t *count)
-{
-	struct kmeta_bytes line;
-	int64_t version;
-
-	*count = 0;
-	if (!side_text_line(left, &line))
-		return true;
-	if (!side_text_number(line, INT32_MIN, INT32_MAX, &version) || version != 0)
-		return false;
-	return !side_text_line(left, &line) || side_text_number(line, 0, INT32_MAX, count);
-}
-
-static bool take_epoch(struct kmeta_bytes line, int64_t *epoch, int64_t *start)
-{
-	struct kmeta_bytes first, second;
-
-	return side_text_word(&line, &first) && side_text_word(&line, &second) && !line.size &&
-	       side_text_number(first, INT32_MIN, INT32_MAX, epoch) &&
-	       side_text_number(second, INT64_MIN, INT64_MAX, start);
-}
-
 /* False: a line is malformed or does not fit the one before, which was reported. */
 static bool check_epoch_lines(const struct side_file *file, struct kmeta_bytes left, int64_t count,
                               int64_t *last_epoch)
@@ -172,7 +132,7 @@ static bool check_epoch_lines(const struct side_file *file, struct kmeta_bytes l
 	size_t next = 0;
 
 	while (side_text_line(&left, &line)) {
-		if (!take_epoch(line, &epoch, &start)) {
+		if (!epoch_line_parse(line, &epoch, &start)) {
 			OBJECT(file, "line %lld of %lld is not an epoch with its start offset",
 			       (long long)lines + 1, (long long)count);
 			return false;
@@ -202,11 +162,12 @@ static void check_epoch_file(struct side_files *d)
 	struct kmeta_bytes left;
 	int64_t count, last_epoch = -1;
 
-	if (open_text(&file, d, member_path(d, "leader-epoch-checkpoint"), KMETA_BAD_EPOCHS)) {
-		left = content_of(&file);
+	if (open_text(&file, d, info_join(d->directory, "leader-epoch-checkpoint"),
+	              KMETA_BAD_EPOCHS)) {
+		left = side_text_bytes(&file.text);
 		if (!side_text_is_utf8(&file.text))
 			OBJECT(&file, "it is not UTF-8");
-		else if (!take_version_and_count(&left, &count))
+		else if (!checkpoint_file_begin(&left, &count))
 			OBJECT(&file, "it does not begin with the version 0 and a count");
 		else if (check_epoch_lines(&file, left, count, &last_epoch))
 			check_last_epoch(&file, last_epoch);
@@ -216,182 +177,79 @@ static void check_epoch_file(struct side_files *d)
 
 /* ---- quorum-state: Kafka's FileQuorumStateStore and QuorumStateData ---- */
 
-/* The fields that each data_version must have. */
-static const struct {
-	const char *name;
-	json_type type;
-	int first, last; /* data_versions */
-} quorum_fields[] = {
-	{ "clusterId", JSON_STRING, 0, 0 },        { "leaderId", JSON_INTEGER, 0, 1 },
-	{ "leaderEpoch", JSON_INTEGER, 0, 1 },     { "votedId", JSON_INTEGER, 0, 1 },
-	{ "votedDirectoryId", JSON_STRING, 1, 1 }, { "appliedOffset", JSON_INTEGER, 0, 0 },
-	{ "currentVoters", JSON_ARRAY, 0, 0 },
-};
-
-static const char *type_name(json_type type)
-{
-	return type == JSON_INTEGER ? "number" : type == JSON_ARRAY ? "list" : "text";
-}
-
-static bool is_type(const json_t *value, json_type type)
-{
-	return value && (json_typeof(value) == type || (type == JSON_ARRAY && json_is_null(value)));
-}
-
-static json_int_t quorum_number(const json_t *state, const char *name)
-{
-	const json_t *value = json_object_get(state, name);
-
-	return json_is_integer(value) ? json_integer_value(value) : -1;
-}
-
-/* True if the list of voters has this one. A node that still looks for its quorum has no list. */
-static bool is_listed(const json_t *state, json_int_t id)
-{
-	const json_t *voters = json_object_get(state, "currentVoters");
-	size_t i;
-	const json_t *voter;
-
-	if (!json_array_size(voters))
-		return true;
-	json_array_foreach(voters, i, voter) if (quorum_number(voter, "voterId") == id) return true;
-	return false;
-}
-
 /*
  * Reports a leader or vote that is no voter. But voters may have been added in a later epoch, which
- * this log does not have.
+ * this log does not have. A node that still looks for its quorum lists no voters.
  */
-static void check_quorum_voters(const struct side_file *file, const json_t *state)
+static void check_quorum_voters(const struct side_file *file, const struct quorum_state *state)
 {
 	static const char *const names[] = { "leaderId", "votedId" };
+	const int32_t ids[] = { state->leader, state->voted };
 	const struct quorum_end *quorum = file->of->quorum;
-	const json_int_t epoch = quorum_number(state, "leaderEpoch"),
-			 leader = quorum_number(state, "leaderId");
-	const bool is_last = quorum->is_known && epoch == quorum->leader_epoch;
+	const bool is_last = quorum->is_known && state->epoch == quorum->leader_epoch;
 
-	for (size_t i = 0; i < COUNT_OF(names); i++) {
-		const json_int_t id = quorum_number(state, names[i]);
-
-		if (id >= 0 &&
-		    (!is_listed(state, id) || (is_last && !quorum_end_is_voter(quorum, id))))
+	for (size_t i = 0; i < COUNT_OF(names); i++)
+		if (ids[i] >= 0 && ((state->voters.size && !has_voter_id(&state->voters, ids[i])) ||
+		                    (is_last && !quorum_end_is_voter(quorum, ids[i]))))
 			findings_add(file->of->findings, KMETA_ODD_VALUE, file->path, 0, -1,
-			             "%s %lld is not a voter", names[i], (long long)id);
-	}
-	if (is_last && leader >= 0 && leader != quorum->leader)
+			             "%s %d is not a voter", names[i], ids[i]);
+	if (is_last && state->leader >= 0 && state->leader != quorum->leader)
 		findings_add(file->of->findings, KMETA_ODD_VALUE, file->path, 0, -1,
-		             "the leader of epoch %lld is %lld, but in the log %d",
-		             (long long)epoch, (long long)leader, quorum->leader);
+		             "the leader of epoch %d is %d, but in the log %d", state->epoch,
+		             state->leader, quorum->leader);
 }
 
-static void take_quorum_voters(const struct side_file *file, const json_t *state)
+static void check_quorum_fields(const struct side_file *file, const struct quorum_state *state)
 {
-	struct kmeta_buffer *taken = &file->of->quorum_voters;
-	const json_t *voters = json_object_get(state, "currentVoters"), *voter;
-	size_t i;
-
-	json_array_foreach(voters, i, voter)
-	{
-		const int32_t id = (int32_t)quorum_number(voter, "voterId");
-
-		buffer_add(taken, &id, sizeof(id));
-	}
-	numbers_sort(taken->at, taken->size / sizeof(int32_t));
-	file->of->findings->failed |= taken->failed;
-}
-
-static void check_quorum_fields(const struct side_file *file, const json_t *state)
-{
-	const json_t *version_of = json_object_get(state, "data_version");
-	const json_int_t version = json_integer_value(version_of);
 	const struct check_epochs *epochs = file->of->epochs;
 	const struct check_epoch *last = epochs->count ? &epochs->at[epochs->count - 1] : NULL;
-	json_int_t epoch;
+	struct kmeta_buffer *voters = &file->of->quorum_voters;
 
-	file->of->has_later_quorum_state = true;
-	if (!json_is_integer(version_of) || version < 0 || version > 1) {
-		OBJECT(file, "data_version is neither 0 nor 1");
+	file->of->has_later_quorum_state =
+		state->is_object && (*state->fault || state->version > 0);
+	if (*state->fault) {
+		OBJECT(file, "%s", state->fault);
 		return;
 	}
-	for (size_t i = 0; i < COUNT_OF(quorum_fields); i++) {
-		const char *name = quorum_fields[i].name;
-
-		if (version < quorum_fields[i].first || version > quorum_fields[i].last ||
-		    is_type(json_object_get(state, name), quorum_fields[i].type))
-			continue;
-		OBJECT(file, "%s is no %s", name, type_name(quorum_fields[i].type));
-		return;
-	}
-	file->of->has_later_quorum_state = version > 0;
-	take_quorum_voters(file, state);
-	epoch = json_integer_value(json_object_get(state, "leaderEpoch"));
-	if (last && epoch < last->epoch)
-		MISFIT(file, "the leader epoch is %lld, but a batch at offset %lld has %d",
-		       (long long)epoch, (long long)last->offset, last->epoch);
+	buffer_add(voters, state->voters.at, state->voters.size);
+	numbers_sort(voters->at, voters->size / sizeof(int32_t));
+	file->of->findings->failed |= voters->failed;
+	if (last && state->epoch < last->epoch)
+		MISFIT(file, "the leader epoch is %d, but a batch at offset %lld has %d",
+		       state->epoch, (long long)last->offset, last->epoch);
 	check_quorum_voters(file, state);
 }
 
-/* Checks only the first JSON value of the first line, as Kafka does. */
 static void check_quorum_state(struct side_files *d)
 {
 	struct side_file file;
-	struct kmeta_bytes left, line = { 0 };
-	json_error_t error;
-	json_t *state = NULL;
+	struct quorum_state state;
 
-	if (open_text(&file, d, member_path(d, "quorum-state"), KMETA_BAD_QUORUM_STATE)) {
-		left = content_of(&file);
-		if (side_text_line(&left, &line) && side_text_is_utf8(&file.text))
-			state = json_loadb((const char *)line.data, line.size,
-			                   JSON_DISABLE_EOF_CHECK, &error);
-		if (json_is_object(state))
-			check_quorum_fields(&file, state);
-		else
-			OBJECT(&file, file.text.size ? "it is not a JSON object" : "it is empty");
-		json_decref(state);
+	if (open_text(&file, d, info_join(d->directory, "quorum-state"), KMETA_BAD_QUORUM_STATE)) {
+		d->findings->failed |= !quorum_state_parse(&state, &file.text);
+		check_quorum_fields(&file, &state);
+		quorum_state_release(&state);
 	}
 	side_text_release(&file.text);
 }
 
 /* ---- partition.metadata: Kafka's PartitionMetadataFile ---- */
 
-/* Reads the value after the colon and blanks of a line. False: the line has no such value. */
-static bool take_line_value(struct kmeta_bytes *left, struct kmeta_bytes *value)
-{
-	struct kmeta_bytes line, blanks;
-	const uint8_t *colon;
-
-	if (!side_text_line(left, &line))
-		return false;
-	colon = memchr(line.data, ':', line.size);
-	if (!colon)
-		return false;
-	line.size -= (size_t)(colon + 1 - line.data);
-	line.data = colon + 1;
-	/* A line that begins with blanks has an empty first word. */
-	if (!side_text_word(&line, &blanks) || blanks.size)
-		return false;
-	*value = line;
-	return line.size;
-}
-
 /* The metadata topic has the fixed id Uuid.METADATA_TOPIC_ID. */
 static void check_partition_metadata(struct side_files *d)
 {
-	static const char id[] = "AAAAAAAAAAAAAAAAAAAAAQ";
+	static const uint8_t wanted[16] = { [15] = 1 };
 	struct side_file file;
-	struct kmeta_bytes left, value;
-	int64_t version;
+	uint8_t id[16];
 
-	if (open_text(&file, d, member_path(d, "partition.metadata"), KMETA_BAD_PROPERTIES)) {
-		left = content_of(&file);
-		if (!side_text_is_utf8(&file.text))
-			OBJECT(&file, "it is not UTF-8");
-		else if (!take_line_value(&left, &value) ||
-		         !side_text_number(value, 0, INT32_MAX, &version))
-			OBJECT(&file, "its version is not 0");
-		else if (!take_line_value(&left, &value) || !bytes_are(value, id))
-			OBJECT(&file, "its topic_id is not that of the metadata topic, %s", id);
+	if (open_text(&file, d, info_join(d->directory, TOPIC_ID_FILE), KMETA_BAD_PROPERTIES)) {
+		const char *fault = topic_id_parse(&file.text, id);
+
+		if (fault)
+			OBJECT(&file, "%s", fault);
+		else if (memcmp(id, wanted, sizeof(id)) != 0)
+			OBJECT(&file, "its topic_id is not that of the metadata topic, "
+			              "AAAAAAAAAAAAAAAAAAAAAQ");
 	}
 	side_text_release(&file.text);
 }
@@ -430,7 +288,7 @@ static void check_properties(const struct side_file *file)
 	if (!side_text_property(text, "cluster.id", value, sizeof(value)))
 		OBJECT(file, "it has no cluster.id");
 	if (side_text_property(text, "directory.id", value, sizeof(value)) &&
-	    !uuid_parse(value, strlen(value), uuid))
+	    !uuid_parse_as_java(value, strlen(value), uuid))
 		OBJECT(file, "its directory.id is not a UUID: '%s'", value);
 }
 

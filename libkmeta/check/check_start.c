@@ -14,7 +14,6 @@
 
 #include "base/finding.h"
 #include "check/check_disk.h"
-#include "check/info.h"
 
 /* ---- findings about files that keep Kafka from starting; start_rules.c has the records ---- */
 
@@ -174,33 +173,6 @@ static void check_log_start(struct check_directory *d)
 
 /* ---- the directory: Kafka's MetaPropertiesEnsemble and LogManager ---- */
 
-/*
- * True for the endings UUID-delete, -future and -stray, which Kafka adds to partitions that it
- * deletes, moves or does not expect.
- */
-static bool is_renamed(const char *ending)
-{
-	static const char *const words[] = { "-delete", "-future", "-stray" };
-	const size_t digits = strspn(ending, "0123456789abcdef");
-
-	for (size_t i = 0; i < sizeof(words) / sizeof(words[0]); i++)
-		if (digits == 32 && !strcmp(ending + digits, words[i]))
-			return true;
-	return false;
-}
-
-/* True for TOPIC-PARTITION, also with an ending of Kafka. */
-static bool is_partition_folder(const char *name)
-{
-	const char *dot = strrchr(name, '.');
-	const char *end = dot && is_renamed(dot + 1) ? dot : name + strlen(name);
-	const char *dash = end;
-
-	while (dash > name && dash[-1] >= '0' && dash[-1] <= '9')
-		dash--;
-	return dash < end && dash > name + 1 && dash[-1] == '-';
-}
-
 static bool is_folder(const char *directory, const char *name)
 {
 	char path[4096];
@@ -210,16 +182,6 @@ static bool is_folder(const char *directory, const char *name)
 	return stat(path, &st) == 0 && S_ISDIR(st.st_mode);
 }
 
-/* True if kmeta-fetch made the copy, which leaves a file beside it. */
-static bool is_fetched(const char *directory)
-{
-	char path[4096];
-	struct stat st;
-
-	snprintf(path, sizeof(path), "%s/fetch.json", directory);
-	return stat(path, &st) == 0;
-}
-
 /* Only a broker looks at the folders, and only in log.dirs, where its partitions are. */
 static void check_folders(struct check_directory *d)
 {
@@ -227,12 +189,13 @@ static void check_folders(struct check_directory *d)
 	const bool is_given = strlen(d->parent) < strlen(d->dir.path);
 	DIR *directory = is_of_broker || is_given ? opendir(d->parent) : NULL;
 	const struct dirent *entry;
+	struct info_name parts;
 	struct kmeta_finding why;
 
 	while (directory && (entry = readdir(directory)) != NULL) {
 		if (!strcmp(entry->d_name, ".") || !strcmp(entry->d_name, "..") ||
 		    !strcmp(entry->d_name, "remote-log-index-cache") ||
-		    is_partition_folder(entry->d_name) || !is_folder(d->parent, entry->d_name))
+		    info_take_name(&parts, entry->d_name) || !is_folder(d->parent, entry->d_name))
 			continue;
 		finding_set(&why, KMETA_STRAY_FOLDER,
 		            "'%.100s' \"is not in the form of topic-partition\", which stops a "
@@ -251,7 +214,7 @@ static void check_properties_exist(struct check_directory *d)
 {
 	if (!d->identity.is_missing)
 		return;
-	if (d->parent && is_fetched(d->parent))
+	if (d->parent && identity_has(d->parent, "fetch.json"))
 		findings_add(&d->findings, KMETA_NOT_CHECKED, d->parent, -1, -1,
 		             "start: a copy by kmeta-fetch has no meta.properties: use "
 		             "kmeta-snapshot to write a directory that Kafka starts on");

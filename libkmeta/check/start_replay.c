@@ -4,10 +4,10 @@
 
 #include "base/buffer.h"
 #include "base/finding.h"
-#include "check/record_needs.h"
 #include "record/batch.h"
 #include "record/encode.h"
 #include "record/kind.h"
+#include "state/record_needs.h"
 #include "state/steps.h"
 #include "timeline/freeze.h"
 

@@ -10,7 +10,7 @@
 
 #include "base/buffer.h"
 #include "base/finding.h"
-#include "check/side_text.h"
+#include "node/side_text.h"
 #include "record/decode.h"
 #include "record/encode.h"
 #include "record/kind.h"

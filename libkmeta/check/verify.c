@@ -1,5 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* verify.c: checks addresses one after another, and reports the findings in order. */
+/* verify.c: checks disks one after another, and reports the findings in order. */
+#include "check/verify.h"
+
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -7,34 +9,11 @@
 #include "base/buffer.h"
 #include "base/finding.h"
 #include "base/options.h"
-#include "base/path.h"
-#include "check/check_directory.h"
-#include "check/check_nodes.h"
 #include "check/check_start.h"
-#include "check/info.h"
 #include "record/batch.h"
 
 /* TRIES: how often to check a directory again if Kafka deletes files meanwhile. */
 enum { FINDINGS_LIMIT = 10000, TRIES = 8 };
-
-/* The state of one kmeta_verify(). */
-struct verifier {
-	struct kmeta_verify_options options;
-	struct check_wishes wishes;
-	kmeta_report *report;
-	void *report_context;
-	struct kmeta_verify_totals *totals;
-	struct kmeta_finding *why; /* of the first failure */
-	bool is_of_first_release;  /* the caller knows neither "judged" nor "unstable" */
-	bool failed;
-	bool stopped; /* "report" returned false */
-	struct node *nodes;
-	size_t nodes_count;
-	release_set releases;       /* that start from all directories so far */
-	struct kmeta_buffer voters; /* the voters in the configuration, sorted */
-	pthread_mutex_t lock;
-	int64_t bytes, bytes_total; /* progress so far, and in all */
-};
 
 unsigned kmeta_check_of(const char *name, size_t size)
 {
@@ -117,8 +96,7 @@ static void add_totals(struct verifier *v, const struct check_file *f)
 		t->last_epoch = f->epochs.at[f->epochs.count - 1].epoch;
 }
 
-/* Keeps the first failure for the caller, without borrowed file names. */
-static void verify_fail(struct verifier *v, const char *address, const struct kmeta_finding *why)
+void verifier_fail(struct verifier *v, const char *address, const struct kmeta_finding *why)
 {
 	if (!v->failed) {
 		*v->why = *why;
@@ -129,20 +107,20 @@ static void verify_fail(struct verifier *v, const char *address, const struct km
 }
 
 /* Reports findings, and remembers a failure if any file could not be read. */
-static void report_findings(void *context, const char *address, const struct findings *findings)
+void verifier_report(void *context, const char *address, const struct findings *findings)
 {
 	struct verifier *v = context;
 	struct kmeta_finding memory;
 
 	for (size_t i = 0; i < findings->count; i++) {
 		if (finding_is_fatal(findings->at[i].code))
-			verify_fail(v, address, &findings->at[i]);
+			verifier_fail(v, address, &findings->at[i]);
 		if (!v->stopped && v->report)
 			v->stopped = !v->report(v->report_context, &findings->at[i]);
 	}
 	if (findings->failed) {
 		finding_memory(&memory);
-		verify_fail(v, address, &memory);
+		verifier_fail(v, address, &memory);
 	}
 	v->totals->unreadable += findings->unread;
 	v->totals->errors += findings->severities[KMETA_ERROR];
@@ -150,12 +128,13 @@ static void report_findings(void *context, const char *address, const struct fin
 	v->totals->notes += findings->severities[KMETA_NOTE];
 }
 
-static void tell_one(struct verifier *v, const char *address, const struct kmeta_finding *finding)
+void verifier_report_one(struct verifier *v, const char *address,
+                         const struct kmeta_finding *finding)
 {
 	struct findings findings = { .limit = 1 };
 
 	findings_keep(&findings, finding);
-	report_findings(v, address, &findings);
+	verifier_report(v, address, &findings);
 	findings_release(&findings);
 }
 
@@ -198,12 +177,12 @@ static void report_unknown_once(struct check_directory *d)
 static void tell_place(struct verifier *v, const char *address, const struct check_directory *p)
 {
 	for (size_t i = 0; i < p->count; i++) {
-		report_findings(v, address, &p->files[i].findings);
+		verifier_report(v, address, &p->files[i].findings);
 		/* Do not count bootstrap.checkpoint, which is no part of the log. */
 		if (p->files[i].path != p->bootstrap)
 			add_totals(v, &p->files[i]);
 	}
-	report_findings(v, address, &p->findings);
+	verifier_report(v, address, &p->findings);
 	if (p->start.address)
 		report_start(v, p);
 }
@@ -218,7 +197,7 @@ static void fail_place(struct verifier *v, const struct check_directory *p, cons
 	for (size_t i = p->count; i-- > 0;)
 		if (p->files[i].failed)
 			why = p->files[i].why;
-	verify_fail(v, address, &why);
+	verifier_fail(v, address, &why);
 }
 
 /* FAILED: the address could not be opened or checked. */
@@ -251,28 +230,9 @@ static enum kmeta_status check_address(struct verifier *v, struct check_director
 	return KMETA_OK;
 }
 
-static void keep_node(struct verifier *v, struct check_directory *p, const char *address)
+static void give_overview(struct verifier *v, const struct check_directory *d, struct disk *disk)
 {
-	struct node *node = &v->nodes[v->nodes_count];
-
-	if (!p->is_directory && (!p->segments || p->files[0].failed))
-		return;
-	*node = (struct node){ .address = address, .until = p->until };
-	if (path_is_read_once(address))
-		node->obstacle = strcmp(address, "-") ? "a pipe can be read only once"
-		                                      : "standard input can be read only once";
-	else if (!p->segments)
-		node->obstacle = "it has no segment";
-	v->nodes_count++;
-	node->identity = p->identity;
-	p->identity = (struct identity){ 0 };
-}
-
-/* Sets "info" if the checks have read all that it needs. */
-static void give_overview(struct verifier *v, const struct check_directory *d, const char *address,
-                          struct kmeta_info **info)
-{
-	struct info_known known = { d->server.image, &d->epochs, -1, -1, -1, -1 };
+	struct info_known known = { d->server.image, &d->epochs, -1, -1, -1, -1, -1 };
 	struct kmeta_finding why;
 
 	if (!d->is_replayed || d->wishes->start_alone || !(d->wishes->checks & KMETA_CHECK_ORDER))
@@ -282,31 +242,37 @@ static void give_overview(struct verifier *v, const struct check_directory *d, c
 			continue;
 		if (f->has_jump || (known.end_offset >= 0 && f->first_offset != known.end_offset))
 			return;
-		if (known.start_offset < 0)
+		if (known.start_offset < 0) {
 			known.start_offset = f->first_offset;
+			known.first_time = f->first_time;
+		}
 		known.end_offset = offset_after(f->last_offset);
 		known.last_time = f->end_time;
 		known.last_epoch = f->end_epoch;
 	}
-	if (info_read(info, address, NULL, &known, &why) != KMETA_OK)
-		verify_fail(v, address, &why);
+	if (disk_read(disk, DISK_LOG, NULL, &known, &why) != KMETA_OK)
+		verifier_fail(v, disk->info.address, &why);
 }
 
-static void verify_address(struct verifier *v, const char *address, struct kmeta_point until,
-                           struct kmeta_info **info)
+enum verified verifier_check(struct verifier *v, struct disk *disk, struct kmeta_point until,
+                             bool overview)
 {
+	const char *address = disk->info.address;
+	enum verified has = VERIFIED_NO_LOG;
 	struct kmeta_finding why;
 	struct check_directory p;
 
 	if (check_address(v, &p, address, until, &why) == KMETA_OK) {
-		if (info)
-			give_overview(v, &p, address, info);
-		keep_node(v, &p, address);
+		if (overview)
+			give_overview(v, &p, disk);
+		if (p.is_directory || (p.segments && !p.files[0].failed))
+			has = p.segments ? VERIFIED_SEGMENTS : VERIFIED_NO_SEGMENT;
 	} else {
 		why.file = why.file ? why.file : address;
-		tell_one(v, address, &why);
+		verifier_report_one(v, address, &why);
 	}
 	check_directory_release(&p);
+	return has;
 }
 
 /* Decides what to check, by the options in "v". */
@@ -318,7 +284,7 @@ static enum kmeta_status take_wishes(struct verifier *v, struct kmeta_finding *w
 	const release_set releases = release < 0 ? RELEASES_ALL : RELEASE_ONLY(release);
 
 	buffer_add(&v->voters, own->static_voters, own->static_voters_count * sizeof(int32_t));
-	if (!v->nodes || v->voters.failed)
+	if (v->voters.failed)
 		return finding_memory(why);
 	numbers_sort(v->voters.at, own->static_voters_count);
 	v->wishes = (struct check_wishes){
@@ -357,54 +323,28 @@ static void set_releases(struct verifier *v)
 	v->totals->last_release = release_series(releases_range(v->releases).last);
 }
 
-static void verify_all(struct verifier *v, const char *const *addresses, size_t count)
+enum kmeta_status verifier_begin(struct verifier *v, const struct kmeta_verify_options *options)
 {
-	const struct kmeta_point *points = v->options.points;
-	struct kmeta_finding why;
-
+	*v->totals = (struct kmeta_verify_totals){ .first_lost = -1,
+		                                   .last_lost = -1,
+		                                   .first_offset = -1,
+		                                   .last_offset = -1,
+		                                   .first_time = -1,
+		                                   .last_time = -1,
+		                                   .first_epoch = -1,
+		                                   .last_epoch = -1 };
+	v->releases = RELEASES_ALL;
 	pthread_mutex_init(&v->lock, NULL);
-	for (size_t i = 0; i < count; i++)
-		verify_address(v, addresses[i], points ? points[i] : (struct kmeta_point){ 0 },
-		               v->options.infos ? &v->options.infos[i] : NULL);
-	if (v->wishes.checks & KMETA_CHECK_NODES && !v->wishes.start_alone &&
-	    check_nodes(v->nodes, v->nodes_count, v->wishes.dialect, report_findings, v, &why) !=
-	            KMETA_OK)
-		verify_fail(v, why.file, &why);
-	set_releases(v);
-	pthread_mutex_destroy(&v->lock);
+	v->is_of_first_release = is_first_release(options);
+	if (OPTIONS_TAKE(v->options, context, options, v->why) != KMETA_OK)
+		return KMETA_FAILED;
+	return take_wishes(v, v->why);
 }
 
-enum kmeta_status kmeta_verify(const char *const *addresses, size_t count,
-                               const struct kmeta_verify_options *options, kmeta_report *report,
-                               void *context, struct kmeta_verify_totals *totals,
-                               struct kmeta_finding *why)
+enum kmeta_status verifier_end(struct verifier *v)
 {
-	struct verifier v = { .report = report,
-		              .report_context = context,
-		              .totals = totals,
-		              .releases = RELEASES_ALL,
-		              .why = why,
-		              .is_of_first_release = is_first_release(options),
-		              .nodes = calloc(count + 1, sizeof(*v.nodes)) };
-	enum kmeta_status status = OPTIONS_TAKE(v.options, context, options, why);
-
-	*totals = (struct kmeta_verify_totals){ .first_lost = -1,
-		                                .last_lost = -1,
-		                                .first_offset = -1,
-		                                .last_offset = -1,
-		                                .first_time = -1,
-		                                .last_time = -1,
-		                                .first_epoch = -1,
-		                                .last_epoch = -1 };
-	if (status == KMETA_OK)
-		status = take_wishes(&v, why);
-	if (status == KMETA_OK) {
-		verify_all(&v, addresses, count);
-		status = v.failed ? KMETA_FAILED : KMETA_OK;
-	}
-	for (size_t i = 0; i < v.nodes_count; i++)
-		identity_release(&v.nodes[i].identity);
-	free(v.nodes);
-	kmeta_buffer_release(&v.voters);
-	return status;
+	set_releases(v);
+	pthread_mutex_destroy(&v->lock);
+	kmeta_buffer_release(&v->voters);
+	return v->failed ? KMETA_FAILED : KMETA_OK;
 }

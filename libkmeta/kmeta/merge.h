@@ -8,7 +8,7 @@
  *    their neighbours, the names of segments, and leader-epoch-checkpoint. An even vote is reported.
  * 3. Different sound bytes at one offset are a branch. As in Raft, the copy with the higher last
  *    epoch wins, then the longer one. The sound checkpoint of any copy may be the first state.
- *    Copies with different cluster ids are refused.
+ *    Copies with different cluster ids, or without a common history, are refused.
  * 4. The order of the copies does not matter.
  */
 #ifndef KMETA_MERGE_H

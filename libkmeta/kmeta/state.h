@@ -327,7 +327,10 @@ typedef bool kmeta_drain(void *context, struct kmeta_buffer *out);
  */
 typedef bool kmeta_wanted(void *context, const struct kmeta_entity *entity);
 
-/* A voter of a quorum whose voters can change (KIP-853), with one endpoint. */
+/*
+ * A voter of a quorum whose voters can change (KIP-853), with one endpoint. In an array, the next
+ * elements with the same id are its other endpoints.
+ */
 struct kmeta_voter {
 	/* The node id, and the directory.id from the node's meta.properties. */
 	int32_t id;

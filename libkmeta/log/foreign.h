@@ -24,4 +24,7 @@ bool foreign_begins_with_metadata(struct kmeta_bytes start);
  */
 bool foreign_blame_terminal(struct stream *s, struct kmeta_finding *why);
 
+/* In source.c. True for a regular file that is known to be no log; "what" then says what it is. */
+bool source_is_foreign(const char *path, struct kmeta_finding *what);
+
 #endif

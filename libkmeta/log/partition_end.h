@@ -6,9 +6,6 @@
 #include "base/batch_frame.h"
 #include "kmeta/log.h"
 
-/* In a log directory without the segments of its partitions: where these ended. */
-#define PARTITION_ENDS_FILE "collect.json"
-
 struct scanned_end {
 	int64_t end_offset;  /* after the last whole batch, or the start of a later segment */
 	int64_t last_offset; /* of that batch; -1: there is none */

@@ -535,3 +535,15 @@ enum kmeta_status kmeta_source_wait(struct kmeta_source *source, int millisecond
 	watch_close(&watch);
 	return source_result(source, status, why);
 }
+
+bool source_is_foreign(const char *path, struct kmeta_finding *what)
+{
+	struct kmeta_source *source = NULL;
+	struct stat st;
+	const bool is_foreign = stat(path, &st) == 0 && S_ISREG(st.st_mode) &&
+	                        kmeta_source_open(&source, path, NULL, what) != KMETA_OK &&
+	                        what->code == KMETA_NOT_A_LOG;
+
+	kmeta_source_close(source);
+	return is_foreign;
+}

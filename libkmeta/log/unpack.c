@@ -16,6 +16,7 @@
 #include <jansson.h>
 
 #include "base/buffer.h"
+#include "base/file_names.h"
 #include "base/finding.h"
 #include "base/port.h"
 #include "base/table.h"
@@ -130,10 +131,10 @@ static bool is_of_macos(const struct inner_name *name)
 
 static bool is_small_file_of_kafka(const char *name)
 {
-	static const char *const patterns[] = { "meta.properties",  "*-checkpoint",
-		                                "quorum-state",     "partition.metadata",
-		                                "fetch.json",       ".kafka_cleanshutdown",
-		                                PARTITION_ENDS_FILE };
+	static const char *const patterns[] = { "meta.properties", "*-checkpoint",
+		                                "quorum-state",    "partition.metadata",
+		                                "fetch.json",      ".kafka_cleanshutdown",
+		                                COLLECTED_FILE };
 
 	for (size_t i = 0; i < sizeof(patterns) / sizeof(patterns[0]); i++)
 		if (!fnmatch(patterns[i], name, 0))
@@ -378,7 +379,7 @@ static void remove_kept_segments(const char *path)
 	closedir(directory);
 }
 
-/* "files" has the content of each PARTITION_ENDS_FILE, by its log directory. False: out of memory. */
+/* "files" has the content of each COLLECTED_FILE, by its log directory. False: out of memory. */
 static bool add_scanned_end(json_t *files, const struct inner_name *name,
                             const struct scanned_end *end)
 {
@@ -422,14 +423,14 @@ static enum kmeta_status settle_folder(struct unpacker *u, const struct scanned_
 static enum kmeta_status write_scanned_ends(struct unpacker *u, const char *log_directory,
                                             const json_t *content)
 {
-	char path[NAME_SIZE + sizeof(PARTITION_ENDS_FILE)];
+	char path[NAME_SIZE + sizeof(COLLECTED_FILE)];
 	char *text = json_dumps(content, JSON_COMPACT);
 	enum kmeta_status status = KMETA_OK;
 	int fd;
 
 	if (!text)
 		return finding_memory(u->why);
-	snprintf(path, sizeof(path), "%s/" PARTITION_ENDS_FILE, log_directory);
+	snprintf(path, sizeof(path), "%s/" COLLECTED_FILE, log_directory);
 	fd = create_unpacked(u, path);
 	if (fd < 0 ? errno != EEXIST : !spool_write(fd, text, strlen(text), 0))
 		status = cannot_unpack(u, path);

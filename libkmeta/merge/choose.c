@@ -7,11 +7,15 @@
 
 #include "base/search.h"
 #include "merge/copy.h"
+#include "quorum/newest.h"
 
 static int order_in_raft(const struct kmeta_merge_copy *a, const struct kmeta_merge_copy *b,
                          int then)
 {
-	return order_by(b->last_epoch, a->last_epoch, order_by(b->end_offset, a->end_offset, then));
+	const int order = log_end_order((struct log_end){ b->last_epoch, b->end_offset },
+	                                (struct log_end){ a->last_epoch, a->end_offset });
+
+	return order ? order : then;
 }
 
 /* Where Raft sees no difference between copies, the later leader wins, then the one with more twins. */
@@ -118,6 +122,7 @@ void choose_pieces(struct kmeta_merge *m)
 
 	for (const struct copy *c = m->copies; c < m->copies + m->count; c++)
 		best = order_in_raft(c->facts, best->facts, 0) < 0 ? c : best;
+	m->newest = best->number;
 	qsort(m->sorted, m->pieces_count, sizeof(struct piece *), by_choice);
 	for (size_t i = 0; i < m->pieces_count; i++) {
 		struct piece *p = m->sorted[i];

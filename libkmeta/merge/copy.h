@@ -73,6 +73,7 @@ struct kmeta_merge {
 	struct piece start;             /* stands before the merged log */
 	struct kmeta_merge_checkpoint *checkpoints;
 	size_t count, pieces_count, pieces_capacity, checkpoints_count, checkpoints_capacity;
+	size_t newest; /* the number of the path with the newest log */
 	struct findings doubts;
 	struct splice splice;
 	struct splice_reader reader;

@@ -9,7 +9,9 @@
 #include "base/search.h"
 #include "events/events.h"
 #include "merge/copy.h"
+#include "merge/merge_disks.h"
 #include "problems/since.h"
+#include "quorum/history.h"
 
 enum { DOUBTS_KEPT = 100 };
 
@@ -22,10 +24,10 @@ static int by_node_and_path(const void *a, const void *b)
 	return order_by(x->facts->node.id, y->facts->node.id, strcmp(x->path, y->path));
 }
 
-static enum kmeta_status list_copies(struct kmeta_merge *m, const char *const *paths, size_t count,
-                                     struct kmeta_finding *why)
+static enum kmeta_status list_copies(struct kmeta_merge *m, const char *const *paths,
+                                     struct disk_list disks, struct kmeta_finding *why)
 {
-	const struct copy *known = NULL;
+	const size_t count = disks.count;
 
 	m->facts = calloc(count + 1, sizeof(*m->facts));
 	m->copies = calloc(count + 1, sizeof(*m->copies));
@@ -33,30 +35,22 @@ static enum kmeta_status list_copies(struct kmeta_merge *m, const char *const *p
 		return finding_memory(why);
 	for (m->count = 0; m->count < count; m->count++) {
 		struct copy *c = &m->copies[m->count];
-		struct kmeta_node *node = &m->facts[m->count].node;
+		const struct disk *disk = disks.at[m->count];
 
 		*c = (struct copy){ .facts = &m->facts[m->count],
-			            .path = paths[m->count],
+			            .path = paths ? paths[m->count] : disk->info.address,
 			            .number = m->count,
 			            .listed = { -1, -1 } };
-		*c->facts = (struct kmeta_merge_copy){
-			.first = -1, .last = -1, .last_epoch = -1, .differs_from = -1
-		};
-		if (kmeta_node_read(c->path, node, why) == KMETA_FAILED) {
-			node->id = -1;
-			if (copy_report(m, c, c->path, why) != KMETA_OK)
-				return KMETA_FAILED;
-		}
-		if (!*node->cluster_id)
+		*c->facts = (struct kmeta_merge_copy){ .node = disk->node,
+			                               .first = -1,
+			                               .last = -1,
+			                               .last_epoch = -1,
+			                               .differs_from = -1 };
+		if (disk->fault.code == KMETA_SOUND)
 			continue;
-		known = known ? known : c;
-		if (strcmp(known->facts->node.cluster_id, node->cluster_id) != 0) {
-			finding_set(why, KMETA_OTHER_CLUSTER,
-			            "it belongs to another cluster: cluster.id is %s, and %s in %s",
-			            node->cluster_id, known->facts->node.cluster_id, known->path);
-			why->file = c->path;
+		*why = disk->fault;
+		if (copy_report(m, c, c->path, why) != KMETA_OK)
 			return KMETA_FAILED;
-		}
 	}
 	/* All later steps see the copies in this order, so that of the paths cannot matter. */
 	qsort(m->copies, count, sizeof(*m->copies), by_node_and_path);
@@ -227,9 +221,11 @@ static enum kmeta_status run_merge(struct kmeta_merge *m, struct kmeta_finding *
 	return KMETA_FAILED;
 }
 
-enum kmeta_status kmeta_merge_open(struct kmeta_merge **merge, const char *const *paths,
-                                   size_t count, const struct kmeta_merge_options *options,
-                                   struct kmeta_finding *why)
+/* "paths" NULL: borrow those of the disks. */
+static enum kmeta_status open_merge(struct kmeta_merge **merge, const char *const *paths,
+                                    struct disk_list disks,
+                                    const struct kmeta_merge_options *options,
+                                    struct kmeta_finding *why)
 {
 	struct kmeta_merge *m = calloc(1, sizeof(*m));
 
@@ -238,12 +234,53 @@ enum kmeta_status kmeta_merge_open(struct kmeta_merge **merge, const char *const
 	m->doubts.limit = DOUBTS_KEPT;
 	m->reader.splice = &m->splice;
 	if (OPTIONS_TAKE(m->options, context, options, why) != KMETA_OK ||
-	    list_copies(m, paths, count, why) != KMETA_OK || run_merge(m, why) != KMETA_OK) {
+	    list_copies(m, paths, disks, why) != KMETA_OK || run_merge(m, why) != KMETA_OK) {
 		kmeta_merge_close(m);
 		return KMETA_FAILED;
 	}
 	*merge = m;
 	return KMETA_OK;
+}
+
+enum kmeta_status merge_disks(struct kmeta_merge **merge, struct disk_list disks,
+                              const struct kmeta_merge_options *options, struct kmeta_finding *why)
+{
+	return open_merge(merge, NULL, disks, options, why);
+}
+
+size_t merge_newest_copy(const struct kmeta_merge *m)
+{
+	return m->newest;
+}
+
+static enum kmeta_status check_one_history(const char *const *paths, struct disk_list disks,
+                                           struct kmeta_finding *why)
+{
+	struct histories histories;
+	enum kmeta_status status = histories_find(&histories, disks, why);
+
+	for (size_t n = 0; status == KMETA_OK && n < disks.count; n++)
+		if (histories.of[n]) {
+			status = history_refuse(&histories, disks, n, why);
+			why->file = paths[n];
+		}
+	histories_release(&histories);
+	return status;
+}
+
+enum kmeta_status kmeta_merge_open(struct kmeta_merge **merge, const char *const *paths,
+                                   size_t count, const struct kmeta_merge_options *options,
+                                   struct kmeta_finding *why)
+{
+	struct disk_list disks;
+	enum kmeta_status status = disk_list_open(&disks, paths, count, why);
+
+	if (status == KMETA_OK)
+		status = check_one_history(paths, disks, why);
+	if (status == KMETA_OK)
+		status = open_merge(merge, paths, disks, options, why);
+	disk_list_release(&disks);
+	return status;
 }
 
 void kmeta_merge_close(struct kmeta_merge *m)

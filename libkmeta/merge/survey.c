@@ -6,9 +6,11 @@
 #include <sys/stat.h>
 
 #include "base/buffer.h"
+#include "base/file_names.h"
 #include "base/finding.h"
-#include "check/side_text.h"
 #include "merge/copy.h"
+#include "node/identity.h"
+#include "node/side_text.h"
 
 static bool keep_first_error(void *context, const struct kmeta_finding *finding)
 {
@@ -184,7 +186,9 @@ enum kmeta_status survey_copy(struct kmeta_merge *m, struct copy *c, struct kmet
 
 	/* A node may have lost all its files. */
 	if (exists && S_ISDIR(st.st_mode) &&
-	    logdir_open(&c->dir, c->path, c->facts->node.id >= 0, why) != KMETA_OK)
+	    logdir_open(&c->dir, c->path,
+	                c->facts->node.id >= 0 || identity_has(c->path, METADATA_DIRECTORY),
+	                why) != KMETA_OK)
 		return KMETA_FAILED;
 	c->files = calloc(segments->count + 1, sizeof(*c->files));
 	if (!c->files)

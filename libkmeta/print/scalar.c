@@ -283,14 +283,14 @@ char *uuid_print(char *at, const uint8_t uuid[16])
 	return at + UUID_TEXT;
 }
 
-bool uuid_parse(const char *text, size_t size, uint8_t uuid[16])
+bool uuid_parse_as_java(const char *text, size_t size, uint8_t uuid[16])
 {
 	uint32_t bits = 0;
 	int have = 0, n = 0;
 
-	if (size != UUID_TEXT)
+	if (size != UUID_TEXT && (size != UUID_TEXT + 2 || memcmp(text + UUID_TEXT, "==", 2) != 0))
 		return false;
-	for (size_t i = 0; i < size; i++) {
+	for (size_t i = 0; i < UUID_TEXT; i++) {
 		const char *digit = memchr(url_safe, text[i], 64);
 
 		if (!digit)
@@ -302,7 +302,13 @@ bool uuid_parse(const char *text, size_t size, uint8_t uuid[16])
 			uuid[n++] = (uint8_t)(bits >> have);
 		}
 	}
-	return !(bits & 15);
+	return true;
+}
+
+bool uuid_parse(const char *text, size_t size, uint8_t uuid[16])
+{
+	return uuid_parse_as_java(text, size, uuid) && size == UUID_TEXT &&
+	       strchr("AQgw", text[UUID_TEXT - 1]);
 }
 
 /* ---- doubles ---- */

@@ -31,4 +31,7 @@ char *uuid_print(char *at, const uint8_t uuid[16]);
 /* Parses a uuid in that form. False: the text is no uuid. */
 bool uuid_parse(const char *text, size_t size, uint8_t uuid[16]);
 
+/* The same for a file that Kafka reads: Java takes padding, and ignores the last four bits. */
+bool uuid_parse_as_java(const char *text, size_t size, uint8_t uuid[16]);
+
 #endif

@@ -3,7 +3,7 @@
 #include "base/buffer.h"
 #include "base/finding.h"
 #include "base/wire.h"
-#include "check/side_text.h"
+#include "node/side_text.h"
 #include "record/kind.h"
 #include "rewrite/rewriter.h"
 

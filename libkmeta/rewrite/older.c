@@ -8,10 +8,14 @@
 #include "record/encode.h"
 #include "record/kind.h"
 #include "record/releases.h"
+#include "rewrite/entities.h"
 #include "rewrite/rewriter.h"
 
 /* 3.3-IV3. Servers that know only lower levels have other layouts of records. */
 enum { LOWEST_LEVEL = 7 };
+
+/* 4.4-IV1 */
+enum { NETWORKS_IN_ACLS = 32 };
 
 /* The versions of records that brought these fields. */
 enum { BROKER_WITH_DIRECTORIES = 3, BROKER_WITH_CORDONS = 4, PARTITION_WITH_ELR = 2 };
@@ -46,6 +50,14 @@ bool kmeta_metadata_version_is_stable(int64_t level)
 	return releases_of_level(level).stable != 0;
 }
 
+/* The first release in which a level is stable. */
+static int release_of_level(int64_t level)
+{
+	const struct release_support support = releases_of_level(level);
+
+	return releases_range(support.stable ? support.stable : support.unstable).first;
+}
+
 static bool level_has(const struct lowering *l, int32_t type, int32_t version)
 {
 	return l->level >= record_level(type, version);
@@ -76,7 +88,7 @@ static bool lower_feature(struct rewriter *r)
 	struct lowering *l = (struct lowering *)r;
 	const struct kmeta_bytes name = rewriter_bytes(r, "name");
 	const int64_t before = rewriter_integer(r, "featureLevel");
-	const bool is_elr = bytes_are(name, "eligible.leader.replicas.version");
+	const bool is_elr = bytes_are(name, ELR_FEATURE);
 	const bool is_possible =
 		!is_elr || level_has(l, KMETA_PARTITION_RECORD, PARTITION_WITH_ELR);
 	int64_t level = 0;
@@ -135,10 +147,26 @@ static bool lower_config(struct rewriter *r)
 	return true;
 }
 
+bool older_misreads(const struct kmeta_entity *entity, int64_t level)
+{
+	const struct kmeta_field *host = kmeta_fields_find(entity->fields, "host");
+
+	return entity->kind == KMETA_ACL && level > 0 && level < NETWORKS_IN_ACLS &&
+	       host->value.bytes.size &&
+	       memchr(host->value.bytes.data, '/', host->value.bytes.size);
+}
+
+bool older_lacks_operation(const struct kmeta_entity *entity, int64_t level)
+{
+	return entity->kind == KMETA_ACL && releases_of_level(level).unstable &&
+	       release_of_level(level) < KAFKA_4_1 &&
+	       kmeta_fields_find(entity->fields, "operation")->value.integer ==
+	               ACL_TWO_PHASE_COMMIT;
+}
+
 static bool lower_acl(struct rewriter *r)
 {
-	if (rewriter_integer(r, "operation") == ACL_TWO_PHASE_COMMIT &&
-	    ((struct lowering *)r)->release < KAFKA_4_1)
+	if (older_lacks_operation(&r->entity, ((struct lowering *)r)->level))
 		rewriter_drop(r, KMETA_REWRITE_UNKNOWN);
 	return true;
 }
@@ -196,12 +224,9 @@ static enum kmeta_status check_lowering(int64_t from, int64_t to, struct kmeta_f
 enum kmeta_status kmeta_image_lower(struct kmeta_image *image, int64_t level, kmeta_rewritten *seen,
                                     void *context, struct kmeta_finding *why)
 {
-	const struct release_support support = releases_of_level(level);
-	struct lowering l = {
-		.r = { .image = image, .seen = seen, .context = context },
-		.level = level,
-		.release = releases_range(support.stable ? support.stable : support.unstable).first
-	};
+	struct lowering l = { .r = { .image = image, .seen = seen, .context = context },
+		              .level = level,
+		              .release = release_of_level(level) };
 	bool room;
 
 	if (check_lowering(image->moment.level, level, why) != KMETA_OK)

@@ -87,27 +87,47 @@ static void add_control_number(struct checkpoint *c, uint8_t type, const char *n
 
 /* ---- voters ---- */
 
-/* Encodes a voter as an element of the array in VotersRecord. */
-static void put_voter(struct kmeta_buffer *out, const struct kmeta_voter *voter)
+/* Elements that follow each other with one id are the endpoints of one voter. Returns their number. */
+static size_t count_endpoints(const struct kmeta_checkpoint_options *options, size_t first)
 {
-	enum { ID, DIRECTORY, ENDPOINTS, NAME, HOST, PORT, VERSIONS, LEAST, MOST };
-	const struct kmeta_schema_field *f = schema_voter.fields;
-	struct kmeta_field fields[] = {
-		{ .schema = &f[ID], .span = 1, .value.integer = voter->id },
-		{ .schema = &f[DIRECTORY], .span = 1, .value.bytes = { voter->directory, 16 } },
-		{ .schema = &f[ENDPOINTS], .span = 5, .value.integer = 1 },
-		{ .schema = &f[ENDPOINTS], .span = 4, .flags = KMETA_VALUE_ELEMENT },
-		{ .schema = &f[NAME], .span = 1, .value.bytes = bytes_of(voter->listener) },
-		{ .schema = &f[HOST], .span = 1, .value.bytes = bytes_of(voter->host) },
-		{ .schema = &f[PORT], .span = 1, .value.integer = voter->port },
-		{ .schema = &f[VERSIONS], .span = 3 },
-		{ .schema = &f[LEAST], .span = 1, .value.integer = voter->least_version },
-		{ .schema = &f[MOST], .span = 1, .value.integer = voter->most_version },
-	};
-	const struct kmeta_fields all = { .at = fields,
-		                          .count = sizeof(fields) / sizeof(fields[0]) };
+	size_t end = first;
 
-	encode_body(out, &schema_voter, &all);
+	while (end < options->voters_count && options->voters[end].id == options->voters[first].id)
+		end++;
+	return end - first;
+}
+
+static size_t count_given_voters(const struct kmeta_checkpoint_options *options)
+{
+	size_t count = 0;
+
+	for (size_t i = 0; i < options->voters_count; i += count_endpoints(options, i))
+		count++;
+	return count;
+}
+
+static void put_compact_text(struct kmeta_buffer *out, const char *text)
+{
+	buffer_varint(out, strlen(text) + 1);
+	buffer_text(out, text);
+}
+
+/* Encodes a voter as an element of the array in VotersRecord. Each struct ends with its tags. */
+static void put_voter(struct kmeta_buffer *out, const struct kmeta_voter *voter, size_t endpoints)
+{
+	buffer_big_endian(out, (uint32_t)voter->id, sizeof(voter->id));
+	buffer_add(out, voter->directory, sizeof(voter->directory));
+	buffer_varint(out, endpoints + 1);
+	for (size_t i = 0; i < endpoints; i++) {
+		put_compact_text(out, voter[i].listener);
+		put_compact_text(out, voter[i].host);
+		buffer_big_endian(out, voter[i].port, sizeof(voter->port));
+		buffer_varint(out, 0);
+	}
+	buffer_big_endian(out, (uint16_t)voter->least_version, sizeof(voter->least_version));
+	buffer_big_endian(out, (uint16_t)voter->most_version, sizeof(voter->most_version));
+	buffer_varint(out, 0);
+	buffer_varint(out, 0);
 }
 
 /* The image has each voter in this form, after a frame. */
@@ -138,7 +158,7 @@ static enum kmeta_status add_voters(struct checkpoint *c)
 {
 	const bool given = c->options.voters != NULL;
 	const size_t count =
-		given ? c->options.voters_count : c->image->voters.size / sizeof(int32_t);
+		given ? count_given_voters(&c->options) : c->image->voters.size / sizeof(int32_t);
 	enum kmeta_status status = KMETA_OK;
 
 	if (!count)
@@ -146,8 +166,9 @@ static enum kmeta_status add_voters(struct checkpoint *c)
 	c->value.size = 0;
 	buffer_big_endian(&c->value, 0, 2);
 	buffer_varint(&c->value, count + 1);
-	for (size_t i = 0; given && i < count; i++)
-		put_voter(&c->value, &c->options.voters[i]);
+	for (size_t i = 0; given && i < c->options.voters_count;
+	     i += count_endpoints(&c->options, i))
+		put_voter(&c->value, &c->options.voters[i], count_endpoints(&c->options, i));
 	if (!given)
 		status = put_voters_of_image(c);
 	buffer_varint(&c->value, 0);
@@ -300,8 +321,9 @@ static void add_leader_change(struct checkpoint *c)
 	buffer_big_endian(&c->value, 0, 2);
 	buffer_big_endian(&c->value, (uint32_t)voters->id, sizeof(voters->id));
 	for (int list = 0; list < 2; list++) {
-		buffer_varint(&c->value, c->options.voters_count + 1);
-		for (size_t i = 0; i < c->options.voters_count; i++) {
+		buffer_varint(&c->value, count_given_voters(&c->options) + 1);
+		for (size_t i = 0; i < c->options.voters_count;
+		     i += count_endpoints(&c->options, i)) {
 			buffer_big_endian(&c->value, (uint32_t)voters[i].id, sizeof(voters->id));
 			buffer_varint(&c->value, 0);
 		}

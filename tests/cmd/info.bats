@@ -137,7 +137,7 @@ first() {
 
 @test "only checkpoints, only formatted, only bootstrap.checkpoint" {
 	info "$cases/directory-with-checkpoints-only/in"
-	[ "$status" -eq 0 ]
+	[ "$status" -eq 1 ]
 	has "ends @300, last epoch 2, no records after the checkpoint"
 	has "there is no meta.properties, so its node is unknown"
 	info "$cases/directory-with-checkpoints-only/fresh"

@@ -418,7 +418,8 @@ meta.properties" ]
 	[ "${words/would write/wrote}" = "${output/, read back and verified/}" ]
 	salvage --dry-run "$quorum/node-1" "$quorum/node-2"
 	[ "$status" -eq 0 ]
-	[ "$output" = "${words/write: out:/write:}" ]
+	words=${words/write: out:/write:}
+	[ "${output%%next: *}" = "${words%%next: *}" ]
 	salvage --dry-run -o json "$quorum/node-1"
 	[ "$(tail -n 1 <<<"$output" | jq '.summary.out')" = null ]
 }

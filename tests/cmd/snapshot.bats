@@ -130,7 +130,7 @@ directory.id=Aa1Aa1Aa1Aa1Aa1Aa1Aa1A" ]
 		"$TESTDATA/real/kraft-4.3-full/node-2"
 	snapshot --force --out=new "$node"
 	[ "$status" -eq 0 ]
-	said "no node can become leader from it: node 1 is not among the voters"
+	[[ $output == *"no node can become leader from it: node 1 is not among the voters"* ]]
 	same_state new "$node"
 }
 

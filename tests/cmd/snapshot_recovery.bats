@@ -72,7 +72,7 @@ step() {
 @test "a controller alone: the brokers may be ahead" {
 	writes 0 --voters=1 controller-1
 	says "and of broker 11, which may be ahead"
-	says 'kmeta-info "$DIR"'
+	says 'kmeta info -v "$DIR"'
 	says "--keep-brokers"
 }
 
@@ -81,7 +81,8 @@ step() {
 	cp -r controller-1 stranger
 	sed -i 's/^cluster.id=.*/cluster.id=other/' stranger/meta.properties
 	refused "it belongs to another cluster" --voters=1 controller-1 stranger
-	kmeta-info controller-1 "it's here" stranger | grep -o 'kmeta-snapshot --.*' | sh
+	said "kmeta snapshot --out=new --voters=1 stranger"
+	kmeta-info controller-1 "it's here" stranger | grep -m1 -o 'kmeta snapshot --.*' | sh
 	same_state new "it's here"
 }
 
@@ -98,6 +99,8 @@ step() {
 	writes 0 --voters=1 controller-1
 	mv new recovered
 	writes 1 --voters=1 recovered broker-11
+	kmeta-image new topics | grep -q late
+	writes 1 --exact --voters=1 recovered broker-11
 	same_state new recovered
 	says "lost: broker-11 is on another branch from offset 46 on, with topic late"
 }
@@ -105,13 +108,15 @@ step() {
 @test "others fill damage; a torn end is a loss, and a hole is refused" {
 	cp -r broker-11 sound
 	"$BATS_TEST_DIRNAME/spoil.py" "broker-11/$segment" 5 flip
-	writes 0 --voters=1 controller-1 broker-11
+	writes 0 --exact --voters=1 controller-1 broker-11
 	same_state new sound
 	truncate -s -3 "broker-11/$segment"
-	writes 1 --voters=1 controller-1 broker-11
+	writes 1 --exact --voters=1 controller-1 broker-11
 	says "lost: the log went on at offset 91"
 	same_state new sound@91
-	refused "kmeta-salvage --past-holes" --voters=1 broker-11
+	refused "--past-holes" --voters=1 broker-11
+	writes 1 --past-holes --voters=1 broker-11
+	kmeta-image new topics | grep -q late
 }
 
 @test "a copy by kmeta-fetch says its cluster and its epoch" {
@@ -119,7 +124,7 @@ step() {
 	cp -r broker-11/__cluster_metadata-0 backup
 	refused "name the cluster with --cluster-id" --voters=2 backup
 	echo '{"clusterId": "of-the-backup", "leaderEpoch": 7}' >backup/fetch.json
-	writes 0 --voters=2 backup
+	writes 1 --voters=2 backup
 	says "epoch 107"
 	[ "$(paste -sd' ' new/meta.properties)" = "version=1 node.id=2 cluster.id=of-the-backup directory.id=Bb2Bb2Bb2Bb2Bb2Bb2Bb2A" ]
 	refused "it belongs to another cluster" --voters=1 controller-1 backup
@@ -146,6 +151,9 @@ step() {
 	mv broker-11/late-1 second
 	echo garbage >broker-11/early-0/partition.metadata
 	writes 0 -n --voters=1 controller-1@50 broker-11 second
+	says "kept as at the end of the log"
+	[[ $output != *strays:* ]]
+	run kmeta-snapshot -n --exact --voters=1 controller-1@50 broker-11 second
 	says "undone: going back from @92 to @50 loses topic late"
 	says $'strays: broker-11 has partitions that the new state does not know there: late-0\n'
 	says $'strays: second has partitions that the new state does not know there: late-1\n'
@@ -167,9 +175,8 @@ step() {
 	writes 0 --voters=1 "$node/__cluster_metadata-0" broker-11/
 	step "Move the old"
 	step "put the new log"
-	DIR=$node/ step "On every other node"
-	step "put the new log"
 	if step "put the new log"; then false; fi
+	step "Move the old" || true
 	diff -r new/__cluster_metadata-0 "$node/__cluster_metadata-0"
 	[[ -d $node/early-0 && ! -e broker-11/__cluster_metadata-0 ]]
 	[ -z "$(find . -type f -exec md5sum {} + | cut -c-32 | sort | comm -13 - ../before)" ]
@@ -248,7 +255,7 @@ step() {
 	for history in "$TESTDATA"/generated/{history-4.3.1-12,history-4.4.0-13e,image-4.3.1}; do
 		kept=$(kmeta-image -o records "$history" brokers | jq .data.brokerId | sed -n 'p;n' | paste -sd,)
 		rm -rf new
-		kmeta-snapshot -q --node-id=1 --cluster-id=x --metadata-version=3.7 --keep-brokers="$kept" --out=new "$history" || [ $? = 1 ]
+		kmeta-snapshot -q --node-id=1 --cluster-id=x --force --metadata-version=3.7 --keep-brokers="$kept" --out=new "$history" || [ $? = 1 ]
 		fields PARTITION . | jq -se --argjson kept "[$kept]" --slurpfile old <(kmeta-image -o records "$history") '
 			[., [$old[] | select(.type == "PARTITION_RECORD").data]] | transpose | length > 0 and all(
 			.[1] as $was | ($was.replicas - $kept) as $gone | .[0] |
@@ -269,7 +276,7 @@ step() {
 	run -0 kmeta-snapshot --bootstrap=controller-1 --out=bootstrap.checkpoint "$full/node-1"
 	step "Put the new records"
 	diff <(kmeta-image -o records --show-secrets controller-1/bootstrap.checkpoint) \
-		<(kmeta-image -o records controller-1/bootstrap.before && kmeta-image -o records --show-secrets "$full/node-1" quotas acls scram)
+		<(kmeta-image -o records controller-1/__cluster_metadata-1/bootstrap.checkpoint && kmeta-image -o records --show-secrets "$full/node-1" quotas acls scram)
 	run -0 kmeta-snapshot -n --only=acl --bootstrap=controller-1 "$TESTDATA/real/kraft-3.3/node-1"
 	says "2 quotas"
 	run -0 kmeta-snapshot -n --bootstrap=controller-1 "$TESTDATA/real/kraft-4.4/node-1"

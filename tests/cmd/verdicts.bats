@@ -44,7 +44,7 @@ PATH=$KMETA_BIN:$PATH
 @test "a log that ends inside a batch of another cannot follow it" {
 	run -1 kmeta info "$cases"/log-ends-inside-a-batch/node-*
 	[[ $output == *"node 2: its log ends at offset 7, inside a batch of node 1"* ]]
-	[[ ${lines[-1]} == "first: node 2 cannot follow node 1"* ]]
+	[[ $output == *"first: node 2 cannot follow node 1"* ]]
 }
 
 @test "brokers and further log directories are no broken quorum" {

@@ -1,7 +1,6 @@
 # SPDX-License-Identifier: Apache-2.0
 """steps.py: does what kmeta-snapshot prints under "next:". Commands run as they are; an unknown sentence fails."""
 import re
-import shutil
 import textwrap
 
 from cluster import USER
@@ -38,9 +37,8 @@ class Operator:
             if (self.cluster.directory(node) / METADATA).exists():
                 self.cluster.shell(node, lines)
 
-    def install_older(self, _nodes, lines):
+    def install_older(self, _nodes, _lines):
         self.cluster.release = self.older_release
-        self.run(self.everyone, lines)
 
     def set_dynamic(self, _nodes, lines):
         self.cluster.configure(self.everyone, *lines.strip().split('='))
@@ -73,11 +71,8 @@ class Operator:
         for node in self.other_voters():
             self.cluster.shell(node, lines, USER, COPY=self.cluster.directory(self.first_voters[0]) / METADATA)
 
-    def replace_bootstrap(self, _nodes, _lines):
-        first, *others = map(self.cluster.directory, self.cluster.controllers)
-        file = next(next(first.rglob('bootstrap.before')).parent.glob('*.checkpoint'))
-        for other in others:
-            shutil.copyfile(file, other / file.relative_to(first))
+    def replace_bootstrap(self, _nodes, lines):
+        self.run(self.cluster.controllers[1:], lines)
 
     def start_all(self, _nodes, _lines):
         self.cluster.start(self.everyone)
@@ -85,15 +80,15 @@ class Operator:
 
 SENTENCES = {
     'Stop every node': Operator.stop_all,
-    r'Move the old metadata logs aside|On node \d+, (put|fill)|Run this on node|Put the new records': Operator.run,
+    r'Move the old metadata logs aside|On node \d+, put|Run this on node|Put the new records|Give these partitions': Operator.run,
     'On every (other )?node that has a metadata log': Operator.run_where_log_is,
     'On every node, install the older release': Operator.install_older,
     f'Make sure that every node has this setting, and no {VOTERS}': Operator.set_dynamic,
     'Give .* this setting': Operator.set_static,
-    'Start node.*, then the brokers, but no other controller': Operator.start_first,
+    'Start node': Operator.start_first,
     "To get the other voters back, run this as Kafka's user .* and start them": Operator.format_and_start,
     f'To get the other voters back, stop .* set {VOTERS} as': Operator.stop_and_widen,
     'Bring a copy of': Operator.copy_log,
-    'Replace the same file on every other controller': Operator.replace_bootstrap,
+    'Do the same on every other controller': Operator.replace_bootstrap,
     'Start (all voters|every node)': Operator.start_all,
 }

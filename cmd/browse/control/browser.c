@@ -201,8 +201,8 @@ static void run_in_terminal(struct browser *b)
 		changed = press_next(b);
 		if (!changed)
 			terminal_wait(b->terminal, b->model.wake[0],
-			              browser_is_busy(b) || b->judge.process ? BUSY_MILLISECONDS
-			                                                     : IDLE_MILLISECONDS);
+			              browser_is_busy(b) || b->judge ? BUSY_MILLISECONDS
+			                                             : IDLE_MILLISECONDS);
 		changed |= browser_tick(b, false);
 		changed |= take_keys(b);
 		changed |= first_verdict_show(b);

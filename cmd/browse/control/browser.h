@@ -4,7 +4,6 @@
 #define BROWSE_BROWSER_H
 
 #include "../../common.h"
-#include "../../common/sibling.h"
 #include "../model/model.h"
 #include "../term/prompt.h"
 #include "../term/terminal.h"
@@ -27,8 +26,8 @@ struct browser {
 	struct prompt prompt;
 	struct script script;
 	struct own_keys own_keys;
-	struct sibling judge; /* kmeta-info */
-	bool shows_hints;     /* on the first start, until a key is pressed */
+	struct first_verdict *judge; /* NULL: none is on its way */
+	bool shows_hints;            /* on the first start, until a key is pressed */
 	bool quit;
 };
 

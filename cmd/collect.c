@@ -1,0 +1,174 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* collect.c: kmeta-collect packs what a recovery needs from one node, without any message of a topic. */
+#include "collect/collect.h"
+
+#include <errno.h>
+#include <unistd.h>
+
+static const struct command_option collect_options[] = {
+	{ .name = "out",
+	  .argument = "FILE.tar",
+	  .help = "the new archive, or - for standard output",
+	  .manual =
+	          "The new archive, which must not exist yet, or `-` for standard output. Required.",
+	  TO_TEXT(struct collect, out),
+	  .value = "new file" },
+	{ .name = "mode",
+	  .argument = "MODE",
+	  .group = GROUP_OUTPUT,
+	  .help = "the mode of the archive, such as 640; default 600",
+	  .manual =
+	          "The mode of the archive, in octal digits such as `640`. By default it has 600, as the metadata log holds credentials.",
+	  TO_TEXT(struct collect, mode_text),
+	  .value = "mode of files" },
+};
+
+static const struct option_text collect_texts[] = {
+	{ "show-secrets", "accepted, as by every command: no message shows a secret",
+	  "Accepted as by every command. The archive always has the credentials of the log." },
+	{ "dialect", "accepted, as by every command",
+	  "Accepted as by every command. No record is decoded." },
+	{ "quiet", NULL, "Say nothing but errors." },
+	{ NULL, NULL, NULL }
+};
+
+static const struct command_operand collect_operands[] = {
+	{ .title = "log directory", .many = true }, { .title = NULL }
+};
+
+static bool writes_stream(const struct collect *c)
+{
+	return !strcmp(c->out, "-");
+}
+
+static void collect_check(struct common *common)
+{
+	struct collect *c = (struct collect *)common;
+
+	if (!c->out || !*c->out)
+		common_usage(common, "--out names the new archive, or - for standard output");
+	if (writes_stream(c) && isatty(STDOUT_FILENO))
+		common_usage(
+			common,
+			"an archive is binary: send it to a file or a pipe, without -t if by kubectl exec or ssh");
+	c->place = (struct place){ .path = writes_stream(c) ? NULL : c->out,
+		                   .mode = place_parse_mode(common, c->mode_text) };
+	c->archive = writes_stream(c) ? &common->out.buffer : &c->own;
+}
+
+static enum kmeta_status read_disk_to_pack(struct collect *c, struct disk *disk,
+                                           struct kmeta_finding *why)
+{
+	const struct kmeta_info_options options = { .size = sizeof(options),
+		                                    .progress = common_progress,
+		                                    .context = &c->common };
+	const char *address = disk->info.address;
+
+	if (!disk->is_directory && access(address, F_OK) < 0)
+		return finding_system(why, address, ENOENT, "cannot open");
+	if (!disk->is_directory || !disk->home ||
+	    (!disk->info.has_properties && !disk->metadata && !info_has_partitions(disk->home)))
+		return common_fault(
+			why, KMETA_NOT_A_LOG, address,
+			"this is no log directory: name those of log.dirs and metadata.log.dir");
+	if (disk_is_locked(disk))
+		common_note(
+			&c->common,
+			"Kafka runs on %s: its partitions move on, so collect again after it has stopped, before a recovery",
+			address);
+	disk->folders.keeps_files = true;
+	return place_check_outside(&c->place, address, why) == KMETA_OK
+	               ? disk_read(disk, DISK_ENDS, &options, NULL, why)
+	               : KMETA_FAILED;
+}
+
+static enum kmeta_status write_archive_file(struct collect *c, struct kmeta_finding *why)
+{
+	static const char name[] = "archive";
+	struct kmeta_finding closing;
+	enum kmeta_status status;
+
+	if (place_open(&c->place, why) != KMETA_OK ||
+	    place_make_file(&c->place, &c->file, name, why) != KMETA_OK)
+		return KMETA_FAILED;
+	status = collect_pack(c, why);
+	/* Prefer the error of the file, such as a full disk. */
+	if (place_close_file(&c->file, &closing) != KMETA_OK &&
+	    (c->file.error || status == KMETA_OK)) {
+		*why = closing;
+		status = KMETA_FAILED;
+	}
+	return status == KMETA_OK ? place_finish(&c->place, name, why) : status;
+}
+
+static void say_collected(struct collect *c)
+{
+	struct kmeta_buffer line = { 0 };
+	int64_t logs = 0, partitions = 0;
+
+	for (size_t n = 0; n < c->disks.count; n++) {
+		logs += disk_has_records(c->disks.at[n]);
+		partitions += (int64_t)c->disks.at[n]->folders.count;
+	}
+	buffer_format(&line, "wrote %s: ", writes_stream(c) ? "standard output" : c->out);
+	output_count(&line, logs, "metadata log", "metadata logs");
+	buffer_text(&line, ", and the ends of ");
+	output_count(&line, partitions, "partition", "partitions");
+	buffer_text(&line, " in ");
+	output_count(&line, c->bytes, "byte", "bytes");
+	buffer_text(&line,
+	            logs ? "\n"
+	                 : "\nbeware: if metadata.log.dir is another directory, name that too\n");
+	if (writes_stream(c))
+		output_message(&c->common.out, kmeta_buffer_bytes(&line));
+	else
+		buffer_add(&c->common.out.buffer, line.at, line.size);
+	kmeta_buffer_release(&line);
+}
+
+static enum kmeta_status collect_run(struct common *common, struct kmeta_finding *why)
+{
+	struct collect *c = (struct collect *)common;
+	enum kmeta_status status = place_check(&c->place, why);
+
+	if (status == KMETA_OK)
+		status = disk_list_open(&c->disks, common->operands, common->operands_count, why);
+	for (size_t n = 0; status == KMETA_OK && n < c->disks.count; n++)
+		status = read_disk_to_pack(c, c->disks.at[n], why);
+	if (status == KMETA_OK)
+		status = writes_stream(c) ? collect_pack(c, why) : write_archive_file(c, why);
+	progress_hide(&common->progress);
+	if (status == KMETA_OK && !common->quiet)
+		say_collected(c);
+	place_close(&c->place);
+	return status;
+}
+
+static const struct command collect_command = {
+	.name = "kmeta-collect",
+	.synopsis = "[options] --out=FILE.tar DIR...",
+	.about =
+		"Packs what a recovery needs from the log directories of one node: the metadata log, the small files, and where each partition ends. It packs no message of any topic. Every command takes the archive.",
+	.notes =
+		"Exit status: 0 written; 1 written, but a file could not be read; 2 nothing was written.",
+	.own_group = "What to write",
+	.options = collect_options,
+	.options_count = sizeof(collect_options) / sizeof(collect_options[0]),
+	.texts = collect_texts,
+	.operands = collect_operands,
+	.takes = TAKES_DISKS,
+	.least = 1,
+	.missing = "name the log directories of the node",
+	.check = collect_check,
+	.run = collect_run,
+};
+
+int main(int argc, char **argv)
+{
+	struct collect c = { .common.command = &collect_command };
+	const int status = common_main(&c.common, argc, argv);
+
+	disk_list_release(&c.disks);
+	kmeta_buffer_release(&c.own);
+	return status;
+}

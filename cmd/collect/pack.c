@@ -1,0 +1,225 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* pack.c: chooses the files of a log directory that a recovery needs, and writes them. */
+#include <dirent.h>
+#include <errno.h>
+#include <fcntl.h>
+#include <limits.h>
+#include <stdio.h>
+#include <time.h>
+#include <unistd.h>
+
+#include "collect.h"
+#include "node/small_files.h"
+#include "tar.h"
+
+struct packer {
+	struct collect *c;
+	const struct disk *disk;
+	char top[48];     /* the name of the log directory in the archive */
+	struct stat home; /* of the log directory */
+};
+
+/* ---- members ---- */
+
+static bool drain_archive(struct collect *c, bool is_end)
+{
+	enum { ENOUGH = 256 << 10 };
+
+	if (c->archive->size < ENOUGH && !is_end)
+		return !c->archive->failed;
+	c->bytes += (int64_t)c->archive->size;
+	common_progress(&c->common, c->bytes, 0);
+	return c->archive == &c->own ? place_drain(&c->file, c->archive)
+	                             : output_flush(&c->common.out);
+}
+
+/* "folder" and "name" may be empty. */
+static void put_member_header(const struct packer *p, const char *folder, const char *name,
+                              const struct stat *st)
+{
+	char path[sizeof(p->top) + NAME_MAX + NAME_MAX + sizeof("//")];
+
+	snprintf(path, sizeof(path), "%s/%s%s%s", p->top, folder, *folder ? "/" : "", name);
+	tar_put_header(p->c->archive, path, st);
+}
+
+static void put_small_member(const struct packer *p, const char *folder, const char *name,
+                             struct stat st, struct kmeta_bytes content)
+{
+	st.st_mode = S_IFREG | (st.st_mode & 0666);
+	st.st_size = (off_t)content.size;
+	put_member_header(p, folder, name, &st);
+	buffer_add(p->c->archive, content.data, content.size);
+	tar_put_padding(p->c->archive, st.st_size);
+}
+
+static void say_not_packed(const struct packer *p, const char *folder, const char *name, int error)
+{
+	struct kmeta_finding what;
+
+	common_fault(&what, KMETA_CANNOT_READ, p->disk->info.address,
+	             "%s%s%s is not packed whole: %s", folder, *folder && *name ? "/" : "", name,
+	             strerror(error));
+	common_say(&p->c->common, &what);
+	p->c->common.different = true;
+}
+
+/* The header has promised the size, so what cannot be read becomes zeros, which a verifier sees. */
+static bool copy_content(const struct packer *p, int fd, int64_t size, int *error)
+{
+	enum { PIECE = 64 << 10 };
+
+	for (int64_t at = 0; at < size; at += PIECE) {
+		const size_t wanted = size - at < PIECE ? (size_t)(size - at) : PIECE;
+		char *room = buffer_room(p->c->archive, wanted);
+		const ssize_t got = room ? pread(fd, room, wanted, at) : -1;
+
+		if (!room)
+			return false;
+		if (got != (ssize_t)wanted) {
+			*error = got < 0 ? errno : EIO;
+			memset(room + (got < 0 ? 0 : got), 0, wanted - (size_t)(got < 0 ? 0 : got));
+		}
+		p->c->archive->size += wanted;
+		if (!drain_archive(p->c, false))
+			return false;
+	}
+	tar_put_padding(p->c->archive, size);
+	return true;
+}
+
+/* False: the archive cannot be written. */
+static bool pack_file(const struct packer *p, int directory, const char *folder, const char *name)
+{
+	const int fd = openat(directory, name, O_RDONLY | O_NONBLOCK | O_NOCTTY | O_CLOEXEC);
+	int error = fd < 0 && errno != ENOENT ? errno : 0;
+	bool goes_on = true;
+	struct stat st;
+
+	if (fd >= 0 && fstat(fd, &st) == 0 && S_ISREG(st.st_mode)) {
+		put_member_header(p, folder, name, &st);
+		goes_on = copy_content(p, fd, st.st_size, &error);
+	}
+	if (fd >= 0)
+		close(fd);
+	if (error)
+		say_not_packed(p, folder, name, error);
+	return goes_on;
+}
+
+/* ---- a log directory ---- */
+
+/* Kafka makes indexes again, and preallocates 10 MiB for each. */
+static bool is_index(const char *name)
+{
+	const char *dot = strrchr(name, '.');
+
+	return dot && (!strcmp(dot, ".index") || !strcmp(dot, ".timeindex"));
+}
+
+static bool pack_metadata(const struct packer *p)
+{
+	const char *folder = p->disk->metadata_name ? p->disk->metadata_name : METADATA_DIRECTORY;
+	DIR *stream = opendir(p->disk->metadata);
+	const struct dirent *entry;
+	bool goes_on = true;
+
+	if (!stream) {
+		say_not_packed(p, folder, "", errno);
+		return true;
+	}
+	put_member_header(p, folder, "", &p->home);
+	while (goes_on && (entry = readdir(stream)) != NULL)
+		if (!is_index(entry->d_name))
+			goes_on = pack_file(p, dirfd(stream), folder, entry->d_name);
+	closedir(stream);
+	return goes_on;
+}
+
+static bool pack_partition(const struct packer *p, const struct folder *folder)
+{
+	struct stat st = p->home;
+
+	st.st_mode = folder->mode;
+	st.st_uid = folder->user;
+	st.st_gid = folder->group;
+	put_member_header(p, folder->name, "", &st);
+	if (folder->id_file.data)
+		put_small_member(p, folder->name, TOPIC_ID_FILE, st, folder->id_file);
+	if (folder->epochs_file.data)
+		put_small_member(p, folder->name, EPOCHS_FILE, st, folder->epochs_file);
+	if (folder->error)
+		say_not_packed(p, folder->name, "", folder->error);
+	return drain_archive(p->c, false);
+}
+
+static bool pack_folders(const struct packer *p)
+{
+	const struct folders *f = &p->disk->folders;
+	struct kmeta_buffer ends = { 0 };
+	bool goes_on = true;
+
+	folders_put_ends(&ends, f);
+	put_small_member(p, "", COLLECTED_FILE, p->home, kmeta_buffer_bytes(&ends));
+	p->c->archive->failed |= ends.failed;
+	kmeta_buffer_release(&ends);
+	for (size_t at = 0; at < f->foreign.size; at += strlen(f->foreign.at + at) + 1)
+		put_member_header(p, f->foreign.at + at, "", &p->home);
+	for (size_t n = 0; goes_on && n < f->count; n++)
+		goes_on = pack_partition(p, &f->at[n]);
+	return goes_on;
+}
+
+static bool pack_disk(struct packer *p, int directory)
+{
+	static const char *const names[] = { PROPERTIES_FILE, "bootstrap.checkpoint",
+		                             ".kafka_cleanshutdown", NULL };
+	bool goes_on = true;
+
+	p->home.st_mtime = time(NULL);
+	put_member_header(p, "", "", &p->home);
+	for (size_t n = 0; goes_on && names[n]; n++)
+		goes_on = pack_file(p, directory, "", names[n]);
+	for (size_t n = 0; goes_on && offsets_files[n]; n++)
+		goes_on = pack_file(p, directory, "", offsets_files[n]);
+	return goes_on && (!p->disk->metadata || pack_metadata(p)) && pack_folders(p);
+}
+
+/* Archives of several nodes can be unpacked side by side. */
+static void name_top(struct packer *p, size_t number)
+{
+	const int32_t id = p->disk->node.id;
+	size_t same = 0;
+	int size;
+
+	for (size_t n = 0; n < number; n++)
+		same += p->c->disks.at[n]->node.id == id;
+	size = id < 0 ? snprintf(p->top, sizeof(p->top), "node")
+	              : snprintf(p->top, sizeof(p->top), "node-%d", id);
+	snprintf(p->top + size, sizeof(p->top) - (size_t)size, ".disk%zu", same + 1);
+}
+
+enum kmeta_status collect_pack(struct collect *c, struct kmeta_finding *why)
+{
+	bool goes_on = true;
+
+	for (size_t n = 0; goes_on && n < c->disks.count; n++) {
+		struct packer p = { .c = c, .disk = c->disks.at[n] };
+		const int directory = open(p.disk->home, O_RDONLY | O_DIRECTORY | O_CLOEXEC);
+
+		if (directory < 0 || fstat(directory, &p.home) < 0) {
+			finding_system(why, p.disk->info.address, errno, "cannot open");
+			if (directory >= 0)
+				close(directory);
+			return KMETA_FAILED;
+		}
+		name_top(&p, n);
+		goes_on = pack_disk(&p, directory);
+		close(directory);
+	}
+	tar_put_end(c->archive);
+	if (goes_on && drain_archive(c, true))
+		return KMETA_OK;
+	return c->archive->failed ? finding_memory(why)
+	                          : common_fault(why, KMETA_CANNOT_WRITE, c->out, "cannot write");
+}

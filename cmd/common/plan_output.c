@@ -1,0 +1,53 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* plan_output.c: prints a plan with its report. */
+#include "plan_output.h"
+
+#include <unistd.h>
+
+#include "node/side_text.h"
+#include "print/scalar.h"
+
+void output_whole_lines(struct output *out, struct kmeta_bytes lines)
+{
+	for (struct kmeta_bytes line; side_text_line(&lines, &line);) {
+		output_keep_whole(out);
+		buffer_add(&out->buffer, line.data, line.size);
+		buffer_char(&out->buffer, '\n');
+	}
+}
+
+void output_lines_as_json(struct kmeta_buffer *out, struct kmeta_bytes lines)
+{
+	const char *between = "";
+
+	buffer_char(out, '[');
+	for (struct kmeta_bytes line; side_text_line(&lines, &line); between = ",") {
+		buffer_text(out, between);
+		scalar_string(out, line);
+	}
+	buffer_char(out, ']');
+}
+
+void common_print_script(struct common *c, const struct plan *p, struct kmeta_bytes report)
+{
+	if (!c->quiet && report.size && !isatty(STDOUT_FILENO))
+		output_message(&c->out, report);
+	plan_put_script(&c->out.buffer, p, report);
+}
+
+void common_print_choices(struct common *c, enum plan_format format, const struct plan *p,
+                          struct kmeta_buffer *report)
+{
+	if (!p->count)
+		return;
+	if (format == PLAN_AS_JSON) {
+		buffer_text(&c->out.buffer, "{\"refusal\":{\"report\":");
+		output_lines_as_json(&c->out.buffer, kmeta_buffer_bytes(report));
+		buffer_text(&c->out.buffer, ",\"steps\":");
+		plan_put_json(&c->out.buffer, p);
+		buffer_text(&c->out.buffer, "}}\n");
+		return;
+	}
+	plan_put_text(report, p, true);
+	output_message(&c->out, kmeta_buffer_bytes(report));
+}

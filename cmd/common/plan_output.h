@@ -1,0 +1,35 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* plan_output.h: what the commands that print a plan share. */
+#ifndef COMMON_PLAN_OUTPUT_H
+#define COMMON_PLAN_OUTPUT_H
+
+#include "command.h"
+#include "plan/plan.h"
+
+enum plan_format { PLAN_AS_TEXT, PLAN_AS_JSON, PLAN_AS_SCRIPT };
+
+/* The words of --output. */
+#define PLAN_FORMATS(json)                                                                   \
+	{                                                                                    \
+		[PLAN_AS_TEXT] = { "text", "for people, the default" },                      \
+		[PLAN_AS_JSON] = { "json", json },                                           \
+		[PLAN_AS_SCRIPT] = { "sh", "a script that makes the changes of the steps" }, \
+		{                                                                            \
+			"", NULL                                                             \
+		}                                                                            \
+	}
+
+/* Prints lines that a narrow terminal does not cut. */
+void output_whole_lines(struct output *out, struct kmeta_bytes lines);
+
+/* Appends an array of strings. */
+void output_lines_as_json(struct kmeta_buffer *out, struct kmeta_bytes lines);
+
+/* Prints the script. People redirect it to a file, so "report" also goes to standard error. */
+void common_print_script(struct common *c, const struct plan *p, struct kmeta_bytes report);
+
+/* The same for a writer that refuses, and prints its choices: a script must not seem to be there. */
+void common_print_choices(struct common *c, enum plan_format format, const struct plan *p,
+                          struct kmeta_buffer *report);
+
+#endif

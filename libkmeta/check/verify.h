@@ -1,0 +1,49 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* verify.h: checks disks one after another, and reports the findings in order. */
+#ifndef KMETA_CHECK_VERIFY_H
+#define KMETA_CHECK_VERIFY_H
+
+#include "check/check_directory.h"
+
+/* Set the first five members, and the rest to zero. */
+struct verifier {
+	kmeta_report *report; /* may be NULL */
+	void *report_context;
+	struct kmeta_verify_totals *totals;
+	struct kmeta_finding *why; /* of the first failure */
+	struct disk_list given;    /* all disks, since a node may have several */
+
+	struct kmeta_verify_options options;
+	struct check_wishes wishes;
+	bool is_of_first_release; /* the caller knows neither "judged" nor "unstable" */
+	bool failed;
+	bool stopped;               /* "report" returned false */
+	release_set releases;       /* that start from all directories so far */
+	struct kmeta_buffer voters; /* the voters in the configuration, sorted */
+	pthread_mutex_t lock;
+	int64_t bytes, bytes_total; /* progress so far, and in all */
+};
+
+/* FAILED: an option is wrong. Call verifier_end() in any case. */
+KMETA_CHECKED enum kmeta_status verifier_begin(struct verifier *v,
+                                               const struct kmeta_verify_options *options);
+
+/* What an address has that can be compared with others. */
+enum verified { VERIFIED_NO_LOG, VERIFIED_NO_SEGMENT, VERIFIED_SEGMENTS };
+
+/* With "overview" the disk gets DISK_LOG, if the checks have read all that it needs. */
+enum verified verifier_check(struct verifier *v, struct disk *disk, struct kmeta_point until,
+                             bool overview);
+
+/* Report more findings about an address. The context is the verifier. */
+void verifier_report(void *context, const char *address, const struct findings *findings);
+void verifier_report_one(struct verifier *v, const char *address,
+                         const struct kmeta_finding *finding);
+
+/* Keeps the first failure for the caller, without borrowed file names. */
+void verifier_fail(struct verifier *v, const char *address, const struct kmeta_finding *why);
+
+/* Completes the totals. FAILED: something could not be read. */
+enum kmeta_status verifier_end(struct verifier *v);
+
+#endif

@@ -1,0 +1,127 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/*
+ * disk.h: what one address says about its node. The address is a log directory, a metadata
+ * directory, a file in that, or a copy by kmeta-fetch.
+ */
+#ifndef KMETA_NODE_DISK_H
+#define KMETA_NODE_DISK_H
+
+#include "log/logdir.h"
+#include "node/folders.h"
+#include "node/quorum_state.h"
+
+/* The first offset of an epoch. */
+struct check_epoch {
+	int32_t epoch;
+	int64_t offset;
+};
+
+struct check_epochs {
+	struct check_epoch *at;
+	size_t count, capacity;
+};
+
+/* What the checks have read of a directory whose batches are sound and in order. */
+struct info_known {
+	const struct kmeta_image *image; /* its state at the end */
+	const struct check_epochs *epochs;
+	int64_t start_offset, end_offset, first_time, last_time; /* -1: there is no batch */
+	int32_t last_epoch;
+};
+
+/* What disk_read() adds to the small files. */
+enum disk_part {
+	DISK_LOG = 1,     /* the ends of the log, and its state: all of "info" */
+	DISK_FOLDERS = 2, /* the folders of partitions */
+	DISK_ENDS = 4     /* and where each of them ends */
+};
+
+struct disk {
+	struct kmeta_info info; /* first, so that the public calls find the rest */
+	unsigned parts;         /* that were read */
+
+	/* From the small files. */
+	struct kmeta_node node;       /* its id is -1 without a usable meta.properties */
+	struct kmeta_finding fault;   /* of the first file that cannot be used; KMETA_SOUND: none */
+	struct quorum_state election; /* all -1 without a quorum-state */
+	bool is_backup;               /* kmeta-fetch made it */
+	bool is_packed;               /* it came in an archive, so Kafka runs somewhere else */
+	bool is_directory;
+	struct logdir files;
+	char *metadata; /* the metadata directory, also an empty one; NULL: there is none */
+	const char *metadata_name; /* its name in the log directory; NULL: it has none of Kafka's */
+	char *home;                /* the log directory as an absolute path; NULL: it is in none */
+	int32_t last_aside;        /* the highest number after ASIDE_PREFIX there */
+	int64_t log_bytes;         /* of all segments; -1: some are compressed, or gone */
+
+	/* DISK_LOG */
+	int64_t first_time;                               /* -1: unknown */
+	struct kmeta_buffer nodes[KMETA_NODE_FACT_COUNT]; /* ids as int32_t, sorted */
+	struct kmeta_buffer topic_ids;                    /* sorted */
+	size_t users;                                     /* SCRAM credentials and ACLs */
+	int protocol; /* Kafka's SecurityProtocol of the first controller listener */
+	struct kmeta_causes *causes;
+
+	/* DISK_FOLDERS */
+	struct folders folders;
+};
+
+/* The disks of one or several nodes. Those with the same node id are one node's log directories. */
+struct disk_list {
+	struct disk **at;
+	size_t count;
+};
+
+/* Reads the small files of an address, which need not exist. The caller frees "disk". */
+KMETA_CHECKED enum kmeta_status disk_open(struct disk **disk, const char *address,
+                                          struct kmeta_finding *why);
+
+/*
+ * Reads those of the parts that were not read yet. "options" and "known" may be NULL. After a
+ * failure, the parts are incomplete.
+ */
+KMETA_CHECKED enum kmeta_status disk_read(struct disk *disk, unsigned parts,
+                                          const struct kmeta_info_options *options,
+                                          const struct info_known *known,
+                                          struct kmeta_finding *why);
+
+void disk_free(struct disk *disk);
+
+/* True if it has a segment with bytes, or a checkpoint after offset 0; or if it is a file. */
+bool disk_has_records(const struct disk *disk);
+
+/* True if a process that this one can see has the lock of the log directory, as Kafka has. */
+bool disk_is_locked(const struct disk *disk);
+
+/* Returns the path of one of its files below the log directory, or NULL. The caller frees it. */
+char *disk_name_of(const struct disk *disk, const char *path);
+
+/* Needs DISK_LOG. */
+bool disk_has_topic(const struct disk *disk, const uint8_t id[16]);
+
+/* Appends "node 3", or the address if the id is unknown. */
+void info_put_name(struct kmeta_buffer *out, const struct kmeta_info *info);
+
+/* Opens a disk for each path. The file of a failure is the path. Release "disks" in any case. */
+KMETA_CHECKED enum kmeta_status disk_list_open(struct disk_list *disks, const char *const *paths,
+                                               size_t count, struct kmeta_finding *why);
+
+/* Returns the log directory of a node, best the one with its metadata log. NULL: none was given. */
+const struct disk *disk_list_find(struct disk_list disks, int32_t id);
+
+/* Frees the disks and the array. */
+void disk_list_release(struct disk_list *disks);
+
+/* True if a log directory has the directory of a topic's partition. */
+bool info_has_partitions(const char *directory);
+
+/* True if a log directory without a metadata log is meant to get one, and not just for partitions. */
+bool info_awaits_log(const char *directory);
+
+/* Returns the protocol of a controller listener in a state. "listener" may be empty: the first one. */
+int disk_controller_protocol(const struct kmeta_image *image, struct kmeta_bytes listener);
+
+/* Replaces control characters by '?'. */
+void info_tame(char *text);
+
+#endif

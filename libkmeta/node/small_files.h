@@ -1,0 +1,33 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* small_files.h: parses partition.metadata and the checkpoint files that are text, as Kafka does. */
+#ifndef KMETA_NODE_SMALL_FILES_H
+#define KMETA_NODE_SMALL_FILES_H
+
+#include "node/side_text.h"
+
+#define PROPERTIES_FILE "meta.properties"
+#define TOPIC_ID_FILE   "partition.metadata"
+#define EPOCHS_FILE     "leader-epoch-checkpoint"
+
+/* Kafka's PartitionMetadataFile. Returns why Kafka cannot read it, or NULL. */
+const char *topic_id_parse(const struct side_text *text, uint8_t id[16]);
+
+/*
+ * Reads version and count of a CheckpointFile, and removes them from "left". The file of a new log
+ * is empty, and Kafka accepts one with only a version. False: Kafka would throw an exception.
+ */
+bool checkpoint_file_begin(struct kmeta_bytes *left, int64_t *count);
+
+/* Parses a line of leader-epoch-checkpoint. */
+bool epoch_line_parse(struct kmeta_bytes line, int64_t *epoch, int64_t *start);
+
+/* Returns why Kafka cannot read a leader-epoch-checkpoint, or NULL. "highest" -1: it is empty. */
+const char *epochs_file_parse(const struct side_text *text, int32_t *highest);
+
+/* Kafka's OffsetCheckpointFile. Returns why Kafka cannot read it, or NULL. */
+const char *offsets_file_parse(const struct side_text *text);
+
+/* The names of these files in a log directory. NULL after the last. */
+extern const char *const offsets_files[];
+
+#endif

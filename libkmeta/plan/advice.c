@@ -1,0 +1,444 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* advice.c: says what to do about the trouble of the disks. */
+#include "plan/advice.h"
+
+#include "base/quote.h"
+#include "log/foreign.h"
+
+#define SAY(p, ...) kmeta_buffer_format(&plan_last(p)->text, __VA_ARGS__)
+
+#define FIND_PROPERTIES \
+	"find its meta.properties, one directory above the log: only this file says which node it is"
+#define SNAPSHOT "kmeta snapshot --out=new"
+
+static void say_path(struct plan *p, const char *path, const char *after)
+{
+	quote_shell(&plan_last(p)->text, bytes_of(path));
+	SAY(p, "%s", after);
+}
+
+static void say_order(struct plan *p, const struct quorum *q, const char *before)
+{
+	if (!q->has_order || q->nodes < 2)
+		return;
+	SAY(p, "%s", before);
+	quorum_put_order(q, &plan_last(p)->text);
+}
+
+/* Names every disk of the cluster, since a broker may have the newest log, or partitions. */
+static void put_recovery(struct plan *p, const struct quorum *q, size_t log)
+{
+	const struct kmeta_info *chosen = q->at[log];
+	const struct kmeta_info_voters *own = q->standings[log].own_voters;
+	const bool is_rival = q->standings[log].is_rival;
+	struct kmeta_buffer *command = plan_command(p);
+	bool names_log = is_rival;
+
+	buffer_text(command, SNAPSHOT);
+	plan_put_voters_option(command, is_rival ? own : q->voters,
+	                       is_rival ? chosen->log_voters.known : q->is_dynamic,
+	                       is_rival || q->newest < 0 ? chosen->node_id
+	                                                 : q->at[q->newest]->node_id);
+	for (size_t n = 0; n < q->count; n++)
+		names_log |= history_may_join(&q->histories, q->disks, 0, n);
+	if (names_log) {
+		buffer_text(command, " --log-of=");
+		plan_put_address(command, q->disks.at[log]);
+	}
+	for (size_t n = 0; n < q->count; n++) {
+		const struct standing *s = &q->standings[n];
+
+		if ((s->is_stranger ? history_may_join(&q->histories, q->disks, 0, n)
+		                    : is_rival || !s->leads_alone) &&
+		    (s->has_log || q->at[n]->node_id >= 0)) {
+			buffer_char(command, ' ');
+			plan_put_address(command, q->disks.at[n]);
+		}
+	}
+}
+
+static void advise_recovery(struct plan *p, const struct quorum *q, const char *sentence)
+{
+	if (!quorum_newest_log(q) || !q->voters || !q->voters->count)
+		return;
+	plan_add(p, -1, "%s", sentence);
+	put_recovery(p, q, q->histories.at[0].newest);
+}
+
+/* ---- faults of one directory ---- */
+
+static void advise_unread(struct plan *p, const struct quorum *q, size_t n)
+{
+	plan_add(p, -1, "make sure that ");
+	say_path(p, q->at[n]->address, " can be read");
+}
+
+static void advise_histories(struct plan *p, const struct quorum *q, size_t n)
+{
+	(void)n;
+	plan_add(p, -1, "start nothing yet, and find out which log is that of your cluster");
+	plan_choose_history(p, &q->histories, q->disks,
+	                    (struct history_choice){ SNAPSHOT, true, q->flags });
+}
+
+static void advise_damaged(struct plan *p, const struct quorum *q, size_t n)
+{
+	plan_add(p, -1, "copy ");
+	say_path(
+		p, q->at[n]->address,
+		q->nodes > 1
+			? " before Kafka starts on it: kmeta-salvage can combine what all of these have"
+			: " before Kafka starts on it, and run kmeta-verify on the copy");
+	cure_by_refill(p, q, n);
+}
+
+static void advise_stranger(struct plan *p, const struct quorum *q, size_t first)
+{
+	const bool has_no_content = q->histories.at[q->histories.of[first]].logs &&
+	                            history_may_join(&q->histories, q->disks, 0, first);
+
+	plan_add(p, -1, "do not start ");
+	for (size_t n = first; n < q->count; n++)
+		if (q->standings[n].is_stranger) {
+			SAY(p, "%s", n > first ? " or " : "");
+			say_path(p, q->at[n]->address, "");
+		}
+	SAY(p, " together with the others: %s",
+	    has_no_content ? "a log without topics was begun anew there"
+	                   : "it belongs to another cluster");
+	if (q->given < q->majority) {
+		advise_recovery(p, q, "if a majority of the voters is lost for good");
+		return;
+	}
+	for (size_t n = first; n < q->count; n++)
+		if (q->standings[n].is_stranger)
+			cure_stranger(p, q, n);
+}
+
+static void advise_twin(struct plan *p, const struct quorum *q, size_t n)
+{
+	plan_add(p, -1, "find out which of the directories of node %d is the right one",
+	         q->at[n]->node_id);
+}
+
+static void advise_alone(struct plan *p, const struct quorum *q, size_t n)
+{
+	plan_add(
+		p, q->at[n]->node_id,
+		"do not start node %d, which would lead a quorum of its own: move its metadata directory away",
+		q->at[n]->node_id);
+	cure_move_log_aside(p, q->disks.at[n]);
+}
+
+static void advise_rival(struct plan *p, const struct quorum *q, size_t best)
+{
+	const size_t newest = (size_t)q->newest;
+	struct node_set rivals = { 0 };
+	bool loses = false;
+
+	for (size_t n = best; n < q->count; n++) {
+		if (!q->standings[n].is_rival)
+			continue;
+		node_set_add(&rivals, q->at[n]->node_id);
+		loses |= quorum_loss_of(q, newest, n) > LOSS_UNCOMMITTED;
+		best = kmeta_info_compare(q->at[n], q->at[best]) > 0 ? n : best;
+	}
+	node_set_sort(&rivals);
+	plan_add(p, -1,
+	         loses ? "start nothing yet: the log of node %d lacks records of "
+	               : "node %d has other voters, as after a restore: move away the old logs of ",
+	         q->at[newest]->node_id);
+	node_set_put(&plan_last(p)->text, "node", &rivals);
+	node_set_release(&rivals);
+	for (size_t n = 0; !loses && n < q->count; n++)
+		if (q->standings[n].is_rival)
+			cure_move_log_aside(p, q->disks.at[n]);
+	if (!loses)
+		return;
+	plan_add(p, -1, "to keep these records, recover again from all disks");
+	put_recovery(p, q, best);
+	plan_add(p, -1, "or, to keep the log of node %d and lose them", q->at[newest]->node_id);
+	put_recovery(p, q, newest);
+}
+
+static void advise_difference(struct plan *p, const struct quorum *q, size_t n)
+{
+	const size_t other = q->standings[n].apart_from;
+	const bool is_log = q->standings[n].apart_at >= 0;
+	struct kmeta_buffer *command;
+
+	info_put_name(&plan_add(p, -1, "%s", "")->text, q->at[n]);
+	SAY(p, is_log ? " cannot follow " : " has another state than ");
+	info_put_name(&plan_last(p)->text, q->at[other]);
+	SAY(p, ": see which log is right");
+	command = plan_command(p);
+	buffer_text(command, is_log ? "kmeta diff --log " : "kmeta verify ");
+	plan_put_address(command, q->disks.at[other]);
+	buffer_char(command, ' ');
+	plan_put_address(command, q->disks.at[n]);
+	plan_add(p, -1,
+	         "move the other metadata directory away so that its node is empty, and ask again");
+}
+
+static void advise_replaced(struct plan *p, const struct quorum *q, size_t n)
+{
+	plan_add(p, -1, "node %d has another directory than its voter: ", q->at[n]->node_id);
+	say_order(p, q, "");
+	if (q->nodes < 2)
+		SAY(p, "see that the other voters have a leader");
+	cure_replaced_voter(p, q, n);
+}
+
+static void advise_faulty(struct plan *p, const struct quorum *q, size_t n)
+{
+	if (cure_by_moving_file(p, q, n))
+		return;
+	if (!q->at[n]->has_properties) {
+		plan_add(p, -1, FIND_PROPERTIES);
+		return;
+	}
+	plan_add(p, -1, "do not start it yet, and see what is wrong");
+	buffer_text(plan_command(p), "kmeta verify ");
+	plan_put_address(&plan_last(p)->command, q->disks.at[n]);
+}
+
+/* ---- risks of the quorum ---- */
+
+static void say_missing(struct plan *p, const struct quorum *q)
+{
+	size_t count = 0;
+
+	SAY(p, "look for ");
+	for (size_t v = 0; v < q->voters->count; v++) {
+		bool given = false;
+
+		for (size_t n = 0; n < q->count; n++)
+			given |= q->standings[n].is_voter &&
+			         q->at[n]->node_id == q->voters->at[v].id;
+		if (!given)
+			SAY(p, "%snode %d", count++ ? ", " : "", q->voters->at[v].id);
+	}
+}
+
+static void advise_no_majority(struct plan *p, const struct quorum *q, size_t n)
+{
+	(void)n;
+	plan_add(p, -1, "no majority: %zu of %zu voters are given and %zu are needed; ", q->given,
+	         q->voters->count, q->majority);
+	say_missing(p, q);
+	SAY(p, " before anything is formatted");
+}
+
+static void advise_no_order(struct plan *p, const struct quorum *q, size_t n)
+{
+	(void)n;
+	plan_add(p, -1, "start nothing yet: %s",
+	         q->is_assumed ? "name controller.quorum.voters with --static-voters"
+	                       : "no order is safe; copy every directory");
+}
+
+static void advise_no_newest_voter(struct plan *p, const struct quorum *q, size_t n)
+{
+	(void)n;
+	plan_add(p, -1, "start nothing yet: no voter has the newest records, which ");
+	say_path(p, quorum_newest_log(q)->address, " has");
+	advise_recovery(p, q, "to keep them");
+}
+
+static void advise_order(struct plan *p, const struct quorum *q, size_t n)
+{
+	const bool may_lack = quorum_may_lack_records(q) && q->given < q->voters->count;
+
+	(void)n;
+	plan_add(p, -1, "%s", "");
+	if (may_lack)
+		say_missing(p, q);
+	say_order(p, q, may_lack ? ", which may have newer records; failing that, " : "");
+}
+
+static void advise_unreachable(struct plan *p, const struct quorum *q, size_t n)
+{
+	size_t at = 0;
+	const int32_t id = quorum_next_unreachable(q, &at)->id;
+
+	(void)n;
+	plan_add(
+		p, id,
+		"correct advertised.listeners of node %d and restart it while there is a leader: the next election may fail",
+		id);
+}
+
+/* ---- nothing is wrong ---- */
+
+static void say_all_well(struct plan *p, const struct quorum *q)
+{
+	bool needs_setting = false, needs_mount = false, is_unknown = false;
+
+	for (size_t n = 0; n < q->count; n++) {
+		const struct verdict *verdict = &q->standings[n].verdict;
+
+		is_unknown |= verdict->outlook == OUTLOOK_UNKNOWN;
+		needs_setting |= verdict->needs_unstable;
+		needs_mount |= verdict->outlook == OUTLOOK_CONDITION && !verdict->needs_unstable;
+	}
+	SAY(p, "all is well%s%s: ",
+	    !q->bad_causes ? ""
+	    : q->count > 1 ? " with the disks"
+	                   : " with the disk",
+	    is_unknown ? " if the cluster runs such software (if not, take the log of another node)"
+	    : needs_setting ? " if Kafka has unstable.feature.versions.enable=true"
+	    : needs_mount   ? " once Kafka can write there"
+	                    : "");
+}
+
+static void say_sound_log(struct plan *p, const struct quorum *q, size_t n)
+{
+	const struct standing *s = &q->standings[n];
+
+	if (q->disks.at[n]->is_backup) {
+		SAY(p,
+		    "it is a copy by kmeta-fetch; to make a node's directory of it, add the disks of the brokers to this");
+		put_recovery(p, q, n);
+		return;
+	}
+	if (q->at[n]->node_id < 0) {
+		SAY(p, FIND_PROPERTIES);
+		return;
+	}
+	say_all_well(p, q);
+	if (q->nodes > 1)
+		SAY(p, "these are disks of brokers or observers, which follow the quorum");
+	else if (s->verdict.outlook == OUTLOOK_UNKNOWN)
+		SAY(p, "use only the software that wrote it");
+	else if (!q->voters)
+		SAY(p, "only controller.quorum.voters says whether it is a voter");
+	else if (s->is_broker)
+		SAY(p, "it is the disk of a broker, which follows the quorum");
+	else if (!s->is_voter)
+		SAY(p, "it follows the quorum as an observer, until it is added to the voters");
+	else if (!s->can_win)
+		SAY(p, "%zu of %zu voters are needed; name the others too, to see who can lead",
+		    q->majority, q->voters->count);
+	else
+		SAY(p, "it is the only voter and can start alone%s",
+		    q->is_assumed ? ", if controller.quorum.voters still says so" : "");
+}
+
+static void say_no_kafka(struct plan *p, const struct kmeta_info *info)
+{
+	struct kmeta_finding what;
+
+	if (info->below) {
+		SAY(p, "look below it: kmeta-info ");
+		say_path(p, info->below, "");
+	} else if (info->log_directory) {
+		SAY(p, "nothing of Kafka is here: see whether the right volume is mounted");
+	} else if (source_is_foreign(info->address, &what)) {
+		SAY(p, "%s", what.message);
+	} else {
+		SAY(p, "name the log directory that it is from");
+	}
+}
+
+static void advise_well(struct plan *p, const struct quorum *q, size_t n)
+{
+	plan_add(p, -1, "%s", "");
+	if (quorum_has_voters_to_compare(q)) {
+		say_all_well(p, q);
+		SAY(p, "start the %svoters in any order",
+		    q->given < q->voters->count ? "given " : "");
+		return;
+	}
+	switch (q->at[n]->kind) {
+	case KMETA_INFO_NOTHING:
+		say_no_kafka(p, q->at[n]);
+		break;
+	case KMETA_INFO_TOPIC:
+		SAY(p,
+		    "name the directory above it: the metadata log is in __cluster_metadata-0 there, or in that of metadata.log.dir");
+		break;
+	case KMETA_INFO_PARTITIONS:
+		SAY(p,
+		    "the metadata log is in another directory of this node (metadata.log.dir, or the first of log.dirs): name that one");
+		break;
+	case KMETA_INFO_FORMATTED:
+		say_all_well(p, q);
+		SAY(p,
+		    "it was only formatted; if the cluster is not new, name the other controllers too before you start it");
+		break;
+	case KMETA_INFO_FILE:
+		SAY(p, "name the directory that it is from, to see whose it is");
+		break;
+	case KMETA_INFO_METADATA:
+		say_sound_log(p, q, n);
+		break;
+	}
+}
+
+/* ---- all steps ---- */
+
+static void advise_observers(struct plan *p, const struct quorum *q)
+{
+	for (size_t n = 0; q->is_dynamic && n < q->count; n++)
+		if (q->standings[n].is_node && !q->standings[n].is_voter &&
+		    kmeta_info_node_is(q->at[n], q->at[n]->node_id, KMETA_NODE_CONTROLLER))
+			cure_observer(p, q, n);
+}
+
+/* That a disk is well is no step, if the cluster needs some. */
+static void set_first_aside(struct plan *p, struct quorum *q)
+{
+	plan_put_sentence(&q->asides, plan_last(p));
+	buffer_char(&q->asides, '\n');
+	q->asides.failed |= plan_has_failed(p);
+	plan_release(p);
+}
+
+void plan_advise(struct plan *p, struct quorum *q)
+{
+	static void (*const advisers[])(struct plan *, const struct quorum *, size_t) = {
+		[TROUBLE_UNREAD] = advise_unread,
+		[TROUBLE_HISTORIES] = advise_histories,
+		[TROUBLE_DAMAGED] = advise_damaged,
+		[TROUBLE_STRANGER] = advise_stranger,
+		[TROUBLE_TWIN] = advise_twin,
+		[TROUBLE_ALONE] = advise_alone,
+		[TROUBLE_RIVAL] = advise_rival,
+		[TROUBLE_APART] = advise_difference,
+		[TROUBLE_REPLACED] = advise_replaced,
+		[TROUBLE_FAULTY] = advise_faulty,
+		[TROUBLE_OTHER_STATE] = advise_difference,
+		[TROUBLE_NO_MAJORITY] = advise_no_majority,
+		[TROUBLE_NO_SAFE_ORDER] = advise_no_order,
+		[TROUBLE_NO_NEWEST_VOTER] = advise_no_newest_voter,
+		[TROUBLE_ORDER] = advise_order,
+		[TROUBLE_UNREACHABLE] = advise_unreachable,
+		[TROUBLE_NONE] = advise_well,
+	};
+	const bool is_well = q->trouble == TROUBLE_NONE;
+	const bool has_recovery = q->trouble == TROUBLE_HISTORIES ||
+	                          q->trouble == TROUBLE_STRANGER || q->trouble == TROUBLE_RIVAL;
+
+	plan_choose_aside(p, q->disks, 1);
+	advisers[q->trouble](p, q, q->troubled);
+	if (q->nodes > 1 && q->given < q->majority && !has_recovery)
+		advise_recovery(p, q, "if a majority of the voters is lost for good");
+	if (is_well && q->bad_causes && q->nodes < 2 && q->at[q->troubled]->node_id >= 0)
+		set_first_aside(p, q);
+	if (is_well && !q->bad_causes)
+		advise_observers(p, q);
+}
+
+void plan_advise_on_causes(struct plan *p, const struct quorum *q)
+{
+	for (size_t n = 0; n < q->bad_causes; n++) {
+		const struct kmeta_problem_cause *cause = kmeta_causes_at(q->causes, n);
+		struct plan_step *step = plan_add(p, -1, *cause->next ? "%s" : "for %s",
+		                                  *cause->next ? cause->next : cause->name);
+
+		/* A broker may be a voter too, which must not start out of turn. */
+		if (q->trouble != TROUBLE_NONE && q->count)
+			buffer_text(&step->before, "when the quorum has a leader");
+		buffer_text(&step->command, cause->command);
+	}
+}

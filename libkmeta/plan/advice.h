@@ -1,0 +1,58 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* advice.h: turns the verdict on disks into a plan. tests/servers/cures.py runs the steps. */
+#ifndef KMETA_PLAN_ADVICE_H
+#define KMETA_PLAN_ADVICE_H
+
+#include "node/replicas.h"
+#include "plan/plan.h"
+#include "quorum/quorum.h"
+
+/* ---- cures.c: the steps that cure disk "n" ---- */
+
+void cure_by_refill(struct plan *p, const struct quorum *q, size_t n);
+
+/* False: no file is in the way. */
+bool cure_by_moving_file(struct plan *p, const struct quorum *q, size_t n);
+void cure_stranger(struct plan *p, const struct quorum *q, size_t n);
+void cure_replaced_voter(struct plan *p, const struct quorum *q, size_t n);
+void cure_observer(struct plan *p, const struct quorum *q, size_t n);
+
+/* Makes a plan that gives the first disk the log in "source", which may be NULL. */
+void cure_by_salvaged_log(struct plan *p, struct disk_list disks, const char *source, bool is_lost);
+
+/* Moves the metadata log aside in the last step. False: the disk is no node's log directory. */
+bool cure_move_log_aside(struct plan *p, const struct disk *disk);
+
+/* Adds a step, if a folder that should be in use is put aside, or lacks its topic id. */
+void cure_folders(struct plan *p, const struct replicas *replicas, const char *sentence);
+
+/* ---- choices.c ---- */
+
+struct history_choice {
+	const char *words; /* that begin the command */
+	bool recovers;     /* it is kmeta snapshot, which needs voters and takes partitions too */
+	unsigned flags;    /* KMETA_SHOW_, for times */
+};
+
+/* Adds a step for each history that holds something, with the command that keeps it. */
+void plan_choose_history(struct plan *p, const struct histories *h, struct disk_list disks,
+                         struct history_choice choice);
+
+/* Does so for a writer, says in "text" what each history holds, and returns its refusal. */
+enum kmeta_status plan_refuse_histories(struct plan *p, struct kmeta_buffer *text,
+                                        const struct histories *h, struct disk_list disks,
+                                        struct history_choice choice, struct kmeta_finding *why);
+
+/* Appends --voters for a recovery from this log. "survivor" may be -1. */
+void plan_put_voters_option(struct kmeta_buffer *out, const struct kmeta_info_voters *voters,
+                            bool is_dynamic, int32_t survivor);
+
+/* ---- advice.c ---- */
+
+/* Adds the steps for the disks. May add to the asides of "q". */
+void plan_advise(struct plan *p, struct quorum *q);
+
+/* Adds a step for each cause of problems in the cluster. */
+void plan_advise_on_causes(struct plan *p, const struct quorum *q);
+
+#endif

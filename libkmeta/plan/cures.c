@@ -1,0 +1,225 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* cures.c: writes the steps that cure a directory. */
+#include <limits.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <sys/stat.h>
+
+#include "node/small_files.h"
+#include "plan/advice.h"
+#include "print/scalar.h"
+
+/* ---- files ---- */
+
+bool cure_move_log_aside(struct plan *p, const struct disk *disk)
+{
+	if (!disk->home || !disk->metadata_name)
+		return false;
+	plan_change(p, plan_on_disk(disk), PLAN_ASIDE, disk->metadata_name, NULL);
+	return true;
+}
+
+/* Without this node, the others must be a majority. */
+void cure_by_refill(struct plan *p, const struct quorum *q, size_t n)
+{
+	const struct disk *disk = q->disks.at[n];
+	const int32_t id = disk->info.node_id;
+
+	if (!disk->home || !disk->metadata_name || id < 0 ||
+	    (q->standings[n].is_voter && q->voters && q->voters->count <= q->majority))
+		return;
+	buffer_format(&plan_add(p, id, "move its log away")->before,
+	              "only while the quorum has a leader without node %d", id);
+	cure_move_log_aside(p, disk);
+	plan_add(p, id, "start node %d, which fetches the log again", id);
+}
+
+bool cure_by_moving_file(struct plan *p, const struct quorum *q, size_t n)
+{
+	const struct findings *faults = &q->standings[n].faults;
+	const struct disk *disk = q->disks.at[n];
+	char *name = NULL;
+	struct stat st;
+
+	for (const struct kmeta_finding *f = faults->at; !name && f < faults->at + faults->count;
+	     f++)
+		if ((f->code == KMETA_BAD_EPOCHS || f->code == KMETA_STRAY_FILE) &&
+		    stat(f->file, &st) == 0 && S_ISREG(st.st_mode))
+			name = disk_name_of(disk, f->file);
+	if (!name)
+		return false;
+	plan_add(p, -1, "move this file away: Kafka does not need it");
+	plan_change(p, plan_on_disk(disk), PLAN_ASIDE, name, NULL);
+	plan_add(p, disk->info.node_id, "ask again, and start the node if all is well");
+	free(name);
+	return true;
+}
+
+/* Kafka deletes the partitions that a log does not know, so such a log must not start beside them. */
+static bool recover_instead(struct plan *p, struct disk_list disks)
+{
+	bool has_partitions = false;
+
+	for (size_t n = 0; n < disks.count; n++)
+		has_partitions |= disks.at[n]->home && info_has_partitions(disks.at[n]->home);
+	if (!has_partitions)
+		return false;
+	plan_add(
+		p, -1,
+		"do not start a broker with this log: it would drop the partitions that the lost records made");
+	plan_add(
+		p, -1,
+		"if no leader has the whole log, write one that follows the partitions; name the disks of all brokers");
+	buffer_text(plan_command(p), "kmeta snapshot --out=recovered --past-holes");
+	for (size_t n = 0; n < disks.count; n++) {
+		buffer_char(&plan_last(p)->command, ' ');
+		plan_put_address(&plan_last(p)->command, disks.at[n]);
+	}
+	return true;
+}
+
+void cure_by_salvaged_log(struct plan *p, struct disk_list disks, const char *source, bool is_lost)
+{
+	const struct disk *disk = disks.at[0];
+	const int32_t id = disk->node.id;
+	const struct plan_place place = { disk->home ? disk : NULL, id };
+
+	*p = (struct plan){ .preface = "", .source = source, .cluster_id = disk->node.cluster_id };
+	plan_choose_aside(p, disks, 1);
+	if (is_lost && recover_instead(p, disks))
+		return;
+	if (id < 0) {
+		plan_add(p, -1, "put a meta.properties into it: the first input has none");
+		return;
+	}
+	plan_add(p, id, "stop node %d", id);
+	plan_add(p, id, "move its log aside, and put the new one in its place");
+	plan_change(p, place, PLAN_ASIDE,
+	            disk->metadata_name ? disk->metadata_name : METADATA_DIRECTORY, NULL);
+	plan_change(p, place, PLAN_INSTALL, METADATA_DIRECTORY, METADATA_DIRECTORY);
+	plan_add(
+		p, id,
+		"start it; it leads only with a majority of its voters: without one, see kmeta-snapshot(1)");
+}
+
+static const char *cluster_id_of(const struct quorum *q)
+{
+	for (size_t n = 0; n < q->count; n++)
+		if (!q->standings[n].is_stranger && *q->disks.at[n]->node.cluster_id)
+			return q->disks.at[n]->node.cluster_id;
+	return NULL;
+}
+
+void cure_stranger(struct plan *p, const struct quorum *q, size_t n)
+{
+	const struct disk *disk = q->disks.at[n];
+	const char *cluster_id = cluster_id_of(q);
+	const int32_t id = disk->node.id;
+
+	if (!cluster_id || !quorum_newest_log(q) || !disk->home || id < 0)
+		return;
+	if (!strcmp(cluster_id, disk->node.cluster_id)) {
+		plan_add(p, id, "if node %d should join the others, move its log away", id);
+		cure_move_log_aside(p, disk);
+	} else {
+		plan_add(p, id, "if node %d should join the others, move its files away", id);
+		plan_change(p, plan_on_disk(disk), PLAN_ALL_ASIDE, "", NULL);
+		plan_add(p, id, "as Kafka's user on node %d, with its server.properties as CONFIG",
+		         id);
+		plan_format_node(p, cluster_id, q->is_dynamic);
+	}
+	plan_add(p, id, "start node %d when the others have a leader, and ask again", id);
+}
+
+/* ---- partitions ---- */
+
+static void cure_folder(struct plan *p, const struct replica *replica)
+{
+	const struct folder *folder = replica->folder;
+	const struct plan_place place = plan_on_disk(replica->disk);
+	char name[NAME_MAX + sizeof("/" TOPIC_ID_FILE)], lines[64] = "version: 0\ntopic_id: ";
+	const int size = snprintf(name, sizeof(name), "%.*s-%d", (int)folder->parts.topic.size,
+	                          (const char *)folder->parts.topic.data, folder->parts.partition);
+
+	if (folder->parts.suffix != KMETA_STRAY_NONE)
+		plan_change(p, place, PLAN_RENAME, name, folder->name);
+	if (!replica_lacks_id(replica))
+		return;
+	snprintf(name + size, sizeof(name) - (size_t)size, "/" TOPIC_ID_FILE);
+	*uuid_print(lines + strlen(lines), replica->topic_id) = '\0';
+	if (folder->has_id || folder->id_fault)
+		plan_change(p, place, PLAN_ASIDE, name, NULL);
+	plan_change(p, place, PLAN_WRITE, name, lines);
+}
+
+static bool needs_cure(const struct replica *replica)
+{
+	return replica->is_used && !replica->folder->error &&
+	       (replica->folder->parts.suffix != KMETA_STRAY_NONE || replica_lacks_id(replica));
+}
+
+void cure_folders(struct plan *p, const struct replicas *replicas, const char *sentence)
+{
+	const struct replica *const end = replicas->at + replicas->count;
+	const struct replica *first = replicas->at;
+
+	while (first < end && !needs_cure(first))
+		first++;
+	if (first == end)
+		return;
+	plan_add(p, -1, "%s", sentence);
+	for (const struct replica *at = replicas->at; at < end; at++)
+		if (at->is_displaced)
+			plan_change(p, plan_on_disk(at->disk), PLAN_ASIDE, at->folder->name, NULL);
+	for (const struct replica *at = first; at < end; at++)
+		if (needs_cure(at))
+			cure_folder(p, at);
+}
+
+/* ---- voters ---- */
+
+static void ask_other_voters(struct plan *p, const struct quorum *q, int32_t except,
+                             const char *words)
+{
+	const struct disk *newest = (const struct disk *)quorum_log_of_voters(q);
+	struct kmeta_buffer list = { 0 };
+
+	for (size_t v = 0; v < q->voters->count; v++) {
+		const char *address = strstr(q->voters->at[v].endpoints, "://");
+
+		if (!address || q->voters->at[v].id == except)
+			continue;
+		address += strlen("://");
+		buffer_format(&list, "%s%.*s", list.size ? "," : "", (int)strcspn(address, " "),
+		              address);
+	}
+	plan_change_voters(p, kmeta_buffer_bytes(&list), newest->protocol, words);
+	kmeta_buffer_release(&list);
+}
+
+void cure_observer(struct plan *p, const struct quorum *q, size_t n)
+{
+	const int32_t id = q->at[n]->node_id;
+
+	plan_add(
+		p, id,
+		"if node %d should vote, run this there while it runs, with its server.properties as CONFIG",
+		id);
+	ask_other_voters(p, q, id, "add-controller");
+}
+
+void cure_replaced_voter(struct plan *p, const struct quorum *q, size_t n)
+{
+	const int32_t id = q->at[n]->node_id;
+	struct plan_step *step = plan_add(
+		p, id, "on node %d, with its server.properties as CONFIG, remove the old voter",
+		id);
+
+	ask_other_voters(p, q, id, "remove-controller");
+	buffer_format(&step->command, " --controller-id %d", id);
+	for (size_t v = 0; v < q->voters->count; v++)
+		if (q->voters->at[v].id == id)
+			buffer_format(&step->command, " --controller-directory-id=%s",
+			              q->voters->at[v].directory);
+	cure_observer(p, q, n);
+}

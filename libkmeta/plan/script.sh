@@ -1,0 +1,267 @@
+#!/bin/sh
+# SPDX-License-Identifier: Apache-2.0
+# script.sh: the part that all scripts of plans share. plan_script.c puts the plan before it.
+# Besides the shell it needs only coreutils or BusyBox, since images of Kafka have little else.
+# shellcheck disable=SC2154,SC2317,SC2329 # the plan sets the variables, and calls the functions
+# ---- the same in every plan ----
+
+fail() {
+	printf '%s: %s\n' "$0" "$*" >&2
+	exit 2
+}
+
+exists() {
+	[ -e "$1" ] || [ -L "$1" ]
+}
+
+# ---- which directory this is ----
+
+property() {
+	[ -f "$DIR/meta.properties" ] || return 0
+	# shellcheck disable=SC2162 # a backslash is an escape there
+	while IFS=$(printf '= \t\r') read key value _ || [ -n "$key" ]; do
+		[ "$key" != "$1" ] || { printf '%s' "$value" && return; }
+	done <"$DIR/meta.properties"
+}
+
+is_of_cluster() {
+	[ "$(property cluster.id)" = "$1" ]
+}
+
+# is_disk NODE CLUSTER DIRECTORY-ID
+is_disk() {
+	[ "$(property node.id)$(property broker.id)" = "$1" ] && is_of_cluster "$2" &&
+		[ "$(property directory.id)" = "$3" ]
+}
+
+# is_node NODE CLUSTER: an empty directory is that of the node in $NODE
+is_node() {
+	if exists "$DIR/meta.properties"; then
+		[ "$(property node.id)" = "$1" ] && is_of_cluster "$2"
+	else
+		[ "${NODE-}" = "$1" ]
+	fi
+}
+
+bytes_in() {
+	sum=0
+	for folder; do
+		set -- "$folder"/[0-9]*.log
+		[ -f "$1" ] || continue
+		for size in $(stat -L -c %s "$@"); do
+			sum=$((sum + size))
+		done
+	done
+	echo "$sum"
+}
+
+# has_bytes LOG PARTITIONS: the sizes of their segments when the plan was made, or "any"
+has_bytes() {
+	[ "$1" = any ] || [ "$(bytes_in "$DIR/__cluster_metadata-0")" = "$1" ] || return 1
+	[ "$2" = any ] || [ $(($(bytes_in "$DIR"/*-[0-9]* "$DIR"/.*-[0-9]*) -
+		$(bytes_in "$DIR"/__cluster_metadata-*))) = "$2" ]
+}
+
+has_changed() {
+	fail "$DIR has changed since the plan was made: stop Kafka, and make the plan again"
+}
+
+is_unknown() {
+	fail "$DIR is no directory that this plan was made for (an empty one needs NODE=ID)"
+}
+
+# Kafka locks .lock while it runs. The list has only the processes that this shell can see.
+refuse_if_running() {
+	[ -f "$DIR/.lock" ] || return 0
+	if [ ! -r /proc/locks ]; then
+		[ "${STOPPED-}" = yes ] || fail "cannot see whether Kafka runs on $DIR: if not, set STOPPED=yes"
+		return
+	fi
+	inode=$(stat -L -c %i "$DIR/.lock")
+	while read -r line; do
+		case $line in *:*:*:"$inode "*) fail "Kafka runs on $DIR: stop it first" ;; esac
+	done </proc/locks
+}
+
+# ---- the journal: each line has the part of the plan, and how many of its changes are complete ----
+
+open_journal() {
+	number=$ASIDE part='' complete=0
+	while aside=$DIR/__cluster_metadata-$number && [ -e "$aside" ] && [ ! -f "$aside/journal-$PLAN" ]; do
+		number=$((number + 1))
+	done
+	journal=$aside/journal-$PLAN
+	[ -f "$journal" ] || return 0
+	while read -r name count; do
+		part=$name complete=$count
+	done <"$journal"
+}
+
+note() {
+	mkdir -p "$aside"
+	echo "$part $1" >>"$journal"
+	complete=$1
+}
+
+# step NUMBER CHANGE...: each change may be repeated, as long as no later one has begun
+step() {
+	[ "$1" -gt "$complete" ] || return 0
+	number=$1
+	shift
+	[ "$complete" != 0 ] || note 0
+	printf '%s: %s\n' "$DIR" "$1 ${2-}"
+	"$@"
+	note "$number"
+}
+
+# back NUMBER CHANGE...: the change after the last complete one may be made in part
+back() {
+	[ "$1" -le $((complete + 1)) ] || return 0
+	note $(($1 - 1))
+	shift
+	printf '%s: undo %s\n' "$DIR" "$1 ${2-}"
+	change=undo_$1
+	shift
+	"$change" "$@"
+}
+
+# only CONDITION: asks for what the script cannot see
+only() {
+	printf '%s: do this %s\n' "$DIR" "$1"
+	[ -t 0 ] || return 0
+	printf 'Is that so? Type yes: '
+	read -r answer
+	[ "$answer" = yes ] || fail "stopped"
+}
+
+# ---- changes, and how each is taken back ----
+
+move() {
+	exists "$2" && fail "$2 is in the way"
+	mkdir -p "${2%/*}"
+	mv "$1" "$2"
+}
+
+# Keeps what undo takes away, which may be what Kafka has written since.
+keep() {
+	exists "$DIR/$1" || return 0
+	round=1
+	while exists "$aside/undone-$round/$1"; do
+		round=$((round + 1))
+	done
+	move "$DIR/$1" "$aside/undone-$round/$1"
+}
+
+move_aside() {
+	exists "$aside/$1" || ! exists "$DIR/$1" || move "$DIR/$1" "$aside/$1"
+}
+
+undo_move_aside() {
+	exists "$aside/$1" || return 0
+	keep "$1"
+	move "$aside/$1" "$DIR/$1"
+}
+
+move_all_aside() {
+	for path in "$DIR"/*; do
+		case ${path##*/} in __cluster_metadata-[1-9]*) ;; *) move_aside "${path##*/}" ;; esac
+	done
+}
+
+undo_move_all_aside() {
+	for path in "$aside"/*; do
+		case ${path##*/} in journal-* | undone-*) ;; *) undo_move_aside "${path##*/}" ;; esac
+	done
+}
+
+# rename NAME FROM
+rename() {
+	! exists "$DIR/$2" || move "$DIR/$2" "$DIR/$1"
+}
+
+undo_rename() {
+	exists "$DIR/$2" || ! exists "$DIR/$1" || move "$DIR/$1" "$DIR/$2"
+}
+
+# Gives a finished file to Kafka's user, and only then its name.
+put_in_place() {
+	for model in "$DIR/meta.properties" "$aside/meta.properties" "$DIR/.lock" "$DIR"; do
+		[ ! -e "$model" ] || break
+	done
+	[ "$(id -u)" != 0 ] || chown -R "${OWNER:-$(stat -L -c %u:%g "$model")}" "$aside/new-$number"
+	move "$aside/new-$number" "$DIR/$1"
+}
+
+# install_new NAME FROM
+install_new() {
+	exists "$DIR/$1" && return
+	if [ -d "$NEW$2" ]; then
+		mkdir -p "$aside/new-$number"
+		cp -R "$NEW$2/." "$aside/new-$number"
+	else
+		cp "$NEW$2" "$aside/new-$number"
+	fi
+	sync
+	put_in_place "$1"
+}
+
+undo_install_new() {
+	keep "$1"
+}
+
+# write_new NAME LINE...
+write_new() {
+	exists "$DIR/$1" && return
+	name=$1
+	shift
+	printf '%s\n' "$@" >"$aside/new-$number"
+	put_in_place "$name"
+}
+
+undo_write_new() {
+	keep "$1"
+}
+
+# supply NAME LINE...: writes a file only if there is none
+supply() {
+	exists "$DIR/$1" || : >"$aside/supplied-$number"
+	write_new "$@"
+}
+
+undo_supply() {
+	[ ! -e "$aside/supplied-$((complete + 1))" ] || keep "$1"
+}
+
+# ---- the run: nothing changes unless every directory is right ----
+
+prepare() {
+	[ -d "$1" ] || fail "$1 is no directory"
+	DIR=$(cd -- "$1" && pwd)
+	refuse_if_running
+	open_journal
+	[ -z "$part" ] || return 0
+	[ "$way" = undo ] || choose
+}
+
+unset CDPATH
+way=change
+if [ "${1-}" = undo ]; then
+	way=undo
+	shift
+fi
+[ $# != 0 ] || eval "set -- $DIRECTORIES"
+[ $# != 0 ] || [ -z "$HAS_CHANGES" ] || fail "name the log directory of this node: sh $0 [undo] DIR..."
+[ "$way" = undo ] || [ -z "$NEEDS" ] || [ -e "$NEW${NEEDS%/}" ] ||
+	fail "$NEW${NEEDS%/} is missing: bring the new files to this host, and set NEW to their path"
+for directory; do
+	prepare "$directory"
+	# After an undo, or an interruption in the first change, the directory may have been used.
+	[ "$way" = undo ] || [ "$complete" != 0 ] || [ ! -e "$aside/undone" ] || choose
+done
+for directory; do
+	prepare "$directory"
+	[ -z "$part" ] || "${way}_$part"
+	[ "$way" != undo ] || [ -z "$part" ] || : >"$aside/undone"
+done
+sync
+[ "$way" = undo ] || what_is_left

@@ -1,0 +1,51 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* names.h: collects nodes and entities, and names them in sentences. */
+#ifndef KMETA_PRINT_NAMES_H
+#define KMETA_PRINT_NAMES_H
+
+#include "kmeta/print.h"
+
+/* Node ids. Call node_set_sort() after adding; it also removes doubles. */
+struct node_set {
+	struct kmeta_buffer ids;
+};
+
+void node_set_add(struct node_set *set, int32_t id);
+void node_set_sort(struct node_set *set);
+size_t node_set_count(const struct node_set *set);
+const int32_t *node_set_ids(const struct node_set *set);
+bool node_set_has(const struct node_set *set, int32_t id);
+void node_set_release(struct node_set *set);
+
+/* Parses "1,2,3". False: the text is something else. */
+bool node_set_parse(struct node_set *set, const char *text);
+
+/* Appends "node 1" or "nodes 1, 2 and 3" for the noun "node". Without a noun, only the ids. */
+void node_set_put(struct kmeta_buffer *out, const char *noun, const struct node_set *set);
+
+/* Entities by kind: how many, and the names of the first ones. */
+struct roll {
+	int64_t all, counts[KMETA_ENTITY_KINDS], named[KMETA_ENTITY_KINDS];
+	struct kmeta_buffer names[KMETA_ENTITY_KINDS];
+};
+
+/* "limit" is how many entities of its kind to name. */
+void roll_add(struct roll *roll, const struct kmeta_entity *entity, int64_t limit);
+
+/* Appends "topics a, b and 3 more; 7 partitions", with "lead" before each kind. */
+void roll_put(struct kmeta_buffer *out, const char *lead, const struct roll *roll);
+void roll_release(struct roll *roll);
+
+/* Appends "1 batch" or "2 batches". */
+void names_put_count(struct kmeta_buffer *out, int64_t count, const char *one, const char *many);
+
+/* Appends "1 topic, 3 partitions". */
+void names_put_counts(struct kmeta_buffer *out, const int64_t counts[KMETA_ENTITY_KINDS]);
+
+/* Appends a text so that a shell takes it as one word, and a terminal does not act on it. */
+void names_put_word(struct kmeta_buffer *out, const char *text);
+
+/* Does the same with the absolute form of a path. */
+void names_put_absolute(struct kmeta_buffer *out, const char *path);
+
+#endif

@@ -1,0 +1,132 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* loss.c: finds out which records are lost if a node is elected, and whether they were committed. */
+#include "quorum/quorum.h"
+
+/* An empty or damaged disk may have had records that it no longer shows. */
+static bool is_intact(const struct standing *s)
+{
+	return s->is_node && !s->is_blank && !s->verdict.has_lost_end;
+}
+
+bool quorum_may_lack_records(const struct quorum *q)
+{
+	size_t intact = 0;
+
+	for (size_t n = 0; n < q->count; n++)
+		intact += q->standings[n].is_voter && is_intact(&q->standings[n]);
+	return q->voters && q->voters->count - intact >= q->majority;
+}
+
+/* A record is committed only if a majority had it, and a checkpoint has only committed ones. */
+static enum records_loss commitment_under(const struct quorum *q,
+                                          const struct kmeta_info_voters *voters, size_t holder,
+                                          int64_t offset)
+{
+	const size_t majority = voters->count / 2 + 1;
+	size_t have = 0, never_had = 0;
+	bool in_checkpoint = false;
+
+	for (size_t n = 0; n < q->count; n++) {
+		const bool has = (q->standings[n].is_node || n == holder) &&
+		                 kmeta_info_common(q->at[holder], q->at[n]) > offset;
+		const bool votes = q->standings[n].is_node && info_is_among(voters, q->at[n]);
+
+		have += has && votes;
+		never_had += !has && votes && is_intact(&q->standings[n]);
+		in_checkpoint |= has && q->at[n]->checkpoint_offset > offset;
+	}
+	if (in_checkpoint)
+		return LOSS_COMMITTED;
+	if (have >= majority)
+		return LOSS_ON_MAJORITY;
+	return voters->count - never_had >= majority ? LOSS_MAYBE_COMMITTED : LOSS_UNCOMMITTED;
+}
+
+/* The voters of the holder's own log count. A configuration may have changed since, so it counts too. */
+static enum records_loss commitment(const struct quorum *q, size_t holder, int64_t offset)
+{
+	const struct kmeta_info_voters *own = q->standings[holder].own_voters;
+	const enum records_loss by_own = commitment_under(q, own ? own : q->voters, holder, offset);
+	const enum records_loss by_all =
+		q->is_dynamic ? by_own : commitment_under(q, q->voters, holder, offset);
+	const enum records_loss worse = by_own > by_all ? by_own : by_all;
+
+	/* Other voters may have committed it. */
+	if (worse == LOSS_UNCOMMITTED && q->recorded && q->recorded->count != q->voters->count)
+		return LOSS_MAYBE_COMMITTED;
+	return worse;
+}
+
+/* The first offset that directory "n" has, and the winner does not. -1: there is none. */
+static int64_t first_lost_offset(const struct quorum *q, size_t winner, size_t n)
+{
+	const struct kmeta_info *own = q->at[n], *leader = q->at[winner];
+	int64_t common = kmeta_info_common(leader, own);
+
+	if (n == winner || !q->standings[n].has_log || q->standings[n].is_stranger)
+		return -1;
+	/* Without an epoch in common, only a checkpoint has records of the other log. */
+	if (common < 0)
+		common = kmeta_info_compare(leader, own) > 0      ? leader->start_offset
+		         : leader->end_offset < own->start_offset ? leader->end_offset
+		                                                  : own->start_offset;
+	if (common < 0)
+		common = 0;
+	return common < own->end_offset ? common : -1;
+}
+
+enum records_loss quorum_loss_of(const struct quorum *q, size_t winner, size_t n)
+{
+	const int64_t first = first_lost_offset(q, winner, n);
+
+	return first < 0 ? LOSS_NONE : commitment(q, n, first);
+}
+
+enum records_loss quorum_loss(const struct quorum *q, size_t winner)
+{
+	enum records_loss worst = LOSS_NONE;
+
+	for (size_t n = 0; n < q->count; n++) {
+		const enum records_loss loss = quorum_loss_of(q, winner, n);
+
+		worst = loss > worst ? loss : worst;
+	}
+	return worst;
+}
+
+void quorum_put_loss(const struct quorum *q, size_t winner, struct kmeta_buffer *out)
+{
+	static const char *const words[] = { [LOSS_UNCOMMITTED] = "which no majority has",
+		                             [LOSS_MAYBE_COMMITTED] =
+		                                     "which a majority may have had",
+		                             [LOSS_ON_MAJORITY] = "which a majority has",
+		                             [LOSS_COMMITTED] = "with committed records" };
+	size_t count = 0;
+
+	for (size_t n = 0; n < q->count; n++) {
+		const int64_t first = first_lost_offset(q, winner, n);
+		const bool loses_rest =
+			q->at[n]->is_cut && q->at[n]->end_offset >= q->at[winner]->end_offset;
+		const bool is_apart =
+			(q->standings[n].apart_at < 0) != (q->standings[winner].apart_at < 0) &&
+			!q->standings[n].is_blank;
+
+		if (first < 0 && !is_apart && !loses_rest)
+			continue;
+		kmeta_buffer_format(out, "%s", count++ ? "; " : "");
+		info_put_name(out, q->at[n]);
+		if (first >= 0)
+			kmeta_buffer_format(out, " loses offsets %lld..%lld, %s", (long long)first,
+			                    (long long)q->at[n]->end_offset - 1,
+			                    words[commitment(q, n, first)]);
+		else
+			kmeta_buffer_format(out, is_apart ? " cannot follow it"
+			                                  : " loses what follows its damage");
+	}
+	if (!count)
+		kmeta_buffer_format(
+			out,
+			quorum_may_lack_records(q)
+				? "the given disks lose nothing, but the empty, damaged or missing voters may have had more"
+				: "nothing is lost");
+}

@@ -1,0 +1,168 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* members.c: finds out whether each directory is sound, and runs the steps to the verdict. */
+#include <stdlib.h>
+
+#include "base/finding.h"
+#include "check/verify.h"
+#include "quorum/quorum.h"
+
+/* A cure needs each file, and a broker may have so many. */
+enum { FAULTS_KEPT = 1 << 18 };
+
+static bool info_take_finding(void *context, const struct kmeta_finding *finding)
+{
+	struct standing *s = context;
+
+	if (finding->file)
+		findings_keep_copy(&s->faults, finding);
+	verdict_take_finding(&s->verdict, finding);
+	return true;
+}
+
+static void info_take_start(void *standing, const struct kmeta_start *start)
+{
+	verdict_take_start(&((struct standing *)standing)->verdict, start);
+}
+
+static bool pass_progress(void *context, int64_t done, int64_t total)
+{
+	const struct kmeta_verify_options *options = context;
+
+	options->progress(options->context, done, total);
+	return true;
+}
+
+static void report_failure(const struct quorum *q, const char *path, struct kmeta_finding *why)
+{
+	why->file = why->file ? why->file : path;
+	if (q->report)
+		q->report(q->verifying.context, why);
+}
+
+static enum kmeta_status verify_member(struct quorum *q, struct disk *disk, struct standing *s,
+                                       struct kmeta_finding *why)
+{
+	struct verifier v = { .report = info_take_finding,
+		              .report_context = s,
+		              .totals = &s->totals,
+		              .why = why,
+		              .given = q->disks };
+	const enum kmeta_status status = verifier_begin(&v, &q->verifying);
+
+	if (status == KMETA_OK)
+		verifier_check(&v, disk, (struct kmeta_point){ .kind = KMETA_POINT_END }, true);
+	return verifier_end(&v) == KMETA_OK ? status : KMETA_FAILED;
+}
+
+static bool is_for_a_server(const struct kmeta_info *info)
+{
+	return info->kind == KMETA_INFO_METADATA ||
+	       (info->kind == KMETA_INFO_FORMATTED && (info->has_properties || info->directory));
+}
+
+static void release_standing(struct standing *s)
+{
+	verdict_release(&s->verdict);
+	findings_release(&s->faults);
+}
+
+static enum kmeta_status read_member_disk(struct quorum *q, struct disk *disk, struct standing *s,
+                                          struct kmeta_finding *why)
+{
+	const struct kmeta_info_options options = { .size = sizeof(options),
+		                                    .dialect = q->verifying.dialect,
+		                                    .progress = q->verifying.progress
+		                                                        ? pass_progress
+		                                                        : NULL,
+		                                    .context = &q->verifying };
+	const struct standing unverified = { .verdict.options = &q->verifying,
+		                             .faults.limit = FAULTS_KEPT,
+		                             .apart_at = -1 };
+	struct kmeta_finding failure;
+	enum kmeta_status verified, status;
+
+	*s = unverified;
+	verified = disk->is_directory ? verify_member(q, disk, s, &failure) : KMETA_OK;
+	status = disk_read(disk, DISK_LOG, &options, NULL, why);
+	if (status != KMETA_OK || !is_for_a_server(&disk->info)) {
+		release_standing(s);
+		*s = unverified;
+	} else if (verified != KMETA_OK && !disk->info.unread.size) {
+		report_failure(q, disk->info.address, &failure);
+	}
+	s->is_faulty =
+		verdict_is_damaged(&s->verdict, &s->totals) || s->verdict.outlook >= OUTLOOK_PARTLY;
+	return status;
+}
+
+static void open_members(struct quorum *q, const char *const *paths, size_t count)
+{
+	struct kmeta_finding why;
+
+	for (size_t n = 0; n < count; n++)
+		if (disk_open(&q->disks.at[q->disks.count], paths[n], &why) == KMETA_OK)
+			q->disks.count++;
+		else
+			report_failure(q, paths[n], &why);
+}
+
+static void read_members(struct quorum *q)
+{
+	struct kmeta_finding why;
+
+	while (q->count < q->disks.count) {
+		struct disk **disk = &q->disks.at[q->count];
+
+		if (read_member_disk(q, *disk, &q->standings[q->count], &why) == KMETA_OK) {
+			q->at[q->count++] = &(*disk)->info;
+			continue;
+		}
+		report_failure(q, (*disk)->info.address, &why);
+		disk_free(*disk);
+		memmove(disk, disk + 1, (--q->disks.count - q->count) * sizeof(struct disk *));
+	}
+}
+
+enum kmeta_status quorum_judge_disks(struct quorum *q, const char *const *paths, size_t count,
+                                     struct kmeta_finding *why)
+{
+	const struct kmeta_info *newest;
+
+	q->verifying.size = sizeof(q->verifying);
+	q->verifying.judged = info_take_start;
+	q->verifying.quick = true;
+	q->disks.at = calloc(count + 1, sizeof(struct disk *));
+	q->at = calloc(count + 1, sizeof(struct kmeta_info *));
+	q->standings = calloc(count + 1, sizeof(*q->standings));
+	if (!q->disks.at || !q->at || !q->standings)
+		return finding_memory(why);
+	open_members(q, paths, count);
+	read_members(q);
+	if (!q->count)
+		return KMETA_OK;
+	if (histories_find(&q->histories, q->disks, why) != KMETA_OK || !quorum_find_voters(q) ||
+	    quorum_hold_election(q, why) != KMETA_OK)
+		return finding_memory(why);
+	quorum_remark(q);
+	quorum_give_verdict(q);
+	newest = quorum_newest_log(q);
+	/* The state of a damaged log is that of some moment in the past. */
+	if (newest && !newest->damage[0] && q->trouble != TROUBLE_HISTORIES)
+		quorum_take_causes(q, kmeta_info_causes(newest));
+	return q->headline.failed || q->remarks.failed || q->asides.failed ? finding_memory(why)
+	                                                                   : KMETA_OK;
+}
+
+void quorum_release(struct quorum *q)
+{
+	for (size_t n = 0; n < q->count; n++)
+		release_standing(&q->standings[n]);
+	disk_list_release(&q->disks);
+	histories_release(&q->histories);
+	free(q->at);
+	free(q->standings);
+	free(q->configured.at);
+	kmeta_buffer_release(&q->headline);
+	kmeta_buffer_release(&q->remarks);
+	kmeta_buffer_release(&q->asides);
+}

@@ -1,0 +1,197 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/*
+ * quorum.h: what several disks say together: who votes, who can be elected, what is lost then, and
+ * the verdict. A file calls only those before it here.
+ */
+#ifndef KMETA_QUORUM_QUORUM_H
+#define KMETA_QUORUM_QUORUM_H
+
+#include "base/buffer.h"
+#include "check/verdict.h"
+#include "print/names.h"
+#include "quorum/history.h"
+
+/* What the other disks lose if a node is elected, the worst last. */
+enum records_loss {
+	LOSS_NONE,
+	LOSS_UNCOMMITTED,
+	LOSS_MAYBE_COMMITTED,
+	LOSS_ON_MAJORITY,
+	LOSS_COMMITTED
+};
+
+/* The role of a directory in the quorum. */
+struct standing {
+	/* From members.c. */
+	struct verdict verdict;
+	struct kmeta_verify_totals totals;
+	struct findings faults; /* the findings that are about its files */
+	bool is_faulty;         /* it is damaged, or Kafka does not start from it */
+
+	/* From voters.c. */
+	bool has_log;     /* it has a metadata log, or a checkpoint */
+	bool is_stranger; /* it is not of the first history */
+	bool is_twin;     /* an earlier directory has a log of the same node */
+	bool is_node;     /* it is neither, nor one more log directory: it stands for its node */
+	bool is_blank;    /* it is empty while others have a log: it votes for any node */
+	bool is_broker;   /* and no controller */
+	bool is_voter;    /* its node id, and its directory id if known, are those of a voter */
+	bool is_other;    /* it has the node id of a voter, but another directory id */
+	/* The voters that it would ask for votes. NULL: it does not take itself for one. */
+	const struct kmeta_info_voters *electors;
+	/* The voters that its own disk names, or else those of all. NULL: unknown. */
+	const struct kmeta_info_voters *own_voters;
+
+	/* From election.c. */
+	size_t votes; /* how many of the given nodes would vote for it, itself included */
+	bool can_win;
+	bool leads_alone; /* it wrongly takes itself for the only voter */
+	bool is_rival;    /* it can be elected beside the newest log, or has lost commits to that */
+	bool starts_first;
+	bool forgot_lead;     /* another node takes it for the leader, but its own disk does not */
+	int64_t apart_at;     /* here it differs from another log within an epoch; -1: nowhere */
+	size_t apart_from;    /* that log */
+	bool ends_in_batch;   /* that offset is its end, and inside a batch of that log */
+	bool has_other_state; /* its log is like the others, but its checkpoint is not */
+};
+
+/* What is wrong with the disks, the worst first. Each of the first ones is about one disk. */
+enum trouble {
+	TROUBLE_UNREAD,
+	TROUBLE_HISTORIES, /* several of them hold something, and the person has to choose */
+	TROUBLE_DAMAGED,
+	TROUBLE_STRANGER,
+	TROUBLE_TWIN,
+	TROUBLE_ALONE,
+	TROUBLE_RIVAL,
+	TROUBLE_APART,
+	TROUBLE_REPLACED,
+	TROUBLE_FAULTY,
+	TROUBLE_OTHER_STATE,
+	TROUBLE_NO_MAJORITY,
+	TROUBLE_NO_SAFE_ORDER,
+	TROUBLE_NO_NEWEST_VOTER,
+	TROUBLE_ORDER,
+	TROUBLE_UNREACHABLE,
+	TROUBLE_NONE
+};
+
+/* Begin with { 0 }, and set what is asked. */
+struct quorum {
+	/* What is asked. Of "verifying" only static voters, jobs, dialect and progress count. */
+	struct kmeta_verify_options verifying;
+	kmeta_report *
+		report; /* gets what cannot be read, with the context of "verifying"; may be NULL */
+	unsigned flags; /* KMETA_SHOW_, for times */
+
+	struct disk_list disks;
+	struct kmeta_info **at; /* the overview of each */
+	struct standing *standings;
+	size_t count;
+	struct histories histories;
+
+	/* The voters that the disks name, and where. NULL: none. Borrowed. */
+	const struct kmeta_info_voters *recorded;
+	const char *recorded_in;
+	/* controller.quorum.voters: from --static-voters, or all nodes that it may have. */
+	struct kmeta_info_voters configured;
+	const struct kmeta_info_voters *voters; /* one of the two; NULL: unknown */
+	bool is_dynamic;                        /* the log names the voters */
+	bool is_assumed;                        /* neither the log nor --static-voters does */
+	size_t nodes, given,
+		majority; /* nodes and voters among the directories; votes needed to win */
+
+	int newest;             /* the voter with the newest log; -1: none */
+	int worst;              /* the node that can win with the worst loss; -1: none can */
+	enum records_loss loss; /* that loss */
+	bool has_order;         /* "starts_first" marks nodes that can elect only the newest log */
+
+	/* The verdict. The first line and the exit status follow from "trouble". */
+	enum trouble trouble;
+	size_t troubled; /* the disk that it is about, or else the one that says most */
+	struct kmeta_buffer headline;
+	struct kmeta_buffer remarks;       /* what does not fit, one line each */
+	struct kmeta_buffer asides;        /* the same for what is no fault */
+	const struct kmeta_causes *causes; /* of the newest state; may be NULL. Borrowed */
+	size_t bad_causes;                 /* the first ones are worse than notes */
+};
+
+/* ---- voters.c ---- */
+
+bool info_is_voter_id(const struct kmeta_info_voters *voters, int32_t id);
+void info_put_voter_ids(struct kmeta_buffer *out, const struct kmeta_info_voters *voters);
+
+/* True if a directory is that of one of these voters. */
+bool info_is_among(const struct kmeta_info_voters *voters, const struct kmeta_info *info);
+
+/* Returns the voters that one disk names. NULL: it names none. */
+const struct kmeta_info_voters *info_named_voters(const struct kmeta_info *info);
+
+/* Finds the voters, and the role of each directory. False: out of memory. */
+bool quorum_find_voters(struct quorum *q);
+
+/* Returns the directory with the newest log of the cluster. NULL: there is none. */
+const struct kmeta_info *quorum_newest_log(const struct quorum *q);
+
+/* The same, but prefers a controller in the same epoch. */
+const struct kmeta_info *quorum_log_of_voters(const struct quorum *q);
+
+/* ---- loss.c ---- */
+
+/* What disk "n" loses if "winner" is elected, and the worst of that for all disks. */
+enum records_loss quorum_loss_of(const struct quorum *q, size_t winner, size_t n);
+enum records_loss quorum_loss(const struct quorum *q, size_t winner);
+
+/* True if a majority of the voters is missing, or has lost records. */
+bool quorum_may_lack_records(const struct quorum *q);
+
+/* Appends "node 1 loses offsets 16..17, ..." for each node that would, or "nothing is lost". */
+void quorum_put_loss(const struct quorum *q, size_t winner, struct kmeta_buffer *out);
+
+/* ---- differences.c ---- */
+
+/* Finds logs and states that Raft takes for the same, and that are not. FAILED: out of memory. */
+KMETA_CHECKED enum kmeta_status quorum_find_differences(struct quorum *q,
+                                                        struct kmeta_finding *why);
+
+/* ---- election.c ---- */
+
+/* FAILED: out of memory. */
+KMETA_CHECKED enum kmeta_status quorum_hold_election(struct quorum *q, struct kmeta_finding *why);
+
+/* True for a controller that can join after those that start first. */
+bool quorum_starts_later(const struct quorum *q, size_t n);
+
+/* Appends "start nodes 0 and 1; start node 2 only when node 1 has caught up". */
+void quorum_put_order(const struct quorum *q, struct kmeta_buffer *out);
+
+/* ---- remarks.c ---- */
+
+/* Finds what does not fit. */
+void quorum_remark(struct quorum *q);
+
+/* Returns the next voter from "*at" on that the others cannot reach. NULL: there are no more. */
+const struct kmeta_info_voter *quorum_next_unreachable(const struct quorum *q, size_t *at);
+
+/* ---- trouble.c ---- */
+
+/* False for the disks of one node, of a new cluster, and of brokers and observers alone. */
+bool quorum_has_voters_to_compare(const struct quorum *q);
+
+/* Sets trouble and headline. */
+void quorum_give_verdict(struct quorum *q);
+
+/* Takes the problems of the cluster, and names the worst in the headline. */
+void quorum_take_causes(struct quorum *q, const struct kmeta_causes *causes);
+
+/* ---- members.c ---- */
+
+/*
+ * Reads and verifies the disks, each in one pass if it is sound, and gives the verdict. A path that
+ * cannot be opened is reported and left out. FAILED: out of memory. Release "q" in any case.
+ */
+KMETA_CHECKED enum kmeta_status quorum_judge_disks(struct quorum *q, const char *const *paths,
+                                                   size_t count, struct kmeta_finding *why);
+void quorum_release(struct quorum *q);
+
+#endif

@@ -1,0 +1,265 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* remarks.c: finds what does not fit together. */
+#include <string.h>
+
+#include "quorum/quorum.h"
+
+#define REMARK(q, ...) kmeta_buffer_format(&(q)->remarks, __VA_ARGS__)
+
+static struct kmeta_bytes next_line(struct kmeta_bytes *lines)
+{
+	const uint8_t *end = memchr(lines->data, '\n', lines->size);
+	const size_t size = end ? (size_t)(end - lines->data) : lines->size;
+	const struct kmeta_bytes line = { lines->data, size };
+
+	lines->data += size + (end != NULL);
+	lines->size -= size + (end != NULL);
+	return line;
+}
+
+static void remark_unread(struct quorum *q, const struct kmeta_info *info)
+{
+	struct kmeta_bytes lines = kmeta_buffer_bytes(&info->unread);
+
+	while (lines.size) {
+		const struct kmeta_bytes line = next_line(&lines);
+
+		info_put_name(&q->remarks, info);
+		REMARK(q, ": %.*s\n", (int)line.size, (const char *)line.data);
+	}
+}
+
+/* Lists the first names, and the number of others. */
+static void remark_others(struct quorum *q, const struct kmeta_info *info)
+{
+	enum { NAMED = 5 };
+	struct kmeta_bytes lines = kmeta_buffer_bytes(&info->others);
+	size_t count = 0;
+
+	while (lines.size) {
+		const struct kmeta_bytes line = next_line(&lines);
+
+		if (!count)
+			info_put_name(&q->remarks, info);
+		if (count++ < NAMED)
+			REMARK(q, "%s%.*s",
+			       count > 1 ? ", " : ": these do not belong there: ", (int)line.size,
+			       (const char *)line.data);
+	}
+	if (count > NAMED)
+		REMARK(q, " and %zu more", count - NAMED);
+	if (count)
+		REMARK(q, "\n");
+}
+
+static bool is_same_set(const struct kmeta_info_voters *a, const struct kmeta_info_voters *b)
+{
+	for (size_t v = 0; v < a->count; v++)
+		if (!info_is_voter_id(b, a->at[v].id))
+			return false;
+	return a->count == b->count;
+}
+
+static void remark_voter_sets(struct quorum *q, const struct kmeta_info *info)
+{
+	if (!info->file_voters.count || !info->elected_voters.known ||
+	    is_same_set(&info->file_voters, &info->elected_voters))
+		return;
+	info_put_name(&q->remarks, info);
+	REMARK(q, ": quorum-state names the voters ");
+	info_put_voter_ids(&q->remarks, &info->file_voters);
+	REMARK(q, ", the last election in the log ");
+	info_put_voter_ids(&q->remarks, &info->elected_voters);
+	REMARK(q, "\n");
+}
+
+static void remark_voter_directory(struct quorum *q, const struct kmeta_info *info)
+{
+	for (size_t v = 0; v < q->voters->count; v++) {
+		const struct kmeta_info_voter *voter = &q->voters->at[v];
+
+		if (voter->id != info->node_id)
+			continue;
+		info_put_name(&q->remarks, info);
+		REMARK(q,
+		       ": its directory.id is %s, but the log has voter %d with %s: it only observes\n",
+		       info->directory_id, voter->id, voter->directory);
+	}
+}
+
+static void remark_properties(struct quorum *q, const struct kmeta_info *info)
+{
+	static const char name[] = "/meta.properties: ";
+
+	if (info->kind == KMETA_INFO_NOTHING || info->kind == KMETA_INFO_FILE ||
+	    info->kind == KMETA_INFO_TOPIC)
+		return;
+	/* The file exists but cannot be read, which is reported elsewhere. */
+	if (info->unread.size &&
+	    memmem(info->unread.at, info->unread.size, name, sizeof(name) - 1) != NULL)
+		return;
+	if (!info->has_properties) {
+		info_put_name(&q->remarks, info);
+		REMARK(q, ": there is no meta.properties, so its node is unknown\n");
+		return;
+	}
+	if (info->node_id < 0)
+		REMARK(q, "%s: meta.properties has no node.id\n", info->address);
+	if (!info->cluster_id[0]) {
+		info_put_name(&q->remarks, info);
+		REMARK(q, ": the cluster.id in meta.properties is %s\n",
+		       info->has_cluster_id ? "empty" : "missing");
+	}
+}
+
+static void remark_election(struct quorum *q, const struct kmeta_info *info,
+                            const struct standing *standing)
+{
+	if (standing->is_blank) {
+		info_put_name(&q->remarks, info);
+		REMARK(q, ": its log is empty, %s%s\n",
+		       info->damage[0] ? "once Kafka has truncated it"
+		       : info->kind == KMETA_INFO_PARTITIONS
+		               ? "unless it is in a directory that is not given"
+		               : "as after formatting",
+		       standing->is_voter ? ": it votes for anybody" : "");
+	}
+	if (standing->leads_alone)
+		REMARK(q, "node %d: its own log names it as the only voter, so it elects itself\n",
+		       info->node_id);
+	if (standing->apart_at < 0)
+		return;
+	info_put_name(&q->remarks, info);
+	REMARK(q,
+	       standing->ends_in_batch
+	               ? ": its log ends at offset %lld, inside a batch of node %d\n"
+	               : ": at offset %lld it has another batch than node %d, in the same epoch\n",
+	       (long long)standing->apart_at, q->at[standing->apart_from]->node_id);
+}
+
+static bool has_other_id(const struct quorum *q, const struct kmeta_info *info)
+{
+	for (size_t n = 0; n < q->count; n++)
+		if (!q->standings[n].is_stranger && *info->cluster_id && *q->at[n]->cluster_id)
+			return strcmp(info->cluster_id, q->at[n]->cluster_id) != 0;
+	return false;
+}
+
+static void remark_one(struct quorum *q, size_t n)
+{
+	const struct kmeta_info *info = q->at[n];
+	const struct standing *standing = &q->standings[n];
+
+	if (!q->disks.at[n]->is_backup)
+		remark_properties(q, info);
+	if (standing->is_stranger && has_other_id(q, info)) {
+		info_put_name(&q->remarks, info);
+		REMARK(q,
+		       ": its cluster.id is %s, unlike that of the others: it was formatted "
+		       "again, or belongs to another cluster\n",
+		       info->cluster_id);
+	}
+	if (standing->is_twin)
+		REMARK(q, "%s: another directory has node id %d as well\n", info->address,
+		       info->node_id);
+	if (standing->is_other)
+		remark_voter_directory(q, info);
+	remark_election(q, info, standing);
+	if (standing->has_other_state) {
+		info_put_name(&q->remarks, info);
+		REMARK(q, ": its checkpoint gives it another state than the others have\n");
+	}
+	remark_voter_sets(q, info);
+	if (info->damage[0]) {
+		info_put_name(&q->remarks, info);
+		if (info->damage_offset < 0)
+			REMARK(q, ": the log is damaged from its first batch on: %s\n",
+			       info->damage);
+		else
+			REMARK(q, ": the log is damaged at offset %lld, %s: %s\n",
+			       (long long)info->damage_offset,
+			       info->is_cut ? "where Kafka cuts it" : "where Kafka does not cut it",
+			       info->damage);
+	}
+	if (info->state_fault[0]) {
+		info_put_name(&q->remarks, info);
+		REMARK(q, ": the state is unknown: %s\n", info->state_fault);
+	}
+	if (q->count > 1 && !info->damage[0] &&
+	    (standing->is_faulty || standing->verdict.outlook == OUTLOOK_CONDITION)) {
+		info_put_name(&q->remarks, info);
+		REMARK(q, ": ");
+		verdict_put(&q->remarks, &standing->verdict, &standing->totals);
+		REMARK(q, "\n");
+	}
+	remark_unread(q, info);
+	remark_others(q, info);
+}
+
+/* Reports nodes that know different leaders for the same epoch. */
+static void remark_leaders(struct quorum *q)
+{
+	for (size_t a = 0; a < q->count; a++)
+		for (size_t b = a + 1; b < q->count; b++) {
+			const struct kmeta_info *x = q->at[a], *y = q->at[b];
+
+			if (q->histories.of[a] != q->histories.of[b] || x->leader_id < 0 ||
+			    y->leader_id < 0 || x->leader_epoch != y->leader_epoch ||
+			    x->leader_id == y->leader_id)
+				continue;
+			info_put_name(&q->remarks, x);
+			REMARK(q, ": it names node %d the leader of epoch %d, but ", x->leader_id,
+			       x->leader_epoch);
+			info_put_name(&q->remarks, y);
+			REMARK(q, " names node %d\n", y->leader_id);
+		}
+}
+
+const struct kmeta_info_voter *quorum_next_unreachable(const struct quorum *q, size_t *at)
+{
+	const struct kmeta_info *newest = quorum_log_of_voters(q);
+
+	while (newest && *at < newest->log_voters.count) {
+		const struct kmeta_info_voter *voter = &newest->log_voters.at[(*at)++];
+
+		if (kmeta_info_node_is(newest, voter->id, KMETA_NODE_UNREACHABLE))
+			return voter;
+	}
+	return NULL;
+}
+
+/* A quorum without brokers may have been made for a migration, which releases 3.4 to 3.9 can do. */
+static void remark_no_migration(struct quorum *q, const struct kmeta_info *info)
+{
+	enum { FIRST_LEVEL = 8, LAST_LEVEL = 21 };
+
+	if (info && info->kind == KMETA_INFO_METADATA && info->has_state && !info->brokers &&
+	    !info->topics && info->migration <= 0 && info->level >= FIRST_LEVEL &&
+	    info->level <= LAST_LEVEL)
+		kmeta_buffer_format(
+			&q->asides,
+			"it began without zookeeper.metadata.migration.enable, so it can no longer migrate from ZooKeeper\n");
+}
+
+void quorum_remark(struct quorum *q)
+{
+	const struct kmeta_info_voter *voter;
+	size_t at = 0;
+
+	histories_put(&q->remarks, &q->histories, q->disks, q->flags);
+	for (size_t n = 0; n < q->count; n++)
+		remark_one(q, n);
+	for (size_t n = 0; n < q->count; n++) {
+		if (!q->standings[n].verdict.is_quick)
+			continue;
+		info_put_name(&q->asides, q->at[n]);
+		kmeta_buffer_format(
+			&q->asides,
+			": only checksums were checked before the checkpoint; kmeta-verify checks the records too\n");
+	}
+	remark_no_migration(q, quorum_newest_log(q));
+	remark_leaders(q);
+	while ((voter = quorum_next_unreachable(q, &at)) != NULL)
+		REMARK(q, "node %d: voters on other hosts cannot reach it at %s\n", voter->id,
+		       voter->endpoints);
+}

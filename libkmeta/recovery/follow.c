@@ -1,0 +1,234 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* follow.c: decides how far the state can be trusted, and brings it up to the disks. */
+#include "merge/merge_disks.h"
+#include "recovery/recovery.h"
+#include "rewrite/entities.h"
+#include "rewrite/rewriter.h"
+
+/* More than a cluster gives out in its life, and a ten-millionth of all ids. */
+#define PRODUCER_ID_MARGIN INT64_C(1000000000000)
+
+/* ---- is the state current? ---- */
+
+static const struct kmeta_merge_copy *copy_of_log(const struct recovery *s, size_t n)
+{
+	return &kmeta_merge_outcome(s->merge)->copies[n];
+}
+
+static bool has_whole_log(const struct recovery *s, int32_t id)
+{
+	for (size_t n = 0; n < s->logs.count; n++)
+		if (s->logs.at[n]->node.id == id && copy_of_log(s, n)->last >= 0 &&
+		    copy_of_log(s, n)->damage.code == KMETA_SOUND &&
+		    copy_of_log(s, n)->differs_from < 0)
+			return true;
+	return false;
+}
+
+/* Some voter of every majority has each committed record. */
+static bool has_majority_of_logs(const struct recovery *s)
+{
+	size_t count = 0;
+
+	for (size_t v = 0; v < s->old_voters->count; v++)
+		count += has_whole_log(s, s->old_voters->at[v].id);
+	return count > s->old_voters->count / 2;
+}
+
+/* A broker acts only on what its own log has. */
+static bool has_logs_of_brokers(const struct recovery *s)
+{
+	const struct node_set *brokers = node_set_count(&s->kept) ? &s->kept : &s->brokers;
+
+	for (size_t b = 0; b < node_set_count(brokers); b++)
+		if (!has_whole_log(s, node_set_ids(brokers)[b]))
+			return false;
+	return node_set_count(brokers) > 0;
+}
+
+static bool is_proved_current(const struct recovery *s)
+{
+	return s->merge && !s->has_lost_records && !s->past_holes &&
+	       s->logs.count == s->disks.count &&
+	       (has_majority_of_logs(s) || has_logs_of_brokers(s));
+}
+
+static bool is_from_backup(const struct recovery *s)
+{
+	const struct kmeta_merge_copy *newest = copy_of_log(s, merge_newest_copy(s->merge));
+
+	for (size_t n = 0; n < s->logs.count; n++)
+		if (s->logs.at[n]->node.id >= 0 &&
+		    copy_of_log(s, n)->end_offset >= newest->end_offset &&
+		    copy_of_log(s, n)->last_epoch >= newest->last_epoch)
+			return false;
+	return true;
+}
+
+struct producers {
+	struct rewriter r;
+	int64_t next;
+};
+
+static bool take_next_producer_id(struct rewriter *r)
+{
+	((struct producers *)r)->next = rewriter_integer(r, "nextProducerId");
+	return true;
+}
+
+/* -1: out of memory. */
+static int64_t next_producer_id(struct kmeta_image *image)
+{
+	struct producers p = { .r.image = image };
+
+	return rewriter_each(&p.r, KMETA_PRODUCER_IDS, take_next_producer_id) ? p.next : -1;
+}
+
+static bool shows_more(const struct recovery *s, const struct replica *replica, int64_t next_id)
+{
+	const struct folder *folder = replica->folder;
+	const struct topic *topic = image_topic(s->state, replica->topic_id);
+	const struct partition *partition =
+		topic ? image_partition(s->state, topic, folder->parts.partition) : NULL;
+
+	if (!replica->is_wanted || (folder->parts.suffix != KMETA_STRAY_NONE && !replica->is_used))
+		return false;
+	return !partition || folder->end.epoch > partition->leader_epoch ||
+	       folder->end.producer_id >= next_id;
+}
+
+static bool judge_state(struct recovery *s, int64_t next_id)
+{
+	const bool is_proved = is_proved_current(s);
+	bool puts_back = false;
+
+	s->is_old |= !s->merge || s->has_lost_records || is_from_backup(s);
+	s->trust = is_proved ? STATE_CURRENT : STATE_DOUBTED;
+	if (!replicas_judge(&s->replicas, s->state, s->trust, s->logs))
+		return false;
+	for (const struct replica *at = s->replicas.at; at < s->replicas.at + s->replicas.count;
+	     at++) {
+		s->is_old |= shows_more(s, at, next_id) &&
+		             !byte_set_has(&s->replicas.named, at->folder->parts.topic);
+		puts_back |= at->is_used && (at->fate != TOPIC_KNOWN ||
+		                             at->folder->parts.suffix != KMETA_STRAY_NONE);
+	}
+	if (!is_proved || (!s->is_old && !puts_back && !s->topics))
+		return true;
+	s->trust = STATE_DOUBTED;
+	/* What a current state has deleted stays deleted. */
+	return !s->is_old || replicas_judge(&s->replicas, s->state, s->trust, s->logs);
+}
+
+/* ---- an earlier point ---- */
+
+static bool take_named_topics(const struct recovery *s)
+{
+	struct kmeta_bytes list = bytes_of(s->topics ? s->topics : ""), name;
+	int32_t partitions;
+
+	while (recovery_next_topic(&list, &name, &partitions)) {
+		const struct topic *topic = image_topic_named(s->state, name);
+
+		if (topic && !image_topic_named(s->latest, name) &&
+		    !image_topic(s->latest, topic->id) && !earlier_take_topic(s->latest, topic))
+			return false;
+	}
+	return true;
+}
+
+static bool go_back_in_settings(struct recovery *s)
+{
+	if (s->point.kind == KMETA_POINT_END)
+		return true;
+	if (!s->latest) {
+		s->has_lost_records = true;
+		return true;
+	}
+	if (!take_named_topics(s) || !earlier_take_settings(s->latest, s->state))
+		return false;
+	kmeta_image_free(s->state);
+	s->state = s->latest;
+	s->latest = NULL;
+	s->moment = kmeta_image_moment(s->state);
+	return true;
+}
+
+/* ---- the state ---- */
+
+static enum kmeta_status read_partitions(struct recovery *s, struct kmeta_finding *why)
+{
+	const struct kmeta_info_options options = { .size = sizeof(options),
+		                                    .progress = s->merging.progress,
+		                                    .context = s->merging.context };
+	struct kmeta_bytes list = bytes_of(s->topics ? s->topics : ""), name;
+	int32_t partitions;
+
+	for (size_t n = 0; n < s->disks.count; n++)
+		if (disk_read(s->disks.at[n], DISK_ENDS, &options, NULL, why) != KMETA_OK)
+			return KMETA_FAILED;
+	while (recovery_next_topic(&list, &name, &partitions))
+		byte_set_add(&s->replicas.named, name);
+	return replicas_list(&s->replicas, s->disks) ? KMETA_OK : finding_memory(why);
+}
+
+/* A broker takes the batches of a producer whose id was given out twice for duplicates, and drops them. */
+static bool raise_producer_ids(struct recovery *s, int64_t next)
+{
+	for (size_t i = 0; i < s->replicas.count; i++)
+		if (s->replicas.at[i].folder->end.producer_id > next)
+			next = s->replicas.at[i].folder->end.producer_id;
+	buffer_text(
+		&s->text,
+		s->is_old
+			? "raised, since the brokers have moved on: leader epochs, partition epochs and the next producer id\n"
+			: "raised, in case the brokers have moved on: leader epochs, partition epochs and the next producer id\n");
+	return next > INT64_MAX - 2 * PRODUCER_ID_MARGIN ||
+	       entities_set_next_producer_id(s->state, next + PRODUCER_ID_MARGIN);
+}
+
+static void say_rebuilt(struct recovery *s)
+{
+	s->lost = true;
+	buffer_format(
+		&s->text,
+		"rebuilt from the partitions alone, with metadata.version %s; kafka-features.sh upgrade raises it\n"
+		"lost: settings, ACLs, quotas and %susers. With an authorizer, only super.users have rights until you add ACLs.\n"
+		"  kafka-configs.sh --alter --add-config 'SCRAM-SHA-256=[password=...]' --user NAME brings a user back; if the brokers\n"
+		"  themselves log in by SCRAM, they need another mechanism until then\n",
+		kmeta_metadata_version_name(s->moment.level)
+			? kmeta_metadata_version_name(s->moment.level)
+			: "unknown",
+		s->state->counts[KMETA_SCRAM] ? "all but the first " : "");
+}
+
+/* Without a recovery, the disks only choose among the brokers that are kept. */
+static bool take_state_as_it_is(struct recovery *s)
+{
+	s->trust = STATE_EXACT;
+	return replicas_judge(&s->replicas, s->state, s->trust, s->logs) &&
+	       (s->exact || !node_set_count(&s->kept) || recovery_choose_leaders(s));
+}
+
+enum kmeta_status recovery_follow_disks(struct recovery *s, struct kmeta_finding *why)
+{
+	int64_t next_id;
+
+	if (s->is_other_cluster || (s->out_kind != OUT_DIRECTORY && !recovery_follows_disks(s)))
+		return KMETA_OK;
+	if (read_partitions(s, why) != KMETA_OK)
+		return KMETA_FAILED;
+	if (!recovery_follows_disks(s))
+		return take_state_as_it_is(s) ? KMETA_OK : finding_memory(why);
+	if (!go_back_in_settings(s) || (next_id = next_producer_id(s->state)) < 0 ||
+	    !judge_state(s, next_id))
+		return finding_memory(why);
+	if (s->is_rebuilt)
+		say_rebuilt(s);
+	if (recovery_add_topics(s, why) != KMETA_OK)
+		return KMETA_FAILED;
+	if ((s->trust == STATE_DOUBTED && !raise_producer_ids(s, next_id)) ||
+	    !recovery_choose_leaders(s))
+		return finding_memory(why);
+	return recovery_fill_topics(s, why);
+}

@@ -1,0 +1,472 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/*
+ * leaders.c: makes replicas, ISR and leader of each partition follow the disks.
+ *
+ * The controller elects from the ISR, and never looks at how much a replica has. So only the replicas
+ * with the most may be in it: the others cut their logs to match the leader. And a follower whose log
+ * has a higher leader epoch than the state never joins.
+ */
+#include <stdlib.h>
+
+#include "base/wire.h"
+#include "recovery/recovery.h"
+#include "rewrite/entities.h"
+#include "rewrite/rewriter.h"
+#include "state/walk.h"
+
+/* Elections that no given disk has seen. Higher epochs do no harm. */
+enum { LEADER_EPOCH_MARGIN = 100000, ID = sizeof(int32_t) };
+
+struct electing {
+	struct rewriter r;
+	struct recovery *s;
+	struct node_set active; /* brokers that the state takes for alive */
+	struct node_set shown;  /* brokers all of whose partitions are on the given disks */
+	bool has_elr;
+
+	/* The current partition. */
+	struct topic *topic;
+	int32_t id;
+	const struct partition *old; /* NULL: only the disks know it */
+	const struct replica *first, *end;
+	struct kmeta_buffer replicas, isr, directories;
+
+	struct node_set unseen; /* brokers whose disks would settle a doubt */
+	struct name_list changed, grown, at_risk, without_copy, unclean;
+};
+
+/* ---- evidence ---- */
+
+static bool is_kept(const struct electing *e, int32_t broker)
+{
+	return !node_set_count(&e->s->kept) || node_set_has(&e->s->kept, broker);
+}
+
+static bool is_copy(const struct electing *e, const struct replica *replica)
+{
+	return replica->is_used && is_kept(e, replica->disk->node.id);
+}
+
+static const struct replica *copy_on(const struct electing *e, int32_t broker)
+{
+	for (const struct replica *at = e->first; at < e->end; at++)
+		if (at->disk->node.id == broker && is_copy(e, at))
+			return at;
+	return NULL;
+}
+
+static bool is_measured(const struct replica *copy)
+{
+	return copy && copy->folder->end.offset >= 0 && !copy->folder->error;
+}
+
+/* True if nothing says how much the broker has. */
+static bool is_unseen(const struct electing *e, int32_t broker)
+{
+	const struct replica *copy = copy_on(e, broker);
+
+	return is_kept(e, broker) && (copy ? !is_measured(copy) : !node_set_has(&e->shown, broker));
+}
+
+static const struct replica *best_copy(const struct electing *e)
+{
+	const struct replica *best = NULL;
+
+	for (const struct replica *at = e->first; at < e->end; at++)
+		if (is_copy(e, at) && is_measured(at) &&
+		    (!best || folder_order(at->folder, best->folder) > 0))
+			best = at;
+	return best;
+}
+
+static struct kmeta_bytes old_brokers(const struct electing *e, enum partition_array array)
+{
+	return e->old ? partition_numbers(e->old, array) : (struct kmeta_bytes){ 0 };
+}
+
+static int32_t broker_at(struct kmeta_bytes brokers, size_t at)
+{
+	return (int32_t)wire_get32(brokers.data + at);
+}
+
+/* A member of the ISR or of the ELR has all that was committed when the state was current. */
+static bool was_in_sync(const struct electing *e, int32_t broker)
+{
+	return e->old && (partition_lists(e->old, PARTITION_ISR, broker) ||
+	                  partition_lists(e->old, PARTITION_ELR, broker));
+}
+
+/* True if the state knows better than the given copies who has the records. */
+static bool is_leader_unseen(const struct electing *e, const struct replica *best)
+{
+	const struct kmeta_bytes brokers = old_brokers(e, PARTITION_REPLICAS);
+	bool has_unseen = false;
+
+	for (size_t at = 0; at < brokers.size; at += ID) {
+		const int32_t broker = broker_at(brokers, at);
+
+		if (!was_in_sync(e, broker))
+			continue;
+		if (is_measured(copy_on(e, broker)) && copy_on(e, broker)->folder->end.offset > 0)
+			return false;
+		has_unseen |= is_unseen(e, broker);
+	}
+	return has_unseen && best->folder->end.epoch <= e->old->leader_epoch;
+}
+
+/* Even a current state may not know that a disk was emptied, or that a broker stays away. */
+static bool has_useless_member(const struct electing *e, const struct replica *best)
+{
+	const struct kmeta_bytes brokers = old_brokers(e, PARTITION_REPLICAS);
+
+	for (size_t at = 0; at < brokers.size; at += ID) {
+		const int32_t broker = broker_at(brokers, at);
+		const struct replica *copy = copy_on(e, broker);
+
+		if (!is_kept(e, broker) ||
+		    (was_in_sync(e, broker) && !is_unseen(e, broker) &&
+		     folder_has_records(best->folder) && (!copy || !copy->folder->end.offset)))
+			return true;
+	}
+	return false;
+}
+
+/* ---- the new arrays ---- */
+
+static void add_broker(struct kmeta_buffer *brokers, int32_t broker)
+{
+	buffer_big_endian(brokers, (uint32_t)broker, ID);
+}
+
+/* Its broker reports where an unassigned replica is. */
+static void add_replica(struct electing *e, int32_t broker, const uint8_t *old_directory)
+{
+	static const uint8_t unassigned[IMAGE_ID] = { [IMAGE_ID - 1] = 1 };
+	const struct replica *copy = copy_on(e, broker);
+	const bool stays =
+		old_directory && (!copy || !copy->disk->node.has_directory_id ||
+	                          !memcmp(old_directory, copy->disk->node.directory_id, IMAGE_ID));
+
+	add_broker(&e->replicas, broker);
+	buffer_add(&e->directories, stays ? old_directory : unassigned, IMAGE_ID);
+}
+
+static bool is_new_copy(const struct electing *e, const struct replica *replica)
+{
+	return is_copy(e, replica) &&
+	       !(e->old && partition_lists(e->old, PARTITION_REPLICAS, replica->disk->node.id));
+}
+
+/* With "replaces", each new copy replaces one that is gone. Others get their records again. */
+static void list_replicas(struct electing *e, const struct partition_state *old, bool replaces)
+{
+	const struct kmeta_bytes brokers = old_brokers(e, PARTITION_REPLICAS),
+				 directories = old->arrays[PARTITION_DIRECTORIES];
+	size_t added = 0;
+
+	e->replicas.size = e->directories.size = 0;
+	for (const struct replica *at = e->first; at < e->end; at++)
+		added += replaces && is_new_copy(e, at);
+	for (size_t n = 0; n < brokers.size / ID; n++) {
+		const int32_t broker = broker_at(brokers, n * ID);
+
+		if (added && !copy_on(e, broker) && !is_unseen(e, broker))
+			added--;
+		else
+			add_replica(e, broker,
+			            (n + 1) * IMAGE_ID <= directories.size
+			                    ? directories.data + n * IMAGE_ID
+			                    : NULL);
+	}
+	for (const struct replica *at = e->first; at < e->end; at++)
+		if (is_new_copy(e, at))
+			add_replica(e, at->disk->node.id, NULL);
+}
+
+/* Without any end, the last epoch in the small file is the only hint. */
+static bool is_among_best(const struct electing *e, const struct replica *copy,
+                          const struct replica *best)
+{
+	if (best || !copy)
+		return is_measured(copy) && !folder_order(copy->folder, best->folder);
+	for (const struct replica *at = e->first; at < e->end; at++)
+		if (is_copy(e, at) && at->folder->listed_epoch > copy->folder->listed_epoch)
+			return false;
+	return true;
+}
+
+/*
+ * With the ELR, a broker that registers after a crash leaves the ISR, even as its last member. Only
+ * the last leader can then be elected, and a broker that is not active never was that.
+ */
+static void list_isr(struct electing *e, const struct replica *best)
+{
+	const struct kmeta_bytes brokers = kmeta_buffer_bytes(&e->replicas);
+	int32_t inactive = -1;
+
+	e->isr.size = 0;
+	for (size_t at = 0; at < brokers.size; at += ID) {
+		const int32_t broker = broker_at(brokers, at);
+
+		if (!is_among_best(e, copy_on(e, broker), best))
+			continue;
+		if (!e->has_elr || node_set_has(&e->active, broker))
+			add_broker(&e->isr, broker);
+		else if (inactive < 0)
+			inactive = broker;
+	}
+	if (!e->isr.size && inactive >= 0)
+		add_broker(&e->isr, inactive);
+}
+
+static int32_t raised(int32_t epoch)
+{
+	return epoch < INT32_MAX - 2 * LEADER_EPOCH_MARGIN ? epoch + LEADER_EPOCH_MARGIN
+	                                                   : epoch_after(epoch);
+}
+
+static int32_t highest_leader_epoch(const struct electing *e, int32_t epoch)
+{
+	for (const struct replica *at = e->first; at < e->end; at++) {
+		epoch = at->folder->end.epoch > epoch ? at->folder->end.epoch : epoch;
+		epoch = at->folder->listed_epoch > epoch ? at->folder->listed_epoch : epoch;
+	}
+	return epoch;
+}
+
+/* ---- one partition ---- */
+
+static void name_partition(const struct electing *e, struct name_list *list)
+{
+	name_list_add(e->s, list, topic_name(e->topic), e->id);
+}
+
+static void note_risk(struct electing *e)
+{
+	const struct kmeta_bytes brokers = kmeta_buffer_bytes(&e->replicas);
+	bool is_at_risk = false;
+
+	for (size_t at = 0; at < brokers.size; at += ID) {
+		const int32_t broker = broker_at(brokers, at);
+
+		/* An only replica leads, however much it has, unless the partition has moved since. */
+		if (!is_unseen(e, broker) || (brokers.size == ID && copy_on(e, broker)))
+			continue;
+		is_at_risk = true;
+		if (!node_set_has(&e->unseen, broker)) {
+			node_set_add(&e->unseen, broker);
+			node_set_sort(&e->unseen);
+		}
+	}
+	if (is_at_risk)
+		name_partition(e, &e->at_risk);
+	else if (e->first == e->end && !node_set_count(&e->s->kept))
+		name_partition(e, &e->without_copy);
+}
+
+static bool has_other_brokers(const struct electing *e, const struct kmeta_buffer *brokers,
+                              enum partition_array array)
+{
+	for (size_t at = 0; at < brokers->size; at += ID)
+		if (!partition_lists(e->old, array, broker_at(kmeta_buffer_bytes(brokers), at)))
+			return true;
+	return brokers->size != old_brokers(e, array).size;
+}
+
+static bool has_copy_in_sync(const struct electing *e)
+{
+	for (const struct replica *at = e->first; at < e->end; at++)
+		if (is_copy(e, at) && was_in_sync(e, at->disk->node.id))
+			return true;
+	return false;
+}
+
+static void elect_by_disks(struct electing *e, struct partition_state *state,
+                           const struct replica *best)
+{
+	list_isr(e, best);
+	if (!e->isr.size)
+		return;
+	if (e->old && node_set_count(&e->s->kept) && !e->s->is_old && !has_copy_in_sync(e))
+		name_partition(e, &e->unclean);
+	else if (e->old && has_other_brokers(e, &e->isr, PARTITION_ISR))
+		name_partition(e, &e->changed);
+	state->given |= 1u << PARTITION_ISR | 1u << PARTITION_ELR | 1u << PARTITION_LAST_KNOWN_ELR;
+	state->arrays[PARTITION_ISR] = kmeta_buffer_bytes(&e->isr);
+	state->arrays[PARTITION_ELR].size = state->arrays[PARTITION_LAST_KNOWN_ELR].size = 0;
+	state->leader = broker_at(state->arrays[PARTITION_ISR], 0);
+}
+
+static void take_new_replicas(struct electing *e, struct partition_state *state)
+{
+	state->given |= 1u << PARTITION_REPLICAS | 1u << PARTITION_DIRECTORIES;
+	state->arrays[PARTITION_REPLICAS] = kmeta_buffer_bytes(&e->replicas);
+	state->arrays[PARTITION_DIRECTORIES] = kmeta_buffer_bytes(&e->directories);
+	if (e->old && !has_other_brokers(e, &e->replicas, PARTITION_REPLICAS))
+		return;
+	state->given |= 1u << PARTITION_ADDING | 1u << PARTITION_REMOVING;
+	state->arrays[PARTITION_ADDING].size = state->arrays[PARTITION_REMOVING].size = 0;
+}
+
+static bool follow_partition(struct electing *e)
+{
+	const struct replica *best = best_copy(e);
+	const bool elects = !e->old || (best && !is_leader_unseen(e, best));
+	struct partition_state state = { .leader = NO_LEADER };
+	struct partition_room room;
+
+	if (e->old && e->s->trust != STATE_DOUBTED &&
+	    !(best && elects && has_useless_member(e, best)))
+		return true;
+	if (e->old)
+		partition_unpack(&state, e->old, &room);
+	state.given = 0;
+	list_replicas(e, &state, elects);
+	if (!e->replicas.size && !e->old)
+		return !e->replicas.failed;
+	if (e->s->trust == STATE_DOUBTED)
+		note_risk(e);
+	if (elects)
+		elect_by_disks(e, &state, best);
+	take_new_replicas(e, &state);
+	state.leader_epoch = raised(highest_leader_epoch(e, state.leader_epoch));
+	state.partition_epoch = raised(state.partition_epoch);
+	if (e->replicas.failed || e->isr.failed || e->directories.failed)
+		return false;
+	return e->old ? image_change_partition(e->r.image, (struct partition *)e->old, &state)
+	              : image_put_partition(e->r.image, e->topic, e->id, &state);
+}
+
+/* ---- all partitions ---- */
+
+/* Follows the partitions that the state has from "*next" up to "end", and that no folder is for. */
+static bool follow_without_folders(struct electing *e, const struct kmeta_buffer *ids, size_t *next,
+                                   int64_t end)
+{
+	e->first = e->end = NULL;
+	for (; *next < ids->size; *next += ID) {
+		memcpy(&e->id, ids->at + *next, ID);
+		if (e->id >= end)
+			break;
+		e->old = image_partition(e->r.image, e->topic, e->id);
+		if (!follow_partition(e))
+			return false;
+	}
+	return true;
+}
+
+/* The folders from "first" to "end" have the name of the topic. "ids" are those of its partitions. */
+static bool follow_folders(struct electing *e, const struct kmeta_buffer *ids, size_t first,
+                           size_t end)
+{
+	const struct replicas *all = &e->s->replicas;
+	size_t next = 0;
+
+	for (size_t after; first < end; first = after) {
+		const int32_t id = all->at[first].folder->parts.partition;
+
+		after = replicas_of_partition(all, first);
+		if (!follow_without_folders(e, ids, &next, id))
+			return false;
+		e->id = id;
+		e->old = image_partition(e->r.image, e->topic, id);
+		e->first = all->at + first;
+		e->end = all->at + after;
+		next += e->old ? ID : 0;
+		if (!follow_partition(e))
+			return false;
+		if (!e->old && ids->size && image_partition(e->r.image, e->topic, id))
+			name_partition(e, &e->grown);
+	}
+	return follow_without_folders(e, ids, &next, INT64_MAX);
+}
+
+/* "*first" is the first folder whose topic does not come before this one. */
+static bool follow_topic(struct electing *e, size_t *first, struct kmeta_buffer *ids)
+{
+	const struct replicas *all = &e->s->replicas;
+	const struct partition *partition;
+	int order = 1;
+
+	while (*first < all->count &&
+	       (order = kmeta_bytes_compare(all->at[*first].folder->parts.topic,
+	                                    topic_name(e->topic))) < 0)
+		*first = replicas_of_topic(all, *first);
+	ids->size = 0;
+	for (size_t slot = 0; (partition = topic_next(e->topic, &slot)) != NULL;)
+		buffer_add(ids, &partition->id, ID);
+	numbers_sort(ids->at, ids->size / ID);
+	return !ids->failed &&
+	       follow_folders(e, ids, *first, order ? *first : replicas_of_topic(all, *first));
+}
+
+static bool follow_topics(struct electing *e)
+{
+	struct kmeta_buffer ids = { 0 };
+	size_t count, first = 0;
+	const struct topic **topics = walk_topics(e->r.image, &count);
+	bool room = topics;
+
+	for (size_t n = 0; room && n < count; n++) {
+		e->topic = image_topic(e->r.image, topics[n]->id);
+		room = follow_topic(e, &first, &ids);
+	}
+	kmeta_buffer_release(&ids);
+	free(topics);
+	return room;
+}
+
+static bool take_active_broker(struct rewriter *r)
+{
+	if (!rewriter_integer(r, "fenced") && !rewriter_integer(r, "inControlledShutdown"))
+		node_set_add(&((struct electing *)r)->active,
+		             (int32_t)rewriter_integer(r, "brokerId"));
+	return true;
+}
+
+static void say_leaders(struct electing *e)
+{
+	struct recovery *s = e->s;
+	struct kmeta_buffer disks = { 0 };
+
+	s->lost |= s->is_old && e->at_risk.count;
+	name_list_say(s, "changed: only the replicas with the most records are in the ISR of ",
+	              &e->changed, "");
+	name_list_say(s, "brought back, since only the disks know them: partitions ", &e->grown,
+	              "");
+	name_list_say(s, "beware: a replica that was not in sync will lead, and may lack records: ",
+	              &e->unclean, "");
+	name_list_say(s, "beware: no given disk has ", &e->without_copy,
+	              ": they start empty, and may have been deleted since");
+	buffer_text(&disks,
+	            ": a replica that lacks records may lead. To settle it, add the disks of ");
+	node_set_put(&disks, "broker", &e->unseen);
+	buffer_text(&disks, " with their partitions, or what kmeta collect packs of them");
+	buffer_char(&disks, '\0');
+	name_list_say(s, s->is_old ? "at risk: " : "at risk if the state is not the newest: ",
+	              &e->at_risk, disks.failed ? "" : disks.at);
+	kmeta_buffer_release(&disks);
+}
+
+bool recovery_choose_leaders(struct recovery *s)
+{
+	struct electing e = { .r.image = s->state,
+		              .s = s,
+		              .has_elr = entities_have_feature(s->state, ELR_FEATURE) };
+	bool room = rewriter_each(&e.r, KMETA_BROKER, take_active_broker);
+
+	for (size_t n = 0; n < s->disks.count; n++)
+		if (replicas_show_broker(&s->replicas, s->state, s->disks.at[n]->node.id))
+			node_set_add(&e.shown, s->disks.at[n]->node.id);
+	node_set_sort(&e.active);
+	node_set_sort(&e.shown);
+	room = room && follow_topics(&e) && !e.active.ids.failed && !e.shown.ids.failed;
+	say_leaders(&e);
+	node_set_release(&e.active);
+	node_set_release(&e.shown);
+	node_set_release(&e.unseen);
+	kmeta_buffer_release(&e.replicas);
+	kmeta_buffer_release(&e.isr);
+	kmeta_buffer_release(&e.directories);
+	return room;
+}

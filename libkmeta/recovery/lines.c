@@ -1,0 +1,37 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* lines.c: puts lists of names into the lines of the report. */
+#include "base/quote.h"
+#include "recovery/recovery.h"
+
+int64_t recovery_names_shown(const struct recovery *s)
+{
+	return s->verbose ? INT64_MAX : 10;
+}
+
+void name_list_add(const struct recovery *s, struct name_list *list, struct kmeta_bytes name,
+                   int32_t partition)
+{
+	if ((int64_t)list->count++ >= recovery_names_shown(s))
+		return;
+	buffer_text(&list->names, list->count > 1 ? ", " : "");
+	quote_terminal(&list->names, name);
+	if (partition >= 0)
+		buffer_format(&list->names, "-%d", partition);
+}
+
+void name_list_say(struct recovery *s, const char *before, struct name_list *list,
+                   const char *after)
+{
+	const int64_t more = (int64_t)list->count - recovery_names_shown(s);
+
+	if (list->count) {
+		buffer_text(&s->text, before);
+		buffer_add(&s->text, list->names.at, list->names.size);
+		if (more > 0)
+			buffer_format(&s->text, " and %lld more", (long long)more);
+		buffer_format(&s->text, "%s\n", after);
+	}
+	s->text.failed |= list->names.failed;
+	kmeta_buffer_release(&list->names);
+	list->count = 0;
+}

@@ -1,0 +1,46 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* recovery.c: runs the decisions in their order. */
+#include "recovery/recovery.h"
+
+#include <stdlib.h>
+
+static enum kmeta_status decide_on_state(struct recovery *s, struct kmeta_finding *why)
+{
+	if (recovery_read_nodes(s, why) != KMETA_OK || recovery_follow_disks(s, why) != KMETA_OK ||
+	    recovery_rewrite(s, why) != KMETA_OK || recovery_settle(s, why) != KMETA_OK)
+		return KMETA_FAILED;
+	recovery_explain_risks(s);
+	return KMETA_OK;
+}
+
+enum kmeta_status recovery_decide(struct recovery *s, struct kmeta_finding *why)
+{
+	if (recovery_explain_choice(s, why) != KMETA_OK ||
+	    (s->bootstrap ? recovery_make_bootstrap(s, why) : decide_on_state(s, why)) != KMETA_OK)
+		return KMETA_FAILED;
+	recovery_make_plan(s);
+	return s->text.failed || plan_has_failed(&s->plan) ? finding_memory(why) : KMETA_OK;
+}
+
+void recovery_release(struct recovery *s)
+{
+	struct voters *const lists[] = { &s->voters_of_state,    &s->controllers,  &s->elected,
+		                         &s->more_of_state,      &s->voters_given, &s->endpoints,
+		                         &s->more_of_controllers };
+
+	for (size_t n = 0; n < sizeof(lists) / sizeof(lists[0]); n++)
+		voters_release(lists[n]);
+	node_set_release(&s->voter_ids);
+	node_set_release(&s->brokers);
+	node_set_release(&s->kept);
+	kmeta_buffer_release(&s->text);
+	plan_release(&s->plan);
+	replicas_release(&s->replicas);
+	kmeta_image_free(s->state);
+	kmeta_image_free(s->latest);
+	kmeta_merge_close(s->merge);
+	histories_release(&s->histories);
+	free(s->logs.at);
+	disk_list_release(&s->disks);
+	disk_free(s->bootstrap_disk);
+}

@@ -1,0 +1,219 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/*
+ * recovery.h: decides what a new metadata log has, and plans how to bring a cluster back with it. A
+ * file calls only those before it here.
+ *
+ * The rule: a state that will start beside brokers' data is never older than that data.
+ */
+#ifndef KMETA_RECOVERY_RECOVERY_H
+#define KMETA_RECOVERY_RECOVERY_H
+
+#include "base/file_names.h"
+#include "base/finding.h"
+#include "kmeta/merge.h"
+#include "kmeta/rewrite.h"
+#include "node/replicas.h"
+#include "plan/advice.h"
+
+/* Lost voters may have held elections that no given disk knows of, and each takes one epoch. */
+enum { EPOCH_MARGIN = 100 };
+
+/* Of one topic, so that the name of one folder cannot ask for all memory. */
+enum { MOST_PARTITIONS = 1000000 };
+
+enum out_kind { OUT_DIRECTORY, OUT_FILE, OUT_STREAM };
+enum voters_choice { VOTERS_KEEP, VOTERS_STATIC, VOTERS_BY_ID, VOTERS_GIVEN };
+
+/* A list of voters, each with its first endpoint. An unknown host is empty. */
+struct voters {
+	struct kmeta_voter *at;
+	size_t count;
+	char **texts; /* texts that the voters borrow */
+	size_t texts_count;
+};
+
+/* Begin with { 0 }, and set what is asked for. */
+struct recovery {
+	/* what was asked for */
+	const char *out; /* may be NULL */
+	enum out_kind out_kind;
+	enum voters_choice voters_choice;
+	int32_t epoch, node_id; /* -1: not given */
+	const char *cluster_id, *directory_id;
+	unsigned left_out_kinds; /* bits */
+	int64_t level;           /* 0: that of the state */
+	struct node_set kept;    /* brokers; empty: all */
+	const char *bootstrap;   /* the new node that gets users, ACLs and quotas; may be NULL */
+	const char *log_of;      /* the disk whose log counts, if there is a choice; may be NULL */
+	const char *topics;      /* NAME[:PARTITIONS],... that must exist; may be NULL */
+	bool force, keep_log, exact, past_holes, verbose;
+	unsigned flags;                 /* KMETA_SHOW_ */
+	struct kmeta_load_options load; /* its "report" gets the faults of the state */
+	struct kmeta_merge_options merging;
+
+	/* the source */
+	struct disk_list disks;
+	struct disk_list logs; /* those that make the state; borrowed */
+	struct histories histories;
+	const char *cluster_of_disks; /* NULL: unknown */
+	struct kmeta_point point;
+	struct kmeta_merge *merge; /* NULL: one address, read as Kafka reads it, or no log at all */
+	struct kmeta_image *state;
+	struct kmeta_image *latest; /* at the end, if the point is earlier; NULL: not loaded */
+	struct kmeta_moment moment;
+	int32_t highest_epoch; /* that any disk has seen */
+	bool is_rebuilt;       /* no log has a state: only the partitions are left */
+	bool has_lost_records; /* the state may lack records that the logs had */
+
+	/* the nodes of the source */
+	bool was_dynamic;
+	struct voters voters_of_state, controllers, elected;
+	struct voters more_of_state, more_of_controllers; /* their other endpoints */
+	const struct voters *old_voters;                  /* one of the first three */
+	struct node_set brokers;
+
+	/* the partitions on the disks */
+	struct replicas replicas;
+	enum state_trust trust;
+	bool is_old; /* the state is known to be older than the cluster */
+
+	/* the result */
+	struct kmeta_node node;
+	struct voters voters_given;
+	const struct voters *voters;
+	struct voters endpoints; /* of these voters, one element for each */
+	struct node_set voter_ids;
+	bool is_dynamic;       /* the checkpoint has the voters */
+	bool is_other_cluster; /* so the nodes of the source stay as they are */
+	int32_t epoch_written;
+	char name[48];               /* of the checkpoint */
+	struct disk *bootstrap_disk; /* of "bootstrap" */
+	const char *bootstrap_name;  /* the file in it that the result replaces */
+	char source_file[80];        /* the checkpoint, below "out" */
+	struct kmeta_buffer text;    /* lines that are not printed yet */
+	struct plan plan;
+	bool lost; /* part of the state is lost, or records are at risk */
+};
+
+/* Names in a sentence. Begin with { 0 }. */
+struct name_list {
+	struct kmeta_buffer names;
+	size_t count;
+};
+
+/* ---- lines.c ---- */
+
+/* Returns how many names of a list to print. */
+int64_t recovery_names_shown(const struct recovery *s);
+
+/* "partition" -1: the name alone. */
+void name_list_add(const struct recovery *s, struct name_list *list, struct kmeta_bytes name,
+                   int32_t partition);
+
+/* Adds a line to "text" unless the list is empty, and empties the list. */
+void name_list_say(struct recovery *s, const char *before, struct name_list *list,
+                   const char *after);
+
+/* ---- source.c ---- */
+
+/*
+ * Opens the disks, and finds the logs that make the state. FAILED with KMETA_OTHER_CLUSTER: they have
+ * no common history; "text" and "plan" then have the choices. "command" begins each of these.
+ */
+KMETA_CHECKED enum kmeta_status recovery_open(struct recovery *s, const char *const *paths,
+                                              size_t count, const char *command,
+                                              struct kmeta_finding *why);
+KMETA_CHECKED enum kmeta_status recovery_load(struct recovery *s, struct kmeta_finding *why);
+
+/* True if the result is meant to start beside the brokers' data, and not just to be a state. */
+bool recovery_restarts_cluster(const struct recovery *s);
+
+/* True if it is, and if the state may be changed for that. */
+bool recovery_follows_disks(const struct recovery *s);
+
+/* Loads a state to compare with, without messages. "path" NULL: of the merge. NULL: it is unknown. */
+struct kmeta_image *source_other_state(struct recovery *s, const char *path,
+                                       struct kmeta_point point);
+
+/* ---- voters.c ---- */
+
+/* Parses --voters. */
+KMETA_CHECKED enum kmeta_status recovery_take_voters(struct recovery *s, const char *text,
+                                                     struct kmeta_finding *why);
+
+/* Reads the voters, controllers and brokers of the source. */
+enum kmeta_status recovery_read_nodes(struct recovery *s, struct kmeta_finding *why);
+
+/* Decides on the voters of the result, once its node is known. */
+enum kmeta_status recovery_settle_voters(struct recovery *s, struct kmeta_finding *why);
+const struct kmeta_voter *voters_find(const struct voters *voters, int32_t id);
+
+/* False if the host is unknown, or none to connect to. */
+bool voters_has_address(const struct kmeta_voter *voter);
+void voters_release(struct voters *voters);
+
+/* True if the voters change, or may. */
+bool recovery_changes_voters(const struct recovery *s);
+
+/* Appends why no node can ever become leader with the result, if that is so. */
+void recovery_put_obstacle(const struct recovery *s, struct kmeta_buffer *out);
+
+/* ---- settle.c ---- */
+
+/* FAILED: neither a disk nor an option says whose directory to write. */
+enum kmeta_status recovery_check_node(const struct recovery *s, struct kmeta_finding *why);
+
+/* Decides on epoch, name, node and voters. FAILED: Kafka could not lead with them. */
+enum kmeta_status recovery_settle(struct recovery *s, struct kmeta_finding *why);
+
+/* ---- choice.c: says in "text" which log was taken, and what that keeps and loses ---- */
+
+enum kmeta_status recovery_explain_choice(struct recovery *s, struct kmeta_finding *why);
+
+/* ---- leaders.c: makes replicas, ISR and leader of each partition follow the disks ---- */
+
+/* False: out of memory. */
+KMETA_CHECKED bool recovery_choose_leaders(struct recovery *s);
+
+/* ---- topics.c: brings back the topics that only the disks know ---- */
+
+/* Takes the next item of "topics". "partitions" 0: it names no number. False: there are no more. */
+bool recovery_next_topic(struct kmeta_bytes *list, struct kmeta_bytes *name, int32_t *partitions);
+bool recovery_are_topics(const char *text);
+KMETA_CHECKED enum kmeta_status recovery_add_topics(struct recovery *s, struct kmeta_finding *why);
+
+/* Adds the partitions that no disk has, up to the highest one of each topic. */
+KMETA_CHECKED enum kmeta_status recovery_fill_topics(struct recovery *s, struct kmeta_finding *why);
+
+/* ---- follow.c: decides how far the state can be trusted, and brings it up to the disks ---- */
+
+KMETA_CHECKED enum kmeta_status recovery_follow_disks(struct recovery *s,
+                                                      struct kmeta_finding *why);
+
+/* ---- risks.c: says in "text" which disks are missing, and which partitions become strays ---- */
+
+void recovery_explain_risks(struct recovery *s);
+
+/* ---- rewrite.c: applies --keep-brokers and --metadata-version, and says in "text" what changed ---- */
+
+enum kmeta_status recovery_rewrite(struct recovery *s, struct kmeta_finding *why);
+
+/* FAILED: without --force, an ACL of the state would stop denying at this level. */
+enum kmeta_status recovery_check_acls(struct recovery *s, int64_t level, struct kmeta_finding *why);
+
+/* ---- bootstrap.c ---- */
+
+/* Replaces the state by the first one of a new cluster, with the old users, ACLs and quotas. */
+enum kmeta_status recovery_make_bootstrap(struct recovery *s, struct kmeta_finding *why);
+
+/* ---- steps.c ---- */
+
+void recovery_make_plan(struct recovery *s);
+
+/* ---- recovery.c ---- */
+
+/* Makes "state" what is to be written, and the plan. */
+KMETA_CHECKED enum kmeta_status recovery_decide(struct recovery *s, struct kmeta_finding *why);
+void recovery_release(struct recovery *s);
+
+#endif

@@ -1,0 +1,158 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* risks.c: names the disks that were not given, and the partitions that the new state lacks. */
+#include "recovery/recovery.h"
+
+/* ---- partitions on the given disks ---- */
+
+static void say_of_disk(struct recovery *s, const char *what, const struct disk *disk,
+                        const char *text, struct name_list *names)
+{
+	if (!names->count)
+		return;
+	buffer_format(&s->text, "%s: ", what);
+	names_put_word(&s->text, disk->info.address);
+	name_list_say(s, text, names, "");
+}
+
+/* True if the disk has strays. */
+static bool explain_strays_of(struct recovery *s, const struct disk *disk)
+{
+	const bool has_partitions = !(s->left_out_kinds & 1u << KMETA_PARTITION);
+	struct name_list unknown = { 0 }, unread = { 0 };
+	bool has_strays;
+
+	for (const struct replica *at = s->replicas.at; at < s->replicas.at + s->replicas.count;
+	     at++) {
+		const struct folder *folder = at->folder;
+
+		if (at->disk != disk || folder->parts.suffix != KMETA_STRAY_NONE ||
+		    at->is_displaced)
+			continue;
+		if (folder->error || (folder->id_fault && s->trust == STATE_EXACT))
+			name_list_add(s, &unread, bytes_of(folder->name), -1);
+		else if (!at->is_used || !has_partitions)
+			name_list_add(s, &unknown, bytes_of(folder->name), -1);
+	}
+	has_strays = unknown.count > 0;
+	say_of_disk(s, "strays", disk,
+	            " has partitions that the new state does not know there: ", &unknown);
+	say_of_disk(s, "not checked", disk, " has partitions that cannot be read: ", &unread);
+	return has_strays;
+}
+
+static void explain_strays(struct recovery *s)
+{
+	bool has_strays = false;
+
+	for (size_t n = 0; n < s->disks.count; n++)
+		has_strays |= s->disks.at[n]->folders.count && explain_strays_of(s, s->disks.at[n]);
+	if (!has_strays)
+		return;
+	buffer_text(
+		&s->text,
+		s->moment.level > kmeta_metadata_version_find("3.6")
+			? "beware: when it starts, a broker of 3.7 or later renames these directories to NAME-stray and no longer serves their records\n"
+			: "beware: when it starts, a broker of 3.6 or older deletes these directories, so copy them first; a later one renames them to NAME-stray\n");
+}
+
+/* ---- other disks ---- */
+
+static void add_if_missing(const struct recovery *s, struct node_set *missing, int32_t id)
+{
+	if (!disk_list_find(s->disks, id))
+		node_set_add(missing, id);
+}
+
+static void say_missing_nodes(struct recovery *s, const struct node_set *controllers,
+                              const struct node_set *brokers)
+{
+	const struct kmeta_moment end = kmeta_image_moment(s->latest ? s->latest : s->state);
+	struct kmeta_buffer *out = &s->text;
+
+	buffer_text(out, "not given: the logs of ");
+	if (node_set_count(controllers))
+		node_set_put(out, "controller", controllers);
+	if (node_set_count(controllers) && node_set_count(brokers))
+		buffer_text(out, " and of ");
+	if (node_set_count(brokers))
+		node_set_put(out, "broker", brokers);
+	buffer_format(
+		out,
+		", which may be ahead. On each host that is left, run this with its log directory:\n"
+		"     kmeta info -v \"$DIR\"\n"
+		"  If the log there ends after epoch %d, or in it after offset %lld, copy the directory and name it too.\n",
+		end.epoch, (long long)end.end_offset - 1);
+}
+
+static void explain_missing(struct recovery *s)
+{
+	struct node_set controllers = { 0 }, brokers = { 0 };
+
+	for (size_t i = 0; i < s->old_voters->count; i++)
+		add_if_missing(s, &controllers, s->old_voters->at[i].id);
+	for (size_t i = 0; i < s->controllers.count; i++)
+		add_if_missing(s, &controllers, s->controllers.at[i].id);
+	for (size_t i = 0; i < node_set_count(&s->brokers); i++)
+		add_if_missing(s, &brokers, node_set_ids(&s->brokers)[i]);
+	node_set_sort(&controllers);
+	if (node_set_count(&controllers) || node_set_count(&brokers))
+		say_missing_nodes(s, &controllers, &brokers);
+	/* All brokers stop, so any of them may be the last one in an ISR. */
+	if (node_set_count(&brokers) && !node_set_count(&s->kept) &&
+	    kmeta_image_count(s->state, KMETA_PARTITION) &&
+	    !(s->left_out_kinds & 1u << KMETA_PARTITION))
+		buffer_text(
+			&s->text,
+			"beware: if a broker has lost its disk, name the others with --keep-brokers; else its partitions may stay without a leader, or follow its empty copy\n");
+	s->text.failed |= controllers.ids.failed || brokers.ids.failed;
+	node_set_release(&controllers);
+	node_set_release(&brokers);
+}
+
+/* ---- a state that is written as it was ---- */
+
+static void say_right_call(struct recovery *s)
+{
+	const struct disk *disk = s->disks.at[0];
+
+	buffer_text(&s->text, " To undo settings, ACLs, users and quotas, and keep all records:\n"
+	                      "     kmeta snapshot --out=new --voters=");
+	for (size_t v = 0; v < s->old_voters->count; v++)
+		buffer_format(&s->text, "%s%d", v ? "," : "", s->old_voters->at[v].id);
+	if (!s->old_voters->count)
+		buffer_format(&s->text, "%d", disk->node.id < 0 ? 1 : disk->node.id);
+	buffer_char(&s->text, ' ');
+	plan_put_address(&s->text, disk);
+	buffer_format(&s->text, "@%lld \"$BROKER_DISK\"...\n", (long long)s->moment.end_offset);
+}
+
+static void explain_old_state(struct recovery *s)
+{
+	const bool is_earlier =
+		s->point.kind != KMETA_POINT_END &&
+		(!s->latest || kmeta_image_moment(s->latest).end_offset > s->moment.end_offset);
+
+	if (recovery_follows_disks(s) || !kmeta_image_count(s->state, KMETA_PARTITION) ||
+	    (!is_earlier && !recovery_restarts_cluster(s)))
+		return;
+	buffer_format(
+		&s->text,
+		"beware: %s, a replica that is behind may lead, leader epochs may be too low for any write, and producer ids are given out again: acknowledged records are then lost.",
+		is_earlier ? "do not start this state beside brokers' data. There"
+			   : "the state is written as it was. If the brokers have moved on since");
+	if (recovery_restarts_cluster(s))
+		buffer_char(&s->text, '\n');
+	else
+		say_right_call(s);
+}
+
+void recovery_explain_risks(struct recovery *s)
+{
+	if (s->is_other_cluster)
+		return;
+	explain_old_state(s);
+	if (s->out_kind != OUT_DIRECTORY)
+		return;
+	explain_strays(s);
+	explain_missing(s);
+}

@@ -1,0 +1,312 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* source.c: finds the logs among the given disks, and loads the state that they have together. */
+#include <stdio.h>
+#include <stdlib.h>
+#include <sys/stat.h>
+
+#include "base/path.h"
+#include "merge/merge_disks.h"
+#include "merge/past_holes.h"
+#include "node/identity.h"
+#include "recovery/recovery.h"
+#include "rewrite/entities.h"
+
+/* ---- disks ---- */
+
+bool recovery_restarts_cluster(const struct recovery *s)
+{
+	return !s->bootstrap && !s->is_other_cluster &&
+	       (s->voters_choice == VOTERS_BY_ID || s->disks.count > 1 || !s->logs.count ||
+	        s->past_holes || s->topics);
+}
+
+bool recovery_follows_disks(const struct recovery *s)
+{
+	return recovery_restarts_cluster(s) && !s->exact && !s->keep_log &&
+	       !(s->left_out_kinds & 1u << KMETA_PARTITION);
+}
+
+static bool is_same_file(const char *a, const char *b)
+{
+	struct stat x, y;
+
+	return stat(a, &x) == 0 && stat(b, &y) == 0 && x.st_dev == y.st_dev && x.st_ino == y.st_ino;
+}
+
+/* A newer log on another branch would win over the chosen one. */
+static bool goes_with_chosen(const struct recovery *s, size_t n, size_t chosen)
+{
+	const struct kmeta_info *own = &s->disks.at[n]->info, *log = &s->disks.at[chosen]->info;
+
+	return s->histories.of[n] == s->histories.of[chosen] &&
+	       (kmeta_info_compare(own, log) <= 0 ||
+	        kmeta_info_common(own, log) >= log->end_offset);
+}
+
+static enum kmeta_status take_chosen_logs(struct recovery *s, struct kmeta_finding *why)
+{
+	size_t chosen = 0;
+
+	while (chosen < s->disks.count &&
+	       !is_same_file(s->disks.at[chosen]->info.address, s->log_of))
+		chosen++;
+	if (chosen == s->disks.count || !disk_has_records(s->disks.at[chosen]))
+		return finding_set(why, KMETA_BAD_ARGUMENT,
+		                   "--log-of takes one of the addresses that have a log, not '%s'",
+		                   s->log_of);
+	for (size_t n = 0; n < s->disks.count; n++)
+		if (disk_read(s->disks.at[n], DISK_LOG, NULL, NULL, why) != KMETA_OK)
+			return KMETA_FAILED;
+	for (size_t n = 0; n < s->disks.count; n++) {
+		if (history_has_other_id(s->disks.at[n], s->disks.at[chosen]))
+			return history_refuse_id(s->disks.at[n], s->disks.at[chosen], why);
+		if (goes_with_chosen(s, n, chosen))
+			s->logs.at[s->logs.count++] = s->disks.at[n];
+	}
+	return KMETA_OK;
+}
+
+/* What is no log directory counts as a log, so that the load says what is wrong with it. */
+static bool has_only_partitions(struct disk_list disks)
+{
+	bool has_partitions = false;
+
+	for (size_t n = 0; n < disks.count; n++) {
+		if (disk_has_records(disks.at[n]) || disks.at[n]->node.id < 0)
+			return false;
+		has_partitions |= info_has_partitions(disks.at[n]->home);
+	}
+	return has_partitions;
+}
+
+enum kmeta_status recovery_open(struct recovery *s, const char *const *paths, size_t count,
+                                const char *command, struct kmeta_finding *why)
+{
+	if (disk_list_open(&s->disks, paths, count, why) != KMETA_OK ||
+	    histories_find(&s->histories, s->disks, why) != KMETA_OK)
+		return KMETA_FAILED;
+	s->logs.at = calloc(count, sizeof(struct disk *));
+	if (!s->logs.at)
+		return finding_memory(why);
+	for (size_t n = 0; n < count; n++) {
+		const struct kmeta_node *node = &s->disks.at[n]->node;
+
+		if (*node->cluster_id || (node->id >= 0 && !s->cluster_of_disks))
+			s->cluster_of_disks = node->cluster_id;
+	}
+	s->is_other_cluster = s->cluster_id && s->cluster_of_disks &&
+	                      strcmp(s->cluster_of_disks, s->cluster_id) != 0;
+	if (s->log_of)
+		return take_chosen_logs(s, why);
+	if (s->histories.count > 1)
+		return plan_refuse_histories(&s->plan, &s->text, &s->histories, s->disks,
+		                             (struct history_choice){ command, true, s->flags },
+		                             why);
+	if (!has_only_partitions(s->disks))
+		memcpy(s->logs.at, s->disks.at, (s->logs.count = count) * sizeof(struct disk *));
+	return KMETA_OK;
+}
+
+/* ---- states ---- */
+
+static bool is_merged(const struct recovery *s)
+{
+	return recovery_restarts_cluster(s) || s->disks.count > 1 ||
+	       s->voters_choice == VOTERS_BY_ID || s->keep_log;
+}
+
+/* A crash often tears the last batch. The state then ends before it, and choice.c says so. */
+static struct kmeta_point before_lost_end(const struct recovery *s, struct kmeta_point point)
+{
+	const struct kmeta_merged *m = kmeta_merge_outcome(s->merge);
+
+	if (point.kind != KMETA_POINT_END || !m->gaps_count ||
+	    m->gaps[m->gaps_count - 1].last < INT64_MAX)
+		return point;
+	return (struct kmeta_point){ .kind = KMETA_POINT_OFFSET,
+		                     .value = m->gaps[m->gaps_count - 1].first };
+}
+
+struct kmeta_image *source_other_state(struct recovery *s, const char *path,
+                                       struct kmeta_point point)
+{
+	struct kmeta_load_options options = s->load;
+	struct kmeta_image *state = NULL;
+	struct kmeta_finding ignored; /* the caller says that the state is unknown */
+	enum kmeta_status status = KMETA_FAILED;
+
+	options.report = NULL;
+	options.walk_flags = KMETA_WALK_NEWEST;
+	if (!path)
+		status = kmeta_merge_load(&state, s->merge, before_lost_end(s, point), &options,
+		                          &ignored);
+	else if (!path_is_read_once(path))
+		status = kmeta_image_load(&state, path, point, &options, &ignored);
+	return status == KMETA_OK ? state : NULL;
+}
+
+struct doubts {
+	struct recovery *s;
+	int64_t count;
+};
+
+static void say_doubt(void *context, struct kmeta_bytes line)
+{
+	struct doubts *d = context;
+
+	if (d->count++ < recovery_names_shown(d->s))
+		buffer_format(&d->s->text, "doubtful: %.*s\n", (int)line.size,
+		              (const char *)line.data);
+}
+
+static enum kmeta_status load_all_that_is_sound(struct recovery *s, struct kmeta_finding *why)
+{
+	struct doubts doubts = { .s = s };
+	const struct past_holes_options options = { .dialect = s->load.dialect,
+		                                    .doubt = say_doubt,
+		                                    .context = &doubts,
+		                                    .flags = s->flags & ~(unsigned)KMETA_SHOW_COLOR,
+		                                    .from_nothing = true };
+	const enum kmeta_status status = merge_load_past_holes(&s->state, s->merge, &options, why);
+
+	if (doubts.count > recovery_names_shown(s))
+		buffer_format(&s->text, "doubtful: %lld more, which -v shows\n",
+		              (long long)(doubts.count - recovery_names_shown(s)));
+	buffer_text(&s->text,
+	            "lost: what the damaged parts of the log had; all sound records are kept\n");
+	s->lost = s->has_lost_records = true;
+	return status;
+}
+
+static enum kmeta_status load_merged_state(struct recovery *s, struct kmeta_finding *why)
+{
+	size_t size;
+
+	if (merge_disks(&s->merge, s->logs, &s->merging, why) != KMETA_OK)
+		return KMETA_FAILED;
+	if (kmeta_merge_load(&s->state, s->merge, before_lost_end(s, s->point), &s->load, why) ==
+	    KMETA_OK)
+		return KMETA_OK;
+	if (s->past_holes && s->point.kind == KMETA_POINT_END && why->code != KMETA_OUT_OF_MEMORY)
+		return load_all_that_is_sound(s, why);
+	size = strlen(why->message);
+	if (why->code == KMETA_MISSING_RECORDS && kmeta_merge_outcome(s->merge)->gaps_count)
+		snprintf(
+			why->message + size, sizeof(why->message) - size,
+			": name more disks, or an earlier point, or keep what is sound with --past-holes");
+	return KMETA_FAILED;
+}
+
+/* ---- no state ---- */
+
+/* It has the levels and the users that the cluster was formatted with. NULL: no disk has one. */
+static struct kmeta_image *load_first_records(const struct recovery *s)
+{
+	const struct kmeta_load_options options = { .size = sizeof(options),
+		                                    .strict = true,
+		                                    .regular = true };
+	struct kmeta_image *image = NULL;
+	struct kmeta_finding ignored; /* then the levels are guessed */
+
+	for (size_t n = 0; n < s->disks.count && !image; n++) {
+		char *path = s->disks.at[n]->home
+		                     ? info_join(s->disks.at[n]->home, "bootstrap.checkpoint")
+		                     : NULL;
+
+		if (path &&
+		    kmeta_image_load(&image, path, (struct kmeta_point){ .kind = KMETA_POINT_END },
+		                     &options, &ignored) == KMETA_OK &&
+		    !image->moment.level) {
+			kmeta_image_free(image);
+			image = NULL;
+		}
+		free(path);
+	}
+	return image;
+}
+
+/* Every release that can have written the disks starts with this level, and can raise it. */
+static int64_t lowest_level(const struct recovery *s)
+{
+	for (size_t n = 0; n < s->disks.count; n++)
+		if (s->disks.at[n]->node.has_directory_id)
+			return kmeta_metadata_version_find("3.7");
+	return kmeta_metadata_version_find("3.3");
+}
+
+/*
+ * Without registrations, each broker's start counts as unclean. With the ELR, the last one would then
+ * leave the ISR too, and nobody could lead.
+ */
+static bool begin_without_state(struct recovery *s)
+{
+	/* Kafka starts from no checkpoint at offset 0. */
+	const struct kmeta_batch start = { .epoch = 0, .max_timestamp = 0 };
+	struct kmeta_image *first = load_first_records(s);
+	const int64_t level = s->level ? s->level : first ? first->moment.level : lowest_level(s);
+
+	if (!s->state)
+		s->state = first ? first : kmeta_image_new();
+	if (first != s->state)
+		kmeta_image_free(first);
+	if (s->state && s->state->moment.end_offset <= 0)
+		kmeta_image_reach(s->state, &start, 1);
+	return s->state && entities_set_feature(s->state, "metadata.version", level) &&
+	       entities_set_feature(s->state, ELR_FEATURE, 0);
+}
+
+static bool has_nothing(const struct kmeta_image *state)
+{
+	return !state->moment.level && !state->counts[KMETA_TOPIC] &&
+	       !state->counts[KMETA_CONFIG] && !state->counts[KMETA_ACL] &&
+	       !state->counts[KMETA_SCRAM] && !state->counts[KMETA_QUOTA] &&
+	       !state->counts[KMETA_VOTER];
+}
+
+static enum kmeta_status load_any_state(struct recovery *s, struct kmeta_finding *why)
+{
+	if (!s->logs.count && (s->point.kind != KMETA_POINT_END || !recovery_follows_disks(s)))
+		return finding_set(
+			why, KMETA_NOT_A_LOG,
+			"no disk has a metadata log: without @POINT, --exact, --keep-log, --bootstrap and --cluster-id, the state is built from the partitions");
+	if (s->logs.count && !is_merged(s))
+		return kmeta_image_load(&s->state, s->logs.at[0]->info.address, s->point, &s->load,
+		                        why);
+	if (s->logs.count && load_merged_state(s, why) != KMETA_OK)
+		return KMETA_FAILED;
+	if (s->state && (s->state->moment.level || !s->past_holes))
+		return KMETA_OK;
+	if (s->state && has_nothing(s->state) && s->state->moment.end_offset <= 0) {
+		kmeta_image_free(s->state);
+		s->state = NULL;
+	}
+	s->is_rebuilt = !s->state;
+	s->has_lost_records = true;
+	return begin_without_state(s) ? KMETA_OK : finding_memory(why);
+}
+
+enum kmeta_status recovery_load(struct recovery *s, struct kmeta_finding *why)
+{
+	const struct kmeta_point end = { .kind = KMETA_POINT_END };
+
+	if (load_any_state(s, why) != KMETA_OK)
+		return KMETA_FAILED;
+	s->moment = kmeta_image_moment(s->state);
+	if (s->point.kind != KMETA_POINT_END && (s->out_kind == OUT_DIRECTORY || s->merge))
+		s->latest =
+			source_other_state(s, s->merge ? NULL : s->logs.at[0]->info.address, end);
+	s->highest_epoch = kmeta_image_moment(s->latest ? s->latest : s->state).epoch;
+	if (s->merge && s->highest_epoch < kmeta_merge_outcome(s->merge)->highest_epoch)
+		s->highest_epoch = kmeta_merge_outcome(s->merge)->highest_epoch;
+	/* The merge has not seen a log that --log-of leaves out. */
+	for (size_t n = 0; n < s->disks.count; n++) {
+		const struct disk *disk = s->disks.at[n];
+		const int32_t epoch = disk->node.leader_epoch > disk->info.last_epoch
+		                              ? disk->node.leader_epoch
+		                              : disk->info.last_epoch;
+
+		if (epoch > s->highest_epoch && (s->log_of || disk->node.leader_epoch == epoch))
+			s->highest_epoch = epoch;
+	}
+	return KMETA_OK;
+}
