@@ -131,7 +131,7 @@ record := snappy codec batch seam schema settings setting releases definition de
 log    := stream gaps logdir foreign file reverse end watch splice source spool page pages page_ahead search partition_end members unpack
 net    := packet errors requests responses secrets providers jaas settings waiting jks store pkcs12 stores principal tls dial connection scram kerberos login endpoints \
           quorum quorum_start quorum_log quorum_checkpoint quorum_status
-print  := scalar names secret timestamp time_hint address needle topics color text_words text_strings text_values text vocabulary subject json dumplog quick_json quick_text filter filter_look printer matcher entity arrow_stream \
+print  := scalar secret timestamp time_hint address needle topics color text_words text_strings text_values text vocabulary subject json dumplog quick_json quick_text filter filter_look printer matcher entity names arrow_stream \
           arrow_fields arrow
 state  := directory_ids javamap partitions pending image partition_record partial health kept_tags snapshot walk list checkpoint rules \
           rules_broker rules_quorum rules_topic replay expect query block ahead steps load rejoin document digest record_needs
@@ -146,7 +146,7 @@ check  := loss check_index check_file check_quorum check_side_files check_compan
           left_behind compare_checkpoint known_nodes start_stops start_rules start_replay \
           check_partition value_rules check_meaning check_replay \
           check_disk check_directory check_start start_answer verdict verify
-quorum := newest history nodes check_nodes verify_all voters loss differences election remarks trouble members
+quorum := newest history nodes check_nodes verify_all voters loss differences election remarks partitions trouble members
 merge  := pieces survey vote choose merge past_holes
 rewrite := rewriter older brokers entities earlier
 plan   := plan kafka_tools plan_print plan_script choices cures advice

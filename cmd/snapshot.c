@@ -8,8 +8,7 @@
 
 /* ---- options ---- */
 
-static const struct option_word snapshot_formats[] =
-	PLAN_FORMATS("one line, with report and steps");
+static const struct option_word snapshot_formats[] = PLAN_FORMATS("one line with report and steps");
 
 static const struct command_option snapshot_options[] = {
 	{ .name = "out",
@@ -103,10 +102,10 @@ static const struct command_option snapshot_options[] = {
 	          "Copy log and checkpoints byte for byte, and append an election with the new voters at a higher epoch. This keeps the history, and all that a newer release or another distribution wrote. Without it, such a log needs --force, and loses what kmeta does not know.",
 	  TO_FLAG(struct snapshot, r.keep_log) },
 	{ .name = "topics",
-	  .argument = "NAME[:N],...",
-	  .help = "bring these topics back from the disks, with N partitions",
+	  .argument = "TOPIC,...",
+	  .help = "bring these topics back from the disks, as orders or orders:12",
 	  .manual =
-	          "Bring these topics back from the folders on the disks, also if the log shows that somebody deleted them. *N* is the number of partitions, if the disks lack the last ones. See [FOLLOWING THE DISKS].",
+	          "Bring these topics back from the folders on the disks, also if the log shows that somebody deleted them. `orders:12` also gives the number of partitions, if the disks lack the last ones. See [FOLLOWING THE DISKS].",
 	  TO_TEXT(struct snapshot, r.topics),
 	  .value = "names of topics" },
 	{ .name = "exact",

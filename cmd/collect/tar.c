@@ -21,7 +21,7 @@ static bool set_octal(char *field, size_t size, uint64_t number)
 	return !number;
 }
 
-static void put_zeros(struct kmeta_buffer *out, size_t count)
+static void put_tar_zeros(struct kmeta_buffer *out, size_t count)
 {
 	static const char zeros[TAR_BLOCK];
 
@@ -52,8 +52,8 @@ static void put_pax_record(struct kmeta_buffer *out, const char *key, const char
 	buffer_format(out, "%zu %s=%s\n", size, key, value);
 }
 
-static void set_number(struct kmeta_buffer *extended, const char *key, char *field, size_t size,
-                       uint64_t number)
+static void set_tar_number(struct kmeta_buffer *extended, const char *key, char *field, size_t size,
+                           uint64_t number)
 {
 	char digits[24];
 
@@ -83,12 +83,12 @@ void tar_put_header(struct kmeta_buffer *out, const char *name, const struct sta
 	if (size > sizeof(h.name))
 		put_pax_record(&extended, "path", name);
 	set_octal(h.mode, sizeof(h.mode), st->st_mode & 0777);
-	set_number(&extended, "uid", h.user, sizeof(h.user), st->st_uid);
-	set_number(&extended, "gid", h.group, sizeof(h.group), st->st_gid);
-	set_number(&extended, "size", h.size, sizeof(h.size),
-	           h.type == '0' ? (uint64_t)st->st_size : 0);
-	set_number(&extended, "mtime", h.time, sizeof(h.time),
-	           st->st_mtime > 0 ? (uint64_t)st->st_mtime : 0);
+	set_tar_number(&extended, "uid", h.user, sizeof(h.user), st->st_uid);
+	set_tar_number(&extended, "gid", h.group, sizeof(h.group), st->st_gid);
+	set_tar_number(&extended, "size", h.size, sizeof(h.size),
+	               h.type == '0' ? (uint64_t)st->st_size : 0);
+	set_tar_number(&extended, "mtime", h.time, sizeof(h.time),
+	               st->st_mtime > 0 ? (uint64_t)st->st_mtime : 0);
 	if (extended.size)
 		put_extended_header(out, h, &extended);
 	put_block(out, &h);
@@ -98,11 +98,11 @@ void tar_put_header(struct kmeta_buffer *out, const char *name, const struct sta
 
 void tar_put_padding(struct kmeta_buffer *out, int64_t size)
 {
-	put_zeros(out, (size_t)(-size & (TAR_BLOCK - 1)));
+	put_tar_zeros(out, (size_t)(-size & (TAR_BLOCK - 1)));
 }
 
 void tar_put_end(struct kmeta_buffer *out)
 {
-	put_zeros(out, TAR_BLOCK);
-	put_zeros(out, TAR_BLOCK);
+	put_tar_zeros(out, TAR_BLOCK);
+	put_tar_zeros(out, TAR_BLOCK);
 }

@@ -15,7 +15,7 @@ static void report_replayed(void *context, const struct kmeta_merge_step *step)
 	report_batch(s);
 }
 
-static void report_doubt(void *context, struct kmeta_bytes line)
+static void report_doubtful_line(void *context, struct kmeta_bytes line)
 {
 	report_line(context, "doubtful", "%.*s", (int)line.size, (const char *)line.data);
 }
@@ -46,7 +46,7 @@ enum kmeta_status past_holes_write(struct salvage *s, struct kmeta_finding *why)
 {
 	const struct past_holes_options options = { .dialect = s->common.dialect,
 		                                    .batch = report_replayed,
-		                                    .doubt = report_doubt,
+		                                    .doubt = report_doubtful_line,
 		                                    .context = s,
 		                                    .flags = s->common.flags };
 	struct kmeta_image *image = NULL;

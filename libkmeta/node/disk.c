@@ -30,7 +30,7 @@ void info_tame(char *text)
 
 /* ---- paths ---- */
 
-static bool is_log_directory(const char *path)
+static bool has_node_files(const char *path)
 {
 	return identity_has(path, PROPERTIES_FILE) || identity_has(path, FETCH_FILE);
 }
@@ -75,7 +75,7 @@ static bool find_log_directory(const struct disk *d, char **path)
 	*path = is_given ? strdup(d->info.address) : identity_parent(d->metadata);
 	if (!*path)
 		return false;
-	if (!is_given && !is_log_directory(*path)) {
+	if (!is_given && !has_node_files(*path)) {
 		free(*path);
 		*path = NULL;
 	}

@@ -105,7 +105,7 @@ static bool read_member(struct listing *l, struct folder *folder, const char *na
 	return !error;
 }
 
-static struct kmeta_bytes keep_content(struct listing *l)
+static struct kmeta_bytes copy_small_file(struct listing *l)
 {
 	void *copy =
 		l->folders->keeps_files ? pool_get(&l->folders->names, l->content.size + 1) : NULL;
@@ -124,11 +124,11 @@ static void read_small_files(struct listing *l, struct folder *folder)
 	if (read_member(l, folder, TOPIC_ID_FILE, &text)) {
 		folder->id_fault = topic_id_parse(&text, folder->topic_id);
 		folder->has_id = !folder->id_fault;
-		folder->id_file = keep_content(l);
+		folder->id_file = copy_small_file(l);
 	}
 	if (read_member(l, folder, EPOCHS_FILE, &text)) {
 		folder->epochs_fault = epochs_file_parse(&text, &folder->listed_epoch);
-		folder->epochs_file = keep_content(l);
+		folder->epochs_file = copy_small_file(l);
 	}
 	if (folder->epochs_fault)
 		folder->listed_epoch = -1;
@@ -159,7 +159,7 @@ static bool add_folder(struct listing *l, const char *name, const struct stat *s
 }
 
 /* Kafka's LogManager looks only at folders. False: out of memory. */
-static bool take_entry(struct listing *l, const char *name)
+static bool take_folder_entry(struct listing *l, const char *name)
 {
 	struct folders *f = l->folders;
 	struct info_name parts;
@@ -201,7 +201,7 @@ enum kmeta_status folders_read(struct folders *f, const char *path, struct kmeta
 	if (!stream)
 		return finding_system(why, path, errno, "cannot open");
 	while (room && (entry = readdir(stream)) != NULL)
-		room = take_entry(&l, entry->d_name);
+		room = take_folder_entry(&l, entry->d_name);
 	closedir(stream);
 	kmeta_buffer_release(&l.content);
 	if (f->count)

@@ -202,6 +202,45 @@ static void advise_faulty(struct plan *p, const struct quorum *q, size_t n)
 	plan_put_address(&plan_last(p)->command, q->disks.at[n]);
 }
 
+static void advise_rebuilding(struct plan *p, const struct quorum *q, size_t n)
+{
+	const bool has_log =
+		quorum_newest_log(q) && disk_has_records((const struct disk *)quorum_newest_log(q));
+	struct kmeta_buffer *command;
+
+	plan_add(
+		p, -1,
+		"start nothing yet: if metadata.log.dir, another of log.dirs or another node has a log with these topics, name that too");
+	plan_add(
+		p, -1,
+		"if none has, stop all nodes, and write a log that has the partitions; name the disks of all brokers");
+	command = plan_command(p);
+	buffer_text(command, SNAPSHOT " -o sh");
+	if (has_log)
+		plan_put_voters_option(command, q->voters, q->is_dynamic, q->at[n]->node_id);
+	for (size_t k = 0; k < q->count; k++) {
+		buffer_char(command, ' ');
+		plan_put_address(command, q->disks.at[k]);
+	}
+	buffer_text(command, " >new.sh");
+	plan_add(p, -1, "read new.sh, and run it on each node");
+	buffer_text(plan_command(p), "sh new.sh");
+}
+
+static void advise_partitions(struct plan *p, const struct quorum *q, size_t n)
+{
+	cure_garbled_files(p, q);
+	for (size_t k = 0; k < q->count; k++)
+		if (q->standings[k].unknown) {
+			advise_rebuilding(p, q, k);
+			return;
+		}
+	cure_folders(
+		p, &q->replicas,
+		"while Kafka is stopped, give these partitions their names and topic ids back");
+	plan_add(p, q->at[n]->node_id, "ask again, and start the node if nothing else is wrong");
+}
+
 /* ---- risks of the quorum ---- */
 
 static void say_missing(struct plan *p, const struct quorum *q)
@@ -407,6 +446,7 @@ void plan_advise(struct plan *p, struct quorum *q)
 		[TROUBLE_APART] = advise_difference,
 		[TROUBLE_REPLACED] = advise_replaced,
 		[TROUBLE_FAULTY] = advise_faulty,
+		[TROUBLE_PARTITIONS] = advise_partitions,
 		[TROUBLE_OTHER_STATE] = advise_difference,
 		[TROUBLE_NO_MAJORITY] = advise_no_majority,
 		[TROUBLE_NO_SAFE_ORDER] = advise_no_order,

@@ -23,6 +23,9 @@ void cure_by_salvaged_log(struct plan *p, struct disk_list disks, const char *so
 /* Moves the metadata log aside in the last step. False: the disk is no node's log directory. */
 bool cure_move_log_aside(struct plan *p, const struct disk *disk);
 
+/* Adds a step, if the disks have small files that Kafka cannot read, and makes again. */
+void cure_garbled_files(struct plan *p, const struct quorum *q);
+
 /* Adds a step, if a folder that should be in use is put aside, or lacks its topic id. */
 void cure_folders(struct plan *p, const struct replicas *replicas, const char *sentence);
 

@@ -133,6 +133,24 @@ void cure_stranger(struct plan *p, const struct quorum *q, size_t n)
 
 /* ---- partitions ---- */
 
+void cure_garbled_files(struct plan *p, const struct quorum *q)
+{
+	bool has_step = false;
+
+	for (size_t n = 0; n < q->count; n++) {
+		const struct kmeta_buffer *names = &q->standings[n].garbled;
+
+		if (names->size && !has_step)
+			plan_add(
+				p, -1,
+				"while Kafka is stopped, move these files away: it makes them again");
+		has_step |= names->size > 0;
+		for (size_t at = 0; at < names->size; at += strlen(names->at + at) + 1)
+			plan_change(p, plan_on_disk(q->disks.at[n]), PLAN_ASIDE, names->at + at,
+			            NULL);
+	}
+}
+
 static void cure_folder(struct plan *p, const struct replica *replica)
 {
 	const struct folder *folder = replica->folder;

@@ -55,7 +55,7 @@ static void put_step_head(struct kmeta_buffer *out, const struct plan_step *step
 	buffer_char(out, '\n');
 }
 
-static void put_part(struct kmeta_buffer *out, const struct plan *p, size_t place)
+static void put_script_part(struct kmeta_buffer *out, const struct plan *p, size_t place)
 {
 	size_t count = 0, step = SIZE_MAX;
 
@@ -197,7 +197,8 @@ static void put_variables(struct kmeta_buffer *out, const struct plan *p)
 	kmeta_buffer_release(&words);
 }
 
-static void put_head(struct kmeta_buffer *out, const struct plan *p, struct kmeta_bytes report)
+static void put_script_head(struct kmeta_buffer *out, const struct plan *p,
+                            struct kmeta_bytes report)
 {
 	struct kmeta_buffer text = { 0 };
 
@@ -223,12 +224,12 @@ void plan_put_script(struct kmeta_buffer *out, const struct plan *p, struct kmet
 {
 	size_t start;
 
-	put_head(out, p, report);
+	put_script_head(out, p, report);
 	start = out->size;
 	put_variables(out, p);
 	put_choice(out, p);
 	for (size_t n = 0; n < p->places_count && !p->failed; n++)
-		put_part(out, p, n);
+		put_script_part(out, p, n);
 	put_what_is_left(out, p);
 	if (out->failed)
 		return;

@@ -64,6 +64,7 @@ static void release_standing(struct standing *s)
 {
 	verdict_release(&s->verdict);
 	findings_release(&s->faults);
+	kmeta_buffer_release(&s->garbled);
 }
 
 static enum kmeta_status read_member_disk(struct quorum *q, struct disk *disk, struct standing *s,
@@ -144,6 +145,8 @@ enum kmeta_status quorum_judge_disks(struct quorum *q, const char *const *paths,
 	    quorum_hold_election(q, why) != KMETA_OK)
 		return finding_memory(why);
 	quorum_remark(q);
+	if (quorum_check_partitions(q, why) != KMETA_OK)
+		return KMETA_FAILED;
 	quorum_give_verdict(q);
 	newest = quorum_newest_log(q);
 	/* The state of a damaged log is that of some moment in the past. */
@@ -157,6 +160,7 @@ void quorum_release(struct quorum *q)
 {
 	for (size_t n = 0; n < q->count; n++)
 		release_standing(&q->standings[n]);
+	replicas_release(&q->replicas);
 	disk_list_release(&q->disks);
 	histories_release(&q->histories);
 	free(q->at);

@@ -8,6 +8,7 @@
 
 #include "base/buffer.h"
 #include "check/verdict.h"
+#include "node/replicas.h"
 #include "print/names.h"
 #include "quorum/history.h"
 
@@ -53,6 +54,10 @@ struct standing {
 	size_t apart_from;    /* that log */
 	bool ends_in_batch;   /* that offset is its end, and inside a batch of that log */
 	bool has_other_state; /* its log is like the others, but its checkpoint is not */
+
+	/* From partitions.c. */
+	struct kmeta_buffer garbled; /* small files that Kafka makes again, each name with a NUL */
+	size_t unknown, put_aside, without_id; /* partitions with records */
 };
 
 /* What is wrong with the disks, the worst first. Each of the first ones is about one disk. */
@@ -67,6 +72,7 @@ enum trouble {
 	TROUBLE_APART,
 	TROUBLE_REPLACED,
 	TROUBLE_FAULTY,
+	TROUBLE_PARTITIONS,
 	TROUBLE_OTHER_STATE,
 	TROUBLE_NO_MAJORITY,
 	TROUBLE_NO_SAFE_ORDER,
@@ -89,6 +95,7 @@ struct quorum {
 	struct standing *standings;
 	size_t count;
 	struct histories histories;
+	struct replicas replicas; /* empty, unless a folder may be out of place */
 
 	/* The voters that the disks name, and where. NULL: none. Borrowed. */
 	const struct kmeta_info_voters *recorded;
@@ -172,6 +179,13 @@ void quorum_remark(struct quorum *q);
 
 /* Returns the next voter from "*at" on that the others cannot reach. NULL: there are no more. */
 const struct kmeta_info_voter *quorum_next_unreachable(const struct quorum *q, size_t *at);
+
+/* ---- partitions.c ---- */
+
+/* Holds the folders of partitions against the newest state, and adds remarks. FAILED: out of memory. */
+KMETA_CHECKED enum kmeta_status quorum_check_partitions(struct quorum *q,
+                                                        struct kmeta_finding *why);
+bool standing_has_misplaced(const struct standing *s);
 
 /* ---- trouble.c ---- */
 

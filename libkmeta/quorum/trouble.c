@@ -45,6 +45,8 @@ static bool has_trouble(const struct quorum *q, size_t n, enum trouble trouble)
 		return s->is_other && (q->nodes < 2 || q->has_order);
 	case TROUBLE_FAULTY:
 		return s->is_faulty;
+	case TROUBLE_PARTITIONS:
+		return s->garbled.size || standing_has_misplaced(s);
 	default:
 		return s->has_other_state;
 	}
@@ -155,6 +157,12 @@ static void write_headline(struct quorum *q, size_t n)
 		HEADLINE(q,
 		         "at risk: these disks have %zu separate logs, with no history in common",
 		         count_histories(q));
+	} else if (q->trouble == TROUBLE_PARTITIONS) {
+		HEADLINE(
+			q,
+			standing_has_misplaced(&q->standings[q->troubled])
+				? "at risk: a broker would not serve the records of some partitions"
+				: "at risk: a broker cannot read a file beside its partitions");
 	} else if (q->trouble == TROUBLE_RIVAL) {
 		HEADLINE(q, "at risk: the log has two branches, which can each get a leader");
 	} else if (is_quorum && q->loss > LOSS_UNCOMMITTED) {

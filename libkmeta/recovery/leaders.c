@@ -37,14 +37,14 @@ struct electing {
 
 /* ---- evidence ---- */
 
-static bool is_kept(const struct electing *e, int32_t broker)
+static bool broker_is_kept(const struct electing *e, int32_t broker)
 {
 	return !node_set_count(&e->s->kept) || node_set_has(&e->s->kept, broker);
 }
 
 static bool is_copy(const struct electing *e, const struct replica *replica)
 {
-	return replica->is_used && is_kept(e, replica->disk->node.id);
+	return replica->is_used && broker_is_kept(e, replica->disk->node.id);
 }
 
 static const struct replica *copy_on(const struct electing *e, int32_t broker)
@@ -65,7 +65,8 @@ static bool is_unseen(const struct electing *e, int32_t broker)
 {
 	const struct replica *copy = copy_on(e, broker);
 
-	return is_kept(e, broker) && (copy ? !is_measured(copy) : !node_set_has(&e->shown, broker));
+	return broker_is_kept(e, broker) &&
+	       (copy ? !is_measured(copy) : !node_set_has(&e->shown, broker));
 }
 
 static const struct replica *best_copy(const struct electing *e)
@@ -84,7 +85,7 @@ static struct kmeta_bytes old_brokers(const struct electing *e, enum partition_a
 	return e->old ? partition_numbers(e->old, array) : (struct kmeta_bytes){ 0 };
 }
 
-static int32_t broker_at(struct kmeta_bytes brokers, size_t at)
+static int32_t listed_broker_at(struct kmeta_bytes brokers, size_t at)
 {
 	return (int32_t)wire_get32(brokers.data + at);
 }
@@ -103,7 +104,7 @@ static bool is_leader_unseen(const struct electing *e, const struct replica *bes
 	bool has_unseen = false;
 
 	for (size_t at = 0; at < brokers.size; at += ID) {
-		const int32_t broker = broker_at(brokers, at);
+		const int32_t broker = listed_broker_at(brokers, at);
 
 		if (!was_in_sync(e, broker))
 			continue;
@@ -120,10 +121,10 @@ static bool has_useless_member(const struct electing *e, const struct replica *b
 	const struct kmeta_bytes brokers = old_brokers(e, PARTITION_REPLICAS);
 
 	for (size_t at = 0; at < brokers.size; at += ID) {
-		const int32_t broker = broker_at(brokers, at);
+		const int32_t broker = listed_broker_at(brokers, at);
 		const struct replica *copy = copy_on(e, broker);
 
-		if (!is_kept(e, broker) ||
+		if (!broker_is_kept(e, broker) ||
 		    (was_in_sync(e, broker) && !is_unseen(e, broker) &&
 		     folder_has_records(best->folder) && (!copy || !copy->folder->end.offset)))
 			return true;
@@ -133,7 +134,7 @@ static bool has_useless_member(const struct electing *e, const struct replica *b
 
 /* ---- the new arrays ---- */
 
-static void add_broker(struct kmeta_buffer *brokers, int32_t broker)
+static void list_broker(struct kmeta_buffer *brokers, int32_t broker)
 {
 	buffer_big_endian(brokers, (uint32_t)broker, ID);
 }
@@ -147,7 +148,7 @@ static void add_replica(struct electing *e, int32_t broker, const uint8_t *old_d
 		old_directory && (!copy || !copy->disk->node.has_directory_id ||
 	                          !memcmp(old_directory, copy->disk->node.directory_id, IMAGE_ID));
 
-	add_broker(&e->replicas, broker);
+	list_broker(&e->replicas, broker);
 	buffer_add(&e->directories, stays ? old_directory : unassigned, IMAGE_ID);
 }
 
@@ -168,7 +169,7 @@ static void list_replicas(struct electing *e, const struct partition_state *old,
 	for (const struct replica *at = e->first; at < e->end; at++)
 		added += replaces && is_new_copy(e, at);
 	for (size_t n = 0; n < brokers.size / ID; n++) {
-		const int32_t broker = broker_at(brokers, n * ID);
+		const int32_t broker = listed_broker_at(brokers, n * ID);
 
 		if (added && !copy_on(e, broker) && !is_unseen(e, broker))
 			added--;
@@ -206,17 +207,17 @@ static void list_isr(struct electing *e, const struct replica *best)
 
 	e->isr.size = 0;
 	for (size_t at = 0; at < brokers.size; at += ID) {
-		const int32_t broker = broker_at(brokers, at);
+		const int32_t broker = listed_broker_at(brokers, at);
 
 		if (!is_among_best(e, copy_on(e, broker), best))
 			continue;
 		if (!e->has_elr || node_set_has(&e->active, broker))
-			add_broker(&e->isr, broker);
+			list_broker(&e->isr, broker);
 		else if (inactive < 0)
 			inactive = broker;
 	}
 	if (!e->isr.size && inactive >= 0)
-		add_broker(&e->isr, inactive);
+		list_broker(&e->isr, inactive);
 }
 
 static int32_t raised(int32_t epoch)
@@ -236,7 +237,7 @@ static int32_t highest_leader_epoch(const struct electing *e, int32_t epoch)
 
 /* ---- one partition ---- */
 
-static void name_partition(const struct electing *e, struct name_list *list)
+static void list_partition_name(const struct electing *e, struct name_list *list)
 {
 	name_list_add(e->s, list, topic_name(e->topic), e->id);
 }
@@ -247,7 +248,7 @@ static void note_risk(struct electing *e)
 	bool is_at_risk = false;
 
 	for (size_t at = 0; at < brokers.size; at += ID) {
-		const int32_t broker = broker_at(brokers, at);
+		const int32_t broker = listed_broker_at(brokers, at);
 
 		/* An only replica leads, however much it has, unless the partition has moved since. */
 		if (!is_unseen(e, broker) || (brokers.size == ID && copy_on(e, broker)))
@@ -259,16 +260,17 @@ static void note_risk(struct electing *e)
 		}
 	}
 	if (is_at_risk)
-		name_partition(e, &e->at_risk);
+		list_partition_name(e, &e->at_risk);
 	else if (e->first == e->end && !node_set_count(&e->s->kept))
-		name_partition(e, &e->without_copy);
+		list_partition_name(e, &e->without_copy);
 }
 
 static bool has_other_brokers(const struct electing *e, const struct kmeta_buffer *brokers,
                               enum partition_array array)
 {
 	for (size_t at = 0; at < brokers->size; at += ID)
-		if (!partition_lists(e->old, array, broker_at(kmeta_buffer_bytes(brokers), at)))
+		if (!partition_lists(e->old, array,
+		                     listed_broker_at(kmeta_buffer_bytes(brokers), at)))
 			return true;
 	return brokers->size != old_brokers(e, array).size;
 }
@@ -288,13 +290,13 @@ static void elect_by_disks(struct electing *e, struct partition_state *state,
 	if (!e->isr.size)
 		return;
 	if (e->old && node_set_count(&e->s->kept) && !e->s->is_old && !has_copy_in_sync(e))
-		name_partition(e, &e->unclean);
+		list_partition_name(e, &e->unclean);
 	else if (e->old && has_other_brokers(e, &e->isr, PARTITION_ISR))
-		name_partition(e, &e->changed);
+		list_partition_name(e, &e->changed);
 	state->given |= 1u << PARTITION_ISR | 1u << PARTITION_ELR | 1u << PARTITION_LAST_KNOWN_ELR;
 	state->arrays[PARTITION_ISR] = kmeta_buffer_bytes(&e->isr);
 	state->arrays[PARTITION_ELR].size = state->arrays[PARTITION_LAST_KNOWN_ELR].size = 0;
-	state->leader = broker_at(state->arrays[PARTITION_ISR], 0);
+	state->leader = listed_broker_at(state->arrays[PARTITION_ISR], 0);
 }
 
 static void take_new_replicas(struct electing *e, struct partition_state *state)
@@ -376,7 +378,7 @@ static bool follow_folders(struct electing *e, const struct kmeta_buffer *ids, s
 		if (!follow_partition(e))
 			return false;
 		if (!e->old && ids->size && image_partition(e->r.image, e->topic, id))
-			name_partition(e, &e->grown);
+			list_partition_name(e, &e->grown);
 	}
 	return follow_without_folders(e, ids, &next, INT64_MAX);
 }

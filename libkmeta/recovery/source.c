@@ -226,7 +226,7 @@ static struct kmeta_image *load_first_records(const struct recovery *s)
 }
 
 /* Every release that can have written the disks starts with this level, and can raise it. */
-static int64_t lowest_level(const struct recovery *s)
+static int64_t lowest_level_of_disks(const struct recovery *s)
 {
 	for (size_t n = 0; n < s->disks.count; n++)
 		if (s->disks.at[n]->node.has_directory_id)
@@ -243,7 +243,9 @@ static bool begin_without_state(struct recovery *s)
 	/* Kafka starts from no checkpoint at offset 0. */
 	const struct kmeta_batch start = { .epoch = 0, .max_timestamp = 0 };
 	struct kmeta_image *first = load_first_records(s);
-	const int64_t level = s->level ? s->level : first ? first->moment.level : lowest_level(s);
+	const int64_t level = s->level ? s->level
+	                      : first  ? first->moment.level
+	                               : lowest_level_of_disks(s);
 
 	if (!s->state)
 		s->state = first ? first : kmeta_image_new();

@@ -50,7 +50,7 @@ static const struct topic_kind *kind_of_topic(struct kmeta_bytes name)
 }
 
 /* The settings of a topic whose own record was lost may have survived. False: out of memory. */
-static bool add_topic(struct kmeta_image *image, const struct replica *replica)
+static bool restore_topic(struct kmeta_image *image, const struct replica *replica)
 {
 	const struct kmeta_bytes name = replica->folder->parts.topic;
 	const struct topic_kind *kind = kind_of_topic(name);
@@ -148,7 +148,7 @@ enum kmeta_status recovery_add_topics(struct recovery *s, struct kmeta_finding *
 		if (!used || used->fate == TOPIC_KNOWN)
 			continue;
 		name_list_add(s, kind_of_topic(name)->name ? &internal : &added, name, -1);
-		room = add_topic(s->state, used);
+		room = restore_topic(s->state, used);
 	}
 	s->lost |= hidden.count > 0;
 	name_list_say(

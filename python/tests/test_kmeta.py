@@ -64,7 +64,8 @@ def test_image_at_a_point():
 
 def test_what_if_and_two_clusters():
     assert [row['safe'] for row in kmeta.restart(f'{node}@900')] == [True, False]
-    assert kmeta.restart(f'{node}@900', 12)[0]['loseLeader']['count'] == 61
+    # Broker 11 is shutting down there, so it cannot take over.
+    assert kmeta.restart(f'{node}@900', 12)[0]['loseLeader']['count'] == 138
     assert kmeta.image(node, 900, without=[11])['brokers']['11']['fenced']
     changes = kmeta.diff(f'{node}@580', node, by_name=True, exclude='features', defaults={'retention.bytes': '5'})
     assert {change.entity for change in changes} == {'topic', 'config'}
