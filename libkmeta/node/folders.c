@@ -111,8 +111,8 @@ static struct kmeta_bytes copy_small_file(struct listing *l)
 		l->folders->keeps_files ? pool_get(&l->folders->names, l->content.size + 1) : NULL;
 
 	l->content.failed |= l->folders->keeps_files && !copy;
-	if (!copy)
-		return (struct kmeta_bytes){ 0 };
+	if (!copy || !l->content.at)
+		return (struct kmeta_bytes){ copy, 0 };
 	return (struct kmeta_bytes){ memcpy(copy, l->content.at, l->content.size),
 		                     l->content.size };
 }

@@ -53,7 +53,7 @@ bool replicas_list(struct replicas *r, struct disk_list disks)
 			r->at[r->count++] =
 				(struct replica){ .disk = disks.at[n], .folder = &folders->at[i] };
 	}
-	if (r->count && disks.count > 1)
+	if (r->at && disks.count > 1)
 		qsort(r->at, r->count, sizeof(*r->at), by_partition_and_node);
 	return r->at;
 }

@@ -11,7 +11,8 @@ void plan_put_voters_option(struct kmeta_buffer *out, const struct kmeta_info_vo
 	if (count && is_dynamic && !info_is_voter_id(voters, survivor))
 		survivor = voters->at[0].id;
 	if (!count || is_dynamic) {
-		buffer_format(out, survivor >= 0 ? " --voters=%d" : "", survivor);
+		if (survivor >= 0)
+			buffer_format(out, " --voters=%d", survivor);
 		return;
 	}
 	for (size_t v = 0; v < count; v++)

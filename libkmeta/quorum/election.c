@@ -195,7 +195,7 @@ static void find_order(struct quorum *q)
 		q->has_order = wins_among(q, newest, q->standings[newest].electors, starts_first);
 	}
 	/* If fewer nodes are voters than assumed, two of three that start may be a majority. */
-	if (q->is_assumed && q->majority > 2 &&
+	if (q->voters && q->is_assumed && q->majority > 2 &&
 	    (!q->recorded || q->recorded->count < q->voters->count))
 		q->has_order = false;
 }

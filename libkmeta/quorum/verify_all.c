@@ -70,7 +70,7 @@ static void close_verified(struct verified_all *all)
 {
 	struct verifier *v = &all->v;
 
-	for (size_t n = 0; n < v->given.count; n++) {
+	for (size_t n = 0; v->given.at && all->numbers && n < v->given.count; n++) {
 		struct disk *disk = v->given.at[n];
 
 		if (v->failed && v->why->file == disk->info.address)

@@ -168,7 +168,8 @@ first() {
 	info volume
 	has "volume/data/kafka-log0"
 	info jbod jbod
-	first "the metadata log is in another directory of this node"
+	[ "$status" -eq 1 ]
+	has "first: start nothing yet: if metadata.log.dir, another of log.dirs or another node has a log"
 	info jbod
 	has "a log directory without metadata"
 	has "partitions    1 directory"

@@ -67,7 +67,8 @@ def has_three_voters(c):
 
 
 def recover(c, *arguments, older_release=None):
-    output = c.kmeta('snapshot', '--out=new', *arguments)
+    output = c.kmeta('snapshot', '-n', '--out=new', *arguments, statuses=(0, 1))
+    (c.home / 'plan.sh').write_text(c.kmeta('snapshot', '-q', '-o', 'sh', '--out=new', *arguments, statuses=(0, 1)))
     Operator(c, older_release).follow(output)
     assert wait_for(lambda: has_three_voters(c), 90)
     topics = sorted({record.split()[0] for record in c.acknowledged})
@@ -85,7 +86,7 @@ def current_survivor(c):
 
 def stale_survivor(c):
     c.lose(2, 3)
-    advice = re.search(r'kmeta-snapshot (--voters.*)', c.kmeta('info', 'node-1', *BROKERS, statuses=(1,)))
+    advice = re.search(r'kmeta snapshot --out=new (--voters.*)', c.kmeta('info', 'node-1', *BROKERS, statuses=(1,)))
     assert 'node-1 lacks topic late' in recover(c, *shlex.split(advice[1]))
 
 
@@ -118,13 +119,13 @@ def fewer_brokers(c):
     assert 'the ELR become the ISR' in recover(c, '--keep-brokers=11', 'node-2', 'node-11')
 
 
-def earlier_point(c, *options, older_release=None):
+def before_late(c):
     created = json.loads(c.kmeta('dump', '-o', 'json', '--type=TOPIC', '--topic=late', 'node-11'))['offset']
-    c.acknowledged = {record for record in c.acknowledged if not record.startswith('late ')}
-    output = recover(c, '--voters=1,2,3', *options, f'node-1@{created}', 'node-2', *BROKERS, older_release=older_release)
-    assert 'loses topic late' in output and 'late-0, late-1, late-2' in output
-    left = [path.name.rsplit('-', 1)[1] for path in c.directory(11).glob('late-*')]
-    assert set(left) <= {'delete'} if 'deletes these directories' in output else left == ['stray'] * 3, left
+    return '--voters=1,2,3', f'node-1@{created}', 'node-2', *BROKERS
+
+
+def earlier_point(c):
+    recover(c, *before_late(c))
 
 
 def to_older(release):
@@ -135,7 +136,13 @@ def to_older(release):
 
 
 def strays_on(release):
-    return lambda c: earlier_point(c, f'--metadata-version={release}', older_release=release)
+    def drill(c):
+        c.acknowledged = {record for record in c.acknowledged if not record.startswith('late ')}
+        output = recover(c, '--exact', f'--metadata-version={release}', *before_late(c), older_release=release)
+        assert 'loses topic late' in output and 'late-0, late-1, late-2' in output
+        left = [path.name.rsplit('-', 1)[1] for path in c.directory(11).glob('late-*')]
+        assert set(left) <= {'delete'} if 'deletes these directories' in output else left == ['stray'] * 3, left
+    return drill
 
 
 def new_cluster(c):

@@ -1,5 +1,6 @@
 # SPDX-License-Identifier: Apache-2.0
-"""steps.py: does what kmeta-snapshot prints under "next:". Commands run as they are; an unknown sentence fails."""
+"""steps.py: does what kmeta-snapshot prints under "next:". plan.sh changes the files, other commands run as they are, and
+an unknown sentence fails."""
 import re
 import textwrap
 
@@ -32,10 +33,11 @@ class Operator:
         for node in nodes or self.everyone[:1]:
             self.cluster.shell(node, lines)
 
-    def run_where_log_is(self, _nodes, lines):
-        for node in self.everyone:
-            if (self.cluster.directory(node) / METADATA).exists():
-                self.cluster.shell(node, lines)
+    def run_script(self, nodes, _lines):
+        """It may run on a node any number of times."""
+        for node in nodes or [node for node in self.everyone if (self.cluster.directory(node) / METADATA).exists()]:
+            self.cluster.shell(node, f'mkdir -p "$DIR" && chown "$OWNER" "$DIR" && NODE={node} sh "$PLAN" "$DIR" </dev/null',
+                               PLAN=self.cluster.home / 'plan.sh')
 
     def install_older(self, _nodes, _lines):
         self.cluster.release = self.older_release
@@ -80,8 +82,8 @@ class Operator:
 
 SENTENCES = {
     'Stop every node': Operator.stop_all,
-    r'Move the old metadata logs aside|On node \d+, put|Run this on node|Put the new records|Give these partitions': Operator.run,
-    'On every (other )?node that has a metadata log': Operator.run_where_log_is,
+    r'Move the old metadata|On every (other )?node that has|On node \d+, put|Give these partitions': Operator.run_script,
+    'Run this on node|Put the new records': Operator.run,
     'On every node, install the older release': Operator.install_older,
     f'Make sure that every node has this setting, and no {VOTERS}': Operator.set_dynamic,
     'Give .* this setting': Operator.set_static,
