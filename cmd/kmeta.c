@@ -36,9 +36,9 @@ static const struct {
 	{ "Back up and share", "fetch",
 	  "back up the log of a live quorum, or show the state of the quorum" },
 	{ NULL, "redact", "a copy without names and secrets" },
-	{ "Bring a cluster back", "collect", "what a recovery needs from one node, as a tar file" },
-	{ NULL, "salvage", "repair: one sound log from damaged ones" },
+	{ "Bring a cluster back", "salvage", "repair: one sound log from damaged ones" },
 	{ NULL, "snapshot", "recover a lost quorum, or restore a backup or an earlier moment" },
+	{ NULL, "collect", "what a recovery needs from one node, as a tar file" },
 };
 
 /* What people type first. These run nothing: a command that writes must be asked for by its name. */

@@ -29,8 +29,10 @@ unreadable() {
 	mkdir empty
 	unreadable "kmeta-dump: empty: neither a metadata directory nor a log directory" empty
 	mkdir other other/orders-0
-	cp "$segment" other/orders-0
 	unreadable "kmeta-dump: other: neither a metadata directory nor a log directory" other
+	cp "$segment" other/orders-0
+	dump other
+	said "found other/orders-0"
 }
 
 @test "a directory with only checkpoints" {

@@ -173,7 +173,7 @@ first() {
 	info jbod
 	has "a log directory without metadata"
 	has "partitions    1 directory"
-	first "the metadata log is in another directory of this node"
+	has "kmeta snapshot --out=new -o sh jbod"
 }
 
 @test "a single file" {
