@@ -56,6 +56,7 @@ struct check_directory {
 	struct kmeta_start start; /* the result of the check of the start */
 	struct timespec elected;  /* when quorum-state was written, before any check */
 	char *parent;             /* the log directory; NULL: the log was copied alone */
+	bool is_parent_given;     /* the address names it, and not the metadata directory */
 	struct check_epochs epochs;
 	bool damaged; /* part of a segment could not be read */
 	pthread_mutex_t lock;

@@ -186,8 +186,7 @@ static bool is_folder(const char *directory, const char *name)
 static void check_folders(struct check_directory *d)
 {
 	const bool is_of_broker = !d->wishes->servers.controllers || info_has_partitions(d->parent);
-	const bool is_given = strlen(d->parent) < strlen(d->dir.path);
-	DIR *directory = is_of_broker || is_given ? opendir(d->parent) : NULL;
+	DIR *directory = is_of_broker || d->is_parent_given ? opendir(d->parent) : NULL;
 	const struct dirent *entry;
 	struct info_name parts;
 	struct kmeta_finding why;

@@ -2,10 +2,12 @@
 /* identity.c: reads the ids of cluster, node and directory. */
 #include "node/identity.h"
 
+#include <limits.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 #include <sys/stat.h>
+#include <unistd.h>
 
 #include "base/buffer.h"
 #include "base/file_names.h"
@@ -26,12 +28,10 @@ char *info_join(const char *directory, const char *name)
 
 bool identity_has(const char *directory, const char *name)
 {
-	char *path = info_join(directory, name);
-	struct stat st;
-	const bool exists = path && stat(path, &st) == 0;
+	char path[PATH_MAX];
 
-	free(path);
-	return exists;
+	return snprintf(path, sizeof(path), "%s/%s", directory, name) < PATH_MAX &&
+	       access(path, F_OK) == 0;
 }
 
 static struct kmeta_bytes last_name(const char *path)

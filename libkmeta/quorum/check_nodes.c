@@ -86,6 +86,24 @@ static void compare_identities(struct comparing *c, const struct node *a, const 
 	free(other);
 }
 
+static void tell_stranger(struct comparing *c, const struct histories *h, struct disk_list disks,
+                          size_t n)
+{
+	const struct disk *own = disks.at[n], *common = disks.at[h->at[0].newest];
+	char *file = own->info.log_directory ? info_join(own->info.log_directory, PROPERTIES_FILE)
+	                                     : NULL;
+	struct kmeta_finding why;
+
+	history_refuse(h, disks, n, &why);
+	if (file && !own->is_backup && history_has_other_id(own, common))
+		TELL(c, c->nodes[n].address, OTHER_CLUSTER, file, -1, -1,
+		     "cluster.id is %s, but the other nodes have %s", own->node.cluster_id,
+		     common->node.cluster_id);
+	else
+		TELL(c, c->nodes[n].address, OTHER_CLUSTER, why.file, -1, -1, "%s", why.message);
+	free(file);
+}
+
 static void compare_histories(struct comparing *c)
 {
 	struct disk_list disks = { calloc(c->count, sizeof(struct disk *)), c->count };
@@ -100,11 +118,8 @@ static void compare_histories(struct comparing *c)
 		histories.count = 0;
 	}
 	for (size_t i = 0; histories.count > 1 && i < c->count; i++)
-		if (histories.of[i]) {
-			history_refuse(&histories, disks, i, &why);
-			TELL(c, c->nodes[i].address, OTHER_CLUSTER, why.file, -1, -1, "%s",
-			     why.message);
-		}
+		if (histories.of[i])
+			tell_stranger(c, &histories, disks, i);
 	histories_release(&histories);
 	free(disks.at);
 }

@@ -927,7 +927,7 @@ is_unread() {
 
 @test "--skip=nodes checks several logs without comparing them" {
 	other=$TESTDATA/real/kraft-3.0/node-1
-	[ "$(found "$log" "$other")" = "nodes-differ same-node-id" ]
+	[ "$(found "$log" "$other")" = "nodes-differ other-cluster same-node-id" ]
 	ends 0 --skip=nodes "$log" "$other"
 }
 
