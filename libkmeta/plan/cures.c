@@ -5,6 +5,7 @@
 #include <stdlib.h>
 #include <sys/stat.h>
 
+#include "base/port.h"
 #include "node/small_files.h"
 #include "plan/advice.h"
 #include "print/scalar.h"
@@ -34,6 +35,20 @@ void cure_by_refill(struct plan *p, const struct quorum *q, size_t n)
 	plan_add(p, id, "start node %d, which fetches the log again", id);
 }
 
+/* The first records matter only to an empty log, and a forgotten vote only beside other voters. */
+static bool is_dispensable(const struct quorum *q, size_t n, const struct kmeta_finding *f)
+{
+	const char *name = port_basename(f->file);
+
+	if (f->code == KMETA_BAD_EPOCHS || f->code == KMETA_STRAY_FILE)
+		return true;
+	if (kmeta_code_severity(f->code) != KMETA_ERROR || q->at[n]->level <= 0 ||
+	    !disk_has_records(q->disks.at[n]))
+		return false;
+	return !strcmp(name, "bootstrap.checkpoint") ||
+	       (!strcmp(name, "quorum-state") && q->voters && q->voters->count == 1);
+}
+
 bool cure_by_moving_file(struct plan *p, const struct quorum *q, size_t n)
 {
 	const struct findings *faults = &q->standings[n].faults;
@@ -43,8 +58,7 @@ bool cure_by_moving_file(struct plan *p, const struct quorum *q, size_t n)
 
 	for (const struct kmeta_finding *f = faults->at; !name && f < faults->at + faults->count;
 	     f++)
-		if ((f->code == KMETA_BAD_EPOCHS || f->code == KMETA_STRAY_FILE) &&
-		    stat(f->file, &st) == 0 && S_ISREG(st.st_mode))
+		if (is_dispensable(q, n, f) && stat(f->file, &st) == 0 && S_ISREG(st.st_mode))
 			name = disk_name_of(disk, f->file);
 	if (!name)
 		return false;

@@ -119,3 +119,11 @@ sys.exit(subprocess.call(["sh", "plan.sh"]))'
 	kmeta-info broker-11
 	diff -r sound/early-0 broker-11/early-0
 }
+
+@test "a damaged bootstrap.checkpoint beside a log is moved away" {
+	head -c 300 /dev/zero >controller-1/bootstrap.checkpoint
+	kmeta-info -o sh controller-1 >plan.sh || [ $? = 1 ]
+	sh plan.sh </dev/null
+	[ ! -e controller-1/bootstrap.checkpoint ]
+	kmeta-info controller-1
+}
