@@ -73,6 +73,7 @@ broker controller verify LOG --role={}
 1 2@c2:9093 info LOG --static-voters={}
 topic host redact -n LOG --keep={}
 11 12 snapshot -n --force --out=new LOG@300 --keep-brokers={}
+orders payments snapshot -n --node-id=2 --force --out=new LOG --topics={}
 acl quota snapshot -n --node-id=2 --force --out=new LOG --ignore={}
 feature acl snapshot -n --node-id=2 --force --out=new LOG --only={}
 1@WGR0S1dzUFNRUnVxdzB3Zw@a:1 2@XGR0S1dzUFNRUnVxdzB3Zw@b:1 snapshot -n --force --out=new LOG --voters={}'
