@@ -10,6 +10,7 @@
 #include "base/buffer.h"
 #include "base/finding.h"
 #include "base/options.h"
+#include "log/gaps.h"
 #include "node/disk.h"
 #include "node/identity.h"
 #include "node/small_files.h"
@@ -127,6 +128,14 @@ static bool go_on(struct reader *r, const struct kmeta_source *source)
 	return r->options.progress(r->options.context, done, total);
 }
 
+static bool follows_recorded_gap(const struct kmeta_batch *batch, int64_t first)
+{
+	struct kmeta_finding gap = { .file = batch->file, .position = batch->position };
+
+	gaps_excuse(&gap, first, batch->base_offset - 1);
+	return gap.code == KMETA_RECORDED_GAP;
+}
+
 /* Reads the batches of all segments up to the damage where Kafka truncates the log. */
 static enum kmeta_status measure(struct reader *r, struct kmeta_source *source)
 {
@@ -154,7 +163,8 @@ static enum kmeta_status measure(struct reader *r, struct kmeta_source *source)
 		}
 		if (kmeta_seam_take(&r->seam, &batch) == KMETA_SIDE_CHECKPOINT)
 			continue;
-		if (info->end_offset >= 0 && batch.base_offset > info->end_offset)
+		if (info->end_offset >= 0 && batch.base_offset > info->end_offset &&
+		    !follows_recorded_gap(&batch, info->end_offset))
 			note_damage(r, false, "records are missing before the next batch");
 		if (batch.base_offset < info->end_offset)
 			note_damage(r, false,

@@ -48,6 +48,7 @@ record() {
 	run -0 kmeta report copy
 	[[ $output == *"a gap at offset 3"* && $output != *"Nothing went wrong"* ]]
 	kmeta report -o json copy | jq -se '.[-1].summary.complete == false'
+	run -0 kmeta info copy
 	run -2 kmeta image copy@50
 	! is_built sql || kmeta sql copy 'SELECT count(*) FROM records'
 }
@@ -56,6 +57,7 @@ record() {
 	for gap in '4 99' '3 98' 'null 99'; do
 		record "${gap% *}" "${gap#* }"
 		run -1 kmeta verify -q copy
+		run -1 kmeta info copy
 	done
 	echo '{"gaps":' >copy/fetch.json
 	run -1 kmeta verify -q copy
