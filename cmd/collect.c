@@ -85,19 +85,12 @@ static enum kmeta_status read_disk_to_pack(struct collect *c, struct disk *disk,
 static enum kmeta_status write_archive_file(struct collect *c, struct kmeta_finding *why)
 {
 	static const char name[] = "archive";
-	struct kmeta_finding closing;
 	enum kmeta_status status;
 
 	if (place_open(&c->place, why) != KMETA_OK ||
 	    place_make_file(&c->place, &c->file, name, why) != KMETA_OK)
 		return KMETA_FAILED;
-	status = collect_pack(c, why);
-	/* Prefer the error of the file, such as a full disk. */
-	if (place_close_file(&c->file, &closing) != KMETA_OK &&
-	    (c->file.error || status == KMETA_OK)) {
-		*why = closing;
-		status = KMETA_FAILED;
-	}
+	status = place_close_after(&c->file, collect_pack(c, why), why);
 	return status == KMETA_OK ? place_finish(&c->place, name, why) : status;
 }
 

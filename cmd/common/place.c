@@ -355,6 +355,12 @@ enum kmeta_status place_close_file(struct place_file *file, struct kmeta_finding
 	return file->error ? place_fault(file->place, why, file->error, "cannot write") : KMETA_OK;
 }
 
+enum kmeta_status place_close_after(struct place_file *file, enum kmeta_status status,
+                                    struct kmeta_finding *why)
+{
+	return place_close_file(file, why) == KMETA_OK ? status : KMETA_FAILED;
+}
+
 /* ---- finishing ---- */
 
 int place_sync_directory(const char *path)

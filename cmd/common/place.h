@@ -85,6 +85,10 @@ bool place_drain(void *file, struct kmeta_buffer *bytes);
 /* Syncs and closes the file. FAILED also if an earlier write failed. */
 enum kmeta_status place_close_file(struct place_file *file, struct kmeta_finding *why);
 
+/* Does so after work that ended with "status". An error of the file, such as a full disk, wins. */
+enum kmeta_status place_close_after(struct place_file *file, enum kmeta_status status,
+                                    struct kmeta_finding *why);
+
 /*
  * Renames the temporary directory to the final path, or only the file "member" in it. FAILED: the
  * path exists meanwhile, or an error of the disk.

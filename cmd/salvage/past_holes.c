@@ -39,7 +39,7 @@ static enum kmeta_status write_state(struct salvage *s, const struct kmeta_image
 	if (status == KMETA_OK)
 		status = kmeta_write_checkpoint(image, &options, place_drain, &out, &totals, why);
 	kmeta_buffer_release(&out);
-	return place_close_file(&file, why) == KMETA_OK ? status : KMETA_FAILED;
+	return place_close_after(&file, status, why);
 }
 
 enum kmeta_status past_holes_write(struct salvage *s, struct kmeta_finding *why)

@@ -76,16 +76,10 @@ static enum kmeta_status write_checkpoint_file(struct snapshot *s, struct place 
 {
 	struct place_file file;
 	enum kmeta_status status = place_make_file(place, &file, name, why);
-	struct kmeta_finding closing;
 
 	if (status == KMETA_OK)
 		status = write_records(s, &file, why);
-	/* Prefer the error of the file, such as a full disk. */
-	if (place_close_file(&file, &closing) != KMETA_OK && (file.error || status == KMETA_OK)) {
-		*why = closing;
-		status = KMETA_FAILED;
-	}
-	return status;
+	return place_close_after(&file, status, why);
 }
 
 /* ---- verifying ---- */

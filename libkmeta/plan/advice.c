@@ -104,7 +104,7 @@ static void advise_stranger(struct plan *p, const struct quorum *q, size_t first
 			say_path(p, q->at[n]->address, "");
 		}
 	SAY(p, " together with the others: %s",
-	    has_no_content ? "a log without topics was begun anew there"
+	    has_no_content ? "it has started a new log, which has no topics"
 	                   : "it belongs to another cluster");
 	if (q->given < q->majority) {
 		advise_recovery(p, q, "if a majority of the voters is lost for good");
