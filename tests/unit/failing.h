@@ -7,6 +7,7 @@
 
 #include <dlfcn.h>
 #include <errno.h>
+#include <limits.h>
 #include <stdbool.h>
 #include <stdint.h>
 #include <stdlib.h>
@@ -123,7 +124,7 @@ STANDS_IN void free(void *at)
 		real(at);
 }
 
-/* The sanitizer's function would not call malloc() above. */
+/* The sanitizer's versions of these would not call malloc() above. */
 STANDS_IN char *strndup(const char *text, size_t most)
 {
 	const size_t size = strnlen(text, most);
@@ -139,6 +140,18 @@ STANDS_IN char *strndup(const char *text, size_t most)
 STANDS_IN char *strdup(const char *text)
 {
 	return strndup(text, SIZE_MAX);
+}
+
+typedef char *resolve(const char *path, char *to);
+
+STANDS_IN char *realpath(const char *path, char *to)
+{
+	char found[PATH_MAX];
+	REAL(resolve, "realpath")
+
+	if (to)
+		return real(path, to);
+	return real(path, found) ? strdup(found) : NULL;
 }
 
 /* Reads return at most so many bytes, and fail in a range of the file. */
