@@ -683,7 +683,44 @@ enum kmeta_severity { KMETA_NOTE, KMETA_WARNING, KMETA_ERROR };
 	  "a copy lacks records that the quorum had deleted", \
 	  "kmeta-fetch --over-gap continued after them, and wrote the gap into fetch.json. The " \
 	  "states inside the gap are unknown, up to the next checkpoint.", \
-	  "Nothing. To avoid gaps, fetch more often than the quorum deletes its log.")
+	  "Nothing. To avoid gaps, fetch more often than the quorum deletes its log.") \
+	X(BAD_OFFSETS_FILE, ERROR, "bad-offset-checkpoint", \
+	  "an offset checkpoint in a log directory is corrupt", \
+	  "A broker reads recovery-point-offset-checkpoint and three such files when it starts. If one " \
+	  "is malformed, the log directory goes offline; with only one, the broker exits.", \
+	  "Move the file away while Kafka is stopped: the broker writes it again.") \
+	X(BAD_PARTITION_FILE, ERROR, "bad-partition-file", \
+	  "partition.metadata or leader-epoch-checkpoint of a partition is corrupt", \
+	  "The log directory goes offline; with only one, the broker exits.", \
+	  "Move leader-epoch-checkpoint away. Write partition.metadata again with the topic's id: " \
+	  "without it the broker puts the partition aside. kmeta DIR prints the commands.") \
+	X(STRAY_PARTITION, ERROR, "stray-partition", \
+	  "the next start puts a partition with records aside, or deletes it", \
+	  "The metadata log lacks the partition, or the folder lacks the id of its topic. A broker " \
+	  "renames such a folder to NAME-stray; release 3.6 deletes it.", \
+	  "Start nothing yet. kmeta DIR prints the steps that keep the records.") \
+	X(PUT_ASIDE, ERROR, "partition-put-aside", \
+	  "the records of a partition are in a folder that a broker has put aside", \
+	  "A broker has started with metadata that lacked the topic. It never reads a folder " \
+	  "NAME-stray again, and deletes a folder NAME-delete.", \
+	  "Stop Kafka. kmeta DIR prints the steps that bring the records back.") \
+	X(UNUSED_PARTITION, NOTE, "unused-partition", \
+	  "a folder has a partition that was deleted, or moved to another broker", \
+	  "The broker was down at that time. It puts the folder aside when it starts, and keeps it.", \
+	  "Nothing. If you need the space and not the records, delete the folder.") \
+	X(OTHER_NODE_ID, ERROR, "other-node-id", \
+	  "meta.properties has another node id than the log or the settings", \
+	  "Kafka exits if node.id in its settings differs. If both were changed, the broker puts all " \
+	  "partitions aside, since they belong to the earlier id.", \
+	  "Give meta.properties and the settings the id that the node had before.") \
+	X(REFUSED_SETTING, NOTE, "refused-setting", \
+	  "a topic has a value that some releases refuse", \
+	  "A broker checks the settings of all topics when it starts, and exits at such a value.", \
+	  "Change the value with kafka-configs.sh before you start such a release.") \
+	X(NOT_WRITABLE, NOTE, "not-writable", \
+	  "you may not write a file that Kafka writes", \
+	  "If Kafka runs as the same user as kmeta, it exits with \"Permission denied\".", \
+	  "Nothing, if Kafka runs as the owner. Otherwise give it the files: chown -R.")
 /* clang-format on */
 
 /*
