@@ -36,6 +36,9 @@ class Cluster:
     def directory(self, node):
         return self.home / f'node-{node}'
 
+    def directories(self, node):
+        return [Path(path) for path in self.settings(node)['log.dirs'].split(',')]
+
     def addresses(self):
         return ','.join(f'localhost:{port(node)}' for node in self.controllers)
 
@@ -76,6 +79,11 @@ class Cluster:
         for node in self.running & set(nodes):
             self.servers[node].kill()
         self.running -= set(nodes)
+
+    def shut_down(self, node):
+        self.servers[node].process.terminate()
+        self.servers[node].process.wait(240)
+        self.running.remove(node)
 
     def lose(self, *nodes):
         for node in nodes:

@@ -2,7 +2,8 @@
 # SPDX-License-Identifier: Apache-2.0
 """recovery.py [PATTERN]: breaks real clusters, follows the steps of kmeta-snapshot, and reads every acknowledged record.
 
-PATTERN chooses drills by their names, such as "4.3.1 dynamic stale_survivor". It needs root."""
+PATTERN chooses drills by their names, such as "4.3.1 dynamic stale_survivor". It needs root, and confluent-kafka."""
+import functools
 import json
 import re
 import shlex
@@ -14,12 +15,14 @@ import time
 import traceback
 from pathlib import Path
 
+from application import Application
 from cluster import Cluster
-from kafka import TESTDATA, isolate, wait_for
+from kafka import METADATA, TESTDATA, isolate, wait_for
 from steps import Operator
 
 SEPARATE = {1: 'controller', 2: 'controller', 3: 'controller', 11: 'broker', 12: 'broker'}
 COMBINED = dict.fromkeys((1, 2, 3), 'broker,controller')
+ALONE = {1: 'broker,controller'}
 BROKERS = ('node-11', 'node-12')
 
 
@@ -48,8 +51,7 @@ def live_and_stop(c):
     """Brokers that shut down leave every ISR empty, and are in the ELR."""
     live(c)
     for node in c.brokers:
-        c.servers[node].process.terminate()
-        c.servers[node].process.wait(120)
+        c.shut_down(node)
     c.kill(c.servers)
 
 
@@ -59,18 +61,40 @@ def only_format(c):
     c.format("--add-scram 'SCRAM-SHA-256=[name=founder,password=of-this-test]'")
 
 
+def format_for_clients(c):
+    """One broker may be away while clients write."""
+    c.configure(c.servers, 'auto.create.topics.enable', 'false')
+    for key in 'min.insync.replicas', 'transaction.state.log.min.isr':
+        c.configure(c.servers, key, max(1, len(c.brokers) - 1))
+    for prefix in 'offsets.topic', 'transaction.state.log':
+        c.configure(c.servers, f'{prefix}.replication.factor', len(c.brokers))
+        c.configure(c.servers, f'{prefix}.num.partitions', 3)
+    c.format()
+
+
+def format_two_directories(c):
+    for node in c.brokers:
+        c.configure([node], 'log.dirs', f'{c.directory(node)},{c.directory(node)}-more')
+    format_for_clients(c)
+
+
 # ---- drills ----
 
-def has_three_voters(c):
+def has_all_voters(c):
     status = c.kmeta('fetch', '--status', '-o', 'json', c.addresses(), statuses=(0, 1, 2))
     return status and json.loads(status)['votersInStep'] == len(c.controllers)
 
 
-def recover(c, *arguments, older_release=None):
+def follow_plan(c, *arguments, older_release=None):
     output = c.kmeta('snapshot', '-n', '--out=new', *arguments, statuses=(0, 1))
     (c.home / 'plan.sh').write_text(c.kmeta('snapshot', '-q', '-o', 'sh', '--out=new', *arguments, statuses=(0, 1)))
     Operator(c, older_release).follow(output)
-    assert wait_for(lambda: has_three_voters(c), 90)
+    assert wait_for(lambda: has_all_voters(c), 90)
+    return output
+
+
+def recover(c, *arguments, older_release=None):
+    output = follow_plan(c, *arguments, older_release=older_release)
     topics = sorted({record.split()[0] for record in c.acknowledged})
     read = c.client('create after', 'write after', *(f'write {topic}' for topic in topics), 'read')['read']
     assert read == c.acknowledged, f'{len(c.acknowledged - read)} records lost, {len(read - c.acknowledged)} unexpected'
@@ -157,12 +181,131 @@ def new_cluster(c):
         assert len(answers[word]) == len({json.loads(record)['data'].get('name', record) for record in after})
 
 
+# ---- drills with clients that write through the loss and the recovery ----
+
+def with_clients(drill):
+    """`drill` loses the cluster and recovers it. Old and new producers must then write, and all records must be there."""
+    @functools.wraps(drill)
+    def whole(c):
+        c.start(c.controllers)
+        c.start(c.servers)
+        app = Application(c)
+        for topic in 'orders', 'payments', 'grown':
+            app.create(topic)
+        app.run()
+        try:
+            app.wait_for_writes()
+            app.run_jobs('orders', 'grown')
+            app.commit()
+            drill(c, app)
+            app.wait_for_isr()
+            app.wait_for_writes()
+            app.run_jobs('orders', 'grown', 'late')
+        finally:
+            app.stop()
+        app.check()
+        assert not any(server.has_ended() for server in c.servers.values())
+    return whole
+
+
+def move_on(c, app):
+    """A restart raises leader epochs, and takes another block of producer ids."""
+    c.kill(c.brokers[:1])
+    c.start(c.brokers[:1])
+    app.wait_for_isr()
+    app.create('late')
+    app.grow('grown')
+    app.run_jobs('orders', 'grown', 'late')
+
+
+def write_more(app):
+    app.wait_for_isr()
+    app.run_jobs('orders', 'grown', 'late')
+    app.commit()
+    app.wait_for_writes()
+
+
+def lose_all_metadata(c, app):
+    """The last of several brokers dies first, and falls behind."""
+    move_on(c, app)
+    c.kill(c.brokers[1:][-1:])
+    write_more(app)
+    c.kill(c.servers)
+    c.lose(*set(c.controllers) - set(c.brokers))
+    for node in c.brokers:
+        shutil.rmtree(c.directory(node) / METADATA)
+
+
+def disks_of_brokers(c):
+    return [path.name for node in c.brokers for path in c.directories(node)]
+
+
+def all_voters(c):
+    return f'--voters={",".join(map(str, c.controllers))}'
+
+
+@with_clients
+def no_metadata(c, app):
+    lose_all_metadata(c, app)
+    voters = [all_voters(c)] if len(c.servers) > 1 else []
+    assert 'rebuilt from the partitions alone' in follow_plan(c, *voters, *disks_of_brokers(c))
+    assert app.setting('orders', 'retention.ms') == '-1'
+
+
+@with_clients
+def old_backup(c, app):
+    """The brokers' disks come as archives of kmeta-collect."""
+    app.configure('orders', 'retention.ms', '77777777')
+    c.kmeta('fetch', '--out=backup', c.addresses())
+    lose_all_metadata(c, app)
+    for node in c.brokers:
+        c.kmeta('collect', f'--out={node}.tar', *c.directories(node))
+    output = follow_plan(c, all_voters(c), 'backup', *(f'{node}.tar' for node in c.brokers))
+    assert 'only the disks know them: topics late' in output and 'at risk' not in output, output
+    assert app.setting('orders', 'retention.ms') == '77777777'
+
+
+@with_clients
+def undone_setting(c, app):
+    """The node that stops first is in every ISR of the earlier point."""
+    app.configure('orders', 'retention.ms', '77777777')
+    move_on(c, app)
+    c.shut_down(3)
+    write_more(app)
+    c.shut_down(2)
+    c.kill(c.servers)
+    mistake = json.loads(c.kmeta('dump', '-o', 'json', '--type=CONFIG', '--topic=orders', 'node-1'))['offset']
+    follow_plan(c, all_voters(c), f'node-1@{mistake}', 'node-2', 'node-3')
+    assert app.setting('orders', 'retention.ms') != '77777777'
+
+
+@with_clients
+def strays_after_one_start(c, app):
+    """Somebody starts the node without its log, and creates a topic again."""
+    lose_all_metadata(c, app)
+    app.stop()
+    c.start(c.servers)
+    app.create('orders')
+    assert wait_for(lambda: len(list(c.directory(1).glob('orders-*'))) == 6, 60)
+    c.kill(c.servers)
+    assert 'Give these partitions their names' in follow_plan(c, '--voters=1', 'node-1')
+    app.run()
+
+
 def named(*drills):
     return {drill.__name__: drill for drill in drills}
 
 
 def plans():
     """Yields a kind of cluster, what happens to it first, and the drills that each begin with a copy of its disks."""
+    for release, dynamic in ('4.3.1', True), ('3.9.2', False):
+        yield release, ALONE, dynamic, format_for_clients, {'no_metadata of one node': no_metadata}
+        # Without its first records, the only voter of a dynamic quorum does not start at all.
+        yield release, ALONE, False, format_for_clients, named(strays_after_one_start)
+        yield release, COMBINED, dynamic, format_for_clients, named(no_metadata, old_backup, undone_setting)
+        yield release, COMBINED, dynamic, format_two_directories, {'old_backup with two log directories': old_backup}
+        yield release, SEPARATE, dynamic, format_for_clients, {f'{name} with separate controllers': drill
+                                                               for name, drill in named(no_metadata, old_backup).items()}
     for release in '4.3.1', '3.9.2':
         for dynamic in True, False:
             drills = named(current_survivor, stale_survivor, kept_log, brokers_only, backup_only, earlier_point)

@@ -2,12 +2,13 @@
 """steps.py: does what kmeta-snapshot prints under "next:". plan.sh changes the files, other commands run as they are, and
 an unknown sentence fails."""
 import re
+import shlex
 import textwrap
 
 from cluster import USER
-from kafka import METADATA
+from kafka import METADATA, port
 
-VOTERS = 'controller.quorum.voters'
+VOTERS, SERVERS = 'controller.quorum.voters', 'controller.quorum.bootstrap.servers'
 
 
 class Operator:
@@ -35,8 +36,9 @@ class Operator:
 
     def run_script(self, nodes, _lines):
         """It may run on a node any number of times."""
-        for node in nodes or [node for node in self.everyone if (self.cluster.directory(node) / METADATA).exists()]:
-            self.cluster.shell(node, f'mkdir -p "$DIR" && chown "$OWNER" "$DIR" && NODE={node} sh "$PLAN" "$DIR" </dev/null',
+        for node in nodes or [node for node in self.everyone if self.cluster.directory(node).exists()]:
+            paths = shlex.join(map(str, self.cluster.directories(node)))
+            self.cluster.shell(node, f'mkdir -p "$DIR" && chown "$OWNER" "$DIR" && NODE={node} sh "$PLAN" {paths} </dev/null',
                                PLAN=self.cluster.home / 'plan.sh')
 
     def install_older(self, _nodes, _lines):
@@ -45,6 +47,11 @@ class Operator:
     def set_dynamic(self, _nodes, lines):
         self.cluster.configure(self.everyone, *lines.strip().split('='))
         self.cluster.configure(self.everyone, VOTERS, None)
+
+    def set_unknown_voters(self, _nodes, lines):
+        filled = re.sub(r'(\d+)@HOST:PORT', lambda voter: f'{voter[1]}@localhost:{port(int(voter[1]))}', lines)
+        self.cluster.configure(self.everyone, *filled.strip().split('='))
+        self.cluster.configure(self.everyone, SERVERS, None)
 
     def set_static(self, nodes, lines):
         self.first_voters = nodes or self.first_voters
@@ -86,6 +93,7 @@ SENTENCES = {
     'Run this on node|Put the new records': Operator.run,
     'On every node, install the older release': Operator.install_older,
     f'Make sure that every node has this setting, and no {VOTERS}': Operator.set_dynamic,
+    f'Make sure that every node has this setting, and no {SERVERS}': Operator.set_unknown_voters,
     'Give .* this setting': Operator.set_static,
     'Start node': Operator.start_first,
     "To get the other voters back, run this as Kafka's user .* and start them": Operator.format_and_start,
