@@ -125,7 +125,7 @@ LINK    = $(CC) $(SANITIZERS) $(STATIC_LINK) $(CFLAGS) $(LDFLAGS) -o $@ $(filter
 # ---- Sources: a file of the library uses only files before it (tools/lint checks this) ----
 
 ROOMS  := base record log net print state changes problems whatif timeline events node stat check quorum merge rewrite \
-          plan recovery deprecated
+          store backup plan recovery deprecated
 base   := port buffer chars quote typed property levels entity_path finding findings unknown options table byte_set threads ring
 record := snappy codec batch seam schema settings setting releases definition defined dialect kind decode scan encode pack write
 log    := stream gaps logdir foreign file reverse end watch splice source spool page pages page_ahead search partition_end members unpack
@@ -149,6 +149,8 @@ check  := loss check_index check_file check_quorum check_side_files check_compan
 quorum := newest history nodes check_nodes verify_all voters loss differences election remarks partitions trouble members
 merge  := pieces survey vote choose merge past_holes
 rewrite := rewriter older brokers entities earlier
+store  := place new_log compare tar
+backup := disk past
 plan   := plan kafka_tools plan_print plan_script choices cures advice
 recovery := lines source voters settle choice leaders topics follow risks rewrite bootstrap steps recovery
 deprecated := deprecated

@@ -6,9 +6,9 @@
 #include <string.h>
 
 #include "common/merging.h"
-#include "common/properties.h"
 #include "common/reread.h"
 #include "merge/merge_disks.h"
+#include "store/new_log.h"
 
 /* ---- options ---- */
 

@@ -4,7 +4,7 @@
 #define COLLECT_COLLECT_H
 
 #include "../common.h"
-#include "../common/place.h"
+#include "../common/open_place.h"
 #include "base/buffer.h"
 #include "node/disk.h"
 

@@ -10,7 +10,7 @@
 
 #include "collect.h"
 #include "node/small_files.h"
-#include "tar.h"
+#include "store/tar.h"
 
 struct packer {
 	struct collect *c;

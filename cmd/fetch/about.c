@@ -22,7 +22,7 @@ static enum kmeta_status refuse_log(const struct fetch *f, struct kmeta_finding 
 
 enum kmeta_status about_read(struct fetch *f, struct kmeta_finding *why)
 {
-	char *path = copy_path(f->out, about_name);
+	char *path = logdir_join(f->out, about_name);
 	const bool has_log = f->copy.segments.count || f->copy.checkpoints.count;
 	const bool exists = path && access(path, F_OK) == 0;
 	json_t *about = exists ? json_load_file(path, 0, NULL) : NULL;

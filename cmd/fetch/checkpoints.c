@@ -95,7 +95,8 @@ static enum kmeta_status pass_on(struct fetch *f, const struct copy_part *part,
 static enum kmeta_status fetch_to_stdout(struct arriving *a, struct kmeta_finding *why)
 {
 	const char *directory = getenv("TMPDIR");
-	char *path = copy_path(directory && *directory ? directory : "/tmp", "kmeta-fetch-XXXXXX");
+	char *path =
+		logdir_join(directory && *directory ? directory : "/tmp", "kmeta-fetch-XXXXXX");
 	struct copy_part part = { .path = path };
 	enum kmeta_status status;
 

@@ -4,8 +4,9 @@
 #define FETCH_H
 
 #include "../common.h"
-#include "disk.h"
+#include "backup/disk.h"
 #include "log/gaps.h"
+#include "log/logdir.h"
 
 enum fetch_format { FETCH_TEXT, FETCH_JSON };
 

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* files.c: copies the files of a directory, and replaces or leaves out everything secret. */
-#include "../common/properties.h"
+#include "store/new_log.h"
 
 #include <errno.h>
 #include <fcntl.h>

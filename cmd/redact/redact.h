@@ -4,7 +4,7 @@
 #define REDACT_REDACT_H
 
 #include "../common.h"
-#include "../common/place.h"
+#include "../common/open_place.h"
 
 /* ---- names.c: pseudonyms ---- */
 

@@ -4,7 +4,7 @@
 #define REPORT_REPORT_H
 
 #include "../common.h"
-#include "../common/place.h"
+#include "../common/open_place.h"
 
 enum report_format {
 	REPORT_TEXT,

@@ -4,10 +4,11 @@
 #define SALVAGE_SALVAGE_H
 
 #include "../common.h"
-#include "../common/new_log.h"
+#include "../common/open_place.h"
 #include "../common/plan_output.h"
 #include "base/file_names.h"
 #include "plan/advice.h"
+#include "store/new_log.h"
 
 /* A part of the log, and the input that it came from. */
 struct stretch {

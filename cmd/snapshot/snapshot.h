@@ -4,7 +4,7 @@
 #define SNAPSHOT_SNAPSHOT_H
 
 #include "../common.h"
-#include "../common/place.h"
+#include "../common/open_place.h"
 #include "../common/plan_output.h"
 #include "recovery/recovery.h"
 
@@ -40,11 +40,6 @@ enum kmeta_status snapshot_open(struct snapshot *s, struct kmeta_finding *why);
 /* A kmeta_wanted for struct snapshot. */
 bool snapshot_wants(void *context, const struct kmeta_entity *entity);
 void snapshot_take_kinds(struct snapshot *s);
-
-/* ---- compare.c ---- */
-
-/* Compares the checkpoint in a file with the state. FAILED: they differ. */
-enum kmeta_status snapshot_compare(struct snapshot *s, const char *file, struct kmeta_finding *why);
 
 /* ---- keep_log.c ---- */
 

@@ -4,9 +4,10 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "../common/properties.h"
 #include "../common/reread.h"
 #include "snapshot.h"
+#include "store/compare.h"
+#include "store/new_log.h"
 
 static const char directory_name[] = METADATA_DIRECTORY;
 
@@ -92,6 +93,9 @@ static enum kmeta_status read_back(struct snapshot *s, const struct place *place
                                    const char *inside, struct kmeta_finding *why)
 {
 	enum { FRAME = KMETA_CHECK_BYTES | KMETA_CHECK_ORDER | KMETA_CHECK_DIRECTORY };
+	const struct kmeta_checkpoint_options options = { .epoch = s->r.epoch_written,
+		                                          .wanted = snapshot_wants,
+		                                          .context = s };
 	char *file = place_inside(place, inside);
 	const bool is_directory = s->r.out_kind == OUT_DIRECTORY;
 	enum kmeta_status status;
@@ -100,8 +104,9 @@ static enum kmeta_status read_back(struct snapshot *s, const struct place *place
 		return common_fault(why, KMETA_OUT_OF_MEMORY, NULL, "out of memory");
 	status = reread_verify(&s->common, is_directory ? place->work : file, s->r.out,
 	                       s->r.keep_log ? FRAME | KMETA_CHECK_START : FRAME, why);
-	if (status == KMETA_OK && !s->r.keep_log)
-		status = snapshot_compare(s, file, why);
+	if (status == KMETA_OK && !s->r.keep_log &&
+	    (status = checkpoint_compare(s->r.state, &options, file, why)) != KMETA_OK)
+		why->file = s->r.out;
 	free(file);
 	return status;
 }

@@ -1,12 +1,13 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* new_log.c: writes segments and checkpoints into the metadata directory of a place. */
-#include "new_log.h"
+/* new_log.c: writes segments, checkpoints and meta.properties into a place. */
+#include "store/new_log.h"
 
 #include <errno.h>
 #include <stdio.h>
 
 #include "base/file_names.h"
 #include "base/finding.h"
+#include "node/properties.h"
 
 /* Kafka's default for metadata.log.segment.bytes. Positions in a segment have 31 bits. */
 enum { SEGMENT_BYTES = 1 << 30, WRITE_AT = 1 << 20 };
@@ -69,4 +70,17 @@ enum kmeta_status new_log_copy_checkpoint(struct new_log *log,
 		status = finding_system(why, checkpoint->path, EIO, "cannot read");
 	kmeta_pages_close(pages);
 	return status;
+}
+
+enum kmeta_status properties_write(struct place *place, const struct kmeta_node *node,
+                                   struct kmeta_finding *why)
+{
+	struct kmeta_buffer text = { 0 };
+	struct place_file file;
+	const enum kmeta_status status = place_make_file(place, &file, "meta.properties", why);
+
+	properties_put(&text, node);
+	place_drain(&file, &text);
+	kmeta_buffer_release(&text);
+	return place_close_after(&file, status, why);
 }

@@ -1,20 +1,15 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
  * place.h: creates a file or directory completely or not at all. It is written in a temporary
- * directory beside its place, and renamed when it is complete and on the disk. A failure or a
- * signal removes it.
+ * directory beside its place, and renamed when it is complete and on the disk. A failure removes it.
  */
-#ifndef COMMON_PLACE_H
-#define COMMON_PLACE_H
+#ifndef KMETA_STORE_PLACE_H
+#define KMETA_STORE_PLACE_H
 
+#include <signal.h>
 #include <sys/types.h>
 
-#include <kmeta.h>
-
-struct common;
-
-/* Parses the value of --mode, such as 640. NULL: 600. An invalid value ends the process. */
-mode_t place_parse_mode(const struct common *c, const char *text);
+#include "kmeta/base.h"
 
 /*
  * Syncs a directory, so that its names are on the disk. Returns 0 or the errno. Ignores file
@@ -28,7 +23,7 @@ struct place_made {
 	bool is_directory;
 };
 
-/* Set "path" and "mode", call place_open(), and place_close() once. */
+/* Set "path" and "mode", call place_begin(), and place_end() once. */
 struct place {
 	const char *path; /* the final path, as the user gave it */
 	mode_t mode;
@@ -38,7 +33,7 @@ struct place {
 	struct place_made *made;
 	size_t count, capacity;
 	bool finished;      /* do not remove anything */
-	struct place *next; /* the next open place */
+	struct place *next; /* for the program's list of open places */
 };
 
 /*
@@ -55,8 +50,8 @@ enum kmeta_status place_check(struct place *p, struct kmeta_finding *why);
 enum kmeta_status place_check_outside(const struct place *p, const char *directory,
                                       struct kmeta_finding *why);
 
-/* Creates the temporary directory, and installs the signal handler that removes it. */
-enum kmeta_status place_open(struct place *p, struct kmeta_finding *why);
+/* Creates the temporary directory. */
+enum kmeta_status place_begin(struct place *p, struct kmeta_finding *why);
 
 /*
  * Returns the path of "name" in the temporary directory. The caller frees it. NULL: out of memory.
@@ -99,6 +94,17 @@ enum kmeta_status place_finish(struct place *p, const char *member, struct kmeta
  * Removes everything unless place_finish() succeeded, and frees the memory. The place need not be
  * open.
  */
-void place_close(struct place *p);
+void place_end(struct place *p);
+
+/* ---- for a program that removes its places when a signal ends it ---- */
+
+/* Between place_begin() and place_end(), a place changes only while these are blocked. 0 ends them. */
+extern const int place_ending_signals[];
+
+void place_block_signals(sigset_t *before);
+void place_restore_signals(const sigset_t *before);
+
+/* Removes the files of an unfinished place. It is safe in a signal handler. */
+void place_remove_made(const struct place *p);
 
 #endif

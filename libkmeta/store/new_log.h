@@ -1,9 +1,11 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* new_log.h: writes segments and checkpoints into the metadata directory of a place. */
-#ifndef COMMON_NEW_LOG_H
-#define COMMON_NEW_LOG_H
+/* new_log.h: writes segments, checkpoints and meta.properties into a place. */
+#ifndef KMETA_STORE_NEW_LOG_H
+#define KMETA_STORE_NEW_LOG_H
 
-#include "place.h"
+#include "kmeta/merge.h"
+#include "kmeta/node.h"
+#include "store/place.h"
 
 /* Set "place", and call new_log_end_segment() at the end, which also frees the buffer. */
 struct new_log {
@@ -22,5 +24,8 @@ enum kmeta_status new_log_end_segment(struct new_log *log, struct kmeta_finding 
 enum kmeta_status new_log_copy_checkpoint(struct new_log *log,
                                           const struct kmeta_merge_checkpoint *checkpoint,
                                           struct kmeta_finding *why);
+
+enum kmeta_status properties_write(struct place *place, const struct kmeta_node *node,
+                                   struct kmeta_finding *why);
 
 #endif

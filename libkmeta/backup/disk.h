@@ -1,9 +1,10 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* disk.h: reads and writes a copy of a metadata log on disk. */
-#ifndef FETCH_DISK_H
-#define FETCH_DISK_H
+#ifndef KMETA_BACKUP_DISK_H
+#define KMETA_BACKUP_DISK_H
 
-#include "../common.h"
+#include "kmeta/log.h"
+#include "kmeta/net.h"
 
 /* A segment or a checkpoint, by its name. */
 struct copy_file {
@@ -105,9 +106,6 @@ int64_t copy_start(const struct copy *c);
 
 /* The end offset of the newest checkpoint. 0: there is none. */
 int64_t copy_newest_checkpoint(const struct copy *c);
-
-/* DIRECTORY/NAME; the caller frees it. NULL: no memory. */
-char *copy_path(const char *directory, const char *name);
 
 /* Fills in a failure of a file of the copy. */
 enum kmeta_status copy_fault(struct kmeta_finding *why, const char *file, const char *doing,

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* disk.c: writes a copy of a metadata log, so that a crash loses nothing. */
-#include "disk.h"
+#include "backup/disk.h"
 
 #include <dirent.h>
 #include <errno.h>
@@ -12,10 +12,12 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
-#include "../common/place.h"
 #include "base/buffer.h"
 #include "base/file_names.h"
+#include "base/finding.h"
 #include "base/port.h"
+#include "log/logdir.h"
+#include "store/place.h"
 
 enum { FLUSH_AT = 256 << 10 };
 
@@ -24,8 +26,8 @@ enum { FLUSH_AT = 256 << 10 };
 enum kmeta_status copy_fault(struct kmeta_finding *why, const char *file, const char *doing,
                              int error)
 {
-	common_fault(why, error == ENOMEM ? KMETA_OUT_OF_MEMORY : KMETA_CANNOT_WRITE, NULL,
-	             "%s%s%s: %s", file ? file : "", file ? ": " : "", doing, strerror(error));
+	finding_refuse(why, error == ENOMEM ? KMETA_OUT_OF_MEMORY : KMETA_CANNOT_WRITE, NULL,
+	               "%s%s%s: %s", file ? file : "", file ? ": " : "", doing, strerror(error));
 	why->system_error = error;
 	return KMETA_FAILED;
 }
@@ -38,13 +40,6 @@ void copy_segment_name(char name[64], int64_t offset)
 void copy_checkpoint_name(char name[64], int64_t offset, int32_t epoch)
 {
 	snprintf(name, 64, CHECKPOINT_NAME, (long long)offset, epoch);
-}
-
-char *copy_path(const char *directory, const char *name)
-{
-	char *path;
-
-	return asprintf(&path, "%s/%s", directory, name) < 0 ? NULL : path;
 }
 
 bool copy_has_checkpoint(const struct copy *c, struct kmeta_checkpoint_id id)
@@ -79,8 +74,8 @@ static enum kmeta_status copy_lock(struct copy *c, struct kmeta_finding *why)
 		return copy_fault(why, c->directory, "cannot open it", errno);
 	if (flock(c->lock, LOCK_EX | LOCK_NB) == 0 || errno == ENOLCK || errno == EOPNOTSUPP)
 		return KMETA_OK;
-	return common_fault(why, KMETA_CANNOT_WRITE, c->root,
-	                    "another kmeta-fetch is writing there");
+	return finding_refuse(why, KMETA_CANNOT_WRITE, c->root,
+	                      "another kmeta-fetch is writing there");
 }
 
 enum kmeta_status copy_make(struct copy *c, struct kmeta_finding *why)
@@ -166,7 +161,7 @@ enum kmeta_status copy_write_whole(const char *directory, const char *name, copy
                                    void *context, int64_t *size, struct kmeta_finding *why)
 {
 	struct copy_part part = { 0 };
-	char *path = copy_path(directory, name), *temporary = NULL;
+	char *path = logdir_join(directory, name), *temporary = NULL;
 	enum kmeta_status status;
 
 	if (!path || asprintf(&temporary, "%s.part", path) < 0) {
@@ -293,10 +288,10 @@ enum kmeta_status copy_append(struct copy *c, const struct kmeta_batch *batch,
 	const bool is_full = copy_is_full(c, bytes.size);
 
 	if (!is_next)
-		return common_fault(why, KMETA_DIVERGING, NULL,
-		                    "the batches of this quorum are different: one begins at "
-		                    "offset %lld, before the copy's end at %lld",
-		                    (long long)batch->base_offset, (long long)c->offset);
+		return finding_refuse(why, KMETA_DIVERGING, NULL,
+		                      "the batches of this quorum are different: one begins at "
+		                      "offset %lld, before the copy's end at %lld",
+		                      (long long)batch->base_offset, (long long)c->offset);
 	if (c->fd >= 0 && (is_full || new_segment))
 		status = copy_end_segment(c, why);
 	if (status == KMETA_OK && c->fd < 0) {
@@ -424,11 +419,12 @@ static enum kmeta_status scan_segment(const char *path, int64_t first, struct se
 		if (status != KMETA_OK)
 			break;
 		if (is_damaged || batch.base_offset != (end->offset < 0 ? first : end->offset)) {
-			status = common_fault(why, KMETA_CANNOT_WRITE, NULL,
-			                      "%s: byte %lld: the copy is damaged before its end, "
-			                      "and was not changed: see kmeta-verify, and fetch "
-			                      "into another directory",
-			                      path, (long long)end->position);
+			status =
+				finding_refuse(why, KMETA_CANNOT_WRITE, NULL,
+			                       "%s: byte %lld: the copy is damaged before its end, "
+			                       "and was not changed: see kmeta-verify, and fetch "
+			                       "into another directory",
+			                       path, (long long)end->position);
 			break;
 		}
 		end->before = end->epoch;
@@ -481,7 +477,7 @@ static enum kmeta_status find_segment_end(struct copy *c, size_t number, bool ma
 	enum kmeta_status status;
 
 	copy_segment_name(name, c->segments.at[number].offset);
-	path = copy_path(c->directory, name);
+	path = logdir_join(c->directory, name);
 	if (!path)
 		return copy_fault(why, name, "cannot read it", ENOMEM);
 	status = scan_segment(path, c->segments.at[number].offset, end, why);
@@ -542,7 +538,7 @@ enum kmeta_status copy_open(struct copy *c, struct kmeta_finding *why)
 
 	c->fd = c->lock = -1;
 	c->offset = -1;
-	c->directory = copy_path(c->root, "__cluster_metadata-0");
+	c->directory = logdir_join(c->root, "__cluster_metadata-0");
 	if (!c->directory)
 		return copy_fault(why, c->root, "cannot look there", ENOMEM);
 	if (stat(c->directory, &st) < 0) {

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* tar.c: writes the headers of a POSIX tar archive. */
-#include "tar.h"
+#include "store/tar.h"
 
 #include <stdio.h>
 

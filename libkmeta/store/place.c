@@ -1,10 +1,9 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* place.c: creates a file or directory completely or not at all. */
-#include "place.h"
+#include "store/place.h"
 
 #include <errno.h>
 #include <fcntl.h>
-#include <signal.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -12,9 +11,9 @@
 #include <unistd.h>
 
 #include "base/buffer.h"
+#include "base/finding.h"
 #include "base/port.h"
-#include "command.h"
-#include "scratch.h"
+#include "log/logdir.h"
 
 /* ---- failures ---- */
 
@@ -22,37 +21,19 @@ static enum kmeta_status place_fault(const struct place *p, struct kmeta_finding
                                      const char *doing)
 {
 	if (error == ENOMEM)
-		return common_fault(why, KMETA_OUT_OF_MEMORY, NULL, "out of memory");
-	common_fault(why, KMETA_CANNOT_WRITE, p->path, "%s: %s", doing, strerror(error));
+		return finding_memory(why);
+	finding_refuse(why, KMETA_CANNOT_WRITE, p->path, "%s: %s", doing, strerror(error));
 	why->system_error = error;
 	return KMETA_FAILED;
 }
 
-mode_t place_parse_mode(const struct common *c, const char *text)
-{
-	enum { OWN = 0600, MOST = 0777 };
-	char *end;
-	const unsigned long mode = text ? strtoul(text, &end, 8) : OWN;
-
-	if (text && (end == text || *end || mode > MOST || *text == '-'))
-		common_usage(c, "--mode takes octal digits such as 640, not '%s'", text);
-	return (mode_t)mode | OWN;
-}
-
 /* ---- signals ---- */
 
-static const int ending_signals[] = { SIGINT, SIGTERM, SIGHUP, SIGQUIT, SIGXCPU, SIGXFSZ };
-enum { ENDING_SIGNALS = sizeof(ending_signals) / sizeof(ending_signals[0]) };
+const int place_ending_signals[] = { SIGINT, SIGTERM, SIGHUP, SIGQUIT, SIGXCPU, SIGXFSZ, 0 };
 
-/*
- * For the signal handler, which has no parameters. Changed only while the signals above are
- * blocked.
- */
-static struct place *places_at_work;
-
-static void remove_made(const struct place *p)
+void place_remove_made(const struct place *p)
 {
-	for (size_t i = p->count; i-- > 0;) {
+	for (size_t i = p->finished ? 0 : p->count; i-- > 0;) {
 		if (p->made[i].is_directory)
 			rmdir(p->made[i].path);
 		else
@@ -60,60 +41,22 @@ static void remove_made(const struct place *p)
 	}
 }
 
-/* unlink(), rmdir() and raise() are safe in a signal handler. */
-static void remove_and_die(int signal_number)
-{
-	for (const struct place *p = places_at_work; p; p = p->next)
-		remove_made(p);
-	raise(signal_number);
-}
-
-/* Signals no longer remove this place. */
-static void leave_work(const struct place *p)
-{
-	struct place **at = &places_at_work;
-
-	while (*at && *at != p)
-		at = &(*at)->next;
-	if (*at)
-		*at = p->next;
-}
-
-static void block_signals(sigset_t *before)
+void place_block_signals(sigset_t *before)
 {
 	sigset_t ending;
 
 	sigemptyset(&ending);
-	for (size_t i = 0; i < ENDING_SIGNALS; i++)
-		sigaddset(&ending, ending_signals[i]);
+	for (const int *number = place_ending_signals; *number; number++)
+		sigaddset(&ending, *number);
 	pthread_sigmask(SIG_BLOCK, &ending, before);
 }
 
-static void restore_signals(const sigset_t *before)
+void place_restore_signals(const sigset_t *before)
 {
 	pthread_sigmask(SIG_SETMASK, before, NULL);
 }
 
-/* Installs the handler, except for signals that are ignored, as with nohup. */
-static void catch_ending_signals(void)
-{
-	struct sigaction action = { .sa_handler = remove_and_die,
-		                    .sa_flags = (int)SA_RESETHAND | SA_NODEFER };
-
-	sigemptyset(&action.sa_mask);
-	for (size_t i = 0; i < ENDING_SIGNALS; i++)
-		if (scratch_signal_is_free(ending_signals[i]))
-			sigaction(ending_signals[i], &action, NULL);
-}
-
 /* ---- names ---- */
-
-static char *place_join(const char *directory, const char *name)
-{
-	char *path;
-
-	return asprintf(&path, "%s/%s", directory, name) < 0 ? NULL : path;
-}
 
 static bool split_path(struct place *p)
 {
@@ -156,7 +99,7 @@ enum kmeta_status place_check(struct place *p, struct kmeta_finding *why)
 
 static bool is_log_directory(const char *directory)
 {
-	char *properties = place_join(directory, "meta.properties");
+	char *properties = logdir_join(directory, "meta.properties");
 	const bool has_properties = properties && access(properties, F_OK) == 0;
 
 	free(properties);
@@ -196,11 +139,11 @@ enum kmeta_status place_check_outside(const struct place *p, const char *directo
 	enum kmeta_status status = KMETA_OK;
 
 	if (parent && outer && lies_in(parent, outer))
-		status = common_fault(why, KMETA_CANNOT_WRITE, p->path,
-		                      "it would be inside %s, the input, which is never changed",
-		                      directory);
+		status = finding_refuse(why, KMETA_CANNOT_WRITE, p->path,
+		                        "it would be inside %s, the input, which is never changed",
+		                        directory);
 	else if (parent && is_log_directory(parent))
-		status = common_fault(
+		status = finding_refuse(
 			why, KMETA_CANNOT_WRITE, p->path,
 			"it would be inside a log directory, and a broker does not start with an "
 			"unknown folder there");
@@ -249,27 +192,19 @@ static int make_work(struct place *p)
 	return error;
 }
 
-enum kmeta_status place_open(struct place *p, struct kmeta_finding *why)
+enum kmeta_status place_begin(struct place *p, struct kmeta_finding *why)
 {
-	sigset_t before;
 	int error;
 
 	if (place_check(p, why) != KMETA_OK)
 		return KMETA_FAILED;
-	block_signals(&before);
 	error = make_work(p);
-	if (!error) {
-		p->next = places_at_work;
-		places_at_work = p;
-		catch_ending_signals();
-	}
-	restore_signals(&before);
 	return error ? place_fault(p, why, error, "cannot write there") : KMETA_OK;
 }
 
 char *place_inside(const struct place *p, const char *name)
 {
-	return place_join(p->work, name);
+	return logdir_join(p->work, name);
 }
 
 /* Users who may read the files may also enter the directory. */
@@ -284,12 +219,12 @@ enum kmeta_status place_make_directory(struct place *p, const char *name, struct
 	sigset_t before;
 	int error = 0;
 
-	block_signals(&before);
+	place_block_signals(&before);
 	if (!note_made(p, path, true))
 		error = ENOMEM;
 	else if (mkdir(path, 0700) < 0 || chmod(path, directory_mode(p->mode)) < 0)
 		error = errno;
-	restore_signals(&before);
+	place_restore_signals(&before);
 	return error ? place_fault(p, why, error, "cannot make a directory") : KMETA_OK;
 }
 
@@ -303,7 +238,7 @@ enum kmeta_status place_make_file(struct place *p, struct place_file *file, cons
 	*file = (struct place_file){ .place = p, .fd = -1 };
 	if (!p->work)
 		return KMETA_OK;
-	block_signals(&before);
+	place_block_signals(&before);
 	if (!note_made(p, path, false)) {
 		error = ENOMEM;
 	} else {
@@ -311,7 +246,7 @@ enum kmeta_status place_make_file(struct place *p, struct place_file *file, cons
 		if (file->fd < 0 || fchmod(file->fd, p->mode) < 0)
 			error = errno;
 	}
-	restore_signals(&before);
+	place_restore_signals(&before);
 	return error ? place_fault(p, why, error, "cannot make a file") : KMETA_OK;
 }
 
@@ -411,13 +346,11 @@ enum kmeta_status place_finish(struct place *p, const char *member, struct kmeta
 	error = sync_directories(p);
 	if (!error && !member && chmod(p->work, directory_mode(p->mode)) < 0)
 		error = errno;
-	block_signals(&before);
+	place_block_signals(&before);
 	if (!error)
 		error = rename_to_new(from, p->target);
 	p->finished = !error && !member;
-	if (p->finished)
-		leave_work(p);
-	restore_signals(&before);
+	place_restore_signals(&before);
 	free(from);
 	if (!error)
 		error = place_sync_directory(p->parent);
@@ -427,15 +360,9 @@ enum kmeta_status place_finish(struct place *p, const char *member, struct kmeta
 	             : KMETA_OK;
 }
 
-void place_close(struct place *p)
+void place_end(struct place *p)
 {
-	sigset_t before;
-
-	block_signals(&before);
-	if (!p->finished)
-		remove_made(p);
-	leave_work(p);
-	restore_signals(&before);
+	place_remove_made(p);
 	for (size_t i = 0; i < p->count; i++)
 		free(p->made[i].path);
 	free(p->made);

@@ -1,9 +1,9 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* past.h: measures the older part of a copy, and deletes it. Flush the copy first. */
-#ifndef FETCH_PAST_H
-#define FETCH_PAST_H
+#ifndef KMETA_BACKUP_PAST_H
+#define KMETA_BACKUP_PAST_H
 
-#include "disk.h"
+#include "backup/disk.h"
 
 /* When a checkpoint was written. INT64_MAX: it cannot be read. */
 int64_t copy_checkpoint_time(const struct copy *c, const struct copy_file *checkpoint);

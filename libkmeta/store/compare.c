@@ -1,9 +1,12 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* compare.c: reads the written checkpoint, and compares each record with the state. */
-#include "snapshot.h"
+#include "store/compare.h"
+
+#include "base/finding.h"
+#include "kmeta/changes.h"
 
 struct comparison {
-	struct snapshot *snapshot;
+	const struct kmeta_checkpoint_options *options;
 	struct kmeta_walk *walk;
 	struct kmeta_dialect dialect;
 	struct kmeta_fields fields;
@@ -18,15 +21,16 @@ static enum kmeta_status next_wanted(struct comparison *c, struct kmeta_entity *
 	enum kmeta_status status;
 
 	while ((status = kmeta_walk_next(c->walk, entity, why)) == KMETA_OK)
-		if (entity->kind != KMETA_VOTER && snapshot_wants(c->snapshot, entity))
+		if (entity->kind != KMETA_VOTER &&
+		    (!c->options->wanted || c->options->wanted(c->options->context, entity)))
 			break;
 	return status;
 }
 
 static enum kmeta_status differs(const struct kmeta_record *record, struct kmeta_finding *why)
 {
-	common_fault(why, KMETA_CHECKPOINT_DIFFERS, NULL,
-	             "the state that was read back differs from the one that was written");
+	finding_refuse(why, KMETA_CHECKPOINT_DIFFERS, NULL,
+	               "the state that was read back differs from the one that was written");
 	why->offset = record->offset;
 	return KMETA_FAILED;
 }
@@ -66,7 +70,7 @@ static enum kmeta_status compare_batch(struct comparison *c, const struct kmeta_
 	while ((status = kmeta_batch_next(batch, &cursor, &record, why)) == KMETA_OK) {
 		if (kmeta_decode(&c->dialect, &record, &c->fields, why) != KMETA_OK)
 			return KMETA_FAILED;
-		if (record.offset != c->records || batch->epoch != c->snapshot->r.epoch_written)
+		if (record.offset != c->records || batch->epoch != c->options->epoch)
 			return differs(&record, why);
 		status = record.control ? compare_control(c, &record, why)
 		                        : compare_entity(c, &record, why);
@@ -96,21 +100,23 @@ static enum kmeta_status compare_file(struct comparison *c, struct kmeta_source 
 	return status == KMETA_END && c->has_footer ? KMETA_OK : differs(&end, why);
 }
 
-enum kmeta_status snapshot_compare(struct snapshot *s, const char *file, struct kmeta_finding *why)
+enum kmeta_status checkpoint_compare(const struct kmeta_image *state,
+                                     const struct kmeta_checkpoint_options *options,
+                                     const char *file, struct kmeta_finding *why)
 {
-	struct comparison c = { .snapshot = s };
+	struct comparison c = { .options = options };
 	struct kmeta_source *source = NULL;
 	enum kmeta_status status = kmeta_source_open(&source, file, NULL, why);
 
 	if (status == KMETA_OK)
-		status = kmeta_walk_open(&c.walk, s->r.state, 0, why);
+		status = kmeta_walk_open(&c.walk, state, 0, why);
 	if (status == KMETA_OK && !kmeta_dialect_init(&c.dialect, NULL))
 		status = KMETA_FAILED;
 	if (status == KMETA_OK)
 		status = compare_file(&c, source, why);
 	/* Remove the borrowed file name, since the source is closed next. */
 	if (status != KMETA_OK)
-		why->file = s->r.out;
+		why->file = file;
 	kmeta_walk_close(c.walk);
 	kmeta_source_close(source);
 	kmeta_fields_release(&c.fields);

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* past.c: measures the older part of a copy, and deletes it. */
-#include "past.h"
+#include "backup/past.h"
 
 #include <errno.h>
 #include <fcntl.h>
@@ -9,6 +9,7 @@
 #include <unistd.h>
 
 #include "base/search.h"
+#include "log/logdir.h"
 
 /* ---- reading ---- */
 
@@ -22,7 +23,7 @@ static enum kmeta_status find_batch(const struct copy *c, const char *name, int6
 {
 	const struct kmeta_source_options options = { .size = sizeof(options), .regular = true };
 	struct kmeta_source *source = NULL;
-	char *path = copy_path(c->directory, name);
+	char *path = logdir_join(c->directory, name);
 	enum kmeta_status status = path ? kmeta_source_open(&source, path, &options, why)
 	                                : copy_fault(why, name, "cannot read it", ENOMEM);
 
@@ -75,7 +76,7 @@ static int64_t end_of_copy_segment(const struct copy *c, size_t number)
 	int64_t end, time;
 
 	copy_segment_name(name, c->segments.at[number].offset);
-	path = copy_path(c->directory, name);
+	path = logdir_join(c->directory, name);
 	if (!path || kmeta_log_end(path, &end, &time, &ignored) != KMETA_OK)
 		end = -1;
 	free(path);

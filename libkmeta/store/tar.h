@@ -3,8 +3,8 @@
  * tar.h: writes the headers of a POSIX tar archive. libarchive is optional, and a broker's host may
  * lack it.
  */
-#ifndef COLLECT_TAR_H
-#define COLLECT_TAR_H
+#ifndef KMETA_STORE_TAR_H
+#define KMETA_STORE_TAR_H
 
 #include <sys/stat.h>
 
