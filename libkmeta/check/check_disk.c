@@ -109,7 +109,7 @@ static void vote_for_owner(struct disk *d, const struct stat *st)
 
 static void report_stray_file(struct disk *d, const struct used_file *file)
 {
-	char *path = info_join(file->directory, file->name);
+	char *path = logdir_join(file->directory, file->name);
 	struct kmeta_finding finding;
 
 	finding_set(&finding, KMETA_STRAY_FILE,

@@ -162,7 +162,7 @@ static void check_epoch_file(struct side_files *d)
 	struct kmeta_bytes left;
 	int64_t count, last_epoch = -1;
 
-	if (open_text(&file, d, info_join(d->directory, "leader-epoch-checkpoint"),
+	if (open_text(&file, d, logdir_join(d->directory, "leader-epoch-checkpoint"),
 	              KMETA_BAD_EPOCHS)) {
 		left = side_text_bytes(&file.text);
 		if (!side_text_is_utf8(&file.text))
@@ -225,7 +225,8 @@ static void check_quorum_state(struct side_files *d)
 	struct side_file file;
 	struct quorum_state state;
 
-	if (open_text(&file, d, info_join(d->directory, "quorum-state"), KMETA_BAD_QUORUM_STATE)) {
+	if (open_text(&file, d, logdir_join(d->directory, "quorum-state"),
+	              KMETA_BAD_QUORUM_STATE)) {
 		d->findings->failed |= !quorum_state_parse(&state, &file.text);
 		check_quorum_fields(&file, &state);
 		quorum_state_release(&state);
@@ -242,7 +243,7 @@ static void check_partition_metadata(struct side_files *d)
 	struct side_file file;
 	uint8_t id[16];
 
-	if (open_text(&file, d, info_join(d->directory, TOPIC_ID_FILE), KMETA_BAD_PROPERTIES)) {
+	if (open_text(&file, d, logdir_join(d->directory, TOPIC_ID_FILE), KMETA_BAD_PROPERTIES)) {
 		const char *fault = topic_id_parse(&file.text, id);
 
 		if (fault)

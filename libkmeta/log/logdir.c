@@ -4,6 +4,7 @@
  */
 #include "log/logdir.h"
 
+#include <ctype.h>
 #include <dirent.h>
 #include <errno.h>
 #include <fcntl.h>
@@ -146,17 +147,47 @@ bool logdir_is_metadata_name(const char *name)
 	return !strcmp(name, metadata_names[0]) || !strcmp(name, metadata_names[1]);
 }
 
+static const char *const partition_endings[] = {
+	[FOLDER_DELETE] = "-delete", [FOLDER_FUTURE] = "-future", [FOLDER_STRAY] = "-stray"
+};
+
+/* Returns the size of the name without its ending, which follows a dot and a random id. */
+static size_t cut_partition_ending(const char *name, enum folder_ending *ending)
+{
+	const char *dash = strrchr(name, '-'), *dot = strrchr(name, '.');
+
+	for (*ending = FOLDER_STRAY; *ending > FOLDER_PLAIN; --*ending)
+		if (dash && !strcmp(dash, partition_endings[*ending]))
+			return dot ? (size_t)(dot - name) : 0;
+	return strlen(name);
+}
+
+bool logdir_partition_name(const char *name, struct partition_name *parts)
+{
+	const size_t size = cut_partition_ending(name, &parts->ending);
+	size_t start = size;
+	long long number;
+	char *end;
+
+	while (start > 0 && name[start - 1] != '-')
+		start--;
+	/* Java takes a plus sign too. */
+	if (start < 2 || !isdigit((unsigned char)name[start + (name[start] == '+')]))
+		return false;
+	number = strtoll(name + start, &end, 10);
+	parts->topic = (struct kmeta_bytes){ (const uint8_t *)name, start - 1 };
+	parts->partition = (int32_t)number;
+	return end == name + size && number <= INT32_MAX;
+}
+
 bool logdir_is_partition_name(const char *name)
 {
 	static const char legal[] =
 		"abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789._-";
-	const char *dash = strrchr(name, '-');
+	struct partition_name parts;
 
-	if (!dash || dash == name || name[strspn(name, legal)] || logdir_is_metadata_name(name))
-		return false;
-	if (!strcmp(dash, "-delete") || !strcmp(dash, "-future") || !strcmp(dash, "-stray"))
-		return strchr(name, '.') != NULL;
-	return dash[1] && !dash[1 + strspn(dash + 1, "0123456789")];
+	return !name[strspn(name, legal)] && !logdir_is_metadata_name(name) &&
+	       logdir_partition_name(name, &parts);
 }
 
 /* ---- lists ---- */

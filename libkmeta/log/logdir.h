@@ -62,6 +62,17 @@ bool logdir_has_offset(const char *name);
 /* True for __cluster_metadata-0, and for its name in 2.8. */
 bool logdir_is_metadata_name(const char *name);
 
+enum folder_ending { FOLDER_PLAIN, FOLDER_DELETE, FOLDER_FUTURE, FOLDER_STRAY };
+
+struct partition_name {
+	struct kmeta_bytes topic;
+	int32_t partition;
+	enum folder_ending ending;
+};
+
+/* Parses a name like Kafka's LocalLog.parseTopicPartitionName(). False: Kafka refuses it. */
+bool logdir_partition_name(const char *name, struct partition_name *parts);
+
 /* True if a topic's partition may have this folder: orders-0, orders-0.ID-delete; but also node-1. */
 bool logdir_is_partition_name(const char *name);
 

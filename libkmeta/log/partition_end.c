@@ -24,6 +24,7 @@ static void count_whole_batch(struct scanned_end *end, const struct kmeta_batch 
 		return;
 	end->last_offset = batch->last_offset;
 	end->epoch = batch->epoch;
+	end->time = batch->max_timestamp;
 	if (batch->last_offset >= end->end_offset)
 		end->end_offset = offset_after(batch->last_offset);
 }
@@ -37,6 +38,7 @@ static void read_scanned_frame(struct segment_scan *scan)
 	scan->batch = (struct kmeta_batch){ .size = batch_frame_size(scan->header),
 		                            .last_offset = offset,
 		                            .epoch = -1,
+		                            .max_timestamp = -1,
 		                            .producer_id = -1 };
 	scan->has_ended = magic > 2 || offset < scan->next_offset ||
 	                  scan->batch.size < (magic == 2 ? BATCH_HEADER : SMALLEST_MESSAGE);

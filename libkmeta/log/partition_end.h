@@ -10,12 +10,13 @@ struct scanned_end {
 	int64_t end_offset;  /* after the last whole batch, or the start of a later segment */
 	int64_t last_offset; /* of that batch; -1: there is none */
 	int32_t epoch;       /* of its leader; -1 */
+	int64_t time;        /* of that batch; -1 */
 	int64_t producer_id; /* the highest; -1: none */
 	int64_t bytes;       /* of all segments */
 };
 
 #define SCANNED_END_EMPTY \
-	((struct scanned_end){ .last_offset = -1, .epoch = -1, .producer_id = -1 })
+	((struct scanned_end){ .last_offset = -1, .epoch = -1, .time = -1, .producer_id = -1 })
 
 /* Reads one segment. Segments may come in any order. */
 struct segment_scan {

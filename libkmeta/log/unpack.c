@@ -390,10 +390,10 @@ static bool add_scanned_end(json_t *files, const struct inner_name *name,
 	return json_object_set_new(
 		       json_object_get(json_object_get(files, name->folder), "partitions"),
 		       name->base,
-		       json_pack("{s:I,s:i,s:I,s:I}", "endOffset", (json_int_t)end->end_offset,
+		       json_pack("{s:I,s:i,s:I,s:I,s:I}", "endOffset", (json_int_t)end->end_offset,
 	                         "epoch", (int)end->epoch, "producerId",
-	                         (json_int_t)end->producer_id, "bytes", (json_int_t)end->bytes)) ==
-	       0;
+	                         (json_int_t)end->producer_id, "bytes", (json_int_t)end->bytes,
+	                         "timestamp", (json_int_t)end->time)) == 0;
 }
 
 static enum kmeta_status settle_folder(struct unpacker *u, const struct scanned_folder *folder,

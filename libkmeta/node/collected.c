@@ -86,7 +86,7 @@ static size_t read_collected_bytes(void *at, size_t size, void *fd)
 static enum kmeta_status read_collected(struct folders *f, const char *directory,
                                         struct kmeta_finding *why)
 {
-	char *path = info_join(directory, COLLECTED_FILE);
+	char *path = logdir_join(directory, COLLECTED_FILE);
 	int fd = path ? stream_open_member(path, why) : -1;
 	enum kmeta_status status;
 	json_t *all;

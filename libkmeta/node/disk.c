@@ -129,7 +129,7 @@ char *disk_name_of(const struct disk *d, const char *path)
 		return NULL;
 	if (beside && (!in_log || strlen(beside) < strlen(in_log)))
 		return strdup(beside);
-	return in_log && d->metadata_name ? info_join(d->metadata_name, in_log) : NULL;
+	return in_log && d->metadata_name ? logdir_join(d->metadata_name, in_log) : NULL;
 }
 
 static int64_t measure_segments(const struct logdir_files *segments)
@@ -235,7 +235,7 @@ static void note_unread_file(struct disk *d, const char *directory, const struct
 static enum kmeta_status take_file(struct disk *d, const char *directory, const char *name,
                                    bool (*take)(struct disk *, const struct side_text *))
 {
-	char *path = directory ? info_join(directory, name) : NULL;
+	char *path = directory ? logdir_join(directory, name) : NULL;
 	struct side_text text = { 0 };
 	struct kmeta_finding why;
 	enum kmeta_status status = directory ? side_text_read(&text, path, &why) : KMETA_END;
@@ -359,7 +359,7 @@ bool disk_has_records(const struct disk *d)
 
 bool disk_is_locked(const struct disk *d)
 {
-	char *path = d->home ? info_join(d->home, ".lock") : NULL;
+	char *path = d->home ? logdir_join(d->home, ".lock") : NULL;
 	const bool is_locked = path && port_is_locked(path);
 
 	free(path);

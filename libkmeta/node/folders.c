@@ -14,43 +14,22 @@
 #include "base/buffer.h"
 #include "base/finding.h"
 #include "base/search.h"
+#include "log/logdir.h"
 #include "node/small_files.h"
 
 /* ---- names ---- */
 
-static const struct {
-	const char *text;
-	enum kmeta_stray is;
-} name_suffixes[] = { { "-delete", KMETA_STRAY_DELETED },
-	              { "-future", KMETA_STRAY_FUTURE },
-	              { "-stray", KMETA_STRAY_MARKED } };
-
 bool info_take_name(struct info_name *parts, const char *name)
 {
-	size_t size = strlen(name), dash;
-	int64_t number;
+	static const enum kmeta_stray suffixes[] = { [FOLDER_PLAIN] = KMETA_STRAY_NONE,
+		                                     [FOLDER_DELETE] = KMETA_STRAY_DELETED,
+		                                     [FOLDER_FUTURE] = KMETA_STRAY_FUTURE,
+		                                     [FOLDER_STRAY] = KMETA_STRAY_MARKED };
+	struct partition_name parsed;
 
-	parts->suffix = KMETA_STRAY_NONE;
-	for (size_t i = 0; i < sizeof(name_suffixes) / sizeof(name_suffixes[0]); i++) {
-		const size_t suffix = strlen(name_suffixes[i].text);
-
-		if (size <= suffix || strcmp(name + size - suffix, name_suffixes[i].text) != 0)
-			continue;
-		parts->suffix = name_suffixes[i].is;
-		/* The ending follows a dot and a random id. */
-		for (size -= suffix; size > 0 && name[size - 1] != '.';)
-			size--;
-		size -= size > 0;
-		break;
-	}
-	for (dash = size; dash > 0 && name[dash - 1] != '-';)
-		dash--;
-	if (dash < 2 ||
-	    !side_text_number((struct kmeta_bytes){ (const uint8_t *)name + dash, size - dash }, 0,
-	                      INT32_MAX, &number))
+	if (!logdir_partition_name(name, &parsed))
 		return false;
-	parts->topic = (struct kmeta_bytes){ (const uint8_t *)name, dash - 1 };
-	parts->partition = (int32_t)number;
+	*parts = (struct info_name){ parsed.topic, parsed.partition, suffixes[parsed.ending] };
 	return true;
 }
 

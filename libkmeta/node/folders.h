@@ -22,10 +22,7 @@ struct info_name {
 	enum kmeta_stray suffix; /* KMETA_STRAY_NONE, _DELETED, _FUTURE or _MARKED */
 };
 
-/*
- * Parses a name like Kafka's LocalLog.parseTopicPartitionName(). False: it is not that of a
- * partition directory.
- */
+/* False: the name is not that of a partition directory. */
 bool info_take_name(struct info_name *parts, const char *name);
 
 /* True for the metadata log, and for the folders of ASIDE_PREFIX. */

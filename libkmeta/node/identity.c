@@ -15,17 +15,6 @@
 
 /* ---- paths ---- */
 
-char *info_join(const char *directory, const char *name)
-{
-	const size_t size = strlen(directory);
-	char *path;
-
-	return asprintf(&path, "%s%s%s", directory, size && directory[size - 1] == '/' ? "" : "/",
-	                name) < 0
-	               ? NULL
-	               : path;
-}
-
 bool identity_has(const char *directory, const char *name)
 {
 	char path[PATH_MAX];
@@ -54,7 +43,7 @@ bool identity_is_metadata(const char *path)
 char *identity_metadata(const char *directory)
 {
 	return identity_is_metadata(directory) ? strdup(directory)
-	                                       : info_join(directory, METADATA_DIRECTORY);
+	                                       : logdir_join(directory, METADATA_DIRECTORY);
 }
 
 /* Cuts the name off where it can, since ".." leads elsewhere after a link. */
@@ -63,14 +52,14 @@ char *identity_parent(const char *directory)
 	const size_t before = (size_t)((const char *)last_name(directory).data - directory);
 
 	if (!identity_is_metadata(directory))
-		return info_join(directory, "..");
+		return logdir_join(directory, "..");
 	return before ? strndup(directory, before > 1 ? before - 1 : 1) : strdup(".");
 }
 
 char *identity_beside(const char *directory, const char *name)
 {
 	char *parent = identity_parent(directory);
-	char *path = parent ? info_join(parent, name) : NULL;
+	char *path = parent ? logdir_join(parent, name) : NULL;
 
 	free(parent);
 	return path;

@@ -6,6 +6,7 @@
 #ifndef KMETA_NODE_IDENTITY_H
 #define KMETA_NODE_IDENTITY_H
 
+#include "log/logdir.h"
 #include "node/properties.h"
 
 struct identity {
@@ -13,9 +14,6 @@ struct identity {
 	bool is_missing; /* there is no such file */
 	struct properties says;
 };
-
-/* Returns a path, which the caller frees. NULL: out of memory. */
-char *info_join(const char *directory, const char *name);
 
 /* True if a directory has a file or folder of this name. */
 bool identity_has(const char *directory, const char *name);

@@ -628,7 +628,7 @@ static char *find_below(const char *directory, int levels)
 	for (int n = 0; n < count; n++) {
 		char *path = found || names[n]->d_name[0] == '.'
 		                     ? NULL
-		                     : info_join(directory, names[n]->d_name);
+		                     : logdir_join(directory, names[n]->d_name);
 
 		if (path && is_directory_at(path) && is_kafka(path)) {
 			found = path;
@@ -677,8 +677,9 @@ static enum kmeta_status read_without_metadata(struct reader *r)
 
 	if (!info->log_directory)
 		info->log_directory = strdup(info->address);
-	r->bootstrap =
-		info->log_directory ? info_join(info->log_directory, "bootstrap.checkpoint") : NULL;
+	r->bootstrap = info->log_directory
+	                       ? logdir_join(info->log_directory, "bootstrap.checkpoint")
+	                       : NULL;
 	if (!r->bootstrap)
 		return finding_memory(r->why);
 	if (logdir_is_of_topic(info->address)) {

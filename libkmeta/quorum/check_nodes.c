@@ -73,8 +73,8 @@ static void compare_identities(struct comparing *c, const struct node *a, const 
 	if (x->node_id < 0 || x->node_id != y->node_id || !x->log_directory || !y->log_directory ||
 	    !strcmp(x->log_directory, y->log_directory))
 		return;
-	own = info_join(y->log_directory, PROPERTIES_FILE);
-	other = info_join(x->log_directory, PROPERTIES_FILE);
+	own = logdir_join(y->log_directory, PROPERTIES_FILE);
+	other = logdir_join(x->log_directory, PROPERTIES_FILE);
 	if (other && x->directory_id[0] && !strcmp(x->directory_id, y->directory_id))
 		TELL(c, b->address, SAME_DIRECTORY, own, -1, -1,
 		     "node.id and directory.id are those of %s: one is a copy of the other", other);
@@ -90,7 +90,7 @@ static void tell_stranger(struct comparing *c, const struct histories *h, struct
                           size_t n)
 {
 	const struct disk *own = disks.at[n], *common = disks.at[h->at[0].newest];
-	char *file = own->info.log_directory ? info_join(own->info.log_directory, PROPERTIES_FILE)
+	char *file = own->info.log_directory ? logdir_join(own->info.log_directory, PROPERTIES_FILE)
 	                                     : NULL;
 	struct kmeta_finding why;
 

@@ -20,7 +20,7 @@ static void note_garbled(struct standing *s, const char *folder, const char *nam
 static void check_offsets_files(const struct disk *disk, struct standing *s)
 {
 	for (const char *const *name = offsets_files; *name; name++) {
-		char *path = info_join(disk->home, *name);
+		char *path = logdir_join(disk->home, *name);
 		struct side_text text = { 0 };
 		struct kmeta_finding ignored; /* what cannot be read is not known to be garbled */
 

@@ -45,7 +45,7 @@ static enum kmeta_status load_bootstrap(const struct recovery *s, struct kmeta_i
 		                                    .strict = true,
 		                                    .regular = true };
 	const struct kmeta_point end = { .kind = KMETA_POINT_END };
-	char *path = info_join(s->bootstrap_disk->home, s->bootstrap_name);
+	char *path = logdir_join(s->bootstrap_disk->home, s->bootstrap_name);
 	enum kmeta_status status =
 		path ? kmeta_image_load(image, path, end, &options, why) : finding_memory(why);
 

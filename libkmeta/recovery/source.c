@@ -210,7 +210,7 @@ static struct kmeta_image *load_first_records(const struct recovery *s)
 
 	for (size_t n = 0; n < s->disks.count && !image; n++) {
 		char *path = s->disks.at[n]->home
-		                     ? info_join(s->disks.at[n]->home, "bootstrap.checkpoint")
+		                     ? logdir_join(s->disks.at[n]->home, "bootstrap.checkpoint")
 		                     : NULL;
 
 		if (path &&

@@ -34,8 +34,7 @@ class Application:
         silent = logging.Logger('clients')
         silent.disabled = True
         self.settings = {'bootstrap.servers': ','.join(f'localhost:{port(node) + 5000}' for node in cluster.brokers),
-                         'broker.address.family': 'v4', 'reconnect.backoff.max.ms': 1000, 'logger': silent,
-                         'topic.metadata.refresh.interval.ms': 2000}
+                         'reconnect.backoff.max.ms': 1000, 'logger': silent, 'topic.metadata.refresh.interval.ms': 2000}
 
     # ---- the operator ----
 
