@@ -130,6 +130,20 @@ static void advise_alone(struct plan *p, const struct quorum *q, size_t n)
 	cure_move_log_aside(p, q->disks.at[n]);
 }
 
+/* One that cannot win now can once its rivals are empty, since they then vote for anybody. */
+static bool has_replaced_voters(const struct quorum *q, size_t n)
+{
+	const struct standing *s = &q->standings[n];
+	const struct kmeta_info_voters *newest = q->standings[q->newest].own_voters;
+
+	if (s->is_rival || !s->is_node || !s->electors || !s->has_log || !s->own_voters || !newest)
+		return s->is_rival;
+	for (size_t v = 0; v < s->own_voters->count; v++)
+		if (!info_is_voter_id(newest, s->own_voters->at[v].id))
+			return true;
+	return false;
+}
+
 static void advise_rival(struct plan *p, const struct quorum *q, size_t best)
 {
 	const size_t newest = (size_t)q->newest;
@@ -143,6 +157,9 @@ static void advise_rival(struct plan *p, const struct quorum *q, size_t best)
 		loses |= quorum_loss_of(q, newest, n) > LOSS_UNCOMMITTED;
 		best = kmeta_info_compare(q->at[n], q->at[best]) > 0 ? n : best;
 	}
+	for (size_t n = 0; !loses && n < q->count; n++)
+		if (!q->standings[n].is_rival && has_replaced_voters(q, n))
+			node_set_add(&rivals, q->at[n]->node_id);
 	node_set_sort(&rivals);
 	plan_add(p, -1,
 	         loses ? "start nothing yet: the log of node %d lacks records of "
@@ -151,7 +168,7 @@ static void advise_rival(struct plan *p, const struct quorum *q, size_t best)
 	node_set_put(&plan_last(p)->text, "node", &rivals);
 	node_set_release(&rivals);
 	for (size_t n = 0; !loses && n < q->count; n++)
-		if (q->standings[n].is_rival)
+		if (has_replaced_voters(q, n))
 			cure_move_log_aside(p, q->disks.at[n]);
 	if (!loses)
 		return;

@@ -30,9 +30,12 @@ static enum records_loss commitment_under(const struct quorum *q,
 		const bool has = (q->standings[n].is_node || n == holder) &&
 		                 kmeta_info_common(q->at[holder], q->at[n]) > offset;
 		const bool votes = q->standings[n].is_node && info_is_among(voters, q->at[n]);
+		/* The checkpoint of a restored node does not tell which records it was made of. */
+		const bool may_have = has || (q->at[n]->checkpoint_offset > offset &&
+		                              kmeta_info_common(q->at[holder], q->at[n]) < 0);
 
 		have += has && votes;
-		never_had += !has && votes && is_intact(&q->standings[n]);
+		never_had += !may_have && votes && is_intact(&q->standings[n]);
 		in_checkpoint |= has && q->at[n]->checkpoint_offset > offset;
 	}
 	if (in_checkpoint)
