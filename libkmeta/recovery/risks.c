@@ -153,6 +153,11 @@ void recovery_explain_risks(struct recovery *s)
 	explain_old_state(s);
 	if (s->out_kind != OUT_DIRECTORY)
 		return;
+	if (s->is_rebuilt && s->voters_choice == VOTERS_KEEP)
+		buffer_format(
+			&s->text,
+			"beware: the disks do not say which nodes are controllers, so node %d is the only voter. Kafka refuses a controller that is no voter, and a voter that is only a broker: name all controllers with --voters=IDS, also those that have lost their disks\n",
+			s->node.id);
 	explain_strays(s);
 	explain_missing(s);
 }
