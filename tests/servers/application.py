@@ -2,6 +2,7 @@
 """application.py: clients that go on writing while a cluster is lost and recovered, and remember what it acknowledged."""
 import itertools
 import logging
+import re
 import sys
 import threading
 import time
@@ -174,13 +175,17 @@ class Application:
         assert not left, f'not read to the end: {left}'
         return lines
 
+    def missing_in(self, read):
+        """A producer learns no offset of a batch that the answer to a later one acknowledges."""
+        return self.cluster.acknowledged - set(read) - {re.sub(r' \d+ (\S+)$', r' None \1', line) for line in read}
+
     def check(self):
         """Each acknowledged record is at its offset and nowhere else, no aborted one is read, and the group is where it was."""
         self.cluster.acknowledged |= set(self.acknowledged)
         # The markers of the last transaction follow its commit.
-        wait_for(lambda: self.cluster.acknowledged <= set(self.as_group(self.read_all)), 20)
+        wait_for(lambda: not self.missing_in(self.as_group(self.read_all)), 20)
         read = self.as_group(self.read_all)
-        lost = self.cluster.acknowledged - set(read)
+        lost = self.missing_in(read)
         assert not lost, f'{len(lost)} of {len(self.cluster.acknowledged)} records are lost, such as {min(lost)}'
         assert len({line.split()[-1] for line in read}) == len(read), 'records are read twice'
         assert self.aborted and not set(self.aborted) & set(read), 'aborted records are read'
