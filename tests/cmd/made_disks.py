@@ -1,0 +1,95 @@
+# SPDX-License-Identifier: Apache-2.0
+"""made_disks.py: the records and files of log directories, for tests that make up whole clusters."""
+import base64
+import struct
+
+from hostile_log import batch, compact, crc32c, unsigned
+
+CLUSTER = 'a1B2c3D4e5F6g7H8i9J0kQ'
+METADATA = '__cluster_metadata-0'
+TIME = 1700000000000
+LEADER_CHANGE, HEADER, FOOTER, KRAFT_VERSION, VOTERS = range(2, 7)
+NO_OP = b'\x01\x14\x00\x00'
+
+
+def text_of(uuid):
+    return base64.urlsafe_b64encode(uuid).decode().rstrip('=')
+
+
+def array(items):
+    return unsigned(len(items) + 1) + b''.join(items)
+
+
+def integers(numbers):
+    return array([struct.pack('>i', number) for number in numbers])
+
+
+# ---- records ----
+
+def feature(name, level):
+    return b'\x01\x0c\x00' + compact(name.encode()) + struct.pack('>h', level) + b'\x00'
+
+
+def broker(node, is_fenced):
+    endpoint = compact(b'PLAINTEXT') + compact(b'host-%d' % node) + struct.pack('>Hh', 9092, 0) + b'\x00'
+    return (b'\x01\x00\x01' + struct.pack('>iQQq', node, 7, node, node) + array([endpoint]) + array([]) +
+            bytes([0, is_fenced, 0, 0]))
+
+
+def topic(name, uuid):
+    return b'\x01\x02\x00' + compact(name.encode()) + uuid + b'\x00'
+
+
+def partition(uuid, number, replicas, isr, epoch):
+    return (b'\x01\x03\x00' + struct.pack('>i', number) + uuid + integers(replicas) + integers(isr) + integers([]) * 2 +
+            struct.pack('>iii', isr[0], epoch, epoch) + b'\x00')
+
+
+def leader_change(leader, voters):
+    nodes = array([struct.pack('>i', node) + b'\x00' for node in voters])
+    return LEADER_CHANGE, struct.pack('>hi', 0, leader) + nodes * 2 + b'\x00'
+
+
+def dynamic_voters(directories):
+    """Returns the two records that name voters, which are the keys of `directories`."""
+    voters = [struct.pack('>i', node) + directory +
+              array([compact(b'CONTROLLER') + compact(b'host-%d' % node) + struct.pack('>H', 9093) + b'\x00']) +
+              struct.pack('>hh', 0, 1) + b'\x00\x00' for node, directory in directories.items()]
+    return [(KRAFT_VERSION, struct.pack('>hh', 0, 1) + b'\x00'), (VOTERS, b'\x00\x00' + array(voters) + b'\x00')]
+
+
+def control_batch(records, offset, epoch, time=TIME):
+    return batch([value for _, value in records], [struct.pack('>hh', 0, kind) for kind, _ in records], offset, time, True, epoch)
+
+
+def checkpoint(controls, values, epoch):
+    controls = [(HEADER, struct.pack('>hq', 0, TIME) + b'\x00'), *controls]
+    return (control_batch(controls, 0, epoch) + (batch(values, offset=len(controls), epoch=epoch) if values else b'') +
+            control_batch([(FOOTER, bytes(3))], len(controls) + len(values), epoch))
+
+
+def message(offset, epoch, producer):
+    body = bytearray(batch([b'message'])[21:])
+    struct.pack_into('>qhi', body, 22, producer, 0, offset)
+    return struct.pack('>qiibI', offset, len(body) + 9, epoch, 2, crc32c(body)) + body
+
+
+# ---- files ----
+
+def write_node(home, node, directory=None):
+    home.mkdir(parents=True)
+    (home / 'meta.properties').write_text(f'version=1\nnode.id={node}\ncluster.id={CLUSTER}\n' +
+                                          (f'directory.id={text_of(directory)}\n' if directory else ''))
+
+
+def write_metadata(home, name, content):
+    (home / METADATA).mkdir(parents=True, exist_ok=True)
+    (home / METADATA / name).write_bytes(content)
+
+
+def write_folder(folder, uuid, starts):
+    """`starts` has the first offset of each leader epoch."""
+    folder.mkdir()
+    (folder / 'partition.metadata').write_text(f'version: 0\ntopic_id: {text_of(uuid)}')
+    (folder / 'leader-epoch-checkpoint').write_text(
+        f'0\n{len(starts)}\n' + ''.join(f'{epoch} {offset}\n' for epoch, offset in starts.items()))
