@@ -195,7 +195,8 @@ static void say_rebuilt(struct recovery *s)
 		"rebuilt from the partitions alone, with metadata.version %s; kafka-features.sh upgrade raises it\n"
 		"lost: settings, ACLs, quotas and %susers. With an authorizer, only super.users have rights until you add ACLs.\n"
 		"  kafka-configs.sh --alter --add-config 'SCRAM-SHA-256=[password=...]' --user NAME brings a user back; if the brokers\n"
-		"  themselves log in by SCRAM, they need another mechanism until then\n",
+		"  themselves log in by SCRAM, they need another mechanism until then\n"
+		"beware: name every log directory of every broker: one that is left out may have newer records, and puts its partitions aside\n",
 		kmeta_metadata_version_name(s->moment.level)
 			? kmeta_metadata_version_name(s->moment.level)
 			: "unknown",

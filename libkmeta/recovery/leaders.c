@@ -242,29 +242,6 @@ static void list_partition_name(const struct electing *e, struct name_list *list
 	name_list_add(e->s, list, topic_name(e->topic), e->id);
 }
 
-static void note_risk(struct electing *e)
-{
-	const struct kmeta_bytes brokers = kmeta_buffer_bytes(&e->replicas);
-	bool is_at_risk = false;
-
-	for (size_t at = 0; at < brokers.size; at += ID) {
-		const int32_t broker = listed_broker_at(brokers, at);
-
-		/* An only replica leads, however much it has, unless the partition has moved since. */
-		if (!is_unseen(e, broker) || (brokers.size == ID && copy_on(e, broker)))
-			continue;
-		is_at_risk = true;
-		if (!node_set_has(&e->unseen, broker)) {
-			node_set_add(&e->unseen, broker);
-			node_set_sort(&e->unseen);
-		}
-	}
-	if (is_at_risk)
-		list_partition_name(e, &e->at_risk);
-	else if (e->first == e->end && !node_set_count(&e->s->kept))
-		list_partition_name(e, &e->without_copy);
-}
-
 static bool has_other_brokers(const struct electing *e, const struct kmeta_buffer *brokers,
                               enum partition_array array)
 {
@@ -273,6 +250,39 @@ static bool has_other_brokers(const struct electing *e, const struct kmeta_buffe
 		                     listed_broker_at(kmeta_buffer_bytes(brokers), at)))
 			return true;
 	return brokers->size != old_brokers(e, array).size;
+}
+
+/* True if the broker's disk is needed. */
+static bool note_unseen(struct electing *e, int32_t broker)
+{
+	if (!is_unseen(e, broker))
+		return false;
+	if (!node_set_has(&e->unseen, broker)) {
+		node_set_add(&e->unseen, broker);
+		node_set_sort(&e->unseen);
+	}
+	return true;
+}
+
+static void note_risk(struct electing *e)
+{
+	const struct kmeta_bytes brokers = kmeta_buffer_bytes(&e->replicas);
+	const struct node_set *all = &e->s->brokers;
+	bool is_at_risk = false;
+
+	/* An only replica leads, however much it has, unless the partition has moved since. */
+	for (size_t at = 0; at < brokers.size; at += ID)
+		if (brokers.size > ID || !copy_on(e, listed_broker_at(brokers, at)))
+			is_at_risk |= note_unseen(e, listed_broker_at(brokers, at));
+	/* A partition that was made or moved after the state may have a replica on any broker. */
+	if (!e->old || has_other_brokers(e, &e->replicas, PARTITION_REPLICAS))
+		for (size_t n = 0; n < node_set_count(all); n++)
+			if (!copy_on(e, node_set_ids(all)[n]))
+				is_at_risk |= note_unseen(e, node_set_ids(all)[n]);
+	if (is_at_risk)
+		list_partition_name(e, &e->at_risk);
+	else if (e->first == e->end && !node_set_count(&e->s->kept))
+		list_partition_name(e, &e->without_copy);
 }
 
 static bool has_copy_in_sync(const struct electing *e)

@@ -111,10 +111,10 @@ def hold_state(cluster, recovered, given, has_backup, absent=frozenset()):
             assert result['leaderEpoch'] > max(one.epoch * one.is_known, 0, *(epoch for log in logs for epoch, _ in log))
             assert result['partitionEpoch'] > one.epoch
             assert all(state['nextProducerId'] > log[-1][1] for log in logs if log)
-            if one.is_known and absent & set(one.replicas):
-                assert (name, str(number)) in risks
-                seen['atRisk'] += 1
-            else:
+            may_be_elsewhere = not one.is_known or set(one.logs) & given - set(one.replicas)
+            assert ((name, str(number)) in risks) == bool(absent and (may_be_elsewhere or absent & set(one.replicas)))
+            seen['atRisk'] += (name, str(number)) in risks
+            if not one.is_known or not absent & set(one.replicas):
                 hold_partition(one, result, given, has_backup and cluster.has_elr and bool(cluster.fenced))
         except AssertionError as error:
             sys.exit(f'{cluster.home}, disks {given}: {name}-{number} {vars(one)} became {result}: {error!r}')
