@@ -16,7 +16,7 @@ import traceback
 from pathlib import Path
 
 from application import Application
-from cluster import Cluster
+from cluster import USER, Cluster
 from kafka import METADATA, TESTDATA, isolate, wait_for
 from steps import Operator
 
@@ -181,6 +181,20 @@ def new_cluster(c):
         assert len(answers[word]) == len({json.loads(record)['data'].get('name', record) for record in after})
 
 
+def foreign_files(c):
+    """What may stay in a broker's log directory: a plain file and the folder of a plan, but no other folder."""
+    (c.directory(1) / 'old-log.tar').write_bytes(bytes(10240))
+    shutil.copytree(f'{TESTDATA}/real/kraft-3.3/node-1/{METADATA}', c.directory(1) / '__cluster_metadata-101' / METADATA)
+    c.start(c.servers)
+    assert c.client('create early', 'write early', 'read')['read'] == c.acknowledged
+    c.kill(c.servers)
+    assert (c.directory(1) / 'old-log.tar').exists() and (c.directory(1) / '__cluster_metadata-101' / METADATA).exists()
+    (c.directory(1) / 'old-log').mkdir()
+    server = c.servers[1].start(USER)
+    c.running.add(1)
+    assert wait_for(server.has_ended, 240) and 'old-log' in server.said()
+
+
 # ---- drills with clients that write through the loss and the recovery ----
 
 def with_clients(drill):
@@ -317,6 +331,8 @@ def plans():
     yield '4.3.1', SEPARATE, True, live_and_stop, drills | named(fewer_brokers)
     for release, dynamic in ('3.9.2', False), ('4.3.1', True), ('4.4.0', True):
         yield release, COMBINED, dynamic, only_format, named(new_cluster)
+    for release in '3.6.2', '3.9.2', '4.3.1':
+        yield release, ALONE, False, format_for_clients, named(foreign_files)
 
 
 # ---- running them ----
