@@ -48,7 +48,8 @@ static enum kmeta_status take_chosen_logs(struct recovery *s, struct kmeta_findi
 	size_t chosen = 0;
 
 	while (chosen < s->disks.count &&
-	       !is_same_file(s->disks.at[chosen]->info.address, s->log_of))
+	       !is_same_file(s->disks.at[chosen]->info.address, s->log_of) &&
+	       strcmp(path_for_people(s->disks.at[chosen]->info.address), s->log_of) != 0)
 		chosen++;
 	if (chosen == s->disks.count || !disk_has_records(s->disks.at[chosen]))
 		return finding_set(why, KMETA_BAD_ARGUMENT,

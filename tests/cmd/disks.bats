@@ -186,3 +186,12 @@ state_has() {
 	[[ $output == *10.0.0.0/8* ]]
 	[ -d new ]
 }
+
+@test "--log-of takes a disk in an archive, as the first screen prints it" {
+	take_case reformatted-controller-wins
+	tar cf disks.tar formatted survivor
+	run -1 kmeta-info disks.tar
+	[[ $output == *"--log-of=disks.tar/survivor"* ]]
+	kmeta-snapshot -q --voters=1 --out=new --log-of=disks.tar/survivor disks.tar/formatted disks.tar/survivor
+	state_has new '.topics | length == 12'
+}
