@@ -149,9 +149,10 @@ static const struct command_option image_options[] = {
 	  .help = "min.insync.replicas of server.properties; default 1",
 	  .manual =
 	          "The `min.insync.replicas` in the brokers' own files, which is not in the log. It "
-	          "applies where the log sets none; by default 1.",
+	          "applies where the log sets none; by default that of `--config`, or 1.",
 	  TO_NUMBER(struct image, min_isr, 1, UINT16_MAX),
 	  .value = "number of replicas" },
+	CONFIG_OPTION,
 	{ .name = "from-log",
 	  .group = GROUP_READING,
 	  .help = "replay only segments, no checkpoints",
@@ -357,7 +358,7 @@ static const struct command image_command = {
 
 int main(int argc, char **argv)
 {
-	struct image i = { .common.command = &image_command, .limit = -1, .min_isr = 1 };
+	struct image i = { .common.command = &image_command, .limit = -1 };
 	const int status = common_main(&i.common, argc, argv);
 
 	kmeta_image_free(i.state);

@@ -5,6 +5,7 @@
 
 #include "common/static_voters.h"
 #include "info/info.h"
+#include "plan/variables.h"
 
 static const struct option_word info_formats[] = PLAN_FORMATS("one line per directory");
 
@@ -26,6 +27,7 @@ static const struct command_option info_options[] = {
 	STATIC_VOTERS_OPTION(
 		info_take_static_voters,
 		"The ids of the voters in `controller.quorum.voters`, which is not on the disks. Without it, each given controller counts as a possible voter; see [ELECTIONS]."),
+	CONFIG_OPTION,
 	{ .letter = 'v',
 	  .name = "verbose",
 	  .help = "all facts, causes and notes, however long",
@@ -63,11 +65,6 @@ static void info_check(struct common *c)
 		common_usage(c, "--partitions takes one log directory");
 	if (i->format == PLAN_AS_SCRIPT && (i->partitions || info_is_live(c->operands[0])))
 		common_usage(c, "-o sh takes disks, without --partitions");
-	for (size_t n = 0; n < c->operands_count; n++)
-		if (!strcmp(c->operands[n], "-"))
-			common_usage(
-				c,
-				"kmeta-info cannot read standard input; kmeta-verify and kmeta-stat can; an archive is taken there");
 }
 
 /* Refuses a point, since the node votes with its whole log. */
@@ -84,7 +81,7 @@ static enum kmeta_status take_whole_address(const char *address, char **path,
 	*path = NULL;
 	return common_fault(
 		why, KMETA_BAD_ARGUMENT, address,
-		"kmeta-info takes a whole log, without @POINT; kmeta-image shows the state there");
+		"kmeta info takes a whole log, without @POINT; kmeta image shows the state there");
 }
 
 static void info_progress(void *context, int64_t done, int64_t total)
@@ -101,18 +98,30 @@ static enum kmeta_status read_addresses(struct info *i, struct kmeta_finding *wh
 	if (!i->paths)
 		return finding_memory(why);
 	for (size_t n = 0; n < c->operands_count; n++) {
-		c->address = c->operands[n];
-		if (take_whole_address(c->address, &i->paths[count], why) == KMETA_OK)
+		enum kmeta_status status = info_print_output(i, c->address = c->operands[n], why);
+
+		if (status == KMETA_END && !strcmp(c->address, "-"))
+			common_usage(
+				c,
+				"standard input has neither an archive nor the output of Kafka; kmeta verify and kmeta stat read a log there");
+		if (status == KMETA_END &&
+		    (status = take_whole_address(c->address, &i->paths[count], why)) == KMETA_OK)
 			count++;
-		else
+		if (status != KMETA_OK)
 			common_report(c, why);
 	}
+	if (i->outputs && count && i->format == PLAN_AS_TEXT)
+		buffer_char(&c->out.buffer, '\n');
+	i->screen_start = c->out.buffer.size;
 	c->address = NULL;
 	i->q.verifying.dialect = c->dialect;
 	i->q.verifying.jobs = common_jobs(0);
 	i->q.verifying.progress = info_progress;
 	i->q.verifying.context = c;
 	i->q.report = common_report;
+	i->q.configs = &c->configs;
+	if (!configs_apply(&c->configs, (const char *const *)i->paths, count, &i->q.verifying))
+		return finding_memory(why);
 	i->q.flags = c->flags & ~(unsigned)KMETA_SHOW_COLOR;
 	return quorum_judge_disks(&i->q, (const char *const *)i->paths, count, why);
 }
@@ -131,9 +140,10 @@ static enum kmeta_status print_standing(struct info *i, struct kmeta_finding *wh
 	plan_advise(&i->plan, &i->q);
 	i->disk_steps = i->plan.count;
 	plan_advise_on_causes(&i->plan, &i->q);
+	plan_set_variables(&i->plan, &i->common.configs);
 	if (plan_has_failed(&i->plan))
 		return finding_memory(why);
-	i->common.different = i->q.trouble != TROUBLE_NONE;
+	i->common.different |= i->q.trouble != TROUBLE_NONE;
 	i->common.trouble |= i->q.trouble == TROUBLE_UNREAD;
 	if (i->format == PLAN_AS_JSON)
 		info_print_json(i);
@@ -178,7 +188,8 @@ static const struct command info_command = {
 	.about =
 		"Says whose disk this is: node, cluster, log, checkpoint, voters. Compares several "
 		"disks: which agree, which can be elected, which records would be lost. Then it says "
-		"what is wrong with the cluster, by cause, and what to do.",
+		"what is wrong with the cluster, by cause, and what to do. Given the output of Kafka, "
+		"such as server.log, it says why the server stopped.",
 	.notes =
 		"Exit status: 0 all is well; 1 damage, a risk, or no majority; 2 something cannot be read.",
 	.own_group = "What",

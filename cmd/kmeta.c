@@ -175,6 +175,8 @@ int main(int argc, char **argv)
 		return fflush(stdout) == 0 ? EXIT_CLEAN : EXIT_TROUBLE;
 	}
 	become_command(name, argc - 1, argv + 1);
+	if (!strncmp(name, "--explain", strlen("--explain")))
+		become_command("verify", argc, argv);
 	if (is_for_info(argv[1]))
 		become_command("info", argc, argv);
 	return refuse_command(name);

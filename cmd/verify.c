@@ -4,6 +4,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "check/check_config.h"
 #include "common/static_voters.h"
 #include "verify/verify.h"
 
@@ -115,10 +116,12 @@ static const struct command_option verify_options[] = {
 	OUTPUT_OPTION(struct verify, format, verify_formats, "OUTPUT FORMATS"),
 	{ .name = "explain",
 	  .argument = "CODE",
-	  .help = "explain a finding or a problem, and check nothing",
-	  .manual = "Explain what the finding or the problem with this name means, what Kafka does "
-	            "about it and what to do now, and check nothing. `all` explains all findings, "
-	            "and `problems` all problems of kmeta-image(1).",
+	  .help = "explain a finding, a problem, or an error of Kafka",
+	  .manual =
+	          "Explain what the finding or the problem with this name means, what Kafka does "
+	          "about it and what to do now, and check nothing. `all` explains all findings, "
+	          "and `problems` all problems of kmeta-image(1). *CODE* may also be a line from the "
+	          "output of Kafka; the status is 1 if that is unknown.",
 	  TO_FUNCTION(verify_take_code),
 	  .vocabulary = verify_codes,
 	  .value = "finding" },
@@ -145,6 +148,7 @@ static const struct command_option verify_options[] = {
 	STATIC_VOTERS_OPTION(
 		take_static_voters,
 		"Check for servers with these ids of voters in `controller.quorum.voters`."),
+	CONFIG_OPTION,
 	{ .name = "fail-on",
 	  .argument = "SEVERITY",
 	  .group = GROUP_OUTPUT,
@@ -186,6 +190,8 @@ static void verify_check(struct common *c)
 	v->library.jobs = common_jobs(v->library.jobs);
 	if (!v->library.checks)
 		common_usage(c, "nothing is left to check");
+	if (c->configs.count && v->format == VERIFY_PROMETHEUS)
+		common_usage(c, "-o prometheus takes directories, and no server.properties");
 	if (!v->explain && !c->operands_count)
 		common_usage(c, "name a segment, a checkpoint or a directory");
 	if (v->explain && c->operands_count)
@@ -217,6 +223,23 @@ static void set_library(struct verify *v)
 	v->library.progress = v->common.progress.wanted ? verify_progress : NULL;
 }
 
+static enum kmeta_status verify_with_configs(struct verify *v, const char *const *paths,
+                                             struct kmeta_verify_totals *totals,
+                                             struct kmeta_finding *why)
+{
+	struct common *c = &v->common;
+	const struct config_judge judge = { &c->configs, &v->verdict, totals, verify_report, v };
+
+	if (!configs_apply(&c->configs, paths, c->operands_count, &v->library))
+		return finding_memory(why);
+	if (kmeta_verify(paths, c->operands_count, &v->library, verify_report, v, totals, why) !=
+	    KMETA_OK)
+		return KMETA_FAILED;
+	return v->library.checks & KMETA_CHECK_START
+	               ? check_configs(&judge, paths, c->operands_count, why)
+	               : KMETA_OK;
+}
+
 static enum kmeta_status verify_addresses(struct common *c, struct kmeta_finding *why)
 {
 	struct verify *v = (struct verify *)c;
@@ -231,8 +254,7 @@ static enum kmeta_status verify_addresses(struct common *c, struct kmeta_finding
 		status = common_address(c, c->operands[i], &paths[i], &points[i], why);
 	v->library.points = points;
 	if (status == KMETA_OK) {
-		status = kmeta_verify((const char *const *)paths, c->operands_count, &v->library,
-		                      verify_report, v, &totals, why);
+		status = verify_with_configs(v, (const char *const *)paths, &totals, why);
 		progress_hide(&c->progress);
 		c->different = verify_is_failed(v, &v->verdict, &totals);
 		verify_print_summary(v, &totals);

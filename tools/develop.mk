@@ -21,7 +21,7 @@ check-servers:  ## restore a real cluster, report an incident of one, follow one
 	@tools/setup check
 	$(AGAIN) all
 	@for test in clients restore outage salvaged recovery incident 'departures 3.9.2' 'departures 4.3.1' \
-	        'cures 3.9.2' 'cures 4.3.1' \
+	        'cures 3.9.2' 'cures 4.3.1' containers 'outputs 3.9.2' 'outputs 4.3.1' \
 	        'soak $(SOAK_SECONDS)'; do \
 	    ORACLE=$(ORACLE) KMETA_BIN=$(abspath $(OUT)) python3 tests/servers/$${test%% *}.py \
 	        $${test#$${test%% *}} || exit 1; done
@@ -129,6 +129,7 @@ $(OUT)/seeds:
 	    cp "$$file" "$@/$$(echo "$$file" | tr / -)"; done
 	@for form in ustar pax gnu; do tar -cf $@/$$form.tar --format=$$form -b1 -C testdata messages/late-1 \
 	    -C situations/healthy-quorum/node-1 meta.properties __cluster_metadata-0/quorum-state; done
+	@awk '/^====/ { close(to); to = "$@/output-" NR; next } { print >to }' testdata/outputs/4.3.txt
 	@gzip -k $@/gnu.tar && cd testdata && python3 -m zipfile -c $(abspath $@)/late.zip messages/late-1
 
 bench: all $(OUT)/tests/alter $(OUT)/tests/churn  ## measure speed and memory, compared with Kafka's own tools and commit BASE

@@ -7,6 +7,7 @@
 
 #include "base/finding.h"
 #include "base/unknown.h"
+#include "node/config.h"
 #include "option.h"
 #include "output.h"
 #include "progress.h"
@@ -75,7 +76,8 @@ struct common {
 	struct operand_list {
 		char **at;
 		size_t count, capacity;
-	} opened; /* owns the operands after common_open_operands() */
+	} opened;               /* owns the operands after common_open_operands() */
+	struct configs configs; /* of --config, and among the operands */
 
 	const char *address; /* for messages whose finding has no file; may be NULL */
 	struct output out;
@@ -150,10 +152,13 @@ void common_fold_directories(struct common *c, char **operands);
 
 /*
  * Unpacks archives, searches below directories, and puts the log directories that the command takes in
- * their place; see path_is_unpacked(). Ends the process if that fails.
+ * their place, as it does for a server.properties; see path_is_unpacked(). Ends the process if that fails.
  */
 void common_open_operands(struct common *c);
 void common_release_operands(struct common *c);
+
+/* Takes the value of CONFIG_OPTION. Ends the process if the file cannot be used. */
+option_take common_take_config;
 
 /* True if the command has --follow, and it is given. */
 bool common_is_following(const struct common *c);

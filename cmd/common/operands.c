@@ -1,14 +1,16 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* operands.c: replaces archives, and directories above logs, by the log directories that they stand for. */
+/* operands.c: replaces archives, settings, and directories above logs by the log directories that they stand for. */
 #include <stdio.h>
 #include <stdlib.h>
 #include <unistd.h>
 
 #include "archives.h"
+#include "base/file_names.h"
 #include "base/finding.h"
 #include "base/path.h"
 #include "base/quote.h"
 #include "log/search.h"
+#include "node/identity.h"
 
 struct opener {
 	struct common *c;
@@ -105,6 +107,65 @@ static enum kmeta_status add_found_places(struct opener *o, const char *path,
 	return status;
 }
 
+/* ---- server.properties ---- */
+
+void common_take_config(struct common *c, const struct command_option *option, const char *value)
+{
+	struct kmeta_finding why;
+
+	if (configs_read(&c->configs, value, false, &why) != KMETA_OK)
+		common_usage(c, "--%s: %s: %s", option->name, value, why.message);
+}
+
+/* False: out of memory. */
+static bool find_configured_places(struct configs *configs, struct search_result *found)
+{
+	const size_t last = configs->count - 1;
+
+	for (const char *at = NULL; (at = config_next_directory(&configs->at[last], at));) {
+		struct search_place *places;
+
+		/* The checks of the settings name a further one that is not formatted. */
+		if (access(at, F_OK) < 0 || found->count == SEARCH_FOUND ||
+		    (found->count && !search_ends_at(at)))
+			continue;
+		places = array_room(found->at, &found->capacity, found->count + 1, sizeof(*places));
+		if (!places)
+			return false;
+		found->at = places;
+		places[found->count++] =
+			(struct search_place){ strdup(at), identity_has(at, METADATA_DIRECTORY) };
+		if (!places[found->count - 1].path || !configs_use(configs, last, at))
+			return false;
+	}
+	return true;
+}
+
+static enum kmeta_status open_config(struct opener *o, const char *path)
+{
+	struct configs *configs = &o->c->configs;
+	struct search_result found = { 0 };
+	enum kmeta_status status;
+	const char *first;
+
+	if (configs_read(configs, path, true, &o->why) != KMETA_OK) {
+		o->why.file = NULL;
+		return KMETA_FAILED;
+	}
+	first = config_next_directory(&configs->at[configs->count - 1], NULL);
+	if (!find_configured_places(configs, &found))
+		status = finding_memory(&o->why);
+	else if (found.count)
+		status = add_found_places(o, path, &found);
+	else
+		status = common_fault(
+			&o->why, KMETA_NOT_A_LOG, NULL,
+			"its log directory %.150s is not here: name the volume or a copy, as in: kmeta --config=%s DIR",
+			first ? first : "${...}", quote_path(path).at);
+	search_result_release(&found);
+	return status;
+}
+
 /* ---- operands ---- */
 
 static bool may_be_above_logs(const char *path)
@@ -138,8 +199,11 @@ static enum kmeta_status open_below(struct opener *o, const char *path, bool mus
 static enum kmeta_status open_operand_path(struct opener *o, const char *path)
 {
 	struct unpacked now = { 0 };
-	enum kmeta_status status = archives_open(&o->archives, o->c, path, &now, &o->why);
+	enum kmeta_status status;
 
+	if (config_is_at(path))
+		return open_config(o, path);
+	status = archives_open(&o->archives, o->c, path, &now, &o->why);
 	if (now.path)
 		path = now.path;
 	if (status == KMETA_OK || status == KMETA_END)
@@ -194,4 +258,5 @@ void common_release_operands(struct common *c)
 	for (size_t i = 0; i < c->opened.count; i++)
 		free(c->opened.at[i]);
 	free(c->opened.at);
+	configs_release(&c->configs);
 }

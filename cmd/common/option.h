@@ -126,6 +126,17 @@ struct command_option {
 		TO_TEXT(struct common, schemas), .value = "directory"                                         \
 	}
 
+/* The row of --config. */
+#define CONFIG_OPTION                                                                                           \
+	{                                                                                                       \
+		.name = "config", .argument = "FILE", .group = GROUP_READING,                                   \
+		.help = "the server.properties of a node",                                                      \
+		.manual =                                                                                       \
+			"Take what the disks do not say from the `server.properties` of a node. Repeat it for " \
+			"several nodes. See SETTINGS OF A SERVER in kmeta(7).",                                 \
+		TO_FUNCTION(common_take_config), .value = "file"                                                \
+	}
+
 /* The row of --without. */
 #define WITHOUT_OPTION(type, member)                                                                                       \
 	{                                                                                                                  \

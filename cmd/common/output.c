@@ -264,6 +264,36 @@ void output_keep_whole(struct output *out)
 	out->has_messages = true;
 }
 
+void output_wrap(struct output *out, size_t from, size_t indent)
+{
+	const size_t width = out->cuts ? columns_of_terminal() : 0;
+	struct kmeta_buffer lines = { 0 }, rows = { 0 };
+	bool is_whole;
+
+	if (!width || from >= out->buffer.size)
+		return;
+	buffer_add(&lines, out->buffer.at + from, out->buffer.size - from);
+	output_hide_temporary(out, &lines);
+	out->buffer.size = from;
+	for (struct kmeta_bytes text = kmeta_buffer_bytes(&lines); text.size;) {
+		const struct kmeta_bytes line = take_line(&text, &is_whole);
+
+		rows.size = 0;
+		columns_wrap(&out->columns, is_whole ? SIZE_MAX : width, indent, line, &rows);
+		buffer_char(&rows, '\n');
+		for (struct kmeta_bytes left = kmeta_buffer_bytes(&rows); left.size;) {
+			const struct kmeta_bytes row = take_line(&left, &is_whole);
+
+			output_keep_whole(out);
+			buffer_add(&out->buffer, row.data, row.size);
+			buffer_char(&out->buffer, '\n');
+		}
+	}
+	out->buffer.failed |= lines.failed || rows.failed;
+	kmeta_buffer_release(&lines);
+	kmeta_buffer_release(&rows);
+}
+
 void output_message(struct output *out, struct kmeta_bytes message)
 {
 	if (is_behind_held_lines(out)) {

@@ -45,6 +45,11 @@ bool output_end(struct output *out);
 /* Begins a line that is not cut at the width of the terminal: half of a verdict misleads. */
 void output_keep_whole(struct output *out);
 
+enum { SENTENCE_INDENT = 2 };
+
+/* For a terminal, wraps the lines from a byte of the buffer on, except those that are kept whole. */
+void output_wrap(struct output *out, size_t from, size_t indent);
+
 /* Writes a message to standard error, after all lines before it. */
 void output_message(struct output *out, struct kmeta_bytes message);
 

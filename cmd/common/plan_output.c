@@ -16,6 +16,23 @@ void output_whole_lines(struct output *out, struct kmeta_bytes lines)
 	}
 }
 
+void output_step(struct output *out, const struct plan *p, size_t number, bool is_whole)
+{
+	const size_t start = out->buffer.size;
+	struct kmeta_buffer lines = { 0 };
+	struct kmeta_bytes left, sentence;
+
+	plan_put_step(&lines, p, number, is_whole);
+	left = kmeta_buffer_bytes(&lines);
+	if (side_text_line(&left, &sentence))
+		buffer_format(&out->buffer, "%.*s\n", (int)sentence.size,
+		              (const char *)sentence.data);
+	output_wrap(out, start, SENTENCE_INDENT);
+	output_whole_lines(out, left);
+	out->buffer.failed |= lines.failed;
+	kmeta_buffer_release(&lines);
+}
+
 void output_lines_as_json(struct kmeta_buffer *out, struct kmeta_bytes lines)
 {
 	const char *between = "";

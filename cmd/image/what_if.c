@@ -46,8 +46,11 @@ static void put_assumptions(struct kmeta_buffer *out, const struct image *i)
 
 enum kmeta_status image_suppose(struct image *i, struct kmeta_finding *why)
 {
+	const uint16_t configured = configs_min_isr(&i->common.configs);
 	struct kmeta_buffer note = { 0 };
 
+	if (!i->min_isr)
+		i->min_isr = configured ? configured : 1;
 	kmeta_image_assume_min_isr(i->state, (uint16_t)i->min_isr);
 	if (!i->without)
 		return KMETA_OK;

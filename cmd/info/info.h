@@ -19,6 +19,8 @@ struct info {
 	struct plan plan;
 	size_t disk_steps; /* the first steps; each later one is for a cause */
 	size_t strays;
+	size_t screen_start; /* in the buffer, after what is about outputs */
+	size_t outputs;      /* of servers, that were printed */
 };
 
 /* ---- json.c ---- */
@@ -28,6 +30,10 @@ void info_end_json(struct info *i);
 void info_print_json(struct info *i);
 
 /* ---- screen.c ---- */
+
+/* These wrap their sentences for a terminal. "more" follows the line of the headline. */
+void info_put_headline(struct info *i, const char *more);
+void info_put_sentences(struct info *i, struct kmeta_bytes line);
 
 /* Prints the headline, one line of facts, and what is wrong. */
 void info_print_short(struct info *i, struct kmeta_bytes facts);
@@ -39,6 +45,11 @@ void info_print_table(struct info *i);
 /* Prints the partition directories, for --partitions. */
 enum kmeta_status info_print_partitions(struct info *i, const struct kmeta_info *info,
                                         struct kmeta_finding *why);
+
+/* ---- outputs.c ---- */
+
+/* Prints why the servers stopped whose output a path has. END: it has no such text. */
+enum kmeta_status info_print_output(struct info *i, const char *path, struct kmeta_finding *why);
 
 /* ---- live.c ---- */
 

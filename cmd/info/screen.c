@@ -9,11 +9,13 @@
 
 #define SAY(i, ...) kmeta_buffer_format(&(i)->common.out.buffer, __VA_ARGS__)
 
+enum { LABEL_WIDTH = 14 };
+
 static void put_label(struct info *i, const char *title)
 {
 	const bool color = i->common.flags & KMETA_SHOW_COLOR;
 
-	SAY(i, "%s%-14s%s", color ? "\x1b[1m" : "", title, color ? "\x1b[0m" : "");
+	SAY(i, "%s%-*s%s", color ? "\x1b[1m" : "", LABEL_WIDTH, title, color ? "\x1b[0m" : "");
 }
 
 static void put_moment_of(struct info *i, int64_t time)
@@ -192,15 +194,63 @@ static void put_starting(struct info *i, const struct standing *s)
 
 /* ---- the first and the last lines ---- */
 
-static void put_info_headline(struct info *i, const char *more)
+/* Prints the word that begins a text in its colour, if it has one, and returns the rest. */
+static struct kmeta_bytes put_alarm(struct info *i, struct kmeta_bytes text, const char *after)
 {
-	const bool color = i->common.flags & KMETA_SHOW_COLOR;
+	static const struct {
+		const char *word, *color;
+	} alarms[] = { { "damaged", "31" }, { "cannot start", "31" }, { "crashed", "31" },
+		       { "error", "31" },   { "incomplete", "31" },   { "no majority", "31" },
+		       { "at risk", "33" }, { "waiting", "33" },      { "warning", "33" } };
+
+	for (size_t n = 0;
+	     i->common.flags & KMETA_SHOW_COLOR && n < sizeof(alarms) / sizeof(*alarms); n++) {
+		const size_t size = strlen(alarms[n].word);
+
+		if (text.size < size || memcmp(text.data, alarms[n].word, size) != 0)
+			continue;
+		SAY(i, "\x1b[1;%sm%s\x1b[0m%s", alarms[n].color, alarms[n].word, after);
+		return (struct kmeta_bytes){ text.data + size, text.size - size };
+	}
+	return text;
+}
+
+static void put_headline_in_color(struct info *i, struct kmeta_bytes text)
+{
+	const uint8_t *colon = memchr(text.data, ':', text.size);
+
+	SAY(i, "\x1b[1m");
+	if (text.size > strlen("node ") && !memcmp(text.data, "node ", strlen("node ")) && colon &&
+	    colon + 1 < text.data + text.size) {
+		const size_t name = (size_t)(colon - text.data) + strlen(": ");
+
+		buffer_add(&i->common.out.buffer, text.data, name);
+		text = (struct kmeta_bytes){ text.data + name, text.size - name };
+	}
+	text = put_alarm(i, text, "\x1b[1m");
+	SAY(i, "%.*s\x1b[0m", (int)text.size, (const char *)text.data);
+}
+
+void info_put_headline(struct info *i, const char *more)
+{
+	const size_t start = i->common.out.buffer.size;
 
 	if (!i->q.headline.size)
 		return;
-	output_keep_whole(&i->common.out);
-	SAY(i, "%s%.*s%s\n%s", color ? "\x1b[1m" : "", (int)i->q.headline.size, i->q.headline.at,
-	    color ? "\x1b[0m" : "", more);
+	if (i->common.flags & KMETA_SHOW_COLOR)
+		put_headline_in_color(i, kmeta_buffer_bytes(&i->q.headline));
+	else
+		buffer_add(&i->common.out.buffer, i->q.headline.at, i->q.headline.size);
+	SAY(i, "\n%s", more);
+	output_wrap(&i->common.out, start, SENTENCE_INDENT);
+}
+
+void info_put_sentences(struct info *i, struct kmeta_bytes line)
+{
+	const size_t start = i->common.out.buffer.size;
+
+	SAY(i, "%.*s\n", (int)line.size, (const char *)line.data);
+	output_wrap(&i->common.out, start, SENTENCE_INDENT);
 }
 
 enum { SCREEN_LINES = 24 };
@@ -216,21 +266,12 @@ static size_t put_first_lines(struct info *i, const struct kmeta_buffer *text, s
 	return output_lines(text, 0) - count;
 }
 
-static void put_next_step(struct info *i, size_t n)
-{
-	struct kmeta_buffer lines = { 0 };
-
-	plan_put_step(&lines, &i->plan, n, i->verbose);
-	output_whole_lines(&i->common.out, kmeta_buffer_bytes(&lines));
-	i->common.out.buffer.failed |= lines.failed;
-	kmeta_buffer_release(&lines);
-}
-
 /* Prints "most" remarks, and as many causes with their steps. */
 static void put_some_advice(struct info *i, size_t most)
 {
 	const size_t causes = i->verbose || most < i->q.bad_causes ? most : i->q.bad_causes;
 	const struct kmeta_problem_cause *cause;
+	const size_t start = i->common.out.buffer.size;
 	size_t more = most < i->q.bad_causes ? i->q.bad_causes - most : 0;
 
 	if (i->q.remarks.size || i->q.asides.size || (causes && kmeta_causes_at(i->q.causes, 0)))
@@ -238,17 +279,20 @@ static void put_some_advice(struct info *i, size_t most)
 	more += put_first_lines(i, &i->q.remarks, i->q.count > 1 ? SIZE_MAX : most);
 	more += put_first_lines(i, &i->q.asides, most);
 	for (size_t n = 0; n < causes && (cause = kmeta_causes_at(i->q.causes, n)); n++) {
-		output_keep_whole(&i->common.out);
-		SAY(i, "%s: ", kmeta_severity_name(cause->severity));
+		const struct kmeta_bytes severity =
+			put_alarm(i, bytes_of(kmeta_severity_name(cause->severity)), "");
+
+		SAY(i, "%.*s: ", (int)severity.size, (const char *)severity.data);
 		cause_put(&i->common.out.buffer, cause, i->common.flags);
 		SAY(i, "\n");
 	}
 	if (more)
 		SAY(i, "and %zu more, which -v shows\n", more);
 	SAY(i, "\n");
+	output_wrap(&i->common.out, start, SENTENCE_INDENT);
 	for (size_t n = 0; n < i->plan.count && (n < i->disk_steps || n - i->disk_steps < most);
 	     n++)
-		put_next_step(i, n);
+		output_step(&i->common.out, &i->plan, n, i->verbose);
 }
 
 /* Prints as much as fits the screen. False: not all did. */
@@ -259,7 +303,7 @@ static bool put_advice(struct info *i)
 	size_t most = SCREEN_LINES;
 
 	put_some_advice(i, SIZE_MAX);
-	while (!i->verbose && most > 1 && output_lines(out, 0) > SCREEN_LINES) {
+	while (!i->verbose && most > 1 && output_lines(out, i->screen_start) > SCREEN_LINES) {
 		out->size = start;
 		put_some_advice(i, --most);
 	}
@@ -268,22 +312,25 @@ static bool put_advice(struct info *i)
 
 static bool is_healthy(const struct info *i)
 {
-	return !i->verbose && !i->common.different && !i->q.remarks.size && !i->q.bad_causes &&
+	return !i->verbose && i->q.trouble == TROUBLE_NONE &&
+	       (i->outputs || !i->common.different) && !i->q.remarks.size && !i->q.bad_causes &&
 	       i->plan.count == 1;
 }
 
 void info_print_short(struct info *i, struct kmeta_bytes facts)
 {
-	put_info_headline(i, "");
-	output_keep_whole(&i->common.out);
+	const size_t start = i->common.out.buffer.size;
+
+	info_put_headline(i, "");
 	kmeta_buffer_add(&i->common.out.buffer, (const char *)facts.data, facts.size);
 	for (size_t at = 0; is_healthy(i) && at < i->q.asides.size; at++)
 		if (i->q.asides.at[at] != '\n')
 			SAY(i, "%s%c", !at || i->q.asides.at[at - 1] == '\n' ? "; " : "",
 			    i->q.asides.at[at]);
 	SAY(i, "\n");
+	output_wrap(&i->common.out, start, SENTENCE_INDENT);
 	if (is_healthy(i))
-		put_next_step(i, 0);
+		output_step(&i->common.out, &i->plan, 0, i->verbose);
 	else
 		put_advice(i);
 }
@@ -311,7 +358,9 @@ static void print_short_disk(struct info *i, const struct kmeta_info *info)
 /* False: it does not fit the screen. */
 static bool print_long_disk(struct info *i, const struct kmeta_info *info)
 {
-	put_info_headline(i, "\n");
+	const size_t start = i->common.out.buffer.size;
+
+	info_put_headline(i, "\n");
 	put_kind(i, info);
 	put_identity(i, info);
 	put_quorum_state(i, info);
@@ -327,6 +376,7 @@ static bool print_long_disk(struct info *i, const struct kmeta_info *info)
 		SAY(i, "%s\n",
 		    info->directory ? "; --partitions compares them with the state" : "");
 	}
+	output_wrap(&i->common.out, start, LABEL_WIDTH);
 	return put_advice(i);
 }
 
@@ -359,6 +409,7 @@ static void put_standing(struct info *i, size_t n)
 	if (standing->electors)
 		snprintf(wins, sizeof(wins), "%s, %zu of %zu", standing->can_win ? "yes" : "no",
 		         standing->votes, standing->electors->count);
+	output_keep_whole(&i->common.out);
 	put_number(i, 4, info->node_id);
 	put_number(i, 5, info->last_epoch);
 	put_number(i, 10, info->end_offset);
@@ -382,7 +433,9 @@ static void put_voters_source(struct info *i)
 		SAY(i, " (assumed)");
 	else
 		SAY(i, " (from %s)",
-		    i->q.is_assumed || i->q.is_dynamic ? i->q.recorded_in : "--static-voters");
+		    i->q.is_assumed || i->q.is_dynamic ? i->q.recorded_in
+		    : i->static_voters.size            ? "--static-voters"
+		                                       : "the settings");
 	SAY(i, ": %zu %s, and %zu of the voters %s given\n", i->q.majority,
 	    i->q.majority == 1 ? "vote wins" : "votes win", i->q.given,
 	    i->q.given == 1 ? "is" : "are");
@@ -425,11 +478,15 @@ static void put_elections(struct info *i)
 
 void info_print_table(struct info *i)
 {
-	put_info_headline(i, "\n");
+	const size_t start = i->common.out.buffer.size;
+
+	info_put_headline(i, "\n");
+	output_keep_whole(&i->common.out);
 	SAY(i, "%4s  %5s  %10s  %8s  %6s  %5s  %-5s  %-11s  %s\n", "NODE", "EPOCH", "END OFFSET",
 	    "ELECTION", "LEADER", "VOTED", "VOTER", "CAN WIN", "DIRECTORY");
 	for (size_t n = 0; n < i->q.count; n++)
 		put_standing(i, n);
 	put_elections(i);
+	output_wrap(&i->common.out, start, SENTENCE_INDENT);
 	put_advice(i);
 }

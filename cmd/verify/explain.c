@@ -4,6 +4,9 @@
 #include <string.h>
 
 #include "../common/near.h"
+#include "../common/plan_output.h"
+#include "plan/output_advice.h"
+#include "print/scalar.h"
 #include "problems/rule.h"
 #include "verify.h"
 
@@ -74,10 +77,13 @@ void verify_take_code(struct common *c, const struct command_option *option, con
 	for (size_t n = 0; n < CODES; n++)
 		if (is_explained(v, n))
 			return;
-	refuse_code(c, option, name);
+	/* No code has a blank or a capital letter. */
+	if (!strpbrk(name, " E"))
+		refuse_code(c, option, name);
 }
 
-/* Appends a wrapped paragraph. */
+/* ---- text ---- */
+
 static void put_paragraph(struct kmeta_buffer *out, const char *text)
 {
 	size_t column = 0;
@@ -96,8 +102,26 @@ static void put_paragraph(struct kmeta_buffer *out, const char *text)
 	kmeta_buffer_format(out, "\n");
 }
 
-static void put_explanation(struct verify *v, struct explanation e)
+/* Returns the next row for a finding or a problem. NULL: there are no more. */
+static const struct failure *next_failure(size_t number, size_t *row)
 {
+	const struct failure *failure;
+
+	while ((failure = failure_at((*row)++)) && (size_t)failure->code != number + 1)
+		continue;
+	return failure;
+}
+
+static void put_kafka_words(struct kmeta_buffer *out, const char *words)
+{
+	for (; *words; words++)
+		buffer_format(out, *words == '*' ? "..." : "%c", *words);
+}
+
+static void put_explanation(struct verify *v, size_t number)
+{
+	const struct explanation e = explanation_at(number);
+	const struct failure *failure;
 	struct kmeta_buffer *out = &v->common.out.buffer;
 
 	verify_put_color(v, "\x1b[1m");
@@ -107,14 +131,108 @@ static void put_explanation(struct verify *v, struct explanation e)
 	put_paragraph(out, e.cause);
 	kmeta_buffer_format(out, "What to do now:\n");
 	put_paragraph(out, e.advice);
+	for (size_t row = 0, shown = 0; (failure = next_failure(number, &row)); shown++) {
+		buffer_text(out, shown ? "  " : "Kafka says:\n  ");
+		put_kafka_words(out, failure->words);
+		buffer_char(out, '\n');
+	}
+}
+
+/* ---- JSON ---- */
+
+static void put_explained_member(struct kmeta_buffer *out, const char *before, const char *key,
+                                 const char *value)
+{
+	buffer_format(out, "%s\"%s\":", before, key);
+	scalar_string(out, bytes_of(value));
+}
+
+/* "only" may be NULL. */
+static void put_explanation_json(struct kmeta_buffer *out, size_t number,
+                                 const struct failure *only)
+{
+	const struct explanation e = explanation_at(number);
+	const struct failure *failure;
+	const char *before = "{";
+
+	put_explained_member(out, "{", "code", e.name);
+	put_explained_member(out, ",", "severity", kmeta_severity_name(e.severity));
+	put_explained_member(out, ",", "meaning", e.meaning);
+	put_explained_member(out, ",", "cause", e.cause);
+	put_explained_member(out, ",", "advice", e.advice);
+	buffer_text(out, ",\"kafkaSays\":[");
+	for (size_t row = 0; (failure = next_failure(number, &row));) {
+		if (only && failure != only)
+			continue;
+		put_explained_member(out, before, "words", failure->words);
+		put_explained_member(out, ",", "releases", failure->releases);
+		put_explained_member(out, ",", "cause", failure->cause);
+		if (failure->cure)
+			put_explained_member(out, ",", "cure", failure->cure);
+		buffer_char(out, '}');
+		before = ",{";
+	}
+	buffer_text(out, "]}\n");
+}
+
+/* ---- a line of Kafka ---- */
+
+static void put_pasted_failure(struct verify *v, const struct server_output *o)
+{
+	const struct failure *failure = o->decisive->failure;
+	struct kmeta_buffer *out = &v->common.out.buffer;
+	const size_t start = out->size;
+	struct plan plan = { 0 };
+
+	if (v->format == VERIFY_JSON) {
+		put_explanation_json(out, (size_t)failure->code - 1, failure);
+		return;
+	}
+	buffer_format(out, "%s (%s)\n", failure->cause, kmeta_code_name(failure->code));
+	put_paragraph(out, kmeta_code_cause(failure->code));
+	buffer_char(out, '\n');
+	plan_advise_on_output(&plan, o);
+	output_wrap(&v->common.out, start, INDENT);
+	for (size_t n = 0; n < plan.count; n++)
+		output_step(&v->common.out, &plan, n, true);
+	out->failed |= plan_has_failed(&plan);
+	plan_release(&plan);
+}
+
+static void explain_line(struct verify *v)
+{
+	struct server_outputs all = { .is_pasted = true };
+	struct kmeta_finding why;
+	const enum kmeta_status status = server_outputs_take(&all, bytes_of(v->explain), &why);
+
+	if (status == KMETA_FAILED) {
+		common_report(&v->common, &why);
+	} else if (status == KMETA_OK && all.at->decisive && all.at->decisive->failure) {
+		put_pasted_failure(v, all.at);
+	} else {
+		common_note(
+			&v->common,
+			"this line is unknown; the decisive one may be another, so try: kmeta server.log");
+		v->common.different = true;
+	}
+	server_outputs_release(&all);
 }
 
 void verify_explain(struct verify *v)
 {
-	for (size_t n = 0, shown = 0; n < CODES; n++) {
+	size_t shown = 0;
+
+	for (size_t n = 0; n < CODES; n++) {
 		if (!is_explained(v, n))
 			continue;
-		verify_put(v, shown++ ? "\n" : "");
-		put_explanation(v, explanation_at(n));
+		if (v->format == VERIFY_JSON) {
+			put_explanation_json(&v->common.out.buffer, n, NULL);
+		} else {
+			verify_put(v, shown ? "\n" : "");
+			put_explanation(v, n);
+		}
+		shown++;
 	}
+	if (!shown)
+		explain_line(v);
 }

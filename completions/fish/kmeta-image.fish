@@ -31,6 +31,7 @@ complete -c kmeta-image -l severity -x -a 'note\t"worth knowing" warning\t"unusu
 complete -c kmeta-image -n 'not __fish_contains_opt problems -s n limit' -l restart -d 'Is a restart safe: of each broker and rack, or of WHO'
 complete -c kmeta-image -l without -x -d 'As if these left: 3, rack:NAME, directory:ID'
 complete -c kmeta-image -l min-isr -x -d 'Min.insync.replicas of server.properties; default 1'
+complete -c kmeta-image -l config -x -d 'The server.properties of a node'
 complete -c kmeta-image -l from-log -d 'Replay only segments, no checkpoints'
 complete -c kmeta-image -l partial -d 'Accept a log that begins late, and mark unknown fields'
 complete -c kmeta-image -l strict -d 'Stop at the first record that Kafka rejects'

@@ -10,6 +10,7 @@
 #include "base/finding.h"
 #include "base/options.h"
 #include "check/check_start.h"
+#include "kmeta/whatif.h"
 #include "record/batch.h"
 
 /* TRIES: how often to check a directory again if Kafka deletes files meanwhile. */
@@ -250,6 +251,7 @@ static void give_overview(struct verifier *v, const struct check_directory *d, s
 		known.last_time = f->end_time;
 		known.last_epoch = f->end_epoch;
 	}
+	kmeta_image_assume_min_isr(d->server.image, disk->min_isr);
 	if (disk_read(disk, DISK_LOG, NULL, &known, &why) != KMETA_OK)
 		verifier_fail(v, disk->info.address, &why);
 }

@@ -170,12 +170,12 @@ enum kmeta_severity { KMETA_NOTE, KMETA_WARNING, KMETA_ERROR };
 	X(DIVERGING, ERROR, "diverging", \
 	  "the quorum's log does not have the end of the copy", \
 	  "It is another cluster, or the quorum lost committed records and wrote others instead.", \
-	  "Keep the copy, and fetch into a new directory; kmeta-diff --log says where the two logs " \
+	  "Keep the copy, and fetch into a new directory; kmeta diff --log says where the two logs " \
 	  "diverge.") \
 	X(LOG_GONE, ERROR, "log-gone", \
 	  "the quorum has deleted the requested part of the log", \
 	  "Kafka deletes segments below its checkpoints. Too much time has passed since the last fetch.", \
-	  "Continue with what is left (kmeta-fetch --over-gap), or fetch into a new " \
+	  "Continue with what is left (kmeta fetch --over-gap), or fetch into a new " \
 	  "directory.") \
 	/* ---- bytes of a file: what follows cannot be trusted up to the next sound batch ---- */ \
 	X(TRUNCATED, ERROR, "truncated", \
@@ -194,20 +194,20 @@ enum kmeta_severity { KMETA_NOTE, KMETA_WARNING, KMETA_ERROR };
 	  "a batch length is below the header's size or above the limit", \
 	  "The length field is damaged, or these bytes are not a batch at all. The reader looks for " \
 	  "the next batch with a right checksum.", \
-	  "Copy the directory before Kafka starts: it truncates the log here without a message. " \
-	  "Compare with another node, and check the disk.") \
+	  "Copy the directory before Kafka starts: it truncates a segment here, and exits at a " \
+	  "checkpoint. Compare with another node, and check the disk.") \
 	X(BAD_MAGIC, ERROR, "bad-magic", \
 	  "the magic byte is not 2", \
 	  "Metadata logs have magic 2 only. Another value is damage, or the file belongs to an old " \
 	  "topic.", \
-	  "Copy the directory before Kafka starts: it truncates the log here without a message. " \
-	  "Compare with another node, and check the disk.") \
+	  "Copy the directory before Kafka starts: it truncates a segment here, and exits at a " \
+	  "checkpoint. Compare with another node, and check the disk.") \
 	X(CRC_MISMATCH, ERROR, "crc-mismatch", \
 	  "stored and computed CRC-32C differ", \
-	  "At least one bit of the batch changed after it was written. Its records can be read but not " \
-	  "trusted.", \
-	  "Copy the directory before Kafka starts: it truncates the log here without a message. " \
-	  "Compare with another node, and check the disk.") \
+	  "The batch is corrupt: at least one bit changed after it was written. Its records can be " \
+	  "read but not trusted.", \
+	  "Copy the directory before Kafka starts: it truncates a segment here, and exits at a " \
+	  "checkpoint. Compare with another node, and check the disk.") \
 	X(BAD_CODEC, ERROR, "bad-codec", \
 	  "the compression codec is unknown or was left out of this build", \
 	  "The number of the codec is damaged, or the library was built without that codec.", \
@@ -284,60 +284,60 @@ enum kmeta_severity { KMETA_NOTE, KMETA_WARNING, KMETA_ERROR };
 	/* ---- meaning of records: Kafka's image throws on errors, only its controller objects to warnings ---- */ \
 	X(UNKNOWN_TOPIC, ERROR, "unknown-topic", \
 	  "a record names a topic that does not exist", \
-	  "The topic's record is missing, or it was removed before. A controller ends with an exception.", \
-	  "Do not start Kafka on it: loading ends here. Take the log of another node, or a checkpoint " \
+	  "The topic's record is missing, or it was removed before. A controller exits with an exception.", \
+	  "Do not start Kafka on it: loading fails here. Take the log of another node, or a checkpoint " \
 	  "from before.") \
 	X(UNKNOWN_PARTITION, ERROR, "unknown-partition", \
 	  "a record changes a partition that does not exist", \
-	  "A PARTITION_CHANGE_RECORD without an earlier PARTITION_RECORD. A controller ends with an " \
+	  "A PARTITION_CHANGE_RECORD without an earlier PARTITION_RECORD. A controller exits with an " \
 	  "exception.", \
-	  "Do not start Kafka on it: loading ends here. Take the log of another node, or a checkpoint " \
+	  "Do not start Kafka on it: loading fails here. Take the log of another node, or a checkpoint " \
 	  "from before.") \
 	X(UNKNOWN_BROKER, ERROR, "unknown-broker", \
 	  "a record changes a broker that is not registered", \
-	  "The broker's registration is missing, or it was unregistered before. A controller ends with an " \
+	  "The broker's registration is missing, or it was unregistered before. A controller exits with an " \
 	  "exception.", \
-	  "Do not start Kafka on it: loading ends here. Take the log of another node, or a checkpoint " \
+	  "Do not start Kafka on it: loading fails here. Take the log of another node, or a checkpoint " \
 	  "from before.") \
 	X(STALE_EPOCH, ERROR, "stale-broker-epoch", \
 	  "a record has another broker epoch than the registration", \
-	  "The change was meant for an earlier registration of the broker. A controller ends with an " \
+	  "The change was meant for an earlier registration of the broker. A controller exits with an " \
 	  "exception.", \
-	  "Do not start Kafka on it: loading ends here. Take the log of another node, or a checkpoint " \
+	  "Do not start Kafka on it: loading fails here. Take the log of another node, or a checkpoint " \
 	  "from before.") \
 	X(UNKNOWN_ACL, ERROR, "unknown-acl", \
 	  "a record removes an ACL that does not exist", \
-	  "The ACL was removed before, or its record is missing. A controller ends with an exception.", \
-	  "Do not start Kafka on it: loading ends here. Take the log of another node, or a checkpoint " \
+	  "The ACL was removed before, or its record is missing. A controller exits with an exception.", \
+	  "Do not start Kafka on it: loading fails here. Take the log of another node, or a checkpoint " \
 	  "from before.") \
 	X(BAD_VALUE, ERROR, "bad-value", \
 	  "a field has a value that Kafka does not accept", \
 	  "For example a leaderRecoveryState of 2, or more or fewer directories than replicas.", \
-	  "Do not start Kafka on it: loading ends here. Take the log of another node, or a checkpoint " \
+	  "Do not start Kafka on it: loading fails here. Take the log of another node, or a checkpoint " \
 	  "from before.") \
 	X(NO_TRANSACTION, ERROR, "no-transaction", \
 	  "a transaction ends without a beginning", \
 	  "END_TRANSACTION or ABORT_TRANSACTION without a BEGIN_TRANSACTION before it (KIP-868).", \
-	  "Do not start Kafka on it: loading ends here. Take the log of another node.") \
+	  "Do not start Kafka on it: loading fails here. Take the log of another node.") \
 	X(NESTED_TRANSACTION, ERROR, "nested-transaction", \
 	  "a transaction begins inside another", \
 	  "BEGIN_TRANSACTION while a transaction is open (KIP-868).", \
-	  "Do not start Kafka on it: loading ends here. Take the log of another node.") \
+	  "Do not start Kafka on it: loading fails here. Take the log of another node.") \
 	X(UNSUPPORTED, ERROR, "unsupported-record", \
 	  "a record type that no Kafka release implements", \
 	  "ACCESS_CONTROL_RECORD is in the definitions of all releases, and no release replays it.", \
-	  "Do not start Kafka on it: loading ends here. Another program wrote the record.") \
+	  "Do not start Kafka on it: loading fails here. Another program wrote the record.") \
 	X(DUPLICATE_TOPIC, WARNING, "duplicate-topic", \
 	  "a topic is created whose name or id is in use", \
-	  "A broker accepts the new topic. From release 3.6 on, a controller ends if the name is in use.", \
+	  "A broker accepts the new topic. From release 3.6 on, a controller exits if the name is in use.", \
 	  "Compare with another node: records before it may be missing.") \
 	X(NOTHING_THERE, WARNING, "nothing-there", \
 	  "a record removes something that does not exist", \
-	  "The record has no effect on a broker. A controller that replays it ends.", \
+	  "The record has no effect on a broker. A controller that replays it exits.", \
 	  "Compare with another node: records before it may be missing.") \
 	X(OTHER_EPOCH, WARNING, "other-broker-epoch", \
 	  "a broker is unregistered under another epoch than its own", \
-	  "A broker's image unregisters it nevertheless. A controller that replays the record ends.", \
+	  "A broker's image unregisters it nevertheless. A controller that replays the record exits.", \
 	  "Compare with another node: records before it may be missing.") \
 	X(MISSING_RECORDS, ERROR, "missing-records", \
 	  "the state is unknown, because records are missing", \
@@ -345,20 +345,20 @@ enum kmeta_severity { KMETA_NOTE, KMETA_WARNING, KMETA_ERROR };
 	  "known instead.", \
 	  "Name a directory that has the missing segment or a later checkpoint, or use --partial.") \
 	X(UNUSABLE_CHECKPOINT, ERROR, "unusable-checkpoint", \
-	  "a checkpoint is damaged or not whole, and an older one is used", \
-	  "Kafka takes the newest checkpoint by its name, whole or not. Move a damaged one away before " \
+	  "a checkpoint is corrupt or incomplete, and an older one is used", \
+	  "Kafka takes the newest checkpoint by its name, complete or not. Move a damaged one away before " \
 	  "Kafka starts.", \
 	  "Move the damaged checkpoint away before Kafka starts, if an older one and the log after it " \
-	  "are whole.") \
+	  "are sound.") \
 	X(PRODUCER_IDS_BACK, WARNING, "producer-ids-back", \
 	  "the next producer id goes back", \
-	  "Two producers may get the same id. A controller that replays the record ends.", \
+	  "Two producers may get the same id. A controller that replays the record exits.", \
 	  "Compare with another node. Idempotent producers may collide: restart those that began since.") \
 	X(ODD_VALUE, WARNING, "odd-value", \
 	  "a field has a value that no Kafka writes", \
 	  "Kafka would take the value, but never writes it: somebody else wrote the record, or a bit " \
 	  "changed before its checksum was computed.", \
-	  "Compare with another node by kmeta-diff. If they agree, another program wrote it: find out " \
+	  "Compare with another node by kmeta diff. If they agree, another program wrote it: find out " \
 	  "which.") \
 	/* ---- form of a record: Kafka reads it, but would not write it so ---- */ \
 	X(TAGS_UNSORTED, WARNING, "tags-unsorted", \
@@ -416,7 +416,7 @@ enum kmeta_severity { KMETA_NOTE, KMETA_WARNING, KMETA_ERROR };
 	  "a file's name contradicts its content", \
 	  "Kafka trusts the name: the end offset and epoch of a checkpoint, the first offset of a " \
 	  "segment.", \
-	  "Rename the file to fit its content, if it belongs here; kmeta-dump shows the content.") \
+	  "Rename the file to fit its content, if it belongs here; kmeta dump shows the content.") \
 	X(ODD_NAME, NOTE, "odd-name", \
 	  "a file has another name than Kafka would give it", \
 	  "Kafka does not see the file. Restore the name if the file belongs here.", \
@@ -438,7 +438,7 @@ enum kmeta_severity { KMETA_NOTE, KMETA_WARNING, KMETA_ERROR };
 	X(CHECKPOINT_DIFFERS, ERROR, "checkpoint-differs", \
 	  "the state in a checkpoint differs from that of the log", \
 	  "A node that starts from the checkpoint has another state than one that replays the log.", \
-	  "Compare with another node to find out which is right; kmeta-diff shows all entities. Move a " \
+	  "Compare with another node to find out which is right; kmeta diff shows all entities. Move a " \
 	  "wrong checkpoint away before Kafka starts.") \
 	X(LEFT_BEHIND, NOTE, "left-behind", \
 	  "Kafka kept a setting of a topic that was deleted", \
@@ -470,7 +470,8 @@ enum kmeta_severity { KMETA_NOTE, KMETA_WARNING, KMETA_ERROR };
 	  "meta.properties or partition.metadata is malformed or contradicts the log", \
 	  "Kafka compares the ids in these files with its configuration and with each other when it " \
 	  "starts.", \
-	  "Copy the file from another node, and put in this node's own node.id and directory.id.") \
+	  "Copy the file from another node. In meta.properties, put in this node's own node.id and " \
+	  "directory.id.") \
 	X(WAS_LONGER, NOTE, "log-was-longer", \
 	  "the name of a producer snapshot has an offset after the end of the log", \
 	  "Kafka writes a producer snapshot where a segment ends and when it stops. One with a later " \
@@ -506,7 +507,7 @@ enum kmeta_severity { KMETA_NOTE, KMETA_WARNING, KMETA_ERROR };
 	  "a checkpoint ends inside a batch of the log", \
 	  "Kafka writes checkpoints only at the end of a batch. After this one it reads the whole " \
 	  "batch again, and fails if the records cannot be applied twice.", \
-	  "Move the checkpoint away if an older one and the log after it are whole.") \
+	  "Move the checkpoint away if an older one and the log after it are sound.") \
 	X(WRONG_RELEASE, ERROR, "wrong-release", \
 	  "no release of Kafka, or not the given one, starts on these feature levels", \
 	  "Each release knows a range of metadata.version and of each other feature, and stops when it " \
@@ -545,7 +546,7 @@ enum kmeta_severity { KMETA_NOTE, KMETA_WARNING, KMETA_ERROR };
 	  "two nodes have different batches at the same offset", \
 	  "One of the nodes was changed by hand, or had another leader. Committed records are the same " \
 	  "on all nodes.", \
-	  "Keep copies of both. At a committed offset, the majority is right; kmeta-diff --log shows " \
+	  "Keep copies of both. At a committed offset, the majority is right; kmeta diff --log shows " \
 	  "where they diverge.") \
 	X(STATES_DIFFER, WARNING, "states-differ", \
 	  "two nodes have different states at the same offset", \
@@ -598,31 +599,31 @@ enum kmeta_severity { KMETA_NOTE, KMETA_WARNING, KMETA_ERROR };
 	  "Look for the missing segment. If there is none, move the empty segment with its indexes away.") \
 	X(OFFSET_OVERLAP, ERROR, "offset-overlap", \
 	  "offsets go back", \
-	  "Batches were written twice, or segments overlap. Kafka may end, or delete the segment.", \
+	  "Batches were written twice, or segments overlap. Kafka may crash, or delete the segment.", \
 	  "Copy the directory first, and compare with another node.") \
 	/* ---- later ones: programs have the numbers of those above compiled in ---- */ \
 	X(INSIDE_TRANSACTION, ERROR, "inside-transaction", \
 	  "a checkpoint ends inside a transaction of the log", \
 	  "Kafka never writes a checkpoint inside a transaction. After this one it reads the end of a " \
 	  "transaction without its beginning, and stops.", \
-	  "Move the checkpoint away if an older one and the log after it are whole.") \
+	  "Move the checkpoint away if an older one and the log after it are sound.") \
 	X(UNREADABLE, ERROR, "unreadable", \
 	  "the disk cannot read some bytes of a file", \
 	  "A bad sector, or a wrong checksum of the file system: \"system_error\" is the errno. The " \
 	  "bytes before and after them are read. Kafka fails when it reads them.", \
-	  "Check dmesg, and first copy what can be read with ddrescue. kmeta-salvage takes the missing " \
+	  "Check dmesg, and first copy what can be read with ddrescue. kmeta salvage takes the missing " \
 	  "batches from other nodes.") \
 	X(CONTROLLER_ENDS, WARNING, "controller-ends", \
-	  "a controller ends at a record that a broker accepts", \
+	  "a controller exits at a record that a broker accepts", \
 	  "A controller also replays the log into managers of its own, which are stricter than " \
-	  "the image. Such a fault ends its process.", \
+	  "the image. Such a fault crashes it.", \
 	  "Do not start a controller on it. Take the log of another node, or write the state as" \
-	  " a checkpoint with kmeta-snapshot and verify that.") \
+	  " a checkpoint with kmeta snapshot and verify that.") \
 	X(NEEDS_UNSTABLE, NOTE, "needs-unstable", \
 	  "a feature has a level that the release supports only for tests", \
-	  "With its default settings, a controller ends at such a level, and a broker cannot " \
+	  "With its default settings, a controller exits at such a level, and a broker cannot " \
 	  "register.", \
-	  "Use a later release, or set unstable.feature.versions.enable=true; kmeta-verify " \
+	  "Use a later release, or set unstable.feature.versions.enable=true; kmeta verify " \
 	  "--unstable checks for such servers.") \
 	X(LOG_MISSING, ERROR, "log-missing", \
 	  "the segments are gone or empty, but other files show that there was a log", \
@@ -633,27 +634,27 @@ enum kmeta_severity { KMETA_NOTE, KMETA_WARNING, KMETA_ERROR };
 	X(STRAY_FILE, WARNING, "stray-file", \
 	  "a file has the suffix of a segment, index or checkpoint, but no offset in its name", \
 	  "Kafka reads an offset from the name of every such file in the metadata directory, " \
-	  "and ends if there is none.", \
+	  "and exits if there is none.", \
 	  "Move the file out of the directory.") \
 	X(DISK_FULL, WARNING, "disk-full", \
 	  "the file system has no space or no inodes left", \
-	  "Kafka writes files at each start. It maps its index files, so it may end with an " \
+	  "Kafka writes files at each start. It maps its index files, so it may crash with an " \
 	  "InternalError that does not name the disk.", \
 	  "Make room, but delete nothing in the metadata directory. Nothing, if Kafka does not " \
 	  "run on this copy.") \
 	X(DISK_NEARLY_FULL, NOTE, "disk-nearly-full", \
 	  "the file system has room for a start, but not for the index files and a checkpoint", \
-	  "Kafka ends when it cannot write its metadata log.", \
+	  "Kafka exits when it cannot write its metadata log.", \
 	  "Make room, but delete nothing in the metadata directory.") \
 	X(READ_ONLY, NOTE, "read-only", \
 	  "the file system is mounted read-only, or the owner may not use a file", \
-	  "Kafka opens all segments and indexes for writing, and ends if it cannot. The kernel " \
+	  "Kafka opens all segments and indexes for writing, and exits if it cannot. The kernel " \
 	  "makes a file system read-only after errors of the disk.", \
 	  "Nothing for a copy, or if Kafka has another mount. Otherwise check dmesg, or the " \
 	  "rights of the file.") \
 	X(OTHER_OWNER, WARNING, "other-owner", \
 	  "a file belongs to another user than the rest, who may not use it", \
-	  "Usual after a copy by root. Kafka ends if it runs as the owner of the other files, " \
+	  "Usual after a copy by root. Kafka exits if it runs as the owner of the other files, " \
 	  "unless an ACL or another group gives it the right.", \
 	  "Give the files to the user that Kafka runs as: chown -R.") \
 	X(SETTING_DROPPED, NOTE, "setting-dropped", \
@@ -674,14 +675,14 @@ enum kmeta_severity { KMETA_NOTE, KMETA_WARNING, KMETA_ERROR };
 	X(UNKNOWN_TAG, NOTE, "unknown-tag", \
 	  "a record has a tagged field that no known release has", \
 	  "A newer release or another distribution wrote it. Kafka skips such fields.", \
-	  "Nothing. kmeta-snapshot keeps them only with --keep-log.") \
+	  "Nothing. kmeta snapshot keeps them only with --keep-log.") \
 	X(DEFINED_RECORD, NOTE, "defined-record", \
 	  "a record fits a definition from --schemas", \
 	  "kmeta can print it, but does not know what it does to the state.", \
 	  "Nothing, if the cluster runs the software that the definitions are from.") \
 	X(RECORDED_GAP, NOTE, "recorded-gap", \
 	  "a copy lacks records that the quorum had deleted", \
-	  "kmeta-fetch --over-gap continued after them, and wrote the gap into fetch.json. The " \
+	  "kmeta fetch --over-gap continued after them, and wrote the gap into fetch.json. The " \
 	  "states inside the gap are unknown, up to the next checkpoint.", \
 	  "Nothing. To avoid gaps, fetch more often than the quorum deletes its log.") \
 	X(BAD_OFFSETS_FILE, ERROR, "bad-offset-checkpoint", \
@@ -720,7 +721,20 @@ enum kmeta_severity { KMETA_NOTE, KMETA_WARNING, KMETA_ERROR };
 	X(NOT_WRITABLE, NOTE, "not-writable", \
 	  "you may not write a file that Kafka writes", \
 	  "If Kafka runs as the same user as kmeta, it exits with \"Permission denied\".", \
-	  "Nothing, if Kafka runs as the owner. Otherwise give it the files: chown -R.")
+	  "Nothing, if Kafka runs as the owner. Otherwise give it the files: chown -R.") \
+	X(BAD_SETTINGS, ERROR, "bad-settings", \
+	  "the settings of a server are invalid, or contradict its disk", \
+	  "Kafka checks server.properties when it starts. A controller of a static quorum also needs " \
+	  "controller.quorum.voters, with itself among them.", \
+	  "Correct the settings, and change nothing on the disk.") \
+	X(ODD_SETTINGS, WARNING, "odd-settings", \
+	  "the settings of a server do not fit its log, or those of other nodes", \
+	  "Kafka starts, but the voters may not reach each other, or count their votes differently.", \
+	  "Correct the settings, unless a proxy maps the port or the voters are being changed.") \
+	X(IN_USE, ERROR, "in-use", \
+	  "another process has the log directory or the port of a server", \
+	  "Usually the same server still runs, or shuts down. Only the output of Kafka shows this.", \
+	  "Stop the other process, or wait for it. Do not delete .lock: two servers corrupt a directory.")
 /* clang-format on */
 
 /*

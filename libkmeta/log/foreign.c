@@ -44,7 +44,7 @@ static enum kmeta_status tell_side_file(const char *name, const char *directory,
 		if (!fnmatch(files[i].pattern, name, 0))
 			return FOREIGN(
 				why,
-				"a side file with %s, not a log: name its directory, as in: kmeta-verify %s",
+				"a side file with %s, not a log: name its directory, as in: kmeta verify %s",
 				files[i].what, quote_path(directory).at);
 	return KMETA_OK;
 }
@@ -123,9 +123,9 @@ static enum kmeta_status tell_text(const char *path, struct kmeta_bytes start,
 	} kinds[] = {
 		{ "Dumping *", "the text that kafka-dump-log prints" },
 		{ "*baseOffset: *", "the text that kafka-dump-log prints" },
-		{ "{\"offset\":*", "the text that kmeta-dump prints" },
+		{ "{\"offset\":*", "the text that kmeta dump prints" },
 		{ "*\\[2*-*-?? ??:??:??,???]*",
-		  "the text of a server's messages, such as server.log" },
+		  "the text of a server's messages, such as server.log, which kmeta info reads" },
 	};
 	/* Under the name of a segment, other text has overwritten a log. */
 	const char *what = logdir_is_named(path) ? NULL : "text";

@@ -39,6 +39,7 @@ enum disk_part {
 struct disk {
 	struct kmeta_info info; /* first, so that the public calls find the rest */
 	unsigned parts;         /* that were read */
+	uint16_t min_isr;       /* of server.properties: set it before DISK_LOG; 0: unknown */
 
 	/* From the small files. */
 	struct kmeta_node node;       /* its id is -1 without a usable meta.properties */

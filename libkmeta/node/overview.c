@@ -10,6 +10,7 @@
 #include "base/buffer.h"
 #include "base/finding.h"
 #include "base/options.h"
+#include "kmeta/whatif.h"
 #include "log/gaps.h"
 #include "node/disk.h"
 #include "node/identity.h"
@@ -495,9 +496,10 @@ static enum kmeta_status read_state(struct reader *r, const char *path)
 			point.kind = KMETA_POINT_START;
 		status = kmeta_image_load(&image, path, point, &options, r->why);
 	}
-	if (status == KMETA_OK)
+	if (status == KMETA_OK) {
+		kmeta_image_assume_min_isr(image, r->disk->min_isr);
 		status = take_state(r, image);
-	else if (r->why->code != KMETA_OUT_OF_MEMORY && r->why->code != KMETA_STOPPED) {
+	} else if (r->why->code != KMETA_OUT_OF_MEMORY && r->why->code != KMETA_STOPPED) {
 		snprintf(r->info->state_fault, sizeof(r->info->state_fault), "%s", r->why->message);
 		status = KMETA_OK;
 	}

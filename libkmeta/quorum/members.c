@@ -3,6 +3,7 @@
 #include <stdlib.h>
 
 #include "base/finding.h"
+#include "check/check_config.h"
 #include "check/verify.h"
 #include "quorum/quorum.h"
 
@@ -83,6 +84,7 @@ static enum kmeta_status read_member_disk(struct quorum *q, struct disk *disk, s
 	enum kmeta_status verified, status;
 
 	*s = unverified;
+	disk->min_isr = q->configs ? configs_min_isr(q->configs) : 0;
 	verified = disk->is_directory ? verify_member(q, disk, s, &failure) : KMETA_OK;
 	status = disk_read(disk, DISK_LOG, &options, NULL, why);
 	if (status != KMETA_OK || !is_for_a_server(&disk->info)) {
@@ -91,6 +93,10 @@ static enum kmeta_status read_member_disk(struct quorum *q, struct disk *disk, s
 	} else if (verified != KMETA_OK && !disk->info.unread.size) {
 		report_failure(q, disk->info.address, &failure);
 	}
+	if (status == KMETA_OK && s->totals.judged)
+		status = check_config(&(struct config_judge){ q->configs, &s->verdict, &s->totals,
+		                                              info_take_finding, s },
+		                      disk, why);
 	s->is_faulty =
 		verdict_is_damaged(&s->verdict, &s->totals) || s->verdict.outlook >= OUTLOOK_PARTLY;
 	return status;

@@ -8,6 +8,7 @@
 
 #include "base/buffer.h"
 #include "check/verdict.h"
+#include "node/config.h"
 #include "node/replicas.h"
 #include "print/names.h"
 #include "quorum/history.h"
@@ -89,6 +90,7 @@ struct quorum {
 	kmeta_report *
 		report; /* gets what cannot be read, with the context of "verifying"; may be NULL */
 	unsigned flags; /* KMETA_SHOW_, for times */
+	const struct configs *configs; /* of the servers; may be NULL. Borrowed */
 
 	struct disk_list disks;
 	struct kmeta_info **at; /* the overview of each */

@@ -52,6 +52,18 @@ static void remark_others(struct quorum *q, const struct kmeta_info *info)
 		REMARK(q, "\n");
 }
 
+static void remark_settings(struct quorum *q, const struct kmeta_info *info,
+                            const struct standing *s)
+{
+	const struct findings *faults = &s->faults;
+
+	for (size_t i = 0; i < faults->count; i++)
+		if (faults->at[i].code == KMETA_ODD_SETTINGS) {
+			info_put_name(&q->remarks, info);
+			REMARK(q, ": %s\n", faults->at[i].message);
+		}
+}
+
 static bool is_same_set(const struct kmeta_info_voters *a, const struct kmeta_info_voters *b)
 {
 	for (size_t v = 0; v < a->count; v++)
@@ -194,6 +206,7 @@ static void remark_one(struct quorum *q, size_t n)
 	}
 	remark_unread(q, info);
 	remark_others(q, info);
+	remark_settings(q, info, standing);
 }
 
 /* Reports nodes that know different leaders for the same epoch. */

@@ -228,7 +228,7 @@ first() {
 @test "a point after the address" {
 	info "$log@100"
 	[ "$status" -eq 2 ]
-	said "$log@100: kmeta-info takes a whole log, without @POINT; kmeta-image shows the state there"
+	said "$log@100: kmeta info takes a whole log, without @POINT; kmeta image shows the state there"
 	[ -z "$output" ]
 	info "$log@end"
 	[ "$status" -eq 0 ]
@@ -383,7 +383,7 @@ of_topic() {
 @test "standard input is refused" {
 	info - <"$segment"
 	[ "$status" -eq 2 ]
-	said "kmeta-info cannot read standard input; kmeta-verify and kmeta-stat can"
+	said "standard input has neither an archive nor the output of Kafka"
 }
 
 @test "a log that is damaged from its first batch on" {

@@ -7,7 +7,7 @@ setup() {
 	: "${KMETA_BIN:=$root/build/release}"
 	cd "$BATS_TEST_TMPDIR" || return
 	mkdir -p libkmeta/kmeta
-	cp -r "$root/tools" "$root/completions" "$root/man" .
+	cp -r "$root/tools" "$root/completions" "$root/man" "$root/docs" .
 	cp "$root/libkmeta/kmeta/types.h" libkmeta/kmeta
 }
 
@@ -30,6 +30,14 @@ setup() {
 	tools/generate "$KMETA_BIN"
 	diff -r completions "$root/completions"
 	diff -r man "$root/man"
+}
+
+@test "the errors of Kafka come from the table of the library" {
+	sed -i '/No readable meta.properties/d' docs/troubleshooting.md
+	run tools/generate --check "$KMETA_BIN"
+	[[ $output == docs/troubleshooting.md* ]]
+	tools/generate "$KMETA_BIN"
+	grep -q '^| `No readable meta.properties files found` | .* | no-properties |' docs/troubleshooting.md
 }
 
 @test "text outside of the comments is not changed" {

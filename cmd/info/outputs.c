@@ -1,0 +1,144 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* outputs.c: prints why servers stopped, for operands that have their output. */
+#include <unistd.h>
+
+#include "base/path.h"
+#include "base/quote.h"
+#include "info.h"
+#include "log/logdir.h"
+#include "node/side_text.h"
+#include "plan/output_advice.h"
+#include "print/scalar.h"
+
+/* ---- text ---- */
+
+static void put_server_message(struct info *i, const char *title, const struct server_message *m)
+{
+	struct kmeta_bytes lines = kmeta_buffer_bytes(&m->text);
+
+	buffer_format(&i->common.out.buffer, "\n%sline %lld:\n", title, (long long)m->line);
+	for (struct kmeta_bytes line; side_text_line(&lines, &line);) {
+		output_keep_whole(&i->common.out);
+		buffer_text(&i->common.out.buffer, "    ");
+		quote_terminal(&i->common.out.buffer, line);
+		buffer_char(&i->common.out.buffer, '\n');
+	}
+}
+
+static void print_server_text(struct info *i, const char *path, const struct server_output *o)
+{
+	struct kmeta_buffer facts = { 0 };
+
+	buffer_format(&facts, "the output of Kafka%s%s%s%s in %s%s", *o->release ? " " : "",
+	              o->release, *o->source ? " from " : "", o->source,
+	              strcmp(path, "-") != 0 ? path_for_people(path) : "standard input",
+	              o->is_of_earlier_run ? "; a later start has no result yet" : "");
+	info_put_headline(i, "");
+	info_put_sentences(i, kmeta_buffer_bytes(&facts));
+	if (o->decisive)
+		put_server_message(i, "", o->decisive);
+	if (o->earlier) {
+		facts.size = 0;
+		buffer_format(&facts, "also: %s (%s)", o->earlier->failure->cause,
+		              kmeta_code_name(o->earlier->failure->code));
+		put_server_message(i, "and ", o->earlier);
+		info_put_sentences(i, kmeta_buffer_bytes(&facts));
+	}
+	buffer_char(&i->common.out.buffer, '\n');
+	for (size_t n = 0; n < i->plan.count; n++)
+		output_step(&i->common.out, &i->plan, n, true);
+	i->common.out.buffer.failed |= facts.failed;
+	kmeta_buffer_release(&facts);
+}
+
+/* ---- JSON ---- */
+
+static void put_text_member(struct kmeta_buffer *out, const char *key, struct kmeta_bytes text)
+{
+	if (!text.size)
+		return;
+	buffer_format(out, ",\"%s\":", key);
+	scalar_string(out, text);
+}
+
+static void put_message_json(struct kmeta_buffer *out, const char *key,
+                             const struct server_message *m)
+{
+	if (!m)
+		return;
+	buffer_format(out, ",\"%s\":{\"line\":%lld,\"text\":", key, (long long)m->line);
+	output_lines_as_json(out, kmeta_buffer_bytes(&m->text));
+	if (m->failure) {
+		put_text_member(out, "code", bytes_of(kmeta_code_name(m->failure->code)));
+		put_text_member(out, "cause", bytes_of(m->failure->cause));
+	}
+	buffer_char(out, '}');
+}
+
+static void print_server_json(struct info *i, const char *path, const struct server_output *o)
+{
+	struct kmeta_buffer *out = &i->common.out.buffer;
+
+	buffer_format(out, "{\"output\":{\"fate\":\"%s\"", server_fate_name(o->fate));
+	put_text_member(out, "file", bytes_of(path));
+	put_text_member(out, "container", bytes_of(o->source));
+	put_text_member(out, "release", bytes_of(o->release));
+	put_text_member(out, "logDirs", kmeta_buffer_bytes(&o->directories));
+	if (o->node >= 0)
+		buffer_format(out, ",\"nodeId\":%d", o->node);
+	put_message_json(out, "decisive", o->decisive);
+	put_message_json(out, "earlier", o->earlier);
+	put_text_member(out, "verdict", kmeta_buffer_bytes(&i->q.headline));
+	buffer_text(out, ",\"steps\":");
+	plan_put_json(out, &i->plan);
+	buffer_text(out, "}}\n");
+}
+
+/* ---- operands ---- */
+
+static void print_server(struct info *i, const char *path, const struct server_output *o)
+{
+	i->common.different |= o->fate > SERVER_SILENT;
+	server_put_verdict(&i->q.headline, o);
+	plan_advise_on_output(&i->plan, o);
+	if (i->format == PLAN_AS_JSON) {
+		print_server_json(i, path, o);
+	} else {
+		buffer_text(&i->common.out.buffer, i->outputs ? "\n" : "");
+		print_server_text(i, path, o);
+	}
+	i->outputs++;
+	i->common.out.buffer.failed |= i->q.headline.failed || plan_has_failed(&i->plan);
+	i->q.headline.size = 0;
+	plan_release(&i->plan);
+}
+
+static bool may_be_output(const char *path)
+{
+	struct stat st;
+
+	/* A FIFO with a name may have no writer. */
+	if (!strcmp(path, "-") || !strcmp(path, "/dev/stdin"))
+		return !isatty(STDIN_FILENO);
+	return strstr(path, "/dev/fd/") == path || strstr(path, "/proc/self/fd/") == path ||
+	       (stat(path, &st) == 0 && S_ISREG(st.st_mode) && !logdir_is_named(path));
+}
+
+enum kmeta_status info_print_output(struct info *i, const char *path, struct kmeta_finding *why)
+{
+	struct server_outputs all = { .shows_secrets = i->common.flags & KMETA_SHOW_SECRETS,
+		                      .progress = common_progress,
+		                      .context = &i->common };
+	enum kmeta_status status = KMETA_END;
+
+	if (!i->partitions && i->format != PLAN_AS_SCRIPT && may_be_output(path))
+		status = server_outputs_read(&all, path, why);
+	progress_hide(&i->common.progress);
+	/* Then it is opened as a disk, which reports the failure. */
+	if (status == KMETA_FAILED && !all.lines && why->code != KMETA_OUT_OF_MEMORY)
+		status = KMETA_END;
+	for (size_t n = 0; status == KMETA_OK && n < all.count; n++)
+		print_server(i, path, &all.at[n]);
+	server_outputs_release(&all);
+	return status;
+}

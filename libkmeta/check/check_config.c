@@ -1,0 +1,207 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* check_config.c: holds the settings of a server against its disk. */
+#include "check/check_config.h"
+
+#include <stdlib.h>
+
+#include "base/buffer.h"
+#include "base/finding.h"
+#include "node/identity.h"
+
+struct config_check {
+	const struct config *config;
+	const struct disk *disk;
+	struct findings findings;
+};
+
+#define CONTRADICT(c, code, ...) \
+	findings_add(&(c)->findings, code, (c)->config->name, -1, -1, __VA_ARGS__)
+
+/* ---- directories ---- */
+
+static void check_configured_id(struct config_check *c, const char *directory, int32_t id)
+{
+	if (id >= 0 && c->config->node >= 0 && id != c->config->node)
+		CONTRADICT(c, KMETA_OTHER_NODE_ID,
+		           "the settings have node.id=%d, but %.300s is the disk of node %d",
+		           c->config->node, directory, id);
+}
+
+static bool is_this_disk(const struct config_check *c, const char *directory)
+{
+	char *path = c->disk->home ? realpath(directory, NULL) : NULL;
+	const bool is_same = path && !strcmp(path, c->disk->home);
+
+	free(path);
+	return is_same;
+}
+
+static void check_further_directory(struct config_check *c, const char *directory)
+{
+	struct kmeta_finding ignored; /* what cannot be read contradicts nothing */
+	struct kmeta_node node;
+
+	if (!identity_has(directory, "meta.properties")) {
+		CONTRADICT(c, KMETA_NO_PROPERTIES,
+		           "the settings also name %.300s, which has no meta.properties",
+		           directory);
+		return;
+	}
+	if (kmeta_node_read(directory, &node, &ignored) != KMETA_OK)
+		return;
+	check_configured_id(c, directory, node.id);
+	if (*c->disk->node.cluster_id && strcmp(node.cluster_id, c->disk->node.cluster_id) != 0)
+		CONTRADICT(c, KMETA_OTHER_CLUSTER,
+		           "the settings also name %.200s, which is of cluster %.64s, not %.64s",
+		           directory, node.cluster_id, c->disk->node.cluster_id);
+}
+
+/* The paths in the settings mean nothing where only a copy is. */
+static void check_configured_directories(struct config_check *c)
+{
+	const char *const first = config_next_directory(c->config, NULL);
+	const char *own = first;
+
+	while (own && !is_this_disk(c, own))
+		own = config_next_directory(c->config, own);
+	if (!own || !c->disk->metadata)
+		return;
+	if (own != first)
+		CONTRADICT(
+			c, KMETA_BAD_SETTINGS,
+			"the settings expect the metadata log in %.150s, but it is in %.150s: set metadata.log.dir",
+			first, own);
+	for (const char *at = first; at; at = config_next_directory(c->config, at))
+		if (at != own)
+			check_further_directory(c, at);
+}
+
+/* ---- voters ---- */
+
+static void check_configured_role(struct config_check *c)
+{
+	const struct config *config = c->config;
+	const struct kmeta_info *info = &c->disk->info;
+	const bool is_controller = config->roles & 1u << KMETA_AS_CONTROLLER;
+
+	if (!config->roles || config->node < 0)
+		return;
+	if (config->voters.size &&
+	    is_controller != numbers_have(config->voters.at, config->voters.size / sizeof(int32_t),
+	                                  config->node))
+		CONTRADICT(c, KMETA_BAD_SETTINGS,
+		           is_controller
+		                   ? "node %d is a controller, but not in controller.quorum.voters"
+		                   : "node %d is in controller.quorum.voters, but no controller",
+		           config->node);
+	if (is_controller && config->lacks_voters && info->kind == KMETA_INFO_METADATA &&
+	    info->has_state && !info->damage[0] && info->kraft_version < 1 &&
+	    !info->log_voters.known)
+		CONTRADICT(
+			c, KMETA_BAD_SETTINGS,
+			"the quorum is static (kraft.version 0), but the settings lack controller.quorum.voters");
+}
+
+static void check_configured_port(struct config_check *c, int32_t port, const char *source)
+{
+	if (port >= 0 && c->config->controller_port >= 0 && port != c->config->controller_port)
+		CONTRADICT(c, KMETA_ODD_SETTINGS,
+		           "its controller listener has port %d, but %s has port %d for it",
+		           c->config->controller_port, source, port);
+}
+
+static void check_recorded_voter(struct config_check *c, const struct kmeta_info_voter *voter)
+{
+	const char *colon = strrchr(voter->endpoints, ':');
+
+	if (c->config->roles == 1u << KMETA_AS_BROKER)
+		CONTRADICT(c, KMETA_ODD_SETTINGS,
+		           "the log has node %d as a voter, but process.roles lacks controller",
+		           voter->id);
+	/* With several listeners, the log may have them in another order. */
+	if (colon && !strchr(voter->endpoints, ' '))
+		check_configured_port(c, (int32_t)strtol(colon + 1, NULL, 10), "the log");
+}
+
+static void check_configured_voters(struct config_check *c, const struct configs *configs)
+{
+	const struct kmeta_info_voters *recorded = &c->disk->info.log_voters;
+	const struct kmeta_bytes own = kmeta_buffer_bytes(&c->config->voters);
+
+	check_configured_role(c);
+	for (size_t v = 0; v < recorded->count; v++)
+		if (recorded->at[v].id == c->config->node)
+			check_recorded_voter(c, &recorded->at[v]);
+	if (recorded->known)
+		return;
+	check_configured_port(c, c->config->voter_port, "controller.quorum.voters");
+	for (const struct config *other = configs->at; own.size && other < c->config; other++)
+		if (other->voters.size &&
+		    kmeta_bytes_compare(own, kmeta_buffer_bytes(&other->voters))) {
+			CONTRADICT(c, KMETA_ODD_SETTINGS,
+			           "controller.quorum.voters has other ids than in %.300s",
+			           other->name);
+			return;
+		}
+}
+
+/* ---- the verdict ---- */
+
+/* Wrong settings stop a server, but are no damage. */
+static void judge_contradictions(const struct config_judge *judge, const struct config_check *c)
+{
+	const struct findings *all = &c->findings;
+	const int64_t harmless = judge->verdict->harmless_errors;
+	struct kmeta_start start = { .address = c->disk->info.address,
+		                     .cut_offset = -1,
+		                     .missing_offset = -1 };
+
+	for (const struct kmeta_finding *f = all->at; f && f < all->at + all->count; f++) {
+		judge->report(judge->context, f);
+		if (!start.obstacle && kmeta_code_severity(f->code) == KMETA_ERROR)
+			start.obstacle = f;
+	}
+	judge->verdict->harmless_errors = harmless + all->severities[KMETA_ERROR];
+	judge->totals->errors += all->severities[KMETA_ERROR];
+	judge->totals->warnings += all->severities[KMETA_WARNING];
+	for (int role = 0; role < KMETA_AS_COUNT; role++)
+		start.roles[role].starts = true;
+	if (start.obstacle)
+		verdict_take_start(judge->verdict, &start);
+}
+
+enum kmeta_status check_config(const struct config_judge *judge, const struct disk *disk,
+                               struct kmeta_finding *why)
+{
+	struct config_check c = { .disk = disk, .findings.limit = SIZE_MAX };
+	bool failed;
+
+	c.config = judge->configs ? configs_of_address(judge->configs, disk->info.address) : NULL;
+	if (!c.config || !disk->is_directory || disk->info.kind == KMETA_INFO_PARTITIONS)
+		return KMETA_OK;
+	check_configured_id(&c, disk->info.address, disk->node.id);
+	check_configured_directories(&c);
+	check_configured_voters(&c, judge->configs);
+	judge_contradictions(judge, &c);
+	failed = c.findings.failed;
+	findings_release(&c.findings);
+	return failed ? finding_memory(why) : KMETA_OK;
+}
+
+enum kmeta_status check_configs(const struct config_judge *judge, const char *const *addresses,
+                                size_t count, struct kmeta_finding *why)
+{
+	enum kmeta_status status = KMETA_OK;
+
+	for (size_t i = 0; status == KMETA_OK && i < count; i++) {
+		struct kmeta_finding ignored; /* the other checks have reported it */
+		struct disk *disk = NULL;
+
+		if (configs_of_address(judge->configs, addresses[i]) &&
+		    disk_open(&disk, addresses[i], &ignored) == KMETA_OK &&
+		    disk_read(disk, DISK_LOG, NULL, NULL, &ignored) == KMETA_OK)
+			status = check_config(judge, disk, why);
+		disk_free(disk);
+	}
+	return status;
+}

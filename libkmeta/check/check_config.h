@@ -1,0 +1,28 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* check_config.h: holds the settings of a server against its disk. */
+#ifndef KMETA_CHECK_CONFIG_H
+#define KMETA_CHECK_CONFIG_H
+
+#include "check/verdict.h"
+#include "node/config.h"
+#include "node/disk.h"
+
+/* Where findings go. "report" gets each, and the verdict and the totals take them in. */
+struct config_judge {
+	const struct configs *configs; /* may be NULL */
+	struct verdict *verdict;
+	struct kmeta_verify_totals *totals;
+	kmeta_report *report;
+	void *context;
+};
+
+/* The disk needs DISK_LOG. Does nothing if no config is for it. FAILED: out of memory. */
+KMETA_CHECKED enum kmeta_status check_config(const struct config_judge *judge,
+                                             const struct disk *disk, struct kmeta_finding *why);
+
+/* Does the same for addresses, which it reads if a config is for them. */
+KMETA_CHECKED enum kmeta_status check_configs(const struct config_judge *judge,
+                                              const char *const *addresses, size_t count,
+                                              struct kmeta_finding *why);
+
+#endif

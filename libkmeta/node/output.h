@@ -1,0 +1,85 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/*
+ * output.h: finds out from the output of servers why they stopped. It may be plain, have the prefixes
+ * of a container's log, or be JSON. Memory does not grow with its length.
+ */
+#ifndef KMETA_NODE_OUTPUT_H
+#define KMETA_NODE_OUTPUT_H
+
+#include "base/buffer.h"
+#include "node/failures.h"
+
+/* One message of a server. */
+struct server_message {
+	int64_t line;                  /* where it begins, from 1; 0: there is none */
+	const struct failure *failure; /* NULL: unknown */
+	struct kmeta_buffer
+		text; /* its decisive lines, without secrets unless they were asked for */
+};
+
+/* The output from one start of a server to the next. */
+struct server_run {
+	struct server_message stop, wait, harm, exit, error; /* the first of each kind */
+	bool has_started;
+};
+
+enum server_fate {
+	SERVER_WELL,    /* it has started, and reports nothing known */
+	SERVER_SILENT,  /* the output has neither that nor an error */
+	SERVER_WAITS,   /* it has not started yet */
+	SERVER_REPORTS, /* a fault, but no exit */
+	SERVER_CRASHED,
+};
+
+struct server_output {
+	char source[128];                /* the container, if the lines name it; else empty */
+	int32_t node;                    /* -1: unknown */
+	char release[24];                /* empty: unknown */
+	struct kmeta_buffer directories; /* as log.dirs has them; empty: unknown */
+
+	/* The result. The messages belong to this struct, and may be NULL. */
+	enum server_fate fate;
+	const struct server_message *decisive;
+	const struct server_message *earlier; /* harm beside that */
+	bool is_of_earlier_run;               /* the last start has come to nothing yet */
+
+	/* For the reader. */
+	struct server_run now, before;
+	struct server_message old_harm;
+	bool names_kafka, has_levels, has_failure;
+	enum directory_source { DIRECTORY_NONE, DIRECTORY_OF_FILE, DIRECTORY_SETTING } knows;
+	enum message_level { LEVEL_QUIET, LEVEL_INFO, LEVEL_WARN, LEVEL_ERROR, LEVEL_FATAL } level;
+	struct kmeta_buffer message; /* the lines of the current one, from LEVEL_WARN on */
+	int64_t message_line;
+};
+
+/* Begin with { 0 }, and set what is asked. */
+struct server_outputs {
+	bool shows_secrets;
+	bool is_pasted;           /* it is a line or two, which may lack level and stack */
+	kmeta_progress *progress; /* may be NULL */
+	void *context;
+
+	struct server_output *at; /* one for each container with lines of Kafka */
+	size_t count;
+
+	/* For the reader. */
+	int64_t lines;
+	bool failed;
+};
+
+/*
+ * Reads a file or a pipe, which may be compressed. END: it is no text, or has no line of Kafka. Release
+ * "all" in any case.
+ */
+KMETA_CHECKED enum kmeta_status server_outputs_read(struct server_outputs *all, const char *path,
+                                                    struct kmeta_finding *why);
+
+/* Does the same for a text. */
+KMETA_CHECKED enum kmeta_status server_outputs_take(struct server_outputs *all,
+                                                    struct kmeta_bytes text,
+                                                    struct kmeta_finding *why);
+
+void server_outputs_release(struct server_outputs *all);
+
+#endif

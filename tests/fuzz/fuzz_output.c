@@ -1,0 +1,58 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/*
+ * fuzz_output.c: reads its input as the output of servers, and as a server.properties. What is kept
+ * must be small, and a line with a password must not be repeated.
+ */
+#include "input.h"
+#include "node/config.h"
+#include "plan/output_advice.h"
+
+enum { KEPT_MOST = 16 << 10 };
+
+static void check_message(const struct server_message *m)
+{
+	if (!m)
+		return;
+	CHECK(m->line > 0 && m->text.size && m->text.size < KEPT_MOST);
+	CHECK(!memmem(m->text.at, m->text.size, "password=", strlen("password=")));
+}
+
+static void check_outputs(struct server_outputs *all, enum kmeta_status status)
+{
+	for (size_t n = 0; status == KMETA_OK && n < all->count; n++) {
+		const struct server_output *o = &all->at[n];
+		struct kmeta_buffer text = { 0 };
+		struct plan plan = { 0 };
+
+		CHECK((o->fate > SERVER_SILENT) == (o->decisive != NULL));
+		CHECK(o->directories.size < KEPT_MOST);
+		check_message(o->decisive);
+		check_message(o->earlier);
+		server_put_verdict(&text, o);
+		plan_advise_on_output(&plan, o);
+		plan_put_text(&text, &plan, true);
+		CHECK(plan.count && !text.failed && !memchr(text.at, '\033', text.size));
+		plan_release(&plan);
+		kmeta_buffer_release(&text);
+	}
+	server_outputs_release(all);
+}
+
+int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
+{
+	struct server_outputs read = { 0 }, pasted = { .is_pasted = true };
+	struct configs configs = { 0 };
+	struct kmeta_finding why;
+	char path[32];
+	const int fd = file_of(data, size, path);
+
+	check_outputs(&read, server_outputs_read(&read, path, &why));
+	check_outputs(&pasted,
+	              server_outputs_take(&pasted, (struct kmeta_bytes){ data, size }, &why));
+	if (configs_read(&configs, path, true, &why) == KMETA_OK)
+		for (const char *at = NULL; (at = config_next_directory(configs.at, at));)
+			CHECK(*at);
+	configs_release(&configs);
+	close(fd);
+	return 0;
+}
