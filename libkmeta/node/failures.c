@@ -96,8 +96,8 @@ static const struct failure failures[] = {
 	  "a segment of the metadata log is gone", NULL },
 	{ HARMS(PUT_ASIDE), "marked stray and renamed to", NULL, "3.9 4.3",
 	  "the metadata lacks a partition of this broker, which has put its records aside", NULL },
-	{ HARMS(STRAY_PARTITION), "Found stray log dir", NULL, "3.6 3.9 4.3",
-	  "the metadata lacks a partition of this broker, which deletes its records", NULL },
+	{ HARMS(STRAY_PARTITION), "Found stray log dir", NULL, "3.6",
+	  "the metadata lacks a partition of this broker, which deletes its records (3.6) or puts them aside", NULL },
 
 	/* ---- records ---- */
 	{ STOPS(WRONG_RELEASE), "No MetadataVersion with", NULL, "3.6 3.9 4.3",

@@ -327,10 +327,9 @@ static void keep_failure(struct server_outputs *all, struct server_output *o,
 	struct server_message *m = failure->kind == FAILURE_STOPS   ? &o->now.stop
 	                           : failure->kind == FAILURE_HARMS ? &o->now.harm
 	                                                            : &o->now.wait;
-	/* Many faults make a node wait for others, and the earlier row tells more. */
-	const bool is_better = failure->kind == FAILURE_WAITS
-	                               ? m->line && failure < m->failure
-	                               : failure->kind == FAILURE_STOPS && is_long_ago(o, m);
+	/* One fault causes several warnings, and the earlier row tells more. */
+	const bool is_better = failure->kind == FAILURE_STOPS ? is_long_ago(o, m)
+	                                                      : m->line && failure < m->failure;
 
 	if (o->now.exit.line || (m->line && !is_better))
 		return;
