@@ -191,7 +191,7 @@ size_t columns_of_line(const struct columns *c, struct kmeta_bytes line)
 enum row_end { END_ANYWHERE, END_AT_COMMA, END_AT_BLANK, END_AT_CLAUSE, ROW_ENDS };
 
 /* Returns how many bytes of a text go into a row: at least one character. */
-static size_t row_that_fits(struct kmeta_bytes text, size_t width)
+static size_t row_that_fits(struct kmeta_bytes text, size_t width, bool is_prose)
 {
 	size_t ends[ROW_ENDS] = { 0 }, column = 0;
 	struct kmeta_bytes rest = text;
@@ -206,9 +206,9 @@ static size_t row_that_fits(struct kmeta_bytes text, size_t width)
 		c = columns_next_character(&rest);
 		ends[END_ANYWHERE] = before;
 		if (column > width / 3 && (c == L' ' || last == L','))
-			ends[c != L' '      ? END_AT_COMMA
-			     : last == L',' ? END_AT_CLAUSE
-			                    : END_AT_BLANK] = before;
+			ends[c != L' '                   ? END_AT_COMMA
+			     : last == L',' && !is_prose ? END_AT_CLAUSE
+			                                 : END_AT_BLANK] = before;
 		column += width_at(c, column);
 		for (size_t kind = ROW_ENDS; column > width && last && kind-- > 0;)
 			if (ends[kind])
@@ -225,7 +225,7 @@ void columns_wrap(const struct columns *c, size_t width, size_t indent, struct k
 
 	indent = indent < width / 2 ? indent : 0;
 	for (size_t room = width; line.size; room = width - indent) {
-		size_t size = row_that_fits(line, room), shown = size;
+		size_t size = row_that_fits(line, room, c->is_prose), shown = size;
 
 		while (shown && size < line.size && line.data[shown - 1] == ' ')
 			shown--;

@@ -21,7 +21,8 @@ size_t columns_rows_of_terminal(void);
 struct columns {
 	locale_t locale; /* for the width of characters */
 	bool is_utf8;
-	bool color; /* colour the mark, and end other colours before it */
+	bool color;    /* colour the mark, and end other colours before it */
+	bool is_prose; /* wrap at the last blank, and not rather after a comma */
 };
 
 /* False: the width of text cannot be measured. */

@@ -268,8 +268,10 @@ void output_wrap(struct output *out, size_t from, size_t indent)
 {
 	const size_t width = out->cuts ? columns_of_terminal() : 0;
 	struct kmeta_buffer lines = { 0 }, rows = { 0 };
+	struct columns prose = out->columns;
 	bool is_whole;
 
+	prose.is_prose = true;
 	if (!width || from >= out->buffer.size)
 		return;
 	buffer_add(&lines, out->buffer.at + from, out->buffer.size - from);
@@ -279,7 +281,7 @@ void output_wrap(struct output *out, size_t from, size_t indent)
 		const struct kmeta_bytes line = take_line(&text, &is_whole);
 
 		rows.size = 0;
-		columns_wrap(&out->columns, is_whole ? SIZE_MAX : width, indent, line, &rows);
+		columns_wrap(&prose, is_whole ? SIZE_MAX : width, indent, line, &rows);
 		buffer_char(&rows, '\n');
 		for (struct kmeta_bytes left = kmeta_buffer_bytes(&rows); left.size;) {
 			const struct kmeta_bytes row = take_line(&left, &is_whole);

@@ -46,6 +46,25 @@ pager() {
 
 # ---- lines ----
 
+@test "the first screen wraps its sentences between words, and leaves commands whole" {
+	cp -r "$TESTDATA"/situations/voter-formatted/node-* .
+	kmeta -v node-* >piped || true
+	for width in 60 80 120; do
+		on_terminal $width 200 'kmeta -v node-*'
+		[ "$(tr -s ' \n' ' ' <<<"$output")" = "$(tr -s ' \n' ' ' <piped)" ]
+		[ "$(grep '^    [a-z]' <<<"$output")" = "$(grep '^    [a-z]' piped)" ]
+		[ "$(grep -vE '^(    [a-z]|NODE| +[0-9]+  )' <<<"$output" | wc -L)" -le $width ]
+	done
+}
+
+@test "damaged and error have colour" {
+	unset NO_COLOR
+	on_terminal 200 50 'kmeta "$TESTDATA/situations/controller-damaged/node-3"'
+	[[ ${lines[0]} == *$'\033[1;31mdamaged\033[0m'* ]]
+	on_terminal 200 50 'kmeta "$TESTDATA/situations/broker-down/node-1"'
+	[[ $output == *$'\n\033[1;31merror\033[0m: broker 11'* ]]
+}
+
 @test "commands cut their lines of text, and marks the cut" {
 	printf '%s\n' 'kmeta-image "$log" "topics/orders/*"' \
 		'kmeta-diff --only=partition "$log@900" "$log"' 'kmeta-stat "$log"' \
