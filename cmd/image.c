@@ -228,7 +228,7 @@ static void image_check(struct common *c)
 	if (i->addresses_count > 1 && i->format != IMAGE_HASH)
 		common_usage(
 			c,
-			"'%s' is a second address, and only --output=hash takes several; kmeta-diff compares two",
+			"'%s' is a second address, and only --output=hash takes several; kmeta diff compares two",
 			c->operands[1]);
 	image_take_words(i, c->operands + i->addresses_count,
 	                 c->operands_count - i->addresses_count);

@@ -115,7 +115,7 @@ static enum kmeta_status open_inputs(struct salvage *s, struct kmeta_finding *wh
 			return KMETA_FAILED;
 		if (point.kind != KMETA_POINT_END)
 			return common_fault(why, KMETA_BAD_ARGUMENT, c->operands[i],
-			                    "kmeta-salvage takes a whole log, without @POINT");
+			                    "kmeta salvage takes a whole log, without @POINT");
 	}
 	if (disk_list_open(&s->disks, (const char *const *)s->paths, c->operands_count, why) !=
 	            KMETA_OK ||
@@ -151,7 +151,7 @@ static enum kmeta_status check_inputs(const struct salvage *s, struct kmeta_find
 		if (m->copies[i].is_mixed)
 			return common_fault(
 				why, KMETA_BAD_ARGUMENT, s->common.operands[i],
-				"it begins with a checkpoint and is not a log: kmeta-snapshot makes "
+				"it begins with a checkpoint and is not a log: kmeta snapshot makes "
 				"a directory of its state");
 	return check_begin(m->first, m->newest_checkpoint, why);
 }

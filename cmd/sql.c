@@ -81,7 +81,7 @@ static void sql_check(struct common *c)
 		common_usage(c, "%s", c->command->missing);
 	if (!a->query && a->addresses_count > 1 && source_is_foreign(last, &what) &&
 	    strstr(what.message, "is text"))
-		common_usage(c, "'%s' is no log; if it has the query, type: kmeta-sql %s <%s", last,
+		common_usage(c, "'%s' is no log; if it has the query, type: kmeta sql %s <%s", last,
 		             quote_path(a->addresses[0]).at, quote_path(last).at);
 	for (size_t i = 0; i < a->addresses_count; i++)
 		uses_stdin |= !strcmp(a->addresses[i], "-") || !strncmp(a->addresses[i], "-@", 2);

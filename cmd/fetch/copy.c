@@ -194,7 +194,7 @@ static enum kmeta_status explain(struct fetch *f, enum kmeta_status status,
 	         message, f->out,
 	         why->code == KMETA_LOG_GONE
 	                 ? "--over-gap continues with what the leader still has"
-	                 : "fetch into another directory, and see kmeta-diff --log");
+	                 : "fetch into another directory, and see kmeta diff --log");
 	return KMETA_FAILED;
 }
 

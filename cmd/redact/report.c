@@ -87,7 +87,7 @@ void redact_report(struct redact *r)
 		"lengths, times, offsets, sizes, %sids of nodes, numbers in configurations, and "
 		"which settings are set\n",
 		r->hide_ids ? "" : "random ids, the cluster's id, ");
-	kmeta_buffer_format(out, "next: check it with kmeta-dump before you send it\n");
+	kmeta_buffer_format(out, "next: check it with kmeta dump before you send it\n");
 }
 
 /* ---- the map ---- */

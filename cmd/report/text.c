@@ -361,15 +361,15 @@ static void say_commands(struct report *r)
 	if (r->has_bad) {
 		const int64_t stop = r->bad_offset + AROUND < end ? r->bad_offset + AROUND : end;
 
-		snprintf(text, sizeof(text), "kmeta-dump --offset=%lld..%lld",
+		snprintf(text, sizeof(text), "kmeta dump --offset=%lld..%lld",
 		         (long long)r->bad_offset, (long long)stop - 1);
 		say_command(r, text, "");
 		snprintf(text, sizeof(text), "@%lld", (long long)r->bad_offset);
-		say_command(r, "kmeta-image --problems", text);
+		say_command(r, "kmeta image --problems", text);
 	}
-	say_command(r, "kmeta-history --brokers", "");
+	say_command(r, "kmeta history --brokers", "");
 	snprintf(text, sizeof(text), "@%lld", (long long)r->last_offset + 1);
-	say_command(r, "kmeta-image --problems", text);
+	say_command(r, "kmeta image --problems", text);
 }
 
 static enum kmeta_status say_tail(struct report *r, struct kmeta_finding *why)

@@ -422,7 +422,7 @@ static enum kmeta_status scan_segment(const char *path, int64_t first, struct se
 			status =
 				finding_refuse(why, KMETA_CANNOT_WRITE, NULL,
 			                       "%s: byte %lld: the copy is damaged before its end, "
-			                       "and was not changed: see kmeta-verify, and fetch "
+			                       "and was not changed: see kmeta verify, and fetch "
 			                       "into another directory",
 			                       path, (long long)end->position);
 			break;

@@ -420,7 +420,7 @@ enum kmeta_status logdir_open(struct logdir *dir, const char *path, bool empty,
 			status = finding_set(why, KMETA_NOT_A_LOG,
 			                     "neither a metadata directory nor a log directory: it "
 			                     "has no segment, no checkpoint and no "
-			                     "__cluster_metadata-0; kmeta-info says what it is");
+			                     "__cluster_metadata-0; kmeta info says what it is");
 	}
 	if (status != KMETA_OK)
 		logdir_release(dir);

@@ -169,5 +169,5 @@ load browse_terminal
 	send G
 	eventually says '100%.*selecting'
 	send y
-	eventually says '^more than 100000 lines are selected: kmeta-dump --offset=A..B'
+	eventually says '^more than 100000 lines are selected: kmeta dump --offset=A..B'
 }

@@ -203,7 +203,7 @@ PYTHON
 	[ "$status" -eq 2 ]
 	said 'standard input can be read only once'
 	press '=' 80x24 "$node"
-	shows 'there is no other log: kmeta-browse LOG OTHER'
+	shows 'there is no other log: kmeta browse LOG OTHER'
 }
 
 @test "topics of other clusters, and checkpoints, cause no errors" {

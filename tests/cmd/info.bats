@@ -398,7 +398,7 @@ of_topic() {
 	for command in image verify; do
 		run "$KMETA_BIN/kmeta-$command" top
 		[ "$status" -eq 2 ]
-		has "no __cluster_metadata-0; kmeta-info says what it is"
+		has "no __cluster_metadata-0; kmeta info says what it is"
 	done
 }
 

@@ -132,7 +132,7 @@ events() {
 		"! 2026-11-24T14:15:33.348Z  @378       broker-shutting-down  broker 12: 51 leaders moved (11: 51)" \
 		"back after 10 s" "Settings changed before the first bad event" "compression.type=zstd" \
 		"Without leader" "__transaction_state/0  21 s, and still so for the last 11 s" "after-change-0/0  11 s, still so" "Problems at the end" \
-		"kmeta-dump --offset=378..477 $log"; do
+		"kmeta dump --offset=378..477 $log"; do
 		grep -qF -- "$part" <<<"$output" || { echo "$part" && false; }
 	done
 }
@@ -315,9 +315,9 @@ acts() {
 	# The first bad event is a few records before the end.
 	report_of --offset=950.. "$log@1020"
 	[ "$status" -eq 0 ]
-	first=$(sed -nE 's/^  kmeta-dump --offset=([0-9]+)\.\..*/\1/p' <<<"$output")
+	first=$(sed -nE 's/^  kmeta dump --offset=([0-9]+)\.\..*/\1/p' <<<"$output")
 	[ "$first" -gt 920 ]
-	grep -qF "  kmeta-dump --offset=$first..1019 $log" <<<"$output"
+	grep -qF "  kmeta dump --offset=$first..1019 $log" <<<"$output"
 	[ "$("$KMETA_BIN/kmeta-dump" -o json --offset="$first..1019" "$log" | wc -l)" = "$((1020 - first))" ]
 }
 

@@ -326,12 +326,12 @@ times=('dump LOG --time={}..' 'dump LOG --time=..{}' 'report -o json LOG --time=
 }
 
 @test "too many addresses, a file of SQL, and the lists of tables" {
-	ends 2 'kmeta-diff compares two' 'image LOG LOG@5'
+	ends 2 'kmeta diff compares two' 'image LOG LOG@5'
 	ends 2 "'third' is one too many" 'diff LOG LOG third'
 	ends 0 "$(kmeta image -o hash LOG@5 && kmeta image -o hash LOG)" 'image -o hash LOG@5 LOG'
 	ends 2 '@1174  LOG' 'image -o hash ./nowhere LOG'
 	echo 'select 1' >my.sql
-	ends 2 'kmeta-sql LOG <my.sql' 'sql LOG my.sql'
+	ends 2 'kmeta sql LOG <my.sql' 'sql LOG my.sql'
 	ends 0 $'\npartitions\n' 'sql LOG .tables'
 	ends 0 $'type\ntopics,topic,TEXT\ntopics,topic_id,TEXT' 'sql -o csv LOG {}' '.schema topics'
 	ends 2 'only .tables and .schema' 'sql LOG .mode'

@@ -81,7 +81,7 @@ static enum kmeta_status refuse_selection(struct kmeta_finding *why)
 {
 	*why = (struct kmeta_finding){ .code = KMETA_BAD_ARGUMENT, .position = -1, .offset = -1 };
 	snprintf(why->message, sizeof(why->message),
-	         "more than %d lines are selected: kmeta-dump --offset=A..B writes any number",
+	         "more than %d lines are selected: kmeta dump --offset=A..B writes any number",
 	         SELECTED_LIMIT);
 	return KMETA_FAILED;
 }

@@ -128,7 +128,7 @@ static void history_done(void *context)
 	} else if (!changes) {
 		content_line(&h->made, 0, "", "no record in the log changed it");
 	} else if (h->left_out) {
-		model_say(s->model, "the last %zu of %zu changes: kmeta-history shows all", changes,
+		model_say(s->model, "the last %zu of %zu changes: kmeta history shows all", changes,
 		          changes + h->left_out);
 	} else {
 		model_say(s->model, changes == 1 ? "%zu change" : "%zu changes", changes);

@@ -434,7 +434,7 @@ void nodes_draw(struct screen *s, struct area area)
 		grid_format(&s->grid, area, 0, STYLE_DIM, "%s",
 		            s->model->others_count
 		                    ? "the files were replaced: = compares them again"
-		                    : "there is no other log: kmeta-browse LOG OTHER... compares");
+		                    : "there is no other log: kmeta browse LOG OTHER... compares");
 		return;
 	}
 	if (job_is_running(&s->model->task.job) && !v->are_compared) {
