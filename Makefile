@@ -236,7 +236,7 @@ $(OUT)/descriptions.c: tools/terminal-descriptions
 	@mkdir -p $(@D)
 	$(call say,GEN )tools/terminal-descriptions >$@
 
-PRODUCT_OBJECTS = $(sort $(LIBRARY_OBJECTS) $(OUT)/commit.o $(foreach tool,kmeta $(TOOLS),$(call parts_of,$(tool))))
+PRODUCT_OBJECTS = $(sort $(LIBRARY_OBJECTS) $(OUT)/commit.o $(OUT)/pages.o $(foreach tool,kmeta $(TOOLS),$(call parts_of,$(tool))))
 
 ifdef ONE
 $(TOOLS:%=$(OUT)/cmd/%.o): private EXTRA_CFLAGS = -Dmain=main_of_$(notdir $*) -Wno-missing-prototypes
@@ -264,12 +264,19 @@ $(OUT)/script.c: libkmeta/plan/script.sh
 	$(call say,GEN ){ printf '#include "plan/plan.h"\n\nconst char *const plan_script_lines[] = {\n'; \
 	    sed -n '/^. ---- the same in every plan/,$$ { s/[\\"?]/\\&/g; s/.*/"&",/; p; }' $<; echo 'NULL };'; } >$@
 
+HELP_PAGES := tutorial questions troubleshooting recovery containers
+$(OUT)/pages.c: $(HELP_PAGES:%=docs/%.md)
+	@mkdir -p $(@D)
+	$(call say,GEN ){ printf '#include "cmd/common/pages.h"\n\nconst struct help_page help_pages[] = {\n'; \
+	    for page in $(HELP_PAGES); do echo "{ \"$$page\", (const char *const[]){"; \
+	        sed '/^<!--/d; s/[\\"?]/\\&/g; s/.*/"&",/' docs/$$page.md; echo 'NULL } },'; done; echo '{ NULL, NULL } };'; } >$@
+
 # Files that the build generates.
-$(OUT)/commit.o $(OUT)/descriptions.o $(OUT)/script.o: $(OUT)/%.o: $(OUT)/%.c $(OUT)/flags
+$(OUT)/commit.o $(OUT)/descriptions.o $(OUT)/script.o $(OUT)/pages.o: $(OUT)/%.o: $(OUT)/%.c $(OUT)/flags
 	$(call say,CC  )$(COMPILE) -I. -c -o $@ $<
 
 $(OUT)/kmeta: $(OUT)/cmd/kmeta.o $(OUT)/cmd/common/near.o $(OUT)/cmd/common/sibling.o $(OUT)/cmd/common/version.o \
-              $(OUT)/commit.o $(OUT)/libkmeta.a
+              $(OUT)/cmd/common/pager.o $(OUT)/cmd/common/scratch.o $(OUT)/commit.o $(OUT)/pages.o $(OUT)/libkmeta.a
 	$(call say,LD  )$(LINK)
 
 # ---- Tests: they link the archive, to use internal functions of the library ----
@@ -336,6 +343,7 @@ INSTALLED = $(OUT)/kmeta:$(PREFIX)/bin/kmeta \
             libkmeta/kmeta.h:$(PREFIX)/include/kmeta.h \
             $(foreach header,$(wildcard libkmeta/kmeta/*.h),$(header):$(PREFIX)/include/kmeta/$(notdir $(header))) \
             $(foreach section,1 3 5 7,$(call place,man/*.$(section),man/man$(section))) \
+            $(call place,README.md CHANGELOG.md,doc/kmeta) $(call place,docs/*.md,doc/kmeta/docs) \
             $(call place,completions/bash/*,bash-completion/completions) \
             $(call place,completions/zsh/*,zsh/site-functions) \
             $(call place,completions/fish/*,fish/vendor_completions.d)

@@ -3,7 +3,9 @@
  * kmeta.c: kmeta NAME runs kmeta-NAME, like git. Built with ONE=1, it has the commands inside, and
  * also answers to links with their names.
  */
+#include <errno.h>
 #include <limits.h>
+#include <signal.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -12,6 +14,8 @@
 #include "base/port.h"
 #include "base/quote.h"
 #include "common/near.h"
+#include "common/pager.h"
+#include "common/pages.h"
 #include "common/sibling.h"
 #include "common/version.h"
 
@@ -46,7 +50,7 @@ static const struct {
 	const char *word, *hint;
 } usual_words[] = {
 	{ "recover",
-	  "kmeta snapshot recovers a lost quorum, and kmeta DIR... says whether you need it" },
+	  "kmeta snapshot recovers a lost quorum, and kmeta DIR... says whether you need it; see kmeta help recovery" },
 	{ "restore", "kmeta snapshot restores a backup or an earlier moment" },
 	{ "repair",
 	  "kmeta salvage repairs a damaged log, and kmeta DIR... says whether you need it" },
@@ -88,6 +92,7 @@ static void become_command(const char *name, int argc, char **argv)
 static int list_commands(FILE *to)
 {
 	fputs("usage: kmeta DIR... | HOST:PORT         says what is wrong, and what to do\n"
+	      "       kmeta server.log                 says why Kafka stopped\n"
 	      "       kmeta COMMAND [ARGUMENT...]      runs kmeta-COMMAND\n"
 	      "       kmeta help COMMAND               shows its manual\n",
 	      to);
@@ -96,7 +101,10 @@ static int list_commands(FILE *to)
 			fprintf(to, "\n%s:\n", commands[i].task);
 		fprintf(to, "  %-10s%s\n", commands[i].name, commands[i].about);
 	}
-	fputs("\nkmeta(1) says which command answers which question.\n", to);
+	fputs("\nPages, for kmeta help PAGE:\n ", to);
+	for (const struct help_page *page = help_pages; page->name; page++)
+		fprintf(to, " %s", page->name);
+	fputc('\n', to);
 	return fflush(to) == 0 && to == stdout ? EXIT_CLEAN : EXIT_TROUBLE;
 }
 
@@ -123,6 +131,25 @@ static int refuse_command(const char *name)
 	return EXIT_TROUBLE;
 }
 
+static int show_help_page(const struct help_page *page)
+{
+	struct pager pager = { 0 };
+	bool is_written;
+
+	signal(SIGPIPE, SIG_IGN);
+	if (isatty(STDOUT_FILENO))
+		pager_choose(&pager, false);
+	/* Without a pager the terminal gets the text itself. */
+	if (pager.command)
+		pager_start(&pager);
+	for (const char *const *line = page->lines; *line; line++)
+		puts(*line);
+	is_written = (fflush(stdout) == 0 && !ferror(stdout)) || errno == EPIPE;
+	if (pager.running)
+		pager_finish(&pager);
+	return is_written ? EXIT_CLEAN : EXIT_TROUBLE;
+}
+
 /* Shows the manual page installed or built with this program, or else the output of --help. */
 static int help_command(const char *name)
 {
@@ -133,6 +160,9 @@ static int help_command(const char *name)
 	char *with_help[] = { program, option, NULL };
 	char path[PATH_MAX];
 
+	for (const struct help_page *page = help_pages; page->name; page++)
+		if (!strcmp(name, page->name))
+			return show_help_page(page);
 	for (size_t i = 0; i < sizeof(pages) / sizeof(pages[0]); i++)
 		if (isatty(STDOUT_FILENO) && sibling_find(path, pages[i], name, R_OK))
 			execlp("man", "man", path, NULL);
@@ -140,7 +170,7 @@ static int help_command(const char *name)
 	return refuse_command(name);
 }
 
-/* Accepts "kmeta-dump" for "dump", since messages and manuals use the full names. */
+/* Accepts "kmeta-dump" for "dump", since the manuals have the full names. */
 static const char *short_name(const char *name)
 {
 	static const char prefix[] = "kmeta-";

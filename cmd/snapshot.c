@@ -117,7 +117,8 @@ static const struct command_option snapshot_options[] = {
 	{ .name = "force",
 	  .help = "write it even if no node can lead, or unknown records are lost",
 	  .manual =
-	          "Write the result even if no node could ever become leader from it, or if an older release would ignore an ACL that denies.",
+	          "Write the result even if no node could ever become leader from it, `--epoch` is not above all that the disks have seen, "
+	          "records that kmeta does not know are lost, or an older release would ignore an ACL that denies.",
 	  TO_FLAG(struct snapshot, r.force) },
 	{ .name = "from-log",
 	  .group = GROUP_READING,

@@ -59,6 +59,7 @@ def add_commands(data: Path, commands: Path) -> None:
         section = data / 'data/share/man' / f'man{page.suffix[1:]}'
         section.mkdir(parents=True, exist_ok=True)
         shutil.copy(page, section)
+    shutil.copytree(ROOT / 'docs', data / 'data/share/doc/kmeta/docs')
 
 
 def describe(info: Path, platforms: list[str], licences: list[Path]) -> None:

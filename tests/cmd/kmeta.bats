@@ -49,6 +49,15 @@ kmeta() {
 	[ "$output" = "$("$KMETA_BIN/kmeta-stat" --help)" ]
 }
 
+@test "help PAGE prints a page of the documents" {
+	for page in tutorial questions troubleshooting recovery containers; do
+		diff <("$KMETA_BIN/kmeta" help $page) <(grep -v '^<!--' "$project/docs/$page.md")
+	done
+	command -v script >/dev/null || skip "no script(1)"
+	KMETA_PAGER='head -n 1' run script -qec "$KMETA_BIN/kmeta help tutorial" /dev/null
+	[[ $status = 0 && $output == '# Tutorial'? ]]
+}
+
 @test "the full name of a command works too, as in messages" {
 	kmeta kmeta-dump --limit=3 "$log"
 	[ "$status" -eq 0 ]
