@@ -120,6 +120,7 @@ static const struct command_option snapshot_options[] = {
 	          "Write the result even if no node could ever become leader from it, `--epoch` is not above all that the disks have seen, "
 	          "records that kmeta does not know are lost, or an older release would ignore an ACL that denies.",
 	  TO_FLAG(struct snapshot, r.force) },
+	CONFIG_OPTION,
 	{ .name = "from-log",
 	  .group = GROUP_READING,
 	  .help = "replay only segments, no checkpoints",

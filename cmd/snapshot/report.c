@@ -2,6 +2,7 @@
 /* report.c: prints what was written, and the warnings that apply. */
 #include <sys/stat.h>
 
+#include "plan/variables.h"
 #include "snapshot.h"
 
 /* ---- lines ---- */
@@ -210,6 +211,7 @@ void snapshot_report(struct snapshot *s)
 		say_made(s, &s->r.text);
 	}
 	say_beware(s, &s->r.text);
+	plan_set_variables(&s->r.plan, &s->common.configs);
 	s->common.different |= s->r.lost;
 	progress_hide(&s->common.progress);
 	if (s->format == PLAN_AS_JSON)

@@ -33,6 +33,7 @@ complete -c kmeta-snapshot -n 'not __fish_contains_opt past-holes' -l keep-log -
 complete -c kmeta-snapshot -n 'not __fish_contains_opt exact' -l topics -x -d 'Bring these topics back from the disks, as orders or orders:12'
 complete -c kmeta-snapshot -n 'not __fish_contains_opt topics' -l exact -d 'Write the state as it was, even if the disks are newer'
 complete -c kmeta-snapshot -l force -d 'Write it even if no node can lead, or unknown records are lost'
+complete -c kmeta-snapshot -l config -x -d 'The server.properties of a node'
 complete -c kmeta-snapshot -l from-log -d 'Replay only segments, no checkpoints'
 complete -c kmeta-snapshot -l log-of -x -d 'Take this disk\'s log, and only partitions from disks with another'
 complete -c kmeta-snapshot -n 'not __fish_contains_opt keep-log' -l past-holes -d 'If the log is damaged, keep all its sound records'

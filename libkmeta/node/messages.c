@@ -129,7 +129,8 @@ static struct kmeta_bytes path_before(struct kmeta_bytes line, const uint8_t *en
 
 static void note_paths(struct server_outputs *all, struct server_output *o, struct kmeta_bytes line)
 {
-	static const char *const files[] = { "/" METADATA_DIRECTORY, "/meta.properties", "/.lock" };
+	static const char *const files[] = { ("/" METADATA_DIRECTORY), "/meta.properties",
+		                             "/.lock" };
 	const uint8_t *end = NULL;
 
 	for (size_t i = 0; !end && i < sizeof(files) / sizeof(*files); i++)

@@ -105,3 +105,10 @@ codes() {
 	run -1 kmeta --config='node 3' disks.tar
 	[[ $output == *"    DIR='/var/lib/my data'"$'\n'*'"$DIR"'*"    CONFIG='$(pwd -P)/node 3'"$'\n    kafka-storage.sh format'* ]]
 }
+
+@test "so do the steps of a recovery" {
+	configure server.properties process.roles=controller node.id=1 metadata.log.dir=/meta log.dirs=/data
+	tar cf disk.tar -C "$quorum/node-1" .
+	run kmeta snapshot -n --voters=1 --out=new --config=server.properties disk.tar
+	[[ $output == *$'On node 1, put the new log in place:\n     DIR=/meta\n'* ]]
+}
