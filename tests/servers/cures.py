@@ -1,6 +1,7 @@
 # SPDX-License-Identifier: Apache-2.0
 """cures.py RELEASE [KEEP]: breaks a real cluster again and again, follows what `kmeta DIR` prints, and sees the fault gone.
 
+The script of -o sh changes the files, and other commands run as they are.
 KEEP gets the disks of each situation, as testdata/situations has them. It needs root.
 """
 import json
@@ -27,7 +28,7 @@ NOTHING_TO_TYPE = 'all is well|do not start|.* see that the other voters have a 
 
 class Night:
     def __init__(self, cluster, keep):
-        self.c, self.keep = cluster, keep
+        self.c, self.keep, self.script = cluster, keep, cluster.home / 'cure.sh'
 
     def addresses(self, nodes):
         return [f'node-{node}' for node in nodes] or [self.c.addresses()]
@@ -43,13 +44,20 @@ class Night:
         for node in nodes if self.keep else ():
             shutil.copytree(self.c.directory(node), f'{self.keep}/{name}/node-{node}',
                             ignore=shutil.ignore_patterns('*index', '.lock', '[a-z]*-[0-9]', '*-offset-checkpoint'))
-        return re.findall(r'^(?:first|then): (.*)\n(?:    (.*)\n)?', screen, re.M)
+        answer = self.c.kmeta('info', '-o', 'json', *self.addresses(nodes), statuses=(0, 1, 2))
+        steps = json.loads(answer.splitlines()[-1])['summary']['steps']
+        if any(step.get('inScript') for step in steps):
+            self.script.write_text(self.c.kmeta('info', '-o', 'sh', *self.addresses(nodes), statuses=(0, 1, 2)))
+        return steps
 
     def follow(self, steps, node=1):
         c = self.c
-        for text, command in steps:
-            if command:
-                c.shell(node, command, USER)
+        for step in steps:
+            text = step['text']
+            if step.get('inScript'):
+                c.shell(node, 'sh "$SCRIPT" </dev/null', USER, SCRIPT=self.script)
+            elif step['command']:
+                c.shell(node, step['command'], USER)
             elif named := re.match(START, text):
                 c.start([int(each) for each in re.findall(r'\d+', named[1])] or [node])
             elif named := re.match(r'start the controller at localhost:(\d+)', text):
@@ -161,9 +169,9 @@ def break_quorum(night, c):
     c.lose(3)
     c.shell(3, 'kafka-storage.sh format -t zzzzc3D4e5F6g7H8i9J0kQ -c "$CONFIG" --no-initial-controllers', USER)
     night.follow(night.see('wrong-cluster-id', 'another cluster', 1, 2, 3), 3)
-    *first_half, (_, second_half) = night.see('voter-formatted', 'remove-controller.*\n.*\n.*add-controller\n$', 3)
+    *first_half, second_half = night.see('voter-formatted', 'remove-controller.*\n.*\n.*add-controller\n$', 3)
     night.follow(first_half, 3)
-    night.cure('voter-removed', f'observer(?s:.*){re.escape(second_half)}', 3)
+    night.cure('voter-removed', f'observer(?s:.*){re.escape(second_half["command"])}', 3)
 
 
 def main(release, keep=None):
