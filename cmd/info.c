@@ -122,6 +122,8 @@ static enum kmeta_status read_addresses(struct info *i, struct kmeta_finding *wh
 	i->q.configs = &c->configs;
 	if (!configs_apply(&c->configs, (const char *const *)i->paths, count, &i->q.verifying))
 		return finding_memory(why);
+	i->q.now = common_now();
+	i->q.lists_all = i->verbose || i->format != PLAN_AS_TEXT;
 	i->q.flags = c->flags & ~(unsigned)KMETA_SHOW_COLOR;
 	return quorum_judge_disks(&i->q, (const char *const *)i->paths, count, why);
 }

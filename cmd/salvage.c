@@ -205,7 +205,8 @@ static enum kmeta_status salvage_run(struct common *c, struct kmeta_finding *why
 	if (status == KMETA_OK && !s->dry_run)
 		status = finish_place(s, why);
 	if (status == KMETA_OK) {
-		cure_by_salvaged_log(&s->plan, s->disks, s->out, s->is_lost);
+		cure_by_salvaged_log(&s->plan, s->disks, s->out,
+		                     s->is_lost && !cure_merge_keeps_state(s->merge));
 		report_made(s);
 	}
 	c->different |= s->is_lost;

@@ -255,8 +255,11 @@ static enum kmeta_status verify_addresses(struct common *c, struct kmeta_finding
 	v->library.points = points;
 	if (status == KMETA_OK) {
 		status = verify_with_configs(v, (const char *const *)paths, &totals, why);
-		progress_hide(&c->progress);
 		c->different = verify_is_failed(v, &v->verdict, &totals);
+		if (c->different && !totals.unreadable && !c->quiet &&
+		    v->library.checks & KMETA_CHECK_START)
+			verify_find_steps(v, paths, c->operands_count);
+		progress_hide(&c->progress);
 		verify_print_summary(v, &totals);
 		/* Only for text: the JSON summary has the number of findings. */
 		if (v->format == VERIFY_TEXT)
@@ -302,7 +305,7 @@ static const struct command verify_command = {
 	.options_count = sizeof(verify_options) / sizeof(verify_options[0]),
 	.texts = verify_texts,
 	.operands = verify_operands,
-	.takes = TAKES_NODES,
+	.takes = TAKES_DISKS,
 	.check = verify_check,
 	.is_about_state = true,
 	.takes_schemas = true,
@@ -317,6 +320,7 @@ int main(int argc, char **argv)
 	const int status = common_main(&v.common, argc, argv);
 
 	free(v.grouped);
+	kmeta_buffer_release(&v.steps);
 	verdict_release(&v.verdict);
 	kmeta_buffer_release(&v.voters);
 	return status;

@@ -1,12 +1,18 @@
 // SPDX-License-Identifier: Apache-2.0
 // Settings.java: prints the settings that a Kafka release knows, a line each: kind, tab, name.
+// A line of the kind "limit" has the least and the greatest value of a setting of topics too.
 // tools/import-settings runs it with the jars of a release.
 import java.lang.reflect.Method;
 import java.util.Collection;
+import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 
 public class Settings {
+    private static final Pattern RANGE = Pattern.compile("\\[(-?[0-9.]+),\\.\\.\\.(?:,(-?[0-9.]+))?\\]");
+
     /** What lists the names: releases have moved it from class to class. */
     private static final String[][] LISTS = {
         {"topic", "org.apache.kafka.storage.internals.log.LogConfig", "configNames"},
@@ -54,8 +60,23 @@ public class Settings {
         return names;
     }
 
+    /** The validators of ConfigDef keep their limits private, and print them as [1,...] or [0,...,1]. */
+    private static void printLimits(String type) throws ReflectiveOperationException {
+        Object copy = member(type, "configDefCopy");
+        if (copy == null)
+            return;
+        for (Object key : ((Map<?, ?>) copy.getClass().getMethod("configKeys").invoke(copy)).values()) {
+            Matcher range = RANGE.matcher(String.valueOf(key.getClass().getField("validator").get(key)));
+            if (range.matches())
+                System.out.println("limit\t" + key.getClass().getField("name").get(key) + "\t" + range.group(1) + "\t"
+                    + (range.group(2) == null ? "INFINITY" : range.group(2)));
+        }
+    }
+
     public static void main(String[] arguments) throws ReflectiveOperationException {
         for (String[] list : LISTS) {
+            if (list[0].equals("topic"))
+                printLimits(list[1]);
             Object found = member(list[1], list[2]);
             if (found != null)
                 for (String name : names(found))

@@ -32,7 +32,6 @@ struct option_text {
 enum command_takes {
 	TAKES_LOGS,    /* all that have a metadata log */
 	TAKES_ONE_LOG, /* the only such one; several are listed, and the command ends */
-	TAKES_NODES,   /* those with a log, and those of nodes that have none */
 	TAKES_DISKS,   /* all, also the further ones of a broker */
 	TAKES_NO_PATH  /* its operands are not opened */
 };

@@ -35,35 +35,18 @@ static enum kmeta_status add_operand(struct opener *o, const char *path)
 
 /* ---- which of the directories a command takes ---- */
 
-static int32_t node_id_at(const char *path)
+/* Leaves out the directories without a log. Without any log, the command says what they are. */
+static void drop_further_disks(struct search_result *found)
 {
-	struct kmeta_finding ignored; /* the command reports it */
-	struct kmeta_node node;
-
-	return kmeta_node_read(path, &node, &ignored) == KMETA_OK ? node.id : -1;
-}
-
-/* Leaves out the directories without a log; but not those of a node that has none, if "keeps_nodes". */
-static void drop_further_disks(struct search_result *found, bool keeps_nodes)
-{
-	int32_t with_log[SEARCH_FOUND];
 	size_t logs = 0, kept = 0;
 
 	for (size_t i = 0; i < found->count; i++)
-		if (found->at[i].has_log)
-			with_log[logs++] = keeps_nodes ? node_id_at(found->at[i].path) : -1;
-	/* Without any log, the command says what the directories are. */
-	if (!logs)
-		return;
-	numbers_sort(with_log, logs);
+		logs += found->at[i].has_log;
 	for (size_t i = 0; i < found->count; i++) {
-		const struct search_place place = found->at[i];
-
-		if (place.has_log ||
-		    (keeps_nodes && !numbers_have(with_log, logs, node_id_at(place.path))))
-			found->at[kept++] = place;
+		if (found->at[i].has_log || !logs)
+			found->at[kept++] = found->at[i];
 		else
-			free(place.path);
+			free(found->at[i].path);
 	}
 	found->count = kept;
 }
@@ -96,7 +79,7 @@ static enum kmeta_status add_found_places(struct opener *o, const char *path,
 	enum kmeta_status status = KMETA_OK;
 
 	if (takes != TAKES_DISKS)
-		drop_further_disks(found, takes == TAKES_NODES);
+		drop_further_disks(found);
 	if (takes == TAKES_ONE_LOG && found->count > 1 && found->at->has_log)
 		refuse_several_logs(o, path, found);
 	if (found->count == 1)

@@ -325,22 +325,6 @@ bool output_drain(struct output *out)
 	return output_flush(out);
 }
 
-void output_span(struct kmeta_buffer *out, int64_t milliseconds)
-{
-	static const struct {
-		int64_t milliseconds;
-		const char *one, *many;
-	} units[] = { { 86400000, "day", "days" },
-		      { 3600000, "hour", "hours" },
-		      { 60000, "minute", "minutes" },
-		      { 1000, "second", "seconds" } };
-	size_t u = 0;
-
-	while (u < 3 && milliseconds < 2 * units[u].milliseconds)
-		u++;
-	names_put_count(out, milliseconds / units[u].milliseconds, units[u].one, units[u].many);
-}
-
 size_t output_lines(const struct kmeta_buffer *text, size_t from)
 {
 	size_t count = 0;

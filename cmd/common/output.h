@@ -58,9 +58,6 @@ void output_close(struct output *out);
 
 #define output_count names_put_count
 
-/* Appends "9 days", "3 hours" or "22 seconds". */
-void output_span(struct kmeta_buffer *out, int64_t milliseconds);
-
 /* Counts the lines of a text, from a byte on. */
 size_t output_lines(const struct kmeta_buffer *text, size_t from);
 

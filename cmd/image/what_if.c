@@ -37,7 +37,7 @@ static void put_assumptions(struct kmeta_buffer *out, const struct image *i)
 	buffer_format(out, "the state @%lld is ",
 	              (long long)kmeta_image_moment(i->state).end_offset);
 	if (age_of_state(i) >= 0)
-		output_span(out, age_of_state(i));
+		names_put_span(out, age_of_state(i));
 	buffer_format(
 		out,
 		"%s; assumed for server.properties: min.insync.replicas=%d (--min-isr), no unclean elections",

@@ -129,7 +129,7 @@ static void put_checkpoint(struct info *i, const struct kmeta_info *info)
 	output_count(&i->common.out.buffer, info->bytes_behind, "byte", "bytes");
 	if (info->last_time > info->checkpoint_time && info->checkpoint_time > 0) {
 		SAY(i, ", ");
-		output_span(&i->common.out.buffer, info->last_time - info->checkpoint_time);
+		names_put_span(&i->common.out.buffer, info->last_time - info->checkpoint_time);
 	}
 	SAY(i, "\n");
 }

@@ -7,6 +7,8 @@
 #include <string.h>
 #include <wchar.h>
 
+#include "log/search.h"
+#include "node/disk.h"
 #include "verify.h"
 
 /* The result for one log. */
@@ -279,20 +281,19 @@ static void meter_start(void *context, const struct kmeta_start *start)
 	verdict_take_start(&m->verdict, start);
 }
 
-/* Makes all checks of one log. */
-static void verify_one(struct metered *m)
+/* Makes all checks of one log. "paths" are its own, and the further log directories of its node. */
+static void verify_one(struct metered *m, const char *const *paths, size_t count)
 {
 	struct verify *v = m->verify;
 	struct kmeta_verify_options options = v->library;
-	const char *const paths[] = { m->path };
 	const int64_t began = common_steady();
 	struct kmeta_finding why;
 
 	options.checks &= ~(unsigned)KMETA_CHECK_NODES;
-	options.points = &m->point;
+	options.points = count == 1 ? &m->point : NULL;
 	options.judged = meter_start;
 	if (options.checks &&
-	    kmeta_verify(paths, 1, &options, count_finding, m, &m->totals, &why) != KMETA_OK) {
+	    kmeta_verify(paths, count, &options, count_finding, m, &m->totals, &why) != KMETA_OK) {
 		m->is_unreadable = true;
 		common_report(&v->common, &why);
 	}
@@ -367,8 +368,10 @@ static bool is_repeated(const struct common *c, size_t number)
 }
 
 /* Adds a log. An invalid address gets a status too, so that alarms notice it. */
-static void take_log(struct meter *meter, const char *address)
+static void take_log(struct meter *meter, struct disk_list disks, size_t number)
 {
+	const char *address = meter->verify->common.operands[number], *paths[SEARCH_FOUND];
+	size_t count = 1;
 	struct metered *m = &meter->logs[meter->count];
 	struct kmeta_finding why;
 
@@ -381,7 +384,11 @@ static void take_log(struct meter *meter, const char *address)
 	if (common_address(&meter->verify->common, address, &m->path, &m->point, &why) ==
 	    KMETA_OK) {
 		meter->count++;
-		verify_one(m);
+		paths[0] = m->path;
+		for (size_t n = 0; n < disks.count && count < SEARCH_FOUND; n++)
+			if (disk_list_main(disks, disks.at[n]) == disks.at[number])
+				paths[count++] = disks.at[n]->info.address;
+		verify_one(m, paths, count);
 		return;
 	}
 	common_report(&meter->verify->common, &why);
@@ -395,12 +402,17 @@ void verify_prometheus(struct verify *v)
 	struct common *c = &v->common;
 	struct meter meter = { .verify = v,
 		               .logs = calloc(c->operands_count, sizeof(*meter.logs)) };
+	struct kmeta_finding ignored; /* the check of each log reports it */
+	struct disk_list disks;
 
 	if (!meter.logs)
 		common_usage(c, "out of memory");
+	if (disk_list_open(&disks, c->operands, c->operands_count, &ignored) != KMETA_OK)
+		disk_list_release(&disks);
 	for (size_t i = 0; i < c->operands_count; i++)
-		if (!is_repeated(c, i))
-			take_log(&meter, c->operands[i]);
+		if (!is_repeated(c, i) && !(disks.count && disk_list_main(disks, disks.at[i])))
+			take_log(&meter, disks, i);
+	disk_list_release(&disks);
 	verify_between(&meter);
 	progress_hide(&c->progress);
 	for (size_t i = 0; i < sizeof(metrics) / sizeof(metrics[0]); i++)

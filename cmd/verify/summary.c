@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* summary.c: prints the verdict and the counts of kmeta-verify. */
+#include "../common/plan_output.h"
 #include "verify.h"
 
 /* After more findings than this, the verdict may have left the screen. */
@@ -31,6 +32,8 @@ static void put_summary_json(struct verify *v, const struct kmeta_verify_totals 
 			(long long)t->first_offset, (long long)t->last_offset, t->first_epoch,
 			t->last_epoch, (long long)t->first_time, (long long)t->last_time);
 	verdict_put_json(&v->common.out.buffer, &v->verdict, t);
+	verify_put(v, v->steps.size ? ",\"steps\":" : "");
+	kmeta_buffer_add(&v->common.out.buffer, v->steps.at, v->steps.size);
 	verify_put(v, "}}\n");
 }
 
@@ -115,6 +118,7 @@ static void put_summary_text(struct verify *v, const struct kmeta_verify_totals 
 	put_verdict_line(v, t);
 	kmeta_buffer_add(out, findings.at, findings.size);
 	kmeta_buffer_release(&findings);
+	output_whole_lines(&v->common.out, kmeta_buffer_bytes(&v->steps));
 	put_counts_line(v, t);
 	if (v->told > SCREENFUL)
 		put_verdict_line(v, t);

@@ -17,6 +17,7 @@ struct verify {
 	const char *explain;        /* the code to explain, and check nothing; or NULL */
 	struct kmeta_buffer voters; /* of --static-voters, as int32_t */
 	int64_t told;               /* the number of findings, also those that --quiet hides */
+	struct kmeta_buffer steps;  /* in the format of the output; may be empty */
 	char *grouped;              /* the current file */
 };
 
@@ -41,6 +42,7 @@ bool verify_is_failed(const struct verify *v, const struct verdict *verdict,
 /* Verifies each address, compares them, and prints metrics. */
 void verify_prometheus(struct verify *v);
 
+void verify_find_steps(struct verify *v, char *const *paths, size_t count);
 void verify_print_summary(struct verify *v, const struct kmeta_verify_totals *t);
 
 #endif

@@ -251,3 +251,8 @@ bool port_is_locked(const char *path)
 #endif
 	return is_locked;
 }
+
+uint32_t port_user(void)
+{
+	return geteuid();
+}

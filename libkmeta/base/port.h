@@ -71,6 +71,9 @@ static inline const char *port_basename(const char *path)
 /* How many processors this process may use; at least 1. */
 size_t port_processors(void);
 
+/* The user of this process; 0 where there are no users. */
+uint32_t port_user(void);
+
 /* Asks for large pages, if the system has them. */
 void port_advise_large_pages(void *at, size_t size);
 

@@ -109,7 +109,6 @@ static bool find_parent(struct check_directory *d, const char *path)
 
 	if (!is_given && d->identity.is_missing)
 		return true;
-	d->is_parent_given = is_given;
 	d->parent = is_given ? strdup(path) : identity_parent(d->dir.path);
 	return d->parent;
 }

@@ -12,6 +12,7 @@
 #include "check/start_replay.h"
 #include "kmeta/check.h"
 #include "log/logdir.h"
+#include "node/disk.h"
 #include "node/identity.h"
 
 /* What to check at all addresses. */
@@ -56,7 +57,8 @@ struct check_directory {
 	struct kmeta_start start; /* the result of the check of the start */
 	struct timespec elected;  /* when quorum-state was written, before any check */
 	char *parent;             /* the log directory; NULL: the log was copied alone */
-	bool is_parent_given;     /* the address names it, and not the metadata directory */
+	struct disk *disk;        /* of the address; set it before the check of the start */
+	struct disk_list given;   /* all disks, since a node may have several */
 	struct check_epochs epochs;
 	bool damaged; /* part of a segment could not be read */
 	pthread_mutex_t lock;

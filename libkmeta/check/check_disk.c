@@ -3,8 +3,11 @@
 #include "check/check_disk.h"
 
 #include <dirent.h>
+#include <errno.h>
 #include <fcntl.h>
 #include <fnmatch.h>
+#include <limits.h>
+#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 #include <sys/stat.h>
@@ -13,6 +16,7 @@
 
 #include "base/finding.h"
 #include "base/path.h"
+#include "base/port.h"
 #include "node/identity.h"
 
 enum {
@@ -46,17 +50,20 @@ static const struct file_use log_directory_files[] = { { ".", ENTER, NULL },
 	                                               { ".lock", WRITE, NULL },
 	                                               { "meta.properties", READ, NULL },
 	                                               { "bootstrap.checkpoint", READ, NULL },
+	                                               { "*-offset-checkpoint", READ, NULL },
 	                                               { NULL, 0, NULL } };
 
-struct disk {
+struct disk_use {
 	const char *metadata, *log_directory;
+	const struct folders *folders;
 	struct findings *findings;
-	/* Kafka's user is taken to be the owner of most files that are not root's. 0: unknown. */
-	uid_t user;
+	uid_t user; /* see struct disk_owner */
 	gid_t group;
 	size_t lead; /* of that user, in a majority vote */
 	uint64_t log_bytes, checkpoint_bytes, segments;
 	bool is_denied;
+	size_t unwritable; /* for the user who asks */
+	struct kmeta_finding first_unwritable;
 };
 
 struct used_file {
@@ -65,10 +72,10 @@ struct used_file {
 	struct stat st;
 };
 
-typedef void file_visit(struct disk *d, const struct used_file *file);
+typedef void file_visit(struct disk_use *d, const struct used_file *file);
 
 /* Other checks report what cannot be read. */
-static void visit_directory(struct disk *d, const char *path, const struct file_use *uses,
+static void visit_directory(struct disk_use *d, const char *path, const struct file_use *uses,
                             file_visit *visit)
 {
 	DIR *directory = path ? opendir(path) : NULL;
@@ -88,15 +95,31 @@ static void visit_directory(struct disk *d, const char *path, const struct file_
 	closedir(directory);
 }
 
-static void visit_used_files(struct disk *d, file_visit *visit)
+static void visit_partition_folders(struct disk_use *d, file_visit *visit)
 {
+	for (size_t i = 0; d->log_directory && i < d->folders->count; i++) {
+		const struct folder *folder = &d->folders->at[i];
+		const struct used_file file = { .directory = d->log_directory,
+			                        .name = folder->name,
+			                        .use = metadata_files,
+			                        .st = { .st_uid = folder->user,
+			                                .st_gid = folder->group,
+			                                .st_mode = folder->mode } };
+
+		visit(d, &file);
+	}
+}
+
+static void visit_used_files(struct disk_use *d, file_visit *visit)
+{
+	visit_partition_folders(d, visit);
 	visit_directory(d, d->metadata, metadata_files, visit);
 	visit_directory(d, d->log_directory, log_directory_files, visit);
 }
 
 /* ---- names, sizes and owners ---- */
 
-static void vote_for_owner(struct disk *d, const struct stat *st)
+static void vote_for_owner(struct disk_use *d, const struct stat *st)
 {
 	if (!st->st_uid)
 		return;
@@ -107,7 +130,7 @@ static void vote_for_owner(struct disk *d, const struct stat *st)
 	d->lead = st->st_uid == d->user ? d->lead + 1 : d->lead - 1;
 }
 
-static void report_stray_file(struct disk *d, const struct used_file *file)
+static void report_stray_file(struct disk_use *d, const struct used_file *file)
 {
 	char *path = logdir_join(file->directory, file->name);
 	struct kmeta_finding finding;
@@ -120,7 +143,7 @@ static void report_stray_file(struct disk *d, const struct used_file *file)
 	free(path);
 }
 
-static void survey_used_file(struct disk *d, const struct used_file *file)
+static void survey_used_file(struct disk_use *d, const struct used_file *file)
 {
 	const size_t digits = strspn(file->name, "0123456789");
 	const uint64_t size = (uint64_t)file->st.st_size;
@@ -137,13 +160,18 @@ static void survey_used_file(struct disk *d, const struct used_file *file)
 		report_stray_file(d, file);
 }
 
-static void check_access(struct disk *d, const struct used_file *file)
+static const char *name_for_people(const struct used_file *file)
+{
+	return strcmp(file->name, ".") != 0 ? file->name : "the directory";
+}
+
+static void check_access(struct disk_use *d, const struct used_file *file)
 {
 	const bool is_own = file->st.st_uid == d->user;
 	const mode_t allowed = file->st.st_mode >> (is_own                        ? 6
 	                                            : file->st.st_gid == d->group ? 3
 	                                                                          : 0);
-	const char *name = file->use->access == ENTER ? "the directory" : file->name;
+	const char *name = name_for_people(file);
 	const char *verb = allowed & READ ? "write" : "read";
 
 	if (d->is_denied || (allowed & file->use->access) == file->use->access)
@@ -161,10 +189,39 @@ static void check_access(struct disk *d, const struct used_file *file)
 			(unsigned)d->user);
 }
 
+/* In a container, the user who asks is often that of Kafka. */
+static void check_own_access(struct disk_use *d, const struct used_file *file)
+{
+	char path[PATH_MAX];
+
+	if (file->use->access == READ ||
+	    (file->st.st_uid == port_user() && file->st.st_mode & S_IWUSR))
+		return;
+	snprintf(path, sizeof(path), "%s/%s", file->directory, file->name);
+	if (access(path, W_OK) == 0 || errno != EACCES || d->unwritable++)
+		return;
+	finding_set(&d->first_unwritable, KMETA_NOT_WRITABLE, "%.100s, which belongs to user %u",
+	            name_for_people(file), (unsigned)file->st.st_uid);
+	d->first_unwritable.file = file->directory;
+}
+
+static void check_rights(struct disk_use *d)
+{
+	if (d->user)
+		visit_used_files(d, check_access);
+	if (port_user() && !d->is_denied)
+		visit_used_files(d, check_own_access);
+	if (d->unwritable)
+		findings_add(d->findings, KMETA_NOT_WRITABLE, d->first_unwritable.file, -1, -1,
+		             "you (user %u) may not write %.130s%s: Kafka must not run as you",
+		             (unsigned)port_user(), d->first_unwritable.message,
+		             d->unwritable > 1 ? ", and other files" : "");
+}
+
 /* ---- the file system ---- */
 
 /* A file system without a limit has 0 blocks or inodes. Only root may use reserved blocks. */
-static void check_space(const struct disk *d, const char *path, const struct statvfs *fs)
+static void check_space(const struct disk_use *d, const char *path, const struct statvfs *fs)
 {
 	const uint64_t room = (uint64_t)fs->f_bavail * fs->f_frsize;
 	const uint64_t to_start = (BLOCKS_TO_START + 2 * d->segments) * fs->f_frsize +
@@ -184,20 +241,26 @@ static void check_space(const struct disk *d, const char *path, const struct sta
 		             (unsigned long long)fs->f_favail);
 }
 
-void check_disk(const char *metadata, const char *log_directory, struct findings *findings)
+void check_disk(struct disk *disk, const char *metadata, const char *log_directory,
+                struct findings *findings)
 {
-	struct disk d = { .metadata = metadata,
-		          .log_directory = log_directory,
-		          .findings = findings };
-	const char *path = !log_directory || access(metadata, F_OK) == 0 ? metadata : log_directory;
+	struct disk_use d = { .metadata = metadata,
+		              .log_directory = log_directory,
+		              .folders = &disk->folders,
+		              .findings = findings };
+	const char *path = !log_directory || (metadata && access(metadata, F_OK) == 0)
+	                           ? metadata
+	                           : log_directory;
 	struct statvfs fs;
 
 	visit_used_files(&d, survey_used_file);
 	/* An archive does not tell the free space, and its files here all belong to one user. */
 	if (path_is_unpacked(path))
 		return;
-	if (d.user)
-		visit_used_files(&d, check_access);
+	disk->owner = (struct disk_owner){ d.user, d.group };
+	check_rights(&d);
+	if (!metadata)
+		return;
 	if (statvfs(path, &fs) < 0)
 		findings_add(findings, KMETA_NOT_CHECKED, path, -1, -1,
 		             "start: the free space is unknown");

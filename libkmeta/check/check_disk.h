@@ -4,11 +4,13 @@
 #define KMETA_CHECK_CHECK_DISK_H
 
 #include "base/findings.h"
+#include "node/disk.h"
 
 /*
- * Adds findings about a metadata directory, which may be missing, and the log directory above it,
- * which may be NULL. They borrow both paths.
+ * Adds findings about a metadata directory, which may be missing, and the log directory above it.
+ * Either path may be NULL; the findings borrow both. Sets the owner of the disk.
  */
-void check_disk(const char *metadata, const char *log_directory, struct findings *findings);
+void check_disk(struct disk *disk, const char *metadata, const char *log_directory,
+                struct findings *findings);
 
 #endif

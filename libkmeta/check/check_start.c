@@ -5,15 +5,16 @@
  */
 #include "check/check_start.h"
 
-#include <dirent.h>
 #include <fnmatch.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
-#include <sys/stat.h>
 
 #include "base/finding.h"
+#include "check/check_broker.h"
 #include "check/check_disk.h"
+#include "check/start_settings.h"
+#include "node/evidence.h"
 
 /* ---- findings about files that keep Kafka from starting; start_rules.c has the records ---- */
 
@@ -173,40 +174,33 @@ static void check_log_start(struct check_directory *d)
 
 /* ---- the directory: Kafka's MetaPropertiesEnsemble and LogManager ---- */
 
-static bool is_folder(const char *directory, const char *name)
+/* False: out of memory. */
+static bool take_evidence(const struct check_directory *d)
 {
-	char path[4096];
-	struct stat st;
+	const struct kmeta_image *image = d->server.image;
 
-	snprintf(path, sizeof(path), "%s/%s", directory, name);
-	return stat(path, &st) == 0 && S_ISDIR(st.st_mode);
+	d->disk->fits_folders = image && d->is_replayed;
+	for (size_t n = 0; image && n < d->given.count; n++) {
+		struct disk *disk = d->given.at[n];
+
+		if (!evidence_take(disk, image, disk == d->disk, d->given))
+			return false;
+		d->disk->fits_folders &= evidence_fits(disk, image);
+	}
+	return true;
 }
 
-/* Only a broker looks at the folders, and only in log.dirs, where its partitions are. */
-static void check_folders(struct check_directory *d)
+static void check_log_directories(struct check_directory *d)
 {
-	const bool is_of_broker = !d->wishes->servers.controllers || info_has_partitions(d->parent);
-	DIR *directory = is_of_broker || d->is_parent_given ? opendir(d->parent) : NULL;
-	const struct dirent *entry;
-	struct info_name parts;
-	struct kmeta_finding why;
+	check_broker_disk(d->disk, !d->wishes->servers.controllers, &d->findings, &d->stops);
+	for (size_t n = 0; n < d->given.count; n++) {
+		struct disk *further = d->given.at[n];
 
-	while (directory && (entry = readdir(directory)) != NULL) {
-		if (!strcmp(entry->d_name, ".") || !strcmp(entry->d_name, "..") ||
-		    !strcmp(entry->d_name, "remote-log-index-cache") ||
-		    info_take_name(&parts, entry->d_name) || !is_folder(d->parent, entry->d_name))
+		if (disk_list_main(d->given, further) != d->disk)
 			continue;
-		finding_set(&why, KMETA_STRAY_FOLDER,
-		            "'%.100s' \"is not in the form of topic-partition\", which stops a "
-		            "broker if this is one of its log.dirs",
-		            entry->d_name);
-		why.file = d->parent;
-		findings_keep(&d->findings, &why);
-		if (is_of_broker)
-			start_stops_add(&d->stops, (struct servers)BROKERS(RELEASES_ALL), &why);
+		check_broker_disk(further, true, &d->findings, &d->stops);
+		check_disk(further, NULL, disk_log_directory(further), &d->findings);
 	}
-	if (directory)
-		closedir(directory);
 }
 
 static void check_properties_exist(struct check_directory *d)
@@ -428,19 +422,20 @@ enum kmeta_status start_check(struct check_directory *d)
 		keep_start_alone(d);
 	}
 	check_properties_exist(d);
-	if (d->parent)
-		check_folders(d);
-	check_disk(d->dir.path, d->parent, &d->findings);
+	check_disk(d->disk, d->dir.path, d->parent, &d->findings);
 	check_log_start(d);
 	check_static_voters(d);
 	take_all_stops(d);
-	if (load_start_state(d) != KMETA_OK)
+	if (load_start_state(d) != KMETA_OK || !take_evidence(d))
+		return KMETA_FAILED;
+	check_log_directories(d);
+	if (d->state.is_known && d->server.image && !start_check_settings(d))
 		return KMETA_FAILED;
 	if (d->state.is_known) {
 		check_only_voter(d);
 		check_any_voter(d);
-		take_stops(d, &d->findings);
 	}
+	take_stops(d, &d->findings);
 	check_quorum_state_version(d);
 	doubt_order(d);
 	doubt_compressed(d);

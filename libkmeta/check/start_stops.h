@@ -31,7 +31,8 @@ static inline release_set servers_releases(struct servers servers)
 /* A healthy log has such reasons too, since no log is for all releases. */
 static inline bool start_is_about_release(const struct kmeta_finding *reason)
 {
-	return reason->code == KMETA_WRONG_RELEASE || reason->code == KMETA_NEEDS_UNSTABLE;
+	return reason->code == KMETA_WRONG_RELEASE || reason->code == KMETA_NEEDS_UNSTABLE ||
+	       reason->code == KMETA_REFUSED_SETTING;
 }
 
 struct start_stops {

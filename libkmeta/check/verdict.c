@@ -11,7 +11,7 @@
 /* A broker logs a record that it cannot apply, and may go on without it. */
 static const struct {
 	const char *name, *at_record;
-} roles[KMETA_AS_COUNT] = { { "controller", "ends" }, { "broker", "fails" } };
+} roles[KMETA_AS_COUNT] = { { "controller", "exits" }, { "broker", "fails" } };
 
 static bool asks_for_role(const struct verdict *v, int role)
 {
@@ -39,6 +39,23 @@ static bool is_named_as(const struct kmeta_finding *finding, enum kmeta_named na
 	return finding->file && kmeta_file_named(finding->file, &ignored) == named;
 }
 
+const char *verdict_risk(enum kmeta_code code)
+{
+	switch (code) {
+	case KMETA_OTHER_NODE_ID:
+		return "meta.properties has the wrong node id, so a start puts the partitions aside";
+	case KMETA_STRAY_PARTITION:
+		return "a start puts partitions with records aside, or deletes them";
+	case KMETA_PUT_ASIDE:
+		return "a broker has put partitions with records aside";
+	case KMETA_BAD_OFFSETS_FILE:
+	case KMETA_BAD_PARTITION_FILE:
+		return "a corrupt file takes a log directory offline";
+	default:
+		return NULL;
+	}
+}
+
 void verdict_take_finding(struct verdict *v, const struct kmeta_finding *finding)
 {
 	const enum kmeta_code code = finding->code;
@@ -48,8 +65,10 @@ void verdict_take_finding(struct verdict *v, const struct kmeta_finding *finding
 	                       (unknown_is_code(code) || code == KMETA_ODD_VALUE);
 	v->has_bad_disk |= code == KMETA_UNREADABLE;
 	v->is_damaged |= code == KMETA_CONTROLLER_ENDS;
+	if (!v->risk && verdict_risk(code))
+		v->risk = code;
 	if (code == KMETA_WRONG_RELEASE || code == KMETA_OTHER_VOTERS ||
-	    code == KMETA_NO_PROPERTIES) {
+	    code == KMETA_NO_PROPERTIES || verdict_risk(code)) {
 		v->harmless_errors++;
 	} else if (!v->has_offset && kmeta_code_severity(code) == KMETA_ERROR &&
 	           finding->offset >= 0 && is_named_as(finding, KMETA_NAMED_SEGMENT) &&
@@ -157,8 +176,9 @@ static void judge_role(struct verdict *v, const struct kmeta_start *start, int r
 	if (!is_worst_outlook(v, start, outlook))
 		return;
 	if (outlook == OUTLOOK_CONDITION) {
-		SAY(v, "Kafka %s does not start from it by default: %s", r->unstable_release,
-		    r->stop->message);
+		SAY(v,
+		    "Kafka %s can start from it only with unstable.feature.versions.enable=true: %s",
+		    r->unstable_release, r->stop->message);
 	} else if (asks_for_role(v, other) && outlook_of_role(&start->roles[other]) == outlook) {
 		say_both_roles(v, r);
 	} else {
@@ -170,19 +190,18 @@ static void judge_role(struct verdict *v, const struct kmeta_start *start, int r
 	}
 }
 
-static void judge_obstacle(struct verdict *v, const struct kmeta_start *start)
+/* People mount a disk read-only to show it to kmeta, so that counts only if they ask about a start. */
+static const struct kmeta_finding *judge_obstacle(struct verdict *v,
+                                                  const struct kmeta_start *start)
 {
-	const struct kmeta_role_start *controller = &start->roles[KMETA_AS_CONTROLLER];
-	const bool is_read_only = start->obstacle->code == KMETA_READ_ONLY;
+	const struct kmeta_finding *obstacle = start->obstacle;
 
-	if (!is_worst_outlook(v, start, is_read_only ? OUTLOOK_CONDITION : OUTLOOK_REFUSED))
-		return;
-	SAY(v, "Kafka does not start from it as it is: %s", start->obstacle->message);
-	if (is_read_only && controller->first_release) {
-		SAY(v, "; its content suits ");
-		verdict_put_releases(&v->consequence, controller->first_release,
-		                     controller->last_release);
-	}
+	v->needs_write_access |= obstacle && obstacle->code == KMETA_READ_ONLY;
+	if (!obstacle || (obstacle->code == KMETA_READ_ONLY && !verdict_is_about_start(v)))
+		return NULL;
+	if (is_worst_outlook(v, start, OUTLOOK_REFUSED))
+		SAY(v, "Kafka does not start from it as it is: %s", obstacle->message);
+	return obstacle;
 }
 
 static void judge_loss(struct verdict *v, const struct kmeta_start *start)
@@ -202,19 +221,17 @@ static void judge_loss(struct verdict *v, const struct kmeta_start *start)
 
 void verdict_take_start(struct verdict *v, const struct kmeta_start *start)
 {
-	const struct kmeta_finding *obstacle = start->obstacle;
-
 	v->is_damaged |= start->other_errors > 0 || start->cut_offset >= 0;
 	v->has_warnings |= start->other_warnings > 0;
 	v->lacks_properties |= start->lacks_properties;
 	v->is_quick |= start->is_quick;
 	for (int role = 0; role < KMETA_AS_COUNT; role++) {
-		v->refuses[role] |= !start->roles[role].starts || obstacle;
+		v->refuses[role] |= !start->roles[role].starts;
 		if (asks_for_role(v, role))
 			judge_role(v, start, role);
 	}
-	if (obstacle)
-		judge_obstacle(v, start);
+	if (judge_obstacle(v, start))
+		v->refuses[KMETA_AS_CONTROLLER] = v->refuses[KMETA_AS_BROKER] = true;
 	if (start->doubt && unknown_is_code(start->doubt->code)) {
 		if (is_worst_outlook(v, start, OUTLOOK_UNKNOWN))
 			SAY(v, "kmeta cannot tell what starts from it");
@@ -253,8 +270,10 @@ static const char *verdict_word(const struct verdict *v, const struct kmeta_veri
 		return "cannot start";
 	if (v->outlook == OUTLOOK_MISSING)
 		return "incomplete";
+	if (v->risk)
+		return "at risk";
 	return t->errors || t->warnings || v->has_warnings || v->outlook == OUTLOOK_UNKNOWN
-	               ? "whole"
+	               ? VERDICT_WITH_WARNINGS
 	               : "clean";
 }
 
@@ -305,6 +324,10 @@ void verdict_put(struct kmeta_buffer *out, const struct verdict *v,
 	}
 	if (!t->judged)
 		return;
+	if (v->risk && !is_damaged && v->outlook < OUTLOOK_MISSING) {
+		kmeta_buffer_format(out, "%s %s", names_writer ? ";" : ":", verdict_risk(v->risk));
+		return;
+	}
 	kmeta_buffer_format(out, names_writer ? "; " : ": ");
 	kmeta_buffer_add(out, v->consequence.at, v->consequence.size);
 	out->failed |= v->consequence.failed;

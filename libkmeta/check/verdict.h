@@ -6,11 +6,14 @@
 #include "base/unknown.h"
 #include "kmeta/check.h"
 
+/* The first words, if nothing is damaged, but not all is as Kafka writes it. */
+#define VERDICT_WITH_WARNINGS "no damage"
+
 /* What happens at a start, the worst last. */
 enum outlook {
 	OUTLOOK_STARTS,
 	OUTLOOK_NEW,       /* only formatted */
-	OUTLOOK_CONDITION, /* Kafka starts with another setting or mount */
+	OUTLOOK_CONDITION, /* Kafka starts with another setting */
 	OUTLOOK_UNKNOWN,   /* kmeta does not know the software that wrote it */
 	OUTLOOK_PARTLY,    /* a fault stops some releases */
 	OUTLOOK_MISSING,
@@ -30,15 +33,20 @@ struct verdict {
 
 	/* Of all directories. */
 	bool refuses[KMETA_AS_COUNT];
-	bool needs_unstable, lacks_properties, has_bad_disk, is_damaged, has_warnings;
+	bool lacks_properties, has_bad_disk, is_damaged, has_warnings;
+	bool needs_unstable, needs_write_access;
 	bool is_quick;     /* see struct kmeta_start */
 	bool has_lost_end; /* the log had more records than Kafka keeps */
 	struct unknown_tally unknown;
 	int64_t unknown_warnings; /* those that such software explains */
 	bool has_offset;
 	int64_t offset;          /* of the damage */
+	enum kmeta_code risk;    /* the first error beside the log; KMETA_SOUND: none */
 	int64_t harmless_errors; /* those that a sound log can have */
 };
+
+/* Says what an error beside the metadata log leads to. NULL: it is no such error. */
+const char *verdict_risk(enum kmeta_code code);
 
 void verdict_take_finding(struct verdict *v, const struct kmeta_finding *finding);
 void verdict_take_start(struct verdict *v, const struct kmeta_start *start);

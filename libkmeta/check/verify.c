@@ -9,8 +9,10 @@
 #include "base/buffer.h"
 #include "base/finding.h"
 #include "base/options.h"
+#include "check/check_broker.h"
 #include "check/check_start.h"
 #include "kmeta/whatif.h"
+#include "node/small_files.h"
 #include "record/batch.h"
 
 /* TRIES: how often to check a directory again if Kafka deletes files meanwhile. */
@@ -203,9 +205,10 @@ static void fail_place(struct verifier *v, const struct check_directory *p, cons
 
 /* FAILED: the address could not be opened or checked. */
 static enum kmeta_status check_address(struct verifier *v, struct check_directory *p,
-                                       const char *address, struct kmeta_point until,
+                                       struct disk *disk, struct kmeta_point until,
                                        struct kmeta_finding *why)
 {
+	const char *address = disk->info.address;
 	enum kmeta_status status;
 
 	for (int tries = 1;; tries++) {
@@ -219,6 +222,8 @@ static enum kmeta_status check_address(struct verifier *v, struct check_director
 		check_directory_release(p);
 	}
 	report_unknown_once(p);
+	p->disk = disk;
+	p->given = v->given;
 	if (check_directory_is_judged(p)) {
 		if (start_check(p) == KMETA_OK)
 			start_answer(p, address);
@@ -256,6 +261,43 @@ static void give_overview(struct verifier *v, const struct check_directory *d, s
 		verifier_fail(v, disk->info.address, &why);
 }
 
+bool verifier_checks_partitions(const struct verifier *v)
+{
+	for (size_t n = 0; v->options.points && n < v->given.count; n++)
+		if (v->options.points[n].kind != KMETA_POINT_END)
+			return false;
+	return v->wishes.checks & KMETA_CHECK_START && !v->wishes.checksum_only;
+}
+
+/* Reads them before any log, so that those of a running broker are never ahead of it. */
+static void read_all_folders(struct verifier *v)
+{
+	struct kmeta_finding why;
+
+	for (size_t n = 0; n < v->given.count && verifier_checks_partitions(v); n++)
+		if (v->given.at[n]->is_directory &&
+		    disk_read(v->given.at[n], DISK_FOLDERS, NULL, NULL, &why) != KMETA_OK)
+			verifier_report_one(v, v->given.at[n]->info.address, &why);
+	v->has_read_folders = true;
+}
+
+static void check_without_log(struct verifier *v, const struct disk *disk)
+{
+	struct findings findings = { .limit = v->wishes.findings_limit };
+
+	if (!disk->folders.count)
+		return;
+	check_broker_disk(disk, true, &findings, NULL);
+	if (disk->fault.code == KMETA_BAD_PROPERTIES)
+		check_broker_add(&findings, KMETA_BAD_PROPERTIES, disk, PROPERTIES_FILE, "%s",
+		                 disk->fault.message);
+	else if (!disk->info.has_properties && disk->fault.code == KMETA_SOUND)
+		check_broker_add(&findings, KMETA_NO_PROPERTIES, disk, "",
+		                 "it has partitions, but no " PROPERTIES_FILE);
+	verifier_report(v, disk->info.address, &findings);
+	findings_release(&findings);
+}
+
 enum verified verifier_check(struct verifier *v, struct disk *disk, struct kmeta_point until,
                              bool overview)
 {
@@ -264,7 +306,11 @@ enum verified verifier_check(struct verifier *v, struct disk *disk, struct kmeta
 	struct kmeta_finding why;
 	struct check_directory p;
 
-	if (check_address(v, &p, address, until, &why) == KMETA_OK) {
+	if (!v->has_read_folders)
+		read_all_folders(v);
+	if (disk_list_main(v->given, disk))
+		return VERIFIED_NO_LOG;
+	if (check_address(v, &p, disk, until, &why) == KMETA_OK) {
 		if (overview)
 			give_overview(v, &p, disk);
 		if (p.is_directory || (p.segments && !p.files[0].failed))
@@ -272,6 +318,7 @@ enum verified verifier_check(struct verifier *v, struct disk *disk, struct kmeta
 	} else {
 		why.file = why.file ? why.file : address;
 		verifier_report_one(v, address, &why);
+		check_without_log(v, disk);
 	}
 	check_directory_release(&p);
 	return has;

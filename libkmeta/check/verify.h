@@ -16,7 +16,7 @@ struct verifier {
 	struct kmeta_verify_options options;
 	struct check_wishes wishes;
 	bool is_of_first_release; /* the caller knows neither "judged" nor "unstable" */
-	bool failed;
+	bool failed, has_read_folders;
 	bool stopped;               /* "report" returned false */
 	release_set releases;       /* that start from all directories so far */
 	struct kmeta_buffer voters; /* the voters in the configuration, sorted */
@@ -28,10 +28,16 @@ struct verifier {
 KMETA_CHECKED enum kmeta_status verifier_begin(struct verifier *v,
                                                const struct kmeta_verify_options *options);
 
+/* False if the options leave the partitions beside the logs out. */
+bool verifier_checks_partitions(const struct verifier *v);
+
 /* What an address has that can be compared with others. */
 enum verified { VERIFIED_NO_LOG, VERIFIED_NO_SEGMENT, VERIFIED_SEGMENTS };
 
-/* With "overview" the disk gets DISK_LOG, if the checks have read all that it needs. */
+/*
+ * With "overview" the disk gets DISK_LOG, if the checks have read all that it needs. A node's further
+ * log directories are checked with the one that has its log.
+ */
 enum verified verifier_check(struct verifier *v, struct disk *disk, struct kmeta_point until,
                              bool overview);
 

@@ -3,6 +3,7 @@
 #include "node/disk.h"
 
 #include <dirent.h>
+#include <errno.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -279,8 +280,10 @@ static enum kmeta_status open_disk(struct disk *d, struct kmeta_finding *why)
 	room = (d->is_directory || find_around(d)) && find_log_directory(d, &log_directory) &&
 	       read_node_files(d, log_directory);
 	d->log_bytes = d->is_directory ? measure_segments(&d->files.segments) : -1;
-	if (log_directory && !d->is_backup)
+	if (log_directory && !d->is_backup) {
 		d->home = realpath(log_directory, NULL);
+		room &= d->home || errno != ENOMEM;
+	}
 	if (d->home) {
 		d->last_aside = find_last_aside(d->home);
 		d->is_packed = path_is_unpacked(d->home) || identity_has(d->home, COLLECTED_FILE);
@@ -302,7 +305,7 @@ static void begin_disk(struct disk *d)
 	i->leader_epoch = i->voted_id = i->last_epoch = i->kraft_version = i->migration = -1;
 	i->start_offset = i->end_offset = i->last_time = i->damage_offset = -1;
 	i->checkpoint_offset = i->checkpoint_time = d->first_time = -1;
-	d->node.id = d->node.leader_epoch = -1;
+	d->node.id = d->node.leader_epoch = d->in_state.node.id = -1;
 	d->election =
 		(struct quorum_state){ .version = -1, .leader = -1, .epoch = -1, .voted = -1 };
 }
@@ -344,6 +347,7 @@ void disk_free(struct disk *d)
 	for (int fact = 0; fact < KMETA_NODE_FACT_COUNT; fact++)
 		kmeta_buffer_release(&d->nodes[fact]);
 	kmeta_buffer_release(&d->topic_ids);
+	kmeta_buffer_release(&d->better_settings);
 	kmeta_causes_free(d->causes);
 	folders_release(&d->folders);
 	free(d);
@@ -397,6 +401,17 @@ const struct disk *disk_list_find(struct disk_list disks, int32_t id)
 		    (!found || (disks.at[n]->metadata && !found->metadata)))
 			found = disks.at[n];
 	return found;
+}
+
+const struct disk *disk_list_main(struct disk_list disks, const struct disk *disk)
+{
+	const struct disk *with_log =
+		disk->home && !disk->metadata ? disk_list_find(disks, disk->node.id) : NULL;
+
+	return with_log && with_log->metadata &&
+	                       !strcmp(with_log->node.cluster_id, disk->node.cluster_id)
+	               ? with_log
+	               : NULL;
 }
 
 void disk_list_release(struct disk_list *disks)

@@ -36,6 +36,21 @@ enum disk_part {
 	DISK_ENDS = 4     /* and where each of them ends */
 };
 
+/* What a state says about a log directory. */
+struct disk_in_state {
+	struct kmeta_node node; /* whose it is, without a cluster id; its id is -1 if unknown */
+	bool is_registered;     /* a broker has registered its directory id */
+	bool is_broker;         /* a broker has registered its node id */
+	bool is_copy; /* that broker has replicas, but no partition is here: the log was copied alone */
+	size_t directories; /* that this broker has registered; 0 before release 3.7 */
+};
+
+/* The owner of most files that are not root's, and so probably Kafka's user. 0: unknown. */
+struct disk_owner {
+	uid_t user;
+	gid_t group;
+};
+
 struct disk {
 	struct kmeta_info info; /* first, so that the public calls find the rest */
 	unsigned parts;         /* that were read */
@@ -65,6 +80,13 @@ struct disk {
 
 	/* DISK_FOLDERS */
 	struct folders folders;
+
+	/* From a verifier. */
+	struct disk_in_state in_state;
+	struct disk_owner owner;
+	struct kmeta_buffer
+		better_settings; /* a topic and NAME=VALUE, each with a NUL; see start_settings.h */
+	bool fits_folders; /* its log is sound, and the folders of all given disks fit its state */
 };
 
 /* The disks of one or several nodes. Those with the same node id are one node's log directories. */
@@ -97,6 +119,12 @@ bool disk_is_locked(const struct disk *disk);
 /* Returns the path of one of its files below the log directory, or NULL. The caller frees it. */
 char *disk_name_of(const struct disk *disk, const char *path);
 
+/* Returns the log directory as the user spells it. The disk needs a "home". */
+static inline const char *disk_log_directory(const struct disk *disk)
+{
+	return disk->info.log_directory ? disk->info.log_directory : disk->home;
+}
+
 /* Needs DISK_LOG. */
 bool disk_has_topic(const struct disk *disk, const uint8_t id[16]);
 
@@ -109,6 +137,9 @@ KMETA_CHECKED enum kmeta_status disk_list_open(struct disk_list *disks, const ch
 
 /* Returns the log directory of a node, best the one with its metadata log. NULL: none was given. */
 const struct disk *disk_list_find(struct disk_list disks, int32_t id);
+
+/* Returns the disk with the metadata log of the node, if "disk" is another of its log directories. */
+const struct disk *disk_list_main(struct disk_list disks, const struct disk *disk);
 
 /* Frees the disks and the array. */
 void disk_list_release(struct disk_list *disks);

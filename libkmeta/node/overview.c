@@ -63,8 +63,6 @@ static bool info_take_election(struct kmeta_info *info, const struct quorum_stat
 	info->voted_id = state->voted;
 	memcpy(info->voted_directory, state->voted_directory, sizeof(info->voted_directory));
 	info_tame(info->voted_directory);
-	if (*state->fault && !state->is_object)
-		note_unread(info, "quorum-state", "it is not a JSON object");
 	if (!state->lists_voters)
 		return true;
 	info->file_voters.at = calloc(count + 1, sizeof(*info->file_voters.at));
@@ -489,6 +487,9 @@ static enum kmeta_status read_state(struct reader *r, const char *path)
 	enum kmeta_status status = kmeta_image_load(&image, path, point, &options, r->why);
 
 	if (status == KMETA_FAILED && r->why->code == KMETA_MISSING_RECORDS && r->info->damage[0]) {
+		/* Kafka drops a log that ends before its checkpoint. */
+		if (r->info->checkpoints && r->info->start_offset == r->info->end_offset)
+			r->sound_end = r->info->end_offset;
 		if (r->sound_end >= 0)
 			point = (struct kmeta_point){ .kind = KMETA_POINT_OFFSET,
 				                      .value = r->sound_end };
@@ -768,7 +769,7 @@ enum kmeta_status disk_read(struct disk *disk, unsigned parts,
 		.disk = disk, .info = &disk->info, .known = known, .sound_end = -1, .why = why
 	};
 	const unsigned wanted = (parts | (parts & DISK_ENDS ? DISK_FOLDERS : 0)) & ~disk->parts;
-	const char *home = disk->info.log_directory ? disk->info.log_directory : disk->home;
+	const char *home = disk_log_directory(disk);
 	enum kmeta_status status = OPTIONS_TAKE(r.options, context, options, why);
 
 	disk->parts |= wanted;

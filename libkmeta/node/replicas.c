@@ -108,6 +108,28 @@ bool partition_lists(const struct partition *partition, enum partition_array arr
 	return false;
 }
 
+bool partition_finds_replica(const struct partition *partition, int32_t id,
+                             struct partition_room *room, const uint8_t **directory)
+{
+	struct partition_state state;
+
+	partition_unpack(&state, partition, room);
+	*directory = NULL;
+	for (size_t i = 0; i < state.arrays[PARTITION_REPLICAS].size / 4; i++) {
+		if ((int32_t)wire_get32(state.arrays[PARTITION_REPLICAS].data + i * 4) != id)
+			continue;
+		if ((i + 1) * IMAGE_ID <= state.arrays[PARTITION_DIRECTORIES].size)
+			*directory = state.arrays[PARTITION_DIRECTORIES].data + i * IMAGE_ID;
+		return true;
+	}
+	return false;
+}
+
+bool directory_is_real(const uint8_t *id)
+{
+	return id && (wire_get64(id) || wire_get64(id + 8) >= 100);
+}
+
 /* 0: the broker has not registered any, as before release 3.7. */
 static size_t count_registered_directories(const struct kmeta_image *image, int32_t id)
 {

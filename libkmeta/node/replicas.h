@@ -69,6 +69,13 @@ bool replicas_show_broker(const struct replicas *r, const struct kmeta_image *im
 /* True if an array of brokers has this one. */
 bool partition_lists(const struct partition *partition, enum partition_array array, int32_t id);
 
+/* Sets "directory" to the id of the log directory of a broker's replica, or NULL. False: it has none. */
+bool partition_finds_replica(const struct partition *partition, int32_t id,
+                             struct partition_room *room, const uint8_t **directory);
+
+/* False for NULL, and for ids below 100, which are reserved (DirectoryId.reserved()). */
+bool directory_is_real(const uint8_t *id);
+
 void replicas_release(struct replicas *r);
 
 #endif

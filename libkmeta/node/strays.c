@@ -8,8 +8,7 @@
 
 #include "base/buffer.h"
 #include "base/finding.h"
-#include "base/wire.h"
-#include "node/disk.h"
+#include "node/replicas.h"
 #include "print/scalar.h"
 #include "state/image.h"
 #include "state/walk.h"
@@ -28,37 +27,6 @@ struct places_found {
 
 /* ---- comparing with the state ---- */
 
-static int32_t replica_at(const struct partition_state *state, size_t index)
-{
-	return (int32_t)wire_get32(state->arrays[PARTITION_REPLICAS].data + index * 4);
-}
-
-/*
- * Finds the log directory of the partition's replica on this broker. False: it has no replica here.
- */
-static bool own_replica(const struct places_found *d, const struct partition *partition,
-                        struct partition_room *room, const uint8_t **directory)
-{
-	struct partition_state state;
-
-	partition_unpack(&state, partition, room);
-	*directory = NULL;
-	for (size_t i = 0; i < state.arrays[PARTITION_REPLICAS].size / 4; i++) {
-		if (replica_at(&state, i) != d->node_id)
-			continue;
-		if ((i + 1) * IMAGE_ID <= state.arrays[PARTITION_DIRECTORIES].size)
-			*directory = state.arrays[PARTITION_DIRECTORIES].data + i * IMAGE_ID;
-		return true;
-	}
-	return false;
-}
-
-/* False for ids below 100, which are reserved (DirectoryId.reserved()). */
-static bool is_real_directory(const uint8_t *id)
-{
-	return id && (wire_get64(id) || wire_get64(id + 8) >= 100);
-}
-
 static void say_id(struct kmeta_buffer *out, const uint8_t *id)
 {
 	char text[UUID_TEXT + 1];
@@ -72,11 +40,11 @@ static enum kmeta_stray judge_replica(struct places_found *d, const struct parti
 	const uint8_t *directory;
 	struct partition_room room;
 
-	if (d->node_id >= 0 && !own_replica(d, partition, &room, &directory)) {
+	if (d->node_id >= 0 && !partition_finds_replica(partition, d->node_id, &room, &directory)) {
 		buffer_format(&d->message, "the partition has no replica on broker %d", d->node_id);
 		return KMETA_STRAY_NO_REPLICA;
 	}
-	if (d->node_id >= 0 && d->has_directory_id && is_real_directory(directory) &&
+	if (d->node_id >= 0 && d->has_directory_id && directory_is_real(directory) &&
 	    memcmp(directory, d->directory_id, IMAGE_ID) != 0) {
 		buffer_text(&d->message, "the state has the replica in directory ");
 		say_id(&d->message, directory);
@@ -95,7 +63,7 @@ static enum kmeta_stray judge_suffix(struct places_found *d, enum kmeta_stray su
 	return suffix;
 }
 
-/* Finds the topic by its id, or by its name if the directory is from before 2.8 and has no id. */
+/* Finds the topic by its id, or by its name if the directory has none. */
 static enum kmeta_stray judge_place(struct places_found *d, const struct folder *place)
 {
 	const struct topic *named = image_topic_named(d->image, place->parts.topic);
@@ -121,6 +89,10 @@ static enum kmeta_stray judge_place(struct places_found *d, const struct folder 
 	if (!partition) {
 		buffer_format(&d->message, "the topic has no partition %d", place->parts.partition);
 		return KMETA_STRAY_NO_PARTITION;
+	}
+	if (!place->has_id && place->end.bytes) {
+		buffer_text(&d->message, "it has no partition.metadata: a broker puts it aside");
+		return KMETA_STRAY_UNKNOWN;
 	}
 	return judge_replica(d, partition);
 }
@@ -196,8 +168,8 @@ static void tell_missing(struct places_found *d, const struct topic *topic)
 	size_t at = 0;
 
 	while (!d->stopped && (partition = topic_next(topic, &at)) != NULL) {
-		if (!own_replica(d, partition, &room, &directory) ||
-		    !is_real_directory(directory) ||
+		if (!partition_finds_replica(partition, d->node_id, &room, &directory) ||
+		    !directory_is_real(directory) ||
 		    memcmp(directory, d->directory_id, IMAGE_ID) != 0 ||
 		    has_own_place(d, partition))
 			continue;
@@ -225,6 +197,14 @@ static enum kmeta_status tell_all_missing(struct places_found *d, struct kmeta_f
 	return KMETA_OK;
 }
 
+static bool lacks_any_id(const struct folders *folders)
+{
+	for (size_t i = 0; i < folders->count; i++)
+		if (!folders->at[i].has_id)
+			return true;
+	return false;
+}
+
 enum kmeta_status kmeta_partition_directories(const struct kmeta_image *image, const char *path,
                                               int32_t node_id, const char *directory_id,
                                               kmeta_partition_directory_seen *seen, void *context,
@@ -240,6 +220,8 @@ enum kmeta_status kmeta_partition_directories(const struct kmeta_image *image, c
 
 	d.has_directory_id = uuid_parse(directory_id, strlen(directory_id), d.directory_id);
 	status = folders_read(&folders, path, why);
+	if (status == KMETA_OK && lacks_any_id(&folders))
+		status = folders_find_ends(&folders, path, NULL, NULL, why);
 	if (status == KMETA_OK)
 		tell_places(&d);
 	if (status == KMETA_OK && d.has_directory_id && node_id >= 0)

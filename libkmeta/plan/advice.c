@@ -4,11 +4,10 @@
 
 #include "base/quote.h"
 #include "log/foreign.h"
+#include "plan/cure_faults.h"
 
 #define SAY(p, ...) kmeta_buffer_format(&plan_last(p)->text, __VA_ARGS__)
 
-#define FIND_PROPERTIES \
-	"find its meta.properties, one directory above the log: only this file says which node it is"
 #define SNAPSHOT "kmeta snapshot --out=new"
 
 static void say_path(struct plan *p, const char *path, const char *after)
@@ -81,17 +80,6 @@ static void advise_histories(struct plan *p, const struct quorum *q, size_t n)
 	                    (struct history_choice){ SNAPSHOT, true, q->flags });
 }
 
-static void advise_damaged(struct plan *p, const struct quorum *q, size_t n)
-{
-	plan_add(p, -1, "copy ");
-	say_path(
-		p, q->at[n]->address,
-		q->nodes > 1
-			? " before Kafka starts on it: kmeta-salvage can combine what all of these have"
-			: " before Kafka starts on it, and run kmeta-verify on the copy");
-	cure_by_refill(p, q, n);
-}
-
 static void advise_stranger(struct plan *p, const struct quorum *q, size_t first)
 {
 	const bool has_no_content = q->histories.at[q->histories.of[first]].logs &&
@@ -104,9 +92,10 @@ static void advise_stranger(struct plan *p, const struct quorum *q, size_t first
 			say_path(p, q->at[n]->address, "");
 		}
 	SAY(p, " together with the others: %s",
-	    has_no_content ? "it has started a new log, which has no topics"
-	                   : "it belongs to another cluster");
-	if (q->given < q->majority) {
+	    has_no_content                      ? "it has started a new log, which has no topics"
+	    : cure_has_own_partitions(q, first) ? "its cluster.id is wrong"
+	                                        : "it belongs to another cluster");
+	if (q->given < q->majority && !cure_has_own_partitions(q, first)) {
 		advise_recovery(p, q, "if a majority of the voters is lost for good");
 		return;
 	}
@@ -206,56 +195,53 @@ static void advise_replaced(struct plan *p, const struct quorum *q, size_t n)
 	cure_replaced_voter(p, q, n);
 }
 
+/* For what is no node's directory, and for doubts: kmeta-verify has the details. */
+static void advise_closer_look(struct plan *p, const struct quorum *q, size_t n)
+{
+	const struct disk *disk = q->disks.at[n];
+	const bool is_damaged = q->trouble == TROUBLE_DAMAGED;
+
+	if (!is_damaged && !q->at[n]->has_properties && !disk->is_backup) {
+		plan_add(p, -1, CURE_FIND_PROPERTIES);
+		return;
+	}
+	if (q->standings[n].contradictions.severities[KMETA_ERROR]) {
+		plan_add(p, disk->node.id, "correct its settings, and change nothing on the disk");
+		return;
+	}
+	if (cure_is_needed(&q->standings[n], CURE_RELEASE)) {
+		plan_add(
+			p, -1,
+			"start the release that ran before; if a level is too old, raise it there");
+		return;
+	}
+	plan_add(p, -1,
+	         is_damaged ? "name the log directory that it is from, or copy the sound part"
+	                    : "do not start it yet, and see what is wrong");
+	buffer_text(plan_command(p), is_damaged ? "kmeta salvage --out=new " : "kmeta verify ");
+	plan_put_address(&plan_last(p)->command, disk);
+}
+
 static void advise_faulty(struct plan *p, const struct quorum *q, size_t n)
 {
-	if (cure_by_moving_file(p, q, n))
-		return;
-	if (!q->at[n]->has_properties) {
-		plan_add(p, -1, FIND_PROPERTIES);
-		return;
-	}
-	plan_add(p, -1, "do not start it yet, and see what is wrong");
-	buffer_text(plan_command(p), "kmeta verify ");
-	plan_put_address(&plan_last(p)->command, q->disks.at[n]);
+	const struct disk *disk = q->disks.at[n];
+	const bool is_node = disk->home && disk->is_directory;
+
+	if (cure_files(p, q) && is_node)
+		cure_log(p, q, n);
+	if (q->standings[n].verdict.refuses[KMETA_AS_BROKER])
+		cure_settings(p, disk);
+	if (!p->count)
+		advise_closer_look(p, q, n);
+	else if (!plan_last(p)->is_last)
+		plan_add(p, disk->node.id, CURE_ASK_AGAIN);
 }
 
-static void advise_rebuilding(struct plan *p, const struct quorum *q, size_t n)
+static void advise_torn(struct plan *p, const struct quorum *q, size_t n)
 {
-	const bool has_log =
-		quorum_newest_log(q) && disk_has_records((const struct disk *)quorum_newest_log(q));
-	struct kmeta_buffer *command;
-
 	plan_add(
-		p, -1,
-		"start nothing yet: if metadata.log.dir, another of log.dirs or another node has a log with these topics, name that too");
-	plan_add(
-		p, -1,
-		"if none has, stop all nodes, and write a log that has the partitions; name the disks of all brokers");
-	command = plan_command(p);
-	buffer_text(command, SNAPSHOT " -o sh");
-	if (has_log)
-		plan_put_voters_option(command, q->voters, q->is_dynamic, q->at[n]->node_id);
-	for (size_t k = 0; k < q->count; k++) {
-		buffer_char(command, ' ');
-		plan_put_address(command, q->disks.at[k]);
-	}
-	buffer_text(command, " >new.sh");
-	plan_add(p, -1, "read new.sh, and run it on each node");
-	buffer_text(plan_command(p), "sh new.sh");
-}
-
-static void advise_partitions(struct plan *p, const struct quorum *q, size_t n)
-{
-	cure_garbled_files(p, q);
-	for (size_t k = 0; k < q->count; k++)
-		if (q->standings[k].unknown) {
-			advise_rebuilding(p, q, k);
-			return;
-		}
-	cure_folders(
-		p, &q->replicas,
-		"while Kafka is stopped, give these partitions their names and topic ids back");
-	plan_add(p, q->at[n]->node_id, "ask again, and start the node if nothing else is wrong");
+		p, q->at[n]->node_id,
+		"Kafka drops that batch, which was never acknowledged unless somebody cut the file: start it");
 }
 
 /* ---- risks of the quorum ---- */
@@ -335,8 +321,9 @@ static void say_all_well(struct plan *p, const struct quorum *q)
 
 		is_unknown |= verdict->outlook == OUTLOOK_UNKNOWN;
 		needs_setting |= verdict->needs_unstable;
-		needs_mount |= verdict->outlook == OUTLOOK_CONDITION && !verdict->needs_unstable;
+		needs_mount |= verdict->needs_write_access;
 	}
+	plan_last(p)->is_verdict = true;
 	SAY(p, "all is well%s%s: ",
 	    !q->bad_causes ? ""
 	    : q->count > 1 ? " with the disks"
@@ -358,7 +345,7 @@ static void say_sound_log(struct plan *p, const struct quorum *q, size_t n)
 		return;
 	}
 	if (q->at[n]->node_id < 0) {
-		SAY(p, FIND_PROPERTIES);
+		SAY(p, CURE_FIND_PROPERTIES);
 		return;
 	}
 	say_all_well(p, q);
@@ -385,7 +372,7 @@ static void say_no_kafka(struct plan *p, const struct kmeta_info *info)
 	struct kmeta_finding what;
 
 	if (info->below) {
-		SAY(p, "look below it: kmeta-info ");
+		SAY(p, "look below it: kmeta ");
 		say_path(p, info->below, "");
 	} else if (info->log_directory) {
 		SAY(p, "nothing of Kafka is here: see whether the right volume is mounted");
@@ -455,7 +442,7 @@ void plan_advise(struct plan *p, struct quorum *q)
 	static void (*const advisers[])(struct plan *, const struct quorum *, size_t) = {
 		[TROUBLE_UNREAD] = advise_unread,
 		[TROUBLE_HISTORIES] = advise_histories,
-		[TROUBLE_DAMAGED] = advise_damaged,
+		[TROUBLE_DAMAGED] = advise_faulty,
 		[TROUBLE_STRANGER] = advise_stranger,
 		[TROUBLE_TWIN] = advise_twin,
 		[TROUBLE_ALONE] = advise_alone,
@@ -463,13 +450,14 @@ void plan_advise(struct plan *p, struct quorum *q)
 		[TROUBLE_APART] = advise_difference,
 		[TROUBLE_REPLACED] = advise_replaced,
 		[TROUBLE_FAULTY] = advise_faulty,
-		[TROUBLE_PARTITIONS] = advise_partitions,
+		[TROUBLE_PARTITIONS] = advise_faulty,
 		[TROUBLE_OTHER_STATE] = advise_difference,
 		[TROUBLE_NO_MAJORITY] = advise_no_majority,
 		[TROUBLE_NO_SAFE_ORDER] = advise_no_order,
 		[TROUBLE_NO_NEWEST_VOTER] = advise_no_newest_voter,
 		[TROUBLE_ORDER] = advise_order,
 		[TROUBLE_UNREACHABLE] = advise_unreachable,
+		[TROUBLE_TORN] = advise_torn,
 		[TROUBLE_NONE] = advise_well,
 	};
 	const bool is_well = q->trouble == TROUBLE_NONE;
@@ -478,12 +466,15 @@ void plan_advise(struct plan *p, struct quorum *q)
 
 	plan_choose_aside(p, q->disks, 1);
 	advisers[q->trouble](p, q, q->troubled);
-	if (q->nodes > 1 && q->given < q->majority && !has_recovery)
+	if (q->nodes > 1 && q->given < q->majority && !has_recovery &&
+	    !cure_is_needed(&q->standings[q->troubled], CURE_PROPERTIES))
 		advise_recovery(p, q, "if a majority of the voters is lost for good");
 	if (is_well && q->bad_causes && q->nodes < 2 && q->at[q->troubled]->node_id >= 0)
 		set_first_aside(p, q);
 	if (is_well && !q->bad_causes)
 		advise_observers(p, q);
+	if (is_well && quorum_newest_log(q))
+		cure_settings(p, (const struct disk *)quorum_newest_log(q));
 }
 
 void plan_advise_on_causes(struct plan *p, const struct quorum *q)

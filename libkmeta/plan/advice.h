@@ -3,28 +3,39 @@
 #ifndef KMETA_PLAN_ADVICE_H
 #define KMETA_PLAN_ADVICE_H
 
+#include "kmeta/merge.h"
 #include "node/replicas.h"
 #include "plan/plan.h"
 #include "quorum/quorum.h"
+
+#define CURE_ASK_AGAIN "ask again, and start the node if nothing else is wrong"
+#define CURE_FIND_PROPERTIES \
+	"find its meta.properties, one directory above the log: only this file says which node it is"
 
 /* ---- cures.c: the steps that cure disk "n" ---- */
 
 void cure_by_refill(struct plan *p, const struct quorum *q, size_t n);
 
-/* False: no file is in the way. */
-bool cure_by_moving_file(struct plan *p, const struct quorum *q, size_t n);
+/* Returns the cluster id of the disks that belong together, or NULL. */
+const char *cure_cluster_id(const struct quorum *q);
+
+/* Replaces meta.properties in the last step. */
+void cure_write_properties(struct plan *p, const struct disk *disk, const struct kmeta_node *node);
+
+/* True if a disk with another cluster id has partitions of this cluster. */
+bool cure_has_own_partitions(const struct quorum *q, size_t n);
 void cure_stranger(struct plan *p, const struct quorum *q, size_t n);
 void cure_replaced_voter(struct plan *p, const struct quorum *q, size_t n);
 void cure_observer(struct plan *p, const struct quorum *q, size_t n);
+
+/* True if a merged log has every record from its newest checkpoint on. */
+bool cure_merge_keeps_state(const struct kmeta_merge *merge);
 
 /* Makes a plan that gives the first disk the log in "source", which may be NULL. */
 void cure_by_salvaged_log(struct plan *p, struct disk_list disks, const char *source, bool is_lost);
 
 /* Moves the metadata log aside in the last step. False: the disk is no node's log directory. */
 bool cure_move_log_aside(struct plan *p, const struct disk *disk);
-
-/* Adds a step, if the disks have small files that Kafka cannot read, and makes again. */
-void cure_garbled_files(struct plan *p, const struct quorum *q);
 
 /* Adds a step, if a folder that should be in use is put aside, or lacks its topic id. */
 void cure_folders(struct plan *p, const struct replicas *replicas, const char *sentence);

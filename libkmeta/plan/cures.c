@@ -3,9 +3,8 @@
 #include <limits.h>
 #include <stdio.h>
 #include <stdlib.h>
-#include <sys/stat.h>
 
-#include "base/port.h"
+#include "node/identity.h"
 #include "node/small_files.h"
 #include "plan/advice.h"
 #include "print/scalar.h"
@@ -20,53 +19,23 @@ bool cure_move_log_aside(struct plan *p, const struct disk *disk)
 	return true;
 }
 
-/* Without this node, the others must be a majority. */
 void cure_by_refill(struct plan *p, const struct quorum *q, size_t n)
 {
 	const struct disk *disk = q->disks.at[n];
 	const int32_t id = disk->info.node_id;
 
-	if (!disk->home || !disk->metadata_name || id < 0 ||
-	    (q->standings[n].is_voter && q->voters && q->voters->count <= q->majority))
-		return;
 	buffer_format(&plan_add(p, id, "move its log away")->before,
 	              "only while the quorum has a leader without node %d", id);
 	cure_move_log_aside(p, disk);
-	plan_add(p, id, "start node %d, which fetches the log again", id);
+	plan_add(p, id, "start node %d, which fetches the log again", id)->is_last = true;
 }
 
-/* The first records matter only to an empty log, and a forgotten vote only beside other voters. */
-static bool is_dispensable(const struct quorum *q, size_t n, const struct kmeta_finding *f)
+bool cure_merge_keeps_state(const struct kmeta_merge *merge)
 {
-	const char *name = port_basename(f->file);
+	const struct kmeta_merged *m = kmeta_merge_outcome(merge);
 
-	if (f->code == KMETA_BAD_EPOCHS || f->code == KMETA_STRAY_FILE)
-		return true;
-	if (kmeta_code_severity(f->code) != KMETA_ERROR || q->at[n]->level <= 0 ||
-	    !disk_has_records(q->disks.at[n]))
-		return false;
-	return !strcmp(name, "bootstrap.checkpoint") ||
-	       (!strcmp(name, "quorum-state") && q->voters && q->voters->count == 1);
-}
-
-bool cure_by_moving_file(struct plan *p, const struct quorum *q, size_t n)
-{
-	const struct findings *faults = &q->standings[n].faults;
-	const struct disk *disk = q->disks.at[n];
-	char *name = NULL;
-	struct stat st;
-
-	for (const struct kmeta_finding *f = faults->at; !name && f < faults->at + faults->count;
-	     f++)
-		if (is_dispensable(q, n, f) && stat(f->file, &st) == 0 && S_ISREG(st.st_mode))
-			name = disk_name_of(disk, f->file);
-	if (!name)
-		return false;
-	plan_add(p, -1, "move this file away: Kafka does not need it");
-	plan_change(p, plan_on_disk(disk), PLAN_ASIDE, name, NULL);
-	plan_add(p, disk->info.node_id, "ask again, and start the node if all is well");
-	free(name);
-	return true;
+	return m->last >= m->newest_checkpoint && !m->lacks_start && !m->doubts_count &&
+	       (!m->gaps_count || m->gaps[m->gaps_count - 1].last < m->newest_checkpoint);
 }
 
 /* Kafka deletes the partitions that a log does not know, so such a log must not start beside them. */
@@ -116,7 +85,7 @@ void cure_by_salvaged_log(struct plan *p, struct disk_list disks, const char *so
 		"start it; it leads only with a majority of its voters: without one, see kmeta-snapshot(1)");
 }
 
-static const char *cluster_id_of(const struct quorum *q)
+const char *cure_cluster_id(const struct quorum *q)
 {
 	for (size_t n = 0; n < q->count; n++)
 		if (!q->standings[n].is_stranger && *q->disks.at[n]->node.cluster_id)
@@ -124,14 +93,56 @@ static const char *cluster_id_of(const struct quorum *q)
 	return NULL;
 }
 
+void cure_write_properties(struct plan *p, const struct disk *disk, const struct kmeta_node *node)
+{
+	struct kmeta_buffer lines = { 0 };
+
+	properties_put(&lines, node);
+	buffer_char(&lines, '\0');
+	p->failed |= lines.failed;
+	if (identity_has(disk->home, PROPERTIES_FILE))
+		plan_change(p, plan_on_disk(disk), PLAN_ASIDE, PROPERTIES_FILE, NULL);
+	plan_change(p, plan_on_disk(disk), PLAN_WRITE, PROPERTIES_FILE, lines.at);
+	kmeta_buffer_release(&lines);
+}
+
+bool cure_has_own_partitions(const struct quorum *q, size_t n)
+{
+	const struct disk *log = (const struct disk *)quorum_newest_log(q);
+	const struct folders *folders = &q->disks.at[n]->folders;
+
+	for (size_t i = 0; log && i < folders->count; i++)
+		if (folders->at[i].has_id && disk_has_topic(log, folders->at[i].topic_id))
+			return history_has_other_id(q->disks.at[n], log);
+	return false;
+}
+
+/* The file is corrupt, or the node was formatted again over its partitions. */
+static void cure_cluster_of_disk(struct plan *p, const struct quorum *q, size_t n)
+{
+	const struct disk *disk = q->disks.at[n];
+	struct kmeta_node node = disk->node;
+
+	snprintf(node.cluster_id, sizeof(node.cluster_id), "%s", cure_cluster_id(q));
+	plan_add(p, node.id, "give it the id of the cluster that its partitions belong to");
+	cure_write_properties(p, disk, &node);
+	if (!disk->info.topics && disk_has_records(disk))
+		cure_move_log_aside(p, disk);
+	plan_add(p, node.id, CURE_ASK_AGAIN);
+}
+
 void cure_stranger(struct plan *p, const struct quorum *q, size_t n)
 {
 	const struct disk *disk = q->disks.at[n];
-	const char *cluster_id = cluster_id_of(q);
+	const char *cluster_id = cure_cluster_id(q);
 	const int32_t id = disk->node.id;
 
 	if (!cluster_id || !quorum_newest_log(q) || !disk->home || id < 0)
 		return;
+	if (cure_has_own_partitions(q, n)) {
+		cure_cluster_of_disk(p, q, n);
+		return;
+	}
 	if (!strcmp(cluster_id, disk->node.cluster_id)) {
 		plan_add(p, id, "if node %d should join the others, move its log away", id);
 		cure_move_log_aside(p, disk);
@@ -147,24 +158,6 @@ void cure_stranger(struct plan *p, const struct quorum *q, size_t n)
 
 /* ---- partitions ---- */
 
-void cure_garbled_files(struct plan *p, const struct quorum *q)
-{
-	bool has_step = false;
-
-	for (size_t n = 0; n < q->count; n++) {
-		const struct kmeta_buffer *names = &q->standings[n].garbled;
-
-		if (names->size && !has_step)
-			plan_add(
-				p, -1,
-				"while Kafka is stopped, move these files away: it makes them again");
-		has_step |= names->size > 0;
-		for (size_t at = 0; at < names->size; at += strlen(names->at + at) + 1)
-			plan_change(p, plan_on_disk(q->disks.at[n]), PLAN_ASIDE, names->at + at,
-			            NULL);
-	}
-}
-
 static void cure_folder(struct plan *p, const struct replica *replica)
 {
 	const struct folder *folder = replica->folder;
@@ -173,6 +166,11 @@ static void cure_folder(struct plan *p, const struct replica *replica)
 	const int size = snprintf(name, sizeof(name), "%.*s-%d", (int)folder->parts.topic.size,
 	                          (const char *)folder->parts.topic.data, folder->parts.partition);
 
+	if (!replica->is_used) {
+		snprintf(name, sizeof(name), "%s/" TOPIC_ID_FILE, folder->name);
+		plan_change(p, place, PLAN_ASIDE, name, NULL);
+		return;
+	}
 	if (folder->parts.suffix != KMETA_STRAY_NONE)
 		plan_change(p, place, PLAN_RENAME, name, folder->name);
 	if (!replica_lacks_id(replica))
@@ -184,9 +182,12 @@ static void cure_folder(struct plan *p, const struct replica *replica)
 	plan_change(p, place, PLAN_WRITE, name, lines);
 }
 
+/* A corrupt id stops the broker, even in a folder that it would not use. */
 static bool needs_cure(const struct replica *replica)
 {
-	return replica->is_used && !replica->folder->error &&
+	if (!replica->is_used)
+		return replica->folder->id_fault && !replica->is_displaced;
+	return !replica->folder->error &&
 	       (replica->folder->parts.suffix != KMETA_STRAY_NONE || replica_lacks_id(replica));
 }
 

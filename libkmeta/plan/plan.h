@@ -19,6 +19,8 @@ struct plan_step {
 	struct kmeta_buffer command; /* lines for a shell */
 	struct kmeta_buffer setting; /* a line for the configuration of the server */
 	bool changes_files;
+	bool is_last;    /* it starts the node */
+	bool is_verdict; /* it says that there is nothing to do, so it is not "first" */
 };
 
 /* A log directory that the plan changes. */

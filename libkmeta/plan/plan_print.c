@@ -41,7 +41,7 @@ void plan_put_step(struct kmeta_buffer *out, const struct plan *p, size_t number
 		buffer_format(out, "  %zu. ", number + 1);
 	else if (p->preface)
 		buffer_text(out, "next: ");
-	else
+	else if (!step->is_verdict)
 		buffer_text(out, number ? "then: " : "first: ");
 	plan_put_sentence(out, step);
 	buffer_text(out, step->command.size || step->setting.size ? ":\n"

@@ -170,3 +170,19 @@ void names_put_absolute(struct kmeta_buffer *out, const char *path)
 	kmeta_buffer_release(&whole);
 	free(here);
 }
+
+void names_put_span(struct kmeta_buffer *out, int64_t milliseconds)
+{
+	static const struct {
+		int64_t milliseconds;
+		const char *one, *many;
+	} units[] = { { 86400000, "day", "days" },
+		      { 3600000, "hour", "hours" },
+		      { 60000, "minute", "minutes" },
+		      { 1000, "second", "seconds" } };
+	size_t u = 0;
+
+	while (u < 3 && milliseconds < 2 * units[u].milliseconds)
+		u++;
+	names_put_count(out, milliseconds / units[u].milliseconds, units[u].one, units[u].many);
+}

@@ -39,6 +39,9 @@ void roll_release(struct roll *roll);
 /* Appends "1 batch" or "2 batches". */
 void names_put_count(struct kmeta_buffer *out, int64_t count, const char *one, const char *many);
 
+/* Appends "9 days", "3 hours" or "22 seconds". */
+void names_put_span(struct kmeta_buffer *out, int64_t milliseconds);
+
 /* Appends "1 topic, 3 partitions". */
 void names_put_counts(struct kmeta_buffer *out, const int64_t counts[KMETA_ENTITY_KINDS]);
 

@@ -102,6 +102,35 @@ struct cause *causes_count(struct kmeta_causes *causes, struct blame blame,
 	return cause;
 }
 
+void causes_lower(struct kmeta_causes *causes, size_t index)
+{
+	struct cause *cause = causes->at[index];
+
+	cause->shown.severity = KMETA_NOTE;
+	memmove(causes->at + index, causes->at + index + 1,
+	        (causes->count - index - 1) * sizeof(struct cause *));
+	causes->at[causes->count - 1] = cause;
+}
+
+bool causes_take_as_stop(struct kmeta_causes *causes, int32_t node)
+{
+	if (!causes->are_all_down ||
+	    (!causes->are_all_shut_down && (node < 0 || causes->only_broker != node)))
+		return false;
+	for (size_t i = causes->count; i-- > 0;)
+		if (causes->at[i]->blame.kind >= BLAME_BROKER)
+			causes_lower(causes, i);
+	return true;
+}
+
+void causes_await_broker(struct kmeta_causes *causes, int32_t node)
+{
+	for (size_t i = causes->count; i-- > 0;)
+		if (causes->at[i]->blame.kind == BLAME_UNREGISTERED &&
+		    causes->at[i]->blame.id == node)
+			causes_lower(causes, i);
+}
+
 bool cause_is_brief(const struct kmeta_problem_cause *cause)
 {
 	return ((const struct cause *)cause)->is_brief;

@@ -41,6 +41,8 @@ struct kmeta_causes {
 	size_t count, capacity;
 	struct table index;
 	struct pool pool;
+	bool are_all_down, are_all_shut_down; /* the brokers; the latter in order */
+	int32_t only_broker;                  /* -1: there are none, or several */
 	bool failed;
 };
 
@@ -49,6 +51,18 @@ struct kmeta_causes {
  * Otherwise it is "PATH (CODE): what is wrong". "cause" is from kmeta_causes_at().
  */
 bool cause_is_brief(const struct kmeta_problem_cause *cause);
+
+/*
+ * If all brokers were shut down, or the only one is this node, makes notes of their causes and
+ * returns true. For the log of a node that does not run.
+ */
+bool causes_take_as_stop(struct kmeta_causes *causes, int32_t node);
+
+/* Makes a note of the cause that this broker is not registered. */
+void causes_await_broker(struct kmeta_causes *causes, int32_t node);
+
+/* Makes a note of a cause, and moves it to the end. */
+void causes_lower(struct kmeta_causes *causes, size_t index);
 
 /* Counts a problem under its cause, and returns that. NULL: out of memory. */
 struct cause *causes_count(struct kmeta_causes *causes, struct blame blame,

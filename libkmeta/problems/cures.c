@@ -49,6 +49,29 @@ static int64_t put_down_brokers(struct problems *p, const struct problem_broker 
 	return last;
 }
 
+/* One process has both roles, so a controller that runs for a day without its broker has lost that role. */
+static bool has_changed_role(const struct problems *p, const struct problem_broker *broker)
+{
+	enum { DAY = 24 * 60 * 60 * 1000 };
+
+	return !broker->next_down && broker->fenced_time > 0 && !p->image->is_partial &&
+	       p->image->moment.timestamp - broker->fenced_time > DAY &&
+	       image_has_node(p->image, KMETA_CONTROLLER, broker->id);
+}
+
+static void cure_changed_role(struct problems *p, struct cause *c,
+                              const struct problem_broker *broker)
+{
+	c->shown.since_time = broker->fenced_time;
+	problem_say(p, "broker %d is down", broker->id);
+	problem_next(
+		p,
+		"if node %d runs only as a controller now, %sunregister its broker; if not, start it",
+		broker->id, broker->has_replicas ? "reassign its partitions and then " : "");
+	problem_put_tool(p, "kafka-cluster.sh unregister");
+	problem_command(p, " --id %d", broker->id);
+}
+
 static void cure_down_broker(struct problems *p, struct cause *c)
 {
 	const struct problem_broker *broker = problem_broker(p, c->blame.id);
@@ -56,6 +79,10 @@ static void cure_down_broker(struct problems *p, struct cause *c)
 	if (!broker->fenced) {
 		problem_say(p, "broker %d is shutting down", broker->id);
 		problem_next(p, "start broker %d when it has stopped", broker->id);
+		return;
+	}
+	if (has_changed_role(p, broker)) {
+		cure_changed_role(p, c, broker);
 		return;
 	}
 	c->shown.since_time = put_down_brokers(p, broker);
@@ -106,16 +133,24 @@ static void lower_lasting_recovery(struct kmeta_causes *causes)
 		if (c->first_code != KMETA_PROBLEM_UNCLEAN_ELECTION ||
 		    c->only_replicas < c->counts[c->first_code])
 			continue;
-		c->shown.severity = KMETA_NOTE;
-		memmove(causes->at + i, causes->at + i + 1,
-		        (causes->count - i - 1) * sizeof(struct cause *));
-		causes->at[causes->count - 1] = c;
+		causes_lower(causes, i);
 		return;
+	}
+}
+
+static void note_who_is_down(const struct problem_brokers *brokers, struct kmeta_causes *causes)
+{
+	causes->are_all_down = causes->are_all_shut_down = brokers->count > 0;
+	causes->only_broker = brokers->count == 1 ? brokers->at->id : -1;
+	for (size_t i = 0; i < brokers->count; i++) {
+		causes->are_all_down &= brokers->at[i].fenced || brokers->at[i].shutting_down;
+		causes->are_all_shut_down &= brokers->at[i].shutting_down;
 	}
 }
 
 void problems_describe_causes(struct problems *p)
 {
+	note_who_is_down(&p->brokers, p->causes);
 	lower_lasting_recovery(p->causes);
 	for (size_t i = 0; i < p->causes->count; i++) {
 		struct cause *c = p->causes->at[i];

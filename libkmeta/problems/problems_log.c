@@ -55,8 +55,11 @@ enum {
 static enum kmeta_status problems_checkpoints(struct problems *p)
 {
 	const struct kmeta_moment *base = &p->image->base, *now = &p->image->moment;
+	/* Kafka counts the hour from its start. */
+	const int64_t since =
+		base->timestamp > p->image->resumed_time ? base->timestamp : p->image->resumed_time;
 	const bool old = base->timestamp >= 0 && now->level >= FIRST_HOURLY_LEVEL &&
-	                 now->timestamp - base->timestamp >= LONG_MILLISECONDS &&
+	                 now->timestamp - since >= LONG_MILLISECONDS &&
 	                 now->end_offset > base->end_offset;
 
 	if (!p->options.checkpoints || p->image->is_partial ||

@@ -5,6 +5,7 @@
 #include "base/finding.h"
 #include "check/check_config.h"
 #include "check/verify.h"
+#include "quorum/partitions.h"
 #include "quorum/quorum.h"
 
 /* A cure needs each file, and a broker may have so many. */
@@ -16,6 +17,15 @@ static bool info_take_finding(void *context, const struct kmeta_finding *finding
 
 	if (finding->file)
 		findings_keep_copy(&s->faults, finding);
+	verdict_take_finding(&s->verdict, finding);
+	return true;
+}
+
+static bool take_contradiction(void *context, const struct kmeta_finding *finding)
+{
+	struct standing *s = context;
+
+	findings_keep_copy(&s->contradictions, finding);
 	verdict_take_finding(&s->verdict, finding);
 	return true;
 }
@@ -65,7 +75,48 @@ static void release_standing(struct standing *s)
 {
 	verdict_release(&s->verdict);
 	findings_release(&s->faults);
-	kmeta_buffer_release(&s->garbled);
+	findings_release(&s->contradictions);
+}
+
+static bool is_beside_log(void *context, const struct kmeta_finding *finding)
+{
+	(void)context;
+	return finding->code != KMETA_NOT_A_LOG;
+}
+
+/* No server starts from such a disk alone, but its files may have faults. */
+static void drop_verdict(struct standing *s, bool keeps_faults)
+{
+	const struct kmeta_verify_options *options = s->verdict.options;
+
+	verdict_release(&s->verdict);
+	s->verdict = (struct verdict){ .options = options };
+	s->totals = (struct kmeta_verify_totals){ 0 };
+	if (keeps_faults)
+		findings_select(&s->faults, is_beside_log, NULL);
+	else
+		findings_release(&s->faults);
+	s->faults.limit = FAULTS_KEPT;
+}
+
+/* Kafka acknowledges a batch only when all of it is on the disk. */
+static bool is_only_torn(const struct disk *disk, const struct standing *s)
+{
+	const struct logdir_files *segments = &disk->files.segments;
+	size_t torn = 0;
+
+	for (const struct kmeta_finding *f = s->faults.at; f && f < s->faults.at + s->faults.count;
+	     f++) {
+		if (f->code == KMETA_TRUNCATED && segments->count &&
+		    !strcmp(f->file, segments->at[segments->count - 1].path))
+			torn++;
+		else if (kmeta_code_severity(f->code) == KMETA_ERROR ||
+		         f->code == KMETA_WAS_LONGER || f->code == KMETA_LOG_BEHIND ||
+		         f->code == KMETA_BAD_INDEX)
+			return false;
+	}
+	return torn == 1 && s->verdict.outlook == OUTLOOK_CUT && disk->info.level > 0 &&
+	       disk->info.damage_offset == disk->info.end_offset;
 }
 
 static enum kmeta_status read_member_disk(struct quorum *q, struct disk *disk, struct standing *s,
@@ -79,6 +130,7 @@ static enum kmeta_status read_member_disk(struct quorum *q, struct disk *disk, s
 		                                    .context = &q->verifying };
 	const struct standing unverified = { .verdict.options = &q->verifying,
 		                             .faults.limit = FAULTS_KEPT,
+		                             .contradictions.limit = FAULTS_KEPT,
 		                             .apart_at = -1 };
 	struct kmeta_finding failure;
 	enum kmeta_status verified, status;
@@ -87,15 +139,17 @@ static enum kmeta_status read_member_disk(struct quorum *q, struct disk *disk, s
 	disk->min_isr = q->configs ? configs_min_isr(q->configs) : 0;
 	verified = disk->is_directory ? verify_member(q, disk, s, &failure) : KMETA_OK;
 	status = disk_read(disk, DISK_LOG, &options, NULL, why);
-	if (status != KMETA_OK || !is_for_a_server(&disk->info)) {
+	if (status != KMETA_OK) {
 		release_standing(s);
 		*s = unverified;
+	} else if (!is_for_a_server(&disk->info)) {
+		drop_verdict(s, disk->info.kind == KMETA_INFO_PARTITIONS || disk->folders.count);
 	} else if (verified != KMETA_OK && !disk->info.unread.size) {
 		report_failure(q, disk->info.address, &failure);
 	}
 	if (status == KMETA_OK && s->totals.judged)
 		status = check_config(&(struct config_judge){ q->configs, &s->verdict, &s->totals,
-		                                              info_take_finding, s },
+		                                              take_contradiction, s },
 		                      disk, why);
 	s->is_faulty =
 		verdict_is_damaged(&s->verdict, &s->totals) || s->verdict.outlook >= OUTLOOK_PARTLY;
@@ -130,6 +184,38 @@ static void read_members(struct quorum *q)
 	}
 }
 
+static void take_partition_faults(void *context, size_t n, const struct findings *findings,
+                                  bool has_lost_topics)
+{
+	struct quorum *q = context;
+	struct standing *s = &q->standings[n];
+
+	for (size_t i = 0; i < findings->count; i++)
+		findings_keep_copy(&s->faults, &findings->at[i]);
+	s->has_lost_topics = has_lost_topics;
+	s->is_torn = is_only_torn(q->disks.at[n], s);
+	for (size_t i = 0; i < s->faults.count; i++)
+		s->is_at_risk |=
+			kmeta_code_severity(s->faults.at[i].code) == KMETA_ERROR && !s->is_faulty;
+}
+
+static enum kmeta_status check_members_partitions(struct quorum *q, struct kmeta_finding *why)
+{
+	const struct partitions_check check = { q->disks, q->verifying.dialect, FAULTS_KEPT,
+		                                take_partition_faults, q };
+
+	return partitions_check(&check, &q->replicas, why);
+}
+
+static struct disk *disk_of_log(const struct quorum *q, const struct kmeta_info *log)
+{
+	size_t n = 0;
+
+	while (q->at[n] != log)
+		n++;
+	return q->disks.at[n];
+}
+
 enum kmeta_status quorum_judge_disks(struct quorum *q, const char *const *paths, size_t count,
                                      struct kmeta_finding *why)
 {
@@ -150,14 +236,14 @@ enum kmeta_status quorum_judge_disks(struct quorum *q, const char *const *paths,
 	if (histories_find(&q->histories, q->disks, why) != KMETA_OK || !quorum_find_voters(q) ||
 	    quorum_hold_election(q, why) != KMETA_OK)
 		return finding_memory(why);
-	quorum_remark(q);
-	if (quorum_check_partitions(q, why) != KMETA_OK)
+	if (check_members_partitions(q, why) != KMETA_OK)
 		return KMETA_FAILED;
+	quorum_remark(q);
 	quorum_give_verdict(q);
 	newest = quorum_newest_log(q);
 	/* The state of a damaged log is that of some moment in the past. */
 	if (newest && !newest->damage[0] && q->trouble != TROUBLE_HISTORIES)
-		quorum_take_causes(q, kmeta_info_causes(newest));
+		quorum_take_causes_of(q, disk_of_log(q, newest));
 	return q->headline.failed || q->remarks.failed || q->asides.failed ? finding_memory(why)
 	                                                                   : KMETA_OK;
 }

@@ -1,155 +1,252 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* partitions.c: looks at what a broker reads beside the metadata log, but not at any message. */
-#include <stdio.h>
-#include <stdlib.h>
+/* partitions.c: finds the partitions that a start puts aside, and those that one has put aside. */
+#include "quorum/partitions.h"
 
 #include "base/finding.h"
-#include "base/quote.h"
-#include "node/identity.h"
+#include "check/check_broker.h"
+#include "node/evidence.h"
 #include "node/small_files.h"
 #include "quorum/quorum.h"
 
-/* ---- small files ---- */
+#define PUTS_ASIDE "a start puts it aside, or deletes it"
 
-static void note_garbled(struct standing *s, const char *folder, const char *name)
+/* What the folders are held against. */
+struct basis {
+	const struct partitions_check *check;
+	struct replicas *replicas;
+	const struct disk *log;     /* the newest; NULL: no disk has one */
+	struct kmeta_image *state;  /* what Kafka keeps of it; NULL: unknown, or not needed */
+	struct kmeta_finding doubt; /* why the state is unknown */
+	bool is_decisive;           /* no other voter can have a newer log */
+};
+
+/* ---- the state ---- */
+
+static bool needs_state(struct disk_list disks)
 {
-	buffer_format(&s->garbled, "%s%s%s", folder, *folder ? "/" : "", name);
-	buffer_char(&s->garbled, '\0');
-}
+	bool has_folders = false, has_log = false, all_fit = true;
 
-static void check_offsets_files(const struct disk *disk, struct standing *s)
-{
-	for (const char *const *name = offsets_files; *name; name++) {
-		char *path = logdir_join(disk->home, *name);
-		struct side_text text = { 0 };
-		struct kmeta_finding ignored; /* what cannot be read is not known to be garbled */
-
-		if (path && side_text_read(&text, path, &ignored) == KMETA_OK &&
-		    offsets_file_parse(&text))
-			note_garbled(s, "", *name);
-		side_text_release(&text);
-		free(path);
+	for (size_t n = 0; n < disks.count; n++) {
+		has_folders |= disks.at[n]->folders.count > 0;
+		if (!disk_has_records(disks.at[n]))
+			continue;
+		has_log = true;
+		all_fit &= disks.at[n]->fits_folders;
 	}
+	return has_folders && (!has_log || !all_fit);
 }
 
-/* True if a folder may be out of place. Only then is the state worth loading again. */
-static bool check_small_files(const struct disk *disk, const struct disk *log, struct standing *s)
+static bool has_majority_given(struct disk_list disks, const struct disk *log)
 {
-	bool has_doubt = false;
+	const struct kmeta_info_voters *voters = info_named_voters(&log->info);
+	size_t given = 0;
 
-	check_offsets_files(disk, s);
-	for (size_t i = 0; i < disk->folders.count; i++) {
-		const struct folder *folder = &disk->folders.at[i];
+	for (size_t v = 0; voters && v < voters->count; v++) {
+		const struct disk *voter = disk_list_find(disks, voters->at[v].id);
 
-		if (folder->parts.suffix == KMETA_STRAY_NONE && folder->epochs_fault)
-			note_garbled(s, folder->name, EPOCHS_FILE);
-		has_doubt |= folder->parts.suffix != KMETA_STRAY_NONE || !folder->has_id ||
-		             (log && !disk_has_topic(log, folder->topic_id));
+		given += voter && (voters->count == 1 ||
+		                   (disk_has_records(voter) && !voter->info.damage[0]));
 	}
-	return has_doubt;
+	return voters && given > voters->count / 2;
 }
 
-/* ---- folders against the state ---- */
-
-static enum kmeta_status judge_folders(struct quorum *q, const struct disk *log,
-                                       struct kmeta_finding *why)
+static void load_kept_state(struct basis *b)
 {
+	const struct kmeta_info *log = &b->log->info;
 	const struct kmeta_load_options options = { .size = sizeof(options),
-		                                    .dialect = q->verifying.dialect };
-	struct kmeta_image *state = NULL;
-	struct kmeta_finding ignored; /* the verdict on the log has said it */
-	bool room = true;
+		                                    .dialect = b->check->dialect };
+	const struct kmeta_point end = { .kind = log->damage[0] ? KMETA_POINT_OFFSET
+		                                                : KMETA_POINT_END,
+		                         .value = log->damage[0] ? log->end_offset : 0 };
 
-	for (size_t n = 0; n < q->count; n++)
-		if (disk_read(q->disks.at[n], DISK_ENDS, NULL, NULL, &ignored) != KMETA_OK)
-			return KMETA_OK;
-	if (kmeta_image_load(&state, log->info.address,
-	                     (struct kmeta_point){ .kind = KMETA_POINT_END }, &options,
-	                     &ignored) == KMETA_OK)
-		room = replicas_list(&q->replicas, q->disks) &&
-		       replicas_judge(&q->replicas, state, STATE_CURRENT, q->disks);
-	kmeta_image_free(state);
-	return room ? KMETA_OK : finding_memory(why);
+	b->is_decisive = has_majority_given(b->check->disks, b->log);
+	if (kmeta_image_load(&b->state, log->address, end, &options, &b->doubt) != KMETA_OK)
+		b->state = NULL;
+	else
+		b->doubt.code = KMETA_SOUND;
 }
 
-static void count_misplaced(struct quorum *q, size_t n)
+static enum kmeta_status find_newest_history(struct basis *b, struct kmeta_finding *why)
 {
-	struct standing *s = &q->standings[n];
+	const struct disk_list disks = b->check->disks;
+	struct histories histories = { 0 };
+	enum kmeta_status status = KMETA_OK;
 
-	for (size_t i = 0; i < q->replicas.count; i++) {
-		const struct replica *replica = &q->replicas.at[i];
+	for (size_t n = 0; n < disks.count && status == KMETA_OK; n++)
+		status = disk_read(disks.at[n], DISK_LOG | DISK_ENDS, NULL, NULL, why);
+	if (status == KMETA_OK)
+		status = histories_find(&histories, disks, why);
+	if (status == KMETA_OK && histories.count > 1)
+		status =
+			finding_set(why, KMETA_OTHER_CLUSTER, "the logs have no history in common");
+	else if (status == KMETA_OK && histories.count && histories.at->logs)
+		b->log = disks.at[histories.at->newest];
+	histories_release(&histories);
+	return status;
+}
 
-		if (replica->disk != q->disks.at[n] || !replica->is_used ||
-		    replica->folder->error || !folder_has_records(replica->folder))
-			continue;
-		s->unknown += replica->fate != TOPIC_KNOWN;
-		s->put_aside += replica->folder->parts.suffix != KMETA_STRAY_NONE;
-		s->without_id += replica_lacks_id(replica);
+/* False: out of memory. */
+static bool find_basis(struct basis *b)
+{
+	const struct disk_list disks = b->check->disks;
+
+	if (find_newest_history(b, &b->doubt) == KMETA_OK) {
+		b->doubt.code = KMETA_SOUND;
+		if (b->log && disk_has_records(b->log))
+			load_kept_state(b);
+		else
+			b->log = NULL;
+	}
+	return b->doubt.code != KMETA_OUT_OF_MEMORY && replicas_list(b->replicas, disks) &&
+	       (!b->state || replicas_judge(b->replicas, b->state, STATE_CURRENT, disks));
+}
+
+/* ---- one folder ---- */
+
+/* A copy of the small files does not tell. */
+static bool may_have_records(const struct folder *folder)
+{
+	return !folder->error &&
+	       (folder->end.offset < 0 ? folder->has_id : folder_has_records(folder));
+}
+
+/* A broker drops a topic as soon as its own log removes it, so one that this log lacks too is lost. */
+static bool is_lost_by_log(const struct basis *b, const struct replica *replica)
+{
+	const struct disk *own = disk_list_find(b->check->disks, replica->disk->node.id);
+	const struct topic *topic = image_topic(b->state, replica->topic_id);
+
+	if (replica->fate == TOPIC_KNOWN)
+		return !image_partition(b->state, topic, replica->folder->parts.partition);
+	return replica->is_used ||
+	       (replica->fate == TOPIC_UNKNOWN && !disk_has_topic(own, replica->topic_id));
+}
+
+static void judge_folder_in_use(const struct basis *b, const struct replica *replica,
+                                struct findings *f)
+{
+	const struct folder *folder = replica->folder;
+	const struct partition *partition = evidence_partition(b->state, folder);
+
+	if (is_lost_by_log(b, replica)) {
+		if (b->is_decisive || !b->log->info.damage[0])
+			check_broker_add(f, KMETA_STRAY_PARTITION, replica->disk, folder->name,
+			                 "the metadata log lacks this partition: " PUTS_ASIDE);
+	} else if (!replica->is_used) {
+		check_broker_add(f, KMETA_UNUSED_PARTITION, replica->disk, folder->name,
+		                 "%s: " PUTS_ASIDE,
+		                 replica->is_wanted ? "it has no replica here any more"
+		                                    : "its topic was deleted");
+	} else if (replica_lacks_id(replica) && !folder->id_fault) {
+		check_broker_add(f, KMETA_STRAY_PARTITION, replica->disk, folder->name,
+		                 "its " TOPIC_ID_FILE " %s: " PUTS_ASIDE,
+		                 folder->has_id ? "has a wrong topic id" : "is missing");
+	} else if (b->is_decisive && partition && evidence_is_ahead(folder, partition)) {
+		check_broker_add(
+			f, KMETA_MISSING_RECORDS, replica->disk, folder->name,
+			"it has leader epoch %d, and the metadata log only %d: that log lacks its end",
+			folder->listed_epoch, partition->leader_epoch);
 	}
 }
 
-/* ---- words ---- */
-
-static void remark_on_folders(struct quorum *q, size_t n, size_t count, const char *words)
+static void judge_one_folder(const struct basis *b, const struct replica *replica,
+                             struct findings *f)
 {
-	if (!count)
+	const struct folder *folder = replica->folder;
+	const enum kmeta_stray suffix = folder->parts.suffix;
+
+	if (b->log && !may_have_records(folder))
 		return;
-	info_put_name(&q->remarks, q->at[n]);
-	buffer_text(&q->remarks, ": ");
-	names_put_count(&q->remarks, (int64_t)count, "partition", "partitions");
-	buffer_format(&q->remarks, " %s\n", words);
+	if (!b->log && suffix == KMETA_STRAY_NONE)
+		check_broker_add(f, KMETA_STRAY_PARTITION, replica->disk, folder->name,
+		                 "no given disk has a metadata log: without one, " PUTS_ASIDE);
+	else if (b->state && suffix == KMETA_STRAY_NONE)
+		judge_folder_in_use(b, replica, f);
+	else if (replica->is_used || (!b->log && suffix == KMETA_STRAY_MARKED))
+		check_broker_add(f, KMETA_PUT_ASIDE, replica->disk, folder->name,
+		                 "a broker has put it aside, and does not serve its records");
+	else if (b->state && suffix == KMETA_STRAY_MARKED)
+		check_broker_add(f, KMETA_UNUSED_PARTITION, replica->disk, folder->name,
+		                 "a broker has put it aside, and the state does not ask for it");
 }
 
-static void remark_on_partitions(struct quorum *q, size_t n)
-{
-	const struct standing *s = &q->standings[n];
+/* ---- one disk ---- */
 
-	for (size_t at = 0; at < s->garbled.size; at += strlen(s->garbled.at + at) + 1) {
-		info_put_name(&q->remarks, q->at[n]);
-		buffer_text(&q->remarks, ": a broker cannot read ");
-		quote_terminal(&q->remarks, bytes_of(s->garbled.at + at));
-		buffer_char(&q->remarks, '\n');
-	}
-	remark_on_folders(
-		q, n, s->put_aside,
-		"with records in a folder NAME-stray or NAME-delete, which no broker reads");
-	remark_on_folders(q, n, s->without_id, "without a readable topic id in " TOPIC_ID_FILE);
-	remark_on_folders(
-		q, n, s->unknown,
-		"that no given log has: without that log, a start puts them aside or deletes them");
+/* Returns how many of the node's given directories have partitions, or with "all" exist. */
+static size_t count_directories(struct disk_list disks, int32_t id, bool all)
+{
+	size_t count = 0;
+
+	for (size_t n = 0; n < disks.count; n++)
+		count += disks.at[n]->node.id == id && (all || disks.at[n]->folders.count);
+	return count;
 }
 
-bool standing_has_misplaced(const struct standing *s)
+static void say_what_is_unseen(const struct basis *b, const struct disk *disk, struct findings *f)
 {
-	return s->unknown || s->put_aside || s->without_id;
+	const struct disk_list disks = b->check->disks;
+	const size_t given = count_directories(disks, disk->node.id, true);
+
+	if (disk->folders.count && b->doubt.code != KMETA_SOUND)
+		check_broker_add(f, KMETA_NOT_CHECKED, disk, "",
+		                 PARTITIONS_UNSEEN " against the state: %.150s", b->doubt.message);
+	if (!disk->in_state.is_broker || disk != disk_list_find(disks, disk->node.id))
+		return;
+	if (!count_directories(disks, disk->node.id, false) && disk->in_state.is_copy)
+		check_broker_add(f, KMETA_NOT_CHECKED, disk, "",
+		                 PARTITIONS_UNSEEN ": none are here");
+	else if (given < disk->in_state.directories)
+		check_broker_add(f, KMETA_NOT_CHECKED, disk, "",
+		                 PARTITIONS_UNSEEN " in %zu of the broker's %zu log directories",
+		                 disk->in_state.directories - given, disk->in_state.directories);
 }
 
-enum kmeta_status quorum_check_partitions(struct quorum *q, struct kmeta_finding *why)
+static bool has_lost_topics(const struct basis *b, const struct disk *disk)
 {
-	const struct disk *log = (const struct disk *)quorum_newest_log(q);
-	const bool has_state = log && log->info.has_state && !log->info.damage[0];
-	bool has_doubt = false;
-	struct kmeta_finding ignored; /* the overview has said it */
+	const struct replicas *r = b->replicas;
 
-	for (size_t n = 0; n < q->count && q->histories.count == 1; n++) {
-		struct disk *disk = q->disks.at[n];
+	for (const struct replica *at = r->at; at && at < r->at + r->count; at++)
+		if (at->disk == disk && (!b->log || may_have_records(at->folder)) &&
+		    (b->state ? (at->is_used || at->folder->parts.suffix == KMETA_STRAY_NONE) &&
+		                        is_lost_by_log(b, at)
+		              : !b->log))
+			return true;
+	return false;
+}
 
-		if (!disk->is_directory || !disk->home || disk->node.id < 0 ||
-		    disk_read(disk, DISK_FOLDERS, NULL, NULL, &ignored) != KMETA_OK ||
-		    !disk->folders.count)
-			continue;
-		has_doubt |= check_small_files(disk, log, &q->standings[n]);
-		if (q->standings[n].garbled.failed)
-			return finding_memory(why);
-		if (!log || !disk_has_records(log))
-			q->standings[n].unknown = disk->folders.count;
+static void judge_one_disk(const struct basis *b, const struct disk *disk, struct findings *f)
+{
+	const struct replicas *r = b->replicas;
+	const int32_t rightful = disk->in_state.node.id;
+
+	if (disk->node.id >= 0 && rightful >= 0 && rightful != disk->node.id) {
+		check_broker_add(
+			f, KMETA_OTHER_NODE_ID, disk, PROPERTIES_FILE,
+			"it says node %d, but the log has this directory as that of node %d",
+			disk->node.id, rightful);
+		return;
 	}
-	if (has_doubt && has_state && disk_has_records(log) &&
-	    judge_folders(q, log, why) != KMETA_OK)
-		return KMETA_FAILED;
-	for (size_t n = 0; n < q->count; n++) {
-		count_misplaced(q, n);
-		remark_on_partitions(q, n);
+	for (size_t i = 0; i < r->count && b->doubt.code == KMETA_SOUND; i++)
+		if (r->at[i].disk == disk)
+			judge_one_folder(b, &r->at[i], f);
+	say_what_is_unseen(b, disk, f);
+}
+
+enum kmeta_status partitions_check(const struct partitions_check *check, struct replicas *replicas,
+                                   struct kmeta_finding *why)
+{
+	struct basis b = { .check = check, .replicas = replicas };
+	bool room = !needs_state(check->disks) || find_basis(&b);
+
+	for (size_t n = 0; room && n < check->disks.count; n++) {
+		struct findings findings = { .limit = check->findings_limit };
+
+		if (check->disks.at[n]->home)
+			judge_one_disk(&b, check->disks.at[n], &findings);
+		room = !findings.failed;
+		check->tell(check->context, n, &findings, has_lost_topics(&b, check->disks.at[n]));
+		findings_release(&findings);
 	}
-	return KMETA_OK;
+	kmeta_image_free(b.state);
+	return room ? KMETA_OK : finding_memory(why);
 }

@@ -27,8 +27,12 @@ struct standing {
 	/* From members.c. */
 	struct verdict verdict;
 	struct kmeta_verify_totals totals;
-	struct findings faults; /* the findings that are about its files */
-	bool is_faulty;         /* it is damaged, or Kafka does not start from it */
+	struct findings faults;         /* the findings that are about its files */
+	struct findings contradictions; /* those that are about its settings */
+	bool is_faulty;                 /* it is damaged, or Kafka does not start from it */
+	bool is_torn;                   /* its only fault is a last batch that a crash has cut */
+	bool is_at_risk;                /* it has an error beside the log */
+	bool has_lost_topics;           /* it has records of partitions that no given log has */
 
 	/* From voters.c. */
 	bool has_log;     /* it has a metadata log, or a checkpoint */
@@ -55,10 +59,6 @@ struct standing {
 	size_t apart_from;    /* that log */
 	bool ends_in_batch;   /* that offset is its end, and inside a batch of that log */
 	bool has_other_state; /* its log is like the others, but its checkpoint is not */
-
-	/* From partitions.c. */
-	struct kmeta_buffer garbled; /* small files that Kafka makes again, each name with a NUL */
-	size_t unknown, put_aside, without_id; /* partitions with records */
 };
 
 /* What is wrong with the disks, the worst first. Each of the first ones is about one disk. */
@@ -80,6 +80,7 @@ enum trouble {
 	TROUBLE_NO_NEWEST_VOTER,
 	TROUBLE_ORDER,
 	TROUBLE_UNREACHABLE,
+	TROUBLE_TORN,
 	TROUBLE_NONE
 };
 
@@ -91,6 +92,8 @@ struct quorum {
 		report; /* gets what cannot be read, with the context of "verifying"; may be NULL */
 	unsigned flags; /* KMETA_SHOW_, for times */
 	const struct configs *configs; /* of the servers; may be NULL. Borrowed */
+	int64_t now;                   /* milliseconds since 1970; 0: say no ages */
+	bool lists_all;                /* names all partitions, and not only the first */
 
 	struct disk_list disks;
 	struct kmeta_info **at; /* the overview of each */
@@ -176,18 +179,11 @@ void quorum_put_order(const struct quorum *q, struct kmeta_buffer *out);
 
 /* ---- remarks.c ---- */
 
-/* Finds what does not fit. */
+/* Finds what does not fit, and what was not checked. */
 void quorum_remark(struct quorum *q);
 
 /* Returns the next voter from "*at" on that the others cannot reach. NULL: there are no more. */
 const struct kmeta_info_voter *quorum_next_unreachable(const struct quorum *q, size_t *at);
-
-/* ---- partitions.c ---- */
-
-/* Holds the folders of partitions against the newest state, and adds remarks. FAILED: out of memory. */
-KMETA_CHECKED enum kmeta_status quorum_check_partitions(struct quorum *q,
-                                                        struct kmeta_finding *why);
-bool standing_has_misplaced(const struct standing *s);
 
 /* ---- trouble.c ---- */
 
@@ -199,6 +195,9 @@ void quorum_give_verdict(struct quorum *q);
 
 /* Takes the problems of the cluster, and names the worst in the headline. */
 void quorum_take_causes(struct quorum *q, const struct kmeta_causes *causes);
+
+/* Does so for the disk with the newest log. Brokers that went down with it are no problem. */
+void quorum_take_causes_of(struct quorum *q, struct disk *log);
 
 /* ---- members.c ---- */
 

@@ -1,7 +1,11 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* remarks.c: finds what does not fit together. */
+#include <stdlib.h>
 #include <string.h>
 
+#include "base/path.h"
+#include "base/quote.h"
+#include "quorum/partitions.h"
 #include "quorum/quorum.h"
 
 #define REMARK(q, ...) kmeta_buffer_format(&(q)->remarks, __VA_ARGS__)
@@ -55,7 +59,7 @@ static void remark_others(struct quorum *q, const struct kmeta_info *info)
 static void remark_settings(struct quorum *q, const struct kmeta_info *info,
                             const struct standing *s)
 {
-	const struct findings *faults = &s->faults;
+	const struct findings *faults = &s->contradictions;
 
 	for (size_t i = 0; i < faults->count; i++)
 		if (faults->at[i].code == KMETA_ODD_SETTINGS) {
@@ -157,6 +161,75 @@ static bool has_other_id(const struct quorum *q, const struct kmeta_info *info)
 	return false;
 }
 
+/* ---- findings ---- */
+
+static void remark_files(struct quorum *q, size_t n, enum kmeta_code code, const char *words)
+{
+	enum { NAMED = 5 };
+	const struct findings *faults = &q->standings[n].faults;
+	struct kmeta_buffer *out =
+		kmeta_code_severity(code) == KMETA_ERROR ? &q->remarks : &q->asides;
+	size_t count = 0;
+
+	for (const struct kmeta_finding *f = faults->at; f && f < faults->at + faults->count; f++) {
+		char *name = NULL;
+
+		if (f->code != code || (++count > NAMED && !q->lists_all))
+			continue;
+		if (count == 1)
+			info_put_name(out, q->at[n]);
+		kmeta_buffer_format(out, count == 1 ? ": %s: " : ", ", words);
+		name = disk_name_of(q->disks.at[n], f->file);
+		quote_terminal(out, bytes_of(name ? name : path_for_people(f->file)));
+		free(name);
+	}
+	if (count > NAMED && !q->lists_all)
+		kmeta_buffer_format(out, " and %zu more", count - NAMED);
+	if (count)
+		kmeta_buffer_format(out, "\n");
+}
+
+/* Says the message of the first finding with this code, if it begins with "lead". */
+static void remark_message(struct quorum *q, size_t n, enum kmeta_code code, const char *lead)
+{
+	const struct findings *faults = &q->standings[n].faults;
+	struct kmeta_buffer *out =
+		kmeta_code_severity(code) == KMETA_ERROR ? &q->remarks : &q->asides;
+
+	for (const struct kmeta_finding *f = faults->at; f && f < faults->at + faults->count; f++) {
+		if (f->code != code || strncmp(f->message, lead, strlen(lead)) != 0)
+			continue;
+		if (q->count > 1) {
+			info_put_name(out, q->at[n]);
+			kmeta_buffer_format(out, ": ");
+		}
+		kmeta_buffer_format(out, "%s%s\n",
+		                    code == KMETA_OTHER_NODE_ID ? "meta.properties: " : "",
+		                    f->message);
+		return;
+	}
+}
+
+static void remark_findings(struct quorum *q, size_t n)
+{
+	remark_message(q, n, KMETA_OTHER_NODE_ID, "");
+	remark_files(q, n, KMETA_BAD_OFFSETS_FILE, "corrupt");
+	remark_files(q, n, KMETA_BAD_PARTITION_FILE, "corrupt");
+	remark_files(q, n, KMETA_STRAY_PARTITION,
+	             "the next start renames to NAME-stray, or deletes");
+	remark_files(q, n, KMETA_PUT_ASIDE, "put aside by an earlier start");
+	remark_files(q, n, KMETA_UNUSED_PARTITION,
+	             "deleted or moved away, and so no longer served");
+	remark_message(q, n, KMETA_READ_ONLY, "");
+	remark_message(q, n, KMETA_NOT_WRITABLE, "");
+	if (q->histories.count < 2)
+		remark_message(q, n, KMETA_NOT_CHECKED, PARTITIONS_UNSEEN);
+	if (q->at[n] == quorum_newest_log(q))
+		remark_message(q, n, KMETA_REFUSED_SETTING, "");
+}
+
+/* ---- one disk ---- */
+
 static void remark_one(struct quorum *q, size_t n)
 {
 	const struct kmeta_info *info = q->at[n];
@@ -197,13 +270,14 @@ static void remark_one(struct quorum *q, size_t n)
 		info_put_name(&q->remarks, info);
 		REMARK(q, ": the state is unknown: %s\n", info->state_fault);
 	}
-	if (q->count > 1 && !info->damage[0] &&
+	if (q->nodes > 1 && !info->damage[0] &&
 	    (standing->is_faulty || standing->verdict.outlook == OUTLOOK_CONDITION)) {
 		info_put_name(&q->remarks, info);
 		REMARK(q, ": ");
 		verdict_put(&q->remarks, &standing->verdict, &standing->totals);
 		REMARK(q, "\n");
 	}
+	remark_findings(q, n);
 	remark_unread(q, info);
 	remark_others(q, info);
 	remark_settings(q, info, standing);
@@ -254,6 +328,28 @@ static void remark_no_migration(struct quorum *q, const struct kmeta_info *info)
 			"it began without zookeeper.metadata.migration.enable, so it can no longer migrate from ZooKeeper\n");
 }
 
+/* A recovery leaves one voter. The others are easily forgotten, since they run as before. */
+static void remark_observers(struct quorum *q, const struct kmeta_info *log)
+{
+	const struct kmeta_buffer *ids =
+		log ? &((const struct disk *)log)->nodes[KMETA_NODE_CONTROLLER] : NULL;
+	struct node_set observers = { 0 };
+
+	for (size_t at = 0; ids && q->is_dynamic && at < ids->size; at += sizeof(int32_t)) {
+		int32_t id;
+
+		memcpy(&id, ids->at + at, sizeof(id));
+		if (!info_is_voter_id(q->voters, id) && !disk_list_find(q->disks, id))
+			node_set_add(&observers, id);
+	}
+	if (node_set_count(&observers) && q->voters->count == 1) {
+		kmeta_buffer_format(&q->asides, "registered, but no voter until add-controller: ");
+		node_set_put(&q->asides, "controller", &observers);
+		kmeta_buffer_format(&q->asides, "\n");
+	}
+	node_set_release(&observers);
+}
+
 void quorum_remark(struct quorum *q)
 {
 	const struct kmeta_info_voter *voter;
@@ -268,9 +364,10 @@ void quorum_remark(struct quorum *q)
 		info_put_name(&q->asides, q->at[n]);
 		kmeta_buffer_format(
 			&q->asides,
-			": only checksums were checked before the checkpoint; kmeta-verify checks the records too\n");
+			": only checksums were checked before the checkpoint; kmeta verify checks the records too\n");
 	}
 	remark_no_migration(q, quorum_newest_log(q));
+	remark_observers(q, quorum_log_of_voters(q));
 	remark_leaders(q);
 	while ((voter = quorum_next_unreachable(q, &at)) != NULL)
 		REMARK(q, "node %d: voters on other hosts cannot reach it at %s\n", voter->id,

@@ -29,8 +29,8 @@ static bool has_trouble(const struct quorum *q, size_t n, enum trouble trouble)
 	case TROUBLE_HISTORIES:
 		return needs_choice(q, n);
 	case TROUBLE_DAMAGED:
-		return info->damage[0] || s->verdict.has_lost_end ||
-		       (info->state_fault[0] && info->kind != KMETA_INFO_FILE);
+		return !s->is_torn && (info->damage[0] || s->verdict.has_lost_end ||
+		                       (info->state_fault[0] && info->kind != KMETA_INFO_FILE));
 	case TROUBLE_STRANGER:
 		return s->is_stranger;
 	case TROUBLE_TWIN:
@@ -44,9 +44,9 @@ static bool has_trouble(const struct quorum *q, size_t n, enum trouble trouble)
 	case TROUBLE_REPLACED:
 		return s->is_other && (q->nodes < 2 || q->has_order);
 	case TROUBLE_FAULTY:
-		return s->is_faulty;
+		return s->is_faulty && !s->is_torn;
 	case TROUBLE_PARTITIONS:
-		return s->garbled.size || standing_has_misplaced(s);
+		return s->is_at_risk;
 	default:
 		return s->has_other_state;
 	}
@@ -147,6 +147,19 @@ static const char *risk_in_words(const struct quorum *q)
 	                          : "no log is damaged, but the nodes do not fit together";
 }
 
+static void put_risk_beside_log(struct quorum *q)
+{
+	const struct kmeta_finding *error = q->standings[q->troubled].faults.at;
+
+	while (kmeta_code_severity(error->code) != KMETA_ERROR)
+		error++;
+	HEADLINE(q, "at risk: %s",
+	         verdict_risk(error->code) ? verdict_risk(error->code)
+	         : error->code == KMETA_MISSING_RECORDS
+	                 ? "the partitions are newer than the metadata log"
+	                 : error->message);
+}
+
 static void write_headline(struct quorum *q, size_t n)
 {
 	const struct standing *s = &q->standings[n];
@@ -158,11 +171,10 @@ static void write_headline(struct quorum *q, size_t n)
 		         "at risk: these disks have %zu separate logs, with no history in common",
 		         count_histories(q));
 	} else if (q->trouble == TROUBLE_PARTITIONS) {
-		HEADLINE(
-			q,
-			standing_has_misplaced(&q->standings[q->troubled])
-				? "at risk: a broker would not serve the records of some partitions"
-				: "at risk: a broker cannot read a file beside its partitions");
+		put_risk_beside_log(q);
+	} else if (q->trouble == TROUBLE_TORN) {
+		HEADLINE(q, "damaged at offset %lld: the last batch is torn, as after a crash",
+		         (long long)q->at[n]->damage_offset);
 	} else if (q->trouble == TROUBLE_RIVAL) {
 		HEADLINE(q, "at risk: the log has two branches, which can each get a leader");
 	} else if (is_quorum && q->loss > LOSS_UNCOMMITTED) {
@@ -182,7 +194,7 @@ static void write_headline(struct quorum *q, size_t n)
 		HEADLINE(q, "at risk: %s", risk_in_words(q));
 	} else if (s->totals.judged) {
 		HEADLINE(
-			q, "%s: %s", s->totals.warnings ? "whole" : "clean",
+			q, "%s: %s", s->totals.warnings ? VERDICT_WITH_WARNINGS : "clean",
 			is_quorum
 				? "these voters can elect a leader, and keep all that was committed"
 				: "no log is damaged");
@@ -195,6 +207,8 @@ void quorum_give_verdict(struct quorum *q)
 		q->trouble = find_risk(q);
 		q->troubled = main_directory(q);
 	}
+	if (q->trouble == TROUBLE_NONE && q->standings[q->troubled].is_torn)
+		q->trouble = TROUBLE_TORN;
 	write_headline(q, main_directory(q));
 }
 
@@ -211,4 +225,33 @@ void quorum_take_causes(struct quorum *q, const struct kmeta_causes *causes)
 	HEADLINE(q, "; %s %s",
 	         q->count && q->standings->verdict.outlook > OUTLOOK_NEW ? "also," : "but",
 	         cause_is_brief(cause) ? cause->message : "the cluster has problems");
+}
+
+static bool is_any_running(const struct quorum *q)
+{
+	for (size_t n = 0; n < q->count; n++)
+		if (disk_is_locked(q->disks.at[n]) || q->disks.at[n]->is_backup)
+			return true;
+	return false;
+}
+
+void quorum_take_causes_of(struct quorum *q, struct disk *log)
+{
+	enum { TWO_DAYS = 48 * 60 * 60 * 1000 };
+	const bool is_stopped =
+		log->causes && !is_any_running(q) && causes_take_as_stop(log->causes, log->node.id);
+	const int64_t age = q->now - log->info.last_time;
+
+	/* A state that was rebuilt has no brokers until they start. */
+	for (size_t n = 0; log->causes && !log->info.brokers && n < q->count; n++)
+		causes_await_broker(log->causes, q->at[n]->node_id);
+	if (is_stopped && q->headline.size && q->trouble == TROUBLE_NONE) {
+		HEADLINE(q, "; it was stopped");
+		if (log->info.last_time > 0 && age >= TWO_DAYS) {
+			HEADLINE(q, " ");
+			names_put_span(&q->headline, age);
+			HEADLINE(q, " ago");
+		}
+	}
+	quorum_take_causes(q, log->causes);
 }

@@ -6,6 +6,7 @@
 #include "base/path.h"
 #include "check/verify.h"
 #include "quorum/check_nodes.h"
+#include "quorum/partitions.h"
 
 struct verified_all {
 	struct verifier v;
@@ -65,6 +66,28 @@ static void compare_verified(struct verified_all *all)
 		verifier_fail(v, why.file, &why);
 }
 
+static void report_partitions(void *context, size_t n, const struct findings *findings,
+                              bool has_lost_topics)
+{
+	struct verifier *v = context;
+
+	(void)has_lost_topics;
+	verifier_report(v, v->given.at[n]->info.address, findings);
+}
+
+static void verify_partitions(struct verifier *v)
+{
+	const struct partitions_check check = { v->given, v->wishes.dialect,
+		                                v->wishes.findings_limit, report_partitions, v };
+	struct replicas replicas = { 0 };
+	struct kmeta_finding why;
+
+	if (v->given.count && verifier_checks_partitions(v) &&
+	    partitions_check(&check, &replicas, &why) != KMETA_OK)
+		verifier_fail(v, v->given.at[0]->info.address, &why);
+	replicas_release(&replicas);
+}
+
 /* The failure must name the caller's own copy of an address, and the caller owns the overviews. */
 static void close_verified(struct verified_all *all)
 {
@@ -105,6 +128,7 @@ enum kmeta_status kmeta_verify(const char *const *addresses, size_t count,
 		for (size_t n = 0; n < all.v.given.count; n++)
 			verify_one_disk(&all, n);
 		compare_verified(&all);
+		verify_partitions(&all.v);
 	}
 	close_verified(&all);
 	return verifier_end(&all.v) == KMETA_OK ? status : KMETA_FAILED;

@@ -5,6 +5,7 @@
 #include <string.h>
 
 #include "base/buffer.h"
+#include "base/chars.h"
 #include "record/settings.h"
 
 /*
@@ -102,4 +103,41 @@ release_set releases_of_setting(int64_t resource, struct kmeta_bytes name)
 	const int last = setting ? release_find(setting->last) : -1;
 
 	return first < 0 || last < 0 ? 0 : RELEASES_BETWEEN(first, last);
+}
+
+/* Reads digits with a sign and a fraction; strtod() would depend on the locale. */
+static bool take_decimal(struct kmeta_bytes text, double *number)
+{
+	const bool is_negative = text.size && *text.data == '-';
+	double unit = 0;
+
+	*number = 0;
+	for (size_t i = is_negative; i < text.size; i++) {
+		const int digit = text.data[i] - '0';
+
+		if (text.data[i] == '.' && !unit)
+			unit = 1;
+		else if (digit < 0 || digit > 9)
+			return false;
+		else
+			*number = unit ? *number + digit * (unit /= 10) : *number * 10 + digit;
+	}
+	*number = is_negative ? -*number : *number;
+	return text.size > is_negative && text.size < 32;
+}
+
+release_set releases_refusing(struct kmeta_bytes name, struct kmeta_bytes value, double *nearest)
+{
+	release_set refusing = 0;
+	double number;
+
+	if (!take_decimal(chars_trim(value), &number))
+		return 0;
+	for (const struct setting_limit *l = setting_limits;
+	     l < setting_limits + setting_limits_count; l++)
+		if ((number < l->least || number > l->most) && bytes_are(name, l->name)) {
+			refusing |= RELEASES_BETWEEN(release_find(l->first), release_find(l->last));
+			*nearest = number < l->least ? l->least : l->most;
+		}
+	return refusing;
 }

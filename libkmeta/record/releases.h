@@ -65,4 +65,7 @@ struct release_support releases_of_level(int64_t level);
 /* The releases that have a setting for this type of resource. */
 release_set releases_of_setting(int64_t resource, struct kmeta_bytes name);
 
+/* The releases that refuse a value of a topic's setting. Sets "nearest" to the limit, if any does. */
+release_set releases_refusing(struct kmeta_bytes name, struct kmeta_bytes value, double *nearest);
+
 #endif

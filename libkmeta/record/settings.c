@@ -2,6 +2,8 @@
 /* settings.c: Kafka's settings by name, and the releases that have them; written by tools/import-settings, do not edit. */
 #include "record/settings.h"
 
+#include <math.h>
+
 /* clang-format off */
 const struct setting settings[] = {
 	{ "add.partitions.to.txn.retry.backoff.max.ms", RESOURCE_BROKER, "4.0", "4.4" },
@@ -514,6 +516,36 @@ const struct setting settings[] = {
 	{ "zookeeper.ssl.truststore.type", RESOURCE_BROKER, "2.8", "3.9" },
 	{ "zookeeper.sync.time.ms", RESOURCE_BROKER, "2.8", "3.1" },
 };
+
+const struct setting_limit setting_limits[] = {
+	{ "compression.lz4.level", 1, 17, "3.8", "4.4" },
+	{ "compression.zstd.level", -131072, 22, "3.8", "4.4" },
+	{ "delete.retention.ms", 0, INFINITY, "3.5", "4.4" },
+	{ "file.delete.delay.ms", 0, INFINITY, "3.5", "4.4" },
+	{ "flush.messages", 1, INFINITY, "3.5", "4.4" },
+	{ "flush.ms", 0, INFINITY, "3.5", "4.4" },
+	{ "index.interval.bytes", 0, INFINITY, "3.5", "4.4" },
+	{ "local.retention.bytes", -2, INFINITY, "3.5", "4.4" },
+	{ "local.retention.ms", -2, INFINITY, "3.5", "4.4" },
+	{ "max.compaction.lag.ms", 1, INFINITY, "3.5", "4.4" },
+	{ "max.decompressed.message.bytes", 1, 2147483639, "4.4", "4.4" },
+	{ "max.message.bytes", 0, INFINITY, "3.5", "4.4" },
+	{ "message.timestamp.after.max.ms", 0, INFINITY, "3.6", "4.4" },
+	{ "message.timestamp.before.max.ms", 0, INFINITY, "3.6", "4.4" },
+	{ "message.timestamp.difference.max.ms", 0, INFINITY, "3.5", "3.9" },
+	{ "min.cleanable.dirty.ratio", 0, 1, "3.5", "4.4" },
+	{ "min.compaction.lag.ms", 0, INFINITY, "3.5", "4.4" },
+	{ "min.insync.replicas", 1, INFINITY, "3.5", "4.4" },
+	{ "remote.copy.lag.bytes", -1, INFINITY, "4.4", "4.4" },
+	{ "remote.copy.lag.ms", -1, INFINITY, "4.4", "4.4" },
+	{ "retention.ms", -1, INFINITY, "3.5", "4.4" },
+	{ "segment.bytes", 1048576, INFINITY, "4.1", "4.4" },
+	{ "segment.bytes", 14, INFINITY, "3.5", "4.0" },
+	{ "segment.index.bytes", 4, INFINITY, "3.5", "4.4" },
+	{ "segment.jitter.ms", 0, INFINITY, "3.5", "4.4" },
+	{ "segment.ms", 1, INFINITY, "3.5", "4.4" },
+};
 /* clang-format on */
 
 const size_t settings_count = sizeof(settings) / sizeof(settings[0]);
+const size_t setting_limits_count = sizeof(setting_limits) / sizeof(setting_limits[0]);

@@ -21,6 +21,16 @@ struct setting {
 extern const struct setting settings[];
 extern const size_t settings_count;
 
+/* The values that releases take for a number among the settings of a topic. */
+struct setting_limit {
+	const char *name;
+	double least, most;
+	const char *first, *last;
+};
+
+extern const struct setting_limit setting_limits[];
+extern const size_t setting_limits_count;
+
 /* In place of a type of resource; no record has this number. */
 enum { SETTING_ANY = 256 };
 

@@ -153,6 +153,7 @@ struct kmeta_image {
 	size_t counts[KMETA_ENTITY_KINDS];
 	struct kmeta_moment moment;
 	struct kmeta_moment base; /* the end of the loaded checkpoint, or the first batch */
+	int64_t resumed_time;     /* of the batch after the last long pause; 0: there was none */
 	int64_t base_bytes;       /* bytes of batches since then */
 	bool has_base;            /* "base" is the end of a checkpoint */
 	struct kmeta_quorum quorum;

@@ -1,6 +1,7 @@
 # SPDX-License-Identifier: Apache-2.0
 """brokers.py DIRECTORY BROKERS PARTITIONS: writes a backup of a metadata log, and the disks of brokers that have moved on.
 
+DIRECTORY/current has the log that fits them, as the metadata.log.dir of node 1.
 Each replica has a sparse segment of 1 GiB with batches only at its end, and the preallocated index of an active segment.
 The replicas of a broker are hard links to a few files, so that they fit on a small disk."""
 import os
@@ -40,16 +41,21 @@ def main(directory, brokers, partitions):
     top, nodes = Path(directory), list(range(1, int(brokers) + 1))
     records = [made.feature('metadata.version', 21), *(made.broker(node, False) for node in nodes)]
     log, offset = [made.control_batch([made.leader_change(1, [1])], 0, 1), batch(records, offset=1)], 1 + len(records)
+    current = list(log)
     for node in nodes:
         made.write_node(top / f'node-{node}', node)
     for topic in range(int(partitions) // OF_A_TOPIC):
         name, uuid = f'topic-{topic}', struct.pack('>QQ', 1, topic + 1)
         records = [made.topic(name, uuid), *(made.partition(uuid, number, nodes, nodes, 0) for number in range(OF_A_TOPIC))]
         log.append(batch(records, offset=offset))
+        moved_on = [records[0], *(made.partition(uuid, number, nodes, nodes, 3) for number in range(OF_A_TOPIC))]
+        current.append(batch(moved_on, offset=offset))
         offset += len(records)
         for node in nodes:
             write_replicas(top / f'node-{node}', name, uuid, 1000000 + node)
     made.write_metadata(top / 'backup', f'{0:020}.log', b''.join(log))
+    made.write_node(top / 'current', 1)
+    made.write_metadata(top / 'current', f'{0:020}.log', b''.join(current))
 
 
 main(*sys.argv[1:])

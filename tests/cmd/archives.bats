@@ -54,7 +54,7 @@ lay_out() {
 # screen ARGUMENT...: with its status, and paths as inside the volume. Steps differ, since an archive cannot be changed.
 screen() {
 	{ kmeta "$@" 2>/dev/null && echo "status 0" || echo "status $?"; } |
-		sed -E '/^first:/,/^status/{/^first: all is well|^status/!d}; s#(volume|volume\.tgz|-)/##g; s/ +/ /g'
+		sed -E '/^first:/,/^status/{/^status/!d}; s#(volume|volume\.tgz|-)/##g; s/ +/ /g'
 }
 
 # same_screens ARGUMENT...

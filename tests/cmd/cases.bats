@@ -58,7 +58,7 @@ quotas/user:""/producer_byte_rate  value=1000.0' ]
 		# shellcheck disable=SC2086 # words
 		set -- $order
 		answers 1 verify -o json "$in/node-$1" "$in/node-$2" "$in/node-$3"
-		[ "$(jq -r 'select(.code) | "\(.code) \(.offset)"' <<<"$output")" = "nodes-differ 16" ]
+		[ "$(jq -r 'select(.code and .code != "not-checked") | "\(.code) \(.offset)"' <<<"$output")" = "nodes-differ 16" ]
 	done
 }
 
@@ -309,7 +309,7 @@ quotas/user:""/producer_byte_rate  value=1000.0' ]
 @test "a checkpoint after a hole makes the state known again" {
 	in=$cases/newer-checkpoint-behind-a-hole/in
 	answers 1 verify -o json "$in"
-	[ "$(jq -r 'select(.code) | "\(.code) \(.offset)"' <<<"$output")" = "nothing-there 508
+	[ "$(jq -r 'select(.offset) | "\(.code) \(.offset)"' <<<"$output")" = "nothing-there 508
 controller-ends 508
 unknown-broker 509" ]
 	answers 2 history "$in" brokers

@@ -98,7 +98,7 @@ state_has() {
 	take_case data-in-strays
 	cat node-11/early-?.*-stray/*.log >records
 	run -1 kmeta-info node-11
-	[[ $output == *"3 partitions with records in a folder NAME-stray"* ]]
+	[[ $output == *"put aside by an earlier start: early-0."* ]]
 	kmeta-snapshot -q -o sh --voters=1 --out=new node-11 >plan.sh
 	sh plan.sh </dev/null
 	cat node-11/early-?/*.log | cmp records -

@@ -22,7 +22,7 @@ has() {
 
 # first TEXT: the first step begins with it
 first() {
-	[[ ${output/ with the disks/} == *$'\n'"first: $1"* ]] || {
+	[[ ${output/ with the disks/} == *$'\n'"first: $1"* || $1 == "all is well"* && ${output/ with the disks/} == *$'\n'"$1"* ]] || {
 		echo "no first step '$1' in: $output"
 		return 1
 	}
@@ -39,8 +39,8 @@ first() {
 	has "@580, 2026-11-24T14:15:36.220Z; after it 594 records, "
 	has "metadata.version 29 (4.2-IV1), kraft.version 1, 2 brokers, 44 topics, 143 partitions"
 	has "3  Cc3Cc3Cc3Cc3Cc3Cc3Cc3A  CONTROLLER://localhost:19107  (this node)"
-	has "all is well with the disk: 2 of 2 voters are needed"
-	first "start brokers 11, 12"
+	has "all is well: 2 of 2 voters are needed"
+	has "it was stopped"
 	info "$quorum/node-1"
 	has ": it follows the quorum as an observer"
 	# The metadata directory has the same result.
@@ -201,9 +201,9 @@ first() {
 	[ "$status" -eq 1 ]
 	has "the log is damaged at offset 1143, where Kafka cuts it"
 	has "offsets 0 to 1142"
-	first "copy node-1 before Kafka starts on it, and run kmeta-verify"
+	first "only while the quorum has a leader without node 1, move its log away"
 	info node-1 "$quorum/node-2"
-	first "copy node-1 before Kafka starts on it: kmeta-salvage can combine what all of these have"
+	has "then: start node 1, which fetches the log again"
 }
 
 @test "segments that overlap, and missing offsets: Kafka reads the records after them" {
@@ -257,7 +257,8 @@ first() {
 		directory) mkdir $what/__cluster_metadata-0/quorum-state ;;
 		esac
 		run --separate-stderr timeout 10 "$KMETA_BIN/kmeta-info" $what
-		[ "$status" -eq 2 ] || { echo "$what: $status $output" && false; }
+		case $what in fifo | directory) wanted=2 ;; *) wanted=1 ;; esac
+		[ "$status" -eq $wanted ] || { echo "$what: $status $output" && false; }
 	done
 	info nothing-there
 	[ "$status" -eq 2 ]
@@ -332,7 +333,7 @@ first() {
 }
 
 @test "the releases that start on a directory" {
-	run --separate-stderr "$KMETA_BIN/kmeta-info" "$TESTDATA/real/kraft-4.3-full/node-2"
+	run --separate-stderr "$KMETA_BIN/kmeta-info" -v "$TESTDATA/real/kraft-4.3-full/node-2"
 	[[ $output == *"starts on     Kafka 4.2 to 4.4"* ]]
 	run --separate-stderr "$KMETA_BIN/kmeta-info" -o json "$TESTDATA/real/kraft-4.3-full/node-2"
 	jq -es '.[0] | [.starts, .firstRelease, .lastRelease] == [true, "4.2", "4.4"]' <<<"$output"

@@ -46,7 +46,7 @@ make_script() {
 			"$(command -v $tool)" "$PWD" "$PWD" >tools/$tool
 	done
 	chmod +x tools/*
-	while : >calls && ! LAST=$((++n)) PATH=$PWD/tools:$PATH sh plan.sh </dev/null; do
+	until : >calls && LAST=$((++n)) PATH=$PWD/tools:$PATH sh plan.sh </dev/null; do
 		sh plan.sh </dev/null
 		diff -r new/__cluster_metadata-0 controller-1/__cluster_metadata-0
 		diff -r sound/broker-11/__cluster_metadata-0 broker-11/__cluster_metadata-[1-9]*/__cluster_metadata-0
@@ -103,21 +103,6 @@ sys.exit(subprocess.call(["sh", "plan.sh"]))'
 	run -1 kmeta-snapshot --out=new broker-11
 	[ "$(kmeta-image -o records new topics | jq -r 'select(.type == "TOPIC_RECORD").data.name' | sort | paste -sd' ')" = "early late" ]
 	kmeta-verify new
-}
-
-@test "the first screen sees garbled files and strays beside the log, and its script cures them" {
-	local stray=broker-11/early-0.0123456789abcdef0123456789abcdef-stray
-	cp broker-11/__cluster_metadata-0/00000000000000000000.log broker-11/early-0
-	cp -r broker-11 sound
-	kmeta-info broker-11
-	mv broker-11/early-0 $stray
-	echo garbage >broker-11/replication-offset-checkpoint
-	run -1 kmeta-info broker-11
-	[[ $output == *"cannot read replication-offset-checkpoint"* && $output == *"1 partition with records in a folder NAME-stray"* ]]
-	kmeta-info -o sh broker-11 >plan.sh || [ $? = 1 ]
-	sh plan.sh </dev/null
-	kmeta-info broker-11
-	diff -r sound/early-0 broker-11/early-0
 }
 
 @test "a damaged bootstrap.checkpoint beside a log is moved away" {

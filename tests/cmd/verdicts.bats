@@ -75,7 +75,7 @@ PATH=$KMETA_BIN:$PATH
 @test "a controller ends where a broker starts" {
 	for directory in "$cases"/controller-dies-on-warnings/*; do
 		run -1 kmeta verify "$directory"
-		[[ ${lines[0]} == "damaged: a broker starts; a controller ends at offset 3"[45]": "* ]]
+		[[ ${lines[0]} == "damaged: a broker starts; a controller exits at offset 3"[45]": "* ]]
 		run -1 kmeta verify --only=start --role=controller "$directory"
 		run -0 kmeta verify --only=start --role=broker "$directory"
 		run -1 kmeta info "$directory"
@@ -122,7 +122,7 @@ PATH=$KMETA_BIN:$PATH
 	cp -r "$quorum/node-3" node
 	truncate -s +4096 node/$metadata/*1148.log
 	run -1 kmeta verify node
-	[[ ${lines[0]} == whole:* ]]
+	[[ ${lines[0]} == "no damage:"* ]]
 	truncate -s +4096 node/$metadata/*730.log
 	run -1 kmeta verify node
 	[[ ${lines[0]} == "damaged at offset 1148: copy the directory before you start Kafka"* ]]

@@ -59,7 +59,7 @@ summary() {
 	[ "$status" -eq 1 ]
 	[[ ${lines[0]} == "damaged"* ]]
 	verify --only=start twice
-	[[ $output == *"a controller ends at offset 585: TOPIC_RECORD: "* ]]
+	[[ $output == *"a controller exits at offset 585: TOPIC_RECORD: "* ]]
 	[[ ${lines[0]} != *"can start"* ]]
 }
 
@@ -232,7 +232,7 @@ spoilt_node() {
 @test "--fail-on sets the lowest severity for status 1" {
 	warned=$faults/zeros-at-end/00000000000000000000.log
 	ends 1 "$warned"
-	[[ ${lines[0]} == whole && ${lines[-1]} == "0 errors, 1 warning in 1 file, "* ]]
+	[[ ${lines[0]} == "no damage" && ${lines[-1]} == "0 errors, 1 warning in 1 file, "* ]]
 	ends 0 --fail-on=error "$warned"
 	ends 1 --fail-on=warning "$warned"
 	ends 1 --fail-on=note "$warned"
@@ -743,7 +743,7 @@ is_unread() {
 	[[ $output == *"): the file ends 1 byte into a batch header, all zeros; 1 byte lost, "* ]]
 	head -c 60 /dev/zero >>00000000000000000315.log
 	ends 1 00000000000000000315.log
-	[[ $output == whole*"): 61 zero bytes up to the end"*"0 errors, 1 warning in"* ]]
+	[[ $output == "no damage"*"): 61 zero bytes up to the end"*"0 errors, 1 warning in"* ]]
 	printf '\0' >0.log
 	ends 1 0.log
 	head -c 300 /dev/zero >0.log
@@ -1457,7 +1457,7 @@ altered() {
 	# A fault before the newest checkpoint is ignored, one after it is not.
 	python3 "$project/tests/cmd/reseal.py" $in/00000000000000000000.log 'metadata.version\x00\x1b' 'metadata.version\x00\x63'
 	ends 1 --release=4.3 a
-	[[ ${lines[0]} == "whole: "*"Kafka 4.3 can start from "* ]]
+	[[ ${lines[0]} == "no damage: "*"Kafka 4.3 can start from "* ]]
 	rm -r a
 	node a
 	# Kafka loads the newest checkpoint, complete or not.
@@ -1501,7 +1501,7 @@ altered() {
 	cp a/__cluster_metadata-0/quorum-state b/__cluster_metadata-0
 	ends 1 --only=start --static-voters=1 b
 	[[ $output == *"  error    other-voters "*"Configured voter set is different from the voter set read from the state file"* ]]
-	[[ ${lines[0]} == "whole: only Kafka 3.9 to 4.4 can start from "* ]]
+	[[ ${lines[0]} == "no damage: only Kafka 3.9 to 4.4 can start from "* ]]
 	ends 1 --only=start --release=3.6 --static-voters=1 b
 	[[ ${lines[0]} == "cannot start: Kafka 3.6 does not start from it"* ]]
 	ends 0 --only=start --release=4.3 --static-voters=1 b

@@ -1,0 +1,148 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* check_broker.c: makes the checks of Kafka's LogManager. It reads no message of any topic. */
+#include "check/check_broker.h"
+
+#include <limits.h>
+#include <stdarg.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include "base/finding.h"
+#include "node/identity.h"
+#include "node/small_files.h"
+
+struct broker_check {
+	const struct disk *disk;
+	struct findings *findings;
+	struct start_stops *stops;
+};
+
+void check_broker_add(struct findings *findings, enum kmeta_code code, const struct disk *disk,
+                      const char *name, const char *format, ...)
+{
+	char *path = *name ? logdir_join(disk_log_directory(disk), name) : NULL;
+	struct kmeta_finding finding = { .code = code,
+		                         .file = path ? path : disk_log_directory(disk),
+		                         .position = -1,
+		                         .size = -1,
+		                         .offset = -1 };
+	va_list arguments;
+
+	va_start(arguments, format);
+	vsnprintf(finding.message, sizeof(finding.message), format, arguments);
+	va_end(arguments);
+	finding_tame(&finding);
+	findings_keep_copy(findings, &finding);
+	findings->failed |= *name && !path;
+	free(path);
+}
+
+static void stop_at_last_finding(const struct broker_check *b)
+{
+	if (b->stops && b->findings->count)
+		start_stops_add(b->stops, (struct servers)BROKERS(RELEASES_ALL),
+		                &b->findings->at[b->findings->count - 1]);
+}
+
+/* ---- small files ---- */
+
+/* The log directory goes offline. The broker survives that, unless its metadata log is there. */
+static void report_corrupt(const struct broker_check *b, enum kmeta_code code, const char *name,
+                           const char *fault)
+{
+	check_broker_add(b->findings, code, b->disk, name, "%.150s is corrupt: %s", name, fault);
+	if (b->disk->metadata)
+		stop_at_last_finding(b);
+}
+
+/* True if the file exists. */
+static bool check_offsets_file(const struct broker_check *b, const char *name)
+{
+	char *path = logdir_join(disk_log_directory(b->disk), name);
+	struct side_text text = { 0 };
+	struct kmeta_finding why;
+	const enum kmeta_status status = side_text_read(&text, path, &why);
+	const char *fault = status == KMETA_OK && !text.is_cut ? offsets_file_parse(&text) : NULL;
+
+	if (status == KMETA_FAILED) {
+		why.file = path;
+		findings_keep_copy(b->findings, &why);
+	}
+	if (fault)
+		report_corrupt(b, KMETA_BAD_OFFSETS_FILE, name, fault);
+	side_text_release(&text);
+	free(path);
+	return status != KMETA_END;
+}
+
+static void check_partition_file(const struct broker_check *b, const struct folder *folder,
+                                 const char *file, const char *fault)
+{
+	char name[NAME_MAX + sizeof("/" EPOCHS_FILE)];
+
+	if (!fault)
+		return;
+	snprintf(name, sizeof(name), "%s/%s", folder->name, file);
+	report_corrupt(b, KMETA_BAD_PARTITION_FILE, name, fault);
+}
+
+/* A broker loads the folders that are put aside too, before it looks at their names. */
+static void check_partition_files(const struct broker_check *b)
+{
+	const struct folders *folders = &b->disk->folders;
+
+	for (const struct folder *at = folders->at; at && at < folders->at + folders->count; at++) {
+		if (at->error)
+			check_broker_add(b->findings, KMETA_CANNOT_READ, b->disk, at->name,
+			                 "cannot read its small files: %s", strerror(at->error));
+		check_partition_file(b, at, TOPIC_ID_FILE, at->id_fault);
+		check_partition_file(b, at, EPOCHS_FILE, at->epochs_fault);
+	}
+}
+
+/* ---- folders ---- */
+
+bool check_broker_is_log_directory(const struct disk *disk, const char *name)
+{
+	char *path = logdir_join(disk->home, name);
+	const bool is = path && identity_has(path, PROPERTIES_FILE) &&
+	                identity_has(path, METADATA_DIRECTORY);
+
+	free(path);
+	return is;
+}
+
+static void check_foreign_folders(const struct broker_check *b, bool is_log_dir)
+{
+	const struct kmeta_buffer *names = &b->disk->folders.foreign;
+
+	for (size_t at = 0; at < names->size; at += strlen(names->at + at) + 1) {
+		const bool is_cluster = check_broker_is_log_directory(b->disk, names->at + at);
+
+		check_broker_add(
+			b->findings, KMETA_STRAY_FOLDER, b->disk, "",
+			is_cluster
+				? "'%.100s' is a log directory itself, which stops a broker: perhaps log.dirs has changed"
+				: "'%.100s' \"is not in the form of topic-partition\", which stops a broker if this is one of its log.dirs",
+			names->at + at);
+		if (is_log_dir || is_cluster)
+			stop_at_last_finding(b);
+	}
+}
+
+void check_broker_disk(const struct disk *disk, bool is_log_dir, struct findings *findings,
+                       struct start_stops *stops)
+{
+	const struct broker_check b = { disk, findings, stops };
+	bool has_run = disk->in_state.is_registered;
+
+	if (!disk->home)
+		return;
+	for (const char *const *name = offsets_files; *name; name++)
+		has_run |= check_offsets_file(&b, *name);
+	is_log_dir |= disk->folders.count || (has_run && !disk->in_state.is_copy);
+	check_partition_files(&b);
+	if (is_log_dir || !disk->metadata || strcmp(disk->metadata, disk->info.address) != 0)
+		check_foreign_folders(&b, is_log_dir);
+}

@@ -1,0 +1,27 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* check_broker.h: checks what a broker reads in a log directory besides the metadata log. */
+#ifndef KMETA_CHECK_CHECK_BROKER_H
+#define KMETA_CHECK_CHECK_BROKER_H
+
+#include "check/start_stops.h"
+#include "node/disk.h"
+
+/*
+ * Checks the offset checkpoints, the small files of partitions, and the names and owners of folders.
+ * The disk needs DISK_FOLDERS. "is_log_dir": it is known to be one of a broker's log.dirs. "stops"
+ * may be NULL.
+ */
+void check_broker_disk(const struct disk *disk, bool is_log_dir, struct findings *findings,
+                       struct start_stops *stops);
+
+/* True if a folder of the disk is a log directory with a metadata log itself. */
+bool check_broker_is_log_directory(const struct disk *disk, const char *name);
+
+/* Adds a finding about a file or folder of a log directory; for "" about the directory itself. */
+__attribute__((format(printf, 5, 6))) void check_broker_add(struct findings *findings,
+                                                            enum kmeta_code code,
+                                                            const struct disk *disk,
+                                                            const char *name, const char *format,
+                                                            ...);
+
+#endif

@@ -1,0 +1,54 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* cure_faults.h: the cure of each finding. tests/servers/nodes.py runs the steps on real servers. */
+#ifndef KMETA_PLAN_CURE_FAULTS_H
+#define KMETA_PLAN_CURE_FAULTS_H
+
+#include "plan/plan.h"
+#include "quorum/quorum.h"
+
+/* In the order of their steps. */
+enum cure {
+	CURE_NONE, /* the row says why */
+	CURE_ROOM,
+	CURE_OWNER,
+	CURE_PROPERTIES, /* write meta.properties from what the log knows */
+	CURE_FOLDER,     /* move a folder that is no partition aside */
+	CURE_FILE,       /* move a file aside that Kafka makes again, or does not need */
+	CURE_VOTE,       /* move quorum-state aside */
+	CURE_BYTES,      /* move a checkpoint aside, fetch from the leader, salvage, or recover */
+	CURE_STATE,      /* fetch from the leader, or recover: no copy of the bytes is right */
+	CURE_PARTITIONS, /* give folders their names and ids back, or recover from them */
+	CURE_SETTING,
+	CURE_RELEASE,
+	CURE_OF_QUORUM /* it is about several disks: advice.c has an adviser */
+};
+
+struct cure_row {
+	enum cure cure;
+	const char *reason; /* why it has no cure */
+};
+
+/* ---- cure_table.c ---- */
+
+struct cure_row cure_row_of(enum kmeta_code code);
+
+/* The same for a finding, whose file may ask for another cure. */
+enum cure cure_of(const struct kmeta_finding *finding);
+
+/* True if a finding of the disk has this cure. */
+bool cure_is_needed(const struct standing *s, enum cure cure);
+
+/* ---- cure_files.c ---- */
+
+/* Adds the steps up to CURE_VOTE for all disks. False: the later ones have to wait for an answer. */
+bool cure_files(struct plan *p, const struct quorum *q);
+
+/* Adds a step with the commands that change the values that some releases refuse. */
+void cure_settings(struct plan *p, const struct disk *disk);
+
+/* ---- cure_log.c ---- */
+
+/* Adds the steps for the log of disk "n", and for all partitions. */
+void cure_log(struct plan *p, const struct quorum *q, size_t n);
+
+#endif

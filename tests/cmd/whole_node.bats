@@ -1,0 +1,167 @@
+#!/usr/bin/env bats
+# SPDX-License-Identifier: Apache-2.0
+# whole_node.bats: the verdict on what lies beside the metadata log, and the cures. tests/servers/nodes.py boots them.
+# shellcheck disable=SC2154,SC2034 # variables come from and go to support.bash and bats
+load support
+
+PATH=$KMETA_BIN:$PATH
+own=data/__cluster_metadata-0
+
+setup() {
+	cd "$BATS_TEST_TMPDIR" && cp -r "$TESTDATA/nodes/single/data" . && chmod -R u+w .
+}
+
+# cured DIR...: the script of the steps makes all well
+cured() {
+	run -1 --separate-stderr kmeta -o sh "$@"
+	sh -c "$output" plan </dev/null
+	kmeta "$@"
+}
+
+@test "random accidents are cured, on one disk and on two" {
+	python3 -B "$BATS_TEST_DIRNAME/accidents.py" "$TESTDATA/nodes/single" 60 1
+	python3 -B "$BATS_TEST_DIRNAME/accidents.py" "$TESTDATA/nodes/two-disks" 40 2
+}
+
+@test "a node that was stopped is well" {
+	run -0 kmeta data
+	[[ ${lines[0]} == "clean: "*"; it was stopped"* && ${lines[2]} == "all is well: "* && ${#lines[@]} = 3 ]]
+	kmeta verify --fail-on=note data
+}
+
+@test "a copy of the log alone raises no alarm, and says what was not checked" {
+	rm -r data/orders-* data/state-*
+	run -0 kmeta data
+	[[ $output == *"partitions were not checked"* ]]
+	run -0 kmeta verify data
+	[[ $output == *"partitions were not checked"* ]]
+}
+
+@test "corrupt small files stop the broker, and kmeta-verify names the cure too" {
+	local file
+	for file in replication-offset-checkpoint orders-1/leader-epoch-checkpoint state-0/partition.metadata; do
+		head -c 20 /dev/zero >data/$file
+		run -1 kmeta verify data
+		[[ ${lines[0]} == *"a broker does not start: $file is corrupt"* && $output == *"first: "*"mv -n"*"$file"* ]]
+		kmeta verify -o json data | jq -es 'last.summary | .controllerStarts and (.brokerStarts | not) and .steps[0].command'
+		cured data
+	done
+	diff <(tail -n 1 data/state-0/partition.metadata) <(tail -n 1 data/state-1/partition.metadata; echo)
+}
+
+@test "a partition without its topic id is named before a start puts it aside" {
+	rm data/orders-2/partition.metadata
+	run -1 kmeta data
+	[[ ${lines[0]} == "at risk: "* && $output == *"NAME-stray, or deletes: orders-2"* ]]
+	run -1 kmeta verify data
+	[[ $output == *stray-partition* ]]
+	run -1 kmeta info --partitions data
+	[[ $output == *orders-2* ]]
+	cured data
+}
+
+@test "partitions that a start has put aside come back" {
+	mv data/state-1 data/state-1.0123456789abcdef0123456789abcdef-stray
+	run -1 kmeta verify data
+	[[ $output == *partition-put-aside* ]]
+	cured data
+	diff -r {.,"$TESTDATA/nodes/single"}/data/state-1
+}
+
+@test "an edited node.id is put back" {
+	sed -i 's/^node.id=1/node.id=1001/' data/meta.properties
+	run -1 kmeta verify data
+	[[ $output == *"other-node-id"*"says node 1001"*"that of node 1"* ]]
+	cured data
+	diff <(grep -v '^#' data/meta.properties | sort) <(grep -v '^#' "$TESTDATA/nodes/single/data/meta.properties" | sort)
+}
+
+@test "a wrong cluster.id on a second disk does not cost its partitions" {
+	rm -r data && cp -r "$TESTDATA"/nodes/two-disks/* . && chmod -R u+w .
+	sed -i 's/^\(cluster.id=....\).*/\1/' more/meta.properties
+	cured data more
+	diff -r -x meta.properties -x '__cluster_metadata-1' more "$TESTDATA/nodes/two-disks/more"
+}
+
+@test "all log directories of a node are checked" {
+	rm -r data && cp -r "$TESTDATA"/nodes/two-disks/* . && chmod -R u+w .
+	run -0 kmeta verify data
+	[[ $output == *"in 1 of the broker's 2 log directories"* ]]
+	kmeta verify --fail-on=note .
+	echo x >more/recovery-point-offset-checkpoint
+	run -1 kmeta verify .
+	[[ $output == *"at risk: a corrupt file takes a log directory offline"* ]]
+	run -1 kmeta verify -o prometheus data more
+	[[ $output == *'code="bad-offset-checkpoint"} 1'* ]]
+	mkdir more/lost+found
+	cured data more
+}
+
+@test "a folder stops a broker before its first topic, but not a dedicated metadata.log.dir" {
+	rm -r data && cp -r "$TESTDATA/nodes/first-start" data && chmod -R u+w data
+	mkdir data/lost+found
+	run -1 kmeta data
+	[[ ${lines[0]} == *"lost+found"* ]]
+	sed -i 's/^directory.id=.*/directory.id=Yy8Yy8Yy8Yy8Yy8Yy8Yy8A/' data/meta.properties
+	kmeta data
+}
+
+@test "a cluster that lies one folder deeper stays where it is" {
+	mkdir volume && cp data/{meta.properties,bootstrap.checkpoint} volume && mv data volume
+	run -1 kmeta volume
+	[[ $output == *"one folder deeper"*"kmeta volume/data"* && $output != *"mv -n"* ]]
+}
+
+@test "the smallest cure comes first" {
+	printf x | dd of="$(echo $own/*.checkpoint)" bs=1 seek=200 conv=notrunc status=none
+	run -1 kmeta data
+	[[ $output == *"first: move the corrupt checkpoint away"* ]]
+	cp "$TESTDATA"/nodes/single/$own/*.checkpoint $own
+	printf x | dd of="$(echo $own/*.log)" bs=1 seek=200 conv=notrunc status=none
+	run -1 kmeta data
+	[[ $output == *"kmeta salvage --out=new"* ]]
+	rm $own/*.checkpoint
+	run -1 kmeta data
+	[[ $output == *"kmeta snapshot --past-holes"* ]]
+}
+
+@test "a torn last batch ends with: start it" {
+	rm $own/*.snapshot
+	truncate -s -9 $own/*.log
+	run -1 kmeta data
+	[[ ${lines[0]} == *"the last batch is torn"* && ${lines[-1]} == *": start it" ]]
+}
+
+@test "partitions that are newer than a sound log are an error" {
+	printf '0\n2\n0 0\n9 5\n' >data/orders-0/leader-epoch-checkpoint
+	run -1 kmeta data
+	[[ ${lines[0]} == *"newer than the metadata log"* && $output == *"kmeta snapshot"* ]]
+}
+
+@test "a value that later releases refuse" {
+	cp -r "$TESTDATA/nodes/small-segments" old
+	run -0 kmeta old
+	[[ $output == *"Kafka 3.9 to 4.0 can start"*"--topic=orders --add-config segment.bytes=1048576"* ]]
+	run -1 kmeta verify --release=4.3 old
+	[[ ${lines[0]} == *"segment.bytes=102400"* && $output == *kafka-configs.sh* ]]
+	kmeta verify --release=4.0 old
+}
+
+@test "hours in which a node was off do not count for checkpoints" {
+	run -0 kmeta -v "$TESTDATA/nodes/switched-off"
+	[[ $output != *checkpoints-stopped* ]]
+}
+
+@test "files that the user who asks may not write" {
+	[ "$(id -u)" = 0 ] && setpriv --reuid=4321 --clear-groups --regid=4321 test -r "$PWD/data" -a -x "$KMETA_BIN/kmeta-info" ||
+		skip "needs root, and files that another user can read"
+	run -0 setpriv --reuid=4321 --clear-groups --regid=4321 kmeta-info data
+	[[ $output == *"you (user 4321) may not write"*"belongs to user 0"* ]]
+}
+
+@test "a partition of root among the files of Kafka's user" {
+	chown -R 4321:4321 data || skip "needs root"
+	chown 0:0 data/orders-1
+	run -1 kmeta data
+	[[ $output == *"orders-1 belongs to user 0"*"chown -R -H 4321:4321 data"* ]]
+}
