@@ -283,7 +283,7 @@ spoilt_node() {
 	chmod 000 "$public"/*/00000000000000000310.log
 	run --separate-stderr as_nobody "$KMETA_BIN/kmeta-verify" -o json "$public"
 	[ "$status" -eq 2 ]
-	[ "$(jq -r 'select(.code).code' <<<"$output" | paste -sd ' ')" = "cannot-read not-checked" ]
+	[ "$(jq -r 'select(.code).code' <<<"$output" | paste -sd ' ')" = "cannot-read not-checked not-writable" ]
 	[ "$(jq -c 'select(.summary).summary | [.files, .firstOffset, .lastOffset]' <<<"$output")" = '[5,0,1173]' ]
 	[ "$(jq -r 'select(.code == "cannot-read") | .file + ": " + .message' <<<"$output")" = \
 		"$public/__cluster_metadata-0/00000000000000000310.log: cannot open: Permission denied" ]
