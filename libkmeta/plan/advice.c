@@ -227,6 +227,12 @@ static void advise_faulty(struct plan *p, const struct quorum *q, size_t n)
 	const struct disk *disk = q->disks.at[n];
 	const bool is_node = disk->home && disk->is_directory;
 
+	/* Wrong settings make sound files look wrong. */
+	if (q->standings[n].contradictions.severities[KMETA_ERROR] &&
+	    q->trouble != TROUBLE_DAMAGED) {
+		advise_closer_look(p, q, n);
+		return;
+	}
 	if (cure_files(p, q) && is_node)
 		cure_log(p, q, n);
 	if (q->standings[n].verdict.refuses[KMETA_AS_BROKER])

@@ -62,6 +62,8 @@ codes() {
 	[ "$(codes --config=server.properties "$static")" = bad-settings ]
 	configure server.properties process.roles=controller "node.id=$id" controller.quorum.voters=77@a:9093
 	[[ $(codes --config=server.properties "$static") == *bad-settings ]]
+	run -1 kmeta --config=server.properties "$TESTDATA/real/kraft-3.3/node-1"
+	[ "${lines[-1]}" = "first: correct its settings, and change nothing on the disk" ]
 	configure server.properties process.roles=controller "node.id=$id" "controller.quorum.voters=$id@a:9093, 77@b:9093,78@c:9093"
 	diff <(kmeta -o json --config=server.properties "$static" | tail -n 1) \
 		<(kmeta -o json --static-voters="$id,77,78" "$static" | tail -n 1 | sed 's/: Kafka/: a controller of Kafka/')
@@ -73,7 +75,8 @@ codes() {
 	configure server.properties process.roles=controller,broker node.id=1 log.dirs=first,second
 	[ "$(codes server.properties)" = no-properties ]
 	sed 's/^cluster.id=./cluster.id=_/; /^directory.id/d' first/meta.properties >second/meta.properties
-	[ "$(codes server.properties)" = other-cluster ]
+	run -1 kmeta verify server.properties
+	[[ $output == *"other-cluster       the settings also name second"* ]]
 	sed '/^directory.id/d' first/meta.properties >second/meta.properties
 	run -0 kmeta server.properties
 	echo metadata.log.dir=second >>server.properties

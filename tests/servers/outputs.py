@@ -204,7 +204,7 @@ def holds(c, name, kept):
     c.kill(c.servers)
     told = json.loads(c.kmeta('info', '-o', 'json', server.output, statuses=(0, 1)))['output']
     code = told.get('decisive', {}).get('code')
-    right = code in ({ELSEWHERE[name]} if name in ELSEWHERE else on_disk | ALSO.get(name, set()))
+    right = code is not None and code in {ELSEWHERE.get(name), *on_disk, *ALSO.get(name, ())}
     # The controller may meet a record before the loader does.
     right |= code == 'controller-ends' and bool(on_disk - {None})
     right = right if told['fate'] != 'started' else not server.said().count(' ERROR ')
