@@ -5,6 +5,7 @@
 # and undefined behaviour sanitizers, SANITIZE=thread with that for threads, WITHOUT="snappy lz4 zstd
 # browse redact tls sasl sql archive" without codecs, the browser, kmeta-redact, TLS and SCRAM, Kerberos,
 # kmeta-sql with the extension of SQLite, and archives, ONE=1 one program with all commands inside, V=1 shows commands.
+# STRICT=DIRECTORY makes errors of warnings in that build.
 
 # Make has built-in rules for many languages, and would try all of them for every header.
 MAKEFLAGS += --no-builtin-rules
@@ -94,7 +95,8 @@ $(if $(filter-out $(OPTIONAL) browse redact tls sasl sql archive,$(WITHOUT)),$(e
 
 # Tests with sanitizers are as fast with -O1, which halves the time of the build.
 CFLAGS     ?= $(if $(SANITIZE),-O1 -g1,-O2 -g)
-WARNINGS   := -Wall -Wextra -Wshadow -Wconversion -Wstrict-prototypes -Wmissing-prototypes -Wvla
+WARNINGS   := -Wall -Wextra -Wshadow -Wconversion -Wstrict-prototypes -Wmissing-prototypes -Wvla \
+              $(if $(filter $(STRICT),$(OUT)),-Werror)
 SANITIZERS := $(if $(SANITIZE),$(if $(filter thread,$(SANITIZE)),-fsanitize=thread,\
                 -fsanitize=address -fsanitize=undefined -fno-sanitize-recover=all))
 

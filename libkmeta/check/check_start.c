@@ -63,12 +63,35 @@ static enum stop_place place_of_finding(const struct check_directory *d,
 	               : ANYWHERE;
 }
 
+/*
+ * Kafka's BatchFileReader checks neither checksums nor offsets, and ignores a cut end. So it may take
+ * such a bootstrap.checkpoint, unless nothing follows the header.
+ */
+static const struct kmeta_finding *find_bootstrap_doubt(const struct check_directory *d)
+{
+	const struct check_file *file = d->bootstrap ? &d->files[d->count - 1] : NULL;
+
+	for (size_t i = 0; file && i < file->findings.count; i++) {
+		const struct kmeta_finding *f = &file->findings.at[i];
+		const bool is_length = f->code >= KMETA_TRUNCATED && f->code <= KMETA_BAD_LENGTH;
+
+		if (is_length ? file->batches > 1
+		              : f->code == KMETA_BAD_MAGIC || f->code == KMETA_CRC_MISMATCH ||
+		                        (f->code >= KMETA_BAD_BASE &&
+		                         f->code <= KMETA_OFFSET_OVERLAP))
+			return f;
+	}
+	return NULL;
+}
+
 static struct servers stopped_by(const struct check_directory *d,
                                  const struct kmeta_finding *finding)
 {
 	const enum stop_place place = place_of_finding(d, finding);
 	const enum kmeta_code code = finding->code;
 
+	if (place == IN_BOOTSTRAP && find_bootstrap_doubt(d))
+		return (struct servers){ 0 };
 	if (place == IN_BOOTSTRAP && code == KMETA_UNKNOWN_FEATURE && finding->position < 0)
 		return (struct servers)BOTH_ROLES(RELEASES_ALL);
 	/* Every start decodes all of bootstrap.checkpoint. */
@@ -116,6 +139,7 @@ static bool concerns_start(void *context, const struct kmeta_finding *finding)
 
 	if (servers_releases(servers_common(stopped_by(d, finding), d->wishes->servers)) ||
 	    finding_is_fatal(finding->code) || finding->code == KMETA_UNREADABLE || goes_back ||
+	    (place_of_finding(d, finding) == IN_BOOTSTRAP && severity == KMETA_ERROR) ||
 	    (unknown_is_code(finding->code) && !names_release(d)))
 		return true;
 	d->start.other_errors += severity == KMETA_ERROR;
@@ -439,6 +463,8 @@ enum kmeta_status start_check(struct check_directory *d)
 	check_quorum_state_version(d);
 	doubt_order(d);
 	doubt_compressed(d);
+	if (find_bootstrap_doubt(d))
+		start_stops_doubt(&d->stops, d->bootstrap, -1, "bootstrap.checkpoint is corrupt");
 	if (!names_release(d))
 		doubt_unknown_writer(d);
 	return d->stops.reasons.failed ? KMETA_FAILED : KMETA_OK;

@@ -114,13 +114,19 @@ void causes_lower(struct kmeta_causes *causes, size_t index)
 
 bool causes_take_as_stop(struct kmeta_causes *causes, int32_t node)
 {
-	if (!causes->are_all_down ||
-	    (!causes->are_all_shut_down && (node < 0 || causes->only_broker != node)))
-		return false;
-	for (size_t i = causes->count; i-- > 0;)
-		if (causes->at[i]->blame.kind >= BLAME_BROKER)
-			causes_lower(causes, i);
-	return true;
+	bool is_stop = false;
+
+	for (size_t i = causes->count; i-- > 0;) {
+		const struct cause *c = causes->at[i];
+		const bool is_own =
+			c->blame.kind == BLAME_BROKER && c->blame.id == node && c->is_recent;
+
+		if (c->blame.kind < BLAME_BROKER || (!causes->are_all_shut_down && !is_own))
+			continue;
+		causes_lower(causes, i);
+		is_stop = true;
+	}
+	return is_stop;
 }
 
 void causes_await_broker(struct kmeta_causes *causes, int32_t node)

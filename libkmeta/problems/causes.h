@@ -33,6 +33,7 @@ struct cause {
 	size_t only_replicas;   /* partitions with one replica, and no leader or an unclean one */
 	const char *first_path; /* NULL: no problem was described yet */
 	enum kmeta_problem_code first_code;
+	bool is_recent; /* its broker went down in the last minutes of the log, or has never come up */
 	bool is_brief; /* see cause_is_brief() */
 };
 
@@ -41,8 +42,7 @@ struct kmeta_causes {
 	size_t count, capacity;
 	struct table index;
 	struct pool pool;
-	bool are_all_down, are_all_shut_down; /* the brokers; the latter in order */
-	int32_t only_broker;                  /* -1: there are none, or several */
+	bool are_all_shut_down; /* the brokers, and in order */
 	bool failed;
 };
 
@@ -53,8 +53,8 @@ struct kmeta_causes {
 bool cause_is_brief(const struct kmeta_problem_cause *cause);
 
 /*
- * If all brokers were shut down, or the only one is this node, makes notes of their causes and
- * returns true. For the log of a node that does not run.
+ * For the log of a node that does not run. If all brokers were shut down, or the node's own broker at
+ * the end of the log, makes notes of their causes and returns true.
  */
 bool causes_take_as_stop(struct kmeta_causes *causes, int32_t node);
 

@@ -55,7 +55,8 @@ static bool has_changed_role(const struct problems *p, const struct problem_brok
 	enum { DAY = 24 * 60 * 60 * 1000 };
 
 	return !broker->next_down && broker->fenced_time > 0 && !p->image->is_partial &&
-	       p->image->moment.timestamp - broker->fenced_time > DAY &&
+	       p->image->moment.timestamp > DAY &&
+	       p->image->moment.timestamp - DAY > broker->fenced_time &&
 	       image_has_node(p->image, KMETA_CONTROLLER, broker->id);
 }
 
@@ -72,10 +73,20 @@ static void cure_changed_role(struct problems *p, struct cause *c,
 	problem_command(p, " --id %d", broker->id);
 }
 
+static bool is_down_recently(const struct problems *p, const struct problem_broker *broker)
+{
+	enum { MINUTES = 5 * 60 * 1000 };
+
+	return !broker->fenced || broker->fenced_time <= 0 ||
+	       p->image->moment.timestamp < broker->fenced_time ||
+	       p->image->moment.timestamp - broker->fenced_time < MINUTES;
+}
+
 static void cure_down_broker(struct problems *p, struct cause *c)
 {
 	const struct problem_broker *broker = problem_broker(p, c->blame.id);
 
+	c->is_recent = is_down_recently(p, broker);
 	if (!broker->fenced) {
 		problem_say(p, "broker %d is shutting down", broker->id);
 		problem_next(p, "start broker %d when it has stopped", broker->id);
@@ -138,19 +149,22 @@ static void lower_lasting_recovery(struct kmeta_causes *causes)
 	}
 }
 
-static void note_who_is_down(const struct problem_brokers *brokers, struct kmeta_causes *causes)
+/* Before metadata.version 3.3-IV3 no record tells a shutdown from a crash. */
+static bool are_all_shut_down(const struct problems *p)
 {
-	causes->are_all_down = causes->are_all_shut_down = brokers->count > 0;
-	causes->only_broker = brokers->count == 1 ? brokers->at->id : -1;
-	for (size_t i = 0; i < brokers->count; i++) {
-		causes->are_all_down &= brokers->at[i].fenced || brokers->at[i].shutting_down;
-		causes->are_all_shut_down &= brokers->at[i].shutting_down;
-	}
+	enum { FIRST_WITH_SHUTDOWN = 7 };
+	const bool can_tell = p->image->moment.level >= FIRST_WITH_SHUTDOWN;
+
+	for (const struct problem_broker *b = p->brokers.at; b < p->brokers.at + p->brokers.count;
+	     b++)
+		if (!b->shutting_down && (can_tell || !b->fenced || !is_down_recently(p, b)))
+			return false;
+	return true;
 }
 
 void problems_describe_causes(struct problems *p)
 {
-	note_who_is_down(&p->brokers, p->causes);
+	p->causes->are_all_shut_down = are_all_shut_down(p);
 	lower_lasting_recovery(p->causes);
 	for (size_t i = 0; i < p->causes->count; i++) {
 		struct cause *c = p->causes->at[i];

@@ -112,6 +112,16 @@ cured() {
 	[[ $output == *"one folder deeper"*"kmeta volume/data"* && $output != *"mv -n"* ]]
 }
 
+@test "Kafka may start from a bootstrap.checkpoint without its end, but not from one without its records" {
+	truncate -s -9 data/bootstrap.checkpoint
+	run -1 kmeta -o json data
+	jq -es 'first | has("starts") | not' <<<"$output"
+	truncate -s 100 data/bootstrap.checkpoint
+	run -1 kmeta -o json data
+	jq -es 'first.starts == false' <<<"$output"
+	cured data
+}
+
 @test "the smallest cure comes first" {
 	printf x | dd of="$(echo $own/*.checkpoint)" bs=1 seek=200 conv=notrunc status=none
 	run -1 kmeta data
@@ -150,6 +160,47 @@ cured() {
 @test "hours in which a node was off do not count for checkpoints" {
 	run -0 kmeta -v "$TESTDATA/nodes/switched-off"
 	[[ $output != *checkpoints-stopped* ]]
+}
+
+# made PYTHON: writes node 1 with these lines, which append to "log"
+made() {
+	PYTHONPATH=$BATS_TEST_DIRNAME python3 -B -c "
+from pathlib import Path
+from made_disks import *
+from hostile_log import batch
+directory = bytes(range(16))
+log = [control_batch([leader_change(1, [1])], 0, 1), batch([feature('metadata.version', 21)], offset=1)]
+$1
+write_node(Path('made'), 1, directory)
+write_metadata(Path('made'), f'{0:020}.log', b''.join(log))"
+}
+
+@test "a quorum that began without the setting for a migration" {
+	made ''
+	run -0 kmeta made
+	[[ $output == *"can no longer migrate"* ]]
+}
+
+@test "a broker that is down for days, while its node runs as a controller, is to be unregistered" {
+	cp -r "$TESTDATA/situations/roles-changed/node-1" late && chmod -R u+w late
+	run -0 kmeta late
+	[[ $output == *"first: start broker 3"* ]]
+	PYTHONPATH=$BATS_TEST_DIRNAME python3 -B - late/*-0/*.log "$(kmeta -o json late | jq -r 'select(.endOffset) | "\(.endOffset) \(.lastEpoch) \(.lastTimestamp)"')" <<'PYTHON'
+import sys
+from hostile_log import batch
+from made_disks import NO_OP
+offset, epoch, time = map(int, sys.argv[-1].split())
+with open(sys.argv[-2], 'ab') as file:
+    file.write(batch([NO_OP], None, offset, time + 3 * 86400000, False, epoch))
+PYTHON
+	run -0 kmeta late
+	[[ $output == *"only as a controller now, unregister its broker"*"kafka-cluster.sh unregister"*"--id 3"* ]]
+}
+
+@test "after a recovery, the controllers that only observe are named" {
+	kmeta snapshot -q --voters=1 --out=new "$TESTDATA/situations/healthy-quorum/node-1" >/dev/null
+	run -0 kmeta new
+	[[ $output == *"no voter until add-controller: controllers 2 and 3"* ]]
 }
 
 @test "files that the user who asks may not write" {
