@@ -27,7 +27,9 @@ static bool needs_state(struct disk_list disks)
 	bool has_folders = false, has_log = false, all_fit = true;
 
 	for (size_t n = 0; n < disks.count; n++) {
-		has_folders |= disks.at[n]->folders.count > 0;
+		/* A broker of ZooKeeper needs no metadata log. */
+		has_folders |=
+			disks.at[n]->folders.count && disks.at[n]->info.properties_version != 0;
 		if (!disk_has_records(disks.at[n]))
 			continue;
 		has_log = true;

@@ -219,7 +219,7 @@ static void remark_findings(struct quorum *q, size_t n)
 	             "the next start renames to NAME-stray, or deletes");
 	remark_files(q, n, KMETA_PUT_ASIDE, "put aside by an earlier start");
 	remark_files(q, n, KMETA_UNUSED_PARTITION,
-	             "deleted or moved away, and so no longer served");
+	             "not served, since the state does not give them to this node");
 	remark_message(q, n, KMETA_READ_ONLY, "");
 	remark_message(q, n, KMETA_NOT_WRITABLE, "");
 	if (q->histories.count < 2)

@@ -68,6 +68,16 @@ cured() {
 	diff -r {.,"$TESTDATA/nodes/single"}/data/state-1
 }
 
+@test "partitions of ZooKeeper are at risk only under a new log" {
+	rm -r $own data/bootstrap.checkpoint
+	cp data/meta.properties formatted
+	printf 'version=0\nbroker.id=1\ncluster.id=Tm9kZXNEcmlsbDAwMDAwMQ\n' >data/meta.properties
+	kmeta data
+	mv formatted data/meta.properties
+	run -1 kmeta data
+	[[ $output == *"orders-0, orders-1"* && $output == *"kmeta snapshot"* ]]
+}
+
 @test "an edited node.id is put back" {
 	sed -i 's/^node.id=1/node.id=1001/' data/meta.properties
 	run -1 kmeta verify data
