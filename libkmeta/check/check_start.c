@@ -234,7 +234,7 @@ static void check_properties_exist(struct check_directory *d)
 	if (d->parent && identity_has(d->parent, "fetch.json"))
 		findings_add(&d->findings, KMETA_NOT_CHECKED, d->parent, -1, -1,
 		             "start: a copy by kmeta-fetch has no meta.properties: use "
-		             "kmeta-snapshot to write a directory that Kafka starts on");
+		             "kmeta snapshot to write a directory that Kafka starts on");
 	else if (d->parent)
 		findings_add(&d->findings, KMETA_NO_PROPERTIES, d->parent, -1, -1,
 		             "\"No readable meta.properties files found.\"");
@@ -341,7 +341,7 @@ static void doubt_order(struct check_directory *d)
 		if (d->files[i].back_offset >= 0 && (cut < 0 || d->files[i].back_offset <= cut))
 			start_stops_doubt(
 				&d->stops, d->files[i].path, d->files[i].back_offset,
-				"offsets go back in a segment, and Kafka may end, refuse all changes or delete the segment");
+				"offsets go back in a segment, and Kafka may crash, refuse all changes or delete the segment");
 }
 
 /* kmeta reads files that were compressed as a whole, and Kafka does not see them. */

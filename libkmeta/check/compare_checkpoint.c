@@ -144,7 +144,7 @@ static void add_counts(struct comparison *w)
 	if (w->differences)
 		findings_add(w->c->findings, KMETA_CHECKPOINT_DIFFERS, checkpoint->path, 0,
 		             checkpoint->offset,
-		             "%lld %s from the state of the log at @%lld, shown by: kmeta-diff "
+		             "%lld %s from the state of the log at @%lld, shown by: kmeta diff "
 		             "--from-log %s@%lld %s",
 		             (long long)w->differences,
 		             w->differences == 1 ? "entity differs" : "entities differ",

@@ -54,7 +54,7 @@ static bool find_broker(struct problems *p, const struct kmeta_entity *entity, v
 		            id);
 	else
 		problem_say(p, "broker %d is shutting down", id);
-	problem_put_own(p, "kmeta-history", kmeta_buffer_bytes(&p->path));
+	problem_put_own(p, "kmeta history", kmeta_buffer_bytes(&p->path));
 	problem_end(p, fenced ? problem_since_broker(p, id) : problem_always());
 	return true;
 }
@@ -104,7 +104,7 @@ static void cure_ghost(struct problems *p, int32_t id)
 	if (p->image->moment.level < FIRST_UNREGISTERED_CONTROLLERS) {
 		problem_next(
 			p,
-			"only kmeta-snapshot can leave it out below metadata.version %d; see whether it fetches",
+			"only kmeta snapshot can leave it out below metadata.version %d; see whether it fetches",
 			FIRST_UNREGISTERED_CONTROLLERS);
 		problem_put_tool(p, "kafka-metadata-quorum.sh");
 		problem_command(p, " describe --replication");
@@ -178,7 +178,7 @@ static bool find_controller(struct problems *p, const struct kmeta_entity *entit
 		            "controller %d is not ready for the migration from ZooKeeper: set "
 		            "zookeeper.metadata.migration.enable and zookeeper.connect there",
 		            id);
-		problem_put_own(p, "kmeta-history", kmeta_buffer_bytes(&p->path));
+		problem_put_own(p, "kmeta history", kmeta_buffer_bytes(&p->path));
 	} else {
 		problem_say(p, "controller %d is registered, but not among the voters [", id);
 		for (size_t at = 0; at < voters(p).size; at += sizeof(int32_t))
@@ -254,7 +254,7 @@ static bool find_migration(struct problems *p, const struct kmeta_entity *entity
 		problem_say(
 			p,
 			"; no topic was copied: if ZooKeeper has topics, do not finish, and look there for a node /migration that a rollback has left");
-	problem_put_own(p, "kmeta-stat", bytes_of("--utc"));
+	problem_put_own(p, "kmeta stat", bytes_of("--utc"));
 	problem_end(p, problem_since_item(p, KMETA_ZK_MIGRATION, entity->key));
 	return true;
 }
@@ -369,7 +369,7 @@ static enum kmeta_status say_level(struct problems *p, struct feature *feature,
 		feature->put_unsupported = true;
 		problem_say(p, "; not supported by ");
 		status = each_node(p, put_node, feature);
-		problem_put_own(p, "kmeta-image", bytes_of("brokers"));
+		problem_put_own(p, "kmeta image", bytes_of("brokers"));
 		problem_command(p, " controllers");
 		break;
 	case KMETA_PROBLEM_LEVEL_HELD_BACK:

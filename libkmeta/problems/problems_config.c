@@ -46,7 +46,7 @@ static bool find_config(struct problems *p, const struct kmeta_entity *entity, v
 	problem_say(p, topic ? "there is no such topic; Kafka itself keeps such settings if a "
 	                       "topic was created and deleted at once"
 	                     : "no such broker is registered");
-	problem_put_own(p, "kmeta-history", kmeta_buffer_bytes(&p->path));
+	problem_put_own(p, "kmeta history", kmeta_buffer_bytes(&p->path));
 	problem_end(p, problem_since_item(p, KMETA_CONFIG, entity->key));
 	return true;
 }

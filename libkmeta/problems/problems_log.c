@@ -14,7 +14,7 @@ static enum kmeta_status problems_transaction(struct problems *p)
 		return KMETA_OK;
 	problem_say(p, "a transaction is open since offset %lld: its records have no effect yet",
 	            (long long)offset);
-	problem_put_own(p, "kmeta-dump", bytes_of(""));
+	problem_put_own(p, "kmeta dump", bytes_of(""));
 	problem_command(p, " --offset=%lld..", (long long)offset);
 	problem_end(p, (struct since_mark){ .offset = offset, .time = -1 });
 	return KMETA_OK;
@@ -31,7 +31,7 @@ static bool find_producer_ids(struct problems *p, const struct kmeta_entity *ent
 	kmeta_entity_path(&p->path, entity, 0);
 	problem_say(p, "the next producer id is %lld: %lld are left", (long long)next,
 	            (long long)(INT64_MAX - next));
-	problem_put_own(p, "kmeta-history", bytes_of("producer-ids"));
+	problem_put_own(p, "kmeta history", bytes_of("producer-ids"));
 	problem_end(p, problem_always());
 	return true;
 }
@@ -77,7 +77,7 @@ static enum kmeta_status problems_checkpoints(struct problems *p)
 		problem_say(p, ", %lld hours",
 		            (long long)((now->timestamp - base->timestamp) / HOUR_MILLISECONDS));
 	problem_say(p, "; by default, Kafka writes one after 20 MiB, and each hour from 3.5 on");
-	problem_put_own(p, "kmeta-verify", bytes_of("--utc"));
+	problem_put_own(p, "kmeta verify", bytes_of("--utc"));
 	problem_end(p, (struct since_mark){ .offset = base->end_offset, .time = base->timestamp });
 	return KMETA_OK;
 }
@@ -109,7 +109,7 @@ static enum kmeta_status problems_no_ops(struct problems *p)
 			"controller was blocked",
 			(long long)(seen->silence / SECOND),
 			(long long)seen->before_silence.offset);
-	problem_put_own(p, "kmeta-stat", (struct kmeta_bytes){ 0 });
+	problem_put_own(p, "kmeta stat", (struct kmeta_bytes){ 0 });
 	problem_end(p, often ? seen->first : seen->before_silence);
 	return KMETA_OK;
 }
@@ -128,7 +128,7 @@ const struct problem_rule problem_PRODUCER_IDS_END = {
 	.find = problems_producer_ids,
 	.cause = "Brokers take producer ids in blocks of 1000, which does not use them up. A "
 		 "record has set the next id far too high.",
-	.advice = "Find that record with kmeta-history ADDRESS producer-ids.",
+	.advice = "Find that record with kmeta history ADDRESS producer-ids.",
 };
 
 const struct problem_rule problem_CHECKPOINTS_STOPPED = {
@@ -138,7 +138,7 @@ const struct problem_rule problem_CHECKPOINTS_STOPPED = {
 		 "metadata.log.max.snapshot.interval.ms are far above their defaults. The log "
 		 "grows, and each start takes longer.",
 	.advice = "Look at these settings, at the free space, and at the server's output. "
-		  "kmeta-verify shows whether a record stops the node's loader.",
+		  "kmeta verify shows whether a record stops the node's loader.",
 };
 
 const struct problem_rule problem_NO_OP_RATE = {

@@ -215,7 +215,7 @@ static void say_no_leader(struct problems *p, const struct suspect *s)
 		kmeta_shell_word(&p->command, topic_name(s->partition->topic));
 		problem_command(p, " --partition %d", s->partition->id);
 	} else {
-		problem_put_own(p, "kmeta-history", problem_path(p));
+		problem_put_own(p, "kmeta history", problem_path(p));
 	}
 }
 
@@ -224,7 +224,7 @@ static void say_leader_offline(struct problems *p, const struct suspect *s)
 	problem_say(p, "its leader, broker %d, is %s; ", s->partition->leader,
 	            problem_standing(p, s->partition->leader));
 	put_ids(p, "ISR", s->state.arrays[PARTITION_ISR]);
-	problem_put_own(p, "kmeta-history", problem_path(p));
+	problem_put_own(p, "kmeta history", problem_path(p));
 }
 
 /* "ISR [11] of replicas [11,12]; out of sync: broker 12 (fenced)" */
@@ -248,13 +248,13 @@ static void say_under_min_isr(struct problems *p, const struct suspect *s)
 	problem_say(p, "min.insync.replicas is %lld; ",
 	            (long long)health_setting(p->image, s->partition->topic));
 	say_isr(p, &s->state);
-	problem_put_own(p, "kmeta-history", problem_path(p));
+	problem_put_own(p, "kmeta history", problem_path(p));
 }
 
 static void say_under_replicated(struct problems *p, const struct suspect *s)
 {
 	say_isr(p, &s->state);
-	problem_put_own(p, "kmeta-history", problem_path(p));
+	problem_put_own(p, "kmeta history", problem_path(p));
 }
 
 /* Says since when the broker is missing: it was unregistered, or never registered in this log. */
@@ -283,7 +283,7 @@ static void say_replica_without_broker(struct problems *p, const struct suspect 
 		problem_say(p, count++ ? ", " : ": ");
 		say_missing_broker(p, wire_at32(replicas, i));
 	}
-	problem_put_own(p, "kmeta-history", problem_path(p));
+	problem_put_own(p, "kmeta history", problem_path(p));
 }
 
 static void say_replica_without_directory(struct problems *p, const struct suspect *s)
@@ -347,7 +347,7 @@ static void say_unclean(struct problems *p, const struct suspect *s)
 		               "in sync: records may be lost");
 	}
 	problem_next(p, "see when it happened, and check the topic for lost records");
-	problem_put_own(p, "kmeta-history --unclean", problem_path(p));
+	problem_put_own(p, "kmeta history --unclean", problem_path(p));
 }
 
 /* ---- since when ---- */
@@ -609,7 +609,7 @@ const struct problem_rule problem_UNCLEAN_ELECTION = {
 	.counts_only_replicas = true,
 	.cause = "No replica in sync was available, and unclean.leader.election.enable or a "
 		 "person let another one lead. The other replicas cut their logs to match it.",
-	.advice = "See with kmeta-history --unclean when it happened, and check the topic for "
+	.advice = "See with kmeta history --unclean when it happened, and check the topic for "
 		  "lost records. Copy the partition's folder from the former leader before its "
 		  "broker starts again.",
 };

@@ -273,7 +273,7 @@ static void compare_states(struct states *s, const struct kmeta_image *first)
 		tell_not_compared(s->c, s->second->address, s->first->address, why.message);
 	else if (s->differences)
 		TELL(s->c, s->second->address, STATES_DIFFER, s->second->address, -1, s->end,
-		     "%lld %s, shown by: kmeta-diff %s@%lld %s@%lld", (long long)s->differences,
+		     "%lld %s, shown by: kmeta diff %s@%lld %s@%lld", (long long)s->differences,
 		     s->differences == 1 ? "entity differs" : "entities differ",
 		     quote_path(s->first->address).at, (long long)s->end,
 		     quote_path(s->second->address).at, (long long)s->end);

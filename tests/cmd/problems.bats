@@ -149,7 +149,7 @@ has() {
 	"$BATS_TEST_DIRNAME/no_op_log.py" $log 500 500 90000 500
 	problems $log
 	has "there was no record for 90 s after offset 2"
-	has "next: kmeta-stat $log"$'\n'
+	has "next: kmeta stat $log"$'\n'
 }
 
 @test "settings that some releases do not have" {

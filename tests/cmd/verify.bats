@@ -783,11 +783,11 @@ is_unread() {
 	node a
 	cp "$TESTDATA/faults-dir/checkpoint-differs/__cluster_metadata-0/"*.checkpoint a/__cluster_metadata-0
 	verify a
-	[[ $output == *": 10 entities differ from the state of the log at @580, shown by: kmeta-diff "* ]]
+	[[ $output == *": 10 entities differ from the state of the log at @580, shown by: kmeta diff "* ]]
 	[[ $output == *": topics/after-change-0/3: only in the log"* ]]
 	[[ $output == *": topics/aqter-change-0: only in the checkpoint"* ]]
 	# The message has a command to copy.
-	command=${output#*shown by: kmeta-diff }
+	command=${output#*shown by: kmeta diff }
 	# shellcheck disable=SC2086 # words
 	[ "$("$KMETA_BIN/kmeta-diff" ${command%%$'\n'*} | wc -l)" -eq 10 ]
 	# After ten of them, the others are only counted.
@@ -915,7 +915,7 @@ is_unread() {
 		'retention.ms\x081234567' 'retention.ms\x081234568'
 	ends 1 --only=nodes a b
 	[[ $output == *"  warning  states-differ  "*"(offset 1174): configs/broker/(default)/log.retention.ms: different from a"* ]]
-	[[ $output == *" shown by: kmeta-diff a@1174 b@1174"* ]]
+	[[ $output == *" shown by: kmeta diff a@1174 b@1174"* ]]
 	run -1 "$KMETA_BIN/kmeta-diff" a@1174 b@1174
 	[ -n "$output" ]
 	# The last common offset is before the end of the checkpoint.
