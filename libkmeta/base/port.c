@@ -254,5 +254,9 @@ bool port_is_locked(const char *path)
 
 uint32_t port_user(void)
 {
+#ifdef __wasi__
+	return 0;
+#else
 	return geteuid();
+#endif
 }

@@ -115,12 +115,12 @@ static bool take_decimal(struct kmeta_bytes text, double *number)
 	for (size_t i = is_negative; i < text.size; i++) {
 		const int digit = text.data[i] - '0';
 
-		if (text.data[i] == '.' && !unit)
+		if (text.data[i] == '.' && unit == 0)
 			unit = 1;
 		else if (digit < 0 || digit > 9)
 			return false;
 		else
-			*number = unit ? *number + digit * (unit /= 10) : *number * 10 + digit;
+			*number = unit > 0 ? *number + digit * (unit /= 10) : *number * 10 + digit;
 	}
 	*number = is_negative ? -*number : *number;
 	return text.size > is_negative && text.size < 32;

@@ -9,11 +9,6 @@ size_t port_processors(void)
 	return 1;
 }
 
-uint32_t port_user(void)
-{
-	return 0;
-}
-
 void port_advise_large_pages(void *at, size_t size)
 {
 	(void)at;
