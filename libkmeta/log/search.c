@@ -138,7 +138,7 @@ static enum kmeta_status mark_upwards(struct searcher *s, const char *top)
 
 /* ---- the walk ---- */
 
-static enum kmeta_status note_unseen(struct searcher *s, const char *path, const char *reason)
+static enum kmeta_status note_unsearched(struct searcher *s, const char *path, const char *reason)
 {
 	if (s->found->unseen.code == KMETA_SOUND)
 		finding_set(&s->found->unseen, KMETA_CANNOT_READ, "%.300s was not searched: %s",
@@ -187,12 +187,12 @@ static enum kmeta_status search_directory(struct searcher *s, const char *path, 
 	DIR *directory;
 
 	if (depth > SEARCH_DEPTH)
-		return note_unseen(s, path, "it is too deep");
+		return note_unsearched(s, path, "it is too deep");
 	if (search_ends_at(path))
 		return take_unless_partition(s, path);
 	directory = opendir(path);
 	if (!directory)
-		return note_unseen(s, path, strerror(errno));
+		return note_unsearched(s, path, strerror(errno));
 	for (const struct dirent *entry;
 	     status == KMETA_OK && (errno = 0, entry = readdir(directory));) {
 		if (++s->entries > SEARCH_ENTRIES)
@@ -204,7 +204,7 @@ static enum kmeta_status search_directory(struct searcher *s, const char *path, 
 			status = take_search_entry(s, path, entry, depth + 1);
 	}
 	if (status == KMETA_OK && errno)
-		note_unseen(s, path, strerror(errno));
+		note_unsearched(s, path, strerror(errno));
 	closedir(directory);
 	return status;
 }
@@ -220,7 +220,7 @@ static enum kmeta_status search_next_waiting(struct searcher *s)
 	if (stat(waiting->path, &st) < 0)
 		return errno == ENOENT || errno == ELOOP || errno == ENOTDIR
 		               ? KMETA_OK
-		               : note_unseen(s, waiting->path, strerror(errno));
+		               : note_unsearched(s, waiting->path, strerror(errno));
 	status = S_ISDIR(st.st_mode) ? mark_seen(s, &st) : KMETA_END;
 	if (status == KMETA_OK)
 		return search_directory(s, waiting->path, waiting->depth);

@@ -57,8 +57,8 @@ static void take_directory_id(struct kmeta_node *node, const uint8_t *id)
 }
 
 /* Counts the partitions of the disk that have a replica on this node, in this directory if named. */
-static size_t count_replicas(const struct disk *disk, const struct kmeta_image *image,
-                             const struct kmeta_node *node)
+static size_t count_own_replicas(const struct disk *disk, const struct kmeta_image *image,
+                                 const struct kmeta_node *node)
 {
 	struct partition_room room;
 	const uint8_t *directory;
@@ -116,7 +116,7 @@ static struct kmeta_node find_by_partitions(const struct disk *disk,
 			take_directory_id(&node, directory);
 		if ((only >= 0 && node.id != only) || is_other_disk(&node, disk, given))
 			continue;
-		count = count_replicas(disk, image, &node);
+		count = count_own_replicas(disk, image, &node);
 		if (count >= most)
 			best = count > most ? node : (struct kmeta_node){ .id = -1 };
 		most = count > most ? count : most;

@@ -52,7 +52,7 @@ static bool has_majority_given(struct disk_list disks, const struct disk *log)
 	return voters && given > voters->count / 2;
 }
 
-static void load_kept_state(struct basis *b)
+static void load_state_after_start(struct basis *b)
 {
 	const struct kmeta_info *log = &b->log->info;
 	const struct kmeta_load_options options = { .size = sizeof(options),
@@ -95,7 +95,7 @@ static bool find_basis(struct basis *b)
 	if (find_newest_history(b, &b->doubt) == KMETA_OK) {
 		b->doubt.code = KMETA_SOUND;
 		if (b->log && disk_has_records(b->log))
-			load_kept_state(b);
+			load_state_after_start(b);
 		else
 			b->log = NULL;
 	}
