@@ -10,6 +10,7 @@ import shutil
 import signal
 import time
 
+from kafka import isolate
 from servers import CONTROLLERS, DIRECTORY_IDS, RELEASE, cluster, follow, kraft, run
 
 BROKERS = (11, 12)
@@ -37,6 +38,7 @@ def problems():
         yield f'voters: {status}'
 
 
+isolate()
 made = cluster('kmeta-restore', 21100, BROKERS, **{'metadata.log.max.record.bytes.between.snapshots': 40000, 'metadata.max.idle.interval.ms': 500})
 copy = made.work + '/copy'
 try:

@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: Apache-2.0
 """salvaged.py: Kafka starts on ten results of kmeta-salvage, leads, lists their topics, and creates one.
 
-As kmeta-salvage says, only the metadata directory of the node is exchanged. The node is the only voter."""
+The script of kmeta-salvage exchanges the metadata directory of the node. The node is the only voter."""
 import json
 import shutil
 import subprocess
@@ -38,9 +38,11 @@ def trial(work, status, options, *faults):
     for copies, ending, *how in map(str.split, faults):
         for copy in copies:
             subprocess.run([PROJECT / 'tests/cmd/spoil.py', *work.glob(f'{copy}/{META}/*0{ending}'), *how], check=True)
-    assert subprocess.call([f'{COMMANDS}/kmeta-salvage', *options, '--out=out', *'abc'], cwd=work) == status
-    (work / 'a' / META).rename(work / 'aside')
-    (work / 'out' / META).rename(work / 'a' / META)
+    with open(work / 'plan.sh', 'wb') as script:
+        assert subprocess.call([f'{COMMANDS}/kmeta-salvage', *options, '-o', 'sh', '--out=out', *'abc'], cwd=work,
+                               stdout=script) == status
+    subprocess.run(['sh', 'plan.sh', 'a'], cwd=work, stdin=subprocess.DEVNULL, check=True)
+    subprocess.run(['diff', '-r', work / 'out' / META, work / 'a' / META], check=True)
     subprocess.run([sys.executable, f'{ORACLE}/boot.py', work / 'a', '--release', RELEASE, '--wait', '180',
                     '--topics', work / 'topics'], check=True)
     records = map(json.loads, subprocess.check_output([f'{COMMANDS}/kmeta-image', '-o', 'records', work / 'a']).splitlines())
