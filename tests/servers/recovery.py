@@ -140,7 +140,7 @@ def fewer_brokers(c):
     """The broker that stopped last comes back with an empty disk."""
     c.lose(12)
     c.format(nodes=[12])
-    assert 'the ELR become the ISR' in recover(c, '--keep-brokers=11', 'node-2', 'node-11')
+    assert 'only the replicas with the most records' in recover(c, '--keep-brokers=11', 'node-2', 'node-11')
 
 
 def before_late(c):
