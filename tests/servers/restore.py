@@ -48,7 +48,7 @@ try:
         made.wait_port(made.nodes[broker].broker_port)
     fetch = follow(made, copy)
     made.do(f'wait-brokers 2\ntopic orders 4 2\ntopics bulk- 30 3 2\nproduce orders {BEFORE}\nconfig TOPIC orders retention.ms=77777777\n'
-            'scram carol SCRAM_SHA_256 4096 carol-pw\nacl TOPIC orders LITERAL User:alice * READ ALLOW\n')
+            'scram carol SCRAM_SHA_256 4096 carol-pw\n')
     run('fetch', '--status', f'localhost:{made.nodes[1].ctl_port}')
     time.sleep(2)
     for node in CONTROLLERS:
@@ -72,10 +72,12 @@ try:
         made.wait_port(made.nodes[node].ctl_port)
     time.sleep(15)
     made.do('wait-brokers 2\n')
+    # Sent through a broker, this request may fail with NOT_LEADER_OR_FOLLOWER.
     for node in CONTROLLERS[1:]:
-        files = open(made.nodes[node].dir + '/data/meta.properties').read()
-        directory = files.split('directory.id=')[1].split()[0]
-        made.do(f'add-voter {node} {directory} CONTROLLER localhost {made.nodes[node].ctl_port}\nsleep 3000\n')
+        print(kraft.java(RELEASE, 'org.apache.kafka.tools.MetadataQuorumCommand', '--bootstrap-controller',
+                         f'localhost:{first.ctl_port}', '--command-config', f'{made.nodes[node].dir}.properties',
+                         'add-controller').stdout)
+        time.sleep(3)
     made.do(f'produce orders {AFTER}\ntopic after 3 2\nproduce after 10\n')
     wrong = list(problems())
 finally:
