@@ -203,7 +203,7 @@ static bool take_evidence(const struct check_directory *d)
 {
 	const struct kmeta_image *image = d->server.image;
 
-	d->disk->fits_folders = image && d->is_replayed;
+	d->disk->fits_folders = image && d->is_replayed && d->epochs.count;
 	for (size_t n = 0; image && n < d->given.count; n++) {
 		struct disk *disk = d->given.at[n];
 

@@ -2,6 +2,10 @@
 /* evidence.c: finds out from a state whose a log directory is, and whether its partitions fit. */
 #include "node/evidence.h"
 
+#include <limits.h>
+#include <stdio.h>
+#include <sys/stat.h>
+
 #include "base/wire.h"
 #include "node/replicas.h"
 #include "print/scalar.h"
@@ -19,6 +23,17 @@ const struct partition *evidence_partition(const struct kmeta_image *image,
 	return image_partition(image, topic, folder->parts.partition);
 }
 
+/* A broker writes this file every five seconds, and the quorum a record twice a second. */
+static bool has_run_since(const struct disk *disk, const struct kmeta_image *image)
+{
+	enum { SECONDS = 10 };
+	char path[PATH_MAX];
+	struct stat st;
+
+	snprintf(path, sizeof(path), "%s/replication-offset-checkpoint", disk->home);
+	return stat(path, &st) == 0 && st.st_mtime - SECONDS > image->moment.timestamp / 1000;
+}
+
 bool evidence_fits(const struct disk *disk, const struct kmeta_image *image)
 {
 	for (size_t i = 0; i < disk->folders.count; i++) {
@@ -30,7 +45,7 @@ bool evidence_fits(const struct disk *disk, const struct kmeta_image *image)
 		    evidence_is_ahead(folder, partition))
 			return false;
 	}
-	return true;
+	return !disk->folders.count || !has_run_since(disk, image);
 }
 
 static bool has_any_replica(const struct kmeta_image *image, int32_t broker)

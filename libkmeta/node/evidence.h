@@ -17,7 +17,7 @@ KMETA_CHECKED bool evidence_take(struct disk *disk, const struct kmeta_image *im
 const struct partition *evidence_partition(const struct kmeta_image *image,
                                            const struct folder *folder);
 
-/* True if a broker with this state uses every folder of the disk, and none is ahead of the state. */
+/* True if a broker with this state uses every folder of the disk, and nothing suggests that they are newer. */
 bool evidence_fits(const struct disk *disk, const struct kmeta_image *image);
 
 /* True if the folder has seen a leader that the partition has not. */

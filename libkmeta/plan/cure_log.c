@@ -161,6 +161,16 @@ static bool has_source(const struct quorum *q, size_t n)
 	                                : has_sound || q->given < q->majority;
 }
 
+/* Records that only seem missing, since Kafka would cut the log before them, do not count. */
+static bool has_only_bad_bytes(const struct standing *s)
+{
+	for (size_t i = 0; i < s->faults.count; i++)
+		if (cure_of(&s->faults.at[i]) == CURE_STATE &&
+		    s->faults.at[i].code != KMETA_MISSING_RECORDS)
+			return false;
+	return cure_is_needed(s, CURE_BYTES);
+}
+
 static void cure_damaged_log(struct plan *p, const struct quorum *q, size_t n)
 {
 	const struct standing *s = &q->standings[n];
@@ -173,7 +183,7 @@ static void cure_damaged_log(struct plan *p, const struct quorum *q, size_t n)
 				p, -1,
 				"the log no longer says who votes: if this is the only voter, say so with --static-voters");
 		cure_by_refill(p, q, n);
-	} else if ((q->nodes > 1 || !cure_is_needed(s, CURE_STATE)) && can_be_salvaged(q)) {
+	} else if ((q->nodes > 1 || has_only_bad_bytes(s)) && can_be_salvaged(q)) {
 		plan_add(p, -1, "salvage the log: the sound parts have every record that counts");
 		put_writer(p, q, n, "kmeta salvage", false);
 	} else {

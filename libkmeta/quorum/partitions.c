@@ -7,6 +7,7 @@
 #include "node/evidence.h"
 #include "node/small_files.h"
 #include "quorum/quorum.h"
+#include "record/decode.h"
 
 #define PUTS_ASIDE "a start puts it aside, or deletes it"
 
@@ -17,7 +18,8 @@ struct basis {
 	const struct disk *log;     /* the newest; NULL: no disk has one */
 	struct kmeta_image *state;  /* what Kafka keeps of it; NULL: unknown, or not needed */
 	struct kmeta_finding doubt; /* why the state is unknown */
-	bool is_decisive;           /* no other voter can have a newer log */
+	int64_t next_producer_id;
+	bool is_decisive; /* no other voter can have a newer log */
 };
 
 /* ---- the state ---- */
@@ -52,6 +54,25 @@ static bool has_majority_given(struct disk_list disks, const struct disk *log)
 	return voters && given > voters->count / 2;
 }
 
+static int64_t find_next_producer_id(const struct kmeta_image *state)
+{
+	struct kmeta_finding why;
+	struct kmeta_walk *walk = NULL;
+	struct kmeta_entity ids;
+	enum kmeta_status status = kmeta_walk_open_kind(&walk, state, KMETA_PRODUCER_IDS, NULL,
+	                                                KMETA_WALK_NEWEST, &why);
+	int64_t next = INT64_MAX;
+
+	if (status == KMETA_OK)
+		status = kmeta_walk_next(walk, &ids, &why);
+	if (status != KMETA_FAILED)
+		next = status == KMETA_END
+		               ? 0
+		               : fields_must_have(ids.fields, "nextProducerId")->value.integer;
+	kmeta_walk_close(walk);
+	return next;
+}
+
 static void load_state_after_start(struct basis *b)
 {
 	const struct kmeta_info *log = &b->log->info;
@@ -63,9 +84,9 @@ static void load_state_after_start(struct basis *b)
 
 	b->is_decisive = has_majority_given(b->check->disks, b->log);
 	if (kmeta_image_load(&b->state, log->address, end, &options, &b->doubt) != KMETA_OK)
-		b->state = NULL;
-	else
-		b->doubt.code = KMETA_SOUND;
+		return;
+	b->doubt.code = KMETA_SOUND;
+	b->next_producer_id = find_next_producer_id(b->state);
 }
 
 static enum kmeta_status find_newest_history(struct basis *b, struct kmeta_finding *why)
@@ -148,6 +169,11 @@ static void judge_folder_in_use(const struct basis *b, const struct replica *rep
 			f, KMETA_MISSING_RECORDS, replica->disk, folder->name,
 			"it has leader epoch %d, and the metadata log only %d: that log lacks its end",
 			folder->listed_epoch, partition->leader_epoch);
+	} else if (b->is_decisive && folder->end.producer_id >= b->next_producer_id) {
+		check_broker_add(
+			f, KMETA_MISSING_RECORDS, replica->disk, folder->name,
+			"the metadata log would give out its producer id %lld again, and new records would be dropped as duplicates",
+			(long long)folder->end.producer_id);
 	}
 }
 

@@ -82,7 +82,8 @@ def still_readable(base, home):
     for data in log_files(base):
         while data:
             size = 12 + struct.unpack_from('>i', data, 8)[0]
-            readable |= {mark for mark in (*RETENTIONS.values(), *PRINCIPALS) if mark.encode() in data[:size] and data[:size] in left}
+            if data[:size] in left:
+                readable |= {mark for mark in (*RETENTIONS.values(), *PRINCIPALS) if mark.encode() in data[:size]}
             data = data[size:]
     return readable
 
@@ -128,6 +129,8 @@ def judge(base, home, names, readable):
         return 'messages have changed'
     if state and state.count('"PARTITION_RECORD"') != len(messages(base)):
         return 'the state lacks partitions'
+    if state and '"PRODUCER_IDS_RECORD"' not in state:
+        return 'producer ids would be given out again'
     return ', '.join(mark for mark in readable if state and mark not in state)
 
 

@@ -152,6 +152,19 @@ cured() {
 	[[ ${lines[0]} == *"the last batch is torn"* && ${lines[-1]} == *": start it" ]]
 }
 
+@test "a log that has lost the producer ids of its partitions is not just torn, and not well" {
+	local size
+	rm $own/*.snapshot
+	size=$(kmeta dump -o json --batch --type=PRODUCER_IDS data | jq .batch.position)
+	truncate -s $((size + 9)) $own/*.log
+	run -1 kmeta data
+	[[ $output == *"kmeta snapshot --past-holes"* ]]
+	truncate -s "$size" $own/*.log
+	touch -d 2100-01-01 data/replication-offset-checkpoint
+	run -1 kmeta verify data
+	[[ $output == *"producer id"*"kmeta snapshot"* ]]
+}
+
 @test "partitions that are newer than a sound log are an error" {
 	printf '0\n2\n0 0\n9 5\n' >data/orders-0/leader-epoch-checkpoint
 	run -1 kmeta data
@@ -214,10 +227,13 @@ PYTHON
 }
 
 @test "files that the user who asks may not write" {
-	[ "$(id -u)" = 0 ] && setpriv --reuid=4321 --clear-groups --regid=4321 test -r "$PWD/data" -a -x "$KMETA_BIN/kmeta-info" ||
-		skip "needs root, and files that another user can read"
-	run -0 setpriv --reuid=4321 --clear-groups --regid=4321 kmeta-info data
-	[[ $output == *"you (user 4321) may not write"*"belongs to user 0"* ]]
+	[ "$(id -u)" = 0 ] || skip "needs root"
+	need_nobody
+	open_directory
+	cp -r data "$public"
+	chmod -R a+rX "$public"
+	run -0 as_nobody "$KMETA_BIN/kmeta-info" "$public/data"
+	[[ $output == *"you (user 65534) may not write"*"belongs to user 0"* ]]
 }
 
 @test "a partition of root among the files of Kafka's user" {

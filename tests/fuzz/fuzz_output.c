@@ -3,8 +3,8 @@
  * fuzz_output.c: reads its input as the output of servers, and as a server.properties. What is kept
  * must be small, and a line with a password must not be repeated.
  */
+#include "check/config.h"
 #include "input.h"
-#include "node/config.h"
 #include "plan/output_advice.h"
 
 enum { KEPT_MOST = 16 << 10 };

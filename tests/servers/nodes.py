@@ -172,7 +172,8 @@ def trial(release, shape, work, seed, number):
     keep = work / f'failed-{release}-{seed}-{number}' if 'KEEP' in os.environ else None
     wrong = 'a false alarm' if refuses and shape != 'three' and not refuses_rightly(release, shape, home, keep) else ''
     wrong = wrong or cure(home, disks, tools) or boot(nodes, readable)
-    print(f'{number:3} {shape}, {base.name}: {what}: status {status}: {"WRONG: " + wrong if wrong else "all is there"}', flush=True)
+    print(f'{number:3} {shape}, {base.name}: {what}: status {status}:', f'WRONG: {wrong}' if wrong else 'all is there',
+          flush=True)
     return not wrong
 
 

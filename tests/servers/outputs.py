@@ -190,7 +190,7 @@ def excerpt(output):
             shape = re.sub(r'\d+', '', line)[:160]
             is_kept = shape not in seen and (level[1] != 'INFO' or bool(re.search(TELLING, line)))
             seen.add(shape)
-        frames = frames + 1 if line.startswith(('\tat ', '\t... ')) else 0
+        frames = frames + ('\tat java.base/java.util.regex' not in line) if line.startswith(('\tat ', '\t... ')) else 0
         is_setting = re.match(r'\t\S+ = ', line)
         if re.match(r'\t(node.id|log.dirs|metadata.log.dir) = ', line) if is_setting else is_kept and frames <= FRAMES:
             kept += [line] * (not is_setting or line not in kept)

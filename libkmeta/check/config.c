@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* config.c: reads server.properties, and finds the disks that each is for. */
-#include "node/config.h"
+#include "check/config.h"
 
 #include <stdlib.h>
 #include <strings.h>

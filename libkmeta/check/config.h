@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* config.h: what the server.properties of nodes say, and which disks they are for. */
-#ifndef KMETA_NODE_CONFIG_H
-#define KMETA_NODE_CONFIG_H
+#ifndef KMETA_CHECK_SERVER_CONFIG_H
+#define KMETA_CHECK_SERVER_CONFIG_H
 
 #include "kmeta/check.h"
 
