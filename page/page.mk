@@ -26,10 +26,11 @@ $(PAGE_OUT)/kmeta $(PAGE_OUT)/helper: $(patsubst %.c,$(PAGE_OUT)/%.o,$(wildcard 
 $(PAGE_OUT)/helper: $(PAGE_OUT)/page/helper.o $(PAGE_OUT)/libkmeta.a
 	$(call say,LD  )$(LINK)
 
-check-page:  ## drive the page in headless Chromium, and compare it with the commands
+check-page:  ## drive the page in headless Chromium, and compare it with the commands; PAGE_TESTS selects as pytest -k
 	@tools/setup check-page
 	$(AGAIN) page commands $(OUT)/tests/churn
 	@KMETA_BIN=$(abspath $(OUT)) KMETA_PAGE=$(abspath $(PAGE)) \
-	    build/playwright/bin/python -B -m pytest -q -p no:cacheprovider --timeout=180 --timeout-method=thread tests/page
+	    build/playwright/bin/python -B -m pytest -q -p no:cacheprovider --timeout=180 --timeout-method=thread \
+	    -k "$(PAGE_TESTS)" tests/page
 
 .PHONY: page check-page
