@@ -884,7 +884,7 @@ answered() {
 
 @test "it opens at the end with the verdict, and marks the past" {
 	start 100 24 "TERM=xterm-256color $KMETA_BIN/kmeta-browse --utc $node"
-	sees '^clean: .*; but all brokers are down'
+	sees '^clean: .*; it was stopped'
 	sees ' offset 1173 '
 	send P
 	sees '^── partitions ─ @1174, the end'
