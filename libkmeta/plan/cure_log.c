@@ -134,6 +134,8 @@ static void cure_by_recovery(struct plan *p, const struct quorum *q, size_t n, b
 	         is_alone && is_damaged ? "" : "if none has, ",
 	         is_damaged ? "salvage what can be read, with the partitions that the disks have"
 	                    : "write a log that has the partitions");
+	if (!q->voters && q->nodes > 1)
+		buffer_text(&plan_last(p)->text, ", and the controllers with --voters");
 	put_writer(p, q, n, is_damaged ? "kmeta snapshot --past-holes" : "kmeta snapshot", true);
 }
 
