@@ -346,7 +346,8 @@ static struct item *add_image_item(struct kmeta_image *image, enum kmeta_entity_
 	if (!item)
 		return NULL;
 	*item = (struct item){ .kind = kind, .key_size = (uint32_t)key.size };
-	memcpy(item->key, key.data, key.size);
+	if (key.size)
+		memcpy(item->key, key.data, key.size);
 	if (!set_value(image, item, value) ||
 	    !table_add(&image->items, item_hash(image, kind, key), item))
 		return NULL;
