@@ -65,10 +65,10 @@ static int64_t find_next_producer_id(const struct kmeta_image *state)
 
 	if (status == KMETA_OK)
 		status = kmeta_walk_next(walk, &ids, &why);
-	if (status != KMETA_FAILED)
-		next = status == KMETA_END
-		               ? 0
-		               : fields_must_have(ids.fields, "nextProducerId")->value.integer;
+	if (status == KMETA_OK)
+		next = fields_must_have(ids.fields, "nextProducerId")->value.integer;
+	else if (status == KMETA_END)
+		next = 0;
 	kmeta_walk_close(walk);
 	return next;
 }
