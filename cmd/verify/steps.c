@@ -26,7 +26,9 @@ void verify_find_steps(struct verify *v, char *const *paths, size_t count)
 	q.verifying.checks = KMETA_CHECK_ALL;
 	q.verifying.checksum_only = false;
 	q.verifying.points = NULL;
-	if (are_whole_directories(v, paths, count) &&
+	/* The steps for several disks depend on how they fit together. */
+	if ((count == 1 || v->library.checks & KMETA_CHECK_NODES) &&
+	    are_whole_directories(v, paths, count) &&
 	    quorum_judge_disks(&q, (const char *const *)paths, count, &ignored) == KMETA_OK &&
 	    q.count && q.trouble != TROUBLE_NONE) {
 		plan_advise(&plan, &q);
