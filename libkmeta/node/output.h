@@ -41,7 +41,7 @@ struct server_output {
 	enum server_fate fate;
 	const struct server_message *decisive;
 	const struct server_message *earlier; /* harm beside that */
-	bool is_of_earlier_run;               /* the last start has come to nothing yet */
+	bool is_of_earlier_run;               /* the last start has no result yet */
 
 	/* For the reader. */
 	struct server_run now, before;
