@@ -87,7 +87,7 @@ has_color() {
 	same 80x24 '' "$node"
 	eventually is_coloured
 	for term in 'xterm-256color NO_COLOR=1' vt100; do
-		start 80 24 "TERM=$term $KMETA_BIN/kmeta-browse --utc $node@start"
+		start 80 24 "TERM=$term $KMETA_BIN/kmeta-browse --utc --command= $node@start"
 		same 80x24 '' "$node"
 		run ! is_coloured
 	done
@@ -227,7 +227,7 @@ row_of() {
 # keys: <C-z>
 @test "^Z suspends, and fg continues" {
 	start 80 24 "TERM=xterm-256color bash --norc --noprofile -i"
-	send "$KMETA_BIN/kmeta-browse --utc $node@start<Enter>"
+	send "$KMETA_BIN/kmeta-browse --utc --command= $node@start<Enter>"
 	same 80x24 '' "$node"
 	send '5j<C-z>'
 	sees 'Stopped'
@@ -250,7 +250,7 @@ left_as_it_was() {
 @test "the terminal is restored, however the browser ends" {
 	for end in q TERM HUP QUIT INT SEGV ABRT; do
 		rm -f before after status pid
-		start 80 24 "ulimit -c 0; echo before it; stty -g >before; TERM=xterm-256color sh -c 'echo \$\$ >pid; exec $KMETA_BIN/kmeta-browse --utc $node@start'; echo \$? >status; stty -g >after; sleep 30"
+		start 80 24 "ulimit -c 0; echo before it; stty -g >before; TERM=xterm-256color sh -c 'echo \$\$ >pid; exec $KMETA_BIN/kmeta-browse --utc --command= $node@start'; echo \$? >status; stty -g >after; sleep 30"
 		same 80x24 '' "$node"
 		[ "$(mux display-message -p -t browse '#{alternate_on} #{mouse_any_flag}')" = '1 1' ]
 		if [ "$end" = q ]; then
@@ -272,7 +272,7 @@ ended() {
 }
 
 @test "the browser ends if its terminal goes away" {
-	start 80 24 "sh -c 'echo \$\$ >pid; TERM=xterm-256color exec $KMETA_BIN/kmeta-browse --utc $node@start'"
+	start 80 24 "sh -c 'echo \$\$ >pid; TERM=xterm-256color exec $KMETA_BIN/kmeta-browse --utc --command= $node@start'"
 	same 80x24 '' "$node"
 	run ! ended
 	mux kill-ses -t browse
@@ -892,4 +892,12 @@ answered() {
 	sees 'IN THE PAST'
 	send ,
 	sees ' offset 610 '
+}
+
+@test "a narrow terminal begins with wrapped lines" {
+	start 80 24 "TERM=xterm $KMETA_BIN/kmeta-browse --utc $node@1017"
+	sees 'orders/2 isr=\[\] leader=none$'
+	[[ $output != *…$'\n'* ]]
+	send w
+	sees 'orders/2 isr=\[\] leader=none eli…$'
 }

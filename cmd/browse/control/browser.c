@@ -264,6 +264,7 @@ int browser_run(struct browser *b, const struct browser_wishes *wishes)
 		return EXIT_CLEAN;
 	}
 	b->shows_hints = past_is_none();
+	b->screen.wraps = !wishes->keys && width < CRAMPED;
 	past_load(&b->prompt);
 	if (wishes->point.kind == KMETA_POINT_END && !wishes->keys)
 		first_verdict_ask(b);
