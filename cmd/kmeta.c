@@ -120,8 +120,15 @@ static int refuse_command(const char *name)
 			return EXIT_TROUBLE;
 		}
 	near_begin(&near, name, strlen(name));
-	for (size_t i = 0; i < sizeof(commands) / sizeof(commands[0]); i++)
+	for (size_t i = 0; i < sizeof(commands) / sizeof(commands[0]); i++) {
+		if (!strcmp(name, commands[i].name)) {
+			fprintf(stderr,
+			        "kmeta: kmeta-%s is not installed: the build leaves out a command whose libraries are missing\n",
+			        name);
+			return EXIT_TROUBLE;
+		}
 		near_add(&near, commands[i].name, strlen(commands[i].name));
+	}
 	quote_terminal(&hint, bytes_of(name));
 	buffer_char(&hint, '\'');
 	near_put(&near, &hint);

@@ -110,3 +110,10 @@ kmeta() {
 	[ "$(complete_words kmeta stat --out)" = --output= ]
 	[ "$(complete_words kmeta nonsense x)" = '' ]
 }
+
+@test "a command that was not built is named as that" {
+	cp "$KMETA_BIN/kmeta" .
+	run --separate-stderr env PATH=/nowhere ./kmeta browse
+	[ "$status" -eq 2 ]
+	[[ $stderr == "kmeta: kmeta-browse is not installed: "* ]]
+}
