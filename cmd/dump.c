@@ -300,7 +300,7 @@ static const struct command dump_command = {
 	.missing = "name a segment, a checkpoint, a directory, or - for standard input",
 	.check = dump_check,
 	.takes_schemas = true,
-	.prints_records = true,
+	.text = TEXT_RECORDS,
 	.run = dump_run,
 };
 

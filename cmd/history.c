@@ -246,7 +246,7 @@ static const struct command history_command = {
 	.missing = "name a directory and an ENTITY",
 	.check = history_check,
 	.is_about_state = true,
-	.prints_records = true,
+	.text = TEXT_RECORDS,
 	.run = history_run,
 };
 

@@ -342,6 +342,7 @@ static enum kmeta_status report_run(struct common *c, struct kmeta_finding *why)
 		return KMETA_OK;
 	}
 	c->flags &= ~(unsigned)KMETA_SHOW_COLOR;
+	c->out.width = 0;
 	status = place_check(&place, why);
 	if (status == KMETA_OK)
 		status = fill_file(r, &place, why);

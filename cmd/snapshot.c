@@ -248,7 +248,7 @@ static void snapshot_check(struct common *c)
 	struct snapshot *s = (struct snapshot *)c;
 	struct kmeta_finding why;
 
-	c->wide = c->no_pager = true;
+	c->no_pager = true;
 	s->r.verbose |= s->format == PLAN_AS_JSON;
 	c->address = c->operands_count == 1 ? c->operands[0] : NULL;
 	if (s->r.out ? !*s->r.out : !s->dry_run)

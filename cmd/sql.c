@@ -213,6 +213,7 @@ static const struct command sql_command = {
 		"with two addresses also changes. .tables and .schema [TABLE] list them and their columns.",
 	.notes = "Exit status: 0 done; 1 no statement returned a row; 2 the query is wrong, or "
 		 "something could not be read.",
+	.text = TEXT_TABLE,
 	.options = sql_options,
 	.options_count = sizeof(sql_options) / sizeof(sql_options[0]),
 	.texts = sql_texts,

@@ -15,13 +15,6 @@ void cause_put(struct kmeta_buffer *out, const struct kmeta_problem_cause *cause
 		buffer_format(out, "%s %s", cause_is_brief(cause) ? ":" : ";", cause->effects);
 }
 
-void cause_put_next(struct kmeta_buffer *out, const struct kmeta_problem_cause *cause,
-                    const char *between)
-{
-	buffer_format(out, "%s%s%s", cause->next, *cause->next && *cause->command ? between : "",
-	              cause->command);
-}
-
 static void put_cause_json(struct kmeta_buffer *out, const struct kmeta_problem_cause *cause)
 {
 	const char *const texts[][2] = { { "cause", cause->name },

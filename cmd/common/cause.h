@@ -10,10 +10,6 @@
 /* Appends "broker 11 is down since TIME: 204 partitions have no leader". "flags" are for the time. */
 void cause_put(struct kmeta_buffer *out, const struct kmeta_problem_cause *cause, unsigned flags);
 
-/* Appends what to do: the words, "between", and the command. */
-void cause_put_next(struct kmeta_buffer *out, const struct kmeta_problem_cause *cause,
-                    const char *between);
-
 /* Appends ,"problems":{...} for counts by code. */
 void cause_put_counts_json(struct kmeta_buffer *out, const size_t *counts);
 

@@ -1,8 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* columns.c: measures the width of text on a terminal, and cuts lines. */
+/* columns.c: measures the width of text on a terminal, and wraps lines. */
 #include "columns.h"
 
-#include <langinfo.h>
 #include <stdlib.h>
 #include <string.h>
 #include <sys/ioctl.h>
@@ -116,7 +115,7 @@ static size_t width_at(wchar_t c, size_t column)
 	return width < 0 ? 1 : (size_t)width;
 }
 
-/* ---- cutting ---- */
+/* ---- measuring ---- */
 
 bool columns_open(struct columns *c, bool color)
 {
@@ -124,7 +123,6 @@ bool columns_open(struct columns *c, bool color)
 	if (!c->locale)
 		c->locale = newlocale(LC_CTYPE_MASK, "C", (locale_t)0);
 	c->color = color;
-	c->is_utf8 = c->locale && !strcmp(nl_langinfo_l(CODESET, c->locale), "UTF-8");
 	return c->locale;
 }
 
@@ -133,44 +131,6 @@ void columns_close(struct columns *c)
 	if (c->locale)
 		freelocale(c->locale);
 	c->locale = (locale_t)0;
-}
-
-/* Returns how many bytes of a line to print before the mark; all of them if the line fits. */
-static size_t part_that_fits(struct kmeta_bytes line, size_t width)
-{
-	struct kmeta_bytes rest = line;
-	size_t column = 0, part = 0;
-	bool full = false;
-
-	/* The fast path: only a tab has more columns than bytes. */
-	if (line.size <= width && !memchr(line.data, '\t', line.size))
-		return line.size;
-	while (rest.size) {
-		const size_t before = line.size - rest.size;
-
-		if (columns_skip_escape(&rest))
-			continue;
-		column += width_at(columns_next_character(&rest), column);
-		if (column >= width && !full)
-			part = before;
-		full = column >= width;
-		if (column > width)
-			return part;
-	}
-	return line.size;
-}
-
-void columns_cut(const struct columns *c, size_t width, struct kmeta_bytes line,
-                 struct kmeta_buffer *out)
-{
-	const locale_t before = uselocale(c->locale);
-	const size_t part = part_that_fits(line, width);
-
-	uselocale(before);
-	kmeta_buffer_add(out, line.data, part);
-	if (part < line.size)
-		kmeta_buffer_format(out, "%s%s%s", c->color ? "\x1b[0;2m" : "",
-		                    c->is_utf8 ? "\xe2\x80\xa6" : ">", c->color ? "\x1b[0m" : "");
 }
 
 size_t columns_of_line(const struct columns *c, struct kmeta_bytes line)
@@ -187,11 +147,21 @@ size_t columns_of_line(const struct columns *c, struct kmeta_bytes line)
 
 /* ---- wrapping ---- */
 
-/* Where a row may end. A later kind is better, unless it leaves most of the row empty. */
-enum row_end { END_ANYWHERE, END_AT_COMMA, END_AT_BLANK, END_AT_CLAUSE, ROW_ENDS };
+/* Where a row may end. A later kind is better. */
+enum row_end { END_ANYWHERE, END_EARLY, END_AT_COMMA, END_AT_BLANK, END_AT_CHANGE, ROW_ENDS };
+
+/* The kind of an end between two characters. An early one leaves most of the row empty. */
+static enum row_end end_between(wchar_t last, wchar_t c, bool is_early, bool has_changes)
+{
+	if (is_early)
+		return c == L' ' && last && last != L' ' ? END_EARLY : END_ANYWHERE;
+	if (c == L' ')
+		return last == L',' && has_changes ? END_AT_CHANGE : END_AT_BLANK;
+	return last == L',' ? END_AT_COMMA : END_ANYWHERE;
+}
 
 /* Returns how many bytes of a text go into a row: at least one character. */
-static size_t row_that_fits(struct kmeta_bytes text, size_t width, bool is_prose)
+static size_t row_that_fits(struct kmeta_bytes text, size_t width, bool has_changes)
 {
 	size_t ends[ROW_ENDS] = { 0 }, column = 0;
 	struct kmeta_bytes rest = text;
@@ -204,11 +174,7 @@ static size_t row_that_fits(struct kmeta_bytes text, size_t width, bool is_prose
 		if (columns_skip_escape(&rest))
 			continue;
 		c = columns_next_character(&rest);
-		ends[END_ANYWHERE] = before;
-		if (column > width / 3 && (c == L' ' || last == L','))
-			ends[c != L' '                   ? END_AT_COMMA
-			     : last == L',' && !is_prose ? END_AT_CLAUSE
-			                                 : END_AT_BLANK] = before;
+		ends[end_between(last, c, column <= width / 3, has_changes)] = before;
 		column += width_at(c, column);
 		for (size_t kind = ROW_ENDS; column > width && last && kind-- > 0;)
 			if (ends[kind])
@@ -222,10 +188,11 @@ void columns_wrap(const struct columns *c, size_t width, size_t indent, struct k
                   struct kmeta_buffer *out)
 {
 	const locale_t before = uselocale(c->locale);
+	const bool has_changes = line.size && memmem(line.data, line.size, " -> ", strlen(" -> "));
 
 	indent = indent < width / 2 ? indent : 0;
 	for (size_t room = width; line.size; room = width - indent) {
-		size_t size = row_that_fits(line, room, c->is_prose), shown = size;
+		size_t size = row_that_fits(line, room, has_changes), shown = size;
 
 		while (shown && size < line.size && line.data[shown - 1] == ' ')
 			shown--;

@@ -36,6 +36,9 @@ enum command_takes {
 	TAKES_NO_PATH  /* its operands are not opened */
 };
 
+/* What the format "text" has. A terminal gets all wrapped, except a table. */
+enum command_text { TEXT_LINES, TEXT_RECORDS, TEXT_TABLE };
+
 struct command {
 	const char *name, *synopsis;
 	const char *about, *notes; /* for --help, before and after the options */
@@ -47,9 +50,9 @@ struct command {
 	size_t least, most;  /* number of operands; most 0: no limit */
 	const char *missing; /* the message for a wrong number of operands */
 	enum command_takes takes;
+	enum command_text text;
 	bool takes_words;    /* operands after the first may be no addresses */
 	bool takes_schemas;  /* it has SCHEMAS_OPTION */
-	bool prints_records; /* its text has a line for each, which is wrapped and not cut */
 	bool is_about_state; /* it counts unknown records in one line */
 	/* Called after parsing, for options that depend on others. May be NULL. */
 	void (*check)(struct common *c);

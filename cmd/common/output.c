@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* output.c: buffers standard output, and passes it to a pager or cuts lines for a terminal. */
+/* output.c: buffers standard output, wraps it for a terminal, and passes it to a pager. */
 #include "output.h"
 
 #include <errno.h>
@@ -21,94 +21,70 @@ static void output_fail(struct output *out, const char *what, const char *why)
 
 /* ---- terminals ---- */
 
-/* Marks a message, or another line that is never cut. No line begins with this byte. */
-enum { MESSAGE = '\0' };
+/* Marks a line that is not wrapped. No line begins with this byte. */
+enum { WHOLE = '\0' };
 
 /* Reads a line without its end and removes it from "text". */
-static struct kmeta_bytes take_line(struct kmeta_bytes *text, bool *is_message)
+static struct kmeta_bytes take_line(struct kmeta_bytes *text)
 {
 	const uint8_t *end = memchr(text->data, '\n', text->size);
-	struct kmeta_bytes line = { text->data, end ? (size_t)(end - text->data) : text->size };
+	const struct kmeta_bytes line = { text->data,
+		                          end ? (size_t)(end - text->data) : text->size };
 
 	text->data += line.size + (end != NULL);
 	text->size -= line.size + (end != NULL);
-	*is_message = line.size && line.data[0] == MESSAGE;
-	if (*is_message) {
-		line.data++;
-		line.size--;
-	}
 	return line;
 }
 
 static bool fits_screen(const struct output *out, struct kmeta_bytes text)
 {
 	const size_t width = columns_of_terminal(), rows = columns_rows_of_terminal();
-	bool is_message;
 
 	/* Begin with 1 for the shell's prompt. */
 	for (size_t used = 1; text.size && used < rows;) {
-		const struct kmeta_bytes line = take_line(&text, &is_message);
-		const size_t columns = width && (is_message || !out->cuts)
-		                               ? columns_of_line(&out->columns, line)
-		                               : 0;
+		const struct kmeta_bytes line = take_line(&text);
+		const size_t columns = width ? columns_of_line(&out->columns, line) : 0;
 
 		used += columns > width ? (columns + width - 1) / width : 1;
-		if (used > rows)
+		if (used > rows || (columns > width && out->pager.scrolls_sideways))
 			return false;
 	}
 	return !text.size;
 }
 
-/* Cuts long lines, and removes the marks of messages. */
-static struct kmeta_bytes as_shown(struct output *out, struct kmeta_bytes text)
+/* Replaces the buffer's lines from a byte on by their rows. Whole lines keep their mark until "is_final". */
+static void wrap_lines(struct output *out, size_t from, size_t indent, bool is_final)
 {
-	const size_t width = out->cuts && !out->pager.running ? columns_of_terminal() : 0;
-	bool is_message;
+	struct kmeta_buffer *rows = &out->rows;
 
-	if (!width && !out->has_messages)
-		return text;
-	out->as_shown.size = 0;
-	while (text.size) {
-		const struct kmeta_bytes line = take_line(&text, &is_message);
+	rows->size = 0;
+	for (struct kmeta_bytes text = { (uint8_t *)out->buffer.at + from,
+	                                 out->buffer.size - from };
+	     text.size;) {
+		const struct kmeta_bytes line = take_line(&text);
 
-		if (width && !is_message)
-			columns_cut(&out->columns, width, line, &out->as_shown);
-		else
-			kmeta_buffer_add(&out->as_shown, line.data, line.size);
+		if (line.size && line.data[0] == WHOLE)
+			buffer_add(rows, line.data + is_final, line.size - is_final);
+		else if (!out->has_records ||
+		         !record_lines_put(&out->records, &out->columns, out->width, line, rows))
+			columns_wrap(&out->columns, out->width, indent, line, rows);
 		if (text.data > line.data + line.size)
-			kmeta_buffer_add(&out->as_shown, "\n", 1);
+			buffer_char(rows, '\n');
 	}
-	out->has_messages = false;
-	if (out->as_shown.failed)
-		output_fail(out, "out of memory", "");
-	return kmeta_buffer_bytes(&out->as_shown);
+	out->buffer.size = from;
+	buffer_add(&out->buffer, rows->at, rows->size);
+	out->buffer.failed |= rows->failed;
 }
 
-/* Replaces the lines that are new in the buffer, before they are counted for the pager. */
-static void fit_records(struct output *out)
+/* Makes the buffer what is shown, before its lines are counted for the pager. */
+static void finish_lines(struct output *out)
 {
-	struct kmeta_bytes text;
-	bool is_message;
+	enum { ROW_INDENT = 4 };
 
-	if (!out->records.width || out->fitted >= out->buffer.size)
-		return;
-	text = (struct kmeta_bytes){ (uint8_t *)out->buffer.at + out->fitted,
-		                     out->buffer.size - out->fitted };
-	out->as_shown.size = 0;
-	while (text.size) {
-		const uint8_t *start = text.data;
-		const struct kmeta_bytes line = take_line(&text, &is_message);
-
-		if (!is_message) {
-			record_lines_put(&out->records, &out->columns, line, &out->as_shown);
-			start = line.data + line.size;
-		}
-		buffer_add(&out->as_shown, start, (size_t)(text.data - start));
-	}
-	out->buffer.size = out->fitted;
-	buffer_add(&out->buffer, out->as_shown.at, out->as_shown.size);
-	out->buffer.failed |= out->as_shown.failed;
-	out->fitted = out->buffer.size;
+	output_hide_temporary(out, &out->buffer);
+	if (out->width && out->wrapped < out->buffer.size)
+		wrap_lines(out, out->wrapped, ROW_INDENT, true);
+	out->wrapped = out->buffer.size;
 }
 
 /* Returns the size of a line end, a tab or a colour at the start of a text, or 0. */
@@ -225,8 +201,7 @@ bool output_flush(struct output *out)
 {
 	struct kmeta_bytes text;
 
-	output_hide_temporary(out, &out->buffer);
-	fit_records(out);
+	finish_lines(out);
 	text = kmeta_buffer_bytes(&out->buffer);
 	if (out->buffer.failed && !out->failed)
 		output_fail(out, "out of memory", "");
@@ -235,16 +210,15 @@ bool output_flush(struct output *out)
 			return !out->failed;
 		begin_paging(out);
 	}
-	out->buffer.size = out->fitted = 0;
+	out->buffer.size = out->wrapped = 0;
 	if (text.size && !out->closed && !out->failed)
-		write_output(out, as_harmless(out, as_shown(out, text)));
+		write_output(out, as_harmless(out, text));
 	return !out->closed && !out->failed;
 }
 
 bool output_end(struct output *out)
 {
-	output_hide_temporary(out, &out->buffer);
-	fit_records(out);
+	finish_lines(out);
 	if (may_page(out) && fits_screen(out, kmeta_buffer_bytes(&out->buffer)))
 		out->pager.command = NULL;
 	return output_flush(out);
@@ -258,49 +232,52 @@ static bool is_behind_held_lines(const struct output *out)
 
 void output_keep_whole(struct output *out)
 {
-	static const char sign = MESSAGE;
-
-	kmeta_buffer_add(&out->buffer, &sign, 1);
-	out->has_messages = true;
+	if (out->width)
+		buffer_char(&out->buffer, WHOLE);
 }
 
 void output_wrap(struct output *out, size_t from, size_t indent)
 {
-	const size_t width = out->cuts ? columns_of_terminal() : 0;
-	struct kmeta_buffer lines = { 0 }, rows = { 0 };
-	struct columns prose = out->columns;
-	bool is_whole;
+	struct kmeta_buffer tail;
 
-	prose.is_prose = true;
-	if (!width || from >= out->buffer.size)
+	if (!out->width || from >= out->buffer.size)
 		return;
-	buffer_add(&lines, out->buffer.at + from, out->buffer.size - from);
-	output_hide_temporary(out, &lines);
-	out->buffer.size = from;
-	for (struct kmeta_bytes text = kmeta_buffer_bytes(&lines); text.size;) {
-		const struct kmeta_bytes line = take_line(&text, &is_whole);
+	tail = (struct kmeta_buffer){ .at = out->buffer.at + from,
+		                      .size = out->buffer.size - from };
+	output_hide_temporary(out, &tail);
+	out->buffer.size = from + tail.size;
+	wrap_lines(out, from, indent, false);
+}
 
-		rows.size = 0;
-		columns_wrap(&prose, is_whole ? SIZE_MAX : width, indent, line, &rows);
-		buffer_char(&rows, '\n');
-		for (struct kmeta_bytes left = kmeta_buffer_bytes(&rows); left.size;) {
-			const struct kmeta_bytes row = take_line(&left, &is_whole);
+static void put_line(struct output *out, struct kmeta_bytes line, bool is_whole)
+{
+	if (is_whole)
+		output_keep_whole(out);
+	buffer_add(&out->buffer, line.data, line.size);
+	buffer_char(&out->buffer, '\n');
+}
 
-			output_keep_whole(out);
-			buffer_add(&out->buffer, row.data, row.size);
-			buffer_char(&out->buffer, '\n');
-		}
+void output_steps(struct output *out, const struct kmeta_buffer *steps)
+{
+	static const char command[] = "    ";
+	const size_t start = out->buffer.size;
+
+	for (struct kmeta_bytes text = kmeta_buffer_bytes(steps); text.size;) {
+		const struct kmeta_bytes line = take_line(&text);
+
+		put_line(out, line,
+		         line.size > strlen(command) &&
+		                 !memcmp(line.data, command, strlen(command)));
 	}
-	out->buffer.failed |= lines.failed || rows.failed;
-	kmeta_buffer_release(&lines);
-	kmeta_buffer_release(&rows);
+	output_wrap(out, start, SENTENCE_INDENT);
+	out->buffer.failed |= steps->failed;
 }
 
 void output_message(struct output *out, struct kmeta_bytes message)
 {
 	if (is_behind_held_lines(out)) {
-		output_keep_whole(out);
-		kmeta_buffer_add(&out->buffer, message.data, message.size);
+		while (message.size)
+			put_line(out, take_line(&message), true);
 		return;
 	}
 	if (out->pager.running)
@@ -312,7 +289,7 @@ void output_close(struct output *out)
 {
 	pager_finish(&out->pager);
 	columns_close(&out->columns);
-	kmeta_buffer_release(&out->as_shown);
+	kmeta_buffer_release(&out->rows);
 	kmeta_buffer_release(&out->records.line);
 	kmeta_buffer_release(&out->harmless);
 	kmeta_buffer_release(&out->buffer);

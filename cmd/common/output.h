@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* output.h: buffers standard output, and passes it to a pager or cuts lines for a terminal. */
+/* output.h: buffers standard output, wraps it for a terminal, and passes it to a pager. */
 #ifndef COMMON_OUTPUT_H
 #define COMMON_OUTPUT_H
 
@@ -19,17 +19,17 @@ struct output {
 	struct kmeta_buffer buffer;
 	const char *temporary; /* the directory with unpacked archives; NULL: none */
 	struct pager pager;
-	bool cuts;                    /* cut lines at the width of the terminal if no pager runs */
 	bool is_for_people;           /* characters that are not harmless become escapes */
 	bool has_colors;              /* except for those of our own colours */
 	struct kmeta_buffer harmless; /* the text to write, if it needed escapes */
 	struct columns columns;
+	size_t width;     /* at which lines are wrapped; 0: they stay as they are */
+	bool has_records; /* some lines are those of records */
 	struct record_lines records;
-	size_t fitted;                /* so many bytes of the buffer have passed "records" */
-	bool has_messages;            /* the buffer has messages */
-	struct kmeta_buffer as_shown; /* the text to write, if it differs from the buffer */
-	bool closed;                  /* the reader has closed the pipe: stop, without an error */
-	bool failed;                  /* writing failed, which was reported */
+	size_t wrapped;           /* so many bytes of the buffer are as they are shown */
+	struct kmeta_buffer rows; /* of the lines that are being wrapped */
+	bool closed;              /* the reader has closed the pipe: stop, without an error */
+	bool failed;              /* writing failed, which was reported */
 };
 
 /* output_drain() writes the buffer if it is large, output_flush() always. False: stop. */
@@ -42,13 +42,16 @@ void output_hide_temporary(const struct output *out, struct kmeta_buffer *text);
 /* Writes the rest at the end, without a pager if everything fits on the screen. */
 bool output_end(struct output *out);
 
-/* Begins a line that is not cut at the width of the terminal: half of a verdict misleads. */
+/* Begins a line that is not wrapped: people copy commands and paths. */
 void output_keep_whole(struct output *out);
 
 enum { SENTENCE_INDENT = 2 };
 
-/* For a terminal, wraps the lines from a byte of the buffer on, except those that are kept whole. */
+/* Wraps the lines from a byte of the buffer on now, with another indent than the usual one. */
 void output_wrap(struct output *out, size_t from, size_t indent);
+
+/* Prints sentences, and below them their commands, which begin with four blanks and stay whole. */
+void output_steps(struct output *out, const struct kmeta_buffer *steps);
 
 /* Writes a message to standard error, after all lines before it. */
 void output_message(struct output *out, struct kmeta_bytes message);

@@ -47,14 +47,15 @@ static const char *chosen_command(bool *is_named)
 	return "less";
 }
 
-void pager_choose(struct pager *p, bool cuts)
+void pager_choose(struct pager *p, bool is_table)
 {
 	const char *command = chosen_command(&p->is_named);
 
 	if (!*command || !strcmp(command, "cat"))
 		return;
 	p->command = command;
-	setenv("LESS", cuts ? "FRSX" : "FRX", 0);
+	p->scrolls_sideways = is_table;
+	setenv("LESS", is_table ? "FRSX" : "FRX", 0);
 	setenv("LV", "-c", 0);
 }
 

@@ -7,15 +7,16 @@
 #include <sys/types.h>
 
 struct pager {
-	const char *command; /* NULL: none */
-	bool is_named;       /* the user chose it */
-	bool running;        /* standard output goes to it */
-	bool takes_errors;   /* standard error too */
+	const char *command;   /* NULL: none */
+	bool is_named;         /* the user chose it */
+	bool scrolls_sideways; /* the output is a table, whose rows must not be broken */
+	bool running;          /* standard output goes to it */
+	bool takes_errors;     /* standard error too */
 	pid_t process;
 };
 
-/* Chooses a pager, and sets LESS and LV for it. With "cuts", less cuts long lines and scrolls sideways. */
-void pager_choose(struct pager *p, bool cuts);
+/* Chooses a pager, and sets LESS and LV for it. */
+void pager_choose(struct pager *p, bool is_table);
 
 /*
  * Starts the pager, and connects standard output to it, and standard error if that is a terminal

@@ -7,29 +7,12 @@
 #include "node/side_text.h"
 #include "print/scalar.h"
 
-void output_whole_lines(struct output *out, struct kmeta_bytes lines)
-{
-	for (struct kmeta_bytes line; side_text_line(&lines, &line);) {
-		output_keep_whole(out);
-		buffer_add(&out->buffer, line.data, line.size);
-		buffer_char(&out->buffer, '\n');
-	}
-}
-
 void output_step(struct output *out, const struct plan *p, size_t number, bool is_whole)
 {
-	const size_t start = out->buffer.size;
 	struct kmeta_buffer lines = { 0 };
-	struct kmeta_bytes left, sentence;
 
 	plan_put_step(&lines, p, number, is_whole);
-	left = kmeta_buffer_bytes(&lines);
-	if (side_text_line(&left, &sentence))
-		buffer_format(&out->buffer, "%.*s\n", (int)sentence.size,
-		              (const char *)sentence.data);
-	output_wrap(out, start, SENTENCE_INDENT);
-	output_whole_lines(out, left);
-	out->buffer.failed |= lines.failed;
+	output_steps(out, &lines);
 	kmeta_buffer_release(&lines);
 }
 

@@ -19,10 +19,7 @@ enum plan_format { PLAN_AS_TEXT, PLAN_AS_JSON, PLAN_AS_SCRIPT };
 		}                                                                            \
 	}
 
-/* Prints lines that a narrow terminal does not cut. */
-void output_whole_lines(struct output *out, struct kmeta_bytes lines);
-
-/* Prints a step. A terminal gets its sentence wrapped, and its commands as they are. */
+/* Prints one step. */
 void output_step(struct output *out, const struct plan *p, size_t number, bool is_whole);
 
 /* Appends an array of strings. */

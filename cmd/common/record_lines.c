@@ -15,8 +15,7 @@ enum {
 	TYPES_FROM = 110,
 	LEAST_OFFSET = 6,
 	TYPE_WIDTH = 16, /* PARTITION_CHANGE, the most common one */
-	CLOCK = sizeof("14:05:00.000") - 1,
-	OTHER_INDENT = 4
+	CLOCK = sizeof("14:05:00.000") - 1
 };
 
 static const char dim[] = "\x1b[2m", plain[] = "\x1b[0m";
@@ -103,9 +102,10 @@ static void put_heading(struct record_lines *r, const struct columns *columns,
 }
 
 /* Makes the short line, and returns the column after its time. */
-static size_t shorten_line(struct record_lines *r, bool has_colors, const struct line_start *s)
+static size_t shorten_line(struct record_lines *r, size_t width, bool has_colors,
+                           const struct line_start *s)
 {
-	const bool has_type = s->type.size && (!r->may_drop_type || r->width >= TYPES_FROM);
+	const bool has_type = s->type.size && (!r->may_drop_type || width >= TYPES_FROM);
 	struct kmeta_buffer *line = &r->line;
 
 	if (r->offset_width < LEAST_OFFSET)
@@ -127,21 +127,23 @@ static size_t shorten_line(struct record_lines *r, bool has_colors, const struct
 	return (size_t)r->offset_width + 1 + CLOCK + 1;
 }
 
-void record_lines_put(struct record_lines *r, const struct columns *columns,
+bool record_lines_put(struct record_lines *r, const struct columns *columns, size_t width,
                       struct kmeta_bytes line, struct kmeta_buffer *out)
 {
 	struct line_start s;
-	const bool is_record = split_line_start(line, &s);
-	size_t indent = OTHER_INDENT;
+	size_t indent;
 
-	if (is_record && r->width >= WHOLE_HEADS_FROM) {
+	if (!split_line_start(line, &s))
+		return false;
+	if (width >= WHOLE_HEADS_FROM) {
 		indent = columns_of_line(
 			columns, (struct kmeta_bytes){ line.data, line.size - s.rest.size });
-	} else if (is_record) {
+	} else {
 		put_heading(r, columns, &s, out);
-		indent = shorten_line(r, columns->color, &s) + 2;
+		indent = shorten_line(r, width, columns->color, &s) + 2;
 		out->failed |= r->line.failed;
 		line = kmeta_buffer_bytes(&r->line);
 	}
-	columns_wrap(columns, r->width, indent, line, out);
+	columns_wrap(columns, width, indent, line, out);
+	return true;
 }

@@ -69,7 +69,7 @@ static const struct command_option printing_options[] = {
 	  .format = "json" },
 	{ .name = "wide",
 	  .group = GROUP_OUTPUT,
-	  .help = "do not cut or wrap lines on a terminal",
+	  .help = "do not wrap or shorten lines on a terminal",
 	  .manual =
 	          "Print `text` as for a file. By default its lines are fitted to the width of the "
 	          "terminal; see kmeta(7).",

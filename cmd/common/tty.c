@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* tty.c: decides how to print to a terminal: with a pager, or with lines cut at its width. */
+/* tty.c: decides how to print to a terminal: with a pager, and with lines wrapped at its width. */
 #include <string.h>
 #include <unistd.h>
 
@@ -45,6 +45,9 @@ bool common_is_following(const struct common *c)
 
 void common_prepare_terminal(struct common *c)
 {
+	const bool is_fitted = prints_format(c, "text") && !prints_bytes(c) && !c->wide;
+	const enum command_text text = c->command->text;
+
 	c->out.has_colors = c->flags & KMETA_SHOW_COLOR;
 	c->out.is_for_people = isatty(STDOUT_FILENO) ||
 	                       (!c->prints_harmless && !prints_bytes(c) &&
@@ -54,9 +57,8 @@ void common_prepare_terminal(struct common *c)
 		return;
 	if (!columns_open(&c->out.columns, c->flags & KMETA_SHOW_COLOR))
 		return;
-	c->out.cuts = prints_format(c, "text") && !c->wide;
-	if (c->out.cuts && c->command->prints_records)
-		c->out.records.width = columns_of_terminal();
+	c->out.width = is_fitted && text != TEXT_TABLE ? columns_of_terminal() : 0;
+	c->out.has_records = text == TEXT_RECORDS;
 	if (!c->no_pager && !common_is_following(c))
-		pager_choose(&c->out.pager, c->out.cuts);
+		pager_choose(&c->out.pager, is_fitted && text == TEXT_TABLE);
 }

@@ -37,8 +37,10 @@ static void end_group(struct image *i)
 	if (i->counts[i->group] > i->shown)
 		kmeta_buffer_format(out, "  ... %zu more; --limit=N prints N of each kind\n",
 		                    i->counts[i->group] - i->shown);
-	if (i->next.at && *i->next.at)
+	if (i->next.at && *i->next.at) {
+		output_keep_whole(&i->common.out);
 		kmeta_buffer_format(out, "  next: %s\n", i->next.at);
+	}
 	i->group = -1;
 }
 
@@ -87,6 +89,19 @@ static void put_text(struct image *i, const struct kmeta_problem *problem)
 	i->shown++;
 }
 
+/* On a terminal, the command has a line of its own, so that the sentence can be wrapped. */
+static void put_next_step(struct output *out, const struct kmeta_problem_cause *cause)
+{
+	struct kmeta_buffer step = { 0 };
+	const char *between = out->width ? ":\n    " : ": ";
+
+	kmeta_buffer_format(&step, "  next%s%s", *cause->next ? ": " : between, cause->next);
+	kmeta_buffer_format(&step, "%s%s\n", *cause->next && *cause->command ? between : "",
+	                    cause->command);
+	output_steps(out, &step);
+	kmeta_buffer_release(&step);
+}
+
 static void put_causes(struct image *i, const struct kmeta_causes *causes)
 {
 	struct kmeta_buffer *out = &i->common.out.buffer;
@@ -95,15 +110,11 @@ static void put_causes(struct image *i, const struct kmeta_causes *causes)
 	for (size_t n = 0; (cause = kmeta_causes_at(causes, n)) && cause->severity >= i->severity;
 	     n++) {
 		kmeta_buffer_format(out, "%s", n ? "" : "\n");
-		output_keep_whole(&i->common.out);
 		put_severity(i, cause->severity);
 		kmeta_buffer_format(out, ": ");
 		cause_put(out, cause, i->common.flags);
 		kmeta_buffer_format(out, "\n");
-		output_keep_whole(&i->common.out);
-		kmeta_buffer_format(out, "  next: ");
-		cause_put_next(out, cause, ": ");
-		kmeta_buffer_format(out, "\n");
+		put_next_step(&i->common.out, cause);
 	}
 }
 

@@ -192,7 +192,6 @@ enum kmeta_status image_print_restarts(struct image *i, struct kmeta_finding *wh
 	if (status == KMETA_OK && i->format == IMAGE_TEXT) {
 		buffer_text(out, o.who.size ? "\n" : "no broker is registered\n");
 		buffer_add(out, o.reasons.at, o.reasons.size);
-		output_keep_whole(&i->common.out);
 		put_assumptions(out, i);
 		buffer_char(out, '\n');
 	}

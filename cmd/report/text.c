@@ -344,6 +344,7 @@ static enum kmeta_status say_problems(struct report *r, struct kmeta_finding *wh
 
 static void say_command(struct report *r, const char *command, const char *point)
 {
+	output_keep_whole(&r->common.out);
 	kmeta_buffer_format(say_out(r), "%s%s ", is_markdown(r) ? "    " : "  ", command);
 	quote_address(say_out(r), r->log.best);
 	kmeta_buffer_format(say_out(r), "%s\n", point);

@@ -179,7 +179,7 @@ void snapshot_print(struct snapshot *s)
 		if (s->r.out_kind == OUT_STREAM)
 			output_message(&c->out, kmeta_buffer_bytes(&s->r.text));
 		else
-			buffer_add(&c->out.buffer, s->r.text.at, s->r.text.size);
+			output_steps(&c->out, &s->r.text);
 		output_flush(&c->out);
 	}
 	s->r.text.size = 0;

@@ -30,6 +30,7 @@ static void put_file(struct verify *v, const char *file)
 		return;
 	free(v->grouped);
 	v->grouped = strdup(file);
+	output_keep_whole(&v->common.out);
 	verify_put_color(v, "\x1b[1m");
 	kmeta_buffer_format(&v->common.out.buffer, "%s\n", file);
 	verify_put_color(v, "\x1b[0m");

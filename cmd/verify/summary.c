@@ -87,7 +87,6 @@ static void put_verdict_line(struct verify *v, const struct kmeta_verify_totals 
 	const bool is_bad =
 		t->errors || verdict_is_damaged(&v->verdict, t) || v->verdict.outlook > OUTLOOK_NEW;
 
-	output_keep_whole(&v->common.out);
 	verify_put_color(v, is_bad ? "\x1b[1;31m" : "\x1b[1;32m");
 	verdict_put(&v->common.out.buffer, &v->verdict, t);
 	verify_put_color(v, "\x1b[0m");
@@ -118,7 +117,7 @@ static void put_summary_text(struct verify *v, const struct kmeta_verify_totals 
 	put_verdict_line(v, t);
 	kmeta_buffer_add(out, findings.at, findings.size);
 	kmeta_buffer_release(&findings);
-	output_whole_lines(&v->common.out, kmeta_buffer_bytes(&v->steps));
+	output_steps(&v->common.out, &v->steps);
 	put_counts_line(v, t);
 	if (v->told > SCREENFUL)
 		put_verdict_line(v, t);

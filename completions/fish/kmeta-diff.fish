@@ -32,7 +32,7 @@ complete -c kmeta-diff -s o -l output -x -a 'text\t"for people, the default" jso
 complete -c kmeta-diff -n 'not __fish_contains_opt log' -s n -l limit -x -d 'Print at most N changes'
 complete -c kmeta-diff -n 'not __fish_contains_opt log' -l stat -d 'Print only counts by kind'
 complete -c kmeta-diff -l json -d 'The same as -o json'
-complete -c kmeta-diff -l wide -d 'Do not cut or wrap lines on a terminal'
+complete -c kmeta-diff -l wide -d 'Do not wrap or shorten lines on a terminal'
 complete -c kmeta-diff -l no-pager -d 'Use no pager on a terminal'
 complete -c kmeta-diff -l color -x -a 'auto\t"on a terminal" always never' -d 'Colours'
 complete -c kmeta-diff -l utc -d 'Times in UTC, not local time'

@@ -49,7 +49,7 @@ complete -c kmeta-dump -l batch -d 'Also print the fields of each record\'s batc
 complete -c kmeta-dump -l names -d 'With -o json: add the name of each record\'s topic'
 complete -c kmeta-dump -l fold -d 'Hide no-op records, and say how many'
 complete -c kmeta-dump -l json -d 'The same as -o json'
-complete -c kmeta-dump -l wide -d 'Do not cut or wrap lines on a terminal'
+complete -c kmeta-dump -l wide -d 'Do not wrap or shorten lines on a terminal'
 complete -c kmeta-dump -l no-pager -d 'Use no pager on a terminal'
 complete -c kmeta-dump -l color -x -a 'auto\t"on a terminal" always never' -d 'Colours'
 complete -c kmeta-dump -l utc -d 'Times in UTC, not local time'

@@ -24,7 +24,7 @@ complete -c kmeta-fetch -l max-rate -x -d 'Fetch at most this many bytes a secon
 complete -c kmeta-fetch -l dialect -x -a 'auto 2.8 3.0 3.1 3.2 3.3 3.4 3.5 3.6 3.7 3.8 3.9 4.0 4.1 4.2 4.3 4.4' -d 'Accepted, as by every command: nothing is decoded'
 complete -c kmeta-fetch -s o -l output -x -a 'text\t"for people, the default" json\t"one object"' -d 'The format of --status'
 complete -c kmeta-fetch -l json -d 'The same as -o json'
-complete -c kmeta-fetch -l wide -d 'Do not cut or wrap lines on a terminal'
+complete -c kmeta-fetch -l wide -d 'Do not wrap or shorten lines on a terminal'
 complete -c kmeta-fetch -l no-pager -d 'Use no pager on a terminal'
 complete -c kmeta-fetch -l color -x -a 'auto\t"on a terminal" always never' -d 'Colours'
 complete -c kmeta-fetch -l utc -d 'Times in UTC, not local time'

@@ -41,7 +41,7 @@ complete -c kmeta-image -s o -l output -x -a 'text\t"for people, the default" js
 complete -c kmeta-image -n 'not __fish_contains_opt restart' -s n -l limit -x -d 'Print at most N entities'
 complete -c kmeta-image -l newest -d 'Records in their newest versions, as for the hash'
 complete -c kmeta-image -l json -d 'The same as -o json'
-complete -c kmeta-image -l wide -d 'Do not cut or wrap lines on a terminal'
+complete -c kmeta-image -l wide -d 'Do not wrap or shorten lines on a terminal'
 complete -c kmeta-image -l no-pager -d 'Use no pager on a terminal'
 complete -c kmeta-image -l color -x -a 'auto\t"on a terminal" always never' -d 'Colours'
 complete -c kmeta-image -l utc -d 'Times in UTC, not local time'

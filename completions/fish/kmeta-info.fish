@@ -18,7 +18,7 @@ complete -c kmeta-info -l accept-unknown -d 'Do not fail on records of newer or 
 complete -c kmeta-info -l dialect -x -a 'auto 2.8 3.0 3.1 3.2 3.3 3.4 3.5 3.6 3.7 3.8 3.9 4.0 4.1 4.2 4.3 4.4' -d 'Use the record layouts of this release: 2.8, 3.2, ...; default auto'
 complete -c kmeta-info -s o -l output -x -a 'text\t"for people, the default" json\t"one line per directory" sh\t"a script that makes the changes of the steps"' -d 'The format'
 complete -c kmeta-info -l json -d 'The same as -o json'
-complete -c kmeta-info -l wide -d 'Do not cut or wrap lines on a terminal'
+complete -c kmeta-info -l wide -d 'Do not wrap or shorten lines on a terminal'
 complete -c kmeta-info -l no-pager -d 'Use no pager on a terminal'
 complete -c kmeta-info -l color -x -a 'auto\t"on a terminal" always never' -d 'Colours'
 complete -c kmeta-info -l utc -d 'Times in UTC, not local time'

@@ -31,7 +31,7 @@ complete -c kmeta-report -l verbose -d 'One line for every event, including no-o
 complete -c kmeta-report -l out -x -d 'Write to this new file; .html, .md or .json chooses the format'
 complete -c kmeta-report -s o -l output -x -a 'text\t"for people, the default" markdown\t"for tickets, 60 lines at most" html\t"a single page, 2 MB at most" json\t"one line per event, and a summary"' -d 'The format'
 complete -c kmeta-report -l json -d 'The same as -o json'
-complete -c kmeta-report -l wide -d 'Do not cut or wrap lines on a terminal'
+complete -c kmeta-report -l wide -d 'Do not wrap or shorten lines on a terminal'
 complete -c kmeta-report -l no-pager -d 'Use no pager on a terminal'
 complete -c kmeta-report -l color -x -a 'auto\t"on a terminal" always never' -d 'Colours'
 complete -c kmeta-report -l utc -d 'Times in UTC, not local time'

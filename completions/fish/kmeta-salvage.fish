@@ -16,7 +16,7 @@ complete -c kmeta-salvage -s n -l dry-run -d 'Say what would be written, and wri
 complete -c kmeta-salvage -l no-verify -d 'Do not read back what was written'
 complete -c kmeta-salvage -l mode -x -d 'The mode of its files, such as 640; default 600'
 complete -c kmeta-salvage -l json -d 'The same as -o json'
-complete -c kmeta-salvage -l wide -d 'Do not cut or wrap lines on a terminal'
+complete -c kmeta-salvage -l wide -d 'Do not wrap or shorten lines on a terminal'
 complete -c kmeta-salvage -l no-pager -d 'Use no pager on a terminal'
 complete -c kmeta-salvage -l color -x -a 'auto\t"on a terminal" always never' -d 'Colours'
 complete -c kmeta-salvage -l utc -d 'Times in UTC, not local time'

@@ -44,7 +44,7 @@ complete -c kmeta-snapshot -s n -l dry-run -d 'Say what would be written, and wr
 complete -c kmeta-snapshot -l no-verify -d 'Do not read back what was written'
 complete -c kmeta-snapshot -l mode -x -d 'The mode of its files, such as 640; default 600'
 complete -c kmeta-snapshot -l json -d 'The same as -o json'
-complete -c kmeta-snapshot -l wide -d 'Do not cut or wrap lines on a terminal'
+complete -c kmeta-snapshot -l wide -d 'Do not wrap or shorten lines on a terminal'
 complete -c kmeta-snapshot -l no-pager -d 'Use no pager on a terminal'
 complete -c kmeta-snapshot -l color -x -a 'auto\t"on a terminal" always never' -d 'Colours'
 complete -c kmeta-snapshot -l utc -d 'Times in UTC, not local time'

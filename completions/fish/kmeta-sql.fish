@@ -16,7 +16,7 @@ complete -c kmeta-sql -l dialect -x -a 'auto 2.8 3.0 3.1 3.2 3.3 3.4 3.5 3.6 3.7
 complete -c kmeta-sql -s o -l output -x -a 'text\t"for people, in columns, the default" json\t"an object a row" csv\t"with the names of columns first"' -d 'The format'
 complete -c kmeta-sql -l raw-cells -d 'No apostrophe before cells that look like formulas'
 complete -c kmeta-sql -l json -d 'The same as -o json'
-complete -c kmeta-sql -l wide -d 'Do not cut or wrap lines on a terminal'
+complete -c kmeta-sql -l wide -d 'Do not wrap or shorten lines on a terminal'
 complete -c kmeta-sql -l no-pager -d 'Use no pager on a terminal'
 complete -c kmeta-sql -l color -x -a 'auto\t"on a terminal" always never' -d 'Colours'
 complete -c kmeta-sql -l utc -d 'Times in UTC, not local time'

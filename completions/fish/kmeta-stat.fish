@@ -14,7 +14,7 @@ complete -c kmeta-stat -l dialect -x -a 'auto 2.8 3.0 3.1 3.2 3.3 3.4 3.5 3.6 3.
 complete -c kmeta-stat -s o -l output -x -a 'text\t"for people, the default" json\t"one line per address"' -d 'The format'
 complete -c kmeta-stat -l top -x -d 'Print the first N topics and brokers; default 10'
 complete -c kmeta-stat -l json -d 'The same as -o json'
-complete -c kmeta-stat -l wide -d 'Do not cut or wrap lines on a terminal'
+complete -c kmeta-stat -l wide -d 'Do not wrap or shorten lines on a terminal'
 complete -c kmeta-stat -l no-pager -d 'Use no pager on a terminal'
 complete -c kmeta-stat -l color -x -a 'auto\t"on a terminal" always never' -d 'Colours'
 complete -c kmeta-stat -l utc -d 'Times in UTC, not local time'

@@ -35,7 +35,7 @@ complete -c kmeta-verify -s o -l output -x -a 'text\t"for people, the default" j
 complete -c kmeta-verify -l fail-on -x -a 'note\t"any finding" warning\t"warnings and errors, the default" error\t"errors"' -d 'Exit with status 1 from this severity on'
 complete -c kmeta-verify -l max-findings -x -d 'Print at most N for each file; default 10000'
 complete -c kmeta-verify -l json -d 'The same as -o json'
-complete -c kmeta-verify -l wide -d 'Do not cut or wrap lines on a terminal'
+complete -c kmeta-verify -l wide -d 'Do not wrap or shorten lines on a terminal'
 complete -c kmeta-verify -l no-pager -d 'Use no pager on a terminal'
 complete -c kmeta-verify -l color -x -a 'auto\t"on a terminal" always never' -d 'Colours'
 complete -c kmeta-verify -l utc -d 'Times in UTC, not local time'

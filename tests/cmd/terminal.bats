@@ -1,6 +1,6 @@
 #!/usr/bin/env bats
 # SPDX-License-Identifier: Apache-2.0
-# terminal.bats: output to a terminal: lines are cut at its width, and output longer than the screen goes
+# terminal.bats: output to a terminal: lines are wrapped at its width, and output longer than the screen goes
 # through a pager.
 
 # shellcheck disable=SC2154,SC2034,SC2016 # variables come from and go to support.bash and bats
@@ -25,15 +25,9 @@ on_terminal() {
 	mapfile -t lines <<<"$output"
 }
 
-# Cuts the lines of a file at so many columns. They must have no wide characters.
-cut_at() {
-	python3 -c '
-import sys
-width, mark = int(sys.argv[1]), sys.argv[2]
-for line in open(sys.argv[3], encoding="utf-8"):
-	line = line.rstrip("\n")
-	print(line if len(line) <= width else line[:width - 1] + mark)
-' "$@"
+# Prints a text without its blanks and line ends.
+squeezed() {
+	tr -d ' \n'
 }
 
 # pager LINE...: writes a shell script with these lines, as the first "less" in PATH
@@ -65,18 +59,35 @@ pager() {
 	[[ $output == *$'\n\033[1;31merror\033[0m: broker 11'* ]]
 }
 
-@test "commands cut their lines of text, and marks the cut" {
-	printf '%s\n' 'kmeta-image "$log" "topics/orders/*"' \
-		'kmeta-diff --only=partition "$log@900" "$log"' 'kmeta-stat "$log"' \
-		'kmeta-verify "$TESTDATA"/faults/checkpoint-no-footer/*.checkpoint' >commands
+@test "every command wraps its text, loses nothing, and leaves commands whole" {
+	cp -r "$TESTDATA"/real/kraft-4.3-full/node-{1,11} "$TESTDATA"/situations/controller-damaged/node-3 .
+	printf '%s\n' 'kmeta-image node-1 "topics/orders/*"' 'kmeta-diff node-1@580 node-1' 'kmeta-verify node-3' \
+		'kmeta-image --problems -v node-1' 'kmeta-image --restart node-1@800' 'kmeta-report node-1' \
+		'kmeta-salvage -n node-1 node-11' 'kmeta-snapshot -n --voters=1 node-1 node-11' 'kmeta-stat node-1' >commands
+	is_command='^ +(next: )?(kmeta|kafka-[a-z-]*\.sh|mkdir|test|controller\.quorum)[ .]'
 	while read -r command; do
-		echo "$command"
-		COLUMNS=50 bash -c "$command" >whole || true
-		grep -qE '.{51}' whole
-		on_terminal 50 0 "$command --no-pager"
-		diff <(cut_at 50 … whole) <(echo "$output")
+		for width in 60 80 120; do
+			echo "$width: $command"
+			COLUMNS=$width bash -c "$command" >whole 2>/dev/null || true
+			on_terminal $width 0 "$command --no-pager 2>/dev/null"
+			[ "$(squeezed <whole)" = "$(squeezed <<<"$output")" ]
+			grep -E "$is_command" whole >to_copy || true
+			[ "$(grep -Fxf to_copy <<<"$output")" = "$(cat to_copy)" ]
+			[ "$(grep -vFxf to_copy <<<"$output" | wc -L)" -le $width ]
+		done
 	done <commands
-	[ "$(wc -l <commands)" -eq 4 ]
+	[ "$(wc -l <commands)" -eq 9 ]
+}
+
+@test "the command for a cause has a line of its own" {
+	on_terminal 60 0 'kmeta-image --no-pager --problems "$log"'
+	grep -Fx '    kafka-features.sh --bootstrap-server HOST:PORT upgrade --feature metadata.version=31' <<<"$output"
+	[ "$(kmeta-image --problems "$log" | squeezed)" = "$(squeezed <<<"$output")" ]
+}
+
+@test "a report in a file is not wrapped" {
+	on_terminal 50 0 'kmeta-report -o text --out=report "$log"'
+	kmeta-report "$log" | cmp - report
 }
 
 # Prints the lines of records without blanks, dates, zones and epochs. With an argument, also without types.
@@ -109,49 +120,43 @@ said_by() {
 	[ "$(cat paged)" = "$wrapped" ]
 }
 
-@test "a line that just fits is not cut" {
+@test "a line that just fits is not wrapped" {
 	kmeta-image "$log" topics/orders >whole
-	width=$(awk '{ if (length > most) most = length } END { print most }' whole)
+	width=$(wc -L <whole)
 	on_terminal "$width" 0 'kmeta-image --no-pager "$log" topics/orders'
 	diff whole <(echo "$output")
 	on_terminal $((width - 1)) 0 'kmeta-image --no-pager "$log" topics/orders'
-	[[ $output == *…* ]]
-}
-
-@test "the mark is ASCII if the locale is" {
-	kmeta-image "$log" topics/orders >whole
-	on_terminal 50 0 'LC_ALL=C kmeta-image --no-pager "$log" topics/orders'
-	diff <(cut_at 50 '>' whole) <(echo "$output")
+	[ "${#lines[@]}" -gt "$(wc -l <whole)" ]
 }
 
 @test "wide characters are never split, and take two columns" {
-	mkdir 漢字漢字é漢字
-	cp "$faults"/checkpoint-no-footer/*.checkpoint 漢字漢字é漢字
-	name=$(echo 漢字漢字é漢字/*)
+	cp -r "$log" 漢字漢字é漢字
 	for width in $(seq 2 13); do
-		on_terminal "$width" 0 'kmeta-verify --no-pager 漢字漢字é漢字'
-		[[ ${lines[0]} == damaged:*"make a copy first" ]]
-		python3 - "$width" "$name" "${lines[1]}" <<-'END'
-			import sys, unicodedata
-			width, name, shown = int(sys.argv[1]), sys.argv[2], sys.argv[3]
-			columns = sum(2 if unicodedata.east_asian_width(c) == "W" else 1 for c in shown)
-			assert shown.endswith("…") and name.startswith(shown[:-1]), shown
-			assert width - 1 <= columns <= width, (columns, width)
-		END
+		on_terminal "$width" 0 'kmeta-diff --no-pager --log 漢字漢字é漢字 "$log"'
+		[ "$(wc -L <<<"$output")" -le "$width" ]
+		[[ $(squeezed <<<"$output") == *漢字漢字é漢字* ]]
 	done
 }
 
-@test "colours take no columns, and end at the mark" {
-	kmeta-diff --only=partition "$log@900" "$log" >whole || true
+@test "colours take no columns" {
+	on_terminal 50 0 'kmeta-diff --no-pager --only=partition "$log@900" "$log"'
+	plain=$output
 	unset NO_COLOR
 	on_terminal 50 0 'kmeta-diff --no-pager --only=partition "$log@900" "$log"'
-	[[ ${lines[0]} == *$'\e['*$'\e[0;2m…\e[0m' ]]
-	diff <(cut_at 50 … whole) <(sed 's/\x1b\[[0-9;]*m//g' <<<"$output")
-	on_terminal 50 0 'kmeta-diff --color=never --no-pager --only=partition "$log@900" "$log"'
-	[[ $output == *…* && $output != *$'\e'* ]]
+	[[ $output == *$'\e['* && $(sed 's/\x1b\[[0-9;]*m//g' <<<"$output") = "$plain" ]]
 }
 
-@test "never cut: --wide, other formats, pipes and files, a terminal without a width" {
+@test "a table that is wider than the terminal goes to the pager, which scrolls sideways" {
+	[ -x "$KMETA_BIN/kmeta-sql" ] || skip "no kmeta-sql"
+	pager 'cat >paged' 'echo "$LESS" >told'
+	on_terminal 80 24 'kmeta-sql "$log" "SELECT topic FROM partitions LIMIT 2"'
+	[ ! -e paged ]
+	on_terminal 80 24 'kmeta-sql "$log" "SELECT * FROM partitions LIMIT 2"'
+	kmeta-sql "$log" "SELECT * FROM partitions LIMIT 2" | cmp - paged
+	[ "$(cat told)" = FRSX ]
+}
+
+@test "never wrapped: --wide, other formats, pipes and files, a terminal without a width" {
 	for command in 'kmeta-dump --wide --limit=9 "$log"' 'kmeta-dump -o json --limit=9 "$log"' \
 		'kmeta-dump -o kafka --limit=9 "$segment"' 'kmeta-image -o records "$log" topics' \
 		'kmeta-image -o hash "$log"' 'kmeta-image -o json "$checkpoint" topics/orders' \
@@ -160,8 +165,7 @@ said_by() {
 		bash -c "$command" >whole
 		grep -qE '.{51}' whole
 		on_terminal 50 0 "export PAGER=; $command"
-		[[ $command == *cat ]] || diff whole <(echo "$output")
-		[[ $output != *…* ]]
+		diff whole <(echo "$output")
 	done
 	kmeta-dump --limit=9 "$log" >whole
 	on_terminal 0 0 'kmeta-dump --limit=9 --no-pager "$log"'
@@ -170,7 +174,7 @@ said_by() {
 	[ "$(wc -L <<<"$output")" -le 50 ]
 }
 
-@test "messages are not cut" {
+@test "messages are not wrapped" {
 	on_terminal 40 20 'kmeta-dump --no-pager "$TESTDATA"/faults/trailing-bytes/*.log'
 	[ "$status" -eq 2 ]
 	[[ $output == *"2 bytes after its last field"* ]]
@@ -187,7 +191,7 @@ said_by() {
 	on_terminal 999 10 'kmeta-dump --limit=10 "$log"'
 	[ -z "$output" ]
 	diff <(kmeta-dump --limit=10 "$log") paged
-	[ "$(cat told)" = "FRSX -c" ]
+	[ "$(cat told)" = "FRX -c" ]
 }
 
 @test "a terminal that does not know its size has 24 rows" {
@@ -199,7 +203,7 @@ said_by() {
 	[ "$(wc -l <paged)" -eq 24 ]
 }
 
-@test "lines that are not cut may take several rows" {
+@test "lines that are not wrapped may take several rows" {
 	pager 'cat >paged' 'echo "$LESS" >told'
 	on_terminal 40 10 'kmeta-dump --wide --limit=5 "$log"'
 	[ -s paged ]
