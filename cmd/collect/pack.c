@@ -173,7 +173,7 @@ static bool pack_folders(const struct packer *p)
 static bool pack_disk(struct packer *p, int directory)
 {
 	static const char *const names[] = { PROPERTIES_FILE, "bootstrap.checkpoint",
-		                             ".kafka_cleanshutdown", NULL };
+		                             CLEAN_STOP_FILE, NULL };
 	bool goes_on = true;
 
 	p->home.st_mtime = time(NULL);

@@ -93,7 +93,7 @@ static void advise_leaderless(struct info *i, const json_t *quorum)
 			continue;
 		buffer_format(&i->q.remarks, "%s: %s\n", live_text(each, "address"),
 		              live_text(each, "reason"));
-		plan_add(&i->plan, -1, "start the controller at %s, if its disk is whole",
+		plan_add(&i->plan, -1, "start the controller at %s, if its disk is not damaged",
 		         live_text(each, "address"));
 	}
 	plan_add(&i->plan, -1,

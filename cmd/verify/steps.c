@@ -26,6 +26,7 @@ void verify_find_steps(struct verify *v, char *const *paths, size_t count)
 	q.verifying.checks = KMETA_CHECK_ALL;
 	q.verifying.checksum_only = false;
 	q.verifying.points = NULL;
+	q.verifying.findings_limit = 0;
 	/* The steps for several disks depend on how they fit together. */
 	if ((count == 1 || v->library.checks & KMETA_CHECK_NODES) &&
 	    are_whole_directories(v, paths, count) &&

@@ -14,6 +14,9 @@
 /* The end offset as long long, and the epoch. */
 #define CHECKPOINT_NAME "%020lld-%010d.checkpoint"
 
+/* A broker writes it when it stops, and then checks no partition at its next start. */
+#define CLEAN_STOP_FILE ".kafka_cleanshutdown"
+
 /* Says where the partitions end, in a log directory that was packed without their messages. */
 #define COLLECTED_FILE "collect.json"
 

@@ -89,16 +89,22 @@ void finding_tame(struct kmeta_finding *finding)
 	}
 }
 
+void finding_fill(struct kmeta_finding *why, enum kmeta_code code, const char *format,
+                  va_list arguments)
+{
+	*why = (struct kmeta_finding){ .code = code, .position = -1, .size = -1, .offset = -1 };
+	vsnprintf(why->message, sizeof(why->message), format, arguments);
+	finding_tame(why);
+}
+
 enum kmeta_status finding_set(struct kmeta_finding *why, enum kmeta_code code, const char *format,
                               ...)
 {
 	va_list arguments;
 
-	*why = (struct kmeta_finding){ .code = code, .position = -1, .size = -1, .offset = -1 };
 	va_start(arguments, format);
-	vsnprintf(why->message, sizeof(why->message), format, arguments);
+	finding_fill(why, code, format, arguments);
 	va_end(arguments);
-	finding_tame(why);
 	return finding_is_fatal(code) ? KMETA_FAILED : KMETA_DAMAGED;
 }
 
@@ -151,11 +157,9 @@ enum kmeta_status finding_refuse(struct kmeta_finding *why, enum kmeta_code code
 {
 	va_list arguments;
 
-	*why = (struct kmeta_finding){
-		.code = code, .file = file, .position = -1, .size = -1, .offset = -1
-	};
 	va_start(arguments, format);
-	vsnprintf(why->message, sizeof(why->message), format, arguments);
+	finding_fill(why, code, format, arguments);
 	va_end(arguments);
+	why->file = file;
 	return KMETA_FAILED;
 }

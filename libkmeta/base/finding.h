@@ -3,6 +3,8 @@
 #ifndef KMETA_BASE_FINDING_H
 #define KMETA_BASE_FINDING_H
 
+#include <stdarg.h>
+
 #include "kmeta/base.h"
 
 /*
@@ -12,6 +14,11 @@
 __attribute__((format(printf, 3, 4))) enum kmeta_status finding_set(struct kmeta_finding *why,
                                                                     enum kmeta_code code,
                                                                     const char *format, ...);
+
+/* The same for a caller that has the arguments of the message. */
+__attribute__((format(printf, 3, 0))) void finding_fill(struct kmeta_finding *why,
+                                                        enum kmeta_code code, const char *format,
+                                                        va_list arguments);
 
 /* Does the same for a file, which may be NULL, and always returns FAILED. */
 __attribute__((format(printf, 4, 5))) enum kmeta_status finding_refuse(struct kmeta_finding *why,

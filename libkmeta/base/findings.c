@@ -3,7 +3,6 @@
 #include "base/findings.h"
 
 #include <stdarg.h>
-#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 
@@ -66,15 +65,15 @@ void findings_keep_copy(struct findings *f, const struct kmeta_finding *finding)
 void findings_add(struct findings *f, enum kmeta_code code, const char *file, int64_t position,
                   int64_t offset, const char *format, ...)
 {
-	struct kmeta_finding finding = {
-		.code = code, .file = file, .position = position, .size = -1, .offset = offset
-	};
+	struct kmeta_finding finding;
 	va_list arguments;
 
 	va_start(arguments, format);
-	vsnprintf(finding.message, sizeof(finding.message), format, arguments);
+	finding_fill(&finding, code, format, arguments);
 	va_end(arguments);
-	finding_tame(&finding);
+	finding.file = file;
+	finding.position = position;
+	finding.offset = offset;
 	findings_keep(f, &finding);
 }
 

@@ -18,31 +18,30 @@ struct broker_check {
 	struct start_stops *stops;
 };
 
-void check_broker_add(struct findings *findings, enum kmeta_code code, const struct disk *disk,
-                      const char *name, const char *format, ...)
+/* "stops" gets it too, unless it is NULL. */
+static void keep_about(struct findings *findings, struct start_stops *stops,
+                       const struct disk *disk, const char *name, struct kmeta_finding *finding)
 {
 	char *path = *name ? logdir_join(disk_log_directory(disk), name) : NULL;
-	struct kmeta_finding finding = { .code = code,
-		                         .file = path ? path : disk_log_directory(disk),
-		                         .position = -1,
-		                         .size = -1,
-		                         .offset = -1 };
-	va_list arguments;
 
-	va_start(arguments, format);
-	vsnprintf(finding.message, sizeof(finding.message), format, arguments);
-	va_end(arguments);
-	finding_tame(&finding);
-	findings_keep_copy(findings, &finding);
+	finding->file = path ? path : disk_log_directory(disk);
+	findings_keep_copy(findings, finding);
+	if (stops)
+		start_stops_add(stops, (struct servers)BROKERS(RELEASES_ALL), finding);
 	findings->failed |= *name && !path;
 	free(path);
 }
 
-static void stop_at_last_finding(const struct broker_check *b)
+void check_broker_add(struct findings *findings, enum kmeta_code code, const struct disk *disk,
+                      const char *name, const char *format, ...)
 {
-	if (b->stops && b->findings->count)
-		start_stops_add(b->stops, (struct servers)BROKERS(RELEASES_ALL),
-		                &b->findings->at[b->findings->count - 1]);
+	struct kmeta_finding finding;
+	va_list arguments;
+
+	va_start(arguments, format);
+	finding_fill(&finding, code, format, arguments);
+	va_end(arguments);
+	keep_about(findings, NULL, disk, name, &finding);
 }
 
 /* ---- small files ---- */
@@ -51,9 +50,10 @@ static void stop_at_last_finding(const struct broker_check *b)
 static void report_corrupt(const struct broker_check *b, enum kmeta_code code, const char *name,
                            const char *fault)
 {
-	check_broker_add(b->findings, code, b->disk, name, "%.150s is corrupt: %s", name, fault);
-	if (b->disk->metadata)
-		stop_at_last_finding(b);
+	struct kmeta_finding finding;
+
+	finding_set(&finding, code, "%.150s is corrupt: %s", name, fault);
+	keep_about(b->findings, b->disk->metadata ? b->stops : NULL, b->disk, name, &finding);
 }
 
 /* True if the file exists. */
@@ -119,15 +119,16 @@ static void check_foreign_folders(const struct broker_check *b, bool is_log_dir)
 
 	for (size_t at = 0; at < names->size; at += strlen(names->at + at) + 1) {
 		const bool is_cluster = check_broker_is_log_directory(b->disk, names->at + at);
+		struct kmeta_finding finding;
 
-		check_broker_add(
-			b->findings, KMETA_STRAY_FOLDER, b->disk, "",
+		finding_set(
+			&finding, KMETA_STRAY_FOLDER,
 			is_cluster
 				? "'%.100s' is a log directory itself, which stops a broker: perhaps log.dirs has changed"
 				: "'%.100s' \"is not in the form of topic-partition\", which stops a broker if this is one of its log.dirs",
 			names->at + at);
-		if (is_log_dir || is_cluster)
-			stop_at_last_finding(b);
+		keep_about(b->findings, is_log_dir || is_cluster ? b->stops : NULL, b->disk, "",
+		           &finding);
 	}
 }
 

@@ -209,7 +209,7 @@ static bool take_evidence(const struct check_directory *d)
 
 		if (!evidence_take(disk, image, disk == d->disk, d->given))
 			return false;
-		d->disk->fits_folders &= evidence_fits(disk, image);
+		d->disk->fits_folders &= evidence_fits(disk, image, d->given);
 	}
 	return true;
 }

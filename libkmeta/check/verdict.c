@@ -48,6 +48,8 @@ const char *verdict_risk(enum kmeta_code code)
 		return "a start puts partitions with records aside, or deletes them";
 	case KMETA_PUT_ASIDE:
 		return "a broker has put partitions with records aside";
+	case KMETA_MISSING_PARTITION:
+		return "partitions with records are gone, and a start serves them empty";
 	case KMETA_BAD_OFFSETS_FILE:
 	case KMETA_BAD_PARTITION_FILE:
 		return "a corrupt file takes a log directory offline";

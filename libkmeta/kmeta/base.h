@@ -734,7 +734,12 @@ enum kmeta_severity { KMETA_NOTE, KMETA_WARNING, KMETA_ERROR };
 	X(IN_USE, ERROR, "in-use", \
 	  "another process has the log directory or the port of a server", \
 	  "Usually the same server still runs, or shuts down. Only the output of Kafka shows this.", \
-	  "Stop the other process, or wait for it. Do not delete .lock: two servers corrupt a directory.")
+	  "Stop the other process, or wait for it. Do not delete .lock: two servers corrupt a directory.") \
+	X(MISSING_PARTITION, ERROR, "missing-partition", \
+	  "a partition had records in this log directory, and its folder is gone", \
+	  "A broker makes an empty folder without a word. If it then leads the partition, the other " \
+	  "replicas drop their records to match it.", \
+	  "Put the folder back, or copy that of another replica. If another broker leads it now, just start.")
 /* clang-format on */
 
 /*

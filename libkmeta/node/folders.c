@@ -203,6 +203,13 @@ size_t folders_find(const struct folders *f, struct kmeta_bytes topic, int32_t p
 	return low;
 }
 
+bool folders_have(const struct folders *f, struct kmeta_bytes topic, int32_t partition)
+{
+	const size_t at = folders_find(f, topic, partition);
+
+	return at < f->count && !order_of_partitions(&f->at[at].parts, topic, partition);
+}
+
 int folder_order(const struct folder *a, const struct folder *b)
 {
 	return order_by(a->end.epoch, b->end.epoch, order_by(a->end.offset, b->end.offset, 0));

@@ -69,6 +69,9 @@ KMETA_CHECKED enum kmeta_status folders_read(struct folders *f, const char *path
 /* Returns the index of the first folder of a partition, or of what would follow it. */
 size_t folders_find(const struct folders *f, struct kmeta_bytes topic, int32_t partition);
 
+/* True if a folder has this partition, also one that is put aside. */
+bool folders_have(const struct folders *f, struct kmeta_bytes topic, int32_t partition);
+
 void folders_release(struct folders *f);
 
 /* True if the folder is known to have a batch. */

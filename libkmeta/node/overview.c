@@ -519,7 +519,7 @@ static const char *const metadata_files[] = {
 	"leader-epoch-checkpoint.tmp", "quorum-state.tmp", "partition.metadata.tmp"
 };
 static const char *const log_directory_files[] = { PROPERTIES_FILE, "bootstrap.checkpoint",
-	                                           ".lock",         ".kafka_cleanshutdown",
+	                                           ".lock",         CLEAN_STOP_FILE,
 	                                           "lost+found",    "fetch.json",
 	                                           COLLECTED_FILE };
 

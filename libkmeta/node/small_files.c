@@ -47,8 +47,7 @@ const char *topic_id_parse(const struct side_text *text, uint8_t id[16])
 
 /* ---- checkpoint files ---- */
 
-const char *const offsets_files[] = { "recovery-point-offset-checkpoint",
-	                              "replication-offset-checkpoint",
+const char *const offsets_files[] = { "recovery-point-offset-checkpoint", WATERMARKS_FILE,
 	                              "log-start-offset-checkpoint", "cleaner-offset-checkpoint",
 	                              NULL };
 

@@ -7,6 +7,7 @@
 
 #define PROPERTIES_FILE "meta.properties"
 #define TOPIC_ID_FILE   "partition.metadata"
+#define WATERMARKS_FILE "replication-offset-checkpoint"
 #define EPOCHS_FILE     "leader-epoch-checkpoint"
 
 /* Kafka's PartitionMetadataFile. Returns why Kafka cannot read it, or NULL. */

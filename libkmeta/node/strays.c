@@ -176,8 +176,9 @@ static void tell_missing(struct places_found *d, const struct topic *topic)
 		name.size = 0;
 		buffer_add(&name, topic->name, topic->name_size);
 		buffer_format(&name, "-%d", partition->id);
-		buffer_text(&d->message,
-		            "the state has this replica here: the broker will copy it from others");
+		buffer_text(
+			&d->message,
+			"the state has this replica here: the broker makes it empty, and copies it if another one leads");
 		tell_partition_place(d, KMETA_STRAY_MISSING, ended(&name), topic_name(topic),
 		                     topic->id);
 	}

@@ -15,6 +15,7 @@ enum cure {
 	CURE_FOLDER,     /* move a folder that is no partition aside */
 	CURE_FILE,       /* move a file aside that Kafka makes again, or does not need */
 	CURE_VOTE,       /* move quorum-state aside */
+	CURE_REPLICA,    /* put the folder of a partition back, or let another replica lead */
 	CURE_BYTES,      /* move a checkpoint aside, fetch from the leader, salvage, or recover */
 	CURE_STATE,      /* fetch from the leader, or recover: no copy of the bytes is right */
 	CURE_PARTITIONS, /* give folders their names and ids back, or recover from them */
@@ -40,7 +41,7 @@ bool cure_is_needed(const struct standing *s, enum cure cure);
 
 /* ---- cure_files.c ---- */
 
-/* Adds the steps up to CURE_VOTE for all disks. False: the later ones have to wait for an answer. */
+/* Adds the steps up to CURE_REPLICA for all disks. False: the later ones have to wait for an answer. */
 bool cure_files(struct plan *p, const struct quorum *q);
 
 /* Adds a step with the commands that change the values that some releases refuse. */

@@ -5,8 +5,10 @@
 
 #include "base/byte_set.h"
 #include "base/path.h"
+#include "base/port.h"
 #include "base/quote.h"
 #include "check/check_broker.h"
+#include "node/identity.h"
 #include "node/small_files.h"
 #include "plan/advice.h"
 #include "plan/cure_faults.h"
@@ -214,6 +216,94 @@ static void cure_vote(struct plan *p, const struct quorum *q, size_t n)
 	free(name);
 }
 
+/* ---- partitions that are gone ---- */
+
+static bool has_messages(const struct disk *disk)
+{
+	return disk->home && !disk->is_packed && !identity_has(disk->home, COLLECTED_FILE);
+}
+
+/* Returns the given folder of a partition that has most, and sets "from". NULL: none has records. */
+static const struct folder *find_longest_replica(const struct quorum *q, const char *name,
+                                                 const struct disk **from)
+{
+	const struct disk *log = (const struct disk *)quorum_newest_log(q);
+	const struct folder *best = NULL;
+	struct info_name parts;
+
+	for (size_t n = 0; n < q->count && info_take_name(&parts, name); n++) {
+		const struct folders *all = &q->disks.at[n]->folders;
+		const size_t at = folders_find(all, parts.topic, parts.partition);
+		const struct folder *folder = at < all->count ? &all->at[at] : NULL;
+
+		if (folder && !strcmp(folder->name, name) && folder_has_records(folder) &&
+		    folder->has_id && disk_has_topic(log, folder->topic_id) &&
+		    (!best || folder_order(folder, best) > 0)) {
+			best = folder;
+			*from = q->disks.at[n];
+		}
+	}
+	return best;
+}
+
+/* Appends a command for each missing partition that can be copied. False: there are others. */
+static bool put_copies(struct kmeta_buffer *out, const struct quorum *q, size_t n)
+{
+	const struct findings *faults = &q->standings[n].faults;
+	bool has_all = true;
+
+	for (const struct kmeta_finding *f = faults->at; f < faults->at + faults->count; f++) {
+		const char *name = port_basename(f->file);
+		const struct disk *from = NULL;
+
+		if (cure_of(f) != CURE_REPLICA)
+			continue;
+		if (!find_longest_replica(q, name, &from) || !has_messages(from) ||
+		    !has_messages(q->disks.at[n])) {
+			has_all = false;
+			continue;
+		}
+		buffer_text(out, out->size ? "\ncp -a " : "cp -a ");
+		quote_shell(out, bytes_of(from->home));
+		buffer_char(out, '/');
+		quote_shell(out, bytes_of(name));
+		buffer_char(out, ' ');
+		quote_shell(out, bytes_of(q->disks.at[n]->home));
+	}
+	return has_all;
+}
+
+/* After a clean stop Kafka trusts the indexes, but those of a copy may be unfinished. */
+static void cure_missing_partitions(struct plan *p, const struct quorum *q, size_t n)
+{
+	const struct disk *disk = q->disks.at[n];
+	const int32_t id = disk->node.id;
+	struct kmeta_buffer copies = { 0 };
+	const bool has_all = put_copies(&copies, q, n);
+
+	if (!has_all && is_only_node(q, quorum_newest_log(q), id))
+		plan_add(
+			p, id,
+			"put these folders back if you still have them: otherwise these partitions begin empty");
+	else if (!has_all)
+		plan_add(
+			p, id,
+			"unless other brokers lead these partitions now, put the folders back, or copy those of the longest other replica");
+	if (copies.size)
+		buffer_add(
+			&plan_add(
+				 p, id,
+				 "if no broker that was not given has more, copy the longest replica")
+				 ->command,
+			copies.at, copies.size);
+	if (identity_has(disk->home, CLEAN_STOP_FILE)) {
+		plan_add(p, id, "make Kafka check the folders when it starts");
+		plan_change(p, plan_on_disk(disk), PLAN_ASIDE, CLEAN_STOP_FILE, NULL);
+	}
+	p->failed |= copies.failed;
+	kmeta_buffer_release(&copies);
+}
+
 /* ---- all disks ---- */
 
 static bool stops_at_folders(const struct quorum *q, size_t n)
@@ -245,6 +335,8 @@ static bool cure_files_of_disk(struct plan *p, const struct quorum *q, size_t n)
 		cure_needless_files(p, q, n);
 	if (cure_is_needed(s, CURE_VOTE))
 		cure_vote(p, q, n);
+	if (cure_is_needed(s, CURE_REPLICA) && quorum_newest_log(q))
+		cure_missing_partitions(p, q, n);
 	return true;
 }
 

@@ -1,6 +1,9 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* partitions.c: finds the partitions that a start puts aside, and those that one has put aside. */
+/* partitions.c: finds the partitions that a start puts aside, that one has put aside, and that are gone. */
 #include "quorum/partitions.h"
+
+#include <limits.h>
+#include <stdio.h>
 
 #include "base/finding.h"
 #include "check/check_broker.h"
@@ -242,6 +245,27 @@ static bool has_lost_topics(const struct basis *b, const struct disk *disk)
 	return false;
 }
 
+struct disk_findings {
+	const struct disk *disk;
+	struct findings *findings;
+};
+
+static void report_missing(void *context, const struct evidence_missing *missing)
+{
+	const struct disk_findings *to = context;
+	const bool is_only =
+		partition_numbers(missing->partition, PARTITION_REPLICAS).size == sizeof(int32_t);
+	char name[NAME_MAX + sizeof("-2147483648")];
+
+	snprintf(name, sizeof(name), "%.*s-%d", (int)missing->topic.size,
+	         (const char *)missing->topic.data, missing->partition->id);
+	check_broker_add(to->findings, KMETA_MISSING_PARTITION, to->disk, name,
+	                 "it had records up to offset %lld, and its folder is gone: %s",
+	                 (long long)missing->offset - 1,
+	                 is_only ? "it has no other replica"
+	                         : "if it leads with an empty log, the other replicas drop theirs");
+}
+
 static void judge_one_disk(const struct basis *b, const struct disk *disk, struct findings *f)
 {
 	const struct replicas *r = b->replicas;
@@ -257,6 +281,9 @@ static void judge_one_disk(const struct basis *b, const struct disk *disk, struc
 	for (size_t i = 0; i < r->count && b->doubt.code == KMETA_SOUND; i++)
 		if (r->at[i].disk == disk)
 			judge_one_folder(b, &r->at[i], f);
+	if (b->state && b->doubt.code == KMETA_SOUND)
+		evidence_find_missing(disk, b->state, b->check->disks, report_missing,
+		                      &(struct disk_findings){ disk, f });
 	say_what_is_unseen(b, disk, f);
 }
 

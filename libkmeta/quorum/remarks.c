@@ -218,6 +218,7 @@ static void remark_findings(struct quorum *q, size_t n)
 	remark_files(q, n, KMETA_STRAY_PARTITION,
 	             "the next start renames to NAME-stray, or deletes");
 	remark_files(q, n, KMETA_PUT_ASIDE, "put aside by an earlier start");
+	remark_files(q, n, KMETA_MISSING_PARTITION, "had records here, and the folder is gone");
 	remark_files(q, n, KMETA_UNUSED_PARTITION,
 	             "not served, since the state does not give them to this node");
 	remark_message(q, n, KMETA_READ_ONLY, "");
@@ -252,7 +253,8 @@ static void remark_one(struct quorum *q, size_t n)
 	remark_election(q, info, standing);
 	if (standing->has_other_state) {
 		info_put_name(&q->remarks, info);
-		REMARK(q, ": its checkpoint gives it another state than the others have\n");
+		REMARK(q, ": its checkpoint gives it another state than node %d has\n",
+		       q->at[standing->apart_from]->node_id);
 	}
 	remark_voter_sets(q, info);
 	if (info->damage[0]) {

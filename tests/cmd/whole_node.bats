@@ -68,6 +68,64 @@ cured() {
 	diff -r {.,"$TESTDATA/nodes/single"}/data/state-1
 }
 
+@test "a partition whose folder is gone is named before it begins empty" {
+	mv data/orders-1 elsewhere
+	run -1 kmeta data
+	[[ ${lines[0]} == "at risk: "* && $output == *"the folder is gone: orders-1"*"first: put these folders back"* ]]
+	run -1 kmeta verify data
+	[[ $output == *"missing-partition"*"up to offset 9"*"no other replica"* ]]
+	tar cf data.tar data
+	run -1 kmeta data.tar
+	sed -i 's/^orders 1 .*/orders 1 0/' data/replication-offset-checkpoint
+	kmeta data
+}
+
+@test "a missing folder is copied from the longest replica, and is no risk outside the ISR" {
+	rm -r data
+	PYTHONPATH=$BATS_TEST_DIRNAME python3 -B - <<-'END'
+		from pathlib import Path
+		import made_disks as made
+		from hostile_log import batch
+		uuid, nodes = bytes(range(16)), [1, 2, 3]
+		records = [made.feature('metadata.version', 21), *(made.broker(node, False) for node in nodes), made.topic('a', uuid),
+		           *(made.partition(uuid, number, nodes, isr, 0) for number, isr in enumerate([nodes, [2, 3], nodes]))]
+		for node, length in zip(nodes, (5, 4, 5)):
+		    home = Path(f'node {node}')
+		    made.write_node(home, node)
+		    made.write_metadata(home, f'{0:020}.log', made.control_batch([made.leader_change(1, nodes)], 0, 1) + batch(records, offset=1))
+		    (home / 'replication-offset-checkpoint').write_text('0\n3\na 0 4\na 1 4\na 2 4\n')
+		    for number in range(3):
+		        made.write_folder(home / f'a-{number}', uuid, {0: 0})
+		        (home / f'a-{number}' / f'{0:020}.log').write_bytes(b''.join(made.message(n, 0, -1) for n in range(length)))
+	END
+	rm -r 'node 1'/a-1
+	kmeta node*
+	rm -r 'node 1'/a-0
+	run -1 kmeta 'node 1'
+	[[ $output == *"folder is gone: a-0"$'\n'* && $output != *"cp -a"* ]]
+	kmeta collect -q --out=3.tar 'node 3' && mkdir packed && tar xf 3.tar -C packed
+	for third in 3.tar packed; do
+		run -1 kmeta 'node 1' 'node 2' $third
+		[[ $output == *"folder is gone: a-0"* && $output != *"cp -a"* ]]
+	done
+	sh -ec "$(kmeta -o json node* | jq -rs 'last.summary.steps[].command // empty')"
+	diff -r 'node 1'/a-0 'node 3'/a-0
+	kmeta node*
+}
+
+@test "verdict and steps name the file that stops a broker, also beyond --max-findings" {
+	head -c 20 /dev/zero >data/replication-offset-checkpoint
+	touch $own/00000000000000000001.log.deleted
+	run -1 --separate-stderr kmeta verify --max-findings=1 data
+	[[ ${lines[0]} == *"replication-offset-checkpoint is corrupt"* && $output == *"mv -n"*replication-offset-checkpoint* ]]
+}
+
+@test "a partition that was moved to another log directory is not missing" {
+	rm -r data && cp -r "$TESTDATA"/nodes/two-disks/* . && chmod -R u+w .
+	mv "$(echo more/orders-* | cut -d' ' -f1)" data
+	kmeta data more
+}
+
 @test "partitions of ZooKeeper are at risk only under a new log" {
 	rm -r $own data/bootstrap.checkpoint
 	cp data/meta.properties formatted
