@@ -30,7 +30,10 @@ static void cure_owner(struct plan *p, const struct disk *disk)
 	         (unsigned)disk->owner.user);
 	buffer_format(plan_command(p), "chown -R -H %u:%u ", (unsigned)disk->owner.user,
 	              (unsigned)disk->owner.group);
-	plan_put_address(&plan_last(p)->command, disk);
+	if (disk->home)
+		plan_put_place(&plan_last(p)->command, plan_on_disk(disk));
+	else
+		plan_put_address(&plan_last(p)->command, disk);
 }
 
 /* ---- meta.properties ---- */
@@ -264,11 +267,11 @@ static bool put_copies(struct kmeta_buffer *out, const struct quorum *q, size_t 
 			continue;
 		}
 		buffer_text(out, out->size ? "\ncp -a " : "cp -a ");
-		quote_shell(out, bytes_of(from->home));
+		plan_put_place(out, plan_on_disk(from));
 		buffer_char(out, '/');
 		quote_shell(out, bytes_of(name));
 		buffer_char(out, ' ');
-		quote_shell(out, bytes_of(q->disks.at[n]->home));
+		plan_put_place(out, plan_on_disk(q->disks.at[n]));
 	}
 	return has_all;
 }

@@ -121,6 +121,12 @@ static bool is_only_voter(const struct quorum *q, size_t n)
 	       (q->standings[n].is_voter || q->at[n]->node_id < 0);
 }
 
+/* People delete the log of a broker, which costs nothing. Its disk alone looks like a single node. */
+static bool may_have_quorum_elsewhere(const struct quorum *q)
+{
+	return !quorum_newest_log(q) && (!q->voters || q->given < q->voters->count);
+}
+
 static void cure_by_recovery(struct plan *p, const struct quorum *q, size_t n, bool is_damaged)
 {
 	const bool is_alone = is_only_voter(q, n) && q->standings[n].has_log;
@@ -130,6 +136,10 @@ static void cure_by_recovery(struct plan *p, const struct quorum *q, size_t n, b
 			p, -1,
 			"start nothing yet: if metadata.log.dir, another of log.dirs or another node has %s, name that too",
 			is_damaged ? "this log" : "a log with these topics");
+	if (!is_damaged && may_have_quorum_elsewhere(q))
+		plan_add(
+			p, -1,
+			"if a quorum with a leader has them, a start is enough: a node fetches its log again");
 	plan_add(p, -1, "%sstop all nodes, and %s; name the disks of all brokers",
 	         is_alone && is_damaged ? "" : "if none has, ",
 	         is_damaged ? "salvage what can be read, with the partitions that the disks have"

@@ -84,7 +84,7 @@ static void put_below(struct kmeta_buffer *out, struct kmeta_bytes name)
 	quote_shell(out, name);
 }
 
-static void put_place_path(struct kmeta_buffer *out, struct plan_place place)
+void plan_put_place(struct kmeta_buffer *out, struct plan_place place)
 {
 	if (place.disk && !place.disk->is_packed)
 		quote_shell(out, bytes_of(place.disk->home));
@@ -138,7 +138,7 @@ static void put_slot(struct kmeta_buffer *out, const struct plan *p, const struc
 	const char *slash = strrchr(c->name, '/');
 
 	if (strchr("DFAO", slot))
-		put_place_path(out, place);
+		plan_put_place(out, place);
 	if (slot == 'F' || slot == 'O') {
 		put_below(out, bytes_of(slot == 'F' ? c->name : c->other));
 	} else if (slot == 'A') {
@@ -150,7 +150,7 @@ static void put_slot(struct kmeta_buffer *out, const struct plan *p, const struc
 		put_below(out, bytes_of(c->other));
 	} else if (slot == 'U') {
 		buffer_text(out, "\"$(stat -c %u:%g ");
-		put_place_path(out, place);
+		plan_put_place(out, place);
 		buffer_text(out, strcmp(c->name, PROPERTIES_FILE) != 0 ? "/" PROPERTIES_FILE ")\""
 		                                                       : "/.)\"");
 	} else if (slot == 'L') {

@@ -87,6 +87,9 @@ static inline struct plan_place plan_on_disk(const struct disk *disk)
 /* Appends an address as one word of a command. */
 void plan_put_address(struct kmeta_buffer *out, const struct disk *disk);
 
+/* Appends the log directory on its own host as one word. Its disk needs a "home". */
+void plan_put_place(struct kmeta_buffer *out, struct plan_place place);
+
 /* Appends the path of the new files as one word. */
 void plan_put_source(struct kmeta_buffer *out, const struct plan *p);
 

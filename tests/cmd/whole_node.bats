@@ -136,6 +136,14 @@ cured() {
 	[[ $output == *"orders-0, orders-1"* && $output == *"kmeta snapshot"* ]]
 }
 
+@test "a disk without a log may be one of many, unless it is that of the only voter" {
+	rm -r $own
+	run -1 kmeta data
+	[[ $output == *"a start is enough"*"kmeta snapshot"* ]]
+	run -1 kmeta info --static-voters=1 data
+	[[ $output != *"a start is enough"* && $output == *"kmeta snapshot"* ]]
+}
+
 @test "an edited node.id is put back" {
 	sed -i 's/^node.id=1/node.id=1001/' data/meta.properties
 	run -1 kmeta verify data
@@ -298,5 +306,5 @@ PYTHON
 	chown -R 4321:4321 data || skip "needs root"
 	chown 0:0 data/orders-1
 	run -1 kmeta data
-	[[ $output == *"orders-1 belongs to user 0"*"chown -R -H 4321:4321 data"* ]]
+	[[ $output == *"orders-1 belongs to user 0"*"chown -R -H 4321:4321 $PWD/data"$'\n'* ]]
 }

@@ -5,6 +5,7 @@ The script of -o sh changes the files, and other commands run as they are.
 KEEP gets the disks of each situation, as testdata/situations has them. It needs root.
 """
 import json
+import os
 import re
 import shutil
 import sys
@@ -57,7 +58,7 @@ class Night:
             if step.get('inScript'):
                 c.shell(node, 'sh "$SCRIPT" </dev/null', USER, SCRIPT=self.script)
             elif step['command']:
-                c.shell(node, step['command'], USER)
+                c.shell(node, step['command'], None if step['command'].startswith('chown') else USER)
             elif named := re.match(START, text):
                 c.start([int(each) for each in re.findall(r'\d+', named[1])] or [node])
             elif named := re.match(r'start the controller at localhost:(\d+)', text):
@@ -155,6 +156,8 @@ def break_disks(night):
     night.cure('segments-deleted', 'move its log away', 3)
     (night.stop_voter() / 'leader-epoch-checkpoint').write_bytes(bytes(20))
     night.cure('epochs-zeroed', 'move this file away', 3)
+    os.chown(max(night.stop_voter().glob('*.log')), 0, 0)
+    night.cure('owned-by-root', 'give it the files', 3)
     (night.stop_voter() / 'gc.log').write_text('GC(0) Pause Young\n')
     night.cure('stray-file', 'move this file away', 3)
 
