@@ -123,8 +123,8 @@ as_json() {
 	PATH=$KMETA_BIN:$PATH sh -c "$line"
 	grep -q '^kmeta_verify_timestamp_seconds{' collected/kmeta.prom
 	cp collected/kmeta.prom before
-	printf '#!/bin/sh\nexit 127\n' >bin/kmeta-verify
-	chmod +x bin/kmeta-verify
+	printf '#!/bin/sh\nexit 127\n' >bin/kmeta
+	chmod +x bin/kmeta
 	PATH=$PWD/bin:$PATH run sh -c "$line"
 	cmp before collected/kmeta.prom
 }

@@ -1023,16 +1023,19 @@ watched() {
 
 @test "a batch that is being written is not damage for the other commands either" {
 	local command times=0
-	grow live/__cluster_metadata-0
-	while kill -0 "$follower" 2>/dev/null; do
-		for command in info image stat report dump; do
-			run "$KMETA_BIN/kmeta-$command" live
-			[[ $output != *"the file ends"* ]] || { echo "$command: $output" && false; }
+	# On a busy machine, one log is complete after fewer rounds.
+	while [ $times -lt 3 ]; do
+		rm -rf live
+		grow live/__cluster_metadata-0
+		while kill -0 "$follower" 2>/dev/null; do
+			for command in info image stat report dump; do
+				run "$KMETA_BIN/kmeta-$command" live
+				[[ $output != *"the file ends"* ]] || { echo "$command: $output" && false; }
+			done
+			times=$((times + 1))
 		done
-		times=$((times + 1))
 	done
 	follower=
-	[ $times -ge 3 ]
 }
 
 # verify_slowly [OPTION...]: verifies the current directory in the background, and returns just before it
