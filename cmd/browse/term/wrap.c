@@ -4,8 +4,8 @@
 
 #include "../../common/columns.h"
 
-/* A word longer than 1/LONG_WORD of a row is cut instead of moved to the next row. */
-enum { LONG_WORD = 3, LEAST_WIDTH = 8 };
+/* A word that begins in the first 1/EARLY of a row is split instead of moved to the next row. */
+enum { EARLY = 3 };
 
 /* A line may not take more than 1/LARGE_PART of an area, to leave room for others. */
 enum { LARGE_PART = 2 };
@@ -38,7 +38,7 @@ static struct piece take_wrapped(struct kmeta_bytes *text, int width)
 		if (whole.columns > width && before.size < text->size) {
 			whole.columns -= wcwidth(c) == 2 ? 2 : 1;
 			whole.text.size = text->size - before.size;
-			if (part.columns > width - width / LONG_WORD)
+			if (part.columns > width / EARLY)
 				whole = part;
 			break;
 		}
@@ -59,7 +59,7 @@ static struct piece take_wrapped(struct kmeta_bytes *text, int width)
 
 static int indent_of(const struct wrapped *line, int width)
 {
-	return width - line->indent < LEAST_WIDTH ? 0 : line->indent;
+	return line->indent < width / 2 ? line->indent : 0;
 }
 
 int wrap_height(const struct wrapped *line, int width)
