@@ -240,6 +240,14 @@ static enum kmeta_status verify_with_configs(struct verify *v, const char *const
 	               : KMETA_OK;
 }
 
+/* Finding them takes a second pass, which a harmless warning is not worth. */
+static bool needs_steps(const struct verify *v, const struct kmeta_verify_totals *totals)
+{
+	return v->common.different && !totals->unreadable && !v->common.quiet &&
+	       v->library.checks & KMETA_CHECK_START &&
+	       (totals->errors || v->has_cure || v->verdict.outlook > OUTLOOK_NEW);
+}
+
 static enum kmeta_status verify_addresses(struct common *c, struct kmeta_finding *why)
 {
 	struct verify *v = (struct verify *)c;
@@ -256,8 +264,7 @@ static enum kmeta_status verify_addresses(struct common *c, struct kmeta_finding
 	if (status == KMETA_OK) {
 		status = verify_with_configs(v, (const char *const *)paths, &totals, why);
 		c->different = verify_is_failed(v, &v->verdict, &totals);
-		if (c->different && !totals.unreadable && !c->quiet &&
-		    v->library.checks & KMETA_CHECK_START)
+		if (needs_steps(v, &totals))
 			verify_find_steps(v, paths, c->operands_count);
 		progress_hide(&c->progress);
 		verify_print_summary(v, &totals);

@@ -17,6 +17,7 @@ struct verify {
 	const char *explain;        /* the code to explain, and check nothing; or NULL */
 	struct kmeta_buffer voters; /* of --static-voters, as int32_t */
 	int64_t told;               /* the number of findings, also those that --quiet hides */
+	bool has_cure;              /* one of the findings has */
 	struct kmeta_buffer steps;  /* in the format of the output; may be empty */
 	char *grouped;              /* the current file */
 };
