@@ -249,7 +249,7 @@ void output_wrap(struct output *out, size_t from, size_t indent)
 	wrap_lines(out, from, indent, false);
 }
 
-static void put_line(struct output *out, struct kmeta_bytes line, bool is_whole)
+static void put_marked_line(struct output *out, struct kmeta_bytes line, bool is_whole)
 {
 	if (is_whole)
 		output_keep_whole(out);
@@ -265,9 +265,9 @@ void output_steps(struct output *out, const struct kmeta_buffer *steps)
 	for (struct kmeta_bytes text = kmeta_buffer_bytes(steps); text.size;) {
 		const struct kmeta_bytes line = take_line(&text);
 
-		put_line(out, line,
-		         line.size > strlen(command) &&
-		                 !memcmp(line.data, command, strlen(command)));
+		put_marked_line(out, line,
+		                line.size > strlen(command) &&
+		                        !memcmp(line.data, command, strlen(command)));
 	}
 	output_wrap(out, start, SENTENCE_INDENT);
 	out->buffer.failed |= steps->failed;
@@ -277,7 +277,7 @@ void output_message(struct output *out, struct kmeta_bytes message)
 {
 	if (is_behind_held_lines(out)) {
 		while (message.size)
-			put_line(out, take_line(&message), true);
+			put_marked_line(out, take_line(&message), true);
 		return;
 	}
 	if (out->pager.running)

@@ -221,7 +221,7 @@ static void cure_vote(struct plan *p, const struct quorum *q, size_t n)
 
 /* ---- partitions that are gone ---- */
 
-static bool has_messages(const struct disk *disk)
+static bool has_segments_here(const struct disk *disk)
 {
 	return disk->home && !disk->is_packed && !identity_has(disk->home, COLLECTED_FILE);
 }
@@ -261,8 +261,8 @@ static bool put_copies(struct kmeta_buffer *out, const struct quorum *q, size_t 
 
 		if (cure_of(f) != CURE_REPLICA)
 			continue;
-		if (!find_longest_replica(q, name, &from) || !has_messages(from) ||
-		    !has_messages(q->disks.at[n])) {
+		if (!find_longest_replica(q, name, &from) || !has_segments_here(from) ||
+		    !has_segments_here(q->disks.at[n])) {
 			has_all = false;
 			continue;
 		}
