@@ -132,9 +132,9 @@ enum kmeta_severity { KMETA_NOTE, KMETA_WARNING, KMETA_ERROR };
 	  "single batches, never on lengths in the input.", \
 	  "Give the process more memory, or name fewer files at once.") \
 	X(BAD_ARGUMENT, ERROR, "bad-argument", \
-	  "an option or address cannot be understood", \
-	  "The message names the option or the part of an address, and usually the accepted values.", \
-	  "Correct the option or the address; the message says how.") \
+	  "an option or input cannot be understood", \
+	  "The message names the option or the part of an input, and usually the accepted values.", \
+	  "Correct the option or the input; the message says how.") \
 	X(STOPPED, NOTE, "stopped", \
 	  "the work was stopped before it was done", \
 	  "A function of the caller asked to stop. The header of the call says whether earlier results " \
@@ -166,7 +166,7 @@ enum kmeta_severity { KMETA_NOTE, KMETA_WARNING, KMETA_ERROR };
 	  "a response of a server cannot be understood", \
 	  "Another program listens there, something between changes bytes, or the release is newer " \
 	  "than kmeta. Nothing of the response was used.", \
-	  "Check the address; use a newer kmeta for a newer Kafka.") \
+	  "Check host and port; use a newer kmeta for a newer Kafka.") \
 	X(DIVERGING, ERROR, "diverging", \
 	  "the quorum's log does not have the end of the copy", \
 	  "It is another cluster, or the quorum lost committed records and wrote others instead.", \

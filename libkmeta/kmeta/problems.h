@@ -186,7 +186,7 @@ struct kmeta_problem_options {
 	 */
 	size_t most;
 
-	/* The address of the log, for commands. Borrowed during the call. NULL: "ADDRESS". */
+	/* The address of the log, for commands. Borrowed during the call. NULL: "INPUT". */
 	const char *address;
 
 	/*
