@@ -405,6 +405,15 @@ const struct disk *disk_list_find(struct disk_list disks, int32_t id)
 	return found;
 }
 
+bool disk_list_is_blank(struct disk_list disks, int32_t id)
+{
+	for (size_t n = 0; n < disks.count; n++)
+		if (disks.at[n]->node.id == id &&
+		    (disks.at[n]->folders.count || disk_has_records(disks.at[n])))
+			return false;
+	return disk_list_find(disks, id);
+}
+
 const struct disk *disk_list_main(struct disk_list disks, const struct disk *disk)
 {
 	const struct disk *with_log =

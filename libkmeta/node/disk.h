@@ -146,6 +146,9 @@ KMETA_CHECKED enum kmeta_status disk_list_open(struct disk_list *disks, const ch
 /* Returns the log directory of a node, best the one with its metadata log. NULL: none was given. */
 const struct disk *disk_list_find(struct disk_list disks, int32_t id);
 
+/* True if disks of the node are given, and none has a record or a partition, as after formatting. */
+bool disk_list_is_blank(struct disk_list disks, int32_t id);
+
 /* Returns the disk with the metadata log of the node, if "disk" is another of its log directories. */
 const struct disk *disk_list_main(struct disk_list disks, const struct disk *disk);
 

@@ -25,6 +25,7 @@ struct electing {
 	struct recovery *s;
 	struct node_set active; /* brokers that the state takes for alive */
 	struct node_set shown;  /* brokers all of whose partitions are on the given disks */
+	struct node_set blank;  /* brokers whose given disks are empty */
 	bool has_elr;
 	struct node_set nodes; /* of the given disks */
 	size_t *preferred; /* for each: how many new partitions have it as their first replica */
@@ -157,7 +158,10 @@ static bool lacks_acknowledged(const struct electing *e, const struct replica *c
 	        lacks_old_records(e, own));
 }
 
-/* Even a current state may not know that a disk has lost records, or that a broker stays away. */
+/*
+ * Even a current state may not know that a disk has lost records, or that a broker stays away. One with
+ * an empty disk may have another, but it is not needed beside a replica that is in sync.
+ */
 static bool has_useless_member(const struct electing *e, const struct replica *best)
 {
 	const struct kmeta_bytes brokers = old_brokers(e, PARTITION_REPLICAS);
@@ -166,7 +170,8 @@ static bool has_useless_member(const struct electing *e, const struct replica *b
 		const int32_t broker = listed_broker_at(brokers, at);
 
 		if (!broker_is_kept(e, broker) ||
-		    (was_in_sync(e, broker) && !is_unseen(e, broker) &&
+		    (was_in_sync(e, broker) &&
+		     (!is_unseen(e, broker) || node_set_has(&e->blank, broker)) &&
 		     lacks_acknowledged(e, copy_on(e, broker), best)))
 			return true;
 	}
@@ -594,19 +599,23 @@ bool recovery_choose_leaders(struct recovery *s)
 		node_set_add(&e.nodes, s->disks.at[n]->node.id);
 		if (replicas_show_broker(&s->replicas, s->state, s->disks.at[n]->node.id))
 			node_set_add(&e.shown, s->disks.at[n]->node.id);
+		if (disk_list_is_blank(s->disks, s->disks.at[n]->node.id))
+			node_set_add(&e.blank, s->disks.at[n]->node.id);
 	}
 	node_set_sort(&e.nodes);
 	e.preferred = calloc(s->disks.count + 1, sizeof(*e.preferred));
 	node_set_sort(&e.active);
 	node_set_sort(&e.shown);
+	node_set_sort(&e.blank);
 	room = room && e.preferred && !e.nodes.ids.failed && follow_topics(&e) &&
-	       !e.active.ids.failed && !e.shown.ids.failed;
+	       !e.active.ids.failed && !e.shown.ids.failed && !e.blank.ids.failed;
 	say_leaders(&e);
 	say_unchecked(s);
 	free(e.preferred);
 	node_set_release(&e.nodes);
 	node_set_release(&e.active);
 	node_set_release(&e.shown);
+	node_set_release(&e.blank);
 	node_set_release(&e.unseen);
 	kmeta_buffer_release(&e.replicas);
 	kmeta_buffer_release(&e.isr);

@@ -84,6 +84,14 @@ static void say_missing_nodes(struct recovery *s, const struct node_set *control
 		end.epoch, (long long)end.end_offset - 1);
 }
 
+static bool has_blank_broker(const struct recovery *s)
+{
+	for (size_t i = 0; i < node_set_count(&s->brokers); i++)
+		if (disk_list_is_blank(s->disks, node_set_ids(&s->brokers)[i]))
+			return true;
+	return false;
+}
+
 static void explain_missing(struct recovery *s)
 {
 	struct node_set controllers = { 0 }, brokers = { 0 };
@@ -98,7 +106,7 @@ static void explain_missing(struct recovery *s)
 	if (node_set_count(&controllers) || node_set_count(&brokers))
 		say_missing_nodes(s, &controllers, &brokers);
 	/* All brokers stop, so any of them may be the last one in an ISR. */
-	if (node_set_count(&brokers) && !node_set_count(&s->kept) &&
+	if ((node_set_count(&brokers) || has_blank_broker(s)) && !node_set_count(&s->kept) &&
 	    kmeta_image_count(s->state, KMETA_PARTITION) &&
 	    !(s->left_out_kinds & 1u << KMETA_PARTITION))
 		buffer_text(

@@ -126,6 +126,14 @@ def one_of_two_directories_does_not_show_a_broker():
     assert 'at risk: orders-0' in kmeta('snapshot', '-n', '--voters=1', backup(records), *disks)
 
 
+def a_broker_with_an_empty_volume_does_not_lead():
+    disks = node(1, log_of(state(), [1])), node(11), replica(node(12), [5])
+    assert partition(*disks)['isr'] == [12]
+    assert 'if a broker has lost its disk' in kmeta('snapshot', '-n', '--voters=1', *disks)
+    # With a log, it may be a copy of that alone.
+    assert partition(disks[0], node(11, log_of(state(), [1]), 'copy'), disks[2])['isr'] == [11, 12]
+
+
 # ---- the first screen ----
 
 def with_checkpoint(number, log, end):
@@ -155,8 +163,7 @@ def one_voter_of_three_is_not_final():
 
 
 def the_next_producer_id_is_not_yet_given_out():
-    ids = b'\x01\x0f\x00' + struct.pack('>iqq', 11, 11, 1000) + b'\x00'
-    log = log_of([*state(), ids], [1])
+    log = log_of([*state(), made.producer_ids(11, 1000)], [1])
     assert 'newer than' not in kmeta(node(1, log), replica(node(11, log, 'below'), [5], producer=999))
     assert 'newer than' in kmeta('node-1', replica(node(11, log), [5], producer=1000))
 

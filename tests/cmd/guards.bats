@@ -43,6 +43,10 @@ holds() {
 	holds
 }
 
+@test "a broker with an empty volume does not lead" {
+	holds
+}
+
 @test "only a checkpoint proves a lone record" {
 	holds
 }

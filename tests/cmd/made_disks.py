@@ -33,7 +33,7 @@ def feature(name, level):
 def broker(node, is_fenced, directory=None):
     endpoint = compact(b'PLAINTEXT') + compact(b'host-%d' % node) + struct.pack('>Hh', 9092, 0) + b'\x00'
     head, tags = (b'\x03', b'\x01\x00\x11' + array([directory])) if directory else (b'\x01', b'\x00')
-    return (b'\x01\x00' + head + struct.pack('>i', node) + bytes(bool(directory)) + struct.pack('>QQq', 7, node, node) +
+    return (b'\x01\x00' + head + struct.pack('>i', node) + bytes(bool(directory)) + struct.pack('>QQq', 7, node, 0) +
             array([endpoint]) + array([]) + bytes([0, is_fenced, 0]) + tags)
 
 
@@ -54,6 +54,29 @@ def partition(uuid, number, replicas, isr, epoch, directories=()):
 
 def partition_leader(uuid, number, leader):
     return b'\x01\x05\x00' + struct.pack('>i', number) + uuid + b'\x01\x01\x04' + struct.pack('>i', leader)
+
+
+def remove_topic(uuid):
+    return b'\x01\x09\x00' + uuid + b'\x00'
+
+
+def fence(node):
+    return b'\x01\x07\x00' + struct.pack('>iq', node, 0) + b'\x00'
+
+
+def producer_ids(node, next_id):
+    return b'\x01\x0f\x00' + struct.pack('>iqq', node, 0, next_id) + b'\x00'
+
+
+def quota(entity, value):
+    parts = [compact(kind.encode()) + (b'\x00' if name is None else compact(name.encode())) + b'\x00' for kind, name in entity]
+    return b'\x01\x0e\x00' + array(parts) + compact(b'producer_byte_rate') + struct.pack('>d', value) + b'\x00\x00'
+
+
+def acl(uuid, *fields):
+    """`fields` are kind and name of the resource, kind of pattern, principal, host, operation and permission."""
+    values = (compact(field.encode()) if isinstance(field, str) else bytes([field]) for field in fields)
+    return b'\x01\x12\x00' + uuid + b''.join(values) + b'\x00'
 
 
 def leader_change(leader, voters):
