@@ -273,7 +273,7 @@ void output_steps(struct output *out, const struct kmeta_buffer *steps)
 	out->buffer.failed |= steps->failed;
 }
 
-void output_message(struct output *out, struct kmeta_bytes message)
+static void write_message(struct output *out, struct kmeta_bytes message)
 {
 	if (is_behind_held_lines(out)) {
 		while (message.size)
@@ -283,6 +283,17 @@ void output_message(struct output *out, struct kmeta_bytes message)
 	if (out->pager.running)
 		output_flush(out);
 	fwrite(message.data, 1, message.size, stderr);
+}
+
+void output_message(struct output *out, struct kmeta_bytes message)
+{
+	struct kmeta_buffer hidden = { 0 };
+
+	if (out->temporary)
+		buffer_add(&hidden, message.data, message.size);
+	output_hide_temporary(out, &hidden);
+	write_message(out, hidden.size && !hidden.failed ? kmeta_buffer_bytes(&hidden) : message);
+	kmeta_buffer_release(&hidden);
 }
 
 void output_close(struct output *out)
