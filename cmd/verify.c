@@ -227,22 +227,32 @@ static void set_library(struct verify *v)
 	v->library.progress = v->common.progress.wanted ? verify_progress : NULL;
 }
 
+/* A disk without a log is a failure, but all of it is known: the node may have lost its log. */
+static bool has_read_all(const struct verify *v, const struct quorum *q, enum kmeta_status status,
+                         const struct kmeta_finding *why)
+{
+	return status == KMETA_OK ||
+	       (why->code == KMETA_NOT_A_LOG && q->count == v->common.operands_count);
+}
+
 static enum kmeta_status verify_with_configs(struct verify *v, const char *const *paths,
                                              struct quorum *q, struct kmeta_finding *why)
 {
 	struct common *c = &v->common;
 	const struct config_judge judge = { &c->configs, &v->verdict, &q->totals, verify_report,
 		                            v };
+	enum kmeta_status status;
 
 	if (!configs_apply(&c->configs, paths, c->operands_count, &v->library))
 		return finding_memory(why);
 	q->verifying = v->library;
-	if (quorum_read_disks(q, paths, c->operands_count, why) != KMETA_OK)
+	status = quorum_read_disks(q, paths, c->operands_count, why);
+	if (!has_read_all(v, q, status, why))
 		return KMETA_FAILED;
 	for (size_t n = 0; n < q->count; n++)
 		if (check_config(&judge, q->disks.at[n], why) != KMETA_OK)
 			return KMETA_FAILED;
-	return verify_conclude(v, q, why);
+	return verify_conclude(v, q, why) == KMETA_OK ? status : KMETA_FAILED;
 }
 
 static enum kmeta_status verify_addresses(struct common *c, struct kmeta_finding *why)
@@ -264,7 +274,7 @@ static enum kmeta_status verify_addresses(struct common *c, struct kmeta_finding
 	if (status == KMETA_OK) {
 		status = verify_with_configs(v, (const char *const *)paths, &q, why);
 		c->different = verify_is_failed(v, &v->verdict, totals);
-		if (status == KMETA_OK && c->different && !c->quiet)
+		if (has_read_all(v, &q, status, why) && c->different && !c->quiet)
 			verify_find_steps(v, &q, (const char *const *)paths, c->operands_count);
 		progress_hide(&c->progress);
 		verify_print_summary(v, totals);

@@ -35,7 +35,7 @@ static void report_risk(struct verify *v, struct quorum *q)
 
 enum kmeta_status verify_conclude(struct verify *v, struct quorum *q, struct kmeta_finding *why)
 {
-	if (!has_all_findings(v) || !are_directories(q) || q->totals.unreadable)
+	if (!has_all_findings(v) || !are_directories(q))
 		return KMETA_OK;
 	if (quorum_conclude(q, why) != KMETA_OK)
 		return KMETA_FAILED;
