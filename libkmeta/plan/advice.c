@@ -34,6 +34,7 @@ static void put_recovery(struct plan *p, const struct quorum *q, size_t log)
 	struct kmeta_buffer *command = plan_command(p);
 	bool names_log = is_rival, has_holes = false;
 
+	p->recovers = true;
 	buffer_text(command, SNAPSHOT);
 	plan_put_voters_option(command, is_rival ? own : q->voters,
 	                       is_rival || q->newest < 0 ? chosen->node_id
@@ -103,6 +104,7 @@ static void try_plan(struct plan *p, const struct quorum *q)
 		                "start nothing yet: to keep all records, give every node one log");
 	} else if (facts.only_prepares) {
 		plan_add(p, -1, CURE_ASK_AGAIN);
+		plan_join_last(p);
 	} else if (order.size) {
 		plan_add(
 			p, -1,
@@ -110,17 +112,6 @@ static void try_plan(struct plan *p, const struct quorum *q)
 			(int)order.size, order.at);
 	}
 	kmeta_buffer_release(&order);
-}
-
-static bool names_recovery(const struct plan *p)
-{
-	static const char words[] = "kmeta snapshot";
-
-	for (const struct plan_step *s = p->steps; s && s < p->steps + p->count; s++)
-		if (s->command.size >= strlen(words) &&
-		    !memcmp(s->command.at, words, strlen(words)))
-			return true;
-	return false;
 }
 
 /* ---- faults of one directory ---- */
@@ -207,10 +198,10 @@ static void advise_twin(struct plan *p, const struct quorum *q, size_t n)
 
 static void advise_alone(struct plan *p, const struct quorum *q, size_t n)
 {
-	plan_add(
-		p, q->at[n]->node_id,
-		"do not start node %d, which would lead a quorum of its own: move its metadata directory away",
-		q->at[n]->node_id);
+	plan_add(p, q->at[n]->node_id,
+	         "do not start node %d, which would lead a quorum of its own%s", q->at[n]->node_id,
+	         q->standings[n].has_log ? ": move its metadata directory away"
+	                                 : " while controller.quorum.voters names only it");
 	cure_move_log_aside(p, q->disks.at[n]);
 	try_plan(p, q);
 }
@@ -339,7 +330,7 @@ static void advise_faulty(struct plan *p, const struct quorum *q, size_t n)
 	else if (!plan_last(p)->is_last)
 		plan_add(p, disk->node.id, CURE_ASK_AGAIN);
 	/* A folder that nobody has stays a fault, which must not hide the order. */
-	if (!p->changes_count && !names_recovery(p) && q->has_order && q->nodes > 1 &&
+	if (!p->changes_count && !p->recovers && q->has_order && q->nodes > 1 &&
 	    cure_is_needed(&q->standings[n], CURE_REPLICA))
 		quorum_put_order(q, &plan_add(p, -1, "if these folders are lost for good, ")->text);
 }
@@ -484,7 +475,7 @@ static void say_no_kafka(struct plan *p, const struct kmeta_info *info)
 		SAY(p, "look below it: kmeta ");
 		say_path(p, info->below, "");
 	} else if (info->log_directory) {
-		SAY(p, "nothing of Kafka is here: see whether the right volume is mounted");
+		SAY(p, EMPTY_VOLUME);
 	} else if (source_is_foreign(info->address, &what)) {
 		SAY(p, "%s", what.message);
 	} else {
@@ -606,7 +597,7 @@ void plan_advise(struct plan *p, struct quorum *q)
 
 	plan_choose_aside(p, q->disks, 1);
 	advisers[q->trouble](p, q, q->troubled);
-	if (q->nodes > 1 && count_ready_voters(p, q) < q->majority && !names_recovery(p) &&
+	if (q->nodes > 1 && count_ready_voters(p, q) < q->majority && !p->recovers &&
 	    !cure_is_needed(&q->standings[q->troubled], CURE_PROPERTIES))
 		advise_recovery(p, q, "if a majority of the voters is lost for good");
 	if (!p->count)

@@ -46,6 +46,7 @@ void plan_choose_history(struct plan *p, const struct histories *h, struct disk_
 			continue;
 		plan_add(p, -1, "%s keep log %zu, with ", number ? "or, to" : "to", number + 1);
 		names_put_count(&plan_last(p)->text, (int64_t)newest->topics, "topic", "topics");
+		p->recovers |= choice.recovers;
 		command = plan_command(p);
 		buffer_text(command, choice.words);
 		if (choice.recovers && !strstr(choice.words, "--voters"))

@@ -117,6 +117,7 @@ static bool cure_properties(struct plan *p, const struct quorum *q, const struct
 	if (!has_id && q->voters && log && !is_only_node(q, log, node.id)) {
 		plan_add(p, -1, "%sname the disk of another node too: only that has the cluster id",
 		         is_copy ? "if it is lost, " : "");
+		plan_join_last(p);
 		return false;
 	}
 	if (!has_id)

@@ -68,6 +68,14 @@ static void cure_by_older_start(struct plan *p, const struct disk *disk, const s
 
 /* ---- a new log ---- */
 
+/* An empty volume has nothing to give, and the commands refuse it. */
+static bool is_source(const struct quorum *q, size_t n, bool recovers)
+{
+	return !q->standings[n].is_stranger &&
+	       (q->standings[n].has_log ||
+	        (recovers && (q->at[n]->node_id >= 0 || q->disks.at[n]->folders.count)));
+}
+
 /* Each plan has a name of its own, since a command writes over nothing. */
 static void put_writer(struct plan *p, const struct quorum *q, size_t first, const char *words,
                        bool recovers)
@@ -77,13 +85,14 @@ static void put_writer(struct plan *p, const struct quorum *q, size_t first, con
 
 	if (p->aside > 1)
 		snprintf(name, sizeof(name), "new-%d", p->aside);
+	p->recovers |= recovers;
 	buffer_format(command, "%s --out=%s -o sh", words, name);
 	if (recovers && (quorum_newest_log(q) || q->voters))
 		plan_put_voters_option(command, q->voters, q->at[first]->node_id);
 	for (size_t k = 0; k < q->count; k++) {
 		const size_t n = k ? k - (k <= first) : first;
 
-		if (q->standings[n].is_stranger || (!recovers && !q->standings[n].has_log))
+		if (!is_source(q, n, recovers))
 			continue;
 		buffer_char(command, ' ');
 		plan_put_address(command, q->disks.at[n]);
@@ -103,7 +112,7 @@ static struct kmeta_image *load_salvaged(const struct quorum *q)
 	struct kmeta_image *state = NULL;
 
 	for (size_t n = 0; logs.at && n < q->count; n++)
-		if (q->standings[n].has_log && !q->standings[n].is_stranger)
+		if (is_source(q, n, false))
 			logs.at[logs.count++] = q->disks.at[n];
 	if (!logs.count || merge_disks(&merge, logs, NULL, &ignored) != KMETA_OK ||
 	    !cure_merge_keeps_state(merge) ||

@@ -62,6 +62,7 @@ static bool recover_instead(struct plan *p, struct disk_list disks)
 	plan_add(
 		p, -1,
 		"if no leader has the whole log, write one that follows the partitions; name the disks of all brokers");
+	p->recovers = true;
 	buffer_text(plan_command(p), "kmeta snapshot --out=recovered --past-holes");
 	for (size_t n = 0; n < disks.count; n++) {
 		buffer_char(&plan_last(p)->command, ' ');

@@ -57,6 +57,7 @@ struct plan {
 	const char *cluster_id; /* of places without a disk. Borrowed */
 	const char *source;     /* the new files; NULL: "$NEW". Borrowed */
 	int32_t aside;          /* the number after ASIDE_PREFIX */
+	bool recovers;          /* a step runs kmeta-snapshot */
 
 	struct plan_step *steps;
 	struct plan_place *places;

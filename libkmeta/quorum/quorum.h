@@ -13,6 +13,8 @@
 #include "print/names.h"
 #include "quorum/history.h"
 
+#define EMPTY_VOLUME "nothing of Kafka is here: see whether the right volume is mounted"
+
 /* What the other disks lose if a node is elected, the worst last. */
 enum records_loss {
 	LOSS_NONE,

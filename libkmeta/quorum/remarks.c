@@ -144,16 +144,18 @@ static void remark_election(struct quorum *q, const struct kmeta_info *info,
 		               : "");
 	}
 	if (standing->leads_alone)
-		REMARK(q, "node %d: its own log names it as the only voter, so it elects itself\n",
-		       info->node_id);
+		REMARK(q, "node %d: %s it as the only voter, so it elects itself\n", info->node_id,
+		       info->log_voters.known ? "its own log names"
+		                              : "controller.quorum.voters may name");
 	if (standing->apart_at < 0)
 		return;
 	info_put_name(&q->remarks, info);
 	REMARK(q,
-	       standing->ends_in_batch
-	               ? ": its log ends at offset %lld, inside a batch of node %d\n"
-	               : ": at offset %lld it has another batch than node %d, in the same epoch\n",
-	       (long long)standing->apart_at, q->at[standing->apart_from]->node_id);
+	       standing->ends_in_batch ? ": its log ends at offset %lld, inside a batch of "
+	                               : ": at offset %lld it has another batch than ",
+	       (long long)standing->apart_at);
+	info_put_name(&q->remarks, q->at[standing->apart_from]);
+	REMARK(q, standing->ends_in_batch ? "\n" : ", in the same epoch\n");
 }
 
 static bool has_other_id(const struct quorum *q, const struct kmeta_info *info)
@@ -242,6 +244,8 @@ static void remark_one(struct quorum *q, size_t n)
 	const struct kmeta_info *info = q->at[n];
 	const struct standing *standing = &q->standings[n];
 
+	if (q->count > 1 && info->kind == KMETA_INFO_NOTHING && info->log_directory)
+		REMARK(q, "%s: " EMPTY_VOLUME "\n", info->address);
 	if (!q->disks.at[n]->is_backup)
 		remark_properties(q, info);
 	if (standing->is_stranger && has_other_id(q, info)) {
@@ -259,8 +263,9 @@ static void remark_one(struct quorum *q, size_t n)
 	remark_election(q, info, standing);
 	if (standing->has_other_state) {
 		info_put_name(&q->remarks, info);
-		REMARK(q, ": its checkpoint gives it another state than node %d has\n",
-		       q->at[standing->apart_from]->node_id);
+		REMARK(q, ": its checkpoint gives it another state than ");
+		info_put_name(&q->remarks, q->at[standing->apart_from]);
+		REMARK(q, " has\n");
 	}
 	remark_voter_sets(q, info);
 	if (info->damage[0]) {

@@ -283,8 +283,10 @@ static enum kmeta_status check_coordinators(struct recovery *s, const struct top
 	if (topic->partitions < (size_t)count)
 		return finding_set(
 			why, KMETA_BAD_ARGUMENT,
-			"the disks have only %zu partitions of %s, and a wrong number misplaces its records: add the other disks, or say what %s was with --topics=%s:NUMBER",
-			topic->partitions, kind->name, kind->partitions, kind->name);
+			"the disks have only %zu %s of %s, and a wrong number misplaces its records: add the other disks, or say what %s was with --topics=%s:NUMBER",
+			topic->partitions,
+			kmeta_entity_kind_noun(KMETA_PARTITION, (int64_t)topic->partitions),
+			kind->name, kind->partitions, kind->name);
 	buffer_format(
 		&s->text,
 		"beware: %s gets the %d partitions that the disks have; if %s (by default %d) was higher, use --topics=%s:NUMBER\n",
