@@ -17,6 +17,11 @@ def port(node):
     return 22092 + node
 
 
+def partition_of(name):
+    topic, _, number = name.rpartition('-')
+    return topic, int(number)
+
+
 def voters_setting(nodes):
     return ','.join(f'{node}@localhost:{port(node)}' for node in nodes)
 
@@ -36,9 +41,9 @@ class Disk:
 class Cluster:
     """`settings` has those of each node whose host still exists."""
 
-    def __init__(self, lot, home, most_nodes=9):
+    def __init__(self, lot, home, most_nodes=9, first_id=1):
         self.lot, self.home, self.is_dynamic = lot, home, lot.random() < 0.5
-        voters = list(range(1, lot.choice([size for size in (1, 3, 3, 3, 5) if size <= most_nodes]) + 1))
+        voters = list(range(first_id, first_id + lot.choice([size for size in (1, 3, 3, 3, 5) if size <= most_nodes])))
         others = list(range(11, 11 + min(lot.choice((0, 0, 1, 2, 3)), most_nodes - len(voters))))
         self.voters, self.brokers = voters, others if others and lot.random() < 0.6 else voters + others
         self.directories = {node: b'\x11' + lot.randbytes(15) for node in voters + others}
@@ -158,7 +163,7 @@ class Cluster:
             (self.path(node) / name / SEGMENT).write_bytes(b''.join(data for _, data in batches))
         if node in self.brokers:
             made.write_offsets(self.path(node) / 'replication-offset-checkpoint',
-                               {(name[:-2], 0): len(batches) for name, (_, batches) in disk.folders.items()})
+                               {partition_of(name): len(batches) for name, (_, batches) in disk.folders.items()})
 
     def write_backup(self, log):
         self.backup = self.home / 'backup'
@@ -244,7 +249,7 @@ class Cluster:
         return self.settings[node].update({VOTERS: voters_setting([node])})
 
     def add_voters(self, _node):
-        voters = [*self.voters, len(self.voters) + 1, len(self.voters) + 2]
+        voters = [*self.voters, self.voters[-1] + 1, self.voters[-1] + 2]
         if self.is_dynamic or len(voters) > 5 or voters[-1] in self.settings:
             return False
         for node in voters[-2:]:
@@ -256,8 +261,8 @@ class Cluster:
     def suffer(self):
         count = self.lot.randint(1, 3)
         while len(self.accidents) < count:
-            accident, node = self.lot.choice(ACCIDENTS), self.lot.choice(sorted(self.disks.keys() & self.settings.keys()) or [0])
-            if not node:
+            accident, node = self.lot.choice(ACCIDENTS), self.lot.choice(sorted(self.disks.keys() & self.settings.keys()) or [-1])
+            if node < 0:
                 return
             if accident(self, node) is not False:
                 self.accidents.append((accident.__name__, node))

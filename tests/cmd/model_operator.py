@@ -54,6 +54,9 @@ class Operator:
         nodes = {node: kafka.read_node(self.cluster.path(node), settings) for node, settings in self.cluster.settings.items()}
         return kafka.outcomes([[nodes[node] for node in group if nodes.get(node)] for group in self.groups()])
 
+    def gets_leader(self):
+        return all(outcome.leader is not None for outcome in self.outcomes())
+
     def follow(self, steps):
         self.story += [text for text, _ in steps]
         for text, lines in steps:
@@ -84,7 +87,7 @@ class Operator:
             try:
                 self.read_remarks(summary.get('remarks', []))
                 self.follow([(step['text'], step['command']) for step in summary['steps']])
-                if all(outcome.leader for outcome in self.outcomes()):
+                if self.gets_leader():
                     return
                 if self.shows_all() and (len(self.shown) == 1 or not {*self.cluster.voters} & {*self.shown}):
                     raise NoPlan('one disk, or those of brokers, do not show that the other voters are gone')
@@ -109,7 +112,7 @@ class Operator:
 
     def name_others(self, text, lines):
         """The disks of brokers, or that of one voter, do not show that the others are gone."""
-        if not all(outcome.leader for outcome in self.outcomes()):
+        if not self.gets_leader():
             self.give_up(text, lines)
 
     def give_up(self, text, _lines):
@@ -171,7 +174,7 @@ class Operator:
         raise AskAgain
 
     def recover_if_lost(self, text, lines):
-        if not all(outcome.leader for outcome in self.outcomes()):
+        if not self.gets_leader():
             self.take_back()
             self.recover(text, lines)
 

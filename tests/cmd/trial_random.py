@@ -20,7 +20,8 @@ SPLIT = b'two leaders'
 
 def harm_of(outcomes, had):
     """A cluster that gets no leader loses nothing."""
-    return {thing for outcome in outcomes if outcome.leader for thing in [*had - outcome.worst, *[SPLIT] * outcome.is_split]}
+    return {thing for outcome in outcomes if outcome.leader is not None
+            for thing in [*had - outcome.worst, *[SPLIT] * outcome.is_split]}
 
 
 def make_operator(lot, cluster):
@@ -45,7 +46,7 @@ def hold(operator, seen):
         idle_harm.add(SPLIT)
     assert harm <= idle_harm, f'worse off: {sorted(harm - idle_harm)}'
     if operator.shows_all():
-        assert all(outcome.leader for outcome in outcomes), 'no leader'
+        assert all(outcome.leader is not None for outcome in outcomes), 'no leader'
         assert not harm, f'not served: {sorted(harm)}'
     seen.update(saved=harm < idle_harm, all=operator.shows_all(), ordered=len(operator.groups()) > 1)
 
@@ -54,7 +55,7 @@ def main(seed, trials, first=0):
     seen = Counter()
     for number in range(int(first), int(first) + int(trials)):
         lot = random.Random(f'{seed} {number}')
-        cluster = Cluster(lot, Path(f'trial-{number}').absolute())
+        cluster = Cluster(lot, Path(f'trial-{number}').absolute(), first_id=number % 2)
         cluster.suffer()
         operator = make_operator(lot, cluster)
         try:
