@@ -54,8 +54,12 @@ LAYOUTS = {
     'docker-json': (json_layout, docker),
 }
 
+
+def rewrite(name, text):
+    layout, wrap = LAYOUTS[name]
+    messages = re.findall(r'^\[.*?\] ([A-Z]+) (\S+) - (.*)\n((?:[^[\n].*\n)*)', text, re.MULTILINE)
+    return ''.join(f'{wrap(line)}\n' for *head, rest in messages for line in layout(*head, rest.splitlines()))
+
+
 if __name__ == '__main__':
-    layout, wrap = LAYOUTS[sys.argv[1]]
-    for *head, rest in re.findall(r'^\[.*?\] ([A-Z]+) (\S+) - (.*)\n((?:[^[\n].*\n)*)', sys.stdin.read(), re.MULTILINE):
-        for each in layout(*head, rest.splitlines()):
-            print(wrap(each))
+    print(rewrite(sys.argv[1], sys.stdin.read()), end='')

@@ -1,0 +1,38 @@
+#!/usr/bin/env bats
+# SPDX-License-Identifier: Apache-2.0
+# answers.bats: what kmeta advises in some hundred odd situations. A change of a rule shows there as a change of advice.
+# shellcheck disable=SC2154 # variables come from support.bash and bats
+load support
+
+PATH=$KMETA_BIN:$PATH
+export TESTDATA
+
+# make_situation TITLE: in the directory "disks", which becomes the current one
+make_situation() {
+	PYTHONPATH=$BATS_TEST_DIRNAME python3 -B -c 'import sys, situations, pathlib; situations.make(sys.argv[1], pathlib.Path("disks"))' "$1"
+	cd disks || return
+}
+
+@test "the approved answers" {
+	grep -q KMETA_WITH_ARCHIVE "$KMETA_BIN/flags" || skip "built without libarchive"
+	python3 -B "$BATS_TEST_DIRNAME/answers.py" "$BATS_TEST_DIRNAME/golden/answers.txt" >today.txt
+	golden answers.txt <today.txt
+}
+
+@test "an empty volume is named, and the recovery does without it" {
+	make_situation 'cluster 1344: restore-all-logs node-3, nothing node-3'
+	run -1 kmeta node-1 node-2 node-3
+	[[ $output == *"node-3: nothing of Kafka is here"* ]]
+	grep -m1 '^ *kmeta snapshot' <<<"$output" | sh || [ $? = 1 ]
+	[ -s new.sh ]
+}
+
+@test "beside a disk that has lost its log, kmeta-verify has the verdict and the steps of the first screen" {
+	make_situation 'cluster 444: no-log node-3'
+	run -1 kmeta node-1 node-2 node-3
+	local verdict=${lines[0]} step=${output##*first:}
+	run -2 kmeta verify node-1 node-2 node-3
+	[[ ${lines[0]} == "$verdict" && $verdict == "at risk: "* && $output == *"first:${step%%$'\n'*}"* ]]
+	run -2 kmeta verify node-1 node-2 node-3 absent
+	[[ ${lines[0]} == "not checked: "* && $output != *first:* ]]
+}
