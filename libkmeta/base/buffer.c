@@ -28,6 +28,11 @@ const char digit_triples[3002] =
 	HUNDREDS("5") HUNDREDS("6") HUNDREDS("7") HUNDREDS("8") HUNDREDS("9");
 /* clang-format on */
 
+void *array_new(size_t count, size_t size)
+{
+	return calloc(count ? count : 1, size);
+}
+
 void *array_grow(void *at, size_t *capacity, size_t wanted, size_t size)
 {
 	size_t larger = *capacity ? *capacity : FIRST_ELEMENTS;

@@ -7,6 +7,9 @@
 
 #include "kmeta/base.h"
 
+/* Returns an array of zeros. NULL: out of memory, which calloc() may also say of no elements. */
+void *array_new(size_t count, size_t size);
+
 /*
  * Makes an array larger, with room for at least "wanted" elements of "size" bytes each. NULL: out
  * of memory; the array at "at" is unchanged.

@@ -58,6 +58,8 @@ void findings_keep_copy(struct findings *f, const struct kmeta_finding *finding)
 	if (copy.file && f->count < f->limit) {
 		copy.file = copied_name(f, copy.file);
 		f->failed |= !copy.file;
+		if (!copy.file)
+			return;
 	}
 	findings_keep(f, &copy);
 }

@@ -105,6 +105,7 @@ void verifier_fail(struct verifier *v, const char *address, const struct kmeta_f
 		v->why->file = address;
 	}
 	v->failed = true;
+	v->lacks_memory |= why->code == KMETA_OUT_OF_MEMORY;
 }
 
 static void count_findings(struct kmeta_verify_totals *t, const struct findings *findings)

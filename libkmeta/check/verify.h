@@ -30,7 +30,7 @@ struct verifier {
 	struct check_wishes wishes;
 	bool is_of_first_release; /* the caller knows neither "judged" nor "unstable" */
 	bool has_points;          /* some address is checked only in part; the caller sets it */
-	bool failed;
+	bool failed, lacks_memory;
 	bool stopped;               /* "report" returned false */
 	release_set releases;       /* that start from all directories so far */
 	struct kmeta_buffer voters; /* the voters in the configuration, sorted */

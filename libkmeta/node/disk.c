@@ -383,7 +383,7 @@ void info_put_name(struct kmeta_buffer *out, const struct kmeta_info *info)
 enum kmeta_status disk_list_open(struct disk_list *disks, const char *const *paths, size_t count,
                                  struct kmeta_finding *why)
 {
-	*disks = (struct disk_list){ .at = calloc(count + 1, sizeof(struct disk *)) };
+	*disks = (struct disk_list){ .at = array_new(count, sizeof(struct disk *)) };
 	if (!disks->at)
 		return finding_memory(why);
 	for (; disks->count < count; disks->count++)

@@ -370,6 +370,8 @@ static enum kmeta_status read_listed(struct reading *r, const char *path, bool c
 	r->checks = checks;
 	if (checks && r->unchecked)
 		read_in_parallel(r, r->unchecked, BYTES_A_THREAD);
+	for (size_t i = 0; i < f->count; i++)
+		r->failed |= f->at[i].error == ENOMEM;
 	drop_vanished(f);
 	if (r->failed || r->stopped)
 		return r->failed ? finding_memory(why) : finding_stopped(why);

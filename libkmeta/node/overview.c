@@ -67,7 +67,7 @@ static bool info_take_election(struct kmeta_info *info, const struct quorum_stat
 	info_tame(info->voted_directory);
 	if (!state->lists_voters)
 		return true;
-	info->file_voters.at = calloc(count + 1, sizeof(*info->file_voters.at));
+	info->file_voters.at = array_new(count, sizeof(*info->file_voters.at));
 	if (!info->file_voters.at)
 		return false;
 	info->file_voters.known = true;
@@ -276,7 +276,7 @@ static enum kmeta_status take_log_voters(struct reader *r, const struct kmeta_im
 	struct kmeta_entity entity;
 	enum kmeta_status status;
 
-	voters->at = calloc(image->counts[KMETA_VOTER] + 1, sizeof(*voters->at));
+	voters->at = array_new(image->counts[KMETA_VOTER], sizeof(*voters->at));
 	if (!voters->at)
 		return finding_memory(r->why);
 	voters->known = image->counts[KMETA_VOTER] > 0;
@@ -293,7 +293,7 @@ static enum kmeta_status take_elected_voters(struct reader *r, const struct kmet
 	struct kmeta_info_voters *voters = &r->info->elected_voters;
 	const size_t count = image->electors.size / sizeof(int32_t);
 
-	voters->at = calloc(count + 1, sizeof(*voters->at));
+	voters->at = array_new(count, sizeof(*voters->at));
 	if (!voters->at)
 		return finding_memory(r->why);
 	voters->known = count > 0;

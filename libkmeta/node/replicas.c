@@ -4,6 +4,7 @@
 
 #include <stdlib.h>
 
+#include "base/buffer.h"
 #include "base/search.h"
 #include "base/wire.h"
 #include "record/encode.h"
@@ -70,7 +71,7 @@ bool replicas_list(struct replicas *r, struct disk_list disks)
 	for (size_t n = 0; n < disks.count; n++)
 		count += disks.at[n]->folders.count;
 	free(r->at);
-	r->at = calloc(count + 1, sizeof(*r->at));
+	r->at = array_new(count, sizeof(*r->at));
 	for (size_t n = 0; r->at && n < disks.count; n++) {
 		const struct folders *all = &disks.at[n]->folders;
 

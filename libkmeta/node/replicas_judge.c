@@ -26,16 +26,16 @@ static void read_removals(struct replicas *r, const struct disk *log)
 {
 	struct kmeta_source *source = NULL;
 	struct kmeta_fields fields = { 0 };
-	struct kmeta_finding ignored; /* then the history is not complete */
+	struct kmeta_finding why = { 0 }; /* then the history is not complete */
 	struct kmeta_dialect dialect;
 	struct kmeta_batch batch;
 	enum kmeta_status status = KMETA_FAILED;
 	int64_t next = 0;
 
 	if (log->files.segments.count && kmeta_dialect_init(&dialect, NULL))
-		status = kmeta_source_open(&source, log->info.address, NULL, &ignored);
+		status = kmeta_source_open(&source, log->info.address, NULL, &why);
 	while (status == KMETA_OK || status == KMETA_DAMAGED) {
-		status = kmeta_source_next(source, &batch, &ignored);
+		status = kmeta_source_next(source, &batch, &why);
 		if (status != KMETA_OK)
 			continue;
 		next = batch.base_offset == next || (!next && batch_is_start(&batch))
@@ -44,6 +44,7 @@ static void read_removals(struct replicas *r, const struct disk *log)
 		take_removals(r, &batch, &dialect, &fields);
 	}
 	r->has_all_history |= status == KMETA_END && next > 0;
+	r->removed.failed |= status == KMETA_FAILED && why.code == KMETA_OUT_OF_MEMORY;
 	kmeta_source_close(source);
 	kmeta_fields_release(&fields);
 }

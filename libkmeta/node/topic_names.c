@@ -5,6 +5,7 @@
  */
 #include <stdlib.h>
 
+#include "base/buffer.h"
 #include "base/search.h"
 #include "node/replicas.h"
 
@@ -164,7 +165,7 @@ static void name_unknown_topics(struct one_id all)
 
 bool replicas_name_topics(struct replicas *r, const struct kmeta_image *image)
 {
-	struct one_id unknown = { .at = calloc(r->count + 1, sizeof(struct replica *)) };
+	struct one_id unknown = { .at = array_new(r->count, sizeof(struct replica *)) };
 	bool room = unknown.at, has_cut = false;
 
 	for (struct replica *at = r->at; room && at < r->at + r->count; at++) {

@@ -341,8 +341,8 @@ static void put_phase(struct alter *a, struct acl_run *runs, size_t count)
 static void put_phases(struct alter *a, const struct acls *acls)
 {
 	struct byte_set open[PHASES] = { 0 };
-	struct acl *chosen = calloc(acls->count + 1, sizeof(*chosen));
-	struct acl_run *runs = calloc(acls->count + 1, sizeof(*runs));
+	struct acl *chosen = array_new(acls->count, sizeof(*chosen));
+	struct acl_run *runs = array_new(acls->count, sizeof(*runs));
 
 	for (enum acl_phase phase = 0; chosen && runs && phase < PHASES; phase++) {
 		size_t count = 0;

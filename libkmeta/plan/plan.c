@@ -206,6 +206,7 @@ void plan_join_last(struct plan *p)
 
 void plan_clear(struct plan *p)
 {
+	p->failed = plan_has_failed(p);
 	for (size_t n = 0; n < p->count; n++)
 		release_step(&p->steps[n]);
 	for (size_t n = 0; n < p->changes_count; n++) {

@@ -148,7 +148,7 @@ static bool make_model(struct model *m)
 		return false;
 	for (; m->count < q->count; m->count++) {
 		const struct folders *given = &q->disks.at[m->count]->folders;
-		struct folder *copy = calloc(given->count + 1, sizeof(*copy));
+		struct folder *copy = array_new(given->count, sizeof(*copy));
 
 		if (!copy)
 			return false;
@@ -334,7 +334,7 @@ static const struct kmeta_image *state_after(const struct model *m)
 	return m->is_emptied[newest] && !quorum_is_decisive(q) ? NULL : q->state;
 }
 
-static bool passes_partitions(const struct model *m, struct disk_list disks)
+static bool passes_partitions(const struct model *m, struct disk_list disks, bool *failed)
 {
 	const struct quorum *q = m->before;
 	const struct replica_basis basis = {
@@ -353,21 +353,22 @@ static bool passes_partitions(const struct model *m, struct disk_list disks)
 	    (!basis.image &&
 	     (q->state || q->state_doubt.code != KMETA_SOUND || has_waiting_nodes(m))))
 		return true;
-	passes = replicas_list(&after, disks) && replicas_judge(&after, &basis) &&
-	         keeps_partitions(&q->replicas, &after);
+	*failed = !replicas_list(&after, disks) || !replicas_judge(&after, &basis);
+	passes = !*failed && keeps_partitions(&q->replicas, &after);
 	replicas_release(&after);
 	return passes;
 }
 
-bool trial_passes(const struct plan *p, const struct quorum *q, struct trial_facts facts,
+bool trial_passes(struct plan *p, const struct quorum *q, struct trial_facts facts,
                   struct kmeta_buffer *order)
 {
 	struct model m = { .p = p, .before = q, .facts = facts };
 	struct quorum after = { 0 };
-	const bool passes = !plan_has_failed(p) && make_model(&m) &&
-	                    hold_trial_election(&after, &m) && passes_election(&m, &after, order) &&
-	                    passes_partitions(&m, after.disks);
+	bool failed = plan_has_failed(p) || !make_model(&m) || !hold_trial_election(&after, &m);
+	const bool passes = !failed && passes_election(&m, &after, order) &&
+	                    passes_partitions(&m, after.disks, &failed);
 
+	p->failed |= failed || (order && order->failed);
 	free(after.disks.at);
 	quorum_release(&(struct quorum){ .at = after.at,
 	                                 .standings = after.standings,

@@ -21,10 +21,10 @@ struct trial_facts {
 };
 
 /*
- * If the nodes may then start only in one order, it appends that to "order", which may be NULL. Without
- * memory, no plan passes.
+ * If the nodes may then start only in one order, it appends that to "order", which may be NULL. A lack
+ * of memory fails the plan: see plan_has_failed().
  */
-bool trial_passes(const struct plan *p, const struct quorum *q, struct trial_facts facts,
+bool trial_passes(struct plan *p, const struct quorum *q, struct trial_facts facts,
                   struct kmeta_buffer *order);
 
 #endif

@@ -66,6 +66,7 @@ void node_set_put(struct kmeta_buffer *out, const char *noun, const struct node_
 {
 	const size_t count = node_set_count(set);
 
+	out->failed |= set->ids.failed;
 	if (noun)
 		buffer_format(out, "%s%s ", noun, count == 1 ? "" : "s");
 	for (size_t i = 0; i < count; i++)

@@ -327,7 +327,7 @@ enum kmeta_status compare_nodes(struct node *nodes, size_t count, const char *di
 		               .count = count,
 		               .dialect = dialect,
 		               .watcher = watcher,
-		               .known.at = calloc(count * count + 1, sizeof(*c.known.at)),
+		               .known.at = array_new(count * count, sizeof(*c.known.at)),
 		               .why = why };
 
 	if (!c.known.at)

@@ -356,13 +356,13 @@ enum kmeta_status histories_find(struct histories *h, struct disk_list disks,
                                  struct kmeta_finding *why)
 {
 	const struct grouping g = { .disks = disks,
-		                    .of = calloc(disks.count + 1, sizeof(*g.of)),
-		                    .is_apart = calloc(disks.count * disks.count + 1, sizeof(bool)),
+		                    .of = array_new(disks.count, sizeof(*g.of)),
+		                    .is_apart = array_new(disks.count * disks.count, sizeof(bool)),
 		                    .why = why };
 	bool room;
 
-	*h = (struct histories){ .at = calloc(disks.count + 1, sizeof(*h->at)),
-		                 .of = calloc(disks.count + 1, sizeof(*h->of)) };
+	*h = (struct histories){ .at = array_new(disks.count, sizeof(*h->at)),
+		                 .of = array_new(disks.count, sizeof(*h->of)) };
 	room = h->at && h->of && g.of && g.is_apart && find_histories(h, &g);
 	free(g.of);
 	free(g.is_apart);

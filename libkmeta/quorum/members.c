@@ -310,7 +310,6 @@ static void take_partition_faults(struct reading_disks *r, size_t n)
 	verifier_report(&r->v, q->at[n]->address, &findings);
 	for (size_t i = 0; i < findings.count; i++)
 		findings_keep_copy(&s->faults, &findings.at[i]);
-	s->faults.failed |= findings.failed;
 	findings_release(&findings);
 	s->is_torn = is_only_torn(q->disks.at[n], s);
 	for (size_t i = 0; i < s->faults.count; i++)
@@ -335,9 +334,12 @@ static enum kmeta_status read_members(struct reading_disks *r, size_t count,
 	if (histories_find(&q->histories, q->disks, why) != KMETA_OK || !quorum_find_voters(q) ||
 	    quorum_judge_partitions(q, why) != KMETA_OK)
 		return finding_memory(why);
-	for (size_t n = 0; n < q->count; n++)
+	for (size_t n = 0; n < q->count; n++) {
 		take_partition_faults(r, n);
-	return KMETA_OK;
+		r->v.lacks_memory |= q->standings[n].faults.failed;
+	}
+	/* A verdict on some of the findings may be wrong. */
+	return r->v.lacks_memory ? finding_memory(why) : KMETA_OK;
 }
 
 /* The failure must name the caller's own copy of an address. */
@@ -359,12 +361,12 @@ enum kmeta_status quorum_read_disks(struct quorum *q, const char *const *paths, 
 		                          .report_context = q->findings_context,
 		                          .totals = &q->totals,
 		                          .why = &r.failure },
-		                   .nodes = calloc(count + 1, sizeof(*r.nodes)) };
+		                   .nodes = array_new(count, sizeof(*r.nodes)) };
 	enum kmeta_status status = verifier_begin(&r.v, &q->verifying);
 
-	q->disks.at = calloc(count + 1, sizeof(struct disk *));
-	q->at = calloc(count + 1, sizeof(struct kmeta_info *));
-	q->standings = calloc(count + 1, sizeof(*q->standings));
+	q->disks.at = array_new(count, sizeof(struct disk *));
+	q->at = array_new(count, sizeof(struct kmeta_info *));
+	q->standings = array_new(count, sizeof(*q->standings));
 	if (status != KMETA_OK)
 		*why = r.failure;
 	else if (!q->disks.at || !q->at || !q->standings || !r.nodes)

@@ -603,7 +603,7 @@ bool recovery_choose_leaders(struct recovery *s)
 			node_set_add(&e.blank, s->disks.at[n]->node.id);
 	}
 	node_set_sort(&e.nodes);
-	e.preferred = calloc(s->disks.count + 1, sizeof(*e.preferred));
+	e.preferred = array_new(s->disks.count, sizeof(*e.preferred));
 	node_set_sort(&e.active);
 	node_set_sort(&e.shown);
 	node_set_sort(&e.blank);

@@ -173,6 +173,7 @@ static enum kmeta_status check_leadership(struct recovery *s, struct kmeta_findi
 		status = finding_set(why, KMETA_BAD_ARGUMENT,
 		                     "%.*s (--force writes it nevertheless)", (int)obstacle.size,
 		                     obstacle.at);
+	s->text.failed |= obstacle.failed;
 	kmeta_buffer_release(&obstacle);
 	return status;
 }

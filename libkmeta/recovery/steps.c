@@ -260,6 +260,7 @@ static void step_start(struct planning *t)
 		buffer_text(
 			&step->text,
 			". Wait 10 seconds (broker.session.timeout.ms) before you create topics");
+	t->p->failed |= brokers.ids.failed;
 	node_set_release(&brokers);
 }
 

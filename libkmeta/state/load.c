@@ -202,7 +202,8 @@ static enum kmeta_status try_checkpoint(struct loader *l, const struct logdir_fi
 	    l->seam.time > l->point.value)
 		status = KMETA_END;
 	if (status == KMETA_DAMAGED ||
-	    (status == KMETA_FAILED && !l->stopped && l->why->system_error)) {
+	    (status == KMETA_FAILED && !l->stopped && l->why->system_error &&
+	     l->why->code != KMETA_OUT_OF_MEMORY)) {
 		l->why->code = KMETA_UNUSABLE_CHECKPOINT;
 		l->why->file = checkpoint->path;
 		status = load_report(l) ? KMETA_END : KMETA_FAILED;
