@@ -1,9 +1,11 @@
 #!/usr/bin/env python3
 # SPDX-License-Identifier: Apache-2.0
-"""answers.py FILE: asks the questions of a file of approved answers again, and prints that file with today's answers.
+"""answers.py FILE [LIBRARY]: asks the questions of a file of approved answers again, and prints that file with today's answers.
 
 A line "==== TITLE" begins a situation (see situations.py), and a line "$ COMMAND" is a question about it. To add one, write
-these lines, let KMETA_UPDATE_GOLDEN=1 fill in the answer, and read that as its person would. It works in the current directory."""
+these lines, let KMETA_UPDATE_GOLDEN=1 fill in the answer, and read that as its person would.
+With the LIBRARY of no_memory.c, each command must give its answer or fail. It works in the current directory."""
+import os
 import re
 import shutil
 import subprocess
@@ -15,6 +17,8 @@ import situations
 # What depends on the clock or the path, what all scripts have, and most of the longest name.
 LEFT_OUT = {r'(?<=; it was stopped) [^;\n]* ago': '', r'^#!/bin/sh\n.*?^#\n': '', r'^# ---- the same in every .*': '',
             r'^PLAN=\w+\n+': '', r't{40,}': lambda name: f't{{{len(name[0])}}}'}
+# The beginnings of verdicts, losses, steps and calls. A detail may be missing if memory is short.
+GIST = re.compile(r'^(?:clean|at risk|damaged|lost:|first:|then:|\trun |\(status).{0,25}', re.MULTILINE)
 
 
 def answer(command, home):
@@ -27,15 +31,39 @@ def answer(command, home):
     return f'{text}(status {done.returncode})\n'
 
 
-def main(path):
+def answers_without_memory(command, home, library):
+    """Yields one for each place that no earlier question has had a failure at."""
+    places = home.with_name('places')
+    places.touch()
+    while True:
+        with places.open('rb') as file:
+            count = file.read(1)
+            said = answer(f'export NO_MEMORY={places}; LD_PRELOAD={library} {command}', home)
+            if os.pread(file.fileno(), 1, 0) == count:
+                return
+        yield said
+
+
+def hold_without_memory(command, home, library):
+    if not re.match(r'kmeta-(info (?!-o json|server.log)|snapshot -n|diff)(?!.*\.tar)', command):
+        return
+    wanted = answer(command, home)
+    for said in answers_without_memory(command, home, library):
+        if GIST.findall(said) != GIST.findall(wanted) and not said.endswith('(status 2)\n'):
+            sys.exit(f'{command}: with too little memory, it says:\n{said}instead of:\n{wanted}')
+
+
+def main(path, library=None):
     home = Path('situation').resolve()
     for mark, line in re.findall(r'^(====|\$) (.*)', Path(path).read_text(), re.MULTILINE):
         print(mark, line)
-        if mark == '$':
-            print(answer(line, home))
-        else:
+        if mark == '====':
             shutil.rmtree(home, ignore_errors=True)
             situations.make(line, home)
+        elif library:
+            hold_without_memory(line, home, library)
+        else:
+            print(answer(line, home))
 
 
 if __name__ == '__main__':

@@ -49,6 +49,9 @@ run_script() {
 		|t/unclean.leader.election.enable=TRUE|1
 		t/unclean.leader.election.enable=true||0
 		t/unclean.leader.election.enable=false||1
+		t/unclean.leader.election.enable=false|t/unclean.leader.election.enable=FALSE|0
+		t/unclean.leader.election.enable=false|t/unclean.leader.election.enable=fal|1
+		t/unclean.leader.election.enable=false|t/unclean.leader.election.enable=maybe|1
 	END
 	between t/retention.ms=9 t/retention.ms=1
 	run_script

@@ -1,0 +1,85 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/*
+ * no_memory.c: a library to preload. It lets one allocation fail: the first whose callers are not yet in
+ * the file NO_MEMORY, to which it adds them. So runs of the same command fail at one place after the other.
+ */
+#include <errno.h>
+#include <execinfo.h>
+#include <fcntl.h>
+#include <stdatomic.h>
+#include <stdbool.h>
+#include <stdint.h>
+#include <stdlib.h>
+#include <sys/auxv.h>
+#include <sys/mman.h>
+#include <unistd.h>
+
+/* The first frames are those of this file. */
+enum { FRAMES = 5, SLOTS = 1 << 20, PROGRAM_MOST = 1 << 26 };
+
+/* NOLINTBEGIN(bugprone-reserved-identifier, cert-dcl37-c, cert-dcl51-cpp): the names of glibc */
+void *__libc_malloc(size_t size);
+void *__libc_calloc(size_t count, size_t size);
+void *__libc_realloc(void *at, size_t size);
+/* NOLINTEND(bugprone-reserved-identifier, cert-dcl37-c, cert-dcl51-cpp) */
+
+/* The first slot counts the failures. */
+static uint8_t *slots;
+static atomic_bool has_failed;
+
+__attribute__((constructor)) static void open_slots(void)
+{
+	const char *path = getenv("NO_MEMORY");
+	const int fd = path ? open(path, O_RDWR | O_CREAT, 0600) : -1;
+	void *frame;
+
+	/* Its first call allocates. */
+	backtrace(&frame, 1);
+	if (fd < 0 || ftruncate(fd, SLOTS) < 0)
+		abort();
+	slots = mmap(NULL, SLOTS, PROT_READ | PROT_WRITE, MAP_SHARED, fd, 0);
+	close(fd);
+}
+
+/* Only frames in the program count, since libraries lie elsewhere in each run. */
+static size_t slot_of(void *const *frames, int count)
+{
+	const uintptr_t program = getauxval(AT_PHDR);
+	size_t hash = 0;
+
+	for (int n = 0; n < count; n++)
+		if ((uintptr_t)frames[n] - program < PROGRAM_MOST)
+			hash = hash * 1000003 + (uintptr_t)frames[n] - program;
+	return 1 + hash % (SLOTS - 1);
+}
+
+__attribute__((noinline)) static bool fails(void)
+{
+	void *frames[FRAMES];
+	size_t slot;
+
+	if (!slots || has_failed)
+		return false;
+	slot = slot_of(frames, backtrace(frames, FRAMES));
+	if (slots[slot] || atomic_exchange(&has_failed, true))
+		return false;
+	slots[slot] = 1;
+	slots[0]++;
+	errno = ENOMEM;
+	return true;
+}
+
+void *malloc(size_t size)
+{
+	return fails() ? NULL : __libc_malloc(size);
+}
+
+void *calloc(size_t count, size_t size)
+{
+	return fails() ? NULL : __libc_calloc(count, size);
+}
+
+void *realloc(void *at, size_t size)
+{
+	return fails() ? NULL : __libc_realloc(at, size);
+}
