@@ -168,6 +168,14 @@ def the_next_producer_id_is_not_yet_given_out():
     assert 'newer than' in kmeta('node-1', replica(node(11, log), [5], producer=1000))
 
 
+def a_producer_in_a_snapshot_counts():
+    log = log_of([*state(), made.producer_ids(11, 1000)], [1])
+    broker = replica(node(11, log), [5, 5])
+    (broker / f'orders-0/{2:020}.log').touch()
+    made.write_producers(broker / 'orders-0', 1, 1000)
+    assert 'newer than' in kmeta(node(1, log), broker)
+
+
 def a_checkpoint_that_the_log_cannot_replace_stays():
     log = log_of([*state(), made.NO_OP], [1])
     ahead, late = with_checkpoint(1, log, len(log) + 3), node(1, name='late')

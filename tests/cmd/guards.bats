@@ -63,6 +63,10 @@ holds() {
 	holds
 }
 
+@test "a producer in a snapshot counts" {
+	holds
+}
+
 @test "a checkpoint that the log cannot replace stays" {
 	holds
 }

@@ -129,6 +129,11 @@ def write_folder(folder, uuid, starts):
         f'0\n{len(starts)}\n' + ''.join(f'{epoch} {offset}\n' for epoch, offset in starts.items()))
 
 
+def write_producers(folder, offset, producer):
+    entries = struct.pack('>iq38x', 1, producer)
+    (folder / f'{offset:020}.snapshot').write_bytes(struct.pack('>hI', 1, crc32c(entries)) + entries)
+
+
 def write_offsets(path, offsets):
     """`offsets` has one for each (topic, partition)."""
     lines = [f'{topic} {number} {offset}\n' for (topic, number), offset in offsets.items()]

@@ -1,9 +1,6 @@
 # SPDX-License-Identifier: Apache-2.0
 """varied_cluster.py: a cluster with more kinds of records and files than the model of Kafka can judge."""
-import struct
-
 import made_disks as made
-from hostile_log import crc32c
 from model_cluster import SEGMENT, Cluster, partition_of
 
 NAMES = ('t0', 't1', 't2', 't-changelog', '__consumer_offsets', '__transaction_state', '__remote_log_metadata', 't' * 249)
@@ -82,5 +79,4 @@ class VariedCluster(Cluster):
         for base in range(0, len(batches) or 1, 2):
             (folder / f'{base:020}.log').write_bytes(b''.join(batches[base:base + 2]))
             (folder / f'{base:020}.index').touch()
-        producers = struct.pack('>iq38x', 1, self.next_producer - 1)
-        (folder / f'{len(batches):020}.snapshot').write_bytes(struct.pack('>hI', 1, crc32c(producers)) + producers)
+        made.write_producers(folder, len(batches), self.next_producer - 1)
