@@ -19,6 +19,8 @@ LEFT_OUT = {r'(?<=; it was stopped) [^;\n]* ago': '', r'^#!/bin/sh\n.*?^#\n': ''
             r'^PLAN=\w+\n+': '', r't{40,}': lambda name: f't{{{len(name[0])}}}'}
 # The beginnings of verdicts, losses, steps and calls. A detail may be missing if memory is short.
 GIST = re.compile(r'^(?:clean|at risk|damaged|lost:|first:|then:|\trun |\(status).{0,25}', re.MULTILINE)
+# The commands that print these, and unpack nothing.
+HAS_GIST = r'kmeta-(?:info (?!-o json|server.log)|snapshot -n|diff)(?!.*\.tar)'
 
 
 def answer(command, home):
@@ -45,8 +47,6 @@ def answers_without_memory(command, home, library):
 
 
 def hold_without_memory(command, home, library):
-    if not re.match(r'kmeta-(info (?!-o json|server.log)|snapshot -n|diff)(?!.*\.tar)', command):
-        return
     wanted = answer(command, home)
     for said in answers_without_memory(command, home, library):
         if GIST.findall(said) != GIST.findall(wanted) and not said.endswith('(status 2)\n'):
@@ -55,15 +55,17 @@ def hold_without_memory(command, home, library):
 
 def main(path, library=None):
     home = Path('situation').resolve()
-    for mark, line in re.findall(r'^(====|\$) (.*)', Path(path).read_text(), re.MULTILINE):
-        print(mark, line)
-        if mark == '====':
+    for title, text in re.findall(r'^==== (.*)\n((?:(?!====).*\n)*)', Path(path).read_text(), re.MULTILINE):
+        commands = re.findall(rf'^\$ ({HAS_GIST if library else ""}.*)', text, re.MULTILINE)
+        print('====', title)
+        if commands:
             shutil.rmtree(home, ignore_errors=True)
-            situations.make(line, home)
-        elif library:
-            hold_without_memory(line, home, library)
-        else:
-            print(answer(line, home))
+            situations.make(title, home)
+        for command in commands:
+            if library:
+                hold_without_memory(command, home, library)
+            else:
+                print('$', command, end=f'\n{answer(command, home)}\n')
 
 
 if __name__ == '__main__':

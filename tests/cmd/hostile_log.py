@@ -69,7 +69,7 @@ def record(name, number):
 
 
 def batch(values, keys=None, offset=0, time=1700000000000, control=False, epoch=1):
-    records = b''
+    records = bytearray()
     for i, value in enumerate(values):
         key = varint(len(keys[i])) + keys[i] if keys else varint(-1)
         record = b'\x00' + varint(0) + varint(i) + key + varint(len(value)) + value + varint(0)

@@ -9,6 +9,7 @@ import re
 import subprocess
 import sys
 from collections import defaultdict
+from pathlib import Path
 
 sys.path.insert(0, os.path.join(os.path.dirname(__file__), '..', '..', 'python'))
 import kmeta
@@ -151,9 +152,15 @@ def paths(directory, _state):
     yield 'paths in history', re.findall('.*(?:there is no|nothing matches|no topic is|not a path).*', complaints), []
 
 
+def with_other_records(directories):
+    """Many nodes of the test data have the same log."""
+    return {tuple((path.name, path.read_bytes()) for path in sorted(Path(each).glob('*')) if path.suffix in ('.log', '.checkpoint')):
+            each for each in directories}.values()
+
+
 def main(question, *directories):
     asked = different = 0
-    for directory in directories:
+    for directory in directories if question == 'releases' else with_other_records(directories):
         loaded = run('image', '-o', 'json', directory)
         if loaded.returncode or loaded.stderr:
             continue
