@@ -154,8 +154,8 @@ def paths(directory, _state):
 
 def with_other_records(directories):
     """Many nodes of the test data have the same log."""
-    return {tuple((path.name, path.read_bytes()) for path in sorted(Path(each).glob('*')) if path.suffix in ('.log', '.checkpoint')):
-            each for each in directories}.values()
+    return {tuple((path.name, path.read_bytes()) for path in sorted(Path(each).iterdir())
+                  if path.suffix in ('.log', '.checkpoint')): each for each in directories}.values()
 
 
 def main(question, *directories):
