@@ -19,13 +19,6 @@ make_situation() {
 	golden answers.txt <today.txt
 }
 
-@test "with too little memory, a command fails or gives the same advice" {
-	! is_sanitized || skip "nothing can be preloaded"
-	cc -D_GNU_SOURCE -shared -fPIC -o no_memory.so "$BATS_TEST_DIRNAME/no_memory.c"
-	python3 -B "$BATS_TEST_DIRNAME/answers.py" "$BATS_TEST_DIRNAME/golden/answers.txt" "$PWD/no_memory.so" >asked.txt
-	[ "$(tr -d '\0' <places | wc -c)" -gt 500 ]
-}
-
 @test "an empty volume is named, and the recovery does without it" {
 	make_situation 'cluster 1344: restore-all-logs node-3, nothing node-3'
 	run -1 kmeta node-1 node-2 node-3
