@@ -57,9 +57,10 @@ void findings_keep_copy(struct findings *f, const struct kmeta_finding *finding)
 
 	if (copy.file && f->count < f->limit) {
 		copy.file = copied_name(f, copy.file);
-		f->failed |= !copy.file;
-		if (!copy.file)
+		if (!copy.file) {
+			f->failed = true;
 			return;
+		}
 	}
 	findings_keep(f, &copy);
 }

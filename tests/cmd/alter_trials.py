@@ -16,6 +16,7 @@ from collections import defaultdict
 from pathlib import Path
 
 from hostile_log import batch, compact, topic
+from made_disks import acl
 
 OPERATIONS = {'All': 2, 'Read': 3, 'Describe': 8}
 USERS = ['User:*', 'User:a', 'User:CN=o\'neil, "$HOME"\n`id` é']
@@ -33,9 +34,8 @@ def write(path, settings, acls):
         values.append(b'\x01\x04\x00' + (b'\x02' if resource == 't' else b'\x04') +
                       b''.join(compact(text.encode()) for text in (resource, name, value)) + b'\x00')
     for user, allows, operation, kind, name, is_prefixed in acls:
-        values.append(b'\x01\x12\x00' + struct.pack('>QQ', 9, len(values)) + bytes([{'topic': 2, 'group': 3}[kind]]) +
-                      compact(name.encode()) + bytes([3 + is_prefixed]) + compact(user.encode()) + compact(b'*') +
-                      bytes([OPERATIONS[operation], 2 + allows, 0]))
+        values.append(acl(struct.pack('>QQ', 9, len(values)), {'topic': 2, 'group': 3}[kind], name, 3 + is_prefixed, user, '*',
+                          OPERATIONS[operation], 2 + allows))
     Path(path).write_bytes(batch(values))
 
 

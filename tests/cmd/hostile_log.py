@@ -52,12 +52,12 @@ def config(name):
     return b'\x01\x04\x00\x04' + compact(b'1') + compact(key) + compact(value) + b'\x00'
 
 
-def quota(name):
+def quota(name, rate=1000):
     pairs = json.loads(name)
     entity = b''.join(compact(kind.encode()) + (b'\x00' if value is None else compact(value.encode())) + b'\x00'
                       for kind, value in pairs)
     return (b'\x01\x0e\x00' + unsigned(len(pairs) + 1) + entity + compact(b'producer_byte_rate') +
-            struct.pack('>d', 1000) + b'\x00\x00')
+            struct.pack('>d', rate) + b'\x00\x00')
 
 
 def record(name, number):

@@ -68,11 +68,6 @@ def producer_ids(node, next_id):
     return b'\x01\x0f\x00' + struct.pack('>iqq', node, 0, next_id) + b'\x00'
 
 
-def quota(entity, value):
-    parts = [compact(kind.encode()) + (b'\x00' if name is None else compact(name.encode())) + b'\x00' for kind, name in entity]
-    return b'\x01\x0e\x00' + array(parts) + compact(b'producer_byte_rate') + struct.pack('>d', value) + b'\x00\x00'
-
-
 def acl(uuid, *fields):
     """`fields` are kind and name of the resource, kind of pattern, principal, host, operation and permission."""
     values = (compact(field.encode()) if isinstance(field, str) else bytes([field]) for field in fields)

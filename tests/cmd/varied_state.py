@@ -1,9 +1,10 @@
 # SPDX-License-Identifier: Apache-2.0
 """varied_state.py: states between which kmeta-diff writes a script, with names and values that Kafka's tools do not all take."""
+import json
 import random
 
 import made_disks as made
-from hostile_log import batch
+from hostile_log import batch, quota
 
 TOPIC = 2
 TOPICS = ('a.b', 't', '__consumer_offsets', 'a b')
@@ -34,6 +35,6 @@ def random_state(lot, seed):
         setting = lot.choice(settings)
         setting = setting if kind == TOPIC or not setting.startswith(('retention', 'cleanup')) else f'log.{setting}'
         records.append(made.config(kind, resource, setting, lot.choice(VALUES)))
-    records += [made.quota(entity, lot.choice((1, 1.5, 1e15))) for entity in entities if lot.random() < 0.5]
+    records += [quota(json.dumps(entity), lot.choice((1, 1.5, 1e15))) for entity in entities if lot.random() < 0.5]
     records += [made.acl(lot.randbytes(16), *map(lot.choice, parts)) for _ in range(lot.randrange(5))]
     return batch(records)
