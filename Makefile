@@ -143,7 +143,7 @@ whatif := departure without restarts
 timeline := freeze kept_states timeline_find timeline_state timeline_changes timeline
 events := events_cause events_json events_partition events_downtime events_rules events_stop events_run events
 node   := side_text properties identity quorum_state small_files segment_scan folder_scan folder_files offsets collected \
-          unpack folders disk overview replicas topic_names folder_verdict replicas_judge strays evidence failures hiding messages output
+          unpack folders disk overview replicas topic_names guard folder_verdict replicas_judge strays evidence failures hiding messages output
 stat   := stat_times stat
 check  := loss check_index check_file check_quorum check_side_files check_companions \
           left_behind compare_checkpoint known_nodes start_stops start_rules start_replay \

@@ -277,6 +277,7 @@ static enum kmeta_status verify_addresses(struct common *c, struct kmeta_finding
 		if (has_read_all(v, &q, status, why) && c->different && !c->quiet)
 			verify_find_steps(v, &q, (const char *const *)paths, c->operands_count);
 		progress_hide(&c->progress);
+		verify_complete_verdict(v, &q);
 		verify_print_summary(v, totals);
 		/* Only for text: the JSON summary has the number of findings. */
 		if (v->format == VERIFY_TEXT)

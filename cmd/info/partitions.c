@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* partitions.c: kmeta-info --partitions: compares partition directories with the state. */
+#include "base/finding.h"
 #include "info.h"
 
 /* True for temporary states, which the broker ends by itself. */
@@ -54,6 +55,25 @@ static void put_partition_steps(struct info *i, bool has_strays)
 		output_step(&i->common.out, &i->plan, n, i->verbose);
 }
 
+/* The state of a damaged log is that of some moment in the past. False: it is such a state. */
+static bool take_damage(struct info *i, struct kmeta_finding *why)
+{
+	bool is_damaged = false;
+
+	for (size_t n = 0; n < i->q.count; n++)
+		is_damaged |=
+			i->q.at[n]->damage[0] ||
+			verdict_is_damaged(&i->q.standings[n].verdict, &i->q.standings[n].totals);
+	if (!is_damaged)
+		return true;
+	finding_set(why, KMETA_MISSING_RECORDS, "%.*s", (int)i->q.headline.size, i->q.headline.at);
+	if (i->q.at[i->q.histories.at->newest]->damage[0])
+		return false;
+	common_say(&i->common, why);
+	i->common.different = true;
+	return true;
+}
+
 enum kmeta_status info_print_partitions(struct info *i, struct kmeta_finding *why)
 {
 	const struct replicas *all = &i->q.replicas;
@@ -65,6 +85,8 @@ enum kmeta_status info_print_partitions(struct info *i, struct kmeta_finding *wh
 		*why = i->q.state_doubt;
 		return KMETA_FAILED;
 	}
+	if (!take_damage(i, why))
+		return KMETA_FAILED;
 	for (size_t n = 0;
 	     room && n < all->count + all->missing_count && output_drain(&i->common.out); n++) {
 		has_strays |= !is_usual(replica_at(all, n)->verdict);

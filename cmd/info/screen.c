@@ -465,15 +465,6 @@ static void put_elections(struct info *i)
 	for (size_t n = 0; n < i->q.count; n++)
 		if (i->q.standings[n].electors)
 			put_candidate(i, n);
-	if (i->q.loss && i->q.has_order) {
-		SAY(i, "to elect the newest log: ");
-		quorum_put_order(&i->q, &i->common.out.buffer);
-		SAY(i, "\n");
-	}
-	if (i->q.loss && i->q.majority > 1)
-		SAY(i,
-		    "if only some are up: fewer than %zu elect nobody, and any %zu elect the newest log among them\n",
-		    i->q.majority, i->q.majority);
 }
 
 void info_print_table(struct info *i)

@@ -1,5 +1,10 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* settings.c: prints whether Kafka takes settings, where no disk is judged with them. */
+#include <dirent.h>
+#include <libgen.h>
+#include <stdlib.h>
+#include <unistd.h>
+
 #include "base/path.h"
 #include "base/quote.h"
 #include "check/config_verdict.h"
@@ -13,7 +18,35 @@ struct settings_answer {
 	release_set taking;
 	struct kmeta_buffer verdict;
 	const struct kmeta_finding *obstacle; /* NULL: some release takes them */
+	const char *unmounted; /* a log directory whose volume is not there; may be NULL */
 };
+
+static bool is_empty_directory(const char *path)
+{
+	DIR *stream = opendir(path);
+	const struct dirent *entry = NULL;
+
+	while (stream && (entry = readdir(stream)) &&
+	       (!strcmp(entry->d_name, ".") || !strcmp(entry->d_name, "..")))
+		continue;
+	if (stream)
+		closedir(stream);
+	return stream && !entry;
+}
+
+/* A mount point stays, and is empty. The paths of a pipe are those of another host or a container. */
+static const char *find_unmounted(const struct config *config)
+{
+	for (const char *at = NULL; config->path && (at = config_next_directory(config, at));) {
+		char *copy = access(at, F_OK) < 0 ? strdup(at) : NULL;
+		const bool is_empty = copy && is_empty_directory(dirname(copy));
+
+		free(copy);
+		if (is_empty)
+			return at;
+	}
+	return NULL;
+}
 
 static void write_settings_verdict(struct settings_answer *a)
 {
@@ -27,10 +60,17 @@ static void write_settings_verdict(struct settings_answer *a)
 		buffer_format(&a->verdict, "cannot start: %s", a->obstacle->message);
 		return;
 	}
+	if (a->unmounted) {
+		buffer_format(
+			&a->verdict,
+			"not checked: the log directory %s is not here, and the directory above it is empty",
+			quote_path(a->unmounted).at);
+		return;
+	}
 	buffer_text(&a->verdict, a->findings.count ? "settings accepted, with remarks: "
 	                                           : "settings accepted: ");
 	verdict_put_releases(&a->verdict, release_series(range.first), release_series(range.last));
-	buffer_text(&a->verdict, " can read them; the disk, keys and logins are not checked");
+	buffer_text(&a->verdict, " can read them; no disk was looked at, nor keys and logins");
 }
 
 static void advise_on_settings(struct plan *p, const struct settings_answer *a)
@@ -40,6 +80,12 @@ static void advise_on_settings(struct plan *p, const struct settings_answer *a)
 
 	if (a->obstacle) {
 		plan_add(p, -1, "correct the settings, and change nothing on the disk");
+		return;
+	}
+	if (a->unmounted) {
+		plan_add(
+			p, -1,
+			"see whether its volume is mounted, and format nothing unless the node is new");
 		return;
 	}
 	plan_add(p, -1, "to check the disk too, name its volume or a copy as DIR");
@@ -91,16 +137,21 @@ static void print_settings_json(struct info *i, const struct settings_answer *a)
 
 static void print_settings_alone(struct info *i, const struct config *config, bool only_refusal)
 {
-	struct settings_answer a = { .config = config, .findings.limit = SIZE_MAX };
+	struct settings_answer a = { .config = config,
+		                     .findings.limit = SIZE_MAX,
+		                     .unmounted =
+		                             config->is_operand ? find_unmounted(config) : NULL };
 
 	a.taking = config_verdict(config, CONFIG_USUAL, &a.findings);
-	if (!a.findings.failed && (!only_refusal || a.findings.severities[KMETA_ERROR])) {
+	if (!a.findings.failed &&
+	    (!only_refusal || a.unmounted || a.findings.severities[KMETA_ERROR])) {
 		write_settings_verdict(&a);
 		advise_on_settings(&i->plan, &a);
 		(i->format == PLAN_AS_JSON ? print_settings_json : print_settings_text)(i, &a);
 		i->outputs++;
 	}
 	i->common.different |= a.obstacle != NULL;
+	i->common.trouble |= a.unmounted != NULL;
 	i->common.out.buffer.failed |=
 		a.findings.failed || a.verdict.failed || plan_has_failed(&i->plan);
 	plan_release(&i->plan);

@@ -8,15 +8,17 @@
 /* A verdict or a cure that rests on some of the findings may be wrong. */
 static bool has_all_findings(const struct verify *v)
 {
-	return v->library.checks == KMETA_CHECK_ALL && !v->library.findings_limit;
+	return v->library.checks == KMETA_CHECK_ALL && !v->library.checksum_only &&
+	       !v->library.findings_limit;
 }
 
-static bool are_directories(const struct quorum *q)
+static bool are_whole_directories(const struct verify *v, const struct quorum *q)
 {
-	for (size_t n = 0; n < q->count; n++)
-		if (!q->disks.at[n]->is_directory)
+	for (size_t n = 0; n < q->opened; n++)
+		if (!q->disks.at[n]->is_directory ||
+		    v->library.points[q->standings[n].number].kind != KMETA_POINT_END)
 			return false;
-	return q->has_standings && q->count == q->opened;
+	return q->opened && (!q->has_standings || q->count == q->opened);
 }
 
 /* That no majority is given is no fault: people compare any two disks. */
@@ -35,7 +37,7 @@ static void report_risk(struct verify *v, struct quorum *q)
 
 enum kmeta_status verify_conclude(struct verify *v, struct quorum *q, struct kmeta_finding *why)
 {
-	if (!has_all_findings(v) || !are_directories(q))
+	if (!has_all_findings(v) || !q->has_standings || !are_whole_directories(v, q))
 		return KMETA_OK;
 	if (quorum_conclude(q, why) != KMETA_OK)
 		return KMETA_FAILED;
@@ -46,6 +48,17 @@ enum kmeta_status verify_conclude(struct verify *v, struct quorum *q, struct kme
 	v->verdict.headline = kmeta_buffer_bytes(&q->headline);
 	report_risk(v, q);
 	return KMETA_OK;
+}
+
+void verify_complete_verdict(struct verify *v, struct quorum *q)
+{
+	if (v->verdict.headline.size)
+		return;
+	q->headline.size = 0;
+	verdict_put(&q->headline, &v->verdict, &q->totals);
+	quorum_complete_headline(q, &q->headline);
+	v->verdict.headline = kmeta_buffer_bytes(&q->headline);
+	v->common.out.buffer.failed |= q->headline.failed;
 }
 
 /* kmeta-verify prints no script, and kmeta-info takes only some of its options. */
@@ -93,6 +106,7 @@ static void find_steps_again(struct verify *v, const char *const *paths, size_t 
 	struct kmeta_finding ignored; /* the findings have said it */
 
 	q.verifying.checks = KMETA_CHECK_ALL;
+	q.verifying.checksum_only = false;
 	q.verifying.findings_limit = 0;
 	q.verifying.judged = NULL;
 	if ((count == 1 || v->library.checks & KMETA_CHECK_NODES) &&
@@ -103,9 +117,9 @@ static void find_steps_again(struct verify *v, const char *const *paths, size_t 
 
 void verify_find_steps(struct verify *v, struct quorum *q, const char *const *paths, size_t count)
 {
-	if (!are_directories(q))
+	if (!are_whole_directories(v, q))
 		return;
-	if (has_all_findings(v))
+	if (has_all_findings(v) && q->has_standings)
 		put_steps(v, q);
 	else
 		find_steps_again(v, paths, count);

@@ -45,6 +45,9 @@ void verify_prometheus(struct verify *v);
 /* Takes the verdict of the first screen, if the options have left nothing out. FAILED: out of memory. */
 enum kmeta_status verify_conclude(struct verify *v, struct quorum *q, struct kmeta_finding *why);
 
+/* Adds the damaged disks that the verdict does not name, and the nodes that must not start. */
+void verify_complete_verdict(struct verify *v, struct quorum *q);
+
 /* Reads the disks again only if the options have left something out. */
 void verify_find_steps(struct verify *v, struct quorum *q, const char *const *paths, size_t count);
 void verify_print_summary(struct verify *v, const struct kmeta_verify_totals *t);

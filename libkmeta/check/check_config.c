@@ -2,6 +2,7 @@
 /* check_config.c: holds the settings of a server against its disk. */
 #include "check/check_config.h"
 
+#include <stdio.h>
 #include <stdlib.h>
 
 #include "base/buffer.h"
@@ -94,25 +95,51 @@ static void check_configured_role(struct config_check *c)
 			"the quorum is static (kraft.version 0), but the settings lack controller.quorum.voters");
 }
 
-static void check_configured_port(struct config_check *c, int32_t port, const char *source)
+struct kmeta_bytes config_controller_host(const struct config *config)
 {
-	if (port >= 0 && c->config->controller_port >= 0 && port != c->config->controller_port)
-		CONTRADICT(c, KMETA_ODD_SETTINGS,
-		           "its controller listener has port %d, but %s has port %d for it",
-		           c->config->controller_port, source, port);
+	struct kmeta_bytes host = config->controller;
+
+	while (host.size && host.data[--host.size] != ':')
+		continue;
+	return bytes_are(host, "0.0.0.0") || bytes_are(host, "[::]") ? bytes_of("") : host;
+}
+
+/* With several listeners, the log may have them in another order. */
+bool config_has_moved(const struct config *config, const struct kmeta_info_voter *voter)
+{
+	struct kmeta_bytes host = config_controller_host(config), list = bytes_of(voter->endpoints);
+	char end[sizeof(voter->endpoints)];
+	size_t size;
+
+	if (config->controller_port <= 0 || !list.size)
+		return false;
+	/* The log has an address of IPv6 without brackets. */
+	if (host.size > 2 && *host.data == '[')
+		host = (struct kmeta_bytes){ host.data + 1, host.size - 2 };
+	snprintf(end, sizeof(end), "%s%.*s:%d", host.size ? "/" : "", (int)host.size,
+	         host.size ? (const char *)host.data : "", config->controller_port);
+	for (size = strlen(end); list.size;) {
+		const struct kmeta_bytes one = config_part(&list, ' ');
+
+		if (one.size >= size &&
+		    config_is_word((struct kmeta_bytes){ one.data + one.size - size, size },
+		                   bytes_of(end)))
+			return false;
+	}
+	return true;
 }
 
 static void check_recorded_voter(struct config_check *c, const struct kmeta_info_voter *voter)
 {
-	const char *colon = strrchr(voter->endpoints, ':');
-
 	if (c->config->roles == 1u << KMETA_AS_BROKER)
 		CONTRADICT(c, KMETA_ODD_SETTINGS,
 		           "the log has node %d as a voter, but process.roles lacks controller",
 		           voter->id);
-	/* With several listeners, the log may have them in another order. */
-	if (colon && !strchr(voter->endpoints, ' '))
-		check_configured_port(c, (int32_t)strtol(colon + 1, NULL, 10), "the log");
+	if (config_has_moved(c->config, voter))
+		CONTRADICT(c, KMETA_ODD_SETTINGS,
+		           "its controller listener is at %.*s, but the log has %s for it",
+		           (int)c->config->controller.size,
+		           (const char *)c->config->controller.data, voter->endpoints);
 }
 
 static void check_configured_voters(struct config_check *c, const struct configs *configs)
@@ -127,8 +154,12 @@ static void check_configured_voters(struct config_check *c, const struct configs
 	if (recorded->known)
 		return;
 	/* For the only voter, the rules of the settings make it an error. */
-	if (own.size > sizeof(int32_t))
-		check_configured_port(c, c->config->voter_port, "controller.quorum.voters");
+	if (own.size > sizeof(int32_t) && c->config->voter_port >= 0 &&
+	    c->config->controller_port >= 0 && c->config->voter_port != c->config->controller_port)
+		CONTRADICT(
+			c, KMETA_ODD_SETTINGS,
+			"its controller listener has port %d, but controller.quorum.voters has port %d for it",
+			c->config->controller_port, c->config->voter_port);
 	for (const struct config *other = configs->at; own.size && other < c->config; other++)
 		if (other->voters.size &&
 		    kmeta_bytes_compare(own, kmeta_buffer_bytes(&other->voters))) {

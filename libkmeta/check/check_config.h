@@ -16,6 +16,12 @@ struct config_judge {
 	void *context;
 };
 
+/* Returns the host that the settings give a controller. Empty: it listens on all, or is unknown. */
+struct kmeta_bytes config_controller_host(const struct config *config);
+
+/* True if the settings give a voter another address than the log has for it. */
+bool config_has_moved(const struct config *config, const struct kmeta_info_voter *voter);
+
 /* The disk needs DISK_LOG. Does nothing if no config is for it. FAILED: out of memory. */
 KMETA_CHECKED enum kmeta_status check_config(const struct config_judge *judge,
                                              const struct disk *disk, struct kmeta_finding *why);

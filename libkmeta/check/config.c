@@ -119,8 +119,11 @@ static void take_controller_port(struct config *config)
 		     list.size;) {
 			struct kmeta_bytes listener = config_part(&list, ',');
 
-			if (config_is_word(config_part(&listener, ':'), name))
-				config->controller_port = port_at_end(listener);
+			if (!config_is_word(config_part(&listener, ':'), name) || listener.size < 2)
+				continue;
+			config->controller = (struct kmeta_bytes){ listener.data + strlen("//"),
+				                                   listener.size - strlen("//") };
+			config->controller_port = port_at_end(listener);
 		}
 }
 
@@ -322,6 +325,16 @@ bool configs_apply(struct configs *configs, const char *const *addresses, size_t
 		options->static_voters_count = configs->at[i].voters.size / sizeof(int32_t);
 	}
 	return true;
+}
+
+size_t configs_count_directories(const struct configs *configs, int32_t node)
+{
+	const struct config *config = configs && node >= 0 ? configs_of_node(configs, node) : NULL;
+	size_t count = 0;
+
+	for (const char *at = NULL; config && (at = config_next_directory(config, at));)
+		count++;
+	return count;
 }
 
 uint16_t configs_min_isr(const struct configs *configs)

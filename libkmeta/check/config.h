@@ -21,10 +21,11 @@ struct config {
 	/* Each with a NUL. The first one is for the metadata log. Empty: unknown. */
 	struct kmeta_buffer directories;
 
-	bool lacks_voters;          /* controller.quorum.voters is not set */
-	struct kmeta_buffer voters; /* their ids as int32_t, sorted. Empty: none, or unknown */
-	int32_t voter_port;         /* that of this node among them; -1: unknown */
-	int32_t controller_port;    /* of its first controller listener; -1: unknown */
+	bool lacks_voters;             /* controller.quorum.voters is not set */
+	struct kmeta_buffer voters;    /* their ids as int32_t, sorted. Empty: none, or unknown */
+	int32_t voter_port;            /* that of this node among them; -1: unknown */
+	int32_t controller_port;       /* of its first controller listener; -1: unknown */
+	struct kmeta_bytes controller; /* HOST:PORT of that, in "text". Empty: unknown */
 };
 
 /* Begin with { 0 }. */
@@ -68,6 +69,9 @@ KMETA_CHECKED bool configs_apply(struct configs *configs, const char *const *add
 /* NULL: there is none. */
 const struct config *configs_of_address(const struct configs *configs, const char *address);
 const struct config *configs_of_node(const struct configs *configs, int32_t node);
+
+/* Returns how many directories the settings of a node name. 0: they are unknown. "configs" may be NULL. */
+size_t configs_count_directories(const struct configs *configs, int32_t node);
 
 /* Returns the highest min.insync.replicas. 0: none sets it. */
 uint16_t configs_min_isr(const struct configs *configs);

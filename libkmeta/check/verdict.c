@@ -46,8 +46,7 @@ static const char *const verdict_risks[KMETA_CODE_COUNT] = {
 		"meta.properties has the wrong node id, so a start puts the partitions aside",
 	[KMETA_STRAY_PARTITION] = "a start puts partitions with records aside, or deletes them",
 	[KMETA_PUT_ASIDE] = "a broker has put partitions with records aside",
-	[KMETA_MISSING_PARTITION] =
-		"partitions with records are gone, and a start serves them empty",
+	[KMETA_MISSING_PARTITION] = "replicas that may lead lack acknowledged records",
 	[KMETA_ODD_PARTITION_FILE] =
 		"a file with an odd name in the folder of a partition stops the broker",
 	[KMETA_PARTITION_TWICE] = "a partition is in two log directories, which stops the broker",

@@ -372,6 +372,16 @@ bool disk_has_records(const struct disk *d)
 	       (checkpoints->count && checkpoints->at[checkpoints->count - 1].offset);
 }
 
+bool disk_is_beside(const struct disk *disk, const struct disk *other)
+{
+	return other->home && strcmp(other->home, disk->home) != 0 && disk->node.id >= 0 &&
+	       other->node.id == disk->node.id && !(disk->metadata && other->metadata) &&
+	       !strcmp(other->node.cluster_id, disk->node.cluster_id) &&
+	       !(disk->node.has_directory_id &&
+	         !memcmp(other->node.directory_id, disk->node.directory_id,
+	                 sizeof(disk->node.directory_id)));
+}
+
 void info_put_name(struct kmeta_buffer *out, const struct kmeta_info *info)
 {
 	if (info->node_id >= 0)
@@ -405,15 +415,6 @@ const struct disk *disk_list_find(struct disk_list disks, int32_t id)
 	return found;
 }
 
-bool disk_list_is_blank(struct disk_list disks, int32_t id)
-{
-	for (size_t n = 0; n < disks.count; n++)
-		if (disks.at[n]->node.id == id &&
-		    (disks.at[n]->folders.count || disk_has_records(disks.at[n])))
-			return false;
-	return disk_list_find(disks, id);
-}
-
 const struct disk *disk_list_main(struct disk_list disks, const struct disk *disk)
 {
 	const struct disk *with_log =
@@ -423,6 +424,23 @@ const struct disk *disk_list_main(struct disk_list disks, const struct disk *dis
 	                       !strcmp(with_log->node.cluster_id, disk->node.cluster_id)
 	               ? with_log
 	               : NULL;
+}
+
+static size_t count_given(struct disk_list disks, const struct node_set *nodes)
+{
+	size_t given = 0;
+
+	for (size_t n = 0; n < node_set_count(nodes); n++)
+		given += disk_list_find(disks, node_set_ids(nodes)[n]) != NULL;
+	return given;
+}
+
+bool disk_list_is_final(struct disk_list disks, const struct node_set *voters,
+                        const struct node_set *brokers)
+{
+	return count_given(disks, voters) > node_set_count(voters) / 2 ||
+	       (brokers && node_set_count(brokers) &&
+	        count_given(disks, brokers) == node_set_count(brokers));
 }
 
 void disk_list_release(struct disk_list *disks)

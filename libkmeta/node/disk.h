@@ -9,6 +9,7 @@
 #include "log/logdir.h"
 #include "node/folders.h"
 #include "node/quorum_state.h"
+#include "print/names.h"
 
 /* The first offset of an epoch. */
 struct check_epoch {
@@ -58,6 +59,8 @@ struct disk {
 	/* Set these before DISK_LOG. */
 	uint16_t min_isr; /* of server.properties; 0: unknown */
 	bool keeps_state, skips_causes;
+
+	size_t configured; /* how many directories the settings of its node name; 0: unknown */
 
 	/* From the small files. */
 	struct kmeta_node node;       /* its id is -1 without a usable meta.properties */
@@ -124,6 +127,15 @@ void disk_free(struct disk *disk);
 /* True if it has a segment with bytes, or a checkpoint after offset 0; or if it is a file. */
 bool disk_has_records(const struct disk *disk);
 
+/* True if it has a log and no partition, although that log gives its node some. Needs "in_state". */
+static inline bool disk_is_log_alone(const struct disk *disk)
+{
+	return disk->in_state.is_copy && disk_has_records(disk);
+}
+
+/* True for another log directory of the same node, and false for a copy of this one. */
+bool disk_is_beside(const struct disk *disk, const struct disk *other);
+
 /* Returns the path of one of its files below the log directory, or NULL. The caller frees it. */
 char *disk_name_of(const struct disk *disk, const char *path);
 
@@ -146,11 +158,15 @@ KMETA_CHECKED enum kmeta_status disk_list_open(struct disk_list *disks, const ch
 /* Returns the log directory of a node, best the one with its metadata log. NULL: none was given. */
 const struct disk *disk_list_find(struct disk_list disks, int32_t id);
 
-/* True if disks of the node are given, and none has a record or a partition, as after formatting. */
-bool disk_list_is_blank(struct disk_list disks, int32_t id);
-
 /* Returns the disk with the metadata log of the node, if "disk" is another of its log directories. */
 const struct disk *disk_list_main(struct disk_list disks, const struct disk *disk);
+
+/*
+ * True if the newest log of these disks is final: they are those of a majority of the voters, or of all
+ * brokers, which act only on what their own logs have. "brokers" may be NULL.
+ */
+bool disk_list_is_final(struct disk_list disks, const struct node_set *voters,
+                        const struct node_set *brokers);
 
 /* Frees the disks and the array. */
 void disk_list_release(struct disk_list *disks);

@@ -26,6 +26,9 @@ enum folder_file folder_file_of(const char *name, int64_t *offset)
 	const struct kmeta_bytes number = { (const uint8_t *)name, strcspn(name, ".") };
 	const char *suffix = strrchr(name, '.');
 
+	if (number.size == DIGITS && !strcmp(name + DIGITS, ".log.swap") &&
+	    side_text_number(number, 0, INT64_MAX, offset))
+		return FOLDER_FILE_SWAP;
 	for (size_t i = 0; suffix && i < sizeof(kinds) / sizeof(kinds[0]); i++) {
 		if (strcmp(suffix, kinds[i].suffix) != 0)
 			continue;
@@ -44,6 +47,8 @@ struct segment *folder_scan_add(struct folder_scan *scan, enum folder_file kind,
 	struct segment *at;
 
 	scan->has_remains |= kind != FOLDER_FILE_OTHER;
+	if (kind == FOLDER_FILE_SWAP && (!scan->swap_start || offset < scan->swap_start))
+		scan->swap_start = offset_after(offset);
 	if (kind != FOLDER_FILE_SEGMENT && kind != FOLDER_FILE_INDEX)
 		return NULL;
 	at = array_room(scan->segments, &scan->capacity, scan->count + 1, sizeof(*at));
@@ -180,7 +185,9 @@ struct folder_end folder_scan_tail(const struct folder_scan *scan)
 	end.has_remains = !scan->count && scan->has_remains;
 	if (!scan->count)
 		return end;
-	end.start = scan->segments->base;
+	end.start = scan->swap_start && scan->swap_start <= scan->segments->base
+	                    ? scan->swap_start - 1
+	                    : scan->segments->base;
 	for (size_t n = 0; n < scan->count; n++)
 		end.bytes += scan->segments[n].size;
 	end_at_batch(&end, find_last_batch(scan, scan->count),

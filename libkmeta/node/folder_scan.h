@@ -34,6 +34,7 @@ struct folder_ends {
 enum folder_file {
 	FOLDER_FILE_OTHER,
 	FOLDER_FILE_SEGMENT,
+	FOLDER_FILE_SWAP, /* a compacted segment, which gets its name at the next start */
 	FOLDER_FILE_INDEX,
 	FOLDER_FILE_PRODUCERS,
 	FOLDER_FILE_COMPANION, /* another index */
@@ -54,6 +55,7 @@ struct folder_scan {
 	size_t count, capacity;
 	int64_t producers_offset; /* one more than that of the newest producer snapshot; 0: none */
 	int64_t producer_id;      /* the highest in it */
+	int64_t swap_start;       /* one more than the lowest offset of FOLDER_FILE_SWAP; 0: none */
 	bool has_remains, failed;
 };
 

@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* folder_verdict.c: gives each folder its verdict, and has the words for it. */
+/* folder_verdict.c: says what each folder shows by itself beside a state, and has the words for it. */
 #include <stdlib.h>
 
-#include "node/replicas.h"
+#include "node/guard.h"
 #include "node/small_files.h"
 #include "print/scalar.h"
 #include "record/decode.h"
@@ -78,26 +78,6 @@ static int64_t find_next_producer_id(const struct kmeta_image *state)
 	return status == KMETA_FAILED ? -1 : next < 0 ? 0 : next;
 }
 
-/* Returns the id of the log directory that the state has for the node's replica, or NULL. */
-static const uint8_t *directory_in_state(const struct partition *partition,
-                                         const struct kmeta_node *node, struct partition_room *room)
-{
-	const uint8_t *directory;
-
-	return node->has_directory_id &&
-	                       partition_finds_replica(partition, node->id, room, &directory) &&
-	                       directory_is_real(directory)
-	               ? directory
-	               : NULL;
-}
-
-static bool may_lead(const struct partition *partition, int32_t id)
-{
-	return partition_lists(partition, PARTITION_ISR, id) ||
-	       partition_lists(partition, PARTITION_ELR, id) ||
-	       partition_lists(partition, PARTITION_LAST_KNOWN_ELR, id);
-}
-
 static void take_other_id(struct replica *replica, const uint8_t *id)
 {
 	replica->has_other_id = true;
@@ -107,18 +87,11 @@ static void take_other_id(struct replica *replica, const uint8_t *id)
 static void take_partition(struct replica *replica, const struct partition *partition)
 {
 	replica->state_epoch = partition->leader_epoch;
-	replica->may_lead = may_lead(partition, replica->disk->node.id);
 	replica->is_only_replica =
 		partition_numbers(partition, PARTITION_REPLICAS).size == sizeof(int32_t);
 }
 
 /* ---- a folder ---- */
-
-static int32_t highest_epoch_of(const struct folder *folder)
-{
-	return folder->listed_epoch > folder->tail.epoch ? folder->listed_epoch
-	                                                 : folder->tail.epoch;
-}
 
 /* A copy of the small files does not tell. */
 static bool may_have_records(const struct folder *folder)
@@ -127,15 +100,9 @@ static bool may_have_records(const struct folder *folder)
 	       (folder->tail.offset < 0 ? folder->has_id : folder_has_records(folder));
 }
 
-/* A broker drops a topic as soon as its own log removes it, so one that this log lacks too is lost. */
-static bool is_topic_lost(const struct replicas *r, const struct replica *replica)
+static bool is_topic_lost(const struct replica *replica)
 {
-	const struct disk *own = disk_list_find(r->disks, replica->disk->node.id);
-
-	if (replica->is_copy || replica->fate == TOPIC_KNOWN)
-		return false;
-	return replica->is_used || replica->fate == TOPIC_LOST ||
-	       (replica->fate == TOPIC_UNKNOWN && !(own && disk_has_topic(own, replica->topic_id)));
+	return !replica->is_copy && replica->fate != TOPIC_KNOWN && !replica->is_deleted;
 }
 
 static enum folder_verdict verdict_by_ending(const struct replica *replica, bool has_log)
@@ -155,19 +122,20 @@ static enum folder_verdict verdict_on_replica(const struct replicas *r, struct r
 	const struct folder *folder = replica->folder;
 	const struct kmeta_node *node = &replica->disk->node;
 	struct partition_room room;
-	const uint8_t *directory = directory_in_state(partition, node, &room);
+	const uint8_t *directory;
 
 	if (replica_lacks_id(replica) && (folder->has_id || folder->tail.bytes))
 		return folder->has_id ? FOLDER_WRONG_ID : FOLDER_WITHOUT_ID;
 	if (replicas_find_twin(r->disks, replica->disk, folder))
 		return FOLDER_TWICE;
 	if (is_decisive && replica->is_newer)
-		return highest_epoch_of(folder) > partition->leader_epoch ? FOLDER_NEWER_EPOCH
-		                                                          : FOLDER_NEWER_PRODUCER;
+		return folder_last_epoch(folder) > partition->leader_epoch ? FOLDER_NEWER_EPOCH
+		                                                           : FOLDER_NEWER_PRODUCER;
 	if (folder->tail.offset >= 0 && folder->tail.offset < replica->watermark &&
-	    !replica->is_displaced && replica->may_lead)
+	    !replica->is_displaced && guard_may_lead(partition, node->id))
 		return FOLDER_SHORTENED;
-	if (!directory || !memcmp(directory, node->directory_id, IMAGE_ID))
+	if (partition_is_on(partition, replica->disk, true) ||
+	    !partition_finds_replica(partition, node->id, &room, &directory))
 		return FOLDER_FITS;
 	take_other_id(replica, directory);
 	return FOLDER_OTHER_DIRECTORY;
@@ -198,7 +166,7 @@ static enum folder_verdict verdict_on_folder(const struct replicas *r, struct re
 	named = image_topic_named(basis->image, replica->topic);
 	if (named)
 		take_other_id(replica, named->id);
-	return is_topic_lost(r, replica) ? FOLDER_TOPIC_LOST : FOLDER_TOPIC_DELETED;
+	return is_topic_lost(replica) ? FOLDER_TOPIC_LOST : FOLDER_TOPIC_DELETED;
 }
 
 /* The leader of the quorum may have what a damaged log lacks. */
@@ -225,72 +193,19 @@ static void give_folder_verdict(const struct replicas *r, struct replica *replic
 	if (partition)
 		take_partition(replica, partition);
 	replica->has_other_id = false;
+	replica->witness = NULL;
 	replica->watermark = is_in_use ? offsets_of(&replica->disk->folders.watermarks,
 	                                            replica->topic, replica->partition)
 	                               : 0;
 	replica->is_newer = replica->is_wanted && (is_in_use || replica->is_used) &&
-	                    (!partition || highest_epoch_of(folder) > partition->leader_epoch ||
+	                    (!partition || folder_last_epoch(folder) > partition->leader_epoch ||
 	                     folder->end.producer_id >= r->next_producer_id);
 	replica->is_lost =
 		!basis->image || (may_have_records(folder) && (is_in_use || replica->is_used) &&
-	                          (topic ? !partition : is_topic_lost(r, replica)));
+	                          (topic ? !partition : is_topic_lost(replica)));
 	replica->verdict = verdict_on_folder(r, replica, partition, basis);
 	replica->code =
 		needs_finding(replica, basis) ? verdict_rows[replica->verdict].code : KMETA_SOUND;
-}
-
-/* ---- what other replicas show ---- */
-
-/* A running broker has moved on since another was read, and an older state has other replicas in sync. */
-static bool can_compare(const struct replica_basis *basis, const struct disk *disk)
-{
-	return basis->is_decisive && !disk_may_move_on(disk);
-}
-
-/* Returns the end of the acknowledged records that a folder has. */
-static int64_t acknowledged_end(const struct replica *replica, const struct replica_basis *basis)
-{
-	const struct folder *folder = replica->folder;
-
-	if (!can_compare(basis, replica->disk) || !replica->is_used ||
-	    replica->fate != TOPIC_KNOWN || !folder_has_records(folder))
-		return 0;
-	return replica->watermark < folder->tail.offset ? replica->watermark : folder->tail.offset;
-}
-
-/* Returns the folder of a partition that has most of them. NULL: none has any. */
-static const struct replica *find_most_acknowledged(const struct replicas *r,
-                                                    const struct replica *wanted,
-                                                    const struct replica_basis *basis)
-{
-	const struct replica *best = NULL;
-
-	for (const struct replica *at = r->at + replicas_find(r, wanted);
-	     at < r->at + r->count && !replica_order(at, wanted); at++)
-		if (acknowledged_end(at, basis) > (best ? acknowledged_end(best, basis) : 0))
-			best = at;
-	return best;
-}
-
-/* An old copy of a volume agrees with its own high watermark. A later epoch is another branch. */
-static void compare_folder(const struct replicas *r, struct replica *replica,
-                           const struct replica_basis *basis)
-{
-	const struct folder *folder = replica->folder;
-	const struct replica *best =
-		replica->verdict == FOLDER_FITS || replica->verdict == FOLDER_OTHER_DIRECTORY
-			? find_most_acknowledged(r, replica, basis)
-			: NULL;
-
-	if (!best || replica->is_displaced || !replica->may_lead ||
-	    !can_compare(basis, replica->disk) || folder->tail.offset < 0 ||
-	    folder->tail.offset >= acknowledged_end(best, basis) ||
-	    highest_epoch_of(folder) > highest_epoch_of(best->folder))
-		return;
-	replica->watermark = acknowledged_end(best, basis);
-	replica->verdict = FOLDER_SHORTENED;
-	replica->code = verdict_rows[FOLDER_SHORTENED].code;
-	replica->has_other_id = false;
 }
 
 /* ---- partitions without a folder ---- */
@@ -312,97 +227,47 @@ static bool has_folder_of(const struct replicas *r, int32_t node, const struct p
 	return false;
 }
 
-static bool is_only_disk(const struct replicas *r, const struct disk *disk)
+struct replica *replicas_add_missing(struct replicas *r, const struct disk *disk,
+                                     const struct partition *partition)
 {
-	for (size_t n = 0; n < r->disks.count; n++)
-		if (r->disks.at[n] != disk && r->disks.at[n]->node.id == disk->node.id)
-			return false;
-	return true;
-}
+	struct replica *at =
+		array_room(r->missing, &r->missing_capacity, r->missing_count + 1, sizeof(*at));
 
-/* True for a volume that Kafka has not used, or not since the topic was made. */
-static bool never_had(const struct disk *disk, const struct topic *topic)
-{
-	return !disk_has_records(disk) || !disk->info.segments ||
-	       (disk->info.has_state && !disk->info.damage[0] && !disk_has_topic(disk, topic->id));
-}
-
-/* True if the state has the replica in this log directory. "by_default": it does not say. */
-static bool belongs_here(const struct disk *disk, const struct partition *partition,
-                         bool by_default)
-{
-	struct partition_room room;
-	const uint8_t *directory = directory_in_state(partition, &disk->node, &room);
-
-	return directory ? !memcmp(directory, disk->node.directory_id, IMAGE_ID) : by_default;
-}
-
-/* A used log without partitions is taken for a copy of the log alone. A new volume has a new id. */
-static bool must_be_here(const struct replicas *r, const struct disk *disk,
-                         const struct partition *partition, const struct kmeta_image *image,
-                         int64_t watermark)
-{
-	if (!disk->folders.count)
-		return is_only_disk(r, disk) && never_had(disk, partition->topic);
-	return belongs_here(disk, partition, watermark > 0) ||
-	       (is_only_disk(r, disk) && replicas_count_directories(image, disk->node.id) == 1);
-}
-
-/* Returns the end of the acknowledged records of a folder that is gone, or 0. */
-static int64_t end_of_gone_folder(const struct replicas *r, const struct disk *disk,
-                                  const struct partition *partition,
-                                  const struct replica_basis *basis)
-{
-	const struct replica wanted = { .topic = topic_name(partition->topic),
-		                        .partition = partition->id };
-	const struct replica *other;
-	int64_t own;
-
-	if (!may_lead(partition, disk->node.id) ||
-	    has_folder_of(r, disk->node.id, partition, false))
-		return 0;
-	own = offsets_of(&disk->folders.watermarks, wanted.topic, wanted.partition);
-	if (!must_be_here(r, disk, partition, basis->image, own))
-		return 0;
-	other = can_compare(basis, disk) ? find_most_acknowledged(r, &wanted, basis) : NULL;
-	if (other && acknowledged_end(other, basis) > own)
-		return acknowledged_end(other, basis);
-	return disk->folders.count ? own : 0;
-}
-
-/* Unless the state has its log directory, a replica may be in another one. */
-static bool is_folder_absent(const struct replicas *r, const struct disk *disk,
-                             const struct partition *partition)
-{
-	return belongs_here(disk, partition, false) &&
-	       !has_folder_of(r, disk->node.id, partition, true);
-}
-
-/* False: out of memory. */
-static bool look_for_folder(struct replicas *r, const struct disk *disk,
-                            const struct partition *partition, const struct replica_basis *basis)
-{
-	const struct kmeta_bytes name = topic_name(partition->topic);
-	const int64_t watermark = end_of_gone_folder(r, disk, partition, basis);
-	const bool is_gone = watermark > 0;
-	struct replica *at;
-
-	if (!is_gone && !(r->lists_all && is_folder_absent(r, disk, partition)))
-		return true;
-	at = array_room(r->missing, &r->missing_capacity, r->missing_count + 1, sizeof(*at));
 	if (!at)
-		return false;
+		return NULL;
 	r->missing = at;
 	at += r->missing_count++;
 	*at = (struct replica){ .disk = disk,
-		                .topic = replicas_keep_name(r, name),
+		                .topic = replicas_keep_name(r, topic_name(partition->topic)),
 		                .partition = partition->id,
-		                .verdict = is_gone ? FOLDER_GONE : FOLDER_ABSENT,
-		                .watermark = watermark };
-	at->code = verdict_rows[at->verdict].code;
+		                .verdict = FOLDER_ABSENT };
 	memcpy(at->topic_id, partition->topic->id, IMAGE_ID);
 	take_partition(at, partition);
-	return at->topic.data;
+	return at->topic.data ? at : NULL;
+}
+
+/* A disk without any folder may be a copy of the log. False: out of memory. */
+static bool look_for_folder(struct replicas *r, const struct disk *disk,
+                            const struct partition *partition)
+{
+	const int32_t id = disk->node.id;
+	const int64_t watermark =
+		offsets_of(&disk->folders.watermarks, topic_name(partition->topic), partition->id);
+	const bool is_gone =
+		watermark > 0 && disk->folders.count && guard_may_lead(partition, id) &&
+		partition_is_on(partition, disk, true) && !has_folder_of(r, id, partition, false);
+	struct replica *at;
+
+	if (!is_gone && !(r->lists_all && partition_is_on(partition, disk, false) &&
+	                  !has_folder_of(r, id, partition, true)))
+		return true;
+	at = replicas_add_missing(r, disk, partition);
+	if (at && is_gone) {
+		at->verdict = FOLDER_GONE;
+		at->code = verdict_rows[FOLDER_GONE].code;
+		at->watermark = watermark;
+	}
+	return at;
 }
 
 static bool look_for_folders(struct replicas *r, const struct replica_basis *basis)
@@ -416,7 +281,7 @@ static bool look_for_folders(struct replicas *r, const struct replica_basis *bas
 		for (size_t n = replicas_have_disk(r, d) ? 0 : count; room && n < count; n++)
 			for (size_t slot = 0;
 			     room && (partition = topic_next(topics[n], &slot)) != NULL;)
-				room = look_for_folder(r, r->disks.at[d], partition, basis);
+				room = look_for_folder(r, r->disks.at[d], partition);
 	free(topics);
 	return room;
 }
@@ -430,17 +295,28 @@ bool replicas_give_verdicts(struct replicas *r, const struct replica_basis *basi
 	room = r->next_producer_id >= 0;
 	for (size_t i = 0; i < r->count; i++)
 		give_folder_verdict(r, &r->at[i], basis);
-	for (size_t i = 0; basis->is_decisive && r->disks.count > 1 && i < r->count; i++)
-		compare_folder(r, &r->at[i], basis);
 	return room && (!basis->image || look_for_folders(r, basis));
 }
 
 /* ---- words ---- */
 
+bool replica_has_led(const struct replica *replica)
+{
+	return replica->witness &&
+	       (disk_may_move_on(replica->disk) ||
+	        (replica->folder &&
+	         folder_last_epoch(replica->folder) > folder_last_epoch(replica->witness->folder)));
+}
+
 static void put_missing_records(struct kmeta_buffer *out, const struct replica *replica)
 {
-	buffer_format(out, "it had records up to offset %lld, and ",
-	              (long long)replica->watermark - 1);
+	const long long last = replica->watermark - 1;
+
+	if (replica->witness)
+		buffer_format(out, "node %d has acknowledged records up to offset %lld, and here ",
+		              replica->witness->disk->node.id, last);
+	else
+		buffer_format(out, "it had records up to offset %lld, and ", last);
 	if (!replica->folder)
 		buffer_text(out, "its folder is gone");
 	else if (!replica->folder->tail.offset)
@@ -448,9 +324,12 @@ static void put_missing_records(struct kmeta_buffer *out, const struct replica *
 	else
 		buffer_format(out, "those from %lld on are gone",
 		              (long long)replica->folder->tail.offset);
-	buffer_text(out, replica->is_only_replica
-	                         ? ": it has no other replica"
-	                         : ": if it leads without them, the other replicas drop theirs");
+	buffer_text(
+		out,
+		replica->is_only_replica ? ": it has no other replica"
+		: replica_has_led(replica)
+			? ": the partition has gone on without them, so that node drops them when it starts"
+			: ": if it leads without them, the other replicas drop theirs");
 }
 
 void replica_put_verdict(struct kmeta_buffer *out, const struct replica *replica)
@@ -460,7 +339,7 @@ void replica_put_verdict(struct kmeta_buffer *out, const struct replica *replica
 
 	if (replica->verdict == FOLDER_NEWER_EPOCH)
 		buffer_format(out, "it has leader epoch %d, and the metadata log only %d: ",
-		              highest_epoch_of(replica->folder), replica->state_epoch);
+		              folder_last_epoch(replica->folder), replica->state_epoch);
 	else if (replica->verdict == FOLDER_NEWER_PRODUCER)
 		buffer_format(out,
 		              "the metadata log would give out its producer id %lld again, and ",

@@ -436,6 +436,17 @@ const struct folder *folders_named(const struct folders *f, const char *name)
 	               : NULL;
 }
 
+const struct folder *folders_in_use(const struct folders *f, struct kmeta_bytes topic,
+                                    int32_t partition)
+{
+	const size_t n = folders_find(f, topic, partition);
+
+	return n < f->count && !order_of_partitions(&f->at[n].parts, topic, partition) &&
+	                       f->at[n].parts.suffix == KMETA_STRAY_NONE
+	               ? &f->at[n]
+	               : NULL;
+}
+
 static int64_t first_unbroken_offset(const struct folder *folder)
 {
 	return folder->end.has_hole ? folder->end.offset : folder->end.start;

@@ -86,6 +86,10 @@ void folders_sort(struct folders *f);
 /* NULL: there is none. */
 const struct folder *folders_named(const struct folders *f, const char *name);
 
+/* Returns the folder of a partition that has no ending, or NULL. */
+const struct folder *folders_in_use(const struct folders *f, struct kmeta_bytes topic,
+                                    int32_t partition);
+
 /* True if Kafka checks batches at its next start that kmeta has not. */
 bool folders_are_unchecked(const struct folders *f);
 
@@ -95,6 +99,13 @@ void folders_release(struct folders *f);
 static inline bool folder_has_records(const struct folder *folder)
 {
 	return folder->tail.offset > 0 && folder->tail.bytes > 0;
+}
+
+/* Returns the last leader epoch that it has seen, even without a batch. -1: none. */
+static inline int32_t folder_last_epoch(const struct folder *folder)
+{
+	return folder->listed_epoch > folder->tail.epoch ? folder->listed_epoch
+	                                                 : folder->tail.epoch;
 }
 
 /* True if Kafka drops whole batches of it when it starts. */

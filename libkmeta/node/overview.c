@@ -715,6 +715,9 @@ static enum kmeta_status read_without_metadata(struct reader *r)
 	info->kind =
 		info_awaits_log(info->log_directory) ? KMETA_INFO_FORMATTED : KMETA_INFO_PARTITIONS;
 	list_others(info, info->log_directory, false);
+	/* Somebody has deleted the segments, and only this file still names the voters. */
+	if (r->disk->election.is_object && !info_take_election(info, &r->disk->election))
+		return finding_memory(r->why);
 	if (info->kind == KMETA_INFO_FORMATTED &&
 	    identity_has(info->log_directory, "bootstrap.checkpoint"))
 		status = read_state(r, r->bootstrap);

@@ -94,21 +94,12 @@ struct kmeta_bytes replicas_keep_name(struct replicas *r, struct kmeta_bytes nam
 	return (struct kmeta_bytes){ copy ? memcpy(copy, name.data, name.size) : NULL, name.size };
 }
 
-/* A copy of a log directory has the id of the original. A running broker has no such folders. */
-static bool is_further_directory(const struct disk *disk, const struct disk *other)
-{
-	return other->home && strcmp(other->home, disk->home) != 0 && disk->node.id >= 0 &&
-	       other->node.id == disk->node.id && !(disk->metadata && other->metadata) &&
-	       !strcmp(other->node.cluster_id, disk->node.cluster_id) && !disk->is_running &&
-	       !(disk->node.has_directory_id &&
-	         !memcmp(other->node.directory_id, disk->node.directory_id, IMAGE_ID));
-}
-
 const struct disk *replicas_find_twin(struct disk_list disks, const struct disk *disk,
                                       const struct folder *folder)
 {
+	/* A running broker has no such folders. */
 	for (size_t n = 0; folder->parts.suffix == KMETA_STRAY_NONE && n < disks.count; n++)
-		if (is_further_directory(disk, disks.at[n]) &&
+		if (disk_is_beside(disk, disks.at[n]) && !disk->is_running &&
 		    folders_named(&disks.at[n]->folders, folder->name))
 			return disks.at[n];
 	return NULL;
@@ -147,6 +138,7 @@ void replicas_release(struct replicas *r)
 {
 	free(r->at);
 	free(r->missing);
+	node_set_release(&r->shown);
 	pool_release(&r->names);
 	byte_set_release(&r->named);
 	byte_set_release(&r->removed);
@@ -182,6 +174,18 @@ bool partition_finds_replica(const struct partition *partition, int32_t id,
 	return false;
 }
 
+bool partition_is_on(const struct partition *partition, const struct disk *disk, bool by_default)
+{
+	struct partition_room room;
+	const uint8_t *directory;
+
+	if (!disk->node.has_directory_id ||
+	    !partition_finds_replica(partition, disk->node.id, &room, &directory) ||
+	    !directory_is_real(directory))
+		return by_default;
+	return !memcmp(directory, disk->node.directory_id, IMAGE_ID);
+}
+
 bool directory_is_real(const uint8_t *id)
 {
 	return id && (wire_get64(id) || wire_get64(id + 8) >= 100);
@@ -208,16 +212,34 @@ size_t replicas_count_directories(const struct kmeta_image *image, int32_t id)
 	return count;
 }
 
-bool replicas_show_broker(const struct replicas *r, const struct kmeta_image *image, int32_t id)
+/* A log alone is a copy, or metadata.log.dir; but beside others, it may be a data directory in use. */
+static bool shows_broker(const struct replicas *r, const struct kmeta_image *image, int32_t id)
 {
-	size_t directories = 0, folders = 0;
+	size_t given = 0, with_data = 0, registered = 0, configured = 0;
 
-	for (size_t n = 0; n < r->disks.count; n++)
-		if (r->disks.at[n]->node.id == id && replicas_have_disk(r, n)) {
-			directories++;
-			folders += r->disks.at[n]->folders.count;
-		}
-	return folders && directories >= replicas_count_directories(image, id);
+	for (size_t n = 0; n < r->disks.count; n++) {
+		const struct disk *disk = r->disks.at[n];
+
+		if (disk->node.id != id || !replicas_have_disk(r, n))
+			continue;
+		given++;
+		with_data += !disk_is_log_alone(disk);
+		registered += disk_is_log_alone(disk) && disk->in_state.is_registered;
+		configured = disk->configured;
+	}
+	return with_data &&
+	       (configured ? given >= configured
+	                   : with_data + registered >= replicas_count_directories(image, id));
+}
+
+bool replicas_find_shown(struct replicas *r, const struct kmeta_image *image)
+{
+	node_set_release(&r->shown);
+	for (size_t n = 0; image && n < r->disks.count; n++)
+		if (shows_broker(r, image, r->disks.at[n]->node.id))
+			node_set_add(&r->shown, r->disks.at[n]->node.id);
+	node_set_sort(&r->shown);
+	return !r->shown.ids.failed;
 }
 
 bool replica_is_in(const struct replica *replica, const struct partition *partition)

@@ -13,9 +13,9 @@
 /* What the metadata says about the topic of a folder. */
 enum topic_fate {
 	TOPIC_KNOWN,   /* the state has it */
-	TOPIC_DELETED, /* a log has its removal */
-	TOPIC_UNKNOWN, /* neither, but the logs lack their beginning, so it may have been deleted */
-	TOPIC_LOST     /* the logs are complete, and never had it */
+	TOPIC_DELETED, /* a log has its removal, or an older state has the topic */
+	TOPIC_UNKNOWN, /* neither, but no log goes back to the beginning */
+	TOPIC_LOST     /* one does, and never had it: so it came later */
 };
 
 /* The first that applies counts. folder_verdict.c has the words and the finding of each. */
@@ -55,6 +55,8 @@ struct replica {
 	enum topic_fate fate;
 	bool is_name_cut;  /* nothing has the whole name */
 	bool is_copy;      /* its topic id belongs to another name */
+	bool is_deleted;   /* its topic was, by its fate or since a later one has the name */
+	bool is_undecided; /* another topic has the name too, and no log tells which came later */
 	bool is_wanted;    /* its topic should exist */
 	bool is_used;      /* it should be its node's copy of the partition */
 	bool is_displaced; /* it has the name that such a copy needs */
@@ -62,10 +64,11 @@ struct replica {
 	bool is_newer;     /* it has seen more than the state */
 
 	enum folder_verdict verdict;
-	enum kmeta_code code; /* of its finding; KMETA_SOUND: it needs none */
-	int64_t watermark;    /* the records below it were acknowledged */
+	enum kmeta_code code;          /* of its finding; KMETA_SOUND: it needs none */
+	int64_t watermark;             /* the records below it were acknowledged */
+	const struct replica *witness; /* that has them, if the guard objects; else NULL */
 	int32_t state_epoch;
-	bool is_only_replica, may_lead;
+	bool is_only_replica;
 	bool has_other_id;          /* the state has another topic or log directory for it: */
 	uint8_t other_id[IMAGE_ID]; /* that one */
 };
@@ -88,18 +91,20 @@ struct replica_basis {
 /* Begin with { 0 }. */
 struct replicas {
 	/* Set these first. */
-	struct byte_set named; /* names of topics that are wanted even if they were deleted */
-	bool lists_all;        /* also FOLDER_ABSENT, and the folders of disks without a node id */
+	struct byte_set
+		named;  /* names and ids of topics that are wanted even if they were deleted */
+	bool lists_all; /* also FOLDER_ABSENT, and the folders of disks without a node id */
 
 	struct replica *at; /* by topic name, partition and node */
 	size_t count;
 	struct replica *missing; /* those without a folder */
 	size_t missing_count, missing_capacity;
 	struct disk_list disks; /* borrowed */
+	struct node_set shown;  /* the brokers all of whose partitions would be on these */
 	struct pool names;
 	int64_t next_producer_id; /* of the state */
 
-	struct byte_set removed; /* ids of topics that a log removes */
+	struct byte_set removed; /* ids of TOPIC_DELETED */
 	bool has_read_removals, has_all_history;
 };
 
@@ -138,8 +143,8 @@ size_t replicas_of_partition(const struct replicas *r, size_t first);
 /* True if the folder's partition.metadata does not have the id of its topic. */
 bool replica_lacks_id(const struct replica *replica);
 
-/* True if the given disks show all partitions of a broker. Disks without any are copies of a log. */
-bool replicas_show_broker(const struct replicas *r, const struct kmeta_image *image, int32_t id);
+/* Sets "shown". False: out of memory. */
+KMETA_CHECKED bool replicas_find_shown(struct replicas *r, const struct kmeta_image *image);
 
 /* 0: the broker has not registered any, as before release 3.7. */
 size_t replicas_count_directories(const struct kmeta_image *image, int32_t id);
@@ -153,6 +158,9 @@ bool partition_lists(const struct partition *partition, enum partition_array arr
 /* Sets "directory" to the id of the log directory of a broker's replica, or NULL. False: it has none. */
 bool partition_finds_replica(const struct partition *partition, int32_t id,
                              struct partition_room *room, const uint8_t **directory);
+
+/* True if the state has the node's replica in this log directory. "by_default": it does not say. */
+bool partition_is_on(const struct partition *partition, const struct disk *disk, bool by_default);
 
 /* False for NULL, and for ids below 100, which are reserved (DirectoryId.reserved()). */
 bool directory_is_real(const uint8_t *id);
@@ -168,6 +176,13 @@ KMETA_CHECKED bool replicas_name_topics(struct replicas *r, const struct kmeta_i
 
 /* Sets the verdict of each folder, and finds the missing ones. False: out of memory. */
 KMETA_CHECKED bool replicas_give_verdicts(struct replicas *r, const struct replica_basis *basis);
+
+/* Adds a replica without a folder to "missing". NULL: out of memory. */
+KMETA_CHECKED struct replica *replicas_add_missing(struct replicas *r, const struct disk *disk,
+                                                   const struct partition *partition);
+
+/* True if it has led without the records of its witness, which drops them when it starts. */
+bool replica_has_led(const struct replica *replica);
 
 /* Appends the sentence of its verdict. */
 void replica_put_verdict(struct kmeta_buffer *out, const struct replica *replica);

@@ -3,9 +3,10 @@
 #include "base/search.h"
 #include "base/wire.h"
 #include "node/replicas.h"
+#include "print/scalar.h"
 #include "record/batch.h"
 
-/* ---- removals in the logs ---- */
+/* ---- deletions that the logs show ---- */
 
 static void take_removals(struct replicas *r, const struct kmeta_batch *batch,
                           struct kmeta_dialect *dialect, struct kmeta_fields *fields)
@@ -22,7 +23,7 @@ static void take_removals(struct replicas *r, const struct kmeta_batch *batch,
 			byte_set_add(&r->removed, id->value.bytes);
 }
 
-static void read_removals(struct replicas *r, const struct disk *log)
+static void read_removals(struct replicas *r, const struct disk *log, int64_t state_end)
 {
 	struct kmeta_source *source = NULL;
 	struct kmeta_fields fields = { 0 };
@@ -43,10 +44,33 @@ static void read_removals(struct replicas *r, const struct disk *log)
 		               : -1;
 		take_removals(r, &batch, &dialect, &fields);
 	}
-	r->has_all_history |= status == KMETA_END && next > 0;
+	r->has_all_history |= status == KMETA_END && next > 0 && next >= state_end;
 	r->removed.failed |= status == KMETA_FAILED && why.code == KMETA_OUT_OF_MEMORY;
 	kmeta_source_close(source);
 	kmeta_fields_release(&fields);
+}
+
+/* A node that was away still has the topics whose removal the others have dropped with their old segments. */
+static void take_older_topics(struct replicas *r, struct disk_list logs)
+{
+	struct kmeta_finding why;
+	int64_t start = 0;
+
+	for (size_t n = 0; n < logs.count; n++) {
+		struct disk *log = logs.at[n];
+
+		if (log->is_directory && disk_read(log, DISK_LOG, NULL, NULL, &why) != KMETA_OK)
+			r->removed.failed |= why.code == KMETA_OUT_OF_MEMORY;
+		if (log->info.has_state && log->info.start_offset > start)
+			start = log->info.start_offset;
+	}
+	for (size_t n = 0; n < logs.count; n++) {
+		const struct kmeta_bytes ids = kmeta_buffer_bytes(&logs.at[n]->topic_ids);
+
+		for (size_t at = 0; logs.at[n]->info.end_offset < start && at < ids.size;
+		     at += IMAGE_ID)
+			byte_set_add(&r->removed, (struct kmeta_bytes){ ids.data + at, IMAGE_ID });
+	}
 }
 
 /* ---- which topic has a name ---- */
@@ -60,7 +84,8 @@ struct namesake {
 	enum topic_fate fate;
 	bool is_written;  /* a folder that is in use has had records */
 	bool has_records; /* any folder has */
-	bool is_newer;    /* it is in use where the state's topic would have replaced it */
+	bool is_deleted;
+	bool is_named; /* by its id */
 	int64_t in_use, bytes;
 };
 
@@ -108,23 +133,13 @@ static struct namesake *add_namesake(struct judging *j, const uint8_t *id)
 	return added;
 }
 
-/* A broker joins the ISR of a new topic only after it has put the folder of the old one aside. */
-static bool was_made_after_state(const struct judging *j, const struct replica *replica)
-{
-	const struct partition *partition =
-		j->topic ? image_partition(j->image, j->topic, replica->partition) : NULL;
-
-	return partition && partition_lists(partition, PARTITION_ISR, replica->disk->node.id);
-}
-
-static void count_folder(const struct judging *j, struct namesake *n, const struct replica *replica)
+static void count_folder(struct namesake *n, const struct replica *replica)
 {
 	const struct folder *folder = replica->folder;
 	const bool is_in_use = folder->parts.suffix == KMETA_STRAY_NONE;
 
 	n->in_use += is_in_use;
 	n->is_written |= is_in_use && folder->tail.offset > 0;
-	n->is_newer |= is_in_use && n->fate != TOPIC_KNOWN && was_made_after_state(j, replica);
 	n->has_records |= folder_has_records(folder);
 	n->bytes += folder->tail.bytes;
 }
@@ -142,7 +157,7 @@ static void vote_with_folder(struct judging *j, const struct replica *replica)
 		memcpy(n->id, folder->topic_id, IMAGE_ID);
 		n->lead = 1;
 	}
-	count_folder(j, n, replica);
+	count_folder(n, replica);
 }
 
 /* Folders from before release 2.8 have no id. Every run must make up the same one for them. */
@@ -162,7 +177,7 @@ static void make_up_namesake(struct judging *j)
 	n = add_namesake(j, id);
 	for (size_t i = j->first; i < j->end; i++)
 		if (!j->r->at[i].is_copy)
-			count_folder(j, n, &j->r->at[i]);
+			count_folder(n, &j->r->at[i]);
 	j->count -= !n->has_records;
 }
 
@@ -174,8 +189,7 @@ static bool are_all_replicas_shown(const struct judging *j)
 		const struct kmeta_bytes brokers = partition_numbers(partition, PARTITION_REPLICAS);
 
 		for (size_t at = 0; at < brokers.size; at += sizeof(int32_t))
-			if (!replicas_show_broker(j->r, j->image,
-			                          (int32_t)wire_get32(brokers.data + at)))
+			if (!node_set_has(&j->r->shown, (int32_t)wire_get32(brokers.data + at)))
 				return false;
 	}
 	return true;
@@ -185,10 +199,12 @@ static enum topic_fate find_fate(struct judging *j, const uint8_t *id)
 {
 	struct replicas *r = j->r;
 
-	for (size_t n = 0; !r->has_read_removals && j->trust != STATE_EXACT && n < j->logs.count;
-	     n++)
-		read_removals(r, j->logs.at[n]);
-	r->has_read_removals |= j->trust != STATE_EXACT;
+	if (!r->has_read_removals && j->trust != STATE_EXACT) {
+		for (size_t n = 0; n < j->logs.count; n++)
+			read_removals(r, j->logs.at[n], j->image->moment.end_offset);
+		take_older_topics(r, j->logs);
+		r->has_read_removals = true;
+	}
 	if (byte_set_has(&r->removed, (struct kmeta_bytes){ id, IMAGE_ID }))
 		return TOPIC_DELETED;
 	return r->has_all_history ? TOPIC_LOST : TOPIC_UNKNOWN;
@@ -206,10 +222,17 @@ static void list_namesakes(struct judging *j)
 			vote_with_folder(j, &j->r->at[i]);
 	if (!j->count)
 		make_up_namesake(j);
-	for (struct namesake *n = j->namesakes + (j->topic != NULL); n < j->namesakes + j->count;
-	     n++) {
+	for (struct namesake *n = j->namesakes; n < j->namesakes + j->count; n++) {
+		char id[UUID_TEXT + 1];
+
+		*uuid_print(id, n->id) = '\0';
+		n->is_named = byte_set_has(&j->r->named, bytes_of(id));
+		if (n->fate == TOPIC_KNOWN)
+			continue;
 		n->fate = find_fate(j, n->id);
-		n->is_newer |= n->in_use && n->fate == TOPIC_LOST;
+		n->is_deleted = n->fate == TOPIC_DELETED;
+		if (j->topic && n->fate == TOPIC_LOST && n->is_written)
+			j->namesakes->is_deleted = true;
 	}
 	/* A disk that was not given may have its records. */
 	if (j->topic && j->count > 1 && !are_all_replicas_shown(j))
@@ -220,16 +243,25 @@ static bool may_have_name(const struct judging *j, const struct namesake *n)
 {
 	if (n->fate == TOPIC_KNOWN || j->trust == STATE_EXACT)
 		return n->fate == TOPIC_KNOWN;
-	return n->fate == TOPIC_LOST || (n->fate == TOPIC_UNKNOWN && j->trust == STATE_DOUBTED) ||
-	       byte_set_has(&j->r->named, j->r->at[j->first].topic);
+	if (n->is_named || byte_set_has(&j->r->named, j->r->at[j->first].topic))
+		return true;
+	return !n->is_deleted &&
+	       (n->fate == TOPIC_LOST || n->is_written || j->trust == STATE_DOUBTED);
+}
+
+/* True if it may be the topic that the cluster had last. */
+static bool may_be_live(const struct namesake *n)
+{
+	return !n->is_deleted && (n->is_written || (n->fate == TOPIC_KNOWN && n->in_use));
 }
 
 /* A producer gives a batch any time that it likes, so times decide nothing. */
 static bool has_better_claim(const struct namesake *a, const struct namesake *b)
 {
-	const int64_t claims[][2] = { { a->is_written, b->is_written },
+	const int64_t claims[][2] = { { a->is_named, b->is_named },
+		                      { a->is_written && !a->is_deleted,
+		                        b->is_written && !b->is_deleted },
 		                      { a->has_records, b->has_records },
-		                      { a->is_newer, b->is_newer },
 		                      { a->in_use, b->in_use },
 		                      { a->fate == TOPIC_KNOWN, b->fate == TOPIC_KNOWN },
 		                      { a->bytes, b->bytes } };
@@ -257,7 +289,7 @@ static bool is_abandoned_future(const struct judging *j, const struct replica *r
 {
 	const int32_t id = replica->disk->node.id;
 
-	return replicas_show_broker(j->r, j->image, id) &&
+	return node_set_has(&j->r->shown, id) &&
 	       (replica->fate != TOPIC_KNOWN || replicas_count_directories(j->image, id));
 }
 
@@ -325,10 +357,16 @@ static void choose_for_partition(const struct judging *j, size_t first, size_t e
 static void judge_topic(struct judging *j)
 {
 	const struct namesake *chosen;
+	size_t live = 0;
 
 	j->topic = image_topic_named(j->image, j->r->at[j->first].topic);
 	list_namesakes(j);
 	chosen = choose_namesake(j);
+	for (struct namesake *n = j->namesakes; n < j->namesakes + j->count; n++) {
+		if (chosen && (n == chosen || chosen->is_named))
+			n->is_deleted = n != chosen;
+		live += may_be_live(n);
+	}
 	for (struct replica *at = j->r->at + j->first; at < j->r->at + j->end; at++) {
 		const struct folder *folder = at->folder;
 		const struct namesake *own = at->is_copy      ? NULL
@@ -336,6 +374,8 @@ static void judge_topic(struct judging *j)
 		                                              : chosen;
 
 		at->fate = own ? own->fate : TOPIC_UNKNOWN;
+		at->is_deleted = own && own->is_deleted;
+		at->is_undecided = own && live > 1 && may_be_live(own);
 		at->is_wanted = own && own == chosen;
 		at->is_used = at->is_displaced = false;
 		memcpy(at->topic_id, own ? own->id : folder->topic_id, IMAGE_ID);
@@ -352,7 +392,7 @@ bool replicas_judge(struct replicas *r, const struct replica_basis *basis)
 		.r = r, .image = basis->image, .trust = basis->trust, .logs = basis->logs
 	};
 
-	if (!replicas_name_topics(r, basis->image))
+	if (!replicas_name_topics(r, basis->image) || !replicas_find_shown(r, basis->image))
 		return false;
 	for (; j.image && j.first < r->count; j.first = j.end) {
 		j.end = replicas_of_topic(r, j.first);

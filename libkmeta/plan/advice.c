@@ -25,93 +25,24 @@ static void say_order(struct plan *p, const struct quorum *q, const char *before
 	quorum_put_order(q, &plan_last(p)->text);
 }
 
-/* Names every disk of the cluster, since a broker may have the newest log, or partitions. */
-static void put_recovery(struct plan *p, const struct quorum *q, size_t log)
-{
-	const struct kmeta_info *chosen = q->at[log];
-	const struct kmeta_info_voters *own = q->standings[log].own_voters;
-	const bool is_rival = q->standings[log].is_rival;
-	struct kmeta_buffer *command = plan_command(p);
-	bool names_log = is_rival, has_holes = false;
-
-	p->recovers = true;
-	buffer_text(command, SNAPSHOT);
-	plan_put_voters_option(command, is_rival ? own : q->voters,
-	                       is_rival || q->newest < 0 ? chosen->node_id
-	                                                 : q->at[q->newest]->node_id);
-	for (size_t n = 0; n < q->count; n++) {
-		const struct standing *s = &q->standings[n];
-
-		names_log |= history_may_join(&q->histories, q->disks, 0, n);
-		has_holes |= !s->is_stranger && q->at[n]->damage[0] && !s->is_torn &&
-		             s->totals.last_offset >= chosen->end_offset;
-	}
-	buffer_text(command, has_holes ? " --past-holes" : "");
-	if (names_log) {
-		buffer_text(command, " --log-of=");
-		plan_put_address(command, q->disks.at[log]);
-	}
-	for (size_t n = 0; n < q->count; n++) {
-		const struct standing *s = &q->standings[n];
-
-		if ((s->is_stranger ? history_may_join(&q->histories, q->disks, 0, n)
-		                    : is_rival || !s->leads_alone) &&
-		    (s->has_log || q->at[n]->node_id >= 0)) {
-			buffer_char(command, ' ');
-			plan_put_address(command, q->disks.at[n]);
-		}
-	}
-}
-
 static void advise_recovery(struct plan *p, const struct quorum *q, const char *sentence)
 {
-	if (!quorum_newest_log(q) || !q->voters || !q->voters->count)
+	if (!q->voters || !q->voters->count)
 		return;
 	plan_add(p, -1, "%s%s", sentence,
 	         q->given < q->voters->count ? " (leave a voter out only if its host is gone)"
 	                                     : "");
-	put_recovery(p, q, q->histories.at[0].newest);
+	cure_put_recovery(p, q, q->histories.at->newest);
+	cure_run_script(p);
 }
 
-/* True if a disk has an error that is neither the settings' nor gone with a log that the plan moves. */
-static bool leaves_faults(const struct plan *p, const struct quorum *q)
-{
-	for (size_t n = 0; n < q->count; n++) {
-		const struct standing *s = &q->standings[n];
-		const bool is_moved = plan_changes_disk(p, q->disks.at[n]);
-
-		for (const struct kmeta_finding *f = s->faults.at;
-		     f && f < s->faults.at + s->faults.count; f++)
-			if (kmeta_code_severity(f->code) == KMETA_ERROR &&
-			    f->code != KMETA_OTHER_VOTERS && !s->is_torn &&
-			    (!is_moved || (!s->is_stranger && verdict_risk(f->code))))
-				return true;
-	}
-	return false;
-}
-
-/* Ends a plan that empties logs with the order of starting, or puts a recovery in its place. */
+/* Puts a recovery in place of a plan that fails its trial. */
 static void try_plan(struct plan *p, const struct quorum *q)
 {
-	const struct trial_facts facts = { .only_prepares = leaves_faults(p, q) };
-	struct kmeta_buffer order = { 0 };
-
-	if (!p->changes_count)
+	if (!p->changes_count || trial_passes(p, q, NULL))
 		return;
-	if (!trial_passes(p, q, facts, &order)) {
-		plan_clear(p);
-		advise_recovery(p, q,
-		                "start nothing yet: to keep all records, give every node one log");
-	} else if (facts.only_prepares) {
-		plan_add(p, -1, CURE_ASK_AGAIN);
-		plan_join_last(p);
-	} else if (order.size) {
-		plan_add(
-			p, -1,
-			"empty voters must not elect each other, so let none start by itself: %.*s",
-			(int)order.size, order.at);
-	}
-	kmeta_buffer_release(&order);
+	plan_clear(p);
+	advise_recovery(p, q, "start nothing yet: to keep all records, give every node one log");
 }
 
 /* ---- faults of one directory ---- */
@@ -133,10 +64,6 @@ static void advise_histories(struct plan *p, const struct quorum *q, size_t n)
 /* Kafka cannot change static voters safely, so a difference is more often a slip than a wish. */
 static void advise_voters(struct plan *p, const struct quorum *q, size_t n)
 {
-	const struct kmeta_bytes ids = quorum_set_voters(q, n);
-	struct kmeta_buffer order = { 0 };
-	size_t kept = 0;
-
 	if (!q->recorded) {
 		plan_add(
 			p, -1,
@@ -147,22 +74,9 @@ static void advise_voters(struct plan *p, const struct quorum *q, size_t n)
 		p, q->at[n]->node_id,
 		"change nothing on the disk, and give controller.quorum.voters the earlier voters again: ");
 	info_put_voter_ids(&plan_last(p)->text, q->recorded);
-	for (size_t v = 0; v < q->recorded->count; v++)
-		kept += info_is_voter_id(q->voters, q->recorded->at[v].id);
-	if (kept == q->recorded->count && ids.size / sizeof(int32_t) == q->voters->count &&
-	    !leaves_faults(p, q) && trial_passes(p, q, (struct trial_facts){ 0 }, &order) &&
-	    order.size) {
-		plan_add(
-			p, -1,
-			"if the new voters are meant, they are empty and must not elect a leader on their own: %.*s. Before Kafka 3.9, an old voter also needs its quorum-state renamed",
-			(int)order.size, order.at);
-	} else {
-		plan_add(
-			p, -1,
-			"if other voters are meant, stop all nodes, and name the disks of all of them, the brokers too");
-		put_recovery(p, q, q->histories.at[0].newest);
-	}
-	kmeta_buffer_release(&order);
+	advise_recovery(
+		p, q,
+		"if other voters are meant, stop all nodes, and name the disks of all of them, the brokers too");
 }
 
 static void advise_stranger(struct plan *p, const struct quorum *q, size_t first)
@@ -187,7 +101,6 @@ static void advise_stranger(struct plan *p, const struct quorum *q, size_t first
 	for (size_t n = first; n < q->count; n++)
 		if (q->standings[n].is_stranger)
 			cure_stranger(p, q, n);
-	try_plan(p, q);
 }
 
 static void advise_twin(struct plan *p, const struct quorum *q, size_t n)
@@ -251,9 +164,10 @@ static void advise_rival(struct plan *p, const struct quorum *q, size_t best)
 		return;
 	}
 	plan_add(p, -1, "to keep these records, recover again from all disks");
-	put_recovery(p, q, best);
+	cure_put_recovery(p, q, best);
 	plan_add(p, -1, "or, to keep the log of node %d and lose them", q->at[newest]->node_id);
-	put_recovery(p, q, newest);
+	cure_put_recovery(p, q, newest);
+	cure_run_script(p);
 }
 
 static void advise_difference(struct plan *p, const struct quorum *q, size_t n)
@@ -271,9 +185,8 @@ static void advise_difference(struct plan *p, const struct quorum *q, size_t n)
 	plan_put_address(command, q->disks.at[other]);
 	buffer_char(command, ' ');
 	plan_put_address(command, q->disks.at[n]);
-	plan_add(
-		p, -1,
-		"move the other metadata directory away so that its node is empty, and run kmeta again");
+	plan_add(p, -1, "move the other metadata directory away so that its node is empty");
+	p->asks_again = true;
 }
 
 static void advise_replaced(struct plan *p, const struct quorum *q, size_t n)
@@ -325,14 +238,18 @@ static void advise_faulty(struct plan *p, const struct quorum *q, size_t n)
 	cure_disk(p, q, n);
 	if (q->standings[n].verdict.refuses[KMETA_AS_BROKER])
 		cure_settings(p, disk);
-	if (!p->count)
+	if (!p->count) {
 		advise_closer_look(p, q, n);
-	else if (!plan_last(p)->is_last)
-		plan_add(p, disk->node.id, CURE_ASK_AGAIN);
+		return;
+	}
 	/* A folder that nobody has stays a fault, which must not hide the order. */
-	if (!p->changes_count && !p->recovers && q->has_order && q->nodes > 1 &&
-	    cure_is_needed(&q->standings[n], CURE_REPLICA))
-		quorum_put_order(q, &plan_add(p, -1, "if these folders are lost for good, ")->text);
+	if (p->count > 1 || q->nodes < 2 || p->changes_count || p->steps->command.size ||
+	    q->trouble != TROUBLE_PARTITIONS || !cure_is_needed(&q->standings[n], CURE_REPLICA))
+		p->asks_again = true;
+	else if (q->has_order)
+		say_order(p, q, "; if they are lost for good, ");
+	else if (q->is_decisive)
+		advise_recovery(p, q, "if they are lost for good, give every voter the newest log");
 }
 
 static void advise_torn(struct plan *p, const struct quorum *q, size_t n)
@@ -367,6 +284,15 @@ static void advise_no_majority(struct plan *p, const struct quorum *q, size_t n)
 	         q->voters->count, q->majority);
 	say_missing(p, q);
 	SAY(p, " before anything is formatted");
+}
+
+static void advise_moved(struct plan *p, const struct quorum *q, size_t n)
+{
+	(void)n;
+	plan_add(p, -1,
+	         "change nothing on the disks, and give the voters their old addresses again");
+	advise_recovery(p, q,
+	                "if the new ones are meant, stop all nodes, and write them into the log");
 }
 
 static void advise_no_order(struct plan *p, const struct quorum *q, size_t n)
@@ -424,10 +350,11 @@ static void say_all_well(struct plan *p, const struct quorum *q)
 		needs_mount |= verdict->needs_write_access;
 	}
 	plan_last(p)->is_verdict = true;
-	SAY(p, "all is well%s%s: ",
-	    !q->bad_causes ? ""
-	    : q->count > 1 ? " with the disks"
-	                   : " with the disk",
+	SAY(p, "%s%s%s: ", q->has_doubts ? "nothing needs a cure" : "all is well",
+	    !q->bad_causes  ? ""
+	    : q->has_doubts ? " on the disks"
+	    : q->count > 1  ? " with the disks"
+	                    : " with the disk",
 	    is_unknown ? " if the cluster runs such software (if not, take the log of another node)"
 	    : needs_setting ? " if Kafka has unstable.feature.versions.enable=true"
 	    : needs_mount   ? " once Kafka can write there"
@@ -441,7 +368,7 @@ static void say_sound_log(struct plan *p, const struct quorum *q, size_t n)
 	if (q->disks.at[n]->is_backup) {
 		SAY(p,
 		    "it is a copy by kmeta-fetch; to make a node's directory of it, add the disks of the brokers to this");
-		put_recovery(p, q, n);
+		cure_put_recovery(p, q, n);
 		return;
 	}
 	if (q->at[n]->node_id < 0) {
@@ -488,8 +415,15 @@ static void advise_well(struct plan *p, const struct quorum *q, size_t n)
 	plan_add(p, -1, "%s", "");
 	if (quorum_has_voters_to_compare(q)) {
 		say_all_well(p, q);
-		SAY(p, "start the %svoters in any order",
-		    q->given < q->voters->count ? "given " : "");
+		if (quorum_may_drop_tail(q))
+			SAY(p,
+			    "an older log can win, which matters only if a voter's disk was put back from a copy");
+		else
+			SAY(p, "start the %svoters%s", q->given < q->voters->count ? "given " : "",
+			    q->has_doubts ? " if the lines above are as you expect"
+			                  : " in any order");
+		if (quorum_may_drop_tail(q))
+			say_order(p, q, ". To elect the newest, ");
 		return;
 	}
 	switch (q->at[n]->kind) {
@@ -546,7 +480,8 @@ static void spare_running_nodes(struct plan *p, const struct quorum *q)
 
 	for (size_t n = 0; n < q->count; n++)
 		if (q->disks.at[n]->is_running &&
-		    (n == q->troubled || plan_changes_disk(p, q->disks.at[n])))
+		    (n == q->troubled || node_set_count(&q->held_back) ||
+		     plan_changes_disk(p, q->disks.at[n])))
 			node_set_add(&running, q->disks.at[n]->node.id);
 	node_set_sort(&running);
 	if (node_set_count(&running) &&
@@ -554,7 +489,9 @@ static void spare_running_nodes(struct plan *p, const struct quorum *q)
 	     q->trouble == TROUBLE_PARTITIONS)) {
 		plan_clear(p);
 		node_set_put(&plan_add(p, -1, "Kafka runs on ")->text, "node", &running);
-		SAY(p, ", so change no file there; if this stays, stop it, and run kmeta again");
+		SAY(p, ", so change no file there; if this stays, stop %s",
+		    node_set_count(&q->held_back) ? "all nodes" : "it");
+		p->asks_again = true;
 	}
 	node_set_release(&running);
 }
@@ -586,6 +523,7 @@ void plan_advise(struct plan *p, struct quorum *q)
 		[TROUBLE_REPLACED] = advise_replaced,
 		[TROUBLE_OTHER_STATE] = advise_difference,
 		[TROUBLE_NO_MAJORITY] = advise_no_majority,
+		[TROUBLE_MOVED] = advise_moved,
 		[TROUBLE_NO_SAFE_ORDER] = advise_no_order,
 		[TROUBLE_NO_NEWEST_VOTER] = advise_no_newest_voter,
 		[TROUBLE_ORDER] = advise_order,
@@ -605,6 +543,9 @@ void plan_advise(struct plan *p, struct quorum *q)
 			p, -1,
 			"change nothing: no cure is known to keep every record; name the disks of all nodes");
 	spare_running_nodes(p, q);
+	p->asks_again |= p->changes_count > 0;
+	if (p->asks_again)
+		plan_add(p, -1, "run kmeta again");
 	if (is_well && q->bad_causes && q->nodes < 2 && q->at[q->troubled]->node_id >= 0)
 		set_first_aside(p, q);
 	if (is_well && !q->bad_causes)
@@ -615,7 +556,8 @@ void plan_advise(struct plan *p, struct quorum *q)
 
 void plan_advise_on_causes(struct plan *p, const struct quorum *q)
 {
-	for (size_t n = 0; n < q->bad_causes; n++) {
+	for (size_t n = 0; !p->asks_again && !node_set_count(&q->held_back) && n < q->bad_causes;
+	     n++) {
 		const struct kmeta_problem_cause *cause = kmeta_causes_at(q->causes, n);
 		struct plan_step *step = plan_add(p, -1, *cause->next ? "%s" : "for %s",
 		                                  *cause->next ? cause->next : cause->name);

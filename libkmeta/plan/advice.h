@@ -8,7 +8,6 @@
 #include "plan/plan.h"
 #include "quorum/quorum.h"
 
-#define CURE_ASK_AGAIN "run kmeta again, and start the node if nothing else is wrong"
 #define CURE_FIND_PROPERTIES \
 	"find its meta.properties, one directory above the log: only this file says which node it is"
 
@@ -19,8 +18,6 @@
 
 /* A voter without its quorum-state believes its settings. Adds that to the last step, if they were not given. */
 void cure_say_static_voters(struct plan *p, const struct quorum *q, size_t n);
-
-void cure_by_refill(struct plan *p, const struct quorum *q, size_t n);
 
 /* Returns the cluster id of the disks that belong together, or NULL. */
 const char *cure_cluster_id(const struct quorum *q);
@@ -47,7 +44,7 @@ bool cure_move_log_aside(struct plan *p, const struct disk *disk);
 void cure_foreign_folders(struct plan *p, const struct disk *disk);
 
 /* Adds a step, if a folder that should be in use is put aside, or lacks its topic id. */
-void cure_folders(struct plan *p, const struct replicas *replicas, const char *sentence);
+void cure_folders(struct plan *p, const struct replicas *replicas);
 
 /* ---- choices.c ---- */
 
@@ -75,7 +72,7 @@ void plan_put_voters_option(struct kmeta_buffer *out, const struct kmeta_info_vo
 /* Adds the steps for the disks. May add to the asides of "q". */
 void plan_advise(struct plan *p, struct quorum *q);
 
-/* Adds a step for each cause of problems in the cluster. */
+/* Adds a step for each cause of problems in the cluster, unless the disks come first. */
 void plan_advise_on_causes(struct plan *p, const struct quorum *q);
 
 #endif

@@ -14,9 +14,9 @@ enum cure {
 	CURE_PROPERTIES, /* write meta.properties from what the log knows */
 	CURE_FOLDER,     /* move a folder that is no partition aside */
 	CURE_FILE,       /* move a file aside that Kafka makes again, or does not need */
-	CURE_TWIN,       /* move the lesser of two folders of a partition aside */
+	CURE_TWIN,       /* the person chooses between two folders of a partition */
 	CURE_VOTE,       /* move quorum-state aside */
-	CURE_REPLICA,    /* put the folder of a partition back, or let another replica lead */
+	CURE_REPLICA,    /* put the folder of a partition back, or recover */
 	CURE_BYTES,      /* move a checkpoint aside, fetch from the leader, salvage, or recover */
 	CURE_STATE,      /* fetch from the leader, or recover: no copy of the bytes is right */
 	CURE_PARTITIONS, /* give folders their names and ids back, or recover from them */
@@ -55,6 +55,12 @@ void cure_votes_and_replicas(struct plan *p, const struct quorum *q, const struc
 void cure_settings(struct plan *p, const struct disk *disk);
 
 /* ---- cure_log.c ---- */
+
+/* Adds the call that recovers from all disks to the last step. "log" counts if there is a choice. */
+void cure_put_recovery(struct plan *p, const struct quorum *q, size_t log);
+
+/* Adds the step that runs the script of such a call. */
+void cure_run_script(struct plan *p);
 
 /* Makes the first plan for the faults of disk "n" that passes its trial; the last one is a recovery. */
 void cure_disk(struct plan *p, const struct quorum *q, size_t n);

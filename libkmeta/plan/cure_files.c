@@ -48,7 +48,9 @@ static void cure_owner(struct plan *p, const struct disk *disk)
 /* True if no other node can have a copy of the log. */
 static bool is_only_node(const struct quorum *q, const struct kmeta_info *log, int32_t id)
 {
-	return q->voters && q->voters->count == 1 && q->voters->at->id == id &&
+	const struct kmeta_info_voters *voters = q->recorded ? q->recorded : q->voters;
+
+	return voters && voters->count == 1 && voters->at->id == id &&
 	       log->brokers <= kmeta_info_node_is(log, id, KMETA_NODE_BROKER);
 }
 
@@ -105,6 +107,14 @@ static bool find_cluster_id(const struct quorum *q, const struct disk *disk, cha
 	return false;
 }
 
+/* Two nodes with one id take it from each other. Settings for the new id show that it is meant. */
+static bool may_be_clone(const struct quorum *q, const struct disk *disk, int32_t rightful)
+{
+	return disk->node.id >= 0 && rightful >= 0 && rightful != disk->node.id &&
+	       !(quorum_newest_log(q) && is_only_node(q, quorum_newest_log(q), rightful) &&
+	         !disk_list_find(q->disks, rightful) && !disk->configured);
+}
+
 static bool cure_properties(struct plan *p, const struct quorum *q, const struct disk *disk)
 {
 	const struct kmeta_info *log = quorum_newest_log(q);
@@ -112,6 +122,14 @@ static bool cure_properties(struct plan *p, const struct quorum *q, const struct
 	const bool has_id = find_cluster_id(q, disk, node.cluster_id, sizeof(node.cluster_id));
 	const bool is_copy = !disk->info.has_properties && !disk->folders.count;
 
+	if (may_be_clone(q, disk, node.id)) {
+		plan_add(
+			p, disk->node.id,
+			"change nothing yet: this is the disk of node %d, or a copy of it. A new node needs a new volume; if it is the only disk of node %d, correct node.id in " PROPERTIES_FILE,
+			node.id, node.id);
+		plan_join_last(p);
+		return false;
+	}
 	if (is_copy)
 		plan_add(p, -1, CURE_FIND_PROPERTIES);
 	if (!has_id && q->voters && log && !is_only_node(q, log, node.id)) {
@@ -276,145 +294,21 @@ static void cure_vote(struct plan *p, const struct quorum *q, size_t n)
 
 /* ---- partitions in two log directories ---- */
 
-/* A folder with another topic id is older, whatever it has. */
-static bool yields_to_twin(const struct quorum *q, const struct disk *disk,
-                           const struct folder *own)
+/* An old disk that is in no log.dirs looks like one that is. True if there are none. */
+static bool ask_about_twins(struct plan *p, const struct quorum *q)
 {
-	const struct disk *other = replicas_find_twin(q->disks, disk, own);
-	const struct folder *twin = other ? folders_named(&other->folders, own->name) : NULL;
-	const struct disk *log = (const struct disk *)quorum_newest_log(q);
-	const int by_id = !twin || !log ? 0
-	                                : disk_has_topic(log, own->topic_id) -
-	                                          disk_has_topic(log, twin->topic_id);
-	const int order = !twin ? 1 : by_id ? by_id : folder_order(own, twin);
-
-	return order ? order < 0 : strcmp(disk->home, other->home) > 0;
-}
-
-static void cure_twins(struct plan *p, const struct quorum *q)
-{
-	const size_t before = p->count;
-
-	for (size_t n = 0; n < q->count; n++) {
-		const struct disk *disk = q->disks.at[n];
-
-		for (size_t i = 0; i < disk->folders.count; i++) {
-			if (!yields_to_twin(q, disk, &disk->folders.at[i]))
-				continue;
-			if (p->count == before)
-				plan_add(
-					p, -1,
-					"of two folders of a partition, move away the one that has no more than the other");
-			plan_change(p, plan_on_disk(disk), PLAN_ASIDE, disk->folders.at[i].name,
-			            NULL);
+	for (size_t n = 0; n < q->count; n++)
+		if (is_curable(q, n) && cure_is_needed(&q->standings[n], CURE_TWIN)) {
+			plan_add(
+				p, q->at[n]->node_id,
+				"change nothing yet, and leave out any directory that is in no log.dirs of node %d; if both are, move the folder with fewer records out of its log directory",
+				q->at[n]->node_id);
+			return false;
 		}
-	}
-}
-
-/* ---- partitions that are gone ---- */
-
-static bool has_segments_here(const struct disk *disk)
-{
-	return disk->home && !disk->is_packed && !identity_has(disk->home, COLLECTED_FILE);
-}
-
-/* Returns the replica of another disk that has most. NULL: none has more than what is left here. */
-static const struct replica *find_longest_replica(const struct replicas *all,
-                                                  const struct replica *own)
-{
-	const struct replica *best = own->folder ? own : NULL;
-
-	for (const struct replica *at = all->at + replicas_find(all, own);
-	     at < all->at + all->count && !replica_order(at, own); at++)
-		if (at->is_used && at->fate == TOPIC_KNOWN &&
-		    at->folder->parts.suffix == KMETA_STRAY_NONE &&
-		    folder_has_records(at->folder) &&
-		    (!best || folder_order(at->folder, best->folder) > 0))
-			best = at;
-	return best == own ? NULL : best;
-}
-
-static bool lacks_records(const struct replica *replica, const struct disk *disk)
-{
-	return replica->disk == disk && replica->code == KMETA_MISSING_PARTITION;
-}
-
-/* Returns the replica to copy in place of one that lacks records. NULL: none is at hand. */
-static const struct replica *find_source(const struct replicas *all, const struct replica *own)
-{
-	const struct replica *from = find_longest_replica(all, own);
-
-	return from && has_segments_here(from->disk) && has_segments_here(own->disk) ? from : NULL;
-}
-
-static void ask_for_folders(struct plan *p, const struct quorum *q, size_t n)
-{
-	const struct replicas *all = &q->replicas;
-	const int32_t id = q->disks.at[n]->node.id;
-	bool has_all = true;
-
-	for (size_t i = 0; i < all->count + all->missing_count; i++)
-		has_all &= !lacks_records(replica_at(all, i), q->disks.at[n]) ||
-		           find_source(all, replica_at(all, i));
-	if (has_all)
-		return;
-	plan_add(
-		p, id,
-		is_only_node(q, quorum_newest_log(q), id)
-			? "put these folders back if you still have them: otherwise these partitions begin empty"
-			: "unless other brokers lead these partitions now, put the folders back, or copy those of the longest other replica");
-	plan_join_last(p);
-}
-
-/* A copy must not mix with the segments that are left. */
-static void copy_replica(struct plan *p, const struct replica *own, const struct replica *from)
-{
-	char *path = logdir_join(from->disk->home, from->folder->name);
-
-	plan_add(p, -1, "copy the longest replica");
-	buffer_text(&plan_last(p)->before, "if no broker that was not given has more");
-	if (own->folder)
-		plan_change(p, plan_on_disk(own->disk), PLAN_ASIDE, own->folder->name, NULL);
-	if (path)
-		plan_change(p, plan_on_disk(own->disk), PLAN_COPY, from->folder->name, path);
-	plan_join_last(p);
-	p->failed |= !path;
-	free(path);
-}
-
-static void copy_replicas(struct plan *p, const struct quorum *q, size_t n)
-{
-	const struct replicas *all = &q->replicas;
-
-	for (size_t i = 0; i < all->count + all->missing_count; i++) {
-		const struct replica *own = replica_at(all, i);
-
-		if (lacks_records(own, q->disks.at[n]) && find_source(all, own))
-			copy_replica(p, own, find_source(all, own));
-	}
-}
-
-/* After a clean stop Kafka trusts the indexes, but those of a copy may be unfinished. */
-static void forget_clean_stop(struct plan *p, const struct quorum *q, size_t n)
-{
-	const struct disk *disk = q->disks.at[n];
-
-	if (!identity_has(disk->home, CLEAN_STOP_FILE))
-		return;
-	plan_add(p, disk->node.id, "make Kafka check the folders when it starts");
-	plan_change(p, plan_on_disk(disk), PLAN_ASIDE, CLEAN_STOP_FILE, NULL);
-	plan_join_last(p);
+	return true;
 }
 
 /* ---- all disks: one kind of step after the other, so that none stands twice ---- */
-
-static void cure_each(struct plan *p, const struct quorum *q, enum cure cure,
-                      void (*add)(struct plan *p, const struct quorum *q, size_t n))
-{
-	for (size_t n = 0; n < q->count; n++)
-		if (is_curable(q, n) && cure_is_needed(&q->standings[n], cure))
-			add(p, q, n);
-}
 
 bool cure_files(struct plan *p, const struct quorum *q, const struct disk *replaced)
 {
@@ -433,10 +327,9 @@ bool cure_files(struct plan *p, const struct quorum *q, const struct disk *repla
 	for (size_t n = 0; is_complete && n < q->count; n++)
 		if (is_curable(q, n) && stops_at_folders(q, n))
 			is_complete = cure_stray_folders(p, q, n);
-	if (!is_complete)
+	if (!is_complete || !ask_about_twins(p, q))
 		return false;
 	cure_needless_files(p, q, replaced);
-	cure_twins(p, q);
 	return true;
 }
 
@@ -446,11 +339,14 @@ void cure_votes_and_replicas(struct plan *p, const struct quorum *q, const struc
 		if (is_curable(q, n) && q->disks.at[n] != replaced &&
 		    cure_is_needed(&q->standings[n], CURE_VOTE))
 			cure_vote(p, q, n);
-	if (!quorum_newest_log(q))
-		return;
-	cure_each(p, q, CURE_REPLICA, ask_for_folders);
-	cure_each(p, q, CURE_REPLICA, copy_replicas);
-	cure_each(p, q, CURE_REPLICA, forget_clean_stop);
+	for (size_t n = 0; !node_set_count(&q->held_back) && n < q->count; n++) {
+		if (!is_curable(q, n) || !cure_is_needed(&q->standings[n], CURE_REPLICA))
+			continue;
+		plan_add(
+			p, q->at[n]->node_id,
+			"put these folders back if you still have them, or name the disks of other brokers that have the records: else a start serves only what is left");
+		plan_join_last(p);
+	}
 }
 
 /* ---- settings ---- */

@@ -27,18 +27,6 @@ void cure_say_static_voters(struct plan *p, const struct quorum *q, size_t n)
 	info_put_voter_ids(&plan_last(p)->text, q->recorded);
 }
 
-void cure_by_refill(struct plan *p, const struct quorum *q, size_t n)
-{
-	const struct disk *disk = q->disks.at[n];
-	const int32_t id = disk->info.node_id;
-
-	plan_add(p, id, "move its log away");
-	plan_await_leader(p, id);
-	cure_move_log_aside(p, disk);
-	plan_add(p, id, "start node %d, which fetches the log again", id)->is_last = true;
-	cure_say_static_voters(p, q, n);
-}
-
 bool cure_merge_keeps_state(const struct kmeta_merge *merge)
 {
 	const struct kmeta_merged *m = kmeta_merge_outcome(merge);
@@ -90,9 +78,7 @@ void cure_by_salvaged_log(struct plan *p, struct disk_list disks, const char *so
 	plan_change(p, place, PLAN_ASIDE,
 	            disk->metadata_name ? disk->metadata_name : METADATA_DIRECTORY, NULL);
 	plan_change(p, place, PLAN_INSTALL, METADATA_DIRECTORY, METADATA_DIRECTORY);
-	plan_add(
-		p, id,
-		"start it; it leads only with a majority of its voters: without one, see kmeta-snapshot(1)");
+	plan_add(p, id, "run kmeta on the disks of all nodes, which says who may start");
 }
 
 const char *cure_cluster_id(const struct quorum *q)
@@ -127,43 +113,47 @@ bool cure_has_own_partitions(const struct quorum *q, size_t n)
 	return false;
 }
 
-/* The file is corrupt, or the node was formatted again over its partitions. */
-static void cure_cluster_of_disk(struct plan *p, const struct quorum *q, size_t n)
+static bool has_partition_records(const struct disk *disk)
 {
-	const struct disk *disk = q->disks.at[n];
-	struct kmeta_node node = disk->node;
-
-	snprintf(node.cluster_id, sizeof(node.cluster_id), "%s", cure_cluster_id(q));
-	plan_add(p, node.id, "give it the id of the cluster that its partitions belong to");
-	cure_write_properties(p, disk, &node);
-	if (!disk->info.topics && disk_has_records(disk))
-		cure_move_log_aside(p, disk);
-	plan_add(p, node.id, CURE_ASK_AGAIN);
+	for (size_t i = 0; i < disk->folders.count; i++)
+		if (disk->folders.at[i].tail.offset)
+			return true;
+	return false;
 }
 
+/* Its meta.properties is corrupt, or it was formatted again, perhaps over its partitions. */
 void cure_stranger(struct plan *p, const struct quorum *q, size_t n)
 {
 	const struct disk *disk = q->disks.at[n];
 	const char *cluster_id = cure_cluster_id(q);
-	const int32_t id = disk->node.id;
+	const bool is_ours = cure_has_own_partitions(q, n);
+	struct kmeta_node node = disk->node;
 
-	if (!cluster_id || !quorum_newest_log(q) || !disk->home || id < 0)
+	if (!cluster_id || !quorum_newest_log(q) || !disk->home || node.id < 0)
 		return;
-	if (cure_has_own_partitions(q, n)) {
-		cure_cluster_of_disk(p, q, n);
-		return;
-	}
-	if (!strcmp(cluster_id, disk->node.cluster_id)) {
-		plan_add(p, id, "if node %d should join the others, move its log away", id);
+	if (!strcmp(cluster_id, node.cluster_id)) {
+		plan_add(p, node.id, "if node %d should join the others, move its log away",
+		         node.id);
 		cure_move_log_aside(p, disk);
-	} else {
-		plan_add(p, id, "if node %d should join the others, move its files away", id);
-		plan_change(p, plan_on_disk(disk), PLAN_ALL_ASIDE, "", NULL);
-		plan_add(p, id, "as Kafka's user on node %d, with its server.properties as CONFIG",
-		         id);
-		plan_format_node(p, cluster_id, q->is_dynamic);
+		return;
 	}
-	plan_add(p, id, "start node %d when the others have a leader, and run kmeta again", id);
+	if (!is_ours && has_partition_records(disk)) {
+		plan_add(
+			p, node.id,
+			"change nothing there, since it has partitions: to join the others, node %d needs a new volume",
+			node.id);
+		p->asks_again = true;
+		return;
+	}
+	plan_add(
+		p, node.id,
+		is_ours ? "keep node %d stopped, and give it the id of the cluster that its partitions belong to"
+			: "if node %d should join the others, keep it stopped, and give it their cluster id",
+		node.id);
+	snprintf(node.cluster_id, sizeof(node.cluster_id), "%s", cluster_id);
+	cure_write_properties(p, disk, &node);
+	if (!is_ours || (!disk->info.topics && disk_has_records(disk)))
+		cure_move_log_aside(p, disk);
 }
 
 /* ---- partitions ---- */
@@ -201,7 +191,7 @@ static bool needs_cure(const struct replica *replica)
 	       (replica->folder->parts.suffix != KMETA_STRAY_NONE || replica_lacks_id(replica));
 }
 
-void cure_folders(struct plan *p, const struct replicas *replicas, const char *sentence)
+void cure_folders(struct plan *p, const struct replicas *replicas)
 {
 	const struct replica *const end = replicas->at + replicas->count;
 	const struct replica *first = replicas->at;
@@ -210,7 +200,7 @@ void cure_folders(struct plan *p, const struct replicas *replicas, const char *s
 		first++;
 	if (first == end)
 		return;
-	plan_add(p, -1, "%s", sentence);
+	plan_add(p, -1, "give these partitions their names and topic ids back");
 	for (const struct replica *at = replicas->at; at < end; at++)
 		if (at->is_displaced)
 			plan_change(p, plan_on_disk(at->disk), PLAN_ASIDE, at->folder->name, NULL);

@@ -214,7 +214,7 @@ void plan_clear(struct plan *p)
 		free(p->changes[n].other);
 	}
 	p->count = p->changes_count = p->places_count = 0;
-	p->recovers = false;
+	p->recovers = p->asks_again = false;
 }
 
 void plan_release(struct plan *p)

@@ -21,7 +21,6 @@ struct plan_step {
 	struct kmeta_buffer setting;   /* a line for the configuration of the server */
 	size_t changes;
 	bool needs_leader; /* "before" asks for a leader without its nodes */
-	bool is_last;      /* it starts the node */
 	bool is_verdict;   /* it says that there is nothing to do, so it is not "first" */
 };
 
@@ -33,13 +32,11 @@ struct plan_place {
 };
 
 enum plan_verb {
-	PLAN_ASIDE,     /* moves "name" into the folder of ASIDE_PREFIX, if it exists */
-	PLAN_ALL_ASIDE, /* does so with everything */
-	PLAN_RENAME,    /* renames "other" to "name" */
-	PLAN_INSTALL,   /* copies "other" below the plan's source to "name" */
-	PLAN_COPY,      /* copies the folder at the absolute path "other" to "name" */
-	PLAN_WRITE,     /* writes the lines "other" to "name" */
-	PLAN_SUPPLY,    /* does so only if there is no such file */
+	PLAN_ASIDE,   /* moves "name" into the folder of ASIDE_PREFIX, if it exists */
+	PLAN_RENAME,  /* renames "other" to "name" */
+	PLAN_INSTALL, /* copies "other" below the plan's source to "name" */
+	PLAN_WRITE,   /* writes the lines "other" to "name" */
+	PLAN_SUPPLY,  /* does so only if there is no such file */
 };
 
 struct plan_change {
@@ -58,6 +55,7 @@ struct plan {
 	const char *source;     /* the new files; NULL: "$NEW". Borrowed */
 	int32_t aside;          /* the number after ASIDE_PREFIX */
 	bool recovers;          /* a step runs kmeta-snapshot */
+	bool asks_again;        /* its last step is to run kmeta again, or should be */
 
 	struct plan_step *steps;
 	struct plan_place *places;

@@ -14,7 +14,7 @@ struct change_words {
 };
 
 /*
- * <D> is the log directory, <F> the file in it, <A> the folder that takes what is moved aside, <O>
+ * <F> is the file in the log directory, <A> the folder that takes what is moved aside, <O>
  * the other file, <S> its source, <L> its lines, and <U> the user who owns the rest.
  * The commands also run in BusyBox, and overwrite nothing if somebody pastes them twice.
  */
@@ -26,15 +26,10 @@ static const char *pattern_of(const struct change_words *w)
 	case PLAN_ASIDE:
 		return exists ? "mkdir -p <A> && mv -n <F> <A>/"
 		              : "if [ -e <F> ]; then mkdir -p <A> && mv -n <F> <A>/; fi";
-	case PLAN_ALL_ASIDE:
-		return "mkdir -p <A> && for f in <D>/*; do case ${f##*/} in " ASIDE_PREFIX
-		       "[1-9]*) ;; *) mv -n \"$f\" <A>/ ;; esac; done";
 	case PLAN_RENAME:
 		return "test ! -e <F> && mv <O> <F>";
 	case PLAN_INSTALL:
 		return "test ! -e <F> && cp -R <S> <F> && chown -R <U> <F>";
-	case PLAN_COPY:
-		return "test ! -e <F> && cp -a <S> <F>";
 	case PLAN_WRITE:
 		return "test ! -e <F> && printf '%s\\n'<L> ><F> && chown <U> <F>";
 	case PLAN_SUPPLY:
@@ -47,12 +42,11 @@ static void put_in_place(const struct change_words *w, struct kmeta_bytes name)
 {
 	if (!w->is_short)
 		plan_put_place(w->out, w->place);
-	else if (!name.size || *name.data == '-')
+	else if (*name.data == '-')
 		buffer_char(w->out, '.');
-	if (name.size && (!w->is_short || *name.data == '-'))
+	if (!w->is_short || *name.data == '-')
 		buffer_char(w->out, '/');
-	if (name.size)
-		quote_shell(w->out, name);
+	quote_shell(w->out, name);
 }
 
 static void put_below(struct kmeta_buffer *out, struct kmeta_bytes name)
@@ -78,12 +72,10 @@ static void put_slot(const struct change_words *w, char slot)
 	const struct plan_change *c = w->c;
 	struct kmeta_bytes lines = bytes_of(c->other), line;
 
-	if (slot == 'D' || slot == 'F' || slot == 'O') {
-		put_in_place(w, bytes_of(slot == 'F' ? c->name : slot == 'O' ? c->other : ""));
+	if (slot == 'F' || slot == 'O') {
+		put_in_place(w, bytes_of(slot == 'F' ? c->name : c->other));
 	} else if (slot == 'A') {
 		put_aside_folder(w);
-	} else if (slot == 'S' && c->verb == PLAN_COPY) {
-		quote_shell(w->out, bytes_of(c->other));
 	} else if (slot == 'S') {
 		plan_put_source(w->out, w->p);
 		put_below(w->out, bytes_of(c->other));
@@ -103,7 +95,7 @@ static void put_change_command(const struct change_words *w)
 {
 	const char *pattern = pattern_of(w);
 
-	for (const char *slot; (slot = strchr(pattern, '<')); pattern = slot + strlen("<D>")) {
+	for (const char *slot; (slot = strchr(pattern, '<')); pattern = slot + strlen("<F>")) {
 		buffer_add(w->out, pattern, (size_t)(slot - pattern));
 		put_slot(w, slot[1]);
 	}

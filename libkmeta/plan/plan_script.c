@@ -12,10 +12,8 @@
 static const struct {
 	const char *change, *check;
 } verb_functions[] = { [PLAN_ASIDE] = { "move_aside", "is_gone" },
-	               [PLAN_ALL_ASIDE] = { "move_all_aside", NULL },
 	               [PLAN_RENAME] = { "rename", "is_there" },
 	               [PLAN_INSTALL] = { "install_new", "is_installed" },
-	               [PLAN_COPY] = { "copy_in", "is_there" },
 	               [PLAN_WRITE] = { "write_new", "has_lines" },
 	               [PLAN_SUPPLY] = { "supply", "is_there" } };
 
@@ -42,12 +40,11 @@ static void put_change_words(struct kmeta_buffer *out, const char *function,
 	struct kmeta_bytes other = bytes_of(c->other), line;
 
 	buffer_text(out, function);
-	if (*c->name)
-		put_argument(out, bytes_of(c->name));
+	put_argument(out, bytes_of(c->name));
 	if (c->verb == PLAN_INSTALL) {
 		buffer_text(out, other.size ? " /" : " ");
 		quote_shell(out, other);
-	} else if (c->verb == PLAN_RENAME || c->verb == PLAN_COPY) {
+	} else if (c->verb == PLAN_RENAME) {
 		put_argument(out, other);
 	} else {
 		while (side_text_line(&other, &line))
@@ -96,9 +93,9 @@ static void put_part_needs(struct kmeta_buffer *out, const struct plan *p, size_
 {
 	buffer_format(out, "\nneeds_part%zu() {\n\t:\n", place + 1);
 	for (const struct plan_change *c = p->changes; c < p->changes + p->changes_count; c++) {
-		if (c->place != place || (c->verb != PLAN_INSTALL && c->verb != PLAN_COPY))
+		if (c->place != place || c->verb != PLAN_INSTALL)
 			continue;
-		put_change_words(out, c->verb == PLAN_COPY ? "\tneeds_folder" : "\tneeds_new", c);
+		put_change_words(out, "\tneeds_new", c);
 		buffer_char(out, '\n');
 	}
 	if (p->places[place].path) {
@@ -118,8 +115,7 @@ static void put_part_checks(struct kmeta_buffer *out, const struct plan *p, size
 	for (size_t n = p->changes_count; n-- > 0;) {
 		const struct plan_change *c = &p->changes[n];
 
-		if (c->place != place || !verb_functions[c->verb].check ||
-		    byte_set_has(&checked, bytes_of(c->name)))
+		if (c->place != place || byte_set_has(&checked, bytes_of(c->name)))
 			continue;
 		byte_set_add(&checked, bytes_of(c->name));
 		buffer_text(out, "\tcheck ");

@@ -149,11 +149,6 @@ needs_new() {
 	[ -z "${2-}" ] || installing="$installing $part "
 }
 
-# needs_folder NAME FROM
-needs_folder() {
-	[ -d "$2" ] || exists "$DIR/$1" || fail "$2 is not on this host: mount it there, or copy it to $DIR/$1 yourself"
-}
-
 needs_path() {
 	may_be_at "$1" || fail "the settings expect the metadata log in $1, not in $DIR: make the plan again, and name that first"
 }
@@ -237,18 +232,6 @@ undo_move_aside() {
 	move "$aside/$1" "$DIR/$1"
 }
 
-move_all_aside() {
-	for path in "$DIR"/*; do
-		case ${path##*/} in __cluster_metadata-[1-9]*) ;; *) move_aside "${path##*/}" ;; esac
-	done
-}
-
-undo_move_all_aside() {
-	for path in "$aside"/*; do
-		case ${path##*/} in journal-* | undone* | done | finishing) ;; *) undo_move_aside "${path##*/}" ;; esac
-	done
-}
-
 # rename NAME FROM
 rename() {
 	! exists "$DIR/$2" || move "$DIR/$2" "$DIR/$1"
@@ -285,19 +268,6 @@ install_new() {
 }
 
 undo_install_new() {
-	keep "$1"
-}
-
-# copy_in NAME FROM
-copy_in() {
-	exists "$DIR/$1" && return
-	mkdir -p "$aside/new-$number"
-	cp -a "$2/." "$aside/new-$number"
-	sync
-	put_in_place "$1"
-}
-
-undo_copy_in() {
 	keep "$1"
 }
 

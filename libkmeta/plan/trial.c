@@ -7,46 +7,10 @@
 #include <stdlib.h>
 
 #include "base/port.h"
+#include "node/guard.h"
 #include "node/small_files.h"
 
-/* The disks as a plan leaves them. They borrow all but the arrays of their folders. */
-struct model {
-	const struct plan *p;
-	const struct quorum *before;
-	struct trial_facts facts;
-	struct disk *disks; /* those that were given, and then the voters that the settings add */
-	bool *is_emptied, *waits;
-	size_t count;
-};
-
-/* ---- the changes ---- */
-
-static void empty_log(struct disk *disk)
-{
-	const struct kmeta_info old = disk->info;
-	struct kmeta_info *info = &disk->info;
-
-	*info = (struct kmeta_info){ .address = old.address,
-		                     .kind = KMETA_INFO_FORMATTED,
-		                     .has_properties = true,
-		                     .node_id = old.node_id,
-		                     .partition_directories = old.partition_directories,
-		                     .leader_id = -1,
-		                     .leader_epoch = -1,
-		                     .last_epoch = -1,
-		                     .start_offset = -1,
-		                     .end_offset = -1,
-		                     .checkpoint_offset = -1 };
-	memcpy(info->directory_id, old.directory_id, sizeof(old.directory_id));
-	memset(disk->nodes, 0, sizeof(disk->nodes));
-	disk->topic_ids.size = 0;
-}
-
-static void end_as_merged(struct kmeta_info *info, const struct kmeta_image *state)
-{
-	info->end_offset = state->moment.end_offset;
-	info->last_epoch = state->moment.epoch;
-}
+/* ---- the folders ---- */
 
 /* "renamed" is the folder that the change before has renamed, which the list then has in the wrong place. */
 static struct folder *find_changed_folder(const struct disk *disk, const struct disk *given,
@@ -89,233 +53,107 @@ static void drop_moved_folders(struct folders *folders)
 	folders_sort(folders);
 }
 
-static void apply_changes(struct model *m, size_t n)
+static void apply_changes(const struct plan *p, const struct disk *given, struct disk *disk)
 {
-	const struct disk *given = m->before->disks.at[n];
-	struct disk *disk = &m->disks[n];
 	struct folder *renamed = NULL;
 
-	for (const struct plan_change *c = m->p->changes;
-	     c && c < m->p->changes + m->p->changes_count; c++) {
+	for (const struct plan_change *c = p->changes; c && c < p->changes + p->changes_count;
+	     c++) {
 		struct folder *folder;
 
-		if (m->p->places[c->place].disk != given)
+		if (p->places[c->place].disk != given)
 			continue;
-		m->is_emptied[n] |=
-			c->verb == PLAN_ALL_ASIDE ||
-			(given->metadata_name && !strcmp(c->name, given->metadata_name));
 		folder = find_changed_folder(disk, given,
 		                             c->verb == PLAN_RENAME ? c->other : c->name, renamed);
 		if (folder)
 			change_folder(folder, c);
 		renamed = c->verb == PLAN_RENAME ? folder : renamed;
 	}
-	m->waits[n] = plan_makes_wait(m->p, given);
 	drop_moved_folders(&disk->folders);
-	if (m->is_emptied[n])
-		empty_log(disk);
-	else if (m->facts.state && given == m->facts.mended)
-		end_as_merged(&disk->info, m->facts.state);
 }
 
-static void add_new_voters(struct model *m)
+struct disk_list trial_apply(struct plan *p, struct disk_list disks)
 {
-	const struct quorum *q = m->before;
+	struct disk_list after = { .at = array_new(disks.count, sizeof(struct disk *)) };
 
-	for (size_t v = 0; !q->is_dynamic && q->recorded && v < q->configured.count; v++) {
-		const int32_t id = q->configured.at[v].id;
-		struct disk *disk = &m->disks[m->count];
+	for (; after.at && after.count < disks.count && !p->failed; after.count++) {
+		const struct disk *given = disks.at[after.count];
+		const size_t size = given->folders.count * sizeof(struct folder);
+		struct disk *disk = after.at[after.count] = malloc(sizeof(*disk) + size);
 
-		if (info_is_voter_id(q->recorded, id) || disk_list_find(q->disks, id))
-			continue;
-		disk->info = (struct kmeta_info){ .address = q->at[0]->address, .node_id = id };
-		disk->node.id = id;
-		empty_log(disk);
-		m->is_emptied[m->count++] = true;
+		if (!disk)
+			break;
+		*disk = *given;
+		disk->folders.at = size ? memcpy(disk + 1, given->folders.at, size) : NULL;
+		apply_changes(p, given, disk);
 	}
+	p->failed |= after.count < disks.count;
+	return after;
 }
 
-/* False: out of memory. */
-static bool make_model(struct model *m)
+void trial_release(struct disk_list after)
 {
-	const struct quorum *q = m->before;
-	const size_t most = q->count + q->configured.count;
-
-	m->disks = calloc(most, sizeof(*m->disks));
-	m->is_emptied = calloc(most, sizeof(bool));
-	m->waits = calloc(most, sizeof(bool));
-	if (!m->disks || !m->is_emptied || !m->waits)
-		return false;
-	for (; m->count < q->count; m->count++) {
-		const struct folders *given = &q->disks.at[m->count]->folders;
-		struct folder *copy = array_new(given->count, sizeof(*copy));
-
-		if (!copy)
-			return false;
-		m->disks[m->count] = *q->disks.at[m->count];
-		m->disks[m->count].folders.at = copy;
-		if (given->count)
-			memcpy(copy, given->at, given->count * sizeof(*copy));
-		apply_changes(m, m->count);
-	}
-	add_new_voters(m);
-	return true;
+	for (size_t n = 0; n < after.count; n++)
+		free(after.at[n]);
+	free(after.at);
 }
 
-/* ---- the election ---- */
+/* ---- the metadata log ---- */
 
-static void enter_election(struct quorum *q, const struct model *m, size_t n)
+static bool is_emptied(const struct plan *p, const struct disk *disk)
 {
-	const struct standing *old = m->is_emptied[n] ? NULL : &m->before->standings[n];
-
-	q->standings[n].apart_at = old ? old->apart_at : -1;
-	/* Every plan cures the small files of a disk. */
-	q->standings[n].verdict.has_lost_end =
-		old && m->before->disks.at[n] != m->facts.mended && old->verdict.has_lost_end;
-	q->histories.of[n] = old ? m->before->histories.of[n] : 0;
-	q->disks.at[n] = &m->disks[n];
-	q->at[n] = &m->disks[n].info;
-}
-
-/* Leaves out the nodes that wait for a leader. False: out of memory. */
-static bool hold_trial_election(struct quorum *q, const struct model *m)
-{
-	struct kmeta_finding ignored; /* memory ran out, as the result says */
-
-	*q = (struct quorum){ .verifying = m->before->verifying,
-		              .are_alike = true,
-		              .disks = { calloc(m->count, sizeof(struct disk *)), m->count },
-		              .at = calloc(m->count, sizeof(struct kmeta_info *)),
-		              .standings = calloc(m->count, sizeof(struct standing)),
-		              .count = m->count,
-		              .histories.of = calloc(m->count, sizeof(size_t)) };
-	if (!q->disks.at || !q->at || !q->standings || !q->histories.of)
-		return false;
-	for (size_t n = 0; n < m->count; n++)
-		enter_election(q, m, n);
-	if (!quorum_find_voters(q))
-		return false;
-	for (size_t n = 0; n < m->count; n++)
-		if (m->waits[n])
-			q->standings[n] = (struct standing){ .apart_at = -1 };
-	return quorum_hold_election(q, &ignored) == KMETA_OK;
-}
-
-/* True if a majority of the voters that the disks name is empty or damaged, or with "absent" not given. */
-static bool may_lack_commits(const struct quorum *q, bool absent)
-{
-	const struct kmeta_info_voters *voters = q->recorded ? q->recorded : q->voters;
-	size_t doubtful = 0;
-
-	for (size_t v = 0; voters && v < voters->count; v++) {
-		size_t n = 0;
-
-		while (n < q->count &&
-		       (!q->standings[n].is_node || q->at[n]->node_id != voters->at[v].id))
-			n++;
-		doubtful += n < q->count ? !standing_is_intact(&q->standings[n]) : absent;
-	}
-	return voters && quorum_is_majority(doubtful, voters->count);
-}
-
-/* What follows the damage of a log may be on no other disk. "end" is that of the log that replaces it. */
-static bool drops_sound_rest(const struct model *m, int64_t end)
-{
-	const struct quorum *q = m->before;
-
-	for (size_t n = 0; n < q->count; n++)
-		if (m->is_emptied[n] && !q->standings[n].is_stranger &&
-		    q->standings[n].verdict.has_lost_end &&
-		    q->standings[n].totals.last_offset >= end)
-			return may_lack_commits(q, false);
+	for (const struct plan_change *c = p->changes; c && c < p->changes + p->changes_count; c++)
+		if (p->places[c->place].disk == disk && disk->metadata_name &&
+		    !strcmp(c->name, disk->metadata_name))
+			return true;
 	return false;
 }
 
-/* Holds the winner against the disks as they were, since the plan may have emptied one. */
-static bool lacks_commits(const struct model *m, size_t winner)
+static bool keeps_whole_log(const struct plan *p, const struct quorum *q, size_t n)
 {
-	const struct quorum *q = m->before;
-
-	if (m->is_emptied[winner])
-		return quorum_newest_log(q) && quorum_newest_log(q)->end_offset > 0;
-	if (m->facts.state && q->disks.at[winner] == m->facts.mended)
-		return false;
-	return (q->voters && quorum_loss(q, winner) > LOSS_UNCOMMITTED) ||
-	       drops_sound_rest(m, q->at[winner]->end_offset);
+	return q->standings[n].is_voter && standing_is_intact(&q->standings[n]) &&
+	       disk_has_records(q->disks.at[n]) && q->at[n]->has_state && !q->at[n]->damage[0] &&
+	       !is_emptied(p, q->disks.at[n]);
 }
 
-/* True if the voters that do not wait can be a majority, or if nobody knows them. */
-static bool can_lead_without_waiting(const struct model *m)
+/* What follows the damage of a log may be on no other disk, unless a majority is whole. */
+static bool is_kept_elsewhere(const struct plan *p, const struct quorum *q, size_t n)
 {
-	const struct quorum *q = m->before;
-	size_t out = 0, with_records = 0, replaced = 0;
+	const struct standing *s = &q->standings[n];
+	bool has_start = false, has_rest = false;
+	size_t whole = 0;
+
+	for (size_t other = 0; other < q->count; other++) {
+		if (!keeps_whole_log(p, q, other))
+			continue;
+		whole++;
+		has_start |= quorum_loss_of(q, other, n) <= LOSS_UNCOMMITTED;
+		has_rest |= q->at[other]->end_offset > s->totals.last_offset;
+	}
+	return (!disk_has_records(q->disks.at[n]) && !s->verdict.has_lost_end) ||
+	       (has_start && (has_rest || whole >= q->majority));
+}
+
+/* Any leader ends the wait, so no voter that can elect one may have lost records. */
+static bool can_await_leader(const struct plan *p, const struct quorum *q)
+{
+	size_t out = 0;
 
 	for (size_t n = 0; n < q->count; n++) {
 		const struct standing *s = &q->standings[n];
 
-		out += m->waits[n] && s->is_voter;
-		replaced += s->is_other;
-		with_records += !m->waits[n] && !s->is_stranger && !s->is_faulty &&
-		                disk_has_records(q->disks.at[n]);
-	}
-	return !q->voters ||
-	       (quorum_is_majority(q->voters->count - out - replaced, q->voters->count) &&
-	        (with_records || q->given + replaced < q->voters->count));
-}
-
-static bool has_waiting_nodes(const struct model *m)
-{
-	for (size_t n = 0; n < m->count; n++)
-		if (m->waits[n])
-			return true;
-	return false;
-}
-
-static bool passes_election(const struct model *m, const struct quorum *q,
-                            struct kmeta_buffer *order)
-{
-	const bool is_waited_for = has_waiting_nodes(m);
-	bool is_risky = false, has_winner = false;
-
-	for (size_t n = 0; n < q->count; n++) {
-		if (!m->facts.only_prepares &&
-		    (q->standings[n].is_rival || q->standings[n].leads_alone))
+		if (s->is_other || plan_makes_wait(p, q->disks.at[n]))
+			out += s->is_other || s->is_voter;
+		else if ((q->voters ? s->is_voter : s->is_node) && !keeps_whole_log(p, q, n))
 			return false;
-		has_winner |= q->standings[n].can_win;
-		is_risky |= q->standings[n].can_win && lacks_commits(m, n);
 	}
-	/* Any leader ends the wait, and the voters that were not given may elect one. */
-	if (is_waited_for)
-		return !is_risky && can_lead_without_waiting(m) &&
-		       (has_winner || !drops_sound_rest(m, 0));
-	if (!is_risky || m->facts.only_prepares)
-		return true;
-	/* New voters elect the newest of the given logs, whatever the old ones that were not given have. */
-	if (!q->has_order || lacks_commits(m, (size_t)q->newest) ||
-	    (m->count > m->before->count && may_lack_commits(m->before, true)))
-		return false;
-	if (order)
-		quorum_put_order(q, order);
-	return true;
+	return !q->voters || (q->loss <= LOSS_UNCOMMITTED && q->voters->count - out >= q->majority);
 }
 
 /* ---- the partitions ---- */
 
-static bool is_kept_in(const struct replicas *after, const struct replica *own)
+static bool fit_state(const struct replicas *after)
 {
-	for (const struct replica *at = after->at + replicas_find(after, own);
-	     at < after->at + after->count && !replica_order(at, own); at++)
-		if (at->is_wanted && folder_order(at->folder, own->folder) >= 0)
-			return true;
-	return false;
-}
-
-static bool keeps_partitions(const struct replicas *before, const struct replicas *after)
-{
-	for (const struct replica *at = before->at; at < before->at + before->count; at++)
-		if (at->is_used && folder_has_records(at->folder) && !is_kept_in(after, at))
-			return false;
-	/* A folder that lacks records is copied, or put back by hand, which the model does not see. */
 	for (const struct replica *at = after->at; at < after->at + after->count; at++)
 		if (at->code == KMETA_STRAY_PARTITION || at->code == KMETA_PUT_ASIDE ||
 		    at->code == KMETA_MISSING_RECORDS)
@@ -323,61 +161,43 @@ static bool keeps_partitions(const struct replicas *before, const struct replica
 	return true;
 }
 
-/* Returns the state that the nodes will have. NULL: it is that of a log that was not given. */
-static const struct kmeta_image *state_after(const struct model *m)
+static bool passes_partitions(struct plan *p, const struct quorum *q,
+                              const struct kmeta_image *salvaged)
 {
-	const struct quorum *q = m->before;
-	const size_t newest = q->histories.at->newest;
-
-	if (m->facts.state)
-		return m->facts.state;
-	return m->is_emptied[newest] && !quorum_is_decisive(q) ? NULL : q->state;
-}
-
-static bool passes_partitions(const struct model *m, struct disk_list disks, bool *failed)
-{
-	const struct quorum *q = m->before;
-	const struct replica_basis basis = {
-		.image = state_after(m),
-		.trust = STATE_CURRENT,
-		.logs = q->disks,
-		.is_decisive =
-			quorum_is_decisive(q) || (m->facts.state && !may_lack_commits(q, true)),
-		.is_cut = !m->facts.state && q->at[q->histories.at->newest]->damage[0]
-	};
+	const struct replica_basis basis = { .image = salvaged ? salvaged : q->state,
+		                             .trust = STATE_CURRENT,
+		                             .logs = q->disks,
+		                             .is_decisive = q->is_decisive };
+	const struct disk_list disks = trial_apply(p, q->disks);
 	struct replicas after = { 0 };
 	bool passes;
 
-	if (!q->replicas.count || m->facts.only_prepares ||
-	    q->state_doubt.code == KMETA_OTHER_CLUSTER ||
-	    (!basis.image &&
-	     (q->state || q->state_doubt.code != KMETA_SOUND || has_waiting_nodes(m))))
-		return true;
-	*failed = !replicas_list(&after, disks) || !replicas_judge(&after, &basis);
-	passes = !*failed && keeps_partitions(&q->replicas, &after);
+	p->failed |= !replicas_list(&after, disks) || !replicas_judge(&after, &basis);
+	/* Which topics are deleted depends on the state. */
+	passes = !p->failed && basis.image && fit_state(&after) &&
+	         !guard_check(salvaged ? &after : &q->replicas, disks, basis.image, NULL, NULL);
 	replicas_release(&after);
+	trial_release(disks);
 	return passes;
 }
 
-bool trial_passes(struct plan *p, const struct quorum *q, struct trial_facts facts,
-                  struct kmeta_buffer *order)
+bool trial_passes(struct plan *p, const struct quorum *q, const struct kmeta_image *salvaged)
 {
-	struct model m = { .p = p, .before = q, .facts = facts };
-	struct quorum after = { 0 };
-	bool failed = plan_has_failed(p) || !make_model(&m) || !hold_trial_election(&after, &m);
-	const bool passes = !failed && passes_election(&m, &after, order) &&
-	                    passes_partitions(&m, after.disks, &failed);
+	const bool has_folders = q->replicas.count || q->state_doubt.code != KMETA_SOUND;
+	bool waits = false;
 
-	p->failed |= failed || (order && order->failed);
-	free(after.disks.at);
-	quorum_release(&(struct quorum){ .at = after.at,
-	                                 .standings = after.standings,
-	                                 .histories = after.histories,
-	                                 .configured = after.configured });
-	for (size_t n = 0; n < m.count; n++)
-		free(m.disks[n].folders.at);
-	free(m.disks);
-	free(m.is_emptied);
-	free(m.waits);
-	return passes;
+	for (size_t n = 0; n < q->count; n++) {
+		const struct disk *disk = q->disks.at[n];
+
+		if (plan_makes_wait(p, disk))
+			waits = true;
+		else if (is_emptied(p, disk) && !is_kept_elsewhere(p, q, n))
+			return false;
+	}
+	if (plan_has_failed(p) || (waits && !can_await_leader(p, q)))
+		return false;
+	/* The state will be that of a leader that is not given, and the folders stay as they are. */
+	if (waits && !q->is_decisive && (!q->state || q->at[q->histories.at->newest]->damage[0]))
+		return true;
+	return !has_folders || passes_partitions(p, q, salvaged);
 }

@@ -1,11 +1,11 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * trial.h: tries a plan on a model of the disks, and judges the result with the code that judged them
- * before. In every order of starting that its steps allow:
+ * trial.h: tries a plan on a model of the disks. It passes if:
  *
- * - no log that lacks committed records can win, and there are no two majorities;
- * - no partition loses records that a given replica has;
- * - the fault is gone.
+ * - a voter keeps the committed records of each log that it moves aside, or a leader that it awaits does;
+ * - the guard does not object to the disks as it leaves them, and they fit the state.
+ *
+ * What cannot be judged fails. Who may start is no part of it, since kmeta is asked again.
  */
 #ifndef KMETA_PLAN_TRIAL_H
 #define KMETA_PLAN_TRIAL_H
@@ -13,18 +13,14 @@
 #include "plan/plan.h"
 #include "quorum/quorum.h"
 
-/* What a plan does besides its changes of files. Begin with { 0 }. */
-struct trial_facts {
-	bool only_prepares;        /* the cures of the log follow when the person asks again */
-	const struct disk *mended; /* its log is whole again; may be NULL */
-	const struct kmeta_image *state; /* of that log, if it is the merged one; may be NULL */
-};
-
 /*
- * If the nodes may then start only in one order, it appends that to "order", which may be NULL. A lack
- * of memory fails the plan: see plan_has_failed().
+ * Returns the disks with the folders that a plan leaves them. They borrow the rest, and go to
+ * trial_release(). A lack of memory fails the plan: see plan_has_failed().
  */
-bool trial_passes(struct plan *p, const struct quorum *q, struct trial_facts facts,
-                  struct kmeta_buffer *order);
+struct disk_list trial_apply(struct plan *p, struct disk_list disks);
+void trial_release(struct disk_list after);
+
+/* "salvaged" is the state of the log that a command of the plan writes; may be NULL. */
+bool trial_passes(struct plan *p, const struct quorum *q, const struct kmeta_image *salvaged);
 
 #endif

@@ -6,6 +6,7 @@
  * elect its newest log. If no more than a bare majority is up, every vote is needed. So a bare
  * majority that includes the newest log of all elects that log.
  */
+#include "base/finding.h"
 #include "quorum/quorum.h"
 
 /* All empty logs are equally old, however they were formatted. */
@@ -215,13 +216,18 @@ enum kmeta_status quorum_hold_election(struct quorum *q, struct kmeta_finding *w
 	q->worst = -1;
 	if (quorum_find_differences(q, why) != KMETA_OK)
 		return KMETA_FAILED;
+	for (size_t n = 0; n < q->count; n++)
+		if (q->standings[n].electors && q->voters &&
+		    quorum_loss(q, n) == LOSS_UNCOMMITTED && !quorum_guard_log(q, n))
+			return finding_memory(why);
 	for (size_t n = 0; n < q->count; n++) {
 		if (q->standings[n].electors && q->voters)
 			judge_candidate(q, n);
 		q->standings[n].is_rival = q->newest >= 0 && is_rival_of_newest(q, n);
 		has_rival |= q->standings[n].is_rival;
 	}
-	if (q->newest >= 0 && !has_rival)
+	/* No order protects a partition. */
+	if (q->newest >= 0 && !has_rival && !node_set_count(&q->held_back))
 		find_order(q);
 	return KMETA_OK;
 }

@@ -16,15 +16,6 @@ static size_t count_intact_voters(const struct quorum *q)
 	return intact;
 }
 
-bool quorum_is_decisive(const struct quorum *q)
-{
-	size_t given = 0;
-
-	for (size_t v = 0; q->voters && v < q->voters->count; v++)
-		given += disk_list_find(q->disks, q->voters->at[v].id) != NULL;
-	return q->voters && quorum_is_majority(given, q->voters->count);
-}
-
 bool quorum_may_lack_records(const struct quorum *q)
 {
 	return q->voters &&
@@ -101,7 +92,10 @@ enum records_loss quorum_loss_of(const struct quorum *q, size_t winner, size_t n
 {
 	const int64_t first = first_lost_offset(q, winner, n);
 
-	return first < 0 ? LOSS_NONE : commitment(q, n, first);
+	if (first < 0)
+		return LOSS_NONE;
+	/* A broker acts only on committed records. */
+	return q->standings[winner].is_outdated ? LOSS_COMMITTED : commitment(q, n, first);
 }
 
 enum records_loss quorum_loss(const struct quorum *q, size_t winner)
@@ -140,7 +134,7 @@ void quorum_put_loss(const struct quorum *q, size_t winner, struct kmeta_buffer 
 		if (first >= 0)
 			kmeta_buffer_format(out, " loses offsets %lld..%lld, %s", (long long)first,
 			                    (long long)q->at[n]->end_offset - 1,
-			                    words[commitment(q, n, first)]);
+			                    words[quorum_loss_of(q, winner, n)]);
 		else
 			kmeta_buffer_format(out, is_apart ? " cannot follow it"
 			                                  : " loses what follows its damage");

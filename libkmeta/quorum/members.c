@@ -198,6 +198,7 @@ static void prepare_members(struct reading_disks *r)
 		struct disk *disk = q->disks.at[n];
 
 		disk->min_isr = q->configs ? configs_min_isr(q->configs) : 0;
+		disk->configured = configs_count_directories(q->configs, disk->node.id);
 		disk->keeps_state = has_folders;
 		disk->skips_causes = q->take_finding && !q->verifying.infos;
 	}
@@ -425,6 +426,8 @@ void quorum_release(struct quorum *q)
 	replicas_release(&q->replicas);
 	disk_list_release(&q->disks);
 	histories_release(&q->histories);
+	node_set_release(&q->held_back);
+	node_set_release(&q->unseen);
 	free(q->at);
 	free(q->standings);
 	free(q->configured.at);

@@ -1,7 +1,11 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* partitions.c: holds the folders of partitions against the newest state, and reports their verdicts. */
+#include <stdlib.h>
+
 #include "base/finding.h"
+#include "base/search.h"
 #include "check/check_broker.h"
+#include "node/guard.h"
 #include "node/small_files.h"
 #include "quorum/quorum.h"
 
@@ -32,7 +36,7 @@ static bool find_basis(struct quorum *q, struct replica_basis *basis)
 
 	*basis = (struct replica_basis){ .trust = STATE_CURRENT,
 		                         .logs = q->disks,
-		                         .is_decisive = quorum_is_decisive(q),
+		                         .is_decisive = q->is_decisive,
 		                         .is_cut = log->info.damage[0] };
 	if (q->histories.count > 1)
 		finding_set(&q->state_doubt, KMETA_OTHER_CLUSTER,
@@ -44,12 +48,127 @@ static bool find_basis(struct quorum *q, struct replica_basis *basis)
 	return q->state_doubt.code == KMETA_SOUND;
 }
 
+/* ---- the guard ---- */
+
+static bool is_error(const struct replica *replica)
+{
+	return replica->code != KMETA_SOUND && kmeta_code_severity(replica->code) == KMETA_ERROR;
+}
+
+/* The verdict on such a folder already says why the node has nothing. */
+static bool explains_objection(const struct replica *replica, const struct objection *o)
+{
+	return (is_error(replica) && replica->verdict != FOLDER_SHORTENED) ||
+	       (replica->is_used && replica->folder != o->folder &&
+	        folder_has_records(replica->folder));
+}
+
+/* A partition that the state lacks has its verdict too. */
+static void take_objection(void *quorum, const struct objection *o)
+{
+	struct quorum *q = quorum;
+	struct replicas *r = &q->replicas;
+	struct replica *own = NULL;
+
+	if (o->is_unseen)
+		node_set_add(&q->unseen, o->node);
+	if (o->is_unseen || !o->partition)
+		return;
+	for (struct replica *at = r->at + replicas_find(r, o->witness);
+	     at < r->at + r->count && !replica_order(at, o->witness); at++) {
+		if (at->disk->node.id == o->node && explains_objection(at, o))
+			return;
+		own = at->folder == o->folder ? at : own;
+	}
+	own = own ? own : replicas_add_missing(r, o->disk, o->partition);
+	q->held_back.ids.failed |= !own;
+	if (!own)
+		return;
+	own->verdict = o->folder ? FOLDER_SHORTENED : FOLDER_GONE;
+	own->code = KMETA_MISSING_PARTITION;
+	own->witness = o->witness;
+	own->watermark = guard_acknowledged(o->witness);
+	own->has_other_id = false;
+}
+
+static int by_replica_and_witness(const void *a, const void *b)
+{
+	const struct replica *x = a, *y = b;
+	const int order = replica_order(x, y);
+
+	return order ? order
+	             : order_by(x->disk->node.id, y->disk->node.id, !x->witness - !y->witness);
+}
+
+/* A disk may show by itself that a folder is gone. The guard says more. */
+static void drop_missing_twice(struct replicas *r)
+{
+	size_t count = 1;
+
+	qsort(r->missing, r->missing_count, sizeof(*r->missing), by_replica_and_witness);
+	for (const struct replica *at = r->missing + 1; at < r->missing + r->missing_count; at++)
+		if (replica_order(at, &r->missing[count - 1]) ||
+		    at->disk->node.id != r->missing[count - 1].disk->node.id)
+			r->missing[count++] = *at;
+	r->missing_count = count;
+}
+
+/* False: out of memory. */
+static bool judge_and_guard(struct quorum *q, const struct replica_basis *basis)
+{
+	if (!replicas_judge(&q->replicas, basis))
+		return false;
+	if (q->state && guard_check(&q->replicas, q->disks, q->state, take_objection, q) &&
+	    !q->held_back.ids.failed && q->replicas.missing_count)
+		drop_missing_twice(&q->replicas);
+	return !q->held_back.ids.failed;
+}
+
+/* What no given disk has any more is no reason to wait. False: out of memory. */
+static bool find_held_back(struct quorum *q)
+{
+	const struct replicas *r = &q->replicas;
+
+	for (size_t n = 0; q->state && n < r->count + r->missing_count; n++) {
+		const struct replica *at = replica_at(r, n);
+
+		if (!is_error(at) || (!at->witness && at->code == KMETA_MISSING_PARTITION))
+			continue;
+		node_set_add(&q->held_back,
+		             (replica_has_led(at) ? at->witness : at)->disk->node.id);
+		q->is_loss_past |= replica_has_led(at);
+	}
+	node_set_sort(&q->held_back);
+	node_set_sort(&q->unseen);
+	return !q->held_back.ids.failed && !q->unseen.ids.failed;
+}
+
+/* A running node has moved on. A log that cannot be loaded fails. */
+bool quorum_guard_log(struct quorum *q, size_t n)
+{
+	const struct kmeta_load_options options = { .size = sizeof(options),
+		                                    .dialect = q->verifying.dialect };
+	const struct kmeta_point end = { .kind = KMETA_POINT_OFFSET,
+		                         .value = q->at[n]->end_offset };
+	struct kmeta_image *state = NULL;
+	struct kmeta_finding why = { 0 };
+
+	if (!q->state || !q->replicas.count || node_set_count(&q->held_back) ||
+	    disk_may_move_on(q->disks.at[n]) ||
+	    kmeta_info_compare(q->at[n], quorum_newest_log(q)) >= 0)
+		return true;
+	q->standings[n].is_outdated =
+		kmeta_image_load(&state, q->at[n]->address, end, &options, &why) != KMETA_OK ||
+		guard_check(&q->replicas, q->disks, state, NULL, NULL);
+	kmeta_image_free(state);
+	return why.code != KMETA_OUT_OF_MEMORY;
+}
+
 /* ---- a second look: a running broker changes its folders while they are read ---- */
 
 static bool is_alarm(const struct replica *replica)
 {
-	return replica->code != KMETA_SOUND && kmeta_code_severity(replica->code) == KMETA_ERROR &&
-	       !replica->disk->is_packed;
+	return is_error(replica) && !replica->disk->is_packed;
 }
 
 static struct kmeta_bytes alarm_key(struct kmeta_buffer *key, const struct replica *replica)
@@ -88,7 +207,7 @@ static bool keep_lasting_alarms(struct quorum *q, const struct replica_basis *ba
 	for (size_t n = 0; n < r->count + r->missing_count; n++)
 		if (is_alarm(replica_at(r, n)))
 			byte_set_add(&first, alarm_key(&key, replica_at(r, n)));
-	room = !key.size || (read_folders_again(q) && replicas_judge(r, basis));
+	room = !key.size || (read_folders_again(q) && judge_and_guard(q, basis));
 	for (size_t n = 0; room && key.size && n < r->count + r->missing_count; n++) {
 		struct replica *replica = replica_at(r, n);
 
@@ -110,8 +229,8 @@ enum kmeta_status quorum_judge_partitions(struct quorum *q, struct kmeta_finding
 
 	if (!has_folders_to_judge(q) || !find_basis(q, &basis))
 		return KMETA_OK;
-	return replicas_list(&q->replicas, q->disks) && replicas_judge(&q->replicas, &basis) &&
-	                       keep_lasting_alarms(q, &basis)
+	return replicas_list(&q->replicas, q->disks) && judge_and_guard(q, &basis) &&
+	                       keep_lasting_alarms(q, &basis) && find_held_back(q)
 	               ? KMETA_OK
 	               : finding_memory(why);
 }
@@ -184,12 +303,4 @@ void quorum_find_partition_faults(const struct quorum *q, size_t n, struct findi
 	}
 	add_verdicts(&q->replicas, disk, findings);
 	say_what_is_unseen(q, disk, findings);
-}
-
-bool quorum_has_lost_topics(const struct quorum *q, size_t n)
-{
-	for (size_t i = 0; i < q->replicas.count; i++)
-		if (q->replicas.at[i].disk == q->disks.at[n] && q->replicas.at[i].is_lost)
-			return true;
-	return false;
 }

@@ -46,6 +46,7 @@ struct standing {
 	bool is_voter;    /* its node id, and its directory id if known, are those of a voter */
 	bool is_other;    /* it has the node id of a voter, but another directory id */
 	bool has_other_voters; /* it is a controller whose static voters are not those of the disks */
+	bool has_moved; /* its settings have another address than the log has for this voter */
 	/* The voters that it would ask for votes. NULL: it does not take itself for one. */
 	const struct kmeta_info_voters *electors;
 	/* The voters that its own disk names, or else those of all. NULL: unknown. */
@@ -54,6 +55,7 @@ struct standing {
 	/* From election.c. */
 	size_t votes; /* how many of the given nodes would vote for it, itself included */
 	bool can_win;
+	bool is_outdated; /* the guard objects to its state, and not to the newest */
 	bool leads_alone; /* it wrongly takes itself for the only voter */
 	bool is_rival;    /* it can be elected beside the newest log, or has lost commits to that */
 	bool starts_first;
@@ -64,13 +66,13 @@ struct standing {
 	bool has_other_state; /* its log is like the others, but its checkpoint is not */
 };
 
-/* What is wrong with the disks, the worst first. Each of the first ones is about one disk. */
+/* What is wrong with the disks, in the order of the cures. Each of the first ones is about one disk. */
 enum trouble {
 	TROUBLE_UNREAD,
 	TROUBLE_HISTORIES, /* several of them hold something, and the person has to choose */
 	TROUBLE_VOTERS,    /* wrong settings make any cure of a disk unsafe */
+	TROUBLE_STRANGER,  /* no partition is judged beside one */
 	TROUBLE_DAMAGED,
-	TROUBLE_STRANGER,
 	TROUBLE_TWIN,
 	TROUBLE_ALONE,
 	TROUBLE_RIVAL,
@@ -80,6 +82,7 @@ enum trouble {
 	TROUBLE_REPLACED,
 	TROUBLE_OTHER_STATE,
 	TROUBLE_NO_MAJORITY,
+	TROUBLE_MOVED,
 	TROUBLE_NO_SAFE_ORDER,
 	TROUBLE_NO_NEWEST_VOTER,
 	TROUBLE_ORDER,
@@ -114,6 +117,9 @@ struct quorum {
 	struct replicas replicas;
 	struct kmeta_finding state_doubt; /* why they were not judged; KMETA_SOUND: they were */
 	const struct kmeta_image *state;  /* that they were held against; may be NULL. Borrowed */
+	struct node_set held_back;        /* the nodes whose start can lose records of partitions */
+	bool is_loss_past;      /* one of them has records that its leader has gone on without */
+	struct node_set unseen; /* brokers that may lead, and that the guard cannot judge */
 
 	/* The voters that the disks name, and where. NULL: none. Borrowed. */
 	const struct kmeta_info_voters *recorded;
@@ -122,6 +128,7 @@ struct quorum {
 	struct kmeta_info_voters configured;
 	const struct kmeta_info_voters *voters; /* one of the two; NULL: unknown */
 	bool is_dynamic;                        /* the log names the voters */
+	bool is_decisive;                       /* a start may make the newest given log final */
 	bool is_assumed;                        /* neither the log nor --static-voters does */
 	size_t nodes, given,
 		majority; /* nodes and voters among the directories; votes needed to win */
@@ -136,6 +143,7 @@ struct quorum {
 	enum trouble trouble;
 	size_t troubled; /* the disk that it is about, or else the one that says most */
 	struct kmeta_buffer headline;
+	bool has_doubts;                   /* without any trouble, it is not known to be clean */
 	bool tops_verdicts;                /* it says more than the verdicts on the single disks */
 	struct kmeta_buffer remarks;       /* what does not fit, one line each */
 	struct kmeta_buffer asides;        /* the same for what is no fault */
@@ -180,9 +188,6 @@ bool standing_is_intact(const struct standing *s);
 enum records_loss quorum_loss_of(const struct quorum *q, size_t winner, size_t n);
 enum records_loss quorum_loss(const struct quorum *q, size_t winner);
 
-/* True if a majority of the voters is given, so that a start may make the newest given log final. */
-bool quorum_is_decisive(const struct quorum *q);
-
 /* True if a majority of the voters is missing, or has lost records. */
 bool quorum_may_lack_records(const struct quorum *q);
 
@@ -195,11 +200,11 @@ void quorum_put_loss(const struct quorum *q, size_t winner, struct kmeta_buffer 
 KMETA_CHECKED enum kmeta_status quorum_judge_partitions(struct quorum *q,
                                                         struct kmeta_finding *why);
 
+/* Sets "is_outdated" of a log that may win. False: out of memory. */
+KMETA_CHECKED bool quorum_guard_log(struct quorum *q, size_t n);
+
 /* Adds what the next start does to the folders of disk "n", and what was not looked at. */
 void quorum_find_partition_faults(const struct quorum *q, size_t n, struct findings *findings);
-
-/* True if the disk has records of partitions that no given log has. */
-bool quorum_has_lost_topics(const struct quorum *q, size_t n);
 
 /* ---- differences.c ---- */
 
@@ -231,8 +236,14 @@ const struct kmeta_info_voter *quorum_next_unreachable(const struct quorum *q, s
 /* False for the disks of one node, of a new cluster, and of brokers and observers alone. */
 bool quorum_has_voters_to_compare(const struct quorum *q);
 
+/* True if stopped voters can elect a log that lacks records which only seem uncommitted. */
+bool quorum_may_drop_tail(const struct quorum *q);
+
 /* Sets trouble and headline. */
 void quorum_give_verdict(struct quorum *q);
+
+/* Completes a first line: with the damaged disks that it does not name, and who must not start. */
+void quorum_complete_headline(const struct quorum *q, struct kmeta_buffer *line);
 
 /* Takes the problems of the cluster, and names the worst in the headline. */
 void quorum_take_causes(struct quorum *q, const struct kmeta_causes *causes);

@@ -357,6 +357,13 @@ static void remark_brokers(struct quorum *q)
 		node_set_put(&q->asides, "node", &running);
 		kmeta_buffer_format(&q->asides, "\n");
 	}
+	if (q->nodes > 1 && node_set_count(&q->unseen)) {
+		buffer_text(
+			&q->asides,
+			"not checked, since not all log directories are given: the replicas on ");
+		node_set_put(&q->asides, "broker", &q->unseen);
+		buffer_text(&q->asides, ", which may lead\n");
+	}
 	if (is_unchecked)
 		kmeta_buffer_format(&q->asides, CHECKSUMS_UNSEEN "\n");
 	node_set_release(&running);
@@ -384,34 +391,6 @@ static void remark_observers(struct quorum *q, const struct kmeta_info *log)
 	node_set_release(&observers);
 }
 
-/* Raft counts on voters that forget nothing, and an old copy of a disk looks like a voter that was down. */
-static void remark_uncommitted(struct quorum *q)
-{
-	size_t lacking = 0, others = 0;
-	int64_t end = 0;
-
-	for (size_t n = 0; n < q->count; n++) {
-		const struct standing *s = &q->standings[n];
-
-		if (disk_may_move_on(q->disks.at[n]))
-			return;
-		if (!s->is_stranger && s->has_log && s->totals.last_offset >= end)
-			end = s->totals.last_offset + 1;
-	}
-	for (size_t n = 0; n < q->count; n++) {
-		const bool is_intact =
-			q->standings[n].is_voter && standing_is_intact(&q->standings[n]);
-
-		lacking += is_intact && q->at[n]->end_offset < end;
-		others += is_intact && q->at[n]->end_offset >= end;
-	}
-	if (end && lacking && (!others || q->loss <= LOSS_UNCOMMITTED) &&
-	    quorum_is_majority(q->voters->count - others, q->voters->count))
-		kmeta_buffer_format(
-			&q->asides,
-			"if a voter's disk was put back from a copy, the newest records may be committed: kmeta snapshot keeps them\n");
-}
-
 void quorum_remark(struct quorum *q)
 {
 	const struct kmeta_info_voter *voter;
@@ -428,7 +407,6 @@ void quorum_remark(struct quorum *q)
 			&q->asides,
 			": only checksums were checked before the checkpoint; kmeta verify checks the records too\n");
 	}
-	remark_uncommitted(q);
 	remark_brokers(q);
 	remark_cluster_notes(q, quorum_newest_log(q));
 	remark_observers(q, quorum_log_of_voters(q));

@@ -1,5 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* trouble.c: finds the worst that is wrong with the disks, and says it in one line. */
+#include <stdio.h>
+
+#include "base/quote.h"
 #include "problems/causes.h"
 #include "quorum/quorum.h"
 
@@ -92,12 +95,33 @@ static bool needs_order(const struct quorum *q)
 	return q->loss > LOSS_UNCOMMITTED || has_blank_voter(q) || q->worst < 0;
 }
 
+/* Only a leader can write a new address into the log. */
+static bool have_voters_moved(const struct quorum *q)
+{
+	size_t moved = 0;
+
+	for (size_t n = 0; n < q->count; n++)
+		moved += q->standings[n].is_voter && q->standings[n].has_moved;
+	return moved && q->voters->count > 1 && q->voters->count - moved < q->majority;
+}
+
+/* Raft counts on voters that forget nothing, and an old copy of a disk looks like a voter that was down. */
+bool quorum_may_drop_tail(const struct quorum *q)
+{
+	for (size_t n = 0; n < q->count; n++)
+		if (disk_may_move_on(q->disks.at[n]))
+			return false;
+	return q->loss == LOSS_UNCOMMITTED;
+}
+
 static enum trouble find_risk(const struct quorum *q)
 {
 	size_t at = 0;
 
 	if (quorum_has_voters_to_compare(q) && q->given < q->majority)
 		return TROUBLE_NO_MAJORITY;
+	if (have_voters_moved(q))
+		return TROUBLE_MOVED;
 	if (!quorum_has_voters_to_compare(q) || !needs_order(q))
 		return quorum_next_unreachable(q, &at) ? TROUBLE_UNREACHABLE : TROUBLE_NONE;
 	if (q->has_order)
@@ -109,12 +133,20 @@ static enum trouble find_risk(const struct quorum *q)
 
 /* ---- the headline ---- */
 
+static bool is_damaged(const struct standing *s)
+{
+	return verdict_is_damaged(&s->verdict, &s->totals);
+}
+
 static int weigh_directory(const struct quorum *q, size_t n)
 {
+	enum { FAULTY = 4, DAMAGED = FAULTY + OUTLOOK_REFUSED + 1 };
 	const struct standing *s = &q->standings[n];
 
+	if (is_damaged(s) || q->at[n]->damage[0])
+		return DAMAGED + (s->is_torn ? 0 : 1 + (int)s->verdict.outlook);
 	if (s->is_faulty)
-		return 4 + (int)s->verdict.outlook;
+		return FAULTY + (int)s->verdict.outlook;
 	return q->at[n]->kind != KMETA_INFO_METADATA ? s->is_node : s->totals.warnings ? 3 : 2;
 }
 
@@ -129,96 +161,186 @@ static size_t main_directory(const struct quorum *q)
 	return best;
 }
 
-static size_t count_histories(const struct quorum *q)
+/* ---- what the first line can say about directory "n", or all; each says nothing if it does not apply ---- */
+
+static void put_own_verdict(struct quorum *q, size_t n)
+{
+	struct verdict verdict = q->standings[n].verdict;
+
+	if (q->nodes > 1) {
+		info_put_name(&q->headline, q->at[n]);
+		HEADLINE(q, ": ");
+	}
+	verdict.has_warnings |= q->has_doubts;
+	verdict_put(&q->headline, &verdict, &q->standings[n].totals);
+	q->tops_verdicts = false;
+}
+
+static void say_damage(struct quorum *q, size_t n)
+{
+	const struct kmeta_info *info = q->at[n];
+
+	if (q->standings[n].is_torn) {
+		HEADLINE(q, "damaged at offset %lld: the last batch ",
+		         (long long)info->damage_offset);
+		if (q->nodes > 1)
+			HEADLINE(q, "of node %d ", info->node_id);
+		HEADLINE(q, "is torn, as after a crash");
+	} else if (is_damaged(&q->standings[n])) {
+		put_own_verdict(q, n);
+	} else if (info->damage[0] && q->count > 1) {
+		HEADLINE(q, "damaged: %s: %s", quote_path(info->address).at, info->damage);
+	}
+}
+
+static void say_histories(struct quorum *q, size_t n)
 {
 	size_t count = 0;
 
-	for (size_t number = 0; number < q->histories.count; number++)
-		count += q->histories.at[number].logs > 0;
-	return count;
+	for (n = 0; n < q->histories.count; n++)
+		count += q->histories.at[n].logs > 0;
+	if (count > 1)
+		HEADLINE(q,
+		         "at risk: these disks have %zu separate logs, with no history in common",
+		         count);
 }
 
-static const char *voters_in_words(const struct quorum *q)
+static void say_voters(struct quorum *q, size_t n)
 {
-	return q->recorded ? "the settings name other voters than the disks"
-	                   : "the settings of the nodes name different voters";
+	(void)n;
+	if (q->trouble == TROUBLE_VOTERS)
+		HEADLINE(q, q->recorded
+		                    ? "at risk: the settings name other voters than the disks"
+		                    : "at risk: the settings of the nodes name different voters");
 }
 
-static const char *risk_in_words(const struct quorum *q)
+static void say_fault(struct quorum *q, size_t n)
 {
-	if (q->trouble == TROUBLE_APART)
-		return "two logs differ within one epoch, which Kafka does not notice";
-	if (q->trouble == TROUBLE_OTHER_STATE)
-		return "two nodes have different states at the same offset";
-	return has_blank_voter(q) ? "a voter has an empty log"
-	                          : "no log is damaged, but the nodes do not fit together";
+	if (q->standings[n].is_faulty)
+		put_own_verdict(q, n);
 }
 
-static void put_risk_beside_log(struct quorum *q)
+static void say_partitions(struct quorum *q, size_t n)
 {
-	const struct kmeta_finding *error = q->standings[q->troubled].faults.at;
+	const struct kmeta_finding *error;
 
-	while (kmeta_code_severity(error->code) != KMETA_ERROR)
+	for (n = 0; n < q->count && !q->standings[n].is_at_risk;)
+		n++;
+	if (n == q->count || q->trouble < TROUBLE_PARTITIONS)
+		return;
+	for (error = q->standings[n].faults.at; kmeta_code_severity(error->code) != KMETA_ERROR;)
 		error++;
 	HEADLINE(q, "at risk: %s",
 	         verdict_risk(error->code) ? verdict_risk(error->code) : error->message);
 }
 
-static void write_headline(struct quorum *q, size_t n)
+static void say_election(struct quorum *q, size_t n)
 {
-	const struct standing *s = &q->standings[n];
-	const bool is_quorum = quorum_has_voters_to_compare(q),
-		   is_well = q->trouble == TROUBLE_NONE;
-
-	q->tops_verdicts = !is_well || q->has_branch;
-	if (count_histories(q) > 1) {
-		HEADLINE(q,
-		         "at risk: these disks have %zu separate logs, with no history in common",
-		         count_histories(q));
-	} else if (q->trouble == TROUBLE_PARTITIONS) {
-		put_risk_beside_log(q);
-	} else if (q->trouble == TROUBLE_VOTERS && !verdict_is_damaged(&s->verdict, &s->totals)) {
-		HEADLINE(q, "at risk: %s", voters_in_words(q));
-	} else if (q->trouble == TROUBLE_TORN) {
-		HEADLINE(q, "damaged at offset %lld: the last batch is torn, as after a crash",
-		         (long long)q->at[n]->damage_offset);
-	} else if (q->trouble == TROUBLE_RIVAL) {
+	(void)n;
+	if (q->trouble == TROUBLE_RIVAL)
 		HEADLINE(q, "at risk: the log has two branches, which can each get a leader");
-	} else if (is_quorum && q->loss > LOSS_UNCOMMITTED) {
+	else if (q->trouble == TROUBLE_MOVED)
+		HEADLINE(
+			q,
+			"at risk: most voters have moved, and look for each other at the old addresses");
+	else if (quorum_has_voters_to_compare(q) && q->loss > LOSS_UNCOMMITTED)
 		HEADLINE(q, "at risk: node %d can be elected %s, and the others then lose records",
 		         q->at[q->worst]->node_id,
 		         q->standings[q->worst].is_blank ? "with an empty log"
 		                                         : "without all of the log");
-	} else if (s->is_faulty || (s->totals.judged && is_well && q->nodes < 2)) {
-		if (q->nodes > 1) {
-			info_put_name(&q->headline, q->at[n]);
-			HEADLINE(q, ": ");
-		}
-		verdict_put(&q->headline, &s->verdict, &s->totals);
-		q->tops_verdicts = false;
-	} else if (is_quorum && q->worst < 0) {
+	else if (quorum_has_voters_to_compare(q) && q->worst < 0)
 		HEADLINE(q, "no majority: these disks alone cannot elect a leader");
-	} else if (s->totals.judged && !is_well) {
-		HEADLINE(q, "at risk: %s", risk_in_words(q));
-	} else if (s->totals.judged) {
+}
+
+static void say_misfit(struct quorum *q, size_t n)
+{
+	if (q->standings[n].totals.judged && q->trouble != TROUBLE_NONE)
+		HEADLINE(q, "at risk: %s",
+		         q->trouble == TROUBLE_APART
+		                 ? "two logs differ within one epoch, which Kafka does not notice"
+		         : q->trouble == TROUBLE_OTHER_STATE
+		                 ? "two nodes have different states at the same offset"
+		         : has_blank_voter(q)
+		                 ? "a voter has an empty log"
+		                 : "no log is damaged, but the nodes do not fit together");
+}
+
+static void say_soundness(struct quorum *q, size_t n)
+{
+	const struct standing *s = &q->standings[n];
+
+	if (s->totals.judged && q->nodes < 2)
+		put_own_verdict(q, n);
+	else if (s->totals.judged)
 		HEADLINE(
 			q, "%s: %s",
-			s->totals.warnings || q->has_branch ? VERDICT_WITH_WARNINGS : "clean",
-			is_quorum
-				? "these voters can elect a leader, and keep all that was committed"
+			s->totals.warnings || q->has_branch || q->has_doubts ? VERDICT_WITH_WARNINGS
+									     : "clean",
+			quorum_has_voters_to_compare(q)
+				? "these voters can elect a leader, and keep what was committed to the metadata log"
 				: "no log is damaged");
+}
+
+/* What was found outranks what may follow from it. */
+static void (*const headlines[])(struct quorum *, size_t) = { say_damage,     say_histories,
+	                                                      say_voters,     say_fault,
+	                                                      say_partitions, say_election,
+	                                                      say_misfit,     say_soundness };
+
+/* ---- the whole line ---- */
+
+static bool names_disk(const struct kmeta_buffer *line, const struct kmeta_info *info)
+{
+	char node[sizeof("node : ") + 11];
+	const size_t size = (size_t)snprintf(node, sizeof(node), "node %d: ", info->node_id);
+	const struct quoted_path path = quote_path(info->address);
+	const char *found = memmem(line->at, line->size, path.at, strlen(path.at));
+
+	return (line->size > size && !memcmp(line->at, node, size)) ||
+	       (found && found + strlen(path.at) < line->at + line->size &&
+	        found[strlen(path.at)] == ':');
+}
+
+void quorum_complete_headline(const struct quorum *q, struct kmeta_buffer *line)
+{
+	const char *between = "; damage in ";
+
+	for (size_t n = 0; line->size && q->opened > 1 && n < q->opened; n++) {
+		const struct disk *disk = q->disks.at[n];
+
+		if (!disk->is_directory || !is_damaged(&q->standings[n]) ||
+		    q->standings[n].is_torn || names_disk(line, &disk->info))
+			continue;
+		buffer_format(line, "%s%s", between, quote_path(disk->info.address).at);
+		between = ", ";
+	}
+	if (line->size && q->nodes > 1 && node_set_count(&q->held_back)) {
+		buffer_text(line, "; do not start ");
+		node_set_put(line, "node", &q->held_back);
+		buffer_text(
+			line,
+			q->is_loss_past
+				? ": a node that has more than its leader drops that when it starts"
+				: "");
 	}
 }
 
 void quorum_give_verdict(struct quorum *q)
 {
+	const size_t n = main_directory(q);
+
 	if (!find_faulty_disk(q)) {
 		q->trouble = find_risk(q);
-		q->troubled = main_directory(q);
+		q->troubled = n;
 	}
-	if (q->trouble == TROUBLE_NONE && q->standings[q->troubled].is_torn)
+	if (q->trouble == TROUBLE_NONE && q->standings[n].is_torn)
 		q->trouble = TROUBLE_TORN;
-	write_headline(q, main_directory(q));
+	q->has_doubts = (q->count > 1 && q->remarks.size) || quorum_may_drop_tail(q) ||
+	                (q->nodes > 1 && node_set_count(&q->unseen));
+	q->tops_verdicts = q->trouble != TROUBLE_NONE || q->has_branch;
+	for (size_t i = 0; !q->headline.size && i < sizeof(headlines) / sizeof(*headlines); i++)
+		headlines[i](q, n);
+	quorum_complete_headline(q, &q->headline);
 }
 
 void quorum_take_causes(struct quorum *q, const struct kmeta_causes *causes)

@@ -3,6 +3,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "check/check_config.h"
 #include "quorum/quorum.h"
 
 /* ---- voters ---- */
@@ -136,17 +137,17 @@ static void find_recorded(struct quorum *q)
 {
 	const struct kmeta_info *newest = quorum_log_of_voters(q), *latest = NULL;
 
-	if (!newest)
-		return;
 	for (size_t n = 0; n < q->count; n++)
 		if (q->standings[n].is_node && q->at[n]->file_voters.count &&
 		    (!latest || q->at[n]->leader_epoch > latest->leader_epoch))
 			latest = q->at[n];
-	take_voters(q, &newest->elected_voters, "the last election in the log");
+	if (newest)
+		take_voters(q, &newest->elected_voters, "the last election in the log");
 	if (latest)
 		take_voters(q, &latest->file_voters, "quorum-state");
-	take_voters(q, &newest->log_voters, "the log");
-	q->is_dynamic = newest->log_voters.known;
+	if (newest)
+		take_voters(q, &newest->log_voters, "the log");
+	q->is_dynamic = newest && newest->log_voters.known;
 }
 
 /* ---- the voters of the configuration ---- */
@@ -251,7 +252,7 @@ static bool has_other_voters(const struct quorum *q, size_t n)
 		kept += is_set_voter(ids, known->at[v].id);
 	for (size_t k = 0; q->recorded && k < q->count; k++)
 		with_log += q->standings[k].is_node && is_set_voter(ids, q->at[k]->node_id) &&
-		            !q->at[k]->file_voters.count &&
+		            !q->at[k]->file_voters.count && quorum_newest_log(q) &&
 		            !kmeta_info_compare(q->at[k], quorum_newest_log(q));
 	return kept < known->count || (kept < count && with_log < count);
 }
@@ -274,6 +275,30 @@ static void find_role(struct quorum *q, const struct kmeta_info *info, struct st
 	q->given += s->is_voter;
 }
 
+static bool has_moved(const struct quorum *q, const struct kmeta_info *info)
+{
+	const struct config *config =
+		q->configs ? configs_of_address(q->configs, info->address) : NULL;
+	const struct kmeta_info_voter *voter =
+		q->is_dynamic ? voter_of(q->voters, info->node_id) : NULL;
+
+	return config && voter && config_has_moved(config, voter);
+}
+
+/* A start makes even a damaged log of the voters final, but none of a broker. False: out of memory. */
+static bool find_decisive(struct quorum *q)
+{
+	struct node_set ids = { 0 };
+	bool room;
+
+	for (size_t v = 0; q->voters && v < q->voters->count; v++)
+		node_set_add(&ids, q->voters->at[v].id);
+	q->is_decisive = disk_list_is_final(q->disks, &ids, NULL);
+	room = !ids.ids.failed;
+	node_set_release(&ids);
+	return room;
+}
+
 bool quorum_find_voters(struct quorum *q)
 {
 	find_nodes(q);
@@ -286,6 +311,7 @@ bool quorum_find_voters(struct quorum *q)
 		if (q->standings[n].is_node) {
 			find_role(q, q->at[n], &q->standings[n]);
 			q->standings[n].has_other_voters = has_other_voters(q, n);
+			q->standings[n].has_moved = has_moved(q, q->at[n]);
 		}
-	return true;
+	return find_decisive(q);
 }

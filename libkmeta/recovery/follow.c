@@ -1,6 +1,9 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* follow.c: decides how far the state can be trusted, and brings it up to the disks. */
+#include <stdlib.h>
+
 #include "merge/merge_disks.h"
+#include "node/evidence.h"
 #include "record/kind.h"
 #include "recovery/recovery.h"
 #include "rewrite/entities.h"
@@ -15,42 +18,26 @@ static const struct kmeta_merge_copy *copy_of_log(const struct recovery *s, size
 	return &kmeta_merge_outcome(s->merge)->copies[n];
 }
 
-static bool has_whole_log(const struct recovery *s, int32_t id)
+/* Only whole logs count. False: out of memory. */
+static bool find_current(struct recovery *s)
 {
-	for (size_t n = 0; n < s->logs.count; n++)
-		if (s->logs.at[n]->node.id == id && copy_of_log(s, n)->last >= 0 &&
-		    copy_of_log(s, n)->damage.code == KMETA_SOUND &&
+	struct disk_list whole = { .at = array_new(s->logs.count, sizeof(struct disk *)) };
+	struct node_set voters = { 0 };
+	bool room;
+
+	for (size_t n = 0; whole.at && s->merge && n < s->logs.count; n++)
+		if (copy_of_log(s, n)->last >= 0 && copy_of_log(s, n)->damage.code == KMETA_SOUND &&
 		    copy_of_log(s, n)->differs_from < 0)
-			return true;
-	return false;
-}
-
-/* Some voter of every majority has each committed record. */
-static bool has_majority_of_logs(const struct recovery *s)
-{
-	size_t count = 0;
-
+			whole.at[whole.count++] = s->logs.at[n];
 	for (size_t v = 0; v < s->old_voters->count; v++)
-		count += has_whole_log(s, s->old_voters->at[v].id);
-	return quorum_is_majority(count, s->old_voters->count);
-}
-
-/* A broker acts only on what its own log has. */
-static bool has_logs_of_brokers(const struct recovery *s)
-{
-	const struct node_set *brokers = node_set_count(&s->kept) ? &s->kept : &s->brokers;
-
-	for (size_t b = 0; b < node_set_count(brokers); b++)
-		if (!has_whole_log(s, node_set_ids(brokers)[b]))
-			return false;
-	return node_set_count(brokers) > 0;
-}
-
-static bool is_proved_current(const struct recovery *s)
-{
-	return s->merge && !s->has_lost_records && !s->past_holes &&
-	       s->logs.count == s->disks.count &&
-	       (has_majority_of_logs(s) || has_logs_of_brokers(s));
+		node_set_add(&voters, s->old_voters->at[v].id);
+	s->is_current = !s->has_lost_records && !s->past_holes && s->logs.count == s->disks.count &&
+	                disk_list_is_final(whole, &voters,
+	                                   node_set_count(&s->kept) ? &s->kept : &s->brokers);
+	room = whole.at && !voters.ids.failed;
+	node_set_release(&voters);
+	free(whole.at);
+	return room;
 }
 
 static bool is_from_backup(const struct recovery *s)
@@ -77,7 +64,8 @@ static bool judge_state(struct recovery *s)
 	bool puts_back = false;
 
 	s->is_old |= !s->merge || s->has_lost_records || is_from_backup(s);
-	s->is_current = is_proved_current(s);
+	if (!find_current(s))
+		return false;
 	s->trust = s->is_current ? STATE_CURRENT : STATE_DOUBTED;
 	if (!judge_replicas(s))
 		return false;
@@ -139,6 +127,23 @@ static bool chooses_leaders(const struct recovery *s)
 	return recovery_follows_disks(s) || (!s->exact && node_set_count(&s->kept));
 }
 
+/* A broker's log without partitions is a copy if it gives the broker some. False: out of memory. */
+static bool take_evidence(struct recovery *s, struct disk *disk)
+{
+	const struct kmeta_point end = { .kind = KMETA_POINT_END };
+	struct kmeta_image *own;
+	bool room;
+
+	disk->configured = configs_count_directories(s->configs, disk->node.id);
+	if (disk->folders.count || !disk_has_records(disk) ||
+	    !node_set_has(&s->brokers, disk->node.id))
+		return true;
+	own = s->replicas.count ? source_other_state(s, disk->info.address, end) : NULL;
+	room = evidence_take(disk, own ? own : s->state, true, s->disks);
+	kmeta_image_free(own);
+	return room;
+}
+
 static enum kmeta_status read_partitions(struct recovery *s, struct kmeta_finding *why)
 {
 	const struct kmeta_info_options options = { .size = sizeof(options),
@@ -146,6 +151,7 @@ static enum kmeta_status read_partitions(struct recovery *s, struct kmeta_findin
 		                                    .context = s->merging.context };
 	struct kmeta_bytes list = bytes_of(s->topics ? s->topics : ""), name;
 	int32_t partitions;
+	bool room;
 
 	for (size_t n = 0; n < s->disks.count; n++)
 		if (disk_read(s->disks.at[n],
@@ -155,7 +161,10 @@ static enum kmeta_status read_partitions(struct recovery *s, struct kmeta_findin
 			return KMETA_FAILED;
 	while (recovery_next_topic(&list, &name, &partitions))
 		byte_set_add(&s->replicas.named, name);
-	return replicas_list(&s->replicas, s->disks) ? KMETA_OK : finding_memory(why);
+	room = replicas_list(&s->replicas, s->disks);
+	for (size_t n = 0; room && n < s->disks.count; n++)
+		room = take_evidence(s, s->disks.at[n]);
+	return room ? KMETA_OK : finding_memory(why);
 }
 
 /* A broker takes the batches of a producer whose id was given out twice for duplicates, and drops them. */

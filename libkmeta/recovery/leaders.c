@@ -11,6 +11,7 @@
 #include "base/path.h"
 #include "base/search.h"
 #include "base/wire.h"
+#include "node/guard.h"
 #include "recovery/recovery.h"
 #include "rewrite/entities.h"
 #include "rewrite/rewriter.h"
@@ -24,8 +25,6 @@ struct electing {
 	struct rewriter r;
 	struct recovery *s;
 	struct node_set active; /* brokers that the state takes for alive */
-	struct node_set shown;  /* brokers all of whose partitions are on the given disks */
-	struct node_set blank;  /* brokers whose given disks are empty */
 	bool has_elr;
 	struct node_set nodes; /* of the given disks */
 	size_t *preferred; /* for each: how many new partitions have it as their first replica */
@@ -35,7 +34,7 @@ struct electing {
 	bool is_tiered;
 	int32_t id;
 	const struct partition *old; /* NULL: only the disks know it */
-	const struct replica *first, *end;
+	struct replica *first, *end;
 	struct kmeta_buffer replicas, isr, directories;
 
 	struct node_set unseen; /* brokers whose disks would settle a doubt */
@@ -72,8 +71,10 @@ static bool is_unseen(const struct electing *e, int32_t broker)
 {
 	const struct replica *copy = copy_on(e, broker);
 
-	return broker_is_kept(e, broker) &&
-	       (copy ? !is_measured(copy) : !node_set_has(&e->shown, broker));
+	if (copy || !broker_is_kept(e, broker))
+		return copy && !is_measured(copy);
+	return e->old ? guard_look(&e->s->replicas, e->s->disks, e->old, broker).is_unseen
+	              : !node_set_has(&e->s->replicas.shown, broker);
 }
 
 /* Each replica of a tiered topic deletes its old segments at its own pace. */
@@ -101,6 +102,21 @@ static const struct replica *best_copy(const struct electing *e)
 	return best;
 }
 
+/* Returns the end of the acknowledged records. A broker that the partition has left counts if only it has them. */
+static int64_t take_witness(struct electing *e)
+{
+	const struct replica *best = best_copy(e);
+	struct replica *witness = NULL;
+
+	for (struct replica *at = e->first; at < e->end; at++)
+		if (at->is_wanted &&
+		    guard_acknowledged(at) > (witness ? guard_acknowledged(witness) : 0))
+			witness = at;
+	if (witness && e->s->trust != STATE_EXACT && !copy_on(e, witness->disk->node.id))
+		witness->is_used |= !best || best->folder->end.offset < guard_acknowledged(witness);
+	return witness ? guard_acknowledged(witness) : 0;
+}
+
 static struct kmeta_bytes old_brokers(const struct electing *e, enum partition_array array)
 {
 	return e->old ? partition_numbers(e->old, array) : (struct kmeta_bytes){ 0 };
@@ -119,60 +135,39 @@ static bool was_in_sync(const struct electing *e, int32_t broker)
 }
 
 /* True if the state knows better than the given copies who has the records. */
-static bool is_leader_unseen(const struct electing *e, const struct replica *best)
+static bool is_leader_unseen(const struct electing *e, const struct replica *best,
+                             int64_t acknowledged)
 {
 	const struct kmeta_bytes brokers = old_brokers(e, PARTITION_REPLICAS);
 	bool has_unseen = false;
 
 	for (size_t at = 0; at < brokers.size; at += ID) {
 		const int32_t broker = listed_broker_at(brokers, at);
+		const struct replica *copy = copy_on(e, broker);
 
 		if (!was_in_sync(e, broker))
 			continue;
-		if (is_measured(copy_on(e, broker)) && copy_on(e, broker)->folder->end.offset > 0)
+		if (is_measured(copy) && copy->folder->end.offset > 0 &&
+		    copy->folder->end.offset >= acknowledged)
 			return false;
 		has_unseen |= is_unseen(e, broker);
 	}
 	return has_unseen && best->folder->end.epoch <= e->old->leader_epoch;
 }
 
-static int64_t highest_watermark(const struct electing *e)
-{
-	int64_t highest = 0;
-
-	for (const struct replica *at = e->first; at < e->end; at++)
-		highest = at->is_used && at->watermark > highest ? at->watermark : highest;
-	return highest;
-}
-
-/* Replicas in sync differ only in records that were not acknowledged. */
-static bool lacks_acknowledged(const struct electing *e, const struct replica *copy,
-                               const struct replica *best)
-{
-	const struct folder *own = copy ? copy->folder : NULL;
-
-	if (!own || !own->end.offset)
-		return folder_has_records(best->folder);
-	return order_of_copies(e, own, best->folder) < 0 &&
-	       (own->end.offset < highest_watermark(e) || folder_is_cut(own) ||
-	        lacks_old_records(e, own));
-}
-
-/*
- * Even a current state may not know that a disk has lost records, or that a broker stays away. One with
- * an empty disk may have another, but it is not needed beside a replica that is in sync.
- */
-static bool has_useless_member(const struct electing *e, const struct replica *best)
+/* Even a current state does not know that a disk has lost records, and high watermarks are written late. */
+static bool may_lesser_lead(const struct electing *e, const struct replica *best)
 {
 	const struct kmeta_bytes brokers = old_brokers(e, PARTITION_REPLICAS);
 
 	for (size_t at = 0; at < brokers.size; at += ID) {
 		const int32_t broker = listed_broker_at(brokers, at);
+		const struct replica *copy = copy_on(e, broker);
 
 		if (!broker_is_kept(e, broker) ||
-		    (was_in_sync(e, broker) &&
-		     (!is_unseen(e, broker) || node_set_has(&e->blank, broker)) &&
-		     lacks_acknowledged(e, copy_on(e, broker), best)))
+		    (guard_may_lead(e->old, broker) && !is_unseen(e, broker) &&
+		     (copy ? order_of_copies(e, copy->folder, best->folder) < 0
+		           : best->folder->end.offset > 0)))
 			return true;
 	}
 	return false;
@@ -426,15 +421,15 @@ static void take_new_replicas(struct electing *e, struct partition_state *state)
 
 static bool follow_partition(struct electing *e)
 {
+	const int64_t acknowledged = take_witness(e);
 	const struct replica *best = best_copy(e);
-	const bool elects = !e->old || (best && !is_leader_unseen(e, best));
+	const bool elects = !e->old || (best && !is_leader_unseen(e, best, acknowledged));
 	struct partition_state state = { .leader = NO_LEADER };
 	struct partition_room room;
 
 	if (best && elects)
 		note_loss(e, best);
-	if (e->old && e->s->trust != STATE_DOUBTED &&
-	    !(best && elects && has_useless_member(e, best)))
+	if (e->old && e->s->trust != STATE_DOUBTED && !(best && elects && may_lesser_lead(e, best)))
 		return true;
 	if (e->old)
 		partition_unpack(&state, e->old, &room);
@@ -595,27 +590,18 @@ bool recovery_choose_leaders(struct recovery *s)
 		              .has_elr = entities_have_feature(s->state, ELR_FEATURE) };
 	bool room = rewriter_each(&e.r, KMETA_BROKER, take_active_broker);
 
-	for (size_t n = 0; n < s->disks.count; n++) {
+	for (size_t n = 0; n < s->disks.count; n++)
 		node_set_add(&e.nodes, s->disks.at[n]->node.id);
-		if (replicas_show_broker(&s->replicas, s->state, s->disks.at[n]->node.id))
-			node_set_add(&e.shown, s->disks.at[n]->node.id);
-		if (disk_list_is_blank(s->disks, s->disks.at[n]->node.id))
-			node_set_add(&e.blank, s->disks.at[n]->node.id);
-	}
 	node_set_sort(&e.nodes);
 	e.preferred = array_new(s->disks.count, sizeof(*e.preferred));
 	node_set_sort(&e.active);
-	node_set_sort(&e.shown);
-	node_set_sort(&e.blank);
 	room = room && e.preferred && !e.nodes.ids.failed && follow_topics(&e) &&
-	       !e.active.ids.failed && !e.shown.ids.failed && !e.blank.ids.failed;
+	       !e.active.ids.failed;
 	say_leaders(&e);
 	say_unchecked(s);
 	free(e.preferred);
 	node_set_release(&e.nodes);
 	node_set_release(&e.active);
-	node_set_release(&e.shown);
-	node_set_release(&e.blank);
 	node_set_release(&e.unseen);
 	kmeta_buffer_release(&e.replicas);
 	kmeta_buffer_release(&e.isr);

@@ -20,6 +20,8 @@ enum kmeta_status recovery_decide(struct recovery *s, struct kmeta_finding *why)
 	    (s->bootstrap ? recovery_make_bootstrap(s, why) : decide_on_state(s, why)) != KMETA_OK)
 		return KMETA_FAILED;
 	recovery_make_plan(s);
+	if (recovery_guard(s, why) != KMETA_OK)
+		return KMETA_FAILED;
 	return s->text.failed || plan_has_failed(&s->plan) ? finding_memory(why) : KMETA_OK;
 }
 

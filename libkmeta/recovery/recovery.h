@@ -56,7 +56,7 @@ struct recovery {
 	struct node_set kept;    /* brokers; empty: all */
 	const char *bootstrap;   /* the new node that gets users, ACLs and quotas; may be NULL */
 	const char *log_of;      /* the disk whose log counts, if there is a choice; may be NULL */
-	const char *topics;      /* NAME[:PARTITIONS],... that must exist; may be NULL */
+	const char *topics;      /* NAME[:PARTITIONS],... that must exist, or ids; may be NULL */
 	const char *tiered,
 		*not_tiered;  /* NAME,... that are so, whatever the disks show; may be NULL */
 	const char *users_of; /* the first records of a spare directory; may be NULL */
@@ -228,6 +228,9 @@ KMETA_CHECKED bool recovery_choose_leaders(struct recovery *s);
 bool recovery_next_topic(struct kmeta_bytes *list, struct kmeta_bytes *name, int32_t *partitions);
 bool recovery_are_topics(const char *text);
 bool recovery_is_kafkas_own(struct kmeta_bytes topic);
+
+/* True for a folder in use with records of a topic that the recovery leaves out. */
+bool recovery_leaves_out(const struct recovery *s, const struct replica *replica);
 KMETA_CHECKED enum kmeta_status recovery_add_topics(struct recovery *s, struct kmeta_finding *why);
 
 /* Adds the partitions that no disk has, up to the highest one of each topic. */
@@ -250,6 +253,9 @@ KMETA_CHECKED enum kmeta_status recovery_follow_disks(struct recovery *s,
 /* ---- risks.c: says in "text" which disks are missing, and which partitions become strays ---- */
 
 void recovery_explain_risks(struct recovery *s);
+
+/* Holds the state and the plan against the guard. FAILED: a recovery would lose records. */
+KMETA_CHECKED enum kmeta_status recovery_guard(struct recovery *s, struct kmeta_finding *why);
 
 /* ---- rewrite.c: applies --keep-brokers and --metadata-version, and says in "text" what changed ---- */
 

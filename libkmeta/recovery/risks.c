@@ -1,5 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* risks.c: names the disks that were not given, and the partitions that the new state lacks. */
+/* risks.c: names the disks that were not given, and the partitions that a start with the new state loses. */
+#include "node/guard.h"
+#include "plan/trial.h"
 #include "recovery/recovery.h"
 
 /* ---- partitions on the given disks ---- */
@@ -26,7 +28,7 @@ static bool explain_strays_of(struct recovery *s, const struct disk *disk)
 		const struct folder *folder = at->folder;
 
 		if (at->disk != disk || folder->parts.suffix != KMETA_STRAY_NONE ||
-		    at->is_displaced || at->is_copy)
+		    at->is_displaced || at->is_copy || recovery_leaves_out(s, at))
 			continue;
 		if (folder->error || (folder->id_fault && s->trust == STATE_EXACT))
 			name_list_add(s, &unread, bytes_of(folder->name), -1);
@@ -84,14 +86,6 @@ static void say_missing_nodes(struct recovery *s, const struct node_set *control
 		end.epoch, (long long)end.end_offset - 1);
 }
 
-static bool has_blank_broker(const struct recovery *s)
-{
-	for (size_t i = 0; i < node_set_count(&s->brokers); i++)
-		if (disk_list_is_blank(s->disks, node_set_ids(&s->brokers)[i]))
-			return true;
-	return false;
-}
-
 static void explain_missing(struct recovery *s)
 {
 	struct node_set controllers = { 0 }, brokers = { 0 };
@@ -106,7 +100,7 @@ static void explain_missing(struct recovery *s)
 	if (node_set_count(&controllers) || node_set_count(&brokers))
 		say_missing_nodes(s, &controllers, &brokers);
 	/* All brokers stop, so any of them may be the last one in an ISR. */
-	if ((node_set_count(&brokers) || has_blank_broker(s)) && !node_set_count(&s->kept) &&
+	if (node_set_count(&brokers) && !node_set_count(&s->kept) &&
 	    kmeta_image_count(s->state, KMETA_PARTITION) &&
 	    !(s->left_out_kinds & 1u << KMETA_PARTITION))
 		buffer_text(
@@ -179,4 +173,52 @@ void recovery_explain_risks(struct recovery *s)
 	explain_unheld_backup(s);
 	explain_strays(s);
 	explain_missing(s);
+}
+
+/* ---- the guard ---- */
+
+struct objections {
+	const struct recovery *s;
+	struct name_list partitions;
+	const struct replica *last;
+	struct node_set witnesses;
+};
+
+static void take_objection(void *objections, const struct objection *o)
+{
+	struct objections *all = objections;
+	const int32_t id = o->witness->disk->node.id;
+
+	if (o->is_unseen || (all->last && !replica_order(all->last, o->witness)))
+		return;
+	all->last = o->witness;
+	name_list_add(all->s, &all->partitions, o->witness->topic, o->witness->partition);
+	node_set_add(&all->witnesses, id);
+}
+
+enum kmeta_status recovery_guard(struct recovery *s, struct kmeta_finding *why)
+{
+	const size_t start = s->text.size;
+	struct objections all = { .s = s };
+	struct disk_list after;
+
+	if (!s->replicas.count || s->left_out_kinds & 1u << KMETA_PARTITION ||
+	    (!recovery_restarts_cluster(s) && !node_set_count(&s->kept)))
+		return KMETA_OK;
+	after = trial_apply(&s->plan, s->disks);
+	if (guard_check(&s->replicas, after, s->state, take_objection, &all)) {
+		node_set_sort(&all.witnesses);
+		buffer_text(&s->text, "at risk: a start can lose the acknowledged records on ");
+		node_set_put(&s->text, "node", &all.witnesses);
+		name_list_say(s, " of ", &all.partitions, "");
+		s->lost |= s->force;
+	}
+	trial_release(after);
+	node_set_release(&all.witnesses);
+	if (!all.last || s->text.failed || s->force || s->exact || node_set_count(&s->kept))
+		return KMETA_OK;
+	return finding_set(
+		why, KMETA_MISSING_PARTITION,
+		"nothing was written: name all log directories of all brokers, or with --keep-brokers those whose records count (--force writes it nevertheless); %.*s",
+		(int)(s->text.size - start - 1), s->text.at + start);
 }

@@ -59,12 +59,11 @@ struct plan_place recovery_place_of(const struct recovery *s, int32_t id)
 	const struct config *config = s->configs ? configs_of_node(s->configs, id) : NULL;
 	const char *first = config ? config_next_directory(config, NULL) : NULL;
 	struct plan_place place = { .node = id };
-	size_t given = 0, directories = 0;
+	const size_t directories = configs_count_directories(s->configs, id);
+	size_t given = 0;
 	int most = -1;
 
-	for (const char *at = first; at; at = config_next_directory(config, at))
-		directories++;
-	place.path = directories > 1 && *first == '/' ? first : NULL;
+	place.path = first && directories > 1 && *first == '/' ? first : NULL;
 	for (size_t n = 0; id >= 0 && n < s->disks.count; n++) {
 		const struct disk *disk = s->disks.at[n];
 

@@ -141,6 +141,21 @@ static void step_set_aside(struct planning *t)
 		plan_add(t->p, -1, "on every node, install the older release");
 }
 
+/* The new log cannot tell that they were deleted, so kmeta would take them for lost. */
+static void step_leave_out(const struct planning *t)
+{
+	const struct replicas *all = &t->s->replicas;
+	const size_t before = t->p->count;
+
+	for (const struct replica *at = all->at; at && at < all->at + all->count; at++) {
+		if (!recovery_leaves_out(t->s, at))
+			continue;
+		if (t->p->count == before)
+			plan_add(t->p, -1, "move the folders of deleted topics aside");
+		plan_change(t->p, plan_on_disk(at->disk), PLAN_ASIDE, at->folder->name, NULL);
+	}
+}
+
 /* ---- the new log ---- */
 
 static void put_properties_of(const struct planning *t, struct plan_place place,
@@ -345,9 +360,9 @@ static void steps_for_directory(struct planning *t)
 		"  With -o sh, a script makes the changes of files: it checks first, and can undo them.";
 	if (!s->is_other_cluster)
 		step_set_aside(t);
+	step_leave_out(t);
 	if (s->trust != STATE_EXACT)
-		cure_folders(t->p, &s->replicas,
-		             "give these partitions their names and topic ids back");
+		cure_folders(t->p, &s->replicas);
 	for (size_t n = 0; !s->is_other_cluster && n < s->disks.count; n++)
 		if (s->disks.at[n]->folders.count && s->disks.at[n]->node.id >= 0)
 			cure_foreign_folders(t->p, s->disks.at[n]);

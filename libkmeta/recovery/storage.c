@@ -164,7 +164,6 @@ static bool follow_storage(struct storage *t, struct kmeta_bytes topic, struct s
 	if (tiers != TIERS_YES)
 		return follow_cleaner(t, topic, signs);
 	name_list_add(s, &t->tiered, topic, -1);
-	s->is_old |= !s->is_current && !byte_set_has(&s->brought_back, topic);
 	return entities_set_topic_config(s->state, topic, TIERED_SETTING, "true", true) &&
 	       entities_set_topic_config(s->state, topic, POLICY_SETTING, "delete", true);
 }
@@ -206,6 +205,29 @@ static enum kmeta_status take_storage_names(struct storage *t, const char *optio
 	return names->failed ? finding_memory(why) : KMETA_OK;
 }
 
+static bool is_unsettled(const struct recovery *s, struct kmeta_bytes topic)
+{
+	return image_topic_named(s->state, topic) && !recovery_is_kafkas_own(topic) &&
+	       !topic_is_tiered(s->state, topic);
+}
+
+/* A tiered topic that the state has as another proves it old, which counts for all topics. */
+static void settle_age(const struct storage *t)
+{
+	struct recovery *s = t->s;
+	const struct replicas *all = &s->replicas;
+	struct kmeta_bytes list = bytes_of(s->tiered ? s->tiered : ""), topic;
+
+	while (!s->is_current && typed_item(&list, &topic))
+		s->is_old |= is_unsettled(s, topic) && !byte_set_has(&s->brought_back, topic);
+	for (size_t first = 0, end; !s->is_current && first < all->count; first = end) {
+		topic = all->at[first].topic;
+		end = replicas_of_topic(all, first);
+		s->is_old |= is_unsettled(s, topic) && !byte_set_has(&s->brought_back, topic) &&
+		             judge_tiers(t, topic, signs_of_topic(all, first, end)) == TIERS_YES;
+	}
+}
+
 static bool follow_stored_topics(struct storage *t)
 {
 	const struct replicas *all = &t->s->replicas;
@@ -214,8 +236,7 @@ static bool follow_stored_topics(struct storage *t)
 	for (size_t first = 0, end; first < all->count; first = end) {
 		topic = all->at[first].topic;
 		end = replicas_of_topic(all, first);
-		if (image_topic_named(t->s->state, topic) && !recovery_is_kafkas_own(topic) &&
-		    !topic_is_tiered(t->s->state, topic) &&
+		if (is_unsettled(t->s, topic) &&
 		    !follow_storage(t, topic, signs_of_topic(all, first, end)))
 			return false;
 	}
@@ -263,6 +284,7 @@ enum kmeta_status recovery_follow_storage(struct recovery *s, struct kmeta_findi
 	if (status == KMETA_OK)
 		status = take_storage_names(&t, "--not-tiered", s->not_tiered, &t.named_local, why);
 	find_tiered_system(&t);
+	settle_age(&t);
 	if (status == KMETA_OK && !follow_stored_topics(&t))
 		status = finding_memory(why);
 	say_storage(&t);

@@ -5,6 +5,7 @@
 
 #include "base/typed.h"
 #include "node/side_text.h"
+#include "print/scalar.h"
 #include "recovery/recovery.h"
 #include "rewrite/entities.h"
 #include "state/settings.h"
@@ -142,6 +143,44 @@ static bool is_hidden(const struct replica *replica)
 	                                       replica->folder->parts.suffix == KMETA_STRAY_NONE);
 }
 
+bool recovery_leaves_out(const struct recovery *s, const struct replica *replica)
+{
+	return s->trust != STATE_EXACT && !replica->is_wanted && !replica->is_copy &&
+	       !replica->is_displaced && replica->folder->has_id && !replica->folder->error &&
+	       replica->folder->parts.suffix == KMETA_STRAY_NONE && replica->folder->tail.offset;
+}
+
+static bool names_topic(struct kmeta_bytes word, const struct topic *topic)
+{
+	uint8_t id[IMAGE_ID];
+
+	return !kmeta_bytes_compare(word, topic_name(topic)) ||
+	       (uuid_parse((const char *)word.data, word.size, id) &&
+	        !memcmp(id, topic->id, IMAGE_ID));
+}
+
+/* FAILED: two topics have had the name of the folders from "first" to "end". */
+static enum kmeta_status check_decided(const struct recovery *s, size_t first, size_t end,
+                                       struct kmeta_finding *why)
+{
+	const struct replica *other = NULL, *chosen = NULL;
+	const struct topic *known = image_topic_named(s->state, s->replicas.at[first].topic);
+	char ids[2][UUID_TEXT + 1];
+
+	for (const struct replica *at = s->replicas.at + first; at < s->replicas.at + end; at++)
+		if (at->is_undecided)
+			*(at->is_wanted ? &chosen : &other) = at;
+	if (s->force || (!other && !chosen))
+		return KMETA_OK;
+	*uuid_print(ids[0], chosen ? chosen->topic_id : known ? known->id : other->topic_id) = '\0';
+	*uuid_print(ids[1], other ? other->topic_id : known ? known->id : chosen->topic_id) = '\0';
+	return finding_set(
+		why, KMETA_BAD_ARGUMENT,
+		"no log tells which topic had the name %.*s last: add the disks of the other nodes, or choose with --topics=%s or --topics=%s; kmeta info --partitions shows the ids of the folders",
+		(int)s->replicas.at[first].topic.size,
+		(const char *)s->replicas.at[first].topic.data, ids[0], ids[1]);
+}
+
 /* Returns the first folder that is used. "*left" is set for one with records whose topic is not. */
 static const struct replica *look_at_name(const struct replicas *all, size_t first, size_t end,
                                           const struct replica **left)
@@ -162,9 +201,12 @@ static enum kmeta_status check_named_topics(const struct recovery *s, struct kme
 {
 	struct kmeta_bytes list = bytes_of(s->topics ? s->topics : ""), name;
 	int32_t partitions;
+	uint8_t id[IMAGE_ID];
 
 	while (recovery_next_topic(&list, &name, &partitions))
-		if (!image_topic_named(s->state, name))
+		if (!image_topic_named(s->state, name) &&
+		    !(uuid_parse((const char *)name.data, name.size, id) &&
+		      image_topic(s->state, id)))
 			return finding_set(
 				why, KMETA_BAD_ARGUMENT,
 				"--topics: neither the state nor a given disk has a topic '%.*s'",
@@ -197,6 +239,10 @@ enum kmeta_status recovery_add_topics(struct recovery *s, struct kmeta_finding *
 	struct name_list added = { 0 }, internal = { 0 }, deleted = { 0 }, hidden = { 0 };
 	bool room = true;
 
+	for (size_t first = 0, end; first < s->replicas.count; first = end)
+		if (check_decided(s, first, end = replicas_of_topic(&s->replicas, first), why) !=
+		    KMETA_OK)
+			return KMETA_FAILED;
 	for (size_t first = 0, end; room && first < s->replicas.count; first = end) {
 		const struct kmeta_bytes name = s->replicas.at[first].topic;
 		const struct replica *left, *used;
@@ -228,13 +274,13 @@ enum kmeta_status recovery_add_topics(struct recovery *s, struct kmeta_finding *
 
 /* ---- partitions that no disk has ---- */
 
-static int32_t named_partitions(const struct recovery *s, struct kmeta_bytes topic)
+static int32_t named_partitions(const struct recovery *s, const struct topic *topic)
 {
 	struct kmeta_bytes list = bytes_of(s->topics ? s->topics : ""), name;
 	int32_t partitions;
 
 	while (recovery_next_topic(&list, &name, &partitions))
-		if (!kmeta_bytes_compare(name, topic))
+		if (names_topic(name, topic))
 			return partitions;
 	return 0;
 }
@@ -299,7 +345,7 @@ static enum kmeta_status fill_topic(struct recovery *s, const struct replica *us
 {
 	struct topic *topic = image_topic(s->state, used->topic_id);
 	const struct partition *last = last_partition(topic);
-	const int32_t named = named_partitions(s, topic_name(topic));
+	const int32_t named = named_partitions(s, topic);
 
 	/* Its only copies are on brokers that are not kept. */
 	if (!last) {

@@ -293,29 +293,6 @@ static bool keep_listed_voters(struct recovery *s, const struct config *config)
 	return true;
 }
 
-static bool keep_own_listener(struct recovery *s, const struct config *config)
-{
-	static const char *const settings[] = { "advertised.listeners", "listeners" };
-	struct kmeta_bytes names = config_value(&config->text, "controller.listener.names");
-	const struct kmeta_bytes name = config_part(&names, ',');
-
-	if (config->node < 0 || !(config->roles & 1u << KMETA_AS_CONTROLLER))
-		return true;
-	for (size_t i = 0; i < sizeof(settings) / sizeof(*settings); i++)
-		for (struct kmeta_bytes list = config_value(&config->text, settings[i]);
-		     list.size;) {
-			struct kmeta_bytes listener = config_part(&list, ',');
-
-			if (config_is_word(config_part(&listener, ':'), name) &&
-			    listener.size > 2 &&
-			    !keep_configured(
-				    s, config->node,
-				    (struct kmeta_bytes){ listener.data + 2, listener.size - 2 }))
-				return false;
-		}
-	return keep_configured(s, config->node, bytes_of(""));
-}
-
 static bool keep_configured_controllers(struct recovery *s)
 {
 	const size_t count = s->configs ? s->configs->count : 0;
@@ -324,7 +301,10 @@ static bool keep_configured_controllers(struct recovery *s)
 	for (size_t n = 0; room && n < count; n++)
 		room = keep_listed_voters(s, &s->configs->at[n]);
 	for (size_t n = 0; room && n < count; n++)
-		room = keep_own_listener(s, &s->configs->at[n]);
+		if (s->configs->at[n].node >= 0 &&
+		    s->configs->at[n].roles & 1u << KMETA_AS_CONTROLLER)
+			room = keep_configured(s, s->configs->at[n].node,
+			                       s->configs->at[n].controller);
 	return room;
 }
 

@@ -29,7 +29,7 @@ class Operator:
 
     def __init__(self, cluster, shown, shows_settings):
         self.cluster, self.shown, self.shows_settings, self.story = cluster, shown, shows_settings, []
-        self.order, self.waiting, self.has_changed, self.accepts_loss = [], [], False, False
+        self.order, self.waiting, self.has_changed = [], [], False
 
     def shell(self, command, statuses=(0,), **variables):
         done = subprocess.run(['sh', '-c', command], cwd=self.cluster.home, text=True, capture_output=True,
@@ -71,21 +71,12 @@ class Operator:
         if self.waiting:
             self.shell('sh plan.sh undo')
 
-    def read_remarks(self, remarks):
-        """The person knows what was put back from a copy."""
-        was_restored = any(name.startswith('restore') for name, _ in self.cluster.accidents)
-        if was_restored and any(remark.startswith("if a voter's disk was put back") for remark in remarks):
-            self.show_all()
-            self.recover('', f'kmeta snapshot --out=new --past-holes --voters={",".join(map(str, self.cluster.voters))} '
-                             f'{self.arguments()}')
-
     def work(self):
         """Returns when the nodes may start."""
         for _ in range(ROUNDS):
             self.order, self.waiting, self.has_changed = [], [], False
             summary = json.loads(self.shell(f'kmeta-info -o json {self.arguments()}', (0, 1)).splitlines()[-1])['summary']
             try:
-                self.read_remarks(summary.get('remarks', []))
                 self.follow([(step['text'], step['command']) for step in summary['steps']])
                 if self.gets_leader():
                     return
@@ -120,17 +111,16 @@ class Operator:
         raise NoPlan(text)
 
     def ask_again(self, _text, _lines):
-        if not self.waiting and (self.has_changed or not self.accepts_loss):
+        if self.has_changed and not self.waiting:
             raise AskAgain
 
-    def accept_loss(self, _text, _lines):
+    def accept_loss(self, text, lines):
         self.show_all()
-        self.accepts_loss = True
+        if 'lost for good, s' in text:
+            self.take_order(text[text.index('lost for good'):], lines)
 
     def change_files(self, text, _lines):
         """One script makes the changes of all steps."""
-        if text.startswith('if no broker that was not given'):
-            self.show_all()
         self.waiting += [int(node) for node in re.findall(r'^only while the quorum has a leader without node (\d+)', text)]
         if not self.has_changed:
             self.shell(f'kmeta-info -o sh {self.arguments()} >plan.sh; sh plan.sh')
@@ -208,26 +198,27 @@ class Operator:
 
 
 SENTENCES = {
-    'all is well(?!.*(name the other|follows? the quorum))|if a quorum with a leader has them|stop every node': Operator.nothing,
-    r'start node \d+, which fetches|start nothing yet: no voter has|node \d+ has another directory.*: see ': Operator.nothing,
+    '(all is well|nothing needs a cure)(?!.*(name the other|follows? the quorum|To elect))': Operator.nothing,
+    'if a quorum with a leader has them|stop every node|read new': Operator.nothing,
+    r'start nothing yet: no voter has|node \d+ has another directory.*: see ': Operator.nothing,
     # These come after the start.
     r'(when the quorum has a leader, )?(wait until broker|start broker \d+ with its old disk)|when the cluster serves|'
     r'if node \d+ should vote|on node \d+, with its server.properties as CONFIG, remove': Operator.nothing,
     'start nothing yet: (if metadata.log.dir|name controller.quorum.voters)|no majority|name the directory|'
     'the metadata log is in another directory': Operator.show_all,
     'change nothing: no cure|do not start it yet|start nothing yet, and find out which log': Operator.give_up,
-    'all is well.*(name the other|follows? the quorum)': Operator.name_others,
+    '(all is well|nothing needs a cure).*(name the other|follows? the quorum)': Operator.name_others,
     'run kmeta again': Operator.ask_again,
-    'put these folders back|unless other brokers lead': Operator.accept_loss,
-    'give these partitions|move (this|these|quorum-state)|only while the quorum has a leader|if no broker that was not given|'
+    'put these folders back': Operator.accept_loss,
+    r'give these partitions|move (this|these|quorum-state)|only while the quorum has a leader|keep node \d+ stopped|'
     r'write meta.properties|do not start node \d+, which would lead': Operator.change_files,
-    r'(set leaderId .*; then )?start nodes? [\d, and]+($|;|\.|, then)|empty voters must not|if these folders are lost|'
-    r'if the new voters are meant|node \d+ has another directory than its voter: s(et|tart)': Operator.take_order,
+    r'(set leaderId .*; then )?start nodes? [\d, and]+($|;|\.|, then)|nothing needs a cure.*To elect|'
+    r'node \d+ has another directory than its voter: s(et|tart)': Operator.take_order,
     'look for node': Operator.look_for_more,
     'change nothing on the disk, and give controller.quorum.voters': Operator.restore_settings,
     'change nothing on the disk, and give all nodes the same': Operator.make_settings_alike,
     'if a majority of the voters is lost|it is a copy by kmeta-fetch': Operator.recover_if_lost,
-    '(if none has, )?stop all nodes|if other voters are meant|to keep them|to give every voter|'
+    '(if none has, )?stop all nodes|if other voters are meant|to keep them|to give every voter|if they are lost for good|'
     'start nothing yet: to keep all records': Operator.recover,
     'salvage the log': Operator.salvage,
     'make sure that every node has this setting|give .* this setting': Operator.set_quorum,
