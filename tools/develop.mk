@@ -49,6 +49,18 @@ check-elections: all  ## hold kmeta-info against real elections in QUORUMS (60) 
 	    unshare --net sh -c 'ip link set lo up && exec "$$@"' sh python3 $(CHECKS)/elections.py \
 	        $(OUT)/kmeta-info $(ORACLE) $$release $(QUORUMS) $(SEED) $(CORPUS)/kraft-3.6/node-[123]; done
 
+RELEASED ?= b4d2685a e35d7ca6
+
+check-released: commands $(RELEASED:%=build/released/%)  ## list where the commits RELEASED answer otherwise than these commands
+	@python3 tests/promises/side_by_side.py $(OUT) $(RELEASED:%=build/released/%)
+
+# A commit never changes, so it is built once. Optimizing would take longer than it saves.
+build/released/%:
+	@rm -rf $@.source && mkdir -p $@.source
+	git archive $* -- ':!testdata' | tar -x -C $@.source
+	$(AGAIN) -s -C $@.source OUT=bin CFLAGS=-O0 WITHOUT=browse commands >/dev/null
+	@mv $@.source/bin $@ && rm -rf $@.source
+
 # Repeats the segments, to make a log that is large enough for several threads.
 races:  ## run code with threads under the thread sanitizer
 	@tools/setup build
@@ -154,4 +166,4 @@ compile_commands.json:  ## write the flags of each file, for clangd and other ed
 	@$(MAKE) --no-print-directory --dry-run --always-make V=1 all tests | jq -Rn --arg directory '$(CURDIR)' \
 	    '[inputs | select(test(" -c -o ")) | { $$directory, command: ., file: (split(" ") | last) }]' >$@
 
-.PHONY: compile_commands.json check-html check-spark check-servers check-starts check-elections races coverage mutate fuzz fuzz-long bench figures lint generate
+.PHONY: compile_commands.json check-html check-spark check-servers check-starts check-elections check-released races coverage mutate fuzz fuzz-long bench figures lint generate

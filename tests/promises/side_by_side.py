@@ -1,0 +1,209 @@
+#!/usr/bin/env python3
+# SPDX-License-Identifier: Apache-2.0
+"""Runs the commands of released commits beside the new ones, and lists what a script would notice.
+
+usage: side_by_side.py [--only=REGEX] NEW OLD...      (make check-released builds them, and calls it)
+
+NEW and OLD are directories with commands; each OLD has the name of its commit. The inputs are all that testdata
+stores, and damaged copies, which stay in NEW/side-by-side; --only chooses among them. A difference is another exit
+status, another beginning of a verdict, or a key of JSON that is gone or has another type. New keys break nothing.
+The status is 1 if a difference is not in corrected.txt.
+"""
+
+import argparse
+import concurrent.futures
+import json
+import os
+import pathlib
+import random
+import re
+import shutil
+import subprocess
+import sys
+import tempfile
+
+HERE = pathlib.Path(__file__).resolve().parent
+TESTDATA = HERE.parents[1] / 'testdata'
+LOG = '__cluster_metadata-0'
+
+# IN stands for the inputs, which otherwise come last. OUT is a new path.
+OF_DISKS = ('verify -o json', 'verify --checksum-only -o json', 'info -o json', 'info --partitions -o json',
+            'report -o json', 'salvage -o json --out=OUT', 'snapshot -o json --out=OUT')
+OF_ONE_LOG = ('dump -o json --batch', 'image -o json', 'image --problems -o json', 'image --names --kind=topic -o json',
+              'history -o json IN brokers', 'history --leaders -o json', 'diff -o json IN@start IN', 'stat -o json')
+OF_TEXTS = ('verify -o json', 'info -o json')
+
+# One node of each is damaged. The questions are about that node, and about all.
+CLUSTERS = ('real/kraft-4.3-full/node-[123]', 'situations/healthy-quorum/node-*', 'real/upgrade-chain/final/node-1',
+            'nodes/single/data')
+
+
+# ---- inputs: each is a list of paths, and the questions to ask about it ----
+
+
+def of_nodes(paths):
+    return paths, OF_DISKS + (OF_ONE_LOG if len(paths) == 1 else ())
+
+
+def stored_inputs():
+    nodes = sorted({path.parent for name in (LOG, '@metadata-0', 'meta.properties') for path in TESTDATA.rglob(name)})
+    for node in nodes:
+        yield of_nodes([node])
+    for parent in sorted({node.parent for node in nodes}):
+        together = [node for node in nodes if node.parent == parent]
+        if len(together) > 1 and parent.parent != TESTDATA:
+            yield of_nodes(together)
+    files = (path for end in ('log', 'checkpoint') for path in TESTDATA.rglob(f'[0-9]*.{end}'))
+    for folder in sorted({path.parent for path in files if not set(path.parents).intersection(nodes)}):
+        yield of_nodes([folder])
+    for text in sorted({*TESTDATA.rglob('*.properties'), *TESTDATA.glob('outputs/*.txt')}):
+        if text.name != 'meta.properties':
+            yield [text], OF_TEXTS
+
+
+def flip(path, lot):
+    data = bytearray(path.read_bytes())
+    data[lot.randrange(len(data))] ^= 1 << lot.randrange(8)
+    path.write_bytes(data)
+
+
+def cut(path, lot):
+    os.truncate(path, lot.randrange(path.stat().st_size))
+
+
+def zero(path, _):
+    path.write_bytes(bytes(path.stat().st_size))
+
+
+def remove(path, _):
+    path.unlink()
+
+
+def damaged_inputs(place):
+    files = {'segment': f'{LOG}/*.log', 'checkpoint': f'{LOG}/*.checkpoint', 'state': f'{LOG}/quorum-state',
+             'meta': 'meta.properties'}
+    unread = shutil.ignore_patterns('*.dump.txt', 'expected-*')
+    for number, cluster in enumerate(CLUSTERS):
+        nodes = sorted(TESTDATA.glob(cluster))
+        for kind, pattern in files.items():
+            for harm in (flip, cut, zero, remove):
+                name = f'{number}-{harm.__name__}-{kind}'
+                lot = random.Random(name)
+                copies = [shutil.copytree(node, place / name / node.name, ignore=unread) for node in nodes]
+                victim = lot.choice(copies)
+                harmed = [path for path in sorted(victim.glob(pattern)) if path.stat().st_size]
+                if not harmed:
+                    continue
+                harm(lot.choice(harmed), lot)
+                yield of_nodes([victim])
+                if len(copies) > 1:
+                    yield of_nodes(copies)
+
+
+def lost_mount(place):
+    (place / 'mount').mkdir()
+    settings = place / 'lost-mount.properties'
+    settings.write_text((TESTDATA / 'settings/single.properties').read_text() + f'\nlog.dirs={place}/mount/data\n')
+    return [settings], OF_TEXTS
+
+
+# ---- answers ----
+
+
+def ask(commands, question, paths):
+    """Returns the status, the output, and whether the command line was refused."""
+    with tempfile.TemporaryDirectory() as scratch:
+        name, *words = (question if 'IN' in question else question + ' IN').split()
+        line = [commands / f'kmeta-{name}']
+        for word in words:
+            if 'IN' in word:
+                line += [word.replace('IN', str(path)) for path in paths]
+            else:
+                line.append(word.replace('OUT', f'{scratch}/out'))
+        try:
+            done = subprocess.run(line, stdin=subprocess.DEVNULL, capture_output=True, timeout=120, env={'TZ': 'UTC'})
+        except subprocess.TimeoutExpired:
+            return 'none', b'', False
+    return done.returncode, done.stdout, done.stderr.endswith(b' --help)\n')
+
+
+def add_shape(value, path, types, verdicts):
+    types.setdefault(path, set()).add(type(value).__name__.replace('float', 'int'))
+    if isinstance(value, dict):
+        for key, member in value.items():
+            add_shape(member, (*path, key), types, verdicts)
+    elif isinstance(value, list):
+        for element in value:
+            add_shape(element, (*path, '[]'), types, verdicts)
+    elif path[-1:] == ('verdict',):
+        # The rest is text for people, which may change.
+        verdicts.setdefault(path, []).append(re.split('[:;,]', str(value))[0])
+
+
+def shape(output):
+    """Returns the types at each path of JSON Lines, and the verdicts."""
+    types, verdicts = {}, {}
+    for line in output.splitlines():
+        try:
+            add_shape(json.loads(line), (), types, verdicts)
+        except ValueError:
+            types[('(no JSON)',)] = {'str'}
+    return types, verdicts
+
+
+def differences(old, new):
+    # No script relies on a command line that was refused.
+    if old[2]:
+        return
+    if old[0] != new[0]:
+        yield f'status {old[0]} -> {new[0]}'
+    if old[1] == new[1]:
+        return
+    (old_types, old_verdicts), (new_types, new_verdicts) = shape(old[1]), shape(new[1])
+    for path, verdicts in old_verdicts.items():
+        for was, now in dict.fromkeys(zip(verdicts, new_verdicts.get(path, verdicts))):
+            if was != now:
+                yield f'verdict "{was}" -> "{now}"'
+    for path, types in old_types.items():
+        was, now = types - {'NoneType'}, new_types.get(path, set()) - {'NoneType'}
+        # Only the topmost key counts, and a list may be empty.
+        if path not in new_types and path[-1:] != ('[]',) and (not path or 'dict' in new_types.get(path[:-1], ())):
+            yield f'key .{".".join(path)} is gone'
+        elif was and now and not was & now:
+            yield f'key .{".".join(path)} has another type'
+
+
+def compare(new, olds, paths, question):
+    answer = ask(new, question, paths)
+    shown = ' '.join(os.path.relpath(path) for path in paths)
+    return [f'{old.name} {question} {shown}: {difference}'
+            for old in olds for difference in differences(ask(old, question, paths), answer)]
+
+
+def main():
+    parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
+    parser.add_argument('--only', default='')
+    parser.add_argument('new', type=pathlib.Path)
+    parser.add_argument('olds', type=pathlib.Path, nargs='+')
+    given = parser.parse_args()
+    corrected = [re.compile(line) for line in (HERE / 'corrected.txt').read_text().splitlines() if line and line[0] != '#']
+    place = given.new.absolute() / 'side-by-side'
+    shutil.rmtree(place, ignore_errors=True)
+    inputs = [*stored_inputs(), *damaged_inputs(place), lost_mount(place)]
+    asked = [(paths, question) for paths, questions in inputs for question in questions
+             if any(re.search(given.only, str(path)) for path in paths)]
+    known = unknown = 0
+    with concurrent.futures.ThreadPoolExecutor(os.cpu_count()) as pool:
+        for lines in pool.map(lambda each: compare(given.new, given.olds, *each), asked):
+            for line in lines:
+                if any(pattern.search(line) for pattern in corrected):
+                    known += 1
+                else:
+                    unknown += 1
+                    print(line, flush=True)
+    print(f'{len(asked)} questions: {known} corrected results, {unknown} other differences')
+    return 1 if unknown or not asked else 0
+
+
+if __name__ == '__main__':
+    sys.exit(main())
