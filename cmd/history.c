@@ -10,6 +10,7 @@
 static const struct option_word history_formats[] = {
 	[HISTORY_TEXT] = { "text", "for people, the default" },
 	[HISTORY_JSON] = { "json", "one line per change" },
+	[HISTORY_CSV] = { "csv", "one row per change" },
 	{ "", NULL }
 };
 
@@ -230,6 +231,11 @@ static enum kmeta_status history_run(struct common *c, struct kmeta_finding *why
 {
 	struct history *h = (struct history *)c;
 
+	if (h->format == HISTORY_CSV) {
+		history_put_csv_head(h);
+		/* --reverse keeps all that is in the buffer as one line. */
+		output_flush(&c->out);
+	}
 	for (size_t i = 0; i < h->addresses_count; i++)
 		history_of_address(h, c->operands[i], why);
 	return KMETA_OK;
@@ -271,6 +277,7 @@ int main(int argc, char **argv)
 	const int status = common_main(&h.common, argc, argv);
 
 	kmeta_buffer_release(&h.head.text);
+	kmeta_buffer_release(&h.cell);
 	kmeta_text_free(h.text);
 	kmeta_printer_free(h.printer);
 	free(h.found);

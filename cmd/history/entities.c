@@ -131,6 +131,8 @@ static bool see_event(void *context, const struct kmeta_event *event)
 	progress_hide(&h->common.progress);
 	if (h->format == HISTORY_JSON)
 		put_event_json(h, event);
+	else if (h->format == HISTORY_CSV)
+		history_put_csv_event(h, event);
 	else
 		put_event_text(h, event);
 	return history_end_line(h);
@@ -220,8 +222,9 @@ static enum kmeta_status read_history(struct history *h, struct kmeta_point unti
 		                                       .dialect = h->common.dialect,
 		                                       .until = until,
 		                                       .partial = h->partial,
-		                                       /* Elections need the fields of entities. */
-		                                       .only_printed = !h->elections,
+		                                       /* Elections and CSV need whole entities. */
+		                                       .only_printed = !h->elections &&
+		                                                       h->format != HISTORY_CSV,
 		                                       .follow = h->follow,
 		                                       .seen = see_event,
 		                                       .report = report_or_refuse,

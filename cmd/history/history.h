@@ -5,7 +5,7 @@
 
 #include "../common.h"
 
-enum history_format { HISTORY_TEXT, HISTORY_JSON };
+enum history_format { HISTORY_TEXT, HISTORY_JSON, HISTORY_CSV };
 
 /* Lines to print at the end, the newest first. */
 struct kept_lines {
@@ -40,11 +40,12 @@ struct history {
 	struct kmeta_text *text;
 	struct kmeta_printer *printer;
 	struct line_head head;
-	int64_t events;    /* how many were printed */
-	int64_t at_start;  /* how many targets the oldest state has */
-	int64_t changed;   /* how many events the targets have, printed or not */
-	bool is_read_once; /* the log comes from a pipe */
-	bool start_only;   /* print only the targets in the oldest state */
+	struct kmeta_buffer cell; /* of CSV */
+	int64_t events;           /* how many were printed */
+	int64_t at_start;         /* how many targets the oldest state has */
+	int64_t changed;          /* how many events the targets have, printed or not */
+	bool is_read_once;        /* the log comes from a pipe */
+	bool start_only;          /* print only the targets in the oldest state */
 	struct kmeta_history_span span;
 	int32_t leader;        /* -1: not known */
 	int64_t leader_offset; /* the offset of the last record that named a leader; -1: none */
@@ -66,6 +67,14 @@ bool history_end_line(struct history *h);
 
 /* Called while the log does not grow. Writes the buffer. False: the reader has gone. */
 bool history_idle(void *context);
+
+/* ---- csv.c: each appends a line ---- */
+
+void history_put_csv_head(struct history *h);
+void history_put_csv_event(struct history *h, const struct kmeta_event *event);
+void history_put_csv_leader(struct history *h, const struct kmeta_batch *batch,
+                            const struct kmeta_record *record, const struct kmeta_fields *fields,
+                            int32_t leader, const struct kmeta_field *voters);
 
 /* ---- elections ---- */
 

@@ -57,6 +57,8 @@ static bool see_leader(struct history *h, const struct kmeta_batch *batch,
 	if (history_is_since(h, record)) {
 		if (h->format == HISTORY_JSON)
 			put_leader_json(h, batch, record, fields, leader, voters);
+		else if (h->format == HISTORY_CSV)
+			history_put_csv_leader(h, batch, record, fields, leader, voters);
 		else
 			put_leader_text(h, batch, record, fields, leader, voters);
 		goes_on = history_end_line(h);

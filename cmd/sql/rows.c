@@ -115,29 +115,6 @@ static void row_put_json_value(struct kmeta_buffer *out, sqlite3_stmt *s, int co
 	}
 }
 
-/* Appends a value, with quotes if RFC 4180 needs them. */
-static void put_csv_value(struct kmeta_buffer *out, struct kmeta_bytes text, bool is_raw)
-{
-	const uint8_t *quote;
-	bool quoted = false;
-
-	for (size_t i = 0; i < text.size; i++)
-		quoted |= text.data[i] == ',' || text.data[i] == '"' || text.data[i] == '\r' ||
-		          text.data[i] == '\n';
-	kmeta_buffer_add(out, "\"", quoted);
-	if (!is_raw && quote_is_formula(text))
-		buffer_char(out, '\'');
-	while (quoted && (quote = memchr(text.data, '"', text.size)) != NULL) {
-		const size_t size = (size_t)(quote - text.data) + 1;
-
-		kmeta_buffer_add(out, text.data, size);
-		kmeta_buffer_add(out, "\"", 1);
-		text = (struct kmeta_bytes){ text.data + size, text.size - size };
-	}
-	kmeta_buffer_add(out, text.data, text.size);
-	kmeta_buffer_add(out, "\"", quoted);
-}
-
 /* ---- rows ---- */
 
 struct cell {
@@ -324,7 +301,7 @@ static void put_csv_head(struct kmeta_buffer *out, sqlite3_stmt *s, bool is_raw)
 		const char *name = sqlite3_column_name(s, column);
 
 		kmeta_buffer_add(out, ",", column ? 1 : 0);
-		put_csv_value(out, bytes_of(name), is_raw);
+		quote_csv(out, bytes_of(name), is_raw ? CSV_RAW : 0);
 	}
 	kmeta_buffer_add(out, "\n", 1);
 }
@@ -335,8 +312,8 @@ static void put_csv_row(struct sheet *sheet, struct kmeta_buffer *out, sqlite3_s
 		kmeta_buffer_add(out, ",", column ? 1 : 0);
 		sheet->scratch.size = 0;
 		put_plain(&sheet->scratch, s, column);
-		put_csv_value(out, kmeta_buffer_bytes(&sheet->scratch),
-		              is_raw || is_number(sqlite3_column_type(s, column)));
+		quote_csv(out, kmeta_buffer_bytes(&sheet->scratch),
+		          is_raw || is_number(sqlite3_column_type(s, column)) ? CSV_RAW : 0);
 	}
 	kmeta_buffer_add(out, "\n", 1);
 }

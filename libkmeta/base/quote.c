@@ -128,3 +128,30 @@ bool quote_is_formula(struct kmeta_bytes cell)
 	/* A number with its sign is no formula, nor is a dash for "none". */
 	return digits < text.size || text.data[0] == '=' || text.data[0] == '@';
 }
+
+void quote_csv(struct kmeta_buffer *out, struct kmeta_bytes cell, unsigned flags)
+{
+	const char *specials = flags & CSV_BLANKS ? ",\"\r\n \t" : ",\"\r\n";
+	/* A table may have millions of cells, and the first character rules out nearly all. */
+	const bool is_formula = !(flags & CSV_RAW) && cell.size &&
+	                        (*cell.data < '0' || *cell.data == '=' || *cell.data == '@') &&
+	                        quote_is_formula(cell);
+	bool is_quoted = false;
+
+	for (size_t i = 0; i < cell.size && !is_quoted; i++)
+		is_quoted = cell.data[i] <= ',' && cell.data[i] && strchr(specials, cell.data[i]);
+	if (is_quoted)
+		buffer_char(out, '"');
+	if (is_formula)
+		buffer_char(out, '\'');
+	for (const uint8_t *quote; is_quoted && (quote = memchr(cell.data, '"', cell.size));) {
+		const size_t size = (size_t)(quote + 1 - cell.data);
+
+		buffer_add(out, cell.data, size);
+		buffer_char(out, '"');
+		cell = (struct kmeta_bytes){ cell.data + size, cell.size - size };
+	}
+	buffer_add(out, cell.data, cell.size);
+	if (is_quoted)
+		buffer_char(out, '"');
+}

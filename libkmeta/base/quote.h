@@ -24,6 +24,10 @@ void quote_markdown_code(struct kmeta_buffer *out, struct kmeta_bytes text);
 /* For a spreadsheet: true if it would run the text of a cell, unless an apostrophe comes first. */
 bool quote_is_formula(struct kmeta_bytes cell);
 
+/* Appends a cell of CSV, with quotes if RFC 4180 needs them, and with that apostrophe. */
+enum { CSV_RAW = 1 /* no apostrophe */, CSV_BLANKS = 2 /* quotes for blanks and tabs too */ };
+void quote_csv(struct kmeta_buffer *out, struct kmeta_bytes cell, unsigned flags);
+
 /* Appends an address for a printed command. A pipe cannot be read again, so it becomes "$LOG". */
 static inline void quote_address(struct kmeta_buffer *out, const char *address)
 {
