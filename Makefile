@@ -133,7 +133,7 @@ record := snappy codec batch seam schema settings setting releases definition de
 log    := stream gaps logdir foreign file reverse end watch splice source spool page pages page_ahead search members
 net    := packet errors requests responses secrets providers jaas settings waiting jks store pkcs12 stores principal tls dial connection scram kerberos login endpoints \
           quorum quorum_start quorum_log quorum_checkpoint quorum_status
-print  := scalar secret timestamp time_hint address needle topics color text_words text_strings text_values text vocabulary subject json dumplog quick_json quick_text filter filter_look printer matcher entity names arrow_stream \
+print  := scalar secret timestamp time_hint address needle topics color text_words text_strings text_values text vocabulary subject json dumplog quick_json quick_text filter filter_look printer matcher shell_path entity names arrow_stream \
           arrow_fields arrow
 state  := directory_ids javamap partitions pending image settings partition_record partial health kept_tags snapshot walk list checkpoint rules \
           rules_broker rules_quorum rules_topic replay expect query block ahead steps load rejoin document digest record_needs

@@ -52,7 +52,8 @@ static enum kmeta_status parse_target(struct target *t, const char *word, struct
 		else if (!strcmp(path.at, "topics"))
 			parsed = parse_topic(t, "*");
 		else
-			parsed = (t->path = strdup(path.at)) != NULL;
+			parsed = (t->path = strdup(path.at)) != NULL &&
+			         (strcmp(path.at, "*") != 0 || parse_topic(t, "*"));
 		t->is_bare = t->topic && !strcmp(t->topic, word);
 		status = parsed ? KMETA_OK : finding_memory(why);
 	}

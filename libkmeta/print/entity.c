@@ -14,6 +14,7 @@
 #include "print/printer.h"
 #include "print/scalar.h"
 #include "print/secret.h"
+#include "print/shell_path.h"
 #include "print/text_strings.h"
 #include "print/text_values.h"
 #include "print/text_words.h"
@@ -346,6 +347,8 @@ enum kmeta_status kmeta_entity_word(struct kmeta_buffer *out, const char *word,
 	const char *rest = slash ? slash : "";
 	const enum kmeta_entity_kind kind = kind_of_path_word(word, size);
 
+	if (shell_path_is(word))
+		return shell_path_put(out, word, why);
 	if (!size)
 		return finding_set(why, KMETA_BAD_ARGUMENT, "'%s' is not a kind of entity", word);
 	if (entity_word_is_principal(word)) {
