@@ -249,7 +249,7 @@ static const struct command diff_command = {
 	.about =
 		"Says what was added, removed and changed between two states: of checkpoints, "
 		"directories at any offset or time, or different nodes. With --log: where two logs "
-		"diverge. 'kmeta-diff -o sh DIR DIR@14:05' prints a script that undoes the changes since then on the running cluster.",
+		"diverge. 'kmeta-diff DIR@snapshot-1 DIR@snapshot' compares the last two snapshots. 'kmeta-diff -o sh DIR DIR@14:05' prints a script that undoes the changes since then on the running cluster.",
 	.notes = "Exit status: 0 the same; 1 different; 2 something could not be read, or is "
 		 "unknown.",
 	.own_group = "Which changes",
@@ -260,7 +260,8 @@ static const struct command diff_command = {
 	.takes = TAKES_ONE_LOG,
 	.least = 2,
 	.most = 2,
-	.missing = "name two states, such as DIRECTORY@1500 DIRECTORY@end, or two checkpoints",
+	.missing =
+		"name two states, such as DIR@snapshot-1 DIR@snapshot, DIR@1500 DIR, or two checkpoints",
 	.check = diff_check,
 	.is_about_state = true,
 	.run = diff_run,

@@ -6,6 +6,7 @@
 
 #include "base/path.h"
 #include "command.h"
+#include "print/address.h"
 #include "print/timestamp.h"
 
 int64_t common_now(void)
@@ -69,6 +70,7 @@ static void settle_end(struct common *c, const char *address, const char *path,
 	int64_t end_offset, time;
 
 	if ((!is_offset && point->kind != KMETA_POINT_TIME) ||
+	    address_names_snapshot(address + strlen(path)) ||
 	    kmeta_log_end(path, &end_offset, &time, &ignored) != KMETA_OK ||
 	    point->value <= (is_offset ? end_offset : time))
 		return;

@@ -11,6 +11,7 @@
 #include "base/quote.h"
 #include "log/search.h"
 #include "node/identity.h"
+#include "print/address.h"
 
 struct opener {
 	struct common *c;
@@ -200,17 +201,16 @@ static enum kmeta_status open_operand_path(struct opener *o, const char *path)
 
 static enum kmeta_status open_operand(struct opener *o, const char *operand, bool may_be_word)
 {
-	struct kmeta_finding ignored; /* the command reports it */
-	struct kmeta_point point;
-	char *path = NULL;
 	enum kmeta_status status;
+	char *path;
 
 	o->point = "";
-	/* A directory may have the name of a topic. */
-	if (may_be_word && !strpbrk(operand, "/.") && *operand != '-')
+	/* A directory may have the name of a topic. "/" is the root of kafka-metadata-shell. */
+	if (may_be_word && (!strcmp(operand, "/") || (!strpbrk(operand, "/.") && *operand != '-')))
 		return add_operand(o, operand);
-	if (kmeta_address_parse(operand, common_now(), &path, &point, &ignored) != KMETA_OK)
-		return open_operand_path(o, operand);
+	path = strndup(operand, address_path_size(operand, common_now()));
+	if (!path)
+		return finding_memory(&o->why);
 	o->point = operand + strlen(path);
 	status = *path ? open_operand_path(o, path) : add_operand(o, path);
 	free(path);

@@ -8,6 +8,7 @@
 
 #include "base/path.h"
 #include "base/port.h"
+#include "print/address.h"
 #include "sql.h"
 
 /* The most bytes of memory for states that no cursor uses. */
@@ -101,7 +102,8 @@ int sql_address(struct sql_cursor *cursor, const char *address, char **path,
 				: "");
 	if (kmeta_address_parse(address, cursor->sql->now, path, point, &why) != KMETA_OK)
 		return sql_fail(cursor->base.pVtab, &why, NULL);
-	settle_point(*path, point);
+	if (!address_names_snapshot(address + strlen(*path)))
+		settle_point(*path, point);
 	return SQLITE_OK;
 }
 

@@ -301,7 +301,8 @@ struct kmeta_clock {
  * address, there is no point, even with an "@" in the name: release 2.8 named its directory
  * @metadata-0. "now" is the current time in milliseconds since 1970 UTC, for times such as "-10m".
  * A time of day without a date means the last one in the log; the call reads the end of the log for
- * this.
+ * this. "snapshot" becomes the end offset of the directory's newest checkpoint, and "snapshot-1" that
+ * of the one before; the call fails if it cannot list the directory, or there is no such checkpoint.
  *
  * OK: "point" is set and "path" too, which the caller frees with free(). FAILED with
  * KMETA_BAD_ARGUMENT: the text after "@" is no point, and there is no such file. FAILED with
@@ -377,7 +378,8 @@ KMETA_API void kmeta_entity_path(struct kmeta_buffer *out, const struct kmeta_en
  * "partition/orders/3" mean "topics/orders/3", and "broker/11" means "brokers/11". The word begins
  * with a kind, as kmeta_entity_kind_find() takes it, or with the name or id of a topic. After a
  * topic it may have the number of a partition or a glob. If a topic has the name of a kind, the
- * word must be "topics/NAME". A principal, such as "User:bob", is appended as it is.
+ * word must be "topics/NAME". A principal, such as "User:bob", is appended as it is. A path of
+ * kafka-metadata-shell, such as "/image/topics/byName/orders", is translated.
  *
  * OK: the path was appended. FAILED: no entity can have this path, as "why" explains.
  */

@@ -427,6 +427,18 @@ enum kmeta_status logdir_open(struct logdir *dir, const char *path, bool empty,
 	return status;
 }
 
+enum kmeta_status logdir_open_for_checkpoints(struct logdir *dir, const char *path,
+                                              struct kmeta_finding *why)
+{
+	struct stat st;
+
+	*dir = (struct logdir){ 0 };
+	if (!strcmp(path, "-") || (stat(path, &st) == 0 && !S_ISDIR(st.st_mode)))
+		return finding_set(why, KMETA_BAD_ARGUMENT,
+		                   "only a directory has a list of snapshots, and this is none");
+	return logdir_open(dir, path, false, why);
+}
+
 /* ---- time index ---- */
 
 bool logdir_last_time(const char *segment, int64_t *milliseconds)

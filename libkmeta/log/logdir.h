@@ -28,6 +28,10 @@ struct logdir {
  */
 KMETA_CHECKED enum kmeta_status logdir_open(struct logdir *dir, const char *path, bool empty,
                                             struct kmeta_finding *why);
+
+/* The same for one who asks for its checkpoints: it says that a file or a pipe has no list of them. */
+KMETA_CHECKED enum kmeta_status logdir_open_for_checkpoints(struct logdir *dir, const char *path,
+                                                            struct kmeta_finding *why);
 void logdir_release(struct logdir *dir);
 
 /*

@@ -1,5 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* address.c: parses addresses of the form PATH@POINT. */
+#include "print/address.h"
+
 #include <stdlib.h>
 #include <string.h>
 #include <strings.h>
@@ -7,6 +9,7 @@
 
 #include "base/finding.h"
 #include "base/typed.h"
+#include "log/logdir.h"
 #include "print/timestamp.h"
 
 static bool parse_offset(const char *text, int64_t *offset)
@@ -89,41 +92,100 @@ enum kmeta_status kmeta_point_check(const char *path, struct kmeta_point point, 
 		(long long)point.value, time_text(time).at);
 }
 
+/* "snapshot" is the newest checkpoint, and "snapshot-2" the second before it. */
+static bool parse_snapshot(const char *text, int64_t *back)
+{
+	static const char word[] = "snapshot";
+
+	if (strncasecmp(text, word, strlen(word)) != 0)
+		return false;
+	text += strlen(word);
+	*back = 0;
+	return !*text || (*text == '-' && parse_offset(text + 1, back));
+}
+
+bool address_names_snapshot(const char *point)
+{
+	int64_t back;
+
+	return *point == '@' && parse_snapshot(point + 1, &back);
+}
+
+static enum kmeta_status find_snapshot(const char *path, int64_t back, struct kmeta_point *point,
+                                       struct kmeta_finding *why)
+{
+	struct logdir dir;
+	enum kmeta_status status = logdir_open_for_checkpoints(&dir, path, why);
+	const size_t count = dir.checkpoints.count;
+
+	if (status == KMETA_OK && (uint64_t)back < count)
+		*point = (struct kmeta_point){
+			.kind = KMETA_POINT_OFFSET,
+			.value = dir.checkpoints.at[count - 1 - (size_t)back].offset
+		};
+	else if (status == KMETA_OK && count)
+		status = finding_set(why, KMETA_BAD_ARGUMENT,
+		                     "there %s only %zu snapshot%s: kmeta snapshots DIR lists them",
+		                     count > 1 ? "are" : "is", count, count > 1 ? "s" : "");
+	else if (status == KMETA_OK)
+		status = finding_set(why, KMETA_BAD_ARGUMENT,
+		                     "there is no snapshot yet: @start is the oldest state");
+	logdir_release(&dir);
+	return status;
+}
+
+size_t address_path_size(const char *address, int64_t now)
+{
+	const char *at = strrchr(address, '@'), *text;
+	struct kmeta_point point;
+	struct stat st;
+	int64_t back;
+
+	/* Release 2.8 named the directory itself @metadata-0. */
+	if (!at || stat(address, &st) == 0)
+		return strlen(address);
+	/* PATH@@MILLISECONDS */
+	at -= at > address && at[-1] == '@';
+	text = at + 1;
+	if ((at == address || at[-1] != ' ' || *text != ' ') &&
+	    (parse_snapshot(text, &back) ||
+	     parse_point(text, (struct kmeta_clock){ now, now }, true, &point)))
+		return (size_t)(at - address);
+	return strlen(address);
+}
+
+static enum kmeta_status resolve_point(const char *path, const char *text, int64_t now,
+                                       struct kmeta_point *point, struct kmeta_finding *why)
+{
+	int64_t back;
+
+	if (parse_snapshot(text, &back))
+		return find_snapshot(path, back, point, why);
+	parse_point(text, (struct kmeta_clock){ now, now }, true, point);
+	settle_by_end(path, text, now, point);
+	return kmeta_point_check(path, *point, now, why);
+}
+
 enum kmeta_status kmeta_address_parse(const char *address, int64_t now, char **path,
                                       struct kmeta_point *point, struct kmeta_finding *why)
 {
-	const struct kmeta_clock clock = { now, now };
-	const char *at = strrchr(address, '@'), *text;
+	const size_t size = address_path_size(address, now);
+	/* Dashboards have an @ of their own between date and time. */
+	const char *first = strchr(address, '@');
 	struct stat st;
 
-	text = at ? at + 1 : NULL;
-	/* PATH@@MILLISECONDS */
-	if (at && at > address && at[-1] == '@') {
-		at--;
-		text--;
-	}
 	*point = (struct kmeta_point){ .kind = KMETA_POINT_END };
-	/* Release 2.8 named the directory itself @metadata-0. */
-	if (!at || stat(address, &st) == 0) {
-		*path = strdup(address);
-	} else if ((at == address || at[-1] != ' ' || at[1] != ' ') &&
-	           parse_point(text, clock, true, point)) {
-		*path = strndup(address, (size_t)(at - address));
-		if (*path)
-			settle_by_end(*path, text, now, point);
-	} else {
-		/* Dashboards have an @ of their own between date and time. */
-		const char *whole = strchr(address, '@') + 1;
-
+	if (first && !address[size] && stat(address, &st) != 0)
 		return finding_set(why, KMETA_BAD_ARGUMENT,
 		                   "there is no file '%s', and the text after its @ is not an end "
-		                   "offset, a time, start or end%s",
-		                   address, time_hint(whole, strlen(whole)).at);
-	}
+		                   "offset, a time, snapshot, snapshot-N, start or end%s",
+		                   address, time_hint(first + 1, strlen(first + 1)).at);
+	*path = strndup(address, size);
 	if (!*path)
 		return finding_memory(why);
-	if (kmeta_point_check(*path, *point, now, why) == KMETA_OK)
+	if (!address[size] || resolve_point(*path, address + size + 1, now, point, why) == KMETA_OK)
 		return KMETA_OK;
+	why->file = address;
 	free(*path);
 	*path = NULL;
 	return KMETA_FAILED;

@@ -1,0 +1,17 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* address.h: the parts of parsing an address that do not look into its log. */
+#ifndef KMETA_PRINT_ADDRESS_H
+#define KMETA_PRINT_ADDRESS_H
+
+#include "kmeta/print.h"
+
+/*
+ * Returns the length of the path in PATH[@POINT]. The path may be an archive, or lie above its log. If
+ * the text after the @ is no point, it belongs to the path.
+ */
+size_t address_path_size(const char *address, int64_t now);
+
+/* True for @snapshot and @snapshot-N. Their state is known, even if the log ends before it. */
+bool address_names_snapshot(const char *point);
+
+#endif
