@@ -280,7 +280,7 @@ static void choose_format(struct dump *d)
 
 	if (d->format == DUMP_NOT_CHOSEN)
 		d->format =
-			has_content || d->is_deep || d->skips_metadata || d->common.named_addresses
+			has_content || d->is_deep || d->skips_metadata || d->common.has_address_list
 				? DUMP_KAFKA
 				: DUMP_TEXT;
 	if (d->format != DUMP_KAFKA && d->skips_metadata)

@@ -5,6 +5,7 @@
 #include <string.h>
 #include <unistd.h>
 
+#include "print/shell_path.h"
 #include "problems/rule.h"
 
 static const struct option_word image_formats[] = {
@@ -80,6 +81,11 @@ static const struct command_option image_options[] = {
 	  .manual =
 	          "With one `--kind`: the words are names of its entities, as in `kmeta brokers DIR 11`. The formats `table` and `csv` imply it. See [TABLES].",
 	  TO_FLAG(struct image, takes_names) },
+	{ .name = "checkpoints",
+	  .help = "list the snapshots of a directory, as kmeta snapshots",
+	  .manual = "List the checkpoints of a directory, in place of a state. See [TABLES].",
+	  TO_FLAG(struct image, checkpoints),
+	  .excludes = "problems restart" },
 	{ .name = "leaderless",
 	  .help = "only partitions without a leader",
 	  .manual = "Only partitions without a leader.",
@@ -198,19 +204,12 @@ static const struct command_option image_options[] = {
 	            "whatever the metadata.version is; see [WHERE KAFKA IS FOLLOWED].",
 	  TO_BITS(struct image, walk_flags, KMETA_WALK_NEWEST) },
 	ACCEPT_UNKNOWN_OPTION,
-	{ .name = "snapshot",
-	  .argument = "FILE",
-	  .group = GROUP_KAFKA,
-	  .help = "the input",
-	  .manual =
-	          "The input, as for `kafka-metadata-shell`. The next options are those of `kafka-topics`.",
-	  .target = OPTION_ADDRESS,
-	  .value = "file" },
 	{ .name = "topic",
 	  .argument = "TOPIC",
 	  .group = GROUP_KAFKA,
 	  .help = "only this topic",
-	  .manual = "Only this topic: a name, an id, or a pattern of the shell. May be repeated.",
+	  .manual =
+	          "Only this topic: a name, an id, or a pattern of the shell. May be repeated. This and the next six options are those of `kafka-topics`.",
 	  TO_LIST(struct image, topics),
 	  .value = "topic" },
 	{ .name = "unavailable-partitions",
@@ -281,16 +280,34 @@ static void prepare_names(struct image *i)
 		common_usage(&i->common, "this filter is for partitions: use kmeta partitions");
 }
 
+static void check_checkpoints(struct image *i)
+{
+	if (i->common.operands_count > 1 || i->topics.count || i->kinds || i->without ||
+	    image_chooses_partitions(i))
+		common_usage(&i->common,
+		             "the list of snapshots takes one directory, and no names or filters");
+	if (i->format == IMAGE_TEXT)
+		i->format = IMAGE_TABLE;
+	if (i->format != IMAGE_TABLE && i->format != IMAGE_CSV && i->format != IMAGE_JSON)
+		common_usage(&i->common,
+		             "the list of snapshots has the formats table, csv and json");
+}
+
 /* --output=hash excludes options that choose entities. */
 static void image_check(struct common *c)
 {
 	struct image *i = (struct image *)c;
+	size_t first;
 
 	c->address = c->operands[0];
 	i->printer = kmeta_printer_new(KMETA_LINE_TEXT, c->flags);
 	if (!i->printer)
 		common_usage(c, "out of memory");
 	i->addresses_count = 1;
+	if (i->checkpoints) {
+		check_checkpoints(i);
+		return;
+	}
 	while (i->addresses_count < c->operands_count &&
 	       is_further_address(i, c->operands[i->addresses_count]))
 		i->addresses_count++;
@@ -300,8 +317,9 @@ static void image_check(struct common *c)
 			"'%s' is a second input, and only --output=hash takes several; kmeta diff compares two, and the directory of segments has their state",
 			c->operands[1]);
 	prepare_names(i);
-	image_take_words(i, c->operands + i->addresses_count,
-	                 c->operands_count - i->addresses_count);
+	first = i->addresses_count;
+	first += shell_path_follows_command(c->operands + first, c->operands_count - first);
+	image_take_words(i, c->operands + first, c->operands_count - first);
 	if (i->format == IMAGE_HASH && (image_chooses_partitions(i) || i->with_overrides ||
 	                                i->excludes_internal || i->words_count || i->kinds))
 		common_usage(c, "--output=hash covers the whole state: it cannot be combined with "
@@ -377,6 +395,8 @@ static enum kmeta_status load_and_print(struct image *i, struct kmeta_finding *w
 	i->load.progress = common_progress;
 	i->load.context = c;
 	i->load.walk_flags = flags_of_walk(i);
+	if (i->checkpoints)
+		return image_print_checkpoints(i, why);
 	status = i->problems ? image_load_for_problems(i, why)
 	                     : common_load(c, &i->state, c->address, &i->load, why);
 	progress_hide(&c->progress);
@@ -409,10 +429,11 @@ static enum kmeta_status image_run(struct common *c, struct kmeta_finding *why)
 static const struct command image_command = {
 	.name = "kmeta-image",
 	.synopsis = "[options] INPUT[@POINT] [PATH-GLOB...]",
-	.about = "Prints the state of a cluster at an end offset (@1500), at a time "
-		 "(@2026-11-24T14:05:00Z, @-10m), at the @start or the @end (default) of the log. "
-		 "A PATH-GLOB chooses entities: topics, 'topics/orders/*', brokers/11, "
-		 "'configs/topic/*/retention.ms', quotas, acls, ...",
+	.about =
+		"Prints the state of a cluster at an end offset (@1500), at a time "
+		"(@2026-11-24T14:05:00Z, @-10m), at the newest @snapshot, at the @start or the @end (default) of the log. "
+		"A PATH-GLOB chooses entities: topics, 'topics/orders/*', brokers/11, "
+		"'configs/topic/*/retention.ms', quotas, acls, ...",
 	.notes = "Exit status: 0 done; 1 a named entity does not exist, no partition matches, "
 		 "or the restart is not safe; 2 "
 		 "the state is unknown or doubtful.",
@@ -425,6 +446,7 @@ static const struct command image_command = {
 	.least = 1,
 	.missing = "name a directory, a checkpoint or a segment",
 	.check = image_check,
+	.help = image_print_help,
 	.is_about_state = true,
 	.joins_segments = true,
 	.run = image_run,

@@ -17,7 +17,9 @@
 #include "common/pager.h"
 #include "common/pages.h"
 #include "common/sibling.h"
+#include "common/tables.h"
 #include "common/version.h"
+#include "print/shell_path.h"
 
 enum { EXIT_CLEAN = 0, EXIT_TROUBLE = 2 };
 
@@ -25,15 +27,15 @@ static const struct {
 	const char *task; /* the heading of this command and the next ones; may be NULL */
 	const char *name, *about;
 } commands[] = {
+	{ "The main jobs", "dump",
+	  "the records of a log, as text, JSON or as kafka-dump-log prints them" },
+	{ NULL, "diff", "what differs between two snapshots, moments or logs" },
+	{ NULL, "browse", "log and state in the terminal" },
+	{ NULL, "verify", "check for corruption: will Kafka start, do nodes agree?" },
 	{ "Find out what is wrong", "info",
 	  "which node a disk belongs to, who can be elected, what to do first" },
-	{ NULL, "verify", "check for corruption: will Kafka start, do nodes agree?" },
 	{ NULL, "report", "what happened: causes and their effects" },
-	{ "Read the log and the state", "dump",
-	  "the records of a log, as text, JSON or as kafka-dump-log prints them" },
-	{ NULL, "browse", "log and state in the terminal" },
-	{ NULL, "image", "the state of the cluster at any moment" },
-	{ NULL, "diff", "what differs between two moments, or two logs" },
+	{ "Ask about the cluster", "image", "the state of the cluster at any moment" },
 	{ NULL, "history", "every change of a topic, a partition, a broker, ..." },
 	{ NULL, "sql", "answers to SQL over records, state and history" },
 	{ NULL, "stat", "what fills a log, and which release can read it" },
@@ -45,14 +47,6 @@ static const struct {
 	{ NULL, "collect", "what a recovery needs from one node, as a tar file" },
 };
 
-/* Short for kmeta image with a table of one kind, as rpk and kubectl have them. */
-static const struct {
-	const char *name, *option;
-} tables[] = { { "topics", "--kind=topic" },   { "partitions", "--kind=partition" },
-	       { "brokers", "--kind=broker" }, { "acls", "--kind=acl" },
-	       { "configs", "--kind=config" }, { "quotas", "--kind=quota" },
-	       { "users", "--kind=scram" } };
-
 /* What people type first. These run nothing: a command that writes must be asked for by its name. */
 static const struct {
 	const char *word, *hint;
@@ -63,6 +57,7 @@ static const struct {
 	{ "repair",
 	  "kmeta salvage repairs a damaged log, and kmeta DIR... says whether you need it" },
 	{ "backup", "kmeta fetch backs up the log of a live quorum" },
+	{ "checkpoints", "kmeta snapshots lists those of a directory" },
 	{ "check", "kmeta verify checks a log" },
 	{ "fsck", "kmeta verify checks a log, and kmeta salvage repairs it" },
 };
@@ -100,17 +95,16 @@ static void become_command(const char *name, int argc, char **argv)
 /* NULL: no table has this name. */
 static const char *option_of_table(const char *name)
 {
-	for (size_t i = 0; i < sizeof(tables) / sizeof(tables[0]); i++)
-		if (!strcmp(name, tables[i].name))
-			return tables[i].option;
+	for (size_t i = 0; i < NAMED_TABLES; i++)
+		if (!strcmp(name, named_tables[i].name))
+			return named_tables[i].option;
 	return NULL;
 }
 
 /* Returns only if there is no such table. The options of the user come later, so they win. */
-static void become_table(int argc, char **argv)
+static void become_table(const char *name, int argc, char **argv)
 {
-	const char *const first[] = { argv[0], "--output=table", "--names",
-		                      option_of_table(argv[0]) };
+	const char *const first[] = { argv[0], "--output=table", "--names", option_of_table(name) };
 	enum { FIRST = sizeof(first) / sizeof(first[0]) };
 	char **words = first[FIRST - 1] ? calloc((size_t)argc + FIRST, sizeof(*words)) : NULL;
 
@@ -124,23 +118,23 @@ static void become_table(int argc, char **argv)
 
 static int list_commands(FILE *to)
 {
-	fputs("usage: kmeta DIR... | HOST:PORT         says what is wrong, and what to do\n"
-	      "       kmeta server.log                 says why Kafka stopped\n"
-	      "       kmeta COMMAND [ARGUMENT...]      runs kmeta-COMMAND\n"
-	      "       kmeta help COMMAND               shows its manual\n",
-	      to);
+	fputs("usage: kmeta COMMAND [ARGUMENT...]\n", to);
 	for (size_t i = 0; i < sizeof(commands) / sizeof(commands[0]); i++) {
 		if (commands[i].task)
 			fprintf(to, "\n%s:\n", commands[i].task);
 		fprintf(to, "  %-10s%s\n", commands[i].name, commands[i].about);
 	}
 	fputs("\nTables, for kmeta TABLE DIR[@POINT] [NAME...]:\n ", to);
-	for (size_t i = 0; i < sizeof(tables) / sizeof(tables[0]); i++)
-		fprintf(to, " %s", tables[i].name);
+	for (size_t i = 0; i < NAMED_TABLES; i++)
+		fprintf(to, "%s %s", i == (NAMED_TABLES + 1) / 2 ? "\n " : "",
+		        named_tables[i].name);
 	fputs("\n\nPages, for kmeta help PAGE:\n ", to);
 	for (const struct help_page *page = help_pages; page->name; page++)
 		fprintf(to, " %s", page->name);
-	fputc('\n', to);
+	fputs("\n\nkmeta DIR... | HOST:PORT   says what is wrong, and what to do\n"
+	      "kmeta server.log           says why Kafka stopped\n"
+	      "kmeta help COMMAND         shows its manual\n",
+	      to);
 	return fflush(to) == 0 && to == stdout ? EXIT_CLEAN : EXIT_TROUBLE;
 }
 
@@ -165,8 +159,8 @@ static int refuse_command(const char *name)
 		}
 		near_add(&near, commands[i].name, strlen(commands[i].name));
 	}
-	for (size_t i = 0; i < sizeof(tables) / sizeof(tables[0]); i++)
-		near_add(&near, tables[i].name, strlen(tables[i].name));
+	for (size_t i = 0; i < NAMED_TABLES; i++)
+		near_add(&near, named_tables[i].name, strlen(named_tables[i].name));
 	quote_terminal(&hint, bytes_of(name));
 	buffer_char(&hint, '\'');
 	near_put(&near, &hint);
@@ -208,7 +202,7 @@ static int help_command(const char *name)
 	for (const struct help_page *page = help_pages; page->name; page++)
 		if (!strcmp(name, page->name))
 			return show_help_page(page);
-	name = option_of_table(name) ? "image" : name;
+	become_table(name, 2, with_help);
 	for (size_t i = 0; i < sizeof(pages) / sizeof(pages[0]); i++)
 		if (isatty(STDOUT_FILENO) && sibling_find(path, pages[i], name, R_OK))
 			execlp("man", "man", path, NULL);
@@ -236,6 +230,15 @@ static bool is_for_info(const char *word)
 	return *word == '-' || strpbrk(word, "/:") || access(word, F_OK) == 0;
 }
 
+/* As in: kafka-metadata-shell --snapshot FILE ls /image/topics */
+static bool is_for_shell(int argc, char **argv)
+{
+	for (int i = 2; i < argc && *argv[1] == '-'; i++)
+		if (shell_path_follows_command((const char *const *)argv + i, (size_t)(argc - i)))
+			return true;
+	return false;
+}
+
 int main(int argc, char **argv)
 {
 	const char *name = argc > 1 ? short_name(argv[1]) : NULL;
@@ -250,10 +253,12 @@ int main(int argc, char **argv)
 		version_print("kmeta");
 		return fflush(stdout) == 0 ? EXIT_CLEAN : EXIT_TROUBLE;
 	}
-	become_table(argc - 1, argv + 1);
+	become_table(name, argc - 1, argv + 1);
 	become_command(name, argc - 1, argv + 1);
 	if (!strncmp(name, "--explain", strlen("--explain")))
 		become_command("verify", argc, argv);
+	if (is_for_shell(argc, argv))
+		become_command("image", argc, argv);
 	if (is_for_info(argv[1]))
 		become_command("info", argc, argv);
 	return refuse_command(name);

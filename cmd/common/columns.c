@@ -119,7 +119,10 @@ static size_t width_at(wchar_t c, size_t column)
 
 bool columns_open(struct columns *c, bool color)
 {
-	c->locale = newlocale(LC_CTYPE_MASK, "", (locale_t)0);
+	/* The text is UTF-8 in any locale, and containers mostly have none. */
+	c->locale = newlocale(LC_CTYPE_MASK, "C.UTF-8", (locale_t)0);
+	if (!c->locale)
+		c->locale = newlocale(LC_CTYPE_MASK, "", (locale_t)0);
 	if (!c->locale)
 		c->locale = newlocale(LC_CTYPE_MASK, "C", (locale_t)0);
 	c->color = color;

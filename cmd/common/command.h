@@ -58,6 +58,8 @@ struct command {
 	bool joins_segments;  /* all segments of a directory, as *.log names them, are one log */
 	/* Called after parsing, for options that depend on others. May be NULL. */
 	void (*check)(struct common *c);
+	/* Prints --help, if that depends on the options before it. May be NULL. */
+	void (*help)(const struct common *c);
 	/*
 	 * Does the work. If the status is not KMETA_OK, common_main() reports "why", unless the
 	 * reader of the output has closed it.
@@ -78,6 +80,7 @@ struct common {
 	const char *const *operands;
 	size_t operands_count;
 	size_t named_addresses; /* how many of them options have named */
+	bool has_address_list;  /* one of these options takes a list */
 	struct kmeta_buffer
 		arguments; /* as they were typed, each quoted after a blank; empty: they cannot be repeated */
 	char **typed; /* owns the list of the operands before they are opened */
@@ -133,6 +136,9 @@ const struct command_option *command_option_at(const struct command *command, si
 
 /* True if the command has --output, and so the options for printing to a terminal. */
 bool command_prints(const struct command *command);
+
+/* True if the command has --out. */
+bool command_writes(const struct command *command);
 
 /* Returns the texts of an option, with the command's own ones for a shared option. */
 struct option_text command_text(const struct command *command, const struct command_option *option);

@@ -40,6 +40,9 @@ enum option_group {
 	OPTION_GROUPS
 };
 
+/* The most options of a command. */
+enum { OPTIONS_LIMIT = 64 };
+
 /* Options with their values in the order of the command line. NULL: no value. */
 struct option_list {
 	struct option_value {

@@ -16,7 +16,7 @@
  * getopt_long() returns a letter, a number from FIRST_NUMBER on for a long name, or OPERAND.
  * "-@500" is standard input up to a point, and "-/data" a directory in its archive: operands too.
  */
-enum { OPTIONS_LIMIT = 64, FIRST_NUMBER = UCHAR_MAX + 1, OPERAND = 1 };
+enum { FIRST_NUMBER = UCHAR_MAX + 1, OPERAND = 1 };
 
 /* The table in the form for getopt_long(), and the options that were given. */
 struct parse {
@@ -335,13 +335,13 @@ static void note_replaced_lists(struct common *c, const struct parse *p)
 
 /* Later options have made these ambiguous. Each keeps the meaning that it had in a release. */
 static const struct {
-	const char *command, *shortest, *option;
+	const char *command; /* NULL: all that have --directory */
+	const char *shortest, *option;
 } abbreviations[] = {
+	{ NULL, "d", "dialect" },
 	{ "kmeta-collect", "s", "show-secrets" },
-	{ "kmeta-diff", "d", "dialect" },
 	{ "kmeta-diff", "l", "log" },
 	{ "kmeta-diff", "p", "progress" },
-	{ "kmeta-dump", "d", "dialect" },
 	{ "kmeta-dump", "j", "jobs" },
 	{ "kmeta-dump", "n", "not-type" },
 	{ "kmeta-dump", "pr", "progress" },
@@ -386,9 +386,9 @@ static void offer_abbreviation(struct parse *p, const struct command *command, c
 
 	p->longs[p->count] = (struct option){ 0 };
 	for (size_t i = 0; size && i < sizeof(abbreviations) / sizeof(abbreviations[0]); i++) {
-		const char *name = abbreviations[i].option;
+		const char *name = abbreviations[i].option, *only = abbreviations[i].command;
 
-		if (strcmp(abbreviations[i].command, command->name) != 0 ||
+		if ((only ? strcmp(only, command->name) != 0 : command_writes(command)) ||
 		    size < strlen(abbreviations[i].shortest) || size >= strlen(name) ||
 		    strncmp(word + 2, name, size) != 0)
 			continue;
@@ -428,6 +428,7 @@ static void insert_addresses(struct common *c, char *list)
 	struct kmeta_bytes left = bytes_of(list), item, next = { 0 };
 	bool has_item = typed_item(&left, &item);
 
+	c->has_address_list = true;
 	if (!has_item)
 		common_usage(c, "a list of files is empty: is a variable not set?");
 	for (; has_item; item = next) {

@@ -50,7 +50,10 @@ static _Noreturn void finish_printing(const struct common *c)
 static void take_help(struct common *c, const struct command_option *option, const char *value)
 {
 	(void)option, (void)value;
-	command_print_help(c->command);
+	if (c->command->help)
+		c->command->help(c);
+	else
+		command_print_help(c->command);
 	finish_printing(c);
 }
 
@@ -79,6 +82,24 @@ static const struct command_option printing_options[] = {
 	  .help = "use no pager on a terminal",
 	  .manual = "Use no pager on a terminal; see kmeta(7).",
 	  TO_FLAG(struct common, no_pager) },
+};
+
+static const struct command_option input_options[] = {
+	{ .letter = 's',
+	  .name = "snapshot",
+	  .argument = "FILE",
+	  .group = GROUP_KAFKA,
+	  .help = "an input, as for kafka-metadata-shell",
+	  .manual = "An input, as for `kafka-metadata-shell`.",
+	  .target = OPTION_ADDRESS,
+	  .value = "file" },
+	{ .name = "directory",
+	  .argument = "DIR",
+	  .group = GROUP_KAFKA,
+	  .help = "the same as --snapshot",
+	  .manual = "The same as `--snapshot`.",
+	  .target = OPTION_ADDRESS,
+	  .value = "directory" },
 };
 
 static const struct command_option shared_options[] = {
@@ -149,6 +170,12 @@ const struct command_option *command_option_at(const struct command *command, si
 		if (number < sizeof(printing_options) / sizeof(printing_options[0]))
 			return &printing_options[number];
 		number -= sizeof(printing_options) / sizeof(printing_options[0]);
+	}
+	/* Beside --out, people could take them for the place to write to. */
+	if (!command_writes(command)) {
+		if (number < sizeof(input_options) / sizeof(input_options[0]))
+			return &input_options[number];
+		number -= sizeof(input_options) / sizeof(input_options[0]);
 	}
 	if (number < sizeof(shared_options) / sizeof(shared_options[0]))
 		return &shared_options[number];

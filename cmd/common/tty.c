@@ -18,6 +18,11 @@ bool command_prints(const struct command *command)
 	return own_option(command, "output");
 }
 
+bool command_writes(const struct command *command)
+{
+	return own_option(command, "out");
+}
+
 static bool prints_format(const struct common *c, const char *format)
 {
 	const struct command_option *output = own_option(c->command, "output");

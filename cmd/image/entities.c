@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* entities.c: prints the chosen entities of a state in each format. */
+#include <string.h>
 #include <unistd.h>
 
 #include "image.h"
@@ -8,13 +9,11 @@
 
 void image_begin_arrow(struct image *i)
 {
-	enum kmeta_entity_kind kind = 0;
+	const enum kmeta_entity_kind kind = image_the_kind(i);
 
 	if (isatty(STDOUT_FILENO))
 		common_usage(&i->common, "--output=arrow is for programs and not for a terminal: "
 		                         "send standard output to a file or a pipe");
-	while (kind < KMETA_ENTITY_KINDS && i->kinds != 1u << kind)
-		kind++;
 	if (kind == KMETA_ENTITY_KINDS)
 		common_usage(&i->common,
 		             "--output=arrow is a table of one kind of entity: name it, "
@@ -109,6 +108,20 @@ static bool drain_document(void *context, struct kmeta_buffer *out)
 	return output_drain(&i->common.out);
 }
 
+/* The document of a table has its rows too. */
+static enum kmeta_status put_document(struct image *i, struct kmeta_finding *why)
+{
+	struct kmeta_buffer *out = &i->common.out.buffer;
+	const enum kmeta_status status = kmeta_image_json(i->state, image_wants, drain_document, i,
+	                                                  out, i->common.flags, why);
+
+	if (status != KMETA_OK || !i->takes_names || out->failed)
+		return status;
+	out->size -= strlen("}\n");
+	kmeta_buffer_add(out, ",", 1);
+	return image_print_tables(i, why);
+}
+
 bool image_is_overview(const struct image *i)
 {
 	return i->format == IMAGE_TEXT && !i->problems && !i->words_count && !i->kinds &&
@@ -121,8 +134,7 @@ static enum kmeta_status print_format(struct image *i, struct kmeta_finding *why
 	case IMAGE_HASH:
 		return put_hash(i, why);
 	case IMAGE_JSON:
-		return kmeta_image_json(i->state, image_wants, drain_document, i,
-		                        &i->common.out.buffer, i->common.flags, why);
+		return put_document(i, why);
 	case IMAGE_TEXT:
 		if (image_is_overview(i)) {
 			image_print_overview(i);

@@ -33,6 +33,7 @@ struct image {
 	struct kmeta_printer *printer;
 	struct kmeta_query query;
 	bool at_min_isr, with_overrides, excludes_internal;
+	bool checkpoints;          /* list these, and load no state */
 	bool takes_names;          /* words are names, as in kmeta brokers DIR 11 */
 	struct option_list topics; /* of --topic */
 	struct kmeta_load_options load;
@@ -67,6 +68,9 @@ void image_say_absent(struct image *i);
 /* Prints the state, or the chosen entities. */
 enum kmeta_status image_print(struct image *i, struct kmeta_finding *why);
 
+/* KMETA_ENTITY_KINDS unless exactly one kind is chosen. */
+enum kmeta_entity_kind image_the_kind(const struct image *i);
+
 /* Parses the words of the command line. A mistake ends the process. */
 void image_take_words(struct image *i, const char *const *texts, size_t count);
 void image_release_words(struct image *i);
@@ -77,8 +81,14 @@ const struct topic *image_named_topic(const struct image *i);
 /* Sets the kinds for tables from the other options and words, unless --kind is given. */
 void image_choose_tables(struct image *i);
 
-/* Prints the formats table and csv. */
+/* Prints the formats table and csv, and the rows of JSON. */
 enum kmeta_status image_print_tables(struct image *i, struct kmeta_finding *why);
+
+/* Answers --checkpoints. */
+enum kmeta_status image_print_checkpoints(struct image *i, struct kmeta_finding *why);
+
+/* Prints --help: that of a table, if the options so far choose one. */
+void image_print_help(const struct common *c);
 
 /* Begins the Arrow table. Ends the process if other options exclude it. */
 void image_begin_arrow(struct image *i);

@@ -159,8 +159,7 @@ static bool names_id(const char *glob)
 	return kmeta_uuid_parse(name, id);
 }
 
-/* KMETA_ENTITY_KINDS unless exactly one kind is chosen. */
-static enum kmeta_entity_kind the_kind(const struct image *i)
+enum kmeta_entity_kind image_the_kind(const struct image *i)
 {
 	enum kmeta_entity_kind kind = 0;
 
@@ -169,12 +168,13 @@ static enum kmeta_entity_kind the_kind(const struct image *i)
 	return kind;
 }
 
-/* With --names, a word is a path only if it begins as those of the chosen kind do. */
+/* With --names, a word is a path only if it begins as those of the chosen kind or the shell do. */
 static bool is_bare_name(const struct image *i, const char *text)
 {
-	const char *group = i->takes_names ? kmeta_entity_kind_group(the_kind(i)) : NULL;
+	const char *group = i->takes_names ? kmeta_entity_kind_group(image_the_kind(i)) : NULL;
 
-	return group && !(!strncmp(text, group, strlen(group)) && text[strlen(group)] == '/');
+	return group && strncmp(text, "/image/", strlen("/image/")) != 0 &&
+	       !(!strncmp(text, group, strlen(group)) && text[strlen(group)] == '/');
 }
 
 static bool take_word(const struct image *i, struct image_word *word, const char *text,
@@ -184,7 +184,8 @@ static bool take_word(const struct image *i, struct image_word *word, const char
 	struct kmeta_buffer glob = { 0 };
 
 	word->text = text;
-	word->is_name = is_bare && the_kind(i) != KMETA_TOPIC && the_kind(i) != KMETA_PARTITION;
+	word->is_name =
+		is_bare && image_the_kind(i) != KMETA_TOPIC && image_the_kind(i) != KMETA_PARTITION;
 	if (!word->is_name && (is_bare || is_topic))
 		kmeta_buffer_format(&glob, "topics/%s", text);
 	else if (word->is_name || is_path_glob(text))
@@ -205,7 +206,7 @@ void image_take_words(struct image *i, const char *const *texts, size_t count)
 {
 	struct kmeta_finding why = { .message = "out of memory" };
 
-	if (i->takes_names && the_kind(i) == KMETA_ENTITY_KINDS)
+	if (i->takes_names && image_the_kind(i) == KMETA_ENTITY_KINDS)
 		common_usage(&i->common, "--names needs one kind, as in --kind=broker");
 	i->words = calloc(count + i->topics.count + 1, sizeof(*i->words));
 	if (!i->words)
@@ -218,7 +219,7 @@ void image_take_words(struct image *i, const char *const *texts, size_t count)
 		               &why))
 			common_usage(&i->common, "%s", why.message);
 		i->any_by_id |= i->words[n].by_id;
-		if (i->takes_names && the_kind(i) == KMETA_TOPIC &&
+		if (i->takes_names && image_the_kind(i) == KMETA_TOPIC &&
 		    strchr(entity_path_topic(i->words[n].glob), '/'))
 			i->kinds = 1u << KMETA_PARTITION;
 	}
@@ -261,7 +262,7 @@ void image_choose_tables(struct image *i)
 			i->kinds |= kinds_of_glob(i->words[w].glob);
 		i->kinds = i->kinds ? i->kinds : 1u << KMETA_TOPIC;
 	}
-	if (i->format == IMAGE_CSV && the_kind(i) == KMETA_ENTITY_KINDS)
+	if (i->format == IMAGE_CSV && image_the_kind(i) == KMETA_ENTITY_KINDS)
 		common_usage(
 			&i->common,
 			"--output=csv is a table of one kind of entity: name it, as in --kind=partition");
@@ -274,7 +275,7 @@ static void say_absent_word(struct image *i, const struct image_word *word)
 
 	if (word->is_name)
 		absent_nothing(&i->common, "no %s has the name '%s'",
-		               kmeta_entity_kind_noun(the_kind(i), 1), word->text);
+		               kmeta_entity_kind_noun(image_the_kind(i), 1), word->text);
 	else if (is_narrowed && absent_is_in_state(i->state, word->glob))
 		absent_nothing(&i->common, "nothing of '%s' matches", word->text);
 	else

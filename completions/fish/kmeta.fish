@@ -7,10 +7,10 @@ end
 
 function __kmeta_rest
     set -l tokens (commandline -opc) (commandline -ct)
-    contains -- $tokens[2] topics partitions brokers acls configs quotas users; and set tokens[2] image
+    contains -- $tokens[2] topics partitions brokers controllers voters features acls configs quotas users snapshots; and set tokens[2] image
     complete -C "kmeta-"(string join ' ' -- $tokens[2..-1])
 end
 
-complete -c kmeta -f -n 'test (count (commandline -opc)) -eq 1' -a 'help (__kmeta_names) topics partitions brokers acls configs quotas users'
+complete -c kmeta -f -n 'test (count (commandline -opc)) -eq 1' -a 'help (__kmeta_names) topics partitions brokers controllers voters features acls configs quotas users snapshots'
 complete -c kmeta -f -n '__fish_seen_subcommand_from help' -a '(__kmeta_names) tutorial questions troubleshooting recovery containers'
 complete -c kmeta -f -n 'test (count (commandline -opc)) -ge 2; and not __fish_seen_subcommand_from help' -a '(__kmeta_rest)'

@@ -26,7 +26,8 @@ struct loader {
 	struct load_extras extras;
 	struct steps *steps;
 	struct kmeta_finding *why;
-	bool stopped; /* the report asked to stop */
+	bool stopped;    /* the report asked to stop */
+	bool only_reads; /* the records of a checkpoint are not applied */
 	/* About the checkpoint that is being read. */
 	struct kmeta_seam seam;
 	bool has_migration; /* it has a ZK_MIGRATION_STATE_RECORD */
@@ -105,7 +106,7 @@ static enum kmeta_status apply_checkpoint_batch(struct loader *l)
 
 		l->has_migration |=
 			!record->control && record->type == KMETA_ZK_MIGRATION_STATE_RECORD;
-		if (load_record(l) != KMETA_OK)
+		if (!l->only_reads && load_record(l) != KMETA_OK)
 			return KMETA_FAILED;
 	}
 	return steps_status(step);
@@ -703,6 +704,26 @@ static enum kmeta_status begin_loader(struct loader *l, const struct kmeta_load_
 	l->steps->progress = l->options.progress;
 	l->steps->context = l->options.context;
 	return status == KMETA_OK ? steps_begin(l->steps, l->options.dialect, l->why) : status;
+}
+
+enum kmeta_status load_survey(struct checkpoint_survey *survey, const char *path,
+                              const struct kmeta_load_options *options, struct kmeta_finding *why)
+{
+	const struct kmeta_source_options plain = { .regular = true };
+	struct steps steps = { 0 };
+	struct loader l = { .steps = &steps, .why = why, .only_reads = true };
+	enum kmeta_status status = begin_loader(&l, options);
+
+	if (status == KMETA_OK)
+		status = steps_open(&steps, path, NULL, plain, NULL, why);
+	if (status == KMETA_OK)
+		status = read_checkpoint(&l, true);
+	*survey = (struct checkpoint_survey){ .time = l.seam.time > 0 ? l.seam.time : -1,
+		                              .records = status == KMETA_OK ? l.next : -1 };
+	if (status != KMETA_OK)
+		why->file = path;
+	steps_close(&steps);
+	return status;
 }
 
 enum kmeta_status load_advance(struct kmeta_image *image, const char *path,

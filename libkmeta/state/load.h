@@ -16,6 +16,20 @@ KMETA_CHECKED enum kmeta_status load_advance(struct kmeta_image *image, const ch
                                              const struct kmeta_load_options *options,
                                              struct kmeta_finding *why);
 
+/* -1: unknown. */
+struct checkpoint_survey {
+	int64_t time;    /* of the last batch that its state contains */
+	int64_t records; /* with header and footer */
+};
+
+/*
+ * Reads a checkpoint as a load does, but builds no state. OK: it is whole. DAMAGED: a load would pass it
+ * over. FAILED: it cannot be read.
+ */
+KMETA_CHECKED enum kmeta_status load_survey(struct checkpoint_survey *survey, const char *path,
+                                            const struct kmeta_load_options *options,
+                                            struct kmeta_finding *why);
+
 /* What the library may ask of a load, beyond its public options. All members may be NULL. */
 struct load_extras {
 	/* The partitions to load. It is borrowed as long as the image may change. */

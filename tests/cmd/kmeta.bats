@@ -30,6 +30,7 @@ kmeta() {
 	kmeta help
 	[ "$status" -eq 0 ]
 	list=$output
+	[ "$(awk '/^  / { print $1 }' <<<"$list" | head -n 4 | xargs)" = "dump diff browse verify" ]
 	for command in "$KMETA_BIN"/kmeta-*; do
 		name=${command##*/kmeta-}
 		grep -qE "^  $name +[a-z]" <<<"$list" || { echo "$name is not in kmeta help" && false; }

@@ -28,7 +28,8 @@ holds() {
 	while read -r name rest; do
 		[[ $name == kmeta-* && ! -x $KMETA_BIN/${name%--*} ]] || echo "$name${rest:+ $rest}"
 	done <"$recorded/$1.txt" | LC_ALL=C sort -u >before
-	LC_ALL=C comm -23 before now >gone
+	# An option may gain a letter.
+	sed 'p; s/ -.$//' now | LC_ALL=C sort -u | LC_ALL=C comm -23 before - >gone
 	LC_ALL=C comm -13 before now >new
 	sed 's/^/gone: /' gone
 	sed 's/^/new, to be recorded with KMETA_UPDATE_GOLDEN=1: /' new
@@ -80,6 +81,21 @@ keys() {
 		"$KMETA_BIN/kmeta-verify" -o json --explain=all | keys kmeta-verify--explain
 		"$KMETA_BIN/kmeta-verify" -o json "$node" "$damaged" | keys kmeta-verify
 	} 2>/dev/null | holds keys
+}
+
+@test "columns of CSV, and their places" {
+	# columns NAME: of the CSV on standard input
+	columns() {
+		sed -n 1p | tr , '\n' | awk -v name="$1" '{ print name, NR, $0 }'
+	}
+	{
+		for kind in $("$KMETA_BIN/kmeta-image" --print-table-of-options | jq -r '.options[] | select(.name == "kind").words[][0]'); do
+			"$KMETA_BIN/kmeta-image" -o csv --kind="$kind" "$node" | columns "$kind"
+		done
+		"$KMETA_BIN/kmeta-image" -o csv --checkpoints "$node" | columns checkpoint
+		"$KMETA_BIN/kmeta-history" -o csv "$node" orders | columns history
+		"$KMETA_BIN/kmeta-history" -o csv --leaders "$node" | columns leaders
+	} | holds csv
 }
 
 @test "exit statuses" {

@@ -1,0 +1,31 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* tables.h: the words that are short for kmeta image with one table, as rpk and kubectl have them. */
+#ifndef COMMON_TABLES_H
+#define COMMON_TABLES_H
+
+struct named_table {
+	const char *name, *option;
+	const char *rows;  /* what it lists */
+	const char *names; /* what a NAME is; NULL: it takes none */
+};
+
+static const struct named_table named_tables[] = {
+	{ "topics", "--kind=topic", "topics",
+	  "a topic or its id; one alone is shown with its settings and partitions" },
+	{ "partitions", "--kind=partition", "partitions",
+	  "a topic, or a partition as in orders/3" },
+	{ "brokers", "--kind=broker", "registered brokers", "the id of a broker, or a rack" },
+	{ "controllers", "--kind=controller", "registered controllers", "the id of a controller" },
+	{ "voters", "--kind=voter", "voters of a dynamic quorum", "the id of a voter" },
+	{ "features", "--kind=feature", "features and their levels", "a feature" },
+	{ "acls", "--kind=acl", "ACLs", "a principal or a resource" },
+	{ "configs", "--kind=config", "dynamic settings", "a resource or a setting" },
+	{ "quotas", "--kind=quota", "quotas", "a user, a client, an address or a quota" },
+	{ "users", "--kind=scram", "SCRAM credentials", "a user" },
+	{ "snapshots", "--checkpoints", "snapshots of a directory, and whether each is whole",
+	  NULL },
+};
+
+enum { NAMED_TABLES = sizeof(named_tables) / sizeof(named_tables[0]) };
+
+#endif

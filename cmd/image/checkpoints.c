@@ -1,0 +1,163 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* checkpoints.c: the table of a directory's checkpoints. */
+#include <stdlib.h>
+#include <sys/stat.h>
+
+#include "base/buffer.h"
+#include "log/logdir.h"
+#include "sheet.h"
+#include "state/load.h"
+
+enum { FACT_OFFSET, FACT_EPOCH, FACT_TIME, FACT_SIZE, FACT_RECORDS, FACT_WHOLE, FACTS };
+
+struct checkpoint_row {
+	struct table_row row;
+	const char *name;
+	int64_t facts[FACTS]; /* -1: unknown */
+	size_t newer;         /* how many checkpoints are newer */
+	unsigned flags;       /* KMETA_SHOW_ */
+};
+
+struct checkpoint_sheet {
+	struct sheet sheet;
+	struct checkpoint_row *rows;
+	size_t count;
+};
+
+static void cell_file(const struct table_row *row, const struct column *column,
+                      struct table_value *value, struct kmeta_buffer *text)
+{
+	(void)column;
+	value->kind = VALUE_TEXT;
+	buffer_text(text, ((const struct checkpoint_row *)row)->name);
+}
+
+static void cell_fact(const struct table_row *row, const struct column *column,
+                      struct table_value *value, struct kmeta_buffer *text)
+{
+	const struct checkpoint_row *checkpoint = (const struct checkpoint_row *)row;
+	const int64_t fact = checkpoint->facts[column->number];
+
+	value->kind = fact < 0 ? VALUE_UNKNOWN : VALUE_NUMBER;
+	value->number = (double)fact;
+	if (fact < 0)
+		buffer_char(text, '?');
+	else if (column->number == FACT_TIME)
+		kmeta_print_time(text, fact, checkpoint->flags);
+	else if (column->number == FACT_WHOLE)
+		buffer_text(text, fact ? "yes" : "no");
+	else
+		buffer_integer(text, fact);
+}
+
+/* Without its @, which would make it a formula in CSV. */
+static void cell_point(const struct table_row *row, const struct column *column,
+                       struct table_value *value, struct kmeta_buffer *text)
+{
+	const size_t newer = ((const struct checkpoint_row *)row)->newer;
+
+	(void)column;
+	value->kind = VALUE_TEXT;
+	buffer_text(text, "snapshot");
+	if (newer)
+		buffer_format(text, "-%zu", newer);
+}
+
+static const struct column checkpoint_columns[] = {
+	{ .name = "file", .put = cell_file },
+	{ .name = "offset", .put = cell_fact, .number = FACT_OFFSET, .flags = COLUMN_RIGHT },
+	{ .name = "epoch", .put = cell_fact, .number = FACT_EPOCH, .flags = COLUMN_RIGHT },
+	{ .name = "time", .put = cell_fact, .number = FACT_TIME },
+	{ .name = "size", .put = cell_fact, .number = FACT_SIZE, .flags = COLUMN_RIGHT },
+	{ .name = "records", .put = cell_fact, .number = FACT_RECORDS, .flags = COLUMN_RIGHT },
+	{ .name = "whole", .put = cell_fact, .number = FACT_WHOLE, .flags = COLUMN_FLAG },
+	{ .name = "point", .put = cell_point },
+};
+
+const struct table_kind checkpoint_table = {
+	.columns = checkpoint_columns,
+	.count = sizeof(checkpoint_columns) / sizeof(checkpoint_columns[0]),
+	.brief = "file offset epoch time size records whole",
+};
+
+static enum kmeta_status each_checkpoint_row(struct sheet *sheet, struct kmeta_finding *why)
+{
+	const struct checkpoint_sheet *s = (const struct checkpoint_sheet *)sheet;
+
+	(void)why;
+	for (size_t n = 0; n < s->count && output_drain(&sheet->i->common.out); n++)
+		sheet_take(sheet, &s->rows[n].row);
+	return KMETA_OK;
+}
+
+/* Adds the row of a checkpoint that is not after the point, and says why it is not whole. */
+static void add_checkpoint_row(struct checkpoint_sheet *s, const struct logdir_file *file,
+                               size_t newer, struct kmeta_point until)
+{
+	struct common *c = &s->sheet.i->common;
+	struct checkpoint_survey survey;
+	struct kmeta_finding why;
+	enum kmeta_status status;
+	struct stat st;
+
+	if (until.kind == KMETA_POINT_OFFSET && file->offset > until.value)
+		return;
+	status = load_survey(&survey, file->path, &s->sheet.i->load, &why);
+	if (until.kind == KMETA_POINT_TIME && survey.time > until.value)
+		return;
+	if (status != KMETA_OK)
+		common_say(c, &why);
+	c->different |= status == KMETA_DAMAGED;
+	c->trouble |= status == KMETA_FAILED;
+	s->rows[s->count++] = (struct checkpoint_row){
+		.name = port_basename(file->path),
+		.facts = { [FACT_OFFSET] = file->offset,
+		           [FACT_EPOCH] = file->epoch,
+		           [FACT_TIME] = survey.time,
+		           [FACT_SIZE] = stat(file->path, &st) == 0 ? st.st_size : -1,
+		           [FACT_RECORDS] = survey.records,
+		           [FACT_WHOLE] = status == KMETA_FAILED ? -1 : status == KMETA_OK },
+		.newer = newer,
+		.flags = c->flags & ~(unsigned)KMETA_SHOW_COLOR
+	};
+}
+
+static enum kmeta_status print_checkpoint_files(struct image *i, const struct logdir_files *files,
+                                                struct kmeta_point until, struct kmeta_finding *why)
+{
+	struct checkpoint_sheet s = {
+		.sheet = { .i = i, .each_row = each_checkpoint_row, .may_be_empty = true },
+		.rows = calloc(files->count + 1, sizeof(*s.rows))
+	};
+	enum kmeta_status status;
+
+	if (!s.rows)
+		return finding_memory(why);
+	for (size_t n = 0; n < files->count && !(n && until.kind == KMETA_POINT_START); n++)
+		add_checkpoint_row(&s, &files->at[n], files->count - 1 - n, until);
+	progress_hide(&i->common.progress);
+	sheet_choose(&s.sheet, &checkpoint_table, NULL);
+	buffer_text(&i->common.out.buffer, i->format == IMAGE_JSON ? "{" : "");
+	status = sheet_print(&s.sheet, why);
+	free(s.rows);
+	return status;
+}
+
+enum kmeta_status image_print_checkpoints(struct image *i, struct kmeta_finding *why)
+{
+	struct logdir dir = { 0 };
+	struct kmeta_point until;
+	char *path = NULL;
+	enum kmeta_status status =
+		common_address(&i->common, i->common.address, &path, &until, why);
+
+	if (status == KMETA_OK)
+		status = logdir_open_for_checkpoints(&dir, path, why);
+	if (status == KMETA_OK)
+		status = print_checkpoint_files(i, &dir.checkpoints, until, why);
+	if (status != KMETA_OK)
+		why->file = NULL;
+	logdir_release(&dir);
+	free(path);
+	return status;
+}

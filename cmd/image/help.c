@@ -1,0 +1,113 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* help.c: prints --help for one table, as in kmeta topics --help. */
+#include <stdio.h>
+
+#include "../common/tables.h"
+#include "base/buffer.h"
+#include "sheet.h"
+
+static const struct option_word table_formats[] = { { "table", "the default" },
+	                                            { "csv", "all columns" },
+	                                            { "json", "all columns, in \"rows\"" },
+	                                            { "", NULL } };
+
+static const struct option_text table_texts[] = {
+	{ "wide", "all columns, and one line for each row on a terminal too", NULL },
+	{ NULL, NULL, NULL }
+};
+
+/* NULL: the options so far are not those of a table. */
+static const struct named_table *chosen_table(const struct image *i)
+{
+	const enum kmeta_entity_kind kind = image_the_kind(i);
+	char option[40] = "--checkpoints";
+
+	if (!i->takes_names || (!i->checkpoints && kind == KMETA_ENTITY_KINDS))
+		return NULL;
+	if (!i->checkpoints)
+		snprintf(option, sizeof(option), "--kind=%s", kmeta_entity_kind_name(kind));
+	for (size_t n = 0; n < NAMED_TABLES; n++)
+		if (!strcmp(named_tables[n].option, option))
+			return &named_tables[n];
+	return NULL;
+}
+
+static bool is_option_of_table(const struct image *i, const char *name)
+{
+	char word[40];
+
+	snprintf(word, sizeof(word), " %s ", name);
+	return strstr(" output limit ", word) ||
+	       (!i->checkpoints && strstr(" from-log partial accept-unknown ", word)) ||
+	       (i->kinds & (1u << KMETA_TOPIC | 1u << KMETA_PARTITION) &&
+	        strstr(" leaderless under-replicated under-min-isr reassigning on-broker on-directory "
+	               "without min-isr topics-with-overrides exclude-internal ",
+	               word));
+}
+
+static void put_table_about(struct kmeta_buffer *text, const struct image *i,
+                            const struct named_table *table)
+{
+	struct image all = { .format = IMAGE_CSV };
+	struct sheet s = { .i = &all };
+
+	buffer_format(text, "Lists the %s. ", table->rows);
+	if (table->names)
+		buffer_format(text,
+		              "A POINT is an offset (@1500), a time (@14:05) or @snapshot. "
+		              "A NAME, which may be a pattern, is %s.",
+		              table->names);
+	else
+		buffer_text(text,
+		            "As a POINT, @snapshot is the newest and @snapshot-1 the one before:\n"
+		            "kmeta diff DIR@snapshot-1 DIR@snapshot");
+	sheet_choose(&s, i->checkpoints ? &checkpoint_table : table_kind(image_the_kind(i)), NULL);
+	for (size_t c = 0; c < s.count; c++)
+		buffer_format(text, "%s%s", c ? ", " : "\n\nColumns: ", s.columns[c]->name);
+	buffer_add(text, ".", sizeof("."));
+}
+
+static void print_table_help(const struct image *i, const struct named_table *table)
+{
+	const struct command *image = i->common.command;
+	struct command_option options[OPTIONS_LIMIT];
+	struct kmeta_buffer about = { 0 };
+	char name[40];
+	struct command command = {
+		.name = name,
+		.synopsis = table->names ? "[options] INPUT[@POINT] [NAME...]"
+		                         : "[options] DIR[@POINT]",
+		.notes =
+			table->names
+				? "Exit status: 0 done; 1 a NAME or a filter matches nothing; 2 the state is unknown or doubtful. kmeta help image has more."
+				: "Exit status: 0 all are whole; 1 one is not; 2 something could not be read.",
+		.own_group = "Which rows",
+		.options = options,
+		.texts = table_texts
+	};
+
+	snprintf(name, sizeof(name), "kmeta %s", table->name);
+	for (size_t n = 0; n < image->options_count; n++) {
+		struct command_option option = image->options[n];
+
+		if (!strcmp(option.name, "output"))
+			option.words = table_formats;
+		if (is_option_of_table(i, option.name))
+			options[command.options_count++] = option;
+	}
+	put_table_about(&about, i, table);
+	command.about = about.failed ? "" : about.at;
+	command_print_help(&command);
+	kmeta_buffer_release(&about);
+}
+
+void image_print_help(const struct common *c)
+{
+	const struct image *i = (const struct image *)c;
+	const struct named_table *table = chosen_table(i);
+
+	if (table)
+		print_table_help(i, table);
+	else
+		command_print_help(c->command);
+}

@@ -1,0 +1,280 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* sheet.c: prints rows of any source as a table, as CSV, or as JSON. */
+#include "sheet.h"
+
+#include <unistd.h>
+
+#include "base/buffer.h"
+
+enum { COLUMN_GAP = 2, BELOW_INDENT = 4, WIDTH_IF_UNKNOWN = 80 };
+
+/* No name of a topic is longer. One huge cell must not pad all other rows. */
+enum { WIDEST_COLUMN = 249 };
+
+/* After so many rows, the first partition of a topic stands for the others. */
+enum { MEASURED_ROWS = 10000 };
+
+/* ---- rows ---- */
+
+void sheet_take(struct sheet *s, const struct table_row *row)
+{
+	if (s->rows == s->i->limit) {
+		s->more++;
+		return;
+	}
+	s->seen(s, row);
+	s->rows++;
+}
+
+static enum kmeta_status see_sheet_rows(struct sheet *s, row_seen *seen, struct kmeta_finding *why)
+{
+	s->seen = seen;
+	s->rows = s->more = 0;
+	return s->each_row(s, why);
+}
+
+static struct kmeta_bytes sheet_cell(struct sheet *s, const struct table_row *row, size_t column,
+                                     struct table_value *value)
+{
+	s->cell.size = 0;
+	table_cell(row, s->columns[column], value, &s->cell);
+	return kmeta_buffer_bytes(&s->cell);
+}
+
+/* ---- CSV and JSON ---- */
+
+static void put_sheet_csv_row(struct sheet *s, const struct table_row *row)
+{
+	struct kmeta_buffer *out = &s->i->common.out.buffer;
+	struct table_value value;
+
+	for (size_t c = 0; c < s->count; c++) {
+		if (row)
+			cell_put_csv(out, row, s->columns[c], &value,
+			             sheet_cell(s, row, c, &value));
+		else
+			buffer_text(out, s->columns[c]->name);
+		buffer_char(out, c + 1 < s->count ? ',' : '\n');
+	}
+}
+
+/* Spells it as all other keys, which jq takes without quotes: underReplicated. */
+static void put_column_key(struct kmeta_buffer *out, const char *name)
+{
+	buffer_char(out, '"');
+	for (; *name; name++)
+		buffer_char(out, (char)(*name == '-' ? *++name - 'a' + 'A' : *name));
+	buffer_text(out, "\":");
+}
+
+static void put_sheet_json_row(struct sheet *s, const struct table_row *row)
+{
+	struct kmeta_buffer *out = &s->i->common.out.buffer;
+	struct table_value value;
+
+	buffer_text(out, s->rows ? ",{" : "{");
+	for (size_t c = 0; c < s->count; c++) {
+		put_column_key(out, s->columns[c]->name);
+		cell_put_json(out, row, s->columns[c], &value, sheet_cell(s, row, c, &value));
+		buffer_char(out, c + 1 < s->count ? ',' : '}');
+	}
+}
+
+/* ---- a table ---- */
+
+static size_t width_of_cell(const struct sheet *s, struct kmeta_bytes text)
+{
+	uint8_t bits = 0;
+
+	for (size_t i = 0; i < text.size; i++)
+		bits |= text.data[i];
+	return bits >= 0x80 && s->measure.locale ? columns_of_line(&s->measure, text) : text.size;
+}
+
+static void measure_row(struct sheet *s, const struct table_row *row)
+{
+	struct table_value value;
+
+	if (row->entity && row->entity->kind == KMETA_PARTITION) {
+		if (s->rows > MEASURED_ROWS && row->entity->topic_name.data == s->measured)
+			return;
+		s->measured = row->entity->topic_name.data;
+	}
+	for (size_t c = 0; c < s->count; c++) {
+		const size_t width = width_of_cell(s, sheet_cell(s, row, c, &value));
+
+		if (width > s->widths[c] && width <= WIDEST_COLUMN)
+			s->widths[c] = width;
+	}
+}
+
+static size_t width_of_sheet(const struct sheet *s)
+{
+	size_t sum = 0;
+
+	for (size_t c = 0; c < s->count; c++)
+		sum += s->widths[c] + (c ? s->gap : 0);
+	return sum;
+}
+
+/* A column that would take half of the terminal gives way to the others. Its long cells fold their row. */
+static void fit_sheet(struct sheet *s)
+{
+	const struct column *last = s->columns[s->count - 1];
+
+	/* If it cannot fit in any case, the last column gives way first. */
+	s->gap = 1;
+	if (width_of_sheet(s) > s->width && !(last->flags & COLUMN_RIGHT))
+		s->widths[s->count - 1] = strlen(last->name);
+	for (size_t c = 0; c < s->count; c++) {
+		const size_t least = strlen(s->columns[c]->name) + s->width / 8;
+		const bool is_wide = s->widths[c] > s->width / 2;
+
+		while (is_wide && s->widths[c] > least && width_of_sheet(s) > s->width)
+			s->widths[c]--;
+	}
+	s->gap = COLUMN_GAP;
+	if (width_of_sheet(s) > s->width)
+		s->gap = 1;
+}
+
+static void put_padding(struct kmeta_buffer *out, size_t count)
+{
+	char *at = buffer_room(out, count);
+
+	if (at)
+		buffer_wrote(out, (char *)memset(at, ' ', count) + count);
+}
+
+/* Prints a cell below its row, with its name. It may break after a blank or a comma. */
+static void put_cell_below(struct sheet *s, const struct column *column, struct kmeta_bytes text)
+{
+	struct kmeta_buffer *out = &s->i->common.out.buffer;
+	const size_t indent = BELOW_INDENT + strlen(column->name) + 2;
+	size_t at = indent;
+
+	buffer_format(out, "\n%*s%s: ", BELOW_INDENT, "", column->name);
+	for (size_t start = 0, end = 0; start < text.size; start = end) {
+		const char separator = column->flags & COLUMN_WORDS ? ' ' : ',';
+		const uint8_t *next = memchr(text.data + start, separator, text.size - start);
+		struct kmeta_bytes part;
+
+		end = next ? (size_t)(next + 1 - text.data) : text.size;
+		part = (struct kmeta_bytes){ text.data + start, end - start };
+		if (at > indent && at + width_of_cell(s, part) > s->width) {
+			out->size -= !out->failed && separator == ' ';
+			buffer_format(out, "\n%*s", (int)indent, "");
+			at = indent;
+		}
+		buffer_add(out, part.data, part.size);
+		at += width_of_cell(s, part);
+	}
+}
+
+/*
+ * No cell is cut. After one that is too long for its column, a terminal gets the rest in the next line, as
+ * from df. From the first that passes the edge, they go below the row. "row" NULL: the head.
+ */
+static void put_table_row(struct sheet *s, const struct table_row *row)
+{
+	struct kmeta_buffer *out = &s->i->common.out.buffer;
+	size_t at = 0, edge = 0;
+	bool is_below = false;
+
+	for (size_t c = 0; c < s->count; edge += s->widths[c++] + s->gap) {
+		struct table_value value;
+		const struct kmeta_bytes text =
+			row ? sheet_cell(s, row, c, &value) : bytes_of(s->columns[c]->name);
+		const size_t width = width_of_cell(s, text), least = c ? at + 1 : 0;
+		const bool is_right = s->columns[c]->flags & COLUMN_RIGHT && width < s->widths[c];
+		const size_t wanted = edge + (is_right ? s->widths[c] - width : 0);
+		const size_t start = wanted > least || s->width < SIZE_MAX ? wanted : least;
+
+		is_below |= c && (start + width > s->width ||
+		                  edge + strlen(s->columns[c]->name) > s->width);
+		if (!is_below) {
+			if (start < least) {
+				buffer_char(out, '\n');
+				at = 0;
+			}
+			put_padding(out, start - at);
+			buffer_add(out, text.data, text.size);
+			at = start + width;
+		} else if (row && !bytes_are(text, "-")) {
+			put_cell_below(s, s->columns[c], text);
+		}
+	}
+	buffer_char(out, '\n');
+}
+
+/* Only a terminal gets folded rows: grep, awk and wc need one line for each. */
+static size_t width_for_sheet(const struct common *c)
+{
+	const size_t width = c->wide || !isatty(STDOUT_FILENO) ? SIZE_MAX : columns_of_terminal();
+
+	return width ? width : WIDTH_IF_UNKNOWN;
+}
+
+static enum kmeta_status put_sheet_table(struct sheet *s, struct kmeta_finding *why)
+{
+	struct image *i = s->i;
+	enum kmeta_status status;
+
+	s->width = width_for_sheet(&i->common);
+	for (size_t c = 0; c < s->count; c++)
+		s->widths[c] = strlen(s->columns[c]->name);
+	status = see_sheet_rows(s, measure_row, why);
+	if (status != KMETA_OK || (!s->rows && !s->may_be_empty))
+		return status;
+	fit_sheet(s);
+	buffer_text(&i->common.out.buffer, i->printed++ ? "\n" : "");
+	put_table_row(s, NULL);
+	return see_sheet_rows(s, put_table_row, why);
+}
+
+/* ---- the sheet ---- */
+
+void sheet_choose(struct sheet *s, const struct table_kind *kind, const char *names)
+{
+	const bool is_all =
+		!names && (!kind->brief || s->i->common.wide || s->i->format != IMAGE_TABLE);
+	const char *name = names ? names : kind->brief;
+	bool is_named[TABLE_COLUMNS] = { 0 };
+	size_t c;
+
+	for (size_t size; name && *name; name += size + (name[size] == ' ')) {
+		size = strcspn(name, " ");
+		if (!table_column(kind, name, size, &c))
+			continue;
+		is_named[c] = true;
+		if (!is_all)
+			s->columns[s->count++] = &kind->columns[c];
+	}
+	/* In the order of the array, so that a new column comes last in CSV. */
+	for (c = 0; is_all && c < kind->count; c++)
+		if (is_named[c] || !(kind->columns[c].flags & COLUMN_HIDDEN))
+			s->columns[s->count++] = &kind->columns[c];
+}
+
+enum kmeta_status sheet_print(struct sheet *s, struct kmeta_finding *why)
+{
+	struct kmeta_buffer *out = &s->i->common.out.buffer;
+	enum kmeta_status status;
+
+	if (s->i->format == IMAGE_CSV) {
+		put_sheet_csv_row(s, NULL);
+		status = see_sheet_rows(s, put_sheet_csv_row, why);
+	} else if (s->i->format == IMAGE_JSON) {
+		buffer_text(out, "\"rows\":[");
+		status = see_sheet_rows(s, put_sheet_json_row, why);
+		buffer_text(out, "]}\n");
+	} else {
+		columns_open(&s->measure, false);
+		status = put_sheet_table(s, why);
+		columns_close(&s->measure);
+	}
+	common_note_more(&s->i->common, s->more);
+	out->failed |= s->cell.failed;
+	kmeta_buffer_release(&s->cell);
+	return status;
+}

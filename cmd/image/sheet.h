@@ -1,0 +1,51 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* sheet.h: prints rows of any source as a table, as CSV, or as JSON. */
+#ifndef IMAGE_SHEET_H
+#define IMAGE_SHEET_H
+
+#include "../table/table_columns.h"
+#include "image.h"
+
+struct sheet;
+
+typedef void row_seen(struct sheet *s, const struct table_row *row);
+
+/* Set the first group, and the rest to 0. */
+struct sheet {
+	struct image *i;
+	/* Passes each row to sheet_take(). A table asks twice, so that it keeps no row in memory. */
+	enum kmeta_status (*each_row)(struct sheet *s, struct kmeta_finding *why);
+	bool may_be_empty; /* a table without rows has its head */
+
+	const struct column *columns[TABLE_COLUMNS];
+	size_t widths[TABLE_COLUMNS], count;
+	size_t gap, width; /* width SIZE_MAX: lines may have any length */
+	struct columns measure;
+	struct kmeta_buffer cell;
+	row_seen *seen;
+	int64_t rows, more;
+	const uint8_t *measured; /* the name of the topic in the last measured row */
+};
+
+/* Chooses the columns "names", between blanks. NULL: the usual ones of the format. */
+void sheet_choose(struct sheet *s, const struct table_kind *kind, const char *names);
+
+void sheet_take(struct sheet *s, const struct table_row *row);
+
+/* JSON becomes the last member, "rows", of the object that is open in the output, and closes it. */
+enum kmeta_status sheet_print(struct sheet *s, struct kmeta_finding *why);
+
+/* ---- cells.c: the value of a cell for programs. "text" is the cell as a table has it ---- */
+
+void cell_put_csv(struct kmeta_buffer *out, const struct table_row *row,
+                  const struct column *column, const struct table_value *value,
+                  struct kmeta_bytes text);
+void cell_put_json(struct kmeta_buffer *out, const struct table_row *row,
+                   const struct column *column, const struct table_value *value,
+                   struct kmeta_bytes text);
+
+/* ---- checkpoints.c ---- */
+
+extern const struct table_kind checkpoint_table;
+
+#endif
