@@ -79,25 +79,40 @@ def remove(path, _):
     path.unlink()
 
 
+def fall_behind(node):
+    """Takes the last batch off a sound log, as if its node had stopped before the others."""
+    segment = max(node.glob(f'{LOG}/*.log'))
+    data, last, end = segment.read_bytes(), 0, 0
+    while end < len(data):
+        last, end = end, end + 12 + int.from_bytes(data[end + 8:end + 12], 'big')
+    os.truncate(segment, last)
+
+
+def accidents(nodes):
+    """Yields a harm and its file: a bit in each segment, and each harm for one file of each kind."""
+    for node in nodes:
+        yield from ((flip, node, path) for path in sorted(node.glob(f'{LOG}/*.log')))
+    for pattern in (f'{LOG}/*.log', f'{LOG}/*.checkpoint', f'{LOG}/quorum-state', 'meta.properties'):
+        files = [(node, path) for node in nodes for path in sorted(node.glob(pattern))]
+        for harm in (flip, cut, zero, remove) if files else ():
+            yield harm, *random.Random(pattern + harm.__name__).choice(files)
+
+
 def damaged_inputs(place):
-    files = {'segment': f'{LOG}/*.log', 'checkpoint': f'{LOG}/*.checkpoint', 'state': f'{LOG}/quorum-state',
-             'meta': 'meta.properties'}
     unread = shutil.ignore_patterns('*.dump.txt', 'expected-*')
     for number, cluster in enumerate(CLUSTERS):
         nodes = sorted(TESTDATA.glob(cluster))
-        for kind, pattern in files.items():
-            for harm in (flip, cut, zero, remove):
-                name = f'{number}-{harm.__name__}-{kind}'
-                lot = random.Random(name)
-                copies = [shutil.copytree(node, place / name / node.name, ignore=unread) for node in nodes]
-                victim = lot.choice(copies)
-                harmed = [path for path in sorted(victim.glob(pattern)) if path.stat().st_size]
-                if not harmed:
-                    continue
-                harm(lot.choice(harmed), lot)
-                yield of_nodes([victim])
-                if len(copies) > 1:
-                    yield of_nodes(copies)
+        for harm, victim, path in dict.fromkeys(accidents(nodes)):
+            where = place / f'{number}-{victim.name}-{harm.__name__}-{path.name}'
+            copies = [shutil.copytree(node, where / node.name, ignore=unread) for node in nodes]
+            harm(where / path.relative_to(victim.parent), random.Random(where.name))
+            yield of_nodes([where / victim.name])
+            if len(copies) > 1:
+                yield of_nodes(copies)
+            if len(copies) > 1 and harm is flip:
+                behind = shutil.copytree(where, f'{where}-behind')
+                fall_behind(pathlib.Path(behind, next(node.name for node in nodes if node != victim)))
+                yield of_nodes([pathlib.Path(behind, node.name) for node in nodes])
 
 
 def lost_mount(place):
