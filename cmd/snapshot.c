@@ -105,7 +105,7 @@ static const struct command_option snapshot_options[] = {
 	  .argument = "TOPIC,...",
 	  .help = "bring these topics back from the disks, as orders or orders:12",
 	  .manual =
-	          "Bring these topics back from the folders on the disks, also if the log shows that somebody deleted them. `orders:12` also gives the number of partitions, if the disks lack the last ones. See [FOLLOWING THE DISKS].",
+	          "Bring these topics back from the folders on the disks, also if the log shows that somebody deleted them. The id of a topic chooses among several that have had one name. `orders:12` also gives the number of partitions, if the disks lack the last ones. See [FOLLOWING THE DISKS].",
 	  TO_TEXT(struct snapshot, r.topics),
 	  .value = "names of topics" },
 	{ .name = "exact",
@@ -140,9 +140,10 @@ static const struct command_option snapshot_options[] = {
 	  TO_TEXT(struct snapshot, r.users_of),
 	  .value = "formatted directory" },
 	{ .name = "force",
-	  .help = "write it even if no node can lead, or unknown records are lost",
+	  .help = "write it even if no node can lead, or records are lost",
 	  .manual =
 	          "Write the result even if no node could ever become leader from it, `--epoch` is not above all that the disks have seen, "
+	          "a start can lose acknowledged records, no log tells which topic has a name, "
 	          "records that kmeta does not know are lost, or an older release would ignore an ACL that denies.",
 	  TO_FLAG(struct snapshot, r.force) },
 	CONFIG_OPTION,
@@ -285,7 +286,7 @@ static void snapshot_check(struct common *c)
 	if (!s->r.out && !s->dry_run)
 		common_usage(
 			c,
-			"--out names the new directory, FILE.checkpoint or -; this command writes a state. To read a snapshot, use kmeta image FILE or kmeta dump FILE");
+			"--out names the new directory, FILE.checkpoint or -; this command writes a state. To read a snapshot, use kmeta image FILE or kmeta dump FILE; kmeta snapshots DIR lists them");
 	if (s->r.out && !*s->r.out)
 		common_usage(c, "--out names the new directory, FILE.checkpoint or -");
 	s->r.out_kind = s->r.out ? out_kind_of(s) : s->r.bootstrap ? OUT_FILE : OUT_DIRECTORY;

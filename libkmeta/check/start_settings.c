@@ -2,7 +2,6 @@
 /* start_settings.c: a broker parses the settings of all topics when it starts (LogManager.startup()). */
 #include "check/start_settings.h"
 
-#include "base/buffer.h"
 #include "base/finding.h"
 #include "record/decode.h"
 #include "record/settings.h"
@@ -12,7 +11,6 @@ static void judge_topic_setting(struct check_directory *d, const struct kmeta_fi
 	const struct kmeta_bytes topic = fields_must_have(config, "resourceName")->value.bytes,
 				 name = fields_must_have(config, "name")->value.bytes,
 				 value = fields_must_have(config, "value")->value.bytes;
-	struct kmeta_buffer *better = &d->disk->better_settings;
 	struct kmeta_finding why;
 	double nearest;
 	const release_set refusing = releases_refusing(name, value, &nearest);
@@ -31,9 +29,6 @@ static void judge_topic_setting(struct check_directory *d, const struct kmeta_fi
 	why.file = d->dir.path;
 	findings_keep(&d->findings, &why);
 	start_stops_add(&d->stops, (struct servers)BROKERS(refusing), &why);
-	buffer_add(better, topic.data, topic.size);
-	buffer_format(better, "%c%.*s=%.15g%c", '\0', (int)name.size, (const char *)name.data,
-	              nearest, '\0');
 }
 
 bool start_check_settings(struct check_directory *d)
@@ -44,12 +39,10 @@ bool start_check_settings(struct check_directory *d)
 	enum kmeta_status status = kmeta_walk_open_kind(&walk, d->server.image, KMETA_CONFIG, NULL,
 	                                                KMETA_WALK_NEWEST, &why);
 
-	d->disk->better_settings.size = 0;
 	while (status == KMETA_OK && (status = kmeta_walk_next(walk, &config, &why)) == KMETA_OK)
 		if (fields_must_have(config.fields, "resourceType")->value.integer ==
 		    RESOURCE_TOPIC)
 			judge_topic_setting(d, config.fields);
 	kmeta_walk_close(walk);
-	return (status == KMETA_END || why.code != KMETA_OUT_OF_MEMORY) &&
-	       !d->disk->better_settings.failed;
+	return status == KMETA_END || why.code != KMETA_OUT_OF_MEMORY;
 }

@@ -5,7 +5,7 @@
 
 #include "check/check_directory.h"
 
-/* Judges the state of the server, and sets "better_settings" of the disk. False: out of memory. */
+/* Judges the state of the server. False: out of memory. */
 KMETA_CHECKED bool start_check_settings(struct check_directory *d);
 
 #endif

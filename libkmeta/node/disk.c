@@ -357,7 +357,6 @@ void disk_free(struct disk *d)
 	for (int fact = 0; fact < KMETA_NODE_FACT_COUNT; fact++)
 		kmeta_buffer_release(&d->nodes[fact]);
 	kmeta_buffer_release(&d->topic_ids);
-	kmeta_buffer_release(&d->better_settings);
 	kmeta_causes_free(d->causes);
 	kmeta_image_free(d->state);
 	folders_release(&d->folders);

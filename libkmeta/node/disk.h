@@ -82,7 +82,6 @@ struct disk {
 	struct kmeta_buffer nodes[KMETA_NODE_FACT_COUNT]; /* ids as int32_t, sorted */
 	struct kmeta_buffer topic_ids;                    /* sorted */
 	size_t users;                                     /* SCRAM credentials and ACLs */
-	int protocol; /* Kafka's SecurityProtocol of the first controller listener */
 	struct kmeta_causes *causes;
 	struct kmeta_image
 		*state; /* with "keeps_state", what Kafka keeps of the log; may be NULL */
@@ -93,8 +92,6 @@ struct disk {
 	/* From a verifier. */
 	struct disk_in_state in_state;
 	struct disk_owner owner;
-	struct kmeta_buffer
-		better_settings; /* a topic and NAME=VALUE, each with a NUL; see start_settings.h */
 };
 
 /* True if its partitions are those of one moment in the life of a running broker. */

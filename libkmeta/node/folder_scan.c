@@ -127,6 +127,13 @@ static bool is_checked_by_kafka(const struct folder_scan *scan, size_t n, int64_
 	       (!scan->segments[n].has_index || is_unsynced(scan, n, recovery_point));
 }
 
+/* Of a stopped broker, Kafka would serve a corrupt batch. All segments would take too long. */
+static bool is_checked(const struct folder_scan *scan, size_t n, int64_t recovery_point)
+{
+	return is_checked_by_kafka(scan, n, recovery_point) ||
+	       (scan->segments[n].size && n + 1 == scan->count);
+}
+
 int64_t folder_scan_close(struct folder_scan *scan, int64_t recovery_point)
 {
 	int64_t bytes = 0;
@@ -135,7 +142,7 @@ int64_t folder_scan_close(struct folder_scan *scan, int64_t recovery_point)
 		qsort(scan->segments, scan->count, sizeof(*scan->segments), by_base_and_number);
 	merge_indexes(scan);
 	for (size_t n = 0; n < scan->count; n++)
-		if (is_checked_by_kafka(scan, n, recovery_point))
+		if (is_checked(scan, n, recovery_point))
 			bytes += scan->segments[n].size;
 	return bytes;
 }
@@ -203,15 +210,16 @@ struct folder_end folder_scan_load(const struct folder_scan *scan, int64_t recov
 	for (size_t n = 0; n < scan->count; n++) {
 		struct segment *segment = &scan->segments[n];
 
-		if (!is_checked_by_kafka(scan, n, recovery_point))
+		if (!is_checked(scan, n, recovery_point))
 			continue;
 		if (scan->read)
 			scan->read(scan->context, segment, true);
 		take_producer_id(&end, segment->sound.producer_id);
 		if (!segment->is_corrupt)
 			continue;
-		if (n + 1 < scan->count && !is_unsynced(scan, n, recovery_point)) {
-			end.has_hole = true;
+		if (!is_checked_by_kafka(scan, n, recovery_point) ||
+		    (n + 1 < scan->count && !is_unsynced(scan, n, recovery_point))) {
+			end.has_hole |= segment->sound.end_offset < tail.offset;
 			continue;
 		}
 		end_at_batch(&end,

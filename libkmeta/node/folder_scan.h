@@ -18,7 +18,7 @@ struct folder_end {
 	int32_t epoch;       /* of its last batch */
 	bool has_no_segment; /* "offset" is then unknown, since a copy may have left them out */
 	bool has_remains;    /* an index or a producer snapshot shows that it is no such copy */
-	bool has_hole;       /* Kafka cuts an older segment, and keeps those after it */
+	bool has_hole;       /* Kafka keeps the batches after a corrupt one */
 };
 
 #define FOLDER_END_UNKNOWN    \
@@ -71,7 +71,7 @@ void folder_scan_take_producers(struct folder_scan *scan, int64_t offset,
 /* As a recovery point: the broker was stopped, so Kafka trusts all segments. */
 #define ALL_SYNCED INT64_MAX
 
-/* Call it after the last file. Returns how many bytes Kafka checks when it loads the folder. */
+/* Call it after the last file. Returns how many bytes to check: all that Kafka does, and the last segment. */
 int64_t folder_scan_close(struct folder_scan *scan, int64_t recovery_point);
 
 struct folder_end folder_scan_tail(const struct folder_scan *scan);

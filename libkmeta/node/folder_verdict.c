@@ -2,6 +2,7 @@
 /* folder_verdict.c: says what each folder shows by itself beside a state, and has the words for it. */
 #include <stdlib.h>
 
+#include "base/search.h"
 #include "node/guard.h"
 #include "node/small_files.h"
 #include "print/scalar.h"
@@ -100,11 +101,6 @@ static bool may_have_records(const struct folder *folder)
 	       (folder->tail.offset < 0 ? folder->has_id : folder_has_records(folder));
 }
 
-static bool is_topic_lost(const struct replica *replica)
-{
-	return !replica->is_copy && replica->fate != TOPIC_KNOWN && !replica->is_deleted;
-}
-
 static enum folder_verdict verdict_by_ending(const struct replica *replica, bool has_log)
 {
 	const enum kmeta_stray suffix = replica->folder->parts.suffix;
@@ -166,17 +162,18 @@ static enum folder_verdict verdict_on_folder(const struct replicas *r, struct re
 	named = image_topic_named(basis->image, replica->topic);
 	if (named)
 		take_other_id(replica, named->id);
-	return is_topic_lost(replica) ? FOLDER_TOPIC_LOST : FOLDER_TOPIC_DELETED;
+	return replica->is_deleted ? FOLDER_TOPIC_DELETED : FOLDER_TOPIC_LOST;
 }
 
 /* The leader of the quorum may have what a damaged log lacks. */
 static bool needs_finding(const struct replica *replica, const struct replica_basis *basis)
 {
-	if (!basis->image || replica->verdict == FOLDER_SHORTENED)
-		return true;
-	if (replica->verdict == FOLDER_TOPIC_LOST || replica->verdict == FOLDER_PARTITION_LOST)
-		return replica->is_lost && (basis->is_decisive || !basis->is_cut);
-	return may_have_records(replica->folder);
+	const bool is_lacking =
+		replica->verdict == FOLDER_TOPIC_LOST || replica->verdict == FOLDER_PARTITION_LOST;
+
+	return !basis->image || replica->verdict == FOLDER_SHORTENED ||
+	       (may_have_records(replica->folder) &&
+	        (!is_lacking || basis->is_decisive || !basis->is_cut));
 }
 
 static void give_folder_verdict(const struct replicas *r, struct replica *replica,
@@ -200,9 +197,6 @@ static void give_folder_verdict(const struct replicas *r, struct replica *replic
 	replica->is_newer = replica->is_wanted && (is_in_use || replica->is_used) &&
 	                    (!partition || folder_last_epoch(folder) > partition->leader_epoch ||
 	                     folder->end.producer_id >= r->next_producer_id);
-	replica->is_lost =
-		!basis->image || (may_have_records(folder) && (is_in_use || replica->is_used) &&
-	                          (topic ? !partition : is_topic_lost(replica)));
 	replica->verdict = verdict_on_folder(r, replica, partition, basis);
 	replica->code =
 		needs_finding(replica, basis) ? verdict_rows[replica->verdict].code : KMETA_SOUND;
@@ -227,12 +221,27 @@ static bool has_folder_of(const struct replicas *r, int32_t node, const struct p
 	return false;
 }
 
+static int by_partition_and_node_id(const void *a, const void *b)
+{
+	const struct replica *x = a, *y = b;
+	const int order = replica_order(x, y);
+
+	return order ? order : order_by(x->disk->node.id, y->disk->node.id, 0);
+}
+
 struct replica *replicas_add_missing(struct replicas *r, const struct disk *disk,
                                      const struct partition *partition)
 {
-	struct replica *at =
-		array_room(r->missing, &r->missing_capacity, r->missing_count + 1, sizeof(*at));
+	const struct replica wanted = { .disk = disk,
+		                        .topic = topic_name(partition->topic),
+		                        .partition = partition->id };
+	struct replica *at = r->missing_sorted ? bsearch(&wanted, r->missing, r->missing_sorted,
+	                                                 sizeof(*at), by_partition_and_node_id)
+	                                       : NULL;
 
+	if (at)
+		return at;
+	at = array_room(r->missing, &r->missing_capacity, r->missing_count + 1, sizeof(*at));
 	if (!at)
 		return NULL;
 	r->missing = at;
@@ -283,6 +292,9 @@ static bool look_for_folders(struct replicas *r, const struct replica_basis *bas
 			     room && (partition = topic_next(topics[n], &slot)) != NULL;)
 				room = look_for_folder(r, r->disks.at[d], partition);
 	free(topics);
+	r->missing_sorted = room ? r->missing_count : 0;
+	if (r->missing_sorted)
+		qsort(r->missing, r->missing_sorted, sizeof(*r->missing), by_partition_and_node_id);
 	return room;
 }
 
@@ -291,7 +303,7 @@ bool replicas_give_verdicts(struct replicas *r, const struct replica_basis *basi
 	bool room;
 
 	r->next_producer_id = basis->image ? find_next_producer_id(basis->image) : 0;
-	r->missing_count = 0;
+	r->missing_count = r->missing_sorted = 0;
 	room = r->next_producer_id >= 0;
 	for (size_t i = 0; i < r->count; i++)
 		give_folder_verdict(r, &r->at[i], basis);

@@ -407,13 +407,6 @@ int disk_controller_protocol(const struct kmeta_image *image, struct kmeta_bytes
 	return protocol;
 }
 
-static struct kmeta_bytes first_listener(const struct kmeta_info_voters *voters)
-{
-	const char *endpoints = voters->count ? voters->at[0].endpoints : "";
-
-	return (struct kmeta_bytes){ (const uint8_t *)endpoints, strcspn(endpoints, ":") };
-}
-
 static int by_topic_id(const void *a, const void *b)
 {
 	return memcmp(a, b, IMAGE_ID);
@@ -465,7 +458,6 @@ static enum kmeta_status take_state(struct reader *r, const struct kmeta_image *
 		info->bytes_behind = image->base_bytes;
 	}
 	status = take_log_voters(r, image);
-	r->disk->protocol = disk_controller_protocol(image, first_listener(&info->log_voters));
 	if (status == KMETA_OK)
 		status = take_elected_voters(r, image);
 	if (status == KMETA_OK)

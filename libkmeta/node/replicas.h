@@ -59,9 +59,8 @@ struct replica {
 	bool is_undecided; /* another topic has the name too, and no log tells which came later */
 	bool is_wanted;    /* its topic should exist */
 	bool is_used;      /* it should be its node's copy of the partition */
-	bool is_displaced; /* it has the name that such a copy needs */
-	bool is_lost;      /* it has records that only a recovery keeps */
-	bool is_newer;     /* it has seen more than the state */
+	bool is_displaced; /* it has the name that such a copy needs, or is corrupt beside a sound one */
+	bool is_newer; /* it has seen more than the state */
 
 	enum folder_verdict verdict;
 	enum kmeta_code code;          /* of its finding; KMETA_SOUND: it needs none */
@@ -99,6 +98,7 @@ struct replicas {
 	size_t count;
 	struct replica *missing; /* those without a folder */
 	size_t missing_count, missing_capacity;
+	size_t missing_sorted;  /* so many of them are in the order of the others */
 	struct disk_list disks; /* borrowed */
 	struct node_set shown;  /* the brokers all of whose partitions would be on these */
 	struct pool names;
@@ -177,7 +177,7 @@ KMETA_CHECKED bool replicas_name_topics(struct replicas *r, const struct kmeta_i
 /* Sets the verdict of each folder, and finds the missing ones. False: out of memory. */
 KMETA_CHECKED bool replicas_give_verdicts(struct replicas *r, const struct replica_basis *basis);
 
-/* Adds a replica without a folder to "missing". NULL: out of memory. */
+/* Returns a replica of "missing", which it adds unless the verdicts have. NULL: out of memory. */
 KMETA_CHECKED struct replica *replicas_add_missing(struct replicas *r, const struct disk *disk,
                                                    const struct partition *partition);
 

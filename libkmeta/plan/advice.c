@@ -9,7 +9,7 @@
 
 #define SAY(p, ...) kmeta_buffer_format(&plan_last(p)->text, __VA_ARGS__)
 
-#define SNAPSHOT "kmeta snapshot --out=new"
+#define IF_LOST "if a majority of the voters is lost for good"
 
 static void say_path(struct plan *p, const char *path, const char *after)
 {
@@ -36,15 +36,6 @@ static void advise_recovery(struct plan *p, const struct quorum *q, const char *
 	cure_run_script(p);
 }
 
-/* Puts a recovery in place of a plan that fails its trial. */
-static void try_plan(struct plan *p, const struct quorum *q)
-{
-	if (!p->changes_count || trial_passes(p, q, NULL))
-		return;
-	plan_clear(p);
-	advise_recovery(p, q, "start nothing yet: to keep all records, give every node one log");
-}
-
 /* ---- faults of one directory ---- */
 
 static void advise_unread(struct plan *p, const struct quorum *q, size_t n)
@@ -58,7 +49,7 @@ static void advise_histories(struct plan *p, const struct quorum *q, size_t n)
 	(void)n;
 	plan_add(p, -1, "start nothing yet, and find out which log is that of your cluster");
 	plan_choose_history(p, &q->histories, q->disks,
-	                    (struct history_choice){ SNAPSHOT, true, q->flags });
+	                    (struct history_choice){ "kmeta snapshot --out=new", true, q->flags });
 }
 
 /* Kafka cannot change static voters safely, so a difference is more often a slip than a wish. */
@@ -95,7 +86,7 @@ static void advise_stranger(struct plan *p, const struct quorum *q, size_t first
 	    : cure_has_own_partitions(q, first) ? "its cluster.id is wrong"
 	                                        : "it belongs to another cluster");
 	if (q->given < q->majority && !cure_has_own_partitions(q, first)) {
-		advise_recovery(p, q, "if a majority of the voters is lost for good");
+		advise_recovery(p, q, IF_LOST);
 		return;
 	}
 	for (size_t n = first; n < q->count; n++)
@@ -115,55 +106,32 @@ static void advise_alone(struct plan *p, const struct quorum *q, size_t n)
 	         "do not start node %d, which would lead a quorum of its own%s", q->at[n]->node_id,
 	         q->standings[n].has_log ? ": move its metadata directory away"
 	                                 : " while controller.quorum.voters names only it");
-	cure_move_log_aside(p, q->disks.at[n]);
-	try_plan(p, q);
-}
-
-/* One that cannot win now can once its rivals are empty, since they then vote for anybody. */
-static bool has_replaced_voters(const struct quorum *q, size_t n)
-{
-	const struct standing *s = &q->standings[n];
-	const struct kmeta_info_voters *newest = q->standings[q->newest].own_voters;
-
-	if (s->is_rival || !s->is_node || !s->electors || !s->has_log || !s->own_voters || !newest)
-		return s->is_rival;
-	for (size_t v = 0; v < s->own_voters->count; v++)
-		if (!info_is_voter_id(newest, s->own_voters->at[v].id))
-			return true;
-	return false;
+	if (!cure_move_log_aside(p, q->disks.at[n]) || trial_passes(p, q, NULL))
+		return;
+	plan_clear(p);
+	advise_recovery(p, q, "start nothing yet: to keep all records, give every node one log");
 }
 
 static void advise_rival(struct plan *p, const struct quorum *q, size_t best)
 {
 	const size_t newest = (size_t)q->newest;
-	struct node_set rivals = { 0 };
-	bool loses = false;
+	struct plan_step *step = plan_add(
+		p, -1, "node %d has other voters, as after a restore: move away the old logs of ",
+		q->at[newest]->node_id);
 
-	for (size_t n = best; n < q->count; n++) {
-		if (!q->standings[n].is_rival)
-			continue;
-		node_set_add(&rivals, q->at[n]->node_id);
-		loses |= quorum_loss_of(q, newest, n) > LOSS_UNCOMMITTED;
-		best = kmeta_info_compare(q->at[n], q->at[best]) > 0 ? n : best;
-	}
-	for (size_t n = 0; !loses && n < q->count; n++)
-		if (!q->standings[n].is_rival && has_replaced_voters(q, n))
-			node_set_add(&rivals, q->at[n]->node_id);
-	node_set_sort(&rivals);
-	plan_add(p, -1,
-	         loses ? "start nothing yet: the log of node %d lacks records of "
-	               : "node %d has other voters, as after a restore: move away the old logs of ",
-	         q->at[newest]->node_id);
-	node_set_put(&plan_last(p)->text, "node", &rivals);
-	node_set_release(&rivals);
-	for (size_t n = 0; !loses && n < q->count; n++)
-		if (has_replaced_voters(q, n))
+	for (size_t n = best; n < q->count; n++)
+		if (q->standings[n].is_rival) {
 			cure_move_log_aside(p, q->disks.at[n]);
-	if (!loses) {
-		try_plan(p, q);
+			best = kmeta_info_compare(q->at[n], q->at[best]) > 0 ? n : best;
+		}
+	node_set_put(&step->text, "node", &step->nodes);
+	if (p->changes_count && trial_passes(p, q, NULL))
 		return;
-	}
-	plan_add(p, -1, "to keep these records, recover again from all disks");
+	plan_clear(p);
+	plan_add(
+		p, -1,
+		"start nothing yet: the log of node %d lacks records of node %d. To keep these, recover again from all disks",
+		q->at[newest]->node_id, q->at[best]->node_id);
 	cure_put_recovery(p, q, best);
 	plan_add(p, -1, "or, to keep the log of node %d and lose them", q->at[newest]->node_id);
 	cure_put_recovery(p, q, newest);
@@ -195,7 +163,7 @@ static void advise_replaced(struct plan *p, const struct quorum *q, size_t n)
 	say_order(p, q, "");
 	if (q->nodes < 2)
 		SAY(p, "see that the other voters have a leader");
-	cure_replaced_voter(p, q, n);
+	SAY(p, ". It does not vote until it is added again: see kmeta help recovery");
 }
 
 /* For what is no node's directory, and for doubts: kmeta-verify has the details. */
@@ -227,8 +195,6 @@ static void advise_closer_look(struct plan *p, const struct quorum *q, size_t n)
 
 static void advise_faulty(struct plan *p, const struct quorum *q, size_t n)
 {
-	const struct disk *disk = q->disks.at[n];
-
 	/* Wrong settings make sound files look wrong. */
 	if (q->standings[n].contradictions.severities[KMETA_ERROR] &&
 	    q->trouble != TROUBLE_DAMAGED) {
@@ -236,8 +202,6 @@ static void advise_faulty(struct plan *p, const struct quorum *q, size_t n)
 		return;
 	}
 	cure_disk(p, q, n);
-	if (q->standings[n].verdict.refuses[KMETA_AS_BROKER])
-		cure_settings(p, disk);
 	if (!p->count) {
 		advise_closer_look(p, q, n);
 		return;
@@ -298,19 +262,10 @@ static void advise_moved(struct plan *p, const struct quorum *q, size_t n)
 static void advise_no_order(struct plan *p, const struct quorum *q, size_t n)
 {
 	(void)n;
-	plan_add(p, -1, "start nothing yet: %s",
-	         q->is_assumed ? "name controller.quorum.voters with --static-voters"
-	                       : "no order is safe; copy every directory");
-	if (!q->is_assumed)
-		advise_recovery(p, q, "to give every voter the newest log");
-}
-
-static void advise_no_newest_voter(struct plan *p, const struct quorum *q, size_t n)
-{
-	(void)n;
-	plan_add(p, -1, "start nothing yet: no voter has the newest records, which ");
-	say_path(p, quorum_newest_log(q)->address, " has");
-	advise_recovery(p, q, "to keep them");
+	plan_add(p, -1, "start nothing yet: no order elects the newest log, that of ");
+	say_path(p, quorum_newest_log(q)->address,
+	         q->is_assumed ? "; --static-voters may show one" : "");
+	advise_recovery(p, q, "to give every voter that log");
 }
 
 static void advise_order(struct plan *p, const struct quorum *q, size_t n)
@@ -415,15 +370,15 @@ static void advise_well(struct plan *p, const struct quorum *q, size_t n)
 	plan_add(p, -1, "%s", "");
 	if (quorum_has_voters_to_compare(q)) {
 		say_all_well(p, q);
-		if (quorum_may_drop_tail(q))
+		if (quorum_may_drop_tail(q)) {
 			SAY(p,
 			    "an older log can win, which matters only if a voter's disk was put back from a copy");
-		else
+			say_order(p, q, ". To elect the newest, ");
+		} else {
 			SAY(p, "start the %svoters%s", q->given < q->voters->count ? "given " : "",
 			    q->has_doubts ? " if the lines above are as you expect"
 			                  : " in any order");
-		if (quorum_may_drop_tail(q))
-			say_order(p, q, ". To elect the newest, ");
+		}
 		return;
 	}
 	switch (q->at[n]->kind) {
@@ -455,14 +410,6 @@ static void advise_well(struct plan *p, const struct quorum *q, size_t n)
 }
 
 /* ---- all steps ---- */
-
-static void advise_observers(struct plan *p, const struct quorum *q)
-{
-	for (size_t n = 0; q->is_dynamic && n < q->count; n++)
-		if (q->standings[n].is_node && !q->standings[n].is_voter &&
-		    kmeta_info_node_is(q->at[n], q->at[n]->node_id, KMETA_NODE_CONTROLLER))
-			cure_observer(p, q, n);
-}
 
 /* That a disk is well is no step, if the cluster needs some. */
 static void set_first_aside(struct plan *p, struct quorum *q)
@@ -496,16 +443,6 @@ static void spare_running_nodes(struct plan *p, const struct quorum *q)
 	node_set_release(&running);
 }
 
-/* Returns how many of the given voters can start before there is a leader. */
-static size_t count_ready_voters(const struct plan *p, const struct quorum *q)
-{
-	size_t count = 0;
-
-	for (size_t n = 0; n < q->count; n++)
-		count += q->standings[n].is_voter && !plan_makes_wait(p, q->disks.at[n]);
-	return count;
-}
-
 void plan_advise(struct plan *p, struct quorum *q)
 {
 	static void (*const advisers[])(struct plan *, const struct quorum *, size_t) = {
@@ -525,19 +462,17 @@ void plan_advise(struct plan *p, struct quorum *q)
 		[TROUBLE_NO_MAJORITY] = advise_no_majority,
 		[TROUBLE_MOVED] = advise_moved,
 		[TROUBLE_NO_SAFE_ORDER] = advise_no_order,
-		[TROUBLE_NO_NEWEST_VOTER] = advise_no_newest_voter,
 		[TROUBLE_ORDER] = advise_order,
 		[TROUBLE_UNREACHABLE] = advise_unreachable,
 		[TROUBLE_TORN] = advise_torn,
 		[TROUBLE_NONE] = advise_well,
 	};
-	const bool is_well = q->trouble == TROUBLE_NONE;
 
 	plan_choose_aside(p, q->disks, 1);
 	advisers[q->trouble](p, q, q->troubled);
-	if (q->nodes > 1 && count_ready_voters(p, q) < q->majority && !p->recovers &&
+	if (q->nodes > 1 && q->given < q->majority && !p->recovers &&
 	    !cure_is_needed(&q->standings[q->troubled], CURE_PROPERTIES))
-		advise_recovery(p, q, "if a majority of the voters is lost for good");
+		advise_recovery(p, q, IF_LOST);
 	if (!p->count)
 		plan_add(
 			p, -1,
@@ -546,12 +481,9 @@ void plan_advise(struct plan *p, struct quorum *q)
 	p->asks_again |= p->changes_count > 0;
 	if (p->asks_again)
 		plan_add(p, -1, "run kmeta again");
-	if (is_well && q->bad_causes && q->nodes < 2 && q->at[q->troubled]->node_id >= 0)
+	if (q->trouble == TROUBLE_NONE && q->bad_causes && q->nodes < 2 &&
+	    q->at[q->troubled]->node_id >= 0)
 		set_first_aside(p, q);
-	if (is_well && !q->bad_causes)
-		advise_observers(p, q);
-	if (is_well && quorum_newest_log(q))
-		cure_settings(p, (const struct disk *)quorum_newest_log(q));
 }
 
 void plan_advise_on_causes(struct plan *p, const struct quorum *q)

@@ -28,8 +28,6 @@ void cure_write_properties(struct plan *p, const struct disk *disk, const struct
 /* True if a disk with another cluster id has partitions of this cluster. */
 bool cure_has_own_partitions(const struct quorum *q, size_t n);
 void cure_stranger(struct plan *p, const struct quorum *q, size_t n);
-void cure_replaced_voter(struct plan *p, const struct quorum *q, size_t n);
-void cure_observer(struct plan *p, const struct quorum *q, size_t n);
 
 /* True if a merged log has every record from its newest checkpoint on. */
 bool cure_merge_keeps_state(const struct kmeta_merge *merge);

@@ -17,10 +17,9 @@ enum cure {
 	CURE_TWIN,       /* the person chooses between two folders of a partition */
 	CURE_VOTE,       /* move quorum-state aside */
 	CURE_REPLICA,    /* put the folder of a partition back, or recover */
-	CURE_BYTES,      /* move a checkpoint aside, fetch from the leader, salvage, or recover */
+	CURE_BYTES,      /* fetch from the leader, salvage, or recover */
 	CURE_STATE,      /* fetch from the leader, or recover: no copy of the bytes is right */
 	CURE_PARTITIONS, /* give folders their names and ids back, or recover from them */
-	CURE_SETTING,
 	CURE_RELEASE,
 	CURE_OF_QUORUM /* it is about several disks: advice.c has an adviser */
 };
@@ -50,9 +49,6 @@ bool cure_files(struct plan *p, const struct quorum *q, const struct disk *repla
 
 /* Adds those of CURE_VOTE and CURE_REPLICA, which a recovery does not need. */
 void cure_votes_and_replicas(struct plan *p, const struct quorum *q, const struct disk *replaced);
-
-/* Adds a step with the commands that change the values that some releases refuse. */
-void cure_settings(struct plan *p, const struct disk *disk);
 
 /* ---- cure_log.c ---- */
 

@@ -348,25 +348,3 @@ void cure_votes_and_replicas(struct plan *p, const struct quorum *q, const struc
 		plan_join_last(p);
 	}
 }
-
-/* ---- settings ---- */
-
-void cure_settings(struct plan *p, const struct disk *disk)
-{
-	const struct kmeta_buffer *list = &disk->better_settings;
-
-	if (list->size)
-		plan_add(
-			p, -1,
-			"before you start such a release, change the value while the old one runs");
-	for (const char *topic = list->at; topic && topic < list->at + list->size;) {
-		const char *setting = topic + strlen(topic) + 1;
-		struct kmeta_buffer *command = plan_command(p);
-
-		buffer_text(command,
-		            "kafka-configs.sh --bootstrap-server HOST:PORT --alter --topic=");
-		quote_shell(command, bytes_of(topic));
-		buffer_format(command, " --add-config %s", setting);
-		topic = setting + strlen(setting) + 1;
-	}
-}

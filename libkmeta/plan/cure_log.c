@@ -1,6 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* cure_log.c: tries the cures of a metadata log, the smallest first; the last one is a recovery. */
-#include <stdio.h>
 #include <stdlib.h>
 
 #include "base/quote.h"
@@ -10,62 +9,15 @@
 #include "plan/cure_faults.h"
 #include "plan/trial.h"
 
-/* ---- a checkpoint that the log can replace ---- */
-
 /* Zeros after the last batch are harmless, unless the verdict says that records are lost. */
-static bool is_fault_of_log(const struct standing *s, const struct kmeta_finding *f)
+static bool has_bad_log(const struct standing *s)
 {
-	const enum cure cure = cure_of(f);
-
-	return (cure == CURE_BYTES || cure == CURE_STATE) && !s->is_torn &&
-	       (f->code != KMETA_ZERO_TAIL || s->verdict.has_lost_end);
-}
-
-static size_t count_faults(const struct standing *s, const char *path)
-{
-	size_t count = 0;
-
 	for (const struct kmeta_finding *f = s->faults.at; f && f < s->faults.at + s->faults.count;
 	     f++)
-		count += is_fault_of_log(s, f) &&
-		         (!path || (!strcmp(f->file, path) && f->code != KMETA_PAST_LOG &&
-		                    f->code != KMETA_CHECKPOINT_DIFFERS));
-	return count;
-}
-
-/* True if only checkpoints have faults, and the log leads from a sound start beyond them. */
-static bool can_spare_checkpoints(const struct disk *disk, const struct standing *s)
-{
-	const struct logdir_files *segments = &disk->files.segments,
-				  *all = &disk->files.checkpoints;
-	bool has_start = segments->count && !segments->at->offset;
-	size_t faults = 0;
-
-	for (const struct logdir_file *c = all->at;
-	     segments->count && c && c < all->at + all->count; c++) {
-		const size_t own = count_faults(s, c->path);
-
-		if (own && c->offset > s->totals.last_offset + 1)
-			return false;
-		has_start |= !own && c->offset >= segments->at->offset;
-		faults += own;
-	}
-	return has_start && disk->metadata_name && faults == count_faults(s, NULL);
-}
-
-static void cure_by_older_start(struct plan *p, const struct disk *disk, const struct standing *s)
-{
-	const struct logdir_files *all = &disk->files.checkpoints;
-
-	plan_add(p, -1, "move the corrupt checkpoint away: the log has all of its records");
-	for (size_t i = 0; i < all->count; i++) {
-		char *name = count_faults(s, all->at[i].path) ? disk_name_of(disk, all->at[i].path)
-		                                              : NULL;
-
-		if (name)
-			plan_change(p, plan_on_disk(disk), PLAN_ASIDE, name, NULL);
-		free(name);
-	}
+		if ((cure_of(f) == CURE_BYTES || cure_of(f) == CURE_STATE) && !s->is_torn &&
+		    (f->code != KMETA_ZERO_TAIL || s->verdict.has_lost_end))
+			return true;
+	return false;
 }
 
 /* ---- a new log ---- */
@@ -125,6 +77,12 @@ static void put_moved_voters(struct kmeta_buffer *out, const struct quorum *q)
 	kmeta_buffer_release(&list);
 }
 
+/* Without any log or setting, an empty broker looks like a controller, and a combined node like a broker. */
+static bool knows_voters(const struct quorum *q)
+{
+	return q->recorded || (q->voters && !q->is_assumed);
+}
+
 static void put_voters(struct kmeta_buffer *out, const struct quorum *q, size_t log)
 {
 	bool has_moved = false;
@@ -135,7 +93,7 @@ static void put_voters(struct kmeta_buffer *out, const struct quorum *q, size_t 
 		plan_put_voters_option(out, q->standings[log].own_voters, q->at[log]->node_id);
 	else if (has_moved)
 		put_moved_voters(out, q);
-	else if (quorum_newest_log(q) || q->voters)
+	else if (knows_voters(q) || (quorum_newest_log(q) && q->nodes < 2))
 		plan_put_voters_option(out, q->voters, q->at[log]->node_id);
 }
 
@@ -159,7 +117,7 @@ void cure_put_recovery(struct plan *p, const struct quorum *q, size_t log)
 		names_log |=
 			is_for_recovery(q, n) && n != log &&
 			(s->is_stranger || (s->leads_alone && disk_has_records(q->disks.at[n])));
-		has_holes |= !s->is_stranger && count_faults(s, NULL);
+		has_holes |= !s->is_stranger && has_bad_log(s);
 	}
 	p->recovers = true;
 	put_name(out, p, has_holes ? "kmeta snapshot --past-holes --out=" : "kmeta snapshot --out=",
@@ -217,23 +175,23 @@ static bool may_have_quorum_elsewhere(const struct quorum *q)
 	return !quorum_newest_log(q) && (!q->voters || q->given < q->voters->count);
 }
 
-static bool has_lost_topics(const struct replicas *r)
+static bool is_needed_anywhere(const struct quorum *q, enum cure cure)
 {
-	for (size_t i = 0; i < r->count; i++)
-		if (r->at[i].is_lost)
+	for (size_t n = 0; n < q->count; n++)
+		if (cure_is_needed(&q->standings[n], cure))
 			return true;
 	return false;
 }
 
-static void ask_for_other_logs(struct plan *p, const struct quorum *q, size_t n, bool has_bad_log)
+static void ask_for_other_logs(struct plan *p, const struct quorum *q, size_t n, bool is_bad)
 {
 	if (q->at[n]->properties_version == 0 && !q->standings[n].has_log)
 		plan_add(p, -1, CURE_MIGRATE);
 	plan_add(
 		p, -1,
 		"start nothing yet: if metadata.log.dir, another of log.dirs or another node has %s, name that too",
-		has_bad_log ? "this log" : "a log with these topics");
-	if (!has_bad_log && may_have_quorum_elsewhere(q))
+		is_bad ? "this log" : "a log with these topics");
+	if (!is_bad && may_have_quorum_elsewhere(q))
 		plan_add(
 			p, -1,
 			"if a quorum with a leader has them, a start is enough: a node fetches its log again");
@@ -241,110 +199,73 @@ static void ask_for_other_logs(struct plan *p, const struct quorum *q, size_t n,
 
 static void cure_by_recovery(struct plan *p, const struct quorum *q, size_t n)
 {
-	const bool has_bad_log = count_faults(&q->standings[n], NULL) > 0,
-		   lacks_topics = has_lost_topics(&q->replicas),
-		   may_be_elsewhere = has_bad_log ? !is_only_voter(q, n) || !q->standings[n].has_log
-	                                          : lacks_topics;
+	const bool is_bad = has_bad_log(&q->standings[n]),
+		   lacks_topics = is_needed_anywhere(q, CURE_PARTITIONS),
+		   may_be_elsewhere =
+			   is_bad ? !is_only_voter(q, n) || !q->standings[n].has_log : lacks_topics;
 
 	if (may_be_elsewhere)
-		ask_for_other_logs(p, q, n, has_bad_log);
+		ask_for_other_logs(p, q, n, is_bad);
 	plan_add(p, -1, "%sstop all nodes, and %s; name the disks of all brokers",
 	         may_be_elsewhere ? "if none has, " : "",
-	         has_bad_log ? "salvage what can be read, with the partitions that the disks have"
+	         is_bad ? "salvage what can be read, with the partitions that the disks have"
 	         : lacks_topics ? "write a log that has the partitions"
 	                        : "write a log in which only the replicas with the records lead");
-	if (!q->voters && q->nodes > 1)
+	if (!knows_voters(q) && q->nodes > 1)
 		buffer_text(&plan_last(p)->text, ", and the controllers with --voters");
 	cure_put_recovery(p, q, quorum_newest_log(q) ? q->histories.at->newest : n);
 	cure_run_script(p);
 }
 
-/* ---- the cures, each of which says whether it applies ---- */
+/* ---- the cures of a log: each adds its steps, and says whether the plan passes its trial ---- */
 
-struct curing {
-	struct plan *p;
-	const struct quorum *q;
-	size_t n;
-	struct kmeta_image *salvaged;
-};
-
-static bool is_damaged(const struct curing *c)
+static bool cure_from_voters(struct plan *p, const struct quorum *q, size_t n)
 {
-	return count_faults(&c->q->standings[c->n], NULL) > 0;
-}
+	const int32_t id = q->at[n]->node_id;
 
-static bool cure_no_log(struct curing *c)
-{
-	return !is_damaged(c);
-}
-
-static bool cure_checkpoints(struct curing *c)
-{
-	const struct disk *disk = c->q->disks.at[c->n];
-
-	if (!is_damaged(c) || !can_spare_checkpoints(disk, &c->q->standings[c->n]))
-		return false;
-	cure_by_older_start(c->p, disk, &c->q->standings[c->n]);
-	return true;
-}
-
-static bool move_damaged_log(struct curing *c, const char *sentence)
-{
-	if (!is_damaged(c) || c->q->at[c->n]->node_id < 0)
-		return false;
-	plan_add(c->p, c->q->at[c->n]->node_id, "%s", sentence);
-	cure_say_static_voters(c->p, c->q, c->n);
-	return cure_move_log_aside(c->p, c->q->disks.at[c->n]);
-}
-
-static bool cure_from_voters(struct curing *c)
-{
-	char sentence[100];
-
-	snprintf(sentence, sizeof(sentence),
-	         "keep node %d stopped, and move its log away: other voters have the records",
-	         c->q->at[c->n]->node_id);
-	return move_damaged_log(c, sentence);
+	plan_add(p, id,
+	         "keep node %d stopped, and move its log away: other voters have the records", id);
+	cure_say_static_voters(p, q, n);
+	return id >= 0 && cure_move_log_aside(p, q->disks.at[n]) && trial_passes(p, q, NULL);
 }
 
 /* If the voters were lost with the log, to fetch it in vain costs nothing, unless there are partitions. */
-static bool cure_from_leader(struct curing *c)
+static bool cure_from_leader(struct plan *p, const struct quorum *q, size_t n)
 {
-	const struct quorum *q = c->q;
-	const struct kmeta_info *info = q->at[c->n];
-	const bool has_followed = info->leader_id >= 0 && info->leader_id != info->node_id;
+	const int32_t id = q->at[n]->node_id;
+	const bool has_followed = q->at[n]->leader_id >= 0 && q->at[n]->leader_id != id;
 
-	if (!q->voters && !has_followed && q->nodes < 2 && q->disks.at[c->n]->folders.count)
+	if (!q->voters && !has_followed && q->nodes < 2 && q->disks.at[n]->folders.count)
 		return false;
 	if (!q->voters && !has_followed)
 		plan_add(
-			c->p, -1,
+			p, -1,
 			"the log no longer says who votes: if this is the only voter, say so with --static-voters");
-	if (!move_damaged_log(c, "move its log away"))
-		return false;
-	plan_await_leader(c->p, info->node_id);
-	return true;
+	plan_add(p, id, "move its log away");
+	plan_await_leader(p, id);
+	cure_say_static_voters(p, q, n);
+	return id >= 0 && cure_move_log_aside(p, q->disks.at[n]) && trial_passes(p, q, NULL);
 }
 
 /*
  * A log that has lost its end or a batch after its checkpoint, or whose records stop a server, comes out
  * of a merge as it went in.
  */
-static bool can_gain_by_merge(const struct curing *c)
+static bool can_gain_by_merge(const struct quorum *q, size_t n)
 {
-	const struct standing *s = &c->q->standings[c->n];
-	const struct logdir_files *checkpoints = &c->q->disks.at[c->n]->files.checkpoints;
+	const struct standing *s = &q->standings[n];
+	const struct logdir_files *checkpoints = &q->disks.at[n]->files.checkpoints;
 	const int64_t start =
 		checkpoints->count ? checkpoints->at[checkpoints->count - 1].offset : 0;
 	int64_t ignored;
 
 	for (const struct kmeta_finding *f = s->faults.at;
-	     c->q->nodes < 2 && f && f < s->faults.at + s->faults.count; f++)
+	     q->nodes < 2 && f && f < s->faults.at + s->faults.count; f++)
 		if ((cure_of(f) == CURE_STATE && f->code != KMETA_MISSING_RECORDS) ||
 		    (f->code == KMETA_CRC_MISMATCH && f->offset >= start &&
 		     kmeta_file_named(f->file, &ignored) == KMETA_NAMED_SEGMENT))
 			return false;
-	return c->q->nodes > 1 || cure_is_needed(s, CURE_BYTES);
+	return q->nodes > 1 || cure_is_needed(s, CURE_BYTES);
 }
 
 /* Even a corrupt checkpoint shows by its name how far the log was committed. */
@@ -360,69 +281,55 @@ static bool reaches_checkpoints(const struct quorum *q, const struct kmeta_image
 	return true;
 }
 
-static bool cure_by_salvage(struct curing *c)
+static bool cure_by_salvage(struct plan *p, const struct quorum *q, size_t n)
 {
+	struct kmeta_image *salvaged = can_gain_by_merge(q, n) ? load_salvaged(q) : NULL;
+	const bool passes =
+		salvaged && reaches_checkpoints(q, salvaged) && trial_passes(p, q, salvaged);
 	struct kmeta_buffer *command;
 
-	c->salvaged = is_damaged(c) && can_gain_by_merge(c) ? load_salvaged(c->q) : NULL;
-	if (!c->salvaged || !reaches_checkpoints(c->q, c->salvaged))
-		return false;
-	plan_add(c->p, -1, "salvage the log: the sound parts have every record that counts");
-	command = plan_command(c->p);
-	put_name(command, c->p, "kmeta salvage --out=", " -o sh");
-	put_disk(command, c->q->disks.at[c->n]);
-	for (size_t n = 0; n < c->q->count; n++)
-		if (n != c->n && is_for_salvage(c->q, n))
-			put_disk(command, c->q->disks.at[n]);
-	put_name(command, c->p, " >", ".sh");
-	cure_run_script(c->p);
-	return true;
+	kmeta_image_free(salvaged);
+	plan_add(p, -1, "salvage the log: the sound parts have every record that counts");
+	command = plan_command(p);
+	put_name(command, p, "kmeta salvage --out=", " -o sh");
+	put_disk(command, q->disks.at[n]);
+	for (size_t other = 0; other < q->count; other++)
+		if (other != n && is_for_salvage(q, other))
+			put_disk(command, q->disks.at[other]);
+	put_name(command, p, " >", ".sh");
+	cure_run_script(p);
+	return passes;
 }
 
 /* ---- the choice ---- */
 
-static void cure_misplaced_folders(struct plan *p, const struct quorum *q)
+static void begin_cures(struct plan *p, const struct quorum *q, const struct disk *replaced)
 {
-	bool is_needed = false;
-
-	for (size_t n = 0; n < q->count; n++)
-		is_needed |= cure_is_needed(&q->standings[n], CURE_PARTITIONS);
-	if (is_needed)
-		cure_folders(p, &q->replicas);
-}
-
-static const struct log_cure {
-	bool (*add)(struct curing *c);
-	bool replaces_log;
-} log_cures[] = {
-	{ cure_no_log, false },     { cure_checkpoints, false }, { cure_from_voters, true },
-	{ cure_from_leader, true }, { cure_by_salvage, true },
-};
-
-static bool try_cure(struct plan *p, const struct quorum *q, size_t n, const struct log_cure *cure)
-{
-	const struct disk *replaced = cure->replaces_log ? q->disks.at[n] : NULL;
-	struct curing c = { .p = p, .q = q, .n = n };
-	bool passes;
-
 	plan_clear(p);
 	cure_files(p, q, replaced);
 	cure_votes_and_replicas(p, q, replaced);
-	cure_misplaced_folders(p, q);
-	passes = cure->add(&c) && trial_passes(p, q, c.salvaged);
-	kmeta_image_free(c.salvaged);
-	return passes;
+	if (is_needed_anywhere(q, CURE_PARTITIONS))
+		cure_folders(p, &q->replicas);
 }
 
 void cure_disk(struct plan *p, const struct quorum *q, size_t n)
 {
+	static bool (*const cures[])(struct plan *, const struct quorum *,
+	                             size_t) = { cure_from_voters, cure_from_leader,
+		                                 cure_by_salvage };
 	const struct disk *disk = q->disks.at[n];
+	const bool is_bad = has_bad_log(&q->standings[n]);
 
 	if (!cure_files(p, q, NULL) || !disk->home || !disk->is_directory)
 		return;
-	for (size_t i = 0; i < sizeof(log_cures) / sizeof(log_cures[0]); i++)
-		if (try_cure(p, q, n, &log_cures[i]))
+	begin_cures(p, q, NULL);
+	if (!is_bad && trial_passes(p, q, NULL))
+		return;
+	for (size_t i = 0; is_bad && i < sizeof(cures) / sizeof(cures[0]); i++) {
+		begin_cures(p, q, disk);
+		if (cures[i](p, q, n))
 			return;
+	}
 	plan_clear(p);
 	cure_files(p, q, NULL);
 	cure_by_recovery(p, q, n);

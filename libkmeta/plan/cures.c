@@ -202,61 +202,9 @@ void cure_folders(struct plan *p, const struct replicas *replicas)
 		return;
 	plan_add(p, -1, "give these partitions their names and topic ids back");
 	for (const struct replica *at = replicas->at; at < end; at++)
-		if (at->is_displaced)
+		if (at->is_displaced && !at->is_used)
 			plan_change(p, plan_on_disk(at->disk), PLAN_ASIDE, at->folder->name, NULL);
 	for (const struct replica *at = first; at < end; at++)
 		if (needs_cure(at))
 			cure_folder(p, at);
-}
-
-/* ---- voters ---- */
-
-static void ask_other_voters(struct plan *p, const struct quorum *q, int32_t except,
-                             const char *words)
-{
-	const struct disk *newest = (const struct disk *)quorum_log_of_voters(q);
-	struct kmeta_buffer list = { 0 };
-
-	for (size_t v = 0; v < q->voters->count; v++) {
-		const char *address = strstr(q->voters->at[v].endpoints, "://");
-
-		if (!address || q->voters->at[v].id == except)
-			continue;
-		address += strlen("://");
-		buffer_format(&list, "%s%.*s", list.size ? "," : "", (int)strcspn(address, " "),
-		              address);
-	}
-	if (q->voters->count && strchr(q->voters->at->endpoints, ' '))
-		plan_name_listener(p,
-		                   (struct kmeta_bytes){ (const uint8_t *)q->voters->at->endpoints,
-		                                         strcspn(q->voters->at->endpoints, ":") });
-	plan_change_voters(p, kmeta_buffer_bytes(&list), newest->protocol, words);
-	kmeta_buffer_release(&list);
-}
-
-void cure_observer(struct plan *p, const struct quorum *q, size_t n)
-{
-	const int32_t id = q->at[n]->node_id;
-
-	plan_add(
-		p, id,
-		"if node %d should vote, run this there while it runs, with its server.properties as CONFIG",
-		id);
-	ask_other_voters(p, q, id, "add-controller");
-}
-
-void cure_replaced_voter(struct plan *p, const struct quorum *q, size_t n)
-{
-	const int32_t id = q->at[n]->node_id;
-	struct plan_step *step = plan_add(
-		p, id, "on node %d, with its server.properties as CONFIG, remove the old voter",
-		id);
-
-	ask_other_voters(p, q, id, "remove-controller");
-	buffer_format(&step->command, " --controller-id %d", id);
-	for (size_t v = 0; v < q->voters->count; v++)
-		if (q->voters->at[v].id == id)
-			buffer_format(&step->command, " --controller-directory-id=%s",
-			              q->voters->at[v].directory);
-	cure_observer(p, q, n);
 }

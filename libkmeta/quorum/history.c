@@ -312,13 +312,13 @@ static void join_empty_disks(struct histories *h, const struct grouping *g)
 	list_histories(h, g);
 }
 
-static bool has_several_logs(const struct histories *h)
+size_t histories_with_logs(const struct histories *h)
 {
 	size_t count = 0;
 
 	for (size_t n = 0; n < h->count; n++)
 		count += h->at[n].logs > 0;
-	return count > 1;
+	return count;
 }
 
 static bool read_holdings(struct histories *h, const struct grouping *g)
@@ -340,7 +340,7 @@ static bool find_histories(struct histories *h, const struct grouping *g)
 	if (!group_logs(g))
 		return false;
 	list_histories(h, g);
-	if (has_several_logs(h) && !read_holdings(h, g))
+	if (histories_with_logs(h) > 1 && !read_holdings(h, g))
 		return false;
 	join_empty_disks(h, g);
 	if (h->count > 1 && !read_holdings(h, g))
@@ -429,8 +429,8 @@ static void put_history(struct kmeta_buffer *out, const struct histories *h, str
 void histories_put(struct kmeta_buffer *out, const struct histories *h, struct disk_list disks,
                    unsigned flags)
 {
-	for (size_t number = 0; has_several_logs(h) && number < h->count && h->at[number].logs;
-	     number++) {
+	for (size_t number = 0;
+	     histories_with_logs(h) > 1 && number < h->count && h->at[number].logs; number++) {
 		buffer_format(out, "log %zu, on ", number + 1);
 		put_history(out, h, disks, number, flags);
 		buffer_char(out, '\n');

@@ -30,6 +30,8 @@ struct histories {
 KMETA_CHECKED enum kmeta_status histories_find(struct histories *h, struct disk_list disks,
                                                struct kmeta_finding *why);
 
+size_t histories_with_logs(const struct histories *h);
+
 /* True if the state at its end has topics or users, or may have. */
 bool history_has_content(const struct histories *h, struct disk_list disks, size_t number);
 

@@ -382,15 +382,6 @@ enum kmeta_status quorum_read_disks(struct quorum *q, const char *const *paths, 
 
 /* ---- the verdict ---- */
 
-static struct disk *disk_of_log(const struct quorum *q, const struct kmeta_info *log)
-{
-	size_t n = 0;
-
-	while (q->at[n] != log)
-		n++;
-	return q->disks.at[n];
-}
-
 enum kmeta_status quorum_conclude(struct quorum *q, struct kmeta_finding *why)
 {
 	const struct kmeta_info *newest;
@@ -404,7 +395,7 @@ enum kmeta_status quorum_conclude(struct quorum *q, struct kmeta_finding *why)
 	newest = quorum_newest_log(q);
 	/* The state of a damaged log is that of some moment in the past. */
 	if (newest && !newest->damage[0] && q->trouble != TROUBLE_HISTORIES)
-		quorum_take_causes_of(q, disk_of_log(q, newest));
+		quorum_take_causes_of(q, (struct disk *)newest);
 	return q->headline.failed || q->remarks.failed || q->asides.failed ? finding_memory(why)
 	                                                                   : KMETA_OK;
 }

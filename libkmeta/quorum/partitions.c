@@ -1,9 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* partitions.c: holds the folders of partitions against the newest state, and reports their verdicts. */
-#include <stdlib.h>
-
 #include "base/finding.h"
-#include "base/search.h"
 #include "check/check_broker.h"
 #include "node/guard.h"
 #include "node/small_files.h"
@@ -91,36 +88,13 @@ static void take_objection(void *quorum, const struct objection *o)
 	own->has_other_id = false;
 }
 
-static int by_replica_and_witness(const void *a, const void *b)
-{
-	const struct replica *x = a, *y = b;
-	const int order = replica_order(x, y);
-
-	return order ? order
-	             : order_by(x->disk->node.id, y->disk->node.id, !x->witness - !y->witness);
-}
-
-/* A disk may show by itself that a folder is gone. The guard says more. */
-static void drop_missing_twice(struct replicas *r)
-{
-	size_t count = 1;
-
-	qsort(r->missing, r->missing_count, sizeof(*r->missing), by_replica_and_witness);
-	for (const struct replica *at = r->missing + 1; at < r->missing + r->missing_count; at++)
-		if (replica_order(at, &r->missing[count - 1]) ||
-		    at->disk->node.id != r->missing[count - 1].disk->node.id)
-			r->missing[count++] = *at;
-	r->missing_count = count;
-}
-
 /* False: out of memory. */
 static bool judge_and_guard(struct quorum *q, const struct replica_basis *basis)
 {
 	if (!replicas_judge(&q->replicas, basis))
 		return false;
-	if (q->state && guard_check(&q->replicas, q->disks, q->state, take_objection, q) &&
-	    !q->held_back.ids.failed && q->replicas.missing_count)
-		drop_missing_twice(&q->replicas);
+	if (q->state)
+		guard_check(&q->replicas, q->disks, q->state, take_objection, q);
 	return !q->held_back.ids.failed;
 }
 
@@ -215,7 +189,6 @@ static bool keep_lasting_alarms(struct quorum *q, const struct replica_basis *ba
 			continue;
 		replica->verdict = replica->folder ? FOLDER_CHANGING : FOLDER_ABSENT;
 		replica->code = KMETA_SOUND;
-		replica->is_lost = false;
 	}
 	room &= !first.failed && !key.failed;
 	byte_set_release(&first);

@@ -10,24 +10,11 @@
 
 #define REMARK(q, ...) kmeta_buffer_format(&(q)->remarks, __VA_ARGS__)
 
-static struct kmeta_bytes next_line(struct kmeta_bytes *lines)
-{
-	const uint8_t *end = memchr(lines->data, '\n', lines->size);
-	const size_t size = end ? (size_t)(end - lines->data) : lines->size;
-	const struct kmeta_bytes line = { lines->data, size };
-
-	lines->data += size + (end != NULL);
-	lines->size -= size + (end != NULL);
-	return line;
-}
-
 static void remark_unread(struct quorum *q, const struct kmeta_info *info)
 {
 	struct kmeta_bytes lines = kmeta_buffer_bytes(&info->unread);
 
-	while (lines.size) {
-		const struct kmeta_bytes line = next_line(&lines);
-
+	for (struct kmeta_bytes line; side_text_line(&lines, &line);) {
 		info_put_name(&q->remarks, info);
 		REMARK(q, ": %.*s\n", (int)line.size, (const char *)line.data);
 	}
@@ -40,9 +27,7 @@ static void remark_others(struct quorum *q, const struct kmeta_info *info)
 	struct kmeta_bytes lines = kmeta_buffer_bytes(&info->others);
 	size_t count = 0;
 
-	while (lines.size) {
-		const struct kmeta_bytes line = next_line(&lines);
-
+	for (struct kmeta_bytes line; side_text_line(&lines, &line);) {
 		if (!count)
 			info_put_name(&q->remarks, info);
 		if (count++ < NAMED)
@@ -158,14 +143,6 @@ static void remark_election(struct quorum *q, const struct kmeta_info *info,
 	REMARK(q, standing->ends_in_batch ? "\n" : ", in the same epoch\n");
 }
 
-static bool has_other_id(const struct quorum *q, const struct kmeta_info *info)
-{
-	for (size_t n = 0; n < q->count; n++)
-		if (!q->standings[n].is_stranger && *info->cluster_id && *q->at[n]->cluster_id)
-			return strcmp(info->cluster_id, q->at[n]->cluster_id) != 0;
-	return false;
-}
-
 /* ---- findings ---- */
 
 static void remark_files(struct quorum *q, size_t n, enum kmeta_code code, const char *words)
@@ -248,7 +225,8 @@ static void remark_one(struct quorum *q, size_t n)
 		REMARK(q, "%s: " EMPTY_VOLUME "\n", info->address);
 	if (!q->disks.at[n]->is_backup)
 		remark_properties(q, info);
-	if (standing->is_stranger && has_other_id(q, info)) {
+	if (standing->is_stranger &&
+	    history_has_other_id(q->disks.at[n], q->disks.at[q->histories.at->newest])) {
 		info_put_name(&q->remarks, info);
 		REMARK(q,
 		       ": its cluster.id is %s, unlike that of the others: it was formatted "

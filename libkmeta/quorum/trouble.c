@@ -124,11 +124,7 @@ static enum trouble find_risk(const struct quorum *q)
 		return TROUBLE_MOVED;
 	if (!quorum_has_voters_to_compare(q) || !needs_order(q))
 		return quorum_next_unreachable(q, &at) ? TROUBLE_UNREACHABLE : TROUBLE_NONE;
-	if (q->has_order)
-		return TROUBLE_ORDER;
-	return q->newest >= 0 && kmeta_info_compare(quorum_newest_log(q), q->at[q->newest]) > 0
-	               ? TROUBLE_NO_NEWEST_VOTER
-	               : TROUBLE_NO_SAFE_ORDER;
+	return q->has_order ? TROUBLE_ORDER : TROUBLE_NO_SAFE_ORDER;
 }
 
 /* ---- the headline ---- */
@@ -161,7 +157,7 @@ static size_t main_directory(const struct quorum *q)
 	return best;
 }
 
-/* ---- what the first line can say about directory "n", or all; each says nothing if it does not apply ---- */
+/* ---- the first line: each of these says nothing if it does not apply ---- */
 
 static void put_own_verdict(struct quorum *q, size_t n)
 {
@@ -176,8 +172,9 @@ static void put_own_verdict(struct quorum *q, size_t n)
 	q->tops_verdicts = false;
 }
 
-static void say_damage(struct quorum *q, size_t n)
+static void say_damage(struct quorum *q)
 {
+	const size_t n = main_directory(q);
 	const struct kmeta_info *info = q->at[n];
 
 	if (q->standings[n].is_torn) {
@@ -193,50 +190,44 @@ static void say_damage(struct quorum *q, size_t n)
 	}
 }
 
-static void say_histories(struct quorum *q, size_t n)
+static void say_histories(struct quorum *q)
 {
-	size_t count = 0;
+	const size_t count = histories_with_logs(&q->histories);
 
-	for (n = 0; n < q->histories.count; n++)
-		count += q->histories.at[n].logs > 0;
 	if (count > 1)
 		HEADLINE(q,
 		         "at risk: these disks have %zu separate logs, with no history in common",
 		         count);
 }
 
-static void say_voters(struct quorum *q, size_t n)
+static void say_voters(struct quorum *q)
 {
-	(void)n;
 	if (q->trouble == TROUBLE_VOTERS)
 		HEADLINE(q, q->recorded
 		                    ? "at risk: the settings name other voters than the disks"
 		                    : "at risk: the settings of the nodes name different voters");
 }
 
-static void say_fault(struct quorum *q, size_t n)
+static void say_fault(struct quorum *q)
 {
-	if (q->standings[n].is_faulty)
-		put_own_verdict(q, n);
+	if (q->standings[main_directory(q)].is_faulty)
+		put_own_verdict(q, main_directory(q));
 }
 
-static void say_partitions(struct quorum *q, size_t n)
+static void say_partitions(struct quorum *q)
 {
-	const struct kmeta_finding *error;
+	const struct kmeta_finding *error = q->standings[q->troubled].faults.at;
 
-	for (n = 0; n < q->count && !q->standings[n].is_at_risk;)
-		n++;
-	if (n == q->count || q->trouble < TROUBLE_PARTITIONS)
+	if (q->trouble != TROUBLE_PARTITIONS)
 		return;
-	for (error = q->standings[n].faults.at; kmeta_code_severity(error->code) != KMETA_ERROR;)
+	while (kmeta_code_severity(error->code) != KMETA_ERROR)
 		error++;
 	HEADLINE(q, "at risk: %s",
 	         verdict_risk(error->code) ? verdict_risk(error->code) : error->message);
 }
 
-static void say_election(struct quorum *q, size_t n)
+static void say_election(struct quorum *q)
 {
-	(void)n;
 	if (q->trouble == TROUBLE_RIVAL)
 		HEADLINE(q, "at risk: the log has two branches, which can each get a leader");
 	else if (q->trouble == TROUBLE_MOVED)
@@ -252,9 +243,9 @@ static void say_election(struct quorum *q, size_t n)
 		HEADLINE(q, "no majority: these disks alone cannot elect a leader");
 }
 
-static void say_misfit(struct quorum *q, size_t n)
+static void say_misfit(struct quorum *q)
 {
-	if (q->standings[n].totals.judged && q->trouble != TROUBLE_NONE)
+	if (q->standings[main_directory(q)].totals.judged && q->trouble != TROUBLE_NONE)
 		HEADLINE(q, "at risk: %s",
 		         q->trouble == TROUBLE_APART
 		                 ? "two logs differ within one epoch, which Kafka does not notice"
@@ -265,12 +256,12 @@ static void say_misfit(struct quorum *q, size_t n)
 		                 : "no log is damaged, but the nodes do not fit together");
 }
 
-static void say_soundness(struct quorum *q, size_t n)
+static void say_soundness(struct quorum *q)
 {
-	const struct standing *s = &q->standings[n];
+	const struct standing *s = &q->standings[q->troubled];
 
 	if (s->totals.judged && q->nodes < 2)
-		put_own_verdict(q, n);
+		put_own_verdict(q, q->troubled);
 	else if (s->totals.judged)
 		HEADLINE(
 			q, "%s: %s",
@@ -282,10 +273,9 @@ static void say_soundness(struct quorum *q, size_t n)
 }
 
 /* What was found outranks what may follow from it. */
-static void (*const headlines[])(struct quorum *, size_t) = { say_damage,     say_histories,
-	                                                      say_voters,     say_fault,
-	                                                      say_partitions, say_election,
-	                                                      say_misfit,     say_soundness };
+static void (*const headlines[])(struct quorum *) = { say_damage, say_histories,  say_voters,
+	                                              say_fault,  say_partitions, say_election,
+	                                              say_misfit, say_soundness };
 
 /* ---- the whole line ---- */
 
@@ -339,7 +329,7 @@ void quorum_give_verdict(struct quorum *q)
 	                (q->nodes > 1 && node_set_count(&q->unseen));
 	q->tops_verdicts = q->trouble != TROUBLE_NONE || q->has_branch;
 	for (size_t i = 0; !q->headline.size && i < sizeof(headlines) / sizeof(*headlines); i++)
-		headlines[i](q, n);
+		headlines[i](q);
 	quorum_complete_headline(q, &q->headline);
 }
 

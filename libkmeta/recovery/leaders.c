@@ -402,6 +402,11 @@ static void elect_by_disks(struct electing *e, struct partition_state *state,
 		list_partition_name(e, &e->unclean);
 	else if (e->old && has_other_brokers(e, &e->isr, PARTITION_ISR))
 		list_partition_name(e, &e->changed);
+	/* It would catch up, and then lead with its hole. */
+	for (struct replica *at = e->first; best && !best->folder->end.has_hole && at < e->end;
+	     at++)
+		at->is_displaced |= at->is_used && at->folder->end.has_hole &&
+		                    !at->folder->parts.suffix && !replica_lacks_id(at);
 	state->given |= 1u << PARTITION_ISR | 1u << PARTITION_ELR | 1u << PARTITION_LAST_KNOWN_ELR;
 	state->arrays[PARTITION_ISR] = kmeta_buffer_bytes(&e->isr);
 	state->arrays[PARTITION_ELR].size = state->arrays[PARTITION_LAST_KNOWN_ELR].size = 0;
@@ -549,7 +554,7 @@ static void say_leaders(struct electing *e)
 		&e->cut, "");
 	name_list_say(
 		s,
-		"lost: the replica that must lead lacks old segments, and the others then delete theirs; copy these to it before the start: ",
+		"lost: the replica that must lead lacks old segments or has a corrupt batch, and the others then delete theirs; copy these to it before the start: ",
 		&e->trimmed, "");
 	name_list_say(s, "changed: only the replicas with the most records are in the ISR of ",
 	              &e->changed, "");

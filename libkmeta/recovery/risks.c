@@ -181,19 +181,16 @@ struct objections {
 	const struct recovery *s;
 	struct name_list partitions;
 	const struct replica *last;
-	struct node_set witnesses;
 };
 
 static void take_objection(void *objections, const struct objection *o)
 {
 	struct objections *all = objections;
-	const int32_t id = o->witness->disk->node.id;
 
 	if (o->is_unseen || (all->last && !replica_order(all->last, o->witness)))
 		return;
 	all->last = o->witness;
 	name_list_add(all->s, &all->partitions, o->witness->topic, o->witness->partition);
-	node_set_add(&all->witnesses, id);
 }
 
 enum kmeta_status recovery_guard(struct recovery *s, struct kmeta_finding *why)
@@ -206,15 +203,9 @@ enum kmeta_status recovery_guard(struct recovery *s, struct kmeta_finding *why)
 	    (!recovery_restarts_cluster(s) && !node_set_count(&s->kept)))
 		return KMETA_OK;
 	after = trial_apply(&s->plan, s->disks);
-	if (guard_check(&s->replicas, after, s->state, take_objection, &all)) {
-		node_set_sort(&all.witnesses);
-		buffer_text(&s->text, "at risk: a start can lose the acknowledged records on ");
-		node_set_put(&s->text, "node", &all.witnesses);
-		name_list_say(s, " of ", &all.partitions, "");
-		s->lost |= s->force;
-	}
+	s->lost |= guard_check(&s->replicas, after, s->state, take_objection, &all) && s->force;
+	name_list_say(s, "at risk: a start can lose acknowledged records of ", &all.partitions, "");
 	trial_release(after);
-	node_set_release(&all.witnesses);
 	if (!all.last || s->text.failed || s->force || s->exact || node_set_count(&s->kept))
 		return KMETA_OK;
 	return finding_set(

@@ -148,10 +148,12 @@ static void step_leave_out(const struct planning *t)
 	const size_t before = t->p->count;
 
 	for (const struct replica *at = all->at; at && at < all->at + all->count; at++) {
-		if (!recovery_leaves_out(t->s, at))
+		if (!recovery_leaves_out(t->s, at) && !(at->is_used && at->is_displaced))
 			continue;
 		if (t->p->count == before)
-			plan_add(t->p, -1, "move the folders of deleted topics aside");
+			plan_add(
+				t->p, -1,
+				"move aside the folders of deleted topics, and corrupt ones that a sound replica replaces");
 		plan_change(t->p, plan_on_disk(at->disk), PLAN_ASIDE, at->folder->name, NULL);
 	}
 }

@@ -216,12 +216,10 @@ static void settle_age(const struct storage *t)
 {
 	struct recovery *s = t->s;
 	const struct replicas *all = &s->replicas;
-	struct kmeta_bytes list = bytes_of(s->tiered ? s->tiered : ""), topic;
 
-	while (!s->is_current && typed_item(&list, &topic))
-		s->is_old |= is_unsettled(s, topic) && !byte_set_has(&s->brought_back, topic);
 	for (size_t first = 0, end; !s->is_current && first < all->count; first = end) {
-		topic = all->at[first].topic;
+		const struct kmeta_bytes topic = all->at[first].topic;
+
 		end = replicas_of_topic(all, first);
 		s->is_old |= is_unsettled(s, topic) && !byte_set_has(&s->brought_back, topic) &&
 		             judge_tiers(t, topic, signs_of_topic(all, first, end)) == TIERS_YES;

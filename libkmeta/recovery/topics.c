@@ -150,15 +150,6 @@ bool recovery_leaves_out(const struct recovery *s, const struct replica *replica
 	       replica->folder->parts.suffix == KMETA_STRAY_NONE && replica->folder->tail.offset;
 }
 
-static bool names_topic(struct kmeta_bytes word, const struct topic *topic)
-{
-	uint8_t id[IMAGE_ID];
-
-	return !kmeta_bytes_compare(word, topic_name(topic)) ||
-	       (uuid_parse((const char *)word.data, word.size, id) &&
-	        !memcmp(id, topic->id, IMAGE_ID));
-}
-
 /* FAILED: two topics have had the name of the folders from "first" to "end". */
 static enum kmeta_status check_decided(const struct recovery *s, size_t first, size_t end,
                                        struct kmeta_finding *why)
@@ -274,13 +265,13 @@ enum kmeta_status recovery_add_topics(struct recovery *s, struct kmeta_finding *
 
 /* ---- partitions that no disk has ---- */
 
-static int32_t named_partitions(const struct recovery *s, const struct topic *topic)
+static int32_t named_partitions(const struct recovery *s, struct kmeta_bytes topic)
 {
 	struct kmeta_bytes list = bytes_of(s->topics ? s->topics : ""), name;
 	int32_t partitions;
 
 	while (recovery_next_topic(&list, &name, &partitions))
-		if (names_topic(name, topic))
+		if (!kmeta_bytes_compare(name, topic))
 			return partitions;
 	return 0;
 }
@@ -345,7 +336,7 @@ static enum kmeta_status fill_topic(struct recovery *s, const struct replica *us
 {
 	struct topic *topic = image_topic(s->state, used->topic_id);
 	const struct partition *last = last_partition(topic);
-	const int32_t named = named_partitions(s, topic);
+	const int32_t named = named_partitions(s, topic_name(topic));
 
 	/* Its only copies are on brokers that are not kept. */
 	if (!last) {

@@ -170,12 +170,34 @@ hold_lock() {
 	in_each_form 0 "all is well" data more
 }
 
-@test "of a partition in two log directories, the folder with more stays" {
+@test "of a partition in two log directories, the person chooses" {
 	cp -r more/orders-1 data
 	truncate -s 0 more/orders-1/$first
 	in_each_form 1 "^cannot start: .*orders-1 is in .*Duplicate log directories" data more
-	cured data more
-	[[ -s data/orders-1/$first && -d more/__cluster_metadata-1/orders-1 ]]
+	[[ $output == *"first: change nothing yet"* && $output != *"mv "* ]]
+	run -2 kmeta snapshot -n --voters=1 data more
+	[[ $output == *"can lose acknowledged records of orders-1" ]]
+}
+
+@test "a compaction that was interrupted has lost no segment" {
+	rm -r data/__cluster_metadata-0
+	mv data/orders-0/$first data/orders-0/$first.swap
+	: >data/orders-0/00000000000000000010.log
+	tar cf node.tar data more
+	for form in "data more" node.tar; do
+		# shellcheck disable=SC2086 # several directories
+		run -1 kmeta snapshot -n --voters=1 $form
+		[[ $output != *tiered* ]]
+	done
+	rm data/orders-0/*.swap
+	run -1 kmeta snapshot -n --voters=1 data more
+	[[ $output == *tiered* ]]
+}
+
+@test "--partitions names a damaged log" {
+	printf x | dd of=data/__cluster_metadata-0/$first bs=1 seek=$(($(stat -c %s data/__cluster_metadata-0/$first) - 5)) conv=notrunc status=none
+	run -2 kmeta info --partitions data more
+	[[ $output == *"damaged at offset"* && $output != *"as in the state"* ]]
 }
 
 @test "a file with an odd name stops the broker, and Kafka's own folder does not" {

@@ -129,7 +129,6 @@ def one_of_two_directories_does_not_show_a_broker():
 def a_broker_with_an_empty_volume_does_not_lead():
     disks = node(1, log_of(state(), [1])), node(11), replica(node(12), [5])
     assert partition(*disks)['isr'] == [12]
-    assert 'if a broker has lost its disk' in kmeta('snapshot', '-n', '--voters=1', *disks)
     # With a log, it may be a copy of that alone.
     assert partition(disks[0], node(11, log_of(state(), [1]), 'copy'), disks[2])['isr'] == [11, 12]
 
@@ -193,14 +192,16 @@ def no_salvage_without_the_start():
 
 def no_leader_is_awaited_among_damaged_logs():
     log = log_of([*state(), made.NO_OP, made.NO_OP])
-    assert 'only while' not in kmeta(*(node(number, corrupt(log, -2)) for number in (1, 2, 3)))
+    assert 'its log away' not in kmeta(*(node(number, corrupt(log, -2)) for number in (1, 2, 3)))
+    assert 'its log away' not in kmeta('node-1', node(2, name='empty'))
+    assert 'only while' in kmeta('node-1')
 
 
 def a_damaged_log_with_the_only_later_records_stays():
     log = log_of([*state(), made.NO_OP, made.NO_OP, made.NO_OP])
     damaged = node(1, corrupt(log, -3))
-    assert 'only while' not in kmeta(damaged, node(2, log[:-3]), node(3))
-    assert 'only while' in kmeta(damaged, 'node-2', node(3, log, 'whole'))
+    assert 'its log away' not in kmeta(damaged, node(2, log[:-3]), node(3))
+    assert 'its log away' in kmeta(damaged, 'node-2', node(3, log, 'whole'))
 
 
 def a_new_volume_lacks_what_another_broker_has_acknowledged():
@@ -219,20 +220,137 @@ def a_voter_forgets_its_vote_only_under_a_leader():
     assert 'only while the quorum has a leader without node 1, move quorum-state' in kmeta(home)
 
 
-def the_longest_replica_is_copied():
-    records = [*state()[:-1], made.broker(13, False), made.partition(UUID, 0, [11, 12, 13], [11, 13], 5)]
-    log = log_of(records, [1])
-    disks = node(1, log), node(11), replica(node(12, log), [5]), replica(node(13, log), [5, 5])
-    made.write_offsets(disks[-1] / 'replication-offset-checkpoint', {('orders', 0): 2})
-    assert 'node-13/orders-0' in kmeta(*disks)
-
-
 def a_topic_that_a_shortened_log_lacks_may_be_deleted():
     home, broker = node(1), replica(replica(node(11), [5]), [0], 'gone-0', OTHER)
     made.write_metadata(home, f'{6:020}-{1:010}.checkpoint', made.checkpoint([], state(), 1))
     made.write_metadata(home, f'{6:020}.log', made.control_batch([made.leader_change(1, [1])], 6, 1))
     made.write_metadata(broker, f'{5:020}-{1:010}.checkpoint', made.checkpoint([], [*state(), made.topic('gone', OTHER)], 1))
     assert 'gone' not in recovered(home, broker)
+
+
+# ---- the guard ----
+
+def acknowledging(home, epochs, uuid=UUID):
+    """Gives a disk a replica all of whose records were acknowledged."""
+    made.write_offsets(home / 'replication-offset-checkpoint', {('orders', 0): len(epochs)})
+    return replica(home, epochs, uuid=uuid)
+
+
+def listing(tag, brokers):
+    """Returns a record that sets the ELR (6) or the last known ELR (7)."""
+    return b'\x01\x05\x02' + struct.pack('>i', 0) + UUID + bytes([1, tag, 5]) + made.integers(brokers)
+
+
+def first_line(*arguments):
+    return kmeta(*arguments).splitlines()[0]
+
+
+def the_isr_and_both_elrs_may_lead():
+    behind, ahead = acknowledging(node(11), [5]), acknowledging(node(12), [5, 5])
+    for name, more in ('out', []), ('elr', [listing(6, [11])]), ('last', [listing(7, [11])]):
+        voter = node(1, log_of([*state(isr=[12], more=[ELR]), *more], [1]), name)
+        assert ('do not start node 11' in first_line(voter, behind, ahead)) == bool(more)
+        kept = partition(voter, behind, ahead)
+        assert kept['isr'] == [12] and not kept.get('eligibleLeaderReplicas') and not kept.get('lastKnownElr')
+
+
+def no_order_is_given_beside_an_objection():
+    disks = node(1, log_of(state(), [1])), node(11), acknowledging(node(12), [5])
+    summary = json.loads(kmeta('-o', 'json', *disks).strip().splitlines()[-1])['summary']
+    assert 'startFirst' not in summary
+    assert [step['command'] and step['command'].split()[:2] for step in summary['steps']] == [
+        ['kmeta', 'snapshot'], ['sh', 'new.sh'], None]
+
+
+def a_folder_of_another_topic_has_nothing():
+    log = log_of([made.topic('old', OTHER), made.remove_topic(OTHER), *state()], [1])
+    assert 'do not start node 11' in first_line(node(1, log), acknowledging(node(11), [0, 0, 0], OTHER), acknowledging(node(12), [5]))
+
+
+def records_that_retention_has_deleted_are_not_missed():
+    disks = node(1, log_of(state(), [1])), node(11), acknowledging(node(12), [5, 5])
+    (disks[2] / 'orders-0' / SEGMENT).unlink()
+    (disks[2] / f'orders-0/{1:020}.log').write_bytes(made.message(1, 5, -1))
+    assert 'do not start node 11' in first_line(*disks)
+    (disks[2] / f'orders-0/{1:020}.log').unlink()
+    (disks[2] / f'orders-0/{2:020}.log').touch()
+    assert 'do not start' not in kmeta(*disks)
+
+
+def a_directory_that_is_not_given_is_not_checked():
+    registered = made.broker(11, False, UUID)[:-19] + b'\x00\x21' + made.array([UUID, OTHER])
+    disks = node(1, log_of([*state()[:1], registered, *state()[2:]], [1])), node(11), acknowledging(node(12), [5])
+    said = kmeta(*disks)
+    assert 'not checked' in said and not any(word in said for word in ('do not start', 'all is well', 'clean:', 'any order'))
+    assert 'do not start node 11' in first_line(*disks, node(11, name='second'))
+
+
+def a_loss_in_the_past_names_the_node_with_the_records():
+    log = log_of([*state(isr=[11]), made.partition_leader(UUID, 0, 11)], [1])
+    disks = node(1, log), acknowledging(node(11), [6]), acknowledging(node(12), [5, 5, 5])
+    assert 'do not start node 12: a node that has more than its leader drops' in first_line(*disks)
+    assert 'nothing was written' in kmeta('snapshot', '--voters=1', '--out=new', *disks) and not Path('new').exists()
+    for option in '--force', '--exact', '--keep-brokers=11':
+        assert 'can lose acknowledged records of orders-0' in kmeta('snapshot', '--voters=1', f'--out=new{option}', option, *disks)
+        assert Path(f'new{option}').exists()
+    assert partition('--keep-brokers=12', *disks)['isr'] == [12]
+
+
+def a_recovery_does_not_pass_over_an_unseen_replica_in_sync():
+    records = [*state()[:-1], made.broker(13, False), made.partition(UUID, 0, [11, 12, 13], [11, 12], 5)]
+    disks = node(1, log_of(records, [1])), acknowledging(node(11), [5]), acknowledging(node(13), [5, 5])
+    assert 'nothing was written' in kmeta('snapshot', '-n', '--voters=1', *disks)
+    assert partition(*disks, acknowledging(node(12), [5, 5, 5]))['isr'] == [12]
+
+
+def a_broker_that_the_partition_has_left_may_have_the_only_records():
+    voter = node(1, log_of([*state(), made.broker(13, False)], [1]))
+    assert partition(voter, node(11), node(12), acknowledging(node(13), [4]))['isr'] == [13]
+
+
+def an_older_log_that_lacks_a_partition_must_not_win():
+    log = log_of(state())
+    disks = node(1, log), node(2, log[:-2]), node(3, log[:-2]), replica(node(11), [5]), replica(node(12), [5])
+    assert not first_line(*disks).startswith('at risk')
+    made.write_offsets(disks[-1] / 'replication-offset-checkpoint', {('orders', 0): 1})
+    assert first_line(*disks).startswith('at risk: node 2 can be elected') and 'first: start nodes 1 and 2' in kmeta(*disks)
+
+
+def late_log(number, records):
+    """Its segments begin long after the offsets of any other log."""
+    home = node(number)
+    made.write_metadata(home, f'{60:020}-{1:010}.checkpoint', made.checkpoint([], records, 1))
+    made.write_metadata(home, f'{60:020}.log', made.control_batch([made.leader_change(1, [1])], 60, 1))
+    return home
+
+
+def a_deleted_topic_never_takes_the_name_of_a_later_one():
+    shared = made.topic('shared', bytes(range(2, 18)))
+    voter, live = late_log(1, [*state(isr=[12]), shared]), acknowledging(node(12), [5])
+    away = acknowledging(node(11, log_of([*state()[:-2], shared, made.topic('orders', OTHER)], [1])), [0, 0, 0], OTHER)
+    assert 'kmeta snapshot' not in kmeta(voter, away, live)
+    assert recovered(voter, away, live)['orders']['topicId'] == made.text_of(UUID)
+    shutil.rmtree(away / made.METADATA)
+    assert f'--topics={made.text_of(OTHER)}' in kmeta('snapshot', '-n', '--voters=1', voter, away, live)
+    for uuid in made.text_of(OTHER), made.text_of(UUID):
+        assert recovered(f'--topics={uuid}', voter, away, live)['orders']['topicId'] == uuid
+
+
+def a_corrupt_replica_of_a_stopped_broker_yields_to_a_sound_one():
+    disks = node(1, log_of(state(), [1])), acknowledging(node(11), [5, 5]), acknowledging(node(12), [5, 5])
+    for disk in disks[1:]:
+        (disk / '.kafka_cleanshutdown').touch()
+        (disk / f'orders-0/{0:020}.index').touch()
+    (disks[1] / 'orders-0' / SEGMENT).write_bytes(b''.join(corrupt([made.message(0, 5, -1), made.message(1, 5, -1)], 0)))
+    assert partition(*disks)['isr'] == [12]
+    assert 'mv -n orders-0 ' in kmeta('snapshot', '-n', '--voters=1', *disks)
+
+
+def a_clone_gets_no_other_nodes_id():
+    records = [made.feature('metadata.version', 25), made.broker(11, False, UUID), made.broker(12, False, OTHER)]
+    made.write_node(Path('clone'), 13, UUID)
+    said = kmeta(node(1, log_of(records, [1])), 'clone')
+    assert 'disk of node 11, or a copy' in said and 'node.id=11' not in said
 
 
 globals()[sys.argv[1].replace(' ', '_')]()

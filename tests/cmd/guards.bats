@@ -83,10 +83,6 @@ holds() {
 	holds
 }
 
-@test "the longest replica is copied" {
-	holds
-}
-
 @test "a topic that a shortened log lacks may be deleted" {
 	holds
 }
@@ -96,5 +92,53 @@ holds() {
 }
 
 @test "a new volume lacks what another broker has acknowledged" {
+	holds
+}
+
+@test "the isr and both elrs may lead" {
+	holds
+}
+
+@test "no order is given beside an objection" {
+	holds
+}
+
+@test "a folder of another topic has nothing" {
+	holds
+}
+
+@test "records that retention has deleted are not missed" {
+	holds
+}
+
+@test "a directory that is not given is not checked" {
+	holds
+}
+
+@test "a loss in the past names the node with the records" {
+	holds
+}
+
+@test "a recovery does not pass over an unseen replica in sync" {
+	holds
+}
+
+@test "a broker that the partition has left may have the only records" {
+	holds
+}
+
+@test "an older log that lacks a partition must not win" {
+	holds
+}
+
+@test "a deleted topic never takes the name of a later one" {
+	holds
+}
+
+@test "a clone gets no other nodes id" {
+	holds
+}
+
+@test "a corrupt replica of a stopped broker yields to a sound one" {
 	holds
 }

@@ -60,8 +60,8 @@ first() {
 	has "cannot win; if node 1 won: node 2 loses offsets 16..21, which no majority has; node 3 loses offsets 16..25"
 	has "if node 2 wins: node 3 loses offsets 16..25, which no majority has"
 	has "if node 3 wins: node 2 loses offsets 16..21, which no majority has"
-	has "to elect the newest log: start nodes 2 and 3; start node 1 only when node 3 has caught up"
-	first "all is well: start the voters in any order"
+	has "To elect the newest, start nodes 2 and 3; start node 1 only when node 3 has caught up"
+	[[ $output != clean* && $output != *"all is well"* && $output != *"any order"* ]]
 	# kmeta-diff finds the same offset where the logs differ.
 	run "$KMETA_BIN/kmeta-diff" --log "$cases"/who-can-be-elected/node-{1,2}
 	has "in common: offsets 0 to 15"
@@ -203,7 +203,7 @@ first() {
 	has "offsets 0 to 1142"
 	first "only while the quorum has a leader without node 1, move its log away"
 	info node-1 "$quorum/node-2"
-	has "then: start node 1, which fetches the log again"
+	has "then: run kmeta again"
 }
 
 @test "segments that overlap, and missing offsets: Kafka reads the records after them" {

@@ -77,7 +77,7 @@ codes() {
 	run -1 kmeta --config=server.properties "$TESTDATA/real/kraft-3.3/node-1"
 	[ "${lines[-1]}" = "first: correct its settings, and change nothing on the disk" ]
 	configure server.properties process.roles=controller "node.id=$id" "controller.quorum.voters=$id@a:22093, 77@b:9093,78@c:9093"
-	diff <(kmeta -o json --config=server.properties "$static" | tail -n 1) \
+	diff <(kmeta -o json --config=server.properties "$static" | tail -n 1 | sed 's/ --config=server.properties//') \
 		<(kmeta -o json --static-voters="$id,77,78" "$static" | tail -n 1 | sed 's/: Kafka/: a controller of Kafka/')
 }
 
@@ -102,7 +102,34 @@ codes() {
 	configure server.properties process.roles=controller node.id=1 controller.listener.names=CONTROLLER,MORE \
 		listeners=MORE://:1,controller://:7
 	run -0 kmeta --config=server.properties "$quorum/node-1"
-	[[ $output == *"node 1: its controller listener has port 7, but the log has port "* ]]
+	[[ $output == *"node 1: its controller listener is at :7, but the log has CONTROLLER://"* ]]
+}
+
+@test "voters that have moved get their new addresses from a recovery" {
+	local node
+	for node in 1 2 3; do
+		cp -r "$TESTDATA/situations/healthy-quorum/node-$node" . && chmod -R u+w .
+		configure $node.properties process.roles=controller node.id=$node log.dirs=node-$node \
+			controller.listener.names=CONTROLLER listeners=CONTROLLER://moved-$node:9093
+	done
+	run -0 kmeta 1.properties node-2 node-3
+	[[ $output != clean* && $output != *"all is well"* && $output != *"any order"* ]]
+	run -1 --separate-stderr kmeta ./?.properties
+	[[ $output == "at risk: most voters have moved"* ]]
+	grep -E '^ +(kmeta snapshot|sh new)' <<<"$output" | sh
+	kmeta ./?.properties | grep 'all is well'
+	kmeta image node-2 voters | grep moved-3
+}
+
+@test "a lost mount is trouble, and other settings say that no disk was looked at" {
+	sed "s|^log.dirs=.*|log.dirs=mount/kafka/|" "$TESTDATA/advice/one-voter-becomes-three/server.properties" >server.properties
+	run -0 kmeta server.properties
+	[[ ${lines[0]} == *"no disk was looked at"* ]]
+	mkdir mount
+	run -2 kmeta server.properties
+	[[ $output == "not checked: "*mounted* ]]
+	touch mount/other
+	run -0 kmeta server.properties
 }
 
 @test "min.insync.replicas counts where the log sets none" {
@@ -114,11 +141,11 @@ codes() {
 	[ "$(kmeta image --under-min-isr --min-isr=3 "$disk" | wc -l)" -gt "$(kmeta image --under-min-isr "$disk" | wc -l)" ]
 }
 
-@test "steps get CONFIG and DIR" {
+@test "steps get DIR" {
 	configure 'node 3' process.roles=controller node.id=3 'log.dirs=/var/lib/my data'
 	tar cf disks.tar -C "$TESTDATA/situations/wrong-cluster-id" .
 	run -1 kmeta --config='node 3' disks.tar
-	[[ $output == *"    DIR='/var/lib/my data'"$'\n'*'"${DIR:?}"'*"    CONFIG='$(pwd -P)/node 3'"$'\n    kafka-storage.sh format'* ]]
+	[[ $output == *"    DIR='/var/lib/my data'"$'\n'*'"${DIR:?}"'* ]]
 }
 
 @test "so do the steps of a recovery" {

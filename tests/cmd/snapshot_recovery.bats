@@ -73,7 +73,7 @@ step() {
 	sed -i 's/^cluster.id=.*/cluster.id=other/' stranger/meta.properties
 	refused "it belongs to another cluster" --voters=1 controller-1 stranger
 	said "kmeta snapshot --out=new --voters=1,2,3 stranger"
-	kmeta-info controller-1 "it's here" stranger | grep -m1 -o 'kmeta snapshot --.*' | sh
+	kmeta-info controller-1 "it's here" stranger | grep -m1 -o 'kmeta snapshot --.*' | sh -e
 	same_state new "it's here"
 }
 

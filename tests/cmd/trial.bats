@@ -26,10 +26,16 @@ make_script() {
 	jq -e '.saved and .all and .ordered and .static and .dynamic and .add_voters and .name_only_itself' <<<"$output"
 }
 
+@test "after accidents to the disks of real clusters, no start loses records that a disk has" {
+	mkdir tools && ln -s "$(type -P true)" tools/sync
+	TESTDATA=$TESTDATA PATH=$PWD/tools:$PATH run -0 python3 -B "$BATS_TEST_DIRNAME/stored_clusters.py" "${SEED-1}" "${TRIALS-100}"
+	jq -e '.saved and .ordered and .asked and .crash and .["in-turn"] and .expire_log and .expire_records' <<<"$output"
+}
+
 @test "settings that differ from the disk are suspected first" {
 	take "$cases/one-voter-becomes-three"
 	run -1 kmeta --config=server.properties node-1
-	[[ $output == *"first: change nothing on the disk"*"[1]"*"start nodes 1 and 2; start node 3 only when"* ]]
+	[[ $output == *"first: change nothing on the disk"*"[1]"*"if other voters are meant"*"--voters=1,2,3"* ]]
 	take "$cases/settings-name-one-voter"
 	run -1 kmeta --config=server.properties node
 	[[ $output == *"first: change nothing on the disk"*"[1,2,3]"* && $output != *"mv "* ]]

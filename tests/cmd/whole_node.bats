@@ -80,7 +80,7 @@ cured() {
 	kmeta data
 }
 
-@test "a missing folder is copied from the longest replica, and is no risk outside the ISR" {
+@test "a missing folder needs a recovery, and is no risk outside the ISR" {
 	rm -r data
 	PYTHONPATH=$BATS_TEST_DIRNAME python3 -B - <<-'END'
 		from pathlib import Path
@@ -102,14 +102,14 @@ cured() {
 	kmeta node*
 	rm -r 'node 1'/a-0
 	run -1 kmeta 'node 1'
-	[[ $output == *"folder is gone: a-0"$'\n'* && $output != *"cp -a"* ]]
+	[[ $output == *"folder is gone: a-0"$'\n'* ]]
 	kmeta collect -q --out=3.tar 'node 3' && mkdir packed && tar xf 3.tar -C packed
 	for third in 3.tar packed; do
 		run -1 kmeta 'node 1' 'node 2' $third
-		[[ $output == *"folder is gone: a-0"* && $output != *"cp -a"* ]]
+		[[ $output == *"folder is gone: a-0"* ]]
 	done
 	sh -ec "$(kmeta -o json node* | jq -rs 'last.summary.steps[].command // empty')"
-	diff -r 'node 1'/a-0 'node 3'/a-0
+	kmeta image -o json 'node 1' | jq -e '.topics.a.partitions["0"].isr == [3]'
 	kmeta node*
 }
 
@@ -201,7 +201,7 @@ cured() {
 @test "the smallest cure comes first" {
 	printf x | dd of="$(echo $own/*.checkpoint)" bs=1 seek=200 conv=notrunc status=none
 	run -1 kmeta data
-	[[ $output == *"first: move the corrupt checkpoint away"* ]]
+	[[ $output == *"kmeta salvage --out=new"* ]]
 	cp "$TESTDATA"/nodes/single/$own/*.checkpoint $own
 	printf x | dd of="$(echo $own/*.log)" bs=1 seek=200 conv=notrunc status=none
 	run -1 kmeta data
@@ -240,9 +240,9 @@ cured() {
 @test "a value that later releases refuse" {
 	cp -r "$TESTDATA/nodes/small-segments" old
 	run -0 kmeta old
-	[[ $output == *"Kafka 3.9 to 4.0 can start"*"--topic=orders --add-config segment.bytes=1048576"* ]]
+	[[ $output == *"Kafka 3.9 to 4.0 can start"*"segment.bytes=102400"*"the limit is 1048576"* ]]
 	run -1 kmeta verify --release=4.3 old
-	[[ ${lines[0]} == *"segment.bytes=102400"* && $output == *kafka-configs.sh* ]]
+	[[ ${lines[0]} == *"segment.bytes=102400"* ]]
 	kmeta verify --release=4.0 old
 }
 
