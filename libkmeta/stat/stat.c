@@ -28,6 +28,8 @@ enum { RECENT_BROKERS = 256 };
 
 struct topic_counter {
 	struct kmeta_topic_count count; /* its "name" belongs to this struct */
+	int32_t *leaders;               /* by partition; NO_LEADER also if it is unknown */
+	size_t room;
 };
 
 /* The id must be the first member, for node_of(). */
@@ -47,6 +49,7 @@ struct counter {
 	struct steps steps;
 	const struct kmeta_fields *fields; /* of the current record */
 	struct kmeta_fields trial;
+	struct partition_layout layouts[2];
 	struct table topics, brokers, controllers;
 	struct pool pool;                      /* of their values */
 	struct broker *recent[RECENT_BROKERS]; /* by the low bits of the id */
@@ -214,14 +217,14 @@ static void *node_of(struct counter *c, struct table *nodes, int32_t id, size_t 
 	return table_add(nodes, hash, node) ? node : NULL;
 }
 
-/* Returns the field with the broker that the record is about, or with the new leader. */
+/* Returns the field with the broker that the record is about, or NULL. */
 static const struct kmeta_field *broker_field(const struct counter *c,
                                               const struct kmeta_record *record)
 {
 	const struct record_kind *kind = record_kind(record->control, record->type);
 
 	if (!kind || !kind->has_entity || kind->entity != KMETA_BROKER)
-		return kmeta_fields_find(c->fields, "leader");
+		return NULL;
 	return kmeta_fields_find(c->fields,
 	                         kind->number ? kind->number : kinds[KMETA_BROKER].keys[0].field);
 }
@@ -249,8 +252,6 @@ static bool count_broker(struct counter *c, const struct kmeta_record *record)
 		migrating = kmeta_fields_find(c->fields, "isMigratingZkBroker");
 		broker->is_migrating = migrating && migrating->value.integer;
 		broker->count.registrations++;
-	} else if (field->schema->name[0] == 'l') {
-		broker->count.leaderships++;
 	} else {
 		broker->count.changes++;
 		broker->is_migrating &= record->type != KMETA_UNREGISTER_BROKER_RECORD;
@@ -311,16 +312,51 @@ static void note_state(struct counter *c, const struct kmeta_record *record,
 	}
 }
 
-/* Counts a record of a partition, which was not decoded. False: out of memory. */
+/* Makes room for the leader of a partition, unless the topic has too few records for that number. */
+static bool make_leader_room(struct topic_counter *topic, size_t id)
+{
+	enum { FEW = 64 };
+	size_t known = topic->room;
+	int32_t *leaders;
+
+	if (id < known || id >= 2 * (size_t)topic->count.count.records + FEW)
+		return true;
+	leaders = array_grow(topic->leaders, &topic->room, id + 1, sizeof(*leaders));
+	if (!leaders)
+		return false;
+	topic->leaders = leaders;
+	while (known < topic->room)
+		leaders[known++] = NO_LEADER;
+	return true;
+}
+
+/* Kafka repeats the leader to raise its epoch, which is no election. False: out of memory. */
+static bool count_leader(struct counter *c, struct topic_counter *topic, size_t id, int32_t leader)
+{
+	struct broker *broker;
+
+	if (!make_leader_room(topic, id))
+		return false;
+	if (id < topic->room && topic->leaders[id] == leader)
+		return true;
+	if (id < topic->room)
+		topic->leaders[id] = leader;
+	broker = leader < 0 ? NULL : counter_of_broker(c, leader);
+	if (broker)
+		broker->count.leaderships++;
+	return broker || leader < 0;
+}
+
+/* False: out of memory. */
 static bool count_partition_record(struct counter *c, const struct kmeta_record *record,
                                    const struct partition_record *partition)
 {
+	struct topic_counter *topic = count_topic_record(c, partition->topic_id, record);
 	const int32_t leader = partition->state.leader;
-	struct broker *broker = leader < 0 ? NULL : counter_of_broker(c, leader);
 
-	if (broker)
-		broker->count.leaderships++;
-	return (broker || leader < 0) && count_topic_record(c, partition->topic_id, record) &&
+	return topic &&
+	       (leader == NO_LEADER_CHANGE ||
+	        count_leader(c, topic, (uint32_t)partition->id, leader)) &&
 	       count_type(c, partition->schema, (int64_t)record->value.size);
 }
 
@@ -347,6 +383,12 @@ static bool count_record(struct counter *c, const struct ahead_record *r)
 		if (c->options.report)
 			c->options.report(c->options.context, &fault);
 		return count_type(c, NULL, size);
+	}
+	if (record_is_about_partition(record)) {
+		struct partition_record partition;
+
+		partition_record_take(&partition, c->layouts, fields);
+		return count_partition_record(c, record, &partition);
 	}
 	if (record->control)
 		c->stats->leader_changes += !strcmp(fields->schema->name, "LEADER_CHANGE");
@@ -618,8 +660,10 @@ static void release_counter(struct counter *c)
 	for (size_t i = 0; i < c->topics.capacity; i++) {
 		struct topic_counter *topic = c->topics.slots[i].value;
 
-		if (topic)
-			free((void *)(uintptr_t)topic->count.name.data);
+		if (!topic)
+			continue;
+		free((void *)(uintptr_t)topic->count.name.data);
+		free(topic->leaders);
 	}
 	pool_release(&c->pool);
 	table_release(&c->topics);
