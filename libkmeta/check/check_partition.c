@@ -199,6 +199,7 @@ static bool had_directory(const struct partition_check *c, const uint8_t *id,
 	return false;
 }
 
+/* A broker may assign replicas to its directories before it registers these. */
 static void check_directories(const struct partition_check *c, const struct partition_state *s)
 {
 	const struct kmeta_bytes replicas = s->arrays[PARTITION_REPLICAS];
@@ -212,7 +213,8 @@ static void check_directories(const struct partition_check *c, const struct part
 		if (is_reserved(directory)) {
 			if (directory[IMAGE_ID - 1] > MEANINGFUL)
 				ODD(c, "the directory of replica %d is a reserved id", broker);
-		} else if (c->known && !had_directory(c, id, directory) &&
+		} else if (c->known && has_changed(c, PARTITION_REPLICAS) &&
+		           !had_directory(c, id, directory) &&
 		           !known_nodes_has(c->known, broker, directory)) {
 			ODD(c, "replica %d is in a directory that broker %d never registered",
 			    broker, broker);
