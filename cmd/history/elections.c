@@ -1,20 +1,14 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* elections.c: finds changes of a partition that are elections of a leader, and unclean ones. */
-#include "base/wire.h"
 #include "history.h"
+#include "state/partition_record.h"
+#include "state/record_loss.h"
 
-static int64_t side_number(const struct kmeta_entity *entity, const char *name, int64_t absent)
+static int64_t leader_of(const struct kmeta_entity *entity)
 {
-	const struct kmeta_field *field = kmeta_fields_find(entity->fields, name);
+	const struct kmeta_field *field = kmeta_fields_find(entity->fields, "leader");
 
-	return field ? field->value.integer : absent;
-}
-
-static bool side_lists(const struct kmeta_entity *entity, const char *name, int64_t broker)
-{
-	const struct kmeta_field *field = kmeta_fields_find(entity->fields, name);
-
-	return field && wire_has32(field->value.bytes, (int32_t)broker);
+	return field ? field->value.integer : NO_LEADER;
 }
 
 bool history_is_election(const struct kmeta_change *change)
@@ -22,21 +16,17 @@ bool history_is_election(const struct kmeta_change *change)
 	const struct kmeta_entity *before = change->before, *after = change->after;
 
 	return before && after && after->kind == KMETA_PARTITION &&
-	       side_number(before, "leader", -1) != side_number(after, "leader", -1);
+	       leader_of(before) != leader_of(after);
 }
 
-/*
- * The controller marks an unclean election by the recovery state. It also does so if it elects a
- * replica of the ELR and finds that this was not shut down cleanly.
- */
 bool history_is_unclean(const struct kmeta_change *change)
 {
-	enum { RECOVERING = 1 };
-	const struct kmeta_entity *before = change->before;
-	const int64_t leader = side_number(change->after, "leader", -1);
-	const bool marked = side_number(before, "leaderRecoveryState", 0) != RECOVERING &&
-	                    side_number(change->after, "leaderRecoveryState", 0) == RECOVERING;
+	const bool knows_isr = record_loss_knows_isr(change->before->unknown);
+	struct partition_layout layouts[2] = { 0 };
+	struct partition_record before, after;
 
-	return leader >= 0 && (marked || (!side_lists(before, "isr", leader) &&
-	                                  !side_lists(before, "eligibleLeaderReplicas", leader)));
+	partition_record_take(&before, layouts, change->before->fields);
+	partition_record_take(&after, layouts, change->after->fields);
+	return record_loss_is_election(
+		record_loss_of_states(&before.state, &after.state, knows_isr));
 }

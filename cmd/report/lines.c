@@ -196,14 +196,21 @@ static bool goes_on_rolling(struct lines *lines, const struct kmeta_story_event 
 
 /* ---- combining events ---- */
 
-/* False for rare events of the whole cluster, which get their own lines. */
+/*
+ * False for rare events of the whole cluster, which get their own lines; a storm of elections gets
+ * one. A crash does not hide among restarts.
+ */
 static bool may_fold(const struct lines *lines, const struct line *line,
                      const struct kmeta_story_event *event, bool is_rolling)
 {
+	const bool is_alike = line->event.severity == event->severity;
+
 	return !lines->unfolded &&
 	       (kmeta_time_span(line->event.last_time, event->first_time) <= lines->gap ||
 	        (is_rolling && line->event.first_time >= lines->rolling_since)) &&
-	       event->cause != KMETA_CAUSE_CONTROLLER_ELECTED &&
+	       (event->cause != KMETA_CAUSE_BROKER_RESTARTED || is_alike) &&
+	       (event->cause != KMETA_CAUSE_CONTROLLER_ELECTED ||
+	        (is_alike && event->severity == KMETA_ERROR)) &&
 	       event->cause != KMETA_CAUSE_VOTERS_CHANGED &&
 	       event->cause != KMETA_CAUSE_MIGRATION && event->cause != KMETA_CAUSE_TRANSACTION &&
 	       event->cause != KMETA_CAUSE_FEATURE;

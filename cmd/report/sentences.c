@@ -2,6 +2,7 @@
 /* sentences.c: describes events in English. */
 #include <string.h>
 
+#include "events/events.h"
 #include "report.h"
 
 static void word_part(struct kmeta_buffer *out, size_t start, int64_t count, const char *one,
@@ -96,6 +97,8 @@ static void word_end(struct kmeta_buffer *out, const struct line *line)
 	} else if (line->event.cause == KMETA_CAUSE_CONTROLLER_ELECTED && line->event.after >= 0) {
 		kmeta_buffer_format(out, "; nothing was written for ");
 		report_duration(out, line->event.after);
+		if (line->count > 1)
+			kmeta_buffer_format(out, " at most");
 	}
 }
 
@@ -249,6 +252,7 @@ static void word_leaders(struct kmeta_buffer *out, const struct report *r)
 void report_verdict(struct kmeta_buffer *out, const struct report *r)
 {
 	const int64_t *of = r->of_cause;
+	const struct story_harm harm = story_harm(r->story);
 	size_t start;
 
 	if (r->is_broken)
@@ -264,8 +268,13 @@ void report_verdict(struct kmeta_buffer *out, const struct report *r)
 		return;
 	}
 	start = out->size;
+	word_part(out, start, harm.losses, "partition may have lost records",
+	          "times a partition may have lost records");
+	word_part(out, start, harm.has_storm ? of[KMETA_CAUSE_CONTROLLER_ELECTED] : 0,
+	          "controller was elected", "times a controller was elected");
 	word_part(out, start, of[KMETA_CAUSE_BROKER_FENCED], "broker was fenced",
 	          "times a broker was fenced");
+	word_part(out, start, harm.crashes, "broker crashed", "times a broker crashed");
 	word_part(out, start, of[KMETA_CAUSE_DIRECTORY_LOST], "log directory was lost",
 	          "log directories were lost");
 	word_part(out, start, r->unclean, "election was unclean", "elections were unclean");

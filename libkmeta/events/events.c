@@ -201,6 +201,30 @@ static unsigned given_by(const struct ahead_record *a)
 	                        : PARTITION_ALL_ARRAYS);
 }
 
+static bool has_replica(const struct kmeta_image *image, int32_t broker)
+{
+	for (size_t i = 0; i < image->topics.capacity; i++) {
+		const struct topic *topic = image->topics.slots[i].value;
+		const struct partition *p;
+		size_t slot = 0;
+
+		while (topic && (p = topic_next(topic, &slot)) != NULL)
+			if (wire_has32(partition_numbers(p, PARTITION_REPLICAS), broker))
+				return true;
+	}
+	return false;
+}
+
+static void look_at_registration(struct event_record *r)
+{
+	struct emptied_partitions emptied = { .image = r->image,
+		                              .former = r->known,
+		                              .present = r->fields };
+
+	while (emptied_partitions_next(&emptied))
+		r->emptied++;
+}
+
 /* Finds out whether a fenced broker was shutting down, which the record itself does not tell. */
 static void look_at_fencing(struct kmeta_story *s, struct event_record *r)
 {
@@ -216,6 +240,8 @@ static void look_at_fencing(struct kmeta_story *s, struct event_record *r)
 	    runs_lead_away(&s->runs, event_broker(r->fields)))
 		return;
 	r->led_nothing = true;
+	r->has_no_replica =
+		!s->image->is_partial && !has_replica(s->image, event_broker(r->fields));
 	r->was_stopped =
 		!is_early && !s->is_read_once && stop_search_finds(&s->stops, &s->steps.dialect, r);
 }
@@ -249,7 +275,10 @@ static enum kmeta_status look_up(struct kmeta_story *s, struct event_record *r,
 	status = look_at_known(s, r, why);
 	if (status != KMETA_OK)
 		return status;
-	look_at_fencing(s, r);
+	if (r->record->type == KMETA_REGISTER_BROKER_RECORD)
+		look_at_registration(r);
+	else
+		look_at_fencing(s, r);
 	return KMETA_OK;
 }
 
@@ -507,6 +536,11 @@ enum kmeta_status kmeta_story_next(struct kmeta_story *s, struct kmeta_story_eve
 const struct kmeta_image *kmeta_story_image(const struct kmeta_story *story)
 {
 	return story->image;
+}
+
+struct story_harm story_harm(const struct kmeta_story *story)
+{
+	return story->runs.harm;
 }
 
 enum kmeta_status kmeta_story_count(const struct kmeta_story *story,

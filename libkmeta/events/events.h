@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* events.h: opens the story of a path or of a splice. */
+/* events.h: calls for stories that only the commands need. */
 #ifndef KMETA_EVENTS_EVENTS_H
 #define KMETA_EVENTS_EVENTS_H
 
@@ -11,5 +11,14 @@ KMETA_CHECKED enum kmeta_status story_open(struct kmeta_story **story, const cha
                                            const struct splice *splice,
                                            const struct kmeta_story_options *options,
                                            struct kmeta_finding *why);
+
+/* What went wrong so far that the causes and effects of events do not tell. */
+struct story_harm {
+	int64_t crashes; /* of brokers that were back before they were fenced */
+	int64_t losses;  /* partitions that may have lost records without an unclean election */
+	bool has_storm;  /* of elections of a controller */
+};
+
+struct story_harm story_harm(const struct kmeta_story *story);
 
 #endif

@@ -48,12 +48,6 @@ static bool set_is_same(struct kmeta_bytes a, struct kmeta_bytes b)
 	return at >= a.size;
 }
 
-/* True if "whole" has all brokers of "part", in any order. */
-static bool set_is_within(struct kmeta_bytes part, struct kmeta_bytes whole)
-{
-	return missing_of(part, whole) == NONE;
-}
-
 /* ---- unknown fields ---- */
 
 static unsigned unknown_bit(uint8_t attribute)
@@ -113,17 +107,11 @@ static bool is_moving(const struct partition *p)
 	return p->counts[PARTITION_ADDING] || p->counts[PARTITION_REMOVING];
 }
 
-/*
- * True if the partition has its replicas from before the reassignment again: all except those that
- * were being added.
- */
-static bool is_cancelled(const struct step *s)
+static bool is_reordered(const struct step *s)
 {
-	const struct kmeta_bytes replicas = is(s, PARTITION_REPLICAS);
+	const struct kmeta_bytes were = was(s, PARTITION_REPLICAS), are = is(s, PARTITION_REPLICAS);
 
-	return set_is_within(was(s, PARTITION_REMOVING), replicas) && is_moving(s->before) &&
-	       missing_of(was(s, PARTITION_ADDING), replicas) != NONE &&
-	       set_is_within(replicas, was(s, PARTITION_REPLICAS));
+	return !is_moving(s->before) && were.size == are.size && missing_of(were, are) == NONE;
 }
 
 static enum kmeta_cause reassignment_of(const struct step *s)
@@ -131,8 +119,9 @@ static enum kmeta_cause reassignment_of(const struct step *s)
 	if (is_moving(s->after))
 		return is_moving(s->before) ? KMETA_CAUSE_REASSIGNMENT_CHANGED
 		                            : KMETA_CAUSE_REASSIGNMENT_BEGUN;
-	return is_moving(s->before) && is_cancelled(s) ? KMETA_CAUSE_REASSIGNMENT_CANCELLED
-	                                               : KMETA_CAUSE_REASSIGNMENT_DONE;
+	if (reassignment_is_cancelled(s->before, s->after))
+		return KMETA_CAUSE_REASSIGNMENT_CANCELLED;
+	return is_reordered(s) ? KMETA_CAUSE_REPLICAS_REORDERED : KMETA_CAUSE_REASSIGNMENT_DONE;
 }
 
 enum {
@@ -186,7 +175,7 @@ static void compare_leaders(struct event_change *change, const struct partition 
 
 static enum kmeta_cause cause_of(const struct event_change *change, const struct step *s)
 {
-	if (change->unclean)
+	if (record_loss_is_election(change->loss))
 		return KMETA_CAUSE_UNCLEAN_ELECTION;
 	if (is_reassigned(s))
 		return reassignment_of(s);
@@ -230,7 +219,7 @@ static int32_t broker_of(const struct event_change *change, const struct step *s
 static enum kmeta_cause cause_by_told(const struct event_change *change,
                                       const struct partition *after, unsigned told)
 {
-	if (change->unclean)
+	if (record_loss_is_election(change->loss))
 		return KMETA_CAUSE_UNCLEAN_ELECTION;
 	if (told & MOVING)
 		return is_moving(after) ? KMETA_CAUSE_REASSIGNMENT_BEGUN
@@ -277,8 +266,9 @@ static void change_by_told(struct event_change *change, const struct step *s,
 	}
 	if (change->broker == SEVERAL)
 		change->broker = NONE;
-	change->unclean = (change->moved || change->found) && after->recovery_state &&
-	                  !(before && before->recovery_state);
+	if ((change->moved || change->found) && after->recovery_state &&
+	    !(before && before->recovery_state))
+		change->loss = RECORDS_OF_UNCLEAN_LEADER;
 	change->is_open = change->broker == NONE &&
 	                  (change->lost || change->moved || change->found || change->sets_isr);
 	change->cause = is_moved && !(told & MOVING) ? reassignment_of(s)
@@ -298,13 +288,21 @@ bool event_may_be_loss(const struct event_change *change, int32_t broker)
 
 /* ---- any change ---- */
 
+/* Most changes keep the leader, and only add to the ISR or only take from it. */
+static bool may_lose_records(const struct event_change *change, const struct step *s)
+{
+	return (change->moved || change->found ||
+	        (change->grown && (change->shrunk || !s->before->counts[PARTITION_ISR]))) &&
+	       record_loss_is_possible(s->before, s->after->leader, s->after->recovery_state,
+	                               is(s, PARTITION_ISR));
+}
+
 void event_change_of(struct event_change *change, struct event_partition was_there,
                      struct event_partition is_there, unsigned given)
 {
 	const struct partition *const before = was_there.at, *const after = is_there.at;
 	const unsigned told = was_there.unknown & ~is_there.unknown;
 	const struct step s = { before, after, given & ~was_there.unknown };
-	const bool knows_isr = !(was_there.unknown & (1 << PARTITION_ISR | ELRS));
 	int32_t broker;
 
 	*change = (struct event_change){ .cause = KMETA_CAUSE_OTHER, .broker = -1, .leader = -1 };
@@ -314,8 +312,10 @@ void event_change_of(struct event_change *change, struct event_partition was_the
 		return;
 	broker = compare_isrs(change, &s);
 	change->leader = after->leader;
-	change->unclean = partition_elected_unclean(before, after, knows_isr);
 	compare_leaders(change, before, after);
+	if (may_lose_records(change, &s))
+		change->loss = record_loss_of_change(
+			before, after, !(was_there.unknown & (1 << PARTITION_ISR | ELRS)));
 	change->broker = broker_of(change, &s, broker);
 	change->moved_on_disk =
 		given >> PARTITION_DIRECTORIES & 1 && !partition_same_directories(before, after);
@@ -353,7 +353,7 @@ void event_count_effects(struct kmeta_effects *effects, const struct event_chang
 	effects->moved += change->moved;
 	effects->lost += change->lost;
 	effects->found += change->found;
-	effects->unclean += change->unclean;
+	effects->unclean += record_loss_is_election(change->loss);
 	effects->shrunk += change->shrunk;
 	effects->grown += change->grown;
 	if (change->moved || change->found)

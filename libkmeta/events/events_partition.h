@@ -4,7 +4,7 @@
 #define KMETA_EVENTS_EVENTS_PARTITION_H
 
 #include "kmeta/events.h"
-#include "state/image.h"
+#include "state/record_loss.h"
 
 /* What may be unknown of a partition if the log begins late: bits for its arrays, and these. */
 enum {
@@ -32,7 +32,8 @@ static inline struct event_partition event_partition(const struct kmeta_image *i
 struct event_change {
 	enum kmeta_cause cause;  /* if no other record explains it */
 	bool found, moved, lost; /* a leader */
-	bool shrunk, grown, unclean;
+	bool shrunk, grown;
+	enum record_loss loss;
 	bool moved_on_disk; /* replicas moved to other log directories */
 	int32_t broker;     /* that left or joined; -1: none, or several */
 	int32_t leader;

@@ -68,6 +68,13 @@ static bool is_same_process(const struct event_record *r)
 	return r->known && is_same_field(r, "incarnationId");
 }
 
+bool event_is_crash(const struct event_record *r)
+{
+	return r->record->type == KMETA_REGISTER_BROKER_RECORD && !is_same_process(r) &&
+	       event_integer(r->fields, "fenced", 1) && !event_integer(r->known, "fenced", 1) &&
+	       !event_integer(r->known, "inControlledShutdown", 0);
+}
+
 static bool is_unfencing(const struct event_record *r)
 {
 	return event_integer(r->fields, "fenced", 0) < 0;
@@ -262,6 +269,8 @@ unsigned event_effects_of(const struct event_change *change)
 		if (change->is_open)
 			return EFFECT_LOSS | (change->moved || change->found ? EFFECT_FOUND : 0);
 		return (change->found ? EFFECT_FOUND : 0) | (change->broker >= 0 ? EFFECT_LOSS : 0);
+	case KMETA_CAUSE_UNCLEAN_ELECTION:
+		return change->moved && change->broker >= 0 ? EFFECT_LOSS : 0;
 	default:
 		return 0;
 	}
@@ -422,6 +431,25 @@ static void put_levels(struct kmeta_buffer *out, const struct event_record *r)
 	}
 }
 
+static void put_clause(struct kmeta_buffer *out, const char *text)
+{
+	buffer_format(out, "%s%s", out->size ? "; " : "", text);
+}
+
+void event_loss_detail(struct kmeta_buffer *out, enum record_loss loss, int64_t partitions)
+{
+	if (record_loss_is_return(loss)) {
+		put_clause(out, "the last leader is back after what Kafka takes for a crash");
+	} else if (loss == RECORDS_OF_STALE_ISR) {
+		put_clause(out,
+		           "a replica that was not in sync became the ISR: records may be lost");
+	} else if (loss == RECORDS_OF_EMPTY_BROKER) {
+		put_clause(out, "it is empty, and was the last in sync: records are lost in ");
+		buffer_format(out, "%lld partition%s", (long long)partitions,
+		              partitions == 1 ? "" : "s");
+	}
+}
+
 void event_detail(struct kmeta_buffer *out, const struct event_rule *rule,
                   const struct event_record *r)
 {
@@ -439,10 +467,13 @@ void event_detail(struct kmeta_buffer *out, const struct event_rule *rule,
 	case KMETA_CAUSE_BROKER_RESTARTED:
 	case KMETA_CAUSE_BROKER_REGISTERED_AGAIN:
 		put_registration(out, r);
+		if (event_is_crash(r))
+			put_clause(out, "it had crashed, and was not fenced yet");
 		break;
 	case KMETA_CAUSE_BROKER_FENCED:
 		if (r->led_nothing)
-			buffer_text(out, "it led no partition, and may have been stopped");
+			buffer_format(out, "it %s, and may have been stopped",
+			              r->has_no_replica ? "had no replica" : "led no partition");
 		break;
 	case KMETA_CAUSE_BROKER_CHANGED:
 		if (is_fenced_at_start(r))

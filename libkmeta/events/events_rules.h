@@ -19,7 +19,8 @@ struct event_record {
 	struct topic *topic;               /* NULL: unknown */
 	int32_t partition;                 /* the partition in the record; -1: none */
 	/* For a broker that is fenced. "is_starting": it was never unfenced since it registered. */
-	bool led_nothing, was_stopped, is_starting;
+	bool led_nothing, has_no_replica, was_stopped, is_starting;
+	int32_t emptied; /* partitions that lose their records by a registration */
 	unsigned flags;
 };
 
@@ -64,6 +65,12 @@ const uint8_t *event_topic_id(const struct kmeta_fields *fields);
 
 /* Returns the name of the topic that a record is about. Null: unknown, or none. */
 struct kmeta_bytes event_topic_name(const struct event_record *r);
+
+/* True if a new process registers while the one before it was still in service. */
+bool event_is_crash(const struct event_record *r);
+
+/* Appends what a loss is, unless the cause of the event says it. */
+void event_loss_detail(struct kmeta_buffer *out, enum record_loss loss, int64_t partitions);
 
 /* Returns the severity of a cause. */
 enum kmeta_severity event_severity(enum kmeta_cause cause);

@@ -5,6 +5,7 @@
 #include <fnmatch.h>
 #include <stddef.h>
 #include <string.h>
+#include <sys/param.h>
 
 #include "base/buffer.h"
 #include "base/entity_path.h"
@@ -147,6 +148,23 @@ static void name_early_shutdown(const struct event_runs *runs, struct open_event
 	buffer_format(&o->about, "brokers/%d", e->broker);
 }
 
+static void judge_event(struct event_runs *runs, struct open_event *o)
+{
+	struct kmeta_story_event *e = &o->event;
+	const bool is_storm = e->cause == KMETA_CAUSE_CONTROLLER_ELECTED &&
+	                      election_run_is_storm(&runs->image->elections);
+
+	if (!e->effects.lost && !o->loss && !o->is_crash && !is_storm) {
+		e->severity = o->is_harmless ? KMETA_NOTE : event_severity(e->cause);
+		return;
+	}
+	e->severity = KMETA_ERROR;
+	event_loss_detail(&o->detail, o->loss, o->emptied);
+	runs->harm.crashes += o->is_crash;
+	runs->harm.losses += o->emptied;
+	runs->harm.has_storm |= is_storm;
+}
+
 /* Completes an event, and remembers it for later ones. */
 static void finish_event(struct event_runs *runs, struct open_event *o)
 {
@@ -161,8 +179,7 @@ static void finish_event(struct event_runs *runs, struct open_event *o)
 	if (e->cause == KMETA_CAUSE_TOPIC_DELETED)
 		runs->deleted[runs->deleted_count++ % DELETED] =
 			name_hash(runs, kmeta_buffer_bytes(&o->topic));
-	e->severity =
-		e->effects.lost || e->effects.unclean ? KMETA_ERROR : event_severity(e->cause);
+	judge_event(runs, o);
 	if (e->cause == KMETA_CAUSE_TRANSACTION && runs->image->in_transaction)
 		buffer_format(&o->detail, "%sopen at the end", o->detail.size ? ", " : "");
 	e->leaderless = runs->downtimes->leaderless;
@@ -290,6 +307,16 @@ static void count_change(struct open_event *o, const struct event_record *r)
 	event_count_effects(&o->event.effects, &change);
 }
 
+static void note_loss(struct event_runs *runs, struct open_event *o,
+                      const struct event_change *change)
+{
+	const bool is_empty = record_loss_is_return(change->loss) &&
+	                      broker_was_emptied(runs->image, change->leader);
+
+	o->loss = MAX(o->loss, is_empty ? RECORDS_OF_UNCLEAN_LEADER : change->loss);
+	runs->harm.losses += change->loss == RECORDS_OF_STALE_ISR;
+}
+
 static void add_to_event(struct event_runs *runs, struct open_event *o,
                          const struct event_record *r)
 {
@@ -308,6 +335,8 @@ static void add_to_event(struct event_runs *runs, struct open_event *o,
 	o->batch_offset = r->batch->base_offset;
 	if (!r->fields || r->record->control)
 		return;
+	if (r->change.loss)
+		note_loss(runs, o, &r->change);
 	if (r->record->type == KMETA_PARTITION_CHANGE_RECORD)
 		count_change(o, r);
 	else if (r->record->type == KMETA_PARTITION_RECORD)
@@ -329,6 +358,16 @@ static void note_topic(struct open_event *o, const struct event_record *r)
 		memcpy(o->topic_id, r->topic_id, IMAGE_ID);
 }
 
+static void note_broker(struct open_event *o, const struct event_record *r)
+{
+	o->event.broker = event_broker(r->fields);
+	o->is_crash = event_is_crash(r);
+	o->is_harmless = r->has_no_replica;
+	o->emptied = r->emptied;
+	if (r->emptied)
+		o->loss = RECORDS_OF_EMPTY_BROKER;
+}
+
 static void name_event(struct open_event *o, const struct event_rule *rule,
                        const struct event_record *r)
 {
@@ -342,7 +381,7 @@ static void name_event(struct open_event *o, const struct event_rule *rule,
 	event_about(&o->about, rule, r);
 	event_detail(&o->detail, rule, r);
 	if (rule->about == ABOUT_BROKER)
-		e->broker = event_broker(r->fields);
+		note_broker(o, r);
 	else if (rule->about == ABOUT_CONTROLLER)
 		e->broker = (int32_t)event_integer(
 			r->fields, r->record->control ? "leaderId" : "controllerId", -1);
@@ -375,8 +414,9 @@ static void begin_event(struct event_runs *runs, const struct event_rule *rule,
 	e->first_time = e->last_time = r->record->timestamp;
 	e->epoch = r->batch->epoch;
 	o->is_open = true;
-	o->is_unclear = false;
-	o->isrs = 0;
+	o->is_unclear = o->is_crash = o->is_harmless = false;
+	o->isrs = o->emptied = 0;
+	o->loss = RECORDS_KEPT;
 	o->batch_offset = -1;
 	note_topic(o, r);
 	if (runs->image->in_transaction && !is_election(rule)) {
@@ -417,28 +457,26 @@ static bool run_goes_on(const struct open_event *o, const struct event_record *r
 
 static bool is_loss_run(const struct open_event *o)
 {
-	return !o->rule && (o->is_unclear || o->event.cause == KMETA_CAUSE_ISR_SHRUNK ||
-	                    o->event.cause == KMETA_CAUSE_LEADERS_MOVED ||
-	                    o->event.cause == KMETA_CAUSE_LEADERS_LOST ||
-	                    o->event.cause == KMETA_CAUSE_LEADERS_PREFERRED ||
-	                    o->event.cause == KMETA_CAUSE_ELR_CHANGED ||
-	                    o->event.cause == KMETA_CAUSE_EPOCHS_RAISED);
+	return !o->rule &&
+	       (o->is_unclear || o->event.cause == KMETA_CAUSE_ISR_SHRUNK ||
+	        o->event.cause == KMETA_CAUSE_LEADERS_MOVED ||
+	        o->event.cause == KMETA_CAUSE_LEADERS_LOST ||
+	        o->event.cause == KMETA_CAUSE_LEADERS_PREFERRED ||
+	        o->event.cause == KMETA_CAUSE_ELR_CHANGED ||
+	        o->event.cause == KMETA_CAUSE_EPOCHS_RAISED ||
+	        (o->event.cause == KMETA_CAUSE_UNCLEAN_ELECTION && o->event.effects.moved));
 }
 
 /* The worst cause becomes that of the event. */
 static bool is_worse(enum kmeta_cause a, enum kmeta_cause b)
 {
-	static const enum kmeta_cause order[] = {
-		KMETA_CAUSE_EPOCHS_RAISED,     KMETA_CAUSE_ELR_CHANGED,   KMETA_CAUSE_ISR_SHRUNK,
-		KMETA_CAUSE_LEADERS_PREFERRED, KMETA_CAUSE_LEADERS_MOVED, KMETA_CAUSE_LEADERS_LOST
+	static const uint8_t ranks[KMETA_CAUSE_COUNT] = {
+		[KMETA_CAUSE_ELR_CHANGED] = 1,       [KMETA_CAUSE_ISR_SHRUNK] = 2,
+		[KMETA_CAUSE_LEADERS_PREFERRED] = 3, [KMETA_CAUSE_LEADERS_MOVED] = 4,
+		[KMETA_CAUSE_LEADERS_LOST] = 5,      [KMETA_CAUSE_UNCLEAN_ELECTION] = 6
 	};
-	size_t at_a = 0, at_b = 0;
 
-	for (size_t i = 0; i < sizeof(order) / sizeof(order[0]); i++) {
-		at_a = order[i] == a ? i : at_a;
-		at_b = order[i] == b ? i : at_b;
-	}
-	return at_a > at_b;
+	return ranks[a] > ranks[b];
 }
 
 /*
@@ -487,12 +525,14 @@ static bool is_of_topics(enum kmeta_cause cause)
  */
 static bool clears_elr(const struct open_event *o, const struct event_record *r)
 {
-	const struct kmeta_field *name = kmeta_fields_find(r->fields, "topicName");
+	const struct kmeta_field *name;
 
-	return r->record->type == KMETA_CLEAR_ELR_RECORD &&
-	       (o->event.cause == KMETA_CAUSE_SETTING ||
-	        (is_of_topics(o->event.cause) && name &&
-	         !kmeta_bytes_compare(name->value.bytes, kmeta_buffer_bytes(&o->topic))));
+	if (r->record->type != KMETA_CLEAR_ELR_RECORD)
+		return false;
+	name = kmeta_fields_find(r->fields, "topicName");
+	return o->event.cause == KMETA_CAUSE_SETTING ||
+	       (is_of_topics(o->event.cause) && name &&
+	        !kmeta_bytes_compare(name->value.bytes, kmeta_buffer_bytes(&o->topic)));
 }
 
 /* True for PARTITION and CONFIG records of a topic that was just created. */

@@ -3,6 +3,7 @@
 #ifndef KMETA_EVENTS_EVENTS_RUN_H
 #define KMETA_EVENTS_EVENTS_RUN_H
 
+#include "events/events.h"
 #include "events/events_rules.h"
 
 enum {
@@ -22,6 +23,9 @@ struct open_event {
 	int64_t batch_offset;  /* of that batch */
 	bool is_unclear;       /* no record has shown yet which broker the changes are about */
 	int64_t isrs;          /* how many ISRs changed whose previous value is unknown */
+	enum record_loss loss; /* the worst */
+	int32_t emptied;       /* see struct event_record */
+	bool is_crash, is_harmless;
 };
 
 /* A broker that is out of service. */
@@ -45,6 +49,7 @@ struct event_runs {
 	size_t starting_count;
 	int32_t returned[AWAY]; /* brokers that were unfenced */
 	size_t returned_count;
+	struct story_harm harm;
 };
 
 /*

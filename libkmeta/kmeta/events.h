@@ -39,8 +39,8 @@ extern "C" {
 
 /*
  * Every cause of an event. Names never change, like those of KMETA_CODES. KMETA_CAUSES(X) calls
- * X(IDENTIFIER, SEVERITY, "name", "meaning") for each. An event is an error, whatever its cause, if
- * partitions lost their leader or had an unclean election.
+ * X(IDENTIFIER, SEVERITY, "name", "meaning") for each. An event may have another severity than its
+ * cause: see struct kmeta_story_event.
  */
 /* clang-format off */
 #define KMETA_CAUSES(X) \
@@ -95,7 +95,8 @@ extern "C" {
 	X(NO_OP, NOTE, "no-op", "the active controller was alive, and nothing else") \
 	X(OTHER, NOTE, "other", "records that no rule explains") \
 	X(ISR_CHANGED, NOTE, "isr-changed", "the replicas in sync changed; a log that begins late does not tell how") \
-	X(BROKER_SILENT, NOTE, "broker-silent", "the heartbeats of a broker ended, which had stopped before")
+	X(BROKER_SILENT, NOTE, "broker-silent", "the heartbeats of a broker ended, which had stopped before") \
+	X(REPLICAS_REORDERED, NOTE, "replicas-reordered", "partitions have the same replicas in another order")
 /* clang-format on */
 
 #define KMETA_CAUSE_ENUM(identifier, severity, name, meaning) KMETA_CAUSE_##identifier,
@@ -141,8 +142,9 @@ struct kmeta_story_event {
 	enum kmeta_cause cause;
 
 	/*
-	 * KMETA_ERROR if a partition lost its leader or had an unclean election, otherwise the
-	 * severity of the cause.
+	 * KMETA_ERROR if a partition lost its leader or may have lost records, if a broker crashed,
+	 * and in a storm of elections. KMETA_NOTE if a broker without replicas is fenced. Otherwise
+	 * the severity of the cause.
 	 */
 	enum kmeta_severity severity;
 

@@ -87,7 +87,11 @@ extern "C" {
 	X(NO_MIGRATION, NOTE, "no-migration", \
 	  "controllers without brokers began as a new cluster, so no migration from ZooKeeper can begin") \
 	X(TOPICS_HELD, NOTE, "topics-held", \
-	  "a recovery holds topics: they delete and compact nothing, so disks grow until the release")
+	  "a recovery holds topics: they delete and compact nothing, so disks grow until the release") \
+	X(RECORDS_LOST, WARNING, "records-lost", \
+	  "only replicas that were behind or empty were left in sync: records may be lost") \
+	X(ELECTION_STORM, WARNING, "election-storm", \
+	  "the active controller changed again and again in the last hour")
 /* clang-format on */
 
 #define KMETA_PROBLEM_ENUM(identifier, severity, name, meaning) KMETA_PROBLEM_##identifier,
@@ -147,7 +151,7 @@ struct kmeta_problem_cause {
 	 */
 	const char *name;
 
-	/* That of its worst problem; but unclean elections of only replicas are a note. */
+	/* That of its worst problem; but only replicas that are back after a crash are a note. */
 	enum kmeta_severity severity;
 
 	/* The number of its problems, by code. */

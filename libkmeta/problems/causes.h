@@ -30,7 +30,7 @@ struct cause {
 	struct kmeta_problem_cause shown;
 	struct blame blame;
 	size_t counts[KMETA_PROBLEM_COUNT];
-	size_t only_replicas;   /* partitions with one replica, and no leader or an unclean one */
+	size_t only_replicas;   /* see is_of_only_replica in struct problem_rule */
 	const char *first_path; /* NULL: no problem was described yet */
 	enum kmeta_problem_code first_code;
 	bool is_recent; /* its broker went down in the last minutes of the log, or has never come up */

@@ -12,7 +12,7 @@ static void put_effect(struct kmeta_buffer *out, const struct problem_rule *rule
 		buffer_format(out, ", %zu %s", count, effect);
 	else
 		buffer_format(out, "%zu partition%s %s", count, count == 1 ? "" : "s", effect);
-	if (rule->counts_only_replicas && c->only_replicas == count)
+	if (rule->is_of_only_replica && c->only_replicas == count)
 		buffer_format(out, " (%s only replica is there)", count == 1 ? "its" : "their");
 }
 
@@ -36,7 +36,7 @@ static int64_t put_down_brokers(struct problems *p, const struct problem_broker 
 	int64_t last = -1;
 	size_t count = 0;
 
-	problem_next(p, "start broker%s", first->next_down ? "s" : "");
+	problem_next(p, "broker%s", first->next_down ? "s" : "");
 	for (const struct problem_broker *b = first; b; b = b->next_down, count++) {
 
 		if (count < NAMED)
@@ -47,6 +47,24 @@ static int64_t put_down_brokers(struct problems *p, const struct problem_broker 
 	if (count > NAMED)
 		problem_next(p, " and %zu more", count - NAMED);
 	return last;
+}
+
+/* Kafka elects leaders whenever it unfences a broker, and a registration can make it resign. */
+static int64_t advise_start(struct problems *p, const struct problem_broker *first)
+{
+	const bool may_set_off_storm =
+		problems_have_storm(p) && first->fenced_time <= p->image->elections.last_time;
+	int64_t fenced_time;
+
+	if (p->has_doubtful_candidate)
+		problem_next(p, "copy the folders of partitions without leader, since an empty "
+		                "replica may be elected next; then ");
+	problem_next(p, may_set_off_storm ? "keep " : "start ");
+	fenced_time = put_down_brokers(p, first);
+	if (may_set_off_storm)
+		problem_next(p, " down until you know why the controllers resign: a registration "
+		                "may set that off");
+	return fenced_time;
 }
 
 /* One process has both roles, so a controller that runs for a day without its broker has lost that role. */
@@ -96,7 +114,7 @@ static void cure_down_broker(struct problems *p, struct cause *c)
 		cure_changed_role(p, c, broker);
 		return;
 	}
-	c->shown.since_time = put_down_brokers(p, broker);
+	c->shown.since_time = advise_start(p, broker);
 	if (c->blame.kind == BLAME_ALL_BROKERS)
 		problem_say(p, "all brokers are down");
 	else if (c->blame.kind == BLAME_RACK)

@@ -48,6 +48,7 @@ struct problems {
 	struct cause *cause;          /* of the current problem */
 	enum kmeta_problem_code code; /* the code to search for */
 	bool stopped;
+	bool has_doubtful_candidate; /* see is_passed_over() */
 	struct kmeta_finding *why;
 };
 
@@ -98,6 +99,9 @@ bool problem_is_online(const struct problems *p, int32_t id);
 
 /* Returns "fenced", "not registered" or "online". */
 const char *problem_standing(const struct problems *p, int32_t id);
+
+/* True if there was a storm of elections in the last hour of the log. */
+bool problems_have_storm(const struct problems *p);
 
 /* Calls a function for each entity of a kind, in order, until it returns false. */
 typedef bool problem_entity(struct problems *p, const struct kmeta_entity *entity, void *context);

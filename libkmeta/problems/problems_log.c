@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
  * problems_log.c: finds problems of the log: an open transaction, the end of producer ids, missing
- * checkpoints, and the rate of NO_OP records.
+ * checkpoints, the rate of NO_OP records, and storms of elections.
  */
 #include "base/buffer.h"
 #include "problems/problem.h"
@@ -114,6 +114,20 @@ static enum kmeta_status problems_no_ops(struct problems *p)
 	return KMETA_OK;
 }
 
+static enum kmeta_status problems_storm(struct problems *p)
+{
+	const struct election_run *run = &p->image->elections;
+
+	if (!problems_have_storm(p) || !problem_begin(p))
+		return KMETA_OK;
+	problem_say(p, "%lld elections of a controller in %lld s", (long long)run->count,
+	            (long long)((run->last_time - run->first_time) / SECOND));
+	problem_next(p, "find in the controllers' output why they resign");
+	problem_put_own(p, "kmeta history --leaders", (struct kmeta_bytes){ 0 });
+	problem_end(p, (struct since_mark){ run->first_offset, run->first_time });
+	return KMETA_OK;
+}
+
 /* ---- the rows ---- */
 
 const struct problem_rule problem_OPEN_TRANSACTION = {
@@ -146,4 +160,12 @@ const struct problem_rule problem_NO_OP_RATE = {
 	.cause = "metadata.max.idle.interval.ms is far from its default of 500, or the active "
 		 "controller was blocked.",
 	.advice = "Look at that setting, and at pauses of the active controller at that time.",
+};
+
+const struct problem_rule problem_ELECTION_STORM = {
+	.find = problems_storm,
+	.cause = "The voters do not reach each other in time, or the active controller fails at "
+		 "a request, such as the registration of a broker, and resigns each time.",
+	.advice = "Look for \"Renouncing leadership\" and the exception before it in the "
+		  "controllers' output. Keep a broker down whose start sets it off.",
 };

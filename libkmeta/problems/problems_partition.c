@@ -113,6 +113,29 @@ static bool has_unclean_election(const struct problems *p, const struct suspect 
 	return s->state.recovery_state == RECOVERING || (s->known && s->known->unclean);
 }
 
+static bool has_lost_records(const struct problems *p, const struct suspect *s)
+{
+	(void)p;
+	return s->known && s->known->lost;
+}
+
+static bool has_one_replica(const struct problems *p, const struct suspect *s)
+{
+	(void)p;
+	return s->partition->counts[PARTITION_REPLICAS] == 1;
+}
+
+/* True if the only replica is back after a crash, with its records. */
+static bool is_only_replica_back(const struct problems *p, const struct suspect *s)
+{
+	if (has_lost_records(p, s))
+		return false;
+	if (s->known && s->known->unclean)
+		return s->known->unclean->kind == RECORDS_OF_ONLY_REPLICA;
+	/* The election was not watched. Only such a partition stays "recovering" for long. */
+	return has_one_replica(p, s) && !broker_was_emptied(p->image, s->state.leader);
+}
+
 /* ---- messages ---- */
 
 static void put_ids(struct problems *p, const char *name, struct kmeta_bytes ids)
@@ -134,7 +157,8 @@ static bool has_directory(const struct problems *p, const struct partition_state
 
 static bool is_usable(const struct problems *p, const struct partition_state *state, int32_t id)
 {
-	return problem_is_online(p, id) && has_directory(p, state, id);
+	return problem_is_online(p, id) && !problem_broker(p, id)->shutting_down &&
+	       has_directory(p, state, id);
 }
 
 /* Appends the brokers of a list that may become leader. Returns their number so far. */
@@ -149,6 +173,14 @@ static size_t put_candidates(struct problems *p, const struct partition_state *s
 		            has_directory(p, state, wire_at32(ids, i)) ? ""
 		                                                       : ", its directory is lost");
 	return count;
+}
+
+/* The list from which Kafka would elect. */
+static enum partition_array candidates_of(const struct partition_state *state)
+{
+	return state->arrays[PARTITION_ISR].size   ? PARTITION_ISR
+	       : state->arrays[PARTITION_ELR].size ? PARTITION_ELR
+	                                           : PARTITION_LAST_KNOWN_ELR;
 }
 
 static bool any_usable(const struct problems *p, const struct partition_state *state,
@@ -187,14 +219,20 @@ static struct kmeta_bytes problem_path(struct problems *p)
 	return kmeta_buffer_bytes(&p->path);
 }
 
+/*
+ * Kafka elects a replica as soon as its broker is unfenced, unless its directory is missing. So one
+ * that could lead but does not has come to another directory, and may be empty.
+ */
+static bool is_passed_over(const struct problems *p, const struct suspect *s)
+{
+	return s->health & HEALTH_LEADERLESS && any_usable(p, &s->state, candidates_of(&s->state));
+}
+
 static void say_no_leader(struct problems *p, const struct suspect *s)
 {
 	const struct kmeta_bytes isr = s->state.arrays[PARTITION_ISR],
 				 elr = s->state.arrays[PARTITION_ELR],
 				 last = s->state.arrays[PARTITION_LAST_KNOWN_ELR];
-
-	const bool usable =
-		any_usable(p, &s->state, PARTITION_ISR) || any_usable(p, &s->state, PARTITION_ELR);
 
 	problem_say(p, "no leader; ");
 	if (isr.size || elr.size) {
@@ -207,16 +245,14 @@ static void say_no_leader(struct problems *p, const struct suspect *s)
 	} else {
 		problem_say(p, "ISR and ELR are empty: no replica is sure to have all records");
 	}
-	if (!usable)
-		put_unclean_candidates(p, &s->state);
-	if (usable) {
-		problem_put_tool(p, "kafka-leader-election.sh");
-		problem_command(p, " --election-type preferred --topic ");
-		kmeta_shell_word(&p->command, topic_name(s->partition->topic));
-		problem_command(p, " --partition %d", s->partition->id);
+	if (is_passed_over(p, s)) {
+		problem_say(p, "; Kafka has passed it over, so its replica may be empty");
+		problem_next(
+			p, "elect no replica before you have seen that its folder has the records");
 	} else {
-		problem_put_own(p, "kmeta history", problem_path(p));
+		put_unclean_candidates(p, &s->state);
 	}
+	problem_put_own(p, "kmeta history", problem_path(p));
 }
 
 static void say_leader_offline(struct problems *p, const struct suspect *s)
@@ -330,24 +366,50 @@ static void say_reassignment(struct problems *p, const struct suspect *s)
 	problem_command(p, " --list");
 }
 
+static void put_loss(struct problems *p, const struct since_loss *loss, enum record_loss kind)
+{
+	problem_say(p, "broker %d ", loss->broker);
+	if (kind == RECORDS_OF_EMPTY_BROKER) {
+		problem_say(p, "was the last in sync, and came back with none of its log "
+		               "directories: its records are lost");
+	} else if (record_loss_is_return(kind)) {
+		problem_say(
+			p,
+			"was the %s, and is back after what Kafka takes for a crash: it may lack records that it "
+			"had not flushed",
+			kind == RECORDS_OF_ONLY_REPLICA ? "only replica" : "last leader");
+	} else {
+		problem_say(p, "%s although it was not in sync; the ISR was [",
+		            kind == RECORDS_OF_STALE_ISR ? "became the ISR" : "was elected");
+		for (size_t i = 0; i < loss->isr_count; i++)
+			problem_say(p, "%s%d", i ? "," : "", loss->isr[i]);
+		problem_say(p, "]: records of other replicas may be lost");
+	}
+}
+
 static void say_unclean(struct problems *p, const struct suspect *s)
 {
-	const struct unclean_election *unclean = s->known ? s->known->unclean : NULL;
+	const struct since_loss *unclean = s->known ? s->known->unclean : NULL;
 
 	if (unclean) {
-		problem_say(p, "broker %d was elected although it was not in sync; the ISR was [",
-		            unclean->leader);
-		for (size_t i = 0; i < unclean->isr_count; i++)
-			problem_say(p, "%s%d", i ? "," : "", unclean->isr[i]);
-		problem_say(p, "]: records of other replicas may be lost%s",
-		            s->state.recovery_state == RECOVERING ? "; it is still recovering"
-		                                                  : "");
+		put_loss(p, unclean, s->known->lost ? RECORDS_OF_UNCLEAN_LEADER : unclean->kind);
+		if (s->state.recovery_state == RECOVERING)
+			problem_say(p, "; it is still recovering");
 	} else {
 		problem_say(p, "it is still recovering from the election of a leader that was not "
 		               "in sync: records may be lost");
 	}
 	problem_next(p, "see when it happened, and check the topic for lost records");
 	problem_put_own(p, "kmeta history --unclean", problem_path(p));
+}
+
+static void say_lost(struct problems *p, const struct suspect *s)
+{
+	put_loss(p, s->known->lost, s->known->lost->kind);
+	problem_next(
+		p,
+		"keep the partition's folders of all replicas, and check the topic for lost records");
+	problem_put_own(p, "kmeta history", problem_path(p));
 }
 
 /* ---- since when ---- */
@@ -417,6 +479,12 @@ static struct since_mark since_unclean(struct problems *p, const struct suspect 
 	                                     : (struct since_mark){ .offset = SINCE_BEFORE };
 }
 
+static struct since_mark since_lost(struct problems *p, const struct suspect *s)
+{
+	(void)p;
+	return s->known->lost->at;
+}
+
 /* ---- causes ---- */
 
 static struct blame blame_replica(const struct problems *p, const struct partition_state *state,
@@ -437,14 +505,8 @@ static struct blame blame_replica(const struct problems *p, const struct partiti
 
 static bool awaits_candidate(const struct suspect *s, struct blame replica)
 {
-	const struct kmeta_bytes isr = s->state.arrays[PARTITION_ISR],
-				 elr = s->state.arrays[PARTITION_ELR],
-				 last = s->state.arrays[PARTITION_LAST_KNOWN_ELR];
-
-	return replica.kind != BLAME_LAG && wire_has32(isr.size   ? isr
-	                                               : elr.size ? elr
-	                                                          : last,
-	                                               replica.id);
+	return replica.kind != BLAME_LAG &&
+	       wire_has32(s->state.arrays[candidates_of(&s->state)], replica.id);
 }
 
 static bool awaits_leader(const struct suspect *s, struct blame replica)
@@ -503,7 +565,7 @@ const struct problem_rule problem_NO_LEADER = {
 	.one = "has no leader",
 	.many = "have no leader",
 	.is_of_isr = true,
-	.counts_only_replicas = true,
+	.is_of_only_replica = has_one_replica,
 	.cause = "All replicas that are sure to have every record are on brokers that are "
 		 "down, or in log directories that are lost. Kafka waits for one of them.",
 	.advice = "Start one of the brokers that may lead, with its old disk. Only if none "
@@ -606,12 +668,24 @@ const struct problem_rule problem_UNCLEAN_ELECTION = {
 	.has = has_unclean_election,
 	.say = say_unclean,
 	.since = since_unclean,
-	.counts_only_replicas = true,
+	.is_of_only_replica = is_only_replica_back,
 	.cause = "No replica in sync was available, and unclean.leader.election.enable or a "
-		 "person let another one lead. The other replicas cut their logs to match it.",
+		 "person let another one lead, or Kafka elected the last leader after its crash. "
+		 "The other replicas cut their logs to match it.",
 	.advice = "See with kmeta history --unclean when it happened, and check the topic for "
 		  "lost records. Copy the partition's folder from the former leader before its "
 		  "broker starts again.",
+};
+
+const struct problem_rule problem_RECORDS_LOST = {
+	.has = has_lost_records,
+	.say = say_lost,
+	.since = since_lost,
+	.cause = "The last replica in sync came back with new log directories, or a cancelled "
+		 "reassignment made one that was behind the ISR. Kafka elects it as if it had all "
+		 "records, and the other replicas cut their logs to match it.",
+	.advice = "Copy the partition's folder from the other replicas and from the old disk "
+		  "before another broker starts. Check the topic for lost records.",
 };
 
 /* ---- all partitions ---- */
@@ -646,7 +720,7 @@ static bool has_problem(const struct problems *p, const struct suspect *s, size_
 {
 	const struct problem_rule *rule = p->rules[code];
 
-	if (!rule->has || !rule->has(p, s))
+	if (!rule->has(p, s))
 		return false;
 	for (size_t worse = 0; rule->is_of_isr && worse < code; worse++)
 		if (p->rules[worse]->is_of_isr && p->rules[worse]->has(p, s))
@@ -661,8 +735,9 @@ static bool judge(struct problems *p, const struct partition *partition)
 	bool any = false;
 
 	examine_partition(p, partition, &s);
+	p->has_doubtful_candidate |= is_passed_over(p, &s);
 	for (size_t code = 0; code < p->codes; code++)
-		if (has_problem(p, &s, code))
+		if (p->rules[code]->has && has_problem(p, &s, code))
 			any = p->partitions_have[code] = true;
 	return any;
 }
@@ -700,8 +775,8 @@ static bool tell_if_partition_has(struct problems *p, const struct partition *pa
 	if (!has_problem(p, &s, p->code))
 		return true;
 	is_wanted = problem_begin_for(p, blame_partition(p, &s));
-	if (p->cause && rule->counts_only_replicas)
-		p->cause->only_replicas += partition->counts[PARTITION_REPLICAS] == 1;
+	if (p->cause && rule->is_of_only_replica)
+		p->cause->only_replicas += rule->is_of_only_replica(p, &s);
 	if (!is_wanted)
 		return true;
 	if (!snapshot_partition(&p->snapshot, partition, &entity))

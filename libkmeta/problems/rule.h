@@ -29,8 +29,8 @@ struct problem_rule {
 	/* A partition has only the first such problem, since the others follow from it. */
 	bool is_of_isr;
 
-	/* Its cause tells whether the partitions have only one replica. */
-	bool counts_only_replicas;
+	/* True if it is due to a partition's only replica, which its cause tells. May be NULL. */
+	bool (*is_of_only_replica)(const struct problems *p, const struct suspect *s);
 
 	/* For kmeta-verify --explain: how it comes about, and what to do. */
 	const char *cause, *advice;

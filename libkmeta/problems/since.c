@@ -18,7 +18,8 @@ struct before {
 	const struct topic *topic; /* NULL: no existing partition */
 	int32_t id;
 	unsigned troubles;
-	struct kmeta_buffer copy; /* empty unless the record may be an unclean election */
+	struct kmeta_buffer copy; /* empty unless the record may lose records */
+	bool knows_isr;           /* of the copy */
 };
 
 /* The last change of another entity. */
@@ -76,17 +77,16 @@ const struct since_partition *since_partition(const struct since *since,
 	return known_partition(since, partition);
 }
 
-static size_t unclean_size(size_t isr_count)
+static size_t loss_size(size_t isr_count)
 {
-	return sizeof(struct unclean_election) + isr_count * sizeof(int32_t);
+	return sizeof(struct since_loss) + isr_count * sizeof(int32_t);
 }
 
-static void drop_unclean(struct since *since, struct since_partition *partition)
+static void replace_loss(struct since *since, struct since_loss **place, struct since_loss *by)
 {
-	if (partition->unclean)
-		pool_put(&since->pool, partition->unclean,
-		         unclean_size(partition->unclean->isr_count));
-	partition->unclean = NULL;
+	if (*place)
+		pool_put(&since->pool, *place, loss_size((*place)->isr_count));
+	*place = by;
 }
 
 static bool drop_partition(struct since *since, const struct partition *partition)
@@ -95,7 +95,8 @@ static bool drop_partition(struct since *since, const struct partition *partitio
 
 	if (!known || !image_set_note(since->image, partition, NULL))
 		return !known;
-	drop_unclean(since, known);
+	replace_loss(since, &known->unclean, NULL);
+	replace_loss(since, &known->lost, NULL);
 	pool_put(&since->pool, known, sizeof(*known));
 	return true;
 }
@@ -123,6 +124,64 @@ static bool forget_topic(struct since *since, const struct topic *topic)
 	return true;
 }
 
+/* ---- partitions: lost records ---- */
+
+/* Notes a loss, with the ISR from before it. False: out of memory. */
+static bool note_loss(struct since *since, const struct partition *now,
+                      const struct since_loss *loss, struct kmeta_bytes isr)
+{
+	const size_t count = isr.size / sizeof(int32_t);
+	struct since_partition *known = known_partition(since, now);
+	struct since_loss *kept;
+
+	known = known ? known : add_partition(since, now);
+	kept = known ? pool_get(&since->pool, loss_size(count)) : NULL;
+	if (!kept)
+		return false;
+	*kept = *loss;
+	kept->isr_count = count;
+	for (size_t i = 0; i < count; i++)
+		kept->isr[i] = wire_at32(isr, i);
+	/* A later crash must not make an earlier election look harmless. */
+	if (record_loss_is_election(loss->kind) && known->unclean &&
+	    known->unclean->kind > loss->kind) {
+		replace_loss(since, &known->lost, known->unclean);
+		known->unclean = NULL;
+	}
+	replace_loss(since, record_loss_is_election(loss->kind) ? &known->unclean : &known->lost,
+	             kept);
+	return true;
+}
+
+static bool note_change(struct since *since, const struct partition *now, struct since_mark here)
+{
+	const struct partition *was = partition_kept(&since->was.copy);
+	struct since_loss loss = { .at = here,
+		                   .kind = record_loss_of_change(was, now, since->was.knows_isr),
+		                   .broker = now->leader };
+
+	if (loss.kind == RECORDS_OF_STALE_ISR)
+		loss.broker = wire_at32(partition_numbers(now, PARTITION_ISR), 0);
+	return !loss.kind || note_loss(since, now, &loss, partition_numbers(was, PARTITION_ISR));
+}
+
+/* The former registration, if there is one, is in since->fields. */
+static bool note_registration(struct since *since, const struct replay *r)
+{
+	const struct since_loss loss = { .at = { r->record->offset, r->record->timestamp },
+		                         .kind = RECORDS_OF_EMPTY_BROKER,
+		                         .broker = (int32_t)rule_integer(r, "brokerId", -1) };
+	struct emptied_partitions emptied = { .image = since->image,
+		                              .former = since->fenced < 0 ? NULL : &since->fields,
+		                              .present = r->fields };
+	const struct partition *p;
+
+	while ((p = emptied_partitions_next(&emptied)) != NULL)
+		if (!note_loss(since, p, &loss, (struct kmeta_bytes){ 0 }))
+			return false;
+	return true;
+}
+
 /* ---- the record: before ---- */
 
 static bool see_partition(struct since *since, const struct replay *r)
@@ -130,8 +189,7 @@ static bool see_partition(struct since *since, const struct replay *r)
 	const struct partition_record *record = r->partition;
 	struct before *was = &since->was;
 	const struct partition *partition;
-	const struct partition elected = { .leader = record->state.leader,
-		                           .recovery_state = record->state.recovery_state > 0 };
+	uint8_t key[PARTIAL_KEY];
 
 	was->topic = replay_topic(r);
 	if (!was->topic)
@@ -140,9 +198,13 @@ static bool see_partition(struct since *since, const struct replay *r)
 	partition = image_partition(since->image, was->topic, was->id);
 	was->troubles = partition ? partition_troubles(r->image, partition) : 0;
 	was->copy.size = 0;
-	return !partition || elected.leader < 0 ||
-	       !partition_elected_unclean(partition, &elected, true) ||
-	       partition_keep(&was->copy, partition);
+	if (!partition ||
+	    !record_loss_is_possible(partition, record->state.leader, record->state.recovery_state,
+	                             record->state.arrays[PARTITION_ISR]))
+		return true;
+	was->knows_isr = record_loss_knows_isr(partial_unknown(
+		r->image, KMETA_PARTITION, partial_key(key, was->topic->id, was->id)));
+	return partition_keep(&was->copy, partition);
 }
 
 /* Returns whether the broker is fenced. -1: it is not registered. */
@@ -218,28 +280,13 @@ static enum kmeta_status since_before_record(void *context, const struct replay 
 	default:
 		if (item_key(since, record, fields, &kind) && kind == KMETA_BROKER)
 			since->fenced = see_broker(since);
+		if (record->type == KMETA_REGISTER_BROKER_RECORD && !note_registration(since, r))
+			return finding_memory(r->why);
 		return since->key.failed ? finding_memory(r->why) : KMETA_OK;
 	}
 }
 
 /* ---- the record: after ---- */
-
-static bool note_unclean(struct since *since, struct since_partition *partition,
-                         const struct partition *was, int32_t leader, struct since_mark here)
-{
-	const struct kmeta_bytes isr = partition_numbers(was, PARTITION_ISR);
-	const size_t count = was->counts[PARTITION_ISR];
-	struct unclean_election *unclean = pool_get(&since->pool, unclean_size(count));
-
-	if (!unclean)
-		return false;
-	drop_unclean(since, partition);
-	*unclean = (struct unclean_election){ .at = here, .leader = leader, .isr_count = count };
-	for (size_t i = 0; i < count; i++)
-		unclean->isr[i] = (int32_t)wire_get32(isr.data + i * sizeof(int32_t));
-	partition->unclean = unclean;
-	return true;
-}
 
 static bool note_partition(struct since *since, struct since_mark here)
 {
@@ -247,14 +294,14 @@ static bool note_partition(struct since *since, struct since_mark here)
 	const struct partition *now = image_partition(since->image, was->topic, was->id);
 	const unsigned is = now ? partition_troubles(since->image, now) : 0,
 		       begun = is & ~was->troubles;
-	const struct partition *copy = partition_kept(&was->copy);
-	const bool unclean = now && copy && partition_elected_unclean(copy, now, true);
 	struct since_partition *partition;
 
-	if (!now || (!is && !was->troubles && !unclean))
+	if (now && was->copy.size && !note_change(since, now, here))
+		return false;
+	if (!now || (!is && !was->troubles))
 		return true;
 	partition = known_partition(since, now);
-	if (!partition && (is || unclean)) {
+	if (!partition && is) {
 		partition = add_partition(since, now);
 		if (!partition)
 			return false;
@@ -265,9 +312,7 @@ static bool note_partition(struct since *since, struct since_mark here)
 		partition->marks[__builtin_ctz(left)] = here;
 	if (is >> TROUBLE_REASSIGNING & 1)
 		partition->moved = here;
-	if (unclean && !note_unclean(since, partition, copy, now->leader, here))
-		return false;
-	return is || partition->unclean || drop_partition(since, now);
+	return is || partition->unclean || partition->lost || drop_partition(since, now);
 }
 
 struct wanted_item {

@@ -7,7 +7,7 @@
 #define KMETA_PROBLEMS_SINCE_H
 
 #include "log/splice.h"
-#include "state/image.h"
+#include "state/record_loss.h"
 
 /*
  * The record that began a problem. Offset SINCE_BEFORE: it began before the first watched record.
@@ -29,10 +29,11 @@ enum partition_trouble {
 	TROUBLES
 };
 
-/* The last election of a leader that was neither in the ISR nor in the ELR. */
-struct unclean_election {
+/* A record by which a partition may have lost records. */
+struct since_loss {
 	struct since_mark at;
-	int32_t leader;
+	enum record_loss kind;
+	int32_t broker; /* that lacks them */
 	size_t isr_count;
 	int32_t isr[]; /* before it */
 };
@@ -40,8 +41,9 @@ struct unclean_election {
 struct since_partition {
 	struct partition_note note;
 	struct since_mark marks[TROUBLES];
-	struct since_mark moved;          /* the last change during a reassignment */
-	struct unclean_election *unclean; /* NULL: none */
+	struct since_mark moved; /* the last change during a reassignment */
+	/* The last unclean election, and the last loss that it does not stand for. NULL: none. */
+	struct since_loss *unclean, *lost;
 };
 
 /* The number of NO_OP records, and the longest time without any record in one epoch. */

@@ -29,6 +29,11 @@ static size_t count_of_ids(const struct kmeta_entity *entity, const char *name)
 	return field ? field->value.bytes.size / sizeof(int32_t) : 0;
 }
 
+static size_t setting_of(const struct kmeta_image *image, const struct kmeta_entity *entity)
+{
+	return health_setting(image, image_topic_named(image, entity->topic_name));
+}
+
 static unsigned health_of_isr(const struct kmeta_image *image, const struct kmeta_entity *entity,
                               unsigned wanted)
 {
@@ -40,9 +45,7 @@ static unsigned health_of_isr(const struct kmeta_image *image, const struct kmet
 	if (health_is_under_replicated(isr, replicas, count_of_ids(entity, "addingReplicas")))
 		health |= HEALTH_UNDER_REPLICATED;
 	if (wanted & HEALTH_UNDER_MIN_ISR &&
-	    isr < health_min_isr(
-			  health_setting(image, image_topic_named(image, entity->topic_name)),
-			  replicas))
+	    isr < health_min_isr(setting_of(image, entity), replicas))
 		health |= HEALTH_UNDER_MIN_ISR;
 	return health;
 }
@@ -60,4 +63,21 @@ unsigned health_of_entity(const struct kmeta_image *image, const struct kmeta_en
 	    (count_of_ids(entity, "addingReplicas") || count_of_ids(entity, "removingReplicas")))
 		health |= HEALTH_REASSIGNING;
 	return health & wanted & ~health_left_open(entity->unknown);
+}
+
+static bool knows_isr(const struct kmeta_entity *entity)
+{
+	return !(health_left_open(entity->unknown) & HEALTH_UNDER_MIN_ISR);
+}
+
+bool health_is_listed_under_min_isr(const struct kmeta_image *image,
+                                    const struct kmeta_entity *entity)
+{
+	return health_of_entity(image, entity, HEALTH_LEADERLESS) ||
+	       (knows_isr(entity) && count_of_ids(entity, "isr") < setting_of(image, entity));
+}
+
+bool health_is_listed_at_min_isr(const struct kmeta_image *image, const struct kmeta_entity *entity)
+{
+	return knows_isr(entity) && count_of_ids(entity, "isr") == setting_of(image, entity);
 }

@@ -61,13 +61,18 @@ static inline unsigned health_unknown(bool leader_is_unknown, bool isr_is_unknow
 /* Kafka's DirectoryId reserves 0 for MIGRATING, 1 for UNASSIGNED and 2 for LOST. */
 enum { DIRECTORY_LOST = 2 };
 
+static inline bool health_is_reserved_directory(const uint8_t *id)
+{
+	return !wire_get64(id) && wire_get64(id + 8) <= DIRECTORY_LOST;
+}
+
 /*
  * As Kafka's DirectoryId.isOnline(). A broker without directories has an older release, which did
  * not register them. "id" NULL: the partition names none.
  */
 static inline bool health_has_directory(struct kmeta_bytes online, const uint8_t *id)
 {
-	if (id && !wire_get64(id) && wire_get64(id + 8) <= DIRECTORY_LOST)
+	if (id && health_is_reserved_directory(id))
 		return wire_get64(id + 8) != DIRECTORY_LOST;
 	for (size_t at = 0; id && at + IMAGE_ID <= online.size; at += IMAGE_ID)
 		if (!memcmp(online.data + at, id, IMAGE_ID))
@@ -81,5 +86,14 @@ unsigned health_of_partition(const struct kmeta_image *image, const struct parti
 /* The same for its entity. Looks only at the fields that the "wanted" bits need. */
 unsigned health_of_entity(const struct kmeta_image *image, const struct kmeta_entity *entity,
                           unsigned wanted);
+
+/*
+ * As kafka-topics lists partitions (TopicCommand.PartitionDescription). Unlike a broker, it counts
+ * those without a leader as under the minimum, and does not lower that to the number of replicas.
+ */
+bool health_is_listed_under_min_isr(const struct kmeta_image *image,
+                                    const struct kmeta_entity *entity);
+bool health_is_listed_at_min_isr(const struct kmeta_image *image,
+                                 const struct kmeta_entity *entity);
 
 #endif

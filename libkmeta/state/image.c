@@ -433,7 +433,8 @@ void image_key_number(struct kmeta_buffer *out, int64_t number)
 	buffer_add(out, &key, sizeof(key));
 }
 
-bool image_has_node(const struct kmeta_image *image, enum kmeta_entity_kind kind, int32_t id)
+const struct item *image_node(const struct kmeta_image *image, enum kmeta_entity_kind kind,
+                              int32_t id)
 {
 	const uint64_t key = key_of_number(id);
 

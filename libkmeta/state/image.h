@@ -93,6 +93,7 @@ struct resource {
 struct item {
 	enum kmeta_entity_kind kind;
 	uint32_t key_size, value_size;
+	bool was_emptied; /* a broker that has registered with none of its former directories */
 	uint8_t *value;
 	struct resource *resource; /* of a config */
 	struct item *next;
@@ -140,6 +141,19 @@ struct changes_filter {
 	bool only_printed; /* changes of partitions are only printed: see kmeta_history_options */
 };
 
+/* The last elections of a controller that followed each other closely. */
+struct election_run {
+	int64_t count, first_offset, first_time, last_time;
+};
+
+/* A rolling restart of the voters takes fewer. */
+static inline bool election_run_is_storm(const struct election_run *run)
+{
+	enum { MANY = 10 };
+
+	return run->count >= MANY;
+}
+
 struct kmeta_image {
 	struct pool pool;
 	struct directory_ids *directory_ids;
@@ -157,6 +171,7 @@ struct kmeta_image {
 	int64_t base_bytes;       /* bytes of batches since then */
 	bool has_base;            /* "base" is the end of a checkpoint */
 	struct kmeta_quorum quorum;
+	struct election_run elections;
 	struct kmeta_buffer voters;   /* the ids of the voters, as int32_t */
 	struct kmeta_buffer electors; /* the same from the last LEADER_CHANGE */
 	struct kmeta_buffer scratch, directories, cordoned;
@@ -276,14 +291,6 @@ bool partition_same_directories(const struct partition *a, const struct partitio
 /* True if two partitions of topics with the same id are equal. */
 bool partition_same(const struct partition *a, const struct partition *b);
 
-/*
- * True if the partition has a new leader that was in neither ISR nor ELR, or if the controller set
- * the recovery state with it. It also sets that if a replica in the ELR was not shut down cleanly.
- * "knows_isr": ISR and ELR of "before" are known.
- */
-bool partition_elected_unclean(const struct partition *before, const struct partition *after,
-                               bool knows_isr);
-
 void image_drop_partitions(struct kmeta_image *image, struct topic *topic);
 /* Its size in bytes, with the data after the struct. */
 size_t partition_size(const struct partition *partition);
@@ -337,8 +344,15 @@ struct resource *image_resource(const struct kmeta_image *image, int64_t type,
 struct item *image_item(const struct kmeta_image *image, enum kmeta_entity_kind kind,
                         struct kmeta_bytes key);
 
-/* True if the state has this node as a KMETA_BROKER, a KMETA_CONTROLLER or a KMETA_VOTER. */
-bool image_has_node(const struct kmeta_image *image, enum kmeta_entity_kind kind, int32_t id);
+/* Returns a KMETA_BROKER, a KMETA_CONTROLLER or a KMETA_VOTER. NULL: the state has none. */
+const struct item *image_node(const struct kmeta_image *image, enum kmeta_entity_kind kind,
+                              int32_t id);
+
+static inline bool image_has_node(const struct kmeta_image *image, enum kmeta_entity_kind kind,
+                                  int32_t id)
+{
+	return image_node(image, kind, id);
+}
 
 /* True for a registered controller or a voter. Either may have dynamic settings of its own. */
 bool image_has_controller(const struct kmeta_image *image, int32_t id);

@@ -195,17 +195,6 @@ bool partition_same(const struct partition *a, const struct partition *b)
 	               partition_size(a) - sizeof(*a) - directories_a);
 }
 
-bool partition_elected_unclean(const struct partition *before, const struct partition *after,
-                               bool knows_isr)
-{
-	const int32_t leader = after->leader;
-
-	return leader != NO_LEADER && leader != before->leader &&
-	       ((after->recovery_state && !before->recovery_state) ||
-	        (knows_isr && !wire_has32(partition_numbers(before, PARTITION_ISR), leader) &&
-	         !wire_has32(partition_numbers(before, PARTITION_ELR), leader)));
-}
-
 static void pack_numbers(struct partition *partition, const struct partition_state *state)
 {
 	partition->leader = state->leader;

@@ -9,6 +9,7 @@
 #include "record/kind.h"
 #include "state/javamap.h"
 #include "state/partial.h"
+#include "state/record_loss.h"
 #include "state/rules.h"
 
 /* ---- brokers ---- */
@@ -90,19 +91,31 @@ static bool know_broker(struct replay *r)
 	       partial_set(r->image, KMETA_BROKER, kmeta_buffer_bytes(scratch), 0);
 }
 
-enum kmeta_status rule_put_registration(struct replay *r)
-{
-	image_note_software(r->image, r->fields);
-	if (!rule_copy_fields(r) || !know_broker(r))
-		return finding_memory(r->why);
-	return put_in_order(r, r->kind, &r->image->fields);
-}
-
 static enum kmeta_status reread(struct replay *r, const struct item *item)
 {
 	return encode_reread(kind_newest_schema(item->kind),
 	                     (struct kmeta_bytes){ item->value, item->value_size },
 	                     &r->image->fields, r->why);
+}
+
+static enum kmeta_status note_emptied(struct replay *r)
+{
+	struct item *broker = r->kind == KMETA_BROKER ? rule_named_item(r, KMETA_BROKER) : NULL;
+	const enum kmeta_status status = broker ? reread(r, broker) : KMETA_OK;
+
+	if (broker && status == KMETA_OK)
+		broker->was_emptied |= broker_registers_emptied(&r->image->fields, r->fields);
+	return status;
+}
+
+enum kmeta_status rule_put_registration(struct replay *r)
+{
+	if (note_emptied(r) != KMETA_OK)
+		return KMETA_FAILED;
+	image_note_software(r->image, r->fields);
+	if (!rule_copy_fields(r) || !know_broker(r))
+		return finding_memory(r->why);
+	return put_in_order(r, r->kind, &r->image->fields);
 }
 
 enum kmeta_status rule_drop_broker(struct replay *r)

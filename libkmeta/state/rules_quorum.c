@@ -70,6 +70,18 @@ static enum kmeta_status put_electors(struct replay *r)
 
 /* ---- control records ---- */
 
+static void note_election(struct election_run *run, const struct kmeta_record *record)
+{
+	enum { CLOSE = 30 * 1000 };
+
+	if (record->timestamp < 0)
+		return;
+	if (!run->count || record->timestamp - run->last_time > CLOSE)
+		*run = (struct election_run){ 0, record->offset, record->timestamp, 0 };
+	run->count++;
+	run->last_time = record->timestamp;
+}
+
 enum kmeta_status rule_control(struct replay *r)
 {
 	struct kmeta_quorum *quorum = &r->image->quorum;
@@ -78,6 +90,7 @@ enum kmeta_status rule_control(struct replay *r)
 	if (!strcmp(r->fields->schema->name, "LEADER_CHANGE")) {
 		quorum->leader = (int32_t)rule_integer(r, "leaderId", -1);
 		quorum->leader_epoch = r->batch ? r->batch->epoch : -1;
+		note_election(&r->image->elections, r->record);
 		return put_electors(r);
 	} else if (r->record->type == KMETA_CONTROL_KRAFT_VERSION) {
 		quorum->kraft_version = (int32_t)rule_integer(r, "kRaftVersion", -1);

@@ -627,11 +627,12 @@ def change_replicas():
     """More replicas, fewer, and the same ones in another order."""
     began, ended = ask(f'assign-topic sized {A},{B}\n')
     did('topic-made', about='topics/sized', at=began, until=ended, partitions=1)
-    for replicas, events in (([A, B, C], ('begun', 'done')), ([B, C, A], ('done',)), ([B, C], ('done',))):
+    begun, done = 'reassignment-begun', 'reassignment-done'
+    for replicas, events in (([A, B, C], (begun, done)), ([B, C, A], ('replicas-reordered',)), ([B, C], (done,))):
         began, ended = ask(f'reassign sized 0 {",".join(map(str, replicas))}\n')
         settle(lambda state: state['sized', 0][1] == replicas)  # noqa: B023 (it is called at once)
         for event in events:
-            did(f'reassignment-{event}', about='topics/sized/0', at=began, until=time.time(), partitions=1)
+            did(event, about='topics/sized/0', at=began, until=time.time(), partitions=1)
         time.sleep(2)
 
 
