@@ -55,7 +55,10 @@ void kmeta_event_json(struct kmeta_buffer *out, const struct kmeta_story_event *
 	TEXT(out, ",\"about\":");
 	kmeta_string_json(out, e->about);
 	TEXT(out, ",\"detail\":");
-	kmeta_string_json(out, e->detail);
+	if (*e->detail)
+		kmeta_string_json(out, e->detail);
+	else
+		TEXT(out, "\"\""); /* as for most events */
 	if (e->effects.partitions)
 		put_effects(out, &e->effects);
 	if (e->after >= 0) {
