@@ -135,7 +135,7 @@ net    := packet errors requests responses secrets providers jaas settings waiti
           quorum quorum_start quorum_log quorum_checkpoint quorum_status
 print  := scalar secret timestamp time_hint address needle topics color text_words text_strings text_values text vocabulary subject json dumplog quick_json quick_text filter filter_look printer matcher shell_path entity names arrow_stream \
           arrow_fields arrow
-state  := directory_ids javamap partitions pending image settings partition_record partial health kept_tags snapshot walk list checkpoint rules \
+state  := directory_ids javamap partitions pending image settings partition_record partial health record_loss kept_tags snapshot walk list checkpoint rules \
           rules_broker rules_quorum rules_topic replay expect query block ahead steps load rejoin document digest record_needs
 changes := diff partition_change difference changes targets history
 problems := since since_load local_voters causes problem brokers cures problems_partition problems_config problems_log problems_cluster problems

@@ -37,16 +37,18 @@ static const struct command_option history_options[] = {
 	  .excludes = "brokers" },
 	{ .name = "elections",
 	  .help = "every change of a partition's leader",
-	  .manual = "Only changes of a partition's leader. `unclean` marks those that lost data. "
-	            "Without an *ENTITY*: of all partitions.",
+	  .manual =
+	          "Only changes of a partition's leader. `unclean` marks those that may have lost records. "
+	          "Without an *ENTITY*: of all partitions.",
 	  TO_FLAG(struct history, elections),
 	  .excludes = "leaders brokers" },
 	{ .name = "unclean",
-	  .help = "only elections that lost data",
+	  .help = "only elections that may have lost records",
 	  .manual =
 	          "Only elections of a leader that was neither in the ISR nor among the eligible leader "
 	          "replicas, or that the controller marked as unclean by the state `recovering`. "
-	          "Messages that only the old ISR had are lost. Without an *ENTITY*: of all partitions.",
+	          "The end of a reassignment is none. The last leader that is back after a crash is one, "
+	          "but lacks only what it had not flushed. Without an *ENTITY*: of all partitions.",
 	  TO_FLAG(struct history, unclean),
 	  .excludes = "leaders brokers" },
 	{ .letter = 'n',

@@ -102,7 +102,7 @@ static const struct command_option image_options[] = {
 	            "or else 1. Settings in a broker's properties file, or in the configuration of "
 	            "a single broker, are not considered. The minimum is never above the number of "
 	            "replicas: brokers of 4.3 take records with acks=all there, although "
-	            "`kafka-topics.sh` lists such a partition. All commands use this rule.",
+	            "`kafka-topics.sh` lists such a partition. All other commands use this rule.",
 	  TO_FLAG(struct image, query.under_min_isr) },
 	{ .name = "reassigning",
 	  .help = "only partitions that are being moved",
@@ -224,14 +224,15 @@ static const struct command_option image_options[] = {
 	  TO_FLAG(struct image, query.under_replicated) },
 	{ .name = "under-min-isr-partitions",
 	  .group = GROUP_KAFKA,
-	  .help = "the same as --under-min-isr",
-	  .manual = "The same as `--under-min-isr`.",
-	  TO_FLAG(struct image, query.under_min_isr) },
+	  .help = "only partitions below min.insync.replicas, or without a leader",
+	  .manual = "Unlike `--under-min-isr`, also partitions without a leader, and those with "
+	            "fewer replicas than the minimum.",
+	  TO_FLAG(struct image, under_min_isr) },
 	{ .name = "at-min-isr-partitions",
 	  .group = GROUP_KAFKA,
 	  .help = "only partitions that can lose no in-sync replica",
 	  .manual =
-	          "Only partitions with exactly as many in-sync replicas as the minimum of `--under-min-isr`.",
+	          "Only partitions with exactly as many in-sync replicas as `min.insync.replicas`.",
 	  TO_FLAG(struct image, at_min_isr) },
 	{ .name = "topics-with-overrides",
 	  .group = GROUP_KAFKA,

@@ -81,9 +81,7 @@ void history_put_csv_leader(struct history *h, const struct kmeta_batch *batch,
 /* True if a partition got another leader, or lost or regained one. */
 bool history_is_election(const struct kmeta_change *change);
 
-/*
- * True for the election of a replica that was neither in the ISR nor in the ELR: records are lost.
- */
+/* True for an election that may have lost records. */
 bool history_is_unclean(const struct kmeta_change *change);
 
 /* ---- the newest first ---- */

@@ -32,7 +32,7 @@ struct image {
 	struct kmeta_arrow *arrow;  /* of IMAGE_ARROW */
 	struct kmeta_printer *printer;
 	struct kmeta_query query;
-	bool at_min_isr, with_overrides, excludes_internal;
+	bool under_min_isr, at_min_isr, with_overrides, excludes_internal;
 	bool checkpoints;          /* list these, and load no state */
 	bool takes_names;          /* words are names, as in kmeta brokers DIR 11 */
 	struct option_list topics; /* of --topic */

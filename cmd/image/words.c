@@ -20,7 +20,7 @@ bool image_chooses_partitions(const struct image *i)
 	const struct kmeta_query *q = &i->query;
 
 	return q->leaderless || q->under_replicated || q->under_min_isr || q->reassigning ||
-	       q->on_broker || q->on_directory || i->at_min_isr;
+	       q->on_broker || q->on_directory || i->under_min_isr || i->at_min_isr;
 }
 
 /* Resources have two parts, and names of users may have slashes. */
@@ -68,18 +68,6 @@ static bool word_matches(const struct image_word *word, const struct kmeta_entit
 	       (entity->kind == KMETA_FEATURE && !strcmp(strchr(path, '/') + 1, word->text));
 }
 
-static bool is_at_min_isr(const struct image *i, const struct kmeta_entity *partition)
-{
-	const size_t isr =
-		kmeta_fields_find(partition->fields, "isr")->value.bytes.size / sizeof(int32_t);
-	const size_t replicas = kmeta_fields_find(partition->fields, "replicas")->value.bytes.size /
-	                        sizeof(int32_t);
-	const struct topic *topic = image_topic_named(i->state, partition->topic_name);
-
-	return !partition->unknown &&
-	       isr == health_min_isr(health_setting(i->state, topic), replicas);
-}
-
 /* The filters that kafka-topics has for topics. They also apply to partitions. */
 static bool is_wanted_topic_name(const struct image *i, const struct kmeta_entity *entity)
 {
@@ -115,7 +103,9 @@ bool image_wants(void *context, const struct kmeta_entity *entity)
 		return false;
 	if (image_chooses_partitions(i) && !kmeta_query_matches(&i->query, i->state, entity))
 		return false;
-	if ((i->at_min_isr && !is_at_min_isr(i, entity)) || !is_wanted_topic_name(i, entity))
+	if ((i->under_min_isr && !health_is_listed_under_min_isr(i->state, entity)) ||
+	    (i->at_min_isr && !health_is_listed_at_min_isr(i->state, entity)) ||
+	    !is_wanted_topic_name(i, entity))
 		return false;
 	if (i->words_count) {
 		i->path.size = 0;

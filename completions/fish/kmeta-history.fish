@@ -12,7 +12,7 @@ complete -c kmeta-history -l since -x -d 'Only changes from this offset or time 
 complete -c kmeta-history -l ignore -x -d 'Ignore these fields, such as partitionEpoch'
 complete -c kmeta-history -n 'not __fish_contains_opt brokers elections unclean' -l leaders -d 'The active controllers, one after another'
 complete -c kmeta-history -n 'not __fish_contains_opt leaders brokers' -l elections -d 'Every change of a partition\'s leader'
-complete -c kmeta-history -n 'not __fish_contains_opt leaders brokers' -l unclean -d 'Only elections that lost data'
+complete -c kmeta-history -n 'not __fish_contains_opt leaders brokers' -l unclean -d 'Only elections that may have lost records'
 complete -c kmeta-history -n 'not __fish_contains_opt tail' -s n -l limit -x -d 'At most N lines'
 complete -c kmeta-history -n 'not __fish_contains_opt -s n limit -s f follow' -l tail -x -d 'Only the last N lines'
 complete -c kmeta-history -n 'not __fish_contains_opt leaders elections unclean' -l brokers -d 'Registrations, fencing and restarts of all brokers'

@@ -736,10 +736,10 @@ enum kmeta_severity { KMETA_NOTE, KMETA_WARNING, KMETA_ERROR };
 	  "Usually the same server still runs, or shuts down. Only the output of Kafka shows this.", \
 	  "Stop the other process, or wait for it. Do not delete .lock: two servers corrupt a directory.") \
 	X(MISSING_PARTITION, ERROR, "missing-partition", \
-	  "a partition had records in this log directory, and its folder or its last segments are gone", \
+	  "a replica that may lead lacks acknowledged records, or its whole folder", \
 	  "A broker makes an empty folder without a word. If it then leads the partition, the other " \
 	  "replicas drop their records to match it.", \
-	  "Put the folder back, or copy that of another replica. If another broker leads it now, just start.") \
+	  "Start nothing yet, and run kmeta on the disks of all nodes. If another replica has the records, a recovery lets that one lead.") \
 	X(ODD_PARTITION_FILE, ERROR, "odd-partition-file", \
 	  "a file in the folder of a partition has the suffix of a segment or index, but no offset in its name", \
 	  "A broker reads an offset from the name of every such file, and exits if there is none.", \

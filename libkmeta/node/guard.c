@@ -128,7 +128,7 @@ static void guard_partition(struct guarding *g, const struct kmeta_image *state,
 	}
 	brokers = partition_numbers(partition, PARTITION_REPLICAS);
 	for (size_t at = 0; at < brokers.size; at += sizeof(int32_t)) {
-		const int32_t broker = (int32_t)wire_get32(brokers.data + at);
+		const int32_t broker = wire_at32(brokers, at);
 
 		if (guard_may_lead(partition, broker))
 			guard_replica(g, partition, broker);

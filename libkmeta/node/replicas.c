@@ -9,6 +9,7 @@
 #include "base/wire.h"
 #include "record/encode.h"
 #include "record/kind.h"
+#include "state/record_loss.h"
 
 /* ---- the list ---- */
 
@@ -149,12 +150,7 @@ void replicas_release(struct replicas *r)
 
 bool partition_lists(const struct partition *partition, enum partition_array array, int32_t id)
 {
-	const struct kmeta_bytes brokers = partition_numbers(partition, array);
-
-	for (size_t at = 0; at < brokers.size; at += sizeof(id))
-		if ((int32_t)wire_get32(brokers.data + at) == id)
-			return true;
-	return false;
+	return wire_has32(partition_numbers(partition, array), id);
 }
 
 bool partition_finds_replica(const struct partition *partition, int32_t id,
@@ -191,53 +187,61 @@ bool directory_is_real(const uint8_t *id)
 	return id && (wire_get64(id) || wire_get64(id + 8) >= 100);
 }
 
-size_t replicas_count_directories(const struct kmeta_image *image, int32_t id)
+/* Returns the ids of the log directories that a broker has registered, in "fields". None before 3.7. */
+static struct kmeta_bytes find_registered(const struct kmeta_image *image, int32_t id,
+                                          struct kmeta_fields *fields)
 {
 	struct kmeta_buffer key = { 0 };
-	struct kmeta_fields fields = { 0 };
 	struct kmeta_finding ignored; /* then it counts as one directory */
 	const struct kmeta_field *directories = NULL;
 	const struct item *item;
-	size_t count;
 
 	image_key_number(&key, id);
 	item = key.failed ? NULL : image_item(image, KMETA_BROKER, kmeta_buffer_bytes(&key));
 	if (item && encode_reread(kind_newest_schema(KMETA_BROKER),
-	                          (struct kmeta_bytes){ item->value, item->value_size }, &fields,
+	                          (struct kmeta_bytes){ item->value, item->value_size }, fields,
 	                          &ignored) == KMETA_OK)
-		directories = kmeta_fields_find(&fields, "logDirs");
-	count = directories ? directories->value.bytes.size / IMAGE_ID : 0;
-	kmeta_fields_release(&fields);
+		directories = kmeta_fields_find(fields, "logDirs");
 	kmeta_buffer_release(&key);
-	return count;
+	return directories ? directories->value.bytes : (struct kmeta_bytes){ 0 };
 }
 
 /* A log alone is a copy, or metadata.log.dir; but beside others, it may be a data directory in use. */
-static bool shows_broker(const struct replicas *r, const struct kmeta_image *image, int32_t id)
+static bool shows_broker(const struct replicas *r, int32_t id, struct kmeta_bytes former)
 {
 	size_t given = 0, with_data = 0, registered = 0, configured = 0;
+	bool is_emptied = true;
 
 	for (size_t n = 0; n < r->disks.count; n++) {
 		const struct disk *disk = r->disks.at[n];
+		const struct kmeta_bytes own = { disk->node.directory_id,
+			                         disk->node.has_directory_id ? IMAGE_ID : 0 };
 
 		if (disk->node.id != id || !replicas_have_disk(r, n))
 			continue;
 		given++;
 		with_data += !disk_is_log_alone(disk);
 		registered += disk_is_log_alone(disk) && disk->in_state.is_registered;
+		is_emptied &= broker_is_emptied(former, own);
 		configured = disk->configured;
 	}
 	return with_data &&
 	       (configured ? given >= configured
-	                   : with_data + registered >= replicas_count_directories(image, id));
+	                   : is_emptied || with_data + registered >= former.size / IMAGE_ID);
 }
 
 bool replicas_find_shown(struct replicas *r, const struct kmeta_image *image)
 {
+	struct kmeta_fields fields = { 0 };
+
 	node_set_release(&r->shown);
-	for (size_t n = 0; image && n < r->disks.count; n++)
-		if (shows_broker(r, image, r->disks.at[n]->node.id))
-			node_set_add(&r->shown, r->disks.at[n]->node.id);
+	for (size_t n = 0; image && n < r->disks.count; n++) {
+		const int32_t id = r->disks.at[n]->node.id;
+
+		if (shows_broker(r, id, find_registered(image, id, &fields)))
+			node_set_add(&r->shown, id);
+	}
+	kmeta_fields_release(&fields);
 	node_set_sort(&r->shown);
 	return !r->shown.ids.failed;
 }

@@ -146,9 +146,6 @@ bool replica_lacks_id(const struct replica *replica);
 /* Sets "shown". False: out of memory. */
 KMETA_CHECKED bool replicas_find_shown(struct replicas *r, const struct kmeta_image *image);
 
-/* 0: the broker has not registered any, as before release 3.7. */
-size_t replicas_count_directories(const struct kmeta_image *image, int32_t id);
-
 /* True if the state gives the partition to the node of the folder, or if that node is unknown. */
 bool replica_is_in(const struct replica *replica, const struct partition *partition);
 

@@ -189,7 +189,7 @@ static bool are_all_replicas_shown(const struct judging *j)
 		const struct kmeta_bytes brokers = partition_numbers(partition, PARTITION_REPLICAS);
 
 		for (size_t at = 0; at < brokers.size; at += sizeof(int32_t))
-			if (!node_set_has(&j->r->shown, (int32_t)wire_get32(brokers.data + at)))
+			if (!node_set_has(&j->r->shown, wire_at32(brokers, at)))
 				return false;
 	}
 	return true;
@@ -284,16 +284,10 @@ static const struct namesake *choose_namesake(const struct judging *j)
 
 /* ---- which folders are used ---- */
 
-/* A broker renames its copy when the move is complete, so the folder that it is made from must be gone. */
-static bool is_abandoned_future(const struct judging *j, const struct replica *replica)
-{
-	const int32_t id = replica->disk->node.id;
-
-	return node_set_has(&j->r->shown, id) &&
-	       (replica->fate != TOPIC_KNOWN || replicas_count_directories(j->image, id));
-}
-
-/* A broker that was down while a partition moved away still has its folder. */
+/*
+ * A broker renames a future folder when the move is complete, so the one that it is made from must be
+ * gone. A broker that was down while a partition moved away still has its folder.
+ */
 static bool may_be_used(const struct judging *j, const struct replica *replica)
 {
 	const enum kmeta_stray suffix = replica->folder->parts.suffix;
@@ -301,7 +295,7 @@ static bool may_be_used(const struct judging *j, const struct replica *replica)
 	if (!replica->is_wanted ||
 	    (replica->disk->is_running && suffix != KMETA_STRAY_NONE &&
 	     suffix != KMETA_STRAY_MARKED) ||
-	    (suffix == KMETA_STRAY_FUTURE && !is_abandoned_future(j, replica)))
+	    (suffix == KMETA_STRAY_FUTURE && !node_set_has(&j->r->shown, replica->disk->node.id)))
 		return false;
 	return j->trust == STATE_DOUBTED || replica->fate != TOPIC_KNOWN ||
 	       replica_is_in(replica, image_partition(j->image, j->topic, replica->partition));

@@ -122,11 +122,6 @@ static struct kmeta_bytes old_brokers(const struct electing *e, enum partition_a
 	return e->old ? partition_numbers(e->old, array) : (struct kmeta_bytes){ 0 };
 }
 
-static int32_t listed_broker_at(struct kmeta_bytes brokers, size_t at)
-{
-	return (int32_t)wire_get32(brokers.data + at);
-}
-
 /* A member of the ISR or of the ELR has all that was committed when the state was current. */
 static bool was_in_sync(const struct electing *e, int32_t broker)
 {
@@ -142,7 +137,7 @@ static bool is_leader_unseen(const struct electing *e, const struct replica *bes
 	bool has_unseen = false;
 
 	for (size_t at = 0; at < brokers.size; at += ID) {
-		const int32_t broker = listed_broker_at(brokers, at);
+		const int32_t broker = wire_at32(brokers, at);
 		const struct replica *copy = copy_on(e, broker);
 
 		if (!was_in_sync(e, broker))
@@ -161,7 +156,7 @@ static bool may_lesser_lead(const struct electing *e, const struct replica *best
 	const struct kmeta_bytes brokers = old_brokers(e, PARTITION_REPLICAS);
 
 	for (size_t at = 0; at < brokers.size; at += ID) {
-		const int32_t broker = listed_broker_at(brokers, at);
+		const int32_t broker = wire_at32(brokers, at);
 		const struct replica *copy = copy_on(e, broker);
 
 		if (!broker_is_kept(e, broker) ||
@@ -242,7 +237,7 @@ static void list_replicas(struct electing *e, const struct partition_state *old,
 	for (const struct replica *at = e->first; at < e->end; at++)
 		added += replaces && is_new_copy(e, at);
 	for (size_t n = 0; n < brokers.size / ID; n++) {
-		const int32_t broker = listed_broker_at(brokers, n * ID);
+		const int32_t broker = wire_at32(brokers, n * ID);
 
 		if (added && !copy_on(e, broker) && !is_unseen(e, broker))
 			added--;
@@ -283,7 +278,7 @@ static void list_isr(struct electing *e, const struct replica *best)
 
 	e->isr.size = 0;
 	for (size_t at = 0; at < brokers.size; at += ID) {
-		const int32_t broker = listed_broker_at(brokers, at);
+		const int32_t broker = wire_at32(brokers, at);
 
 		if (!is_among_best(e, copy_on(e, broker), best))
 			continue;
@@ -322,8 +317,7 @@ static bool has_other_brokers(const struct electing *e, const struct kmeta_buffe
                               enum partition_array array)
 {
 	for (size_t at = 0; at < brokers->size; at += ID)
-		if (!partition_lists(e->old, array,
-		                     listed_broker_at(kmeta_buffer_bytes(brokers), at)))
+		if (!partition_lists(e->old, array, wire_at32(kmeta_buffer_bytes(brokers), at)))
 			return true;
 	return brokers->size != old_brokers(e, array).size;
 }
@@ -348,8 +342,8 @@ static void note_risk(struct electing *e)
 
 	/* An only replica leads, however much it has, unless the partition has moved since. */
 	for (size_t at = 0; at < brokers.size; at += ID)
-		if (brokers.size > ID || !copy_on(e, listed_broker_at(brokers, at)))
-			is_at_risk |= note_unseen(e, listed_broker_at(brokers, at));
+		if (brokers.size > ID || !copy_on(e, wire_at32(brokers, at)))
+			is_at_risk |= note_unseen(e, wire_at32(brokers, at));
 	/* A partition that was made or moved after the state may have a replica on any broker. */
 	if (!e->old || has_other_brokers(e, &e->replicas, PARTITION_REPLICAS))
 		for (size_t n = 0; n < node_set_count(all); n++)
@@ -410,7 +404,7 @@ static void elect_by_disks(struct electing *e, struct partition_state *state,
 	state->given |= 1u << PARTITION_ISR | 1u << PARTITION_ELR | 1u << PARTITION_LAST_KNOWN_ELR;
 	state->arrays[PARTITION_ISR] = kmeta_buffer_bytes(&e->isr);
 	state->arrays[PARTITION_ELR].size = state->arrays[PARTITION_LAST_KNOWN_ELR].size = 0;
-	state->leader = listed_broker_at(state->arrays[PARTITION_ISR], 0);
+	state->leader = wire_at32(state->arrays[PARTITION_ISR], 0);
 }
 
 static void take_new_replicas(struct electing *e, struct partition_state *state)

@@ -283,6 +283,8 @@ def a_directory_that_is_not_given_is_not_checked():
     said = kmeta(*disks)
     assert 'not checked' in said and not any(word in said for word in ('do not start', 'all is well', 'clean:', 'any order'))
     assert 'do not start node 11' in first_line(*disks, node(11, name='second'))
+    made.write_node(Path('replaces-both'), 11, bytes(range(2, 18)))
+    assert 'do not start node 11' in first_line(disks[0], 'replaces-both', disks[2])
 
 
 def a_loss_in_the_past_names_the_node_with_the_records():
