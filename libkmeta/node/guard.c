@@ -127,7 +127,7 @@ static void guard_partition(struct guarding *g, const struct kmeta_image *state,
 		return;
 	}
 	brokers = partition_numbers(partition, PARTITION_REPLICAS);
-	for (size_t at = 0; at < brokers.size; at += sizeof(int32_t)) {
+	for (size_t at = 0; at < brokers.size / sizeof(int32_t); at++) {
 		const int32_t broker = wire_at32(brokers, at);
 
 		if (guard_may_lead(partition, broker))

@@ -188,7 +188,7 @@ static bool are_all_replicas_shown(const struct judging *j)
 	for (size_t slot = 0; (partition = topic_next(j->topic, &slot)) != NULL;) {
 		const struct kmeta_bytes brokers = partition_numbers(partition, PARTITION_REPLICAS);
 
-		for (size_t at = 0; at < brokers.size; at += sizeof(int32_t))
+		for (size_t at = 0; at < brokers.size / sizeof(int32_t); at++)
 			if (!node_set_has(&j->r->shown, wire_at32(brokers, at)))
 				return false;
 	}

@@ -136,7 +136,7 @@ static bool is_leader_unseen(const struct electing *e, const struct replica *bes
 	const struct kmeta_bytes brokers = old_brokers(e, PARTITION_REPLICAS);
 	bool has_unseen = false;
 
-	for (size_t at = 0; at < brokers.size; at += ID) {
+	for (size_t at = 0; at < brokers.size / ID; at++) {
 		const int32_t broker = wire_at32(brokers, at);
 		const struct replica *copy = copy_on(e, broker);
 
@@ -155,7 +155,7 @@ static bool may_lesser_lead(const struct electing *e, const struct replica *best
 {
 	const struct kmeta_bytes brokers = old_brokers(e, PARTITION_REPLICAS);
 
-	for (size_t at = 0; at < brokers.size; at += ID) {
+	for (size_t at = 0; at < brokers.size / ID; at++) {
 		const int32_t broker = wire_at32(brokers, at);
 		const struct replica *copy = copy_on(e, broker);
 
@@ -237,7 +237,7 @@ static void list_replicas(struct electing *e, const struct partition_state *old,
 	for (const struct replica *at = e->first; at < e->end; at++)
 		added += replaces && is_new_copy(e, at);
 	for (size_t n = 0; n < brokers.size / ID; n++) {
-		const int32_t broker = wire_at32(brokers, n * ID);
+		const int32_t broker = wire_at32(brokers, n);
 
 		if (added && !copy_on(e, broker) && !is_unseen(e, broker))
 			added--;
@@ -277,7 +277,7 @@ static void list_isr(struct electing *e, const struct replica *best)
 	int32_t inactive = -1;
 
 	e->isr.size = 0;
-	for (size_t at = 0; at < brokers.size; at += ID) {
+	for (size_t at = 0; at < brokers.size / ID; at++) {
 		const int32_t broker = wire_at32(brokers, at);
 
 		if (!is_among_best(e, copy_on(e, broker), best))
@@ -316,7 +316,7 @@ static void list_partition_name(const struct electing *e, struct name_list *list
 static bool has_other_brokers(const struct electing *e, const struct kmeta_buffer *brokers,
                               enum partition_array array)
 {
-	for (size_t at = 0; at < brokers->size; at += ID)
+	for (size_t at = 0; at < brokers->size / ID; at++)
 		if (!partition_lists(e->old, array, wire_at32(kmeta_buffer_bytes(brokers), at)))
 			return true;
 	return brokers->size != old_brokers(e, array).size;
@@ -341,7 +341,7 @@ static void note_risk(struct electing *e)
 	bool is_at_risk = false;
 
 	/* An only replica leads, however much it has, unless the partition has moved since. */
-	for (size_t at = 0; at < brokers.size; at += ID)
+	for (size_t at = 0; at < brokers.size / ID; at++)
 		if (brokers.size > ID || !copy_on(e, wire_at32(brokers, at)))
 			is_at_risk |= note_unseen(e, wire_at32(brokers, at));
 	/* A partition that was made or moved after the state may have a replica on any broker. */

@@ -36,7 +36,7 @@ events() {
 	"$KMETA_BIN/kmeta-image" -q --problems 172.checkpoint >unwatched || true
 	for answer in watched unwatched; do
 		grep -q "its replica may be empty" $answer
-		grep -q "copy the folders of partitions without leader.*; then start broker 13" $answer
+		grep -q "an empty replica may be elected next.*; if that finds no risk, start broker 13" $answer
 		run -1 grep kafka-leader-election $answer
 	done
 }
