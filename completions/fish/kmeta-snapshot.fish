@@ -36,7 +36,7 @@ complete -c kmeta-snapshot -l no-hold -d 'Let retention and the cleaner act on o
 complete -c kmeta-snapshot -l tiered -x -d 'These topics had tiered storage, whatever the disks show'
 complete -c kmeta-snapshot -l not-tiered -x -d 'These topics had none, although they lack old segments'
 complete -c kmeta-snapshot -l users-of -x -d 'Add the SCRAM users that this spare directory was formatted with'
-complete -c kmeta-snapshot -l force -d 'Write it even if no node can lead, or unknown records are lost'
+complete -c kmeta-snapshot -l force -d 'Write it even if no node can lead, or records are lost'
 complete -c kmeta-snapshot -l config -x -d 'The server.properties of a node'
 complete -c kmeta-snapshot -l from-log -d 'Replay only segments, no checkpoints'
 complete -c kmeta-snapshot -l log-of -x -d 'Take this disk\'s log, and only partitions from disks with another'
