@@ -67,6 +67,12 @@ static void write_settings_verdict(struct settings_answer *a)
 			quote_path(a->unmounted).at);
 		return;
 	}
+	if (!(a->taking & CONFIG_USUAL)) {
+		buffer_text(
+			&a->verdict,
+			"not checked: Kafka reads these variables only if the image adds what is missing");
+		return;
+	}
 	buffer_text(&a->verdict, a->findings.count ? "settings accepted, with remarks: "
 	                                           : "settings accepted: ");
 	verdict_put_releases(&a->verdict, release_series(range.first), release_series(range.last));
@@ -142,7 +148,7 @@ static void print_settings_alone(struct info *i, const struct config *config, bo
 		                     .unmounted =
 		                             config->is_operand ? find_unmounted(config) : NULL };
 
-	a.taking = config_verdict(config, CONFIG_USUAL, &a.findings);
+	a.taking = config_verdict(config, CONFIG_USUAL, false, &a.findings);
 	if (!a.findings.failed &&
 	    (!only_refusal || a.unmounted || a.findings.severities[KMETA_ERROR])) {
 		write_settings_verdict(&a);

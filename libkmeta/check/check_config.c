@@ -181,8 +181,9 @@ static void check_configured_values(struct config_check *c, const struct config_
 	                                     ? RELEASES_BETWEEN(release_find(t->first_release),
 	                                                        release_find(t->last_release))
 	                                     : CONFIG_USUAL;
-	const release_set taking = config_verdict(
-		c->config, asked ? RELEASE_ONLY(release_find(asked)) : starting, &c->findings);
+	const release_set taking =
+		config_verdict(c->config, asked ? RELEASE_ONLY(release_find(asked)) : starting,
+	                       true, &c->findings);
 	const struct release_range range = releases_range(starting & taking);
 
 	if (!t->first_release || range.first < 0)

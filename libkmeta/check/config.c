@@ -150,7 +150,27 @@ static void take_config(struct config *config)
 	take_controller_port(config);
 }
 
-/* Returns the text of the file if it is such settings, and else nothing. */
+/* Returns what to say to a file that describes containers. NULL: it is none. */
+static const char *hint_for_yaml(struct kmeta_bytes text)
+{
+	static const struct {
+		const char *key, *hint;
+	} kinds[] = {
+		{ "services:",
+		  "this is a Compose file; give kmeta the variables of the container, also of one that has exited: docker inspect -f '{{range .Config.Env}}{{println .}}{{end}}' \"$CONTAINER\" | kmeta -" },
+		{ "apiVersion:",
+		  "this is a manifest of Kubernetes; give kmeta the variables of the pod, also of one that crashes: kubectl set env \"pod/$POD\" --list --resolve | kmeta -" },
+	};
+
+	for (struct kmeta_bytes line; side_text_line(&text, &line);)
+		for (size_t i = 0; i < sizeof(kinds) / sizeof(*kinds); i++)
+			if (line.size >= strlen(kinds[i].key) &&
+			    !memcmp(line.data, kinds[i].key, strlen(kinds[i].key)))
+				return kinds[i].hint;
+	return NULL;
+}
+
+/* Returns the text of the file if it is such settings or describes containers, and else nothing. */
 static struct kmeta_bytes settings_in(struct stream *s)
 {
 	struct kmeta_bytes text = { .size = stream_need(s, CONFIG_SAMPLE) };
@@ -159,8 +179,12 @@ static struct kmeta_bytes settings_in(struct stream *s)
 		return bytes_of("");
 	text.size = stream_need(s, CONFIG_LIMIT);
 	text.data = stream_at(s);
+	if (text.size >= CONFIG_LIMIT)
+		return bytes_of("");
+	if (hint_for_yaml(text))
+		return text;
 	/* A server and its start script list the settings in their output too. */
-	if (text.size >= CONFIG_LIMIT || server_output_is_in(text) ||
+	if (server_output_is_in(text) ||
 	    memmem(text.data, text.size, "\tlog.dirs = ", strlen("\tlog.dirs = ")))
 		return bytes_of("");
 	return config_form_of(text) != CONFIG_NONE ? text : bytes_of("");
@@ -201,6 +225,8 @@ static enum kmeta_status read_config(struct config *config, struct stream *s,
 		return finding_refuse(
 			why, KMETA_BAD_ARGUMENT, s->name,
 			"this is no server.properties: it sets neither process.roles nor log.dirs, also not as KAFKA_NAME=value");
+	if (hint_for_yaml(text))
+		return finding_refuse(why, KMETA_BAD_ARGUMENT, s->name, "%s", hint_for_yaml(text));
 	if (!config_text_take(&config->text, text))
 		return finding_memory(why);
 	if (config->text.form == CONFIG_PROPERTIES && property_is_malformed(text, &name))

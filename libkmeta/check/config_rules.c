@@ -160,10 +160,20 @@ static bool has_item(const struct items *list, struct kmeta_bytes all)
 	return false;
 }
 
+/* The images of Apache and Confluent derive the listeners from the advertised ones. */
+static const struct config_entry *entry_of_subject(const struct server *s, enum subject subject)
+{
+	const struct config_entry *entry = config_entry(s->text, subjects[subject].name);
+
+	return !entry && subject == LISTENERS && s->text->form == CONFIG_VARIABLES
+	               ? config_entry(s->text, subjects[ADVERTISED].name)
+	               : entry;
+}
+
 /* Newer releases drop the second of two equal items. */
 static void take_items(struct server *s, enum subject subject)
 {
-	const struct config_entry *entry = config_entry(s->text, subjects[subject].name);
+	const struct config_entry *entry = entry_of_subject(s, subject);
 	struct items *list = &s->of[subject];
 	struct kmeta_bytes rest = entry ? entry->value : bytes_of(subjects[subject].preset);
 
@@ -641,12 +651,6 @@ RULE(lacks_directory)
 	       REFUSE(f, "is empty: write a value");
 }
 
-RULE(has_no_cleaner)
-{
-	f->setting = "log.cleaner.threads";
-	return !number_set(s, f->setting, 1, 1) && REFUSE(f, "is 0: write 1 or more");
-}
-
 /* The finest unit that is set counts. */
 RULE(keeps_nothing)
 {
@@ -660,12 +664,6 @@ RULE(keeps_nothing)
 	return !number_set(s, names[i], 1, 1) && REFUSE(f, "is 0: write 1 or more, or -1 for ever");
 }
 
-RULE(rolls_at_once)
-{
-	f->setting = "log.roll.ms";
-	return number_set(s, f->setting, 1, 1) < 1 && REFUSE(f, "is too small: write 1 or more");
-}
-
 RULE(starves_cleaner)
 {
 	const int64_t threads = number_set(s, "log.cleaner.threads", 1, 1);
@@ -674,18 +672,6 @@ RULE(starves_cleaner)
 	return threads > 0 &&
 	       number_set(s, f->setting, 128 << 20, INT64_MAX) / threads <= 1 << 20 &&
 	       REFUSE(f, "is too small: write more than 1048576 for each of log.cleaner.threads");
-}
-
-RULE(waits_too_long)
-{
-	const int64_t wait = number_set(s, "replica.fetch.wait.max.ms", 500, INT64_MIN);
-
-	f->setting = "replica.fetch.wait.max.ms";
-	return (wait > number_set(s, "replica.socket.timeout.ms", 30000, INT64_MAX) ||
-	        wait > number_set(s, "replica.lag.time.max.ms", 30000, INT64_MAX)) &&
-	       REFUSE(f,
-	              "is %lld: write at most replica.socket.timeout.ms and replica.lag.time.max.ms, or raise those",
-	              (long long)wait);
 }
 
 RULE(queues_no_request)
@@ -697,12 +683,125 @@ RULE(queues_no_request)
 	       REFUSE(f, "is too small: write at least socket.request.max.bytes");
 }
 
-/* ---- the table ---- */
+RULE(takes_no_connection)
+{
+	const struct config_entry *overrides =
+		config_entry(s->text, "max.connections.per.ip.overrides");
 
-#define ON(subject) (1u << (subject))
+	f->setting = "max.connections.per.ip";
+	return !number_set(s, f->setting, 1, 1) && !(overrides && overrides->value.size) &&
+	       REFUSE(f, "is 0: write 1 or more, or set max.connections.per.ip.overrides");
+}
+
+/* A negative idle time stands for none. */
+RULE(idles_before_refusal)
+{
+	const int64_t idle = number_set(s, "connections.max.idle.ms", 600000, -1);
+
+	f->setting = "connections.max.idle.ms";
+	return idle >= 0 &&
+	       idle <= number_set(s, "connection.failed.authentication.delay.ms", 100, -1) &&
+	       REFUSE(f, "is %lld: write more than connection.failed.authentication.delay.ms",
+	              (long long)idle);
+}
+
+RULE(has_empty_pool)
+{
+	f->setting = "remote.log.manager.copier.thread.pool.size";
+	if (number_set(s, f->setting, 1, 1))
+		f->setting = "remote.log.manager.expiration.thread.pool.size";
+	return !number_set(s, f->setting, 1, 1) && REFUSE(f, "is 0: write 1 or more");
+}
+
+/* ---- numbers that must be in order ---- */
+
 #define ALL         RELEASES_ALL
 #define FROM(first) RELEASES_FROM(KAFKA_##first)
 #define UNTIL(last) RELEASES_UNTIL(KAFKA_##last)
+
+/* clang-format off */
+#define WITHIN(group, name, least, preset, most, releases) \
+	{ { "group." group ".min." name, least }, { "group." group "." name, preset }, releases, false }, \
+	{ { "group." group "." name, preset }, { "group." group ".max." name, most }, releases, false }
+#define BEATS(group, releases) \
+	{ { "group." group ".heartbeat.interval.ms", 5000 }, { "group." group ".session.timeout.ms", 45000 }, releases, true }
+
+static const struct number_order {
+	struct ordered_number {
+		const char *name; /* NULL: a constant */
+		int64_t preset;
+	} low, high;
+	release_set releases;
+	bool is_strict;
+} number_orders[] = {
+	{ { NULL, 1 }, { "log.cleaner.threads", 1 }, ALL, false },
+	{ { NULL, 1 }, { "log.roll.ms", 1 }, ALL, false },
+	{ { NULL, 0 }, { "log.roll.jitter.ms", 0 }, ALL, false },
+	{ { "replica.fetch.wait.max.ms", 500 }, { "replica.socket.timeout.ms", 30000 }, ALL, false },
+	{ { "replica.fetch.wait.max.ms", 500 }, { "replica.lag.time.max.ms", 30000 }, ALL, false },
+	{ { NULL, -1 }, { "offsets.commit.required.acks", -1 }, UNTIL(3_9), false },
+	{ { "offsets.commit.required.acks", -1 }, { "offsets.topic.replication.factor", 3 }, UNTIL(3_9), false },
+	{ { NULL, 0 }, { "offsets.topic.compression.codec", 0 }, ALL, false },
+	{ { "offsets.topic.compression.codec", 0 }, { NULL, 4 }, ALL, false },
+	{ { NULL, 0 }, { "share.coordinator.state.topic.compression.codec", 0 }, FROM(4_0), false },
+	{ { "share.coordinator.state.topic.compression.codec", 0 }, { NULL, 4 }, FROM(4_0), false },
+	{ { "share.coordinator.snapshot.update.records.per.snapshot", 500 }, { NULL, 500 }, FROM(4_0), false },
+	WITHIN("consumer", "heartbeat.interval.ms",     5000,  5000,  15000, FROM(3_5)),
+	WITHIN("consumer", "session.timeout.ms",        45000, 45000, 60000, FROM(3_5)),
+	WITHIN("consumer", "assignment.interval.ms",    0,     1000,  15000, FROM(4_3)),
+	WITHIN("share",    "heartbeat.interval.ms",     5000,  5000,  15000, FROM(3_9)),
+	WITHIN("share",    "session.timeout.ms",        45000, 45000, 60000, FROM(3_9)),
+	WITHIN("share",    "assignment.interval.ms",    0,     1000,  15000, FROM(4_3)),
+	WITHIN("share",    "record.lock.duration.ms",   15000, 30000, 60000, FROM(3_9)),
+	WITHIN("share",    "partition.max.record.locks", 100,  2000,  4000,  FROM(4_3)),
+	WITHIN("share",    "delivery.count.limit",      2,     5,     10,    FROM(4_3)),
+	WITHIN("streams",  "heartbeat.interval.ms",     5000,  5000,  15000, FROM(4_1)),
+	WITHIN("streams",  "session.timeout.ms",        45000, 45000, 60000, FROM(4_1)),
+	WITHIN("streams",  "assignment.interval.ms",    0,     1000,  15000, FROM(4_3)),
+	BEATS("consumer", FROM(4_0)),
+	BEATS("share", FROM(4_0)),
+	BEATS("streams", FROM(4_1)),
+	{ { "group.share.max.size", 200 }, { "group.share.max.share.sessions", 2000 }, FROM(4_1), false },
+	{ { "group.streams.num.standby.replicas", 0 }, { "group.streams.max.standby.replicas", 2 }, FROM(4_1), false },
+	{ { "group.streams.num.warmup.replicas", 2 }, { "group.streams.max.warmup.replicas", 20 }, FROM(4_4), false },
+	{ { "group.streams.min.task.offset.interval.ms", 15000 }, { "group.streams.task.offset.interval.ms", 60000 }, FROM(4_4), false },
+};
+/* clang-format on */
+
+static int64_t ordered_value(const struct server *s, struct ordered_number number, int64_t unknown)
+{
+	return number.name ? number_set(s, number.name, number.preset, unknown) : number.preset;
+}
+
+static bool breaks_order(const struct server *s, const struct number_order *order,
+                         struct config_fault *f)
+{
+	static const char *const limits[2][2] = { { "at least", "more than" },
+		                                  { "at most", "less than" } };
+	const int64_t low = ordered_value(s, order->low, INT64_MIN);
+	const int64_t high = ordered_value(s, order->high, INT64_MAX);
+	const bool lowers = order->low.name && config_entry(s->text, order->low.name);
+	const char *other = lowers ? order->high.name : order->low.name;
+
+	f->setting = lowers ? order->low.name : order->high.name;
+	return (order->is_strict ? low >= high : low > high) &&
+	       REFUSE(f, "is %lld: write %s %lld%s%s", (long long)(lowers ? low : high),
+	              limits[lowers][order->is_strict], (long long)(lowers ? high : low),
+	              other ? ", or change " : "", other ? other : "");
+}
+
+RULE(has_numbers_out_of_order)
+{
+	for (size_t i = 0; i < sizeof(number_orders) / sizeof(*number_orders); i++)
+		if (number_orders[i].releases & RELEASE_ONLY(s->release) &&
+		    breaks_order(s, &number_orders[i], f))
+			return true;
+	return false;
+}
+
+/* ---- the table ---- */
+
+#define ON(subject) (1u << (subject))
 
 enum {
 	BROKERS = AS_BROKER | AS_BOTH,
@@ -760,12 +859,13 @@ static const struct config_rule {
 	{ joins_without_role,          OTHER,      0,                          AS_BROKER,     FROM(4_2) },
 	{ has_control_plane,           OTHER,      0,                          KRAFT,         UNTIL(3_9) },
 	{ lacks_directory,             OTHER,      0,                          ANY,           UNTIL(4_1) },
-	{ has_no_cleaner,              OTHER,      0,                          ANY,           ALL },
 	{ keeps_nothing,               OTHER,      0,                          ANY,           ALL },
-	{ rolls_at_once,               OTHER,      0,                          ANY,           ALL },
 	{ starves_cleaner,             OTHER,      0,                          ANY,           ALL },
-	{ waits_too_long,              OTHER,      0,                          ANY,           ALL },
 	{ queues_no_request,           OTHER,      0,                          ANY,           ALL },
+	{ takes_no_connection,         OTHER,      0,                          ANY,           ALL },
+	{ idles_before_refusal,        OTHER,      0,                          ANY,           ALL },
+	{ has_empty_pool,              OTHER,      0,                          ANY,           RELEASE_ONLY(KAFKA_3_9) },
+	{ has_numbers_out_of_order,    OTHER,      0,                          ANY,           ALL },
 };
 /* clang-format on */
 
@@ -774,13 +874,24 @@ static unsigned unknown_subjects(const struct server *s, const struct config_fau
 	unsigned unknown = config_faults_have(faults, "broker.id", s->release) ? ON(NODE) : 0;
 
 	for (enum subject subject = 0; subject < OTHER; subject++) {
-		const struct config_entry *entry = config_entry(s->text, subjects[subject].name);
+		const struct config_entry *entry = entry_of_subject(s, subject);
 
 		if (entry && (config_is_unchecked(entry) ||
 		              config_faults_have(faults, entry->name, s->release)))
 			unknown |= ON(subject);
 	}
 	return unknown;
+}
+
+/* Returns a setting that is not set, and whose preset in Kafka a rule has read. */
+static const char *preset_among(const struct server *s, unsigned reads)
+{
+	static const enum subject presets[] = { LISTENERS, MAP, MECHANISMS };
+
+	for (size_t i = 0; i < sizeof(presets) / sizeof(*presets); i++)
+		if (reads & ON(presets[i]) && !s->of[presets[i]].is_set)
+			return subjects[presets[i]].name;
+	return NULL;
 }
 
 static void apply_config_rules(const struct server *s, struct config_faults *faults)
@@ -798,6 +909,8 @@ static void apply_config_rules(const struct server *s, struct config_faults *fau
 		    !(rule->releases & fault.refusing) ||
 		    !rule->is_broken(s, &s->of[rule->subject], &fault))
 			continue;
+		fault.missing = config_entry(s->text, fault.setting) ? preset_among(s, reads)
+		                                                     : fault.setting;
 		config_faults_add(faults, &fault);
 		unknown |= ON(rule->subject) & ~ON(OTHER);
 	}

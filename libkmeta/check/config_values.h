@@ -16,6 +16,7 @@ enum { CONFIG_ITEMS = 64, CONFIG_FAULTS = 32 };
 
 struct config_fault {
 	const char *setting; /* that which must change; it may be missing */
+	const char *missing; /* a setting that is not set, and may cure it; NULL: none */
 	release_set refusing;
 	char clause[260]; /* it follows the name of the setting */
 };

@@ -12,6 +12,7 @@ enum { NAMES_COMPARED = 2000, NAMES_SAID = 8, FILE_SHOWN = 60 };
 
 struct config_speaker {
 	const struct config *config;
+	bool has_disk;
 	struct findings *findings;
 	struct kmeta_buffer text;
 	struct misspelt {
@@ -69,6 +70,18 @@ static void put_misspelling(struct config_speaker *s, const char *setting)
 		}
 }
 
+/*
+ * An image or a start script may add any variable, and Bitnami's image has presets for all. Only the
+ * verdict on a disk, which says that Kafka can start, takes the other images as they are published.
+ */
+static bool is_sure_fault(const struct config_speaker *s, const struct config_fault *fault)
+{
+	const enum config_form form = s->config->text.form;
+
+	return !fault->missing || form == CONFIG_PROPERTIES ||
+	       (form == CONFIG_VARIABLES && s->has_disk);
+}
+
 static void say_config_fault(struct config_speaker *s, const struct config_fault *fault,
                              release_set possible, bool stops)
 {
@@ -78,15 +91,18 @@ static void say_config_fault(struct config_speaker *s, const struct config_fault
 	put_config_place(s, entry);
 	buffer_format(&s->text, "%s %s", fault->setting, fault->clause);
 	put_misspelling(s, fault->setting);
-	if (!entry && s->config->text.form != CONFIG_PROPERTIES)
-		buffer_text(&s->text, " (unless the image sets it)");
+	if (fault->missing && s->config->text.form != CONFIG_PROPERTIES)
+		buffer_format(&s->text, " (unless the image sets %s)",
+		              entry ? fault->missing : "it");
 	if (possible & ~fault->refusing) {
 		buffer_text(&s->text, " (for ");
 		verdict_put_releases(&s->text, release_series(range.first),
 		                     release_series(range.last));
 		buffer_char(&s->text, ')');
 	}
-	say_of_config(s, stops ? KMETA_BAD_SETTINGS : KMETA_ODD_SETTINGS);
+	say_of_config(s, !is_sure_fault(s, fault) ? KMETA_NOT_CHECKED
+	                 : stops                  ? KMETA_BAD_SETTINGS
+	                                          : KMETA_ODD_SETTINGS);
 }
 
 static void say_misspelt_names(struct config_speaker *s)
@@ -120,33 +136,41 @@ static void say_unchecked_values(struct config_speaker *s)
 	say_of_config(s, KMETA_NOT_CHECKED);
 }
 
-/* Bitnami's image has defaults for all but the node's identity. */
-static bool is_sure_fault(const struct config *config, const struct config_fault *fault)
+/* Kubernetes sets NAME_PORT in every pod for each Service. */
+static void say_service_port(struct config_speaker *s)
 {
-	return config->text.form != CONFIG_OVERRIDES ||
-	       config_entry(&config->text, fault->setting) ||
-	       !strcmp(fault->setting, "process.roles");
+	const struct config_entry *entry = config_entry(&s->config->text, "port");
+
+	if (!entry || s->config->text.form != CONFIG_VARIABLES)
+		return;
+	put_config_place(s, entry);
+	buffer_text(
+		&s->text,
+		"Confluent's image does not start with KAFKA_PORT; if a Service called kafka sets it, write enableServiceLinks: false in the pod");
+	say_of_config(s, KMETA_NOT_CHECKED);
 }
 
-release_set config_verdict(const struct config *config, release_set possible,
+release_set config_verdict(const struct config *config, release_set possible, bool has_disk,
                            struct findings *findings)
 {
-	struct config_speaker s = { .config = config, .findings = findings };
+	struct config_speaker s = { .config = config, .has_disk = has_disk, .findings = findings };
 	struct config_faults faults = { 0 };
-	release_set taking = RELEASES_ALL;
+	release_set taking = RELEASES_ALL, refusing_surely = 0;
 
 	config_find_faults(&config->text, &faults);
 	find_misspelt_names(&s);
-	for (const struct config_fault *f = faults.at; f < faults.at + faults.count; f++)
-		taking &= is_sure_fault(config, f) ? ~f->refusing : taking;
+	for (const struct config_fault *f = faults.at; f < faults.at + faults.count; f++) {
+		taking &= ~f->refusing;
+		refusing_surely |= is_sure_fault(&s, f) ? f->refusing : 0;
+	}
 	/* No rule is known for releases before those of production. */
 	possible &= possible & CONFIG_RELEASES ? CONFIG_RELEASES : possible;
 	for (const struct config_fault *f = faults.at; f < faults.at + faults.count; f++)
 		if (f->refusing & possible)
-			say_config_fault(&s, f, possible,
-			                 !(taking & possible) && is_sure_fault(config, f));
+			say_config_fault(&s, f, possible, !(possible & ~refusing_surely));
 	say_misspelt_names(&s);
 	say_unchecked_values(&s);
+	say_service_port(&s);
 	kmeta_buffer_release(&s.text);
 	return taking & (taking & RELEASE_ONLY(KAFKA_PRODUCTION) ? taking : CONFIG_RELEASES);
 }

@@ -11,10 +11,11 @@
 #define CONFIG_USUAL RELEASES_FROM(KAFKA_3_9)
 
 /*
- * Returns the releases that take the settings. Adds errors if none of "possible" does, and else warnings
- * for those that do not. Adds a warning for a misspelt name, and a note for what is not checked.
+ * Returns the releases that take the settings as they are. Adds errors if none of "possible" does, and else warnings
+ * for those that do not. Adds a warning for a misspelt name, and a note for what is not checked,
+ * or what an image may cure with a variable of its own.
  */
-release_set config_verdict(const struct config *config, release_set possible,
+release_set config_verdict(const struct config *config, release_set possible, bool has_disk,
                            struct findings *findings);
 
 #endif

@@ -180,34 +180,69 @@ static void begin_run(struct server_output *o)
 		forget_message(&o->now.exit);
 		forget_message(&o->now.stop);
 	}
-	if (!o->now.has_started && !o->now.stop.line && !o->now.exit.line && !o->now.wait.line &&
-	    !o->now.error.line)
-		return;
-	if (o->now.harm.line)
-		swap_messages(&o->old_harm, &o->now.harm);
-	o->before = o->now;
-	o->now = spare;
-	o->now.has_started = false;
+	if (o->now.has_started || o->now.stop.line || o->now.exit.line || o->now.wait.line ||
+	    o->now.error.line) {
+		if (o->now.harm.line)
+			swap_messages(&o->old_harm, &o->now.harm);
+		o->before = o->now;
+		o->now = spare;
+		forget_message(&o->now.stop);
+		forget_message(&o->now.wait);
+		forget_message(&o->now.harm);
+		forget_message(&o->now.exit);
+		forget_message(&o->now.error);
+	}
+	o->now.has_begun = true;
+	o->now.has_started = o->now.is_stopping = false;
+	o->now.leader = LEADER_UNTOLD;
 	o->now.seeks = 0;
-	forget_message(&o->now.stop);
-	forget_message(&o->now.wait);
-	forget_message(&o->now.harm);
-	forget_message(&o->now.exit);
-	forget_message(&o->now.error);
 }
 
-/* A leader ends the search for one, but no refusal of a broker. */
+/* A leader ends the search for one. Only the start ends a refusal. */
+static void find_leader(struct server_run *run, bool ends_refusal)
+{
+	run->leader = LEADER_FOUND;
+	run->seeks = 0;
+	if (run->wait.line &&
+	    (ends_refusal || run->has_started || run->wait.failure->code == KMETA_CANNOT_CONNECT))
+		forget_message(&run->wait);
+}
+
+/* The first state of a run comes from quorum-state, and proves nothing. */
+static void note_transition(struct server_run *run, struct kmeta_bytes state)
+{
+	static const char *const lost[] = { "to Unattached", "to Prospective", "to Candidate",
+		                            "to Voted", NULL };
+	const bool is_awaited = run->leader == LEADER_AWAITED;
+
+	if (bytes_find(state, "to Leader") ||
+	    (bytes_find(state, "to Follower") && !is_awaited && !bytes_find(state, " from null")))
+		find_leader(run, false);
+	else if (!is_awaited && !run->is_stopping && has_any(state, lost))
+		run->leader = LEADER_LOST;
+}
+
 static void note_leader(struct server_run *run, struct kmeta_bytes line)
 {
-	static const char *const found[] = { "transition to Leader", "transition to Follower",
-		                             "finished catching up", NULL };
-	const bool is_registered = bytes_find(line, "Successfully registered broker");
+	const uint8_t *transition = bytes_find(line, "transition to ");
 
-	if (run->exit.line || (!is_registered && !has_any(line, found)))
+	if (transition)
+		note_transition(run, bytes_from(line, transition));
+	else if (bytes_find(line, "Terminating process due to"))
+		run->is_stopping = true;
+	else if (run->leader == LEADER_FOUND && !run->wait.line)
 		return;
-	run->seeks = 0;
-	if (is_registered || run->wait.failure->code == KMETA_CANNOT_CONNECT)
-		forget_message(&run->wait);
+	else if (bytes_find(line, "high water mark yet"))
+		run->leader = LEADER_AWAITED;
+	else if (bytes_find(line, "finished catching up"))
+		find_leader(run, false);
+	else if (bytes_find(line, "Successfully registered broker"))
+		find_leader(run, true);
+}
+
+static bool lacks_leader(const struct server_run *run)
+{
+	return run->leader == LEADER_UNTOLD ? run->wait.line != 0 : run->leader != LEADER_FOUND;
 }
 
 /* Most lines come here, so each search counts. */
@@ -219,7 +254,7 @@ static void note_progress(struct server_outputs *all, struct server_output *o,
 		                             "MetadataLoader", "BrokerLifecycle", NULL };
 
 	o->names_kafka = o->names_kafka || has_any(line, names);
-	if (o->now.wait.line)
+	if (!o->now.exit.line)
 		note_leader(&o->now, line);
 	if (bytes_find(line, " = ")) {
 		note_listed_setting(all, o, line);
@@ -234,8 +269,8 @@ static void note_progress(struct server_outputs *all, struct server_output *o,
 			if (o->now.exit.line)
 				begin_run(o);
 			o->now.has_started = true;
-			o->now.seeks = 0;
-			forget_message(&o->now.wait);
+			if (o->now.leader == LEADER_FOUND)
+				find_leader(&o->now, true);
 			forget_message(&o->now.error);
 		}
 	} else if (!o->now.has_started) {
@@ -394,11 +429,8 @@ static void keep_failure(struct server_outputs *all, struct server_output *o,
 	m->failure = failure;
 	m->area = failure->area;
 	keep_said_line(all, m, line);
-	/* No disk will tell the details. */
-	if (m->area < AREA_DIRECTORY)
-		keep_causes(all, m,
-		            causes_in(bytes_from(kmeta_buffer_bytes(&o->message),
-		                                 line.data + line.size)));
+	keep_causes(all, m,
+	            causes_in(bytes_from(kmeta_buffer_bytes(&o->message), line.data + line.size)));
 	note_paths(all, o, line);
 }
 
@@ -522,9 +554,10 @@ void messages_add(struct server_outputs *all, struct server_output *o, struct km
 {
 	static const char *const at_start[] = { "voters=[]", "Found stray log dir",
 		                                "high water mark yet", NULL };
-	static const char *const understated[] = { "Unable to register", "timed out be",
-		                                   "Election has", "heartbeat] Client requested",
-		                                   NULL };
+	static const char *const understated[] = {
+		"Unable to register",          "timed out be",     "Election has",
+		"heartbeat] Client requested", "sent a voter key", NULL
+	};
 	const uint8_t *fatal =
 		o->level <= LEVEL_WARN ? bytes_find(line, "Exception in thread \"main\"") : NULL;
 
@@ -556,8 +589,9 @@ static bool is_waiting(const struct server_run *run)
 		return false;
 	if (run->seeks >= SEEKS_MANY && run->since_seek <= SEEKS_APART)
 		return true;
-	return !run->has_started &&
-	       (run->wait.failure->kind != FAILURE_SEEKS || !run->since_seek || run->exit.line);
+	return run->has_started ? lacks_leader(run)
+	                        : run->wait.failure->kind != FAILURE_SEEKS || !run->since_seek ||
+	                                  run->exit.line;
 }
 
 /* A server that fails for a reason of its own may have waited for others before. */
@@ -594,18 +628,19 @@ static void judge_run(struct server_output *o, const struct server_run *run)
 		: run->harm.line  ? &run->harm
 		: run->error.line ? &run->error
 				  : NULL;
-	o->fate = run->exit.line              ? SERVER_CRASHED
-	          : o->decisive == &run->wait ? SERVER_WAITS
-	          : o->decisive               ? SERVER_REPORTS
-	          : run->has_started          ? SERVER_WELL
-	                                      : SERVER_SILENT;
+	o->fate = run->exit.line                                               ? SERVER_CRASHED
+	          : o->decisive == &run->wait                                  ? SERVER_WAITS
+	          : o->decisive                                                ? SERVER_REPORTS
+	          : lacks_leader(run) || (run->has_begun && !run->has_started) ? SERVER_UNFINISHED
+	          : run->has_started                                           ? SERVER_WELL
+	                                                                       : SERVER_SILENT;
 }
 
 void messages_end(struct server_outputs *all, struct server_output *o)
 {
 	messages_begin(all, o, LEVEL_QUIET);
 	judge_run(o, &o->now);
-	o->is_of_earlier_run = o->fate == SERVER_SILENT && o->before.exit.line;
+	o->is_of_earlier_run = !o->decisive && !o->now.has_started && o->before.exit.line;
 	if (o->is_of_earlier_run)
 		judge_run(o, &o->before);
 	o->earlier = o->now.harm.line && o->decisive != &o->now.harm ? &o->now.harm

@@ -24,16 +24,25 @@ struct server_message {
 /* The output from one start of a server to the next. */
 struct server_run {
 	struct server_message stop, wait, harm, exit, error; /* the first of each kind */
-	bool has_started;
+	bool has_begun;                                      /* the output has its first lines */
+	bool has_started; /* a controller says so without a leader too */
+	bool is_stopping;
+	enum {
+		LEADER_UNTOLD,
+		LEADER_AWAITED, /* a follower may have the name of a dead one, so only records count */
+		LEADER_LOST,
+		LEADER_FOUND
+	} leader;
 	int64_t seeks;      /* how often it has asked for a leader since it had one */
 	int64_t since_seek; /* how many messages have followed the last time */
 };
 
 enum server_fate {
-	SERVER_WELL,    /* it has started, and reports nothing known */
-	SERVER_SILENT,  /* the output has neither that nor an error */
-	SERVER_WAITS,   /* it has not started yet */
-	SERVER_REPORTS, /* a fault, but no exit */
+	SERVER_WELL,       /* it has started, has a leader, and reports nothing known */
+	SERVER_SILENT,     /* the output is a piece without a start, a wait or an error */
+	SERVER_UNFINISHED, /* it ends during a start or without a leader, and gives no reason */
+	SERVER_WAITS,      /* for other nodes */
+	SERVER_REPORTS,    /* a fault, but no exit */
 	SERVER_CRASHED,
 };
 

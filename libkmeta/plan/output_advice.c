@@ -10,7 +10,9 @@ static const struct {
 } fates[] = {
 	[SERVER_WELL] = { "started", "started", "it reports no fault that kmeta knows" },
 	[SERVER_SILENT] = { "silent", "no error",
-	                    "the output has neither a fatal line nor the end of a start" },
+	                    "these lines report no fault, but they are only a piece of the output" },
+	[SERVER_UNFINISHED] = { "silent", "unfinished",
+	                        "no line shows that it has started and has a leader of the quorum" },
 	[SERVER_WAITS] = { "waits", "waiting", NULL },
 	[SERVER_REPORTS] = { "reports", "at risk", "it reports an error that kmeta does not know" },
 	[SERVER_CRASHED] = { "crashed", "crashed", "kmeta does not know this error" },
@@ -83,7 +85,7 @@ void plan_advise_on_output(struct plan *p, const struct server_output *o)
 	const struct failure *failure = failure_of(o);
 	const enum failure_area area = area_of(o);
 
-	if (o->fate == SERVER_SILENT)
+	if (o->fate == SERVER_SILENT || o->fate == SERVER_UNFINISHED)
 		plan_add(
 			p, o->node,
 			"if it was killed, as for lack of memory, only the system says so; if it was restarted, read the output before (kubectl logs --previous)");

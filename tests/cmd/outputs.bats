@@ -59,20 +59,51 @@ as_layout() {
 }
 
 @test "the last start counts, and harm of an earlier one is named" {
-	boot 'flipped segment' | grep -E 'signal handlers|Server started' >well
+	boot 'flipped segment' | grep -E 'signal handlers|Server started|finished catching up' >well
 	[ "$(cat <(boot lost+found) <(boot 'empty quorum-state') | told -)" = "crashed bad-quorum-state" ]
 	[ "$(cat <(boot lost+found) <(head -n 1 well) | told -)" = "crashed stray-folder" ]
 	run -0 kmeta <(boot lost+found && cat well)
 	[[ ${lines[0]} == started:* ]]
 	run -0 kmeta <(boot 'flipped segment' && cat well)
 	[[ $output == *"also: the metadata log was corrupt"* ]]
-	run -0 kmeta <(head -n 1 well)
-	[[ ${lines[0]} == "no error:"* && $output == *--previous* ]]
+	run -1 kmeta <(head -n 1 well)
+	[[ ${lines[0]} == "unfinished:"* && $output == *--previous* ]]
+}
+
+@test "no cut of the output of a node that never had a leader gives status 0" {
+	for file in "$TESTDATA"/outputs/leaderless/*.gz; do
+		zcat "$file" >whole
+		grep -q 'Kafka Server started' whole
+		for count in $(seq "$(wc -l <whole)"); do
+			head -n "$count" whole >part
+			if kmeta part >/dev/null 2>&1; then echo "$file: $count" && false; fi
+		done
+		[[ $(told whole) == "waits "* ]]
+	done
+}
+
+@test "the whole output of a sound node is no alarm, until it loses its leader" {
+	local lost='[main] INFO [RaftManager id=1] Completed transition to ProspectiveState(epoch=3) from FollowerState('
+	for file in "$TESTDATA"/outputs/sound/*.gz; do
+		run -0 kmeta "$file"
+		[[ $output == started:* ]]
+		run -1 kmeta <(zcat "$file" && echo "$lost")
+		run -0 kmeta <(zcat "$file" && echo "$lost" && echo '[main] INFO Completed transition to FollowerState(leader=2) from Prospective')
+		run -0 kmeta <(zcat "$file" && echo '[main] INFO Terminating process due to signal SIGTERM' && echo "$lost")
+	done
+}
+
+@test "a leader that a node only remembers, or has heard of, is none" {
+	local follows='[main] INFO [RaftManager id=1] Completed transition to FollowerState(leader=2) from'
+	boot 'lone controller' >lone
+	run -1 kmeta <(cat lone && echo "$follows Unattached")
+	run -1 kmeta <(grep -v 'high water' lone && echo "$follows null")
+	run -0 kmeta <(cat lone && echo '[main] INFO The loader finished catching up to the current high water mark')
 }
 
 @test "a controller that could not be reached for a while is not the cause" {
 	[ "$(boot 'voters down' | grep -v ' ERROR ' | grep '^\[' | told -)" = "waits cannot-connect" ]
-	[ "$(cat <(boot 'voters down' | grep WARN) <(echo '[main] INFO Kafka Server started') | told -)" = "started null" ]
+	[ "$(cat <(boot 'voters down' | grep WARN) <(printf '[main] INFO %s\n' 'Successfully registered broker 1' 'Kafka Server started') | told -)" = "started null" ]
 	[ "$(cat <(boot 'voters down' | grep WARN) <(echo '[main] ERROR Encountered fatal fault: new') | told -)" = "crashed null" ]
 }
 
@@ -155,7 +186,11 @@ as_layout() {
 		lost+found|Found directory.*|partition
 	END
 	run -1 kmeta - <<<$'ERROR Exiting Kafka due to fatal exception\na.OuterException: one\nCaused by: b.InnerException: two'
-	[[ $output == *"b.InnerException: two"*"nothing points to the disk"* ]]
+	[[ $output == *"b.InnerException: two"* && $output != *disk* ]]
+	for class in org.apache.kafka.{raft.KafkaRaftClient,image.loader.MetadataLoader,storage.internals.log.LogSegment}; do
+		run -1 kmeta - <<<$'ERROR Encountered fatal fault\na.NewException: one\n\tat '"$class.run()"
+		[[ $output == *"kmeta does not know this error"*"on a copy of its disk"* ]]
+	done
 }
 
 @test "a script that fails before Kafka is a crash, unless it goes on" {
@@ -170,7 +205,8 @@ as_layout() {
 @test "a node waits while it keeps asking for a leader, and no longer" {
 	local asks='[main] INFO [RaftManager id=1] Election has timed out, backing off' started='[main] INFO Kafka Server started'
 	[ "$(printf '%s\n' "$asks" | told -)" = "waits cannot-connect" ]
-	[ "$(printf '%s\n' "$started" "$asks" | told -)" = "started null" ]
+	[ "$(printf '%s\n' "$started" "$asks" | told -)" = "waits cannot-connect" ]
+	[ "$(printf '%s\n' '[main] INFO Successfully registered broker 1' "$started" "$asks" | told -)" = "started null" ]
 	[ "$(printf '%s\n' "$started" "$asks" "$asks" "$asks" | told -)" = "waits cannot-connect" ]
 	[ "$(printf '%s\n' "$asks" "$asks" "$asks" '[main] INFO Completed transition to FollowerState(' | told -)" = "silent null" ]
 	[ "$(boot 'same node.id' | grep ' INFO ' | told -)" = "waits in-use" ]

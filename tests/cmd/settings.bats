@@ -117,7 +117,7 @@ codes() {
 	run -1 --separate-stderr kmeta ./?.properties
 	[[ $output == "at risk: most voters have moved"* ]]
 	grep -E '^ +(kmeta snapshot|sh new)' <<<"$output" | sh
-	kmeta ./?.properties | grep 'all is well'
+	kmeta ./?.properties | grep '^nothing needs a cure'
 	kmeta image node-2 voters | grep moved-3
 }
 
@@ -156,6 +156,7 @@ codes() {
 }
 
 @test "the releases that take settings are those that Kafka's own classes named, in a file and as variables" {
+	cat "$TESTDATA"/settings/{verdicts,bounds}.txt >verdicts
 	awk -F '\t' -v from="$TESTDATA/settings" '{
 		file = sprintf("%04d", NR); split("", set)
 		while ((getline line <(from "/" $2 ".properties")) > 0) set[substr(line, 1, index(line, "=") - 1)] = line
@@ -166,11 +167,11 @@ codes() {
 			variable = toupper(name); gsub(/\./, "_", variable)
 			print "export KAFKA_" variable "=\"" substr(set[name], length(name) + 2) "\"" >(file ".env")
 		}
-		close(file ".properties"); close(file ".env") }' "$TESTDATA/settings/verdicts.txt"
-	for form in properties env; do
-		printf -- '--config=%s\n' ./*."$form" | xargs kmeta -o json | jq -r '.settings.releases | join(",")' |
-			diff <(cut -f 1 "$TESTDATA/settings/verdicts.txt") -
-	done
+		close(file ".properties"); close(file ".env") }' verdicts
+	printf -- '--config=%s\n' ./*.properties | xargs kmeta -o json | jq -r '.settings.releases | join(",")' | diff <(cut -f 1 verdicts) -
+	# An image derives the listeners that are missing.
+	printf -- '--config=%s\n' ./*.env | xargs kmeta -o json | jq -r '.settings.releases | join(",")' | paste - verdicts |
+		awk -F '\t' '$1 != $2 && !/\tlisteners(\t|$)/ { print; exit 1 }'
 }
 
 @test "a refusal names the line, the setting and what to write" {
@@ -211,12 +212,30 @@ codes() {
 	{ echo HOME=/ && echo KAFKA_HEAP_OPTS=-Xmx1g && changed controller | as_variables KAFKA_; } >kafka.env
 	run -0 kmeta - <kafka.env
 	[ "$(codes --config=- "$quorum/node-1" <kafka.env | cut -d ' ' -f 1)" = other-node-id ]
-	run -1 kmeta - < <(grep -v LISTENER_NAMES kafka.env)
-	[[ ${lines[0]} == *"controller.listener.names is missing"*"(unless the image sets it)" ]]
+	run -0 kmeta - < <(grep -v LISTENER_NAMES kafka.env)
+	[[ ${lines[0]} == "not checked: "* && ${lines[1]} == *"controller.listener.names is missing"*"(unless the image sets it)" ]]
+	[[ $(grep -v LISTENER_NAMES kafka.env | codes --config=- "$quorum/node-1") == *bad-settings* ]]
+	run -0 kmeta - < <(changed broker | grep -v ^listeners | as_variables KAFKA_)
+	[[ $output == "settings accepted: "* ]]
+	run -0 kmeta - < <(changed broker | grep -v ^sasl.enabled | as_variables KAFKA_CFG_)
+	[[ $output == *"(unless the image sets sasl.enabled.mechanisms)"* ]]
+	run -0 kmeta - < <(cat kafka.env && echo KAFKA_PORT=tcp://192.0.2.1:9092)
+	[[ $output == *enableServiceLinks* ]]
 	run -0 kmeta - < <(changed controller | grep -v listener.names | as_variables KAFKA_CFG_)
 	[[ $output == *"(unless the image sets it)"* ]]
 	run -1 kmeta - < <(changed controller node.id=9 | as_variables KAFKA_CFG_ && echo KAFKA_NODE_ID=2)
 	[[ ${lines[0]} == *"lacks this controller, node.id 9"* ]]
+}
+
+@test "a Compose file or a manifest leads to the command that prints the variables" {
+	printf '%s\n' services: '  kafka:' '    environment:' '      KAFKA_TOOLS_LOG4J_LOGLEVEL: ERROR # quiet' >compose.yaml
+	printf '%s\n' --- 'apiVersion: apps/v1' 'kind: StatefulSet' '  - name: KAFKA_NODE_ID' >kafka.yaml
+	for operand in compose.yaml --config=compose.yaml -; do
+		run -2 kmeta "$operand" <compose.yaml
+		[[ $output == *"Compose file"*"docker inspect -f "*" | kmeta -"* ]]
+	done
+	run -2 kmeta verify kafka.yaml
+	[[ $output == *"kubectl set env "*" --list --resolve | kmeta -"* ]]
 }
 
 @test "a list that is too long to compare is not checked, and says so" {

@@ -1,7 +1,8 @@
 #!/usr/bin/env python3
 # SPDX-License-Identifier: Apache-2.0
 """outputs.py RELEASE [PATTERN [KEEP]]: lets a real server fail, and holds what kmeta reads in its output
-against what kmeta finds in its directory and settings. KEEP gets excerpts, as testdata/outputs has them. It needs root."""
+against what kmeta finds in its directory and settings. KEEP gets excerpts, as testdata/outputs has them,
+and the directory $WHOLE each whole output. It needs root."""
 import json
 import os
 import re
@@ -103,6 +104,16 @@ def beside_a_strict_voter(c):
     c.format(nodes=[1, 2])
     c.servers[2].start(USER)
     c.running.add(2)
+
+
+def with_a_new_disk(c):
+    """The other voter of a dynamic quorum knows node 1 by another directory id."""
+    shutil.rmtree(c.directory(1))
+    voters = ','.join(f'{node}@localhost:{port(node)}:{f"Aa{node}" * 7}A' for node in (1, 2))
+    for node, option in (1, '--no-initial-controllers'), (2, f'--initial-controllers {voters}'):
+        c.servers[node] = Server(c.release, c.home, c.directory(node), node, 'controller', [1, 2], True)
+        c.format(option, [node])
+    c.start([2])
 
 
 def beside_its_twin(c):
@@ -247,6 +258,10 @@ FAULTS = {
     'listener unknown to DNS': listening('kafka.invalid'),
     'only voter at another port': configured(controller_quorum_voters=f'1@localhost:{port(3)}'),
     'no majority': configured(controller_quorum_voters=f'1@localhost:{port(1)},2@localhost:{port(2)},3@localhost:{port(3)}'),
+    'lone controller': configured(process_roles='controller', listeners=f'CONTROLLER://localhost:{port(1)}',
+                                  advertised_listeners=None, inter_broker_listener_name=None,
+                                  controller_quorum_voters=f'1@localhost:{port(1)},2@localhost:{port(2)}'),
+    'voter with a new disk': with_a_new_disk,
     'no JAAS entry': configured(**protocols('SASL_PLAINTEXT')),
     'no keystore': configured(**protocols(broker='SSL'), **stores()),
     'wrong password of a keystore': both(keys, configured(**protocols(broker='SSL'), **stores(password='mellon'))),
@@ -286,7 +301,8 @@ ELSEWHERE = {'other voters': 'cannot-connect', 'voters down': 'cannot-connect', 
              'only voter at another port': 'cannot-connect', 'no majority': 'cannot-connect', 'no JAAS entry': 'bad-settings',
              'no keystore': 'bad-settings', 'wrong password of a keystore': 'bad-settings', 'distrusts itself': 'bad-settings',
              'distrusts the controller': 'access-refused', 'wrong password': 'access-refused', 'not authorized': 'access-refused',
-             'voters not authorized': 'access-refused',
+             'voters not authorized': 'access-refused', 'lone controller': 'cannot-connect',
+             'voter with a new disk': 'other-directory-id',
              'same node.id': 'in-use', 'small heap': 'out-of-memory', 'few open files': 'cannot-read',
              'format twice': 'bad-settings', 'format without voters': 'bad-settings', 'running, log cut': 'truncated',
              'running, log cut and fetched': 'truncated', 'running, directory deleted': 'cannot-read',
@@ -299,7 +315,7 @@ ALSO = {'log deleted': STRAYS, 'cut checkpoint': STRAYS,
 
 TELLING = (r'signal handlers|KafkaConfig values|Kafka version|Kafka Server started|Starting (controller|broker)$|'
            r'metadata-0, dir=.*Recovering|ResignedState|stray log dir|Unable to register|Election.*timed out|'
-           r'high water mark yet|finished catching up|Successfully registered broker')
+           r'sent a voter key|high water mark yet|finished catching up|Successfully registered broker')
 OF_A_TOOL = r'is already formatted|you must specify one of'
 FRAMES, LINES = 5, 70
 
@@ -345,6 +361,8 @@ def holds(c, name, kept):
     right |= code == 'controller-ends' and bool(on_disk - {None})
     right = right if told['fate'] != 'started' else not server.said().count(' ERROR ')
     print('held:' if right else 'BROKEN:', f'{name}: {told["verdict"]}', '' if right else on_disk, flush=True)
+    if os.environ.get('WHOLE'):
+        Path(os.environ['WHOLE'], f'{name}.log').write_text(server.said())
     if code:
         kept.append(f'==== {code}: {name}\n{excerpt(server.said())}')
     return right

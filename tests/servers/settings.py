@@ -1,7 +1,8 @@
 #!/usr/bin/env python3
 # SPDX-License-Identifier: Apache-2.0
 """settings.py TRIALS SEED RELEASE... [--keep=FILE]: puts slips into sound settings, and holds the releases that kmeta
-names against those whose KafkaConfig takes them. FILE gets Kafka's verdicts, as testdata/settings/verdicts.txt has them."""
+names against those whose KafkaConfig takes them. FILE gets Kafka's verdicts, as testdata/settings/verdicts.txt has them.
+With "bounds" for TRIALS, each number gets its lowest and highest values instead, and FILE gets the refusals."""
 import json
 import random
 import re
@@ -60,6 +61,21 @@ def trial(r):
     return name, changes
 
 
+def bounds(r):
+    """Kafka holds some numbers against others, or against limits that their definitions lack."""
+    highest = {'SHORT': 2**15 - 1, 'INT': 2**31 - 1, 'LONG': 2**63 - 1, 'DOUBLE': 1000}
+    rows = re.findall(r'{ "([\w.]+)", SETTING_(SHORT|INT|LONG|DOUBLE), [^,]+, ([^,]+), ([^,]+),',
+                      Path(TESTDATA, '../libkmeta/record/settings.c').read_text())
+    pairs = {(key, value) for key, kind, least, most in rows
+             for value in (least, most, '-1', '0', '1', str(highest[kind])) if 'INFINITY' not in value}
+    families = [sorted({key for key, *_ in rows if re.match(rf'group\.{group}\..*({words})', key)})
+                for group in ('consumer', 'share', 'streams')
+                for words in ('heartbeat|session.timeout', 'assignment', 'lock.duration', 'locks', 'delivery')]
+    together = [dict(zip(keys, map(str, r.choices(values, k=len(keys)))))
+                for keys in families if keys for values in [r.sample([2, 5, 20, 200, 3000, 20000, 50000, 70000], 2) for _ in range(60)]]
+    return [('single', changes) for changes in [{key: value} for key, value in sorted(pairs)] + together]
+
+
 def refusals(release, work, count):
     said = subprocess.run([*java(release), 'Takes.java', str(count)], cwd=work, check=True, capture_output=True, text=True)
     return [line[1:] for line in said.stdout.splitlines() if line.startswith('=')]
@@ -69,7 +85,7 @@ def main(count, seed, *releases):
     keep = [word.removeprefix('--keep=') for word in releases if word.startswith('--keep=')]
     releases = [word for word in releases if not word.startswith('--keep=')]
     r = random.Random(int(seed))
-    trials = [trial(r) for _ in range(int(count))]
+    trials = bounds(r) if count == 'bounds' else [trial(r) for _ in range(int(count))]
     with tempfile.TemporaryDirectory() as work:
         Path(work, 'Takes.java').write_text(JUDGE)
         for n, (name, changes) in enumerate(trials):
@@ -82,7 +98,8 @@ def main(count, seed, *releases):
         taking, named = [series for series in kafka if not kafka[series][n]], json.loads(line)['settings']['releases']
         if LATER.search(line + str(changes)):
             continue
-        kept.add('\t'.join([','.join(taking), name, *(k if v is None else f'{k}={v}' for k, v in changes.items())]) + '\n')
+        if count != 'bounds' or len(taking) < len(kafka):
+            kept.add('\t'.join([','.join(taking), name, *(k if v is None else f'{k}={v}' for k, v in changes.items())]) + '\n')
         if differing := [series for series in kafka if (series in taking) != (series in named)]:
             wrong += 1
             print('BROKEN:', name, changes, *differing, kafka[differing[0]][n][:200] or json.loads(line)['settings']['findings'])
