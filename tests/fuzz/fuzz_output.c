@@ -41,7 +41,7 @@ static void check_outputs(struct server_outputs *all, enum kmeta_status status)
 static void check_settings(const struct config *config)
 {
 	struct findings findings = { .limit = SIZE_MAX };
-	const release_set taking = config_verdict(config, CONFIG_USUAL, &findings);
+	const release_set taking = config_verdict(config, CONFIG_USUAL, false, &findings);
 
 	for (const char *at = NULL; (at = config_next_directory(config, at));)
 		CHECK(*at);
