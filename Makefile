@@ -126,7 +126,7 @@ LINK    = $(CC) $(SANITIZERS) $(STATIC_LINK) $(CFLAGS) $(LDFLAGS) -o $@ $(filter
 
 # ---- Sources: a file of the library uses only files before it (tools/lint checks this) ----
 
-ROOMS  := base record log net print state changes problems whatif timeline events node stat check quorum merge rewrite \
+ROOMS  := base record log net print state changes alter problems whatif timeline events node stat check quorum merge rewrite \
           store backup plan recovery deprecated
 base   := port buffer chars quote typed near property levels entity_path finding findings unknown options table byte_set threads ring
 record := snappy codec batch seam schema settings setting releases definition defined dialect kind decode scan encode pack write
@@ -138,6 +138,7 @@ print  := scalar secret timestamp time_hint address needle topics color text_wor
 state  := directory_ids javamap partitions pending image settings partition_record partial health kept_tags snapshot walk list checkpoint rules \
           rules_broker rules_quorum rules_topic replay expect query block ahead steps load rejoin document digest record_needs
 changes := diff partition_change difference changes targets history
+alter  := calls risks topics settings acls alter
 problems := since since_load local_voters causes problem brokers cures problems_partition problems_config problems_log problems_cluster problems
 whatif := departure without restarts
 timeline := freeze kept_states timeline_find timeline_state timeline_changes timeline
@@ -155,8 +156,7 @@ merge  := pieces survey vote choose merge past_holes
 rewrite := rewriter older brokers entities earlier
 store  := place new_log compare tar
 backup := disk past
-plan   := plan plan_commands variables output_advice kafka_tools plan_print plan_sums plan_script trial choices cures cure_table cure_files cure_log advice \
-          alter_calls alter_risks alter_topics alter_settings alter_acls alter
+plan   := plan plan_commands variables output_advice kafka_tools plan_print plan_sums plan_script trial choices cures cure_table cure_files cure_log advice
 recovery := lines configured source voters settle choice leaders topics storage rebuilt follow risks rewrite hold bootstrap steps \
             recovery
 deprecated := deprecated
@@ -174,7 +174,8 @@ SQL_TABLES := tables values states records_terms records_plan records_ahead reco
 LIBRARY := $(foreach room,$(ROOMS),$($(room):%=$(room)/%))
 TOOLS   := dump verify image diff history stat info report snapshot salvage collect fetch $(if $(SQL),sql) $(if $(REDACTS),redact) $(if $(BROWSER),browse)
 
-LIBRARY_OBJECTS := $(LIBRARY:%=$(OUT)/libkmeta/%.o) $(OUT)/script.o $(OUT)/alter.o
+SCRIPTS         := plan_script alter_script
+LIBRARY_OBJECTS := $(LIBRARY:%=$(OUT)/libkmeta/%.o) $(SCRIPTS:%=$(OUT)/%.o)
 UNIT_TESTS      := $(patsubst %.c,%,$(wildcard tests/unit/test_*.c))
 HELPERS         := $(patsubst %.c,tests/%,$(notdir $(wildcard tests/oracle/*.c tests/helpers/*.c)))
 FUZZERS         := $(filter-out $(if $(ARCHIVE),,archive),$(patsubst tests/fuzz/fuzz_%.c,%,$(wildcard tests/fuzz/fuzz_*.c)))
@@ -270,9 +271,11 @@ $(OUT)/commit.c: FORCE
 	@cmp -s $@.new $@ && rm $@.new || mv $@.new $@
 
 # One string for each line, since C promises no string longer than 4095 bytes.
-$(OUT)/script.c $(OUT)/alter.c: $(OUT)/%.c: libkmeta/plan/%.sh
+$(OUT)/plan_script.c: libkmeta/plan/script.sh
+$(OUT)/alter_script.c: libkmeta/alter/alter.sh
+$(SCRIPTS:%=$(OUT)/%.c): $(OUT)/%.c:
 	@mkdir -p $(@D)
-	$(call say,GEN ){ printf '#include <stddef.h>\n\nconst char *const plan_$*_lines[] = {\n'; \
+	$(call say,GEN ){ printf '#include <stddef.h>\n\nconst char *const $*_lines[] = {\n'; \
 	    sed -n '/^. ---- the same in every plan/,$$ { s/[\\"?]/\\&/g; s/.*/"&",/; p; }' $<; echo 'NULL };'; } >$@
 
 HELP_PAGES := tutorial questions troubleshooting recovery containers
@@ -283,7 +286,7 @@ $(OUT)/pages.c: $(HELP_PAGES:%=docs/%.md) tools/help-page.awk
 	        awk -v page=$$page -f tools/help-page.awk docs/$$page.md | sed 's/[\\"?]/\\&/g; s/.*/"&",/'; echo 'NULL } },'; done; echo '{ NULL, NULL } };'; } >$@
 
 # Files that the build generates.
-$(OUT)/commit.o $(OUT)/descriptions.o $(OUT)/script.o $(OUT)/alter.o $(OUT)/pages.o: $(OUT)/%.o: $(OUT)/%.c $(OUT)/flags
+$(OUT)/commit.o $(OUT)/descriptions.o $(SCRIPTS:%=$(OUT)/%.o) $(OUT)/pages.o: $(OUT)/%.o: $(OUT)/%.c $(OUT)/flags
 	$(call say,CC  )$(COMPILE) -I. -c -o $@ $<
 
 $(OUT)/kmeta: $(OUT)/cmd/kmeta.o $(OUT)/cmd/common/sibling.o $(OUT)/cmd/common/version.o \

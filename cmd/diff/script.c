@@ -2,7 +2,7 @@
 /* script.c: prints the calls of Kafka's tools that take a running cluster to the second state. */
 #include "base/buffer.h"
 #include "content.h"
-#include "plan/alter.h"
+#include "alter/alter.h"
 
 static void say_script_limits(struct common *c, const struct alter_script *script)
 {

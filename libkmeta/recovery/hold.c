@@ -5,7 +5,7 @@
  */
 #include <stdlib.h>
 
-#include "plan/alter.h"
+#include "alter/alter.h"
 #include "print/timestamp.h"
 #include "record/kind.h"
 #include "recovery/recovery.h"

@@ -14,7 +14,7 @@
 #include "kmeta/rewrite.h"
 #include "node/replicas.h"
 #include "plan/advice.h"
-#include "plan/alter.h"
+#include "alter/alter.h"
 
 /* Lost voters may have held elections that no given disk knows of, and each takes one epoch. */
 enum { EPOCH_MARGIN = 100 };

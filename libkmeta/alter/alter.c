@@ -4,7 +4,7 @@
 
 #include "base/finding.h"
 #include "base/quote.h"
-#include "plan/alter_parts.h"
+#include "alter/parts.h"
 
 static const struct other_kind {
 	enum kmeta_entity_kind kind;
@@ -94,7 +94,7 @@ static void put_script_body(const struct alter *a)
 		if (a->uses[i])
 			buffer_format(out, " %s", alter_tool_names[i]);
 	buffer_text(out, "'\n\n");
-	for (const char *const *line = plan_alter_lines; *line; line++)
+	for (const char *const *line = alter_script_lines; *line; line++)
 		buffer_format(out, "%s\n", *line);
 }
 

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * alter_risks.c: decides whether a change of a setting can cost records. The brokers' files are not
+ * risks.c: decides whether a change of a setting can cost records. The brokers' files are not
  * in the log, so a value that comes from there may be the best before, and the worst after.
  */
 #include <errno.h>
@@ -8,7 +8,7 @@
 #include <strings.h>
 
 #include "base/chars.h"
-#include "plan/alter_parts.h"
+#include "alter/parts.h"
 #include "record/kind.h"
 #include "state/settings.h"
 

@@ -3,8 +3,8 @@
  * alter.h: writes a script with the calls of Kafka's own tools that take a running cluster from one
  * state to another.
  */
-#ifndef KMETA_PLAN_ALTER_H
-#define KMETA_PLAN_ALTER_H
+#ifndef KMETA_ALTER_ALTER_H
+#define KMETA_ALTER_ALTER_H
 
 #include "kmeta/state.h"
 

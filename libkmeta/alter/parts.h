@@ -1,11 +1,11 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* alter_parts.h: what the files that write the script of alter.h share. */
-#ifndef KMETA_PLAN_ALTER_PARTS_H
-#define KMETA_PLAN_ALTER_PARTS_H
+/* parts.h: what the files that write the script of alter.h share. */
+#ifndef KMETA_ALTER_PARTS_H
+#define KMETA_ALTER_PARTS_H
 
 #include "base/buffer.h"
 #include "base/byte_set.h"
-#include "plan/alter.h"
+#include "alter/alter.h"
 #include "state/image.h"
 
 enum alter_tool { ALTER_TOPICS, ALTER_CONFIGS, ALTER_ACLS, ALTER_TOOLS };
@@ -27,7 +27,7 @@ struct alter_comparison {
 	struct alter a;
 };
 
-/* ---- alter_calls.c ---- */
+/* ---- calls.c ---- */
 
 extern const char *const alter_tool_names[ALTER_TOOLS];
 
@@ -91,7 +91,7 @@ bool alter_is_word(struct kmeta_bytes text);
 /* True if the text has only letters, digits, and ".-_", as names of topics and settings do. */
 bool alter_is_name(struct kmeta_bytes text);
 
-/* ---- alter_risks.c ---- */
+/* ---- risks.c ---- */
 
 /* A change of a setting. A value without "data" is not set. */
 struct alter_setting {
@@ -108,7 +108,7 @@ const char *alter_risk(struct alter *a, const struct alter_setting *s);
 /* True if the setting protects records, is removed, and the value that it then inherits changes too. */
 bool alter_waits_for_default(struct alter *a, const struct alter_setting *s);
 
-/* ---- alter_topics.c ---- */
+/* ---- topics.c ---- */
 
 enum alter_fate { FATE_LEFT, FATE_CHANGED, FATE_CREATED };
 
@@ -126,12 +126,12 @@ void alter_topics(struct alter *a);
 /* Writes the checks that the topics are those of the state "from". */
 void alter_check_topics(struct alter *a);
 
-/* ---- alter_settings.c, alter_acls.c ---- */
+/* ---- settings.c, acls.c ---- */
 
 void alter_settings(struct alter *a);
 void alter_acls(struct alter *a);
 
 /* The lines of alter.sh, which the build turns into C. NULL after the last. */
-extern const char *const plan_alter_lines[];
+extern const char *const alter_script_lines[];
 
 #endif

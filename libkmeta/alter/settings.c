@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * alter_settings.c: writes the calls of kafka-configs, for settings and quotas. One call changes all
+ * settings.c: writes the calls of kafka-configs, for settings and quotas. One call changes all
  * of a resource at once, since Kafka checks its settings together.
  */
 #include <math.h>
@@ -8,7 +8,7 @@
 
 #include "base/chars.h"
 #include "base/typed.h"
-#include "plan/alter_parts.h"
+#include "alter/parts.h"
 #include "print/scalar.h"
 #include "print/secret.h"
 #include "record/kind.h"

@@ -1,9 +1,9 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* alter_topics.c: writes the calls of kafka-topics, which add topics and partitions. */
+/* topics.c: writes the calls of kafka-topics, which add topics and partitions. */
 #include <stdlib.h>
 
 #include "base/chars.h"
-#include "plan/alter_parts.h"
+#include "alter/parts.h"
 #include "print/scalar.h"
 #include "print/secret.h"
 #include "record/settings.h"

@@ -1,11 +1,11 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* alter_calls.c: pairs the entities of two states, and writes calls, comments and limits. */
+/* calls.c: pairs the entities of two states, and writes calls, comments and limits. */
 #include <stdarg.h>
 #include <stdio.h>
 
 #include "base/chars.h"
 #include "base/quote.h"
-#include "plan/alter_parts.h"
+#include "alter/parts.h"
 
 const char *const alter_tool_names[ALTER_TOOLS] = { [ALTER_TOPICS] = "kafka-topics",
 	                                            [ALTER_CONFIGS] = "kafka-configs",

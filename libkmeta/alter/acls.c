@@ -1,12 +1,12 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * alter_acls.c: writes the calls of kafka-acls. One call changes every combination of its principals,
+ * acls.c: writes the calls of kafka-acls. One call changes every combination of its principals,
  * operations and resources, so ACLs that form such a block share a call.
  */
 #include <stdlib.h>
 
 #include "base/chars.h"
-#include "plan/alter_parts.h"
+#include "alter/parts.h"
 
 /*
  * In this order, a right in between is one that a state gives: whatever an ACL of a state allows, the
