@@ -138,7 +138,7 @@ print  := scalar secret timestamp time_hint address needle topics color text_wor
 state  := directory_ids javamap partitions pending image settings partition_record partial health kept_tags snapshot walk list checkpoint rules \
           rules_broker rules_quorum rules_topic replay expect query block ahead steps load rejoin document digest record_needs
 changes := diff partition_change difference changes targets history
-alter  := calls risks topics settings acls alter
+alter  := calls classes risks topics settings acls alter
 problems := since since_load local_voters causes problem brokers cures problems_partition problems_config problems_log problems_cluster problems
 whatif := departure without restarts
 timeline := freeze kept_states timeline_find timeline_state timeline_changes timeline
@@ -174,7 +174,7 @@ SQL_TABLES := tables values states records_terms records_plan records_ahead reco
 LIBRARY := $(foreach room,$(ROOMS),$($(room):%=$(room)/%))
 TOOLS   := dump verify image diff history stat info report snapshot salvage collect fetch $(if $(SQL),sql) $(if $(REDACTS),redact) $(if $(BROWSER),browse)
 
-SCRIPTS         := plan_script alter_script
+SCRIPTS         := plan_script alter_script alter_judge
 LIBRARY_OBJECTS := $(LIBRARY:%=$(OUT)/libkmeta/%.o) $(SCRIPTS:%=$(OUT)/%.o)
 UNIT_TESTS      := $(patsubst %.c,%,$(wildcard tests/unit/test_*.c))
 HELPERS         := $(patsubst %.c,tests/%,$(notdir $(wildcard tests/oracle/*.c tests/helpers/*.c)))
@@ -273,6 +273,7 @@ $(OUT)/commit.c: FORCE
 # One string for each line, since C promises no string longer than 4095 bytes.
 $(OUT)/plan_script.c: libkmeta/plan/script.sh
 $(OUT)/alter_script.c: libkmeta/alter/alter.sh
+$(OUT)/alter_judge.c: libkmeta/alter/judge.awk
 $(SCRIPTS:%=$(OUT)/%.c): $(OUT)/%.c:
 	@mkdir -p $(@D)
 	$(call say,GEN ){ printf '#include <stddef.h>\n\nconst char *const $*_lines[] = {\n'; \

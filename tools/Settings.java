@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // Settings.java: prints the settings that a Kafka release knows, a line each: kind, tab, name.
 // A line of the kind "limit" has the least and the greatest value of a setting of topics too.
+// One of the kind "dynamic" names a setting of brokers that can change while they run.
 // One of the kind "value" has what a server.properties may say, as the members of struct server_setting.
 // tools/import-settings runs it with the jars of a release.
 import java.lang.reflect.Method;
@@ -24,11 +25,11 @@ public class Settings {
         {"topic", "org.apache.kafka.storage.internals.log.LogConfig", "configNames"},
         {"topic", "kafka.log.LogConfig", "configNames"},
         {"broker", "kafka.server.KafkaConfig", "configNames"},
-        {"broker", "kafka.server.DynamicBrokerConfig", "AllDynamicConfigs"},
-        {"broker", "org.apache.kafka.server.config.DynamicBrokerConfig", "ALL_DYNAMIC_CONFIGS"},
+        {"dynamic", "kafka.server.DynamicBrokerConfig", "AllDynamicConfigs"},
+        {"dynamic", "org.apache.kafka.server.config.DynamicBrokerConfig", "ALL_DYNAMIC_CONFIGS"},
         {"broker", "kafka.server.DynamicConfig$Broker$", "names"},
         {"broker", "org.apache.kafka.server.config.DynamicConfig$Broker", "names"},
-        {"broker", "org.apache.kafka.server.config.QuotaConfig", "brokerQuotaConfigs"},
+        {"dynamic", "org.apache.kafka.server.config.QuotaConfig", "brokerQuotaConfigs"},
         {"group", "org.apache.kafka.coordinator.group.GroupConfig", "configDef"},
         {"group", "org.apache.kafka.coordinator.group.GroupConfig", "CONFIG_DEF"},
         {"client-metrics", "org.apache.kafka.server.metrics.ClientMetricsConfigs", "configDef"},

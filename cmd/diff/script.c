@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* script.c: prints the calls of Kafka's tools that take a running cluster to the second state. */
+#include "alter/alter.h"
 #include "base/buffer.h"
 #include "content.h"
-#include "alter/alter.h"
 
 static void say_script_limits(struct common *c, const struct alter_script *script)
 {
@@ -15,8 +15,23 @@ static void say_script_limits(struct common *c, const struct alter_script *scrip
 		}
 	if (script->risks)
 		common_note(
-			c, "changes that can delete records, and run only with MAY_DELETE=yes: %zu",
+			c, "changes of settings that may need consent, by ALLOW or MAY_DELETE: %zu",
 			script->risks);
+}
+
+#define NO_UNDO "This is no undo: the second state is later than the first."
+
+static bool goes_forward(const struct diff *d)
+{
+	return !d->by_name && kmeta_image_moment(d->images[1]).end_offset >
+	                              kmeta_image_moment(d->images[0]).end_offset;
+}
+
+/* The first records of a log only name its leader. */
+static bool is_before_cluster(const struct kmeta_image *state)
+{
+	return !kmeta_image_count(state, KMETA_FEATURE) &&
+	       !kmeta_image_count(state, KMETA_BROKER) && !kmeta_image_count(state, KMETA_TOPIC);
 }
 
 static void put_script_title(struct kmeta_buffer *title, const struct diff *d)
@@ -26,7 +41,8 @@ static void put_script_title(struct kmeta_buffer *title, const struct diff *d)
 		buffer_format(title, " %s %s (offset %lld)", i ? "to" : "from",
 		              d->common.operands[i],
 		              (long long)kmeta_image_moment(d->images[i]).end_offset);
-	buffer_add(title, ".", 2);
+	buffer_text(title, goes_forward(d) ? ". " NO_UNDO : ".");
+	buffer_char(title, '\0');
 }
 
 enum kmeta_status diff_script(struct diff *d, struct kmeta_finding *why)
@@ -46,6 +62,11 @@ enum kmeta_status diff_script(struct diff *d, struct kmeta_finding *why)
 		return finding_refuse(
 			why, KMETA_MISSING_RECORDS, NULL,
 			"no script: it would take what could not be read for deleted");
+	for (size_t i = 0; i < 2; i++)
+		if (is_before_cluster(d->images[i]))
+			return finding_refuse(
+				why, KMETA_BAD_ARGUMENT, d->common.operands[i],
+				"no script: this point is before the first record of the cluster");
 	put_script_title(&title, d);
 	options.title = title.at;
 	status = title.failed ? finding_memory(why)
@@ -53,6 +74,9 @@ enum kmeta_status diff_script(struct diff *d, struct kmeta_finding *why)
 	if (!content_filter_release(&filter))
 		status = finding_memory(why);
 	if (status == KMETA_OK) {
+		if (goes_forward(d))
+			common_note(&d->common,
+			            NO_UNDO " To undo, name the cluster as it is now first");
 		diff_say_unmatched(d);
 		say_script_limits(&d->common, &script);
 		buffer_add(&d->common.out.buffer, script.text.at, script.text.size);

@@ -5,13 +5,13 @@
  */
 #include <stdlib.h>
 
-#include "base/chars.h"
 #include "alter/parts.h"
+#include "base/chars.h"
 
 /*
  * In this order, a right in between is one that a state gives: whatever an ACL of a state allows, the
  * denials of that state are there too. And no resource is without ACLs in between, which opens it to
- * all with allow.everyone.if.no.acl.found.
+ * all with allow.everyone.if.no.acl.found. judge.awk leaves what would break this on the running cluster.
  */
 enum acl_phase { ADD_DENIED, ADD_ALLOWED, REMOVE_ALLOWED, REMOVE_DENIED, PHASES };
 
@@ -67,8 +67,10 @@ static const struct {
 
 struct acl {
 	int64_t permission, pattern, operation, type;
-	struct kmeta_bytes host, principal, name, comment;
-	bool is_wanted; /* it is of the state "to" */
+	struct kmeta_bytes host, principal, name, path, comment;
+	struct kmeta_bytes printed; /* its fields as kafka-acls prints them, for the shell */
+	bool is_wanted;             /* it is of the state "to" */
+	bool is_changed;            /* a call may add or remove it */
 };
 
 /* ACLs that differ only in their resource, next to each other. */
@@ -150,6 +152,30 @@ static int acl_run_order(const void *left, const void *right)
 
 /* ---- what differs ---- */
 
+static struct kmeta_bytes printed_acl(struct alter *a, const struct kmeta_entity *acl)
+{
+	static const char *const names[] = { "resourceType",  "resourceName", "patternType",
+		                             "principal",     "host",         "operation",
+		                             "permissionType" };
+
+	a->scratch.size = 0;
+	for (size_t i = 0; i < sizeof(names) / sizeof(names[0]); i++) {
+		const struct kmeta_field *field = kmeta_fields_find(acl->fields, names[i]);
+		size_t at = a->scratch.size + 1;
+
+		if (field->schema->kind == KMETA_STRING) {
+			alter_word(a, &a->scratch, "", field->value.bytes);
+			continue;
+		}
+		buffer_char(&a->scratch, ' ');
+		kmeta_field_text(&a->scratch, acl->fields, field, 0);
+		for (char *text = a->scratch.at; at < a->scratch.size; at++)
+			text[at] = (char)(text[at] >= 'a' && text[at] <= 'z' ? text[at] - 'a' + 'A'
+			                                                     : '_');
+	}
+	return alter_keep(a, kmeta_buffer_bytes(&a->scratch));
+}
+
 static void add_acl(struct alter *a, struct acls *acls, struct kmeta_change change)
 {
 	const struct kmeta_entity *e = kmeta_change_entity(&change);
@@ -167,35 +193,37 @@ static void add_acl(struct alter *a, struct acls *acls, struct kmeta_change chan
 		                          .principal = alter_keep(a, alter_text(e, "principal")),
 		                          .name = alter_keep(a, alter_text(e, "resourceName")),
 		                          .comment = alter_describe(a, &change),
-		                          .is_wanted = change.after != NULL };
+		                          .path = alter_path(a, e),
+		                          .printed = printed_acl(a, e),
+		                          .is_wanted = change.after != NULL,
+		                          .is_changed = alter_wants(a, e) };
 }
 
 static void see_acl(struct alter *a, const struct kmeta_change *pair, void *context)
 {
-	const struct kmeta_change change = alter_narrow(a, pair);
-
-	if (change.before)
-		add_acl(a, context, (struct kmeta_change){ .before = change.before });
-	if (change.after)
-		add_acl(a, context, (struct kmeta_change){ .after = change.after });
+	if (pair->before)
+		add_acl(a, context, (struct kmeta_change){ .before = pair->before });
+	if (pair->after)
+		add_acl(a, context, (struct kmeta_change){ .after = pair->after });
 }
 
-/* Leaves the ACLs that only one state has, once. Ids do not count: the tool knows none. */
-static void keep_different_acls(struct acls *acls)
+/* Leaves each ACL once. Ids do not count: the tool knows none. */
+static void join_equal_acls(struct acls *acls)
 {
 	size_t kept = 0;
 
 	qsort(acls->at, acls->count, sizeof(*acls->at), acl_order);
 	for (size_t first = 0, end = 0; first < acls->count; first = end) {
-		const struct acl acl = acls->at[first];
-		bool is_in_both = false;
+		struct acl acl = acls->at[first];
 
 		for (; end < acls->count && !entry_order(&acl, &acls->at[end]) &&
 		       !resource_order(&acl, &acls->at[end]);
 		     end++)
-			is_in_both |= acls->at[end].is_wanted != acl.is_wanted;
-		if (!is_in_both)
-			acls->at[kept++] = acl;
+			if (acls->at[end].is_wanted != acl.is_wanted) {
+				acl.is_wanted = true;
+				acl.is_changed = false;
+			}
+		acls->at[kept++] = acl;
 	}
 	acls->count = kept;
 }
@@ -234,36 +262,31 @@ static bool can_be_named(const struct acl *acl)
 	        (acl->pattern == ACL_LITERAL && bytes_are(acl->name, "kafka-cluster")));
 }
 
-static bool may_concern(const struct byte_set *principals, struct kmeta_bytes principal)
+static bool is_possible(struct alter *a, const struct acl *acl)
 {
-	return byte_set_has(principals, principal) ||
-	       byte_set_has(principals, bytes_of("User:*")) ||
-	       (principals->table.count && bytes_are(principal, "User:*"));
-}
+	const char *obstacle = !has_meaning(a, acl) ? "it, and it has no effect"
+	                       : !can_be_named(acl) ? "such a name"
+	                                            : NULL;
 
-/* "open" has the principals whose restrictions could not be made, by phase. */
-static bool is_possible(struct alter *a, const struct acl *acl, struct byte_set open[PHASES])
-{
-	const enum acl_phase phase = phase_of(acl);
-
-	if (!has_meaning(a, acl)) {
-		alter_limit(a, acl->comment, "kafka-acls does not take it, and it has no effect");
-		return false;
-	}
-	if (!can_be_named(acl)) {
-		alter_limit(a, acl->comment, "kafka-acls does not take such a name");
-		byte_set_add(&open[phase], acl->principal);
-		return false;
-	}
-	if ((phase == ADD_ALLOWED || phase == REMOVE_DENIED) &&
-	    may_concern(&open[phase - 1], acl->principal)) {
-		alter_limit(a, acl->comment, "it could give too much, without an ACL above");
-		return false;
-	}
-	return true;
+	if (obstacle)
+		alter_limit(a, acl->comment, "kafka-acls does not take %s", obstacle);
+	return !obstacle;
 }
 
 /* ---- calls ---- */
+
+static void put_acl_change(struct alter *a, const struct acl *acl)
+{
+	alter_comment(a, acl->comment);
+	alter_join(a, &a->calls, "\tacl ", acl->path);
+	buffer_text(&a->calls, acl->is_wanted ? " add" : " remove");
+	buffer_add(&a->calls, acl->printed.data, acl->printed.size);
+	if (acl->type == ON_CLUSTER)
+		buffer_format(&a->calls, " %s", acl_resources[ON_CLUSTER].option);
+	else
+		alter_word(a, &a->calls, acl_resources[acl->type].option, acl->name);
+	buffer_char(&a->calls, '\n');
+}
 
 /* Each run has one operation of a principal; the next ones have its others. */
 static void put_acls_call(struct alter *a, const struct acl_run *first, const struct acl_run *end)
@@ -271,9 +294,9 @@ static void put_acls_call(struct alter *a, const struct acl_run *first, const st
 	const struct acl *acl = first->first;
 	const bool denies = acl->permission == ACL_DENY;
 
-	for (const struct acl_run *r = first; r < end; r++)
-		for (size_t i = 0; i < r->count; i++)
-			alter_comment(a, r->first[i].comment, NULL);
+	for (size_t i = 0; i < first->count; i++)
+		for (const struct acl_run *r = first; r < end; r++)
+			put_acl_change(a, r->first + i);
 	alter_call(a, ALTER_ACLS, acl->is_wanted ? "--add" : "--remove --force");
 	for (const struct acl_run *r = first; r < end; r++)
 		if (r->first->operation == acl->operation)
@@ -284,15 +307,8 @@ static void put_acls_call(struct alter *a, const struct acl_run *first, const st
 	for (unsigned op = OP_ALL; op < OPERATIONS; op++)
 		if (first->operations >> op & 1)
 			buffer_format(&a->calls, " --operation=%s", operation_names[op]);
-	buffer_format(&a->calls, " --resource-pattern-type=%s",
+	buffer_format(&a->calls, " --resource-pattern-type=%s\n\n",
 	              acl->pattern == ACL_LITERAL ? "literal" : "prefixed");
-	for (size_t i = 0; i < first->count; i++)
-		if (acl[i].type == ON_CLUSTER)
-			buffer_format(&a->calls, " %s", acl_resources[ON_CLUSTER].option);
-		else
-			alter_word(a, &a->calls, acl_resources[acl[i].type].option, acl[i].name);
-	buffer_text(&a->calls, "\n\n");
-	a->script->calls++;
 }
 
 static size_t cut_into_runs(struct acl_run *runs, const struct acl *acls, size_t count)
@@ -326,6 +342,8 @@ static void join_operations(struct acl_run *runs, size_t count)
 
 static void put_phase(struct alter *a, struct acl_run *runs, size_t count)
 {
+	if (count)
+		alter_stage(a);
 	join_operations(runs, count);
 	qsort(runs, count, sizeof(*runs), acl_run_order);
 	for (size_t first = 0, end = 0; first < count; first = end) {
@@ -340,26 +358,36 @@ static void put_phase(struct alter *a, struct acl_run *runs, size_t count)
 
 static void put_phases(struct alter *a, const struct acls *acls)
 {
-	struct byte_set open[PHASES] = { 0 };
 	struct acl *chosen = array_new(acls->count, sizeof(*chosen));
 	struct acl_run *runs = array_new(acls->count, sizeof(*runs));
 
 	for (enum acl_phase phase = 0; chosen && runs && phase < PHASES; phase++) {
 		size_t count = 0;
 
-		open[phase].seed = a->from->seed;
-		for (size_t i = 0; i < acls->count; i++)
-			if (phase_of(&acls->at[i]) == phase && is_possible(a, &acls->at[i], open))
-				chosen[count++] = acls->at[i];
+		for (struct acl *acl = acls->at; acl < acls->at + acls->count; acl++) {
+			if (!acl->is_changed || phase_of(acl) != phase)
+				continue;
+			acl->is_changed = is_possible(a, acl);
+			if (acl->is_changed)
+				chosen[count++] = *acl;
+		}
 		put_phase(a, runs, cut_into_runs(runs, chosen, count));
-	}
-	for (enum acl_phase phase = 0; phase < PHASES; phase++) {
-		a->failed |= open[phase].failed;
-		byte_set_release(&open[phase]);
 	}
 	a->failed |= !chosen || !runs;
 	free(chosen);
 	free(runs);
+}
+
+/* The changes rely on the other ACLs of the state "to". */
+static void put_acl_checks(struct alter *a, const struct acls *acls)
+{
+	for (size_t i = 0; a->uses[ALTER_ACLS] && i < acls->count; i++) {
+		if (!acls->at[i].is_wanted || acls->at[i].is_changed)
+			continue;
+		buffer_text(&a->checks, "\thas_acl");
+		buffer_add(&a->checks, acls->at[i].printed.data, acls->at[i].printed.size);
+		buffer_char(&a->checks, '\n');
+	}
 }
 
 void alter_acls(struct alter *a)
@@ -369,8 +397,9 @@ void alter_acls(struct alter *a)
 	if (alter_has_kind(a, KMETA_ACL))
 		alter_pairs(a, KMETA_ACL, see_acl, &acls);
 	if (acls.count) {
-		keep_different_acls(&acls);
+		join_equal_acls(&acls);
 		put_phases(a, &acls);
+		put_acl_checks(a, &acls);
 	}
 	free(acls.at);
 }

@@ -2,9 +2,9 @@
 /* alter.c: puts the script together that takes a running cluster to another state. */
 #include <stdlib.h>
 
+#include "alter/parts.h"
 #include "base/finding.h"
 #include "base/quote.h"
-#include "alter/parts.h"
 
 static const struct other_kind {
 	enum kmeta_entity_kind kind;
@@ -50,14 +50,11 @@ static void put_script_preface(const struct alter *a)
 	quote_terminal(out, bytes_of(a->options->title));
 	buffer_text(
 		out,
-		"\n#\n#   BOOTSTRAP=HOST:PORT [CLIENT=FILE] [MAY_DELETE=yes] sh SCRIPT\n#\n"
+		"\n#\n#   BOOTSTRAP=HOST:PORT [CLIENT=FILE] [CHECK=yes] [ALLOW='PATH...'] [MAY_DELETE=yes] sh SCRIPT\n#\n"
 		"# CLIENT has the login of a super user, as for --command-config. Kafka's tools are on the PATH,\n"
-		"# or in $KAFKA_HOME/bin. The script stops at the first error, and may run again.\n");
-	if (script->risks)
-		buffer_format(
-			out,
-			"# Changes that can delete records, and run only with MAY_DELETE=yes: %zu\n",
-			script->risks);
+		"# or in $KAFKA_HOME/bin. The script reads the cluster, changes only what still has its first value,\n"
+		"# and lists what is then not as wanted. It may run again. CHECK=yes only lists.\n"
+		"# What may delete records or give rights needs consent: its path in ALLOW, or MAY_DELETE=yes for all.\n");
 	if (script->limits.size)
 		buffer_text(out, "#\n# What it does not do:\n");
 	for (size_t i = 0; i < script->limits.size; i++) {
@@ -78,6 +75,12 @@ static void put_script_function(struct kmeta_buffer *out, const char *name,
 	buffer_text(out, "\n}\n");
 }
 
+static void put_shared_lines(struct kmeta_buffer *out, const char *const *lines)
+{
+	for (; *lines; lines++)
+		buffer_format(out, "%s\n", *lines);
+}
+
 static void put_script_body(const struct alter *a)
 {
 	struct kmeta_buffer *out = &a->script->text;
@@ -86,16 +89,16 @@ static void put_script_body(const struct alter *a)
 	put_script_function(out, "checks", &a->checks);
 	buffer_text(out, "\ncluster=");
 	quote_shell(out, bytes_of(a->options->cluster_id ? a->options->cluster_id : ""));
-	buffer_text(out, "\nonly_while=");
-	quote_shell(out, bytes_of(a->options->only_while ? a->options->only_while : ""));
-	buffer_format(out, "\ncalls=%zu\nneeds_utf8=%s\ntools='", a->script->calls,
+	buffer_format(out, "\nbrokers=%zu\ncalls=%zu\nneeds_utf8=%s\ntools='",
+	              kmeta_image_count(a->from, KMETA_BROKER), a->script->calls,
 	              a->needs_utf8 ? "yes" : "no");
 	for (size_t i = 0; i < ALTER_TOOLS; i++)
 		if (a->uses[i])
 			buffer_format(out, " %s", alter_tool_names[i]);
-	buffer_text(out, "'\n\n");
-	for (const char *const *line = alter_script_lines; *line; line++)
-		buffer_format(out, "%s\n", *line);
+	buffer_text(out, "'\n\nprint_judge() {\n\tcat <<'END'\n");
+	put_shared_lines(out, alter_judge_lines);
+	buffer_text(out, "END\n}\n\n");
+	put_shared_lines(out, alter_script_lines);
 }
 
 /* False: memory ran out at some time. */
@@ -125,6 +128,7 @@ enum kmeta_status alter_write(struct alter_script *script, const struct kmeta_im
 		           .to = to,
 		           .options = options,
 		           .script = script,
+		           .uses[ALTER_TOPICS] = true,
 		           .touched.seed = from->seed,
 		           .of_single_brokers.seed = from->seed,
 		           .changed_defaults.seed = from->seed };

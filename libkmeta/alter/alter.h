@@ -11,12 +11,11 @@
 struct alter_options {
 	const char *title;      /* a line on what the script is for */
 	const char *cluster_id; /* of the running cluster; NULL: unknown */
-	const char *
-		only_while; /* "NAME=VALUE ...": a topic that no longer has one keeps its own; may be NULL */
-	bool by_name;         /* two clusters: topics of the same name are the same */
-	bool shows_secrets;   /* the script may have passwords */
-	unsigned kinds;       /* bits of the kinds of entities to change; 0: all */
-	kmeta_wanted *wanted; /* false: as if that state did not have the entity. NULL: all */
+	bool guards_all;        /* no change is harmless */
+	bool by_name;           /* two clusters: topics of the same name are the same */
+	bool shows_secrets;     /* the script may have passwords */
+	unsigned kinds;         /* bits of the kinds of entities to change; 0: all */
+	kmeta_wanted *wanted;   /* false: as if that state did not have the entity. NULL: all */
 	void *context;
 };
 
@@ -24,7 +23,7 @@ struct alter_script {
 	struct kmeta_buffer text;
 	struct kmeta_buffer limits; /* what it cannot do, a line each; "text" has them at its top */
 	size_t calls;
-	size_t risks; /* changes that run only with MAY_DELETE=yes */
+	size_t risks; /* changes of settings that may need consent */
 };
 
 /*

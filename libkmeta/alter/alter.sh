@@ -1,6 +1,6 @@
 #!/bin/sh
 # SPDX-License-Identifier: Apache-2.0
-# alter.sh: the part that all scripts for a running cluster share. alter.c puts the changes before it.
+# alter.sh: the part that all scripts for a running cluster share. alter.c puts the changes and judge.awk before it.
 # shellcheck disable=SC2034,SC2154,SC2317,SC2329 # the changes share variables with it, and call its functions
 # ---- the same in every plan ----
 
@@ -17,29 +17,24 @@ fail() {
 }
 
 find_tool() {
-	for name in "$1.sh" "$1" ${KAFKA_HOME:+"$KAFKA_HOME/bin/$1.sh" "$KAFKA_HOME/bin/$1"}; do
-		command -v "$name" && return
+	for file in "$1.sh" "$1" ${KAFKA_HOME:+"$KAFKA_HOME/bin/$1.sh" "$KAFKA_HOME/bin/$1"}; do
+		command -v "$file" && return
 	done
 	return 1
 }
 
-# kafka TOOL WORD...: leaves the output in $work/said
+# kafka TOOL WORD...: leaves the output in $work/said, or shows it if the tool fails
 kafka() {
-	tool=$(find_tool "$1") || fail "$1 is not on the PATH, with or without .sh: set KAFKA_HOME"
+	tool=$(find_tool "$1")
 	login=--command-config
 	[ "$1" != kafka-cluster ] || login=-c
 	shift
-	"$tool" "$@" --bootstrap-server "$BOOTSTRAP" ${CLIENT:+"$login" "$CLIENT"} </dev/null >"$work/said" 2>&1
+	"$tool" "$@" --bootstrap-server "$BOOTSTRAP" ${CLIENT:+"$login" "$CLIENT"} </dev/null >"$work/said" 2>"$work/errors" && return
+	cat "$work/said" "$work/errors" | grep -v '^[[:space:]]*at ' >&2
+	return 1
 }
 
-fail_with_output() {
-	cat "$work/said" >&2
-	fail "$@"
-}
-
-# ---- before anything changes ----
-
-# Java reads its arguments by the locale.
+# Java reads its arguments, and prints, by the locale.
 use_utf8() {
 	for name in "${LC_ALL:-${LC_CTYPE:-${LANG-}}}" C.UTF-8 en_US.UTF-8; do
 		[ "$(LC_ALL=$name locale charmap 2>/dev/null)" != UTF-8 ] || { export LC_ALL="$name" && return; }
@@ -48,133 +43,177 @@ use_utf8() {
 	export LC_ALL=C.UTF-8
 }
 
-knows_cluster() {
-	[ "$is_known" = yes ]
+# ---- reading the cluster ----
+
+# ask SOURCE TOOL WORD...: adds the answer to $work/cluster
+ask() {
+	from=$1 asked="$asked $1 "
+	shift
+	if kafka "$@"; then
+		printf '\n%s %s\n' "$mark" "$from" | cat - "$work/said"
+	else
+		printf '\n%s %s unread\n' "$mark" "$from"
+	fi >>"$work/cluster" || fail "cannot write to $work"
 }
 
-check_cluster() {
-	[ -n "$cluster" ] && find_tool kafka-cluster >/dev/null || return 0
-	kafka kafka-cluster cluster-id || fail_with_output "cannot ask $BOOTSTRAP; a login needs CLIENT=FILE"
+ask_once() {
+	case $asked in *" $1 "*) ;; *) ask "$@" ;; esac
+}
+
+# A word may have any lines, but not the mark.
+note() {
+	# shellcheck disable=SC2059 # the mark is the name of a temporary directory
+	printf "%s\\n$mark\\n" "$@" "$mark." || fail "cannot write to $work"
+}
+
+# Runs through the changes without making one: each notes itself, and asks for what it needs.
+look() {
+	pass=look asked=''
+	kafka kafka-topics --describe || fail "cannot ask $BOOTSTRAP; a login needs CLIENT=FILE"
+	printf '%s partitions\n' "$mark" | cat - "$work/said" >"$work/cluster" || fail "cannot write to $work"
+	{ checks && changes; } >"$work/wanted"
+}
+
+# judge cluster|STAGE|all
+judge() {
+	LC_ALL=C work=$work mark=$mark brokers=$brokers awk -v question="$1" -f "$work/judge.awk" >"$work/verdicts" ||
+		fail "awk has failed"
+}
+
+check_cluster_id() {
+	[ -n "$cluster" ] && find_tool kafka-cluster >/dev/null || return 1
+	kafka kafka-cluster cluster-id || fail "cannot ask $BOOTSTRAP; a login needs CLIENT=FILE"
 	found=$(sed -n 's/^Cluster ID: //p' "$work/said")
 	[ "$found" = "$cluster" ] || fail "$BOOTSTRAP is the cluster '$found', but this script is for $cluster"
-	is_known=yes
 }
 
-# has_topics PATTERN NAME ID...
-has_topics() {
-	kafka kafka-topics --describe --if-exists --topic="$1" ||
-		fail_with_output "cannot ask $BOOTSTRAP; a login needs CLIENT=FILE"
-	sed -n 's/^Topic: \([^[:space:]]*\).*TopicId: \([^[:space:]]*\).*PartitionCount: \([0-9]*\).*/ \1 \2 \3/p' \
-		"$work/said" >"$work/described"
-	cat "$work/described" >>"$work/topics"
-	shift
-	while [ $# -gt 0 ]; do
-		grep -qF " $1 $2 " "$work/described" ||
-			fail "$BOOTSTRAP has no topic $1 with the id $2: it is another cluster, or has changed since the script was made"
-		shift 2
-	done
-	is_known=yes
+check_topic_ids() {
+	judge cluster
+	case $(cat "$work/verdicts") in
+	other) fail "$BOOTSTRAP has no topic with an id that this script knows: it is another cluster, or has changed" ;;
+	unknown) say "cannot check which cluster $BOOTSTRAP is: that takes kafka-cluster and a known id, or a topic" ;;
+	esac
 }
 
-read_settings() {
-	kafka kafka-configs --describe --entity-type=topics || fail_with_output "cannot read the settings of the topics"
-	awk '/^Dynamic configs for topic / { topic = $5 } /^  [a-z]/ { print topic " " $1 }' "$work/said" >"$work/settings"
+# ---- the words of "checks" and "changes"; judge.awk has their arguments ----
+
+has_topic() {
+	note has_topic "$@"
 }
 
-# ---- changes ----
-
-# has_partitions TOPIC COUNT
-has_partitions() {
-	while read -r name _ count; do
-		[ "$name" != "$1" ] || [ "$count" -lt "$2" ] || return 0
-	done <"$work/topics"
-	return 1
+has_elr() {
+	note has_elr "$@"
 }
 
-# may_delete CHANGE...
-may_delete() {
-	[ "${MAY_DELETE-}" != yes ] || return 0
-	for change; do
-		say "skipped without MAY_DELETE=yes: $change"
-	done
-	skipped=$((skipped + $#))
-	return 1
+has_acl() {
+	note has_acl "$@"
 }
 
-values() {
-	printf '%s\n' "$@" >"$work/values" || fail "cannot write to $work"
+# What follows may depend on the calls before.
+stage() {
+	[ $pass = change ] || { note stage && return; }
+	stages=$((stages + 1))
+	judge $stages
+	exec 3<"$work/verdicts"
 }
 
-# kafka-configs may refuse to delete what is not set, which a second run meets. Leaves out what it named.
-again_without_absent() {
-	absent=$(sed -n 's/^Invalid config(s): //p' "$work/said" | tr -d ' ')
-	[ -n "$absent" ] || return 1
-	has_work=no
-	for word; do
-		shift
-		case $word in
-		--add-config*) has_work=yes ;;
-		--delete-config=*)
-			left=
-			for name in $(printf '%s' "${word#*=}" | tr , ' '); do
-				case ,$absent, in *,"$name",*) ;; *) left=$left,$name ;; esac
-			done
-			[ -n "$left" ] || continue
-			has_work=yes word=--delete-config=${left#,}
-			;;
-		esac
-		set -- "$@" "$word"
-	done
-	[ $has_work = no ] || kafka "$@"
+# Before release 4.1, the list of groups lacks those without members.
+settings_of() {
+	[ $pass = look ] || return 0
+	note settings_of "$@"
+	case $1 in
+	groups) ask groups kafka-configs --describe --entity-type=groups --entity-name="$2" ;;
+	users+clients) ask_once "$1" kafka-configs --describe --entity-type=users --entity-type=clients ;;
+	*) ask_once "$1" kafka-configs --describe --entity-type="$1" ;;
+	esac
 }
 
-# is_untouched TOPIC SETTING
-is_untouched() {
-	for pair in $only_while; do
-		[ "${pair%%=*}" != "$2" ] || grep -qxF -e "$1 $pair" "$work/settings" || {
-			say "left as it is, since it has changed: $2 of $1"
-			return 1
-		}
-	done
+# is_chosen WORD...: true if the change goes into the next call
+is_chosen() {
+	[ $pass = change ] || { note "$@" && return 1; }
+	read -r number verdict <&3
+	[ "$verdict" = go ] && chosen="$chosen $number"
 }
 
-# Makes a call of kafka-configs without the settings that somebody has changed.
-run_for_untouched() {
-	has_work=no
-	for word; do
-		shift
-		case $word in
-		--entity-name=*) topic=${word#*=} ;;
-		--add-config-file=*) has_work=yes ;;
-		--add-config=* | --delete-config=*)
-			left='' rest=${word#*=},
-			while [ -n "$rest" ]; do
-				item=${rest%%,*} rest=${rest#*,}
-				! is_untouched "$topic" "${item%%=*}" || left=$left,$item
-			done
-			[ -n "$left" ] || continue
-			has_work=yes word=${word%%=*}=${left#,}
-			;;
-		esac
-		set -- "$@" "$word"
-	done
-	[ $has_work = no ] || call "$@"
+add_word() {
+	count=$((count + 1))
+	eval "word_$count=\$1"
+	words="$words \"\$word_$count\""
 }
 
+topic() {
+	is_chosen topic "$@" || :
+}
+
+# The seventh word is the value for a file of properties, if it cannot be an argument of the tool.
+setting() {
+	if [ $pass = look ] && [ -n "${6-}" ] && [ -n "$4" ] && { [ "$2" = unset ] || [ "$3" = unset ]; }; then
+		ask_once inherited kafka-configs --describe --all --entity-type=brokers
+	fi
+	is_chosen setting "$1" "$2" "$3" "${4-}" "${5-}" "${6-}" || return 0
+	name=${1##*/} value=${3#=}
+	if [ "${5-}" = created ]; then
+		add_word --config
+		add_word "$name=$value"
+	elif [ "$3" = unset ]; then
+		removed=$removed,$name
+	else
+		values=$values$name=${7-$value}$newline
+		[ $# -lt 7 ] || needs_file=yes
+		case $value in '' | *[!A-Za-z0-9._-]*) value="[$value]" ;; esac
+		added=$added,$name=$value
+	fi
+}
+
+# The last word names the resource for the tool.
+acl() {
+	[ $pass = change ] || ask_once acls kafka-acls --list
+	is_chosen acl "$@" || return 0
+	shift $(($# - 1))
+	[ "$1" = "$last_resource" ] || add_word "$1"
+	last_resource=$1
+}
+
+begin_call() {
+	chosen='' words='' count=0 added='' removed='' values='' needs_file=no last_resource=''
+}
+
+# run TOOL WORD...: makes the chosen changes since the last call
 run() {
-	made=$((made + 1))
+	[ $pass = change ] || { note run && return; }
+	[ -n "$chosen" ] || return 0
+	if [ $needs_file = yes ]; then
+		printf %s "$values" >"$work/values" || fail "cannot write to $work"
+		add_word "--add-config-file=$work/values"
+	elif [ -n "$added" ]; then
+		add_word "--add-config=${added#,}"
+	fi
+	[ -z "$removed" ] || add_word "--delete-config=${removed#,}"
+	made=$((made + 1)) outcome=made
 	printf 'call %s of at most %s: %s\n' "$made" "$calls" "$1 $2"
-	if [ -n "$only_while" ]; then run_for_untouched "$@"; else call "$@"; fi
+	eval "kafka \"\$@\" $words" || outcome=refused status=2
+	for number in $chosen; do
+		echo "$number $outcome $made"
+	done >>"$work/outcomes" || fail "cannot write to $work"
+	begin_call
 }
 
-call() {
-	kafka "$@" || again_without_absent "$@" ||
-		fail_with_output "call $made failed, and the later ones were not made; the script may run again"
+# ---- compare, change, look ----
+
+# A broker shows a change a moment after the controller has taken it.
+look_again() {
+	for pause in 0 1 3; do
+		sleep $pause
+		look
+		judge all
+		grep -q 'does not show it$' "$work/verdicts" || return 0
+	done
 }
 
 if [ $# != 0 ] || [ -z "${BOOTSTRAP-}" ]; then
-	fail "usage: BOOTSTRAP=HOST:PORT [CLIENT=FILE] [MAY_DELETE=yes] sh $0"
+	fail "usage: BOOTSTRAP=HOST:PORT [CLIENT=FILE] [CHECK=yes] [ALLOW='PATH...'] [MAY_DELETE=yes] sh $0"
 fi
+case ${CHECK:-no} in yes | no) ;; *) fail "CHECK is yes or no" ;; esac
 [ -z "${CLIENT-}" ] || [ -r "$CLIENT" ] || fail "cannot read CLIENT=$CLIENT"
 for needed in $tools; do
 	find_tool "$needed" >/dev/null || fail "$needed is not on the PATH, with or without .sh: set KAFKA_HOME"
@@ -183,11 +222,19 @@ done
 work=$(mktemp -d) || fail "cannot make a temporary directory: set TMPDIR"
 trap 'rm -rf "$work"' EXIT
 trap 'exit 2' HUP INT TERM
-is_known=no made=0 skipped=0
-check_cluster
-checks
-knows_cluster || say "cannot check which cluster $BOOTSTRAP is: that takes kafka-cluster and a known id, or a topic"
-[ -z "$only_while" ] || read_settings
-changes
-[ $skipped = 0 ] || say "changes that can delete records were skipped: $skipped. To make them, run it again with MAY_DELETE=yes"
-echo Done.
+mark=mark-${work##*/} stages=0 made=0 status=1
+{ print_judge >"$work/judge.awk" && : >"$work/outcomes"; } || fail "cannot write to $work"
+if check_cluster_id; then look; else look && check_topic_ids; fi
+if [ "${CHECK-}" != yes ]; then
+	pass=change
+	begin_call
+	changes
+fi
+if [ $made = 0 ]; then judge all; else look_again; fi
+[ -s "$work/verdicts" ] || { echo Done. && exit 0; }
+echo 'Not as wanted:'
+cat "$work/verdicts"
+! grep -q '; it needs consent$' "$work/verdicts" ||
+	echo "To consent, run it again with ALLOW='PATH...' for single changes, or with MAY_DELETE=yes for all."
+! grep -q "^$mark .* unread\$" "$work/cluster" || status=2
+exit $status

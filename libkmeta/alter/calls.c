@@ -3,9 +3,9 @@
 #include <stdarg.h>
 #include <stdio.h>
 
+#include "alter/parts.h"
 #include "base/chars.h"
 #include "base/quote.h"
-#include "alter/parts.h"
 
 const char *const alter_tool_names[ALTER_TOOLS] = { [ALTER_TOPICS] = "kafka-topics",
 	                                            [ALTER_CONFIGS] = "kafka-configs",
@@ -25,6 +25,13 @@ struct kmeta_bytes alter_describe(struct alter *a, const struct kmeta_change *ch
 {
 	a->scratch.size = 0;
 	kmeta_change_text(&a->scratch, NULL, change, NULL, 0);
+	return alter_keep(a, kmeta_buffer_bytes(&a->scratch));
+}
+
+struct kmeta_bytes alter_path(struct alter *a, const struct kmeta_entity *entity)
+{
+	a->scratch.size = 0;
+	kmeta_entity_path(&a->scratch, entity, 0);
 	return alter_keep(a, kmeta_buffer_bytes(&a->scratch));
 }
 
@@ -104,18 +111,22 @@ void alter_limit(struct alter *a, struct kmeta_bytes what, const char *format, .
 	buffer_format(&a->script->limits, ": %s\n", cause);
 }
 
-void alter_comment(struct alter *a, struct kmeta_bytes change, const char *remark)
+void alter_comment(struct alter *a, struct kmeta_bytes change)
 {
 	buffer_text(&a->calls, "\t# ");
 	quote_terminal(&a->calls, change);
-	if (remark)
-		buffer_format(&a->calls, "  (%s)", remark);
 	buffer_char(&a->calls, '\n');
+}
+
+void alter_stage(struct alter *a)
+{
+	buffer_text(&a->calls, "\tstage\n");
 }
 
 void alter_call(struct alter *a, enum alter_tool tool, const char *words)
 {
 	a->uses[tool] = true;
+	a->script->calls++;
 	buffer_format(&a->calls, "\trun %s %s", alter_tool_names[tool], words);
 }
 

@@ -3,9 +3,9 @@
 #ifndef KMETA_ALTER_PARTS_H
 #define KMETA_ALTER_PARTS_H
 
+#include "alter/alter.h"
 #include "base/buffer.h"
 #include "base/byte_set.h"
-#include "alter/alter.h"
 #include "state/image.h"
 
 enum alter_tool { ALTER_TOPICS, ALTER_CONFIGS, ALTER_ACLS, ALTER_TOOLS };
@@ -20,7 +20,7 @@ struct alter {
 	struct byte_set touched; /* the names of the existing topics that calls change */
 	struct byte_set of_single_brokers, changed_defaults; /* names of the brokers' settings */
 	bool uses[ALTER_TOOLS];
-	bool needs_utf8, failed; /* failed: out of memory */
+	bool changes_min_isr, needs_utf8, failed; /* failed: out of memory */
 };
 
 struct alter_comparison {
@@ -71,10 +71,16 @@ bool alter_differs(const struct kmeta_change *pair);
 __attribute__((format(printf, 3, 4))) void alter_limit(struct alter *a, struct kmeta_bytes what,
                                                        const char *format, ...);
 
-/* Writes a comment above the next call. "remark" may be NULL. */
-void alter_comment(struct alter *a, struct kmeta_bytes change, const char *remark);
+/* Writes a comment above the next change. */
+void alter_comment(struct alter *a, struct kmeta_bytes change);
 
-/* Begins a line with a call. The caller ends it. */
+/* Returns the path of an entity, kept. */
+struct kmeta_bytes alter_path(struct alter *a, const struct kmeta_entity *entity);
+
+/* What follows in the script may depend on the calls before. */
+void alter_stage(struct alter *a);
+
+/* Begins the line with the call that makes the changes above it. The caller ends it. */
 void alter_call(struct alter *a, enum alter_tool tool, const char *words);
 
 /* Appends a blank, "lead", and a text as one word of the shell. */
@@ -91,19 +97,47 @@ bool alter_is_word(struct kmeta_bytes text);
 /* True if the text has only letters, digits, and ".-_", as names of topics and settings do. */
 bool alter_is_name(struct kmeta_bytes text);
 
+/* ---- classes.c ---- */
+
+/* Which new values are harmless. A negative number is the largest. */
+enum alter_order {
+	ORDER_ANY,
+	ORDER_LARGER,
+	ORDER_SMALLER,
+	ORDER_FALSE,
+	ORDER_SAME,
+	ORDER_NONE,
+	ORDER_TOGETHER /* none, and all such settings of a resource change together or not at all */
+};
+
+struct alter_class {
+	const char *of_topic, *of_broker; /* of_broker NULL: a topic without it has "false" */
+	enum alter_order order;
+	const char *risk; /* of the other values */
+	bool deletes;     /* the risk is for the records that are there */
+};
+
+/* The classes of single settings. */
+extern const struct alter_class alter_classes[];
+extern const size_t alter_classes_count;
+
+/* A setting that is not known has ORDER_NONE. */
+const struct alter_class *alter_class_of(int64_t type, struct kmeta_bytes name);
+
 /* ---- risks.c ---- */
 
 /* A change of a setting. A value without "data" is not set. */
 struct alter_setting {
 	int64_t type; /* RESOURCE_TOPIC and so on */
 	struct kmeta_bytes resource, name, before, after;
+	const struct alter_class *class;
 };
 
-/* Must have seen all pairs of settings, wanted or not, before the next two are called. */
-alter_seen alter_note_default;
+/* True if the change is harmless, whatever an unset value inherits. */
+bool alter_is_harmless(const struct alter_setting *s);
 
-/* Returns how the change can cost records, as "shorter retention". NULL: it cannot. */
-const char *alter_risk(struct alter *a, const struct alter_setting *s);
+/* Must have seen all pairs of settings, wanted or not, before the next is called. */
+alter_seen alter_note_default;
 
 /* True if the setting protects records, is removed, and the value that it then inherits changes too. */
 bool alter_waits_for_default(struct alter *a, const struct alter_setting *s);
@@ -123,7 +157,7 @@ bool alter_is_obsolete(const struct alter *a, const struct kmeta_entity *setting
 
 void alter_topics(struct alter *a);
 
-/* Writes the checks that the topics are those of the state "from". */
+/* Writes what the script must know of the topics of the state "from". */
 void alter_check_topics(struct alter *a);
 
 /* ---- settings.c, acls.c ---- */
@@ -131,7 +165,7 @@ void alter_check_topics(struct alter *a);
 void alter_settings(struct alter *a);
 void alter_acls(struct alter *a);
 
-/* The lines of alter.sh, which the build turns into C. NULL after the last. */
-extern const char *const alter_script_lines[];
+/* The lines of alter.sh and judge.awk, which the build turns into C. NULL after the last. */
+extern const char *const alter_script_lines[], *const alter_judge_lines[];
 
 #endif

@@ -1,72 +1,16 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * risks.c: decides whether a change of a setting can cost records. The brokers' files are not
- * in the log, so a value that comes from there may be the best before, and the worst after.
+ * risks.c: decides by the log alone whether a change of a setting is harmless. The brokers' files are
+ * not in the log, so a value that comes from there may be the best before, and the worst after.
  */
-#include <errno.h>
+#include <math.h>
 #include <stdlib.h>
 #include <strings.h>
 
-#include "base/chars.h"
 #include "alter/parts.h"
+#include "base/chars.h"
 #include "record/kind.h"
 #include "state/settings.h"
-
-enum keeping {
-	KEEPS_BY_NUMBER, /* a larger one keeps more, a negative one all */
-	KEEPS_IF_FALSE,
-	KEEPS_IF_SAME
-};
-
-static const struct guarded {
-	const char *of_topic, *of_broker; /* of_broker NULL: a topic without it has "false" */
-	enum keeping keeping;
-	const char *risk;
-} guarded[] = {
-	{ "retention.ms", "log.retention.ms", KEEPS_BY_NUMBER, "retention may get shorter" },
-	{ "retention.bytes", "log.retention.bytes", KEEPS_BY_NUMBER, "retention may get smaller" },
-	{ "local.retention.ms", "log.local.retention.ms", KEEPS_BY_NUMBER,
-	  "local retention may get shorter" },
-	{ "local.retention.bytes", "log.local.retention.bytes", KEEPS_BY_NUMBER,
-	  "local retention may get smaller" },
-	{ "delete.retention.ms", "log.cleaner.delete.retention.ms", KEEPS_BY_NUMBER,
-	  "tombstones may go sooner" },
-	{ "min.compaction.lag.ms", "log.cleaner.min.compaction.lag.ms", KEEPS_BY_NUMBER,
-	  "compaction may begin sooner" },
-	{ "max.compaction.lag.ms", "log.cleaner.max.compaction.lag.ms", KEEPS_BY_NUMBER,
-	  "compaction may be forced sooner" },
-	{ "cleanup.policy", "log.cleanup.policy", KEEPS_IF_SAME, "another cleanup policy" },
-	{ "remote.storage.enable", NULL, KEEPS_IF_SAME,
-	  "switching tiered storage may delete remote segments" },
-	{ "remote.log.delete.on.disable", NULL, KEEPS_IF_FALSE, "remote segments may be deleted" },
-	{ "unclean.leader.election.enable", "unclean.leader.election.enable", KEEPS_IF_FALSE,
-	  "an unclean election may lose records" },
-};
-
-static const struct guarded *guarded_find(const struct alter_setting *s)
-{
-	for (size_t i = 0; i < sizeof(guarded) / sizeof(guarded[0]); i++) {
-		const char *name = s->type == RESOURCE_TOPIC    ? guarded[i].of_topic
-		                   : s->type == RESOURCE_BROKER ? guarded[i].of_broker
-		                                                : NULL;
-
-		if (name && bytes_are(s->name, name))
-			return &guarded[i];
-	}
-	return NULL;
-}
-
-/* Returns what a resource without a value of its own has. Without "data": it is not in the log. */
-static struct kmeta_bytes inherited(const struct alter *a, const struct kmeta_image *image,
-                                    const struct alter_setting *s, const struct guarded *g)
-{
-	if (!g->of_broker)
-		return bytes_of("false");
-	if (!s->resource.size || (s->type == RESOURCE_TOPIC &&
-	                          byte_set_has(&a->of_single_brokers, bytes_of(g->of_broker))))
-		return (struct kmeta_bytes){ 0 };
-	return image_setting(image, RESOURCE_BROKER, bytes_of(""), g->of_broker);
-}
 
 static bool is_spelled(struct kmeta_bytes value, const char *text)
 {
@@ -74,23 +18,25 @@ static bool is_spelled(struct kmeta_bytes value, const char *text)
 	       !strncasecmp((const char *)value.data, text, value.size);
 }
 
-/* Returns how much a value keeps, from 0 to INT64_MAX for all. */
-static int64_t kept_by(struct kmeta_bytes value, enum keeping keeping, int64_t if_unknown)
+/* Returns how much a value keeps, up to INFINITY for all. */
+static double kept_by(struct kmeta_bytes value, enum alter_order order, double if_unknown)
 {
 	char text[24] = "", *end;
-	long long number;
+	double number;
 
 	value = value.data ? chars_trim(value) : value;
 	if (!value.data || !value.size || value.size >= sizeof(text))
 		return if_unknown;
-	if (keeping == KEEPS_IF_FALSE)
-		return is_spelled(value, "false")  ? INT64_MAX
-		       : is_spelled(value, "true") ? 0
+	if (order == ORDER_FALSE)
+		return is_spelled(value, "false")  ? INFINITY
+		       : is_spelled(value, "true") ? -INFINITY
 		                                   : if_unknown;
 	memcpy(text, value.data, value.size);
-	errno = 0;
-	number = strtoll(text, &end, 10);
-	return *end || errno ? if_unknown : number < 0 ? INT64_MAX : number;
+	number = strtod(text, &end);
+	if (*end || strspn(text, "-.0123456789") < value.size)
+		return if_unknown;
+	number = number < 0 || number >= (double)INT64_MAX ? INFINITY : number;
+	return order == ORDER_LARGER ? number : -number;
 }
 
 static bool is_known_and_same(struct kmeta_bytes x, struct kmeta_bytes y)
@@ -98,63 +44,71 @@ static bool is_known_and_same(struct kmeta_bytes x, struct kmeta_bytes y)
 	return x.data && y.data && !kmeta_bytes_compare(x, y);
 }
 
-static bool keeps_as_much(const struct guarded *g, struct kmeta_bytes before,
+/* A value without "data" is not known. */
+static bool keeps_as_much(enum alter_order order, struct kmeta_bytes before,
                           struct kmeta_bytes after)
 {
-	return g->keeping == KEEPS_IF_SAME
-	               ? is_known_and_same(before, after)
-	               : kept_by(after, g->keeping, 0) >= kept_by(before, g->keeping, INT64_MAX);
+	switch (order) {
+	case ORDER_LARGER:
+	case ORDER_SMALLER:
+	case ORDER_FALSE:
+		return kept_by(after, order, -INFINITY) >= kept_by(before, order, INFINITY);
+	case ORDER_SAME:
+		return is_known_and_same(before, after);
+	default:
+		return order == ORDER_ANY;
+	}
 }
 
-/* The change of a default may be skipped or left out, so both of its values count. */
-const char *alter_risk(struct alter *a, const struct alter_setting *s)
+static struct kmeta_bytes own_or_fixed(struct kmeta_bytes own, const struct alter_class *class)
 {
-	const struct guarded *g = guarded_find(s);
-	struct kmeta_bytes now;
-
-	if (!g)
-		return NULL;
-	now = inherited(a, a->from, s, g);
-	if (s->after.data)
-		return keeps_as_much(g, s->before.data ? s->before : now, s->after) ? NULL
-		                                                                    : g->risk;
-	return keeps_as_much(g, s->before, now) &&
-	                       keeps_as_much(g, s->before, inherited(a, a->to, s, g))
-	               ? NULL
-	               : g->risk;
+	return own.data || class->of_broker ? own : bytes_of("false");
 }
 
-static bool loses_by(const struct alter *a, struct kmeta_bytes topic, const struct guarded *g)
+bool alter_is_harmless(const struct alter_setting *s)
 {
-	const struct alter_setting s = {
-		.type = RESOURCE_TOPIC,
-		.resource = topic,
-		.before = image_setting(a->from, RESOURCE_TOPIC, topic, g->of_topic),
-		.after = image_setting(a->to, RESOURCE_TOPIC, topic, g->of_topic)
-	};
+	return keeps_as_much(s->class->order, own_or_fixed(s->before, s->class),
+	                     own_or_fixed(s->after, s->class));
+}
 
-	if (!s.before.data && !s.after.data &&
-	    (!g->of_broker || !byte_set_has(&a->changed_defaults, bytes_of(g->of_broker))))
+/* Without "data": it is not in the log. */
+static struct kmeta_bytes in_force(const struct alter *a, const struct kmeta_image *image,
+                                   struct kmeta_bytes own, const struct alter_class *class)
+{
+	own = own_or_fixed(own, class);
+	return own.data || byte_set_has(&a->of_single_brokers, bytes_of(class->of_broker))
+	               ? own
+	               : image_setting(image, RESOURCE_BROKER, bytes_of(""), class->of_broker);
+}
+
+static bool loses_by(const struct alter *a, struct kmeta_bytes topic,
+                     const struct alter_class *class)
+{
+	const struct kmeta_bytes before =
+		image_setting(a->from, RESOURCE_TOPIC, topic, class->of_topic);
+	const struct kmeta_bytes after =
+		image_setting(a->to, RESOURCE_TOPIC, topic, class->of_topic);
+
+	if (!before.data && !after.data &&
+	    (!class->of_broker || !byte_set_has(&a->changed_defaults, bytes_of(class->of_broker))))
 		return false;
-	return !is_known_and_same(s.before, s.after) &&
-	       !keeps_as_much(g, s.before.data ? s.before : inherited(a, a->from, &s, g),
-	                      s.after.data ? s.after : inherited(a, a->to, &s, g));
+	return !is_known_and_same(before, after) &&
+	       !keeps_as_much(class->order, in_force(a, a->from, before, class),
+	                      in_force(a, a->to, after, class));
 }
 
 bool alter_may_cost_records(struct alter_comparison *c, struct kmeta_bytes topic)
 {
-	for (size_t i = 0; i < sizeof(guarded) / sizeof(guarded[0]); i++)
-		if (loses_by(&c->a, topic, &guarded[i]))
+	for (size_t i = 0; i < alter_classes_count; i++)
+		if (alter_classes[i].deletes && loses_by(&c->a, topic, &alter_classes[i]))
 			return true;
 	return false;
 }
 
 bool alter_waits_for_default(struct alter *a, const struct alter_setting *s)
 {
-	const struct guarded *g = guarded_find(s);
-
-	return g && g->of_broker && !s->after.data && s->resource.size &&
-	       byte_set_has(&a->changed_defaults, bytes_of(g->of_broker));
+	return s->class->of_broker && !s->after.data && s->resource.size &&
+	       byte_set_has(&a->changed_defaults, bytes_of(s->class->of_broker));
 }
 
 void alter_note_default(struct alter *a, const struct kmeta_change *pair, void *context)

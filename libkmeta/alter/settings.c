@@ -1,17 +1,18 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * settings.c: writes the calls of kafka-configs, for settings and quotas. One call changes all
- * of a resource at once, since Kafka checks its settings together.
+ * settings.c: writes the calls of kafka-configs, for settings and quotas. Kafka checks the
+ * settings of a resource together, and refuses a call as a whole.
  */
 #include <math.h>
 #include <stdlib.h>
 
+#include "alter/parts.h"
 #include "base/chars.h"
 #include "base/typed.h"
-#include "alter/parts.h"
 #include "print/scalar.h"
 #include "print/secret.h"
 #include "record/kind.h"
+#include "state/settings.h"
 #include "state/snapshot.h"
 
 /*
@@ -20,13 +21,18 @@
  */
 enum stage { OWN_OF_TOPICS, OWN_OF_BROKERS, DEFAULTS, BROKERS_INHERIT, TOPICS_INHERIT, OTHERS };
 
+/* The settings of a resource that share a call, since one may need another. */
+enum part { PART_HARMLESS, PART_GUARDED, PART_LOGIN };
+
 struct edit {
 	enum stage stage;
-	size_t number;             /* in the order of the walks */
-	struct kmeta_bytes entity; /* the options that name it, for the shell */
-	struct kmeta_bytes name, value, comment;
-	bool is_removed, needs_file;
-	const char *risk; /* NULL: none */
+	enum part part;
+	size_t number;              /* in the order of the walks */
+	struct kmeta_bytes entity;  /* the options that name it, for the shell */
+	struct kmeta_bytes listing; /* where kafka-configs shows it, for the shell */
+	struct kmeta_bytes words;   /* of "setting" in alter.sh */
+	struct kmeta_bytes comment;
+	const char *risk, *obstacle; /* NULL: none */
 };
 
 struct edits {
@@ -42,9 +48,25 @@ static void add_edit(struct alter *a, struct edits *edits, struct edit edit)
 	if (!at)
 		return;
 	edit.number = edits->count;
-	edit.name = alter_keep(a, edit.name);
 	edits->at = at;
 	at[edits->count++] = edit;
+}
+
+static struct kmeta_bytes keep_scratch(struct alter *a)
+{
+	const struct kmeta_bytes kept = alter_keep(a, kmeta_buffer_bytes(&a->scratch));
+
+	a->scratch.size = 0;
+	return kept;
+}
+
+/* A value without "data" is not set. */
+static void put_setting_value(struct alter *a, struct kmeta_bytes value, bool is_hidden)
+{
+	if (value.data && !is_hidden)
+		alter_word(a, &a->scratch, "=", value);
+	else
+		buffer_text(&a->scratch, value.data ? " hidden" : " unset");
 }
 
 /* A name without bytes is the default. */
@@ -108,6 +130,14 @@ static bool is_fixed_min_isr(struct alter *a, const struct alter_setting *s)
 	return has_field_set(a, KMETA_FEATURE, "featureLevel");
 }
 
+static bool ends_tiered_storage(const struct alter *a, const struct alter_setting *s)
+{
+	return s->type == RESOURCE_TOPIC && bytes_are(s->name, TIERED_SETTING) &&
+	       setting_is_true(s->before) && !setting_is_true(s->after) &&
+	       !setting_is_true(image_setting(a->to, RESOURCE_TOPIC, s->resource,
+	                                      "remote.log.delete.on.disable"));
+}
+
 /* NULL: a call can make the change. */
 static const char *setting_obstacle(struct alter *a, const struct alter_setting *s,
                                     const struct kmeta_entity *after)
@@ -119,6 +149,8 @@ static const char *setting_obstacle(struct alter *a, const struct alter_setting 
 		return "no such broker is running";
 	if (is_fixed_min_isr(a, s))
 		return "Kafka refuses this while it keeps eligible leader replicas";
+	if (ends_tiered_storage(a, s))
+		return "Kafka ends tiered storage only if it may delete the remote segments";
 	if (after && alter_is_obsolete(a, after))
 		return "Kafka 4 has no such setting";
 	if (after && secret_is_config(after->fields) && !a->options->shows_secrets)
@@ -164,115 +196,6 @@ static struct kmeta_bytes value_if_set(struct alter *a, const struct kmeta_entit
 	return setting ? alter_keep(a, alter_text(setting, "value")) : (struct kmeta_bytes){ 0 };
 }
 
-static void see_setting(struct alter *a, const struct kmeta_change *pair, void *context)
-{
-	const struct kmeta_entity *e = kmeta_change_entity(pair);
-	struct alter_setting s = { .type = alter_number(e, "resourceType"),
-		                   .resource = alter_text(e, "resourceName"),
-		                   .name = alter_text(e, "name") };
-	struct kmeta_change change = alter_narrow(a, pair);
-	struct edit edit = { .name = s.name };
-	const char *obstacle;
-
-	if (s.type == RESOURCE_TOPIC)
-		narrow_to_topic(a, s.resource, &change);
-	if (!alter_differs(&change) ||
-	    (s.type != RESOURCE_TOPIC && !alter_has_kind(a, KMETA_CONFIG)))
-		return;
-	s.before = value_if_set(a, pair->before);
-	s.after = edit.value = value_if_set(a, change.after);
-	edit.comment = alter_describe(a, &change);
-	obstacle = setting_obstacle(a, &s, change.after);
-	if (obstacle) {
-		alter_limit(a, edit.comment, "%s", obstacle);
-		return;
-	}
-	if (s.type == RESOURCE_TOPIC)
-		byte_set_add(&a->touched, s.resource);
-	edit.stage = stage_of(a, &s);
-	edit.risk = alter_risk(a, &s);
-	edit.is_removed = !change.after;
-	edit.needs_file = change.after && needs_file(change.after);
-	a->scratch.size = 0;
-	put_entity_options(a, entity_type_of(s.type), s.resource);
-	edit.entity = alter_keep(a, kmeta_buffer_bytes(&a->scratch));
-	add_edit(a, context, edit);
-}
-
-/* ---- quotas ---- */
-
-/* Leaves the options in "scratch". False: the tool has none for this entity. */
-static bool put_quota_options(struct alter *a, const struct kmeta_entity *quota)
-{
-	static const char *const types[][2] = { { "user", "users" },
-		                                { "client-id", "clients" },
-		                                { "ip", "ips" } };
-	const struct kmeta_field *parts = kmeta_fields_find(quota->fields, "entity");
-	int64_t named = 0;
-
-	a->scratch.size = 0;
-	for (size_t t = 0; t < sizeof(types) / sizeof(types[0]); t++)
-		for (const struct kmeta_field *p = parts + 1; p < parts + parts->span;
-		     p += p->span) {
-			const struct kmeta_field *type = p + 1, *name = p + 2;
-			const bool is_default = name->flags & KMETA_VALUE_NULL;
-
-			if (!bytes_are(type->value.bytes, types[t][0]) ||
-			    (!is_default && !alter_is_word(name->value.bytes)))
-				continue;
-			put_entity_options(a, types[t][1],
-			                   is_default ? bytes_of("") : name->value.bytes);
-			named++;
-		}
-	return named && named == parts->value.integer;
-}
-
-static struct kmeta_bytes quota_value(struct alter *a, const struct kmeta_entity *quota)
-{
-	const double value = kmeta_fields_find(quota->fields, "value")->value.real;
-
-	a->scratch.size = 0;
-	if (fabs(value) < 1e15 && value == floor(value))
-		buffer_integer(&a->scratch, (int64_t)value);
-	else
-		scalar_double(&a->scratch, value);
-	return alter_keep(a, kmeta_buffer_bytes(&a->scratch));
-}
-
-static void see_quota(struct alter *a, const struct kmeta_change *pair, void *context)
-{
-	const struct kmeta_change change = alter_narrow(a, pair);
-	const struct kmeta_entity *e = kmeta_change_entity(pair);
-	struct edit edit = { .stage = OTHERS,
-		             .name = alter_text(e, "key"),
-		             .is_removed = !change.after };
-
-	if (!alter_differs(&change))
-		return;
-	edit.comment = alter_describe(a, &change);
-	if (change.after)
-		edit.value = quota_value(a, change.after);
-	if (!put_quota_options(a, e) || !alter_is_name(edit.name)) {
-		alter_limit(a, edit.comment, "kafka-configs does not take it");
-		return;
-	}
-	edit.entity = alter_keep(a, kmeta_buffer_bytes(&a->scratch));
-	add_edit(a, context, edit);
-}
-
-/* ---- calls ---- */
-
-/* The edits of one call. */
-struct edit_range {
-	const struct edit *first, *end;
-	bool with_risks;
-};
-
-static bool is_in_call(const struct edit_range *r, const struct edit *e, bool is_removed)
-{
-	return e->is_removed == is_removed && (r->with_risks || !e->risk);
-}
-
 /* As Java's Properties reads it, in ASCII. */
 static void put_property_value(struct kmeta_buffer *out, struct kmeta_bytes value)
 {
@@ -289,100 +212,224 @@ static void put_property_value(struct kmeta_buffer *out, struct kmeta_bytes valu
 	}
 }
 
-static void put_values_file(struct alter *a, const struct edit_range *r, const char *indent)
+/* The script asks the brokers what an unset value inherits, unless it changes that too. */
+static const char *order_for_script(const struct alter *a, const struct alter_setting *s,
+                                    enum stage stage)
 {
-	buffer_format(&a->calls, "%s\tvalues", indent);
-	for (const struct edit *e = r->first; e < r->end; e++) {
-		if (!is_in_call(r, e, false))
-			continue;
-		a->scratch.size = 0;
-		put_property_value(&a->scratch, e->value);
-		alter_word(a, &a->calls, "", e->name);
-		alter_join(a, &a->calls, "=", kmeta_buffer_bytes(&a->scratch));
-	}
-	buffer_char(&a->calls, '\n');
+	static const char *const names[] = {
+		[ORDER_ANY] = "any",          [ORDER_LARGER] = "larger",
+		[ORDER_SMALLER] = "smaller",  [ORDER_FALSE] = "false",
+		[ORDER_SAME] = "same",        [ORDER_NONE] = "none",
+		[ORDER_TOGETHER] = "together"
+	};
+	const bool is_settled =
+		a->options->guards_all || stage == BROKERS_INHERIT || stage == TOPICS_INHERIT;
+
+	return names[is_settled ? ORDER_NONE : s->class->order];
 }
 
-static void put_edit_list(struct alter *a, const struct edit_range *r, bool is_removed)
+static struct kmeta_bytes setting_words(struct alter *a, const struct alter_setting *s,
+                                        const struct edit *edit, const struct kmeta_change *change)
 {
+	const struct kmeta_entity *e = kmeta_change_entity(change);
+	const bool is_secret = secret_is_config(e->fields);
+	const struct kmeta_bytes path = alter_path(a, e);
+	struct kmeta_bytes in_file = { 0 };
+
 	a->scratch.size = 0;
-	for (const struct edit *e = r->first; e < r->end; e++) {
-		const bool is_plain = alter_is_name(e->value);
-
-		if (!is_in_call(r, e, is_removed))
-			continue;
-		buffer_text(&a->scratch, a->scratch.size ? "," : "");
-		buffer_add(&a->scratch, e->name.data, e->name.size);
-		if (!is_removed)
-			buffer_format(&a->scratch, "=%s%.*s%s", is_plain ? "" : "[",
-			              (int)e->value.size, (const char *)e->value.data,
-			              is_plain ? "" : "]");
+	if (change->after && needs_file(change->after)) {
+		put_property_value(&a->scratch, s->after);
+		in_file = keep_scratch(a);
 	}
-	if (a->scratch.size)
-		alter_word(a, &a->calls, is_removed ? "--delete-config=" : "--add-config=",
-		           kmeta_buffer_bytes(&a->scratch));
+	alter_word(a, &a->scratch, "", path);
+	put_setting_value(a, s->before, is_secret);
+	put_setting_value(a, s->after, is_secret);
+	if (edit->part != PART_HARMLESS || edit->risk || in_file.data) {
+		alter_word(a, &a->scratch, "", bytes_of(edit->risk ? edit->risk : ""));
+		buffer_format(&a->scratch, " %s %s", order_for_script(a, s, edit->stage),
+		              s->class->of_broker ? s->class->of_broker : "''");
+	}
+	if (in_file.data)
+		alter_word(a, &a->scratch, "", in_file);
+	return keep_scratch(a);
 }
 
-static void put_configs_call(struct alter *a, const struct edit_range *r, const char *indent)
+static struct edit edit_of_setting(struct alter *a, const struct alter_setting *s,
+                                   const struct kmeta_change *change)
 {
-	bool has_file = false;
+	const enum alter_order order = s->class->order;
+	struct edit edit = { .stage = stage_of(a, s),
+		             .part = order == ORDER_ANY        ? PART_HARMLESS
+		                     : order == ORDER_TOGETHER ? PART_LOGIN
+		                                               : PART_GUARDED,
+		             .comment = alter_describe(a, change),
+		             .obstacle = setting_obstacle(a, s, change->after) };
 
-	for (const struct edit *e = r->first; e < r->end; e++)
-		has_file |= is_in_call(r, e, false) && e->needs_file;
-	if (has_file)
-		put_values_file(a, r, indent);
-	buffer_text(&a->calls, indent);
-	alter_call(a, ALTER_CONFIGS, "--alter");
-	buffer_add(&a->calls, r->first->entity.data, r->first->entity.size);
-	if (has_file)
-		buffer_text(&a->calls, " --add-config-file=\"$work/values\"");
+	if (!alter_is_harmless(s))
+		edit.risk = s->class->risk;
+	else if (a->options->guards_all)
+		edit.risk = "it goes with the other settings of the topic";
+	if (!entity_type_of(s->type))
+		return edit;
+	edit.words = setting_words(a, s, &edit, change);
+	put_entity_options(a, entity_type_of(s->type), s->resource);
+	edit.entity = keep_scratch(a);
+	buffer_format(&a->scratch, " %s", entity_type_of(s->type));
+	alter_word(a, &a->scratch, "", s->resource);
+	edit.listing = keep_scratch(a);
+	return edit;
+}
+
+static void see_setting(struct alter *a, const struct kmeta_change *pair, void *context)
+{
+	const struct kmeta_entity *e = kmeta_change_entity(pair);
+	struct alter_setting s = { .type = alter_number(e, "resourceType"),
+		                   .resource = alter_text(e, "resourceName"),
+		                   .name = alter_text(e, "name") };
+	struct kmeta_change change = alter_narrow(a, pair);
+
+	if (s.type == RESOURCE_TOPIC)
+		narrow_to_topic(a, s.resource, &change);
+	if (!alter_differs(&change) ||
+	    (s.type != RESOURCE_TOPIC && !alter_has_kind(a, KMETA_CONFIG)))
+		return;
+	s.before = value_if_set(a, pair->before);
+	s.after = value_if_set(a, change.after);
+	s.class = alter_class_of(s.type, s.name);
+	if (s.type == RESOURCE_TOPIC)
+		byte_set_add(&a->touched, s.resource);
+	a->changes_min_isr |= bytes_are(s.name, MIN_ISR_SETTING);
+	add_edit(a, context, edit_of_setting(a, &s, &change));
+}
+
+/* ---- quotas ---- */
+
+/* False: the tool has no options for this entity. */
+static bool name_quota_entity(struct alter *a, const struct kmeta_entity *quota, struct edit *edit)
+{
+	/* In records, in options, and in what the tool prints. */
+	static const char *const types[][3] = { { "user", "users", "user-principal" },
+		                                { "client-id", "clients", "client-id" },
+		                                { "ip", "ips", "ip" } };
+	const struct kmeta_field *parts = kmeta_fields_find(quota->fields, "entity");
+	struct kmeta_buffer listing = { 0 }, printed = { 0 };
+	int64_t named = 0;
+
+	a->scratch.size = 0;
+	for (size_t t = 0; t < sizeof(types) / sizeof(types[0]); t++)
+		for (const struct kmeta_field *p = parts + 1; p < parts + parts->span;
+		     p += p->span) {
+			const bool is_default = p[2].flags & KMETA_VALUE_NULL;
+			const struct kmeta_bytes name =
+				is_default ? bytes_of("") : p[2].value.bytes;
+
+			if (!bytes_are(p[1].value.bytes, types[t][0]) ||
+			    (!is_default && !alter_is_word(name)))
+				continue;
+			put_entity_options(a, types[t][1], name);
+			buffer_format(&listing, "%c%s", named ? '+' : ' ', types[t][1]);
+			buffer_format(&printed, is_default ? "%sthe default %s" : "%s%s '%.*s'",
+			              named++ ? ", " : "", types[t][2], (int)name.size,
+			              (const char *)name.data);
+		}
+	edit->entity = keep_scratch(a);
+	if (printed.size)
+		alter_word(a, &listing, "", kmeta_buffer_bytes(&printed));
+	edit->listing = alter_keep(a, kmeta_buffer_bytes(&listing));
+	a->failed |= listing.failed || printed.failed;
+	kmeta_buffer_release(&listing);
+	kmeta_buffer_release(&printed);
+	return named && named == parts->value.integer;
+}
+
+/* Without "data": there is no quota. */
+static struct kmeta_bytes quota_value(struct alter *a, const struct kmeta_entity *quota)
+{
+	double value;
+
+	if (!quota)
+		return (struct kmeta_bytes){ 0 };
+	value = kmeta_fields_find(quota->fields, "value")->value.real;
+	a->scratch.size = 0;
+	if (fabs(value) < 1e15 && value == floor(value))
+		buffer_integer(&a->scratch, (int64_t)value);
 	else
-		put_edit_list(a, r, false);
-	put_edit_list(a, r, true);
+		scalar_double(&a->scratch, value);
+	return keep_scratch(a);
+}
+
+static void see_quota(struct alter *a, const struct kmeta_change *pair, void *context)
+{
+	const struct kmeta_change change = alter_narrow(a, pair);
+	const struct kmeta_entity *e = kmeta_change_entity(pair);
+	struct edit edit = { .stage = OTHERS };
+	struct kmeta_bytes path, before, after;
+
+	if (!alter_differs(&change))
+		return;
+	edit.comment = alter_describe(a, &change);
+	if (!name_quota_entity(a, e, &edit) || !alter_is_name(alter_text(e, "key")))
+		edit.obstacle = "kafka-configs does not take it";
+	path = alter_path(a, e);
+	before = quota_value(a, pair->before);
+	after = quota_value(a, change.after);
+	alter_word(a, &a->scratch, "", path);
+	put_setting_value(a, before, false);
+	put_setting_value(a, after, false);
+	edit.words = keep_scratch(a);
+	add_edit(a, context, edit);
+}
+
+/* ---- calls ---- */
+
+static void put_script_line(struct alter *a, const char *command, struct kmeta_bytes words)
+{
+	buffer_text(&a->calls, command);
+	buffer_add(&a->calls, words.data, words.size);
 	buffer_char(&a->calls, '\n');
 }
 
-static void put_guarded_calls(struct alter *a, struct edit_range r, bool has_others)
+static void put_configs_call(struct alter *a, const struct edit *first, const struct edit *end)
 {
-	buffer_text(&a->calls, "\tif may_delete");
-	for (const struct edit *e = r.first; e < r.end; e++)
-		if (e->risk)
-			alter_word(a, &a->calls, "", e->comment);
-	buffer_text(&a->calls, "; then\n");
-	put_configs_call(a, &r, "\t");
-	if (has_others) {
-		r.with_risks = false;
-		buffer_text(&a->calls, "\telse\n");
-		put_configs_call(a, &r, "\t");
-	}
-	buffer_text(&a->calls, "\tfi\n");
-}
+	const char *shared = NULL;
+	size_t count = 0;
 
-static void put_entity_edits(struct alter *a, const struct edit *first, const struct edit *end)
-{
-	const struct edit_range all = { first, end, true };
-	size_t risks = 0;
-
+	for (const struct edit *e = first; e < end; e++)
+		if (e->part == PART_LOGIN && e->obstacle)
+			shared = "it works only together with a setting that cannot be changed";
 	for (const struct edit *e = first; e < end; e++) {
-		alter_comment(a, e->comment, e->risk);
-		risks += e->risk != NULL;
+		if (e->obstacle || shared) {
+			alter_limit(a, e->comment, "%s", e->obstacle ? e->obstacle : shared);
+			continue;
+		}
+		if (!count++)
+			put_script_line(a, "\tsettings_of", e->listing);
+		alter_comment(a, e->comment);
+		put_script_line(a, "\tsetting", e->words);
+		a->script->risks += e->risk != NULL;
 	}
-	if (risks)
-		put_guarded_calls(a, all, risks < (size_t)(end - first));
-	else
-		put_configs_call(a, &all, "");
+	if (!count)
+		return;
+	alter_call(a, ALTER_CONFIGS, "--alter");
+	put_script_line(a, "", first->entity);
 	buffer_char(&a->calls, '\n');
-	a->script->risks += risks;
-	a->script->calls++;
+}
+
+static int call_order(const struct edit *x, const struct edit *y)
+{
+	const int order = kmeta_bytes_compare(x->entity, y->entity);
+
+	return x->stage != y->stage ? (int)x->stage - (int)y->stage
+	       : order              ? order
+	                            : (int)x->part - (int)y->part;
 }
 
 static int edit_order(const void *left, const void *right)
 {
 	const struct edit *x = left, *y = right;
+	const int order = call_order(x, y);
 
-	if (x->stage != y->stage)
-		return x->stage < y->stage ? -1 : 1;
-	return (x->number > y->number) - (x->number < y->number);
+	return order ? order : (x->number > y->number) - (x->number < y->number);
 }
 
 void alter_settings(struct alter *a)
@@ -396,10 +443,11 @@ void alter_settings(struct alter *a)
 	if (edits.count)
 		qsort(edits.at, edits.count, sizeof(*edits.at), edit_order);
 	for (size_t first = 0, end = 0; first < edits.count; first = end) {
-		while (end < edits.count && edits.at[end].stage == edits.at[first].stage &&
-		       !kmeta_bytes_compare(edits.at[end].entity, edits.at[first].entity))
+		if (!first || edits.at[first].stage != edits.at[first - 1].stage)
+			alter_stage(a);
+		while (end < edits.count && !call_order(&edits.at[end], &edits.at[first]))
 			end++;
-		put_entity_edits(a, edits.at + first, edits.at + end);
+		put_configs_call(a, edits.at + first, edits.at + end);
 	}
 	free(edits.at);
 }

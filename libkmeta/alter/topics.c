@@ -2,16 +2,13 @@
 /* topics.c: writes the calls of kafka-topics, which add topics and partitions. */
 #include <stdlib.h>
 
-#include "base/chars.h"
 #include "alter/parts.h"
+#include "base/chars.h"
 #include "print/scalar.h"
 #include "print/secret.h"
 #include "record/settings.h"
 #include "state/snapshot.h"
 #include "state/walk.h"
-
-/* So that a pattern with the longest names stays below the 128 KiB of an argument. */
-enum { TOPICS_IN_A_CHECK = 150 };
 
 /* Kafka makes them from the brokers' settings, and finds data in them by the number of partitions. */
 static bool is_kafkas_own(struct kmeta_bytes name)
@@ -69,7 +66,7 @@ bool alter_is_given_at_creation(const struct alter *a, const struct kmeta_entity
 	       !secret_is_config(setting->fields) && !alter_is_obsolete(a, setting);
 }
 
-/* To describe and to alter, the tool takes a regular expression. */
+/* To alter, the tool takes a regular expression. */
 static void put_topic_pattern(struct kmeta_buffer *out, struct kmeta_bytes name)
 {
 	for (size_t i = 0; i < name.size; i++)
@@ -85,6 +82,7 @@ static void put_first_settings(struct alter *a, struct kmeta_bytes topic)
 	struct snapshot view = { .image = a->to, .flags = KMETA_WALK_NEWEST };
 	struct kmeta_finding ignored; /* out of memory */
 	struct kmeta_entity setting;
+	bool has_one = false;
 
 	for (const struct item *i = resource ? resource->first : NULL; i && !a->failed;
 	     i = i->next) {
@@ -92,10 +90,28 @@ static void put_first_settings(struct alter *a, struct kmeta_bytes topic)
 		if (a->failed || !alter_wants(a, &setting) ||
 		    !alter_is_given_at_creation(a, &setting))
 			continue;
-		alter_word(a, &a->calls, "--config ", alter_text(&setting, "name"));
-		alter_join(a, &a->calls, "=", alter_text(&setting, "value"));
+		if (!has_one) {
+			buffer_text(&a->calls, "\tsettings_of topics");
+			alter_word(a, &a->calls, "", topic);
+			buffer_char(&a->calls, '\n');
+		}
+		has_one = a->uses[ALTER_CONFIGS] = true;
+		buffer_text(&a->calls, "\tsetting");
+		alter_word(a, &a->calls, "", alter_path(a, &setting));
+		alter_word(a, &a->calls, "unset =", alter_text(&setting, "value"));
+		buffer_text(&a->calls, " '' created\n");
 	}
 	snapshot_release(&view);
+}
+
+/* "from" 0: the running cluster has no such topic. */
+static void put_topic_change(struct alter *a, const struct topic *wanted, size_t from,
+                             struct kmeta_bytes path)
+{
+	buffer_text(&a->calls, "\ttopic");
+	alter_word(a, &a->calls, "", path);
+	alter_word(a, &a->calls, "", topic_name(wanted));
+	buffer_format(&a->calls, " %zu %zu\n", from, wanted->partitions);
 }
 
 static void create_topic(struct alter *a, const struct topic *topic, struct kmeta_bytes path)
@@ -110,31 +126,27 @@ static void create_topic(struct alter *a, const struct topic *topic, struct kmet
 		            "gets replication factor %zu, not %zu: there are no more brokers",
 		            factor, wanted);
 	buffer_format(&a->calls, "\t# + %.*s  (empty)\n", (int)path.size, (const char *)path.data);
-	alter_call(a, ALTER_TOPICS, "--create --if-not-exists");
-	alter_word(a, &a->calls, "--topic=", topic_name(topic));
-	buffer_format(&a->calls, " --partitions=%zu --replication-factor=%zu", topic->partitions,
-	              factor);
+	put_topic_change(a, topic, 0, path);
 	put_first_settings(a, topic_name(topic));
-	buffer_text(&a->calls, "\n\n");
-	a->script->calls++;
+	alter_call(a, ALTER_TOPICS, "--create");
+	alter_word(a, &a->calls, "--topic=", topic_name(topic));
+	buffer_format(&a->calls, " --partitions=%zu --replication-factor=%zu\n\n",
+	              topic->partitions, factor);
 }
 
-static void grow_topic(struct alter *a, const struct topic *now, size_t count,
+static void grow_topic(struct alter *a, const struct topic *now, const struct topic *then,
                        struct kmeta_bytes path)
 {
 	byte_set_add(&a->touched, topic_name(now));
 	buffer_format(&a->calls,
-	              "\t# ~ %.*s  partitions %zu -> %zu  (keys then go to other partitions)\n"
-	              "\thas_partitions",
-	              (int)path.size, (const char *)path.data, now->partitions, count);
-	alter_word(a, &a->calls, "", topic_name(now));
-	buffer_format(&a->calls, " %zu ||\n\t", count);
+	              "\t# ~ %.*s  partitions %zu -> %zu  (keys then go to other partitions)\n",
+	              (int)path.size, (const char *)path.data, now->partitions, then->partitions);
+	put_topic_change(a, then, now->partitions, path);
 	alter_call(a, ALTER_TOPICS, "--alter");
 	a->scratch.size = 0;
 	put_topic_pattern(&a->scratch, topic_name(now));
 	alter_word(a, &a->calls, "--topic=", kmeta_buffer_bytes(&a->scratch));
-	buffer_format(&a->calls, " --partitions=%zu\n\n", count);
-	a->script->calls++;
+	buffer_format(&a->calls, " --partitions=%zu\n\n", then->partitions);
 }
 
 static void compare_placement(struct alter *a, const struct topic *now, const struct topic *then,
@@ -162,7 +174,7 @@ static void change_topic(struct alter *a, const struct topic *now, const struct 
                          struct kmeta_bytes path)
 {
 	if (now->partitions < then->partitions && !is_kafkas_own(topic_name(now)))
-		grow_topic(a, now, then->partitions, path);
+		grow_topic(a, now, then, path);
 	else if (now->partitions != then->partitions)
 		alter_limit(a, path, "keeps its %zu partitions instead of %zu: %s", now->partitions,
 		            then->partitions,
@@ -175,9 +187,9 @@ static const char *why_topic_is_left(const struct alter *a, const struct topic *
                                      const struct topic *then)
 {
 	if (!then)
-		return "stays with its settings: the script deletes no topic";
+		return "stays with its settings, and without consent with its ACLs: the script deletes no topic";
 	if (now && !a->options->by_name)
-		return "stays with its settings: it is another topic of the same name";
+		return "stays with its settings, and without consent with its ACLs: it is another topic of the same name";
 	return is_kafkas_own(topic_name(then)) ? "Kafka creates it when it needs it"
 	                                       : "Kafka takes no such topic";
 }
@@ -193,9 +205,7 @@ static void see_topic(struct alter *a, const struct kmeta_change *pair, void *co
 	(void)context;
 	if ((!now && !then) || !alter_wants(a, entity))
 		return;
-	a->scratch.size = 0;
-	kmeta_entity_path(&a->scratch, entity, 0);
-	path = alter_keep(a, kmeta_buffer_bytes(&a->scratch));
+	path = alter_path(a, entity);
 	if (fate == FATE_CREATED)
 		create_topic(a, then, path);
 	else if (fate == FATE_CHANGED)
@@ -206,47 +216,48 @@ static void see_topic(struct alter *a, const struct kmeta_change *pair, void *co
 
 void alter_topics(struct alter *a)
 {
+	alter_stage(a);
 	if (changes_topics(a))
 		alter_pairs(a, KMETA_TOPIC, see_topic, NULL);
 }
 
-static void put_topics_check(struct alter *a, const char *lead, const struct topic *const *topics,
-                             size_t count)
+static bool topic_has_elr(const struct topic *topic)
 {
-	a->scratch.size = 0;
-	for (size_t i = 0; i < count; i++) {
-		buffer_text(&a->scratch, i ? "|" : "");
-		put_topic_pattern(&a->scratch, topic_name(topics[i]));
-	}
-	buffer_format(&a->checks, "\t%shas_topics", lead);
-	alter_word(a, &a->checks, "", kmeta_buffer_bytes(&a->scratch));
-	for (size_t i = 0; i < count; i++) {
-		char id[UUID_TEXT];
+	size_t slot = 0;
 
-		uuid_print(id, topics[i]->id);
-		buffer_text(&a->checks, " \\\n\t\t");
-		buffer_add(&a->checks, topics[i]->name, topics[i]->name_size);
-		buffer_format(&a->checks, " %.*s", UUID_TEXT, id);
-	}
-	buffer_char(&a->checks, '\n');
+	for (const struct partition *p; (p = topic_next(topic, &slot));)
+		if (partition_has_elr(p))
+			return true;
+	return false;
 }
 
-/* The id of any topic tells the cluster too. */
+/* The id of any topic tells the cluster too. A change of ACLs must tell the later topics from the others. */
+static void put_topic_checks(struct alter *a, const struct topic *topic, bool is_first)
+{
+	const struct kmeta_bytes name = topic_name(topic);
+	const bool is_in_both = alter_fate(a, name) == FATE_CHANGED;
+	char id[UUID_TEXT];
+
+	uuid_print(id, topic->id);
+	if (is_first || byte_set_has(&a->touched, name) || (is_in_both && a->uses[ALTER_ACLS])) {
+		alter_join(a, &a->checks, "\thas_topic ", name);
+		buffer_format(&a->checks, " %.*s %s\n", UUID_TEXT, id,
+		              is_in_both ? "both" : "later");
+	}
+	if (a->changes_min_isr && topic_has_elr(topic)) {
+		alter_join(a, &a->checks, "\thas_elr ", name);
+		buffer_char(&a->checks, '\n');
+	}
+}
+
 void alter_check_topics(struct alter *a)
 {
-	size_t count, touched = 0;
+	size_t count;
 	const struct topic **topics = walk_topics(a->from, &count);
 
 	a->failed |= !topics;
-	if (!topics)
-		return;
-	for (size_t i = 0; i < count; i++)
-		if (byte_set_has(&a->touched, topic_name(topics[i])))
-			topics[touched++] = topics[i];
-	for (size_t i = 0; i < touched; i += TOPICS_IN_A_CHECK)
-		put_topics_check(a, "", topics + i,
-		                 touched - i < TOPICS_IN_A_CHECK ? touched - i : TOPICS_IN_A_CHECK);
-	if (!touched && count && alter_is_name(topic_name(topics[0])))
-		put_topics_check(a, "knows_cluster || ", topics, 1);
+	for (size_t i = 0; topics && i < count; i++)
+		if (alter_is_name(topic_name(topics[i])))
+			put_topic_checks(a, topics[i], !i);
 	free(topics);
 }

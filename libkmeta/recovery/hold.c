@@ -27,15 +27,25 @@ struct holding {
 	struct kmeta_image *own; /* the topics and settings without the hold */
 	struct alter_comparison
 		*going_back; /* from the end of the log; NULL: it does not go back */
-	bool brokers_elect_unclean;
+	bool holds_all, brokers_elect_unclean;
 	struct name_list held;
 };
 
 /* ---- topics ---- */
 
+/* A copy of a voter's log may be of any age. */
+static bool is_proved_current(const struct recovery *s)
+{
+	for (size_t n = 0; n < s->logs.count; n++)
+		if (s->logs.at[n]->in_state.is_copy ||
+		    (s->logs.at[n]->node.id < 0 && s->logs.at[n]->node.has_directory_id))
+			return false;
+	return s->is_current && !s->is_old;
+}
+
 static bool needs_hold(const struct holding *h, struct kmeta_bytes topic)
 {
-	return h->s->is_old || byte_set_has(&h->s->brought_back, topic) ||
+	return h->holds_all || byte_set_has(&h->s->brought_back, topic) ||
 	       (h->going_back && alter_may_cost_records(h->going_back, topic));
 }
 
@@ -83,24 +93,15 @@ static bool hold_topics(struct holding *h)
 static enum kmeta_status write_release(const struct holding *h, struct kmeta_finding *why)
 {
 	struct recovery *s = h->s;
-	struct kmeta_buffer held = { 0 };
-	struct alter_options options = {
+	const struct alter_options options = {
 		.title =
-			"Releases the hold of a recovery. A setting that you have changed since stays as it is.",
+			"Releases the hold of a recovery. ALLOW=configs/topic/NAME releases one topic.",
 		.cluster_id = *s->node.cluster_id ? s->node.cluster_id : NULL,
+		.guards_all = true,
 		.kinds = 1u << KMETA_CONFIG
 	};
-	enum kmeta_status status;
 
-	for (size_t i = 0; i < HELD_SETTINGS; i++)
-		buffer_format(&held, "%s%s=%s", i ? " " : "", held_settings[i][0],
-		              held_settings[i][1]);
-	buffer_char(&held, '\0');
-	options.only_while = held.at;
-	status = held.failed ? finding_memory(why)
-	                     : alter_write(&s->release, s->state, h->own, &options, why);
-	kmeta_buffer_release(&held);
-	return status;
+	return alter_write(&s->release, s->state, h->own, &options, why);
 }
 
 /* ---- words ---- */
@@ -145,11 +146,11 @@ static void say_hold(struct holding *h)
 
 enum kmeta_status recovery_hold(struct recovery *s, struct kmeta_finding *why)
 {
-	struct holding h = { .s = s };
+	struct holding h = { .s = s, .holds_all = !is_proved_current(s) };
 	enum kmeta_status status = KMETA_OK;
 
 	if (!recovery_follows_disks(s) ||
-	    (!s->is_old && !s->settings_at_end && !s->brought_back.table.count))
+	    (!h.holds_all && !s->settings_at_end && !s->brought_back.table.count))
 		return KMETA_OK;
 	s->no_hold |= s->left_out_kinds & 1u << KMETA_CONFIG;
 	h.own = entities_copy_settings(s->state);

@@ -153,6 +153,30 @@ static void drop_empty_log_places(struct recovery *s)
 	}
 }
 
+/* Nobody copies a disk without its log, and a copy often lacks the partitions. */
+static int weigh_original(const struct disk *disk)
+{
+	return 4 * !disk_has_records(disk) + 2 * info_has_partitions(disk->home) + !disk->is_packed;
+}
+
+/* Of two disks with one directory id, one is a copy. It becomes no node's, so no step changes it. */
+static void disown_copies(struct disk_list disks)
+{
+	for (size_t n = 0; n < disks.count; n++)
+		for (size_t m = 0; m < n; m++) {
+			struct disk *a = disks.at[m], *b = disks.at[n];
+			int order;
+
+			if (!a->home || !b->home || a->node.id < 0 || a->node.id != b->node.id ||
+			    !a->node.has_directory_id || !strcmp(a->home, b->home) ||
+			    memcmp(a->node.directory_id, b->node.directory_id, IMAGE_ID) != 0)
+				continue;
+			order = weigh_original(a) - weigh_original(b);
+			order = order ? order : kmeta_info_compare(&a->info, &b->info);
+			(order < 0 ? a : b)->node.id = -1;
+		}
+}
+
 enum kmeta_status recovery_open(struct recovery *s, const char *const *paths, size_t count,
                                 const char *command, struct kmeta_finding *why)
 {
@@ -162,6 +186,7 @@ enum kmeta_status recovery_open(struct recovery *s, const char *const *paths, si
 	count = s->disks.count;
 	if (histories_find(&s->histories, s->disks, why) != KMETA_OK)
 		return KMETA_FAILED;
+	disown_copies(s->disks);
 	s->logs.at = calloc(count, sizeof(struct disk *));
 	if (!s->logs.at)
 		return finding_memory(why);
