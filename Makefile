@@ -174,8 +174,8 @@ SQL_TABLES := tables values states records_terms records_plan records_ahead reco
 LIBRARY := $(foreach room,$(ROOMS),$($(room):%=$(room)/%))
 TOOLS   := dump verify image diff history stat info report snapshot salvage collect fetch $(if $(SQL),sql) $(if $(REDACTS),redact) $(if $(BROWSER),browse)
 
-SCRIPTS         := plan_script alter_script alter_judge
-LIBRARY_OBJECTS := $(LIBRARY:%=$(OUT)/libkmeta/%.o) $(SCRIPTS:%=$(OUT)/%.o)
+EMBEDDED        := plan_script alter_script alter_judge
+LIBRARY_OBJECTS := $(LIBRARY:%=$(OUT)/libkmeta/%.o) $(EMBEDDED:%=$(OUT)/%.o)
 UNIT_TESTS      := $(patsubst %.c,%,$(wildcard tests/unit/test_*.c))
 HELPERS         := $(patsubst %.c,tests/%,$(notdir $(wildcard tests/oracle/*.c tests/helpers/*.c)))
 FUZZERS         := $(filter-out $(if $(ARCHIVE),,archive),$(patsubst tests/fuzz/fuzz_%.c,%,$(wildcard tests/fuzz/fuzz_*.c)))
@@ -274,7 +274,7 @@ $(OUT)/commit.c: FORCE
 $(OUT)/plan_script.c: libkmeta/plan/script.sh
 $(OUT)/alter_script.c: libkmeta/alter/alter.sh
 $(OUT)/alter_judge.c: libkmeta/alter/judge.awk
-$(SCRIPTS:%=$(OUT)/%.c): $(OUT)/%.c:
+$(EMBEDDED:%=$(OUT)/%.c): $(OUT)/%.c:
 	@mkdir -p $(@D)
 	$(call say,GEN ){ printf '#include <stddef.h>\n\nconst char *const $*_lines[] = {\n'; \
 	    sed -n '/^. ---- the same in every plan/,$$ { s/[\\"?]/\\&/g; s/.*/"&",/; p; }' $<; echo 'NULL };'; } >$@
@@ -287,7 +287,7 @@ $(OUT)/pages.c: $(HELP_PAGES:%=docs/%.md) tools/help-page.awk
 	        awk -v page=$$page -f tools/help-page.awk docs/$$page.md | sed 's/[\\"?]/\\&/g; s/.*/"&",/'; echo 'NULL } },'; done; echo '{ NULL, NULL } };'; } >$@
 
 # Files that the build generates.
-$(OUT)/commit.o $(OUT)/descriptions.o $(SCRIPTS:%=$(OUT)/%.o) $(OUT)/pages.o: $(OUT)/%.o: $(OUT)/%.c $(OUT)/flags
+$(OUT)/commit.o $(OUT)/descriptions.o $(EMBEDDED:%=$(OUT)/%.o) $(OUT)/pages.o: $(OUT)/%.o: $(OUT)/%.c $(OUT)/flags
 	$(call say,CC  )$(COMPILE) -I. -c -o $@ $<
 
 $(OUT)/kmeta: $(OUT)/cmd/kmeta.o $(OUT)/cmd/common/sibling.o $(OUT)/cmd/common/version.o \

@@ -24,8 +24,8 @@ check-servers:  ## restore a real cluster, report an incident of one, follow one
 	        'cures 3.9.2' 'cures 4.3.1' 'folders 3.9.2' 'folders 4.3.1' \
 	        'nodes 3.9.2 30 $(SEED)' 'nodes 4.3.1 30 $(SEED)' containers 'outputs 3.9.2' 'outputs 4.3.1' \
 	        'settings 4000 $(SEED) 3.9.2 4.3.1' \
-	        'undo 3.9.2 $(SEED)' 'undo 4.3.1 $(SEED)' 'hold 3.9.2 old_backup' 'hold 4.3.1' \
-	        'model 4.3.1 30 $(SEED)' 'soak $(SOAK_SECONDS)'; do \
+	        'undo 3.9.2 $(SEED)' 'undo 4.3.1 $(SEED)' 'undo_random 4.3.1 20 $(SEED)' \
+	        'hold 3.9.2 old_backup' 'hold 3.9.2 disk_fills' 'hold 4.3.1' 'model 4.3.1 30 $(SEED)' 'soak $(SOAK_SECONDS)'; do \
 	    ORACLE=$(ORACLE) KMETA_BIN=$(abspath $(OUT)) KMETA_STATIC=$(abspath build/static-$(ARCH)/kmeta) python3 tests/servers/$${test%% *}.py \
 	        $${test#$${test%% *}} || exit 1; done
 

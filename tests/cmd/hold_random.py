@@ -8,7 +8,6 @@ own values back. It works in the current directory, and prints as JSON how often
 import json
 import random
 import re
-import shlex
 import subprocess
 import sys
 from collections import Counter
@@ -106,12 +105,10 @@ class Cluster:
         written = {'': {}, **state['configs'].get('broker', {}), **state['configs'].get('topic', {})}
         released, script = {name: dict(own) for name, own in written.items()}, self.home / out / 'release.sh'
         text = script.read_text() if script.exists() else ''
-        for line in re.findall(r'^\t+run kafka-configs (.*)(?:\n\telse\n.*)?', text, re.MULTILINE):
-            options = dict(word.split('=', 1) for word in shlex.split(line)[1:])
-            own = released[options['--entity-name']]
-            own.update(pair.split('=') for pair in options.get('--add-config', '').split(',') if pair)
-            for name in options['--delete-config'].split(','):
-                del own[name]
+        for topic, name, value in re.findall(r'^\tsetting configs/topic/(\S+)/(\S+) \S+ (\S+)', text, re.MULTILINE):
+            released[topic][name] = value[1:]
+            if value == 'unset':
+                del released[topic][name]
         return written, released
 
 

@@ -43,9 +43,7 @@ settings() {
 	[[ ${lines[-1]} == '    BOOTSTRAP="${BROKER:?}" sh '*/new/release.sh ]]
 	has audit retention.ms -1
 	has __consumer_offsets retention.ms null
-	grep -q "entity-name=audit --add-config='retention.ms=86400000'" new/release.sh
-	# No call is left that runs without MAY_DELETE=yes.
-	[ "$(grep -c 'run kafka-configs' new/release.sh)" = "$(grep -c 'if may_delete' new/release.sh)" ]
+	grep -q "audit/retention.ms =-1 =86400000 " new/release.sh
 	run kmeta-image --problems new
 	says 'a recovery holds 13 topics'
 	run kmeta new
@@ -53,21 +51,54 @@ settings() {
 	[[ $output != *'do not belong'* ]]
 }
 
-@test "the release leaves a setting that somebody has changed since" {
-	take rebuild-forgets-compaction
-	writes 1 --voters=1,2,3 node-?
-	mkdir bin
-	kmeta-image -o json new | jq -r '.topics | to_entries[] | "Topic: \(.key) TopicId: \(.value.topicId) PartitionCount: 1"' >topics
-	printf '#!/bin/sh\ncat topics\n' >bin/kafka-topics
-	printf '#!/bin/sh\nif [ "$1" = --describe ]; then cat now; else echo "$*" >>calls; fi\n' >bin/kafka-configs
-	chmod +x bin/*
-	printf '%s\n' 'Dynamic configs for topic orders are:' '  min.compaction.lag.ms=5 sensitive=false' \
-		'  max.compaction.lag.ms=9223372036854775807 sensitive=false' >now
-	PATH=$PWD/bin:$PATH BOOTSTRAP=b:1 run -0 sh new/release.sh
+@test "the release needs consent, takes single topics, and leaves what has changed or is gone" {
+	take backup-deletes-records
+	writes 0 --voters=1,2,3 backup node-?
+	kmeta-image -o json new >image.json
+	python3 -B "$BATS_TEST_DIRNAME/alter_trials.py" kmeta-diff of image.json
+	export PATH=$PWD:$PATH BOOTSTRAP=b:1
+	gone=$(jq -r '[.topics | keys[] | select(test("^(__|audit)") | not)][0]' image.json)
+	jq --arg t "$gone" 'del(.ids[$t]) | .topics.audit["retention.bytes"] = "5" |
+		.files = ({"log.cleaner.min.compaction.lag.ms": "0", "log.retention.bytes": "-1"} | {"1": ., "2": ., "3": .})' cluster.json >changed
+	mv changed cluster.json
+	run -1 sh new/release.sh
+	says 'audit/min.compaction.lag.ms  9223372036854775807 -> unset (so 0): '
 	[ ! -e calls ]
-	PATH=$PWD/bin:$PATH BOOTSTRAP=b:1 MAY_DELETE=yes run -0 sh new/release.sh
-	says 'left as it is, since it has changed: min.compaction.lag.ms of orders'
-	[ "$(cat calls)" = '--alter --entity-type=topics --entity-name=orders --delete-config=max.compaction.lag.ms --bootstrap-server b:1' ]
+	ALLOW=configs/topic/audit run -1 sh new/release.sh
+	says 'audit/retention.bytes  -1 -> unset (so -1): somebody has changed it to 5'
+	[ "$(wc -l <calls)" = 1 ]
+	[ "$(jq -c .topics.audit cluster.json)" = '{"retention.bytes":"5","retention.ms":"86400000"}' ]
+	MAY_DELETE=yes run -1 sh new/release.sh
+	says "$gone/retention.ms"
+	[ "$(wc -l <calls)" = 12 ]
+}
+
+@test "a plain copy of a node's log is held, and no step changes it" {
+	take no-hold-for-a-plain-copy
+	for voters in 1,2,3 1; do
+		writes 0 --voters=$voters -o sh backup node-?
+		has audit retention.ms -1
+		[[ $output == *"$PWD/node-1"* && $output != *"$PWD/backup"* ]]
+	done
+	cp -r node-1/audit-0 backup
+	writes 0 --voters=1,2,3 -o sh node-? backup
+	[[ $output == *"$PWD/node-1"* && $output != *"$PWD/backup"* ]]
+}
+
+@test "only a majority of the nodes' own logs proves that no hold is needed" {
+	take no-hold-for-a-plain-copy
+	cp -r backup/__cluster_metadata-0 node-1
+	writes 0 --voters=1,2,3 node-?
+	has audit retention.ms -1
+	cp -r backup/__cluster_metadata-0 node-2
+	cp -r backup/__cluster_metadata-0 node-3
+	writes 0 --voters=1,2,3 node-?
+	has audit retention.ms 30000
+	writes 0 --voters=1,2,3 node-? backup
+	has audit retention.ms -1
+	rm -r node-?/audit-0
+	run kmeta-snapshot --out=copies --voters=1,2,3 node-?
+	[ -e copies/release.sh ]
 }
 
 @test "--no-hold and --exact write the old settings, and say what that risks" {

@@ -20,14 +20,12 @@ from confluent_kafka import OFFSET_BEGINNING, Consumer, KafkaError, Producer, To
 from confluent_kafka.admin import AdminClient, AlterConfigOpType, ConfigEntry, ConfigResource, ConfigSource, NewTopic
 
 from cluster import USER, Cluster
-from kafka import METADATA, ORACLE, isolate, java, port, wait_for
+from kafka import METADATA, ORACLE, isolate, java, port, tool_classes, wait_for
 
 SEPARATE = {1: 'controller', 2: 'controller', 3: 'controller', 11: 'broker', 12: 'broker'}
 COMBINED = dict.fromkeys((1, 2, 3), 'broker,controller')
 DAY = 86400000
 EAGER = {'segment.ms': 1000, 'min.cleanable.dirty.ratio': 0.01}
-TOOLS = {'configs': 'kafka.admin.ConfigCommand', 'topics': 'org.apache.kafka.tools.TopicCommand',
-         'cluster': 'org.apache.kafka.tools.ClusterTool'}
 
 
 class Eager(Cluster):
@@ -134,16 +132,20 @@ class Eager(Cluster):
     def is_held(self):
         return 'topics-held' in self.kmeta('image', '--problems', self.directory(self.brokers[0]), statuses=(0, 1))
 
-    def run_release(self, **variables):
+    def run_with_tools(self, command, status, **variables):
         tools = self.work / 'bin'
         tools.mkdir(exist_ok=True)
-        for name, tool in TOOLS.items():
-            (tools / f'kafka-{name}').write_text(f'#!/bin/sh\nexec {shlex.join(java(self.release))} {tool} "$@"\n')
-            (tools / f'kafka-{name}').chmod(0o755)
-        done = subprocess.run(['sh', 'new/release.sh'], cwd=self.home, text=True, capture_output=True, check=False,
+        for name, tool in tool_classes(self.release).items():
+            (tools / name).write_text(f'#!/bin/sh\nexec {shlex.join(java(self.release))} {tool} "$@"\n')
+            (tools / name).chmod(0o755)
+        done = subprocess.run(command, shell=True, cwd=self.home, text=True, capture_output=True, check=False,
                               env={**os.environ, 'PATH': f'{tools}:{os.environ["PATH"]}', **variables,
                                    'BOOTSTRAP': self.reach['bootstrap.servers']})
-        assert not done.returncode, done
+        assert done.returncode == status, done
+        return done.stdout
+
+    def run_release(self, status=0, **variables):
+        return self.run_with_tools('sh new/release.sh', status, **variables)
 
 
 def use_tls(c):
@@ -180,13 +182,52 @@ def old_backup_with_tls(c):
     # Kafka checks all settings of a topic together, so the held ones must fit each other.
     c.alter('corrected', {'retention.ms': 365 * DAY})
     topics['corrected'] = {'retention.ms': 365 * DAY}
-    c.run_release(CLIENT='client')
+    assert 'default/retention.ms  -1 -> unset (so 604800000)' in c.run_release(1, CLIENT='client')
     assert c.is_held()
     c.expect_all_records()
-    c.run_release(CLIENT='client', MAY_DELETE='yes')
+    assert 'corrected/retention.ms  -1 -> 86400000: somebody has changed it' in c.run_release(1, CLIENT='client', MAY_DELETE='yes')
     wanted = {topic: {key: str(value) for key, value in own.items()} for topic, own in topics.items()}
     assert wait_for(lambda: {topic: c.own_settings(topic) for topic in topics} == wanted and not c.is_held(), 30)
     assert wait_for(lambda: {record[0] for record in c.before - c.read()} == set(topics) - {'bold', 'corrected'}, 60)
+
+
+def fill_disk(c, topic):
+    producer = Producer({**c.reach, 'message.timeout.ms': 3000})
+    while not c.servers[11].has_ended():
+        producer.produce(topic, os.urandom(500000), timestamp=int(time.time() * 1000) - 10 * DAY)
+        producer.flush(5)
+    c.kill([11])
+    assert 'No space left on device' in c.servers[11].said()
+
+
+def disk_fills(c):
+    """The way out is the command in the runbook. A file that is removed stands for the room that the operator makes."""
+    volume = c.directory(11)
+    volume.mkdir()
+    subprocess.run(['mount', '-t', 'tmpfs', '-o', f'size=24m,uid={USER}', 'tmpfs', volume], check=True)
+    c.set_all({'log.index.size.max.bytes': 4096})
+    c.format()
+    c.start_all()
+    c.create({'busy': {'retention.ms': DAY}, 'audit': {'retention.ms': DAY}})
+    c.copy_log('backup')
+    c.alter('audit', {'retention.ms': 365 * DAY})
+    time.sleep(2)
+    c.write(('audit',), 1, age=10 * DAY)
+    c.restore('--voters=1', 'backup', *c.lose_metadata(), status=0)
+    (volume / 'room').write_bytes(bytes(1 << 20))
+    fill_disk(c, 'busy')
+    runbook = (Path(__file__).parents[2] / 'docs/recovery.md').read_text()
+    c.run_with_tools(re.search(r'^kafka-configs --bootstrap-controller (.*\\\n)*.*', runbook, re.MULTILINE)[0], 0,
+                     CONTROLLER=c.addresses(), TOPIC='busy', MS=str(DAY))
+    (volume / 'room').unlink()
+    c.start_all()
+    assert wait_for(lambda: shutil.disk_usage(volume).free > 16 << 20, 60), 'the disk stays full'
+    c.expect_all_records()
+    c.run_release(1, ALLOW='configs/topic/busy')
+    assert c.own_settings('busy') == {'retention.ms': str(DAY)} and c.own_settings('audit')['retention.ms'] == '-1'
+    c.expect_all_records()
+    c.kill(c.servers)
+    subprocess.run(['umount', volume], check=True)
 
 
 def jars_for_tiers(release):
@@ -271,7 +312,7 @@ def rebuilt_with_scram(c):
 
 
 DRILLS = {old_backup_with_tls: SEPARATE, tiered_from_backup: COMBINED, tiered_from_nothing: COMBINED,
-          rebuilt_with_scram: COMBINED}
+          rebuilt_with_scram: COMBINED, disk_fills: {1: 'controller', 11: 'broker'}}
 
 
 def main(release, pattern=''):

@@ -30,6 +30,14 @@ def java(release):
             '-cp', ':'.join([f'{ORACLE}/slf4j-simple.jar', *jars])]
 
 
+def tool_classes(release):
+    """The tools that the script of kmeta-diff calls."""
+    moved = 'org.apache.kafka.tools'
+    return {'kafka-configs': f'{moved if release >= "4.4" else "kafka.admin"}.ConfigCommand',
+            'kafka-acls': f'{moved if release >= "4" else "kafka.admin"}.AclCommand',
+            'kafka-topics': f'{moved}.TopicCommand', 'kafka-cluster': f'{moved}.ClusterTool'}
+
+
 def wait_for(condition, seconds):
     end = time.monotonic() + seconds
     while not (result := condition()) and time.monotonic() < end:

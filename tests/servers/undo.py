@@ -13,7 +13,7 @@ import tempfile
 import time
 from pathlib import Path
 
-from kafka import COMMANDS, ORACLE, Server, isolate, java, port, wait_for
+from kafka import COMMANDS, ORACLE, Server, isolate, java, port, tool_classes, wait_for
 
 LOGIN = 'org.apache.kafka.common.security.plain.PlainLoginModule required username="admin" password="secret"'
 ODD_USER = 'User:CN=zoë, "a"\n$HOME'
@@ -23,12 +23,9 @@ ODD_ACLS = (f'--allow-principal={ODD_USER}', '--operation=Read', '--operation=De
 class Drill:
     def __init__(self, home, release):
         self.home, self.release, self.servers = home, release, []
-        tools = {'configs': 'kafka.admin.ConfigCommand', 'topics': 'org.apache.kafka.tools.TopicCommand',
-                 'cluster': 'org.apache.kafka.tools.ClusterTool',
-                 'acls': 'kafka.admin.AclCommand' if release < '4' else 'org.apache.kafka.tools.AclCommand'}
         (home / 'bin').mkdir()
-        for name, tool in tools.items():
-            path = home / 'bin' / f'kafka-{name}'
+        for name, tool in tool_classes(release).items():
+            path = home / 'bin' / name
             path.write_text(f'#!/bin/sh\nexec {shlex.join(java(release))} {tool} "$@"\n')
             path.chmod(0o755)
         (home / 'the login').write_text(f'security.protocol=SASL_PLAINTEXT\nsasl.mechanism=PLAIN\nsasl.jaas.config={LOGIN};\n')
@@ -81,7 +78,7 @@ broker.session.timeout.ms=30000
                      'KAFKA_HOME': str(self.home), 'LC_ALL': 'C', **more}
         done = subprocess.run(['sh'], input=script, text=True, capture_output=True, env={**os.environ, **variables}, check=False)
         assert done.returncode == status, f'{script}\n{done.stdout}{done.stderr}'
-        return done.stderr
+        return done.stdout + done.stderr
 
 
 def topics(lines):
@@ -124,10 +121,11 @@ def undo(d, seed):
     spoil_odd_things(d)
     now = d.changes(seed + 1, 25)
     script = d.kmeta('diff', '-o', 'sh', d.log, point)
-    assert 'skipped without MAY_DELETE=yes: ~ configs/topic/kept.a/retention.ms' in d.run(script)
+    assert 'kept.a/retention.ms  -1 -> 3600000: retention may get shorter; it needs consent' in d.run(script, status=1)
     kept = {line[3] for line in d.changes() if line[:2] == ('setting', 'kept.a')}
     assert kept == {'retention.ms=-1'}, kept
     d.run(script, MAY_DELETE='yes')
+    assert d.run(script, CHECK='yes').endswith('Done.\n')
     after = d.changes()
     later = {name for name, about in topics(now).items() if topics(then).get(name) != about}
     assert content(after, later) == content(then, later), content(after, later) ^ content(then, later)

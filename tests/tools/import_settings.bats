@@ -8,6 +8,7 @@ setup() {
 	cd "$BATS_TEST_TMPDIR" || return
 	mkdir -p bin tools libkmeta/record
 	cp "$root/tools/import-settings" tools
+	echo old >tools/dynamic-settings.txt
 	echo 'releases 4.2.1 4.3.1 4.4.0' >tools/schemas.txt
 	printf '\t{ "%s", RESOURCE_%s, "%s", "%s" },\n' a TOPIC 4.2 4.3 b TOPIC 4.2 4.3 c BROKER 4.2 4.2 \
 		d BROKER 4.3 4.3 >libkmeta/record/settings.c
@@ -29,15 +30,16 @@ rows() {
 }
 
 @test "a release is added to the known ones" {
-	import 4.4.0 topic b topic e broker d
+	import 4.4.0 topic b topic e dynamic d
 	[ "$status" -eq 0 ]
+	[ "$(xargs <tools/dynamic-settings.txt)" = "d old" ]
 	[ "$(rows)" = " a RESOURCE_TOPIC 4.2 4.3 
  b RESOURCE_TOPIC 4.2 4.4 
  c RESOURCE_BROKER 4.2 4.2 
  d RESOURCE_BROKER 4.3 4.4 
  e RESOURCE_TOPIC 4.4 4.4 " ]
 	cp libkmeta/record/settings.c before
-	import 4.4.0 topic b topic e broker d
+	import 4.4.0 topic b topic e dynamic d
 	cmp before libkmeta/record/settings.c
 }
 
@@ -46,10 +48,13 @@ rows() {
 	import 4.5.0 topic a broker d
 	[ "$status" -eq 1 ]
 	[[ $output == *"4.5 is new: run tools/import-schema with its jars first" ]]
-	import 4.4.0 topic a
+	import 4.4.0 dynamic d
 	[ "$status" -eq 1 ]
-	[[ $output == *"4.4: no settings of kind broker: "* ]]
-	import 4.4.0 topic a broker c
+	[[ $output == *"4.4: no settings of kind topic: "* ]]
+	import 4.4.0 topic a broker d
+	[ "$status" -eq 1 ]
+	[[ $output == *"4.4: no dynamic settings: "* ]]
+	import 4.4.0 topic a dynamic c
 	[ "$status" -eq 1 ]
 	[[ $output == *"broker c: not in 4.3, but before and after" ]]
 	cmp before libkmeta/record/settings.c
