@@ -5,6 +5,7 @@
 #include <sys/stat.h>
 
 #include "base/path.h"
+#include "base/quote.h"
 #include "merge/merge_disks.h"
 #include "merge/past_holes.h"
 #include "node/identity.h"
@@ -159,22 +160,26 @@ static int weigh_original(const struct disk *disk)
 	return 4 * !disk_has_records(disk) + 2 * info_has_partitions(disk->home) + !disk->is_packed;
 }
 
-/* Of two disks with one directory id, one is a copy. It becomes no node's, so no step changes it. */
-static void disown_copies(struct disk_list disks)
+static bool are_twins(const struct disk *a, const struct disk *b)
 {
-	for (size_t n = 0; n < disks.count; n++)
-		for (size_t m = 0; m < n; m++) {
-			struct disk *a = disks.at[m], *b = disks.at[n];
-			int order;
+	return a->home && b->home && strcmp(a->home, b->home) != 0 && a->node.id >= 0 &&
+	       a->node.id == b->node.id && a->node.has_directory_id &&
+	       !memcmp(a->node.directory_id, b->node.directory_id, IMAGE_ID);
+}
 
-			if (!a->home || !b->home || a->node.id < 0 || a->node.id != b->node.id ||
-			    !a->node.has_directory_id || !strcmp(a->home, b->home) ||
-			    memcmp(a->node.directory_id, b->node.directory_id, IMAGE_ID) != 0)
-				continue;
-			order = weigh_original(a) - weigh_original(b);
-			order = order ? order : kmeta_info_compare(&a->info, &b->info);
-			(order < 0 ? a : b)->node.id = -1;
-		}
+/* The copy becomes no node's, so no step changes it. */
+static void disown_copy(struct recovery *s, struct disk *a, struct disk *b)
+{
+	const int order = weigh_original(a) - weigh_original(b);
+	struct disk *copy = (order ? order : kmeta_info_compare(&a->info, &b->info)) < 0 ? a : b;
+
+	buffer_text(&s->text, "copy: ");
+	quote_terminal(&s->text, bytes_of(copy->info.address));
+	buffer_format(
+		&s->text,
+		" has the directory id of another disk of node %d; only its metadata log counts\n",
+		copy->node.id);
+	copy->node.id = -1;
 }
 
 enum kmeta_status recovery_open(struct recovery *s, const char *const *paths, size_t count,
@@ -186,7 +191,10 @@ enum kmeta_status recovery_open(struct recovery *s, const char *const *paths, si
 	count = s->disks.count;
 	if (histories_find(&s->histories, s->disks, why) != KMETA_OK)
 		return KMETA_FAILED;
-	disown_copies(s->disks);
+	for (size_t n = 0; n < count; n++)
+		for (size_t m = 0; m < n; m++)
+			if (are_twins(s->disks.at[m], s->disks.at[n]))
+				disown_copy(s, s->disks.at[m], s->disks.at[n]);
 	s->logs.at = calloc(count, sizeof(struct disk *));
 	if (!s->logs.at)
 		return finding_memory(why);

@@ -337,7 +337,7 @@ static void step_release(const struct recovery *s, struct plan *p)
 	}
 	plan_add(
 		p, -1,
-		"when the cluster serves, release the hold. This lists the values that each topic gets back. Where another is right, set that on the cluster; for endless retention, take the topic out of the script. Then run it again with MAY_DELETE=yes, or ALLOW=configs/topic/NAME for one topic: Kafka then deletes what the values do not keep");
+		"when the cluster serves, release the hold. This lists the values that each topic gets back. Where another is right, set that on the cluster. Then run it again with MAY_DELETE=yes, or for single topics with ALLOW=configs/topic/NAME: Kafka then deletes what the values do not keep");
 	command = plan_command(p);
 	buffer_text(command, "BOOTSTRAP=\"${BROKER:?}\" sh ");
 	plan_put_source(command, p);

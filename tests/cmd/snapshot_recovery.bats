@@ -138,7 +138,7 @@ step() {
 
 @test "an earlier point: what is undone, and the strays in each directory of a broker" {
 	mkdir second
-	cp broker-11/meta.properties second
+	sed 's/^directory.id=.*/directory.id=SecondSecondSecondSecA/' broker-11/meta.properties >second/meta.properties
 	mv broker-11/late-1 second
 	echo garbage >broker-11/early-0/partition.metadata
 	writes 0 -n --voters=1 controller-1@50 broker-11 second

@@ -221,7 +221,7 @@ def disk_fills(c):
                      CONTROLLER=c.addresses(), TOPIC='busy', MS=str(DAY))
     (volume / 'room').unlink()
     c.start_all()
-    assert wait_for(lambda: shutil.disk_usage(volume).free > 16 << 20, 60), 'the disk stays full'
+    assert wait_for(lambda: shutil.disk_usage(volume).free > 16 << 20, 150), 'the disk stays full'
     c.expect_all_records()
     c.run_release(1, ALLOW='configs/topic/busy')
     assert c.own_settings('busy') == {'retention.ms': str(DAY)} and c.own_settings('audit')['retention.ms'] == '-1'

@@ -113,14 +113,15 @@ class Drill:
                 assert not error or error.args[0].code() in (KafkaError.TOPIC_ALREADY_EXISTS, KafkaError.UNKNOWN_TOPIC_OR_PART)
         time.sleep(1.5)
 
-    def rights(self):
+    def rights(self, topics):
+        """The server shows them only for topics that exist."""
         given = set()
         for user, client in self.users.items():
-            for topic, future in client.describe_topics(TopicCollection(list(TOPICS)), include_authorized_operations=True).items():
+            for topic, future in client.describe_topics(TopicCollection(topics), include_authorized_operations=True).items():
                 try:
                     given |= {(user, topic, operation) for operation in future.result().authorized_operations}
                 except KafkaException as error:
-                    assert error.args[0].code() in (KafkaError.TOPIC_AUTHORIZATION_FAILED, KafkaError.UNKNOWN_TOPIC_OR_PART)
+                    assert error.args[0].code() == KafkaError.TOPIC_AUTHORIZATION_FAILED
         return given
 
     def keeps_old_records(self, topic):
@@ -176,17 +177,19 @@ class Drill:
     def round(self):
         self.change(10)
         point = json.loads(self.kmeta('image', '-o', 'json', '--kind=feature', 'node'))['endOffset']
-        rights_then = self.rights()
+        rights_then = self.rights(self.topics())
         self.change(14)
         script, values_written = self.kmeta('diff', '-o', 'sh', 'node', f'node@{point}'), self.own_values()
         self.change(8)
-        rights_before, values_before = self.rights(), self.own_values()
-        keeping = [topic for topic in self.topics() if self.keeps_old_records(topic)]
+        topics = self.topics()
+        rights_before, values_before = self.rights(topics), self.own_values()
+        keeping = [topic for topic in topics if self.keeps_old_records(topic)]
         records = self.write_old_records(keeping)
         seen['records'] += len(records)
         said = self.run(script)
         assert records <= self.read(keeping), f'records were lost:\n{said}'
-        assert self.rights() <= rights_before | rights_then, f'{self.rights() - rights_before - rights_then} are new:\n{said}'
+        opened = self.rights(topics) - rights_before - rights_then
+        assert not opened, f'{opened} are new:\n{said}'
         said = self.run(script, MAY_DELETE='yes')
         newer = {pair for pair in values_before.items() if pair not in values_written.items()}
         assert newer <= self.own_values().items(), f'values of the colleague were changed:\n{said}'
