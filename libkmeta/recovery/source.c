@@ -5,6 +5,7 @@
 #include <sys/stat.h>
 
 #include "base/path.h"
+#include "base/quote.h"
 #include "merge/merge_disks.h"
 #include "merge/past_holes.h"
 #include "node/identity.h"
@@ -153,6 +154,34 @@ static void drop_empty_log_places(struct recovery *s)
 	}
 }
 
+/* Nobody copies a disk without its log, and a copy often lacks the partitions. */
+static int weigh_original(const struct disk *disk)
+{
+	return 4 * !disk_has_records(disk) + 2 * info_has_partitions(disk->home) + !disk->is_packed;
+}
+
+static bool are_twins(const struct disk *a, const struct disk *b)
+{
+	return a->home && b->home && strcmp(a->home, b->home) != 0 && a->node.id >= 0 &&
+	       a->node.id == b->node.id && a->node.has_directory_id &&
+	       !memcmp(a->node.directory_id, b->node.directory_id, IMAGE_ID);
+}
+
+/* The copy becomes no node's, so no step changes it. */
+static void disown_copy(struct recovery *s, struct disk *a, struct disk *b)
+{
+	const int order = weigh_original(a) - weigh_original(b);
+	struct disk *copy = (order ? order : kmeta_info_compare(&a->info, &b->info)) < 0 ? a : b;
+
+	buffer_text(&s->text, "copy: ");
+	quote_terminal(&s->text, bytes_of(copy->info.address));
+	buffer_format(
+		&s->text,
+		" has the directory id of another disk of node %d; only its metadata log counts\n",
+		copy->node.id);
+	copy->node.id = -1;
+}
+
 enum kmeta_status recovery_open(struct recovery *s, const char *const *paths, size_t count,
                                 const char *command, struct kmeta_finding *why)
 {
@@ -162,6 +191,10 @@ enum kmeta_status recovery_open(struct recovery *s, const char *const *paths, si
 	count = s->disks.count;
 	if (histories_find(&s->histories, s->disks, why) != KMETA_OK)
 		return KMETA_FAILED;
+	for (size_t n = 0; n < count; n++)
+		for (size_t m = 0; m < n; m++)
+			if (are_twins(s->disks.at[m], s->disks.at[n]))
+				disown_copy(s, s->disks.at[m], s->disks.at[n]);
 	s->logs.at = calloc(count, sizeof(struct disk *));
 	if (!s->logs.at)
 		return finding_memory(why);

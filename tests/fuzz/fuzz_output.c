@@ -45,7 +45,10 @@ static void check_settings(const struct config *config)
 
 	for (const char *at = NULL; (at = config_next_directory(config, at));)
 		CHECK(*at);
-	CHECK(!(taking & CONFIG_USUAL) == (findings.severities[KMETA_ERROR] > 0));
+	/* An image may add a variable that is missing. */
+	CHECK(findings.severities[KMETA_ERROR]
+	              ? !(taking & CONFIG_USUAL)
+	              : taking & CONFIG_USUAL || config->text.form != CONFIG_PROPERTIES);
 	findings_release(&findings);
 }
 
