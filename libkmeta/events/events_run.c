@@ -148,7 +148,7 @@ static void name_early_shutdown(const struct event_runs *runs, struct open_event
 	buffer_format(&o->about, "brokers/%d", e->broker);
 }
 
-static void judge_event(struct event_runs *runs, struct open_event *o)
+static void judge_event_loss(struct event_runs *runs, struct open_event *o)
 {
 	struct kmeta_story_event *e = &o->event;
 	const bool is_storm = e->cause == KMETA_CAUSE_CONTROLLER_ELECTED &&
@@ -179,7 +179,7 @@ static void finish_event(struct event_runs *runs, struct open_event *o)
 	if (e->cause == KMETA_CAUSE_TOPIC_DELETED)
 		runs->deleted[runs->deleted_count++ % DELETED] =
 			name_hash(runs, kmeta_buffer_bytes(&o->topic));
-	judge_event(runs, o);
+	judge_event_loss(runs, o);
 	if (e->cause == KMETA_CAUSE_TRANSACTION && runs->image->in_transaction)
 		buffer_format(&o->detail, "%sopen at the end", o->detail.size ? ", " : "");
 	e->leaderless = runs->downtimes->leaderless;
@@ -307,8 +307,8 @@ static void count_change(struct open_event *o, const struct event_record *r)
 	event_count_effects(&o->event.effects, &change);
 }
 
-static void note_loss(struct event_runs *runs, struct open_event *o,
-                      const struct event_change *change)
+static void note_lost_records(struct event_runs *runs, struct open_event *o,
+                              const struct event_change *change)
 {
 	const bool is_empty = record_loss_is_return(change->loss) &&
 	                      broker_was_emptied(runs->image, change->leader);
@@ -336,7 +336,7 @@ static void add_to_event(struct event_runs *runs, struct open_event *o,
 	if (!r->fields || r->record->control)
 		return;
 	if (r->change.loss)
-		note_loss(runs, o, &r->change);
+		note_lost_records(runs, o, &r->change);
 	if (r->record->type == KMETA_PARTITION_CHANGE_RECORD)
 		count_change(o, r);
 	else if (r->record->type == KMETA_PARTITION_RECORD)
@@ -358,7 +358,7 @@ static void note_topic(struct open_event *o, const struct event_record *r)
 		memcpy(o->topic_id, r->topic_id, IMAGE_ID);
 }
 
-static void note_broker(struct open_event *o, const struct event_record *r)
+static void note_broker_loss(struct open_event *o, const struct event_record *r)
 {
 	o->event.broker = event_broker(r->fields);
 	o->is_crash = event_is_crash(r);
@@ -381,7 +381,7 @@ static void name_event(struct open_event *o, const struct event_rule *rule,
 	event_about(&o->about, rule, r);
 	event_detail(&o->detail, rule, r);
 	if (rule->about == ABOUT_BROKER)
-		note_broker(o, r);
+		note_broker_loss(o, r);
 	else if (rule->about == ABOUT_CONTROLLER)
 		e->broker = (int32_t)event_integer(
 			r->fields, r->record->control ? "leaderId" : "controllerId", -1);

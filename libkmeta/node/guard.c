@@ -97,7 +97,7 @@ struct objection guard_look(const struct replicas *given, struct disk_list disks
 
 /* ---- the rule ---- */
 
-static void object(struct guarding *g, const struct objection *o)
+static void object_to_start(struct guarding *g, const struct objection *o)
 {
 	g->count += !o->is_unseen;
 	if (g->tell)
@@ -111,7 +111,7 @@ static void guard_replica(struct guarding *g, const struct partition *partition,
 
 	o.witness = find_witness(g, partition->topic->id, o.disk && disk_may_move_on(o.disk));
 	if (o.witness && (o.folder ? o.folder->end.offset : 0) < guard_acknowledged(o.witness))
-		object(g, &o);
+		object_to_start(g, &o);
 }
 
 static void guard_partition(struct guarding *g, const struct kmeta_image *state,
@@ -123,7 +123,7 @@ static void guard_partition(struct guarding *g, const struct kmeta_image *state,
 	struct kmeta_bytes brokers;
 
 	if (!partition) {
-		object(g, &(struct objection){ .witness = witness });
+		object_to_start(g, &(struct objection){ .witness = witness });
 		return;
 	}
 	brokers = partition_numbers(partition, PARTITION_REPLICAS);

@@ -100,7 +100,7 @@ void trial_release(struct disk_list after)
 
 /* ---- the metadata log ---- */
 
-static bool is_emptied(const struct plan *p, const struct disk *disk)
+static bool is_emptied_by_plan(const struct plan *p, const struct disk *disk)
 {
 	for (const struct plan_change *c = p->changes; c && c < p->changes + p->changes_count; c++)
 		if (p->places[c->place].disk == disk && disk->metadata_name &&
@@ -113,7 +113,7 @@ static bool keeps_whole_log(const struct plan *p, const struct quorum *q, size_t
 {
 	return q->standings[n].is_voter && standing_is_intact(&q->standings[n]) &&
 	       disk_has_records(q->disks.at[n]) && q->at[n]->has_state && !q->at[n]->damage[0] &&
-	       !is_emptied(p, q->disks.at[n]);
+	       !is_emptied_by_plan(p, q->disks.at[n]);
 }
 
 /* What follows the damage of a log may be on no other disk, unless a majority is whole. */
@@ -191,7 +191,7 @@ bool trial_passes(struct plan *p, const struct quorum *q, const struct kmeta_ima
 
 		if (plan_makes_wait(p, disk))
 			waits = true;
-		else if (is_emptied(p, disk) && !is_kept_elsewhere(p, q, n))
+		else if (is_emptied_by_plan(p, disk) && !is_kept_elsewhere(p, q, n))
 			return false;
 	}
 	if (plan_has_failed(p) || (waits && !can_await_leader(p, q)))

@@ -366,7 +366,8 @@ static void say_reassignment(struct problems *p, const struct suspect *s)
 	problem_command(p, " --list");
 }
 
-static void put_loss(struct problems *p, const struct since_loss *loss, enum record_loss kind)
+static void put_lost_records(struct problems *p, const struct since_loss *loss,
+                             enum record_loss kind)
 {
 	problem_say(p, "broker %d ", loss->broker);
 	if (kind == RECORDS_OF_EMPTY_BROKER) {
@@ -392,7 +393,8 @@ static void say_unclean(struct problems *p, const struct suspect *s)
 	const struct since_loss *unclean = s->known ? s->known->unclean : NULL;
 
 	if (unclean) {
-		put_loss(p, unclean, s->known->lost ? RECORDS_OF_UNCLEAN_LEADER : unclean->kind);
+		put_lost_records(p, unclean,
+		                 s->known->lost ? RECORDS_OF_UNCLEAN_LEADER : unclean->kind);
 		if (s->state.recovery_state == RECOVERING)
 			problem_say(p, "; it is still recovering");
 	} else {
@@ -403,9 +405,9 @@ static void say_unclean(struct problems *p, const struct suspect *s)
 	problem_put_own(p, "kmeta history --unclean", problem_path(p));
 }
 
-static void say_lost(struct problems *p, const struct suspect *s)
+static void say_records_lost(struct problems *p, const struct suspect *s)
 {
-	put_loss(p, s->known->lost, s->known->lost->kind);
+	put_lost_records(p, s->known->lost, s->known->lost->kind);
 	problem_next(
 		p,
 		"keep the partition's folders of all replicas, and check the topic for lost records");
@@ -679,7 +681,7 @@ const struct problem_rule problem_UNCLEAN_ELECTION = {
 
 const struct problem_rule problem_RECORDS_LOST = {
 	.has = has_lost_records,
-	.say = say_lost,
+	.say = say_records_lost,
 	.since = since_lost,
 	.cause = "The last replica in sync came back with new log directories, or a cancelled "
 		 "reassignment made one that was behind the ISR. Kafka elects it as if it had all "

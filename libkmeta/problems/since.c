@@ -127,8 +127,8 @@ static bool forget_topic(struct since *since, const struct topic *topic)
 /* ---- partitions: lost records ---- */
 
 /* Notes a loss, with the ISR from before it. False: out of memory. */
-static bool note_loss(struct since *since, const struct partition *now,
-                      const struct since_loss *loss, struct kmeta_bytes isr)
+static bool note_loss_since(struct since *since, const struct partition *now,
+                            const struct since_loss *loss, struct kmeta_bytes isr)
 {
 	const size_t count = isr.size / sizeof(int32_t);
 	struct since_partition *known = known_partition(since, now);
@@ -153,7 +153,8 @@ static bool note_loss(struct since *since, const struct partition *now,
 	return true;
 }
 
-static bool note_change(struct since *since, const struct partition *now, struct since_mark here)
+static bool note_change_since(struct since *since, const struct partition *now,
+                              struct since_mark here)
 {
 	const struct partition *was = partition_kept(&since->was.copy);
 	struct since_loss loss = { .at = here,
@@ -162,7 +163,8 @@ static bool note_change(struct since *since, const struct partition *now, struct
 
 	if (loss.kind == RECORDS_OF_STALE_ISR)
 		loss.broker = wire_at32(partition_numbers(now, PARTITION_ISR), 0);
-	return !loss.kind || note_loss(since, now, &loss, partition_numbers(was, PARTITION_ISR));
+	return !loss.kind ||
+	       note_loss_since(since, now, &loss, partition_numbers(was, PARTITION_ISR));
 }
 
 /* The former registration, if there is one, is in since->fields. */
@@ -177,7 +179,7 @@ static bool note_registration(struct since *since, const struct replay *r)
 	const struct partition *p;
 
 	while ((p = emptied_partitions_next(&emptied)) != NULL)
-		if (!note_loss(since, p, &loss, (struct kmeta_bytes){ 0 }))
+		if (!note_loss_since(since, p, &loss, (struct kmeta_bytes){ 0 }))
 			return false;
 	return true;
 }
@@ -296,7 +298,7 @@ static bool note_partition(struct since *since, struct since_mark here)
 		       begun = is & ~was->troubles;
 	struct since_partition *partition;
 
-	if (now && was->copy.size && !note_change(since, now, here))
+	if (now && was->copy.size && !note_change_since(since, now, here))
 		return false;
 	if (!now || (!is && !was->troubles))
 		return true;

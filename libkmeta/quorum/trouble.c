@@ -200,7 +200,7 @@ static void say_histories(struct quorum *q)
 		         count);
 }
 
-static void say_voters(struct quorum *q)
+static void say_of_voters(struct quorum *q)
 {
 	if (q->trouble == TROUBLE_VOTERS)
 		HEADLINE(q, q->recorded
@@ -273,7 +273,7 @@ static void say_soundness(struct quorum *q)
 }
 
 /* What was found outranks what may follow from it. */
-static void (*const headlines[])(struct quorum *) = { say_damage, say_histories,  say_voters,
+static void (*const headlines[])(struct quorum *) = { say_damage, say_histories,  say_of_voters,
 	                                              say_fault,  say_partitions, say_election,
 	                                              say_misfit, say_soundness };
 

@@ -275,7 +275,7 @@ static void find_role(struct quorum *q, const struct kmeta_info *info, struct st
 	q->given += s->is_voter;
 }
 
-static bool has_moved(const struct quorum *q, const struct kmeta_info *info)
+static bool voter_has_moved(const struct quorum *q, const struct kmeta_info *info)
 {
 	const struct config *config =
 		q->configs ? configs_of_address(q->configs, info->address) : NULL;
@@ -311,7 +311,7 @@ bool quorum_find_voters(struct quorum *q)
 		if (q->standings[n].is_node) {
 			find_role(q, q->at[n], &q->standings[n]);
 			q->standings[n].has_other_voters = has_other_voters(q, n);
-			q->standings[n].has_moved = has_moved(q, q->at[n]);
+			q->standings[n].has_moved = voter_has_moved(q, q->at[n]);
 		}
 	return find_decisive(q);
 }

@@ -128,7 +128,7 @@ static bool chooses_leaders(const struct recovery *s)
 }
 
 /* A broker's log without partitions is a copy if it gives the broker some. False: out of memory. */
-static bool take_evidence(struct recovery *s, struct disk *disk)
+static bool take_signs_of_age(struct recovery *s, struct disk *disk)
 {
 	const struct kmeta_point end = { .kind = KMETA_POINT_END };
 	struct kmeta_image *own;
@@ -163,7 +163,7 @@ static enum kmeta_status read_partitions(struct recovery *s, struct kmeta_findin
 		byte_set_add(&s->replicas.named, name);
 	room = replicas_list(&s->replicas, s->disks);
 	for (size_t n = 0; room && n < s->disks.count; n++)
-		room = take_evidence(s, s->disks.at[n]);
+		room = take_signs_of_age(s, s->disks.at[n]);
 	return room ? KMETA_OK : finding_memory(why);
 }
 

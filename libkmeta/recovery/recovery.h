@@ -8,13 +8,13 @@
 #ifndef KMETA_RECOVERY_RECOVERY_H
 #define KMETA_RECOVERY_RECOVERY_H
 
+#include "alter/alter.h"
 #include "base/file_names.h"
 #include "base/finding.h"
 #include "kmeta/merge.h"
 #include "kmeta/rewrite.h"
 #include "node/replicas.h"
 #include "plan/advice.h"
-#include "alter/alter.h"
 
 /* Lost voters may have held elections that no given disk knows of, and each takes one epoch. */
 enum { EPOCH_MARGIN = 100 };

@@ -183,7 +183,7 @@ struct objections {
 	const struct replica *last;
 };
 
-static void take_objection(void *objections, const struct objection *o)
+static void take_risk_of_start(void *objections, const struct objection *o)
 {
 	struct objections *all = objections;
 
@@ -203,7 +203,7 @@ enum kmeta_status recovery_guard(struct recovery *s, struct kmeta_finding *why)
 	    (!recovery_restarts_cluster(s) && !node_set_count(&s->kept)))
 		return KMETA_OK;
 	after = trial_apply(&s->plan, s->disks);
-	s->lost |= guard_check(&s->replicas, after, s->state, take_objection, &all) && s->force;
+	s->lost |= guard_check(&s->replicas, after, s->state, take_risk_of_start, &all) && s->force;
 	name_list_say(s, "at risk: a start can lose acknowledged records of ", &all.partitions, "");
 	trial_release(after);
 	if (!all.last || s->text.failed || s->force || s->exact || node_set_count(&s->kept))

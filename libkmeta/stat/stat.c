@@ -331,7 +331,8 @@ static bool make_leader_room(struct topic_counter *topic, size_t id)
 }
 
 /* Kafka repeats the leader to raise its epoch, which is no election. False: out of memory. */
-static bool count_leader(struct counter *c, struct topic_counter *topic, size_t id, int32_t leader)
+static bool count_leadership(struct counter *c, struct topic_counter *topic, size_t id,
+                             int32_t leader)
 {
 	struct broker *broker;
 
@@ -356,7 +357,7 @@ static bool count_partition_record(struct counter *c, const struct kmeta_record 
 
 	return topic &&
 	       (leader == NO_LEADER_CHANGE ||
-	        count_leader(c, topic, (uint32_t)partition->id, leader)) &&
+	        count_leadership(c, topic, (uint32_t)partition->id, leader)) &&
 	       count_type(c, partition->schema, (int64_t)record->value.size);
 }
 

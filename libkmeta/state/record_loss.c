@@ -9,7 +9,7 @@
 /* Only a hostile log has longer lists. What follows in them is no evidence against a loss. */
 enum { MOST = 256 };
 
-static size_t count_of(struct kmeta_bytes brokers)
+static size_t count_of_replicas(struct kmeta_bytes brokers)
 {
 	return brokers.size / sizeof(int32_t);
 }
@@ -26,16 +26,16 @@ static bool ends_without(const struct partition_state *before, const struct part
 
 	if (!(before->arrays[PARTITION_ADDING].size || before->arrays[PARTITION_REMOVING].size) ||
 	    after->arrays[PARTITION_ADDING].size || after->arrays[PARTITION_REMOVING].size ||
-	    count_of(were) > MOST)
+	    count_of_replicas(were) > MOST)
 		return false;
-	for (size_t i = 0; i < count_of(were); i++) {
+	for (size_t i = 0; i < count_of_replicas(were); i++) {
 		const bool stays = wire_has32(are, wire_at32(were, i));
 
 		if (stays == wire_has32(before->arrays[dropped], wire_at32(were, i)))
 			return false;
 		kept += stays;
 	}
-	return kept == count_of(are);
+	return kept == count_of_replicas(are);
 }
 
 bool reassignment_is_cancelled(const struct partition *before, const struct partition *after)
@@ -61,7 +61,7 @@ static bool has_all_records(const struct partition_state *state, int32_t broker)
 
 static bool is_isr_stale(const struct partition_state *before, struct kmeta_bytes isr)
 {
-	for (size_t i = 0; i < count_of(isr) && i < MOST; i++)
+	for (size_t i = 0; i < count_of_replicas(isr) && i < MOST; i++)
 		if (has_all_records(before, wire_at32(isr, i)))
 			return false;
 	return isr.size;
@@ -69,7 +69,7 @@ static bool is_isr_stale(const struct partition_state *before, struct kmeta_byte
 
 static bool is_only(struct kmeta_bytes brokers, int32_t broker)
 {
-	return count_of(brokers) == 1 && wire_at32(brokers, 0) == broker;
+	return count_of_replicas(brokers) == 1 && wire_at32(brokers, 0) == broker;
 }
 
 /* A crash takes a broker out of the ELR. When none is left there, Kafka waits for the last leader. */
@@ -132,7 +132,7 @@ bool broker_is_emptied(struct kmeta_bytes former, struct kmeta_bytes present)
 	return had_any;
 }
 
-static struct kmeta_bytes directories_of(const struct kmeta_fields *registration)
+static struct kmeta_bytes directories_of_broker(const struct kmeta_fields *registration)
 {
 	const struct kmeta_field *field =
 		registration ? kmeta_fields_find(registration, "logDirs") : NULL;
@@ -142,7 +142,7 @@ static struct kmeta_bytes directories_of(const struct kmeta_fields *registration
 
 bool broker_registers_emptied(const struct kmeta_fields *former, const struct kmeta_fields *present)
 {
-	return broker_is_emptied(directories_of(former), directories_of(present));
+	return broker_is_emptied(directories_of_broker(former), directories_of_broker(present));
 }
 
 bool broker_was_emptied(const struct kmeta_image *image, int32_t id)
@@ -167,7 +167,7 @@ static struct kmeta_bytes directory_of_replica(const struct partition_state *sta
 	const struct kmeta_bytes replicas = state->arrays[PARTITION_REPLICAS],
 				 directories = state->arrays[PARTITION_DIRECTORIES];
 
-	for (size_t i = 0; i < count_of(replicas) && i < directories.size / IMAGE_ID; i++)
+	for (size_t i = 0; i < count_of_replicas(replicas) && i < directories.size / IMAGE_ID; i++)
 		if (wire_at32(replicas, i) == broker)
 			return (struct kmeta_bytes){ directories.data + i * IMAGE_ID, IMAGE_ID };
 	return (struct kmeta_bytes){ 0 };
@@ -185,7 +185,7 @@ static bool is_emptied(const struct emptied_partitions *e, const struct partitio
 	partition_unpack(&state, p, &room);
 	return rests_on(&state, broker) &&
 	       (e->former || broker_is_emptied(directory_of_replica(&state, broker),
-	                                       directories_of(e->present)));
+	                                       directories_of_broker(e->present)));
 }
 
 const struct partition *emptied_partitions_next(struct emptied_partitions *e)
@@ -193,7 +193,7 @@ const struct partition *emptied_partitions_next(struct emptied_partitions *e)
 	const struct table *topics = &e->image->topics;
 	const int32_t broker = (int32_t)fields_must_have(e->present, "brokerId")->value.integer;
 
-	if (!directories_of(e->present).size ||
+	if (!directories_of_broker(e->present).size ||
 	    (e->former && !broker_registers_emptied(e->former, e->present)))
 		return NULL;
 	for (; e->topic < topics->capacity; e->topic++, e->slot = 0) {

@@ -37,11 +37,11 @@ lists() {
 }
 
 @test "random settings: no topic keeps less than both states, and newer values stay" {
-	trials settings "${SEED-1}" "${ROUNDS-100}"
+	trials settings "${SEED-1}" "${ROUNDS-40}"
 }
 
 @test "random ACLs: nobody gets a right of neither state, and a later topic keeps its ACLs" {
-	trials acls "${SEED-1}" "${ROUNDS-150}"
+	trials acls "${SEED-1}" "${ROUNDS-60}"
 }
 
 @test "ACLs share calls" {

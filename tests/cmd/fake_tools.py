@@ -32,7 +32,8 @@ def describe_settings(c, kind):
         if kind in QUOTAS:
             print(f"Quota configs for {QUOTAS[kind]} '{resource}' are", ', '.join(f'{k}={float(v)}' for k, v in own.items()))
             continue
-        print(f'Dynamic configs for {kind[:-1]} {resource} are:' if resource else 'Default configs for brokers in the cluster are:')
+        print(f'Dynamic configs for {kind[:-1]} {resource} are:' if resource else
+              'Default configs for brokers in the cluster are:')
         print_settings(own, lambda name: '')
 
 
@@ -53,7 +54,8 @@ def kafka_configs(c, words):
 def kafka_topics(c, words):
     if '--describe' in words:
         for name, topic in c['ids'].items():
-            print(f'Topic: {name}\tTopicId: {topic["id"]}\tPartitionCount: {topic["partitions"]}\tReplicationFactor: 1\tConfigs: ')
+            print(f'Topic: {name}\tTopicId: {topic["id"]}\t'
+                  f'PartitionCount: {topic["partitions"]}\tReplicationFactor: 1\tConfigs: ')
             print(f'\tTopic: {name}\tPartition: 0\tLeader: 1\tReplicas: 1\tIsr: 1\tElr: {topic.get("elr", "")}\tLastKnownElr: ')
         return
     name = words['--topic'][0].replace('[.]', '.')

@@ -264,7 +264,8 @@ def no_order_is_given_beside_an_objection():
 
 def a_folder_of_another_topic_has_nothing():
     log = log_of([made.topic('old', OTHER), made.remove_topic(OTHER), *state()], [1])
-    assert 'do not start node 11' in first_line(node(1, log), acknowledging(node(11), [0, 0, 0], OTHER), acknowledging(node(12), [5]))
+    assert 'do not start node 11' in first_line(node(1, log), acknowledging(node(11), [0, 0, 0], OTHER),
+                                                acknowledging(node(12), [5]))
 
 
 def records_that_retention_has_deleted_are_not_missed():
@@ -293,7 +294,8 @@ def a_loss_in_the_past_names_the_node_with_the_records():
     assert 'do not start node 12: a node that has more than its leader drops' in first_line(*disks)
     assert 'nothing was written' in kmeta('snapshot', '--voters=1', '--out=new', *disks) and not Path('new').exists()
     for option in '--force', '--exact', '--keep-brokers=11':
-        assert 'can lose acknowledged records of orders-0' in kmeta('snapshot', '--voters=1', f'--out=new{option}', option, *disks)
+        said = kmeta('snapshot', '--voters=1', f'--out=new{option}', option, *disks)
+        assert 'can lose acknowledged records of orders-0' in said
         assert Path(f'new{option}').exists()
     assert partition('--keep-brokers=12', *disks)['isr'] == [12]
 

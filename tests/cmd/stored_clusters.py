@@ -4,7 +4,7 @@
 
 The clusters of testdata/clusters crashed or were shut down in turn. They have the ELR, several directories, and topics that were
 made again. The person must come to a start at which no log can win, and no replica can lead, without acknowledged records that
-some disk has. Only the state of a log is taken from kmeta. It works in the current directory, and prints as JSON what occurred."""
+some disk has. Only the state of a log is taken from kmeta. It works in the current directory, and prints what occurred."""
 import json
 import os
 import random
@@ -78,7 +78,8 @@ class Cluster:
 
     def end_on(self, node, name, number):
         return max([0, *(batch.end for folder in self.folders(node) if folder.name == f'{name}-{number}' and
-                         self.topics[name]['topicId'] in (folder / 'partition.metadata').read_text() for batch in batches(folder))])
+                         self.topics[name]['topicId'] in (folder / 'partition.metadata').read_text()
+                         for batch in batches(folder))])
 
     def still_there(self):
         """Returns the end of the acknowledged records that some replica has, for each partition."""
@@ -91,7 +92,8 @@ class Cluster:
     def expire_log(self, node):
         disk = self.disks[node][0]
         *_, before, last = (batch for batch in batches(disk / METADATA) if batch.offset <= self.committed)
-        self.shell(f'kmeta-snapshot -q --out={disk / METADATA}/{last.offset:020}-{before.epoch:010}.checkpoint {disk}@{last.offset}')
+        self.shell(f'kmeta-snapshot -q --out={disk / METADATA}/{last.offset:020}-{before.epoch:010}.checkpoint '
+                   f'{disk}@{last.offset}')
         begin_at(last)
 
     def expire_records(self, node):
@@ -102,7 +104,8 @@ class Cluster:
     # ---- accidents ----
 
     def format(self, disk):
-        text = re.sub('directory.id=.*', 'directory.id=' + text_of(b'\x10' + self.lot.randbytes(15)), (disk / 'meta.properties').read_text())
+        text = re.sub('directory.id=.*', 'directory.id=' + text_of(b'\x10' + self.lot.randbytes(15)),
+                      (disk / 'meta.properties').read_text())
         for path in [*disk.iterdir()]:
             if path.name != 'bootstrap.checkpoint':
                 (shutil.rmtree if path.is_dir() else Path.unlink)(path)
@@ -150,7 +153,8 @@ class Cluster:
         named = {int(voter): entry['voterDirectoryId'] for voter, entry in (state_of(own).get('voters') or {}).items()}
         votes = [voter for voter in up if newness(self.disks[voter][0]) <= newness(own) and
                  (not named or named.get(voter, '?') in (self.disks[voter][0] / 'meta.properties').read_text())]
-        return node in votes and 2 * len(votes) > len(named or self.voters) and bool(named or newness(own)[1] or not self.is_dynamic)
+        return (node in votes and 2 * len(votes) > len(named or self.voters) and
+                bool(named or newness(own)[1] or not self.is_dynamic))
 
     def losses(self, wanted, first=None):
         """`first` start before the others; None: in any order. No order decides which replica leads."""
@@ -171,7 +175,8 @@ class Cluster:
     # ---- the person ----
 
     def shell(self, command):
-        done = subprocess.run(command, shell=True, cwd=self.home, stdin=subprocess.DEVNULL, capture_output=True, text=True, check=False)
+        done = subprocess.run(command, shell=True, cwd=self.home, stdin=subprocess.DEVNULL, capture_output=True, text=True,
+                              check=False)
         self.story.append(f'$ {command}: {done.returncode} {done.stderr[:600]}')
         return done
 
@@ -180,7 +185,8 @@ class Cluster:
         if command.startswith('kmeta snapshot') and '--voters' not in command:
             command += f' --voters={",".join(map(str, self.voters))}'
         chosen = []
-        while name := re.search(r'which topic had the name (\S+) last', self.shell(command + f' --topics={",".join(chosen)}' * bool(chosen)).stderr):
+        while name := re.search(r'which topic had the name (\S+) last',
+                                self.shell(command + f' --topics={",".join(chosen)}' * bool(chosen)).stderr):
             assert self.topics[name[1]]['topicId'] not in chosen, 'the id does not decide'
             chosen.append(self.topics[name[1]]['topicId'])
         seen.update(recovery=command.startswith('kmeta snapshot'), asked=bool(chosen))
@@ -200,7 +206,8 @@ class Cluster:
         raise AssertionError('the steps never end')
 
 
-ACCIDENTS = (Cluster.new_volume, Cluster.new_node, Cluster.old_volume, Cluster.old_node, Cluster.delete_log, Cluster.delete_all_logs,
+ACCIDENTS = (Cluster.new_volume, Cluster.new_node, Cluster.old_volume, Cluster.old_node, Cluster.delete_log,
+             Cluster.delete_all_logs,
              Cluster.delete_folder, Cluster.cut_tail)
 
 
@@ -235,7 +242,8 @@ def main(seed, trials, first=0):
             seen += hold(cluster)
             shutil.rmtree(cluster.home)
         except AssertionError as error:
-            print(f'trial {number}, {cluster.source.name}, {cluster.ending}: {error}', *cluster.story, sep='\n  ', file=sys.stderr)
+            print(f'trial {number}, {cluster.source.name}, {cluster.ending}: {error}', *cluster.story, sep='\n  ',
+                  file=sys.stderr)
             seen['broken'] += 1
     print(json.dumps(seen))
     return seen['broken'] > 0

@@ -23,7 +23,7 @@ assign-topic moving 12,13
 config TOPIC orders min.insync.replicas=2
 sleep 3000
 """
-START = r'(?:run kmeta again, and |when the quorum has a leader, )?start (?:brokers?|controller|node|the node) ([\d, ]*)'
+START = r'(?:when the quorum has a leader, )?start (?:brokers?|controller|node|the node) ([\d, ]*)'
 NOTHING_TO_TYPE = 'all is well|do not start|.* see that the other voters have a leader|if there is still no|the log no longer'
 
 
@@ -59,6 +59,9 @@ class Night:
                 c.shell(node, 'sh "$SCRIPT" </dev/null', USER, SCRIPT=self.script)
             elif step['command']:
                 c.shell(node, step['command'], None if step['command'].startswith('chown') else USER)
+            elif text.startswith('run kmeta again'):
+                assert not re.match('damaged|cannot start', self.screen(node)), self.screen(node)
+                c.start([node])
             elif named := re.match(START, text):
                 c.start([int(each) for each in re.findall(r'\d+', named[1])] or [node])
             elif named := re.match(r'start the controller at localhost:(\d+)', text):
@@ -172,9 +175,12 @@ def break_quorum(night, c):
     c.lose(3)
     c.shell(3, 'kafka-storage.sh format -t zzzzc3D4e5F6g7H8i9J0kQ -c "$CONFIG" --no-initial-controllers', USER)
     night.follow(night.see('wrong-cluster-id', 'another cluster', 1, 2, 3), 3)
-    *first_half, second_half = night.see('voter-formatted', 'remove-controller.*\n.*\n.*add-controller\n$', 3)
-    night.follow(first_half, 3)
-    night.cure('voter-removed', f'observer(?s:.*){re.escape(second_half["command"])}', 3)
+    night.see('voter-formatted', 'until it is added again: see kmeta help recovery', 3)
+    quorum = f'kafka-metadata-quorum.sh --bootstrap-controller localhost:{port(1)}'
+    c.shell(3, f'{quorum} remove-controller --controller-id 3 --controller-directory-id {"Aa3" * 7}A')
+    night.see('voter-removed', 'as an observer', 3)
+    c.shell(3, f'{quorum} --command-config "$CONFIG" add-controller')
+    night.await_health(3)
 
 
 def main(release, keep=None):

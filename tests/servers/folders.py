@@ -28,18 +28,21 @@ def lose_folder(c, topic):
     shutil.rmtree(c.directory(11) / f'{topic}-0')
     screen = c.kmeta('info', *DISKS, statuses=(1,))
     print(screen, flush=True)
-    assert f'the folder is gone: {topic}-0' in screen and 'do not start node 11' in screen
+    assert f'the folder is gone: {topic}-0' in screen and 'kmeta snapshot' in screen
     assert f'the folder is gone: {topic}-0' in c.kmeta('info', 'node-11', statuses=(1,))
 
 
 def follow_steps(c):
+    """The cure is a recovery of all disks, for which the controller stops too."""
+    c.kill([1])
     for step in json.loads(c.kmeta('info', '-o', 'json', *DISKS, statuses=(1,)).splitlines()[-1])['summary']['steps']:
         if step['command']:
-            c.shell(11, step['command'], USER)
+            c.shell(11, f'cd "$DIR/.."\n{step["command"]}', USER)
     assert 'the folder is gone' not in c.kmeta('info', *DISKS, statuses=(0, 1))
 
 
 def count_lost(c):
+    c.start([1])
     c.start([11])
     c.start([12])
     time.sleep(10)

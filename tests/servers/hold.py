@@ -185,7 +185,8 @@ def old_backup_with_tls(c):
     assert 'default/retention.ms  -1 -> unset (so 604800000)' in c.run_release(1, CLIENT='client')
     assert c.is_held()
     c.expect_all_records()
-    assert 'corrected/retention.ms  -1 -> 86400000: somebody has changed it' in c.run_release(1, CLIENT='client', MAY_DELETE='yes')
+    said = c.run_release(1, CLIENT='client', MAY_DELETE='yes')
+    assert 'corrected/retention.ms  -1 -> 86400000: somebody has changed it' in said
     wanted = {topic: {key: str(value) for key, value in own.items()} for topic, own in topics.items()}
     assert wait_for(lambda: {topic: c.own_settings(topic) for topic in topics} == wanted and not c.is_held(), 30)
     assert wait_for(lambda: {record[0] for record in c.before - c.read()} == set(topics) - {'bold', 'corrected'}, 60)

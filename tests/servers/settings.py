@@ -72,7 +72,8 @@ def bounds(r):
                 for group in ('consumer', 'share', 'streams')
                 for words in ('heartbeat|session.timeout', 'assignment', 'lock.duration', 'locks', 'delivery')]
     together = [dict(zip(keys, map(str, r.choices(values, k=len(keys)))))
-                for keys in families if keys for values in [r.sample([2, 5, 20, 200, 3000, 20000, 50000, 70000], 2) for _ in range(60)]]
+                for keys in families if keys
+                for values in [r.sample([2, 5, 20, 200, 3000, 20000, 50000, 70000], 2) for _ in range(60)]]
     return [('single', changes) for changes in [{key: value} for key, value in sorted(pairs)] + together]
 
 
