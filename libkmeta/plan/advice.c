@@ -112,6 +112,17 @@ static void advise_alone(struct plan *p, const struct quorum *q, size_t n)
 	advise_recovery(p, q, "start nothing yet: to keep all records, give every node one log");
 }
 
+/* A node without its log votes for anybody, so an old voter that cannot win now may win afterwards. */
+static bool has_old_voters(const struct quorum *q, size_t n)
+{
+	const struct kmeta_info_voters *own = q->standings[n].electors;
+
+	for (size_t i = 0; own && q->standings[n].has_log && i < own->count; i++)
+		if (!info_is_voter_id(q->standings[q->newest].own_voters, own->at[i].id))
+			return true;
+	return false;
+}
+
 static void advise_rival(struct plan *p, const struct quorum *q, size_t best)
 {
 	const size_t newest = (size_t)q->newest;
@@ -119,11 +130,12 @@ static void advise_rival(struct plan *p, const struct quorum *q, size_t best)
 		p, -1, "node %d has other voters, as after a restore: move away the old logs of ",
 		q->at[newest]->node_id);
 
-	for (size_t n = best; n < q->count; n++)
-		if (q->standings[n].is_rival) {
+	for (size_t n = 0; n < q->count; n++) {
+		if (q->standings[n].is_rival || (n != newest && has_old_voters(q, n)))
 			cure_move_log_aside(p, q->disks.at[n]);
-			best = kmeta_info_compare(q->at[n], q->at[best]) > 0 ? n : best;
-		}
+		if (q->standings[n].is_rival && kmeta_info_compare(q->at[n], q->at[best]) > 0)
+			best = n;
+	}
 	node_set_put(&step->text, "node", &step->nodes);
 	if (p->changes_count && trial_passes(p, q, NULL))
 		return;

@@ -186,6 +186,8 @@ bool trial_passes(struct plan *p, const struct quorum *q, const struct kmeta_ima
 	const bool has_folders = q->replicas.count || q->state_doubt.code != KMETA_SOUND;
 	bool waits = false;
 
+	if (plan_has_failed(p))
+		return false;
 	for (size_t n = 0; n < q->count; n++) {
 		const struct disk *disk = q->disks.at[n];
 
@@ -194,7 +196,7 @@ bool trial_passes(struct plan *p, const struct quorum *q, const struct kmeta_ima
 		else if (is_emptied_by_plan(p, disk) && !is_kept_elsewhere(p, q, n))
 			return false;
 	}
-	if (plan_has_failed(p) || (waits && !can_await_leader(p, q)))
+	if (waits && !can_await_leader(p, q))
 		return false;
 	/* The state will be that of a leader that is not given, and the folders stay as they are. */
 	if (waits && !q->is_decisive && (!q->state || q->at[q->histories.at->newest]->damage[0]))

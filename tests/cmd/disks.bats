@@ -70,7 +70,7 @@ state_has() {
 	take_case restored-node-and-old-majority
 	kmeta-snapshot -q --voters=1 --out=new behind
 	run -1 kmeta-info new old-2 old-3
-	[[ $output == *"can each get a leader"*"lacks records of nodes 2 and 3"* ]]
+	[[ $output == *"can each get a leader"*"lacks records of node 2"*"--log-of=old-2"* ]]
 }
 
 @test "two logs with other bytes at one offset are not well" {

@@ -175,8 +175,8 @@ hold_lock() {
 	truncate -s 0 more/orders-1/$first
 	in_each_form 1 "^cannot start: .*orders-1 is in .*Duplicate log directories" data more
 	[[ $output == *"first: change nothing yet"* && $output != *"mv "* ]]
-	run -2 kmeta snapshot -n --voters=1 data more
-	[[ $output == *"can lose acknowledged records of orders-1" ]]
+	run -0 kmeta snapshot -n --voters=1 data more
+	[[ $output == *"more has partitions that the new state does not know there: orders-1"* ]]
 }
 
 @test "a compaction that was interrupted has lost no segment" {

@@ -77,6 +77,7 @@ keys() {
 		"$KMETA_BIN/kmeta-report" -o json "$node" | keys kmeta-report
 		"$KMETA_BIN/kmeta-stat" -o json "$node" | keys kmeta-stat
 		"$KMETA_BIN/kmeta-info" -o json "$node" | keys kmeta-info
+		"$KMETA_BIN/kmeta-info" -o json "$TESTDATA/situations/controller-damaged/node-3" | keys kmeta-info
 		"$KMETA_BIN/kmeta-info" -o json "$TESTDATA/outputs/4.3.txt" | keys kmeta-info
 		"$KMETA_BIN/kmeta-verify" -o json --explain=all | keys kmeta-verify--explain
 		"$KMETA_BIN/kmeta-verify" -o json "$node" "$damaged" | keys kmeta-verify

@@ -22,7 +22,7 @@ from hostile_log import batch
 NODES, PARTITIONS, UUID = (1, 2, 3), 24, bytes(range(16))
 HARMS = ('torn', 'flipped', 'zeroed', 'preallocated', 'expired', 'trimmed', 'emptied', 'no index')
 # Replicas are ranked as these tuples are. "start" is negative, and 0 unless segments were removed by hand.
-Rank = namedtuple('Rank', 'epoch end start')
+Rank = namedtuple('Rank', 'epoch end is_whole start')
 seen = Counter()
 
 
@@ -37,7 +37,7 @@ def body(offset):
 
 
 def rank_of(log, start=0):
-    return Rank(log[-1] if log else -1, len(log), -start)
+    return Rank(log[-1] if log else -1, len(log), True, -start)
 
 
 class Replica:
@@ -52,6 +52,9 @@ class Replica:
         checked_from = max(base for base in self.bases if base <= self.synced) if has_crashed else len(log)
         if self.harm in ('flipped', 'zeroed') and self.hit >= checked_from:
             self.rank = rank_of(log[:self.hit])
+        elif self.harm in ('flipped', 'zeroed') and self.bases[-1] <= self.hit < len(log) - (self.harm == 'zeroed'):
+            # After a clean stop Kafka keeps the batches after a corrupt one. kmeta looks for that in the last segment.
+            self.rank = self.rank._replace(is_whole=False)
         if self.harm == 'torn' or (self.harm == 'zeroed' and self.hit == len(log) - 1):
             self.tail = rank_of(log[:-1])
             self.rank = min(self.rank, self.tail)
@@ -128,7 +131,7 @@ def recover(home, name, *arguments):
     assert done.returncode == 1, done
     state = json.loads(subprocess.check_output(['kmeta-image', '-o', 'json', home / name]))['topics']['orders']['partitions']
     named = [{int(number) for line in re.findall(f'^lost: .*{words}.*', done.stdout, re.MULTILINE)
-              for number in re.findall(r'orders-(\d+)', line)} for words in ('corrupt batch', 'old segments')]
+              for number in re.findall(r'orders-(\d+)', line)} for words in ('cuts the longest', 'old segments')]
     return [set(state[str(number)]['isr']) for number in range(PARTITIONS)], *named, 'not checked' not in done.stdout
 
 
@@ -147,7 +150,7 @@ def hold(partitions, answer, unchecked):
         assert (number in cut) == any(one.tail[:2] > leader.rank[:2] for one in replicas.values()), where
         has_older = any(one.rank.end and one.rank.start > leader.rank.start and one.harm != 'expired'
                         for one in replicas.values())
-        assert (number in trimmed) == has_older, where
+        assert (number in trimmed) == (has_older or not leader.rank.is_whole), where
         seen.update(one.harm or 'sound' for one in replicas.values())
         seen.update(cut=number in cut, mustLeadTrimmed=has_older, checksumsDecide=unchecked[number] != best)
 
