@@ -280,7 +280,7 @@ static bool voter_has_moved(const struct quorum *q, const struct kmeta_info *inf
 	const struct config *config =
 		q->configs ? configs_of_address(q->configs, info->address) : NULL;
 	const struct kmeta_info_voter *voter =
-		q->is_dynamic ? voter_of(q->voters, info->node_id) : NULL;
+		q->is_dynamic && q->voters ? voter_of(q->voters, info->node_id) : NULL;
 
 	return config && voter && config_has_moved(config, voter);
 }

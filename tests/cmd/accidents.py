@@ -7,6 +7,7 @@ be missing that a sound batch still had. tests/servers/nodes.py makes these dire
 import json
 import os
 import random
+import re
 import shutil
 import struct
 import subprocess
@@ -93,12 +94,18 @@ def run(home, *command):
                           errors='replace', check=False)
 
 
+def by_hand(text):
+    """Only the person knows that a disk is no clone."""
+    named = re.search(r'if it is the only disk of node (\d+), correct node.id', text)
+    return named and f'sed -i s/^node.id=.*/node.id={named[1]}/ */meta.properties'
+
+
 def ask(home, names):
     """Returns the status, whether Kafka is said not to start, and the commands of the steps."""
     done = run(home, 'kmeta', '-o', 'json', *names)
     *disks, last = map(json.loads, done.stdout.splitlines())
     return (done.returncode, any(disk.get('starts') is False for disk in disks),
-            [step['command'] for step in last['summary']['steps'] if step['command']])
+            [command for step in last['summary']['steps'] if (command := step['command'] or by_hand(step['text']))])
 
 
 def cure(home, names, tools):

@@ -200,7 +200,7 @@ class Operator:
 SENTENCES = {
     '(all is well|nothing needs a cure)(?!.*(name the other|follows? the quorum|To elect))': Operator.nothing,
     'if a quorum with a leader has them|stop every node|read new': Operator.nothing,
-    r'start nothing yet: no voter has|node \d+ has another directory.*: see ': Operator.nothing,
+    r'start nothing yet: no (voter has|order elects)|node \d+ has another directory[^:]*: see ': Operator.nothing,
     # These come after the start.
     r'(when the quorum has a leader, )?(wait until broker|start broker \d+ with its old disk)|when the cluster serves|'
     r'if node \d+ should vote|on node \d+, with its server.properties as CONFIG, remove': Operator.nothing,
