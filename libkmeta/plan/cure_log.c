@@ -144,22 +144,23 @@ static bool is_for_salvage(const struct quorum *q, size_t n)
 }
 
 /* NULL: the sound parts of all logs together lack a record that counts. The caller frees it. */
-static struct kmeta_image *load_salvaged(const struct quorum *q)
+static struct kmeta_image *load_salvaged(struct plan *p, const struct quorum *q)
 {
 	const struct kmeta_load_options strict = { .size = sizeof(strict), .strict = true };
 	struct disk_list logs = { .at = calloc(q->count, sizeof(struct disk *)) };
-	struct kmeta_finding ignored; /* then it needs a recovery */
+	struct kmeta_finding why = { 0 }; /* any other fault needs a recovery */
 	struct kmeta_merge *merge = NULL;
 	struct kmeta_image *state = NULL;
 
 	for (size_t n = 0; logs.at && n < q->count; n++)
 		if (is_for_salvage(q, n))
 			logs.at[logs.count++] = q->disks.at[n];
-	if (!logs.count || merge_disks(&merge, logs, NULL, &ignored) != KMETA_OK ||
+	if (!logs.count || merge_disks(&merge, logs, NULL, &why) != KMETA_OK ||
 	    !cure_merge_keeps_state(merge) ||
 	    kmeta_merge_load(&state, merge, (struct kmeta_point){ .kind = KMETA_POINT_END },
-	                     &strict, &ignored) != KMETA_OK)
+	                     &strict, &why) != KMETA_OK)
 		state = NULL;
+	p->failed |= !logs.at || (!state && why.code == KMETA_OUT_OF_MEMORY);
 	kmeta_merge_close(merge);
 	free(logs.at);
 	return state;
@@ -285,7 +286,7 @@ static bool reaches_checkpoints(const struct quorum *q, const struct kmeta_image
 
 static bool cure_by_salvage(struct plan *p, const struct quorum *q, size_t n)
 {
-	struct kmeta_image *salvaged = can_gain_by_merge(q, n) ? load_salvaged(q) : NULL;
+	struct kmeta_image *salvaged = can_gain_by_merge(q, n) ? load_salvaged(p, q) : NULL;
 	const bool passes =
 		salvaged && reaches_checkpoints(q, salvaged) && trial_passes(p, q, salvaged);
 	struct kmeta_buffer *command;

@@ -84,7 +84,9 @@ struct disk_list trial_apply(struct plan *p, struct disk_list disks)
 		if (!disk)
 			break;
 		*disk = *given;
-		disk->folders.at = size ? memcpy(disk + 1, given->folders.at, size) : NULL;
+		disk->folders.at = (void *)(disk + 1);
+		if (size)
+			memcpy(disk->folders.at, given->folders.at, size);
 		apply_changes(p, given, disk);
 	}
 	p->failed |= after.count < disks.count;
