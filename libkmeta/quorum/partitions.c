@@ -103,7 +103,7 @@ static bool find_held_back(struct quorum *q)
 {
 	const struct replicas *r = &q->replicas;
 
-	for (size_t n = 0; q->state && n < r->count + r->missing_count; n++) {
+	for (size_t n = 0; n < r->count + r->missing_count; n++) {
 		const struct replica *at = replica_at(r, n);
 
 		if (!is_error(at) || (!at->witness && at->code == KMETA_MISSING_PARTITION))
