@@ -28,7 +28,7 @@ def lose_folder(c, topic):
     shutil.rmtree(c.directory(11) / f'{topic}-0')
     screen = c.kmeta('info', *DISKS, statuses=(1,))
     print(screen, flush=True)
-    assert f'the folder is gone: {topic}-0' in screen and 'kmeta snapshot' in screen
+    assert f'the folder is gone: {topic}-0' in screen and 'do not start node 11' in screen
     assert f'the folder is gone: {topic}-0' in c.kmeta('info', 'node-11', statuses=(1,))
 
 
