@@ -95,13 +95,19 @@ struct kmeta_bytes replicas_keep_name(struct replicas *r, struct kmeta_bytes nam
 	return (struct kmeta_bytes){ copy ? memcpy(copy, name.data, name.size) : NULL, name.size };
 }
 
+/* A state has at most one of two ids, and Kafka puts the other folder aside before it compares names. */
+static bool may_have_one_id(const struct folder *a, const struct folder *b)
+{
+	return b && (!a->has_id || !b->has_id || !memcmp(a->topic_id, b->topic_id, IMAGE_ID));
+}
+
 const struct disk *replicas_find_twin(struct disk_list disks, const struct disk *disk,
                                       const struct folder *folder)
 {
 	/* A running broker has no such folders. */
 	for (size_t n = 0; folder->parts.suffix == KMETA_STRAY_NONE && n < disks.count; n++)
 		if (disk_is_beside(disk, disks.at[n]) && !disk->is_running &&
-		    folders_named(&disks.at[n]->folders, folder->name))
+		    may_have_one_id(folder, folders_named(&disks.at[n]->folders, folder->name)))
 			return disks.at[n];
 	return NULL;
 }

@@ -23,8 +23,8 @@ static bool has_bad_log(const struct standing *s)
 /* ---- a new log ---- */
 
 /* Each plan has a name of its own, since a command writes over nothing. */
-static void put_name_of_disk(struct kmeta_buffer *out, const struct plan *p, const char *before,
-                             const char *after)
+static void put_output_name(struct kmeta_buffer *out, const struct plan *p, const char *before,
+                            const char *after)
 {
 	buffer_format(out, p->aside > 1 ? "%snew-%d" : "%snew", before, p->aside);
 	buffer_text(out, after);
@@ -38,10 +38,10 @@ static void put_disk(struct kmeta_buffer *out, const struct disk *disk)
 
 void cure_run_script(struct plan *p)
 {
-	put_name_of_disk(&plan_add(p, -1, "%s", "")->text, p, "read ",
-	                 p->recovers ? ".sh, and run it on each node"
-	                             : ".sh, and run it on this node");
-	put_name_of_disk(plan_command(p), p, "sh ", ".sh");
+	put_output_name(&plan_add(p, -1, "%s", "")->text, p, "read ",
+	                p->recovers ? ".sh, and run it on each node"
+	                            : ".sh, and run it on this node");
+	put_output_name(plan_command(p), p, "sh ", ".sh");
 	p->asks_again = true;
 }
 
@@ -121,9 +121,9 @@ void cure_put_recovery(struct plan *p, const struct quorum *q, size_t log)
 		has_holes |= !s->is_stranger && has_bad_log(s);
 	}
 	p->recovers = true;
-	put_name_of_disk(out, p,
-	                 has_holes ? "kmeta snapshot --past-holes --out=" : "kmeta snapshot --out=",
-	                 " -o sh");
+	put_output_name(out, p,
+	                has_holes ? "kmeta snapshot --past-holes --out=" : "kmeta snapshot --out=",
+	                " -o sh");
 	put_voters_option(out, q, log);
 	if (names_log) {
 		buffer_text(out, " --log-of=");
@@ -135,7 +135,7 @@ void cure_put_recovery(struct plan *p, const struct quorum *q, size_t log)
 	for (size_t n = 0; n < q->count; n++)
 		if (is_for_recovery(q, n))
 			put_disk(out, q->disks.at[n]);
-	put_name_of_disk(out, p, " >", ".sh");
+	put_output_name(out, p, " >", ".sh");
 }
 
 static bool is_for_salvage(const struct quorum *q, size_t n)
@@ -294,12 +294,12 @@ static bool cure_by_salvage(struct plan *p, const struct quorum *q, size_t n)
 	kmeta_image_free(salvaged);
 	plan_add(p, -1, "salvage the log: the sound parts have every record that counts");
 	command = plan_command(p);
-	put_name_of_disk(command, p, "kmeta salvage --out=", " -o sh");
+	put_output_name(command, p, "kmeta salvage --out=", " -o sh");
 	put_disk(command, q->disks.at[n]);
 	for (size_t other = 0; other < q->count; other++)
 		if (other != n && is_for_salvage(q, other))
 			put_disk(command, q->disks.at[other]);
-	put_name_of_disk(command, p, " >", ".sh");
+	put_output_name(command, p, " >", ".sh");
 	cure_run_script(p);
 	return passes;
 }

@@ -105,12 +105,12 @@ static bool find_held_back(struct quorum *q)
 
 	for (size_t n = 0; n < r->count + r->missing_count; n++) {
 		const struct replica *at = replica_at(r, n);
+		const struct replica *dropping = replica_has_led(at) ? at->witness : NULL;
 
 		if (!is_error(at) || (!at->witness && at->code == KMETA_MISSING_PARTITION))
 			continue;
-		node_set_add(&q->held_back,
-		             (replica_has_led(at) ? at->witness : at)->disk->node.id);
-		q->is_loss_past |= replica_has_led(at);
+		node_set_add(&q->held_back, (dropping ? dropping : at)->disk->node.id);
+		q->is_loss_past |= dropping != NULL;
 	}
 	node_set_sort(&q->held_back);
 	node_set_sort(&q->unseen);

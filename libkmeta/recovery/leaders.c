@@ -544,11 +544,11 @@ static void say_leaders(struct electing *e)
 	s->lost |= (s->is_old && e->at_risk.count) || e->cut.count || e->trimmed.count;
 	name_list_say(
 		s,
-		"lost: Kafka cuts the longest replica at a corrupt batch, and no other has what follows; copy it before the start: ",
+		"lost: Kafka cuts the longest replica at a corrupt batch, and no other has what follows; keep a copy before the start: ",
 		&e->cut, "");
 	name_list_say(
 		s,
-		"lost: the replica that must lead lacks old segments or has a corrupt batch, and the others then delete theirs; copy these to it before the start: ",
+		"lost: the replica that must lead lacks old segments or has a corrupt batch, and the others then delete theirs; keep a copy before the start: ",
 		&e->trimmed, "");
 	name_list_say(s, "changed: only the replicas with the most records are in the ISR of ",
 	              &e->changed, "");

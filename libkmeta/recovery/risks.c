@@ -20,7 +20,7 @@ static void say_of_disk(struct recovery *s, const char *what, const struct disk 
 static bool explain_strays_of(struct recovery *s, const struct disk *disk)
 {
 	const bool has_partitions = !(s->left_out_kinds & 1u << KMETA_PARTITION);
-	struct name_list unknown = { 0 }, unread = { 0 };
+	struct name_list unknown = { 0 }, unread = { 0 }, twice = { 0 };
 	bool has_strays;
 
 	for (const struct replica *at = s->replicas.at; at < s->replicas.at + s->replicas.count;
@@ -32,6 +32,8 @@ static bool explain_strays_of(struct recovery *s, const struct disk *disk)
 			continue;
 		if (folder->error || (folder->id_fault && s->trust == STATE_EXACT))
 			name_list_add(s, &unread, bytes_of(folder->name), -1);
+		else if (!at->is_used && at->verdict == FOLDER_TWICE)
+			name_list_add(s, &twice, bytes_of(folder->name), -1);
 		else if (!at->is_used || !has_partitions)
 			name_list_add(s, &unknown, bytes_of(folder->name), -1);
 	}
@@ -39,6 +41,10 @@ static bool explain_strays_of(struct recovery *s, const struct disk *disk)
 	say_of_disk(s, "strays", disk,
 	            " has partitions that the new state does not know there: ", &unknown);
 	say_of_disk(s, "not checked", disk, " has partitions that cannot be read: ", &unread);
+	say_of_disk(
+		s, "beware", disk,
+		" stops its broker if it is in log.dirs, until you move out the partitions that another directory has too: ",
+		&twice);
 	return has_strays;
 }
 

@@ -176,7 +176,14 @@ hold_lock() {
 	in_each_form 1 "^cannot start: .*orders-1 is in .*Duplicate log directories" data more
 	[[ $output == *"first: change nothing yet"* && $output != *"mv "* ]]
 	run -0 kmeta snapshot -n --voters=1 data more
-	[[ $output == *"more has partitions that the new state does not know there: orders-1"* ]]
+	[[ $output == *"beware: more stops its broker"*": orders-1"* && $output != *stray* ]]
+}
+
+@test "a folder of another topic with that name, in another log directory, stops no broker" {
+	cp -r more/orders-1 data
+	printf 'version: 0\ntopic_id: EBESExQVFhcYGRobHB0eHw' >data/orders-1/partition.metadata
+	run -1 kmeta data more
+	[[ $output != *"Duplicate log directories"* && $output == *"kmeta snapshot "* ]]
 }
 
 @test "a compaction that was interrupted has lost no segment" {

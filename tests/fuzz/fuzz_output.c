@@ -24,7 +24,7 @@ static void check_outputs(struct server_outputs *all, enum kmeta_status status)
 		struct kmeta_buffer text = { 0 };
 		struct plan plan = { 0 };
 
-		CHECK((o->fate > SERVER_SILENT) == (o->decisive != NULL));
+		CHECK((o->fate >= SERVER_WAITS) == (o->decisive != NULL));
 		CHECK(o->directories.size < KEPT_MOST);
 		check_message(o->decisive);
 		check_message(o->earlier);
