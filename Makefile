@@ -209,7 +209,7 @@ $(OUT)/flags: FORCE
 # Changes only when the list does, so that a file that went leaves the libraries too.
 $(OUT)/library-files: FORCE
 	@mkdir -p $(@D)
-	@echo '$(LIBRARY)' | cmp -s - $@ || echo '$(LIBRARY)' >$@
+	@echo '$(LIBRARY) $(COMMON_OBJECTS)' | cmp -s - $@ || echo '$(LIBRARY) $(COMMON_OBJECTS)' >$@
 
 $(OUT)/libkmeta.a: $(LIBRARY_OBJECTS) $(OUT)/library-files
 	$(call say,AR  )rm -f $@ && $(AR) rcs $@ $(LIBRARY_OBJECTS)
@@ -217,8 +217,13 @@ $(OUT)/libkmeta.a: $(LIBRARY_OBJECTS) $(OUT)/library-files
 SHARED = -shared -Wl,-soname,$(SONAME) -Wl,--version-script,libkmeta/libkmeta.map \
          $(if $(SANITIZERS),,-Wl,-z,defs)
 $(OUT)/$(SONAME): EXTRA_LIBS = $(NET_LIBS)
-$(OUT)/$(SONAME): $(LIBRARY_OBJECTS) $(OUT)/library-files libkmeta/libkmeta.map
-	$(call say,LD  )$(LINK) $(SHARED)
+$(OUT)/$(SONAME): $(OUT)/libkmeta.a $(OUT)/exports libkmeta/libkmeta.map
+	$(call say,LD  )$(LINK) $(SHARED) -Wl,@$(OUT)/exports
+
+# With these options, the linker takes from the archive only the files that an exported call reaches.
+$(OUT)/exports: libkmeta/libkmeta.map
+	@mkdir -p $(@D)
+	@sed -n 's/^[[:space:]]*\(kmeta_[a-z0-9_]*\);$$/--undefined=\1/p' $< >$@
 
 # The extension calls SQLite through a table of functions, and exports only its entry point.
 SQL_SHARED := $(OUT)/cmd/dump/names.o $(OUT)/cmd/history/elections.o
@@ -228,8 +233,8 @@ $(OUT)/kmeta.so: $(SQL_OBJECTS) $(OUT)/libkmeta.a cmd/sql/extension.map
 	$(call say,LD  )$(LINK) -shared -Wl,--version-script,cmd/sql/extension.map \
 	    $(if $(SANITIZERS),,-Wl,-z,defs)
 
-# A command has one file, a folder with its name, and the files that all commands share. Some borrow files of
-# others, and need more libraries.
+# A command has one file, a folder with its name, and what it uses of the files that commands share. Some borrow
+# files of others, and need more libraries.
 objects_of     = $(patsubst %.c,$(OUT)/%.o,$(wildcard cmd/$(1)/*.c))
 BROWSE_OBJECTS := $(BROWSE:%=$(OUT)/cmd/browse/%.o)
 objects_image  := $(call objects_of,table)
@@ -241,14 +246,19 @@ libs_browse    = $(shell $(PKG_CONFIG) --libs $(BROWSE_LIBS))
 libs_fetch     = $(NET_LIBS)
 libs_sql       = $(shell $(PKG_CONFIG) --libs $(SQL_LIBS))
 libs_redact    = $(shell $(PKG_CONFIG) --libs $(REDACT_LIBS))
-parts_of       = $(OUT)/cmd/$(1).o $(call objects_of,common) $(call objects_of,$(1)) $(objects_$(1))
+parts_of       = $(OUT)/cmd/$(1).o $(call objects_of,$(1)) $(objects_$(1))
+COMMON_OBJECTS := $(call objects_of,common)
+ARCHIVES       := $(OUT)/common.a $(OUT)/libkmeta.a
+
+$(OUT)/common.a: $(COMMON_OBJECTS) $(OUT)/commit.o $(OUT)/library-files
+	$(call say,AR  )rm -f $@ && $(AR) rcs $@ $(filter %.o,$^)
 
 $(BROWSE_OBJECTS): EXTRA_CFLAGS = $(shell $(PKG_CONFIG) --cflags $(BROWSE_LIBS))
 $(OUT)/descriptions.c: tools/terminal-descriptions
 	@mkdir -p $(@D)
 	$(call say,GEN )tools/terminal-descriptions >$@
 
-PRODUCT_OBJECTS = $(sort $(LIBRARY_OBJECTS) $(OUT)/commit.o $(OUT)/pages.o $(foreach tool,kmeta $(TOOLS),$(call parts_of,$(tool))))
+PRODUCT_OBJECTS = $(sort $(LIBRARY_OBJECTS) $(COMMON_OBJECTS) $(OUT)/commit.o $(OUT)/pages.o $(foreach tool,kmeta $(TOOLS),$(call parts_of,$(tool))))
 
 ifdef ONE
 $(TOOLS:%=$(OUT)/cmd/%.o): private EXTRA_CFLAGS = -Dmain=main_of_$(notdir $*) -Wno-missing-prototypes
@@ -260,7 +270,7 @@ $(TOOLS:%=$(OUT)/kmeta-%): $(OUT)/kmeta
 else
 $(foreach tool,$(TOOLS),$(eval $(OUT)/kmeta-$(tool): $(call parts_of,$(tool))))
 $(TOOLS:%=$(OUT)/kmeta-%): EXTRA_LIBS = $(libs_$*)
-$(TOOLS:%=$(OUT)/kmeta-%): $(OUT)/kmeta-%: $(OUT)/commit.o $(OUT)/libkmeta.a
+$(TOOLS:%=$(OUT)/kmeta-%): $(OUT)/kmeta-%: $(ARCHIVES)
 	$(call say,LD  )$(LINK)
 endif
 
@@ -290,8 +300,7 @@ $(OUT)/pages.c: $(HELP_PAGES:%=docs/%.md) tools/help-page.awk
 $(OUT)/commit.o $(OUT)/descriptions.o $(EMBEDDED:%=$(OUT)/%.o) $(OUT)/pages.o: $(OUT)/%.o: $(OUT)/%.c $(OUT)/flags
 	$(call say,CC  )$(COMPILE) -I. -c -o $@ $<
 
-$(OUT)/kmeta: $(OUT)/cmd/kmeta.o $(OUT)/cmd/common/sibling.o $(OUT)/cmd/common/version.o \
-              $(OUT)/cmd/common/pager.o $(OUT)/cmd/common/scratch.o $(OUT)/commit.o $(OUT)/pages.o $(OUT)/libkmeta.a
+$(OUT)/kmeta: $(OUT)/cmd/kmeta.o $(OUT)/pages.o $(ARCHIVES)
 	$(call say,LD  )$(LINK)
 
 # ---- Tests: they link the archive, to use internal functions of the library ----

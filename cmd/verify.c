@@ -23,6 +23,30 @@ static const struct option_word verify_roles[] = {
 	{ "", NULL }
 };
 
+/* The last word of check_classes(). KMETA_CHECK_ALL cannot grow, so the library has a flag for it. */
+enum { CHECK_PARTITIONS = 1 << KMETA_CHECK_COUNT };
+
+/* The bits of a set are KMETA_CHECK_. */
+static struct option_word check_classes(size_t number)
+{
+	static const char *const abouts[KMETA_CHECK_COUNT] = {
+		[KMETA_CHECK_BIT_BYTES] = "framing, checksums, compression, lengths",
+		[KMETA_CHECK_BIT_RECORDS] = "every record decodes, and is written as Kafka would",
+		[KMETA_CHECK_BIT_ORDER] = "offsets and epochs follow each other",
+		[KMETA_CHECK_BIT_CHECKPOINT] = "header, footer, name and content of checkpoints",
+		[KMETA_CHECK_BIT_DIRECTORY] =
+			"indexes, leader-epoch-checkpoint, quorum-state, properties",
+		[KMETA_CHECK_BIT_MEANING] = "every record fits the state before it",
+		[KMETA_CHECK_BIT_REPLAY_MATCH] = "checkpoints have the same state as the log",
+		[KMETA_CHECK_BIT_NODES] = "the logs of several inputs agree",
+	};
+
+	if (number == KMETA_CHECK_COUNT)
+		return words_word("partitions", "the folders of partitions, a part of start");
+	return words_word(kmeta_check_name(number),
+	                  number < KMETA_CHECK_COUNT ? abouts[number] : NULL);
+}
+
 /* Skipping the replay also skips the checks that need a state. */
 static void verify_skip(struct common *c, const struct command_option *option, const char *value)
 {
@@ -37,11 +61,7 @@ static void verify_skip(struct common *c, const struct command_option *option, c
 
 static struct option_word start_releases(size_t number)
 {
-	const char *name = kmeta_start_release(number);
-	struct option_word word = { .about = NULL };
-
-	snprintf(word.word, sizeof(word.word), "%s", name ? name : "");
-	return word;
+	return words_word(kmeta_start_release(number), NULL);
 }
 
 /* Takes "4.3" or a patch release such as "4.3.1". */
@@ -80,7 +100,7 @@ static const struct command_option verify_options[] = {
 	  .manual = "Make only these checks: {words}. If the option is repeated, the last one "
 	            "counts. See [CHECKS].",
 	  TO_SET(struct verify, library.checks),
-	  .vocabulary = words_checks,
+	  .vocabulary = check_classes,
 	  .value = "class of checks" },
 	{ .name = "skip",
 	  .argument = "CLASS,...",
@@ -88,7 +108,7 @@ static const struct command_option verify_options[] = {
 	  .manual =
 	          "Make all but these checks. Without `meaning` there is neither `replay-match` nor `start`.",
 	  TO_FUNCTION(verify_skip),
-	  .vocabulary = words_checks,
+	  .vocabulary = check_classes,
 	  .value = "class of checks",
 	  .is_list = true },
 	{ .name = "checksum-only",

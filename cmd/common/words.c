@@ -13,9 +13,9 @@ static struct option_word word_of(const char *text, size_t size, const char *abo
 	return word;
 }
 
-static struct option_word word_or_end(const char *text)
+struct option_word words_word(const char *text, const char *about)
 {
-	return word_of(text ? text : "", text ? strlen(text) : 0, NULL);
+	return word_of(text ? text : "", text ? strlen(text) : 0, about);
 }
 
 /* The length of "3.2" in "3.2.3". */
@@ -42,7 +42,7 @@ struct option_word words_releases(size_t number)
 		if (!--number)
 			return word_of(name, size, NULL);
 	}
-	return word_or_end(NULL);
+	return words_word(NULL, NULL);
 }
 
 size_t words_type_size(const char *name)
@@ -61,14 +61,15 @@ struct option_word words_types(size_t number)
 		if (name && !number--)
 			return word_of(name, words_type_size(name), NULL);
 	}
-	return word_or_end(NULL);
+	return words_word(NULL, NULL);
 }
 
 struct option_word words_kinds(size_t number)
 {
-	return word_or_end(number < KMETA_ENTITY_KINDS
-	                           ? kmeta_entity_kind_name((enum kmeta_entity_kind)number)
-	                           : NULL);
+	return words_word(number < KMETA_ENTITY_KINDS
+	                          ? kmeta_entity_kind_name((enum kmeta_entity_kind)number)
+	                          : NULL,
+	                  NULL);
 }
 
 int words_find_kind(const char *word, size_t size)
@@ -83,29 +84,8 @@ struct option_word words_groups(size_t number)
 {
 	for (size_t i = 0; i < KMETA_ENTITY_KINDS; i++)
 		if (i != KMETA_PARTITION && !number--)
-			return word_or_end(kmeta_entity_kind_group((enum kmeta_entity_kind)i));
-	return word_or_end(NULL);
-}
-
-struct option_word words_checks(size_t number)
-{
-	static const char *const abouts[KMETA_CHECK_COUNT] = {
-		[KMETA_CHECK_BIT_BYTES] = "framing, checksums, compression, lengths",
-		[KMETA_CHECK_BIT_RECORDS] = "every record decodes, and is written as Kafka would",
-		[KMETA_CHECK_BIT_ORDER] = "offsets and epochs follow each other",
-		[KMETA_CHECK_BIT_CHECKPOINT] = "header, footer, name and content of checkpoints",
-		[KMETA_CHECK_BIT_DIRECTORY] =
-			"indexes, leader-epoch-checkpoint, quorum-state, properties",
-		[KMETA_CHECK_BIT_MEANING] = "every record fits the state before it",
-		[KMETA_CHECK_BIT_REPLAY_MATCH] = "checkpoints have the same state as the log",
-		[KMETA_CHECK_BIT_NODES] = "the logs of several inputs agree",
-	};
-	const char *name = number < KMETA_CHECK_COUNT ? kmeta_check_name(number) : NULL;
-
-	if (number == KMETA_CHECK_COUNT)
-		return word_of("partitions", strlen("partitions"),
-		               "the folders of partitions, a part of start");
-	return name ? word_of(name, strlen(name), abouts[number]) : word_or_end(NULL);
+			return words_word(kmeta_entity_kind_group((enum kmeta_entity_kind)i), NULL);
+	return words_word(NULL, NULL);
 }
 
 struct option_word words_whens(size_t number)
@@ -114,5 +94,5 @@ struct option_word words_whens(size_t number)
 		                                    [WHEN_ALWAYS] = { "always", NULL },
 		                                    [WHEN_NEVER] = { "never", NULL } };
 
-	return number < sizeof(words) / sizeof(words[0]) ? words[number] : word_or_end(NULL);
+	return number < sizeof(words) / sizeof(words[0]) ? words[number] : words_word(NULL, NULL);
 }

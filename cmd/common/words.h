@@ -19,11 +19,10 @@ option_words words_releases; /* auto, 2.8, 3.0, ... */
 option_words words_types;    /* of records, without _RECORD; metadata, then control */
 option_words words_kinds;    /* of entities: the bits of a set are 1 << enum kmeta_entity_kind */
 option_words words_groups;   /* first words of paths of entities */
-option_words words_checks;   /* classes of checks: the bits of a set are KMETA_CHECK_ */
 option_words words_whens;    /* enum when */
 
-/* The last word of words_checks. KMETA_CHECK_ALL cannot grow, so the library has a flag for it. */
-enum { CHECK_PARTITIONS = 1 << KMETA_CHECK_COUNT };
+/* "text" NULL: the empty word that ends a list. */
+struct option_word words_word(const char *text, const char *about);
 
 /* Returns the length of a type's name without a final "_RECORD". */
 size_t words_type_size(const char *name);

@@ -123,7 +123,7 @@ def test_damage_raises_behind_what_was_readable():
 
 
 def children():
-    return subprocess.run(['ps', '-o', 'args=', '--ppid', str(os.getpid())], capture_output=True, text=True).stdout
+    return subprocess.run(['ps', '-ww', '-o', 'args=', '--ppid', str(os.getpid())], capture_output=True, text=True).stdout
 
 
 def test_the_command_ends_with_the_iterator():
