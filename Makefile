@@ -72,7 +72,7 @@ TLS_LIBS     := libssl libcrypto
 TLS_PACKAGES := libssl-dev
 TLS          := $(if $(filter tls,$(WITHOUT)),,$(call found,$(TLS_LIBS)))
 
-# GSSAPI of kmeta-fetch needs MIT Kerberos; WITHOUT=sasl leaves it out.
+# GSSAPI of kmeta-fetch needs MIT Kerberos; WITHOUT=sasl leaves it out. A login with it loads the library.
 SASL_LIBS     := krb5-gssapi
 SASL_PACKAGES := libkrb5-dev
 SASL          := $(if $(filter sasl,$(WITHOUT)),,$(call found,$(SASL_LIBS)))
@@ -115,9 +115,9 @@ LIB_CFLAGS := $(shell $(PKG_CONFIG) --cflags $(MODULES) $(if $(ARCHIVE),$(ARCHIV
 LIBS       := $(if $(and $(STATIC),$(ARCHIVE)),$(filter-out -lacl -lxml2,$(shell $(PKG_CONFIG) --libs $(ARCHIVE_LIBS)))) \
               $(shell $(PKG_CONFIG) --libs $(if $(STATIC),$(MODULES),$(filter-out snappy,$(MODULES))) 2>/dev/null) \
               $(if $(STATIC),-lstdc++) -lm -ldl -pthread
-# Only commands that read a live quorum link these.
-NET_LIBS   := $(if $(TLS),$(shell $(PKG_CONFIG) --libs $(TLS_LIBS))) \
-              $(if $(SASL),$(shell $(PKG_CONFIG) --libs $(SASL_LIBS)))
+# Only commands that read a live quorum link these. Programs that link libkmeta.a have OpenSSL inside, and run where
+# it is not installed, so it is not loaded later.
+NET_LIBS   := $(if $(TLS),$(shell $(PKG_CONFIG) --libs $(TLS_LIBS)))
 
 COMPILE = $(CC) -std=c17 -fPIC -fvisibility=hidden -MMD -MP -Ilibkmeta $(DEFINES) $(LIB_CFLAGS) \
           $(WARNINGS) $(SANITIZERS) $(COPIES) $(EXTRA_CFLAGS) $(CPPFLAGS) $(CFLAGS)
@@ -128,7 +128,7 @@ LINK    = $(CC) $(SANITIZERS) $(STATIC_LINK) $(CFLAGS) $(LDFLAGS) -o $@ $(filter
 
 ROOMS  := base record log net print state changes alter problems whatif timeline events node stat check quorum merge rewrite \
           store backup plan recovery deprecated
-base   := port buffer chars quote typed near property levels entity_path finding findings unknown options table byte_set threads ring
+base   := port library buffer chars quote typed near property levels entity_path finding findings unknown options table byte_set threads ring
 record := snappy codec batch seam schema settings setting releases definition defined dialect kind decode scan encode pack write
 log    := stream gaps logdir foreign file reverse end watch splice source spool page pages page_ahead search members
 net    := packet errors requests responses secrets providers jaas settings waiting jks store pkcs12 stores principal tls dial connection scram kerberos login endpoints \

@@ -27,6 +27,7 @@
 
 #define PORT_LIBSNAPPY  "libsnappy.1.dylib"
 #define PORT_LIBARCHIVE "libarchive.13.dylib"
+#define PORT_LIBGSSAPI  "libgssapi_krb5.2.2.dylib"
 
 #define program_invocation_name (**_NSGetArgv())
 
@@ -43,6 +44,7 @@ char *port_strchrnul(const char *text, int byte);
 
 #define PORT_LIBSNAPPY  "libsnappy.so.1"
 #define PORT_LIBARCHIVE "libarchive.so.13"
+#define PORT_LIBGSSAPI  "libgssapi_krb5.so.2"
 #endif
 
 /* Errors of damaged file systems and disks. */

@@ -5,12 +5,12 @@
 
 #include <archive.h>
 #include <archive_entry.h>
-#include <dlfcn.h>
 #include <locale.h>
 #include <stdio.h>
 #include <stdlib.h>
 
 #include "base/finding.h"
+#include "base/library.h"
 #include "base/port.h"
 #include "log/foreign.h"
 #include "log/stream.h"
@@ -36,7 +36,7 @@ struct libarchive {
 };
 
 #define LIBARCHIVE_LINKED(name) archive_##name,
-#define LIBARCHIVE_ROW(name)    { "archive_" #name, offsetof(struct libarchive, name) },
+#define LIBARCHIVE_NAME(name)   "archive_" #name,
 
 static bool find_libarchive(struct libarchive *calls)
 {
@@ -44,22 +44,9 @@ static bool find_libarchive(struct libarchive *calls)
 	*calls = (struct libarchive){ LIBARCHIVE_CALLS(LIBARCHIVE_LINKED) };
 	return true;
 #else
-	static const struct {
-		const char *name;
-		size_t member;
-	} functions[] = { LIBARCHIVE_CALLS(LIBARCHIVE_ROW) };
-	void *library = dlopen(PORT_LIBARCHIVE, RTLD_LAZY | RTLD_NODELETE);
-	bool complete = library != NULL;
+	static const char *const names[] = { LIBARCHIVE_CALLS(LIBARCHIVE_NAME) NULL };
 
-	for (size_t i = 0; complete && i < sizeof(functions) / sizeof(functions[0]); i++) {
-		void *function = dlsym(library, functions[i].name);
-
-		memcpy((char *)calls + functions[i].member, &function, sizeof(function));
-		complete = function != NULL;
-	}
-	if (library)
-		dlclose(library);
-	return complete;
+	return library_load(PORT_LIBARCHIVE, names, calls);
 #endif
 }
 

@@ -9,7 +9,7 @@ struct kerberos;
 
 /*
  * Finds credentials for the service on "host": from the keytab in the settings, or from kinit.
- * FAILED: there are none, or this build has no Kerberos. Call kerberos_end() in any case.
+ * FAILED: there are none, or Kerberos is not there. Call kerberos_end() in any case.
  */
 KMETA_CHECKED enum kmeta_status kerberos_begin(struct kerberos **kerberos,
                                                const struct client_settings *settings,

@@ -338,7 +338,7 @@ static enum kmeta_status unpack_snappy_block(const struct snappy *snappy, struct
 		return finding_set(why, KMETA_BAD_PAYLOAD, "corrupt snappy data: no length");
 	if (size > limit - out->size)
 		return too_large(KMETA_SNAPPY, limit, why);
-	if (snappy->validate(data, block.size) != SNAPPY_OK)
+	if (snappy->validate_compressed_buffer(data, block.size) != SNAPPY_OK)
 		return finding_set(why, KMETA_BAD_PAYLOAD, "corrupt snappy data");
 	room = buffer_room(out, size);
 	if (!room)

@@ -3,56 +3,27 @@
 #ifdef KMETA_WITH_SNAPPY
 #include "record/snappy.h"
 
-#include <stddef.h>
-#include <string.h>
-
 #include "base/finding.h"
+#include "base/library.h"
 #include "base/port.h"
 
-#ifdef KMETA_STATIC
+#define SNAPPY_LINKED(name) snappy_##name,
+#define SNAPPY_NAME(name)   "snappy_" #name,
 
 enum kmeta_status snappy_find(struct snappy *snappy, struct kmeta_finding *why)
 {
+#ifdef KMETA_STATIC
 	(void)why;
-	*snappy =
-		(struct snappy){ snappy_uncompressed_length, snappy_validate_compressed_buffer,
-		                 snappy_uncompress, snappy_max_compressed_length, snappy_compress };
+	*snappy = (struct snappy){ SNAPPY_CALLS(SNAPPY_LINKED) };
+#else
+	static const char *const names[] = { SNAPPY_CALLS(SNAPPY_NAME) NULL };
+
+	if (!library_load(PORT_LIBSNAPPY, names, snappy))
+		return finding_set(why, KMETA_BAD_CODEC,
+		                   "compressed with snappy, and " PORT_LIBSNAPPY " (Debian's "
+		                   "libsnappy1v5) is not installed");
+#endif
 	return KMETA_OK;
 }
 
-#else
-#include <dlfcn.h>
-
-static const struct {
-	const char *name;
-	size_t member;
-} functions[] = {
-	{ "snappy_uncompressed_length", offsetof(struct snappy, uncompressed_length) },
-	{ "snappy_validate_compressed_buffer", offsetof(struct snappy, validate) },
-	{ "snappy_uncompress", offsetof(struct snappy, uncompress) },
-	{ "snappy_max_compressed_length", offsetof(struct snappy, max_compressed_length) },
-	{ "snappy_compress", offsetof(struct snappy, compress) },
-};
-
-enum kmeta_status snappy_find(struct snappy *snappy, struct kmeta_finding *why)
-{
-	/* Keep the library loaded for the next batch. */
-	void *library = dlopen(PORT_LIBSNAPPY, RTLD_NOW | RTLD_NODELETE);
-	bool complete = library != NULL;
-
-	for (size_t i = 0; complete && i < sizeof(functions) / sizeof(functions[0]); i++) {
-		void *function = dlsym(library, functions[i].name);
-
-		memcpy((char *)snappy + functions[i].member, &function, sizeof(function));
-		complete = function != NULL;
-	}
-	if (library)
-		dlclose(library);
-	return complete ? KMETA_OK
-	                : finding_set(why, KMETA_BAD_CODEC,
-	                              "compressed with snappy, and " PORT_LIBSNAPPY " (Debian's "
-	                              "libsnappy1v5) is not installed");
-}
-
-#endif
 #endif

@@ -10,12 +10,16 @@
 
 #include "kmeta/base.h"
 
+/* clang-format off */
+#define SNAPPY_CALLS(X) \
+	X(uncompressed_length) X(validate_compressed_buffer) X(uncompress) X(max_compressed_length) X(compress)
+/* clang-format on */
+
+/* NOLINTNEXTLINE(bugprone-macro-parentheses): it declares a member */
+#define SNAPPY_MEMBER(name) __typeof__(snappy_##name) *name;
+
 struct snappy {
-	__typeof__(snappy_uncompressed_length) *uncompressed_length;
-	__typeof__(snappy_validate_compressed_buffer) *validate;
-	__typeof__(snappy_uncompress) *uncompress;
-	__typeof__(snappy_max_compressed_length) *max_compressed_length;
-	__typeof__(snappy_compress) *compress;
+	SNAPPY_CALLS(SNAPPY_MEMBER)
 };
 
 /* FAILED with BAD_CODEC: the library is not installed here. */
