@@ -1,6 +1,7 @@
 #!/usr/bin/env bats
 # SPDX-License-Identifier: Apache-2.0
-# answers.bats: what kmeta advises in some hundred odd situations. A change of a rule shows there as a change of advice.
+# answers.bats: what kmeta advises after common accidents, and that odd ones do not crash it.
+# A change of a rule shows there as a change of advice.
 # shellcheck disable=SC2154 # variables come from support.bash and bats
 load support
 
@@ -17,6 +18,15 @@ make_situation() {
 	grep -q KMETA_WITH_ARCHIVE "$KMETA_BIN/flags" || skip "built without libarchive"
 	python3 -B "$BATS_TEST_DIRNAME/answers.py" "$BATS_TEST_DIRNAME/golden/answers.txt" >today.txt
 	golden answers.txt <today.txt
+	# Nobody reads more in a review.
+	[ "$(wc -l <today.txt)" -le 1500 ]
+}
+
+@test "no odd situation makes a command touch memory that is not its own" {
+	is_sanitized || skip "only a sanitizer shows it"
+	python3 -B "$BATS_TEST_DIRNAME/answers.py" "$BATS_TEST_DIRNAME/odd_questions.txt" >today.txt
+	[ "$(grep -c '^(status [012])$' today.txt)" = "$(grep -c '^\$ ' "$BATS_TEST_DIRNAME/odd_questions.txt")" ]
+	run -1 grep -B20 -A20 -E 'Sanitizer|runtime error' today.txt
 }
 
 @test "an empty volume is named, and the recovery does without it" {

@@ -1,9 +1,9 @@
 #!/usr/bin/env python3
 # SPDX-License-Identifier: Apache-2.0
-"""answers.py FILE [LIBRARY]: asks the questions of a file of approved answers again, and prints that file with today's answers.
+"""answers.py FILE [LIBRARY]: asks the questions of a file, and prints that file with today's answers.
 
-A line "==== TITLE" begins a situation (see situations.py), and a line "$ COMMAND" is a question about it. To add one, write
-these lines, let KMETA_UPDATE_GOLDEN=1 fill in the answer, and read that as its person would.
+A line "==== TITLE" begins a situation (see situations.py), "-- TEXT" tells it in words, and "$ COMMAND" is a question about it.
+To approve an answer, write these lines, let KMETA_UPDATE_GOLDEN=1 fill it in, and read it as its person would.
 With the LIBRARY of no_memory.c, each command must give its answer or fail. It works in the current directory."""
 import os
 import re
@@ -57,7 +57,7 @@ def main(path, library=None):
     home = Path('situation').resolve()
     for title, text in re.findall(r'^==== (.*)\n((?:(?!====).*\n)*)', Path(path).read_text(), re.MULTILINE):
         commands = re.findall(rf'^\$ ({HAS_GIST if library else ""}.*)', text, re.MULTILINE)
-        print('====', title)
+        print(f'==== {title}', *re.findall(r'\A-- .*', text), sep='\n')
         if commands:
             shutil.rmtree(home, ignore_errors=True)
             situations.make(title, home)
