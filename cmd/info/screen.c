@@ -451,7 +451,8 @@ static void put_candidate(struct info *i, size_t n)
 	const bool needs_setting = i->q.is_dynamic && s->electors == &i->q.configured &&
 	                           !i->q.verifying.static_voters_count;
 
-	SAY(i, s->can_win ? "if node %d wins" : "cannot win; if node %d won", i->q.at[n]->node_id);
+	SAY(i, s->can_win ? "if node %d wins" : "node %d cannot win; if it could",
+	    i->q.at[n]->node_id);
 	SAY(i, "%s: ", s->can_win && needs_setting ? " (only with controller.quorum.voters)" : "");
 	quorum_put_loss(&i->q, n, &i->common.out.buffer);
 	SAY(i, "\n");
@@ -463,7 +464,8 @@ static void put_elections(struct info *i)
 		return;
 	put_voters_source(i);
 	for (size_t n = 0; n < i->q.count; n++)
-		if (i->q.standings[n].electors)
+		if (i->q.standings[n].electors &&
+		    (i->q.standings[n].can_win || i->q.trouble != TROUBLE_NONE || i->verbose))
 			put_candidate(i, n);
 }
 

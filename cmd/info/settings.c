@@ -1,10 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* settings.c: prints whether Kafka takes settings, where no disk is judged with them. */
-#include <dirent.h>
-#include <libgen.h>
-#include <stdlib.h>
-#include <unistd.h>
-
 #include "base/path.h"
 #include "base/quote.h"
 #include "check/config_verdict.h"
@@ -20,33 +15,6 @@ struct settings_answer {
 	const struct kmeta_finding *obstacle; /* NULL: some release takes them */
 	const char *unmounted; /* a log directory whose volume is not there; may be NULL */
 };
-
-static bool is_empty_directory(const char *path)
-{
-	DIR *stream = opendir(path);
-	const struct dirent *entry = NULL;
-
-	while (stream && (entry = readdir(stream)) &&
-	       (!strcmp(entry->d_name, ".") || !strcmp(entry->d_name, "..")))
-		continue;
-	if (stream)
-		closedir(stream);
-	return stream && !entry;
-}
-
-/* A mount point stays, and is empty. The paths of a pipe are those of another host or a container. */
-static const char *find_unmounted(const struct config *config)
-{
-	for (const char *at = NULL; config->path && (at = config_next_directory(config, at));) {
-		char *copy = access(at, F_OK) < 0 ? strdup(at) : NULL;
-		const bool is_empty = copy && is_empty_directory(dirname(copy));
-
-		free(copy);
-		if (is_empty)
-			return at;
-	}
-	return NULL;
-}
 
 static void write_settings_verdict(struct settings_answer *a)
 {
@@ -145,8 +113,8 @@ static void print_settings_alone(struct info *i, const struct config *config, bo
 {
 	struct settings_answer a = { .config = config,
 		                     .findings.limit = SIZE_MAX,
-		                     .unmounted =
-		                             config->is_operand ? find_unmounted(config) : NULL };
+		                     .unmounted = config->is_operand ? config_find_unmounted(config)
+		                                                     : NULL };
 
 	a.taking = config_verdict(config, CONFIG_USUAL, false, &a.findings);
 	if (!a.findings.failed &&

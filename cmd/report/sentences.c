@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* sentences.c: describes events in English. */
+#include <ctype.h>
 #include <string.h>
 
 #include "events/events.h"
@@ -13,6 +14,19 @@ static void word_part(struct kmeta_buffer *out, size_t start, int64_t count, con
 	if (out->size > start)
 		kmeta_buffer_format(out, ", ");
 	output_count(out, count, one, many);
+}
+
+/* The same broker or partition may count several times. */
+static void word_times(struct kmeta_buffer *out, size_t start, int64_t count, const char *one,
+                       const char *many)
+{
+	const bool is_first = out->size == start;
+
+	if (count < 2)
+		word_part(out, start, count, one, one);
+	else
+		kmeta_buffer_format(out, "%s%c%s %lld times", is_first ? "" : ", ",
+		                    is_first ? toupper(*many) : *many, many + 1, (long long)count);
 }
 
 static void word_receivers(struct kmeta_buffer *out, const struct kmeta_effects *effects)
@@ -164,7 +178,7 @@ void report_sentence(struct kmeta_buffer *out, const struct line *line)
 		kmeta_buffer_format(out, ": ");
 		report_effects(out, &e->effects);
 		if (is_of_broker && is_minor(&e->effects))
-			kmeta_buffer_format(out, " changed in other ways");
+			kmeta_buffer_format(out, " changed, but not in leader or ISR");
 	}
 	word_end(out, line);
 	word_worst(out, line);
@@ -203,10 +217,12 @@ void report_down(struct kmeta_buffer *out, const struct kmeta_downtime_row *row)
 {
 	report_duration(out, row->milliseconds);
 	if (row->still && row->lasting < row->milliseconds) {
-		kmeta_buffer_format(out, ", and still so for the last ");
-		report_duration(out, row->lasting);
+		kmeta_buffer_format(out, " in all, and again at the end%s",
+		                    row->lasting ? " for " : "");
+		if (row->lasting)
+			report_duration(out, row->lasting);
 	} else if (row->still) {
-		kmeta_buffer_format(out, ", still so");
+		kmeta_buffer_format(out, ", until the end");
 	}
 }
 
@@ -268,19 +284,19 @@ void report_verdict(struct kmeta_buffer *out, const struct report *r)
 		return;
 	}
 	start = out->size;
-	word_part(out, start, harm.losses, "partition may have lost records",
-	          "times a partition may have lost records");
-	word_part(out, start, harm.has_storm ? of[KMETA_CAUSE_CONTROLLER_ELECTED] : 0,
-	          "controller was elected", "times a controller was elected");
-	word_part(out, start, of[KMETA_CAUSE_BROKER_FENCED], "broker was fenced",
-	          "times a broker was fenced");
-	word_part(out, start, harm.crashes, "broker crashed", "times a broker crashed");
+	word_times(out, start, harm.losses, "partition may have lost records",
+	           "partitions may have lost records");
+	word_times(out, start, harm.has_storm ? of[KMETA_CAUSE_CONTROLLER_ELECTED] : 0,
+	           "controller was elected", "a controller was elected");
+	word_times(out, start, of[KMETA_CAUSE_BROKER_FENCED], "broker was fenced",
+	           "brokers were fenced");
+	word_times(out, start, harm.crashes, "broker crashed", "brokers crashed");
 	word_part(out, start, of[KMETA_CAUSE_DIRECTORY_LOST], "log directory was lost",
 	          "log directories were lost");
 	word_part(out, start, r->unclean, "election was unclean", "elections were unclean");
-	word_part(out, start, r->lost, "partition lost its leader",
-	          "times a partition lost its leader");
-	word_part(out, start, r->shutdowns, "broker shut down", "times a broker shut down");
+	word_times(out, start, r->lost, "partition lost its leader",
+	           "partitions lost their leader");
+	word_times(out, start, r->shutdowns, "broker shut down", "brokers shut down");
 	word_part(out, start, of[KMETA_CAUSE_OTHER], "event is of an unknown kind",
 	          "events are of an unknown kind");
 	if (out->size == start)

@@ -2,6 +2,11 @@
 /* config_verdict.c: turns the faults of the settings of a server into findings. */
 #include "check/config_verdict.h"
 
+#include <dirent.h>
+#include <libgen.h>
+#include <stdlib.h>
+#include <unistd.h>
+
 #include "base/buffer.h"
 #include "base/path.h"
 #include "check/config_rules.h"
@@ -173,4 +178,31 @@ release_set config_verdict(const struct config *config, release_set possible, bo
 	say_service_port(&s);
 	kmeta_buffer_release(&s.text);
 	return taking & (taking & RELEASE_ONLY(KAFKA_PRODUCTION) ? taking : CONFIG_RELEASES);
+}
+
+static bool is_empty_directory(const char *path)
+{
+	DIR *stream = opendir(path);
+	const struct dirent *entry = NULL;
+
+	while (stream && (entry = readdir(stream)) &&
+	       (!strcmp(entry->d_name, ".") || !strcmp(entry->d_name, "..")))
+		continue;
+	if (stream)
+		closedir(stream);
+	return stream && !entry;
+}
+
+/* A mount point stays, and is empty. The paths of a pipe are those of another host or a container. */
+const char *config_find_unmounted(const struct config *config)
+{
+	for (const char *at = NULL; config->path && (at = config_next_directory(config, at));) {
+		char *copy = access(at, F_OK) < 0 ? strdup(at) : NULL;
+		const bool is_empty = copy && is_empty_directory(dirname(copy));
+
+		free(copy);
+		if (is_empty)
+			return at;
+	}
+	return NULL;
 }

@@ -18,4 +18,7 @@
 release_set config_verdict(const struct config *config, release_set possible, bool has_disk,
                            struct findings *findings);
 
+/* Returns a log directory whose volume is not mounted, or NULL. */
+const char *config_find_unmounted(const struct config *config);
+
 #endif

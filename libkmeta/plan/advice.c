@@ -9,7 +9,7 @@
 
 #define SAY(p, ...) kmeta_buffer_format(&plan_last(p)->text, __VA_ARGS__)
 
-#define IF_LOST "if a majority of the voters is lost for good"
+#define IF_LOST "if a majority of the voters is lost for good, stop all nodes, and write a new log"
 
 static void say_path(struct plan *p, const char *path, const char *after)
 {
@@ -30,8 +30,9 @@ static void advise_recovery(struct plan *p, const struct quorum *q, const char *
 	if (!q->voters || !q->voters->count)
 		return;
 	plan_add(p, -1, "%s%s", sentence,
-	         q->given < q->voters->count ? " (leave a voter out only if its host is gone)"
-	                                     : "");
+	         q->given < q->voters->count
+	                 ? ". Take a voter out of --voters only if its host is gone"
+	                 : "");
 	cure_put_recovery(p, q, q->histories.at->newest);
 	cure_run_script(p);
 }
@@ -171,11 +172,11 @@ static void advise_difference(struct plan *p, const struct quorum *q, size_t n)
 
 static void advise_replaced(struct plan *p, const struct quorum *q, size_t n)
 {
-	plan_add(p, -1, "node %d has another directory than its voter: ", q->at[n]->node_id);
+	plan_add(p, -1, "node %d has a new directory.id, so it does not vote: ", q->at[n]->node_id);
 	say_order(p, q, "");
 	if (q->nodes < 2)
 		SAY(p, "see that the other voters have a leader");
-	SAY(p, ". It does not vote until it is added again: see kmeta help recovery");
+	SAY(p, ". To add it to the voters again, see kmeta help recovery");
 }
 
 /* For what is no node's directory, and for doubts: kmeta-verify has the details. */
@@ -354,8 +355,8 @@ static void say_sound_log(struct plan *p, const struct quorum *q, size_t n)
 	else if (!s->is_voter)
 		SAY(p, "it follows the quorum as an observer, until it is added to the voters");
 	else if (!s->can_win)
-		SAY(p, "%zu of %zu voters are needed; name the others too, to see who can lead",
-		    q->majority, q->voters->count);
+		SAY(p, "it is one of %zu voters; name the others' disks too, to see which can lead",
+		    q->voters->count);
 	else
 		SAY(p, "it is the only voter and can start alone%s",
 		    q->is_assumed ? ", if controller.quorum.voters still says so" : "");
@@ -384,7 +385,7 @@ static void advise_well(struct plan *p, const struct quorum *q, size_t n)
 		say_all_well(p, q);
 		if (quorum_may_drop_tail(q)) {
 			SAY(p,
-			    "an older log can win, which matters only if a voter's disk was put back from a copy");
+			    "an older log can win. That loses nothing, unless a voter's disk was restored from a copy");
 			say_order(p, q, ". To elect the newest, ");
 		} else {
 			SAY(p, "start the %svoters%s", q->given < q->voters->count ? "given " : "",

@@ -226,8 +226,10 @@ static bool cure_from_voters(struct plan *p, const struct quorum *q, size_t n)
 {
 	const int32_t id = q->at[n]->node_id;
 
-	plan_add(p, id,
-	         "keep node %d stopped, and move its log away: other voters have the records", id);
+	plan_add(
+		p, id,
+		"keep node %d stopped, and move its log away, to a folder that Kafka ignores; other voters have the records",
+		id);
 	cure_say_static_voters(p, q, n);
 	return id >= 0 && cure_move_log_aside(p, q->disks.at[n]) && trial_passes(p, q, NULL);
 }
@@ -244,7 +246,7 @@ static bool cure_from_leader(struct plan *p, const struct quorum *q, size_t n)
 		plan_add(
 			p, -1,
 			"the log no longer says who votes: if this is the only voter, say so with --static-voters");
-	plan_add(p, id, "move its log away");
+	plan_add(p, id, "move its log away, to a folder that Kafka ignores");
 	plan_await_leader(p, id);
 	cure_say_static_voters(p, q, n);
 	return id >= 0 && cure_move_log_aside(p, q->disks.at[n]) && trial_passes(p, q, NULL);

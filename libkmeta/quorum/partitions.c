@@ -233,7 +233,7 @@ static void say_what_is_unseen(const struct quorum *q, const struct disk *disk, 
 	if (is_broker && !count_directories(q->disks, disk->node.id, false) &&
 	    disk->in_state.is_copy)
 		check_broker_add(f, KMETA_NOT_CHECKED, disk, "",
-		                 PARTITIONS_UNSEEN ": none are here");
+		                 PARTITIONS_UNSEEN ": this directory has none");
 	else if (is_broker && given < disk->in_state.directories)
 		check_broker_add(f, KMETA_NOT_CHECKED, disk, "",
 		                 PARTITIONS_UNSEEN " in %zu of the broker's %zu log directories",

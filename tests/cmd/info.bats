@@ -39,7 +39,7 @@ first() {
 	has "@580, 2026-11-24T14:15:36.220Z; after it 594 records, "
 	has "metadata.version 29 (4.2-IV1), kraft.version 1, 2 brokers, 44 topics, 143 partitions"
 	has "3  Cc3Cc3Cc3Cc3Cc3Cc3Cc3A  CONTROLLER://localhost:19107  (this node)"
-	has "all is well: 2 of 2 voters are needed"
+	has "all is well: it is one of 2 voters"
 	has "it was stopped"
 	info "$quorum/node-1"
 	has ": it follows the quorum as an observer"
@@ -57,7 +57,8 @@ first() {
 	[[ ${lines[3]} =~ ^' '+2' '+4' '+22' '+11' '+-' '+-' '+yes' '+yes,\ 3\ of\ 3 ]]
 	[[ ${lines[4]} =~ ^' '+3' '+1' '+26' '+12' '+-' '+3' '+yes' '+yes,\ 2\ of\ 3 ]]
 	has "voters [1,2,3] (from quorum-state): 2 votes win, and 3 of the voters are given"
-	has "cannot win; if node 1 won: node 2 loses offsets 16..21, which no majority has; node 3 loses offsets 16..25"
+	has "node 1 cannot win; if it could: node 2 loses offsets 16..21, which no majority has; node 3 loses offsets 16..25"
+	[[ $("$KMETA_BIN/kmeta-info" "$cases"/who-can-be-elected/node-{1,2,3}) != *"cannot win"* ]]
 	has "if node 2 wins: node 3 loses offsets 16..25, which no majority has"
 	has "if node 3 wins: node 2 loses offsets 16..21, which no majority has"
 	has "To elect the newest, start nodes 2 and 3; start node 1 only when node 3 has caught up"
@@ -89,9 +90,9 @@ first() {
 	cp -r "$cases"/who-can-be-elected/node-3 two
 	sed -i 's/node.id=3/node.id=2/' two/meta.properties
 	info "$cases"/who-can-be-elected/node-{1,3} two
-	has "cannot win; if node 1 won: node 3 loses offsets 16..25, which a majority has; node 2 loses offsets 16..25, which a majority has"
+	has "node 1 cannot win; if it could: node 3 loses offsets 16..25, which a majority has; node 2 loses offsets 16..25, which a majority has"
 	info "$cases"/who-can-be-elected/node-{1,3}
-	has "cannot win; if node 1 won: node 3 loses offsets 16..25, which a majority may have"
+	has "node 1 cannot win; if it could: node 3 loses offsets 16..25, which a majority may have"
 }
 
 @test "a node of another cluster, two nodes with one id, another directory than the voter's" {
@@ -108,7 +109,7 @@ first() {
 	info "$cases"/voter-directory-id-differs/node-{1,2,3}
 	[ "$status" -eq 1 ]
 	has "node 3: its directory.id is rqAkySPAYg03iDcoxoks5g, but the log has voter 3 with ewwhYcKViWZSgbttemTGPw"
-	first "node 3 has another directory than its voter"
+	first "node 3 has a new directory.id, so it does not vote"
 	info "$cases"/voter-directory-id-differs/node-3
 	[ "$status" -eq 1 ]
 	has "it only observes"
@@ -201,7 +202,7 @@ first() {
 	[ "$status" -eq 1 ]
 	has "the log is damaged at offset 1143, where Kafka cuts it"
 	has "offsets 0 to 1142"
-	first "only while the quorum has a leader without node 1, move its log away"
+	first "when you see that the quorum has a leader without node 1, move its log away, to a folder that Kafka ignores"
 	info node-1 "$quorum/node-2"
 	has "then: run kmeta again"
 }

@@ -127,11 +127,11 @@ events() {
 	report_of --utc "$log"
 	[ "$status" -eq 0 ]
 	silent
-	[[ "${lines[0]}" == "1 election was unclean, 149 times a partition lost its leader, 4 times a broker shut down;"* ]]
+	[[ "${lines[0]}" == "1 election was unclean, partitions lost their leader 149 times, brokers shut down 4 times;"* ]]
 	for part in "without leader 0 -> 143, under-replicated 0 -> 143" \
 		"! 2026-11-24T14:15:33.348Z  @378       broker-shutting-down  broker 12: 51 leaders moved (11: 51)" \
 		"back after 10 s" "Settings changed before the first bad event" "compression.type=zstd" \
-		"Without leader" "__transaction_state/0  21 s, and still so for the last 11 s" "after-change-0/0  11 s, still so" "Problems at the end" \
+		"Without leader" "__transaction_state/0  21 s in all, and again at the end for 11 s" "after-change-0/0  11 s, until the end" "Problems at the end" \
 		"kmeta dump --offset=378..477 $log"; do
 		grep -qF -- "$part" <<<"$output" || { echo "$part" && false; }
 	done
@@ -157,9 +157,9 @@ events() {
 	grep -qE 'broker 11: 2 leaders moved .*, 5 partitions lost their leader, 17 ISRs shrunk; back after 14 s$' <<<"$output"
 	report_of "$TESTDATA/real/kraft-3.0/node-1"
 	grep -qE 'broker 12: 30 leaders moved \(11: 30\), 1 partition lost its leader, 52 ISRs shrunk; back after 15 s$' <<<"$output"
-	grep -qE 'brokers 11, 12 \(2 events\): 86 partitions changed in other ways$' <<<"$output"
+	grep -qE 'brokers 11, 12 \(2 events\): 86 partitions changed, but not in leader or ISR$' <<<"$output"
 	report_of "$TESTDATA/real/kraft-2.8-early-access/node-1"
-	grep -qE '^  bulk-0/0  [0-9]+ ms, still so$' <<<"$output"
+	grep -qE '^  bulk-0/0  [0-9]+ ms, until the end$' <<<"$output"
 	run ! grep -qE '[^0-9]0\.0 s' <<<"$output"
 }
 
@@ -629,7 +629,7 @@ acts() {
 @test "downtimes from before a range count from its beginning" {
 	log=$TESTDATA/real/kraft-3.0/node-1
 	report_of --offset=155..157 "$log"
-	[[ $output == *"placed/0  0 ms, still so"* ]]
+	[[ $output == *"placed/0  0 ms, until the end"* ]]
 }
 
 @test "several threads make the same report as one" {

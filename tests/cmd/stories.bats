@@ -27,7 +27,7 @@ events() {
 	[[ $(events "$old" 93) == "reassignment-cancelled error "*"records may be lost" ]]
 	[[ $(events "$old" 156) == "broker-restarted error "*"records are lost in 2 partitions" ]]
 	run -0 "$KMETA_BIN/kmeta-report" --offset=86..193 "$old"
-	[[ ${lines[0]} == "3 times a partition may have lost records, "* ]]
+	[[ ${lines[0]} == "Partitions may have lost records 3 times, "* ]]
 }
 
 @test "no step elects an empty replica, also where only a checkpoint is left" {
@@ -67,7 +67,7 @@ events() {
 
 @test "a storm of elections is one line and a problem, and no step sets it off again" {
 	run -0 "$KMETA_BIN/kmeta-report" --offset=96.. "$storm"
-	[[ ${lines[0]} == "143 times a controller was elected; "* ]]
+	[[ ${lines[0]} == "A controller was elected 143 times; "* ]]
 	grep -q '^!.*controller-elected .*134 events' <<<"$output"
 	run "$KMETA_BIN/kmeta-info" "$storm"
 	[[ $output == *"143 elections of a controller in 104 s"*"keep broker 31 down"* ]]

@@ -2,7 +2,20 @@
 # SPDX-License-Identifier: Apache-2.0
 """recovery.py [PATTERN]: breaks real clusters, follows the steps of kmeta-snapshot, and reads every acknowledged record.
 
-PATTERN chooses drills by their names, such as "4.3.1 dynamic stale_survivor". It needs root, and confluent-kafka."""
+PATTERN chooses drills by their names, such as "4.3.1 dynamic stale_survivor". It needs root, and confluent-kafka.
+
+In the drills with clients, an idempotent and a transactional producer write through the loss and the recovery, leaders change,
+topics are made and grow, and one broker falls behind. Afterwards old and new producers must write, each record must be at its
+offset and only there, and a group must have its offset. The drills run on 3.9.2 and 4.3.1 unless they say otherwise:
+
+- With clients: no metadata on one node, on three and with separate controllers; strays after one start; an old backup, also
+  with two log directories and with separate controllers; an undone setting.
+- Static and dynamic: a current survivor, a stale one, only brokers, only a backup, combined nodes, an earlier point.
+- An older release: from 4.3.1 to 3.7.2, 3.9.2, 4.0.2 and 4.2.1.
+- Strays with --exact, also on 3.6.2 and 3.7.2. A new cluster, also on 4.4.0. Other files in a log directory, also on 3.6.2.
+- A folder with one name in two log directories.
+
+hold.py has the hold, tiered storage and a rebuild with SCRAM, and folders.py a replica that has lost its folder."""
 import functools
 import json
 import re
@@ -195,6 +208,27 @@ def foreign_files(c):
     assert wait_for(server.has_ended, 240) and 'old-log' in server.said()
 
 
+def one_name_twice(c):
+    """A folder in the other log directory stops the broker only if it has the same topic id."""
+    c.start(c.servers)
+    c.client('create twice', 'write twice')
+    c.kill(c.servers)
+    own = next(folder for directory in c.directories(1) if (folder := directory / 'twice-0').exists())
+    other = next(directory / own.name for directory in c.directories(1) if directory != own.parent)
+    for topic_id in 'EBESExQVFhcYGRobHB0eHw', None:
+        subprocess.run(['cp', '-a', own, other], check=True)
+        if topic_id:
+            (other / 'partition.metadata').write_text(f'version: 0\ntopic_id: {topic_id}')
+        assert ('Duplicate log' in c.kmeta('info', *map(str, c.directories(1)), statuses=(0, 1))) == (not topic_id)
+        if topic_id:
+            c.start(c.servers)
+            assert c.client('read')['read'] == c.acknowledged
+            c.kill(c.servers)
+    server = c.servers[1].start(USER)
+    c.running.add(1)
+    assert wait_for(lambda: 'Duplicate log directories' in server.said(), 240)
+
+
 # ---- drills with clients that write through the loss and the recovery ----
 
 def with_clients(drill):
@@ -333,6 +367,8 @@ def plans():
         yield release, COMBINED, dynamic, only_format, named(new_cluster)
     for release in '3.6.2', '3.9.2', '4.3.1':
         yield release, ALONE, False, format_for_clients, named(foreign_files)
+    for release in '3.9.2', '4.3.1':
+        yield release, ALONE, False, format_two_directories, named(one_name_twice)
 
 
 # ---- running them ----
