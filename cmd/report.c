@@ -20,12 +20,9 @@ static const struct option_word report_formats[] = {
 
 static struct option_word words_causes(size_t number)
 {
-	struct option_word word = { "", NULL };
-
-	if (number < KMETA_CAUSE_COUNT)
-		snprintf(word.word, sizeof(word.word), "%s",
-		         kmeta_cause_name((enum kmeta_cause)number));
-	return word;
+	return words_word(number < KMETA_CAUSE_COUNT ? kmeta_cause_name((enum kmeta_cause)number)
+	                                             : NULL,
+	                  NULL);
 }
 
 static const struct command_option report_options[] = {

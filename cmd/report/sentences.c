@@ -216,13 +216,16 @@ void report_gaps(struct kmeta_buffer *out, const struct report *r)
 void report_down(struct kmeta_buffer *out, const struct kmeta_downtime_row *row)
 {
 	report_duration(out, row->milliseconds);
-	if (row->still && row->lasting < row->milliseconds) {
-		kmeta_buffer_format(out, " in all, and again at the end%s",
-		                    row->lasting ? " for " : "");
-		if (row->lasting)
-			report_duration(out, row->lasting);
-	} else if (row->still) {
+	if (!row->still)
+		return;
+	if (row->lasting >= row->milliseconds) {
 		kmeta_buffer_format(out, ", until the end");
+		return;
+	}
+	kmeta_buffer_format(out, " in all, and again at the end");
+	if (row->lasting) {
+		kmeta_buffer_format(out, " for ");
+		report_duration(out, row->lasting);
 	}
 }
 

@@ -39,13 +39,9 @@ static struct explanation explanation_at(size_t number)
 
 struct option_word verify_codes(size_t number)
 {
-	struct option_word word = { .about = NULL };
-
 	if (number >= CODES)
-		return word;
-	word.about = explanation_at(number).meaning;
-	snprintf(word.word, sizeof(word.word), "%s", explanation_at(number).name);
-	return word;
+		return words_word(NULL, NULL);
+	return words_word(explanation_at(number).name, explanation_at(number).meaning);
 }
 
 static bool is_explained(const struct verify *v, size_t number)

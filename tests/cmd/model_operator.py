@@ -121,7 +121,7 @@ class Operator:
 
     def change_files(self, text, _lines):
         """One script makes the changes of all steps."""
-        self.waiting += [int(node) for node in re.findall(r'^when you see .* without node (\d+)', text)]
+        self.waiting += map(int, re.findall(r'^when you see that the quorum has a leader without node (\d+)', text))
         if not self.has_changed:
             self.shell(f'kmeta-info -o sh {self.arguments()} >plan.sh; sh plan.sh')
         self.has_changed = True
@@ -210,7 +210,7 @@ SENTENCES = {
     '(all is well|nothing needs a cure).*(name the other|follows? the quorum)': Operator.name_others,
     'run kmeta again': Operator.ask_again,
     'put these folders back': Operator.accept_loss,
-    r'give these partitions|move (this|these|quorum-state)|when you see that the quorum|keep node \d+ stopped|'
+    r'give these partitions|move (this|these|quorum-state)|when you see that the quorum has a leader|keep node \d+ stopped|'
     r'write meta.properties|do not start node \d+, which would lead': Operator.change_files,
     r'(set leaderId .*; then )?start nodes? [\d, and]+($|;|\.|, then)|nothing needs a cure.*To elect|'
     r'node \d+ has a new directory.id, so it does not vote: s(et|tart)': Operator.take_order,

@@ -215,15 +215,17 @@ def one_name_twice(c):
     c.kill(c.servers)
     own = next(folder for directory in c.directories(1) if (folder := directory / 'twice-0').exists())
     other = next(directory / own.name for directory in c.directories(1) if directory != own.parent)
-    for topic_id in 'EBESExQVFhcYGRobHB0eHw', None:
-        subprocess.run(['cp', '-a', own, other], check=True)
-        if topic_id:
-            (other / 'partition.metadata').write_text(f'version: 0\ntopic_id: {topic_id}')
-        assert ('Duplicate log' in c.kmeta('info', *map(str, c.directories(1)), statuses=(0, 1))) == (not topic_id)
-        if topic_id:
-            c.start(c.servers)
-            assert c.client('read')['read'] == c.acknowledged
-            c.kill(c.servers)
+    disks = [str(directory) for directory in c.directories(1)]
+
+    subprocess.run(['cp', '-a', own, other], check=True)
+    (other / 'partition.metadata').write_text('version: 0\ntopic_id: EBESExQVFhcYGRobHB0eHw')
+    assert 'Duplicate log' not in c.kmeta('info', *disks, statuses=(0, 1))
+    c.start(c.servers)
+    assert c.client('read')['read'] == c.acknowledged
+    c.kill(c.servers)
+
+    subprocess.run(['cp', '-a', own, other], check=True)
+    assert 'Duplicate log' in c.kmeta('info', *disks, statuses=(0, 1))
     server = c.servers[1].start(USER)
     c.running.add(1)
     assert wait_for(lambda: 'Duplicate log directories' in server.said(), 240)
