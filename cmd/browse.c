@@ -195,12 +195,17 @@ static enum kmeta_status browse_run(struct common *common, struct kmeta_finding 
 	}
 	status = browser_open(b, why);
 	if (status == KMETA_OK)
-		common->trouble = browser_run(b, &c->wishes) != EXIT_CLEAN;
+		common->trouble = browser_run(b, &c->wishes) != EXIT_CLEAN || common->trouble;
 	else
 		common_report(common, why);
 	browser_close(b);
 	free(path);
 	return KMETA_OK;
+}
+
+static struct host_needs browse_needs(const struct common *c)
+{
+	return (struct host_needs){ .follows = !((const struct browse_command *)c)->wishes.print };
 }
 
 static const struct command browse_command = {
@@ -223,6 +228,7 @@ static const struct command browse_command = {
 	.check = browse_check,
 	.takes_schemas = true,
 	.joins_segments = true,
+	.needs = browse_needs,
 	.run = browse_run,
 };
 

@@ -5,6 +5,7 @@
 
 #include "base/near.h"
 #include "common/command.h"
+#include "common/hosts.h"
 #include "common/option.h"
 #include "common/output.h"
 #include "common/progress.h"

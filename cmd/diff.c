@@ -243,6 +243,13 @@ static enum kmeta_status diff_run(struct common *c, struct kmeta_finding *why)
 	return d->log ? diff_logs(d, why) : diff_states(d, why);
 }
 
+static struct host_needs diff_needs(const struct common *c)
+{
+	const struct diff *d = (const struct diff *)c;
+
+	return (struct host_needs){ .is_about_end = !d->log && !d->load.from_log };
+}
+
 static const struct command diff_command = {
 	.name = "kmeta-diff",
 	.synopsis = "[options] INPUT[@POINT] INPUT[@POINT]",
@@ -264,6 +271,7 @@ static const struct command diff_command = {
 		"name two states, such as DIR@snapshot-1 DIR@snapshot, DIR@1500 DIR, or two checkpoints",
 	.check = diff_check,
 	.is_about_state = true,
+	.needs = diff_needs,
 	.run = diff_run,
 };
 

@@ -362,6 +362,17 @@ static enum kmeta_status dump_run(struct common *c, struct kmeta_finding *why)
 	return KMETA_OK;
 }
 
+/* The records that a filter wants may be anywhere. */
+static struct host_needs dump_needs(const struct common *c)
+{
+	const struct dump *d = (const struct dump *)c;
+
+	return (struct host_needs){ .is_about_end =
+		                            d->tail >= 0 && !d->terms.count && !d->fold_noops,
+		                    .last_records = d->tail,
+		                    .follows = d->follow };
+}
+
 static const struct command dump_command = {
 	.name = "kmeta-dump",
 	.synopsis = "[options] INPUT...",
@@ -382,6 +393,7 @@ static const struct command dump_command = {
 	.check = dump_check,
 	.takes_schemas = true,
 	.text = TEXT_RECORDS,
+	.needs = dump_needs,
 	.run = dump_run,
 };
 

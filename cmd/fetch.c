@@ -9,6 +9,8 @@
 #include <sys/resource.h>
 #include <unistd.h>
 
+#include "base/path.h"
+
 enum { DEFAULT_SYNC = 1000, DEFAULT_TIMEOUT = 30000, LEAST_TIMEOUT = 100 };
 
 /* Kafka has 31 bits for positions in a segment. */
@@ -228,6 +230,7 @@ static void fetch_check(struct common *c)
 		f->segment_bytes =
 			f->retain_time || f->retain_bytes ? retained_segment : default_segment;
 	f->to_stdout = f->out && !strcmp(f->out, "-");
+	f->has_reader = f->out && path_is_unpacked(f->out);
 	if (f->to_stdout && isatty(STDOUT_FILENO))
 		common_usage(c, "a log is binary: send it to a file or a pipe");
 	if (f->to_stdout && (f->checkpoints || f->over_gap))
@@ -310,7 +313,10 @@ static enum kmeta_status fetch_run(struct common *c, struct kmeta_finding *why)
 	f->flushed = f->synced = f->noted = f->looked = common_steady();
 	if (f->properties)
 		leave_no_core();
-	f->stop = stop_on_signals();
+	if (f->has_reader)
+		reader_begin(f);
+	else
+		f->stop = stop_on_signals();
 	if (f->stop < 0)
 		return common_fault(why, KMETA_CANNOT_READ, NULL, "no pipe: %s", strerror(errno));
 	status = open_copy(f, why);
@@ -355,6 +361,7 @@ int main(int argc, char **argv)
 
 	copy_close(&f.copy);
 	free(f.gaps.at);
+	free(f.reader.scratch);
 	kmeta_quorum_close(f.quorum);
 	return status;
 }

@@ -266,6 +266,7 @@ static const struct command history_command = {
 	.is_about_state = true,
 	.text = TEXT_RECORDS,
 	.joins_segments = true,
+	.needs = common_needs_all,
 	.run = history_run,
 };
 

@@ -427,6 +427,15 @@ static enum kmeta_status image_run(struct common *c, struct kmeta_finding *why)
 	return status;
 }
 
+static struct host_needs image_needs(const struct common *c)
+{
+	const struct image *i = (const struct image *)c;
+
+	return (struct host_needs){ .is_about_end =
+		                            !i->problems && !i->checkpoints && !i->load.from_log,
+		                    .has_no_words = i->format == IMAGE_HASH };
+}
+
 static const struct command image_command = {
 	.name = "kmeta-image",
 	.synopsis = "[options] INPUT[@POINT] [PATH-GLOB...]",
@@ -450,6 +459,7 @@ static const struct command image_command = {
 	.help = image_print_help,
 	.is_about_state = true,
 	.joins_segments = true,
+	.needs = image_needs,
 	.run = image_run,
 };
 

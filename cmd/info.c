@@ -35,20 +35,6 @@ static const struct command_option info_options[] = {
 	  .manual =
 	          "Print all facts of a healthy node too, and all causes and notes, also beyond 24 lines.",
 	  TO_FLAG(struct info, verbose) },
-	{ .name = "command-config",
-	  .argument = "FILE",
-	  .group = GROUP_READING,
-	  .help = "with HOST:PORT: properties file of a client",
-	  .manual = "With *HOST:PORT*: the settings for TLS and login, as for kmeta-fetch(1).",
-	  TO_TEXT(struct info, client_settings),
-	  .value = "file" },
-	{ .name = "timeout",
-	  .argument = "TIME",
-	  .group = GROUP_READING,
-	  .help = "with HOST:PORT: how long to wait; default 10s",
-	  .manual = "With *HOST:PORT*: how long to wait for a leader; by default 10s.",
-	  TO_TEXT(struct info, timeout),
-	  .value = "time" },
 	OUTPUT_OPTION(struct info, format, info_formats, "JSON"),
 	ACCEPT_UNKNOWN_OPTION,
 };
@@ -63,8 +49,14 @@ static void info_check(struct common *c)
 	const struct info *i = (const struct info *)c;
 
 	if (i->format == PLAN_AS_SCRIPT &&
-	    (i->partitions || !c->operands_count || info_is_live(c->operands[0])))
+	    (i->partitions || !c->operands_count || host_is_named(c->operands[0])))
 		common_usage(c, "-o sh takes disks, without --partitions");
+	for (size_t n = 0; n < c->operands_count && (c->operands_count > 1 || i->partitions); n++)
+		if (host_is_named(c->operands[n]))
+			common_usage(
+				c,
+				"%s is a running quorum: name it alone, without --partitions, and its controllers between commas",
+				c->operands[n]);
 }
 
 /* Refuses a point, since the node votes with its whole log. */
@@ -195,7 +187,7 @@ static enum kmeta_status info_run(struct common *c, struct kmeta_finding *why)
 	struct info *i = (struct info *)c;
 	enum kmeta_status status;
 
-	if (c->operands_count == 1 && !i->partitions && info_is_live(c->operands[0]))
+	if (c->operands_count == 1 && host_is_named(c->operands[0]))
 		return info_live(i, c->operands[0], why);
 	status = read_addresses(i, why);
 	progress_hide(&c->progress);
@@ -233,6 +225,7 @@ static const struct command info_command = {
 	.least = 1,
 	.missing = "name one or more log directories",
 	.check = info_check,
+	.asks_hosts = true,
 	.judges_settings = true,
 	.is_about_state = true,
 	.joins_segments = true,

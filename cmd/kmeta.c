@@ -152,6 +152,7 @@ static int refuse_command(const char *name)
 	near_begin(&near, name, strlen(name));
 	for (size_t i = 0; i < sizeof(commands) / sizeof(commands[0]); i++) {
 		if (!strcmp(name, commands[i].name)) {
+			sibling_require(name);
 			fprintf(stderr,
 			        "kmeta: kmeta-%s is not installed: the build leaves out a command whose libraries are missing\n",
 			        name);

@@ -251,6 +251,7 @@ static const struct command redact_command = {
 	.most = 1,
 	.missing = "name one directory, segment or checkpoint",
 	.check = redact_check,
+	.needs = common_needs_all,
 	.run = redact_run,
 };
 

@@ -364,6 +364,7 @@ static const struct command report_command = {
 	.check = report_check,
 	.is_about_state = true,
 	.joins_segments = true,
+	.needs = common_needs_all,
 	.run = report_run,
 };
 

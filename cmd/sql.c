@@ -202,6 +202,14 @@ static enum kmeta_status sql_run(struct common *c, struct kmeta_finding *why)
 	return status == KMETA_OK ? run_query(a, why) : status;
 }
 
+static struct host_needs sql_needs(const struct common *c)
+{
+	const char *last = c->operands[c->operands_count - 1];
+
+	return (struct host_needs){ .is_about_end = is_query(last) && sql_asks_only_states(last),
+		                    .has_no_words = true };
+}
+
 static const struct command sql_command = {
 	.name = "kmeta-sql",
 	.synopsis = "[options] INPUT... [QUERY]",
@@ -226,6 +234,7 @@ static const struct command sql_command = {
 	.is_about_state = true,
 	.takes_schemas = true,
 	.joins_segments = true,
+	.needs = sql_needs,
 	.run = sql_run,
 };
 

@@ -250,6 +250,7 @@ static const struct command stat_command = {
 	.missing = "name a directory, segment or checkpoint",
 	.is_about_state = true,
 	.takes_schemas = true,
+	.needs = common_needs_all,
 	.run = stat_run,
 };
 

@@ -212,6 +212,10 @@ static void verify_check(struct common *c)
 	/* The partitions are checked as a part of the start. */
 	if (v->library.checks & CHECK_PARTITIONS)
 		v->library.checks = (v->library.checks & KMETA_CHECK_ALL) | KMETA_CHECK_START;
+	/* A running quorum has started. */
+	if (c->hosts.count == c->operands_count && v->library.checks == KMETA_CHECK_ALL &&
+	    !verdict_is_about_start(&(struct verdict){ .options = &v->library }))
+		v->library.checks &= ~(unsigned)KMETA_CHECK_START;
 	if (!v->library.checks)
 		common_usage(c, "nothing is left to check");
 	if (c->configs.count && v->format == VERIFY_PROMETHEUS)
@@ -275,6 +279,18 @@ static enum kmeta_status verify_with_configs(struct verify *v, const char *const
 	return verify_conclude(v, q, why) == KMETA_OK ? status : KMETA_FAILED;
 }
 
+static void say_what_hosts_gave(struct verify *v, struct kmeta_buffer *headline)
+{
+	const struct host_list *hosts = &v->common.hosts;
+
+	if (!hosts->count)
+		return;
+	for (size_t i = 0; i < hosts->count; i++)
+		buffer_format(headline, "%s %s", i ? " and" : "; of", hosts->at[i].name);
+	buffer_text(headline, " kmeta checked the leader's committed log, and no disk");
+	v->verdict.headline = kmeta_buffer_bytes(headline);
+}
+
 static enum kmeta_status verify_addresses(struct common *c, struct kmeta_finding *why)
 {
 	struct verify *v = (struct verify *)c;
@@ -298,6 +314,7 @@ static enum kmeta_status verify_addresses(struct common *c, struct kmeta_finding
 			verify_find_steps(v, &q, (const char *const *)paths, c->operands_count);
 		progress_hide(&c->progress);
 		verify_complete_verdict(v, &q);
+		say_what_hosts_gave(v, &q.headline);
 		verify_print_summary(v, totals);
 		/* Only for text: the JSON summary has the number of findings. */
 		if (v->format == VERIFY_TEXT)
@@ -348,6 +365,7 @@ static const struct command verify_command = {
 	.check = verify_check,
 	.is_about_state = true,
 	.takes_schemas = true,
+	.needs = common_needs_all,
 	.run = verify_run,
 };
 

@@ -20,7 +20,7 @@ ORACLE ?= $(abspath ../shared/oracle)
 check-servers:  ## restore a real cluster, report an incident of one, follow one for SOAK_SECONDS (1200); needs ORACLE
 	@tools/setup check
 	$(AGAIN) all static
-	@for test in clients restore outage salvaged recovery incident 'departures 3.9.2' 'departures 4.3.1' \
+	@for test in clients hosts restore outage salvaged recovery incident 'departures 3.9.2' 'departures 4.3.1' \
 	        'cures 3.9.2' 'cures 4.3.1' 'folders 3.9.2' 'folders 4.3.1' \
 	        'nodes 3.9.2 30 $(SEED)' 'nodes 4.3.1 30 $(SEED)' containers 'outputs 3.9.2' 'outputs 4.3.1' \
 	        'settings 4000 $(SEED) 3.9.2 4.3.1' \

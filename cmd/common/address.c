@@ -200,7 +200,7 @@ struct kmeta_clock common_clock(const char *const *addresses, size_t count)
 	return clock;
 }
 
-static bool names_time(const char *text)
+bool common_is_time(const char *text)
 {
 	const struct kmeta_clock clock = { common_now(), common_now() };
 	struct kmeta_point point;
@@ -214,7 +214,8 @@ void common_check_range(const struct common *c, const char *text)
 {
 	enum { LONGEST = 64 };
 	char from[LONGEST];
-	const char *dash = strlen(text) < LONGEST && !names_time(text) ? strchr(text, '-') : NULL;
+	const char *dash =
+		strlen(text) < LONGEST && !common_is_time(text) ? strchr(text, '-') : NULL;
 
 	for (; dash; dash = strchr(dash + 1, '-')) {
 		const char *to = dash + 1 + strspn(dash + 1, " ");
@@ -224,7 +225,7 @@ void common_check_range(const struct common *c, const char *text)
 			size--;
 		memcpy(from, text, size);
 		from[size] = '\0';
-		if (names_time(from) && names_time(to))
+		if (common_is_time(from) && common_is_time(to))
 			common_usage(c, "--time: '%s' is not a range: use %s..%s", text, from, to);
 	}
 }

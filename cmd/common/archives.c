@@ -2,11 +2,9 @@
 /* archives.c: unpacks the archives that the command line names, each once. */
 #include "archives.h"
 
-#include <stdlib.h>
-
-#ifdef KMETA_WITH_ARCHIVE
 #include <errno.h>
 #include <stdio.h>
+#include <stdlib.h>
 #include <sys/stat.h>
 
 #include "base/buffer.h"
@@ -15,22 +13,6 @@
 #include "node/unpack.h"
 #include "peek.h"
 #include "scratch.h"
-
-/* Returns the start of a path up to the first thing that is no directory. The caller frees it. */
-static char *outer_file_of(const char *path)
-{
-	char *outer = strdup(path);
-	struct stat st;
-
-	for (char *slash = outer ? strchr(outer + 1, '/') : NULL; slash;
-	     slash = strchr(slash + 1, '/')) {
-		*slash = '\0';
-		if (stat(outer, &st) < 0 || !S_ISDIR(st.st_mode))
-			break;
-		*slash = '/';
-	}
-	return outer;
-}
 
 static bool make_directories_below(char *path, size_t existing)
 {
@@ -50,16 +32,16 @@ static bool make_directories_below(char *path, size_t existing)
 }
 
 /* SCRATCH/NUMBER/.kmeta-unpacked/NAME, with a further level for each ".." that the name may go up. */
-static enum kmeta_status make_place_of_archive(struct common *c, size_t number, const char *name,
-                                               char **directory, struct kmeta_finding *why)
+enum kmeta_status archives_new_place(struct common *c, const char *name, char **directory,
+                                     struct kmeta_finding *why)
 {
-	static const char doing[] = "cannot make a directory in TMPDIR to unpack it";
+	static const char doing[] = "cannot make a directory in TMPDIR for its files";
 	struct kmeta_buffer path = { 0 };
 
 	c->out.temporary = scratch_directory();
 	if (!c->out.temporary)
 		return finding_system(why, NULL, errno, doing);
-	buffer_format(&path, "%s/%zu", c->out.temporary, number);
+	buffer_format(&path, "%s/%zu", c->out.temporary, c->places++);
 	for (const char *up = name; (up = strstr(up, "../")); up++)
 		buffer_text(&path, "/0");
 	buffer_format(&path, PATH_UNPACKED "%s%c", name, '\0');
@@ -69,6 +51,24 @@ static enum kmeta_status make_place_of_archive(struct common *c, size_t number, 
 	return make_directories_below(path.at, strlen(c->out.temporary))
 	               ? KMETA_OK
 	               : finding_system(why, NULL, errno, doing);
+}
+
+#ifdef KMETA_WITH_ARCHIVE
+
+/* Returns the start of a path up to the first thing that is no directory. The caller frees it. */
+static char *outer_file_of(const char *path)
+{
+	char *outer = strdup(path);
+	struct stat st;
+
+	for (char *slash = outer ? strchr(outer + 1, '/') : NULL; slash;
+	     slash = strchr(slash + 1, '/')) {
+		*slash = '\0';
+		if (stat(outer, &st) < 0 || !S_ISDIR(st.st_mode))
+			break;
+		*slash = '/';
+	}
+	return outer;
 }
 
 static enum kmeta_status add_archive(struct archives *archives, struct common *c, const char *name,
@@ -85,7 +85,7 @@ static enum kmeta_status add_archive(struct archives *archives, struct common *c
 	if (!at)
 		return finding_memory(why);
 	archives->at = at;
-	status = make_place_of_archive(c, archives->count, name, &directory, why);
+	status = archives_new_place(c, name, &directory, why);
 	unpack.directory = directory;
 	if (status == KMETA_OK)
 		status = unpack_archive(&unpack, why);

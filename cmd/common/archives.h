@@ -15,6 +15,10 @@ struct archives {
 	size_t count, capacity;
 };
 
+/* Makes a directory in the scratch directory, with this name for people. The caller frees it. */
+enum kmeta_status archives_new_place(struct common *c, const char *name, char **directory,
+                                     struct kmeta_finding *why);
+
 /*
  * Takes ARCHIVE or ARCHIVE/DIRECTORY, and says where that is now; the caller frees that path. END: the
  * path leads to no archive.

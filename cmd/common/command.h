@@ -39,6 +39,14 @@ enum command_takes {
 /* What the format "text" has. A terminal gets all wrapped, except a table. */
 enum command_text { TEXT_LINES, TEXT_RECORDS, TEXT_TABLE };
 
+/* What a command needs of a running quorum. */
+struct host_needs {
+	bool is_about_end; /* without a point, the log from the newest checkpoint on is enough, */
+	int64_t last_records; /* if it has so many records */
+	bool follows;
+	bool has_no_words; /* this time, despite "takes_words": User:1000 would be a host */
+};
+
 struct command {
 	const char *name, *synopsis;
 	const char *about, *notes; /* for --help, before and after the options */
@@ -56,6 +64,9 @@ struct command {
 	bool judges_settings; /* also without their disk */
 	bool is_about_state;  /* it counts unknown records in one line */
 	bool joins_segments;  /* all segments of a directory, as *.log names them, are one log */
+	bool asks_hosts;      /* it gets HOST:PORT itself, and no copy */
+	/* Called before "check". NULL: it takes no copy of HOST:PORT. */
+	struct host_needs (*needs)(const struct common *c);
 	/* Called after parsing, for options that depend on others. May be NULL. */
 	void (*check)(struct common *c);
 	/* Prints --help, if that depends on the options before it. May be NULL. */
@@ -76,7 +87,8 @@ struct common {
 	bool prints_harmless; /* the library escapes all of its text, so a pipe needs no second look */
 	unsigned flags;       /* KMETA_SHOW_ */
 	enum when color, show_progress;
-	const char *dialect; /* NULL: auto */
+	const char *dialect;                   /* NULL: auto */
+	const char *client_settings, *timeout; /* for kmeta-fetch; may be NULL */
 	const char *const *operands;
 	size_t operands_count;
 	size_t named_addresses; /* how many of them options have named */
@@ -87,7 +99,12 @@ struct common {
 	struct operand_list {
 		char **at;
 		size_t count, capacity;
-	} opened;               /* owns the operands after common_open_operands() */
+	} opened; /* owns the operands after common_open_operands() */
+	struct host_list {
+		struct host *at;
+		size_t count, capacity;
+	} hosts;
+	size_t places;          /* in the scratch directory */
 	struct configs configs; /* of --config, and among the operands */
 
 	const char *address; /* for messages whose finding has no file; may be NULL */
@@ -165,11 +182,15 @@ void command_parse(struct common *c, int argc, char **argv);
 void common_fold_directories(struct common *c);
 
 /*
- * Unpacks archives, searches below directories, and puts the log directories that the command takes in
- * their place, as it does for a server.properties; see path_is_unpacked(). Ends the process if that fails.
+ * Unpacks archives, copies running quorums, searches below directories, and puts the log directories
+ * that the command takes in their place, as it does for a server.properties; see path_is_unpacked().
+ * Ends the process if that fails.
  */
 void common_open_operands(struct common *c);
 void common_release_operands(struct common *c);
+
+/* "needs" of a command that reads the whole log. */
+struct host_needs common_needs_all(const struct common *c);
 
 /* Takes the value of CONFIG_OPTION. Ends the process if the file cannot be used. */
 option_take common_take_config;
@@ -219,6 +240,9 @@ bool common_log_start(const char *path, int64_t *offset, int64_t *time);
 
 /* Returns the clock to parse times of options with: a time of day is the last one in the logs. */
 struct kmeta_clock common_clock(const char *const *addresses, size_t count);
+
+/* True for a time, as after the @ of an address. */
+bool common_is_time(const char *text);
 
 /* Ends the process if the text is two times joined by "-", and says how to write a range. */
 void common_check_range(const struct common *c, const char *text);

@@ -8,6 +8,7 @@
 
 #include "base/quote.h"
 #include "command.h"
+#include "sibling.h"
 
 bool common_progress(void *context, int64_t done, int64_t total)
 {
@@ -72,6 +73,8 @@ static void prepare_command(struct common *c, int argc, char **argv)
 		is_harmless &= !strchr(argv[i], '\x1b');
 	keep_arguments(c, argc, argv);
 	command_parse(c, argc, argv);
+	if (common_is_following(c))
+		sibling_require("--follow");
 	common_fold_directories(c);
 	if (is_harmless && wants_color(c))
 		c->flags |= KMETA_SHOW_COLOR;

@@ -6,6 +6,7 @@
 
 #include "command.h"
 #include "scratch.h"
+#include "sibling.h"
 
 mode_t place_parse_mode(const struct common *c, const char *text)
 {
@@ -45,6 +46,7 @@ enum kmeta_status place_open(struct place *p, struct kmeta_finding *why)
 	sigset_t before;
 	enum kmeta_status status;
 
+	sibling_require("--out");
 	place_block_signals(&before);
 	status = place_begin(p, why);
 	if (status == KMETA_OK) {

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* operands.c: replaces archives, settings, and directories above logs by the log directories that they stand for. */
+/* operands.c: replaces archives, hosts, settings, and directories above logs by the log directories that they stand for. */
 #include <stdio.h>
 #include <stdlib.h>
 #include <unistd.h>
@@ -9,6 +9,7 @@
 #include "base/finding.h"
 #include "base/path.h"
 #include "base/quote.h"
+#include "hosts.h"
 #include "log/search.h"
 #include "node/identity.h"
 #include "print/address.h"
@@ -199,20 +200,29 @@ static enum kmeta_status open_operand_path(struct opener *o, const char *path)
 	return status;
 }
 
+static bool is_host_to_copy(const struct common *c, const char *path, bool may_be_word)
+{
+	const struct command *command = c->command;
+
+	return !command->asks_hosts && (!may_be_word || command->needs(c).has_no_words) &&
+	       host_is_named(path);
+}
+
 static enum kmeta_status open_operand(struct opener *o, const char *operand, bool may_be_word)
 {
-	enum kmeta_status status;
-	char *path;
-
-	o->point = "";
 	/* A directory may have the name of a topic. "/" is the root of kafka-metadata-shell. */
-	if (may_be_word && (!strcmp(operand, "/") || (!strpbrk(operand, "/.") && *operand != '-')))
-		return add_operand(o, operand);
-	path = strndup(operand, address_path_size(operand, common_now()));
+	const bool is_word = may_be_word && (!strcmp(operand, "/") ||
+	                                     (!strpbrk(operand, "/.") && *operand != '-'));
+	enum kmeta_status status;
+	char *path = strndup(operand, address_path_size(operand, common_now()));
+
 	if (!path)
 		return finding_memory(&o->why);
 	o->point = operand + strlen(path);
-	status = *path ? open_operand_path(o, path) : add_operand(o, path);
+	if (is_host_to_copy(o->c, path, may_be_word))
+		status = add_operand(o, hosts_open(o->c, path));
+	else
+		status = *path && !is_word ? open_operand_path(o, path) : add_operand(o, path);
 	free(path);
 	return status;
 }
@@ -243,5 +253,6 @@ void common_release_operands(struct common *c)
 	for (size_t i = 0; i < c->opened.count; i++)
 		free(c->opened.at[i]);
 	free(c->opened.at);
+	hosts_release(c);
 	configs_release(&c->configs);
 }

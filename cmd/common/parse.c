@@ -238,8 +238,8 @@ static const char *same_elsewhere(const struct common *c, const struct parse *p,
 		{ " topic ", "ENTITY", ": name the topic after the input" },
 		{ " describe list ", "PATH-GLOB",
 		  ": kmeta topics DIR lists topics, and kmeta topics DIR NAME describes one" },
-		{ " bootstrap-server bootstrap-controller ", "PATH-GLOB",
-		  ": this reads a disk; kmeta fetch HOST:PORT --out=DIR copies the log of a running quorum" },
+		{ " bootstrap-server bootstrap-controller ", "command-config",
+		  ": name a controller as the input, HOST:PORT, with the port of its controller listener" },
 		{ " index-sanity-check verify-index-only ", "files",
 		  ": kmeta verify DIR checks the indexes" },
 		{ " offsets-decoder transaction-log-decoder share-group-state-decoder remote-log-metadata-decoder key-decoder-class value-decoder-class ",
@@ -339,12 +339,17 @@ static const struct {
 	const char *shortest, *option;
 } abbreviations[] = {
 	{ NULL, "d", "dialect" },
+	{ "kmeta-browse", "com", "command" },
+	{ "kmeta-browse", "t", "theme" },
 	{ "kmeta-collect", "s", "show-secrets" },
+	{ "kmeta-diff", "c", "color" },
 	{ "kmeta-diff", "l", "log" },
 	{ "kmeta-diff", "p", "progress" },
 	{ "kmeta-dump", "j", "jobs" },
 	{ "kmeta-dump", "n", "not-type" },
 	{ "kmeta-dump", "pr", "progress" },
+	{ "kmeta-dump", "ti", "time" },
+	{ "kmeta-history", "c", "color" },
 	{ "kmeta-history", "l", "leaders" },
 	{ "kmeta-history", "p", "progress" },
 	{ "kmeta-history", "u", "utc" },
@@ -361,6 +366,9 @@ static const struct {
 	{ "kmeta-info", "c", "color" },
 	{ "kmeta-info", "s", "show-secrets" },
 	{ "kmeta-info", "v", "version" },
+	{ "kmeta-redact", "c", "color" },
+	{ "kmeta-report", "c", "color" },
+	{ "kmeta-report", "ti", "time" },
 	{ "kmeta-snapshot", "co", "color" },
 	{ "kmeta-snapshot", "e", "epoch" },
 	{ "kmeta-snapshot", "m", "mode" },
@@ -371,8 +379,11 @@ static const struct {
 	{ "kmeta-snapshot", "t", "topics" },
 	{ "kmeta-snapshot", "u", "utc" },
 	{ "kmeta-snapshot", "ve", "version" },
+	{ "kmeta-sql", "c", "color" },
 	{ "kmeta-sql", "w", "wide" },
+	{ "kmeta-stat", "c", "color" },
 	{ "kmeta-stat", "s", "show-secrets" },
+	{ "kmeta-stat", "t", "top" },
 	{ "kmeta-verify", "co", "color" },
 	{ "kmeta-verify", "j", "jobs" },
 	{ "kmeta-verify", "r", "release" },
@@ -382,7 +393,7 @@ static const struct {
 /* Makes the next word a name of its option, if it is such an abbreviation. */
 static void offer_abbreviation(struct parse *p, const struct command *command, const char *word)
 {
-	const size_t size = word && !strncmp(word, "--", 2) ? strcspn(word + 2, "=") : 0;
+	const size_t size = !strncmp(word, "--", 2) ? strcspn(word + 2, "=") : 0;
 
 	p->longs[p->count] = (struct option){ 0 };
 	for (size_t i = 0; size && i < sizeof(abbreviations) / sizeof(abbreviations[0]); i++) {
@@ -456,9 +467,17 @@ static void take_option(struct common *c, struct parse *p, size_t number, char *
 		insert_operand(c, c->named_addresses++, value);
 }
 
-static int next_option(struct parse *p, const struct command *command, int argc, char **argv)
+static int next_option(const struct common *c, struct parse *p, int argc, char **argv)
 {
-	offer_abbreviation(p, command, optind < argc ? argv[optind] : NULL);
+	const char *word = optind < argc ? argv[optind] : "";
+
+	/* Whoever knows --time of kmeta-dump does not mean --timeout. */
+	if (c->command->needs &&
+	    bytes_are((struct kmeta_bytes){ (const uint8_t *)word, strcspn(word, "=") },
+	              "--time") &&
+	    !option_named(p, "time"))
+		refuse_name(c, p, word);
+	offer_abbreviation(p, c->command, word);
 	return getopt_long(argc, argv, p->letters, p->longs, NULL);
 }
 
@@ -469,7 +488,7 @@ void command_parse(struct common *c, int argc, char **argv)
 
 	list_options(&p, c->command);
 	make_room_for_operands(c, argc, argv);
-	while ((id = next_option(&p, c->command, argc, argv)) != -1) {
+	while ((id = next_option(c, &p, argc, argv)) != -1) {
 		const bool is_of_stdin = id == '@' || id == '/';
 
 		if (id == OPERAND || (is_of_stdin && argv[optind - 1][1] == id)) {

@@ -5,20 +5,16 @@
  */
 #include "scratch.h"
 
-#include <signal.h>
-#include <stddef.h>
-
-#ifdef KMETA_WITH_ARCHIVE
 #include <errno.h>
 #include <limits.h>
 #include <pthread.h>
+#include <signal.h>
 #include <stdlib.h>
 #include <sys/wait.h>
 #include <unistd.h>
 
 #include "base/port.h"
 #include "log/spool.h"
-#include "node/unpack.h"
 
 /* For atexit() and the signal handler, which have no parameters. */
 static struct {
@@ -44,7 +40,7 @@ static void end_behind_remover(int number)
 /* Its signals stay blocked. It must not keep open the pipes of the command, which have low numbers. */
 static _Noreturn void remove_at_end(int alive)
 {
-	enum { LOW_DESCRIPTORS = 1024 };
+	enum { LOW_DESCRIPTORS = 1024, TRIES = 100 };
 	char byte;
 
 	setsid();
@@ -54,7 +50,9 @@ static _Noreturn void remove_at_end(int alive)
 	close(scratch.alive);
 	while (read(alive, &byte, 1) > 0)
 		;
-	unpack_remove(scratch.path);
+	/* kmeta-fetch may still add files, until its directory is gone. */
+	for (int i = 0; i < TRIES && access(scratch.path, F_OK) == 0; i++)
+		spool_remove(scratch.path);
 	_exit(0);
 }
 
@@ -113,17 +111,12 @@ const char *scratch_directory(void)
 	pthread_sigmask(SIG_SETMASK, &before, NULL);
 	return scratch.remover ? scratch.path : NULL;
 }
-#endif
 
 bool scratch_signal_is_free(int number)
 {
 	struct sigaction now = { .sa_handler = SIG_IGN };
 
 	(void)sigaction(number, NULL, &now);
-#ifdef KMETA_WITH_ARCHIVE
-	/* The remover also works without this handler, only a moment later. */
-	if (now.sa_handler == end_behind_remover)
-		return true;
-#endif
-	return now.sa_handler == SIG_DFL;
+	/* The remover also works without its handler, only a moment later. */
+	return now.sa_handler == SIG_DFL || now.sa_handler == end_behind_remover;
 }

@@ -38,10 +38,10 @@ static void take_utc(struct common *c, const struct command_option *option, cons
 	tzset();
 }
 
-/* Ends after --help or --version. Fails if they could not be written. */
+/* Ends after --help or --version. Fails if they could not be written to somebody who reads. */
 static _Noreturn void finish_printing(const struct common *c)
 {
-	if (fflush(stdout) == 0 && !ferror(stdout))
+	if ((fflush(stdout) == 0 && !ferror(stdout)) || errno == EPIPE)
 		exit(EXIT_CLEAN);
 	fprintf(stderr, "%s: cannot write: %s\n", c->command->name, strerror(errno));
 	exit(EXIT_TROUBLE);
@@ -100,6 +100,23 @@ static const struct command_option input_options[] = {
 	  .manual = "The same as `--snapshot`.",
 	  .target = OPTION_ADDRESS,
 	  .value = "directory" },
+};
+
+static const struct command_option host_options[] = {
+	{ .name = "command-config",
+	  .argument = "FILE",
+	  .group = GROUP_READING,
+	  .help = "with HOST:PORT: properties file of a client",
+	  .manual = "With *HOST*:*PORT*: the settings for TLS and login, as for kmeta-fetch(1).",
+	  TO_TEXT(struct common, client_settings),
+	  .value = "file" },
+	{ .name = "timeout",
+	  .argument = "TIME",
+	  .group = GROUP_READING,
+	  .help = "with HOST:PORT: how long to wait; default 10s",
+	  .manual = "With *HOST*:*PORT*: how long to wait for a leader; by default 10s.",
+	  TO_TEXT(struct common, timeout),
+	  .value = "time" },
 };
 
 static const struct command_option shared_options[] = {
@@ -166,6 +183,11 @@ const struct command_option *command_option_at(const struct command *command, si
 	if (number < command->options_count)
 		return &command->options[number];
 	number -= command->options_count;
+	if (command->needs || command->asks_hosts) {
+		if (number < sizeof(host_options) / sizeof(host_options[0]))
+			return &host_options[number];
+		number -= sizeof(host_options) / sizeof(host_options[0]);
+	}
 	if (command_prints(command)) {
 		if (number < sizeof(printing_options) / sizeof(printing_options[0]))
 			return &printing_options[number];

@@ -4,6 +4,7 @@
 
 #include <errno.h>
 #include <stdio.h>
+#include <stdlib.h>
 #include <string.h>
 #include <sys/wait.h>
 #include <unistd.h>
@@ -25,6 +26,16 @@ bool sibling_find(char path[PATH_MAX], const char *format, const char *name, int
 	room = PATH_MAX - (size_t)(end - path);
 	more = snprintf(end, room, format, name);
 	return more > 0 && (size_t)more < room && access(path, mode) == 0;
+}
+
+void sibling_require(const char *what)
+{
+#ifdef __wasi__
+	fprintf(stderr, "kmeta: %s is not in this build" PORT_FULL_BUILD "\n", what);
+	exit(2);
+#else
+	(void)what;
+#endif
 }
 
 void sibling_become(const char *name, char **argv)
@@ -76,7 +87,7 @@ struct sibling sibling_start(const char *const words[SIBLING_WORDS])
 	int ends[2];
 	pid_t process;
 
-	if (pipe(ends) < 0)
+	if (port_pipe(ends, 0) < 0)
 		return (struct sibling){ 0 };
 	process = fork();
 	if (process <= 0)

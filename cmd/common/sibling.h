@@ -12,6 +12,9 @@
  */
 bool sibling_find(char path[PATH_MAX], const char *format, const char *name, int mode);
 
+/* In WebAssembly, which neither starts processes nor writes files: says what it lacks, and ends. */
+void sibling_require(const char *what);
+
 /*
  * Runs kmeta-NAME from the directory of this program, or from PATH. Returns only if there is no
  * such command.
@@ -24,7 +27,7 @@ struct sibling {
 	int output;
 };
 
-enum { SIBLING_WORDS = 12 };
+enum { SIBLING_WORDS = 14 };
 
 /* "words" are the name and the arguments, up to NULL. */
 struct sibling sibling_start(const char *const words[SIBLING_WORDS]);

@@ -136,7 +136,7 @@ static bool dump_wait(struct dump *d, struct kmeta_source *source)
 	dump_print_fold(d);
 	if (d->arrow)
 		kmeta_arrow_flush(d->arrow, &d->common.out.buffer);
-	while (status == KMETA_END && output_flush(&d->common.out))
+	while (status == KMETA_END && output_flush(&d->common.out) && hosts_keep_up(&d->common))
 		status = kmeta_source_wait(source, WAIT_MILLISECONDS, &finding);
 	if (status == KMETA_DAMAGED || status == KMETA_FAILED)
 		common_report(&d->common, &finding);

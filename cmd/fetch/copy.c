@@ -145,7 +145,7 @@ static void ask_for_cluster(struct fetch *f)
 {
 	struct kmeta_finding missing;
 
-	if (*f->cluster || f->to_stdout || (f->common.quiet && !f->is_new))
+	if (*f->cluster || f->to_stdout || f->has_reader || (f->common.quiet && !f->is_new))
 		return;
 	common_fault(
 		&missing, KMETA_BAD_ARGUMENT, f->out,
@@ -186,7 +186,7 @@ static enum kmeta_status explain(struct fetch *f, enum kmeta_status status,
 {
 	char message[sizeof(why->message)];
 
-	if (status != KMETA_FAILED || f->to_stdout ||
+	if (status != KMETA_FAILED || f->to_stdout || f->has_reader ||
 	    (why->code != KMETA_LOG_GONE && why->code != KMETA_DIVERGING))
 		return status;
 	memcpy(message, why->message, sizeof(message));
@@ -313,8 +313,9 @@ static enum kmeta_status fetch_batches(struct fetch *f, struct kmeta_finding *wh
 	for (;;) {
 		struct kmeta_batch batch;
 		struct kmeta_bytes bytes;
-		enum kmeta_status status = kmeta_quorum_next(f->quorum, f->follow ? LONG_POLL : 0,
-		                                             &batch, &bytes, why);
+		enum kmeta_status status = kmeta_quorum_next(
+			f->quorum, f->follow && !f->reader.is_waiting ? LONG_POLL : 0, &batch,
+			&bytes, why);
 
 		if (status == KMETA_FAILED && why->code == KMETA_LOG_GONE && f->over_gap)
 			status = step_over_gap(f, why);
@@ -322,7 +323,9 @@ static enum kmeta_status fetch_batches(struct fetch *f, struct kmeta_finding *wh
 			status = take_fetched(f, &batch, bytes, why);
 		else if (status == KMETA_END && !f->follow)
 			return KMETA_OK;
-		if (status != KMETA_FAILED && f->follow)
+		if (status == KMETA_END && f->reader.is_waiting)
+			status = reader_wake(f, why);
+		else if (status != KMETA_FAILED && f->follow)
 			status = keep_up(f, status == KMETA_END, why);
 		if (status != KMETA_OK)
 			return status;
@@ -374,7 +377,7 @@ static enum kmeta_status judge_stop(struct fetch *f, enum kmeta_status status,
 {
 	if (status != KMETA_FAILED || why->code != KMETA_STOPPED || f->stop <= 0)
 		return status;
-	if (f->follow)
+	if (f->follow || f->has_reader)
 		return KMETA_OK;
 	return common_fault(why, KMETA_CANNOT_CONNECT, NULL,
 	                    "stopped before the end: run it again to continue");

@@ -19,7 +19,12 @@ struct fetch {
 	enum fetch_format format;
 	int64_t segment_bytes, sync_every, timeout, most_per_second;
 	int64_t retain_time, retain_bytes; /* 0: no limit */
-	bool to_stdout;
+	bool to_stdout, has_reader;
+	struct {
+		char *scratch;   /* its directory, which messages leave out */
+		bool is_waiting; /* for the copy to catch up */
+		bool is_quiet;
+	} reader;
 
 	struct kmeta_quorum *quorum;
 	struct copy copy;
@@ -47,6 +52,13 @@ int64_t amount_bytes(const char *text);
 
 /* Returns a descriptor that becomes readable at the first SIGINT, SIGTERM or SIGHUP. -1: failed. */
 int stop_on_signals(void);
+
+/* ---- reader.c ---- */
+
+void reader_begin(struct fetch *f);
+
+/* Tells the reader that the copy has caught up, and bounds its size from then on. */
+enum kmeta_status reader_wake(struct fetch *f, struct kmeta_finding *why);
 
 /* ---- about.c: fetch.json ---- */
 

@@ -88,7 +88,7 @@ static enum kmeta_status begin_at(struct fetch *f, int64_t offset, struct kmeta_
 	const int64_t before = copy_start(&f->copy);
 	const enum kmeta_status status = copy_drop_before(&f->copy, offset, why);
 
-	if (status == KMETA_OK && copy_start(&f->copy) > before)
+	if (status == KMETA_OK && !f->has_reader && copy_start(&f->copy) > before)
 		common_note(&f->common, "deleted offsets %lld to %lld because of --retain",
 		            (long long)before, (long long)copy_start(&f->copy) - 1);
 	return status;

@@ -142,7 +142,7 @@ bool history_idle(void *context)
 {
 	struct history *h = context;
 
-	return output_flush(&h->common.out);
+	return output_flush(&h->common.out) && hosts_keep_up(&h->common);
 }
 
 /* ---- the whole history ---- */

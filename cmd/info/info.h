@@ -11,8 +11,7 @@ struct info {
 	struct common common;
 	enum plan_format format;
 	bool partitions, verbose;
-	const char *client_settings, *timeout; /* for kmeta-fetch; may be NULL */
-	struct kmeta_buffer static_voters;     /* the memory of q.verifying.static_voters */
+	struct kmeta_buffer static_voters; /* the memory of q.verifying.static_voters */
 	char **paths;
 
 	struct quorum q;
@@ -55,8 +54,6 @@ enum kmeta_status info_print_output(struct info *i, const char *path, struct kme
 void info_print_settings(struct info *i);
 
 /* ---- live.c ---- */
-
-bool info_is_live(const char *address);
 
 /* Asks a running quorum, and prints the answer. */
 enum kmeta_status info_live(struct info *i, const char *address, struct kmeta_finding *why);

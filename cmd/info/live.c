@@ -1,50 +1,21 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* live.c: gives the first screen for a running quorum. kmeta-fetch asks it, so kmeta-info links no TLS. */
-#include <errno.h>
 #include <stdlib.h>
 #include <unistd.h>
 
 #include <jansson.h>
 
-#include "../common/sibling.h"
 #include "base/buffer.h"
 #include "info.h"
 
-bool info_is_live(const char *address)
-{
-	const char *port = strrchr(address, ':'), *at = strchr(address, '@');
-
-	/* Only a voter's id comes before an @ in a list of controllers. */
-	return port && port[1] && !port[1 + strspn(port + 1, "0123456789")] &&
-	       (!at || at == address + strspn(address, "0123456789")) &&
-	       (!strchr(address, '/') || strstr(address, "://")) && access(address, F_OK) != 0;
-}
-
 /* ---- kmeta-fetch ---- */
-
-static struct sibling start_fetch(const struct info *i, const char *address, bool for_status)
-{
-	const char *const words[SIBLING_WORDS] = { "fetch",
-		                                   "--quiet",
-		                                   for_status ? "--status" : "--latest",
-		                                   for_status ? "--output=json" : "--out=-",
-		                                   "--timeout",
-		                                   i->timeout ? i->timeout : "10s",
-		                                   address,
-		                                   i->client_settings ? "--command-config" : NULL,
-		                                   i->client_settings };
-	const struct sibling fetcher = sibling_start(words);
-
-	if (!fetcher.process)
-		common_usage(&i->common, "cannot run kmeta-fetch: %s", strerror(errno));
-	return fetcher;
-}
 
 /* Sets "causes" only if all of the log has arrived. */
 static enum kmeta_status fetch_causes(struct info *i, const char *address,
                                       struct kmeta_causes **causes, struct kmeta_finding *why)
 {
-	struct sibling fetcher = start_fetch(i, address, false);
+	struct sibling fetcher = host_start_fetch(
+		&i->common, address, (const char *[]){ "--quiet", "--latest", "--out=-" });
 	const struct kmeta_load_options load = { .size = sizeof(load),
 		                                 .dialect = i->common.dialect,
 		                                 .report = common_report,
@@ -155,7 +126,8 @@ static void print_live(struct info *i, const char *address, const json_t *quorum
 
 enum kmeta_status info_live(struct info *i, const char *address, struct kmeta_finding *why)
 {
-	struct sibling fetcher = start_fetch(i, address, true);
+	struct sibling fetcher = host_start_fetch(
+		&i->common, address, (const char *[]){ "--quiet", "--status", "--output=json" });
 	json_t *quorum = json_loadfd(fetcher.output, 0, NULL);
 	struct kmeta_causes *causes = NULL;
 	enum kmeta_status status = KMETA_OK;

@@ -75,7 +75,7 @@ static enum kmeta_status add_node(struct report *r, const char *address, struct 
 	}
 	r->nodes_count++;
 	disks->count += !node->is_pipe;
-	if (!node->is_pipe && (*disk)->node.id >= 0) {
+	if (!node->is_pipe) {
 		node->id = (*disk)->node.id;
 		memcpy(node->cluster_id, (*disk)->node.cluster_id, sizeof(node->cluster_id));
 	}

@@ -25,6 +25,9 @@ struct asked {
 
 /* ---- database.c ---- */
 
+/* True if no table that reads more than the state of an input is named anywhere in the text. */
+bool sql_asks_only_states(const char *query);
+
 /* Opens the database, with a view of each table. */
 enum kmeta_status sql_open_database(struct asked *a, struct kmeta_finding *why);
 

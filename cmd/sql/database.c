@@ -6,6 +6,7 @@
 #include <string.h>
 
 #include "base/near.h"
+#include "base/path.h"
 #include "command.h"
 
 KMETA_API int sqlite3_kmeta_init(sqlite3 *db, char **error, const struct sqlite3_api_routines *api);
@@ -22,6 +23,16 @@ static const char *view_at(size_t number)
 			return table;
 	}
 	return others[number];
+}
+
+bool sql_asks_only_states(const char *query)
+{
+	static const char *const of_logs[] = { "records", "history", "findings", "kmeta_" };
+
+	for (size_t i = 0; i < sizeof(of_logs) / sizeof(of_logs[0]); i++)
+		if (strcasestr(query, of_logs[i]))
+			return false;
+	return true;
 }
 
 /* Suggests columns of all tables, since SQLite does not say which table it searched. */
@@ -118,7 +129,8 @@ static int create_views(const struct asked *a)
 	int code = run_statement(a->db, "CREATE TEMP TABLE logs(log TEXT)");
 
 	for (size_t i = 0; i < a->addresses_count && code == SQLITE_OK; i++)
-		code = run_statement(a->db, "INSERT INTO temp.logs VALUES(%Q)", a->addresses[i]);
+		code = run_statement(a->db, "INSERT INTO temp.logs VALUES(%Q)",
+		                     path_for_people(a->addresses[i]));
 	for (size_t i = 0; view_at(i) && code == SQLITE_OK; i++)
 		code = create_view(a, view_at(i));
 	if (code == SQLITE_OK && a->addresses_count == 2)
@@ -136,6 +148,8 @@ enum kmeta_status sql_open_database(struct asked *a, struct kmeta_finding *why)
 		.salvage = a->salvage,
 		.without = a->without,
 		.dialect = c->dialect,
+		.inputs = a->addresses,
+		.inputs_count = a->addresses_count,
 		.report = common_report,
 		.progress = c->progress.wanted ? common_progress : NULL,
 		.context = c

@@ -5,6 +5,7 @@
  */
 #include <stdio.h>
 
+#include "base/path.h"
 #include "pulled.h"
 
 /* ---- findings ---- */
@@ -24,7 +25,7 @@ static bool see_finding(void *context, const struct kmeta_finding *finding)
 
 	pull_put_text(p, kmeta_severity_name(kmeta_code_severity(finding->code)));
 	pull_put_text(p, kmeta_code_name(finding->code));
-	pull_put_text(p, finding->file);
+	pull_put_text(p, finding->file ? path_for_people(finding->file) : NULL);
 	pull_put_known(p, finding->position);
 	pull_put_known(p, finding->offset);
 	pull_put_text(p, finding->message);

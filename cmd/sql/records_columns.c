@@ -2,6 +2,7 @@
 /* records_columns.c: makes the columns of the table of records when they are needed. */
 #include <string.h>
 
+#include "base/path.h"
 #include "records.h"
 
 static void column_put_type(const struct records_cursor *c, sqlite3_context *result)
@@ -112,7 +113,7 @@ int records_put_column(struct records_cursor *c, sqlite3_context *result, int co
 	case RECORDS_ERROR:
 		return put_decoded(c, result, column);
 	case RECORDS_FILE:
-		sqlite3_result_text(result, c->batch.file, -1, SQLITE_TRANSIENT);
+		sqlite3_result_text(result, path_for_people(c->batch.file), -1, SQLITE_TRANSIENT);
 		break;
 	case RECORDS_POSITION:
 		sqlite3_result_int64(result, c->record->position);

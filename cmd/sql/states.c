@@ -88,10 +88,36 @@ static void settle_point(const char *path, struct kmeta_point *point)
 		*point = (struct kmeta_point){ .kind = KMETA_POINT_END };
 }
 
+/* Leads the name of an archive or a host to its copy. The caller frees the result with SQLite. */
+static char *real_address(const struct sql_options *options, const char *address)
+{
+	for (size_t i = 0; i < options->inputs_count; i++) {
+		const char *name = path_for_people(options->inputs[i]);
+		const size_t size = strlen(name);
+
+		if (!strncmp(address, name, size) && (!address[size] || address[size] == '@'))
+			return sqlite3_mprintf("%s%s", options->inputs[i], address + size);
+	}
+	return sqlite3_mprintf("%s", address);
+}
+
+static int parse_real_address(struct sql_cursor *cursor, const char *address, char **path,
+                              struct kmeta_point *point)
+{
+	struct kmeta_finding why;
+
+	if (kmeta_address_parse(address, cursor->sql->now, path, point, &why) != KMETA_OK)
+		return sql_fail(cursor->base.pVtab, &why, NULL);
+	if (!address_names_snapshot(address + strlen(*path)))
+		settle_point(*path, point);
+	return SQLITE_OK;
+}
+
 int sql_address(struct sql_cursor *cursor, const char *address, char **path,
                 struct kmeta_point *point)
 {
-	struct kmeta_finding why;
+	char *real;
+	int code;
 
 	if (!address)
 		return sql_fail_text(
@@ -100,11 +126,10 @@ int sql_address(struct sql_cursor *cursor, const char *address, char **path,
 			sqlite3_libversion_number() < 3042000
 				? "; this SQLite may drop it after RIGHT JOIN: write RIGHT JOIN (SELECT * FROM ...)"
 				: "");
-	if (kmeta_address_parse(address, cursor->sql->now, path, point, &why) != KMETA_OK)
-		return sql_fail(cursor->base.pVtab, &why, NULL);
-	if (!address_names_snapshot(address + strlen(*path)))
-		settle_point(*path, point);
-	return SQLITE_OK;
+	real = real_address(&cursor->sql->options, address);
+	code = real ? parse_real_address(cursor, real, path, point) : SQLITE_NOMEM;
+	sqlite3_free(real);
+	return code;
 }
 
 int sql_begin_reading(struct sql_cursor *cursor, const char *path)

@@ -27,6 +27,8 @@ complete -c kmeta-diff -l default -x -d 'With --by-name: NAME=VALUE is the same 
 complete -c kmeta-diff -n 'not __fish_contains_opt only ignore by-name from-log -s n limit stat' -l log -d 'Compare two logs batch by batch instead'
 complete -c kmeta-diff -n 'not __fish_contains_opt log' -l from-log -d 'Replay only segments, no checkpoints'
 complete -c kmeta-diff -l accept-unknown -d 'Do not fail on records of newer or other software'
+complete -c kmeta-diff -l command-config -x -d 'With HOST:PORT: properties file of a client'
+complete -c kmeta-diff -l timeout -x -d 'With HOST:PORT: how long to wait; default 10s'
 complete -c kmeta-diff -l dialect -x -a 'auto 2.8 3.0 3.1 3.2 3.3 3.4 3.5 3.6 3.7 3.8 3.9 4.0 4.1 4.2 4.3 4.4' -d 'Use the record layouts of this release: 2.8, 3.2, ...; default auto'
 complete -c kmeta-diff -s o -l output -x -a 'text\t"for people, the default" json\t"one line per change" sh\t"the calls of Kafka's tools that make the changes"' -d 'The format'
 complete -c kmeta-diff -n 'not __fish_contains_opt log' -s n -l limit -x -d 'Print at most N changes'

@@ -44,6 +44,8 @@ complete -c kmeta-dump -n 'not __fish_contains_opt reverse' -s f -l follow -d 'W
 complete -c kmeta-dump -l salvage -d 'Continue after damage, at the next sound batch'
 complete -c kmeta-dump -s j -l jobs -x -d 'Print N batches in parallel; by default one for each processor'
 complete -c kmeta-dump -l schemas -x -d 'Decode unknown records by Kafka\'s JSON files there'
+complete -c kmeta-dump -l command-config -x -d 'With HOST:PORT: properties file of a client'
+complete -c kmeta-dump -l timeout -x -d 'With HOST:PORT: how long to wait; default 10s'
 complete -c kmeta-dump -l dialect -x -a 'auto 2.8 3.0 3.1 3.2 3.3 3.4 3.5 3.6 3.7 3.8 3.9 4.0 4.1 4.2 4.3 4.4' -d 'Use the record layouts of this release: 2.8, 3.2, ...; default auto'
 complete -c kmeta-dump -s o -l output -x -a 'text\t"for people, the default" json\t"one line per record" kafka\t"as kafka-dump-log" arrow\t"an Arrow stream"' -d 'The format'
 complete -c kmeta-dump -l batch -d 'Also print the fields of each record\'s batch'

@@ -20,6 +20,8 @@ complete -c kmeta-history -l partial -d 'Accept a log that begins late, and mark
 complete -c kmeta-history -n 'not __fish_contains_opt -s f follow' -l reverse -d 'The newest change first'
 complete -c kmeta-history -n 'not __fish_contains_opt reverse tail' -s f -l follow -d 'Wait for new records'
 complete -c kmeta-history -l accept-unknown -d 'Do not fail on records of newer or other software'
+complete -c kmeta-history -l command-config -x -d 'With HOST:PORT: properties file of a client'
+complete -c kmeta-history -l timeout -x -d 'With HOST:PORT: how long to wait; default 10s'
 complete -c kmeta-history -l dialect -x -a 'auto 2.8 3.0 3.1 3.2 3.3 3.4 3.5 3.6 3.7 3.8 3.9 4.0 4.1 4.2 4.3 4.4' -d 'Use the record layouts of this release: 2.8, 3.2, ...; default auto'
 complete -c kmeta-history -s o -l output -x -a 'text\t"for people, the default" json\t"one line per change" csv\t"one row per change"' -d 'The format'
 complete -c kmeta-history -l json -d 'The same as -o json'

@@ -25,6 +25,8 @@ complete -c kmeta-report -l ignore -x -a '(__kmeta_report_list controller-electe
 complete -c kmeta-report -l topic -x -d 'Only events that touch these topics: names, globs, ids'
 complete -c kmeta-report -l broker -x -d 'Only events of this node'
 complete -c kmeta-report -l accept-unknown -d 'Do not fail on records of newer or other software'
+complete -c kmeta-report -l command-config -x -d 'With HOST:PORT: properties file of a client'
+complete -c kmeta-report -l timeout -x -d 'With HOST:PORT: how long to wait; default 10s'
 complete -c kmeta-report -l dialect -x -a 'auto 2.8 3.0 3.1 3.2 3.3 3.4 3.5 3.6 3.7 3.8 3.9 4.0 4.1 4.2 4.3 4.4' -d 'Use the record layouts of this release: 2.8, 3.2, ...; default auto'
 complete -c kmeta-report -l gap -x -d 'Combine events of one kind at most this far apart; default 5'
 complete -c kmeta-report -l verbose -d 'One line for every event, including no-ops'

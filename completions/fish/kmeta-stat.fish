@@ -10,6 +10,8 @@ end
 complete -c kmeta-stat -f -a '(__kmeta_stat_addresses)'
 complete -c kmeta-stat -l schemas -x -d 'Decode unknown records by Kafka\'s JSON files there'
 complete -c kmeta-stat -l accept-unknown -d 'Do not fail on records of newer or other software'
+complete -c kmeta-stat -l command-config -x -d 'With HOST:PORT: properties file of a client'
+complete -c kmeta-stat -l timeout -x -d 'With HOST:PORT: how long to wait; default 10s'
 complete -c kmeta-stat -l dialect -x -a 'auto 2.8 3.0 3.1 3.2 3.3 3.4 3.5 3.6 3.7 3.8 3.9 4.0 4.1 4.2 4.3 4.4' -d 'Use the record layouts of this release: 2.8, 3.2, ...; default auto'
 complete -c kmeta-stat -s o -l output -x -a 'text\t"for people, the default" json\t"one line per input"' -d 'The format'
 complete -c kmeta-stat -l top -x -d 'Print the first N topics and brokers; default 10'

@@ -30,6 +30,8 @@ complete -c kmeta-verify -s j -l jobs -x -d 'Check N files in parallel; replay u
 complete -c kmeta-verify -l config -x -d 'The server.properties of a node'
 complete -c kmeta-verify -l schemas -x -d 'Decode unknown records by Kafka\'s JSON files there'
 complete -c kmeta-verify -l accept-unknown -d 'Do not fail on records of newer or other software'
+complete -c kmeta-verify -l command-config -x -d 'With HOST:PORT: properties file of a client'
+complete -c kmeta-verify -l timeout -x -d 'With HOST:PORT: how long to wait; default 10s'
 complete -c kmeta-verify -l dialect -x -a 'auto 2.8 3.0 3.1 3.2 3.3 3.4 3.5 3.6 3.7 3.8 3.9 4.0 4.1 4.2 4.3 4.4' -d 'Use the record layouts of this release: 2.8, 3.2, ...; default auto'
 complete -c kmeta-verify -s o -l output -x -a 'text\t"for people, the default" json\t"one line per finding, and a summary" prometheus\t"metrics for node_exporter"' -d 'The format'
 complete -c kmeta-verify -l fail-on -x -a 'note\t"any finding" warning\t"warnings and errors, the default" error\t"errors"' -d 'Exit with status 1 from this severity on'

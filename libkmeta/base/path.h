@@ -16,6 +16,16 @@ static inline bool path_is_read_once(const char *path)
 	       (stat(path, &st) == 0 && !S_ISREG(st.st_mode) && !S_ISDIR(st.st_mode));
 }
 
+/* WebAssembly may run on Windows. */
+static inline bool path_is_absolute(const char *path)
+{
+#ifdef __wasi__
+	if (page_has_backslashes() && *path && (*path == '\\' || path[1] == ':'))
+		return true;
+#endif
+	return *path == '/';
+}
+
 static inline const char *path_pipe_name(const char *path)
 {
 	return strcmp(path, "-") != 0 ? "a pipe" : "standard input";

@@ -85,6 +85,8 @@ bool foreign_may_be_archive(struct kmeta_bytes start)
 
 #ifdef KMETA_WITH_ARCHIVE
 #define WITHOUT_ARCHIVE ""
+#elif defined __wasi__
+#define WITHOUT_ARCHIVE ", and libarchive is not in this build" PORT_FULL_BUILD
 #else
 #define WITHOUT_ARCHIVE ", and libarchive is not in this build"
 #endif

@@ -195,7 +195,7 @@ bool logdir_is_partition_name(const char *name)
 char *logdir_join(const char *directory, const char *name)
 {
 	const size_t size = strlen(directory);
-	const bool slash = size && directory[size - 1] == '/';
+	const bool slash = size && !*port_basename(directory);
 	char *path = malloc(size + strlen(name) + 2);
 
 	if (path) {

@@ -4,6 +4,7 @@
 
 #include <errno.h>
 #include <fcntl.h>
+#include <ftw.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -14,7 +15,7 @@
 #include "log/foreign.h"
 #include "log/stream.h"
 
-enum { SPOOL_CHUNK = 1 << 20 };
+enum { SPOOL_CHUNK = 1 << 20, OPEN_DIRECTORIES = 32 };
 
 bool spool_template(char path[PATH_MAX])
 {
@@ -39,6 +40,18 @@ int spool_new_file(void)
 	if (fd >= 0)
 		unlink(path);
 	return fd;
+}
+
+static int remove_spooled(const char *path, const struct stat *st, int kind, struct FTW *place)
+{
+	(void)st, (void)kind, (void)place;
+	(void)remove(path);
+	return 0;
+}
+
+void spool_remove(const char *directory)
+{
+	nftw(directory, remove_spooled, OPEN_DIRECTORIES, FTW_DEPTH | FTW_PHYS);
 }
 
 bool spool_write(int fd, const void *data, size_t size, int64_t at)

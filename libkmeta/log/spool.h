@@ -13,6 +13,9 @@ KMETA_CHECKED bool spool_template(char path[PATH_MAX]);
 /* Opens a temporary file without a name there. -1: it failed, and errno is set. */
 int spool_new_file(void);
 
+/* Removes a directory with all that is in it. */
+void spool_remove(const char *directory);
+
 /* Writes all bytes at a position. False: it failed, and errno is set. */
 KMETA_CHECKED bool spool_write(int fd, const void *data, size_t size, int64_t at);
 

@@ -7,7 +7,6 @@
 #include <errno.h>
 #include <fcntl.h>
 #include <fnmatch.h>
-#include <ftw.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <sys/stat.h>
@@ -664,18 +663,6 @@ enum kmeta_status unpack_archive(struct unpack *unpack, struct kmeta_finding *wh
 	pool_release(&u.pool);
 	kmeta_buffer_release(&u.others);
 	return status;
-}
-
-static int remove_unpacked(const char *path, const struct stat *st, int kind, struct FTW *place)
-{
-	(void)st, (void)kind, (void)place;
-	(void)remove(path);
-	return 0;
-}
-
-void unpack_remove(const char *directory)
-{
-	nftw(directory, remove_unpacked, NAME_DEPTH, FTW_DEPTH | FTW_PHYS);
 }
 
 #endif

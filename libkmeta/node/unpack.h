@@ -46,7 +46,4 @@ struct unpack {
  */
 KMETA_CHECKED enum kmeta_status unpack_archive(struct unpack *unpack, struct kmeta_finding *why);
 
-/* Removes a directory with all that is in it. */
-void unpack_remove(const char *directory);
-
 #endif

@@ -6,6 +6,7 @@
 #include <stdlib.h>
 
 #include "base/buffer.h"
+#include "base/path.h"
 #include "base/typed.h"
 
 /* ---- nodes ---- */
@@ -158,7 +159,7 @@ void names_put_word(struct kmeta_buffer *out, const char *text)
 
 void names_put_absolute(struct kmeta_buffer *out, const char *path)
 {
-	char *here = *path == '/' ? NULL : realpath(".", NULL);
+	char *here = path_is_absolute(path) ? NULL : realpath(".", NULL);
 	struct kmeta_buffer whole = { 0 };
 
 	if (here)

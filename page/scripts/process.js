@@ -3,7 +3,7 @@
 import { Scratch } from './contents.js';
 import { UNPACKED_LIMIT } from './limits.js';
 import { makeDirectories, newDirectory, newFile, plant } from './tree.js';
-import { CALLS, ERRNO, Exit } from './wasi.js';
+import { CALLS, ERRNO, Exit, putRealPath } from './wasi.js';
 
 // Advice with full paths shows this name, and so is harmless if somebody pastes it into a shell.
 const WORKING_DIRECTORY = 'dropped';
@@ -11,6 +11,7 @@ const WORKING_DIRECTORY = 'dropped';
 const pipeTo = (sink) => ({ write: (bytes) => (sink.write(bytes) ? undefined : 'PIPE') });
 
 class Process {
+  directory = WORKING_DIRECTORY;
   environment = [`PWD=/${WORKING_DIRECTORY}`];
   files = new Map();
   #nextDescriptor = 0;
@@ -59,6 +60,7 @@ function systemCalls(process, program) {
 function hostCalls(process) {
   return {
     host_scratch_file: () => process.openScratch(),
+    host_real_path: (...values) => putRealPath(process, ...values),
     host_seconds_east: (seconds) => -60 * new Date(1000 * seconds).getTimezoneOffset(),
   };
 }

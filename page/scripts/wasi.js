@@ -2,7 +2,7 @@
 // wasi.js: the calls of WASI preview 1 that kmeta makes. Each takes the process, and returns the name of an errno or nothing.
 import { lookUp } from './tree.js';
 
-export const ERRNO = { BADF: 8, INVAL: 28, ISDIR: 31, NOENT: 44, NOSPC: 51, NOSYS: 52, NOTDIR: 54, PIPE: 64, ROFS: 69 };
+export const ERRNO = { BADF: 8, INVAL: 28, ISDIR: 31, NAMETOOLONG: 37, NOENT: 44, NOSPC: 51, NOSYS: 52, NOTDIR: 54, PIPE: 64, ROFS: 69 };
 export const ROOT_DESCRIPTOR = 3;
 
 const TYPE = { unknown: 0, directory: 3, file: 4 };
@@ -63,8 +63,21 @@ function putStatus(process, at, node) {
   put64(process, at, 1, node.number ?? 0, typeOf(node), 1, node.content?.size ?? 0, time, time, time);
 }
 
-function findPath(process, file, at, size) {
-  return lookUp(file.node, new TextDecoder('utf-8', { ignoreBOM: true }).decode(bytesAt(process, at, size)));
+const textAt = (process, at, size) => new TextDecoder('utf-8', { ignoreBOM: true }).decode(bytesAt(process, at, size));
+const findPath = (process, file, at, size) => lookUp(file.node, textAt(process, at, size));
+
+// There are no links to follow. Returns the number of an errno, or 0.
+export function putRealPath(process, pathAt, pathSize, at, room) {
+  const path = textAt(process, pathAt, pathSize);
+  const names = path.startsWith('/') ? [] : [process.directory];
+
+  for (const name of path.split('/')) {
+    if (name === '..') names.pop();
+    else if (name !== '' && name !== '.') names.push(name);
+  }
+  const real = `/${names.join('/')}`;
+
+  return encoder.encodeInto(real, bytesAt(process, at, room)).read < real.length ? ERRNO.NAMETOOLONG : 0;
 }
 
 // Reads or writes at file.position, and moves that.

@@ -7,28 +7,37 @@
 #define PAGE_LACKING_H
 
 #include <errno.h>
+#include <ftw.h>
 #include <poll.h>
 #include <signal.h>
+#include <stdbool.h>
 #include <stdlib.h>
+#include <string.h>
 #include <sys/ioctl.h>
 #include <sys/select.h> /* sigset_t */
 #include <sys/stat.h>
 #include <time.h>
 #include <unistd.h>
 
+/* Follows the name of what is lacking. */
+#define PORT_FULL_BUILD " for WebAssembly, but in the container and in kmeta for Linux"
+
 /* ---- what the page does in its own way ---- */
 
 #define realpath    page_realpath
 #define mkostemp    page_mkostemp
-#define poll        page_poll
+#define strrchr     page_strrchr
 #define localtime_r page_localtime
 #define mktime      page_mktime
 #define tzset       page_tzset
 
+/* True on Windows. */
+bool page_has_backslashes(void);
+
 /* "resolved" must be NULL. */
 char *page_realpath(const char *path, char *resolved);
 int page_mkostemp(char *path, int flags);
-int page_poll(struct pollfd *files, nfds_t count, int milliseconds);
+char *page_strrchr(const char *text, int letter);
 struct tm *page_localtime(const time_t *when, struct tm *local);
 time_t page_mktime(struct tm *local);
 void page_tzset(void);
@@ -51,6 +60,9 @@ static inline int page_answer(int answer, ...)
 #define LACKING(...) page_fail(ENOSYS, __VA_ARGS__)
 
 #define fork()               LACKING(0)
+#define setsid()             LACKING(0)
+#define nftw(...)            LACKING(__VA_ARGS__)
+#define poll(...)            LACKING(__VA_ARGS__)
 #define pipe(...)            LACKING(__VA_ARGS__)
 #define dup2(...)            LACKING(__VA_ARGS__)
 #define execv(...)           LACKING(__VA_ARGS__)

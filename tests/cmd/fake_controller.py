@@ -105,7 +105,8 @@ def high_watermark():
     with open(args.high_watermark, encoding='ascii') as file:
         wanted = int(file.read() or -1)
     # It is never inside a batch.
-    return -1 if wanted < 0 else max([b[1] + 1 for b in batches if b[1] < wanted], default=0)
+    whole = bisect.bisect_left(lasts, wanted)
+    return -1 if wanted < 0 else lasts[whole - 1] + 1 if whole else 0
 
 
 def epoch_of_start():

@@ -165,7 +165,7 @@ lacks_none() {
 			.options[] | select(.argument).name | [range(length) as $i | .[:$i + 1] | select(clear)][0]'); do
 			refused "$name" "--$shortest needs a value" "--$shortest"
 			shorter=${shortest%?}
-			[ -n "$shorter" ] || continue
+			[[ -n $shorter && -z $(table "$name" ".options[] | select(.name == \"$shorter\").name") ]] || continue
 			# What a release took keeps its meaning: see promises.bats.
 			awk -v name="$name" -v word="$shorter" '$1 == name && index(word, $2) == 1 && index($3, word) == 1 { found = 1 }
 				END { exit found }' "$BATS_TEST_DIRNAME/../promises/abbreviations.txt" || continue

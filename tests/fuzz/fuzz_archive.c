@@ -48,7 +48,7 @@ static void unpack_input(const uint8_t *data, size_t size)
 	files = 0;
 	CHECK(nftw(top, check_file, 8, FTW_PHYS) == 0 && files <= limits.files + 1);
 	search_result_release(&found);
-	unpack_remove(top);
+	spool_remove(top);
 	close(fd);
 }
 

@@ -8,6 +8,7 @@
 #include <unistd.h>
 
 #include "base/buffer.h"
+#include "log/spool.h"
 #include "node/folder_scan.h"
 #include "node/unpack.h"
 #include "record/batch.h"
@@ -21,7 +22,7 @@ static void enter_top(void)
 
 static void remove_top(void)
 {
-	unpack_remove(top);
+	spool_remove(top);
 }
 
 TestSuite(unpack, .timeout = 20, .init = enter_top, .fini = remove_top);

@@ -184,6 +184,23 @@ static bool take_keys(struct browser *b)
 	return any;
 }
 
+/* Shows what kmeta-fetch says of a running quorum, as one line. */
+static bool show_news_of_hosts(struct browser *b)
+{
+	struct kmeta_buffer said = { 0 };
+	bool has_news;
+
+	hosts_listen(&b->common, &said);
+	has_news = said.size > 0;
+	for (size_t i = 0; i < said.size; i++)
+		if (said.at[i] == '\n')
+			said.at[i] = ' ';
+	if (has_news)
+		model_complain(&b->model, "%.*s", (int)said.size, said.at);
+	kmeta_buffer_release(&said);
+	return has_news;
+}
+
 static void run_in_terminal(struct browser *b)
 {
 	bool changed = true;
@@ -206,6 +223,7 @@ static void run_in_terminal(struct browser *b)
 		changed |= browser_tick(b, false);
 		changed |= take_keys(b);
 		changed |= first_verdict_show(b);
+		changed |= show_news_of_hosts(b);
 	}
 }
 

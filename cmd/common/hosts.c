@@ -1,0 +1,205 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* hosts.c: has kmeta-fetch copy running quorums into the scratch directory, so no reader links TLS. */
+#include "hosts.h"
+
+#include <errno.h>
+#include <fcntl.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <unistd.h>
+
+#include "archives.h"
+#include "base/buffer.h"
+
+bool host_is_named(const char *name)
+{
+	static const char digits[] = "0123456789";
+	const char *port = strrchr(name, ':'), *at = strchr(name, '@'), *blank = strchr(name, ' ');
+
+	/* Only a voter's id comes before an @ in a list of controllers. */
+	return port && port[1] && !port[1 + strspn(port + 1, digits)] &&
+	       (!at || at == name + strspn(name, digits)) &&
+	       (!strchr(name, '/') || strstr(name, "://")) &&
+	       (!blank || (blank > name && blank[-1] == ',')) && !common_is_time(name) &&
+	       access(name, F_OK) != 0;
+}
+
+struct host_needs common_needs_all(const struct common *c)
+{
+	return (struct host_needs){ .follows = common_is_following(c) };
+}
+
+struct sibling host_start_fetch(const struct common *c, const char *name, const char *const more[3])
+{
+	const struct option_word progress = words_whens(c->show_progress);
+	const char *words[SIBLING_WORDS] = { "fetch", "--timeout", c->timeout ? c->timeout : "10s",
+		                             "--progress", progress.word };
+	const char *const optional[] = { c->quiet ? "--quiet" : NULL,
+		                         c->client_settings ? "--command-config" : NULL,
+		                         c->client_settings,
+		                         more[0],
+		                         more[1],
+		                         more[2],
+		                         "--",
+		                         name };
+	const char **end = words;
+	struct sibling fetcher;
+
+	sibling_require("HOST:PORT");
+	while (*end)
+		end++;
+	for (size_t i = 0; i < sizeof(optional) / sizeof(optional[0]); i++)
+		if (optional[i])
+			*end++ = optional[i];
+	fetcher = sibling_start(words);
+	if (!fetcher.process)
+		common_usage(c, "cannot run kmeta-fetch: %s", strerror(errno));
+	return fetcher;
+}
+
+/* A list may be too long for the name of a directory. Its first controller is an input too. */
+static char *new_place_of_host(struct common *c, const char *name)
+{
+	char *shown = strndup(name, strlen(name) > NAME_MAX ? strcspn(name, ",") : strlen(name));
+	struct kmeta_finding why;
+	char *path = NULL;
+
+	if (!shown)
+		common_usage(c, "out of memory");
+	if (archives_new_place(c, shown, &path, &why) != KMETA_OK) {
+		common_say(c, &why);
+		exit(EXIT_TROUBLE);
+	}
+	free(shown);
+	return path;
+}
+
+/* A follower writes one byte when it has caught up. kmeta-fetch says itself why it fails. */
+static void fetch_host(struct common *c, struct host *host, bool is_latest, bool follows)
+{
+	struct sibling fetcher;
+	char *out, byte;
+
+	sibling_require("HOST:PORT");
+	host->path = new_place_of_host(c, host->name);
+	if (asprintf(&out, "--out=%s", host->path) < 0)
+		common_usage(c, "out of memory");
+	fetcher = host_start_fetch(c, host->name,
+	                           (const char *[]){ out, is_latest ? "--latest" : "--checkpoints",
+	                                             follows ? "--follow" : NULL });
+	free(out);
+	if (read(fetcher.output, &byte, 1) == 1) {
+		fcntl(fetcher.output, F_SETFL, O_NONBLOCK);
+		host->follower = fetcher;
+	} else if (!sibling_end(&fetcher) || follows) {
+		exit(EXIT_TROUBLE);
+	}
+}
+
+static void drop_copy(struct host *host)
+{
+	if (host->follower.process)
+		sibling_end(&host->follower);
+	free(host->path);
+}
+
+static bool is_asked_at_a_point(const struct common *c, const char *name)
+{
+	const size_t size = strlen(name);
+
+	for (size_t i = 0; i < c->operands_count; i++)
+		if (!strncmp(c->operands[i], name, size) && c->operands[i][size] == '@' &&
+		    strcmp(c->operands[i] + size, "@end") != 0)
+			return true;
+	return false;
+}
+
+static bool has_last_records(const char *path, int64_t count)
+{
+	int64_t start, end, time;
+
+	return !count ||
+	       (common_log_start(path, &start, &time) &&
+	        common_log_end(path, &end, &time) == KMETA_OK && (!start || end - start >= count));
+}
+
+static void copy_what_is_needed(struct common *c, struct host *host)
+{
+	const struct host_needs needs = c->command->needs(c);
+
+	if (needs.is_about_end && !is_asked_at_a_point(c, host->name)) {
+		fetch_host(c, host, true, needs.follows);
+		if (has_last_records(host->path, needs.last_records))
+			return;
+		drop_copy(host);
+	}
+	fetch_host(c, host, false, needs.follows);
+}
+
+const char *hosts_open(struct common *c, const char *name)
+{
+	struct host_list *list = &c->hosts;
+	struct host *host;
+
+	if (!c->command->needs)
+		common_usage(c,
+		             "this takes disks: kmeta fetch %s --out=DIR copies a running quorum",
+		             name);
+	for (size_t i = 0; i < list->count; i++)
+		if (!strcmp(list->at[i].name, name))
+			return list->at[i].path;
+	list->at = array_room(list->at, &list->capacity, list->count + 1, sizeof(*list->at));
+	if (!list->at)
+		common_usage(c, "out of memory");
+	host = &list->at[list->count++];
+	*host = (struct host){ .name = strdup(name) };
+	if (!host->name)
+		common_usage(c, "out of memory");
+	copy_what_is_needed(c, host);
+	return host->path;
+}
+
+static bool listen_to(struct host *host, struct kmeta_buffer *said)
+{
+	char text[512];
+	ssize_t size;
+
+	while ((size = read(host->follower.output, text, sizeof(text))) > 0)
+		buffer_add(said, text, (size_t)size);
+	if (size < 0)
+		return true;
+	sibling_end(&host->follower);
+	buffer_text(said, "kmeta-fetch has ended, so no further records come\n");
+	return false;
+}
+
+bool hosts_listen(struct common *c, struct kmeta_buffer *said)
+{
+	bool goes_on = true;
+
+	for (size_t i = 0; i < c->hosts.count; i++)
+		if (c->hosts.at[i].follower.process)
+			goes_on &= listen_to(&c->hosts.at[i], said);
+	c->trouble |= !goes_on;
+	return goes_on;
+}
+
+bool hosts_keep_up(struct common *c)
+{
+	struct kmeta_buffer said = { 0 };
+	const bool goes_on = hosts_listen(c, &said);
+
+	if (said.size)
+		output_message(&c->out, kmeta_buffer_bytes(&said));
+	kmeta_buffer_release(&said);
+	return goes_on;
+}
+
+void hosts_release(struct common *c)
+{
+	for (size_t i = 0; i < c->hosts.count; i++) {
+		drop_copy(&c->hosts.at[i]);
+		free(c->hosts.at[i].name);
+	}
+	free(c->hosts.at);
+}

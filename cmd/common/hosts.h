@@ -1,0 +1,36 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* hosts.h: has kmeta-fetch copy the running quorums that the command line names, each once. */
+#ifndef COMMON_HOSTS_H
+#define COMMON_HOSTS_H
+
+#include "command.h"
+#include "sibling.h"
+
+struct host {
+	char *name; /* as it was typed, without a point */
+	char *path; /* of the copy */
+	struct sibling follower;
+};
+
+/* True for HOST:PORT, or a list of them, unless a file has that name. */
+bool host_is_named(const char *name);
+
+/* Starts kmeta-fetch with up to three more words. Ends the process if that fails. */
+struct sibling host_start_fetch(const struct common *c, const char *name,
+                                const char *const more[3]);
+
+/* Returns the path of the copy, which lasts as long as "c". Ends the process if there is none. */
+const char *hosts_open(struct common *c, const char *name);
+
+/*
+ * Adds the lines that kmeta-fetch has said while it followed. False: it has given up just now, which is
+ * trouble.
+ */
+bool hosts_listen(struct common *c, struct kmeta_buffer *said);
+
+/* Does the same, and prints the lines as messages. */
+bool hosts_keep_up(struct common *c);
+
+void hosts_release(struct common *c);
+
+#endif

@@ -1,0 +1,186 @@
+#!/usr/bin/env bats
+# SPDX-License-Identifier: Apache-2.0
+# hosts.bats: HOST:PORT as an input, against a controller in Python. tests/servers/hosts.py has real ones.
+
+# shellcheck disable=SC2154,SC2034 # variables come from and go to support.bash and bats
+load support
+load fetch
+
+kmeta() {
+	mkdir -p scratch
+	TMPDIR=$PWD/scratch timeout 20 "$KMETA_BIN/kmeta" "$@"
+}
+
+# As a job on a terminal: in a group of its own, and not deaf to Ctrl-C.
+begin() {
+	mkdir -p scratch
+	TMPDIR=$PWD/scratch setsid env --default-signal=INT "$KMETA_BIN/kmeta" "$@" >followed 2>notes 3>&- &
+	follower=$!
+}
+
+soon() {
+	local i
+	for ((i = 0; i < 1200; i++)); do
+		! "$@" || return 0
+		sleep 0.05
+	done
+	false
+}
+
+has_printed() {
+	grep -q "^{\"offset\":$1," followed
+}
+
+is_fetching() {
+	pgrep -f -- "--out=$PWD/scratch" >/dev/null
+}
+
+nothing_is_left() {
+	[ -z "$(ls scratch)" ] && ! is_fetching
+}
+
+# A kmeta-fetch that writes its arguments into "calls".
+count_fetches() {
+	[ ! -L "$KMETA_BIN/kmeta-fetch" ] || skip "the commands are one program"
+	mkdir bin
+	cp "$KMETA_BIN"/kmeta{,-diff,-dump,-image} bin
+	[ ! -e "$KMETA_BIN/kmeta-sql" ] || cp "$KMETA_BIN/kmeta-sql" bin
+	printf '#!/bin/sh\necho "$*" >>calls\nexec "%s" "$@"\n' "$KMETA_BIN/kmeta-fetch" >bin/kmeta-fetch
+	chmod +x bin/kmeta-fetch
+	KMETA_BIN=$PWD/bin
+}
+
+@test "a host gives what its directory gives" {
+	serve
+	for line in 'dump --json --tail=20 X' 'dump X' 'dump --tail=3 --type=TOPIC X' 'diff X@500 X' 'diff --by-name X X@end-20s' \
+		'history X orders' 'topics X' 'acls X User:1000' 'image -o hash X@700' 'image --problems X'; do
+		read -ra words <<<"$line"
+		run --separate-stderr kmeta "${words[@]/#X/$log}"
+		expected=("$status" "${output//"$log"/$at}")
+		run --separate-stderr kmeta "${words[@]/#X/$at}"
+		[ "$status" -lt 2 ]
+		[ "$status" = "${expected[0]}" ]
+		diff <(echo "$output") <(echo "${expected[1]}")
+		[[ $stderr != *kmeta-fetch* && $stderr != *scratch* ]]
+	done
+	diff <(kmeta report --json "$at" | sed '$d') <(kmeta report --json "$log" | sed '$d')
+	kmeta report "$at" | grep -q '^cluster a1B2c3D4e5F6g7H8i9J0kQ: '
+	kmeta stat "$at" | grep -q PARTITION_CHANGE
+	nothing_is_left
+}
+
+@test "verify says what it has checked" {
+	serve
+	run -0 kmeta verify "$at"
+	[ "${lines[0]}" = "clean; of $at kmeta checked the leader's committed log, and no disk" ]
+	kmeta verify --json "$at" | jq -e '.summary.verdict | test("no disk")'
+}
+
+@test "a host is fetched once, and for the end only from its newest checkpoint" {
+	serve
+	count_fetches
+	run -1 kmeta diff "$at" "$at@500"
+	kmeta topics "$at"
+	kmeta dump --tail=5 "$at"
+	[ "$(grep -o -e --latest -e --checkpoints calls | xargs)" = "--checkpoints --latest --latest" ]
+	[ "$(kmeta dump --json --tail=1000 "$at" | wc -l)" = 1000 ]
+}
+
+@test "SQL knows a host by its name, and fetches the history only for tables that have it" {
+	[ -e "$KMETA_BIN/kmeta-sql" ] || skip "kmeta-sql is not built"
+	serve
+	count_fetches
+	run -0 kmeta sql -o csv "$at" "$log" "select count(*) from topics join logs using (log) where log = '$at'"
+	[ "${lines[1]%$'\r'}" = 44 ]
+	kmeta sql "$at" "select 1 from Records where file like '$at/%' limit 1"
+	cmp <(kmeta sql "$at" "select * from kmeta_topics('$at@500')") <(kmeta sql "$log@500" 'select * from topics')
+	[ "$(grep -o -e --latest -e --checkpoints calls | xargs)" = "--latest --checkpoints --checkpoints" ]
+}
+
+@test "a file of that name wins, and a time or a name is no host" {
+	ln -s "$log" localhost:1
+	run -0 kmeta topics localhost:1
+	run -2 kmeta dump 14:05
+	[[ $output == *"No such file"* ]]
+	run -1 kmeta acls "$log" localhost:2
+}
+
+@test "a list that is longer than the name of a file" {
+	serve
+	run -0 kmeta topics "$(printf "$at,%.0s" {1..30})$at"
+}
+
+@test "failures have the message of kmeta-fetch, and status 2" {
+	serve --login PLAIN:alice:secret
+	properties security.protocol=SASL_PLAINTEXT sasl.mechanism=PLAIN "$(jaas plain.PlainLoginModule alice wrong)"
+	run -2 kmeta topics --command-config=client.properties "$at"
+	[[ $output == kmeta-fetch:*PLAIN* ]]
+	properties security.protocol=SASL_PLAINTEXT sasl.mechanism=PLAIN "$(jaas plain.PlainLoginModule alice secret)"
+	run -0 kmeta topics --command-config=client.properties "$at"
+	serve --leader -1
+	run -2 kmeta dump -f --timeout=300ms "$at"
+	[[ $output == kmeta-fetch:*leader* ]]
+	nothing_is_left
+}
+
+@test "commands for disks name kmeta fetch" {
+	run -2 kmeta salvage localhost:1 --out=new
+	[[ $output == *"kmeta fetch localhost:1 --out=DIR"* ]]
+	run -2 kmeta info localhost:1 "$log"
+	[[ $output == *"name it alone"* ]]
+}
+
+@test "following keeps up, and leaves nothing after any signal" {
+	serve --high-watermark hw
+	for signal in INT TERM KILL; do
+		echo 600 >hw
+		begin dump -f --json "$at"
+		soon has_printed 500
+		run ! has_printed 1173
+		echo 1174 >hw
+		soon has_printed 1173
+		kill -$signal "$follower"
+		soon nothing_is_left
+		[ ! -s notes ]
+	done
+}
+
+@test "Ctrl-C leaves nothing, also while kmeta-fetch waits" {
+	serve --faults silent
+	begin stat --timeout=1m "$at"
+	soon is_fetching
+	kill -INT -- "-$follower"
+	wait "$follower" || status=$?
+	[ "$status" = 130 ]
+	soon nothing_is_left
+	[ ! -s notes ]
+}
+
+@test "a copy that is followed drops its oldest records" {
+	mkdir busy
+	"$KMETA_BIN/tests/churn" 75 busy
+	echo 3000 >hw
+	served=busy serve --high-watermark hw
+	begin dump -f --json --type=NO_OP,FEATURE_LEVEL "$at"
+	soon test -s followed
+	echo 99000000 >hw
+	soon has_printed "$(kmeta dump --json --type=NO_OP --tail=1 busy | jq .offset)"
+	[ "$(du -sm scratch | cut -f1)" -le 66 ]
+	[ ! -s notes ]
+}
+
+@test "following ends with status 2 if kmeta-fetch ends" {
+	serve
+	begin history -f "$at" orders
+	soon test -s followed
+	kill "$(pgrep -P "$follower" -f -- --out=)"
+	wait "$follower" || status=$?
+	[ "$status" = 2 ]
+	grep -q 'no further records' notes
+}
+
+@test "no reading command links TLS or Kerberos" {
+	[ ! -L "$KMETA_BIN/kmeta-fetch" ] || skip "the commands are one program"
+	run -0 ldd "$KMETA_BIN"/kmeta-{dump,diff,image,history,verify,report,stat}
+	[[ $output != *libssl* && $output != *krb5* ]]
+}
