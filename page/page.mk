@@ -3,7 +3,7 @@
 
 PAGE       := build/kmeta.html
 PAGE_OUT   := build/page
-PAGE_TOOLS := info verify image history report
+PAGE_TOOLS := info verify image history report dump diff stat
 
 WASM        := --target=wasm32-wasi
 WASM_CFLAGS := -O2 -msign-ext -mnontrapping-fptoint
@@ -30,7 +30,7 @@ check-page:  ## drive the page in headless Chromium, and compare it with the com
 	@tools/setup check-page
 	$(AGAIN) page commands $(OUT)/tests/churn
 	@KMETA_BIN=$(abspath $(OUT)) KMETA_PAGE=$(abspath $(PAGE)) \
-	    build/playwright/bin/python -B -m pytest -q -p no:cacheprovider --timeout=180 --timeout-method=thread \
-	    -k "$(PAGE_TESTS)" tests/page
+	    build/playwright/bin/python -B -m pytest -q -p no:cacheprovider --confcutdir=tests --timeout=180 --timeout-method=thread \
+	    --numprocesses=2 --dist=loadfile -k "$(PAGE_TESTS)" tests/page
 
 .PHONY: page check-page

@@ -4,6 +4,8 @@ import { Collector } from './contents.js';
 import { OUTPUT_LIMIT } from './limits.js';
 import { runProgram } from './process.js';
 
+const SNAPSHOT = /(?<!(^|\/)bootstrap)\.checkpoint$/;
+
 const asOperand = (name) => (name.startsWith('-') ? `./${name}` : name);
 
 function search(helper, entries, path) {
@@ -22,7 +24,7 @@ function placesToSearch(entries, items) {
   return items.length > 1 ? ['.'] : [];
 }
 
-// Returns a list of { path, hasLog }, and notes on what was not searched. A further disk of a broker has no log.
+// Returns a list of { path, hasLog }, the paths of snapshots, and notes on what was not searched. A further disk of a broker has no log.
 // If there is no log directory, kmeta gets what was dropped, and says what that is.
 export function findAddresses(entries, helper) {
   const { compare } = new Intl.Collator('en', { numeric: true });
@@ -32,6 +34,7 @@ export function findAddresses(entries, helper) {
 
   return {
     addresses: found.length ? found : items.map((path) => ({ path, hasLog: true })),
+    snapshots: entries.filter(({ path, blob }) => blob && SNAPSHOT.test(path)).map(({ path }) => asOperand(path)).sort(compare),
     notes: results.flatMap(({ notes }) => notes),
   };
 }

@@ -1,12 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
-// limits.js: what keeps a tab alive with any input. docs/page.md names these too.
+// limits.js: what keeps a tab alive with any input. kmeta(7) names these too.
 
 export const MEBIBYTE = 2 ** 20;
 
 // The output of one command; a report in HTML always fits.
 export const OUTPUT_LIMIT = 2 * MEBIBYTE;
 
-// The contents of all compressed archives together, and so the temporary files of one command.
+// The contents of all compressed archives together, and so the temporary files of one command, and a download.
 export const UNPACKED_LIMIT = 1536 * MEBIBYTE;
 
 // For one archive.

@@ -2,17 +2,20 @@
 // main.js: connects the controls of the page with the jobs.
 import { listChosen, listDropped } from './dropped.js';
 import { doJob } from './jobs.js';
-import { MEBIBYTE, OUTPUT_LIMIT } from './limits.js';
+import { MEBIBYTE, OUTPUT_LIMIT, UNPACKED_LIMIT } from './limits.js';
 import { element, harmless, showText } from './text.js';
-import { commandOf, forShell, pathsFor, VIEWS } from './views.js';
+import { commandOf, firstPair, forShell, pathsFor, VIEWS } from './views.js';
 
 const $ = (id) => document.getElementById(id);
 
 const state = {
   entries: [],
   addresses: [],
+  snapshots: [],
   view: VIEWS[0],
   path: '', // the chosen address; empty for all
+  pair: undefined, // the chosen two
+  download: '', // its URL keeps the last one in memory
   typed: new Map(VIEWS.map((view) => [view, view.typed ?? ''])),
   work: new AbortController(),
 };
@@ -60,9 +63,14 @@ function stopWork() {
   showStatus('stopped', false);
 }
 
+function chosenCommand() {
+  const chosen = state.view.takes === 'two' ? state.pair : [$('address').value];
+
+  return commandOf(state.view, chosen[0] ? chosen : pathsFor(state.view, state), $('words').value);
+}
+
 async function runView() {
-  const paths = $('address').value ? [$('address').value] : pathsFor(state.view, state.addresses);
-  const command = commandOf(state.view, paths, $('words').value);
+  const command = chosenCommand();
   const words = [...command.slice(0, 2), '--color=always', ...command.slice(2)];
   const signal = beginWork(forShell(command));
   const start = performance.now();
@@ -73,12 +81,41 @@ async function runView() {
   showStatus(statusOf(result, performance.now() - start), false);
 }
 
-function offerAddresses(view) {
-  const paths = pathsFor(view, state.addresses);
+function download(blob) {
+  URL.revokeObjectURL(state.download);
+  state.download = URL.createObjectURL(blob);
+  element('a', { href: state.download, download: 'records.jsonl' }).click();
+}
 
-  $('address').replaceChildren(...(view.takes === 'one' ? [] : [new Option(`all ${paths.length}`, '')]));
-  for (const path of paths) $('address').add(new Option(harmless(path), path, false, path === state.path));
+// A cut file is not offered, since nothing in it would say so.
+async function saveView() {
+  const words = [...chosenCommand(), '--output=json'];
+  const signal = beginWork(forShell(words));
+  const start = performance.now();
+  const result = await doJob({ job: 'run', program: 'kmeta', entries: state.entries, words, isSaved: true }, signal, showProgress);
+
+  if (signal.aborted) return;
+  if (result.isCut) result.failure = `The page saves ${UNPACKED_LIMIT / MEBIBYTE} MiB at most: ask for less in the box.`;
+  const isSaved = !result.failure && result.output.size > 0;
+
+  if (isSaved) download(result.output);
+  showOutput({ ...result, output: isSaved ? `records.jsonl has ${result.output.size} bytes. Run shows the records again.` : '' });
+  showStatus(statusOf(result, performance.now() - start), false);
+}
+
+function offer(select, paths, chosen) {
+  select.replaceChildren(...paths.map((path) => new Option(path ? harmless(path) : `all ${paths.length - 1}`, path, false, path === chosen)));
+}
+
+function offerAddresses(view) {
+  const paths = pathsFor(view, state);
+  const isPair = view.takes === 'two';
+
+  if (isPair) state.pair ??= firstPair(paths, state.snapshots);
+  offer($('address'), isPair || view.takes === 'one' ? paths : ['', ...paths], isPair ? state.pair[0] : state.path);
+  offer($('other'), isPair ? paths : [], state.pair?.[1]);
   $('address').hidden = paths.length < 2;
+  $('other').hidden = paths.length < 2 || !isPair;
 }
 
 function chooseView(view) {
@@ -86,12 +123,13 @@ function chooseView(view) {
   VIEWS.forEach((each, index) => $('views').children[index].setAttribute('aria-pressed', each === view));
   Object.assign($('words'), { value: state.typed.get(view), placeholder: `${view.hint}   --help` });
   $('output').className = view.isWide ? 'wide' : '';
+  $('save').hidden = !view.canSave;
   offerAddresses(view);
   runView();
 }
 
-function takeOpened({ entries = [], addresses = [], notes = [], failure }) {
-  Object.assign(state, { entries, addresses, path: '' });
+function takeOpened({ entries = [], addresses = [], snapshots = [], notes = [], failure }) {
+  Object.assign(state, { entries, addresses, snapshots, path: '', pair: undefined });
   showText($('notes'), notes.map(harmless).join('\n'));
   $('views').hidden = $('ask').hidden = !addresses.length;
   if (addresses.length) {
@@ -120,8 +158,10 @@ function connectViews() {
   $('views').append(...VIEWS.map((view) => element('button', { textContent: view.name, onclick: () => chooseView(view) })));
   $('words').oninput = () => state.typed.set(state.view, $('words').value);
   $('stop').onclick = stopWork;
-  $('address').onchange = () => {
-    state.path = $('address').value;
+  $('save').onclick = saveView;
+  $('address').onchange = $('other').onchange = () => {
+    if (state.view.takes === 'two') state.pair = [$('address').value, $('other').value];
+    else state.path = $('address').value;
     runView();
   };
   $('ask').onsubmit = (event) => {

@@ -1,22 +1,33 @@
 // SPDX-License-Identifier: Apache-2.0
 // views.js: the command line of each view.
 
-// "takes": every address, every one with a log, or only one. "typed" is what the box has at first.
+// "takes": every address, every one with a log, only one, or two states. "typed" is what the box has at first.
 // The lines of a wide view are rows, and so are not wrapped.
 export const VIEWS = [
   { name: 'Overview', command: ['info'], takes: 'all', hint: '--verbose   --static-voters=1,2,3' },
   { name: 'Report', command: ['report', '--output=html'], takes: 'logs', hint: '--time=14:00..15:00   --topic=orders' },
   { name: 'Problems', command: ['image', '--problems'], takes: 'one', hint: '--verbose   @14:05   --without=3' },
   { name: 'Verify', command: ['verify'], takes: 'all', hint: '--only=start --release=4.3.1' },
+  { name: 'Records', command: ['dump'], takes: 'one', hint: '--topic=orders   --type=CONFIG   --time=14:00..15:00   --grep=TEXT   --tail=100', isWide: true, canSave: true },
+  { name: 'Difference', command: ['diff'], takes: 'two', hint: '@14:00 @14:05   @snapshot-1 @snapshot   --stat   --by-name', isWide: true },
   { name: 'Image', command: ['image'], takes: 'one', hint: 'topics/orders   brokers   --leaderless   @14:05', isWide: true },
   { name: 'History', command: ['history'], takes: 'one', hint: 'orders   orders/3   brokers/11', typed: '--brokers', isWide: true },
 ];
 
 // The paths that a view can take.
-export function pathsFor(view, addresses) {
+export function pathsFor(view, { addresses, snapshots }) {
   const logs = addresses.filter(({ hasLog }) => hasLog);
+  const paths = (view.takes === 'all' || !logs.length ? addresses : logs).map(({ path }) => path);
 
-  return (view.takes === 'all' || !logs.length ? addresses : logs).map(({ path }) => path);
+  return view.takes === 'two' ? [...new Set([...paths, ...snapshots])] : paths;
+}
+
+// What to compare at first: two snapshots that were dropped by themselves, two logs, or a log with its own start.
+export function firstPair(paths, snapshots) {
+  const dropped = snapshots.filter((path) => !path.includes('/'));
+  const [older, newer = older] = dropped.length > 1 ? dropped : paths.filter((path, index) => !index || !snapshots.includes(path));
+
+  return [older, newer];
 }
 
 // Quotes keep blanks, as in a shell.
@@ -24,13 +35,19 @@ function splitWords(text) {
   return (text.match(/(?:'[^']*'|"[^"]*"|\S)+/g) ?? []).map((word) => word.replace(/'([^']*)'|"([^"]*)"/g, '$1$2'));
 }
 
-// A word that begins with @ is a point, and so belongs to the addresses.
+function takePoint(words) {
+  const index = words.findIndex((word) => word.startsWith('@'));
+
+  return index < 0 ? undefined : words.splice(index, 1)[0];
+}
+
+// A word that begins with @ is a point, and so belongs to the addresses. Two states each have their own.
 export function commandOf(view, paths, typed) {
   const words = splitWords(typed);
-  const index = words.findIndex((word) => word.startsWith('@'));
-  const [point] = index < 0 ? [''] : words.splice(index, 1);
+  const point = takePoint(words) ?? (view.takes === 'two' && paths[0] === paths[1] ? '@start' : '');
+  const later = view.takes === 'two' ? (takePoint(words) ?? '') : point;
 
-  return ['kmeta', ...view.command, ...paths.map((path) => path + point), ...words];
+  return ['kmeta', ...view.command, ...paths.map((path, index) => path + (index ? later : point)), ...words];
 }
 
 export function forShell(words) {

@@ -3,7 +3,7 @@
 import { findAddresses } from './addresses.js';
 import { openArchives } from './archives.js';
 import { Collector } from './contents.js';
-import { MEBIBYTE, OUTPUT_LIMIT } from './limits.js';
+import { MEBIBYTE, OUTPUT_LIMIT, UNPACKED_LIMIT } from './limits.js';
 import { runProgram } from './process.js';
 
 const PROGRESS_MILLISECONDS = 100;
@@ -19,16 +19,17 @@ function onRead(size) {
 
 function open({ program, entries }) {
   const opened = openArchives(entries, program, onRead);
-  const { addresses, notes } = findAddresses(opened.entries, program);
+  const { addresses, snapshots, notes } = findAddresses(opened.entries, program);
 
-  return { entries: opened.entries, addresses, notes: [...opened.notes, ...notes] };
+  return { entries: opened.entries, addresses, snapshots, notes: [...opened.notes, ...notes] };
 }
 
-function run({ program, entries, words }) {
-  const [output, messages] = [new Collector(OUTPUT_LIMIT), new Collector(OUTPUT_LIMIT)];
+// What is saved stays a blob, which the page never reads.
+function run({ program, entries, words, isSaved }) {
+  const [output, messages] = [new Collector(isSaved ? UNPACKED_LIMIT : OUTPUT_LIMIT), new Collector(OUTPUT_LIMIT)];
   const status = runProgram(program, { words, entries, output, messages, onRead });
 
-  return { status, output: output.text(), messages: messages.text(), isCut: output.isFull || messages.isFull };
+  return { status, output: isSaved ? output.blob() : output.text(), messages: messages.text(), isCut: output.isFull || messages.isFull };
 }
 
 // A file that the browser refuses must not reach kmeta as an error of reading, which it would blame on the disk.

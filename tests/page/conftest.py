@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: Apache-2.0
-"""conftest.py: gives each test a new tab with the page, whose console must stay empty and which may request nothing."""
+"""conftest.py: gives each test a tab with the page, whose console must stay empty and which may request nothing."""
 import pytest
 from playwright.sync_api import sync_playwright
 
@@ -7,23 +7,29 @@ pytest.register_assert_rewrite('desk')
 from desk import Desk, launch  # noqa: E402
 
 
-@pytest.fixture(scope='module')
+def pytest_configure(config):
+    config.addinivalue_line('markers', 'only_drops: types nothing, so it can share a tab; a new one costs more than such a test')
+
+
+@pytest.fixture(scope='package')
 def browser(tmp_path_factory):
     with sync_playwright() as playwright, launch(playwright, tmp_path_factory.mktemp('profile')) as context:
         yield context
 
 
+@pytest.fixture(scope='package')
+def shared_desk(browser):
+    return Desk(browser)
+
+
 @pytest.fixture
-def desk(browser):
-    desk = Desk(browser)
+def desk(request, browser):
+    is_shared = request.node.get_closest_marker('only_drops')
+    desk = request.getfixturevalue('shared_desk') if is_shared else Desk(browser)
+    desk.page.bring_to_front()
     yield desk
     title = desk.page.title()
-    desk.page.close()
-    assert (title, desk.complaints) == ('kmeta', [])
-
-
-def pytest_unconfigure(config):
-    """The last line is that of every runner."""
-    stats = config.pluginmanager.get_plugin('terminalreporter').stats
-    passed, failed, errors = (len(stats.get(kind, [])) for kind in ('passed', 'failed', 'error'))
-    print(f'{passed} passed, {failed + errors} failed')
+    if not is_shared:
+        desk.page.close()
+    complaints, desk.complaints = desk.complaints, []
+    assert (title, complaints) == ('kmeta', [])

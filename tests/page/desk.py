@@ -4,9 +4,11 @@
 KMETA_PAGE: the page. KMETA_BIN: as for the other tests. CHROMIUM: the browser; default: chromium in PATH.
 """
 import os
+import re
 import shlex
 import shutil
 import subprocess
+import tempfile
 from collections import namedtuple
 from pathlib import Path
 
@@ -18,7 +20,7 @@ NODE = DATA / 'real/kraft-4.3-full/node-1'
 QUORUM = DATA / 'situations/healthy-quorum'
 METADATA = '__cluster_metadata-0'
 SEGMENT = '00000000000000000000.log'
-VIEWS = ['Overview', 'Report', 'Problems', 'Verify', 'Image', 'History']
+VIEWS = ['Overview', 'Report', 'Problems', 'Verify', 'Records', 'Difference', 'Image', 'History']
 # It has summer time, and half hours.
 ZONE = 'America/St_Johns'
 
@@ -72,19 +74,39 @@ class Desk:
             self.page.keyboard.press('Enter')
         return self.shown()
 
+    def run_natively(self, shown, most):
+        """Closes the pipe after so many bytes, which ends the command; -1: never."""
+        with tempfile.TemporaryFile() as said:
+            with subprocess.Popen([BIN / 'kmeta', *shlex.split(shown.command)[1:]], cwd=self.directory, env={'TZ': ZONE},
+                                  stdin=subprocess.DEVNULL, stdout=subprocess.PIPE, stderr=said) as native:
+                printed = native.stdout.read(most)
+            said.seek(0)
+            return native.returncode, *(text.decode(errors='replace').replace(str(self.directory.resolve()), '/dropped')
+                                        for text in (printed, said.read()))
+
     def check(self, shown):
         """The command that the page names prints the same in the directory from which the files came."""
-        native = subprocess.run([BIN / 'kmeta', *shlex.split(shown.command)[1:]], cwd=self.directory, env={'TZ': ZONE},
-                                capture_output=True, stdin=subprocess.DEVNULL)
-        output, messages = (text.decode(errors='replace').replace(str(self.directory.resolve()), '/dropped')
-                            for text in (native.stdout, native.stderr))
-        if shown.status.startswith('only the first'):
-            assert len(shown.output) > 1 << 20 and output.startswith(shown.output.rpartition('\n')[0]), shown.command
+        is_cut = shown.status.startswith('only the first')
+        status, output, messages = self.run_natively(shown, 3 << 20 if is_cut else -1)
+        # With colours, a record without fields ends in the blanks that pad its type.
+        seen = re.sub(r'(?m)(?<=[A-Z]) +$', '', shown.output) if shown.command.startswith('kmeta dump') else shown.output
+        if is_cut:
+            assert len(seen) > 1 << 20 and output.startswith(seen.rpartition('\n')[0]), shown.command
         else:
             assert shown.messages == messages, shown.command
-            assert shown.output.split('\n') == output.split('\n'), shown.command
-            assert shown.status.startswith(f'exit status {native.returncode},'), shown.command
+            assert seen.split('\n') == output.split('\n'), shown.command
+            assert shown.status.startswith(f'exit status {status},'), shown.command
         return shown
+
+    def check_download(self):
+        """Returns the number of records."""
+        with self.page.expect_download(timeout=120_000) as saved:
+            self.page.click('#save')
+        words = shlex.split(self.shown().command)[1:]
+        content = Path(saved.value.path()).read_bytes()
+        is_same = content == subprocess.check_output([BIN / 'kmeta', *words], cwd=self.directory)
+        assert is_same and content.startswith(b'{"offset":')
+        return content.count(b'\n')
 
     def check_views(self, views=VIEWS):
         for name in views:

@@ -5,6 +5,7 @@ import shutil
 import subprocess
 import sys
 
+import pytest
 from desk import METADATA, NODE, PAGE, PROJECT, QUORUM, SEGMENT, VIEWS
 
 MARKUP = '"><img src=x onerror=top.document.title=\'taken\'>&lt;'
@@ -34,6 +35,7 @@ def test_a_page_that_is_not_on_the_disk(desk):
     desk.check(desk.drop(QUORUM))
 
 
+@pytest.mark.only_drops
 def test_folders_with_the_same_name(desk):
     """Chromium may number them itself."""
     shown = desk.drop(*QUORUM.glob(f'*/{METADATA}'))
@@ -50,6 +52,7 @@ def test_the_report_has_charts_and_its_filter_and_takes_a_drop(desk):
     assert desk.drop(QUORUM / 'node-2').command == 'kmeta info node-2'
 
 
+@pytest.mark.only_drops
 def test_names_stay_text(desk, tmp_path):
     names = [f'<!doctype html>{MARKUP}', '--help', '__proto__', 'größe@1 日本']
     for name in names:
@@ -78,10 +81,11 @@ def test_the_policy_refuses_requests_and_foreign_scripts(desk):
 
 def test_what_a_page_cannot_do(desk):
     desk.drop(NODE)
-    assert 'cannot follow' in desk.view('History', 'orders --follow').messages
-    assert 'Read-only' in desk.view('Report', '--out=new.html').messages
+    assert '--follow is not in this build' in desk.view('History', 'orders --follow').messages
+    assert '--out is not in this build' in desk.view('Report', '--out=new.html').messages
 
 
+@pytest.mark.only_drops
 def test_a_changed_file_is_no_bad_sector(desk, tmp_path):
     segment = shutil.copytree(NODE, tmp_path / 'node') / METADATA / SEGMENT
     desk.drop(tmp_path / 'node')
@@ -90,6 +94,7 @@ def test_a_changed_file_is_no_bad_sector(desk, tmp_path):
     assert 'has changed since it was dropped' in shown.messages and not shown.output
 
 
+@pytest.mark.only_drops
 def test_licences(desk):
     text = desk.page.text_content('#licences')
     for name in 'kmeta', 'zlib', 'libisal', 'jansson', 'nettle', 'snappy', 'lz4', 'libzstd', 'wasi-libc', 'llvm':

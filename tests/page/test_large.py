@@ -8,6 +8,11 @@ import pytest
 from desk import BIN, METADATA, NODE, SEGMENT, VIEWS
 
 BATCHES = (NODE / METADATA / SEGMENT).read_bytes()
+NOTE_PAUSES = """() => {
+    let last = performance.now();
+    window.pause = 0;
+    setInterval(() => ([pause, last] = [Math.max(pause, performance.now() - last), performance.now()]), 20);
+}"""
 
 
 @pytest.fixture(scope='module')
@@ -26,7 +31,11 @@ def write_sparse(path, parts):
 
 def test_100_mib(desk, busy):
     desk.check(desk.drop(busy))
+    desk.page.evaluate(NOTE_PAUSES)
     desk.check_views(VIEWS[2:])
+    assert desk.view('Records').status.startswith('only the first 2 MiB')
+    assert desk.check_download() > 1_000_000
+    assert desk.page.evaluate('pause') < 2000
     desk.check(desk.view('Report', '--offset=0..20000'))
     assert desk.view('Image', '-o records').status.startswith('only the first 2 MiB')
 
@@ -39,6 +48,7 @@ def test_progress_and_stopping(desk, tmp_path):
     desk.check(desk.drop(NODE))
 
 
+@pytest.mark.only_drops
 def test_the_first_batch_after_48_mib_of_damage(desk, tmp_path):
     """There the budget of the search passes 2^32."""
     (tmp_path / SEGMENT).write_bytes(BATCHES + b'\xff' * ((48 << 20) + 1) + BATCHES)

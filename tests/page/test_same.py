@@ -16,6 +16,7 @@ NAMED = [Path(path).resolve() for pattern in os.environ.get('PAGE_LOGS', '').spl
 SAMPLE = [*sorted(DATA.glob('real/*/'))[::3], *sorted(DATA.glob('situations/*/'))[::3], *sorted(DATA.glob('faults/*/'))[::25]]
 
 
+@pytest.mark.only_drops
 @pytest.mark.parametrize('path', NAMED or SAMPLE, ids=lambda path: f'{path.parent.name}/{path.name}')
 def test_every_view(desk, path):
     desk.check(desk.drop(path))
@@ -27,6 +28,7 @@ def test_all_faults_and_codecs(desk):
     assert len(desk.check(desk.view('Verify', '--skip=nodes')).command.split()) > 50
 
 
+@pytest.mark.only_drops
 def test_aborted_transactions(desk):
     """Only they make kmeta-verify compress a state."""
     desk.drop(DATA / 'generated/history-4.3.1-12')
@@ -48,6 +50,7 @@ def test_local_times(desk):
         desk.check(desk.view('Image', f'@{time}'))
 
 
+@pytest.mark.only_drops
 def test_compressed_segments_of_several_nodes(desk, tmp_path):
     """Merging needs temporary files."""
     for segment in list(shutil.copytree(QUORUM, tmp_path / 'nodes').rglob(SEGMENT)):
@@ -57,6 +60,7 @@ def test_compressed_segments_of_several_nodes(desk, tmp_path):
     assert desk.check(desk.view('Report')).status.startswith('exit status 0')
 
 
+@pytest.mark.only_drops
 @pytest.mark.parametrize('paths, addresses', [
     ([NODE / METADATA], METADATA),
     ([NODE / METADATA / SEGMENT], SEGMENT),

@@ -1,0 +1,45 @@
+# SPDX-License-Identifier: Apache-2.0
+"""The records with their download, and the difference."""
+import shutil
+
+import pytest
+from desk import METADATA, NODE, QUORUM
+
+
+def test_filters_and_the_download(desk):
+    desk.drop(NODE)
+    assert 'orders' in desk.check(desk.view('Records', '--topic=orders --type=PARTITION_CHANGE @900')).output
+    assert desk.check_download() > 1
+
+
+def test_nothing_is_downloaded_after_a_mistake(desk):
+    desk.drop(NODE)
+    desk.page.on('download', lambda download: desk.complaints.append(download.url))
+    desk.view('Records', '--type=nonsense')
+    desk.page.click('#save')
+    assert desk.check(desk.shown()).status.startswith('exit status 2')
+
+
+def test_two_moments(desk):
+    desk.drop(NODE)
+    for words, sides in ('', 'node-1@start node-1'), ('@500', 'node-1@500 node-1'), ('@500 --stat @900', 'node-1@500 node-1@900 --stat'):
+        assert desk.check(desk.view('Difference', words)).command == f'kmeta diff {sides}'
+
+
+@pytest.mark.only_drops
+def test_two_dropped_snapshots(desk, tmp_path):
+    for number, checkpoint in enumerate(sorted((NODE / METADATA).glob('*.checkpoint'))[-2:]):
+        shutil.copy(checkpoint, tmp_path / f'{number}.checkpoint')
+    desk.drop(*sorted(tmp_path.iterdir()))
+    shown = desk.check(desk.view('Difference'))
+    assert shown.command == 'kmeta diff 0.checkpoint 1.checkpoint' and shown.output
+    desk.page.select_option('#other', '0.checkpoint')
+    desk.page.select_option('#address', '1.checkpoint')
+    assert desk.check(desk.shown()).command == 'kmeta diff 1.checkpoint 0.checkpoint'
+
+
+@pytest.mark.only_drops
+def test_two_nodes(desk):
+    desk.drop(QUORUM)
+    first, second = desk.check(desk.view('Difference')).command.split()[2:]
+    assert first != second and '@' not in first
