@@ -35,6 +35,10 @@ wheel: static-tree  ## pack the static program and the Python package as build/k
 	@tools/setup wheel
 	@SOURCE_DATE_EPOCH=$(PACKED_AT) /usr/bin/python3 -B packaging/wheel_backend.py build/$(PACKED) $(ARCH) build
 
+wheel-any: page  ## pack the program of the page as build/kmeta-VERSION-py3-none-any.whl, for macOS and Windows
+	@tools/setup wheel
+	@SOURCE_DATE_EPOCH=$(PACKED_AT) /usr/bin/python3 -B packaging/wheel_backend.py $(PAGE_OUT) any build
+
 deb:  ## build Debian packages of the committed tree in build/deb
 	@tools/setup deb
 	@packaging/deb $(VERSION)
@@ -48,4 +52,14 @@ check-packages:  ## install tarball, RPM, wheel and container in empty roots, an
 	$(AGAIN) all dist-static rpm wheel
 	@tests/run $(OUT) tests/packages/
 
-.PHONY: static static-tree dist-static rpm wheel deb check-static check-packages
+check-wheel-any: export KMETA_WHEEL = $(abspath build/kmeta-$(VERSION)-py3-none-any.whl)
+check-wheel-any:  ## install that wheel outside of the tree, and compare it with the commands
+	@tools/setup check-wheel-any
+	$(AGAIN) commands wheel-any
+	@CORPUS=$(CORPUS) KMETA_BIN=$(abspath $(OUT)) /usr/bin/python3 -B -m pytest -q -p no:cacheprovider --confcutdir=tests tests/wheel
+
+check-wine:  ## the same with Python for Windows under Wine; needs micromamba
+	@tools/setup wine
+	$(AGAIN) check-wheel-any KMETA_WINDOWS=$(abspath build/windows)
+
+.PHONY: static static-tree dist-static rpm wheel wheel-any deb check-static check-packages check-wheel-any check-wine

@@ -2,6 +2,7 @@
 """Makes a wheel of the package in python/ that brings the commands.
 
 usage: wheel_backend.py STATIC-TREE ARCHITECTURE DIRECTORY      (make wheel calls it)
+       wheel_backend.py PAGE-BUILD any DIRECTORY                (make wheel-any)
 
 pip calls build_wheel() instead, which compiles the commands for this machine.
 """
@@ -62,9 +63,21 @@ def add_commands(data: Path, commands: Path) -> None:
     shutil.copytree(ROOT / 'docs', data / 'data/share/doc/kmeta/docs')
 
 
+def add_webassembly(files: Path, program: Path) -> None:
+    """pip makes the commands from entry points, since Windows runs no script."""
+    package = shutil.copytree(ROOT / 'python/kmeta_wasm', files / 'kmeta_wasm', ignore=shutil.ignore_patterns('__pycache__'))
+    shutil.copyfile(program, package / 'kmeta.wasm')
+    info = files / f'{files.name}.dist-info'
+    names = sorted({'kmeta', *(page.stem for page in ROOT.glob('man/kmeta-*.1'))})
+    (info / 'entry_points.txt').write_text('[console_scripts]\n' + ''.join(f'{name} = kmeta_wasm:main\n' for name in names))
+    metadata = (info / 'METADATA').read_text()
+    (info / 'METADATA').write_text(metadata.replace('Requires-Python:', 'Requires-Dist: wasmtime>=17\nRequires-Python:', 1))
+
+
 def describe(info: Path, platforms: list[str], licences: list[Path]) -> None:
     tags = ''.join(f'Tag: py3-none-{platform}\n' for platform in platforms)
-    (info / 'WHEEL').write_text(f'Wheel-Version: 1.0\nGenerator: kmeta\nRoot-Is-Purelib: false\n{tags}')
+    is_pure = 'true' if platforms == ['any'] else 'false'
+    (info / 'WHEEL').write_text(f'Wheel-Version: 1.0\nGenerator: kmeta\nRoot-Is-Purelib: {is_pure}\n{tags}')
     (info / 'licenses').mkdir(exist_ok=True)
     for licence in [ROOT / 'LICENSE', *licences]:
         shutil.copy(licence, info / 'licenses')
@@ -74,7 +87,10 @@ def pack(commands: Path, platforms: list[str], licences: list[Path], directory: 
     """Writes the wheel to the directory, and returns its name."""
     with tempfile.TemporaryDirectory() as work:
         files = unpacked_package(Path(work))
-        add_commands(files / f'{files.name}.data', commands)
+        if platforms == ['any']:
+            add_webassembly(files, commands / 'kmeta')
+        else:
+            add_commands(files / f'{files.name}.data', commands)
         describe(files / f'{files.name}.dist-info', platforms, licences)
         run(sys.executable, '-m', 'wheel', 'pack', '--dest-dir', work, files)
         wheel = next(Path(work).glob('*.whl'))
@@ -107,8 +123,12 @@ def main() -> None:
     if len(sys.argv) != 4:
         raise SystemExit(__doc__)
     tree, architecture, directory = sys.argv[1:]
-    platforms = [f'{platform}_{architecture}' for platform in STATIC_PLATFORMS]
-    print(Path(directory, pack(Path(tree, 'bin'), platforms, list(Path(tree, 'share/licenses').iterdir()), directory)))
+    if architecture == 'any':
+        name = pack(Path(tree), ['any'], [Path(tree, 'LICENSES')], directory)
+    else:
+        platforms = [f'{platform}_{architecture}' for platform in STATIC_PLATFORMS]
+        name = pack(Path(tree, 'bin'), platforms, list(Path(tree, 'share/licenses').iterdir()), directory)
+    print(Path(directory, name))
 
 
 if __name__ == '__main__':

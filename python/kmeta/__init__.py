@@ -6,9 +6,9 @@
     for record in kmeta.records('/var/lib/kafka/metadata', type='PARTITION_CHANGE', time='-10m..'):
         print(record.offset, record.data)
 
-A path is that of a segment, a checkpoint, the metadata directory, or the log directory above it. The commands must be in
-the directory that the environment variable KMETA_BIN names, or in PATH. They run while an iterator is read, and end with
-it, so no log is kept in memory.
+A path is that of a segment, a checkpoint, the metadata directory or the log directory above it, or HOST:PORT. The commands
+come from the directory that the environment variable KMETA_BIN names, from the wheel, or from PATH. They run while an
+iterator is read, and end with it, so no log is kept in memory.
 
 After everything readable, damage raises :class:`KmetaError`.
 """

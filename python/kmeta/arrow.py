@@ -4,6 +4,7 @@
 from __future__ import annotations
 
 import contextlib
+import mmap
 import os
 import subprocess
 import tempfile
@@ -56,7 +57,9 @@ class ArrowStream:
     def messages(self) -> List[str]:
         """What the command has said so far."""
         said = self._said.fileno()
-        return pipes.complaints(self._command, os.pread(said, os.fstat(said).st_size, 0))
+        # Reading would move the position at which the command writes, and Windows has no pread().
+        size = os.fstat(said).st_size
+        return pipes.complaints(self._command, mmap.mmap(said, size, access=mmap.ACCESS_READ)[:] if size else b'')
 
     def _close(self) -> int:
         assert self._process.stdout

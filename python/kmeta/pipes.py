@@ -30,7 +30,7 @@ def _brought() -> Optional[str]:
     for wheel in importlib.metadata.distributions(name='kmeta', path=[site]):
         for line in (wheel.read_text('RECORD') or '').splitlines():
             folder, name = os.path.split(line.split(',')[0])
-            if name == 'kmeta':
+            if name in ('kmeta', 'kmeta.exe'):
                 # pip install --target moves the commands after it has listed them.
                 moved = os.path.join(site, 'bin')
                 return moved if shutil.which(name, path=moved) else os.path.normpath(os.path.join(site, folder))

@@ -8,12 +8,13 @@
     changes.withColumn('day', F.to_date(F.timestamp_millis('timestamp'))).write.partitionBy('cluster', 'day').parquet(...)
     partitions = kmeta.spark.state(spark, 's3a://bucket/*/*/__cluster_metadata-0')
     partitions.where('leader = -1').groupBy('cluster', 'node', 'topic').count().show()
+    kmeta.spark.findings(spark, 's3a://bucket/*/*/__cluster_metadata-0').where("severity = 'error'").show()
 
 Executors read the files through Spark's own file systems, and decode them with the commands of kmeta: nothing is
 exported, and only the names of files pass through the driver. A path names metadata directories, with Hadoop's wildcards;
 a list of paths is possible too. The text that the wildcards match names a log: the last one gives its ``node``, those
 before it its ``cluster``; a single wildcard gives the cluster. For another order, ``names`` is a function that returns
-both for the path of a directory. ``file`` is the file or directory of a row.
+both for the path of a directory. ``file`` is the file or directory of a row. Each node has its own rows of a state.
 
 A damaged file does not make a job fail: its rows end at the damage, and :func:`findings` returns position and cause.
 A state is then that before the damage. :func:`cut_short` tells the driver which logs these were. Every other failure fails
