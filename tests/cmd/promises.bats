@@ -174,9 +174,9 @@ prototypes() {
 	done
 }
 
-@test "the program in the README compiles and runs" {
+@test "the first program in the manual compiles and runs" {
 	! is_sanitized || skip "the library needs the sanitizers' runtime"
-	sed -n '/^```c$/,/^```$/p' "$project/README.md" | sed '1d; $d' >example.c
+	sed -n '/^Count the topics/,/^\.Ed$/p' "$project/man/libkmeta.3" | sed '1,2d; $d; s/\\e/\\/' >example.c
 	cc -std=c17 -Wall -Wextra -Werror -I"$project/libkmeta" -o example example.c "$KMETA_BIN/libkmeta.so.0"
 	[ "$(LD_LIBRARY_PATH=$KMETA_BIN ./example "$node")" = "44 topics" ]
 }
