@@ -137,21 +137,22 @@ print  := scalar secret timestamp time_hint address needle topics color text_wor
           arrow_fields arrow
 state  := directory_ids javamap partitions pending image settings partition_record partial health record_loss kept_tags snapshot walk list checkpoint rules \
           rules_broker rules_quorum rules_topic replay expect query block ahead steps load rejoin document digest record_needs
-changes := diff partition_change difference changes targets history
+changes := diff partition_change difference changes targets history logs
 alter  := calls classes risks topics settings acls alter
 problems := since since_load local_voters causes problem brokers cures problems_partition problems_config problems_log problems_cluster problems
 whatif := departure without restarts
 timeline := freeze kept_states timeline_find timeline_state timeline_changes timeline
 events := events_cause events_json events_partition events_downtime events_rules events_stop events_run events
 node   := side_text properties identity quorum_state small_files segment_scan folder_scan folder_files offsets collected \
-          unpack folders disk overview replicas topic_names guard folder_verdict replicas_judge strays evidence failures hiding messages output
+          unpack folders disk overview replicas topic_names guard folder_verdict replicas_judge strays evidence failures hiding messages output \
+          config_text config
 stat   := stat_times stat
 check  := loss check_index check_file check_quorum check_side_files check_companions \
           left_behind compare_checkpoint known_nodes start_stops start_rules start_replay \
           check_partition value_rules check_meaning check_replay \
           check_disk check_broker check_directory start_settings check_start start_answer verdict \
-          config_text config_values config_rules config config_verdict check_config verify
-quorum := newest history nodes check_nodes voters loss partitions differences election remarks trouble members verify_all
+          config_values config_rules config_verdict check_config verify
+quorum := newest history check_nodes voters loss partitions differences election remarks trouble members verify_all
 merge  := pieces survey vote choose merge past_holes
 rewrite := rewriter older brokers entities earlier
 store  := place new_log compare tar

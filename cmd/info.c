@@ -3,6 +3,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "check/check_config.h"
 #include "common/static_voters.h"
 #include "info/info.h"
 #include "plan/variables.h"

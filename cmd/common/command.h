@@ -7,7 +7,7 @@
 
 #include "base/finding.h"
 #include "base/unknown.h"
-#include "check/config.h"
+#include "node/config.h"
 #include "option.h"
 #include "output.h"
 #include "progress.h"

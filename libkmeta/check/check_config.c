@@ -19,6 +19,62 @@ struct config_check {
 #define CONTRADICT(c, code, ...) \
 	findings_add(&(c)->findings, code, (c)->config->name, -1, -1, __VA_ARGS__)
 
+/* ---- which settings are for which disk ---- */
+
+static int32_t node_of_address(const char *address)
+{
+	struct kmeta_finding ignored; /* the checks report it */
+	struct kmeta_node node;
+
+	return kmeta_node_read(address, &node, &ignored) == KMETA_OK ? node.id : -1;
+}
+
+static bool find_uses(struct configs *configs, const char *const *addresses, size_t count)
+{
+	const int32_t first = node_of_address(addresses[0]);
+	bool takes_all = configs->count == 1 && !configs->at->is_operand;
+
+	for (size_t i = 1; takes_all && i < count; i++)
+		takes_all = node_of_address(addresses[i]) == first;
+	for (size_t i = 0; i < count; i++) {
+		const struct config *config =
+			takes_all ? configs->at
+				  : configs_of_node(configs, node_of_address(addresses[i]));
+
+		if (config && !configs_of_address(configs, addresses[i]) &&
+		    !configs_use(configs, (size_t)(config - configs->at), addresses[i]))
+			return false;
+	}
+	return true;
+}
+
+bool configs_apply(struct configs *configs, const char *const *addresses, size_t count,
+                   struct kmeta_verify_options *options)
+{
+	const unsigned both = 1u << KMETA_AS_BROKER | 1u << KMETA_AS_CONTROLLER;
+	unsigned roles = 0;
+	bool unstable = true;
+
+	if (!configs->at || !count)
+		return true;
+	if (!find_uses(configs, addresses, count))
+		return false;
+	for (size_t i = 0; i < count; i++) {
+		const struct config *config = configs_of_address(configs, addresses[i]);
+
+		roles |= config && config->roles ? config->roles : both;
+		unstable &= config && config->unstable;
+	}
+	if (!options->roles && roles != both)
+		options->roles = roles;
+	options->unstable |= unstable;
+	for (size_t i = 0; i < configs->count && !options->static_voters_count; i++) {
+		options->static_voters = (const int32_t *)(const void *)configs->at[i].voters.at;
+		options->static_voters_count = configs->at[i].voters.size / sizeof(int32_t);
+	}
+	return true;
+}
+
 /* ---- directories ---- */
 
 static void check_configured_id(struct config_check *c, const char *directory, int32_t id)

@@ -3,7 +3,7 @@
 #ifndef KMETA_CHECK_CONFIG_H
 #define KMETA_CHECK_CONFIG_H
 
-#include "check/config.h"
+#include "node/config.h"
 #include "check/verdict.h"
 #include "node/disk.h"
 
@@ -15,6 +15,13 @@ struct config_judge {
 	kmeta_report *report;
 	void *context;
 };
+
+/*
+ * Gives each other address the config with its node id, or the only config if all addresses are of
+ * one node. Then sets the voters, roles and features that "options" leaves open. False: out of memory.
+ */
+KMETA_CHECKED bool configs_apply(struct configs *configs, const char *const *addresses,
+                                 size_t count, struct kmeta_verify_options *options);
 
 /* Returns the host that the settings give a controller. Empty: it listens on all, or is unknown. */
 struct kmeta_bytes config_controller_host(const struct config *config);

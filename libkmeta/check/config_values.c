@@ -190,17 +190,6 @@ static bool is_bad_value(const struct server_setting *s, struct kmeta_bytes valu
 
 /* ---- all settings ---- */
 
-bool config_is_unchecked(const struct config_entry *entry)
-{
-	size_t items = 0;
-
-	if (!setting_find(RESOURCE_BROKER, bytes_of(entry->name)))
-		return false;
-	for (struct kmeta_bytes list = entry->value; list.size && items <= CONFIG_ITEMS; items++)
-		config_part(&list, ',');
-	return entry->is_template || items > CONFIG_ITEMS;
-}
-
 void config_check_values(const struct config_text *text, struct config_faults *faults)
 {
 	for (const struct server_setting *s = server_settings;

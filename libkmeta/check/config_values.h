@@ -6,11 +6,10 @@
 #include <stdio.h>
 
 #include "base/buffer.h"
-#include "check/config_text.h"
+#include "node/config_text.h"
 #include "record/releases.h"
 
-/* Longer lists are not checked, since their items are compared in pairs. */
-enum { CONFIG_ITEMS = 64, CONFIG_FAULTS = 32 };
+enum { CONFIG_FAULTS = 32 };
 
 #define CONFIG_RELEASES RELEASES_FROM(KAFKA_PRODUCTION)
 
@@ -40,9 +39,6 @@ bool config_faults_have(const struct config_faults *faults, const char *setting,
 bool config_has_gap(struct kmeta_bytes list, bool also_at_end, struct config_fault *fault);
 
 void config_check_values(const struct config_text *text, struct config_faults *faults);
-
-/* True if the value matters for the start, but is a template or too long to be checked. */
-bool config_is_unchecked(const struct config_entry *entry);
 
 /* Returns the setting that an unknown name is nearly. NULL: there is none, or it is known. */
 const char *config_meant(const char *name);

@@ -4,7 +4,7 @@
 #define KMETA_CHECK_CONFIG_VERDICT_H
 
 #include "base/findings.h"
-#include "check/config.h"
+#include "node/config.h"
 #include "record/releases.h"
 
 /* The releases that are assumed if no disk tells. */

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* kmeta/changes.h: compares two states, and finds the records that changed an entity. */
+/* kmeta/changes.h: compares two states or logs, and finds the records that changed an entity. */
 
 /* Before the guard, since that header includes this one at its end. */
 #include <kmeta/state.h>
@@ -243,6 +243,51 @@ KMETA_CHECKED enum kmeta_status kmeta_history(const char *path,
                                               const struct kmeta_history_options *options,
                                               struct kmeta_history_span *span,
                                               struct kmeta_finding *why);
+
+/* ---- Comparing logs ---- */
+
+/*
+ * The result of comparing two logs. The struct owns nothing. Do not copy or move it while you use
+ * its batches: their file names point into the struct.
+ */
+struct kmeta_logs {
+	/* The first and last offset of the batches that are the same in both logs, -1: none. */
+	int64_t first_common, last_common;
+
+	/* The epoch of the last batch in common, -1: none. */
+	int32_t last_epoch;
+
+	/* The logs have different batches after "last_common". False if one log is only shorter. */
+	bool differ;
+
+	/* The first batches that differ, if "differ" is set: file and header, without records. */
+	struct kmeta_batch first, second;
+
+	/* The files of "first" and "second", cut to fit. Empty unless "differ" is set. */
+	char first_file[512], second_file[512];
+
+	/* The offset after the last batch of each log. 0: no batch. */
+	int64_t first_end, second_end;
+};
+
+/*
+ * Compares two logs batch by batch, from the first offset that both have up to the first batch that
+ * differs or the end of the shorter log. Batches are the same if they have the same offsets, size,
+ * epoch and checksum; their records are not decoded. Where one log is damaged, the batches of the
+ * other are skipped too. "first" and "second" are addresses as for kmeta_source_open(). If a file
+ * has a checkpoint and the log after it, only the log is compared. "points" has two elements:
+ * compare each log up to its point. NULL: compare everything. "report" gets the damage of both
+ * logs, and may be NULL.
+ *
+ * OK: "logs" is set, even if the logs differ or have nothing in common. FAILED: a log cannot be
+ * read, one is a checkpoint alone (KMETA_BAD_ARGUMENT), "report" returned false, or memory ran out.
+ * why->file is then "first" or "second".
+ */
+KMETA_CHECKED enum kmeta_status kmeta_compare_logs(const char *first, const char *second,
+                                                   const struct kmeta_point *points,
+                                                   kmeta_report *report, void *context,
+                                                   struct kmeta_logs *logs,
+                                                   struct kmeta_finding *why);
 
 #ifdef __cplusplus
 }

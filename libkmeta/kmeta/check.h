@@ -39,51 +39,6 @@
 extern "C" {
 #endif
 
-/* ---- Comparing logs ---- */
-
-/*
- * The result of comparing two logs. The struct owns nothing. Do not copy or move it while you use
- * its batches: their file names point into the struct.
- */
-struct kmeta_logs {
-	/* The first and last offset of the batches that are the same in both logs, -1: none. */
-	int64_t first_common, last_common;
-
-	/* The epoch of the last batch in common, -1: none. */
-	int32_t last_epoch;
-
-	/* The logs have different batches after "last_common". False if one log is only shorter. */
-	bool differ;
-
-	/* The first batches that differ, if "differ" is set: file and header, without records. */
-	struct kmeta_batch first, second;
-
-	/* The files of "first" and "second", cut to fit. Empty unless "differ" is set. */
-	char first_file[512], second_file[512];
-
-	/* The offset after the last batch of each log. 0: no batch. */
-	int64_t first_end, second_end;
-};
-
-/*
- * Compares two logs batch by batch, from the first offset that both have up to the first batch that
- * differs or the end of the shorter log. Batches are the same if they have the same offsets, size,
- * epoch and checksum; their records are not decoded. Where one log is damaged, the batches of the
- * other are skipped too. "first" and "second" are addresses as for kmeta_source_open(). If a file
- * has a checkpoint and the log after it, only the log is compared. "points" has two elements:
- * compare each log up to its point. NULL: compare everything. "report" gets the damage of both
- * logs, and may be NULL.
- *
- * OK: "logs" is set, even if the logs differ or have nothing in common. FAILED: a log cannot be
- * read, one is a checkpoint alone (KMETA_BAD_ARGUMENT), "report" returned false, or memory ran out.
- * why->file is then "first" or "second".
- */
-KMETA_CHECKED enum kmeta_status kmeta_compare_logs(const char *first, const char *second,
-                                                   const struct kmeta_point *points,
-                                                   kmeta_report *report, void *context,
-                                                   struct kmeta_logs *logs,
-                                                   struct kmeta_finding *why);
-
 /* ---- Verifying ---- */
 
 /*
@@ -124,9 +79,6 @@ enum { KMETA_CHECKS(KMETA_CHECK_) KMETA_CHECK_ALL = (1 << KMETA_CHECK_COUNT) - 1
  * Returns the name of a class by its number from 0 on. NULL past the last. The string is constant.
  */
 KMETA_API const char *kmeta_check_name(size_t number);
-
-/* The roles of a server, as in process.roles. */
-enum kmeta_server_role { KMETA_AS_CONTROLLER, KMETA_AS_BROKER, KMETA_AS_COUNT };
 
 /* Whether the content of a directory lets a server of one role start. */
 struct kmeta_role_start {

@@ -11,6 +11,9 @@ extern "C" {
 
 /* ---- Nodes ---- */
 
+/* The roles of a server, as in process.roles. */
+enum kmeta_server_role { KMETA_AS_CONTROLLER, KMETA_AS_BROKER, KMETA_AS_COUNT };
+
 /*
  * The node that a log belongs to, from the small files in its directory. The struct owns nothing.
  */

@@ -3,7 +3,7 @@
 #ifndef KMETA_PLAN_VARIABLES_H
 #define KMETA_PLAN_VARIABLES_H
 
-#include "check/config.h"
+#include "node/config.h"
 #include "plan/plan.h"
 
 /* Call it once, for a complete plan. Steps for several nodes stay as they are. */

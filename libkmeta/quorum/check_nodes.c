@@ -15,7 +15,7 @@
 #include "node/identity.h"
 #include "node/small_files.h"
 #include "quorum/history.h"
-#include "quorum/nodes.h"
+#include "changes/logs.h"
 #include "state/image.h"
 
 enum { NAMED = 10 }; /* list so many entities, and count the others */
@@ -132,10 +132,10 @@ static bool is_known(const struct differences *known, const struct kmeta_logs *l
 	for (size_t i = 0; i < known->count; i++) {
 		const struct kmeta_batch *pair = known->at[i];
 
-		if ((nodes_same_batch(&pair[0], &logs->first) &&
-		     nodes_same_batch(&pair[1], &logs->second)) ||
-		    (nodes_same_batch(&pair[0], &logs->second) &&
-		     nodes_same_batch(&pair[1], &logs->first)))
+		if ((logs_same_batch(&pair[0], &logs->first) &&
+		     logs_same_batch(&pair[1], &logs->second)) ||
+		    (logs_same_batch(&pair[0], &logs->second) &&
+		     logs_same_batch(&pair[1], &logs->first)))
 			return true;
 	}
 	return false;

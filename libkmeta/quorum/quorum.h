@@ -7,7 +7,7 @@
 #define KMETA_QUORUM_QUORUM_H
 
 #include "base/buffer.h"
-#include "check/config.h"
+#include "node/config.h"
 #include "check/verdict.h"
 #include "node/replicas.h"
 #include "print/names.h"

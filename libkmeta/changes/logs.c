@@ -1,12 +1,12 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* nodes.c: compares two logs batch by batch. */
-#include "quorum/nodes.h"
+/* logs.c: compares two logs batch by batch. */
+#include "changes/logs.h"
 
 #include <stdio.h>
 #include <string.h>
 
 #include "base/finding.h"
-#include "kmeta/check.h"
+#include "kmeta/changes.h"
 #include "log/file.h"
 #include "record/batch.h"
 
@@ -50,7 +50,7 @@ static void skip_to(struct side *side, int64_t offset)
 		next_sound(side);
 }
 
-bool nodes_same_batch(const struct kmeta_batch *a, const struct kmeta_batch *b)
+bool logs_same_batch(const struct kmeta_batch *a, const struct kmeta_batch *b)
 {
 	return a->base_offset == b->base_offset && a->last_offset == b->last_offset &&
 	       a->size == b->size && a->epoch == b->epoch && a->crc == b->crc;
@@ -97,7 +97,7 @@ static void compare_sides(struct kmeta_logs *logs, struct side *a, struct side *
 		if ((!aligned || a->lost || b->lost) && !align(a, b))
 			break;
 		aligned = true;
-		if (!nodes_same_batch(&a->batch, &b->batch)) {
+		if (!logs_same_batch(&a->batch, &b->batch)) {
 			note_difference(logs, a, b);
 			break;
 		}

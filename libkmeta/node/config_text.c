@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* config_text.c: reads the settings of a server from a server.properties, or from variables. */
-#include "check/config_text.h"
+#include "node/config_text.h"
 
 #include <ctype.h>
 #include <stdlib.h>
@@ -11,6 +11,8 @@
 #include "base/port.h"
 #include "base/property.h"
 #include "node/side_text.h"
+#include "record/kind.h"
+#include "record/settings.h"
 
 struct kmeta_bytes config_part(struct kmeta_bytes *text, char end)
 {
@@ -247,6 +249,17 @@ struct kmeta_bytes config_value(const struct config_text *text, const char *name
 	const struct config_entry *entry = config_entry(text, name);
 
 	return entry && !entry->is_template ? entry->value : bytes_of("");
+}
+
+bool config_is_unchecked(const struct config_entry *entry)
+{
+	size_t items = 0;
+
+	if (!setting_find(RESOURCE_BROKER, bytes_of(entry->name)))
+		return false;
+	for (struct kmeta_bytes list = entry->value; list.size && items <= CONFIG_ITEMS; items++)
+		config_part(&list, ',');
+	return entry->is_template || items > CONFIG_ITEMS;
 }
 
 void config_text_release(struct config_text *text)

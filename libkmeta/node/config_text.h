@@ -1,9 +1,12 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* config_text.h: the settings of a server by name, from a server.properties or from variables. */
-#ifndef KMETA_CHECK_CONFIG_TEXT_H
-#define KMETA_CHECK_CONFIG_TEXT_H
+#ifndef KMETA_NODE_CONFIG_TEXT_H
+#define KMETA_NODE_CONFIG_TEXT_H
 
 #include "kmeta/base.h"
+
+/* Longer lists are not checked, since their items are compared in pairs. */
+enum { CONFIG_ITEMS = 64 };
 
 enum config_form {
 	CONFIG_NONE,
@@ -43,6 +46,9 @@ struct kmeta_bytes config_part(struct kmeta_bytes *text, char end);
 
 /* Compares without regard to case. */
 bool config_is_word(struct kmeta_bytes a, struct kmeta_bytes b);
+
+/* True if the value matters for the start, but is a template or too long to be checked. */
+bool config_is_unchecked(const struct config_entry *entry);
 
 void config_text_release(struct config_text *text);
 

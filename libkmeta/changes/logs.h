@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* nodes.h: compares batches. */
-#ifndef KMETA_QUORUM_NODES_H
-#define KMETA_QUORUM_NODES_H
+/* logs.h: compares batches. */
+#ifndef KMETA_CHANGES_LOGS_H
+#define KMETA_CHANGES_LOGS_H
 
 #include "kmeta/log.h"
 
@@ -9,6 +9,6 @@
  * True if offsets, size, epoch and checksum of two batches are the same. The checksum covers
  * everything else.
  */
-bool nodes_same_batch(const struct kmeta_batch *a, const struct kmeta_batch *b);
+bool logs_same_batch(const struct kmeta_batch *a, const struct kmeta_batch *b);
 
 #endif

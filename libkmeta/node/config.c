@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* config.c: reads the settings of servers, and finds the disks that each is for. */
-#include "check/config.h"
+/* config.c: reads the settings of servers, and notes the disks that each is for. */
+#include "node/config.h"
 
 #include <stdlib.h>
 
@@ -8,8 +8,6 @@
 #include "base/finding.h"
 #include "base/path.h"
 #include "base/property.h"
-#include "check/config_values.h"
-#include "kmeta/node.h"
 #include "log/logdir.h"
 #include "node/output.h"
 #include "node/side_text.h"
@@ -297,60 +295,6 @@ const struct config *configs_of_node(const struct configs *configs, int32_t node
 		if (configs->at[i].node == node)
 			return &configs->at[i];
 	return NULL;
-}
-
-static int32_t node_of_address(const char *address)
-{
-	struct kmeta_finding ignored; /* the checks report it */
-	struct kmeta_node node;
-
-	return kmeta_node_read(address, &node, &ignored) == KMETA_OK ? node.id : -1;
-}
-
-static bool find_uses(struct configs *configs, const char *const *addresses, size_t count)
-{
-	const int32_t first = node_of_address(addresses[0]);
-	bool takes_all = configs->count == 1 && !configs->at->is_operand;
-
-	for (size_t i = 1; takes_all && i < count; i++)
-		takes_all = node_of_address(addresses[i]) == first;
-	for (size_t i = 0; i < count; i++) {
-		const struct config *config =
-			takes_all ? configs->at
-				  : configs_of_node(configs, node_of_address(addresses[i]));
-
-		if (config && !configs_of_address(configs, addresses[i]) &&
-		    !configs_use(configs, (size_t)(config - configs->at), addresses[i]))
-			return false;
-	}
-	return true;
-}
-
-bool configs_apply(struct configs *configs, const char *const *addresses, size_t count,
-                   struct kmeta_verify_options *options)
-{
-	const unsigned both = 1u << KMETA_AS_BROKER | 1u << KMETA_AS_CONTROLLER;
-	unsigned roles = 0;
-	bool unstable = true;
-
-	if (!configs->at || !count)
-		return true;
-	if (!find_uses(configs, addresses, count))
-		return false;
-	for (size_t i = 0; i < count; i++) {
-		const struct config *config = configs_of_address(configs, addresses[i]);
-
-		roles |= config && config->roles ? config->roles : both;
-		unstable &= config && config->unstable;
-	}
-	if (!options->roles && roles != both)
-		options->roles = roles;
-	options->unstable |= unstable;
-	for (size_t i = 0; i < configs->count && !options->static_voters_count; i++) {
-		options->static_voters = (const int32_t *)(const void *)configs->at[i].voters.at;
-		options->static_voters_count = configs->at[i].voters.size / sizeof(int32_t);
-	}
-	return true;
 }
 
 size_t configs_count_directories(const struct configs *configs, int32_t node)

@@ -1,10 +1,10 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* config.h: what the settings of nodes say, and which disks they are for. */
-#ifndef KMETA_CHECK_SERVER_CONFIG_H
-#define KMETA_CHECK_SERVER_CONFIG_H
+#ifndef KMETA_NODE_CONFIG_H
+#define KMETA_NODE_CONFIG_H
 
-#include "check/config_text.h"
-#include "kmeta/check.h"
+#include "node/config_text.h"
+#include "kmeta/node.h"
 #include "log/stream.h"
 
 /* A value with ${...} is for a config provider to fill in, so it counts as unknown. */
@@ -58,13 +58,6 @@ const char *config_next_directory(const struct config *config, const char *previ
 
 /* Notes that an address is a disk of a config. False: out of memory. */
 KMETA_CHECKED bool configs_use(struct configs *configs, size_t config, const char *address);
-
-/*
- * Gives each other address the config with its node id, or the only config if all addresses are of
- * one node. Then sets the voters, roles and features that "options" leaves open. False: out of memory.
- */
-KMETA_CHECKED bool configs_apply(struct configs *configs, const char *const *addresses,
-                                 size_t count, struct kmeta_verify_options *options);
 
 /* NULL: there is none. */
 const struct config *configs_of_address(const struct configs *configs, const char *address);
