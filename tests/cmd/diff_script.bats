@@ -59,6 +59,7 @@ lists() {
 		t/retention.bytes=9|t/retention.bytes=10|0
 		t/retention.bytes=-1|t/retention.bytes=10|1
 		t/retention.ms=1000||0
+		t/retention.ms=-1||1
 		t/retention.ms=604800001||1
 		t/retention.ms=9 /log.retention.ms=9 1/log.retention.ms=1|/log.retention.ms=9 1/log.retention.ms=1|1
 		t/cleanup.policy=compact||1
@@ -209,6 +210,9 @@ lists() {
 	run_script 0 MAY_DELETE=yes
 	[ "$(jq -r '.brokers[""][]' cluster.json)" = '[a]\é' ]
 	[[ $output$stderr$(cat calls) != *"[a]"* ]]
+	between "" /ssl.key.password=plain --show-secrets
+	run_script 0 MAY_DELETE=yes
+	[[ $(jq -r '.brokers[""][]' cluster.json) == plain && $(cat calls) != *plain* ]]
 	between /ssl.key.password=old-one ""
 	[[ $output != *old-one* ]]
 }

@@ -3,7 +3,9 @@
 """guard_rules.py RULE: the smallest disks on which one rule keeps records, and what kmeta must make of them.
 
 It works in the current directory."""
+import fcntl
 import json
+import re
 import shutil
 import struct
 import subprocess
@@ -40,6 +42,12 @@ def node(number, log=None, name=None):
     return home
 
 
+def vote(home, epoch, leader):
+    made.write_metadata(home, 'quorum-state', json.dumps({
+        'clusterId': '', 'leaderId': leader, 'leaderEpoch': epoch, 'votedId': -1, 'appliedOffset': 0,
+        'currentVoters': [{'voterId': number} for number in (1, 2, 3)], 'data_version': 0}).encode())
+
+
 def backup(records):
     made.write_metadata(Path('backup'), SEGMENT, b''.join(log_of(records)))
     return 'backup'
@@ -55,6 +63,14 @@ def kmeta(*arguments):
     done = subprocess.run(['kmeta', *map(str, arguments)], text=True, capture_output=True, check=False)
     print(done.stdout, done.stderr)
     return done.stdout + done.stderr
+
+
+def status_of(*arguments):
+    return subprocess.run(['kmeta', *map(str, arguments)], check=False).returncode
+
+
+def summary_of(*disks):
+    return json.loads(kmeta('-o', 'json', *disks).strip().splitlines()[-1])['summary']
 
 
 def recovered(*arguments):
@@ -256,7 +272,7 @@ def the_isr_and_both_elrs_may_lead():
 
 def no_order_is_given_beside_an_objection():
     disks = node(1, log_of(state(), [1])), node(11), acknowledging(node(12), [5])
-    summary = json.loads(kmeta('-o', 'json', *disks).strip().splitlines()[-1])['summary']
+    summary = summary_of(*disks)
     assert 'startFirst' not in summary
     assert [step['command'] and step['command'].split()[:2] for step in summary['steps']] == [
         ['kmeta', 'snapshot'], ['sh', 'new.sh'], None]
@@ -355,6 +371,99 @@ def a_clone_gets_no_other_nodes_id():
     made.write_node(Path('clone'), 13, UUID)
     said = kmeta(node(1, log_of(records, [1])), 'clone')
     assert 'disk of node 11, or a copy' in said and 'node.id=11' not in said
+
+
+def a_running_broker_is_a_witness_only_against_a_stopped_one():
+    disks = node(1, log_of(state(), [1])), acknowledging(node(11), [5]), acknowledging(node(12), [5, 5])
+    with (disks[1] / '.lock').open('w') as behind, (disks[2] / '.lock').open('w') as ahead:
+        fcntl.lockf(ahead, fcntl.LOCK_EX)
+        assert 'do not start node 11' in first_line(*disks)
+        fcntl.lockf(behind, fcntl.LOCK_EX)
+        assert 'do not start' not in kmeta(*disks)
+
+
+def of_two_log_directories_the_shorter_folder_may_stay():
+    disks = node(1, log_of(state(), [1])), acknowledging(node(11), [5, 5]), acknowledging(node(11, name='second'), [5])
+    assert 'nothing was written' in kmeta('snapshot', '-n', '--voters=1', *disks, acknowledging(node(12), [5, 5]))
+
+
+def without_a_state_no_order_is_given_beside_partitions():
+    disks = [acknowledging(node(number), [5]) for number in (1, 2, 3)]
+    assert 'do not start nodes 1, 2 and 3' in first_line('--static-voters=1,2,3', *disks)
+    assert 'startFirst' not in summary_of('--static-voters=1,2,3', *disks)
+
+
+def a_broker_that_may_lead_and_is_not_given_is_named():
+    disks = node(1, log_of(state(), [1])), acknowledging(node(12), [5])
+    assert re.search('not checked.* broker 11', kmeta(*disks))
+    assert 'broker 11' not in kmeta(*disks, acknowledging(node(11), [5]))
+
+
+def a_voter_that_has_forgotten_its_lead_starts_last():
+    disks = [node(number, log_of(state())) for number in (1, 2, 3)]
+    for disk in disks:
+        vote(disk, 2, 1)
+    assert not first_line(*disks).startswith('at risk')
+    vote(disks[0], 1, 1)
+    assert first_line(*disks).startswith('at risk') and summary_of(*disks)['startFirst'] == [2, 3]
+
+
+def a_forced_loss_has_status_1():
+    records = [*state()[:-1], made.broker(13, False), made.partition(UUID, 0, [11, 12, 13], [11, 12], 5)]
+    disks = node(1, log_of(records, [1])), acknowledging(node(11), [5]), acknowledging(node(13), [5, 5])
+    assert status_of('snapshot', '-n', '--voters=1', '--force', *disks) == 1
+    assert status_of('snapshot', '-n', '--voters=1', '--force', *disks, acknowledging(node(12), [5, 5])) == 0
+
+
+# ---- the hold ----
+
+def settings_after(*arguments):
+    recovered(*arguments)
+    return json.loads(kmeta('image', '-o', 'json', 'new'))['configs'].get('topic', {})
+
+
+def going_back_holds_a_topic_that_a_single_broker_kept_longer():
+    earlier = [*state(), made.config(4, '', 'log.retention.ms', '9')]
+    shorter = made.config(4, '', 'log.retention.ms', '5')
+    brokers = acknowledging(node(11), [5]), acknowledging(node(12), [5])
+    for name, more in ('plain', []), ('single', [made.config(4, '11', 'log.retention.ms', '99')]):
+        voter = node(1, log_of([*earlier, shorter, *more], [1]), name)
+        assert ('orders' in settings_after(f'{voter}@{len(earlier) + 1}', *brokers)) == bool(more)
+
+
+def the_offsets_of_consumers_get_no_unclean_leader():
+    records = [*state(), made.topic('__consumer_offsets', OTHER), made.partition(OTHER, 0, [11, 12], [11, 12], 5),
+               made.config(4, '', 'unclean.leader.election.enable', 'true')]
+    held = settings_after(backup(records), acknowledging(node(11), [5]))
+    assert held['__consumer_offsets'] == {'unclean.leader.election.enable': 'false'}
+
+
+# ---- the script of kmeta-diff ----
+
+def script(before, after, *options):
+    """Returns the lines that are no comment, and not the same in every script."""
+    for name, records in ('from.log', before), ('to.log', after):
+        Path(name).write_bytes(b''.join(log_of(records)))
+    return re.sub(r'(?m)^\s*#.*', '', kmeta('diff', '-q', '-o', 'sh', *options, 'from.log', 'to.log').split('print_judge')[0])
+
+
+def a_dot_in_the_name_of_a_topic_is_no_pattern():
+    before = [*state(), made.topic('a.b', OTHER), made.partition(OTHER, 0, [11], [11], 0)]
+    pattern = re.search("--topic='?([^ ']*)", script(before, [*before, made.partition(OTHER, 1, [11], [11], 0)]))[1]
+    assert re.fullmatch(pattern, 'a.b') and not re.fullmatch(pattern, 'a-b')
+
+
+def a_new_topic_does_not_get_the_settings_of_a_namesake():
+    deleted = [*state()[:-2], made.topic('orders', OTHER), made.partition(OTHER, 0, [11, 12], [11, 12], 5),
+               made.config(2, 'orders', 'retention.ms', '5')]
+    assert 'retention.ms' not in script(state(), deleted)
+    assert 'retention.ms' in script(state(), deleted, '--by-name')
+
+
+def an_acl_whose_name_the_tool_would_trim_is_left():
+    for name in 'orders', ' orders':
+        said = script(state(), [*state(), made.acl(OTHER, 2, name, 3, 'User:a', '*', 3, 3)])
+        assert ('run kafka-acls' in said) == (name == 'orders')
 
 
 globals()[sys.argv[1].replace(' ', '_')]()

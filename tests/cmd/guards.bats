@@ -142,3 +142,47 @@ holds() {
 @test "a corrupt replica of a stopped broker yields to a sound one" {
 	holds
 }
+
+@test "a running broker is a witness only against a stopped one" {
+	holds
+}
+
+@test "of two log directories the shorter folder may stay" {
+	holds
+}
+
+@test "without a state no order is given beside partitions" {
+	holds
+}
+
+@test "a broker that may lead and is not given is named" {
+	holds
+}
+
+@test "a voter that has forgotten its lead starts last" {
+	holds
+}
+
+@test "a forced loss has status 1" {
+	holds
+}
+
+@test "going back holds a topic that a single broker kept longer" {
+	holds
+}
+
+@test "the offsets of consumers get no unclean leader" {
+	holds
+}
+
+@test "a dot in the name of a topic is no pattern" {
+	holds
+}
+
+@test "a new topic does not get the settings of a namesake" {
+	holds
+}
+
+@test "an acl whose name the tool would trim is left" {
+	holds
+}

@@ -138,6 +138,11 @@ as_layout() {
 	[[ $output != *$'\033'* && $output == *"kmeta '/a'"*"' \$(c)'" ]]
 }
 
+@test "a secret stays hidden if only the end of a long line shows that it is one" {
+	run -1 kmeta - <<<"FATAL kafka: IllegalArgumentException: bad flag 'hunter2' $(printf 'x%.0s' {1..700}) in JAAS config"
+	[[ $output == *"[hidden]"* && $output != *hunter2* ]]
+}
+
 @test "a long output, and a long line, take little memory" {
 	boot lost+found >end
 	is_sanitized || ulimit -v 200000

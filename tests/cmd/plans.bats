@@ -75,6 +75,36 @@ sys.exit(subprocess.call(["sh", "plan.sh"]))'
 	[[ $output == *"has changed since the plan was made"* ]]
 }
 
+@test "a script refuses partitions that have got records since the plan" {
+	touch broker-11/{early,late}-{0,1}/00000000000000000000.log
+	make_script
+	echo more >>broker-11/early-0/00000000000000000000.log
+	in_use >before
+	run -2 sh plan.sh
+	[[ $output == *"has changed since the plan was made"* ]]
+	in_use | diff before -
+}
+
+@test "a script refuses a new file with the right size and other content" {
+	local file
+	make_script
+	file=$(echo new/__cluster_metadata-0/*.checkpoint)
+	printf x | dd of="$file" bs=1 seek=100 conv=notrunc status=none
+	in_use >before
+	run -2 sh plan.sh
+	in_use | diff before -
+}
+
+@test "undo refuses after Kafka has written only to partitions" {
+	make_script
+	sh plan.sh </dev/null
+	echo more >>broker-11/early-0/00000000000000000000.log
+	in_use >before
+	run -2 sh plan.sh undo
+	[[ $output == *"undo would lose that"* ]]
+	in_use | diff before -
+}
+
 @test "the steps of snapshot and salvage are JSON too" {
 	kmeta-snapshot -n -o json --voters=1 controller-1 broker-11 | jq -e '.summary.steps | any(.inScript)'
 	kmeta-salvage -n -o json broker-11 | jq -se 'last.summary.steps | any(.inScript)'

@@ -424,6 +424,17 @@ Test(record_loss, the_mark_of_kafka_counts_also_for_a_replica_of_the_elr)
 
 /* ---- directories ---- */
 
+Test(record_loss, an_emptied_broker_loses_what_only_it_was_eligible_to_lead)
+{
+	for (unsigned others = 0; others <= B; others += B) {
+		struct cluster c = begin((struct shape){ A | B, .elr = A | others });
+
+		write_registration(&c, A, true);
+		cr_expect_eq(ask(&c).since >= 0, !others);
+		kmeta_image_free(c.image);
+	}
+}
+
 Test(record_loss, a_broker_is_emptied_if_it_has_none_of_its_directories)
 {
 	enum { UNASSIGNED = 1 };
