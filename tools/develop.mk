@@ -97,9 +97,10 @@ coverage:  ## run the tests with counters, and print how much of the library the
 MUTANTS ?= 20
 SEED    ?= 1
 
-mutate:  ## change MUTANTS (20) operators in ROOMS (those that judge disks) by SEED (1), list those that no test notices
+# ROOMS must not reach the make that builds the mutants.
+mutate:  ## change MUTANTS (20) operators in ROOMS (those that advise) by SEED (1), list those that no test notices
 	@tools/setup check
-	@tools/mutate --count=$(MUTANTS) --seed=$(SEED) $(ROOMS)
+	@MAKEFLAGS= tools/mutate --count=$(MUTANTS) --seed=$(SEED) $(if $(filter file,$(origin ROOMS)),,$(ROOMS))
 
 fuzz:  ## search with libFuzzer, each target for FUZZ_SECONDS (60)
 	@test -n "$(FUZZERS)" || { echo "there is no tests/fuzz/fuzz_*.c" >&2; exit 1; }
