@@ -415,6 +415,44 @@ def a_forced_loss_has_status_1():
     assert status_of('snapshot', '-n', '--voters=1', '--force', *disks, acknowledging(node(12), [5, 5])) == 0
 
 
+def a_stray_does_not_take_the_name_of_a_topic_on_an_unseen_disk():
+    old = backup([*state()[:-1], made.partition(UUID, 0, [12], [12], 5)])
+    away = replica(node(11), [0, 0], f'orders-0.{"a" * 32}-stray', OTHER)
+    assert recovered(old, away)['orders']['topicId'] == made.text_of(UUID)
+    assert recovered(old, away, node(12))['orders']['topicId'] == made.text_of(OTHER)
+
+
+def a_doubt_about_remote_segments_has_status_1():
+    disks = backup(state()), acknowledging(node(11), [5, 5]), acknowledging(node(12), [5, 5])
+    for disk in disks[1:]:
+        (disk / 'orders-0' / SEGMENT).unlink()
+        (disk / f'orders-0/{1:020}.log').write_bytes(made.message(1, 5, -1))
+        made.write_offsets(disk / 'log-start-offset-checkpoint', {('orders', 0): 0})
+    assert status_of('snapshot', '-n', '--voters=1', *disks) == 1
+    assert status_of('snapshot', '-n', '--voters=1', '--not-tiered=orders', *disks) == 0
+
+
+def the_records_of_a_backup_are_committed():
+    log = log_of([*state(), made.NO_OP])
+    copy = Path(backup([*state(), made.NO_OP]))
+    (copy / 'fetch.json').write_text(json.dumps({'version': 1, 'clusterId': made.CLUSTER}))
+    assert 'with committed records' in kmeta(copy, *(node(number, log[:-1]) for number in (1, 2, 3)))
+
+
+def a_record_that_only_a_broker_has_may_be_committed():
+    log = log_of([*state(), made.NO_OP])
+    said = kmeta(node(11, log), *(node(number, log[:-1]) for number in (1, 2, 3)))
+    assert said.startswith('at risk') and 'which a majority may have had' in said
+
+
+def settings_that_drop_a_voter_are_a_risk():
+    disks = [node(number, log_of(state())) for number in (1, 2, 3)]
+    for disk in disks:
+        vote(disk, 1, 1)
+    assert not first_line('--static-voters=1,2,3', *disks).startswith('at risk')
+    assert 'other voters than the disks' in first_line('--static-voters=1,2', *disks)
+
+
 # ---- the hold ----
 
 def settings_after(*arguments):

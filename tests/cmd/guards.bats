@@ -186,3 +186,23 @@ holds() {
 @test "an acl whose name the tool would trim is left" {
 	holds
 }
+
+@test "a stray does not take the name of a topic on an unseen disk" {
+	holds
+}
+
+@test "a doubt about remote segments has status 1" {
+	holds
+}
+
+@test "the records of a backup are committed" {
+	holds
+}
+
+@test "a record that only a broker has may be committed" {
+	holds
+}
+
+@test "settings that drop a voter are a risk" {
+	holds
+}

@@ -187,6 +187,12 @@ codes() {
 	[[ $output == *"is 'a?[2J'"* ]]
 }
 
+@test "a number that is too large for its type is refused" {
+	run -0 kmeta - < <(changed single socket.request.max.bytes=2147483647)
+	run -1 kmeta - < <(changed single socket.request.max.bytes=2147483648)
+	[[ $output == *"write a number up to 2147483647"* ]]
+}
+
 @test "what only some releases refuse narrows those that start" {
 	local disk=$TESTDATA/departures/kraft-3.9
 	configure server.properties process.roles=controller 'node.id=${ID}' 'listeners=${LISTENERS}' log.segment.bytes=1000
