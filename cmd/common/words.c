@@ -5,6 +5,8 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "record/kind.h"
+
 static struct option_word word_of(const char *text, size_t size, const char *about)
 {
 	struct option_word word = { .about = about };
@@ -45,21 +47,13 @@ struct option_word words_releases(size_t number)
 	return words_word(NULL, NULL);
 }
 
-size_t words_type_size(const char *name)
-{
-	static const char suffix[] = "_RECORD";
-	const size_t size = strlen(name), cut = sizeof(suffix) - 1;
-
-	return size > cut && !strcmp(name + size - cut, suffix) ? size - cut : size;
-}
-
 struct option_word words_types(size_t number)
 {
 	for (int32_t i = 0; i < 2 * kmeta_types_end(); i++) {
 		const char *name = kmeta_type_name(i >= kmeta_types_end(), i % kmeta_types_end());
 
 		if (name && !number--)
-			return word_of(name, words_type_size(name), NULL);
+			return word_of(name, kind_type_size(name), NULL);
 	}
 	return words_word(NULL, NULL);
 }

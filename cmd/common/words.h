@@ -24,9 +24,6 @@ option_words words_whens;    /* enum when */
 /* "text" NULL: the empty word that ends a list. */
 struct option_word words_word(const char *text, const char *about);
 
-/* Returns the length of a type's name without a final "_RECORD". */
-size_t words_type_size(const char *name);
-
 /* Finds a word in other forms than in the list. Returns its number there, or -1. */
 typedef int option_find(const char *word, size_t size);
 

@@ -80,12 +80,6 @@ static bool is_default_setting(const struct diff *d, const struct kmeta_fields *
 	return false;
 }
 
-static bool begins_with(struct kmeta_bytes name, struct kmeta_bytes start)
-{
-	return name.size >= start.size &&
-	       (!start.size || !memcmp(name.data, start.data, start.size));
-}
-
 /* Returns the name of the first topic that is not before this name. Empty: there is none. */
 static struct kmeta_bytes first_topic_from(const struct lister *l, struct kmeta_bytes name)
 {
@@ -113,15 +107,16 @@ static bool misses_copy(struct lister *l, struct kmeta_bytes name, bool is_prefi
 	l->text.failed |= l->pattern.failed;
 	copy = kmeta_buffer_bytes(&l->pattern);
 	found = first_topic_from(l, copy);
-	return begins_with(found, copy) &&
-	       (is_prefixed ? !begins_with(found, name) : found.size == copy.size);
+	return bytes_begin_with(found, copy) &&
+	       (is_prefixed ? !bytes_begin_with(found, name) : found.size == copy.size);
 }
 
 /* Takes the prefix off. A name without it becomes "(local)NAME" if there is such a copy. */
 static void put_common_name(struct lister *l, struct kmeta_bytes name, bool is_prefixed)
 {
 	const struct kmeta_bytes prefix = bytes_of(l->d->prefix ? l->d->prefix : "");
-	const size_t cut = name.size > prefix.size && begins_with(name, prefix) ? prefix.size : 0;
+	const size_t cut =
+		name.size > prefix.size && bytes_begin_with(name, prefix) ? prefix.size : 0;
 
 	if (prefix.size && !cut && misses_copy(l, name, is_prefixed))
 		buffer_text(&l->text, "(local)");

@@ -1,7 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* logs.c: kmeta-diff --log: finds where two logs begin to differ. */
 #include <stdlib.h>
-#include <string.h>
 
 #include "diff.h"
 

@@ -5,6 +5,7 @@
 #include <string.h>
 #include <sys/stat.h>
 
+#include "base/path.h"
 #include "diff.h"
 
 /* True if the other state has a topic of the same name with another id. */
@@ -130,10 +131,8 @@ static enum kmeta_status load_one_by_one(struct diff *d, const struct diff_side 
 
 static bool is_one_log(const struct diff *d, const struct diff_side sides[2])
 {
-	struct stat st;
-
 	return !d->load.from_log && !strcmp(sides[0].path, sides[1].path) &&
-	       stat(sides[0].path, &st) == 0 && S_ISDIR(st.st_mode);
+	       path_is_directory(sides[0].path);
 }
 
 /* Also keeps the id of the first. */

@@ -6,6 +6,8 @@
 #include <string.h>
 #include <sys/stat.h>
 
+#include "base/path.h"
+
 /* False: out of memory. */
 static bool learn_batch(const struct names *n, const struct kmeta_batch *batch,
                         struct kmeta_fields *fields)
@@ -52,18 +54,11 @@ static void learn_from(const struct names *n, const char *address, bool regular,
 	kmeta_source_close(source);
 }
 
-static bool is_directory_address(const char *address)
-{
-	struct stat st;
-
-	return stat(address, &st) == 0 && S_ISDIR(st.st_mode);
-}
-
 /* Returns the first offset of an address, or "otherwise" if it cannot be read a second time. */
 static int64_t begin_of_address(const char *file, int64_t otherwise)
 {
 	const struct kmeta_source_options options = { .size = sizeof(options),
-		                                      .regular = !is_directory_address(file) };
+		                                      .regular = !path_is_directory(file) };
 	struct kmeta_source *source = NULL;
 	struct kmeta_batch batch;
 	struct kmeta_finding ignored; /* without the file, some names stay unknown */
@@ -82,7 +77,7 @@ static char *directory_of(const char *address)
 {
 	const char *slash = strrchr(address, '/');
 
-	if (is_directory_address(address))
+	if (path_is_directory(address))
 		return strdup(address);
 	return slash ? strndup(address, (size_t)(slash - address) + 1) : strdup(".");
 }
@@ -122,8 +117,8 @@ void names_learn(const struct names *names, const char *address, int64_t first_o
 	int64_t begin = INT64_MIN;
 	char *checkpoint = NULL, *directory = directory_of(address);
 	/* The file may be a copy outside of its directory, so read its own records from the file. */
-	const int64_t own = is_directory_address(address) ? first_offset
-	                                                  : begin_of_address(address, first_offset);
+	const int64_t own =
+		path_is_directory(address) ? first_offset : begin_of_address(address, first_offset);
 
 	if (directory && kmeta_newest_checkpoint(directory, first_offset, &checkpoint, &begin,
 	                                         &ignored) == KMETA_OK)

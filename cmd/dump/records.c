@@ -196,12 +196,8 @@ static bool dump_forwards(struct dump *d, struct printed_batch *printed)
 
 static bool keep_cursor(struct dump *d, size_t count, struct kmeta_cursor cursor)
 {
-	struct kmeta_cursor *at =
-		array_room(d->cursors, &d->cursors_capacity, count + 1, sizeof(*at));
-
-	if (!at)
+	if (!ARRAY_RESERVE(d->cursors, d->cursors_capacity, count + 1))
 		return false;
-	d->cursors = at;
 	d->cursors[count] = cursor;
 	return true;
 }

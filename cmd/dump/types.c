@@ -5,6 +5,7 @@
 
 #include "base/typed.h"
 #include "dump.h"
+#include "record/kind.h"
 
 enum { LISTED_NAME = 64 };
 
@@ -19,7 +20,7 @@ static void list_type(struct dump *d, bool control, int32_t type)
 		kmeta_buffer_format(out, " - ");
 	else
 		kmeta_buffer_format(out, "%2d ", type);
-	kmeta_buffer_format(out, " %-28.*s  %s\n", (int)words_type_size(name), name,
+	kmeta_buffer_format(out, " %-28.*s  %s\n", (int)kind_type_size(name), name,
 	                    about ? about : "");
 }
 

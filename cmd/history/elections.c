@@ -1,14 +1,13 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* elections.c: finds changes of a partition that are elections of a leader, and unclean ones. */
 #include "history.h"
+#include "record/decode.h"
 #include "state/partition_record.h"
 #include "state/record_loss.h"
 
 static int64_t leader_of(const struct kmeta_entity *entity)
 {
-	const struct kmeta_field *field = kmeta_fields_find(entity->fields, "leader");
-
-	return field ? field->value.integer : NO_LEADER;
+	return fields_integer(entity->fields, "leader", NO_LEADER);
 }
 
 bool history_is_election(const struct kmeta_change *change)

@@ -4,6 +4,7 @@
 
 #include "../common/absent.h"
 #include "history.h"
+#include "record/kind.h"
 
 bool history_is_since(const struct history *h, const struct kmeta_record *record)
 {
@@ -54,7 +55,7 @@ static void make_text_head(struct kmeta_buffer *out, const struct kmeta_event *e
 {
 	static const char blanks[] = "                            ";
 	const char *type = event->by ? event->by : "(there at the start)";
-	const size_t size = words_type_size(type), width = sizeof(blanks) - 1;
+	const size_t size = kind_type_size(type), width = sizeof(blanks) - 1;
 
 	kmeta_buffer_add(out, type, size);
 	kmeta_buffer_add(out, blanks, size + 2 < width ? width - size : 2);

@@ -5,6 +5,7 @@
 #include <sys/stat.h>
 
 #include "../common/cause.h"
+#include "base/path.h"
 #include "image.h"
 
 /* How many problems of one kind to print without --limit. */
@@ -243,11 +244,10 @@ static bool is_directory(const char *address)
 {
 	struct kmeta_point point;
 	struct kmeta_finding ignored; /* the state was loaded from it */
-	struct stat st;
 	char *path = NULL;
 	const bool is =
 		kmeta_address_parse(address, common_now(), &path, &point, &ignored) == KMETA_OK &&
-		stat(path, &st) == 0 && S_ISDIR(st.st_mode);
+		path_is_directory(path);
 
 	free(path);
 	return is;

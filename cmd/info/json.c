@@ -1,7 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* json.c: prints the overview as JSON: one line for each directory, and one for all of them. */
 #include <stdio.h>
-#include <string.h>
 
 #include "../common/cause.h"
 #include "info.h"

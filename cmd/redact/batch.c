@@ -1,6 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* batch.c: replaces everything in a batch that must not be shown. */
-#include <string.h>
 
 #include "redact.h"
 

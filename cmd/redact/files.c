@@ -2,7 +2,6 @@
 /* files.c: copies the files of a directory, and replaces or leaves out everything secret. */
 #include "store/new_log.h"
 
-#include <errno.h>
 #include <fcntl.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -10,6 +9,7 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
+#include "base/path.h"
 #include "base/port.h"
 #include "redact.h"
 
@@ -365,13 +365,12 @@ static enum kmeta_status copy_properties(struct redact *r, struct kmeta_finding 
 static char *metadata_path(const char *path)
 {
 	static const char *const names[] = { "__cluster_metadata-0", "@metadata-0" };
-	struct stat st;
 	char *inside;
 
 	for (size_t i = 0; i < sizeof(names) / sizeof(names[0]); i++) {
 		if (asprintf(&inside, "%s/%s", path, names[i]) < 0)
 			return NULL;
-		if (stat(inside, &st) == 0 && S_ISDIR(st.st_mode))
+		if (path_is_directory(inside))
 			return inside;
 		free(inside);
 	}

@@ -1,7 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* report.c: prints what was replaced and what cannot be hidden, and writes the map of names. */
 #include <errno.h>
-#include <string.h>
 
 #include "redact.h"
 

@@ -2,9 +2,9 @@
 /*
  * rules.c: a table of what each field of each record contains. Fields without a row are replaced.
  */
-#include <stdlib.h>
 #include <string.h>
 
+#include "record/decode.h"
 #include "redact.h"
 
 /* ---- the table ---- */
@@ -260,13 +260,6 @@ struct treating {
 	size_t number; /* of the field */
 };
 
-static int64_t number_in_record(const struct treating *t, const char *name)
-{
-	const struct kmeta_field *field = kmeta_fields_find(t->fields, name);
-
-	return field ? field->value.integer : -1;
-}
-
 static bool replace(struct redact *r, enum name_class class, uint8_t *at, size_t size)
 {
 	return r->kept & 1u << class || names_replace(&r->names, class, at, size);
@@ -295,7 +288,7 @@ static bool replace_of_acl(const struct treating *t, uint8_t *at, size_t size)
 		                                   CLASS_GROUP, CLASS_TEXT, CLASS_TRANSACTION,
 		                                   CLASS_SECRET };
 	enum { TOPIC = 2, CLUSTER = 4, USER = 7 };
-	const int64_t type = number_in_record(t, "resourceType");
+	const int64_t type = fields_integer(t->fields, "resourceType", -1);
 
 	if (is_wildcard(at, size) || (type == CLUSTER && is_text(at, size, "kafka-cluster")))
 		return true;
@@ -313,7 +306,7 @@ static bool replace_of_acl(const struct treating *t, uint8_t *at, size_t size)
 static bool replace_of_config(const struct treating *t, uint8_t *at, size_t size)
 {
 	enum { TOPIC = 2, BROKER = 4, BROKER_LOGGER = 8, METRICS = 16, GROUP = 32 };
-	const int64_t type = number_in_record(t, "resourceType");
+	const int64_t type = fields_integer(t->fields, "resourceType", -1);
 
 	if ((type == BROKER || type == BROKER_LOGGER) && is_of(at, size, "0123456789"))
 		return true;

@@ -3,7 +3,6 @@
  * html.c: writes the report as one HTML page without external parts. Names may be hostile, so all
  * text is escaped.
  */
-#include <stdio.h>
 #include <string.h>
 
 #include <nettle/sha2.h>

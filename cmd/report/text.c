@@ -2,7 +2,6 @@
 /* text.c: prints the report as text or markdown. */
 #include <stdio.h>
 #include <stdlib.h>
-#include <string.h>
 
 #include "../common/cause.h"
 #include "base/quote.h"

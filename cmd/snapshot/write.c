@@ -2,7 +2,6 @@
 /* write.c: writes the checkpoint and its directory, and verifies them. */
 #include <stdio.h>
 #include <stdlib.h>
-#include <string.h>
 
 #include "../common/reread.h"
 #include "snapshot.h"

@@ -3,7 +3,9 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "base/buffer.h"
 #include "entities.h"
+#include "record/decode.h"
 
 /* X(identifier, declaration, the field that it shows or NULL) */
 /* clang-format off */
@@ -46,9 +48,7 @@ const int partitions_address = PARTITION_ADDRESS, partitions_topic = PARTITION_T
 
 static int count_numbers(const struct entities_cursor *c, const char *name)
 {
-	const struct kmeta_field *field = kmeta_fields_find(c->entity.fields, name);
-
-	return field ? (int)(field->value.bytes.size / sizeof(int32_t)) : 0;
+	return (int)(fields_bytes(c->entity.fields, name).size / sizeof(int32_t));
 }
 
 static bool partition_is(const struct entities_cursor *c, struct kmeta_query query)
@@ -117,13 +117,6 @@ void partitions_put_column(struct entities_cursor *c, sqlite3_context *result, i
 
 /* ---- counting by leader ---- */
 
-static int leaders_by_number(const void *a, const void *b)
-{
-	const int32_t left = *(const int32_t *)a, right = *(const int32_t *)b;
-
-	return (left > right) - (left < right);
-}
-
 /*
  * Sorts the leaders. Uses a counting sort if the ids are small, since many partitions have few
  * leaders.
@@ -144,7 +137,7 @@ static bool sort_leaders(int32_t *leaders, size_t count)
 		for (size_t n = counts[leader + 1]; n; n--)
 			leaders[at++] = leader;
 	if (!small)
-		qsort(leaders, count, sizeof(*leaders), leaders_by_number);
+		qsort(leaders, count, sizeof(*leaders), numbers_order);
 	free(counts);
 	return true;
 }
@@ -184,17 +177,9 @@ int partitions_gather_leaders(struct entities_cursor *c)
 /* ---- rowids ---- */
 
 struct led_partition {
-	int32_t leader; /* first, for leaders_by_number() */
+	int32_t leader; /* first, for numbers_order() */
 	sqlite3_int64 rowid;
 };
-
-static int64_t partition_number(const struct kmeta_entity *partition, enum partition_column column)
-{
-	const struct kmeta_field *field =
-		kmeta_fields_find(partition->fields, partition_fields[column]);
-
-	return field ? field->value.integer : -1;
-}
 
 static sqlite3_int64 rowid_of(const struct entities_cursor *c, const struct kmeta_entity *partition)
 {
@@ -203,7 +188,7 @@ static sqlite3_int64 rowid_of(const struct entities_cursor *c, const struct kmet
 
 	return sql_rowid(&c->common,
 	                 id ? sql_hash(0, id->value.bytes.data, id->value.bytes.size) : 0,
-	                 partition_number(partition, PARTITION_NUMBER));
+	                 fields_integer(partition->fields, partition_fields[PARTITION_NUMBER], -1));
 }
 
 /* Takes a second walk, since few statements that count by leader need rowids. */
@@ -220,12 +205,13 @@ static int gather_rowids(struct entities_cursor *c)
 		return SQLITE_NOMEM;
 	while (count < c->leaders_count && kmeta_walk_next(walk, &entity, &ignored) == KMETA_OK)
 		if (entity.kind == KMETA_PARTITION)
-			c->led[count++] =
-				(struct led_partition){ (int32_t)partition_number(&entity,
-				                                                  PARTITION_LEADER),
-				                        rowid_of(c, &entity) };
+			c->led[count++] = (struct led_partition){
+				(int32_t)fields_integer(entity.fields,
+				                        partition_fields[PARTITION_LEADER], -1),
+				rowid_of(c, &entity)
+			};
 	kmeta_walk_close(walk);
-	qsort(c->led, count, sizeof(*c->led), leaders_by_number);
+	qsort(c->led, count, sizeof(*c->led), numbers_order);
 	return count == c->leaders_count ? SQLITE_OK : SQLITE_NOMEM;
 }
 

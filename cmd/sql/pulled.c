@@ -3,7 +3,6 @@
 #include "pulled.h"
 
 #include <stdlib.h>
-#include <string.h>
 
 static const struct pulled_kind *kind_of(const sqlite3_vtab *table)
 {

@@ -4,12 +4,10 @@
  * "data" if needed. The thread ends at the first damage, and leaves the rest to records_scan.c.
  */
 #include <stdlib.h>
-#include <string.h>
 
 #include "base/buffer.h"
 #include "base/port.h"
 #include "base/ring.h"
-#include "base/threads.h"
 #include "records.h"
 
 /*
@@ -77,16 +75,13 @@ static bool put_record_data(struct records_ahead *a, struct kmeta_buffer *text,
 static enum kmeta_status add_made_record(struct records_ahead *a, struct made_block *block,
                                          const struct kmeta_batch *batch, struct kmeta_cursor *at)
 {
-	struct made_record *records = array_room(block->records, &block->records_capacity,
-	                                         block->records_count + 1, sizeof(*records));
 	struct made_record *made;
 	struct kmeta_finding ignored; /* records_step() reports it */
 	enum kmeta_status status;
 
-	if (!records)
+	if (!ARRAY_RESERVE(block->records, block->records_capacity, block->records_count + 1))
 		return KMETA_FAILED;
-	block->records = records;
-	made = &records[block->records_count];
+	made = &block->records[block->records_count];
 	made->batch = block->batches_count;
 	made->number = at->index;
 	made->size = 0;
@@ -107,12 +102,9 @@ static bool add_made_batch(struct records_ahead *a, struct made_block *block,
 	const size_t records = block->records_count, text = block->text.size;
 	struct kmeta_cursor at = { 0 };
 	enum kmeta_status status = KMETA_OK;
-	struct kmeta_batch *batches = array_room(block->batches, &block->batches_capacity,
-	                                         block->batches_count + 1, sizeof(*batches));
 
-	if (!batches)
+	if (!ARRAY_RESERVE(block->batches, block->batches_capacity, block->batches_count + 1))
 		return false;
-	block->batches = batches;
 	while (status == KMETA_OK)
 		status = add_made_record(a, block, batch, &at);
 	if (status == KMETA_END) {

@@ -2,7 +2,6 @@
 /* records_scan.c: scans a log and returns its records as rows. */
 #include <stdio.h>
 #include <stdlib.h>
-#include <string.h>
 
 #include "../dump/names.h"
 #include "base/buffer.h"
@@ -151,12 +150,8 @@ static int scan_find_places(struct records_cursor *c)
 
 	c->places_left = 0;
 	while (status != KMETA_END) {
-		struct kmeta_cursor *places = array_room(c->places, &c->places_capacity,
-		                                         c->places_left + 1, sizeof(*places));
-
-		if (!places)
+		if (!ARRAY_RESERVE(c->places, c->places_capacity, c->places_left + 1))
 			return SQLITE_NOMEM;
-		c->places = places;
 		c->places[c->places_left] = at;
 		status = kmeta_batch_next(&c->batch, &at, &ignored_record, &ignored);
 		c->places_left += status != KMETA_END;

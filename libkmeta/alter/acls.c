@@ -7,6 +7,7 @@
 
 #include "alter/parts.h"
 #include "base/chars.h"
+#include "base/search.h"
 
 /*
  * In this order, a right in between is one that a state gives: whatever an ACL of a state allows, the
@@ -94,14 +95,9 @@ static enum acl_phase phase_of(const struct acl *acl)
 
 /* ---- order ---- */
 
-static int number_order(int64_t x, int64_t y)
-{
-	return (x > y) - (x < y);
-}
-
 static int resource_order(const struct acl *x, const struct acl *y)
 {
-	return x->type != y->type ? number_order(x->type, y->type)
+	return x->type != y->type ? order_by(x->type, y->type, 0)
 	                          : kmeta_bytes_compare(x->name, y->name);
 }
 
@@ -109,8 +105,8 @@ static int resource_order(const struct acl *x, const struct acl *y)
 static int shared_order(const struct acl *x, const struct acl *y)
 {
 	if (x->permission != y->permission)
-		return number_order(x->permission, y->permission);
-	return x->pattern != y->pattern ? number_order(x->pattern, y->pattern)
+		return order_by(x->permission, y->permission, 0);
+	return x->pattern != y->pattern ? order_by(x->pattern, y->pattern, 0)
 	                                : kmeta_bytes_compare(x->host, y->host);
 }
 
@@ -120,7 +116,7 @@ static int entry_order(const struct acl *x, const struct acl *y)
 	int order = shared_order(x, y);
 
 	order = order ? order : kmeta_bytes_compare(x->principal, y->principal);
-	return order ? order : number_order(x->operation, y->operation);
+	return order ? order : order_by(x->operation, y->operation, 0);
 }
 
 static int acl_order(const void *left, const void *right)
@@ -136,10 +132,10 @@ static int block_order(const struct acl_run *x, const struct acl_run *y)
 {
 	int order = shared_order(x->first, y->first);
 
-	order = order ? order : number_order((int64_t)x->count, (int64_t)y->count);
+	order = order ? order : order_by((int64_t)x->count, (int64_t)y->count, 0);
 	for (size_t i = 0; !order && i < x->count; i++)
 		order = resource_order(x->first + i, y->first + i);
-	return order ? order : number_order(x->operations, y->operations);
+	return order ? order : order_by(x->operations, y->operations, 0);
 }
 
 static int acl_run_order(const void *left, const void *right)
@@ -179,24 +175,24 @@ static struct kmeta_bytes printed_acl(struct alter *a, const struct kmeta_entity
 static void add_acl(struct alter *a, struct acls *acls, struct kmeta_change change)
 {
 	const struct kmeta_entity *e = kmeta_change_entity(&change);
-	struct acl *at = array_room(acls->at, &acls->capacity, acls->count + 1, sizeof(*at));
 
-	a->failed |= !at;
-	if (!at)
+	if (!ARRAY_RESERVE(acls->at, acls->capacity, acls->count + 1)) {
+		a->failed = true;
 		return;
-	acls->at = at;
-	at[acls->count++] = (struct acl){ .permission = alter_number(e, "permissionType"),
-		                          .pattern = alter_number(e, "patternType"),
-		                          .operation = alter_number(e, "operation"),
-		                          .type = alter_number(e, "resourceType"),
-		                          .host = alter_keep(a, alter_text(e, "host")),
-		                          .principal = alter_keep(a, alter_text(e, "principal")),
-		                          .name = alter_keep(a, alter_text(e, "resourceName")),
-		                          .comment = alter_describe(a, &change),
-		                          .path = alter_path(a, e),
-		                          .printed = printed_acl(a, e),
-		                          .is_wanted = change.after != NULL,
-		                          .is_changed = alter_wants(a, e) };
+	}
+	acls->at[acls->count++] =
+		(struct acl){ .permission = alter_number(e, "permissionType"),
+		              .pattern = alter_number(e, "patternType"),
+		              .operation = alter_number(e, "operation"),
+		              .type = alter_number(e, "resourceType"),
+		              .host = alter_keep(a, alter_text(e, "host")),
+		              .principal = alter_keep(a, alter_text(e, "principal")),
+		              .name = alter_keep(a, alter_text(e, "resourceName")),
+		              .comment = alter_describe(a, &change),
+		              .path = alter_path(a, e),
+		              .printed = printed_acl(a, e),
+		              .is_wanted = change.after != NULL,
+		              .is_changed = alter_wants(a, e) };
 }
 
 static void see_acl(struct alter *a, const struct kmeta_change *pair, void *context)

@@ -42,14 +42,12 @@ struct edits {
 
 static void add_edit(struct alter *a, struct edits *edits, struct edit edit)
 {
-	struct edit *at = array_room(edits->at, &edits->capacity, edits->count + 1, sizeof(*at));
-
-	a->failed |= !at;
-	if (!at)
+	if (!ARRAY_RESERVE(edits->at, edits->capacity, edits->count + 1)) {
+		a->failed = true;
 		return;
+	}
 	edit.number = edits->count;
-	edits->at = at;
-	at[edits->count++] = edit;
+	edits->at[edits->count++] = edit;
 }
 
 static struct kmeta_bytes keep_scratch(struct alter *a)

@@ -101,16 +101,13 @@ enum kmeta_status copy_remove(struct copy *c, const char *name, struct kmeta_fin
 static enum kmeta_status note_copy_file(struct copy *c, struct copy_files *files,
                                         struct copy_file file, struct kmeta_finding *why)
 {
-	struct copy_file *at =
-		array_room(files->at, &files->capacity, files->count + 1, sizeof(*at));
 	size_t place;
 
-	if (!at)
+	if (!ARRAY_RESERVE(files->at, files->capacity, files->count + 1))
 		return copy_fault(why, NULL, "cannot list the files", ENOMEM);
-	files->at = at;
-	for (place = files->count; place > 0 && at[place - 1].offset > file.offset; place--)
-		at[place] = at[place - 1];
-	at[place] = file;
+	for (place = files->count; place > 0 && files->at[place - 1].offset > file.offset; place--)
+		files->at[place] = files->at[place - 1];
+	files->at[place] = file;
 	files->count++;
 	c->bytes += file.size;
 	return KMETA_OK;

@@ -48,7 +48,7 @@ void *array_grow(void *at, size_t *capacity, size_t wanted, size_t size)
 	return moved;
 }
 
-static int by_node_number(const void *a, const void *b)
+int numbers_order(const void *a, const void *b)
 {
 	const int32_t x = *(const int32_t *)a, y = *(const int32_t *)b;
 
@@ -58,12 +58,12 @@ static int by_node_number(const void *a, const void *b)
 void numbers_sort(void *at, size_t count)
 {
 	if (count)
-		qsort(at, count, sizeof(int32_t), by_node_number);
+		qsort(at, count, sizeof(int32_t), numbers_order);
 }
 
 bool numbers_have(const void *at, size_t count, int32_t number)
 {
-	return count && bsearch(&number, at, count, sizeof(number), by_node_number);
+	return count && bsearch(&number, at, count, sizeof(number), numbers_order);
 }
 
 bool buffer_grow(struct kmeta_buffer *b, size_t room)

@@ -22,6 +22,24 @@ static inline void *array_room(void *at, size_t *capacity, size_t wanted, size_t
 	return at && wanted <= *capacity ? at : array_grow(at, capacity, wanted, size);
 }
 
+/* "array" points to the pointer of the array, which may move. False: out of memory. */
+static inline bool array_reserve(void *array, size_t *capacity, size_t wanted, size_t size)
+{
+	void *at;
+
+	memcpy(&at, array, sizeof(at));
+	at = array_room(at, capacity, wanted, size);
+	if (at)
+		memcpy(array, &at, sizeof(at));
+	return at != NULL;
+}
+
+/* NOLINTNEXTLINE(bugprone-sizeof-expression): the elements may be pointers */
+#define ARRAY_RESERVE(at, capacity, wanted) array_reserve(&(at), &(capacity), wanted, sizeof(*(at)))
+
+/* Compares two int32_t, or structs that begin with one, for qsort() and bsearch(). */
+int numbers_order(const void *a, const void *b);
+
 /* Sorts int32_t numbers, such as node ids. "at" may be NULL if "count" is 0. */
 void numbers_sort(void *at, size_t count);
 
@@ -38,6 +56,20 @@ static inline struct kmeta_bytes bytes_of(const char *text)
 static inline bool bytes_are(struct kmeta_bytes bytes, const char *text)
 {
 	return bytes.size == strlen(text) && !memcmp(bytes.data, text, bytes.size);
+}
+
+static inline bool bytes_begin_with(struct kmeta_bytes bytes, struct kmeta_bytes start)
+{
+	return bytes.size >= start.size &&
+	       (!start.size || !memcmp(bytes.data, start.data, start.size));
+}
+
+static inline bool bytes_are_zero(const uint8_t *at, size_t size)
+{
+	for (size_t i = 0; i < size; i++)
+		if (at[i])
+			return false;
+	return true;
 }
 
 /* The slow part of buffer_room(): makes the buffer larger. */

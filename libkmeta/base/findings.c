@@ -11,18 +11,14 @@
 
 void findings_keep(struct findings *f, const struct kmeta_finding *finding)
 {
-	struct kmeta_finding *at;
-
 	f->severities[kmeta_code_severity(finding->code)]++;
 	f->unread += finding_is_fatal(finding->code);
 	if (f->count >= f->limit)
 		return;
-	at = array_room(f->at, &f->capacity, f->count + 1, sizeof(*at));
-	if (!at) {
+	if (!ARRAY_RESERVE(f->at, f->capacity, f->count + 1)) {
 		f->failed = true;
 		return;
 	}
-	f->at = at;
 	f->at[f->count++] = *finding;
 }
 

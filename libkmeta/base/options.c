@@ -6,15 +6,8 @@
 
 #include <string.h>
 
+#include "base/buffer.h"
 #include "base/finding.h"
-
-static bool is_all_zero(const uint8_t *at, size_t size)
-{
-	for (size_t i = 0; i < size; i++)
-		if (at[i])
-			return false;
-	return true;
-}
 
 enum kmeta_status options_take(void *own, size_t size, size_t first_size, const void *given,
                                struct kmeta_finding *why)
@@ -31,7 +24,7 @@ enum kmeta_status options_take(void *own, size_t size, size_t first_size, const 
 		return finding_set(
 			why, KMETA_BAD_ARGUMENT,
 			"the options have a wrong size: set \"size\" to sizeof the struct");
-	if (given_size > size && !is_all_zero((const uint8_t *)given + size, given_size - size))
+	if (given_size > size && !bytes_are_zero((const uint8_t *)given + size, given_size - size))
 		return finding_set(why, KMETA_BAD_ARGUMENT,
 		                   "the options need a newer release of the library than %s",
 		                   kmeta_version());

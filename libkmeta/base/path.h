@@ -1,11 +1,18 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* path.h: tells whether a path can be read twice, and whether it leads into an unpacked archive. */
+/* path.h: tells what a path names, and whether it leads into an unpacked archive. */
 #ifndef KMETA_BASE_PATH_H
 #define KMETA_BASE_PATH_H
 
 #include <stdbool.h>
 #include <string.h>
 #include <sys/stat.h>
+
+static inline bool path_is_directory(const char *path)
+{
+	struct stat st;
+
+	return stat(path, &st) == 0 && S_ISDIR(st.st_mode);
+}
 
 /* True for "-", a pipe or a device. A second reader would take bytes away from the first. */
 static inline bool path_is_read_once(const char *path)

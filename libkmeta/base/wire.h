@@ -90,6 +90,15 @@ static inline bool wire_has32(struct kmeta_bytes array, int32_t number)
 	return has;
 }
 
+/* True if an array of elements of "size" bytes has this one. */
+static inline bool wire_has(struct kmeta_bytes array, const void *element, size_t size)
+{
+	for (size_t at = 0; at + size <= array.size; at += size)
+		if (!memcmp(array.data + at, element, size))
+			return true;
+	return false;
+}
+
 static inline int8_t wire_int8(struct wire *w)
 {
 	const uint8_t *at = wire_take(w, 1);
@@ -170,6 +179,15 @@ static inline const uint8_t *wire_small(const uint8_t *at, const uint8_t *end, s
 }
 
 /* A signed varint, in zigzag encoding. */
+/* Reads a compact string or compact bytes. "data" NULL means null. */
+static inline struct kmeta_bytes wire_compact(struct wire *w)
+{
+	const uint32_t size = wire_uvarint(w);
+	const uint8_t *data = size ? wire_take(w, size - 1) : NULL;
+
+	return (struct kmeta_bytes){ data, data ? size - 1 : 0 };
+}
+
 static inline int32_t wire_varint(struct wire *w)
 {
 	const uint32_t n = wire_uvarint(w);

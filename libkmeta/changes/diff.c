@@ -66,11 +66,8 @@ struct diff {
 
 static bool add_pair(struct pairs *pairs, const void *before, const void *after)
 {
-	struct pair *at = array_room(pairs->at, &pairs->capacity, pairs->count + 1, sizeof(*at));
-
-	if (!at)
+	if (!ARRAY_RESERVE(pairs->at, pairs->capacity, pairs->count + 1))
 		return false;
-	pairs->at = at;
 	pairs->at[pairs->count++] = (struct pair){ before, after };
 	return true;
 }

@@ -1,11 +1,11 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* history.c: reports some entities of the oldest known state, and every change of them since. */
-#include <stdlib.h>
 #include <string.h>
 #include <sys/stat.h>
 
 #include "base/finding.h"
 #include "base/options.h"
+#include "base/path.h"
 #include "changes/changes.h"
 #include "changes/targets.h"
 #include "record/decode.h"
@@ -311,7 +311,6 @@ static enum kmeta_status history_begin(struct history *h, struct kmeta_finding *
 {
 	enum kmeta_status status =
 		targets_parse(&h->targets, h->options.targets, h->options.targets_count, why);
-	struct stat st;
 
 	h->steps = (struct steps){ .progress = h->options.progress,
 		                   .context = h->options.context,
@@ -320,7 +319,7 @@ static enum kmeta_status history_begin(struct history *h, struct kmeta_finding *
 		return KMETA_FAILED;
 	h->filter = (struct changes_filter){ wants_topic, wants_partition, wants_number,
 		                             &h->targets, h->options.only_printed };
-	if (strcmp(h->path, "-") != 0 && stat(h->path, &st) == 0 && S_ISDIR(st.st_mode))
+	if (strcmp(h->path, "-") != 0 && path_is_directory(h->path))
 		return begin_in_directory(h, why);
 	h->image = kmeta_image_new();
 	if (!h->image)

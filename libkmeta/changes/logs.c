@@ -3,7 +3,6 @@
 #include "changes/logs.h"
 
 #include <stdio.h>
-#include <string.h>
 
 #include "base/finding.h"
 #include "kmeta/changes.h"

@@ -137,15 +137,13 @@ static void check_path(struct companions *c, const char *path)
 static bool keep_path(struct companions *c, const char *name)
 {
 	const size_t size = strlen(c->directory) + strlen(name) + 2;
-	char **paths = array_room(c->paths, &c->capacity, c->count + 1, sizeof(*paths));
 
-	if (!paths)
+	if (!ARRAY_RESERVE(c->paths, c->capacity, c->count + 1))
 		return false;
-	c->paths = paths;
-	paths[c->count] = malloc(size);
-	if (!paths[c->count])
+	c->paths[c->count] = malloc(size);
+	if (!c->paths[c->count])
 		return false;
-	snprintf(paths[c->count++], size, "%s/%s", c->directory, name);
+	snprintf(c->paths[c->count++], size, "%s/%s", c->directory, name);
 	return true;
 }
 

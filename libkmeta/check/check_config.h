@@ -3,8 +3,8 @@
 #ifndef KMETA_CHECK_CONFIG_H
 #define KMETA_CHECK_CONFIG_H
 
-#include "node/config.h"
 #include "check/verdict.h"
+#include "node/config.h"
 #include "node/disk.h"
 
 /* Where findings go. "report" gets each, and the verdict and the totals take them in. */

@@ -607,12 +607,9 @@ static void check_succession(struct check_directory *d, int64_t expected,
 static bool join_epochs(struct check_directory *d, const struct check_file *f)
 {
 	struct check_epochs *all = &d->epochs;
-	struct check_epoch *at =
-		array_room(all->at, &all->capacity, all->count + f->epochs.count + 1, sizeof(*at));
 
-	if (!at)
+	if (!ARRAY_RESERVE(all->at, all->capacity, all->count + f->epochs.count + 1))
 		return false;
-	all->at = at;
 	for (size_t i = 0; i < f->epochs.count; i++)
 		if (!all->count || f->epochs.at[i].epoch > all->at[all->count - 1].epoch)
 			all->at[all->count++] = f->epochs.at[i];

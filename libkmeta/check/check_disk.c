@@ -17,7 +17,6 @@
 #include "base/finding.h"
 #include "base/path.h"
 #include "base/port.h"
-#include "node/identity.h"
 
 enum {
 	/* At each start Kafka writes its small files, a batch, and the indexes of all segments. */

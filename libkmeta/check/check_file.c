@@ -80,12 +80,8 @@ static void check_offsets(struct checker *c, const struct kmeta_batch *batch)
 
 static bool keep_epoch(struct check_epochs *epochs, int32_t epoch, int64_t offset)
 {
-	struct check_epoch *at =
-		array_room(epochs->at, &epochs->capacity, epochs->count + 1, sizeof(*at));
-
-	if (!at)
+	if (!ARRAY_RESERVE(epochs->at, epochs->capacity, epochs->count + 1))
 		return false;
-	epochs->at = at;
 	epochs->at[epochs->count++] = (struct check_epoch){ epoch, offset };
 	return true;
 }
@@ -365,7 +361,6 @@ static void note_batch(struct checker *c, const struct kmeta_batch *batch)
 		f->has_jump = true;
 	}
 	f->last_offset = batch->last_offset;
-	f->last_position = batch->position;
 	f->end_time = batch->max_timestamp;
 	f->end_epoch = batch->epoch;
 	if (batch->max_timestamp > f->last_time)
@@ -689,8 +684,7 @@ enum kmeta_status check_file(struct check_file *f)
 	struct kmeta_finding why;
 	enum kmeta_status status;
 
-	f->first_offset = f->last_offset = f->first_time = f->last_time = f->last_position =
-		f->contained_time = -1;
+	f->first_offset = f->last_offset = f->first_time = f->last_time = f->contained_time = -1;
 	f->lost.first = f->lost.last = f->cut_offset = f->back_offset = -1;
 	if (!kmeta_dialect_init(&c.dialect, f->dialect)) {
 		finding_set(&why, KMETA_BAD_ARGUMENT, "no release '%s' is known", f->dialect);

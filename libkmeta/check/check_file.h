@@ -50,10 +50,10 @@ struct check_file {
 	int64_t first_offset, last_offset; /* -1: no batch */
 	int64_t first_time, last_time;
 	int64_t contained_time; /* lastContainedLogTimestamp of a checkpoint; -1: unknown */
-	int64_t last_position, end_time; /* of the last batch */
-	int32_t end_epoch;   /* of the last batch, even if an earlier one has a higher one */
-	int64_t cut_offset;  /* where Kafka truncates it; -1: nowhere */
-	int64_t back_offset; /* the offset in whose place an earlier one comes; -1: none */
+	int64_t end_time;       /* of the last batch */
+	int32_t end_epoch;      /* of the last batch, even if an earlier one has a higher one */
+	int64_t cut_offset;     /* where Kafka truncates it; -1: nowhere */
+	int64_t back_offset;    /* the offset in whose place an earlier one comes; -1: none */
 	struct kmeta_dialect learned; /* from its records */
 	struct check_epochs epochs;
 	bool damaged;    /* part of it could not be read */

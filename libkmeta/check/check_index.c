@@ -6,20 +6,13 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "base/buffer.h"
 #include "base/wire.h"
 #include "log/logdir.h"
 
 enum { OFFSET_ENTRY = 8, TIME_ENTRY = 12 };
 
 /* ---- entries ---- */
-
-static bool is_zero_entry(const uint8_t *at, size_t size)
-{
-	for (size_t i = 0; i < size; i++)
-		if (at[i])
-			return false;
-	return true;
-}
 
 static void drop_index(struct index_file *file)
 {
@@ -66,11 +59,11 @@ static void next_entry(struct index_check *c, struct index_file *file, bool time
 		return;
 	}
 	if (!have ||
-	    (have == size && file->position && is_zero_entry(stream_at(&file->stream), size)) ||
-	    (have >= size && is_zero_entry(stream_at(&file->stream), size)))
+	    (have == size && file->position && bytes_are_zero(stream_at(&file->stream), size)) ||
+	    (have >= size && bytes_are_zero(stream_at(&file->stream), size)))
 		return;
 	if (have < size) {
-		if (!is_zero_entry(stream_at(&file->stream), have))
+		if (!bytes_are_zero(stream_at(&file->stream), have))
 			object(c, file, "the size of the index is not a multiple of an entry");
 		return;
 	}

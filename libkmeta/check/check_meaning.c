@@ -11,7 +11,6 @@
 #include "base/finding.h"
 #include "check/value_rules.h"
 #include "record/decode.h"
-#include "record/encode.h"
 #include "record/kind.h"
 #include "record/releases.h"
 #include "record/settings.h"
@@ -86,13 +85,6 @@ static bool in_migration(const struct kmeta_image *image)
 	return item && item->value_size > IMAGE_FRAME && item->value[IMAGE_FRAME] == 2;
 }
 
-static int64_t integer_of(const struct meaning_check *m, const char *name)
-{
-	const struct kmeta_field *field = kmeta_fields_find(m->now->fields, name);
-
-	return field ? field->value.integer : -1;
-}
-
 static const struct partition *partition_of(const struct meaning_check *m)
 {
 	return m->topic ? image_partition(m->image, m->topic, m->now->partition->id) : NULL;
@@ -117,7 +109,7 @@ static bool is_node_name(const struct meaning_check *m, struct kmeta_bytes name)
  */
 static void check_config(struct meaning_check *m)
 {
-	const int64_t type = integer_of(m, "resourceType");
+	const int64_t type = fields_integer(m->now->fields, "resourceType", -1);
 	const struct kmeta_field *value = kmeta_fields_find(m->now->fields, "value");
 	const struct kmeta_bytes name =
 		fields_must_have(m->now->fields, "resourceName")->value.bytes;
@@ -147,7 +139,7 @@ static void check_config(struct meaning_check *m)
  */
 static void check_registration(struct meaning_check *m)
 {
-	const int64_t epoch = integer_of(m, "brokerEpoch");
+	const int64_t epoch = fields_integer(m->now->fields, "brokerEpoch", -1);
 
 	if (m->is_checkpoint)
 		return;
@@ -176,7 +168,7 @@ static void check_broker_change(struct meaning_check *m)
 static void check_feature(struct meaning_check *m)
 {
 	const struct kmeta_bytes name = fields_must_have(m->now->fields, "name")->value.bytes;
-	const int64_t level = integer_of(m, "featureLevel");
+	const int64_t level = fields_integer(m->now->fields, "featureLevel", -1);
 	struct kmeta_finding finding;
 
 	if (level < 0 ||
@@ -191,13 +183,14 @@ static void check_feature(struct meaning_check *m)
 /* Checks that a block of producer ids follows the last one, and is for a registered broker. */
 static void check_producer_ids(struct meaning_check *m)
 {
-	const int64_t id = integer_of(m, "brokerId");
+	const int64_t id = fields_integer(m->now->fields, "brokerId", -1);
 
 	if (!m->is_checkpoint && id != -1 && !known_nodes_has(&m->known, (int32_t)id, NULL))
 		odd(m, "broker %lld was never registered", (long long)id);
-	if (!m->is_checkpoint && integer_of(m, "brokerEpoch") > m->now->record->offset)
+	if (!m->is_checkpoint &&
+	    fields_integer(m->now->fields, "brokerEpoch", -1) > m->now->record->offset)
 		odd(m, "brokerEpoch %lld is above the record's offset",
-		    (long long)integer_of(m, "brokerEpoch"));
+		    (long long)fields_integer(m->now->fields, "brokerEpoch", -1));
 }
 
 /*
@@ -238,15 +231,15 @@ static void check_quota(struct meaning_check *m)
 	const double value = fields_must_have(m->now->fields, "value")->value.real;
 
 	check_quota_entity(m);
-	if (!integer_of(m, "remove") && !(value > 0 && value < 1e18))
+	if (!fields_integer(m->now->fields, "remove", -1) && !(value > 0 && value < 1e18))
 		odd(m, "%g is not a quota", value);
 }
 
 static void check_token(struct meaning_check *m)
 {
-	const int64_t issued = integer_of(m, "issueTimestamp");
-	const int64_t expires = integer_of(m, "expirationTimestamp");
-	const int64_t most = integer_of(m, "maxTimestamp");
+	const int64_t issued = fields_integer(m->now->fields, "issueTimestamp", -1);
+	const int64_t expires = fields_integer(m->now->fields, "expirationTimestamp", -1);
+	const int64_t most = fields_integer(m->now->fields, "maxTimestamp", -1);
 
 	if (issued > most || expires > most)
 		odd(m, "it is issued at %lld, expires at %lld, and at %lld at the latest",

@@ -20,14 +20,6 @@ enum {
 
 /* ---- arrays of ids ---- */
 
-static bool has_id(struct kmeta_bytes ids, const uint8_t *id)
-{
-	for (size_t at = 0; at < ids.size; at += ID)
-		if (!memcmp(ids.data + at, id, ID))
-			return true;
-	return false;
-}
-
 /* ---- arrays of a partition ---- */
 
 static const char *const names[PARTITION_ARRAYS] = {
@@ -44,7 +36,7 @@ static void check_replica_twins(const struct partition_check *c, const struct pa
 	const struct kmeta_bytes ids = s->arrays[array];
 
 	for (size_t at = ID; at < ids.size; at += ID)
-		if (has_id((struct kmeta_bytes){ ids.data, at }, ids.data + at)) {
+		if (wire_has((struct kmeta_bytes){ ids.data, at }, ids.data + at, ID)) {
 			ODD(c, "%s name node %d twice", names[array],
 			    (int32_t)wire_get32(ids.data + at));
 			return;
@@ -61,7 +53,7 @@ static void check_within(const struct partition_check *c, const struct partition
 	const struct kmeta_bytes ids = s->arrays[array];
 
 	for (size_t at = 0; at < ids.size; at += ID)
-		if (!has_id(s->arrays[PARTITION_REPLICAS], ids.data + at)) {
+		if (!wire_has(s->arrays[PARTITION_REPLICAS], ids.data + at, ID)) {
 			ODD(c, "%s name node %d, which is not a replica", names[array],
 			    (int32_t)wire_get32(ids.data + at));
 			return;
@@ -74,7 +66,7 @@ static void check_apart(const struct partition_check *c, const struct partition_
 	const struct kmeta_bytes ids = s->arrays[array];
 
 	for (size_t at = 0; at < ids.size; at += ID)
-		if (has_id(s->arrays[other], ids.data + at)) {
+		if (wire_has(s->arrays[other], ids.data + at, ID)) {
 			ODD(c, "node %d is in both %s and %s", (int32_t)wire_get32(ids.data + at),
 			    names[array], names[other]);
 			return;
@@ -148,7 +140,7 @@ static void check_nodes(const struct partition_check *c, const struct partition_
 		/*
 		 * Test first whether the replica was there before, which is faster and mostly true.
 		 */
-		if (id >= 0 && (!c->known || has_id(before, replicas.data + at) ||
+		if (id >= 0 && (!c->known || wire_has(before, replicas.data + at, ID) ||
 		                known_nodes_has(c->known, id, NULL)))
 			continue;
 		ODD(c, "replica %d is on a broker that was never registered", id);

@@ -125,8 +125,7 @@ static void check_leader(const struct quorum_record *r)
 
 static void check_kraft_version(const struct quorum_record *r)
 {
-	const struct kmeta_field *field = kmeta_fields_find(r->fields, "kRaftVersion");
-	const int64_t version = field ? field->value.integer : 0;
+	const int64_t version = fields_integer(r->fields, "kRaftVersion", 0);
 
 	if (!releases_of_feature(bytes_of("kraft.version"), version).unstable)
 		OBJECT(r, BAD_VALUE, "KRAFT_VERSION: no release knows kraft.version %lld",

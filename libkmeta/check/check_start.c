@@ -6,8 +6,6 @@
 #include "check/check_start.h"
 
 #include <fnmatch.h>
-#include <stdio.h>
-#include <stdlib.h>
 #include <string.h>
 
 #include "base/finding.h"

@@ -57,14 +57,6 @@ static const char *topic_name_is_free(struct start_rules *s, const struct replay
 	               : NULL;
 }
 
-static bool isr_has(struct kmeta_bytes isr, const uint8_t *member)
-{
-	for (size_t at = 0; at < isr.size; at += sizeof(int32_t))
-		if (!memcmp(isr.data + at, member, sizeof(int32_t)))
-			return true;
-	return false;
-}
-
 static struct kmeta_bytes isr_key(struct start_rules *s, const struct replay *r,
                                   const uint8_t *member)
 {
@@ -85,7 +77,7 @@ static bool doubled_member_leaves(struct start_rules *s, const struct replay *r,
 		partition ? partition_numbers(partition, PARTITION_ISR) : bytes_of("");
 
 	for (size_t at = 0; at < before.size; at += sizeof(int32_t))
-		if (!isr_has(isr, before.data + at) &&
+		if (!wire_has(isr, before.data + at, sizeof(int32_t)) &&
 		    byte_set_has(&s->doubled, isr_key(s, r, before.data + at)))
 			return true;
 	return false;
@@ -100,7 +92,7 @@ static const char *isr_index_holds(struct start_rules *s, const struct replay *r
 	if (!(state->given & 1u << PARTITION_ISR) || isr.size > LONGEST_ISR * sizeof(int32_t))
 		return NULL;
 	for (size_t at = sizeof(int32_t); at < isr.size; at += sizeof(int32_t))
-		if (isr_has((struct kmeta_bytes){ isr.data, at }, isr.data + at))
+		if (wire_has((struct kmeta_bytes){ isr.data, at }, isr.data + at, sizeof(int32_t)))
 			byte_set_add(&s->doubled, isr_key(s, r, isr.data + at));
 	return s->doubled.table.count && doubled_member_leaves(s, r, isr)
 	               ? "a broker leaves the ISR in which it was twice"

@@ -2,8 +2,6 @@
 /* verify.c: checks disks one after another, and reports the findings in order. */
 #include "check/verify.h"
 
-#include <stdio.h>
-#include <stdlib.h>
 #include <string.h>
 
 #include "base/buffer.h"

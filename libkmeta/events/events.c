@@ -15,6 +15,7 @@
 #include "events/events_stop.h"
 #include "kmeta/types.h"
 #include "log/logdir.h"
+#include "record/decode.h"
 #include "record/encode.h"
 #include "record/kind.h"
 #include "state/load.h"
@@ -201,20 +202,6 @@ static unsigned given_by(const struct ahead_record *a)
 	                        : PARTITION_ALL_ARRAYS);
 }
 
-static bool has_replica(const struct kmeta_image *image, int32_t broker)
-{
-	for (size_t i = 0; i < image->topics.capacity; i++) {
-		const struct topic *topic = image->topics.slots[i].value;
-		const struct partition *p;
-		size_t slot = 0;
-
-		while (topic && (p = topic_next(topic, &slot)) != NULL)
-			if (wire_has32(partition_numbers(p, PARTITION_REPLICAS), broker))
-				return true;
-	}
-	return false;
-}
-
 static void look_at_registration(struct event_record *r)
 {
 	struct emptied_partitions emptied = { .image = r->image,
@@ -231,17 +218,17 @@ static void look_at_fencing(struct kmeta_story *s, struct event_record *r)
 	const bool is_early = r->record->type == KMETA_FENCE_BROKER_RECORD;
 
 	if (!is_early && (r->record->type != KMETA_BROKER_REGISTRATION_CHANGE_RECORD ||
-	                  event_integer(r->fields, "fenced", 0) <= 0))
+	                  fields_integer(r->fields, "fenced", 0) <= 0))
 		return;
 	r->was_stopped = runs_was_shut_down(&s->runs, event_broker(r->fields), r->batch);
 	r->is_starting = runs_is_starting(&s->runs, event_broker(r->fields));
-	if (r->was_stopped || event_integer(r->known, "fenced", 0) ||
-	    event_integer(r->known, "inControlledShutdown", 0) ||
+	if (r->was_stopped || fields_integer(r->known, "fenced", 0) ||
+	    fields_integer(r->known, "inControlledShutdown", 0) ||
 	    runs_lead_away(&s->runs, event_broker(r->fields)))
 		return;
 	r->led_nothing = true;
 	r->has_no_replica =
-		!s->image->is_partial && !has_replica(s->image, event_broker(r->fields));
+		!s->image->is_partial && !image_has_replica(s->image, event_broker(r->fields));
 	r->was_stopped =
 		!is_early && !s->is_read_once && stop_search_finds(&s->stops, &s->steps.dialect, r);
 }
@@ -255,7 +242,7 @@ static void name_partition(struct event_record *r, const struct partition_record
 	}
 	r->topic_id = event_topic_id(r->fields);
 	if (r->topic_id)
-		r->partition = (int32_t)event_integer(r->fields, "partitionId", -1);
+		r->partition = (int32_t)fields_integer(r->fields, "partitionId", -1);
 }
 
 /* Finds the entities in the state that a record refers to. */
@@ -392,9 +379,7 @@ static enum log_step step_of_parts(struct kmeta_story *s, struct kmeta_finding *
 
 static bool names_directory(const char *path)
 {
-	struct stat st;
-
-	return strcmp(path, "-") != 0 && stat(path, &st) == 0 && S_ISDIR(st.st_mode);
+	return strcmp(path, "-") != 0 && path_is_directory(path);
 }
 
 static bool is_within_story(const struct kmeta_story *s, struct kmeta_moment moment)
@@ -560,7 +545,7 @@ enum kmeta_status kmeta_story_count(const struct kmeta_story *story,
 		.under_replicated = story->downtimes.under_replicated,
 	};
 	while (status == KMETA_OK && (status = kmeta_walk_next(walk, &entity, why)) == KMETA_OK)
-		counts->fenced += event_integer(entity.fields, "fenced", 0) > 0;
+		counts->fenced += fields_integer(entity.fields, "fenced", 0) > 0;
 	kmeta_walk_close(walk);
 	return status == KMETA_END ? KMETA_OK : status;
 }

@@ -5,7 +5,6 @@
 #include <string.h>
 
 #include "base/wire.h"
-#include "record/decode.h"
 #include "record/kind.h"
 #include "state/partial.h"
 #include "state/partition_record.h"

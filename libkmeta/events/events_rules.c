@@ -13,16 +13,9 @@
 #include "record/kind.h"
 #include "state/javamap.h"
 
-int64_t event_integer(const struct kmeta_fields *fields, const char *name, int64_t otherwise)
-{
-	const struct kmeta_field *field = fields ? kmeta_fields_find(fields, name) : NULL;
-
-	return field ? field->value.integer : otherwise;
-}
-
 int32_t event_broker(const struct kmeta_fields *fields)
 {
-	return (int32_t)event_integer(fields, "brokerId", event_integer(fields, "id", -1));
+	return (int32_t)fields_integer(fields, "brokerId", fields_integer(fields, "id", -1));
 }
 
 struct kmeta_bytes event_topic_name(const struct event_record *r)
@@ -34,7 +27,7 @@ struct kmeta_bytes event_topic_name(const struct event_record *r)
 	if (r->fields && !r->record->control && r->record->type == KMETA_TOPIC_RECORD)
 		name = kmeta_fields_find(r->fields, "name");
 	else if (r->fields && !r->record->control && r->record->type == KMETA_CONFIG_RECORD &&
-	         event_integer(r->fields, "resourceType", 0) == RESOURCE_TOPIC)
+	         fields_integer(r->fields, "resourceType", 0) == RESOURCE_TOPIC)
 		name = kmeta_fields_find(r->fields, "resourceName");
 	return name ? name->value.bytes : (struct kmeta_bytes){ 0 };
 }
@@ -71,13 +64,13 @@ static bool is_same_process(const struct event_record *r)
 bool event_is_crash(const struct event_record *r)
 {
 	return r->record->type == KMETA_REGISTER_BROKER_RECORD && !is_same_process(r) &&
-	       event_integer(r->fields, "fenced", 1) && !event_integer(r->known, "fenced", 1) &&
-	       !event_integer(r->known, "inControlledShutdown", 0);
+	       fields_integer(r->fields, "fenced", 1) && !fields_integer(r->known, "fenced", 1) &&
+	       !fields_integer(r->known, "inControlledShutdown", 0);
 }
 
 static bool is_unfencing(const struct event_record *r)
 {
-	return event_integer(r->fields, "fenced", 0) < 0;
+	return fields_integer(r->fields, "fenced", 0) < 0;
 }
 
 /*
@@ -86,14 +79,14 @@ static bool is_unfencing(const struct event_record *r)
  */
 static bool is_stopped_already(const struct event_record *r)
 {
-	return event_integer(r->fields, "fenced", 0) > 0 && event_integer(r->known, "fenced", 0) &&
-	       !r->is_starting;
+	return fields_integer(r->fields, "fenced", 0) > 0 &&
+	       fields_integer(r->known, "fenced", 0) && !r->is_starting;
 }
 
 static bool is_end_of_shutdown(const struct event_record *r)
 {
-	return event_integer(r->fields, "fenced", 0) > 0 &&
-	       (r->was_stopped || event_integer(r->known, "inControlledShutdown", 0));
+	return fields_integer(r->fields, "fenced", 0) > 0 &&
+	       (r->was_stopped || fields_integer(r->known, "inControlledShutdown", 0));
 }
 
 /*
@@ -102,8 +95,8 @@ static bool is_end_of_shutdown(const struct event_record *r)
  */
 static bool is_fenced_at_start(const struct event_record *r)
 {
-	return r->is_starting && event_integer(r->fields, "fenced", 0) > 0 &&
-	       event_integer(r->known, "fenced", 0);
+	return r->is_starting && fields_integer(r->fields, "fenced", 0) > 0 &&
+	       fields_integer(r->known, "fenced", 0);
 }
 
 static bool was_stopped(const struct event_record *r)
@@ -113,19 +106,17 @@ static bool was_stopped(const struct event_record *r)
 
 static bool is_fencing(const struct event_record *r)
 {
-	return event_integer(r->fields, "fenced", 0) > 0;
+	return fields_integer(r->fields, "fenced", 0) > 0;
 }
 
 static bool is_shutting_down(const struct event_record *r)
 {
-	return event_integer(r->fields, "inControlledShutdown", 0) > 0;
+	return fields_integer(r->fields, "inControlledShutdown", 0) > 0;
 }
 
 static size_t directories(const struct kmeta_fields *fields)
 {
-	const struct kmeta_field *field = fields ? kmeta_fields_find(fields, "logDirs") : NULL;
-
-	return field ? field->value.bytes.size / IMAGE_ID : 0;
+	return fields_bytes(fields, "logDirs").size / IMAGE_ID;
 }
 
 static bool is_directory_lost(const struct event_record *r)
@@ -336,7 +327,7 @@ void event_about(struct kmeta_buffer *out, const struct event_rule *rule,
 	case ABOUT_CONTROLLER:
 		buffer_format(
 			out, "controllers/%lld",
-			(long long)event_integer(
+			(long long)fields_integer(
 				r->fields, r->record->control ? "leaderId" : "controllerId", -1));
 		break;
 	case ABOUT_TOPIC:
@@ -409,7 +400,7 @@ static void put_assignment(struct kmeta_buffer *out, const struct event_record *
 
 	put_field(out, r, name);
 	buffer_text(out, "=");
-	if (event_integer(r->fields, "remove", 0) || (value && value->flags & KMETA_VALUE_NULL))
+	if (fields_integer(r->fields, "remove", 0) || (value && value->flags & KMETA_VALUE_NULL))
 		buffer_text(out, "(removed)");
 	else
 		put_field(out, r, "value");
@@ -418,8 +409,8 @@ static void put_assignment(struct kmeta_buffer *out, const struct event_record *
 static void put_levels(struct kmeta_buffer *out, const struct event_record *r)
 {
 	const struct kmeta_bytes feature = fields_must_have(r->fields, "name")->value.bytes;
-	const int64_t level = event_integer(r->fields, "featureLevel", 0),
-		      before = event_integer(r->known, "featureLevel", 0);
+	const int64_t level = fields_integer(r->fields, "featureLevel", 0),
+		      before = fields_integer(r->known, "featureLevel", 0);
 
 	buffer_text(out, "featureLevel=");
 	level_put(out, feature, level);

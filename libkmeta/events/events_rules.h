@@ -54,9 +54,6 @@ const struct event_rule *event_rule_of(const struct event_record *r);
 /* Returns EFFECT_ bits for a change of the partition. */
 unsigned event_effects_of(const struct event_change *change);
 
-/* Returns an integer field, or "otherwise" if the record does not have it. */
-int64_t event_integer(const struct kmeta_fields *fields, const char *name, int64_t otherwise);
-
 /* Returns the id of the broker in a record. Early releases have another name for the field. */
 int32_t event_broker(const struct kmeta_fields *fields);
 

@@ -11,6 +11,7 @@
 #include "base/entity_path.h"
 #include "base/typed.h"
 #include "kmeta/types.h"
+#include "record/decode.h"
 #include "record/kind.h"
 
 enum {
@@ -277,7 +278,7 @@ static void note_migration(struct open_event *o, const struct event_record *r)
 {
 	static const struct event_rule step = { .cause = KMETA_CAUSE_MIGRATION };
 
-	if (!event_integer(r->fields, "zkMigrationState", 0))
+	if (!fields_integer(r->fields, "zkMigrationState", 0))
 		return;
 	o->event.cause = KMETA_CAUSE_MIGRATION;
 	event_detail(&o->detail, &step, r);
@@ -383,7 +384,7 @@ static void name_event(struct open_event *o, const struct event_rule *rule,
 	if (rule->about == ABOUT_BROKER)
 		note_broker_loss(o, r);
 	else if (rule->about == ABOUT_CONTROLLER)
-		e->broker = (int32_t)event_integer(
+		e->broker = (int32_t)fields_integer(
 			r->fields, r->record->control ? "leaderId" : "controllerId", -1);
 }
 
@@ -545,7 +546,7 @@ static bool takes_of_topic(const struct open_event *o, const struct event_record
 	if (r->record->type != KMETA_CONFIG_RECORD || o->event.cause == KMETA_CAUSE_TOPIC_GROWN)
 		return false;
 	name = kmeta_fields_find(r->fields, "resourceName");
-	return event_integer(r->fields, "resourceType", 0) == RESOURCE_TOPIC && name &&
+	return fields_integer(r->fields, "resourceType", 0) == RESOURCE_TOPIC && name &&
 	       !kmeta_bytes_compare(name->value.bytes, kmeta_buffer_bytes(&o->topic));
 }
 
@@ -556,7 +557,7 @@ static bool takes_of_topic(const struct open_event *o, const struct event_record
 static bool says_no_migration(const struct event_record *r)
 {
 	return r->record->type == KMETA_ZK_MIGRATION_STATE_RECORD &&
-	       !event_integer(r->fields, "zkMigrationState", 0);
+	       !fields_integer(r->fields, "zkMigrationState", 0);
 }
 
 /* True if the losses of the open event are the effect of this record. */

@@ -9,6 +9,7 @@
 
 #include "base/buffer.h"
 #include "record/batch.h"
+#include "record/decode.h"
 
 /* CHANGES_LIMIT bounds time and memory if the clock of a log stands still. */
 enum { LONGEST_SESSION = 60000, CHANGES_LIMIT = 1 << 14 };
@@ -67,7 +68,7 @@ static void keep_changes(struct stop_search *s, struct kmeta_dialect *dialect,
 		change = (struct registration_change){
 			record.offset, s->latest, event_broker(&s->fields),
 			record.type != KMETA_REGISTER_BROKER_RECORD &&
-				event_integer(&s->fields, "fenced", 0) > 0
+				fields_integer(&s->fields, "fenced", 0) > 0
 		};
 		buffer_add(&s->changes, &change, sizeof(change));
 		s->latest = batch->max_timestamp;

@@ -50,15 +50,11 @@ bool gaps_read(struct gaps *gaps, const char *directory)
 
 bool gaps_add(struct gaps *gaps, struct kmeta_range offsets)
 {
-	struct kmeta_range *at =
-		array_room(gaps->at, &gaps->capacity, gaps->count + 1, sizeof(*at));
-
-	if (!at)
+	if (!ARRAY_RESERVE(gaps->at, gaps->capacity, gaps->count + 1))
 		return false;
-	gaps->at = at;
-	if (gaps->count && at[gaps->count - 1].first == offsets.first)
+	if (gaps->count && gaps->at[gaps->count - 1].first == offsets.first)
 		gaps->count--;
-	at[gaps->count++] = offsets;
+	gaps->at[gaps->count++] = offsets;
 	return true;
 }
 

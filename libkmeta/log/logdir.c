@@ -209,12 +209,8 @@ char *logdir_join(const char *directory, const char *name)
 static bool append(struct logdir_files *files, struct logdir_file file, const char *directory,
                    const char *name)
 {
-	struct logdir_file *at =
-		array_room(files->at, &files->capacity, files->count + 1, sizeof(*at));
-
-	if (!at)
+	if (!ARRAY_RESERVE(files->at, files->capacity, files->count + 1))
 		return false;
-	files->at = at;
 	file.path = logdir_join(directory, name);
 	if (!file.path)
 		return false;

@@ -9,7 +9,6 @@
 
 #include "base/port.h"
 #include "base/ring.h"
-#include "base/threads.h"
 
 enum { PAGES = 3, WORTH_A_THREAD = 1 << 20 /* bytes */ };
 

@@ -7,6 +7,7 @@
 
 #include "base/buffer.h"
 #include "base/finding.h"
+#include "base/path.h"
 #include "log/file.h"
 #include "log/logdir.h"
 #include "log/page.h"
@@ -56,15 +57,8 @@ static enum kmeta_status add_file(struct kmeta_pages *p, const char *name,
 	enum kmeta_status status = file.name ? spool_open(&file.spool, file.name, p->directory, why)
 	                                     : finding_memory(why);
 
-	if (status == KMETA_OK) {
-		struct pages_file *files =
-			array_room(p->files, &p->capacity, p->count + 1, sizeof(*files));
-
-		if (files)
-			p->files = files;
-		else
-			status = finding_memory(why);
-	}
+	if (status == KMETA_OK && !ARRAY_RESERVE(p->files, p->capacity, p->count + 1))
+		status = finding_memory(why);
 	if (status != KMETA_OK) {
 		/* The finding borrows the file's name, which is freed here. */
 		finding_detach(why, p->address);
@@ -111,14 +105,13 @@ enum kmeta_status kmeta_pages_open(struct kmeta_pages **pages, const char *addre
 {
 	struct kmeta_pages *p = calloc(1, sizeof(*p));
 	enum kmeta_status status;
-	struct stat st;
 
 	if (!p)
 		return finding_memory(why);
 	p->address = strdup(address);
 	if (!p->address)
 		status = finding_memory(why);
-	else if (strcmp(address, "-") != 0 && stat(address, &st) == 0 && S_ISDIR(st.st_mode))
+	else if (strcmp(address, "-") != 0 && path_is_directory(address))
 		status = list_segments(p, why);
 	else
 		status = add_file(p, address, why);

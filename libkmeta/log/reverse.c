@@ -11,11 +11,8 @@ enum { STRETCH = 1 << 20 };
 
 static bool add_position(struct places *places, int64_t position)
 {
-	int64_t *at = array_room(places->at, &places->capacity, places->count + 1, sizeof(*at));
-
-	if (!at)
+	if (!ARRAY_RESERVE(places->at, places->capacity, places->count + 1))
 		return false;
-	places->at = at;
 	places->at[places->count++] = position;
 	return true;
 }

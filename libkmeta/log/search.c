@@ -72,18 +72,15 @@ static bool has_messages(const struct logdir *dir, const char *path)
 static enum kmeta_status add_search_place(struct searcher *s, const char *path, bool has_log)
 {
 	struct search_result *found = s->found;
-	struct search_place *at =
-		array_room(found->at, &found->capacity, found->count + 1, sizeof(*at));
 
-	if (!at)
+	if (!ARRAY_RESERVE(found->at, found->capacity, found->count + 1))
 		return finding_memory(s->why);
-	found->at = at;
 	if (found->count == SEARCH_FOUND)
 		return finding_set(s->why, KMETA_CANNOT_READ,
 		                   "more than %d log directories are below it: name some of them",
 		                   SEARCH_FOUND);
-	at[found->count] = (struct search_place){ strdup(path), has_log };
-	return at[found->count++].path ? KMETA_OK : finding_memory(s->why);
+	found->at[found->count] = (struct search_place){ strdup(path), has_log };
+	return found->at[found->count++].path ? KMETA_OK : finding_memory(s->why);
 }
 
 /* A log that cannot be listed is a log all the same; the command reports it. */

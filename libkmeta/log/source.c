@@ -11,6 +11,7 @@
 #include "base/buffer.h"
 #include "base/finding.h"
 #include "base/options.h"
+#include "base/path.h"
 #include "log/file.h"
 #include "log/foreign.h"
 #include "log/logdir.h"
@@ -45,11 +46,8 @@ struct kmeta_source {
 
 static const char *keep_name(struct kmeta_source *s, const char *path)
 {
-	char **names = array_room(s->names, &s->names_capacity, s->names_count + 1, sizeof(*names));
-
-	if (!names)
+	if (!ARRAY_RESERVE(s->names, s->names_capacity, s->names_count + 1))
 		return NULL;
-	s->names = names;
 	s->names[s->names_count] = strdup(path);
 	return s->names[s->names_count] ? s->names[s->names_count++] : NULL;
 }
@@ -196,7 +194,6 @@ static enum kmeta_status set_up(struct kmeta_source *s, const char *address,
 	const bool standard_input = !strcmp(address, "-");
 	int64_t end_offset;
 	int32_t epoch;
-	struct stat st;
 
 	s->address = strdup(address);
 	if (!s->address)
@@ -213,7 +210,7 @@ static enum kmeta_status set_up(struct kmeta_source *s, const char *address,
 	s->regular = options->regular;
 	s->opened = options->opened;
 	s->context = options->context;
-	if (!standard_input && !s->regular && stat(address, &st) == 0 && S_ISDIR(st.st_mode))
+	if (!standard_input && !s->regular && path_is_directory(address))
 		return open_directory(s, why);
 	s->total = standard_input ? -1 : size_of(address);
 	return source_open_file(s, address, s->follow, why);
@@ -397,10 +394,9 @@ enum kmeta_status kmeta_newest_checkpoint(const char *address, int64_t limit, ch
                                           int64_t *end_offset, struct kmeta_finding *why)
 {
 	struct logdir dir;
-	struct stat st;
 	enum kmeta_status status;
 
-	if (stat(address, &st) < 0 || !S_ISDIR(st.st_mode))
+	if (!path_is_directory(address))
 		return KMETA_END;
 	status = logdir_open(&dir, address, true, why);
 	if (status != KMETA_OK)

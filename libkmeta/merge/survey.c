@@ -40,13 +40,10 @@ enum kmeta_status copy_report(const struct kmeta_merge *m, struct copy *c, const
 static enum kmeta_status list_checkpoint(struct kmeta_merge *m, const char *path, int64_t end,
                                          int32_t epoch, struct kmeta_finding *why)
 {
-	struct kmeta_merge_checkpoint *at = array_room(m->checkpoints, &m->checkpoints_capacity,
-	                                               m->checkpoints_count + 1, sizeof(*at));
-
-	if (!at)
+	if (!ARRAY_RESERVE(m->checkpoints, m->checkpoints_capacity, m->checkpoints_count + 1))
 		return finding_memory(why);
-	m->checkpoints = at;
-	at[m->checkpoints_count++] = (struct kmeta_merge_checkpoint){ path, end, epoch, false };
+	m->checkpoints[m->checkpoints_count++] =
+		(struct kmeta_merge_checkpoint){ path, end, epoch, false };
 	return KMETA_OK;
 }
 

@@ -3,7 +3,6 @@
 #include "net/endpoints.h"
 
 #include <stdio.h>
-#include <stdlib.h>
 
 #include "base/buffer.h"
 #include "base/finding.h"

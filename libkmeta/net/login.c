@@ -3,7 +3,6 @@
 #include "net/login.h"
 
 #include <stdio.h>
-#include <stdlib.h>
 #include <string.h>
 
 #include "base/buffer.h"

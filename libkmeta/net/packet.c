@@ -79,14 +79,6 @@ void packet_patch32(struct kmeta_buffer *out, size_t at, int32_t value)
 
 /* ---- reading ---- */
 
-struct kmeta_bytes packet_take_bytes(struct wire *w)
-{
-	const uint32_t size = wire_uvarint(w);
-	const uint8_t *data = size ? wire_take(w, size - 1) : NULL;
-
-	return (struct kmeta_bytes){ data, data ? size - 1 : 0 };
-}
-
 size_t packet_take_count(struct wire *w, size_t smallest)
 {
 	const uint32_t count = wire_uvarint(w);

@@ -29,9 +29,6 @@ void packet_patch32(struct kmeta_buffer *out, size_t at, int32_t value);
 
 /* ---- reading; after a failure all values are empty ---- */
 
-/* Reads a compact string or compact bytes. "data" NULL means null. */
-struct kmeta_bytes packet_take_bytes(struct wire *w);
-
 /*
  * Reads the length of a compact array; null is 0. Fails if the rest is too short for so many
  * elements of at least "smallest" bytes.

@@ -1,6 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* quorum_checkpoint.c: finds and fetches the checkpoints of the leader. */
-#include <string.h>
 
 #include "base/finding.h"
 #include "net/errors.h"

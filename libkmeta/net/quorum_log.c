@@ -1,6 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* quorum_log.c: fetches the log of a quorum as a stream of committed batches. */
-#include <string.h>
 
 #include "base/finding.h"
 #include "net/quorum.h"

@@ -19,10 +19,10 @@ static void take_nodes(struct wire *w, struct server_nodes *nodes, bool flexible
 	for (size_t i = 0; i < count && !w->fault; i++) {
 		struct server_node node = { .id = wire_int32(w) };
 
-		node.host = packet_take_bytes(w);
+		node.host = wire_compact(w);
 		node.port = wire_int32(w);
 		if (flexible_rack)
-			packet_take_bytes(w);
+			wire_compact(w);
 		packet_skip_tags(w);
 		if (!w->fault && nodes->count < RESPONSE_NODES)
 			nodes->at[nodes->count++] = node;
@@ -84,8 +84,8 @@ void response_handshake(struct wire *w, struct handshake_response *r)
 void response_login(struct wire *w, struct login_response *r)
 {
 	*r = (struct login_response){ .error = wire_int16(w) };
-	r->message = packet_take_bytes(w);
-	r->token = packet_take_bytes(w);
+	r->message = wire_compact(w);
+	r->token = wire_compact(w);
 	r->lifetime = wire_int64(w);
 	packet_skip_tags(w);
 }
@@ -147,7 +147,7 @@ static void take_fetch_partition(struct wire *w, struct fetch_response *r)
 	r->log_start = wire_int64(w);
 	take_aborted(w);
 	wire_int32(w);
-	r->records = packet_take_bytes(w);
+	r->records = wire_compact(w);
 	left = packet_take_tags(w);
 	while (packet_next_tag(w, &left, &tag, &value))
 		take_fetch_tag(tag, value, r);
@@ -197,7 +197,7 @@ static void take_snapshot_partition(struct wire *w, struct snapshot_response *r)
 	packet_skip_tags(w);
 	r->size = wire_int64(w);
 	r->position = wire_int64(w);
-	r->bytes = packet_take_bytes(w);
+	r->bytes = wire_compact(w);
 	left = packet_take_tags(w);
 	while (packet_next_tag(w, &left, &tag, &value))
 		if (tag == LEADER)
@@ -216,7 +216,7 @@ void response_snapshot(struct wire *w, struct snapshot_response *r)
 	for (size_t i = 0; i < topics && !w->fault; i++) {
 		size_t partitions;
 
-		packet_take_bytes(w);
+		wire_compact(w);
 		partitions = packet_take_count(w, SMALLEST_PARTITION);
 		for (size_t k = 0; k < partitions && !w->fault; k++)
 			take_snapshot_partition(w, r);
@@ -234,9 +234,9 @@ void response_cluster(struct wire *w, struct cluster_response *r)
 	*r = (struct cluster_response){ .controller = -1 };
 	wire_int32(w);
 	r->error = wire_int16(w);
-	packet_take_bytes(w);
+	wire_compact(w);
 	wire_int8(w);
-	r->cluster_id = packet_take_bytes(w);
+	r->cluster_id = wire_compact(w);
 	r->controller = wire_int32(w);
 	take_nodes(w, &r->nodes, true);
 	wire_int32(w);
@@ -268,7 +268,7 @@ static void take_quorum_partition(struct wire *w, int16_t version, struct quorum
 	wire_int32(w);
 	note_error(&r->error, wire_int16(w));
 	if (version >= 2)
-		packet_take_bytes(w);
+		wire_compact(w);
 	r->leader = wire_int32(w);
 	r->epoch = wire_int32(w);
 	r->high_watermark = wire_int64(w);
@@ -289,8 +289,8 @@ static void take_listeners(struct wire *w, struct quorum_response *r)
 		for (size_t k = 0; k < count && !w->fault; k++) {
 			struct quorum_listener listener = { .node = id };
 
-			listener.name = packet_take_bytes(w);
-			listener.host = packet_take_bytes(w);
+			listener.name = wire_compact(w);
+			listener.host = wire_compact(w);
 			listener.port = (uint16_t)wire_int16(w);
 			packet_skip_tags(w);
 			if (!w->fault && r->listeners_count < QUORUM_LISTENERS)
@@ -310,12 +310,12 @@ void response_quorum(struct wire *w, int16_t version, struct quorum_response *r)
 	r->high_watermark = -1;
 	r->error = wire_int16(w);
 	if (version >= 2)
-		packet_take_bytes(w);
+		wire_compact(w);
 	topics = packet_take_count(w, SMALLEST_TOPIC);
 	for (size_t i = 0; i < topics && !w->fault; i++) {
 		size_t partitions;
 
-		packet_take_bytes(w);
+		wire_compact(w);
 		partitions = packet_take_count(w, SMALLEST_PARTITION);
 		for (size_t k = 0; k < partitions && !w->fault; k++)
 			take_quorum_partition(w, version, r);

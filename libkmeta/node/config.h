@@ -3,9 +3,9 @@
 #ifndef KMETA_NODE_CONFIG_H
 #define KMETA_NODE_CONFIG_H
 
-#include "node/config_text.h"
 #include "kmeta/node.h"
 #include "log/stream.h"
+#include "node/config_text.h"
 
 /* A value with ${...} is for a config provider to fill in, so it counts as unknown. */
 struct config {

@@ -143,16 +143,12 @@ static bool is_template(const char *value)
 static bool add_config_entry(struct config_text *text, struct config_entry entry, char *value,
                              size_t size)
 {
-	struct config_entry *at =
-		array_room(text->at, &text->capacity, text->count + 1, sizeof(*at));
-
-	if (!at)
+	if (!ARRAY_RESERVE(text->at, text->capacity, text->count + 1))
 		return false;
 	entry.value = chars_trim((struct kmeta_bytes){ (const uint8_t *)value, size });
 	value[(const char *)entry.value.data - value + (ptrdiff_t)entry.value.size] = '\0';
 	entry.is_template = is_template(value);
-	text->at = at;
-	at[text->count++] = entry;
+	text->at[text->count++] = entry;
 	return true;
 }
 

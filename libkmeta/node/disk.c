@@ -280,10 +280,9 @@ static bool is_locked(const char *log_directory)
 static enum kmeta_status open_disk(struct disk *d, struct kmeta_finding *why)
 {
 	char *log_directory = NULL;
-	struct stat st;
 	bool room;
 
-	d->is_directory = stat(d->info.address, &st) == 0 && S_ISDIR(st.st_mode);
+	d->is_directory = path_is_directory(d->info.address);
 	if (d->is_directory && find_inside(d, why) != KMETA_OK)
 		return KMETA_FAILED;
 	room = (d->is_directory || find_around(d)) && find_log_directory(d, &log_directory) &&

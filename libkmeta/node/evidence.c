@@ -19,20 +19,6 @@ static const struct partition *evidence_partition(const struct kmeta_image *imag
 	return image_partition(image, topic, folder->parts.partition);
 }
 
-static bool has_any_replica(const struct kmeta_image *image, int32_t broker)
-{
-	const struct partition *partition;
-
-	for (size_t i = 0; i < image->topics.capacity; i++) {
-		const struct topic *topic = image->topics.slots[i].value;
-
-		for (size_t slot = 0; topic && (partition = topic_next(topic, &slot)) != NULL;)
-			if (partition_lists(partition, PARTITION_REPLICAS, broker))
-				return true;
-	}
-	return false;
-}
-
 /* ---- whose the directory is ---- */
 
 static void take_directory_id(struct kmeta_node *node, const uint8_t *id)
@@ -110,28 +96,18 @@ static struct kmeta_node find_by_partitions(const struct disk *disk,
 	return best;
 }
 
-static bool lists_directory(struct kmeta_bytes directories, const uint8_t *id)
-{
-	for (size_t at = 0; at + IMAGE_ID <= directories.size; at += IMAGE_ID)
-		if (!memcmp(directories.data + at, id, IMAGE_ID))
-			return true;
-	return false;
-}
-
 static void take_registration(struct disk *disk, const struct kmeta_fields *broker,
                               struct disk_in_state *found)
 {
 	const int32_t id = (int32_t)fields_must_have(broker, "brokerId")->value.integer;
-	const struct kmeta_field *field = kmeta_fields_find(broker, "logDirs");
-	const struct kmeta_bytes directories =
-		field ? field->value.bytes : (struct kmeta_bytes){ 0 };
+	const struct kmeta_bytes directories = fields_bytes(broker, "logDirs");
 
 	if (id == disk->info.node_id) {
 		found->is_broker = true;
 		found->directories = directories.size / IMAGE_ID;
 	}
 	if (!disk->node.has_directory_id ||
-	    !lists_directory(directories, disk->node.directory_id) ||
+	    !wire_has(directories, disk->node.directory_id, IMAGE_ID) ||
 	    (found->is_registered && id != disk->info.node_id))
 		return;
 	found->is_registered = true;
@@ -164,7 +140,7 @@ bool evidence_take(struct disk *disk, const struct kmeta_image *image, bool is_o
 	if (!take_registrations(disk, image, &found))
 		return false;
 	found.is_copy = found.is_broker && !disk->folders.count &&
-	                has_any_replica(image, disk->info.node_id);
+	                image_has_replica(image, disk->info.node_id);
 	if (!found.is_registered)
 		found.node = find_by_partitions(disk, image, given,
 		                                found.is_broker ? disk->info.node_id : -1);

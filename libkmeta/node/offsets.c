@@ -22,17 +22,15 @@ static int by_topic_and_partition(const void *a, const void *b)
 /* False: out of memory. */
 static bool take_offset_line(struct offsets *o, struct kmeta_bytes text)
 {
-	struct offset_line line, *at;
+	struct offset_line line;
 	int64_t partition;
 
 	if (!side_text_word(&text, &line.topic) ||
 	    !epoch_line_parse(text, &partition, &line.offset))
 		return true;
-	at = array_room(o->at, &o->capacity, o->count + 1, sizeof(*at));
-	if (!at)
+	if (!ARRAY_RESERVE(o->at, o->capacity, o->count + 1))
 		return false;
 	line.partition = (int32_t)partition;
-	o->at = at;
 	o->at[o->count++] = line;
 	return true;
 }

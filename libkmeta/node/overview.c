@@ -11,6 +11,7 @@
 #include "base/buffer.h"
 #include "base/finding.h"
 #include "base/options.h"
+#include "base/path.h"
 #include "kmeta/whatif.h"
 #include "log/gaps.h"
 #include "node/disk.h"
@@ -21,7 +22,6 @@
 #include "record/batch.h"
 #include "record/decode.h"
 #include "state/settings.h"
-#include "state/walk.h"
 
 static const char *const own_names[] = { "__cluster_metadata-0", "@metadata-0" };
 
@@ -41,9 +41,7 @@ struct reader {
 
 static bool is_directory_at(const char *path)
 {
-	struct stat st;
-
-	return path && stat(path, &st) == 0 && S_ISDIR(st.st_mode);
+	return path && path_is_directory(path);
 }
 
 static void note_unread(struct kmeta_info *info, const char *path, const char *message)

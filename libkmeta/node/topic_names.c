@@ -18,12 +18,6 @@ static bool may_be_cut(const struct folder *folder)
 	return folder->parts.suffix != KMETA_STRAY_NONE && strlen(folder->name) == LONGEST_NAME;
 }
 
-static bool begins_with_name(struct kmeta_bytes whole, struct kmeta_bytes start)
-{
-	return whole.size >= start.size &&
-	       (!start.data || !memcmp(whole.data, start.data, start.size));
-}
-
 /* True if another folder of the disk has the same cut name. "at_end": and ends at the same offset. */
 static bool has_cut_rival(const struct replica *replica, bool at_end)
 {
@@ -50,7 +44,7 @@ static struct kmeta_bytes find_listed_name(const struct replica *replica, bool a
 	size_t n = offsets_find(lines, replica->topic, INT32_MIN), count = 0;
 
 	for (size_t topics = 0;
-	     n < lines->count && begins_with_name(lines->at[n].topic, replica->topic); topics++) {
+	     n < lines->count && bytes_begin_with(lines->at[n].topic, replica->topic); topics++) {
 		const struct kmeta_bytes name = lines->at[n].topic;
 		const int64_t offset = offsets_of(lines, name, replica->partition);
 
@@ -132,7 +126,7 @@ static void give_one_name(struct one_id id, struct kmeta_bytes name)
 	for (size_t n = 0; n < id.count; n++) {
 		struct replica *replica = id.at[n];
 
-		if (!has_whole_name(replica) && begins_with_name(name, replica->topic))
+		if (!has_whole_name(replica) && bytes_begin_with(name, replica->topic))
 			replica->topic = name;
 		replica->is_copy = kmeta_bytes_compare(replica->topic, name) != 0;
 	}

@@ -8,7 +8,6 @@
 #include "base/port.h"
 #include "base/quote.h"
 #include "check/check_broker.h"
-#include "node/identity.h"
 #include "node/small_files.h"
 #include "plan/advice.h"
 #include "plan/cure_faults.h"

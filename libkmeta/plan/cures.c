@@ -2,7 +2,6 @@
 /* cures.c: writes the steps that cure a directory. */
 #include <limits.h>
 #include <stdio.h>
-#include <stdlib.h>
 
 #include "node/identity.h"
 #include "node/small_files.h"

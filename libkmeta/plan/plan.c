@@ -95,8 +95,6 @@ void plan_put_place(struct kmeta_buffer *out, struct plan_place place)
 /* Returns the number of the place. False: out of memory. */
 static bool find_place(struct plan *p, struct plan_place place, size_t *number)
 {
-	struct plan_place *at;
-
 	for (*number = p->places_count; (*number)-- > 0;)
 		if (p->places[*number].disk == place.disk &&
 		    p->places[*number].node == place.node) {
@@ -104,12 +102,10 @@ static bool find_place(struct plan *p, struct plan_place place, size_t *number)
 				p->places[*number].path = place.path;
 			return true;
 		}
-	at = array_room(p->places, &p->places_capacity, p->places_count + 1, sizeof(*at));
-	if (!at)
+	if (!ARRAY_RESERVE(p->places, p->places_capacity, p->places_count + 1))
 		return false;
-	p->places = at;
 	*number = p->places_count++;
-	at[*number] = place;
+	p->places[*number] = place;
 	return true;
 }
 

@@ -1,6 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* plan_commands.c: writes changes of files as commands to paste. */
-#include "base/file_names.h"
 #include "base/quote.h"
 #include "node/small_files.h"
 #include "plan/plan.h"

@@ -6,7 +6,6 @@
 #include "print/json.h"
 #include "print/secret.h"
 #include "record/kind.h"
-#include "record/schema.h"
 
 enum { ROWS = 16384, ROW_BYTES = 8 << 20 };
 

@@ -299,20 +299,18 @@ void arrow_put_end(struct kmeta_buffer *out)
 
 size_t arrow_add_column(struct arrow_table *t, size_t parent, const struct arrow_column *like)
 {
-	struct arrow_column *at = array_room(t->at, &t->capacity, t->count + 1, sizeof(*at));
 	size_t *link;
 
-	if (!at) {
+	if (!ARRAY_RESERVE(t->at, t->capacity, t->count + 1)) {
 		t->failed = true;
 		return 0;
 	}
-	t->at = at;
-	at[t->count] = *like;
-	at[t->count].child = at[t->count].next = 0;
-	at[t->count].parent = parent;
-	clear_rows(&at[t->count]);
+	t->at[t->count] = *like;
+	t->at[t->count].child = t->at[t->count].next = 0;
+	t->at[t->count].parent = parent;
+	clear_rows(&t->at[t->count]);
 	if (t->count) {
-		for (link = &at[parent].child; *link; link = &at[*link].next)
+		for (link = &t->at[parent].child; *link; link = &t->at[*link].next)
 			;
 		*link = t->count;
 	}

@@ -8,7 +8,6 @@
 #include "base/port.h"
 #include "print/json.h"
 #include "print/scalar.h"
-#include "print/secret.h"
 #include "record/batch.h"
 
 /* ---- the head of a file ---- */

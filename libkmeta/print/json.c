@@ -30,14 +30,6 @@ struct printer {
 
 /* ---- values ---- */
 
-static char *print_uuid(char *at, const uint8_t *from)
-{
-	*at = '"';
-	at = uuid_print(at + 1, from);
-	*at = '"';
-	return at + 1;
-}
-
 /* Prints an encoded number, boolean or uuid. "at" has room for SCALAR_ROOM bytes. */
 static char *print_element(char *at, enum kmeta_kind kind, const uint8_t *from)
 {
@@ -57,7 +49,7 @@ static char *print_element(char *at, enum kmeta_kind kind, const uint8_t *from)
 	case KMETA_INT64:
 		return digits_small(at, (int64_t)wire_get64(from));
 	case KMETA_UUID:
-		return print_uuid(at, from);
+		return uuid_print_quoted(at, from);
 	case KMETA_FLOAT64:
 	case KMETA_STRING:
 	case KMETA_BYTES:
@@ -135,7 +127,7 @@ static void json_scalar(struct printer *p, const struct kmeta_field *field)
 	case KMETA_UUID:
 		at = buffer_room(p->out, SCALAR_ROOM);
 		if (at)
-			buffer_wrote(p->out, print_uuid(at, field->value.bytes.data));
+			buffer_wrote(p->out, uuid_print_quoted(at, field->value.bytes.data));
 		return;
 	default:
 		buffer_integer(p->out, field->value.integer);
@@ -190,7 +182,7 @@ static char *print_simple(char *at, const struct printer *p, const struct kmeta_
 	if (!(schema->flags & KMETA_FIELD_ARRAY)) {
 		if (schema->kind >= KMETA_INT8 && schema->kind <= KMETA_INT64)
 			return digits_small(at, field->value.integer);
-		return schema->kind == KMETA_UUID ? print_uuid(at, from) : NULL;
+		return schema->kind == KMETA_UUID ? uuid_print_quoted(at, from) : NULL;
 	}
 	if (schema->kind != KMETA_INT32 && schema->kind != KMETA_UUID)
 		return NULL;
@@ -202,7 +194,7 @@ static char *print_simple(char *at, const struct printer *p, const struct kmeta_
 			at = digits_small(at, (int32_t)wire_get32(from));
 			from += 4;
 		} else {
-			at = print_uuid(at, from);
+			at = uuid_print_quoted(at, from);
 			from += 16;
 		}
 	}

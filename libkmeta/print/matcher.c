@@ -4,7 +4,6 @@
  * All others need kmeta_filter_fields() and kmeta_filter_line().
  */
 #include <stdlib.h>
-#include <string.h>
 
 #include "print/filter.h"
 #include "print/needle.h"

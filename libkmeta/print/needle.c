@@ -5,6 +5,8 @@
 #include <ctype.h>
 #include <string.h>
 
+#include "print/scalar.h"
+
 /* SHORTEST: shorter texts are in too many ids by chance. */
 enum { SHORTEST = 5, LONGEST_ID = 22, DIGIT_BITS = 6, BYTE_BITS = 8 };
 
@@ -84,15 +86,6 @@ bool needle_may_be_in(const struct needle *needle, struct kmeta_bytes bytes)
 
 /* ---- ids: 22 digits of base64, each six bits ---- */
 
-static unsigned digit_of(char c)
-{
-	static const char digits[] =
-		"ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789-_";
-	const char *at = memchr(digits, c, sizeof(digits) - 1);
-
-	return at ? (unsigned)(at - digits) : UINT8_MAX;
-}
-
 /*
  * Decodes the digits as part of an id. Four digits are three bytes, so the bytes depend on the
  * position of the first digit modulo four: "phase". Takes only bytes that are complete within the
@@ -111,7 +104,7 @@ static void make_phase(struct needle_bytes *n, const char *digits, size_t count,
 			const size_t digit = bit / DIGIT_BITS - phase;
 			const size_t shift = DIGIT_BITS - 1 - bit % DIGIT_BITS;
 
-			value = value << 1 | (digit_of(digits[digit]) >> shift & 1);
+			value = value << 1 | ((unsigned)uuid_digit(digits[digit]) >> shift & 1);
 		}
 		n->at[byte - first] = (uint8_t)value;
 	}

@@ -4,14 +4,6 @@
 #include "print/scalar.h"
 #include "record/schema.h"
 
-static inline char *put_quoted_uuid(char *at, const uint8_t *uuid)
-{
-	*at = '"';
-	at = uuid_print(at + 1, uuid);
-	*at = '"';
-	return at + 1;
-}
-
 /* The closing bracket replaces the last comma. */
 static inline char *close_json_array(char *at, bool is_empty)
 {
@@ -38,7 +30,7 @@ static inline char *put_id_array(char *at, struct kmeta_bytes ids)
 
 	*at++ = '[';
 	for (; from < end; from += SCAN_ID_SIZE) {
-		at = put_quoted_uuid(at, from);
+		at = uuid_print_quoted(at, from);
 		*at++ = ',';
 	}
 	return close_json_array(at, !ids.size);
@@ -60,7 +52,7 @@ static inline char *put_json_value(char *at, const struct scan_step *step, struc
 	case SCAN_INT32:
 		return digits_small(at, (int32_t)wire_get32(value.data));
 	case SCAN_ID:
-		return put_quoted_uuid(at, value.data);
+		return uuid_print_quoted(at, value.data);
 	case SCAN_NUMBERS:
 		return put_number_array(at, value);
 	case SCAN_IDS:
@@ -86,7 +78,7 @@ char *quick_json_value(char *at, const struct kmeta_field *value)
 		return schema->kind == KMETA_UUID ? put_id_array(at, value->value.bytes)
 		                                  : put_number_array(at, value->value.bytes);
 	if (schema->kind == KMETA_UUID)
-		return put_quoted_uuid(at, value->value.bytes.data);
+		return uuid_print_quoted(at, value->value.bytes.data);
 	if (schema->kind == KMETA_BOOL)
 		return value->value.integer ? PUT(at, "true") : PUT(at, "false");
 	return digits_small(at, value->value.integer);

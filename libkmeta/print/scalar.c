@@ -216,6 +216,13 @@ static char *three_to_four(char *out, const uint8_t *at, const char *alphabet)
 	return out + 4;
 }
 
+int uuid_digit(char c)
+{
+	const char *at = memchr(url_safe, c, sizeof(url_safe) - 1);
+
+	return at ? (int)(at - url_safe) : -1;
+}
+
 void kmeta_base64(struct kmeta_buffer *out, struct kmeta_bytes bytes)
 {
 	char *room = buffer_room(out, bytes.size / 3 * 4 + 4);
@@ -291,11 +298,11 @@ bool uuid_parse_as_java(const char *text, size_t size, uint8_t uuid[16])
 	if (size != UUID_TEXT && (size != UUID_TEXT + 2 || memcmp(text + UUID_TEXT, "==", 2) != 0))
 		return false;
 	for (size_t i = 0; i < UUID_TEXT; i++) {
-		const char *digit = memchr(url_safe, text[i], 64);
+		const int digit = uuid_digit(text[i]);
 
-		if (!digit)
+		if (digit < 0)
 			return false;
-		bits = bits << 6 | (uint32_t)(digit - url_safe);
+		bits = bits << 6 | (uint32_t)digit;
 		have += 6;
 		if (have >= 8 && n < 16) {
 			have -= 8;

@@ -12,6 +12,7 @@
 #include "print/secret.h"
 #include "print/text_values.h"
 #include "print/timestamp.h"
+#include "record/kind.h"
 
 /* Keeps text of the last record, since consecutive records often have the same time and epoch. */
 struct kmeta_text {
@@ -25,15 +26,6 @@ struct kmeta_text {
 	struct kmeta_buffer moment;
 	struct text_plans plans;
 };
-
-/* Returns the size of a name without _RECORD, which nearly all names end with. */
-static size_t type_size(const char *name)
-{
-	static const char suffix[] = "_RECORD";
-	const size_t size = strlen(name), cut = sizeof(suffix) - 1;
-
-	return size > cut && !strcmp(name + size - cut, suffix) ? size - cut : size;
-}
 
 static void put_fraction(struct kmeta_buffer *out, int milliseconds)
 {
@@ -96,7 +88,7 @@ static void put_type(struct kmeta_buffer *out, bool control, int type, const cha
                      unsigned flags)
 {
 	color_put(out, flags, color_of_type(control, type));
-	put_padded(out, name, type_size(name), type_width(flags));
+	put_padded(out, name, kind_type_size(name), type_width(flags));
 	color_put(out, flags, COLOR_PLAIN);
 	buffer_text(out, "  ");
 }

@@ -5,6 +5,7 @@
 #include "base/buffer.h"
 #include "base/finding.h"
 #include "problems/problem.h"
+#include "record/decode.h"
 
 /* Takes a port that Kafka's tools can use without a file of settings. */
 static void take_open_port(struct problems *p, const struct kmeta_fields *broker)
@@ -34,10 +35,10 @@ static bool add_broker(struct problems *p, const struct kmeta_entity *entity, vo
 	struct problem_broker *broker = &p->brokers.at[p->brokers.count];
 
 	(void)context;
-	broker->id = (int32_t)problem_number(entity, "brokerId", -1);
-	broker->fenced = problem_number(entity, "fenced", 0) != 0;
-	broker->shutting_down = problem_number(entity, "inControlledShutdown", 0) != 0;
-	broker->of_zookeeper = problem_number(entity, "isMigratingZkBroker", 0) != 0;
+	broker->id = (int32_t)fields_integer(entity->fields, "brokerId", -1);
+	broker->fenced = fields_integer(entity->fields, "fenced", 0) != 0;
+	broker->shutting_down = fields_integer(entity->fields, "inControlledShutdown", 0) != 0;
+	broker->of_zookeeper = fields_integer(entity->fields, "isMigratingZkBroker", 0) != 0;
 	if (rack)
 		broker->rack = rack->value.bytes;
 	broker->fenced_time = image_item(p->image, KMETA_BROKER, entity->key)->fenced_time;

@@ -222,10 +222,3 @@ enum kmeta_status problem_each(struct problems *p, enum kmeta_entity_kind kind,
 	kmeta_walk_close(walk);
 	return status == KMETA_END ? KMETA_OK : status;
 }
-
-int64_t problem_number(const struct kmeta_entity *entity, const char *name, int64_t absent)
-{
-	const struct kmeta_field *field = kmeta_fields_find(entity->fields, name);
-
-	return field ? field->value.integer : absent;
-}

@@ -108,7 +108,4 @@ typedef bool problem_entity(struct problems *p, const struct kmeta_entity *entit
 enum kmeta_status problem_each(struct problems *p, enum kmeta_entity_kind kind,
                                problem_entity *function, void *context);
 
-/* Returns a number or boolean in an entity's record, or "absent" if the field is missing. */
-int64_t problem_number(const struct kmeta_entity *entity, const char *name, int64_t absent);
-
 #endif

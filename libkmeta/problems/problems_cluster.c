@@ -1,13 +1,12 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* problems_cluster.c: finds problems with brokers, controllers, and the levels of features. */
-#include <stdlib.h>
 #include <string.h>
 
 #include "base/buffer.h"
-#include "base/finding.h"
 #include "base/levels.h"
 #include "problems/local_voters.h"
 #include "problems/problem.h"
+#include "record/decode.h"
 #include "record/kind.h"
 #include "record/releases.h"
 
@@ -29,7 +28,7 @@ static void entity_path(struct problems *p, const struct kmeta_entity *entity)
 
 static bool find_broker(struct problems *p, const struct kmeta_entity *entity, void *context)
 {
-	const int32_t id = (int32_t)problem_number(entity, "brokerId", -1);
+	const int32_t id = (int32_t)fields_integer(entity->fields, "brokerId", -1);
 	const struct problem_broker *broker = problem_broker(p, id);
 	const bool fenced = p->code == KMETA_PROBLEM_BROKER_FENCED,
 		   zookeeper = p->code == KMETA_PROBLEM_BROKER_OF_ZOOKEEPER;
@@ -165,11 +164,12 @@ static enum kmeta_status problems_local_voters(struct problems *p)
 
 static bool find_controller(struct problems *p, const struct kmeta_entity *entity, void *context)
 {
-	const int32_t id = (int32_t)problem_number(entity, "controllerId", -1);
+	const int32_t id = (int32_t)fields_integer(entity->fields, "controllerId", -1);
 	const bool ready = p->code == KMETA_PROBLEM_CONTROLLER_NOT_READY;
 
 	(void)context;
-	if ((ready ? problem_number(entity, "zkMigrationReady", 1) != 0 : is_voter(p, id)) ||
+	if ((ready ? fields_integer(entity->fields, "zkMigrationReady", 1) != 0
+	           : is_voter(p, id)) ||
 	    !(ready ? problem_begin(p) : problem_begin_for(p, blame_controller(id))))
 		return true;
 	entity_path(p, entity);
@@ -193,7 +193,7 @@ static bool find_controller(struct problems *p, const struct kmeta_entity *entit
 static bool take_migration(struct problems *p, const struct kmeta_entity *entity, void *context)
 {
 	(void)p;
-	*(int64_t *)context = problem_number(entity, "zkMigrationState", 0);
+	*(int64_t *)context = fields_integer(entity->fields, "zkMigrationState", 0);
 	return false;
 }
 
@@ -220,18 +220,19 @@ static bool put_unready(struct problems *p, const struct kmeta_entity *entity, v
 	const bool broker = entity->kind == KMETA_BROKER;
 	size_t *count = context;
 
-	if (broker ? !problem_number(entity, "isMigratingZkBroker", 0)
-	           : problem_number(entity, "zkMigrationReady", 1) != 0)
+	if (broker ? !fields_integer(entity->fields, "isMigratingZkBroker", 0)
+	           : fields_integer(entity->fields, "zkMigrationReady", 1) != 0)
 		return true;
 	problem_say(p, "%s%s %lld", (*count)++ ? ", " : "; waits for ",
 	            broker ? "broker" : "controller",
-	            (long long)problem_number(entity, broker ? "brokerId" : "controllerId", -1));
+	            (long long)fields_integer(entity->fields, broker ? "brokerId" : "controllerId",
+	                                      -1));
 	return true;
 }
 
 static bool find_migration(struct problems *p, const struct kmeta_entity *entity, void *context)
 {
-	const int64_t state = problem_number(entity, "zkMigrationState", 0);
+	const int64_t state = fields_integer(entity->fields, "zkMigrationState", 0);
 	size_t waits = 0;
 	enum kmeta_status *status = context;
 
@@ -310,7 +311,7 @@ struct feature {
  */
 static bool counts_for(const struct kmeta_entity *node, struct support support)
 {
-	return support.named && !problem_number(node, "isMigratingZkBroker", 0);
+	return support.named && !fields_integer(node->fields, "isMigratingZkBroker", 0);
 }
 
 static bool sum_support(struct problems *p, const struct kmeta_entity *node, void *context)
@@ -321,7 +322,7 @@ static bool sum_support(struct problems *p, const struct kmeta_entity *node, voi
 	if (!counts_for(node, support))
 		return true;
 	if (!feature->nodes++ || support.highest < feature->all) {
-		const int32_t id = (int32_t)problem_number(node, "controllerId", -1);
+		const int32_t id = (int32_t)fields_integer(node->fields, "controllerId", -1);
 
 		feature->all = support.highest;
 		feature->ghost = voters(p).size && !is_voter(p, id) ? id : -1;
@@ -343,7 +344,8 @@ static bool put_node(struct problems *p, const struct kmeta_entity *node, void *
 	struct feature *feature = context;
 	const bool broker = node->kind == KMETA_BROKER;
 	const struct support support = image_support(node->fields, feature->name);
-	const int32_t id = (int32_t)problem_number(node, broker ? "brokerId" : "controllerId", -1);
+	const int32_t id =
+		(int32_t)fields_integer(node->fields, broker ? "brokerId" : "controllerId", -1);
 
 	if (feature->put_unsupported
 	            ? !is_unsupported(feature, support)
@@ -426,9 +428,8 @@ static enum kmeta_status say_level(struct problems *p, struct feature *feature,
 static bool find_level(struct problems *p, const struct kmeta_entity *entity, void *context)
 {
 	enum kmeta_status *status = context;
-	const struct kmeta_field *name = kmeta_fields_find(entity->fields, "name");
-	struct feature feature = { .name = name ? name->value.bytes : (struct kmeta_bytes){ 0 },
-		                   .level = problem_number(entity, "featureLevel", 0) };
+	struct feature feature = { .name = fields_bytes(entity->fields, "name"),
+		                   .level = fields_integer(entity->fields, "featureLevel", 0) };
 	bool is = false;
 
 	*status = each_node(p, sum_support, &feature);

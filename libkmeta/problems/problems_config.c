@@ -9,6 +9,7 @@
 #include "base/buffer.h"
 #include "print/names.h"
 #include "problems/problem.h"
+#include "record/decode.h"
 #include "record/kind.h"
 #include "record/releases.h"
 #include "record/settings.h"
@@ -33,12 +34,10 @@ static bool has_node_named(const struct problems *p, struct kmeta_bytes resource
 static bool find_config(struct problems *p, const struct kmeta_entity *entity, void *context)
 {
 	const bool topic = p->code == KMETA_PROBLEM_CONFIG_WITHOUT_TOPIC;
-	const struct kmeta_field *resource = kmeta_fields_find(entity->fields, "resourceName");
-	const struct kmeta_bytes name =
-		resource ? resource->value.bytes : (struct kmeta_bytes){ 0 };
+	const struct kmeta_bytes name = fields_bytes(entity->fields, "resourceName");
 
 	(void)context;
-	if (problem_number(entity, "resourceType", 0) !=
+	if (fields_integer(entity->fields, "resourceType", 0) !=
 	            (topic ? RESOURCE_TOPIC : RESOURCE_BROKER) ||
 	    !name.size ||
 	    (topic ? image_topic_named(p->image, name) != NULL : has_node_named(p, name)) ||
@@ -94,13 +93,11 @@ static const char *entity_type(int64_t resource)
 static void put_delete(struct problems *p, const struct kmeta_entity *entity,
                        struct kmeta_bytes setting)
 {
-	const struct kmeta_field *resource = kmeta_fields_find(entity->fields, "resourceName");
-	const struct kmeta_bytes name =
-		resource ? resource->value.bytes : (struct kmeta_bytes){ 0 };
+	const struct kmeta_bytes name = fields_bytes(entity->fields, "resourceName");
 
 	problem_put_tool(p, "kafka-configs.sh");
 	problem_command(p, " --entity-type %s ",
-	                entity_type(problem_number(entity, "resourceType", 0)));
+	                entity_type(fields_integer(entity->fields, "resourceType", 0)));
 	if (name.size) {
 		problem_command(p, "--entity-name ");
 		kmeta_shell_word(&p->command, name);
@@ -122,9 +119,8 @@ static bool find_setting(struct problems *p, const struct kmeta_entity *entity, 
 {
 	const int *oldest = context;
 	const bool wants_unknown = p->code == KMETA_PROBLEM_SETTING_UNKNOWN;
-	const int64_t resource = problem_number(entity, "resourceType", 0);
-	const struct kmeta_field *field = kmeta_fields_find(entity->fields, "name");
-	const struct kmeta_bytes name = field ? field->value.bytes : (struct kmeta_bytes){ 0 };
+	const int64_t resource = fields_integer(entity->fields, "resourceType", 0);
+	const struct kmeta_bytes name = fields_bytes(entity->fields, "name");
 	const int last = releases_range(releases_of_setting(resource, name)).last;
 	const bool is = last < 0 ? wants_unknown && !may_be_unknown(resource)
 	                         : last < KAFKA_NEWEST && wants_unknown == (last < *oldest);
@@ -167,7 +163,7 @@ static bool count_held_topic(struct problems *p, const struct kmeta_entity *enti
 	const struct kmeta_bytes topic =
 		kmeta_fields_find(entity->fields, "resourceName")->value.bytes;
 
-	if (problem_number(entity, "resourceType", 0) != RESOURCE_TOPIC ||
+	if (fields_integer(entity->fields, "resourceType", 0) != RESOURCE_TOPIC ||
 	    !bytes_are(kmeta_fields_find(entity->fields, "name")->value.bytes, MOST_LAG_SETTING) ||
 	    !topic_is_held(p->image, topic))
 		return true;

@@ -5,6 +5,7 @@
  */
 #include "base/buffer.h"
 #include "problems/problem.h"
+#include "record/decode.h"
 
 static enum kmeta_status problems_transaction(struct problems *p)
 {
@@ -23,7 +24,7 @@ static enum kmeta_status problems_transaction(struct problems *p)
 static bool find_producer_ids(struct problems *p, const struct kmeta_entity *entity, void *context)
 {
 	enum { BLOCK = 1000, BLOCKS = 1000000000 };
-	const int64_t next = problem_number(entity, "nextProducerId", 0);
+	const int64_t next = fields_integer(entity->fields, "nextProducerId", 0);
 
 	(void)context;
 	if (next <= INT64_MAX - (int64_t)BLOCK * BLOCKS || !problem_begin(p))

@@ -4,7 +4,6 @@
  * Makes text only for those that the caller gets.
  */
 #include <stdlib.h>
-#include <string.h>
 
 #include "base/buffer.h"
 #include "base/finding.h"

@@ -8,14 +8,12 @@
 
 #include "base/finding.h"
 #include "base/quote.h"
+#include "changes/logs.h"
 #include "check/check_quorum.h"
 #include "check/compare_checkpoint.h"
-#include "kmeta/check.h"
 #include "kmeta/state.h"
-#include "node/identity.h"
 #include "node/small_files.h"
 #include "quorum/history.h"
-#include "changes/logs.h"
 #include "state/image.h"
 
 enum { NAMED = 10 }; /* list so many entities, and count the others */

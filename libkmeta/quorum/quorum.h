@@ -7,8 +7,8 @@
 #define KMETA_QUORUM_QUORUM_H
 
 #include "base/buffer.h"
-#include "node/config.h"
 #include "check/verdict.h"
+#include "node/config.h"
 #include "node/replicas.h"
 #include "print/names.h"
 #include "quorum/history.h"

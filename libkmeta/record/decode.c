@@ -310,15 +310,12 @@ static void place_tagged(struct kmeta_fields *fields, size_t first, size_t index
 static void keep_unknown(struct decoder *d, uint32_t tag, size_t size)
 {
 	struct kmeta_fields *fields = d->fields;
-	struct kmeta_unknown_tag *unknown = array_room(fields->unknown, &fields->unknown_capacity,
-	                                               fields->unknown_count + 1, sizeof(*unknown));
 
-	if (!unknown) {
+	if (!ARRAY_RESERVE(fields->unknown, fields->unknown_capacity, fields->unknown_count + 1)) {
 		d->no_memory = true;
 		wire_fail(&d->wire, "out of memory");
 		return;
 	}
-	fields->unknown = unknown;
 	fields->irregular |= KMETA_IRREGULAR_UNKNOWN;
 	fields->unknown[fields->unknown_count].tag = tag;
 	fields->unknown[fields->unknown_count].value =

@@ -51,6 +51,22 @@ static inline const struct kmeta_field *fields_must_have(const struct kmeta_fiel
 	return field;
 }
 
+/* Return the value of a field, or "absent" or no bytes if there is none. "fields" may be NULL. */
+static inline int64_t fields_integer(const struct kmeta_fields *fields, const char *name,
+                                     int64_t absent)
+{
+	const struct kmeta_field *field = fields ? kmeta_fields_find(fields, name) : NULL;
+
+	return field ? field->value.integer : absent;
+}
+
+static inline struct kmeta_bytes fields_bytes(const struct kmeta_fields *fields, const char *name)
+{
+	const struct kmeta_field *field = fields ? kmeta_fields_find(fields, name) : NULL;
+
+	return field ? field->value.bytes : (struct kmeta_bytes){ 0 };
+}
+
 /* Replaces "own" by a copy without unknown tags. Values stay borrowed. False: out of memory. */
 KMETA_CHECKED bool fields_copy(struct kmeta_fields *own, const struct kmeta_fields *from);
 

@@ -368,3 +368,11 @@ const struct kmeta_schema *kind_schema_at(enum kmeta_entity_kind kind, int64_t l
 		version++;
 	return kmeta_schema_find(false, kinds[kind].type, version);
 }
+
+size_t kind_type_size(const char *name)
+{
+	static const char suffix[] = "_RECORD";
+	const size_t size = strlen(name), cut = sizeof(suffix) - 1;
+
+	return size > cut && !strcmp(name + size - cut, suffix) ? size - cut : size;
+}

@@ -98,4 +98,7 @@ enum { PRODUCER_IDS_BLOCK = 1000 };
 /* AclOperation, from release 4.1 on */
 enum { ACL_TWO_PHASE_COMMIT = 15 };
 
+/* Returns the size of a type's name without _RECORD, which nearly all names end with. */
+size_t kind_type_size(const char *name);
+
 #endif

@@ -4,7 +4,6 @@
 
 #include "base/buffer.h"
 #include "base/finding.h"
-#include "base/wire.h"
 #include "record/batch.h"
 #include "record/pack.h"
 

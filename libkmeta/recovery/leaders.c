@@ -194,16 +194,11 @@ static bool is_new_copy(const struct electing *e, const struct replica *replica)
 	       !(e->old && partition_lists(e->old, PARTITION_REPLICAS, replica->disk->node.id));
 }
 
-static int by_node_id(const void *a, const void *b)
-{
-	return order_by(*(const int32_t *)a, *(const int32_t *)b, 0);
-}
-
 static size_t *preferred_count(const struct electing *e, const struct replica *copy)
 {
 	const int32_t *ids = node_set_ids(&e->nodes);
 	const int32_t *found =
-		bsearch(&copy->disk->node.id, ids, node_set_count(&e->nodes), ID, by_node_id);
+		bsearch(&copy->disk->node.id, ids, node_set_count(&e->nodes), ID, numbers_order);
 
 	return &e->preferred[found - ids];
 }

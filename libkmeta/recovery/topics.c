@@ -1,7 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* topics.c: brings back the topics that only the disks know. */
 #include <stdio.h>
-#include <stdlib.h>
 
 #include "base/typed.h"
 #include "node/side_text.h"

@@ -2,6 +2,8 @@
 /* rewriter.c: passes the entities of a state to functions that change them. */
 #include "rewrite/rewriter.h"
 
+#include "record/decode.h"
+
 /* A list points to each entity, so a change of one does not disturb those after it. */
 bool rewriter_each(struct rewriter *r, enum kmeta_entity_kind kind, rewriter_step *step)
 {
@@ -17,16 +19,12 @@ bool rewriter_each(struct rewriter *r, enum kmeta_entity_kind kind, rewriter_ste
 
 int64_t rewriter_integer(const struct rewriter *r, const char *field)
 {
-	const struct kmeta_field *found = kmeta_fields_find(r->entity.fields, field);
-
-	return found ? found->value.integer : 0;
+	return fields_integer(r->entity.fields, field, 0);
 }
 
 struct kmeta_bytes rewriter_bytes(const struct rewriter *r, const char *field)
 {
-	const struct kmeta_field *found = kmeta_fields_find(r->entity.fields, field);
-
-	return found ? found->value.bytes : (struct kmeta_bytes){ 0 };
+	return fields_bytes(r->entity.fields, field);
 }
 
 struct partition *rewriter_partition(const struct rewriter *r)

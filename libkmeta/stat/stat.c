@@ -15,7 +15,6 @@
 #include "record/decode.h"
 #include "record/dialect.h"
 #include "record/kind.h"
-#include "record/schema.h"
 #include "stat/stat_times.h"
 #include "state/partition_record.h"
 #include "state/record_needs.h"

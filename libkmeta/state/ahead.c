@@ -7,7 +7,6 @@
 #include "base/finding.h"
 #include "base/port.h"
 #include "base/ring.h"
-#include "base/threads.h"
 #include "record/batch.h"
 #include "state/expect.h"
 #include "state/rules.h"

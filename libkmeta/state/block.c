@@ -18,63 +18,45 @@ enum {
 static bool has_room_for_entry(struct block *b)
 {
 	const size_t count = b->entries_count + 1;
-	struct block_entry *entries;
-	struct expected *expected;
 
 	if (count <= b->entries_capacity && count <= b->expected_capacity)
 		return true;
-	entries = array_room(b->entries, &b->entries_capacity, count, sizeof(*entries));
-	if (entries)
-		b->entries = entries;
-	expected = array_room(b->expected, &b->expected_capacity, count, sizeof(*expected));
-	if (expected)
-		b->expected = expected;
-	b->no_memory = !entries || !expected;
+	b->no_memory = !ARRAY_RESERVE(b->entries, b->entries_capacity, count) ||
+	               !ARRAY_RESERVE(b->expected, b->expected_capacity, count);
 	return !b->no_memory;
 }
 
 static struct block_record *add_record(struct block *b, struct block_entry *entry,
                                        enum kmeta_status status, const struct kmeta_record *record)
 {
-	struct block_record *at =
-		array_room(b->records, &b->records_capacity, b->records_count + 1, sizeof(*at));
-
-	b->no_memory = !at;
-	if (!at)
+	b->no_memory = !ARRAY_RESERVE(b->records, b->records_capacity, b->records_count + 1);
+	if (b->no_memory)
 		return NULL;
-	b->records = at;
 	entry->scan.schema = NULL;
 	entry->index = (uint32_t)b->records_count++;
-	at[entry->index] =
+	b->records[entry->index] =
 		(struct block_record){ .record = *record, .status = status, .fault = -1 };
-	return at + entry->index;
+	return b->records + entry->index;
 }
 
 static void add_fault(struct block *b, struct block_record *record, const struct kmeta_finding *why)
 {
-	struct kmeta_finding *at =
-		array_room(b->faults, &b->faults_capacity, b->faults_count + 1, sizeof(*at));
-
-	b->no_memory = !at;
-	if (!at)
+	b->no_memory = !ARRAY_RESERVE(b->faults, b->faults_capacity, b->faults_count + 1);
+	if (b->no_memory)
 		return;
-	b->faults = at;
-	at[b->faults_count] = *why;
+	b->faults[b->faults_count] = *why;
 	record->fault = (int32_t)b->faults_count++;
 }
 
 static void add_fields(struct block *b, struct block_record *record,
                        const struct kmeta_fields *fields)
 {
-	struct kmeta_field *at = array_room(b->fields, &b->fields_capacity,
-	                                    b->fields_count + fields->count, sizeof(*at));
-
-	b->no_memory = !at;
-	if (!at)
+	b->no_memory =
+		!ARRAY_RESERVE(b->fields, b->fields_capacity, b->fields_count + fields->count);
+	if (b->no_memory)
 		return;
-	b->fields = at;
 	for (size_t i = 0; i < fields->count; i++)
-		at[b->fields_count + i] = fields->at[i];
+		b->fields[b->fields_count + i] = fields->at[i];
 	record->schema = fields->schema;
 	record->first_field = b->fields_count;
 	record->fields_count = fields->count;

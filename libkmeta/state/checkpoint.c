@@ -7,7 +7,6 @@
 #include "base/options.h"
 #include "record/encode.h"
 #include "record/kind.h"
-#include "record/schema.h"
 #include "record/write.h"
 #include "state/image.h"
 #include "state/kept_tags.h"
@@ -210,18 +209,9 @@ static enum kmeta_status add_entity(struct checkpoint *c, const struct kmeta_ent
 	return KMETA_OK;
 }
 
-static int64_t entities_of(const struct kmeta_image *image)
-{
-	int64_t all = 0;
-
-	for (size_t kind = 0; kind < KMETA_ENTITY_KINDS; kind++)
-		all += (int64_t)image->counts[kind];
-	return all;
-}
-
 static enum kmeta_status add_entities(struct checkpoint *c)
 {
-	const int64_t all = entities_of(c->image);
+	const int64_t all = image_entities(c->image);
 	struct kmeta_walk *walk;
 	struct kmeta_entity entity;
 	enum kmeta_status status = kmeta_walk_open(&walk, c->image, 0, c->why);

@@ -2,6 +2,7 @@
 /* health.c: applies the rules of health.h to partitions whose fields may be unknown. */
 #include "state/health.h"
 
+#include "record/decode.h"
 #include "record/kind.h"
 
 static unsigned health_left_open(uint64_t unknown)
@@ -24,9 +25,7 @@ unsigned health_of_partition(const struct kmeta_image *image, const struct parti
 
 static size_t count_of_ids(const struct kmeta_entity *entity, const char *name)
 {
-	const struct kmeta_field *field = kmeta_fields_find(entity->fields, name);
-
-	return field ? field->value.bytes.size / sizeof(int32_t) : 0;
+	return fields_bytes(entity->fields, name).size / sizeof(int32_t);
 }
 
 static size_t setting_of(const struct kmeta_image *image, const struct kmeta_entity *entity)

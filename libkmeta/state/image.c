@@ -357,10 +357,9 @@ static struct item *add_image_item(struct kmeta_image *image, enum kmeta_entity_
 
 static struct kmeta_bytes take_config_string(struct wire *w)
 {
-	const uint32_t size = wire_uvarint(w);
-	const uint8_t *data = size ? wire_take(w, size - 1) : NULL;
+	const struct kmeta_bytes text = wire_compact(w);
 
-	return data ? (struct kmeta_bytes){ data, size - 1 } : bytes_of("");
+	return text.data ? text : bytes_of("");
 }
 
 /* 0: Kafka takes no such value. */
@@ -600,4 +599,27 @@ void image_drop_topic(struct kmeta_image *image, struct topic *topic)
 	table_drop(&image->topics, table_hash(image->seed, topic->id, IMAGE_ID), topic);
 	image->counts[KMETA_TOPIC]--;
 	pool_put(&image->pool, topic, sizeof(*topic) + topic->name_size);
+}
+
+bool image_has_replica(const struct kmeta_image *image, int32_t broker)
+{
+	const struct partition *partition;
+
+	for (size_t i = 0; i < image->topics.capacity; i++) {
+		const struct topic *topic = image->topics.slots[i].value;
+
+		for (size_t slot = 0; topic && (partition = topic_next(topic, &slot)) != NULL;)
+			if (wire_has32(partition_numbers(partition, PARTITION_REPLICAS), broker))
+				return true;
+	}
+	return false;
+}
+
+int64_t image_entities(const struct kmeta_image *image)
+{
+	int64_t all = 0;
+
+	for (size_t kind = 0; kind < KMETA_ENTITY_KINDS; kind++)
+		all += (int64_t)image->counts[kind];
+	return all;
 }

@@ -391,4 +391,9 @@ void image_note_software(struct kmeta_image *image, const struct kmeta_fields *f
 void image_key_number(struct kmeta_buffer *out, int64_t number);
 void image_key_text(struct kmeta_buffer *out, struct kmeta_bytes text);
 
+/* Counts those of all kinds. */
+int64_t image_entities(const struct kmeta_image *image);
+
+bool image_has_replica(const struct kmeta_image *image, int32_t broker);
+
 #endif

@@ -6,6 +6,7 @@
 
 #include "base/finding.h"
 #include "base/options.h"
+#include "base/path.h"
 #include "log/logdir.h"
 #include "print/timestamp.h"
 #include "record/batch.h"
@@ -746,14 +747,12 @@ enum kmeta_status load_image(struct kmeta_image **image, const char *path, struc
 	struct steps steps = { 0 };
 	struct loader l = { .point = point, .steps = &steps, .extras = extras, .why = why };
 	enum kmeta_status status = begin_loader(&l, options);
-	struct stat st;
 
 	if (status != KMETA_OK)
 		return status;
 	if (l.extras.splice)
 		status = load_spliced(&l, path);
-	else if (strcmp(path, "-") != 0 && !l.options.regular && stat(path, &st) == 0 &&
-	         S_ISDIR(st.st_mode))
+	else if (strcmp(path, "-") != 0 && !l.options.regular && path_is_directory(path))
 		status = load_directory(&l, path);
 	else
 		status = load_file(&l, path);

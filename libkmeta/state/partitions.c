@@ -4,7 +4,6 @@
 #include <string.h>
 
 #include "base/buffer.h"
-#include "base/wire.h"
 #include "state/image.h"
 
 /* The array "near" may have twice as many slots as there are partitions, and FEW_NUMBERS more. */

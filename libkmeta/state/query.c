@@ -6,6 +6,7 @@
 #include "base/finding.h"
 #include "base/wire.h"
 #include "print/scalar.h"
+#include "record/decode.h"
 #include "state/health.h"
 
 bool kmeta_uuid_parse(const char *text, uint8_t uuid[16])
@@ -24,21 +25,6 @@ bool kmeta_image_topic_id(const struct kmeta_image *image, struct kmeta_bytes na
 
 /* ---- partitions ---- */
 
-static struct kmeta_bytes array_of(const struct kmeta_entity *entity, const char *name)
-{
-	const struct kmeta_field *field = kmeta_fields_find(entity->fields, name);
-
-	return field ? field->value.bytes : (struct kmeta_bytes){ 0 };
-}
-
-static bool holds_uuid(struct kmeta_bytes array, const uint8_t *uuid)
-{
-	for (size_t at = 0; at + IMAGE_ID <= array.size; at += IMAGE_ID)
-		if (!memcmp(array.data + at, uuid, IMAGE_ID))
-			return true;
-	return false;
-}
-
 bool kmeta_query_matches(const struct kmeta_query *query, const struct kmeta_image *image,
                          const struct kmeta_entity *entity)
 {
@@ -49,10 +35,11 @@ bool kmeta_query_matches(const struct kmeta_query *query, const struct kmeta_ima
 
 	if (entity->kind != KMETA_PARTITION || health_of_entity(image, entity, wanted) != wanted)
 		return false;
-	if (query->on_broker && !wire_has32(array_of(entity, "replicas"), query->broker))
+	if (query->on_broker &&
+	    !wire_has32(fields_bytes(entity->fields, "replicas"), query->broker))
 		return false;
 	return !query->on_directory ||
-	       holds_uuid(array_of(entity, "directories"), query->directory);
+	       wire_has(fields_bytes(entity->fields, "directories"), query->directory, IMAGE_ID);
 }
 
 static void tally_partition(struct kmeta_partition_counts *counts, unsigned health)

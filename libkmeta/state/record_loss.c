@@ -132,17 +132,9 @@ bool broker_is_emptied(struct kmeta_bytes former, struct kmeta_bytes present)
 	return had_any;
 }
 
-static struct kmeta_bytes directories_of_broker(const struct kmeta_fields *registration)
-{
-	const struct kmeta_field *field =
-		registration ? kmeta_fields_find(registration, "logDirs") : NULL;
-
-	return field ? field->value.bytes : (struct kmeta_bytes){ 0 };
-}
-
 bool broker_registers_emptied(const struct kmeta_fields *former, const struct kmeta_fields *present)
 {
-	return broker_is_emptied(directories_of_broker(former), directories_of_broker(present));
+	return broker_is_emptied(fields_bytes(former, "logDirs"), fields_bytes(present, "logDirs"));
 }
 
 bool broker_was_emptied(const struct kmeta_image *image, int32_t id)
@@ -185,7 +177,7 @@ static bool is_emptied(const struct emptied_partitions *e, const struct partitio
 	partition_unpack(&state, p, &room);
 	return rests_on(&state, broker) &&
 	       (e->former || broker_is_emptied(directory_of_replica(&state, broker),
-	                                       directories_of_broker(e->present)));
+	                                       fields_bytes(e->present, "logDirs")));
 }
 
 const struct partition *emptied_partitions_next(struct emptied_partitions *e)
@@ -193,7 +185,7 @@ const struct partition *emptied_partitions_next(struct emptied_partitions *e)
 	const struct table *topics = &e->image->topics;
 	const int32_t broker = (int32_t)fields_must_have(e->present, "brokerId")->value.integer;
 
-	if (!directories_of_broker(e->present).size ||
+	if (!fields_bytes(e->present, "logDirs").size ||
 	    (e->former && !broker_registers_emptied(e->former, e->present)))
 		return NULL;
 	for (; e->topic < topics->capacity; e->topic++, e->slot = 0) {

@@ -1,9 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* replay.c: applies records to a state like Kafka's MetadataDelta, with a table of rules. */
-#include <string.h>
 
 #include "base/buffer.h"
-#include "base/finding.h"
 #include "record/decode.h"
 #include "record/kind.h"
 #include "state/kept_tags.h"

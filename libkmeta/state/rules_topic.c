@@ -1,6 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* rules_topic.c: the rules for topics and partitions. */
-#include <string.h>
 
 #include "base/finding.h"
 #include "record/kind.h"

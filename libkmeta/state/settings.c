@@ -9,14 +9,6 @@
 #include "base/wire.h"
 #include "record/kind.h"
 
-static struct kmeta_bytes take_setting_text(struct wire *w)
-{
-	const uint32_t size = wire_uvarint(w);
-	const uint8_t *data = size ? wire_take(w, size - 1) : NULL;
-
-	return (struct kmeta_bytes){ data, data ? size - 1 : 0 };
-}
-
 /* A CONFIG_RECORD has the type of the resource, its name, and the name and value of the setting. */
 struct kmeta_bytes image_setting(const struct kmeta_image *image, int64_t type,
                                  struct kmeta_bytes resource, const char *name)
@@ -27,9 +19,9 @@ struct kmeta_bytes image_setting(const struct kmeta_image *image, int64_t type,
 		struct wire w = wire_over(item->value, item->value_size);
 
 		wire_take(&w, IMAGE_FRAME + 1);
-		take_setting_text(&w);
-		if (bytes_are(take_setting_text(&w), name))
-			return take_setting_text(&w);
+		wire_compact(&w);
+		if (bytes_are(wire_compact(&w), name))
+			return wire_compact(&w);
 	}
 	return (struct kmeta_bytes){ 0 };
 }

@@ -2,7 +2,6 @@
 /* walk.c: walks the entities of an image in order. */
 #include <assert.h>
 #include <stdlib.h>
-#include <string.h>
 
 #include "base/finding.h"
 #include "state/kept_tags.h"

@@ -3,7 +3,6 @@
 #include "store/compare.h"
 
 #include "base/finding.h"
-#include "kmeta/changes.h"
 
 struct comparison {
 	const struct kmeta_checkpoint_options *options;

@@ -162,14 +162,10 @@ enum kmeta_status place_check_outside(const struct place *p, const char *directo
  */
 static bool note_made(struct place *p, char *path, bool is_directory)
 {
-	struct place_made *made =
-		path ? array_room(p->made, &p->capacity, p->count + 1, sizeof(*made)) : NULL;
-
-	if (!made) {
+	if (!path || !ARRAY_RESERVE(p->made, p->capacity, p->count + 1)) {
 		free(path);
 		return false;
 	}
-	p->made = made;
 	p->made[p->count++] = (struct place_made){ path, is_directory };
 	return true;
 }

@@ -6,6 +6,7 @@
 #include <stdlib.h>
 
 #include "base/buffer.h"
+#include "state/image.h"
 #include "timeline/freeze.h"
 
 enum {
@@ -80,18 +81,9 @@ static void thin_out(struct kept_states *kept)
 	kept->spacing *= 2;
 }
 
-static int64_t entities_in(const struct kmeta_image *image)
-{
-	int64_t count = 0;
-
-	for (enum kmeta_entity_kind kind = 0; kind < KMETA_ENTITY_KINDS; kind++)
-		count += (int64_t)kmeta_image_count(image, kind);
-	return count;
-}
-
 int64_t kept_states_worth(const struct kmeta_image *image)
 {
-	const int64_t entities = entities_in(image);
+	const int64_t entities = image_entities(image);
 
 	return entities > WORTH_THAWING ? entities : WORTH_THAWING;
 }
@@ -102,7 +94,7 @@ static bool is_due(const struct kept_states *kept, const struct kmeta_image *ima
 	const int64_t replayed =
 		last ? kmeta_image_moment(image).end_offset - last->end_offset : INT64_MAX;
 
-	return replayed >= kept->spacing && replayed >= SPACING_PER_ENTITY * entities_in(image);
+	return replayed >= kept->spacing && replayed >= SPACING_PER_ENTITY * image_entities(image);
 }
 
 static struct copy copy_of(const struct kmeta_image *image)
@@ -118,15 +110,11 @@ static struct copy copy_of(const struct kmeta_image *image)
 static void keep_copy(struct kept_states *kept, const struct kmeta_image *image)
 {
 	const struct copy copy = copy_of(image);
-	struct copy *copies = copy.frozen ? array_room(kept->copies, &kept->capacity,
-	                                               kept->count + 1, sizeof(*copies))
-	                                  : NULL;
 
-	if (!copies) {
+	if (!copy.frozen || !ARRAY_RESERVE(kept->copies, kept->capacity, kept->count + 1)) {
 		frozen_free(copy.frozen);
 		return;
 	}
-	kept->copies = copies;
 	kept->copies[kept->count++] = copy;
 	kept->bytes += copy.bytes;
 	while (kept->bytes > kept->memory && kept->count > 1)

@@ -27,16 +27,12 @@ static bool note_change(void *context, const struct kmeta_event *event)
 	struct search *s = context;
 	struct kmeta_timeline *t = s->timeline;
 	const int64_t offset = event->record->offset;
-	int64_t *changes;
 
 	if (t->changes_count && t->changes[t->changes_count - 1] == offset)
 		return true;
-	changes = array_room(t->changes, &t->changes_capacity, t->changes_count + 1,
-	                     sizeof(*changes));
-	s->out_of_memory = !changes;
-	if (!changes)
+	s->out_of_memory = !ARRAY_RESERVE(t->changes, t->changes_capacity, t->changes_count + 1);
+	if (s->out_of_memory)
 		return false;
-	t->changes = changes;
 	t->changes[t->changes_count++] = offset;
 	return true;
 }

@@ -44,10 +44,10 @@ Test(packet, round_trip_of_numbers_and_text)
 	cr_assert_eq(wire_int32(&w), -70000);
 	cr_assert_eq(wire_int64(&w), INT64_MIN + 1);
 	cr_assert_eq(wire_uvarint(&w), 300);
-	text = packet_take_bytes(&w);
+	text = wire_compact(&w);
 	cr_assert_eq(text.size, 5);
 	cr_assert_eq(memcmp(text.data, "kmeta", 5), 0);
-	text = packet_take_bytes(&w);
+	text = wire_compact(&w);
 	cr_assert_null(text.data);
 	cr_assert_eq(packet_take_count(&w, 1), 2);
 	packet_skip_tags(&w);

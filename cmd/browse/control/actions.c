@@ -1,7 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* actions.c: the keys that work in every part of the screen. Views add their own. */
 #include <stdlib.h>
-#include <string.h>
 
 #include "browser.h"
 #include "past.h"

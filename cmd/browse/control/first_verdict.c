@@ -5,6 +5,7 @@
 #include <string.h>
 #include <sys/stat.h>
 
+#include "base/path.h"
 #include "browser.h"
 #include "quorum/quorum.h"
 
@@ -31,9 +32,8 @@ static void find_first_verdict(struct job *job, void *context)
 void first_verdict_ask(struct browser *b)
 {
 	const size_t size = strlen(b->model.address) + 1;
-	struct stat st;
 
-	if (stat(b->model.address, &st) < 0 || !S_ISDIR(st.st_mode))
+	if (!path_is_directory(b->model.address))
 		return;
 	b->judge = calloc(1, sizeof(*b->judge) + size);
 	if (!b->judge)

@@ -8,14 +8,10 @@
 
 static bool epochs_add(struct epochs *epochs, const struct kmeta_batch *batch)
 {
-	struct epoch *at;
-
 	if (epochs->count && epochs->at[epochs->count - 1].epoch == batch->epoch)
 		return true;
-	at = array_room(epochs->at, &epochs->capacity, epochs->count + 1, sizeof(*at));
-	if (!at)
+	if (!ARRAY_RESERVE(epochs->at, epochs->capacity, epochs->count + 1))
 		return false;
-	epochs->at = at;
 	epochs->at[epochs->count++] = (struct epoch){ batch->epoch, batch->base_offset };
 	return true;
 }

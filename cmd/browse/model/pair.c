@@ -6,6 +6,7 @@
 #include <string.h>
 
 #include "base/buffer.h"
+#include "changes/logs.h"
 #include "names.h"
 
 /* FOLD_LIMIT is the longest run of no-ops in one row, so that reading a row does not take long. */
@@ -67,12 +68,6 @@ static void next_record(struct reader *r)
 
 /* ---- both ---- */
 
-static bool same_batches(const struct kmeta_batch *a, const struct kmeta_batch *b)
-{
-	return a->base_offset == b->base_offset && a->last_offset == b->last_offset &&
-	       a->size == b->size && a->crc == b->crc && a->epoch == b->epoch;
-}
-
 /*
  * Reads the next record of each log, if there is one. With "skips", it skips batches that are
  * equal.
@@ -89,7 +84,7 @@ static void advance(struct reader readers[PAIR], bool skips)
 		reader_next_batch(b);
 		if (!a->in_batch && !b->in_batch)
 			return;
-		if (skips && a->in_batch && b->in_batch && same_batches(&a->batch, &b->batch))
+		if (skips && a->in_batch && b->in_batch && logs_same_batch(&a->batch, &b->batch))
 			continue;
 		next_record(a);
 		next_record(b);
@@ -178,11 +173,8 @@ struct kmeta_bytes pair_text(const struct pair_rows *rows, const struct pair_row
 
 static bool pair_add_row(struct pair_rows *rows, const struct pair_row *row)
 {
-	struct pair_row *at = array_room(rows->at, &rows->capacity, rows->count + 1, sizeof(*at));
-
-	if (!at)
+	if (!ARRAY_RESERVE(rows->at, rows->capacity, rows->count + 1))
 		return false;
-	rows->at = at;
 	rows->at[rows->count++] = *row;
 	return true;
 }

@@ -62,12 +62,8 @@ static bool is_wanted(struct rows *rows, const struct slot *slot, const struct k
 
 static bool add_visible(struct slot *slot, size_t row)
 {
-	struct visible *visible =
-		array_room(slot->visible, &slot->capacity, slot->count + 1, sizeof(*visible));
-
-	if (!visible)
+	if (!ARRAY_RESERVE(slot->visible, slot->capacity, slot->count + 1))
 		return false;
-	slot->visible = visible;
 	slot->visible[slot->count++] = (struct visible){ (uint32_t)row, 0 };
 	return true;
 }

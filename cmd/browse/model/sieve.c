@@ -12,6 +12,8 @@
 #include <ctype.h>
 #include <string.h>
 
+#include "print/scalar.h"
+
 enum {
 	SHORTEST = 5,
 	PHASES = 4, /* alignments of a word in base64 */
@@ -127,21 +129,12 @@ static void allow_text(struct sieve *s)
 	}
 }
 
-static int sieve_digit(char c)
-{
-	static const char digits[] =
-		"ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789-_";
-	const char *at = memchr(digits, c, sizeof(digits) - 1);
-
-	return at ? (int)(at - digits) : -1;
-}
-
 static bool fits_digit(const struct sieve *s, size_t at, unsigned value)
 {
 	const char c = s->word[at];
 
-	return sieve_digit(c) == (int)value ||
-	       (s->caseless && sieve_digit((char)toupper((unsigned char)c)) == (int)value);
+	return uuid_digit(c) == (int)value ||
+	       (s->caseless && uuid_digit((char)toupper((unsigned char)c)) == (int)value);
 }
 
 /* Returns the position of a base64 digit of the word, in bits from the first byte of its lane. */
@@ -167,11 +160,10 @@ static bool fits_byte(const struct sieve *s, int phase, int place, unsigned byte
 		const int from = bit_of_digit(phase, i) - place * 8;
 		const char c = s->word[i];
 
-		if (from <= -DIGIT_BITS || from >= 8 ||
-		    agrees((unsigned)sieve_digit(c), from, byte))
+		if (from <= -DIGIT_BITS || from >= 8 || agrees((unsigned)uuid_digit(c), from, byte))
 			continue;
 		if (!s->caseless ||
-		    !agrees((unsigned)sieve_digit((char)toupper((unsigned char)c)), from, byte))
+		    !agrees((unsigned)uuid_digit((char)toupper((unsigned char)c)), from, byte))
 			return false;
 	}
 	return true;

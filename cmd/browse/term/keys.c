@@ -2,7 +2,6 @@
 /* keys.c: keys by number and by name. */
 #include "keys.h"
 
-#include <ctype.h>
 #include <stdio.h>
 #include <string.h>
 #include <strings.h>

@@ -28,12 +28,8 @@ void content_release(struct content *content)
 
 bool content_add(struct content *content, const struct outline_line *line)
 {
-	struct outline_line *lines =
-		array_room(content->lines, &content->capacity, content->count + 1, sizeof(*lines));
-
-	if (!lines)
+	if (!ARRAY_RESERVE(content->lines, content->capacity, content->count + 1))
 		return false;
-	content->lines = lines;
 	content->lines[content->count++] = *line;
 	return true;
 }
@@ -145,7 +141,7 @@ bool key_set_has(const struct key_set *set, struct kmeta_bytes key)
 bool key_set_toggle(struct key_set *set, struct kmeta_bytes key)
 {
 	const size_t at = keys_before(set, key);
-	char *copy, **keys;
+	char *copy;
 
 	if (key_set_has(set, key)) {
 		free(set->keys[at]);
@@ -153,10 +149,8 @@ bool key_set_toggle(struct key_set *set, struct kmeta_bytes key)
 		memmove(set->keys + at, set->keys + at + 1, (set->count - at) * sizeof(*set->keys));
 		return true;
 	}
-	keys = array_room(set->keys, &set->capacity, set->count + 1, sizeof(*keys));
-	if (!keys)
+	if (!ARRAY_RESERVE(set->keys, set->capacity, set->count + 1))
 		return false;
-	set->keys = keys;
 	copy = strndup((const char *)key.data, key.size);
 	if (!copy)
 		return false;

@@ -4,7 +4,6 @@
 #include "terminal.h"
 
 #include <curses.h>
-#include <fcntl.h>
 #include <poll.h>
 #include <signal.h>
 #include <stdlib.h>

@@ -3,6 +3,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "record/decode.h"
 #include "way.h"
 
 void choice_release(struct choice *choice)
@@ -10,13 +11,6 @@ void choice_release(struct choice *choice)
 	free(choice->path);
 	free(choice->topic);
 	*choice = (struct choice){ .kind = KMETA_ENTITY_KINDS };
-}
-
-static int64_t number_in_entity(const struct kmeta_entity *entity, const char *name)
-{
-	const struct kmeta_field *field = kmeta_fields_find(entity->fields, name);
-
-	return field ? field->value.integer : -1;
 }
 
 /* Returns the topic in "topics/NAME" or "topics/NAME/NUMBER". */
@@ -47,9 +41,9 @@ bool choice_take(struct choice *choice, const struct kmeta_entity *entity, unsig
 	if (choice->path && (entity->kind == KMETA_TOPIC || entity->kind == KMETA_PARTITION))
 		choice->topic = topic_of_path(choice->path, entity->kind == KMETA_PARTITION);
 	if (entity->kind == KMETA_BROKER)
-		choice->node = number_in_entity(entity, "brokerId");
+		choice->node = fields_integer(entity->fields, "brokerId", -1);
 	if (entity->kind == KMETA_PARTITION)
-		choice->leader = number_in_entity(entity, "leader");
+		choice->leader = fields_integer(entity->fields, "leader", -1);
 	return choice->path != NULL;
 }
 

@@ -1,6 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* state_tree.c: builds the tree of a state, without folded branches. */
-#include <stdlib.h>
 #include <string.h>
 
 #include "tree.h"

@@ -1,6 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* tree_lines.c: adds lines to the tree of a state, or searches them. */
-#include <stdlib.h>
 #include <string.h>
 
 #include "tree.h"
