@@ -23,9 +23,11 @@ def test_every_view(desk, path):
     desk.check_views(VIEWS[1:])
 
 
-def test_all_faults_and_codecs(desk):
-    desk.drop(DATA / 'faults')
-    assert len(desk.check(desk.view('Verify', '--skip=nodes')).command.split()) > 50
+@pytest.mark.parametrize('bombs, least', [(False, 50), (True, 2)])
+def test_all_faults_and_codecs(desk, bombs, least):
+    """The bombs go apart, since each pair of logs is compared."""
+    desk.drop(*(path for path in sorted(DATA.glob('faults/*/')) if path.name.endswith('-bomb') == bombs))
+    assert len(desk.check(desk.view('Verify', '--skip=nodes')).command.split()) >= 3 + least
 
 
 @pytest.mark.only_drops

@@ -79,7 +79,10 @@ def test_the_whole_corpus(same):
 
 
 def test_all_faults(same):
-    assert same('verify', '--skip=nodes', '.', cwd=DATA / 'faults')[0]
+    """In groups, since each pair of logs is compared."""
+    faults = sorted(path.name for path in DATA.glob('faults/*/'))
+    for first in range(0, len(faults), 12):
+        assert same('verify', '--skip=nodes', *faults[first:first + 12], cwd=DATA / 'faults')[0]
 
 
 def test_paths_as_people_type_them(same, copy):
