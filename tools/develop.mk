@@ -17,19 +17,23 @@ check-spark: static  ## run kmeta.spark on a real cluster of Spark; needs pyspar
 # The directory with Kafka's jars, and with scripts that run a cluster.
 ORACLE ?= $(abspath ../shared/oracle)
 
-check-servers:  ## restore a real cluster, report an incident of one, follow one for SOAK_SECONDS (1200); needs ORACLE
+SOAK_SECONDS ?= 1200
+
+# Programs of tests/servers, with + before each argument. Each has a network of its own, so several run at once.
+DRILLS ?= hold+4.3.1 model+4.3.1+30+$(SEED) undo_random+4.3.1+20+$(SEED) soak+$(SOAK_SECONDS) \
+          $(foreach r,3.9.2 4.3.1,nodes+$r+30+$(SEED) undo+$r+$(SEED) cures+$r folders+$r departures+$r outputs+$r) \
+          recovery settings+4000+$(SEED)+3.9.2+4.3.1 hold+3.9.2+old_backup hold+3.9.2+disk_fills \
+          containers clients hosts restore outage salvaged incident
+
+check-servers:  ## run the DRILLS (all) on real servers, and follow one for SOAK_SECONDS (1200); needs ORACLE
 	@tools/setup check
 	$(AGAIN) all static
-	@for test in clients hosts restore outage salvaged recovery incident 'departures 3.9.2' 'departures 4.3.1' \
-	        'cures 3.9.2' 'cures 4.3.1' 'folders 3.9.2' 'folders 4.3.1' \
-	        'nodes 3.9.2 30 $(SEED)' 'nodes 4.3.1 30 $(SEED)' containers 'outputs 3.9.2' 'outputs 4.3.1' \
-	        'settings 4000 $(SEED) 3.9.2 4.3.1' \
-	        'undo 3.9.2 $(SEED)' 'undo 4.3.1 $(SEED)' 'undo_random 4.3.1 20 $(SEED)' \
-	        'hold 3.9.2 old_backup' 'hold 3.9.2 disk_fills' 'hold 4.3.1' 'model 4.3.1 30 $(SEED)' 'soak $(SOAK_SECONDS)'; do \
-	    ORACLE=$(ORACLE) KMETA_BIN=$(abspath $(OUT)) KMETA_STATIC=$(abspath build/static-$(ARCH)/kmeta) python3 tests/servers/$${test%% *}.py \
-	        $${test#$${test%% *}} || exit 1; done
+	$(AGAIN) --keep-going --output-sync=target $(DRILLS:%=drill-%)
 
-SOAK_SECONDS ?= 1200
+drill-%:
+	@ORACLE=$(ORACLE) KMETA_BIN=$(abspath $(OUT)) KMETA_STATIC=$(abspath build/static-$(ARCH)/kmeta) \
+	    python3 tests/servers/$(firstword $(subst +, ,$*)).py $(wordlist 2,9,$(subst +, ,$*))
+	@echo 'passed: $(subst +, ,$*)'
 
 # Checks that take kmeta and the oracle as arguments, and the real logs that they change.
 CHECKS       ?= $(abspath ../shared/check)
