@@ -213,7 +213,8 @@ static void verify_check(struct common *c)
 	if (v->library.checks & CHECK_PARTITIONS)
 		v->library.checks = (v->library.checks & KMETA_CHECK_ALL) | KMETA_CHECK_START;
 	/* A running quorum has started. */
-	if (c->hosts.count == c->operands_count && v->library.checks == KMETA_CHECK_ALL &&
+	if (c->hosts.count && c->hosts.count == c->operands_count &&
+	    v->library.checks == KMETA_CHECK_ALL &&
 	    !verdict_is_about_start(&(struct verdict){ .options = &v->library }))
 		v->library.checks &= ~(unsigned)KMETA_CHECK_START;
 	if (!v->library.checks)

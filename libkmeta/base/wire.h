@@ -178,7 +178,6 @@ static inline const uint8_t *wire_small(const uint8_t *at, const uint8_t *end, s
 	return at + 2;
 }
 
-/* A signed varint, in zigzag encoding. */
 /* Reads a compact string or compact bytes. "data" NULL means null. */
 static inline struct kmeta_bytes wire_compact(struct wire *w)
 {
@@ -188,6 +187,7 @@ static inline struct kmeta_bytes wire_compact(struct wire *w)
 	return (struct kmeta_bytes){ data, data ? size - 1 : 0 };
 }
 
+/* A signed varint, in zigzag encoding. */
 static inline int32_t wire_varint(struct wire *w)
 {
 	const uint32_t n = wire_uvarint(w);
