@@ -186,9 +186,9 @@ static const char *shared_pipe(const struct common *c)
 	struct kmeta_finding ignored; /* reading the address reports it */
 	struct kmeta_point point;
 	char *a = NULL, *b = NULL;
-	const bool is_shared = kmeta_address_parse(c->operands[0], common_now(), &a, &point,
+	const bool is_shared = kmeta_address_parse(c->operands[0], clock_now(), &a, &point,
 	                                           &ignored) == KMETA_OK &&
-	                       kmeta_address_parse(c->operands[1], common_now(), &b, &point,
+	                       kmeta_address_parse(c->operands[1], clock_now(), &b, &point,
 	                                           &ignored) == KMETA_OK &&
 	                       !strcmp(a, b) && path_is_read_once(a);
 	const char *name = is_shared ? path_pipe_name(a) : NULL;

@@ -309,8 +309,8 @@ static enum kmeta_status fetch_run(struct common *c, struct kmeta_finding *why)
 	struct fetch *f = fetch_of(c);
 	enum kmeta_status status;
 
-	f->began = common_now();
-	f->flushed = f->synced = f->noted = f->looked = common_steady();
+	f->began = clock_now();
+	f->flushed = f->synced = f->noted = f->looked = clock_steady();
 	if (f->properties)
 		leave_no_core();
 	if (f->has_reader)

@@ -173,7 +173,7 @@ static void history_check(struct common *c)
 	                      &h->since, &why) != KMETA_OK)
 		common_usage(c, "--since: %s", why.message);
 	if (h->since_text &&
-	    kmeta_point_check(c->operands[0], h->since, common_now(), &why) != KMETA_OK)
+	    kmeta_point_check(c->operands[0], h->since, clock_now(), &why) != KMETA_OK)
 		common_usage(c, "--since: %s", why.message);
 	if (c->operands_count == h->addresses_count && !named && !h->elections)
 		refuse_addresses_alone(c);

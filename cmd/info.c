@@ -66,7 +66,7 @@ static enum kmeta_status take_whole_address(const char *address, char **path,
 {
 	struct kmeta_point point;
 
-	if (kmeta_address_parse(address, common_now(), path, &point, why) != KMETA_OK)
+	if (kmeta_address_parse(address, clock_now(), path, &point, why) != KMETA_OK)
 		return KMETA_FAILED;
 	if (point.kind == KMETA_POINT_END)
 		return KMETA_OK;
@@ -112,7 +112,7 @@ static enum kmeta_status read_addresses(struct info *i, struct kmeta_finding *wh
 	i->q.configs = &c->configs;
 	if (!configs_apply(&c->configs, (const char *const *)i->paths, count, &i->q.verifying))
 		return finding_memory(why);
-	i->q.now = common_now();
+	i->q.now = clock_now();
 	i->q.replicas.lists_all = i->partitions;
 	i->q.lists_all = i->verbose || i->format != PLAN_AS_TEXT;
 	i->q.flags = c->flags & ~(unsigned)KMETA_SHOW_COLOR;

@@ -55,26 +55,7 @@ static const struct command_option redact_options[] = {
 	            "its owner can read it; keep it secret.",
 	  TO_TEXT(struct redact, map),
 	  .value = "new file" },
-	{ .letter = 'n',
-	  .name = "dry-run",
-	  .group = GROUP_OUTPUT,
-	  .help = "say what would be replaced, and write nothing",
-	  .manual = "Say what would be replaced, and write nothing.",
-	  TO_FLAG(struct redact, dry_run) },
-	{ .name = "no-verify",
-	  .group = GROUP_OUTPUT,
-	  .help = "do not read back what was written",
-	  .manual = "Do not read back and verify what was written.",
-	  TO_FLAG(struct redact, no_verify) },
-	{ .name = "mode",
-	  .argument = "MODE",
-	  .group = GROUP_OUTPUT,
-	  .help = "the mode of its files, such as 640; default 600",
-	  .manual = "The mode of files, in octal digits such as `640`; the owner can always read "
-	            "and write them. By default files have 600 and directories 700. Those who can "
-	            "read the files can also enter the directories.",
-	  TO_TEXT(struct redact, mode_text),
-	  .value = "mode of files" },
+	WRITING_OPTIONS(struct redact),
 };
 
 static const struct option_text redact_texts[] = {
@@ -177,7 +158,7 @@ static enum kmeta_status redact_open(struct redact *r, struct kmeta_finding *why
 	struct kmeta_point point;
 	struct stat st;
 
-	if (kmeta_address_parse(r->common.address, common_now(), &r->path, &point, why) != KMETA_OK)
+	if (kmeta_address_parse(r->common.address, clock_now(), &r->path, &point, why) != KMETA_OK)
 		return KMETA_FAILED;
 	if (point.kind != KMETA_POINT_END)
 		return common_fault(why, KMETA_BAD_ARGUMENT, NULL,

@@ -30,35 +30,8 @@ static const struct command_option salvage_options[] = {
 	          "instead of the log, since Kafka accepts no log with a hole. "
 	          "See [HOLES].",
 	  TO_FLAG(struct salvage, past_holes) },
-	{ .letter = 'o',
-	  .name = "output",
-	  .argument = "FORMAT",
-	  .group = GROUP_OUTPUT,
-	  .help = "the format of the report",
-	  .manual = "The format of the report: {words}. See [REPORT].",
-	  TO_WORD(struct salvage, format),
-	  .words = salvage_formats,
-	  .value = "format" },
-	{ .letter = 'n',
-	  .name = "dry-run",
-	  .group = GROUP_OUTPUT,
-	  .help = "say what would be written, and write nothing",
-	  .manual = "Print what would be written, and write nothing.",
-	  TO_FLAG(struct salvage, dry_run) },
-	{ .name = "no-verify",
-	  .group = GROUP_OUTPUT,
-	  .help = "do not read back what was written",
-	  .manual = "Do not read back and verify what was written.",
-	  TO_FLAG(struct salvage, no_verify) },
-	{ .name = "mode",
-	  .argument = "MODE",
-	  .group = GROUP_OUTPUT,
-	  .help = "the mode of its files, such as 640; default 600",
-	  .manual = "The mode of files, in octal digits such as `640`; the owner can always read "
-	            "and write them. By default files have 600 and directories 700, as they hold "
-	            "credentials. Those who can read the files can also enter the directories.",
-	  TO_TEXT(struct salvage, mode_text),
-	  .value = "mode of files" },
+	OUTPUT_OPTION(struct salvage, format, salvage_formats, "REPORT"),
+	WRITING_OPTIONS(struct salvage),
 };
 
 static const struct option_text salvage_texts[] = {
@@ -109,7 +82,7 @@ static enum kmeta_status open_inputs(struct salvage *s, struct kmeta_finding *wh
 	for (size_t i = 0; i < c->operands_count; i++) {
 		struct kmeta_point point;
 
-		if (kmeta_address_parse(c->operands[i], common_now(), &s->paths[i], &point, why) !=
+		if (kmeta_address_parse(c->operands[i], clock_now(), &s->paths[i], &point, why) !=
 		            KMETA_OK ||
 		    place_check_outside(&s->place, s->paths[i], why) != KMETA_OK)
 			return KMETA_FAILED;

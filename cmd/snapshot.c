@@ -180,26 +180,7 @@ static const struct command_option snapshot_options[] = {
 	  .help = "all names and commands, however many",
 	  .manual = "Print all names of a list, and all commands of a step. JSON always has all.",
 	  TO_FLAG(struct snapshot, r.verbose) },
-	{ .letter = 'n',
-	  .name = "dry-run",
-	  .group = GROUP_OUTPUT,
-	  .help = "say what would be written, and write nothing",
-	  .manual = "Print what would be written, and write nothing.",
-	  TO_FLAG(struct snapshot, dry_run) },
-	{ .name = "no-verify",
-	  .group = GROUP_OUTPUT,
-	  .help = "do not read back what was written",
-	  .manual = "Do not read back and verify what was written.",
-	  TO_FLAG(struct snapshot, no_verify) },
-	{ .name = "mode",
-	  .argument = "MODE",
-	  .group = GROUP_OUTPUT,
-	  .help = "the mode of its files, such as 640; default 600",
-	  .manual = "The mode of files, in octal digits such as `640`; the owner can always read "
-	            "and write them. By default files have 600 and directories 700, as they hold "
-	            "credentials. Those who can read the files can also enter the directories.",
-	  TO_TEXT(struct snapshot, mode_text),
-	  .value = "mode of files" },
+	WRITING_OPTIONS(struct snapshot),
 };
 
 static const struct option_text snapshot_texts[] = {

@@ -59,7 +59,7 @@ static bool is_query(const char *operand)
 	bool exists = stat(operand, &st) == 0;
 
 	if (!exists &&
-	    kmeta_address_parse(operand, common_now(), &path, &point, &ignored) == KMETA_OK)
+	    kmeta_address_parse(operand, clock_now(), &path, &point, &ignored) == KMETA_OK)
 		exists = stat(path, &st) == 0;
 	free(path);
 	return !exists && (strpbrk(operand, " \t\r\n(;*") ||

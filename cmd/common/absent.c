@@ -41,12 +41,12 @@ static bool is_quick_enough(void *context, int64_t done, int64_t total)
 
 	(void)done;
 	(void)total;
-	return common_now() - *begin < 1000;
+	return clock_now() - *begin < 1000;
 }
 
 struct kmeta_image *absent_state(const char *path, struct kmeta_point point)
 {
-	int64_t begin = common_now();
+	int64_t begin = clock_now();
 	const struct kmeta_load_options options = { .size = sizeof(options),
 		                                    .nearest = true,
 		                                    .partial = true,
@@ -138,7 +138,7 @@ void absent_put_span(struct kmeta_buffer *out, const struct common *c, const cha
 	int64_t start_offset, start_time, end_offset, time;
 	char *path = NULL;
 
-	if (kmeta_address_parse(address, common_now(), &path, &point, &ignored) == KMETA_OK &&
+	if (kmeta_address_parse(address, clock_now(), &path, &point, &ignored) == KMETA_OK &&
 	    kmeta_log_end(path, &end_offset, &time, &ignored) == KMETA_OK) {
 		kmeta_buffer_format(out, "; the log");
 		if (common_log_start(path, &start_offset, &start_time)) {

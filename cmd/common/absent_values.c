@@ -114,7 +114,7 @@ static void seek_in_address(struct seeking *s, const char *address)
 	struct stat st;
 	char *path = NULL, *checkpoint;
 
-	if (kmeta_address_parse(address, common_now(), &path, &point, &ignored) != KMETA_OK ||
+	if (kmeta_address_parse(address, clock_now(), &path, &point, &ignored) != KMETA_OK ||
 	    path_is_read_once(path) || stat(path, &st) != 0) {
 		s->has_pipe = true;
 		free(path);

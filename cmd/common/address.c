@@ -2,25 +2,16 @@
 /* address.c: resolves addresses of the command line, PATH[@POINT]. */
 #include <stdlib.h>
 #include <string.h>
-#include <time.h>
 
 #include "base/path.h"
 #include "command.h"
 #include "print/address.h"
 #include "print/timestamp.h"
 
-int64_t common_now(void)
-{
-	struct timespec now;
-
-	clock_gettime(CLOCK_REALTIME, &now);
-	return (int64_t)now.tv_sec * 1000 + now.tv_nsec / 1000000;
-}
-
 /* Says which day a time of day means, if it is not today. */
 static void say_day(struct common *c, const char *address, int64_t time)
 {
-	const time_t then = (time_t)(time / 1000), now = (time_t)(common_now() / 1000);
+	const time_t then = (time_t)(time / 1000), now = (time_t)(clock_now() / 1000);
 	struct kmeta_buffer text = { 0 };
 	struct tm day, today;
 
@@ -139,7 +130,7 @@ enum kmeta_status common_address(struct common *c, const char *address, char **p
                                  struct kmeta_point *point, struct kmeta_finding *why)
 {
 	const enum kmeta_status status =
-		kmeta_address_parse(address, common_now(), path, point, why);
+		kmeta_address_parse(address, clock_now(), path, point, why);
 	int64_t offset, start;
 	bool has_start;
 
@@ -176,7 +167,7 @@ enum kmeta_status common_log_end(const char *address, int64_t *end_offset, int64
 	struct kmeta_point point;
 	char *path = NULL;
 	enum kmeta_status status =
-		kmeta_address_parse(address, common_now(), &path, &point, &ignored);
+		kmeta_address_parse(address, clock_now(), &path, &point, &ignored);
 
 	if (status == KMETA_OK)
 		status = kmeta_log_end(path, end_offset, time, &ignored);
@@ -186,7 +177,7 @@ enum kmeta_status common_log_end(const char *address, int64_t *end_offset, int64
 
 struct kmeta_clock common_clock(const char *const *addresses, size_t count)
 {
-	struct kmeta_clock clock = { common_now(), INT64_MIN };
+	struct kmeta_clock clock = { clock_now(), INT64_MIN };
 
 	for (size_t i = 0; i < count; i++) {
 		int64_t end_offset, time;
@@ -202,7 +193,7 @@ struct kmeta_clock common_clock(const char *const *addresses, size_t count)
 
 bool common_is_time(const char *text)
 {
-	const struct kmeta_clock clock = { common_now(), common_now() };
+	const struct kmeta_clock clock = { clock_now(), clock_now() };
 	struct kmeta_point point;
 	struct kmeta_finding ignored; /* then it is no address */
 

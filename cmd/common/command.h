@@ -215,9 +215,6 @@ bool common_progress(void *context, int64_t done, int64_t total);
 enum { JOBS_LIMIT = 64 };
 unsigned common_jobs(unsigned asked);
 
-/* Milliseconds since 1970. */
-int64_t common_now(void);
-
 /*
  * Splits an address PATH[@POINT]. The caller frees the path. Notes which day a time of day means,
  * and if the point is outside of the log. A point after the end becomes the end.

@@ -148,8 +148,7 @@ const char *hosts_open(struct common *c, const char *name)
 	for (size_t i = 0; i < list->count; i++)
 		if (!strcmp(list->at[i].name, name))
 			return list->at[i].path;
-	list->at = array_room(list->at, &list->capacity, list->count + 1, sizeof(*list->at));
-	if (!list->at)
+	if (!ARRAY_RESERVE(list->at, list->capacity, list->count + 1))
 		common_usage(c, "out of memory");
 	host = &list->at[list->count++];
 	*host = (struct host){ .name = strdup(name) };

@@ -14,4 +14,23 @@ mode_t place_parse_mode(const struct common *c, const char *text);
 enum kmeta_status place_open(struct place *p, struct kmeta_finding *why);
 void place_close(struct place *p);
 
+/* The rows of a command that writes a directory, for its members "dry_run", "no_verify" and "mode_text". */
+/* clang-format off */
+#define WRITING_OPTIONS(type) \
+	{ .letter = 'n', .name = "dry-run", .group = GROUP_OUTPUT, \
+	  .help = "say what would be written, and write nothing", \
+	  .manual = "Print what would be written, and write nothing.", \
+	  TO_FLAG(type, dry_run) }, \
+	{ .name = "no-verify", .group = GROUP_OUTPUT, \
+	  .help = "do not read back what was written", \
+	  .manual = "Do not read back and verify what was written.", \
+	  TO_FLAG(type, no_verify) }, \
+	{ .name = "mode", .argument = "MODE", .group = GROUP_OUTPUT, \
+	  .help = "the mode of its files, such as 640; default 600", \
+	  .manual = "The mode of files, in octal digits such as `640`; the owner can always read " \
+	            "and write them. By default files have 600 and directories 700, as they may hold " \
+	            "credentials. Those who can read the files can also enter the directories.", \
+	  TO_TEXT(type, mode_text), .value = "mode of files" }
+/* clang-format on */
+
 #endif

@@ -214,7 +214,7 @@ static enum kmeta_status open_operand(struct opener *o, const char *operand, boo
 	const bool is_word = may_be_word && (!strcmp(operand, "/") ||
 	                                     (!strpbrk(operand, "/.") && *operand != '-'));
 	enum kmeta_status status;
-	char *path = strndup(operand, address_path_size(operand, common_now()));
+	char *path = strndup(operand, address_path_size(operand, clock_now()));
 
 	if (!path)
 		return finding_memory(&o->why);

@@ -4,23 +4,14 @@
 
 #include <stdio.h>
 #include <string.h>
-#include <time.h>
 
 enum { CALLS_A_LOOK = 16, FIRST_AFTER = 1000, AGAIN_AFTER = 200, BAR_WIDTH = 24 };
-
-int64_t common_steady(void)
-{
-	struct timespec now;
-
-	clock_gettime(CLOCK_MONOTONIC, &now);
-	return (int64_t)now.tv_sec * 1000 + now.tv_nsec / 1000000;
-}
 
 void progress_begin(struct progress *p, bool wanted, const bool *held)
 {
 	p->wanted = wanted;
 	p->held = held;
-	p->started = common_steady();
+	p->started = clock_steady();
 }
 
 static void progress_draw(struct progress *p, int64_t done, int64_t total, int64_t elapsed)
@@ -46,7 +37,7 @@ void progress_show(struct progress *p, int64_t done, int64_t total)
 
 	if (!p->wanted || *p->held || ++p->calls % CALLS_A_LOOK)
 		return;
-	now = common_steady();
+	now = clock_steady();
 	if (now - p->started < FIRST_AFTER || now - p->shown < AGAIN_AFTER)
 		return;
 	p->shown = now;

@@ -5,9 +5,11 @@
 
 #include <kmeta.h>
 
+#include "base/clock.h"
+
 struct progress {
 	const char *command;    /* the name of the command, for the line */
-	int64_t started, shown; /* milliseconds of common_steady(); 0: not yet */
+	int64_t started, shown; /* milliseconds of clock_steady(); 0: not yet */
 	unsigned calls;
 	bool wanted, visible;
 	const bool *held; /* true while a pager uses the terminal */
@@ -23,8 +25,5 @@ void progress_show(struct progress *p, int64_t done, int64_t total);
 
 /* Removes the line before other output. */
 void progress_hide(struct progress *p);
-
-/* Returns milliseconds of a monotonic clock. */
-int64_t common_steady(void);
 
 #endif

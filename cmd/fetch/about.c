@@ -110,7 +110,7 @@ static void put_about(struct kmeta_buffer *out, const struct fetch *f)
 	put_about_number(out, "lastEpoch", f->copy.epoch);
 	put_about_gaps(out, f);
 	put_about_time(out, "began", f->began);
-	put_about_time(out, "written", common_now());
+	put_about_time(out, "written", clock_now());
 	PUT("\n}\n");
 }
 

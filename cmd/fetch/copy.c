@@ -268,7 +268,7 @@ static bool copy_is_due(int64_t *last, int64_t now, int64_t every)
 /* Does everything that is due, also while batches arrive without a pause. */
 static enum kmeta_status keep_up(struct fetch *f, bool is_idle, struct kmeta_finding *why)
 {
-	const int64_t now = common_steady();
+	const int64_t now = clock_steady();
 	enum kmeta_status status = KMETA_OK;
 
 	if (f->to_stdout) {

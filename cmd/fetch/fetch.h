@@ -39,7 +39,7 @@ struct fetch {
 	bool has_exceeded;    /* --retain, which was said */
 	int64_t first_offset; /* -1: no batch came */
 	int64_t batches, bytes, began;
-	int64_t flushed, synced, noted, looked; /* times of common_steady() */
+	int64_t flushed, synced, noted, looked; /* times of clock_steady() */
 };
 
 /* ---- amounts.c ---- */

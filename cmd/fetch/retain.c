@@ -96,7 +96,7 @@ static enum kmeta_status begin_at(struct fetch *f, int64_t offset, struct kmeta_
 
 static enum kmeta_status keep_time(struct fetch *f, struct kmeta_finding *why)
 {
-	const int64_t oldest = common_now() - f->retain_time;
+	const int64_t oldest = clock_now() - f->retain_time;
 	const struct copy_file *next;
 	int64_t start = copy_start(&f->copy);
 

@@ -246,7 +246,7 @@ static bool is_directory(const char *address)
 	struct kmeta_finding ignored; /* the state was loaded from it */
 	char *path = NULL;
 	const bool is =
-		kmeta_address_parse(address, common_now(), &path, &point, &ignored) == KMETA_OK &&
+		kmeta_address_parse(address, clock_now(), &path, &point, &ignored) == KMETA_OK &&
 		path_is_directory(path);
 
 	free(path);

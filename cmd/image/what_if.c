@@ -27,7 +27,7 @@ struct restart_output {
 /* -1: unknown. */
 static int64_t age_of_state(const struct image *i)
 {
-	const int64_t time = kmeta_image_moment(i->state).timestamp, now = common_now();
+	const int64_t time = kmeta_image_moment(i->state).timestamp, now = clock_now();
 
 	return time < 0 ? -1 : now > time ? now - time : 0;
 }

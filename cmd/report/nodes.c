@@ -20,7 +20,7 @@ static enum kmeta_status take_node(struct node_log *node, const char *address,
 	enum kmeta_status status;
 
 	*node = (struct node_log){ .address = address, .id = -1 };
-	status = kmeta_address_parse(address, common_now(), &node->path, &node->point, why);
+	status = kmeta_address_parse(address, clock_now(), &node->path, &node->point, why);
 	if (status != KMETA_OK)
 		return status;
 	if (strcmp(node->path, "-") != 0 && stat(node->path, &st) < 0) {

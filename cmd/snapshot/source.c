@@ -13,7 +13,7 @@ static enum kmeta_status take_disk_address(struct snapshot *s, const char *addre
 
 	if (s->common.operands_count == 1)
 		return common_address(&s->common, address, path, &s->r.point, why);
-	if (kmeta_address_parse(address, common_now(), path, &point, why) != KMETA_OK)
+	if (kmeta_address_parse(address, clock_now(), path, &point, why) != KMETA_OK)
 		return KMETA_FAILED;
 	if (point.kind == KMETA_POINT_END)
 		return KMETA_OK;

@@ -4,8 +4,8 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
-#include <time.h>
 
+#include "base/clock.h"
 #include "sql.h"
 SQLITE_EXTENSION_INIT1
 
@@ -38,14 +38,6 @@ int sql_disconnect(sqlite3_vtab *table)
 	return SQLITE_OK;
 }
 
-static int64_t sql_clock(void)
-{
-	struct timespec now;
-
-	clock_gettime(CLOCK_REALTIME, &now);
-	return (int64_t)now.tv_sec * 1000 + now.tv_nsec / 1000000;
-}
-
 int sql_open(sqlite3_vtab *table, size_t size, sqlite3_vtab_cursor **cursor)
 {
 	struct sql_cursor *c = calloc(1, size);
@@ -56,7 +48,7 @@ int sql_open(sqlite3_vtab *table, size_t size, sqlite3_vtab_cursor **cursor)
 	((struct sql_table *)table)->planned.count = 0;
 	/* Set the time once for a statement, so that "@-10m" always means the same moment in it. */
 	if (!c->sql->cursors++)
-		c->sql->now = sql_clock();
+		c->sql->now = clock_now();
 	*cursor = &c->base;
 	return SQLITE_OK;
 }

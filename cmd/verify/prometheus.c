@@ -80,7 +80,7 @@ static bool give_lost(const struct metered *m, size_t labelled, double *value)
 static bool give_now(const struct metered *m, size_t labelled, double *value)
 {
 	(void)m, (void)labelled;
-	*value = (double)common_now() / 1000;
+	*value = (double)clock_now() / 1000;
 	return true;
 }
 
@@ -286,7 +286,7 @@ static void verify_one(struct metered *m, const char *const *paths, size_t count
 {
 	struct verify *v = m->verify;
 	struct kmeta_verify_options options = v->library;
-	const int64_t began = common_steady();
+	const int64_t began = clock_steady();
 	struct kmeta_finding why;
 
 	options.checks &= ~(unsigned)KMETA_CHECK_NODES;
@@ -298,7 +298,7 @@ static void verify_one(struct metered *m, const char *const *paths, size_t count
 		common_report(&v->common, &why);
 	}
 	look_at_checkpoint(m);
-	m->milliseconds = common_steady() - began;
+	m->milliseconds = clock_steady() - began;
 }
 
 /* Finds the log that a finding about several nodes belongs to, by the path of its file. */

@@ -26,7 +26,7 @@ complete -c kmeta-redact -l map -x -d 'Write pseudonyms and names to this new fi
 complete -c kmeta-redact -l command-config -x -d 'With HOST:PORT: properties file of a client'
 complete -c kmeta-redact -l timeout -x -d 'With HOST:PORT: how long to wait; default 10s'
 complete -c kmeta-redact -l dialect -x -a 'auto 2.8 3.0 3.1 3.2 3.3 3.4 3.5 3.6 3.7 3.8 3.9 4.0 4.1 4.2 4.3 4.4' -d 'Use the record layouts of this release: 2.8, 3.2, ...; default auto'
-complete -c kmeta-redact -s n -l dry-run -d 'Say what would be replaced, and write nothing'
+complete -c kmeta-redact -s n -l dry-run -d 'Say what would be written, and write nothing'
 complete -c kmeta-redact -l no-verify -d 'Do not read back what was written'
 complete -c kmeta-redact -l mode -x -d 'The mode of its files, such as 640; default 600'
 complete -c kmeta-redact -l color -x -a 'auto\t"on a terminal" always never' -d 'Colours'

@@ -1,18 +1,20 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* search.h: bisects an array of structs that is sorted by a member of type int64_t. */
+/* search.h: bisects sorted arrays. */
 #ifndef KMETA_BASE_SEARCH_H
 #define KMETA_BASE_SEARCH_H
 
 #include "kmeta/base.h"
 
-static inline size_t count_up_to(const void *keys, size_t count, size_t step, int64_t most)
+/* Returns how many elements "order" puts before the key, which is its second argument. */
+static inline size_t count_before(const void *key, const void *at, size_t count, size_t size,
+                                  int (*order)(const void *element, const void *key))
 {
 	size_t low = 0;
 
 	while (low < count) {
 		const size_t middle = low + (count - low) / 2;
 
-		if (*(const int64_t *)((const char *)keys + middle * step) <= most)
+		if (order((const char *)at + middle * size, key) < 0)
 			low = middle + 1;
 		else
 			count = middle;
@@ -20,7 +22,17 @@ static inline size_t count_up_to(const void *keys, size_t count, size_t step, in
 	return low;
 }
 
-/* The number of elements whose member is not above "most". */
+static inline int order_up_to(const void *number, const void *most)
+{
+	return *(const int64_t *)number <= *(const int64_t *)most ? -1 : 1;
+}
+
+static inline size_t count_up_to(const void *keys, size_t count, size_t step, int64_t most)
+{
+	return count_before(&most, keys, count, step, order_up_to);
+}
+
+/* The number of elements whose member, an int64_t, is not above "most". */
 #define COUNT_UP_TO(array, count, member, most) \
 	((count) ? count_up_to(&(array)->member, count, sizeof(*(array)), most) : 0)
 

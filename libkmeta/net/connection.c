@@ -57,7 +57,7 @@ void connection_set_lifetime(struct connection *c, int64_t milliseconds)
 {
 	/* Log in again in good time: after that, the server closes the connection on a request. */
 	if (milliseconds > 0 && milliseconds < INT64_MAX / 16)
-		c->expires = waiting_now() + milliseconds * 4 / 5;
+		c->expires = clock_steady() + milliseconds * 4 / 5;
 }
 
 int64_t connection_expires(const struct connection *c)
@@ -84,7 +84,7 @@ enum kmeta_status connection_open(struct connection **result, const char *host, 
                                   const struct client_settings *settings,
                                   const struct call_limits *limits, struct kmeta_finding *why)
 {
-	const struct waiting w = { .deadline = waiting_now() + limits->timeout,
+	const struct waiting w = { .deadline = clock_steady() + limits->timeout,
 		                   .stop = limits->stop };
 	struct connection *c = calloc(1, sizeof(*c));
 	enum kmeta_status status;
@@ -296,7 +296,7 @@ static enum kmeta_status receive_response(struct connection *c, const struct wai
 enum kmeta_status connection_call(struct connection *c, int64_t extra, struct wire *answer,
                                   struct kmeta_finding *why)
 {
-	const struct waiting w = { .deadline = waiting_now() + c->limits.timeout + extra,
+	const struct waiting w = { .deadline = clock_steady() + c->limits.timeout + extra,
 		                   .stop = c->limits.stop };
 	enum kmeta_status status;
 	size_t size;

@@ -64,7 +64,7 @@ enum kmeta_status connection_bad_response(const struct connection *c, const stru
 const char *connection_principal(const struct connection *c);
 void connection_set_principal(struct connection *c, const char *name);
 
-/* When to log in again, in milliseconds of waiting_now(); 0: never. */
+/* When to log in again, in milliseconds of clock_steady(); 0: never. */
 int64_t connection_expires(const struct connection *c);
 void connection_set_lifetime(struct connection *c, int64_t milliseconds);
 

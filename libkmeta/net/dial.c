@@ -68,7 +68,7 @@ static enum kmeta_status dial_each(const struct addrinfo *list, const struct wai
 	for (const struct addrinfo *at = list; at; at = at->ai_next)
 		left++;
 	for (const struct addrinfo *at = list; at; at = at->ai_next, left--) {
-		const int64_t now = waiting_now();
+		const int64_t now = clock_steady();
 		const struct waiting part = { .deadline = now + (w->deadline - now) / left,
 			                      .stop = w->stop };
 

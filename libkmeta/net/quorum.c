@@ -337,7 +337,7 @@ static bool gives_up(const struct quorum *q)
 		return false;
 	if (!q->ever_connected && q->rounds >= DEAD_ROUNDS)
 		return true;
-	return waiting_now() - q->failing_since >= q->options.timeout;
+	return clock_steady() - q->failing_since >= q->options.timeout;
 }
 
 static void forget_refusals(struct quorum *q)
@@ -351,7 +351,7 @@ static int64_t pause_after_round(const struct quorum *q, bool is_denied)
 {
 	const int64_t pause = (int64_t)FIRST_PAUSE * (is_denied ? DENIED_FACTOR : 1)
 	                      << (q->rounds < 6 ? q->rounds : 6);
-	const int64_t left = q->failing_since + q->options.timeout - waiting_now();
+	const int64_t left = q->failing_since + q->options.timeout - clock_steady();
 	int64_t longest = is_denied ? LONGEST_DENIED_PAUSE : LONGEST_PAUSE;
 
 	if (!(q->options.endless && q->ever_led) && left < longest)
@@ -381,7 +381,7 @@ static enum kmeta_status end_round(struct quorum *q, struct kmeta_finding *why)
 	if (gives_up(q))
 		return finding_set(why, KMETA_CANNOT_CONNECT, "no controller leads: %s", reasons);
 	/* Say nothing if the search may soon succeed, or fail with the same message. */
-	if (q->ever_led || waiting_now() - q->failing_since >= SILENCE)
+	if (q->ever_led || clock_steady() - q->failing_since >= SILENCE)
 		quorum_note(q, "looking for the leader%s: %s",
 		            is_denied ? ", without which logins may fail" : "", reasons);
 	endpoints_retry(&q->endpoints);
@@ -397,7 +397,7 @@ static bool ends_search(enum kmeta_code code)
 static enum kmeta_status quorum_reach(struct quorum *q, struct kmeta_finding *why)
 {
 	if (!q->failing_since)
-		q->failing_since = waiting_now();
+		q->failing_since = clock_steady();
 	for (;;) {
 		struct endpoint *next = endpoints_next(&q->endpoints, q->known.leader);
 		enum kmeta_status status;
@@ -419,7 +419,7 @@ static enum kmeta_status quorum_reach(struct quorum *q, struct kmeta_finding *wh
 			return KMETA_FAILED;
 		}
 		snprintf(next->reason, sizeof(next->reason), "%.250s", why->message);
-		if (!q->rounds && waiting_now() - q->failing_since >= SILENCE &&
+		if (!q->rounds && clock_steady() - q->failing_since >= SILENCE &&
 		    endpoints_next(&q->endpoints, -1))
 			quorum_note(q, "%s: %s; trying the next address", next->text, next->reason);
 	}
@@ -449,7 +449,7 @@ static bool has_expired(const struct quorum *q)
 {
 	const int64_t end = q->connection ? connection_expires(q->connection) : 0;
 
-	return end && waiting_now() >= end;
+	return end && clock_steady() >= end;
 }
 
 enum kmeta_status quorum_ask(struct quorum *q, quorum_attempt *attempt, void *context,
@@ -488,7 +488,7 @@ enum kmeta_status quorum_ask(struct quorum *q, quorum_attempt *attempt, void *co
 /* After a response, sets how long to wait so as not to exceed the caller's limit. */
 static void note_rate(struct quorum *q, size_t size)
 {
-	const int64_t now = waiting_now();
+	const int64_t now = clock_steady();
 
 	if (!q->options.most_per_second)
 		return;
@@ -502,8 +502,8 @@ enum kmeta_status quorum_call(struct quorum *q, int64_t wait, struct wire *answe
 {
 	enum kmeta_status status = KMETA_OK;
 
-	while (status == KMETA_OK && q->allowed_after > waiting_now())
-		status = waiting_pause(q->options.stop, q->allowed_after - waiting_now(), why);
+	while (status == KMETA_OK && q->allowed_after > clock_steady())
+		status = waiting_pause(q->options.stop, q->allowed_after - clock_steady(), why);
 	if (status == KMETA_OK)
 		status = connection_call(q->connection, wait, answer, why);
 	if (status == KMETA_OK)

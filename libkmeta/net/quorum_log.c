@@ -226,7 +226,7 @@ struct look {
 static enum kmeta_status judge_response(struct quorum *q, struct look *look,
                                         struct kmeta_finding *why)
 {
-	const int64_t now = waiting_now(), end = lacks_committed(q) ? look->patience : look->until;
+	const int64_t now = clock_steady(), end = lacks_committed(q) ? look->patience : look->until;
 	const int64_t pause = look->pause < end - now ? look->pause : end - now;
 
 	if (!lacks_committed(q) && now >= look->until)
@@ -249,7 +249,7 @@ enum kmeta_status kmeta_quorum_next(struct kmeta_quorum *quorum, int64_t wait,
                                     struct kmeta_finding *why)
 {
 	struct quorum *q = (struct quorum *)quorum;
-	const int64_t now = waiting_now();
+	const int64_t now = clock_steady();
 	const int64_t longer = wait > q->options.timeout ? wait : q->options.timeout;
 	struct look look = { .until = now + wait,
 		             .patience = now + longer,
@@ -270,7 +270,7 @@ enum kmeta_status kmeta_quorum_next(struct kmeta_quorum *quorum, int64_t wait,
 			status = q->is_fresh ? judge_response(q, &look, why) : KMETA_OK;
 		if (status != KMETA_OK)
 			break;
-		left = look.until - waiting_now();
+		left = look.until - clock_steady();
 		status = fetch_more(q, left > 0 ? left : 0, why);
 		if (status != KMETA_OK)
 			break;

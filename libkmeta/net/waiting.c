@@ -6,17 +6,8 @@
 #include <limits.h>
 #include <poll.h>
 #include <string.h>
-#include <time.h>
 
 #include "base/finding.h"
-
-int64_t waiting_now(void)
-{
-	struct timespec now;
-
-	clock_gettime(CLOCK_MONOTONIC, &now);
-	return (int64_t)now.tv_sec * 1000 + now.tv_nsec / 1000000;
-}
 
 /* Returns 1 if the descriptor is ready, 0 if the time is over, -1 if stopped or errno is set. */
 static int wait_once(const struct waiting *w, int fd, short events, bool *stopped)
@@ -25,7 +16,7 @@ static int wait_once(const struct waiting *w, int fd, short events, bool *stoppe
 		                 { .fd = w->stop > 0 ? w->stop : -1, .events = POLLIN } };
 
 	for (;;) {
-		const int64_t left = w->deadline - waiting_now();
+		const int64_t left = w->deadline - clock_steady();
 		const int n = poll(fds, 2, left <= 0 ? 0 : left > INT_MAX ? INT_MAX : (int)left);
 
 		if (n < 0 && errno == EINTR)
@@ -56,7 +47,7 @@ enum kmeta_status waiting_for(const struct waiting *w, int fd, short events,
 
 enum kmeta_status waiting_pause(int stop, int64_t milliseconds, struct kmeta_finding *why)
 {
-	const struct waiting w = { .deadline = waiting_now() + milliseconds, .stop = stop };
+	const struct waiting w = { .deadline = clock_steady() + milliseconds, .stop = stop };
 	bool stopped = false;
 
 	wait_once(&w, -1, 0, &stopped);

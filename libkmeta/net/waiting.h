@@ -5,16 +5,16 @@
 
 #include "kmeta/base.h"
 
+#include "base/clock.h"
+
 /*
- * The deadline in milliseconds of waiting_now(), which is a monotonic clock, and a descriptor that
- * becomes readable when the caller wants to stop; 0: none.
+ * The deadline in milliseconds of clock_steady(), and a descriptor that becomes
+ * readable when the caller wants to stop; 0: none.
  */
 struct waiting {
 	int64_t deadline;
 	int stop;
 };
-
-int64_t waiting_now(void);
 
 /* Waits for events of poll(). FAILED: STOPPED, or CANNOT_CONNECT when the time is over. */
 KMETA_CHECKED enum kmeta_status waiting_for(const struct waiting *w, int fd, short events,

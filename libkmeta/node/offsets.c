@@ -54,17 +54,8 @@ bool offsets_read(struct offsets *o, const char *log_directory, const char *name
 size_t offsets_find(const struct offsets *o, struct kmeta_bytes topic, int32_t partition)
 {
 	const struct offset_line wanted = { topic, partition, 0 };
-	size_t low = 0, high = o->count;
 
-	while (low < high) {
-		const size_t middle = low + (high - low) / 2;
-
-		if (by_topic_and_partition(&o->at[middle], &wanted) < 0)
-			low = middle + 1;
-		else
-			high = middle;
-	}
-	return low;
+	return count_before(&wanted, o->at, o->count, sizeof(wanted), by_topic_and_partition);
 }
 
 int64_t offsets_listed(const struct offsets *o, struct kmeta_bytes topic, int32_t partition)

@@ -13,8 +13,9 @@
 
 /* ---- the list ---- */
 
-int replica_order(const struct replica *a, const struct replica *b)
+int replica_order(const void *one, const void *other)
 {
+	const struct replica *a = one, *b = other;
 	const int order = kmeta_bytes_compare(a->topic, b->topic);
 
 	return order ? order : order_by(a->partition, b->partition, 0);
@@ -40,17 +41,7 @@ void replicas_sort(struct replicas *r)
 
 size_t replicas_find(const struct replicas *r, const struct replica *wanted)
 {
-	size_t low = 0, high = r->count;
-
-	while (low < high) {
-		const size_t middle = low + (high - low) / 2;
-
-		if (replica_order(&r->at[middle], wanted) < 0)
-			low = middle + 1;
-		else
-			high = middle;
-	}
-	return low;
+	return count_before(wanted, r->at, r->count, sizeof(*wanted), replica_order);
 }
 
 bool replicas_have_disk(const struct replicas *r, size_t number)

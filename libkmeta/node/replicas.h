@@ -121,7 +121,7 @@ KMETA_CHECKED bool replicas_list(struct replicas *r, struct disk_list disks);
 void replicas_sort(struct replicas *r);
 
 /* Compares topic names, and then partitions. */
-int replica_order(const struct replica *a, const struct replica *b);
+int replica_order(const void *one, const void *other);
 
 /* Returns the index of the first folder of a partition, or of what would follow it. */
 size_t replicas_find(const struct replicas *r, const struct replica *wanted);

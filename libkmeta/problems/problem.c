@@ -2,6 +2,8 @@
 /* problem.c: helpers for all searches for problems: reporting, and looking up brokers. */
 #include "problems/problem.h"
 
+#include <stdlib.h>
+
 #include "base/buffer.h"
 #include "base/quote.h"
 
@@ -163,19 +165,12 @@ void problem_put_tool(struct problems *p, const char *tool)
 const struct problem_broker *problem_broker(const struct problems *p, int32_t id)
 {
 	const struct problem_brokers *brokers = &p->brokers;
-	size_t low = 0, high = brokers->count;
 
 	if (id >= 0 && id < NEAR_BROKERS)
 		return brokers->near[id] >= 0 ? &brokers->at[brokers->near[id]] : NULL;
-	while (low < high) {
-		const size_t middle = low + (high - low) / 2;
-
-		if (brokers->at[middle].id < id)
-			low = middle + 1;
-		else
-			high = middle;
-	}
-	return low < brokers->count && brokers->at[low].id == id ? &brokers->at[low] : NULL;
+	return brokers->count ? bsearch(&id, brokers->at, brokers->count, sizeof(*brokers->at),
+	                                numbers_order)
+	                      : NULL;
 }
 
 bool problem_is_online(const struct problems *p, int32_t id)

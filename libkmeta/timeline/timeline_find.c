@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* timeline_find.c: finds stretches of a timeline by number, place, offset and time. */
+#include "base/search.h"
 #include "timeline/timeline.h"
 
 size_t kmeta_timeline_count(struct kmeta_timeline *timeline)
@@ -27,39 +28,13 @@ bool kmeta_timeline_stretch(struct kmeta_timeline *timeline, size_t number,
 
 /* ---- searching ---- */
 
-typedef bool is_not_after(const struct kmeta_stretch *stretch, const struct kmeta_stretch *key);
-
-/* Returns how many stretches are at or before the key. */
-static size_t count_up_to(const struct kmeta_timeline *t, const struct kmeta_stretch *key,
-                          is_not_after *not_after)
+static int order_by_beginning(const void *element, const void *wanted)
 {
-	size_t low = 0, high = t->count;
+	const struct kmeta_stretch *stretch = element, *key = wanted;
 
-	while (low < high) {
-		const size_t middle = low + (high - low) / 2;
-
-		if (not_after(&t->stretches[middle], key))
-			low = middle + 1;
-		else
-			high = middle;
-	}
-	return low;
-}
-
-static bool begins_by(const struct kmeta_stretch *stretch, const struct kmeta_stretch *key)
-{
-	return stretch->file != key->file ? stretch->file < key->file
-	                                  : stretch->begin <= key->begin;
-}
-
-static bool has_offset_by(const struct kmeta_stretch *stretch, const struct kmeta_stretch *key)
-{
-	return stretch->first_offset <= key->first_offset;
-}
-
-static bool has_time_by(const struct kmeta_stretch *stretch, const struct kmeta_stretch *key)
-{
-	return stretch->time <= key->time;
+	if (stretch->file != key->file)
+		return stretch->file < key->file ? -1 : 1;
+	return order_by(stretch->begin, key->begin, -1);
 }
 
 bool kmeta_timeline_find_place(struct kmeta_timeline *timeline, size_t file, int64_t position,
@@ -71,7 +46,7 @@ bool kmeta_timeline_find_place(struct kmeta_timeline *timeline, size_t file, int
 	size_t count;
 
 	pthread_mutex_lock(&t->lock);
-	count = count_up_to(t, &key, begins_by);
+	count = count_before(&key, t->stretches, t->count, sizeof(key), order_by_beginning);
 	if (count) {
 		*stretch = t->stretches[count - 1];
 		*number = count - 1;
@@ -82,14 +57,14 @@ bool kmeta_timeline_find_place(struct kmeta_timeline *timeline, size_t file, int
 }
 
 /* Before the scan is complete, the result is certain only if another stretch follows. */
-static bool find_last(struct kmeta_timeline *t, const struct kmeta_stretch *key,
-                      is_not_after *not_after, size_t *number)
+static bool find_last(struct kmeta_timeline *t, bool by_time, int64_t most, size_t *number)
 {
 	size_t count;
 	bool found;
 
 	pthread_mutex_lock(&t->lock);
-	count = count_up_to(t, key, not_after);
+	count = by_time ? COUNT_UP_TO(t->stretches, t->count, time, most)
+	                : COUNT_UP_TO(t->stretches, t->count, first_offset, most);
 	found = t->count && (count < t->count || t->complete);
 	*number = count ? count - 1 : 0;
 	pthread_mutex_unlock(&t->lock);
@@ -98,31 +73,21 @@ static bool find_last(struct kmeta_timeline *t, const struct kmeta_stretch *key,
 
 bool kmeta_timeline_find_offset(struct kmeta_timeline *timeline, int64_t offset, size_t *number)
 {
-	const struct kmeta_stretch key = { .first_offset = offset };
-
-	return find_last(timeline, &key, has_offset_by, number);
+	return find_last(timeline, false, offset, number);
 }
 
 bool kmeta_timeline_find_time(struct kmeta_timeline *timeline, int64_t time, size_t *number)
 {
-	const struct kmeta_stretch key = { .time = time };
-
-	return find_last(timeline, &key, has_time_by, number);
-}
-
-static bool is_all_by(const struct kmeta_stretch *stretch, const struct kmeta_stretch *key)
-{
-	return stretch->latest <= key->latest;
+	return find_last(timeline, true, time, number);
 }
 
 bool timeline_find_later(struct kmeta_timeline *t, int64_t time, struct kmeta_stretch *stretch)
 {
-	const struct kmeta_stretch key = { .latest = time };
 	bool found;
 	size_t count;
 
 	pthread_mutex_lock(&t->lock);
-	count = count_up_to(t, &key, is_all_by);
+	count = COUNT_UP_TO(t->stretches, t->count, latest, time);
 	found = count < t->count;
 	if (found)
 		*stretch = t->stretches[count];

@@ -91,7 +91,7 @@ static void take_more(struct model *m)
 
 static bool look_at_files(struct model *m)
 {
-	const int64_t now = common_steady();
+	const int64_t now = clock_steady();
 	struct kmeta_finding why;
 
 	/* Do not start long work again for each record that arrives. */

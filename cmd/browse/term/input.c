@@ -3,8 +3,8 @@
 #include "input.h"
 
 #include <string.h>
-#include <time.h>
 
+#include "base/clock.h"
 #include "keys.h"
 
 /* On a slow line, wait so many milliseconds for the end of a sequence. */
@@ -104,14 +104,6 @@ static int take_mouse(struct inputs *in)
 }
 
 /* ---- sequences: Esc and more bytes ---- */
-
-static int64_t milliseconds_now(void)
-{
-	struct timespec now;
-
-	clock_gettime(CLOCK_MONOTONIC, &now);
-	return (int64_t)now.tv_sec * 1000 + now.tv_nsec / 1000000;
-}
 
 /* Keys that terminals send although they are not in their terminfo entry. */
 static int press_of_sequence(wint_t end, wint_t number)
@@ -222,7 +214,7 @@ static int enter_sequence(struct inputs *in)
 {
 	in->sequence.where = INSIDE;
 	in->sequence.number = 0;
-	in->sequence.since = milliseconds_now();
+	in->sequence.since = clock_steady();
 	return read_sequence(in);
 }
 
@@ -261,7 +253,7 @@ static int read_escape(struct inputs *in)
 		return enter_sequence(in);
 	if (next.kind == OK && next.key == ']') {
 		in->sequence.where = IN_ANSWER;
-		in->sequence.since = milliseconds_now();
+		in->sequence.since = clock_steady();
 		return pass_over_answer(in);
 	}
 	in->ahead = next;
@@ -293,8 +285,7 @@ static int press_of_input(struct inputs *in, struct input input)
 	}
 	if (input.kind == KEY_CODE_YES)
 		return press_of(input.key);
-	if (in->sequence.where >= INSIDE &&
-	    milliseconds_now() - in->sequence.since > SEQUENCE_DELAY)
+	if (in->sequence.where >= INSIDE && clock_steady() - in->sequence.since > SEQUENCE_DELAY)
 		in->sequence.where = OUTSIDE;
 	if (in->sequence.where == IN_ANSWER) {
 		in->ahead = input;

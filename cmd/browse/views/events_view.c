@@ -260,7 +260,7 @@ static void events_done(void *context)
 	struct events_state *e = events_of(s);
 	struct content content = { 0 };
 
-	e->reading.took = common_steady() - e->reading.begun;
+	e->reading.took = clock_steady() - e->reading.begun;
 	if (s->model->task.failed || events_have_failed(e->events)) {
 		content_line(&content, 0, "", "there are no events: %s",
 		             s->model->task.failed ? s->model->task.why.message : "out of memory");
@@ -294,7 +294,7 @@ static void read_events(struct screen *s, int direction)
 	events_of(s)->is_broken = events_of(s)->is_whole = false;
 	events_of(s)->direction = direction;
 	events_of(s)->bytes = bytes_of_log(s);
-	events_of(s)->reading.begun = common_steady();
+	events_of(s)->reading.begun = clock_steady();
 	events_of(s)->reading.end_offset = s->model->cursor.end_offset;
 	events_of(s)->events = events_new();
 	if (!events_of(s)->events) {
