@@ -97,7 +97,7 @@ def run(home, *command):
 def by_hand(text):
     """Only the person knows that a disk is no clone."""
     named = re.search(r'if it is the only disk of node (\d+), correct node.id', text)
-    return named and f'sed -i s/^node.id=.*/node.id={named[1]}/ */meta.properties'
+    return named and f'sed -i s/^node.id=1001/node.id={named[1]}/ */meta.properties'
 
 
 def ask(home, names):
@@ -121,6 +121,12 @@ def cure(home, names, tools):
     return 'three rounds of steps are not enough' if status and commands else ''
 
 
+def held(home, marks):
+    """Returns those that a recovery keeps back until its release.sh runs."""
+    scripts = ''.join(path.read_text() for path in home.glob('*/release.sh'))
+    return {mark for mark in marks if mark in scripts}
+
+
 # ---- without a server ----
 
 def messages(home):
@@ -138,8 +144,7 @@ def judge(base, home, names, readable):
         return 'the state lacks partitions'
     if state and '"PRODUCER_IDS_RECORD"' not in state:
         return 'producer ids would be given out again'
-    held = ''.join(path.read_text() for path in home.glob('*/release.sh'))
-    return ', '.join(mark for mark in readable if state and mark not in state + held)
+    return ', '.join(mark for mark in readable - held(home, readable) if state and mark not in state)
 
 
 def main(node, trials, seed):

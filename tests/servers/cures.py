@@ -175,7 +175,7 @@ def break_quorum(night, c):
     c.lose(3)
     c.shell(3, 'kafka-storage.sh format -t zzzzc3D4e5F6g7H8i9J0kQ -c "$CONFIG" --no-initial-controllers', USER)
     night.follow(night.see('wrong-cluster-id', 'another cluster', 1, 2, 3), 3)
-    night.see('voter-formatted', 'until it is added again: see kmeta help recovery', 3)
+    night.see('voter-formatted', 'To add it to the voters again, see kmeta help recovery', 3)
     quorum = f'kafka-metadata-quorum.sh --bootstrap-controller localhost:{port(1)}'
     c.shell(3, f'{quorum} remove-controller --controller-id 3 --controller-directory-id {"Aa3" * 7}A')
     night.see('voter-removed', 'as an observer', 3)

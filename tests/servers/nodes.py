@@ -2,7 +2,8 @@
 """nodes.py RELEASE TRIALS SEED [SHAPE...]: puts one or two accidents into a real node, and runs what `kmeta DIR` prints.
 
 The shapes are a single node, one with two log directories, and one node of three. After the cure every record must be
-there, each partition must take another, and no setting or ACL may be missing that a sound batch still had.
+there, each partition must take another, and no setting or ACL may be missing that a sound batch still had,
+unless release.sh has it.
 It needs confluent-kafka from PyPI. KEEP=DIRECTORY keeps the sound disks, and the output of servers that fail.
 """
 import os
@@ -20,7 +21,7 @@ from confluent_kafka import Consumer, KafkaException, Producer, TopicPartition, 
 from kafka import TESTDATA, Server, isolate, java, port, wait_for
 
 sys.path.insert(0, f'{TESTDATA}/../tests/cmd')
-from accidents import PRINCIPALS, RETENTIONS, ask, cure, have_accidents, still_readable
+from accidents import PRINCIPALS, RETENTIONS, ask, cure, have_accidents, held, run, still_readable
 
 SHAPES = {'single': {1: ['data']}, 'two-disks': {1: ['data', 'more']}, 'three': {n: [f'data-{n}'] for n in (1, 2, 3)}}
 TOPICS = {'orders': 3, 'state': 2}
@@ -42,9 +43,13 @@ class Nodes:
                            'super.users=User:ANONYMOUS\nmetadata.log.max.record.bytes.between.snapshots=2500\n'
                            'broker.session.timeout.ms=6000\ninitial.broker.registration.timeout.ms=240000\n')
 
-    def start(self):
-        for server in self.servers:
+    def start(self, awaits_leader=False):
+        first, *others = self.servers
+        for server in others:
             server.start()
+        if awaits_leader:
+            wait_for(lambda: any('Completed transition to Leader(' in server.said() for server in others), 120)
+        first.start()
         wait_for(lambda: self.has_exited() or self.has_started(), 240)
         return self.has_started() and not self.has_exited()
 
@@ -128,10 +133,10 @@ def old_values():
 
 # ---- the judge ----
 
-def boot(nodes, readable):
+def boot(nodes, readable, awaits_leader):
     """Returns what went wrong, or nothing."""
     try:
-        if not nodes.start():
+        if not nodes.start(awaits_leader):
             return 'Kafka does not start'
         new = write('new')
         if len(new) < len(old_values()):
@@ -169,9 +174,10 @@ def trial(release, shape, work, seed, number):
     tools = (f'CONFIG={shlex.quote(nodes.servers[0].configuration)}\n'
              f'kafka-storage.sh() {{ {shlex.join(java(release))} kafka.tools.StorageTool "$@"; }}\n')
     status, refuses, _ = ask(home, disks)
+    awaits_leader = shape == 'three' and 'has a leader without node 1' in run(home, 'kmeta', *disks).stdout
     keep = work / f'failed-{release}-{seed}-{number}' if 'KEEP' in os.environ else None
     wrong = 'a false alarm' if refuses and shape != 'three' and not refuses_rightly(release, shape, home, keep) else ''
-    wrong = wrong or cure(home, disks, tools) or boot(nodes, readable)
+    wrong = wrong or cure(home, disks, tools) or boot(nodes, readable - held(home, readable), awaits_leader)
     print(f'{number:3} {shape}, {base.name}: {what}: status {status}:', f'WRONG: {wrong}' if wrong else 'all is there',
           flush=True)
     return not wrong
