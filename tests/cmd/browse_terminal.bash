@@ -10,6 +10,9 @@ eval "$(declare -f teardown | sed '1s/teardown/teardown_support/')"
 setup() {
 	setup_browse
 	command -v tmux >/dev/null || skip "tmux is not installed"
+	# The shell of tmux splits command lines at blanks, which the path of the checkout may have.
+	ln -s "$KMETA_BIN" commands
+	KMETA_BIN=$PWD/commands
 	mkdir tmux
 	export TMUX_TMPDIR=$PWD/tmux
 	export XDG_STATE_HOME=$PWD/state

@@ -192,6 +192,7 @@ quotas/user:""/producer_byte_rate  value=1000.0' ]
 }
 
 @test "a point after the end means the end, and a note says so" {
+	log=$(nearby "$log")
 	for command in dump stat verify "diff $log"; do
 		for point in 2000 2030-01-01; do
 			# shellcheck disable=SC2086 # words
@@ -368,7 +369,7 @@ unknown-broker 509" ]
 
 @test "a state is not complete without a record of a newer release" {
 	for kind in type version; do
-		log=$TESTDATA/faults/unknown-record-$kind
+		log=$(nearby "$faults/unknown-record-$kind")
 		for command in "image $log" "image --output=hash $log" "stat $log" "history $log orders" "diff $log@start $log"; do
 			# shellcheck disable=SC2086 # words
 			run --separate-stderr "$KMETA_BIN"/kmeta-${command%% *} ${command#* }

@@ -166,6 +166,7 @@ diff_states() {
 }
 
 @test "--log: a damaged log is not called the same" {
+	log=$(nearby "$log")
 	mkdir damaged
 	cp "$log"/*.log damaged/
 	printf '\377\377' | dd of=damaged/00000000000000000310.log bs=1 seek=5000 conv=notrunc status=none

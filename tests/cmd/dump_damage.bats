@@ -73,6 +73,7 @@ unreadable() {
 # ---- writing ----
 
 @test "a full disk" {
+	log=$(nearby "$log") segment=$(nearby "$segment")
 	[ -e /dev/full ] || skip "no /dev/full"
 	for arguments in "--limit=1 $segment" "$log" "-o json $log" --help --version; do
 		# shellcheck disable=SC2086 # words

@@ -163,6 +163,8 @@ def run(page, examples, controller):
                        'LC_ALL': 'C.UTF-8', 'CONTROLLER': controller}
         printed = subprocess.run(['bash', '-c', script], cwd=home, env=environment, stdout=subprocess.PIPE, check=False).stdout
     text = printed.decode(errors='replace').replace(str(home), SHOWN_HOME).replace(str(TESTDATA), f'{SHOWN_HOME}/testdata')
+    # The path of the checkout may need quotes.
+    text = re.sub(rf"'({SHOWN_HOME}[\w./-]*)'", r'\1', text)
     text = re.sub(r'stopped \d+ days ago', 'stopped 31 days ago', text)
     return [part.splitlines() for part in text.replace(controller, 'controller-1:9093').split(f'{END}\n')[:-1]]
 

@@ -489,7 +489,7 @@ restarted() {
 		# shellcheck disable=SC2086 # several words
 		"$KMETA_BIN/kmeta" ${question/LOG/copy} >got
 		# shellcheck disable=SC2086
-		diff <("$KMETA_BIN/kmeta" ${question/LOG/$served} | grep -v summary) <(grep -v summary got)
+		diff <("$KMETA_BIN/kmeta" ${question/LOG/$(nearby "$served")} | grep -v summary) <(grep -v summary got)
 	done
 }
 

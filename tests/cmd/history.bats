@@ -403,7 +403,7 @@ kmeta-history: there is no 'brokers/13'; did you mean brokers/11 or brokers/12?"
 }
 
 @test "a file with the name of a checkpoint but no header has no history" {
-	odd=$faults/checkpoint-no-header/00000000000000000580-0000000002.checkpoint
+	odd=$(nearby "$faults/checkpoint-no-header/00000000000000000580-0000000002.checkpoint")
 	for arguments in "history $odd topics" "report $odd"; do
 		IFS=' ' read -ra words <<<"$arguments"
 		run --separate-stderr "$KMETA_BIN/kmeta-${words[0]}" "${words[@]:1}"

@@ -52,6 +52,7 @@ count_fetches() {
 
 @test "a host gives what its directory gives" {
 	serve
+	log=$(nearby "$log")
 	for line in 'dump --json --tail=20 X' 'dump X' 'dump --tail=3 --type=TOPIC X' 'diff X@500 X' 'diff --by-name X X@end-20s' \
 		'history X orders' 'topics X' 'acls X User:1000' 'image -o hash X@700' 'image --problems X'; do
 		read -ra words <<<"$line"

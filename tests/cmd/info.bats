@@ -96,6 +96,7 @@ first() {
 }
 
 @test "a node of another cluster, two nodes with one id, another directory than the voter's" {
+	cases=$(nearby "$cases")
 	info "$cases"/cluster-id-differs/node-{1,2,3}
 	[ "$status" -eq 1 ]
 	has "node 3: its cluster.id is CoWQoAeRnmhr0zQd2mS3Yw, unlike that of the others"

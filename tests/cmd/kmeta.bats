@@ -58,7 +58,7 @@ kmeta() {
 		<(sed '/^<!--/d; s/\\_/_/g' "$project/docs/troubleshooting.md" | tr -s ' \n' '\n')
 	[ -z "$("$KMETA_BIN/kmeta" help troubleshooting | awk 'length > 80')" ]
 	command -v script >/dev/null || skip "no script(1)"
-	KMETA_PAGER='head -n 1' run script -qec "$KMETA_BIN/kmeta help tutorial" /dev/null
+	KMETA_PAGER='head -n 1' run script -qec "'$KMETA_BIN/kmeta' help tutorial" /dev/null
 	[[ $status = 0 && $output == '# Tutorial'? ]]
 }
 
@@ -73,7 +73,7 @@ kmeta() {
 @test "on a terminal, help NAME opens the manual, also before make install" {
 	[ "$KMETA_BIN" = "$(cd "$project/build/release" && pwd)" ] || skip "another build"
 	command -v man >/dev/null || skip "needs man"
-	MANPAGER='col -b' run script -qc "$KMETA_BIN/kmeta help stat" /dev/null
+	MANPAGER='col -b' run script -qc "'$KMETA_BIN/kmeta' help stat" /dev/null
 	[[ $output == *DESCRIPTION* ]]
 }
 

@@ -14,9 +14,9 @@ draw() {
 
 setup_file() {
 	export seed=${KMETA_TEST_SEED:-$((RANDOM * 32768 + RANDOM))}
-	# Lists each metadata directory with the offset after its last record.
+	# Lists the offset after the last record of each metadata directory, and the directory.
 	find "$TESTDATA/real" -name '*.log' -printf '%h\n' | sort -u | while read -r directory; do
-		echo "$directory $("$KMETA_BIN/kmeta-stat" -o json "$directory" | jq '.lastOffset + 1')"
+		echo "$("$KMETA_BIN/kmeta-stat" -o json "$directory" | jq '.lastOffset + 1') $directory"
 	done >"$BATS_FILE_TMPDIR/directories"
 }
 
@@ -33,7 +33,7 @@ draw_address() {
 	local end
 
 	draw $((${#directories[@]} - 1))
-	read -r directory end <<<"${directories[drawn]}"
+	read -r end directory <<<"${directories[drawn]}"
 	draw "$end"
 	point=$drawn
 }
@@ -46,7 +46,7 @@ draw_address() {
 		# Half of the pairs are two states of the same log.
 		draw 1
 		if [ "$drawn" = 1 ]; then
-			read -r _ end < <(grep -F "$directory " "$BATS_FILE_TMPDIR/directories")
+			read -r end _ < <(grep -F " $directory" "$BATS_FILE_TMPDIR/directories")
 			draw "$end"
 			point=$drawn
 		else
@@ -74,7 +74,7 @@ untold_since() {
 @test "the history up to any point makes the state at that point" {
 	local everything=('*' topics brokers controllers features configs quotas acls scram tokens producer-ids zk-migration)
 	local directory end until i
-	while read -r directory end; do
+	while read -r end directory; do
 		records_of "$directory@start" >start
 		"$KMETA_BIN/kmeta-history" --show-secrets -o json "$directory" "${everything[@]}" >history || [ $? -eq 1 ]
 		[ -s history ]

@@ -124,6 +124,7 @@ events() {
 }
 
 @test "text: verdict, numbers, events, downtime, problems, commands" {
+	log=$(nearby "$log")
 	report_of --utc "$log"
 	[ "$status" -eq 0 ]
 	silent
@@ -312,6 +313,7 @@ acts() {
 }
 
 @test "the suggested commands use the same range" {
+	log=$(nearby "$log")
 	# The first bad event is a few records before the end.
 	report_of --offset=950.. "$log@1020"
 	[ "$status" -eq 0 ]

@@ -34,13 +34,13 @@ compare() {
 }
 
 directories() {
-	find "$TESTDATA/real" -type d -name '*metadata-0' | sort
+	find "$(nearby "$TESTDATA/real")" -type d -name '*metadata-0' | sort
 }
 
 # lite ARGUMENT...: runs a shell of SQLite with the extension; the system's shell cannot load one with
 # sanitizers
 lite() {
-	run --separate-stderr sqlite3 -cmd ".load $KMETA_BIN/kmeta" "$@"
+	run --separate-stderr sqlite3 -cmd ".load '$KMETA_BIN/kmeta'" "$@"
 }
 
 needs_loading() {
@@ -54,7 +54,7 @@ needs_loading() {
 
 @test "records are those of kmeta-dump, with all damage" {
 	# shellcheck disable=SC2046 # names without blanks
-	compare records $(directories) $(find "$TESTDATA/real" "$faults" -name '*.log' -o -name '*.checkpoint' | sort)
+	compare records $(directories) $(find testdata/{real,faults} -name '*.log' -o -name '*.checkpoint' | sort)
 }
 
 @test "conditions on records mean the same as the options of kmeta-dump" {
@@ -106,7 +106,7 @@ needs_loading() {
 
 @test "entities are those of kmeta-image, with all fields" {
 	# shellcheck disable=SC2046
-	compare entities $(directories) $(find "$TESTDATA/generated" -name '*.checkpoint' -path '*image-*' | head -n 5) \
+	compare entities $(directories) $(find testdata/generated -name '*.checkpoint' -path '*image-*' | head -n 5) \
 		"$TESTDATA"/generated/history-*/__cluster_metadata-0
 }
 
@@ -119,7 +119,7 @@ needs_loading() {
 
 @test "findings are those of kmeta-verify" {
 	# shellcheck disable=SC2046
-	compare findings $(directories) $(find "$faults" -name '*.log' | sort | head -n 40)
+	compare findings $(directories) $(find testdata/faults -name '*.log' | sort | head -n 40)
 }
 
 @test "elections are those of kmeta-history" {

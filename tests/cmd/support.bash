@@ -35,6 +35,12 @@ setup() {
 	cd "$BATS_TEST_TMPDIR" || return
 }
 
+# nearby PATH: prints a relative name for a path in the test data, which has no blank wherever the checkout is
+nearby() {
+	[ -e testdata ] || ln -s "$TESTDATA" testdata
+	echo "testdata${1#"$TESTDATA"}"
+}
+
 # dump ARGUMENT...: sets $status, $output and $stderr
 dump() {
 	run --separate-stderr "$KMETA_BIN/kmeta-dump" "$@"

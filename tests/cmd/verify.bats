@@ -244,6 +244,7 @@ spoilt_node() {
 }
 
 @test "status 2 for unreadable files, which are listed in their place" {
+	segment=$(nearby "$segment")
 	mkdir empty
 	for address in nowhere.log "$segment/below" empty; do
 		for arguments in "$address" "$address $segment" "$segment $address" "-j2 $address" \
