@@ -108,7 +108,8 @@ def an_unreadable_replica_is_unseen():
     home = replica(node(11), [5])
     (home / 'orders-0/leader-epoch-checkpoint').unlink()
     (home / 'orders-0/leader-epoch-checkpoint').symlink_to('leader-epoch-checkpoint')
-    assert 'at risk: orders-0' in kmeta('snapshot', '-n', '--voters=1', backup(state()), home, replica(node(12), [5]))
+    said = kmeta('snapshot', '-n', '--voters=1', backup(state()), home, replica(node(12), [5]))
+    assert 'at risk: orders-0' in said and 'not checked: node-11 has partitions that cannot be read: orders-0' in said
 
 
 def with_the_elr_a_fenced_broker_stays_out():
@@ -334,6 +335,8 @@ def an_older_log_that_lacks_a_partition_must_not_win():
     assert not first_line(*disks).startswith('at risk')
     made.write_offsets(disks[-1] / 'replication-offset-checkpoint', {('orders', 0): 1})
     assert first_line(*disks).startswith('at risk: node 2 can be elected') and 'first: start nodes 1 and 2' in kmeta(*disks)
+    nearly = node(2, log[:-1], 'nearly-2'), node(3, log[:-1], 'nearly-3')
+    assert first_line(disks[0], *nearly, *disks[3:]).startswith('at risk: node 2 can be elected')
 
 
 def late_log(number, records):
@@ -451,6 +454,40 @@ def settings_that_drop_a_voter_are_a_risk():
         vote(disk, 1, 1)
     assert not first_line('--static-voters=1,2,3', *disks).startswith('at risk')
     assert 'other voters than the disks' in first_line('--static-voters=1,2', *disks)
+
+
+def an_empty_folder_lacks_what_was_acknowledged():
+    disks = node(1, log_of(state(), [1])), replica(node(11), []), acknowledging(node(12), [5])
+    assert 'do not start node 11' in first_line(*disks)
+
+
+def one_log_directory_of_a_broker_shows_that_its_folder_is_gone():
+    given, absent, other = (bytes([letter]) * 16 for letter in b'abc')
+    for name, holder in ('here', given), ('elsewhere', absent):
+        records = [made.feature('metadata.version', 25), made.broker(11, False, given, absent), made.broker(12, False, other),
+                   made.topic('orders', UUID), made.partition(UUID, 0, [11, 12], [11, 12], 5, [holder, other]),
+                   made.topic('more', OTHER), made.partition(OTHER, 0, [11], [11], 5, [given])]
+        disks = node(1, log_of(records, [1]), name), Path(f'{name}-11'), Path(f'{name}-12')
+        made.write_node(disks[1], 11, given)
+        made.write_node(disks[2], 12, other)
+        replica(disks[1], [5], 'more-0', OTHER)
+        acknowledging(disks[2], [5])
+        assert ('do not start node 11' in first_line(*disks)) == (holder == given)
+
+
+def nothing_is_clean_while_a_broker_that_may_lead_is_not_given():
+    log = log_of(state(), [1])
+    disks = node(1, log), acknowledging(node(12, log), [5])
+    assert not re.search('^clean|all is well|any order', kmeta('--static-voters=1', *disks))
+    assert 'all is well' in kmeta('--static-voters=1', *disks, acknowledging(node(11, log), [5]))
+
+
+def keeping_some_brokers_warns_of_the_records_of_the_others():
+    disks = node(1, log_of(state(), [1])), acknowledging(node(11), [5]), acknowledging(node(12), [5, 5])
+    assert 'can lose acknowledged records of orders-0' in kmeta('snapshot', '-n', '--keep-brokers=11', *disks)
+    assert 'can lose acknowledged' not in kmeta('snapshot', '-n', '--keep-brokers=12', *disks)
+    behind = acknowledging(node(11, log_of(state()[:-2], [1]), 'behind'), [5])
+    assert 'can lose acknowledged records of orders-0' in kmeta('snapshot', '-n', '--keep-brokers=11', behind)
 
 
 # ---- the hold ----

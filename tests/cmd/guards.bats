@@ -206,3 +206,19 @@ holds() {
 @test "settings that drop a voter are a risk" {
 	holds
 }
+
+@test "an empty folder lacks what was acknowledged" {
+	holds
+}
+
+@test "one log directory of a broker shows that its folder is gone" {
+	holds
+}
+
+@test "nothing is clean while a broker that may lead is not given" {
+	holds
+}
+
+@test "keeping some brokers warns of the records of the others" {
+	holds
+}

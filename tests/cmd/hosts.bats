@@ -84,7 +84,13 @@ count_fetches() {
 	kmeta topics "$at"
 	kmeta dump --tail=5 "$at"
 	[ "$(grep -o -e --latest -e --checkpoints calls | xargs)" = "--checkpoints --latest --latest" ]
-	[ "$(kmeta dump --json --tail=1000 "$at" | wc -l)" = 1000 ]
+}
+
+@test "a tail that begins before the newest checkpoint is whole" {
+	serve --log-start=310
+	count_fetches
+	cmp <(kmeta dump --json --tail=800 "$at") <(kmeta dump --json --tail=800 "$log")
+	[ "$(grep -o -e --latest -e --checkpoints calls | xargs)" = "--latest --checkpoints" ]
 }
 
 @test "SQL knows a host by its name, and fetches the history only for tables that have it" {

@@ -114,6 +114,8 @@ codes() {
 	done
 	run -0 kmeta 1.properties node-2 node-3
 	[[ $output != clean* && $output != *"all is well"* && $output != *"any order"* ]]
+	run -1 --separate-stderr kmeta 1.properties 2.properties node-3
+	[[ $output == "at risk: most voters have moved"* ]]
 	run -1 --separate-stderr kmeta ./?.properties
 	[[ $output == "at risk: most voters have moved"* ]]
 	grep -E '^ +(kmeta snapshot|sh new)' <<<"$output" | sh
