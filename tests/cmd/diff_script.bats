@@ -160,6 +160,16 @@ lists() {
 	lists 'the cluster has another topic of this name'
 }
 
+@test "partitions that somebody has added in between stay as they are" {
+	"$KMETA_BIN/kmeta-image" -o json "$log@100" >image.json
+	trials of image.json
+	script --only=topics --exclude='__*' "$log@100" "$log"
+	meanwhile '.ids.orders.partitions = 7'
+	run_script 1 MAY_DELETE=yes
+	lists 'topics/orders  partitions 6 -> 9: somebody has changed it to 7'
+	[ "$(jq .ids.orders.partitions cluster.json)" = 7 ]
+}
+
 @test "a point before the first record is refused, and a later one is no undo" {
 	for point in 2020-01-01 start 1; do
 		script -q "$log" "$log@$point"

@@ -310,7 +310,7 @@ ELSEWHERE = {'other voters': 'cannot-connect', 'voters down': 'cannot-connect', 
 
 # The output tells what the start has done, and only of one release.
 STRAYS = {'partition-put-aside', 'stray-partition'}
-ALSO = {'log deleted': STRAYS, 'cut checkpoint': STRAYS,
+ALSO = {'log deleted': STRAYS, 'cut checkpoint': {*STRAYS, 'wrong-release'},
         'later level': {'wrong-release'}, 'earlier level': {'wrong-release'}}
 
 TELLING = (r'signal handlers|KafkaConfig values|Kafka version|Kafka Server started|Starting (controller|broker)$|'
