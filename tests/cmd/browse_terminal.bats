@@ -570,7 +570,7 @@ click() {
 }
 
 @test "keys come from the terminal if the log comes from standard input" {
-	start 80 24 "cat $segment | $(within xterm-256color -)"
+	start 80 24 "cat '$segment' | $(within xterm-256color -)"
 	sees '^ offset 0  .*  -'
 	send '5j'
 	sees '^ offset 5  .*  -'
