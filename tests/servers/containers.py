@@ -102,7 +102,7 @@ def came_back(c):
     ours = [words for words in commands if any(re.match(r'(--log-of=)?1\.tar', word) for word in words)
             and not any(re.match(r'--log-of=[23]\.tar', word) for word in words)]
     assert ours, screen
-    return [word for word in ours[0] if not word.startswith(('--voters=', '--out='))]
+    return [word for word in ours[0] if not word.startswith(('--voters=', '--out=', '>'))]
 
 
 def still_empty(c):
