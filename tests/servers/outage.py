@@ -7,6 +7,7 @@ It needs root, and prints each step.
 import json
 import os
 import shutil
+import signal
 import subprocess
 import tempfile
 import threading
@@ -62,9 +63,12 @@ class Drill:
         threading.Thread(target=self.measure, daemon=True).start()
 
     def measure(self) -> None:
+        """Stops the follower meanwhile, or a file that it deletes would count beside one that it has filled since."""
         while self.follower.poll() is None:
+            self.follower.send_signal(signal.SIGSTOP)
             with suppress(FileNotFoundError):
                 self.largest = max(self.largest, sum(path.stat().st_size for path in self.copy.rglob('*.*')))
+            self.follower.send_signal(signal.SIGCONT)
             time.sleep(0.01)
 
     def has_topic(self, name: str) -> bool:

@@ -123,7 +123,7 @@ def current_survivor(c):
 
 def stale_survivor(c):
     c.lose(2, 3)
-    advice = re.search(r'kmeta snapshot --out=new (--voters.*)', c.kmeta('info', 'node-1', *BROKERS, statuses=(1,)))
+    advice = re.search(r'kmeta snapshot --out=new -o sh (--voters.*) >new.sh', c.kmeta('info', 'node-1', *BROKERS, statuses=(1,)))
     assert 'node-1 lacks topic late' in recover(c, *shlex.split(advice[1]))
 
 
