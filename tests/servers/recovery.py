@@ -312,7 +312,7 @@ def old_backup(c, app):
         c.kmeta('collect', f'--out={node}.tar', *c.directories(node))
     output = follow_plan(c, all_voters(c), 'backup', *(f'{node}.tar' for node in c.brokers))
     assert 'only the disks know them: topics late' in output and 'at risk' not in output, output
-    assert app.setting('orders', 'retention.ms') == '-1' and 'retention.ms=77777777' in (c.home / 'new/release.sh').read_text()
+    assert app.setting('orders', 'retention.ms') == '-1' and '=-1 =77777777' in (c.home / 'new/release.sh').read_text()
 
 
 @with_clients
