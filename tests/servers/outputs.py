@@ -288,7 +288,7 @@ FAULTS = {
 # What happens to a server after its start.
 LATER = {'running, log cut': shell('for _ in $(seq 20); do truncate -s 100 "$L"; sleep 0.2; done'),
          'running, log cut and fetched': both(shell('truncate -s 100 "$L"'), fetched),
-         'running, directory deleted': shell('rm -r "$PWD"'),
+         'running, directory deleted': shell('rm -rf "$PWD" || rm -rf "$PWD"'),
          'running, directory of root': shell('chown 0:0 .'),
          'running, no space': shell('! cat /dev/zero >filler 2>&-')}
 
