@@ -19,6 +19,7 @@ import time
 from datetime import datetime, timezone
 
 from incident_judge import judge
+from kafka import isolate
 from servers import CONTROLLERS, DIRECTORY_IDS, ORACLE, RELEASE, cluster, command, kraft
 
 BROKERS = [11, 12, 13, 14]
@@ -31,6 +32,7 @@ SESSION = 6  # seconds until a broker that is silent is fenced, as kraft.py sets
 # If chosen by name, change_features also raises the metadata version.
 EARLY = ('--release-version', '4.1-IV0') if 'change_features' in sys.argv[3:] and RELEASE > '4.2' else ()
 
+isolate()
 made = cluster('kmeta-incident', 23100, BROKERS, two_directories=(D,), options=EARLY, **{
     'leader.imbalance.check.interval.seconds': 3600, 'unclean.leader.election.interval.ms': 2000,
     'log.flush.offset.checkpoint.interval.ms': 1000, 'replica.lag.time.max.ms': 30000, 'metadata.max.idle.interval.ms': 500,

@@ -12,6 +12,7 @@ import sys
 import threading
 import time
 
+from kafka import isolate
 from servers import CONTROLLERS, cluster, follow, run
 
 seconds = int(sys.argv[1]) if len(sys.argv) > 1 else 1200
@@ -29,8 +30,8 @@ def log(directory):
 
 
 def is_prefix(mine):
-    """Waits until the other controllers have the copied batches, which are committed."""
-    for _ in range(20):
+    """Waits until the other controllers have the copied batches, which are committed. One that starts may still have others."""
+    for _ in range(120):
         logs = [log(made.nodes[node].dir + '/data') for node in CONTROLLERS]
         if sum(theirs.startswith(mine) for theirs in logs) >= 2 and all(theirs.startswith(mine) or mine.startswith(theirs) for theirs in logs):
             return True
@@ -48,6 +49,7 @@ def work():
             print('load:', error)
 
 
+isolate()
 made = cluster('kmeta-soak', 22100, (11,),
                **{'metadata.log.max.record.bytes.between.snapshots': 200000, 'metadata.max.idle.interval.ms': 20,
                   'controller.quorum.election.timeout.ms': 1000, 'controller.quorum.fetch.timeout.ms': 2000})
