@@ -61,7 +61,7 @@ static inline bool bytes_are(struct kmeta_bytes bytes, const char *text)
 static inline bool bytes_begin_with(struct kmeta_bytes bytes, struct kmeta_bytes start)
 {
 	return bytes.size >= start.size &&
-	       (!start.size || !memcmp(bytes.data, start.data, start.size));
+	       (!start.data || !start.size || !memcmp(bytes.data, start.data, start.size));
 }
 
 static inline bool bytes_are_zero(const uint8_t *at, size_t size)

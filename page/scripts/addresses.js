@@ -24,8 +24,8 @@ function placesToSearch(entries, items) {
   return items.length > 1 ? ['.'] : [];
 }
 
-// Returns a list of { path, hasLog }, the paths of snapshots, and notes on what was not searched. A further disk of a broker has no log.
-// If there is no log directory, kmeta gets what was dropped, and says what that is.
+// Returns a list of { path, hasLog }, the paths of snapshots, and notes on what was not searched. A further disk of a broker
+// has no log. If there is no log directory, kmeta gets what was dropped, and says what that is.
 export function findAddresses(entries, helper) {
   const { compare } = new Intl.Collator('en', { numeric: true });
   const items = [...new Set(entries.map(({ path }) => asOperand(path.split('/')[0])))].sort(compare);

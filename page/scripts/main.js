@@ -104,7 +104,9 @@ async function saveView() {
 }
 
 function offer(select, paths, chosen) {
-  select.replaceChildren(...paths.map((path) => new Option(path ? harmless(path) : `all ${paths.length - 1}`, path, false, path === chosen)));
+  const label = (path) => (path ? harmless(path) : `all ${paths.length - 1}`);
+
+  select.replaceChildren(...paths.map((path) => new Option(label(path), path, false, path === chosen)));
 }
 
 function offerAddresses(view) {

@@ -8,8 +8,10 @@ export const VIEWS = [
   { name: 'Report', command: ['report', '--output=html'], takes: 'logs', hint: '--time=14:00..15:00   --topic=orders' },
   { name: 'Problems', command: ['image', '--problems'], takes: 'one', hint: '--verbose   @14:05   --without=3' },
   { name: 'Verify', command: ['verify'], takes: 'all', hint: '--only=start --release=4.3.1' },
-  { name: 'Records', command: ['dump'], takes: 'one', hint: '--topic=orders   --type=CONFIG   --time=14:00..15:00   --grep=TEXT   --tail=100', isWide: true, canSave: true },
-  { name: 'Difference', command: ['diff'], takes: 'two', hint: '@14:00 @14:05   @snapshot-1 @snapshot   --stat   --by-name', isWide: true },
+  { name: 'Records', command: ['dump'], takes: 'one', isWide: true, canSave: true,
+    hint: '--topic=orders   --type=CONFIG   --time=14:00..15:00   --grep=TEXT   --tail=100' },
+  { name: 'Difference', command: ['diff'], takes: 'two', isWide: true,
+    hint: '@14:00 @14:05   @snapshot-1 @snapshot   --stat   --by-name' },
   { name: 'Image', command: ['image'], takes: 'one', hint: 'topics/orders   brokers   --leaderless   @14:05', isWide: true },
   { name: 'History', command: ['history'], takes: 'one', hint: 'orders   orders/3   brokers/11', typed: '--brokers', isWide: true },
 ];

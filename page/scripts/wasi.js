@@ -2,7 +2,9 @@
 // wasi.js: the calls of WASI preview 1 that kmeta makes. Each takes the process, and returns the name of an errno or nothing.
 import { lookUp } from './tree.js';
 
-export const ERRNO = { BADF: 8, INVAL: 28, ISDIR: 31, NAMETOOLONG: 37, NOENT: 44, NOSPC: 51, NOSYS: 52, NOTDIR: 54, PIPE: 64, ROFS: 69 };
+export const ERRNO = {
+  BADF: 8, INVAL: 28, ISDIR: 31, NAMETOOLONG: 37, NOENT: 44, NOSPC: 51, NOSYS: 52, NOTDIR: 54, PIPE: 64, ROFS: 69,
+};
 export const ROOT_DESCRIPTOR = 3;
 
 const TYPE = { unknown: 0, directory: 3, file: 4 };

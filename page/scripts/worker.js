@@ -28,8 +28,9 @@ function open({ program, entries }) {
 function run({ program, entries, words, isSaved }) {
   const [output, messages] = [new Collector(isSaved ? UNPACKED_LIMIT : OUTPUT_LIMIT), new Collector(OUTPUT_LIMIT)];
   const status = runProgram(program, { words, entries, output, messages, onRead });
+  const isCut = output.isFull || messages.isFull;
 
-  return { status, output: isSaved ? output.blob() : output.text(), messages: messages.text(), isCut: output.isFull || messages.isFull };
+  return { status, output: isSaved ? output.blob() : output.text(), messages: messages.text(), isCut };
 }
 
 // A file that the browser refuses must not reach kmeta as an error of reading, which it would blame on the disk.

@@ -245,7 +245,7 @@ class Process:
     def host_scratch_file(self) -> int:
         import tempfile  # few commands need it, and it is slow to load
         try:
-            return self._add(File(tempfile.TemporaryFile(buffering=0)))
+            return self._add(File(tempfile.TemporaryFile(buffering=0)))  # type: ignore[arg-type]
         except OSError:
             return -1
 

@@ -16,10 +16,12 @@ PARTITIONS = 10_000
 def measure(home, server):
     assert wait_for(lambda: 'Kafka Server started' in server.said(), 120), server.said()
     for topic in 'first', 'second':
-        subprocess.run([*TOPICS, '--create', f'--topic={topic}', f'--partitions={PARTITIONS // 2}'], check=True, stdout=sys.stderr)
+        subprocess.run([*TOPICS, '--create', f'--topic={topic}', f'--partitions={PARTITIONS // 2}'],
+                       check=True, stdout=sys.stderr)
     # The broker is busy until it has made all folders.
     assert wait_for(lambda: len(glob.glob(f'{home}/data/*/partition.metadata')) >= PARTITIONS, 600)
-    for command in [*TOPICS, '--describe'], *([f'{COMMANDS}/kmeta', table, f'localhost:{port(1)}'] for table in ('topics', 'partitions')):
+    ours = [[f'{COMMANDS}/kmeta', table, f'localhost:{port(1)}'] for table in ('topics', 'partitions')]
+    for command in [*TOPICS, '--describe'], *ours:
         subprocess.run([*sys.argv[1:], '-1', *command], check=True)
 
 

@@ -22,7 +22,8 @@ def test_nothing_is_downloaded_after_a_mistake(desk):
 
 def test_two_moments(desk):
     desk.drop(NODE)
-    for words, sides in ('', 'node-1@start node-1'), ('@500', 'node-1@500 node-1'), ('@500 --stat @900', 'node-1@500 node-1@900 --stat'):
+    for words, sides in [('', 'node-1@start node-1'), ('@500', 'node-1@500 node-1'),
+                         ('@500 --stat @900', 'node-1@500 node-1@900 --stat')]:
         assert desk.check(desk.view('Difference', words)).command == f'kmeta diff {sides}'
 
 

@@ -34,7 +34,7 @@ def start(node):
     server = Server(RELEASES[node], home, f'{home}/node-{node}', node, 'broker,controller', [node])
     with open(server.configuration, 'a') as file:
         file.write(f'''
-            listeners=CONTROLLER://localhost:{port(node)},PLAINTEXT://localhost:{port(node) + 5000},SAFE://localhost:{port(node) + SAFE}
+            listeners=CONTROLLER://{host(node)},PLAINTEXT://{host(node, 5000)},SAFE://{host(node, SAFE)}
             controller.listener.names=CONTROLLER,SAFE
             listener.security.protocol.map=CONTROLLER:PLAINTEXT,PLAINTEXT:PLAINTEXT,SAFE:SASL_SSL
             listener.name.safe.sasl.enabled.mechanisms=SCRAM-SHA-256
@@ -50,7 +50,8 @@ def start(node):
 
 def write_logins():
     subprocess.run('openssl req -x509 -newkey rsa:2048 -nodes -keyout key -out certificate -days 2 -subj /CN=localhost '
-                   '-addext subjectAltName=DNS:localhost && cat key certificate >both', shell=True, check=True, capture_output=True)
+                   '-addext subjectAltName=DNS:localhost && cat key certificate >both',
+                   shell=True, check=True, capture_output=True)
     for name, password in ('right', 'of-this-test'), ('wrong', 'another'):
         Path(name).write_text('security.protocol=SASL_SSL\nssl.truststore.type=PEM\nssl.truststore.location=certificate\n'
                               f'sasl.mechanism=SCRAM-SHA-256\nsasl.jaas.config={JAAS} username="alice" password="{password}";\n')

@@ -24,7 +24,8 @@ def installed(tmp_path_factory):
         subprocess.run([*pip, 'install', wheel], check=True)
         return lambda name: [home / 'venv/bin' / name]
     # Wine 8 cannot load the newest wasmtime.
-    subprocess.run([*pip, 'download', '--platform=win_amd64', '--only-binary=:all:', '--dest', home, 'wasmtime==17.*'], check=True)
+    subprocess.run([*pip, 'download', '--platform=win_amd64', '--only-binary=:all:', '--dest', home, 'wasmtime==17.*'],
+                   check=True)
     for words in ([f'{WINDOWS}/python.exe', '-m', 'venv', 'windows'],
                   ['windows/Scripts/python.exe', '-m', 'pip', 'install', '--no-index', '--find-links=.', f'Z:{wheel}']):
         subprocess.run(['wine', *words], cwd=home, input=b'', capture_output=True, check=True)

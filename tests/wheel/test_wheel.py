@@ -24,8 +24,8 @@ NODE = DATA / 'real/kraft-4.3-full/node-1'
 SEGMENT = '__cluster_metadata-0/00000000000000000000.log'
 NAMED = [Path(path).resolve() for pattern in os.environ.get('WHEEL_LOGS', '').split() for path in sorted(glob.glob(pattern))]
 SAMPLE = [*sorted(DATA.glob('real/*/'))[::4], *sorted(DATA.glob('situations/*/'))[::8], *sorted(DATA.glob('faults/*/'))[::40]]
-LINES = ['X', 'dump -o json X', 'dump -o kafka X', 'diff X@100 X', 'verify X', 'image -o json X', 'topics X', 'history --brokers X',
-         'report X', 'stat X']
+LINES = ['X', 'dump -o json X', 'dump -o kafka X', 'diff X@100 X', 'verify X', 'image -o json X', 'topics X',
+         'history --brokers X', 'report X', 'stat X']
 
 IS_WINDOWS = 'KMETA_WINDOWS' in os.environ
 posix = pytest.mark.skipif(IS_WINDOWS, reason='needs POSIX')
@@ -156,8 +156,9 @@ def test_what_it_lacks_is_one_line_and_nothing_is_written(installed, copy):
     with tarfile.open(copy / 'node.tar', 'w') as archive:
         archive.add(NODE, 'node')
     before = sorted(copy.rglob('*'))
-    for line in ('kmeta browse .', 'kmeta-sql . .tables', 'kmeta fetch localhost:1', 'kmeta localhost:1', 'kmeta topics localhost:1',
-                 'kmeta dump -f .', 'kmeta report --out=report.html .', 'kmeta verify node.tar', 'kmeta salvage . --out=new'):
+    for line in ('kmeta browse .', 'kmeta-sql . .tables', 'kmeta fetch localhost:1', 'kmeta localhost:1',
+                 'kmeta topics localhost:1', 'kmeta dump -f .', 'kmeta report --out=report.html .',
+                 'kmeta verify node.tar', 'kmeta salvage . --out=new'):
         name, *words = line.split()
         status, output, messages = run([*installed(name), *words], cwd=copy)
         assert status == 2 and [b'container' in line for line in (output + messages).splitlines()].count(True) == 1, line
