@@ -13,7 +13,7 @@ WINDOWS = os.environ.get('KMETA_WINDOWS')
 
 
 @pytest.fixture(scope='package')
-def installed(tmp_path_factory):
+def installed(tmp_path_factory, request):
     """Returns the words that run a program of the environment, by its name."""
     home = tmp_path_factory.mktemp('home')
     wheel = os.environ['KMETA_WHEEL']
@@ -26,6 +26,11 @@ def installed(tmp_path_factory):
     # Wine 8 cannot load the newest wasmtime.
     subprocess.run([*pip, 'download', '--platform=win_amd64', '--only-binary=:all:', '--dest', home, 'wasmtime==17.*'],
                    check=True)
+    # Else each command would start the services of Wine, and wait until they close its pipes.
+    (home / 'wine').mkdir()
+    request.addfinalizer(lambda: subprocess.run(['wineserver', '--kill'], check=False))
+    for words in ['wineserver', '--persistent'], ['wine', 'wineboot']:
+        subprocess.run(words, stdout=subprocess.DEVNULL, stderr=subprocess.DEVNULL, check=True)
     for words in ([f'{WINDOWS}/python.exe', '-m', 'venv', 'windows'],
                   ['windows/Scripts/python.exe', '-m', 'pip', 'install', '--no-index', '--find-links=.', f'Z:{wheel}']):
         subprocess.run(['wine', *words], cwd=home, input=b'', capture_output=True, check=True)
