@@ -59,12 +59,11 @@ enum kmeta_status archives_new_place(struct common *c, const char *name, char **
 static char *outer_file_of(const char *path)
 {
 	char *outer = strdup(path);
-	struct stat st;
 
 	for (char *slash = outer ? strchr(outer + 1, '/') : NULL; slash;
 	     slash = strchr(slash + 1, '/')) {
 		*slash = '\0';
-		if (stat(outer, &st) < 0 || !S_ISDIR(st.st_mode))
+		if (!path_is_directory(outer))
 			break;
 		*slash = '/';
 	}

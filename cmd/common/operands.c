@@ -157,10 +157,7 @@ static enum kmeta_status open_config(struct opener *o, const char *path)
 
 static bool may_be_above_logs(const char *path)
 {
-	struct stat st;
-
-	return stat(path, &st) == 0 && S_ISDIR(st.st_mode) && access(path, R_OK) == 0 &&
-	       !search_ends_at(path);
+	return path_is_directory(path) && access(path, R_OK) == 0 && !search_ends_at(path);
 }
 
 /* A directory with nothing of Kafka stays: it may be the empty volume of a voter. */

@@ -58,13 +58,10 @@ static void next_entry(struct index_check *c, struct index_file *file, bool time
 		drop_index(file);
 		return;
 	}
-	if (!have ||
-	    (have == size && file->position && bytes_are_zero(stream_at(&file->stream), size)) ||
-	    (have >= size && bytes_are_zero(stream_at(&file->stream), size)))
+	if (!have || bytes_are_zero(stream_at(&file->stream), have < size ? have : size))
 		return;
 	if (have < size) {
-		if (!bytes_are_zero(stream_at(&file->stream), have))
-			object(c, file, "the size of the index is not a multiple of an entry");
+		object(c, file, "the size of the index is not a multiple of an entry");
 		return;
 	}
 	take_entry(c, file, stream_at(&file->stream), times);

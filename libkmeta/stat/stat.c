@@ -7,6 +7,7 @@
 #include "base/buffer.h"
 #include "base/finding.h"
 #include "base/options.h"
+#include "base/path.h"
 #include "base/table.h"
 #include "kmeta/stat.h"
 #include "log/logdir.h"
@@ -608,7 +609,7 @@ static enum kmeta_status list_checkpoints(struct counter *c, const char *path,
 	struct stat st;
 	enum kmeta_status status;
 
-	if (stat(path, &st) < 0 || !S_ISDIR(st.st_mode)) {
+	if (!path_is_directory(path)) {
 		stats->files = 1;
 		return KMETA_OK;
 	}

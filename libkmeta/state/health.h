@@ -74,10 +74,7 @@ static inline bool health_has_directory(struct kmeta_bytes online, const uint8_t
 {
 	if (id && health_is_reserved_directory(id))
 		return wire_get64(id + 8) != DIRECTORY_LOST;
-	for (size_t at = 0; id && at + IMAGE_ID <= online.size; at += IMAGE_ID)
-		if (!memcmp(online.data + at, id, IMAGE_ID))
-			return true;
-	return !id || !online.size;
+	return !id || !online.size || wire_has(online, id, IMAGE_ID);
 }
 
 /* Returns what is known to be wrong with a partition of the image. */
