@@ -8,6 +8,7 @@ import os
 import re
 import shlex
 import shutil
+import signal
 import struct
 import subprocess
 import sys
@@ -15,7 +16,7 @@ import tempfile
 from pathlib import Path
 
 from cluster import CLUSTER_ID, USER, Cluster
-from kafka import METADATA, TESTDATA, Server, batches, isolate, java, port, wait_for
+from kafka import METADATA, ORACLE, TESTDATA, Server, batches, isolate, java, port, wait_for
 
 sys.path.insert(0, f'{TESTDATA}/../tests/cmd')
 from hostile_log import batch, compact, topic
@@ -56,8 +57,9 @@ def both(*spoilers):
 
 
 def beside_itself(c):
-    """A first server has the lock."""
+    """A first server has the lock. It pauses: a controller writes before it asks for the lock, and two corrupt the log."""
     c.start([1])
+    c.servers[1].process.send_signal(signal.SIGSTOP)
     c.servers[2], c.running = c.servers[1], {2}
     c.servers[1] = Server(c.release, c.work, c.directory(1), 1, 'broker,controller', [1])
     c.configure([1], 'listeners', f'PLAINTEXT://localhost:{port(4)},CONTROLLER://localhost:{port(3)}')
@@ -331,7 +333,7 @@ def excerpt(output):
     """Leaves out quiet lines, repetitions, and all but the first frames of each stack."""
     kept, seen, frames, is_kept = [], set(), 0, True
     for line in output.splitlines():
-        line = re.sub(r'/tmp/tmp\w+/the hosts', '/var/lib/kafka data', line)[:400]
+        line = re.sub(r'/tmp/tmp\w+/the hosts', '/var/lib/kafka data', line.replace(ORACLE, '/opt'))[:400]
         if level := re.match(r'\[.*?\] (INFO|WARN|ERROR) ', line):
             shape = re.sub(r'\d+', '', line)[:160]
             is_kept = shape not in seen and (level[1] != 'INFO' or bool(re.search(TELLING, line)))
