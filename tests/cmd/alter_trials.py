@@ -151,11 +151,15 @@ def many(diff):
     print(len(history) - 1)
 
 
-def main(diff, what, *more):
+def write_tools():
     fake = shlex.join([sys.executable, '-SB', str(Path(__file__).with_name('fake_tools.py'))])
     for name in ('kafka-topics', 'kafka-configs.sh', 'kafka-acls'):
         Path(name).write_text(f'#!/bin/sh\nexec {fake} {name.removesuffix(".sh")} "$@"\n')
         Path(name).chmod(0o755)
+
+
+def main(diff, what, *more):
+    write_tools()
     if what == 'many':
         many(diff)
     elif what == 'pair':
@@ -175,4 +179,5 @@ def main(diff, what, *more):
         assert len(seen) == 3, seen
 
 
-main(*sys.argv[1:])
+if __name__ == '__main__':
+    main(*sys.argv[1:])

@@ -3,9 +3,11 @@
 
 They print what those of Kafka 4.3 print. Each change adds its words to "calls", and the cluster after it to "history".
 A call with one of the texts in "refuses" fails, and one with a text in "ignores" succeeds without an effect.
+A cluster with a "login" refuses each call that does not name this file.
 """
 import itertools
 import json
+import re
 import sys
 
 QUOTAS = {'users': 'user-principal', 'clients': 'client-id', 'ips': 'ip'}
@@ -42,10 +44,10 @@ def kafka_configs(c, words):
     if '--describe' in words:
         return describe_inherited(c) if '--all' in words else describe_settings(c, kind)
     own = c.setdefault(kind, {}).setdefault(''.join(words.get('--entity-name', '')), {})
-    pairs = ''.join(words.get('--add-config', '')).split(',')
+    pairs = [re.sub(r'[][]', '', pair) for pair in re.split(r',(?![^[]*])', ''.join(words.get('--add-config', '')))]
     for path in words.get('--add-config-file', ()):
         with open(path, encoding='ascii') as file:
-            pairs = file.read().encode().decode('unicode_escape').split('\n')
+            pairs = [line.encode().decode('unicode_escape') for line in file.read().split('\n')]
     own.update(pair.split('=', 1) for pair in pairs if pair)
     for name in filter(None, ''.join(words.get('--delete-config', '')).split(',')):
         del own[name]
@@ -85,7 +87,7 @@ def main(tool, *arguments):
     words, call = {}, ' '.join((tool, *arguments))
     for word, following in zip(arguments, arguments[1:]):
         words.setdefault(word.partition('=')[0], []).append(following if word == '--config' else word.partition('=')[2])
-    if any(text in call for text in c.get('refuses', ())):
+    if any(text in call for text in c.get('refuses', ())) or ('login' in c and f'--command-config {c["login"]}' not in call):
         sys.exit('refused')
     if any(text in call for text in c.get('ignores', ())):
         return

@@ -3,7 +3,9 @@
 """guard_rules.py RULE: the smallest disks on which one rule keeps records, and what kmeta must make of them.
 
 It works in the current directory."""
+import contextlib
 import fcntl
+import itertools
 import json
 import re
 import shutil
@@ -73,10 +75,21 @@ def summary_of(*disks):
     return json.loads(kmeta('-o', 'json', *disks).strip().splitlines()[-1])['summary']
 
 
+@contextlib.contextmanager
+def running(home):
+    with (home / '.lock').open('w') as lock:
+        fcntl.lockf(lock, fcntl.LOCK_EX)
+        yield
+
+
+def commands_for(*disks):
+    return '\n'.join(step['command'] or '' for step in summary_of(*disks)['steps']).strip()
+
+
 def recovered(*arguments):
     shutil.rmtree('new', ignore_errors=True)
     kmeta('snapshot', '--voters=1', '--out=new', *arguments)
-    return json.loads(kmeta('image', '-o', 'json', 'new'))['topics']
+    return json.loads(kmeta('image', '-o', 'json', 'new')).get('topics', {})
 
 
 def partition(*arguments):
@@ -152,9 +165,9 @@ def a_broker_with_an_empty_volume_does_not_lead():
 
 # ---- the first screen ----
 
-def with_checkpoint(number, log, end):
+def with_checkpoint(number, log, end, name=None):
     """The checkpoint is after the state's records, and no-ops up to `end`."""
-    home = node(number, log)
+    home = node(number, log, name)
     made.write_metadata(home, f'{end:020}-{1:010}.checkpoint', made.checkpoint([], state(), 1))
     return home
 
@@ -378,11 +391,10 @@ def a_clone_gets_no_other_nodes_id():
 
 def a_running_broker_is_a_witness_only_against_a_stopped_one():
     disks = node(1, log_of(state(), [1])), acknowledging(node(11), [5]), acknowledging(node(12), [5, 5])
-    with (disks[1] / '.lock').open('w') as behind, (disks[2] / '.lock').open('w') as ahead:
-        fcntl.lockf(ahead, fcntl.LOCK_EX)
+    with running(disks[2]):
         assert 'do not start node 11' in first_line(*disks)
-        fcntl.lockf(behind, fcntl.LOCK_EX)
-        assert 'do not start' not in kmeta(*disks)
+        with running(disks[1]):
+            assert 'do not start' not in kmeta(*disks)
 
 
 def of_two_log_directories_the_shorter_folder_may_stay():
@@ -490,11 +502,207 @@ def keeping_some_brokers_warns_of_the_records_of_the_others():
     assert 'can lose acknowledged records of orders-0' in kmeta('snapshot', '-n', '--keep-brokers=11', behind)
 
 
+def a_folder_that_cannot_be_measured_is_neither_sound_nor_short():
+    log = log_of(state(), [1])
+    others = node(1, log), acknowledging(node(12, log), [5, 5])
+    for name in 'partition.metadata', 'leader-epoch-checkpoint', SEGMENT:
+        path = acknowledging(node(11, log, name), [5]) / 'orders-0' / name
+        path.unlink()
+        path.symlink_to(name)
+        said = kmeta('--static-voters=1', *others, name)
+        assert not re.search('^clean|all is well|any order|acknowledged records are missing|folder is gone', said), name
+    small_files = acknowledging(node(11, log), [5, 5])
+    (small_files / 'orders-0' / SEGMENT).unlink()
+    assert not re.search('^clean|all is well|any order', kmeta('--static-voters=1', *others, small_files))
+
+
+def the_order_of_two_log_directories_changes_nothing():
+    others = node(1, log_of(state(), [1])), acknowledging(node(12), [5, 5])
+    both = acknowledging(node(11), [5, 5]), acknowledging(node(11, name='second'), [5])
+    for disks in both, both[::-1]:
+        assert 'nothing was written' in kmeta('snapshot', '-n', '--voters=1', *others, *disks)
+
+
+def a_segment_that_the_cleaner_swaps_in_has_its_records():
+    disks = node(1, log_of(state(), [1])), acknowledging(node(11), [5, 5, 5]), acknowledging(node(12), [5, 5, 5])
+    folder = disks[1] / 'orders-0'
+    (folder / SEGMENT).unlink()
+    for offset, ending in (0, '.swap'), (1, '.swap'), (2, ''):
+        (folder / f'{offset:020}.log{ending}').write_bytes(made.message(offset, 5, -1))
+    assert partition(*disks)['isr'] == [11, 12]
+    (folder / f'{SEGMENT}.swap').unlink()
+    assert partition(*disks)['isr'] == [12]
+
+
+def a_running_leader_that_lacks_records_holds_back_the_node_that_has_them():
+    disks = node(1, log_of(state(isr=[11]), [1])), acknowledging(node(11), [5]), acknowledging(node(12), [5, 5])
+    assert 'do not start node 11' in first_line(*disks)
+    with running(disks[1]):
+        assert 'do not start node 12' in first_line(*disks)
+        assert not commands_for(*disks)
+
+
+def of_another_cluster(home):
+    properties = home / 'meta.properties'
+    properties.write_text(properties.read_text().replace(made.CLUSTER, made.text_of(OTHER)))
+    return home
+
+
+def a_disk_of_another_cluster_keeps_its_id_if_it_has_records():
+    ours = [node(number, log_of(state())) for number in (1, 2, 3)]
+    for name, epochs in ('empty', []), ('written', [0]):
+        stranger = of_another_cluster(replica(node(11, name=name), epochs, 'theirs-0', OTHER))
+        assert bool(commands_for(*ours, stranger)) == (not epochs)
+
+
+def a_disk_of_another_cluster_is_no_part_of_a_recovery():
+    theirs = [made.control_batch([made.leader_change(7, [7])], 0, 1, made.TIME + 1)]
+    command = commands_for(node(1, log_of(state())), replica(node(11), [5]), of_another_cluster(node(7, theirs)))
+    assert 'kmeta snapshot' in command and 'node-11' in command and 'node-7' not in command
+
+
+def a_broker_that_was_formatted_again_keeps_its_partitions_and_loses_its_new_log():
+    ours = [node(number, log_of(state())) for number in (1, 2, 3)]
+    new = [made.control_batch([made.leader_change(11, [11])], 0, 1, made.TIME + 1)]
+    broker = of_another_cluster(replica(node(11, new), [5]))
+    subprocess.run(['sh', '-ec', commands_for(*ours, broker)], check=True)
+    assert made.CLUSTER in (broker / 'meta.properties').read_text()
+    assert (broker / 'orders-0' / SEGMENT).exists() and not (broker / made.METADATA).exists()
+
+
+def of_a_disk_and_its_copy_the_longer_folder_counts():
+    others = node(1, log_of(state(), [1])), acknowledging(node(12), [5, 5])
+    for name, epochs in ('disk', [5, 5]), ('copy', [5]):
+        made.write_node(Path(name), 11, UUID)
+        acknowledging(Path(name), epochs)
+    for disks in ('disk', 'copy'), ('copy', 'disk'):
+        assert 'acknowledged records' not in kmeta('snapshot', '-n', '--voters=1', *others, *disks)
+
+
+def the_settings_tell_of_a_log_directory_that_is_not_given():
+    disks = node(1, log_of(state(), [1])), node(11), acknowledging(node(12), [5])
+    for directories in 'node-11', 'node-11,/not/here':
+        Path('11.properties').write_text(f'process.roles=broker\nnode.id=11\nlog.dirs={directories}\n'
+                                         'controller.quorum.voters=1@host-1:9093\ncontroller.listener.names=CONTROLLER\n')
+        assert ('do not start node 11' in first_line('--config=11.properties', *disks)) == (directories == 'node-11')
+
+
+def an_empty_namesake_does_not_take_the_name_of_a_topic():
+    disks = node(1, log_of(state(), [1])), acknowledging(node(11), [5]), replica(node(12), [], uuid=OTHER)
+    kept = recovered(*disks)['orders']
+    assert kept['topicId'] == made.text_of(UUID) and kept['partitions']['0']['isr'] == [11]
+    assert 'mv -n orders-0 ' not in kmeta('snapshot', '-n', '--voters=1', *disks).split('node-12 &&')[0]
+
+
+def a_former_replica_with_more_acknowledged_records_leads():
+    voter = node(1, log_of([*state(), made.broker(13, False)], [1]))
+    disks = acknowledging(node(11), [4]), acknowledging(node(12), [4]), acknowledging(node(13), [4, 4])
+    assert partition(voter, *disks)['isr'] == [13]
+
+
+def a_refusal_names_each_partition_at_risk_once():
+    records = [*state(), made.partition(UUID, 1, [11, 12], [11, 12], 5), made.broker(13, False)]
+    disks = node(1, log_of(records, [1])), node(11), node(12), node(13)
+    for disk, name in itertools.product(disks[1:], ('orders-0', 'orders-1')):
+        replica(disk, [5] * (1 + (disk == disks[3])), name)
+    made.write_offsets(disks[3] / 'replication-offset-checkpoint', {('orders', 0): 2, ('orders', 1): 2})
+    said = kmeta('snapshot', '-n', '--voters=1', '--exact', *disks)
+    assert re.findall(r'orders-\d', re.search('can lose acknowledged records of .*', said)[0]) == ['orders-0', 'orders-1']
+
+
+def a_voter_on_another_branch_proves_no_state():
+    log = log_of(state())
+    newest = node(1, [*log, made.control_batch([made.leader_change(1, [1, 2, 3])], len(log), 3)])
+    other = node(2, [*log, made.control_batch([made.leader_change(2, [1, 2, 3])], len(log), 2)])
+    assert partition(newest, other)['leaderEpoch'] > 5
+
+
+def a_folder_that_is_no_known_topics_own_is_not_moved_aside():
+    disks = node(1, log_of(state(), [1])), acknowledging(node(11), [5]), acknowledging(node(12), [5])
+    replica(disks[1], [5], 'renamed-0')
+    assert 'mv -n renamed-0' not in kmeta('snapshot', '-n', '--voters=1', *disks)
+
+
+def a_running_node_with_a_fault_gets_no_command():
+    home = node(1, corrupt(log_of([*state(), made.NO_OP], [1]), -2))
+    assert commands_for('--static-voters=1', home)
+    with running(home):
+        assert not commands_for('--static-voters=1', home)
+
+
+def no_recovery_is_advised_beside_any_running_node():
+    disks = node(1, log_of(state(), [1])), node(11), acknowledging(node(12), [5])
+    with running(disks[0]):
+        assert not commands_for(*disks) and 'stop all nodes' in kmeta(*disks)
+
+
+def a_running_voter_that_is_behind_raises_no_doubt():
+    log = log_of([*state()[:1], made.NO_OP])
+    disks = node(1, log), node(2, log[:-1]), node(3, log[:-1])
+    assert 'an older log can win' in kmeta(*disks)
+    with running(disks[1]):
+        assert 'an older log can win' not in kmeta(*disks)
+
+
+def a_partition_twice_gets_no_command():
+    log = log_of(state(), [1])
+    disks = node(1, log), acknowledging(node(11, log), [5]), acknowledging(node(11, name='second'), [5, 5]), replica(node(12), [5])
+    assert not commands_for(*disks) and 'change nothing yet' in kmeta(*disks)
+
+
+def a_cure_of_another_node_changes_no_running_one():
+    disks = [node(number, log_of(state())) for number in (1, 2, 3)]
+    for disk in disks[:2]:
+        made.write_metadata(disk, 'leader-epoch-checkpoint', b'x')
+    assert commands_for(*disks)
+    with running(disks[1]):
+        assert not commands_for(*disks)
+
+
+def a_future_folder_counts_only_if_its_origin_is_gone():
+    registered = made.broker(11, False, UUID, OTHER)
+    old = backup([state()[0], registered, *state()[2:]])
+    disks = old, replica(node(11), [5, 5], f'orders-0.{"a" * 32}-future'), replica(node(12), [5])
+    assert partition(*disks)['isr'] == [12]
+    assert partition(*disks, node(11, name='second'))['isr'] == [11]
+
+
+def a_topic_that_is_named_comes_back_although_it_was_deleted():
+    log = log_of([*state(), made.remove_topic(UUID)], [1])
+    disks = node(1, log), acknowledging(node(11), [5]), acknowledging(node(12), [5])
+    assert 'orders' not in recovered(*disks)
+    assert 'orders' in recovered('--topics=orders', *disks)
+    assert status_of('snapshot', '-n', '--voters=1', f'--topics={made.text_of(OTHER)}', *disks) == 2
+
+
+def partitions_is_not_clean_beside_a_damaged_log():
+    log = log_of([*state(), made.NO_OP, made.NO_OP])
+    disks = node(1, log), node(2, log), acknowledging(node(11, log), [5]), acknowledging(node(12, log), [5])
+    assert status_of('info', '--partitions', *disks, node(3, log, 'whole')) == 0
+    assert status_of('info', '--partitions', *disks, node(3, corrupt(log, -2))) == 1
+    early = with_checkpoint(3, corrupt(log, 2), len(log), 'early')
+    assert status_of('info', '--partitions', *disks, early) == 1
+
+
+def verify_gives_no_steps_for_an_earlier_point():
+    home = node(1, log_of(state(), [1]))
+    made.write_metadata(home, 'leader-epoch-checkpoint', b'x')
+    assert 'mv ' in kmeta('verify', home)
+    assert 'mv ' not in kmeta('verify', f'{home}@3')
+
+
+def a_name_with_a_dash_is_no_option():
+    log = log_of([*state()[:-2], made.topic('-t', UUID), made.partition(UUID, 0, [11], [11], 5)], [11])
+    home = replica(node(11, log), [5], f'-t-0.{"a" * 32}-stray')
+    subprocess.run(['sh', '-ec', '\n'.join(line for line in kmeta(home).splitlines() if line.startswith('    '))], check=True)
+    assert (home / '-t-0' / SEGMENT).exists()
+
+
 # ---- the hold ----
 
 def settings_after(*arguments):
     recovered(*arguments)
-    return json.loads(kmeta('image', '-o', 'json', 'new'))['configs'].get('topic', {})
+    return json.loads(kmeta('image', '-o', 'json', 'new')).get('configs', {}).get('topic', {})
 
 
 def going_back_holds_a_topic_that_a_single_broker_kept_longer():
@@ -504,6 +712,13 @@ def going_back_holds_a_topic_that_a_single_broker_kept_longer():
     for name, more in ('plain', []), ('single', [made.config(4, '11', 'log.retention.ms', '99')]):
         voter = node(1, log_of([*earlier, shorter, *more], [1]), name)
         assert ('orders' in settings_after(f'{voter}@{len(earlier) + 1}', *brokers)) == bool(more)
+
+
+def a_topic_that_comes_back_is_held_beside_a_current_state():
+    log = log_of([*state(), made.topic('gone', OTHER), made.remove_topic(OTHER)], [1])
+    disks = node(1, log), replica(acknowledging(node(11), [5]), [0], 'gone-0', OTHER), acknowledging(node(12), [5])
+    assert not settings_after(*disks)
+    assert list(settings_after('--topics=gone', *disks)) == ['gone']
 
 
 def the_offsets_of_consumers_get_no_unclean_leader():

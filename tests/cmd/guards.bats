@@ -222,3 +222,103 @@ holds() {
 @test "keeping some brokers warns of the records of the others" {
 	holds
 }
+
+@test "a folder that cannot be measured is neither sound nor short" {
+	holds
+}
+
+@test "the order of two log directories changes nothing" {
+	holds
+}
+
+@test "a segment that the cleaner swaps in has its records" {
+	holds
+}
+
+@test "a running leader that lacks records holds back the node that has them" {
+	holds
+}
+
+@test "a disk of another cluster keeps its id if it has records" {
+	holds
+}
+
+@test "a cure of another node changes no running one" {
+	holds
+}
+
+@test "a future folder counts only if its origin is gone" {
+	holds
+}
+
+@test "a topic that is named comes back although it was deleted" {
+	holds
+}
+
+@test "partitions is not clean beside a damaged log" {
+	holds
+}
+
+@test "verify gives no steps for an earlier point" {
+	holds
+}
+
+@test "a name with a dash is no option" {
+	holds
+}
+
+@test "a topic that comes back is held beside a current state" {
+	holds
+}
+
+@test "a disk of another cluster is no part of a recovery" {
+	holds
+}
+
+@test "a broker that was formatted again keeps its partitions and loses its new log" {
+	holds
+}
+
+@test "of a disk and its copy the longer folder counts" {
+	holds
+}
+
+@test "the settings tell of a log directory that is not given" {
+	holds
+}
+
+@test "an empty namesake does not take the name of a topic" {
+	holds
+}
+
+@test "a former replica with more acknowledged records leads" {
+	holds
+}
+
+@test "a refusal names each partition at risk once" {
+	holds
+}
+
+@test "a voter on another branch proves no state" {
+	holds
+}
+
+@test "a folder that is no known topics own is not moved aside" {
+	holds
+}
+
+@test "a running node with a fault gets no command" {
+	holds
+}
+
+@test "no recovery is advised beside any running node" {
+	holds
+}
+
+@test "a running voter that is behind raises no doubt" {
+	holds
+}
+
+@test "a partition twice gets no command" {
+	holds
+}

@@ -84,6 +84,29 @@ count_fetches() {
 	kmeta topics "$at"
 	kmeta dump --tail=5 "$at"
 	[ "$(grep -o -e --latest -e --checkpoints calls | xargs)" = "--checkpoints --latest --latest" ]
+	[ "$(kmeta dump --json --tail=1000 "$at" | wc -l)" = 1000 ]
+}
+
+@test "two hosts are two logs" {
+	echo 600 >hw
+	serve --high-watermark hw
+	behind=$at
+	serve
+	run -1 kmeta diff "$behind" "$at"
+	run -0 kmeta diff "$at" "$at@end"
+}
+
+@test "a question about records gets all of them, also beside a checkpoint" {
+	serve --log-start=310
+	count_fetches
+	kmeta diff --log "$at" "$at"
+	kmeta diff --from-log "$at" "$at" || :
+	kmeta dump --tail=5 --type=TOPIC "$at"
+	kmeta dump --tail=5 --fold "$at"
+	kmeta dump "$at"
+	kmeta image --checkpoints "$at"
+	kmeta image --from-log "$at" || :
+	[ "$(grep -c -e --checkpoints calls)" = 7 ]
 }
 
 @test "a tail that begins before the newest checkpoint is whole" {
@@ -101,7 +124,8 @@ count_fetches() {
 	[ "${lines[1]%$'\r'}" = 44 ]
 	kmeta sql "$at" "select 1 from Records where file like '$at/%' limit 1"
 	cmp <(kmeta sql "$at" "select * from kmeta_topics('$at@500')") <(kmeta sql "$log@500" 'select * from topics')
-	[ "$(grep -o -e --latest -e --checkpoints calls | xargs)" = "--latest --checkpoints --checkpoints" ]
+	kmeta sql "$at" <<<'select 1;'
+	[ "$(grep -o -e --latest -e --checkpoints calls | xargs)" = "--latest --checkpoints --checkpoints --checkpoints" ]
 }
 
 @test "a file of that name wins, and a time or a name is no host" {
@@ -110,6 +134,10 @@ count_fetches() {
 	run -2 kmeta dump 14:05
 	[[ $output == *"No such file"* ]]
 	run -1 kmeta acls "$log" localhost:2
+	for name in 'missing@14:05' 'missing/localhost:3' 'missing localhost:3'; do
+		run -2 kmeta dump "$name"
+		[[ $output == *"No such file"* ]]
+	done
 }
 
 @test "a list that is longer than the name of a file" {
@@ -128,6 +156,14 @@ count_fetches() {
 	run -2 kmeta dump -f --timeout=300ms "$at"
 	[[ $output == kmeta-fetch:*leader* ]]
 	nothing_is_left
+}
+
+@test "a copy that kmeta-fetch has not finished is not read" {
+	serve
+	count_fetches
+	sed -i 's/^exec //; $a exit 2' bin/kmeta-fetch
+	run -2 kmeta topics "$at"
+	[ -z "$output" ]
 }
 
 @test "commands for disks name kmeta fetch" {

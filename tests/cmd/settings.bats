@@ -121,6 +121,11 @@ codes() {
 	grep -E '^ +(kmeta snapshot|sh new)' <<<"$output" | sh
 	kmeta ./?.properties | grep '^nothing needs a cure'
 	kmeta image node-2 voters | grep moved-3
+	sed -i 's/moved-[0-9]:9093/0.0.0.0:9094/' ./[12].properties
+	run -1 --separate-stderr kmeta ./?.properties
+	for node in 1:9094 2:9094 3:9093; do
+		[[ $output == *[=,]"${node%:*}@$(sed -n 's/^directory.id=//p' "node-${node%:*}/meta.properties")@moved-$node"[,\ ]* ]]
+	done
 }
 
 @test "a lost mount is trouble, and other settings say that no disk was looked at" {

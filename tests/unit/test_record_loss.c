@@ -4,6 +4,7 @@
 
 #include "make.h"
 #include "problems/since.h"
+#include "record/kind.h"
 
 TestSuite(record_loss, .timeout = 60);
 
@@ -422,7 +423,34 @@ Test(record_loss, the_mark_of_kafka_counts_also_for_a_replica_of_the_elr)
 	kmeta_image_free(c.image);
 }
 
+Test(record_loss, with_an_unknown_isr_only_the_mark_of_kafka_is_a_loss)
+{
+	const struct kmeta_bytes only = BYTES("\0\0\0\0");
+	const struct partition_state before = { .leader = -1,
+		                                .arrays[PARTITION_REPLICAS] = only,
+		                                .arrays[PARTITION_LAST_KNOWN_ELR] = only };
+	struct partition_state after = { .arrays[PARTITION_ISR] = only };
+
+	cr_expect_eq(record_loss_of_states(&before, &after, false), RECORDS_KEPT);
+	after.recovery_state = 1;
+	cr_expect_eq(record_loss_of_states(&before, &after, false), RECORDS_OF_UNCLEAN_LEADER);
+	cr_expect(record_loss_knows_isr(kind_field_bit(KMETA_PARTITION, "leader")));
+	cr_expect_not(record_loss_knows_isr(kind_field_bit(KMETA_PARTITION, "isr")));
+}
+
 /* ---- directories ---- */
+
+Test(record_loss, the_partition_tells_the_former_directory_of_each_unregistered_broker)
+{
+	for (int is_empty = 0; is_empty <= 1; is_empty++) {
+		struct cluster c = begin((struct shape){ A | B, .elr = B });
+
+		write_unregistration(&c, B);
+		write_registration(&c, B, is_empty);
+		cr_expect_eq(ask(&c).since >= 0, is_empty);
+		kmeta_image_free(c.image);
+	}
+}
 
 Test(record_loss, an_emptied_broker_loses_what_only_it_was_eligible_to_lead)
 {

@@ -1,0 +1,276 @@
+#!/usr/bin/env python3
+# SPDX-License-Identifier: Apache-2.0
+"""script_rules.py RULE: the smallest two states on which one rule of kmeta-diff -o sh protects a running cluster.
+
+It works in the current directory, with the tools of fake_tools.py."""
+import json
+import os
+import re
+import shlex
+import subprocess
+import sys
+from pathlib import Path
+from typing import NamedTuple
+
+import made_disks as made
+from alter_trials import id_of, write_cluster, write_tools
+from hostile_log import batch
+
+TOPIC, BROKER, GROUP = 2, 4, 32
+ON_CLUSTER, LITERAL, READ, ALTER = 4, 3, 3, 7
+DENY, ALLOW = 2, 3
+READ_T = ['User:a', True, 'Read', 'topic', 't', False]
+
+
+class Ran(NamedTuple):
+    status: int
+    said: str
+    calls: str
+    cluster: dict
+
+
+def topic(name, partitions=1, replicas=(1,), uuid=None):
+    uuid = uuid or id_of(name[:16])
+    return [made.topic(name, uuid), *(made.partition(uuid, number, replicas, replicas, 0) for number in range(partitions))]
+
+
+def of_t(name, value):
+    return made.config(TOPIC, 't', name, value)
+
+
+def acl(name='t', permission=ALLOW, user='User:a', host='*'):
+    return made.acl(f'{permission}{name}{host}{user}'.encode()[:16].ljust(16), TOPIC, name, LITERAL, user, host, READ, permission)
+
+
+def script(before, after, *options):
+    """Both states have the broker 1 and the topic t. Returns the lines that are not the same in every script."""
+    for name, records in ('from.log', before), ('to.log', after):
+        Path(name).write_bytes(batch([made.feature('metadata.version', 21), made.broker(1, False), *topic('t'), *records]))
+    text = subprocess.run(['kmeta', 'diff', '-q', '-o', 'sh', *options, 'from.log', 'to.log'], capture_output=True, check=False).stdout
+    Path('undo.sh').write_bytes(text)
+    return text.decode().split('print_judge')[0]
+
+
+def run(settings=None, variables=None, **cluster):
+    """Runs the last script on a new cluster."""
+    write_cluster(settings or {}, **cluster)
+    Path('calls').write_text('')
+    done = subprocess.run(['sh', 'undo.sh'], text=True, capture_output=True, check=False,
+                          env={**os.environ, 'PATH': f'.:{os.environ["PATH"]}', 'BOOTSTRAP': 'b:1', **(variables or {})})
+    print(done.stdout, done.stderr)
+    return Ran(done.returncode, done.stdout + done.stderr, Path('calls').read_text(), json.loads(Path('cluster.json').read_text()))
+
+
+def is_done(ran):
+    return ran.status == 0 and ran.calls
+
+
+def is_left(ran, why, status=1):
+    return ran.status == status and not ran.calls and why in ran.said
+
+
+YES = {'MAY_DELETE': 'yes'}
+
+
+# ---- settings ----
+
+def an_inherited_value_is_harmless_only_in_the_direction_of_its_setting():
+    for name, of_broker, own, harmless, harmful in (
+            ('unclean.leader.election.enable', 'unclean.leader.election.enable', 'false', 'FALSE', 'true'),
+            ('flush.ms', 'log.flush.interval.ms', '9', '8', '10'),
+            ('retention.bytes', 'log.retention.bytes', '9', '-1', '8'),
+            ('retention.bytes', 'log.retention.bytes', '-1', '-1', '9'),
+            ('retention.ms', 'log.retention.minutes', '120000', '2', '1'),
+            ('retention.ms', 'log.retention.hours', '7200000', '2', '1'),
+            ('retention.ms', 'log.retention.ms', '9', '9', 'null'),
+            ('cleanup.policy', 'log.cleanup.policy', 'compact,delete', 'compact, delete', 'delete'),
+            ('remote.copy.lag.ms', 'log.remote.copy.lag.ms', '9', '9', '10')):
+        script([of_t(name, own)], [])
+        assert is_done(run({('t', name): own}, files={'1': {of_broker: harmless}})), name
+        assert is_left(run({('t', name): own}, files={'1': {of_broker: harmful}}), 'needs consent'), name
+
+
+def a_default_does_not_inherit_from_a_single_broker():
+    name = 'log.retention.bytes'
+    single = made.config(BROKER, '1', name, '99')
+    script([made.config(BROKER, '', name, '9'), single], [single])
+    assert is_left(run({('', name): '9', ('1', name): '99'}, files={'1': {name: '5'}}), 'needs consent')
+
+
+def only_yes_is_consent():
+    script([of_t('retention.ms', '9')], [of_t('retention.ms', '1')])
+    for variables in {'MAY_DELETE': 'no'}, {'ALLOW': 'configs/topic/u'}, {'ALLOW': 'configs/topic/t/retention.ms/x'}:
+        assert is_left(run({('t', 'retention.ms'): '9'}, variables), 'needs consent')
+    assert is_done(run({('t', 'retention.ms'): '9'}, YES))
+
+
+def a_secret_that_somebody_has_set_or_removed_stays():
+    secret, key = made.config(BROKER, '', 'ssl.key.password', 'old'), ('', 'ssl.key.password')
+    script([], [secret], '--show-secrets')
+    assert is_left(run({key: 'newer'}, YES), 'it has a value by now')
+    script([made.config(BROKER, '', 'ssl.key.password', 'new')], [secret], '--show-secrets')
+    assert is_left(run({}, YES), 'somebody has changed it to unset')
+    script([secret], [])
+    assert 'does not show it' in run({key: 'old'}, YES, ignores=['--delete-config']).said
+
+
+def a_broker_that_does_not_answer_is_not_as_wanted():
+    script([made.config(BROKER, '1', 'num.io.threads', '3')], [])
+    assert run().status == 0
+    assert is_left(run(files={}), 'it cannot be read')
+
+
+def a_broker_that_is_fenced_or_gone_gets_no_call():
+    for broker, is_running in ([made.broker(2, False)], True), ([made.broker(2, True)], False), ([], False):
+        said = script(broker, [made.broker(2, False), made.config(BROKER, '2', 'num.io.threads', '3')])
+        assert ('run kafka-configs' in said) == is_running
+
+
+def with_eligible_leaders_only_the_cluster_has_a_min_isr():
+    elr, name = made.feature('eligible.leader.replicas.version', 1), 'min.insync.replicas'
+    one, two = (made.config(BROKER, '', name, value) for value in '12')
+    for after in [], [one, made.config(BROKER, '1', name, '2')]:
+        assert 'run kafka-configs' not in script([elr, one], [elr, *after])
+        assert 'run kafka-configs' in script([one], after)
+    assert 'run kafka-configs' in script([elr, one], [elr, two])
+
+
+def eligible_leaders_of_another_topic_hold_back_only_a_default():
+    ids = {name: {'id': made.text_of(id_of(name)), 'partitions': 1, 'elr': elr} for name, elr in (('t', ''), ('u', '2'))}
+    for kind, resource in (TOPIC, 't'), (BROKER, ''):
+        script(*([made.config(kind, resource, 'min.insync.replicas', value)] for value in '12'))
+        assert bool(run({(resource, 'min.insync.replicas'): '1'}, ids=ids).calls) == (kind == TOPIC)
+
+
+def a_value_arrives_as_it_is():
+    for value in 'a,b', '', '$(touch ran) `touch ran` \'"', ' a[b]\\é€', 'a\nb=c':
+        script([], [made.config(BROKER, '', 'metric.reporters', value)])
+        assert run({}, YES).cluster['brokers'][''] == {'metric.reporters': value}, value
+    assert not Path('ran').exists()
+
+
+def a_name_cannot_run_or_steer_the_terminal():
+    name = '\'"\n$(touch ran)\x1b[2J'
+    assert '\x1b' not in ''.join(line for line in script([], [acl(name)]).splitlines() if line.lstrip().startswith('#'))
+    assert run().cluster['acls'] == [['User:a', True, 'Read', 'topic', name, False]]
+    assert '\x1b' not in run({}, {'CHECK': 'yes'}).said and not Path('ran').exists()
+
+
+def a_quota_or_a_group_that_somebody_has_changed_stays():
+    for kind, name, record in (('users', 'producer_byte_rate', lambda name, value: made.quota({'user': 'a'}, name, int(value))),
+                               ('groups', 'share.session.timeout.ms', lambda name, value: made.config(GROUP, 'a', name, value))):
+        script([record(name, '1024')], [record(name, '2048')])
+        ran = run(**{kind: {'a': {name: '1024'}}})
+        assert ran.status == 0 and ran.cluster[kind] == {'a': {name: '2048'}}
+        assert is_left(run(**{kind: {'a': {name: '4096'}}}), 'somebody has changed it to 4096')
+
+
+def a_quota_is_set_for_its_whole_entity_or_not_at_all():
+    said = script([], [made.quota({'client-id': 'c', 'user': None}, 'producer_byte_rate', 1)])
+    assert '--entity-type=users --entity-default --entity-type=clients --entity-name=c' in said
+    assert shlex.split(re.search('settings_of.*', said)[0])[1:] == ['users+clients', "the default user-principal, client-id 'c'"]
+    for entity in {'user': 'a', 'client-id': ''}, {'user': 'a', 'of-a-later-release': 'b'}:
+        assert 'run kafka-configs' not in script([], [made.quota(entity, 'producer_byte_rate', 1)])
+
+
+def a_refused_setting_takes_no_harmless_one_with_it():
+    script([], [of_t('max.message.bytes', '9'), of_t('retention.ms', '-1')])
+    ran = run(refuses=['retention.ms'])
+    assert ran.status == 2 and ran.cluster['topics'] == {'t': {'max.message.bytes': '9'}}
+
+
+# ---- topics ----
+
+def a_topic_is_created_with_its_settings_and_only_once():
+    script([], [*topic('u', 2, (1, 2)), made.config(TOPIC, 'u', 'retention.ms', '5')])
+    ran = run()
+    assert ran.status == 0 and ran.cluster['topics']['u'] == {'retention.ms': '5'} and '--replication-factor=1' in ran.calls
+    assert is_left(run({('u', 'retention.ms'): '9'}, YES, topics=('t', 'u'), ids=ran.cluster['ids']), 'another topic of this name')
+
+
+def a_topic_that_was_not_created_gets_no_settings():
+    script([], [*topic('u', 2), made.config(TOPIC, 'u', 'leader.replication.throttled.replicas', ' 0:1')])
+    assert run().cluster['topics']['u']
+    assert is_left(run({}, YES, topics=('t', 'u')), 'another topic of this name')
+    assert is_left(run(refuses=['--create']), 'Kafka refused', 2)
+
+
+def a_namesake_gets_no_partitions():
+    script(topic('u'), topic('u', 2))
+    ran = run(topics=('t', 'u'))
+    assert is_done(ran)
+    assert is_left(run({}, YES, ids={**ran.cluster['ids'], 'u': {'id': 'other', 'partitions': 1}}), 'another topic of this name')
+
+
+def the_topics_of_kafka_are_neither_created_nor_grown():
+    for name in '__consumer_offsets', '__transaction_state', '__remote_log_metadata', '__of_a_user':
+        for before in [], topic(name):
+            assert ('run kafka-topics' in script(before, topic(name, 2))) == (name == '__of_a_user')
+
+
+def a_secret_is_not_given_at_the_creation_of_a_topic():
+    script([], [*topic('u'), made.config(TOPIC, 'u', 'plugin.password', 'sesame')], '--show-secrets')
+    ran = run({}, YES)
+    assert ran.cluster['topics']['u'] == {'plugin.password': 'sesame'} and 'sesame' not in ran.calls
+
+
+# ---- ACLs ----
+
+def acls_that_cannot_be_read_stay():
+    for before, after in ([acl()], []), ([], [acl()]):
+        script(before, after)
+        assert is_left(run({}, YES, acls=[READ_T], refuses=['--list']), 'it cannot be read', 2)
+
+
+def an_acl_of_a_namesake_needs_consent():
+    script([*topic('u'), acl('u')], topic('u', uuid=bytes(range(16))))
+    cluster = {'topics': ('t', 'u'), 'acls': [['User:a', True, 'Read', 'topic', 'u', False]]}
+    assert is_left(run(**cluster), 'it covers the topic u')
+    assert is_done(run({}, YES, **cluster))
+
+
+def an_acl_of_a_topic_that_kafka_has_made_needs_no_consent():
+    script([], [acl('*')])
+    assert is_done(run(topics=('t', '__consumer_offsets')))
+    assert is_left(run(topics=('t', '__of_a_user')), 'it covers the topic __of_a_user')
+
+
+def a_denial_goes_only_after_the_allowance_that_it_limits():
+    denial = ['User:a', False, 'Read', 'topic', 't', False]
+    script([acl(permission=DENY), acl('*', user='User:*')], [])
+    acls = [denial, ['User:*', True, 'Read', 'topic', '*', False]]
+    assert run(acls=acls).cluster['acls'] == []
+    assert denial in run(acls=acls, refuses=['--force --allow']).cluster['acls']
+
+
+def an_acl_of_the_cluster_is_set_or_listed():
+    for name, operation, is_set in ('kafka-cluster', ALTER, True), ('kafka-cluster', READ, False), ('other', ALTER, False):
+        said = script([], [made.acl(id_of('acl'), ON_CLUSTER, name, LITERAL, 'User:a', '*', operation, ALLOW)])
+        assert (' --cluster\n' in said) == is_set != ('kafka-acls does not take' in said)
+
+
+def each_acl_keeps_its_host():
+    lines = script([], [acl(host='10.0.0.1'), acl(user='User:b')]).splitlines()
+    assert sorted(line.split()[3:5] for line in lines if 'run kafka-acls' in line) == [
+        ['--allow-principal=User:a', '--allow-host=10.0.0.1'], ['--allow-principal=User:b', "--allow-host='*'"]]
+
+
+# ---- the run ----
+
+def every_call_has_the_login():
+    script([], [*topic('u'), of_t('preallocate', 'true'), acl()])
+    assert is_left(run(login='calls'), 'a login needs CLIENT', 2)
+    assert is_left(run({}, {'CLIENT': 'missing'}), 'cannot read CLIENT', 2)
+    assert is_done(run({}, {'CLIENT': 'undo.sh'}, login='undo.sh'))
+
+
+def nothing_changes_if_a_tool_is_missing_or_awk_fails():
+    script([], [of_t('preallocate', 'true'), acl()])
+    Path('awk').symlink_to('/bin/false')
+    assert is_left(run(), 'awk has failed', 2)
+    Path('kafka-acls').unlink()
+    assert is_left(run(), 'kafka-acls is not on the PATH', 2)
+
+
+write_tools()
+globals()[sys.argv[1].replace(' ', '_')]()
