@@ -47,7 +47,7 @@ def kafka_configs(c, words):
     pairs = [re.sub(r'[][]', '', pair) for pair in re.split(r',(?![^[]*])', ''.join(words.get('--add-config', '')))]
     for path in words.get('--add-config-file', ()):
         with open(path, encoding='ascii') as file:
-            pairs = [line.encode().decode('unicode_escape') for line in file.read().split('\n')]
+            pairs = [re.sub('= *', '=', line, count=1).encode().decode('unicode_escape') for line in file.read().split('\n')]
     own.update(pair.split('=', 1) for pair in pairs if pair)
     for name in filter(None, ''.join(words.get('--delete-config', '')).split(',')):
         del own[name]

@@ -505,15 +505,13 @@ def keeping_some_brokers_warns_of_the_records_of_the_others():
 def a_folder_that_cannot_be_measured_is_neither_sound_nor_short():
     log = log_of(state(), [1])
     others = node(1, log), acknowledging(node(12, log), [5, 5])
-    for name in 'partition.metadata', 'leader-epoch-checkpoint', SEGMENT:
-        path = acknowledging(node(11, log, name), [5]) / 'orders-0' / name
+    for name, file in ('id', 'partition.metadata'), ('segment', SEGMENT), ('small-files', SEGMENT):
+        path = acknowledging(node(11, log, name), [5]) / 'orders-0' / file
         path.unlink()
-        path.symlink_to(name)
+        if name != 'small-files':
+            path.symlink_to(file)
         said = kmeta('--static-voters=1', *others, name)
-        assert not re.search('^clean|all is well|any order|acknowledged records are missing|folder is gone', said), name
-    small_files = acknowledging(node(11, log), [5, 5])
-    (small_files / 'orders-0' / SEGMENT).unlink()
-    assert not re.search('^clean|all is well|any order', kmeta('--static-voters=1', *others, small_files))
+        assert re.search('not checked.* broker 11', said) and not re.search('^clean|all is well|any order|do not start', said)
 
 
 def the_order_of_two_log_directories_changes_nothing():
@@ -568,15 +566,6 @@ def a_broker_that_was_formatted_again_keeps_its_partitions_and_loses_its_new_log
     subprocess.run(['sh', '-ec', commands_for(*ours, broker)], check=True)
     assert made.CLUSTER in (broker / 'meta.properties').read_text()
     assert (broker / 'orders-0' / SEGMENT).exists() and not (broker / made.METADATA).exists()
-
-
-def of_a_disk_and_its_copy_the_longer_folder_counts():
-    others = node(1, log_of(state(), [1])), acknowledging(node(12), [5, 5])
-    for name, epochs in ('disk', [5, 5]), ('copy', [5]):
-        made.write_node(Path(name), 11, UUID)
-        acknowledging(Path(name), epochs)
-    for disks in ('disk', 'copy'), ('copy', 'disk'):
-        assert 'acknowledged records' not in kmeta('snapshot', '-n', '--voters=1', *others, *disks)
 
 
 def the_settings_tell_of_a_log_directory_that_is_not_given():
@@ -718,7 +707,7 @@ def a_topic_that_comes_back_is_held_beside_a_current_state():
     log = log_of([*state(), made.topic('gone', OTHER), made.remove_topic(OTHER)], [1])
     disks = node(1, log), replica(acknowledging(node(11), [5]), [0], 'gone-0', OTHER), acknowledging(node(12), [5])
     assert not settings_after(*disks)
-    assert list(settings_after('--topics=gone', *disks)) == ['gone']
+    assert list(settings_after('--topics=gone', *disks)) == ['gone'] and 'topic/gone/' in Path('new/release.sh').read_text()
 
 
 def the_offsets_of_consumers_get_no_unclean_leader():

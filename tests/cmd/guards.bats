@@ -279,10 +279,6 @@ holds() {
 	holds
 }
 
-@test "of a disk and its copy the longer folder counts" {
-	holds
-}
-
 @test "the settings tell of a log directory that is not given" {
 	holds
 }

@@ -134,7 +134,7 @@ count_fetches() {
 	run -2 kmeta dump 14:05
 	[[ $output == *"No such file"* ]]
 	run -1 kmeta acls "$log" localhost:2
-	for name in 'missing@14:05' 'missing/localhost:3' 'missing localhost:3'; do
+	for name in 'missing@localhost:3' 'missing/localhost:3' 'missing localhost:3'; do
 		run -2 kmeta dump "$name"
 		[[ $output == *"No such file"* ]]
 	done

@@ -223,10 +223,13 @@ def acls_that_cannot_be_read_stay():
 
 
 def an_acl_of_a_namesake_needs_consent():
-    script([*topic('u'), acl('u')], topic('u', uuid=bytes(range(16))))
-    cluster = {'topics': ('t', 'u'), 'acls': [['User:a', True, 'Read', 'topic', 'u', False]]}
-    assert is_left(run(**cluster), 'it covers the topic u')
-    assert is_done(run({}, YES, **cluster))
+    for name in 'a', 'u':
+        cluster = {'topics': ('t', name), 'acls': [['User:a', True, 'Read', 'topic', name, False]]}
+        script([*topic(name), acl(name)], topic(name, uuid=bytes(range(16))))
+        assert is_left(run(**cluster), f'it covers the topic {name}')
+        assert is_done(run({}, YES, **cluster))
+        script([*topic(name), acl(name)], topic(name))
+        assert is_done(run(**cluster))
 
 
 def an_acl_of_a_topic_that_kafka_has_made_needs_no_consent():
