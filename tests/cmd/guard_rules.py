@@ -104,12 +104,18 @@ def only_a_majority_of_whole_logs_proves_a_state():
     assert partition(one, two)['leaderEpoch'] == 5
     assert partition(one)['leaderEpoch'] > 5
     assert partition(one, damaged)['leaderEpoch'] > 5
+    assert partition('--past-holes', one, two)['leaderEpoch'] > 5
 
 
 def a_newer_epoch_beats_an_unseen_isr():
     old = backup(state(isr=[11]))
     assert partition(old, replica(node(12, name='behind'), [5]))['isr'] == [11]
     assert partition(old, replica(node(12, name='ahead'), [5, 6]))['isr'] == [12]
+
+
+def an_empty_replica_does_not_speak_for_an_unseen_one():
+    old = backup([*state()[:-1], made.broker(13, False), made.partition(UUID, 0, [11, 12, 13], [11, 12], 5)])
+    assert 11 in partition('--force', old, replica(node(12), []), replica(node(13), [5]))['isr']
 
 
 def the_elr_is_in_sync():

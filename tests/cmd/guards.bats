@@ -318,3 +318,7 @@ holds() {
 @test "a partition twice gets no command" {
 	holds
 }
+
+@test "an empty replica does not speak for an unseen one" {
+	holds
+}

@@ -423,6 +423,15 @@ Test(record_loss, the_mark_of_kafka_counts_also_for_a_replica_of_the_elr)
 	kmeta_image_free(c.image);
 }
 
+Test(record_loss, another_than_the_last_leader_is_no_return)
+{
+	struct cluster c = begin((struct shape){ A | B, .last = B });
+
+	write_partition(&c, (struct shape){ A | B, A, .leader = A, .is_recovering = true });
+	expect_said(&c, KMETA_WARNING, "was elected although");
+	kmeta_image_free(c.image);
+}
+
 Test(record_loss, with_an_unknown_isr_only_the_mark_of_kafka_is_a_loss)
 {
 	const struct kmeta_bytes only = BYTES("\0\0\0\0");
@@ -459,6 +468,17 @@ Test(record_loss, an_emptied_broker_loses_what_only_it_was_eligible_to_lead)
 
 		write_registration(&c, A, true);
 		cr_expect_eq(ask(&c).since >= 0, !others);
+		kmeta_image_free(c.image);
+	}
+}
+
+Test(record_loss, an_eligible_replica_keeps_what_the_only_one_in_sync_loses)
+{
+	for (unsigned eligible = 0; eligible <= B; eligible += B) {
+		struct cluster c = begin((struct shape){ A | B, A, .elr = eligible });
+
+		write_registration(&c, A, true);
+		cr_expect_eq(ask(&c).since >= 0, !eligible);
 		kmeta_image_free(c.image);
 	}
 }
