@@ -110,3 +110,7 @@ holds() {
 @test "an acl of the cluster is set or listed" {
 	holds
 }
+
+@test "the quotas of users are read beside those of their clients" {
+	holds
+}

@@ -42,7 +42,7 @@ def describe_settings(c, kind):
 def kafka_configs(c, words):
     kind = words['--entity-type'][0]
     if '--describe' in words:
-        return describe_inherited(c) if '--all' in words else describe_settings(c, kind)
+        return describe_inherited(c) if '--all' in words else describe_settings(c, '+'.join(words['--entity-type']))
     own = c.setdefault(kind, {}).setdefault(''.join(words.get('--entity-name', '')), {})
     pairs = [re.sub(r'[][]', '', pair) for pair in re.split(r',(?![^[]*])', ''.join(words.get('--add-config', '')))]
     for path in words.get('--add-config-file', ()):

@@ -474,6 +474,21 @@ def settings_that_drop_a_voter_are_a_risk():
     assert 'other voters than the disks' in first_line('--static-voters=1,2', *disks)
 
 
+def a_voter_at_its_address_of_ipv6_has_not_moved():
+    directories = {number: bytes([number]) * 16 for number in (1, 2, 3)}
+    voters = made.dynamic_voters(directories, lambda number: (b'fd00::%d' % number, 9093))
+    log = [made.control_batch([made.leader_change(1, directories), *voters], 0, 1), batch(state()[:1], offset=3)]
+    for number, directory in directories.items():
+        made.write_node(Path(f'node-{number}'), number, directory)
+        made.write_metadata(Path(f'node-{number}'), SEGMENT, b''.join(log))
+    for network in 'fd00', 'fd01':
+        for number in directories:
+            Path(f'{number}.properties').write_text(
+                f'process.roles=controller\nnode.id={number}\nlog.dirs=node-{number}\ncontroller.listener.names=CONTROLLER\n'
+                f'listeners=CONTROLLER://[{network}::{number}]:9093\ncontroller.quorum.bootstrap.servers=[{network}::1]:9093\n')
+        assert ('have moved' in first_line(*(f'{number}.properties' for number in directories))) == (network == 'fd01')
+
+
 def an_empty_folder_lacks_what_was_acknowledged():
     disks = node(1, log_of(state(), [1])), replica(node(11), []), acknowledging(node(12), [5])
     assert 'do not start node 11' in first_line(*disks)

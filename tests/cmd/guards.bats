@@ -322,3 +322,7 @@ holds() {
 @test "an empty replica does not speak for an unseen one" {
 	holds
 }
+
+@test "a voter at its address of ipv6 has not moved" {
+	holds
+}

@@ -77,6 +77,15 @@ count_fetches() {
 	kmeta verify --json "$at" | jq -e '.summary.verdict | test("no disk")'
 }
 
+@test "a disk beside a host is still checked for its start" {
+	serve
+	cp -r "$log/.." disk && chmod -R u+w disk
+	run -0 kmeta verify disk "$at"
+	rm disk/meta.properties
+	run -1 kmeta verify disk "$at"
+	[[ $output == *meta.properties* ]]
+}
+
 @test "a host is fetched once, and for the end only from its newest checkpoint" {
 	serve
 	count_fetches
@@ -136,7 +145,7 @@ count_fetches() {
 	run -1 kmeta acls "$log" localhost:2
 	for name in 'missing@localhost:3' 'missing/localhost:3' 'missing localhost:3'; do
 		run -2 kmeta dump "$name"
-		[[ $output == *"No such file"* ]]
+		[[ $output == kmeta-dump:* ]]
 	done
 }
 

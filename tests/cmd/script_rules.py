@@ -173,6 +173,13 @@ def a_quota_is_set_for_its_whole_entity_or_not_at_all():
         assert 'run kafka-configs' not in script([], [made.quota(entity, 'producer_byte_rate', 1)])
 
 
+def the_quotas_of_users_are_read_beside_those_of_their_clients():
+    both = made.quota({'user': 'a', 'client-id': 'c'}, 'producer_byte_rate', 1)
+    script([made.quota({'user': 'b'}, 'producer_byte_rate', 1)], [both])
+    said = run({}, {'CHECK': 'yes'}, users={'b': {'producer_byte_rate': '1'}}).said
+    assert said.count('a run would change it') == 2
+
+
 def a_refused_setting_takes_no_harmless_one_with_it():
     script([], [of_t('max.message.bytes', '9'), of_t('retention.ms', '-1')])
     ran = run(refuses=['retention.ms'])
