@@ -656,7 +656,7 @@ def a_running_voter_that_is_behind_raises_no_doubt():
 
 def a_partition_twice_gets_no_command():
     log = log_of(state(), [1])
-    disks = node(1, log), acknowledging(node(11, log), [5]), acknowledging(node(11, name='second'), [5, 5]), replica(node(12), [5])
+    disks = node(1, log), replica(node(11, log), [5]), replica(node(11, name='second'), [5, 5]), replica(node(12), [5])
     assert not commands_for(*disks) and 'change nothing yet' in kmeta(*disks)
 
 

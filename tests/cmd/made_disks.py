@@ -77,7 +77,8 @@ def acl(uuid, *fields):
 
 def quota(entity, key, value):
     """`entity` has a name for each type, or None for its default."""
-    parts = [compact(kind.encode()) + (b'\x00' if name is None else compact(name.encode())) + b'\x00' for kind, name in entity.items()]
+    parts = [compact(kind.encode()) + (b'\x00' if name is None else compact(name.encode())) + b'\x00'
+             for kind, name in entity.items()]
     return b'\x01\x0e\x00' + array(parts) + compact(key.encode()) + struct.pack('>d', value) + b'\x00\x00'
 
 

@@ -19,7 +19,7 @@ from hostile_log import batch
 TOPIC, BROKER, GROUP = 2, 4, 32
 ON_CLUSTER, LITERAL, READ, ALTER = 4, 3, 3, 7
 DENY, ALLOW = 2, 3
-READ_T = ['User:a', True, 'Read', 'topic', 't', False]
+YES = {'MAY_DELETE': 'yes'}
 
 
 class Ran(NamedTuple):
@@ -42,11 +42,17 @@ def acl(name='t', permission=ALLOW, user='User:a', host='*'):
     return made.acl(f'{permission}{name}{host}{user}'.encode()[:16].ljust(16), TOPIC, name, LITERAL, user, host, READ, permission)
 
 
+def listed(name='t', allows=True, user='User:a'):
+    """Returns that ACL as fake_tools.py has it."""
+    return [user, allows, 'Read', 'topic', name, False]
+
+
 def script(before, after, *options):
     """Both states have the broker 1 and the topic t. Returns the lines that are not the same in every script."""
     for name, records in ('from.log', before), ('to.log', after):
         Path(name).write_bytes(batch([made.feature('metadata.version', 21), made.broker(1, False), *topic('t'), *records]))
-    text = subprocess.run(['kmeta', 'diff', '-q', '-o', 'sh', *options, 'from.log', 'to.log'], capture_output=True, check=False).stdout
+    text = subprocess.run(['kmeta', 'diff', '-q', '-o', 'sh', *options, 'from.log', 'to.log'],
+                          capture_output=True, check=False).stdout
     Path('undo.sh').write_bytes(text)
     return text.decode().split('print_judge')[0]
 
@@ -58,7 +64,8 @@ def run(settings=None, variables=None, **cluster):
     done = subprocess.run(['sh', 'undo.sh'], text=True, capture_output=True, check=False,
                           env={**os.environ, 'PATH': f'.:{os.environ["PATH"]}', 'BOOTSTRAP': 'b:1', **(variables or {})})
     print(done.stdout, done.stderr)
-    return Ran(done.returncode, done.stdout + done.stderr, Path('calls').read_text(), json.loads(Path('cluster.json').read_text()))
+    return Ran(done.returncode, done.stdout + done.stderr, Path('calls').read_text(),
+               json.loads(Path('cluster.json').read_text()))
 
 
 def is_done(ran):
@@ -67,9 +74,6 @@ def is_done(ran):
 
 def is_left(ran, why, status=1):
     return ran.status == status and not ran.calls and why in ran.said
-
-
-YES = {'MAY_DELETE': 'yes'}
 
 
 # ---- settings ----
@@ -152,7 +156,7 @@ def a_value_arrives_as_it_is():
 def a_name_cannot_run_or_steer_the_terminal():
     name = '\'"\n$(touch ran)\x1b[2J'
     assert '\x1b' not in ''.join(line for line in script([], [acl(name)]).splitlines() if line.lstrip().startswith('#'))
-    assert run().cluster['acls'] == [['User:a', True, 'Read', 'topic', name, False]]
+    assert run().cluster['acls'] == [listed(name)]
     assert '\x1b' not in run({}, {'CHECK': 'yes'}).said and not Path('ran').exists()
 
 
@@ -192,7 +196,8 @@ def a_topic_is_created_with_its_settings_and_only_once():
     script([], [*topic('u', 2, (1, 2)), made.config(TOPIC, 'u', 'retention.ms', '5')])
     ran = run()
     assert ran.status == 0 and ran.cluster['topics']['u'] == {'retention.ms': '5'} and '--replication-factor=1' in ran.calls
-    assert is_left(run({('u', 'retention.ms'): '9'}, YES, topics=('t', 'u'), ids=ran.cluster['ids']), 'another topic of this name')
+    again = run({('u', 'retention.ms'): '9'}, YES, topics=('t', 'u'), ids=ran.cluster['ids'])
+    assert is_left(again, 'another topic of this name')
 
 
 def a_topic_that_was_not_created_gets_no_settings():
@@ -226,12 +231,12 @@ def a_secret_is_not_given_at_the_creation_of_a_topic():
 def acls_that_cannot_be_read_stay():
     for before, after in ([acl()], []), ([], [acl()]):
         script(before, after)
-        assert is_left(run({}, YES, acls=[READ_T], refuses=['--list']), 'it cannot be read', 2)
+        assert is_left(run({}, YES, acls=[listed()], refuses=['--list']), 'it cannot be read', 2)
 
 
 def an_acl_of_a_namesake_needs_consent():
     for name in 'a', 'u':
-        cluster = {'topics': ('t', name), 'acls': [['User:a', True, 'Read', 'topic', name, False]]}
+        cluster = {'topics': ('t', name), 'acls': [listed(name)]}
         script([*topic(name), acl(name)], topic(name, uuid=bytes(range(16))))
         assert is_left(run(**cluster), f'it covers the topic {name}')
         assert is_done(run({}, YES, **cluster))
@@ -246,11 +251,10 @@ def an_acl_of_a_topic_that_kafka_has_made_needs_no_consent():
 
 
 def a_denial_goes_only_after_the_allowance_that_it_limits():
-    denial = ['User:a', False, 'Read', 'topic', 't', False]
     script([acl(permission=DENY), acl('*', user='User:*')], [])
-    acls = [denial, ['User:*', True, 'Read', 'topic', '*', False]]
+    acls = [listed(allows=False), listed('*', user='User:*')]
     assert run(acls=acls).cluster['acls'] == []
-    assert denial in run(acls=acls, refuses=['--force --allow']).cluster['acls']
+    assert listed(allows=False) in run(acls=acls, refuses=['--force --allow']).cluster['acls']
 
 
 def an_acl_of_the_cluster_is_set_or_listed():
