@@ -13,7 +13,6 @@ import shutil
 import struct
 import subprocess
 import sys
-import tarfile
 from collections import Counter, namedtuple
 from functools import cache
 from pathlib import Path
@@ -234,8 +233,8 @@ def main(seed, trials, first=0):
     seen, sources = Counter(), []
     for archive in sorted(Path(os.environ['TESTDATA'], 'clusters').glob('*.tar.gz')):
         sources.append(Path(archive.name.removesuffix('.tar.gz')).absolute())
-        with tarfile.open(archive) as members:
-            members.extractall(sources[-1])
+        sources[-1].mkdir(exist_ok=True)
+        subprocess.run(['tar', '-xf', archive, '-C', sources[-1]], check=True)
     for number in range(int(first), int(first) + int(trials)):
         cluster = Cluster(random.Random(f'{seed} {number}'), sources[number % len(sources)], Path(f'trial-{number}').absolute())
         try:
