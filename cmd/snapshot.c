@@ -169,7 +169,7 @@ static const struct command_option snapshot_options[] = {
 	  .excludes = "keep-log" },
 	{ .name = "skip-checksums",
 	  .group = GROUP_READING,
-	  .help = "do not check the batches that a crashed broker checks",
+	  .help = "do not check the batches in the last segments of partitions",
 	  .manual =
 	          "Do not read the segments that a broker checks after a crash. The partitions then count as not checked, and a damaged replica may lead. See [FOLLOWING THE DISKS].",
 	  TO_FLAG(struct snapshot, r.skips_checksums) },
