@@ -156,7 +156,7 @@ bench: all $(OUT)/tests/alter $(OUT)/tests/churn  ## measure speed and memory, c
 	@KMETA_BIN=$(abspath $(OUT)) BENCH_BASE=$(BASE) tests/bench/run
 
 figures: all $(OUT)/tests/alter $(OUT)/tests/churn  ## run the benchmark, and write its table into docs/figures.md
-	@KMETA_BIN=$(abspath $(OUT)) tests/bench/run >build/figures.table
+	@KMETA_BIN=$(abspath $(OUT)) BENCH_STATIC=none tests/bench/run >build/figures.table
 	@{ sed '/^| what /,$$d' docs/figures.md; sed -E 's/  +/ /g; s/-{4,}/---/g' build/figures.table; } >build/figures.md
 	@mv build/figures.md docs/figures.md
 
