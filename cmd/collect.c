@@ -20,7 +20,7 @@ static const struct command_option collect_options[] = {
 	  .group = GROUP_READING,
 	  .help = "do not check the batches in the last segments of partitions",
 	  .manual =
-	          "Do not read the segments that a broker checks after a crash. The partitions then count as not checked, and a recovery may let a damaged replica lead.",
+	          "Do not read the last segment of each partition, nor the others that a broker checks after a crash. The partitions then count as not checked, and a recovery may let a damaged replica lead.",
 	  TO_FLAG(struct collect, skips_checksums) },
 	{ .name = "mode",
 	  .argument = "MODE",

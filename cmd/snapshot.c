@@ -171,7 +171,7 @@ static const struct command_option snapshot_options[] = {
 	  .group = GROUP_READING,
 	  .help = "do not check the batches in the last segments of partitions",
 	  .manual =
-	          "Do not read the segments that a broker checks after a crash. The partitions then count as not checked, and a damaged replica may lead. See [FOLLOWING THE DISKS].",
+	          "Do not read the last segment of each partition, nor the others that a broker checks after a crash. The partitions then count as not checked, and a damaged replica may lead. See [FOLLOWING THE DISKS].",
 	  TO_FLAG(struct snapshot, r.skips_checksums) },
 	OUTPUT_OPTION(struct snapshot, format, snapshot_formats, "STEPS"),
 	{ .letter = 'v',
