@@ -114,3 +114,15 @@ holds() {
 @test "the quotas of users are read beside those of their clients" {
 	holds
 }
+
+@test "a dot in the name of a topic is no pattern" {
+	holds
+}
+
+@test "a new topic does not get the settings of a namesake" {
+	holds
+}
+
+@test "an acl whose name the tool would trim is left" {
+	holds
+}

@@ -86,10 +86,14 @@ def commands_for(*disks):
     return '\n'.join(step['command'] or '' for step in summary_of(*disks)['steps']).strip()
 
 
-def recovered(*arguments):
+def new_state(*arguments):
     shutil.rmtree('new', ignore_errors=True)
     kmeta('snapshot', '--voters=1', '--out=new', *arguments)
-    return json.loads(kmeta('image', '-o', 'json', 'new')).get('topics', {})
+    return json.loads(kmeta('image', '-o', 'json', 'new'))
+
+
+def recovered(*arguments):
+    return new_state(*arguments)['topics']
 
 
 def partition(*arguments):
@@ -404,8 +408,10 @@ def a_running_broker_is_a_witness_only_against_a_stopped_one():
 
 
 def of_two_log_directories_the_shorter_folder_may_stay():
-    disks = node(1, log_of(state(), [1])), acknowledging(node(11), [5, 5]), acknowledging(node(11, name='second'), [5])
-    assert 'nothing was written' in kmeta('snapshot', '-n', '--voters=1', *disks, acknowledging(node(12), [5, 5]))
+    voter, other = node(1, log_of(state(), [1])), acknowledging(node(12), [5, 5])
+    both = acknowledging(node(11), [5, 5]), acknowledging(node(11, name='second'), [5])
+    for disks in itertools.permutations((*both, other)):
+        assert 'nothing was written' in kmeta('snapshot', '-n', '--voters=1', voter, *disks)
 
 
 def without_a_state_no_order_is_given_beside_partitions():
@@ -533,13 +539,6 @@ def a_folder_that_cannot_be_measured_is_neither_sound_nor_short():
             path.symlink_to(file)
         said = kmeta('--static-voters=1', *others, name)
         assert re.search('not checked.* broker 11', said) and not re.search('^clean|all is well|any order|do not start', said)
-
-
-def the_order_of_two_log_directories_changes_nothing():
-    others = node(1, log_of(state(), [1])), acknowledging(node(12), [5, 5])
-    both = acknowledging(node(11), [5, 5]), acknowledging(node(11, name='second'), [5])
-    for disks in both, both[::-1]:
-        assert 'nothing was written' in kmeta('snapshot', '-n', '--voters=1', *others, *disks)
 
 
 def a_segment_that_the_cleaner_swaps_in_has_its_records():
@@ -680,7 +679,7 @@ def a_future_folder_counts_only_if_its_origin_is_gone():
 def a_topic_that_is_named_comes_back_although_it_was_deleted():
     log = log_of([*state(), made.remove_topic(UUID)], [1])
     disks = node(1, log), acknowledging(node(11), [5]), acknowledging(node(12), [5])
-    assert 'orders' not in recovered(*disks)
+    assert 'topics' not in new_state(*disks)
     assert 'orders' in recovered('--topics=orders', *disks)
     assert status_of('snapshot', '-n', '--voters=1', f'--topics={made.text_of(OTHER)}', *disks) == 2
 
@@ -712,7 +711,7 @@ def a_name_with_a_dash_is_no_option():
 
 def settings_after(*arguments):
     recovered(*arguments)
-    return json.loads(kmeta('image', '-o', 'json', 'new')).get('configs', {}).get('topic', {})
+    return json.loads(kmeta('image', '-o', 'json', 'new'))['configs'].get('topic', {})
 
 
 def going_back_holds_a_topic_that_a_single_broker_kept_longer():
@@ -727,7 +726,7 @@ def going_back_holds_a_topic_that_a_single_broker_kept_longer():
 def a_topic_that_comes_back_is_held_beside_a_current_state():
     log = log_of([*state(), made.topic('gone', OTHER), made.remove_topic(OTHER)], [1])
     disks = node(1, log), replica(acknowledging(node(11), [5]), [0], 'gone-0', OTHER), acknowledging(node(12), [5])
-    assert not settings_after(*disks)
+    assert 'configs' not in new_state(*disks)
     assert list(settings_after('--topics=gone', *disks)) == ['gone'] and 'topic/gone/' in Path('new/release.sh').read_text()
 
 
@@ -736,34 +735,6 @@ def the_offsets_of_consumers_get_no_unclean_leader():
                made.config(4, '', 'unclean.leader.election.enable', 'true')]
     held = settings_after(backup(records), acknowledging(node(11), [5]))
     assert held['__consumer_offsets'] == {'unclean.leader.election.enable': 'false'}
-
-
-# ---- the script of kmeta-diff ----
-
-def script(before, after, *options):
-    """Returns the lines that are no comment, and not the same in every script."""
-    for name, records in ('from.log', before), ('to.log', after):
-        Path(name).write_bytes(b''.join(log_of(records)))
-    return re.sub(r'(?m)^\s*#.*', '', kmeta('diff', '-q', '-o', 'sh', *options, 'from.log', 'to.log').split('print_judge')[0])
-
-
-def a_dot_in_the_name_of_a_topic_is_no_pattern():
-    before = [*state(), made.topic('a.b', OTHER), made.partition(OTHER, 0, [11], [11], 0)]
-    pattern = re.search("--topic='?([^ ']*)", script(before, [*before, made.partition(OTHER, 1, [11], [11], 0)]))[1]
-    assert re.fullmatch(pattern, 'a.b') and not re.fullmatch(pattern, 'a-b')
-
-
-def a_new_topic_does_not_get_the_settings_of_a_namesake():
-    deleted = [*state()[:-2], made.topic('orders', OTHER), made.partition(OTHER, 0, [11, 12], [11, 12], 5),
-               made.config(2, 'orders', 'retention.ms', '5')]
-    assert 'retention.ms' not in script(state(), deleted)
-    assert 'retention.ms' in script(state(), deleted, '--by-name')
-
-
-def an_acl_whose_name_the_tool_would_trim_is_left():
-    for name in 'orders', ' orders':
-        said = script(state(), [*state(), made.acl(OTHER, 2, name, 3, 'User:a', '*', 3, 3)])
-        assert ('run kafka-acls' in said) == (name == 'orders')
 
 
 globals()[sys.argv[1].replace(' ', '_')]()

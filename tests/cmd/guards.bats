@@ -175,18 +175,6 @@ holds() {
 	holds
 }
 
-@test "a dot in the name of a topic is no pattern" {
-	holds
-}
-
-@test "a new topic does not get the settings of a namesake" {
-	holds
-}
-
-@test "an acl whose name the tool would trim is left" {
-	holds
-}
-
 @test "a stray does not take the name of a topic on an unseen disk" {
 	holds
 }
@@ -224,10 +212,6 @@ holds() {
 }
 
 @test "a folder that cannot be measured is neither sound nor short" {
-	holds
-}
-
-@test "the order of two log directories changes nothing" {
 	holds
 }
 

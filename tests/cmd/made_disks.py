@@ -75,13 +75,6 @@ def acl(uuid, *fields):
     return b'\x01\x12\x00' + uuid + b''.join(values) + b'\x00'
 
 
-def quota(entity, key, value):
-    """`entity` has a name for each type, or None for its default."""
-    parts = [compact(kind.encode()) + (b'\x00' if name is None else compact(name.encode())) + b'\x00'
-             for kind, name in entity.items()]
-    return b'\x01\x0e\x00' + array(parts) + compact(key.encode()) + struct.pack('>d', value) + b'\x00\x00'
-
-
 def leader_change(leader, voters):
     nodes = array([struct.pack('>i', node) + b'\x00' for node in voters])
     return LEADER_CHANGE, struct.pack('>hi', 0, leader) + nodes * 2 + b'\x00'

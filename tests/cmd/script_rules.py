@@ -14,7 +14,7 @@ from typing import NamedTuple
 
 import made_disks as made
 from alter_trials import id_of, write_cluster, write_tools
-from hostile_log import batch
+from hostile_log import batch, quota
 
 TOPIC, BROKER, GROUP = 2, 4, 32
 ON_CLUSTER, LITERAL, READ, ALTER = 4, 3, 3, 7
@@ -36,6 +36,11 @@ def topic(name, partitions=1, replicas=(1,), uuid=None):
 
 def of_t(name, value):
     return made.config(TOPIC, 't', name, value)
+
+
+def rate_of(entity, rate=1):
+    """`entity` has a name for each type, or None for its default."""
+    return quota(json.dumps([*entity.items()]), rate)
 
 
 def acl(name='t', permission=ALLOW, user='User:a', host='*'):
@@ -161,7 +166,7 @@ def a_name_cannot_run_or_steer_the_terminal():
 
 
 def a_quota_or_a_group_that_somebody_has_changed_stays():
-    for kind, name, record in (('users', 'producer_byte_rate', lambda name, value: made.quota({'user': 'a'}, name, int(value))),
+    for kind, name, record in (('users', 'producer_byte_rate', lambda _, value: rate_of({'user': 'a'}, int(value))),
                                ('groups', 'share.session.timeout.ms', lambda name, value: made.config(GROUP, 'a', name, value))):
         script([record(name, '1024')], [record(name, '2048')])
         ran = run(**{kind: {'a': {name: '1024'}}})
@@ -170,16 +175,16 @@ def a_quota_or_a_group_that_somebody_has_changed_stays():
 
 
 def a_quota_is_set_for_its_whole_entity_or_not_at_all():
-    said = script([], [made.quota({'client-id': 'c', 'user': None}, 'producer_byte_rate', 1)])
+    said = script([], [rate_of({'client-id': 'c', 'user': None})])
     assert '--entity-type=users --entity-default --entity-type=clients --entity-name=c' in said
     assert shlex.split(re.search('settings_of.*', said)[0])[1:] == ['users+clients', "the default user-principal, client-id 'c'"]
     for entity in {'user': 'a', 'client-id': ''}, {'user': 'a', 'of-a-later-release': 'b'}:
-        assert 'run kafka-configs' not in script([], [made.quota(entity, 'producer_byte_rate', 1)])
+        assert 'run kafka-configs' not in script([], [rate_of(entity)])
 
 
 def the_quotas_of_users_are_read_beside_those_of_their_clients():
-    both = made.quota({'user': 'a', 'client-id': 'c'}, 'producer_byte_rate', 1)
-    script([made.quota({'user': 'b'}, 'producer_byte_rate', 1)], [both])
+    both = rate_of({'user': 'a', 'client-id': 'c'})
+    script([rate_of({'user': 'b'})], [both])
     said = run({}, {'CHECK': 'yes'}, users={'b': {'producer_byte_rate': '1'}}).said
     assert said.count('a run would change it') == 2
 
@@ -212,6 +217,17 @@ def a_namesake_gets_no_partitions():
     ran = run(topics=('t', 'u'))
     assert is_done(ran)
     assert is_left(run({}, YES, ids={**ran.cluster['ids'], 'u': {'id': 'other', 'partitions': 1}}), 'another topic of this name')
+
+
+def a_dot_in_the_name_of_a_topic_is_no_pattern():
+    pattern = re.search("--topic='?([^ ']*)", script(topic('a.b'), topic('a.b', 2)))[1]
+    assert re.fullmatch(pattern, 'a.b') and not re.fullmatch(pattern, 'a-b')
+
+
+def a_new_topic_does_not_get_the_settings_of_a_namesake():
+    deleted = [*topic('u', uuid=bytes(range(16))), made.config(TOPIC, 'u', 'retention.ms', '5')]
+    assert 'retention.ms' not in script(topic('u'), deleted)
+    assert re.search(r'(?m)^\tsetting .*retention\.ms', script(topic('u'), deleted, '--by-name'))
 
 
 def the_topics_of_kafka_are_neither_created_nor_grown():
@@ -261,6 +277,11 @@ def an_acl_of_the_cluster_is_set_or_listed():
     for name, operation, is_set in ('kafka-cluster', ALTER, True), ('kafka-cluster', READ, False), ('other', ALTER, False):
         said = script([], [made.acl(id_of('acl'), ON_CLUSTER, name, LITERAL, 'User:a', '*', operation, ALLOW)])
         assert (' --cluster\n' in said) == is_set != ('kafka-acls does not take' in said)
+
+
+def an_acl_whose_name_the_tool_would_trim_is_left():
+    for name in 't', ' t':
+        assert ('run kafka-acls' in script([], [acl(name)])) == (name == 't')
 
 
 def each_acl_keeps_its_host():
