@@ -12,6 +12,8 @@ import tempfile
 from collections import namedtuple
 from pathlib import Path
 
+from playwright.sync_api import expect
+
 PROJECT = Path(__file__).resolve().parents[2]
 PAGE = Path(os.environ.get('KMETA_PAGE', PROJECT / 'build/kmeta.html'))
 BIN = Path(os.environ.get('KMETA_BIN', PROJECT / 'build/release'))
@@ -31,6 +33,10 @@ RESULT = '''async () => {
     while ($('result').ariaBusy !== 'false') await new Promise((resolve) => setTimeout(resolve, 5));
     return [...['command', 'status', 'notes', 'messages'].map((id) => $(id).textContent),
             $('report')?.srcdoc ?? $('output').textContent];
+}'''
+
+PAINTED = '''async () => {
+    for (let frames = 0; frames < 3; frames++) await new Promise(requestAnimationFrame);
 }'''
 
 
@@ -57,11 +63,19 @@ class Desk:
 
     def begin_drop(self, *paths):
         """Drags from the edge of the window to its middle."""
+        def drag(kind, x):
+            self.devtools.send('Input.dispatchDragEvent', {'type': kind, 'x': x, 'y': 400, 'data': data})
+
         self.directory = paths[0].parent
         self.page.evaluate("document.getElementById('result').ariaBusy = null")
         data = {'items': [], 'files': [str(path) for path in paths], 'dragOperationsMask': 1}
-        for kind, x in ('dragEnter', 5), ('dragOver', 6), ('dragOver', 600), ('drop', 600):
-            self.devtools.send('Input.dispatchDragEvent', {'type': kind, 'x': x, 'y': 400, 'data': data})
+        drag('dragEnter', 5)
+        drag('dragOver', 6)
+        # Chromium finds the target in what it has painted. Until the cover is there, the frame of a report takes the drop.
+        self.page.evaluate(PAINTED)
+        drag('dragOver', 600)
+        drag('drop', 600)
+        expect(self.page.locator('#result'), 'the page did not get the drop').to_have_attribute('aria-busy', re.compile('.'))
 
     def drop(self, *paths):
         self.begin_drop(*paths)
