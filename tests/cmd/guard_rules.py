@@ -449,14 +449,26 @@ def a_stray_does_not_take_the_name_of_a_topic_on_an_unseen_disk():
     assert recovered(old, away, node(12))['orders']['topicId'] == made.text_of(OTHER)
 
 
+def without_first_segment(home):
+    (acknowledging(home, [5, 5]) / 'orders-0' / SEGMENT).unlink()
+    (home / f'orders-0/{1:020}.log').write_bytes(made.message(1, 5, -1))
+    made.write_offsets(home / 'log-start-offset-checkpoint', {('orders', 0): 0})
+    return home
+
+
 def a_doubt_about_remote_segments_has_status_1():
-    disks = backup(state()), acknowledging(node(11), [5, 5]), acknowledging(node(12), [5, 5])
-    for disk in disks[1:]:
-        (disk / 'orders-0' / SEGMENT).unlink()
-        (disk / f'orders-0/{1:020}.log').write_bytes(made.message(1, 5, -1))
-        made.write_offsets(disk / 'log-start-offset-checkpoint', {('orders', 0): 0})
+    disks = backup(state()), without_first_segment(node(11)), without_first_segment(node(12))
     assert status_of('snapshot', '-n', '--voters=1', *disks) == 1
     assert status_of('snapshot', '-n', '--voters=1', '--not-tiered=orders', *disks) == 0
+
+
+def remote_segments_that_the_state_does_not_know_prove_it_old():
+    records = [*state(), made.topic('__remote_log_metadata', OTHER)]
+    brokers = without_first_segment(node(11)), without_first_segment(node(12))
+    unaware = node(1, log_of(records), 'unaware')
+    aware = node(1, log_of([*records, made.config(2, 'orders', 'remote.storage.enable', 'true')]), 'aware')
+    assert 'old: the settings' in kmeta('snapshot', '-n', '--voters=1', '--force', unaware, *brokers)
+    assert 'old: the settings' not in kmeta('snapshot', '-n', '--voters=1', '--force', aware, *brokers)
 
 
 def the_records_of_a_backup_are_committed():

@@ -310,3 +310,7 @@ holds() {
 @test "a voter at its address of ipv6 has not moved" {
 	holds
 }
+
+@test "remote segments that the state does not know prove it old" {
+	holds
+}

@@ -16,6 +16,11 @@ told() {
 	kmeta -o json "$@" | jq -r '.output | "\(.fate) \(.decisive.code)"'
 }
 
+# logged MESSAGE...: prints fate and finding of these lines of the level INFO
+logged() {
+	printf '[main] INFO %s\n' "$@" | told -
+}
+
 # as_layout NAME: turns the lines of boot() into those of a logger
 as_layout() {
 	python3 "$BATS_TEST_DIRNAME/log_layouts.py" "$1"
@@ -64,7 +69,8 @@ as_layout() {
 	[ "$(cat <(boot lost+found) <(head -n 1 well) | told -)" = "crashed stray-folder" ]
 	run -0 kmeta <(boot lost+found && cat well)
 	[[ ${lines[0]} == started:* ]]
-	run -0 kmeta <(boot 'flipped segment' && cat well)
+	run -0 kmeta <(boot lost+found | sed 's/Encountered fatal fault\|Exiting Kafka due to fatal\|Fatal error during/An error/' && cat well)
+	run -0 kmeta <(boot 'flipped segment' && cat well well)
 	[[ $output == *"also: the metadata log was corrupt"* ]]
 	run -1 kmeta <(head -n 1 well)
 	[[ ${lines[0]} == "unfinished:"* && $output == *--previous* ]]
@@ -216,6 +222,20 @@ as_layout() {
 	[ "$(printf '%s\n' "$asks" "$asks" "$asks" '[main] INFO Completed transition to FollowerState(' | told -)" = "silent null" ]
 	[ "$(boot 'same node.id' | grep ' INFO ' | told -)" = "waits in-use" ]
 	[ "$(cat <(boot 'same node.id' | grep ' INFO ') <(echo '[main] INFO Successfully registered broker 1') | told -)" = "silent null" ]
+}
+
+@test "a leader ends the search for one, but only the start ends a refusal" {
+	local refused='Unable to register broker 1 because the controller returned error DUPLICATE_BROKER_REGISTRATION'
+	local asks='Election has timed out' leads='Completed transition to Leader(localId=1)' started='Kafka Server started'
+	local lost='Completed transition to Unattached'
+	[ "$(logged "$started" "$asks" "$leads")" = "started null" ]
+	[ "$(logged "$started" "$leads" "we still don't know the high water mark yet")" = "started null" ]
+	[ "$(logged "$refused" "$leads")" = "waits in-use" ]
+	[ "$(logged "$refused" "$leads" 'Successfully registered broker 1')" = "silent null" ]
+	[ "$(logged "$started" "$refused" "$leads" "$lost")" = "silent null" ]
+	[ "$(logged "$refused" "$leads" "$started" "$lost")" = "silent null" ]
+	[ "$(cat <(boot 'voters down' | grep WARN) <(echo "[main] INFO $leads") | told -)" = "silent null" ]
+	[ "$(cat <(boot 'voters down') <(echo "[main] INFO $leads") | told -)" = "crashed cannot-connect" ]
 }
 
 @test "an exception under a routine line is no risk, but a failed log directory is one" {
