@@ -53,7 +53,7 @@ check-elections: all  ## hold kmeta-info against real elections in QUORUMS (60) 
 	    unshare --net sh -c 'ip link set lo up && exec "$$@"' sh python3 $(CHECKS)/elections.py \
 	        $(OUT)/kmeta-info $(ORACLE) $$release $(QUORUMS) $(SEED) $(CORPUS)/kraft-3.6/node-[123]; done
 
-RELEASED ?= b4d2685a e35d7ca6
+RELEASED ?= b4d2685a e35d7ca6 586fdbba
 
 check-released: commands $(RELEASED:%=build/released/%)  ## list where the commits RELEASED answer otherwise than these commands
 	@python3 tests/promises/side_by_side.py $(OUT) $(RELEASED:%=build/released/%)

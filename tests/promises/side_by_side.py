@@ -5,13 +5,24 @@
 usage: side_by_side.py [--only=REGEX] NEW OLD...      (make check-released builds them, and calls it)
 
 NEW and OLD are directories with commands; each OLD has the name of its commit. The inputs are all that testdata
-stores, and damaged copies, which stay in NEW/side-by-side; --only chooses among them. A difference is another exit
-status, another beginning of a verdict, or a key of JSON that is gone or has another type. New keys break nothing.
-The status is 1 if a difference is not in corrected.txt.
+stores, and damaged copies, which stay in NEW/side-by-side; --only chooses among them. New keys and columns break nothing.
+
+Against a release, a difference is another exit status, or another value in JSON, CSV or the format of kafka-dump-log.
+Sentences for people are not compared, except for the beginning of a verdict. A difference is allowed if
+corrected-COMMIT.txt has its line as it is printed here, with input, key and both values.
+
+Where releases differ, the later one stands. So those in SUPERSEDED are compared only by statuses, verdicts, and the keys
+and types of JSON, and the patterns in corrected.txt apply only to them.
+
+The status is 1 if a difference is not allowed.
 """
 
 import argparse
 import concurrent.futures
+import csv
+import difflib
+import io
+import itertools
 import json
 import os
 import pathlib
@@ -25,12 +36,20 @@ import tempfile
 HERE = pathlib.Path(__file__).resolve().parent
 TESTDATA = HERE.parents[1] / 'testdata'
 LOG = '__cluster_metadata-0'
+SUPERSEDED = ('b4d2685a', 'e35d7ca6')
+
+# The keys of JSON whose values are sentences for people.
+SENTENCES = {'before', 'cause', 'damage', 'detail', 'effects', 'first', 'loss', 'message', 'next', 'order', 'remarks', 'report',
+             'stateUnknown', 'text'}
+ABSENT = '(absent)'
 
 # IN stands for the inputs, which otherwise come last. OUT is a new path.
 OF_DISKS = ('verify -o json', 'verify --checksum-only -o json', 'info -o json', 'info --partitions -o json',
             'report -o json', 'salvage -o json --out=OUT', 'snapshot -o json --out=OUT')
 OF_ONE_LOG = ('dump -o json --batch', 'image -o json', 'image --problems -o json', 'image --names --kind=topic -o json',
-              'history -o json IN brokers', 'history --leaders -o json', 'diff -o json IN@start IN', 'stat -o json')
+              'history -o json IN brokers', 'history --leaders -o json', 'diff -o json IN@start IN', 'stat -o json',
+              'dump -o kafka', 'history -o csv IN *', 'image -o csv --checkpoints',
+              *(f'image -o csv --kind={kind}' for kind in ('topic', 'partition', 'broker', 'config', 'acl', 'quota')))
 OF_TEXTS = ('verify -o json', 'info -o json')
 
 # One node of each is damaged. The questions are about that node, and about all.
@@ -98,12 +117,14 @@ def accidents(nodes):
             yield harm, *random.Random(pattern + harm.__name__).choice(files)
 
 
-def damaged_inputs(place):
+def damaged_inputs(place, only):
     unread = shutil.ignore_patterns('*.dump.txt', 'expected-*')
     for number, cluster in enumerate(CLUSTERS):
         nodes = sorted(TESTDATA.glob(cluster))
         for harm, victim, path in dict.fromkeys(accidents(nodes)):
             where = place / f'{number}-{victim.name}-{harm.__name__}-{path.name}'
+            if not any(re.search(only, f'{where}{end}/{node.name}') for node in nodes for end in ('', '-behind')):
+                continue
             copies = [shutil.copytree(node, where / node.name, ignore=unread) for node in nodes]
             harm(where / path.relative_to(victim.parent), random.Random(where.name))
             yield of_nodes([where / victim.name])
@@ -116,7 +137,7 @@ def damaged_inputs(place):
 
 
 def lost_mount(place):
-    (place / 'mount').mkdir()
+    (place / 'mount').mkdir(parents=True)
     settings = place / 'lost-mount.properties'
     settings.write_text((TESTDATA / 'settings/single.properties').read_text() + f'\nlog.dirs={place}/mount/data\n')
     return [settings], OF_TEXTS
@@ -139,7 +160,12 @@ def ask(commands, question, paths):
             done = subprocess.run(line, stdin=subprocess.DEVNULL, capture_output=True, timeout=120, env={'TZ': 'UTC'})
         except subprocess.TimeoutExpired:
             return 'none', b'', False
-    return done.returncode, done.stdout, done.stderr.endswith(b' --help)\n')
+    return done.returncode, done.stdout.replace(scratch.encode(), b'SCRATCH'), done.stderr.endswith(b' --help)\n')
+
+
+def beginning(verdict):
+    """The rest of a verdict is text for people, which may change."""
+    return re.split('[:;,]', str(verdict))[0]
 
 
 def add_shape(value, path, types, verdicts):
@@ -151,8 +177,7 @@ def add_shape(value, path, types, verdicts):
         for element in value:
             add_shape(element, (*path, '[]'), types, verdicts)
     elif path[-1:] == ('verdict',):
-        # The rest is text for people, which may change.
-        verdicts.setdefault(path, []).append(re.split('[:;,]', str(value))[0])
+        verdicts.setdefault(path, []).append(beginning(value))
 
 
 def shape(output):
@@ -166,15 +191,8 @@ def shape(output):
     return types, verdicts
 
 
-def differences(old, new):
-    # No script relies on a command line that was refused.
-    if old[2]:
-        return
-    if old[0] != new[0]:
-        yield f'status {old[0]} -> {new[0]}'
-    if old[1] == new[1]:
-        return
-    (old_types, old_verdicts), (new_types, new_verdicts) = shape(old[1]), shape(new[1])
+def shape_differences(_, old, new):
+    (old_types, old_verdicts), (new_types, new_verdicts) = shape(old), shape(new)
     for path, verdicts in old_verdicts.items():
         for was, now in dict.fromkeys(zip(verdicts, new_verdicts.get(path, verdicts))):
             if was != now:
@@ -188,11 +206,86 @@ def differences(old, new):
             yield f'key .{".".join(path)} has another type'
 
 
+def without_sentences(members):
+    for key, value in members.items():
+        if isinstance(value, str) and key == 'verdict':
+            members[key] = beginning(value)
+        elif isinstance(value, str) and key in SENTENCES:
+            members[key] = '...'
+        elif isinstance(value, list) and key in SENTENCES and all(isinstance(each, str) for each in value):
+            members[key] = ['...']
+        elif isinstance(value, str) and key == 'command':
+            # A step that writes a new meta.properties may draw a random id.
+            members[key] = re.sub(r'directory\.id=[\w-]{22}', 'directory.id=...', value)
+    return members
+
+
+def parse_line(line):
+    try:
+        return json.loads(line, object_hook=without_sentences)
+    except ValueError:
+        return line
+
+
+def rows(question, output):
+    text = output.decode(errors='backslashreplace')
+    if '-o csv' in question:
+        # Scripts count columns, so the position belongs to the key.
+        table = list(csv.reader(io.StringIO(text.replace('\0', '\\0'), newline='')))
+        return [{f'{n + 1}:{name}': cell for n, (name, cell) in enumerate(zip(table[0], row))} for row in table]
+    return [parse_line(line) for line in text.split('\n') if line]
+
+
+def aligned(old, new):
+    """Pairs the elements of two lists, so that one more or less is a single difference."""
+    if len(old) == len(new):
+        yield from enumerate(zip(old, new))
+        return
+    matcher = difflib.SequenceMatcher(None, list(map(json.dumps, old)), list(map(json.dumps, new)))
+    for _, old_start, old_end, new_start, new_end in matcher.get_opcodes():
+        yield from enumerate(itertools.zip_longest(old[old_start:old_end], new[new_start:new_end], fillvalue=ABSENT), old_start)
+
+
+def changed_values(key, old, new):
+    if isinstance(old, dict) and isinstance(new, dict):
+        for name, member in old.items():
+            yield from changed_values(f'{key}.{name}', member, new.get(name, ABSENT))
+    elif isinstance(old, list) and isinstance(new, list):
+        for number, pair in aligned(old, new):
+            yield from changed_values(f'{key}[{number}]', *pair)
+    elif json.dumps(old) != json.dumps(new):
+        yield f'{key} {json.dumps(old)} -> {json.dumps(new)}'
+
+
+def value_differences(question, old, new):
+    return changed_values('', rows(question, old), rows(question, new))
+
+
+def differences(release, question, old, new):
+    # No script relies on a command line that was refused.
+    if old[2]:
+        return
+    if old[0] != new[0]:
+        yield f'status {old[0]} -> {new[0]}'
+    if old[1] != new[1]:
+        yield from (shape_differences if release in SUPERSEDED else value_differences)(question, old[1], new[1])
+
+
 def compare(new, olds, paths, question):
+    """Returns the lines of differences, with paths that are the same in every checkout."""
     answer = ask(new, question, paths)
-    shown = ' '.join(os.path.relpath(path) for path in paths)
-    return [f'{old.name} {question} {shown}: {difference}'
-            for old in olds for difference in differences(ask(old, question, paths), answer)]
+    lines = []
+    for old in sorted(olds, key=lambda old: old.name in SUPERSEDED):
+        # The lines of the later release already name what has changed since.
+        if old.name in SUPERSEDED and ('-o json' not in question or (lines and not lines[0].startswith(SUPERSEDED))):
+            break
+        lines += [f'{old.name} {question} {" ".join(map(str, paths))}: {difference}'
+                  for difference in differences(old.name, question, ask(old, question, paths), answer)]
+    return [line.replace(f'{new.absolute()}/', '').replace(f'{TESTDATA.parent}/', '') for line in lines]
+
+
+def allowed_lines(pattern):
+    return {line for path in HERE.glob(pattern) for line in path.read_text().splitlines() if line and line[0] != '#'}
 
 
 def main():
@@ -201,17 +294,17 @@ def main():
     parser.add_argument('new', type=pathlib.Path)
     parser.add_argument('olds', type=pathlib.Path, nargs='+')
     given = parser.parse_args()
-    corrected = [re.compile(line) for line in (HERE / 'corrected.txt').read_text().splitlines() if line and line[0] != '#']
+    patterns, named = allowed_lines('corrected.txt'), allowed_lines('corrected-*.txt')
     place = given.new.absolute() / 'side-by-side'
     shutil.rmtree(place, ignore_errors=True)
-    inputs = [*stored_inputs(), *damaged_inputs(place), lost_mount(place)]
+    inputs = [*stored_inputs(), *damaged_inputs(place, given.only), lost_mount(place)]
     asked = [(paths, question) for paths, questions in inputs for question in questions
              if any(re.search(given.only, str(path)) for path in paths)]
     known = unknown = 0
     with concurrent.futures.ThreadPoolExecutor(os.cpu_count()) as pool:
         for lines in pool.map(lambda each: compare(given.new, given.olds, *each), asked):
             for line in lines:
-                if any(pattern.search(line) for pattern in corrected):
+                if line in named or (line.startswith(SUPERSEDED) and any(re.search(pattern, line) for pattern in patterns)):
                     known += 1
                 else:
                     unknown += 1

@@ -1,0 +1,42 @@
+#!/usr/bin/env bats
+# SPDX-License-Identifier: Apache-2.0
+# make check-released must notice a broken build. The present commands play the release.
+# shellcheck disable=SC2154 # variables come from support.bash and bats
+load ../cmd/support
+
+# compare_with COMMAND SCRIPT: in the new build, the script replaces the command, which it calls as $real
+compare_with() {
+	rm -rf new
+	mkdir new
+	ln -s "$KMETA_BIN"/kmeta* new
+	ln -sfn "$KMETA_BIN" 586fdbba
+	rm "new/kmeta-$1"
+	printf '#!/bin/sh\nreal="%s"\n%s\n' "$KMETA_BIN/kmeta-$1" "$2" >"new/kmeta-$1"
+	chmod +x "new/kmeta-$1"
+	run python3 -B "$project/tests/promises/side_by_side.py" --only='testdata/nodes/single/data$' new 586fdbba
+}
+
+@test "a dump that prints 7 for every offset fails, in JSON and in Kafka's format" {
+	compare_with dump '"$real" "$@" | sed -E "s/(\"offset\":|offset: )[0-9]+/\17/"'
+	[ "$status" -eq 1 ]
+	[[ $output == *'586fdbba dump -o json --batch testdata/nodes/single/data: [1].offset 1 -> 7'* ]]
+	[[ $output == *'586fdbba dump -o kafka '*'| offset: 1 '*' -> "| offset: 7 '* ]]
+}
+
+@test "a list of partitions that always fails is not excused by the corrections of earlier releases" {
+	compare_with info '[ "$1" != --partitions ] || exit 2; exec "$real" "$@"'
+	[ "$status" -eq 1 ]
+	[[ $output == *'info --partitions -o json testdata/nodes/single/data: status 0 -> 2'* ]]
+}
+
+@test "a column of CSV may be added only at the end" {
+	compare_with image '[ "$2" = csv ] || exec "$real" "$@"; "$real" "$@" | sed "s/^/new,/"'
+	[ "$status" -eq 1 ]
+	compare_with image '[ "$2" = csv ] || exec "$real" "$@"; "$real" "$@" | sed "s/\$/,new/"'
+	[ "$status" -eq 0 ]
+}
+
+@test "a new key and another sentence pass" {
+	compare_with verify '"$real" "$@" | sed "s/^{/{\"new\":1,/; s/can start/starts/"'
+	[ "$status" -eq 0 ]
+}
