@@ -241,7 +241,7 @@ BROWSE_OBJECTS := $(BROWSE:%=$(OUT)/cmd/browse/%.o)
 objects_image  := $(call objects_of,table)
 objects_browse := $(BROWSE_OBJECTS) $(objects_image) $(OUT)/descriptions.o $(OUT)/cmd/report/lines.o $(OUT)/cmd/report/sentences.o \
                   $(OUT)/cmd/stats.o
-objects_stat   := $(OUT)/cmd/stats.o
+objects_stat   := $(OUT)/cmd/stats.o $(OUT)/cmd/dump/names.o
 objects_sql    := $(SQL_SHARED)
 libs_browse    = $(shell $(PKG_CONFIG) --libs $(BROWSE_LIBS))
 libs_fetch     = $(NET_LIBS)

@@ -5,6 +5,7 @@
 #include "base/path.h"
 #include "base/typed.h"
 #include "common/absent.h"
+#include "print/filter.h"
 #include <stdlib.h>
 #include <string.h>
 
@@ -164,6 +165,14 @@ static const struct command_option diff_options[] = {
 	  .manual = "Print only how many of each kind were added, removed and changed.",
 	  TO_FLAG(struct diff, stat),
 	  .excludes = "log" },
+	{ .letter = 'v',
+	  .name = "verbose",
+	  .group = GROUP_OUTPUT,
+	  .help = "also list partitions that differ only in epochs or ISR order",
+	  .manual =
+	          "Also list the partitions in which only epochs or the order of ISR or ELR differ. Without it, `text` counts them in one line.",
+	  TO_FLAG(struct diff, verbose),
+	  .yields = true },
 	ACCEPT_UNKNOWN_OPTION,
 };
 
@@ -202,8 +211,15 @@ static const char *shared_pipe(const struct common *c)
 static void diff_check(struct common *c)
 {
 	struct diff *d = (struct diff *)c;
-	const char *shared = shared_pipe(c);
+	const char *shared;
 
+	filters_prepare(c, c->operands_count, NULL);
+	if (d->log && (c->since || c->terms.count))
+		common_usage(c, "--log compares whole batches, so it takes no filter but --until");
+	if (d->by_name && c->filter->brokers.count)
+		common_usage(c, "--by-name compares no brokers, so it takes no --broker");
+	diff_choose_sides(d);
+	shared = shared_pipe(c);
 	if (shared)
 		common_usage(c, "%s can be read only once: one of the two has to be a file",
 		             shared);
@@ -215,7 +231,7 @@ static void diff_check(struct common *c)
 	    ((d->excluded.count && d->format != DIFF_SH) || d->prefix || d->defaults.count))
 		common_usage(
 			c,
-			"--exclude, --prefix and --default work only with --by-name; --exclude also with -o sh");
+			"--exclude, --prefix and --default work only with --by-name; --exclude also with -o sh; --not-topic leaves out topics");
 	for (size_t i = 0; i < d->excluded.count; i++)
 		absent_check_word(c, d->excluded.at[i].text);
 	for (size_t i = 0; i < d->defaults.count; i++)
@@ -252,11 +268,11 @@ static struct host_needs diff_needs(const struct common *c)
 
 static const struct command diff_command = {
 	.name = "kmeta-diff",
-	.synopsis = "[options] INPUT[@POINT] INPUT[@POINT]",
+	.synopsis = "[options] INPUT[@POINT] [INPUT[@POINT]]",
 	.about =
 		"Says what was added, removed and changed between two states: of checkpoints, "
 		"directories at any offset or time, or different nodes. With --log: where two logs "
-		"diverge. 'kmeta-diff DIR@snapshot-1 DIR@snapshot' compares the last two snapshots. 'kmeta-diff -o sh DIR DIR@14:05' prints a script that undoes the changes since then on the running cluster.",
+		"diverge. 'kmeta-diff DIR@snapshot-1 DIR@snapshot' compares the last two snapshots, and 'kmeta-diff --since=-1h DIR' shows the last hour. 'kmeta-diff -o sh DIR DIR@14:05' prints a script that undoes the changes since then on the running cluster.",
 	.notes = "Exit status: 0 the same; 1 different; 2 something could not be read, or is "
 		 "unknown.",
 	.own_group = "Which changes",
@@ -265,13 +281,16 @@ static const struct command diff_command = {
 	.texts = diff_texts,
 	.operands = diff_operands,
 	.takes = TAKES_ONE_LOG,
-	.least = 2,
+	.filters = FILTERS_OF_CHANGES,
+	.least = 1,
 	.most = 2,
 	.missing =
-		"name two states, such as DIR@snapshot-1 DIR@snapshot, DIR@1500 DIR, or two checkpoints",
+		"name two states, such as DIR@snapshot-1 DIR@snapshot, DIR@1500 DIR, or two checkpoints, or one input with --since",
 	.check = diff_check,
 	.is_about_state = true,
 	.needs = diff_needs,
+	.shows_state = true,
+	.compares_states = true,
 	.run = diff_run,
 };
 
@@ -281,6 +300,8 @@ int main(int argc, char **argv)
 	const int status = common_main(&d.common, argc, argv);
 
 	kmeta_printer_free(d.printer);
+	free(d.sides[0]);
+	free(d.sides[1]);
 	release_words(&d.excluded);
 	release_words(&d.defaults);
 	kmeta_image_free(d.images[0]);

@@ -4,7 +4,6 @@
 #include <string.h>
 #include <strings.h>
 
-#include "base/typed.h"
 #include "dump/dump.h"
 #include "print/dumplog.h"
 
@@ -28,7 +27,7 @@ static const struct command_option dump_options[] = {
 	          "Control records have no numbers here: use their names. See [RECORD TYPES].\n\n"
 	          "`--type=list` prints all types with their numbers and what Kafka writes them for, "
 	          "and needs no input.",
-	  TO_LIST(struct dump, terms),
+	  TO_LIST(struct common, terms),
 	  .vocabulary = words_types,
 	  .value = "record type",
 	  .is_list = true,
@@ -37,65 +36,25 @@ static const struct command_option dump_options[] = {
 	  .argument = "TYPE,...",
 	  .help = "all but these record types",
 	  .manual = "All but records of these types.",
-	  TO_LIST(struct dump, terms),
+	  TO_LIST(struct common, terms),
 	  .vocabulary = words_types,
 	  .value = "record type",
 	  .is_list = true,
 	  .any_case = true },
-	{ .name = "offset",
-	  .argument = "RANGE,...",
-	  .help = "only these offsets: A, A..B, A.. or ..B, both ends included",
-	  .manual = "Only records with these offsets.",
-	  TO_LIST(struct dump, terms),
-	  .value = "offsets (A..B)" },
-	{ .name = "time",
-	  .argument = "RANGE,...",
-	  .help = "only these times: 2026-11-24T14:05[Z], 14:05, -10m, now",
-	  .manual = "Only records with these times, by the controller's clock. See [Times].",
-	  TO_LIST(struct dump, terms),
-	  .value = "times (A..B, as in 2026-11-24T14:05Z, 14:05, -10m, now)" },
 	{ .name = "epoch",
 	  .argument = "RANGE,...",
 	  .help = "only records of these leader epochs",
 	  .manual = "Only records that the active controllers of these epochs wrote.",
-	  TO_LIST(struct dump, terms),
+	  TO_LIST(struct common, terms),
 	  .value = "epochs (A..B)" },
-	{ .name = "topic",
-	  .argument = "TOPIC,...",
-	  .help = "only records that name these topics: names, globs, ids",
-	  .manual =
-	          "Only records that name one of these topics. "
-	          "*TOPIC* is a name, a pattern (`'bulk-*'`), or an id of 22 characters.\n\n"
-	          "Records of partitions hold a topic's id and not its name. "
-	          "They match by the name that the id had at that point of the log. "
-	          "So a name finds the partitions of every topic that ever had it, "
-	          "even if one was deleted and another created; an id finds those of one topic. "
-	          "Names come from earlier records of the log and from the newest checkpoint beside it; "
-	          "see [LIMITS].\n\n"
-	          "Configurations and ACLs hold a topic's name and no id. "
-	          "They match by exactly that name: an ACL on the prefix `pay` does not match "
-	          "`--topic=payments`. A record about all topics matches every name.",
-	  TO_LIST(struct dump, terms),
-	  .value = "topic (name, glob or id)" },
 	{ .name = "partition",
 	  .argument = "RANGE,...",
 	  .help = "only records that name these partitions: numbers, ranges",
 	  .manual =
 	          "Only PARTITION and PARTITION_CHANGE records of partitions with these numbers, of "
 	          "all topics unless `--topic` is given too.",
-	  TO_LIST(struct dump, terms),
+	  TO_LIST(struct common, terms),
 	  .value = "partitions (number or range)" },
-	{ .name = "broker",
-	  .argument = "RANGE,...",
-	  .help = "only records that name these brokers: numbers, ranges",
-	  .manual =
-	          "Only records that name one of these brokers: its registration and changes to that, "
-	          "fencing and unfencing, its producer ids, its configuration, and partitions that have "
-	          "it as leader, replica, in-sync replica, replica being added or removed, or current or "
-	          "last known eligible leader replica. A PARTITION_CHANGE record has only the changed "
-	          "fields, so it matches only if one of them names the broker.",
-	  TO_LIST(struct dump, terms),
-	  .value = "brokers (number or range)" },
 	{ .name = "grep",
 	  .argument = "TEXT",
 	  .help = "only records whose line contains this text",
@@ -103,13 +62,13 @@ static const struct command_option dump_options[] = {
 	          "Only records whose line contains this text. It is no pattern, and case matters. "
 	          "The line is the printed one: `text` has the names of topics, `json` their ids, and "
 	          "neither has hidden secrets. The line of a batch is not searched.",
-	  TO_LIST(struct dump, terms),
+	  TO_LIST(struct common, terms),
 	  .value = "text" },
 	{ .name = "control",
 	  .help = "only control records",
 	  .manual = "Only control records: leader changes, voters, headers and footers of "
 	            "checkpoints.",
-	  TO_LIST(struct dump, terms) },
+	  TO_LIST(struct common, terms) },
 	{ .letter = 'n',
 	  .name = "limit",
 	  .argument = "N",
@@ -125,6 +84,14 @@ static const struct command_option dump_options[] = {
 	  TO_NUMBER(struct dump, tail, 0, 0),
 	  .value = "number of records",
 	  .excludes = "reverse" },
+	{ .name = "checkpoint",
+	  .group = GROUP_READING,
+	  .help = "print the snapshot of a directory, not its log",
+	  .manual =
+	          "Print the records of the newest snapshot in a directory, or of the one that `@snapshot-1` names.",
+	  TO_FLAG(struct dump, checkpoint),
+	  .excludes = "follow since",
+	  .yields = true },
 	{ .name = "reverse",
 	  .group = GROUP_READING,
 	  .help = "the newest record first",
@@ -223,6 +190,24 @@ static const struct command_option dump_options[] = {
 };
 
 static const struct option_text dump_texts[] = {
+	{ "topic", "only records that name these topics: names, globs, ids",
+	  "Only records that name one of these topics. "
+	  "*TOPIC* is a name, a pattern (`'bulk-*'`), or an id of 22 characters.\n\n"
+	  "Records of partitions hold a topic's id and not its name. "
+	  "They match by the name that the id had at that point of the log. "
+	  "So a name finds the partitions of every topic that ever had it, "
+	  "even if one was deleted and another created; an id finds those of one topic. "
+	  "Names come from earlier records of the log and from the newest checkpoint beside it; "
+	  "see [LIMITS].\n\n"
+	  "Configurations and ACLs hold a topic's name and no id. "
+	  "They match by exactly that name: an ACL on the prefix `pay` does not match "
+	  "`--topic=payments`. A record about all topics matches every name." },
+	{ "broker", "only records that name these brokers: numbers, ranges",
+	  "Only records that name one of these brokers: its registration and changes to that, "
+	  "fencing and unfencing, its producer ids, its configuration, and partitions that have "
+	  "it as leader, replica, in-sync replica, replica being added or removed, or current or "
+	  "last known eligible leader replica. A PARTITION_CHANGE record has only the changed "
+	  "fields, so it matches only if one of them names the broker." },
 	{ "dialect", NULL, "Use the record layouts of this Kafka release; see [DIALECTS]." },
 	{ "show-secrets", NULL,
 	  "Print credentials and the values of sensitive configurations; see [SECRETS]." },
@@ -233,46 +218,6 @@ static const struct option_text dump_texts[] = {
 static const struct command_operand dump_operands[] = {
 	{ .title = "segment, checkpoint or directory", .many = true }, { .title = NULL }
 };
-
-/* Reads the ends of the logs only if a filter has a time, which may refer to them. */
-static struct kmeta_clock dump_clock(const struct dump *d)
-{
-	for (size_t i = 0; i < d->terms.count; i++)
-		if (!strcmp(d->terms.at[i].option->name, "time"))
-			return common_clock(d->common.operands, d->common.operands_count);
-	return (struct kmeta_clock){ 0 };
-}
-
-/* True for 1,150, which may be one number or two. */
-static bool may_have_thousands(const char *value)
-{
-	const char *number = value + strspn(value, ". "), *dots = strstr(number, "..");
-	const struct kmeta_bytes first = { (const uint8_t *)number,
-		                           dots ? (size_t)(dots - number) : strlen(number) };
-	int64_t ignored;
-
-	return memchr(number, ',', first.size) && typed_number(first, &ignored);
-}
-
-static void add_term(struct dump *d, const struct option_value *term, struct kmeta_clock clock)
-{
-	/* Options have the same names as the filter's terms. */
-	const char *name = term->option->name;
-	struct kmeta_finding why;
-
-	if (!strcmp(name, "time"))
-		common_check_range(&d->common, term->value);
-	if (kmeta_filter_add(d->filter, name, term->value, clock, &why) == KMETA_OK) {
-		if (!strcmp(name, "offset") && may_have_thousands(term->value))
-			common_note(&d->common,
-			            "--offset=%s is read as a list: write a number without commas",
-			            term->value);
-		return;
-	}
-	if (!strcmp(name, "type") || !strcmp(name, "not-type"))
-		dump_refuse_type(d, term);
-	common_usage(&d->common, "%s%s", why.code == KMETA_BAD_ARGUMENT ? "--" : "", why.message);
-}
 
 static void choose_format(struct dump *d)
 {
@@ -307,12 +252,11 @@ static void choose_format(struct dump *d)
 static void dump_check(struct common *c)
 {
 	struct dump *d = (struct dump *)c;
-	struct kmeta_clock clock;
 
 	choose_format(d);
-	for (size_t i = 0; i < d->terms.count; i++)
-		d->lists_types |= !strcmp(d->terms.at[i].option->name, "type") &&
-		                  !strcasecmp(d->terms.at[i].value, "list");
+	for (size_t i = 0; i < c->terms.count; i++)
+		d->lists_types |= !strcmp(c->terms.at[i].option->name, "type") &&
+		                  !strcasecmp(c->terms.at[i].value, "list");
 	if (d->lists_types)
 		return;
 	if (!c->operands_count)
@@ -322,17 +266,17 @@ static void dump_check(struct common *c)
 	if (c->flags & KMETA_SHOW_NAMES && d->format != DUMP_JSON)
 		common_usage(c, "--names works only with -o json");
 	c->prints_harmless = !(c->flags & KMETA_SHOW_BATCH);
-	d->filter = kmeta_filter_new();
 	d->text = kmeta_text_new();
 	d->jobs = common_jobs(d->jobs);
 	d->printer = kmeta_printer_new(d->format == DUMP_ARROW ? KMETA_LINE_JSON
 	                                                       : (enum kmeta_line_format)d->format,
 	                               c->flags);
-	if (!d->filter || !d->text || !d->printer)
+	if (!d->text || !d->printer)
 		common_usage(c, "out of memory");
-	clock = dump_clock(d);
-	for (size_t i = 0; i < d->terms.count; i++)
-		add_term(d, &d->terms.at[i], clock);
+	for (size_t i = 0; i < c->terms.count; i++)
+		if (c->terms.at[i].option->vocabulary == words_types)
+			dump_refuse_type(d, &c->terms.at[i]);
+	filters_prepare(c, c->operands_count, NULL);
 	if (!dump_find_matcher(d))
 		common_usage(c, "out of memory");
 	if (d->format == DUMP_ARROW)
@@ -368,7 +312,7 @@ static struct host_needs dump_needs(const struct common *c)
 	const struct dump *d = (const struct dump *)c;
 
 	return (struct host_needs){ .is_about_end =
-		                            d->tail >= 0 && !d->terms.count && !d->fold_noops,
+		                            d->tail >= 0 && !c->terms.count && !d->fold_noops,
 		                    .last_records = d->tail,
 		                    .follows = d->follow };
 }
@@ -388,6 +332,7 @@ static const struct command dump_command = {
 	.options_count = sizeof(dump_options) / sizeof(dump_options[0]),
 	.texts = dump_texts,
 	.operands = dump_operands,
+	.filters = FILTERS_OF_RECORDS,
 	.takes = TAKES_ONE_LOG,
 	.missing = "name a segment, a checkpoint, a directory, or - for standard input",
 	.check = dump_check,
@@ -407,13 +352,11 @@ int main(int argc, char **argv)
 	const int status = common_main(&d.common, argc, argv);
 
 	kmeta_matcher_free(d.matcher);
-	kmeta_filter_free(d.filter);
 	kmeta_text_free(d.text);
 	kmeta_printer_free(d.printer);
 	kmeta_arrow_free(d.arrow);
 	kmeta_buffer_release(&d.search);
 	kmeta_fields_release(&d.fields);
 	free(d.cursors);
-	free(d.terms.at);
 	return status;
 }

@@ -1,11 +1,13 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* history.c: kmeta-history prints every change of the named entities. */
+#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 
 #include "base/path.h"
 #include "common/absent.h"
 #include "history/history.h"
+#include "print/filter.h"
 
 static const struct option_word history_formats[] = {
 	[HISTORY_TEXT] = { "text", "for people, the default" },
@@ -15,14 +17,6 @@ static const struct option_word history_formats[] = {
 };
 
 static const struct command_option history_options[] = {
-	{ .name = "since",
-	  .argument = "POINT",
-	  .help = "only changes from this offset or time on",
-	  .manual =
-	          "Only changes from this offset or time on: 1500, 2026-11-24T14:05Z, 14:05, -10m. "
-	          "A day, minute or second means its beginning.",
-	  TO_TEXT(struct history, since_text),
-	  .value = "offset or time (1500, 2026-11-24T14:05Z, 14:05, -10m)" },
 	{ .name = "ignore",
 	  .argument = "FIELD,...",
 	  .help = "ignore these fields, such as partitionEpoch",
@@ -129,16 +123,35 @@ static size_t count_addresses(const struct common *c)
 	return count;
 }
 
+/* As targets, topics spare the replay of all other partitions. */
+static void take_topics_as_targets(struct history *h)
+{
+	const struct words *topics = &h->common.filter->topics;
+
+	h->topics = calloc(topics->count + 1, sizeof(*h->topics));
+	for (size_t i = 0; i < topics->count; i++)
+		if (!h->topics || asprintf(&h->topics[i], "topics/%s", topics->at[i]) < 0)
+			common_usage(&h->common, "out of memory");
+	h->targets = (const char *const *)h->topics;
+	h->targets_count = topics->count;
+}
+
 /* Sets the targets: the named ones, or all of the kind that an option chooses. */
 static void take_targets(struct history *h)
 {
 	static const char *const all_brokers[] = { "brokers" }, *const all_topics[] = { "topics" };
+	static const char *const everything[] = { "*" };
 	const struct common *c = &h->common;
 
 	h->targets = c->operands + h->addresses_count;
 	h->targets_count = c->operands_count - h->addresses_count;
+	if (!h->brokers && !h->targets_count && c->filter->topics.count)
+		take_topics_as_targets(h);
 	if (h->brokers || (h->elections && !h->targets_count)) {
 		h->targets = h->brokers ? all_brokers : all_topics;
+		h->targets_count = 1;
+	} else if (!h->targets_count) {
+		h->targets = everything;
 		h->targets_count = 1;
 	}
 }
@@ -160,7 +173,6 @@ static void history_check(struct common *c)
 {
 	struct history *h = (struct history *)c;
 	const bool named = h->leaders || h->brokers;
-	struct kmeta_finding why;
 
 	c->out.records.may_drop_type = true;
 	h->elections |= h->unclean;
@@ -168,14 +180,11 @@ static void history_check(struct common *c)
 	h->reverse |= h->tail >= 0;
 	h->limit = h->tail >= 0 ? h->tail : h->limit;
 	h->addresses_count = count_addresses(c);
-	if (h->since_text &&
-	    kmeta_point_parse(h->since_text, common_clock(c->operands, h->addresses_count), false,
-	                      &h->since, &why) != KMETA_OK)
-		common_usage(c, "--since: %s", why.message);
-	if (h->since_text &&
-	    kmeta_point_check(c->operands[0], h->since, clock_now(), &why) != KMETA_OK)
-		common_usage(c, "--since: %s", why.message);
-	if (c->operands_count == h->addresses_count && !named && !h->elections)
+	filters_prepare(c, h->addresses_count, NULL);
+	if (h->leaders && kmeta_filter_needs_fields(c->filter))
+		common_usage(c, "--leaders lists controllers, so it takes no topics or brokers");
+	if (c->operands_count == h->addresses_count && !named && !h->elections && !c->terms.count &&
+	    !c->since && !c->until)
 		refuse_addresses_alone(c);
 	if (c->operands_count > h->addresses_count && named)
 		common_usage(c, "--%s takes no ENTITY, but '%s' is given",
@@ -202,6 +211,7 @@ static enum kmeta_status history_of(struct history *h, const char *path, struct 
 
 	h->common.address = path;
 	h->is_read_once = path_is_read_once(path);
+	filter_begin_at(h->common.filter, filters_since(&h->common, path));
 	h->leader = -1;
 	h->leader_offset = -1;
 	if (h->addresses_count > 1 && h->format == HISTORY_TEXT)
@@ -240,6 +250,7 @@ static enum kmeta_status history_run(struct common *c, struct kmeta_finding *why
 	}
 	for (size_t i = 0; i < h->addresses_count; i++)
 		history_of_address(h, c->operands[i], why);
+	absent_say_terms(c);
 	return KMETA_OK;
 }
 
@@ -258,6 +269,7 @@ static const struct command history_command = {
 	.options_count = sizeof(history_options) / sizeof(history_options[0]),
 	.texts = history_texts,
 	.operands = history_operands,
+	.filters = FILTERS_OF_RECORDS,
 	.takes = TAKES_ONE_LOG,
 	.takes_words = true,
 	.least = 1,
@@ -272,11 +284,9 @@ static const struct command history_command = {
 
 int main(int argc, char **argv)
 {
-	struct history h = { .common.command = &history_command,
-		             .since.kind = KMETA_POINT_START,
-		             .limit = -1,
-		             .tail = -1,
-		             .leader = -1 };
+	struct history h = {
+		.common.command = &history_command, .limit = -1, .tail = -1, .leader = -1
+	};
 	const int status = common_main(&h.common, argc, argv);
 
 	kmeta_buffer_release(&h.head.text);
@@ -284,5 +294,8 @@ int main(int argc, char **argv)
 	kmeta_text_free(h.text);
 	kmeta_printer_free(h.printer);
 	free(h.found);
+	for (char **topic = h.topics; topic && *topic; topic++)
+		free(*topic);
+	free(h.topics);
 	return status;
 }

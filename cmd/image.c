@@ -2,9 +2,12 @@
 /* image.c: kmeta-image prints the state of a cluster at any point of its log. */
 #include "image/image.h"
 
+#include <stdio.h>
 #include <string.h>
 #include <unistd.h>
 
+#include "common/tables.h"
+#include "print/filter.h"
 #include "print/shell_path.h"
 #include "problems/rule.h"
 
@@ -192,11 +195,36 @@ static const struct command_option image_options[] = {
 	  .argument = "N",
 	  .group = GROUP_OUTPUT,
 	  .help = "print at most N entities",
-	  .manual = "Except in `json` and `hash`: print at most *N* entities; standard error "
-	            "says how many were left out. With --problems: at most *N* of each kind, by "
-	            "default 20 in `text` and all in `json`.",
+	  .manual =
+	          "Except in `hash` and the `json` of a state: print at most *N* entities; standard error "
+	          "says how many were left out. With --problems: at most *N* of each kind, by "
+	          "default 20 in `text` and all in `json`.",
 	  TO_NUMBER(struct image, limit, 0, 0),
 	  .value = "number of entities" },
+	{ .name = "sort",
+	  .argument = "[-]COLUMN",
+	  .group = GROUP_OUTPUT,
+	  .help = "sort a table by this column; with - the largest first",
+	  .manual =
+	          "Sort the rows of a table by this column, and with `-` in descending order. `--limit` applies afterwards.",
+	  TO_TEXT(struct image, sort),
+	  .value = "column",
+	  .yields = true },
+	{ .name = "columns",
+	  .argument = "COLUMN,...",
+	  .group = GROUP_OUTPUT,
+	  .help = "print only these columns of a table",
+	  .manual =
+	          "Print only these columns of a table, in this order. With this or `--limit`, its JSON has only `rows`.",
+	  TO_TEXT(struct image, columns),
+	  .value = "columns",
+	  .yields = true },
+	{ .name = "no-headers",
+	  .group = GROUP_OUTPUT,
+	  .help = "print a table without the names of its columns",
+	  .manual = "Print a table or CSV without the names of its columns.",
+	  TO_FLAG(struct image, no_headers),
+	  .yields = true },
 	{ .name = "newest",
 	  .group = GROUP_OUTPUT,
 	  .help = "records in their newest versions, as for the hash",
@@ -204,14 +232,6 @@ static const struct command_option image_options[] = {
 	            "whatever the metadata.version is; see [WHERE KAFKA IS FOLLOWED].",
 	  TO_BITS(struct image, walk_flags, KMETA_WALK_NEWEST) },
 	ACCEPT_UNKNOWN_OPTION,
-	{ .name = "topic",
-	  .argument = "TOPIC",
-	  .group = GROUP_KAFKA,
-	  .help = "only this topic",
-	  .manual =
-	          "Only this topic: a name, an id, or a pattern of the shell. May be repeated. This and the next six options are those of `kafka-topics`.",
-	  TO_LIST(struct image, topics),
-	  .value = "topic" },
 	{ .name = "unavailable-partitions",
 	  .group = GROUP_KAFKA,
 	  .help = "the same as --leaderless",
@@ -274,16 +294,23 @@ static void prepare_names(struct image *i)
 	const bool is_table = i->format == IMAGE_TABLE || i->format == IMAGE_CSV;
 
 	i->takes_names |= is_table && i->kinds && !(i->kinds & (i->kinds - 1));
-	if (i->takes_names && i->kinds == 1u << KMETA_TOPIC && image_chooses_partitions(i))
+	if (i->takes_names && i->kinds == 1u << KMETA_TOPIC &&
+	    (image_chooses_partitions(i) || i->common.filter->brokers.count))
 		i->kinds = 1u << KMETA_PARTITION;
 	if (i->takes_names && i->kinds && i->kinds != 1u << KMETA_PARTITION &&
 	    image_chooses_partitions(i))
 		common_usage(&i->common, "this filter is for partitions: use kmeta partitions");
 }
 
+static bool prints_rows(const struct image *i)
+{
+	return i->format == IMAGE_TABLE || i->format == IMAGE_CSV ||
+	       (i->format == IMAGE_JSON && i->takes_names);
+}
+
 static void check_checkpoints(struct image *i)
 {
-	if (i->common.operands_count > 1 || i->topics.count || i->kinds || i->without ||
+	if (i->common.operands_count > 1 || i->common.terms.count || i->kinds || i->without ||
 	    image_chooses_partitions(i))
 		common_usage(&i->common,
 		             "the list of snapshots takes one directory, and no names or filters");
@@ -306,6 +333,7 @@ static void image_check(struct common *c)
 		common_usage(c, "out of memory");
 	i->addresses_count = 1;
 	if (i->checkpoints) {
+		filters_prepare(c, 1, NULL);
 		check_checkpoints(i);
 		return;
 	}
@@ -317,22 +345,20 @@ static void image_check(struct common *c)
 			c,
 			"'%s' is a second input, and only --output=hash takes several; kmeta diff compares two, and the directory of segments has their state",
 			c->operands[1]);
+	filters_prepare(c, i->addresses_count, "topic");
 	prepare_names(i);
 	first = i->addresses_count;
 	first += shell_path_follows_command(c->operands + first, c->operands_count - first);
 	image_take_words(i, c->operands + first, c->operands_count - first);
-	if (i->format == IMAGE_HASH && (image_chooses_partitions(i) || i->with_overrides ||
-	                                i->excludes_internal || i->words_count || i->kinds))
+	if (i->format == IMAGE_HASH && image_chooses_entities(i))
 		common_usage(c, "--output=hash covers the whole state: it cannot be combined with "
 		                "PATH-GLOBs or options that choose entities");
-	if (i->problems &&
-	    (image_chooses_partitions(i) || i->words_count || i->kinds || i->walk_flags))
+	if (i->problems && (image_chooses_entities(i) || i->walk_flags))
 		common_usage(c, "--problems covers the whole state: it cannot be combined with "
 		                "PATH-GLOBs or options that choose entities or versions");
 	if (i->problems && i->format != IMAGE_TEXT && i->format != IMAGE_JSON)
 		common_usage(c, "--problems works only with --output=text and --output=json");
-	if (i->restart &&
-	    (image_chooses_partitions(i) || i->words_count || i->kinds || i->format > IMAGE_JSON))
+	if (i->restart && (image_chooses_entities(i) || i->format > IMAGE_JSON))
 		common_usage(
 			c,
 			"--restart covers the whole state, in text or json; for one broker write --restart=3");
@@ -340,12 +366,17 @@ static void image_check(struct common *c)
 		common_usage(c, "--verbose works only with --problems");
 	if (!i->problems && i->severity != KMETA_NOTE)
 		common_usage(c, "--severity works only with --problems");
+	if (image_arranges_table(i) && !prints_rows(i))
+		common_usage(
+			c,
+			"--sort, --columns and --no-headers work only with a table, such as kmeta topics");
 	if (i->problems)
 		return;
 	if (i->format == IMAGE_JSON && i->walk_flags)
 		common_usage(c, "--newest works only with --output=text, --output=records and "
 		                "--output=arrow");
-	if ((i->format == IMAGE_JSON || i->format == IMAGE_HASH) && i->limit >= 0)
+	if ((i->format == IMAGE_JSON || i->format == IMAGE_HASH) && i->limit >= 0 &&
+	    !prints_rows(i))
 		common_usage(c, "--limit works only with --output=text, --output=records and "
 		                "--output=arrow");
 	if (i->format == IMAGE_ARROW)
@@ -398,6 +429,7 @@ static enum kmeta_status load_and_print(struct image *i, struct kmeta_finding *w
 	i->load.walk_flags = flags_of_walk(i);
 	if (i->checkpoints)
 		return image_print_checkpoints(i, why);
+	c->address = common_apply_until(c, c->address);
 	status = i->problems ? image_load_for_problems(i, why)
 	                     : common_load(c, &i->state, c->address, &i->load, why);
 	progress_hide(&c->progress);
@@ -451,6 +483,7 @@ static const struct command image_command = {
 	.options = image_options,
 	.options_count = sizeof(image_options) / sizeof(image_options[0]),
 	.operands = image_operands,
+	.filters = FILTERS_OF_STATE,
 	.takes = TAKES_ONE_LOG,
 	.takes_words = true,
 	.least = 1,
@@ -460,12 +493,29 @@ static const struct command image_command = {
 	.is_about_state = true,
 	.joins_segments = true,
 	.needs = image_needs,
+	.shows_state = true,
 	.run = image_run,
 };
 
+/* Messages have the name that was typed. NULL: kmeta has not started this for a table. */
+static const char *name_as_table(char *name, size_t size, int argc, char **argv)
+{
+	for (size_t n = 0; n < NAMED_TABLES && argc > 3; n++)
+		if (!strcmp(argv[2], "--names") && !strcmp(argv[1], "--output=table") &&
+		    !strcmp(argv[3], named_tables[n].option)) {
+			snprintf(name, size, "kmeta %s", named_tables[n].name);
+			return name;
+		}
+	return NULL;
+}
+
 int main(int argc, char **argv)
 {
-	struct image i = { .common.command = &image_command, .limit = -1 };
+	char name[40];
+	struct image i = { .common = { .command = &image_command,
+		                       .out.command =
+		                               name_as_table(name, sizeof(name), argc, argv) },
+		           .limit = -1 };
 	const int status = common_main(&i.common, argc, argv);
 
 	kmeta_image_free(i.state);

@@ -6,6 +6,8 @@
 #include <strings.h>
 
 #include "common/absent.h"
+#include "events/events.h"
+#include "print/filter.h"
 #include "report/report.h"
 
 enum { FILE_MODE = 0600, DEFAULT_GAP = 5 };
@@ -60,22 +62,6 @@ static const struct command_option report_options[] = {
 	  .vocabulary = words_causes,
 	  .is_list = true,
 	  .value = "event" },
-	{ .name = "topic",
-	  .argument = "TOPIC,...",
-	  .help = "only events that touch these topics: names, globs, ids",
-	  .manual =
-	          "Only events with a record of these topics: names, ids, or patterns (`'bulk-*'`). The "
-	          "numbers of such an event still cover all its records.",
-	  TO_TEXT(struct report, topic),
-	  .value = "topic" },
-	{ .name = "broker",
-	  .argument = "ID",
-	  .help = "only events of this node",
-	  .manual =
-	          "Only events that are about this broker or controller, or in which leaders moved "
-	          "to it.",
-	  TO_NUMBER(struct report, broker, 0, INT32_MAX),
-	  .value = "node id" },
 	{ .name = "gap",
 	  .argument = "SECONDS",
 	  .group = GROUP_OUTPUT,
@@ -84,7 +70,8 @@ static const struct command_option report_options[] = {
 	            "them; by default 5. In JSON each event is an object of its own.",
 	  TO_NUMBER(struct report, gap_seconds, 0, 86400000),
 	  .value = "seconds" },
-	{ .name = "verbose",
+	{ .letter = 'v',
+	  .name = "verbose",
 	  .group = GROUP_OUTPUT,
 	  .help = "one line for every event, including no-ops",
 	  .manual = "Print every event on its own line, and runs of no-ops too.",
@@ -100,6 +87,16 @@ static const struct command_option report_options[] = {
 	  .value = "file" },
 	OUTPUT_OPTION(struct report, format, report_formats, "OUTPUT"),
 	ACCEPT_UNKNOWN_OPTION,
+};
+
+static const struct option_text report_texts[] = {
+	{ "topic", "only events that touch these topics: names, globs, ids",
+	  "Only events with a record of these topics: names, ids, or patterns (`'bulk-*'`). The "
+	  "numbers of such an event still cover all its records." },
+	{ "broker", "only events of these nodes",
+	  "Only events that are about these brokers or controllers, or in which leaders moved "
+	  "to them." },
+	{ NULL, NULL, NULL }
 };
 
 static const struct command_operand report_operands[] = {
@@ -126,6 +123,25 @@ static enum report_format format_of_name(const char *name)
 	return REPORT_TEXT;
 }
 
+/* Lists add up in the other commands, but this one was released with the last one counting. */
+static void keep_last_term(struct common *c, const char *name)
+{
+	struct option_value *at = c->terms.at, *first = NULL;
+	size_t kept = 0;
+
+	for (size_t i = 0; i < c->terms.count; i++) {
+		if (strcmp(at[i].option->name, name) != 0) {
+			at[kept++] = at[i];
+			continue;
+		}
+		first = first ? first : &at[kept++];
+		*first = at[i];
+	}
+	if (kept < c->terms.count)
+		common_note(c, "only the last --%s counts: write --%s=A,B for several", name, name);
+	c->terms.count = kept;
+}
+
 static void report_check(struct common *c)
 {
 	struct report *r = (struct report *)c;
@@ -137,6 +153,14 @@ static void report_check(struct common *c)
 	/* "-" means standard output, as in other commands. */
 	if (r->out && !strcmp(r->out, "-"))
 		r->out = NULL;
+	keep_last_term(c, "topic");
+	keep_last_term(c, "broker");
+	filters_prepare(c, c->operands_count, NULL);
+	if (c->filter->brokers.hull.last < 0)
+		common_usage(c, "--broker takes ids from 0 on");
+	r->topic = filters_values(c, "topic");
+	if ((c->since || c->until) && (r->time_text || r->offset_text))
+		common_usage(c, "--since and --until cannot be combined with --time or --offset");
 	report_take_range(r);
 	r->lines.gap = 1000 * r->gap_seconds;
 	r->lines.unfolded = r->verbose;
@@ -183,8 +207,9 @@ static enum kmeta_status open_story(struct report *r, struct kmeta_finding *why)
 	struct common *c = &r->common;
 	struct kmeta_story_options options = r->story_options;
 	struct kmeta_point until;
+	const bool is_merged = r->log.nodes_count > 1;
 	char *path = NULL;
-	enum kmeta_status status;
+	enum kmeta_status status = KMETA_OK;
 
 	options.size = sizeof(options);
 	options.dialect = c->dialect;
@@ -193,21 +218,28 @@ static enum kmeta_status open_story(struct report *r, struct kmeta_finding *why)
 	options.report = report_finding;
 	options.progress = common_progress;
 	options.context = r;
-	if (r->log.nodes_count > 1) {
-		status = nodes_join(r, &r->log, why);
-		if (status == KMETA_OK)
-			status = kmeta_merge_story(&r->story, r->log.merge, &options, why);
-		if (status == KMETA_OK)
-			nodes_say_losses(r);
-		return status;
-	}
 	r->log.best = r->log.nodes[0].path;
-	status = common_address(c, r->log.nodes[0].address, &path, &until, why);
+	if (is_merged)
+		status = nodes_join(r, &r->log, why);
+	if (status == KMETA_OK)
+		status = common_address(c, is_merged ? r->log.best : r->log.nodes[0].address, &path,
+		                        &until, why);
 	free(path);
+	if (status != KMETA_OK)
+		return status;
 	if (options.until.kind == KMETA_POINT_END)
 		options.until = until;
-	return status == KMETA_OK ? kmeta_story_open(&r->story, r->log.best, &options, why)
-	                          : status;
+	if (c->since) {
+		options.has_from = true;
+		options.from = filters_state_before(c, r->log.best);
+	}
+	status = is_merged ? kmeta_merge_story(&r->story, r->log.merge, &options, why)
+	                   : kmeta_story_open(&r->story, r->log.best, &options, why);
+	if (status == KMETA_OK && c->filter->left_out)
+		story_leave_out(r->story, c->filter);
+	if (status == KMETA_OK && is_merged)
+		nodes_say_losses(r);
+	return status;
 }
 
 static void say_no_event(struct report *r)
@@ -217,7 +249,8 @@ static void say_no_event(struct report *r)
 
 	absent_put_span(&text, c, c->address);
 	absent_nothing(c, "%s: no event %s%.*s", c->address,
-	               r->events || r->story_options.has_from ? "matches" : "is in the log",
+	               r->events || r->story_options.has_from || c->since ? "matches"
+	                                                                  : "is in the log",
 	               (int)text.size, text.at ? text.at : "");
 	kmeta_buffer_release(&text);
 }
@@ -358,6 +391,8 @@ static const struct command report_command = {
 	.own_group = "Which events",
 	.options = report_options,
 	.options_count = sizeof(report_options) / sizeof(report_options[0]),
+	.texts = report_texts,
+	.filters = FILTERS_OF_CHANGES,
 	.operands = report_operands,
 	.least = 1,
 	.missing = "name a directory or segment",
@@ -373,11 +408,11 @@ int main(int argc, char **argv)
 	struct report r = { .common.command = &report_command,
 		            .format = REPORT_BY_NAME,
 		            .gap_seconds = DEFAULT_GAP,
-		            .broker = -1,
 		            .last_time = -1 };
 
 	const int status = common_main(&r.common, argc, argv);
 
 	nodes_release(&r);
+	free(r.topic);
 	return status;
 }

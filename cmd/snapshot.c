@@ -348,6 +348,7 @@ static const struct command snapshot_command = {
 	.missing = "name one directory, checkpoint or segment, or several",
 	.check = snapshot_check,
 	.joins_segments = true,
+	.shows_state = true,
 	.run = snapshot_run,
 };
 

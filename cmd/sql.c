@@ -235,6 +235,7 @@ static const struct command sql_command = {
 	.takes_schemas = true,
 	.joins_segments = true,
 	.needs = sql_needs,
+	.shows_state = true,
 	.run = sql_run,
 };
 

@@ -4,6 +4,10 @@
 #include <stdlib.h>
 
 #include "common.h"
+#include "common/absent.h"
+#include "dump/names.h"
+#include "print/filter.h"
+#include "stat/stat.h"
 #include "stats.h"
 
 enum stat_format { STAT_TEXT, STAT_JSON };
@@ -199,6 +203,32 @@ static void print_statistics(struct stat_command *c)
 	print_stats(c);
 }
 
+static enum kmeta_status count_chosen(struct common *c, struct kmeta_stats **stats,
+                                      const char *path, const struct kmeta_stat_options *options,
+                                      struct kmeta_finding *why)
+{
+	struct kmeta_dialect dialect;
+	const struct names names = { .topics = kmeta_topics_new(),
+		                     .dialect = &dialect,
+		                     .limit = INT64_MAX,
+		                     .progress = &c->progress };
+	enum kmeta_status status;
+	int64_t start, time;
+
+	if (!names.topics)
+		return finding_memory(why);
+	if (kmeta_dialect_init(&dialect, c->dialect) && common_log_start(path, &start, &time) &&
+	    start > 0)
+		names_learn(&names, path, start);
+	filter_begin_at(c->filter, filters_since(c, path));
+	status = stat_chosen(stats, path, options, (struct stat_choice){ c->filter, names.topics },
+	                     why);
+	if (status == KMETA_OK && !(*stats)->records)
+		absent_nothing(c, "no record matches");
+	kmeta_topics_free(names.topics);
+	return status;
+}
+
 /* Counts one address. A failure is reported, and the other addresses are counted. */
 static void count_address(struct stat_command *c, const char *address, struct kmeta_finding *why)
 {
@@ -214,7 +244,9 @@ static void count_address(struct stat_command *c, const char *address, struct km
 
 	common->address = address;
 	if (status == KMETA_OK)
-		status = kmeta_stat(&stats, path, &library, why);
+		status = common->since || common->terms.count
+		                 ? count_chosen(common, &stats, path, &library, why)
+		                 : kmeta_stat(&stats, path, &library, why);
 	progress_hide(&common->progress);
 	if (status == KMETA_OK) {
 		c->stats = stats;
@@ -231,8 +263,10 @@ static enum kmeta_status stat_run(struct common *common, struct kmeta_finding *w
 {
 	struct stat_command *c = (struct stat_command *)common;
 
+	filters_prepare(common, common->operands_count, NULL);
 	for (size_t i = 0; i < common->operands_count; i++)
 		count_address(c, common->operands[i], why);
+	absent_say_terms(common);
 	return KMETA_OK;
 }
 
@@ -242,7 +276,9 @@ static const struct command stat_command = {
 	.about = "Says what fills a log: records and bytes by type, topic and broker, and over "
 		 "time; batch sizes; leader changes; checkpoints; which releases can read it; the "
 		 "migration from ZooKeeper.",
-	.notes = "Exit status: 0 done; 2 something could not be read.",
+	.notes = "Exit status: 0 done; 1 no record matches; 2 something could not be read.",
+	.own_group = "Which records",
+	.filters = FILTERS_OF_RECORDS,
 	.options = stat_options,
 	.options_count = sizeof(stat_options) / sizeof(stat_options[0]),
 	.operands = stat_operands,

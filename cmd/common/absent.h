@@ -35,6 +35,9 @@ bool absent_is_in_state(const struct kmeta_image *state, const char *word);
 void absent_say_values(struct common *c, const char *term, const char *list,
                        const struct kmeta_filter *used);
 
+/* Does so for --topic and --broker. */
+void absent_say_terms(struct common *c);
+
 /* Appends the extent of a log, or nothing if it is unknown. */
 void absent_put_span(struct kmeta_buffer *out, const struct common *c, const char *address);
 

@@ -166,3 +166,16 @@ void absent_say_values(struct common *c, const char *term, const char *list,
 	kmeta_fields_release(&s.fields);
 	kmeta_buffer_release(&s.name);
 }
+
+void absent_say_terms(struct common *c)
+{
+	static const char *const terms[] = { "topic", "broker" };
+
+	for (size_t i = 0; i < sizeof(terms) / sizeof(terms[0]); i++) {
+		char *list = filters_values(c, terms[i]);
+
+		if (list)
+			absent_say_values(c, terms[i], list, c->filter);
+		free(list);
+	}
+}

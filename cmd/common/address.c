@@ -3,6 +3,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "base/buffer.h"
 #include "base/path.h"
 #include "command.h"
 #include "print/address.h"
@@ -126,9 +127,22 @@ static void say_before_start(struct common *c, const char *address, int64_t star
 	kmeta_buffer_release(&text);
 }
 
-enum kmeta_status common_address(struct common *c, const char *address, char **path,
+const char *common_apply_until(struct common *c, const char *address)
+{
+	if (!c->until || address[address_path_size(address, clock_now())])
+		return address;
+	c->with_until.size = 0;
+	buffer_format(&c->with_until, "%s@%s", address, c->until);
+	buffer_char(&c->with_until, '\0');
+	if (c->with_until.failed)
+		common_usage(c, "out of memory");
+	return c->with_until.at;
+}
+
+enum kmeta_status common_address(struct common *c, const char *input, char **path,
                                  struct kmeta_point *point, struct kmeta_finding *why)
 {
+	const char *address = common_apply_until(c, input);
 	const enum kmeta_status status =
 		kmeta_address_parse(address, clock_now(), path, point, why);
 	int64_t offset, start;

@@ -7,6 +7,7 @@
 
 #include "base/finding.h"
 #include "base/unknown.h"
+#include "filters.h"
 #include "node/config.h"
 #include "option.h"
 #include "output.h"
@@ -57,6 +58,7 @@ struct command {
 	const struct command_operand *operands;
 	size_t least, most;  /* number of operands; most 0: no limit */
 	const char *missing; /* the message for a wrong number of operands */
+	unsigned filters;    /* FILTER_ bits */
 	enum command_takes takes;
 	enum command_text text;
 	bool takes_words;     /* operands after the first may be no addresses */
@@ -64,7 +66,9 @@ struct command {
 	bool judges_settings; /* also without their disk */
 	bool is_about_state;  /* it counts unknown records in one line */
 	bool joins_segments;  /* all segments of a directory, as *.log names them, are one log */
-	bool asks_hosts;      /* it gets HOST:PORT itself, and no copy */
+	bool shows_state;     /* one file of a longer log gives it an old state */
+	bool compares_states;
+	bool asks_hosts; /* it gets HOST:PORT itself, and no copy */
 	/* Called before "check". NULL: it takes no copy of HOST:PORT. */
 	struct host_needs (*needs)(const struct common *c);
 	/* Called after parsing, for options that depend on others. May be NULL. */
@@ -89,6 +93,10 @@ struct common {
 	enum when color, show_progress;
 	const char *dialect;                   /* NULL: auto */
 	const char *client_settings, *timeout; /* for kmeta-fetch; may be NULL */
+	const char *since, *until;             /* may be NULL */
+	struct option_list terms;       /* the conditions of the filter, as they were given */
+	struct kmeta_filter *filter;    /* NULL before filters_prepare() */
+	struct kmeta_buffer with_until; /* the last address to which --until gave its point */
 	const char *const *operands;
 	size_t operands_count;
 	size_t named_addresses; /* how many of them options have named */
@@ -140,6 +148,10 @@ bool common_report(void *context, const struct kmeta_finding *finding);
 /* Prints a note, unless --quiet is given. */
 __attribute__((format(printf, 2, 3))) void common_note(struct common *c, const char *format, ...);
 
+/* Notes that records of a state had tagged fields that kmeta does not know, and what follows. */
+void common_note_unknown_tags(struct common *c, const struct kmeta_image *state,
+                              const char *consequence);
+
 /* Notes how many more entries there were than --limit allows, if any. */
 void common_note_more(struct common *c, int64_t more);
 
@@ -189,6 +201,9 @@ void common_fold_directories(struct common *c);
 void common_open_operands(struct common *c);
 void common_release_operands(struct common *c);
 
+/* Notes if a path is one segment or checkpoint of a log that goes on. */
+void common_note_part_of_log(struct common *c, const char *path);
+
 /* "needs" of a command that reads the whole log. */
 struct host_needs common_needs_all(const struct common *c);
 
@@ -216,11 +231,15 @@ enum { JOBS_LIMIT = 64 };
 unsigned common_jobs(unsigned asked);
 
 /*
- * Splits an address PATH[@POINT]. The caller frees the path. Notes which day a time of day means,
+ * Splits an address PATH[@POINT], where --until is the default. The caller frees the path.
+ * Notes which day a time of day means,
  * and if the point is outside of the log. A point after the end becomes the end.
  */
-enum kmeta_status common_address(struct common *c, const char *address, char **path,
+enum kmeta_status common_address(struct common *c, const char *input, char **path,
                                  struct kmeta_point *point, struct kmeta_finding *why);
+
+/* Gives an address without a point that of --until. The result is valid until the next such call. */
+const char *common_apply_until(struct common *c, const char *address);
 
 /* Ends the process if the user wants to follow an address with a point. */
 void common_check_follow(const struct common *c, const char *address,

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* fold.c: puts a directory in the place of all its files, as a shell names them for a wildcard. */
+/* fold.c: recognizes operands that are all files of a directory, or only a part of its log. */
 #include <dirent.h>
 #include <limits.h>
 #include <stdio.h>
@@ -9,6 +9,7 @@
 #include "base/quote.h"
 #include "command.h"
 #include "log/foreign.h"
+#include "log/logdir.h"
 
 /* The size of a path up to its last slash, with it. */
 static size_t folder_size(const char *path)
@@ -97,10 +98,50 @@ static bool stands_for_directory(struct common *c, const char *path, char *const
 		            path);
 	else if (are_all_segments(c, path, files, count))
 		common_note(c, "these are all %zu segments of one log, so it is read as by %s %s",
-		            count, c->command->name, quote_path(path).at);
+		            count, c->out.command, quote_path(path).at);
 	else
 		return false;
 	return true;
+}
+
+static bool has_later_file(const struct logdir_files *files, int64_t end)
+{
+	return files->count && files->at[files->count - 1].offset > end;
+}
+
+/* The end of a compressed segment is unknown, so the names of later files decide for it. */
+static bool log_goes_on(const struct logdir *dir, const char *file)
+{
+	int64_t end, log_end, time;
+	int32_t epoch;
+
+	if (!logdir_checkpoint_name(file, &end, &epoch) &&
+	    common_log_end(file, &end, &time) != KMETA_OK)
+		return logdir_segment_name(file, &end) && has_later_file(&dir->segments, end);
+	return has_later_file(&dir->checkpoints, end) ||
+	       (common_log_end(dir->path, &log_end, &time) == KMETA_OK && log_end > end);
+}
+
+void common_note_part_of_log(struct common *c, const char *path)
+{
+	const size_t size = folder_size(path);
+	struct kmeta_finding ignored; /* then the file stands alone */
+	struct logdir dir = { 0 };
+	char parent[PATH_MAX] = ".";
+	struct stat st;
+
+	if (!logdir_has_offset(path + size) || stat(path, &st) != 0 || !S_ISREG(st.st_mode))
+		return;
+	/* Whoever compares a snapshot with something else knows that it is old. */
+	if (c->command->compares_states && !is_segment_name(path))
+		return;
+	if (size)
+		snprintf(parent, sizeof(parent), "%.*s", (int)(size - (size > 1)), path);
+	if (logdir_open(&dir, parent, false, &ignored) == KMETA_OK && log_goes_on(&dir, path))
+		common_note(c,
+		            "the log goes on after %s: for the newest state, name the directory %s",
+		            path + size, quote_path(parent).at);
+	logdir_release(&dir);
 }
 
 void common_fold_directories(struct common *c)

@@ -111,7 +111,7 @@ static bool is_asked_at_a_point(const struct common *c, const char *name)
 		if (!strncmp(c->operands[i], name, size) && c->operands[i][size] == '@' &&
 		    strcmp(c->operands[i] + size, "@end") != 0)
 			return true;
-	return false;
+	return c->since || c->until;
 }
 
 static bool has_last_records(const char *path, int64_t count)

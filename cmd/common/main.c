@@ -101,7 +101,9 @@ int common_main(struct common *c, int argc, char **argv)
 
 	/* Let writing to a closed pipe fail instead of killing the process. */
 	signal(SIGPIPE, SIG_IGN);
-	c->out.command = c->progress.command = c->command->name;
+	if (!c->out.command)
+		c->out.command = c->command->name;
+	c->progress.command = c->out.command;
 	if (argc == 2 && !strcmp(argv[1], "--print-table-of-options")) {
 		command_print_table(c->command);
 		return EXIT_CLEAN;
@@ -118,6 +120,9 @@ int common_main(struct common *c, int argc, char **argv)
 	output_close(&c->out);
 	common_release_operands(c);
 	free(c->typed);
+	free(c->terms.at);
+	kmeta_filter_free(c->filter);
+	kmeta_buffer_release(&c->with_until);
 	kmeta_buffer_release(&c->arguments);
 	if (c->trouble || c->out.failed)
 		return EXIT_TROUBLE;

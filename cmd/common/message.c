@@ -7,6 +7,7 @@
 #include <stdlib.h>
 
 #include "base/quote.h"
+#include "state/image.h"
 
 void common_usage(const struct common *c, const char *format, ...)
 {
@@ -19,8 +20,8 @@ void common_usage(const struct common *c, const char *format, ...)
 	va_end(arguments);
 	quote_terminal(&shown, bytes_of(text));
 	output_hide_temporary(&c->out, &shown);
-	fprintf(stderr, "%s: %.*s (%s --help)\n", c->command->name, (int)shown.size,
-	        shown.at ? shown.at : "", c->command->name);
+	fprintf(stderr, "%s: %.*s (%s --help)\n", c->out.command, (int)shown.size,
+	        shown.at ? shown.at : "", c->out.command);
 	kmeta_buffer_release(&shown);
 	exit(EXIT_TROUBLE);
 }
@@ -49,7 +50,7 @@ void common_say(struct common *c, const struct kmeta_finding *finding)
 	if (c->quiet && kmeta_code_severity(finding->code) != KMETA_ERROR &&
 	    !common_hides(finding->code))
 		return;
-	kmeta_buffer_format(&line, "%s: ", c->command->name);
+	kmeta_buffer_format(&line, "%s: ", c->out.command);
 	if (file)
 		kmeta_buffer_format(&line, "%s: ", file);
 	if (finding->position >= 0)
@@ -112,9 +113,18 @@ void common_note(struct common *c, const char *format, ...)
 	if (vasprintf(&text, format, arguments) < 0)
 		text = NULL;
 	va_end(arguments);
-	kmeta_buffer_format(&line, "%s: %s", c->command->name, text ? text : "out of memory");
+	kmeta_buffer_format(&line, "%s: %s", c->out.command, text ? text : "out of memory");
 	free(text);
 	say_line(c, &line);
+}
+
+void common_note_unknown_tags(struct common *c, const struct kmeta_image *state,
+                              const char *consequence)
+{
+	if (state->has_unknown_tags)
+		common_note(c,
+		            "some records have unknown tagged fields, which kmeta dump shows: %s",
+		            consequence);
 }
 
 void common_note_more(struct common *c, int64_t more)

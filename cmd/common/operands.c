@@ -10,6 +10,7 @@
 #include "base/path.h"
 #include "base/quote.h"
 #include "hosts.h"
+#include "log/logdir.h"
 #include "log/search.h"
 #include "node/identity.h"
 #include "print/address.h"
@@ -32,6 +33,8 @@ static enum kmeta_status add_operand(struct opener *o, const char *path)
 	if (asprintf(&at[list->count], "%s%s", path, o->point) < 0)
 		return finding_memory(&o->why);
 	list->count++;
+	if (o->c->command->shows_state && !*o->point)
+		common_note_part_of_log(o->c, path);
 	return KMETA_OK;
 }
 
@@ -59,7 +62,7 @@ static _Noreturn void refuse_several_logs(const struct opener *o, const char *pa
 	enum { LISTED = 20 };
 	struct kmeta_buffer text = { 0 };
 
-	buffer_format(&text, "%s: ", o->c->command->name);
+	buffer_format(&text, "%s: ", o->c->out.command);
 	quote_terminal(&text, bytes_of(path_for_people(path)));
 	buffer_format(&text, " has %zu logs; name one of them:\n", found->count);
 	for (size_t i = 0; i < found->count && i < LISTED; i++) {
@@ -224,6 +227,56 @@ static enum kmeta_status open_operand(struct opener *o, const char *operand, boo
 	return status;
 }
 
+/* ---- one directory with several names ---- */
+
+/* A log directory counts as its metadata directory, if it has one. False: this is no directory. */
+static bool identify_directory(const char *path, struct stat *st)
+{
+	char *inner = logdir_join(path, METADATA_DIRECTORY);
+	const bool exists = (inner && stat(inner, st) == 0) || stat(path, st) == 0;
+
+	free(inner);
+	/* WebAssembly may know no inodes. */
+	return exists && S_ISDIR(st->st_mode) && st->st_ino;
+}
+
+static void join_names(struct common *c, const char *kept, char *dropped)
+{
+	const struct config *config = configs_of_address(&c->configs, dropped);
+
+	if (config && !configs_use(&c->configs, (size_t)(config - c->configs.at), kept))
+		common_usage(c, "out of memory");
+	if (strcmp(kept, dropped) != 0)
+		common_note(c, "%s is the same directory as %s, and counts once", dropped, kept);
+	else
+		common_note(c, "%s is named twice, and counts once", kept);
+	free(dropped);
+}
+
+static void drop_second_names(struct common *c)
+{
+	struct operand_list *list = &c->opened;
+	struct stat *seen = calloc(list->count + 1, sizeof(*seen));
+	size_t kept = 0;
+
+	if (!seen)
+		common_usage(c, "out of memory");
+	for (size_t i = 0; i < list->count; i++) {
+		size_t same = identify_directory(list->at[i], &seen[kept]) ? 0 : kept;
+
+		while (seen[same].st_ino != seen[kept].st_ino ||
+		       seen[same].st_dev != seen[kept].st_dev)
+			same++;
+		if (same < kept)
+			join_names(c, list->at[same], list->at[i]);
+		else
+			list->at[kept++] = list->at[i];
+		seen[kept] = (struct stat){ 0 };
+	}
+	list->count = kept;
+	free(seen);
+}
+
 void common_open_operands(struct common *c)
 {
 	struct opener o = { .c = c };
@@ -241,6 +294,9 @@ void common_open_operands(struct common *c)
 		exit(EXIT_TROUBLE);
 	}
 	c->address = NULL;
+	if (c->command->takes == TAKES_DISKS ||
+	    (c->command->takes == TAKES_LOGS && command_writes(c->command)))
+		drop_second_names(c);
 	c->operands = (const char *const *)c->opened.at;
 	c->operands_count = c->opened.count;
 }

@@ -41,7 +41,7 @@ enum option_group {
 };
 
 /* The most options of a command. */
-enum { OPTIONS_LIMIT = 64 };
+enum { OPTIONS_LIMIT = 80 };
 
 /* Options with their values in the order of the command line. NULL: no value. */
 struct option_list {
@@ -59,6 +59,7 @@ struct command_option {
 	const char *name;     /* without dashes */
 	const char *argument; /* "TYPE,..."; NULL: the option takes no value */
 	bool is_optional;     /* the value may be left out; only after "=" is it one */
+	bool yields;          /* an abbreviation that fits another option too means that one */
 	enum option_group group;
 	const char *help; /* a few words, for --help and the shells */
 	/*

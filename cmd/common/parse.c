@@ -7,6 +7,7 @@
 #include <stdlib.h>
 #include <string.h>
 #include <strings.h>
+#include <unistd.h>
 
 #include "base/near.h"
 #include "base/typed.h"
@@ -26,6 +27,7 @@ struct parse {
 	char letters[2 * OPTIONS_LIMIT + 12];
 	size_t count;
 	bool given[OPTIONS_LIMIT], repeated[OPTIONS_LIMIT];
+	const char *typed[OPTIONS_LIMIT]; /* the word that named each; NULL: none */
 };
 
 static void list_options(struct parse *p, const struct command *command)
@@ -230,12 +232,12 @@ static const char *same_elsewhere(const struct common *c, const struct parse *p,
 	static const struct {
 		const char *words, *here, *hint;
 	} others[] = {
-		{ " time since until from at ", "time", "; did you mean --time?" },
-		{ " time since until from at ", "since", "; did you mean --since?" },
+		{ " time from ", "since", "; did you mean --since?" },
+		{ " to at ", "until", "; did you mean --until?" },
 		{ " time since until from at ", "[@POINT]",
 		  ": a moment is part of the input, as in DIR@14:05" },
 		{ " format ", "output", ": -o names the format, as in -o json" },
-		{ " topic ", "ENTITY", ": name the topic after the input" },
+		{ " exclude ", "not-topic", "; did you mean --not-topic?" },
 		{ " describe list ", "PATH-GLOB",
 		  ": kmeta topics DIR lists topics, and kmeta topics DIR NAME describes one" },
 		{ " bootstrap-server bootstrap-controller ", "command-config",
@@ -275,10 +277,47 @@ static _Noreturn void refuse_name(const struct common *c, const struct parse *p,
 	common_usage(c, "unknown option '%s'%s", word, nearest.failed ? "" : nearest.at);
 }
 
-static _Noreturn void refuse_option(const struct common *c, const struct parse *p, const char *word)
+/* Abbreviations that people type when they mean something else. */
+static const struct {
+	const char *word, *option, *hint;
+} misleading_words[] = {
+	{ "--exclude", "exclude-internal", "--not-topic=TOPIC leaves out topics" },
+	{ "--topics", "topics-with-overrides", "--topic=TOPIC,... chooses topics" },
+	{ "--leader", "leaderless",
+	  "--broker=ID chooses the partitions of a broker, and --sort=leader orders them" },
+	{ "--time", "timeout",
+	  "for an earlier moment, use kmeta image --problems --until=TIME INPUT, or INPUT@TIME there" },
+	{ "--broker", "brokers", "--broker=ID chooses one broker" },
+	{ "--to", "topic", "--until=POINT ends at an offset or a time" },
+	{ "--to", "top", "--until=POINT ends at an offset or a time" },
+	{ "--top", "topic",
+	  "kmeta dump --limit=N prints the first records, and kmeta stat --top=N the largest topics" },
+	{ "--skip", "skip-record-metadata", "--not-type=TYPE leaves out records" },
+	{ "--from", "from-log", "--since=POINT of kmeta diff begins at an offset or a time" },
+};
+
+/* Returns an option as it was typed, without its value. */
+static struct kmeta_bytes typed_name(const char *word)
+{
+	return (struct kmeta_bytes){ (const uint8_t *)word, strcspn(word, "=") };
+}
+
+static void note_misleading_word(struct common *c, const struct command_option *option,
+                                 const char *word)
+{
+	for (size_t i = 0; i < sizeof(misleading_words) / sizeof(misleading_words[0]); i++)
+		if (!strcmp(option->name, misleading_words[i].option) &&
+		    bytes_are(typed_name(word), misleading_words[i].word))
+			common_note(c, "%s is read as --%s; %s", misleading_words[i].word,
+			            option->name, misleading_words[i].hint);
+}
+
+static _Noreturn void refuse_option(struct common *c, const struct parse *p, const char *word)
 {
 	if (optopt && optopt < FIRST_NUMBER && !strchr(p->letters, optopt))
 		common_usage(c, "unknown option -%c", optopt);
+	if (optopt >= FIRST_NUMBER)
+		note_misleading_word(c, p->options[optopt - FIRST_NUMBER], word);
 	if (optopt)
 		common_usage(c, "'%s' takes no value", word);
 	refuse_name(c, p, word);
@@ -330,6 +369,30 @@ static void note_replaced_lists(struct common *c, const struct parse *p)
 		    strchr(o->argument, ','))
 			common_note(c, "only the last --%s counts: write --%s=A,B for several",
 			            o->name, o->name);
+	}
+}
+
+/* --broker was released as short for --brokers, which it stays unless ids follow. */
+static bool lacks_broker_ids(const char *word, const char *next)
+{
+	return !strcmp(word, "--broker") &&
+	       (!next || next[strspn(next, "0123456789,. ")] || access(next, F_OK) == 0);
+}
+
+/* Hides the options that yield from getopt_long(), if the word abbreviates another one. */
+static void hide_yielding_options(struct parse *p, const char *word, const char *next)
+{
+	const struct kmeta_bytes name = typed_name(word + strspn(word, "-"));
+	bool fits_other = false;
+
+	for (size_t i = 0; i < p->count; i++)
+		fits_other |= !p->options[i]->yields &&
+		              bytes_begin_with(bytes_of(p->options[i]->name), name);
+	for (size_t i = 0; i < p->count; i++) {
+		const struct command_option *o = p->options[i];
+		const bool is_named = bytes_are(name, o->name) && !lacks_broker_ids(word, next);
+
+		p->longs[i].name = o->yields && fits_other && !is_named ? "" : o->name;
 	}
 }
 
@@ -470,15 +533,17 @@ static void take_option(struct common *c, struct parse *p, size_t number, char *
 static int next_option(const struct common *c, struct parse *p, int argc, char **argv)
 {
 	const char *word = optind < argc ? argv[optind] : "";
+	int id;
 
 	/* Whoever knows --time of kmeta-dump does not mean --timeout. */
-	if (c->command->needs &&
-	    bytes_are((struct kmeta_bytes){ (const uint8_t *)word, strcspn(word, "=") },
-	              "--time") &&
-	    !option_named(p, "time"))
+	if (c->command->needs && bytes_are(typed_name(word), "--time") && !option_named(p, "time"))
 		refuse_name(c, p, word);
 	offer_abbreviation(p, c->command, word);
-	return getopt_long(argc, argv, p->letters, p->longs, NULL);
+	hide_yielding_options(p, word, optind + 1 < argc ? argv[optind + 1] : NULL);
+	id = getopt_long(argc, argv, p->letters, p->longs, NULL);
+	if (id >= FIRST_NUMBER)
+		p->typed[id - FIRST_NUMBER] = word;
+	return id;
 }
 
 void command_parse(struct common *c, int argc, char **argv)
@@ -504,6 +569,9 @@ void command_parse(struct common *c, int argc, char **argv)
 			refuse_option(c, &p, argv[optind - 1]);
 		take_option(c, &p, option_index(&p, id), optarg);
 	}
+	for (size_t i = 0; i < p.count; i++)
+		if (p.typed[i])
+			note_misleading_word(c, p.options[i], p.typed[i]);
 	for (size_t i = 0; i < p.count; i++)
 		if (p.given[i] && p.options[i]->excludes)
 			check_excluded(c, &p, p.options[i]);

@@ -180,6 +180,11 @@ static const struct command_option shared_options[] = {
 
 const struct command_option *command_option_at(const struct command *command, size_t number)
 {
+	const size_t filters = (size_t)__builtin_popcount(command->filters);
+
+	if (number < filters)
+		return filters_option(command->filters, number);
+	number -= filters;
 	if (number < command->options_count)
 		return &command->options[number];
 	number -= command->options_count;

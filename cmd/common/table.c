@@ -53,6 +53,7 @@ static void put_option(struct kmeta_buffer *out, const struct command *command,
 	table_put_string(out, "manual", text.manual);
 	table_put_string(out, "value", option->value);
 	table_put_words(out, option);
+	table_put_true(out, "yields", option->yields);
 	table_put_true(out, "isList", option->is_list);
 	table_put_true(out, "anyCase", option->any_case);
 	table_put_true(out, "repeatable", option->target == OPTION_LIST && option->argument);

@@ -108,10 +108,8 @@ enum kmeta_status diff_by_name(struct diff *d, struct kmeta_finding *why)
 
 	if (status == KMETA_OK)
 		status = content_list(&sides[1], d, d->images[1], why);
-	if (status == KMETA_OK) {
-		diff_say_unmatched(d);
+	if (status == KMETA_OK)
 		compare_contents(d, &sides[0], &sides[1]);
-	}
 	content_release_rows(&sides[0]);
 	content_release_rows(&sides[1]);
 	return status;

@@ -7,6 +7,8 @@
 #include "base/buffer.h"
 #include "base/entity_path.h"
 #include "base/finding.h"
+#include "print/filter.h"
+#include "print/subject.h"
 #include "state/walk.h"
 
 /* Settings and ACLs have the same number for topics. */
@@ -232,8 +234,11 @@ static void list_entity(struct lister *l, struct kmeta_entity entity, const char
 		return;
 	copy.at = (void *)l->fields.at;
 	entity.fields = &copy;
-	if (!(entity.kind == KMETA_CONFIG && is_left_out_setting(l->d, &copy)) &&
-	    rename_topic(l, entity.kind, &copy))
+	if ((entity.kind == KMETA_CONFIG && is_left_out_setting(l->d, &copy)) ||
+	    !rename_topic(l, entity.kind, &copy))
+		return;
+	subject_topic(&copy, NULL, &entity.topic_name);
+	if (filter_wants_entity(l->d->common.filter, &entity))
 		add_content_row(l, &entity, field);
 }
 
@@ -308,6 +313,8 @@ bool content_is_wanted(void *context, const struct kmeta_entity *entity)
 	const struct kmeta_field *type = kmeta_fields_find(entity->fields, "resourceType");
 
 	if (entity->kind == KMETA_CONFIG && is_left_out_setting(f->d, entity->fields))
+		return false;
+	if (!filter_wants_entity(f->d->common.filter, entity))
 		return false;
 	if (!f->d->excluded.count)
 		return true;

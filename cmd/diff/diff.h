@@ -19,7 +19,12 @@ struct diff_words {
 struct diff {
 	struct common common;
 	enum diff_format format;
-	bool stat, log, by_name;
+	bool stat, log, by_name, verbose;
+	char *sides[2];     /* owns the operands that --since and --until make */
+	unsigned postponed; /* the kinds that another pass prints, as bits */
+	size_t minor;       /* partitions that are only counted; see change_is_minor() */
+	bool is_measuring;  /* this pass prints nothing, but */
+	size_t rows;        /* counts the rows that a terminal would show */
 	const char *prefix; /* may be NULL */
 	struct diff_words excluded, defaults;
 	unsigned kinds;               /* bits; 0: all */
@@ -40,7 +45,8 @@ static inline bool diff_count(struct diff *d, enum kmeta_entity_kind kind,
 {
 	d->common.different = true;
 	d->counts[kind][change]++;
-	if (d->stat || d->common.quiet)
+	d->rows++;
+	if (d->stat || d->common.quiet || d->is_measuring)
 		return false;
 	if (d->limit >= 0 && d->printed >= d->limit) {
 		d->more++;
@@ -50,6 +56,18 @@ static inline bool diff_count(struct diff *d, enum kmeta_entity_kind kind,
 	d->printed++;
 	return true;
 }
+
+/* Makes two operands of one, by --since and --until. A mistake ends the process. */
+void diff_choose_sides(struct diff *d);
+
+/* Notes the changes inside the day, minute or second that an operand names as its point. */
+void diff_note_named_time(struct common *c, const char *address);
+
+/* Notes if one of two logs is the beginning of the other. */
+void diff_note_lag(struct diff *d, const char *first, const char *second);
+
+/* Prints the changes between the two images. "with_unknown": see diff_unknown(). */
+enum kmeta_status diff_print(struct diff *d, bool with_unknown, struct kmeta_finding *why);
 
 /* Compares the two images as different clusters. */
 enum kmeta_status diff_by_name(struct diff *d, struct kmeta_finding *why);

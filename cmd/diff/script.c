@@ -76,8 +76,10 @@ enum kmeta_status diff_script(struct diff *d, struct kmeta_finding *why)
 	if (status == KMETA_OK) {
 		if (goes_forward(d))
 			common_note(&d->common,
-			            NO_UNDO " To undo, name the cluster as it is now first");
-		diff_say_unmatched(d);
+			            NO_UNDO
+			            " To undo, name the later state first: INPUT@%lld INPUT@%lld",
+			            (long long)kmeta_image_moment(d->images[1]).end_offset,
+			            (long long)kmeta_image_moment(d->images[0]).end_offset);
 		say_script_limits(&d->common, &script);
 		buffer_add(&d->common.out.buffer, script.text.at, script.text.size);
 		d->common.different = script.calls || script.limits.size;

@@ -1,87 +1,13 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* states.c: prints the differences between two states, or only their numbers. */
-#include <assert.h>
+/* states.c: loads the two states, and has them compared. */
 #include <stdlib.h>
 #include <string.h>
 #include <sys/stat.h>
 
+#include "../common/absent.h"
 #include "base/path.h"
 #include "diff.h"
-
-/* True if the other state has a topic of the same name with another id. */
-static bool is_recreated(const struct diff *d, const struct kmeta_change *change)
-{
-	const struct kmeta_entity *entity = kmeta_change_entity(change);
-	const struct kmeta_image *other = d->images[change->after ? 0 : 1];
-	const struct kmeta_field *own;
-	uint8_t id[16];
-
-	if (entity->kind != KMETA_TOPIC || kmeta_change_kind(change) == KMETA_CHANGED ||
-	    !kmeta_image_topic_id(other, entity->topic_name, id))
-		return false;
-	own = kmeta_fields_find(entity->fields, "topicId");
-	assert(own); /* every version of the record has it */
-	return memcmp(id, own->value.bytes.data, sizeof(id)) != 0;
-}
-
-static void put_change(struct diff *d, const struct kmeta_change *change)
-{
-	const bool recreated = is_recreated(d, change);
-	struct kmeta_buffer *out = &d->common.out.buffer;
-
-	if (d->format == DIFF_JSON) {
-		kmeta_buffer_format(out, "{");
-		kmeta_change_json(out, change, d->ignored, d->common.flags);
-		kmeta_buffer_format(out, recreated ? ",\"recreated\":true}\n" : "}\n");
-		return;
-	}
-	kmeta_change_text(out, d->printer, change, d->ignored, d->common.flags);
-	if (recreated)
-		kmeta_buffer_format(out,
-		                    kmeta_change_kind(change) == KMETA_REMOVED
-		                            ? "  (and created again under another id)"
-		                            : "  (a new topic with the name of an earlier one)");
-	kmeta_buffer_format(out, "\n");
-}
-
-static bool see_change(void *context, const struct kmeta_change *change)
-{
-	struct diff *d = context;
-	const enum kmeta_entity_kind kind = kmeta_change_entity(change)->kind;
-
-	if ((d->kinds && !(d->kinds >> kind & 1)) || !kmeta_change_shows(change, d->ignored))
-		return true;
-	if (diff_count(d, kind, kmeta_change_kind(change)))
-		put_change(d, change);
-	return output_drain(&d->common.out);
-}
-
-static void put_stat(struct diff *d)
-{
-	struct kmeta_buffer *out = &d->common.out.buffer;
-
-	for (size_t k = 0; k <= KMETA_ENTITY_KINDS; k++) {
-		const char *name = k < KMETA_ENTITY_KINDS
-		                           ? kmeta_entity_kind_name((enum kmeta_entity_kind)k)
-		                           : "unknown";
-		const size_t *counts = d->counts[k];
-
-		if (!counts[KMETA_ADDED] && !counts[KMETA_REMOVED] && !counts[KMETA_CHANGED])
-			continue;
-		if (d->format == DIFF_JSON)
-			kmeta_buffer_format(
-				out,
-				"{\"entity\":\"%s\",\"added\":%zu,\"removed\":%zu,\"changed\":%zu}\n",
-				name, counts[KMETA_ADDED], counts[KMETA_REMOVED],
-				counts[KMETA_CHANGED]);
-		else
-			kmeta_buffer_format(out, "%-13s %zu added, %zu removed, %zu changed\n",
-			                    name, counts[KMETA_ADDED], counts[KMETA_REMOVED],
-			                    counts[KMETA_CHANGED]);
-	}
-}
-
-/* ---- loading ---- */
+#include "state/image.h"
 
 struct diff_side {
 	char *path;
@@ -149,6 +75,21 @@ static bool are_two_clusters(struct diff *d, const struct diff_side sides[2])
 	       strcmp(nodes[0].cluster_id, nodes[1].cluster_id) != 0;
 }
 
+static void note_surprises(struct diff *d, const struct diff_side sides[2])
+{
+	struct common *c = &d->common;
+
+	if (c->quiet)
+		return;
+	for (size_t i = c->since != NULL; i < 2; i++)
+		diff_note_named_time(c, c->operands[i]);
+	if (sides[0].point.kind == KMETA_POINT_END && sides[1].point.kind == KMETA_POINT_END &&
+	    !c->trouble)
+		diff_note_lag(d, sides[0].path, sides[1].path);
+	common_note_unknown_tags(c, d->images[d->images[1]->has_unknown_tags],
+	                         "they are not compared");
+}
+
 static enum kmeta_status load_both(struct diff *d, struct kmeta_finding *why)
 {
 	struct diff_side sides[2] = { { 0 } };
@@ -172,6 +113,8 @@ static enum kmeta_status load_both(struct diff *d, struct kmeta_finding *why)
 				&d->common,
 				"these are two clusters, whose ids all differ: --by-name compares their content");
 	}
+	if (status == KMETA_OK)
+		note_surprises(d, sides);
 	free(sides[0].path);
 	free(sides[1].path);
 	return status;
@@ -179,22 +122,21 @@ static enum kmeta_status load_both(struct diff *d, struct kmeta_finding *why)
 
 enum kmeta_status diff_states(struct diff *d, struct kmeta_finding *why)
 {
-	const bool compares_unknown =
-		diff_is_of_checkpoints(d) && !d->by_name && !d->kinds && d->format != DIFF_SH;
+	const bool compares_unknown = diff_is_of_checkpoints(d) && !d->by_name && !d->kinds &&
+	                              !d->common.terms.count && d->format != DIFF_SH;
 	enum kmeta_status status;
 
 	d->common.accepts_unknown |= compares_unknown;
 	status = load_both(d, why);
 	if (status != KMETA_OK)
 		return status;
-	if (d->format == DIFF_SH)
-		return diff_script(d, why);
-	status = d->by_name ? diff_by_name(d, why)
-	                    : kmeta_diff(d->images[0], d->images[1], see_change, d, why);
-	if (status == KMETA_OK && d->common.unknown.kinds.count && compares_unknown)
-		status = diff_unknown(d, why);
-	if (d->stat)
-		put_stat(d);
-	common_note_more(&d->common, d->more);
+	status = d->format == DIFF_SH
+	                 ? diff_script(d, why)
+	                 : diff_print(d, compares_unknown && d->common.unknown.kinds.count, why);
+	if (status == KMETA_OK)
+		diff_say_unmatched(d);
+	/* With a prefix, the topics have other names in the logs. */
+	if (status == KMETA_OK && !d->prefix)
+		absent_say_terms(&d->common);
 	return status;
 }

@@ -14,15 +14,15 @@ static struct kmeta_filter *filter_of_types(const struct dump *d)
 	struct kmeta_filter *filter = NULL;
 	struct kmeta_finding ignored; /* the terms were parsed before */
 
-	for (size_t i = 0; i < d->terms.count; i++) {
-		const char *name = d->terms.at[i].option->name;
+	for (size_t i = 0; i < d->common.terms.count; i++) {
+		const char *name = d->common.terms.at[i].option->name;
 
 		if (strcmp(name, "type") != 0 && strcmp(name, "not-type") != 0)
 			continue;
 		if (!filter && !(filter = kmeta_filter_new()))
 			common_usage(&d->common, "out of memory");
-		if (kmeta_filter_add(filter, name, d->terms.at[i].value, (struct kmeta_clock){ 0 },
-		                     &ignored) != KMETA_OK)
+		if (kmeta_filter_add(filter, name, d->common.terms.at[i].value,
+		                     (struct kmeta_clock){ 0 }, &ignored) != KMETA_OK)
 			common_usage(&d->common, "%s", ignored.message);
 	}
 	return filter;
@@ -72,10 +72,10 @@ void dump_begin_arrow(struct dump *d)
 
 bool dump_put_row(struct dump *d, const struct kmeta_line *line)
 {
-	if (kmeta_filter_needs_line(d->filter)) {
+	if (kmeta_filter_needs_line(d->common.filter)) {
 		d->search.size = 0;
 		kmeta_json(&d->search, line, d->common.flags);
-		if (!kmeta_filter_line(d->filter, d->search.at, d->search.size))
+		if (!kmeta_filter_line(d->common.filter, d->search.at, d->search.size))
 			return false;
 	}
 	kmeta_arrow_record(d->arrow, &d->common.out.buffer, line);

@@ -113,17 +113,17 @@ static void *work(void *argument)
 static bool equip(struct member *member, struct crew *crew, const struct dump *d)
 {
 	member->crew = crew;
-	member->dump = (struct dump){
-		.common = { .command = d->common.command, .flags = d->common.flags, .quiet = true },
-		.format = d->format,
-		.limit = -1,
-		.filter = d->filter,
-		.until = d->until,
-		.tail = d->tail,
-		.parts = d->parts,
-		.topics = d->topics ? kmeta_topics_reader(d->topics) : NULL,
-		.is_ahead = true
-	};
+	member->dump = (struct dump){ .common = { .command = d->common.command,
+		                                  .flags = d->common.flags,
+		                                  .filter = d->common.filter,
+		                                  .quiet = true },
+		                      .format = d->format,
+		                      .limit = -1,
+		                      .until = d->until,
+		                      .tail = d->tail,
+		                      .parts = d->parts,
+		                      .topics = d->topics ? kmeta_topics_reader(d->topics) : NULL,
+		                      .is_ahead = true };
 	member->dump.text = kmeta_text_new();
 	member->dump.printer =
 		kmeta_printer_new((enum kmeta_line_format)d->format, d->common.flags);

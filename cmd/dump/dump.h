@@ -16,17 +16,15 @@ enum dump_format {
 struct dump {
 	struct common common;
 	enum dump_format format;
-	bool reverse, follow, salvage, fold_noops, lists_types;
+	bool reverse, follow, salvage, fold_noops, lists_types, checkpoint;
 	int64_t limit;           /* -1: none */
 	int64_t tail, max_bytes; /* -1: not given */
 	/* The options of kafka-dump-log, and what they leave of the line about a record. */
 	bool decodes, prints_data, is_deep, skips_metadata;
 	int64_t max_message_size; /* has no effect on a log */
 	bool has_short_lines, has_only_batches;
-	unsigned parts;           /* DUMPLOG_ bits */
-	unsigned jobs;            /* threads for printing; 0: not given */
-	struct option_list terms; /* the filter's terms, as given */
-	struct kmeta_filter *filter;
+	unsigned parts;                /* DUMPLOG_ bits */
+	unsigned jobs;                 /* threads for printing; 0: not given */
 	struct kmeta_matcher *matcher; /* NULL: the header of a record is enough */
 	bool was_opened;               /* any of the addresses */
 

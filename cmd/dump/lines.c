@@ -45,7 +45,7 @@ void dump_announce(struct dump *d, struct printed_batch *printed)
 
 bool dump_may_part(const struct dump *d)
 {
-	return kmeta_filter_is_empty(d->filter) || d->format == DUMP_JSON ||
+	return kmeta_filter_is_empty(d->common.filter) || d->format == DUMP_JSON ||
 	       (d->format == DUMP_TEXT && !(d->common.flags & KMETA_SHOW_BATCH));
 }
 
@@ -93,7 +93,7 @@ void dump_print_line(struct dump *d, struct printed_batch *printed, const struct
 	dump_announce(d, printed);
 	at = out->size;
 	put_line(d, line, d->common.flags & ~(unsigned)KMETA_SHOW_COLOR);
-	if (!out->failed && !kmeta_filter_line(d->filter, out->at + at, out->size - at)) {
+	if (!out->failed && !kmeta_filter_line(d->common.filter, out->at + at, out->size - at)) {
 		retract_line(d, printed, &before, start);
 		return;
 	}
@@ -122,7 +122,7 @@ bool dump_print_usual(struct dump *d, struct printed_batch *printed,
 		retract_line(d, printed, &before, start);
 		return false;
 	}
-	if (kmeta_filter_line(d->filter, out->at + at, out->size - at))
+	if (kmeta_filter_line(d->common.filter, out->at + at, out->size - at))
 		count_line(d, record);
 	else
 		retract_line(d, printed, &before, start);

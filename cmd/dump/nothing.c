@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* nothing.c: says that no record matches, and suggests similar names or the extent of the log. */
+#include <stdlib.h>
 #include <string.h>
 
 #include "../common/absent.h"
@@ -11,16 +12,12 @@
  */
 static void say_absent_of_term(struct dump *d, const char *term)
 {
-	struct kmeta_buffer list = { 0 };
+	char *list = filters_values(&d->common, term);
 
-	for (size_t i = 0; i < d->terms.count; i++)
-		if (!strcmp(d->terms.at[i].option->name, term))
-			kmeta_buffer_format(&list, "%s%s", list.size ? "," : "",
-			                    d->terms.at[i].value);
-	kmeta_buffer_add(&list, "", 1);
-	if (!list.failed && (strpbrk(list.at, ",\n") || (!d->printed && !strcmp(term, "topic"))))
-		absent_say_values(&d->common, term, list.at, dump_is_done(d) ? NULL : d->filter);
-	kmeta_buffer_release(&list);
+	if (list && (strpbrk(list, ",\n") || (!d->printed && !strcmp(term, "topic"))))
+		absent_say_values(&d->common, term, list,
+		                  dump_is_done(d) ? NULL : d->common.filter);
+	free(list);
 }
 
 void dump_say_absent_so_far(struct dump *d)
@@ -35,7 +32,7 @@ void dump_say_nothing(struct dump *d)
 {
 	struct kmeta_buffer text = { 0 };
 
-	if (!d->was_opened || !d->limit || kmeta_filter_is_empty(d->filter) ||
+	if (!d->was_opened || !d->limit || kmeta_filter_is_empty(d->common.filter) ||
 	    d->common.out.closed || d->common.out.failed)
 		return;
 	if (!d->common.trouble && !d->follow) {

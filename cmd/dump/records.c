@@ -19,9 +19,10 @@ bool dump_find_matcher(struct dump *d)
 	const enum kmeta_line_format format =
 		d->format == DUMP_ARROW ? KMETA_LINE_JSON : (enum kmeta_line_format)d->format;
 
-	if (!kmeta_filter_needs_fields(d->filter) && !kmeta_filter_needs_line(d->filter))
+	if (!kmeta_filter_needs_fields(d->common.filter) &&
+	    !kmeta_filter_needs_line(d->common.filter))
 		return true;
-	d->matcher = kmeta_matcher_new(d->filter, format, d->common.flags);
+	d->matcher = kmeta_matcher_new(d->common.filter, format, d->common.flags);
 	return d->matcher != NULL;
 }
 
@@ -30,8 +31,8 @@ static enum kmeta_match dump_match(struct dump *d, const struct printed_batch *p
                                    const struct kmeta_record *record)
 {
 	if (!d->matcher || d->fold_noops || printed->damage)
-		return kmeta_filter_needs_fields(d->filter) ? KMETA_MATCH_UNKNOWN
-		                                            : KMETA_MATCH_FIELDS;
+		return kmeta_filter_needs_fields(d->common.filter) ? KMETA_MATCH_UNKNOWN
+		                                                   : KMETA_MATCH_FIELDS;
 	return kmeta_matcher_record(d->matcher, &d->dialect, printed->batch, record, d->topics);
 }
 
@@ -56,7 +57,7 @@ static void dump_record(struct dump *d, struct printed_batch *printed,
                         const struct kmeta_record *record)
 {
 	const bool wanted = !is_before_tail(d, record) &&
-	                    kmeta_filter_record(d->filter, printed->batch, record);
+	                    kmeta_filter_record(d->common.filter, printed->batch, record);
 	/* With --reverse, all names were learned before, and a removal must not drop them. */
 	const bool learning = d->topics && !d->reverse && kmeta_topics_wants(record);
 	struct kmeta_line line = { .batch = printed->batch,
@@ -96,8 +97,8 @@ static void dump_record(struct dump *d, struct printed_batch *printed,
 	}
 	if (!wanted)
 		return;
-	if (kmeta_filter_needs_fields(d->filter) &&
-	    (!line.fields || !kmeta_filter_fields(d->filter, d->topics, line.fields)))
+	if (kmeta_filter_needs_fields(d->common.filter) &&
+	    (!line.fields || !kmeta_filter_fields(d->common.filter, d->topics, line.fields)))
 		return;
 	if (dump_fold(d, printed->batch, record))
 		return;
@@ -154,8 +155,9 @@ static void pass_usual(struct dump *d, const struct kmeta_batch *batch, struct k
 	dump_settle_names(d);
 	while (cursor->at >= stop && cursor->at < end && !dump_is_done(d)) {
 		stop = end - cursor->at > AT_ONCE ? cursor->at + AT_ONCE : end;
-		d->printed += kmeta_printer_pass(d->printer, &d->common.out.buffer, d->filter,
-		                                 &d->dialect, batch, cursor, stop, d->topics);
+		d->printed +=
+			kmeta_printer_pass(d->printer, &d->common.out.buffer, d->common.filter,
+		                           &d->dialect, batch, cursor, stop, d->topics);
 		if (!d->is_ahead)
 			output_drain(&d->common.out);
 	}
@@ -251,7 +253,7 @@ bool dump_batch(struct dump *d, struct printed_batch *printed)
 	const struct kmeta_batch *batch = printed->batch;
 	bool sound;
 
-	if (kmeta_filter_is_empty(d->filter))
+	if (kmeta_filter_is_empty(d->common.filter))
 		dump_announce(d, printed);
 	sound = dump_records(d, printed);
 	dump_settle_names(d);

@@ -5,10 +5,13 @@
 #include <string.h>
 
 #include "base/path.h"
+#include "base/quote.h"
 #include "crew.h"
 #include "dump.h"
 #include "log/gaps.h"
 #include "names.h"
+#include "print/address.h"
+#include "print/filter.h"
 
 enum { WAIT_MILLISECONDS = 1000, LEARN_FOR_SHOW = 64 << 20, CATCH_UP_AT = 16 << 20 };
 
@@ -18,7 +21,7 @@ static bool sees_all(const struct dump *d)
 {
 	struct kmeta_source_options window = { .size = sizeof(window) };
 
-	kmeta_filter_window(d->filter, &window);
+	kmeta_filter_window(d->common.filter, &window);
 	return d->tail < 0 && !window.offsets && !window.times && !window.epochs && !d->reverse;
 }
 
@@ -66,7 +69,7 @@ static void check_order(struct dump *d, const struct kmeta_batch *batch)
 /* Scripts select by these names, so none may be missing. */
 static bool needs_all_names(const struct dump *d)
 {
-	return kmeta_filter_needs_topics(d->filter) || d->common.flags & KMETA_SHOW_NAMES;
+	return kmeta_filter_needs_topics(d->common.filter) || d->common.flags & KMETA_SHOW_NAMES;
 }
 
 /*
@@ -148,7 +151,7 @@ static bool is_batch_refused(const struct dump *d, const struct kmeta_batch *bat
 {
 	struct kmeta_cursor cursor = { 0 };
 
-	kmeta_filter_pass(d->filter, batch, &cursor, batch->records.size);
+	kmeta_filter_pass(d->common.filter, batch, &cursor, batch->records.size);
 	return cursor.index && cursor.index == batch->count && cursor.at == batch->records.size;
 }
 
@@ -238,6 +241,49 @@ static enum kmeta_status narrow_to_tail(struct dump *d, struct kmeta_source_opti
 	return KMETA_OK;
 }
 
+/* Replaces a directory by its newest snapshot up to the point. */
+static enum kmeta_status choose_snapshot(struct dump *d, char **path, struct kmeta_finding *why)
+{
+	const bool has_offset = d->until.kind == KMETA_POINT_OFFSET;
+	enum kmeta_status status;
+	int64_t end;
+	char *file;
+
+	if (!path_is_directory(*path) || (!has_offset && d->until.kind != KMETA_POINT_END))
+		common_usage(&d->common, "--checkpoint takes DIR, DIR@snapshot-N or DIR@OFFSET");
+	status = kmeta_newest_checkpoint(*path, has_offset ? d->until.value : INT64_MAX, &file,
+	                                 &end, why);
+	if (status == KMETA_END)
+		return common_fault(why, KMETA_BAD_ARGUMENT, NULL,
+		                    "there is no snapshot up to this point");
+	if (status != KMETA_OK)
+		return status;
+	free(*path);
+	*path = file;
+	d->until = (struct kmeta_point){ .kind = KMETA_POINT_END };
+	return KMETA_OK;
+}
+
+/* The caller frees the path in any case. */
+static enum kmeta_status resolve_input(struct dump *d, const char *address, char **path,
+                                       struct kmeta_finding *why)
+{
+	struct common *c = &d->common;
+	const enum kmeta_status status = common_address(c, address, path, &d->until, why);
+
+	if (status != KMETA_OK)
+		return status;
+	if (d->checkpoint)
+		return choose_snapshot(d, path, why);
+	if (address_names_snapshot(address + strlen(*path)))
+		common_note(
+			c,
+			"this is the log before the snapshot; for the snapshot itself: kmeta dump --checkpoint %s%s",
+			d->format == DUMP_JSON ? "--json " : "", quote_path(address).at);
+	filter_begin_at(c->filter, filters_since(c, *path));
+	return KMETA_OK;
+}
+
 void dump_address(struct dump *d, const char *address)
 {
 	struct kmeta_source_options window = { .size = sizeof(window),
@@ -256,8 +302,9 @@ void dump_address(struct dump *d, const char *address)
 	d->crew_tried = d->ended = false;
 	if (!kmeta_dialect_init(&d->dialect, d->common.dialect))
 		return;
-	if (common_address(&d->common, address, &path, &d->until, &finding) != KMETA_OK) {
+	if (resolve_input(d, address, &path, &finding) != KMETA_OK) {
 		common_report(&d->common, &finding);
+		free(path);
 		return;
 	}
 	if (d->follow)
@@ -269,7 +316,7 @@ void dump_address(struct dump *d, const char *address)
 	 * A pipe can be read only once, so read all of it if the names of topics are needed.
 	 */
 	if (!path_is_read_once(path) || !needs_all_names(d))
-		kmeta_filter_window(d->filter, &window);
+		kmeta_filter_window(d->common.filter, &window);
 	if ((d->tail >= 0 && narrow_to_tail(d, &window, &last, &finding) != KMETA_OK) ||
 	    kmeta_source_open(&source, path, &window, &finding) != KMETA_OK)
 		common_report(&d->common, &finding);

@@ -172,6 +172,8 @@ static enum kmeta_status write_own(void *context, struct copy_part *part, struct
 		kmeta_write_checkpoint(a->state, &options, drain_state, &out, &totals, why);
 
 	kmeta_buffer_release(&out);
+	common_note_unknown_tags(&a->fetch->common, a->state,
+	                         "the snapshot that begins the copy drops them");
 	a->part = part;
 	return status == KMETA_OK && verify_arrived(a, why) == KMETA_OK ? KMETA_OK : KMETA_DAMAGED;
 }

@@ -3,20 +3,10 @@
 #include <string.h>
 
 #include "../common/absent.h"
+#include "changes/difference.h"
 #include "history.h"
+#include "print/filter.h"
 #include "record/kind.h"
-
-bool history_is_since(const struct history *h, const struct kmeta_record *record)
-{
-	switch (h->since.kind) {
-	case KMETA_POINT_OFFSET:
-		return record->offset >= h->since.value;
-	case KMETA_POINT_TIME:
-		return record->timestamp >= h->since.value;
-	default:
-		return true;
-	}
-}
 
 void history_put_json_offset(struct history *h, int64_t offset)
 {
@@ -118,13 +108,16 @@ static bool is_to_be_printed(const struct history *h, const struct kmeta_event *
 		return false;
 	if (h->unclean && !history_is_unclean(&event->change))
 		return false;
-	return history_is_since(h, event->record) && kmeta_change_shows(&event->change, h->ignored);
+	return kmeta_filter_record(h->common.filter, event->batch, event->record) &&
+	       kmeta_change_shows(&event->change, h->ignored);
 }
 
 static bool see_event(void *context, const struct kmeta_event *event)
 {
 	struct history *h = context;
 
+	if (!change_is_wanted(&event->change, h->common.filter))
+		return true;
 	h->at_start += !event->by;
 	h->changed += event->by != NULL;
 	if (!is_to_be_printed(h, event))
@@ -200,11 +193,12 @@ static void say_absent(struct history *h)
 static void note_nothing(struct history *h)
 {
 	if (!h->events && all_found(h) && h->span.first_offset < h->span.end_offset)
-		common_note(&h->common, "no %s between offsets %lld and %lld",
+		common_note(&h->common, "no %s between offsets %lld and %lld%s",
 		            h->unclean     ? "unclean election"
 		            : h->elections ? "election"
 		                           : "change",
-		            (long long)h->span.first_offset, (long long)h->span.end_offset);
+		            (long long)h->span.first_offset, (long long)h->span.end_offset,
+		            kmeta_filter_is_empty(h->common.filter) ? "" : " matches");
 }
 
 /* Without the first state, most records of a late log would look wrong. */
@@ -216,22 +210,24 @@ static bool report_or_refuse(void *context, const struct kmeta_finding *finding)
 static enum kmeta_status read_history(struct history *h, struct kmeta_point until,
                                       struct kmeta_finding *why)
 {
-	const struct kmeta_history_options library = { .size = sizeof(library),
-		                                       .targets = h->targets,
-		                                       .targets_count = h->targets_count,
-		                                       .found = h->found,
-		                                       .dialect = h->common.dialect,
-		                                       .until = until,
-		                                       .partial = h->partial,
-		                                       /* Elections and CSV need whole entities. */
-		                                       .only_printed = !h->elections &&
-		                                                       h->format != HISTORY_CSV,
-		                                       .follow = h->follow,
-		                                       .seen = see_event,
-		                                       .report = report_or_refuse,
-		                                       .idle = history_idle,
-		                                       .progress = common_progress,
-		                                       .context = h };
+	const struct kmeta_history_options library = {
+		.size = sizeof(library),
+		.targets = h->targets,
+		.targets_count = h->targets_count,
+		.found = h->found,
+		.dialect = h->common.dialect,
+		.until = until,
+		.partial = h->partial,
+		/* Elections, --broker and CSV need whole entities. */
+		.only_printed = !h->elections && !h->common.filter->brokers.count &&
+		                h->format != HISTORY_CSV,
+		.follow = h->follow,
+		.seen = see_event,
+		.report = report_or_refuse,
+		.idle = history_idle,
+		.progress = common_progress,
+		.context = h
+	};
 
 	return kmeta_history(h->common.address, &library, &h->span, why);
 }

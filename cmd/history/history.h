@@ -30,11 +30,10 @@ struct history {
 	int64_t tail;           /* negative: not given */
 	int64_t limit;          /* the most lines to print; negative: no limit */
 	size_t addresses_count; /* how many operands are addresses */
-	const char *since_text;
-	struct kmeta_point since; /* KMETA_POINT_START: everything */
 	struct kmeta_point until;
 	const char *const *targets;
 	size_t targets_count;
+	char **topics;       /* owns the targets that --topic gives, and ends with NULL */
 	bool *found;         /* for each target: it exists or existed */
 	const char *ignored; /* fields to ignore, separated by commas; NULL: none */
 	struct kmeta_text *text;
@@ -56,8 +55,6 @@ enum kmeta_status history_entities(struct history *h, struct kmeta_finding *why)
 enum kmeta_status history_leaders(struct history *h, struct kmeta_finding *why);
 
 /* ---- entities.c: functions that leaders.c uses as well ---- */
-
-bool history_is_since(const struct history *h, const struct kmeta_record *record);
 
 /* Appends {"offset":5, and before that the address if there are several. */
 void history_put_json_offset(struct history *h, int64_t offset);

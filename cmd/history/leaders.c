@@ -54,7 +54,7 @@ static bool see_leader(struct history *h, const struct kmeta_batch *batch,
 	h->leader_offset = record->offset;
 	assert(id && voters); /* every version of the record has them */
 	leader = (int32_t)id->value.integer;
-	if (history_is_since(h, record)) {
+	if (kmeta_filter_record(h->common.filter, batch, record)) {
 		if (h->format == HISTORY_JSON)
 			put_leader_json(h, batch, record, fields, leader, voters);
 		else if (h->format == HISTORY_CSV)

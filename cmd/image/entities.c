@@ -91,6 +91,7 @@ static enum kmeta_status put_hash(struct image *i, struct kmeta_finding *why)
 	uint8_t hash[32];
 	const enum kmeta_status status = kmeta_image_hash(i->state, hash, why);
 
+	common_note_unknown_tags(&i->common, i->state, "the hash does not cover them");
 	for (size_t b = 0; status == KMETA_OK && b < sizeof(hash); b++)
 		kmeta_buffer_format(&i->common.out.buffer, "%02x", hash[b]);
 	if (status == KMETA_OK)
@@ -112,9 +113,14 @@ static bool drain_document(void *context, struct kmeta_buffer *out)
 static enum kmeta_status put_document(struct image *i, struct kmeta_finding *why)
 {
 	struct kmeta_buffer *out = &i->common.out.buffer;
-	const enum kmeta_status status = kmeta_image_json(i->state, image_wants, drain_document, i,
-	                                                  out, i->common.flags, why);
+	enum kmeta_status status;
 
+	if (i->limit >= 0 || i->columns) {
+		kmeta_buffer_add(out, "{", 1);
+		return image_print_tables(i, why);
+	}
+	status = kmeta_image_json(i->state, image_wants, drain_document, i, out, i->common.flags,
+	                          why);
 	if (status != KMETA_OK || !i->takes_names || out->failed)
 		return status;
 	out->size -= strlen("}\n");
@@ -124,8 +130,7 @@ static enum kmeta_status put_document(struct image *i, struct kmeta_finding *why
 
 bool image_is_overview(const struct image *i)
 {
-	return i->format == IMAGE_TEXT && !i->problems && !i->words_count && !i->kinds &&
-	       !image_chooses_partitions(i) && !i->with_overrides && !i->excludes_internal;
+	return i->format == IMAGE_TEXT && !i->problems && !image_chooses_entities(i);
 }
 
 static enum kmeta_status print_format(struct image *i, struct kmeta_finding *why)

@@ -37,12 +37,21 @@ static bool is_option_of_table(const struct image *i, const char *name)
 	char word[40];
 
 	snprintf(word, sizeof(word), " %s ", name);
-	return strstr(" output limit ", word) ||
+	return strstr(" output limit sort columns no-headers ", word) ||
 	       (!i->checkpoints && strstr(" from-log partial accept-unknown ", word)) ||
 	       (i->kinds & (1u << KMETA_TOPIC | 1u << KMETA_PARTITION) &&
 	        strstr(" leaderless under-replicated under-min-isr reassigning on-broker on-directory "
 	               "without min-isr topics-with-overrides exclude-internal ",
 	               word));
+}
+
+static unsigned filters_of_table(const struct image *i)
+{
+	const unsigned of_both = 1u << KMETA_TOPIC | 1u << KMETA_PARTITION | 1u << KMETA_CONFIG;
+
+	return FILTER_UNTIL |
+	       (i->kinds & (of_both | 1u << KMETA_ACL) ? FILTER_TOPIC | FILTER_NOT_TOPIC : 0u) |
+	       (i->kinds & (of_both | 1u << KMETA_BROKER) ? FILTER_BROKER : 0u);
 }
 
 static void put_table_about(struct kmeta_buffer *text, const struct image *i,
@@ -83,6 +92,7 @@ static void print_table_help(const struct image *i, const struct named_table *ta
 				: "Exit status: 0 all are whole; 1 one is not; 2 something could not be read.",
 		.own_group = "Which rows",
 		.options = options,
+		.filters = filters_of_table(i),
 		.texts = table_texts
 	};
 

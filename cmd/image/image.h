@@ -17,10 +17,10 @@ enum image_format {
 
 /* A PATH-GLOB of the command line. */
 struct image_word {
-	const char *text; /* as it was given */
-	char *glob;       /* the glob to match paths with */
-	bool by_id;       /* it has the id of the topic */
-	bool is_name;     /* it is no path, but a name of an entity of the one chosen kind */
+	char *text;   /* as it was given */
+	char *glob;   /* the glob to match paths with */
+	bool by_id;   /* it has the id of the topic */
+	bool is_name; /* it is no path, but a name of an entity of the one chosen kind */
 	bool found;
 };
 
@@ -33,12 +33,13 @@ struct image {
 	struct kmeta_printer *printer;
 	struct kmeta_query query;
 	bool under_min_isr, at_min_isr, with_overrides, excludes_internal;
-	bool checkpoints;          /* list these, and load no state */
-	bool takes_names;          /* words are names, as in kmeta brokers DIR 11 */
-	struct option_list topics; /* of --topic */
+	bool checkpoints;           /* list these, and load no state */
+	bool takes_names;           /* words are names, as in kmeta brokers DIR 11 */
+	const char *sort, *columns; /* may be NULL */
+	bool no_headers;
 	struct kmeta_load_options load;
 	struct image_word *words;
-	size_t words_count;
+	size_t words_count, words_capacity;
 	bool any_by_id;
 	bool matches;           /* an entity matched */
 	int64_t limit, printed; /* entities; no limit: -1 */
@@ -58,6 +59,12 @@ struct image {
 };
 
 bool image_chooses_partitions(const struct image *i);
+bool image_chooses_entities(const struct image *i);
+
+static inline bool image_arranges_table(const struct image *i)
+{
+	return i->sort || i->columns || i->no_headers;
+}
 
 /* A kmeta_wanted for struct image: true for the chosen entities. */
 bool image_wants(void *context, const struct kmeta_entity *entity);

@@ -5,6 +5,7 @@
 #include <unistd.h>
 
 #include "base/buffer.h"
+#include "base/typed.h"
 
 enum { COLUMN_GAP = 2, BELOW_INDENT = 4, WIDTH_IF_UNKNOWN = 80 };
 
@@ -16,9 +17,15 @@ enum { MEASURED_ROWS = 10000 };
 
 /* ---- rows ---- */
 
+static row_seen measure_row;
+
 void sheet_take(struct sheet *s, const struct table_row *row)
 {
-	if (s->rows == s->i->limit) {
+	if (s->sorted_by && s->seen != measure_row) {
+		sorting_keep(s, row);
+		return;
+	}
+	if (s->rows == s->i->limit && !s->sorted_by) {
 		s->more++;
 		return;
 	}
@@ -28,9 +35,14 @@ void sheet_take(struct sheet *s, const struct table_row *row)
 
 static enum kmeta_status see_sheet_rows(struct sheet *s, row_seen *seen, struct kmeta_finding *why)
 {
+	enum kmeta_status status;
+
 	s->seen = seen;
 	s->rows = s->more = 0;
-	return s->each_row(s, why);
+	status = s->each_row(s, why);
+	if (s->sorted_by)
+		sorting_print(s);
+	return status;
 }
 
 static struct kmeta_bytes sheet_cell(struct sheet *s, const struct table_row *row, size_t column,
@@ -228,13 +240,40 @@ static enum kmeta_status put_sheet_table(struct sheet *s, struct kmeta_finding *
 		return status;
 	fit_sheet(s);
 	buffer_text(&i->common.out.buffer, i->printed++ ? "\n" : "");
-	put_table_row(s, NULL);
+	if (!i->no_headers)
+		put_table_row(s, NULL);
 	return see_sheet_rows(s, put_table_row, why);
 }
 
 /* ---- the sheet ---- */
 
-void sheet_choose(struct sheet *s, const struct table_kind *kind, const char *names)
+/* Ends the process if the table has no such column. */
+static const struct column *named_column(const struct sheet *s, const struct table_kind *kind,
+                                         struct kmeta_bytes name)
+{
+	struct kmeta_buffer all = { 0 };
+	size_t c;
+
+	if (table_column(kind, (const char *)name.data, name.size, &c))
+		return &kind->columns[c];
+	for (c = 0; c < kind->count; c++)
+		buffer_format(&all, "%s%s", c ? ", " : "", kind->columns[c].name);
+	common_usage(&s->i->common, "there is no column '%.*s': use %.*s", (int)name.size,
+	             (const char *)name.data, (int)all.size, all.at ? all.at : "");
+}
+
+static void choose_named_columns(struct sheet *s, const struct table_kind *kind)
+{
+	struct kmeta_bytes list = bytes_of(s->i->columns), name;
+
+	while (s->count < TABLE_COLUMNS && typed_item(&list, &name))
+		s->columns[s->count++] = named_column(s, kind, name);
+	if (!s->count || typed_item(&list, &name))
+		common_usage(&s->i->common, "--columns takes 1 to %d names of columns",
+		             TABLE_COLUMNS);
+}
+
+static void choose_usual_columns(struct sheet *s, const struct table_kind *kind, const char *names)
 {
 	const bool is_all =
 		!names && (!kind->brief || s->i->common.wide || s->i->format != IMAGE_TABLE);
@@ -256,13 +295,26 @@ void sheet_choose(struct sheet *s, const struct table_kind *kind, const char *na
 			s->columns[s->count++] = &kind->columns[c];
 }
 
+void sheet_choose(struct sheet *s, const struct table_kind *kind, const char *names)
+{
+	const char *sort = s->i->sort;
+
+	if (sort)
+		s->sorted_by = named_column(s, kind, bytes_of(sort + (*sort == '-')));
+	if (s->i->columns)
+		choose_named_columns(s, kind);
+	else
+		choose_usual_columns(s, kind, names);
+}
+
 enum kmeta_status sheet_print(struct sheet *s, struct kmeta_finding *why)
 {
 	struct kmeta_buffer *out = &s->i->common.out.buffer;
 	enum kmeta_status status;
 
 	if (s->i->format == IMAGE_CSV) {
-		put_sheet_csv_row(s, NULL);
+		if (!s->i->no_headers)
+			put_sheet_csv_row(s, NULL);
 		status = see_sheet_rows(s, put_sheet_csv_row, why);
 	} else if (s->i->format == IMAGE_JSON) {
 		buffer_text(out, "\"rows\":[");

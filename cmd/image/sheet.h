@@ -22,6 +22,8 @@ struct sheet {
 	size_t gap, width; /* width SIZE_MAX: lines may have any length */
 	struct columns measure;
 	struct kmeta_buffer cell;
+	const struct column *sorted_by; /* may be NULL */
+	struct kmeta_buffer kept, keys; /* for sorting: the printed rows, and where each is */
 	row_seen *seen;
 	int64_t rows, more;
 	const uint8_t *measured; /* the name of the topic in the last measured row */
@@ -34,6 +36,14 @@ void sheet_take(struct sheet *s, const struct table_row *row);
 
 /* JSON becomes the last member, "rows", of the object that is open in the output, and closes it. */
 enum kmeta_status sheet_print(struct sheet *s, struct kmeta_finding *why);
+
+/* ---- sorting.c ---- */
+
+/* Prints a row with s->seen, and moves it out of the output. */
+void sorting_keep(struct sheet *s, const struct table_row *row);
+
+/* Prints the kept rows in their order, up to the limit, and releases them. */
+void sorting_print(struct sheet *s);
 
 /* ---- cells.c: the value of a cell for programs. "text" is the cell as a table has it ---- */
 

@@ -105,7 +105,8 @@ enum kmeta_status image_print_tables(struct image *i, struct kmeta_finding *why)
 	const struct topic *topic = image_named_topic(i);
 	enum kmeta_status status = KMETA_OK;
 
-	if (topic && i->format == IMAGE_TABLE && i->kinds == 1u << KMETA_TOPIC)
+	if (topic && i->format == IMAGE_TABLE && i->kinds == 1u << KMETA_TOPIC &&
+	    !image_arranges_table(i) && kmeta_filter_is_empty(i->common.filter))
 		return describe_topic(i, topic_name(topic), why);
 	for (enum kmeta_entity_kind kind = 0; status == KMETA_OK && kind < KMETA_ENTITY_KINDS;
 	     kind++)

@@ -8,8 +8,10 @@
 
 #include "../common/absent.h"
 #include "base/entity_path.h"
+#include "base/typed.h"
 #include "image.h"
 #include "print/entity.h"
+#include "print/filter.h"
 #include "record/kind.h"
 #include "state/health.h"
 
@@ -21,6 +23,12 @@ bool image_chooses_partitions(const struct image *i)
 
 	return q->leaderless || q->under_replicated || q->under_min_isr || q->reassigning ||
 	       q->on_broker || q->on_directory || i->under_min_isr || i->at_min_isr;
+}
+
+bool image_chooses_entities(const struct image *i)
+{
+	return image_chooses_partitions(i) || i->with_overrides || i->excludes_internal ||
+	       i->words_count || i->kinds || i->common.terms.count;
 }
 
 /* Resources have two parts, and names of users may have slashes. */
@@ -105,7 +113,7 @@ bool image_wants(void *context, const struct kmeta_entity *entity)
 		return false;
 	if ((i->under_min_isr && !health_is_listed_under_min_isr(i->state, entity)) ||
 	    (i->at_min_isr && !health_is_listed_at_min_isr(i->state, entity)) ||
-	    !is_wanted_topic_name(i, entity))
+	    !is_wanted_topic_name(i, entity) || !filter_wants_entity(i->common.filter, entity))
 		return false;
 	if (i->words_count) {
 		i->path.size = 0;
@@ -173,7 +181,6 @@ static bool take_word(const struct image *i, struct image_word *word, const char
 	const bool is_bare = is_bare_name(i, text);
 	struct kmeta_buffer glob = { 0 };
 
-	word->text = text;
 	word->is_name =
 		is_bare && image_the_kind(i) != KMETA_TOPIC && image_the_kind(i) != KMETA_PARTITION;
 	if (!word->is_name && (is_bare || is_topic))
@@ -192,35 +199,46 @@ static bool take_word(const struct image *i, struct image_word *word, const char
 	return true;
 }
 
-void image_take_words(struct image *i, const char *const *texts, size_t count)
+static void add_image_word(struct image *i, struct kmeta_bytes text, bool is_topic)
 {
 	struct kmeta_finding why = { .message = "out of memory" };
+	struct image_word *word;
+
+	if (!ARRAY_RESERVE(i->words, i->words_capacity, i->words_count + 1))
+		common_usage(&i->common, "%s", why.message);
+	word = &i->words[i->words_count++];
+	*word = (struct image_word){ .text = strndup((const char *)text.data, text.size) };
+	if (!word->text || !take_word(i, word, word->text, is_topic, &why))
+		common_usage(&i->common, "%s", why.message);
+	i->any_by_id |= word->by_id;
+	if (i->takes_names && image_the_kind(i) == KMETA_TOPIC &&
+	    strchr(entity_path_topic(word->glob), '/'))
+		i->kinds = 1u << KMETA_PARTITION;
+}
+
+void image_take_words(struct image *i, const char *const *texts, size_t count)
+{
+	char *topics = filters_values(&i->common, "topic");
 
 	if (i->takes_names && image_the_kind(i) == KMETA_ENTITY_KINDS)
 		common_usage(&i->common, "--names needs one kind, as in --kind=broker");
-	i->words = calloc(count + i->topics.count + 1, sizeof(*i->words));
-	if (!i->words)
-		common_usage(&i->common, "%s", why.message);
-	for (; i->words_count < count + i->topics.count; i->words_count++) {
-		const size_t n = i->words_count;
-
-		if (!take_word(i, &i->words[n],
-		               n < count ? texts[n] : i->topics.at[n - count].value, n >= count,
-		               &why))
-			common_usage(&i->common, "%s", why.message);
-		i->any_by_id |= i->words[n].by_id;
-		if (i->takes_names && image_the_kind(i) == KMETA_TOPIC &&
-		    strchr(entity_path_topic(i->words[n].glob), '/'))
-			i->kinds = 1u << KMETA_PARTITION;
-	}
+	for (size_t n = 0; n < count; n++)
+		add_image_word(i, bytes_of(texts[n]), false);
+	for (struct kmeta_bytes list = bytes_of(topics ? topics : ""), item;
+	     typed_item(&list, &item);)
+		add_image_word(i, item, true);
+	if (topics && i->words_count == count)
+		common_usage(&i->common, "--topic needs a value");
+	free(topics);
 }
 
 void image_release_words(struct image *i)
 {
-	for (size_t w = 0; w < i->words_count; w++)
+	for (size_t w = 0; w < i->words_count; w++) {
+		free(i->words[w].text);
 		free(i->words[w].glob);
+	}
 	free(i->words);
-	free(i->topics.at);
 }
 
 const struct topic *image_named_topic(const struct image *i)
@@ -245,7 +263,7 @@ static unsigned kinds_of_glob(const char *glob)
 
 void image_choose_tables(struct image *i)
 {
-	if (!i->kinds && image_chooses_partitions(i))
+	if (!i->kinds && (image_chooses_partitions(i) || i->common.filter->brokers.count))
 		i->kinds = 1u << KMETA_PARTITION;
 	if (!i->kinds) {
 		for (size_t w = 0; w < i->words_count; w++)
@@ -260,8 +278,8 @@ void image_choose_tables(struct image *i)
 
 static void say_absent_word(struct image *i, const struct image_word *word)
 {
-	const bool is_narrowed =
-		image_chooses_partitions(i) || i->with_overrides || i->excludes_internal;
+	const bool is_narrowed = image_chooses_partitions(i) || i->with_overrides ||
+	                         i->excludes_internal || !kmeta_filter_is_empty(i->common.filter);
 
 	if (word->is_name)
 		absent_nothing(&i->common, "no %s has the name '%s'",
@@ -287,4 +305,6 @@ void image_say_absent(struct image *i)
 	}
 	if (!said && !i->matches && image_chooses_partitions(i))
 		absent_nothing(&i->common, "no partition matches");
+	else if (!said && !i->matches && !kmeta_filter_is_empty(i->common.filter))
+		absent_nothing(&i->common, "nothing matches");
 }

@@ -3,21 +3,22 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "print/filter.h"
 #include "report.h"
 
-static bool is_of_broker(const struct report *r, const struct kmeta_story_event *e)
+static bool is_of_broker(const struct kmeta_filter *filter, const struct kmeta_story_event *e)
 {
-	if (r->broker < 0 || e->broker == r->broker)
+	if (!filter->brokers.count || (e->broker >= 0 && filter_wants_broker(filter, e->broker)))
 		return true;
 	for (size_t i = 0; i < e->effects.to_count; i++)
-		if (e->effects.to[i].broker == r->broker)
+		if (filter_wants_broker(filter, e->effects.to[i].broker))
 			return true;
 	return false;
 }
 
 static bool report_wants(const struct report *r, const struct kmeta_story_event *e)
 {
-	return r->only[e->cause] && e->touches_topic && is_of_broker(r, e);
+	return r->only[e->cause] && e->touches_topic && is_of_broker(r->common.filter, e);
 }
 
 /* Keeps the last settings before the first error. */

@@ -123,8 +123,8 @@ struct report {
 	enum report_format format;
 	bool verbose;
 	int64_t gap_seconds;
-	const char *time_text, *offset_text, *only_text, *ignore_text, *topic, *out;
-	int64_t broker; /* negative: all */
+	const char *time_text, *offset_text, *only_text, *ignore_text, *out;
+	char *topic; /* the values of --topic; may be NULL */
 	bool only[KMETA_CAUSE_COUNT];
 	struct kmeta_story_options story_options;
 

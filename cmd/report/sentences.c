@@ -286,6 +286,8 @@ void report_verdict(struct kmeta_buffer *out, const struct report *r)
 		}
 		return;
 	}
+	if (r->common.terms.count && r->format != REPORT_JSON)
+		kmeta_buffer_format(out, "In the whole cluster: ");
 	start = out->size;
 	word_times(out, start, harm.losses, "partition may have lost records",
 	           "partitions may have lost records");

@@ -152,6 +152,9 @@ const struct kmeta_field *table_field(const struct kmeta_fields *fields, const c
 /* Returns a broker of the state, or NULL if it is not registered. */
 const struct table_node *table_node(const struct entity_table *t, int32_t id);
 
+/* table_order.c: returns a number that sorts as a number or a list does, and 0 for other cells. */
+uint64_t table_sort_key(const struct table_value *value);
+
 /* ---- table_tally.c ---- */
 
 /*

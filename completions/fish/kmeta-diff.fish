@@ -18,6 +18,11 @@ function __kmeta_diff_list
 end
 
 complete -c kmeta-diff -f -a '(__kmeta_diff_addresses)'
+complete -c kmeta-diff -l since -x -d 'From this offset, time or snapshot on: 1500, 14:05, -1h, snapshot'
+complete -c kmeta-diff -l until -x -d 'Up to this end offset, time or snapshot, as INPUT@POINT'
+complete -c kmeta-diff -l topic -x -d 'Only these topics: names, globs, ids'
+complete -c kmeta-diff -l not-topic -x -d 'Leave out these topics'
+complete -c kmeta-diff -l broker -x -d 'Only what names these brokers: numbers, ranges'
 complete -c kmeta-diff -n 'not __fish_contains_opt log' -l only -x -a '(__kmeta_diff_list voter feature zk-migration broker controller topic partition config quota producer-ids acl scram token)' -d 'Only these kinds'
 complete -c kmeta-diff -n 'not __fish_contains_opt log' -l ignore -x -d 'Ignore these fields, such as brokerEpoch or directories'
 complete -c kmeta-diff -n 'not __fish_contains_opt log' -l by-name -d 'Compare two clusters: by names, without ids and leaders'
@@ -33,6 +38,7 @@ complete -c kmeta-diff -l dialect -x -a 'auto 2.8 3.0 3.1 3.2 3.3 3.4 3.5 3.6 3.
 complete -c kmeta-diff -s o -l output -x -a 'text\t"for people, the default" json\t"one line per change" sh\t"the calls of Kafka's tools that make the changes"' -d 'The format'
 complete -c kmeta-diff -n 'not __fish_contains_opt log' -s n -l limit -x -d 'Print at most N changes'
 complete -c kmeta-diff -n 'not __fish_contains_opt log' -l stat -d 'Print only counts by kind'
+complete -c kmeta-diff -s v -l verbose -d 'Also list partitions that differ only in epochs or ISR order'
 complete -c kmeta-diff -l json -d 'The same as -o json'
 complete -c kmeta-diff -l wide -d 'Do not wrap or shorten lines on a terminal'
 complete -c kmeta-diff -l no-pager -d 'Use no pager on a terminal'

@@ -8,7 +8,13 @@ function __kmeta_history_addresses
 end
 
 complete -c kmeta-history -f -a '(__kmeta_history_addresses)'
-complete -c kmeta-history -l since -x -d 'Only changes from this offset or time on'
+complete -c kmeta-history -l since -x -d 'From this offset, time or snapshot on: 1500, 14:05, -1h, snapshot'
+complete -c kmeta-history -l until -x -d 'Up to this end offset, time or snapshot, as INPUT@POINT'
+complete -c kmeta-history -l topic -x -d 'Only these topics: names, globs, ids'
+complete -c kmeta-history -l not-topic -x -d 'Leave out these topics'
+complete -c kmeta-history -l broker -x -d 'Only what names these brokers: numbers, ranges'
+complete -c kmeta-history -l offset -x -d 'Only these offsets: A, A..B, A.. or ..B, both ends included'
+complete -c kmeta-history -l time -x -d 'Only these times: 2026-11-24T14:05[Z], 14:05, -10m, now'
 complete -c kmeta-history -l ignore -x -d 'Ignore these fields, such as partitionEpoch'
 complete -c kmeta-history -n 'not __fish_contains_opt brokers elections unclean' -l leaders -d 'The active controllers, one after another'
 complete -c kmeta-history -n 'not __fish_contains_opt leaders brokers' -l elections -d 'Every change of a partition\'s leader'

@@ -8,6 +8,13 @@ function __kmeta_stat_addresses
 end
 
 complete -c kmeta-stat -f -a '(__kmeta_stat_addresses)'
+complete -c kmeta-stat -l since -x -d 'From this offset, time or snapshot on: 1500, 14:05, -1h, snapshot'
+complete -c kmeta-stat -l until -x -d 'Up to this end offset, time or snapshot, as INPUT@POINT'
+complete -c kmeta-stat -l topic -x -d 'Only these topics: names, globs, ids'
+complete -c kmeta-stat -l not-topic -x -d 'Leave out these topics'
+complete -c kmeta-stat -l broker -x -d 'Only what names these brokers: numbers, ranges'
+complete -c kmeta-stat -l offset -x -d 'Only these offsets: A, A..B, A.. or ..B, both ends included'
+complete -c kmeta-stat -l time -x -d 'Only these times: 2026-11-24T14:05[Z], 14:05, -10m, now'
 complete -c kmeta-stat -l schemas -x -d 'Decode unknown records by Kafka\'s JSON files there'
 complete -c kmeta-stat -l accept-unknown -d 'Do not fail on records of newer or other software'
 complete -c kmeta-stat -l command-config -x -d 'With HOST:PORT: properties file of a client'

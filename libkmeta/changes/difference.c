@@ -1,11 +1,15 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* difference.c: prints the changed fields of an entity, as text and as JSON. */
+#include "changes/difference.h"
+
 #include <string.h>
 
 #include "base/buffer.h"
+#include "base/wire.h"
 #include "changes/partition_change.h"
 #include "print/color.h"
 #include "print/entity.h"
+#include "print/filter.h"
 #include "print/printer.h"
 #include "record/schema.h"
 
@@ -305,4 +309,49 @@ void kmeta_change_text(struct kmeta_buffer *out, struct kmeta_printer *printer,
 		kmeta_printer_entity(printer, out, entity, flags);
 	if (kind != KMETA_CHANGED)
 		color_put(out, flags, COLOR_PLAIN);
+}
+
+/* ---- which changes matter ---- */
+
+bool change_is_wanted(const struct kmeta_change *change, const struct kmeta_filter *filter)
+{
+	return filter_wants_entity(filter, change->after) ||
+	       filter_wants_entity(filter, change->before);
+}
+
+/* Lists that are too long to compare in pairs count as different. */
+static bool have_same_members(struct kmeta_bytes a, struct kmeta_bytes b)
+{
+	enum { ID = 4, LONGEST = 64 * ID };
+	bool same = a.size == b.size && a.size <= LONGEST;
+
+	for (size_t at = 0; same && at < a.size; at += ID)
+		same = wire_has(a, b.data + at, ID) && wire_has(b, a.data + at, ID);
+	return same;
+}
+
+static bool is_minor_pair(const struct pair *pair)
+{
+	const char *name = pair->schema->name;
+
+	if (!strcmp(name, "isr") || !strcmp(name, "eligibleLeaderReplicas"))
+		return pair->before && pair->after &&
+		       have_same_members(pair->before->value.bytes, pair->after->value.bytes);
+	return !strcmp(name, "leaderEpoch") || !strcmp(name, "partitionEpoch");
+}
+
+bool change_is_minor(const struct kmeta_change *change, const char *ignored)
+{
+	struct difference d = difference_of(change, ignored);
+	bool minor = change->before && change->after && d.entity->kind == KMETA_PARTITION;
+
+	for (struct pair pair; minor && next_pair(&d, &pair);)
+		minor = is_minor_pair(&pair);
+	return minor;
+}
+
+void change_put_minor(struct kmeta_buffer *out, size_t count)
+{
+	buffer_format(out, "%zu %s only in epochs or ISR/ELR order", count,
+	              count == 1 ? "partition differs" : "partitions differ");
 }

@@ -523,6 +523,11 @@ const struct kmeta_image *kmeta_story_image(const struct kmeta_story *story)
 	return story->image;
 }
 
+void story_leave_out(struct kmeta_story *story, const struct kmeta_filter *filter)
+{
+	story->runs.filter = filter;
+}
+
 struct story_harm story_harm(const struct kmeta_story *story)
 {
 	return story->runs.harm;

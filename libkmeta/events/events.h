@@ -12,6 +12,9 @@ KMETA_CHECKED enum kmeta_status story_open(struct kmeta_story **story, const cha
                                            const struct kmeta_story_options *options,
                                            struct kmeta_finding *why);
 
+/* Records of the topics that the filter leaves out do not set "touches_topic". It is borrowed. */
+void story_leave_out(struct kmeta_story *story, const struct kmeta_filter *filter);
+
 /* What went wrong so far that the causes and effects of events do not tell. */
 struct story_harm {
 	int64_t crashes; /* of brokers that were back before they were fenced */

@@ -11,6 +11,7 @@
 #include "base/entity_path.h"
 #include "base/typed.h"
 #include "kmeta/types.h"
+#include "print/filter.h"
 #include "record/decode.h"
 #include "record/kind.h"
 
@@ -227,6 +228,8 @@ static bool is_wanted_topic(const char *wanted, const struct event_record *r)
 
 static bool is_of_topic(const struct event_runs *runs, const struct event_record *r)
 {
+	if (runs->filter && filter_leaves_out(runs->filter, event_topic_name(r), r->topic_id))
+		return false;
 	if (!runs->topic)
 		return true;
 	for (struct kmeta_bytes list = bytes_of(runs->topic), item; typed_item(&list, &item);) {

@@ -419,7 +419,7 @@ KMETA_API void kmeta_filter_free(struct kmeta_filter *filter);
  *	offset, epoch,		A, A..B, A.. or ..B; both ends belong to the range
  *	partition, broker
  *	time			the same, of times as kmeta_point_parse() takes them
- *	topic			names, globs or ids
+ *	topic, not-topic	names, globs or ids
  *	control			only control records; the value is not used
  *	grep			text that the printed line holds, commas included
  *

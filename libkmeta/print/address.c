@@ -52,7 +52,7 @@ enum kmeta_status kmeta_point_parse(const char *text, struct kmeta_clock clock, 
  * Finds the time that refers to the end of the log: "end-1h", or a time of day, which is the last one
  * in the log. If the end cannot be read, now stands for it.
  */
-static void settle_by_end(const char *path, const char *text, int64_t now,
+static void settle_by_end(const char *path, const char *text, int64_t now, bool last,
                           struct kmeta_point *point)
 {
 	const bool is_from_end = time_is_from_end(text, strlen(text));
@@ -65,7 +65,7 @@ static void settle_by_end(const char *path, const char *text, int64_t now,
 	    (time >= now && !is_from_end))
 		return;
 	clock.latest = time;
-	parse_point(text, clock, true, point);
+	parse_point(text, clock, last, point);
 }
 
 enum kmeta_status kmeta_point_check(const char *path, struct kmeta_point point, int64_t now,
@@ -154,15 +154,16 @@ size_t address_path_size(const char *address, int64_t now)
 	return strlen(address);
 }
 
-static enum kmeta_status resolve_point(const char *path, const char *text, int64_t now,
-                                       struct kmeta_point *point, struct kmeta_finding *why)
+enum kmeta_status address_point(const char *path, const char *text, int64_t now, bool last,
+                                struct kmeta_point *point, struct kmeta_finding *why)
 {
 	int64_t back;
 
 	if (parse_snapshot(text, &back))
 		return find_snapshot(path, back, point, why);
-	parse_point(text, (struct kmeta_clock){ now, now }, true, point);
-	settle_by_end(path, text, now, point);
+	if (kmeta_point_parse(text, (struct kmeta_clock){ now, now }, last, point, why) != KMETA_OK)
+		return KMETA_FAILED;
+	settle_by_end(path, text, now, last, point);
 	return kmeta_point_check(path, *point, now, why);
 }
 
@@ -183,7 +184,8 @@ enum kmeta_status kmeta_address_parse(const char *address, int64_t now, char **p
 	*path = strndup(address, size);
 	if (!*path)
 		return finding_memory(why);
-	if (!address[size] || resolve_point(*path, address + size + 1, now, point, why) == KMETA_OK)
+	if (!address[size] ||
+	    address_point(*path, address + size + 1, now, true, point, why) == KMETA_OK)
 		return KMETA_OK;
 	why->file = address;
 	free(*path);

@@ -14,4 +14,12 @@ size_t address_path_size(const char *address, int64_t now);
 /* True for @snapshot and @snapshot-N. Their state is known, even if the log ends before it. */
 bool address_names_snapshot(const char *point);
 
+/*
+ * Resolves the text of a POINT in a log. A day, minute or second means its first millisecond, or its
+ * last one with "last". FAILED: the text is no point, or the log has no such snapshot.
+ */
+KMETA_CHECKED enum kmeta_status address_point(const char *path, const char *text, int64_t now,
+                                              bool last, struct kmeta_point *point,
+                                              struct kmeta_finding *why);
+
 #endif

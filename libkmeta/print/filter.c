@@ -35,6 +35,7 @@ void kmeta_filter_free(struct kmeta_filter *filter)
 {
 	if (!filter)
 		return;
+	kmeta_filter_free(filter->left_out);
 	free(filter->types.others.at);
 	free(filter->not_types.others.at);
 	free(filter->offsets.at);
@@ -47,6 +48,13 @@ void kmeta_filter_free(struct kmeta_filter *filter)
 	free_words(&filter->greps);
 	kmeta_buffer_release(&filter->ids);
 	free(filter);
+}
+
+void filter_begin_at(struct kmeta_filter *filter, struct kmeta_point first)
+{
+	filter->since_kind = first.kind;
+	filter->since = (struct kmeta_range){ first.value, INT64_MAX };
+	filter->is_empty &= first.kind != KMETA_POINT_OFFSET && first.kind != KMETA_POINT_TIME;
 }
 
 /* ---- parsing conditions ---- */
@@ -306,6 +314,10 @@ static enum kmeta_status add_value(struct kmeta_filter *f, const char *term, str
 		return parse_type(&f->not_types, term, value, why);
 	if (!strcmp(term, "topic"))
 		return add_topic_word(f, value, why);
+	if (!strcmp(term, "not-topic")) {
+		f->left_out = f->left_out ? f->left_out : kmeta_filter_new();
+		return f->left_out ? add_topic_word(f->left_out, value, why) : finding_memory(why);
+	}
 	return finding_set(why, KMETA_BAD_ARGUMENT, "no filter is called '%s'", term);
 }
 
@@ -362,7 +374,7 @@ enum kmeta_status kmeta_filter_add(struct kmeta_filter *filter, const char *term
 		return add_grep(filter, (struct value){ value, strlen(value), clock }, why);
 	for (list = bytes_of(value); status == KMETA_OK && next_of_term(term, &list, &item);
 	     before = item) {
-		if (before.size && strcmp(term, "topic") != 0 && is_inside_number(before, item))
+		if (before.size && !strstr(term, "topic") && is_inside_number(before, item))
 			return finding_set(
 				why, KMETA_BAD_ARGUMENT,
 				"%s '%s': a comma separates values here, so write numbers without one",

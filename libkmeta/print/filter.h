@@ -43,6 +43,10 @@ struct kmeta_filter {
 	 */
 	struct needle needles[FILTER_NEEDLES];
 	size_t needles_count;
+	struct kmeta_filter *left_out; /* has the topics of "not-topic"; NULL: there are none */
+	enum kmeta_point_kind
+		since_kind; /* says whether "since" has offsets or times, or neither */
+	struct kmeta_range since;
 	bool control, is_empty;
 };
 
@@ -60,6 +64,18 @@ bool filter_decimal(const char *text, size_t size, int64_t *number);
 bool filter_wants_topic(const struct kmeta_filter *filter, struct kmeta_bytes name);
 bool filter_wants_topic_id(const struct kmeta_filter *filter, const struct kmeta_topics *topics,
                            const uint8_t *id);
+
+/* True if "not-topic" has the name or the id, which may be NULL. */
+bool filter_leaves_out(const struct kmeta_filter *filter, struct kmeta_bytes name,
+                       const uint8_t *id);
+
+bool filter_wants_broker(const struct kmeta_filter *filter, int32_t broker);
+
+/* Applies the conditions on topics and brokers to an entity of a state. False for NULL. */
+bool filter_wants_entity(const struct kmeta_filter *filter, const struct kmeta_entity *entity);
+
+/* Also refuses the records before an offset or a time, in place of an earlier such point. */
+void filter_begin_at(struct kmeta_filter *filter, struct kmeta_point first);
 
 /* True if one of the numbers is in the ranges. They are big-endian, with 4 bytes each. */
 bool filter_has_number(const struct ranges *ranges, struct kmeta_bytes numbers);

@@ -9,6 +9,8 @@
 #include "base/buffer.h"
 #include "base/wire.h"
 #include "print/filter.h"
+#include "print/subject.h"
+#include "record/decode.h"
 #include "record/kind.h"
 
 enum { NAME_LIMIT = 32768 };
@@ -20,16 +22,21 @@ void kmeta_filter_window(const struct kmeta_filter *filter, struct kmeta_source_
 	options->offsets = filter->offsets.count ? &filter->offsets.hull : NULL;
 	options->times = filter->times.count ? &filter->times.hull : NULL;
 	options->epochs = filter->epochs.count ? &filter->epochs.hull : NULL;
+	if (!options->offsets && filter->since_kind == KMETA_POINT_OFFSET)
+		options->offsets = &filter->since;
+	if (!options->times && filter->since_kind == KMETA_POINT_TIME)
+		options->times = &filter->since;
 }
 
 bool kmeta_filter_needs_fields(const struct kmeta_filter *filter)
 {
-	return filter->topics.count || filter->partitions.count || filter->brokers.count;
+	return filter->topics.count || filter->partitions.count || filter->brokers.count ||
+	       filter->left_out;
 }
 
 bool kmeta_filter_needs_topics(const struct kmeta_filter *filter)
 {
-	return filter->topics.count > filter->ids.size / FILTER_ID;
+	return filter->topics.count > filter->ids.size / FILTER_ID || filter->left_out;
 }
 
 bool kmeta_filter_needs_line(const struct kmeta_filter *filter)
@@ -65,11 +72,17 @@ static bool has_type(const struct types *types, const struct kmeta_record *recor
 	return !record->control && types->others.count && in_ranges(&types->others, type);
 }
 
+static bool is_too_early(const struct kmeta_filter *f, const struct kmeta_record *record)
+{
+	return (f->since_kind == KMETA_POINT_OFFSET && record->offset < f->since.first) ||
+	       (f->since_kind == KMETA_POINT_TIME && record->timestamp < f->since.first);
+}
+
 bool kmeta_filter_record(const struct kmeta_filter *filter, const struct kmeta_batch *batch,
                          const struct kmeta_record *record)
 {
 	return filter->is_empty ||
-	       (in_ranges(&filter->offsets, record->offset) &&
+	       (in_ranges(&filter->offsets, record->offset) && !is_too_early(filter, record) &&
 	        in_ranges(&filter->times, record->timestamp) &&
 	        in_ranges(&filter->epochs, batch->epoch) &&
 	        (!filter->types.any || has_type(&filter->types, record)) &&
@@ -112,6 +125,18 @@ bool filter_wants_topic_id(const struct kmeta_filter *filter, const struct kmeta
 		if (!memcmp(filter->ids.at + at, id, FILTER_ID))
 			return true;
 	return topics && filter_wants_topic(filter, kmeta_topics_name(topics, id));
+}
+
+static bool has_name_or_id(const struct kmeta_filter *f, struct kmeta_bytes name, const uint8_t *id)
+{
+	return (name.size && filter_wants_topic(f, name)) ||
+	       (id && filter_wants_topic_id(f, NULL, id));
+}
+
+bool filter_leaves_out(const struct kmeta_filter *filter, struct kmeta_bytes name,
+                       const uint8_t *id)
+{
+	return filter->left_out && has_name_or_id(filter->left_out, name, id);
 }
 
 static bool is_topic_resource(const struct kmeta_fields *fields)
@@ -186,17 +211,46 @@ static bool names_broker_resource(const struct kmeta_filter *f, const struct kme
 	       in_ranges(&f->brokers, number);
 }
 
+bool filter_wants_broker(const struct kmeta_filter *filter, int32_t broker)
+{
+	return in_ranges(&filter->brokers, broker);
+}
+
+static bool names_wanted_broker(const struct kmeta_filter *f, const struct kmeta_fields *fields)
+{
+	return !f->brokers.count || names_number(&f->brokers, fields, KMETA_ROLE_BROKER) ||
+	       names_broker_resource(f, fields);
+}
+
 bool kmeta_filter_fields(const struct kmeta_filter *filter, const struct kmeta_topics *topics,
                          const struct kmeta_fields *fields)
 {
+	struct kmeta_bytes name;
+
+	if (filter->left_out && subject_topic(fields, topics, &name) &&
+	    filter_leaves_out(filter, name, fields_bytes(fields, "topicId").data))
+		return false;
 	if (filter->topics.count && !names_wanted_topic(filter, topics, fields))
 		return false;
 	if (filter->partitions.count &&
 	    !names_number(&filter->partitions, fields, KMETA_ROLE_PARTITION))
 		return false;
-	return !filter->brokers.count ||
-	       names_number(&filter->brokers, fields, KMETA_ROLE_BROKER) ||
-	       names_broker_resource(filter, fields);
+	return names_wanted_broker(filter, fields);
+}
+
+bool filter_wants_entity(const struct kmeta_filter *filter, const struct kmeta_entity *entity)
+{
+	struct kmeta_bytes name;
+	const uint8_t *id;
+
+	if (!entity || !kmeta_filter_needs_fields(filter))
+		return entity != NULL;
+	id = fields_bytes(entity->fields, "topicId").data;
+	name = entity->topic_name;
+	if (!id)
+		subject_topic(entity->fields, NULL, &name);
+	return (!filter->topics.count || has_name_or_id(filter, name, id)) &&
+	       !filter_leaves_out(filter, name, id) && names_wanted_broker(filter, entity->fields);
 }
 
 bool kmeta_filter_line(const struct kmeta_filter *filter, const char *line, size_t size)

@@ -122,6 +122,7 @@ static bool scanned_is_wanted(const struct kmeta_filter *f, const struct kmeta_t
 	const struct subjects *s = &plan->subjects;
 
 	return (!f->topics.count || names_wanted(f, topics, plan, scanned)) &&
+	       (!f->left_out || !names_wanted(f->left_out, topics, plan, scanned)) &&
 	       (!f->partitions.count || has_number_of(&f->partitions, s->partitions, scanned)) &&
 	       (!f->brokers.count || has_number_of(&f->brokers, s->brokers, scanned));
 }
@@ -201,6 +202,7 @@ static enum kmeta_match match_planned(struct kmeta_matcher *m, const struct line
 	struct scanned scanned;
 
 	if (!plan || (plan->subjects.has_resource && kmeta_filter_needs_fields(f)) ||
+	    (plan->subjects.topic_names && f->left_out) ||
 	    !scan_record(&plan->scan, record, &scanned))
 		return KMETA_MATCH_UNKNOWN;
 	return scanned_is_wanted(f, topics, plan, &scanned) &&

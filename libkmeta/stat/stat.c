@@ -1,5 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* stat.c: counts what fills a log, by type, topic, broker and time, in one pass. */
+#include "stat/stat.h"
+
 #include <stdlib.h>
 #include <string.h>
 #include <sys/stat.h>
@@ -9,7 +11,6 @@
 #include "base/options.h"
 #include "base/path.h"
 #include "base/table.h"
-#include "kmeta/stat.h"
 #include "log/logdir.h"
 #include "print/scalar.h"
 #include "print/text_strings.h"
@@ -24,12 +25,19 @@
 /* Kafka's longest name of a topic has 249 bytes. Much longer ones come from damaged records. */
 enum { LONGEST_NAME = 1000 };
 
-enum { RECENT_BROKERS = 256 };
+enum { RECENT_BROKERS = 256, WAITING_LEADERS = 256 };
 
 struct topic_counter {
 	struct kmeta_topic_count count; /* its "name" belongs to this struct */
 	int32_t *leaders;               /* by partition; NO_LEADER also if it is unknown */
-	size_t room;
+	size_t room, elections;         /* the records that named a leader justify the room */
+};
+
+struct new_leader {
+	struct topic_counter *topic;
+	uint32_t partition;
+	int32_t leader;
+	bool is_wanted;
 };
 
 /* The id must be the first member, for node_of(). */
@@ -46,6 +54,13 @@ struct controller {
 struct counter {
 	struct kmeta_stat_options options;
 	struct kmeta_stats *stats;
+	struct stat_choice choice;
+	bool is_wanted; /* the current record counts; the others only tell names and leaders */
+	struct kmeta_batch
+		wanted; /* the current batch, with the offsets and the count of wanted records */
+	bool has_start; /* the log has offset 0 */
+	struct new_leader waiting[WAITING_LEADERS];
+	size_t waiting_count;
 	struct steps steps;
 	const struct kmeta_fields *fields; /* of the current record */
 	struct kmeta_fields trial;
@@ -101,6 +116,11 @@ static bool count_type(struct counter *c, const struct kmeta_schema *schema, int
 	struct kmeta_stats *stats = c->stats;
 	size_t i = c->last_type;
 
+	if (!c->is_wanted) {
+		if (schema)
+			note_level(c, schema);
+		return true;
+	}
 	if (i >= stats->types_count || stats->types[i].schema != schema)
 		for (i = 0; i < stats->types_count && stats->types[i].schema != schema;)
 			i++;
@@ -173,7 +193,7 @@ static struct topic_counter *count_topic_record(struct counter *c, const uint8_t
 {
 	struct topic_counter *topic = counter_of_topic(c, id);
 
-	if (topic) {
+	if (topic && c->is_wanted) {
 		topic->count.count.records++;
 		topic->count.count.bytes += (int64_t)record->value.size;
 	}
@@ -251,9 +271,9 @@ static bool count_broker(struct counter *c, const struct kmeta_record *record)
 	if (record->type == KMETA_REGISTER_BROKER_RECORD) {
 		migrating = kmeta_fields_find(c->fields, "isMigratingZkBroker");
 		broker->is_migrating = migrating && migrating->value.integer;
-		broker->count.registrations++;
+		broker->count.registrations += c->is_wanted;
 	} else {
-		broker->count.changes++;
+		broker->count.changes += c->is_wanted;
 		broker->is_migrating &= record->type != KMETA_UNREGISTER_BROKER_RECORD;
 	}
 	return true;
@@ -319,7 +339,7 @@ static bool make_leader_room(struct topic_counter *topic, size_t id)
 	size_t known = topic->room;
 	int32_t *leaders;
 
-	if (id < known || id >= 2 * (size_t)topic->count.count.records + FEW)
+	if (id < known || id >= 2 * topic->elections + FEW)
 		return true;
 	leaders = array_grow(topic->leaders, &topic->room, id + 1, sizeof(*leaders));
 	if (!leaders)
@@ -330,22 +350,33 @@ static bool make_leader_room(struct topic_counter *topic, size_t id)
 	return true;
 }
 
-/* Kafka repeats the leader to raise its epoch, which is no election. False: out of memory. */
-static bool count_leadership(struct counter *c, struct topic_counter *topic, size_t id,
-                             int32_t leader)
+/*
+ * Kafka repeats the leader to raise its epoch, which is no election. The earlier leaders are scattered
+ * over memory, so many are fetched together. False: out of memory.
+ */
+static bool count_leaderships(struct counter *c)
 {
-	struct broker *broker;
+	const struct new_leader *const end = c->waiting + c->waiting_count;
 
-	if (!make_leader_room(topic, id))
-		return false;
-	if (id < topic->room && topic->leaders[id] == leader)
-		return true;
-	if (id < topic->room)
-		topic->leaders[id] = leader;
-	broker = leader < 0 ? NULL : counter_of_broker(c, leader);
-	if (broker)
-		broker->count.leaderships++;
-	return broker || leader < 0;
+	c->waiting_count = 0;
+	for (const struct new_leader *n = c->waiting; n < end; n++)
+		if (n->partition < n->topic->room)
+			__builtin_prefetch(&n->topic->leaders[n->partition]);
+	for (const struct new_leader *n = c->waiting; n < end; n++) {
+		struct broker *broker = n->leader < 0 ? NULL : counter_of_broker(c, n->leader);
+		bool is_new = true;
+
+		n->topic->elections++;
+		if (!make_leader_room(n->topic, n->partition) || (!broker && n->leader >= 0))
+			return false;
+		if (n->partition < n->topic->room) {
+			is_new = n->topic->leaders[n->partition] != n->leader;
+			n->topic->leaders[n->partition] = n->leader;
+		}
+		if (broker)
+			broker->count.leaderships += is_new && n->is_wanted;
+	}
+	return true;
 }
 
 /* False: out of memory. */
@@ -355,10 +386,37 @@ static bool count_partition_record(struct counter *c, const struct kmeta_record 
 	struct topic_counter *topic = count_topic_record(c, partition->topic_id, record);
 	const int32_t leader = partition->state.leader;
 
-	return topic &&
-	       (leader == NO_LEADER_CHANGE ||
-	        count_leadership(c, topic, (uint32_t)partition->id, leader)) &&
+	c->waiting[c->waiting_count] =
+		(struct new_leader){ topic, (uint32_t)partition->id, leader, c->is_wanted };
+	c->waiting_count += leader != NO_LEADER_CHANGE;
+	return topic && (c->waiting_count < WAITING_LEADERS || count_leaderships(c)) &&
 	       count_type(c, partition->schema, (int64_t)record->value.size);
+}
+
+/* Sets "is_wanted". False: out of memory. */
+static bool apply_choice(struct counter *c, const struct ahead_record *r)
+{
+	const struct kmeta_filter *filter = c->choice.filter;
+	const struct kmeta_fields *fields = r->fields;
+
+	if (fields && !kmeta_topics_learn(c->choice.names, r->record, fields))
+		return false;
+	c->is_wanted = kmeta_filter_record(filter, &c->steps.batch, r->record);
+	if (c->is_wanted && kmeta_filter_needs_fields(filter)) {
+		if (r->partition && decode_as(r->schema, r->record, &c->trial, c->why) == KMETA_OK)
+			fields = &c->trial;
+		c->is_wanted = fields && kmeta_filter_fields(filter, c->choice.names, fields);
+	}
+	if (!c->is_wanted)
+		return true;
+	if (!c->wanted.count) {
+		c->wanted = c->steps.batch;
+		c->wanted.base_offset = r->record->offset;
+		c->wanted.count = 0;
+	}
+	c->wanted.last_offset = r->record->offset;
+	c->wanted.count++;
+	return true;
 }
 
 /* False: out of memory. */
@@ -368,14 +426,16 @@ static bool count_record(struct counter *c, const struct ahead_record *r)
 	const struct kmeta_fields *fields = r->fields;
 	const int64_t size = (int64_t)record->value.size;
 
-	c->stats->records++;
+	if (c->choice.filter && !apply_choice(c, r))
+		return false;
+	c->stats->records += c->is_wanted;
 	if (record->offset >= c->replayed &&
 	    (r->fields || c->releases.unstable & ~record_sure_readers(r)) && !note_release(c, r))
 		return false;
 	if (r->partition)
 		return count_partition_record(c, record, r->partition);
 	c->fields = fields;
-	c->stats->control_records += record->control;
+	c->stats->control_records += record->control && c->is_wanted;
 	if (!fields) {
 		struct kmeta_finding fault = *r->fault;
 
@@ -392,7 +452,8 @@ static bool count_record(struct counter *c, const struct ahead_record *r)
 		return count_partition_record(c, record, &partition);
 	}
 	if (record->control)
-		c->stats->leader_changes += !strcmp(fields->schema->name, "LEADER_CHANGE");
+		c->stats->leader_changes +=
+			c->is_wanted && !strcmp(fields->schema->name, "LEADER_CHANGE");
 	else
 		note_state(c, record, fields);
 	return count_type(c, fields->schema, size) &&
@@ -414,11 +475,7 @@ static void count_size(struct kmeta_stats *stats, int64_t size)
 static void count_batch(struct counter *c, const struct kmeta_batch *batch)
 {
 	struct kmeta_stats *stats = c->stats;
-	const enum kmeta_side before = c->seam.side;
 
-	/* After a checkpoint, the log has other offsets. */
-	if (kmeta_seam_take(&c->seam, batch) != before && before == KMETA_SIDE_CHECKPOINT)
-		stats->first_offset = -1;
 	stats->batches++;
 	stats->bytes += batch->size;
 	stats->compressed_batches += (batch->attributes & KMETA_BATCH_CODEC) != 0;
@@ -435,6 +492,26 @@ static void count_batch(struct counter *c, const struct kmeta_batch *batch)
 		stats->last_time = batch->max_timestamp;
 }
 
+static void count_wanted_part(struct counter *c)
+{
+	if (c->wanted.count)
+		count_batch(c, &c->wanted);
+	c->wanted.count = 0;
+}
+
+static void begin_counted_batch(struct counter *c, const struct kmeta_batch *batch)
+{
+	const enum kmeta_side before = c->seam.side;
+
+	count_wanted_part(c);
+	/* After a checkpoint, the log has other offsets. */
+	if (kmeta_seam_take(&c->seam, batch) != before && before == KMETA_SIDE_CHECKPOINT)
+		c->stats->first_offset = -1;
+	c->has_start |= !batch->base_offset;
+	if (!c->choice.filter)
+		count_batch(c, batch);
+}
+
 /* Reports damage and counts the records around it. */
 static enum kmeta_status count_log(struct counter *c)
 {
@@ -446,10 +523,13 @@ static enum kmeta_status count_log(struct counter *c)
 		    !count_record(c, &c->steps.record))
 			return finding_memory(c->why);
 		if (step == STEP_BATCH)
-			count_batch(c, &c->steps.batch);
+			begin_counted_batch(c, &c->steps.batch);
 		if (step == STEP_DAMAGE && c->options.report)
 			c->options.report(c->options.context, c->why);
 	}
+	count_wanted_part(c);
+	if (!count_leaderships(c))
+		return finding_memory(c->why);
 	return step == STEP_END ? KMETA_OK : KMETA_FAILED;
 }
 
@@ -506,9 +586,14 @@ static bool list_topics(struct counter *c)
 		return false;
 	for (size_t i = 0; i < c->topics.capacity; i++) {
 		struct topic_counter *topic = c->topics.slots[i].value;
+		struct kmeta_bytes name = { 0 };
 
-		if (!topic)
+		if (!topic || !topic->count.count.records)
 			continue;
+		if (c->choice.filter)
+			name = kmeta_topics_name(c->choice.names, topic->count.id);
+		if (name.data && !name_topic(topic, name))
+			return false;
 		stats->topics[stats->topics_count++] = topic->count;
 		topic->count.name.data = NULL;
 	}
@@ -554,7 +639,7 @@ static bool list_brokers(struct counter *c)
 	for (size_t i = 0; i < c->brokers.capacity; i++) {
 		const struct broker *broker = c->brokers.slots[i].value;
 
-		if (!broker)
+		if (!broker || !broker_records(&broker->count))
 			continue;
 		stats->brokers[stats->brokers_count++] = broker->count;
 	}
@@ -691,7 +776,7 @@ void kmeta_stats_free(struct kmeta_stats *stats)
 /* True if a whole log has no metadata.version. */
 static bool is_without_level(const struct counter *c)
 {
-	return c->is_directory && !c->has_level && (c->replayed || !c->stats->first_offset);
+	return c->is_directory && !c->has_level && (c->replayed || c->has_start);
 }
 
 static void name_releases(struct counter *c)
@@ -708,10 +793,14 @@ static void name_releases(struct counter *c)
 	c->stats->highest_release = range.last < 0 ? KAFKA_NEWEST : (size_t)range.last;
 }
 
-enum kmeta_status kmeta_stat(struct kmeta_stats **stats, const char *path,
-                             const struct kmeta_stat_options *options, struct kmeta_finding *why)
+enum kmeta_status stat_chosen(struct kmeta_stats **stats, const char *path,
+                              const struct kmeta_stat_options *options, struct stat_choice choice,
+                              struct kmeta_finding *why)
 {
-	struct counter c = { .releases = { RELEASES_ALL, RELEASES_ALL }, .why = why };
+	struct counter c = { .choice = choice,
+		             .is_wanted = true,
+		             .releases = { RELEASES_ALL, RELEASES_ALL },
+		             .why = why };
 	const struct kmeta_source_options window = { .until = &c.options.until };
 	enum kmeta_status status = OPTIONS_TAKE(c.options, context, options, why);
 
@@ -757,4 +846,10 @@ enum kmeta_status kmeta_stat(struct kmeta_stats **stats, const char *path,
 	steps_close(&c.steps);
 	release_counter(&c);
 	return status;
+}
+
+enum kmeta_status kmeta_stat(struct kmeta_stats **stats, const char *path,
+                             const struct kmeta_stat_options *options, struct kmeta_finding *why)
+{
+	return stat_chosen(stats, path, options, (struct stat_choice){ 0 }, why);
 }

@@ -236,3 +236,61 @@ changed/00000000000000000310.log" ]
 	diff_states --log "$segment" "$log/00000000000000000310.log"
 	[ "${lines[0]}" = "no batch in common" ]
 }
+
+# ---- what matters ----
+
+@test "text counts the partitions that differ only in epochs or order, and lists all others" {
+	minor='.entity == "partition" and .change == "changed" and (.fields | del(.leaderEpoch, .partitionEpoch) | to_entries |
+		all((.key | IN("isr", "eligibleLeaderReplicas")) and (.value[0] // [] | sort) == (.value[1] // [] | sort)))'
+	RANDOM=1 folded=0
+	for _ in {1..25}; do
+		set -- "$log@$((300 + RANDOM % 400))" "$log@$((700 + RANDOM % 450))"
+		"$KMETA_BIN/kmeta-diff" --json "$@" | jq "$minor" >is_minor
+		"$KMETA_BIN/kmeta-diff" -v "$@" | paste is_minor - | sed -n 's/^false\t//p' >wanted
+		count=$(grep -c true is_minor) || true
+		folded=$((folded + count))
+		[ "$count" -eq 0 ] || echo "$count" >>wanted
+		diff wanted <("$KMETA_BIN/kmeta-diff" "$@" | sed 's/ partitions* differs* only in .*//')
+	done
+	[ "$folded" -gt 0 ]
+}
+
+@test "after restarts, another order of an ISR has no line, but the status is 1" {
+	node=$TESTDATA/cases/order-of-isr-is-no-change
+	run -1 "$KMETA_BIN/kmeta-diff" -v --only=partition "$node@80" "$node@296"
+	[[ $output == *' isr ['* ]]
+	count=$(grep -c '^~' <<<"$output")
+	run -1 "$KMETA_BIN/kmeta-diff" --only=partition "$node@80" "$node@296"
+	[ "${lines[-1]}" = "$count partitions differ only in epochs or ISR/ELR order; -v lists them" ]
+}
+
+@test "a copy that is only behind is called so, and one with another batch is not" {
+	mkdir behind
+	cp "$segment" behind
+	run -1 --separate-stderr "$KMETA_BIN/kmeta-diff" "$log" behind
+	said 'the log of behind is only behind: it ends at @'
+	run -0 "$KMETA_BIN/kmeta-diff" "$(grep -o -- '--until=[0-9]*' <<<"$stderr")" "$log" behind
+	python3 -B "$BATS_TEST_DIRNAME/reseal.py" behind/*.log payments paymentz
+	run -1 --separate-stderr "$KMETA_BIN/kmeta-diff" "$log" behind
+	silent
+}
+
+@test "a named time with changes inside gives the point before them" {
+	run -1 --separate-stderr "$KMETA_BIN/kmeta-diff" "$log@2026-11-24T14:15:46" "$log"
+	said 'is the end of that second'
+	run -0 "$KMETA_BIN/kmeta-diff" "$log@${stderr##*@}" "$log@2026-11-24T14:15:45"
+	run -1 --separate-stderr "$KMETA_BIN/kmeta-diff" --since=2026-11-24T14:15:46 "$log"
+	silent
+}
+
+@test "diff, hash and a new snapshot say what they do with unknown tagged fields" {
+	node=$TESTDATA/cases/tagged-field-is-dropped
+	run -0 --separate-stderr "$KMETA_BIN/kmeta-diff" "$node" "$node"
+	said 'they are not compared'
+	run -0 --separate-stderr "$KMETA_BIN/kmeta-image" -o hash "$node"
+	said 'the hash does not cover them'
+	run -0 --separate-stderr "$KMETA_BIN/kmeta-snapshot" --voters=1 --out=new "$node"
+	said 'the new snapshot drops them'
+	"$KMETA_BIN/kmeta-snapshot" -q --voters=1 --keep-log --out=kept "$node"
+	"$KMETA_BIN/kmeta-dump" kept | grep -q tag100
+}

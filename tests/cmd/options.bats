@@ -162,10 +162,11 @@ lacks_none() {
 	for name in $(commands); do
 		for shortest in $(table "$name" '[.options[].name] as $all |
 			def clear: . as $part | IN($all[]; $part) or ([$all[] | select(startswith($part))] | length) == 1;
-			.options[] | select(.argument).name | [range(length) as $i | .[:$i + 1] | select(clear)][0]'); do
+			.options[] | select(.argument and (.yields | not)).name | [range(length) as $i | .[:$i + 1] | select(clear)][0]'); do
 			refused "$name" "--$shortest needs a value" "--$shortest"
 			shorter=${shortest%?}
 			[[ -n $shorter && -z $(table "$name" ".options[] | select(.name == \"$shorter\").name") ]] || continue
+			[ "$(table "$name" "[.options[] | select((.yields | not) and (.name | startswith(\"$shorter\")))] | length")" -gt 1 ] || continue
 			# What a release took keeps its meaning: see promises.bats.
 			awk -v name="$name" -v word="$shorter" '$1 == name && index(word, $2) == 1 && index($3, word) == 1 { found = 1 }
 				END { exit found }' "$BATS_TEST_DIRNAME/../promises/abbreviations.txt" || continue
@@ -210,7 +211,7 @@ offers() {
 		diff <(table "$name" '.options[] | if .letter then "-\(.letter)" else empty end' | sort) \
 			<(completes "$name" - | grep -v '^--')
 	done
-	offers "--not-type= --no-pager" kmeta-dump --no
+	offers "--not-topic= --not-type= --no-pager" kmeta-dump --no
 	offers "--leaderless" kmeta-image "$log" --lea
 }
 
@@ -308,9 +309,9 @@ press_keys() {
 }
 
 @test "a message suggests the matching option if another command has it" {
-	refused kmeta-report "unknown option '--since=14:00'; did you mean --time?" --since=14:00 "$log"
-	refused kmeta-history "unknown option '--time=14:00'; did you mean --since?" --time=14:00 "$log"
+	refused kmeta-report "unknown option '--from=14:00'; did you mean --since?" --from=14:00 "$log"
+	refused kmeta-diff "unknown option '--time=14:00'; did you mean --since?" --time=14:00 "$log"
 	refused kmeta-image "unknown option '--time': a moment is part of the input, as in DIR@14:05" --time 14:00 "$log"
 	refused kmeta-image "unknown option '--list': kmeta topics DIR lists topics, and kmeta topics DIR NAME describes one" --list "$log"
-	refused kmeta-history "unknown option '--topic': name the topic after the input" --topic orders "$log"
+	refused kmeta-history "unknown option '--exclude'; did you mean --not-topic?" --exclude orders "$log"
 }

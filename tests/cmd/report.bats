@@ -143,7 +143,7 @@ events() {
 	verdict=${lines[0]}
 	for filter in --only=topic-deleted --topic=payments --broker=11 --ignore=broker-shutting-down; do
 		report_of "$filter" "$log"
-		[ "${lines[0]}" = "$verdict" ]
+		[ "${lines[0]#In the whole cluster: }" = "$verdict" ]
 	done
 	report_of --offset=1132..1140 "$log"
 	[[ "${lines[0]}" == "Nothing more went wrong: "*"; at the end 142 partitions have no leader." ]]
@@ -489,7 +489,7 @@ acts() {
 		[ "$(tail -n 1 <<<"$output" | jq -c '[.summary.complete, .summary.damage.offset]')" = '[false,1]' ]
 	done
 	report_of --topic=no-such-topic "$log"
-	[[ $output == "1 election was unclean, "* ]]
+	[[ $output == "In the whole cluster: 1 election was unclean, "* ]]
 }
 
 @test "the summary of an empty log has no range" {

@@ -49,6 +49,26 @@ ends() {
 
 lists='orders payments dump LOG --topic={}
 orders payments report -o json LOG --topic={}
+orders payments dump LOG --not-topic={}
+orders payments report -o json LOG --not-topic={}
+11 12 report -o json LOG --broker={}
+orders payments diff LOG@100 LOG --topic={}
+orders payments diff LOG@100 LOG --not-topic={}
+11 12 diff LOG@100 LOG --broker={}
+orders payments history LOG --topic={}
+orders payments history LOG --not-topic={}
+11 12 history LOG --broker={}
+orders payments stat LOG --topic={}
+orders payments stat LOG --not-topic={}
+11 12 stat LOG --broker={}
+orders payments image LOG --topic={}
+orders payments image LOG --not-topic={}
+11 12 image LOG --broker={}
+25 700..900 history LOG --offset={}
+14:15:30 14:15:33,5.. history LOG --time={}
+5 7..9 stat LOG --offset={}
+14:15:30 14:15:33,5.. stat LOG --time={}
+topic rf image -o table LOG --columns={}
 TOPIC CONFIG dump LOG --type={}
 TOPIC CONFIG dump LOG --not-type={}
 5 7..9 dump LOG --offset={}

@@ -871,8 +871,8 @@ is_unread() {
 	[ "$(found b a)" = "bad-time nodes-differ same-directory" ]
 	[ "$(found --only=nodes a b)" = "nodes-differ same-directory" ]
 	[ "$(found --checksum-only a b)" = "nodes-differ same-directory" ]
-	ends 0 a a
-	ends 1 b b
+	ends 0 -q a a
+	ends 1 -q b b
 	[ "$(found b b)" = bad-time ]
 	# One difference is reported once, and the order of the nodes does not matter.
 	[ "$(summary .errors a b b)" = 1 ]

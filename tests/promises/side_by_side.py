@@ -216,7 +216,7 @@ def without_sentences(members):
             members[key] = ['...']
         elif isinstance(value, str) and key == 'command':
             # A step that writes a new meta.properties may draw a random id.
-            members[key] = re.sub(r'directory\.id=[\w-]{22}', 'directory.id=...', value)
+            members[key] = re.sub(r'\.id=[\w-]{22}', '.id=...', value)
     return members
 
 

@@ -6,7 +6,6 @@
 #include <string.h>
 
 #include "base/port.h"
-#include "base/wire.h"
 #include "table_judge.h"
 
 enum { ROWS_EVERY = 4096, DIGITS = 8, VALUES = 256 };
@@ -99,29 +98,6 @@ bool table_choose(struct entity_table *t, struct table_terms *terms, struct job 
 
 /* ---- sorting by numbers: a radix sort, which keeps the order of equal rows ---- */
 
-/* Returns bits that compare like the number. */
-static uint64_t bits_of(double number)
-{
-	uint64_t bits;
-
-	memcpy(&bits, &number, sizeof(bits));
-	return bits >> 63 ? ~bits : bits | UINT64_C(1) << 63;
-}
-
-/* Lists are sorted by length, then by their first ids. */
-static uint64_t key_of_list(const struct table_value *value)
-{
-	const size_t count = value->ids.size / 4;
-	uint64_t key = value->number < UINT16_MAX ? (uint64_t)value->number : UINT16_MAX;
-
-	for (size_t i = 0; i < 3; i++) {
-		const int32_t id = i < count ? wire_at32(value->ids, i) : 0;
-
-		key = key << 16 | (uint64_t)(id < 0 ? 0 : id > UINT16_MAX ? UINT16_MAX : id);
-	}
-	return key;
-}
-
 static uint64_t number_key(struct entity_table *t, uint32_t number, const struct column *column)
 {
 	struct kmeta_entity entity;
@@ -133,9 +109,7 @@ static uint64_t number_key(struct entity_table *t, uint32_t number, const struct
 	if (!entity_row(t, number, &entity, &row))
 		return 0;
 	table_cell(&row, column, &value, NULL);
-	return value.kind == VALUE_LIST     ? key_of_list(&value)
-	       : value.kind == VALUE_NUMBER ? bits_of(value.number)
-	                                    : 0;
+	return table_sort_key(&value);
 }
 
 /* Moves the rows into the order of one digit. */

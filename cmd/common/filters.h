@@ -1,0 +1,40 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* filters.h: the options that choose a time, topics and brokers, with one spelling in all commands. */
+#ifndef COMMON_FILTERS_H
+#define COMMON_FILTERS_H
+
+#include "option.h"
+
+/* The bits of "filters" in struct command, in the order of the table. */
+enum {
+	FILTER_SINCE = 1,
+	FILTER_UNTIL = 2,
+	FILTER_TOPIC = 4,
+	FILTER_NOT_TOPIC = 8,
+	FILTER_BROKER = 16,
+	FILTER_OFFSET = 32,
+	FILTER_TIME = 64,
+	FILTERS_OF_STATE = FILTER_UNTIL | FILTER_TOPIC | FILTER_NOT_TOPIC | FILTER_BROKER,
+	FILTERS_OF_CHANGES = FILTERS_OF_STATE | FILTER_SINCE,
+	FILTERS_OF_RECORDS = FILTERS_OF_CHANGES | FILTER_OFFSET | FILTER_TIME
+};
+
+/* Returns the option for one of the bits in "filters", which are counted from the lowest. */
+const struct command_option *filters_option(unsigned filters, size_t number);
+
+/*
+ * Makes c->filter from c->terms, except for the option "except", which may be NULL. "inputs" is the
+ * number of operands that are logs. A mistake ends the process.
+ */
+void filters_prepare(struct common *c, size_t inputs, const char *except);
+
+/* Returns the values of an option with commas between them, or NULL. The caller frees them. */
+char *filters_values(const struct common *c, const char *name);
+
+/* Returns the first offset or time that --since wants of a log, or the start without the option. */
+struct kmeta_point filters_since(struct common *c, const char *path);
+
+/* Returns the point of the state before the first record that --since wants. */
+struct kmeta_point filters_state_before(struct common *c, const char *path);
+
+#endif

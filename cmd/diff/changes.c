@@ -1,0 +1,161 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* changes.c: prints the differences between two states, or only their numbers. */
+#include <assert.h>
+#include <string.h>
+#include <unistd.h>
+
+#include "changes/difference.h"
+#include "diff.h"
+
+/* True if the other state has a topic of the same name with another id. */
+static bool is_recreated(const struct diff *d, const struct kmeta_change *change)
+{
+	const struct kmeta_entity *entity = kmeta_change_entity(change);
+	const struct kmeta_image *other = d->images[change->after ? 0 : 1];
+	const struct kmeta_field *own;
+	uint8_t id[16];
+
+	if (entity->kind != KMETA_TOPIC || kmeta_change_kind(change) == KMETA_CHANGED ||
+	    !kmeta_image_topic_id(other, entity->topic_name, id))
+		return false;
+	own = kmeta_fields_find(entity->fields, "topicId");
+	assert(own); /* every version of the record has it */
+	return memcmp(id, own->value.bytes.data, sizeof(id)) != 0;
+}
+
+static void put_change(struct diff *d, const struct kmeta_change *change)
+{
+	const bool recreated = is_recreated(d, change);
+	struct kmeta_buffer *out = &d->common.out.buffer;
+
+	if (d->format == DIFF_JSON) {
+		kmeta_buffer_format(out, "{");
+		kmeta_change_json(out, change, d->ignored, d->common.flags);
+		kmeta_buffer_format(out, recreated ? ",\"recreated\":true}\n" : "}\n");
+		return;
+	}
+	kmeta_change_text(out, d->printer, change, d->ignored, d->common.flags);
+	if (recreated)
+		kmeta_buffer_format(out,
+		                    kmeta_change_kind(change) == KMETA_REMOVED
+		                            ? "  (and created again under another id)"
+		                            : "  (a new topic with the name of an earlier one)");
+	kmeta_buffer_format(out, "\n");
+}
+
+static bool lists_as_text(const struct diff *d)
+{
+	return d->format == DIFF_TEXT && !d->stat && !d->common.quiet;
+}
+
+/* Adds the further rows that a terminal needs for a long line. */
+static void measure_change(struct diff *d, const struct kmeta_change *change)
+{
+	enum { TALLEST_SCREEN = 1000 };
+	struct output *out = &d->common.out;
+	const size_t start = out->buffer.size;
+
+	if (!out->width || d->rows > TALLEST_SCREEN)
+		return;
+	kmeta_change_text(&out->buffer, d->printer, change, d->ignored,
+	                  d->common.flags & KMETA_SHOW_SECRETS);
+	d->rows += (out->buffer.size - start) / (out->width + 1);
+	out->buffer.size = start;
+}
+
+static bool see_change(void *context, const struct kmeta_change *change)
+{
+	struct diff *d = context;
+	const enum kmeta_entity_kind kind = kmeta_change_entity(change)->kind;
+
+	if ((d->kinds && !(d->kinds >> kind & 1)) || d->postponed >> kind & 1 ||
+	    !change_is_wanted(change, d->common.filter) || !kmeta_change_shows(change, d->ignored))
+		return true;
+	if (lists_as_text(d) && !d->verbose && change_is_minor(change, d->ignored)) {
+		d->common.different = true;
+		d->counts[kind][KMETA_CHANGED]++;
+		d->minor++;
+	} else if (diff_count(d, kind, kmeta_change_kind(change))) {
+		put_change(d, change);
+	} else if (d->is_measuring) {
+		measure_change(d, change);
+	}
+	return output_drain(&d->common.out);
+}
+
+static void put_stat(struct diff *d)
+{
+	struct kmeta_buffer *out = &d->common.out.buffer;
+
+	for (size_t k = 0; k <= KMETA_ENTITY_KINDS; k++) {
+		const char *name = k < KMETA_ENTITY_KINDS
+		                           ? kmeta_entity_kind_name((enum kmeta_entity_kind)k)
+		                           : "unknown";
+		const size_t *counts = d->counts[k];
+
+		if (!counts[KMETA_ADDED] && !counts[KMETA_REMOVED] && !counts[KMETA_CHANGED])
+			continue;
+		if (d->format == DIFF_JSON)
+			kmeta_buffer_format(
+				out,
+				"{\"entity\":\"%s\",\"added\":%zu,\"removed\":%zu,\"changed\":%zu}\n",
+				name, counts[KMETA_ADDED], counts[KMETA_REMOVED],
+				counts[KMETA_CHANGED]);
+		else
+			kmeta_buffer_format(out, "%-13s %zu added, %zu removed, %zu changed\n",
+			                    name, counts[KMETA_ADDED], counts[KMETA_REMOVED],
+			                    counts[KMETA_CHANGED]);
+	}
+}
+
+static enum kmeta_status pass_over_changes(struct diff *d, bool with_unknown,
+                                           struct kmeta_finding *why)
+{
+	const enum kmeta_status status =
+		d->by_name ? diff_by_name(d, why)
+			   : kmeta_diff(d->images[0], d->images[1], see_change, d, why);
+
+	return status == KMETA_OK && with_unknown ? diff_unknown(d, why) : status;
+}
+
+/* A diff that is longer than the screen begins with its counts, and has the partitions last. */
+static enum kmeta_status plan_for_terminal(struct diff *d, bool with_unknown,
+                                           struct kmeta_finding *why)
+{
+	enum kmeta_status status;
+
+	d->is_measuring = true;
+	status = pass_over_changes(d, with_unknown, why);
+	d->is_measuring = false;
+	if (status == KMETA_OK && d->rows + (d->minor > 0) >= columns_rows_of_terminal()) {
+		progress_hide(&d->common.progress);
+		put_stat(d);
+		kmeta_buffer_add(&d->common.out.buffer, "\n", 1);
+		d->postponed = d->by_name ? 0 : 1u << KMETA_PARTITION;
+	}
+	d->minor = 0;
+	return status;
+}
+
+enum kmeta_status diff_print(struct diff *d, bool with_unknown, struct kmeta_finding *why)
+{
+	struct kmeta_buffer *out = &d->common.out.buffer;
+	enum kmeta_status status = KMETA_OK;
+
+	if (lists_as_text(d) && isatty(STDOUT_FILENO))
+		status = plan_for_terminal(d, with_unknown, why);
+	if (status == KMETA_OK)
+		status = pass_over_changes(d, with_unknown, why);
+	if (status == KMETA_OK && d->postponed) {
+		d->postponed = ~d->postponed;
+		status = pass_over_changes(d, false, why);
+	}
+	if (d->minor) {
+		change_put_minor(out, d->minor);
+		kmeta_buffer_format(out, "; -v lists them\n");
+	}
+	if (d->stat)
+		put_stat(d);
+	common_note_more(&d->common, d->more);
+	return status;
+}

@@ -1,0 +1,20 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* difference.h: tells which changes matter to the person who asks. */
+#ifndef KMETA_CHANGES_DIFFERENCE_H
+#define KMETA_CHANGES_DIFFERENCE_H
+
+#include "kmeta/changes.h"
+
+/* True if the filter wants the entity before or after the change. */
+bool change_is_wanted(const struct kmeta_change *change, const struct kmeta_filter *filter);
+
+/*
+ * True for a partition of kmeta_diff() in which only epochs or the order of ISR or ELR differ, apart
+ * from the ignored fields. A rolling restart does that to nearly all partitions.
+ */
+bool change_is_minor(const struct kmeta_change *change, const char *ignored);
+
+/* Appends the sentence that stands for so many of them. */
+void change_put_minor(struct kmeta_buffer *out, size_t count);
+
+#endif

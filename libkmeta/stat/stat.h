@@ -1,0 +1,22 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* stat.h: counts only the records that a filter wants. */
+#ifndef KMETA_STAT_STAT_H
+#define KMETA_STAT_STAT_H
+
+#include "kmeta/stat.h"
+
+struct stat_choice {
+	const struct kmeta_filter *filter; /* NULL: all records count */
+	struct kmeta_topics
+		*names; /* with a filter: the topics from before the log; it learns the others */
+};
+
+/*
+ * Does the same as kmeta_stat(). A batch counts with all its bytes if it has a wanted record. Releases,
+ * levels and the migration are those of the whole log.
+ */
+KMETA_CHECKED enum kmeta_status stat_chosen(struct kmeta_stats **stats, const char *path,
+                                            const struct kmeta_stat_options *options,
+                                            struct stat_choice choice, struct kmeta_finding *why);
+
+#endif
