@@ -148,7 +148,7 @@ node   := side_text properties identity quorum_state small_files segment_scan fo
           config_text config
 stat   := stat_times stat
 check  := loss check_index check_file check_quorum check_side_files check_companions \
-          left_behind compare_checkpoint known_nodes start_stops start_rules start_replay \
+          left_behind compare_checkpoint known_nodes early_directories start_stops start_rules start_replay \
           check_partition value_rules check_meaning check_replay \
           check_disk check_broker check_directory start_settings check_start start_answer verdict \
           config_values config_rules config_verdict check_config verify

@@ -229,7 +229,6 @@ static const struct command browse_command = {
 	.takes_schemas = true,
 	.joins_segments = true,
 	.needs = browse_needs,
-	.shows_state = true,
 	.run = browse_run,
 };
 

@@ -52,6 +52,13 @@ static void odd_field(void *context, const struct kmeta_field *field, const char
 		odd(m, "%s should be %s", field->schema->name, wanted);
 }
 
+static void keep_early_directory(void *context, int32_t broker, const uint8_t *directory)
+{
+	struct meaning_check *m = context;
+
+	m->lacks_memory |= !early_directories_add(&m->early, m->now, broker, directory);
+}
+
 /* ---- all records ---- */
 
 /* Reports a version that Kafka does not write yet at this metadata.version. */
@@ -330,10 +337,11 @@ static enum kmeta_status meaning_after(void *context, const struct replay *r)
 		m->in_migration = in_migration(m->image);
 	} else if (names_nodes(record)) {
 		learned = known_nodes_learn(&m->known, r->fields);
+		early_directories_see(&m->early, &m->known, r);
 	} else if (record->control && record->type == KMETA_CONTROL_KRAFT_VOTERS) {
 		learned = learn_voters(m);
 	}
-	return learned ? KMETA_OK : finding_memory(r->why);
+	return learned && !m->lacks_memory ? KMETA_OK : finding_memory(r->why);
 }
 
 enum kmeta_status meaning_check_begin(struct meaning_check *m, struct kmeta_image *image,
@@ -342,6 +350,9 @@ enum kmeta_status meaning_check_begin(struct meaning_check *m, struct kmeta_imag
 	m->image = image;
 	m->in_migration = in_migration(image);
 	m->partition.odd = odd;
+	m->partition.early = keep_early_directory;
+	/* Their registrations may be among the records that were skipped. */
+	early_directories_release(&m->early);
 	m->partition.context = m;
 	image_unwatch(image);
 	image->watcher = (struct image_watcher){ meaning_before, meaning_after, NULL, m };
@@ -351,6 +362,7 @@ enum kmeta_status meaning_check_begin(struct meaning_check *m, struct kmeta_imag
 /* Reports topics whose partitions are not numbered from 0 on without gaps. */
 void meaning_check_end(struct meaning_check *m, const char *file)
 {
+	early_directories_report(&m->early, m->image, m->report, m->context);
 	for (size_t i = 0; !m->is_made_up && i < m->image->topics.capacity; i++) {
 		const struct topic *topic = m->image->topics.slots[i].value;
 		struct kmeta_finding finding;
@@ -369,5 +381,6 @@ void meaning_check_end(struct meaning_check *m, const char *file)
 void meaning_check_release(struct meaning_check *m)
 {
 	known_nodes_release(&m->known);
+	early_directories_release(&m->early);
 	partition_check_release(&m->partition);
 }

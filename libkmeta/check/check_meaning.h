@@ -7,6 +7,7 @@
 #define KMETA_CHECK_CHECK_MEANING_H
 
 #include "check/check_partition.h"
+#include "check/early_directories.h"
 #include "kmeta/state.h"
 
 struct meaning_check {
@@ -15,6 +16,8 @@ struct meaning_check {
 	bool is_real, is_made_up; /* written by Kafka, or by a test program */
 	bool in_migration;        /* topics are being copied from ZooKeeper */
 	struct known_nodes known;
+	struct early_directories early;
+	bool lacks_memory;
 	struct partition_check partition;
 	kmeta_report *report;
 	void *context;

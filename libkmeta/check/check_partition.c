@@ -205,11 +205,12 @@ static void check_directories(const struct partition_check *c, const struct part
 		if (is_reserved(directory)) {
 			if (directory[IMAGE_ID - 1] > MEANINGFUL)
 				ODD(c, "the directory of replica %d is a reserved id", broker);
-		} else if (c->known && has_changed(c, PARTITION_REPLICAS) &&
-		           !had_directory(c, id, directory) &&
+		} else if (c->known && !had_directory(c, id, directory) &&
 		           !known_nodes_has(c->known, broker, directory)) {
-			ODD(c, "replica %d is in a directory that broker %d never registered",
-			    broker, broker);
+			if (has_changed(c, PARTITION_REPLICAS))
+				ODD(c, NEVER_REGISTERED, broker, broker);
+			else
+				c->early(c->context, broker, directory);
 		}
 	}
 }

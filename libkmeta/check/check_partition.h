@@ -17,6 +17,8 @@ struct partition_check {
 	bool existed;
 	struct kmeta_buffer replicas, directories;
 	partition_odd *odd;
+	/* Gets an unknown directory that its broker may still register. */
+	void (*early)(void *context, int32_t broker, const uint8_t *directory);
 	void *context;
 };
 

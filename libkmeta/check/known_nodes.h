@@ -6,6 +6,8 @@
 #include "base/table.h"
 #include "kmeta/state.h"
 
+#define NEVER_REGISTERED "replica %d is in a directory that broker %d never registered"
+
 /* Set it to { 0 }. */
 struct known_nodes {
 	struct table table;

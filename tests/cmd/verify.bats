@@ -1155,6 +1155,19 @@ unfound() {
 	rm -r flipped
 }
 
+@test "97 % of a sample of flipped bits under a right checksum are noticed" {
+	cp -r "${log%/*}" node
+	[ "$(python3 -B "$BATS_TEST_DIRNAME/flip_values.py" node/__cluster_metadata-0 400 1)" -ge 388 ]
+}
+
+@test "a new disk may get replicas before it is registered, wherever the log ends" {
+	node=$TESTDATA/cases/verify-fails-after-broker-replaced
+	for end in $("$KMETA_BIN/kmeta-dump" --json --batch --offset=60..100 "$node" | jq .batch.position | uniq); do
+		head -c "$end" "$node"/__cluster_metadata-0/*0.log >00000000000000000000.log
+		ends 0 --only=meaning 00000000000000000000.log
+	done
+}
+
 @test "every flipped bit of a segment is found, except in the epochs of the first and last batch" {
 	# Checksums do not cover the epoch. A lower epoch at the beginning, or a higher one at the end, could
 	# be right.
