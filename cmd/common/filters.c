@@ -18,7 +18,7 @@ static const struct command_option filter_options[] = {
 	{ .name = "until",
 	  .argument = "POINT",
 	  .help = "up to this end offset, time or snapshot, as INPUT@POINT",
-	  .manual = "The same as *INPUT*`@`*POINT*; see FILTERS in kmeta(7).",
+	  .manual = "End at this point, as `@` after an input does; see FILTERS in kmeta(7).",
 	  TO_TEXT(struct common, until),
 	  .value = "point (1500, 14:05, -1h, snapshot)",
 	  .yields = true },

@@ -3,6 +3,9 @@
 #ifndef COMMON_TABLES_H
 #define COMMON_TABLES_H
 
+#include <kmeta.h>
+#include <string.h>
+
 struct named_table {
 	const char *name, *option;
 	const char *rows;  /* what it lists */
@@ -27,5 +30,18 @@ static const struct named_table named_tables[] = {
 };
 
 enum { NAMED_TABLES = sizeof(named_tables) / sizeof(named_tables[0]) };
+
+/* As kmeta_entity_kind_find(), but also by the name of a table. */
+static inline enum kmeta_entity_kind named_table_kind(const char *word, size_t size)
+{
+	for (size_t i = 0; i < NAMED_TABLES; i++) {
+		const char *name = named_tables[i].name,
+			   *kind = strchr(named_tables[i].option, '=');
+
+		if (kind && strlen(name) == size && !strncmp(name, word, size))
+			return kmeta_entity_kind_find(kind + 1, strlen(kind + 1));
+	}
+	return kmeta_entity_kind_find(word, size);
+}
 
 #endif

@@ -150,10 +150,10 @@ enum kmeta_status diff_print(struct diff *d, bool with_unknown, struct kmeta_fin
 		d->postponed = ~d->postponed;
 		status = pass_over_changes(d, false, why);
 	}
-	if (d->minor) {
-		change_put_minor(out, d->minor);
-		kmeta_buffer_format(out, "; -v lists them\n");
-	}
+	if (d->minor)
+		kmeta_buffer_format(out, "%zu %s only in epochs or ISR/ELR order; -v lists them\n",
+		                    d->minor,
+		                    d->minor == 1 ? "partition differs" : "partitions differ");
 	if (d->stat)
 		put_stat(d);
 	common_note_more(&d->common, d->more);

@@ -349,9 +349,3 @@ bool change_is_minor(const struct kmeta_change *change, const char *ignored)
 		minor = is_minor_pair(&pair);
 	return minor;
 }
-
-void change_put_minor(struct kmeta_buffer *out, size_t count)
-{
-	buffer_format(out, "%zu %s only in epochs or ISR/ELR order", count,
-	              count == 1 ? "partition differs" : "partitions differ");
-}

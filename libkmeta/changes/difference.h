@@ -14,7 +14,4 @@ bool change_is_wanted(const struct kmeta_change *change, const struct kmeta_filt
  */
 bool change_is_minor(const struct kmeta_change *change, const char *ignored);
 
-/* Appends the sentence that stands for so many of them. */
-void change_put_minor(struct kmeta_buffer *out, size_t count);
-
 #endif

@@ -12,6 +12,7 @@
 #include "base/typed.h"
 #include "kmeta/types.h"
 #include "print/filter.h"
+#include "print/subject.h"
 #include "record/decode.h"
 #include "record/kind.h"
 
@@ -226,9 +227,18 @@ static bool is_wanted_topic(const char *wanted, const struct event_record *r)
 	return !fnmatch(wanted, text, 0);
 }
 
+static bool is_of_left_out_topic(const struct kmeta_filter *filter, const struct event_record *r)
+{
+	struct kmeta_bytes name = event_topic_name(r);
+
+	if (!name.size && r->fields)
+		subject_topic(r->fields, NULL, &name);
+	return filter_leaves_out(filter, name, r->topic_id);
+}
+
 static bool is_of_topic(const struct event_runs *runs, const struct event_record *r)
 {
-	if (runs->filter && filter_leaves_out(runs->filter, event_topic_name(r), r->topic_id))
+	if (runs->filter && is_of_left_out_topic(runs->filter, r))
 		return false;
 	if (!runs->topic)
 		return true;

@@ -4,7 +4,7 @@ import { listChosen, listDropped } from './dropped.js';
 import { doJob } from './jobs.js';
 import { MEBIBYTE, OUTPUT_LIMIT, UNPACKED_LIMIT } from './limits.js';
 import { element, harmless, showText } from './text.js';
-import { commandOf, firstPair, forShell, pathsFor, VIEWS } from './views.js';
+import { commandOf, firstPair, forShell, openingWords, pathsFor, VIEWS } from './views.js';
 
 const $ = (id) => document.getElementById(id);
 
@@ -63,14 +63,14 @@ function stopWork() {
   showStatus('stopped', false);
 }
 
-function chosenCommand() {
+function chosenCommand(typed) {
   const chosen = state.view.takes === 'two' ? state.pair : [$('address').value];
 
-  return commandOf(state.view, chosen[0] ? chosen : pathsFor(state.view, state), $('words').value);
+  return commandOf(state.view, chosen[0] ? chosen : pathsFor(state.view, state), typed, state.snapshots);
 }
 
 async function runView() {
-  const command = chosenCommand();
+  const command = chosenCommand($('words').value || openingWords(state.view, $('address').value));
   const words = [...command.slice(0, 2), '--color=always', ...command.slice(2)];
   const signal = beginWork(forShell(command));
   const start = performance.now();
@@ -89,7 +89,7 @@ function download(blob) {
 
 // A cut file is not offered, since nothing in it would say so.
 async function saveView() {
-  const words = [...chosenCommand(), '--output=json'];
+  const words = [...chosenCommand($('words').value), '--output=json'];
   const signal = beginWork(forShell(words));
   const start = performance.now();
   const result = await doJob({ job: 'run', program: 'kmeta', entries: state.entries, words, isSaved: true }, signal, showProgress);

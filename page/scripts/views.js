@@ -8,10 +8,10 @@ export const VIEWS = [
   { name: 'Report', command: ['report', '--output=html'], takes: 'logs', hint: '--time=14:00..15:00   --topic=orders' },
   { name: 'Problems', command: ['image', '--problems'], takes: 'one', hint: '--verbose   @14:05   --without=3' },
   { name: 'Verify', command: ['verify'], takes: 'all', hint: '--only=start --release=4.3.1' },
-  { name: 'Records', command: ['dump'], takes: 'one', isWide: true, canSave: true,
-    hint: '--topic=orders   --type=CONFIG   --time=14:00..15:00   --grep=TEXT   --tail=100' },
+  { name: 'Records', command: ['dump'], takes: 'one', isWide: true, canSave: true, opensOnEnd: true,
+    hint: '--topic=orders   --type=CONFIG   --time=14:00..15:00   --grep=TEXT   --since=start' },
   { name: 'Difference', command: ['diff'], takes: 'two', isWide: true,
-    hint: '@14:00 @14:05   @snapshot-1 @snapshot   --stat   --by-name' },
+    hint: '@14:00 @14:05   @snapshot-1 @snapshot   --topic=orders   -v   --stat   --by-name' },
   { name: 'Image', command: ['image'], takes: 'one', hint: 'topics/orders   brokers   --leaderless   @14:05', isWide: true },
   { name: 'History', command: ['history'], takes: 'one', hint: 'orders   orders/3   brokers/11', typed: '--brokers', isWide: true },
 ];
@@ -24,7 +24,7 @@ export function pathsFor(view, { addresses, snapshots }) {
   return view.takes === 'two' ? [...new Set([...paths, ...snapshots])] : paths;
 }
 
-// What to compare at first: two snapshots that were dropped by themselves, two logs, or a log with its own start.
+// What to compare at first: two snapshots that were dropped by themselves, two logs, or a log with its own past.
 export function firstPair(paths, snapshots) {
   const dropped = snapshots.filter((path) => !path.includes('/'));
   const [older, newer = older] = dropped.length > 1 ? dropped : paths.filter((path, index) => !index || !snapshots.includes(path));
@@ -43,10 +43,20 @@ function takePoint(words) {
   return index < 0 ? undefined : words.splice(index, 1)[0];
 }
 
+function firstPoint(path, snapshots) {
+  return snapshots.some((snapshot) => path === '.' || snapshot.startsWith(`${path}/`)) ? '@snapshot' : '@start';
+}
+
+// Without words, a log shows its end. A snapshot has no news there, and a compressed file cannot be read backwards.
+export function openingWords(view, path) {
+  return view.opensOnEnd && !/\.(checkpoint|gz|zst|lz4)$/.test(path) ? '--fold --tail=100' : '';
+}
+
 // A word that begins with @ is a point, and so belongs to the addresses. Two states each have their own.
-export function commandOf(view, paths, typed) {
+export function commandOf(view, chosen, typed, snapshots) {
   const words = splitWords(typed);
-  const point = takePoint(words) ?? (view.takes === 'two' && paths[0] === paths[1] ? '@start' : '');
+  const paths = words.some((word) => word.startsWith('--since')) ? [...new Set(chosen)] : chosen;
+  const point = takePoint(words) ?? (view.takes === 'two' && paths[0] === paths[1] ? firstPoint(paths[0], snapshots) : '');
   const later = view.takes === 'two' ? (takePoint(words) ?? '') : point;
 
   return ['kmeta', ...view.command, ...paths.map((path, index) => path + (index ? later : point)), ...words];

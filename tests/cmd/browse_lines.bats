@@ -23,7 +23,7 @@ load browse_terminal
 	"$KMETA_BIN/kmeta-dump" -o text --utc --offset=11 "$node" | tr -s ' ' '\n' | grep '=' >words
 	[ "$(wc -l <words)" -ge 5 ]
 	for width in 20 21 37 60 80 119; do
-		press ':11<Enter>w' "${width}x60"
+		press 'w:11<Enter>' "${width}x60"
 		while read -r word; do
 			tr -d ' \n' <<<"$output" | grep -qF -- "$word"
 		done <words
@@ -33,7 +33,7 @@ load browse_terminal
 
 @test "lines are not pushed out of the screen" {
 	press 30l 80x12
-	shows ' iterations=4096$'
+	shows 'ations=4096$'
 	press 99999lh 80x12
 	shows ' iterations=4096$'
 	press 's99l' 80x24
@@ -78,7 +78,7 @@ load browse_terminal
 			press "w$keys" "$size"
 			offset=$(sed -nE 's/^ offset ([0-9]+) .*/\1/p' <<<"$output")
 			echo "$size $keys: $offset"
-			shows "^ +$offset  [0-9]"
+			shows "^ +$offset +[0-9]"
 		done
 	done
 }

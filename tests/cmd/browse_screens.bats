@@ -74,7 +74,7 @@ refused() {
 
 @test "the log: its start, its end, on wide and narrow screens" {
 	screen log ''
-	shows '^ +0  14:15:21.357 e1 +LEADER_CHANGE '
+	shows '^ +0 14:15:21 LEADER_CHANGE '
 	screen log-end G 100x30
 	shows "^ +$(offsets "$node" | tail -n 1)  .* NO_OP$"
 	screen log-wide '' 200x60
@@ -299,14 +299,14 @@ refused() {
 
 @test "the fields of records begin in the same column, however long the type is" {
 	press '/^ *\d+.*BROKER_REG<Enter><Esc>/isMigrating<Enter>j' 80x24 testdata/real/kraft-4.4/node-1
-	shows ' e1   BROKER_REGISTRA…  broker 1 '
+	shows '^.{16}BROKER…CHANGE broker 1 '
 	press 'Gs' 200x24 testdata/real/kraft-4.4/node-1
 	shows_no 'REGISTRATION_CHANGE   ? ? ?[^ b]'
 	press ':events<Enter>' 80x24 testdata/real/kraft-4.4/node-1
 	[ "$(sed -nE 's/^(  [0-9:.]{12}  [a-z-]+ +).*/\1/p' <<<"$output" | awk '{ print length }' | sort -u | wc -l)" = 1 ]
 	# The whole match is visible.
 	press 'gg/REGISTRATION_CH<Enter>' 80x24 testdata/real/kraft-4.4/node-1
-	shows ' BROKER_REGISTRATION_CHANGE  broker 1 '
+	shows ' BROKER_REGISTRATION_CHANGE  broker 1'
 }
 
 # ---- searching and filtering ----
@@ -693,10 +693,10 @@ actions     60j             g                       offset 0\b
 actions     60j             <Home>                  offset 0\b
 actions     -               G                       offset 1173\b
 actions     -               <End>                   offset 1173\b
-actions     2l              h                       ^ +EPOCH TYPE
-actions     2l              <Left>                  ^ +EPOCH TYPE
-actions     -               l                       ^ +EPOCH TYPE
-actions     -               <Right>                 ^ +EPOCH TYPE
+actions     2l              h                       ^TYPE +WHAT
+actions     2l              <Left>                  ^TYPE +WHAT
+actions     -               l                       ^TYPE +WHAT
+actions     -               <Right>                 ^TYPE +WHAT
 actions     s               <Tab>j                  offset 1\b
 actions     <Enter>         <S-Tab>j                offset 1\b
 actions     :1017<Enter>s<Enter> z                  ^  . payments 
@@ -774,6 +774,7 @@ statistics_view t>              <lt>                offset 0\b
 statistics_view t>              <Left>              offset 0\b
 statistics_view 50jt            <Enter>             offset 29\b
 diff_view   :1015<Enter>ma:1018<Enter>d <Enter> ^\+ partitions .3 changed.
+snapshots_view :snapshots<Enter>j <Enter>            state @585
 nodes_view  -               <Enter>                 ^── logs side by side > record
 nodes_view  -               n                       ^there is no later difference
 nodes_view  -               N                       ^there is no earlier difference
@@ -1118,4 +1119,40 @@ tame() {
 	screen lost-leader-history 'Gs/^topics<Enter><Enter>/^orders <Enter><Enter>/^3 <Enter>[g' 100x24
 	shows '^ offset 1017  2026-11-24T14:15:55.049Z  '
 	shows '^  ~ topics/orders/3 .* leader 12 -> none'
+}
+
+@test "the prompt takes every table and point of the command line" {
+	for table in $("$KMETA_BIN/kmeta" help | sed -n '/^Tables/,/^$/s/^  //p'); do
+		press "G:$table<Enter>"
+		shows '^── '
+	done
+	for point in snapshot @snapshot; do
+		press ":$point<Enter>s"
+		shows 'state @585 '
+	done
+	for point in end-20s 2026-11-24T14:15:46; do
+		press ":$point<Enter>"
+		shows '^ offset [0-9]+  2026-11-24T14:15:46'
+	done
+}
+
+@test "Enter on a topic shows its partitions, and Esc goes back one view" {
+	press 'GT/^payments<Enter><Enter>'
+	shows '^── topics > partitions topic=payments '
+	press 'GT/^payments<Enter><Enter>o<Esc>'
+	shows '^── topics > partitions topic=payments '
+	press 'GT<Enter>:900<Enter><Esc>'
+	shows '^── topics ─'
+	press 'GT<Enter><Esc><Esc>'
+	shows_no '^── '
+}
+
+@test "partitions that differ only in epochs or order are folded apart" {
+	node=testdata/cases/order-of-isr-is-no-change
+	press ':79<Enter>ma:295<Enter>dz' 100x60
+	shows '^. partitions, only in epochs or ISR/ELR order .1 changed'
+	shows 'topics/orders/1 '
+	shows_no 'topics/orders/2 '
+	press ':79<Enter>ma:295<Enter>dzG<Enter>' 100x60
+	shows 'topics/orders/2 '
 }

@@ -37,8 +37,8 @@ found() {
 @test "a match outside of the screen scrolls into view" {
 	press '/lastKnownElr<Enter>'
 	shows '^ offset 400 '
-	shows '^ {12}leader=none .* lastKnownElr='
-	shows '^ {7}401 '
+	shows '^ {7}eligibleLeaderReplicas=.* lastKnownElr='
+	shows '^ {3}401 '
 	press '/lastKnownElr<Enter>j'
 	shows_no 'lastKnownElr'
 	press 'Gs/h1J0c9G<Enter>'

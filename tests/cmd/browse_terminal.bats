@@ -190,12 +190,12 @@ row_of() {
 		start 80 24 "$(within "$term" --theme="$theme" --command=':1017\<Enter\>s' "$node")"
 		same 80x24 ':1017<Enter>s' "$node"
 		sees '^ offset 1017 '
-		row_of '1017  14:' | grep -qE $'\e\\[([0-9]+;)*'"$style"'(;[0-9]+)*m'
-		row_of '1016  14:' | grep -qvE $'\e\\[([0-9]+;)*'"$style"'(;[0-9]+)*m'
+		row_of '1017 14:' | grep -qE $'\e\\[([0-9]+;)*'"$style"'(;[0-9]+)*m'
+		row_of '1016 14:' | grep -qvE $'\e\\[([0-9]+;)*'"$style"'(;[0-9]+)*m'
 		row_of 'topics/orders/3' | grep -qE $'\e\\[([0-9]+;)*7(;[0-9]+)*m'
 		send '<Tab>'
 		same 80x24 ':1017<Enter>s<Tab>' "$node"
-		row_of '1017  14:' | grep -qE $'\e\\[([0-9]+;)*7(;[0-9]+)*m'
+		row_of '1017 14:' | grep -qE $'\e\\[([0-9]+;)*7(;[0-9]+)*m'
 		row_of 'topics/orders/3' | grep -qE $'\e\\[([0-9]+;)*'"$style"'(;[0-9]+)*m'
 	done
 }
@@ -337,7 +337,7 @@ with open(target, 'wb') as out:
         out.write(b''.join(struct.pack('>q', base + i * end) + rest for base, rest in batches))
 PYTHON
 	start 80 24 "$(within xterm-256color 00000000000000000000.log)"
-	sees '^ +0  .*LEADER_CHANGE'
+	sees '^ +0 .*LEADER_CHANGE'
 	mux send-keys -t browse / n o - s u c h Enter C-c
 	sees '^stopped$'
 	send '5j'
@@ -366,7 +366,7 @@ typed() {
 		'Gs/^orders <Enter>' 'Gt/REGISTER_CONTROLLER<Enter>' ':200997<Enter><Enter><Tab>jl'; do
 		echo "$keys"
 		start 100 24 "$(within xterm-256color long)"
-		sees '^ +0  .*LEADER_CHANGE'
+		sees '^ +0 .*LEADER_CHANGE'
 		typed "$keys"
 		same 100x24 "$keys" long
 	done
@@ -376,7 +376,7 @@ typed() {
 	mkdir long
 	long_log long/00000000000000000000.log
 	start 100 24 "$(within xterm-256color long)"
-	sees '^ +0  .*LEADER_CHANGE'
+	sees '^ +0 .*LEADER_CHANGE'
 	typed '&type=TOPIC,LEADER_CHANGE<Enter>Gg'
 	same 100x24 '&type=TOPIC,LEADER_CHANGE<Enter>' long
 }
@@ -388,14 +388,14 @@ typed() {
 		for keys in '/no-such<Enter>' '&topic=orders<Enter>/no-such<Enter>' ':@2026-11-24T14:15:55.049Z<Enter>'; do
 			echo "$keys"
 			start 100 24 "$(ESCDELAY=20 within xterm-256color long)"
-			sees '^ +0  .*LEADER_CHANGE'
+			sees '^ +0 .*LEADER_CHANGE'
 			typed "$keys$key"
 			# The jump does not wait if the index was finished before the test.
 			sees '^(stopped|q ends kmeta-browse)$'
 			run ! says ' (searching|going) '
 		done
 		start 100 24 "$(ESCDELAY=20 within xterm-256color --command=jjj long)"
-		sees '^ +0  .*LEADER_CHANGE'
+		sees '^ +0 .*LEADER_CHANGE'
 		raw "$key"
 		sees '^q ends kmeta-browse$'
 		sees '^ offset [03]  '
@@ -899,5 +899,5 @@ answered() {
 	sees 'orders/2 isr=\[\] leader=none$'
 	[[ $output != *…$'\n'* ]]
 	send w
-	sees 'orders/2 isr=\[\] leader=none eli…$'
+	sees 'orders/2 isr=\[\] leader=none eligible.*…$'
 }

@@ -255,13 +255,13 @@ changed/00000000000000000310.log" ]
 	[ "$folded" -gt 0 ]
 }
 
-@test "after restarts, another order of an ISR has no line, but the status is 1" {
+@test "after restarts, another order of an ISR has no line, but a shrunk one has" {
 	node=$TESTDATA/cases/order-of-isr-is-no-change
 	run -1 "$KMETA_BIN/kmeta-diff" -v --only=partition "$node@80" "$node@296"
-	[[ $output == *' isr ['* ]]
-	count=$(grep -c '^~' <<<"$output")
+	[[ $output == *'topics/orders/2  isr ['* ]]
 	run -1 "$KMETA_BIN/kmeta-diff" --only=partition "$node@80" "$node@296"
-	[ "${lines[-1]}" = "$count partitions differ only in epochs or ISR/ELR order; -v lists them" ]
+	[[ $output != *topics/orders/2* && $output == *'topics/orders/1  isr [12,13,11] -> [12,13]'* ]]
+	[ "${lines[-1]}" = '1 partition differs only in epochs or ISR/ELR order; -v lists them' ]
 }
 
 @test "a copy that is only behind is called so, and one with another batch is not" {

@@ -56,7 +56,7 @@ same() {
 	same 'brokers --broker=11,12 LOG' 'brokers LOG 11 12'
 	same 'report --broker=12,99 LOG' 'report --broker=12 LOG'
 	same 'history --broker 12 LOG brokers' 'history LOG brokers/12'
-	same 'diff --json --since=5 --only=partition --broker=12 LOG' 'diff --json --since=5 --only=partition LOG' '.fields.replicas | index(12)'
+	same 'diff --json --since=5 --only=partition --broker=12 LOG' 'diff --json --since=5 --only=partition LOG' '.fields.replicas[1] | index(12)'
 	for filter in --since=700 --since=14:15:46 --since=snapshot --topic=orders,payments --not-topic=bulk* --broker=3,12; do
 		[ "$(kmeta stat --json $filter LOG | jq -c '[.records, ([.types[].records] | add), .firstOffset]')" = \
 			"$(kmeta dump --json $filter LOG | jq -sc '[length, length, .[0].offset]')" ]

@@ -33,7 +33,7 @@ def test_100_mib(desk, busy):
     desk.check(desk.drop(busy))
     desk.page.evaluate(NOTE_PAUSES)
     desk.check_views(VIEWS[2:])
-    assert desk.view('Records').status.startswith('only the first 2 MiB')
+    assert desk.view('Records', '--since=start').status.startswith('only the first 2 MiB')
     assert desk.check_download() > 1_000_000
     assert desk.page.evaluate('pause') < 2000
     desk.check(desk.view('Report', '--offset=0..20000'))

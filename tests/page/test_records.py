@@ -20,9 +20,16 @@ def test_nothing_is_downloaded_after_a_mistake(desk):
     assert desk.check(desk.shown()).status.startswith('exit status 2')
 
 
+def test_the_records_open_on_the_last_ones(desk):
+    desk.drop(NODE)
+    shown = desk.check(desk.view('Records'))
+    assert shown.command == 'kmeta dump node-1 --fold --tail=100'
+    assert '1173' in shown.output.splitlines()[-1]
+
+
 def test_two_moments(desk):
     desk.drop(NODE)
-    for words, sides in [('', 'node-1@start node-1'), ('@500', 'node-1@500 node-1'),
+    for words, sides in [('', 'node-1@snapshot node-1'), ('--since=900', 'node-1 --since=900'), ('@500', 'node-1@500 node-1'),
                          ('@500 --stat @900', 'node-1@500 node-1@900 --stat')]:
         assert desk.check(desk.view('Difference', words)).command == f'kmeta diff {sides}'
 

@@ -251,13 +251,24 @@ static void interrupt(struct screen *s)
 		model_say(s->model, "q ends kmeta-browse");
 }
 
+static void leave_view(struct screen *s)
+{
+	way_drop_jumps(s);
+	if (s->way.count && s->way.at[s->way.count - 1].kind != VIEW_LOG)
+		go_back(s);
+	else
+		close_view(s);
+}
+
 /* A terminal may split a key into Esc and the rest, so Esc must never lose anything. */
 static void take_back(struct screen *s)
 {
 	if (selection_end(s) || stop_work(s))
 		return;
-	if (s->kind != VIEW_LOG)
+	if (s->kind == VIEW_HELP)
 		close_view(s);
+	else if (s->kind != VIEW_LOG)
+		leave_view(s);
 	else if (s->model->filter.terms)
 		leave_filter(s->model);
 	else if (!s->had_message)
@@ -359,7 +370,7 @@ static const struct binding browser_keys[] = {
 	{ 'N', NULL, NULL, search_back, "previous-match" },
 	{ '&', "&", "only lines that match: type=PARTITION_CHANGE topic=orders; none: everything",
 	  ask_filter, "filter" },
-	{ ':', ":", ":OFFSET, :@TIME, :PERCENT%, :topics and other tables, :session, :w FILE, :q",
+	{ ':', ":", ":OFFSET, :@POINT, :PERCENT%, :topics and other tables, :session, :w FILE, :q",
 	  ask_command, "command" },
 	{ 'F', "F", "follow: go to new records as they come", toggle_following, "follow" },
 	{ 'v', "v", "select lines from this one on, as dragging does; Esc ends it", select_lines,
@@ -375,9 +386,8 @@ static const struct binding browser_keys[] = {
 	{ 'q', "q", "close the view, or quit; asks if marks or work would be lost", close_or_quit,
 	  "close" },
 	{ 'Q', "Q", "quit at once", quit_at_once, "quit-at-once" },
-	{ PRESS_ESCAPE, "Esc",
-	  "leave the selection, work, view, filter: one at a time; never quits", take_back,
-	  "stop-or-close" },
+	{ PRESS_ESCAPE, "Esc", "end the selection or work, go back one view, or drop the filter",
+	  take_back, "stop-or-close" },
 	{ CONTROL('c'), "^C", "stop the current work", interrupt, "stop" },
 	{ CONTROL('l'), "^L", "redraw the screen", redraw_screen, "redraw" },
 	{ CONTROL('z'), "^Z", "suspend; fg continues", suspend_browser, "suspend" },

@@ -3,8 +3,11 @@
 #include <errno.h>
 #include <stdlib.h>
 #include <string.h>
+#include <strings.h>
 
+#include "../../common/tables.h"
 #include "browser.h"
+#include "print/address.h"
 #include "session.h"
 
 static void ask(struct screen *s, char lead, const char *title, prompt_enter *enter)
@@ -116,16 +119,23 @@ void ask_filter(struct screen *s)
 
 /* ---- going ---- */
 
-static void go_to_time(struct browser *b, const char *text)
+static bool is_snapshot_word(const char *text)
+{
+	return !strcasecmp(text, "snapshot") ||
+	       !strncasecmp(text, "snapshot-", strlen("snapshot-"));
+}
+
+static void go_to_point(struct browser *b, const char *text)
 {
 	struct kmeta_point point;
 	struct kmeta_finding why;
 
-	if (kmeta_point_parse(text, common_clock(&b->model.address, 1), false, &point, &why) !=
-	    KMETA_OK) {
+	if (address_point(b->model.address, text, clock_now(), false, &point, &why) != KMETA_OK) {
 		model_complain(&b->model, "%s", why.message);
 		return;
 	}
+	/* The state at the cursor includes its record. */
+	point.value -= is_snapshot_word(text) && point.value > 0;
 	way_push(&b->screen);
 	cursor_go_point(&b->model, point);
 }
@@ -158,7 +168,7 @@ static bool open_path(struct browser *b, const char *text)
 static bool open_table(struct browser *b, const char *text)
 {
 	const size_t size = strcspn(text, " ");
-	const enum kmeta_entity_kind kind = kmeta_entity_kind_find(text, size);
+	const enum kmeta_entity_kind kind = named_table_kind(text, size);
 
 	if (kind != KMETA_ENTITY_KINDS)
 		way_open_table(&b->screen, kind, text + size + strspn(text + size, " "));
@@ -184,8 +194,9 @@ static void enter_command(void *browser, const char *text)
 	text += strspn(text, " ");
 	if (!*text)
 		return;
-	if (*text == '@' || (*text >= '0' && *text <= '9' && strchr(text, ':'))) {
-		go_to_time(b, text + (*text == '@'));
+	if (*text == '@' || is_snapshot_word(text) || common_is_time(text) ||
+	    (*text >= '0' && *text <= '9' && strchr(text, ':'))) {
+		go_to_point(b, text + (*text == '@'));
 		return;
 	}
 	if (!strcmp(text, "q") || !strcmp(text, "q!") || !strcmp(text, "quit")) {
@@ -198,6 +209,10 @@ static void enter_command(void *browser, const char *text)
 	}
 	if (!strncmp(text, "session", 7) && (!text[7] || text[7] == ' ')) {
 		session_command(b, text + 7 + strspn(text + 7, " "));
+		return;
+	}
+	if (!strcmp(text, "snapshots")) {
+		way_open(&b->screen, VIEW_SNAPSHOTS);
 		return;
 	}
 	if (open_path(b, text) || open_table(b, text) || run_action(b, text))

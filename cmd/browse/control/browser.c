@@ -20,6 +20,7 @@ static const struct view *const browser_views[VIEWS] = {
 	[VIEW_STATISTICS] = &statistics_view,
 	[VIEW_EVENTS] = &events_view,
 	[VIEW_NODES] = &nodes_view,
+	[VIEW_SNAPSHOTS] = &snapshots_view,
 	[VIEW_HELP] = &help_view,
 };
 

@@ -343,7 +343,9 @@ static void offer_tables(struct browser *b, struct completion *c)
 static void complete_command(struct browser *b, struct completion *c, const char *text,
                              size_t *start)
 {
-	static const char *const commands[] = { "quit", "w ", "session ", NULL };
+	static const char *const commands[] = {
+		"quit", "w ", "session ", "snapshots", "users", NULL
+	};
 	const size_t size = strcspn(text, " ");
 	const enum kmeta_entity_kind kind = kmeta_entity_kind_find(text, size);
 

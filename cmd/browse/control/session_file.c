@@ -33,6 +33,7 @@ const char *const session_view_names[VIEWS] = {
 	[VIEW_STATISTICS] = "statistics",
 	[VIEW_EVENTS] = "events",
 	[VIEW_NODES] = "nodes",
+	[VIEW_SNAPSHOTS] = "snapshots",
 	[VIEW_HELP] = "help",
 };
 

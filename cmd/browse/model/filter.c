@@ -116,9 +116,9 @@ void filter_clear(struct model *m)
 		filter_set(m, NULL, NULL);
 }
 
-const char *const filter_names[] = { "type=",   "not-type=", "topic=", "partition=",
-	                             "broker=", "offset=",   "time=",  "epoch=",
-	                             "control", "grep=",     NULL };
+const char *const filter_names[] = { "type=",      "not-type=", "topic=",  "not-topic=",
+	                             "partition=", "broker=",   "offset=", "time=",
+	                             "epoch=",     "control",   "grep=",   NULL };
 
 /* Returns false if a name is not a term, and lists the terms in "why". */
 static bool is_name(const char *name, struct kmeta_finding *why)

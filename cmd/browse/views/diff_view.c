@@ -2,6 +2,7 @@
 /* diff_view.c: the changes between a mark and the log's cursor. */
 #include <string.h>
 
+#include "changes/difference.h"
 #include "diff_search.h"
 #include "state.h"
 #include "way.h"
@@ -9,15 +10,18 @@
 /* Kinds with more than UNFOLDED changes are folded at first. */
 enum { UNFOLDED = 50, WHATS = KMETA_CHANGED + 1, SIGN = 2 };
 
+/* Changes are grouped by their kind of entity, except those of change_is_minor(). */
+enum { MINOR = KMETA_ENTITY_KINDS, GROUPS };
+
 struct diff_state {
 	struct outline outline;
 	struct content made; /* changes, in lines whose "from" is their kind; built by the task */
 	int64_t from, to, changes;
-	bool toggled[KMETA_ENTITY_KINDS];
-	int64_t counts[KMETA_ENTITY_KINDS][WHATS];
+	bool toggled[GROUPS];
+	int64_t counts[GROUPS][WHATS];
 	struct diff_search search;
-	int64_t searched[KMETA_ENTITY_KINDS]; /* how many changes of each kind were searched */
-	struct kmeta_buffer aim;              /* the key of the line to go to */
+	int64_t searched[GROUPS]; /* how many changes of each kind were searched */
+	struct kmeta_buffer aim;  /* the key of the line to go to */
 };
 
 static struct diff_state *diff_of(const struct screen *s)
@@ -35,16 +39,27 @@ static void diff_close(struct screen *s)
 
 /* ---- the task ---- */
 
-static int64_t changes_of_kind(const struct diff_state *diff, enum kmeta_entity_kind kind)
+static size_t group_of_change(const struct kmeta_change *change)
+{
+	return change_is_minor(change, NULL) ? (size_t)MINOR : kmeta_change_entity(change)->kind;
+}
+
+static const char *name_of_group(size_t kind)
+{
+	return kind == MINOR ? "partitions, only in epochs or ISR/ELR order"
+	                     : choice_word((enum kmeta_entity_kind)kind);
+}
+
+static int64_t changes_of_kind(const struct diff_state *diff, size_t kind)
 {
 	const int64_t *counts = diff->counts[kind];
 
 	return counts[KMETA_ADDED] + counts[KMETA_REMOVED] + counts[KMETA_CHANGED];
 }
 
-static bool diff_unfolds(const struct diff_state *diff, enum kmeta_entity_kind kind)
+static bool diff_unfolds(const struct diff_state *diff, size_t kind)
 {
-	return (changes_of_kind(diff, kind) <= UNFOLDED) != diff->toggled[kind];
+	return (kind != MINOR && changes_of_kind(diff, kind) <= UNFOLDED) != diff->toggled[kind];
 }
 
 /*
@@ -56,7 +71,7 @@ static bool see_difference(void *context, const struct kmeta_change *change)
 	static const unsigned colors[] = {
 		[KMETA_ADDED] = GREEN, [KMETA_REMOVED] = RED, [KMETA_CHANGED] = YELLOW
 	};
-	const enum kmeta_entity_kind kind = kmeta_change_entity(change)->kind;
+	const size_t kind = group_of_change(change);
 	struct screen *s = context;
 	struct content *content = &diff_of(s)->made;
 	const size_t before = content->bytes.size;
@@ -77,7 +92,7 @@ static bool see_difference(void *context, const struct kmeta_change *change)
 	line->key = line->text + SIGN;
 	line->key_size = (uint32_t)size;
 	line->style = colors[kmeta_change_kind(change)];
-	line->from = kind;
+	line->from = (int64_t)kind;
 	kmeta_change_text(&content->bytes, NULL, change, NULL, s->model->flags);
 	content_end(content);
 	return !job_should_stop(&s->model->task.job);
@@ -133,12 +148,11 @@ static void diff_work(struct job *job, void *context)
 
 /* ---- the tree ---- */
 
-static void put_diff_kind(struct kmeta_buffer *out, enum kmeta_entity_kind kind,
-                          const int64_t *counts)
+static void put_diff_kind(struct kmeta_buffer *out, size_t kind, const int64_t *counts)
 {
 	const char *between = " (";
 
-	kmeta_buffer_format(out, "%s", choice_word(kind));
+	kmeta_buffer_format(out, "%s", name_of_group(kind));
 	for (size_t what = 0; what < WHATS; what++) {
 		if (!counts[what])
 			continue;
@@ -149,10 +163,9 @@ static void put_diff_kind(struct kmeta_buffer *out, enum kmeta_entity_kind kind,
 	kmeta_buffer_format(out, ")");
 }
 
-static bool put_kind_of_change(struct screen *s, struct content *content,
-                               enum kmeta_entity_kind kind)
+static bool put_kind_of_change(struct screen *s, struct content *content, size_t kind)
 {
-	const char *name = choice_word(kind);
+	const char *name = name_of_group(kind);
 	const struct kmeta_bytes key = { (const uint8_t *)name, strlen(name) };
 	struct outline_line *line = content_begin(content, 0, key);
 
@@ -160,7 +173,7 @@ static bool put_kind_of_change(struct screen *s, struct content *content,
 		return false;
 	line->foldable = true;
 	line->open = diff_unfolds(diff_of(s), kind);
-	line->from = kind;
+	line->from = (int64_t)kind;
 	line->style = STYLE_BOLD;
 	put_diff_kind(&content->bytes, kind, diff_of(s)->counts[kind]);
 	content_end(content);
@@ -174,7 +187,7 @@ static void list_changes(struct screen *s)
 	struct content content = { .bytes = made->bytes };
 
 	made->bytes = (struct kmeta_buffer){ 0 };
-	for (enum kmeta_entity_kind kind = 0; kind < KMETA_ENTITY_KINDS; kind++) {
+	for (size_t kind = 0; kind < GROUPS; kind++) {
 		if (!changes_of_kind(diff_of(s), kind) || !put_kind_of_change(s, &content, kind))
 			continue;
 		for (size_t i = 0; i < made->count; i++)
@@ -295,14 +308,15 @@ static void diff_open(struct screen *s)
 
 static bool search_change(void *context, const struct kmeta_change *change)
 {
-	const enum kmeta_entity_kind kind = kmeta_change_entity(change)->kind;
+	const size_t kind = group_of_change(change);
 	struct screen *s = context;
 	struct diff_state *diff = diff_of(s);
 	struct kmeta_buffer path = { 0 }, text = { 0 };
 
 	kmeta_entity_path(&path, kmeta_change_entity(change), s->model->flags);
 	kmeta_change_text(&text, NULL, change, NULL, s->model->flags);
-	diff_search_line(&diff->search, (struct diff_place){ kind, ++diff->searched[kind] },
+	diff_search_line(&diff->search,
+	                 (struct diff_place){ (int64_t)kind, ++diff->searched[kind] },
 	                 kmeta_buffer_bytes(&path), kmeta_buffer_bytes(&text));
 	kmeta_buffer_release(&path);
 	kmeta_buffer_release(&text);
@@ -313,14 +327,14 @@ static void search_kinds(struct diff_state *diff)
 {
 	struct kmeta_buffer text = { 0 };
 
-	for (enum kmeta_entity_kind kind = 0; kind < KMETA_ENTITY_KINDS; kind++) {
-		const char *name = choice_word(kind);
+	for (size_t kind = 0; kind < GROUPS; kind++) {
+		const char *name = name_of_group(kind);
 
 		text.size = 0;
 		put_diff_kind(&text, kind, diff->counts[kind]);
 		if (diff->searched[kind])
 			diff_search_line(
-				&diff->search, (struct diff_place){ kind, 0 },
+				&diff->search, (struct diff_place){ (int64_t)kind, 0 },
 				(struct kmeta_bytes){ (const uint8_t *)name, strlen(name) },
 				kmeta_buffer_bytes(&text));
 	}
@@ -342,7 +356,7 @@ static void go_to_match(struct screen *s, const struct diff_match *match)
 	struct diff_state *diff = diff_of(s);
 	const struct kmeta_bytes key = kmeta_buffer_bytes(&match->key);
 
-	if (!match->place.number || diff_unfolds(diff, (enum kmeta_entity_kind)match->place.kind)) {
+	if (!match->place.number || diff_unfolds(diff, (size_t)match->place.kind)) {
 		diff->outline.to_match = outline_go(&diff->outline, key);
 		return;
 	}

@@ -13,6 +13,7 @@ struct history_state {
 	struct outline outline;
 	struct content made; /* built by the task, shown when it is done */
 	char *path;          /* of the entity, or NULL */
+	bool is_cramped;     /* the screen was narrow when the task began */
 	size_t left_out;     /* older changes that are not kept */
 };
 
@@ -48,6 +49,40 @@ static bool drop_older(struct history_state *h)
 	return true;
 }
 
+static void cut_out(struct kmeta_buffer *text, size_t from, size_t size)
+{
+	memmove(text->at + from, text->at + from + size, text->size - from - size);
+	text->size -= size;
+}
+
+/* The title has the path, so a narrow screen shows only what follows it. */
+static void put_history_line(struct history_state *h, const struct kmeta_event *event,
+                             unsigned flags)
+{
+	enum {
+		YEAR = sizeof("2026-") - 1,
+		UP_TO_SECONDS = sizeof("2026-11-24T14:05:00") - 1,
+		SIGN = 2
+	};
+	const size_t size = strlen(h->path);
+	struct kmeta_buffer *out = &h->made.bytes;
+	size_t at;
+
+	kmeta_buffer_format(out, h->is_cramped ? "%7lld " : "%10lld  ",
+	                    (long long)event->record->offset);
+	at = out->size;
+	kmeta_print_time(out, event->record->timestamp, flags);
+	if (h->is_cramped && out->size > at + UP_TO_SECONDS) {
+		out->size = at + UP_TO_SECONDS;
+		cut_out(out, at, YEAR);
+	}
+	kmeta_buffer_format(out, "  %s", event->by ? "" : "(there at the start) ");
+	at = out->size + SIGN;
+	kmeta_change_text(out, NULL, &event->change, NULL, flags);
+	if (h->is_cramped && out->size > at + size + 1 && !memcmp(out->at + at, h->path, size))
+		cut_out(out, at, size + (out->at[at + size] == ' ' ? 2 : 0));
+}
+
 static bool see_history(void *context, const struct kmeta_event *event)
 {
 	static const unsigned colors[] = {
@@ -69,12 +104,7 @@ static bool see_history(void *context, const struct kmeta_event *event)
 	/* A change without a record in the log has no offset to go to. */
 	line->from = event->by ? event->record->offset : -1;
 	line->style = event->by ? colors[kmeta_change_kind(&event->change)] : STYLE_DIM;
-	kmeta_buffer_format(&h->made.bytes, "%10lld  ", (long long)event->record->offset);
-	kmeta_print_time(&h->made.bytes, event->record->timestamp, s->model->flags);
-	kmeta_buffer_format(&h->made.bytes, "  ");
-	if (!event->by)
-		kmeta_buffer_format(&h->made.bytes, "(there at the start) ");
-	kmeta_change_text(&h->made.bytes, NULL, &event->change, NULL, s->model->flags);
+	put_history_line(h, event, s->model->flags);
 	content_end(&h->made);
 	return !job_should_stop(&s->model->task.job);
 }
@@ -140,6 +170,7 @@ static void history_done(void *context)
 static void history_start(struct screen *s)
 {
 	task_stop(s->model);
+	shown_history(s)->is_cramped = s->grid.width < CRAMPED;
 	if (shown_history(s)->path)
 		task_begin(s->model, "looking for its changes", history_work, history_done, s);
 }

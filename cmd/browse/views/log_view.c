@@ -2,13 +2,11 @@
 /* log_view.c: the log, one record on a line. */
 #include <string.h>
 
+#include "log_head.h"
 #include "way.h"
 
 /* The wrapped rows of a record are aligned with its time. */
 enum { HEAD_ROWS = 1, WRAP_INDENT = 12 };
-
-/* The number of the word with the type. */
-enum { TYPE_WORD = 4 };
 
 /* ---- keys ---- */
 
@@ -104,63 +102,6 @@ static bool log_wraps_line(const struct screen *s, const struct line *line)
 	        place_compare(line->place, cursor->place) == 0);
 }
 
-/*
- * Finds a word of a line by its number, from 1 on, ignoring colour sequences. Returns false if
- * there are not that many.
- */
-static bool log_find_word(const struct kmeta_buffer *text, int number, size_t *start, size_t *end)
-{
-	struct kmeta_bytes left = kmeta_buffer_bytes(text);
-	bool in_word = false;
-	unsigned style = 0;
-
-	for (; left.size; left.data++, left.size--) {
-		const size_t at = text->size - left.size;
-
-		*end = at;
-		while (grid_take_color(&left, 0, &style))
-			;
-		if (!left.size)
-			break;
-		if (*left.data == ' ' || text->size - left.size > at) {
-			if (in_word && !number)
-				return true;
-			in_word = false;
-		}
-		if (*left.data != ' ' && !in_word) {
-			in_word = true;
-			*start = text->size - left.size;
-			number--;
-		}
-	}
-	return in_word && !number;
-}
-
-void log_cut_type(struct kmeta_buffer *text, size_t width, const struct pattern *pattern)
-{
-	static const char mark[] = "…";
-	const size_t mark_size = sizeof(mark) - 1;
-	size_t start = 0, end = 0, from, to;
-
-	if (!log_find_word(text, TYPE_WORD, &start, &end) || end - start <= width)
-		return;
-	/* Do not cut off a match. */
-	if (pattern &&
-	    pattern_find(pattern,
-	                 (struct kmeta_bytes){ (const uint8_t *)text->at + start, end - start }, 0,
-	                 &from, &to))
-		return;
-	start += width - 1;
-	/* The mark may be longer than the text that it replaces. */
-	kmeta_buffer_add(text, mark, mark_size);
-	if (text->failed)
-		return;
-	text->size -= mark_size;
-	memmove(text->at + start + mark_size, text->at + end, text->size - end);
-	memcpy(text->at + start, mark, mark_size);
-	text->size = text->size - (end - start) + mark_size;
-}
-
 /* Prints a line with and without colours. Release both buffers. */
 static struct wrapped text_of_line(struct screen *s, const struct line *line,
                                    struct kmeta_buffer texts[2])
@@ -168,16 +109,22 @@ static struct wrapped text_of_line(struct screen *s, const struct line *line,
 	const unsigned style = style_of_line(line);
 	const bool cuts = !line->damage && !log_wraps_line(s, line);
 	const bool narrow = rows_options(s->model->rows).flags & KMETA_SHOW_NARROW;
+	bool shortens;
 
 	rows_text(s->model->rows, line, !style, &texts[0]);
 	if (s->model->search.pattern)
 		rows_text(s->model->rows, line, false, &texts[1]);
-	for (size_t i = 0; cuts && i < 2; i++)
-		log_cut_type(&texts[i], narrow ? NARROW_TYPE : WIDE_TYPE, s->model->search.pattern);
+	shortens = has_short_heads(s) && !line->damage && may_shorten_head(s, line, &texts[1]);
+	for (size_t i = 0; i < 2; i++)
+		if (shortens)
+			shorten_head(s, &texts[i]);
+		else if (cuts)
+			log_cut_type(&texts[i], narrow ? NARROW_TYPE : WIDE_TYPE,
+			             s->model->search.pattern);
 	return (struct wrapped){ .text = kmeta_buffer_bytes(&texts[0]),
 		                 .plain = kmeta_buffer_bytes(&texts[1]),
 		                 .style = style,
-		                 .indent = WRAP_INDENT,
+		                 .indent = shortens ? width_of_offsets(s) + 1 : WRAP_INDENT,
 		                 .pattern = s->model->search.pattern };
 }
 
@@ -259,7 +206,9 @@ static void draw_log_head(struct screen *s, struct area area, bool narrow)
 	                 s->model->flags);
 	width = (int)time.size;
 	/* Align each heading with its column. EPOCH is wider than its column. */
-	if (narrow)
+	if (has_short_heads(s))
+		put_short_heading(s, &head);
+	else if (narrow)
 		kmeta_buffer_format(&head, "%10s  %-11s %-5s %-*s  %s", "OFFSET", "TIME", "EPOCH",
 		                    NARROW_TYPE, "TYPE", "WHAT IT SAYS");
 	else

@@ -250,6 +250,10 @@ static void open_entity(struct screen *s)
 		table_start(s, MAKE_TABLE);
 		return;
 	}
+	if (table_of(s)->kind == KMETA_TOPIC) {
+		jump_to_partitions(s);
+		return;
+	}
 	if (!have_table(s) || !table_choice(s, &choice))
 		return;
 	way_push(s);
@@ -387,7 +391,8 @@ static void table_enter(struct screen *s, char lead, const char *text)
 }
 
 static const struct binding table_keys[] = {
-	{ '\n', "Enter", "the entity in the tree of the state", open_entity, "open" },
+	{ '\n', "Enter", "the partitions of a topic; any other entity in the tree of the state",
+	  open_entity, "open" },
 	WAY_KEYS,
 	{ PRESS_LEFT, "Left Right, h", "choose a column", column_left, "column-left" },
 	{ PRESS_RIGHT, NULL, NULL, column_right, "column-right" },
@@ -575,7 +580,7 @@ static void table_view_close(struct screen *s)
 
 const struct view table_view = {
 	.title = "table",
-	.hint = "Enter open  o history  < > sort  & choose  / search  Backspace back  ? help",
+	.hint = "Enter open  o history  < > sort  & choose  / search  Esc back  ? help",
 	.state_size = sizeof(struct table_state),
 	.bindings = { table_keys, sizeof(table_keys) / sizeof(table_keys[0]) },
 	.log_share = 20,

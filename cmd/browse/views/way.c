@@ -98,6 +98,17 @@ static const char *crumb_name(const struct crumb *crumb)
 	return crumb->name ? crumb->name : "...";
 }
 
+void way_drop_jumps(struct screen *s)
+{
+	struct way *way = &s->way;
+	char *here = name_of_place(s);
+
+	while (here && way->count && way->at[way->count - 1].kind == s->kind &&
+	       (s->kind == VIEW_RECORD || !strcmp(crumb_name(&way->at[way->count - 1]), here)))
+		crumb_release(&way->at[--way->count]);
+	free(here);
+}
+
 /* Prints several places in the same view only once. */
 void way_print(const struct screen *s, struct kmeta_buffer *out)
 {

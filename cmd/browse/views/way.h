@@ -26,6 +26,9 @@ void way_clear(struct way *way);
  */
 void way_leave_views(struct screen *s);
 
+/* Forgets the last places that differ from this view only in the log's cursor. */
+void way_drop_jumps(struct screen *s);
+
 /* Appends the earlier places and the open view: "partitions > history of brokers/1 > state". */
 void way_print(const struct screen *s, struct kmeta_buffer *out);
 
