@@ -152,7 +152,7 @@ check  := loss check_index check_file check_quorum check_side_files check_compan
           check_partition value_rules check_meaning check_replay \
           check_disk check_broker check_directory start_settings check_start start_answer verdict \
           config_values config_rules config_verdict check_config verify
-quorum := newest history check_nodes voters loss partitions differences election remarks trouble members verify_all
+quorum := newest history check_nodes voters loss proof partitions differences election remarks trouble members verify_all
 merge  := pieces survey vote choose merge past_holes
 rewrite := rewriter older brokers entities earlier
 store  := place new_log compare tar

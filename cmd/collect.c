@@ -162,9 +162,12 @@ static enum kmeta_status collect_run(struct common *common, struct kmeta_finding
 {
 	struct collect *c = (struct collect *)common;
 	enum kmeta_status status = place_check(&c->place, why);
+	struct kmeta_finding notice;
 
 	if (status == KMETA_OK)
 		status = disk_list_open(&c->disks, common->operands, common->operands_count, why);
+	if (status == KMETA_OK && !c->skips_checksums && disk_list_measure(c->disks, &notice))
+		common_note(common, "%s", notice.message);
 	for (size_t n = 0; status == KMETA_OK && n < c->disks.count; n++)
 		status = read_disk_to_pack(c, c->disks.at[n], why);
 	if (status == KMETA_OK)

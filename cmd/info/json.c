@@ -136,6 +136,7 @@ void info_end_json(struct info *i)
 	put_info_string(i, "verdict", ended_text(&i->q.headline));
 	SAY(i, ",");
 	kmeta_buffer_add(&i->q.remarks, i->q.asides.at, i->q.asides.size);
+	buffer_text(&i->q.remarks, i->q.proof.may_be_copies ? IF_COPIES "\n" : "");
 	put_lines_json(i, "remarks", kmeta_buffer_bytes(&i->q.remarks));
 	causes_put_json(&i->common.out.buffer, i->q.causes);
 	SAY(i, ",\"steps\":");

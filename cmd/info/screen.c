@@ -241,7 +241,7 @@ void info_put_headline(struct info *i, const char *more)
 		put_headline_in_color(i, kmeta_buffer_bytes(&i->q.headline));
 	else
 		buffer_add(&i->common.out.buffer, i->q.headline.at, i->q.headline.size);
-	SAY(i, "\n%s", more);
+	SAY(i, "\n%s%s", i->q.proof.may_be_copies ? IF_COPIES "\n" : "", more);
 	output_wrap(&i->common.out, start, SENTENCE_INDENT);
 }
 

@@ -37,6 +37,11 @@ static bool report_loading(void *context, const struct kmeta_finding *finding)
 	return true;
 }
 
+static void announce_reading(void *snapshot, const char *sentence)
+{
+	common_note(&((struct snapshot *)snapshot)->common, "%s", sentence);
+}
+
 static void watch_recovery(struct snapshot *s)
 {
 	s->r.load.size = sizeof(s->r.load);
@@ -44,6 +49,7 @@ static void watch_recovery(struct snapshot *s)
 	s->r.load.report = report_loading;
 	s->r.load.progress = common_progress;
 	s->r.load.context = s;
+	s->r.announce = announce_reading;
 	s->r.configs = &s->common.configs;
 	s->r.merging = common_merge_options(&s->common);
 	s->r.flags = s->common.flags & ~(unsigned)KMETA_SHOW_COLOR;

@@ -46,6 +46,7 @@ enum kmeta_status verify_conclude(struct verify *v, struct quorum *q, struct kme
 	    !q->headline.size || verdict_is_about_start(&v->verdict))
 		return KMETA_OK;
 	v->verdict.headline = kmeta_buffer_bytes(&q->headline);
+	v->may_be_copies = q->proof.may_be_copies;
 	report_risk(v, q);
 	return KMETA_OK;
 }

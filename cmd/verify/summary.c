@@ -115,6 +115,7 @@ static void put_summary_text(struct verify *v, const struct kmeta_verify_totals 
 
 	*out = (struct kmeta_buffer){ .failed = findings.failed };
 	put_verdict_line(v, t);
+	verify_put(v, v->may_be_copies ? IF_COPIES "\n" : "");
 	kmeta_buffer_add(out, findings.at, findings.size);
 	kmeta_buffer_release(&findings);
 	output_steps(&v->common.out, &v->steps);

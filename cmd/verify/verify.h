@@ -18,6 +18,7 @@ struct verify {
 	struct kmeta_buffer voters; /* of --static-voters, as int32_t */
 	int64_t told;               /* the number of findings, also those that --quiet hides */
 	struct kmeta_buffer steps;  /* in the format of the output; may be empty */
+	bool may_be_copies;         /* see struct proof */
 	char *grouped;              /* the current file */
 };
 

@@ -155,6 +155,20 @@ static void say_service_port(struct config_speaker *s)
 	say_of_config(s, KMETA_NOT_CHECKED);
 }
 
+/* The rules know only the last release of each series, and 3.9.1 has corrected this. */
+static void say_address_of_3_9_0(struct config_speaker *s)
+{
+	struct kmeta_bytes address = s->config->controller;
+
+	if (!bytes_are(config_part(&address, ':'), "0.0.0.0"))
+		return;
+	put_config_place(s, config_entry(&s->config->text, "listeners"));
+	buffer_text(
+		&s->text,
+		"Kafka 3.9.0 alone refuses 0.0.0.0 for the controller listener: leave the host out there, which means the same");
+	say_of_config(s, KMETA_NOT_CHECKED);
+}
+
 release_set config_verdict(const struct config *config, release_set possible, bool has_disk,
                            struct findings *findings)
 {
@@ -176,6 +190,8 @@ release_set config_verdict(const struct config *config, release_set possible, bo
 	say_misspelt_names(&s);
 	say_unchecked_values(&s);
 	say_service_port(&s);
+	if (possible & taking & RELEASE_ONLY(KAFKA_3_9))
+		say_address_of_3_9_0(&s);
 	kmeta_buffer_release(&s.text);
 	return taking & (taking & RELEASE_ONLY(KAFKA_PRODUCTION) ? taking : CONFIG_RELEASES);
 }

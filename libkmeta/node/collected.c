@@ -33,6 +33,9 @@ static void put_collected_end(struct kmeta_buffer *out, const struct folder_end 
 	buffer_text(out, end->has_no_segment ? ",\"noSegment\":true" : "");
 	buffer_text(out, end->has_remains ? ",\"remains\":true" : "");
 	buffer_text(out, end->has_hole ? ",\"hole\":true" : "");
+	if (!range_is_empty(end->gap))
+		buffer_format(out, ",\"gapStart\":%lld,\"gapEnd\":%lld", (long long)end->gap.start,
+		              (long long)end->gap.end);
 }
 
 static bool are_ends_alike(const struct folder_end *a, const struct folder_end *b)
@@ -101,7 +104,9 @@ static struct folder_end take_collected_end(const json_t *end)
 		                    .epoch = (int32_t)collected_number(end, "epoch", INT32_MAX),
 		                    .has_no_segment = collected_flag(end, "noSegment"),
 		                    .has_remains = collected_flag(end, "remains"),
-		                    .has_hole = collected_flag(end, "hole") };
+		                    .has_hole = collected_flag(end, "hole"),
+		                    .gap = { collected_number(end, "gapStart", INT64_MAX),
+		                             collected_number(end, "gapEnd", INT64_MAX) } };
 }
 
 bool collected_find(const struct collected *collected, const char *folder, struct folder_ends *ends)

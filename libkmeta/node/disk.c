@@ -441,6 +441,23 @@ bool disk_list_is_final(struct disk_list disks, const struct node_set *voters,
 	        count_given(disks, brokers) == node_set_count(brokers));
 }
 
+bool disk_list_measure(struct disk_list disks, struct kmeta_finding *notice)
+{
+	enum { GIB = 1 << 30, MANY = 10 };
+	double gibibytes = 0;
+
+	for (size_t n = 0; n < disks.count; n++) {
+		if (disks.at[n]->home)
+			folders_measure(&disks.at[n]->folders, disk_log_directory(disks.at[n]));
+		gibibytes += (double)disks.at[n]->folders.bytes_to_check / GIB;
+	}
+	finding_set(
+		notice, KMETA_SOUND,
+		"reading %.0f GiB to check the checksums of partitions; --skip-checksums leaves that out, but a damaged replica may then lead",
+		gibibytes);
+	return gibibytes > MANY;
+}
+
 void disk_list_release(struct disk_list *disks)
 {
 	for (size_t n = 0; n < disks->count; n++)

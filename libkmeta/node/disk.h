@@ -165,6 +165,12 @@ const struct disk *disk_list_main(struct disk_list disks, const struct disk *dis
 bool disk_list_is_final(struct disk_list disks, const struct node_set *voters,
                         const struct node_set *brokers);
 
+/*
+ * Call it before DISK_CHECKSUMS. True: that takes long, and "notice" says so. Only its message is
+ * meant for people.
+ */
+bool disk_list_measure(struct disk_list disks, struct kmeta_finding *notice);
+
 /* Frees the disks and the array. */
 void disk_list_release(struct disk_list *disks);
 

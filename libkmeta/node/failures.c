@@ -7,11 +7,13 @@
 
 #include "base/buffer.h"
 
-#define STOPS(code, area) KMETA_##code, FAILURE_STOPS, AREA_##area
-#define ENDS(code, area)  KMETA_##code, FAILURE_ENDS, AREA_##area
-#define HARMS(code, area) KMETA_##code, FAILURE_HARMS, AREA_##area
-#define WAITS(code, area) KMETA_##code, FAILURE_WAITS, AREA_##area
-#define SEEKS(code, area) KMETA_##code, FAILURE_SEEKS, AREA_##area
+#define STOPS(code, area)  KMETA_##code, FAILURE_STOPS, AREA_##area
+#define ENDS(code, area)   KMETA_##code, FAILURE_ENDS, AREA_##area
+#define HARMS(code, area)  KMETA_##code, FAILURE_HARMS, AREA_##area
+#define SLOWS(code, area)  KMETA_##code, FAILURE_SLOWS, AREA_##area
+#define PAUSES(code, area) KMETA_##code, FAILURE_PAUSES, AREA_##area
+#define WAITS(code, area)  KMETA_##code, FAILURE_WAITS, AREA_##area
+#define SEEKS(code, area)  KMETA_##code, FAILURE_SEEKS, AREA_##area
 
 /* clang-format off */
 #define KEEP_THE_ID         "mount the right volume, or set node.id to the stored id; do not edit meta.properties, or the broker puts its partitions aside"
@@ -31,6 +33,7 @@
 #define LET_OTHERS_LEAD     "stop this node, and start it only when other voters have elected a leader"
 #define RELEASE_BEFORE      "start the release that ran before"
 #define ONE_SERVER          "stop every Kafka that uses this directory, and copy it before the next start"
+#define RELIEVE_IT          "look at the CPU, the memory and the pauses of Java on this controller, and at the latency of its disk; change no file"
 #define ASK_THE_CONTROLLERS "see whether a majority of the controllers runs, read their output, and ask them: kmeta HOST:PORT"
 
 static const struct failure failures[] = {
@@ -161,6 +164,9 @@ static const struct failure failures[] = {
 	{ STOPS(NO_CHECKPOINT, METADATA), "Inconsistent snapshot state: there must be a snapshot", NULL, "3.6 3.9 4.3",
 	  "the checkpoint before the first segment is missing",
 	  .cure = "take the checkpoint from a backup, or the log of another node" },
+	{ STOPS(LOG_BEHIND, METADATA), "Can't create a new in-memory snapshot at epoch * because there is already a snapshot with epoch", NULL, "4.3",
+	  "the controller cannot write, since its log ends before its state, as with a checkpoint that does not fit the log",
+	  .cure = "stop the node, and copy its disk; kmeta DIR says which file does not fit" },
 	{ STOPS(OFFSET_GAP, METADATA), "Split operation is only permitted for segments with overflow", NULL, "3.9 4.3",
 	  "the offset of a batch is corrupt", .cure = OTHER_LOG },
 	{ HARMS(CRC_MISMATCH, METADATA), "Found invalid messages in log segment *__cluster_metadata-0", "stored crc", "3.6 3.9 4.3",
@@ -267,6 +273,12 @@ static const struct failure failures[] = {
 	  "a setting is missing", .cure = "add the setting that this line names" },
 	{ STOPS(BAD_SETTINGS, SETTINGS), "Invalid value * for configuration", "KafkaConfig", "3.9 4.3",
 	  "a setting has an invalid value", .cure = "correct the setting that this line names", .is_common = true },
+
+	/* ---- a slow controller ---- */
+	{ SLOWS(QUORUM_AT_RISK, SYSTEM), "controller event queue overloaded", NULL, "4.3",
+	  "the controller is so slow or overloaded that heartbeats of brokers time out", .cure = RELIEVE_IT },
+	{ PAUSES(QUORUM_AT_RISK, SYSTEM), "Exceptionally slow controller event", NULL, "4.3",
+	  "the controller was slow to handle an event", .cure = RELIEVE_IT },
 
 	/* ---- other nodes: the row that says most comes first ---- */
 	{ WAITS(BAD_SETTINGS, SETTINGS), "ResignedState(*voters=[]", NULL, "3.9 4.3",

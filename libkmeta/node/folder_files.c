@@ -116,22 +116,34 @@ static bool scan_by_index(const struct segment_file *s, int index)
 	return scan_by_block(s, index, low) || (low && scan_by_block(s, index, low - 1));
 }
 
+static void scan_segment_tail(const struct segment_file *s)
+{
+	const int index = s->segment->has_index && s->segment->size > TAIL_PIECE
+	                          ? open_by_offset(s->files, s->segment->base, ".index")
+	                          : -1;
+
+	if (index < 0 || !scan_by_index(s, index))
+		scan_segment_file(s, 0, false);
+	if (index >= 0)
+		close(index);
+}
+
 static void read_segment_file(void *context, struct segment *segment, bool checks)
 {
 	struct folder_files *f = context;
-	const struct segment_file s = { f, segment, open_by_offset(f, segment->base, ".log") };
-	int index = -1;
+	struct segment_file s = { f, segment, -1 };
 
+	if (segment->is_read)
+		return;
+	s.fd = open_by_offset(f, segment->base, ".log");
 	if (s.fd < 0) {
 		note_file_error(f, errno);
 		return;
 	}
-	if (!checks && segment->has_index && segment->size > TAIL_PIECE)
-		index = open_by_offset(f, segment->base, ".index");
-	if (index < 0 || !scan_by_index(&s, index))
-		scan_segment_file(&s, 0, checks);
-	if (index >= 0)
-		close(index);
+	if (f->checks && segment->is_to_check)
+		segment->is_read = scan_segment_file(&s, 0, true) && !segment->is_corrupt;
+	if (!checks && !segment->is_read)
+		scan_segment_tail(&s);
 	close(s.fd);
 }
 

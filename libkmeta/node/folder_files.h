@@ -9,13 +9,14 @@
 #include "base/buffer.h"
 #include "node/folder_scan.h"
 
-/* One for each thread, and for many folders. Begin with { 0 }, and set the first three members. */
+/* One for each thread, and for many folders. Begin with { 0 }, and set the first four members. */
 struct folder_files {
 	/* Gets a segment, or a file with an odd name. May be NULL. */
 	void (*see)(void *context, const char *name, enum folder_file kind, const struct stat *st);
 	/* Gets the number of bytes that were checked since the last call. False: stop. */
 	bool (*progress)(void *context, int64_t bytes);
 	void *context;
+	bool checks; /* folder_scan_load() will follow, so one reading serves the tail too */
 
 	DIR *stream;
 	struct folder_scan scan;

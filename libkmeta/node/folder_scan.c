@@ -141,9 +141,10 @@ int64_t folder_scan_close(struct folder_scan *scan, int64_t recovery_point)
 	if (scan->count)
 		qsort(scan->segments, scan->count, sizeof(*scan->segments), by_base_and_number);
 	merge_indexes(scan);
-	for (size_t n = 0; n < scan->count; n++)
-		if (is_checked(scan, n, recovery_point))
-			bytes += scan->segments[n].size;
+	for (size_t n = 0; n < scan->count; n++) {
+		scan->segments[n].is_to_check = is_checked(scan, n, recovery_point);
+		bytes += scan->segments[n].is_to_check ? scan->segments[n].size : 0;
+	}
 	return bytes;
 }
 
@@ -182,7 +183,25 @@ static void end_at_batch(struct folder_end *end, struct last_batch last, int64_t
 	take_producer_id(end, last.producer_id);
 }
 
-struct folder_end folder_scan_tail(const struct folder_scan *scan)
+/* A segment whose end is unknown proves nothing: retention may just have deleted it. */
+static struct offset_range find_gap_of_segments(const struct folder_scan *scan)
+{
+	struct offset_range gap = { 0 };
+
+	for (size_t n = 0; n + 1 < scan->count; n++) {
+		struct segment *segment = &scan->segments[n];
+		int64_t end;
+
+		if (scan->read && segment->size)
+			scan->read(scan->context, segment, false);
+		end = segment->size ? segment->tail.end_offset : segment->base;
+		if (end >= 0 && end < segment[1].base)
+			gap = (struct offset_range){ gap.end ? gap.start : end, segment[1].base };
+	}
+	return gap;
+}
+
+struct folder_end folder_scan_tail(const struct folder_scan *scan, bool finds_gap)
 {
 	struct folder_end end = FOLDER_END_UNKNOWN;
 
@@ -197,6 +216,8 @@ struct folder_end folder_scan_tail(const struct folder_scan *scan)
 	                    : scan->segments->base;
 	for (size_t n = 0; n < scan->count; n++)
 		end.bytes += scan->segments[n].size;
+	if (finds_gap)
+		end.gap = find_gap_of_segments(scan);
 	end_at_batch(&end, find_last_batch(scan, scan->count),
 	             scan->segments[scan->count - 1].base);
 	return end;
@@ -210,7 +231,7 @@ struct folder_end folder_scan_load(const struct folder_scan *scan, int64_t recov
 	for (size_t n = 0; n < scan->count; n++) {
 		struct segment *segment = &scan->segments[n];
 
-		if (!is_checked(scan, n, recovery_point))
+		if (!segment->is_to_check)
 			continue;
 		if (scan->read)
 			scan->read(scan->context, segment, true);

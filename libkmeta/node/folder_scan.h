@@ -8,6 +8,16 @@
 
 #include "node/segment_scan.h"
 
+/* The offsets from "start" up to, but without, "end". */
+struct offset_range {
+	int64_t start, end;
+};
+
+static inline bool range_is_empty(struct offset_range range)
+{
+	return range.start >= range.end;
+}
+
 /* Where a replica ends. Unknown numbers are -1. */
 struct folder_end {
 	int64_t offset;      /* after its last batch */
@@ -19,6 +29,8 @@ struct folder_end {
 	bool has_no_segment; /* "offset" is then unknown, since a copy may have left them out */
 	bool has_remains;    /* an index or a producer snapshot shows that it is no such copy */
 	bool has_hole;       /* Kafka keeps the batches after a corrupt one */
+	/* From the first to the last offset that is missing between two segments. */
+	struct offset_range gap;
 };
 
 #define FOLDER_END_UNKNOWN    \
@@ -74,7 +86,8 @@ void folder_scan_take_producers(struct folder_scan *scan, int64_t offset,
 /* Call it after the last file. Returns how many bytes to check: all that Kafka does, and the last segment. */
 int64_t folder_scan_close(struct folder_scan *scan, int64_t recovery_point);
 
-struct folder_end folder_scan_tail(const struct folder_scan *scan);
+/* "finds_gap": it reads the tail of every segment, and not only of the last. */
+struct folder_end folder_scan_tail(const struct folder_scan *scan, bool finds_gap);
 
 /* Checks these bytes. "tail" is the result of folder_scan_tail(). */
 struct folder_end folder_scan_load(const struct folder_scan *scan, int64_t recovery_point,

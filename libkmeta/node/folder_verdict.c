@@ -191,6 +191,7 @@ static void give_folder_verdict(const struct replicas *r, struct replica *replic
 		take_partition(replica, partition);
 	replica->has_other_id = false;
 	replica->witness = NULL;
+	replica->lack = (struct offset_range){ 0 };
 	replica->watermark = is_in_use ? offsets_of(&replica->disk->folders.watermarks,
 	                                            replica->topic, replica->partition)
 	                               : 0;
@@ -255,6 +256,16 @@ struct replica *replicas_add_missing(struct replicas *r, const struct disk *disk
 	return at->topic.data ? at : NULL;
 }
 
+/* A watermark has only a name. It is that of an earlier topic if the node has not heard of this one. */
+static bool may_know_topic(const struct replicas *r, const struct disk *disk,
+                           const struct topic *topic)
+{
+	const struct disk *log = disk_list_find(r->disks, disk->node.id);
+
+	return !log || !disk_has_records(log) || !log->info.has_state || log->info.damage[0] ||
+	       disk_has_topic(log, topic->id);
+}
+
 /* A disk without any folder may be a copy of the log. False: out of memory. */
 static bool look_for_folder(struct replicas *r, const struct disk *disk,
                             const struct partition *partition)
@@ -264,7 +275,8 @@ static bool look_for_folder(struct replicas *r, const struct disk *disk,
 		offsets_of(&disk->folders.watermarks, topic_name(partition->topic), partition->id);
 	const bool is_gone =
 		watermark > 0 && disk->folders.count && guard_may_lead(partition, id) &&
-		partition_is_on(partition, disk, true) && !has_folder_of(r, id, partition, false);
+		partition_is_on(partition, disk, true) && !has_folder_of(r, id, partition, false) &&
+		may_know_topic(r, disk, partition->topic);
 	struct replica *at;
 
 	if (!is_gone && !(r->lists_all && partition_is_on(partition, disk, false) &&
@@ -316,7 +328,7 @@ bool replica_has_led(const struct replica *replica)
 {
 	return replica->witness &&
 	       (disk_may_move_on(replica->disk) ||
-	        (replica->folder &&
+	        (replica->folder && range_is_empty(replica->lack) &&
 	         folder_last_epoch(replica->folder) > folder_last_epoch(replica->witness->folder)));
 }
 
@@ -331,6 +343,9 @@ static void put_missing_records(struct kmeta_buffer *out, const struct replica *
 		buffer_format(out, "it had records up to offset %lld, and ", last);
 	if (!replica->folder)
 		buffer_text(out, "its folder is gone");
+	else if (!range_is_empty(replica->lack))
+		buffer_format(out, "segments with offsets from %lld to %lld are gone",
+		              (long long)replica->lack.start, (long long)replica->lack.end - 1);
 	else if (!replica->folder->tail.offset)
 		buffer_text(out, "all of them are gone");
 	else
@@ -339,6 +354,9 @@ static void put_missing_records(struct kmeta_buffer *out, const struct replica *
 	buffer_text(
 		out,
 		replica->is_only_replica ? ": it has no other replica"
+		: replica->folder && replica->lack.start >= replica->folder->end.start &&
+				replica->lack.end
+			? ": while it leads, consumers do not get them"
 		: replica_has_led(replica)
 			? ": the partition has gone on without them, so that node drops them when it starts"
 			: ": if it leads without them, the other replicas drop theirs");

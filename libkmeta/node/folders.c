@@ -5,6 +5,7 @@
 #include <errno.h>
 #include <fcntl.h>
 #include <stdlib.h>
+#include <sys/param.h>
 #include <unistd.h>
 
 #include "base/finding.h"
@@ -47,12 +48,11 @@ struct reading {
 	struct offsets starts, cleaned;
 	kmeta_progress *progress;
 	void *context;
-	bool checks; /* the second pass has begun */
+	bool checks;
 
 	pthread_mutex_t lock; /* of the rest, and of the names of "folders" */
 	size_t next;
-	int64_t done, total; /* folders, and in the second pass bytes */
-	int64_t unchecked;   /* bytes */
+	int64_t done, total; /* folders, or with "checks" bytes */
 	bool failed, stopped;
 };
 
@@ -208,54 +208,42 @@ static void read_small_files(struct folder_reader *w)
 }
 
 /* A broker writes the small files before the first batch, so they are read after the segments. */
-static void read_tail_and_files(struct folder_reader *w, int64_t unchecked)
+static void read_tail_and_files(struct folder_reader *w)
 {
 	struct folder *folder = w->folder;
+	const int64_t recovery_point = recovery_point_of(&w->all->recovery_points, folder->name);
+	const int64_t unchecked = folder_scan_close(&w->files.scan, recovery_point);
 
 	folder_files_read_producers(&w->files);
-	folder->end = folder->tail = folder_scan_tail(&w->files.scan);
-	folder->is_checked = !unchecked;
+	folder->end = folder->tail = folder_scan_tail(&w->files.scan, !w->all->folders->skips_gaps);
+	if (w->all->checks)
+		folder->end = folder_scan_load(&w->files.scan, recovery_point, folder->tail);
+	folder->is_checked = w->all->checks || !unchecked;
 	read_small_files(w);
 	if (w->odd_files.size)
 		folder->odd_files = keep_for_folder(w->all, kmeta_buffer_bytes(&w->odd_files));
 	w->odd_files.size = 0;
-	add_reading_progress(w, 1);
+	add_reading_progress(w, !w->all->checks);
 }
 
-/* Returns how many of its bytes Kafka checks. */
-static int64_t read_one_folder(struct folder_reader *w)
+static void read_one_folder(struct folder_reader *w)
 {
-	struct folder *folder = w->folder;
-	const int64_t recovery_point = recovery_point_of(&w->all->recovery_points, folder->name);
-	int64_t unchecked;
-
-	if (!folder_files_open(&w->files, w->all->directory, folder->name)) {
-		folder->error = w->files.error;
-		return 0;
+	if (folder_files_open(&w->files, w->all->directory, w->folder->name)) {
+		read_tail_and_files(w);
+		folder_files_close(&w->files);
 	}
-	unchecked = folder_scan_close(&w->files.scan, recovery_point);
-	if (w->all->checks)
-		folder->end = folder_scan_load(&w->files.scan, recovery_point, folder->tail);
-	else
-		read_tail_and_files(w, unchecked);
-	folder->is_checked |= w->all->checks;
-	folder->error = w->files.error;
-	folder_files_close(&w->files);
-	return unchecked;
+	w->folder->error = w->files.error;
 }
 
 /* ---- all folders ---- */
 
 /* NULL: there are no more. */
-static struct folder *next_unread_folder(struct reading *r, int64_t unchecked)
+static struct folder *next_unread_folder(struct reading *r)
 {
 	const struct folders *f = r->folders;
 	struct folder *folder;
 
 	pthread_mutex_lock(&r->lock);
-	r->unchecked += unchecked;
-	while (r->next < f->count && (f->at[r->next].is_checked || f->at[r->next].error))
-		r->next++;
 	folder = r->next < f->count && !r->stopped ? &f->at[r->next++] : NULL;
 	pthread_mutex_unlock(&r->lock);
 	return folder;
@@ -265,11 +253,12 @@ static void *read_some_folders(void *reading)
 {
 	struct folder_reader w = { .all = reading };
 
-	w.files = (struct folder_files){ .see = w.all->checks ? NULL : see_folder_file,
+	w.files = (struct folder_files){ .see = see_folder_file,
 		                         .progress = add_reading_progress,
-		                         .context = &w };
-	for (int64_t unchecked = 0; (w.folder = next_unread_folder(w.all, unchecked)) != NULL;)
-		unchecked = read_one_folder(&w);
+		                         .context = &w,
+		                         .checks = w.all->checks };
+	while ((w.folder = next_unread_folder(w.all)) != NULL)
+		read_one_folder(&w);
 	pthread_mutex_lock(&w.all->lock);
 	w.all->failed |= w.files.scan.failed || w.files.piece.failed || w.odd_files.failed;
 	pthread_mutex_unlock(&w.all->lock);
@@ -278,19 +267,17 @@ static void *read_some_folders(void *reading)
 	return NULL;
 }
 
-/* "share" of the total is worth a thread. */
-static void read_in_parallel(struct reading *r, int64_t total, int64_t share)
+static void read_in_parallel(struct reading *r)
 {
-	enum { MOST_THREADS = 64 };
+	enum { MOST_THREADS = 64, FOLDERS_A_THREAD = 200, BYTES_A_THREAD = 4 << 20 };
+	const int64_t count = (int64_t)r->folders->count, bytes = r->folders->bytes_to_check;
 	const size_t processors = port_processors();
 	pthread_t threads[MOST_THREADS];
 	size_t started = 0;
 
-	r->next = 0;
-	r->done = 0;
-	r->total = total;
+	r->total = r->checks ? bytes : count;
 	while (started + 1 < processors && started < MOST_THREADS &&
-	       (int64_t)started < total / share &&
+	       (int64_t)started < count / FOLDERS_A_THREAD + bytes / BYTES_A_THREAD &&
 	       thread_start(&threads[started], read_some_folders, r))
 		started++;
 	read_some_folders(r);
@@ -342,7 +329,7 @@ static void complete_end(struct folder_end *end, const struct folder *folder, bo
 		end->epoch = folder->listed_epoch;
 }
 
-static void complete_ends(struct folders *f, bool is_stopped)
+static void complete_ends(struct folders *f)
 {
 	bool has_segments = false;
 
@@ -351,14 +338,12 @@ static void complete_ends(struct folders *f, bool is_stopped)
 	for (size_t i = 0; i < f->count; i++) {
 		complete_end(&f->at[i].end, &f->at[i], has_segments);
 		complete_end(&f->at[i].tail, &f->at[i], has_segments);
-		f->at[i].is_checked |= is_stopped;
+		f->at[i].is_checked |= f->was_shut_down;
 	}
 }
 
-static enum kmeta_status read_listed(struct reading *r, const char *path, bool checks,
-                                     struct kmeta_finding *why)
+static enum kmeta_status read_listed(struct reading *r, const char *path, struct kmeta_finding *why)
 {
-	enum { FOLDERS_A_THREAD = 200, BYTES_A_THREAD = 4 << 20 };
 	struct folders *f = r->folders;
 
 	folders_sort(f);
@@ -366,26 +351,50 @@ static enum kmeta_status read_listed(struct reading *r, const char *path, bool c
 	    !offsets_read(&r->starts, path, LOG_STARTS_FILE) ||
 	    !offsets_read(&r->cleaned, path, CLEANER_FILE))
 		return finding_memory(why);
-	read_in_parallel(r, (int64_t)f->count, FOLDERS_A_THREAD);
-	r->checks = checks;
-	if (checks && r->unchecked)
-		read_in_parallel(r, r->unchecked, BYTES_A_THREAD);
+	f->was_shut_down = r->recovery_points.is_stopped;
+	read_in_parallel(r);
 	for (size_t i = 0; i < f->count; i++)
 		r->failed |= f->at[i].error == ENOMEM;
 	drop_vanished(f);
 	if (r->failed || r->stopped)
 		return r->failed ? finding_memory(why) : finding_stopped(why);
-	if (take_collected_ends(f, path, checks, why) != KMETA_OK)
+	if (take_collected_ends(f, path, r->checks, why) != KMETA_OK)
 		return KMETA_FAILED;
-	complete_ends(f, r->recovery_points.is_stopped);
+	complete_ends(f);
 	return KMETA_OK;
+}
+
+/* What fails here fails in folders_read() too, which reports it. */
+void folders_measure(struct folders *f, const char *path)
+{
+	struct recovery_points points = { 0 };
+	struct folder_files files = { 0 };
+	DIR *stream = recovery_points_read(&points, path) ? opendir(path) : NULL;
+	const struct dirent *entry;
+	struct info_name parts;
+
+	f->bytes_to_check = 0;
+	while (stream && (entry = readdir(stream)) != NULL) {
+		if (!info_take_name(&parts, entry->d_name) || folder_is_of_metadata(&parts) ||
+		    !folder_files_open(&files, dirfd(stream), entry->d_name))
+			continue;
+		f->bytes_to_check +=
+			folder_scan_close(&files.scan, recovery_point_of(&points, entry->d_name));
+		folder_files_close(&files);
+	}
+	if (stream)
+		closedir(stream);
+	folder_files_release(&files);
+	offsets_release(&points.offsets);
 }
 
 enum kmeta_status folders_read(struct folders *f, const char *path, bool checks,
                                kmeta_progress *progress, void *context, struct kmeta_finding *why)
 {
 	DIR *stream = opendir(path);
-	struct reading r = { .folders = f, .progress = progress, .context = context };
+	struct reading r = {
+		.folders = f, .progress = progress, .context = context, .checks = checks
+	};
 	const struct dirent *entry;
 	enum kmeta_status status;
 	bool room;
@@ -399,9 +408,7 @@ enum kmeta_status folders_read(struct folders *f, const char *path, bool checks,
 	while (room && (entry = readdir(stream)) != NULL)
 		room = take_folder_entry(&r, entry->d_name);
 	pthread_mutex_init(&r.lock, NULL);
-	status = !room      ? finding_memory(why)
-	         : f->count ? read_listed(&r, path, checks, why)
-	                    : KMETA_OK;
+	status = room ? read_listed(&r, path, why) : finding_memory(why);
 	pthread_mutex_destroy(&r.lock);
 	offsets_release(&r.recovery_points.offsets);
 	offsets_release(&r.starts);
@@ -447,19 +454,40 @@ const struct folder *folders_in_use(const struct folders *f, struct kmeta_bytes 
 	               : NULL;
 }
 
-static int64_t first_unbroken_offset(const struct folder *folder)
+/* Nothing says where a corrupt batch is, so any record may be in it. */
+struct offset_range folder_lack(const struct folder *folder, struct topic_storage storage)
 {
-	return folder->end.has_hole ? folder->end.offset : folder->end.start;
+	const struct folder_end *end = &folder->end;
+	struct offset_range lack = { end->start, end->has_hole ? end->offset : end->start };
+
+	if (!end->has_hole && !storage.is_compacted && !range_is_empty(end->gap) &&
+	    end->gap.start < end->offset)
+		lack = end->gap;
+	if (folder->listed_start > lack.start ||
+	    (!storage.is_tiered && folder->listed_start >= 0 && folder->listed_start < end->start))
+		lack.start = folder->listed_start;
+	return range_is_empty(lack) ? (struct offset_range){ 0 } : lack;
 }
 
-int folder_order(const struct folder *a, const struct folder *b)
+bool folder_lacks_records_of(const struct folder *folder, const struct folder *other, int64_t end,
+                             struct topic_storage storage)
 {
-	const bool x = folder_is_trimmed(a), y = folder_is_trimmed(b);
-	const int by_start =
-		x && y ? order_by(first_unbroken_offset(b), first_unbroken_offset(a), 0) : y - x;
+	const struct offset_range lack = folder_lack(folder, storage),
+				  lack_of_other = folder_lack(other, storage);
+	const int64_t start = MAX(other->end.start, other->listed_start);
+	const struct offset_range both = { MAX(lack.start, start), MIN(lack.end, end) };
+
+	return !range_is_empty(both) && folder_has_records(other) &&
+	       (other->end.has_hole || both.start < lack_of_other.start ||
+	        both.end > lack_of_other.end);
+}
+
+int folder_order(const struct folder *a, const struct folder *b, struct topic_storage storage)
+{
+	const int by_lack = order_by(folder_lack(b, storage).end, folder_lack(a, storage).end, 0);
 
 	return order_by(a->end.epoch, b->end.epoch,
-	                order_by(a->end.offset, b->end.offset, by_start));
+	                order_by(a->end.offset, b->end.offset, by_lack));
 }
 
 bool folders_are_unchecked(const struct folders *f)
@@ -483,5 +511,7 @@ void folders_release(struct folders *f)
 	pool_release(&f->names);
 	kmeta_buffer_release(&f->foreign);
 	offsets_release(&f->watermarks);
-	*f = (struct folders){ .keeps_files = f->keeps_files };
+	*f = (struct folders){ .keeps_files = f->keeps_files,
+		               .skips_gaps = f->skips_gaps,
+		               .bytes_to_check = f->bytes_to_check };
 }

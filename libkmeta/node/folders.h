@@ -64,10 +64,16 @@ struct folders {
 	size_t count, capacity;
 	struct pool names;
 	bool keeps_files;
-	bool may_move_on;            /* kmeta-collect has packed them, and Kafka may have run */
+	bool skips_gaps;        /* no other node is given, which alone could have what is missing */
+	int64_t bytes_to_check; /* from folders_measure() */
+	bool was_shut_down;     /* Kafka has left CLEAN_STOP_FILE */
+	bool may_move_on;       /* kmeta-collect has packed them, and Kafka may have run */
 	struct kmeta_buffer foreign; /* folders that are no partitions, each name with a NUL */
 	struct offsets watermarks;   /* up to which the records of each were acknowledged */
 };
+
+/* Sets "bytes_to_check" from the sizes of files. Call it before a folders_read() that checks. */
+void folders_measure(struct folders *f, const char *path);
 
 /*
  * Lists a log directory, and reads the small files and the tail of each partition, on all processors.
@@ -114,18 +120,27 @@ static inline bool folder_is_cut(const struct folder *folder)
 	return folder->end.offset < folder->tail.offset;
 }
 
-/* True if it lacks older records that Kafka has not deleted. Tiered storage looks the same. */
-static inline bool folder_is_trimmed(const struct folder *folder)
-{
-	return folder->end.has_hole ||
-	       (folder->listed_start >= 0 && folder->end.start > folder->listed_start);
-}
+/* Why a sound replica of a topic may lack offsets that another one has. */
+struct topic_storage {
+	bool is_tiered;    /* each replica deletes its old segments at its own pace */
+	bool is_compacted; /* the cleaner leaves gaps */
+};
+
+/*
+ * Returns the range from the first to the last record before its end that a replica lacks, although
+ * Kafka has not deleted it. { 0, 0 }: it lacks none.
+ */
+struct offset_range folder_lack(const struct folder *folder, struct topic_storage storage);
+
+/* True if "other" has a record below "end" that is in the folder_lack() of "folder". */
+bool folder_lacks_records_of(const struct folder *folder, const struct folder *other, int64_t end,
+                             struct topic_storage storage);
 
 /*
  * Orders replicas as Kafka's followers do: by the epoch of the last batch, then by the end. Of equal
- * ones, one that is trimmed comes first, since followers delete what their leader lacks.
+ * ones, one that lacks older records comes first, since followers delete what their leader lacks.
  */
-int folder_order(const struct folder *a, const struct folder *b);
+int folder_order(const struct folder *a, const struct folder *b, struct topic_storage storage);
 
 /* Says why a folder cannot be read. */
 const char *folder_error_text(const struct folder *folder);

@@ -10,6 +10,7 @@ struct guarding {
 	guard_tell *tell;
 	void *context;
 	size_t first, end; /* the folders with the current name */
+	struct topic_storage storage;
 	size_t count;
 };
 
@@ -18,8 +19,10 @@ struct guarding {
 int64_t guard_acknowledged(const struct replica *replica)
 {
 	const struct folder *folder = replica->folder;
-	const int64_t watermark = offsets_of(&replica->disk->folders.watermarks,
-	                                     folder->parts.topic, replica->partition);
+	const struct offsets *all = &replica->disk->folders.watermarks;
+	const int64_t watermark = all->is_whole
+	                                  ? offsets_of(all, folder->parts.topic, replica->partition)
+	                                  : INT64_MAX;
 	const int64_t end = watermark < folder->end.offset ? watermark : folder->end.offset;
 
 	if (replica->is_deleted || folder->parts.suffix != KMETA_STRAY_NONE)
@@ -27,16 +30,19 @@ int64_t guard_acknowledged(const struct replica *replica)
 	return end > folder->end.start && folder_has_records(folder) ? end : 0;
 }
 
-/* Returns the folder of the topic that has most. NULL: none has any. */
+/* Returns the folder of the topic that has most; with "lacking", of those that have what it lacks before its end. NULL: none has any. */
 static const struct replica *find_witness(const struct guarding *g, const uint8_t *topic_id,
-                                          bool only_stopped)
+                                          bool only_stopped, const struct folder *lacking)
 {
 	const struct replica *best = NULL;
 
 	for (const struct replica *at = g->given->at + g->first; at < g->given->at + g->end; at++)
 		if (!memcmp(at->topic_id, topic_id, IMAGE_ID) &&
 		    !(only_stopped && disk_may_move_on(at->disk)) &&
-		    guard_acknowledged(at) > (best ? guard_acknowledged(best) : 0))
+		    guard_acknowledged(at) > (best ? guard_acknowledged(best) : 0) &&
+		    (!lacking || (at->folder != lacking &&
+		                  folder_lacks_records_of(lacking, at->folder,
+		                                          guard_acknowledged(at), g->storage))))
 			best = at;
 	return best;
 }
@@ -99,18 +105,34 @@ struct objection guard_look(const struct replicas *given, struct disk_list disks
 
 static void object_to_start(struct guarding *g, const struct objection *o)
 {
-	g->count += !o->is_unseen;
+	g->count += !o->is_unseen && !o->is_best;
 	if (g->tell)
 		g->tell(g->context, o);
+}
+
+static bool is_best_replica(const struct guarding *g, const struct folder *folder)
+{
+	for (const struct replica *at = g->given->at + g->first; at < g->given->at + g->end; at++)
+		if (at->is_used && folder_order(at->folder, folder, g->storage) > 0)
+			return false;
+	return true;
 }
 
 /* Running brokers are read one after the other, so one of them proves nothing against another. */
 static void guard_replica(struct guarding *g, const struct partition *partition, int32_t broker)
 {
 	struct objection o = guard_look(g->given, g->disks, partition, broker);
+	const bool is_running = o.disk && disk_may_move_on(o.disk);
 
-	o.witness = find_witness(g, partition->topic->id, o.disk && disk_may_move_on(o.disk));
-	if (o.witness && (o.folder ? o.folder->end.offset : 0) < guard_acknowledged(o.witness))
+	o.witness = find_witness(g, partition->topic->id, is_running, NULL);
+	if (o.witness && o.folder && o.folder->end.offset >= guard_acknowledged(o.witness)) {
+		o.lack = folder_lack(o.folder, g->storage);
+		o.witness = range_is_empty(o.lack)
+		                    ? NULL
+		                    : find_witness(g, partition->topic->id, is_running, o.folder);
+		o.is_best = o.witness && is_best_replica(g, o.folder);
+	}
+	if (o.witness)
 		object_to_start(g, &o);
 }
 
@@ -142,8 +164,10 @@ size_t guard_check(const struct replicas *given, struct disk_list disks,
 
 	for (; g.first < given->count; g.first = g.end) {
 		g.end = replicas_of_partition(given, g.first);
+		g.storage = replicas_storage(state, given->at + g.first, given->at + g.end);
 		for (const struct replica *at = given->at + g.first; at < given->at + g.end; at++)
-			if (guard_acknowledged(at) && at == find_witness(&g, at->topic_id, false))
+			if (guard_acknowledged(at) &&
+			    at == find_witness(&g, at->topic_id, false, NULL))
 				guard_partition(&g, state, at);
 	}
 	return g.count;

@@ -4,6 +4,7 @@
  * plans and a recovery all ask it.
  *
  * What any folder has below its own high watermark was acknowledged, unless its topic was deleted.
+ * If its disk has no whole file of watermarks, all that it has counts.
  * A state must have that partition, and each replica that may lead it must have those records.
  * No order of starting helps: after a crash, Kafka waits for the last replica, even an empty one.
  */
@@ -19,6 +20,8 @@ struct objection {
 	const struct disk *disk;           /* where they should be; NULL: it was not given */
 	const struct folder *folder;       /* NULL: the node has none of this topic */
 	bool is_unseen;                    /* only a doubt: the disks do not show what it has */
+	struct offset_range lack;          /* of its folder, if the records are before its end */
+	bool is_best; /* it lacks these, but no replica would be a better leader */
 };
 
 typedef void guard_tell(void *context, const struct objection *objection);
@@ -35,7 +38,8 @@ struct objection guard_look(const struct replicas *given, struct disk_list disks
 
 /*
  * Holds a state, and the disks that start with it, against what the judged folders "given" have.
- * "tell" may be NULL. Returns the number of objections that are more than doubts.
+ * "tell" may be NULL. Returns the number of objections that another state can meet: not the
+ * doubts, nor those against the best replica.
  */
 size_t guard_check(const struct replicas *given, struct disk_list disks,
                    const struct kmeta_image *state, guard_tell *tell, void *context);

@@ -18,6 +18,8 @@ enum {
 	LINES_APART = 3000,
 	/* A node that finds its leader in time seldom asks more often. */
 	SEEKS_MANY = 3,
+	/* One pause of a controller delays the event that runs, and one that waits for its commit. */
+	PAUSES_MANY = 3,
 	/* One that has no leader prints little else. */
 	SEEKS_APART = 30
 };
@@ -195,7 +197,8 @@ static void begin_run(struct server_output *o)
 	o->now.has_begun = true;
 	o->now.has_started = o->now.is_stopping = false;
 	o->now.leader = LEADER_UNTOLD;
-	o->now.seeks = 0;
+	o->now.seeks = o->now.pauses = 0;
+	forget_message(&o->now.slow);
 }
 
 /* A leader ends the search for one. Only the start ends a refusal. */
@@ -411,13 +414,15 @@ static bool has_exited(const struct server_output *o)
 static void keep_failure(struct server_outputs *all, struct server_output *o,
                          const struct failure *failure, struct kmeta_bytes line)
 {
-	struct server_message *m = failure->kind <= FAILURE_ENDS    ? &o->now.stop
-	                           : failure->kind == FAILURE_HARMS ? &o->now.harm
-	                                                            : &o->now.wait;
+	struct server_message *m = failure->kind <= FAILURE_ENDS     ? &o->now.stop
+	                           : failure->kind == FAILURE_HARMS  ? &o->now.harm
+	                           : failure->kind <= FAILURE_PAUSES ? &o->now.slow
+	                                                             : &o->now.wait;
 	/* One fault causes several warnings, and the earlier row tells more. */
 	const bool is_better =
 		failure->kind <= FAILURE_ENDS ? is_long_ago(o, m) : m->line && failure < m->failure;
 
+	o->now.pauses += failure->kind == FAILURE_PAUSES;
 	if (failure->kind == FAILURE_SEEKS) {
 		o->now.seeks = o->now.since_seek > SEEKS_APART ? 1 : o->now.seeks + 1;
 		o->now.since_seek = 0;
@@ -619,15 +624,17 @@ static const struct server_message *reason_of_exit(const struct server_run *run)
 static void judge_run(struct server_output *o, const struct server_run *run)
 {
 	const bool only_seeks = run->wait.line && run->wait.failure->kind == FAILURE_SEEKS;
+	const bool is_slow = run->slow.line && (run->slow.failure->kind == FAILURE_SLOWS ||
+	                                        run->pauses >= PAUSES_MANY);
+	const bool has_worse = run->harm.line || run->error.has_exception;
 
-	o->decisive =
-		run->stop.line   ? &run->stop
-		: run->exit.line ? reason_of_exit(run)
-		: is_waiting(run) && !(only_seeks && (run->harm.line || run->error.has_exception))
-			? &run->wait
-		: run->harm.line  ? &run->harm
-		: run->error.line ? &run->error
-				  : NULL;
+	o->decisive = run->stop.line   ? &run->stop
+	              : run->exit.line ? reason_of_exit(run)
+	              : is_waiting(run) && !(only_seeks && (has_worse || is_slow)) ? &run->wait
+	              : run->harm.line                                             ? &run->harm
+	              : is_slow && !has_worse                                      ? &run->slow
+	              : run->error.line                                            ? &run->error
+	                                                                           : NULL;
 	o->fate = run->exit.line                                               ? SERVER_CRASHED
 	          : o->decisive == &run->wait                                  ? SERVER_WAITS
 	          : o->decisive                                                ? SERVER_REPORTS
@@ -643,9 +650,10 @@ void messages_end(struct server_outputs *all, struct server_output *o)
 	o->is_of_earlier_run = !o->decisive && !o->now.has_started && o->before.exit.line;
 	if (o->is_of_earlier_run)
 		judge_run(o, &o->before);
-	o->earlier = o->now.harm.line && o->decisive != &o->now.harm ? &o->now.harm
-	             : o->old_harm.line                              ? &o->old_harm
-	                                                             : NULL;
+	o->earlier = o->now.harm.line && o->decisive != &o->now.harm   ? &o->now.harm
+	             : o->old_harm.line                                ? &o->old_harm
+	             : o->now.slow.line && o->decisive != &o->now.slow ? &o->now.slow
+	                                                               : NULL;
 }
 
 static void release_run(struct server_run *run)
@@ -653,6 +661,7 @@ static void release_run(struct server_run *run)
 	kmeta_buffer_release(&run->stop.text);
 	kmeta_buffer_release(&run->wait.text);
 	kmeta_buffer_release(&run->harm.text);
+	kmeta_buffer_release(&run->slow.text);
 	kmeta_buffer_release(&run->exit.text);
 	kmeta_buffer_release(&run->error.text);
 }

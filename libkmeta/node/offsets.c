@@ -35,6 +35,16 @@ static bool take_offset_line(struct offsets *o, struct kmeta_bytes text)
 	return true;
 }
 
+/* The count is in the second line, after the version. */
+static bool has_stated_count(const struct offsets *o)
+{
+	struct kmeta_bytes left = side_text_bytes(&o->text), version, line;
+	int64_t count;
+
+	return side_text_line(&left, &version) && side_text_line(&left, &line) &&
+	       side_text_number(line, (int64_t)o->count, (int64_t)o->count, &count);
+}
+
 bool offsets_read(struct offsets *o, const char *log_directory, const char *name)
 {
 	struct kmeta_finding why;
@@ -46,6 +56,7 @@ bool offsets_read(struct offsets *o, const char *log_directory, const char *name
 	     side_text_line(&left, &line);)
 		if (!take_offset_line(o, line))
 			return false;
+	o->is_whole = o->count && has_stated_count(o);
 	if (o->count)
 		qsort(o->at, o->count, sizeof(*o->at), by_topic_and_partition);
 	return true;

@@ -16,6 +16,7 @@ struct offsets {
 	struct offset_line *at; /* by topic and partition */
 	size_t count, capacity;
 	struct side_text text;
+	bool is_whole; /* the file has entries, and as many as it says */
 };
 
 /* Leaves out what cannot be read or parsed, which check_broker_disk() reports. False: out of memory. */

@@ -23,8 +23,8 @@ struct server_message {
 
 /* The output from one start of a server to the next. */
 struct server_run {
-	struct server_message stop, wait, harm, exit, error; /* the first of each kind */
-	bool has_begun;                                      /* the output has its first lines */
+	struct server_message stop, wait, harm, slow, exit, error; /* the first of each kind */
+	bool has_begun;   /* the output has its first lines */
 	bool has_started; /* a controller says so without a leader too */
 	bool is_stopping;
 	enum {
@@ -33,6 +33,7 @@ struct server_run {
 		LEADER_LOST,
 		LEADER_FOUND
 	} leader;
+	int64_t pauses;     /* messages of FAILURE_PAUSES */
 	int64_t seeks;      /* how often it has asked for a leader since it had one */
 	int64_t since_seek; /* how many messages have followed the last time */
 };
@@ -55,7 +56,7 @@ struct server_output {
 	/* The result. The messages belong to this struct, and may be NULL. */
 	enum server_fate fate;
 	const struct server_message *decisive;
-	const struct server_message *earlier; /* harm beside that */
+	const struct server_message *earlier; /* harm or slowness beside that */
 	bool is_of_earlier_run;               /* the last start has no result yet */
 
 	/* For the reader. */

@@ -10,6 +10,7 @@
 #include "record/encode.h"
 #include "record/kind.h"
 #include "state/record_loss.h"
+#include "state/settings.h"
 
 /* ---- the list ---- */
 
@@ -144,6 +145,29 @@ void replicas_release(struct replicas *r)
 }
 
 /* ---- the state ---- */
+
+static bool topic_is_compacted(const struct kmeta_image *state, struct kmeta_bytes topic)
+{
+	struct kmeta_bytes policy = image_setting(state, RESOURCE_TOPIC, topic, POLICY_SETTING);
+
+	return policy.size && memmem(policy.data, policy.size, "compact", strlen("compact"));
+}
+
+/* A server.properties can make a topic compacted too, and only the cleaner's file shows that. */
+struct topic_storage replicas_storage(const struct kmeta_image *state, const struct replica *first,
+                                      const struct replica *end)
+{
+	struct topic_storage storage = { 0 };
+	bool lacks_any = false;
+
+	for (const struct replica *at = first; at < end; at++) {
+		lacks_any |= !range_is_empty(folder_lack(at->folder, storage));
+		storage.is_compacted |= at->folder->is_cleaned;
+	}
+	storage.is_tiered = lacks_any && topic_is_tiered(state, first->topic);
+	storage.is_compacted |= lacks_any && topic_is_compacted(state, first->topic);
+	return storage;
+}
 
 bool partition_lists(const struct partition *partition, enum partition_array array, int32_t id)
 {

@@ -66,6 +66,7 @@ struct replica {
 	enum kmeta_code code;          /* of its finding; KMETA_SOUND: it needs none */
 	int64_t watermark;             /* the records below it were acknowledged */
 	const struct replica *witness; /* that has them, if the guard objects; else NULL */
+	struct offset_range lack;      /* of those records, if they are before its end */
 	int32_t state_epoch;
 	bool is_only_replica;
 	bool has_other_id;          /* the state has another topic or log directory for it: */
@@ -114,6 +115,11 @@ static inline struct replica *replica_at(const struct replicas *r, size_t n)
 	return n < r->count ? &r->at[n] : &r->missing[n - r->count];
 }
 
+static inline bool replica_has_error(const struct replica *replica)
+{
+	return replica->code != KMETA_SOUND && kmeta_code_severity(replica->code) == KMETA_ERROR;
+}
+
 /* ---- replicas.c ---- */
 
 /* Lists the folders of disks that have DISK_FOLDERS, in place of earlier ones. False: out of memory. */
@@ -139,6 +145,10 @@ const struct disk *replicas_find_twin(struct disk_list disks, const struct disk 
 /* Return the end of the folders with the topic name, or with the partition, of folder "first". */
 size_t replicas_of_topic(const struct replicas *r, size_t first);
 size_t replicas_of_partition(const struct replicas *r, size_t first);
+
+/* Returns how the partition of the folders from "first" up to "end" is stored. */
+struct topic_storage replicas_storage(const struct kmeta_image *state, const struct replica *first,
+                                      const struct replica *end);
 
 /* True if the folder's partition.metadata does not have the id of its topic. */
 bool replica_lacks_id(const struct replica *replica);

@@ -98,6 +98,7 @@ struct judging {
 	const struct topic *topic; /* that the state has under it; may be NULL */
 	struct namesake namesakes[MOST_NAMESAKES];
 	size_t count;
+	struct topic_storage storage; /* of the current partition */
 };
 
 /* Ids are random, so one that differs in two bytes at most was damaged in its file. */
@@ -308,19 +309,19 @@ static struct replica *best_of(const struct judging *j, size_t first, size_t end
 
 	for (struct replica *at = j->r->at + first; at < j->r->at + end; at++)
 		if ((at->folder->parts.suffix != KMETA_STRAY_NONE) == aside && may_be_used(j, at) &&
-		    (!best || folder_order(at->folder, best->folder) > 0))
+		    (!best || folder_order(at->folder, best->folder, j->storage) > 0))
 			best = at;
 	return best;
 }
 
 /* A folder comes back only if that loses nothing, and if it has more than those in use. */
-static bool comes_back(const struct replica *aside, const struct replica *own,
-                       const struct replica *best)
+static bool comes_back(const struct judging *j, const struct replica *aside,
+                       const struct replica *own, const struct replica *best)
 {
 	if (own && (own->folder->end.offset < 0 || folder_has_records(own->folder)))
 		return false;
-	return !best ||
-	       (folder_has_records(aside->folder) && folder_order(aside->folder, best->folder) > 0);
+	return !best || (folder_has_records(aside->folder) &&
+	                 folder_order(aside->folder, best->folder, j->storage) > 0);
 }
 
 static void choose_for_node(const struct judging *j, size_t first, size_t end,
@@ -328,7 +329,7 @@ static void choose_for_node(const struct judging *j, size_t first, size_t end,
 {
 	struct replica *own = best_of(j, first, end, false), *aside = best_of(j, first, end, true);
 
-	if (aside && j->trust != STATE_EXACT && comes_back(aside, own, best)) {
+	if (aside && j->trust != STATE_EXACT && comes_back(j, aside, own, best)) {
 		aside->is_used = true;
 		for (struct replica *at = j->r->at + first; at < j->r->at + end; at++)
 			at->is_displaced = at->folder->parts.suffix == KMETA_STRAY_NONE;
@@ -376,6 +377,7 @@ static void judge_topic(struct judging *j)
 	}
 	for (size_t first = j->first, end; first < j->end; first = end) {
 		end = replicas_of_partition(j->r, first);
+		j->storage = replicas_storage(j->image, j->r->at + first, j->r->at + end);
 		choose_for_partition(j, first, end);
 	}
 }

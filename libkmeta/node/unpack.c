@@ -447,7 +447,7 @@ static void add_scanned_ends(struct settling *s, struct scanned_folder *folder)
 	struct folder_ends ends = { .is_checked = true };
 
 	folder_scan_close(&folder->scan, recovery_point);
-	ends.tail = folder_scan_tail(&folder->scan);
+	ends.tail = folder_scan_tail(&folder->scan, true);
 	ends.loaded = folder_scan_load(&folder->scan, recovery_point, ends.tail);
 	collected_add(&s->collected, name, &ends, folder->is_link ? ELOOP : 0);
 }

@@ -220,8 +220,9 @@ static void advise_faulty(struct plan *p, const struct quorum *q, size_t n)
 		return;
 	}
 	/* A folder that nobody has stays a fault, which must not hide the order. */
-	if (p->count > 1 || q->nodes < 2 || p->changes_count || p->steps->command.size ||
-	    q->trouble != TROUBLE_PARTITIONS || !cure_is_needed(&q->standings[n], CURE_REPLICA))
+	if (p->count > 1 || node_set_count(&q->held_back) || q->nodes < 2 || p->changes_count ||
+	    p->steps->command.size || q->trouble != TROUBLE_PARTITIONS ||
+	    !cure_is_needed(&q->standings[n], CURE_REPLICA))
 		p->asks_again = true;
 	else if (q->has_order)
 		say_order(p, q, "; if they are lost for good, ");
@@ -387,6 +388,9 @@ static void advise_well(struct plan *p, const struct quorum *q, size_t n)
 			SAY(p,
 			    "an older log can win. That loses nothing, unless a voter's disk was restored from a copy");
 			say_order(p, q, ". To elect the newest, ");
+		} else if (quorum_runs(q)) {
+			SAY(p,
+			    "a majority of the voters runs; while it has a leader, any other node can start");
 		} else {
 			SAY(p, "start the %svoters%s", q->given < q->voters->count ? "given " : "",
 			    q->has_doubts ? " if the lines above are as you expect"
@@ -433,13 +437,32 @@ static void set_first_aside(struct plan *p, struct quorum *q)
 	plan_clear(p);
 }
 
+/* A follower fetches what it lacks. Only the running cluster knows whether this one will follow. */
+static void ask_for_leaders_first(struct plan *p, const struct quorum *q)
+{
+	struct plan_step first;
+
+	if (q->trouble != TROUBLE_PARTITIONS || !q->proof.lacks_brokers || q->is_loss_past ||
+	    !cure_is_needed(&q->standings[q->troubled], CURE_REPLICA) || !p->count ||
+	    p->changes_count)
+		return;
+	buffer_text(&p->steps->before, "for the others");
+	plan_add(
+		p, -1,
+		"a start is enough for the partitions that other brokers lead now: it fetches their records again. To see the leaders, with HOST:PORT of a running broker as SERVER");
+	buffer_text(plan_command(p), "kafka-topics.sh --bootstrap-server \"$SERVER\" --describe");
+	first = p->steps[p->count - 1];
+	memmove(p->steps + 1, p->steps, (p->count - 1) * sizeof(first));
+	*p->steps = first;
+}
+
 /* Its files say nothing final, and a server that loses a file under its hands may lose more. */
 static void spare_running_nodes(struct plan *p, const struct quorum *q)
 {
 	struct node_set running = { 0 };
 
 	for (size_t n = 0; n < q->count; n++)
-		if (q->disks.at[n]->is_running &&
+		if (disk_may_move_on(q->disks.at[n]) &&
 		    (n == q->troubled || node_set_count(&q->held_back) ||
 		     plan_changes_disk(p, q->disks.at[n])))
 			node_set_add(&running, q->disks.at[n]->node.id);
@@ -490,6 +513,7 @@ void plan_advise(struct plan *p, struct quorum *q)
 		plan_add(
 			p, -1,
 			"change nothing: no cure is known to keep every record; name the disks of all nodes");
+	ask_for_leaders_first(p, q);
 	spare_running_nodes(p, q);
 	p->asks_again |= p->changes_count > 0;
 	if (p->asks_again)

@@ -338,12 +338,18 @@ void cure_votes_and_replicas(struct plan *p, const struct quorum *q, const struc
 		if (is_curable(q, n) && q->disks.at[n] != replaced &&
 		    cure_is_needed(&q->standings[n], CURE_VOTE))
 			cure_vote(p, q, n);
+	if (q->has_no_whole_replica)
+		plan_add(
+			p, -1,
+			"no replica has all records: put the deleted segments back if you still have them. If not, move the other replicas of these partitions out of their log directories, and keep them: only they have the older records");
 	for (size_t n = 0; !node_set_count(&q->held_back) && n < q->count; n++) {
 		if (!is_curable(q, n) || !cure_is_needed(&q->standings[n], CURE_REPLICA))
 			continue;
 		plan_add(
 			p, q->at[n]->node_id,
-			"put these folders back if you still have them, or name the disks of other brokers that have the records: else a start serves only what is left");
+			q->proof.lacks_brokers
+				? "put these folders back if you still have them, or name the disks of other brokers that have the records: else a start may serve only what is left"
+				: "no given disk has these records: they are lost, unless you can put their folders back");
 		plan_join_last(p);
 	}
 }

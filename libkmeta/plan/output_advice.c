@@ -84,6 +84,7 @@ void plan_advise_on_output(struct plan *p, const struct server_output *o)
 {
 	const struct failure *failure = failure_of(o);
 	const enum failure_area area = area_of(o);
+	const bool has_harm = o->earlier && o->earlier->failure->kind == FAILURE_HARMS;
 
 	if (o->fate == SERVER_SILENT || o->fate == SERVER_UNFINISHED)
 		plan_add(
@@ -97,11 +98,11 @@ void plan_advise_on_output(struct plan *p, const struct server_output *o)
 			"to see the line and what to write there, run this; CONFIG is the server.properties, or a file with what env prints");
 		buffer_text(plan_command(p), "kmeta \"$CONFIG\"");
 	}
-	if (o->decisive && area < AREA_DIRECTORY && !o->earlier)
+	if (o->decisive && area < AREA_DIRECTORY && !has_harm)
 		return;
 	plan_add(
 		p, o->node,
-		!o->decisive && !o->earlier ? "to check its disk too, run this on the node"
+		!o->decisive && !has_harm ? "to check its disk too, run this on the node"
 		: failure && failure->kind == FAILURE_HARMS
 			? "stop the node, copy its disk, and run this there"
 			: "change nothing yet, and run this on the node, or on a copy of its disk");

@@ -184,6 +184,19 @@ static bool elects_only_newest(const struct quorum *q)
 	return true;
 }
 
+/* If all that may be voters have one log, as after a recovery, it does not matter which of them are. */
+static bool start_all_if_alike(struct quorum *q)
+{
+	for (size_t n = 0; n < q->count; n++)
+		if (q->standings[n].is_voter &&
+		    (!can_join(&q->standings[n]) || !disk_has_records(q->disks.at[n]) ||
+		     !is_as_new(q->at[n], q->at[q->newest])))
+			return false;
+	for (size_t n = 0; n < q->count; n++)
+		q->standings[n].starts_first = q->standings[n].is_voter;
+	return true;
+}
+
 static void find_order(struct quorum *q)
 {
 	const size_t newest = (size_t)q->newest;
@@ -199,7 +212,7 @@ static void find_order(struct quorum *q)
 	/* If fewer nodes are voters than assumed, two of three that start may be a majority. */
 	if (q->voters && q->is_assumed && q->majority > 2 &&
 	    (!q->recorded || q->recorded->count < q->voters->count))
-		q->has_order = false;
+		q->has_order = q->has_order && start_all_if_alike(q);
 	/* A broker or a backup may have more than every voter. */
 	if (q->voters && quorum_loss(q, newest) > LOSS_UNCOMMITTED && quorum_newest_log(q) &&
 	    kmeta_info_compare(quorum_newest_log(q), q->at[newest]) > 0)

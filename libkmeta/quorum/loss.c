@@ -85,6 +85,11 @@ static int64_t first_lost_offset(const struct quorum *q, size_t winner, size_t n
 		                                                  : own->start_offset;
 	if (common < 0)
 		common = 0;
+	/* Running nodes are read one after the other, so a log that only ends earlier has moved on. */
+	if (common > 0 && common == leader->end_offset &&
+	    standing_is_intact(&q->standings[winner]) && disk_may_move_on(q->disks.at[winner]) &&
+	    disk_may_move_on(q->disks.at[n]))
+		return -1;
 	return common < own->end_offset ? common : -1;
 }
 

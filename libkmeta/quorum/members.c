@@ -185,9 +185,12 @@ static void share_with(struct reading_disks *r, struct standing *s)
 static void prepare_members(struct reading_disks *r)
 {
 	struct quorum *q = r->q;
-	bool has_directory = false, has_folders = q->replicas.lists_all;
+	bool has_directory = false, has_folders = q->replicas.lists_all, is_one_node = true;
 
+	for (size_t n = 1; n < q->disks.count; n++)
+		is_one_node &= q->disks.at[n]->node.id == q->disks.at[0]->node.id;
 	for (size_t n = 0; n < q->disks.count; n++) {
+		q->disks.at[n]->folders.skips_gaps = is_one_node;
 		share_with(r, &q->standings[n]);
 		verifier_read_folders(&r->v, q->disks.at[n]);
 		has_directory |= q->disks.at[n]->is_directory;

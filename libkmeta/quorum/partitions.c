@@ -47,15 +47,10 @@ static bool find_basis(struct quorum *q, struct replica_basis *basis)
 
 /* ---- the guard ---- */
 
-static bool is_error(const struct replica *replica)
-{
-	return replica->code != KMETA_SOUND && kmeta_code_severity(replica->code) == KMETA_ERROR;
-}
-
 /* The verdict on such a folder already says why the node has nothing. */
 static bool explains_objection(const struct replica *replica, const struct objection *o)
 {
-	return (is_error(replica) && replica->verdict != FOLDER_SHORTENED) ||
+	return (replica_has_error(replica) && replica->verdict != FOLDER_SHORTENED) ||
 	       (replica->is_used && replica->folder != o->folder &&
 	        folder_has_records(replica->folder));
 }
@@ -84,6 +79,8 @@ static void take_objection(void *quorum, const struct objection *o)
 	own->verdict = o->folder ? FOLDER_SHORTENED : FOLDER_GONE;
 	own->code = KMETA_MISSING_PARTITION;
 	own->witness = o->witness;
+	own->lack = o->lack;
+	q->has_no_whole_replica |= o->is_best;
 	own->watermark = guard_acknowledged(o->witness);
 	own->has_other_id = false;
 }
@@ -93,6 +90,7 @@ static bool judge_and_guard(struct quorum *q, const struct replica_basis *basis)
 {
 	if (!replicas_judge(&q->replicas, basis))
 		return false;
+	q->has_no_whole_replica = false;
 	if (q->state)
 		guard_check(&q->replicas, q->disks, q->state, take_objection, q);
 	return !q->held_back.ids.failed;
@@ -107,11 +105,12 @@ static bool find_held_back(struct quorum *q)
 		const struct replica *at = replica_at(r, n);
 		const struct replica *dropping = replica_has_led(at) ? at->witness : NULL;
 
-		if (!is_error(at) || (!at->witness && at->code == KMETA_MISSING_PARTITION))
+		if (!replica_has_error(at) || (!at->witness && at->code == KMETA_MISSING_PARTITION))
 			continue;
 		node_set_add(&q->held_back, (dropping ? dropping : at)->disk->node.id);
 		q->is_loss_past |= dropping != NULL;
 	}
+	proof_find_absent(q);
 	node_set_sort(&q->held_back);
 	node_set_sort(&q->unseen);
 	return !q->held_back.ids.failed && !q->unseen.ids.failed;
@@ -142,7 +141,7 @@ bool quorum_guard_log(struct quorum *q, size_t n)
 
 static bool is_alarm(const struct replica *replica)
 {
-	return is_error(replica) && !replica->disk->is_packed;
+	return replica_has_error(replica) && !replica->disk->is_packed;
 }
 
 static struct kmeta_bytes alarm_key(struct kmeta_buffer *key, const struct replica *replica)

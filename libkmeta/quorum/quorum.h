@@ -90,6 +90,15 @@ enum trouble {
 	TROUBLE_NONE
 };
 
+/* What the given disks can prove. An alarm and its first step say what they depend on. */
+struct proof {
+	bool lacks_brokers; /* one with replicas is not given, and may lead them now */
+	bool may_be_copies; /* of running nodes, from different moments: that would explain the trouble */
+};
+
+#define IF_COPIES \
+	"copies of running nodes differ like this too: if these are such copies, and all their nodes still run, the cluster needs nothing"
+
 /* Begin with { 0 }, and set what is asked. */
 struct quorum {
 	/* What is asked. */
@@ -117,8 +126,10 @@ struct quorum {
 	struct kmeta_finding state_doubt; /* why they were not judged; KMETA_SOUND: they were */
 	const struct kmeta_image *state;  /* that they were held against; may be NULL. Borrowed */
 	struct node_set held_back;        /* the nodes whose start can lose records of partitions */
-	bool is_loss_past;      /* one of them has records that its leader has gone on without */
-	struct node_set unseen; /* brokers that may lead, and that the guard cannot judge */
+	bool is_loss_past;         /* one of them has records that its leader has gone on without */
+	struct node_set unseen;    /* brokers whose replicas the guard cannot judge */
+	bool has_no_whole_replica; /* the best replica of a partition lacks older records of another */
+	struct proof proof;
 
 	/* The voters that the disks name, and where. NULL: none. Borrowed. */
 	const struct kmeta_info_voters *recorded;
@@ -193,6 +204,14 @@ bool quorum_may_lack_records(const struct quorum *q);
 /* Appends "node 1 loses offsets 16..17, ..." for each node that would, or "nothing is lost". */
 void quorum_put_loss(const struct quorum *q, size_t winner, struct kmeta_buffer *out);
 
+/* ---- proof.c ---- */
+
+/* Sets "lacks_brokers" and adds them to "unseen", once the folders are judged. */
+void proof_find_absent(struct quorum *q);
+
+/* Sets "may_be_copies", once the trouble is known. */
+void proof_find_copies(struct quorum *q);
+
 /* ---- partitions.c ---- */
 
 /* Holds the folders against the newest state. FAILED: out of memory. */
@@ -234,6 +253,9 @@ const struct kmeta_info_voter *quorum_next_unreachable(const struct quorum *q, s
 
 /* False for the disks of one node, of a new cluster, and of brokers and observers alone. */
 bool quorum_has_voters_to_compare(const struct quorum *q);
+
+/* True if a majority of the voters runs with whole logs, and one of them leads. */
+bool quorum_runs(const struct quorum *q);
 
 /* True if stopped voters can elect a log that lacks records which only seem uncommitted. */
 bool quorum_may_drop_tail(const struct quorum *q);

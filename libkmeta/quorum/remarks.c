@@ -340,7 +340,7 @@ static void remark_brokers(struct quorum *q)
 			&q->asides,
 			"not checked, since not all log directories are given: the replicas on ");
 		node_set_put(&q->asides, "broker", &q->unseen);
-		buffer_text(&q->asides, ", which may lead\n");
+		buffer_text(&q->asides, ", which may lead or have more\n");
 	}
 	if (is_unchecked)
 		kmeta_buffer_format(&q->asides, CHECKSUMS_UNSEEN "\n");

@@ -87,12 +87,28 @@ static bool has_blank_voter(const struct quorum *q)
 	return false;
 }
 
+bool quorum_runs(const struct quorum *q)
+{
+	size_t running = 0;
+	bool has_leader = false;
+
+	for (size_t n = 0; n < q->count; n++)
+		if (q->standings[n].is_voter && standing_is_intact(&q->standings[n]) &&
+		    disk_may_move_on(q->disks.at[n])) {
+			running++;
+			has_leader |= q->at[n]->leader_id == q->at[n]->node_id;
+		}
+	return has_leader && running >= q->majority;
+}
+
+/* An empty voter has to wait only for a leader. */
 static bool needs_order(const struct quorum *q)
 {
 	for (size_t n = 0; n < q->count; n++)
 		if (q->standings[n].forgot_lead && q->standings[n].is_voter)
 			return true;
-	return q->loss > LOSS_UNCOMMITTED || has_blank_voter(q) || q->worst < 0;
+	return q->loss > LOSS_UNCOMMITTED || (has_blank_voter(q) && !quorum_runs(q)) ||
+	       q->worst < 0;
 }
 
 /* Only a leader can write a new address into the log. */
@@ -325,6 +341,7 @@ void quorum_give_verdict(struct quorum *q)
 	}
 	if (q->trouble == TROUBLE_NONE && q->standings[n].is_torn)
 		q->trouble = TROUBLE_TORN;
+	proof_find_copies(q);
 	q->has_doubts = (q->count > 1 && q->remarks.size) || quorum_may_drop_tail(q) ||
 	                (q->nodes > 1 && node_set_count(&q->unseen));
 	q->tops_verdicts = q->trouble != TROUBLE_NONE || q->has_branch;
@@ -352,7 +369,7 @@ void quorum_take_causes(struct quorum *q, const struct kmeta_causes *causes)
 static bool is_any_running(const struct quorum *q)
 {
 	for (size_t n = 0; n < q->count; n++)
-		if (q->disks.at[n]->is_running || q->disks.at[n]->is_backup)
+		if (disk_may_move_on(q->disks.at[n]) || q->disks.at[n]->is_backup)
 			return true;
 	return false;
 }

@@ -165,6 +165,10 @@ static bool may_be_controller(const struct quorum *q, const struct kmeta_info *i
 {
 	const int32_t id = info->node_id;
 
+	/* A recovery gives its checkpoint to the voters alone, and no file names them until they start. */
+	if (!q->recorded && info->checkpoint_offset > 0 &&
+	    info->end_offset == info->checkpoint_offset && !info->has_quorum_state)
+		return true;
 	if (any_state_says(q, id, KMETA_NODE_CONTROLLER) ||
 	    info_is_voter_id(&info->file_voters, id) ||
 	    (q->recorded && info_is_voter_id(q->recorded, id)))

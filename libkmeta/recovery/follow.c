@@ -151,13 +151,15 @@ static enum kmeta_status read_partitions(struct recovery *s, struct kmeta_findin
 		                                    .context = s->merging.context };
 	struct kmeta_bytes list = bytes_of(s->topics ? s->topics : ""), name;
 	int32_t partitions;
+	const bool checks = chooses_leaders(s) && !s->skips_checksums;
+	struct kmeta_finding notice;
 	bool room;
 
+	if (checks && disk_list_measure(s->disks, &notice) && s->announce)
+		s->announce(s->load.context, notice.message);
 	for (size_t n = 0; n < s->disks.count; n++)
-		if (disk_read(s->disks.at[n],
-		              chooses_leaders(s) && !s->skips_checksums ? DISK_CHECKSUMS
-		                                                        : DISK_FOLDERS,
-		              &options, NULL, why) != KMETA_OK)
+		if (disk_read(s->disks.at[n], checks ? DISK_CHECKSUMS : DISK_FOLDERS, &options,
+		              NULL, why) != KMETA_OK)
 			return KMETA_FAILED;
 	while (recovery_next_topic(&list, &name, &partitions))
 		byte_set_add(&s->replicas.named, name);

@@ -26,12 +26,13 @@ struct electing {
 	struct recovery *s;
 	struct node_set active; /* brokers that the state takes for alive */
 	bool has_elr;
-	struct node_set nodes; /* of the given disks */
+	struct node_set harmed; /* brokers that are seen to have lost records of any partition */
+	struct node_set nodes;  /* of the given disks */
 	size_t *preferred; /* for each: how many new partitions have it as their first replica */
 
 	/* The current partition. */
 	struct topic *topic;
-	bool is_tiered;
+	struct topic_storage storage;
 	int32_t id;
 	const struct partition *old; /* NULL: only the disks know it */
 	struct replica *first, *end;
@@ -77,18 +78,9 @@ static bool is_unseen(const struct electing *e, int32_t broker)
 	              : !node_set_has(&e->s->replicas.shown, broker);
 }
 
-/* Each replica of a tiered topic deletes its old segments at its own pace. */
 static bool lacks_old_records(const struct electing *e, const struct folder *folder)
 {
-	return e->is_tiered ? folder->end.has_hole : folder_is_trimmed(folder);
-}
-
-static int order_of_copies(const struct electing *e, const struct folder *a, const struct folder *b)
-{
-	if (!e->is_tiered)
-		return folder_order(a, b);
-	return order_by(a->end.epoch, b->end.epoch,
-	                order_by(a->end.offset, b->end.offset, b->end.has_hole - a->end.has_hole));
+	return !range_is_empty(folder_lack(folder, e->storage));
 }
 
 static const struct replica *best_copy(const struct electing *e)
@@ -97,7 +89,7 @@ static const struct replica *best_copy(const struct electing *e)
 
 	for (const struct replica *at = e->first; at < e->end; at++)
 		if (is_copy(e, at) && is_measured(at) &&
-		    (!best || order_of_copies(e, at->folder, best->folder) > 0))
+		    (!best || folder_order(at->folder, best->folder, e->storage) > 0))
 			best = at;
 	return best;
 }
@@ -161,11 +153,44 @@ static bool may_lesser_lead(const struct electing *e, const struct replica *best
 
 		if (!broker_is_kept(e, broker) ||
 		    (guard_may_lead(e->old, broker) && !is_unseen(e, broker) &&
-		     (copy ? order_of_copies(e, copy->folder, best->folder) < 0
+		     (copy ? folder_order(copy->folder, best->folder, e->storage) < 0
 		           : best->folder->end.offset > 0)))
 			return true;
 	}
 	return false;
+}
+
+/* Only a watermark of zero tells a replica that never had a record from one that has lost all. */
+static bool may_have_lost_records(const struct electing *e, int32_t broker)
+{
+	const struct replica *copy = copy_on(e, broker);
+
+	return node_set_has(&e->harmed, broker) || !copy ||
+	       (!copy->folder->end.offset &&
+	        offsets_listed(&copy->disk->folders.watermarks, copy->topic, e->id) != 0);
+}
+
+/* True if all given replicas that may lead may have lost records, and another one is not given. */
+static bool is_unsettled(const struct electing *e, const struct replica *best)
+{
+	const struct kmeta_bytes brokers = old_brokers(e, PARTITION_REPLICAS);
+	bool has_unseen = false, has_harmed = false;
+
+	for (size_t at = 0; at < brokers.size / ID; at++) {
+		const int32_t broker = wire_at32(brokers, at);
+
+		if (is_unseen(e, broker))
+			has_unseen = true;
+		else if (!broker_is_kept(e, broker) || !guard_may_lead(e->old, broker))
+			continue;
+		else if (may_have_lost_records(e, broker))
+			has_harmed = true;
+		else
+			return false;
+	}
+	/* After a later election, the state no longer says who may lead. */
+	return has_unseen && has_harmed &&
+	       !(best && best->folder->end.epoch > e->old->leader_epoch);
 }
 
 /* ---- the new arrays ---- */
@@ -255,7 +280,7 @@ static bool is_among_best(const struct electing *e, const struct replica *copy,
                           const struct replica *best)
 {
 	if (best || !copy)
-		return is_measured(copy) && !order_of_copies(e, copy->folder, best->folder);
+		return is_measured(copy) && !folder_order(copy->folder, best->folder, e->storage);
 	for (const struct replica *at = e->first; at < e->end; at++)
 		if (is_copy(e, at) && at->folder->listed_epoch > copy->folder->listed_epoch)
 			return false;
@@ -372,8 +397,7 @@ static void note_loss(struct electing *e, const struct replica *best)
 		is_cut |= folder_is_cut(own) &&
 		          order_by(own->tail.epoch, leader->end.epoch,
 		                   order_by(own->tail.offset, leader->end.offset, 0)) > 0;
-		is_trimmed |= lacks_old_records(e, leader) && own->end.start < leader->end.start &&
-		              own->end.offset > own->end.start && folder_has_records(own);
+		is_trimmed |= folder_lacks_records_of(leader, own, own->end.offset, e->storage);
 	}
 	if (is_cut)
 		list_partition_name(e, &e->cut);
@@ -391,10 +415,12 @@ static void elect_by_disks(struct electing *e, struct partition_state *state,
 		list_partition_name(e, &e->unclean);
 	else if (e->old && has_other_brokers(e, &e->isr, PARTITION_ISR))
 		list_partition_name(e, &e->changed);
-	/* It would catch up, and then lead with its hole. */
+	/* It would catch up, and then lead without its older records. */
 	for (struct replica *at = e->first; best && !best->folder->end.has_hole && at < e->end;
 	     at++)
-		at->is_displaced |= at->is_used && at->folder->end.has_hole &&
+		at->is_displaced |= at->is_used && !is_among_best(e, at, best) &&
+		                    folder_lacks_records_of(at->folder, best->folder,
+		                                            best->folder->end.offset, e->storage) &&
 		                    !at->folder->parts.suffix && !replica_lacks_id(at);
 	state->given |= 1u << PARTITION_ISR | 1u << PARTITION_ELR | 1u << PARTITION_LAST_KNOWN_ELR;
 	state->arrays[PARTITION_ISR] = kmeta_buffer_bytes(&e->isr);
@@ -421,6 +447,8 @@ static bool follow_partition(struct electing *e)
 	struct partition_state state = { .leader = NO_LEADER };
 	struct partition_room room;
 
+	if (is_unsettled(e, best))
+		list_partition_name(e, &e->s->unsettled);
 	if (best && elects)
 		note_loss(e, best);
 	if (e->old && e->s->trust != STATE_DOUBTED && !(best && elects && may_lesser_lead(e, best)))
@@ -479,6 +507,7 @@ static bool follow_folders(struct electing *e, const struct kmeta_buffer *ids, s
 		e->old = image_partition(e->r.image, e->topic, id);
 		e->first = all->at + first;
 		e->end = all->at + after;
+		e->storage = replicas_storage(e->r.image, e->first, e->end);
 		next += e->old ? ID : 0;
 		if (!follow_partition(e))
 			return false;
@@ -515,7 +544,6 @@ static bool follow_topics(struct electing *e)
 
 	for (size_t n = 0; room && n < count; n++) {
 		e->topic = image_topic(e->r.image, topics[n]->id);
-		e->is_tiered = topic_is_tiered(e->r.image, topic_name(e->topic));
 		room = follow_topic(e, &first, &ids);
 	}
 	kmeta_buffer_release(&ids);
@@ -529,6 +557,27 @@ static bool take_active_broker(struct rewriter *r)
 		node_set_add(&((struct electing *)r)->active,
 		             (int32_t)rewriter_integer(r, "brokerId"));
 	return true;
+}
+
+static void take_harmed_broker(void *harmed, const struct objection *o)
+{
+	if (o->partition && !o->is_unseen)
+		node_set_add(harmed, o->node);
+}
+
+/* False: out of memory. */
+static bool find_harmed_brokers(struct electing *e)
+{
+	const struct replicas *r = &e->s->replicas;
+
+	/* Beside an old state, a replica may just have fallen behind since. note_risk() says so. */
+	if (!e->s->is_old)
+		guard_check(r, e->s->disks, e->s->state, take_harmed_broker, &e->harmed);
+	for (size_t n = 0; n < r->count + r->missing_count; n++)
+		if (replica_at(r, n)->code == KMETA_MISSING_PARTITION)
+			node_set_add(&e->harmed, replica_at(r, n)->disk->node.id);
+	node_set_sort(&e->harmed);
+	return !e->harmed.ids.failed;
 }
 
 static void say_leaders(struct electing *e)
@@ -582,7 +631,8 @@ bool recovery_choose_leaders(struct recovery *s)
 	struct electing e = { .r.image = s->state,
 		              .s = s,
 		              .has_elr = entities_have_feature(s->state, ELR_FEATURE) };
-	bool room = rewriter_each(&e.r, KMETA_BROKER, take_active_broker);
+	bool room =
+		rewriter_each(&e.r, KMETA_BROKER, take_active_broker) && find_harmed_brokers(&e);
 
 	for (size_t n = 0; n < s->disks.count; n++)
 		node_set_add(&e.nodes, s->disks.at[n]->node.id);
@@ -596,6 +646,7 @@ bool recovery_choose_leaders(struct recovery *s)
 	free(e.preferred);
 	node_set_release(&e.nodes);
 	node_set_release(&e.active);
+	node_set_release(&e.harmed);
 	node_set_release(&e.unseen);
 	kmeta_buffer_release(&e.replicas);
 	kmeta_buffer_release(&e.isr);

@@ -43,6 +43,12 @@ static inline const struct kmeta_voter *voters_find(const struct voters *voters,
 	return NULL;
 }
 
+/* Names in a sentence. Begin with { 0 }. */
+struct name_list {
+	struct kmeta_buffer names;
+	size_t count;
+};
+
 /* Begin with { 0 }, and set what is asked for. */
 struct recovery {
 	/* what was asked for */
@@ -65,6 +71,8 @@ struct recovery {
 	unsigned flags;                 /* KMETA_SHOW_ */
 	struct kmeta_load_options load; /* its "report" gets the faults of the state */
 	struct kmeta_merge_options merging;
+	/* Gets a sentence before work that takes long, with the context of "load". May be NULL. */
+	void (*announce)(void *context, const char *sentence);
 
 	/* the source */
 	struct disk_list disks;
@@ -98,6 +106,7 @@ struct recovery {
 	bool is_old;                  /* the state is known to be older than the cluster */
 	bool is_current;              /* the logs prove that no other is newer */
 	struct byte_set brought_back; /* names of the topics whose settings are unknown */
+	struct name_list unsettled;   /* partitions that only a disk that is not given can settle */
 
 	/* the result */
 	struct kmeta_node node;
@@ -115,12 +124,6 @@ struct recovery {
 	struct plan plan;
 	struct alter_script release; /* of the hold; without calls: there is none */
 	bool lost;                   /* part of the state is lost, or records are at risk */
-};
-
-/* Names in a sentence. Begin with { 0 }. */
-struct name_list {
-	struct kmeta_buffer names;
-	size_t count;
 };
 
 /* ---- lines.c ---- */

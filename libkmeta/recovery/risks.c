@@ -193,7 +193,7 @@ static void take_risk_of_start(void *objections, const struct objection *o)
 {
 	struct objections *all = objections;
 
-	if (o->is_unseen || (all->last && !replica_order(all->last, o->witness)))
+	if (o->is_unseen || o->is_best || (all->last && !replica_order(all->last, o->witness)))
 		return;
 	all->last = o->witness;
 	name_list_add(all->s, &all->partitions, o->witness->topic, o->witness->partition);
@@ -205,14 +205,22 @@ enum kmeta_status recovery_guard(struct recovery *s, struct kmeta_finding *why)
 	struct objections all = { .s = s };
 	struct disk_list after;
 
-	if (!s->replicas.count || s->left_out_kinds & 1u << KMETA_PARTITION ||
+	if ((!s->replicas.count && !s->unsettled.count) ||
+	    s->left_out_kinds & 1u << KMETA_PARTITION ||
 	    (!recovery_restarts_cluster(s) && !node_set_count(&s->kept)))
 		return KMETA_OK;
 	after = trial_apply(&s->plan, s->disks);
-	s->lost |= guard_check(&s->replicas, after, s->state, take_risk_of_start, &all) && s->force;
+	guard_check(&s->replicas, after, s->state, take_risk_of_start, &all);
 	name_list_say(s, "at risk: a start can lose acknowledged records of ", &all.partitions, "");
 	trial_release(after);
-	if (!all.last || s->text.failed || s->force || s->exact || node_set_count(&s->kept))
+	if (!all.last || s->force)
+		name_list_say(
+			s,
+			"at risk: a broker that may lead has lost records, and a disk that is not given may have those of ",
+			&s->unsettled, "");
+	s->lost |= s->text.size > start && s->force;
+	if (s->text.size == start || s->text.failed || s->force || s->exact ||
+	    node_set_count(&s->kept))
 		return KMETA_OK;
 	return finding_set(
 		why, KMETA_MISSING_PARTITION,

@@ -153,7 +153,7 @@ static void step_leave_out(const struct planning *t)
 		if (t->p->count == before)
 			plan_add(
 				t->p, -1,
-				"move aside the folders of deleted topics, and corrupt ones that a sound replica replaces");
+				"move aside the folders of deleted topics, and corrupt or incomplete ones that a sound replica replaces");
 		plan_change(t->p, plan_on_disk(at->disk), PLAN_ASIDE, at->folder->name, NULL);
 	}
 }

@@ -7,6 +7,7 @@ import contextlib
 import fcntl
 import itertools
 import json
+import os
 import re
 import shutil
 import struct
@@ -247,6 +248,7 @@ def a_damaged_log_with_the_only_later_records_stays():
 def a_new_volume_lacks_what_another_broker_has_acknowledged():
     log = log_of(state(), [1])
     disks = node(1, log), node(11), replica(node(12, log), [5, 5])
+    made.write_offsets(disks[-1] / 'replication-offset-checkpoint', {('orders', 0): 0})
     assert 'folder is gone' not in kmeta(*disks)
     made.write_offsets(disks[-1] / 'replication-offset-checkpoint', {('orders', 0): 2})
     assert 'folder is gone: orders-0' in kmeta(*disks)
@@ -355,6 +357,8 @@ def a_broker_that_the_partition_has_left_may_have_the_only_records():
 def an_older_log_that_lacks_a_partition_must_not_win():
     log = log_of(state())
     disks = node(1, log), node(2, log[:-2]), node(3, log[:-2]), replica(node(11), [5]), replica(node(12), [5])
+    for disk in disks[3:]:
+        made.write_offsets(disk / 'replication-offset-checkpoint', {('orders', 0): 0})
     assert not first_line(*disks).startswith('at risk')
     made.write_offsets(disks[-1] / 'replication-offset-checkpoint', {('orders', 0): 1})
     assert first_line(*disks).startswith('at risk: node 2 can be elected') and 'first: start nodes 1 and 2' in kmeta(*disks)
@@ -745,8 +749,162 @@ def a_topic_that_comes_back_is_held_beside_a_current_state():
 def the_offsets_of_consumers_get_no_unclean_leader():
     records = [*state(), made.topic('__consumer_offsets', OTHER), made.partition(OTHER, 0, [11, 12], [11, 12], 5),
                made.config(4, '', 'unclean.leader.election.enable', 'true')]
-    held = settings_after(backup(records), acknowledging(node(11), [5]))
+    held = settings_after('--force', backup(records), acknowledging(node(11), [5]))
     assert held['__consumer_offsets'] == {'unclean.leader.election.enable': 'false'}
+
+
+# ---- records are a range ----
+
+def segmented(home, kept, end=4):
+    """Gives a disk a replica with one acknowledged record in each segment, of which only some are left."""
+    (acknowledging(home, [5] * end) / 'orders-0' / SEGMENT).unlink()
+    for offset in kept:
+        (home / f'orders-0/{offset:020}.log').write_bytes(made.message(offset, 5, -1))
+    return home
+
+
+def collected(home):
+    kmeta('collect', f'--out={home}.tar', home)
+    return f'{home}.tar'
+
+
+def any_deleted_segment_is_missed_unless_kafka_may_have_deleted_it():
+    whole = segmented(node(12), range(4))
+    voters = {name: node(1, log_of([*state(), *more], [1]), name) for name, more in {
+        'plain': [], 'tiered': [made.config(2, 'orders', 'remote.storage.enable', 'true')],
+        'compacted': [made.config(2, 'orders', 'cleanup.policy', 'compact')]}.items()}
+    for number, chosen in enumerate(itertools.product((False, True), repeat=3)):
+        kept = [*itertools.compress(range(3), chosen), 3]
+        home = segmented(node(11, name=f'lacking-{number}'), kept)
+        lacks = {'plain': len(kept) < 4, 'tiered': len(kept) < 4 - kept[0], 'compacted': kept[0] > 0}
+        for name, voter in voters.items():
+            assert ('do not start node 11' in first_line(voter, home, whole)) == lacks[name], (name, kept)
+            assert partition(voter, home, whole)['isr'] == ([12] if lacks[name] else [11, 12]), (name, kept)
+        assert ('do not start node 11' in kmeta('plain', collected(home), whole)) == lacks['plain']
+        assert (f'{home}/orders-0' in kmeta('snapshot', '-nv', '--voters=1', 'plain', home, whole)) == lacks['plain']
+
+
+def only_records_that_another_replica_serves_are_missed():
+    voter, gapped = node(1, log_of(state(), [1])), segmented(node(11), [0, 2, 3])
+    assert status_of(voter, gapped, segmented(node(12, name='alike'), [0, 2, 3])) == 0
+    whole = segmented(node(12), range(4))
+    (gapped / f'orders-0/{1:020}.log').touch()
+    assert 'segments with offsets from 1 to 1 are gone' in kmeta('verify', voter, gapped, whole)
+    for home, name in itertools.product((gapped, whole), ('log-start-offset-checkpoint', 'cleaner-offset-checkpoint')):
+        made.write_offsets(home / name, {('orders', 0): 2})
+        assert status_of(voter, gapped, whole) == 0
+        (home / name).unlink()
+
+
+def no_recovery_is_offered_if_no_replica_has_all_records():
+    disks = node(1, log_of(state(isr=[11]), [1])), segmented(node(11), [2, 3]), segmented(node(12), range(3), 3)
+    summary = summary_of(*disks)
+    assert 'do not start node 11' in summary['verdict'] and 'startFirst' not in summary and not commands_for(*disks)
+    assert summary['first'].startswith('no replica has all records')
+    (disks[2] / 'orders-0').rename('kept')
+    assert status_of(*disks) == 0
+
+
+def an_unknown_watermark_is_not_zero():
+    disks = node(1, log_of(state(), [1])), node(11), replica(node(12), [5])
+    assert 'do not start node 11' in first_line(*disks)
+    for text in '', '\0' * 20, '0\n2\nother 0 7\n', '0\n1\norders 0 x\n':
+        (disks[2] / 'replication-offset-checkpoint').write_text(text)
+        assert 'do not start node 11' in first_line(*disks)
+
+
+# ---- what the disks can prove ----
+
+def shortened(home):
+    made.write_offsets(home / 'replication-offset-checkpoint', {('orders', 0): 2})
+    return replica(home, [5])
+
+
+def a_start_is_enough_only_if_a_broker_that_may_lead_is_not_given():
+    log = log_of(state(), [1])
+    home = shortened(node(11, log))
+    assert summary_of(home)['first'].startswith('a start is enough for the partitions that other brokers lead now')
+    said = kmeta(node(1, log), home, shortened(node(12, log)))
+    assert 'start is enough' not in said and 'they are lost' in said and 'start node 1' in said
+
+
+def only_a_node_without_a_clean_stop_may_be_a_copy():
+    log = log_of(state(), [1])
+    behind, others = acknowledging(node(11, log), [5]), (node(1, log), segmented(node(12, log), range(4)))
+    for command in 'info', 'verify':
+        assert 'copies of running nodes' in kmeta(command, behind, *others).splitlines()[1]
+        assert status_of(command, behind, *others) == 1
+    (behind / '.kafka_cleanshutdown').write_text('{"version":0,"brokerEpoch":1}')
+    for home in behind, node(11, name='new'), segmented(node(11, log, 'trimmed'), [3]):
+        said = kmeta(home, *others)
+        assert 'do not start node 11' in said and 'copies' not in said
+
+
+def archives_of_running_nodes_may_be_of_different_moments():
+    log = log_of([*state(), made.NO_OP], [1])
+    voter, broker = node(1, log[:-1]), acknowledging(with_checkpoint(11, log, len(log)), [5])
+    with running(voter), running(broker):
+        archives = collected(voter), collected(broker)
+    assert status_of(*archives) == 0
+    assert status_of(voter, archives[1]) == status_of(archives[0], broker) == 1
+
+
+def a_watermark_may_be_that_of_an_earlier_topic():
+    records = [made.topic('other', OTHER), made.partition(OTHER, 0, [11], [11], 0)]
+    log = log_of(state(more=records), [1])
+    voter = node(1, log)
+    for name, own in ('knows', log), ('has-not-heard', log[:-2]):
+        home = replica(node(11, own, name), [0], 'other-0', OTHER)
+        made.write_offsets(home / 'replication-offset-checkpoint', {('orders', 0): 2})
+        assert status_of(voter, home) == (name == 'knows')
+    assert 'do not start node 11' in first_line(voter, 'has-not-heard', acknowledging(node(12), [5]))
+
+
+def an_empty_voter_can_join_a_majority_that_runs_with_a_leader():
+    disks = node(1, log_of(state())), node(2, log_of(state())), node(3)
+    with running(disks[0]), running(disks[1]):
+        assert status_of(*disks) == 1
+        vote(disks[0], 1, 1)
+        assert status_of(*disks) == 0 and 'its log is empty' in kmeta(*disks)
+    with running(disks[0]):
+        assert status_of(*disks) == 1
+
+
+def a_recovery_ends_with_its_own_voters():
+    disks = shortened(node(1)), shortened(node(2)), node(3), node(4), node(5), shortened(node(11))
+    subprocess.run('kmeta snapshot --voters=1,2,3,4,5 --out=new -o sh node-* >new.sh; sh new.sh', shell=True, check=True)
+    summary = summary_of(*disks)
+    assert summary['startFirst'] == [1, 2, 3, 4, 5] and 'they are lost' in summary['first'] and not commands_for(*disks)
+
+
+def a_broker_that_has_lost_records_does_not_lead_while_another_is_not_given():
+    voter = node(1, log_of([*state(), made.broker(13, False), made.topic('other', OTHER),
+                            made.partition(OTHER, 0, [11, 13], [11, 13], 0)], [1]))
+    third = replica(node(13), [0, 0], 'other-0', OTHER)
+    homes = {'gone': node(11, name='gone'), 'emptied': replica(node(11, name='emptied'), []),
+             'cut': shortened(node(11, name='cut')), 'restored': acknowledging(node(11, name='restored'), [5]),
+             'unused': acknowledging(node(11, name='unused'), []), 'sound': acknowledging(node(11, name='sound'), [5])}
+    for name, home in homes.items():
+        disks = voter, replica(home, [0] if name == 'restored' else [0, 0], 'other-0', OTHER), third
+        is_refused = name not in ('unused', 'sound')
+        assert status_of('snapshot', '-n', '--voters=1', *disks) == 2 * is_refused, name
+        assert status_of('snapshot', '-n', '--voters=1', '--force', *disks) == is_refused, name
+        assert status_of('snapshot', '-n', '--voters=1', '--keep-brokers=11,13', *disks) < 2, name
+
+
+def a_broker_that_is_not_given_is_never_called_well():
+    said = kmeta(node(1, log_of(state(isr=[11]), [1])), acknowledging(node(11), [5]))
+    assert 'the replicas on broker 12' in said and 'all is well' not in said and 'clean:' not in said
+
+
+def much_reading_is_announced():
+    disks = [replica(node(number), [5]) for number in (11, 12)]
+    for disk in disks:
+        os.truncate(disk / 'orders-0' / SEGMENT, 6 << 30)
+    for number, (words, is_said) in enumerate(((disks, True), (disks[:1], False), (['--skip-checksums', *disks], False))):
+        for command in 'collect', 'snapshot':
+            said = kmeta(command, f'--out={command}-{number}', *words)
+            assert ('reading 12 GiB' in said and '--skip-checksums' in said) if is_said else 'GiB to check' not in said
 
 
 globals()[sys.argv[1].replace(' ', '_')]()

@@ -314,3 +314,55 @@ holds() {
 @test "remote segments that the state does not know prove it old" {
 	holds
 }
+
+@test "any deleted segment is missed unless kafka may have deleted it" {
+	holds
+}
+
+@test "only records that another replica serves are missed" {
+	holds
+}
+
+@test "no recovery is offered if no replica has all records" {
+	holds
+}
+
+@test "an unknown watermark is not zero" {
+	holds
+}
+
+@test "a start is enough only if a broker that may lead is not given" {
+	holds
+}
+
+@test "only a node without a clean stop may be a copy" {
+	holds
+}
+
+@test "archives of running nodes may be of different moments" {
+	holds
+}
+
+@test "a watermark may be that of an earlier topic" {
+	holds
+}
+
+@test "an empty voter can join a majority that runs with a leader" {
+	holds
+}
+
+@test "a recovery ends with its own voters" {
+	holds
+}
+
+@test "a broker that has lost records does not lead while another is not given" {
+	holds
+}
+
+@test "a broker that is not given is never called well" {
+	holds
+}
+
+@test "much reading is announced" {
+	holds
+}

@@ -74,6 +74,8 @@ class Cluster:
                 records += [made.partition(uuid, number, one.replicas, one.isr, one.epoch)] * one.is_known
                 for node, log in one.logs.items():
                     write_replica(lot, home / f'node-{node}' / f'{name}-{number}', uuid, log)
+        for node in self.brokers:
+            made.write_offsets(home / f'node-{node}/replication-offset-checkpoint', dict.fromkeys(self.partitions, 0))
         made.write_metadata(home / 'backup', f'{0:020}.log',
                             made.control_batch([made.leader_change(1, [1])], 0, 1) + batch(records, offset=1))
 
@@ -129,7 +131,7 @@ def main(seed, clusters):
         disks = [f'node-{node}' for node in cluster.brokers]
         hold_state(cluster, cluster.recover('all', 'backup', *lot.sample(disks, len(disks))), everyone, True)
         hold_state(cluster, cluster.recover('bare', *disks), everyone, False)
-        hold_state(cluster, cluster.recover('some', 'backup', *disks[:-1]), set(some), True, everyone - set(some))
+        hold_state(cluster, cluster.recover('some', '--force', 'backup', *disks[:-1]), set(some), True, everyone - set(some))
         keeping = f'--keep-brokers={",".join(map(str, some))}'
         hold_state(cluster, cluster.recover('kept', keeping, 'backup', *disks), set(some), True)
     print(json.dumps(seen))

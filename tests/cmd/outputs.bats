@@ -267,3 +267,12 @@ as_layout() {
 	run -2 kmeta notes.txt "$TESTDATA/situations/healthy-controller/node-1"
 	run -2 kmeta .
 }
+
+@test "one slow event is a note, and a slow controller hides no other fault" {
+	boot 'stalled controller' | grep -E 'Server started|Exceptionally' >slow
+	[ "$(told slow)" = 'reports quorum-at-risk' ]
+	run -0 kmeta - < <(head -2 slow)
+	[[ $output == started:*"also: the controller was slow"* && $output != *"change nothing"* ]]
+	run -1 kmeta - < <(boot 'stalled controller' && echo '[main] ERROR No space left on device')
+	[[ ${lines[0]} == *"(disk-full)" && $output == *"also: the controller is so slow"* ]]
+}

@@ -107,6 +107,7 @@ def make_cluster(lot, home):
             replicas[node].write(disk / f'orders-{number}')
         made.write_offsets(disk / 'recovery-point-offset-checkpoint',
                            {('orders', number): replicas[node].synced for number, replicas in enumerate(partitions)})
+        made.write_offsets(disk / 'replication-offset-checkpoint', {('orders', number): 0 for number in range(PARTITIONS)})
         if not has_crashed[node]:
             (disk / '.kafka_cleanshutdown').touch()
     return partitions

@@ -255,3 +255,13 @@ codes() {
 	run -0 kmeta - < <(changed controller "controller.quorum.voters=$(seq -f %g@a:1 -s , 30000)")
 	[[ $output == *"not checked: controller.quorum.voters"* ]]
 }
+
+@test "a refusal of 3.9.0 alone is a remark" {
+	printf '%s\n' process.roles=controller node.id=1 controller.quorum.voters=1@one:9093 \
+		controller.listener.names=CONTROLLER listeners=CONTROLLER://0.0.0.0:9093 log.dirs=/no/such/data >zero.properties
+	run -0 "$KMETA_BIN/kmeta-info" zero.properties
+	[[ $output == "settings accepted, with remarks"*"line 5: Kafka 3.9.0 alone refuses 0.0.0.0"* ]]
+	sed -i s/0.0.0.0// zero.properties
+	run -0 "$KMETA_BIN/kmeta-info" zero.properties
+	[[ $output != *3.9.0* ]]
+}

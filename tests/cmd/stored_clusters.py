@@ -66,6 +66,7 @@ class Cluster:
         self.lot, self.source, self.home, self.story = lot, source, home, []
         truth, self.ending = json.loads((source / 'truth.json').read_text()), lot.choice(('crash', 'in-turn'))
         shutil.copytree(source / self.ending, home)
+        self.expired = Counter()
         self.voters, self.is_dynamic = truth['voters'], truth['layout'] == 'split'
         self.disks = {int(node): [home / name for name in names] for node, names in truth['homes'].items()}
         self.topics = state_of(max((disks[0] for disks in self.disks.values()), key=newness))['topics']
@@ -75,16 +76,19 @@ class Cluster:
     def folders(self, node):
         return [folder for disk in self.disks[node] for folder in sorted(disk.glob(FOLDERS)) if any(batches(folder))]
 
-    def end_on(self, node, name, number):
-        return max([0, *(batch.end for folder in self.folders(node) if folder.name == f'{name}-{number}' and
-                         self.topics[name]['topicId'] in (folder / 'partition.metadata').read_text()
-                         for batch in batches(folder))])
+    def offsets_on(self, node, name, number):
+        return {offset for folder in self.folders(node) if folder.name == f'{name}-{number}' and
+                self.topics[name]['topicId'] in (folder / 'partition.metadata').read_text()
+                for batch in batches(folder) for offset in range(batch.offset, batch.end)}
+
+    def replicas_of(self, name, number):
+        return self.topics[name]['partitions'][str(number)]['replicas']
 
     def still_there(self):
-        """Returns the end of the acknowledged records that some replica has, for each partition."""
-        ends = {key: min(end, max(self.end_on(node, *key) for node in self.topics[key[0]]['partitions'][str(key[1])]['replicas']))
-                for key, end in self.acknowledged.items()}
-        return {key: end for key, end in ends.items() if end}
+        """Returns the acknowledged offsets that some replica has, and that have expired on none, for each partition."""
+        offsets = {key: {offset for node in self.replicas_of(*key) for offset in self.offsets_on(node, *key)
+                         if self.expired[f'{key[0]}-{key[1]}'] <= offset < end} for key, end in self.acknowledged.items()}
+        return {key: found for key, found in offsets.items() if found}
 
     # ---- time goes by ----
 
@@ -98,7 +102,9 @@ class Cluster:
     def expire_records(self, node):
         for folder in self.folders(node):
             found = [*batches(folder)]
-            begin_at(self.lot.choice(found[:len(found) // 2 + 1]))
+            first = self.lot.choice(found[:len(found) // 2 + 1])
+            self.expired[folder.name] = max(self.expired[folder.name], first.offset)
+            begin_at(first)
 
     # ---- accidents ----
 
@@ -145,6 +151,31 @@ class Cluster:
             batch = self.lot.choice([*batches(self.lot.choice(self.folders(node)))][-3:])
             os.truncate(batch.path, batch.position + self.lot.choice((0, 20)))
 
+    def delete_segment(self, node, number):
+        """Each batch of a replica gets a segment, and somebody deletes one that is not the last."""
+        folders = [folder for folder in self.folders(node)
+                   if len([*batches(folder)]) > 2 and (folder / 'leader-epoch-checkpoint').exists()]
+        found = [*batches(self.lot.choice(folders))] if folders else []
+        for batch in reversed(found):
+            rest = batch.path.read_bytes()[batch.position:]
+            os.truncate(batch.path, batch.position)
+            batch.path.with_name(f'{batch.offset:020}.log').write_bytes(rest)
+        if found:
+            found[number].path.with_name(f'{found[number].offset:020}.log').unlink()
+
+    def delete_first_segment(self, node):
+        self.delete_segment(node, 0)
+
+    def delete_middle_segment(self, node):
+        self.delete_segment(node, -2)
+
+    def lose_watermarks(self, node):
+        path = self.lot.choice(self.disks[node]) / 'replication-offset-checkpoint'
+        if path.exists() and self.lot.random() < 0.5:
+            path.write_bytes(bytes(path.stat().st_size))
+        else:
+            path.unlink(missing_ok=True)
+
     # ---- what a start can lose ----
 
     def can_win(self, node, up):
@@ -162,13 +193,13 @@ class Cluster:
         lost = [] if winners else ['no majority starts']
         for node in winners:
             topics = state_of(self.disks[node][0])['topics']
-            for (name, number), end in wanted.items():
+            for (name, number), offsets in wanted.items():
                 is_there = topics.get(name, {}).get('topicId') == self.topics[name]['topicId']
                 if not (partition := is_there and topics[name]['partitions'].get(str(number))):
                     lost.append(f'the log of node {node} lacks {name}-{number}')
                     continue
                 leaders = {each for key in ('isr', 'eligibleLeaderReplicas', 'lastKnownElr') for each in partition.get(key) or ()}
-                lost += [f'node {each} may lead {name}-{number}' for each in leaders if self.end_on(each, name, number) < end]
+                lost += [f'node {each} may lead {name}-{number}' for each in leaders if offsets - self.offsets_on(each, name, number)]
         return lost
 
     # ---- the person ----
@@ -191,11 +222,13 @@ class Cluster:
         seen.update(recovery=command.startswith('kmeta snapshot'), asked=bool(chosen))
 
     def follow(self, seen):
-        """Returns the nodes that start first, or None for any order."""
+        """Returns the nodes that start first, None for any order, or an empty list if no replica has all records."""
         for _ in range(3):
             done = self.shell('kmeta-info -o json ' + ' '.join(disk.name for disks in self.disks.values() for disk in disks))
             summary = json.loads(done.stdout.splitlines()[-1])['summary']
             commands = [step['command'] for step in summary['steps'] if step['command']]
+            if summary['first'].startswith('no replica has all records'):
+                return []
             if not done.returncode or not commands:
                 assert not done.returncode or summary.get('startFirst'), f'a dead end: {summary["verdict"]}'
                 return summary['startFirst'] if done.returncode else None
@@ -206,8 +239,8 @@ class Cluster:
 
 
 ACCIDENTS = (Cluster.new_volume, Cluster.new_node, Cluster.old_volume, Cluster.old_node, Cluster.delete_log,
-             Cluster.delete_all_logs,
-             Cluster.delete_folder, Cluster.cut_tail)
+             Cluster.delete_all_logs, Cluster.delete_folder, Cluster.cut_tail, Cluster.delete_first_segment,
+             Cluster.delete_middle_segment, Cluster.lose_watermarks)
 
 
 def hold(cluster):
@@ -222,6 +255,10 @@ def hold(cluster):
     wanted = cluster.still_there()
     seen.update(saved=bool(cluster.losses(wanted)))
     first = cluster.follow(seen)
+    if first == []:
+        assert any(all(offsets - cluster.offsets_on(node, *key) for node in cluster.replicas_of(*key))
+                   for key, offsets in wanted.items()) or any(cluster.expired.values()), 'a replica has all records'
+        return seen + Counter(stopped=1)
     lost = cluster.losses(wanted, first)
     assert not lost, lost
     assert accidents or not (first or seen['recovery']), 'a false alarm'

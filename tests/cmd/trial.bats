@@ -30,6 +30,7 @@ make_script() {
 	mkdir tools && ln -s "$(type -P true)" tools/sync
 	TESTDATA=$TESTDATA PATH=$PWD/tools:$PATH run -0 python3 -B "$BATS_TEST_DIRNAME/stored_clusters.py" "${SEED-1}" "${TRIALS-100}"
 	jq -e '.saved and .ordered and .asked and .crash and .["in-turn"] and .expire_log and .expire_records' <<<"$output"
+	jq -e '.delete_first_segment and .delete_middle_segment and .lose_watermarks' <<<"$output"
 }
 
 @test "settings that differ from the disk are suspected first" {

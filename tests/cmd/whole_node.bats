@@ -71,7 +71,7 @@ cured() {
 @test "a partition whose folder is gone is named before it begins empty" {
 	mv data/orders-1 elsewhere
 	run -1 kmeta data
-	[[ ${lines[0]} == "at risk: "* && $output == *"the folder is gone: orders-1"*"first: put these folders back"* ]]
+	[[ ${lines[0]} == "at risk: "* && $output == *"the folder is gone: orders-1"*"first: no given disk has these records"* ]]
 	run -1 kmeta verify data
 	[[ $output == *"missing-partition"*"up to offset 9"*"no other replica"* ]]
 	tar cf data.tar data
