@@ -164,7 +164,7 @@ static const struct failure failures[] = {
 	{ STOPS(NO_CHECKPOINT, METADATA), "Inconsistent snapshot state: there must be a snapshot", NULL, "3.6 3.9 4.3",
 	  "the checkpoint before the first segment is missing",
 	  .cure = "take the checkpoint from a backup, or the log of another node" },
-	{ STOPS(LOG_BEHIND, METADATA), "Can't create a new in-memory snapshot at epoch * because there is already a snapshot with epoch", NULL, "4.3",
+	{ STOPS(LOG_BEHIND, METADATA), "Can't create a new in-memory snapshot at epoch * because there is", NULL, "4.3",
 	  "the controller cannot write, since its log ends before its state, as with a checkpoint that does not fit the log",
 	  .cure = "stop the node, and copy its disk; kmeta DIR says which file does not fit" },
 	{ STOPS(OFFSET_GAP, METADATA), "Split operation is only permitted for segments with overflow", NULL, "3.9 4.3",

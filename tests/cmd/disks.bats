@@ -143,7 +143,7 @@ state_has() {
 	state_has new '.topics.pay.partitions["1"] | (.isr | sort) == [1, 2] and .leaderEpoch > 2'
 	state_has new '.topics.moved.partitions["0"] | (.isr | sort) == [1, 2] and (.replicas | sort) == [1, 2]'
 	state_has new ".nextProducerId > $(kmeta-image -o json backup | jq .nextProducerId) + 1000000"
-	run -1 kmeta-snapshot -nv --voters=1 backup node-1 node-3
+	run -1 kmeta-snapshot -nv --force --voters=1 backup node-1 node-3
 	[[ $output == *"at risk: "*"pay-1"*"broker 2"* ]]
 	run -0 kmeta-snapshot --exact --voters=1 --out=exact backup node-1 node-2 node-3
 	[[ $output == *"acknowledged records are then lost"* ]]
