@@ -191,6 +191,7 @@ static void give_folder_verdict(const struct replicas *r, struct replica *replic
 		take_partition(replica, partition);
 	replica->has_other_id = false;
 	replica->witness = NULL;
+	replica->other_watermark = 0;
 	replica->lack = (struct offset_range){ 0 };
 	replica->watermark = is_in_use ? offsets_of(&replica->disk->folders.watermarks,
 	                                            replica->topic, replica->partition)
@@ -310,6 +311,16 @@ static bool look_for_folders(struct replicas *r, const struct replica_basis *bas
 	return room;
 }
 
+/* Each broker writes its watermarks at its own time, so another may have the records above its own. */
+static void share_watermark(struct replicas *r, const struct replica *lacking)
+{
+	for (struct replica *at = r->at + replicas_find(r, lacking);
+	     at < r->at + r->count && !replica_order(at, lacking); at++)
+		if (at->is_used && at->other_watermark < lacking->watermark &&
+		    (!lacking->folder || at->folder->end.epoch >= lacking->folder->end.epoch))
+			at->other_watermark = lacking->watermark;
+}
+
 bool replicas_give_verdicts(struct replicas *r, const struct replica_basis *basis)
 {
 	bool room;
@@ -319,7 +330,11 @@ bool replicas_give_verdicts(struct replicas *r, const struct replica_basis *basi
 	room = r->next_producer_id >= 0;
 	for (size_t i = 0; i < r->count; i++)
 		give_folder_verdict(r, &r->at[i], basis);
-	return room && (!basis->image || look_for_folders(r, basis));
+	room = room && (!basis->image || look_for_folders(r, basis));
+	for (size_t n = 0; room && n < r->count + r->missing_count; n++)
+		if (replica_at(r, n)->code == KMETA_MISSING_PARTITION)
+			share_watermark(r, replica_at(r, n));
+	return room;
 }
 
 /* ---- words ---- */

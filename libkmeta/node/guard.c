@@ -2,6 +2,8 @@
 /* guard.c: holds each replica that may lead against what any folder has acknowledged. */
 #include "node/guard.h"
 
+#include <sys/param.h>
+
 #include "base/wire.h"
 
 struct guarding {
@@ -23,7 +25,7 @@ int64_t guard_acknowledged(const struct replica *replica)
 	const int64_t watermark = all->is_whole
 	                                  ? offsets_of(all, folder->parts.topic, replica->partition)
 	                                  : INT64_MAX;
-	const int64_t end = watermark < folder->end.offset ? watermark : folder->end.offset;
+	const int64_t end = MIN(MAX(watermark, replica->other_watermark), folder->end.offset);
 
 	if (replica->is_deleted || folder->parts.suffix != KMETA_STRAY_NONE)
 		return 0;

@@ -442,14 +442,12 @@ static void ask_for_leaders_first(struct plan *p, const struct quorum *q)
 {
 	struct plan_step first;
 
-	if (q->trouble != TROUBLE_PARTITIONS || !q->proof.lacks_brokers || q->is_loss_past ||
-	    !cure_is_needed(&q->standings[q->troubled], CURE_REPLICA) || !p->count ||
-	    p->changes_count)
+	if (!q->proof.may_follow || !p->count || p->changes_count)
 		return;
-	buffer_text(&p->steps->before, "for the others");
+	buffer_text(&p->steps->before, "otherwise");
 	plan_add(
 		p, -1,
-		"a start is enough for the partitions that other brokers lead now: it fetches their records again. To see the leaders, with HOST:PORT of a running broker as SERVER");
+		"if other brokers lead all of these partitions now, a start is enough: a follower fetches the records again. To see the leaders, with HOST:PORT of a running broker as SERVER");
 	buffer_text(plan_command(p), "kafka-topics.sh --bootstrap-server \"$SERVER\" --describe");
 	first = p->steps[p->count - 1];
 	memmove(p->steps + 1, p->steps, (p->count - 1) * sizeof(first));

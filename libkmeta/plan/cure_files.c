@@ -347,7 +347,7 @@ void cure_votes_and_replicas(struct plan *p, const struct quorum *q, const struc
 			continue;
 		plan_add(
 			p, q->at[n]->node_id,
-			q->proof.lacks_brokers
+			node_set_count(&q->unseen)
 				? "put these folders back if you still have them, or name the disks of other brokers that have the records: else a start may serve only what is left"
 				: "no given disk has these records: they are lost, unless you can put their folders back");
 		plan_join_last(p);

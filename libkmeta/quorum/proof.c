@@ -59,24 +59,36 @@ static bool may_be_of_other_moment(const struct quorum *q, const struct replica 
 	}
 }
 
-void proof_find_copies(struct quorum *q)
+/* A follower fetches only what comes after its end. */
+static bool is_cured_by_leader(const struct quorum *q, const struct replica *replica)
+{
+	return q->proof.lacks_brokers && replica->code == KMETA_MISSING_PARTITION &&
+	       range_is_empty(replica->lack) && !replica_has_led(replica);
+}
+
+static bool explains_partitions(const struct quorum *q,
+                                bool (*explains)(const struct quorum *, const struct replica *))
 {
 	const struct replicas *r = &q->replicas;
-	const bool is_of_election =
-		(q->trouble == TROUBLE_ORDER || q->trouble == TROUBLE_NO_SAFE_ORDER) &&
-		q->loss > LOSS_UNCOMMITTED;
-	bool has_alarm = is_of_election;
+	bool has_error = false;
 
-	for (size_t n = 0; is_of_election && n < q->count; n++)
-		if (q->standings[n].is_voter && !may_be_copy_of_running(q, q->disks.at[n]))
-			return;
-	for (size_t n = 0; q->trouble == TROUBLE_PARTITIONS && n < r->count + r->missing_count;
-	     n++) {
-		if (!replica_has_error(replica_at(r, n)))
-			continue;
-		if (!may_be_of_other_moment(q, replica_at(r, n)))
-			return;
-		has_alarm = true;
+	for (size_t n = 0; n < r->count + r->missing_count; n++) {
+		if (replica_has_error(replica_at(r, n)) && !explains(q, replica_at(r, n)))
+			return false;
+		has_error |= replica_has_error(replica_at(r, n));
 	}
-	q->proof.may_be_copies = has_alarm;
+	return has_error;
+}
+
+void proof_judge_trouble(struct quorum *q)
+{
+	if (q->trouble == TROUBLE_PARTITIONS) {
+		q->proof.may_follow = explains_partitions(q, is_cured_by_leader);
+		q->proof.may_be_copies = explains_partitions(q, may_be_of_other_moment);
+	} else if (q->trouble == TROUBLE_ORDER || q->trouble == TROUBLE_NO_SAFE_ORDER) {
+		q->proof.may_be_copies = q->loss > LOSS_UNCOMMITTED;
+		for (size_t n = 0; n < q->count; n++)
+			q->proof.may_be_copies &= !q->standings[n].is_voter ||
+			                          may_be_copy_of_running(q, q->disks.at[n]);
+	}
 }

@@ -93,6 +93,7 @@ enum trouble {
 /* What the given disks can prove. An alarm and its first step say what they depend on. */
 struct proof {
 	bool lacks_brokers; /* one with replicas is not given, and may lead them now */
+	bool may_follow;    /* if it does, a start cures the trouble */
 	bool may_be_copies; /* of running nodes, from different moments: that would explain the trouble */
 };
 
@@ -209,8 +210,8 @@ void quorum_put_loss(const struct quorum *q, size_t winner, struct kmeta_buffer 
 /* Sets "lacks_brokers" and adds them to "unseen", once the folders are judged. */
 void proof_find_absent(struct quorum *q);
 
-/* Sets "may_be_copies", once the trouble is known. */
-void proof_find_copies(struct quorum *q);
+/* Sets the rest, once the trouble is known. */
+void proof_judge_trouble(struct quorum *q);
 
 /* ---- partitions.c ---- */
 

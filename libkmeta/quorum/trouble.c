@@ -341,7 +341,7 @@ void quorum_give_verdict(struct quorum *q)
 	}
 	if (q->trouble == TROUBLE_NONE && q->standings[n].is_torn)
 		q->trouble = TROUBLE_TORN;
-	proof_find_copies(q);
+	proof_judge_trouble(q);
 	q->has_doubts = (q->count > 1 && q->remarks.size) || quorum_may_drop_tail(q) ||
 	                (q->nodes > 1 && node_set_count(&q->unseen));
 	q->tops_verdicts = q->trouble != TROUBLE_NONE || q->has_branch;

@@ -823,9 +823,19 @@ def shortened(home):
 def a_start_is_enough_only_if_a_broker_that_may_lead_is_not_given():
     log = log_of(state(), [1])
     home = shortened(node(11, log))
-    assert summary_of(home)['first'].startswith('a start is enough for the partitions that other brokers lead now')
+    assert summary_of(home)['first'].startswith('if other brokers lead all of these partitions now, a start is enough')
     said = kmeta(node(1, log), home, shortened(node(12, log)))
     assert 'start is enough' not in said and 'they are lost' in said and 'start node 1' in said
+    wider = log_of([*state()[:-1], made.broker(13, False), made.partition(UUID, 0, [11, 12, 13], [11, 12, 13], 5)], [1])
+    said = kmeta(segmented(node(11, wider, 'trimmed'), [3]), segmented(node(12, wider, 'whole'), range(4)))
+    assert 'do not start node 11' in said and 'start is enough' not in said
+
+
+def a_watermark_speaks_for_the_records_of_other_replicas():
+    late = replica(node(12), [5, 5])
+    made.write_offsets(late / 'replication-offset-checkpoint', {('orders', 0): 0})
+    disks = node(1, log_of(state(), [1])), shortened(node(11)), late
+    assert 'do not start node 11' in first_line(*disks) and partition(*disks)['isr'] == [12]
 
 
 def only_a_node_without_a_clean_stop_may_be_a_copy():

@@ -366,3 +366,7 @@ holds() {
 @test "much reading is announced" {
 	holds
 }
+
+@test "a watermark speaks for the records of other replicas" {
+	holds
+}

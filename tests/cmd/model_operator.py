@@ -60,7 +60,7 @@ class Operator:
     def follow(self, steps):
         self.story += [text for text, _ in steps]
         for text, lines in steps:
-            actions = [action for pattern, action in SENTENCES.items() if re.match(pattern, text)]
+            actions = [action for pattern, action in SENTENCES.items() if re.match(pattern, text.removeprefix('otherwise, '))]
             assert len(actions) == 1, f'an unknown sentence: {text}'
             if 'controller.quorum.voters must still name' in text and VOTERS in self.cluster.settings[self.shown[0]]:
                 self.set_voters(numbers(text.rsplit('[')[-1]), numbers(text)[:1])
@@ -201,6 +201,8 @@ SENTENCES = {
     '(all is well|nothing needs a cure)(?!.*(name the other|follows? the quorum|To elect))': Operator.nothing,
     'if a quorum with a leader has them|stop every node|read new': Operator.nothing,
     r'start nothing yet: no (voter has|order elects)|node \d+ has another directory[^:]*: see ': Operator.nothing,
+    # No broker of the model runs.
+    'if other brokers lead all of these partitions now': Operator.nothing,
     # These come after the start.
     r'(when the quorum has a leader, )?(wait until broker|start broker \d+ with its old disk)|when the cluster serves|'
     r'if node \d+ should vote|on node \d+, with its server.properties as CONFIG, remove': Operator.nothing,
@@ -209,7 +211,7 @@ SENTENCES = {
     'change nothing: no cure|do not start it yet|start nothing yet, and find out which log': Operator.give_up,
     '(all is well|nothing needs a cure).*(name the other|follows? the quorum)': Operator.name_others,
     'run kmeta again': Operator.ask_again,
-    'put these folders back': Operator.accept_loss,
+    'put these folders back|no given disk has these records': Operator.accept_loss,
     r'give these partitions|move (this|these|quorum-state)|when you see that the quorum has a leader|keep node \d+ stopped|'
     r'write meta.properties|do not start node \d+, which would lead': Operator.change_files,
     r'(set leaderId .*; then )?start nodes? [\d, and]+($|;|\.|, then)|nothing needs a cure.*To elect|'

@@ -11,7 +11,9 @@ from kafka import COMMANDS, Server, java, port, wait_for
 
 USER = 65534
 CLUSTER_ID = 'a1B2c3D4e5F6g7H8i9J0kQ'
-SCRIPTS = {'kafka-storage.sh': 'kafka.tools.StorageTool',
+SCRIPTS = {'kafka-topics.sh': 'org.apache.kafka.tools.TopicCommand',
+           'kafka-leader-election.sh': 'org.apache.kafka.tools.LeaderElectionCommand',
+           'kafka-storage.sh': 'kafka.tools.StorageTool',
            'kafka-cluster.sh': 'org.apache.kafka.tools.ClusterTool',
            'kafka-configs.sh': 'kafka.admin.ConfigCommand',
            'kafka-features.sh': 'org.apache.kafka.tools.FeatureCommand',
