@@ -126,20 +126,21 @@ LINK    = $(CC) $(SANITIZERS) $(STATIC_LINK) $(CFLAGS) $(LDFLAGS) -o $@ $(filter
 
 # ---- Sources: a file of the library uses only files before it (tools/lint checks this) ----
 
-ROOMS  := base record log net print state changes alter problems whatif timeline events node stat check quorum merge rewrite \
+ROOMS  := base record log net print state effect changes alter problems whatif timeline events node stat check quorum merge rewrite \
           store backup plan recovery deprecated
 base   := port library buffer chars quote typed near property levels entity_path finding findings unknown options table byte_set threads ring
-record := snappy codec batch seam schema settings setting releases definition defined dialect kind decode scan encode pack write
+record := snappy codec batch seam schema settings setting releases acl definition defined dialect kind decode scan encode pack write
 log    := stream gaps logdir foreign file reverse end watch splice source spool page pages page_ahead search members
 net    := packet errors requests responses secrets providers jaas settings waiting jks store pkcs12 stores principal tls dial connection scram kerberos login endpoints \
           quorum quorum_start quorum_log quorum_checkpoint quorum_status
 print  := scalar secret timestamp time_hint address needle topics color text_words text_strings text_values text vocabulary subject json dumplog quick_json quick_text filter filter_look printer matcher shell_path entity names arrow_stream \
           arrow_fields arrow
-state  := directory_ids javamap partitions pending image settings partition_record partial health record_loss kept_tags snapshot walk list checkpoint rules \
+state  := directory_ids javamap partitions pending image server_files settings old_settings partition_record partial health record_loss kept_tags snapshot walk list checkpoint rules \
           rules_broker rules_quorum rules_topic replay expect query block ahead steps load rejoin document digest record_needs
+effect := scopes inherited access applying
 changes := diff partition_change difference changes targets history logs
 alter  := calls classes risks topics settings acls alter
-problems := since since_load local_voters causes problem brokers cures problems_partition problems_config problems_log problems_cluster problems
+problems := since since_load local_voters causes problem brokers cures problems_partition problems_config problems_effect problems_log problems_cluster problems
 whatif := departure without restarts
 timeline := freeze kept_states timeline_find timeline_state timeline_changes timeline
 events := events_cause events_json events_partition events_downtime events_rules events_stop events_run events
@@ -165,12 +166,12 @@ deprecated := deprecated
 # The files of the browser, in the same order.
 term   := grid theme ask_ground keys user_files own_keys pattern wrap outline prompt input terminal
 model  := apart job index row_pages rows message task cursor jumps marks filter sieve passing search names pair epochs table_judge table_terms table model events
-views  := choice way named log_head log_view record_view tree_lines state_problems state_tree state_steps state_view table_draw table_view history_view diff_search diff_view statistics_view events_view nodes_draw nodes_view snapshots_view help_view
+views  := choice way named log_head log_view record_view tree_lines state_problems state_tree state_steps state_view table_draw table_view history_view effect_view diff_search diff_view statistics_view events_view nodes_draw nodes_view snapshots_view help_view
 control := first_verdict selects screen take past session_file session finds completes asks moves mouse actions browser
 BROWSE := $(foreach layer,term model views control,$($(layer):%=$(layer)/%))
 
 # The tables of SQL, used by the command and by the extension.
-SQL_TABLES := tables values states records_terms records_plan records_ahead records_scan records_nearby records_columns records partitions entities pull changed judged pulled register
+SQL_TABLES := tables values states records_terms records_plan records_ahead records_scan records_nearby records_columns records partitions entities pull changed judged effect pulled register
 
 LIBRARY := $(foreach room,$(ROOMS),$($(room):%=$(room)/%))
 TOOLS   := dump verify image diff history stat info report snapshot salvage collect fetch $(if $(SQL),sql) $(if $(REDACTS),redact) $(if $(BROWSER),browse)

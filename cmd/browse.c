@@ -79,6 +79,7 @@ static const struct command_option browse_options[] = {
 	          "Write text in copied rows of tables as it is. By default, text that begins with =, +, - or @ and is no "
 	          "number gets an apostrophe in front, so that a spreadsheet does not run it.",
 	  TO_FLAG(struct browse_command, browser.model.raw_cells) },
+	CONFIG_OPTION,
 	WITHOUT_OPTION(struct browse_command, wishes.without),
 	SCHEMAS_OPTION,
 };
@@ -186,6 +187,7 @@ static enum kmeta_status browse_run(struct common *common, struct kmeta_finding 
 	    (c->wishes.print || c->wishes.keys))
 		point->kind = KMETA_POINT_START;
 	common->address = path;
+	c->wishes.files = &common->configs;
 	if (c->wishes.keys_file) {
 		status = own_keys_read(&b->own_keys, c->wishes.keys_file, browser_has_action, why);
 		if (status != KMETA_OK) {

@@ -89,6 +89,26 @@ static const struct command_option image_options[] = {
 	  .manual = "List the checkpoints of a directory, in place of a state. See [TABLES].",
 	  TO_FLAG(struct image, checkpoints),
 	  .excludes = "problems restart" },
+	{ .name = "all",
+	  .help = "every setting of topics or brokers, with its source",
+	  .manual =
+	          "List every setting that is in effect for the named topics or brokers, as `kmeta configs --all`. See [SETTINGS IN EFFECT].",
+	  TO_FLAG(struct image, all),
+	  .excludes = "checkpoints access",
+	  .yields = true },
+	{ .name = "access",
+	  .help = "who may do what, as kmeta access",
+	  .manual = "Say who may do what, as `kmeta access`. See [ACCESS].",
+	  TO_FLAG(struct image, access),
+	  .excludes = "checkpoints kind",
+	  .yields = true },
+	{ .name = "host",
+	  .argument = "IP",
+	  .help = "for access: the address of the client",
+	  .manual = "With --access: the address of the client.",
+	  TO_TEXT(struct image, host),
+	  .value = "IP address",
+	  .yields = true },
 	{ .name = "leaderless",
 	  .help = "only partitions without a leader",
 	  .manual = "Only partitions without a leader.",
@@ -100,12 +120,12 @@ static const struct command_option image_options[] = {
 	  TO_FLAG(struct image, query.under_replicated) },
 	{ .name = "under-min-isr",
 	  .help = "only partitions below min.insync.replicas",
-	  .manual = "Only partitions with fewer in-sync replicas than `min.insync.replicas`. The "
-	            "minimum is the topic's setting, or else that of `configs/broker/(default)`, "
-	            "or else 1. Settings in a broker's properties file, or in the configuration of "
-	            "a single broker, are not considered. The minimum is never above the number of "
-	            "replicas: brokers of 4.3 take records with acks=all there, although "
-	            "`kafka-topics.sh` lists such a partition. All other commands use this rule.",
+	  .manual =
+	          "Only partitions with fewer in-sync replicas than `min.insync.replicas`. The "
+	          "minimum is that of [SETTINGS IN EFFECT]; if the replicas' brokers or the files differ, the highest. "
+	          "The minimum is never above the number of "
+	          "replicas: brokers of 4.3 take records with acks=all there, although "
+	          "`kafka-topics.sh` lists such a partition. All other commands use this rule.",
 	  TO_FLAG(struct image, query.under_min_isr) },
 	{ .name = "reassigning",
 	  .help = "only partitions that are being moved",
@@ -321,6 +341,27 @@ static void check_checkpoints(struct image *i)
 		             "the list of snapshots has the formats table, csv and json");
 }
 
+static void check_effect(struct image *i)
+{
+	struct common *c = &i->common;
+
+	if (i->kinds && i->kinds != 1u << KMETA_CONFIG)
+		common_usage(c, "--all lists settings: use kmeta configs --all");
+	if (image_chooses_partitions(i) || i->with_overrides ||
+	    (i->access && c->filter->brokers.count))
+		common_usage(c, "this filter is for partitions: use kmeta partitions");
+	if (i->load.partial)
+		common_usage(c,
+		             "what is in effect depends on the whole state: leave out --partial");
+	/* So the words stay as they were typed. */
+	i->takes_names = true;
+	i->kinds = 1u << KMETA_CONFIG;
+	if (i->format == IMAGE_TEXT)
+		i->format = IMAGE_TABLE;
+	if (!prints_rows(i))
+		common_usage(c, "this table has the formats table, csv and json");
+}
+
 /* --output=hash excludes options that choose entities. */
 static void image_check(struct common *c)
 {
@@ -346,6 +387,10 @@ static void image_check(struct common *c)
 			"'%s' is a second input, and only --output=hash takes several; kmeta diff compares two, and the directory of segments has their state",
 			c->operands[1]);
 	filters_prepare(c, i->addresses_count, "topic");
+	if (i->host && !i->access)
+		common_usage(c, "--host works only with kmeta access");
+	if (i->all || i->access)
+		check_effect(i);
 	prepare_names(i);
 	first = i->addresses_count;
 	first += shell_path_follows_command(c->operands + first, c->operands_count - first);
@@ -420,7 +465,8 @@ static enum kmeta_status load_and_print(struct image *i, struct kmeta_finding *w
 
 	i->load.size = sizeof(i->load);
 	i->load.nearest = true;
-	i->load.since = i->problems;
+	i->load.since = i->problems || i->restart;
+	i->load.since_checkpoint = i->restart;
 	i->load.strict = i->strict && !i->problems;
 	i->load.dialect = c->dialect;
 	i->load.report = common_report;
@@ -435,6 +481,8 @@ static enum kmeta_status load_and_print(struct image *i, struct kmeta_finding *w
 	progress_hide(&c->progress);
 	if (status == KMETA_OK && image_suppose(i, why) != KMETA_OK)
 		return KMETA_FAILED;
+	if (status == KMETA_OK && (i->all || i->access))
+		return image_print_effect(i, why);
 	if (status == KMETA_OK)
 		return i->restart ? image_print_restarts(i, why) : image_print(i, why);
 	say_no_state(i, why);

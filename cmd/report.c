@@ -86,6 +86,7 @@ static const struct command_option report_options[] = {
 	  TO_TEXT(struct report, out),
 	  .value = "file" },
 	OUTPUT_OPTION(struct report, format, report_formats, "OUTPUT"),
+	CONFIG_OPTION,
 	ACCEPT_UNKNOWN_OPTION,
 };
 
@@ -235,6 +236,8 @@ static enum kmeta_status open_story(struct report *r, struct kmeta_finding *why)
 	}
 	status = is_merged ? kmeta_merge_story(&r->story, r->log.merge, &options, why)
 	                   : kmeta_story_open(&r->story, r->log.best, &options, why);
+	if (status == KMETA_OK && c->configs.count && !story_take_files(r->story, &c->configs))
+		return finding_memory(why);
 	if (status == KMETA_OK && c->filter->left_out)
 		story_leave_out(r->story, c->filter);
 	if (status == KMETA_OK && is_merged)

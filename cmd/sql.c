@@ -25,6 +25,7 @@ static const struct command_option sql_options[] = {
 	  .help = "continue after damage",
 	  .manual = "Continue after damage. By default, a statement fails at damage; see [DAMAGE].",
 	  TO_FLAG(struct asked, salvage) },
+	CONFIG_OPTION,
 	WITHOUT_OPTION(struct asked, without),
 	OUTPUT_OPTION(struct asked, format, sql_formats, "OUTPUT FORMATS"),
 	{ .name = "raw-cells",
@@ -217,7 +218,7 @@ static const struct command sql_command = {
 		"Runs SQL queries on metadata logs: their records, the state, its history, and "
 		"findings. QUERY is in the SQL of SQLite; without it, queries come from standard "
 		"input. The tables are records, topics, partitions, brokers, controllers, voters, "
-		"configs, acls, quotas, scram, tokens, features, state, history and findings; "
+		"configs, all_configs, acls, access, quotas, scram, tokens, features, state, history and findings; "
 		"with two inputs also changes. .tables and .schema [TABLE] list them and their columns.",
 	.notes = "Exit status: 0 done; 1 no statement returned a row; 2 the query is wrong, or "
 		 "something could not be read.",

@@ -3,7 +3,9 @@
 // A line of the kind "limit" has the least and the greatest value of a setting of topics too.
 // One of the kind "dynamic" names a setting of brokers that can change while they run.
 // One of the kind "value" has what a server.properties may say, as the members of struct server_setting.
+// Those of the kinds "default" and "synonym" have the members of struct setting_default and setting_synonym.
 // tools/import-settings runs it with the jars of a release.
+import java.lang.reflect.Field;
 import java.lang.reflect.Method;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -11,6 +13,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.Function;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.apache.kafka.common.config.ConfigDef;
@@ -118,9 +121,50 @@ public class Settings {
             words == null ? "NULL" : '"' + String.join(", ", new TreeSet<>(List.of(words))) + '"'));
     }
 
+    /** Kafka does not describe its internal settings, but a topic shows those that it inherits. */
+    private static void printDefaults(String resource, ConfigDef all) {
+        for (ConfigDef.ConfigKey key : all.configKeys().values()) {
+            String value = key.hasDefault() ? ConfigDef.convertToString(key.defaultValue, key.type) : null;
+            if (!key.internalConfig || (value != null && resource.equals("RESOURCE_TOPIC")))
+                System.out.println(String.join("\t", "default", key.name, resource,
+                    value == null ? "NULL" : '"' + value.replace("\\", "\\\\").replace("\"", "\\\"") + '"'));
+        }
+    }
+
+    /** Before release 3.5 the definition is private. */
+    private static ConfigDef topicDefinition() throws ReflectiveOperationException {
+        if (member(LISTS[0][1], "configDefCopy") instanceof ConfigDef all)
+            return all;
+        Class<?> type = Class.forName("kafka.log.LogConfig$");
+        for (Field field : type.getDeclaredFields())
+            if (field.getName().endsWith("configDef") && field.trySetAccessible())
+                return (ConfigDef) field.get(type.getField("MODULE$").get(null));
+        throw new NoSuchFieldException("configDef");
+    }
+
+    /** What a converter makes of 1 is the unit of its synonym. */
+    @SuppressWarnings("unchecked")
+    private static void printSynonyms(Object all) throws ReflectiveOperationException {
+        if (all == null)
+            return;
+        for (Map.Entry<String, List<?>> setting : ((Map<String, List<?>>) all).entrySet()) {
+            int rank = 0;
+            for (Object synonym : setting.getValue()) {
+                Object name = synonym.getClass().getMethod("name").invoke(synonym);
+                var converter = (Function<String, String>) synonym.getClass().getMethod("converter").invoke(synonym);
+                System.out.printf("synonym\t%s\t%d\t\"%s\"\t%s%n", setting.getKey(), rank++, name, converter.apply("1"));
+            }
+        }
+    }
+
     public static void main(String[] arguments) throws ReflectiveOperationException {
-        if (member("kafka.server.KafkaConfig$", "configDef") instanceof ConfigDef all)
+        if (member("kafka.server.KafkaConfig$", "configDef") instanceof ConfigDef all) {
             all.configKeys().values().forEach(Settings::printValue);
+            printDefaults("RESOURCE_BROKER", all);
+        }
+        printDefaults("RESOURCE_TOPIC", topicDefinition());
+        printSynonyms(member("kafka.log.LogConfig", "AllTopicConfigSynonyms"));
+        printSynonyms(member("org.apache.kafka.server.config.ServerTopicConfigSynonyms", "ALL_TOPIC_CONFIG_SYNONYMS"));
         for (String[] list : LISTS) {
             if (list[0].equals("topic"))
                 printLimits(list[1]);

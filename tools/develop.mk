@@ -21,9 +21,9 @@ SOAK_SECONDS ?= 1200
 
 # Programs of tests/servers, with + before each argument. Each has a network of its own, so several run at once.
 DRILLS ?= hold+4.3.1 model+4.3.1+30+$(SEED) undo_random+4.3.1+20+$(SEED) soak+$(SOAK_SECONDS) \
-          $(foreach r,3.9.2 4.3.1,nodes+$r+30+$(SEED) undo+$r+$(SEED) cures+$r folders+$r returns+$r departures+$r outputs+$r) \
+          $(foreach r,3.9.2 4.3.1,nodes+$r+30+$(SEED) undo+$r+$(SEED) cures+$r folders+$r returns+$r departures+$r outputs+$r in_effect+$r) \
           recovery settings+4000+$(SEED)+3.9.2+4.3.1 hold+3.9.2+old_backup hold+3.9.2+disk_fills \
-          containers clients hosts restore outage salvaged incident
+          containers clients hosts restore outage salvaged incident in_effect+3.6.2
 
 check-servers:  ## run the DRILLS (all) on real servers, and follow one for SOAK_SECONDS (1200); needs ORACLE
 	@tools/setup check

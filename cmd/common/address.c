@@ -8,6 +8,7 @@
 #include "command.h"
 #include "print/address.h"
 #include "print/timestamp.h"
+#include "state/settings.h"
 
 /* Says which day a time of day means, if it is not today. */
 static void say_day(struct common *c, const char *address, int64_t time)
@@ -244,6 +245,8 @@ enum kmeta_status common_load(struct common *c, struct kmeta_image **image, cons
 
 	if (status == KMETA_OK)
 		status = kmeta_image_load(image, path, point, options, why);
+	if (status == KMETA_OK)
+		image_take_files(*image, &c->configs);
 	free(path);
 	return status;
 }

@@ -9,13 +9,11 @@
 #include "base/finding.h"
 #include "print/filter.h"
 #include "print/subject.h"
+#include "record/acl.h"
 #include "state/walk.h"
 
 /* Settings and ACLs have the same number for topics. */
 enum { OF_TOPIC = 2, SETTING_OF_BROKER = 4 };
-
-/* Kafka's PatternType. */
-enum { PATTERN_PREFIXED = 4 };
 
 /* The kinds that are compared, with their one field. Salted credentials always differ. */
 static const struct {
@@ -99,7 +97,7 @@ static struct kmeta_bytes first_topic_from(const struct lister *l, struct kmeta_
 }
 
 /* True if the cluster has a copy that the name would cover, were it not for the prefix. */
-static bool misses_copy(struct lister *l, struct kmeta_bytes name, bool is_prefixed)
+static bool misses_copy(struct lister *l, struct kmeta_bytes name, int pattern)
 {
 	struct kmeta_bytes copy, found;
 
@@ -109,18 +107,17 @@ static bool misses_copy(struct lister *l, struct kmeta_bytes name, bool is_prefi
 	l->text.failed |= l->pattern.failed;
 	copy = kmeta_buffer_bytes(&l->pattern);
 	found = first_topic_from(l, copy);
-	return bytes_begin_with(found, copy) &&
-	       (is_prefixed ? !bytes_begin_with(found, name) : found.size == copy.size);
+	return acl_covers(pattern, copy, found) && !acl_covers(pattern, name, found);
 }
 
 /* Takes the prefix off. A name without it becomes "(local)NAME" if there is such a copy. */
-static void put_common_name(struct lister *l, struct kmeta_bytes name, bool is_prefixed)
+static void put_common_name(struct lister *l, struct kmeta_bytes name, int pattern)
 {
 	const struct kmeta_bytes prefix = bytes_of(l->d->prefix ? l->d->prefix : "");
 	const size_t cut =
 		name.size > prefix.size && bytes_begin_with(name, prefix) ? prefix.size : 0;
 
-	if (prefix.size && !cut && misses_copy(l, name, is_prefixed))
+	if (prefix.size && !cut && misses_copy(l, name, pattern))
 		buffer_text(&l->text, "(local)");
 	buffer_add(&l->text, name.data + cut, name.size - cut);
 }
@@ -136,8 +133,7 @@ static bool rename_topic(struct lister *l, enum kmeta_entity_kind kind, struct k
 	if (type ? type->value.integer != OF_TOPIC : kind != KMETA_TOPIC)
 		return true;
 	buffer_text(&l->text, "topics/");
-	put_common_name(l, name->value.bytes,
-	                pattern && pattern->value.integer == PATTERN_PREFIXED);
+	put_common_name(l, name->value.bytes, pattern ? (int)pattern->value.integer : ACL_LITERAL);
 	path = keep_content_text(l);
 	fields->at[name - fields->at].value.bytes = bytes_of(entity_path_topic(path));
 	return !is_excluded_path(l->d, &l->pattern, path);

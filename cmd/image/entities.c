@@ -158,11 +158,15 @@ static enum kmeta_status print_format(struct image *i, struct kmeta_finding *why
 
 enum kmeta_status image_print(struct image *i, struct kmeta_finding *why)
 {
-	const enum kmeta_status status =
-		i->problems ? image_print_problems(i, why) : print_format(i, why);
+	enum kmeta_status status = image_find_applying(i, why);
 
+	if (status == KMETA_OK)
+		status = i->problems ? image_print_problems(i, why) : print_format(i, why);
 	output_flush(&i->common.out);
 	if (status == KMETA_OK)
 		image_say_absent(i);
+	if (status == KMETA_OK && i->takes_names && i->words_count &&
+	    i->kinds == 1u << KMETA_CONFIG)
+		image_note_inherited(i);
 	return status;
 }

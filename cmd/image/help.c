@@ -22,9 +22,11 @@ static const struct named_table *chosen_table(const struct image *i)
 	const enum kmeta_entity_kind kind = image_the_kind(i);
 	char option[40] = "--checkpoints";
 
-	if (!i->takes_names || (!i->checkpoints && kind == KMETA_ENTITY_KINDS))
+	if (!i->takes_names || (!i->checkpoints && !i->access && kind == KMETA_ENTITY_KINDS))
 		return NULL;
-	if (!i->checkpoints)
+	if (i->access)
+		snprintf(option, sizeof(option), "--access");
+	else if (!i->checkpoints)
 		snprintf(option, sizeof(option), "--kind=%s", kmeta_entity_kind_name(kind));
 	for (size_t n = 0; n < NAMED_TABLES; n++)
 		if (!strcmp(named_tables[n].option, option))
@@ -37,11 +39,14 @@ static bool is_option_of_table(const struct image *i, const char *name)
 	char word[40];
 
 	snprintf(word, sizeof(word), " %s ", name);
-	return strstr(" output limit sort columns no-headers ", word) ||
+	if (i->access && strstr(" host config partial ", word))
+		return strcmp(name, "partial") != 0;
+	return (i->kinds == 1u << KMETA_CONFIG && strstr(" all config ", word)) ||
+	       strstr(" output limit sort columns no-headers ", word) ||
 	       (!i->checkpoints && strstr(" from-log partial accept-unknown ", word)) ||
 	       (i->kinds & (1u << KMETA_TOPIC | 1u << KMETA_PARTITION) &&
 	        strstr(" leaderless under-replicated under-min-isr reassigning on-broker on-directory "
-	               "without min-isr topics-with-overrides exclude-internal ",
+	               "without min-isr config topics-with-overrides exclude-internal ",
 	               word));
 }
 
@@ -50,7 +55,9 @@ static unsigned filters_of_table(const struct image *i)
 	const unsigned of_both = 1u << KMETA_TOPIC | 1u << KMETA_PARTITION | 1u << KMETA_CONFIG;
 
 	return FILTER_UNTIL |
-	       (i->kinds & (of_both | 1u << KMETA_ACL) ? FILTER_TOPIC | FILTER_NOT_TOPIC : 0u) |
+	       (i->access || i->kinds & (of_both | 1u << KMETA_ACL)
+	                ? FILTER_TOPIC | FILTER_NOT_TOPIC
+	                : 0u) |
 	       (i->kinds & (of_both | 1u << KMETA_BROKER) ? FILTER_BROKER : 0u);
 }
 
@@ -70,7 +77,11 @@ static void put_table_about(struct kmeta_buffer *text, const struct image *i,
 		buffer_text(text,
 		            "As a POINT, @snapshot is the newest and @snapshot-1 the one before:\n"
 		            "kmeta diff DIR@snapshot-1 DIR@snapshot");
-	sheet_choose(&s, i->checkpoints ? &checkpoint_table : table_kind(image_the_kind(i)), NULL);
+	sheet_choose(&s,
+	             i->checkpoints ? &checkpoint_table
+	             : i->access    ? &access_table
+	                            : table_kind(image_the_kind(i)),
+	             NULL);
 	for (size_t c = 0; c < s.count; c++)
 		buffer_format(text, "%s%s", c ? ", " : "\n\nColumns: ", s.columns[c]->name);
 	buffer_add(text, ".", sizeof("."));

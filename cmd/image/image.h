@@ -4,6 +4,7 @@
 #define IMAGE_IMAGE_H
 
 #include "../common.h"
+#include "effect/effect.h"
 
 enum image_format {
 	IMAGE_TEXT,
@@ -22,6 +23,7 @@ struct image_word {
 	bool by_id;   /* it has the id of the topic */
 	bool is_name; /* it is no path, but a name of an entity of the one chosen kind */
 	bool found;
+	struct applying applying; /* without an image: only what carries the name matches */
 };
 
 struct image {
@@ -37,6 +39,8 @@ struct image {
 	bool takes_names;           /* words are names, as in kmeta brokers DIR 11 */
 	const char *sort, *columns; /* may be NULL */
 	bool no_headers;
+	bool all, access; /* the tables of what is in effect */
+	const char *host; /* may be NULL */
 	struct kmeta_load_options load;
 	struct image_word *words;
 	size_t words_count, words_capacity;
@@ -90,6 +94,19 @@ void image_choose_tables(struct image *i);
 
 /* Prints the formats table and csv, and the rows of JSON. */
 enum kmeta_status image_print_tables(struct image *i, struct kmeta_finding *why);
+
+/* Answers --all and --access. */
+enum kmeta_status image_print_effect(struct image *i, struct kmeta_finding *why);
+
+/* Prints the settings of a topic that are not Kafka's defaults. */
+enum kmeta_status image_print_topic_settings(struct image *i, struct kmeta_bytes topic,
+                                             struct kmeta_finding *why);
+
+/* Names --all for the words of kmeta configs that have more settings than their own. */
+void image_note_inherited(struct image *i);
+
+/* Makes the words of kmeta acls and kmeta quotas match all that applies to them. */
+enum kmeta_status image_find_applying(struct image *i, struct kmeta_finding *why);
 
 /* Answers --checkpoints. */
 enum kmeta_status image_print_checkpoints(struct image *i, struct kmeta_finding *why);

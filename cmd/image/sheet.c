@@ -19,6 +19,11 @@ enum { MEASURED_ROWS = 10000 };
 
 static row_seen measure_row;
 
+bool sheet_has_measured_many(const struct sheet *s)
+{
+	return s->seen == measure_row && s->rows > MEASURED_ROWS;
+}
+
 void sheet_take(struct sheet *s, const struct table_row *row)
 {
 	if (s->sorted_by && s->seen != measure_row) {
@@ -108,7 +113,7 @@ static void measure_row(struct sheet *s, const struct table_row *row)
 	struct table_value value;
 
 	if (row->entity && row->entity->kind == KMETA_PARTITION) {
-		if (s->rows > MEASURED_ROWS && row->entity->topic_name.data == s->measured)
+		if (sheet_has_measured_many(s) && row->entity->topic_name.data == s->measured)
 			return;
 		s->measured = row->entity->topic_name.data;
 	}

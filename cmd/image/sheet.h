@@ -34,6 +34,9 @@ void sheet_choose(struct sheet *s, const struct table_kind *kind, const char *na
 
 void sheet_take(struct sheet *s, const struct table_row *row);
 
+/* True if it only measures, and has seen so many rows that a sample of the others will do. */
+bool sheet_has_measured_many(const struct sheet *s);
+
 /* JSON becomes the last member, "rows", of the object that is open in the output, and closes it. */
 enum kmeta_status sheet_print(struct sheet *s, struct kmeta_finding *why);
 
@@ -57,5 +60,9 @@ void cell_put_json(struct kmeta_buffer *out, const struct table_row *row,
 /* ---- checkpoints.c ---- */
 
 extern const struct table_kind checkpoint_table;
+
+/* ---- effect.c ---- */
+
+extern const struct table_kind access_table;
 
 #endif

@@ -1,29 +1,16 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* tables.c: makes sheets of the chosen entities, with the columns of the browser. */
-#include "record/kind.h"
 #include "sheet.h"
 #include "state/walk.h"
 
 /* The one topic of a description has its settings in a table of their own. */
 static const char described_topic[] = "topic id partitions rf wrong";
-static const char described_settings[] = "name value";
 
 struct entity_sheet {
 	struct sheet sheet;
 	struct entity_table table;
-	const struct kmeta_bytes *only_of; /* the topic whose settings are wanted; may be NULL */
+	const struct kmeta_bytes *only_of; /* the topic whose partitions are wanted; may be NULL */
 };
-
-static bool is_sheet_row(const struct entity_sheet *s, const struct kmeta_entity *entity)
-{
-	if (!s->only_of)
-		return image_wants(s->sheet.i, entity);
-	return entity->kind == KMETA_PARTITION ||
-	       (kmeta_fields_find(entity->fields, "resourceType")->value.integer ==
-	                RESOURCE_TOPIC &&
-	        !kmeta_bytes_compare(kmeta_fields_find(entity->fields, "resourceName")->value.bytes,
-	                             *s->only_of));
-}
 
 static enum kmeta_status open_rows(const struct entity_sheet *s, struct kmeta_walk **walk,
                                    struct kmeta_finding *why)
@@ -51,7 +38,7 @@ static enum kmeta_status each_entity_row(struct sheet *sheet, struct kmeta_findi
 	       output_drain(&sheet->i->common.out)) {
 		if (entity.kind != s->table.kind)
 			continue;
-		if (is_sheet_row(s, &entity))
+		if (s->only_of || image_wants(sheet->i, &entity))
 			sheet_take(sheet, &row);
 		row.number++;
 	}
@@ -96,7 +83,7 @@ static enum kmeta_status describe_topic(struct image *i, struct kmeta_bytes name
 	enum kmeta_status status = print_sheet(i, KMETA_TOPIC, described_topic, NULL, why);
 
 	if (status == KMETA_OK)
-		status = print_sheet(i, KMETA_CONFIG, described_settings, &name, why);
+		status = image_print_topic_settings(i, name, why);
 	return status == KMETA_OK ? print_sheet(i, KMETA_PARTITION, NULL, &name, why) : status;
 }
 

@@ -2,8 +2,10 @@
 /* what_if.c: answers --without and --restart, and says what the answers assume. */
 #include <string.h>
 
+#include "../common/cause.h"
 #include "base/buffer.h"
 #include "image.h"
+#include "state/settings.h"
 
 /* In the order of the table. */
 static const struct effect {
@@ -40,17 +42,17 @@ static void put_assumptions(struct kmeta_buffer *out, const struct image *i)
 		names_put_span(out, age_of_state(i));
 	buffer_format(
 		out,
-		"%s; assumed for server.properties: min.insync.replicas=%d (--min-isr), no unclean elections",
-		age_of_state(i) < 0 ? "of unknown age" : " old", i->min_isr);
+		"%s; assumed for server.properties: min.insync.replicas=%d (--min-isr), %sunclean elections",
+		age_of_state(i) < 0 ? "of unknown age" : " old", i->min_isr,
+		topic_elects_unclean(NULL, i->state->files, ANY_TOPIC) ? "" : "no ");
 }
 
 enum kmeta_status image_suppose(struct image *i, struct kmeta_finding *why)
 {
-	const uint16_t configured = configs_min_isr(&i->common.configs);
 	struct kmeta_buffer note = { 0 };
 
 	if (!i->min_isr)
-		i->min_isr = configured ? configured : 1;
+		i->min_isr = i->state->files_min_isr ? i->state->files_min_isr : 1;
 	kmeta_image_assume_min_isr(i->state, (uint16_t)i->min_isr);
 	if (!i->without)
 		return KMETA_OK;
@@ -182,13 +184,36 @@ static void see_restart(void *context, const struct kmeta_restart *r)
 		put_restart_row(o, r);
 }
 
+/* JSON has a line for each restart, so there they go to standard error. */
+static enum kmeta_status put_old_settings(struct restart_output *o, struct kmeta_finding *why)
+{
+	struct common *c = &o->i->common;
+	struct kmeta_causes *causes = NULL;
+	const struct kmeta_problem_options search = { .size = sizeof(search), .causes = &causes };
+	const enum kmeta_status status = kmeta_problems(o->i->state, &search, NULL, why);
+	const struct kmeta_problem_cause *cause =
+		causes_find(causes, KMETA_PROBLEM_OLD_SETTING_DELETES);
+
+	if (!cause)
+		cause = causes_find(causes, KMETA_PROBLEM_OLD_SETTING);
+	if (cause) {
+		cause_put(&o->reasons, cause, c->flags);
+		buffer_text(&o->reasons, "; --problems has the cure\n");
+		if (o->i->format == IMAGE_JSON)
+			common_note(c, "%s", cause->message);
+	}
+	kmeta_causes_free(causes);
+	return status;
+}
+
 enum kmeta_status image_print_restarts(struct image *i, struct kmeta_finding *why)
 {
 	struct kmeta_buffer *out = &i->common.out.buffer;
 	struct restart_output o = { .i = i };
-	const enum kmeta_status status =
-		kmeta_restarts(i->state, i->restarted, see_restart, &o, why);
+	enum kmeta_status status = kmeta_restarts(i->state, i->restarted, see_restart, &o, why);
 
+	if (status == KMETA_OK && i->state->old_settings)
+		status = put_old_settings(&o, why);
 	if (status == KMETA_OK && i->format == IMAGE_TEXT) {
 		buffer_text(out, o.who.size ? "\n" : "no broker is registered\n");
 		buffer_add(out, o.reasons.at, o.reasons.size);

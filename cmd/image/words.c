@@ -71,7 +71,8 @@ static bool word_matches(const struct image_word *word, const struct kmeta_entit
                          const char *path)
 {
 	if (word->is_name)
-		return entity_is_called(entity, word->glob);
+		return entity_is_called(entity, word->glob) ||
+		       (word->applying.image && applying_has(&word->applying, entity));
 	return glob_matches(word->glob, path) || entity_is_of_principal(entity, word->glob) ||
 	       (entity->kind == KMETA_FEATURE && !strcmp(strchr(path, '/') + 1, word->text));
 }
@@ -232,6 +233,21 @@ void image_take_words(struct image *i, const char *const *texts, size_t count)
 	free(topics);
 }
 
+enum kmeta_status image_find_applying(struct image *i, struct kmeta_finding *why)
+{
+	const enum kmeta_entity_kind kind = image_the_kind(i);
+
+	for (size_t n = 0; (kind == KMETA_ACL || kind == KMETA_QUOTA) && n < i->words_count; n++) {
+		struct image_word *word = &i->words[n];
+
+		if (!word->is_name || strpbrk(word->text, "*?[("))
+			continue;
+		if (applying_find(&word->applying, i->state, kind, word->text, why) != KMETA_OK)
+			return KMETA_FAILED;
+	}
+	return KMETA_OK;
+}
+
 void image_release_words(struct image *i)
 {
 	for (size_t w = 0; w < i->words_count; w++) {
@@ -298,6 +314,11 @@ void image_say_absent(struct image *i)
 	if (i->common.out.closed || i->common.out.failed)
 		return;
 	for (size_t w = 0; w < i->words_count; w++) {
+		if (i->words[w].found && i->words[w].applying.is_unknown)
+			common_note(
+				&i->common,
+				"no topic or ACL has the name '%s', so these are the ACLs for any resource; a principal is written as User:NAME",
+				i->words[w].text);
 		if (i->words[w].found)
 			continue;
 		say_absent_word(i, &i->words[w]);

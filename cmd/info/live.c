@@ -7,6 +7,7 @@
 
 #include "base/buffer.h"
 #include "info.h"
+#include "state/settings.h"
 
 /* ---- kmeta-fetch ---- */
 
@@ -30,6 +31,8 @@ static enum kmeta_status fetch_causes(struct info *i, const char *address,
 	status = kmeta_image_load(&image, "-", (struct kmeta_point){ .kind = KMETA_POINT_END },
 	                          &load, why);
 	close(STDIN_FILENO);
+	if (status == KMETA_OK)
+		image_take_files(image, &i->common.configs);
 	if (!sibling_end(&fetcher))
 		status = KMETA_OK;
 	else if (status == KMETA_OK)

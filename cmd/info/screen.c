@@ -266,26 +266,43 @@ static size_t put_first_lines(struct info *i, const struct kmeta_buffer *text, s
 	return output_lines(text, 0) - count;
 }
 
-/* Prints "most" remarks, and as many causes with their steps. */
-static void put_some_advice(struct info *i, size_t most)
+/* Prints "most" causes, and returns how many were left out. */
+static size_t put_first_causes(struct info *i, size_t most)
 {
-	const size_t causes = i->verbose || most < i->q.bad_causes ? most : i->q.bad_causes;
 	const struct kmeta_problem_cause *cause;
-	const size_t start = i->common.out.buffer.size;
-	size_t more = most < i->q.bad_causes ? i->q.bad_causes - most : 0;
+	size_t count = 0, left_out = 0;
 
-	if (i->q.remarks.size || i->q.asides.size || (causes && kmeta_causes_at(i->q.causes, 0)))
-		SAY(i, "\n");
-	more += put_first_lines(i, &i->q.remarks, i->q.count > 1 ? SIZE_MAX : most);
-	more += put_first_lines(i, &i->q.asides, most);
-	for (size_t n = 0; n < causes && (cause = kmeta_causes_at(i->q.causes, n)); n++) {
-		const struct kmeta_bytes severity =
-			put_alarm(i, bytes_of(kmeta_severity_name(cause->severity)), "");
+	for (size_t n = 0; (cause = kmeta_causes_at(i->q.causes, n)); n++) {
+		struct kmeta_bytes severity = bytes_of(kmeta_severity_name(cause->severity));
 
+		if (!i->verbose && !cause_is_prominent(cause))
+			continue;
+		/* No step to start a node may stand without this warning. */
+		if (count++ >= most &&
+		    !(most && cause->counts[KMETA_PROBLEM_OLD_SETTING_DELETES])) {
+			left_out++;
+			continue;
+		}
+		severity = put_alarm(i, severity, "");
 		SAY(i, "%.*s: ", (int)severity.size, (const char *)severity.data);
 		cause_put(&i->common.out.buffer, cause, i->common.flags);
 		SAY(i, "\n");
 	}
+	return left_out;
+}
+
+/* Prints "most" remarks, and as many causes with their steps. */
+static void put_some_advice(struct info *i, size_t most)
+{
+	const size_t causes = put_first_causes(i, 0);
+	const size_t start = i->common.out.buffer.size;
+	size_t more = 0;
+
+	if (i->q.remarks.size || i->q.asides.size || causes)
+		SAY(i, "\n");
+	more += put_first_lines(i, &i->q.remarks, i->q.count > 1 ? SIZE_MAX : most);
+	more += put_first_lines(i, &i->q.asides, most);
+	more += put_first_causes(i, most);
 	if (more)
 		SAY(i, "and %zu more, which -v shows\n", more);
 	SAY(i, "\n");
@@ -328,6 +345,8 @@ void info_print_short(struct info *i, struct kmeta_bytes facts)
 			SAY(i, "%s%c", !at || i->q.asides.at[at - 1] == '\n' ? "; " : "",
 			    i->q.asides.at[at]);
 	SAY(i, "\n");
+	if (is_healthy(i))
+		put_first_causes(i, SIZE_MAX);
 	output_wrap(&i->common.out, start, SENTENCE_INDENT);
 	if (is_healthy(i))
 		output_step(&i->common.out, &i->plan, 0, i->verbose);

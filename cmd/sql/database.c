@@ -14,7 +14,8 @@ KMETA_API int sqlite3_kmeta_init(sqlite3 *db, char **error, const struct sqlite3
 /* Returns the name of a view: that of its table function without "kmeta_". NULL: no more. */
 static const char *view_at(size_t number)
 {
-	static const char *const others[] = { "records", "state", "history", "findings", NULL };
+	static const char *const others[] = { "records",     "state",  "history", "findings",
+		                              "all_configs", "access", NULL };
 
 	for (size_t i = 0; i < KMETA_ENTITY_KINDS; i++) {
 		const char *table = sql_table_of_kind(kmeta_entity_kind_listed(i));
@@ -140,6 +141,11 @@ static int create_views(const struct asked *a)
 	return code;
 }
 
+static void say_assumption(void *context, const char *text)
+{
+	common_note(context, "%s", text);
+}
+
 enum kmeta_status sql_open_database(struct asked *a, struct kmeta_finding *why)
 {
 	struct common *c = &a->common;
@@ -148,6 +154,8 @@ enum kmeta_status sql_open_database(struct asked *a, struct kmeta_finding *why)
 		.salvage = a->salvage,
 		.without = a->without,
 		.dialect = c->dialect,
+		.files = &c->configs,
+		.note = say_assumption,
 		.inputs = a->addresses,
 		.inputs_count = a->addresses_count,
 		.report = common_report,

@@ -65,7 +65,7 @@ const struct pulled_kind pulled_findings = {
 
 /* ---- the state as a whole ---- */
 
-static int prepare_state(struct pulled_cursor *c)
+int pulled_take_state(struct pulled_cursor *c)
 {
 	return sql_state_take(&c->common, c->arguments[0], &c->states[0]);
 }
@@ -166,6 +166,6 @@ const struct pulled_kind pulled_state = {
 	.columns = STATE_COLUMNS,
 	.time = 2,
 	.arguments = { .first = STATE_COLUMNS, .names = { "address" }, .needed = 1 },
-	.prepare = prepare_state,
+	.prepare = pulled_take_state,
 	.run = run_state,
 };

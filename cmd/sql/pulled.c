@@ -166,5 +166,7 @@ const struct sql_row_of_modules sql_pulled_modules[] = {
 	{ "kmeta_diff", &pulled_module, &pulled_diff },
 	{ "kmeta_findings", &pulled_module, &pulled_findings },
 	{ "kmeta_state", &pulled_module, &pulled_state },
+	{ "kmeta_all_configs", &pulled_module, &pulled_all_configs },
+	{ "kmeta_access", &pulled_module, &pulled_access },
 	{ NULL, NULL, NULL }
 };

@@ -35,6 +35,10 @@ struct pulled_kind {
 	pull_run *run;
 };
 
-extern const struct pulled_kind pulled_history, pulled_diff, pulled_findings, pulled_state;
+extern const struct pulled_kind pulled_history, pulled_diff, pulled_findings, pulled_state,
+	pulled_all_configs, pulled_access;
+
+/* Prepares a table of one state. */
+int pulled_take_state(struct pulled_cursor *c);
 
 #endif

@@ -17,6 +17,7 @@ static void release_module(void *aux)
 		return;
 	sql_states_free(sql);
 	byte_set_release(&sql->pipes);
+	byte_set_release(&sql->noted);
 	free(sql);
 }
 

@@ -10,16 +10,18 @@ struct sqlite3_api_routines;
 
 /* Options of a connection, which no statement can change. { 0 } is fine. */
 struct sql_options {
-	unsigned flags;            /* KMETA_SHOW_ */
-	bool salvage;              /* damage does not end a statement */
-	const char *dialect;       /* NULL: auto */
-	const char *without;       /* for kmeta_image_without(); may be NULL */
-	const char *const *inputs; /* a query may name them as path_for_people() does */
+	unsigned flags;              /* KMETA_SHOW_ */
+	bool salvage;                /* damage does not end a statement */
+	const char *dialect;         /* NULL: auto */
+	const char *without;         /* for kmeta_image_without(); may be NULL */
+	const struct configs *files; /* of the servers; may be NULL */
+	const char *const *inputs;   /* a query may name them as path_for_people() does */
 	size_t inputs_count;
 	/* Gets findings that do not end the statement. Its result is ignored. May be NULL. */
 	kmeta_report *report;
-	kmeta_progress *progress; /* may be NULL */
-	void *context;            /* for both */
+	kmeta_progress *progress;                            /* may be NULL */
+	void (*note)(void *context, const char *assumption); /* may be NULL */
+	void *context;                                       /* for all three */
 };
 
 /*

@@ -21,6 +21,7 @@ struct sql {
 	int64_t now;              /* the time of the statement */
 	size_t cursors;           /* how many cursors are open; 0 between two statements */
 	struct byte_set pipes;    /* the paths of those that were read */
+	struct byte_set noted;    /* the assumptions that were said */
 };
 
 enum { SQL_ARGUMENTS = 3 };

@@ -10,6 +10,7 @@
 #include "base/port.h"
 #include "print/address.h"
 #include "sql.h"
+#include "state/settings.h"
 
 /* The most bytes of memory for states that no cursor uses. */
 static const size_t kept_bytes = (size_t)512 << 20;
@@ -235,9 +236,12 @@ static int load_kept_state(struct sql_cursor *cursor, char *path, struct kmeta_p
 	int code = state ? sql_begin_reading(cursor, path) : SQLITE_NOMEM;
 
 	if (code == SQLITE_OK &&
-	    (kmeta_image_load(&state->image, path, point, &options, &why) != KMETA_OK ||
-	     (cursor->sql->options.without &&
-	      kmeta_image_without(state->image, cursor->sql->options.without, &why) != KMETA_OK)))
+	    kmeta_image_load(&state->image, path, point, &options, &why) != KMETA_OK)
+		code = sql_fail(cursor->base.pVtab, &why, path);
+	if (code == SQLITE_OK)
+		image_take_files(state->image, cursor->sql->options.files);
+	if (code == SQLITE_OK && cursor->sql->options.without &&
+	    kmeta_image_without(state->image, cursor->sql->options.without, &why) != KMETA_OK)
 		code = sql_fail(cursor->base.pVtab, &why, path);
 	if (code != SQLITE_OK) {
 		kmeta_image_free(state ? state->image : NULL);

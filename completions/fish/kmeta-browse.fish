@@ -13,6 +13,7 @@ complete -c kmeta-browse -l keys -x -d 'Keys of your own: lines such as <C-n> do
 complete -c kmeta-browse -l print -d 'Use no terminal: print the screen after --command'
 complete -c kmeta-browse -l size -x -d 'The screen of --print; default 80x24'
 complete -c kmeta-browse -l theme -x -a 'auto\t"what COLORFGBG or the terminal says, or else dark" dark\t"for a dark background" light\t"for a light background" none\t"no colours"' -d 'Colours for this background'
+complete -c kmeta-browse -l config -x -d 'The server.properties of a node'
 complete -c kmeta-browse -l without -x -d 'As if these left: 3, rack:NAME, directory:ID'
 complete -c kmeta-browse -l schemas -x -d 'Decode unknown records by Kafka\'s JSON files there'
 complete -c kmeta-browse -l command-config -x -d 'With HOST:PORT: properties file of a client'

@@ -9,6 +9,7 @@ end
 
 complete -c kmeta-sql -f -a '(__kmeta_sql_addresses)'
 complete -c kmeta-sql -l salvage -d 'Continue after damage'
+complete -c kmeta-sql -l config -x -d 'The server.properties of a node'
 complete -c kmeta-sql -l without -x -d 'As if these left: 3, rack:NAME, directory:ID'
 complete -c kmeta-sql -l schemas -x -d 'Decode unknown records by Kafka\'s JSON files there'
 complete -c kmeta-sql -l accept-unknown -d 'Do not fail on records of newer or other software'

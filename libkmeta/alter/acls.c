@@ -8,6 +8,7 @@
 #include "alter/parts.h"
 #include "base/chars.h"
 #include "base/search.h"
+#include "record/acl.h"
 
 /*
  * In this order, a right in between is one that a state gives: whatever an ACL of a state allows, the
@@ -16,31 +17,8 @@
  */
 enum acl_phase { ADD_DENIED, ADD_ALLOWED, REMOVE_ALLOWED, REMOVE_DENIED, PHASES };
 
-/* Kafka's AclPermissionType, PatternType and ResourceType. */
-enum { ACL_DENY = 2, ACL_ALLOW = 3, ACL_LITERAL = 3, ACL_PREFIXED = 4 };
-enum { ON_GROUP = 3, ON_CLUSTER = 4 };
-
 /* Of resources, and of principals, so that a command line stays short enough. */
 enum { MOST_IN_A_CALL = 200 };
-
-/* Kafka's AclOperation. */
-enum {
-	OP_ALL = 2,
-	OP_READ,
-	OP_WRITE,
-	OP_CREATE,
-	OP_DELETE,
-	OP_ALTER,
-	OP_DESCRIBE,
-	OP_CLUSTER_ACTION,
-	OP_DESCRIBE_CONFIGS,
-	OP_ALTER_CONFIGS,
-	OP_IDEMPOTENT_WRITE,
-	OP_CREATE_TOKENS,
-	OP_DESCRIBE_TOKENS,
-	OP_TWO_PHASE_COMMIT,
-	OPERATIONS
-};
 
 static const char *const operation_names[OPERATIONS] = {
 	[OP_ALL] = "All",  "Read",         "Write",          "Create",          "Delete",
@@ -48,22 +26,9 @@ static const char *const operation_names[OPERATIONS] = {
 	"IdempotentWrite", "CreateTokens", "DescribeTokens", "TwoPhaseCommit"
 };
 
-#define OP(name)       (1u << OP_##name)
-#define OPS_OF_CONFIGS (OP(DESCRIBE_CONFIGS) | OP(ALTER_CONFIGS))
-
-/* By ResourceType. The tool refuses other operations (AclEntry.supportedOperations), a server does not. */
-static const struct {
-	const char *option;
-	unsigned operations;
-} acl_resources[] = {
-	[2] = { "--topic=", OP(READ) | OP(WRITE) | OP(CREATE) | OP(DELETE) | OP(ALTER) |
-	                            OP(DESCRIBE) | OPS_OF_CONFIGS },
-	[ON_GROUP] = { "--group=", OP(READ) | OP(DELETE) | OP(DESCRIBE) | OPS_OF_CONFIGS },
-	[ON_CLUSTER] = { "--cluster", OP(CREATE) | OP(ALTER) | OP(DESCRIBE) | OP(CLUSTER_ACTION) |
-	                                      OP(IDEMPOTENT_WRITE) | OPS_OF_CONFIGS },
-	{ "--transactional-id=", OP(WRITE) | OP(DESCRIBE) | OP(TWO_PHASE_COMMIT) },
-	{ "--delegation-token=", OP(DESCRIBE) },
-	{ "--user-principal=", OP(CREATE_TOKENS) | OP(DESCRIBE_TOKENS) },
+static const char *const resource_options[RESOURCE_TYPES] = {
+	[ON_TOPIC] = "--topic=", "--group=",         "--cluster", "--transactional-id=",
+	"--delegation-token=",   "--user-principal="
 };
 
 struct acl {
@@ -229,16 +194,13 @@ static void join_equal_acls(struct acls *acls)
 /* False: Kafka never asks for this right. */
 static bool has_meaning(const struct alter *a, const struct acl *acl)
 {
-	const int64_t types = sizeof(acl_resources) / sizeof(acl_resources[0]);
-	unsigned known;
+	const unsigned known =
+		acl_operations(acl->type,
+	                       a->from->past_zookeeper ? RELEASES_ALL : RELEASES_UNTIL(KAFKA_3_9)) |
+		(acl->type == ON_TRANSACTION ? OP(TWO_PHASE_COMMIT) : 0);
 
-	if (acl->type < 0 || acl->type >= types || !acl_resources[acl->type].option ||
-	    acl->operation < OP_ALL || acl->operation >= OPERATIONS)
-		return false;
-	known = acl_resources[acl->type].operations | OP(ALL);
-	if (acl->type == ON_GROUP && !a->from->past_zookeeper)
-		known &= ~OPS_OF_CONFIGS;
-	return known >> acl->operation & 1 &&
+	return known && acl->operation >= OP_ALL && acl->operation < OPERATIONS &&
+	       (known | OP(ALL)) >> acl->operation & 1 &&
 	       (acl->permission == ACL_DENY || acl->permission == ACL_ALLOW) &&
 	       (acl->pattern == ACL_LITERAL || acl->pattern == ACL_PREFIXED);
 }
@@ -278,9 +240,9 @@ static void put_acl_change(struct alter *a, const struct acl *acl)
 	buffer_text(&a->calls, acl->is_wanted ? " add" : " remove");
 	buffer_add(&a->calls, acl->printed.data, acl->printed.size);
 	if (acl->type == ON_CLUSTER)
-		buffer_format(&a->calls, " %s", acl_resources[ON_CLUSTER].option);
+		buffer_format(&a->calls, " %s", resource_options[ON_CLUSTER]);
 	else
-		alter_word(a, &a->calls, acl_resources[acl->type].option, acl->name);
+		alter_word(a, &a->calls, resource_options[acl->type], acl->name);
 	buffer_char(&a->calls, '\n');
 }
 

@@ -48,4 +48,10 @@ bool alter_may_cost_records(struct alter_comparison *c, struct kmeta_bytes topic
 /* Takes NULL too. False: memory ran out at some time. */
 KMETA_CHECKED bool alter_end_comparison(struct alter_comparison *c);
 
+/*
+ * True if a new value of a topic's setting may delete records that were not due to go. A value
+ * without "data" is not known.
+ */
+bool alter_may_delete(struct kmeta_bytes name, struct kmeta_bytes before, struct kmeta_bytes after);
+
 #endif

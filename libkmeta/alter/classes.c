@@ -10,38 +10,38 @@
 
 /* clang-format off */
 const struct alter_class alter_classes[] = {
-	{ "retention.ms", "log.retention.ms", ORDER_LARGER, "retention may get shorter", true },
-	{ "retention.bytes", "log.retention.bytes", ORDER_LARGER, "retention may get smaller", true },
-	{ "local.retention.ms", "log.local.retention.ms", ORDER_LARGER, "local retention may get shorter", true },
-	{ "local.retention.bytes", "log.local.retention.bytes", ORDER_LARGER, "local retention may get smaller", true },
-	{ "delete.retention.ms", "log.cleaner.delete.retention.ms", ORDER_LARGER, "tombstones may go sooner", true },
-	{ "min.compaction.lag.ms", "log.cleaner.min.compaction.lag.ms", ORDER_LARGER, "compaction may begin sooner", true },
-	{ "max.compaction.lag.ms", "log.cleaner.max.compaction.lag.ms", ORDER_LARGER, "compaction may be forced sooner", true },
-	{ "min.cleanable.dirty.ratio", "log.cleaner.min.cleanable.ratio", ORDER_LARGER, "compaction may begin sooner", true },
-	{ "cleanup.policy", "log.cleanup.policy", ORDER_SAME, "another cleanup policy", true },
-	{ "message.timestamp.type", "log.message.timestamp.type", ORDER_SAME, "retention may count from other times", true },
-	{ "unclean.leader.election.enable", "unclean.leader.election.enable", ORDER_FALSE, "an unclean election may lose records", true },
-	{ "remote.storage.enable", NULL, ORDER_SAME, "switching tiered storage may delete remote segments", true },
-	{ "remote.log.delete.on.disable", NULL, ORDER_FALSE, "remote segments may be deleted", true },
-	{ "remote.log.copy.disable", NULL, ORDER_SAME, "another retention may apply to local segments", true },
+	{ "retention.ms", ORDER_LARGER, "retention may get shorter", true },
+	{ "retention.bytes", ORDER_LARGER, "retention may get smaller", true },
+	{ "local.retention.ms", ORDER_LARGER, "local retention may get shorter", true },
+	{ "local.retention.bytes", ORDER_LARGER, "local retention may get smaller", true },
+	{ "delete.retention.ms", ORDER_LARGER, "tombstones may go sooner", true },
+	{ "min.compaction.lag.ms", ORDER_LARGER, "compaction may begin sooner", true },
+	{ "max.compaction.lag.ms", ORDER_LARGER, "compaction may be forced sooner", true },
+	{ "min.cleanable.dirty.ratio", ORDER_LARGER, "compaction may begin sooner", true },
+	{ "cleanup.policy", ORDER_SAME, "another cleanup policy", true },
+	{ "message.timestamp.type", ORDER_SAME, "retention may count from other times", true },
+	{ "unclean.leader.election.enable", ORDER_FALSE, "an unclean election may lose records", true },
+	{ "remote.storage.enable", ORDER_SAME, "switching tiered storage may delete remote segments", true },
+	{ "remote.log.delete.on.disable", ORDER_FALSE, "remote segments may be deleted", true },
+	{ "remote.log.copy.disable", ORDER_SAME, "another retention may apply to local segments", true },
 
 	/* Retention and the cleaner spare the newest segment. */
-	{ "segment.ms", "log.roll.ms", ORDER_LARGER, "segments may close, and go, sooner", true },
-	{ "segment.bytes", "log.segment.bytes", ORDER_LARGER, "segments may close, and go, sooner", true },
-	{ "segment.index.bytes", "log.index.size.max.bytes", ORDER_LARGER, "segments may close, and go, sooner", true },
-	{ "index.interval.bytes", "log.index.interval.bytes", ORDER_LARGER, "segments may close, and go, sooner", true },
-	{ "segment.jitter.ms", "log.roll.jitter.ms", ORDER_SMALLER, "segments may close, and go, sooner", true },
-	{ "internal.segment.bytes", NULL, ORDER_SAME, "segments may close, and go, sooner", true },
+	{ "segment.ms", ORDER_LARGER, ROLLS_SOONER, true },
+	{ "segment.bytes", ORDER_LARGER, ROLLS_SOONER, true },
+	{ "segment.index.bytes", ORDER_LARGER, ROLLS_SOONER, true },
+	{ "index.interval.bytes", ORDER_LARGER, ROLLS_SOONER, true },
+	{ "segment.jitter.ms", ORDER_SMALLER, ROLLS_SOONER, true },
+	{ "internal.segment.bytes", ORDER_SAME, ROLLS_SOONER, true },
 
-	{ "min.insync.replicas", "min.insync.replicas", ORDER_LARGER, "acknowledged records may have fewer copies", false },
-	{ "file.delete.delay.ms", "log.segment.delete.delay.ms", ORDER_LARGER, "deleted files may go sooner", false },
-	{ "flush.messages", "log.flush.interval.messages", ORDER_SMALLER, "records may reach the disk later", false },
-	{ "flush.ms", "log.flush.interval.ms", ORDER_SMALLER, "records may reach the disk later", false },
-	{ "remote.copy.lag.ms", "log.remote.copy.lag.ms", ORDER_SAME, "segments may be copied later", false },
-	{ "remote.copy.lag.bytes", "log.remote.copy.lag.bytes", ORDER_SAME, "segments may be copied later", false },
-	{ "message.timestamp.before.max.ms", "log.message.timestamp.before.max.ms", ORDER_SMALLER, "records may come that expire at once", false },
-	{ "message.timestamp.difference.max.ms", "log.message.timestamp.difference.max.ms", ORDER_SMALLER, "records may come that expire at once", false },
-	{ "message.format.version", "log.message.format.version", ORDER_SAME, "records may lose their headers", false },
+	{ "min.insync.replicas", ORDER_LARGER, "acknowledged records may have fewer copies", false },
+	{ "file.delete.delay.ms", ORDER_LARGER, "deleted files may go sooner", false },
+	{ "flush.messages", ORDER_SMALLER, "records may reach the disk later", false },
+	{ "flush.ms", ORDER_SMALLER, "records may reach the disk later", false },
+	{ "remote.copy.lag.ms", ORDER_SAME, "segments may be copied later", false },
+	{ "remote.copy.lag.bytes", ORDER_SAME, "segments may be copied later", false },
+	{ "message.timestamp.before.max.ms", ORDER_SMALLER, "records may come that expire at once", false },
+	{ "message.timestamp.difference.max.ms", ORDER_SMALLER, "records may come that expire at once", false },
+	{ "message.format.version", ORDER_SAME, "records may lose their headers", false },
 };
 /* clang-format on */
 
@@ -122,6 +122,14 @@ static bool list_has(const char *names, struct kmeta_bytes name)
 	       strstr(names, word);
 }
 
+const char *alter_synonym(const struct alter_class *class)
+{
+	const struct setting_synonym *synonym =
+		class->of_topic ? setting_synonym(class->of_topic, 0) : NULL;
+
+	return synonym ? synonym->of_broker : NULL;
+}
+
 const struct alter_class *alter_class_of(int64_t type, struct kmeta_bytes name)
 {
 	static const struct alter_class unknown = { .order = ORDER_NONE,
@@ -136,7 +144,7 @@ const struct alter_class *alter_class_of(int64_t type, struct kmeta_bytes name)
 		return &unknown;
 	for (size_t i = 0; i < alter_classes_count; i++) {
 		const char *known = type == RESOURCE_TOPIC ? alter_classes[i].of_topic
-		                                           : alter_classes[i].of_broker;
+		                                           : alter_synonym(&alter_classes[i]);
 
 		if (known && bytes_are(name, known))
 			return &alter_classes[i];

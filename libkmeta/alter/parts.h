@@ -110,8 +110,10 @@ enum alter_order {
 	ORDER_TOGETHER /* none, and all such settings of a resource change together or not at all */
 };
 
+#define ROLLS_SOONER "segments may close, and go, sooner"
+
 struct alter_class {
-	const char *of_topic, *of_broker; /* of_broker NULL: a topic without it has "false" */
+	const char *of_topic;
 	enum alter_order order;
 	const char *risk; /* of the other values */
 	bool deletes;     /* the risk is for the records that are there */
@@ -120,6 +122,9 @@ struct alter_class {
 /* The classes of single settings. */
 extern const struct alter_class alter_classes[];
 extern const size_t alter_classes_count;
+
+/* Returns the dynamic setting of brokers that a topic inherits. NULL: it has "false" then. */
+const char *alter_synonym(const struct alter_class *class);
 
 /* A setting that is not known has ORDER_NONE. */
 const struct alter_class *alter_class_of(int64_t type, struct kmeta_bytes name);

@@ -62,7 +62,7 @@ static bool keeps_as_much(enum alter_order order, struct kmeta_bytes before,
 
 static struct kmeta_bytes own_or_fixed(struct kmeta_bytes own, const struct alter_class *class)
 {
-	return own.data || class->of_broker ? own : bytes_of("false");
+	return own.data || alter_synonym(class) ? own : bytes_of("false");
 }
 
 bool alter_is_harmless(const struct alter_setting *s)
@@ -73,12 +73,16 @@ bool alter_is_harmless(const struct alter_setting *s)
 
 /* Without "data": it is not in the log. */
 static struct kmeta_bytes in_force(const struct alter *a, const struct kmeta_image *image,
-                                   struct kmeta_bytes own, const struct alter_class *class)
+                                   struct kmeta_bytes topic, const struct alter_class *class,
+                                   struct setting_value *value)
 {
-	own = own_or_fixed(own, class);
-	return own.data || byte_set_has(&a->of_single_brokers, bytes_of(class->of_broker))
-	               ? own
-	               : image_setting(image, RESOURCE_BROKER, bytes_of(""), class->of_broker);
+	setting_in_effect(scope_of_cluster(image, NULL), topic, class->of_topic, value);
+	if (value->source == SOURCE_TOPIC || !alter_synonym(class))
+		return value->text;
+	if (value->source == SOURCE_DEFAULT ||
+	    byte_set_has(&a->of_single_brokers, bytes_of(alter_synonym(class))))
+		return (struct kmeta_bytes){ 0 };
+	return value->text;
 }
 
 static bool loses_by(const struct alter *a, struct kmeta_bytes topic,
@@ -88,13 +92,23 @@ static bool loses_by(const struct alter *a, struct kmeta_bytes topic,
 		image_setting(a->from, RESOURCE_TOPIC, topic, class->of_topic);
 	const struct kmeta_bytes after =
 		image_setting(a->to, RESOURCE_TOPIC, topic, class->of_topic);
+	struct setting_value from, to;
 
 	if (!before.data && !after.data &&
-	    (!class->of_broker || !byte_set_has(&a->changed_defaults, bytes_of(class->of_broker))))
+	    (!alter_synonym(class) ||
+	     !byte_set_has(&a->changed_defaults, bytes_of(alter_synonym(class)))))
 		return false;
 	return !is_known_and_same(before, after) &&
-	       !keeps_as_much(class->order, in_force(a, a->from, before, class),
-	                      in_force(a, a->to, after, class));
+	       !keeps_as_much(class->order, in_force(a, a->from, topic, class, &from),
+	                      in_force(a, a->to, topic, class, &to));
+}
+
+bool alter_may_delete(struct kmeta_bytes name, struct kmeta_bytes before, struct kmeta_bytes after)
+{
+	const struct alter_class *class = alter_class_of(RESOURCE_TOPIC, name);
+
+	return class->deletes && strcmp(class->risk, ROLLS_SOONER) != 0 &&
+	       !keeps_as_much(class->order, before, after);
 }
 
 bool alter_may_cost_records(struct alter_comparison *c, struct kmeta_bytes topic)
@@ -107,8 +121,8 @@ bool alter_may_cost_records(struct alter_comparison *c, struct kmeta_bytes topic
 
 bool alter_waits_for_default(struct alter *a, const struct alter_setting *s)
 {
-	return s->class->of_broker && !s->after.data && s->resource.size &&
-	       byte_set_has(&a->changed_defaults, bytes_of(s->class->of_broker));
+	return alter_synonym(s->class) && !s->after.data && s->resource.size &&
+	       byte_set_has(&a->changed_defaults, bytes_of(alter_synonym(s->class)));
 }
 
 void alter_note_default(struct alter *a, const struct kmeta_change *pair, void *context)

@@ -245,7 +245,7 @@ static struct kmeta_bytes setting_words(struct alter *a, const struct alter_sett
 	if (edit->part != PART_HARMLESS || edit->risk || in_file.data) {
 		alter_word(a, &a->scratch, "", bytes_of(edit->risk ? edit->risk : ""));
 		buffer_format(&a->scratch, " %s %s", order_for_script(a, s, edit->stage),
-		              s->class->of_broker ? s->class->of_broker : "''");
+		              alter_synonym(s->class) ? alter_synonym(s->class) : "''");
 	}
 	if (in_file.data)
 		alter_word(a, &a->scratch, "", in_file);

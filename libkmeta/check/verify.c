@@ -279,7 +279,6 @@ static void give_overview(struct verifier *v, struct check_directory *d, struct 
 		known.last_time = f->end_time;
 		known.last_epoch = f->end_epoch;
 	}
-	kmeta_image_assume_min_isr(d->server.image, disk->min_isr);
 	if (disk_read(disk, DISK_LOG, NULL, &known, &why) != KMETA_OK)
 		verifier_fail(v, disk->info.address, &why);
 	else if (disk->keeps_state)

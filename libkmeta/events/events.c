@@ -22,6 +22,7 @@
 #include "state/partial.h"
 #include "state/rejoin.h"
 #include "state/rules.h"
+#include "state/settings.h"
 
 /* ---- the story ---- */
 
@@ -526,6 +527,12 @@ const struct kmeta_image *kmeta_story_image(const struct kmeta_story *story)
 void story_leave_out(struct kmeta_story *story, const struct kmeta_filter *filter)
 {
 	story->runs.filter = filter;
+}
+
+bool story_take_files(struct kmeta_story *story, const struct configs *files)
+{
+	image_take_files(story->image, files);
+	return downtimes_scan(&story->downtimes, story->image, story->last_time);
 }
 
 struct story_harm story_harm(const struct kmeta_story *story)

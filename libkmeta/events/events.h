@@ -5,6 +5,7 @@
 
 #include "kmeta/events.h"
 #include "log/splice.h"
+#include "state/server_files.h"
 
 /* Does the same as kmeta_story_open(). Reads "splice" instead of the path, unless it is NULL. */
 KMETA_CHECKED enum kmeta_status story_open(struct kmeta_story **story, const char *path,
@@ -14,6 +15,9 @@ KMETA_CHECKED enum kmeta_status story_open(struct kmeta_story **story, const cha
 
 /* Records of the topics that the filter leaves out do not set "touches_topic". It is borrowed. */
 void story_leave_out(struct kmeta_story *story, const struct kmeta_filter *filter);
+
+/* Does the same as image_take_files(), before the first event. False: out of memory. */
+KMETA_CHECKED bool story_take_files(struct kmeta_story *story, const struct configs *files);
 
 /* What went wrong so far that the causes and effects of events do not tell. */
 struct story_harm {

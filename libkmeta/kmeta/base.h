@@ -751,7 +751,11 @@ enum kmeta_severity { KMETA_NOTE, KMETA_WARNING, KMETA_ERROR };
 	X(QUORUM_AT_RISK, WARNING, "quorum-at-risk", \
 	  "no file has a fault, but the voters may elect a log that lacks records, or none", \
 	  "A voter is empty or behind, or the others cannot reach it. Only kmeta-verify reports it.", \
-	  "Start the nodes in the order that kmeta DIR... prints.")
+	  "Start the nodes in the order that kmeta DIR... prints.") \
+	X(TOO_FEW_REPLICAS, WARNING, "too-few-replicas", \
+	  "a server refuses its clients, since a setting asks for more replicas than there are", \
+	  "The defaults of Kafka's internal topics need three brokers. Only the output of Kafka shows this.", \
+	  "Start the missing brokers, or lower the setting that the message names.")
 /* clang-format on */
 
 /*

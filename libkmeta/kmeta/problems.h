@@ -91,7 +91,23 @@ extern "C" {
 	X(RECORDS_LOST, WARNING, "records-lost", \
 	  "only replicas that were behind or empty were left in sync: records may be lost") \
 	X(ELECTION_STORM, WARNING, "election-storm", \
-	  "the active controller changed again and again in the last hour")
+	  "the active controller changed again and again in the last hour") \
+	X(OLD_SETTING_DELETES, WARNING, "old-setting-deletes", \
+	  "a setting of a deleted topic can come back for its successor, and delete records") \
+	X(OLD_SETTING, NOTE, "old-setting", \
+	  "a setting of a deleted topic can come back for its successor") \
+	X(MIN_ISR_ABOVE_REPLICAS, ERROR, "min-isr-above-replicas", \
+	  "a topic has fewer replicas than min.insync.replicas: before Kafka 3.7, producers with acks=all fail") \
+	X(GROUPS_LACK_BROKERS, WARNING, "groups-lack-brokers", \
+	  "there are too few brokers to create __consumer_offsets, so no consumer group works") \
+	X(TRANSACTIONS_LACK_BROKERS, NOTE, "transactions-lack-brokers", \
+	  "there are too few brokers to create __transaction_state, so no transaction can begin") \
+	X(INTERNAL_ONE_REPLICA, NOTE, "internal-one-replica", \
+	  "an internal topic has one replica, although there are several brokers") \
+	X(THROTTLE_LEFT, NOTE, "throttle-left", \
+	  "replication is throttled, although no partition is being reassigned") \
+	X(SETTING_OVERRIDDEN, NOTE, "setting-overridden", \
+	  "the log overrides a setting of server.properties with another value")
 /* clang-format on */
 
 #define KMETA_PROBLEM_ENUM(identifier, severity, name, meaning) KMETA_PROBLEM_##identifier,

@@ -63,7 +63,10 @@ struct kmeta_restart {
 	/* All its brokers are fenced already. */
 	bool is_down;
 
-	/* No partition loses its leader or falls below its minimum, except those that always would. */
+	/*
+	 * No partition loses its leader or falls below its minimum, except those that always would, and
+	 * no setting of a deleted topic can delete records (KMETA_PROBLEM_OLD_SETTING_DELETES).
+	 */
 	bool is_safe;
 
 	struct kmeta_restart_partitions effects[KMETA_RESTART_EFFECTS];

@@ -127,8 +127,6 @@ static void take_controller_port(struct config *config)
 
 static void take_config(struct config *config)
 {
-	int32_t min_isr;
-
 	config->node = config_number(config_value(&config->text, "node.id"), INT32_MAX);
 	if (!config_has(config, "node.id"))
 		config->node = config_number(config_value(&config->text, "broker.id"), INT32_MAX);
@@ -141,8 +139,7 @@ static void take_config(struct config *config)
 	}
 	config->unstable = config_is_word(
 		config_value(&config->text, "unstable.feature.versions.enable"), bytes_of("true"));
-	min_isr = config_number(config_value(&config->text, "min.insync.replicas"), UINT16_MAX);
-	config->min_isr = min_isr > 0 ? (uint16_t)min_isr : 0;
+	config->lacks_broker = config->roles == 1u << KMETA_AS_CONTROLLER;
 	take_configured_directories(config);
 	take_configured_voters(config);
 	take_controller_port(config);
@@ -289,32 +286,14 @@ const struct config *configs_of_address(const struct configs *configs, const cha
 	return NULL;
 }
 
-const struct config *configs_of_node(const struct configs *configs, int32_t node)
-{
-	for (size_t i = 0; node >= 0 && i < configs->count; i++)
-		if (configs->at[i].node == node)
-			return &configs->at[i];
-	return NULL;
-}
-
 size_t configs_count_directories(const struct configs *configs, int32_t node)
 {
-	const struct config *config = configs && node >= 0 ? configs_of_node(configs, node) : NULL;
+	const struct config *config = configs_of_node(configs, node);
 	size_t count = 0;
 
 	for (const char *at = NULL; config && (at = config_next_directory(config, at));)
 		count++;
 	return count;
-}
-
-uint16_t configs_min_isr(const struct configs *configs)
-{
-	uint16_t highest = 0;
-
-	for (size_t i = 0; i < configs->count; i++)
-		if (configs->at[i].min_isr > highest)
-			highest = configs->at[i].min_isr;
-	return highest;
 }
 
 void configs_release(struct configs *configs)

@@ -14,16 +14,6 @@
 #include "record/kind.h"
 #include "record/settings.h"
 
-struct kmeta_bytes config_part(struct kmeta_bytes *text, char end)
-{
-	const uint8_t *at = memchr(text->data, end, text->size);
-	const struct kmeta_bytes part = { text->data, at ? (size_t)(at - text->data) : text->size };
-
-	text->data += part.size + (at != NULL);
-	text->size -= part.size + (at != NULL);
-	return chars_trim(part);
-}
-
 bool config_is_word(struct kmeta_bytes a, struct kmeta_bytes b)
 {
 	return a.size == b.size && !strncasecmp((const char *)a.data, (const char *)b.data, a.size);
@@ -195,17 +185,11 @@ static bool take_property_lines(struct config_text *text, struct kmeta_bytes fro
 	return true;
 }
 
-static int compare_entry_names(const void *a, const void *b)
-{
-	return strcmp(((const struct config_entry *)a)->name,
-	              ((const struct config_entry *)b)->name);
-}
-
 /* That which counts comes first. */
 static int compare_config_entries(const void *left, const void *right)
 {
 	const struct config_entry *a = left, *b = right;
-	const int order = compare_entry_names(a, b);
+	const int order = strcmp(a->name, b->name);
 
 	return order                              ? order
 	       : a->is_override != b->is_override ? b->is_override - a->is_override
@@ -225,26 +209,10 @@ bool config_text_take(struct config_text *text, struct kmeta_bytes from)
 	if (text->count)
 		qsort(text->at, text->count, sizeof(*text->at), compare_config_entries);
 	for (size_t i = 0; i < text->count; i++)
-		if (!kept || compare_entry_names(&text->at[kept - 1], &text->at[i]))
+		if (!kept || strcmp(text->at[kept - 1].name, text->at[i].name) != 0)
 			text->at[kept++] = text->at[i];
 	text->count = kept;
 	return true;
-}
-
-const struct config_entry *config_entry(const struct config_text *text, const char *name)
-{
-	const struct config_entry wanted = { .name = name };
-
-	return text->count ? bsearch(&wanted, text->at, text->count, sizeof(wanted),
-	                             compare_entry_names)
-	                   : NULL;
-}
-
-struct kmeta_bytes config_value(const struct config_text *text, const char *name)
-{
-	const struct config_entry *entry = config_entry(text, name);
-
-	return entry && !entry->is_template ? entry->value : bytes_of("");
 }
 
 bool config_is_unchecked(const struct config_entry *entry)

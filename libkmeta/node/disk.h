@@ -24,7 +24,7 @@ struct check_epochs {
 
 /* What the checks have read of a directory whose batches are sound and in order. */
 struct info_known {
-	const struct kmeta_image *image; /* its state at the end */
+	struct kmeta_image *image; /* its state at the end */
 	const struct check_epochs *epochs;
 	int64_t start_offset, end_offset, first_time, last_time; /* -1: there is no batch */
 	int32_t last_epoch;
@@ -57,7 +57,7 @@ struct disk {
 	unsigned parts;         /* that were read */
 
 	/* Set these before DISK_LOG. */
-	uint16_t min_isr; /* of server.properties; 0: unknown */
+	const struct configs *configs; /* of all nodes; may be NULL */
 	bool keeps_state, skips_causes;
 
 	size_t configured; /* how many directories the settings of its node name; 0: unknown */

@@ -7,13 +7,14 @@
 
 #include "base/buffer.h"
 
-#define STOPS(code, area)  KMETA_##code, FAILURE_STOPS, AREA_##area
-#define ENDS(code, area)   KMETA_##code, FAILURE_ENDS, AREA_##area
-#define HARMS(code, area)  KMETA_##code, FAILURE_HARMS, AREA_##area
-#define SLOWS(code, area)  KMETA_##code, FAILURE_SLOWS, AREA_##area
-#define PAUSES(code, area) KMETA_##code, FAILURE_PAUSES, AREA_##area
-#define WAITS(code, area)  KMETA_##code, FAILURE_WAITS, AREA_##area
-#define SEEKS(code, area)  KMETA_##code, FAILURE_SEEKS, AREA_##area
+#define STOPS(code, area)   KMETA_##code, FAILURE_STOPS, AREA_##area
+#define ENDS(code, area)    KMETA_##code, FAILURE_ENDS, AREA_##area
+#define HARMS(code, area)   KMETA_##code, FAILURE_HARMS, AREA_##area
+#define SLOWS(code, area)   KMETA_##code, FAILURE_SLOWS, AREA_##area
+#define PAUSES(code, area)  KMETA_##code, FAILURE_PAUSES, AREA_##area
+#define WAITS(code, area)   KMETA_##code, FAILURE_WAITS, AREA_##area
+#define SEEKS(code, area)   KMETA_##code, FAILURE_SEEKS, AREA_##area
+#define REFUSES(code, area) KMETA_##code, FAILURE_REFUSES, AREA_##area
 
 /* clang-format off */
 #define KEEP_THE_ID         "mount the right volume, or set node.id to the stored id; do not edit meta.properties, or the broker puts its partitions aside"
@@ -326,6 +327,24 @@ static const struct failure failures[] = {
 	  "the broker keeps dropping its connection to the controller, as when that is not the active one", .cure = ASK_THE_CONTROLLERS },
 	{ SEEKS(CANNOT_CONNECT, NETWORK), "we still don't know the high water mark", NULL, "3.9 4.3",
 	  "it has not heard of a leader of the quorum", .cure = ASK_THE_CONTROLLERS },
+
+	/* ---- a server that runs ---- */
+	{ REFUSES(TOO_FEW_REPLICAS, SYSTEM), "__consumer_offsets*INVALID_REPLICATION_FACTOR", NULL, "3.9 4.3",
+	  "there are too few brokers to create __consumer_offsets, so no consumer group works",
+	  .cure = "start the other brokers; if there are none, lower offsets.topic.replication.factor to the number of brokers, and restart",
+	  .until = "initial RegisterBrokerRecord|TopicRecord for topic __consumer_offsets|__consumer_offsets-" },
+	{ REFUSES(TOO_FEW_REPLICAS, SYSTEM), "__transaction_state*INVALID_REPLICATION_FACTOR", NULL, "3.9 4.3",
+	  "there are too few brokers to create __transaction_state, so no transaction works",
+	  .cure = "start the other brokers; if there are none, lower transaction.state.log.replication.factor and transaction.state.log.min.isr to the number of brokers, and restart",
+	  .until = "initial RegisterBrokerRecord|TopicRecord for topic __transaction_state|__transaction_state-" },
+	{ REFUSES(TOO_FEW_REPLICAS, SYSTEM), "__share_group_state*INVALID_REPLICATION_FACTOR", NULL, "4.3",
+	  "there are too few brokers to create __share_group_state, so no share group works",
+	  .cure = "start the other brokers; if there are none, lower share.coordinator.state.topic.replication.factor and share.coordinator.state.topic.min.isr to the number of brokers, and restart",
+	  .until = "initial RegisterBrokerRecord|TopicRecord for topic __share_group_state|__share_group_state-" },
+	{ REFUSES(TOO_FEW_REPLICAS, SYSTEM), "is insufficient to satisfy the min.isr requirement", NULL, "3.6",
+	  "it refuses writes with acks=all, since fewer replicas are in sync than min.insync.replicas",
+	  .cure = "start the brokers that are down; if the topic has fewer replicas than min.insync.replicas, add some or lower it",
+	  .until = "ISR updated to|with new configuration|Updating cluster configuration" },
 };
 /* clang-format on */
 

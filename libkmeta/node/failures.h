@@ -6,13 +6,14 @@
 #include "kmeta/base.h"
 
 enum failure_kind {
-	FAILURE_STOPS,  /* an error, after which the server usually exits */
-	FAILURE_ENDS,   /* the last line of a tool, without a level */
-	FAILURE_HARMS,  /* a warning: the server has dropped something, and goes on */
-	FAILURE_SLOWS,  /* an error of a server that goes on, but is too slow for its work */
-	FAILURE_PAUSES, /* the same, but only a note unless it repeats */
-	FAILURE_WAITS,  /* a warning that repeats, and is harmless if the server starts after it */
-	FAILURE_SEEKS,  /* the same, but every start has it for a moment */
+	FAILURE_STOPS,   /* an error, after which the server usually exits */
+	FAILURE_ENDS,    /* the last line of a tool, without a level */
+	FAILURE_HARMS,   /* a warning: the server has dropped something, and goes on */
+	FAILURE_SLOWS,   /* an error of a server that goes on, but is too slow for its work */
+	FAILURE_PAUSES,  /* the same, but only a note unless it repeats */
+	FAILURE_WAITS,   /* a warning that repeats, and is harmless if the server starts after it */
+	FAILURE_SEEKS,   /* the same, but every start has it for a moment */
+	FAILURE_REFUSES, /* the server runs, and refuses clients until the cluster changes */
 };
 
 /* From AREA_DIRECTORY on, the disk tells the steps. */
@@ -41,6 +42,7 @@ struct failure {
 	const char *releases; /* of which testdata/outputs has it; "reports": published by users */
 	const char *cause;    /* a clause */
 	const char *cure;     /* a clause */
+	const char *until;    /* for FAILURE_REFUSES: words of lines that end it, between | */
 	bool is_common;       /* without "with", the words have other causes too */
 };
 

@@ -9,6 +9,7 @@
 #include "base/file_names.h"
 #include "node/hiding.h"
 #include "node/side_text.h"
+#include "state/server_files.h"
 
 enum {
 	MESSAGE_MOST = 64 << 10,
@@ -194,6 +195,7 @@ static void begin_run(struct server_output *o)
 		forget_message(&o->now.exit);
 		forget_message(&o->now.error);
 	}
+	forget_message(&o->now.refusal);
 	o->now.has_begun = true;
 	o->now.has_started = o->now.is_stopping = false;
 	o->now.leader = LEADER_UNTOLD;
@@ -248,6 +250,16 @@ static bool lacks_leader(const struct server_run *run)
 	return run->leader == LEADER_UNTOLD ? run->wait.line != 0 : run->leader != LEADER_FOUND;
 }
 
+static void note_end_of_refusal(struct server_message *refusal, struct kmeta_bytes line)
+{
+	for (struct kmeta_bytes list = bytes_of(refusal->failure->until); list.size;) {
+		const struct kmeta_bytes words = config_part(&list, '|');
+
+		if (line.size && memmem(line.data, line.size, words.data, words.size))
+			forget_message(refusal);
+	}
+}
+
 /* Most lines come here, so each search counts. */
 static void note_progress(struct server_outputs *all, struct server_output *o,
                           struct kmeta_bytes line)
@@ -257,6 +269,8 @@ static void note_progress(struct server_outputs *all, struct server_output *o,
 		                             "MetadataLoader", "BrokerLifecycle", NULL };
 
 	o->names_kafka = o->names_kafka || has_any(line, names);
+	if (o->now.refusal.line)
+		note_end_of_refusal(&o->now.refusal, line);
 	if (!o->now.exit.line)
 		note_leader(&o->now, line);
 	if (bytes_find(line, " = ")) {
@@ -414,10 +428,11 @@ static bool has_exited(const struct server_output *o)
 static void keep_failure(struct server_outputs *all, struct server_output *o,
                          const struct failure *failure, struct kmeta_bytes line)
 {
-	struct server_message *m = failure->kind <= FAILURE_ENDS     ? &o->now.stop
-	                           : failure->kind == FAILURE_HARMS  ? &o->now.harm
-	                           : failure->kind <= FAILURE_PAUSES ? &o->now.slow
-	                                                             : &o->now.wait;
+	struct server_message *m = failure->kind <= FAILURE_ENDS      ? &o->now.stop
+	                           : failure->kind == FAILURE_HARMS   ? &o->now.harm
+	                           : failure->kind <= FAILURE_PAUSES  ? &o->now.slow
+	                           : failure->kind == FAILURE_REFUSES ? &o->now.refusal
+	                                                              : &o->now.wait;
 	/* One fault causes several warnings, and the earlier row tells more. */
 	const bool is_better =
 		failure->kind <= FAILURE_ENDS ? is_long_ago(o, m) : m->line && failure < m->failure;
@@ -559,10 +574,13 @@ void messages_add(struct server_outputs *all, struct server_output *o, struct km
 {
 	static const char *const at_start[] = { "voters=[]", "Found stray log dir",
 		                                "high water mark yet", NULL };
-	static const char *const understated[] = {
-		"Unable to register",          "timed out be",     "Election has",
-		"heartbeat] Client requested", "sent a voter key", NULL
-	};
+	static const char *const understated[] = { "Unable to register",
+		                                   "timed out be",
+		                                   "Election has",
+		                                   "heartbeat] Client requested",
+		                                   "sent a voter key",
+		                                   "INVALID_REPLICATION_FACTOR",
+		                                   NULL };
 	const uint8_t *fatal =
 		o->level <= LEVEL_WARN ? bytes_find(line, "Exception in thread \"main\"") : NULL;
 
@@ -634,6 +652,7 @@ static void judge_run(struct server_output *o, const struct server_run *run)
 	              : run->harm.line                                             ? &run->harm
 	              : is_slow && !has_worse                                      ? &run->slow
 	              : run->error.line                                            ? &run->error
+	              : run->refusal.line                                          ? &run->refusal
 	                                                                           : NULL;
 	o->fate = run->exit.line                                               ? SERVER_CRASHED
 	          : o->decisive == &run->wait                                  ? SERVER_WAITS
@@ -664,6 +683,7 @@ static void release_run(struct server_run *run)
 	kmeta_buffer_release(&run->slow.text);
 	kmeta_buffer_release(&run->exit.text);
 	kmeta_buffer_release(&run->error.text);
+	kmeta_buffer_release(&run->refusal.text);
 }
 
 void messages_release(struct server_output *o)

@@ -24,6 +24,7 @@ struct server_message {
 /* The output from one start of a server to the next. */
 struct server_run {
 	struct server_message stop, wait, harm, slow, exit, error; /* the first of each kind */
+	struct server_message refusal;                             /* the first that still counts */
 	bool has_begun;   /* the output has its first lines */
 	bool has_started; /* a controller says so without a leader too */
 	bool is_stopping;

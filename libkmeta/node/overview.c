@@ -21,6 +21,7 @@
 #include "problems/local_voters.h"
 #include "record/batch.h"
 #include "record/decode.h"
+#include "state/old_settings.h"
 #include "state/settings.h"
 
 static const char *const own_names[] = { "__cluster_metadata-0", "@metadata-0" };
@@ -374,13 +375,17 @@ const struct kmeta_causes *kmeta_info_causes(const struct kmeta_info *info)
 	return ((const struct disk *)info)->causes;
 }
 
-static enum kmeta_status find_info_causes(struct reader *r, const struct kmeta_image *image)
+static enum kmeta_status find_info_causes(struct reader *r, struct kmeta_image *image)
 {
 	const struct kmeta_problem_options options = { .size = sizeof(options),
 		                                       .address = r->info->address,
 		                                       .checkpoints = r->info->directory,
 		                                       .causes = &r->disk->causes };
 
+	image_take_files(image, r->disk->configs);
+	if (r->info->directory &&
+	    !old_settings_look_back(image, r->info->directory, r->options.dialect))
+		return finding_memory(r->why);
 	return kmeta_problems(image, &options, NULL, r->why);
 }
 
@@ -430,7 +435,7 @@ bool disk_has_topic(const struct disk *disk, const uint8_t id[16])
 	               by_topic_id);
 }
 
-static enum kmeta_status take_state(struct reader *r, const struct kmeta_image *image)
+static enum kmeta_status take_state(struct reader *r, struct kmeta_image *image)
 {
 	struct kmeta_info *info = r->info;
 	enum kmeta_status status;
@@ -503,7 +508,6 @@ static enum kmeta_status read_state(struct reader *r, const char *path)
 		status = kmeta_image_load(&image, path, point, &options, r->why);
 	}
 	if (status == KMETA_OK) {
-		kmeta_image_assume_min_isr(image, r->disk->min_isr);
 		status = take_state(r, image);
 		r->disk->state = r->disk->keeps_state ? image : NULL;
 	} else if (r->why->code != KMETA_OUT_OF_MEMORY && r->why->code != KMETA_STOPPED) {

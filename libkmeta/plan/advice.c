@@ -6,6 +6,7 @@
 #include "log/foreign.h"
 #include "plan/cure_faults.h"
 #include "plan/trial.h"
+#include "problems/causes.h"
 
 #define SAY(p, ...) kmeta_buffer_format(&plan_last(p)->text, __VA_ARGS__)
 
@@ -319,6 +320,10 @@ static void say_all_well(struct plan *p, const struct quorum *q)
 		needs_mount |= verdict->needs_write_access;
 	}
 	plan_last(p)->is_verdict = true;
+	if (causes_find(q->causes, KMETA_PROBLEM_OLD_SETTING_DELETES)) {
+		SAY(p, "start a broker only as the warning says; ");
+		return;
+	}
 	SAY(p, "%s%s%s: ", q->has_doubts ? "nothing needs a cure" : "all is well",
 	    !q->bad_causes  ? ""
 	    : q->has_doubts ? " on the disks"

@@ -121,7 +121,7 @@ static bool is_called_harmless(struct kmeta_bytes name)
 }
 
 /* Like Kafka's KafkaConfigSchema.isSensitive(): nobody knows what a plugin's setting holds. */
-static bool is_sensitive(struct kmeta_bytes name)
+bool secret_is_setting(struct kmeta_bytes name)
 {
 	const struct kmeta_bytes defined = kmeta_setting_defined(name);
 
@@ -135,7 +135,7 @@ bool secret_is_config(const struct kmeta_fields *fields)
 	if (fields->schema->control || fields->schema->type != KMETA_CONFIG_RECORD)
 		return false;
 	name = kmeta_fields_find(fields, "name");
-	return !name || is_sensitive(name->value.bytes);
+	return !name || secret_is_setting(name->value.bytes);
 }
 
 bool secret_is_raw(const struct kmeta_batch *batch, const struct kmeta_record *record)

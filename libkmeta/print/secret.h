@@ -8,6 +8,8 @@
 #include "base/entity_path.h"
 #include "kmeta/print.h"
 
+bool secret_is_setting(struct kmeta_bytes name);
+
 /* True if the record is a config whose field "value" is sensitive. */
 bool secret_is_config(const struct kmeta_fields *fields);
 

@@ -107,7 +107,7 @@ enum kmeta_status problems_list_brokers(struct problems *p)
 {
 	memset(p->brokers.near, 0xff, sizeof(p->brokers.near));
 	p->brokers.at = calloc(p->image->counts[KMETA_BROKER] + 1, sizeof(*p->brokers.at));
-	if (!p->brokers.at)
+	if (!p->brokers.at || !scopes_list(&p->scopes, p->image, -1))
 		return finding_memory(p->why);
 	if (problem_each(p, KMETA_BROKER, add_broker, NULL) != KMETA_OK)
 		return KMETA_FAILED;

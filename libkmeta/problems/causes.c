@@ -142,6 +142,32 @@ bool cause_is_brief(const struct kmeta_problem_cause *cause)
 	return ((const struct cause *)cause)->is_brief;
 }
 
+bool cause_is_prominent(const struct kmeta_problem_cause *cause)
+{
+	return cause->severity > KMETA_NOTE || ((const struct cause *)cause)->is_prominent;
+}
+
+const struct kmeta_problem_cause *causes_find(const struct kmeta_causes *causes,
+                                              enum kmeta_problem_code code)
+{
+	for (size_t i = 0; causes && i < causes->count; i++)
+		if (causes->at[i]->counts[code])
+			return &causes->at[i]->shown;
+	return NULL;
+}
+
+bool causes_borrow(struct kmeta_causes *causes, const struct kmeta_problem_cause *cause)
+{
+	size_t at = causes->count;
+
+	if (!ARRAY_RESERVE(causes->at, causes->capacity, at + 1))
+		return false;
+	for (causes->count++; at && causes->at[at - 1]->shown.severity < cause->severity; at--)
+		causes->at[at] = causes->at[at - 1];
+	causes->at[at] = (struct cause *)cause;
+	return true;
+}
+
 const struct kmeta_problem_cause *kmeta_causes_at(const struct kmeta_causes *causes, size_t index)
 {
 	return causes && index < causes->count ? &causes->at[index]->shown : NULL;

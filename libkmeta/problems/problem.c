@@ -6,6 +6,7 @@
 
 #include "base/buffer.h"
 #include "base/quote.h"
+#include "record/kind.h"
 
 /* ---- the codes ---- */
 
@@ -82,6 +83,7 @@ static void keep_first_problem(struct problems *p, const struct kmeta_problem *p
 	problem_keep_texts(p, cause);
 	cause->first_path = causes_keep(p->causes, bytes_of(problem->path));
 	cause->first_code = p->code;
+	cause->is_prominent = p->rules[p->code]->is_prominent;
 	cause->shown.severity = kmeta_problem_severity(p->code);
 	cause->shown.since_time = -1;
 	p->key.size = 0;
@@ -158,6 +160,40 @@ void problem_put_tool(struct problems *p, const char *tool)
 	problem_command(p, "%s --bootstrap-server ", tool);
 	kmeta_shell_word(&p->command,
 	                 p->server.size ? kmeta_buffer_bytes(&p->server) : bytes_of("HOST:PORT"));
+}
+
+/* The --entity-type of kafka-configs.sh for a kind of resource. */
+static const char *entity_type(int64_t resource)
+{
+	switch (resource) {
+	case RESOURCE_TOPIC:
+		return "topics";
+	case RESOURCE_GROUP:
+		return "groups";
+	case RESOURCE_CLIENT_METRICS:
+		return "client-metrics";
+	default:
+		return "brokers";
+	}
+}
+
+void problem_put_alter(struct problems *p, struct stored_setting s)
+{
+	const bool is_list =
+		s.value.data && (!s.value.size || memchr(s.value.data, ',', s.value.size));
+
+	problem_put_tool(p, "kafka-configs.sh");
+	problem_command(p, " --entity-type %s --entity-%s", entity_type(s.type),
+	                s.resource.size ? "name " : "default");
+	if (s.resource.size)
+		kmeta_shell_word(&p->command, s.resource);
+	problem_command(p, " --alter --%s-config ", s.value.data ? "add" : "delete");
+	p->key.size = 0;
+	buffer_add(&p->key, s.name.data, s.name.size);
+	if (s.value.data)
+		buffer_format(&p->key, is_list ? "=[%.*s]" : "=%.*s", (int)s.value.size,
+		              (const char *)s.value.data);
+	kmeta_shell_word(&p->command, kmeta_buffer_bytes(&p->key));
 }
 
 /* ---- brokers ---- */

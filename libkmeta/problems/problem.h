@@ -3,6 +3,7 @@
 #ifndef KMETA_PROBLEMS_PROBLEM_H
 #define KMETA_PROBLEMS_PROBLEM_H
 
+#include "effect/effect.h"
 #include "problems/rule.h"
 #include "state/image.h"
 #include "state/snapshot.h"
@@ -35,6 +36,7 @@ struct problems {
 	size_t codes;                           /* how many the caller knows */
 	size_t own_counts[KMETA_PROBLEM_COUNT]; /* if the caller wants none */
 	struct problem_brokers brokers;
+	struct scopes scopes;
 	const struct problem_rule *const *rules; /* by code */
 	const struct topic **topics;             /* in the order of a walk */
 	bool *has_problems;                      /* for each partition, in that order */
@@ -90,6 +92,9 @@ void problem_put_own(struct problems *p, const char *command, struct kmeta_bytes
 
 /* Appends one of Kafka's commands, with the address of a broker. */
 void problem_put_tool(struct problems *p, const char *tool);
+
+/* Appends the command that sets a setting, or deletes it if the value has no "data". */
+void problem_put_alter(struct problems *p, struct stored_setting s);
 
 /* Returns a registered broker, or NULL. */
 const struct problem_broker *problem_broker(const struct problems *p, int32_t id);

@@ -50,6 +50,7 @@ static enum kmeta_status find_all(struct problems *p)
 static void problems_free(struct problems *p)
 {
 	free(p->brokers.at);
+	free(p->scopes.at);
 	free(p->has_problems);
 	free(p->topics);
 	free(p->topic_has_problems);

@@ -75,39 +75,6 @@ static void say_unknown(struct problems *p, struct kmeta_bytes name)
 		problem_say(p, "; did you mean %s?", near);
 }
 
-/* The --entity-type of kafka-configs.sh for a kind of resource. */
-static const char *entity_type(int64_t resource)
-{
-	switch (resource) {
-	case RESOURCE_TOPIC:
-		return "topics";
-	case RESOURCE_GROUP:
-		return "groups";
-	case RESOURCE_CLIENT_METRICS:
-		return "client-metrics";
-	default:
-		return "brokers";
-	}
-}
-
-static void put_delete(struct problems *p, const struct kmeta_entity *entity,
-                       struct kmeta_bytes setting)
-{
-	const struct kmeta_bytes name = fields_bytes(entity->fields, "resourceName");
-
-	problem_put_tool(p, "kafka-configs.sh");
-	problem_command(p, " --entity-type %s ",
-	                entity_type(fields_integer(entity->fields, "resourceType", 0)));
-	if (name.size) {
-		problem_command(p, "--entity-name ");
-		kmeta_shell_word(&p->command, name);
-	} else {
-		problem_command(p, "--entity-default");
-	}
-	problem_command(p, " --alter --delete-config ");
-	kmeta_shell_word(&p->command, setting);
-}
-
 /* True if unknown settings are no problem: plugins and listeners of brokers have their own. */
 static bool may_be_unknown(int64_t resource)
 {
@@ -137,7 +104,11 @@ static bool find_setting(struct problems *p, const struct kmeta_entity *entity, 
 		             *oldest > release_find("4.2") ? "" : "; before that, delete it");
 	}
 	if (!p->next.size || *oldest <= release_find("4.2"))
-		put_delete(p, entity, name);
+		problem_put_alter(p,
+		                  (struct stored_setting){
+					  .type = resource,
+					  .resource = fields_bytes(entity->fields, "resourceName"),
+					  .name = name });
 	problem_end(p, problem_since_item(p, KMETA_CONFIG, entity->key));
 	return true;
 }

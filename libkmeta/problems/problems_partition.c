@@ -13,6 +13,7 @@
 #include "record/kind.h"
 #include "state/expect.h"
 #include "state/health.h"
+#include "state/settings.h"
 #include "state/walk.h"
 
 enum { NUMBER = 4, RECOVERING = 1 };
@@ -281,7 +282,7 @@ static void say_isr(struct problems *p, const struct partition_state *state)
 static void say_under_min_isr(struct problems *p, const struct suspect *s)
 {
 	problem_say(p, "min.insync.replicas is %lld; ",
-	            (long long)health_setting(p->image, s->partition->topic));
+	            (long long)health_setting(p->image, s->partition));
 	say_isr(p, &s->state);
 	problem_put_own(p, "kmeta history", problem_path(p));
 }
@@ -450,15 +451,21 @@ static struct since_mark since_leader_offline(struct problems *p, const struct s
 static struct since_mark since_under_min(struct problems *p, const struct suspect *s)
 {
 	const struct topic *topic = s->partition->topic;
-	const size_t size = health_min_isr(health_setting(p->image, topic),
+	const size_t size = health_min_isr(health_setting(p->image, s->partition),
 	                                   s->partition->counts[PARTITION_REPLICAS]);
 	const struct since_mark isr =
 		since_trouble(s, size <= 3 ? TROUBLE_NO_ISR + size - 1 : TROUBLE_UNDER_REPLICATED);
+	struct since_mark raised;
+	struct setting_value value;
 
 	if (!s->known)
 		return isr;
-	return later_of(isr, later_of(since_config(p, RESOURCE_TOPIC, topic_name(topic)),
-	                              since_config(p, RESOURCE_BROKER, (struct kmeta_bytes){ 0 })));
+	raised = since_config(p, RESOURCE_TOPIC, topic_name(topic));
+	setting_in_effect(scope_of_cluster(p->image, NULL), topic_name(topic), MIN_ISR_SETTING,
+	                  &value);
+	if (value.source != SOURCE_TOPIC)
+		raised = later_of(raised, since_config(p, RESOURCE_BROKER, bytes_of("")));
+	return later_of(isr, raised);
 }
 
 static struct since_mark since_under_replicated(struct problems *p, const struct suspect *s)

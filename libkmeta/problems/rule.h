@@ -32,6 +32,9 @@ struct problem_rule {
 	/* True if it is due to a partition's only replica, which its cause tells. May be NULL. */
 	bool (*is_of_only_replica)(const struct problems *p, const struct suspect *s);
 
+	/* The first screen shows it although it is a note. */
+	bool is_prominent;
+
 	/* For kmeta-verify --explain: how it comes about, and what to do. */
 	const char *cause, *advice;
 };

@@ -200,7 +200,7 @@ static void prepare_members(struct reading_disks *r)
 	for (size_t n = 0; n < q->disks.count; n++) {
 		struct disk *disk = q->disks.at[n];
 
-		disk->min_isr = q->configs ? configs_min_isr(q->configs) : 0;
+		disk->configs = q->configs;
 		disk->configured = configs_count_directories(q->configs, disk->node.id);
 		disk->keeps_state = has_folders;
 		disk->skips_causes = q->take_finding && !q->verifying.infos;

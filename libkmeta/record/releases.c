@@ -96,6 +96,27 @@ struct release_support releases_of_level(int64_t level)
 	return of_metadata_version(level ? level : 1);
 }
 
+release_set releases_of_registration(int64_t highest)
+{
+	int release = KAFKA_NEWEST;
+
+	if (highest < releases[KAFKA_3_3].stable)
+		return RELEASES_UNTIL(KAFKA_3_2);
+	while (releases[release].stable > highest)
+		release--;
+	return RELEASE_ONLY(release);
+}
+
+const struct setting_default *release_default(int release, int64_t resource, const char *name)
+{
+	for (const struct setting_default *d = setting_defaults;
+	     d < setting_defaults + setting_defaults_count; d++)
+		if (d->resource == resource && *d->name == *name && !strcmp(d->name, name) &&
+		    release >= release_find(d->first) && release <= release_find(d->last))
+			return d;
+	return NULL;
+}
+
 release_set releases_of_setting(int64_t resource, struct kmeta_bytes name)
 {
 	const struct setting *setting = setting_find(resource, name);

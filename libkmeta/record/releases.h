@@ -62,6 +62,12 @@ struct release_support releases_of_feature(struct kmeta_bytes name, int64_t leve
 /* The same for the metadata.version of a state. 0: it is not set, which Kafka 3 takes as 1. */
 struct release_support releases_of_level(int64_t level);
 
+/* The releases that register with this highest metadata.version: the newest, if kmeta knows none. */
+release_set releases_of_registration(int64_t highest);
+
+/* NULL: the release has no such setting. */
+const struct setting_default *release_default(int release, int64_t resource, const char *name);
+
 /* The releases that have a setting for this type of resource. */
 release_set releases_of_setting(int64_t resource, struct kmeta_bytes name);
 

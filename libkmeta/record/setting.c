@@ -31,6 +31,14 @@ const struct setting *setting_find(int64_t resource, struct kmeta_bytes name)
 	return NULL;
 }
 
+const struct setting_synonym *setting_synonym(const char *name, int rank)
+{
+	for (size_t i = 0; i < setting_synonyms_count; i++)
+		if (setting_synonyms[i].rank == rank && !strcmp(setting_synonyms[i].name, name))
+			return &setting_synonyms[i];
+	return NULL;
+}
+
 /* How many characters differ, up to 2. */
 static int setting_distance(const char *known, struct kmeta_bytes name)
 {

@@ -64,6 +64,34 @@ struct server_setting {
 extern const struct server_setting server_settings[];
 extern const size_t server_settings_count;
 
+/* What a topic or a broker has if nothing is set. Kafka's internal settings are missing. */
+struct setting_default {
+	const char *name;
+	uint8_t resource;
+	const char *value; /* may be NULL */
+	const char *first, *last;
+};
+
+/* Sorted by name. */
+extern const struct setting_default setting_defaults[];
+extern const size_t setting_defaults_count;
+
+/* A setting of brokers that a topic inherits. Releases before 3.3 have no list of them. */
+struct setting_synonym {
+	const char *name;
+	int rank; /* the lowest that is set counts */
+	const char *of_broker;
+	int64_t unit;
+	const char *first, *last;
+};
+
+/* Sorted by name and rank. */
+extern const struct setting_synonym setting_synonyms[];
+extern const size_t setting_synonyms_count;
+
+/* Returns the synonym of a topic's setting that has this rank. NULL: there is none. */
+const struct setting_synonym *setting_synonym(const char *name, int rank);
+
 /* In place of a type of resource; no record has this number. */
 enum { SETTING_ANY = 256 };
 

@@ -27,7 +27,7 @@ struct holding {
 	struct kmeta_image *own; /* the topics and settings without the hold */
 	struct alter_comparison
 		*going_back; /* from the end of the log; NULL: it does not go back */
-	bool holds_all, brokers_elect_unclean;
+	bool holds_all;
 	struct name_list held;
 };
 
@@ -49,14 +49,6 @@ static bool needs_hold(const struct holding *h, struct kmeta_bytes topic)
 	       (h->going_back && alter_may_cost_records(h->going_back, topic));
 }
 
-static bool elects_unclean(const struct holding *h, struct kmeta_bytes topic)
-{
-	const struct kmeta_bytes own =
-		image_setting(h->own, RESOURCE_TOPIC, topic, UNCLEAN_SETTING);
-
-	return own.data ? setting_is_true(own) : h->brokers_elect_unclean;
-}
-
 /* Kafka's own topics need their cleaner. */
 static bool hold_topic(struct holding *h, struct kmeta_bytes topic)
 {
@@ -64,7 +56,7 @@ static bool hold_topic(struct holding *h, struct kmeta_bytes topic)
 	bool room = true;
 
 	if (recovery_is_kafkas_own(topic))
-		return s->no_hold || !elects_unclean(h, topic) ||
+		return s->no_hold || !topic_elects_unclean(h->own, s->configs, topic) ||
 		       entities_set_topic_config(s->state, topic, UNCLEAN_SETTING, "false", true);
 	name_list_add(s, &h->held, topic, -1);
 	for (size_t i = 0; room && !s->no_hold && i < HELD_SETTINGS; i++)
@@ -75,14 +67,10 @@ static bool hold_topic(struct holding *h, struct kmeta_bytes topic)
 
 static bool hold_topics(struct holding *h)
 {
-	const enum configured unclean = recovery_configured_switch(h->s, UNCLEAN_SETTING);
 	size_t count;
 	const struct topic **topics = walk_topics(h->own, &count);
 	bool room = topics;
 
-	h->brokers_elect_unclean = unclean == CONFIGURED_ON || unclean == CONFIGURED_BOTH ||
-	                           setting_is_true(image_setting(h->own, RESOURCE_BROKER,
-	                                                         bytes_of(""), UNCLEAN_SETTING));
 	for (size_t n = 0; room && n < count; n++)
 		if (needs_hold(h, topic_name(topics[n])))
 			room = hold_topic(h, topic_name(topics[n]));

@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* rewrite.c: applies --keep-brokers and --metadata-version, and says what they changed. */
+#include "record/acl.h"
 #include "recovery/recovery.h"
 #include "rewrite/entities.h"
 #include "rewrite/rewriter.h"
@@ -50,7 +51,6 @@ struct misread {
 
 static bool note_misread(struct rewriter *r)
 {
-	enum { DENY = 2 };
 	struct misread *m = (struct misread *)r;
 	struct kmeta_buffer name = { 0 };
 
@@ -60,7 +60,8 @@ static bool note_misread(struct rewriter *r)
 	buffer_text(&name, " for ");
 	buffer_add(&name, rewriter_bytes(r, "host").data, rewriter_bytes(r, "host").size);
 	name_list_add(m->s,
-	              rewriter_integer(r, "permissionType") == DENY ? &m->denying : &m->allowing,
+	              rewriter_integer(r, "permissionType") == ACL_DENY ? &m->denying
+	                                                                : &m->allowing,
 	              kmeta_buffer_bytes(&name), -1);
 	m->s->text.failed |= name.failed;
 	kmeta_buffer_release(&name);

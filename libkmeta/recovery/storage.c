@@ -105,10 +105,10 @@ static bool has_name_of_compacted(struct kmeta_bytes topic)
 
 static bool is_compacted_in(const struct kmeta_image *state, struct kmeta_bytes topic)
 {
-	struct kmeta_bytes policy = image_setting(state, RESOURCE_TOPIC, topic, POLICY_SETTING);
+	struct setting_value value;
+	const struct kmeta_bytes policy =
+		setting_in_effect(scope_of_cluster(state, NULL), topic, POLICY_SETTING, &value);
 
-	if (!policy.data)
-		policy = image_setting(state, RESOURCE_BROKER, bytes_of(""), "log." POLICY_SETTING);
 	return policy.size && memmem(policy.data, policy.size, "compact", strlen("compact"));
 }
 

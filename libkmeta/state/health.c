@@ -4,6 +4,25 @@
 
 #include "record/decode.h"
 #include "record/kind.h"
+#include "state/settings.h"
+
+size_t health_setting_of_brokers(const struct kmeta_image *image, struct kmeta_bytes ids,
+                                 size_t common)
+{
+	struct setting_scope scope = scope_of_cluster(image, NULL);
+	size_t highest = 1;
+
+	for (size_t i = 0; i < ids.size / sizeof(int32_t); i++) {
+		struct setting_value value;
+		size_t minimum;
+
+		scope.broker = wire_at32(ids, i);
+		setting_in_effect(scope, NO_TOPIC, MIN_ISR_SETTING, &value);
+		minimum = value.source == SOURCE_BROKER ? setting_replicas(value.text) : common;
+		highest = minimum > highest ? minimum : highest;
+	}
+	return highest;
+}
 
 static unsigned health_left_open(uint64_t unknown)
 {
@@ -30,7 +49,10 @@ static size_t count_of_ids(const struct kmeta_entity *entity, const char *name)
 
 static size_t setting_of(const struct kmeta_image *image, const struct kmeta_entity *entity)
 {
-	return health_setting(image, image_topic_named(image, entity->topic_name));
+	const struct topic *topic = image_topic_named(image, entity->topic_name);
+	const int32_t id = (int32_t)fields_integer(entity->fields, "partitionId", 0);
+
+	return health_setting(image, topic ? image_partition(image, topic, id) : NULL);
 }
 
 static unsigned health_of_isr(const struct kmeta_image *image, const struct kmeta_entity *entity,

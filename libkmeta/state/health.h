@@ -29,12 +29,25 @@ static inline size_t health_min_isr(size_t setting, size_t replicas)
 	return setting < replicas ? setting : replicas;
 }
 
-/* min.insync.replicas of the topic, which may be NULL; else that of all brokers; else 1. */
-static inline size_t health_setting(const struct kmeta_image *image, const struct topic *topic)
+/* The highest min.insync.replicas among brokers; "common" for those without their own. */
+size_t health_setting_of_brokers(const struct kmeta_image *image, struct kmeta_bytes ids,
+                                 size_t common);
+
+/*
+ * min.insync.replicas of a partition. Each change of one needs it, so the image caches what
+ * setting_in_effect() would look up. If its brokers differ the highest counts, since each may lead.
+ */
+static inline size_t health_setting(const struct kmeta_image *image, const struct partition *p)
 {
-	if (topic && topic->min_isr)
-		return topic->min_isr;
-	return image->min_isr ? image->min_isr : 1;
+	const size_t of_files = image->files_min_isr ? image->files_min_isr : 1;
+	const size_t common = image->min_isr ? image->min_isr : of_files;
+
+	if (p && p->topic->min_isr)
+		return p->topic->min_isr;
+	if (p && image->has_broker_min_isr)
+		return health_setting_of_brokers(image, partition_numbers(p, PARTITION_REPLICAS),
+		                                 common);
+	return common;
 }
 
 /* Judges a partition as if all its fields were known. */
@@ -42,7 +55,7 @@ static inline unsigned health_if_known(const struct kmeta_image *image, const st
 {
 	const size_t isr = p->counts[PARTITION_ISR], replicas = p->counts[PARTITION_REPLICAS];
 	const size_t adding = p->counts[PARTITION_ADDING];
-	const size_t min_isr = health_min_isr(health_setting(image, p->topic), replicas);
+	const size_t min_isr = health_min_isr(health_setting(image, p), replicas);
 	unsigned health = p->leader == NO_LEADER ? HEALTH_LEADERLESS : 0;
 
 	health |= health_is_under_replicated(isr, replicas, adding) ? HEALTH_UNDER_REPLICATED : 0;

@@ -61,6 +61,8 @@ void image_swap(struct kmeta_image *a, struct kmeta_image *b)
 	*b = content;
 	a->watcher = of_a;
 	b->watcher = of_b;
+	a->files = content.files;
+	a->files_min_isr = content.files_min_isr;
 	a->chosen = chosen_a;
 	b->chosen = chosen_b;
 	a->generation = b->generation = a->generation + b->generation + 1;
@@ -91,6 +93,7 @@ void kmeta_image_free(struct kmeta_image *image)
 	if (!image)
 		return;
 	image_unwatch(image);
+	kmeta_image_free(image->old_settings);
 	release_partitions(image);
 	table_release(&image->topics);
 	table_release(&image->names);
@@ -117,6 +120,8 @@ void image_note_base(struct kmeta_image *image)
 	image->base = image->moment;
 	image->base_bytes = 0;
 	image->has_base = true;
+	image->first_delta = ++image->delta;
+	image->joined_time = 0;
 }
 
 struct kmeta_moment kmeta_image_moment(const struct kmeta_image *image)
@@ -355,39 +360,42 @@ static struct item *add_image_item(struct kmeta_image *image, enum kmeta_entity_
 	return kind != KMETA_CONFIG || join_resource(image, item, resource_part(key)) ? item : NULL;
 }
 
-static struct kmeta_bytes take_config_string(struct wire *w)
+struct stored_setting item_setting(const struct item *config)
 {
-	const struct kmeta_bytes text = wire_compact(w);
+	struct wire w = wire_over(config->value + IMAGE_FRAME, config->value_size - IMAGE_FRAME);
+	struct stored_setting setting = { .type = wire_int8(&w) };
 
-	return text.data ? text : bytes_of("");
+	setting.resource = wire_compact(&w);
+	setting.name = wire_compact(&w);
+	setting.value = wire_compact(&w);
+	return setting;
 }
 
-/* 0: Kafka takes no such value. */
-static uint16_t parse_min_isr(struct kmeta_bytes value)
+uint16_t setting_replicas(struct kmeta_bytes value)
 {
 	char text[24] = "";
 	long long number;
 
-	memcpy(text, value.data, value.size < sizeof(text) ? value.size : 0);
+	if (value.size && value.size < sizeof(text))
+		memcpy(text, value.data, value.size);
 	number = strtoll(text, NULL, 10);
 	return (uint16_t)(number < 0 ? 0 : number < UINT16_MAX ? number : UINT16_MAX);
 }
 
 static void note_min_isr(struct kmeta_image *image, const struct item *config, bool is_set)
 {
-	struct wire w = wire_over(config->value + IMAGE_FRAME, config->value_size - IMAGE_FRAME);
-	const int8_t type = wire_int8(&w);
-	const struct kmeta_bytes resource = take_config_string(&w);
+	const struct stored_setting s = item_setting(config);
 	struct topic *topic;
 
-	if (!bytes_are(take_config_string(&w), MIN_ISR_SETTING))
+	if (!bytes_are(s.name, MIN_ISR_SETTING))
 		return;
-	config->resource->min_isr = is_set ? parse_min_isr(take_config_string(&w)) : 0;
-	topic = type == RESOURCE_TOPIC ? image_topic_named(image, resource) : NULL;
+	config->resource->min_isr = is_set ? setting_replicas(s.value) : 0;
+	topic = s.type == RESOURCE_TOPIC ? image_topic_named(image, s.resource) : NULL;
 	if (topic)
 		topic->min_isr = config->resource->min_isr;
-	if (type == RESOURCE_BROKER && !resource.size)
+	if (s.type == RESOURCE_BROKER && !s.resource.size)
 		image->min_isr = config->resource->min_isr;
+	image->has_broker_min_isr |= s.type == RESOURCE_BROKER && s.resource.size;
 }
 
 bool image_put_item(struct kmeta_image *image, enum kmeta_entity_kind kind, struct kmeta_bytes key,

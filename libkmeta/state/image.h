@@ -194,6 +194,16 @@ struct kmeta_image {
 	bool past_zookeeper;    /* a node with release 4.0 or later has registered */
 	uint32_t delta;         /* the number of the current delta, and */
 	int64_t delta_base;     /* the base offset of its batch */
+
+	const struct configs *files; /* see image_take_files(); may be NULL */
+	uint16_t files_min_isr;      /* the highest in them; 0: none */
+	bool has_broker_min_isr;     /* some single broker has had a MIN_ISR_SETTING */
+	int64_t joined_time; /* when the last new broker registered; 0: before the checkpoint */
+
+	/* See old_settings.h. */
+	struct kmeta_image *old_settings; /* NULL: none */
+	bool notes_old_settings;
+	uint32_t first_delta; /* after the checkpoint */
 };
 
 /*
@@ -206,7 +216,7 @@ void image_next_delta(struct kmeta_image *image);
 /* Removes the watcher, if there is one. */
 void image_unwatch(struct kmeta_image *image);
 
-/* Exchanges the states of two images. Each keeps its watcher. */
+/* Exchanges the states of two images. Each keeps its watcher, and "a" its files. */
 void image_swap(struct kmeta_image *a, struct kmeta_image *b);
 
 /* Makes an image with a given hash seed. NULL: out of memory. */
@@ -336,6 +346,22 @@ int topic_order(const struct topic *a, const struct topic *b);
 
 /* Order by kind, then by key. */
 int item_order(const struct item *a, const struct item *b);
+
+/* The fields of a config, borrowed from its item. */
+struct stored_setting {
+	int64_t type;
+	struct kmeta_bytes resource, name, value;
+};
+
+struct stored_setting item_setting(const struct item *config);
+
+/* Reads a value that is a number of replicas. 0: Kafka takes no such value. */
+uint16_t setting_replicas(struct kmeta_bytes value);
+
+static inline struct kmeta_bytes key_of_item(const struct item *item)
+{
+	return (struct kmeta_bytes){ item->key, item->key_size };
+}
 
 /* Returns the configs of a resource. NULL: it has none. */
 struct resource *image_resource(const struct kmeta_image *image, int64_t type,

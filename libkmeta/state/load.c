@@ -12,6 +12,7 @@
 #include "record/batch.h"
 #include "state/image.h"
 #include "state/load.h"
+#include "state/old_settings.h"
 #include "state/partial.h"
 
 /*
@@ -180,6 +181,7 @@ static enum kmeta_status load_start_over(struct loader *l)
 	if (!l->image)
 		return finding_memory(l->why);
 	l->image->chosen = l->extras.chosen;
+	l->image->notes_old_settings = true;
 	return KMETA_OK;
 }
 
@@ -534,6 +536,9 @@ static enum kmeta_status load_directory(struct loader *l, const char *path)
 		return status;
 	status = load_listed(l, &dir, path);
 	logdir_release(&dir);
+	if (status == KMETA_OK && l->options.since &&
+	    !old_settings_look_back(l->image, path, l->options.dialect))
+		return finding_memory(l->why);
 	return status;
 }
 
@@ -756,9 +761,12 @@ enum kmeta_status load_image(struct kmeta_image **image, const char *path, struc
 		status = load_directory(&l, path);
 	else
 		status = load_file(&l, path);
-	if (status == KMETA_OK)
-		*image = l.image;
-	else
+	if (status != KMETA_OK) {
 		kmeta_image_free(l.image);
-	return status == KMETA_OK ? KMETA_OK : KMETA_FAILED;
+		return KMETA_FAILED;
+	}
+	/* Whoever replays more does not stop at later checkpoints, as a node would. */
+	l.image->notes_old_settings = false;
+	*image = l.image;
+	return KMETA_OK;
 }

@@ -12,6 +12,7 @@
 #include "record/encode.h"
 #include "record/kind.h"
 #include "state/javamap.h"
+#include "state/old_settings.h"
 #include "state/partial.h"
 
 /* ---- helpers ---- */
@@ -159,7 +160,7 @@ enum kmeta_status rule_put_config(struct replay *r)
 	const bool is_of_4 = r->image->past_zookeeper || r->image->moment.level > LAST_ZOOKEEPER;
 	int64_t type;
 
-	if (!rule_copy_known_values(r))
+	if (!rule_copy_known_values(r) || !old_settings_forget(r->image, r->fields))
 		return finding_memory(r->why);
 	type = fields_must_have(&r->image->fields, "resourceType")->value.integer;
 	if (!is_of_4 && (type == 0 || type == RESOURCE_GROUP))

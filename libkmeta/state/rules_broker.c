@@ -113,6 +113,8 @@ enum kmeta_status rule_put_registration(struct replay *r)
 	if (note_emptied(r) != KMETA_OK)
 		return KMETA_FAILED;
 	image_note_software(r->image, r->fields);
+	if (r->kind == KMETA_BROKER && !rule_named_item(r, KMETA_BROKER))
+		r->image->joined_time = r->record->timestamp;
 	if (!rule_copy_fields(r) || !know_broker(r))
 		return finding_memory(r->why);
 	return put_in_order(r, r->kind, &r->image->fields);

@@ -3,6 +3,7 @@
 
 #include "base/finding.h"
 #include "record/kind.h"
+#include "state/old_settings.h"
 #include "state/partial.h"
 #include "state/rules.h"
 
@@ -47,6 +48,8 @@ enum kmeta_status rule_drop_topic(struct replay *r)
 
 	if (!topic)
 		return no_topic(r);
+	if (!old_settings_note(r->image, topic_name(topic)))
+		return finding_memory(r->why);
 	image_drop_topic(r->image, topic);
 	return KMETA_OK;
 }

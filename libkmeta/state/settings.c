@@ -2,33 +2,124 @@
 /* settings.c: looks up the settings of topics and brokers in a state. */
 #include "state/settings.h"
 
+#include <stdlib.h>
 #include <strings.h>
 
 #include "base/buffer.h"
 #include "base/chars.h"
-#include "base/wire.h"
 #include "record/kind.h"
+#include "record/settings.h"
 
-/* A CONFIG_RECORD has the type of the resource, its name, and the name and value of the setting. */
 struct kmeta_bytes image_setting(const struct kmeta_image *image, int64_t type,
                                  struct kmeta_bytes resource, const char *name)
 {
-	const struct resource *all = image_resource(image, type, resource);
+	/* A key takes up to two bytes for one, and must not outgrow the stack. */
+	char room[2048];
+	const bool fits = resource.size + strlen(name) <= sizeof(room) / 4;
+	struct kmeta_buffer key = { .at = fits ? room : NULL, .capacity = fits ? sizeof(room) : 0 };
+	const struct item *item;
 
-	for (const struct item *item = all ? all->first : NULL; item; item = item->next) {
-		struct wire w = wire_over(item->value, item->value_size);
+	image_key_number(&key, type);
+	image_key_text(&key, resource);
+	image_key_text(&key, bytes_of(name));
+	item = image ? image_item(image, KMETA_CONFIG, kmeta_buffer_bytes(&key)) : NULL;
+	if (!fits)
+		kmeta_buffer_release(&key);
+	return item ? item_setting(item).value : (struct kmeta_bytes){ 0 };
+}
 
-		wire_take(&w, IMAGE_FRAME + 1);
-		wire_compact(&w);
-		if (bytes_are(wire_compact(&w), name))
-			return wire_compact(&w);
+static bool take_if_set(struct setting_value *value, const char *key, enum setting_source source,
+                        struct kmeta_bytes text)
+{
+	*value = (struct setting_value){ .text = text, .source = source, .key = key };
+	return text.data != NULL;
+}
+
+static bool take_of_broker(struct setting_scope scope, const char *key, struct setting_value *value)
+{
+	const struct config_entry *entry = scope.file ? config_entry(&scope.file->text, key) : NULL;
+	char id[DIGITS_ROOM + 1];
+
+	/* Kafka fills in each of the two from the other. */
+	if (!entry && scope.file && (!strcmp(key, "broker.id") || !strcmp(key, "node.id")))
+		entry = config_entry(&scope.file->text,
+		                     strcmp(key, "node.id") ? "node.id" : "broker.id");
+	*digits_signed(id, scope.broker) = '\0';
+	return (scope.broker >= 0 &&
+	        take_if_set(value, key, SOURCE_BROKER,
+	                    image_setting(scope.image, RESOURCE_BROKER, bytes_of(id), key))) ||
+	       take_if_set(value, key, SOURCE_CLUSTER,
+	                   image_setting(scope.image, RESOURCE_BROKER, bytes_of(""), key)) ||
+	       (entry && take_if_set(value, key, SOURCE_FILE, entry->value));
+}
+
+/* Minutes and hours are of the type int, and any negative retention is endless. */
+static struct kmeta_bytes convert_unit(struct setting_value *value, int64_t unit)
+{
+	const struct kmeta_bytes text = chars_trim(value->text);
+	long long number;
+	char *end;
+
+	if (unit == 1 || !text.size || text.size >= sizeof(value->digits))
+		return value->text;
+	memcpy(value->digits, text.data, text.size);
+	number = strtoll(value->digits, &end, 10);
+	if (*end || number > INT32_MAX)
+		return value->text;
+	*digits_signed(value->digits, number < 0 ? -1 : number * unit) = '\0';
+	value->text = bytes_of(value->digits);
+	return value->text;
+}
+
+struct kmeta_bytes setting_in_effect(struct setting_scope scope, struct kmeta_bytes topic,
+                                     const char *name, struct setting_value *value)
+{
+	const struct setting_synonym *synonym;
+	const struct setting_default *usual;
+
+	if (topic.size && take_if_set(value, name, SOURCE_TOPIC,
+	                              image_setting(scope.image, RESOURCE_TOPIC, topic, name)))
+		return value->text;
+	for (int rank = 0; topic.data && (synonym = setting_synonym(name, rank)); rank++)
+		if (take_of_broker(scope, synonym->of_broker, value))
+			return convert_unit(value, synonym->unit);
+	if (!topic.data && take_of_broker(scope, name, value))
+		return value->text;
+	usual = release_default(scope.release, topic.data ? RESOURCE_TOPIC : RESOURCE_BROKER, name);
+	*value = (struct setting_value){ .source = SOURCE_DEFAULT, .key = name };
+	if (usual && usual->value)
+		value->text = bytes_of(usual->value);
+	return value->text;
+}
+
+bool topic_elects_unclean(const struct kmeta_image *image, const struct configs *files,
+                          struct kmeta_bytes topic)
+{
+	struct setting_value value;
+
+	setting_in_effect(scope_of_cluster(image, NULL), topic, UNCLEAN_SETTING, &value);
+	for (size_t i = 0; files && i < files->count && !setting_is_true(value.text); i++)
+		setting_in_effect(scope_of_cluster(image, &files->at[i]), topic, UNCLEAN_SETTING,
+		                  &value);
+	return setting_is_true(value.text);
+}
+
+void image_take_files(struct kmeta_image *image, const struct configs *files)
+{
+	image->files = files && files->count ? files : NULL;
+	image->files_min_isr = 0;
+	for (const struct config *file = NULL; (file = configs_next_for(files, -1, file));) {
+		const uint16_t minimum =
+			setting_replicas(config_value(&file->text, MIN_ISR_SETTING));
+
+		if (minimum > image->files_min_isr)
+			image->files_min_isr = minimum;
 	}
-	return (struct kmeta_bytes){ 0 };
 }
 
 bool setting_is_true(struct kmeta_bytes value)
 {
-	value = value.data ? chars_trim(value) : value;
+	value = chars_trim(value.data ? value : bytes_of(""));
 	return value.size == strlen("true") &&
 	       !strncasecmp((const char *)value.data, "true", value.size);
 }

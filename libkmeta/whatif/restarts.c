@@ -91,7 +91,7 @@ static void judge_restart(const struct restarts *s, struct kmeta_restart *row,
                           const struct partition *partition, const struct replicas *r,
                           uint64_t gone)
 {
-	const size_t minimum = health_min_isr(health_setting(s->image, partition->topic), r->count);
+	const size_t minimum = health_min_isr(health_setting(s->image, partition), r->count);
 	const size_t others = r->count - 1, in_sync = count_replicas(r->isr & ~gone);
 	const uint64_t electable = replicas_electable(r, gone);
 
@@ -162,8 +162,14 @@ enum kmeta_status kmeta_restarts(const struct kmeta_image *image, const char *wh
                                  kmeta_restart_seen *seen, void *context, struct kmeta_finding *why)
 {
 	struct restarts s = { .image = image, .is_one = who };
+	size_t counts[KMETA_PROBLEM_COUNT] = { 0 };
+	const struct kmeta_problem_options search = { .size = sizeof(search),
+		                                      .all_counts = counts,
+		                                      .all_counts_length = KMETA_PROBLEM_COUNT };
 	enum kmeta_status status = departure_begin(&s.departure, image, who, why);
 
+	if (status == KMETA_OK && image->old_settings)
+		status = kmeta_problems(image, &search, NULL, why);
 	s.rows = calloc(2 * s.departure.count + 1, sizeof(*s.rows));
 	s.rack_rows = calloc(s.departure.count + 1, sizeof(*s.rack_rows));
 	if (!s.rows || !s.rack_rows) {
@@ -177,7 +183,8 @@ enum kmeta_status kmeta_restarts(const struct kmeta_image *image, const char *wh
 
 		row->size = sizeof(*row);
 		row->is_safe = !row->effects[KMETA_RESTART_LOSES_LEADER].count &&
-		               !row->effects[KMETA_RESTART_BELOW_MINIMUM].count;
+		               !row->effects[KMETA_RESTART_BELOW_MINIMUM].count &&
+		               !counts[KMETA_PROBLEM_OLD_SETTING_DELETES];
 		seen(context, row);
 	}
 	free(s.rack_rows);

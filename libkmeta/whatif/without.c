@@ -3,8 +3,6 @@
  * without.c: makes the records that Kafka's controller writes when brokers leave, and replays them.
  * The rules are those of its PartitionChangeBuilder.
  */
-#include <strings.h>
-
 #include "base/buffer.h"
 #include "base/finding.h"
 #include "base/port.h"
@@ -14,6 +12,7 @@
 #include "record/kind.h"
 #include "state/health.h"
 #include "state/rules.h"
+#include "state/settings.h"
 #include "whatif/departure.h"
 
 /* Levels of metadata.version. */
@@ -32,39 +31,6 @@ struct prediction {
 	struct kmeta_fields fields;
 	struct kmeta_finding *why;
 };
-
-/* ---- settings ---- */
-
-/* NULL: it is not set. */
-static const struct item *unclean_setting(struct prediction *p, int64_t type,
-                                          struct kmeta_bytes resource)
-{
-	p->bytes.size = 0;
-	image_key_number(&p->bytes, type);
-	image_key_text(&p->bytes, resource);
-	image_key_text(&p->bytes, bytes_of("unclean.leader.election.enable"));
-	return image_item(p->image, KMETA_CONFIG, kmeta_buffer_bytes(&p->bytes));
-}
-
-static enum kmeta_status find_unclean(struct prediction *p, const struct topic *topic)
-{
-	const struct item *setting = unclean_setting(p, RESOURCE_TOPIC, topic_name(topic));
-	struct kmeta_bytes value;
-
-	if (!setting)
-		setting = unclean_setting(p, RESOURCE_BROKER, bytes_of(""));
-	p->is_unclean = false;
-	if (!setting || p->departure.highest_level < FIRST_UNCLEAN)
-		return KMETA_OK;
-	if (encode_reread(kind_newest_schema(KMETA_CONFIG),
-	                  (struct kmeta_bytes){ setting->value, setting->value_size }, &p->fields,
-	                  p->why) != KMETA_OK)
-		return KMETA_FAILED;
-	value = fields_must_have(&p->fields, "value")->value.bytes;
-	p->is_unclean = value.size == strlen("true") &&
-	                !strncasecmp((const char *)value.data, "true", value.size);
-	return KMETA_OK;
-}
 
 /* ---- partitions ---- */
 
@@ -139,7 +105,7 @@ static void predict_change(const struct prediction *p, struct predicted *change,
                            const struct partition *partition, const struct replicas *r,
                            uint64_t leaver)
 {
-	const size_t minimum = health_min_isr(health_setting(p->image, partition->topic), r->count);
+	const size_t minimum = health_min_isr(health_setting(p->image, partition), r->count);
 	const uint64_t electable = replicas_electable(r, leaver);
 	const uint64_t candidates = electable & r->leader         ? r->leader
 	                            : electable || !p->is_unclean ? electable
@@ -211,10 +177,12 @@ static enum kmeta_status predict_partition(struct prediction *p, const struct to
 
 static enum kmeta_status predict_topic(struct prediction *p, const struct topic *topic)
 {
-	enum kmeta_status status = find_unclean(p, topic);
+	enum kmeta_status status = KMETA_OK;
 	const struct partition *partition;
 	size_t slot = 0;
 
+	p->is_unclean = p->departure.highest_level >= FIRST_UNCLEAN &&
+	                topic_elects_unclean(p->image, p->image->files, topic_name(topic));
 	while (status == KMETA_OK && (partition = topic_next(topic, &slot)) != NULL)
 		status = predict_partition(p, topic, partition->id);
 	return status;
@@ -258,8 +226,7 @@ static enum kmeta_status predict_broker(struct prediction *p, const struct depar
 
 void kmeta_image_assume_min_isr(struct kmeta_image *image, uint16_t min_isr)
 {
-	if (!image->min_isr)
-		image->min_isr = min_isr;
+	image->files_min_isr = min_isr;
 }
 
 enum kmeta_status kmeta_image_without(struct kmeta_image *image, const char *who,

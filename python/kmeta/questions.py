@@ -208,6 +208,30 @@ def restart(path: Path, who: Optional[Words] = None, *, min_isr: Optional[int] =
     return list(pipes.lines('kmeta-image', options, [_address(path)]))
 
 
+def _rows(options: List[str], config: Optional[Path], operands: List[str]) -> List[Dict[str, Any]]:
+    files = [] if config is None else [f'--config={os.fspath(config)}']
+    document, = pipes.lines('kmeta-image', ['--output=json', *options, *files], operands)
+    return list(document['rows'])
+
+
+def configs(path: Path, *names: Union[str, int], at: Optional[Point] = None, config: Optional[Path] = None,
+            show_secrets: bool = False) -> List[Dict[str, Any]]:
+    """Every setting of topics or brokers with its source, as ``kmeta configs --all``: ``configs(log, 'orders')``.
+
+    ``config`` is a server.properties, which may replace the defaults.
+    """
+    return _rows(['--all'] + ['--show-secrets'] * show_secrets, config, [_address(path, at), *map(str, names)])
+
+
+def access(path: Path, *names: str, at: Optional[Point] = None, config: Optional[Path] = None,
+           host: Optional[str] = None) -> List[Dict[str, Any]]:
+    """Who may do what, as ``kmeta access``: ``access(log, 'User:alice', 'orders', 'group/billing')``.
+
+    Without ``config``, a server.properties, there are no super users, and nothing is allowed without an ACL.
+    """
+    return _rows(['--access', *_lists(host=host)], config, [_address(path, at), *names])
+
+
 def diff(a: Path, b: Path, *, only: Optional[Words] = None, ignore: Optional[Words] = None, by_name: bool = False,
          exclude: Union[str, Iterable[str]] = (), prefix: Optional[str] = None,
          defaults: Optional[Dict[str, str]] = None) -> Stream[Change]:

@@ -62,6 +62,12 @@ def test_image_at_a_point():
     assert kmeta.image(node, '2026-11-24T14:15:54Z')['endOffset'] == 990
 
 
+def test_what_is_in_effect():
+    assert [(row['value'], row['source']) for row in kmeta.configs(node, 'payments', 'min.insync.replicas', at=580)] == [('2', 'topic')]
+    rights = kmeta.access(node, 'User:alice', 'orders', host='10.0.0.1')
+    assert [row['operation'] for row in rights if row['decision'] == 'allow'] == ['read', 'describe']
+
+
 def test_what_if_and_two_clusters():
     assert [row['safe'] for row in kmeta.restart(f'{node}@900')] == [True, False]
     # Broker 11 is shutting down there, so it cannot take over.

@@ -271,9 +271,10 @@ hold_lock() {
 @test "a sound log is opened once, and one whose fault has a cure too" {
 	need_strace
 	local command
-	for command in verify info; do
-		strace -f -o trace -e trace=openat kmeta-$command data more
-		[ "$(grep -c "__cluster_metadata-0/$first" trace)" = 1 ]
+	# The first screen reads it once more, for old settings in the checkpoint.
+	for command in verify:1 info:2; do
+		strace -f -o trace -e trace=openat "kmeta-${command%:*}" data more
+		[ "$(grep -c "__cluster_metadata-0/$first" trace)" = "${command#*:}" ]
 	done
 	rm data/orders-2/partition.metadata
 	run -1 strace -f -o trace -e trace=openat kmeta-verify data more

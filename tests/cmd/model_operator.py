@@ -203,6 +203,8 @@ SENTENCES = {
     r'start nothing yet: no (voter has|order elects)|node \d+ has another directory[^:]*: see ': Operator.nothing,
     # No broker of the model runs.
     'if other brokers lead all of these partitions now': Operator.nothing,
+    # The model has no consumer groups.
+    '(when the quorum has a leader, )?add brokers, or restart': Operator.nothing,
     # These come after the start.
     r'(when the quorum has a leader, )?(wait until broker|start broker \d+ with its old disk)|when the cluster serves|'
     r'if node \d+ should vote|on node \d+, with its server.properties as CONFIG, remove': Operator.nothing,

@@ -117,7 +117,7 @@ tables="topics partitions brokers controllers voters features acls configs quota
 	[ "$(kmeta partitions -o csv "$log" orders/3 payments/0 | wc -l)" -eq 3 ]
 	diff <(kmeta topics "$log" orders/3) <(kmeta partitions "$log" orders/3)
 	diff <(kmeta acls "$log" alice) <(kmeta acls "$log" User:alice)
-	diff <(kmeta acls "$log" alice) <(kmeta acls "$log" orders)
+	diff <(kmeta acls "$log" 'alic?') <(kmeta acls "$log" orders)
 	diff <(kmeta brokers --json "$log" 11 | jq -c 'del(.rows)') <(kmeta image --json "$log" brokers/11)
 	diff <(kmeta topics --under-replicated "$log@901") <(kmeta partitions --under-replicated "$log@901")
 	run -1 --separate-stderr kmeta topics "$log" order

@@ -335,4 +335,5 @@ def main(release, pattern=''):
     return not chosen
 
 
-sys.exit(main(*sys.argv[1:]))
+if __name__ == '__main__':
+    sys.exit(main(*sys.argv[1:]))

@@ -317,7 +317,7 @@ ALSO = {'log deleted': STRAYS, 'cut checkpoint': {*STRAYS, 'wrong-release'},
 
 TELLING = (r'signal handlers|KafkaConfig values|Kafka version|Kafka Server started|Starting (controller|broker)$|'
            r'metadata-0, dir=.*Recovering|ResignedState|stray log dir|Unable to register|Election.*timed out|'
-           r'sent a voter key|high water mark yet|finished catching up|Successfully registered broker')
+           r'sent a voter key|high water mark yet|finished catching up|Successfully registered broker|INVALID_REPLICATION')
 OF_A_TOOL = r'is already formatted|you must specify one of'
 FRAMES, LINES = 5, 70
 

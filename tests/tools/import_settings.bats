@@ -10,8 +10,11 @@ setup() {
 	cp "$root/tools/import-settings" tools
 	echo old >tools/dynamic-settings.txt
 	echo 'releases 4.2.1 4.3.1 4.4.0' >tools/schemas.txt
-	printf '\t{ "%s", RESOURCE_%s, "%s", "%s" },\n' a TOPIC 4.2 4.3 b TOPIC 4.2 4.3 c BROKER 4.2 4.2 \
-		d BROKER 4.3 4.3 >libkmeta/record/settings.c
+	{
+		echo 'const struct setting settings[] = {'
+		printf '\t{ "%s", RESOURCE_%s, "%s", "%s" },\n' a TOPIC 4.2 4.3 b TOPIC 4.2 4.3 c BROKER 4.2 4.2 d BROKER 4.3 4.3
+		echo '};'
+	} >libkmeta/record/settings.c
 	printf '#!/bin/sh\ncat settings\n' >bin/java
 	chmod +x bin/java
 	PATH=$PWD/bin:$PATH
@@ -58,4 +61,10 @@ rows() {
 	[ "$status" -eq 1 ]
 	[[ $output == *"broker c: not in 4.3, but before and after" ]]
 	cmp before libkmeta/record/settings.c
+}
+
+@test "each release keeps its own default, and synonyms their units" {
+	import 4.3.1 topic a dynamic d default $'a\tRESOURCE_TOPIC\t"x, y"' synonym $'a\t0\t"d"\t60000'
+	import 4.4.0 topic a dynamic d default $'a\tRESOURCE_TOPIC\tNULL' synonym $'a\t0\t"d"\t60000'
+	[ "$(rows | tail -3 | xargs)" = "a RESOURCE_TOPIC x y 4.3 4.3 a RESOURCE_TOPIC NULL 4.4 4.4 a 0 d 60000 4.3 4.4" ]
 }

@@ -6,9 +6,11 @@
 #include <strings.h>
 
 #include "../../common/tables.h"
+#include "base/buffer.h"
 #include "browser.h"
 #include "print/address.h"
 #include "session.h"
+#include "session_file.h"
 
 static void ask(struct screen *s, char lead, const char *title, prompt_enter *enter)
 {
@@ -175,6 +177,21 @@ static bool open_table(struct browser *b, const char *text)
 	return kind != KMETA_ENTITY_KINDS;
 }
 
+/* Returns false unless the text is as "access orders". */
+static bool open_for_topic(struct screen *s, enum view_kind kind, const char *text)
+{
+	const size_t size = strcspn(text, " ");
+	const char *topic = text + size + strspn(text + size, " ");
+
+	if (!bytes_are((struct kmeta_bytes){ (const uint8_t *)text, size },
+	               session_view_names[kind]))
+		return false;
+	way_open_topic(s, kind, topic);
+	if (!*topic)
+		model_say(s->model, "name a topic, as in :%s orders", session_view_names[kind]);
+	return true;
+}
+
 /* Returns false if no action has that name. */
 static bool run_action(struct browser *b, const char *text)
 {
@@ -215,7 +232,9 @@ static void enter_command(void *browser, const char *text)
 		way_open(&b->screen, VIEW_SNAPSHOTS);
 		return;
 	}
-	if (open_path(b, text) || open_table(b, text) || run_action(b, text))
+	if (open_path(b, text) || open_table(b, text) || run_action(b, text) ||
+	    open_for_topic(&b->screen, VIEW_ACCESS, text) ||
+	    open_for_topic(&b->screen, VIEW_SETTINGS, text))
 		return;
 	errno = 0;
 	number = strtoll(text, &end, 10);

@@ -21,6 +21,8 @@ static const struct view *const browser_views[VIEWS] = {
 	[VIEW_EVENTS] = &events_view,
 	[VIEW_NODES] = &nodes_view,
 	[VIEW_SNAPSHOTS] = &snapshots_view,
+	[VIEW_SETTINGS] = &settings_view,
+	[VIEW_ACCESS] = &access_view,
 	[VIEW_HELP] = &help_view,
 };
 
@@ -266,6 +268,7 @@ int browser_run(struct browser *b, const struct browser_wishes *wishes)
 	/* Show the start until the index reaches the wanted time. */
 	cursor_move(&b->model, TO_START, 1);
 	b->model.without = wishes->without;
+	b->model.files = wishes->files;
 	cursor_go_point(&b->model, wishes->point);
 	browser_settle(b);
 	if (!open_terminal(b, wishes, &width, &height) ||

@@ -153,10 +153,11 @@ void browser_close(struct browser *b);
 
 /* What to show, and how. "keys" may be NULL. */
 struct browser_wishes {
-	const char *without;   /* see struct model */
-	const char *keys_file; /* the file of own keys; NULL: the default one */
-	const char *keys;      /* of --command */
-	bool print;            /* use no terminal, and print the last screen */
+	const char *without;         /* see struct model */
+	const struct configs *files; /* the same */
+	const char *keys_file;       /* the file of own keys; NULL: the default one */
+	const char *keys;            /* of --command */
+	bool print;                  /* use no terminal, and print the last screen */
 	enum ground ground;
 	int width, height; /* the size of the printed screen */
 	struct kmeta_point point;

@@ -26,8 +26,9 @@ struct other {
 
 struct model {
 	const char *address, *dialect;
-	const char *without;  /* the state and its tables are as if these left; may be NULL */
-	struct other *others; /* borrowed */
+	const char *without; /* the state and its tables are as if these left; may be NULL */
+	const struct configs *files; /* of the servers; borrowed */
+	struct other *others;        /* borrowed */
 	size_t others_count;
 	unsigned flags;      /* KMETA_SHOW_ */
 	bool raw_cells;      /* copied cells get no guard against formulas */

@@ -5,6 +5,8 @@
 
 #include "../../common/progress.h"
 #include "../model/events.h"
+#include "base/finding.h"
+#include "events/events.h"
 #include "view.h"
 #include "way.h"
 
@@ -86,6 +88,9 @@ static void events_work(struct job *job, void *context)
 		kmeta_story_open(&story, s->model->index->address, &options, why);
 
 	(void)job;
+	if (status == KMETA_OK && s->model->files->count &&
+	    !story_take_files(story, s->model->files))
+		status = finding_memory(why);
 	while (status == KMETA_OK && (status = kmeta_story_next(story, &event, why)) == KMETA_OK)
 		events_add(e->events, &event);
 	s->model->task.failed = status == KMETA_FAILED;

@@ -4,6 +4,7 @@
 #include <string.h>
 
 #include "state.h"
+#include "state/settings.h"
 #include "way.h"
 
 /* The row of the view for the target of a jump. */
@@ -60,6 +61,7 @@ static enum kmeta_status find_state(struct screen *s)
 	if (kmeta_timeline_state(s->model->index->timeline, s->model->task.pages, point,
 	                         &view->image, &options, &s->model->task.why) != KMETA_OK)
 		return KMETA_FAILED;
+	image_take_files(view->image, s->model->files);
 	if (!s->model->without ||
 	    kmeta_image_without(view->image, s->model->without, &s->model->task.why) == KMETA_OK)
 		return KMETA_OK;

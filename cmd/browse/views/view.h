@@ -21,6 +21,8 @@ enum view_kind {
 	VIEW_EVENTS,
 	VIEW_NODES,
 	VIEW_SNAPSHOTS,
+	VIEW_SETTINGS,
+	VIEW_ACCESS,
 	VIEW_HELP,
 	VIEWS
 };
@@ -206,7 +208,8 @@ static inline void log_up(struct screen *s)
 }
 
 extern const struct view log_view, record_view, state_view, table_view, history_view, diff_view,
-	statistics_view, events_view, nodes_view, snapshots_view, help_view;
+	statistics_view, events_view, nodes_view, snapshots_view, settings_view, access_view,
+	help_view;
 
 /* Move the log to the next or the previous event at which something went wrong. */
 void events_next_trouble(struct screen *s);

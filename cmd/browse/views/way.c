@@ -148,6 +148,13 @@ void way_open_table(struct screen *s, enum kmeta_entity_kind kind, const char *t
 	s->wanted = VIEW_TABLE;
 }
 
+void way_open_topic(struct screen *s, enum view_kind kind, const char *topic)
+{
+	way_open(s, kind);
+	wish_release(&s->wish);
+	s->wish.path = *topic ? strdup(topic) : NULL;
+}
+
 /* ---- jumps ---- */
 
 static bool chosen(struct screen *s, struct choice *choice)
@@ -226,6 +233,29 @@ void jump_to_history(struct screen *s)
 	choice.path = NULL;
 	s->wanted = VIEW_HISTORY;
 	choice_release(&choice);
+}
+
+static void jump_from_topic(struct screen *s, enum view_kind kind)
+{
+	struct choice choice;
+
+	if (!chosen(s, &choice))
+		return;
+	if (choice.topic)
+		way_open_topic(s, kind, choice.topic);
+	else
+		model_say(s->model, "go to a topic or a partition first");
+	choice_release(&choice);
+}
+
+void jump_to_settings(struct screen *s)
+{
+	jump_from_topic(s, VIEW_SETTINGS);
+}
+
+void jump_to_access(struct screen *s)
+{
+	jump_from_topic(s, VIEW_ACCESS);
 }
 
 /* ---- the record that changed it last ---- */

@@ -38,6 +38,9 @@ void way_open(struct screen *s, enum view_kind kind);
 /* Opens the table of a kind, and keeps the place before it. */
 void way_open_table(struct screen *s, enum kmeta_entity_kind kind, const char *terms);
 
+/* Does the same for VIEW_SETTINGS and VIEW_ACCESS. */
+void way_open_topic(struct screen *s, enum view_kind kind, const char *topic);
+
 /* ---- entities ---- */
 
 /* Copies the data of an entity that jumps need. Returns false if memory runs out. */
@@ -56,13 +59,17 @@ void jump_to_leader(struct screen *s);
 void jump_to_partitions(struct screen *s);
 void jump_to_change(struct screen *s);
 void jump_to_history(struct screen *s);
+void jump_to_settings(struct screen *s);
+void jump_to_access(struct screen *s);
 
 /* clang-format off */
 #define WAY_KEYS \
 	{ 'b', "b", "from a partition to its leader's broker", jump_to_leader, "go-to-leader" }, \
 	{ 'p', "p", "the partitions of a broker or a topic, as a table", jump_to_partitions, "go-to-partitions" }, \
 	{ 'l', "l", "the record that changed it last", jump_to_change, "last-change" }, \
-	{ 'o', "o", "its history: all its changes as a list", jump_to_history, "history" }
+	{ 'o', "o", "its history: all its changes as a list", jump_to_history, "history" }, \
+	{ 'c', "c", "a topic's configs in effect, with their sources", jump_to_settings, "all-configs" }, \
+	{ 'a', "a", "who may do what with a topic", jump_to_access, "access" }
 /* clang-format on */
 
 #endif

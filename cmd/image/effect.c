@@ -1,0 +1,389 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* effect.c: the tables of what is in effect: kmeta configs --all, and kmeta access. */
+#include <fnmatch.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <unistd.h>
+
+#include "../common/absent.h"
+#include "base/entity_path.h"
+#include "print/filter.h"
+#include "print/text_strings.h"
+#include "record/settings.h"
+#include "sheet.h"
+#include "state/walk.h"
+
+struct effect_sheet {
+	struct sheet sheet;
+	struct inherited settings;
+	enum setting_source last;
+	struct access access;
+	struct kmeta_buffer resources; /* of struct acl_resource */
+	struct node_set brokers;
+	bool names_resources, names_settings; /* some word does */
+	size_t longest[ACCESS_CELLS];
+};
+
+/* ---- rows ---- */
+
+struct effect_row {
+	struct table_row row;
+	const struct kmeta_bytes *cells;
+	bool is_for_people;
+};
+
+static void cell_of_effect(const struct table_row *row, const struct column *column,
+                           struct table_value *value, struct kmeta_buffer *text)
+{
+	const struct effect_row *r = (const struct effect_row *)row;
+	const struct kmeta_bytes cell = r->cells[column->number];
+
+	value->kind = cell.data ? VALUE_TEXT : VALUE_NONE;
+	if (!cell.data)
+		buffer_char(text, '-');
+	else if (!r->is_for_people || (!(column->flags & COLUMN_KEY) && text_is_tame(cell)) ||
+	         bytes_are(cell, SECRET_HIDDEN))
+		buffer_add(text, cell.data, cell.size);
+	else
+		text_string(text, cell);
+}
+
+/* What users have named is quoted unless it is one word. */
+#define NAMED(name, cell)                                                              \
+	{                                                                              \
+		name, cell_of_effect, NULL, cell, 0, COLUMN_TEXT | COLUMN_KEY, 0, NULL \
+	}
+#define WORDED(name, cell)                                                \
+	{                                                                 \
+		name, cell_of_effect, NULL, cell, 0, COLUMN_TEXT, 0, NULL \
+	}
+
+static const struct column setting_columns[] = {
+	WORDED("type", SETTINGS_TYPE),     NAMED("resource", SETTINGS_RESOURCE),
+	NAMED("name", SETTINGS_NAME),      NAMED("value", SETTINGS_VALUE),
+	WORDED("source", SETTINGS_SOURCE),
+};
+
+static const struct column access_columns[] = {
+	NAMED("principal", ACCESS_PRINCIPAL), WORDED("type", ACCESS_TYPE),
+	NAMED("resource", ACCESS_RESOURCE),   WORDED("operation", ACCESS_OPERATION),
+	WORDED("decision", ACCESS_DECISION),  WORDED("by", ACCESS_BY),
+};
+
+static const struct table_kind setting_table = { .columns = setting_columns,
+	                                         .count = SETTINGS_CELLS };
+const struct table_kind access_table = { .columns = access_columns, .count = ACCESS_CELLS };
+
+static bool is_left_out_row(const struct effect_sheet *s, const struct kmeta_bytes *cells)
+{
+	const struct image *i = s->sheet.i;
+	const struct kmeta_bytes name = cells[i->access ? ACCESS_RESOURCE : SETTINGS_RESOURCE];
+	bool is_named = !s->names_settings;
+
+	for (size_t w = 0; !is_named && w < i->words_count; w++)
+		is_named = bytes_are(cells[SETTINGS_NAME], i->words[w].text);
+	return !is_named || (bytes_are(cells[i->access ? ACCESS_TYPE : SETTINGS_TYPE], "topic") &&
+	                     (filter_leaves_out(i->common.filter, name, NULL) ||
+	                      (i->excludes_internal && topic_is_internal(name))));
+}
+
+static bool has_longest_cell(struct effect_sheet *s, const struct kmeta_bytes *cells)
+{
+	bool has = false;
+
+	for (size_t c = 0; c < s->sheet.count; c++) {
+		const unsigned cell = s->sheet.columns[c]->number;
+
+		if (cells[cell].size > s->longest[cell]) {
+			s->longest[cell] = cells[cell].size;
+			has = true;
+		}
+	}
+	return has;
+}
+
+static bool take_effect_row(void *context, const struct kmeta_bytes *cells)
+{
+	struct effect_sheet *s = context;
+	struct image *i = s->sheet.i;
+	const struct effect_row row = { .cells = cells, .is_for_people = i->format == IMAGE_TABLE };
+
+	if (is_left_out_row(s, cells) ||
+	    (sheet_has_measured_many(&s->sheet) && !has_longest_cell(s, cells)))
+		return true;
+	i->matches = true;
+	sheet_take(&s->sheet, &row.row);
+	return output_drain(&i->common.out);
+}
+
+static enum kmeta_status each_effect_row(struct sheet *sheet, struct kmeta_finding *why)
+{
+	struct effect_sheet *s = (struct effect_sheet *)sheet;
+	const struct acl_resource *resources = (const void *)s->resources.at;
+	const struct row_taker to = { take_effect_row, s };
+	bool goes_on = true;
+
+	if (sheet->i->access && !s->names_resources)
+		access_all_rows(&s->access, to);
+	for (size_t n = 0; goes_on && n < s->resources.size / sizeof(*resources); n++)
+		goes_on = sheet->i->access
+		                  ? access_rows(&s->access, resources[n], to)
+		                  : inherited_rows(&s->settings, resources[n].name, s->last, to);
+	for (size_t n = 0; goes_on && n < node_set_count(&s->brokers); n++)
+		goes_on = inherited_broker_rows(&s->settings, node_set_ids(&s->brokers)[n], to);
+	if (s->access.by.failed || s->settings.failed || s->resources.failed ||
+	    s->brokers.ids.failed)
+		return finding_memory(why);
+	return KMETA_OK;
+}
+
+/* ---- words ---- */
+
+static void add_asked(struct effect_sheet *s, struct acl_resource resource)
+{
+	buffer_add(&s->resources, &resource, sizeof(resource));
+}
+
+/* "word" is a name, an id or a pattern. False: no topic has it. */
+static bool add_asked_topics(struct effect_sheet *s, const char *word)
+{
+	const struct kmeta_image *state = s->sheet.i->state;
+	const struct topic *one = image_topic_named(state, bytes_of(word)), **all = NULL;
+	const size_t before = s->resources.size;
+	uint8_t id[IMAGE_ID];
+	size_t count = 0;
+	char name[256];
+
+	if (!one && kmeta_uuid_parse(word, id))
+		one = image_topic(state, id);
+	if (one) {
+		add_asked(s, (struct acl_resource){ ON_TOPIC, topic_name(one) });
+	} else if (strpbrk(word, "*?[")) {
+		all = walk_topics(state, &count);
+		s->resources.failed |= !all;
+	}
+	for (size_t t = 0; all && t < count; t++) {
+		snprintf(name, sizeof(name), "%.*s", (int)all[t]->name_size,
+		         (const char *)all[t]->name);
+		if (!fnmatch(word, name, 0))
+			add_asked(s, (struct acl_resource){ ON_TOPIC, topic_name(all[t]) });
+	}
+	free(all);
+	return s->resources.size > before;
+}
+
+static bool add_asked_broker(struct effect_sheet *s, const char *word)
+{
+	const struct kmeta_image *state = s->sheet.i->state;
+	const char *slash = strchr(word, '/');
+	int64_t id;
+
+	if (slash && kmeta_entity_kind_find(word, (size_t)(slash - word)) == KMETA_BROKER)
+		word = slash + 1;
+	if (!filter_decimal(word, strlen(word), &id) || id < 0 || id > INT32_MAX ||
+	    !(image_has_node(state, KMETA_BROKER, (int32_t)id) ||
+	      image_has_controller(state, (int32_t)id) ||
+	      configs_of_node(state->files, (int32_t)id)))
+		return false;
+	node_set_add(&s->brokers, (int32_t)id);
+	return true;
+}
+
+static void take_setting_word(struct effect_sheet *s, const char *word)
+{
+	struct acl_resource topic;
+	bool is_found = add_asked_broker(s, word);
+
+	resource_of_word(word, &topic);
+	is_found |= topic.type == ON_TOPIC && add_asked_topics(s, (const char *)topic.name.data);
+	if (!is_found && setting_find(SETTING_ANY, bytes_of(word))) {
+		s->names_settings = true;
+		return;
+	}
+	s->names_resources = true;
+	if (!is_found && !word[strspn(word, "0123456789")])
+		absent_nothing(&s->sheet.i->common, "no broker or topic is called '%s'", word);
+	else if (!is_found)
+		absent_say(&s->sheet.i->common, s->sheet.i->state, word);
+}
+
+/* Returns what the rows assume, or NULL. */
+static const char *choose_settings(struct effect_sheet *s)
+{
+	const struct image *i = s->sheet.i;
+	const struct kmeta_filter *filter = i->common.filter;
+
+	for (size_t w = 0; w < i->words_count; w++)
+		take_setting_word(s, i->words[w].text);
+	for (size_t n = 0; filter->brokers.count && n < s->settings.scopes.count; n++)
+		if (filter_wants_broker(filter, s->settings.scopes.at[n].broker))
+			node_set_add(&s->brokers, s->settings.scopes.at[n].broker);
+	if (!s->names_resources && !filter->brokers.count)
+		add_asked_topics(s, "*");
+	node_set_sort(&s->brokers);
+	for (size_t n = 0; n < node_set_count(&s->brokers); n++)
+		if (!configs_of_node(i->state->files, node_set_ids(&s->brokers)[n]))
+			return WITHOUT_FILE;
+	return s->resources.size ? inherited_assumption(&s->settings) : NULL;
+}
+
+/* A right needs no topic: somebody may want to create it. */
+static void take_resource_word(struct effect_sheet *s, const char *word)
+{
+	struct common *c = &s->sheet.i->common;
+	struct acl_resource resource;
+
+	s->names_resources = true;
+	if ((!resource_of_word(word, &resource) && strpbrk(word, "/:")) || !resource.name.size ||
+	    (resource.type == ON_CLUSTER && !bytes_are(resource.name, ACL_CLUSTER)))
+		common_usage(
+			c,
+			"'%s' is no resource: use topic/NAME, group/NAME, transactional-id/NAME, delegation-token/ID, user/PRINCIPAL or cluster/" ACL_CLUSTER,
+			word);
+	if (resource.type == ON_TOPIC && add_asked_topics(s, (const char *)resource.name.data))
+		return;
+	if (resource.type == ON_TOPIC)
+		common_note(
+			c,
+			"there is no topic '%s', so its rows are for a future one; a principal is written as User:NAME",
+			(const char *)resource.name.data);
+	add_asked(s, resource);
+}
+
+static enum kmeta_status choose_access(struct effect_sheet *s, struct kmeta_finding *why)
+{
+	const struct image *i = s->sheet.i;
+	const char *principal = NULL;
+
+	for (size_t w = 0; w < i->words_count; w++) {
+		const char *word = i->words[w].text;
+
+		if (!principal && word[strcspn(word, ":/")] == ':')
+			principal = word;
+		else
+			take_resource_word(s, word);
+	}
+	return access_open(&s->access, i->state, principal, i->host, why);
+}
+
+/* ---- the sheets ---- */
+
+#define SETTINGS_OF_ONE "name value source"
+#define ACCESS_OF_ONE   "principal operation decision by"
+
+/* A terminal has no room to repeat the one resource that was asked for. */
+static void choose_effect_columns(struct effect_sheet *s)
+{
+	const struct image *i = s->sheet.i;
+	const size_t count =
+		s->resources.size / sizeof(struct acl_resource) + node_set_count(&s->brokers);
+	const bool is_brief = count == 1 && s->names_resources && i->format == IMAGE_TABLE &&
+	                      !i->common.wide && isatty(STDOUT_FILENO);
+
+	if (i->access)
+		sheet_choose(&s->sheet, &access_table, is_brief ? ACCESS_OF_ONE : NULL);
+	else
+		sheet_choose(&s->sheet, &setting_table, is_brief ? SETTINGS_OF_ONE : NULL);
+}
+
+static void note_old_settings(const struct effect_sheet *s)
+{
+	const struct acl_resource *topics = (const void *)s->resources.at;
+	const struct kmeta_image *old = s->sheet.i->state->old_settings;
+
+	for (size_t n = 0; old && s->settings.scopes.releases & RELEASES_KEEPING_SETTINGS &&
+	                   n < s->resources.size / sizeof(*topics);
+	     n++)
+		if (image_resource(old, RESOURCE_TOPIC, topics[n].name))
+			common_note(
+				&s->sheet.i->common,
+				"a broker may have settings of a deleted topic for %.*s: see kmeta image --problems",
+				(int)topics[n].name.size, (const char *)topics[n].name.data);
+}
+
+static void release_effect_sheet(struct effect_sheet *s)
+{
+	inherited_release(&s->settings);
+	access_release(&s->access);
+	kmeta_buffer_release(&s->resources);
+	node_set_release(&s->brokers);
+}
+
+enum kmeta_status image_print_effect(struct image *i, struct kmeta_finding *why)
+{
+	struct common *c = &i->common;
+	struct effect_sheet s = { .sheet = { .i = i, .each_row = each_effect_row },
+		                  .last = SOURCE_DEFAULT };
+	enum kmeta_status status = KMETA_OK;
+
+	if (i->access)
+		status = choose_access(&s, why);
+	else if (!inherited_open(&s.settings, i->state, c->flags))
+		status = finding_memory(why);
+	if (status == KMETA_OK) {
+		const char *assumption =
+			i->access ? access_assumption(&s.access) : choose_settings(&s);
+
+		choose_effect_columns(&s);
+		buffer_text(&c->out.buffer, i->format == IMAGE_JSON ? "{" : "");
+		status = sheet_print(&s.sheet, why);
+		output_flush(&c->out);
+		if (!i->matches && !c->different)
+			absent_nothing(
+				c,
+				s.access.principal.data
+					? "it may use no topic, and no ACL names another resource for it"
+					: "nothing matches");
+		if (assumption)
+			common_note(c, "%s", assumption);
+		note_old_settings(&s);
+	}
+	release_effect_sheet(&s);
+	return status;
+}
+
+enum kmeta_status image_print_topic_settings(struct image *i, struct kmeta_bytes topic,
+                                             struct kmeta_finding *why)
+{
+	struct effect_sheet s = { .sheet = { .i = i, .each_row = each_effect_row },
+		                  .last = SOURCE_FILE };
+	enum kmeta_status status;
+
+	add_asked(&s, (struct acl_resource){ ON_TOPIC, topic });
+	sheet_choose(&s.sheet, &setting_table, SETTINGS_OF_ONE);
+	status = inherited_open(&s.settings, i->state, i->common.flags) ? sheet_print(&s.sheet, why)
+	                                                                : finding_memory(why);
+	note_old_settings(&s);
+	release_effect_sheet(&s);
+	return status;
+}
+
+static bool is_own_setting(void *context, const struct kmeta_bytes *cells)
+{
+	(void)context;
+	return bytes_are(cells[SETTINGS_SOURCE], "topic");
+}
+
+void image_note_inherited(struct image *i)
+{
+	struct effect_sheet s = { .sheet.i = i };
+	const bool room = inherited_open(&s.settings, i->state, 0);
+	const bool brokers_inherit =
+		i->state->files || image_resource(i->state, RESOURCE_BROKER, bytes_of(""));
+
+	i->common.out.buffer.failed |= !room;
+	for (const struct image_word *w = i->words; room && w < i->words + i->words_count; w++) {
+		const bool inherits =
+			add_asked_topics(&s, w->text)
+				? !w->found || !inherited_rows(
+						       &s.settings, bytes_of(w->text), SOURCE_FILE,
+						       (struct row_taker){ is_own_setting, NULL })
+				: add_asked_broker(&s, w->text) && (!w->found || brokers_inherit);
+
+		if (inherits)
+			common_note(&i->common,
+			            "'%s' inherits settings, which --all lists with their sources",
+			            w->text);
+	}
+	release_effect_sheet(&s);
+}
