@@ -431,11 +431,17 @@ void event_loss_detail(struct kmeta_buffer *out, enum record_loss loss, int64_t 
 {
 	if (record_loss_is_return(loss)) {
 		put_clause(out, "the last leader is back after what Kafka takes for a crash");
+	} else if (loss == RECORDS_OF_DOUBTED_LEADER) {
+		put_clause(
+			out,
+			"the last leader is back, but has lost a log directory: it may be empty, and records lost");
 	} else if (loss == RECORDS_OF_STALE_ISR) {
 		put_clause(out,
 		           "a replica that was not in sync became the ISR: records may be lost");
 	} else if (loss == RECORDS_OF_EMPTY_BROKER) {
-		put_clause(out, "it is empty, and was the last in sync: records are lost in ");
+		put_clause(
+			out,
+			"it was the last in sync, and a log directory is gone: records are lost in ");
 		buffer_format(out, "%lld partition%s", (long long)partitions,
 		              partitions == 1 ? "" : "s");
 	}

@@ -325,9 +325,9 @@ static void note_lost_records(struct event_runs *runs, struct open_event *o,
                               const struct event_change *change)
 {
 	const bool is_empty = record_loss_is_return(change->loss) &&
-	                      broker_was_emptied(runs->image, change->leader);
+	                      broker_has_lost_directory(runs->image, change->leader);
 
-	o->loss = MAX(o->loss, is_empty ? RECORDS_OF_UNCLEAN_LEADER : change->loss);
+	o->loss = MAX(o->loss, is_empty ? RECORDS_OF_DOUBTED_LEADER : change->loss);
 	runs->harm.losses += change->loss == RECORDS_OF_STALE_ISR;
 }
 

@@ -128,7 +128,7 @@ static enum folder_verdict verdict_on_replica(const struct replicas *r, struct r
 		return folder_last_epoch(folder) > partition->leader_epoch ? FOLDER_NEWER_EPOCH
 		                                                           : FOLDER_NEWER_PRODUCER;
 	if (folder->tail.offset >= 0 && folder->tail.offset < replica->watermark &&
-	    !replica->is_displaced && guard_may_lead(partition, node->id))
+	    !replica->is_displaced && replica_may_lead(partition, node->id))
 		return FOLDER_SHORTENED;
 	if (partition_is_on(partition, replica->disk, true) ||
 	    !partition_finds_replica(partition, node->id, &room, &directory))
@@ -275,7 +275,7 @@ static bool look_for_folder(struct replicas *r, const struct disk *disk,
 	const int64_t watermark =
 		offsets_of(&disk->folders.watermarks, topic_name(partition->topic), partition->id);
 	const bool is_gone =
-		watermark > 0 && disk->folders.count && guard_may_lead(partition, id) &&
+		watermark > 0 && disk->folders.count && replica_may_lead(partition, id) &&
 		partition_is_on(partition, disk, true) && !has_folder_of(r, id, partition, false) &&
 		may_know_topic(r, disk, partition->topic);
 	struct replica *at;

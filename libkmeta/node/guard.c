@@ -51,13 +51,6 @@ static const struct replica *find_witness(const struct guarding *g, const uint8_
 
 /* ---- what a replica has ---- */
 
-bool guard_may_lead(const struct partition *partition, int32_t broker)
-{
-	return partition_lists(partition, PARTITION_ISR, broker) ||
-	       partition_lists(partition, PARTITION_ELR, broker) ||
-	       partition_lists(partition, PARTITION_LAST_KNOWN_ELR, broker);
-}
-
 /* A folder that cannot be read may have any id. */
 static const struct folder *find_own_folder(const struct disk *disk, const struct partition *p)
 {
@@ -154,7 +147,7 @@ static void guard_partition(struct guarding *g, const struct kmeta_image *state,
 	for (size_t at = 0; at < brokers.size / sizeof(int32_t); at++) {
 		const int32_t broker = wire_at32(brokers, at);
 
-		if (guard_may_lead(partition, broker))
+		if (replica_may_lead(partition, broker))
 			guard_replica(g, partition, broker);
 	}
 }

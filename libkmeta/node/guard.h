@@ -12,6 +12,7 @@
 #define KMETA_NODE_GUARD_H
 
 #include "node/replicas.h"
+#include "state/record_loss.h"
 
 struct objection {
 	const struct replica *witness;     /* it has the records */
@@ -28,9 +29,6 @@ typedef void guard_tell(void *context, const struct objection *objection);
 
 /* Returns the end of the acknowledged records that a folder has. 0: it has none. */
 int64_t guard_acknowledged(const struct replica *replica);
-
-/* True if the broker is in the ISR, the ELR or the last known ELR. */
-bool guard_may_lead(const struct partition *partition, int32_t broker);
 
 /* Returns what the disks show of a broker's replica, without a witness. */
 struct objection guard_look(const struct replicas *given, struct disk_list disks,

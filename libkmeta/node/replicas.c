@@ -146,13 +146,6 @@ void replicas_release(struct replicas *r)
 
 /* ---- the state ---- */
 
-static bool topic_is_compacted(const struct kmeta_image *state, struct kmeta_bytes topic)
-{
-	struct kmeta_bytes policy = image_setting(state, RESOURCE_TOPIC, topic, POLICY_SETTING);
-
-	return policy.size && memmem(policy.data, policy.size, "compact", strlen("compact"));
-}
-
 /* A server.properties can make a topic compacted too, and only the cleaner's file shows that. */
 struct topic_storage replicas_storage(const struct kmeta_image *state, const struct replica *first,
                                       const struct replica *end)

@@ -56,9 +56,6 @@ static int64_t advise_start(struct problems *p, const struct problem_broker *fir
 		problems_have_storm(p) && first->fenced_time <= p->image->elections.last_time;
 	int64_t fenced_time;
 
-	if (p->has_doubtful_candidate)
-		problem_next(p, "an empty replica may be elected next, so run kmeta on the disks "
-		                "of all nodes; if that finds no risk, ");
 	problem_next(p, may_set_off_storm ? "keep " : "start ");
 	fenced_time = put_down_brokers(p, first);
 	if (may_set_off_storm)
@@ -135,6 +132,11 @@ static void cure_broker(struct problems *p, struct cause *c)
 {
 	const int32_t id = c->blame.id;
 
+	if (p->has_doubtful_candidate && c->blame.kind != BLAME_LAG)
+		problem_next(
+			p,
+			"an empty replica may lead, and the others then drop their records, so run kmeta on the disks of all nodes, and see " EMPTY_LEADER_HELP
+			"; if there is no risk, ");
 	if (c->blame.kind == BLAME_LAG) {
 		problem_say(p, "broker %d is behind", id);
 		problem_next(

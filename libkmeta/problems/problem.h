@@ -50,9 +50,11 @@ struct problems {
 	struct cause *cause;          /* of the current problem */
 	enum kmeta_problem_code code; /* the code to search for */
 	bool stopped;
-	bool has_doubtful_candidate; /* see is_passed_over() */
+	bool has_doubtful_candidate; /* see may_follow_empty_replica() */
 	struct kmeta_finding *why;
 };
+
+#define EMPTY_LEADER_HELP "\"The last leader is empty\" in kmeta help recovery"
 
 /* In brokers.c. */
 enum kmeta_status problems_list_brokers(struct problems *p);

@@ -18,6 +18,9 @@
 
 enum { NUMBER = 4, RECOVERING = 1 };
 
+/* Only a hostile log has more, and each costs a search in another list. */
+enum { MOST_REPLICAS = 64 };
+
 /* A reassignment without any change for this long is stuck. */
 enum { STUCK_MILLISECONDS = 10 * 60 * 1000 };
 
@@ -113,10 +116,28 @@ static bool has_unclean_election(const struct problems *p, const struct suspect 
 	return s->state.recovery_state == RECOVERING || (s->known && s->known->unclean);
 }
 
+/* A directory that was only offline, or not mounted, comes back with its records. */
+static bool is_lasting_loss(const struct problems *p, const struct suspect *s,
+                            const struct since_loss *loss)
+{
+	const struct problem_broker *broker = loss ? problem_broker(p, loss->broker) : NULL;
+
+	return loss && !(broker && wire_has(broker->directories, loss->directory, IMAGE_ID) &&
+	                 wire_has(directory_of_replica(&s->state, loss->broker), loss->directory,
+	                          IMAGE_ID));
+}
+
+/* What can still be prevented comes first. NULL: there is none. */
+static const struct since_loss *loss_of_suspect(const struct problems *p, const struct suspect *s)
+{
+	if (s->known && is_lasting_loss(p, s, s->known->candidate))
+		return s->known->candidate;
+	return s->known && is_lasting_loss(p, s, s->known->lost) ? s->known->lost : NULL;
+}
+
 static bool has_lost_records(const struct problems *p, const struct suspect *s)
 {
-	(void)p;
-	return s->known && s->known->lost;
+	return loss_of_suspect(p, s);
 }
 
 static bool has_one_replica(const struct problems *p, const struct suspect *s)
@@ -133,7 +154,7 @@ static bool is_only_replica_back(const struct problems *p, const struct suspect 
 	if (s->known && s->known->unclean)
 		return s->known->unclean->kind == RECORDS_OF_ONLY_REPLICA;
 	/* The election was not watched. Only such a partition stays "recovering" for long. */
-	return has_one_replica(p, s) && !broker_was_emptied(p->image, s->state.leader);
+	return has_one_replica(p, s) && !broker_has_lost_directory(p->image, s->state.leader);
 }
 
 /* ---- messages ---- */
@@ -226,6 +247,54 @@ static struct kmeta_bytes problem_path(struct problems *p)
 static bool is_passed_over(const struct problems *p, const struct suspect *s)
 {
 	return s->health & HEALTH_LEADERLESS && any_usable(p, &s->state, candidates_of(&s->state));
+}
+
+/* Only a registration after a crash, or with a new disk, takes the last leader out of the ELR. */
+static bool has_last_leader_returned(const struct suspect *s)
+{
+	const struct kmeta_bytes last = s->state.arrays[PARTITION_LAST_KNOWN_ELR];
+
+	return s->health & HEALTH_LEADERLESS && last.size &&
+	       s->partition->counts[PARTITION_REPLICAS] > 1 &&
+	       !wire_has32(s->state.arrays[PARTITION_ELR], wire_at32(last, 0));
+}
+
+/* A broker that has run since the loss has followed already, and has nothing left to drop. */
+static bool has_replica_from_before(const struct problems *p, const struct suspect *s,
+                                    int32_t empty, int64_t time)
+{
+	const struct kmeta_bytes replicas = s->state.arrays[PARTITION_REPLICAS];
+
+	for (size_t i = 0; i < replicas.size / NUMBER; i++) {
+		const struct problem_broker *other = problem_broker(p, wire_at32(replicas, i));
+
+		if (wire_at32(replicas, i) != empty &&
+		    (s->health & HEALTH_LEADERLESS || !other ||
+		     (other->fenced && other->fenced_time <= time)))
+			return replica_may_lead(s->partition, empty);
+	}
+	return false;
+}
+
+/* The first two signs outlast a checkpoint. Without a watcher, only the broker is known, and not its replicas. */
+static bool may_follow_empty_replica(const struct problems *p, const struct suspect *s)
+{
+	const struct kmeta_bytes replicas = s->state.arrays[PARTITION_REPLICAS];
+	const struct since_loss *loss = loss_of_suspect(p, s);
+
+	if (is_passed_over(p, s) || has_last_leader_returned(s))
+		return true;
+	for (size_t i = 0;
+	     !p->since && s->health && i < replicas.size / NUMBER && i < MOST_REPLICAS; i++) {
+		const int32_t id = wire_at32(replicas, i);
+		const struct item *broker = image_node(p->image, KMETA_BROKER, id);
+
+		if (broker && broker->has_lost_directory &&
+		    has_replica_from_before(p, s, id, broker->loss_time))
+			return true;
+	}
+	return loss && loss->kind == RECORDS_OF_EMPTY_BROKER &&
+	       has_replica_from_before(p, s, loss->broker, loss->at.time);
 }
 
 static void say_no_leader(struct problems *p, const struct suspect *s)
@@ -371,8 +440,9 @@ static void put_lost_records(struct problems *p, const struct since_loss *loss,
 {
 	problem_say(p, "broker %d ", loss->broker);
 	if (kind == RECORDS_OF_EMPTY_BROKER) {
-		problem_say(p, "was the last in sync, and came back with none of its log "
-		               "directories: its records are lost");
+		problem_say(
+			p,
+			"was the last in sync, and came back without the log directory of this replica: its records are lost");
 	} else if (record_loss_is_return(kind)) {
 		problem_say(
 			p,
@@ -394,7 +464,8 @@ static void say_unclean(struct problems *p, const struct suspect *s)
 
 	if (unclean) {
 		put_lost_records(p, unclean,
-		                 s->known->lost ? RECORDS_OF_UNCLEAN_LEADER : unclean->kind);
+		                 has_lost_records(p, s) ? RECORDS_OF_UNCLEAN_LEADER
+		                                        : unclean->kind);
 		if (s->state.recovery_state == RECOVERING)
 			problem_say(p, "; it is still recovering");
 	} else {
@@ -407,7 +478,20 @@ static void say_unclean(struct problems *p, const struct suspect *s)
 
 static void say_records_lost(struct problems *p, const struct suspect *s)
 {
-	put_lost_records(p, s->known->lost, s->known->lost->kind);
+	const struct since_loss *loss = loss_of_suspect(p, s);
+
+	if (loss == s->known->candidate) {
+		problem_say(
+			p,
+			"broker %d came back without the log directory of this replica, so it is empty: if Kafka elects it, the records are lost",
+			loss->broker);
+		problem_next(
+			p,
+			"stop broker %d before another replica starts, and follow " EMPTY_LEADER_HELP,
+			loss->broker);
+		return;
+	}
+	put_lost_records(p, loss, loss->kind);
 	problem_next(
 		p,
 		"keep the partition's folders of all replicas, and check the topic for lost records");
@@ -489,8 +573,7 @@ static struct since_mark since_unclean(struct problems *p, const struct suspect 
 
 static struct since_mark since_lost(struct problems *p, const struct suspect *s)
 {
-	(void)p;
-	return s->known->lost->at;
+	return loss_of_suspect(p, s)->at;
 }
 
 /* ---- causes ---- */
@@ -546,13 +629,11 @@ static bool awaits_addition(const struct suspect *s, struct blame replica)
 
 static struct blame blame_partition(const struct problems *p, const struct suspect *s)
 {
-	/* Only a hostile log has more replicas, and each costs a search in the ISR. */
-	enum { MOST = 64 };
 	const struct problem_rule *rule = p->rules[p->code];
 	const struct kmeta_bytes replicas = s->state.arrays[PARTITION_REPLICAS];
 	struct blame best = { .kind = BLAME_CODE };
 
-	for (size_t i = 0; rule->awaits && i < replicas.size / NUMBER && i < MOST; i++) {
+	for (size_t i = 0; rule->awaits && i < replicas.size / NUMBER && i < MOST_REPLICAS; i++) {
 		const struct blame blame = blame_replica(p, &s->state, i);
 		/* The blame of a rack has the id of its first broker. */
 		const struct blame replica = { .kind = blame.kind, .id = wire_at32(replicas, i) };
@@ -576,9 +657,10 @@ const struct problem_rule problem_NO_LEADER = {
 	.is_of_only_replica = has_one_replica,
 	.cause = "All replicas that are sure to have every record are on brokers that are "
 		 "down, or in log directories that are lost. Kafka waits for one of them.",
-	.advice = "Start one of the brokers that may lead, with its old disk. Only if none "
-		  "comes back, elect another replica with kafka-leader-election.sh "
-		  "--election-type unclean: that loses the records it lacks.",
+	.advice =
+		"Start one of the brokers that may lead, with its old disk; if one has a new disk, first read kmeta help recovery. Only if none "
+		"comes back, elect another replica with kafka-leader-election.sh "
+		"--election-type unclean: that loses the records it lacks.",
 };
 
 const struct problem_rule problem_LEADER_OFFLINE = {
@@ -689,7 +771,7 @@ const struct problem_rule problem_RECORDS_LOST = {
 	.has = has_lost_records,
 	.say = say_records_lost,
 	.since = since_lost,
-	.cause = "The last replica in sync came back with new log directories, or a cancelled "
+	.cause = "A replica that may lead came back without its log directory, or a cancelled "
 		 "reassignment made one that was behind the ISR. Kafka elects it as if it had all "
 		 "records, and the other replicas cut their logs to match it.",
 	.advice = "Copy the partition's folder from the other replicas and from the old disk "
@@ -743,7 +825,7 @@ static bool judge(struct problems *p, const struct partition *partition)
 	bool any = false;
 
 	examine_partition(p, partition, &s);
-	p->has_doubtful_candidate |= is_passed_over(p, &s);
+	p->has_doubtful_candidate |= may_follow_empty_replica(p, &s);
 	for (size_t code = 0; code < p->codes; code++)
 		if (p->rules[code]->has && has_problem(p, &s, code))
 			any = p->partitions_have[code] = true;

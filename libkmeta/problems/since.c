@@ -97,6 +97,7 @@ static bool drop_partition(struct since *since, const struct partition *partitio
 		return !known;
 	replace_loss(since, &known->unclean, NULL);
 	replace_loss(since, &known->lost, NULL);
+	replace_loss(since, &known->candidate, NULL);
 	pool_put(&since->pool, known, sizeof(*known));
 	return true;
 }
@@ -128,7 +129,8 @@ static bool forget_topic(struct since *since, const struct topic *topic)
 
 /* Notes a loss, with the ISR from before it. False: out of memory. */
 static bool note_loss_since(struct since *since, const struct partition *now,
-                            const struct since_loss *loss, struct kmeta_bytes isr)
+                            const struct since_loss *loss, struct kmeta_bytes isr,
+                            bool is_candidate)
 {
 	const size_t count = isr.size / sizeof(int32_t);
 	struct since_partition *known = known_partition(since, now);
@@ -148,7 +150,10 @@ static bool note_loss_since(struct since *since, const struct partition *now,
 		replace_loss(since, &known->lost, known->unclean);
 		known->unclean = NULL;
 	}
-	replace_loss(since, record_loss_is_election(loss->kind) ? &known->unclean : &known->lost,
+	replace_loss(since,
+	             is_candidate                          ? &known->candidate
+	             : record_loss_is_election(loss->kind) ? &known->unclean
+	                                                   : &known->lost,
 	             kept);
 	return true;
 }
@@ -164,24 +169,37 @@ static bool note_change_since(struct since *since, const struct partition *now,
 	if (loss.kind == RECORDS_OF_STALE_ISR)
 		loss.broker = wire_at32(partition_numbers(now, PARTITION_ISR), 0);
 	return !loss.kind ||
-	       note_loss_since(since, now, &loss, partition_numbers(was, PARTITION_ISR));
+	       note_loss_since(since, now, &loss, partition_numbers(was, PARTITION_ISR), false);
 }
 
 /* The former registration, if there is one, is in since->fields. */
 static bool note_registration(struct since *since, const struct replay *r)
 {
-	const struct since_loss loss = { .at = { r->record->offset, r->record->timestamp },
-		                         .kind = RECORDS_OF_EMPTY_BROKER,
-		                         .broker = (int32_t)rule_integer(r, "brokerId", -1) };
+	struct since_loss loss = { .at = { r->record->offset, r->record->timestamp },
+		                   .kind = RECORDS_OF_EMPTY_BROKER,
+		                   .broker = (int32_t)rule_integer(r, "brokerId", -1) };
 	struct emptied_partitions emptied = { .image = since->image,
 		                              .former = since->fenced < 0 ? NULL : &since->fields,
-		                              .present = r->fields };
+		                              .present = r->fields,
+		                              .wants_candidates = true };
 	const struct partition *p;
 
-	while ((p = emptied_partitions_next(&emptied)) != NULL)
-		if (!note_loss_since(since, p, &loss, (struct kmeta_bytes){ 0 }))
+	while ((p = emptied_partitions_next(&emptied)) != NULL) {
+		memcpy(loss.directory, emptied.directory, IMAGE_ID);
+		if (!note_loss_since(since, p, &loss, (struct kmeta_bytes){ 0 },
+		                     emptied.is_candidate))
 			return false;
+	}
 	return true;
+}
+
+static void settle_candidate(struct since *since, struct since_partition *known, int32_t leader)
+{
+	if (known->candidate->broker == leader) {
+		replace_loss(since, &known->lost, known->candidate);
+		known->candidate = NULL;
+	}
+	replace_loss(since, &known->candidate, NULL);
 }
 
 /* ---- the record: before ---- */
@@ -310,6 +328,8 @@ static bool note_partition(struct since *since, struct since_mark here)
 	}
 	if (!partition)
 		return true;
+	if (partition->candidate && now->leader >= 0)
+		settle_candidate(since, partition, now->leader);
 	for (unsigned left = begun; left; left &= left - 1)
 		partition->marks[__builtin_ctz(left)] = here;
 	if (is >> TROUBLE_REASSIGNING & 1)

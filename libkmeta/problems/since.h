@@ -34,6 +34,8 @@ struct since_loss {
 	struct since_mark at;
 	enum record_loss kind;
 	int32_t broker; /* that lacks them */
+	uint8_t directory
+		[IMAGE_ID]; /* of RECORDS_OF_EMPTY_BROKER: the one that was gone; zeros: unknown */
 	size_t isr_count;
 	int32_t isr[]; /* before it */
 };
@@ -44,6 +46,7 @@ struct since_partition {
 	struct since_mark moved; /* the last change during a reassignment */
 	/* The last unclean election, and the last loss that it does not stand for. NULL: none. */
 	struct since_loss *unclean, *lost;
+	struct since_loss *candidate; /* an empty replica that may be elected next. NULL: none */
 };
 
 /* The number of NO_OP records, and the longest time without any record in one epoch. */

@@ -152,7 +152,7 @@ static bool may_lesser_lead(const struct electing *e, const struct replica *best
 		const struct replica *copy = copy_on(e, broker);
 
 		if (!broker_is_kept(e, broker) ||
-		    (guard_may_lead(e->old, broker) && !is_unseen(e, broker) &&
+		    (replica_may_lead(e->old, broker) && !is_unseen(e, broker) &&
 		     (copy ? folder_order(copy->folder, best->folder, e->storage) < 0
 		           : best->folder->end.offset > 0)))
 			return true;
@@ -181,7 +181,7 @@ static bool is_unsettled(const struct electing *e, const struct replica *best)
 
 		if (is_unseen(e, broker))
 			has_unseen = true;
-		else if (!broker_is_kept(e, broker) || !guard_may_lead(e->old, broker))
+		else if (!broker_is_kept(e, broker) || !replica_may_lead(e->old, broker))
 			continue;
 		else if (may_have_lost_records(e, broker))
 			has_harmed = true;

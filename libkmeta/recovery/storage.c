@@ -103,20 +103,11 @@ static bool has_name_of_compacted(struct kmeta_bytes topic)
 	return false;
 }
 
-static bool is_compacted_in(const struct kmeta_image *state, struct kmeta_bytes topic)
-{
-	struct setting_value value;
-	const struct kmeta_bytes policy =
-		setting_in_effect(scope_of_cluster(state, NULL), topic, POLICY_SETTING, &value);
-
-	return policy.size && memmem(policy.data, policy.size, "compact", strlen("compact"));
-}
-
 static bool follow_cleaner(struct storage *t, struct kmeta_bytes topic, struct signs signs)
 {
 	struct recovery *s = t->s;
 
-	if (is_compacted_in(s->state, topic))
+	if (topic_is_compacted(s->state, topic))
 		return true;
 	if (!byte_set_has(&s->brought_back, topic)) {
 		if (signs.is_cleaned && s->is_old)
@@ -148,7 +139,7 @@ static enum tiers judge_tiers(const struct storage *t, struct kmeta_bytes topic,
 		               ? TIERS_MAYBE
 		               : TIERS_NO;
 	if (!t->refuses_tiers &&
-	    (signs.is_noted || (signs.lacks_start && !is_compacted_in(s->state, topic))))
+	    (signs.is_noted || (signs.lacks_start && !topic_is_compacted(s->state, topic))))
 		return TIERS_YES;
 	return signs.is_noted || signs.differs || signs.may_lack ? TIERS_MAYBE : TIERS_NO;
 }

@@ -93,10 +93,13 @@ struct resource {
 struct item {
 	enum kmeta_entity_kind kind;
 	uint32_t key_size, value_size;
-	bool was_emptied; /* a broker that has registered with none of its former directories */
+	bool has_lost_directory; /* of a broker: one has failed, or a registration has lacked it */
 	uint8_t *value;
 	struct resource *resource; /* of a config */
-	struct item *next;
+	union {
+		struct item *next;
+		int64_t loss_time; /* of a broker: when it last lost a directory */
+	};
 	union {
 		struct item *previous;
 		int64_t fenced_time; /* of a broker; 0: no record has fenced it */

@@ -72,10 +72,10 @@ static bool is_only(struct kmeta_bytes brokers, int32_t broker)
 	return count_of_replicas(brokers) == 1 && wire_at32(brokers, 0) == broker;
 }
 
-/* A crash takes a broker out of the ELR. When none is left there, Kafka waits for the last leader. */
+/* A crash takes a broker out of the ELR. When none is left there, Kafka elects the last leader, even in the record that empties the ELR. */
 static bool awaits_last_leader(const struct partition_state *state, int32_t broker)
 {
-	return !state->arrays[PARTITION_ISR].size && !state->arrays[PARTITION_ELR].size &&
+	return !state->arrays[PARTITION_ISR].size &&
 	       is_only(state->arrays[PARTITION_LAST_KNOWN_ELR], broker);
 }
 
@@ -132,16 +132,34 @@ bool broker_is_emptied(struct kmeta_bytes former, struct kmeta_bytes present)
 	return had_any;
 }
 
-bool broker_registers_emptied(const struct kmeta_fields *former, const struct kmeta_fields *present)
+static bool has_directories_of(const struct kmeta_fields *broker, const struct kmeta_fields *other)
 {
-	return broker_is_emptied(fields_bytes(former, "logDirs"), fields_bytes(present, "logDirs"));
+	const struct kmeta_bytes own = fields_bytes(broker, "logDirs"),
+				 ids = fields_bytes(other, "logDirs");
+
+	for (size_t i = 0; i < ids.size / IMAGE_ID && i < MOST; i++)
+		if (!health_has_directory(own, ids.data + i * IMAGE_ID))
+			return false;
+	return true;
 }
 
-bool broker_was_emptied(const struct kmeta_image *image, int32_t id)
+bool broker_loses_directory(const struct kmeta_fields *former, const struct kmeta_fields *present)
+{
+	return !has_directories_of(present, former);
+}
+
+bool replica_may_lead(const struct partition *partition, int32_t broker)
+{
+	return wire_has32(partition_numbers(partition, PARTITION_ISR), broker) ||
+	       wire_has32(partition_numbers(partition, PARTITION_ELR), broker) ||
+	       wire_has32(partition_numbers(partition, PARTITION_LAST_KNOWN_ELR), broker);
+}
+
+bool broker_has_lost_directory(const struct kmeta_image *image, int32_t id)
 {
 	const struct item *broker = image_node(image, KMETA_BROKER, id);
 
-	return broker && broker->was_emptied;
+	return broker && broker->has_lost_directory;
 }
 
 /* True if no other replica is known to have all records. */
@@ -151,10 +169,10 @@ static bool rests_on(const struct partition_state *state, int32_t broker)
 				 elr = state->arrays[PARTITION_ELR];
 
 	return (!elr.size && is_only(isr, broker)) || (!isr.size && is_only(elr, broker)) ||
-	       awaits_last_leader(state, broker);
+	       (!elr.size && awaits_last_leader(state, broker));
 }
 
-static struct kmeta_bytes directory_of_replica(const struct partition_state *state, int32_t broker)
+struct kmeta_bytes directory_of_replica(const struct partition_state *state, int32_t broker)
 {
 	const struct kmeta_bytes replicas = state->arrays[PARTITION_REPLICAS],
 				 directories = state->arrays[PARTITION_DIRECTORIES];
@@ -165,19 +183,33 @@ static struct kmeta_bytes directory_of_replica(const struct partition_state *sta
 	return (struct kmeta_bytes){ 0 };
 }
 
-/* Only the partitions still tell the former directories of a broker that was unregistered. */
-static bool is_emptied(const struct emptied_partitions *e, const struct partition *p,
-                       int32_t broker)
+/* A replica that is assigned to no directory was in one of the former ones. */
+static bool is_emptied(struct emptied_partitions *e, const struct partition *p, int32_t broker)
 {
 	struct partition_room room;
 	struct partition_state state;
+	struct kmeta_bytes own;
 
-	if (p->counts[PARTITION_ISR] > 1)
+	if (!replica_may_lead(p, broker))
 		return false;
 	partition_unpack(&state, p, &room);
-	return rests_on(&state, broker) &&
-	       (e->former || broker_is_emptied(directory_of_replica(&state, broker),
-	                                       fields_bytes(e->present, "logDirs")));
+	own = directory_of_replica(&state, broker);
+	memset(e->directory, 0, IMAGE_ID);
+	if (own.size && !health_is_reserved_directory(own.data))
+		memcpy(e->directory, own.data, IMAGE_ID);
+	else
+		own = fields_bytes(e->former, "logDirs");
+	e->is_candidate = !rests_on(&state, broker);
+	return (!e->is_candidate || (e->wants_candidates && p->leader < 0)) &&
+	       broker_is_emptied(own, fields_bytes(e->present, "logDirs"));
+}
+
+/* Most restarts keep all directories. One that has failed has left the registration before. */
+static bool may_lack_directory(const struct emptied_partitions *e, int32_t broker)
+{
+	return !e->former || broker_has_lost_directory(e->image, broker) ||
+	       !has_directories_of(e->present, e->former) ||
+	       !has_directories_of(e->former, e->present);
 }
 
 const struct partition *emptied_partitions_next(struct emptied_partitions *e)
@@ -185,8 +217,7 @@ const struct partition *emptied_partitions_next(struct emptied_partitions *e)
 	const struct table *topics = &e->image->topics;
 	const int32_t broker = (int32_t)fields_must_have(e->present, "brokerId")->value.integer;
 
-	if (!fields_bytes(e->present, "logDirs").size ||
-	    (e->former && !broker_registers_emptied(e->former, e->present)))
+	if (!fields_bytes(e->present, "logDirs").size || !may_lack_directory(e, broker))
 		return NULL;
 	for (; e->topic < topics->capacity; e->topic++, e->slot = 0) {
 		const struct topic *topic = topics->slots[e->topic].value;

@@ -16,6 +16,8 @@ enum record_loss {
 	RECORDS_OF_ONLY_REPLICA,
 	RECORDS_OF_LAST_LEADER,
 	RECORDS_OF_UNCLEAN_LEADER,
+	/* The last leader again, of a broker that has lost a log directory at some time. */
+	RECORDS_OF_DOUBTED_LEADER,
 	/* These have no election yet, and Kafka will take the next one for a clean one. */
 	RECORDS_OF_STALE_ISR,
 	RECORDS_OF_EMPTY_BROKER
@@ -23,7 +25,7 @@ enum record_loss {
 
 static inline bool record_loss_is_election(enum record_loss loss)
 {
-	return loss != RECORDS_KEPT && loss <= RECORDS_OF_UNCLEAN_LEADER;
+	return loss != RECORDS_KEPT && loss <= RECORDS_OF_DOUBTED_LEADER;
 }
 
 static inline bool record_loss_is_return(enum record_loss loss)
@@ -67,17 +69,28 @@ bool reassignment_is_cancelled(const struct partition *before, const struct part
  */
 bool broker_is_emptied(struct kmeta_bytes former, struct kmeta_bytes present);
 
-/* The same for the fields of two registrations. "former" NULL: there is none. */
-bool broker_registers_emptied(const struct kmeta_fields *former,
-                              const struct kmeta_fields *present);
+/* True if a record of a broker lacks a log directory of its registration before. */
+bool broker_loses_directory(const struct kmeta_fields *former, const struct kmeta_fields *present);
 
-/* True if the state has seen such a registration of the broker. A checkpoint does not keep that. */
-bool broker_was_emptied(const struct kmeta_image *image, int32_t id);
+/* True if the state has seen such a record of the broker. A checkpoint does not keep that. */
+bool broker_has_lost_directory(const struct kmeta_image *image, int32_t id);
 
-/* The partitions that lose their records by a registration. Set the first three members. */
+/* True if the broker is in the ISR, the ELR or the last known ELR. */
+bool replica_may_lead(const struct partition *partition, int32_t broker);
+
+/* Returns the id of the log directory of a broker's replica. Empty: the state names none. */
+struct kmeta_bytes directory_of_replica(const struct partition_state *state, int32_t broker);
+
+/*
+ * The partitions that lose their records by a registration: the replica that they rest on is empty,
+ * since its log directory is gone. Set the first three members, and perhaps the fourth.
+ */
 struct emptied_partitions {
 	const struct kmeta_image *image; /* before the registration */
 	const struct kmeta_fields *former, *present;
+	bool wants_candidates; /* also those without a leader whose empty replica is one of several that may lead */
+	bool is_candidate;           /* the last result is one of these */
+	uint8_t directory[IMAGE_ID]; /* that its replica was in; zeros: unknown */
 	size_t topic, slot;
 };
 

@@ -98,19 +98,28 @@ static enum kmeta_status reread(struct replay *r, const struct item *item)
 	                     &r->image->fields, r->why);
 }
 
-static enum kmeta_status note_emptied(struct replay *r)
+/* The registration before the record is in the fields of the image. */
+static void note_lost_directory(const struct replay *r, struct item *broker)
+{
+	if (!broker_loses_directory(&r->image->fields, r->fields))
+		return;
+	broker->has_lost_directory = true;
+	broker->loss_time = r->record->timestamp;
+}
+
+static enum kmeta_status compare_registrations(struct replay *r)
 {
 	struct item *broker = r->kind == KMETA_BROKER ? rule_named_item(r, KMETA_BROKER) : NULL;
 	const enum kmeta_status status = broker ? reread(r, broker) : KMETA_OK;
 
 	if (broker && status == KMETA_OK)
-		broker->was_emptied |= broker_registers_emptied(&r->image->fields, r->fields);
+		note_lost_directory(r, broker);
 	return status;
 }
 
 enum kmeta_status rule_put_registration(struct replay *r)
 {
-	if (note_emptied(r) != KMETA_OK)
+	if (compare_registrations(r) != KMETA_OK)
 		return KMETA_FAILED;
 	image_note_software(r->image, r->fields);
 	if (r->kind == KMETA_BROKER && !rule_named_item(r, KMETA_BROKER))
@@ -296,6 +305,7 @@ enum kmeta_status rule_change_broker(struct replay *r)
 	broker = registration(r, "brokerId", "brokerEpoch", &status);
 	if (!broker)
 		return status;
+	note_lost_directory(r, broker);
 	if (fenced)
 		status = change_fenced(r, broker, fenced > 0);
 	if (status == KMETA_OK && shutdown)

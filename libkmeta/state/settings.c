@@ -129,6 +129,15 @@ bool topic_is_tiered(const struct kmeta_image *image, struct kmeta_bytes topic)
 	return setting_is_true(image_setting(image, RESOURCE_TOPIC, topic, TIERED_SETTING));
 }
 
+bool topic_is_compacted(const struct kmeta_image *image, struct kmeta_bytes topic)
+{
+	struct setting_value value;
+	const struct kmeta_bytes policy =
+		setting_in_effect(scope_of_cluster(image, NULL), topic, POLICY_SETTING, &value);
+
+	return policy.size && memmem(policy.data, policy.size, "compact", strlen("compact"));
+}
+
 bool topic_is_held(const struct kmeta_image *image, struct kmeta_bytes topic)
 {
 	return bytes_are(image_setting(image, RESOURCE_TOPIC, topic, LEAST_LAG_SETTING),

@@ -907,6 +907,20 @@ def a_broker_that_is_not_given_is_never_called_well():
     assert 'the replicas on broker 12' in said and 'all is well' not in said and 'clean:' not in said
 
 
+def a_replica_is_empty_while_its_own_directory_is_gone():
+    first, second, new = (bytes([number]) * 16 for number in (1, 2, 3))
+    start = [state()[0], made.broker(11, False, first, second), made.broker(12, True), made.topic('orders', UUID),
+             made.partition(UUID, 0, [11, 12], [11], 5, [second, bytes(16)])]
+    failure = b'\x01\x11\x02' + struct.pack('>iq', 11, 0) + bytes([1, 2, 17]) + made.array([first])
+    for name, records, is_lost in (
+            ('replaced', [made.broker(11, False, first, new)], True),
+            ('other-replaced', [made.broker(11, False, new, second)], False),
+            ('failed-and-left-out', [failure, made.broker(11, False, first)], True),
+            ('back', [made.broker(11, False, first), made.broker(11, False, first, second)], False)):
+        said = kmeta('image', '--problems', node(1, log_of([*start, *records], [1]), name))
+        assert ('records-lost' in said) == is_lost == ('next: start broker 12' not in said), name
+
+
 def much_reading_is_announced():
     disks = [replica(node(number), [5]) for number in (11, 12)]
     for disk in disks:

@@ -370,3 +370,7 @@ holds() {
 @test "a watermark speaks for the records of other replicas" {
 	holds
 }
+
+@test "a replica is empty while its own directory is gone" {
+	holds
+}

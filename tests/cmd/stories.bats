@@ -36,14 +36,41 @@ events() {
 	"$KMETA_BIN/kmeta-image" -q --problems 172.checkpoint >unwatched || true
 	for answer in watched unwatched; do
 		grep -q "its replica may be empty" $answer
-		grep -q "an empty replica may be elected next.*; if that finds no risk, start broker 13" $answer
+		grep -q "an empty replica may lead.*; if there is no risk, start broker 13" $answer
 		run -1 grep kafka-leader-election $answer
 	done
 }
 
 @test "the last leader that is back after a crash is named as that, unless it is empty" {
 	[ "$(events "$new" 450..451)" = "unclean-election error the last leader is back after what Kafka takes for a crash" ]
-	[ "$(events "$new" 181..182)" = "unclean-election error " ]
+	[ "$(events "$new" 181..182)" = "unclean-election error the last leader is back, but has lost a log directory: it may be empty, and records lost" ]
+	run -0 "$KMETA_BIN/kmeta-image" --problems "$TESTDATA/cases/last-leader-called-unclean/in"
+	[[ $output == *"broker 2 was the last leader, and is back"* && $output != *records-lost* ]]
+}
+
+@test "only the replicas of a replaced disk are lost" {
+	log=$TESTDATA/cases/one-replaced-disk-hides-loss/in
+	run "$KMETA_BIN/kmeta-image" --problems=records-lost "$log"
+	[[ $output == *orders/1* && $output != *orders/0* ]]
+	"$KMETA_BIN/kmeta-report" "$log" | grep -q '1 partition may have lost records'
+	for point in 152 156 190; do
+		"$KMETA_BIN/kmeta-image" --problems "$log@$point" | grep -q 'if there is no risk, start broker 3'
+		cp -r "$log" $point
+		truncate -s "$("$KMETA_BIN/kmeta-dump" -o json --batch --offset=$point "$log" | jq .batch.position)" $point/*/*.log
+		"$KMETA_BIN/kmeta-info" $point | grep -q 'if there is no risk, start broker 3'
+	done
+}
+
+@test "no start is advised that elects an empty last leader" {
+	log=$TESTDATA/cases/start-elects-empty-last-leader/in
+	"$KMETA_BIN/kmeta-image" --problems "$log@179" | grep -q 'next: start broker 3'
+	"$KMETA_BIN/kmeta-snapshot" -q --exact --out=260.checkpoint "$log@260"
+	for input in "$log@185" "$log@260" 260.checkpoint "$log@280"; do
+		run "$KMETA_BIN/kmeta-image" --problems "$input"
+		[[ $output == *"kmeta help recovery"* && $output != *"next: start"* ]]
+	done
+	"$KMETA_BIN/kmeta-image" --problems "$log@260" | grep -q 'stop broker 2 before another replica starts'
+	"$KMETA_BIN/kmeta-image" --problems "$log" | grep -q 'its records are lost'
 }
 
 @test "unclean elections in the batch of a fencing are its effects" {

@@ -285,7 +285,7 @@ static bool elect(struct shape *s, unsigned broker)
 	return s->is_recovering;
 }
 
-/* True if no other replica was in sync. */
+/* True if no other replica was in sync, or if this one may still be elected. */
 static bool replace_disk(struct model *m, struct shape *s, unsigned broker)
 {
 	leave_isr(m, s, broker);
@@ -295,7 +295,7 @@ static bool replace_disk(struct model *m, struct shape *s, unsigned broker)
 		write_unregistration(&m->c, broker);
 	write_registration(&m->c, broker, true);
 	m->whole &= ~broker;
-	return !((s->isr | s->elr) & ~broker);
+	return !((s->isr | s->elr) & ~broker) || (!s->leader && (s->isr | s->last) & broker);
 }
 
 /* False: it was routine. */
@@ -387,7 +387,7 @@ Test(record_loss, only_an_only_replica_with_its_disk_is_a_note)
 	} rows[] = {
 		{ A, false, KMETA_NOTE, "was the only replica, and is back" },
 		{ A | B, false, KMETA_WARNING, "was the last leader, and is back" },
-		{ A, true, KMETA_WARNING, "none of its log directories" },
+		{ A, true, KMETA_WARNING, "without the log directory" },
 	};
 
 	for (size_t i = 0; i < COUNT(rows); i++) {
@@ -467,7 +467,8 @@ Test(record_loss, an_emptied_broker_loses_what_only_it_was_eligible_to_lead)
 		struct cluster c = begin((struct shape){ A | B, .elr = A | others });
 
 		write_registration(&c, A, true);
-		cr_expect_eq(ask(&c).since >= 0, !others);
+		expect_said(&c, KMETA_WARNING,
+		            others ? "if Kafka elects it" : "its records are lost");
 		kmeta_image_free(c.image);
 	}
 }
@@ -478,6 +479,7 @@ Test(record_loss, an_eligible_replica_keeps_what_the_only_one_in_sync_loses)
 		struct cluster c = begin((struct shape){ A | B, A, .elr = eligible });
 
 		write_registration(&c, A, true);
+		write_partition(&c, (struct shape){ A | B, eligible, .leader = eligible });
 		cr_expect_eq(ask(&c).since >= 0, !eligible);
 		kmeta_image_free(c.image);
 	}
