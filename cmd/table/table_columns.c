@@ -66,7 +66,8 @@ static const struct kmeta_field *field_of_row(const struct table_row *row, const
 	    fields->at[place->at].schema == place->schema)
 		return &fields->at[place->at];
 	field = kmeta_fields_find(fields, name);
-	if (place && field && field->span == 1)
+	/* In another row, an element of an array of structs may be there, with the same schema. */
+	if (place && field && field->schema->kind != KMETA_STRUCT)
 		*place = (struct table_place){ name, field->schema, (size_t)(field - fields->at) };
 	return field;
 }

@@ -138,3 +138,8 @@ tables="topics partitions brokers controllers voters features acls configs quota
 	[[ $(kmeta history -o csv odd.log configs) != *hunter2* ]]
 	[ "$(kmeta configs -o csv odd.log | csv_as_json | jq -c .value | paste -sd' ')" = '"\"a\", b\nc" "[hidden]"' ]
 }
+
+@test "a list is not lost after a row in which it is empty" {
+	kmeta brokers -o json "$TESTDATA/generated/gen-3.6.2" |
+		jq -e '[.rows[].features | length] == [.brokers[].features | length] and (.rows | length > 8)'
+}
