@@ -52,7 +52,10 @@ static bool scan_segment_file(const struct segment_file *s, int64_t position, bo
 
 	f->piece.size = 0;
 	piece = (uint8_t *)buffer_room(&f->piece, most + BLOCK);
-	/* On some processors of AMD, the kernel copies several times slower to just after the start of a page. */
+	/*
+	 * On some processors of AMD, the kernel copies several times slower to just after the
+	 * start of a page.
+	 */
 	if (piece)
 		piece += -(uintptr_t)piece % BLOCK;
 	segment_scan_begin(&scan, s->segment, position, checks);

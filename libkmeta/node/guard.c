@@ -32,7 +32,10 @@ int64_t guard_acknowledged(const struct replica *replica)
 	return end > folder->end.start && folder_has_records(folder) ? end : 0;
 }
 
-/* Returns the folder of the topic that has most; with "lacking", of those that have what it lacks before its end. NULL: none has any. */
+/*
+ * Returns the folder of the topic that has most; with "lacking", of those that have what it lacks
+ * before its end. NULL: none has any.
+ */
 static const struct replica *find_witness(const struct guarding *g, const uint8_t *topic_id,
                                           bool only_stopped, const struct folder *lacking)
 {

@@ -276,7 +276,10 @@ static bool has_replica_from_before(const struct problems *p, const struct suspe
 	return false;
 }
 
-/* The first two signs outlast a checkpoint. Without a watcher, only the broker is known, and not its replicas. */
+/*
+ * The first two signs outlast a checkpoint. Without a watcher, only the broker is known, and not
+ * its replicas.
+ */
 static bool may_follow_empty_replica(const struct problems *p, const struct suspect *s)
 {
 	const struct kmeta_bytes replicas = s->state.arrays[PARTITION_REPLICAS];

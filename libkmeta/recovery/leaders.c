@@ -171,7 +171,7 @@ static bool may_have_lost_records(const struct electing *e, int32_t broker)
 }
 
 /* True if all given replicas that may lead may have lost records, and another one is not given. */
-static bool is_unsettled(const struct electing *e, const struct replica *best)
+static bool needs_other_disk(const struct electing *e, const struct replica *best)
 {
 	const struct kmeta_bytes brokers = old_brokers(e, PARTITION_REPLICAS);
 	bool has_unseen = false, has_harmed = false;
@@ -447,7 +447,7 @@ static bool follow_partition(struct electing *e)
 	struct partition_state state = { .leader = NO_LEADER };
 	struct partition_room room;
 
-	if (is_unsettled(e, best))
+	if (needs_other_disk(e, best))
 		list_partition_name(e, &e->s->unsettled);
 	if (best && elects)
 		note_loss(e, best);

@@ -72,7 +72,10 @@ static bool is_only(struct kmeta_bytes brokers, int32_t broker)
 	return count_of_replicas(brokers) == 1 && wire_at32(brokers, 0) == broker;
 }
 
-/* A crash takes a broker out of the ELR. When none is left there, Kafka elects the last leader, even in the record that empties the ELR. */
+/*
+ * A crash takes a broker out of the ELR. When none is left there, Kafka elects the last leader,
+ * even in the record that empties the ELR.
+ */
 static bool awaits_last_leader(const struct partition_state *state, int32_t broker)
 {
 	return !state->arrays[PARTITION_ISR].size &&

@@ -88,8 +88,8 @@ struct kmeta_bytes directory_of_replica(const struct partition_state *state, int
 struct emptied_partitions {
 	const struct kmeta_image *image; /* before the registration */
 	const struct kmeta_fields *former, *present;
-	bool wants_candidates; /* also those without a leader whose empty replica is one of several that may lead */
-	bool is_candidate;           /* the last result is one of these */
+	bool wants_candidates; /* also leaderless ones in which it is one of several to elect */
+	bool is_candidate;     /* the last result is one of these */
 	uint8_t directory[IMAGE_ID]; /* that its replica was in; zeros: unknown */
 	size_t topic, slot;
 };

@@ -199,7 +199,8 @@ class Cluster:
                     lost.append(f'the log of node {node} lacks {name}-{number}')
                     continue
                 leaders = {each for key in ('isr', 'eligibleLeaderReplicas', 'lastKnownElr') for each in partition.get(key) or ()}
-                lost += [f'node {each} may lead {name}-{number}' for each in leaders if offsets - self.offsets_on(each, name, number)]
+                lost += [f'node {each} may lead {name}-{number}' for each in leaders
+                         if offsets - self.offsets_on(each, name, number)]
         return lost
 
     # ---- the person ----
@@ -222,7 +223,7 @@ class Cluster:
         seen.update(recovery=command.startswith('kmeta snapshot'), asked=bool(chosen))
 
     def follow(self, seen):
-        """Returns the nodes that start first, None for any order, or an empty list if no replica has all records."""
+        """Returns the nodes that start first, None for any order, or [] if no replica has all records."""
         for _ in range(3):
             done = self.shell('kmeta-info -o json ' + ' '.join(disk.name for disks in self.disks.values() for disk in disks))
             summary = json.loads(done.stdout.splitlines()[-1])['summary']
