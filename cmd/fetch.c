@@ -332,8 +332,7 @@ static const struct command fetch_command = {
 	.synopsis = "[options] HOST:PORT[,HOST:PORT...] --out=DIR",
 	.about =
 		"Copies the committed metadata log of a live quorum from its controllers, byte for "
-		"byte, and can follow it; --status shows the state of the quorum. The ports are "
-		"those of the controller listener.",
+		"byte, and can follow it; --status shows the state of the quorum. Name the controller listener, or from Kafka 3.9 on a broker.",
 	.notes = "Exit status: 0 done; 1 --status: no majority of the voters is in step; 2 it "
 		 "failed.",
 	.own_group = "What to fetch",

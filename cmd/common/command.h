@@ -91,12 +91,13 @@ struct common {
 	bool prints_harmless; /* the library escapes all of its text, so a pipe needs no second look */
 	unsigned flags;       /* KMETA_SHOW_ */
 	enum when color, show_progress;
-	const char *dialect;                   /* NULL: auto */
-	const char *client_settings, *timeout; /* for kmeta-fetch; may be NULL */
-	const char *since, *until;             /* may be NULL */
-	struct option_list terms;       /* the conditions of the filter, as they were given */
-	struct kmeta_filter *filter;    /* NULL before filters_prepare() */
-	struct kmeta_buffer with_until; /* the last address to which --until gave its point */
+	const char *dialect;                /* NULL: auto */
+	const char *timeout;                /* for kmeta-fetch; may be NULL */
+	struct option_list client_settings; /* one file for all hosts, or one for each */
+	const char *since, *until;          /* may be NULL */
+	struct option_list terms;           /* the conditions of the filter, as they were given */
+	struct kmeta_filter *filter;        /* NULL before filters_prepare() */
+	struct kmeta_buffer with_until;     /* the last address to which --until gave its point */
 	const char *const *operands;
 	size_t operands_count;
 	size_t named_addresses; /* how many of them options have named */

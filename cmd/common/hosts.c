@@ -29,14 +29,45 @@ struct host_needs common_needs_all(const struct common *c)
 	return (struct host_needs){ .follows = common_is_following(c) };
 }
 
+/* Returns the number of hosts if none has this name. */
+static size_t number_of_host(const struct host_list *list, const char *name)
+{
+	size_t i = 0;
+
+	while (i < list->count && strcmp(list->at[i].name, name) != 0)
+		i++;
+	return i;
+}
+
+/* One cluster must never get the password of another. NULL: there is no file. */
+static const char *settings_of_host(const struct common *c, const char *name)
+{
+	const struct option_list *files = &c->client_settings;
+	const size_t hosts = c->hosts.count;
+
+	if (files->count < 2 || hosts < 2)
+		return files->count ? files->at[files->count - 1].value : NULL;
+	if (files->count != hosts)
+		common_usage(
+			c,
+			"there are %zu --command-config for %zu hosts: give one for all, or one for each",
+			files->count, hosts);
+	if (c->named_addresses && c->named_addresses < hosts)
+		common_usage(
+			c,
+			"the order of the hosts is unclear: name all of them by options, or none");
+	return files->at[number_of_host(&c->hosts, name)].value;
+}
+
 struct sibling host_start_fetch(const struct common *c, const char *name, const char *const more[3])
 {
 	const struct option_word progress = words_whens(c->show_progress);
 	const char *words[SIBLING_WORDS] = { "fetch", "--timeout", c->timeout ? c->timeout : "10s",
 		                             "--progress", progress.word };
+	const char *settings = settings_of_host(c, name);
 	const char *const optional[] = { c->quiet ? "--quiet" : NULL,
-		                         c->client_settings ? "--command-config" : NULL,
-		                         c->client_settings,
+		                         settings ? "--command-config" : NULL,
+		                         settings,
 		                         more[0],
 		                         more[1],
 		                         more[2],
@@ -136,7 +167,7 @@ static void copy_what_is_needed(struct common *c, struct host *host)
 	fetch_host(c, host, false, needs.follows);
 }
 
-const char *hosts_open(struct common *c, const char *name)
+void hosts_add(struct common *c, const char *name)
 {
 	struct host_list *list = &c->hosts;
 	struct host *host;
@@ -145,16 +176,24 @@ const char *hosts_open(struct common *c, const char *name)
 		common_usage(c,
 		             "this takes disks: kmeta fetch %s --out=DIR copies a running quorum",
 		             name);
-	for (size_t i = 0; i < list->count; i++)
-		if (!strcmp(list->at[i].name, name))
-			return list->at[i].path;
+	if (number_of_host(list, name) < list->count)
+		return;
 	if (!ARRAY_RESERVE(list->at, list->capacity, list->count + 1))
 		common_usage(c, "out of memory");
 	host = &list->at[list->count++];
 	*host = (struct host){ .name = strdup(name) };
 	if (!host->name)
 		common_usage(c, "out of memory");
-	copy_what_is_needed(c, host);
+}
+
+const char *hosts_open(struct common *c, const char *name)
+{
+	struct host *host;
+
+	hosts_add(c, name);
+	host = &c->hosts.at[number_of_host(&c->hosts, name)];
+	if (!host->path)
+		copy_what_is_needed(c, host);
 	return host->path;
 }
 

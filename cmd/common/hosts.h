@@ -33,4 +33,7 @@ bool hosts_keep_up(struct common *c);
 
 void hosts_release(struct common *c);
 
+/* Call this for all hosts before the first is opened, so that each gets its own --command-config. */
+void hosts_add(struct common *c, const char *name);
+
 #endif

@@ -121,6 +121,7 @@ int common_main(struct common *c, int argc, char **argv)
 	common_release_operands(c);
 	free(c->typed);
 	free(c->terms.at);
+	free(c->client_settings.at);
 	kmeta_filter_free(c->filter);
 	kmeta_buffer_release(&c->with_until);
 	kmeta_buffer_release(&c->arguments);

@@ -208,6 +208,20 @@ static bool is_host_to_copy(const struct common *c, const char *path, bool may_b
 	       host_is_named(path);
 }
 
+static void list_hosts(struct common *c)
+{
+	for (size_t i = 0; i < c->operands_count; i++) {
+		char *path =
+			strndup(c->operands[i], address_path_size(c->operands[i], clock_now()));
+
+		if (!path)
+			common_usage(c, "out of memory");
+		if (is_host_to_copy(c, path, i && c->command->takes_words))
+			hosts_add(c, path);
+		free(path);
+	}
+}
+
 static enum kmeta_status open_operand(struct opener *o, const char *operand, bool may_be_word)
 {
 	/* A directory may have the name of a topic. "/" is the root of kafka-metadata-shell. */
@@ -284,6 +298,7 @@ void common_open_operands(struct common *c)
 
 	if (c->command->takes == TAKES_NO_PATH || !c->operands_count)
 		return;
+	list_hosts(c);
 	for (size_t i = 0; status == KMETA_OK && i < c->operands_count; i++) {
 		c->address = c->operands[i];
 		status = open_operand(&o, c->operands[i], i && c->command->takes_words);

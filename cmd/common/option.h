@@ -28,6 +28,7 @@ enum option_target {
 	OPTION_TEXT,    /* const char *: a text */
 	OPTION_LIST,    /* struct option_list: append it there */
 	OPTION_ADDRESS, /* no member: addresses, which come before the other operands */
+	OPTION_HOST, /* no member: an operand, which comes before the words of a command that takes some */
 };
 
 /* In the order in which --help and the manual print them. */

@@ -209,6 +209,7 @@ static void store_value(struct common *c, const struct command_option *option, c
 		append_value(c, target, option, value);
 		break;
 	case OPTION_ADDRESS:
+	case OPTION_HOST:
 		assert(false); /* take_option() has the list for them */
 	}
 }
@@ -240,8 +241,6 @@ static const char *same_elsewhere(const struct common *c, const struct parse *p,
 		{ " exclude ", "not-topic", "; did you mean --not-topic?" },
 		{ " describe list ", "PATH-GLOB",
 		  ": kmeta topics DIR lists topics, and kmeta topics DIR NAME describes one" },
-		{ " bootstrap-server bootstrap-controller ", "command-config",
-		  ": name a controller as the input, HOST:PORT, with the port of its controller listener" },
 		{ " index-sanity-check verify-index-only ", "files",
 		  ": kmeta verify DIR checks the indexes" },
 		{ " offsets-decoder transaction-log-decoder share-group-state-decoder remote-log-metadata-decoder key-decoder-class value-decoder-class ",
@@ -430,6 +429,7 @@ static const struct {
 	{ "kmeta-info", "s", "show-secrets" },
 	{ "kmeta-info", "v", "version" },
 	{ "kmeta-redact", "c", "color" },
+	{ "kmeta-report", "b", "broker" },
 	{ "kmeta-report", "c", "color" },
 	{ "kmeta-report", "ti", "time" },
 	{ "kmeta-snapshot", "co", "color" },
@@ -522,6 +522,10 @@ static void take_option(struct common *c, struct parse *p, size_t number, char *
 	p->given[number] = true;
 	if (option->format)
 		store_value(c, option_named(p, "output"), option->format);
+	else if (option->target == OPTION_HOST)
+		insert_operand(c,
+		               c->command->takes_words ? c->named_addresses++ : c->operands_count,
+		               value);
 	else if (option->target != OPTION_ADDRESS)
 		store_value(c, option, value);
 	else if (strchr(option->argument, ','))

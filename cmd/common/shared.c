@@ -102,13 +102,33 @@ static const struct command_option input_options[] = {
 	  .value = "directory" },
 };
 
+static const struct command_option bootstrap_options[] = {
+	{ .name = "bootstrap-server",
+	  .argument = "ADDRESS",
+	  .group = GROUP_KAFKA,
+	  .help = "an input: HOST:PORT of a broker",
+	  .manual = "An input: a broker of Kafka 3.9 or later.",
+	  .target = OPTION_HOST,
+	  .value = "host and port",
+	  .yields = true },
+	{ .name = "bootstrap-controller",
+	  .argument = "ADDRESS",
+	  .group = GROUP_KAFKA,
+	  .help = "an input: HOST:PORT of a controller",
+	  .manual = "An input: a controller.",
+	  .target = OPTION_HOST,
+	  .value = "host and port",
+	  .yields = true },
+};
+
 static const struct command_option host_options[] = {
 	{ .name = "command-config",
 	  .argument = "FILE",
 	  .group = GROUP_READING,
 	  .help = "with HOST:PORT: properties file of a client",
-	  .manual = "With *HOST*:*PORT*: the settings for TLS and login, as for kmeta-fetch(1).",
-	  TO_TEXT(struct common, client_settings),
+	  .manual =
+	          "With *HOST*:*PORT*: the settings for TLS and login, as for kmeta-fetch(1). Give one file for all hosts, or one for each in their order.",
+	  TO_LIST(struct common, client_settings),
 	  .value = "file" },
 	{ .name = "timeout",
 	  .argument = "TIME",
@@ -192,6 +212,11 @@ const struct command_option *command_option_at(const struct command *command, si
 		if (number < sizeof(host_options) / sizeof(host_options[0]))
 			return &host_options[number];
 		number -= sizeof(host_options) / sizeof(host_options[0]);
+	}
+	if (command->needs || command->asks_hosts || command->takes == TAKES_NO_PATH) {
+		if (number < sizeof(bootstrap_options) / sizeof(bootstrap_options[0]))
+			return &bootstrap_options[number];
+		number -= sizeof(bootstrap_options) / sizeof(bootstrap_options[0]);
 	}
 	if (command_prints(command)) {
 		if (number < sizeof(printing_options) / sizeof(printing_options[0]))

@@ -3,6 +3,7 @@
 #include "sibling.h"
 
 #include <errno.h>
+#include <signal.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -89,6 +90,8 @@ struct sibling sibling_start(const char *const words[SIBLING_WORDS])
 
 	if (port_pipe(ends, 0) < 0)
 		return (struct sibling){ 0 };
+	/* If the parent ignores this signal, waitpid() learns no status. */
+	signal(SIGCHLD, SIG_DFL);
 	process = fork();
 	if (process <= 0)
 		close(ends[0]);

@@ -171,8 +171,9 @@ static void put_tried_addresses(struct fetch *f)
 	for (size_t n = 0; (address = kmeta_quorum_tried(f->quorum, n, &reason, &answers)); n++) {
 		if (f->format != FETCH_JSON) {
 			SAY(f, "  %s  %s\n", address,
-			    answers && !quorum_denies(f->quorum, n) ? "answers, and does not lead"
-			                                            : reason);
+			    answers && !quorum_endpoints(f->quorum)->at[n].denies
+			            ? "answers, and does not lead"
+			            : reason);
 			continue;
 		}
 		SAY(f, "%s{\"answers\":%s", n ? "," : "", answers ? "true" : "false");
@@ -185,24 +186,25 @@ static void put_tried_addresses(struct fetch *f)
 static const char logins_need_leader[] =
 	"logins may fail for want of a leader: a restarted controller knows no SCRAM users and no ACLs until there is one";
 
-/* How the addresses answered. */
-struct tried {
-	size_t count, answering, denying;
-};
-
-static struct tried count_tried(const struct fetch *f)
+/* A follower may name a leader that has died, so this is no all-clear. */
+static void print_unreached_leader(struct fetch *f, int32_t leader, const char *message)
 {
-	struct tried t = { 0 };
-	const char *reason;
-
-	for (bool answers; kmeta_quorum_tried(f->quorum, t.count, &reason, &answers); t.count++) {
-		t.answering += answers;
-		t.denying += quorum_denies(f->quorum, t.count);
+	f->common.different = true;
+	if (f->format != FETCH_JSON) {
+		SAY(f, "not checked: %s\n", message);
+		return;
 	}
-	return t;
+	SAY(f,
+	    "{\"leader\":null,\"verdict\":\"not checked: a follower names controller %d as the leader, which may be out of reach or down\"",
+	    leader);
+	put_known(f, "namedLeader", leader);
+	put_known_text(f, "message", message);
+	SAY(f, ",\"addresses\":[");
+	put_tried_addresses(f);
+	SAY(f, "]}\n");
 }
 
-static void print_no_leader(struct fetch *f, struct tried t)
+static void print_no_leader(struct fetch *f, struct endpoints_tally t)
 {
 	if (f->format == FETCH_JSON)
 		SAY(f, "{\"leader\":null,\"verdict\":\"");
@@ -222,10 +224,15 @@ static void print_no_leader(struct fetch *f, struct tried t)
 /* If a majority answers and all of these refuse the client, its password is probably wrong. */
 static enum kmeta_status judge_failure(struct fetch *f, struct kmeta_finding *why)
 {
-	const struct tried t = count_tried(f);
+	const struct endpoints_tally t = endpoints_tally(quorum_endpoints(f->quorum));
+	const struct endpoint *witness = endpoints_witness(quorum_endpoints(f->quorum));
 	const bool is_denied = why->code == KMETA_ACCESS_REFUSED && t.denying;
 	const size_t used = strlen(why->message);
 
+	if (witness && why->code == KMETA_CANNOT_CONNECT) {
+		print_unreached_leader(f, witness->named_leader, why->message);
+		return KMETA_OK;
+	}
 	if (t.answering &&
 	    (why->code == KMETA_CANNOT_CONNECT || (is_denied && t.answering * 2 <= t.count))) {
 		print_no_leader(f, t);

@@ -43,6 +43,21 @@ use_utf8() {
 	export LC_ALL=C.UTF-8
 }
 
+# In a broker's container, each tool would try to take the ports on which the broker serves its metrics.
+leave_ports_alone() {
+	unset JMX_PORT KAFKA_JMX_OPTS KAFKA_DEBUG
+	kept=''
+	set -f
+	for option in ${KAFKA_OPTS-}; do
+		case $option in
+		-Dcom.sun.management.jmxremote* | -javaagent:*jmx* | -javaagent:*jolokia* | -javaagent:*prometheus*) ;;
+		*) kept=${kept:+$kept }$option ;;
+		esac
+	done
+	set +f
+	KAFKA_OPTS=$kept
+}
+
 # ---- reading the cluster ----
 
 # ask SOURCE TOOL WORD...: adds the answer to $work/cluster
@@ -74,9 +89,9 @@ look() {
 	{ checks && changes; } >"$work/wanted"
 }
 
-# judge cluster|STAGE|all
+# judge cluster|widening|STAGE|all
 judge() {
-	env LC_ALL=C work="$work" mark="$mark" brokers="$brokers" awk -v question="$1" -f "$work/judge.awk" >"$work/verdicts" ||
+	env LC_ALL=C work="$work" mark="$mark" brokers="$brokers" declined="$declined" awk -v question="$1" -f "$work/judge.awk" >"$work/verdicts" ||
 		fail "awk has failed"
 }
 
@@ -200,6 +215,18 @@ run() {
 
 # ---- compare, change, look ----
 
+ask_about_widening() {
+	judge widening
+	[ -s "$work/verdicts" ] || return 0
+	echo 'These changes widen a right or add partitions:'
+	cat "$work/verdicts"
+	[ -t 0 ] && [ "${CHECK-}" != yes ] || return 0
+	[ -t 1 ] || cat "$work/verdicts" >&2
+	printf 'Make them too? Type yes: ' >&2
+	read -r answer || answer=no
+	case $answer in [Yy] | [Yy][Ee][Ss]) ;; *) declined=yes ;; esac
+}
+
 # A broker shows a change a moment after the controller has taken it.
 look_again() {
 	for pause in 0 1 3; do
@@ -215,16 +242,21 @@ if [ $# != 0 ] || [ -z "${BOOTSTRAP-}" ]; then
 fi
 case ${CHECK:-no} in yes | no) ;; *) fail "CHECK is yes or no" ;; esac
 [ -z "${CLIENT-}" ] || [ -r "$CLIENT" ] || fail "cannot read CLIENT=$CLIENT"
+for needed in awk cat env grep mktemp rm sed sleep; do
+	command -v $needed >/dev/null || fail "this script needs $needed, which is not on the PATH; nothing was changed"
+done
 for needed in $tools; do
 	find_tool "$needed" >/dev/null || fail "$needed is not on the PATH, with or without .sh: set KAFKA_HOME"
 done
 [ "$needs_utf8" = no ] || use_utf8
+leave_ports_alone
 work=$(mktemp -d) || fail "cannot make a temporary directory: set TMPDIR"
 trap 'rm -rf "$work"' EXIT
 trap 'exit 2' HUP INT TERM
-mark=mark-${work##*/} stages=0 made=0 status=1
+mark=mark-${work##*/} stages=0 made=0 status=1 declined=no
 { print_judge >"$work/judge.awk" && : >"$work/outcomes"; } || fail "cannot write to $work"
 if check_cluster_id; then look; else look && check_topic_ids; fi
+ask_about_widening
 if [ "${CHECK-}" != yes ]; then
 	pass=change
 	begin_call

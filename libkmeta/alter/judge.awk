@@ -234,6 +234,8 @@ function take_change(w, n) {
 		verdict[n] = judge_setting(n, w[2], w[3], w[4], w[5], w[6])
 	else
 		verdict[n] = judge_acl(n, w[2] == "add", acl_key(w, 3))
+	if (verdict[n] == "go" && ENVIRON["declined"] == "yes" && (widens[n] || may_open[n]))
+		verdict[n] = widens[n] ? "you have declined it" : "it could open the resource, and you have declined wider rights"
 	if (verdict[n] != "" && outcome[n] == "refused")
 		verdict[n] = "Kafka refused call " call_of[n]
 	if (n in group && verdict[n] != "" && verdict[n] != "go")
@@ -260,10 +262,16 @@ function end_call(    n) {
 function report(n,    line) {
 	if (question == stage)
 		print n, (verdict[n] == "go" ? "go" : "stay")
+	if (question == "widening" && widens[n] && verdict[n] == "go")
+		print_change(n, "")
 	if (question != "all" || verdict[n] == "")
 		return
 	line = verdict[n] != "go" ? verdict[n] : outcome[n] == "made" ? "Kafka took the call, but does not show it" : "a run would change it"
-	line = "  " path[n] "  " about[n] ": " line
+	print_change(n, ": " line)
+}
+
+function print_change(n, line) {
+	line = "  " path[n] "  " about[n] line
 	gsub(/[\001-\037\177]/, "?", line)
 	print line
 }
@@ -302,6 +310,7 @@ function why_other(name) {
 function judge_topic(n, name, from, to,    now) {
 	now = name in id_of ? partitions[name] : 0
 	about[n] = "partitions " from " -> " to
+	widens[n] = from > 0
 	if (from)
 		return !is_same[name] ? why_other(name) : now == to ? "" : now == from ? "go" : "somebody has changed it to " now
 	topic_of[n] = name
@@ -438,6 +447,8 @@ function judge_acl(n, is_added, key,    acl, denies, other) {
 	group[n] = acl[1] SUBSEP acl[2]
 	about[n] = (is_added ? "add " : "remove ") acl["text"]
 	denies = acl[7] == "DENY"
+	widens[n] = denies != is_added
+	may_open[n] = !is_added && !((acl[1], acl[2], acl[3]) in is_closed)
 	if (!has_later_topics++)
 		find_later_topics()
 	if (denies && !is_added && !has_extra_allowances++)

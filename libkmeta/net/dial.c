@@ -99,7 +99,7 @@ enum kmeta_status dial(const char *host, uint16_t port, const struct waiting *w,
 	if (error && !strcasecmp(host, "localhost"))
 		error = getaddrinfo(NULL, service, &hints, &list);
 	if (error)
-		return finding_set(why, KMETA_CANNOT_CONNECT, "cannot find the host: %s",
+		return finding_set(why, KMETA_CANNOT_CONNECT, DIAL_NO_HOST ": %s",
 		                   gai_strerror(error));
 	status = dial_each(list, w, fd, why);
 	freeaddrinfo(list);

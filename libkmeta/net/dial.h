@@ -9,4 +9,7 @@
 KMETA_CHECKED enum kmeta_status dial(const char *host, uint16_t port, const struct waiting *w,
                                      int *fd, struct kmeta_finding *why);
 
+/* The message begins so if the name does not resolve. */
+#define DIAL_NO_HOST "cannot find the host"
+
 #endif

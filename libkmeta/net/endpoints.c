@@ -3,6 +3,7 @@
 #include "net/endpoints.h"
 
 #include <stdio.h>
+#include <sys/param.h>
 
 #include "base/buffer.h"
 #include "base/finding.h"
@@ -35,7 +36,7 @@ static struct endpoint *add_endpoint(struct endpoints *e, const char *host, size
 
 	if (e->count == ENDPOINTS)
 		return NULL;
-	*new = (struct endpoint){ .port = port, .node = -1, .led_as = -1 };
+	*new = (struct endpoint){ .port = port, .node = -1, .led_as = -1, .named_leader = -1 };
 	memcpy(new->host, host, size);
 	snprintf(new->text, sizeof(new->text), memchr(host, ':', size) ? "[%s]:%u" : "%s:%u",
 	         new->host, port);
@@ -132,7 +133,7 @@ void endpoints_learn(struct endpoints *e, const struct server_nodes *nodes)
 		if (!known)
 			continue;
 		/* The node may have moved: remove its id from the old address. */
-		for (size_t k = 0; k < e->count; k++)
+		for (size_t k = 0; k < e->count && !(i && node[-1].id == node->id); k++)
 			if (e->at[k].node == node->id)
 				e->at[k].node = -1;
 		known->node = node->id;
@@ -202,6 +203,84 @@ bool endpoints_are_behind(const struct endpoints *e)
 	for (size_t i = 0; i < e->count; i++)
 		behind += e->at[i].is_behind || e->at[i].is_refused;
 	return behind == e->count;
+}
+
+/* ---- what a search without success has shown ---- */
+
+/* Returns an address of a controller, if possible one that answers. NULL: none is known. */
+static const struct endpoint *endpoint_of_node(const struct endpoints *e, int32_t node)
+{
+	const struct endpoint *found = NULL;
+
+	for (size_t i = 0; i < e->count && node >= 0; i++)
+		if (e->at[i].node == node && (!found || e->at[i].answers))
+			found = &e->at[i];
+	return found;
+}
+
+struct endpoints_tally endpoints_tally(const struct endpoints *e)
+{
+	struct endpoints_tally by_id = { 0 }, given = { 0 };
+	size_t denying = 0;
+
+	for (const struct endpoint *at = e->at; at < e->at + e->count; at++) {
+		const bool stands_for_id = endpoint_of_node(e, at->node) == at;
+
+		by_id.count += stands_for_id;
+		by_id.answering += stands_for_id && at->answers;
+		given.count += at->is_given && !at->is_broker;
+		given.answering += at->is_given && at->answers;
+		denying += at->denies;
+	}
+	return (struct endpoints_tally){ MAX(by_id.count, given.count),
+		                         MAX(by_id.answering, given.answering), denying };
+}
+
+const struct endpoint *endpoints_witness(const struct endpoints *e)
+{
+	const struct endpoints_tally tally = endpoints_tally(e);
+	const struct endpoint *witness = NULL, *leader;
+
+	for (const struct endpoint *at = e->at; at < e->at + e->count; at++) {
+		/* Where the servers' own addresses work, a silent majority is down. */
+		if (at->answers && !at->denies && at->node >= 0 &&
+		    tally.answering * 2 <= tally.count)
+			return NULL;
+		if (!witness && at->named_leader >= 0)
+			witness = at;
+	}
+	leader = witness ? endpoint_of_node(e, witness->named_leader) : NULL;
+	return leader && leader->answers && !leader->denies ? NULL : witness;
+}
+
+bool endpoints_are_unresolved(const struct endpoints *e)
+{
+	for (size_t i = 1; i < e->count; i++)
+		if (e->at[i].is_given || !e->at[i].is_unresolved)
+			return false;
+	return e->count > 1;
+}
+
+static const char *way_to_leader(const struct endpoint *witness, const struct endpoint *leader)
+{
+	if (!leader)
+		return "name all controllers, or forward the port of that one";
+	if (leader->is_unresolved || !witness->is_broker)
+		return "forward that port, or run kmeta where that address works";
+	return "forward that port, or give --command-config the TLS and login of the controller listener";
+}
+
+void endpoints_put_unreached(const struct endpoints *e, const struct endpoint *witness, char *text,
+                             size_t size)
+{
+	const struct endpoint *leader = endpoint_of_node(e, witness->named_leader);
+
+	snprintf(
+		text, size,
+		"%.80s is a %s, and names controller %d as the leader, which was not reached (%.130s: %.130s): %s",
+		witness->text, witness->is_broker ? "broker" : "follower", witness->named_leader,
+		leader ? leader->text : "its address", leader ? leader->reason : "not known",
+		way_to_leader(witness, leader));
 }
 
 void endpoints_put_reasons(const struct endpoints *e, char *text, size_t size)

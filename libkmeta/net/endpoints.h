@@ -19,7 +19,10 @@ struct endpoint {
 	bool denies;                  /* the client, for now: it gets another try in each round */
 	bool is_given;                /* by the caller */
 	bool is_refused; /* it is no controller of this cluster, or one side refuses the other */
-	int32_t led_as;  /* the leader that has answered here; -1: none */
+	bool is_broker;
+	bool is_unresolved;   /* its name has no address here */
+	int32_t named_leader; /* whom it takes for the leader in this search; -1: nobody */
+	int32_t led_as;       /* the leader that has answered here; -1: none */
 };
 
 struct endpoints {
@@ -48,6 +51,26 @@ bool endpoints_deny(const struct endpoints *e);
 
 /* True if the epochs of all controllers are below the highest known one. */
 bool endpoints_are_behind(const struct endpoints *e);
+
+/* How many controllers are known, and how many answer. One may have several addresses. */
+struct endpoints_tally {
+	size_t count, answering, denying;
+};
+
+struct endpoints_tally endpoints_tally(const struct endpoints *e);
+
+/*
+ * Returns a server that names a leader which the search has not reached, although nothing shows that
+ * it is down. NULL: there is none.
+ */
+const struct endpoint *endpoints_witness(const struct endpoints *e);
+
+/* True if the caller gave one address, and none of the names that it told resolves here. */
+bool endpoints_are_unresolved(const struct endpoints *e);
+
+/* Says whom that server takes for the leader, why that was not reached, and what to do. */
+void endpoints_put_unreached(const struct endpoints *e, const struct endpoint *witness, char *text,
+                             size_t size);
 
 /* Writes why each controller failed, for a message. */
 void endpoints_put_reasons(const struct endpoints *e, char *text, size_t size);

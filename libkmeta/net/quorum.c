@@ -11,6 +11,7 @@
 #include "base/finding.h"
 #include "base/options.h"
 #include "base/quote.h"
+#include "net/dial.h"
 #include "net/errors.h"
 #include "net/login.h"
 #include "net/waiting.h"
@@ -206,6 +207,7 @@ static enum kmeta_status ask_cluster(struct quorum *q, struct connection *c,
 	struct wire answer;
 	enum kmeta_status status;
 
+	q->described_leader = -1;
 	if (q->hides_cluster || connection_version(c, REQUEST_CLUSTER) < 0)
 		return KMETA_OK;
 	request_put_cluster(connection_begin(c, REQUEST_CLUSTER, 1));
@@ -223,6 +225,7 @@ static enum kmeta_status ask_cluster(struct quorum *q, struct connection *c,
 	if (check_cluster(q, response.cluster_id, why) != KMETA_OK)
 		return KMETA_FAILED;
 	endpoints_learn(&q->endpoints, &response.nodes);
+	q->described_leader = response.controller;
 	if (response.controller >= 0)
 		q->known.leader = response.controller;
 	return KMETA_OK;
@@ -312,7 +315,8 @@ static enum kmeta_status quorum_connect(struct quorum *q, struct endpoint *at,
 		return status;
 	}
 	connection_set_limits(c, &q->limits);
-	q->ever_connected = true;
+	at->is_broker = connection_version(c, REQUEST_SNAPSHOT) < 0;
+	q->ever_connected |= !at->is_broker || q->asks_all;
 	q->connection = c;
 	q->at = at;
 	q->connections++;
@@ -363,9 +367,13 @@ static enum kmeta_status end_round(struct quorum *q, struct kmeta_finding *why)
 {
 	const bool is_denied = endpoints_deny(&q->endpoints);
 	const int64_t pause = pause_after_round(q, is_denied);
-	char reasons[400];
+	const struct endpoint *witness = q->ever_led ? NULL : endpoints_witness(&q->endpoints);
+	char reasons[sizeof(why->message)];
 
-	endpoints_put_reasons(&q->endpoints, reasons, sizeof(reasons));
+	if (witness)
+		endpoints_put_unreached(&q->endpoints, witness, reasons, sizeof(reasons));
+	else
+		endpoints_put_reasons(&q->endpoints, reasons, sizeof(reasons));
 	q->rounds++;
 	if ((is_denied && !q->ever_admitted) ||
 	    endpoints_are_refused(&q->endpoints, q->known.leader)) {
@@ -378,10 +386,13 @@ static enum kmeta_status end_round(struct quorum *q, struct kmeta_finding *why)
 	if (q->rounds >= BEHIND_ROUNDS && endpoints_are_behind(&q->endpoints))
 		return finding_set(why, KMETA_DIVERGING, "the quorum has lost the log: %s",
 		                   reasons);
+	if (witness && (gives_up(q) || endpoints_are_unresolved(&q->endpoints)))
+		return finding_set(why, KMETA_CANNOT_CONNECT, "%s", reasons);
 	if (gives_up(q))
 		return finding_set(why, KMETA_CANNOT_CONNECT, "no controller leads: %s", reasons);
 	/* Say nothing if the search may soon succeed, or fail with the same message. */
-	if (q->ever_led || clock_steady() - q->failing_since >= SILENCE)
+	if (q->ever_led || (witness && !witness->is_broker) ||
+	    clock_steady() - q->failing_since >= SILENCE)
 		quorum_note(q, "looking for the leader%s: %s",
 		            is_denied ? ", without which logins may fail" : "", reasons);
 	endpoints_retry(&q->endpoints);
@@ -410,7 +421,10 @@ static enum kmeta_status quorum_reach(struct quorum *q, struct kmeta_finding *wh
 		}
 		next->tried = true;
 		next->is_behind = next->denies = false;
+		next->named_leader = -1;
 		status = quorum_connect(q, next, why);
+		next->is_unresolved =
+			status != KMETA_OK && strstr(why->message, DIAL_NO_HOST) == why->message;
 		if (status == KMETA_OK)
 			return KMETA_OK;
 		if (!next->is_refused && !next->denies && ends_search(why->code)) {
@@ -430,17 +444,18 @@ static void quorum_succeeds(struct quorum *q)
 	for (size_t i = 0; i < q->endpoints.count; i++) {
 		struct endpoint *at = &q->endpoints.at[i];
 
-		if (at->is_refused)
+		if (at->is_refused && at->named_leader < 0)
 			quorum_note(q, "%s was skipped: %s", at->text, at->reason);
 		*at->reason = '\0';
 		at->answers = at->denies = false;
+		at->named_leader = -1;
 	}
 	forget_refusals(q);
-	q->at->led_as = q->known.leader;
+	q->at->led_as = q->at->is_broker ? -1 : q->known.leader;
 	q->ever_led = true;
 	q->failing_since = 0;
 	q->rounds = 0;
-	if (q->known.leader >= 0)
+	if (q->at->led_as >= 0)
 		quorum_note(q, "%s leads: controller %d, epoch %d", q->at->text, q->known.leader,
 		            q->known.leader_epoch);
 }
@@ -548,6 +563,7 @@ static enum outcome not_leading(const struct quorum *q, int16_t error, struct km
 	bool is_known = q->known.leader < 0;
 
 	q->at->answers = true;
+	q->at->named_leader = q->known.leader;
 	for (size_t i = 0; i < q->endpoints.count; i++)
 		is_known |= q->endpoints.at[i].node == q->known.leader;
 	if (q->known.leader < 0)
@@ -617,6 +633,76 @@ enum outcome quorum_judge(struct quorum *q, int16_t error, int32_t leader, int32
 	return OUTCOME_ELSEWHERE;
 }
 
+/* ---- from a broker to the controllers ---- */
+
+enum outcome quorum_ask_description(struct quorum *q, struct quorum_response *r,
+                                    struct kmeta_finding *why)
+{
+	const int16_t version = connection_version(q->connection, REQUEST_QUORUM);
+	struct wire answer;
+
+	if (version < 0) {
+		finding_set(why, KMETA_NOT_A_CONTROLLER, "it cannot describe a quorum");
+		return OUTCOME_FINAL;
+	}
+	request_put_quorum(connection_begin(q->connection, REQUEST_QUORUM, version));
+	if (quorum_call(q, 0, &answer, why) != KMETA_OK)
+		return quorum_judge_failure(why);
+	response_quorum(&answer, version, r);
+	if (answer.fault) {
+		connection_bad_response(q->connection, &answer, why);
+		return OUTCOME_BROKEN;
+	}
+	if (r->error == SERVER_NOT_AUTHORIZED) {
+		finding_set(why, KMETA_ACCESS_REFUSED,
+		            "%s lacks the permission DESCRIBE on the cluster",
+		            connection_principal(q->connection));
+		return OUTCOME_FINAL;
+	}
+	return OUTCOME_DONE;
+}
+
+static void learn_listeners(struct quorum *q, const struct quorum_response *r)
+{
+	struct server_nodes nodes = { 0 };
+
+	for (; nodes.count < r->listeners_count && nodes.count < RESPONSE_NODES; nodes.count++) {
+		const struct quorum_listener *l = &r->listeners[nodes.count];
+
+		nodes.at[nodes.count] = (struct server_node){ l->node, l->host, l->port };
+	}
+	endpoints_learn(&q->endpoints, &nodes);
+}
+
+/*
+ * A broker passes DescribeQuorum on to the leader. Only hosts and ports are taken from the answer, so
+ * the controllers get the same TLS and login as the broker. Other addresses may work even if it fails.
+ */
+static enum outcome leave_broker(struct quorum *q, struct kmeta_finding *why)
+{
+	struct quorum_response *r = calloc(1, sizeof(*r));
+	struct kmeta_finding failure = {
+		.message = "a broker names them only from Kafka 3.9 on, and while one leads"
+	};
+
+	if (!r)
+		return final(why, KMETA_OUT_OF_MEMORY, "out of memory");
+	if (quorum_ask_description(q, r, &failure) == OUTCOME_DONE && !r->error &&
+	    r->listeners_count) {
+		learn_listeners(q, r);
+		q->known.leader = q->at->named_leader = r->leader;
+		finding_set(why, KMETA_NOT_A_CONTROLLER,
+		            "this listener is a broker's, not a controller's");
+	} else {
+		finding_set(
+			why, KMETA_NOT_A_CONTROLLER,
+			"this listener is a broker's, not a controller's, and did not name the controllers (%.250s): name the port of controller.listener.names",
+			failure.message);
+	}
+	free(r);
+	return OUTCOME_FINAL;
+}
+
 /* ---- fetching ---- */
 
 /* The bytes to ask for in one request; fewer if the rate is limited. */
@@ -640,7 +726,9 @@ static enum outcome fetch_attempt(struct quorum *q, void *context, struct kmeta_
 		                         .cluster_id = *q->cluster_id ? q->cluster_id : NULL };
 	struct wire answer;
 
-	if (connection_version(q->connection, REQUEST_SNAPSHOT) < 0 || version < 0)
+	if (q->at->is_broker)
+		return leave_broker(q, why);
+	if (version < 0)
 		return final(why, KMETA_NOT_A_CONTROLLER,
 		             "this listener does not serve the metadata log, so it is not a "
 		             "controller's: name the port of controller.listener.names");
@@ -663,6 +751,21 @@ static enum outcome fetch_attempt(struct quorum *q, void *context, struct kmeta_
 	if (!r->error && r->leader < 0 && q->known.leader < 0)
 		q->known.leader = q->at->node;
 	return quorum_judge(q, r->error, r->leader, r->leader_epoch, why);
+}
+
+enum outcome quorum_ask_follower(struct quorum *q, struct kmeta_finding *why)
+{
+	struct fetching f = { .only_one = true };
+
+	if (q->described_leader < 0 && !q->hides_log) {
+		const enum outcome outcome = fetch_attempt(q, &f, why);
+
+		if (outcome != OUTCOME_FINAL)
+			return outcome == OUTCOME_DONE ? OUTCOME_AGAIN : outcome;
+		/* The server logs each refusal. */
+		q->hides_log = true;
+	}
+	return quorum_judge(q, SERVER_NOT_LEADER, q->described_leader, -1, why);
 }
 
 enum kmeta_status quorum_fetch(struct quorum *q, struct fetching *f, struct kmeta_finding *why)

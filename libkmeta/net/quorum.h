@@ -18,7 +18,9 @@ struct quorum {
 
 	char cluster_id[64];
 	struct endpoints endpoints;
-	bool hides_cluster; /* DescribeCluster is not permitted */
+	bool hides_cluster;       /* DescribeCluster is not permitted */
+	bool hides_log;           /* nor is Fetch */
+	int32_t described_leader; /* by DescribeCluster on this connection; -1: none */
 
 	/* The connection to the leader, as far as is known. */
 	struct connection *connection;
@@ -92,8 +94,17 @@ struct fetching {
 KMETA_CHECKED enum kmeta_status quorum_fetch(struct quorum *q, struct fetching *f,
                                              struct kmeta_finding *why);
 
-/* For an address of kmeta_quorum_tried(): true if it refused the login or the permission. */
-bool quorum_denies(const struct kmeta_quorum *quorum, size_t index);
+/* Sends DescribeQuorum. DONE: there is a response, which may have an error. */
+enum outcome quorum_ask_description(struct quorum *q, struct quorum_response *r,
+                                    struct kmeta_finding *why);
+
+/* Learns whom a controller that has refused DescribeQuorum takes for the leader. */
+enum outcome quorum_ask_follower(struct quorum *q, struct kmeta_finding *why);
+
+static inline const struct endpoints *quorum_endpoints(const struct kmeta_quorum *quorum)
+{
+	return &((const struct quorum *)quorum)->endpoints;
+}
 
 /* ---- quorum_start.c ---- */
 

@@ -69,28 +69,12 @@ static bool take_described(struct describing *d)
 static enum outcome describe_attempt(struct quorum *q, void *context, struct kmeta_finding *why)
 {
 	struct describing *d = context;
-	const int16_t version = connection_version(q->connection, REQUEST_QUORUM);
-	enum outcome outcome;
-	struct wire answer;
+	enum outcome outcome = quorum_ask_description(q, &d->response, why);
 
-	if (version < 0) {
-		finding_set(why, KMETA_NOT_A_CONTROLLER, "it cannot describe a quorum");
-		return OUTCOME_FINAL;
-	}
-	request_put_quorum(connection_begin(q->connection, REQUEST_QUORUM, version));
-	if (quorum_call(q, 0, &answer, why) != KMETA_OK)
-		return quorum_judge_failure(why);
-	response_quorum(&answer, version, &d->response);
-	if (answer.fault) {
-		connection_bad_response(q->connection, &answer, why);
-		return OUTCOME_BROKEN;
-	}
-	if (d->response.error == SERVER_NOT_AUTHORIZED) {
-		finding_set(why, KMETA_ACCESS_REFUSED,
-		            "%s lacks the permission DESCRIBE on the cluster",
-		            connection_principal(q->connection));
-		return OUTCOME_FINAL;
-	}
+	if (outcome != OUTCOME_DONE)
+		return outcome;
+	if (d->response.error == SERVER_NOT_LEADER && !q->at->is_broker)
+		return quorum_ask_follower(q, why);
 	/* With an error, Kafka leaves both fields at 0. */
 	if (d->response.error && d->response.epoch <= 0)
 		d->response.leader = d->response.epoch = -1;
@@ -133,11 +117,6 @@ const char *kmeta_quorum_tried(const struct kmeta_quorum *quorum, size_t index, 
 	*reason = endpoints->at[index].reason;
 	*answers = endpoints->at[index].answers;
 	return endpoints->at[index].text;
-}
-
-bool quorum_denies(const struct kmeta_quorum *quorum, size_t index)
-{
-	return ((const struct quorum *)quorum)->endpoints.at[index].denies;
 }
 
 void kmeta_quorum_status_release(struct kmeta_quorum_status *status)

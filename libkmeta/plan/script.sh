@@ -1,7 +1,7 @@
 #!/bin/sh
 # SPDX-License-Identifier: Apache-2.0
 # script.sh: the part that all scripts of plans share. plan_script.c puts the plan before it.
-# Besides the shell it needs only coreutils or BusyBox, since images of Kafka have little else.
+# It needs only tools of POSIX, and no awk, since images of Kafka have little else.
 # shellcheck disable=SC2154,SC2317,SC2329 # the plan sets the variables, and calls the functions
 # ---- the same in every plan ----
 
@@ -12,6 +12,21 @@ fail() {
 
 exists() {
 	[ -e "$1" ] || [ -L "$1" ]
+}
+
+# Every system has another stat, so these three read what ls prints.
+inode_of() {
+	ls -dLi -- "$1" | { read -r inode _ && echo "$inode"; }
+}
+
+owner_of() {
+	ls -dLn -- "$1" | { read -r _ _ user group _ && echo "$user:$group"; }
+}
+
+# sizes_in FOLDER PATTERN
+sizes_in() {
+	# shellcheck disable=SC2086 # a pattern
+	(cd -- "$1" && ls -dLn $2) | while read -r _ _ _ _ size _; do echo "$size"; done
 }
 
 # ---- which directory this is ----
@@ -50,7 +65,7 @@ bytes_in() {
 		# shellcheck disable=SC2086 # a pattern
 		set -- "$folder"/$five$five$five$five.log
 		[ -f "$1" ] || continue
-		for size in $(stat -L -c %s "$@"); do
+		for size in $(sizes_in "$folder" "$five$five$five$five.log"); do
 			sum=$((sum + size))
 		done
 	done
@@ -83,7 +98,8 @@ has_bytes() {
 
 # may_be_at PATH: DIR is that directory, or this host has no such path
 may_be_at() {
-	[ ! -d "$1" ] || [ "$(stat -L -c %d:%i "$1")" = "$(stat -L -c %d:%i "$DIR")" ]
+	# shellcheck disable=SC3013 # POSIX has -ef since 2024, and every shell long before
+	[ ! -d "$1" ] || [ "$1" -ef "$DIR" ]
 }
 
 has_changed() {
@@ -101,7 +117,7 @@ refuse_if_running() {
 		[ "${STOPPED-}" = yes ] || fail "cannot see whether Kafka runs on $DIR: if not, set STOPPED=yes"
 		return
 	fi
-	inode=$(stat -L -c %i "$DIR/.lock")
+	inode=$(inode_of "$DIR/.lock")
 	while read -r line; do
 		case $line in *:*:*:"$inode "*) fail "Kafka runs on $DIR: stop it first" ;; esac
 	done </proc/locks
@@ -246,7 +262,7 @@ put_in_place() {
 	for model in "$DIR/meta.properties" "$aside/meta.properties" "$DIR/.lock" "$DIR"; do
 		[ ! -e "$model" ] || break
 	done
-	[ "$(id -u)" != 0 ] || chown -R "${OWNER:-$(stat -L -c %u:%g "$model")}" "$aside/new-$number"
+	[ "$(id -u)" != 0 ] || chown -R "${OWNER:-$(owner_of "$model")}" "$aside/new-$number"
 	move "$aside/new-$number" "$DIR/$1"
 }
 
@@ -347,7 +363,10 @@ prepare() {
 	open_journal
 }
 
-unset CDPATH
+for tool in cat chown cksum cp id ls mkdir mv sync tr; do
+	command -v $tool >/dev/null || fail "this script needs $tool, which is not on the PATH; nothing was changed"
+done
+unset CDPATH BLOCK_SIZE LS_BLOCK_SIZE
 LC_ALL=C
 export LC_ALL
 way=change installing=''

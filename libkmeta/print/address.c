@@ -8,6 +8,7 @@
 #include <sys/stat.h>
 
 #include "base/finding.h"
+#include "base/path.h"
 #include "base/typed.h"
 #include "log/logdir.h"
 #include "print/timestamp.h"
@@ -111,6 +112,15 @@ bool address_names_snapshot(const char *point)
 	return *point == '@' && parse_snapshot(point + 1, &back);
 }
 
+/* Commands copy HOST:PORT into a temporary directory of that name. */
+static bool is_copy_of_server(const char *path)
+{
+	const char *colon = path_is_unpacked(path) ? strrchr(path_for_people(path), ':') : NULL;
+	int64_t port;
+
+	return colon && parse_offset(colon + 1, &port);
+}
+
 static enum kmeta_status find_snapshot(const char *path, int64_t back, struct kmeta_point *point,
                                        struct kmeta_finding *why)
 {
@@ -123,6 +133,10 @@ static enum kmeta_status find_snapshot(const char *path, int64_t back, struct km
 			.kind = KMETA_POINT_OFFSET,
 			.value = dir.checkpoints.at[count - 1 - (size_t)back].offset
 		};
+	else if (status == KMETA_OK && is_copy_of_server(path))
+		status = finding_set(
+			why, KMETA_BAD_ARGUMENT,
+			"a server gives only its newest snapshot, if any: for older ones, run kmeta on its disk, or name an offset or a time");
 	else if (status == KMETA_OK && count)
 		status = finding_set(why, KMETA_BAD_ARGUMENT,
 		                     "there %s only %zu snapshot%s: kmeta snapshots DIR lists them",

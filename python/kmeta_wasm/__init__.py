@@ -8,6 +8,7 @@ from __future__ import annotations
 
 import contextlib
 import ctypes
+import glob
 import os
 import signal
 import sys
@@ -20,11 +21,38 @@ TROUBLE = 2
 
 PASSED_ON = ('COLUMNS', 'NO_COLOR', 'TERM')
 
+TAKE_PATTERNS = ('--topic', '--not-topic', '--exclude', '--type', '--not-type', '--grep')
+INPUT_ENDINGS = ('.log', '.checkpoint', '.properties', '.gz', '.zst', '.lz4')
+LOG_DIRECTORY_HAS = ('meta.properties', '__cluster_metadata-0', 'quorum-state')
+
+
+def _is_input(path: str) -> bool:
+    """A partition directory such as orders-0 is none, since a pattern of topics matches it too."""
+    if not os.path.isdir(path):
+        return path.endswith(INPUT_ENDINGS)
+    below = (os.path.join(glob.escape(path), *['*'] * depth, name) for depth in range(3) for name in LOG_DIRECTORY_HAS)
+    return any(map(glob.glob, below))
+
+
+def _expanded(words: list[str]) -> list[str]:
+    """Expands wildcards, which the shells of Windows leave to the program. After an input, a word may be a pattern of topics."""
+    expanded: list[str] = []
+    has_input = False
+    for before, word in zip(['', *words], words):
+        is_pattern = bool({'*', '?'} & set(word)) and not word.startswith('-') and before not in TAKE_PATTERNS
+        paths = sorted(glob.glob(word.replace('[', '[[]'))) if is_pattern else []
+        if has_input and (word == '*' or not any(map(_is_input, paths))):
+            paths = []
+        has_input |= bool(paths) or word == '-' or os.path.exists(word.partition('@')[0])
+        expanded += paths or [word]
+    return expanded
+
 
 def _words() -> list[str]:
     """Makes "kmeta dump" of "kmeta-dump"."""
     name = os.path.splitext(os.path.basename(sys.argv[0]))[0]
-    return ['kmeta', *([name] if name.startswith('kmeta-') else []), *sys.argv[1:]]
+    words = _expanded(sys.argv[1:]) if sys.platform == 'win32' else sys.argv[1:]
+    return ['kmeta', *([name] if name.startswith('kmeta-') else []), *words]
 
 
 def _terminal() -> dict[str, str]:
@@ -51,6 +79,8 @@ def _environment() -> dict[str, str]:
 def _engine() -> wasmtime.Engine:
     """The cache of wasmtime writes whole files only, and names them by program, release and processor."""
     config = wasmtime.Config()
+    # macOS kills its own Python if wasmtime uses Mach ports. Only the newest releases have a property for that.
+    wasmtime._ffi.wasmtime_config_macos_use_mach_ports_set(config.ptr() if hasattr(config, 'ptr') else config._ptr, False)
     # Without a place for it, each start compiles.
     with contextlib.suppress(wasmtime.WasmtimeError):
         config.cache = True

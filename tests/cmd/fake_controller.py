@@ -31,6 +31,7 @@ parser.add_argument('directory')
 parser.add_argument('--node', type=int, default=1)
 parser.add_argument('--leader', type=int, default=1)
 parser.add_argument('--leader-port', type=int, default=0, help='where the leader is told to be')
+parser.add_argument('--host', default='localhost', help='the name that it tells for all controllers')
 parser.add_argument('--epoch', type=int, default=0, help='of the quorum; 0: that of the last batch')
 parser.add_argument('--log-start', type=int, default=0)
 parser.add_argument('--high-watermark', help='a file that holds it; it may change')
@@ -198,7 +199,7 @@ if 'broker' in faults:
 
 
 def node(number, at):
-    return i32(number) + string('localhost') + i32(at)
+    return i32(number) + string(args.host) + i32(at)
 
 
 def answer_versions():
@@ -209,8 +210,8 @@ def answer_cluster():
     nodes = [node(args.node, port) + string(None) + tags()]
     if args.leader_port:
         nodes.append(node(args.leader, args.leader_port) + string(None) + tags())
-    if 'no-alter' in faults:
-        return i32(0) + i16(31) + string(None) + i8(2) + string('') + i32(-1) + array([]) + i32(0) + tags()
+    if 'no-alter' in faults or 'broker' in faults:
+        return i32(0) + i16(114 if 'broker' in faults else 31) + string(None) + i8(2) + string('') + i32(-1) + array([]) + i32(0) + tags()
     return i32(0) + i16(0) + string(None) + i8(2) + string(args.cluster) + i32(args.leader) + array(nodes) + i32(0) + tags()
 
 
@@ -344,7 +345,8 @@ def quorum(version):
     out += array([string('__cluster_metadata') + array([part]) + tags()])
     if version >= 2:
         name = 'CONTROLLER\033[31m' if 'control' in faults else 'CONTROLLER'
-        out += array([i32(args.leader) + array([string(name) + string('localhost') + struct.pack('>H', port) + tags()]) + tags()])
+        listener = string(args.host) + struct.pack('>H', args.leader_port or port)
+        out += array([i32(args.leader) + array([string(name) + listener + tags()]) + tags()])
     return out + tags()
 
 

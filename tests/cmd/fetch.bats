@@ -340,7 +340,7 @@ restarted() {
 	leader=$port
 	serve --node 1 --leader 2 --release 3.3
 	fetch "$at" --out copy --timeout 500ms
-	refused "controller 2 leads, not this one" "its address is not known: name all controllers"
+	refused "names controller 2 as the leader" "(its address: not known): name all controllers"
 	fetch "$at,localhost:$leader" --out copy
 	[ "$status" -eq 0 ]
 	same_log
@@ -450,7 +450,7 @@ restarted() {
 }
 
 @test "wrong addresses before a good one are skipped" {
-	serve --faults broker
+	serve --faults broker --release 3.3
 	broker=$at
 	serve --cluster zzzzzzzzzzzzzzzzzzzzzz
 	other=$at

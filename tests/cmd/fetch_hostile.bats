@@ -7,9 +7,9 @@ load support
 load fetch
 
 @test "no server, a broker, and other programs: fails quickly, with one line" {
-	serve --faults broker
+	serve --faults broker --release 3.3
 	fetch "$at" --out copy
-	refused "not serve the metadata log, so it is not a controller's"
+	refused "is a broker's, not a controller's"
 	[ "$(wc -l <<<"$stderr")" -eq 1 ]
 	kill "${servers[@]}"
 	wait "${servers[@]}" || true

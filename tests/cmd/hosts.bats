@@ -236,3 +236,70 @@ count_fetches() {
 	run -0 ldd "$KMETA_BIN"/kmeta-{dump,diff,image,history,verify,report,stat}
 	[[ $output != *libssl* && $output != *krb5* ]]
 }
+
+@test "a broker leads to the controllers, also by Kafka's options" {
+	serve
+	serve --faults broker --leader-port "$port"
+	for words in "$at orders" "orders --bootstrap-server $at" "--bootstrap-controller=$at orders"; do
+		# shellcheck disable=SC2086 # several words
+		diff <(kmeta topics "$log" orders) <(kmeta topics $words)
+	done
+	run -0 --separate-stderr kmeta fetch --status --bootstrap-server "$at"
+	silent
+	serve --faults broker --release 3.3
+	run -2 --separate-stderr kmeta topics "$at"
+	said 'only from Kafka 3.9 on'
+}
+
+@test "the controller behind a broker gets the login of the file, or nothing" {
+	properties security.protocol=SASL_PLAINTEXT sasl.mechanism=PLAIN "$(jaas plain.PlainLoginModule alice one)"
+	for login in '' PLAIN:alice:two; do
+		serve --login "$login"
+		controller=$at
+		serve --faults broker --leader-port "$port" --login PLAIN:alice:one
+		run -2 --separate-stderr kmeta topics --command-config=client.properties "$at"
+		said "$controller"
+		said PLAIN
+	done
+}
+
+@test "a forwarded follower names its leader, and gives neither an alarm nor an all-clear" {
+	for faults in '' no-alter; do
+		# A name with an empty label fails without a question to a name server.
+		serve --node 2 --leader 3 --leader-port 9093 --host pod..invalid --faults "$faults"
+		for command in 1:info '1:fetch --status' 2:topics; do
+			# shellcheck disable=SC2086 # several words
+			run "-${command%:*}" kmeta ${command#*:} --timeout=1h "$at"
+			[[ $output == *'names controller 3 as the leader'*'pod..invalid:9093'*'forward that port'* ]]
+			[[ $output != *'no leader'* && $output != *'start '* ]]
+		done
+	done
+}
+
+@test "a controller with two addresses counts once" {
+	serve --node 2 --leader 3 --leader-port 1
+	run -1 kmeta fetch -q --status --timeout=1s "127.0.0.1:$port"
+	[[ $output == 'no leader: 1 of 2 controllers answers'* ]]
+}
+
+@test "files of --command-config pair with the hosts in their order" {
+	hosts=()
+	for password in one two; do
+		serve --login PLAIN:alice:$password
+		hosts+=("$at")
+		properties security.protocol=SASL_PLAINTEXT sasl.mechanism=PLAIN "$(jaas plain.PlainLoginModule alice $password)"
+		mv client.properties $password
+	done
+	run -2 kmeta diff --command-config={one,two,two} "${hosts[@]}"
+	[ ! -s server.0.err ]
+	kmeta diff --command-config={one,two} "${hosts[@]}"
+	kmeta diff --command-config={one,two} "${hosts[0]}" --bootstrap-controller "${hosts[1]}"
+	kmeta diff --command-config={one,two} "$at@end" "$at"
+}
+
+@test "a host works with SIGCHLD ignored, and says that it gives only its newest snapshot" {
+	serve
+	env --ignore-signal=CHLD "$KMETA_BIN/kmeta" topics "$at"
+	run -2 --separate-stderr kmeta topics "$at@snapshot-2"
+	said 'gives only its newest snapshot'
+}
