@@ -272,7 +272,7 @@ static const struct command diff_command = {
 	.about =
 		"Says what was added, removed and changed between two states: of checkpoints, "
 		"directories at any offset or time, or different nodes. With --log: where two logs "
-		"diverge. 'kmeta-diff DIR@snapshot-1 DIR@snapshot' compares the last two snapshots, and 'kmeta-diff --since=-1h DIR' shows the last hour. 'kmeta-diff -o sh DIR DIR@14:05' prints a script that undoes the changes since then on the running cluster.",
+		"diverge. 'kmeta-diff DIR@snapshot-1 DIR@snapshot' compares the last two snapshots, and 'kmeta-diff --since=-1h DIR' shows the last hour. 'kmeta-diff -o sh DIR@AFTER DIR@BEFORE' prints a script that undoes the changes between these points on the running cluster.",
 	.notes = "Exit status: 0 the same; 1 different; 2 something could not be read, or is "
 		 "unknown.",
 	.own_group = "Which changes",

@@ -254,3 +254,20 @@ lists() {
 	run_script 1
 	lists 'Kafka took the call, but does not show it'
 }
+
+@test "the script runs with BusyBox, and with the awk of BSD" {
+	command -v busybox && command -v original-awk || skip "needs busybox and original-awk"
+	mkdir busybox bsd
+	busybox --install -s busybox
+	ln -s "$(command -v original-awk)" bsd/awk
+	for tools in "$PWD/busybox" "$PWD/bsd"; do
+		PATH=$tools:$PATH trials settings 2 8
+		PATH=$tools:$PATH trials acls 2 12
+	done
+}
+
+@test "the first screen has each change as a call, with the time of what it takes back" {
+	script "$log" "$log@600"
+	head -n 24 undo.sh | grep -A1 '^#   takes back 2026-11-24T14:15:46.*(offset 725)' >listed
+	[ "$(tail -n 1 listed)" = '#     kafka-configs --alter --entity-type=topics --entity-name=payments --add-config=min.insync.replicas=2' ]
+}

@@ -126,3 +126,15 @@ holds() {
 @test "an acl whose name the tool would trim is left" {
 	holds
 }
+
+@test "a missing tool of the system is named" {
+	holds
+}
+
+@test "the tools do not take the ports of the broker" {
+	holds
+}
+
+@test "a terminal is asked once before rights widen" {
+	holds
+}

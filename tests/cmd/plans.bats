@@ -35,6 +35,21 @@ make_script() {
 	done
 }
 
+@test "a script needs no stat and no awk, and names a missing tool before it changes anything" {
+	command -v busybox || skip "needs busybox"
+	make_script
+	in_use >before
+	mkdir tools
+	busybox --install -s tools
+	rm -f tools/{stat,awk,cksum}
+	run -2 env PATH="$PWD/tools" /bin/sh plan.sh </dev/null
+	[[ $output == *'needs cksum'* ]]
+	in_use | diff before -
+	ln -s "$(command -v cksum)" tools
+	env PATH="$PWD/tools" /bin/sh plan.sh </dev/null
+	diff -r new/__cluster_metadata-0 controller-1/__cluster_metadata-0
+}
+
 @test "a script goes on after an interruption at any command" {
 	local tool n=0
 	make_script

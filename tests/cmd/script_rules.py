@@ -5,8 +5,10 @@
 It works in the current directory, with the tools of fake_tools.py."""
 import json
 import os
+import pty
 import re
 import shlex
+import shutil
 import subprocess
 import sys
 from pathlib import Path
@@ -62,11 +64,11 @@ def script(before, after, *options):
     return text.decode().split('print_judge')[0]
 
 
-def run(settings=None, variables=None, **cluster):
+def run(settings=None, variables=None, stdin=subprocess.DEVNULL, **cluster):
     """Runs the last script on a new cluster."""
     write_cluster(settings or {}, **cluster)
     Path('calls').write_text('')
-    done = subprocess.run(['sh', 'undo.sh'], text=True, capture_output=True, check=False,
+    done = subprocess.run(['sh', 'undo.sh'], stdin=stdin, text=True, capture_output=True, check=False,
                           env={**os.environ, 'PATH': f'.:{os.environ["PATH"]}', 'BOOTSTRAP': 'b:1', **(variables or {})})
     print(done.stdout, done.stderr)
     return Ran(done.returncode, done.stdout + done.stderr, Path('calls').read_text(),
@@ -305,6 +307,33 @@ def nothing_changes_if_a_tool_is_missing_or_awk_fails():
     assert is_left(run(), 'awk has failed', 2)
     Path('kafka-acls').unlink()
     assert is_left(run(), 'kafka-acls is not on the PATH', 2)
+
+
+def a_missing_tool_of_the_system_is_named():
+    script([], [acl()])
+    os.symlink(shutil.which('sh'), 'sh')
+    assert is_left(run(variables={'PATH': '.'}), 'this script needs awk', 2)
+
+
+def the_tools_do_not_take_the_ports_of_the_broker():
+    script([], [acl()])
+    Path('kafka-topics.sh').write_text('#!/bin/sh\necho "${JMX_PORT-}$KAFKA_OPTS" >seen\nexec kafka-topics "$@"\n')
+    Path('kafka-topics.sh').chmod(0o755)
+    assert is_done(run(variables={'JMX_PORT': '5555', 'KAFKA_OPTS': '-javaagent:/jmx_exporter.jar=9404:x -Dlogin=*'}))
+    assert Path('seen').read_text() == '-Dlogin=*\n'
+
+
+def a_terminal_is_asked_once_before_rights_widen():
+    head = script([acl('u', DENY), acl('v')], [acl(), of_t('preallocate', 'true'), made.partition(id_of('t'), 1, [1], [1], 0)])
+    assert (head.count('widens a right:'), head.count('adds partitions:')) == (2, 1)
+    before = [listed('u', False), listed('v')]
+    for answer, acls, partitions in (b'no\n', before, 1), (b'\4', before, 1), (b'yes\n', [listed()], 2), (b'', [listed()], 2):
+        keyboard, terminal = pty.openpty()
+        os.write(keyboard, answer)
+        ran = run(acls=before, stdin=terminal if answer else subprocess.DEVNULL)
+        assert (ran.cluster['acls'], ran.cluster['ids']['t']['partitions']) == (acls, partitions)
+        assert ran.cluster['topics'] == {'t': {'preallocate': 'true'}}
+        assert ran.said.count('Type yes') == bool(answer) and 'add allow read for User:a' in ran.said
 
 
 write_tools()

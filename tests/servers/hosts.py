@@ -100,10 +100,42 @@ def check_following(node):
 
 
 def check_refusals(node):
-    for words, said in ([host(node, 5000)], "not a controller's"), ([host(node, SAFE), '--command-config=wrong'], 'SCRAM'):
-        began = time.monotonic()
-        done = kmeta('topics', '--timeout=3s', *words)
-        assert done.returncode == 2 and said in done.stderr and time.monotonic() - began < 6, done
+    began = time.monotonic()
+    done = kmeta('topics', '--timeout=3s', host(node, SAFE), '--command-config=wrong')
+    assert done.returncode == 2 and 'SCRAM' in done.stderr and time.monotonic() - began < 6, done
+
+
+def ask_through_broker(node, protocol):
+    """Asks a broker with TLS and SCRAM, whose controller listener has this protocol."""
+    home = os.getcwd()
+    server = Server(RELEASES[1], home, f'{home}/node-{node}', node, 'broker,controller', [node])
+    with open(server.configuration, 'a') as file:
+        file.write(f'''
+            listeners=CONTROLLER://{host(node)},PLAINTEXT://{host(node, 5000)},SAFE://{host(node, SAFE)}
+            listener.security.protocol.map=CONTROLLER:{protocol},PLAINTEXT:PLAINTEXT,SAFE:SASL_SSL
+            sasl.enabled.mechanisms=SCRAM-SHA-256
+            sasl.mechanism.controller.protocol=SCRAM-SHA-256
+            listener.name.safe.scram-sha-256.sasl.jaas.config={JAAS};
+            listener.name.controller.scram-sha-256.sasl.jaas.config={JAAS} username="alice" password="of-this-test";
+            ssl.keystore.type=PEM
+            ssl.keystore.location={home}/both
+            ssl.truststore.type=PEM
+            ssl.truststore.location={home}/certificate
+        ''')
+    server.format(f'a1B2c3D4e5F6g7H8i9J0{node}Q', '--add-scram', 'SCRAM-SHA-256=[name=alice,password=of-this-test]')
+    server.start()
+    try:
+        assert wait_for(lambda: 'Kafka Server started' in server.said(), 120), server.said()
+        return kmeta('users', '--bootstrap-server', host(node, SAFE), '--command-config=right')
+    finally:
+        server.kill()
+
+
+def check_protection():
+    done = ask_through_broker(3, 'SASL_SSL')
+    assert done.returncode == 0 and 'alice' in done.stdout, done
+    done = ask_through_broker(4, 'PLAINTEXT')
+    assert done.returncode == 2 and host(4) in done.stderr and 'TLS' in done.stderr, done
 
 
 def check(servers):
@@ -116,6 +148,7 @@ def check(servers):
     for node in RELEASES:
         check_following(node)
         check_refusals(node)
+        assert 'orders' in kmeta('topics', host(node, 5000)).stdout
         assert wait_for(lambda node=node: list(Path(f'node-{node}').glob('*/*[1-9]*-*.checkpoint')), 10)
         administer(node, 'partitions orders 30\n')
         done = kmeta('verify', host(node))
@@ -144,6 +177,7 @@ def main():
         finally:
             for server in servers.values():
                 server.kill()
+        check_protection()
     print(f'{len(LINES + WHOLE_LINES)} lines print the same for hosts and directories of {" and ".join(RELEASES.values())}')
 
 
