@@ -6,6 +6,7 @@
 #include "base/typed.h"
 #include "command.h"
 #include "print/address.h"
+#include "print/timestamp.h"
 
 static const struct command_option filter_options[] = {
 	{ .name = "since",
@@ -82,14 +83,31 @@ static struct kmeta_point point_of_option(const struct common *c, const char *na
 
 struct kmeta_point filters_since(struct common *c, const char *path)
 {
-	return c->since ? point_of_option(c, "since", path, false)
-	                : (struct kmeta_point){ .kind = KMETA_POINT_START };
+	struct kmeta_point point = { .kind = KMETA_POINT_START };
+	int64_t offset, time;
+
+	if (!c->since)
+		return point;
+	point = point_of_option(c, "since", path, false);
+	if (point.kind == KMETA_POINT_END && common_log_end(path, &offset, &time) == KMETA_OK)
+		return (struct kmeta_point){ .kind = KMETA_POINT_OFFSET, .value = offset };
+	if (point.kind != KMETA_POINT_TIME || !common_log_start(path, &offset, &time) ||
+	    point.value >= time)
+		return point;
+	common_note(c, "--since=%s is %s, and the log begins later, at %s", c->since,
+	            time_text(point.value).at, time_text(time).at);
+	return point;
 }
 
 struct kmeta_point filters_state_before(struct common *c, const char *path)
 {
 	struct kmeta_point point = filters_since(c, path);
+	int64_t offset, time;
 
+	/* No state is known from before the log. */
+	if (point.kind == KMETA_POINT_TIME && common_log_start(path, &offset, &time) &&
+	    point.value <= time)
+		return (struct kmeta_point){ .kind = KMETA_POINT_START };
 	point.value -= point.kind == KMETA_POINT_TIME;
 	return point;
 }
@@ -100,8 +118,8 @@ static void check_until(struct common *c, const char *input)
 
 	if (input[address_path_size(input, clock_now())])
 		common_usage(c, "%s has a point already: leave out that or --until", input);
-	since = filters_since(c, input);
 	until = point_of_option(c, "until", input, true);
+	since = c->since ? point_of_option(c, "since", input, false) : until;
 	/* A time of day after the end of the log gets its day later. */
 	if (since.kind == until.kind && since.value > until.value && !until.is_of_day)
 		common_usage(c, "--since=%s is after --until=%s", c->since, c->until);

@@ -73,6 +73,17 @@ same() {
 	done
 }
 
+@test "--since before a log that begins late gives all that is known, and says so" {
+	set +f
+	make_stream
+	for command in dump history report stat diff; do
+		same "$command --json --since=2020-01-01 late" "$command --json --since=start late"
+		run --separate-stderr kmeta $command --since=2020-01-01 late
+		said 'the log begins later'
+	done
+	run -1 kmeta dump --since=end late
+}
+
 @test "the filters of diff narrow its script and the comparison by name" {
 	same 'diff -o sh --not-topic=payments LOG LOG@600' 'diff -o sh --exclude=payments LOG LOG@600'
 	same 'diff --by-name --not-topic=bulk* LOG@5 LOG' 'diff --by-name --exclude=bulk* LOG@5 LOG'
