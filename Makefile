@@ -139,7 +139,7 @@ state  := directory_ids javamap partitions pending image server_files settings o
           rules_broker rules_quorum rules_topic replay expect query block ahead steps load rejoin document digest record_needs
 effect := scopes inherited access applying
 changes := diff partition_change difference changes targets history logs
-alter  := calls classes risks topics settings acls alter
+alter  := calls summary classes risks topics settings acls alter
 problems := since since_load local_voters causes problem brokers cures problems_partition problems_config problems_effect problems_log problems_cluster problems
 whatif := departure without restarts
 timeline := freeze kept_states timeline_find timeline_state timeline_changes timeline

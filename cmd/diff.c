@@ -300,6 +300,7 @@ int main(int argc, char **argv)
 	const int status = common_main(&d.common, argc, argv);
 
 	kmeta_printer_free(d.printer);
+	free(d.one_log);
 	free(d.sides[0]);
 	free(d.sides[1]);
 	release_words(&d.excluded);

@@ -21,6 +21,8 @@ struct diff {
 	enum diff_format format;
 	bool stat, log, by_name, verbose;
 	char *sides[2];     /* owns the operands that --since and --until make */
+	char *one_log;      /* the path, if both states are of one log */
+	bool is_from_end;   /* the first state is the newest one */
 	unsigned postponed; /* the kinds that another pass prints, as bits */
 	size_t minor;       /* partitions that are only counted; see change_is_minor() */
 	bool is_measuring;  /* this pass prints nothing, but */

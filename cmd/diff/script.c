@@ -4,15 +4,19 @@
 #include "base/buffer.h"
 #include "content.h"
 
-static void say_script_limits(struct common *c, const struct alter_script *script)
+static void note_each_line(struct common *c, const struct kmeta_buffer *lines)
 {
-	const struct kmeta_buffer *limits = &script->limits;
-
-	for (size_t start = 0, end = 0; end < limits->size; end++)
-		if (limits->at[end] == '\n') {
-			common_note(c, "%.*s", (int)(end - start), limits->at + start);
+	for (size_t start = 0, end = 0; end < lines->size; end++)
+		if (lines->at[end] == '\n') {
+			common_note(c, "%.*s", (int)(end - start), lines->at + start);
 			start = end + 1;
 		}
+}
+
+static void say_script_limits(struct common *c, const struct alter_script *script)
+{
+	note_each_line(c, &script->limits);
+	note_each_line(c, &script->widening);
 	if (script->risks)
 		common_note(
 			c, "changes of settings that may need consent, by ALLOW or MAY_DELETE: %zu",
@@ -51,6 +55,7 @@ enum kmeta_status diff_script(struct diff *d, struct kmeta_finding *why)
 	struct kmeta_buffer title = { 0 };
 	struct alter_script script = { 0 };
 	struct alter_options options = { .cluster_id = d->cluster_id[0] ? d->cluster_id : NULL,
+		                         .log = d->one_log,
 		                         .by_name = d->by_name,
 		                         .shows_secrets = d->common.flags & KMETA_SHOW_SECRETS,
 		                         .kinds = d->kinds,
@@ -81,6 +86,10 @@ enum kmeta_status diff_script(struct diff *d, struct kmeta_finding *why)
 			            (long long)kmeta_image_moment(d->images[1]).end_offset,
 			            (long long)kmeta_image_moment(d->images[0]).end_offset);
 		say_script_limits(&d->common, &script);
+		if (script.calls && d->one_log && d->is_from_end)
+			common_note(
+				&d->common,
+				"this takes back all changes since that point; INPUT@AFTER INPUT@BEFORE takes back only those between two points");
 		buffer_add(&d->common.out.buffer, script.text.at, script.text.size);
 		d->common.different = script.calls || script.limits.size;
 	}

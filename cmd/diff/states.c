@@ -75,7 +75,7 @@ static bool are_two_clusters(struct diff *d, const struct diff_side sides[2])
 	       strcmp(nodes[0].cluster_id, nodes[1].cluster_id) != 0;
 }
 
-static void note_surprises(struct diff *d, const struct diff_side sides[2])
+static void note_about_sides(struct diff *d, const struct diff_side sides[2])
 {
 	struct common *c = &d->common;
 
@@ -114,8 +114,12 @@ static enum kmeta_status load_both(struct diff *d, struct kmeta_finding *why)
 				"these are two clusters, whose ids all differ: --by-name compares their content");
 	}
 	if (status == KMETA_OK)
-		note_surprises(d, sides);
-	free(sides[0].path);
+		note_about_sides(d, sides);
+	d->is_from_end = sides[0].point.kind == KMETA_POINT_END;
+	if (status == KMETA_OK && !strcmp(sides[0].path, sides[1].path))
+		d->one_log = sides[0].path;
+	else
+		free(sides[0].path);
 	free(sides[1].path);
 	return status;
 }

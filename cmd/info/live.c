@@ -60,6 +60,12 @@ static void advise_leaderless(struct info *i, const json_t *quorum)
 	const json_t *addresses = json_object_get(quorum, "addresses");
 
 	buffer_text(&i->q.headline, live_text(quorum, "verdict"));
+	if (json_object_get(quorum, "namedLeader")) {
+		plan_add(&i->plan, -1, "%s", live_text(quorum, "message"));
+		plan_add(&i->plan, -1,
+		         "if that controller is down, run kmeta on the disks of all controllers");
+		return;
+	}
 	for (size_t n = 0; n < json_array_size(addresses); n++) {
 		const json_t *each = json_array_get(addresses, n);
 

@@ -70,6 +70,8 @@ complete -c kmeta-dump -l deep-iteration -d 'Print records, also without their c
 complete -c kmeta-dump -l skip-record-metadata -d 'Print only the content of records'
 complete -c kmeta-dump -n 'not __fish_contains_opt reverse tail' -l max-bytes -x -d 'Only the batches in the first N bytes of each input'
 complete -c kmeta-dump -l max-message-size -x -d 'No effect, as for any segment'
+complete -c kmeta-dump -l bootstrap-server -x -d 'An input: HOST:PORT of a broker'
+complete -c kmeta-dump -l bootstrap-controller -x -d 'An input: HOST:PORT of a controller'
 complete -c kmeta-dump -s s -l snapshot -x -d 'An input, as for kafka-metadata-shell'
 complete -c kmeta-dump -l directory -x -d 'The same as --snapshot'
 complete -c kmeta-dump -s h -l help -d 'Print this help'

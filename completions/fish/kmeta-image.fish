@@ -68,6 +68,8 @@ complete -c kmeta-image -l under-min-isr-partitions -d 'Only partitions below mi
 complete -c kmeta-image -l at-min-isr-partitions -d 'Only partitions that can lose no in-sync replica'
 complete -c kmeta-image -n 'not __fish_contains_opt problems restart' -l topics-with-overrides -d 'Only topics with settings of their own'
 complete -c kmeta-image -n 'not __fish_contains_opt problems restart' -l exclude-internal -d 'Not Kafka\'s own topics'
+complete -c kmeta-image -l bootstrap-server -x -d 'An input: HOST:PORT of a broker'
+complete -c kmeta-image -l bootstrap-controller -x -d 'An input: HOST:PORT of a controller'
 complete -c kmeta-image -s s -l snapshot -x -d 'An input, as for kafka-metadata-shell'
 complete -c kmeta-image -l directory -x -d 'The same as --snapshot'
 complete -c kmeta-image -s h -l help -d 'Print this help'

@@ -233,16 +233,39 @@ static bool is_possible(struct alter *a, const struct acl *acl)
 
 /* ---- calls ---- */
 
+static void put_resource_option(struct alter *a, struct kmeta_buffer *out, const struct acl *acl)
+{
+	if (acl->type == ON_CLUSTER)
+		buffer_format(out, " %s", resource_options[ON_CLUSTER]);
+	else
+		alter_word(a, out, resource_options[acl->type], acl->name);
+}
+
+static void summarize_acl(struct alter *a, const struct acl *acl)
+{
+	const bool denies = acl->permission == ACL_DENY;
+	struct kmeta_buffer *call = &a->scratch;
+
+	call->size = 0;
+	buffer_text(call, acl->is_wanted ? "kafka-acls --add" : "kafka-acls --remove");
+	alter_word(a, call, denies ? "--deny-principal=" : "--allow-principal=", acl->principal);
+	if (!bytes_are(acl->host, "*"))
+		alter_word(a, call, denies ? "--deny-host=" : "--allow-host=", acl->host);
+	buffer_format(call, " --operation=%s", operation_names[acl->operation]);
+	put_resource_option(a, call, acl);
+	buffer_text(call, acl->pattern == ACL_LITERAL ? "" : " --resource-pattern-type=prefixed");
+	alter_summarize(a, acl->path, kmeta_buffer_bytes(call),
+	                denies != acl->is_wanted ? "widens a right" : NULL);
+}
+
 static void put_acl_change(struct alter *a, const struct acl *acl)
 {
+	summarize_acl(a, acl);
 	alter_comment(a, acl->comment);
 	alter_join(a, &a->calls, "\tacl ", acl->path);
 	buffer_text(&a->calls, acl->is_wanted ? " add" : " remove");
 	buffer_add(&a->calls, acl->printed.data, acl->printed.size);
-	if (acl->type == ON_CLUSTER)
-		buffer_format(&a->calls, " %s", resource_options[ON_CLUSTER]);
-	else
-		alter_word(a, &a->calls, resource_options[acl->type], acl->name);
+	put_resource_option(a, &a->calls, acl);
 	buffer_char(&a->calls, '\n');
 }
 

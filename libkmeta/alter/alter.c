@@ -54,7 +54,12 @@ static void put_script_preface(const struct alter *a)
 		"# CLIENT has the login of a super user, as for --command-config. Kafka's tools are on the PATH,\n"
 		"# or in $KAFKA_HOME/bin. The script reads the cluster, changes only what still has its first value,\n"
 		"# and lists what is then not as wanted. It may run again. CHECK=yes only lists.\n"
-		"# What may delete records or give rights needs consent: its path in ALLOW, or MAY_DELETE=yes for all.\n");
+		"# A config that is not known to be harmless, or an ACL that covers a later topic, needs consent:\n"
+		"# its path in ALLOW, or MAY_DELETE=yes for all. On a terminal the script asks once before it adds\n"
+		"# an ALLOW, removes a DENY or adds partitions; without a terminal it does these unasked.\n");
+	if (a->summary.size)
+		buffer_text(out, "#\n# What it changes:\n");
+	buffer_add(out, a->summary.at, a->summary.size);
 	if (script->limits.size)
 		buffer_text(out, "#\n# What it does not do:\n");
 	for (size_t i = 0; i < script->limits.size; i++) {
@@ -104,7 +109,7 @@ static void put_script_body(const struct alter *a)
 /* False: memory ran out at some time. */
 static bool finish_alter(struct alter *a)
 {
-	struct kmeta_buffer *buffers[] = { &a->calls, &a->checks, &a->scratch };
+	struct kmeta_buffer *buffers[] = { &a->calls, &a->checks, &a->scratch, &a->summary };
 	struct byte_set *sets[] = { &a->touched, &a->of_single_brokers, &a->changed_defaults };
 	bool failed = a->failed;
 
@@ -116,6 +121,7 @@ static bool finish_alter(struct alter *a)
 		failed |= sets[i]->failed;
 		byte_set_release(sets[i]);
 	}
+	table_release(&a->times);
 	pool_release(&a->texts);
 	return !failed;
 }
@@ -136,6 +142,7 @@ enum kmeta_status alter_write(struct alter_script *script, const struct kmeta_im
 	if (from->is_partial || to->is_partial)
 		return finding_refuse(why, KMETA_MISSING_RECORDS, NULL,
 		                      "a script needs two whole states, but a log begins late");
+	alter_find_times(&a);
 	alter_topics(&a);
 	alter_settings(&a);
 	/* Last, since they may take rights from whoever runs the script. */
@@ -147,7 +154,8 @@ enum kmeta_status alter_write(struct alter_script *script, const struct kmeta_im
 		put_script_body(&a);
 	else
 		buffer_text(&script->text, "\necho 'There is nothing to change.'\n");
-	return finish_alter(&a) && !script->text.failed && !script->limits.failed
+	return finish_alter(&a) && !script->text.failed && !script->limits.failed &&
+	                       !script->widening.failed
 	               ? KMETA_OK
 	               : finding_memory(why);
 }
@@ -178,4 +186,5 @@ void alter_release(struct alter_script *script)
 {
 	kmeta_buffer_release(&script->text);
 	kmeta_buffer_release(&script->limits);
+	kmeta_buffer_release(&script->widening);
 }

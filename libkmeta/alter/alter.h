@@ -11,17 +11,20 @@
 struct alter_options {
 	const char *title;      /* a line on what the script is for */
 	const char *cluster_id; /* of the running cluster; NULL: unknown */
-	bool guards_all;        /* no change is harmless */
-	bool by_name;           /* two clusters: topics of the same name are the same */
-	bool shows_secrets;     /* the script may have passwords */
-	unsigned kinds;         /* bits of the kinds of entities to change; 0: all */
-	kmeta_wanted *wanted;   /* false: as if that state did not have the entity. NULL: all */
+	const char *log; /* it has both states, and tells when each change was made; may be NULL */
+	bool guards_all; /* no change is harmless */
+	bool by_name;    /* two clusters: topics of the same name are the same */
+	bool shows_secrets;   /* the script may have passwords */
+	unsigned kinds;       /* bits of the kinds of entities to change; 0: all */
+	kmeta_wanted *wanted; /* false: as if that state did not have the entity. NULL: all */
 	void *context;
 };
 
 struct alter_script {
 	struct kmeta_buffer text;
 	struct kmeta_buffer limits; /* what it cannot do, a line each; "text" has them at its top */
+	struct kmeta_buffer
+		widening; /* the calls that widen a right or add partitions, a line each */
 	size_t calls;
 	size_t risks; /* changes of settings that may need consent */
 };

@@ -15,6 +15,8 @@ struct alter {
 	const struct alter_options *options;
 	struct alter_script *script;
 	struct kmeta_buffer calls, checks; /* the bodies of the script's two functions */
+	struct kmeta_buffer summary;       /* the list of changes in its head */
+	struct table times;                /* of the changes that it takes back, by path */
 	struct kmeta_buffer scratch;
 	struct pool texts;
 	struct byte_set touched; /* the names of the existing topics that calls change */
@@ -96,6 +98,15 @@ bool alter_is_word(struct kmeta_bytes text);
 
 /* True if the text has only letters, digits, and ".-_", as names of topics and settings do. */
 bool alter_is_name(struct kmeta_bytes text);
+
+/* ---- summary.c ---- */
+
+/* Finds when the log changed each entity between the two states. */
+void alter_find_times(struct alter *a);
+
+/* Lists a change by the call that would make it alone. "widening" says how it gives more, or is NULL. */
+void alter_summarize(struct alter *a, struct kmeta_bytes path, struct kmeta_bytes call,
+                     const char *widening);
 
 /* ---- classes.c ---- */
 

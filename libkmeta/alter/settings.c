@@ -8,6 +8,7 @@
 
 #include "alter/parts.h"
 #include "base/chars.h"
+#include "base/entity_path.h"
 #include "base/typed.h"
 #include "print/scalar.h"
 #include "print/secret.h"
@@ -27,12 +28,12 @@ enum part { PART_HARMLESS, PART_GUARDED, PART_LOGIN };
 struct edit {
 	enum stage stage;
 	enum part part;
-	size_t number;              /* in the order of the walks */
-	struct kmeta_bytes entity;  /* the options that name it, for the shell */
-	struct kmeta_bytes listing; /* where kafka-configs shows it, for the shell */
-	struct kmeta_bytes words;   /* of "setting" in alter.sh */
-	struct kmeta_bytes comment;
-	const char *risk, *obstacle; /* NULL: none */
+	size_t number;                          /* in the order of the walks */
+	struct kmeta_bytes entity;              /* the options that name it, for the shell */
+	struct kmeta_bytes listing;             /* where kafka-configs shows it, for the shell */
+	struct kmeta_bytes words;               /* of "setting" in alter.sh */
+	struct kmeta_bytes comment, path, call; /* for the reader */
+	const char *risk, *obstacle;            /* NULL: none */
 };
 
 struct edits {
@@ -75,6 +76,21 @@ static void put_entity_options(struct alter *a, const char *type, struct kmeta_b
 		alter_word(a, &a->scratch, "--entity-name=", name);
 	else
 		buffer_text(&a->scratch, " --entity-default");
+}
+
+/* "value" without "data" removes the key. */
+static struct kmeta_bytes call_of_edit(struct alter *a, const struct edit *edit,
+                                       struct kmeta_bytes key, struct kmeta_bytes value)
+{
+	const bool is_list = value.data && memchr(value.data, ',', value.size);
+
+	buffer_text(&a->scratch, "kafka-configs --alter");
+	buffer_add(&a->scratch, edit->entity.data, edit->entity.size);
+	alter_word(a, &a->scratch, value.data ? "--add-config=" : "--delete-config=", key);
+	if (value.data)
+		alter_join(a, &a->scratch, is_list ? "=\\[" : "=", value);
+	buffer_text(&a->scratch, is_list ? "\\]" : "");
+	return keep_scratch(a);
 }
 
 /* ---- settings ---- */
@@ -275,6 +291,11 @@ static struct edit edit_of_setting(struct alter *a, const struct alter_setting *
 	buffer_format(&a->scratch, " %s", entity_type_of(s->type));
 	alter_word(a, &a->scratch, "", s->resource);
 	edit.listing = keep_scratch(a);
+	edit.call = call_of_edit(a, &edit, s->name,
+	                         change->after && secret_is_config(change->after->fields)
+	                                 ? bytes_of(SECRET_HIDDEN)
+	                                 : s->after);
+	edit.path = alter_path(a, kmeta_change_entity(change));
 	return edit;
 }
 
@@ -361,20 +382,21 @@ static void see_quota(struct alter *a, const struct kmeta_change *pair, void *co
 	const struct kmeta_change change = alter_narrow(a, pair);
 	const struct kmeta_entity *e = kmeta_change_entity(pair);
 	struct edit edit = { .stage = OTHERS };
-	struct kmeta_bytes path, before, after;
+	struct kmeta_bytes before, after;
 
 	if (!alter_differs(&change))
 		return;
 	edit.comment = alter_describe(a, &change);
 	if (!name_quota_entity(a, e, &edit) || !alter_is_name(alter_text(e, "key")))
 		edit.obstacle = "kafka-configs does not take it";
-	path = alter_path(a, e);
+	edit.path = alter_path(a, e);
 	before = quota_value(a, pair->before);
 	after = quota_value(a, change.after);
-	alter_word(a, &a->scratch, "", path);
+	alter_word(a, &a->scratch, "", edit.path);
 	put_setting_value(a, before, false);
 	put_setting_value(a, after, false);
 	edit.words = keep_scratch(a);
+	edit.call = call_of_edit(a, &edit, alter_text(e, "key"), after);
 	add_edit(a, context, edit);
 }
 
@@ -403,6 +425,7 @@ static void put_configs_call(struct alter *a, const struct edit *first, const st
 		if (!count++)
 			put_script_line(a, "\tsettings_of", e->listing);
 		alter_comment(a, e->comment);
+		alter_summarize(a, e->path, e->call, NULL);
 		put_script_line(a, "\tsetting", e->words);
 		a->script->risks += e->risk != NULL;
 	}

@@ -76,7 +76,8 @@ static void put_topic_pattern(struct kmeta_buffer *out, struct kmeta_bytes name)
 			buffer_char(out, (char)name.data[i]);
 }
 
-static void put_first_settings(struct alter *a, struct kmeta_bytes topic)
+/* Also appends them to "call", as options. */
+static void put_first_settings(struct alter *a, struct kmeta_bytes topic, struct kmeta_buffer *call)
 {
 	const struct resource *resource = image_resource(a->to, RESOURCE_TOPIC, topic);
 	struct snapshot view = { .image = a->to, .flags = KMETA_WALK_NEWEST };
@@ -100,6 +101,8 @@ static void put_first_settings(struct alter *a, struct kmeta_bytes topic)
 		alter_word(a, &a->calls, "", alter_path(a, &setting));
 		alter_word(a, &a->calls, "unset =", alter_text(&setting, "value"));
 		buffer_text(&a->calls, " '' created\n");
+		alter_word(a, call, "--config=", alter_text(&setting, "name"));
+		alter_join(a, call, "=", alter_text(&setting, "value"));
 	}
 	snapshot_release(&view);
 }
@@ -119,6 +122,7 @@ static void create_topic(struct alter *a, const struct topic *topic, struct kmet
 	const size_t brokers = kmeta_image_count(a->from, KMETA_BROKER);
 	const size_t wanted = topic_replication_factor(topic);
 	const size_t factor = brokers && brokers < wanted ? brokers : wanted;
+	struct kmeta_buffer call = { 0 };
 
 	alter_limit(a, path, "is created empty: its records do not come with it");
 	if (factor < wanted)
@@ -127,7 +131,13 @@ static void create_topic(struct alter *a, const struct topic *topic, struct kmet
 		            factor, wanted);
 	buffer_format(&a->calls, "\t# + %.*s  (empty)\n", (int)path.size, (const char *)path.data);
 	put_topic_change(a, topic, 0, path);
-	put_first_settings(a, topic_name(topic));
+	alter_join(a, &call, "kafka-topics --create --topic=", topic_name(topic));
+	buffer_format(&call, " --partitions=%zu --replication-factor=%zu", topic->partitions,
+	              factor);
+	put_first_settings(a, topic_name(topic), &call);
+	alter_summarize(a, path, kmeta_buffer_bytes(&call), NULL);
+	a->failed |= call.failed;
+	kmeta_buffer_release(&call);
 	alter_call(a, ALTER_TOPICS, "--create");
 	alter_word(a, &a->calls, "--topic=", topic_name(topic));
 	buffer_format(&a->calls, " --partitions=%zu --replication-factor=%zu\n\n",
@@ -147,6 +157,11 @@ static void grow_topic(struct alter *a, const struct topic *now, const struct to
 	put_topic_pattern(&a->scratch, topic_name(now));
 	alter_word(a, &a->calls, "--topic=", kmeta_buffer_bytes(&a->scratch));
 	buffer_format(&a->calls, " --partitions=%zu\n\n", then->partitions);
+	a->scratch.size = 0;
+	buffer_text(&a->scratch, "kafka-topics --alter --topic='");
+	put_topic_pattern(&a->scratch, topic_name(now));
+	buffer_format(&a->scratch, "' --partitions=%zu", then->partitions);
+	alter_summarize(a, path, kmeta_buffer_bytes(&a->scratch), "adds partitions");
 }
 
 static void compare_placement(struct alter *a, const struct topic *now, const struct topic *then,

@@ -215,7 +215,7 @@ static enum kmeta_status explain_going_back(struct recovery *s, struct kmeta_fin
 	end_with_differences(&s->text, &d);
 	buffer_format(
 		&s->text,
-		"if the quorum still runs, this undoes settings, ACLs and quotas without a stop: kmeta diff -o sh DIR DIR@%lld\n",
+		"if the quorum still runs, this undoes settings, ACLs and quotas without a stop: kmeta diff -o sh DIR@AFTER DIR@%lld, where AFTER is the point after the mistake\n",
 		(long long)s->moment.end_offset);
 	if (d.only_undone)
 		buffer_text(

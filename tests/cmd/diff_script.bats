@@ -267,7 +267,7 @@ lists() {
 }
 
 @test "the first screen has each change as a call, with the time of what it takes back" {
-	script "$log" "$log@600"
+	script "$log@726" "$log@600"
 	head -n 24 undo.sh | grep -A1 '^#   takes back 2026-11-24T14:15:46.*(offset 725)' >listed
 	[ "$(tail -n 1 listed)" = '#     kafka-configs --alter --entity-type=topics --entity-name=payments --add-config=min.insync.replicas=2' ]
 }

@@ -185,3 +185,22 @@ def test_pip_takes_it_only_if_no_native_wheel_fits(installed, tmp_path):
 def test_what_is_in_effect(same):
     for line in 'configs --all --sort=value node-1 orders 1', 'access --host=10.0.0.7 node-1', 'access --host=::1 node-1 User:alice':
         assert same(*line.split(), '--config=server.properties', cwd=DATA / 'in-effect/random-4.1')[0] == 0
+
+
+@windows
+def test_wildcards_are_expanded_for_inputs_and_not_for_topics(installed, tmp_path):
+    for name in 'node-1', 'node-2':
+        shutil.copytree(NODE.parent / name, tmp_path / name)
+    (tmp_path / 'orders-0').mkdir()
+    for typed, meant in (('diff --log node-*', 'diff --log node-1 node-2'), ('diff node-1@5 n*2', 'diff node-1@5 node-2'),
+                         ('topics n*1 orders*', 'topics node-1 orders*'), ('topics node-1 *', 'topics node-1 *'),
+                         ('dump --topic orders* node-1', 'dump --topic orders* node-1')):
+        assert run([*installed('kmeta'), *typed.split()], cwd=tmp_path) == run([NATIVE, *meant.split()], cwd=tmp_path)
+
+
+@posix
+def test_mach_ports_are_turned_off(installed):
+    program = ('import kmeta_wasm, wasmtime\n'
+               'wasmtime._ffi.wasmtime_config_macos_use_mach_ports_set = lambda config, is_on: print(is_on)\n'
+               'kmeta_wasm._engine()')
+    assert run([*installed('python'), '-c', program]) == (0, b'False\n', b'')
