@@ -183,7 +183,8 @@ def test_pip_takes_it_only_if_no_native_wheel_fits(installed, tmp_path):
 
 
 def test_what_is_in_effect(same):
-    for line in 'configs --all --sort=value node-1 orders 1', 'access --host=10.0.0.7 node-1', 'access --host=::1 node-1 User:alice':
+    for line in ('configs --all --sort=value node-1 orders 1', 'access --host=10.0.0.7 node-1',
+                 'access --host=::1 node-1 User:alice'):
         assert same(*line.split(), '--config=server.properties', cwd=DATA / 'in-effect/random-4.1')[0] == 0
 
 
