@@ -443,9 +443,10 @@ struct kmeta_query {
 
 	/*
 	 * It has fewer replicas in sync than min.insync.replicas asks for, so producers with
-	 * acks=all fail. The setting of the topic applies, else the default for all brokers in the
-	 * log, else Kafka's default of 1. The log does not have settings from the brokers' own
-	 * files. The minimum is never above the number of replicas.
+	 * acks=all fail. The setting of the topic applies, else the highest among the brokers of
+	 * its replicas. A broker has its own dynamic setting, else the default for all brokers in
+	 * the log, else that of a given server.properties, else Kafka's default of 1. The minimum
+	 * is never above the number of replicas.
 	 */
 	bool under_min_isr;
 

@@ -9,9 +9,15 @@
 
 struct kmeta_bytes config_part(struct kmeta_bytes *text, char end)
 {
-	const uint8_t *at = memchr(text->data, end, text->size);
-	const struct kmeta_bytes part = { text->data, at ? (size_t)(at - text->data) : text->size };
+	struct kmeta_bytes part = *text;
+	const uint8_t *at;
 
+	/* The value of a config that the file lacks is NULL. */
+	if (!text->size)
+		return part;
+	at = memchr(text->data, end, text->size);
+	if (at)
+		part.size = (size_t)(at - text->data);
 	text->data += part.size + (at != NULL);
 	text->size -= part.size + (at != NULL);
 	return chars_trim(part);

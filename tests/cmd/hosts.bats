@@ -142,7 +142,7 @@ count_fetches() {
 	run -0 kmeta topics localhost:1
 	run -2 kmeta dump 14:05
 	[[ $output == *"No such file"* ]]
-	run -1 kmeta acls "$log" localhost:2
+	run -1 kmeta topics "$log" localhost:2
 	for name in 'missing@localhost:3' 'missing/localhost:3' 'missing localhost:3'; do
 		run -2 kmeta dump "$name"
 		[[ $output == kmeta-dump:* ]]

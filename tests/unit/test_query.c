@@ -71,7 +71,7 @@ static size_t count_found(const struct kmeta_image *image, const struct kmeta_qu
 	return count;
 }
 
-/* Settings of the topic, of all brokers, and of one broker, which is ignored. */
+/* Settings of the topic, of all brokers, and of broker 1, which leads. */
 static const struct {
 	const char *topic, *brokers, *broker;
 	int32_t in_sync;
@@ -81,8 +81,9 @@ static const struct {
 	{ "2", NULL, NULL, 1, true },   { "2", NULL, NULL, 2, false },
 	{ NULL, "2", NULL, 1, true },   { NULL, "2", NULL, 2, false },
 	{ "1", "3", NULL, 1, false },   { "3", "1", NULL, 2, true },
-	{ NULL, NULL, "3", 1, false },  { "", "3", NULL, 2, true },
+	{ NULL, NULL, "3", 1, true },   { "", "3", NULL, 2, true },
 	{ "2", NULL, NULL, 3, false },  { "123456789012345678901234", NULL, NULL, 1, false },
+	{ "1", NULL, "3", 1, false },   { NULL, "1", "2", 1, true },
 };
 
 ROWS(query, under_min_isr, settings)
