@@ -443,19 +443,19 @@ bool disk_list_is_final(struct disk_list disks, const struct node_set *voters,
 
 bool disk_list_measure(struct disk_list disks, struct kmeta_finding *notice)
 {
-	enum { GIB = 1 << 30, MANY = 10 };
+	const double gibibyte = 1 << 30, many = 10;
 	double gibibytes = 0;
 
 	for (size_t n = 0; n < disks.count; n++) {
 		if (disks.at[n]->home)
 			folders_measure(&disks.at[n]->folders, disk_log_directory(disks.at[n]));
-		gibibytes += (double)disks.at[n]->folders.bytes_to_check / GIB;
+		gibibytes += (double)disks.at[n]->folders.bytes_to_check / gibibyte;
 	}
 	finding_set(
 		notice, KMETA_SOUND,
 		"reading %.0f GiB to check the checksums of partitions; --skip-checksums leaves that out, but a damaged replica may then lead",
 		gibibytes);
-	return gibibytes > MANY;
+	return gibibytes > many;
 }
 
 void disk_list_release(struct disk_list *disks)
