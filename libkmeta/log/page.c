@@ -228,10 +228,15 @@ bool page_add_rows(struct kmeta_page *page)
 	size_t damage = 0;
 
 	for (size_t i = 0; i <= page->batches_count; i++) {
-		for (; damage < outside && page->damage[damage].batch == i; damage++)
-			if (!add_damage_row(page, damage, page->damage[damage].finding.position,
-			                    -1))
+		for (; damage < outside && page->damage[damage].batch == i; damage++) {
+			int64_t position = page->damage[damage].finding.position;
+
+			/* A page may begin behind the place where a compressed file is cut. */
+			if (position < page->begin)
+				position = page->begin;
+			if (!add_damage_row(page, damage, position, -1))
 				return false;
+		}
 		if (i == page->batches_count)
 			break;
 		page->memory->batches[i].records.data = at;
