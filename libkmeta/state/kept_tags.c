@@ -44,10 +44,10 @@ static struct kmeta_bytes place_tag_bytes(uint8_t **at, struct kmeta_bytes bytes
 	return bytes;
 }
 
-static bool add_kept_tags(struct kmeta_image *image, uint64_t hash,
+static bool add_kept_tags(struct kmeta_image *image, uint64_t hash, struct kmeta_bytes key,
                           const struct kmeta_fields *fields)
 {
-	size_t size = sizeof(struct kept_tags) + image->scratch.size;
+	size_t size = sizeof(struct kept_tags) + key.size;
 	struct kept_tags *kept;
 	uint8_t *at;
 
@@ -57,8 +57,7 @@ static bool add_kept_tags(struct kmeta_image *image, uint64_t hash,
 	if (!kept)
 		return false;
 	at = (uint8_t *)(kept->at + fields->unknown_count);
-	*kept = (struct kept_tags){ size, fields->unknown_count,
-		                    place_tag_bytes(&at, kmeta_buffer_bytes(&image->scratch)) };
+	*kept = (struct kept_tags){ size, fields->unknown_count, place_tag_bytes(&at, key) };
 	for (size_t i = 0; i < kept->count; i++) {
 		kept->at[i] = fields->unknown[i];
 		kept->at[i].value = place_tag_bytes(&at, fields->unknown[i].value);
@@ -84,10 +83,29 @@ enum kmeta_status kept_tags_take(struct kmeta_image *image, const struct kmeta_s
 		table_drop(&image->kept_tags, hash, old);
 		pool_put(&image->pool, old, old->size);
 	}
-	return image->scratch.failed || (image->fields.unknown_count &&
-	                                 !add_kept_tags(image, hash, &image->fields))
+	return image->scratch.failed ||
+	                       (image->fields.unknown_count &&
+	                        !add_kept_tags(image, hash, kmeta_buffer_bytes(&image->scratch),
+	                                       &image->fields))
 	               ? finding_memory(why)
 	               : KMETA_OK;
+}
+
+bool kept_tags_copy(struct kmeta_image *to, const struct kmeta_image *from)
+{
+	for (size_t i = 0; i < from->kept_tags.capacity; i++) {
+		struct kept_tags *kept = from->kept_tags.slots[i].value;
+		struct kmeta_fields fields = { 0 };
+
+		if (!kept)
+			continue;
+		fields.unknown = kept->at;
+		fields.unknown_count = kept->count;
+		if (!add_kept_tags(to, table_hash(to->seed, kept->key.data, kept->key.size),
+		                   kept->key, &fields))
+			return false;
+	}
+	return true;
 }
 
 void kept_tags_show(const struct kmeta_image *image, struct kmeta_entity *entity,

@@ -20,6 +20,9 @@ KMETA_CHECKED enum kmeta_status kept_tags_take(struct kmeta_image *image,
                                                const struct kmeta_record *record,
                                                struct kmeta_finding *why);
 
+/* False: out of memory. */
+KMETA_CHECKED bool kept_tags_copy(struct kmeta_image *to, const struct kmeta_image *from);
+
 /* Gives an entity its tags, by way of "shown", which only borrows. "key" is for scratch. */
 void kept_tags_show(const struct kmeta_image *image, struct kmeta_entity *entity,
                     struct kmeta_fields *shown, struct kmeta_buffer *key);

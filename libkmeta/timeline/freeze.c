@@ -7,6 +7,7 @@
 #include <string.h>
 
 #include "base/buffer.h"
+#include "state/kept_tags.h"
 #include "state/pending.h"
 
 enum { CHUNK = 256 << 10 };
@@ -34,7 +35,8 @@ static bool copy_rest(struct kmeta_image *to, const struct kmeta_image *from)
 	buffer_add(&to->voters, from->voters.at, from->voters.size);
 	buffer_add(&to->electors, from->electors.at, from->electors.size);
 	return directory_ids_copy(to->directory_ids, from->directory_ids) &&
-	       pending_copy(to, from) && !to->voters.failed && !to->electors.failed;
+	       pending_copy(to, from) && kept_tags_copy(to, from) && !to->voters.failed &&
+	       !to->electors.failed;
 }
 
 static struct kmeta_image *copy_of_rest(const struct kmeta_image *image)
@@ -50,7 +52,7 @@ static struct kmeta_image *copy_of_rest(const struct kmeta_image *image)
 size_t kmeta_image_memory(const struct kmeta_image *image)
 {
 	const struct table *const tables[] = { &image->topics, &image->names, &image->resources,
-		                               &image->items };
+		                               &image->items, &image->kept_tags };
 	size_t bytes = sizeof(*image) + directory_ids_memory(image->directory_ids) +
 	               image->pool.bytes + image->voters.capacity + image->electors.capacity +
 	               image->pending.capacity + image->scratch.capacity +
