@@ -47,9 +47,9 @@ ABSENT = '(absent)'
 OF_DISKS = ('verify -o json', 'verify --checksum-only -o json', 'info -o json', 'info --partitions -o json',
             'report -o json', 'salvage -o json --out=OUT', 'snapshot -o json --out=OUT')
 OF_ONE_LOG = ('dump -o json --batch', 'image -o json', 'image --problems -o json', 'image --names --kind=topic -o json',
-              'history -o json IN brokers', 'history --leaders -o json', 'diff -o json IN@start IN', 'stat -o json',
-              'dump -o kafka', 'history -o csv IN *', 'image -o csv --checkpoints',
-              *(f'image -o csv --kind={kind}' for kind in ('topic', 'partition', 'broker', 'config', 'acl', 'quota')))
+              'history -o json IN brokers', 'history --leaders -o json', 'diff -o json IN@start IN', 'stat -o json')
+OF_ONE_LOG += ('dump -o kafka', 'history -o csv IN *', 'image -o csv --checkpoints',
+               *(f'image -o csv --kind={kind}' for kind in ('topic', 'partition', 'broker', 'config', 'acl', 'quota')))
 OF_TEXTS = ('verify -o json', 'info -o json')
 
 # One node of each is damaged. The questions are about that node, and about all.
@@ -117,7 +117,7 @@ def accidents(nodes):
             yield harm, *random.Random(pattern + harm.__name__).choice(files)
 
 
-def damaged_inputs(place, only):
+def damaged_inputs(place, only=''):
     unread = shutil.ignore_patterns('*.dump.txt', 'expected-*')
     for number, cluster in enumerate(CLUSTERS):
         nodes = sorted(TESTDATA.glob(cluster))
@@ -137,7 +137,7 @@ def damaged_inputs(place, only):
 
 
 def lost_mount(place):
-    (place / 'mount').mkdir(parents=True)
+    (place / 'mount').mkdir()
     settings = place / 'lost-mount.properties'
     settings.write_text((TESTDATA / 'settings/single.properties').read_text() + f'\nlog.dirs={place}/mount/data\n')
     return [settings], OF_TEXTS
@@ -297,6 +297,7 @@ def main():
     patterns, named = allowed_lines('corrected.txt'), allowed_lines('corrected-*.txt')
     place = given.new.absolute() / 'side-by-side'
     shutil.rmtree(place, ignore_errors=True)
+    place.mkdir()
     inputs = [*stored_inputs(), *damaged_inputs(place, given.only), lost_mount(place)]
     asked = [(paths, question) for paths, questions in inputs for question in questions
              if any(re.search(given.only, str(path)) for path in paths)]
