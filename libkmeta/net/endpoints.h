@@ -21,7 +21,7 @@ struct endpoint {
 	bool is_refused; /* it is no controller of this cluster, or one side refuses the other */
 	bool is_broker;
 	bool is_unresolved;   /* its name has no address here */
-	int32_t named_leader; /* whom it takes for the leader in this search; -1: nobody */
+	int32_t named_leader; /* the leader that it has named in this search; -1: none */
 	int32_t led_as;       /* the leader that has answered here; -1: none */
 };
 
@@ -68,7 +68,7 @@ const struct endpoint *endpoints_witness(const struct endpoints *e);
 /* True if the caller gave one address, and none of the names that it told resolves here. */
 bool endpoints_are_unresolved(const struct endpoints *e);
 
-/* Says whom that server takes for the leader, why that was not reached, and what to do. */
+/* Says which leader that server names, why kmeta cannot reach the leader, and what to do. */
 void endpoints_put_unreached(const struct endpoints *e, const struct endpoint *witness, char *text,
                              size_t size);
 

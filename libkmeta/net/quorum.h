@@ -98,7 +98,7 @@ KMETA_CHECKED enum kmeta_status quorum_fetch(struct quorum *q, struct fetching *
 enum outcome quorum_ask_description(struct quorum *q, struct quorum_response *r,
                                     struct kmeta_finding *why);
 
-/* Learns whom a controller that has refused DescribeQuorum takes for the leader. */
+/* Asks a controller which node leads, after it has refused DescribeQuorum. */
 enum outcome quorum_ask_follower(struct quorum *q, struct kmeta_finding *why);
 
 static inline const struct endpoints *quorum_endpoints(const struct kmeta_quorum *quorum)
