@@ -124,23 +124,27 @@ static bool is_for_principal(const struct access *a, const struct acl_entry *acl
 static bool index_acl(struct access *a, const struct item *item)
 {
 	struct access_entry *e = &a->entries[a->count], *first;
+	uint64_t hash;
+	bool applies;
 
 	*e = (struct access_entry){
 		.acl = acl_read((struct kmeta_bytes){ item->value, item->value_size }), .item = item
 	};
-	if (!is_for_principal(a, &e->acl) && !a->allows_everyone)
+	applies = is_for_principal(a, &e->acl);
+	if (!applies && !a->allows_everyone)
 		return true;
-	if (is_for_principal(a, &e->acl) && acl_parse_host(e->acl.host, a->releases, &e->hosts) &&
+	if (applies && acl_parse_host(e->acl.host, a->releases, &e->hosts) &&
 	    (!a->client.size || acl_network_has(&e->hosts, &a->client)))
 		e->operations = acl_decided_operations(&e->acl);
-	first = table_find(&a->patterns, hash_of_pattern(a, &e->acl), has_same_pattern, &e->acl);
-	if (first && !is_for_principal(a, &e->acl))
+	hash = hash_of_pattern(a, &e->acl);
+	first = table_find(&a->patterns, hash, has_same_pattern, &e->acl);
+	if (first && !applies)
 		return true;
 	a->count++;
 	a->prefix_sizes[e->acl.resource.name.size % sizeof(a->prefix_sizes)] |=
 		e->acl.pattern != ACL_LITERAL;
 	if (!first)
-		return table_add(&a->patterns, hash_of_pattern(a, &e->acl), e);
+		return table_add(&a->patterns, hash, e);
 	e->next = first->next;
 	first->next = e;
 	return true;
