@@ -1,5 +1,12 @@
 # SPDX-License-Identifier: Apache-2.0
-"""conftest.py: what the tests of the page and of the wheel share."""
+"""conftest.py: what all tests under pytest share. pytest puts this directory on sys.path, so they find the kit."""
+import os
+from pathlib import Path
+
+import pytest
+
+pytest.register_assert_rewrite('kit')
+os.environ.update(PYTHONPATH=str(Path(__file__).parent), TZ='UTC', LC_ALL='C.UTF-8')
 
 
 def pytest_unconfigure(config):

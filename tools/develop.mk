@@ -5,7 +5,7 @@
 PYTHON ?= python3
 
 check-html: all  ## open pages of kmeta-report in headless Chromium; needs chromium and playwright
-	@KMETA_BIN=$(abspath $(OUT)) TESTDATA=$(abspath testdata) $(PYTHON) tests/html/check.py
+	@KMETA_BIN=$(abspath $(OUT)) TESTDATA=$(abspath testdata) PYTHONPATH=tests $(PYTHON) tests/html/check.py
 
 # Needs a JDK, and pyspark 4, pyarrow and pandas from PyPI for PYTHON; with moto[server] it also tests a
 # bucket.

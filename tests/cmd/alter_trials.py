@@ -18,8 +18,8 @@ import sys
 from collections import Counter
 from pathlib import Path
 
-import made_disks as made
-from hostile_log import batch
+from kit import made
+from kit.batches import batch
 
 OPERATIONS = {'All': 2, 'Read': 3, 'Describe': 8}
 USERS = ['User:*', 'User:a', 'User:CN=o\'neil, "$HOME"\n`id` é']

@@ -10,7 +10,7 @@ export TESTDATA
 
 # make_situation TITLE: in the directory "disks", which becomes the current one
 make_situation() {
-	PYTHONPATH=$BATS_TEST_DIRNAME python3 -B -c 'import sys, situations, pathlib; situations.make(sys.argv[1], pathlib.Path("disks"))' "$1"
+	python3 -B -c 'import sys, situations, pathlib; situations.make(sys.argv[1], pathlib.Path("disks"))' "$1"
 	cd disks || return
 }
 

@@ -31,7 +31,7 @@ starting() {
 }
 
 @test "kmeta-verify predicts for each role and release which records stop Kafka's own classes" {
-	"$BATS_TEST_DIRNAME/replays.py" logs
+	python3 -m kit.replays logs
 	for directory in logs/*; do
 		printf '%s\t%s\t%s\n' "${directory#logs/}" "$(starting "$directory" controller)" "$(starting "$directory" broker)"
 	done | LC_ALL=C sort | diff "$TESTDATA/boots/replays.tsv" -

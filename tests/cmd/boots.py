@@ -13,7 +13,8 @@ import shutil
 import struct
 import sys
 
-from hostile_log import batch, compact, crc32c, topic, unsigned
+from kit.batches import batch, compact, crc32c, unsigned
+from kit.replays import topic
 
 METADATA = '__cluster_metadata-0'
 

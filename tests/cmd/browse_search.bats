@@ -91,10 +91,10 @@ found() {
 
 # packed FILE: writes the quorum's log with compressed batches
 packed() {
-	PYTHONPATH=$BATS_TEST_DIRNAME python3 -B - "$log" "$1" <<'PYTHON'
+	python3 -B - "$log" "$1" <<'PYTHON'
 import glob, gzip, struct, sys
 
-from hostile_log import crc32c
+from kit.batches import crc32c
 
 HEADER, GZIP = 61, 1
 with open(sys.argv[2], 'wb') as out:

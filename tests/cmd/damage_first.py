@@ -13,8 +13,8 @@ import sys
 from pathlib import Path
 
 import situations
-from made_disks import METADATA
-from model_cluster import Cluster
+from kit.made import METADATA
+from kit.model_cluster import Cluster
 
 MORE = ('other-cluster', 'other-node', 'other-directory', 'zero-properties', 'odd-folder', 'twin', 'branch-log', 'later-branch',
         'shorten-log', 'flip-offsets', 'tear-log', 'no-log', 'nothing')

@@ -92,8 +92,9 @@ same() {
 
 # named_log.py writes no batch that is large enough for several threads.
 @test "a topic that was removed just before the first record" {
-	PYTHONPATH=$BATS_TEST_DIRNAME python3 -B - <<'PYTHON'
-from hostile_log import batch, topic
+	python3 -B - <<'PYTHON'
+from kit.batches import batch
+from kit.replays import topic
 
 removal = b'\x01\x09\x00' + topic(b'', 0)[4:]
 change = b'\x01\x05\x00' + bytes(4) + topic(b'', 0)[4:-1] + b'\x01\x01\x04' + bytes(4)

@@ -12,8 +12,8 @@ import sys
 from collections import defaultdict
 from pathlib import Path
 
-from hostile_log import batch, compact
-from made_disks import (
+from kit.batches import batch, compact
+from kit.made import (
     NO_OP,
     TIME,
     acl,

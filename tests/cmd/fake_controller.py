@@ -24,7 +24,7 @@ import sys
 import threading
 import time
 
-from hostile_log import unsigned
+from kit.batches import unsigned
 
 parser = argparse.ArgumentParser()
 parser.add_argument('directory')

@@ -11,9 +11,10 @@ PATH=$KMETA_BIN:$PATH
 # serve_records EXPRESSION: serves a log with this list of records of Python, one a minute up to now
 serve_records() {
 	mkdir served
-	PYTHONPATH=$BATS_TEST_DIRNAME python3 - >served/00000000000000000000.log <<-END
+	python3 - >served/00000000000000000000.log <<-END
 		import sys, time
-		from hostile_log import batch, compact, record
+		from hostile_log import record
+		from kit.batches import batch, compact
 		def settings(count):
 		    return [bytes([1, 4, 0, 4, 1]) + compact(b'log.retention.ms') + compact(b'%d' % i) + bytes(1) for i in range(count)]
 		def empty(type):

@@ -11,7 +11,7 @@ import struct
 import subprocess
 import sys
 
-from hostile_log import crc32c
+from kit.batches import crc32c
 
 
 def varint(data, at):

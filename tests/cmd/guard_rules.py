@@ -15,8 +15,8 @@ import subprocess
 import sys
 from pathlib import Path
 
-import made_disks as made
-from hostile_log import batch
+from kit import made
+from kit.batches import batch
 
 UUID, OTHER, SEGMENT = bytes(range(16)), bytes(range(1, 17)), f'{0:020}.log'
 ELR = made.feature('eligible.leader.replicas.version', 1)

@@ -13,8 +13,8 @@ import sys
 from collections import Counter
 from pathlib import Path
 
-import made_disks as made
-from hostile_log import batch
+from kit import made
+from kit.batches import batch
 
 NODES, ALL, TIERED, POLICY = (1, 2, 3), 2**63 - 1, 'remote.storage.enable', 'cleanup.policy'
 UNCLEAN = 'unclean.leader.election.enable'

@@ -12,8 +12,8 @@ import sys
 from collections import Counter
 from pathlib import Path
 
-import made_disks as made
-from hostile_log import batch
+from kit import made
+from kit.batches import batch
 
 seen = Counter()
 

@@ -63,9 +63,8 @@ setup_file() {
 	mkdir quiet
 	python3 -B - <<-END
 		import sys
-		sys.path.insert(0, '$BATS_TEST_DIRNAME')
-		from hostile_log import batch
-		from replays import OLD, record
+		from kit.batches import batch
+		from kit.replays import OLD, record
 		no_ops = batch([record(20, 0)] * 1000)[8:]
 		with open('quiet/' + '0' * 20 + '.log', 'wb') as file:
 		    file.write(batch([OLD]) + b''.join(at.to_bytes(8, 'big') + no_ops for at in range(1, 300000, 1000)))

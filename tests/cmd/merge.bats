@@ -157,10 +157,10 @@ remove_meanwhile() {
 }
 
 @test "--past-holes doubts a transaction that is open where the end is lost" {
-	PYTHONPATH=$BATS_TEST_DIRNAME python3 -B - >00000000000000000000.log <<-'END'
+	python3 -B - >00000000000000000000.log <<-'END'
 		import sys
-		from hostile_log import batch
-		from replays import OLD, record
+		from kit.batches import batch
+		from kit.replays import OLD, record
 		log = [batch([OLD]), *(batch([record(kind, 0)], offset=at, time=at) for at, kind in enumerate((20, 20, 20, 20, 23, 20, 20), 1))]
 		for lost in 3, 7:
 		    log[lost] = log[lost][:-1] + b'x'

@@ -20,7 +20,7 @@ import sys
 from pathlib import Path
 from typing import NamedTuple
 
-from hostile_log import crc32c
+from kit.batches import crc32c
 
 META = '__cluster_metadata-0'
 WORK = Path('trial')

@@ -10,7 +10,8 @@ import random
 import struct
 import sys
 
-from hostile_log import batch, compact, topic
+from kit.batches import batch, compact
+from kit.replays import topic
 
 TOPICS = 4000
 LONGEST_NAME = 1000

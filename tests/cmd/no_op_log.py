@@ -4,7 +4,8 @@
 NO_OP after each of these times."""
 import sys
 
-from hostile_log import batch, record
+from hostile_log import record
+from kit.batches import batch
 
 NO_OP = b'\x01\x14\x00\x00'
 

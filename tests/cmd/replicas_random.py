@@ -16,8 +16,8 @@ from collections import Counter, namedtuple
 from functools import cache
 from pathlib import Path
 
-import made_disks as made
-from hostile_log import batch
+from kit import made
+from kit.batches import batch
 
 NODES, PARTITIONS, UUID = (1, 2, 3), 24, bytes(range(16))
 HARMS = ('torn', 'flipped', 'zeroed', 'preallocated', 'expired', 'trimmed', 'emptied', 'no index')

@@ -7,7 +7,7 @@ OLD and NEW must have the same length, and have the form of Python bytes without
 import struct
 import sys
 
-from hostile_log import crc32c
+from kit.batches import crc32c
 
 
 def main():

@@ -14,9 +14,10 @@ import sys
 from pathlib import Path
 from typing import NamedTuple
 
-import made_disks as made
+from kit import made
 from alter_trials import id_of, write_cluster, write_tools
-from hostile_log import batch, quota
+from kit.batches import batch
+from kit.made import quota
 
 TOPIC, BROKER, GROUP = 2, 4, 32
 ON_CLUSTER, LITERAL, READ, ALTER = 4, 3, 3, 7

@@ -12,9 +12,9 @@ import subprocess
 from functools import cache, partial
 from pathlib import Path
 
-import made_disks as made
-import model_cluster
-from hostile_log import batch
+from kit import made
+from kit import model_cluster
+from kit.batches import batch
 from log_layouts import LAYOUTS, rewrite
 from varied_cluster import VariedCluster
 from varied_state import random_state

@@ -16,7 +16,7 @@ import random
 import struct
 import sys
 
-from hostile_log import crc32c
+from kit.batches import crc32c
 
 
 def batches(data):

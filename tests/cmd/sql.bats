@@ -409,7 +409,7 @@ python_with_extensions() {
 @test "now is the same moment in the whole statement" {
 	needs_loading
 	python_with_extensions
-	PYTHONDONTWRITEBYTECODE=1 PYTHONPATH=$BATS_TEST_DIRNAME "$python" - "$KMETA_BIN/kmeta" <<-'END'
+	"$python" - "$KMETA_BIN/kmeta" <<-'END'
 		import sqlite3, sys, time
 		from timed_log import write_log
 		now = int(time.time() * 1000)

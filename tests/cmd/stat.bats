@@ -75,7 +75,7 @@ sums() {
 
 # Logs of many lengths, which begin at a time that is not round in any zone.
 @test "times are in round buckets of the time zone" {
-	PYTHONPATH=$project/tests/cmd PYTHONDONTWRITEBYTECODE=1 KMETA_BIN=$KMETA_BIN python3 - <<-'END'
+	KMETA_BIN=$KMETA_BIN python3 - <<-'END'
 		import json, os, subprocess, timed_log
 		SECOND, MINUTE, HOUR, DAY = 1000, 60000, 3600000, 86400000
 		STEPS = [n * unit for unit in (SECOND, MINUTE) for n in (1, 2, 5, 10, 15, 30)]

@@ -12,8 +12,8 @@ import struct
 import sys
 from pathlib import Path
 
-from hostile_log import batch
-from replays import OLD, broker, record, tag
+from kit.batches import batch
+from kit.replays import OLD, broker, record, tag
 
 BROKERS, SESSION = range(1, 6), 60000
 

@@ -17,7 +17,7 @@ from collections import Counter, namedtuple
 from functools import cache
 from pathlib import Path
 
-from made_disks import METADATA, text_of
+from kit.made import METADATA, text_of
 
 Batch = namedtuple('Batch', 'path position offset end epoch')
 FOLDERS = '[a-z]*-[0-9]'

@@ -22,6 +22,7 @@ project=$(cd "$BATS_TEST_DIRNAME/../.." && pwd)
 : "${KMETA_BIN:=$project/build/release}"
 : "${TESTDATA:=$project/testdata}"
 export TZ=UTC LC_ALL=C.UTF-8
+export PYTHONPATH=$project/tests:$project/tests/cmd
 unset NO_COLOR
 
 # A quorum of 4.3, with four segments and a checkpoint in the middle.

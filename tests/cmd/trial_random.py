@@ -12,8 +12,8 @@ import sys
 from collections import Counter
 from pathlib import Path
 
-from model_cluster import Cluster
-from model_operator import NoPlan, Operator
+from kit.model_cluster import Cluster
+from kit.model_operator import NoPlan, Operator
 
 SPLIT = b'two leaders'
 

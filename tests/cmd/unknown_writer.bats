@@ -69,9 +69,9 @@ newer=$TESTDATA/cases/log-of-a-newer-release
 	run -2 kmeta snapshot --keep-log --out=other "$log/..@900"
 }
 
-# batch_of EXPRESSION: prints a batch with this list of values, which may use hostile_log.py
+# batch_of EXPRESSION: prints a batch with this list of values, which may use kit.batches
 batch_of() {
-	PYTHONPATH=$BATS_TEST_DIRNAME python3 -B -c "from hostile_log import *; sys.stdout.buffer.write(batch($1))"
+	python3 -B -c "import struct, sys; from kit.batches import *; sys.stdout.buffer.write(batch($1))"
 }
 
 bucket='b"\1" + unsigned(600) + b"\0\0\0\0\7\7s3cret\2\0\5\0\1\0\1\3"'
@@ -87,9 +87,9 @@ bucket='b"\1" + unsigned(600) + b"\0\0\0\0\7\7s3cret\2\0\5\0\1\0\1\3"'
 @test "kmeta-diff shows unknown records that came or went" {
 	for side in 1 2; do
 		{
-			batch_of '[bytes(11)], [b"\0\0\0\3"], control=True'
+			batch_of '[bytes(11)], [b"\0\0\0\3"], attributes=CONTROL'
 			batch_of "[b'\1\x50\0same', b'\1\x5$side\0'], offset=1"
-			batch_of '[bytes(3)], [b"\0\0\0\4"], offset=3, control=True'
+			batch_of '[bytes(3)], [b"\0\0\0\4"], offset=3, attributes=CONTROL'
 		} >$side.checkpoint
 	done
 	run -1 --separate-stderr kmeta diff --show-secrets 1.checkpoint 2.checkpoint

@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: Apache-2.0
 """varied_cluster.py: a cluster with more kinds of records and files than the model of Kafka can judge."""
-import made_disks as made
-from model_cluster import SEGMENT, Cluster, partition_of
+from kit import made
+from kit.model_cluster import SEGMENT, Cluster, partition_of
 
 NAMES = ('t0', 't1', 't2', 't-changelog', '__consumer_offsets', '__transaction_state', '__remote_log_metadata', 't' * 249)
 SETTINGS = (('retention.ms', '5000'), ('retention.bytes', '9'), ('cleanup.policy', 'compact'), ('remote.storage.enable', 'true'),

@@ -3,8 +3,9 @@
 import json
 import random
 
-import made_disks as made
-from hostile_log import batch, quota
+from kit import made
+from kit.batches import batch
+from kit.made import quota
 
 TOPIC = 2
 TOPICS = ('a.b', 't', '__consumer_offsets', 'a b')

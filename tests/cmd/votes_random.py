@@ -16,8 +16,8 @@ from dataclasses import dataclass, field, replace
 from itertools import combinations
 from pathlib import Path
 
-import made_disks as made
-from hostile_log import batch
+from kit import made
+from kit.batches import batch
 
 # "batch" is empty if the record is in the batch before it; "value" is that of a record of the state.
 Record = namedtuple('Record', 'offset epoch batch value')

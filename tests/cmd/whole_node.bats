@@ -19,8 +19,8 @@ cured() {
 }
 
 @test "random accidents are cured, on one disk and on two" {
-	python3 -B "$BATS_TEST_DIRNAME/accidents.py" "$TESTDATA/nodes/single" 60 1
-	python3 -B "$BATS_TEST_DIRNAME/accidents.py" "$TESTDATA/nodes/two-disks" 40 2
+	python3 -B -m kit.accidents "$TESTDATA/nodes/single" 60 1
+	python3 -B -m kit.accidents "$TESTDATA/nodes/two-disks" 40 2
 }
 
 @test "a node that was stopped is well" {
@@ -82,10 +82,10 @@ cured() {
 
 @test "a missing folder needs a recovery, and is no risk outside the ISR" {
 	rm -r data
-	PYTHONPATH=$BATS_TEST_DIRNAME python3 -B - <<-'END'
+	python3 -B - <<-'END'
 		from pathlib import Path
-		import made_disks as made
-		from hostile_log import batch
+		from kit import made
+		from kit.batches import batch
 		uuid, nodes = bytes(range(16)), [1, 2, 3]
 		records = [made.feature('metadata.version', 21), *(made.broker(node, False) for node in nodes), made.topic('a', uuid),
 		           *(made.partition(uuid, number, nodes, isr, 0) for number, isr in enumerate([nodes, [2, 3], nodes]))]
@@ -253,10 +253,10 @@ cured() {
 
 # made PYTHON: writes node 1 with these lines, which append to "log"
 made() {
-	PYTHONPATH=$BATS_TEST_DIRNAME python3 -B -c "
+	python3 -B -c "
 from pathlib import Path
-from made_disks import *
-from hostile_log import batch
+from kit.made import *
+from kit.batches import batch
 directory = bytes(range(16))
 log = [control_batch([leader_change(1, [1])], 0, 1), batch([feature('metadata.version', 21)], offset=1)]
 $1
@@ -274,13 +274,13 @@ write_metadata(Path('made'), f'{0:020}.log', b''.join(log))"
 	cp -r "$TESTDATA/situations/roles-changed/node-1" late && chmod -R u+w late
 	run -0 kmeta late
 	[[ $output == *"first: start broker 3"* ]]
-	PYTHONPATH=$BATS_TEST_DIRNAME python3 -B - late/*-0/*.log "$(kmeta -o json late | jq -r 'select(.endOffset) | "\(.endOffset) \(.lastEpoch) \(.lastTimestamp)"')" <<'PYTHON'
+	python3 -B - late/*-0/*.log "$(kmeta -o json late | jq -r 'select(.endOffset) | "\(.endOffset) \(.lastEpoch) \(.lastTimestamp)"')" <<'PYTHON'
 import sys
-from hostile_log import batch
-from made_disks import NO_OP
+from kit.batches import batch
+from kit.made import NO_OP
 offset, epoch, time = map(int, sys.argv[-1].split())
 with open(sys.argv[-2], 'ab') as file:
-    file.write(batch([NO_OP], None, offset, time + 3 * 86400000, False, epoch))
+    file.write(batch([NO_OP], offset=offset, time=time + 3 * 86400000, epoch=epoch))
 PYTHON
 	run -0 kmeta late
 	[[ $output == *"only as a controller now, unregister its broker"*"kafka-cluster.sh unregister"*"--id 3"* ]]

@@ -1,6 +1,5 @@
-#!/usr/bin/env python3
 # SPDX-License-Identifier: Apache-2.0
-"""replays.py OUT: writes a log directory OUT/NAME for each record that may stop a server.
+"""python3 -m kit.replays OUT: writes a log directory OUT/NAME for each record that may stop a server.
 
 testdata/boots/replays.tsv says which releases start from each, by role.
 """
@@ -8,8 +7,8 @@ import os
 import struct
 import sys
 
-from boots import METADATA, feature
-from hostile_log import batch, compact, topic, unsigned
+from kit.batches import METADATA, batch, compact
+from kit.made import array, feature, integers
 
 
 def record(kind, version, *parts, tags=b'\0'):
@@ -20,12 +19,12 @@ def uuid(number):
     return struct.pack('>QQ', 1, number + 1)
 
 
-def array(elements):
-    return unsigned(len(elements) + 1) + b''.join(elements)
+def topic(name, number):
+    return record(2, 0, compact(name), uuid(number))
 
 
 def ids(*numbers):
-    return array([struct.pack('>i', number) for number in numbers])
+    return integers(numbers)
 
 
 def tag(number, value, size=None):
@@ -75,7 +74,7 @@ def token(owner):
 
 
 def level(number):
-    return feature(b'metadata.version', number)
+    return feature('metadata.version', number)
 
 
 ORDERS, OLD, NEW = topic(b'orders', 0), level(14), level(19)
@@ -126,11 +125,11 @@ LOGS = {
     'version-later-with-structs': [OLD, broker(5, 70)],
     'type-later': [OLD, record(28, 0, compact(b''))],
     'level-raised-from-4': [level(4), OLD],
-    'feature-unknown': [OLD, feature(b'moon.version', 1)],
-    'feature-unknown-off': [OLD, feature(b'moon.version', 0)],
+    'feature-unknown': [OLD, feature('moon.version', 1)],
+    'feature-unknown-off': [OLD, feature('moon.version', 0)],
     # A level that is taken back concerns only the replay, and not a broker's registration.
     **{f'level-{number}': [level(number), OLD] for number in range(14, 36)},
-    **{f'{name}-{number}': [OLD, feature(name.encode(), number), feature(name.encode(), 0)]
+    **{f'{name}-{number}': [OLD, feature(name, number), feature(name, 0)]
        for name in (f'{each}.version' for each in
                     ('eligible.leader.replicas', 'group', 'kraft', 'share', 'streams', 'transaction'))
        for number in (1, 2, 3)},

@@ -1,19 +1,17 @@
 # SPDX-License-Identifier: Apache-2.0
 """model_kafka.py: what Kafka makes of log directories when their nodes start. It asks kmeta nothing.
 
-tests/servers/model.py holds it against real servers."""
+tests/servers holds it against real servers."""
 import base64
 import io
 import re
-import struct
 from collections import namedtuple
 from dataclasses import dataclass, replace
-from functools import cache
 from itertools import combinations
 from math import inf
 
-import made_disks as made
-from hostile_log import crc32c
+from kit import made
+from kit.batches import CONTROL, batches, read_unsigned
 
 Batch = namedtuple('Batch', 'end epoch controls values')
 Partition = namedtuple('Partition', 'isr epoch')
@@ -25,43 +23,21 @@ USER = re.compile(rb'user-\d+\.')
 
 # ---- bytes ----
 
-def unsigned(stream):
-    number = shift = 0
-    while (byte := stream.read(1)[0]) & 0x80:
-        number, shift = number | (byte & 0x7f) << shift, shift + 7
-    return number | byte << shift
-
-
-def sized(stream):
-    size = unsigned(stream)
-    return None if size & 1 else stream.read(size >> 1)
-
-
 def integers(stream):
-    return [int.from_bytes(stream.read(4), 'big') for _ in range(unsigned(stream) - 1)]
+    return [int.from_bytes(stream.read(4), 'big') for _ in range(read_unsigned(stream) - 1)]
 
 
-@cache
-def parse_batch(data):
+def parse_batch(batch):
     """None: it is corrupt."""
-    if len(data) < 61 or crc32c(data[21:]) != int.from_bytes(data[17:21], 'big'):
+    if not batch.is_sound():
         return None
-    offset, epoch, attributes, count = struct.unpack('>q4xi5xh34xi', data[:61])
-    stream, records = io.BytesIO(data[61:]), []
-    for _ in range(count):
-        record = io.BytesIO(sized(stream)[1:])
-        unsigned(record), unsigned(record)
-        records.append((sized(record), sized(record)))
-    return Batch(offset + count, epoch, *((records, []) if attributes & 32 else ([], [value for _, value in records])))
+    if batch.attributes & CONTROL:
+        return Batch(batch.end, batch.epoch, [(record.key, record.value) for record in batch.records()], [])
+    return Batch(batch.end, batch.epoch, [], [record.value for record in batch.records()])
 
 
 def batches_in(paths):
-    for data in (path.read_bytes() for path in sorted(paths)):
-        at = 0
-        while at < len(data):
-            size = 12 + int.from_bytes(data[at + 8:at + 12], 'big')
-            yield parse_batch(data[at:at + size])
-            at += size
+    return [parse_batch(batch) for path in sorted(paths) for batch in batches(path)]
 
 
 def loaded(paths):
@@ -95,11 +71,11 @@ class Node:
 
 def parse_voters(value):
     stream, voters = io.BytesIO(value[2:]), {}
-    for _ in range(unsigned(stream) - 1):
+    for _ in range(read_unsigned(stream) - 1):
         node = int.from_bytes(stream.read(4), 'big')
         voters[node] = stream.read(16)
-        for _ in range(unsigned(stream) - 1):
-            stream.read(unsigned(stream) - 1), stream.read(unsigned(stream) - 1), stream.read(3)
+        for _ in range(read_unsigned(stream) - 1):
+            stream.read(read_unsigned(stream) - 1), stream.read(read_unsigned(stream) - 1), stream.read(3)
         stream.read(6)
     return voters
 
@@ -131,7 +107,7 @@ def partitions_of(values):
     for value in values:
         stream = io.BytesIO(value[3:])
         if value[1] == 2:
-            name = stream.read(unsigned(stream) - 1).decode()
+            name = stream.read(read_unsigned(stream) - 1).decode()
             names[stream.read(16)] = name
         elif value[1] in (3, 5):
             number, topic = int.from_bytes(stream.read(4), 'big'), stream.read(16)

@@ -1,13 +1,12 @@
 # SPDX-License-Identifier: Apache-2.0
-"""made_disks.py: the records and files of log directories, for tests that make up whole clusters."""
+"""made.py: the records and files of log directories, for tests that make up whole clusters."""
 import base64
+import json
 import struct
 
-from hostile_log import batch, compact, crc32c, unsigned
+from kit.batches import CONTROL, METADATA, TIME, batch, compact, crc32c, unsigned
 
 CLUSTER = 'a1B2c3D4e5F6g7H8i9J0kQ'
-METADATA = '__cluster_metadata-0'
-TIME = 1700000000000
 LEADER_CHANGE, HEADER, FOOTER, KRAFT_VERSION, VOTERS = range(2, 7)
 NO_OP = b'\x01\x14\x00\x00'
 
@@ -75,6 +74,13 @@ def acl(uuid, *fields):
     return b'\x01\x12\x00' + uuid + b''.join(values) + b'\x00'
 
 
+def quota(entity, rate=1000):
+    """`entity` is a list of pairs in JSON."""
+    pairs = [compact(kind.encode()) + (b'\x00' if name is None else compact(name.encode())) + b'\x00'
+             for kind, name in json.loads(entity)]
+    return b'\x01\x0e\x00' + array(pairs) + compact(b'producer_byte_rate') + struct.pack('>d', rate) + b'\x00\x00'
+
+
 def leader_change(leader, voters):
     nodes = array([struct.pack('>i', node) + b'\x00' for node in voters])
     return LEADER_CHANGE, struct.pack('>hi', 0, leader) + nodes * 2 + b'\x00'
@@ -89,7 +95,8 @@ def dynamic_voters(directories, address=lambda node: (b'host-%d' % node, 9093)):
 
 
 def control_batch(records, offset, epoch, time=TIME):
-    return batch([value for _, value in records], [struct.pack('>hh', 0, kind) for kind, _ in records], offset, time, True, epoch)
+    return batch([value for _, value in records], [struct.pack('>hh', 0, kind) for kind, _ in records],
+                 offset=offset, epoch=epoch, time=time, attributes=CONTROL)
 
 
 def checkpoint(controls, values, epoch):
@@ -99,9 +106,7 @@ def checkpoint(controls, values, epoch):
 
 
 def message(offset, epoch, producer):
-    body = bytearray(batch([b'message'])[21:])
-    struct.pack_into('>qhi', body, 22, producer, 0, offset)
-    return struct.pack('>qiibI', offset, len(body) + 9, epoch, 2, crc32c(body)) + body
+    return batch([b'message'], offset=offset, epoch=epoch, producer=producer, producer_epoch=0, sequence=offset)
 
 
 # ---- files ----

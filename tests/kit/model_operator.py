@@ -5,9 +5,9 @@ import os
 import re
 import subprocess
 
-import model_kafka as kafka
-from made_disks import METADATA
-from model_cluster import SERVERS, VOTERS, voters_setting
+from kit import model_kafka as kafka
+from kit.made import METADATA
+from kit.model_cluster import SERVERS, VOTERS, voters_setting
 
 ROUNDS = 8
 

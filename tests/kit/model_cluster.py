@@ -5,9 +5,10 @@ import json
 import shutil
 from dataclasses import dataclass, field
 
-import made_disks as made
-from hostile_log import batch, quota
-from model_kafka import batches_in, messages_in, users_in
+from kit import made
+from kit.batches import batch
+from kit.made import quota
+from kit.model_kafka import batches_in, messages_in, users_in
 
 VOTERS, SERVERS = 'controller.quorum.voters', 'controller.quorum.bootstrap.servers'
 SEGMENT = f'{0:020}.log'
