@@ -463,6 +463,9 @@ typed() {
 	raw $'\e]x'
 	send '<Enter>'
 	same 80x24 '4j<Enter>' "$node"
+	# And if another key follows the Esc at once.
+	raw $'\e]x\e\f'
+	same 80x24 4j "$node"
 }
 
 @test "ESCDELAY sets how long to wait for the rest of a key" {

@@ -459,7 +459,9 @@ void browser_press(struct browser *b, int key)
 	b->shows_hints = false;
 	b->screen.key = key;
 	b->screen.wanted = VIEWS;
-	if (b->prompt.active)
+	if (b->prompt.active && key == CONTROL('l'))
+		redraw_screen(&b->screen);
+	else if (b->prompt.active)
 		press_prompt(b, key);
 	else
 		act(b, key);

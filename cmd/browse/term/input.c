@@ -232,7 +232,7 @@ static int pass_over_answer(struct inputs *in)
 		return PRESS_NONE;
 	if (input.kind == OK && input.key == PRESS_ESCAPE) {
 		in->ahead = take_input(in);
-		return in->ahead.kind == ERR ? PRESS_ESCAPE : PRESS_NONE;
+		return in->ahead.kind == OK && in->ahead.key == '\\' ? PRESS_NONE : PRESS_ESCAPE;
 	}
 	in->sequence.where = OUTSIDE;
 	if (input.kind != OK || (input.key != '\a' && input.key != '\\'))
