@@ -349,7 +349,7 @@ check:  ## build and run every test, or TESTS; installs missing packages (Debian
 	@tests/run $(OUT) $(TESTS)
 
 # The tests of the steps that keep records, and the fast ones of what those rest on.
-QUICK := unit/ oracle/ cmd/answers cmd/plans cmd/trial cmd/guards cmd/disks cmd/folders cmd/snapshot cmd/merge cmd/whole_node cmd/cases cmd/info \
+QUICK := unit/ oracle/ cmd/answers cmd/plans cmd/trial _clusters node_accidents cmd/guards cmd/disks cmd/folders cmd/snapshot cmd/merge cmd/whole_node cmd/cases cmd/info \
          cmd/diff_script_rules cmd/verdicts cmd/image cmd/dump_damage cmd/bad_disk cmd/gaps
 
 quick:  ## run the unit tests, the oracle on testdata, and the tests that guard records

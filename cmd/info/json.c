@@ -112,17 +112,6 @@ static void put_directory_json(struct info *i, size_t n)
 	    standing->can_win ? "true" : "false");
 }
 
-static void put_order_json(struct info *i, const char *key, bool first)
-{
-	size_t count = 0;
-
-	SAY(i, ",\"%s\":[", key);
-	for (size_t n = 0; n < i->q.count; n++)
-		if (first ? i->q.standings[n].starts_first : quorum_starts_later(&i->q, n))
-			SAY(i, "%s%d", count++ ? "," : "", i->q.at[n]->node_id);
-	SAY(i, "]");
-}
-
 static const char *ended_text(struct kmeta_buffer *text)
 {
 	kmeta_buffer_add(text, "", 1);
@@ -161,8 +150,7 @@ void info_print_json(struct info *i)
 		put_voters_json(i, "voters", i->q.voters);
 	SAY(i, ",\"votersAssumed\":%s", i->q.is_assumed ? "true" : "false");
 	if (i->q.has_order) {
-		put_order_json(i, "startFirst", true);
-		put_order_json(i, "startLater", false);
+		quorum_put_order_json(&i->q, &i->common.out.buffer);
 		quorum_put_order(&i->q, &text);
 		put_info_string(i, "order", ended_text(&text));
 	}

@@ -61,8 +61,8 @@ static void advise_leaderless(struct info *i, const json_t *quorum)
 
 	buffer_text(&i->q.headline, live_text(quorum, "verdict"));
 	if (json_object_get(quorum, "namedLeader")) {
-		plan_add(&i->plan, -1, "%s", live_text(quorum, "message"));
-		plan_add(&i->plan, -1,
+		plan_add(&i->plan, DO_NOTE, -1, "%s", live_text(quorum, "message"));
+		plan_add(&i->plan, DO_CHECK, -1,
 		         "if that controller is down, run kmeta on the disks of all controllers");
 		return;
 	}
@@ -73,10 +73,12 @@ static void advise_leaderless(struct info *i, const json_t *quorum)
 			continue;
 		buffer_format(&i->q.remarks, "%s: %s\n", live_text(each, "address"),
 		              live_text(each, "reason"));
-		plan_add(&i->plan, -1, "start the controller at %s, if its disk is not damaged",
+		plan_add(&i->plan, DO_START, -1,
+		         "start the controller at %s, if its disk is not damaged",
 		         live_text(each, "address"));
+		kmeta_string_json(plan_detail(&i->plan, "address"), live_text(each, "address"));
 	}
-	plan_add(&i->plan, -1,
+	plan_add(&i->plan, DO_CHECK, -1,
 	         "if there is still no leader, run kmeta on the disks of all controllers");
 }
 
@@ -93,7 +95,7 @@ static void advise_live_voters(struct info *i, const json_t *quorum)
 		buffer_format(&i->q.remarks, "controller %lld is down or behind\n",
 		              live_number(each, "id"));
 		plan_add(
-			&i->plan, -1,
+			&i->plan, DO_START, (int32_t)live_number(each, "id"),
 			"start controller %lld; if it runs or does not start, run kmeta on its disk",
 			live_number(each, "id"));
 		i->common.different = true;
@@ -108,10 +110,10 @@ static void say_what_is_left(struct info *i)
 {
 	if (i->common.trouble)
 		plan_add(
-			&i->plan, -1,
+			&i->plan, DO_MAKE_READABLE, -1,
 			"the log could not be read: mend what the message names, and run kmeta again");
 	else if (!i->plan.count && !i->q.bad_causes)
-		plan_add(&i->plan, -1, "all is well: there is nothing to do");
+		plan_add(&i->plan, DO_ALL_WELL, -1, "all is well: there is nothing to do");
 }
 
 static void print_live(struct info *i, const char *address, const json_t *quorum)

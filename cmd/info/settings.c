@@ -53,16 +53,17 @@ static void advise_on_settings(struct plan *p, const struct settings_answer *a)
 	const bool is_pipe = path_is_read_once(a->config->name);
 
 	if (a->obstacle) {
-		plan_add(p, -1, "correct the settings, and change nothing on the disk");
+		plan_add(p, DO_CORRECT_CONFIG, -1,
+		         "correct the settings, and change nothing on the disk");
 		return;
 	}
 	if (a->unmounted) {
 		plan_add(
-			p, -1,
+			p, DO_MAKE_READABLE, -1,
 			"see whether its volume is mounted, and format nothing unless the node is new");
 		return;
 	}
-	plan_add(p, -1, "to check the disk too, name its volume or a copy as DIR");
+	plan_add(p, DO_CHECK, -1, "to check the disk too, name its volume or a copy as DIR");
 	if (directory && !is_pipe)
 		buffer_format(&plan_last(p)->text, "; %s is not here", quote_path(directory).at);
 	buffer_format(plan_command(p), "kmeta --config=%s \"$DIR\"",

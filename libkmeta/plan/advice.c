@@ -6,6 +6,7 @@
 #include "log/foreign.h"
 #include "plan/cure_faults.h"
 #include "plan/trial.h"
+#include "print/scalar.h"
 #include "problems/causes.h"
 
 #define SAY(p, ...) kmeta_buffer_format(&plan_last(p)->text, __VA_ARGS__)
@@ -24,13 +25,15 @@ static void say_order(struct plan *p, const struct quorum *q, const char *before
 		return;
 	SAY(p, "%s", before);
 	quorum_put_order(q, &plan_last(p)->text);
+	quorum_put_order_json(q, &plan_last(p)->details);
 }
 
-static void advise_recovery(struct plan *p, const struct quorum *q, const char *sentence)
+static void advise_recovery(struct plan *p, const struct quorum *q, enum plan_kind kind,
+                            const char *sentence)
 {
 	if (!q->voters || !q->voters->count)
 		return;
-	plan_add(p, -1, "%s%s", sentence,
+	plan_add(p, kind, -1, "%s%s", sentence,
 	         q->given < q->voters->count
 	                 ? ". Take a voter out of --voters only if its host is gone"
 	                 : "");
@@ -42,14 +45,15 @@ static void advise_recovery(struct plan *p, const struct quorum *q, const char *
 
 static void advise_unread(struct plan *p, const struct quorum *q, size_t n)
 {
-	plan_add(p, -1, "make sure that ");
+	plan_add(p, DO_MAKE_READABLE, -1, "make sure that ");
 	say_path(p, q->at[n]->address, " can be read");
 }
 
 static void advise_histories(struct plan *p, const struct quorum *q, size_t n)
 {
 	(void)n;
-	plan_add(p, -1, "start nothing yet, and find out which log is that of your cluster");
+	plan_add(p, DO_INVESTIGATE, -1,
+	         "start nothing yet, and find out which log is that of your cluster");
 	plan_choose_history(p, &q->histories, q->disks,
 	                    (struct history_choice){ "kmeta snapshot --out=new", true, q->flags });
 }
@@ -59,16 +63,17 @@ static void advise_voters(struct plan *p, const struct quorum *q, size_t n)
 {
 	if (!q->recorded) {
 		plan_add(
-			p, -1,
+			p, DO_ALIGN_VOTERS, -1,
 			"change nothing on the disk, and give all nodes the same controller.quorum.voters");
 		return;
 	}
 	plan_add(
-		p, q->at[n]->node_id,
+		p, DO_RESTORE_VOTERS, q->at[n]->node_id,
 		"change nothing on the disk, and give controller.quorum.voters the earlier voters again: ");
 	info_put_voter_ids(&plan_last(p)->text, q->recorded);
+	info_put_voter_ids(plan_detail(p, "voters"), q->recorded);
 	advise_recovery(
-		p, q,
+		p, q, DO_RECOVER,
 		"if other voters are meant, stop all nodes, and name the disks of all of them, the brokers too");
 }
 
@@ -77,7 +82,7 @@ static void advise_stranger(struct plan *p, const struct quorum *q, size_t first
 	const bool has_no_content = q->histories.at[q->histories.of[first]].logs &&
 	                            history_may_join(&q->histories, q->disks, 0, first);
 
-	plan_add(p, -1, "do not start ");
+	plan_add(p, DO_KEEP_STOPPED, -1, "do not start ");
 	for (size_t n = first; n < q->count; n++)
 		if (q->standings[n].is_stranger) {
 			SAY(p, "%s", n > first ? " or " : "");
@@ -88,7 +93,7 @@ static void advise_stranger(struct plan *p, const struct quorum *q, size_t first
 	    : cure_has_own_partitions(q, first) ? "its cluster.id is wrong"
 	                                        : "it belongs to another cluster");
 	if (q->given < q->majority && !cure_has_own_partitions(q, first)) {
-		advise_recovery(p, q, IF_LOST);
+		advise_recovery(p, q, DO_RECOVER_IF_LOST, IF_LOST);
 		return;
 	}
 	for (size_t n = first; n < q->count; n++)
@@ -98,20 +103,24 @@ static void advise_stranger(struct plan *p, const struct quorum *q, size_t first
 
 static void advise_twin(struct plan *p, const struct quorum *q, size_t n)
 {
-	plan_add(p, -1, "find out which of the directories of node %d is the right one",
+	plan_add(p, DO_COMPARE, -1, "find out which of the directories of node %d is the right one",
 	         q->at[n]->node_id);
 }
 
 static void advise_alone(struct plan *p, const struct quorum *q, size_t n)
 {
-	plan_add(p, q->at[n]->node_id,
+	plan_add(p, DO_KEEP_STOPPED, q->at[n]->node_id,
 	         "do not start node %d, which would lead a quorum of its own%s", q->at[n]->node_id,
 	         q->standings[n].has_log ? ": move its metadata directory away"
 	                                 : " while controller.quorum.voters names only it");
-	if (!cure_move_log_aside(p, q->disks.at[n]) || trial_passes(p, q, NULL))
+	if (!cure_move_log_aside(p, q->disks.at[n]))
+		return;
+	plan_last(p)->kind = DO_CHANGE_FILES;
+	if (trial_passes(p, q, NULL))
 		return;
 	plan_clear(p);
-	advise_recovery(p, q, "start nothing yet: to keep all records, give every node one log");
+	advise_recovery(p, q, DO_RECOVER,
+	                "start nothing yet: to keep all records, give every node one log");
 }
 
 /* A node without its log votes for anybody, so an old voter that cannot win now may win afterwards. */
@@ -128,9 +137,10 @@ static bool has_old_voters(const struct quorum *q, size_t n)
 static void advise_rival(struct plan *p, const struct quorum *q, size_t best)
 {
 	const size_t newest = (size_t)q->newest;
-	struct plan_step *step = plan_add(
-		p, -1, "node %d has other voters, as after a restore: move away the old logs of ",
-		q->at[newest]->node_id);
+	struct plan_step *step =
+		plan_add(p, DO_CHANGE_FILES, -1,
+	                 "node %d has other voters, as after a restore: move away the old logs of ",
+	                 q->at[newest]->node_id);
 
 	for (size_t n = 0; n < q->count; n++) {
 		if (q->standings[n].is_rival || (n != newest && has_old_voters(q, n)))
@@ -143,11 +153,12 @@ static void advise_rival(struct plan *p, const struct quorum *q, size_t best)
 		return;
 	plan_clear(p);
 	plan_add(
-		p, -1,
+		p, DO_CHOOSE_LOG, -1,
 		"start nothing yet: the log of node %d lacks records of node %d. To keep these, recover again from all disks",
 		q->at[newest]->node_id, q->at[best]->node_id);
 	cure_put_recovery(p, q, best);
-	plan_add(p, -1, "or, to keep the log of node %d and lose them", q->at[newest]->node_id);
+	plan_add(p, DO_CHOOSE_LOG, -1, "or, to keep the log of node %d and lose them",
+	         q->at[newest]->node_id);
 	cure_put_recovery(p, q, newest);
 	cure_run_script(p);
 }
@@ -158,7 +169,7 @@ static void advise_difference(struct plan *p, const struct quorum *q, size_t n)
 	const bool is_log = q->standings[n].apart_at >= 0;
 	struct kmeta_buffer *command;
 
-	info_put_name(&plan_add(p, -1, "%s", "")->text, q->at[n]);
+	info_put_name(&plan_add(p, DO_COMPARE, -1, "%s", "")->text, q->at[n]);
 	SAY(p, is_log ? " cannot follow " : " has another state than ");
 	info_put_name(&plan_last(p)->text, q->at[other]);
 	SAY(p, ": see which log is right");
@@ -167,13 +178,15 @@ static void advise_difference(struct plan *p, const struct quorum *q, size_t n)
 	plan_put_address(command, q->disks.at[other]);
 	buffer_char(command, ' ');
 	plan_put_address(command, q->disks.at[n]);
-	plan_add(p, -1, "move the other metadata directory away so that its node is empty");
+	plan_add(p, DO_BY_HAND, -1,
+	         "move the other metadata directory away so that its node is empty");
 	p->asks_again = true;
 }
 
 static void advise_replaced(struct plan *p, const struct quorum *q, size_t n)
 {
-	plan_add(p, -1, "node %d has a new directory.id, so it does not vote: ", q->at[n]->node_id);
+	plan_add(p, DO_NOTE, -1,
+	         "node %d has a new directory.id, so it does not vote: ", q->at[n]->node_id);
 	say_order(p, q, "");
 	if (q->nodes < 2)
 		SAY(p, "see that the other voters have a leader");
@@ -187,20 +200,21 @@ static void advise_closer_look(struct plan *p, const struct quorum *q, size_t n)
 	const bool is_damaged = q->trouble == TROUBLE_DAMAGED;
 
 	if (!is_damaged && !q->at[n]->has_properties && !disk->is_backup) {
-		plan_add(p, -1, CURE_FIND_PROPERTIES);
+		plan_add(p, DO_NAME_MORE, -1, CURE_FIND_PROPERTIES);
 		return;
 	}
 	if (q->standings[n].contradictions.severities[KMETA_ERROR]) {
-		plan_add(p, disk->node.id, "correct its settings, and change nothing on the disk");
+		plan_add(p, DO_CORRECT_CONFIG, disk->node.id,
+		         "correct its settings, and change nothing on the disk");
 		return;
 	}
 	if (cure_is_needed(&q->standings[n], CURE_RELEASE)) {
 		plan_add(
-			p, -1,
+			p, DO_CHANGE_RELEASE, -1,
 			"start the release that ran before; if a level is too old, raise it there");
 		return;
 	}
-	plan_add(p, -1,
+	plan_add(p, DO_INVESTIGATE, -1,
 	         is_damaged ? "name the log directory that it is from, or copy the sound part"
 	                    : "do not start it yet, and see what is wrong");
 	buffer_text(plan_command(p), is_damaged ? "kmeta salvage --out=new " : "kmeta verify ");
@@ -228,13 +242,14 @@ static void advise_faulty(struct plan *p, const struct quorum *q, size_t n)
 	else if (q->has_order)
 		say_order(p, q, "; if they are lost for good, ");
 	else if (q->is_decisive)
-		advise_recovery(p, q, "if they are lost for good, give every voter the newest log");
+		advise_recovery(p, q, DO_RECOVER,
+		                "if they are lost for good, give every voter the newest log");
 }
 
 static void advise_torn(struct plan *p, const struct quorum *q, size_t n)
 {
 	plan_add(
-		p, q->at[n]->node_id,
+		p, DO_START, q->at[n]->node_id,
 		"Kafka drops that batch, which was never acknowledged unless somebody cut the file: start it");
 }
 
@@ -259,7 +274,8 @@ static void say_missing(struct plan *p, const struct quorum *q)
 static void advise_no_majority(struct plan *p, const struct quorum *q, size_t n)
 {
 	(void)n;
-	plan_add(p, -1, "no majority: %zu of %zu voters are given and %zu are needed; ", q->given,
+	plan_add(p, DO_NAME_MORE, -1,
+	         "no majority: %zu of %zu voters are given and %zu are needed; ", q->given,
 	         q->voters->count, q->majority);
 	say_missing(p, q);
 	SAY(p, " before anything is formatted");
@@ -268,19 +284,20 @@ static void advise_no_majority(struct plan *p, const struct quorum *q, size_t n)
 static void advise_moved(struct plan *p, const struct quorum *q, size_t n)
 {
 	(void)n;
-	plan_add(p, -1,
+	plan_add(p, DO_CORRECT_CONFIG, -1,
 	         "change nothing on the disks, and give the voters their old addresses again");
-	advise_recovery(p, q,
+	advise_recovery(p, q, DO_RECOVER,
 	                "if the new ones are meant, stop all nodes, and write them into the log");
 }
 
 static void advise_no_order(struct plan *p, const struct quorum *q, size_t n)
 {
 	(void)n;
-	plan_add(p, -1, "start nothing yet: no order elects the newest log, that of ");
+	plan_add(p, DO_KEEP_STOPPED, -1,
+	         "start nothing yet: no order elects the newest log, that of ");
 	say_path(p, quorum_newest_log(q)->address,
 	         q->is_assumed ? "; --static-voters may show one" : "");
-	advise_recovery(p, q, "to give every voter that log");
+	advise_recovery(p, q, DO_RECOVER, "to give every voter that log");
 }
 
 static void advise_order(struct plan *p, const struct quorum *q, size_t n)
@@ -288,7 +305,7 @@ static void advise_order(struct plan *p, const struct quorum *q, size_t n)
 	const bool may_lack = quorum_may_lack_records(q) && q->given < q->voters->count;
 
 	(void)n;
-	plan_add(p, -1, "%s", "");
+	plan_add(p, may_lack ? DO_NAME_MORE : DO_START, -1, "%s", "");
 	if (may_lack)
 		say_missing(p, q);
 	say_order(p, q, may_lack ? ", which may have newer records; failing that, " : "");
@@ -301,14 +318,14 @@ static void advise_unreachable(struct plan *p, const struct quorum *q, size_t n)
 
 	(void)n;
 	plan_add(
-		p, id,
+		p, DO_CORRECT_CONFIG, id,
 		"correct advertised.listeners of node %d and restart it while there is a leader: the next election may fail",
 		id);
 }
 
 /* ---- nothing is wrong ---- */
 
-static void say_all_well(struct plan *p, const struct quorum *q)
+static void say_all_well(struct plan *p, const struct quorum *q, enum plan_kind kind)
 {
 	bool needs_setting = false, needs_mount = false, is_unknown = false;
 
@@ -319,6 +336,7 @@ static void say_all_well(struct plan *p, const struct quorum *q)
 		needs_setting |= verdict->needs_unstable;
 		needs_mount |= verdict->needs_write_access;
 	}
+	plan_last(p)->kind = kind;
 	plan_last(p)->is_verdict = true;
 	if (causes_find(q->causes, KMETA_PROBLEM_OLD_SETTING_DELETES)) {
 		SAY(p, "start a broker only as the warning says; ");
@@ -342,6 +360,7 @@ static void say_sound_log(struct plan *p, const struct quorum *q, size_t n)
 	if (q->disks.at[n]->is_backup) {
 		SAY(p,
 		    "it is a copy by kmeta-fetch; to make a node's directory of it, add the disks of the brokers to this");
+		plan_last(p)->kind = DO_RECOVER_IF_LOST;
 		cure_put_recovery(p, q, n);
 		return;
 	}
@@ -349,7 +368,7 @@ static void say_sound_log(struct plan *p, const struct quorum *q, size_t n)
 		SAY(p, CURE_FIND_PROPERTIES);
 		return;
 	}
-	say_all_well(p, q);
+	say_all_well(p, q, q->nodes < 2 && s->is_voter && s->can_win ? DO_ALL_WELL : DO_DISK_WELL);
 	if (q->nodes > 1)
 		SAY(p, "these are disks of brokers or observers, which follow the quorum");
 	else if (s->verdict.outlook == OUTLOOK_UNKNOWN)
@@ -386,9 +405,9 @@ static void say_no_kafka(struct plan *p, const struct kmeta_info *info)
 
 static void advise_well(struct plan *p, const struct quorum *q, size_t n)
 {
-	plan_add(p, -1, "%s", "");
+	plan_add(p, DO_NAME_MORE, -1, "%s", "");
 	if (quorum_has_voters_to_compare(q)) {
-		say_all_well(p, q);
+		say_all_well(p, q, DO_ALL_WELL);
 		if (quorum_may_drop_tail(q)) {
 			SAY(p,
 			    "an older log can win. That loses nothing, unless a voter's disk was restored from a copy");
@@ -418,7 +437,7 @@ static void advise_well(struct plan *p, const struct quorum *q, size_t n)
 		            : "the metadata log is in another directory of this node (metadata.log.dir, or the first of log.dirs): name that one");
 		break;
 	case KMETA_INFO_FORMATTED:
-		say_all_well(p, q);
+		say_all_well(p, q, DO_DISK_WELL);
 		SAY(p,
 		    "it was only formatted; if the cluster is not new, name the other controllers too before you start it");
 		break;
@@ -451,7 +470,7 @@ static void ask_for_leaders_first(struct plan *p, const struct quorum *q)
 		return;
 	buffer_text(&p->steps->before, "otherwise");
 	plan_add(
-		p, -1,
+		p, DO_START_IF_LED, -1,
 		"if other brokers lead all of these partitions now, a start is enough: a follower fetches the records again. To see the leaders, with HOST:PORT of a running broker as SERVER");
 	buffer_text(plan_command(p), "kafka-topics.sh --bootstrap-server \"$SERVER\" --describe");
 	first = p->steps[p->count - 1];
@@ -474,9 +493,11 @@ static void spare_running_nodes(struct plan *p, const struct quorum *q)
 	    (p->changes_count || q->trouble == TROUBLE_DAMAGED || q->trouble == TROUBLE_FAULTY ||
 	     q->trouble == TROUBLE_PARTITIONS)) {
 		plan_clear(p);
-		node_set_put(&plan_add(p, -1, "Kafka runs on ")->text, "node", &running);
+		node_set_put(&plan_add(p, DO_STOP, -1, "Kafka runs on ")->text, "node", &running);
 		SAY(p, ", so change no file there; if this stays, stop %s",
 		    node_set_count(&q->held_back) ? "all nodes" : "it");
+		if (!node_set_count(&q->held_back))
+			buffer_add(&plan_last(p)->nodes.ids, running.ids.at, running.ids.size);
 		p->asks_again = true;
 	}
 	node_set_release(&running);
@@ -511,16 +532,16 @@ void plan_advise(struct plan *p, struct quorum *q)
 	advisers[q->trouble](p, q, q->troubled);
 	if (q->nodes > 1 && q->given < q->majority && !p->recovers &&
 	    !cure_is_needed(&q->standings[q->troubled], CURE_PROPERTIES))
-		advise_recovery(p, q, IF_LOST);
+		advise_recovery(p, q, DO_RECOVER_IF_LOST, IF_LOST);
 	if (!p->count)
 		plan_add(
-			p, -1,
+			p, DO_INVESTIGATE, -1,
 			"change nothing: no cure is known to keep every record; name the disks of all nodes");
 	ask_for_leaders_first(p, q);
 	spare_running_nodes(p, q);
 	p->asks_again |= p->changes_count > 0;
 	if (p->asks_again)
-		plan_add(p, -1, "run kmeta again");
+		plan_add(p, DO_ASK_AGAIN, -1, "run kmeta again");
 	if (q->trouble == TROUBLE_NONE && q->bad_causes && q->nodes < 2 &&
 	    q->at[q->troubled]->node_id >= 0)
 		set_first_aside(p, q);
@@ -531,12 +552,14 @@ void plan_advise_on_causes(struct plan *p, const struct quorum *q)
 	for (size_t n = 0; !p->asks_again && !node_set_count(&q->held_back) && n < q->bad_causes;
 	     n++) {
 		const struct kmeta_problem_cause *cause = kmeta_causes_at(q->causes, n);
-		struct plan_step *step = plan_add(p, -1, *cause->next ? "%s" : "for %s",
-		                                  *cause->next ? cause->next : cause->name);
+		struct plan_step *step =
+			plan_add(p, DO_CURE_CAUSE, -1, *cause->next ? "%s" : "for %s",
+		                 *cause->next ? cause->next : cause->name);
 
 		/* A broker may be a voter too, which must not start out of turn. */
 		if (q->trouble != TROUBLE_NONE && q->count)
 			buffer_text(&step->before, "when the quorum has a leader");
 		buffer_text(&step->command, cause->command);
+		scalar_string(plan_detail(p, "cause"), bytes_of(cause->name));
 	}
 }

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* cure_faults.h: the cure of each finding. tests/servers/nodes.py runs the steps on real servers. */
+/* cure_faults.h: the cure of each finding. tests/servers runs the steps on real servers. */
 #ifndef KMETA_PLAN_CURE_FAULTS_H
 #define KMETA_PLAN_CURE_FAULTS_H
 

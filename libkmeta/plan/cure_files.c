@@ -22,7 +22,7 @@ static bool is_curable(const struct quorum *q, size_t n)
 
 static void cure_full_disk(struct plan *p, const struct disk *disk)
 {
-	plan_add(p, disk->node.id,
+	plan_add(p, DO_MAKE_ROOM, disk->node.id,
 	         "make room, but delete nothing in a metadata directory or a partition");
 	buffer_text(plan_command(p), "df -h ");
 	plan_put_address(&plan_last(p)->command, disk);
@@ -31,7 +31,7 @@ static void cure_full_disk(struct plan *p, const struct disk *disk)
 
 static void cure_owner(struct plan *p, const struct disk *disk)
 {
-	plan_add(p, disk->node.id, "if Kafka runs as user %u, give it the files",
+	plan_add(p, DO_CHANGE_OWNER, disk->node.id, "if Kafka runs as user %u, give it the files",
 	         (unsigned)disk->owner.user);
 	buffer_format(plan_command(p), "chown -R -H %u:%u ", (unsigned)disk->owner.user,
 	              (unsigned)disk->owner.group);
@@ -123,33 +123,35 @@ static bool cure_properties(struct plan *p, const struct quorum *q, const struct
 
 	if (may_be_clone(q, disk, node.id)) {
 		plan_add(
-			p, disk->node.id,
+			p, DO_CORRECT_NODE_ID, disk->node.id,
 			"change nothing yet: this is the disk of node %d, or a copy of it. A new node needs a new volume; if it is the only disk of node %d, correct node.id in " PROPERTIES_FILE,
 			node.id, node.id);
+		buffer_format(plan_detail(p, "nodeId"), "%d", node.id);
 		plan_join_last(p);
 		return false;
 	}
 	if (is_copy)
-		plan_add(p, -1, CURE_FIND_PROPERTIES);
+		plan_add(p, DO_NAME_MORE, -1, CURE_FIND_PROPERTIES);
 	if (!has_id && q->voters && log && !is_only_node(q, log, node.id)) {
-		plan_add(p, -1, "%sname the disk of another node too: only that has the cluster id",
+		plan_add(p, DO_NAME_MORE, -1,
+		         "%sname the disk of another node too: only that has the cluster id",
 		         is_copy ? "if it is lost, " : "");
 		plan_join_last(p);
 		return false;
 	}
 	if (!has_id)
 		plan_add(
-			p, -1,
+			p, DO_NOTE, -1,
 			"the cluster id is lost, and a new one stands below: put the old one there if CLUSTER_ID, server.log or another node has it");
 	if (node.id < 0) {
-		plan_add(p, -1, "move " PROPERTIES_FILE " away");
+		plan_add(p, DO_CHANGE_FILES, -1, "move " PROPERTIES_FILE " away");
 		plan_change(p, plan_on_disk(disk), PLAN_ASIDE, PROPERTIES_FILE, NULL);
-		plan_add(p, -1,
+		plan_add(p, DO_FORMAT, -1,
 		         "as Kafka's user, with its server.properties as CONFIG, write a new one");
 		plan_format_node(p, node.cluster_id, q->is_dynamic);
 		return false;
 	}
-	plan_add(p, -1,
+	plan_add(p, DO_CHANGE_FILES, -1,
 	         "%s" PROPERTIES_FILE " for node %d, which must be node.id in its settings too",
 	         is_copy ? "if it is lost, write " : "write ", node.id);
 	cure_write_properties(p, disk, &node);
@@ -167,7 +169,7 @@ static bool cure_inner_cluster(struct plan *p, const struct disk *disk, const ch
 
 	if (is_cluster) {
 		struct plan_step *step = plan_add(
-			p, disk->node.id,
+			p, DO_CHECK, disk->node.id,
 			"the cluster lies one folder deeper, as after a change of the image: check that one, and make it log.dirs");
 
 		buffer_text(&step->command, "kmeta ");
@@ -185,7 +187,7 @@ void cure_foreign_folders(struct plan *p, const struct disk *disk)
 	if (!names->size)
 		return;
 	plan_add(
-		p, -1,
+		p, DO_CHANGE_FILES, -1,
 		"move the folders that are no partitions away; at a mount point, log.dirs is better a directory below it");
 	for (size_t at = 0; at < names->size; at += strlen(names->at + at) + 1)
 		plan_change(p, plan_on_disk(disk), PLAN_ASIDE, names->at + at, NULL);
@@ -257,7 +259,7 @@ static void cure_needless_files(struct plan *p, const struct quorum *q, const st
 			    byte_set_has(&moved, bytes_of(path)))
 				continue;
 			if (!moved.table.count)
-				plan_add(p, -1, "%s", "");
+				plan_add(p, DO_CHANGE_FILES, -1, "%s", "");
 			byte_set_add(&moved, bytes_of(path));
 			move_file_aside(p, q, n, path);
 			has_starts |= !strcmp(port_basename(path), LOG_STARTS_FILE);
@@ -281,7 +283,7 @@ static void cure_vote(struct plan *p, const struct quorum *q, size_t n)
 	const struct disk *disk = q->disks.at[n];
 	char *name = disk->metadata_name ? logdir_join(disk->metadata_name, "quorum-state") : NULL;
 
-	plan_add(p, -1, "move quorum-state away: Kafka writes it again");
+	plan_add(p, DO_CHANGE_FILES, -1, "move quorum-state away: Kafka writes it again");
 	cure_say_static_voters(p, q, n);
 	if (q->standings[n].is_voter && q->voters->count > 1)
 		plan_await_leader(p, disk->node.id);
@@ -299,7 +301,7 @@ static bool ask_about_twins(struct plan *p, const struct quorum *q)
 	for (size_t n = 0; n < q->count; n++)
 		if (is_curable(q, n) && cure_is_needed(&q->standings[n], CURE_TWIN)) {
 			plan_add(
-				p, q->at[n]->node_id,
+				p, DO_COMPARE, q->at[n]->node_id,
 				"change nothing yet, and leave out any directory that is in no log.dirs of node %d; if both are, move the folder with fewer records out of its log directory",
 				q->at[n]->node_id);
 			return false;
@@ -340,13 +342,13 @@ void cure_votes_and_replicas(struct plan *p, const struct quorum *q, const struc
 			cure_vote(p, q, n);
 	if (q->has_no_whole_replica)
 		plan_add(
-			p, -1,
+			p, DO_RESTORE_SEGMENTS, -1,
 			"no replica has all records: put the deleted segments back if you still have them. If not, move the other replicas of these partitions out of their log directories, and keep them: only they have the older records");
 	for (size_t n = 0; !node_set_count(&q->held_back) && n < q->count; n++) {
 		if (!is_curable(q, n) || !cure_is_needed(&q->standings[n], CURE_REPLICA))
 			continue;
 		plan_add(
-			p, q->at[n]->node_id,
+			p, DO_RESTORE_PARTITIONS, q->at[n]->node_id,
 			node_set_count(&q->unseen)
 				? "put these folders back if you still have them, or name the disks of other brokers that have the records: else a start may serve only what is left"
 				: "no given disk has these records: they are lost, unless you can put their folders back");

@@ -38,7 +38,7 @@ static void put_disk(struct kmeta_buffer *out, const struct disk *disk)
 
 void cure_run_script(struct plan *p)
 {
-	put_output_name(&plan_add(p, -1, "%s", "")->text, p, "read ",
+	put_output_name(&plan_add(p, DO_RUN_SCRIPT, -1, "%s", "")->text, p, "read ",
 	                p->recovers ? ".sh, and run it on each node"
 	                            : ".sh, and run it on this node");
 	put_output_name(plan_command(p), p, "sh ", ".sh");
@@ -189,14 +189,14 @@ static bool is_needed_anywhere(const struct quorum *q, enum cure cure)
 static void ask_for_other_logs(struct plan *p, const struct quorum *q, size_t n, bool is_bad)
 {
 	if (q->at[n]->properties_version == 0 && !q->standings[n].has_log)
-		plan_add(p, -1, CURE_MIGRATE);
+		plan_add(p, DO_NOTE, -1, CURE_MIGRATE);
 	plan_add(
-		p, -1,
+		p, DO_NAME_MORE, -1,
 		"start nothing yet: if metadata.log.dir, another of log.dirs or another node has %s, name that too",
 		is_bad ? "this log" : "a log with these topics");
 	if (!is_bad && may_have_quorum_elsewhere(q))
 		plan_add(
-			p, -1,
+			p, DO_START_IF_LED, -1,
 			"if a quorum with a leader has them, a start is enough: a node fetches its log again");
 }
 
@@ -209,7 +209,7 @@ static void cure_by_recovery(struct plan *p, const struct quorum *q, size_t n)
 
 	if (may_be_elsewhere)
 		ask_for_other_logs(p, q, n, is_bad);
-	plan_add(p, -1, "%sstop all nodes, and %s; name the disks of all brokers",
+	plan_add(p, DO_RECOVER, -1, "%sstop all nodes, and %s; name the disks of all brokers",
 	         may_be_elsewhere ? "if none has, " : "",
 	         is_bad ? "salvage what can be read, with the partitions that the disks have"
 	         : lacks_topics ? "write a log that has the partitions"
@@ -227,7 +227,7 @@ static bool cure_from_voters(struct plan *p, const struct quorum *q, size_t n)
 	const int32_t id = q->at[n]->node_id;
 
 	plan_add(
-		p, id,
+		p, DO_CHANGE_FILES, id,
 		"keep node %d stopped, and move its log away, to a folder that Kafka ignores; other voters have the records",
 		id);
 	cure_say_static_voters(p, q, n);
@@ -244,9 +244,9 @@ static bool cure_from_leader(struct plan *p, const struct quorum *q, size_t n)
 		return false;
 	if (!q->voters && !has_followed)
 		plan_add(
-			p, -1,
+			p, DO_NOTE, -1,
 			"the log no longer says who votes: if this is the only voter, say so with --static-voters");
-	plan_add(p, id, "move its log away, to a folder that Kafka ignores");
+	plan_add(p, DO_CHANGE_FILES, id, "move its log away, to a folder that Kafka ignores");
 	plan_await_leader(p, id);
 	cure_say_static_voters(p, q, n);
 	return id >= 0 && cure_move_log_aside(p, q->disks.at[n]) && trial_passes(p, q, NULL);
@@ -294,7 +294,8 @@ static bool cure_by_salvage(struct plan *p, const struct quorum *q, size_t n)
 	struct kmeta_buffer *command;
 
 	kmeta_image_free(salvaged);
-	plan_add(p, -1, "salvage the log: the sound parts have every record that counts");
+	plan_add(p, DO_SALVAGE, -1,
+	         "salvage the log: the sound parts have every record that counts");
 	command = plan_command(p);
 	put_output_name(command, p, "kmeta salvage --out=", " -o sh");
 	put_disk(command, q->disks.at[n]);

@@ -24,6 +24,7 @@ void cure_say_static_voters(struct plan *p, const struct quorum *q, size_t n)
 		return;
 	buffer_text(&plan_last(p)->text, "; its controller.quorum.voters must still name ");
 	info_put_voter_ids(&plan_last(p)->text, q->recorded);
+	info_put_voter_ids(plan_detail(p, "voters"), q->recorded);
 }
 
 bool cure_merge_keeps_state(const struct kmeta_merge *merge)
@@ -44,10 +45,10 @@ static bool recover_instead(struct plan *p, struct disk_list disks)
 	if (!has_partitions)
 		return false;
 	plan_add(
-		p, -1,
+		p, DO_KEEP_STOPPED, -1,
 		"do not start a broker with this log: it would drop the partitions that the lost records made");
 	plan_add(
-		p, -1,
+		p, DO_RECOVER_IF_LOST, -1,
 		"if no leader has the whole log, write one that follows the partitions; name the disks of all brokers");
 	p->recovers = true;
 	buffer_text(plan_command(p), "kmeta snapshot --out=recovered --past-holes");
@@ -69,15 +70,17 @@ void cure_by_salvaged_log(struct plan *p, struct disk_list disks, const char *so
 	if (is_lost && recover_instead(p, disks))
 		return;
 	if (id < 0) {
-		plan_add(p, -1, "put a meta.properties into it: the first input has none");
+		plan_add(p, DO_BY_HAND, -1,
+		         "put a meta.properties into it: the first input has none");
 		return;
 	}
-	plan_add(p, id, "stop node %d", id);
-	plan_add(p, id, "move its log aside, and put the new one in its place");
+	plan_add(p, DO_STOP, id, "stop node %d", id);
+	plan_add(p, DO_CHANGE_FILES, id, "move its log aside, and put the new one in its place");
 	plan_change(p, place, PLAN_ASIDE,
 	            disk->metadata_name ? disk->metadata_name : METADATA_DIRECTORY, NULL);
 	plan_change(p, place, PLAN_INSTALL, METADATA_DIRECTORY, METADATA_DIRECTORY);
-	plan_add(p, id, "run kmeta on the disks of all nodes, which says who may start");
+	plan_add(p, DO_ASK_AGAIN, id,
+	         "run kmeta on the disks of all nodes, which says who may start");
 }
 
 const char *cure_cluster_id(const struct quorum *q)
@@ -131,21 +134,21 @@ void cure_stranger(struct plan *p, const struct quorum *q, size_t n)
 	if (!cluster_id || !quorum_newest_log(q) || !disk->home || node.id < 0)
 		return;
 	if (!strcmp(cluster_id, node.cluster_id)) {
-		plan_add(p, node.id, "if node %d should join the others, move its log away",
-		         node.id);
+		plan_add(p, DO_CHANGE_FILES, node.id,
+		         "if node %d should join the others, move its log away", node.id);
 		cure_move_log_aside(p, disk);
 		return;
 	}
 	if (!is_ours && has_partition_records(disk)) {
 		plan_add(
-			p, node.id,
+			p, DO_BY_HAND, node.id,
 			"change nothing there, since it has partitions: to join the others, node %d needs a new volume",
 			node.id);
 		p->asks_again = true;
 		return;
 	}
 	plan_add(
-		p, node.id,
+		p, DO_CHANGE_FILES, node.id,
 		is_ours ? "keep node %d stopped, and give it the id of the cluster that its partitions belong to"
 			: "if node %d should join the others, keep it stopped, and give it their cluster id",
 		node.id);
@@ -199,7 +202,7 @@ void cure_folders(struct plan *p, const struct replicas *replicas)
 		first++;
 	if (first == end)
 		return;
-	plan_add(p, -1, "give these partitions their names and topic ids back");
+	plan_add(p, DO_CHANGE_FILES, -1, "give these partitions their names and topic ids back");
 	for (const struct replica *at = replicas->at; at < end; at++)
 		if (at->is_displaced && !at->is_used)
 			plan_change(p, plan_on_disk(at->disk), PLAN_ASIDE, at->folder->name, NULL);

@@ -88,20 +88,21 @@ void plan_advise_on_output(struct plan *p, const struct server_output *o)
 
 	if (o->fate == SERVER_SILENT || o->fate == SERVER_UNFINISHED)
 		plan_add(
-			p, o->node,
+			p, DO_NOTE, o->node,
 			"if it was killed, as for lack of memory, only the system says so; if it was restarted, read the output before (kubectl logs --previous)");
 	if (o->decisive && area < AREA_DIRECTORY)
-		plan_add(p, o->node, "%s", failure ? failure->cure : area_facts(area)->step);
+		plan_add(p, DO_BY_HAND, o->node, "%s",
+		         failure ? failure->cure : area_facts(area)->step);
 	if (area == AREA_SETTINGS) {
 		plan_add(
-			p, o->node,
+			p, DO_CHECK, o->node,
 			"to see the line and what to write there, run this; CONFIG is the server.properties, or a file with what env prints");
 		buffer_text(plan_command(p), "kmeta \"$CONFIG\"");
 	}
 	if (o->decisive && area < AREA_DIRECTORY && !has_harm)
 		return;
 	plan_add(
-		p, o->node,
+		p, DO_CHECK, o->node,
 		!o->decisive && !has_harm ? "to check its disk too, run this on the node"
 		: failure && failure->kind == FAILURE_HARMS
 			? "stop the node, copy its disk, and run this there"

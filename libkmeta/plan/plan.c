@@ -25,7 +25,8 @@ struct plan_step *plan_last(struct plan *p)
 	return p->failed || !p->count ? &p->spare : &p->steps[p->count - 1];
 }
 
-struct plan_step *plan_add(struct plan *p, int32_t node, const char *format, ...)
+struct plan_step *plan_add(struct plan *p, enum plan_kind kind, int32_t node, const char *format,
+                           ...)
 {
 	struct plan_step *steps = array_room(p->steps, &p->capacity, p->count + 1, sizeof(*steps));
 	va_list arguments;
@@ -36,7 +37,7 @@ struct plan_step *plan_add(struct plan *p, int32_t node, const char *format, ...
 	va_end(arguments);
 	if (steps) {
 		p->steps = steps;
-		steps[p->count++] = (struct plan_step){ 0 };
+		steps[p->count++] = (struct plan_step){ .kind = kind };
 	}
 	if (!p->failed)
 		buffer_text(&plan_last(p)->text, text);
@@ -61,6 +62,12 @@ struct kmeta_buffer *plan_command(struct plan *p)
 	if (command->size)
 		buffer_char(command, '\n');
 	return command;
+}
+
+struct kmeta_buffer *plan_detail(struct plan *p, const char *key)
+{
+	buffer_format(&plan_last(p)->details, ",\"%s\":", key);
+	return &plan_last(p)->details;
 }
 
 /* ---- paths ---- */
@@ -161,7 +168,8 @@ bool plan_has_failed(const struct plan *p)
 {
 	for (const struct plan_step *s = p->steps; s && s < p->steps + p->count; s++)
 		if (s->nodes.ids.failed || s->before.failed || s->text.failed ||
-		    s->command.failed || s->setting.failed || s->variables.failed)
+		    s->command.failed || s->setting.failed || s->variables.failed ||
+		    s->details.failed)
 			return true;
 	return p->failed;
 }
@@ -174,6 +182,7 @@ static void release_step(struct plan_step *step)
 	kmeta_buffer_release(&step->variables);
 	kmeta_buffer_release(&step->command);
 	kmeta_buffer_release(&step->setting);
+	kmeta_buffer_release(&step->details);
 }
 
 static bool are_texts_equal(const struct kmeta_buffer *a, const struct kmeta_buffer *b)

@@ -10,15 +10,18 @@
 
 #include "base/buffer.h"
 #include "node/disk.h"
+#include "plan/step_kinds.h"
 #include "print/names.h"
 
 struct plan_step {
+	enum plan_kind kind;
 	struct node_set nodes;         /* where to do it; empty: the sentence says where */
 	struct kmeta_buffer before;    /* what must be true: "when the quorum has a leader" */
 	struct kmeta_buffer text;      /* the sentence, without any command */
 	struct kmeta_buffer variables; /* lines that set what the commands use */
 	struct kmeta_buffer command;   /* lines for a shell, if it has no changes */
 	struct kmeta_buffer setting;   /* a line for the configuration of the server */
+	struct kmeta_buffer details;   /* what the sentence names, as members for JSON */
 	size_t changes;
 	bool needs_leader; /* "before" asks for a leader without its nodes */
 	bool is_verdict;   /* it says that there is nothing to do, so it is not "first" */
@@ -72,7 +75,8 @@ struct plan {
 void plan_choose_aside(struct plan *p, struct disk_list disks, int32_t least);
 
 /* Adds a step. "node" may be -1. The result is valid until the next step is added. */
-__attribute__((format(printf, 3, 4))) struct plan_step *plan_add(struct plan *p, int32_t node,
+__attribute__((format(printf, 4, 5))) struct plan_step *plan_add(struct plan *p,
+                                                                 enum plan_kind kind, int32_t node,
                                                                  const char *format, ...);
 struct plan_step *plan_last(struct plan *p);
 
@@ -87,6 +91,9 @@ void plan_join_last(struct plan *p);
 
 /* Begins another line in the command of the last step. */
 struct kmeta_buffer *plan_command(struct plan *p);
+
+/* Begins a member in the details of the last step. The caller appends its value. */
+struct kmeta_buffer *plan_detail(struct plan *p, const char *key);
 
 /* Adds a change to the last step. The place is a disk, or else a node. "other" may be NULL. */
 void plan_change(struct plan *p, struct plan_place place, enum plan_verb verb, const char *name,

@@ -94,6 +94,9 @@ void plan_put_text(struct kmeta_buffer *out, const struct plan *p, bool is_whole
 
 /* ---- JSON ---- */
 
+#define PLAN_NAME(constant, name) name,
+static const char *const step_names[] = { PLAN_KINDS(PLAN_NAME) };
+
 static void put_step_member(struct kmeta_buffer *out, const char *key,
                             const struct kmeta_buffer *value)
 {
@@ -131,6 +134,9 @@ void plan_put_json(struct kmeta_buffer *out, const struct plan *p)
 			put_step_member(out, "before", &step->before);
 		if (step->setting.size)
 			put_step_member(out, "setting", &step->setting);
+		buffer_format(out, ",\"kind\":\"%s\"", step_names[step->kind]);
+		buffer_add(out, step->details.at, step->details.size);
+		buffer_text(out, step->needs_leader ? ",\"needsLeader\":true" : "");
 		buffer_text(out, step->changes ? ",\"inScript\":true}" : "}");
 	}
 	buffer_char(out, ']');

@@ -295,6 +295,24 @@ static void put_node_list(const struct quorum *q, node_test *is, struct kmeta_bu
 	node_set_release(&nodes);
 }
 
+static void put_nodes_member(const struct quorum *q, const char *key, node_test *is,
+                             struct kmeta_buffer *out)
+{
+	kmeta_buffer_format(out, ",\"%s\":[", key);
+	for (size_t n = 0, count = 0; n < q->count; n++)
+		if (is(q, n))
+			kmeta_buffer_format(out, "%s%d", count++ ? "," : "", q->at[n]->node_id);
+	kmeta_buffer_format(out, "]");
+}
+
+void quorum_put_order_json(const struct quorum *q, struct kmeta_buffer *out)
+{
+	put_nodes_member(q, "startFirst", starts_first, out);
+	put_nodes_member(q, "startLater", quorum_starts_later, out);
+	if (count_nodes(q, must_forget_leader))
+		put_nodes_member(q, "forgetLeader", must_forget_leader, out);
+}
+
 void quorum_put_order(const struct quorum *q, struct kmeta_buffer *out)
 {
 	const size_t later = count_nodes(q, quorum_starts_later),

@@ -242,6 +242,9 @@ bool quorum_starts_later(const struct quorum *q, size_t n);
 /* Appends "start nodes 0 and 1; start node 2 only when node 1 has caught up". */
 void quorum_put_order(const struct quorum *q, struct kmeta_buffer *out);
 
+/* Appends the same as members of an object, each after a comma. */
+void quorum_put_order_json(const struct quorum *q, struct kmeta_buffer *out);
+
 /* ---- remarks.c ---- */
 
 /* Finds what does not fit, and what was not checked. */

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * steps.c: plans how to bring a cluster back with the result. tests/servers/steps.py follows these
+ * steps.c: plans how to bring a cluster back with the result. tests/kit/person.py follows these
  * steps on real servers.
  *
  * Every node gives up its old metadata log. So none can be ahead of the new leader or remember other
@@ -23,10 +23,10 @@ struct planning {
 
 /* ---- words ---- */
 
-static struct plan_step *add_step_for(struct planning *t, const char *before,
+static struct plan_step *add_step_for(struct planning *t, enum plan_kind kind, const char *before,
                                       const struct node_set *nodes, const char *after)
 {
-	struct plan_step *step = plan_add(t->p, -1, "%s", before);
+	struct plan_step *step = plan_add(t->p, kind, -1, "%s", before);
 
 	buffer_add(&step->nodes.ids, nodes->ids.at, nodes->ids.size);
 	node_set_put(&step->text, "node", nodes);
@@ -111,7 +111,7 @@ static void step_set_aside(struct planning *t)
 	const struct recovery *s = t->s;
 	bool has_one = false;
 
-	plan_add(t->p, -1, "stop every node, the brokers too");
+	plan_add(t->p, DO_STOP, -1, "stop every node, the brokers too");
 	if (leaves_empty_majority(t)) {
 		buffer_text(&plan_last(t->p)->text,
 		            ", and let nothing, such as systemd or Kubernetes, start ");
@@ -127,18 +127,18 @@ static void step_set_aside(struct planning *t)
 			continue;
 		if (!has_one)
 			plan_add(
-				t->p, -1,
+				t->p, DO_CHANGE_FILES, -1,
 				"move the old metadata logs aside, into a folder on the same volume that Kafka ignores; partitions stay where they are");
 		has_one = true;
 		move_old_files(t, plan_on_disk(disk));
 	}
 	plan_add(
-		t->p, -1,
+		t->p, DO_CHANGE_FILES, -1,
 		"on every %snode that has a metadata log, move it aside. A lost controller that comes back needs this before it starts, or it may elect a second leader",
 		has_one ? "other " : "");
 	move_old_files(t, (struct plan_place){ .node = -1 });
 	if (s->level)
-		plan_add(t->p, -1, "on every node, install the older release");
+		plan_add(t->p, DO_CHANGE_RELEASE, -1, "on every node, install the older release");
 }
 
 /* The new log cannot tell that they were deleted, so kmeta would take them for lost. */
@@ -152,7 +152,7 @@ static void step_leave_out(const struct planning *t)
 			continue;
 		if (t->p->count == before)
 			plan_add(
-				t->p, -1,
+				t->p, DO_CHANGE_FILES, -1,
 				"move aside the folders of deleted topics, and corrupt or incomplete ones that a sound replica replaces");
 		plan_change(t->p, plan_on_disk(at->disk), PLAN_ASIDE, at->folder->name, NULL);
 	}
@@ -187,7 +187,8 @@ static void step_new_log(struct planning *t, const struct kmeta_voter *voter)
 	const struct plan_place place = place_of_node(s, voter->id);
 
 	if (place.disk) {
-		plan_add(t->p, voter->id, "on node %d, put the new log in place", voter->id);
+		plan_add(t->p, DO_CHANGE_FILES, voter->id, "on node %d, put the new log in place",
+		         voter->id);
 		/* An earlier plan or a start may have left one since. */
 		if (!has_old_log(place.disk))
 			move_old_files(t, place);
@@ -196,7 +197,7 @@ static void step_new_log(struct planning *t, const struct kmeta_voter *voter)
 			put_properties_of(t, place, voter, PLAN_WRITE);
 	} else {
 		plan_add(
-			t->p, voter->id,
+			t->p, DO_CHANGE_FILES, voter->id,
 			"on node %d, put the new log in place. DIR may be empty, and must belong to Kafka's user",
 			voter->id);
 		move_old_files(t, place);
@@ -228,7 +229,7 @@ static void step_configure(struct planning *t)
 	const struct recovery *s = t->s;
 
 	if (s->is_dynamic || has_lost_voters(s)) {
-		plan_add(t->p, -1,
+		plan_add(t->p, DO_SET_QUORUM, -1,
 		         "make sure that every node has this setting, and no controller.quorum.%s",
 		         s->is_dynamic ? "voters" : "bootstrap.servers");
 		put_quorum_setting(t, true);
@@ -236,11 +237,11 @@ static void step_configure(struct planning *t)
 	}
 	if (keeps_static_setting(s) && !recovery_changes_voters(s))
 		return;
-	add_step_for(t, "give ", &s->voter_ids, " this setting");
+	add_step_for(t, DO_SET_VOTERS, "give ", &s->voter_ids, " this setting");
 	put_quorum_setting(t, false);
 	if (keeps_static_setting(s))
 		return;
-	plan_add(t->p, -1, "give every other node this setting");
+	plan_add(t->p, DO_SET_VOTERS, -1, "give every other node this setting");
 	put_quorum_setting(t, true);
 }
 
@@ -253,7 +254,7 @@ static bool is_only_a_broker(const struct planning *t, int32_t id)
 static void step_start(struct planning *t)
 {
 	const struct recovery *s = t->s;
-	struct plan_step *step = add_step_for(t, "start ", &s->voter_ids, "");
+	struct plan_step *step = add_step_for(t, DO_START_RECOVERED, "start ", &s->voter_ids, "");
 	struct node_set brokers = { 0 };
 
 	for (size_t b = 0; b < node_set_count(&s->brokers) && !s->is_other_cluster; b++)
@@ -288,10 +289,12 @@ static void steps_add_dynamic(struct planning *t)
 	const struct kmeta_voter *leader = &t->s->voters->at[0];
 	struct kmeta_buffer address = { 0 };
 
-	add_step_for(t, "to get the other voters back, run this as Kafka's user on ", &t->others,
+	add_step_for(t, DO_FORMAT_AND_START,
+	             "to get the other voters back, run this as Kafka's user on ", &t->others,
 	             ", and start them");
 	plan_format_node(t->p, t->s->node.cluster_id, true);
-	add_step_for(t, "run this on ", &t->others, ", one after the other, when each has started");
+	add_step_for(t, DO_ADD_VOTER, "run this on ", &t->others,
+	             ", one after the other, when each has started");
 	put_voter_address(&address, leader);
 	say_listener(t);
 	plan_change_voters(t->p, kmeta_buffer_bytes(&address),
@@ -306,21 +309,21 @@ static void steps_add_static(struct planning *t)
 {
 	const struct recovery *s = t->s;
 
-	buffer_format(&add_step_for(t, "to get the other voters back, stop ", &s->voter_ids,
-	                            ", and there ")
+	buffer_format(&add_step_for(t, DO_WIDEN_VOTERS, "to get the other voters back, stop ",
+	                            &s->voter_ids, ", and there ")
 	                       ->text,
 	              "set controller.quorum.voters %s, and rename the file that lists the voters",
 	              keeps_static_setting(s) ? "as it was before" : "as on the other nodes");
 	buffer_text(plan_command(t->p),
 	            "(cd \"$DIR\"/" METADATA_DIRECTORY " && mv quorum-state quorum-state.before)");
-	plan_add(t->p, -1,
+	plan_add(t->p, DO_COPY_LOG, -1,
 	         "bring a copy of the last leader's " METADATA_DIRECTORY
 	         ", COPY, to each other voter, and run this there as Kafka's user");
 	plan_format_node(t->p, s->node.cluster_id, false);
 	buffer_text(plan_command(t->p),
 	            "mkdir -p \"$DIR\"/" METADATA_DIRECTORY
 	            " && cp \"$COPY\"/*.* \"$COPY\"/" EPOCHS_FILE " \"$DIR\"/" METADATA_DIRECTORY);
-	plan_add(t->p, -1, "start all voters");
+	plan_add(t->p, DO_START, -1, "start all voters");
 }
 
 /* ---- the hold ---- */
@@ -333,12 +336,12 @@ static void step_release(const struct recovery *s, struct plan *p)
 		return;
 	if (s->out_kind != OUT_DIRECTORY) {
 		plan_add(
-			p, -1,
+			p, DO_BY_HAND, -1,
 			"before the start, write the state again with --no-hold. kmeta diff -o sh from the first to the second prints the script that releases the hold");
 		return;
 	}
 	plan_add(
-		p, -1,
+		p, DO_RELEASE_HOLD, -1,
 		"when the cluster serves, release the hold. This lists the values that each topic gets back. Where another is right, set that on the cluster. Then run it again with MAY_DELETE=yes, or for single topics with ALLOW=configs/topic/NAME: Kafka then deletes what the values do not keep");
 	command = plan_command(p);
 	buffer_text(command, "BOOTSTRAP=\"${BROKER:?}\" sh ");
@@ -389,13 +392,14 @@ static void steps_for_bootstrap(const struct recovery *s, struct plan *p)
 	plan_choose_aside(p, (struct disk_list){ (struct disk **)&s->bootstrap_disk, 1 }, 1);
 	for (size_t n = 0; n < 2; n++) {
 		plan_add(
-			p, -1, "%s",
+			p, DO_REPLACE_BOOTSTRAP, -1, "%s",
 			n ? "do the same on every other controller, since any of them may lead first"
 			  : "put the new records in place of those from kafka-storage.sh format");
 		plan_change(p, places[n], PLAN_ASIDE, s->bootstrap_name, NULL);
 		plan_change(p, places[n], PLAN_INSTALL, s->bootstrap_name, NULL);
 	}
-	plan_add(p, -1, "start every node. ACLs take effect only with authorizer.class.name");
+	plan_add(p, DO_START, -1,
+	         "start every node. ACLs take effect only with authorizer.class.name");
 }
 
 void recovery_make_plan(struct recovery *s)
@@ -410,7 +414,7 @@ void recovery_make_plan(struct recovery *s)
 	} else if (s->out_kind == OUT_DIRECTORY) {
 		steps_for_directory(&t);
 	} else {
-		plan_add(t.p, -1,
+		plan_add(t.p, DO_BY_HAND, -1,
 		         s->out_kind == OUT_FILE
 		                 ? "put it alone into an empty " METADATA_DIRECTORY
 		                   ", as %s, in a log directory with meta.properties"

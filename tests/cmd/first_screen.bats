@@ -29,7 +29,7 @@ PATH=$KMETA_BIN:$PATH
 	run -2 kmeta dump
 	[[ $output == kmeta-dump:* ]]
 	diff <(kmeta ./dump) <(kmeta-info ./dump)
-	[ "$(kmeta -o json ./dump | jq -c '.summary.steps // empty')" = '[{"text":"start broker 11","command":null}]' ]
+	[ "$(kmeta -o json ./dump | jq -c '.summary.steps // empty')" = '[{"text":"start broker 11","command":null,"kind":"cure-cause","cause":"brokers/11"}]' ]
 	run -2 kmeta verfy
 	[[ $output == *"did you mean verify"* ]]
 }

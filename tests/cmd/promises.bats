@@ -66,6 +66,10 @@ keys() {
 	} | holds codes
 }
 
+@test "kinds of steps" {
+	sed -nE 's/^[[:space:]]*X\([A-Z_]+, "([a-z-]+)".*/\1/p' "$project/libkmeta/plan/step_kinds.h" | holds step-kinds
+}
+
 @test "keys of JSON" {
 	{
 		"$KMETA_BIN/kmeta-dump" -o json --batch "$node" | keys kmeta-dump

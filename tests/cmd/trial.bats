@@ -19,20 +19,6 @@ make_script() {
 
 # ---- the trial ----
 
-@test "whoever follows the steps is no worse off, and with all disks loses nothing" {
-	# The script flushes all disks of the machine, which this test does not need.
-	mkdir tools && ln -s "$(type -P true)" tools/sync
-	PATH=$PWD/tools:$PATH run -0 python3 -B "$BATS_TEST_DIRNAME/trial_random.py" "${SEED-1}" "${TRIALS-200}"
-	jq -e '.saved and .all and .ordered and .static and .dynamic and .add_voters and .name_only_itself' <<<"$output"
-}
-
-@test "after accidents to the disks of real clusters, no start loses records that a disk has" {
-	mkdir tools && ln -s "$(type -P true)" tools/sync
-	TESTDATA=$TESTDATA PATH=$PWD/tools:$PATH run -0 python3 -B "$BATS_TEST_DIRNAME/stored_clusters.py" "${SEED-1}" "${TRIALS-100}"
-	jq -e '.saved and .ordered and .asked and .crash and .["in-turn"] and .expire_log and .expire_records' <<<"$output"
-	jq -e '.delete_first_segment and .delete_middle_segment and .lose_watermarks' <<<"$output"
-}
-
 @test "settings that differ from the disk are suspected first" {
 	take "$cases/one-voter-becomes-three"
 	run -1 kmeta --config=server.properties node-1

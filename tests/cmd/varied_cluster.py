@@ -25,7 +25,7 @@ class VariedCluster(Cluster):
         for number in range(self.lot.choice((1, 1, 2, 3))):
             replicas = self.lot.sample(self.brokers, min(len(self.brokers), self.lot.randint(1, 3)))
             isr = replicas[:self.lot.choice((1, 3, 3, 3))]
-            records.append(made.partition(uuid, number, replicas, isr, 0, [self.directories[node] for node in replicas]))
+            records.append(made.partition(uuid, number, replicas, isr, 0, [self.directory_ids[node] for node in replicas]))
             self.behind |= {(uuid, number, node) for node in replicas[len(isr):]}
             self.partitions[f'{name}-{number}'] = [uuid, replicas, 0]
         self.append(leader, records + [made.config(2, name, *pair) for pair in self.lot.sample(SETTINGS, self.lot.randrange(3))])
@@ -60,8 +60,8 @@ class VariedCluster(Cluster):
                     batches = [*batches, (epoch, made.message(len(batches), epoch, self.next_producer - 1))]
                 self.disks[node].folders = {**self.disks[node].folders, name: (old_id, batches)}
 
-    def configure(self, node, voters):
-        super().configure(node, voters)
+    def make_settings(self, node, voters):
+        super().make_settings(node, voters)
         self.settings[node] |= self.extra
 
     def write(self, node, disk):

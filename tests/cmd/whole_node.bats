@@ -18,11 +18,6 @@ cured() {
 	kmeta "$@"
 }
 
-@test "random accidents are cured, on one disk and on two" {
-	python3 -B -m kit.accidents "$TESTDATA/nodes/single" 60 1
-	python3 -B -m kit.accidents "$TESTDATA/nodes/two-disks" 40 2
-}
-
 @test "a node that was stopped is well" {
 	run -0 kmeta data
 	[[ ${lines[0]} == "clean: "*"; it was stopped"* && ${lines[2]} == "all is well: "* && ${#lines[@]} = 3 ]]

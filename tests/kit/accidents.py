@@ -1,38 +1,95 @@
 # SPDX-License-Identifier: Apache-2.0
-"""accidents.py NODE TRIALS SEED: puts accidents into the log directories in NODE, and runs what `kmeta DIR` prints.
-
-Afterwards all must be well, each partition must have its messages and its place in the state, and no setting or ACL may
-be missing that a sound batch still had. tests/servers/nodes.py makes these directories, and boots the results.
-"""
-import json
+"""accidents.py: what befalls the disks of a stopped node. Each accident gets a source of chance and its log directories."""
 import os
-import random
 import re
 import shutil
-import struct
-import subprocess
-import sys
 from pathlib import Path
 
-METADATA = '__cluster_metadata-0'
+from kit.batches import METADATA, batches, split
+from kit.made import text_of
+
+# What the logs of testdata/nodes have, and no cure may drop.
 RETENTIONS = {'orders': '987654321001', 'state': '987654321002'}
 PRINCIPALS = ['User:alice', 'User:bertha']
-ENVIRONMENT = {**os.environ, 'PATH': f'{os.environ["KMETA_BIN"]}:{os.environ["PATH"]}'}
 
 
-# ---- accidents: each gets a source of chance and the log directories, and says what it did ----
+# ---- volumes and replicas ----
+
+def replicas_on(disks):
+    return [folder for disk in disks for folder in sorted(disk.glob('[a-z]*-[0-9]')) if any(batches(folder))]
+
+
+def format_disk(lot, disk):
+    text = re.sub('directory.id=.*', 'directory.id=' + text_of(b'\x10' + lot.randbytes(15)),
+                  (disk / 'meta.properties').read_text())
+    for path in [*disk.iterdir()]:
+        if path.name != 'bootstrap.checkpoint':
+            (shutil.rmtree if path.is_dir() else Path.unlink)(path)
+    (disk / 'meta.properties').write_text(text)
+
+
+def new_volume(lot, disks):
+    format_disk(lot, lot.choice(disks))
+
+
+def new_node(lot, disks):
+    for disk in disks:
+        format_disk(lot, disk)
+
+
+def delete_folder(lot, disks):
+    if replicas_on(disks):
+        shutil.rmtree(lot.choice(replicas_on(disks)))
+
+
+def cut_tail(lot, disks):
+    if replicas_on(disks):
+        batch = lot.choice([*batches(lot.choice(replicas_on(disks)))][-3:])
+        os.truncate(batch.path, batch.position + lot.choice((0, 20)))
+
+
+def delete_segment(lot, disks, number):
+    """Each batch of a replica gets a segment, and somebody deletes one that is not the last."""
+    folders = [folder for folder in replicas_on(disks)
+               if len([*batches(folder)]) > 2 and (folder / 'leader-epoch-checkpoint').exists()]
+    found = [*batches(lot.choice(folders))] if folders else []
+    for batch in reversed(found):
+        rest = batch.path.read_bytes()[batch.position:]
+        os.truncate(batch.path, batch.position)
+        batch.path.with_name(f'{batch.offset:020}.log').write_bytes(rest)
+    if found:
+        found[number].path.with_name(f'{found[number].offset:020}.log').unlink()
+
+
+def delete_first_segment(lot, disks):
+    delete_segment(lot, disks, 0)
+
+
+def delete_middle_segment(lot, disks):
+    delete_segment(lot, disks, -2)
+
+
+def lose_watermarks(lot, disks):
+    path = lot.choice(disks) / 'replication-offset-checkpoint'
+    if path.exists() and lot.random() < 0.5:
+        path.write_bytes(bytes(path.stat().st_size))
+    else:
+        path.unlink(missing_ok=True)
+
+
+# ---- the files of one node: these return what they did ----
 
 def spoil(*patterns):
-    def accident(chance, disks):
+    def accident(lot, disks):
         paths = sorted(path for disk in disks for pattern in patterns for path in disk.glob(pattern))
         if not paths:
             return 'nothing'
-        path = chance.choice(paths)
+        path = lot.choice(paths)
         data = bytearray(path.read_bytes())
-        how = chance.choice(['zeroed', 'emptied', 'deleted', 'cut', 'flipped'] if data else ['deleted'])
+        how = lot.choice(['zeroed', 'emptied', 'deleted', 'cut', 'flipped'] if data else ['deleted'])
         if how == 'flipped':
-            data[chance.randrange(len(data))] ^= 1 << chance.randrange(8)
-        size = {'cut': chance.randrange(len(data) or 1), 'emptied': 0}.get(how, len(data))
+            data[lot.randrange(len(data))] ^= 1 << lot.randrange(8)
+        size = {'cut': lot.randrange(len(data) or 1), 'emptied': 0}.get(how, len(data))
         path.write_bytes(bytes(size) if how == 'zeroed' else data[:size])
         if how == 'deleted':
             path.unlink()
@@ -40,18 +97,18 @@ def spoil(*patterns):
     return accident
 
 
-def delete_log(_chance, disks):
+def delete_log(_lot, disks):
     shutil.rmtree(disks[0] / METADATA, ignore_errors=True)
     return 'the log deleted'
 
 
-def add_folder(chance, disks):
-    folder = chance.choice(disks) / chance.choice(['lost+found', 'my backup', '.snapshot', 'orders-0.bak'])
+def add_folder(lot, disks):
+    folder = lot.choice(disks) / lot.choice(['lost+found', 'my backup', '.snapshot', 'orders-0.bak'])
     folder.mkdir(exist_ok=True)
     return f'a folder {folder.name}'
 
 
-def edit_node_id(_chance, disks):
+def edit_node_id(_lot, disks):
     for path in (disk / 'meta.properties' for disk in disks):
         if path.exists():
             path.write_bytes(path.read_bytes().replace(b'node.id=1', b'node.id=1001'))
@@ -64,14 +121,14 @@ ACCIDENTS = [spoil(f'{METADATA}/*.log'), spoil('meta.properties'), spoil('[a-z]*
              spoil('[a-z]*-[0-9]/leader-epoch-checkpoint')]
 
 
-def have_accidents(chance, base, home, names, number):
+def have_accidents(lot, base, home, names, number):
     shutil.rmtree(home, ignore_errors=True)
     shutil.copytree(base, home)
-    accidents = [ACCIDENTS[number % len(ACCIDENTS)], *chance.sample(ACCIDENTS, chance.randrange(2))]
-    return ', '.join(accident(chance, [home / name for name in names]) for accident in accidents)
+    accidents = [ACCIDENTS[number % len(ACCIDENTS)], *lot.sample(ACCIDENTS, lot.randrange(2))]
+    return ', '.join(accident(lot, [home / name for name in names]) for accident in accidents)
 
 
-# ---- the cure ----
+# ---- what must be left ----
 
 def log_files(home):
     return [path.read_bytes() for pattern in ('*.log', '*.checkpoint') for path in home.glob(f'*/{METADATA}/{pattern}')]
@@ -79,88 +136,12 @@ def log_files(home):
 
 def still_readable(base, home):
     """Returns the settings and ACLs of which a batch has come through the accidents."""
-    left, readable = b''.join(log_files(home)), set()
-    for data in log_files(base):
-        while data:
-            size = 12 + struct.unpack_from('>i', data, 8)[0]
-            if data[:size] in left:
-                readable |= {mark for mark in (*RETENTIONS.values(), *PRINCIPALS) if mark.encode() in data[:size]}
-            data = data[size:]
-    return readable
-
-
-def run(home, *command):
-    return subprocess.run(command, cwd=home, env=ENVIRONMENT, stdin=subprocess.DEVNULL, capture_output=True, text=True,
-                          errors='replace', check=False)
-
-
-def by_hand(text):
-    """Only the person knows that a disk is no clone."""
-    named = re.search(r'if it is the only disk of node (\d+), correct node.id', text)
-    return named and f'sed -i s/^node.id=1001/node.id={named[1]}/ */meta.properties'
-
-
-def ask(home, names):
-    """Returns the status, whether Kafka is said not to start, and the commands of the steps."""
-    done = run(home, 'kmeta', '-o', 'json', *names)
-    *disks, last = map(json.loads, done.stdout.splitlines())
-    return (done.returncode, any(disk.get('starts') is False for disk in disks),
-            [command for step in last['summary']['steps'] if (command := step['command'] or by_hand(step['text']))])
-
-
-def cure(home, names, tools):
-    """Returns what went wrong, or nothing. `tools` are lines for bash before the commands."""
-    for _ in range(3):
-        status, _, commands = ask(home, names)
-        if not status or not commands:
-            return ''
-        done = run(home, 'bash', '-c', tools + '\n'.join(commands))
-        if done.returncode:
-            return f'the steps fail: {commands}: {done.stderr[-500:]}'
-    status, _, commands = ask(home, names)
-    return 'three rounds of steps are not enough' if status and commands else ''
+    left = b''.join(log_files(home))
+    return {mark for data in log_files(base) for batch in split(data) if batch.data in left
+            for mark in (*RETENTIONS.values(), *PRINCIPALS) if mark.encode() in batch.data}
 
 
 def held(home, marks):
     """Returns those that a recovery keeps back until its release.sh runs."""
     scripts = ''.join(path.read_text() for path in home.glob('*/release.sh'))
     return {mark for mark in marks if mark in scripts}
-
-
-# ---- without a server ----
-
-def messages(home):
-    return {path.relative_to(home): path.read_bytes() for path in home.glob('*/[a-z]*-[0-9]/*.log')}
-
-
-def judge(base, home, names, readable):
-    screen = run(home, 'kmeta', *names)
-    state = run(home, 'kmeta', 'image', '-o', 'records', names[0]).stdout
-    if screen.returncode and 'the last batch is torn' not in screen.stdout:
-        return screen.stdout
-    if messages(home) != messages(base):
-        return 'messages have changed'
-    if state and state.count('"PARTITION_RECORD"') != len(messages(base)):
-        return 'the state lacks partitions'
-    if state and '"PRODUCER_IDS_RECORD"' not in state:
-        return 'producer ids would be given out again'
-    return ', '.join(mark for mark in readable - held(home, readable) if state and mark not in state)
-
-
-def main(node, trials, seed):
-    base, home, failures = Path(node), Path('trial').resolve(), 0
-    names = sorted(path.name for path in base.iterdir() if path.is_dir())
-    # Without Kafka's tools, nothing cures a node that has lost both its log and its meta.properties.
-    tools = 'kafka-storage.sh() { exit 99; }\n'
-    for number in range(int(trials)):
-        what = have_accidents(random.Random(int(seed) * 100000 + number), base, home, names, number)
-        readable = still_readable(base, home)
-        wrong = cure(home, names, tools) or judge(base, home, names, readable)
-        if wrong and 'kafka-storage.sh' not in wrong:
-            print(f'{number}: {what}: {wrong}')
-            failures += 1
-    return failures > 0
-
-
-if __name__ == '__main__':
-    sys.exit(main(*sys.argv[1:]))

@@ -5,26 +5,18 @@ import json
 import shutil
 from dataclasses import dataclass, field
 
-from kit import made
+from kit import accidents, made, model_kafka
 from kit.batches import batch
-from kit.made import quota
+from kit.hosts import SERVERS, VOTERS, Hosts, NoPlan, port, voters_setting
 from kit.model_kafka import batches_in, messages_in, users_in
+from kit.person import Person
 
-VOTERS, SERVERS = 'controller.quorum.voters', 'controller.quorum.bootstrap.servers'
 SEGMENT = f'{0:020}.log'
-
-
-def port(node):
-    return 22092 + node
 
 
 def partition_of(name):
     topic, _, number = name.rpartition('-')
     return topic, int(number)
-
-
-def voters_setting(nodes):
-    return ','.join(f'{node}@localhost:{port(node)}' for node in nodes)
 
 
 def voter_records(directories):
@@ -39,22 +31,21 @@ class Disk:
     folders: dict = field(default_factory=dict)  # the topic id and the batches, with their epochs, by name
 
 
-class Cluster:
-    """`settings` has those of each node whose host still exists."""
-
+class Cluster(Hosts):
     def __init__(self, lot, home, most_nodes=9, first_id=1):
-        self.lot, self.home, self.is_dynamic = lot, home, lot.random() < 0.5
+        super().__init__(home, {})
+        self.lot, self.is_dynamic = lot, lot.random() < 0.5
         voters = list(range(first_id, first_id + lot.choice([size for size in (1, 3, 3, 3, 5) if size <= most_nodes])))
         others = list(range(11, 11 + min(lot.choice((0, 0, 1, 2, 3)), most_nodes - len(voters))))
         self.voters, self.brokers = voters, others if others and lot.random() < 0.6 else voters + others
-        self.directories = {node: b'\x11' + lot.randbytes(15) for node in voters + others}
-        self.disks, self.settings = {node: Disk() for node in self.directories}, {}
+        self.directory_ids = {node: b'\x11' + lot.randbytes(15) for node in voters + others}
+        self.disks = {node: Disk() for node in self.directory_ids}
         self.committed, self.partitions, self.acknowledged, self.earlier = [], {}, set(), []
         self.time, self.accidents, self.backup = made.TIME, [], None
         for epoch in range(1, lot.randint(3, 5)):
             self.run_epoch(epoch)
         for node in self.disks:
-            self.configure(node, voters)
+            self.make_settings(node, voters)
             self.write(node, self.disks[node])
         if lot.random() < 0.25:
             self.write_backup(lot.choice(self.earlier)[1])
@@ -77,12 +68,12 @@ class Cluster:
     def make_topic(self, leader):
         name, uuid = f't{len(self.partitions)}', b'\x22' + self.lot.randbytes(15)
         replicas = self.lot.sample(self.brokers, min(len(self.brokers), self.lot.choice((1, 3, 3))))
-        directories = [self.directories[node] for node in replicas]
+        directories = [self.directory_ids[node] for node in replicas]
         self.append(leader, [made.topic(name, uuid), made.partition(uuid, 0, replicas, replicas, 0, directories)])
         self.partitions[f'{name}-0'] = [uuid, replicas, 0]
 
     def make_user(self, leader):
-        self.append(leader, [quota(json.dumps([['user', f'user-{self.time}.']]))])
+        self.append(leader, [made.quota(json.dumps([['user', f'user-{self.time}.']]))])
 
     def move_leader(self, leader):
         partition = self.partitions[self.lot.choice(list(self.partitions))]
@@ -104,11 +95,11 @@ class Cluster:
         node = max(self.lot.sample(up, len(up)), key=lambda each: [last[1::-1] for last in self.disks[each].log[-1:]])
         leader = self.disks[node]
         leader.epoch, leader.leader = epoch, node
-        first = voter_records({voter: self.directories[voter] for voter in self.voters}) * (self.is_dynamic and epoch == 1)
+        first = voter_records({voter: self.directory_ids[voter] for voter in self.voters}) * (self.is_dynamic and epoch == 1)
         self.append(leader, controls=[made.leader_change(node, self.voters), *first])
         if epoch == 1:
             self.append(leader, [made.feature('metadata.version', 21),
-                                 *(made.broker(each, False, self.directories[each]) for each in self.brokers)])
+                                 *(made.broker(each, False, self.directory_ids[each]) for each in self.brokers)])
             self.make_topic(leader)
         for _ in range(self.lot.randint(1, 3)):
             self.lot.choice((self.make_topic, self.make_user, self.move_leader))(leader)
@@ -124,7 +115,7 @@ class Cluster:
     def path(self, node):
         return self.home / f'node-{node}'
 
-    def configure(self, node, voters):
+    def make_settings(self, node, voters):
         roles = ['broker'] * (node in self.brokers) + ['controller'] * (node in voters)
         listeners = {'broker': f'PLAINTEXT://localhost:{port(node) + 5000}', 'controller': f'CONTROLLER://localhost:{port(node)}'}
         self.settings[node] = {
@@ -132,11 +123,6 @@ class Cluster:
             'listeners': ','.join(listeners[role] for role in roles), 'controller.listener.names': 'CONTROLLER',
             **({SERVERS: ','.join(f'localhost:{port(voter)}' for voter in voters)} if self.is_dynamic else
                {VOTERS: voters_setting(voters)})}
-
-    def write_settings(self, node):
-        path = self.home / f'{node}.properties'
-        path.write_text(''.join(f'{key}={value}\n' for key, value in self.settings[node].items()))
-        return path
 
     def write_bootstrap(self, node, directories):
         made.write_metadata(self.path(node), f'{0:020}-{0:010}.checkpoint', made.checkpoint(voter_records(directories), [], 0))
@@ -148,7 +134,7 @@ class Cluster:
         made.write_metadata(self.path(node), SEGMENT, b''.join(data for _, _, data in disk.log))
         made.write_metadata(self.path(node), 'quorum-state', json.dumps(state).encode())
         if self.is_dynamic and node in self.voters:
-            self.write_bootstrap(node, {voter: self.directories[voter] for voter in self.voters})
+            self.write_bootstrap(node, {voter: self.directory_ids[voter] for voter in self.voters})
 
     def format(self, node, directory):
         shutil.rmtree(self.path(node), ignore_errors=True)
@@ -156,7 +142,7 @@ class Cluster:
         (self.path(node) / 'bootstrap.checkpoint').write_bytes(made.checkpoint([], [made.feature('metadata.version', 21)], 0))
 
     def write(self, node, disk):
-        self.format(node, self.directories[node])
+        self.format(node, self.directory_ids[node])
         self.write_log(node, disk, self.voters)
         for name, (uuid, batches) in disk.folders.items():
             epochs = [epoch for epoch, _ in batches]
@@ -179,10 +165,37 @@ class Cluster:
         messages = [messages_in(folder) for folder in self.home.glob('node-*/t*')]
         return self.acknowledged & users_in(value for batch in logs for value in batch.values).union(*messages)
 
+    # ---- what the person needs ----
+
+    def outcomes(self, groups):
+        nodes = {node: model_kafka.read_node(self.path(node), settings) for node, settings in self.settings.items()}
+        return model_kafka.outcomes([[nodes[node] for node in group if nodes.get(node)] for group in groups])
+
+    def gets_leader(self, groups):
+        return all(outcome.leader is not None for outcome in self.outcomes(groups))
+
+    def lost_brokers(self):
+        return [node for node in self.brokers if node not in self.settings]
+
+    def replace_host(self, node, voters):
+        self.make_settings(node, voters)
+
+    def restore_voters(self, voters):
+        """A person who has added voters may stand by that."""
+        added = {*self.settings} - {*self.disks} - {*voters}
+        is_alike = len({settings[VOTERS] for settings in self.settings.values()}) == 1
+        if added and is_alike and self.lot.random() < 0.5:
+            return False
+        if added == {*self.settings}:
+            raise NoPlan('restore-voters')
+        for node in added:
+            del self.settings[node]
+        return super().restore_voters(voters)
+
     # ---- accidents: one that does not apply returns False ----
 
     def delete_log(self, node):
-        shutil.rmtree(self.path(node) / made.METADATA, ignore_errors=True)
+        accidents.delete_log(self.lot, [self.path(node)])
 
     def corrupt_log(self, node):
         path = self.path(node) / made.METADATA / SEGMENT
@@ -217,8 +230,8 @@ class Cluster:
         if not self.is_dynamic or node not in self.voters:
             return False
         self.delete_log(node)
-        self.format(node, self.directories[node])
-        return self.write_bootstrap(node, {node: self.directories[node]})
+        self.format(node, self.directory_ids[node])
+        return self.write_bootstrap(node, {node: self.directory_ids[node]})
 
     def lose_host(self, node):
         if len(self.settings) < 2:
@@ -256,7 +269,7 @@ class Cluster:
         for node in voters[-2:]:
             self.format(node, b'\x44' + self.lot.randbytes(15))
         for node in {*self.settings, *voters[-2:]}:
-            self.configure(node, voters)
+            self.make_settings(node, voters)
         return True
 
     def suffer(self):
@@ -273,3 +286,12 @@ ACCIDENTS = (Cluster.delete_log, Cluster.corrupt_log, Cluster.corrupt_log, Clust
              Cluster.restore_volume, Cluster.replace_volume, Cluster.format_standalone, Cluster.lose_host, Cluster.zero_vote,
              Cluster.put_folder_aside, Cluster.delete_folder, Cluster.delete_topic_id, Cluster.name_only_itself,
              Cluster.add_voters)
+
+
+def make_person(lot, cluster):
+    """Every other one shows kmeta only a part of the disks at first."""
+    nodes, shows_all = sorted(cluster.settings), lot.random() < 0.5
+    shown = lot.sample(nodes, len(nodes) if shows_all else lot.randint(1, len(nodes)))
+    person = Person(cluster, shown, ['backup'] * bool(cluster.backup), has_settings=True)
+    person.shows_settings = shows_all or lot.random() < 0.5
+    return person

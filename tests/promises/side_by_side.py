@@ -241,6 +241,9 @@ def aligned(old, new):
     if len(old) == len(new):
         yield from enumerate(zip(old, new))
         return
+    if old and isinstance(old[0], dict) and 'command' in old[0] and 'kind' not in old[0]:
+        # The steps of earlier releases have no kind, and an added key is no difference.
+        new = [{key: value for key, value in step.items() if key != 'kind'} for step in new]
     matcher = difflib.SequenceMatcher(None, list(map(json.dumps, old)), list(map(json.dumps, new)))
     for _, old_start, old_end, new_start, new_end in matcher.get_opcodes():
         yield from enumerate(itertools.zip_longest(old[old_start:old_end], new[new_start:new_end], fillvalue=ABSENT), old_start)
