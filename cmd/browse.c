@@ -29,7 +29,7 @@ static void take_size(struct common *common, const struct command_option *option
 }
 
 static const struct option_word themes[] = {
-	[GROUND_AUTO] = { "auto", "what COLORFGBG or the terminal says, or else dark" },
+	[GROUND_AUTO] = { "auto", "ask COLORFGBG or the terminal, else dark" },
 	[GROUND_DARK] = { "dark", "for a dark background" },
 	[GROUND_LIGHT] = { "light", "for a light background" },
 	[GROUND_NONE] = { "none", "no colours" },
@@ -39,42 +39,41 @@ static const struct option_word themes[] = {
 static const struct command_option browse_options[] = {
 	{ .name = "command",
 	  .argument = "KEYS",
-	  .help = "press these keys at the start: <Enter>, <Down>, <C-d>, <lt> for <",
-	  .manual = "Press these keys at the start, one after another. Each waits until the index "
-	            "is built and the work of the one before is done; Escape or ^C cancels the "
-	            "rest. See [NAMES OF KEYS].",
+	  .help = "press these keys on startup, such as G<Enter>; <C-d> is Ctrl-D, and <lt> is <",
+	  .manual =
+	          "Press these keys on startup. Each key waits for the index and for the previous key to finish; Escape or ^C cancels the rest. "
+	          "See [KEY NAMES].",
 	  TO_TEXT(struct browse_command, wishes.keys),
 	  .value = "keys (G<Enter>, /orders<Enter>s)" },
 	{ .name = "keys",
 	  .argument = "FILE",
-	  .help = "keys of your own: lines such as <C-n> down",
-	  .manual = "Read your own keys from this file instead of `~/.config/kmeta/browse`. Each "
-	            "line has a key, as in `--command`, and the name of an action; # begins a "
-	            "comment. See [KEYS OF YOUR OWN].",
+	  .help = "read key bindings, such as <C-n> down, from FILE",
+	  .manual =
+	          "Read key bindings from this file instead of `~/.config/kmeta/browse`; see [KEY BINDINGS].",
 	  TO_TEXT(struct browse_command, wishes.keys_file),
 	  .value = "file of keys" },
 	{ .name = "print",
-	  .help = "use no terminal: print the screen after --command",
+	  .help = "print the screen after --command, and exit",
 	  .manual =
-	          "Use no terminal: print the screen after `--command`, without colours, and exit.",
+	          "Print the screen after `--command` as plain text, and exit. No terminal is needed.",
 	  TO_FLAG(struct browse_command, wishes.print) },
 	{ .name = "size",
 	  .argument = "WxH",
-	  .help = "the screen of --print; default 80x24",
-	  .manual = "The screen of `--print`, in columns and lines, each up to 1000; `80x24` by "
-	            "default.",
+	  .help = "screen size for --print (default: 80x24)",
+	  .manual =
+	          "Set the screen size for `--print`, up to 1000 columns and lines. The default is `80x24`.",
 	  TO_FUNCTION(take_size),
 	  .value = "columns and lines (80x24)" },
 	{ .name = "theme",
 	  .argument = "THEME",
-	  .help = "colours for this background",
-	  .manual = "Colours for this background: {words}.",
+	  .help = "colour theme",
+	  .manual = "Choose the colour theme: {words}.",
 	  TO_WORD(struct browse_command, wishes.ground),
 	  .words = themes,
 	  .value = "theme" },
 	{ .name = "raw-cells",
 	  .group = GROUP_OUTPUT,
-	  .help = "no apostrophe before cells that look like formulas",
+	  .help = "do not escape cells that look like formulas",
 	  .manual =
 	          "Write text in copied rows of tables as it is. By default, text that begins with =, +, - or @ and is no "
 	          "number gets an apostrophe in front, so that a spreadsheet does not run it.",
@@ -86,9 +85,9 @@ static const struct command_option browse_options[] = {
 
 static const struct option_text browse_texts[] = {
 	{ "color", NULL, "`auto` (the default: if the terminal has them), `always` or `never`." },
-	{ "progress", NULL, "Accepted as by the other commands; here the screen always shows it." },
+	{ "progress", NULL, "Accepted and ignored: the screen always shows progress." },
 	{ "utc", NULL, "Show times in UTC and not in local time, and read them so." },
-	{ "show-secrets", "begin with credentials and sensitive configs shown",
+	{ "show-secrets", "start with credentials and sensitive configs visible",
 	  "Begin with credentials and the values of sensitive configurations shown." },
 	{ NULL, NULL, NULL }
 };
@@ -213,13 +212,15 @@ static struct host_needs browse_needs(const struct common *c)
 static const struct command browse_command = {
 	.name = "kmeta-browse",
 	.synopsis = "[options] INPUT [OTHER...]",
-	.about = "Shows a log in the terminal: its records, each one's fields and bytes, the state "
-		 "at any of them, what changed between two of them, what happened, and statistics. "
-		 "INPUT is a segment, a checkpoint, a metadata directory, a log directory, or - "
-		 "for standard input; @POINT after it is where to begin. Each OTHER is the log of "
-		 "another node, to compare with.",
-	.notes = "In the browser, ? shows the keys, and q quits.\n"
-		 "Exit status: 0 done; 2 it failed.",
+	.about =
+		"Opens a metadata log in a terminal UI. Press ? for the keys, and q to quit.\n\n"
+		"You can search and filter the records, inspect their fields and bytes, see the cluster state after any record, and compare two states. "
+		"INPUT@POINT opens the log at that point. Each OTHER is the log of another node to compare with.",
+	.examples = "  kmeta browse DIR            # open a log\n"
+		    "  kmeta browse DIR@14:16      # start at a time of day\n"
+		    "  kmeta browse node-1 node-2  # press = to compare the nodes\n",
+	.common_options = " command print without utc show-secrets ",
+	.notes = "The exit status is 0 on success, and 2 on failure.",
 	.own_group = "Keys and screen",
 	.options = browse_options,
 	.options_count = sizeof(browse_options) / sizeof(browse_options[0]),

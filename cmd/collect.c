@@ -18,14 +18,14 @@ static const struct command_option collect_options[] = {
 	  .value = "new file" },
 	{ .name = "skip-checksums",
 	  .group = GROUP_READING,
-	  .help = "do not check the batches in the last segments of partitions",
+	  .help = "do not verify the last segments of partitions",
 	  .manual =
 	          "Do not read the last segment of each partition, nor the others that a broker checks after a crash. The partitions then count as not checked, and a recovery may let a damaged replica lead.",
 	  TO_FLAG(struct collect, skips_checksums) },
 	{ .name = "mode",
 	  .argument = "MODE",
 	  .group = GROUP_OUTPUT,
-	  .help = "the mode of the archive, such as 640; default 600",
+	  .help = "file permissions, such as 640 (default: 600)",
 	  .manual =
 	          "The mode of the archive, in octal digits such as `640`. By default it has 600, as the metadata log holds credentials.",
 	  TO_TEXT(struct collect, mode_text),
@@ -33,9 +33,9 @@ static const struct command_option collect_options[] = {
 };
 
 static const struct option_text collect_texts[] = {
-	{ "show-secrets", "accepted, as by every command: no message shows a secret",
+	{ "show-secrets", "accepted and ignored",
 	  "Accepted as by every command. The archive always has the credentials of the log." },
-	{ "dialect", "accepted, as by every command",
+	{ "dialect", "accepted and ignored",
 	  "Accepted as by every command. No record is decoded." },
 	{ "quiet", NULL, "Say nothing but errors." },
 	{ NULL, NULL, NULL }
@@ -185,9 +185,15 @@ static const struct command collect_command = {
 	.name = "kmeta-collect",
 	.synopsis = "[options] --out=FILE.tar DIR...",
 	.about =
-		"Packs what a recovery needs from the log directories of one node: the metadata log, the small files, and where each partition ends. It packs no message of any topic. Every command takes the archive.",
+		"Packs what a recovery needs from the log directories of one node.\n\n"
+		"The archive contains the metadata log, files such as meta.properties, and the end offset of each partition, but no messages. "
+		"The other commands accept it in place of the directories.",
+	.examples = "  kmeta collect --out=node.tar DIR\n"
+		    "  kmeta collect --skip-checksums --out=quick.tar DIR\n"
+		    "  kmeta collect --out=- DIR | gzip >node.tar.gz\n",
+	.common_options = " out skip-checksums mode ",
 	.notes =
-		"Exit status: 0 written; 1 written, but a file could not be read; 2 nothing was written.",
+		"The exit status is 0 on success, 1 if the archive lacks a file that could not be read, and 2 if nothing was written.",
 	.own_group = "What to write",
 	.options = collect_options,
 	.options_count = sizeof(collect_options) / sizeof(collect_options[0]),

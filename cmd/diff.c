@@ -10,9 +10,9 @@
 #include <string.h>
 
 static const struct option_word diff_formats[] = {
-	[DIFF_TEXT] = { "text", "for people, the default" },
+	[DIFF_TEXT] = { "text", "default" },
 	[DIFF_JSON] = { "json", "one line per change" },
-	[DIFF_SH] = { "sh", "the calls of Kafka's tools that make the changes" },
+	[DIFF_SH] = { "sh", "a script that applies the changes with Kafka's tools" },
 	{ "", NULL }
 };
 
@@ -90,9 +90,8 @@ static const struct command_option diff_options[] = {
 	{ .name = "only",
 	  .argument = "KIND,...",
 	  .help = "only these kinds",
-	  .manual = "Only these kinds: {words}. "
-	            "A plural, the first word of a path (`topics`) and a record's name "
-	            "(`TOPIC_RECORD`) are understood as well, in any case.",
+	  .manual =
+	          "Compare only these kinds of entities: {words}. Plurals (`topics`) and record names (`TOPIC_RECORD`) work too, and case is ignored.",
 	  TO_SET(struct diff, kinds),
 	  .vocabulary = words_kinds,
 	  .find = words_find_kind,
@@ -101,49 +100,49 @@ static const struct command_option diff_options[] = {
 	{ .name = "ignore",
 	  .argument = "FIELD,...",
 	  .help = "ignore these fields, such as brokerEpoch or directories",
-	  .manual = "Ignore these fields of records, such as `brokerEpoch`, `partitionEpoch` or "
-	            "`directories`: a difference only in them is not a change. Added and removed "
-	            "entities are still printed with them.",
+	  .manual =
+	          "Ignore differences in these fields, such as `brokerEpoch`, `partitionEpoch` or `directories`. "
+	          "Added and removed entities still show them.",
 	  TO_TEXT(struct diff, ignored),
 	  .value = "fields of records (brokerEpoch,directories)",
 	  .excludes = "log" },
 	{ .name = "by-name",
-	  .help = "compare two clusters: by names, without ids and leaders",
-	  .manual = "Compare two clusters by the names of what they have; see [TWO CLUSTERS].",
+	  .help = "compare two clusters, ignoring IDs and leaders",
+	  .manual = "Compare two clusters, matching entities by name; see [TWO CLUSTERS].",
 	  TO_FLAG(struct diff, by_name),
 	  .excludes = "log" },
 	{ .name = "exclude",
 	  .argument = "PATTERN,...",
-	  .help = "with --by-name or -o sh: leave out topics or paths",
+	  .help = "with --by-name or -o sh, exclude topics or paths",
 	  .manual =
-	          "With --by-name or `-o sh`: leave out what matches, as in kmeta-history(1): topics with their "
-	          "settings (`'__*'`), or paths (`'configs/*/retention.ms'`). May be repeated.",
+	          "With --by-name or `-o sh`, exclude the matching topics and their configs (`'__*'`), or the matching paths (`'configs/*/retention.ms'`). "
+	          "May be repeated.",
 	  TO_FUNCTION(take_excluded),
 	  .value = "pattern" },
 	{ .name = "prefix",
 	  .argument = "TEXT",
-	  .help = "with --by-name: drop this from topics, such as prod.",
+	  .help = "with --by-name, strip this prefix from topic names",
 	  .manual =
-	          "With --by-name: take this off the names of topics on both sides, also in settings "
-	          "and ACLs. MirrorMaker names its copies so: `prod.orders`.",
+	          "With --by-name, strip this prefix from topic names on both sides, including those in configs and ACLs. "
+	          "Use it for MirrorMaker's copies, such as `prod.orders`.",
 	  TO_TEXT(struct diff, prefix),
 	  .value = "prefix" },
 	{ .name = "default",
 	  .argument = "SETTING,...",
-	  .help = "with --by-name: NAME=VALUE is the same as not set",
+	  .help = "with --by-name, treat NAME=VALUE as unset",
 	  .manual =
-	          "With --by-name: a setting with this name and value counts as not set, such as "
-	          "`cleanup.policy=delete`. The brokers' defaults are not in the log. May be repeated.",
+	          "With --by-name, treat a config with this value as unset, such as `cleanup.policy=delete`. "
+	          "The log does not record the brokers' defaults. May be repeated.",
 	  TO_FUNCTION(take_defaults),
 	  .value = "setting with its value" },
 	{ .name = "log",
 	  .group = GROUP_READING,
-	  .help = "compare two logs batch by batch instead",
+	  .help = "find the batch at which two logs diverge",
 	  .manual = "Compare the logs batch by batch and not the states; see [LOGS].",
 	  TO_FLAG(struct diff, log) },
 	{ .name = "from-log",
 	  .group = GROUP_READING,
-	  .help = "replay only segments, no checkpoints",
+	  .help = "ignore snapshots, and replay the log segments",
 	  .manual = "Replay only the segments of directories. If they do not begin at offset 0, "
 	            "begin with the oldest checkpoint at or after their beginning.",
 	  TO_FLAG(struct diff, load.from_log),
@@ -161,7 +160,7 @@ static const struct command_option diff_options[] = {
 	  .excludes = "log" },
 	{ .name = "stat",
 	  .group = GROUP_OUTPUT,
-	  .help = "print only counts by kind",
+	  .help = "print only the number of changes of each kind",
 	  .manual = "Print only how many of each kind were added, removed and changed.",
 	  TO_FLAG(struct diff, stat),
 	  .excludes = "log" },
@@ -270,11 +269,15 @@ static const struct command diff_command = {
 	.name = "kmeta-diff",
 	.synopsis = "[options] INPUT[@POINT] [INPUT[@POINT]]",
 	.about =
-		"Says what was added, removed and changed between two states: of checkpoints, "
-		"directories at any offset or time, or different nodes. With --log: where two logs "
-		"diverge. 'kmeta-diff DIR@snapshot-1 DIR@snapshot' compares the last two snapshots, and 'kmeta-diff --since=-1h DIR' shows the last hour. 'kmeta-diff -o sh DIR@AFTER DIR@BEFORE' prints a script that undoes the changes between these points on the running cluster.",
-	.notes = "Exit status: 0 the same; 1 different; 2 something could not be read, or is "
-		 "unknown.",
+		"Compares two snapshots, points in time, nodes or clusters.\n\n"
+		"It lists what was added (+), removed (-) and changed (~) from the first state to the second. "
+		"To undo a change, use -o sh with the point after the change first: a record at offset 725 is undone by DIR@726 DIR@725. kmeta only prints the script; you review and run it.",
+	.examples = "  kmeta diff A.checkpoint B.checkpoint    # two snapshot files\n"
+		    "  kmeta diff --stat --since=snapshot DIR  # changes since the last snapshot\n"
+		    "  kmeta diff -o sh DIR@726 DIR@725        # a script that undoes offset 725\n",
+	.common_options = " since topic only by-name output stat ",
+	.notes =
+		"The exit status is 0 if the states are equal, 1 if they differ, and 2 if one could not be read or determined.",
 	.own_group = "Which changes",
 	.options = diff_options,
 	.options_count = sizeof(diff_options) / sizeof(diff_options[0]),

@@ -7,26 +7,23 @@
 #include "dump/dump.h"
 #include "print/dumplog.h"
 
-static const struct option_word dump_formats[] = { [DUMP_TEXT] = { "text",
-	                                                           "for people, the default" },
+static const struct option_word dump_formats[] = { [DUMP_TEXT] = { "text", "default" },
 	                                           [DUMP_JSON] = { "json", "one line per record" },
-	                                           [DUMP_KAFKA] = { "kafka", "as kafka-dump-log" },
+	                                           [DUMP_KAFKA] = { "kafka",
+	                                                            "like kafka-dump-log" },
 	                                           [DUMP_ARROW] = { "arrow", "an Arrow stream" },
 	                                           { "", NULL } };
 
 static const struct command_option dump_options[] = {
 	{ .name = "type",
 	  .argument = "TYPE,...",
-	  .help = "only these record types: names, globs, numbers; or list",
+	  .help = "only these record types; --type=list shows them all",
 	  .manual =
-	          "Only records of these types. "
-	          "*TYPE* is a name with or without _RECORD (`PARTITION_CHANGE`), "
-	          "a pattern with `*`, `?` and `[]` (`'TOPIC*'`), or the number of a metadata record "
-	          "(`5`). Upper and lower case are the same, and so are singular and plural. "
-	          "A kind of entity, such as `acl` or `brokers`, means all types about it. "
-	          "Control records have no numbers here: use their names. See [RECORD TYPES].\n\n"
-	          "`--type=list` prints all types with their numbers and what Kafka writes them for, "
-	          "and needs no input.",
+	          "Print only records of these types. "
+	          "*TYPE* is a name with or without _RECORD (`PARTITION_CHANGE`), a glob (`'TOPIC*'`), or the number of a metadata record (`5`). "
+	          "Control records must be given by name. Case is ignored, and plurals are accepted. "
+	          "A kind of entity, such as `acl` or `brokers`, selects every type that affects it. See [RECORD TYPES].\n\n"
+	          "`--type=list` describes all types, and needs no input.",
 	  TO_LIST(struct common, terms),
 	  .vocabulary = words_types,
 	  .value = "record type",
@@ -34,8 +31,8 @@ static const struct command_option dump_options[] = {
 	  .any_case = true },
 	{ .name = "not-type",
 	  .argument = "TYPE,...",
-	  .help = "all but these record types",
-	  .manual = "All but records of these types.",
+	  .help = "exclude these record types",
+	  .manual = "Exclude records of these types.",
 	  TO_LIST(struct common, terms),
 	  .vocabulary = words_types,
 	  .value = "record type",
@@ -49,7 +46,7 @@ static const struct command_option dump_options[] = {
 	  .value = "epochs (A..B)" },
 	{ .name = "partition",
 	  .argument = "RANGE,...",
-	  .help = "only records that name these partitions: numbers, ranges",
+	  .help = "only records about these partition numbers",
 	  .manual =
 	          "Only PARTITION and PARTITION_CHANGE records of partitions with these numbers, of "
 	          "all topics unless `--topic` is given too.",
@@ -59,9 +56,8 @@ static const struct command_option dump_options[] = {
 	  .argument = "TEXT",
 	  .help = "only records whose line contains this text",
 	  .manual =
-	          "Only records whose line contains this text. It is no pattern, and case matters. "
-	          "The line is the printed one: `text` has the names of topics, `json` their ids, and "
-	          "neither has hidden secrets. The line of a batch is not searched.",
+	          "Print only records whose output line contains this literal, case-sensitive text. "
+	          "Note that `text` shows topic names where `json` shows IDs. Hidden secrets and batch lines are not searched.",
 	  TO_LIST(struct common, terms),
 	  .value = "text" },
 	{ .name = "control",
@@ -72,13 +68,13 @@ static const struct command_option dump_options[] = {
 	{ .letter = 'n',
 	  .name = "limit",
 	  .argument = "N",
-	  .help = "at most N records",
+	  .help = "print at most N records",
 	  .manual = "At most *N* records, of all inputs together. Folded records do not count.",
 	  TO_NUMBER(struct dump, limit, 0, 0),
 	  .value = "number of records" },
 	{ .name = "tail",
 	  .argument = "N",
-	  .help = "only the last N records that match",
+	  .help = "print only the last N matching records",
 	  .manual =
 	          "Only the last *N* matching records of each input, the oldest first. With `--follow`, new ones come after them. Not for pipes and compressed files.",
 	  TO_NUMBER(struct dump, tail, 0, 0),
@@ -86,7 +82,7 @@ static const struct command_option dump_options[] = {
 	  .excludes = "reverse" },
 	{ .name = "checkpoint",
 	  .group = GROUP_READING,
-	  .help = "print the snapshot of a directory, not its log",
+	  .help = "print the newest snapshot instead of the log",
 	  .manual =
 	          "Print the records of the newest snapshot in a directory, or of the one that `@snapshot-1` names.",
 	  TO_FLAG(struct dump, checkpoint),
@@ -94,87 +90,87 @@ static const struct command_option dump_options[] = {
 	  .yields = true },
 	{ .name = "reverse",
 	  .group = GROUP_READING,
-	  .help = "the newest record first",
-	  .manual = "The newest record first.",
+	  .help = "print the newest record first",
+	  .manual = "Print the newest record first.",
 	  TO_FLAG(struct dump, reverse) },
 	{ .letter = 'f',
 	  .name = "follow",
 	  .group = GROUP_READING,
-	  .help = "wait for new records, also after segment rolls and truncation",
+	  .help = "keep waiting for new records, like tail -f",
 	  .manual = "At the end, wait for new records; see [FOLLOW].",
 	  TO_FLAG(struct dump, follow),
 	  .excludes = "reverse" },
 	{ .name = "salvage",
 	  .group = GROUP_READING,
-	  .help = "continue after damage, at the next sound batch",
-	  .manual = "Continue after damage, at the next sound batch; see [DAMAGE AND FINDINGS].",
+	  .help = "skip corrupt batches instead of stopping",
+	  .manual = "Skip corrupt data, and continue at the next valid batch; see [CORRUPTION].",
 	  TO_FLAG(struct dump, salvage) },
 	{ .letter = 'j',
 	  .name = "jobs",
 	  .argument = "N",
 	  .group = GROUP_READING,
-	  .help = "print N batches in parallel; by default one for each processor",
+	  .help = "use N threads (default: one per CPU)",
 	  .manual =
-	          "Print *N* batches in parallel, up to 64; by default one for each processor. The "
-	          "output is the same. Logs below a mebibyte, `--reverse` and `--fold` use only one "
-	          "thread.",
+	          "Use *N* threads, up to 64. The default is one per CPU, and the output does not depend on it. "
+	          "Logs under 1 MiB, `--reverse` and `--fold` always use one thread.",
 	  TO_NUMBER(struct dump, jobs, 1, JOBS_LIMIT),
 	  .value = "number of jobs" },
 	OUTPUT_OPTION(struct dump, format, dump_formats, "OUTPUT FORMATS"),
 	{ .name = "batch",
 	  .group = GROUP_OUTPUT,
-	  .help = "also print the fields of each record's batch",
-	  .manual = "Also print the fields of each record's batch. `kafka` always has them.",
+	  .help = "also print the header of each batch",
+	  .manual =
+	          "Also print the header fields of each batch. The `kafka` format always includes them.",
 	  TO_BITS(struct dump, common.flags, KMETA_SHOW_BATCH) },
 	{ .name = "names",
 	  .group = GROUP_OUTPUT,
-	  .help = "with -o json: add the name of each record's topic",
+	  .help = "add topic names to JSON, which otherwise has IDs",
 	  .manual =
 	          "With `-o json`: add the key `topic` to each record that is about one, so that jq can "
 	          "select by its name.",
 	  TO_BITS(struct dump, common.flags, KMETA_SHOW_NAMES) },
 	{ .name = "fold",
 	  .group = GROUP_OUTPUT,
-	  .help = "hide no-op records, and say how many",
+	  .help = "hide no-op records, and print their count",
 	  .manual =
-	          "Do not print the no-op records that an idle controller writes about twice a "
-	          "second. In `text` one line gives their number between two other lines; otherwise a "
-	          "message gives it at the end.",
+	          "Hide the no-op records that an idle controller writes about twice a second. "
+	          "The `text` format replaces each run with its count; other formats report the total at the end.",
 	  TO_FLAG(struct dump, fold_noops) },
 	SCHEMAS_OPTION,
 	{ .name = "files",
 	  .argument = "FILE,...",
 	  .group = GROUP_KAFKA,
-	  .help = "the inputs, and -o kafka; alone it prints only batches",
+	  .help = "read these files, with kafka-dump-log's output",
 	  .manual =
-	          "The inputs. Unless `-o` is given, this and the next options print what `kafka-dump-log` prints with them; without the next three, that is only a line for each batch.",
+	          "Read these files. Unless `-o` is given, this option and the following ones produce the same output as in `kafka-dump-log`. "
+	          "On its own, it prints one line per batch.",
 	  .target = OPTION_ADDRESS,
 	  .value = "file" },
 	{ .name = "cluster-metadata-decoder",
 	  .group = GROUP_KAFKA,
-	  .help = "print records with their content, as -o kafka",
+	  .help = "decode the records, like -o kafka",
 	  .manual =
 	          "Print records with their content, as `-o kafka` does. Secrets stay hidden without `--show-secrets`.",
 	  TO_FLAG(struct dump, decodes) },
 	{ .name = "print-data-log",
 	  .group = GROUP_KAFKA,
-	  .help = "the same here",
-	  .manual = "The same here. Without a decoder Kafka's tool would print the raw bytes.",
+	  .help = "the same as --cluster-metadata-decoder",
+	  .manual = "The same as `--cluster-metadata-decoder`. Kafka's tool would print raw bytes.",
 	  TO_FLAG(struct dump, prints_data) },
 	{ .name = "deep-iteration",
 	  .group = GROUP_KAFKA,
-	  .help = "print records, also without their content",
-	  .manual = "Print a line for each record, also without its content.",
+	  .help = "print a line per record, even without a decoder",
+	  .manual = "Print a line per record, even without a decoder.",
 	  TO_FLAG(struct dump, is_deep) },
 	{ .name = "skip-record-metadata",
 	  .group = GROUP_KAFKA,
-	  .help = "print only the content of records",
+	  .help = "print only the payload of each record",
 	  .manual = "Print only the content of records, and an empty line for a control record.",
 	  TO_FLAG(struct dump, skips_metadata) },
 	{ .name = "max-bytes",
 	  .argument = "N",
 	  .group = GROUP_KAFKA,
-	  .help = "only the batches in the first N bytes of each input",
+	  .help = "read only the first N bytes of each input",
 	  .manual = "Only the batches in the first *N* bytes of each input.",
 	  TO_NUMBER(struct dump, max_bytes, 0, 0),
 	  .value = "number of bytes",
@@ -182,32 +178,24 @@ static const struct command_option dump_options[] = {
 	{ .name = "max-message-size",
 	  .argument = "N",
 	  .group = GROUP_KAFKA,
-	  .help = "no effect, as for any segment",
+	  .help = "accepted and ignored",
 	  .manual =
-	          "Has no effect: Kafka's tool uses it only for indexes, which kmeta-verify(1) checks.",
+	          "Accepted and ignored. Kafka's tool uses it only for indexes, which kmeta-verify(1) checks.",
 	  TO_NUMBER(struct dump, max_message_size, 0, 0),
 	  .value = "number of bytes" },
 };
 
 static const struct option_text dump_texts[] = {
-	{ "topic", "only records that name these topics: names, globs, ids",
-	  "Only records that name one of these topics. "
-	  "*TOPIC* is a name, a pattern (`'bulk-*'`), or an id of 22 characters.\n\n"
-	  "Records of partitions hold a topic's id and not its name. "
-	  "They match by the name that the id had at that point of the log. "
-	  "So a name finds the partitions of every topic that ever had it, "
-	  "even if one was deleted and another created; an id finds those of one topic. "
-	  "Names come from earlier records of the log and from the newest checkpoint beside it; "
-	  "see [LIMITS].\n\n"
-	  "Configurations and ACLs hold a topic's name and no id. "
-	  "They match by exactly that name: an ACL on the prefix `pay` does not match "
-	  "`--topic=payments`. A record about all topics matches every name." },
-	{ "broker", "only records that name these brokers: numbers, ranges",
-	  "Only records that name one of these brokers: its registration and changes to that, "
-	  "fencing and unfencing, its producer ids, its configuration, and partitions that have "
-	  "it as leader, replica, in-sync replica, replica being added or removed, or current or "
-	  "last known eligible leader replica. A PARTITION_CHANGE record has only the changed "
-	  "fields, so it matches only if one of them names the broker." },
+	{ "topic", "only records about these topics (name, glob or ID)",
+	  "Print only records about these topics. *TOPIC* is a name, a glob (`'bulk-*'`), or a 22-character topic ID.\n\n"
+	  "Partition records contain only the topic ID, and match the name that the ID had at that point of the log. "
+	  "If a topic was deleted and created again, its name therefore matches both topics, and an ID only one. "
+	  "Names are taken from earlier records and from the newest snapshot; see [LIMITS].\n\n"
+	  "Configs and ACLs contain only a name, which must match exactly: an ACL on the prefix `pay` does not match `--topic=payments`. "
+	  "A record that applies to all topics matches every name." },
+	{ "broker", "only records about these brokers (IDs or ranges)",
+	  "Print only records about these brokers: their registration, fencing, producer IDs and configs, and partitions that list them as leader or as any kind of replica. "
+	  "A PARTITION_CHANGE record contains only the changed fields, so it matches only if one of those mentions the broker." },
 	{ "dialect", NULL, "Use the record layouts of this Kafka release; see [DIALECTS]." },
 	{ "show-secrets", NULL,
 	  "Print credentials and the values of sensitive configurations; see [SECRETS]." },
@@ -320,13 +308,13 @@ static struct host_needs dump_needs(const struct common *c)
 static const struct command dump_command = {
 	.name = "kmeta-dump",
 	.synopsis = "[options] INPUT...",
-	.about =
-		"Prints the records of a KRaft metadata log. INPUT is a segment (.log), a "
-		"checkpoint, a metadata directory, a log directory that holds one, or - for standard "
-		"input.",
+	.about = "Prints the records of a KRaft metadata log or snapshot.",
+	.examples = "  kmeta dump --json DIR                    # all records as JSON Lines\n"
+		    "  kmeta dump --topic=orders --tail=10 DIR  # the last 10 about one topic\n"
+		    "  kmeta dump --type=REMOVE_TOPIC DIR       # topic deletions\n",
+	.common_options = " since until topic broker type limit tail follow output json ",
 	.notes =
-		"Exit status: 0 everything was read; 1 no record matches; 2 something could not be read: "
-		"see standard error.",
+		"The exit status is 0 on success, 1 if no record matches, and 2 if something could not be read.",
 	.own_group = "Which records",
 	.options = dump_options,
 	.options_count = sizeof(dump_options) / sizeof(dump_options[0]),

@@ -21,10 +21,9 @@ static const int64_t retained_segment = 64 << 20;
 
 /* ---- options ---- */
 
-static const struct option_word fetch_formats[] = { [FETCH_TEXT] = { "text",
-	                                                             "for people, the default" },
-	                                            [FETCH_JSON] = { "json", "one object" },
-	                                            { "", NULL } };
+static const struct option_word fetch_formats[] = {
+	[FETCH_TEXT] = { "text", "default" }, [FETCH_JSON] = { "json", "one object" }, { "", NULL }
+};
 
 static struct fetch *fetch_of(struct common *c)
 {
@@ -105,7 +104,7 @@ static void take_retain(struct common *c, const struct command_option *option, c
 static const struct command_option fetch_options[] = {
 	{ .name = "out",
 	  .argument = "DIR",
-	  .help = "the copy's directory, or - for standard output",
+	  .help = "the backup directory, or - for standard output",
 	  .manual = "The directory of the copy, which is created or continued. `-` writes "
 	            "checkpoint and batches to standard output, as does `-o -`.",
 	  TO_TEXT(struct fetch, out),
@@ -117,19 +116,19 @@ static const struct command_option fetch_options[] = {
 	            "broken networks. SIGINT and SIGTERM end it, after everything is on the disk.",
 	  TO_FLAG(struct fetch, follow) },
 	{ .name = "latest",
-	  .help = "begin at the newest checkpoint, not the oldest",
+	  .help = "start at the newest snapshot instead of the oldest",
 	  .manual =
 	          "Begin a new copy, or its part after a gap, at the newest checkpoint. By default "
 	          "the copy has all of the log that the leader gives.",
 	  TO_FLAG(struct fetch, latest) },
 	{ .name = "over-gap",
-	  .help = "continue after records that the quorum has deleted",
+	  .help = "continue even if the quorum has deleted records that the backup lacks",
 	  .manual =
 	          "If the quorum has deleted the records after the copy, continue in a new segment, as a "
 	          "new copy would begin, and record the gap in `fetch.json`.",
 	  TO_FLAG(struct fetch, over_gap) },
 	{ .name = "checkpoints",
-	  .help = "also fetch each new checkpoint of the leader",
+	  .help = "also fetch each new snapshot from the leader",
 	  .manual =
 	          "Also fetch the newest checkpoint at the end, and with `--follow` each new one, "
 	          "so that kmeta-verify(1) can compare it with the log. Before release 3.6, a leader does not announce "
@@ -160,14 +159,14 @@ static const struct command_option fetch_options[] = {
 	  TO_FUNCTION(take_sync_every),
 	  .value = "time" },
 	{ .name = "status",
-	  .help = "print the state of the quorum, and copy nothing",
+	  .help = "show the status of the quorum instead of copying",
 	  .manual = "Print the state of the quorum, as its leader sees it. See [STATUS].",
 	  TO_FLAG(struct fetch, show_status),
 	  .excludes = "out follow" },
 	{ .name = "command-config",
 	  .argument = "FILE",
 	  .group = GROUP_READING,
-	  .help = "properties file of a client, as for Kafka's tools",
+	  .help = "client properties (TLS, SASL), as in Kafka's tools",
 	  .manual = "The properties file of a client, as for Kafka's own tools. See [SECURITY].",
 	  TO_TEXT(struct fetch, properties),
 	  .value = "file of properties" },
@@ -182,7 +181,7 @@ static const struct command_option fetch_options[] = {
 	{ .name = "timeout",
 	  .argument = "TIME",
 	  .group = GROUP_READING,
-	  .help = "how long to wait for a connection, an answer, a leader; default 30s",
+	  .help = "how long to wait for a connection, a response or a leader (default: 30s)",
 	  .manual = "How long to wait for a connection, an answer or a leader, by default `30s`. "
 	            "With `--follow` the search for a leader does not end once there was one.",
 	  TO_FUNCTION(take_timeout),
@@ -207,9 +206,8 @@ static const struct command_option fetch_options[] = {
 };
 
 static const struct option_text fetch_texts[] = {
-	{ "dialect", "accepted, as by every command: nothing is decoded",
-	  "Accepted as by every command. Nothing is decoded." },
-	{ "show-secrets", "accepted, as by every command: no message shows a secret",
+	{ "dialect", "accepted and ignored", "Accepted as by every command. Nothing is decoded." },
+	{ "show-secrets", "accepted and ignored",
 	  "Accepted as by every command. The copy holds all that the log does, and no message shows a "
 	  "secret." },
 	{ NULL, NULL, NULL }
@@ -330,11 +328,14 @@ static enum kmeta_status fetch_run(struct common *c, struct kmeta_finding *why)
 static const struct command fetch_command = {
 	.name = "kmeta-fetch",
 	.synopsis = "[options] HOST:PORT[,HOST:PORT...] --out=DIR",
-	.about =
-		"Copies the committed metadata log of a live quorum from its controllers, byte for "
-		"byte, and can follow it; --status shows the state of the quorum. Name the controller listener, or from Kafka 3.9 on a broker.",
-	.notes = "Exit status: 0 done; 1 --status: no majority of the voters is in step; 2 it "
-		 "failed.",
+	.about = "Backs up the committed metadata log of a running quorum, byte for byte. "
+		 "HOST:PORT is a controller listener or, with Kafka 3.9 or later, a broker.",
+	.examples = "  kmeta fetch --status controller-1:9093\n"
+		    "  kmeta fetch --out=backup controller-1:9093\n"
+		    "  kmeta fetch --follow --retain=30d --out=backup controller-1:9093\n",
+	.common_options = " out follow retain status command-config ",
+	.notes =
+		"The exit status is 0 on success, 1 if --status finds that no majority of the voters is caught up, and 2 on failure.",
 	.own_group = "What to fetch",
 	.options = fetch_options,
 	.options_count = sizeof(fetch_options) / sizeof(fetch_options[0]),

@@ -10,7 +10,7 @@
 #include "print/filter.h"
 
 static const struct option_word history_formats[] = {
-	[HISTORY_TEXT] = { "text", "for people, the default" },
+	[HISTORY_TEXT] = { "text", "default" },
 	[HISTORY_JSON] = { "json", "one line per change" },
 	[HISTORY_CSV] = { "csv", "one row per change" },
 	{ "", NULL }
@@ -25,19 +25,19 @@ static const struct command_option history_options[] = {
 	  TO_TEXT(struct history, ignored),
 	  .value = "fields of records (partitionEpoch,directories)" },
 	{ .name = "leaders",
-	  .help = "the active controllers, one after another",
+	  .help = "list the active controllers over time",
 	  .manual = "The active controllers, one after another. Takes no *ENTITY*.",
 	  TO_FLAG(struct history, leaders),
 	  .excludes = "brokers" },
 	{ .name = "elections",
-	  .help = "every change of a partition's leader",
+	  .help = "list partition leader changes",
 	  .manual =
 	          "Only changes of a partition's leader. `unclean` marks those that may have lost records. "
 	          "Without an *ENTITY*: of all partitions.",
 	  TO_FLAG(struct history, elections),
 	  .excludes = "leaders brokers" },
 	{ .name = "unclean",
-	  .help = "only elections that may have lost records",
+	  .help = "list unclean elections, which may have lost records",
 	  .manual =
 	          "Only elections of a leader that was neither in the ISR nor among the eligible leader "
 	          "replicas, or that the controller marked as unclean by the state `recovering`. "
@@ -48,33 +48,33 @@ static const struct command_option history_options[] = {
 	{ .letter = 'n',
 	  .name = "limit",
 	  .argument = "N",
-	  .help = "at most N lines",
+	  .help = "print at most N lines",
 	  .manual = "At most *N* lines of each *INPUT*; with --reverse, the newest ones.",
 	  TO_NUMBER(struct history, limit, 0, 0),
 	  .value = "number of lines" },
 	{ .name = "tail",
 	  .argument = "N",
-	  .help = "only the last N lines",
+	  .help = "print only the last N lines",
 	  .manual = "Only the last *N* lines of each *INPUT*, the oldest first.",
 	  TO_NUMBER(struct history, tail, 0, 0),
 	  .value = "number of lines",
 	  .excludes = "limit follow" },
 	{ .name = "partial",
 	  .group = GROUP_READING,
-	  .help = "accept a log that begins late, and mark what is unknown",
+	  .help = "accept a log whose beginning is missing",
 	  .manual =
 	          "Accept a log that begins late without a checkpoint, such as a single segment. Values that "
 	          "only the missing part has are `(unknown)`; see kmeta-image(1).",
 	  TO_FLAG(struct history, partial) },
 	{ .name = "reverse",
 	  .group = GROUP_READING,
-	  .help = "the newest change first",
+	  .help = "print the newest change first",
 	  .manual =
 	          "The newest change first. This still reads the log from its beginning, and keeps the lines in "
 	          "memory until its end; `--reverse --limit=1` keeps only one.",
 	  TO_FLAG(struct history, reverse) },
 	{ .name = "brokers",
-	  .help = "registrations, fencing and restarts of all brokers",
+	  .help = "list broker registrations, fencing and restarts",
 	  .manual =
 	          "Registrations, fencing, shutdowns and restarts of all brokers. The same as the "
 	          "*ENTITY* `brokers`; takes no other.",
@@ -258,12 +258,15 @@ static const struct command history_command = {
 	.name = "kmeta-history",
 	.synopsis = "[options] INPUT... ENTITY...",
 	.about =
-		"Prints every change of topics (orders, 'orders*', an id), partitions (orders/3), and "
-		"everything else that has a path: brokers/11, configs/broker/*, acls, "
-		"quotas/user:alice, scram/alice, features, ... Also of metadata.version, and of User:alice.",
+		"Lists every change to a topic, partition, broker, config, ACL or other entity.\n\n"
+		"ENTITY is a topic (orders, 'orders*' or an ID), a partition (orders/3), a principal (User:alice), metadata.version, or a path such as brokers/11, configs/topic/orders, acls, quotas/user:alice, scram/alice or features. "
+		"The log does not record who made a change.",
+	.examples = "  kmeta history DIR configs/topic/orders  # changes to a topic's configs\n"
+		    "  kmeta history --elections DIR orders/3  # a partition's leaders\n"
+		    "  kmeta history --leaders DIR             # the active controllers\n",
+	.common_options = " since until leaders elections unclean brokers tail output ",
 	.notes =
-		"The log does not record who asked for a change.\nExit status: 0 everything was read; 1 an "
-		"ENTITY never existed; 2 something could not be read.",
+		"The exit status is 0 on success, 1 if an ENTITY never existed, and 2 if something could not be read.",
 	.own_group = "Which changes",
 	.options = history_options,
 	.options_count = sizeof(history_options) / sizeof(history_options[0]),

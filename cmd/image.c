@@ -12,13 +12,13 @@
 #include "problems/rule.h"
 
 static const struct option_word image_formats[] = {
-	[IMAGE_TEXT] = { "text", "for people, the default" },
+	[IMAGE_TEXT] = { "text", "default" },
 	[IMAGE_JSON] = { "json", "one document" },
 	[IMAGE_RECORDS] = { "records", "JSON Lines, one per record" },
-	[IMAGE_HASH] = { "hash", "equal for equal states, of one or more inputs" },
+	[IMAGE_HASH] = { "hash", "a digest of each input's state" },
 	[IMAGE_ARROW] = { "arrow", "an Arrow stream of one kind" },
-	[IMAGE_TABLE] = { "table", "the columns of the browser" },
-	[IMAGE_CSV] = { "csv", "all of these columns, for one kind" },
+	[IMAGE_TABLE] = { "table", "the main columns" },
+	[IMAGE_CSV] = { "csv", "all columns of one kind" },
 	{ "", NULL }
 };
 
@@ -80,37 +80,37 @@ static const struct command_option image_options[] = {
 	  .find = words_find_kind,
 	  .value = "kind of entity" },
 	{ .name = "names",
-	  .help = "with one --kind: the words are names, not paths",
+	  .help = "with one --kind, treat arguments as names, not paths",
 	  .manual =
 	          "With one `--kind`: the words are names of its entities, as in `kmeta brokers DIR 11`. The formats `table` and `csv` imply it. See [TABLES].",
 	  TO_FLAG(struct image, takes_names) },
 	{ .name = "checkpoints",
-	  .help = "list the snapshots of a directory, as kmeta snapshots",
+	  .help = "list the snapshots, like kmeta snapshots",
 	  .manual = "List the checkpoints of a directory, in place of a state. See [TABLES].",
 	  TO_FLAG(struct image, checkpoints),
 	  .excludes = "problems restart" },
 	{ .name = "all",
-	  .help = "every setting of topics or brokers, with its source",
+	  .help = "show every config in effect, with its source",
 	  .manual =
 	          "List every setting that is in effect for the named topics or brokers, as `kmeta configs --all`. See [SETTINGS IN EFFECT].",
 	  TO_FLAG(struct image, all),
 	  .excludes = "checkpoints access",
 	  .yields = true },
 	{ .name = "access",
-	  .help = "who may do what, as kmeta access",
+	  .help = "show what the ACLs allow, like kmeta access",
 	  .manual = "Say who may do what, as `kmeta access`. See [ACCESS].",
 	  TO_FLAG(struct image, access),
 	  .excludes = "checkpoints kind",
 	  .yields = true },
 	{ .name = "host",
 	  .argument = "IP",
-	  .help = "for access: the address of the client",
+	  .help = "check access for a client at this address",
 	  .manual = "With --access: the address of the client.",
 	  TO_TEXT(struct image, host),
 	  .value = "IP address",
 	  .yields = true },
 	{ .name = "leaderless",
-	  .help = "only partitions without a leader",
+	  .help = "only offline partitions, which have no leader",
 	  .manual = "Only partitions without a leader.",
 	  TO_FLAG(struct image, query.leaderless) },
 	{ .name = "under-replicated",
@@ -128,7 +128,7 @@ static const struct command_option image_options[] = {
 	          "`kafka-topics.sh` lists such a partition. All other commands use this rule.",
 	  TO_FLAG(struct image, query.under_min_isr) },
 	{ .name = "reassigning",
-	  .help = "only partitions that are being moved",
+	  .help = "only partitions that are being reassigned",
 	  .manual = "Only partitions that are adding or removing a replica.",
 	  TO_FLAG(struct image, query.reassigning) },
 	{ .name = "on-broker",
@@ -148,7 +148,7 @@ static const struct command_option image_options[] = {
 	{ .name = "problems",
 	  .argument = "CODE,...",
 	  .is_optional = true,
-	  .help = "what is wrong, by cause; or what has these problems",
+	  .help = "list the cluster's problems by cause, or the entities that have the given problems",
 	  .manual =
 	          "Print what is wrong with the state, by cause and worst first. With codes: list all entities that have these problems. See [PROBLEMS]. In `text` and `json`.",
 	  TO_FUNCTION(take_problems),
@@ -157,12 +157,12 @@ static const struct command_option image_options[] = {
 	  .value = "problem" },
 	{ .letter = 'v',
 	  .name = "verbose",
-	  .help = "with --problems: list the entities",
+	  .help = "with --problems, list the affected entities",
 	  .manual = "With --problems: list the entities by their problems, in place of the causes.",
 	  TO_FLAG(struct image, verbose) },
 	{ .name = "severity",
 	  .argument = "SEVERITY",
-	  .help = "only problems of at least this severity; default note",
+	  .help = "only problems of at least this severity",
 	  .manual = "With --problems: only problems of at least this severity: {words}. By default "
 	            "all.",
 	  TO_WORD(struct image, severity),
@@ -171,7 +171,7 @@ static const struct command_option image_options[] = {
 	{ .name = "restart",
 	  .argument = "WHO",
 	  .is_optional = true,
-	  .help = "is a restart safe: of each broker and rack, or of WHO",
+	  .help = "check whether it is safe to restart each broker and rack, or the given ones together",
 	  .manual =
 	          "Say for each broker and rack whether a restart is safe now. With *WHO* as for "
 	          "--without: say it for these together, and exit with status 1 if it is not. See [WHAT IF].",
@@ -182,7 +182,7 @@ static const struct command_option image_options[] = {
 	{ .name = "min-isr",
 	  .argument = "N",
 	  .group = GROUP_READING,
-	  .help = "min.insync.replicas of server.properties; default 1",
+	  .help = "the brokers' static min.insync.replicas (default: 1)",
 	  .manual =
 	          "The `min.insync.replicas` in the brokers' own files, which is not in the log. It "
 	          "applies where the log sets none; by default that of `--config`, or 1.",
@@ -191,13 +191,13 @@ static const struct command_option image_options[] = {
 	CONFIG_OPTION,
 	{ .name = "from-log",
 	  .group = GROUP_READING,
-	  .help = "replay only segments, no checkpoints",
+	  .help = "ignore snapshots, and replay the log segments",
 	  .manual = "Replay only the segments. If they do not begin at offset 0, begin with the "
 	            "oldest checkpoint at or after their beginning.",
 	  TO_FLAG(struct image, load.from_log) },
 	{ .name = "partial",
 	  .group = GROUP_READING,
-	  .help = "accept a log that begins late, and mark unknown fields",
+	  .help = "accept a log whose beginning is missing",
 	  .manual =
 	          "Accept a log that begins late and has no checkpoint, such as a single segment; "
 	          "see [PARTIAL LOGS].",
@@ -224,7 +224,7 @@ static const struct command_option image_options[] = {
 	{ .name = "sort",
 	  .argument = "[-]COLUMN",
 	  .group = GROUP_OUTPUT,
-	  .help = "sort a table by this column; with - the largest first",
+	  .help = "sort by this column; -COLUMN sorts descending",
 	  .manual =
 	          "Sort the rows of a table by this column, and with `-` in descending order. `--limit` applies afterwards.",
 	  TO_TEXT(struct image, sort),
@@ -241,13 +241,13 @@ static const struct command_option image_options[] = {
 	  .yields = true },
 	{ .name = "no-headers",
 	  .group = GROUP_OUTPUT,
-	  .help = "print a table without the names of its columns",
+	  .help = "omit the header row of a table",
 	  .manual = "Print a table or CSV without the names of its columns.",
 	  TO_FLAG(struct image, no_headers),
 	  .yields = true },
 	{ .name = "newest",
 	  .group = GROUP_OUTPUT,
-	  .help = "records in their newest versions, as for the hash",
+	  .help = "print each record in its newest version",
 	  .manual = "In `text`, `records` and `arrow`: print the newest version of each record, "
 	            "whatever the metadata.version is; see [WHERE KAFKA IS FOLLOWED].",
 	  TO_BITS(struct image, walk_flags, KMETA_WALK_NEWEST) },
@@ -270,19 +270,19 @@ static const struct command_option image_options[] = {
 	  TO_FLAG(struct image, under_min_isr) },
 	{ .name = "at-min-isr-partitions",
 	  .group = GROUP_KAFKA,
-	  .help = "only partitions that can lose no in-sync replica",
+	  .help = "only partitions exactly at min.insync.replicas",
 	  .manual =
 	          "Only partitions with exactly as many in-sync replicas as `min.insync.replicas`.",
 	  TO_FLAG(struct image, at_min_isr) },
 	{ .name = "topics-with-overrides",
 	  .group = GROUP_KAFKA,
-	  .help = "only topics with settings of their own",
+	  .help = "only topics with config overrides",
 	  .manual = "Only topics with settings of their own, and their partitions.",
 	  TO_FLAG(struct image, with_overrides),
 	  .excludes = "problems restart" },
 	{ .name = "exclude-internal",
 	  .group = GROUP_KAFKA,
-	  .help = "not Kafka's own topics",
+	  .help = "exclude Kafka's internal topics",
 	  .manual =
 	          "Not `__consumer_offsets`, `__transaction_state` and `__share_group_state`, nor their partitions.",
 	  TO_FLAG(struct image, excludes_internal),
@@ -520,13 +520,14 @@ static const struct command image_command = {
 	.name = "kmeta-image",
 	.synopsis = "[options] INPUT[@POINT] [PATH-GLOB...]",
 	.about =
-		"Prints the state of a cluster at an end offset (@1500), at a time "
-		"(@2026-11-24T14:05:00Z, @-10m), at the newest @snapshot, at the @start or the @end (default) of the log. "
-		"A PATH-GLOB chooses entities: topics, 'topics/orders/*', brokers/11, "
-		"'configs/topic/*/retention.ms', quotas, acls, ...",
-	.notes = "Exit status: 0 done; 1 a named entity does not exist, no partition matches, "
-		 "or the restart is not safe; 2 "
-		 "the state is unknown or doubtful.",
+		"Prints the cluster state (Kafka's metadata image) at any point of the log.\n\n"
+		"A PATH-GLOB selects parts of it, such as topics, 'topics/orders/*', brokers/11, 'configs/topic/*/retention.ms', quotas or acls.",
+	.examples = "  kmeta image DIR@14:16 topics/orders  # one topic at a time of day\n"
+		    "  kmeta image --problems DIR           # what is wrong with the cluster?\n"
+		    "  kmeta image --restart=12 DIR         # is it safe to restart broker 12?\n",
+	.common_options = " leaderless under-replicated problems restart without json ",
+	.notes =
+		"The exit status is 0 on success, 1 if nothing matches or the restart is not safe, and 2 if the state could not be determined reliably.",
 	.own_group = "Which entities",
 	.options = image_options,
 	.options_count = sizeof(image_options) / sizeof(image_options[0]),

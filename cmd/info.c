@@ -21,7 +21,7 @@ static void info_take_static_voters(struct common *c, const struct command_optio
 
 static const struct command_option info_options[] = {
 	{ .name = "partitions",
-	  .help = "compare directories of partitions with the state",
+	  .help = "compare the partition directories with the metadata",
 	  .manual =
 	          "Compare the directories of partitions in the log directories of a node with the state in "
 	          "its metadata log; see [PARTITIONS].",
@@ -32,7 +32,7 @@ static const struct command_option info_options[] = {
 	CONFIG_OPTION,
 	{ .letter = 'v',
 	  .name = "verbose",
-	  .help = "all facts, causes and notes, however long",
+	  .help = "show everything, even beyond one screen",
 	  .manual =
 	          "Print all facts of a healthy node too, and all causes and notes, also beyond 24 lines.",
 	  TO_FLAG(struct info, verbose) },
@@ -211,14 +211,17 @@ static const struct command info_command = {
 	.name = "kmeta-info",
 	.synopsis = "[options] INPUT... | HOST:PORT",
 	.about =
-		"Says whose disk this is: node, cluster, log, checkpoint, voters. Compares several "
-		"disks: which agree, which can be elected, which records would be lost. Then it says "
-		"what is wrong with the cluster, by cause, and what to do. Given the output of Kafka, "
-		"such as server.log, it says why the server stopped; given its settings, whether Kafka "
-		"takes them.",
+		"Diagnoses a node or a cluster, and prints what to do. kmeta INPUT is short for this command.\n\n"
+		"For one log directory, it shows the node, its log and the cluster's problems. "
+		"For several, it also shows which controllers can be elected, and which records would be lost. "
+		"Given a server.log, it explains why Kafka stopped. Given a server.properties, it checks that Kafka accepts it.",
+	.examples = "  kmeta info DIR                   # what is wrong, and what to do\n"
+		    "  kmeta info node-1 node-2 node-3  # who can be elected?\n"
+		    "  kmeta info server.log            # why did Kafka stop?\n",
+	.common_options = " partitions static-voters config verbose output ",
 	.notes =
-		"Exit status: 0 all is well; 1 damage, a risk, or no majority; 2 something cannot be read.",
-	.own_group = "What",
+		"The exit status is 0 if the disks are healthy, 1 for corruption, a risk of data loss or a missing majority, and 2 if something could not be read.",
+	.own_group = "Diagnosis",
 	.options = info_options,
 	.options_count = sizeof(info_options) / sizeof(info_options[0]),
 	.operands = info_operands,

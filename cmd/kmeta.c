@@ -9,6 +9,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <strings.h>
 #include <unistd.h>
 
 #include "base/near.h"
@@ -27,35 +28,34 @@ static const struct {
 	const char *task; /* the heading of this command and the next ones; may be NULL */
 	const char *name, *about;
 } commands[] = {
-	{ "The main jobs", "dump",
-	  "the records of a log, as text, JSON or as kafka-dump-log prints them" },
-	{ NULL, "diff", "what differs between two snapshots, moments or logs" },
-	{ NULL, "browse", "log and state in the terminal" },
-	{ NULL, "verify", "check for corruption: will Kafka start, do nodes agree?" },
+	{ "The main jobs", "dump", "print the records as text, as JSON, or like kafka-dump-log" },
+	{ NULL, "diff", "compare two snapshots, points in time, nodes or clusters" },
+	{ NULL, "browse", "explore the log and the cluster state in a terminal UI" },
+	{ NULL, "verify", "check for corruption, and whether Kafka will start" },
 	{ "Find out what is wrong", "info",
-	  "which node a disk belongs to, who can be elected, what to do first" },
-	{ NULL, "report", "what happened: causes and their effects" },
-	{ "Ask about the cluster", "image", "the state of the cluster at any moment" },
-	{ NULL, "history", "every change of a topic, a partition, a broker, ..." },
-	{ NULL, "sql", "answers to SQL over records, state and history" },
-	{ NULL, "stat", "what fills a log, and which release can read it" },
-	{ "Back up and share", "fetch",
-	  "back up the log of a live quorum, or show the state of the quorum" },
-	{ NULL, "redact", "a copy without names and secrets" },
-	{ "Bring a cluster back", "salvage", "repair: one sound log from damaged ones" },
-	{ NULL, "snapshot", "recover a lost quorum, or restore a backup or an earlier moment" },
-	{ NULL, "collect", "what a recovery needs from one node, as a tar file" },
+	  "diagnose a node or a quorum, and print the steps to fix it" },
+	{ NULL, "report", "build a timeline of an incident, as text or HTML" },
+	{ "Query the cluster", "image",
+	  "show the cluster state, its problems, or whether a restart is safe" },
+	{ NULL, "history", "list the changes to a topic, config, broker or active controller" },
+	{ NULL, "sql", "run SQL queries on the records, the state and its history" },
+	{ NULL, "stat", "show which record types, topics and brokers fill the log" },
+	{ "Back up and share", "fetch", "back up the log of a running quorum, or show its status" },
+	{ NULL, "redact", "copy a log with its names and secrets replaced, for sharing" },
+	{ "Repair and recover", "salvage",
+	  "rebuild a valid log from the corrupt copies of several nodes" },
+	{ NULL, "recover", "rebuild a lost quorum, or restore a backup or an earlier state" },
+	{ NULL, "snapshot", "another name for recover; to list snapshots, use kmeta snapshots" },
+	{ NULL, "collect", "pack what a recovery needs from one node into a tar file" },
 };
 
 /* What people type first. These run nothing: a command that writes must be asked for by its name. */
 static const struct {
 	const char *word, *hint;
 } usual_words[] = {
-	{ "recover",
-	  "kmeta snapshot recovers a lost quorum, and kmeta DIR... says whether you need it; see kmeta help recovery" },
-	{ "restore", "kmeta snapshot restores a backup or an earlier moment" },
+	{ "restore", "kmeta recover restores a backup or an earlier state" },
 	{ "repair",
-	  "kmeta salvage repairs a damaged log, and kmeta DIR... says whether you need it" },
+	  "kmeta salvage repairs a corrupt log, and kmeta DIR... says whether you need it" },
 	{ "backup", "kmeta fetch backs up the log of a live quorum" },
 	{ "checkpoints", "kmeta snapshots lists those of a directory" },
 	{ "check", "kmeta verify checks a log" },
@@ -124,16 +124,25 @@ static int list_commands(FILE *to)
 			fprintf(to, "\n%s:\n", commands[i].task);
 		fprintf(to, "  %-10s%s\n", commands[i].name, commands[i].about);
 	}
-	fputs("\nTables, for kmeta TABLE DIR[@POINT] [NAME...]:\n ", to);
+	fputs("\n"
+	      "List as a table, CSV or JSON, with kmeta TABLE DIR[@POINT] [NAME...]:\n"
+	      " ",
+	      to);
 	for (size_t i = 0; i < NAMED_TABLES; i++)
 		fprintf(to, "%s %s", i == (NAMED_TABLES + 1) / 2 ? "\n " : "",
 		        named_tables[i].name);
-	fputs("\n\nPages, for kmeta help PAGE:\n ", to);
+	fputs("\n\n"
+	      "Read a guide, with kmeta help GUIDE:\n"
+	      " ",
+	      to);
 	for (const struct help_page *page = help_pages; page->name; page++)
 		fprintf(to, " %s", page->name);
-	fputs("\n\nkmeta DIR... | HOST:PORT   says what is wrong, and what to do\n"
+	fputs("\n\n"
+	      "kmeta DIR... | HOST:PORT   says what is wrong, and what to do\n"
 	      "kmeta server.log           says why Kafka stopped\n"
-	      "kmeta help COMMAND         shows its manual\n",
+	      "kmeta --explain 'ERROR'    explains an error message of Kafka\n"
+	      "kmeta COMMAND -h           shows common options and examples; --help shows all\n"
+	      "kmeta help COMMAND         opens the manual\n",
 	      to);
 	return fflush(to) == 0 && to == stdout ? EXIT_CLEAN : EXIT_TROUBLE;
 }
@@ -203,6 +212,8 @@ static int help_command(const char *name)
 	for (const struct help_page *page = help_pages; page->name; page++)
 		if (!strcmp(name, page->name))
 			return show_help_page(page);
+	if (!strcmp(name, "recover"))
+		name = "snapshot";
 	become_table(name, 2, with_help);
 	for (size_t i = 0; i < sizeof(pages) / sizeof(pages[0]); i++)
 		if (isatty(STDOUT_FILENO) && sibling_find(path, pages[i], name, R_OK))
@@ -231,6 +242,27 @@ static bool is_for_info(const char *word)
 	return *word == '-' || strpbrk(word, "/:") || access(word, F_OK) == 0;
 }
 
+/*
+ * A directory named "recover" stays an input of kmeta-info, unless an option asks for a recovery.
+ * For kmeta-info, --out=json is short for --output=json.
+ */
+static bool is_for_recovery(char **argv)
+{
+	for (char **word = argv + 2; *word; word++) {
+		const char *out = !strcmp(*word, "--out") ? word[1] : NULL;
+
+		if (!strncmp(*word, "--out=", strlen("--out=")))
+			out = *word + strlen("--out=");
+		if (out && strcasecmp(out, "text") != 0 && strcasecmp(out, "json") != 0 &&
+		    strcasecmp(out, "sh") != 0)
+			return true;
+		if (!strcmp(*word, "--dry-run") || !strcmp(*word, "-n") ||
+		    !strcmp(*word, "--help") || !strcmp(*word, "-h"))
+			return true;
+	}
+	return !is_for_info(argv[1]);
+}
+
 /* As in: kafka-metadata-shell --snapshot FILE ls /image/topics */
 static bool is_for_shell(int argc, char **argv)
 {
@@ -256,6 +288,8 @@ int main(int argc, char **argv)
 	}
 	become_table(name, argc - 1, argv + 1);
 	become_command(name, argc - 1, argv + 1);
+	if (!strcmp(name, "recover") && is_for_recovery(argv))
+		become_command("snapshot", argc - 1, argv + 1);
 	if (!strncmp(name, "--explain", strlen("--explain")))
 		become_command("verify", argc, argv);
 	if (is_for_shell(argc, argv))

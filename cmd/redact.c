@@ -23,20 +23,20 @@ static struct option_word redact_words(size_t number)
 static const struct command_option redact_options[] = {
 	{ .name = "out",
 	  .argument = "PATH",
-	  .help = "the new directory, or file",
+	  .help = "the directory or file to create",
 	  .manual = "The copy: a directory for a directory, a file for a file. It must not exist "
 	            "yet. Required, except with `--dry-run`.",
 	  TO_TEXT(struct redact, out),
 	  .value = "new directory or file" },
 	{ .name = "keep",
 	  .argument = "CLASS,...",
-	  .help = "leave these names as they are",
+	  .help = "do not replace these kinds of names",
 	  .manual = "Leave names of these classes as they are: {words}.",
 	  TO_SET(struct redact, kept),
 	  .vocabulary = redact_words,
 	  .value = "class of names" },
 	{ .name = "hide-ids",
-	  .help = "replace ids of topics, directories and incarnations, too",
+	  .help = "also replace topic, directory and incarnation IDs",
 	  .manual = "Also replace the random ids of topics, log directories, incarnations and "
 	            "ACLs.",
 	  TO_FLAG(struct redact, hide_ids) },
@@ -59,7 +59,7 @@ static const struct command_option redact_options[] = {
 };
 
 static const struct option_text redact_texts[] = {
-	{ "show-secrets", "accepted, as by every command: secrets are always replaced",
+	{ "show-secrets", "accepted and ignored: secrets are always replaced",
 	  "Accepted as by every command. Secrets are always replaced." },
 	{ "quiet", NULL, "Print no report, and print only errors as messages." },
 	{ NULL, NULL, NULL }
@@ -217,11 +217,14 @@ static enum kmeta_status redact_run(struct common *c, struct kmeta_finding *why)
 static const struct command redact_command = {
 	.name = "kmeta-redact",
 	.synopsis = "[options] --out=PATH INPUT",
-	.about = "Writes a copy of a directory, segment or checkpoint that you can show to others: "
-		 "with the same offsets, epochs, times, batches and sizes of records, and with "
-		 "other names, addresses and credentials.",
-	.notes = "Exit status: 0 done; 1 done, but without bytes that were not understood, or "
-		 "without a small file; 2 nothing was written.",
+	.about = "Copies a log for sharing, with names, addresses and credentials replaced. "
+		 "Offsets, epochs, timestamps, batches and record sizes stay the same.",
+	.examples = "  kmeta redact --out=copy DIR                     # replace all names\n"
+		    "  kmeta redact --map=names.json --out=mapped DIR  # record the pseudonyms\n"
+		    "  kmeta redact --out=C.checkpoint A.checkpoint    # one snapshot\n",
+	.common_options = " out keep hide-ids key-file map ",
+	.notes =
+		"The exit status is 0 on success, 1 if unrecognized bytes or an auxiliary file had to be left out, and 2 if nothing was written.",
 	.own_group = "What to replace",
 	.options = redact_options,
 	.options_count = sizeof(redact_options) / sizeof(redact_options[0]),

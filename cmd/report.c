@@ -13,7 +13,7 @@
 enum { FILE_MODE = 0600, DEFAULT_GAP = 5 };
 
 static const struct option_word report_formats[] = {
-	[REPORT_TEXT] = { "text", "for people, the default" },
+	[REPORT_TEXT] = { "text", "default" },
 	[REPORT_MARKDOWN] = { "markdown", "for tickets, 60 lines at most" },
 	[REPORT_HTML] = { "html", "a single page, 2 MB at most" },
 	[REPORT_JSON] = { "json", "one line per event, and a summary" },
@@ -48,7 +48,7 @@ static const struct command_option report_options[] = {
 	  .value = "offsets (A..B)" },
 	{ .name = "only",
 	  .argument = "EVENT,...",
-	  .help = "only these events, as broker-fenced",
+	  .help = "only these kinds of events, such as broker-fenced",
 	  .manual = "Only events of these kinds; see [EVENTS].",
 	  TO_TEXT(struct report, only_text),
 	  .vocabulary = words_causes,
@@ -56,7 +56,7 @@ static const struct command_option report_options[] = {
 	  .value = "event" },
 	{ .name = "ignore",
 	  .argument = "EVENT,...",
-	  .help = "all but these events",
+	  .help = "exclude these kinds of events",
 	  .manual = "All but events of these kinds.",
 	  TO_TEXT(struct report, ignore_text),
 	  .vocabulary = words_causes,
@@ -65,7 +65,7 @@ static const struct command_option report_options[] = {
 	{ .name = "gap",
 	  .argument = "SECONDS",
 	  .group = GROUP_OUTPUT,
-	  .help = "combine events of one kind at most this far apart; default 5",
+	  .help = "merge similar events this close in time (default: 5)",
 	  .manual = "Events of one kind become one line if at most this many seconds are between "
 	            "them; by default 5. In JSON each event is an object of its own.",
 	  TO_NUMBER(struct report, gap_seconds, 0, 86400000),
@@ -73,7 +73,7 @@ static const struct command_option report_options[] = {
 	{ .letter = 'v',
 	  .name = "verbose",
 	  .group = GROUP_OUTPUT,
-	  .help = "one line for every event, including no-ops",
+	  .help = "print every event separately, including no-ops",
 	  .manual = "Print every event on its own line, and runs of no-ops too.",
 	  TO_FLAG(struct report, verbose) },
 	{ .name = "out",
@@ -91,10 +91,10 @@ static const struct command_option report_options[] = {
 };
 
 static const struct option_text report_texts[] = {
-	{ "topic", "only events that touch these topics: names, globs, ids",
+	{ "topic", "only events about these topics (name, glob or ID)",
 	  "Only events with a record of these topics: names, ids, or patterns (`'bulk-*'`). The "
 	  "numbers of such an event still cover all its records." },
-	{ "broker", "only events of these nodes",
+	{ "broker", "only events about these brokers or controllers",
 	  "Only events that are about these brokers or controllers, or in which leaders moved "
 	  "to them." },
 	{ NULL, NULL, NULL }
@@ -386,11 +386,15 @@ static enum kmeta_status report_run(struct common *c, struct kmeta_finding *why)
 static const struct command report_command = {
 	.name = "kmeta-report",
 	.synopsis = "[options] INPUT...",
-	.about = "Reports what happened in a log: brokers fenced, stopped and restarted, leaders "
-		 "moved and lost, elections, reassignments, topics, settings, ..., causes with "
-		 "their effects, and how long partitions were down.",
+	.about =
+		"Builds a timeline of what happened in the cluster, for an incident review.\n\n"
+		"It groups records into events, such as a fenced broker, an election or a reassignment, and shows the effects of each and how long partitions were offline.",
+	.examples = "  kmeta report DIR                      # everything in the log\n"
+		    "  kmeta report --time=14:00..15:00 DIR  # one hour\n"
+		    "  kmeta report --out=incident.html DIR  # an HTML page with charts\n",
+	.common_options = " since topic broker time out output ",
 	.notes =
-		"Exit status: 0 done; 1 no event matches; 2 the log is damaged or could not be read.",
+		"The exit status is 0 on success, 1 if no event matches, and 2 if the log is corrupt or could not be read.",
 	.own_group = "Which events",
 	.options = report_options,
 	.options_count = sizeof(report_options) / sizeof(report_options[0]),

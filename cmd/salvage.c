@@ -13,7 +13,7 @@
 /* ---- options ---- */
 
 static const struct option_word salvage_formats[] =
-	PLAN_FORMATS("one line per stretch or loss, and a summary");
+	PLAN_FORMATS("one line per offset range or loss, and a summary");
 
 static const struct command_option salvage_options[] = {
 	{ .name = "out",
@@ -24,7 +24,7 @@ static const struct command_option salvage_options[] = {
 	  TO_TEXT(struct salvage, out),
 	  .value = "new directory" },
 	{ .name = "past-holes",
-	  .help = "make a checkpoint from all sound records, also those after holes",
+	  .help = "build a snapshot from all valid records, including those after a range that no node has",
 	  .manual =
 	          "Also replay the records after a hole, and write a checkpoint at the end offset "
 	          "instead of the log, since Kafka accepts no log with a hole. "
@@ -191,11 +191,13 @@ static const struct command salvage_command = {
 	.name = "kmeta-salvage",
 	.synopsis = "[options] --out=DIR INPUT...",
 	.about =
-		"Combines the damaged log directories of one or several nodes of a quorum, "
-		"controllers or brokers, to one whole log. Takes each batch from any node that has "
-		"it undamaged.",
-	.notes = "Exit status: 0 written, nothing lost; 1 written, but something was lost: see the "
-		 "report; 2 nothing was written.",
+		"Rebuilds a valid metadata log from the corrupt copies of one or more controllers or brokers, taking each batch from a node where it is intact.",
+	.examples = "  kmeta salvage --dry-run node-1 node-2       # what can be saved?\n"
+		    "  kmeta salvage --out=repaired node-1 node-2  # a new log for node-1\n"
+		    "  kmeta salvage --past-holes --out=rest DIR   # if no other copy exists\n",
+	.common_options = " out past-holes output dry-run ",
+	.notes =
+		"The exit status is 0 if nothing was lost, 1 if the log was written but something was lost, and 2 if nothing was written.",
 	.own_group = "What to write",
 	.options = salvage_options,
 	.options_count = sizeof(salvage_options) / sizeof(salvage_options[0]),

@@ -21,7 +21,7 @@ static const struct command_option snapshot_options[] = {
 	  .value = "new directory or file" },
 	{ .name = "voters",
 	  .argument = "VOTERS",
-	  .help = "keep (default), static, ID,..., or ID@DIRECTORYID@HOST:PORT,...",
+	  .help = "the new voters: keep (default), static, ID,... or ID@DIRECTORYID@HOST:PORT,...",
 	  .manual =
 	          "The voters: `keep` (the default) uses those of the state; `static` writes "
 	          "none, so that `controller.quorum.voters` in the configuration decides; or "
@@ -38,20 +38,20 @@ static const struct command_option snapshot_options[] = {
 	  .value = "epoch" },
 	{ .name = "node-id",
 	  .argument = "N",
-	  .help = "node.id of meta.properties; by default the source's",
+	  .help = "the node.id to write (default: the input's)",
 	  .manual = "`node.id` of the new `meta.properties`. By default it is that of the source.",
 	  TO_NUMBER(struct snapshot, r.node_id, 0, INT32_MAX),
 	  .value = "id of a node" },
 	{ .name = "cluster-id",
 	  .argument = "ID",
-	  .help = "cluster.id of meta.properties; by default the source's",
+	  .help = "the cluster.id to write (default: the input's)",
 	  .manual =
 	          "`cluster.id` of the new `meta.properties`. By default it is that of the source.",
 	  TO_TEXT(struct snapshot, r.cluster_id),
 	  .value = "id of a cluster" },
 	{ .name = "directory-id",
 	  .argument = "ID",
-	  .help = "directory.id of meta.properties; by default the source's",
+	  .help = "the directory.id to write (default: the input's)",
 	  .manual = "`directory.id` of the new `meta.properties`, of 22 characters. By default it "
 	            "is that of the source, or of the node's own voter if the source has none.",
 	  TO_TEXT(struct snapshot, r.directory_id),
@@ -84,7 +84,7 @@ static const struct command_option snapshot_options[] = {
 	  .value = "release or level" },
 	{ .name = "keep-brokers",
 	  .argument = "ID,...",
-	  .help = "go on with only these brokers: cut replicas, ISR and leaders to them",
+	  .help = "remove all other brokers from the partitions",
 	  .manual = "Go on with only these brokers. See [FEWER BROKERS].",
 	  TO_TEXT(struct snapshot, kept_text),
 	  .value = "ids of brokers" },
@@ -103,7 +103,7 @@ static const struct command_option snapshot_options[] = {
 	  TO_FLAG(struct snapshot, r.keep_log) },
 	{ .name = "topics",
 	  .argument = "TOPIC,...",
-	  .help = "bring these topics back from the disks, as orders or orders:12",
+	  .help = "restore these topics from their partition directories; orders:12 also sets the partition count",
 	  .manual =
 	          "Bring these topics back from the folders on the disks, also if the log shows that somebody deleted them. The id of a topic chooses among several that have had one name. `orders:12` also gives the number of partitions, if the disks lack the last ones. See [FOLLOWING THE DISKS].",
 	  TO_TEXT(struct snapshot, r.topics),
@@ -115,20 +115,20 @@ static const struct command_option snapshot_options[] = {
 	  TO_FLAG(struct snapshot, r.exact),
 	  .excludes = "topics" },
 	{ .name = "no-hold",
-	  .help = "let retention and the cleaner act on old settings at the first start",
+	  .help = "do not suspend retention and compaction for topics whose configs may be outdated",
 	  .manual =
 	          "Write the settings of topics as the state has them, also if they are old or guessed, and may delete records at the first start. See [THE HOLD].",
 	  TO_FLAG(struct snapshot, r.no_hold) },
 	{ .name = "tiered",
 	  .argument = "TOPIC,...",
-	  .help = "these topics had tiered storage, whatever the disks show",
+	  .help = "treat these topics as using tiered storage",
 	  .manual =
 	          "Write `remote.storage.enable=true` for these topics, whatever the disks show. See [TIERED STORAGE].",
 	  TO_TEXT(struct snapshot, r.tiered),
 	  .value = "names of topics" },
 	{ .name = "not-tiered",
 	  .argument = "TOPIC,...",
-	  .help = "these topics had none, although they lack old segments",
+	  .help = "treat these topics as not using tiered storage",
 	  .manual = "Do not take these topics for tiered ones, although they lack old segments.",
 	  TO_TEXT(struct snapshot, r.not_tiered),
 	  .value = "names of topics" },
@@ -140,7 +140,7 @@ static const struct command_option snapshot_options[] = {
 	  TO_TEXT(struct snapshot, r.users_of),
 	  .value = "formatted directory" },
 	{ .name = "force",
-	  .help = "write it even if no node can lead, or records are lost",
+	  .help = "write even if no node can lead or records are lost",
 	  .manual =
 	          "Write the result even if no node could ever become leader from it, `--epoch` is not above all that the disks have seen, "
 	          "a start can lose acknowledged records, no log tells which topic has a name, "
@@ -149,27 +149,27 @@ static const struct command_option snapshot_options[] = {
 	CONFIG_OPTION,
 	{ .name = "from-log",
 	  .group = GROUP_READING,
-	  .help = "replay only segments, no checkpoints",
+	  .help = "ignore snapshots, and replay the log segments",
 	  .manual = "Replay only the segments, no checkpoints.",
 	  TO_FLAG(struct snapshot, r.load.from_log) },
 	{ .name = "log-of",
 	  .argument = "INPUT",
 	  .group = GROUP_READING,
-	  .help = "take this disk's log, and only partitions from disks with another",
+	  .help = "if the metadata logs have diverged, use this input's",
 	  .manual =
 	          "If the disks have logs with no history in common, or two branches: take the log of this one of the inputs. The other disks still count with their partitions.",
 	  TO_TEXT(struct snapshot, r.log_of),
 	  .value = "directory" },
 	{ .name = "past-holes",
 	  .group = GROUP_READING,
-	  .help = "if the log is damaged, keep all its sound records",
+	  .help = "also replay the valid records after a corrupt range",
 	  .manual =
 	          "If no disk has some records of the log, replay all sound ones before and after them, and take the rest from the partitions. See [FOLLOWING THE DISKS].",
 	  TO_FLAG(struct snapshot, r.past_holes),
 	  .excludes = "keep-log" },
 	{ .name = "skip-checksums",
 	  .group = GROUP_READING,
-	  .help = "do not check the batches in the last segments of partitions",
+	  .help = "do not verify the last segments of partitions",
 	  .manual =
 	          "Do not read the last segment of each partition, nor the others that a broker checks after a crash. The partitions then count as not checked, and a damaged replica may lead. See [FOLLOWING THE DISKS].",
 	  TO_FLAG(struct snapshot, r.skips_checksums) },
@@ -177,14 +177,14 @@ static const struct command_option snapshot_options[] = {
 	{ .letter = 'v',
 	  .name = "verbose",
 	  .group = GROUP_OUTPUT,
-	  .help = "all names and commands, however many",
+	  .help = "do not shorten lists of names and commands",
 	  .manual = "Print all names of a list, and all commands of a step. JSON always has all.",
 	  TO_FLAG(struct snapshot, r.verbose) },
 	WRITING_OPTIONS(struct snapshot),
 };
 
 static const struct option_text snapshot_texts[] = {
-	{ "show-secrets", "accepted, as by every command: no message shows a secret",
+	{ "show-secrets", "accepted and ignored",
 	  "Accepted as by every command. The output always has credentials, and no message shows "
 	  "one." },
 	{ "quiet", NULL, "Say nothing but errors." },
@@ -330,14 +330,20 @@ static enum kmeta_status snapshot_run(struct common *c, struct kmeta_finding *wh
 
 static const struct command snapshot_command = {
 	.name = "kmeta-snapshot",
-	.synopsis = "[options] --out=PATH INPUT[@POINT]...",
+	.synopsis = "[options] --out=PATH INPUT[@POINT]...\n"
+		    "   or: kmeta recover [options] --out=PATH INPUT[@POINT]...",
 	.about =
-		"Writes the state of a cluster at an end offset (@1500), at a time "
-		"(@2026-11-24T14:05:00Z, @-10m) or at the end (default) as a checkpoint, in a "
-		"directory that a controller starts from: with the same or other voters, and a "
-		"higher epoch if needed. Of several disks, controllers or brokers, it takes the most advanced log, and says what that keeps and loses. The partitions on the disks decide who leads, and bring back topics that the log lacks.",
+		"Rebuilds a lost quorum, or restores a backup or an earlier state. "
+		"It writes a new log directory and prints the steps to install it; no input is changed.\n\n"
+		"Pass the log directories of all surviving controllers and brokers. kmeta takes the most advanced metadata log, writes its state as a snapshot, and reports what is kept and lost. "
+		"It uses the partition directories to choose leaders, and to restore topics that the log lacks. Read kmeta help recovery first.",
+	.examples =
+		"  kmeta recover --dry-run --voters=1 node-1 node-11  # preview, with one voter\n"
+		"  kmeta recover --voters=1,2,3 --out=new node-*      # rebuild the quorum\n"
+		"  kmeta recover --out=earlier DIR@700                # go back to offset 700\n",
+	.common_options = " out voters keep-brokers output dry-run ",
 	.notes =
-		"Exit status: 0 done; 1 done, but something was lost or is at risk; 2 nothing was written.",
+		"The exit status is 0 on success, 1 if the result was written but something is lost or at risk, and 2 if nothing was written.",
 	.own_group = "What to write",
 	.options = snapshot_options,
 	.options_count = sizeof(snapshot_options) / sizeof(snapshot_options[0]),

@@ -12,17 +12,15 @@
 #include "log/foreign.h"
 #include "sql/command.h"
 
-static const struct option_word sql_formats[] = {
-	[SQL_TEXT] = { "text", "for people, in columns, the default" },
-	[SQL_JSON] = { "json", "an object a row" },
-	[SQL_CSV] = { "csv", "with the names of columns first" },
-	{ "", NULL }
-};
+static const struct option_word sql_formats[] = { [SQL_TEXT] = { "text", "default" },
+	                                          [SQL_JSON] = { "json", "one object per row" },
+	                                          [SQL_CSV] = { "csv", "with a header row" },
+	                                          { "", NULL } };
 
 static const struct command_option sql_options[] = {
 	{ .name = "salvage",
 	  .group = GROUP_READING,
-	  .help = "continue after damage",
+	  .help = "skip corrupt batches instead of failing",
 	  .manual = "Continue after damage. By default, a statement fails at damage; see [DAMAGE].",
 	  TO_FLAG(struct asked, salvage) },
 	CONFIG_OPTION,
@@ -30,7 +28,7 @@ static const struct command_option sql_options[] = {
 	OUTPUT_OPTION(struct asked, format, sql_formats, "OUTPUT FORMATS"),
 	{ .name = "raw-cells",
 	  .group = GROUP_OUTPUT,
-	  .help = "no apostrophe before cells that look like formulas",
+	  .help = "do not escape cells that look like formulas",
 	  .manual =
 	          "Write text in `csv` as it is. By default, text that begins with =, +, - or @ and is no "
 	          "number gets an apostrophe in front, so that a spreadsheet does not run it.",
@@ -215,13 +213,16 @@ static const struct command sql_command = {
 	.name = "kmeta-sql",
 	.synopsis = "[options] INPUT... [QUERY]",
 	.about =
-		"Runs SQL queries on metadata logs: their records, the state, its history, and "
-		"findings. QUERY is in the SQL of SQLite; without it, queries come from standard "
-		"input. The tables are records, topics, partitions, brokers, controllers, voters, "
-		"configs, all_configs, acls, access, quotas, scram, tokens, features, state, history and findings; "
-		"with two inputs also changes. .tables and .schema [TABLE] list them and their columns.",
-	.notes = "Exit status: 0 done; 1 no statement returned a row; 2 the query is wrong, or "
-		 "something could not be read.",
+		"Runs SQLite queries on the records, the cluster state and its history.\n\n"
+		"Without QUERY, it reads queries from standard input. "
+		"The tables are records, topics, partitions, brokers, controllers, voters, configs, all_configs, acls, access, quotas, scram, tokens, features, state, history and findings. "
+		"With two inputs there is also changes. Use .tables and .schema [TABLE] to list tables and columns.",
+	.examples = "  kmeta sql DIR '.schema partitions'\n"
+		    "  kmeta sql DIR 'SELECT type, count(*) FROM records GROUP BY type'\n"
+		    "  kmeta sql -o csv DIR 'SELECT * FROM partitions WHERE leaderless'\n",
+	.common_options = " salvage config output show-secrets ",
+	.notes =
+		"The exit status is 0 on success, 1 if no row was returned, and 2 if the query is invalid or something could not be read.",
 	.text = TEXT_TABLE,
 	.options = sql_options,
 	.options_count = sizeof(sql_options) / sizeof(sql_options[0]),

@@ -23,8 +23,7 @@ struct stat_command {
 	const struct kmeta_stats *stats;
 };
 
-static const struct option_word stat_formats[] = { [STAT_TEXT] = { "text",
-	                                                           "for people, the default" },
+static const struct option_word stat_formats[] = { [STAT_TEXT] = { "text", "default" },
 	                                           [STAT_JSON] = { "json", "one line per input" },
 	                                           { "", NULL } };
 
@@ -33,7 +32,7 @@ static const struct command_option stat_options[] = {
 	  .name = "output",
 	  .argument = "FORMAT",
 	  .group = GROUP_OUTPUT,
-	  .help = "the format",
+	  .help = "output format",
 	  .manual = "The format: {words}.",
 	  TO_WORD(struct stat_command, format),
 	  .words = stat_formats,
@@ -41,7 +40,7 @@ static const struct command_option stat_options[] = {
 	{ .name = "top",
 	  .argument = "N",
 	  .group = GROUP_OUTPUT,
-	  .help = "print the first N topics and brokers; default 10",
+	  .help = "list the top N topics and brokers (default: 10)",
 	  .manual = "Print the first *N* topics and brokers; by default 10.",
 	  TO_NUMBER(struct stat_command, top, 0, 0),
 	  .value = "number of topics and brokers" },
@@ -273,10 +272,15 @@ static enum kmeta_status stat_run(struct common *common, struct kmeta_finding *w
 static const struct command stat_command = {
 	.name = "kmeta-stat",
 	.synopsis = "[options] INPUT...",
-	.about = "Says what fills a log: records and bytes by type, topic and broker, and over "
-		 "time; batch sizes; leader changes; checkpoints; which releases can read it; the "
-		 "migration from ZooKeeper.",
-	.notes = "Exit status: 0 done; 1 no record matches; 2 something could not be read.",
+	.about =
+		"Shows which record types, topics and brokers take up the space in a log.\n\n"
+		"It also shows activity over time, batch sizes, leader changes, snapshots, the progress of a ZooKeeper migration, and which Kafka releases can read the log.",
+	.examples = "  kmeta stat DIR                           # the entire log\n"
+		    "  kmeta stat --top=3 --since=snapshot DIR  # the busiest topics lately\n"
+		    "  kmeta stat --json DIR                    # for scripts\n",
+	.common_options = " since until topic broker top json ",
+	.notes =
+		"The exit status is 0 on success, 1 if no record matches, and 2 if something could not be read.",
 	.own_group = "Which records",
 	.filters = FILTERS_OF_RECORDS,
 	.options = stat_options,

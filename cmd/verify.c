@@ -11,7 +11,7 @@
 enum { FINDINGS_LIMIT = 1000000 };
 
 static const struct option_word verify_formats[] = {
-	[VERIFY_TEXT] = { "text", "for people, the default" },
+	[VERIFY_TEXT] = { "text", "default" },
 	[VERIFY_JSON] = { "json", "one line per finding, and a summary" },
 	[VERIFY_PROMETHEUS] = { "prometheus", "metrics for node_exporter" },
 	{ "", NULL }
@@ -33,16 +33,16 @@ static struct option_word check_classes(size_t number)
 		[KMETA_CHECK_BIT_BYTES] = "framing, checksums, compression, lengths",
 		[KMETA_CHECK_BIT_RECORDS] = "every record decodes, and is written as Kafka would",
 		[KMETA_CHECK_BIT_ORDER] = "offsets and epochs follow each other",
-		[KMETA_CHECK_BIT_CHECKPOINT] = "header, footer, name and content of checkpoints",
+		[KMETA_CHECK_BIT_CHECKPOINT] = "header, footer, name and content of snapshots",
 		[KMETA_CHECK_BIT_DIRECTORY] =
 			"indexes, leader-epoch-checkpoint, quorum-state, properties",
 		[KMETA_CHECK_BIT_MEANING] = "every record fits the state before it",
-		[KMETA_CHECK_BIT_REPLAY_MATCH] = "checkpoints have the same state as the log",
+		[KMETA_CHECK_BIT_REPLAY_MATCH] = "snapshots have the same state as the log",
 		[KMETA_CHECK_BIT_NODES] = "the logs of several inputs agree",
 	};
 
 	if (number == KMETA_CHECK_COUNT)
-		return words_word("partitions", "the folders of partitions, a part of start");
+		return words_word("partitions", "partition directories, a part of start");
 	return words_word(kmeta_check_name(number),
 	                  number < KMETA_CHECK_COUNT ? abouts[number] : NULL);
 }
@@ -96,23 +96,22 @@ static void take_static_voters(struct common *c, const struct command_option *op
 static const struct command_option verify_options[] = {
 	{ .name = "only",
 	  .argument = "CLASS,...",
-	  .help = "only these classes of checks",
-	  .manual = "Make only these checks: {words}. If the option is repeated, the last one "
-	            "counts. See [CHECKS].",
+	  .help = "run only these classes of checks",
+	  .manual =
+	          "Run only these checks: {words}. If the option is repeated, the last one counts. See [CHECKS].",
 	  TO_SET(struct verify, library.checks),
 	  .vocabulary = check_classes,
 	  .value = "class of checks" },
 	{ .name = "skip",
 	  .argument = "CLASS,...",
-	  .help = "all but these checks",
-	  .manual =
-	          "Make all but these checks. Without `meaning` there is neither `replay-match` nor `start`.",
+	  .help = "skip these classes of checks",
+	  .manual = "Skip these checks. Skipping `meaning` also skips `replay-match` and `start`.",
 	  TO_FUNCTION(verify_skip),
 	  .vocabulary = check_classes,
 	  .value = "class of checks",
 	  .is_list = true },
 	{ .name = "checksum-only",
-	  .help = "check only the checksums of batches, which is fast",
+	  .help = "check only batch checksums, which is fast",
 	  .manual =
 	          "Check only the length, magic byte, checksum and attributes of each batch, and "
 	          "decompress it, but do not read its records. This is about as fast as reading "
@@ -127,28 +126,24 @@ static const struct command_option verify_options[] = {
 	  .group = GROUP_READING,
 	  .help = "check N files in parallel; replay uses one thread",
 	  .manual =
-	          "Check *N* files of a directory in parallel, up to 64; by default as many as "
-	          "there are processors. The output is the same. Replay of the segments uses only "
-	          "one thread, since each depends on the one before, but with two jobs or more "
-	          "another thread reads and decodes the next records. `--skip=meaning` and "
-	          "`--checksum-only` gain most.",
+	          "Check up to *N* files in parallel, at most 64. The default is one per CPU, and the output does not depend on it. "
+	          "Replay is sequential, with a second thread decoding ahead, so `--skip=meaning` and `--checksum-only` gain the most.",
 	  TO_NUMBER(struct verify, library.jobs, 1, JOBS_LIMIT),
 	  .value = "number of jobs" },
 	OUTPUT_OPTION(struct verify, format, verify_formats, "OUTPUT FORMATS"),
 	{ .name = "explain",
 	  .argument = "CODE",
-	  .help = "explain a finding, a problem, or an error of Kafka",
+	  .help = "explain a finding's code or a Kafka error message",
 	  .manual =
-	          "Explain what the finding or the problem with this name means, what Kafka does "
-	          "about it and what to do now, and check nothing. `all` explains all findings, "
-	          "and `problems` all problems of kmeta-image(1). *CODE* may also be a line from the "
-	          "output of Kafka; the status is 1 if that is unknown.",
+	          "Instead of checking, explain a finding or problem: what it means, how Kafka reacts, and what to do. "
+	          "`all` explains every finding, and `problems` every problem of kmeta-image(1). "
+	          "*CODE* may also be a line of Kafka's output; the exit status is 1 if kmeta does not recognize it.",
 	  TO_FUNCTION(verify_take_code),
 	  .vocabulary = verify_codes,
 	  .value = "finding" },
 	{ .name = "release",
 	  .argument = "RELEASE",
-	  .help = "check whether this release of Kafka starts",
+	  .help = "check whether this Kafka release would start",
 	  .manual = "Check whether this release of Kafka, such as `4.3`, starts on a directory. By "
 	            "default it is an error only if no known release does. See [START].",
 	  TO_FUNCTION(take_release),
@@ -156,14 +151,14 @@ static const struct command_option verify_options[] = {
 	  .value = "release" },
 	{ .name = "role",
 	  .argument = "ROLE,...",
-	  .help = "check whether a controller or a broker starts",
+	  .help = "check startup only in this role",
 	  .manual =
 	          "Check the start only for this role: {words}. By default both must start. See [START].",
 	  TO_SET(struct verify, library.roles),
 	  .words = verify_roles,
 	  .value = "role" },
 	{ .name = "unstable",
-	  .help = "the servers accept unstable levels of features",
+	  .help = "assume unstable.feature.versions.enable=true",
 	  .manual = "Check for servers that have `unstable.feature.versions.enable=true`.",
 	  TO_FLAG(struct verify, library.unstable) },
 	STATIC_VOTERS_OPTION(
@@ -173,7 +168,7 @@ static const struct command_option verify_options[] = {
 	{ .name = "fail-on",
 	  .argument = "SEVERITY",
 	  .group = GROUP_OUTPUT,
-	  .help = "exit with status 1 from this severity on",
+	  .help = "the lowest severity that gives exit status 1",
 	  .manual = "Exit with status 1 if there is a finding of at least this severity: {words}.",
 	  TO_WORD(struct verify, fail_on),
 	  .words = verify_severities,
@@ -181,7 +176,7 @@ static const struct command_option verify_options[] = {
 	{ .name = "max-findings",
 	  .argument = "N",
 	  .group = GROUP_OUTPUT,
-	  .help = "print at most N for each file; default 10000",
+	  .help = "print at most N findings per file (default: 10000)",
 	  .manual = "Print at most *N* findings for each file, 10000 by default. The others still "
 	            "count for the totals and the exit status; with `text`, standard error gives "
 	            "their number.",
@@ -193,10 +188,9 @@ static const struct command_option verify_options[] = {
 
 static const struct option_text verify_texts[] = {
 	{ "utc", NULL, "Print times in UTC and not in local time." },
-	{ "show-secrets", NULL,
-	  "Accepted as by every command, but no finding ever shows a secret." },
+	{ "show-secrets", NULL, "Accepted and ignored: findings never contain secrets." },
 	{ "quiet", NULL,
-	  "Print only what sets the exit status, and in `text` no summary: nothing at all if nothing is wrong." },
+	  "Print only the findings that affect the exit status. With `text`, a clean log prints nothing." },
 	{ NULL, NULL, NULL }
 };
 
@@ -354,9 +348,14 @@ static enum kmeta_status verify_run(struct common *c, struct kmeta_finding *why)
 static const struct command verify_command = {
 	.name = "kmeta-verify",
 	.synopsis = "[options] INPUT...",
-	.about = "Checks segments (.log), checkpoints, metadata directories and log directories; "
-		 "several directories also against each other, as the nodes of one quorum.",
-	.notes = "Exit status: 0 clean; 1 errors or warnings were found; 2 could not be checked.",
+	.about = "Checks a metadata log for corruption, and whether Kafka will start from it. "
+		 "Given several nodes of a quorum, it also checks that their logs agree.",
+	.examples = "  kmeta verify DIR                   # is the log corrupt?\n"
+		    "  kmeta verify node-1 node-2 node-3  # do these nodes agree?\n"
+		    "  kmeta verify --release=3.9 DIR     # would Kafka 3.9 start?\n",
+	.common_options = " checksum-only explain release config output quiet ",
+	.notes =
+		"The exit status is 0 if the log is clean, 1 if there are errors or warnings, and 2 if it could not be checked.",
 	.own_group = "Which checks",
 	.options = verify_options,
 	.options_count = sizeof(verify_options) / sizeof(verify_options[0]),

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: Apache-2.0
-# Runs everything that a change has to pass, on the Debian releases that the README names.
+# Runs everything that a change has to pass, on the Debian releases below.
 name: ci
 on:
   push:

@@ -50,8 +50,10 @@ struct host_needs {
 
 struct command {
 	const char *name, *synopsis;
-	const char *about, *notes; /* for --help, before and after the options */
-	const char *own_group;     /* the title for GROUP_OWN */
+	const char *about, *notes;  /* for --help, before and after the options */
+	const char *examples;       /* three lines */
+	const char *common_options; /* those that -h shows, each between blanks */
+	const char *own_group;      /* the title for GROUP_OWN */
 	const struct command_option *options;
 	size_t options_count;
 	const struct option_text *texts; /* may be NULL */
@@ -87,7 +89,7 @@ struct common {
 	const struct command *command;
 	struct unknown_tally unknown; /* said at the end */
 	const char *schemas;          /* may be NULL */
-	bool quiet, wide, no_pager, accepts_unknown;
+	bool quiet, wide, no_pager, accepts_unknown, wants_short_help;
 	bool prints_harmless; /* the library escapes all of its text, so a pipe needs no second look */
 	unsigned flags;       /* KMETA_SHOW_ */
 	enum when color, show_progress;
@@ -175,7 +177,8 @@ struct option_text command_text(const struct command *command, const struct comm
 
 const char *command_group_title(const struct command *command, enum option_group group);
 
-void command_print_help(const struct command *command);
+/* The short help fits one screen, and has only the first paragraph of "about". */
+void command_print_help(const struct command *command, bool is_short);
 
 /* Prints the table of options as JSON, for tools/generate. */
 void command_print_table(const struct command *command);

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* help.c: prints --help, wrapped to the width of the terminal. */
+/* help.c: prints -h and --help, wrapped to the width of the terminal. */
 #include <stdio.h>
 #include <string.h>
 
@@ -39,7 +39,7 @@ const char *command_group_title(const struct command *command, enum option_group
 {
 	static const char *const titles[] = { [GROUP_READING] = "Reading",
 		                              [GROUP_OUTPUT] = "Output",
-		                              [GROUP_KAFKA] = "As in other tools",
+		                              [GROUP_KAFKA] = "Compatibility with other tools",
 		                              [GROUP_GENERAL] = "General" };
 
 	return group == GROUP_OWN ? command->own_group : titles[group];
@@ -111,12 +111,49 @@ static void print_group(const struct command *command, enum option_group group)
 	}
 }
 
-void command_print_help(const struct command *command)
+static void print_short_help(const struct command *command)
 {
-	printf("usage: %s %s\n\n", command->name, command->synopsis);
+	const struct command_option *option;
+	char text[3 * HELP_WIDTH];
+
+	snprintf(text, sizeof(text), "%.*s", (int)strcspn(command->about, "\n"), command->about);
+	print_wrapped(text, 0);
+	puts("\nCommon options (--help shows all):");
+	for (size_t i = 0; (option = command_option_at(command, i)); i++) {
+		snprintf(text, sizeof(text), " %s ", option->name);
+		if (strstr(command->common_options, text))
+			print_option(command, option);
+	}
+}
+
+static void print_inputs(const struct command *command)
+{
+	puts("\nINPUT is a log directory or a directory above it, __cluster_metadata-0, a\n"
+	     "segment (.log), a snapshot (.checkpoint), or a tar or zip archive of these.");
+	if (command->needs)
+		puts("It can also be the HOST:PORT of a running cluster, or - for standard input.");
+	if (command->needs || strstr(command->synopsis, "@POINT"))
+		puts("INPUT@POINT selects a point in the log: @1500 (just before that offset), @14:05,\n"
+		     "@2026-11-24T14:05:30Z, @-10m, @snapshot, @snapshot-1, @start or @end (default).");
+}
+
+static void print_full_help(const struct command *command)
+{
 	print_wrapped(command->about, 0);
+	if (strstr(command->synopsis, "INPUT"))
+		print_inputs(command);
 	for (size_t group = 0; group < OPTION_GROUPS; group++)
 		print_group(command, (enum option_group)group);
 	putchar('\n');
 	print_wrapped(command->notes, 0);
+}
+
+void command_print_help(const struct command *command, bool is_short)
+{
+	printf("usage: %s %s\n\n", command->name, command->synopsis);
+	if (is_short)
+		print_short_help(command);
+	else
+		print_full_help(command);
+	printf("\nExamples:\n%s", command->examples);
 }

@@ -18,7 +18,7 @@ void place_close(struct place *p);
 /* clang-format off */
 #define WRITING_OPTIONS(type) \
 	{ .letter = 'n', .name = "dry-run", .group = GROUP_OUTPUT, \
-	  .help = "say what would be written, and write nothing", \
+	  .help = "show what would be done, without writing anything", \
 	  .manual = "Print what would be written, and write nothing.", \
 	  TO_FLAG(type, dry_run) }, \
 	{ .name = "no-verify", .group = GROUP_OUTPUT, \
@@ -26,7 +26,7 @@ void place_close(struct place *p);
 	  .manual = "Do not read back and verify what was written.", \
 	  TO_FLAG(type, no_verify) }, \
 	{ .name = "mode", .argument = "MODE", .group = GROUP_OUTPUT, \
-	  .help = "the mode of its files, such as 640; default 600", \
+	  .help = "file permissions, such as 640 (default: 600)", \
 	  .manual = "The mode of files, in octal digits such as `640`; the owner can always read " \
 	            "and write them. By default files have 600 and directories 700, as they may hold " \
 	            "credentials. Those who can read the files can also enter the directories.", \

@@ -112,53 +112,52 @@ struct command_option {
 #define OUTPUT_OPTION(type, member, formats, section)                                         \
 	{                                                                                     \
 		.letter = 'o', .name = "output", .argument = "FORMAT", .group = GROUP_OUTPUT, \
-		.help = "the format", .manual = "The format: {words}. See [" section "].",    \
+		.help = "output format", .manual = "The format: {words}. See [" section "].", \
 		TO_WORD(type, member), .words = (formats), .value = "format"                  \
 	}
 
 /* The row of --accept-unknown. */
-#define ACCEPT_UNKNOWN_OPTION                                                                          \
-	{                                                                                              \
-		.name = "accept-unknown", .group = GROUP_READING,                                      \
-		.help = "do not fail on records of newer or other software",                           \
-		.manual =                                                                              \
-			"What a newer release or another distribution wrote does not change the exit " \
-			"status; damage still does. `KMETA_ACCEPT_UNKNOWN=1` does the same. "          \
-			"See OTHER SOFTWARE in kmeta(7).",                                             \
-		TO_FLAG(struct common, accepts_unknown)                                                \
+#define ACCEPT_UNKNOWN_OPTION                                                                                                             \
+	{                                                                                                                                 \
+		.name = "accept-unknown", .group = GROUP_READING,                                                                         \
+		.help = "do not fail on records from a newer Kafka release or another distribution",                                      \
+		.manual =                                                                                                                 \
+			"Do not let records from a newer release or another distribution affect the exit status. Corruption still does. " \
+			"`KMETA_ACCEPT_UNKNOWN=1` has the same effect. See OTHER SOFTWARE in kmeta(7).",                                  \
+		TO_FLAG(struct common, accepts_unknown)                                                                                   \
 	}
 
 /* The row of --schemas. */
-#define SCHEMAS_OPTION                                                                                        \
-	{                                                                                                     \
-		.name = "schemas", .argument = "DIR", .group = GROUP_READING,                                 \
-		.help = "decode unknown records by Kafka's JSON files there",                                 \
-		.manual =                                                                                     \
-			"Decode types and versions that are not built in by the message definitions in this " \
-			"directory; by default `KMETA_SCHEMAS`. See OTHER SOFTWARE in kmeta(7).",             \
-		TO_TEXT(struct common, schemas), .value = "directory"                                         \
+#define SCHEMAS_OPTION                                                                                                                              \
+	{                                                                                                                                           \
+		.name = "schemas", .argument = "DIR", .group = GROUP_READING,                                                                       \
+		.help = "decode unknown records with the Kafka message definitions (JSON) in DIR",                                                  \
+		.manual =                                                                                                                           \
+			"Decode unknown record types and versions with the message definitions in this directory. The default is `KMETA_SCHEMAS`. " \
+			"See OTHER SOFTWARE in kmeta(7).",                                                                                          \
+		TO_TEXT(struct common, schemas), .value = "directory"                                                                               \
 	}
 
 /* The row of --config. */
-#define CONFIG_OPTION                                                                                           \
-	{                                                                                                       \
-		.name = "config", .argument = "FILE", .group = GROUP_READING,                                   \
-		.help = "the server.properties of a node",                                                      \
-		.manual =                                                                                       \
-			"Take what the disks do not say from the `server.properties` of a node. Repeat it for " \
-			"several nodes. See SETTINGS OF A SERVER in kmeta(7).",                                 \
-		TO_FUNCTION(common_take_config), .value = "file"                                                \
+#define CONFIG_OPTION                                                                                                                                      \
+	{                                                                                                                                                  \
+		.name = "config", .argument = "FILE", .group = GROUP_READING,                                                                              \
+		.help = "also read this server.properties",                                                                                                \
+		.manual =                                                                                                                                  \
+			"Read a node's static configs, which the log does not record, from its `server.properties`. Repeat the option for several nodes. " \
+			"See SETTINGS OF A SERVER in kmeta(7).",                                                                                           \
+		TO_FUNCTION(common_take_config), .value = "file"                                                                                           \
 	}
 
 /* The row of --without. */
-#define WITHOUT_OPTION(type, member)                                                                                       \
-	{                                                                                                                  \
-		.name = "without", .argument = "WHO,...", .group = GROUP_READING,                                          \
-		.help = "as if these left: 3, rack:NAME, directory:ID",                                                    \
-		.manual =                                                                                                  \
-			"Show each state as the controller would make it if these left: ids of "                           \
-			"brokers, `rack:NAME` or `directory:ID`. The manual of kmeta-image has the rules, under WHAT IF.", \
-		TO_TEXT(type, member), .value = "brokers, racks or directories"                                            \
+#define WITHOUT_OPTION(type, member)                                                                                    \
+	{                                                                                                               \
+		.name = "without", .argument = "WHO,...", .group = GROUP_READING,                                       \
+		.help = "simulate the loss of these brokers, racks or log directories: 3, rack:NAME, directory:ID",     \
+		.manual =                                                                                               \
+			"Simulate the loss of these brokers, racks (`rack:NAME`) or log directories (`directory:ID`). " \
+			"See WHAT IF in the manual of kmeta-image.",                                                    \
+		TO_TEXT(type, member), .value = "brokers, racks or directories"                                         \
 	}
 
 /* Returns a possible word by its number. Empty after the last, or if the option takes any text. */

@@ -571,6 +571,7 @@ void command_parse(struct common *c, int argc, char **argv)
 			common_usage(c, "%s needs a value", argv[argc - 1]);
 		if (id == '?')
 			refuse_option(c, &p, argv[optind - 1]);
+		c->wants_short_help = id == 'h';
 		take_option(c, &p, option_index(&p, id), optarg);
 	}
 	for (size_t i = 0; i < p.count; i++)

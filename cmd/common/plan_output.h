@@ -9,14 +9,13 @@
 enum plan_format { PLAN_AS_TEXT, PLAN_AS_JSON, PLAN_AS_SCRIPT };
 
 /* The words of --output. */
-#define PLAN_FORMATS(json)                                                                   \
-	{                                                                                    \
-		[PLAN_AS_TEXT] = { "text", "for people, the default" },                      \
-		[PLAN_AS_JSON] = { "json", json },                                           \
-		[PLAN_AS_SCRIPT] = { "sh", "a script that makes the changes of the steps" }, \
-		{                                                                            \
-			"", NULL                                                             \
-		}                                                                            \
+#define PLAN_FORMATS(json)                                                                 \
+	{                                                                                  \
+		[PLAN_AS_TEXT] = { "text", "default" }, [PLAN_AS_JSON] = { "json", json }, \
+		[PLAN_AS_SCRIPT] = { "sh", "a script that carries out the steps" },        \
+		{                                                                          \
+			"", NULL                                                           \
+		}                                                                          \
 	}
 
 /*

@@ -53,7 +53,7 @@ static void take_help(struct common *c, const struct command_option *option, con
 	if (c->command->help)
 		c->command->help(c);
 	else
-		command_print_help(c->command);
+		command_print_help(c->command, c->wants_short_help);
 	finish_printing(c);
 }
 
@@ -79,8 +79,8 @@ static const struct command_option printing_options[] = {
 	  TO_FLAG(struct common, wide) },
 	{ .name = "no-pager",
 	  .group = GROUP_OUTPUT,
-	  .help = "use no pager on a terminal",
-	  .manual = "Use no pager on a terminal; see kmeta(7).",
+	  .help = "do not use a pager",
+	  .manual = "Do not use a pager; see kmeta(7).",
 	  TO_FLAG(struct common, no_pager) },
 };
 
@@ -89,8 +89,8 @@ static const struct command_option input_options[] = {
 	  .name = "snapshot",
 	  .argument = "FILE",
 	  .group = GROUP_KAFKA,
-	  .help = "an input, as for kafka-metadata-shell",
-	  .manual = "An input, as for `kafka-metadata-shell`.",
+	  .help = "read this file, as in kafka-metadata-shell",
+	  .manual = "Read this file, as in `kafka-metadata-shell`.",
 	  .target = OPTION_ADDRESS,
 	  .value = "file" },
 	{ .name = "directory",
@@ -106,16 +106,16 @@ static const struct command_option bootstrap_options[] = {
 	{ .name = "bootstrap-server",
 	  .argument = "ADDRESS",
 	  .group = GROUP_KAFKA,
-	  .help = "an input: HOST:PORT of a broker",
-	  .manual = "An input: a broker of Kafka 3.9 or later.",
+	  .help = "read from the cluster of this broker (Kafka 3.9+)",
+	  .manual = "Read from the cluster of this broker, which must run Kafka 3.9 or later.",
 	  .target = OPTION_HOST,
 	  .value = "host and port",
 	  .yields = true },
 	{ .name = "bootstrap-controller",
 	  .argument = "ADDRESS",
 	  .group = GROUP_KAFKA,
-	  .help = "an input: HOST:PORT of a controller",
-	  .manual = "An input: a controller.",
+	  .help = "read from the quorum of this controller",
+	  .manual = "Read from the quorum of this controller.",
 	  .target = OPTION_HOST,
 	  .value = "host and port",
 	  .yields = true },
@@ -125,16 +125,17 @@ static const struct command_option host_options[] = {
 	{ .name = "command-config",
 	  .argument = "FILE",
 	  .group = GROUP_READING,
-	  .help = "with HOST:PORT: properties file of a client",
+	  .help = "client properties (TLS, SASL) for HOST:PORT",
 	  .manual =
-	          "With *HOST*:*PORT*: the settings for TLS and login, as for kmeta-fetch(1). Give one file for all hosts, or one for each in their order.",
+	          "Read the TLS and SASL properties for a running cluster from this file, as kmeta-fetch(1) does. "
+	          "Give one file for all hosts, or one per host in the same order.",
 	  TO_LIST(struct common, client_settings),
 	  .value = "file" },
 	{ .name = "timeout",
 	  .argument = "TIME",
 	  .group = GROUP_READING,
-	  .help = "with HOST:PORT: how long to wait; default 10s",
-	  .manual = "With *HOST*:*PORT*: how long to wait for a leader; by default 10s.",
+	  .help = "how long to wait for HOST:PORT (default: 10s)",
+	  .manual = "Wait this long for the leader of a running quorum. The default is 10s.",
 	  TO_TEXT(struct common, timeout),
 	  .value = "time" },
 };
@@ -143,7 +144,7 @@ static const struct command_option shared_options[] = {
 	{ .name = "dialect",
 	  .argument = "RELEASE",
 	  .group = GROUP_READING,
-	  .help = "use the record layouts of this release: 2.8, 3.2, ...; default auto",
+	  .help = "decode records as this Kafka release wrote them: 2.8, 3.2, ... (default: auto)",
 	  .manual = "Use the record layouts of this Kafka release: {words}. `auto`, the default, "
 	            "chooses them by the log. See kmeta-dump(1).",
 	  TO_FUNCTION(take_dialect),
@@ -152,14 +153,14 @@ static const struct command_option shared_options[] = {
 	{ .name = "color",
 	  .argument = "WHEN",
 	  .group = GROUP_OUTPUT,
-	  .help = "colours",
+	  .help = "use colours",
 	  .manual = "`auto` (the default: on a terminal), `always` or `never`.",
 	  TO_WORD(struct common, color),
 	  .vocabulary = words_whens,
 	  .value = "when" },
 	{ .name = "utc",
 	  .group = GROUP_OUTPUT,
-	  .help = "times in UTC, not local time",
+	  .help = "use UTC instead of local time",
 	  .manual = "Use UTC instead of local time, also for times in options and inputs.",
 	  TO_FUNCTION(take_utc) },
 	{ .name = "show-secrets",
@@ -171,7 +172,7 @@ static const struct command_option shared_options[] = {
 	{ .name = "progress",
 	  .argument = "WHEN",
 	  .group = GROUP_OUTPUT,
-	  .help = "a progress line",
+	  .help = "show progress",
 	  .manual = "After the first second, show the progress in a line on standard error. `auto` "
 	            "(the default): if standard error is a terminal and standard output is not; "
 	            "`always` or `never`.",
@@ -181,14 +182,15 @@ static const struct command_option shared_options[] = {
 	{ .letter = 'q',
 	  .name = "quiet",
 	  .group = GROUP_OUTPUT,
-	  .help = "print only errors as messages",
+	  .help = "suppress notes and warnings",
 	  .manual = "Print only errors on standard error.",
 	  TO_FLAG(struct common, quiet) },
 	{ .letter = 'h',
 	  .name = "help",
 	  .group = GROUP_GENERAL,
-	  .help = "print this help",
-	  .manual = "Print a summary of the options.",
+	  .help = "print this help; -h prints a short version",
+	  .manual =
+	          "`-h` prints the common options and three examples. `--help` prints all options.",
 	  TO_FUNCTION(take_help) },
 	{ .letter = 'V',
 	  .name = "version",

@@ -9,7 +9,7 @@
 #define STATIC_VOTERS_OPTION(function, about)                                                      \
 	{                                                                                          \
 		.name = "static-voters", .argument = "ID,...",                                     \
-		.help = "the voters that the servers are configured with",                         \
+		.help = "the node IDs in controller.quorum.voters",                                \
 		.manual =                                                                          \
 			about " The value of that setting, `1@host:9093,...`, is understood too.", \
 		TO_FUNCTION(function), .value = "ids of voters"                                    \

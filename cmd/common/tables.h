@@ -8,30 +8,38 @@
 
 struct named_table {
 	const char *name, *option;
-	const char *rows;  /* what it lists */
-	const char *names; /* what a NAME is; NULL: it takes none */
+	const char *rows;    /* what it lists */
+	const char *names;   /* what a NAME is; NULL: it takes none */
+	const char *example; /* arguments, for the help */
 };
 
 static const struct named_table named_tables[] = {
 	{ "topics", "--kind=topic", "topics",
-	  "a topic or its id; one alone is shown with its settings and partitions" },
+	  "a topic name or ID; a single topic is shown with its configs and partitions",
+	  "--sort=-partitions DIR" },
 	{ "partitions", "--kind=partition", "partitions",
-	  "a topic, or a partition as in orders/3" },
-	{ "brokers", "--kind=broker", "registered brokers", "the id of a broker, or a rack" },
-	{ "controllers", "--kind=controller", "registered controllers", "the id of a controller" },
-	{ "voters", "--kind=voter", "voters of a dynamic quorum", "the id of a voter" },
-	{ "features", "--kind=feature", "features and their levels", "a feature" },
+	  "a topic, or a partition such as orders/3", "--under-replicated DIR orders" },
+	{ "brokers", "--kind=broker", "registered brokers", "a broker ID or a rack", "DIR 11" },
+	{ "controllers", "--kind=controller", "registered controllers", "a controller ID",
+	  "DIR 1" },
+	{ "voters", "--kind=voter", "voters of a dynamic quorum", "a voter ID", "DIR@snapshot" },
+	{ "features", "--kind=feature", "features and their levels", "a feature",
+	  "DIR metadata.version" },
 	{ "acls", "--kind=acl", "ACLs",
-	  "a principal or a resource, and gets all ACLs that apply to it" },
-	{ "access", "--access", "rights of principals, and the ACL or setting that decides each",
-	  "a topic; or it is one principal, as User:alice, or a resource, as group/billing or cluster/kafka-cluster" },
-	{ "configs", "--kind=config", "dynamic settings, or with --all those in effect",
-	  "a resource or a setting" },
+	  "a principal or a resource, and selects every ACL that applies to it", "DIR User:alice" },
+	{ "access", "--access",
+	  "operations that principals may perform, and the ACL that decides each",
+	  "a topic, one principal (User:alice), or another resource (group/billing, cluster/kafka-cluster)",
+	  "DIR User:alice orders" },
+	{ "configs", "--kind=config", "dynamic configs or, with --all, every config in effect",
+	  "a topic, a broker or another resource, or a config name",
+	  "--all DIR orders retention.ms" },
 	{ "quotas", "--kind=quota", "quotas",
-	  "a user, a client, an address or a quota; the defaults that apply are added" },
-	{ "users", "--kind=scram", "SCRAM credentials", "a user" },
-	{ "snapshots", "--checkpoints", "snapshots of a directory, and whether each is whole",
-	  NULL },
+	  "a user, client ID, IP address or quota; defaults that apply are listed too",
+	  "DIR 10.1.2.3" },
+	{ "users", "--kind=scram", "SCRAM credentials", "a user", "DIR carol" },
+	{ "snapshots", "--checkpoints", "snapshots in a directory, and whether each is intact",
+	  NULL, "--json DIR" },
 };
 
 enum { NAMED_TABLES = sizeof(named_tables) / sizeof(named_tables[0]) };

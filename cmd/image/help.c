@@ -12,8 +12,7 @@ static const struct option_word table_formats[] = { { "table", "the default" },
 	                                            { "", NULL } };
 
 static const struct option_text table_texts[] = {
-	{ "wide", "all columns, and one line for each row on a terminal too", NULL },
-	{ NULL, NULL, NULL }
+	{ "wide", "show all columns, and do not wrap rows", NULL }, { NULL, NULL, NULL }
 };
 
 /* NULL: the options so far are not those of a table. */
@@ -67,16 +66,12 @@ static void put_table_about(struct kmeta_buffer *text, const struct image *i,
 	struct image all = { .format = IMAGE_CSV };
 	struct sheet s = { .i = &all };
 
-	buffer_format(text, "Lists the %s. ", table->rows);
+	buffer_format(text, "Lists the %s.\n\n", table->rows);
 	if (table->names)
-		buffer_format(text,
-		              "A POINT is an offset (@1500), a time (@14:05) or @snapshot. "
-		              "A NAME, which may be a pattern, is %s.",
-		              table->names);
+		buffer_format(text, "NAME is %s. Globs are allowed.", table->names);
 	else
 		buffer_text(text,
-		            "As a POINT, @snapshot is the newest and @snapshot-1 the one before:\n"
-		            "kmeta diff DIR@snapshot-1 DIR@snapshot");
+		            "To compare the last two, run kmeta diff DIR@snapshot-1 DIR@snapshot.");
 	sheet_choose(&s,
 	             i->checkpoints ? &checkpoint_table
 	             : i->access    ? &access_table
@@ -92,15 +87,20 @@ static void print_table_help(const struct image *i, const struct named_table *ta
 	const struct command *image = i->common.command;
 	struct command_option options[OPTIONS_LIMIT];
 	struct kmeta_buffer about = { 0 };
-	char name[40];
+	char name[40], examples[240];
 	struct command command = {
 		.name = name,
 		.synopsis = table->names ? "[options] INPUT[@POINT] [NAME...]"
 		                         : "[options] DIR[@POINT]",
 		.notes =
 			table->names
-				? "Exit status: 0 done; 1 a NAME or a filter matches nothing; 2 the state is unknown or doubtful. kmeta help image has more."
-				: "Exit status: 0 all are whole; 1 one is not; 2 something could not be read.",
+				? "The exit status is 0 on success, 1 if nothing matches, and 2 if the state could not be determined reliably. "
+				  "See also kmeta help image."
+				: "The exit status is 0 if all are intact, 1 if one is corrupt or incomplete, and 2 if something could not be read.",
+		.examples = examples,
+		.common_options =
+			" all host leaderless under-replicated config output limit sort columns ",
+		.needs = image->needs,
 		.own_group = "Which rows",
 		.options = options,
 		.filters = filters_of_table(i),
@@ -108,6 +108,8 @@ static void print_table_help(const struct image *i, const struct named_table *ta
 	};
 
 	snprintf(name, sizeof(name), "kmeta %s", table->name);
+	snprintf(examples, sizeof(examples), "  %s DIR\n  %s %s\n  %s -o csv DIR@14:16\n", name,
+	         name, table->example, name);
 	for (size_t n = 0; n < image->options_count; n++) {
 		struct command_option option = image->options[n];
 
@@ -118,7 +120,7 @@ static void print_table_help(const struct image *i, const struct named_table *ta
 	}
 	put_table_about(&about, i, table);
 	command.about = about.failed ? "" : about.at;
-	command_print_help(&command);
+	command_print_help(&command, i->common.wants_short_help);
 	kmeta_buffer_release(&about);
 }
 
@@ -130,5 +132,5 @@ void image_print_help(const struct common *c)
 	if (table)
 		print_table_help(i, table);
 	else
-		command_print_help(c->command);
+		command_print_help(c->command, c->wants_short_help);
 }

@@ -45,7 +45,7 @@ static void put_kind(struct info *i, const struct kmeta_info *info)
 
 	put_label(i, "path");
 	SAY(i, "%s: %s\n", info->address,
-	    is_file      ? "neither a segment nor a checkpoint"
+	    is_file      ? "neither a segment nor a snapshot"
 	    : is_emptied ? "its segments are gone"
 	                 : kinds[info->kind]);
 }
@@ -102,7 +102,7 @@ static void put_log(struct info *i, const struct kmeta_info *info)
 		SAY(i, "offsets %lld to %lld, last epoch %d", (long long)info->start_offset,
 		    (long long)info->end_offset - 1, info->last_epoch);
 	else
-		SAY(i, "ends @%lld, last epoch %d, no records after the checkpoint",
+		SAY(i, "ends @%lld, last epoch %d, no records after the snapshot",
 		    (long long)info->end_offset, info->last_epoch);
 	put_moment_of(i, info->last_time);
 	SAY(i, "\n");
@@ -112,7 +112,7 @@ static void put_checkpoint(struct info *i, const struct kmeta_info *info)
 {
 	if (!info->has_state)
 		return;
-	put_label(i, "checkpoint");
+	put_label(i, "snapshot");
 	if (!info->has_checkpoint) {
 		SAY(i, "none\n");
 		return;

@@ -2,15 +2,17 @@
 # fish completion for kmeta: the names of the commands, then what kmeta-NAME completes
 
 function __kmeta_names
+    echo recover
     complete -C kmeta- | string replace -rf '^kmeta-(\S+).*' '$1'
 end
 
 function __kmeta_rest
     set -l tokens (commandline -opc) (commandline -ct)
-    contains -- $tokens[2] topics partitions brokers controllers voters features acls configs quotas users snapshots; and set tokens[2] image
+    contains -- $tokens[2] topics partitions brokers controllers voters features acls access configs quotas users snapshots; and set tokens[2] image
+    test $tokens[2] = recover; and set tokens[2] snapshot
     complete -C "kmeta-"(string join ' ' -- $tokens[2..-1])
 end
 
-complete -c kmeta -f -n 'test (count (commandline -opc)) -eq 1' -a 'help (__kmeta_names) topics partitions brokers controllers voters features acls configs quotas users snapshots'
+complete -c kmeta -f -n 'test (count (commandline -opc)) -eq 1' -a 'help (__kmeta_names) topics partitions brokers controllers voters features acls access configs quotas users snapshots'
 complete -c kmeta -f -n '__fish_seen_subcommand_from help' -a '(__kmeta_names) tutorial questions troubleshooting recovery containers'
 complete -c kmeta -f -n 'test (count (commandline -opc)) -ge 2; and not __fish_seen_subcommand_from help' -a '(__kmeta_rest)'

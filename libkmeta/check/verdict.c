@@ -192,11 +192,11 @@ static void judge_role(struct verdict *v, const struct kmeta_start *start, int r
 	} else if (asks_for_role(v, other) && outlook_of_role(&start->roles[other]) == outlook) {
 		say_both_roles(v, r);
 	} else {
-		if (asks_for_role(v, other) && !start->doubt && !start->obstacle) {
-			say_role(v, start, other);
-			SAY(v, "; ");
-		}
 		say_role(v, start, role);
+		if (asks_for_role(v, other) && !start->doubt && !start->obstacle) {
+			SAY(v, "; ");
+			say_role(v, start, other);
+		}
 	}
 }
 

@@ -342,7 +342,7 @@ static void say_all_well(struct plan *p, const struct quorum *q, enum plan_kind 
 		SAY(p, "start a broker only as the warning says; ");
 		return;
 	}
-	SAY(p, "%s%s%s: ", q->has_doubts ? "nothing needs a cure" : "all is well",
+	SAY(p, "%s%s%s: ", q->has_doubts ? "no repair is needed" : "all is well",
 	    !q->bad_causes  ? ""
 	    : q->has_doubts ? " on the disks"
 	    : q->count > 1  ? " with the disks"
@@ -416,9 +416,10 @@ static void advise_well(struct plan *p, const struct quorum *q, size_t n)
 			SAY(p,
 			    "a majority of the voters runs; while it has a leader, any other node can start");
 		} else {
-			SAY(p, "start the %svoters%s", q->given < q->voters->count ? "given " : "",
-			    q->has_doubts ? " if the lines above are as you expect"
-			                  : " in any order");
+			SAY(p,
+			    q->has_doubts ? "check the notes above, then start the %scontrollers"
+			                  : "start the %svoters in any order",
+			    q->given < q->voters->count ? "given " : "");
 		}
 		return;
 	}

@@ -32,8 +32,8 @@ static void remark_others(struct quorum *q, const struct kmeta_info *info)
 			info_put_name(&q->remarks, info);
 		if (count++ < NAMED)
 			REMARK(q, "%s%.*s",
-			       count > 1 ? ", " : ": these do not belong there: ", (int)line.size,
-			       (const char *)line.data);
+			       count > 1 ? ", " : ": unexpected files in its log directory: ",
+			       (int)line.size, (const char *)line.data);
 	}
 	if (count > NAMED)
 		REMARK(q, " and %zu more", count - NAMED);

@@ -130,7 +130,7 @@ load support
 @test "kafka prints the same as kafka-dump-log" {
 	cd "$log" || return
 	for file in *.log *.checkpoint; do
-		diff <(grep -v -e '^# exit' -e '^Non-consecutive' -e '^  -*[0-9]* is followed by' "$file.dump.txt") \
+		diff <(grep -v -e '^# exit' -e '^Non-consecutive' -e '^  -*[0-9]* is followed by' "$TESTDATA/sample-answers/$file.dump.txt") \
 			<("$KMETA_BIN/kmeta-dump" -o kafka --show-secrets "$file")
 	done
 }

@@ -14,6 +14,21 @@ export KMETA_BIN TESTDATA
 	python3 "$BATS_TEST_DIRNAME/examples.py" "$project"/man/*.[137]
 }
 
+@test "-h fits one screen, and has three examples that work" {
+	while read -r name; do
+		[[ " sql redact browse " != *" $name "* || -x $KMETA_BIN/kmeta-$name ]] || continue
+		"$KMETA_BIN/kmeta" "$name" -h | tee short
+		[[ $(wc -l <short) -le 23 && $(wc -L <short) -le 80 ]]
+		[[ $(grep -c '^  kmeta ' short) = 3 && $(grep -cE '^  (-.,|   ) --' short) -ge 3 ]]
+		run -1 grep -e --dialect short
+		grep '^  kmeta ' short >>commands
+	done <"$project/tests/promises/commands.txt"
+	# Status 1 is a finding or a difference.
+	awk 'BEGIN { print "```" } END { print "```" }
+		!seen[$0]++ { sub(/ +#.*/, ""); print "$ (set -o pipefail;" $0 ") >said 2>&1; [ $? -le 1 ] || cat said" }' commands >help.md
+	KMETA_UPDATE_GOLDEN='' python3 "$BATS_TEST_DIRNAME/examples.py" help.md
+}
+
 @test "an example that differs fails, and is rewritten with its gaps" {
 	printf '%s\n' '```' '$ seq -f "line %g of five" 5' 'line 1 ...' ... 'line 4 of four' ... '```' >page.md
 	KMETA_UPDATE_GOLDEN='' run -1 python3 "$BATS_TEST_DIRNAME/examples.py" page.md

@@ -25,7 +25,10 @@ GAP = '...'
 SURVIVORS = 'cp -r testdata/cases/broker-ahead-of-the-survivor/* .'
 DAMAGED = ('cp -r $FULL/node-* . && printf x | '
            'dd of=node-1/__cluster_metadata-0/00000000000000000730.log bs=1 seek=15000 conv=notrunc status=none')
+PLACEHOLDERS = ('cp -r $FULL/node-* . && cp -r node-1 DIR && cp DIR/*/*0-0000000000.checkpoint A.checkpoint && '
+                'cp DIR/*/*2.checkpoint B.checkpoint && cp testdata/outputs/4.3.txt server.log')
 PRELUDES = {
+    'help.md': PLACEHOLDERS,
     'kmeta-questions.7': f'LOG=$FULL/node-1/__cluster_metadata-0; {DAMAGED}',
     'kmeta-image.1': 'cp $FULL/node-1/__cluster_metadata-0/*0310.log .',
     'kmeta-salvage.1': DAMAGED,
@@ -38,9 +41,10 @@ FULL=testdata/real/kraft-4.3-full
 exec 2>&1
 kmeta() {
     case " $* " in
-    *" --follow "*) timeout 60 kmeta "$@" >followed &
+    *" --follow "*) timeout 60 kmeta "${@//controller-?:9093/$CONTROLLER}" >followed 2>&1 &
         while [ ! -s followed ] && kill -0 $!; do sleep 0.1; done
         sleep 0.2; kill $!; wait; cat followed ;;
+    " browse "*) command kmeta "$@" --print ;;
     *) command kmeta "${@//controller-?:9093/$CONTROLLER}" ;;
     esac
 }

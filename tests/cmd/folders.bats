@@ -211,7 +211,7 @@ hold_lock() {
 	mkdir data/remote-log-index-cache
 	touch data/orders-0/{notes.txt,00000000000000000000.log.deleted}
 	in_each_form 0 "all is well" data more
-	[[ $(kmeta -v data more) != *"do not belong"* ]]
+	[[ $(kmeta -v data more) != *"unexpected files"* ]]
 	touch data/orders-0/backup.log more/state-0/old.index
 	in_each_form 1 "^cannot start: .*orders-0/backup.log" data more
 	cured data more

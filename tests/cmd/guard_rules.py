@@ -233,15 +233,15 @@ def no_salvage_without_the_start():
 
 def no_leader_is_awaited_among_damaged_logs():
     log = log_of([*state(), made.NO_OP, made.NO_OP])
-    assert 'its log away' not in kmeta(*(node(number, corrupt(log, -2)) for number in (1, 2, 3)))
-    assert 'its log away' not in kmeta('node-1', node(2, name='empty'))
-    assert 'when you see' in kmeta('node-1')
+    assert 'move its' not in kmeta(*(node(number, corrupt(log, -2)) for number in (1, 2, 3)))
+    assert 'move its' not in kmeta('node-1', node(2, name='empty'))
+    assert 'once the quorum has a leader' in kmeta('node-1')
 
 
 def a_damaged_log_with_the_only_later_records_stays():
     log = log_of([*state(), made.NO_OP, made.NO_OP, made.NO_OP])
     damaged = node(1, corrupt(log, -3))
-    assert 'its log away' not in kmeta(damaged, node(2, log[:-3]), node(3))
+    assert 'move its' not in kmeta(damaged, node(2, log[:-3]), node(3))
     assert 'its log away' in kmeta(damaged, 'node-2', node(3, log, 'whole'))
 
 
@@ -259,7 +259,7 @@ def a_new_volume_lacks_what_another_broker_has_acknowledged():
 def a_voter_forgets_its_vote_only_under_a_leader():
     home = node(1, log_of(state()))
     made.write_metadata(home, 'quorum-state', bytes(20))
-    assert 'when you see that the quorum has a leader without node 1, move quorum-state' in kmeta(home)
+    assert 'once the quorum has a leader without node 1, move quorum-state' in kmeta(home)
 
 
 def a_topic_that_a_shortened_log_lacks_may_be_deleted():

@@ -48,13 +48,13 @@ PATH=$KMETA_BIN:$PATH
 }
 
 @test "the usual words name the command, and run nothing" {
-	for pair in recover:snapshot restore:snapshot repair:salvage backup:fetch check:verify fsck:verify; do
+	for pair in restore:recover repair:salvage backup:fetch check:verify fsck:verify; do
 		run -2 --separate-stderr kmeta "${pair%:*}" "$log"
 		[ -z "$output" ]
 		said "kmeta ${pair#*:} "
 	done
 	run -0 kmeta help
-	[[ $output == *$'\nBring a cluster back:\n  salvage '* && $(wc -L <<<"$output") -le 80 ]]
+	[[ $output == *$'\nRepair and recover:\n  salvage '* && $(wc -L <<<"$output") -le 80 ]]
 }
 
 @test "each chart of a report has a key" {

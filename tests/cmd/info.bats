@@ -140,7 +140,7 @@ first() {
 @test "only checkpoints, only formatted, only bootstrap.checkpoint" {
 	info "$cases/directory-with-checkpoints-only/in"
 	[ "$status" -eq 1 ]
-	has "ends @300, last epoch 2, no records after the checkpoint"
+	has "ends @300, last epoch 2, no records after the snapshot"
 	has "there is no meta.properties, so its node is unknown"
 	info "$cases/directory-with-checkpoints-only/fresh"
 	has "formatted, and without a record of a cluster yet"
@@ -203,7 +203,7 @@ first() {
 	[ "$status" -eq 1 ]
 	has "the log is damaged at offset 1143, where Kafka cuts it"
 	has "offsets 0 to 1142"
-	first "when you see that the quorum has a leader without node 1, move its log away, to a folder that Kafka ignores"
+	first "once the quorum has a leader without node 1, move its metadata log aside. Keep the node stopped until then"
 	info node-1 "$quorum/node-2"
 	has "then: run kmeta again"
 }
@@ -242,7 +242,7 @@ first() {
 	touch one/backup.tgz "one/__cluster_metadata-0/$(printf 'a\033[31mb')"
 	sed -i "s/cluster.id=.*/cluster.id=x\\\\u001b[31m/" one/meta.properties
 	info one
-	has "these do not belong there: a?[31mb, backup.tgz"
+	has "unexpected files in its log directory: a?[31mb, backup.tgz"
 	[[ $output != *$'\033'* ]]
 	[[ $output == *"x?[31m"* ]]
 }
@@ -379,7 +379,7 @@ of_topic() {
 @test "a file that was never part of a log is not reported as damaged" {
 	info "$quorum/node-1/meta.properties"
 	[ "$status" -eq 2 ]
-	has "meta.properties: neither a segment nor a checkpoint"
+	has "meta.properties: neither a segment nor a snapshot"
 	first "a side file with the ids of a node"
 }
 

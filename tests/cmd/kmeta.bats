@@ -77,6 +77,45 @@ kmeta() {
 	[[ $output == *DESCRIPTION* ]]
 }
 
+@test "recover is another name of snapshot" {
+	for name in recover snapshot; do
+		kmeta $name --voters=static --out=new "$log@700"
+		echo "$status $output" >new/said
+		mv new by-$name
+	done
+	diff -r by-recover by-snapshot
+	kmeta help recover
+	[[ $output == "$("$KMETA_BIN/kmeta-snapshot" --help)" && $output == *"or: kmeta recover "* ]]
+	kmeta recover "$log"
+	[ "$status" -eq 2 ]
+	said --out
+}
+
+@test "a directory or a command in PATH that is named recover keeps its meaning" {
+	cp -r "$log/.." recover
+	for more in -v --out=json '--out sh' "-o json"; do
+		read -ra words <<<"$more"
+		diff <("$KMETA_BIN/kmeta" recover "${words[@]}" 2>&1) <("$KMETA_BIN/kmeta-info" recover "${words[@]}" 2>&1)
+	done
+	kmeta recover
+	[[ $output == clean:* ]]
+	kmeta recover --voters=static --dry-run recover
+	[[ $output == *"would write"* ]]
+	kmeta recover --voters=static --out new recover
+	[ -d new/__cluster_metadata-0 ]
+	printf '#!/bin/sh\necho mine\n' >kmeta-recover
+	chmod +x kmeta-recover
+	PATH=$PWD:$PATH kmeta recover --out=other
+	[ "$output" = mine ]
+}
+
+@test "the sample of the README has only Kafka's files" {
+	for name in info verify; do
+		kmeta $name "$log/.."
+		[[ $status = 0 && $output != *unexpected* && $output != *stray* ]]
+	done
+}
+
 @test "unknown names" {
 	kmeta dmup
 	[ "$status" -eq 2 ]
@@ -112,6 +151,9 @@ kmeta() {
 	[ "$(complete_words kmeta hi)" = history ]
 	[ "$(complete_words kmeta help sal)" = salvage ]
 	[ "$(complete_words kmeta stat --out)" = --output= ]
+	[ "$(complete_words kmeta rec)" = recover ]
+	[ "$(complete_words kmeta recover --vot)" = --voters= ]
+	[ "$(complete_words kmeta access --hos)" = --host= ]
 	[ "$(complete_words kmeta nonsense x)" = '' ]
 }
 

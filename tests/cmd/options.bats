@@ -51,7 +51,7 @@ refused() {
 	local name
 	for name in $(commands); do
 		diff <(table "$name" '[.options[].group] | map(. + ":") | reduce .[] as $g ([]; if last == $g then . else . + [$g] end) | .[]') \
-			<("$KMETA_BIN/$name" --help | grep -E '^[A-Z][a-z ]*:$')
+			<("$KMETA_BIN/$name" --help | grep -E '^[A-Z][a-z ]*:$' | grep -vx Examples:)
 		diff <(table "$name" '.options | group_by(.group) | map("\(.[0].group): \(map(.name) | sort | join(" "))") | .[]' | sort) \
 			<("$KMETA_BIN/$name" --help | awk '
 				/^[A-Z][a-z ]*:$/ { group = $0; next }

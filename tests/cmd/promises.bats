@@ -58,6 +58,11 @@ keys() {
 	done | holds options
 }
 
+@test "names of commands and tables" {
+	"$KMETA_BIN/kmeta" help | awk '/^List as/, !NF { if (/^ /) print; next } /^Read a/ { exit } /^ / { print $1 }' |
+		xargs -n 1 | holds commands
+}
+
 @test "codes of findings, of problems, and of causes" {
 	{
 		sed -nE 's/^[[:space:]]*X\([A-Z0-9_]+, *[A-Z]+, *"([a-z0-9-]+)".*/finding \1/p' "$project/libkmeta/kmeta/base.h"
@@ -82,6 +87,7 @@ keys() {
 		"$KMETA_BIN/kmeta-stat" -o json "$node" | keys kmeta-stat
 		"$KMETA_BIN/kmeta-info" -o json "$node" | keys kmeta-info
 		"$KMETA_BIN/kmeta-info" -o json "$TESTDATA/situations/controller-damaged/node-3" | keys kmeta-info
+		"$KMETA_BIN/kmeta-info" -o json "$TESTDATA/situations/stray-file/node-3" | keys kmeta-info
 		"$KMETA_BIN/kmeta-info" -o json "$TESTDATA/outputs/4.3.txt" | keys kmeta-info
 		"$KMETA_BIN/kmeta-verify" -o json --explain=all | keys kmeta-verify--explain
 		"$KMETA_BIN/kmeta-verify" -o json "$node" "$damaged" | keys kmeta-verify

@@ -119,7 +119,7 @@ codes() {
 	run -1 --separate-stderr kmeta ./?.properties
 	[[ $output == "at risk: most voters have moved"* ]]
 	grep -E '^ +(kmeta snapshot|sh new)' <<<"$output" | sh
-	kmeta ./?.properties | grep '^nothing needs a cure'
+	kmeta ./?.properties | grep '^no repair is needed'
 	kmeta image node-2 voters | grep moved-3
 	sed -i 's/moved-[0-9]:9093/0.0.0.0:9094/' ./[12].properties
 	run -1 --separate-stderr kmeta ./?.properties

@@ -7,7 +7,7 @@ load support
 PATH=$KMETA_BIN:$PATH
 
 @test "every path that the shell of 4.3.1 finds names something" {
-	mapfile -t paths <"$log/../expected-images/shell-paths-1174.txt"
+	mapfile -t paths <"$TESTDATA/sample-answers/expected-images/shell-paths-1174.txt"
 	[ ${#paths[@]} -gt 50 ]
 	kmeta image "$log" "${paths[@]}" >/dev/null
 	kmeta history "$log" "${paths[@]}" >/dev/null

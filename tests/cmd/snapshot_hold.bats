@@ -48,7 +48,7 @@ settings() {
 	says 'a recovery holds 13 topics'
 	run kmeta new
 	says 'a recovery holds 13 topics'
-	[[ $output != *'do not belong'* ]]
+	[[ $output != *'unexpected files'* ]]
 }
 
 @test "the release needs consent, takes single topics, and leaves what has changed or is gone" {

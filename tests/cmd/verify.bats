@@ -80,7 +80,6 @@ node() {
 	mkdir "$1"
 	cp "$log/../meta.properties" "$1"
 	cp -r "$log" "$1"
-	rm "$1"/*/*.dump.txt
 }
 
 # A node with faults of five classes: bytes, order, checkpoint, directory and replay-match.
@@ -105,9 +104,6 @@ spoilt_node() {
 	for class in bytes records order checkpoint directory meaning replay-match nodes; do
 		tr -s '\n ' ' ' <<<"$output" | grep -qE "classes of checks: .*${class}(,| )" || { echo "$class" && false; }
 	done
-	help=$output
-	ends 0 -h
-	[ "$output" = "$help" ]
 }
 
 @test "--version prints name, number, commit, codecs and releases" {
@@ -1402,7 +1398,6 @@ altered() {
 @test "whether Kafka starts, and which releases do" {
 	cp -r "$quorum/node-2" a
 	chmod -R u+w a
-	rm -rf a/expected-images
 	ends 0 --fail-on=note a
 	[[ ${lines[0]} == "clean: Kafka 4.2 to 4.4 can start from "* ]]
 	ends 0 --release 4.2.1 a
@@ -1417,7 +1412,7 @@ altered() {
 	mkdir a/lost+found a/orders-0 a/orders.dotted-11 a/orders-0.0123456789abcdef0123456789abcdef-delete
 	ends 0 --role=controller a
 	ends 1 a
-	[[ ${lines[0]} == "cannot start: a controller starts; a broker does not start: "* ]]
+	[[ ${lines[0]} == "cannot start: a broker does not start: "*"; a controller starts" ]]
 	[ "$(grep -c stray-folder <<<"$output")" -eq 1 ]
 	[[ $output == *"'lost+found'"* ]]
 	rmdir a/lost+found

@@ -19,7 +19,7 @@ setup() {
 
 @test "--check names files that differ, and tools/generate writes them" {
 	echo "# by hand" >>completions/bash/kmeta-dump
-	sed -i 's/^Only records of these types\.$/Only some records./' man/kmeta-dump.1
+	sed -i 's/^Print only records of these types\.$/Only some records./' man/kmeta-dump.1
 	rm completions/fish/kmeta-stat.fish
 	run tools/generate --check "$KMETA_BIN"
 	[ "$status" -eq 1 ]
