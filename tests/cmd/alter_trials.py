@@ -1,6 +1,6 @@
 #!/usr/bin/env python3
 # SPDX-License-Identifier: Apache-2.0
-"""alter_trials.py KMETA-DIFF settings|acls SEED ROUNDS | many | pair FROM TO | of IMAGE: tests of the script of -o sh.
+"""alter_trials.py settings|acls SEED ROUNDS | many | pair FROM TO | of IMAGE: tests of the script of -o sh.
 
 All put the tools of fake_tools.py into the current directory. "settings" and "acls" make random pairs of states, let somebody
 else change the cluster, refuse calls, and judge the cluster after each call. "many" prints the number of calls for 1,000 ACLs.
@@ -20,6 +20,7 @@ from pathlib import Path
 
 from kit import made
 from kit.batches import batch
+from kit.commands import kmeta
 
 OPERATIONS = {'All': 2, 'Read': 3, 'Describe': 8}
 USERS = ['User:*', 'User:a', 'User:CN=o\'neil, "$HOME"\n`id` é']
@@ -54,9 +55,9 @@ def write_cluster(settings, acls=(), topics=('t',), **more):
     Path('history').write_text(json.dumps(c) + '\n')
 
 
-def run_script(diff, **variables):
+def run_script(**variables):
     """Returns its status, and the cluster at first and after each call."""
-    script = subprocess.run([diff, '-q', '-o', 'sh', 'from.log', 'to.log'], capture_output=True, check=False).stdout
+    script = kmeta('diff', '-q', '-o', 'sh', 'from.log', 'to.log', text=False, statuses=None).stdout
     done = subprocess.run(['sh'], input=script, capture_output=True, check=False,
                           env={**os.environ, 'PATH': f'.:{os.environ["PATH"]}', 'BOOTSTRAP': 'b:1', **variables})
     assert b'Traceback' not in done.stderr and (b'Not as wanted' in done.stdout) == bool(done.returncode), done
@@ -73,7 +74,7 @@ def retention(values, hours):
     return ENDLESS if value < 0 else value
 
 
-def settings_trial(diff, lot):
+def settings_trial(lot):
     def some_values():
         return {key: str(lot.choice([-1, HOUR, 3 * HOUR, 5 * HOUR])) for key in RETENTION if lot.random() < 0.5}
     before, after, hours = some_values(), some_values(), lot.choice([2, 4, -1])
@@ -84,7 +85,7 @@ def settings_trial(diff, lot):
     write_log('from.log', before)
     write_log('to.log', {**after, ('t', 'max.message.bytes'): '9'})
     write_cluster(now, files={'1': {'log.retention.hours': str(hours)}}, refuses=refuses)
-    status, history = run_script(diff, **consent)
+    status, history = run_script(**consent)
     trial = before, after, now, hours, refuses, consent
     # Consent is for the values of the second state, beside those that somebody else has set.
     goal = [(now if key == changed and before.get(key) == after.get(key) else after).get(key) for key in RETENTION]
@@ -113,7 +114,7 @@ def rights(acls, is_open):
     return given
 
 
-def acls_trial(diff, lot):
+def acls_trial(lot):
     patterns = lot.sample(PATTERNS, 3)
 
     def some_acls(*counts):
@@ -127,7 +128,7 @@ def acls_trial(diff, lot):
     write_log('from.log', {}, before, lot.choice([('t',), topics]))
     write_log('to.log', {}, after)
     write_cluster({}, now, topics, refuses=refuses)
-    status, history = run_script(diff, MAY_DELETE=consent)
+    status, history = run_script(MAY_DELETE=consent)
     trial = before, after, now, topics, refuses, consent
     for c, is_open in itertools.product(history, (False, True)):
         assert rights(c['acls'], is_open) <= rights(now, is_open) | rights(after, is_open), trial
@@ -138,7 +139,7 @@ def acls_trial(diff, lot):
     assert has_arrived or now != before or refuses or (len(topics) > 1 and not consent), trial
 
 
-def many(diff):
+def many():
     lot, wanted = random.Random(1), set()
     while len(wanted) < 1000:
         wanted.add((f'User:u{lot.randrange(20)}', True, lot.choice(['Read', 'Describe']), 'topic',
@@ -146,7 +147,7 @@ def many(diff):
     write_log('from.log', {})
     write_log('to.log', {}, wanted)
     write_cluster({})
-    status, history = run_script(diff)
+    status, history = run_script()
     assert status == 0 and set(map(tuple, history[-1]['acls'])) == wanted
     print(len(history) - 1)
 
@@ -158,10 +159,10 @@ def write_tools():
         Path(name).chmod(0o755)
 
 
-def main(diff, what, *more):
+def main(what, *more):
     write_tools()
     if what == 'many':
-        many(diff)
+        many()
     elif what == 'pair':
         before, after = ({tuple(word.split('=')[0].split('/')): word.split('=', 1)[1] for word in text.split()} for text in more)
         write_log('from.log', before)
@@ -175,7 +176,7 @@ def main(diff, what, *more):
     else:
         lot = random.Random(int(more[0]))
         for _ in range(int(more[1])):
-            {'settings': settings_trial, 'acls': acls_trial}[what](diff, lot)
+            {'settings': settings_trial, 'acls': acls_trial}[what](lot)
         assert len(seen) == 3, seen
 
 

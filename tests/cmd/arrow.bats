@@ -92,7 +92,7 @@ setup() {
 	"$python" -c 'import pyarrow' 2>/dev/null || skip "pyarrow is not installed"
 	mapfile -t files < <(find "$TESTDATA/real" "$TESTDATA/faults" -type f \
 		\( -name '*.log' -o -name '*.checkpoint' \) | sort)
-	run "$python" "$BATS_TEST_DIRNAME/arrow_compare.py" "$KMETA_BIN/kmeta-dump" "${files[@]}"
+	run "$python" "$BATS_TEST_DIRNAME/arrow_compare.py" "${files[@]}"
 	echo "$output"
 	[ "$status" -eq 0 ]
 }
@@ -156,7 +156,7 @@ setup() {
 	"$python" -c 'import pyarrow' 2>/dev/null || skip "pyarrow is not installed"
 	mapfile -t paths < <(find "$TESTDATA/real" -type d -name '*metadata-0'
 		find "$TESTDATA/real" "$TESTDATA/generated/image-4.3.1" "$TESTDATA/faults" -type f -name '*.checkpoint')
-	run "$python" "$BATS_TEST_DIRNAME/arrow_compare_state.py" "$KMETA_BIN/kmeta-image" "${paths[@]}"
+	run "$python" "$BATS_TEST_DIRNAME/arrow_compare_state.py" "${paths[@]}"
 	echo "$output"
 	[ "$status" -eq 0 ]
 }

@@ -1,14 +1,15 @@
 # SPDX-License-Identifier: Apache-2.0
 """Compares the Arrow tables of kmeta-dump with its JSON.
 
-Usage: arrow_compare.py KMETA-DUMP PATH...
+Usage: arrow_compare.py PATH...
 
 For each path, the table of all records, and that of each type in it, must be valid for pyarrow and
 have the same values as the JSON. Without pyarrow, ends with status 77.
 """
 import json
-import subprocess
 import sys
+
+from kit.commands import kmeta
 
 try:
     import pyarrow
@@ -21,7 +22,7 @@ HEADS = ("offset", "timestamp", "epoch", "version", "error", "code", "value")
 
 
 def run(command):
-    done = subprocess.run(command, stdin=subprocess.DEVNULL, capture_output=True, check=False)
+    done = kmeta(*command, text=False, statuses=None)
     return done.returncode, done.stdout
 
 
@@ -52,10 +53,10 @@ def same(value, column):
     return value == column and isinstance(value, bool) == isinstance(column, bool)
 
 
-def check(dump, path, record_type, options):
+def check(path, record_type, options):
     chosen = [f"--type={record_type}"] if record_type else []
-    json_status, text = run([dump, "-q", "-o", "json", *options, *chosen, path])
-    status, stream = run([dump, "-q", "-o", "arrow", *options, *chosen, path])
+    json_status, text = run(["dump", "-q", "-o", "json", *options, *chosen, path])
+    status, stream = run(["dump", "-q", "-o", "arrow", *options, *chosen, path])
     lines = [json.loads(line) for line in text.splitlines()]
     table = read_table(stream)
     assert status == json_status, f"status {status}, with JSON {json_status}"
@@ -77,20 +78,21 @@ def check(dump, path, record_type, options):
 
 
 def main():
-    dump, *paths = sys.argv[1:]
+    paths = sys.argv[1:]
     rows = 0
     for path in paths:
         for options in ([], ["--salvage"], ["--show-secrets"]):
             try:
-                types, count = check(dump, path, None, options)
+                types, count = check(path, None, options)
                 rows += count
                 for record_type in sorted(types):
                     if options and not record_type.startswith("UNKNOWN"):
-                        check(dump, path, record_type, options)
+                        check(path, record_type, options)
             except AssertionError as error:
                 print(f"{path} {' '.join(options)}: {error}")
                 sys.exit(1)
     print(f"{rows} rows of {len(paths)} paths are equal")
 
 
-main()
+if __name__ == "__main__":
+    main()

@@ -1,21 +1,15 @@
 # SPDX-License-Identifier: Apache-2.0
 """Compares the Arrow tables of kmeta-image with its JSON.
 
-Usage: arrow_compare_state.py KMETA-IMAGE PATH...
+Usage: arrow_compare_state.py PATH...
 
 For each path and each kind of entity, the table must be valid for pyarrow, and have the same rows and
 values as the records and the document. Without pyarrow, ends with status 77.
 """
 import json
-import subprocess
 import sys
 
-try:
-    import pyarrow
-    import pyarrow.ipc
-except ImportError:
-    print("pyarrow is not installed")
-    sys.exit(77)
+from arrow_compare import read_table, run
 
 KINDS = ("voter", "feature", "zk-migration", "broker", "controller", "topic", "partition", "config",
          "quota", "producer-ids", "acl", "scram", "token")
@@ -34,18 +28,6 @@ WORDS = {
         ["any", "all", "read", "write", "create", "delete", "alter", "describe", "cluster-action", "describe-configs",
          "alter-configs", "idempotent-write", "create-tokens", "describe-tokens", "two-phase-commit"], 1)),
 }
-
-
-def run(command):
-    done = subprocess.run(command, stdin=subprocess.DEVNULL, capture_output=True, check=False)
-    return done.returncode, done.stdout
-
-
-def read_table(stream):
-    assert stream[-8:] == b"\xff\xff\xff\xff\0\0\0\0", "the stream has no end"
-    table = pyarrow.ipc.open_stream(stream).read_all()
-    table.validate(full=True)
-    return table
 
 
 def in_words(kind, name, value):
@@ -76,11 +58,11 @@ def entities_of_document(kind, document):
     return list(document[groups[kind]].values()) if groups.get(kind) in document else []
 
 
-def check(image, path, kind, options):
+def check(path, kind, options):
     chosen = ["-q", *options, f"--kind={kind}", path]
-    status, stream = run([image, "-o", "arrow", *chosen])
-    records_status, records = run([image, "-o", "records", *chosen])
-    document_status, document = run([image, "-o", "json", *chosen])
+    status, stream = run(["image", "-o", "arrow", *chosen])
+    records_status, records = run(["image", "-o", "records", *chosen])
+    document_status, document = run(["image", "-o", "json", *chosen])
     assert status == records_status == document_status, f"status {status}, with JSON {document_status}"
     rows = read_table(stream).to_pylist()
     lines = [json.loads(line) for line in records.splitlines()]
@@ -102,13 +84,13 @@ def check(image, path, kind, options):
 
 
 def main():
-    image, *paths = sys.argv[1:]
+    paths = sys.argv[1:]
     rows = 0
     for path in paths:
         for kind in KINDS:
             for options in ([], ["--partial", "--show-secrets"]):
                 try:
-                    rows += check(image, path, kind, options)
+                    rows += check(path, kind, options)
                 except AssertionError as error:
                     print(f"{path} {kind} {' '.join(options)}: {error}")
                     sys.exit(1)

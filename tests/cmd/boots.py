@@ -13,10 +13,9 @@ import shutil
 import struct
 import sys
 
-from kit.batches import batch, compact, crc32c, unsigned
+from kit.batches import CONTROL, METADATA, batch, compact, resealed, split, unsigned
+from kit.made import feature
 from kit.replays import topic
-
-METADATA = '__cluster_metadata-0'
 
 
 class Node:
@@ -73,21 +72,11 @@ def flip(at):
     return edit
 
 
-def sealed(data):
-    """Corrects the checksums of all batches."""
-    at = 0
-    while at + 61 <= len(data):
-        size = 12 + struct.unpack_from('>i', data, at + 8)[0]
-        struct.pack_into('>I', data, at + 17, crc32c(data[at + 21:at + size]))
-        at += size
-    return data
-
-
 def swap(old, new):
     """Replaces the first occurrence by bytes of the same length, and corrects the checksums."""
     def edit(data):
         assert old in data and len(old) == len(new)
-        return sealed(bytearray(bytes(data).replace(old, new, 1)))
+        return resealed(bytearray(bytes(data).replace(old, new, 1)))
     return edit
 
 
@@ -96,21 +85,8 @@ def level(number):
     def edit(data):
         at = data.index(b'metadata.version\x00') + len(b'metadata.version\x00')
         data[at] = number
-        return sealed(data)
+        return resealed(data)
     return edit
-
-
-def next_batch(data):
-    """The offset and epoch for a batch after the last one."""
-    at = end = epoch = 0
-    while at + 61 <= len(data):
-        base, length, epoch = struct.unpack_from('>qii', data, at)
-        end = base + struct.unpack_from('>i', data, at + 23)[0] + 1
-        at += 12 + length
-    return end, epoch
-
-
-CONTROL = 0x20
 
 
 def control_keys(types):
@@ -120,12 +96,8 @@ def control_keys(types):
 def grow(values, attributes=0, keys=None):
     """Appends a batch with these records."""
     def edit(data):
-        more = bytearray(batch(values, keys))
-        end, epoch = next_batch(data)
-        struct.pack_into('>q', more, 0, end)
-        struct.pack_into('>i', more, 12, epoch)
-        struct.pack_into('>h', more, 21, attributes)
-        return data + sealed(more)
+        end, epoch = max(((each.end, each.epoch) for each in split(data)), default=(0, 0))
+        return data + batch(values, keys, offset=end, epoch=epoch, attributes=attributes)
     return edit
 
 
@@ -153,16 +125,10 @@ def kraft_version(number):
     return grow([b'\x00\x00' + struct.pack('>h', number) + b'\x00'], CONTROL, control_keys([5]))
 
 
-def feature(name, number):
-    return b'\x01\x0c\x00' + compact(name) + struct.pack('>h', number) + b'\x00'
-
-
 def without_middle_batch(data):
     """Later offsets do not change."""
-    at = 0
-    while at < len(data) // 2:
-        at += 12 + struct.unpack_from('>i', data, at + 8)[0]
-    return data[:at] + data[at + 12 + struct.unpack_from('>i', data, at + 8)[0]:]
+    middle = next(each for each in split(data) if each.position >= len(data) // 2)
+    return data[:middle.position] + data[middle.end_position:]
 
 
 def quorum(ids):
@@ -251,9 +217,9 @@ FAULTS = {
     'kraft-version-later-1': lambda n: change(n.logs[-1], kraft_version(1)),
     'kraft-version-later-9': lambda n: change(n.logs[-1], kraft_version(9)),
     'voters-without-version': lambda n: change(n.logs[-1], later_voters(voter(1, own_directory(n), PORT))),
-    'unknown-feature': lambda n: change(n.logs[-1], grow([feature(b'moon.version', 1)])),
-    'group-version-9': lambda n: change(n.logs[-1], grow([feature(b'group.version', 9)])),
-    'share-version-1': lambda n: change(n.logs[-1], grow([feature(b'share.version', 1)])),
+    'unknown-feature': lambda n: change(n.logs[-1], grow([feature('moon.version', 1)])),
+    'group-version-9': lambda n: change(n.logs[-1], grow([feature('group.version', 9)])),
+    'share-version-1': lambda n: change(n.logs[-1], grow([feature('share.version', 1)])),
     'transaction-open': lambda n: change(n.logs[-1], grow([b'\x01\x17\x00\x00\x00'])),
     'transaction-end-only': lambda n: change(n.logs[-1], grow([b'\x01\x18\x00\x00'])),
     'unknown-record': lambda n: change(n.logs[-1], grow([b'\x01\x7e\x00\x00'])),

@@ -68,25 +68,15 @@ screen() {
 # the quorum's log, then appends the rest. Names of topics are unknown until the index is built.
 long_log() {
 	python3 - "$log" "$1" <<'PYTHON'
-import glob, struct, sys
+import sys
+from kit.batches import batches, moved
 
 COUNT, END = 10000, 20
-batches = []
-for path in sorted(glob.glob(sys.argv[1] + '/*.log')):
-    data, at = open(path, 'rb').read(), 0
-    while at < len(data):
-        base, length = struct.unpack_from('>qi', data, at)
-        batches.append((base, data[at + 8:at + 12 + length]))
-        at += 12 + length
-
-
-def moved(chosen, by):
-    return b''.join(struct.pack('>q', base + by) + rest for base, rest in chosen)
-
-
+first = [batch for batch in batches(sys.argv[1]) if batch.offset < END]
+rest = [batch for batch in batches(sys.argv[1]) if batch.offset >= END]
 with open(sys.argv[2], 'wb') as out:
     for i in range(COUNT):
-        out.write(moved([b for b in batches if b[0] < END], i * END))
-    out.write(moved([b for b in batches if b[0] >= END], (COUNT - 1) * END))
+        out.write(moved(first, i * END))
+    out.write(moved(rest, (COUNT - 1) * END))
 PYTHON
 }

@@ -88,35 +88,15 @@ ends() {
 altered() {
 	mkdir -p altered
 	python3 - "$1" "$2" altered <<'PYTHON'
-import glob, os, struct, sys
+import pathlib, sys
+from kit.batches import batches
 
-source, wanted, target = sys.argv[1], int(sys.argv[2]), sys.argv[3]
-table = []
-for i in range(256):
-    crc = i
-    for _ in range(8):
-        crc = crc >> 1 ^ (0x82f63b78 if crc & 1 else 0)
-    table.append(crc)
-
-
-def crc32c(data):
-    crc = 0xffffffff
-    for byte in data:
-        crc = crc >> 8 ^ table[(crc ^ byte) & 255]
-    return crc ^ 0xffffffff
-
-
-for path in sorted(glob.glob(source + '/*/*.log')):
-    data, at = bytearray(open(path, 'rb').read()), 0
-    while at < len(data):
-        base, length = struct.unpack_from('>qi', data, at)
-        count = struct.unpack_from('>i', data, at + 57)[0]
-        if base <= wanted < base + count:
-            first, last = struct.unpack_from('>qq', data, at + 27)
-            struct.pack_into('>qq', data, at + 27, first + 1, last + 1)
-            struct.pack_into('>I', data, at + 17, crc32c(data[at + 21:at + 12 + length]))
-        at += 12 + length
-    open(os.path.join(target, os.path.basename(path)), 'wb').write(data)
+source, wanted, target = sys.argv[1:]
+for path in pathlib.Path(source).glob('*/*.log'):
+    with open(f'{target}/{path.name}', 'wb') as out:
+        for batch in batches(path):
+            later = batch.offset <= int(wanted) < batch.end
+            out.write(batch.changed(first_time=batch.first_time + later, time=batch.time + later))
 PYTHON
 }
 

@@ -92,21 +92,12 @@ found() {
 # packed FILE: writes the quorum's log with compressed batches
 packed() {
 	python3 -B - "$log" "$1" <<'PYTHON'
-import glob, gzip, struct, sys
+import gzip, sys
+from kit.batches import GZIP, batches
 
-from kit.batches import crc32c
-
-HEADER, GZIP = 61, 1
 with open(sys.argv[2], 'wb') as out:
-    for path in sorted(glob.glob(sys.argv[1] + '/*.log')):
-        data, at = open(path, 'rb').read(), 0
-        while at < len(data):
-            size = 12 + struct.unpack_from('>i', data, at + 8)[0]
-            attributes = struct.unpack_from('>h', data, at + 21)[0] | GZIP
-            rest = struct.pack('>h', attributes) + data[at + 23:at + HEADER] + gzip.compress(data[at + HEADER:at + size])
-            out.write(data[at:at + 8] + struct.pack('>i', 9 + len(rest)) + data[at + 12:at + 17])
-            out.write(struct.pack('>I', crc32c(rest)) + rest)
-            at += size
+    for batch in batches(sys.argv[1]):
+        out.write(batch.changed(gzip.compress(batch.body), attributes=batch.attributes | GZIP))
 PYTHON
 }
 
@@ -139,37 +130,17 @@ PYTHON
 # many_records FILE COUNT: writes a small batch with so many records when unpacked
 many_records() {
 	python3 - "$@" <<'PYTHON'
-import gzip, struct, sys
+import gzip, sys
+from kit.batches import GZIP, batch_around, varint
 
 count = int(sys.argv[2])
-
-
-def varint(value):
-    value, out = value << 1 ^ value >> 63, bytearray()
-    while value > 127:
-        out.append(value & 127 | 128)
-        value >>= 7
-    return bytes(out + bytes([value]))
-
-
 # The records are NO_OPs, which differ only in their number.
 records = bytearray()
 for i in range(count):
     number = varint(i)
     records += bytes([2 * (9 + len(number)), 0, 0]) + number + b'\x01\x08\x01\x14\x00\x00\x00'
-packed = gzip.compress(bytes(records), 1)
-rest = struct.pack('>hiqqqhii', 1, count - 1, 1700000000000, 1700000000000, -1, -1, -1, count) + packed
-table = []
-for i in range(256):
-    crc = i
-    for _ in range(8):
-        crc = crc >> 1 ^ (0x82f63b78 if crc & 1 else 0)
-    table.append(crc)
-crc = 0xffffffff
-for byte in rest:
-    crc = crc >> 8 ^ table[(crc ^ byte) & 255]
 with open(sys.argv[1], 'wb') as out:
-    out.write(struct.pack('>qiibI', 0, 9 + len(rest), 1, 2, crc ^ 0xffffffff) + rest)
+    out.write(batch_around(gzip.compress(records, 1), count, attributes=GZIP))
 PYTHON
 }
 

@@ -323,18 +323,11 @@ ended() {
 @test "^C stops a long search, and the browser continues" {
 	# Repeats the first segment with continuous offsets.
 	python3 - "$segment" 00000000000000000000.log <<'PYTHON'
-import struct, sys
-source, target = sys.argv[1:]
-data = open(source, 'rb').read()
-batches, at = [], 0
-while at < len(data):
-    base, length = struct.unpack_from('>qi', data, at)
-    batches.append((base, data[at + 8:at + 12 + length]))
-    at += 12 + length
-end = 310
-with open(target, 'wb') as out:
-    for i in range(1500):
-        out.write(b''.join(struct.pack('>q', base + i * end) + rest for base, rest in batches))
+import sys
+from kit.batches import batches, moved
+once = [*batches(sys.argv[1])]
+with open(sys.argv[2], 'wb') as out:
+    out.writelines(moved(once, i * once[-1].end) for i in range(1500))
 PYTHON
 	start 80 24 "$(within xterm-256color 00000000000000000000.log)"
 	sees '^ +0 .*LEADER_CHANGE'

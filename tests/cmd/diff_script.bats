@@ -6,7 +6,7 @@
 load support
 
 trials() {
-	python3 -B "$BATS_TEST_DIRNAME/alter_trials.py" "$KMETA_BIN/kmeta-diff" "$@"
+	python3 -B "$BATS_TEST_DIRNAME/alter_trials.py" "$@"
 }
 
 script() {

@@ -16,19 +16,6 @@ state_has() {
 	kmeta-image -o json "$1" | jq -e "$2"
 }
 
-# ---- models ----
-
-@test "each promise of the first screen holds in a model of Raft" {
-	run -0 python3 -B "$BATS_TEST_DIRNAME/votes_random.py" "${SEED-1}" "${QUORUMS-150}"
-	jq -e '.well and .ordered and .cured and .branched and .empty and .replace_disk and .restore and .away and .static and
-		.dynamic' <<<"$output"
-}
-
-@test "only the most advanced of random replicas may lead" {
-	run -0 python3 -B "$BATS_TEST_DIRNAME/leaders_random.py" "${SEED-1}" "${CLUSTERS-8}"
-	jq -e '.behind and .branched and .moved and .atRisk' <<<"$output"
-}
-
 # ---- logs without a common history ----
 
 @test "a controller that was formatted again does not beat the log with the topics" {

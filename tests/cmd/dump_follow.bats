@@ -87,8 +87,7 @@ grow_to() {
 @test "a directory that is still empty, and the one above it" {
 	mkdir -p node/__cluster_metadata-0
 	follow node
-	sleep 0.1
-	kill -0 $follower
+	eventually is_waiting $follower
 	cp "$segment" node/__cluster_metadata-0/
 	followed 310
 }

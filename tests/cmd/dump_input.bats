@@ -173,7 +173,7 @@ look() {
 	done
 	"$KMETA_BIN/kmeta-dump" --follow copy >/dev/null 3>&- &
 	follower=$!
-	sleep 0.2
+	eventually is_waiting $follower
 	look copy | diff before -
 	kill $locker
 }

@@ -228,23 +228,9 @@ load support
 
 @test "a password in a config, also if its record is damaged" {
 	python3 - <<-'END'
-		import struct, zlib
-		def crc32c(data):
-		    crc = 0xffffffff
-		    for byte in data:
-		        crc ^= byte
-		        for _ in range(8):
-		            crc = crc >> 1 ^ (0x82f63b78 if crc & 1 else 0)
-		    return crc ^ 0xffffffff
-		def record(value, delta):
-		    body = bytes([0, 0, delta * 2, 1, len(value) * 2]) + value + b'\0'
-		    return bytes([len(body) * 2]) + body
-		def compact(text):
-		    return bytes([len(text) + 1]) + text
+		from kit.batches import batch, compact
 		config = b'\1\4\0\4' + compact(b'1') + compact(b'ssl.key.password') + compact(b'hunter2')
-		records = record(config + b'\0', 0) + record(config + b'\0\0', 1) + record(config[:-1], 2)
-		tail = struct.pack('>hiqqqhii', 0, 2, 0, 0, -1, -1, -1, 3) + records
-		open('secret.log', 'wb').write(struct.pack('>qiibI', 0, len(tail) + 9, 1, 2, crc32c(tail)) + tail)
+		open('secret.log', 'wb').write(batch([config + b'\0', config + b'\0\0', config[:-1]], time=0))
 	END
 	for format in text json kafka; do
 		dump -o $format secret.log

@@ -24,6 +24,7 @@ import sys
 import threading
 import time
 
+from kit.batches import batches as stored_batches
 from kit.batches import unsigned
 
 parser = argparse.ArgumentParser()
@@ -72,18 +73,7 @@ def is_unauthorized() -> bool:
 
 
 def read_batches():
-    batches = []
-    for name in sorted(glob.glob(args.directory + '/*.log')):
-        with open(name, 'rb') as file:
-            data = file.read()
-        at = 0
-        while at + 61 <= len(data):
-            base, length, epoch = struct.unpack_from('>qii', data, at)
-            delta = struct.unpack_from('>i', data, at + 23)[0]
-            if length < 49 or at + 12 + length > len(data):
-                break
-            batches.append((base, base + delta, epoch, data[at:at + 12 + length]))
-            at += 12 + length
+    batches = [(each.offset, each.end - 1, each.epoch, each.data) for each in stored_batches(args.directory)]
     if args.repeat > 1:
         first = batches
         size = first[-1][1] + 1
@@ -288,9 +278,8 @@ def fetch(version, request):
     found = end_of_epoch(last_epoch)
     if offset and offset != args.log_start and (found[0] != last_epoch or found[1] < offset):
         return partition_of_fetch(0, b'', (0, i32(found[0]) + i64(found[1]) + tags()))
-    until = time.monotonic() + wait / 1000
-    while offset >= end and time.monotonic() < until:
-        time.sleep(0.02)
+    if offset >= end:
+        time.sleep(wait / 1000)
     return partition_of_fetch(0, changed(records_from(offset, most)))
 
 

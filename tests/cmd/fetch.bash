@@ -19,13 +19,10 @@ teardown() {
 # serve OPTION...: leaves the port in $port and the address in $at, and counts connections in the file
 # "served.PORT".
 serve() {
-	local said=server.${#servers[@]} i
+	local said=server.${#servers[@]}
 	"${python-python3}" "$BATS_TEST_DIRNAME/fake_controller.py" "$@" "${served:-$log}" >"$said" 2>"$said.err" 3>&- &
 	servers+=($!)
-	for ((i = 0; i < 200; i++)); do
-		[ ! -s "$said" ] || break
-		sleep 0.02
-	done
+	eventually test -s "$said"
 	port=$(cat "$said")
 	at=localhost:$port
 	errors=$said.err

@@ -190,22 +190,10 @@ load fetch
 	cp "$log"/*.log served
 	# The last batch has another time, and a correct checksum.
 	python3 - served/00000000000000001148.log <<-'END'
-		import struct, sys
-		table = []
-		for n in range(256):
-		    for _ in range(8):
-		        n = n >> 1 ^ (0x82f63b78 if n & 1 else 0)
-		    table.append(n)
-		data = bytearray(open(sys.argv[1], 'rb').read())
-		at = last = 0
-		while at < len(data):
-		    last, at = at, at + 12 + struct.unpack_from('>i', data, at + 8)[0]
-		data[last + 34] ^= 1
-		crc = 0xffffffff
-		for byte in data[last + 21:]:
-		    crc = crc >> 8 ^ table[(crc ^ byte) & 255]
-		struct.pack_into('>I', data, last + 17, crc ^ 0xffffffff)
-		open(sys.argv[1], 'wb').write(data)
+		import sys
+		from kit.batches import batches
+		*_, last = batches(sys.argv[1])
+		last.path.write_bytes(last.path.read_bytes()[:last.position] + last.changed(first_time=last.first_time ^ 1))
 	END
 	served=served
 	serve --release 3.3

@@ -18,7 +18,7 @@ without_kerberos() {
 	local program
 	grep -q gss_init_sec_context "$KMETA_BIN/kmeta-fetch" || echo "kmeta-fetch is built without GSSAPI"
 	for program in krb5kdc kdb5_util kadmin.local kinit; do
-		command -v $program >/dev/null || echo "$program is not installed"
+		command -v $program >/dev/null || echo "$program is not installed: tools/setup kerberos"
 	done
 	$python -c 'import gssapi' 2>/dev/null || echo "python3-gssapi is not installed"
 }
@@ -64,10 +64,7 @@ setup_file() {
 	END
 	krb5kdc -n -r $realm >>kdc.out 2>&1 3>&- &
 	echo $! >kdc.pid
-	for _ in {1..100}; do
-		! kinit -k -t alice.keytab alice >>kdc.out 2>&1 || break
-		sleep 0.05
-	done
+	eventually kinit -k -t alice.keytab alice >>kdc.out 2>&1
 	kdestroy
 }
 

@@ -1,6 +1,6 @@
 #!/usr/bin/env bats
 # SPDX-License-Identifier: Apache-2.0
-# first_screen.bats: kmeta without a command, and problems by cause. tests/servers/cures.py runs the steps.
+# first_screen.bats: kmeta without a command, and problems by cause. tests/servers runs the steps.
 # shellcheck disable=SC2154,SC2034 # variables come from and go to support.bash and bats
 load support
 load fetch

@@ -2,32 +2,24 @@
 # SPDX-License-Identifier: Apache-2.0
 """flip_bits.py: does kmeta-verify find every bit that changed?
 
-usage: KMETA_BIN=DIRECTORY tests/cmd/flip_bits.py FILE BATCHES [NAME=BESIDE...]
+usage: flip_bits.py FILE BATCHES [NAME=BESIDE...]
 
 For every bit, copies the first BATCHES batches of FILE to the current directory, and flips that bit.
 With BESIDE, each copy is in its own directory with these files, and only the bits of epochs are
 flipped. Prints each field for which no error was found as "batch FIELD", or as "batch FIELD up" or
 "down" if a number became larger or smaller; then the number of flipped bits.
 """
-import json
 import os
 import shutil
-import struct
-import subprocess
 import sys
+
+from kit.batches import split
+from kit.commands import kmeta_json
 
 # The fields of a batch's header, and their positions.
 FIELDS = [('baseOffset', 0), ('batchLength', 8), ('partitionLeaderEpoch', 12), ('magic', 16),
           ('crc', 17), ('the rest', 21)]
 AT_ONCE = 2000
-
-
-def batches(data, count):
-    """The beginnings of all batches, and the end of the last one."""
-    places = [0]
-    while len(places) <= count and places[-1] < len(data):
-        places.append(places[-1] + 12 + struct.unpack_from('>i', data, places[-1] + 8)[0])
-    return places
 
 
 def field(data, places, bit):
@@ -44,7 +36,7 @@ def main():
     beside = [argument.split('=', 1) for argument in sys.argv[3:]]
     with open(file, 'rb') as source:
         data = source.read()
-    places = batches(data, count)
+    places = [0, *(batch.end_position for batch in split(data))][:count + 1]
     data = data[:places[-1]]
 
     address = {}
@@ -65,11 +57,7 @@ def main():
     missed = dict(address)
     every = [path for _, path in address.values()]
     for start in range(0, len(every), AT_ONCE):
-        run = subprocess.run(
-            [os.path.join(os.environ['KMETA_BIN'], 'kmeta-verify'), '-o', 'json', '--skip=nodes',
-             *every[start:start + AT_ONCE]], stdout=subprocess.PIPE, check=False)
-        assert run.returncode == 1, run.returncode
-        for finding in map(json.loads, run.stdout.splitlines()):
+        for finding in kmeta_json('verify', '--skip=nodes', *every[start:start + AT_ONCE], statuses=(1,)):
             if finding.get('severity') == 'error':
                 missed.pop(finding['file'].split('/')[0], None)
     for what in dict.fromkeys(what for what, _ in missed.values()):

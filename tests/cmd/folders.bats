@@ -46,11 +46,6 @@ hold_lock() {
 	eventually test -e locked
 }
 
-@test "the best replicas lead, whatever is harmed, in every form of the disks" {
-	run -0 python3 -B "$BATS_TEST_DIRNAME/replicas_random.py" "${SEED-1}" "${CLUSTERS-5}"
-	jq -e '.cut and .mustLeadTrimmed and .checksumsDecide and .expired and .preallocated' <<<"$output"
-}
-
 @test "checksums are read only for a recovery, and what is skipped is said" {
 	rm data/.kafka_cleanshutdown
 	in_each_form 0 "checksums of partitions were not checked" data more

@@ -7,9 +7,10 @@ batch; a checkpoint is written with a temporary name; old files are renamed, and
 """
 import glob
 import os
-import struct
 import sys
 import time
+
+from kit.batches import batches
 
 PAUSE = 0.004  # seconds between parts that Kafka would write at once
 
@@ -47,17 +48,12 @@ def retire(name):
     retired.append(f'{target}/{name}.deleted')
 
 
-def append_batches(f, content):
-    at = 0
-    while at < len(content):
-        base, length, epoch = struct.unpack_from('>qii', content, at)
-        size = length + 12
-        note_epoch(epoch, base)
-        f.write(content[at:at + size // 2])
-        time.sleep(PAUSE)
-        f.write(content[at + size // 2:at + size])
-        time.sleep(PAUSE)
-        at += size
+def append_batches(f, path):
+    for batch in batches(path):
+        note_epoch(batch.epoch, batch.offset)
+        for part in batch.data[:len(batch.data) // 2], batch.data[len(batch.data) // 2:]:
+            f.write(part)
+            time.sleep(PAUSE)
 
 
 def main():
@@ -67,7 +63,7 @@ def main():
     write_checkpoint(first)
     for number, path in enumerate(segments):
         with open(f'{target}/{os.path.basename(path)}', 'wb', buffering=0) as f:
-            append_batches(f, open(path, 'rb').read())
+            append_batches(f, path)
         if number == 1:
             write_checkpoint(newest)
             retire(os.path.basename(first))

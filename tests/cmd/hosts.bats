@@ -1,6 +1,6 @@
 #!/usr/bin/env bats
 # SPDX-License-Identifier: Apache-2.0
-# hosts.bats: HOST:PORT as an input, against a controller in Python. tests/servers/hosts.py has real ones.
+# hosts.bats: HOST:PORT as an input, against a controller in Python. tests/servers has real ones.
 
 # shellcheck disable=SC2154,SC2034 # variables come from and go to support.bash and bats
 load support
@@ -19,12 +19,7 @@ begin() {
 }
 
 soon() {
-	local i
-	for ((i = 0; i < 1200; i++)); do
-		! "$@" || return 0
-		sleep 0.05
-	done
-	false
+	patience=60 eventually "$@"
 }
 
 has_printed() {

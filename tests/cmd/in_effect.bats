@@ -8,10 +8,6 @@ PATH=$KMETA_BIN:$PATH
 data=$TESTDATA/in-effect
 shop=$data/shop
 
-holds() {
-	TESTDATA=$TESTDATA KMETA_BIN=$KMETA_BIN python3 -B "$BATS_TEST_DIRNAME/effect_rules.py" "$1"
-}
-
 # cells COLUMNS ARGUMENT...: prints these columns of a table in one line
 cells() {
 	kmeta "${@:2}" -q -o csv --no-headers --columns="$1" | paste -sd ' '
@@ -20,38 +16,6 @@ cells() {
 # with LINE...: writes the settings of the shop with these lines to "file"
 with() {
 	{ cat "$shop.properties" && printf '%s\n' "$@"; } >file
-}
-
-@test "settings, ACLs and rights are those of a real broker and its authorizer" {
-	holds real_cluster
-}
-
-@test "hosts match as in Kafka, and a decision depends on the host only if it does" {
-	holds hosts
-}
-
-@test "brokers, files and releases that differ each get a row" {
-	holds differences
-}
-
-@test "all commands take the same minimum ISR" {
-	holds minimum
-}
-
-@test "a cluster that is still starting does not lack brokers" {
-	holds lacking_brokers
-}
-
-@test "a name gets the default quotas that its own do not hide" {
-	holds quotas
-}
-
-@test "every setting that a start brings back is named" {
-	holds old_settings
-}
-
-@test "an old setting is a warning if it can delete records, on any disk" {
-	holds old_values
 }
 
 @test "an old retention is named before the start, and until it is cured" {

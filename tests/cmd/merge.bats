@@ -34,10 +34,6 @@ is_restored() {
 	cmp <(cat "$log"/*.log) <(cat out/$metadata/*.log)
 }
 
-@test "random faults and branches, in every order of the arguments" {
-	"$project/tests/cmd/merge_trials.py" "$KMETA_BIN" "${log%/*}" 1 60
-}
-
 @test "one bit in an epoch is no branch, and is not written" {
 	for name in salvage-one-bit-outvotes-two-nodes salvage-wrong-epoch-status-0; do
 		take_case $name
@@ -137,7 +133,7 @@ remove_meanwhile() {
 	local tracer
 	strace -f -qq -o trace -e trace=/^mkdir -e inject=/^mkdir:signal=STOP:when=1 "$KMETA_BIN/kmeta-salvage" --out="$1" a 3>&- &
 	tracer=$!
-	timeout 60 sh -c 'until grep -qs "stopped by SIGSTOP" trace; do sleep 0.05; done'
+	patience=60 eventually grep -qs "stopped by SIGSTOP" trace
 	rm a/$metadata/*0580-*.checkpoint trace
 	pkill -CONT -P $tracer
 	wait $tracer

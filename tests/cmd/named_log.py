@@ -10,7 +10,7 @@ import random
 import struct
 import sys
 
-from kit.batches import batch, compact
+from kit.batches import batch
 from kit.replays import topic
 
 TOPICS = 4000

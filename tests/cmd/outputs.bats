@@ -1,6 +1,6 @@
 #!/usr/bin/env bats
 # SPDX-License-Identifier: Apache-2.0
-# outputs.bats: the output of Kafka says why a server stopped. tests/servers/outputs.py has recorded it.
+# outputs.bats: the output of Kafka says why a server stopped. tests/servers has recorded it.
 # shellcheck disable=SC2154,SC2016 # variables come from support.bash and bats; lines have dollar signs
 load support
 

@@ -4,10 +4,9 @@
 
 OLD and NEW must have the same length, and have the form of Python bytes without quotes.
 """
-import struct
 import sys
 
-from kit.batches import crc32c
+from kit.batches import resealed
 
 
 def main():
@@ -17,14 +16,8 @@ def main():
         data = bytearray(file.read())
     if len(old) != len(new) or old not in data:
         sys.exit(f'{path}: nothing to replace')
-    data = bytearray(data.replace(old, new))
-    at = 0
-    while at + 61 <= len(data):
-        size = 12 + struct.unpack_from('>i', data, at + 8)[0]
-        struct.pack_into('>I', data, at + 17, crc32c(data[at + 21:at + size]))
-        at += size
     with open(path, 'wb') as file:
-        file.write(data)
+        file.write(resealed(data.replace(old, new)))
 
 
 main()

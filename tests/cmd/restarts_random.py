@@ -5,7 +5,7 @@ import random
 import sys
 from collections import Counter
 
-from departures import ask, partitions
+from kit.departures import ask, partitions
 
 
 def minimum_of(state: dict, topic: str, replicas: int, assumed: int) -> int:

@@ -161,12 +161,11 @@ meta.properties" ]
 @test "batches that are moved forward over most of a long log" {
 	nodes 1
 	python3 - "n1/$metadata/00000000000000001148.log" <<-'END'
-		import struct, sys
-		with open(sys.argv[1], 'r+b') as log:
-		    log.seek(-72, 2)
-		    noop = log.read()
-		    base, = struct.unpack_from('>q', noop)
-		    new = [struct.pack('>q', base + 1 + i) + noop[8:] for i in range(70000)]
+		import sys
+		from kit.batches import batches, moved
+		*_, no_op = batches(sys.argv[1])
+		new = [moved([no_op], 1 + i) for i in range(70000)]
+		with open(sys.argv[1], 'ab') as log:
 		    log.write(b''.join(new[-2:] + new[:-2]))
 	END
 	salvage --out=out n1

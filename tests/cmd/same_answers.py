@@ -6,25 +6,20 @@ QUESTION is partitions, releases or paths. Directories whose state cannot be loa
 import json
 import os
 import re
-import subprocess
 import sys
 from collections import defaultdict
+from functools import partial
 from pathlib import Path
+
+from kit import commands
 
 sys.path.insert(0, os.path.join(os.path.dirname(__file__), '..', '..', 'python'))
 import kmeta
 
-COMMANDS = os.environ['KMETA_BIN']
 TROUBLES = ('leaderless', 'under-replicated', 'under-min-isr', 'reassigning')
 ABOUT_WHAT_IS_MISSING = ('voter-not-registered', 'old-metadata-version')
-
-
-def run(command, *arguments):
-    return subprocess.run([f'{COMMANDS}/kmeta-{command}', *arguments], capture_output=True, text=True, check=False)
-
-
-def objects(command, *arguments):
-    return [json.loads(line) for line in run(command, '-o', 'json', *arguments).stdout.split('\n') if line]
+run = partial(commands.kmeta, statuses=None)
+objects = partial(commands.kmeta_json, statuses=None)
 
 
 def listed(*arguments):

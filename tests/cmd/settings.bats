@@ -1,6 +1,6 @@
 #!/usr/bin/env bats
 # SPDX-License-Identifier: Apache-2.0
-# settings.bats: a server.properties as an address, and with --config. tests/servers/outputs.py boots such settings.
+# settings.bats: a server.properties as an address, and with --config. tests/servers boots such settings.
 # shellcheck disable=SC2154,SC2016 # variables come from support.bash and bats; steps have dollar signs
 load support
 

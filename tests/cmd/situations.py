@@ -3,23 +3,19 @@
 
 START is "cluster N" (made up, with a seed), "states N" (from.log and to.log), "output RELEASE/N ..." (a server.log of these
 recorded boots), or a folder of testdata. The same title gives the same files."""
-import os
 import random
 import re
 import shutil
-import struct
-import subprocess
 from functools import cache, partial
 from pathlib import Path
 
-from kit import made
-from kit import model_cluster
-from kit.batches import batch
+from kit import made, model_cluster
+from kit.batches import batch, batches, split
+from kit.commands import TESTDATA, environment, kmeta, run
 from log_layouts import LAYOUTS, rewrite
 from varied_cluster import VariedCluster
 from varied_state import random_state
 
-TESTDATA = Path(os.environ['TESTDATA'])
 FOLDERS = '[!.]*-[0-9]'
 
 # ---- one file: "HOW-WHAT" ----
@@ -31,10 +27,7 @@ FILES = {'log': f'{made.METADATA}/*.log', 'checkpoint': f'{made.METADATA}/*.chec
 
 
 def batch_ends(data):
-    ends = [0]
-    while ends[-1] + 12 <= len(data):
-        ends.append(ends[-1] + 12 + struct.unpack_from('>I', data, ends[-1] + 8)[0])
-    return ends
+    return [0, *(each.end_position for each in split(data))]
 
 
 def flip(lot, data):
@@ -99,9 +92,8 @@ def remove_segments(which, lot, disk):
 
 def append_message(later, producer, lot, disk):
     path = max(some_partition(lot, disk).glob('*.log'))
-    data = path.read_bytes()
-    offset, _, epoch = struct.unpack_from('>qii', data, batch_ends(data)[-2])
-    path.write_bytes(data + made.message(offset + 1, epoch + later, producer))
+    last = [*batches(path)][-1]
+    path.write_bytes(path.read_bytes() + made.message(last.offset + 1, last.epoch + later, producer))
 
 
 def list_partitions(name, lot, disk):
@@ -122,15 +114,13 @@ def second_directory(move, lot, disk):
 def take_checkpoint(lot, disk):
     """Also begins a new segment there, or near."""
     path = some(lot, disk, FILES['log'])
-    data = path.read_bytes()
-    cut, new = (lot.choice(batch_ends(data)[1:-1]) for _ in range(2))
-    end, epoch = struct.unpack_from('>q', data, cut)[0], struct.unpack_from('>i', data, max(
-        start for start in batch_ends(data) if start < cut) + 12)[0]
-    subprocess.run(['kmeta-snapshot', '--exact', f'--out={path.parent}/{end:020}-{epoch:010}.checkpoint', f'{disk}@{end}'],
-                   capture_output=True, check=False)
+    data, found = path.read_bytes(), [*batches(path)]
+    cut, new = (lot.choice(found[1:]) for _ in range(2))
+    name = f'{cut.offset:020}-{found[found.index(cut) - 1].epoch:010}.checkpoint'
+    kmeta('snapshot', '--exact', f'--out={path.with_name(name)}', f'{disk}@{cut.offset}', statuses=None)
     new = lot.choice((cut, cut, new))
-    path.write_bytes(data[:new])
-    path.with_name(f'{struct.unpack_from(">q", data, new)[0]:020}.log').write_bytes(data[new:])
+    path.write_bytes(data[:new.position])
+    path.with_name(f'{new.offset:020}.log').write_bytes(data[new.position:])
 
 
 def expire_log(lot, disk):
@@ -141,10 +131,9 @@ def expire_log(lot, disk):
 def branch_log(later, lot, disk):
     """Replaces its last batches by one of its own."""
     path = max(disk.glob(FILES['log']))
-    data = path.read_bytes()
-    cut = lot.choice(batch_ends(data)[1:-1][-3:])
-    offset, _, epoch = struct.unpack_from('>qii', data, cut)
-    path.write_bytes(data[:cut] + batch([made.NO_OP] * lot.choice((1, 1, 9)), offset=offset, epoch=epoch + later))
+    cut = lot.choice([*batches(path)][1:][-3:])
+    own = batch([made.NO_OP] * lot.choice((1, 1, 9)), offset=cut.offset, epoch=cut.epoch + later)
+    path.write_bytes(path.read_bytes()[:cut.position] + own)
 
 
 def take_other_log(lot, disk):
@@ -157,7 +146,7 @@ def take_other_log(lot, disk):
 def recover_alone(lot, disk):
     """Makes the node the only voter, and lets it win an election or not."""
     new, node = disk.with_name('new'), int(disk.name.removeprefix('node-'))
-    subprocess.run(['kmeta-snapshot', f'--voters={node}', f'--out={new}', disk], capture_output=True, check=False)
+    kmeta('snapshot', f'--voters={node}', f'--out={new}', disk, statuses=None)
     end, epoch = map(int, some(lot, new, FILES['checkpoint']).stem.split('-'))
     if lot.random() < 0.7:
         made.write_metadata(new, f'{end:020}.log', made.control_batch([made.leader_change(node, [node])], end, epoch + 1))
@@ -178,7 +167,7 @@ def nest(_lot, disk):
 
 
 def pack(command, _lot, disk):
-    subprocess.run(['sh', '-c', f'{command} && rm -r "$1"', 'sh', disk.name], cwd=disk.parent, capture_output=True, check=False)
+    run('sh', '-c', f'{command} && rm -r "$1"', 'sh', disk.name, cwd=disk.parent, env=environment(), statuses=None)
 
 
 # ---- the output of a server ----
@@ -252,7 +241,7 @@ def begin(start, home):
     elif kind == 'output':
         (home / 'server.log').write_text(''.join(boots(release)[int(n)] for release, n in (word.split('/') for word in words)))
     else:
-        subprocess.run(['cp', '-R', '--no-preserve=mode', f'{TESTDATA / kind}/.', home], check=True)
+        run('cp', '-R', '--no-preserve=mode', f'{TESTDATA / kind}/.', home)
     return None
 
 

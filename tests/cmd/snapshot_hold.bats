@@ -1,7 +1,7 @@
 #!/usr/bin/env bats
 # SPDX-License-Identifier: Apache-2.0
 # snapshot_hold.bats: the settings that kmeta-snapshot gives to topics, and what a rebuilt cluster gets.
-# tests/servers/hold.py holds the same against real servers.
+# tests/servers holds the same against real servers.
 
 # shellcheck disable=SC2154,SC2016 # variables of support.bash and bats; steps have variables too
 load support
@@ -30,11 +30,6 @@ settings() {
 	printf '%s\n' "node.id=$1" "process.roles=$2" controller.listener.names=C "${@:3}" >"$1.properties"
 }
 
-@test "no topic of random clusters keeps less than before, and the release gives its values back" {
-	run -0 python3 -B "$BATS_TEST_DIRNAME/hold_random.py" "${SEED-1}" "${CLUSTERS-8}"
-	jq -e '[.held, .free, .byDefault, .tiered, .compacted] | min > 0' <<<"$output"
-}
-
 @test "an old backup is held, says its age, and reminds of the release" {
 	take backup-deletes-records
 	writes 0 --voters=1,2,3 backup node-?
@@ -55,7 +50,7 @@ settings() {
 	take backup-deletes-records
 	writes 0 --voters=1,2,3 backup node-?
 	kmeta-image -o json new >image.json
-	python3 -B "$BATS_TEST_DIRNAME/alter_trials.py" kmeta-diff of image.json
+	python3 -B "$BATS_TEST_DIRNAME/alter_trials.py" of image.json
 	export PATH=$PWD:$PATH BOOTSTRAP=b:1
 	gone=$(jq -r '[.topics | keys[] | select(test("^(__|audit)") | not)][0]' image.json)
 	jq --arg t "$gone" 'del(.ids[$t]) | .topics.audit["retention.bytes"] = "5" |

@@ -1,7 +1,7 @@
 #!/usr/bin/env bats
 # SPDX-License-Identifier: Apache-2.0
 # snapshot_recovery.bats: kmeta-snapshot with several disks, and the states that it rewrites.
-# tests/servers/recovery.py holds the same against real servers.
+# tests/servers holds the same against real servers.
 
 # shellcheck disable=SC2154,SC2034,SC2016 # variables of support.bash and bats; steps have variables too
 load support

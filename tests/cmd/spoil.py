@@ -13,20 +13,13 @@ repeat appends it and all later ones to the file again.
 """
 
 import random
-import struct
 import sys
 
-from kit.batches import crc32c
+from kit.batches import split
 
 
 def batches(data):
-    at = 0
-    while at + 61 <= len(data):
-        size = 12 + struct.unpack_from('>i', data, at + 8)[0]
-        if size < 61 or at + size > len(data):
-            return
-        yield at, size
-        at += size
+    return [(each.position, len(each.data)) for each in split(data)]
 
 
 def spoil(data, at, size, how):
@@ -41,7 +34,7 @@ def spoil(data, at, size, how):
     elif how == 'drop':
         del data[at:at + size]
     elif how == 'swap':
-        behind = at + size + 12 + struct.unpack_from('>i', data, at + size + 8)[0]
+        behind = at + size + len(next(split(data[at + size:])).data)
         data[at:behind] = data[at + size:behind] + data[at:at + size]
     elif how in ('far', 'move'):
         after = [data[i:i + n] for i, n in batches(data) if at <= i][:5]
@@ -54,17 +47,15 @@ def spoil(data, at, size, how):
     elif how == 'epoch':
         data[at + 15] ^= 8
     elif how == 'branch':
-        spoil(data, at, size, 'epoch')
-        for time in (at + 27, at + 35):
-            struct.pack_into('>q', data, time, struct.unpack_from('>q', data, time)[0] + 1)
-        struct.pack_into('>I', data, at + 17, crc32c(data[at + 21:at + size]))
+        old = next(split(data[at:]))
+        data[at:at + size] = old.changed(epoch=old.epoch ^ 8, first_time=old.first_time + 1, time=old.time + 1)
 
 
 def main():
     name, number, how = sys.argv[1:]
     with open(name, 'rb') as file:
         data = bytearray(file.read())
-    found = list(batches(data))
+    found = batches(data)
     if number == 'random':
         dice = random.Random(how)
         number = dice.randrange(len(found))

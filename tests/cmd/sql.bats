@@ -28,7 +28,7 @@ fails() {
 
 # compare WHAT ADDRESS...: has the same results as the other commands
 compare() {
-	run python3 "$BATS_TEST_DIRNAME/sql_compare.py" "$KMETA_BIN" "$@"
+	run python3 "$BATS_TEST_DIRNAME/sql_compare.py" "$@"
 	echo "$output"
 	[ "$status" -eq 0 ]
 }
@@ -72,7 +72,7 @@ needs_loading() {
 }
 
 @test "random queries have the same rows as on plain copies of the tables" {
-	python3 "$BATS_TEST_DIRNAME/sql_random.py" "$KMETA_BIN" "$log" "$log@200" "${SQL_QUERIES:-400}" 1
+	python3 "$BATS_TEST_DIRNAME/sql_random.py" "$log" "$log@200" "${SQL_QUERIES:-400}" 1
 }
 
 @test "random queries on another SQLite" {
@@ -81,7 +81,7 @@ needs_loading() {
 	own=$("$KMETA_BIN/kmeta-sql" "$log" 'SELECT sqlite_version()')
 	export LD_LIBRARY_PATH=$other
 	[ "$("$KMETA_BIN/kmeta-sql" "$log" 'SELECT sqlite_version()')" != "$own" ]
-	python3 "$BATS_TEST_DIRNAME/sql_random.py" "$KMETA_BIN" "$log" "$log@200" "${SQL_QUERIES:-400}" 1
+	python3 "$BATS_TEST_DIRNAME/sql_random.py" "$log" "$log@200" "${SQL_QUERIES:-400}" 1
 }
 
 @test "rows keep their rowid and their address in every plan" {

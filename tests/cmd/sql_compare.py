@@ -2,25 +2,20 @@
 # SPDX-License-Identifier: Apache-2.0
 """Compare the answers of kmeta-sql with those of the other commands, for the same questions.
 
-usage: sql_compare.py COMMANDS-DIRECTORY records|conditions|lookups|entities|history|diff|findings ADDRESS...
+usage: sql_compare.py records|conditions|lookups|entities|history|diff|findings ADDRESS...
 
 Prints each difference, and the number of questions. The exit status is 1 if there is a difference.
 """
 
 import json
-import pathlib
-import subprocess
 import sys
+
+from kit.commands import kmeta
 
 
 class Commands:
-    def __init__(self, directory):
-        self.directory = pathlib.Path(directory)
-
     def lines(self, name, *arguments):
-        done = subprocess.run([self.directory / f'kmeta-{name}', *arguments], capture_output=True)
-        if done.returncode not in (0, 1, 2):
-            sys.exit(f'kmeta-{name} {arguments} ended with {done.returncode}: {done.stderr.decode()}')
+        done = kmeta(name, *arguments, text=False, statuses=(0, 1, 2))
         # Only a newline ends a line: texts may contain other line separators.
         return done.returncode, [json.loads(line) for line in done.stdout.decode().split('\n')[:-1]]
 
@@ -161,8 +156,8 @@ def findings(commands, address):
            [{name: value for name, value in row.items() if value is not None} for row in asked])
 
 
-def main(directory, what, *addresses):
-    commands = Commands(directory)
+def main(what, *addresses):
+    commands = Commands()
     ask = {'records': records, 'conditions': conditions, 'lookups': lookups, 'entities': entities, 'history': history,
            'diff': diff, 'findings': findings}[what]
     asked = differing = 0

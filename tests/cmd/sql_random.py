@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: Apache-2.0
 """Runs random queries on the tables of kmeta-sql and on plain copies of them, and prints those that differ.
 
-Usage: sql_random.py BIN LOG EARLIER COUNT SEED    EARLIER is a second address; LD_LIBRARY_PATH chooses the SQLite
+Usage: sql_random.py LOG EARLIER COUNT SEED    EARLIER is a second address; LD_LIBRARY_PATH chooses the SQLite
 
 A comparison of type, topic, partition or broker with a constant has its own meaning in records. For the copy, kmeta-dump
 says which records these are.
@@ -10,10 +10,11 @@ says which records these are.
 import functools
 import json
 import random
-import subprocess
 import sys
 
-folder, log, earlier, count, seed = sys.argv[1:]
+from kit.commands import kmeta
+
+log, earlier, count, seed = sys.argv[1:]
 lot = random.Random(int(seed))
 TERMS = ('type', 'topic', 'partition', 'broker')
 COLUMNS = {
@@ -32,11 +33,7 @@ COPIES = ''.join(f"CREATE TABLE {table}{number} AS SELECT *, address FROM kmeta_
 
 
 def run(command, *arguments, text=None):
-    done = subprocess.run([f'{folder}/kmeta-{command}', '-q', '-o', 'json', *arguments], input=text, capture_output=True,
-                          text=True, check=False)
-    if done.returncode not in (0, 1):
-        sys.exit(f'status {done.returncode}: {done.stderr}')
-    return done.stdout
+    return kmeta(command, '-q', '-o', 'json', *arguments, input=text, statuses=(0, 1)).stdout
 
 
 @functools.cache

@@ -75,8 +75,9 @@ sums() {
 
 # Logs of many lengths, which begin at a time that is not round in any zone.
 @test "times are in round buckets of the time zone" {
-	KMETA_BIN=$KMETA_BIN python3 - <<-'END'
-		import json, os, subprocess, timed_log
+	python3 - <<-'END'
+		import timed_log
+		from kit.commands import kmeta_json
 		SECOND, MINUTE, HOUR, DAY = 1000, 60000, 3600000, 86400000
 		STEPS = [n * unit for unit in (SECOND, MINUTE) for n in (1, 2, 5, 10, 15, 30)]
 		STEPS += [n * HOUR for n in (1, 2, 3, 6, 12)] + [DAY, 2 * DAY] + [7 * DAY << n for n in range(9)]
@@ -86,8 +87,7 @@ sums() {
 		MONDAY = 4 * DAY
 
 		def told(zone):
-		    stat = [os.environ["KMETA_BIN"] + "/kmeta-stat", "-o", "json", "timed.log"]
-		    return json.loads(subprocess.check_output(stat, env={"TZ": zone}))
+		    return kmeta_json("stat", "timed.log", env={"TZ": zone})[0]
 
 		for span in SPANS:
 		    times = [1729999123457 + span * i // 39 for i in range(40)]

@@ -15,14 +15,6 @@ events() {
 		jq -r 'select(.event) | "\(.event) \(.severity) \(.detail)"'
 }
 
-@test "a cluster of 4.3, action by action" {
-	KMETA_BIN=$KMETA_BIN python3 "$project/tests/cmd/stories.py" "$TESTDATA/stories/kraft-4.3"
-}
-
-@test "a cluster of 3.9, action by action" {
-	KMETA_BIN=$KMETA_BIN python3 "$project/tests/cmd/stories.py" "$TESTDATA/stories/kraft-3.9"
-}
-
 @test "a loss without an unclean election is an error, and the verdict begins with it" {
 	[[ $(events "$old" 93) == "reassignment-cancelled error "*"records may be lost" ]]
 	[[ $(events "$old" 156) == "broker-restarted error "*"records are lost in 2 partitions" ]]

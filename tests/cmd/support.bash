@@ -21,7 +21,7 @@ fi
 project=$(cd "$BATS_TEST_DIRNAME/../.." && pwd)
 : "${KMETA_BIN:=$project/build/release}"
 : "${TESTDATA:=$project/testdata}"
-export TZ=UTC LC_ALL=C.UTF-8
+export KMETA_BIN TESTDATA TZ=UTC LC_ALL=C.UTF-8
 export PYTHONPATH=$project/tests:$project/tests/cmd
 unset NO_COLOR
 
@@ -138,15 +138,20 @@ teardown() {
 	[ -z "${public-}" ] || { chmod -R u+rwX "$public" && rm -rf "$public"; }
 }
 
-# eventually COMMAND...: becomes true within 20 seconds
+# eventually COMMAND...: becomes true within $patience seconds (20)
 eventually() {
 	local i
-	for ((i = 0; i < 404; i++)); do
+	for ((i = 0; i < 20 * ${patience-20} + 4; i++)); do
 		! "$@" || return 0
 		sleep 0.0$((i < 5 ? 1 : 5))
 	done
 	echo "never became true: $*"
 	return 1
+}
+
+# is_waiting PID: a command has done what it can, and sleeps
+is_waiting() {
+	[[ $(ps -o state=,comm= -p "$1") == S*kmeta* ]]
 }
 
 # records_of ADDRESS: prints the state as kmeta-diff and kmeta-history compare it

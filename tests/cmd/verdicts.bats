@@ -169,10 +169,6 @@ on_small_disk() {
 	[ "${lines[0]}" = "clean: Kafka 4.4 can start from it" ]
 }
 
-@test "whatever else is given, a wrong checksum is in the first line, with its node" {
-	TESTDATA=$TESTDATA PATH=$KMETA_BIN:$PATH python3 -B "$BATS_TEST_DIRNAME/damage_first.py" "${SEED-1}" "${TRIALS-60}"
-}
-
 @test "--checksum-only has the steps too" {
 	run -1 "$KMETA_BIN/kmeta-verify" --checksum-only -o json "$TESTDATA/situations/controller-damaged/node-3"
 	jq -e '.summary.steps[0].command | test("mv ")' <<<"${lines[-1]}"

@@ -1044,11 +1044,7 @@ verify_slowly() {
 		-e inject=openat:delay_enter=1000000 \
 		"$KMETA_BIN/kmeta-verify" -o json "$@" "$PWD" >../out 2>../err &
 	follower=$!
-	for i in {1..500}; do
-		! grep -q openat ../trace 2>/dev/null || return 0
-		sleep 0.01
-	done
-	return 1
+	eventually grep -qs openat ../trace
 }
 
 @test "a directory is read again if files disappear meanwhile" {

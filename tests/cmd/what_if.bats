@@ -15,7 +15,7 @@ filled() {
 
 @test "each prediction is what Kafka's controller then did" {
 	is_built sql || skip "built without kmeta-sql"
-	run -0 python3 "$BATS_TEST_DIRNAME/departures.py" "$new" "$old" "$TESTDATA"/incidents/{kraft*,early} \
+	run -0 python3 -m kit.departures "$new" "$old" "$TESTDATA"/incidents/{kraft*,early} \
 		"$TESTDATA"/real/kraft-{3.0,3.3,4.3-full}/node-1
 	jq -e '.departures > 100 and .directories and .unclean and .elr and .reassigning' <<<"$output"
 }

@@ -1,6 +1,6 @@
 #!/usr/bin/env bats
 # SPDX-License-Identifier: Apache-2.0
-# whole_node.bats: the verdict on what lies beside the metadata log, and the cures. tests/servers/nodes.py boots them.
+# whole_node.bats: the verdict on what lies beside the metadata log, and the cures. tests/servers boots them.
 # shellcheck disable=SC2154,SC2034 # variables come from and go to support.bash and bats
 load support
 

@@ -131,6 +131,11 @@ def batches(path):
         yield from split(file.read_bytes(), file)
 
 
+def moved(chosen, by):
+    """Returns the bytes of these batches at later offsets, which no checksum covers."""
+    return b''.join(struct.pack('>q', each.offset + by) + each.data[8:] for each in chosen)
+
+
 def resealed(data):
     """Corrects the checksums of all whole batches."""
     whole = b''.join(each.changed() for each in split(data))

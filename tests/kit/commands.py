@@ -26,6 +26,10 @@ def run(*words, statuses=(0,), text=True, **options):
     return done
 
 
+def shell(script, **options):
+    return run('sh', '-ec', script, **{'env': environment(), **options})
+
+
 def kmeta(*words, **options):
     """Starts a command's own program, which saves a process, or else kmeta."""
     if words and (program := BIN / f'kmeta-{words[0]}').exists():

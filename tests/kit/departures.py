@@ -1,16 +1,13 @@
 # SPDX-License-Identifier: Apache-2.0
-"""departures.py LOG...: holds --without and --restart against what Kafka's controller then did in real logs."""
+"""python3 -m kit.departures LOG...: holds --without and --restart against what Kafka's controller then did in real logs."""
 import json
-import os
-import subprocess
 import sys
 from collections import Counter, defaultdict
+from functools import partial
 
+from kit.commands import kmeta_json
 
-def ask(command, *arguments):
-    done = subprocess.run([f'{os.environ["KMETA_BIN"]}/kmeta-{command}', '-o', 'json', *arguments],
-                          capture_output=True, text=True, check=False)
-    return [json.loads(line) for line in done.stdout.splitlines()]
+ask = partial(kmeta_json, statuses=None)
 
 
 def partitions(state):
@@ -69,7 +66,11 @@ def hold(log, first, end, record):
     return seen
 
 
+def compare(*logs):
+    return sum((hold(log, *departure) for log in logs for departure in departures(log)), Counter())
+
+
 if __name__ == '__main__':
-    totals = sum((hold(log, *departure) for log in sys.argv[1:] for departure in departures(log)), Counter())
+    totals = compare(*sys.argv[1:])
     print(json.dumps(totals))
     sys.exit(totals['wrong'] > 0 or not totals['moved'])

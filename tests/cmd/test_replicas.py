@@ -1,16 +1,10 @@
-#!/usr/bin/env python3
 # SPDX-License-Identifier: Apache-2.0
-"""replicas_random.py SEED CLUSTERS: holds the leaders of kmeta-snapshot against a model of Kafka's loader.
+"""Holds the leaders of kmeta-snapshot against a model of Kafka's loader.
 
 Any replica may be behind, on a branch, or harmed. The disks are given as directories, as tar files with their members in any
-order, and as archives of kmeta-collect; all must give the same answer. It works in the current directory, and prints as JSON
-how often each kind of case occurred."""
-import json
-import random
+order, and as archives of kmeta-collect; all must give the same answer."""
 import re
 import struct
-import subprocess
-import sys
 import tarfile
 from collections import Counter, namedtuple
 from functools import cache
@@ -18,6 +12,8 @@ from pathlib import Path
 
 from kit import made
 from kit.batches import batch
+from kit.commands import kmeta, kmeta_json
+from kit.trials import lots
 
 NODES, PARTITIONS, UUID = (1, 2, 3), 24, bytes(range(16))
 HARMS = ('torn', 'flipped', 'zeroed', 'preallocated', 'expired', 'trimmed', 'emptied', 'no index')
@@ -116,7 +112,7 @@ def make_cluster(lot, home):
 def pack(lot, home, form, node):
     disk = f'node-{node}'
     if form == 'collect':
-        subprocess.run(['kmeta-collect', '-q', f'--out={form}-{node}.tar', disk], cwd=home, check=True)
+        kmeta('collect', '-q', f'--out={form}-{node}.tar', disk, cwd=home)
     elif form == 'tar':
         paths = sorted((home / disk).rglob('*'))
         with tarfile.open(home / f'{form}-{node}.tar', 'w', format=tarfile.USTAR_FORMAT) as archive:
@@ -127,10 +123,8 @@ def pack(lot, home, form, node):
 
 def recover(home, name, *arguments):
     """Returns the ISR of each partition, the partitions that are named as cut and as trimmed, and whether all was checked."""
-    done = subprocess.run(['kmeta-snapshot', '-v', '--voters=1', f'--out={name}', *arguments], cwd=home, text=True,
-                          capture_output=True, check=False)
-    assert done.returncode == 1, done
-    state = json.loads(subprocess.check_output(['kmeta-image', '-o', 'json', home / name]))['topics']['orders']['partitions']
+    done = kmeta('snapshot', '-v', '--voters=1', f'--out={name}', *arguments, cwd=home, statuses=(1,))
+    state = kmeta_json('image', home / name)[0]['topics']['orders']['partitions']
     named = [{int(number) for line in re.findall(f'^lost: .*{words}.*', done.stdout, re.MULTILINE)
               for number in re.findall(r'orders-(\d+)', line)} for words in ('cuts the longest', 'old segments')]
     return [set(state[str(number)]['isr']) for number in range(PARTITIONS)], *named, 'not checked' not in done.stdout
@@ -156,9 +150,8 @@ def hold(partitions, answer, unchecked):
         seen.update(cut=number in cut, mustLeadTrimmed=has_older, checksumsDecide=unchecked[number] != best)
 
 
-def main(seed, clusters):
-    lot = random.Random(seed)
-    for number in range(int(clusters)):
+def test_the_best_replicas_lead_whatever_is_harmed_in_every_form_of_the_disks():
+    for number, lot in lots(5):
         home = Path(f'cluster-{number}')
         partitions = make_cluster(lot, home)
         disks = {form: [pack(lot, home, form, node) for node in NODES] for form in ('directory', 'tar', 'collect')}
@@ -166,7 +159,4 @@ def main(seed, clusters):
         skipped = {form: recover(home, f'skipped-{form}', '--skip-checksums', *paths)[0] for form, paths in disks.items()}
         for form in disks:
             hold(partitions, answers[form], skipped[form])
-    print(json.dumps(seen))
-
-
-main(*sys.argv[1:])
+    assert set(+seen) >= {'cut', 'mustLeadTrimmed', 'checksumsDecide', 'expired', 'preallocated'}

@@ -1,16 +1,11 @@
-#!/usr/bin/env python3
 # SPDX-License-Identifier: Apache-2.0
-"""votes_random.py SEED QUORUMS: holds each promise of kmeta-info against a small model of Raft.
+"""Holds each promise of kmeta-info against a small model of Raft.
 
 The model runs some epochs with random majorities, so it knows what was committed. Then disks are emptied, replaced, restored or
-left out. Whatever the order of starting, the nodes that are up at an election are a subset of the others, and all are tried.
-It works in the current directory, and prints as JSON how often each kind of case occurred."""
+left out. Whatever the order of starting, the nodes that are up at an election are a subset of the others, and all are tried."""
 import json
-import random
 import re
 import shutil
-import subprocess
-import sys
 from collections import Counter, namedtuple
 from dataclasses import dataclass, field, replace
 from itertools import combinations
@@ -18,6 +13,8 @@ from pathlib import Path
 
 from kit import made
 from kit.batches import batch
+from kit.commands import kmeta
+from kit.trials import lots, told
 
 # "batch" is empty if the record is in the batch before it; "value" is that of a record of the state.
 Record = namedtuple('Record', 'offset epoch batch value')
@@ -188,7 +185,7 @@ def hold_order(quorum, summary):
 def hold_verdict(quorum, summary, status, accidents):
     possible = ever_win(quorum.nodes)
     on_disks = [record for record in quorum.committed if any(not lacks(node, [record]) for node in quorum.nodes)]
-    if not status or 'keep all that was committed' in summary['verdict'] or 'in any order' in summary['first']:
+    if not status or 'keep all that was committed' in summary['verdict'] or summary['steps'][0]['kind'] == 'all-well':
         assert not status, 'the status contradicts the words'
         assert possible, 'nobody can win'
         assert not can_have_two_leaders(quorum.nodes), 'there can be two leaders'
@@ -220,16 +217,15 @@ def hold(quorum, summary, status, accidents, knows_voters):
     assert not knows_voters or all(node in possible for node in quorum.nodes if node.id in said and node.voters), 'one cannot win'
     for node in possible:
         hold_losses(quorum, node, elections[node.id]['loss'], 'restore' in accidents)
-    if quorum.is_dynamic and 'as after a restore' in summary['first']:
+    if quorum.is_dynamic and summary['steps'][0]['kind'] == 'change-files':
         hold_cure(quorum, summary['steps'][0])
     if summary.get('startFirst'):
         hold_order(quorum, summary)
         seen['ordered'] += 1
 
 
-def main(seed, quorums):
-    for number in range(int(quorums)):
-        lot = random.Random(f'{seed} {number}')
+def test_each_promise_of_the_first_screen_holds_in_a_model_of_raft():
+    for number, lot in lots(150):
         quorum = Quorum(lot)
         accidents = quorum.suffer()
         if not any(node.log for node in quorum.nodes):
@@ -239,20 +235,10 @@ def main(seed, quorums):
             quorum.write(home, node)
         names_voters = not quorum.is_dynamic and 'restore' not in accidents and lot.random() < 0.5
         options = [f'--static-voters={",".join(map(str, range(1, quorum.size + 1)))}'] * names_voters
-        command = ['kmeta-info', '-o', 'json', *options, *map(str, lot.sample(homes, len(homes)))]
-        done = subprocess.run(command, text=True, capture_output=True, check=False)
-        try:
-            assert done.returncode < 2, done.stderr
+        done = kmeta('info', '-o', 'json', *options, *lot.sample(homes, len(homes)), statuses=(0, 1))
+        with told(number, [done.args, accidents, f'committed: {len(quorum.committed)}']):
             hold(quorum, json.loads(done.stdout.splitlines()[-1])['summary'], done.returncode, accidents,
                  quorum.is_dynamic or names_voters)
-        except AssertionError as error:
-            print(f'{" ".join(command)}: {error}; accidents: {accidents}, committed: {len(quorum.committed)}', file=sys.stderr)
-            seen['broken'] += 1
-            continue
         seen.update([*accidents, 'dynamic' if quorum.is_dynamic else 'static'])
         shutil.rmtree(homes[0].parent)
-    print(json.dumps(seen))
-    return seen['broken'] > 0
-
-
-sys.exit(main(*sys.argv[1:]))
+    assert set(+seen) >= {'well', 'ordered', 'cured', 'branched', 'empty', 'replace_disk', 'restore', 'away', 'static', 'dynamic'}

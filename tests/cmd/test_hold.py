@@ -1,20 +1,18 @@
-#!/usr/bin/env python3
 # SPDX-License-Identifier: Apache-2.0
-"""hold_random.py SEED CLUSTERS: holds the settings that kmeta-snapshot writes against random changes of settings.
+"""Holds the settings that kmeta-snapshot writes against random changes of settings.
 
 After an earlier point, topics and the cluster change their settings, and topics are made, tiered and compacted. Whether the
 state is that of the point, a backup of it, or none, no topic may keep less than at the end, and the release must give each its
-own values back. It works in the current directory, and prints as JSON how often each kind of case occurred."""
+own values back."""
 import json
-import random
 import re
-import subprocess
-import sys
 from collections import Counter
 from pathlib import Path
 
 from kit import made
 from kit.batches import batch
+from kit.commands import kmeta
+from kit.trials import lots
 
 NODES, ALL, TIERED, POLICY = (1, 2, 3), 2**63 - 1, 'remote.storage.enable', 'cleanup.policy'
 UNCLEAN = 'unclean.leader.election.enable'
@@ -92,9 +90,7 @@ class Cluster:
         made.write_offsets(disk / 'cleaner-offset-checkpoint', {(topic, 0): 0 for topic in self.compacted()})
 
     def kmeta(self, *words, status=0):
-        done = subprocess.run(['kmeta', *words], cwd=self.home, text=True, capture_output=True, check=False)
-        assert done.returncode == status, done
-        return done.stdout
+        return kmeta(*words, cwd=self.home, statuses=(status,)).stdout
 
     def recover(self, out, *addresses, status=0):
         """Returns the settings as written, and as released."""
@@ -131,9 +127,8 @@ def hold_state(c, written, released, kind):
         seen['tiered'] += topic in c.tiered
 
 
-def main(seed, clusters):
-    lot = random.Random(seed)
-    for number in range(int(clusters)):
+def test_no_topic_of_random_clusters_keeps_less_than_before_and_the_release_gives_its_values_back():
+    for number, lot in lots(8):
         c = Cluster(lot, Path(f'cluster-{number}'))
         disks, whole = [f'node-{node}' for node in NODES], [f'whole-{node}' for node in NODES]
         hold_state(c, *c.recover('old', 'backup', *disks), 'backup')
@@ -141,7 +136,4 @@ def main(seed, clusters):
         hold_state(c, *c.recover('earlier', f'whole-1@{c.point}', *whole[1:]), 'point')
         own = {name: values for name, values in c.settings.items() if values or not name}
         assert c.recover('current', *whole) == (own, own), c.home
-    print(json.dumps(seen))
-
-
-main(*sys.argv[1:])
+    assert set(+seen) >= {'held', 'free', 'byDefault', 'tiered', 'compacted'}

@@ -1,15 +1,12 @@
-#!/usr/bin/env python3
 # SPDX-License-Identifier: Apache-2.0
-"""stories.py RUN: holds the commands in $KMETA_BIN against what a real cluster did and said, action by action.
-
-RUN has controller/ and truth.json: see testdata/README.md. Prints each disagreement, and then how many answers agree.
-"""
+"""Holds the commands against what a real cluster did and said, action by action. See testdata/README.md."""
 import csv
 import json
-import os
 import re
-import subprocess
-import sys
+
+import pytest
+from kit import commands
+from kit.commands import BIN, TESTDATA
 
 # Events, and the names of the actions that may have them.
 ONLY_IF = {'reassignment-done': '^(?!cancel|only reorder)', 'reassignment-cancelled': 'cancel|other targets',
@@ -22,9 +19,7 @@ FLAGS = {'unavailable': 'unavailable', 'underReplicated': 'under-replicated', 'u
 
 
 def kmeta(*words):
-    done = subprocess.run([os.environ['KMETA_BIN'] + '/kmeta', *words], text=True, capture_output=True)
-    assert done.returncode in (0, 1), done
-    return done.stdout
+    return commands.kmeta(*words, statuses=(0, 1)).stdout
 
 
 def lines(command, *words):
@@ -110,26 +105,18 @@ class Action:
             yield 'the verdict says that nothing went wrong', False, self.summary['verdict'].startswith('Nothing')
 
 
-def main(run):
-    with open(run + '/truth.json') as file:
-        truth = json.load(file)
-    log, before, asked, wrong = run + '/controller', {}, 0, 0
+@pytest.mark.parametrize('release', ['4.3', '3.9'])
+def test_a_cluster_action_by_action(release):
+    run = TESTDATA / f'stories/kraft-{release}'
+    truth, log, before = json.loads((run / 'truth.json').read_text()), f'{run}/controller', {}
     whole = {'report': lines('report', log), 'history': lines('history', '--unclean', log), 'verify': lines('verify', log)}
-    if os.path.exists(os.environ['KMETA_BIN'] + '/kmeta-sql'):
+    if (BIN / 'kmeta-sql').exists():
         whole['sql'] = lines('sql', log, 'select "offset" from history where unclean')
     # The meter of 3.9 also counts the end of a reassignment, but its controller has a line for each unclean election.
     meter = 'uncleanMeter' if truth['elr'] else 'uncleanLogLines'
     for each in truth['actions']:
         action = Action(log, each, before, whole)
         for question, expected, got in (*action.losses(meter), *action.counts(), *action.tables(), *action.events()):
-            asked += 1
-            if expected != got:
-                wrong += 1
-                print(f'{each["first"]}..{each["last"]} {action.name}: {question}: expected {expected}, got {got}')
+            assert got == expected, f'{each["first"]}..{each["last"]} {action.name}: {question}'
         before = action.kafka
-    print(f'{asked - wrong} of {asked}')
-    return wrong > 0 or not asked
-
-
-if __name__ == '__main__':
-    sys.exit(main(sys.argv[1]))
+    assert before

@@ -1,12 +1,9 @@
-#!/usr/bin/env python3
 # SPDX-License-Identifier: Apache-2.0
 """Hold kmeta-salvage and kmeta-report against a sound log, on three damaged copies of it.
 
-usage: merge_trials.py BIN NODE SEED TRIALS
-
-NODE is a log directory with a checkpoint in the middle and an election after that. In a trial the copies
+The log has a checkpoint in the middle and an election after that. In a trial the copies
 roll their segments at random, may begin late, and may lack leader-epoch-checkpoint; one may be on a branch
-that was never committed. The commands get them in every order. The first wrong trial stays in ./trial.
+that was never committed. The commands get them in every order.
 """
 
 import itertools
@@ -15,14 +12,13 @@ import os
 import random
 import shutil
 import struct
-import subprocess
-import sys
 from pathlib import Path
 from typing import NamedTuple
 
-from kit.batches import crc32c
+from kit.batches import METADATA, batches, split
+from kit.commands import TESTDATA, kmeta
+from kit.trials import SEED, numbers
 
-META = '__cluster_metadata-0'
 WORK = Path('trial')
 BITS = {'offset': (6, 8), 'far offset': (0, 8), 'length': (8, 12), 'epoch': (15, 16), 'far epoch': (12, 16),
         'body': (16, 61)}
@@ -39,21 +35,13 @@ class Batch(NamedTuple):
 
 
 def read_log(node):
-    data, at, log = b''.join(file.read_bytes() for file in sorted(node.glob(f'{META}/*.log'))), 0, []
-    while at < len(data):
-        base, length, epoch = struct.unpack_from('>qii', data, at)
-        log.append(Batch(base, epoch, data[at + 16:at + 12 + length]))
-        at += 12 + length
-    return log
+    return [Batch(each.offset, each.epoch, each.data[16:]) for each in batches(node / METADATA)]
 
 
 def rewritten(batch, base, epoch):
     """The records of a batch at another time, so other sound bytes."""
-    data = bytearray(batch.stored())
-    time, = struct.unpack_from('>q', data, 27)
-    struct.pack_into('>qq', data, 27, time + base, time + base)
-    struct.pack_into('>I', data, 17, crc32c(data[21:]))
-    return Batch(base, epoch, bytes(data[16:]))
+    old, = split(batch.stored())
+    return Batch(base, epoch, old.changed(first_time=old.first_time + base, time=old.first_time + base)[16:])
 
 
 def branch(dice, log, election):
@@ -66,10 +54,10 @@ def branch(dice, log, election):
 
 def write_node(name, source, log, rolls, lists_epochs):
     """Returns the file and the position of each batch."""
-    directory, places = WORK / name / META, {}
+    directory, places = WORK / name / METADATA, {}
     directory.mkdir(parents=True)
     shutil.copyfile(source / 'meta.properties', directory.parent / 'meta.properties')
-    for file in source.glob(f'{META}/*.checkpoint'):
+    for file in source.glob(f'{METADATA}/*.checkpoint'):
         if int(file.name[:20]) >= log[0].base:
             shutil.copyfile(file, directory / file.name)
     for first, end in zip([0, *rolls], [*rolls, len(log)]):
@@ -79,7 +67,7 @@ def write_node(name, source, log, rolls, lists_epochs):
                 places[batch] = file, out.tell()
                 out.write(batch.stored())
     if lists_epochs:
-        start = int(max(source.glob(f'{META}/*.checkpoint')).name[:20]) if log[0].base else 0
+        start = int(max(source.glob(f'{METADATA}/*.checkpoint')).name[:20]) if log[0].base else 0
         starts = {batch.epoch: batch.base for batch in reversed(log) if batch.base >= start}
         lines = ''.join(f'{epoch} {base}\n' for epoch, base in sorted(starts.items()))
         (directory / 'leader-epoch-checkpoint').write_text(f'0\n{len(starts)}\n{lines}')
@@ -104,23 +92,22 @@ def damage(dice, fault, file, at):
     os.utime(file, (0, 0))  # or the commands wait whether it grows
 
 
-def run(binaries, command, *arguments):
-    done = subprocess.run([binaries / f'kmeta-{command}', '-o', 'json', *arguments], cwd=WORK,
-                          capture_output=True, timeout=60, check=False)
-    assert done.returncode in (0, 1, 2) and b'Sanitizer' not in done.stderr, done.stderr
+def run(command, *arguments):
+    done = kmeta(command, '-o', 'json', *arguments, cwd=WORK, timeout=60, statuses=(0, 1, 2))
+    assert 'Sanitizer' not in done.stderr, done.stderr
     return done.returncode, [json.loads(line) for line in done.stdout.splitlines()]
 
 
-def events_of(binaries, *nodes):
-    status, lines = run(binaries, 'report', *nodes)
+def events_of(*nodes):
+    status, lines = run('report', *nodes)
     return status, [line for line in lines if 'event' in line]
 
 
-def answers(binaries, order):
+def answers(order):
     shutil.rmtree(WORK / 'out', ignore_errors=True)
-    status, lines = run(binaries, 'salvage', '--out=out', *order)
-    files = {file.name: file.read_bytes() for file in (WORK / 'out').glob(f'{META}/*')}
-    return status, {line.get('what') for line in lines}, files, events_of(binaries, *order)
+    status, lines = run('salvage', '--out=out', *order)
+    files = {file.name: file.read_bytes() for file in (WORK / 'out').glob(f'{METADATA}/*')}
+    return status, {line.get('what') for line in lines}, files, events_of(*order)
 
 
 def make_copies(dice, source, logs, election, lists_epochs):
@@ -134,7 +121,7 @@ def make_copies(dice, source, logs, election, lists_epochs):
             batch, fault = log[min(max(aim + dice.randrange(-1, 2), 0), len(log) - 1)], dice.choice(FAULTS)
             print(f'  {name}: {fault} at {batch.base}')
             damage(dice, fault, *places[batch])
-        files = {file: file.read_bytes() for file in (WORK / name).glob(f'{META}/*.log')}
+        files = {file: file.read_bytes() for file in (WORK / name).glob(f'{METADATA}/*.log')}
         for batch, (file, at) in places.items():
             now = files.get(file, b'')[at:at + len(batch.stored())]
             if any(now):
@@ -146,7 +133,7 @@ def make_copies(dice, source, logs, election, lists_epochs):
     return intact, altered, traced
 
 
-def trial(dice, binaries, source):
+def trial(dice, source):
     log = read_log(source)[dice.choice((0, 0, 20)):]
     election = next(i for i, batch in enumerate(log) if batch.epoch == log[-1].epoch)
     # The gap in the epochs leaves room for a leader in between.
@@ -157,7 +144,7 @@ def trial(dice, binaries, source):
     lists_epochs = dice.random() < .7
     intact, altered, traced = make_copies(dice, source, (log, log, third), election, lists_epochs)
 
-    first, *others = (answers(binaries, order) for order in itertools.permutations('abc'))
+    first, *others = (answers(order) for order in itertools.permutations('abc'))
     assert all(other == first for other in others), 'the order of the arguments matters'
     status, said, _, report = first
     got = read_log(WORK / 'out')
@@ -165,7 +152,7 @@ def trial(dice, binaries, source):
     has_evidence = lists_epochs or not ({log[election], *third[election:election + 1]} & altered or 'doubtful' in said)
     if has_evidence and all(intact.count(batch) > (batch in altered) for batch in log):
         assert got == log, 'salvage does not restore the log'
-        assert report[1] == events_of(binaries, 'sound')[1], 'the report has other events'
+        assert report[1] == events_of('sound')[1], 'the report has other events'
         assert 'lost' not in said or third[-1] not in log, 'salvage reports a loss where there is none'
     if has_evidence:
         assert set(got) <= set(log) or set(got) <= set(third), 'salvage writes a log that never existed'
@@ -177,12 +164,7 @@ def trial(dice, binaries, source):
         assert report[0] or report[1][-1]['lastOffset'] >= log[-1].base, 'the report is silent about a loss'
 
 
-def main():
-    binaries, source, seed, trials = sys.argv[1:]
-    for number in range(int(trials)):
+def test_random_faults_and_branches_in_every_order_of_the_arguments():
+    for number in numbers(60):
         print(f'trial {number}')
-        trial(random.Random(f'{seed}/{number}'), Path(binaries).resolve(), Path(source))
-
-
-if __name__ == '__main__':
-    main()
+        trial(random.Random(f'{SEED}/{number}'), TESTDATA / 'real/kraft-4.3-full/node-1')

@@ -1,8 +1,5 @@
-#!/usr/bin/env python3
 # SPDX-License-Identifier: Apache-2.0
-"""guard_rules.py RULE: the smallest disks on which one rule keeps records, and what kmeta must make of them.
-
-It works in the current directory."""
+"""The smallest disks on which one rule keeps records, and what kmeta must make of them."""
 import contextlib
 import fcntl
 import itertools
@@ -11,11 +8,9 @@ import os
 import re
 import shutil
 import struct
-import subprocess
-import sys
 from pathlib import Path
 
-from kit import made
+from kit import commands, made
 from kit.batches import batch
 
 UUID, OTHER, SEGMENT = bytes(range(16)), bytes(range(1, 17)), f'{0:020}.log'
@@ -63,13 +58,13 @@ def replica(home, epochs, name='orders-0', uuid=UUID, producer=-1):
 
 
 def kmeta(*arguments):
-    done = subprocess.run(['kmeta', *map(str, arguments)], text=True, capture_output=True, check=False)
+    done = commands.kmeta(*arguments, statuses=(0, 1, 2))
     print(done.stdout, done.stderr)
     return done.stdout + done.stderr
 
 
 def status_of(*arguments):
-    return subprocess.run(['kmeta', *map(str, arguments)], check=False).returncode
+    return commands.kmeta(*arguments, statuses=None).returncode
 
 
 def summary_of(*disks):
@@ -103,7 +98,7 @@ def partition(*arguments):
 
 # ---- recovery ----
 
-def only_a_majority_of_whole_logs_proves_a_state():
+def test_only_a_majority_of_whole_logs_proves_a_state():
     log = log_of([*state(), made.NO_OP, made.NO_OP])
     one, two, damaged = node(1, log), node(2, log), node(3, corrupt(log, -2))
     assert partition(one, two)['leaderEpoch'] == 5
@@ -112,23 +107,23 @@ def only_a_majority_of_whole_logs_proves_a_state():
     assert partition('--past-holes', one, two)['leaderEpoch'] > 5
 
 
-def a_newer_epoch_beats_an_unseen_isr():
+def test_a_newer_epoch_beats_an_unseen_isr():
     old = backup(state(isr=[11]))
     assert partition(old, replica(node(12, name='behind'), [5]))['isr'] == [11]
     assert partition(old, replica(node(12, name='ahead'), [5, 6]))['isr'] == [12]
 
 
-def an_empty_replica_does_not_speak_for_an_unseen_one():
+def test_an_empty_replica_does_not_speak_for_an_unseen_one():
     old = backup([*state()[:-1], made.broker(13, False), made.partition(UUID, 0, [11, 12, 13], [11, 12], 5)])
     assert 11 in partition('--force', old, replica(node(12), []), replica(node(13), [5]))['isr']
 
 
-def the_elr_is_in_sync():
+def test_the_elr_is_in_sync():
     change = b'\x01\x05\x02' + struct.pack('>i', 0) + UUID + b'\x01\x06\x05' + made.integers([12])
     assert partition(backup([*state(isr=[11], more=[ELR]), change]), replica(node(12), [5]))['isr'] == [12]
 
 
-def an_unreadable_replica_is_unseen():
+def test_an_unreadable_replica_is_unseen():
     home = replica(node(11), [5])
     (home / 'orders-0/leader-epoch-checkpoint').unlink()
     (home / 'orders-0/leader-epoch-checkpoint').symlink_to('leader-epoch-checkpoint')
@@ -136,38 +131,38 @@ def an_unreadable_replica_is_unseen():
     assert 'at risk: orders-0' in said and 'not checked: node-11 has partitions that cannot be read: orders-0' in said
 
 
-def with_the_elr_a_fenced_broker_stays_out():
+def test_with_the_elr_a_fenced_broker_stays_out():
     disks = [replica(node(number), [5]) for number in (11, 12)]
     assert partition(backup(state(fenced=[11], more=[ELR])), *disks)['isr'] == [12]
 
 
-def without_segments_the_last_epoch_leads():
+def test_without_segments_the_last_epoch_leads():
     disks = [replica(node(11), [5]), replica(node(12), [5, 6])]
     for disk in disks:
         (disk / 'orders-0' / SEGMENT).unlink()
     assert partition(*disks)['isr'] == [12]
 
 
-def log_of_leaves_a_newer_branch_out():
+def test_log_of_leaves_a_newer_branch_out():
     log = log_of(state())
     ours = node(1, [*log, batch([made.topic('ours', OTHER)], offset=len(log))])
     theirs = node(2, [*log, made.control_batch([made.leader_change(2, [2])], len(log), 2)])
     assert 'ours' in recovered(f'--log-of={ours}', ours, theirs)
 
 
-def no_number_of_coordinators_is_guessed_over_holes():
+def test_no_number_of_coordinators_is_guessed_over_holes():
     home = replica(replica(node(1), [0], '__consumer_offsets-0'), [0], '__consumer_offsets-2')
     assert 'the disks have only 2 partitions' in kmeta('snapshot', '-n', home)
 
 
-def one_of_two_directories_does_not_show_a_broker():
+def test_one_of_two_directories_does_not_show_a_broker():
     registered = made.broker(11, False, UUID)[:-19] + b'\x00\x21' + made.array([UUID, OTHER])
     records = [*state()[:1], registered, *state()[2:]]
     disks = replica(node(11), [0], 'other-0', OTHER), replica(node(12), [5])
     assert 'at risk: orders-0' in kmeta('snapshot', '-n', '--voters=1', backup(records), *disks)
 
 
-def a_broker_with_an_empty_volume_does_not_lead():
+def test_a_broker_with_an_empty_volume_does_not_lead():
     disks = node(1, log_of(state(), [1])), node(11), replica(node(12), [5])
     assert partition(*disks)['isr'] == [12]
     # With a log, it may be a copy of that alone.
@@ -183,32 +178,32 @@ def with_checkpoint(number, log, end, name=None):
     return home
 
 
-def only_a_checkpoint_proves_a_lone_record():
+def test_only_a_checkpoint_proves_a_lone_record():
     log = log_of([*state(), made.NO_OP])
     others = node(2, log[:-1]), node(3, log[:-1])
     assert 'which no majority has' in kmeta(node(1, log, 'plain'), *others)
     assert 'with committed records' in kmeta(with_checkpoint(1, log, len(log)), *others)
 
 
-def a_damaged_voter_may_have_had_more():
+def test_a_damaged_voter_may_have_had_more():
     log = log_of([*state(), made.NO_OP, made.NO_OP])
     assert 'which a majority may have had' in kmeta(node(1, log), node(2, log[:-2]), node(3, corrupt(log, -2)))
 
 
-def one_voter_of_three_is_not_final():
+def test_one_voter_of_three_is_not_final():
     log = log_of(state())
     broker = replica(node(11, log), [6])
     assert 'newer than the metadata log' not in kmeta(node(1, log), broker)
     assert 'newer than the metadata log' in kmeta('node-1', node(2, log), broker)
 
 
-def the_next_producer_id_is_not_yet_given_out():
+def test_the_next_producer_id_is_not_yet_given_out():
     log = log_of([*state(), made.producer_ids(11, 1000)], [1])
     assert 'newer than' not in kmeta(node(1, log), replica(node(11, log, 'below'), [5], producer=999))
     assert 'newer than' in kmeta('node-1', replica(node(11, log), [5], producer=1000))
 
 
-def a_producer_in_a_snapshot_counts():
+def test_a_producer_in_a_snapshot_counts():
     log = log_of([*state(), made.producer_ids(11, 1000)], [1])
     broker = replica(node(11, log), [5, 5])
     (broker / f'orders-0/{2:020}.log').touch()
@@ -216,7 +211,7 @@ def a_producer_in_a_snapshot_counts():
     assert 'newer than' in kmeta(node(1, log), broker)
 
 
-def a_checkpoint_that_the_log_cannot_replace_stays():
+def test_a_checkpoint_that_the_log_cannot_replace_stays():
     log = log_of([*state(), made.NO_OP], [1])
     ahead, late = with_checkpoint(1, log, len(log) + 3), node(1, name='late')
     made.write_metadata(late, f'{5:020}-{1:010}.checkpoint', made.checkpoint([], state(), 1))
@@ -227,25 +222,25 @@ def a_checkpoint_that_the_log_cannot_replace_stays():
         assert 'kmeta snapshot' in kmeta('--static-voters=1', home)
 
 
-def no_salvage_without_the_start():
+def test_no_salvage_without_the_start():
     assert 'kmeta snapshot' in kmeta(replica(node(1, corrupt(log_of(state(), [1]), 0)), [5]), '--static-voters=1')
 
 
-def no_leader_is_awaited_among_damaged_logs():
+def test_no_leader_is_awaited_among_damaged_logs():
     log = log_of([*state(), made.NO_OP, made.NO_OP])
     assert 'move its' not in kmeta(*(node(number, corrupt(log, -2)) for number in (1, 2, 3)))
     assert 'move its' not in kmeta('node-1', node(2, name='empty'))
     assert 'once the quorum has a leader' in kmeta('node-1')
 
 
-def a_damaged_log_with_the_only_later_records_stays():
+def test_a_damaged_log_with_the_only_later_records_stays():
     log = log_of([*state(), made.NO_OP, made.NO_OP, made.NO_OP])
     damaged = node(1, corrupt(log, -3))
     assert 'move its' not in kmeta(damaged, node(2, log[:-3]), node(3))
     assert 'its log away' in kmeta(damaged, 'node-2', node(3, log, 'whole'))
 
 
-def a_new_volume_lacks_what_another_broker_has_acknowledged():
+def test_a_new_volume_lacks_what_another_broker_has_acknowledged():
     log = log_of(state(), [1])
     disks = node(1, log), node(11), replica(node(12, log), [5, 5])
     made.write_offsets(disks[-1] / 'replication-offset-checkpoint', {('orders', 0): 0})
@@ -256,13 +251,13 @@ def a_new_volume_lacks_what_another_broker_has_acknowledged():
     assert 'acknowledged records are missing' in kmeta(*disks)
 
 
-def a_voter_forgets_its_vote_only_under_a_leader():
+def test_a_voter_forgets_its_vote_only_under_a_leader():
     home = node(1, log_of(state()))
     made.write_metadata(home, 'quorum-state', bytes(20))
     assert 'once the quorum has a leader without node 1, move quorum-state' in kmeta(home)
 
 
-def a_topic_that_a_shortened_log_lacks_may_be_deleted():
+def test_a_topic_that_a_shortened_log_lacks_may_be_deleted():
     home, broker = node(1), replica(replica(node(11), [5]), [0], 'gone-0', OTHER)
     made.write_metadata(home, f'{6:020}-{1:010}.checkpoint', made.checkpoint([], state(), 1))
     made.write_metadata(home, f'{6:020}.log', made.control_batch([made.leader_change(1, [1])], 6, 1))
@@ -287,7 +282,7 @@ def first_line(*arguments):
     return kmeta(*arguments).splitlines()[0]
 
 
-def the_isr_and_both_elrs_may_lead():
+def test_the_isr_and_both_elrs_may_lead():
     behind, ahead = acknowledging(node(11), [5]), acknowledging(node(12), [5, 5])
     for name, more in ('out', []), ('elr', [listing(6, [11])]), ('last', [listing(7, [11])]):
         voter = node(1, log_of([*state(isr=[12], more=[ELR]), *more], [1]), name)
@@ -296,7 +291,7 @@ def the_isr_and_both_elrs_may_lead():
         assert kept['isr'] == [12] and not kept.get('eligibleLeaderReplicas') and not kept.get('lastKnownElr')
 
 
-def no_order_is_given_beside_an_objection():
+def test_no_order_is_given_beside_an_objection():
     disks = node(1, log_of(state(), [1])), node(11), acknowledging(node(12), [5])
     summary = summary_of(*disks)
     assert 'startFirst' not in summary
@@ -304,13 +299,13 @@ def no_order_is_given_beside_an_objection():
         ['kmeta', 'snapshot'], ['sh', 'new.sh'], None]
 
 
-def a_folder_of_another_topic_has_nothing():
+def test_a_folder_of_another_topic_has_nothing():
     log = log_of([made.topic('old', OTHER), made.remove_topic(OTHER), *state()], [1])
     assert 'do not start node 11' in first_line(node(1, log), acknowledging(node(11), [0, 0, 0], OTHER),
                                                 acknowledging(node(12), [5]))
 
 
-def records_that_retention_has_deleted_are_not_missed():
+def test_records_that_retention_has_deleted_are_not_missed():
     disks = node(1, log_of(state(), [1])), node(11), acknowledging(node(12), [5, 5])
     (disks[2] / 'orders-0' / SEGMENT).unlink()
     (disks[2] / f'orders-0/{1:020}.log').write_bytes(made.message(1, 5, -1))
@@ -320,7 +315,7 @@ def records_that_retention_has_deleted_are_not_missed():
     assert 'do not start' not in kmeta(*disks)
 
 
-def a_directory_that_is_not_given_is_not_checked():
+def test_a_directory_that_is_not_given_is_not_checked():
     registered = made.broker(11, False, UUID)[:-19] + b'\x00\x21' + made.array([UUID, OTHER])
     disks = node(1, log_of([*state()[:1], registered, *state()[2:]], [1])), node(11), acknowledging(node(12), [5])
     said = kmeta(*disks)
@@ -330,7 +325,7 @@ def a_directory_that_is_not_given_is_not_checked():
     assert 'do not start node 11' in first_line(disks[0], 'replaces-both', disks[2])
 
 
-def a_loss_in_the_past_names_the_node_with_the_records():
+def test_a_loss_in_the_past_names_the_node_with_the_records():
     log = log_of([*state(isr=[11]), made.partition_leader(UUID, 0, 11)], [1])
     disks = node(1, log), acknowledging(node(11), [6]), acknowledging(node(12), [5, 5, 5])
     assert 'do not start node 12: a node that has more than its leader drops' in first_line(*disks)
@@ -342,19 +337,19 @@ def a_loss_in_the_past_names_the_node_with_the_records():
     assert partition('--keep-brokers=12', *disks)['isr'] == [12]
 
 
-def a_recovery_does_not_pass_over_an_unseen_replica_in_sync():
+def test_a_recovery_does_not_pass_over_an_unseen_replica_in_sync():
     records = [*state()[:-1], made.broker(13, False), made.partition(UUID, 0, [11, 12, 13], [11, 12], 5)]
     disks = node(1, log_of(records, [1])), acknowledging(node(11), [5]), acknowledging(node(13), [5, 5])
     assert 'nothing was written' in kmeta('snapshot', '-n', '--voters=1', *disks)
     assert partition(*disks, acknowledging(node(12), [5, 5, 5]))['isr'] == [12]
 
 
-def a_broker_that_the_partition_has_left_may_have_the_only_records():
+def test_a_broker_that_the_partition_has_left_may_have_the_only_records():
     voter = node(1, log_of([*state(), made.broker(13, False)], [1]))
     assert partition(voter, node(11), node(12), acknowledging(node(13), [4]))['isr'] == [13]
 
 
-def an_older_log_that_lacks_a_partition_must_not_win():
+def test_an_older_log_that_lacks_a_partition_must_not_win():
     log = log_of(state())
     disks = node(1, log), node(2, log[:-2]), node(3, log[:-2]), replica(node(11), [5]), replica(node(12), [5])
     for disk in disks[3:]:
@@ -374,7 +369,7 @@ def late_log(number, records):
     return home
 
 
-def a_deleted_topic_never_takes_the_name_of_a_later_one():
+def test_a_deleted_topic_never_takes_the_name_of_a_later_one():
     shared = made.topic('shared', bytes(range(2, 18)))
     voter, live = late_log(1, [*state(isr=[12]), shared]), acknowledging(node(12), [5])
     away = acknowledging(node(11, log_of([*state()[:-2], shared, made.topic('orders', OTHER)], [1])), [0, 0, 0], OTHER)
@@ -386,7 +381,7 @@ def a_deleted_topic_never_takes_the_name_of_a_later_one():
         assert recovered(f'--topics={uuid}', voter, away, live)['orders']['topicId'] == uuid
 
 
-def a_corrupt_replica_of_a_stopped_broker_yields_to_a_sound_one():
+def test_a_corrupt_replica_of_a_stopped_broker_yields_to_a_sound_one():
     disks = node(1, log_of(state(), [1])), acknowledging(node(11), [5, 5]), acknowledging(node(12), [5, 5])
     for disk in disks[1:]:
         (disk / '.kafka_cleanshutdown').touch()
@@ -396,14 +391,14 @@ def a_corrupt_replica_of_a_stopped_broker_yields_to_a_sound_one():
     assert 'mv -n orders-0 ' in kmeta('snapshot', '-n', '--voters=1', *disks)
 
 
-def a_clone_gets_no_other_nodes_id():
+def test_a_clone_gets_no_other_nodes_id():
     records = [made.feature('metadata.version', 25), made.broker(11, False, UUID), made.broker(12, False, OTHER)]
     made.write_node(Path('clone'), 13, UUID)
     said = kmeta(node(1, log_of(records, [1])), 'clone')
     assert 'disk of node 11, or a copy' in said and 'node.id=11' not in said
 
 
-def a_running_broker_is_a_witness_only_against_a_stopped_one():
+def test_a_running_broker_is_a_witness_only_against_a_stopped_one():
     disks = node(1, log_of(state(), [1])), acknowledging(node(11), [5]), acknowledging(node(12), [5, 5])
     with running(disks[2]):
         assert 'do not start node 11' in first_line(*disks)
@@ -411,26 +406,26 @@ def a_running_broker_is_a_witness_only_against_a_stopped_one():
             assert 'do not start' not in kmeta(*disks)
 
 
-def of_two_log_directories_the_shorter_folder_may_stay():
+def test_of_two_log_directories_the_shorter_folder_may_stay():
     voter, other = node(1, log_of(state(), [1])), acknowledging(node(12), [5, 5])
     both = acknowledging(node(11), [5, 5]), acknowledging(node(11, name='second'), [5])
     for disks in itertools.permutations((*both, other)):
         assert 'nothing was written' in kmeta('snapshot', '-n', '--voters=1', voter, *disks)
 
 
-def without_a_state_no_order_is_given_beside_partitions():
+def test_without_a_state_no_order_is_given_beside_partitions():
     disks = [acknowledging(node(number), [5]) for number in (1, 2, 3)]
     assert 'do not start nodes 1, 2 and 3' in first_line('--static-voters=1,2,3', *disks)
     assert 'startFirst' not in summary_of('--static-voters=1,2,3', *disks)
 
 
-def a_broker_that_may_lead_and_is_not_given_is_named():
+def test_a_broker_that_may_lead_and_is_not_given_is_named():
     disks = node(1, log_of(state(), [1])), acknowledging(node(12), [5])
     assert re.search('not checked.* broker 11', kmeta(*disks))
     assert 'broker 11' not in kmeta(*disks, acknowledging(node(11), [5]))
 
 
-def a_voter_that_has_forgotten_its_lead_starts_last():
+def test_a_voter_that_has_forgotten_its_lead_starts_last():
     disks = [node(number, log_of(state())) for number in (1, 2, 3)]
     for disk in disks:
         vote(disk, 2, 1)
@@ -439,14 +434,14 @@ def a_voter_that_has_forgotten_its_lead_starts_last():
     assert first_line(*disks).startswith('at risk') and summary_of(*disks)['startFirst'] == [2, 3]
 
 
-def a_forced_loss_has_status_1():
+def test_a_forced_loss_has_status_1():
     records = [*state()[:-1], made.broker(13, False), made.partition(UUID, 0, [11, 12, 13], [11, 12], 5)]
     disks = node(1, log_of(records, [1])), acknowledging(node(11), [5]), acknowledging(node(13), [5, 5])
     assert status_of('snapshot', '-n', '--voters=1', '--force', *disks) == 1
     assert status_of('snapshot', '-n', '--voters=1', '--force', *disks, acknowledging(node(12), [5, 5])) == 0
 
 
-def a_stray_does_not_take_the_name_of_a_topic_on_an_unseen_disk():
+def test_a_stray_does_not_take_the_name_of_a_topic_on_an_unseen_disk():
     old = backup([*state()[:-1], made.partition(UUID, 0, [12], [12], 5)])
     away = replica(node(11), [0, 0], f'orders-0.{"a" * 32}-stray', OTHER)
     assert recovered(old, away)['orders']['topicId'] == made.text_of(UUID)
@@ -460,13 +455,13 @@ def without_first_segment(home):
     return home
 
 
-def a_doubt_about_remote_segments_has_status_1():
+def test_a_doubt_about_remote_segments_has_status_1():
     disks = backup(state()), without_first_segment(node(11)), without_first_segment(node(12))
     assert status_of('snapshot', '-n', '--voters=1', *disks) == 1
     assert status_of('snapshot', '-n', '--voters=1', '--not-tiered=orders', *disks) == 0
 
 
-def remote_segments_that_the_state_does_not_know_prove_it_old():
+def test_remote_segments_that_the_state_does_not_know_prove_it_old():
     records = [*state(), made.topic('__remote_log_metadata', OTHER)]
     brokers = without_first_segment(node(11)), without_first_segment(node(12))
     unaware = node(1, log_of(records), 'unaware')
@@ -475,20 +470,20 @@ def remote_segments_that_the_state_does_not_know_prove_it_old():
     assert 'old: the settings' not in kmeta('snapshot', '-n', '--voters=1', '--force', aware, *brokers)
 
 
-def the_records_of_a_backup_are_committed():
+def test_the_records_of_a_backup_are_committed():
     log = log_of([*state(), made.NO_OP])
     copy = Path(backup([*state(), made.NO_OP]))
     (copy / 'fetch.json').write_text(json.dumps({'version': 1, 'clusterId': made.CLUSTER}))
     assert 'with committed records' in kmeta(copy, *(node(number, log[:-1]) for number in (1, 2, 3)))
 
 
-def a_record_that_only_a_broker_has_may_be_committed():
+def test_a_record_that_only_a_broker_has_may_be_committed():
     log = log_of([*state(), made.NO_OP])
     said = kmeta(node(11, log), *(node(number, log[:-1]) for number in (1, 2, 3)))
     assert said.startswith('at risk') and 'which a majority may have had' in said
 
 
-def settings_that_drop_a_voter_are_a_risk():
+def test_settings_that_drop_a_voter_are_a_risk():
     disks = [node(number, log_of(state())) for number in (1, 2, 3)]
     for disk in disks:
         vote(disk, 1, 1)
@@ -496,7 +491,7 @@ def settings_that_drop_a_voter_are_a_risk():
     assert 'other voters than the disks' in first_line('--static-voters=1,2', *disks)
 
 
-def a_voter_at_its_address_of_ipv6_has_not_moved():
+def test_a_voter_at_its_address_of_ipv6_has_not_moved():
     directories = {number: bytes([number]) * 16 for number in (1, 2, 3)}
     voters = made.dynamic_voters(directories, lambda number: (b'fd00::%d' % number, 9093))
     log = [made.control_batch([made.leader_change(1, directories), *voters], 0, 1), batch(state()[:1], offset=3)]
@@ -511,12 +506,12 @@ def a_voter_at_its_address_of_ipv6_has_not_moved():
         assert ('have moved' in first_line(*(f'{number}.properties' for number in directories))) == (network == 'fd01')
 
 
-def an_empty_folder_lacks_what_was_acknowledged():
+def test_an_empty_folder_lacks_what_was_acknowledged():
     disks = node(1, log_of(state(), [1])), replica(node(11), []), acknowledging(node(12), [5])
     assert 'do not start node 11' in first_line(*disks)
 
 
-def one_log_directory_of_a_broker_shows_that_its_folder_is_gone():
+def test_one_log_directory_of_a_broker_shows_that_its_folder_is_gone():
     given, absent, other = (bytes([letter]) * 16 for letter in b'abc')
     for name, holder in ('here', given), ('elsewhere', absent):
         records = [made.feature('metadata.version', 25), made.broker(11, False, given, absent), made.broker(12, False, other),
@@ -530,14 +525,14 @@ def one_log_directory_of_a_broker_shows_that_its_folder_is_gone():
         assert ('do not start node 11' in first_line(*disks)) == (holder == given)
 
 
-def nothing_is_clean_while_a_broker_that_may_lead_is_not_given():
+def test_nothing_is_clean_while_a_broker_that_may_lead_is_not_given():
     log = log_of(state(), [1])
     disks = node(1, log), acknowledging(node(12, log), [5])
     assert not re.search('^clean|all is well|any order', kmeta('--static-voters=1', *disks))
     assert 'all is well' in kmeta('--static-voters=1', *disks, acknowledging(node(11, log), [5]))
 
 
-def keeping_some_brokers_warns_of_the_records_of_the_others():
+def test_keeping_some_brokers_warns_of_the_records_of_the_others():
     disks = node(1, log_of(state(), [1])), acknowledging(node(11), [5]), acknowledging(node(12), [5, 5])
     assert 'can lose acknowledged records of orders-0' in kmeta('snapshot', '-n', '--keep-brokers=11', *disks)
     assert 'can lose acknowledged' not in kmeta('snapshot', '-n', '--keep-brokers=12', *disks)
@@ -545,7 +540,7 @@ def keeping_some_brokers_warns_of_the_records_of_the_others():
     assert 'can lose acknowledged records of orders-0' in kmeta('snapshot', '-n', '--keep-brokers=11', behind)
 
 
-def a_folder_that_cannot_be_measured_is_neither_sound_nor_short():
+def test_a_folder_that_cannot_be_measured_is_neither_sound_nor_short():
     log = log_of(state(), [1])
     others = node(1, log), acknowledging(node(12, log), [5, 5])
     for name, file in ('id', 'partition.metadata'), ('segment', SEGMENT), ('small-files', SEGMENT):
@@ -557,7 +552,7 @@ def a_folder_that_cannot_be_measured_is_neither_sound_nor_short():
         assert re.search('not checked.* broker 11', said) and not re.search('^clean|all is well|any order|do not start', said)
 
 
-def a_segment_that_the_cleaner_swaps_in_has_its_records():
+def test_a_segment_that_the_cleaner_swaps_in_has_its_records():
     disks = node(1, log_of(state(), [1])), acknowledging(node(11), [5, 5, 5]), acknowledging(node(12), [5, 5, 5])
     folder = disks[1] / 'orders-0'
     (folder / SEGMENT).unlink()
@@ -568,7 +563,7 @@ def a_segment_that_the_cleaner_swaps_in_has_its_records():
     assert partition(*disks)['isr'] == [12]
 
 
-def a_running_leader_that_lacks_records_holds_back_the_node_that_has_them():
+def test_a_running_leader_that_lacks_records_holds_back_the_node_that_has_them():
     disks = node(1, log_of(state(isr=[11]), [1])), acknowledging(node(11), [5]), acknowledging(node(12), [5, 5])
     assert 'do not start node 11' in first_line(*disks)
     with running(disks[1]):
@@ -582,29 +577,29 @@ def of_another_cluster(home):
     return home
 
 
-def a_disk_of_another_cluster_keeps_its_id_if_it_has_records():
+def test_a_disk_of_another_cluster_keeps_its_id_if_it_has_records():
     ours = [node(number, log_of(state())) for number in (1, 2, 3)]
     for name, epochs in ('empty', []), ('written', [0]):
         stranger = of_another_cluster(replica(node(11, name=name), epochs, 'theirs-0', OTHER))
         assert bool(commands_for(*ours, stranger)) == (not epochs)
 
 
-def a_disk_of_another_cluster_is_no_part_of_a_recovery():
+def test_a_disk_of_another_cluster_is_no_part_of_a_recovery():
     theirs = [made.control_batch([made.leader_change(7, [7])], 0, 1, made.TIME + 1)]
     command = commands_for(node(1, log_of(state())), replica(node(11), [5]), of_another_cluster(node(7, theirs)))
     assert 'kmeta snapshot' in command and 'node-11' in command and 'node-7' not in command
 
 
-def a_broker_that_was_formatted_again_keeps_its_partitions_and_loses_its_new_log():
+def test_a_broker_that_was_formatted_again_keeps_its_partitions_and_loses_its_new_log():
     ours = [node(number, log_of(state())) for number in (1, 2, 3)]
     new = [made.control_batch([made.leader_change(11, [11])], 0, 1, made.TIME + 1)]
     broker = of_another_cluster(replica(node(11, new), [5]))
-    subprocess.run(['sh', '-ec', commands_for(*ours, broker)], check=True)
+    commands.shell(commands_for(*ours, broker))
     assert made.CLUSTER in (broker / 'meta.properties').read_text()
     assert (broker / 'orders-0' / SEGMENT).exists() and not (broker / made.METADATA).exists()
 
 
-def the_settings_tell_of_a_log_directory_that_is_not_given():
+def test_the_settings_tell_of_a_log_directory_that_is_not_given():
     disks = node(1, log_of(state(), [1])), node(11), acknowledging(node(12), [5])
     for directories in 'node-11', 'node-11,/not/here':
         Path('11.properties').write_text(f'process.roles=broker\nnode.id=11\nlog.dirs={directories}\n'
@@ -612,20 +607,20 @@ def the_settings_tell_of_a_log_directory_that_is_not_given():
         assert ('do not start node 11' in first_line('--config=11.properties', *disks)) == (directories == 'node-11')
 
 
-def an_empty_namesake_does_not_take_the_name_of_a_topic():
+def test_an_empty_namesake_does_not_take_the_name_of_a_topic():
     disks = node(1, log_of(state(), [1])), acknowledging(node(11), [5]), replica(node(12), [], uuid=OTHER)
     kept = recovered(*disks)['orders']
     assert kept['topicId'] == made.text_of(UUID) and kept['partitions']['0']['isr'] == [11]
     assert 'mv -n orders-0 ' not in kmeta('snapshot', '-n', '--voters=1', *disks).split('node-12 &&')[0]
 
 
-def a_former_replica_with_more_acknowledged_records_leads():
+def test_a_former_replica_with_more_acknowledged_records_leads():
     voter = node(1, log_of([*state(), made.broker(13, False)], [1]))
     disks = acknowledging(node(11), [4]), acknowledging(node(12), [4]), acknowledging(node(13), [4, 4])
     assert partition(voter, *disks)['isr'] == [13]
 
 
-def a_refusal_names_each_partition_at_risk_once():
+def test_a_refusal_names_each_partition_at_risk_once():
     records = [*state(), made.partition(UUID, 1, [11, 12], [11, 12], 5), made.broker(13, False)]
     disks = node(1, log_of(records, [1])), node(11), node(12), node(13)
     for disk, name in itertools.product(disks[1:], ('orders-0', 'orders-1')):
@@ -635,33 +630,33 @@ def a_refusal_names_each_partition_at_risk_once():
     assert re.findall(r'orders-\d', re.search('can lose acknowledged records of .*', said)[0]) == ['orders-0', 'orders-1']
 
 
-def a_voter_on_another_branch_proves_no_state():
+def test_a_voter_on_another_branch_proves_no_state():
     log = log_of(state())
     newest = node(1, [*log, made.control_batch([made.leader_change(1, [1, 2, 3])], len(log), 3)])
     other = node(2, [*log, made.control_batch([made.leader_change(2, [1, 2, 3])], len(log), 2)])
     assert partition(newest, other)['leaderEpoch'] > 5
 
 
-def a_folder_that_is_no_known_topics_own_is_not_moved_aside():
+def test_a_folder_that_is_no_known_topics_own_is_not_moved_aside():
     disks = node(1, log_of(state(), [1])), acknowledging(node(11), [5]), acknowledging(node(12), [5])
     replica(disks[1], [5], 'renamed-0')
     assert 'mv -n renamed-0' not in kmeta('snapshot', '-n', '--voters=1', *disks)
 
 
-def a_running_node_with_a_fault_gets_no_command():
+def test_a_running_node_with_a_fault_gets_no_command():
     home = node(1, corrupt(log_of([*state(), made.NO_OP], [1]), -2))
     assert commands_for('--static-voters=1', home)
     with running(home):
         assert not commands_for('--static-voters=1', home)
 
 
-def no_recovery_is_advised_beside_any_running_node():
+def test_no_recovery_is_advised_beside_any_running_node():
     disks = node(1, log_of(state(), [1])), node(11), acknowledging(node(12), [5])
     with running(disks[0]):
         assert not commands_for(*disks) and 'stop all nodes' in kmeta(*disks)
 
 
-def a_running_voter_that_is_behind_raises_no_doubt():
+def test_a_running_voter_that_is_behind_raises_no_doubt():
     log = log_of([*state()[:1], made.NO_OP])
     disks = node(1, log), node(2, log[:-1]), node(3, log[:-1])
     assert 'an older log can win' in kmeta(*disks)
@@ -669,13 +664,13 @@ def a_running_voter_that_is_behind_raises_no_doubt():
         assert 'an older log can win' not in kmeta(*disks)
 
 
-def a_partition_twice_gets_no_command():
+def test_a_partition_twice_gets_no_command():
     log = log_of(state(), [1])
     disks = node(1, log), replica(node(11, log), [5]), replica(node(11, name='second'), [5, 5]), replica(node(12), [5])
     assert not commands_for(*disks) and 'change nothing yet' in kmeta(*disks)
 
 
-def a_cure_of_another_node_changes_no_running_one():
+def test_a_cure_of_another_node_changes_no_running_one():
     disks = [node(number, log_of(state())) for number in (1, 2, 3)]
     for disk in disks[:2]:
         made.write_metadata(disk, 'leader-epoch-checkpoint', b'x')
@@ -684,7 +679,7 @@ def a_cure_of_another_node_changes_no_running_one():
         assert not commands_for(*disks)
 
 
-def a_future_folder_counts_only_if_its_origin_is_gone():
+def test_a_future_folder_counts_only_if_its_origin_is_gone():
     registered = made.broker(11, False, UUID, OTHER)
     old = backup([state()[0], registered, *state()[2:]])
     disks = old, replica(node(11), [5, 5], f'orders-0.{"a" * 32}-future'), replica(node(12), [5])
@@ -692,7 +687,7 @@ def a_future_folder_counts_only_if_its_origin_is_gone():
     assert partition(*disks, node(11, name='second'))['isr'] == [11]
 
 
-def a_topic_that_is_named_comes_back_although_it_was_deleted():
+def test_a_topic_that_is_named_comes_back_although_it_was_deleted():
     log = log_of([*state(), made.remove_topic(UUID)], [1])
     disks = node(1, log), acknowledging(node(11), [5]), acknowledging(node(12), [5])
     assert 'topics' not in new_state(*disks)
@@ -700,7 +695,7 @@ def a_topic_that_is_named_comes_back_although_it_was_deleted():
     assert status_of('snapshot', '-n', '--voters=1', f'--topics={made.text_of(OTHER)}', *disks) == 2
 
 
-def partitions_is_not_clean_beside_a_damaged_log():
+def test_partitions_is_not_clean_beside_a_damaged_log():
     log = log_of([*state(), made.NO_OP, made.NO_OP])
     disks = node(1, log), node(2, log), acknowledging(node(11, log), [5]), acknowledging(node(12, log), [5])
     assert status_of('info', '--partitions', *disks, node(3, log, 'whole')) == 0
@@ -709,17 +704,17 @@ def partitions_is_not_clean_beside_a_damaged_log():
     assert status_of('info', '--partitions', *disks, early) == 1
 
 
-def verify_gives_no_steps_for_an_earlier_point():
+def test_verify_gives_no_steps_for_an_earlier_point():
     home = node(1, log_of(state(), [1]))
     made.write_metadata(home, 'leader-epoch-checkpoint', b'x')
     assert 'mv ' in kmeta('verify', home)
     assert 'mv ' not in kmeta('verify', f'{home}@3')
 
 
-def a_name_with_a_dash_is_no_option():
+def test_a_name_with_a_dash_is_no_option():
     log = log_of([*state()[:-2], made.topic('-t', UUID), made.partition(UUID, 0, [11], [11], 5)], [11])
     home = replica(node(11, log), [5], f'-t-0.{"a" * 32}-stray')
-    subprocess.run(['sh', '-ec', '\n'.join(line for line in kmeta(home).splitlines() if line.startswith('    '))], check=True)
+    commands.shell('\n'.join(line for line in kmeta(home).splitlines() if line.startswith('    ')))
     assert (home / '-t-0' / SEGMENT).exists()
 
 
@@ -730,7 +725,7 @@ def settings_after(*arguments):
     return json.loads(kmeta('image', '-o', 'json', 'new'))['configs'].get('topic', {})
 
 
-def going_back_holds_a_topic_that_a_single_broker_kept_longer():
+def test_going_back_holds_a_topic_that_a_single_broker_kept_longer():
     earlier = [*state(), made.config(4, '', 'log.retention.ms', '9')]
     shorter = made.config(4, '', 'log.retention.ms', '5')
     brokers = acknowledging(node(11), [5]), acknowledging(node(12), [5])
@@ -739,14 +734,14 @@ def going_back_holds_a_topic_that_a_single_broker_kept_longer():
         assert ('orders' in settings_after(f'{voter}@{len(earlier) + 1}', *brokers)) == bool(more)
 
 
-def a_topic_that_comes_back_is_held_beside_a_current_state():
+def test_a_topic_that_comes_back_is_held_beside_a_current_state():
     log = log_of([*state(), made.topic('gone', OTHER), made.remove_topic(OTHER)], [1])
     disks = node(1, log), replica(acknowledging(node(11), [5]), [0], 'gone-0', OTHER), acknowledging(node(12), [5])
     assert 'configs' not in new_state(*disks)
     assert list(settings_after('--topics=gone', *disks)) == ['gone'] and 'topic/gone/' in Path('new/release.sh').read_text()
 
 
-def the_offsets_of_consumers_get_no_unclean_leader():
+def test_the_offsets_of_consumers_get_no_unclean_leader():
     records = [*state(), made.topic('__consumer_offsets', OTHER), made.partition(OTHER, 0, [11, 12], [11, 12], 5),
                made.config(4, '', 'unclean.leader.election.enable', 'true')]
     held = settings_after('--force', backup(records), acknowledging(node(11), [5]))
@@ -768,7 +763,7 @@ def collected(home):
     return f'{home}.tar'
 
 
-def any_deleted_segment_is_missed_unless_kafka_may_have_deleted_it():
+def test_any_deleted_segment_is_missed_unless_kafka_may_have_deleted_it():
     whole = segmented(node(12), range(4))
     voters = {name: node(1, log_of([*state(), *more], [1]), name) for name, more in {
         'plain': [], 'tiered': [made.config(2, 'orders', 'remote.storage.enable', 'true')],
@@ -784,7 +779,7 @@ def any_deleted_segment_is_missed_unless_kafka_may_have_deleted_it():
         assert (f'{home}/orders-0' in kmeta('snapshot', '-nv', '--voters=1', 'plain', home, whole)) == lacks['plain']
 
 
-def only_records_that_another_replica_serves_are_missed():
+def test_only_records_that_another_replica_serves_are_missed():
     voter, gapped = node(1, log_of(state(), [1])), segmented(node(11), [0, 2, 3])
     assert status_of(voter, gapped, segmented(node(12, name='alike'), [0, 2, 3])) == 0
     whole = segmented(node(12), range(4))
@@ -796,7 +791,7 @@ def only_records_that_another_replica_serves_are_missed():
         (home / name).unlink()
 
 
-def no_recovery_is_offered_if_no_replica_has_all_records():
+def test_no_recovery_is_offered_if_no_replica_has_all_records():
     disks = node(1, log_of(state(isr=[11]), [1])), segmented(node(11), [2, 3]), segmented(node(12), range(3), 3)
     summary = summary_of(*disks)
     assert 'do not start node 11' in summary['verdict'] and 'startFirst' not in summary and not commands_for(*disks)
@@ -805,7 +800,7 @@ def no_recovery_is_offered_if_no_replica_has_all_records():
     assert status_of(*disks) == 0
 
 
-def an_unknown_watermark_is_not_zero():
+def test_an_unknown_watermark_is_not_zero():
     disks = node(1, log_of(state(), [1])), node(11), replica(node(12), [5])
     assert 'do not start node 11' in first_line(*disks)
     for text in '', '\0' * 20, '0\n2\nother 0 7\n', '0\n1\norders 0 x\n':
@@ -820,7 +815,7 @@ def shortened(home):
     return replica(home, [5])
 
 
-def a_start_is_enough_only_if_a_broker_that_may_lead_is_not_given():
+def test_a_start_is_enough_only_if_a_broker_that_may_lead_is_not_given():
     log = log_of(state(), [1])
     home = shortened(node(11, log))
     assert summary_of(home)['first'].startswith('if other brokers lead all of these partitions now, a start is enough')
@@ -831,14 +826,14 @@ def a_start_is_enough_only_if_a_broker_that_may_lead_is_not_given():
     assert 'do not start node 11' in said and 'start is enough' not in said
 
 
-def a_watermark_speaks_for_the_records_of_other_replicas():
+def test_a_watermark_speaks_for_the_records_of_other_replicas():
     late = replica(node(12), [5, 5])
     made.write_offsets(late / 'replication-offset-checkpoint', {('orders', 0): 0})
     disks = node(1, log_of(state(), [1])), shortened(node(11)), late
     assert 'do not start node 11' in first_line(*disks) and partition(*disks)['isr'] == [12]
 
 
-def only_a_node_without_a_clean_stop_may_be_a_copy():
+def test_only_a_node_without_a_clean_stop_may_be_a_copy():
     log = log_of(state(), [1])
     behind, others = acknowledging(node(11, log), [5]), (node(1, log), segmented(node(12, log), range(4)))
     for command in 'info', 'verify':
@@ -850,7 +845,7 @@ def only_a_node_without_a_clean_stop_may_be_a_copy():
         assert 'do not start node 11' in said and 'copies' not in said
 
 
-def archives_of_running_nodes_may_be_of_different_moments():
+def test_archives_of_running_nodes_may_be_of_different_moments():
     log = log_of([*state(), made.NO_OP], [1])
     voter, broker = node(1, log[:-1]), acknowledging(with_checkpoint(11, log, len(log)), [5])
     with running(voter), running(broker):
@@ -859,7 +854,7 @@ def archives_of_running_nodes_may_be_of_different_moments():
     assert status_of(voter, archives[1]) == status_of(archives[0], broker) == 1
 
 
-def a_watermark_may_be_that_of_an_earlier_topic():
+def test_a_watermark_may_be_that_of_an_earlier_topic():
     records = [made.topic('other', OTHER), made.partition(OTHER, 0, [11], [11], 0)]
     log = log_of(state(more=records), [1])
     voter = node(1, log)
@@ -870,7 +865,7 @@ def a_watermark_may_be_that_of_an_earlier_topic():
     assert 'do not start node 11' in first_line(voter, 'has-not-heard', acknowledging(node(12), [5]))
 
 
-def an_empty_voter_can_join_a_majority_that_runs_with_a_leader():
+def test_an_empty_voter_can_join_a_majority_that_runs_with_a_leader():
     disks = node(1, log_of(state())), node(2, log_of(state())), node(3)
     with running(disks[0]), running(disks[1]):
         assert status_of(*disks) == 1
@@ -880,14 +875,14 @@ def an_empty_voter_can_join_a_majority_that_runs_with_a_leader():
         assert status_of(*disks) == 1
 
 
-def a_recovery_ends_with_its_own_voters():
+def test_a_recovery_ends_with_its_own_voters():
     disks = shortened(node(1)), shortened(node(2)), node(3), node(4), node(5), shortened(node(11))
-    subprocess.run('kmeta snapshot --voters=1,2,3,4,5 --out=new -o sh node-* >new.sh; sh new.sh', shell=True, check=True)
+    commands.shell('kmeta snapshot --voters=1,2,3,4,5 --out=new -o sh node-* >new.sh || [ $? = 1 ]; sh new.sh')
     summary = summary_of(*disks)
     assert summary['startFirst'] == [1, 2, 3, 4, 5] and 'they are lost' in summary['first'] and not commands_for(*disks)
 
 
-def a_broker_that_has_lost_records_does_not_lead_while_another_is_not_given():
+def test_a_broker_that_has_lost_records_does_not_lead_while_another_is_not_given():
     voter = node(1, log_of([*state(), made.broker(13, False), made.topic('other', OTHER),
                             made.partition(OTHER, 0, [11, 13], [11, 13], 0)], [1]))
     third = replica(node(13), [0, 0], 'other-0', OTHER)
@@ -902,12 +897,12 @@ def a_broker_that_has_lost_records_does_not_lead_while_another_is_not_given():
         assert status_of('snapshot', '-n', '--voters=1', '--keep-brokers=11,13', *disks) < 2, name
 
 
-def a_broker_that_is_not_given_is_never_called_well():
+def test_a_broker_that_is_not_given_is_never_called_well():
     said = kmeta(node(1, log_of(state(isr=[11]), [1])), acknowledging(node(11), [5]))
     assert 'the replicas on broker 12' in said and 'all is well' not in said and 'clean:' not in said
 
 
-def a_replica_is_empty_while_its_own_directory_is_gone():
+def test_a_replica_is_empty_while_its_own_directory_is_gone():
     first, second, new = (bytes([number]) * 16 for number in (1, 2, 3))
     start = [state()[0], made.broker(11, False, first, second), made.broker(12, True), made.topic('orders', UUID),
              made.partition(UUID, 0, [11, 12], [11], 5, [second, bytes(16)])]
@@ -921,7 +916,7 @@ def a_replica_is_empty_while_its_own_directory_is_gone():
         assert ('records-lost' in said) == is_lost == ('next: start broker 12' not in said), name
 
 
-def much_reading_is_announced():
+def test_much_reading_is_announced():
     disks = [replica(node(number), [5]) for number in (11, 12)]
     for disk in disks:
         os.truncate(disk / 'orders-0' / SEGMENT, 6 << 30)
@@ -929,6 +924,3 @@ def much_reading_is_announced():
         for command in 'collect', 'snapshot':
             said = kmeta(command, f'--out={command}-{number}', *words)
             assert ('reading 12 GiB' in said and '--skip-checksums' in said) if is_said else 'GiB to check' not in said
-
-
-globals()[sys.argv[1].replace(' ', '_')]()

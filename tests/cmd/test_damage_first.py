@@ -1,20 +1,15 @@
-#!/usr/bin/env python3
 # SPDX-License-Identifier: Apache-2.0
-"""damage_first.py SEED TRIALS: gives clusters any accidents, and then one node a wrong checksum.
+"""Gives clusters any accidents, and then one node a wrong checksum.
 
-The first line of the first screen and of kmeta-verify, and the verdict in JSON, must say "damaged" and name that node.
-It works in the current directory."""
-import json
-import random
+The first line of the first screen and of kmeta-verify, and the verdict in JSON, must say "damaged" and name that node."""
 import re
 import shutil
-import subprocess
-import sys
-from pathlib import Path
 
 import situations
+from kit.commands import kmeta, kmeta_json
 from kit.made import METADATA
 from kit.model_cluster import Cluster
+from kit.trials import lots, numbers
 
 MORE = ('other-cluster', 'other-node', 'other-directory', 'zero-properties', 'odd-folder', 'twin', 'branch-log', 'later-branch',
         'shorten-log', 'flip-offsets', 'tear-log', 'no-log', 'nothing')
@@ -34,16 +29,13 @@ def spoil_checksum(lot, home):
 
 def first_lines(home, words):
     for command in 'info', 'verify':
-        said = [subprocess.run([f'kmeta-{command}', *form, *words], cwd=home, capture_output=True, text=True, check=False).stdout
-                for form in ((), ('-o', 'json'))]
-        yield said[0].splitlines()[0]
-        yield json.loads(said[1].splitlines()[-1])['summary']['verdict']
+        yield kmeta(command, *words, cwd=home, statuses=None).stdout.splitlines()[0]
+        yield kmeta_json(command, *words, cwd=home, statuses=None)[-1]['summary']['verdict']
 
 
-def main(seed, trials):
-    wrong = tried = 0
-    for number in range(int(trials)):
-        lot, home = random.Random(f'{seed} {number}'), Path('trial').absolute()
+def test_whatever_else_is_given_a_wrong_checksum_is_in_the_first_line_with_its_node(tmp_path):
+    home, tried = tmp_path / 'trial', 0
+    for number, lot in lots(60):
         shutil.rmtree(home, ignore_errors=True)
         cluster = Cluster(lot, home)
         name, node = lot.choice(MORE), lot.choice([*cluster.disks])
@@ -58,11 +50,6 @@ def main(seed, trials):
         lot.shuffle(disks)
         own = re.search(r'node.id=(\d+)|$', (home / damaged / 'meta.properties').read_text())[1]
         for line in first_lines(home, disks):
-            if 'damage' not in line or not re.search(rf'\b{damaged}\b|^node {own}: ', line):
-                print(f'trial {number}: {damaged}, beside {cluster.accidents or (name, node)}: {line}')
-                wrong += 1
-    return wrong > 0 or 2 * tried < int(trials)
-
-
-if __name__ == '__main__':
-    sys.exit(main(*sys.argv[1:]))
+            assert 'damage' in line and re.search(rf'\b{damaged}\b|^node {own}: ', line), \
+                f'trial {number}: {damaged}, beside {cluster.accidents or (name, node)}'
+    assert 2 * tried >= len(numbers(60))

@@ -1,18 +1,17 @@
 # SPDX-License-Identifier: Apache-2.0
-"""effect_rules.py NAME: holds what kmeta says is in effect against Kafka's answers, and against models on made-up logs."""
+"""Holds what kmeta says is in effect against Kafka's answers, and against models on made-up logs."""
 
 import gzip
 import json
-import os
 import random
 import shutil
 import struct
-import subprocess
-import sys
 from collections import defaultdict
 from pathlib import Path
 
+from kit import commands
 from kit.batches import batch, compact
+from kit.commands import BIN, TESTDATA
 from kit.made import (
     NO_OP,
     TIME,
@@ -30,7 +29,7 @@ from kit.made import (
     write_node,
 )
 
-DATA = Path(os.environ['TESTDATA'], 'in-effect')
+DATA = TESTDATA / 'in-effect'
 LEVELS = {'3.6': 14, '3.7': 19, '3.9': 21, '4.3': 30, '4.4': 33}
 TOPIC, GROUP, BROKER = 2, 3, 4
 LITERAL, READ, DENY, ALLOW = 3, 3, 2, 3
@@ -38,9 +37,7 @@ ORDERS = b'orders'.ljust(16, b'.')
 
 
 def kmeta(*words):
-    done = subprocess.run([f'{os.environ["KMETA_BIN"]}/kmeta', *map(str, words)], capture_output=True, text=True, check=False)
-    assert done.returncode in (0, 1), done
-    return done.stdout
+    return commands.kmeta(*words, statuses=(0, 1)).stdout
 
 
 def rows(columns, *words):
@@ -86,7 +83,7 @@ def file(node, *lines):
     return f'--config={node}.properties'
 
 
-def real_cluster():
+def test_settings_acls_and_rights_are_those_of_a_real_broker_and_its_authorizer():
     top = DATA / 'random-4.1'
     sources = {'DYNAMIC_TOPIC': 'topic', 'DYNAMIC_BROKER': 'broker', 'DYNAMIC_DEFAULT_BROKER': 'cluster', 'STATIC_BROKER': 'file'}
     stages = gzip.decompress((top / 'truth.tsv.gz').read_bytes()).decode().split('stage\t')[1:]
@@ -139,7 +136,7 @@ def reads(*words):
     }
 
 
-def hosts():
+def test_hosts_match_as_in_kafka_and_a_decision_depends_on_the_host_only_if_it_does():
     lot = random.Random(1)
     for release in '4.3', '4.4':
         matches = {
@@ -170,7 +167,7 @@ def hosts():
         ), wrong
 
 
-def differences():
+def test_brokers_files_and_releases_that_differ_each_get_a_row():
     def setting(name, *words):
         return rows('value source', 'configs', '--all', 'node', 'orders', name, *words)
 
@@ -187,7 +184,7 @@ def differences():
     ]
 
 
-def minimum():
+def test_all_commands_take_the_same_minimum_isr():
     two = file(1, 'min.insync.replicas=2')
     for records, words, is_under in (
         ([], [], False),
@@ -206,7 +203,7 @@ def minimum():
         )
         assert ('under-min-isr' in codes(*words)) == is_under, records
         assert ('is below min.insync.replicas' in kmeta('report', *words, 'node')) == is_under, records
-        if Path(os.environ['KMETA_BIN'], 'kmeta-sql').exists():
+        if (BIN / 'kmeta-sql').exists():
             assert (
                 json.loads(kmeta('sql', '-o', 'json', *words, 'node', 'select under_min_isr from partitions'))['under_min_isr']
                 == is_under
@@ -222,7 +219,7 @@ def minimum():
     ] == [False, True]
 
 
-def lacking_brokers():
+def test_a_cluster_that_is_still_starting_does_not_lack_brokers():
     def warns(*words):
         return 'groups-lack-brokers' in codes(*words)
 
@@ -236,7 +233,7 @@ def lacking_brokers():
         assert not warns(file(1))
 
 
-def quotas():
+def test_a_name_gets_the_default_quotas_that_its_own_do_not_hide():
     def quota(entity, key='producer_byte_rate'):
         parts = [part.split(':') for part in entity.split(',')]
         return (
@@ -299,7 +296,7 @@ def random_acts(lot, ids, count):
             yield name, key, value, config(TOPIC, name, key, value)
 
 
-def old_settings():
+def test_every_setting_that_a_start_brings_back_is_named():
     found = 0
     for seed in range(60):
         lot, ids, start = random.Random(seed), {}, cluster('4.3')
@@ -326,7 +323,7 @@ def old_settings():
     assert found > 30, found
 
 
-def old_values():
+def test_an_old_setting_is_a_warning_if_it_can_delete_records_on_any_disk():
     def history(release, key, value):
         return [
             *cluster(release, release),
@@ -357,6 +354,3 @@ def old_values():
     write_metadata(Path('node'), f'{1 + len(records):020}-{1:010}.checkpoint', checkpoint([], records[:3] + records[-2:], 1))
     write(records, 'other', 2)
     assert 'old-setting' not in kmeta('-v', 'node') and 'old-setting-deletes' in kmeta('node', 'other')
-
-
-globals()[sys.argv[1]]()

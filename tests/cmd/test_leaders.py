@@ -1,19 +1,16 @@
-#!/usr/bin/env python3
 # SPDX-License-Identifier: Apache-2.0
-"""leaders_random.py SEED CLUSTERS: holds the leaders that kmeta-snapshot chooses against random replicas.
+"""Holds the leaders that kmeta-snapshot chooses against random replicas.
 
-Each cluster has a backup of its metadata, after which partitions change leaders, fall behind, branch, move and are made.
-It works in the current directory, and prints as JSON how often each kind of case occurred."""
-import json
-import random
+Each cluster has a backup of its metadata, after which partitions change leaders, fall behind, branch, move and are made."""
 import re
-import subprocess
 import sys
 from collections import Counter
 from pathlib import Path
 
 from kit import made
 from kit.batches import batch
+from kit.commands import kmeta, kmeta_json
+from kit.trials import lots
 
 seen = Counter()
 
@@ -80,11 +77,9 @@ class Cluster:
                             made.control_batch([made.leader_change(1, [1])], 0, 1) + batch(records, offset=1))
 
     def recover(self, name, *arguments):
-        done = subprocess.run(['kmeta-snapshot', '-v', '--voters=1', f'--out={name}', *arguments], cwd=self.home, text=True,
-                              capture_output=True, check=False)
-        assert done.returncode < 2, done
-        subprocess.run(['kmeta-verify', self.home / name], stdout=subprocess.DEVNULL, check=True)
-        state = json.loads(subprocess.check_output(['kmeta-image', '-o', 'json', self.home / name]))
+        done = kmeta('snapshot', '-v', '--voters=1', f'--out={name}', *arguments, cwd=self.home, statuses=(0, 1))
+        kmeta('verify', self.home / name)
+        state, = kmeta_json('image', self.home / name)
         risks = re.search(r'^at risk: (.*): a replica that lacks', done.stdout, re.MULTILINE)
         return state, set(re.findall(r'([a-z]+)-(\d+)', risks[1] if risks else '')), done.returncode
 
@@ -123,9 +118,8 @@ def hold_state(cluster, recovered, given, has_backup, absent=frozenset()):
             sys.exit(f'{cluster.home}, disks {given}: {name}-{number} {vars(one)} became {result}: {error!r}')
 
 
-def main(seed, clusters):
-    lot = random.Random(seed)
-    for number in range(int(clusters)):
+def test_only_the_most_advanced_of_random_replicas_may_lead():
+    for number, lot in lots(8):
         cluster = Cluster(lot, Path(f'cluster-{number}'))
         everyone, some = set(cluster.brokers), cluster.brokers[:-1]
         disks = [f'node-{node}' for node in cluster.brokers]
@@ -134,7 +128,4 @@ def main(seed, clusters):
         hold_state(cluster, cluster.recover('some', '--force', 'backup', *disks[:-1]), set(some), True, everyone - set(some))
         keeping = f'--keep-brokers={",".join(map(str, some))}'
         hold_state(cluster, cluster.recover('kept', keeping, 'backup', *disks), set(some), True)
-    print(json.dumps(seen))
-
-
-main(*sys.argv[1:])
+    assert set(+seen) >= {'behind', 'branched', 'moved', 'atRisk'}
