@@ -296,7 +296,7 @@ $(OUT)/pages.c: $(HELP_PAGES:%=docs/%.md) tools/help-page.awk
 	@mkdir -p $(@D)
 	$(call say,GEN ){ printf '#include "cmd/common/pages.h"\n\nconst struct help_page help_pages[] = {\n'; \
 	    for page in $(HELP_PAGES); do echo "{ \"$$page\", (const char *const[]){"; \
-	        awk -v page=$$page -f tools/help-page.awk docs/$$page.md | sed 's/[\\"?]/\\&/g; s/.*/"&",/'; echo 'NULL } },'; done; echo '{ NULL, NULL } };'; } >$@
+	        awk -f tools/help-page.awk docs/$$page.md | sed 's/[\\"?]/\\&/g; s/.*/"&",/'; echo 'NULL } },'; done; echo '{ NULL, NULL } };'; } >$@
 
 # Files that the build generates.
 $(OUT)/commit.o $(OUT)/descriptions.o $(EMBEDDED:%=$(OUT)/%.o) $(OUT)/pages.o: $(OUT)/%.o: $(OUT)/%.c $(OUT)/flags

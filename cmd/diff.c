@@ -144,7 +144,7 @@ static const struct command_option diff_options[] = {
 	  .group = GROUP_READING,
 	  .help = "ignore snapshots, and replay the log segments",
 	  .manual = "Replay only the segments of directories. If they do not begin at offset 0, "
-	            "begin with the oldest checkpoint at or after their beginning.",
+	            "begin with the oldest snapshot at or after their beginning.",
 	  TO_FLAG(struct diff, load.from_log),
 	  .excludes = "log" },
 	OUTPUT_OPTION(struct diff, format, diff_formats, "OUTPUT"),

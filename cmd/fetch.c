@@ -117,9 +117,8 @@ static const struct command_option fetch_options[] = {
 	  TO_FLAG(struct fetch, follow) },
 	{ .name = "latest",
 	  .help = "start at the newest snapshot instead of the oldest",
-	  .manual =
-	          "Begin a new copy, or its part after a gap, at the newest checkpoint. By default "
-	          "the copy has all of the log that the leader gives.",
+	  .manual = "Begin a new copy, or its part after a gap, at the newest snapshot. By default "
+	            "the copy has all of the log that the leader gives.",
 	  TO_FLAG(struct fetch, latest) },
 	{ .name = "over-gap",
 	  .help = "continue even if the quorum has deleted records that the backup lacks",
@@ -130,7 +129,7 @@ static const struct command_option fetch_options[] = {
 	{ .name = "checkpoints",
 	  .help = "also fetch each new snapshot from the leader",
 	  .manual =
-	          "Also fetch the newest checkpoint at the end, and with `--follow` each new one, "
+	          "Also fetch the newest snapshot at the end, and with `--follow` each new one, "
 	          "so that kmeta-verify(1) can compare it with the log. Before release 3.6, a leader does not announce "
 	          "checkpoints as long as its log begins at offset 0.",
 	  TO_FLAG(struct fetch, checkpoints) },

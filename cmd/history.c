@@ -63,7 +63,7 @@ static const struct command_option history_options[] = {
 	  .group = GROUP_READING,
 	  .help = "accept a log whose beginning is missing",
 	  .manual =
-	          "Accept a log that begins late without a checkpoint, such as a single segment. Values that "
+	          "Accept a log that begins late without a snapshot, such as a single segment. Values that "
 	          "only the missing part has are `(unknown)`; see kmeta-image(1).",
 	  TO_FLAG(struct history, partial) },
 	{ .name = "reverse",

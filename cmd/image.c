@@ -86,7 +86,7 @@ static const struct command_option image_options[] = {
 	  TO_FLAG(struct image, takes_names) },
 	{ .name = "checkpoints",
 	  .help = "list the snapshots, like kmeta snapshots",
-	  .manual = "List the checkpoints of a directory, in place of a state. See [TABLES].",
+	  .manual = "List the snapshots of a directory, in place of a state. See [TABLES].",
 	  TO_FLAG(struct image, checkpoints),
 	  .excludes = "problems restart" },
 	{ .name = "all",
@@ -193,14 +193,13 @@ static const struct command_option image_options[] = {
 	  .group = GROUP_READING,
 	  .help = "ignore snapshots, and replay the log segments",
 	  .manual = "Replay only the segments. If they do not begin at offset 0, begin with the "
-	            "oldest checkpoint at or after their beginning.",
+	            "oldest snapshot at or after their beginning.",
 	  TO_FLAG(struct image, load.from_log) },
 	{ .name = "partial",
 	  .group = GROUP_READING,
 	  .help = "accept a log whose beginning is missing",
-	  .manual =
-	          "Accept a log that begins late and has no checkpoint, such as a single segment; "
-	          "see [PARTIAL LOGS].",
+	  .manual = "Accept a log that begins late and has no snapshot, such as a single segment; "
+	            "see [PARTIAL LOGS].",
 	  TO_FLAG(struct image, load.partial) },
 	{ .name = "strict",
 	  .group = GROUP_READING,

@@ -246,7 +246,7 @@ static bool is_for_info(const char *word)
  * A directory named "recover" stays an input of kmeta-info, unless an option asks for a recovery.
  * For kmeta-info, --out=json is short for --output=json.
  */
-static bool is_for_recovery(char **argv)
+static bool is_for_snapshot(char **argv)
 {
 	for (char **word = argv + 2; *word; word++) {
 		const char *out = !strcmp(*word, "--out") ? word[1] : NULL;
@@ -288,7 +288,7 @@ int main(int argc, char **argv)
 	}
 	become_table(name, argc - 1, argv + 1);
 	become_command(name, argc - 1, argv + 1);
-	if (!strcmp(name, "recover") && is_for_recovery(argv))
+	if (!strcmp(name, "recover") && is_for_snapshot(argv))
 		become_command("snapshot", argc - 1, argv + 1);
 	if (!strncmp(name, "--explain", strlen("--explain")))
 		become_command("verify", argc, argv);

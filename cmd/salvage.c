@@ -25,10 +25,9 @@ static const struct command_option salvage_options[] = {
 	  .value = "new directory" },
 	{ .name = "past-holes",
 	  .help = "build a snapshot from all valid records, including those after a range that no node has",
-	  .manual =
-	          "Also replay the records after a hole, and write a checkpoint at the end offset "
-	          "instead of the log, since Kafka accepts no log with a hole. "
-	          "See [HOLES].",
+	  .manual = "Also replay the records after a hole, and write a snapshot at the end offset "
+	            "instead of the log, since Kafka accepts no log with a hole. "
+	            "See [HOLES].",
 	  TO_FLAG(struct salvage, past_holes) },
 	OUTPUT_OPTION(struct salvage, format, salvage_formats, "REPORT"),
 	WRITING_OPTIONS(struct salvage),

@@ -99,13 +99,13 @@ static const struct command_option snapshot_options[] = {
 	{ .name = "keep-log",
 	  .help = "copy the log as it is, and append the new voters",
 	  .manual =
-	          "Copy log and checkpoints byte for byte, and append an election with the new voters at a higher epoch. This keeps the history, and all that a newer release or another distribution wrote. Without it, such a log needs --force, and loses what kmeta does not know.",
+	          "Copy log and snapshots byte for byte, and append an election with the new voters at a higher epoch. This keeps the history, and all that a newer release or another distribution wrote. Without it, such a log needs --force, and loses what kmeta does not know.",
 	  TO_FLAG(struct snapshot, r.keep_log) },
 	{ .name = "topics",
 	  .argument = "TOPIC,...",
 	  .help = "restore these topics from their partition directories; orders:12 also sets the partition count",
 	  .manual =
-	          "Bring these topics back from the folders on the disks, also if the log shows that somebody deleted them. The id of a topic chooses among several that have had one name. `orders:12` also gives the number of partitions, if the disks lack the last ones. See [FOLLOWING THE DISKS].",
+	          "Bring these topics back from the directories on the disks, also if the log shows that somebody deleted them. The id of a topic chooses among several that have had one name. `orders:12` also gives the number of partitions, if the disks lack the last ones. See [FOLLOWING THE DISKS].",
 	  TO_TEXT(struct snapshot, r.topics),
 	  .value = "names of topics" },
 	{ .name = "exact",
@@ -150,7 +150,7 @@ static const struct command_option snapshot_options[] = {
 	{ .name = "from-log",
 	  .group = GROUP_READING,
 	  .help = "ignore snapshots, and replay the log segments",
-	  .manual = "Replay only the segments, no checkpoints.",
+	  .manual = "Replay only the segments, no snapshots.",
 	  TO_FLAG(struct snapshot, r.load.from_log) },
 	{ .name = "log-of",
 	  .argument = "INPUT",
@@ -164,7 +164,7 @@ static const struct command_option snapshot_options[] = {
 	  .group = GROUP_READING,
 	  .help = "also replay the valid records after a corrupt range",
 	  .manual =
-	          "If no disk has some records of the log, replay all sound ones before and after them, and take the rest from the partitions. See [FOLLOWING THE DISKS].",
+	          "If no disk has some records of the log, replay all valid ones before and after them, and take the rest from the partitions. See [FOLLOWING THE DISKS].",
 	  TO_FLAG(struct snapshot, r.past_holes),
 	  .excludes = "keep-log" },
 	{ .name = "skip-checksums",

@@ -157,8 +157,7 @@ bench: all $(OUT)/tests/alter $(OUT)/tests/churn  ## measure speed and memory, c
 
 figures: all $(OUT)/tests/alter $(OUT)/tests/churn  ## run the benchmark, and write its table into docs/figures.md
 	@KMETA_BIN=$(abspath $(OUT)) BENCH_STATIC=none tests/bench/run >build/figures.table
-	@{ sed '/^| what /,$$d' docs/figures.md; sed -E 's/  +/ /g; s/-{4,}/---/g' build/figures.table; } >build/figures.md
-	@mv build/figures.md docs/figures.md
+	@tools/figures build/figures.table
 
 lint:  ## check format, warnings, order of includes, manual, completions, scripts
 	@tools/setup lint

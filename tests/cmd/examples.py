@@ -10,6 +10,7 @@ KMETA_UPDATE_GOLDEN=1 rewrites the output that differs: review the change in git
 import difflib
 import os
 import re
+import shutil
 import subprocess
 import sys
 import tempfile
@@ -48,10 +49,9 @@ kmeta() {
     *) command kmeta "${@//controller-?:9093/$CONTROLLER}" ;;
     esac
 }
+sqlite3() { command sqlite3 "${@/\\/usr\\/local\\/lib\\/sqlite3/"$KMETA_BIN"}"; }
 '''
 
-# Examples that need other software.
-NOT_RUN = r'to_parquet\.py|import duckdb|^sqlite3 '
 OPTIONAL = ('sql', 'redact', 'browse')
 
 
@@ -106,8 +106,11 @@ def goes_on(command):
 
 
 def is_run(example):
-    missing = [name for name in OPTIONAL if not os.path.exists(f'{os.environ["KMETA_BIN"]}/kmeta-{name}')]
-    return not re.search('|'.join([NOT_RUN, *(f'kmeta {name}' for name in missing)]), example.command)
+    build = Path(os.environ['KMETA_BIN'])
+    if example.command.startswith('sqlite3 '):
+        # An extension with sanitizers needs their runtime in the shell of SQLite.
+        return shutil.which('sqlite3') and (build / 'kmeta.so').exists() and 'sanitize' not in build.name
+    return all((build / f'kmeta-{name}').exists() for name in OPTIONAL if f'kmeta {name}' in example.command)
 
 
 # ---- comparing ----

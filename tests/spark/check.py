@@ -348,6 +348,14 @@ def test_a_bucket_over_s3a(spark):
     return None
 
 
+def test_example_of_the_documentation(spark):
+    example = (project / 'docs/python.md').read_text().split('```python\n')[2].partition('```')[0]
+    names = {'spark': spark}
+    # cluster() has shipped the commands already.
+    exec(example.replace('s3a://bucket', str(testdata / 'real')).replace('kmeta.spark.ship(spark)', ''), names)
+    assert names['partitions'].where("leader = -1 AND cluster = 'kraft-4.3-full' AND node = 'node-1'").count() == 143
+
+
 def test_nothing_there_is_said(spark):
     with tempfile.TemporaryDirectory() as folder:
         pathlib.Path(folder, 'other').write_text('nothing')

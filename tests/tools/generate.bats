@@ -37,11 +37,28 @@ setup() {
 	run tools/generate --check "$KMETA_BIN"
 	[[ $output == docs/troubleshooting.md* ]]
 	tools/generate "$KMETA_BIN"
-	grep -q '^- `No readable meta.properties files found` .*(no-properties)' docs/troubleshooting.md
+	grep -A2 '^- `No readable meta.properties files found` ' docs/troubleshooting.md | grep -q 'Cause (no-properties)'
+}
+
+@test "figures are grouped by job, name their input, and none is lost" {
+	{
+		grep -m2 '^|' docs/figures.md
+		grep '^|' docs/figures.md | grep -v '^| \(what\|---\)'
+		printf '%s\n' '| kmeta-new, log of 7 GiB   | 1 s |' '| kmeta-dump --new, the same | 2 s |'
+		sed '1,/^## Machine/d' docs/figures.md
+	} >table
+	tools/figures table
+	[ "$(diff "$root/docs/figures.md" docs/figures.md | grep -c '^[<>]')" = 2 ]
+	sed -n '/^## Dump/,/^## Verify/p' docs/figures.md | grep -F '| kmeta-dump --new, log of 7 GiB | 2 s |'
+	sed -n '/^## Other/,$p' docs/figures.md | grep -F '| kmeta-new, log of 7 GiB | 1 s |'
+	sed -i /kafka-topics/d table
+	run tools/figures table
+	[[ $status = 1 && $output == *'no row matches "kafka-topics"'* ]]
+	grep -q kafka-topics docs/figures.md
 }
 
 @test "text outside of the comments is not changed" {
-	sed -i 's/^\.Sh EXAMPLES$/.Sh SOME EXAMPLES/' man/kmeta-dump.1
+	sed -i 's/^\.Sh FIRST EXAMPLES$/.Sh SOME EXAMPLES/' man/kmeta-dump.1
 	run tools/generate --check "$KMETA_BIN"
 	[ "$status" -eq 0 ]
 	tools/generate "$KMETA_BIN"
