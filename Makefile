@@ -355,7 +355,7 @@ QUICK := unit/ oracle/ cmd/answers cmd/plans cmd/trial cmd/disks cmd/folders cmd
 quick:  ## run the unit tests, the oracle on testdata, and the tests that guard records
 	$(AGAIN) check CORPUS=/nonexistent TESTS='$(QUICK)'
 
-include tools/develop.mk tools/portable.mk page/page.mk
+include tools/develop.mk tools/servers.mk tools/portable.mk page/page.mk
 
 DEMO_LOG := testdata/real/kraft-4.3-full/node-1/__cluster_metadata-0
 

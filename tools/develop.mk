@@ -14,45 +14,6 @@ check-spark: static  ## run kmeta.spark on a real cluster of Spark; needs pyspar
 	@KMETA_BIN=$(abspath $(OUT)) KMETA_SHIPPED=$(abspath build/static-$(ARCH)) TESTDATA=$(abspath testdata) \
 	    $(PYTHON) tests/spark/check.py
 
-# The directory with Kafka's jars, and with scripts that run a cluster.
-ORACLE ?= $(abspath ../shared/oracle)
-
-SOAK_SECONDS ?= 1200
-
-# Programs of tests/servers, with + before each argument. Each has a network of its own, so several run at once.
-DRILLS ?= hold+4.3.1 model+4.3.1+30+$(SEED) undo_random+4.3.1+20+$(SEED) soak+$(SOAK_SECONDS) \
-          $(foreach r,3.9.2 4.3.1,nodes+$r+30+$(SEED) undo+$r+$(SEED) cures+$r folders+$r returns+$r departures+$r outputs+$r in_effect+$r) \
-          recovery settings+4000+$(SEED)+3.9.2+4.3.1 hold+3.9.2+old_backup hold+3.9.2+disk_fills \
-          containers clients hosts restore outage salvaged incident in_effect+3.6.2
-
-check-servers:  ## run the DRILLS (all) on real servers, and follow one for SOAK_SECONDS (1200); needs ORACLE
-	@tools/setup check
-	$(AGAIN) all static
-	$(AGAIN) --keep-going --output-sync=target $(DRILLS:%=drill-%)
-
-drill-%:
-	@ORACLE=$(ORACLE) KMETA_BIN=$(abspath $(OUT)) KMETA_STATIC=$(abspath build/static-$(ARCH)/kmeta) \
-	    python3 tests/servers/$(firstword $(subst +, ,$*)).py $(wordlist 2,9,$(subst +, ,$*))
-	@echo 'passed: $(subst +, ,$*)'
-
-# Checks that take kmeta and the oracle as arguments, and the real logs that they change.
-CHECKS       ?= $(abspath ../shared/check)
-CORPUS       ?= $(abspath ../shared/corpus/real)
-DIRECTORIES  ?= 2500
-QUORUMS      ?= 60
-WITH_SERVERS := ORACLE=$(ORACLE) KMETA_BIN=$(abspath $(OUT)) python3
-
-check-starts: all  ## hold verdicts on the start against Kafka, for DIRECTORIES (2500) by SEED; needs ORACLE and root
-	@$(WITH_SERVERS) tests/servers/starts.py $(CHECKS) $(DIRECTORIES) $(SEED)
-	@for release in 3.9.2 4.3.1; do $(WITH_SERVERS) tests/servers/disks.py $$release || exit 1; done
-
-check-elections: all  ## hold kmeta-info against real elections in QUORUMS (60) by SEED; needs ORACLE and root
-	@set -e; for release in 3.9.2 4.3.1; do \
-	    for voters in dynamic static; do \
-	        $(WITH_SERVERS) tests/servers/elections.py $$voters $$release $(QUORUMS) $(SEED); done; \
-	    unshare --net sh -c 'ip link set lo up && exec "$$@"' sh python3 $(CHECKS)/elections.py \
-	        $(OUT)/kmeta-info $(ORACLE) $$release $(QUORUMS) $(SEED) $(CORPUS)/kraft-3.6/node-[123]; done
-
 RELEASED ?= b4d2685a e35d7ca6 586fdbba
 
 check-released: commands $(RELEASED:%=build/released/%)  ## list where the commits RELEASED answer otherwise than these commands
@@ -152,10 +113,14 @@ $(OUT)/seeds:
 	@awk '/^====/ { close(to); to = "$@/output-" NR; next } { print >to }' testdata/outputs/4.3.txt
 	@gzip -k $@/gnu.tar && cd testdata && python3 -m zipfile -c $(abspath $@)/late.zip messages/late-1
 
-bench: all $(OUT)/tests/alter $(OUT)/tests/churn  ## measure speed and memory, compared with Kafka's own tools and commit BASE
+bench-tools:
+	@tools/setup servers
+	$(AGAIN) all $(OUT)/tests/alter $(OUT)/tests/churn
+
+bench: bench-tools  ## measure speed and memory, compared with Kafka's own tools and commit BASE
 	@KMETA_BIN=$(abspath $(OUT)) BENCH_BASE=$(BASE) tests/bench/run
 
-figures: all $(OUT)/tests/alter $(OUT)/tests/churn  ## run the benchmark, and write its table into docs/figures.md
+figures: bench-tools  ## run the benchmark, and write its table into docs/figures.md
 	@KMETA_BIN=$(abspath $(OUT)) BENCH_STATIC=none tests/bench/run >build/figures.table
 	@tools/figures build/figures.table
 
@@ -170,4 +135,4 @@ compile_commands.json:  ## write the flags of each file, for clangd and other ed
 	@$(MAKE) --no-print-directory --dry-run --always-make V=1 all tests | jq -Rn --arg directory '$(CURDIR)' \
 	    '[inputs | select(test(" -c -o ")) | { $$directory, command: ., file: (split(" ") | last) }]' >$@
 
-.PHONY: compile_commands.json check-html check-spark check-servers check-starts check-elections check-released races coverage mutate fuzz fuzz-long bench figures lint generate
+.PHONY: compile_commands.json check-html check-spark check-released races coverage mutate fuzz fuzz-long bench-tools bench figures lint generate

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
  * config_rules.c: the rules between roles, node id, voters, listeners and protocols (Kafka's
- * KafkaConfig). tests/servers/settings.py holds them against each release.
+ * KafkaConfig). tests/servers/test_settings.py holds them against each release.
  */
 #include "check/config_rules.h"
 

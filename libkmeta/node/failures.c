@@ -1,7 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
  * failures.c: the words by which Kafka reports a finding. They are from servers that
- * tests/servers/outputs.py lets fail. tools/generate writes docs/troubleshooting.md from this table.
+ * the drills in tests/servers let fail. tools/generate writes docs/troubleshooting.md from this
+ * table.
  */
 #include "node/failures.h"
 

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* advice.h: turns the verdict on disks into a plan. tests/servers/cures.py runs the steps. */
+/* advice.h: turns the verdict on disks into a plan. tests/kit/person.py follows the steps. */
 #ifndef KMETA_PLAN_ADVICE_H
 #define KMETA_PLAN_ADVICE_H
 

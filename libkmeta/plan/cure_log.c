@@ -247,7 +247,7 @@ static bool cure_from_leader(struct plan *p, const struct quorum *q, size_t n)
 			p, DO_NOTE, -1,
 			"the log no longer says who votes: if this is the only voter, say so with --static-voters");
 	plan_add(p, DO_CHANGE_FILES, id,
-	         "move its metadata log aside. Keep the node stopped until then");
+	         "move that node's metadata log aside. Keep the node stopped until then");
 	plan_await_leader(p, id);
 	cure_say_static_voters(p, q, n);
 	return id >= 0 && cure_move_log_aside(p, q->disks.at[n]) && trial_passes(p, q, NULL);

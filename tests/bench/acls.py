@@ -5,8 +5,8 @@ import random
 import sys
 from pathlib import Path
 
-from hostile_log import batch
-from made_disks import acl, broker, feature, partition, topic
+from kit.batches import batch
+from kit.made import acl, broker, feature, partition, topic
 
 TOPIC, LITERAL, PREFIXED, READ, WRITE, ALLOW = 2, 3, 4, 3, 4, 3
 lot = random.Random(1)

@@ -10,9 +10,9 @@ import struct
 import sys
 from pathlib import Path
 
-import made_disks as made
-from hostile_log import batch
-from replays import producer_ids
+from kit import made
+from kit.batches import batch
+from kit.replays import producer_ids
 
 SEGMENT, INDEX, OF_A_TOPIC, BATCHES = 1 << 30, 10 << 20, 100, 20
 FULL_SEGMENT, FULL_BATCH = 8 << 20, 16 << 10

@@ -1,41 +1,34 @@
 # SPDX-License-Identifier: Apache-2.0
-"""host.py MEASURE RUNS: measures kafka-topics, kmeta topics and kmeta partitions on a real server with 10,000 partitions."""
-import glob
-import subprocess
+"""host.py RELEASE MEASURE RUNS: measures kafka-topics, kmeta topics and kmeta partitions on a server with 10,000 partitions."""
+import contextlib
 import sys
-import tempfile
 
-from kafka import COMMANDS, ORACLE, Server, isolate, port, wait_for
+from kit.cluster import ALONE, Cluster
+from kit.commands import BIN, run, wait_for
+from kit.java import QUIET, class_path, tool_classes
+from kit.sandbox import isolate, workspace
 
-RELEASE = '4.3.1'
-TOPICS = ['java', '-Xmx256M', '-cp', f'{ORACLE}/kafka-{RELEASE}/libs/*', 'org.apache.kafka.tools.TopicCommand',
-          f'--bootstrap-server=localhost:{port(1) + 5000}']
 PARTITIONS = 10_000
 
 
-def measure(home, server):
-    assert wait_for(lambda: 'Kafka Server started' in server.said(), 120), server.said()
+def make_server(release):
+    c = Cluster(release, ALONE, {'broker.session.timeout.ms': 120000, 'log.index.size.max.bytes': 1024}).begin()
     for topic in 'first', 'second':
-        subprocess.run([*TOPICS, '--create', f'--topic={topic}', f'--partitions={PARTITIONS // 2}'],
-                       check=True, stdout=sys.stderr)
-    # The broker is busy until it has made all folders.
-    assert wait_for(lambda: len(glob.glob(f'{home}/data/*/partition.metadata')) >= PARTITIONS, 600)
-    ours = [[f'{COMMANDS}/kmeta', table, f'localhost:{port(1)}'] for table in ('topics', 'partitions')]
-    for command in [*TOPICS, '--describe'], *ours:
-        subprocess.run([*sys.argv[1:], '-1', *command], check=True)
+        c.tool('topics', '--create', f'--topic={topic}', f'--partitions={PARTITIONS // 2}')
+    # The broker is busy until it has made all partition directories.
+    assert wait_for(lambda: len(list(c.directory(1).glob('*/partition.metadata'))) >= PARTITIONS, 600)
+    return c
 
 
-def main():
-    isolate()
-    with tempfile.TemporaryDirectory() as home:
-        server = Server(RELEASE, home, f'{home}/data', 1, 'broker,controller', [1])
-        with open(server.configuration, 'a') as file:
-            file.write('broker.session.timeout.ms=120000\nlog.index.size.max.bytes=1024\n')
-        server.format('a1B2c3D4e5F6g7H8i9J0kQ')
-        try:
-            measure(home, server.start())
-        finally:
-            server.kill()
+def main(release, *measure):
+    with contextlib.redirect_stdout(sys.stderr):
+        c = make_server(release)
+    describe = ['java', '-Xmx256M', QUIET, '-cp', class_path(release), tool_classes(release)['topics'], '--describe',
+                f'--bootstrap-server={c.client.addresses()}']
+    for command in describe, *([BIN / 'kmeta', table, c.addresses()] for table in ('topics', 'partitions')):
+        run(*measure, '-1', *command, stdout=None)
 
 
-main()
+isolate()
+with workspace():
+    main(*sys.argv[1:])

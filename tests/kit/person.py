@@ -32,7 +32,7 @@ class Person:
         self.begin([])
 
     def begin(self, steps, script=None):
-        self.steps, self.script, self.has_changed = steps, script, False
+        self.steps, self.script, self.has_changed, self.has_run_script = steps, script, False, False
         self.order, self.waiting, self.first_voters = [], [], []
 
     # ---- questions ----
@@ -160,7 +160,8 @@ class Person:
             self.run_script(self.script, step.get('nodes', with_disks))
         elif self.types:
             self.hosts.shell_as_kafka(step['command'])
-        elif not self.has_changed:
+        elif not self.has_run_script:
+            self.has_run_script = True
             script = kmeta('info', '-o', 'sh', *self.arguments(), cwd=self.hosts.home, statuses=(self.status,)).stdout
             (self.hosts.home / 'plan.sh').write_text(script)
             self.hosts.shell_as_kafka('sh plan.sh')

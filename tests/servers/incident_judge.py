@@ -1,25 +1,17 @@
 #!/usr/bin/env python3
 # SPDX-License-Identifier: Apache-2.0
-"""incident_judge.py KMETA-REPORT DIRECTORY: compares the report of a log with the actions that incident.py recorded.
+"""incident_judge.py DIRECTORY: compares the report of a log with the actions that witness.py noted.
 
 DIRECTORY has the log and truth.json. The report must have each action, at its second and with its numbers, and nothing else.
 Prints the differences, or "told"."""
 import json
-import subprocess
 import sys
 from datetime import datetime, timezone
 
+from kit.commands import kmeta_json
+
 # Events that a cluster can have at any time, without an action.
 ALWAYS = {'no-op', 'directories-assigned'}
-
-
-def story(report, log):
-    """Returns the events and the summary."""
-    done = subprocess.run([report, '-q', '-o', 'json', '--verbose', log], capture_output=True, text=True, check=False)
-    if done.returncode:
-        raise SystemExit(f'kmeta-report ended with status {done.returncode}: {done.stderr}')
-    lines = [json.loads(line) for line in done.stdout.splitlines()]
-    return lines[:-1], lines[-1]['summary']
 
 
 def fits(event, act):
@@ -47,13 +39,13 @@ def missed(events, total):
             f'{total["least"]}' + (f' to {total["most"]}' if total['most'] > total['least'] else ''))
 
 
-def judge(report, directory):
+def judge(directory):
     with open(f'{directory}/truth.json') as file:
         truth = json.load(file)
-    events, summary = story(report, f'{directory}/__cluster_metadata-0')
+    *events, last = kmeta_json('report', '-q', '--verbose', f'{directory}/__cluster_metadata-0')
     left = [event for event in events if event['timestamp'] / 1000 >= truth['began']]
     wrong = []
-    if sum(event['records'] for event in events) != summary['records']:
+    if sum(event['records'] for event in events) != last['summary']['records']:
         wrong.append('the records of the events are not those of the log')
     for act in sorted(truth['acts'], key=lambda act: act['from']):
         found = next((event for event in left if fits(event, act)), None)

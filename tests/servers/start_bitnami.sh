@@ -1,6 +1,6 @@
 #!/bin/bash
 # SPDX-License-Identifier: Apache-2.0
-# start_bitnami.sh: does to a node before each start what Bitnami's chart does. containers.py sets the variables.
+# start_bitnami.sh: does to a node before each start what Bitnami's chart does. test_containers.py sets the variables.
 set -eu
 
 cp "$CONFIG_MAP" "$CONFIG"

@@ -1,6 +1,6 @@
 #!/bin/bash
 # SPDX-License-Identifier: Apache-2.0
-# start_strimzi.sh: does to a node before each start what Strimzi's container does. containers.py sets the variables.
+# start_strimzi.sh: does to a node before each start what Strimzi's container does. test_containers.py sets the variables.
 set -eu
 
 # The operator owns the settings, so no step can change them.

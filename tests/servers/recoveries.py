@@ -1,0 +1,47 @@
+# SPDX-License-Identifier: Apache-2.0
+"""recoveries.py: what the drills of a recovery share."""
+import shlex
+
+from kit.person import Person
+
+
+def follow_plan(c, *words):
+    """Returns the report of kmeta snapshot."""
+    def write_between():
+        """The steps after the first start must keep these records too."""
+        c.client.create('between')
+        c.client.write('between')
+
+    summary = Person(c, after_start=write_between).carry_out('snapshot', '--out=new', *words)
+    c.await_voters()
+    return '\n'.join(summary['report'])
+
+
+def expect_service(c):
+    c.client.create('after')
+    c.client.write('after', *{message.topic for message in c.client.acknowledged})
+    c.client.expect_all_records()
+
+
+def recover(c, *words):
+    report = follow_plan(c, *words)
+    expect_service(c)
+    return report
+
+
+def offered_recoveries(c, *addresses):
+    """Returns the arguments of each kmeta snapshot on the first screen, without those that say what it writes."""
+    steps = c.json('info', *addresses, statuses=(1,))['summary']['steps']
+    lines = [line for step in steps for line in (step['command'] or '').splitlines() if line.startswith('kmeta snapshot ')]
+    return [[word for word in shlex.split(line.replace(' -o sh', ''))[2:] if not word.startswith(('--out=', '>'))]
+            for line in lines]
+
+
+def collect_brokers(c):
+    for node in c.brokers:
+        c.kmeta('collect', f'--out={node}.tar', *c.directories(node))
+    return [f'{node}.tar' for node in c.brokers]
+
+
+def all_voters(c):
+    return f'--voters={",".join(map(str, c.controllers))}'

@@ -1,0 +1,184 @@
+# SPDX-License-Identifier: Apache-2.0
+"""Restores clusters whose configs have changed, and reads every record after retention and the cleaner have run."""
+import os
+import re
+import shutil
+import time
+from collections import Counter
+
+import pytest
+from choices import NEWEST
+from kit.client import DAY, QUICK_COMPACTION, until
+from kit.cluster import COMBINED, FREQUENT_CLEANING, SEPARATE, USER, Cluster
+from kit.commands import PROJECT, run
+from kit.java import home_of, quick_tools
+from kit.person import Person
+from logins import PASSWORD, TRUST, add_scram, client_login, make_certificate, scram_listener, write_properties
+from recoveries import collect_brokers
+
+SETTINGS = {**FREQUENT_CLEANING, 'log.flush.start.offset.checkpoint.interval.ms': 500, 'inter.broker.listener.name': 'PLAINTEXT'}
+YEAR = {'retention.ms': 365 * DAY}
+
+
+def create(c, topics):
+    for name, configs in topics.items():
+        c.client.create(name, configs, partitions=1)
+
+
+def lose_metadata(c):
+    """Returns the archives of the brokers."""
+    c.client.expect_all_records()
+    c.lose_metadata()
+    return collect_brokers(c)
+
+
+def expect_records_to_stay(c):
+    """Retention in the remote store begins only when that store can be read."""
+    c.client.expect_all_records()
+    c.client.await_cleaning()
+    c.client.expect_all_records()
+
+
+def restore(c, *words, status):
+    c.kmeta('snapshot', '--dry-run', *words, statuses=(status,))
+    Person(c).carry_out('snapshot', '--out=new', *words)
+    c.kmeta('verify', 'new')
+    c.client.await_isr()
+    expect_records_to_stay(c)
+
+
+def is_held(c):
+    return 'topics-held' in c.kmeta('image', '--problems', c.directory(c.brokers[0]), statuses=(0, 1))
+
+
+def release_hold(c, status, **variables):
+    return c.shell('sh new/release.sh', statuses=(status,), KAFKA_HOME=quick_tools(c.release), **variables).stdout
+
+
+def test_old_backup_with_tls(release):
+    """Every topic keeps more than the backup says. The release then deletes what nobody has corrected, so the hold was needed."""
+    c = Cluster(release, SEPARATE, {**SETTINGS, **make_certificate(), 'log.cleaner.max.compaction.lag.ms': DAY,
+                                    'listener.security.protocol.map': 'CONTROLLER:SSL,PLAINTEXT:SSL'}).begin()
+    c.client.login = {'security.protocol': 'SSL', 'ssl.ca.location': str(TRUST['ssl.truststore.location'])}
+    login = write_properties('client', {'security.protocol': 'SSL', **TRUST})
+    topics = {'audit': {'retention.ms': DAY}, 'sized': {'retention.bytes': 300, **QUICK_COMPACTION}, 'default': {},
+              'corrected': {'retention.ms': DAY}, 'now-delete': {'cleanup.policy': 'compact', **QUICK_COMPACTION},
+              'bold': {'unclean.leader.election.enable': 'true'}}
+    create(c, topics)
+    c.kmeta('fetch', '--out=backup', f'--command-config={login}', c.addresses())
+    for topic in 'audit', 'default', 'corrected':
+        c.client.alter(topic, YEAR)
+    c.client.alter('sized', {'retention.bytes': -1})
+    c.client.alter('now-delete', {'cleanup.policy': 'delete'})
+    c.await_metadata()
+    c.client.write('audit', 'default', 'corrected', age=10 * DAY)
+    c.client.write('sized', 'now-delete', 'bold')
+    restore(c, '--voters=1,2,3', 'backup', *lose_metadata(c), status=0)
+    assert c.client.configs('bold', own=True)['unclean.leader.election.enable'] == 'false'
+
+    # Kafka checks all configs of a topic together, so the held ones must fit each other.
+    c.client.alter('corrected', YEAR)
+    topics['corrected'] = YEAR
+    assert 'default/retention.ms  -1 -> unset (so 604800000)' in release_hold(c, 1, CLIENT=login)
+    assert is_held(c)
+    expect_records_to_stay(c)
+
+    assert 'corrected/retention.ms  -1 -> 86400000: ' in release_hold(c, 1, CLIENT=login, MAY_DELETE='yes')
+    wanted = {topic: {key: str(value) for key, value in own.items()} for topic, own in topics.items()}
+    until(lambda: {topic: c.client.configs(topic, own=True) for topic in topics} == wanted and not is_held(c))
+    until(lambda: {message.topic for message in c.client.missing_in(c.client.read())} == set(topics) - {'bold', 'corrected'})
+
+
+def fill_disk(c, topic):
+    producer = c.client.producer({'message.timeout.ms': 3000, 'enable.idempotence': False})
+    while not c.servers[11].has_ended():
+        producer.produce(topic, os.urandom(500000), timestamp=int(time.time() * 1000) - 10 * DAY)
+        producer.flush(5)
+    c.kill([11])
+    assert 'No space left on device' in c.servers[11].said()
+
+
+def test_disk_fills(release):
+    """The way out is the command in the runbook. A file that is removed stands for the room that the operator makes."""
+    c = Cluster(release, {1: 'controller', 11: 'broker'},
+                {**SETTINGS, 'log.index.size.max.bytes': 4096, 'log.segment.delete.delay.ms': 1000})
+    volume = c.directory(11)
+    volume.mkdir()
+    run('mount', '-t', 'tmpfs', '-o', f'size=24m,uid={USER}', 'tmpfs', volume)
+    create(c.begin(), {'busy': {'retention.ms': DAY}, 'audit': {'retention.ms': DAY}})
+    c.kmeta('fetch', '--out=backup', c.addresses())
+    c.client.alter('audit', YEAR)
+    c.await_metadata()
+    c.client.write('audit', age=10 * DAY)
+    restore(c, '--voters=1', 'backup', *lose_metadata(c), status=0)
+
+    (volume / 'room').write_bytes(bytes(1 << 20))
+    fill_disk(c, 'busy')
+    runbook = (PROJECT / 'docs/recovery.md').read_text()
+    c.shell('kafka-configs.sh' + re.search(r'kafka-configs\S*( --bootstrap-controller (.*\\\n)*.*)', runbook)[1],
+            CONTROLLER=c.addresses(), TOPIC='busy', MS=DAY)
+    (volume / 'room').unlink()
+    c.start([11])
+    until(lambda: shutil.disk_usage(volume).free > 16 << 20)
+    expect_records_to_stay(c)
+
+    release_hold(c, 1, ALLOW='configs/topic/busy')
+    expect_records_to_stay(c)
+    assert c.client.configs('busy', own=True) == {'retention.ms': str(DAY)}
+    assert c.client.configs('audit', own=True)['retention.ms'] == '-1'
+
+
+def tier_topics(c):
+    """One topic is tiered in the backup, one becomes so, one is made later, and one never is."""
+    c.shell_as_kafka('mkdir remote')
+    c.set({'remote.log.storage.system.enable': 'true', 'remote.log.manager.task.interval.ms': 500,
+           'remote.log.storage.manager.class.name': 'org.apache.kafka.server.log.remote.storage.LocalTieredStorage',
+           'remote.log.storage.manager.class.path': f'{home_of(c.release)}/tests/*', 'rsm.config.dir': c.home / 'remote',
+           'remote.log.metadata.manager.listener.name': 'PLAINTEXT', 'rlmm.config.remote.log.metadata.topic.num.partitions': 3})
+    tier = {'remote.storage.enable': 'true', 'local.retention.ms': 1000, 'segment.ms': 1000}
+    create(c.begin(), {'early': tier, 'switched': {}, 'local': {}})
+    c.kmeta('fetch', '--out=backup', c.addresses())
+    c.client.alter('switched', tier)
+    create(c, {'late': tier})
+    c.client.write('early', 'switched', 'late', 'local')
+    until(lambda: {path.parent.name for path in c.home.glob(f'node-?/[a-z]*/{0:020}.log')} == {'local-0'})
+    c.client.expect_all_records()
+
+
+@pytest.mark.parametrize('backup', [['backup'], []], ids=['from-backup', 'from-nothing'])
+def test_tiered_storage(backup):
+    c = Cluster(NEWEST, COMBINED, SETTINGS).after(tier_topics)
+    c.lose_metadata()
+    remote = set(c.home.glob('remote/*/*/*.log'))
+    restore(c, '--voters=1,2,3', *backup, *collect_brokers(c), status=0 if backup else 1)
+    assert f'topics {"" if backup else "early, "}late, switched;' in (c.home / 'plan.sh').read_text()
+    release_hold(c, 0, MAY_DELETE='yes')
+    expect_records_to_stay(c)
+    assert remote and remote <= set(c.home.glob('remote/*/*/*.log')) and not is_held(c)
+    assert [topic for topic in c.client.topics() if 'remote.storage.enable' not in c.client.configs(topic, own=True)] == ['local']
+
+
+def test_rebuilt_with_scram():
+    """No bootstrap.checkpoint is left. The settings of one node name the voters, and the printed commands make the user."""
+    c = Cluster(NEWEST, COMBINED, {**SETTINGS, **scram_listener('broker', 'plaintext'),
+                                   'listener.security.protocol.map': 'CONTROLLER:PLAINTEXT,PLAINTEXT:SASL_PLAINTEXT',
+                                   'sasl.mechanism.inter.broker.protocol': 'SCRAM-SHA-512'}).begin(add_scram('broker'))
+    c.client.login, voters = client_login('SCRAM-SHA-512', 'broker'), c.settings[1]['controller.quorum.voters']
+    create(c, {'prices': {'cleanup.policy': 'compact', **QUICK_COMPACTION}, '_schemas': {'cleanup.policy': 'compact'},
+               'no-changelog': QUICK_COMPACTION})
+    c.client.create('orders', partitions=9)
+    c.client.write('prices', '_schemas', 'no-changelog', 'orders')
+    until(lambda: all('prices 0 15' in (c.directory(node) / 'cleaner-offset-checkpoint').read_text() for node in c.brokers))
+    c.client.acknowledged = c.client.read()
+    for node in c.settings:
+        (c.directory(node) / 'bootstrap.checkpoint').unlink(missing_ok=True)
+    words = ('--config=1.properties', *lose_metadata(c))
+    c.shell(re.search(r'--users-of=spare:\n((?: +.*\n)+)', c.kmeta('snapshot', '-n', *words, statuses=(1,)))[1],
+            NAME='broker', PASSWORD=PASSWORD)
+    restore(c, '--users-of=spare', *words, status=1)
+    assert voters in (c.home / 'plan.sh').read_text()
+    for topic, policy in ('prices', 'compact'), ('_schemas', 'compact'), ('orders', 'delete'):
+        assert c.client.configs(topic, own=True)['cleanup.policy'] == policy
+    first = Counter(partition.replicas[0] for partition in c.client.partitions().values())
+    assert len(first) == 3 and max(first.values()) - min(first.values()) <= 1
+    c.client.write('orders', '_schemas')

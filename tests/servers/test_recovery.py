@@ -1,0 +1,171 @@
+# SPDX-License-Identifier: Apache-2.0
+"""Breaks real clusters, follows the steps of kmeta snapshot, and reads every acknowledged record."""
+import json
+import shutil
+
+import pytest
+from choices import NEWEST, OLDER_RELEASES, RELEASES, WITH_OLDEST
+from kit.batches import METADATA
+from kit.client import until
+from kit.cluster import ALONE, AUTHORIZER, COMBINED, SEPARATE, SNAPSHOT_BYTES, Cluster
+from kit.commands import TESTDATA, run
+from kit.person import Person
+from logins import add_scram
+from recoveries import expect_service, offered_recoveries, recover
+
+BROKERS = ('node-11', 'node-12')
+EARLIER = sorted(release for release in RELEASES + OLDER_RELEASES if release < NEWEST)
+
+
+def live(c):
+    """A pure controller 1 dies before the topic "late" exists."""
+    c.set({'min.insync.replicas': 2, SNAPSHOT_BYTES: 4000})
+    c.begin()
+    c.client.create('early')
+    c.client.write('early')
+    c.kill({1} - set(c.brokers))
+    c.client.create('late')
+    c.client.write('late', 'early')
+    c.client.await_isr()
+    c.await_metadata()
+    c.kmeta('fetch', '--out=backup', c.addresses())
+
+
+def live_and_stop(c):
+    """Brokers that shut down leave every ISR empty, and are in the ELR."""
+    live(c)
+    for node in c.brokers:
+        c.shut_down([node])
+
+
+@pytest.fixture(params=['dynamic', 'static'])
+def dynamic(request):
+    return request.param == 'dynamic'
+
+
+@pytest.fixture
+def c(release, dynamic):
+    return Cluster(release, SEPARATE, dynamic=dynamic).after(live)
+
+
+def test_current_survivor(c):
+    """Controller 1 comes back with its old disk."""
+    c.lose(3)
+    assert 'controllers 1 and 3 and of brokers 11 and 12' in recover(c, '--voters=2', 'node-2')
+
+
+def test_stale_survivor(c):
+    c.lose(2, 3)
+    assert 'topic late' in recover(c, *offered_recoveries(c, 'node-1', *BROKERS)[0])
+
+
+def test_kept_log(c):
+    c.lose(2, 3)
+    recover(c, '--keep-log', '--voters=1', 'node-1', *BROKERS)
+    assert 'topics/early' in c.kmeta('report', 'node-1')
+
+
+def test_brokers_only(c):
+    c.lose(1, 2, 3)
+    recover(c, '--voters=1', *BROKERS)
+
+
+def test_backup_only(c):
+    c.lose(1, 2, 3)
+    recover(c, '--voters=3', 'backup')
+
+
+def before_late(c):
+    created = c.json('dump', '--type=TOPIC', '--topic=late', 'node-11')['offset']
+    return '--voters=1,2,3', f'node-1@{created}', 'node-2', *BROKERS
+
+
+def test_earlier_point(c):
+    recover(c, *before_late(c))
+
+
+def test_combined_nodes(release, dynamic):
+    c = Cluster(release, COMBINED, dynamic=dynamic).after(live)
+    c.lose(2, 3)
+    assert '--keep-brokers' in c.kmeta('snapshot', '-n', '--voters=1', 'node-1')
+    recover(c, '--voters=1', '--keep-brokers=1', 'node-1')
+
+
+def test_fewer_brokers():
+    """The broker that stopped last comes back with an empty disk."""
+    c = Cluster(NEWEST, SEPARATE, dynamic=True).after(live_and_stop)
+    c.lose(12)
+    c.format(nodes=[12])
+    recover(c, '--keep-brokers=11', 'node-2', 'node-11')
+
+
+@pytest.mark.parametrize('older', [release for release in EARLIER if release >= '3.7'])
+def test_to_older_release(older):
+    c = Cluster(NEWEST, SEPARATE, dynamic=True).after(live_and_stop)
+    c.next_release = older
+    report = recover(c, '--voters=1', f'--metadata-version={older}', 'node-1', 'node-2')
+    assert c.release == older and ('ELR' in report) == (older < '4' < NEWEST)
+
+
+@pytest.mark.parametrize('older', [release for release in EARLIER if release < '3.8'])
+def test_strays(older):
+    c = Cluster(NEWEST, SEPARATE, dynamic=True).after(live)
+    c.next_release = older
+    c.client.acknowledged = {message for message in c.client.acknowledged if message.topic != 'late'}
+    report = recover(c, '--exact', f'--metadata-version={older}', *before_late(c))
+    assert 'topic late' in report and 'late-0, late-1, late-2' in report
+    left = [path.name.rsplit('-', 1)[1] for path in c.directory(11).glob('late-*')]
+    assert set(left) <= {'delete'} if 'deletes these' in report else left == ['stray'] * 3
+
+
+def test_new_cluster(release):
+    c, old = Cluster(release, COMBINED, AUTHORIZER, dynamic=release > '4'), TESTDATA / 'real/kraft-4.3-full/node-1'
+    c.format(add_scram('founder'))
+    Person(c).follow(c.json('snapshot', '--bootstrap=node-1', '--out=bootstrap.checkpoint', old)['summary']['steps'])
+    expect_service(c)
+    users = c.client.ask(lambda admin: admin.describe_user_scram_credentials().result())
+    assert 'founder' in users
+    kinds = [line[0] for line in c.describe()]
+    for group, count in ('scram', len(users)), ('acls', kinds.count('acl')), ('quotas', kinds.count('quota')):
+        before, after = (set(c.kmeta('image', '-o', 'records', '--show-secrets', log, group).splitlines())
+                         for log in (old, 'node-2'))
+        assert before and before <= after
+        assert count == len({json.loads(record)['data'].get('name', record) for record in after})
+
+
+@pytest.mark.parametrize('release', WITH_OLDEST)
+def test_foreign_files(release):
+    """A plain file and the directory of a plan may stay in a broker's log directory, but no other directory."""
+    c = Cluster(release, ALONE)
+    c.format()
+    archive, kept = c.directory(1) / 'old-log.tar', c.directory(1) / '__cluster_metadata-101' / METADATA
+    archive.write_bytes(bytes(10240))
+    shutil.copytree(TESTDATA / 'real/kraft-3.3/node-1' / METADATA, kept)
+    c.start([1])
+    expect_service(c)
+    c.kill([1])
+    assert archive.exists() and kept.exists()
+    (c.directory(1) / 'old-log').mkdir()
+    server, = c.launch([1])
+    assert until(server.has_ended) and 'old-log' in server.said()
+
+
+def test_one_name_twice(release):
+    """A partition directory in the other log directory stops the broker only if it has the same topic id."""
+    c = Cluster(release, ALONE)
+    c.add_directory([1])
+    expect_service(c.begin())
+    c.kill([1])
+    other, own = sorted((directory / 'after-0' for directory in c.directories(1)), key=lambda path: path.exists())
+
+    run('cp', '-a', own, other)
+    (other / 'partition.metadata').write_text('version: 0\ntopic_id: EBESExQVFhcYGRobHB0eHw')
+    assert 'Duplicate log' not in c.kmeta('info', *c.directories(1), statuses=(0, 1))
+    c.start([1])
+    c.client.expect_all_records()
+    c.kill([1])
+
+    run('cp', '-a', own, other)
+    assert 'Duplicate log' in c.kmeta('info', *c.directories(1), statuses=(0, 1))
+    server, = c.launch([1])
+    until(lambda: 'Duplicate log directories' in server.said())
