@@ -279,8 +279,8 @@ endif
 # Written again only if the commit has changed.
 $(OUT)/commit.c: FORCE
 	@mkdir -p $(@D)
-	@printf '#include "cmd/common/version.h"\n\nconst char version_commit[] = "%s";\n' "$$(tools/commit)" >$@.new
-	@cmp -s $@.new $@ && rm $@.new || mv $@.new $@
+	@text=$$(printf '#include "cmd/common/version.h"\n\nconst char version_commit[] = "%s";' "$$(tools/commit)"); \
+	    echo "$$text" | cmp -s - $@ || echo "$$text" >$@
 
 # One string for each line, since C promises no string longer than 4095 bytes.
 $(OUT)/plan_script.c: libkmeta/plan/script.sh

@@ -72,6 +72,9 @@ fuzz:  ## search with libFuzzer, each target for FUZZ_SECONDS (60)
 	@tools/setup lint
 	$(AGAIN) CC=clang OUT=build/fuzz SANITIZERS='$(FUZZ_SANITIZERS)' $(FUZZERS:%=fuzz-%)
 
+fuzzers:
+	$(AGAIN) CC=clang OUT=build/fuzz SANITIZERS='$(FUZZ_SANITIZERS)' $(FUZZERS:%=build/fuzz/tests/fuzz/fuzz_%)
+
 FUZZ_SECONDS    ?= 60
 # The limit for a single input, in seconds. Some unpack to 64 MiB, so a busy machine needs more.
 FUZZ_TIMEOUT    ?= 20

@@ -83,7 +83,7 @@ names() {
 	mkfifo pipe
 	browse --keys=pipe "$node"
 	[ "$status" -eq 2 ]
-	head -c 100000 /dev/urandom >keys
+	python3 -c "import random, sys; sys.stdout.buffer.write(random.Random(${SEED-1}).randbytes(100000))" >keys
 	browse --keys=keys "$node"
 	[ "$status" -eq 2 ]
 	for _ in {1..200}; do echo 'x down'; done >keys
