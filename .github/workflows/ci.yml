@@ -4,20 +4,46 @@ name: ci
 on:
   push:
   pull_request:
+  schedule:
+    - cron: "17 2 * * *"
+  workflow_dispatch:
+
+env:
+  # A change is always tested with the same inputs, and each night with new ones.
+  SEED: ${{ github.event_name == 'schedule' && github.run_number || 1 }}
 
 jobs:
   part:
     name: ${{ matrix.part }} on Debian ${{ matrix.debian }}
     runs-on: ubuntu-latest
-    timeout-minutes: 15
+    # Each step of .ci/run has its own limit, and those of the longest part add up to 31 minutes.
+    timeout-minutes: 40
     strategy:
       fail-fast: false
       matrix:
         debian: ["12", "13"]
-        part: [check, sanitize, races, packages, portable, page, lint, fuzz]
-    container: debian:${{ matrix.debian }}
+        part: [check, sanitize, races, packages, portable, page, cluster, lint, fuzz]
+    container:
+      image: debian:${{ matrix.debian }}
+      # Servers run in namespaces of their own.
+      options: --init ${{ matrix.part == 'cluster' && '--privileged' || '' }}
     steps:
       - run: apt-get update && apt-get install -y git ca-certificates make
       - uses: actions/checkout@v4
       - run: git config --global --add safe.directory "$PWD"
       - run: .ci/run ${{ matrix.part }}
+
+  servers:
+    name: all drills on real servers
+    if: github.event_name == 'schedule' || github.event_name == 'workflow_dispatch'
+    runs-on: ubuntu-latest
+    # The drills may take an hour, after the downloads and the builds.
+    timeout-minutes: 80
+    container:
+      image: debian:13
+      options: --init --privileged
+    steps:
+      - run: apt-get update && apt-get install -y git ca-certificates make
+      - uses: actions/checkout@v4
+      - run: git config --global --add safe.directory "$PWD"
+      - run: make check-servers
