@@ -9,7 +9,7 @@ load support
 commands() {
 	local file
 	for file in "$KMETA_BIN"/kmeta-*; do
-		[[ $file == *.* ]] || echo "${file##*/}"
+		[[ ${file##*/} == *.* ]] || echo "${file##*/}"
 	done
 }
 
