@@ -47,6 +47,7 @@ def move_on(c, app):
     c.client.await_isr()
     c.client.create('late')
     c.client.grow('grown', PARTITIONS + 1)
+    c.await_metadata()
     app.run_jobs('orders', 'grown', 'late')
 
 
