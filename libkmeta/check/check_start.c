@@ -279,7 +279,12 @@ static void check_any_voter(struct check_directory *d)
 
 	if (d->state.voters)
 		return;
-	if (expects)
+	/* From 4.4 on, --no-initial-controllers writes a snapshot with kraft.version 1. */
+	if (expects && d->start.is_new && !d->quorum.has_voters)
+		findings_add(&d->findings, KMETA_NOT_CHECKED, d->dir.path, -1, -1,
+		             "start: the log is empty and names no voter, so this node can only "
+		             "join a quorum that has a leader");
+	else if (expects)
 		findings_add(
 			&d->findings, KMETA_NO_VOTERS, d->dir.path, -1, -1,
 			"the voters should be in the log, but there are none: no node can become "

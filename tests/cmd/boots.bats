@@ -36,3 +36,10 @@ starting() {
 		printf '%s\t%s\t%s\n' "${directory#logs/}" "$(starting "$directory" controller)" "$(starting "$directory" broker)"
 	done | LC_ALL=C sort | diff "$TESTDATA/boots/replays.tsv" -
 }
+
+@test "a controller that 4.4 formatted to join a quorum is not damaged" {
+	run "$KMETA_BIN/kmeta-verify" "$TESTDATA/boots/joining-4.4"
+	[ "$status" -eq 0 ]
+	[[ $output == "clean: formatted"*"can only join a quorum"* ]]
+	"$KMETA_BIN/kmeta-info" "$TESTDATA/boots/joining-4.4"
+}
