@@ -34,11 +34,18 @@ jobs:
       - run: .ci/run ${{ matrix.part }}
 
   servers:
-    name: all drills on real servers
+    name: ${{ matrix.target }}
     if: github.event_name == 'schedule' || github.event_name == 'workflow_dispatch'
     runs-on: ubuntu-latest
     # The drills may take an hour, after the downloads and the builds.
     timeout-minutes: 80
+    strategy:
+      fail-fast: false
+      matrix:
+        target:
+          - check-servers JOBS=7 OLDER_RELEASES='3.6.2 3.7.2 4.0.2 4.2.1'
+          - check-starts JOBS=4
+          - check-elections
     container:
       image: debian:13
       options: --init --privileged
@@ -46,4 +53,4 @@ jobs:
       - run: apt-get update && apt-get install -y git ca-certificates make
       - uses: actions/checkout@v4
       - run: git config --global --add safe.directory "$PWD"
-      - run: make check-servers
+      - run: make ${{ matrix.target }}

@@ -218,11 +218,12 @@ class Cluster(Hosts):
 
     def change_voters(self, node, *words):
         """Sent through a broker, this request may fail with NOT_LEADER_OR_FOLLOWER."""
-        run_tool(self.release, 'metadata-quorum', '--bootstrap-controller', self.addresses(),
+        self.await_metadata()
+        leader = until(lambda: [each for each in self.controllers if each == self.quorum().get('leader')])[0]
+        run_tool(self.release, 'metadata-quorum', '--bootstrap-controller', controller_address(leader),
                  '--command-config', self.write_settings(node), *words)
 
     def add_voter(self, node):
-        self.await_metadata()
         self.change_voters(node, 'add-controller')
 
     def remove_voter(self, node):

@@ -63,6 +63,7 @@ def test_restore_beside_running_brokers():
     c.kill(CONTROLLERS)
     restore_first_controller(c, stop(c, follower))
     c.format(nodes=[2, 3], quorum='--no-initial-controllers')
+    c.kmeta('verify', f'--release={c.release}', 'node-2')
     c.start([2, 3])
     for node in 2, 3:
         c.add_voter(node)
