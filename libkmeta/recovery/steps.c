@@ -320,9 +320,12 @@ static void steps_add_static(struct planning *t)
 	         "bring a copy of the last leader's " METADATA_DIRECTORY
 	         ", COPY, to each other voter, and run this there as Kafka's user");
 	plan_format_node(t->p, s->node.cluster_id, false);
-	buffer_text(plan_command(t->p),
-	            "mkdir -p \"$DIR\"/" METADATA_DIRECTORY
-	            " && cp \"$COPY\"/*.* \"$COPY\"/" EPOCHS_FILE " \"$DIR\"/" METADATA_DIRECTORY);
+	/* A kept log may have the snapshot at offset 0, which 4.4 has just written read-only. */
+	buffer_format(plan_command(t->p),
+	              "mkdir -p \"$DIR\"/" METADATA_DIRECTORY
+	              " && cp%s \"$COPY\"/*.* \"$COPY\"/" EPOCHS_FILE
+	              " \"$DIR\"/" METADATA_DIRECTORY,
+	              s->keep_log ? " -f" : "");
 	plan_add(t->p, DO_START, -1, "start all voters");
 }
 

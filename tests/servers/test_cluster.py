@@ -2,6 +2,7 @@
 """One real cluster, against which dump, diff, verify, the tables and a recovery are checked. Every run of CI has this drill."""
 import csv
 
+from choices import NEWEST
 from kit.client import Client
 from kit.cluster import AUTHORIZER, COMBINED, SNAPSHOT_BYTES, Cluster
 from kit.commands import kmeta_json
@@ -60,7 +61,7 @@ def check_tables(c):
 
 def check_dump(c):
     for path in max(c.log(1).glob('*.checkpoint')), *c.log(1).glob('*.log'):
-        expected = run_tool(c.release, 'dump-log', '--cluster-metadata-decoder', '--files', path)
+        expected = run_tool(NEWEST, 'dump-log', '--cluster-metadata-decoder', '--files', path)
         assert c.kmeta('dump', '-o', 'kafka', '--show-secrets', path).splitlines() == expected.splitlines()
 
 
