@@ -11,7 +11,7 @@ from kit.sandbox import WORK, isolate, show, workspace
 FAILED = PROJECT / 'build/failed-drills'
 
 
-@pytest.fixture(scope='session')
+@pytest.fixture(scope='package')
 def sandbox(tmp_path_factory):
     isolate()
     if KEEP:

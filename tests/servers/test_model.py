@@ -55,7 +55,7 @@ class Servers:
         return self.cluster.path(self.leaders()[0]) / METADATA
 
     def await_fencing(self):
-        """A broker that is gone leads until its session has expired."""
+        """A broker that is gone leads until its heartbeats have timed out."""
         began = [*batches(self.log())][-1].time
         until(lambda: [*batches(self.log())][-1].time > began + USUAL['broker.session.timeout.ms'])
 
