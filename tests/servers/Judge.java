@@ -102,7 +102,8 @@ public class Judge {
     }
 
     private QuorumController makeController() throws Exception {
-        Constructor<?> features = QuorumFeatures.class.getConstructors()[0];
+        Constructor<?> features = QuorumFeatures.class.getDeclaredConstructors()[0];
+        features.setAccessible(true);
         Object supported = call(QuorumFeatures.class, "default.*Map", false);
         return new QuorumController.Builder(NODE, "AAAAAAAAAAAAAAAAAAAAAA")
             .setRaftClient((RaftClient) proxy(RaftClient.class, this::answerAsRaft))
@@ -145,7 +146,7 @@ public class Judge {
         long end = Long.parseLong(numbers[0]);
         epoch = Integer.parseInt(numbers[1]);
         endOffset = end;
-        Object id = find("OffsetAndEpoch", "server.common", "raft").getConstructor(long.class, int.class).newInstance(end, epoch);
+        Object id = find("OffsetAndEpoch", "raft", "server.common").getConstructor(long.class, int.class).newInstance(end, epoch);
         Object bytes = call(find("FileRawSnapshotReader", "snapshot"), "open", directory, id);
         listener.handleLoadSnapshot((SnapshotReader) reader(find("RecordsSnapshotReader", "snapshot"), bytes, end));
         return end;
