@@ -46,6 +46,7 @@ __attribute__((format(printf, 5, 6))) static void stop(struct replay_check *m, c
 	va_end(arguments);
 	findings_keep(m->findings, &finding);
 	m->stopped = true;
+	m->has_skipped = true;
 	rejoin_lose(&m->rejoin);
 }
 

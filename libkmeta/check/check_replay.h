@@ -20,7 +20,7 @@ struct replay_check {
 	bool violations;  /* report violations */
 	bool starts;      /* report checkpoints that end inside a batch */
 	bool stopped;     /* the state is unknown from here on */
-	bool has_skipped; /* a record of an unknown type */
+	bool has_skipped; /* records that are lost, or of an unknown type */
 	int64_t from;     /* the end offset of the first state */
 	struct rejoin rejoin;
 	struct quorum_check quorum;

@@ -43,3 +43,18 @@ starting() {
 	[[ $output == "clean: formatted"*"can only join a quorum"* ]]
 	"$KMETA_BIN/kmeta-info" "$TESTDATA/boots/joining-4.4"
 }
+
+@test "an unreadable record in the first batch after the snapshot stops a start" {
+	cp -r "$TESTDATA/real/kraft-3.3/node-1/__cluster_metadata-0" .
+	python3 - __cluster_metadata-0/*656.log <<-'END'
+		import sys
+		from kit.batches import batches
+		only, = batches(sys.argv[1])
+		# The last record says that it has five tagged fields, and has one.
+		before, _, after = only.body.rpartition(bytes.fromhex('010104ffffffff'))
+		only.path.write_bytes(only.changed(before + bytes.fromhex('050104ffffffff') + after))
+	END
+	run "$KMETA_BIN/kmeta-verify" --only=start __cluster_metadata-0
+	[ "$status" -eq 1 ]
+	[[ ${lines[0]} == *"no release of Kafka starts"* ]]
+}
