@@ -7,7 +7,7 @@ import shutil
 import signal
 from pathlib import Path
 
-from kit.batches import METADATA, batches
+from kit.batches import METADATA, end_of
 from kit.client import PATIENCE, Client, broker_address, until
 from kit.commands import environment, kmeta, kmeta_json, run, wait_for
 from kit.hosts import SERVERS, VOTERS, Hosts, port, voters_setting
@@ -219,7 +219,7 @@ class Cluster(Hosts):
     def change_voters(self, node, *words):
         """Sent through a broker, this request may fail with NOT_LEADER_OR_FOLLOWER."""
         self.await_metadata()
-        leader = until(lambda: [each for each in self.controllers if each == self.quorum().get('leader')])[0]
+        leader = until(lambda: {self.quorum().get('leader')} & set(self.controllers)).pop()
         run_tool(self.release, 'metadata-quorum', '--bootstrap-controller', controller_address(leader),
                  '--command-config', self.write_settings(node), *words)
 
@@ -287,7 +287,7 @@ class Cluster(Hosts):
     def await_metadata(self):
         """Until every server has two records more than any has now. It then knows that all before them are committed."""
         def ends():
-            return [max((batch.end for batch in batches(self.log(node))), default=0) for node in self.running]
+            return [end_of(self.log(node)) for node in self.running]
 
         now = max(ends())
         until(lambda: min(ends()) >= now + 2)

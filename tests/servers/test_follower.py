@@ -8,7 +8,7 @@ from contextlib import suppress
 
 from choices import NEWEST, SEED, TRIALS
 from confluent_kafka.admin import AdminClient, NewTopic
-from kit.batches import METADATA, batches
+from kit.batches import METADATA, batches, end_of
 from kit.client import until
 from kit.cluster import AUTHORIZER, CLUSTER_ID, CONTROLLERS, SEPARATE, SNAPSHOT_BYTES, Cluster, controller_address, directory_id
 from kit.commands import BIN
@@ -33,15 +33,16 @@ def stop(c, follower):
     return json.loads((COPY / 'fetch.json').read_text())
 
 
-def end_of(log):
+def end_while_trimmed(log):
+    """Retention may delete a segment while it is read."""
     with suppress(FileNotFoundError):
-        return max((batch.end for batch in batches(log)), default=0)
+        return end_of(log)
     return 0
 
 
 def await_copy(c):
-    end = max(end_of(c.log(node)) for node in c.running)
-    until(lambda: end_of(COPY / METADATA) > end)
+    end = max(end_while_trimmed(c.log(node)) for node in c.running)
+    until(lambda: end_while_trimmed(COPY / METADATA) > end)
 
 
 def restore_first_controller(c, about):
