@@ -164,6 +164,7 @@ void info_print_json(struct info *i)
 		    i->q.at[n]->node_id, i->q.standings[n].can_win ? "true" : "false",
 		    i->q.standings[n].votes);
 		put_info_string(i, "loss", ended_text(&text));
+		quorum_put_loss_json(&i->q, n, &i->common.out.buffer);
 		SAY(i, "}");
 	}
 	SAY(i, "]");

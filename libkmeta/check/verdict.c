@@ -369,6 +369,8 @@ void verdict_put_json(struct kmeta_buffer *out, const struct verdict *v,
 		if (v->refuses[role] || is_sure)
 			kmeta_buffer_format(out, ",\"%sStarts\":%s", roles[role].name,
 			                    v->refuses[role] ? "false" : "true");
+	if (v->outlook == OUTLOOK_CUT)
+		kmeta_buffer_format(out, ",\"truncatesAt\":%lld", (long long)v->offset);
 	if (v->unknown.kinds.count)
 		kmeta_buffer_format(out, ",\"unknownWriter\":true");
 	if (v->needs_unstable)

@@ -115,6 +115,21 @@ enum records_loss quorum_loss(const struct quorum *q, size_t winner)
 	return worst;
 }
 
+static bool loses_records(const struct quorum *q, size_t winner, size_t n)
+{
+	return first_lost_offset(q, winner, n) >= 0 ||
+	       (q->at[n]->is_cut && q->at[n]->end_offset >= q->at[winner]->end_offset);
+}
+
+void quorum_put_loss_json(const struct quorum *q, size_t winner, struct kmeta_buffer *out)
+{
+	kmeta_buffer_format(out, ",\"losingRecords\":[");
+	for (size_t n = 0, count = 0; n < q->count; n++)
+		if (loses_records(q, winner, n))
+			kmeta_buffer_format(out, "%s%d", count++ ? "," : "", q->at[n]->node_id);
+	kmeta_buffer_format(out, "]");
+}
+
 void quorum_put_loss(const struct quorum *q, size_t winner, struct kmeta_buffer *out)
 {
 	static const char *const words[] = { [LOSS_UNCOMMITTED] = "which no majority has",
@@ -126,13 +141,11 @@ void quorum_put_loss(const struct quorum *q, size_t winner, struct kmeta_buffer 
 
 	for (size_t n = 0; n < q->count; n++) {
 		const int64_t first = first_lost_offset(q, winner, n);
-		const bool loses_rest =
-			q->at[n]->is_cut && q->at[n]->end_offset >= q->at[winner]->end_offset;
 		const bool is_apart =
 			(q->standings[n].apart_at < 0) != (q->standings[winner].apart_at < 0) &&
 			!q->standings[n].is_blank;
 
-		if (first < 0 && !is_apart && !loses_rest)
+		if (!is_apart && !loses_records(q, winner, n))
 			continue;
 		kmeta_buffer_format(out, "%s", count++ ? "; " : "");
 		info_put_name(out, q->at[n]);

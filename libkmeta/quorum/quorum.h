@@ -205,6 +205,9 @@ bool quorum_may_lack_records(const struct quorum *q);
 /* Appends "node 1 loses offsets 16..17, ..." for each node that would, or "nothing is lost". */
 void quorum_put_loss(const struct quorum *q, size_t winner, struct kmeta_buffer *out);
 
+/* Appends the ids of those nodes, as a member of a JSON object. */
+void quorum_put_loss_json(const struct quorum *q, size_t winner, struct kmeta_buffer *out);
+
 /* ---- proof.c ---- */
 
 /* Sets "lacks_brokers" and adds them to "unseen", once the folders are judged. */

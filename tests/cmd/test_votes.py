@@ -156,7 +156,8 @@ def lacks(node, log):
     return [record for record in log if node.log[record.offset:record.offset + 1] != [record]]
 
 
-def hold_losses(quorum, winner, said, is_restored):
+def hold_losses(quorum, winner, election, is_restored):
+    said = election['loss']
     # A checkpoint does not tell on which branch it was made.
     start = winner.restored[0] if winner.restored else 0
     lost = {node.id: lacks(winner, node.log[start:]) for node in quorum.nodes if not node.restored}
@@ -164,6 +165,7 @@ def hold_losses(quorum, winner, said, is_restored):
              for node, first, last, words in re.findall(r'node (\d+) loses offsets (\d+)\.\.(\d+), ([a-z ]+)', said)
              if int(node) in lost}
     assert set(named) == {node for node in lost if lost[node]}, f'node {winner.id} takes records from others'
+    assert set(named) == set(election['losingRecords']) & lost.keys(), 'the key contradicts the words'
     for node, (first, last, words) in named.items():
         assert (first, last) == (lost[node][0].offset, lost[node][-1].offset), f'node {node} loses other offsets'
         assert words != 'which no majority has' or lost[node][0] not in quorum.committed, f'node {node} loses commits'
@@ -216,7 +218,7 @@ def hold(quorum, summary, status, accidents, knows_voters):
     # Of a node whose disk names no voters, the screen assumes that its configuration may.
     assert not knows_voters or all(node in possible for node in quorum.nodes if node.id in said and node.voters), 'one cannot win'
     for node in possible:
-        hold_losses(quorum, node, elections[node.id]['loss'], 'restore' in accidents)
+        hold_losses(quorum, node, elections[node.id], 'restore' in accidents)
     if quorum.is_dynamic and 'as after a restore' in summary['first']:
         hold_cure(quorum, summary['steps'][0])
     if summary.get('startFirst'):
