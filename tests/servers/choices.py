@@ -5,6 +5,6 @@ from pathlib import Path
 
 RELEASES, OLDER_RELEASES = os.environ['RELEASES'].split(), os.environ['OLDER_RELEASES'].split()
 NEWEST = max(RELEASES)
-SEED, TRIALS = int(os.environ['SEED']), int(os.environ['TRIALS'])
+TRIALS = int(os.environ['TRIALS'])
 KEEP = Path(os.environ['KEEP']) if os.environ.get('KEEP') else None
 WITH_OLDEST = RELEASES + sorted(OLDER_RELEASES)[:1]

@@ -1,5 +1,6 @@
 # SPDX-License-Identifier: Apache-2.0
 """recoveries.py: what the drills of a recovery share."""
+import re
 import shlex
 
 from kit.person import Person
@@ -15,6 +16,11 @@ def follow_plan(c, *words):
     summary = Person(c, after_start=write_between).carry_out('snapshot', '--out=new', *words)
     c.await_voters()
     return '\n'.join(summary['report'])
+
+
+def named_in(report, label):
+    """Returns the names, ids and other words in the lines that begin with this label."""
+    return {word for line in report.splitlines() if line.startswith(label) for word in re.findall(r'[\w-]+', line)}
 
 
 def expect_service(c):

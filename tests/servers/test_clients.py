@@ -168,8 +168,8 @@ def back_up(c):
     run_tool(NEWEST, 'acls', *shlex.split(line.replace('HOST:PORT', BROKER)))
     c.client.create('orders', partitions=40)
     c.await_snapshot(1)
-    said = fetch(tls('backup.pem'))
-    assert '--cluster-id' in said and 'offset 1, ' in said
+    assert '--cluster-id' in fetch(tls('backup.pem'))
+    assert next(batches(f'copy/{METADATA}')).offset == 1
     assert '--cluster-id' not in fetch(tls('backup.pem'), f'--cluster-id={CLUSTER_ID}')
     copied, stored = ([batch.data for batch in batches(log)] for log in (f'copy/{METADATA}', c.log(1)))
     assert copied == stored[1:len(copied) + 1]

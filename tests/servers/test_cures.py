@@ -116,7 +116,7 @@ def break_quorum(c):
     stop_voter(c)
     cure(c, 'controller-down', 'start')
     c.kill([2, 3])
-    until(lambda: screen(c)[0].startswith('no leader'))
+    until(lambda: c.quorum().get('leader', 0) is None)
     cure(c, 'no-majority', 'start')
     stop_voter(c)
     c.lose(3)

@@ -1,6 +1,5 @@
 # SPDX-License-Identifier: Apache-2.0
 """Compares the verdicts on shapes of files, space, rights and roles with real servers, each on a small file system."""
-import re
 
 import pytest
 from kit.batches import METADATA, batch, batches, split
@@ -89,6 +88,6 @@ def test_verdict(release, name):
     started = wait_for(lambda: server.has_ended() or is_up(c, node), 60) and not server.has_ended()
     assert said.get('starts', started) == started
     assert said.get('starts', False) == (verify.returncode == 0), 'where kmeta does not know, its status must not be 0'
-    if cut := re.match(r'damaged at offset (\d+): .* deletes', said['verdict']):
+    if 'truncatesAt' in said:
         kept = [each.data for each in batches(c.log(node)) if each.data in LOG]
-        assert kept == [each for each in LOG if base_offset(each) < int(cut[1])]
+        assert kept == [each for each in LOG if base_offset(each) < said['truncatesAt']]

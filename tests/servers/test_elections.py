@@ -9,7 +9,8 @@ import random
 import shutil
 
 import pytest
-from choices import SEED, TRIALS
+from choices import TRIALS
+from kit.trials import SEED
 from kit.batches import batches
 from kit.client import PATIENCE, until
 from kit.cluster import CONTROLLERS, Cluster
@@ -62,7 +63,7 @@ def change_disk(c, node, kind, lot):
 
 
 def start_at_once(c, logs, summary, status):
-    losses = {each['nodeId']: each['loss'] for each in summary['elections'] if each['canWin']}
+    losses = {each['nodeId']: each['losingRecords'] for each in summary['elections'] if each['canWin']}
     servers = c.launch(logs)
     wait_for(lambda: all('Completed transition' in server.said() for server in servers), 90)
     first = wait_for(c.leaders, 15 if status else PATIENCE)
@@ -71,7 +72,7 @@ def start_at_once(c, logs, summary, status):
     wait_for(lambda: not first or len({c.age(node) for node in logs}) == 1, 10)
     for node, log in logs.items():
         if not c.has(node, log):
-            assert any(f'node {node} loses' in losses.get(leader, '') for leader in c.leaders())
+            assert any(node in losses.get(leader, ()) for leader in c.leaders())
 
 
 @pytest.mark.parametrize('number', range(TRIALS))

@@ -6,7 +6,8 @@ import signal
 import threading
 from contextlib import suppress
 
-from choices import NEWEST, SEED, TRIALS
+from choices import NEWEST, TRIALS
+from kit.trials import SEED
 from confluent_kafka.admin import AdminClient, NewTopic
 from kit.batches import METADATA, batches, end_of
 from kit.client import until
@@ -121,7 +122,7 @@ def lose_and_return(c, quorum):
     """A controller that is alone knows no users."""
     c.kill(CONTROLLERS)
     c.launch([1])
-    until(lambda: 'authentication failed' in NOTES.read_text())
+    until(lambda: 'User:backup' in NOTES.read_text())
     c.kmeta('fetch', '--status', '--timeout=3s', *quorum, statuses=(1,))
     c.start(CONTROLLERS)
     until(lambda: c.json('fetch', '--status', *quorum, statuses=None).get('votersInStep') == 3)

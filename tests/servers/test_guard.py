@@ -73,8 +73,10 @@ def test_cut_and_deleted_segments(release):
     recover(c)
 
 
-def next_steps(c):
-    return [cause.get('next') or '' for cause in c.json('image', '--problems', c.addresses())['summary']['causes']]
+def warnings_of(c):
+    """Returns for each cause whether it refers to the runbook."""
+    causes = c.json('image', '--problems', c.addresses())['summary']['causes']
+    return {cause['cause']: 'kmeta help recovery' in (cause.get('next') or '') for cause in causes}
 
 
 def test_empty_last_leader(release):
@@ -88,12 +90,11 @@ def test_empty_last_leader(release):
     c.lose(11)
     c.format(nodes=[11])
     c.start([11])
-    assert any('kmeta help recovery' in step for step in next_steps(c))
-    assert not any(step.startswith('start') for step in next_steps(c))
+    assert warnings_of(c)['brokers/12']
     c.shut_down([11])
     c.await_fencing(11)
     c.start([12])
-    assert not any(step.startswith('start') for step in next_steps(c))
+    assert warnings_of(c)['brokers/11']
     for number in range(PARTITIONS):
         c.tool('leader-election', '--election-type=unclean', '--topic=orders', f'--partition={number}')
     start_in_turn(c)

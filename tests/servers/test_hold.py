@@ -14,7 +14,7 @@ from kit.commands import PROJECT, run
 from kit.java import home_of, quick_tools
 from kit.person import Person
 from logins import PASSWORD, TRUST, add_scram, client_login, make_certificate, scram_listener, write_properties
-from recoveries import collect_brokers
+from recoveries import collect_brokers, named_in
 
 SETTINGS = {**FREQUENT_CLEANING, 'log.flush.start.offset.checkpoint.interval.ms': 500, 'inter.broker.listener.name': 'PLAINTEXT'}
 YEAR = {'retention.ms': 365 * DAY}
@@ -41,10 +41,11 @@ def expect_records_to_stay(c):
 
 def restore(c, *words, status):
     c.kmeta('snapshot', '--dry-run', *words, statuses=(status,))
-    Person(c).carry_out('snapshot', '--out=new', *words)
+    summary = Person(c).carry_out('snapshot', '--out=new', *words)
     c.kmeta('verify', 'new')
     c.client.await_isr()
     expect_records_to_stay(c)
+    return '\n'.join(summary['report'])
 
 
 def is_held(c):
@@ -150,8 +151,9 @@ def test_tiered_storage(backup):
     c = Cluster(NEWEST, COMBINED, SETTINGS).after(tier_topics)
     c.lose_metadata()
     remote = set(c.home.glob('remote/*/*/*.log'))
-    restore(c, '--voters=1,2,3', *backup, *collect_brokers(c), status=0 if backup else 1)
-    assert f'topics {"" if backup else "early, "}late, switched;' in (c.home / 'plan.sh').read_text()
+    report = restore(c, '--voters=1,2,3', *backup, *collect_brokers(c), status=0 if backup else 1)
+    unknown_to_backup = {'late', 'switched'} if backup else {'early', 'late', 'switched'}
+    assert named_in(report, 'tiered') & set(c.client.topics()) == unknown_to_backup
     release_hold(c, 0, MAY_DELETE='yes')
     expect_records_to_stay(c)
     assert remote and remote <= set(c.home.glob('remote/*/*/*.log')) and not is_held(c)
@@ -173,7 +175,7 @@ def test_rebuilt_with_scram():
     for node in c.settings:
         (c.directory(node) / 'bootstrap.checkpoint').unlink(missing_ok=True)
     words = ('--config=1.properties', *lose_metadata(c))
-    c.shell(re.search(r'--users-of=spare:\n((?: +.*\n)+)', c.kmeta('snapshot', '-n', *words, statuses=(1,)))[1],
+    c.shell(re.search(r'--users-of=spare.*\n((?: +.*\n)+)', c.kmeta('snapshot', '-n', *words, statuses=(1,)))[1],
             NAME='broker', PASSWORD=PASSWORD)
     restore(c, '--users-of=spare', *words, status=1)
     assert voters in (c.home / 'plan.sh').read_text()

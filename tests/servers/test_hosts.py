@@ -95,7 +95,7 @@ def test_hosts_answer_like_disks(settings, monkeypatch):
         assert 'orders' in c.kmeta('topics', broker_address(node))
         c.await_snapshot(node)
         c.client.grow('orders', 30)
-        assert 'no disk' in c.kmeta('verify', c.addresses())
+        assert 'starts' not in c.json('verify', c.addresses(), statuses=(0,))['summary']
     of_hosts, _ = answers_at_rest(LINES)
     for c in clusters.values():
         c.kill(NODES)

@@ -11,7 +11,8 @@ import socket
 import struct
 
 import pytest
-from choices import NEWEST, SEED, TRIALS
+from choices import NEWEST, TRIALS
+from kit.trials import SEED
 from kit import model_cluster, model_kafka
 from kit.batches import METADATA, batches
 from kit.client import broker_address, until

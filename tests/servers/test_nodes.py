@@ -8,7 +8,8 @@ import random
 import signal
 
 import pytest
-from choices import KEEP, SEED, TRIALS
+from choices import KEEP, TRIALS
+from kit.trials import SEED
 from kit.accidents import ACCIDENTS, PRINCIPALS, RETENTIONS, held, still_readable
 from kit.cluster import ALONE, AUTHORIZER, COMBINED, SNAPSHOT_BYTES, Cluster
 from kit.commands import kmeta_json, run, wait_for

@@ -8,10 +8,10 @@ from choices import NEWEST, OLDER_RELEASES, RELEASES, WITH_OLDEST
 from kit.batches import METADATA
 from kit.client import until
 from kit.cluster import ALONE, AUTHORIZER, COMBINED, SEPARATE, SNAPSHOT_BYTES, Cluster
-from kit.commands import TESTDATA, run
+from kit.commands import TESTDATA, kmeta_json, run
 from kit.person import Person
 from logins import add_scram
-from recoveries import expect_service, offered_recoveries, recover
+from recoveries import expect_service, named_in, offered_recoveries, recover
 
 BROKERS = ('node-11', 'node-12')
 EARLIER = sorted(release for release in RELEASES + OLDER_RELEASES if release < NEWEST)
@@ -51,12 +51,14 @@ def c(release, dynamic):
 def test_current_survivor(c):
     """Controller 1 comes back with its old disk."""
     c.lose(3)
-    assert 'controllers 1 and 3 and of brokers 11 and 12' in recover(c, '--voters=2', 'node-2')
+    report = recover(c, '--voters=2', 'node-2')
+    assert set(filter(str.isdigit, named_in(report, 'not given'))) == {'1', '3', '11', '12'}
 
 
 def test_stale_survivor(c):
     c.lose(2, 3)
-    assert 'topic late' in recover(c, *offered_recoveries(c, 'node-1', *BROKERS)[0])
+    report = recover(c, *offered_recoveries(c, 'node-1', *BROKERS)[0])
+    assert 'late' in named_in(report, 'behind')
 
 
 def test_kept_log(c):
@@ -113,9 +115,10 @@ def test_strays(older):
     c.next_release = older
     c.client.acknowledged = {message for message in c.client.acknowledged if message.topic != 'late'}
     report = recover(c, '--exact', f'--metadata-version={older}', *before_late(c))
-    assert 'topic late' in report and 'late-0, late-1, late-2' in report
+    assert 'late' in named_in(report, 'undone')
+    assert {'late-0', 'late-1', 'late-2'} <= named_in(report, 'strays')
     left = [path.name.rsplit('-', 1)[1] for path in c.directory(11).glob('late-*')]
-    assert set(left) <= {'delete'} if 'deletes these' in report else left == ['stray'] * 3
+    assert set(left) <= {'delete'} if older < '3.7' else left == ['stray'] * 3
 
 
 def test_new_cluster(release):
@@ -150,6 +153,10 @@ def test_foreign_files(release):
     assert until(server.has_ended) and 'old-log' in server.said()
 
 
+def codes_of(c):
+    return [finding.get('code') for finding in kmeta_json('verify', *c.directories(1), statuses=(0, 1))]
+
+
 def test_one_name_twice(release):
     """A partition directory in the other log directory stops the broker only if it has the same topic id."""
     c = Cluster(release, ALONE)
@@ -160,12 +167,12 @@ def test_one_name_twice(release):
 
     run('cp', '-a', own, other)
     (other / 'partition.metadata').write_text('version: 0\ntopic_id: EBESExQVFhcYGRobHB0eHw')
-    assert 'Duplicate log' not in c.kmeta('info', *c.directories(1), statuses=(0, 1))
+    assert 'partition-twice' not in codes_of(c)
     c.start([1])
     c.client.expect_all_records()
     c.kill([1])
 
     run('cp', '-a', own, other)
-    assert 'Duplicate log' in c.kmeta('info', *c.directories(1), statuses=(0, 1))
+    assert 'partition-twice' in codes_of(c)
     server, = c.launch([1])
     until(lambda: 'Duplicate log directories' in server.said())

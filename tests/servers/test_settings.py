@@ -7,7 +7,8 @@ import re
 from pathlib import Path
 
 import pytest
-from choices import KEEP, RELEASES, SEED
+from choices import KEEP, RELEASES
+from kit.trials import SEED
 from kit.commands import TESTDATA, kmeta_json, run
 from kit.java import QUIET, java
 from logins import write_properties

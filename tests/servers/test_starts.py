@@ -6,7 +6,8 @@ from collections import defaultdict
 from pathlib import Path
 
 import pytest
-from choices import KEEP, OLDER_RELEASES, RELEASES, SEED, TRIALS
+from choices import KEEP, OLDER_RELEASES, RELEASES, TRIALS
+from kit.trials import SEED
 from kit.batches import CODEC, CONTROL, METADATA, batch, batches
 from kit.commands import TESTDATA, kmeta, run
 from kit.java import QUIET, java

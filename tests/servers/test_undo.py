@@ -4,7 +4,7 @@
 Kafka's client says what the cluster has before and after. Another script then fills a new cluster from the disk of the first."""
 import random
 
-from choices import SEED
+from kit.trials import SEED
 from kit.cluster import ALONE, AUTHORIZER, CLUSTER_ID, COMBINED, Cluster
 from kit.java import quick_tools, tools
 from kit.sandbox import WORK

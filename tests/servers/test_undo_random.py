@@ -7,7 +7,8 @@ itself says which rights the users have."""
 import random
 from collections import Counter
 
-from choices import NEWEST, SEED, TRIALS
+from choices import NEWEST, TRIALS
+from kit.trials import SEED
 from kit.client import DAY, Client
 from kit.cluster import ALONE, AUTHORIZER, FREQUENT_CLEANING, Cluster
 from kit.java import quick_tools
