@@ -95,9 +95,12 @@ def high_watermark():
         return end
     with open(args.high_watermark, encoding='ascii') as file:
         wanted = int(file.read() or -1)
+    if wanted < 0:
+        print('no high watermark', file=sys.stderr, flush=True)
+        return -1
     # It is never inside a batch.
     whole = bisect.bisect_left(lasts, wanted)
-    return -1 if wanted < 0 else lasts[whole - 1] + 1 if whole else 0
+    return lasts[whole - 1] + 1 if whole else 0
 
 
 def epoch_of_start():

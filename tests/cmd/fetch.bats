@@ -72,7 +72,7 @@ load fetch
 @test "a leader that does not know the high watermark yet is asked again" {
 	echo -1 >hw
 	serve --high-watermark hw
-	(sleep 1 && echo 1174 >hw.new && mv hw.new hw) 3>&- &
+	(eventually grep -q 'no high watermark' "$errors" && echo 1174 >hw.new && mv hw.new hw) 3>&- &
 	fetch "$at" --out copy
 	[ "$status" -eq 0 ]
 	same_log

@@ -8,24 +8,21 @@ for pictures of the pages, to review them.
 """
 import os
 import shutil
-import subprocess
 import sys
 import tempfile
 from pathlib import Path
 
+from kit.commands import PROJECT, TESTDATA, kmeta, run
 from playwright.sync_api import sync_playwright
 
-PROJECT = Path(__file__).resolve().parents[2]
-BIN = Path(os.environ.get('KMETA_BIN', PROJECT / 'build' / 'release'))
-DATA = Path(os.environ.get('TESTDATA', PROJECT / 'testdata'))
-LOGS = [DATA / 'real' / name for name in ('kraft-4.3-full/node-1', 'kraft-3.0/node-1', 'kraft-4.4/node-1')]
+LOGS = [TESTDATA / 'real' / name for name in ('kraft-4.3-full/node-1', 'kraft-3.0/node-1', 'kraft-4.4/node-1')]
 HOSTILE = ['<script>document.title="taken"</script>', '"><img src=x onerror=document.title="taken">',
            "'><svg onload=document.title='taken'>", '</td></table></script>', '\\u202eevil', '&lt;b&gt;']
 
 
 def page_of(address, path):
     with open(path, 'wb') as out:
-        subprocess.run([BIN / 'kmeta-report', '-q', '-o', 'html', '--verbose', address], stdout=out, check=True)
+        kmeta('report', '-q', '-o', 'html', '--verbose', address, stdout=out)
 
 
 def check(page, name, failures):
@@ -63,7 +60,7 @@ def main():
     browser_path = os.environ.get('CHROMIUM') or shutil.which('chromium')
     with tempfile.TemporaryDirectory() as directory, sync_playwright() as playwright:
         hostile = Path(directory) / '00000000000000000000.log'
-        subprocess.run([sys.executable, PROJECT / 'tests' / 'cmd' / 'hostile_log.py', hostile, *HOSTILE], check=True)
+        run(sys.executable, PROJECT / 'tests' / 'cmd' / 'hostile_log.py', hostile, *HOSTILE)
         browser = playwright.chromium.launch(executable_path=browser_path, args=['--no-sandbox'])
         for number, address in enumerate([*LOGS, hostile]):
             path = Path(directory) / f'{number}.html'

@@ -12,11 +12,10 @@ import tempfile
 from collections import namedtuple
 from pathlib import Path
 
+from kit.commands import BIN, PROJECT, kmeta
 from playwright.sync_api import expect
 
-PROJECT = Path(__file__).resolve().parents[2]
 PAGE = Path(os.environ.get('KMETA_PAGE', PROJECT / 'build/kmeta.html'))
-BIN = Path(os.environ.get('KMETA_BIN', PROJECT / 'build/release'))
 DATA = PROJECT / 'testdata'
 NODE = DATA / 'real/kraft-4.3-full/node-1'
 QUORUM = DATA / 'situations/healthy-quorum'
@@ -118,7 +117,7 @@ class Desk:
             self.page.click('#save')
         words = shlex.split(self.shown().command)[1:]
         content = Path(saved.value.path()).read_bytes()
-        is_same = content == subprocess.check_output([BIN / 'kmeta', *words], cwd=self.directory)
+        is_same = content == kmeta(*words, cwd=self.directory, text=False).stdout
         assert is_same and content.startswith(b'{"offset":')
         return content.count(b'\n')
 
