@@ -28,7 +28,7 @@ def may_follow(event, follow):
 
 def missed(events, total):
     """Describes a wrong sum of an effect. None: it is right."""
-    held = [event for event in events if total['from'] - 1 <= event['timestamp'] / 1000 <= total['to'] + 1
+    held = [event for event in events if total['from'] <= event['timestamp'] / 1000 <= total['to'] + 1
             and total['event'] in (None, event['event']) and total['broker'] in (None, event.get('broker'))]
     effect = total['effect']
     number = len(held) if effect == 'events' else sum(event.get('effects', {}).get(effect, 0) for event in held)

@@ -71,7 +71,7 @@ def start(w, *brokers, **facts):
 
 def restart(w, *brokers, **facts):
     """The same, and waits until they are in sync."""
-    before, began = w.state(bool), time.time()
+    before, began = w.settled_state(), time.time()
     unclean = start(w, *brokers, **facts)
     w.in_sync(brokers, began, before, unclean)
     return unclean
@@ -260,7 +260,7 @@ def kill_while_moving(w):
     kill(w, A, w.state(lambda state: D in state['torn', 0].isrs))
     with w.doing(DONE, about='topics/torn/0', partitions=1):
         start(w, C)
-        w.state(lambda state: state['torn', 0].replicas == [C, D] and C in state['orders', 0].isrs)
+        w.state(lambda state: state['torn', 0].replicas == [C, D])
     restart(w, A)
 
 

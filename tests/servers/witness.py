@@ -69,6 +69,11 @@ class Witness:
         """Returns the partitions once they meet a condition."""
         return until(lambda: condition(state := self.c.client.partitions(internal=True)) and state)
 
+    def settled_state(self):
+        """Returns the partitions once no running broker is about to join an ISR."""
+        return self.state(lambda state: all(each.leader < 0 or self.c.running & set(each.replicas) <= set(each.isrs)
+                                            for each in state.values()))
+
     def messages(self, pattern, since=0):
         """Returns the time, the controller and the match of each."""
         found = []
