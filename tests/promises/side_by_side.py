@@ -278,10 +278,9 @@ def compare(new, olds, paths, question):
     """Returns the lines of differences, with paths that are the same in every checkout."""
     answer = ask(new, question, paths)
     lines = []
-    for old in sorted(olds, key=lambda old: old.name in SUPERSEDED):
-        # The lines of the later release already name what has changed since.
-        if old.name in SUPERSEDED and ('-o json' not in question or (lines and not lines[0].startswith(SUPERSEDED))):
-            break
+    for old in olds:
+        if old.name in SUPERSEDED and '-o json' not in question:
+            continue
         lines += [f'{old.name} {question} {" ".join(map(str, paths))}: {difference}'
                   for difference in differences(old.name, question, ask(old, question, paths), answer)]
     return [line.replace(f'{new.absolute()}/', '').replace(f'{TESTDATA.parent}/', '') for line in lines]
