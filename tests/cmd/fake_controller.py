@@ -95,12 +95,9 @@ def high_watermark():
         return end
     with open(args.high_watermark, encoding='ascii') as file:
         wanted = int(file.read() or -1)
-    if wanted < 0:
-        print('no high watermark', file=sys.stderr, flush=True)
-        return -1
     # It is never inside a batch.
     whole = bisect.bisect_left(lasts, wanted)
-    return lasts[whole - 1] + 1 if whole else 0
+    return -1 if wanted < 0 else lasts[whole - 1] + 1 if whole else 0
 
 
 def epoch_of_start():
@@ -287,7 +284,10 @@ def fetch(version, request):
 
 
 def partition_of_fetch(error, records, *tag):
-    part = i32(0) + i16(error) + i64(high_watermark()) + i64(high_watermark()) + i64(args.log_start) + array([])
+    committed = high_watermark()
+    if committed < 0:
+        print('no high watermark', file=sys.stderr, flush=True)
+    part = i32(0) + i16(error) + i64(committed) + i64(committed) + i64(args.log_start) + array([])
     part += i32(-1) + data_of(records) + tags(*tag)
     nodes = array([node(args.leader, args.leader_port or port) + string(None) + tags()])
     known = tags((0, nodes)) if modern and tag and tag[0][0] == 1 else tags()

@@ -1424,7 +1424,7 @@ altered() {
 	poke a/__cluster_metadata-0/00000000000000001148.log 100
 	ends 1 a
 	[[ ${lines[0]} == "damaged at offset 1148: copy the directory before you start Kafka, which deletes everything after it" ]]
-	"$KMETA_BIN/kmeta-verify" -o json a | jq -se '.[-1].summary.truncatesAt == 1148'
+	[ "$(summary .truncatesAt a)" = 1148 ]
 	[ "$(summary .starts a)" = null ]
 }
 

@@ -10,13 +10,13 @@ import shutil
 
 import pytest
 from choices import TRIALS
-from kit.trials import SEED
 from kit.batches import batches
 from kit.client import PATIENCE, until
 from kit.cluster import CONTROLLERS, Cluster
 from kit.commands import wait_for
 from kit.person import Person
 from kit.sandbox import WORK
+from kit.trials import SEED
 
 FORMATS = '--initial-controllers={}', '--no-initial-controllers', '--standalone'
 

@@ -7,13 +7,13 @@ import threading
 from contextlib import suppress
 
 from choices import NEWEST, TRIALS
-from kit.trials import SEED
 from confluent_kafka.admin import AdminClient, NewTopic
 from kit.batches import METADATA, batches, end_of
 from kit.client import until
 from kit.cluster import AUTHORIZER, CLUSTER_ID, CONTROLLERS, SEPARATE, SNAPSHOT_BYTES, Cluster, controller_address, directory_id
 from kit.commands import BIN
 from kit.sandbox import WORK, spawn
+from kit.trials import SEED
 from logins import add_listener, add_scram, address_of, scram_listener, scram_login, write_properties
 from recoveries import expect_service
 

@@ -175,7 +175,7 @@ def test_rebuilt_with_scram():
     for node in c.settings:
         (c.directory(node) / 'bootstrap.checkpoint').unlink(missing_ok=True)
     words = ('--config=1.properties', *lose_metadata(c))
-    c.shell(re.search(r'--users-of=spare.*\n((?: +.*\n)+)', c.kmeta('snapshot', '-n', *words, statuses=(1,)))[1],
+    c.shell(re.search(r'--users-of=spare:\n((?: +.*\n)+)', c.kmeta('snapshot', '-n', *words, statuses=(1,)))[1],
             NAME='broker', PASSWORD=PASSWORD)
     restore(c, '--users-of=spare', *words, status=1)
     assert voters in (c.home / 'plan.sh').read_text()

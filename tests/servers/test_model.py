@@ -12,7 +12,6 @@ import struct
 
 import pytest
 from choices import NEWEST, TRIALS
-from kit.trials import SEED
 from kit import model_cluster, model_kafka
 from kit.batches import METADATA, batches
 from kit.client import broker_address, until
@@ -20,6 +19,7 @@ from kit.cluster import USUAL, Server
 from kit.commands import wait_for
 from kit.hosts import NoPlan
 from kit.sandbox import WORK
+from kit.trials import SEED
 
 
 def fetch(node, topic):

@@ -9,13 +9,13 @@ import signal
 
 import pytest
 from choices import KEEP, TRIALS
-from kit.trials import SEED
 from kit.accidents import ACCIDENTS, PRINCIPALS, RETENTIONS, held, still_readable
 from kit.cluster import ALONE, AUTHORIZER, COMBINED, SNAPSHOT_BYTES, Cluster
 from kit.commands import kmeta_json, run, wait_for
 from kit.hosts import NoPlan
 from kit.person import Person
 from kit.sandbox import WORK
+from kit.trials import SEED
 
 SHAPES = 'single', 'two-disks', 'three'
 

@@ -8,9 +8,9 @@ from pathlib import Path
 
 import pytest
 from choices import KEEP, RELEASES
-from kit.trials import SEED
 from kit.commands import TESTDATA, kmeta_json, run
 from kit.java import QUIET, java
+from kit.trials import SEED
 from logins import write_properties
 
 JUDGE = '''public class Takes {

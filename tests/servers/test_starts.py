@@ -7,11 +7,11 @@ from pathlib import Path
 
 import pytest
 from choices import KEEP, OLDER_RELEASES, RELEASES, TRIALS
-from kit.trials import SEED
 from kit.batches import CODEC, CONTROL, METADATA, batch, batches
 from kit.commands import TESTDATA, kmeta, run
 from kit.java import QUIET, java
 from kit.replays import LOGS, record, write
+from kit.trials import SEED
 
 ALL_RELEASES = sorted(RELEASES + OLDER_RELEASES)
 # The logs that a release and all later ones can read.

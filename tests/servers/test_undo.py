@@ -4,10 +4,10 @@
 Kafka's client says what the cluster has before and after. Another script then fills a new cluster from the disk of the first."""
 import random
 
-from kit.trials import SEED
 from kit.cluster import ALONE, AUTHORIZER, CLUSTER_ID, COMBINED, Cluster
 from kit.java import quick_tools, tools
 from kit.sandbox import WORK
+from kit.trials import SEED
 from logins import PASSWORD, PLAIN, add_listener, address_of, jaas, plain_users, write_properties
 
 ODD_USER = 'User:CN=zoë, "a"\n$HOME'

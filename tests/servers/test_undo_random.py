@@ -8,10 +8,10 @@ import random
 from collections import Counter
 
 from choices import NEWEST, TRIALS
-from kit.trials import SEED
 from kit.client import DAY, Client
 from kit.cluster import ALONE, AUTHORIZER, FREQUENT_CLEANING, Cluster
 from kit.java import quick_tools
+from kit.trials import SEED
 from logins import PASSWORD, add_listener, address_of, client_login, plain_users
 
 USERS, TOPICS = ('ann', 'bob'), ('pay', 'payroll', 'orders', 'audit', 'state')
