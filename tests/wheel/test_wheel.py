@@ -71,7 +71,7 @@ def test_every_command(same, path):
 
 def test_the_whole_corpus(same):
     """One start for all logs, since a start takes longer than a log."""
-    corpus = Path(os.environ.get('CORPUS', DATA))
+    corpus = Path(os.environ.get('CORPUS') or DATA)
     top = corpus if corpus.is_dir() else DATA
     logs = sorted(str(path.relative_to(top)) for path in top.rglob('__cluster_metadata-0'))
     for words in ['dump', '-o', 'json'], ['stat'], ['verify', '--skip=nodes']:
