@@ -329,7 +329,7 @@ static void keep_server_checkpoint(struct check_directory *d, const struct check
 		return;
 	}
 	d->server.in_checkpoint = false;
-	start_replay_judge_checkpoint(&d->server, f->path);
+	start_replay_judge_checkpoint(&d->server, name);
 	kmeta_image_reach(d->server.image, &last, name->offset);
 	image_note_base(d->server.image);
 	d->is_replayed = !d->segments;

@@ -369,7 +369,7 @@ static enum kmeta_status replay_as_server(struct check_directory *d, struct star
 		    (newest && start_replay_checkpoint(replay, newest->path, dialect) != KMETA_OK))
 			return KMETA_FAILED;
 		if (newest)
-			start_replay_judge_checkpoint(replay, newest->path);
+			start_replay_judge_checkpoint(replay, newest);
 	}
 	if (start_replay_log(replay, &d->dir.segments, replayed_offsets(d), dialect) != KMETA_OK)
 		return KMETA_FAILED;

@@ -154,6 +154,16 @@ static enum kmeta_status judge_marker(struct start_replay *s, struct site site,
 		finding_set(why, KMETA_BAD_VALUE, "%s: a checkpoint has no transactions",
 		            r->schema->name);
 		stop_at(s, site, every_server, why);
+	} else if (type == KMETA_BEGIN_TRANSACTION_RECORD && s->checkpoint_end &&
+	           site.offset == s->checkpoint_end) {
+		/*
+		 * OffsetControlManager files a loaded state under the checkpoint's end offset. A
+		 * transaction needs the state under the offset before its own.
+		 */
+		finding_set(why, KMETA_CONTROLLER_ENDS,
+		            "%s: a transaction begins directly after the newest checkpoint",
+		            r->schema->name);
+		stop_at(s, site, every_controller, why);
 	} else if (type == KMETA_ABORT_TRANSACTION_RECORD) {
 		return try_transaction(s, site, why);
 	}
@@ -339,10 +349,11 @@ enum kmeta_status start_replay_checkpoint(struct start_replay *s, const char *pa
 	return replay_one_file(s, path, NULL, dialect);
 }
 
-void start_replay_judge_checkpoint(struct start_replay *s, const char *path)
+void start_replay_judge_checkpoint(struct start_replay *s, const struct logdir_file *checkpoint)
 {
+	s->checkpoint_end = checkpoint->offset;
 	if (!s->image->moment.level && s->image->counts[KMETA_FEATURE])
-		start_stops_doubt(s->stops, path, -1,
+		start_stops_doubt(s->stops, checkpoint->path, -1,
 		                  "the checkpoint has features, but no metadata.version");
 }
 

@@ -21,7 +21,8 @@ struct start_replay {
 	struct kmeta_fields trial;
 	struct kmeta_buffer rewritten;
 	bool in_checkpoint;
-	int64_t copy_budget; /* in entities: see try_transaction() */
+	int64_t checkpoint_end; /* 0: the replay began with the log */
+	int64_t copy_budget;    /* in entities: see try_transaction() */
 };
 
 /* Begins to watch an empty image, which it borrows. "s" must not move. */
@@ -51,7 +52,7 @@ KMETA_CHECKED enum kmeta_status start_replay_log(struct start_replay *s,
                                                  struct kmeta_dialect *dialect);
 
 /* Judges the state that the newest checkpoint gave. */
-void start_replay_judge_checkpoint(struct start_replay *s, const char *path);
+void start_replay_judge_checkpoint(struct start_replay *s, const struct logdir_file *checkpoint);
 
 /* True if no leader has written a record of the cluster yet. */
 bool start_replay_is_new(const struct start_replay *s);

@@ -37,6 +37,19 @@ starting() {
 	done | LC_ALL=C sort | diff "$TESTDATA/boots/replays.tsv" -
 }
 
+@test "a transaction directly after the newest snapshot stops a controller, and one record later it does not" {
+	python3 -c 'from kit.replays import *; write("node", [OLD, ORDERS, BEGIN, END])'
+	local log=node/__cluster_metadata-0 all
+	all=$(starting node broker)
+	"$KMETA_BIN/kmeta-snapshot" node@1 --out=$log/00000000000000000001-0000000001.checkpoint
+	[ "$(starting node controller)" = "$all" ]
+	"$KMETA_BIN/kmeta-snapshot" node@2 --out=$log/00000000000000000002-0000000001.checkpoint
+	[ "$(starting node controller)" = none ]
+	[ "$(starting node broker)" = "$all" ]
+	run -1 "$KMETA_BIN/kmeta-verify" -o json --role=controller node
+	[ "$(jq 'select(.code == "controller-ends").offset' <<<"$output")" = 2 ]
+}
+
 @test "a controller that 4.4 formatted to join a quorum is not damaged" {
 	run "$KMETA_BIN/kmeta-verify" "$TESTDATA/boots/joining-4.4"
 	[ "$status" -eq 0 ]

@@ -1,7 +1,9 @@
 # SPDX-License-Identifier: Apache-2.0
 """Lets a real server fail, and compares what kmeta reads in its output with what it finds in its directory and settings."""
+import re
 import signal
 import struct
+import warnings
 
 import pytest
 from excerpts import keep_excerpt
@@ -12,7 +14,9 @@ from kit.cluster import ALONE, CLUSTER_ID, SNAPSHOT_BYTES, USER, Cluster
 from kit.commands import kmeta_json, run, wait_for
 from kit.hosts import VOTERS, port, voters_setting
 from kit.java import home_of, tools
+from kit.person import Person
 from kit.replays import BEGIN, END, LOGS, change, ids, level, no_acl, producer_ids, record, tag, topic, unregister, uuid
+from kit.sandbox import workspace
 
 FLIP = 'flip() { printf x | dd of="$1" bs=1 seek=$2 conv=notrunc status=none; }'
 
@@ -29,6 +33,13 @@ def appended(*values):
         with open(last.path, 'ab') as file:
             file.writelines(batch([value], offset=offset, epoch=last.epoch) for offset, value in enumerate(values, last.end))
     return spoil
+
+
+def transaction_after_checkpoint(c):
+    *_, last = batches(c.log(1))
+    c.shell_as_kafka(f'cd "$DIR"; C={METADATA}/{last.end:020}-{last.epoch:010}.checkpoint; '
+                     f'[ -e $C ] || kmeta snapshot {METADATA} --out=$C')
+    appended(BEGIN, END)(c)
 
 
 def configured(node=1, **settings):
@@ -151,6 +162,7 @@ def listening(host):
 
 
 AUTHORIZER = cluster.AUTHORIZER['authorizer.class.name']
+NO_OP = record(20, 0)
 SECOND = 'cp -a . ../more; cd ../more; rm -r ./*/; sed -i /directory.id/d meta.properties'
 ONLY_BROKER = {'process_roles': 'broker', 'listeners': f'PLAINTEXT://localhost:{port(1) + 5000}',
                'controller_quorum_voters': f'2@localhost:{port(2)}'}
@@ -209,7 +221,8 @@ FAULTS = {
     'stale broker epoch': appended(record(7, 0, struct.pack('>iq', 1, 1))),
     'unknown ACL': appended(no_acl(1)),
     'producer ids back': appended(producer_ids(9000), producer_ids(8000)),
-    'nested transaction': appended(BEGIN, BEGIN),
+    'nested transaction': appended(NO_OP, BEGIN, BEGIN),
+    'transaction after the checkpoint': transaction_after_checkpoint,
     'no transaction': appended(END),
     'unknown record': appended(record(99, 0)),
     'unknown frame': appended(b'\7' + BEGIN[1:]),
@@ -288,6 +301,9 @@ ELSEWHERE = {'other voters': 'cannot-connect', 'voters down': 'cannot-connect', 
              'running, log cut and fetched': 'truncated', 'running, directory deleted': 'cannot-read',
              'running, directory of root': 'other-owner', 'running, no space': 'disk-full'}
 
+# A race in the start of a sound controller, which then registers again.
+EARLY_REGISTRATION = r' ERROR .*apiKey=CONTROLLER_REGISTRATION.*\n.*NotControllerException'
+
 # The output tells what the start has done, and only of one release.
 STRAYS = {'partition-put-aside', 'stray-partition'}
 ALSO = {'log deleted': STRAYS, 'cut checkpoint': {*STRAYS, 'wrong-release'},
@@ -301,9 +317,24 @@ def live(c):
     c.set({'initial.broker.registration.timeout.ms': 20000})
 
 
-@pytest.mark.parametrize('name', FAULTS)
-def test_output(release, name):
-    c = Cluster(release, ALONE, {SNAPSHOT_BYTES: 2000, 'broker.session.timeout.ms': 3000}).after(live)
+def stopped_node(release):
+    return Cluster(release, ALONE, {SNAPSHOT_BYTES: 2000, 'broker.session.timeout.ms': 3000}).after(live)
+
+
+@pytest.mark.parametrize('cure', [shell('rm "$C"'), lambda c: Person(c).work()], ids=['of the output', 'of the disk'])
+def test_cures_for_a_transaction_after_the_checkpoint(release, cure):
+    c = stopped_node(release)
+    transaction_after_checkpoint(c)
+    assert not c.launch([1])[0].await_start()
+    c.kill([1])
+    cure(c)
+    c.start([1])
+    c.client.expect_all_records()
+
+
+def boot(release, name):
+    """Returns the findings on the disk, the output of the server, and what kmeta reads in it."""
+    c = stopped_node(release)
     FAULTS[name](c)
     on_disk = {each.get('code') for each in kmeta_json('verify', f'--release={release}', c.write_settings(1), statuses=(0, 1, 2))}
     server, = c.launch([1])
@@ -311,13 +342,22 @@ def test_output(release, name):
     LATER.get(name, lambda _: None)(c)
     wait_for(server.has_ended, 40 if name in LATER else 5)
     c.kill(c.settings)
-    told = c.json('info', server.output)['output']
+    return on_disk, server.said(), c.json('info', server.output)['output']
+
+
+@pytest.mark.parametrize('name', FAULTS)
+def test_output(release, name):
+    on_disk, said, told = boot(release, name)
+    if told['fate'] == 'started' and re.search(EARLY_REGISTRATION, said):
+        warnings.warn('the controller registered before it was active, so the drill is repeated once', stacklevel=1)
+        with workspace():
+            on_disk, said, told = boot(release, name)
     code = told.get('decisive', {}).get('code')
     print(told['verdict'])
     if code:
-        keep_excerpt(release, f'{code}: {name}', server.said())
+        keep_excerpt(release, f'{code}: {name}', said)
     if told['fate'] == 'started':
-        assert not [line for line in server.said().splitlines() if ' ERROR ' in line]
+        assert not [line for line in said.splitlines() if ' ERROR ' in line]
     # The controller may meet a record before the loader does.
     elif code != 'controller-ends' or not on_disk - {None}:
         assert code in {ELSEWHERE.get(name), *on_disk, *ALSO.get(name, ())} - {None}
