@@ -52,12 +52,11 @@ check-packages:  ## install tarball, RPM, wheel and container in empty roots, an
 	$(AGAIN) all dist-static rpm wheel
 	@tests/run $(OUT) tests/packages/
 
-check-wheel-any: CORPUS ?= $(abspath ../shared/corpus/real)
 check-wheel-any: export KMETA_WHEEL = $(abspath build/kmeta-$(VERSION)-py3-none-any.whl)
 check-wheel-any:  ## install that wheel outside of the tree, and compare it with the commands
 	@tools/setup check-wheel-any
 	$(AGAIN) commands wheel-any
-	@CORPUS=$(CORPUS) KMETA_BIN=$(abspath $(OUT)) /usr/bin/python3 -B -m pytest -q -p no:cacheprovider --confcutdir=tests tests/wheel
+	@KMETA_BIN=$(abspath $(OUT)) /usr/bin/python3 -B -m pytest -q -p no:cacheprovider --confcutdir=tests tests/wheel
 
 check-wine:  ## the same with Python for Windows under Wine; needs micromamba
 	@tools/setup wine

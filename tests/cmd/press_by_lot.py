@@ -34,6 +34,8 @@ SIZES = [(80, 24), (140, 40), (250, 60), (20, 4), (300, 9), (40, 100), (1, 1)]
 
 def draw_keys(lot):
     drawn = [lot.choice(PHRASES if lot.random() < 0.4 else LETTERS) for _ in range(lot.randint(5, 40))]
+    # A prompt for a file may be open, and the file must stay in the test's directory.
+    drawn = [f'.{keys}' if keys.startswith('/') else keys for keys in drawn]
     return [keys.replace('&', ' ') if keys.startswith((':w', ':s')) else keys for keys in drawn]
 
 

@@ -1454,6 +1454,9 @@ altered() {
 		if [ "$end" = 23 ] || [ "$end" = 84 ]; then
 			[[ $output == *"  error    inside-transaction  (offset $end): end offset $end is inside the transaction that begins at offset 20: "* ]]
 			[[ ${lines[0]} == "damaged: no release of Kafka starts from it: "* ]]
+		elif [ "$end" = 20 ]; then
+			# 3.9.2 exits here too: "Unable to apply BeginTransactionRecord record at offset 20".
+			[[ $output != *"inside-transaction"* && ${lines[0]} == "damaged: a controller exits at offset 20: "* ]]
 		else
 			[[ $output != *"inside-transaction"* && ${lines[0]} == *" can start from it"* ]]
 		fi

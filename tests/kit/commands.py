@@ -8,6 +8,7 @@ from pathlib import Path
 
 PROJECT = Path(__file__).resolve().parents[2]
 TESTDATA = Path(os.environ.get('TESTDATA', PROJECT / 'testdata')).absolute()
+CORPUS = os.path.abspath(os.environ.get('CORPUS', os.path.join(PROJECT, '..', 'shared', 'corpus')))
 BIN = Path(os.environ.get('KMETA_BIN', PROJECT / 'build/release')).absolute()
 
 

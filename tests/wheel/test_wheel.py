@@ -2,7 +2,7 @@
 """The wheel for any system prints what the commands print.
 
 WHEEL_LOGS: patterns of files and directories to compare, in place of a sample of the test data.
-CORPUS: a directory with real logs at any depth; by default the test data.
+CORPUS: as for tests/oracle/run. Only its real logs are read, or else the test data.
 """
 import glob
 import gzip
@@ -17,6 +17,7 @@ import termios
 from pathlib import Path
 
 import pytest
+from kit.commands import CORPUS
 
 DATA = Path(__file__).resolve().parents[2] / 'testdata'
 NATIVE = Path(os.environ['KMETA_BIN'], 'kmeta')
@@ -71,7 +72,7 @@ def test_every_command(same, path):
 
 def test_the_whole_corpus(same):
     """One start for all logs, since a start takes longer than a log."""
-    corpus = Path(os.environ.get('CORPUS') or DATA)
+    corpus = Path(CORPUS, 'real')
     top = corpus if corpus.is_dir() else DATA
     logs = sorted(str(path.relative_to(top)) for path in top.rglob('__cluster_metadata-0'))
     for words in ['dump', '-o', 'json'], ['stat'], ['verify', '--skip=nodes']:
