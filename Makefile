@@ -103,7 +103,7 @@ SANITIZERS := $(if $(SANITIZE),$(if $(filter thread,$(SANITIZE)),-fsanitize=thre
 # On x86, GCC copies and clears structs with instructions that start slowly. Normal moves are faster.
 INLINE     := unrolled_loop:512:noalign,libcall:-1:noalign
 COPIES     := -mmemcpy-strategy=$(INLINE) -mmemset-strategy=$(INLINE)
-COPIES     := $(shell $(CC) $(COPIES) -fsyntax-only -x c /dev/null 2>/dev/null && echo '$(COPIES)')
+COPIES     := $(shell $(CC) $(COPIES) -E -x c /dev/null >/dev/null 2>&1 && echo '$(COPIES)')
 
 DEFINES    := -D_GNU_SOURCE -D_DARWIN_C_SOURCE -DKMETA_VERSION=$(VERSION) \
               $(shell echo '$(CODECS:%=-DKMETA_WITH_%)' | tr a-z A-Z) $(if $(TLS),-DKMETA_WITH_TLS) \
