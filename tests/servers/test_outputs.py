@@ -332,6 +332,19 @@ def test_cures_for_a_transaction_after_the_checkpoint(release, cure):
     c.client.expect_all_records()
 
 
+def test_a_broker_replays_a_transaction_after_its_checkpoint(release):
+    c = Cluster(release, {1: 'broker', 2: 'controller'}).begin()
+    c.kill([1, 2])
+    of_broker, of_controller = (max(c.log(node).glob('*.log')) for node in (1, 2))
+    of_broker.write_bytes(of_controller.read_bytes())
+    transaction_after_checkpoint(c)
+    of_controller.write_bytes(of_broker.read_bytes())
+    c.start([1, 2])
+    c.client.create('orders')
+    c.client.write('orders')
+    c.client.expect_all_records()
+
+
 def boot(release, name):
     """Returns the findings on the disk, the output of the server, and what kmeta reads in it."""
     c = stopped_node(release)
