@@ -22,6 +22,8 @@ static const char *const held_settings[][2] = { { "retention.ms", "-1" },
 
 enum { HELD_SETTINGS = sizeof(held_settings) / sizeof(held_settings[0]) };
 
+enum { FIRST_LEVEL_OF_4_0 = 22 };
+
 struct holding {
 	struct recovery *s;
 	struct kmeta_image *own; /* the topics and settings without the hold */
@@ -49,12 +51,43 @@ static bool needs_hold(const struct holding *h, struct kmeta_bytes topic)
 	       (h->going_back && alter_may_cost_records(h->going_back, topic));
 }
 
+/*
+ * A follower that starts before its leader has registered fetches nothing until the next election.
+ * From 4.0 on, the registration causes one.
+ */
+static bool may_stall_followers(const struct recovery *s, const struct partition *partition)
+{
+	return s->moment.level < FIRST_LEVEL_OF_4_0 && partition->leader != NO_LEADER &&
+	       partition_numbers(partition, PARTITION_REPLICAS).size > sizeof(int32_t) &&
+	       (s->left_out_kinds & 1u << KMETA_BROKER ||
+	        !image_has_node(s->state, KMETA_BROKER, partition->leader));
+}
+
+/* Kafka then elects from the ISR, as long as it may not elect unclean. False: out of memory. */
+static bool remove_unregistered_leaders(struct recovery *s, struct kmeta_bytes name)
+{
+	const struct topic *topic = image_topic_named(s->state, name);
+	struct partition *partition;
+	bool has_removed = false;
+
+	for (size_t slot = 0; topic && (partition = topic_next(topic, &slot)) != NULL;) {
+		if (!may_stall_followers(s, partition))
+			continue;
+		partition->leader = NO_LEADER;
+		has_removed = true;
+	}
+	return !has_removed ||
+	       entities_set_topic_config(s->state, name, UNCLEAN_SETTING, "false", true);
+}
+
 /* Kafka's own topics need their cleaner. */
 static bool hold_topic(struct holding *h, struct kmeta_bytes topic)
 {
 	struct recovery *s = h->s;
 	bool room = true;
 
+	if (!s->no_hold && !remove_unregistered_leaders(s, topic))
+		return false;
 	if (recovery_is_kafkas_own(topic))
 		return s->no_hold || !topic_elects_unclean(h->own, s->configs, topic) ||
 		       entities_set_topic_config(s->state, topic, UNCLEAN_SETTING, "false", true);

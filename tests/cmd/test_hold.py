@@ -137,3 +137,19 @@ def test_no_topic_of_random_clusters_keeps_less_than_before_and_the_release_give
         own = {name: values for name, values in c.settings.items() if values or not name}
         assert c.recover('current', *whole) == (own, own), c.home
     assert set(+seen) >= {'held', 'free', 'byDefault', 'tiered', 'compacted'}
+
+
+def test_an_unregistered_leader_is_removed_only_where_no_unclean_election_can_follow():
+    for node in NODES:
+        made.write_node(Path(f'node-{node}'), node)
+        for topic in 'orders', '__consumer_offsets', f'alone{node}':
+            folder = Path(f'node-{node}/{topic}-0')
+            made.write_folder(folder, topic.encode().ljust(16)[:16], {0: 0})
+            (folder / f'{0:020}.log').write_bytes(made.message(0, 0, -1))
+    for out, options, expected in (('older', ['--metadata-version=3.9'], {'orders', '__consumer_offsets'}),
+                                   ('newer', ['--metadata-version=4.0-IV0'], set()),
+                                   ('unheld', ['--metadata-version=3.9', '--no-hold'], set())):
+        kmeta('snapshot', '--voters=1', f'--out={out}', *options, *(f'node-{node}' for node in NODES), statuses=(1,))
+        state = json.loads(kmeta('image', '-o', 'json', out).stdout)
+        assert {name for name, topic in state['topics'].items() if topic['partitions']['0']['leader'] < 0} == expected
+        assert all(state['configs']['topic'][name][UNCLEAN] == 'false' for name in expected)

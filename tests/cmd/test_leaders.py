@@ -86,7 +86,7 @@ class Cluster:
 
 def hold_partition(one, result, given, only_one_leads):
     best, isr = one.best_among(given), set(result['isr'])
-    assert result['leader'] in isr and isr <= best, f'{best} have the most'
+    assert isr and isr <= best, f'{best} have the most'
     assert only_one_leads or isr == best, f'{best} have the most'
     assert not result.get('eligibleLeaderReplicas') and not result.get('lastKnownElr')
     seen['behind'] += best != set(one.logs) & given
@@ -114,6 +114,8 @@ def hold_state(cluster, recovered, given, has_backup, absent=frozenset()):
             seen['atRisk'] += (name, str(number)) in risks
             if not one.is_known or not absent & set(one.replicas):
                 hold_partition(one, result, given, has_backup and cluster.has_elr and bool(cluster.fenced))
+                # Without the backup no broker is registered, and the level is one that Kafka 3.x runs.
+                assert result['leader'] in (result['isr'] if has_backup or len(result['replicas']) == 1 else [-1])
         except AssertionError as error:
             sys.exit(f'{cluster.home}, disks {given}: {name}-{number} {vars(one)} became {result}: {error!r}')
 

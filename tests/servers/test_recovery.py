@@ -43,6 +43,28 @@ def dynamic(request):
     return request.param == 'dynamic'
 
 
+@pytest.mark.parametrize('holds', [True, False], ids=['held', 'follower restarted'])
+def test_brokers_start_one_by_one_after_a_rebuild(release, holds):
+    """The first to start lacks records, so the hold must overrule servers that allow an unclean election."""
+    c = Cluster(release, {1: 'controller', 11: 'broker', 12: 'broker'}, {'unclean.leader.election.enable': str(holds).lower()})
+    # At later levels the assignment of directories usually causes an election, which hides a follower that does not fetch.
+    c.begin('--release-version=3.6')
+    c.client.create('orders')
+    c.client.write('orders')
+    c.shut_down([11])
+    c.client.write('orders')
+    c.lose_metadata()
+    c.shell(f'kmeta snapshot --voters=1 --out=new -o sh {"" if holds else "--no-hold"} node-11 node-12 >plan.sh', statuses=(1,))
+    Person(c).run_script('plan.sh', c.settings)
+    for node in c.settings:
+        c.start([node])
+    if not holds:
+        c.shut_down([11])
+        c.start([11])
+    c.client.await_isr()
+    expect_service(c)
+
+
 @pytest.fixture
 def c(release, dynamic):
     return Cluster(release, SEPARATE, dynamic=dynamic).after(live)
