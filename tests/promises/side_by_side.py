@@ -5,16 +5,14 @@
 usage: side_by_side.py [--only=REGEX] NEW OLD...      (make check-released builds them, and calls it)
 
 NEW and OLD are directories with commands; each OLD has the name of its commit. The inputs are all that testdata
-stores, and damaged copies, which stay in NEW/side-by-side; --only chooses among them. New keys and columns break nothing.
+stores, and damaged copies, which stay in NEW/side-by-side; --only chooses among them. A difference is another exit
+status, another beginning of a verdict, or a key of JSON that is gone or has another type. New keys break nothing.
+The status is 1 if a difference is not in corrected.txt.
 
-Against a release, a difference is another exit status, or another value in JSON, CSV or the format of kafka-dump-log.
+Where releases differ, the later one stands, so that is all for those in SUPERSEDED. Against the others, another value in
+JSON, CSV or the format of kafka-dump-log is a difference too, and corrected.txt does not apply. New columns break nothing.
 Sentences for people are not compared, except for the beginning of a verdict. A difference is allowed if
 corrected-COMMIT.txt has its line as it is printed here, with input, key and both values.
-
-Where releases differ, the later one stands. So those in SUPERSEDED are compared only by statuses, verdicts, and the keys
-and types of JSON, and the patterns in corrected.txt apply only to them.
-
-The status is 1 if a difference is not allowed.
 """
 
 import argparse
@@ -117,14 +115,12 @@ def accidents(nodes):
             yield harm, *random.Random(pattern + harm.__name__).choice(files)
 
 
-def damaged_inputs(place, only=''):
+def damaged_inputs(place):
     unread = shutil.ignore_patterns('*.dump.txt', 'expected-*')
     for number, cluster in enumerate(CLUSTERS):
         nodes = sorted(TESTDATA.glob(cluster))
         for harm, victim, path in dict.fromkeys(accidents(nodes)):
             where = place / f'{number}-{victim.name}-{harm.__name__}-{path.name}'
-            if not any(re.search(only, f'{where}{end}/{node.name}') for node in nodes for end in ('', '-behind')):
-                continue
             copies = [shutil.copytree(node, where / node.name, ignore=unread) for node in nodes]
             harm(where / path.relative_to(victim.parent), random.Random(where.name))
             yield of_nodes([where / victim.name])
@@ -160,7 +156,8 @@ def ask(commands, question, paths):
             done = subprocess.run(line, stdin=subprocess.DEVNULL, capture_output=True, timeout=120, env={'TZ': 'UTC'})
         except subprocess.TimeoutExpired:
             return 'none', b'', False
-    return done.returncode, done.stdout.replace(scratch.encode(), b'SCRATCH'), done.stderr.endswith(b' --help)\n')
+    done.stdout = done.stdout.replace(scratch.encode(), b'SCRATCH')
+    return done.returncode, done.stdout, done.stderr.endswith(b' --help)\n')
 
 
 def beginning(verdict):
@@ -177,7 +174,8 @@ def add_shape(value, path, types, verdicts):
         for element in value:
             add_shape(element, (*path, '[]'), types, verdicts)
     elif path[-1:] == ('verdict',):
-        verdicts.setdefault(path, []).append(beginning(value))
+        # The rest is text for people, which may change.
+        verdicts.setdefault(path, []).append(re.split('[:;,]', str(value))[0])
 
 
 def shape(output):
@@ -191,8 +189,15 @@ def shape(output):
     return types, verdicts
 
 
-def shape_differences(_, old, new):
-    (old_types, old_verdicts), (new_types, new_verdicts) = shape(old), shape(new)
+def differences(old, new):
+    # No script relies on a command line that was refused.
+    if old[2]:
+        return
+    if old[0] != new[0]:
+        yield f'status {old[0]} -> {new[0]}'
+    if old[1] == new[1]:
+        return
+    (old_types, old_verdicts), (new_types, new_verdicts) = shape(old[1]), shape(new[1])
     for path, verdicts in old_verdicts.items():
         for was, now in dict.fromkeys(zip(verdicts, new_verdicts.get(path, verdicts))):
             if was != now:
@@ -261,17 +266,12 @@ def changed_values(key, old, new):
 
 
 def value_differences(question, old, new):
-    return changed_values('', rows(question, old), rows(question, new))
-
-
-def differences(release, question, old, new):
-    # No script relies on a command line that was refused.
     if old[2]:
         return
     if old[0] != new[0]:
         yield f'status {old[0]} -> {new[0]}'
     if old[1] != new[1]:
-        yield from (shape_differences if release in SUPERSEDED else value_differences)(question, old[1], new[1])
+        yield from changed_values('', rows(question, old[1]), rows(question, new[1]))
 
 
 def compare(new, olds, paths, question):
@@ -281,8 +281,9 @@ def compare(new, olds, paths, question):
     for old in olds:
         if old.name in SUPERSEDED and '-o json' not in question:
             continue
-        lines += [f'{old.name} {question} {" ".join(map(str, paths))}: {difference}'
-                  for difference in differences(old.name, question, ask(old, question, paths), answer)]
+        was = ask(old, question, paths)
+        found = differences(was, answer) if old.name in SUPERSEDED else value_differences(question, was, answer)
+        lines += [f'{old.name} {question} {" ".join(map(str, paths))}: {difference}' for difference in found]
     return [line.replace(f'{new.absolute()}/', '').replace(f'{TESTDATA.parent}/', '') for line in lines]
 
 
@@ -299,8 +300,7 @@ def main():
     patterns, named = allowed_lines('corrected.txt'), allowed_lines('corrected-*.txt')
     place = given.new.absolute() / 'side-by-side'
     shutil.rmtree(place, ignore_errors=True)
-    place.mkdir()
-    inputs = [*stored_inputs(), *damaged_inputs(place, given.only), lost_mount(place)]
+    inputs = [*stored_inputs(), *damaged_inputs(place), lost_mount(place)]
     asked = [(paths, question) for paths, questions in inputs for question in questions
              if any(re.search(given.only, str(path)) for path in paths)]
     known = unknown = 0
