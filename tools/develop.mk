@@ -14,7 +14,7 @@ check-spark: static  ## run kmeta.spark on a real cluster of Spark; needs pyspar
 	@KMETA_BIN=$(abspath $(OUT)) KMETA_SHIPPED=$(abspath build/static-$(ARCH)) TESTDATA=$(abspath testdata) \
 	    $(PYTHON) tests/spark/check.py
 
-RELEASED ?= b4d2685a e35d7ca6 586fdbba
+RELEASED ?= b4d2685a e35d7ca6 586fdbba 5e110096
 
 check-released: commands $(RELEASED:%=build/released/%)  ## list where the commits RELEASED answer otherwise than these commands
 	@python3 tests/promises/side_by_side.py $(OUT) $(RELEASED:%=build/released/%)
