@@ -124,46 +124,12 @@ COMPILE = $(CC) -std=c17 -fPIC -fvisibility=hidden -MMD -MP -Ilibkmeta $(DEFINES
 LINK    = $(CC) $(SANITIZERS) $(STATIC_LINK) $(CFLAGS) $(LDFLAGS) -o $@ $(filter %.o,$^) $(filter %.a,$^) \
           $(EXTRA_LIBS) $(LIBS) $(LDLIBS)
 
-# ---- Sources: a file of the library uses only files before it (tools/lint checks this) ----
+# ---- Sources: a layer of the library uses only layers before it (tools/lint checks this) ----
 
-ROOMS  := base record log net print state effect changes alter problems whatif timeline events node stat check quorum merge rewrite \
-          store backup plan recovery deprecated
-base   := port library buffer chars quote typed near property levels entity_path finding findings unknown options table byte_set threads ring
-record := snappy codec batch seam schema settings setting releases acl definition defined dialect kind decode scan encode pack write
-log    := stream gaps logdir foreign file reverse end watch splice source spool page pages page_ahead search members
-net    := packet errors requests responses secrets providers jaas settings waiting jks store pkcs12 stores principal tls dial connection scram kerberos login endpoints \
-          quorum quorum_start quorum_log quorum_checkpoint quorum_status
-print  := scalar secret timestamp time_hint address needle topics color text_words text_strings text_values text vocabulary subject json dumplog quick_json quick_text filter filter_look printer matcher shell_path entity names arrow_stream \
-          arrow_fields arrow
-state  := directory_ids javamap partitions pending image server_files settings old_settings partition_record partial health record_loss kept_tags snapshot walk list checkpoint rules \
-          rules_broker rules_quorum rules_topic replay expect query block ahead steps load rejoin document digest record_needs
-effect := scopes inherited access applying
-changes := diff partition_change difference changes targets history logs
-alter  := calls summary classes risks topics settings acls alter
-problems := since since_load local_voters causes problem brokers cures problems_partition problems_config problems_effect problems_log problems_cluster problems
-whatif := departure without restarts
-timeline := freeze kept_states timeline_find timeline_state timeline_changes timeline
-events := events_cause events_json events_partition events_downtime events_rules events_stop events_run events
-node   := side_text properties identity quorum_state small_files segment_scan folder_scan folder_files offsets collected \
-          unpack folders disk overview replicas topic_names guard folder_verdict replicas_judge strays evidence failures hiding messages output \
-          config_text config
-stat   := stat_times stat
-check  := loss check_index check_file check_quorum check_side_files check_companions \
-          left_behind compare_checkpoint known_nodes early_directories start_stops start_rules start_replay \
-          check_partition value_rules check_meaning check_replay \
-          check_disk check_broker check_directory start_settings check_start start_answer verdict \
-          config_values config_rules config_verdict check_config verify
-quorum := newest history check_nodes voters loss proof partitions differences election remarks trouble members verify_all
-merge  := pieces survey vote choose merge past_holes
-rewrite := rewriter older brokers entities earlier
-store  := place new_log compare tar
-backup := disk past
-plan   := plan plan_commands variables output_advice kafka_tools plan_print plan_sums plan_script trial choices cures cure_table cure_files cure_log advice
-recovery := lines configured source voters settle choice leaders topics storage rebuilt follow risks rewrite hold bootstrap steps \
-            recovery
-deprecated := deprecated
+ROOMS := base record log net select print state effect changes alter problems whatif timeline events node stat check quorum merge \
+         rewrite store backup plan recovery deprecated
 
-# The files of the browser, in the same order.
+# The files of the browser. Each uses only files before it.
 term   := grid theme ask_ground keys user_files own_keys pattern wrap outline prompt input terminal
 model  := apart job index row_pages rows message task cursor jumps marks filter sieve passing search names pair epochs table_judge table_terms table model events
 views  := choice way named log_head log_view record_view tree_lines state_problems state_tree state_steps state_view table_draw table_view history_view effect_view diff_search diff_view statistics_view events_view nodes_draw nodes_view snapshots_view help_view
@@ -173,7 +139,7 @@ BROWSE := $(foreach layer,term model views control,$($(layer):%=$(layer)/%))
 # The tables of SQL, used by the command and by the extension.
 SQL_TABLES := tables values states records_terms records_plan records_ahead records_scan records_nearby records_columns records partitions entities pull changed judged effect pulled register
 
-LIBRARY := $(foreach room,$(ROOMS),$($(room):%=$(room)/%))
+LIBRARY := $(foreach room,$(ROOMS),$(patsubst libkmeta/%.c,%,$(sort $(wildcard libkmeta/$(room)/*.c))))
 TOOLS   := dump verify image diff history stat info report snapshot salvage collect fetch $(if $(SQL),sql) $(if $(REDACTS),redact) $(if $(BROWSER),browse)
 
 EMBEDDED        := plan_script alter_script alter_judge

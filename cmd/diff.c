@@ -5,7 +5,7 @@
 #include "base/path.h"
 #include "base/typed.h"
 #include "common/absent.h"
-#include "print/filter.h"
+#include "select/filter.h"
 #include <stdlib.h>
 #include <string.h>
 

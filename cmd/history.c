@@ -7,7 +7,7 @@
 #include "base/path.h"
 #include "common/absent.h"
 #include "history/history.h"
-#include "print/filter.h"
+#include "select/filter.h"
 
 static const struct option_word history_formats[] = {
 	[HISTORY_TEXT] = { "text", "default" },

@@ -7,9 +7,9 @@
 #include <unistd.h>
 
 #include "common/tables.h"
-#include "print/filter.h"
-#include "print/shell_path.h"
 #include "problems/rule.h"
+#include "select/filter.h"
+#include "select/shell_path.h"
 
 static const struct option_word image_formats[] = {
 	[IMAGE_TEXT] = { "text", "default" },

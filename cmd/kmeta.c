@@ -20,7 +20,7 @@
 #include "common/sibling.h"
 #include "common/tables.h"
 #include "common/version.h"
-#include "print/shell_path.h"
+#include "select/shell_path.h"
 
 enum { EXIT_CLEAN = 0, EXIT_TROUBLE = 2 };
 

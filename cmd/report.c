@@ -7,8 +7,8 @@
 
 #include "common/absent.h"
 #include "events/events.h"
-#include "print/filter.h"
 #include "report/report.h"
+#include "select/filter.h"
 
 enum { FILE_MODE = 0600, DEFAULT_GAP = 5 };
 

@@ -6,7 +6,7 @@
 #include "common.h"
 #include "common/absent.h"
 #include "dump/names.h"
-#include "print/filter.h"
+#include "select/filter.h"
 #include "stat/stat.h"
 #include "stats.h"
 

@@ -76,6 +76,7 @@
 #include <kmeta/record.h>
 #include <kmeta/log.h>
 #include <kmeta/net.h>
+#include <kmeta/select.h>
 #include <kmeta/print.h>
 #include <kmeta/state.h>
 #include <kmeta/changes.h>

@@ -6,8 +6,8 @@
 #include "base/buffer.h"
 #include "base/path.h"
 #include "command.h"
-#include "print/address.h"
-#include "print/timestamp.h"
+#include "select/address.h"
+#include "select/timestamp.h"
 #include "state/settings.h"
 
 /* Says which day a time of day means, if it is not today. */

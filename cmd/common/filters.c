@@ -5,8 +5,8 @@
 
 #include "base/typed.h"
 #include "command.h"
-#include "print/address.h"
-#include "print/timestamp.h"
+#include "select/address.h"
+#include "select/timestamp.h"
 
 static const struct command_option filter_options[] = {
 	{ .name = "since",

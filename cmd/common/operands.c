@@ -13,7 +13,7 @@
 #include "log/logdir.h"
 #include "log/search.h"
 #include "node/identity.h"
-#include "print/address.h"
+#include "select/address.h"
 
 struct opener {
 	struct common *c;

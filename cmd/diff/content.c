@@ -7,9 +7,9 @@
 #include "base/buffer.h"
 #include "base/entity_path.h"
 #include "base/finding.h"
-#include "print/filter.h"
-#include "print/subject.h"
 #include "record/acl.h"
+#include "select/filter.h"
+#include "select/subject.h"
 #include "state/walk.h"
 
 /* Settings and ACLs have the same number for topics. */

@@ -6,7 +6,7 @@
 #include "base/path.h"
 #include "base/quote.h"
 #include "diff.h"
-#include "print/address.h"
+#include "select/address.h"
 
 /* ---- --since and --until ---- */
 

@@ -10,8 +10,8 @@
 #include "dump.h"
 #include "log/gaps.h"
 #include "names.h"
-#include "print/address.h"
-#include "print/filter.h"
+#include "select/address.h"
+#include "select/filter.h"
 
 enum { WAIT_MILLISECONDS = 1000, LEARN_FOR_SHOW = 64 << 20, CATCH_UP_AT = 16 << 20 };
 

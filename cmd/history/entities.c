@@ -5,8 +5,8 @@
 #include "../common/absent.h"
 #include "changes/difference.h"
 #include "history.h"
-#include "print/filter.h"
 #include "record/kind.h"
+#include "select/filter.h"
 
 void history_put_json_offset(struct history *h, int64_t offset)
 {

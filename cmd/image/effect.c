@@ -7,9 +7,9 @@
 
 #include "../common/absent.h"
 #include "base/entity_path.h"
-#include "print/filter.h"
 #include "print/text_strings.h"
 #include "record/settings.h"
+#include "select/filter.h"
 #include "sheet.h"
 #include "state/walk.h"
 

@@ -11,8 +11,9 @@
 #include "base/typed.h"
 #include "image.h"
 #include "print/entity.h"
-#include "print/filter.h"
 #include "record/kind.h"
+#include "select/entity_words.h"
+#include "select/filter.h"
 #include "state/health.h"
 
 /* ---- matching ---- */

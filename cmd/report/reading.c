@@ -3,8 +3,8 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "print/filter.h"
 #include "report.h"
+#include "select/filter.h"
 
 static bool is_of_broker(const struct kmeta_filter *filter, const struct kmeta_story_event *e)
 {

@@ -8,7 +8,7 @@
 
 #include "base/path.h"
 #include "base/port.h"
-#include "print/address.h"
+#include "select/address.h"
 #include "sql.h"
 #include "state/settings.h"
 

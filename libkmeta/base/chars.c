@@ -141,3 +141,40 @@ struct kmeta_bytes chars_trim(struct kmeta_bytes text)
 		text.size--;
 	return text;
 }
+
+/*
+ * Check eight bytes at once, as one number. HAS_BELOW() sets the highest bit of a byte if any byte
+ * is below "byte".
+ */
+enum { WORD = sizeof(uint64_t) };
+#define EACH(byte)         ((byte)*UINT64_C(0x0101010101010101))
+#define HAS_BELOW(x, byte) (((x)-EACH(byte)) & ~(x))
+
+/* Not 0 if one of eight bytes is a blank, a control character, '"', '\\', DEL, or not ASCII. */
+static uint64_t odd_bytes(const uint8_t *at)
+{
+	uint64_t x;
+
+	memcpy(&x, at, sizeof(x));
+	return (x | HAS_BELOW(x, '!') | HAS_BELOW(x ^ EACH('"'), 1) | HAS_BELOW(x ^ EACH('\\'), 1) |
+	        HAS_BELOW(x ^ EACH(0x7f), 1)) &
+	       EACH(0x80);
+}
+
+bool scalar_is_simple(struct kmeta_bytes text)
+{
+	uint8_t few[WORD];
+	uint64_t odd = 0;
+	size_t i = 0;
+
+	if (text.size < WORD) {
+		memset(few, 'a', sizeof(few));
+		if (text.size)
+			memcpy(few, text.data, text.size);
+		return !odd_bytes(few);
+	}
+	for (; i + WORD <= text.size; i += WORD)
+		odd |= odd_bytes(text.data + i);
+	/* Check the last eight bytes, some of them a second time. */
+	return !(odd | odd_bytes(text.data + text.size - WORD));
+}

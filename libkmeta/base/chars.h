@@ -30,6 +30,12 @@ size_t chars_harmless(struct kmeta_bytes text);
 /* Returns how many bytes at the beginning are printable ASCII or line feeds, or some fewer. */
 size_t chars_plain_lines(struct kmeta_bytes text);
 
+/*
+ * True if every printer writes the text unchanged: it is ASCII without blanks, control characters,
+ * quotes and backslashes.
+ */
+bool scalar_is_simple(struct kmeta_bytes text);
+
 /* Returns a text without blanks and controls at its ends, like Java's trim(). */
 struct kmeta_bytes chars_trim(struct kmeta_bytes text);
 

@@ -8,6 +8,9 @@
 /* What is printed instead of a secret. */
 #define SECRET_HIDDEN "[hidden]"
 
+/* What is printed instead of the empty name that defaults have. */
+#define DEFAULT_NAME "(default)"
+
 /*
  * True if the pattern matches the path, or a path above it. A printed path matches itself, even with
  * brackets, backslashes or a hidden secret in it. "across": wildcards match slashes too.

@@ -9,9 +9,9 @@
 #include "changes/partition_change.h"
 #include "print/color.h"
 #include "print/entity.h"
-#include "print/filter.h"
 #include "print/printer.h"
 #include "record/schema.h"
+#include "select/filter.h"
 
 static const struct {
 	const char *name, *sign;

@@ -13,6 +13,7 @@
 #include "print/scalar.h"
 #include "record/decode.h"
 #include "record/kind.h"
+#include "select/entity_words.h"
 
 enum { NUMBER_TEXT = 16 };
 

@@ -15,10 +15,10 @@
 #include "log/file.h"
 #include "log/logdir.h"
 #include "print/scalar.h"
-#include "print/timestamp.h"
 #include "record/batch.h"
 #include "record/decode.h"
 #include "record/kind.h"
+#include "select/timestamp.h"
 
 enum {
 	PROGRESS_STEP = 1 << 20, /* bytes */

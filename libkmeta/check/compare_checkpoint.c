@@ -5,10 +5,10 @@
 #include "base/finding.h"
 #include "base/quote.h"
 #include "check/left_behind.h"
-#include "print/timestamp.h"
 #include "record/decode.h"
 #include "record/kind.h"
 #include "record/releases.h"
+#include "select/timestamp.h"
 #include "state/rejoin.h"
 
 enum { NAMED = 10 }; /* list so many entities, and count the others */

@@ -11,10 +11,10 @@
 #include "base/entity_path.h"
 #include "base/typed.h"
 #include "kmeta/types.h"
-#include "print/filter.h"
-#include "print/subject.h"
 #include "record/decode.h"
 #include "record/kind.h"
+#include "select/filter.h"
+#include "select/subject.h"
 
 enum {
 	/*

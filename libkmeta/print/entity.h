@@ -27,15 +27,6 @@ bool entity_ignores(const char *ignored, const char *name);
 /* Appends the entity of a quota as one JSON string, as in paths: "user:alice,client-id:(default)". */
 void entity_quota_name(struct kmeta_buffer *out, const struct kmeta_fields *fields);
 
-/* True for a word such as User:bob, which no topic can be called. */
-bool entity_word_is_principal(const char *word);
-
-/* True for the ACLs, quotas, credentials and tokens of a principal, which may be a glob. */
-bool entity_is_of_principal(const struct kmeta_entity *entity, const char *principal);
-
-/* True if a glob matches one of the entity's names, such as the resource of an ACL, or its user. */
-bool entity_is_called(const struct kmeta_entity *entity, const char *glob);
-
 /* ,"unknown":["replicas","isr"] */
 void entity_unknown_json(struct kmeta_buffer *out, const struct kmeta_entity *entity);
 

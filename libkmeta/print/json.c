@@ -8,9 +8,9 @@
 #include "base/wire.h"
 #include "print/scalar.h"
 #include "print/secret.h"
-#include "print/subject.h"
 #include "record/batch.h"
 #include "record/schema.h"
+#include "select/subject.h"
 
 /* SCALAR_ROOM: enough for any number, uuid or boolean with a comma. */
 enum { SCALAR_ROOM = 32, ELEMENTS_AT_ONCE = 512 };

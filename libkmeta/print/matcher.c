@@ -5,12 +5,12 @@
  */
 #include <stdlib.h>
 
-#include "print/filter.h"
-#include "print/needle.h"
 #include "print/printer.h"
 #include "print/scalar.h"
-#include "print/topics.h"
 #include "record/batch.h"
+#include "select/filter.h"
+#include "select/needle.h"
+#include "select/topics.h"
 
 /*
  * Marks of a topic's name. WANTED: the filter wants the topic. TELLING: the name may have a text

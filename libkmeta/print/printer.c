@@ -7,12 +7,12 @@
 #include <stdlib.h>
 
 #include "print/dumplog.h"
-#include "print/filter.h"
 #include "print/json.h"
 #include "print/printer.h"
 #include "print/text.h"
-#include "print/topics.h"
 #include "record/batch.h"
+#include "select/filter.h"
+#include "select/topics.h"
 
 /* PLANS: two for each type, for even and odd versions. There are fewer than 32 types. */
 enum { PLANS = 64, LONGEST_VALUE = 1 << 16, LONGEST_NAME = 249 };

@@ -1,11 +1,11 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* quick_text.c: prints the fields of common records like text.c, but without decoding them. */
-#include "print/needle.h"
 #include "print/quick.h"
 #include "print/scalar.h"
 #include "print/text_values.h"
 #include "print/text_words.h"
-#include "print/topics.h"
+#include "select/needle.h"
+#include "select/topics.h"
 
 /* ---- plans ---- */
 

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* scalar.c: prints strings, bytes, uuids and doubles as in Kafka's JSON. */
+/* scalar.c: prints strings, bytes and doubles as in Kafka's JSON. */
 #include "print/scalar.h"
 
 #include <math.h>
@@ -7,7 +7,7 @@
 #include <stdlib.h>
 
 #include "base/quote.h"
-#include "base/wire.h"
+#include "select/timestamp.h"
 
 /* ---- strings ---- */
 
@@ -158,43 +158,6 @@ void scalar_string(struct kmeta_buffer *out, struct kmeta_bytes text)
 	buffer_char(out, '"');
 }
 
-/*
- * Check eight bytes at once, as one number. HAS_BELOW() sets the highest bit of a byte if any byte
- * is below "byte".
- */
-enum { WORD = sizeof(uint64_t) };
-#define EACH(byte)         ((byte)*UINT64_C(0x0101010101010101))
-#define HAS_BELOW(x, byte) (((x)-EACH(byte)) & ~(x))
-
-/* Not 0 if one of eight bytes is a blank, a control character, '"', '\\', DEL, or not ASCII. */
-static uint64_t odd_bytes(const uint8_t *at)
-{
-	uint64_t x;
-
-	memcpy(&x, at, sizeof(x));
-	return (x | HAS_BELOW(x, '!') | HAS_BELOW(x ^ EACH('"'), 1) | HAS_BELOW(x ^ EACH('\\'), 1) |
-	        HAS_BELOW(x ^ EACH(0x7f), 1)) &
-	       EACH(0x80);
-}
-
-bool scalar_is_simple(struct kmeta_bytes text)
-{
-	uint8_t few[WORD];
-	uint64_t odd = 0;
-	size_t i = 0;
-
-	if (text.size < WORD) {
-		memset(few, 'a', sizeof(few));
-		if (text.size)
-			memcpy(few, text.data, text.size);
-		return !odd_bytes(few);
-	}
-	for (; i + WORD <= text.size; i += WORD)
-		odd |= odd_bytes(text.data + i);
-	/* Check the last eight bytes, some of them a second time. */
-	return !(odd | odd_bytes(text.data + text.size - WORD));
-}
-
 void scalar_utf8(struct kmeta_buffer *out, struct kmeta_bytes text)
 {
 	copy_text(out, text, false);
@@ -203,24 +166,16 @@ void scalar_utf8(struct kmeta_buffer *out, struct kmeta_bytes text)
 /* ---- base64 ---- */
 
 static const char standard[] = "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789+/";
-static const char url_safe[] = "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789-_";
 
-static char *three_to_four(char *out, const uint8_t *at, const char *alphabet)
+static char *three_to_four(char *out, const uint8_t *at)
 {
 	const uint32_t bits = (uint32_t)at[0] << 16 | (uint32_t)at[1] << 8 | at[2];
 
-	out[0] = alphabet[bits >> 18];
-	out[1] = alphabet[bits >> 12 & 63];
-	out[2] = alphabet[bits >> 6 & 63];
-	out[3] = alphabet[bits & 63];
+	out[0] = standard[bits >> 18];
+	out[1] = standard[bits >> 12 & 63];
+	out[2] = standard[bits >> 6 & 63];
+	out[3] = standard[bits & 63];
 	return out + 4;
-}
-
-int uuid_digit(char c)
-{
-	const char *at = memchr(url_safe, c, sizeof(url_safe) - 1);
-
-	return at ? (int)(at - url_safe) : -1;
 }
 
 void kmeta_base64(struct kmeta_buffer *out, struct kmeta_bytes bytes)
@@ -233,89 +188,13 @@ void kmeta_base64(struct kmeta_buffer *out, struct kmeta_bytes bytes)
 	if (!room)
 		return;
 	for (i = 0; i + 3 <= bytes.size; i += 3)
-		room = three_to_four(room, bytes.data + i, standard);
+		room = three_to_four(room, bytes.data + i);
 	if (rest) {
 		memcpy(tail, bytes.data + i, rest);
-		room = three_to_four(room, tail, standard);
+		room = three_to_four(room, tail);
 		memset(room - (3 - rest), '=', 3 - rest);
 	}
 	buffer_wrote(out, room);
-}
-
-/* All pairs of digits in the URL-safe alphabet. */
-/* clang-format off */
-#define PAIRS(a) \
-	a "A" a "B" a "C" a "D" a "E" a "F" a "G" a "H" a "I" a "J" a "K" a "L" a "M" a "N" a "O" a "P" \
-	a "Q" a "R" a "S" a "T" a "U" a "V" a "W" a "X" a "Y" a "Z" a "a" a "b" a "c" a "d" a "e" a "f" \
-	a "g" a "h" a "i" a "j" a "k" a "l" a "m" a "n" a "o" a "p" a "q" a "r" a "s" a "t" a "u" a "v" \
-	a "w" a "x" a "y" a "z" a "0" a "1" a "2" a "3" a "4" a "5" a "6" a "7" a "8" a "9" a "-" a "_"
-
-static const char uuid_pairs[2 * 64 * 64 + 1] =
-	PAIRS("A") PAIRS("B") PAIRS("C") PAIRS("D") PAIRS("E") PAIRS("F") PAIRS("G") PAIRS("H")
-	PAIRS("I") PAIRS("J") PAIRS("K") PAIRS("L") PAIRS("M") PAIRS("N") PAIRS("O") PAIRS("P")
-	PAIRS("Q") PAIRS("R") PAIRS("S") PAIRS("T") PAIRS("U") PAIRS("V") PAIRS("W") PAIRS("X")
-	PAIRS("Y") PAIRS("Z") PAIRS("a") PAIRS("b") PAIRS("c") PAIRS("d") PAIRS("e") PAIRS("f")
-	PAIRS("g") PAIRS("h") PAIRS("i") PAIRS("j") PAIRS("k") PAIRS("l") PAIRS("m") PAIRS("n")
-	PAIRS("o") PAIRS("p") PAIRS("q") PAIRS("r") PAIRS("s") PAIRS("t") PAIRS("u") PAIRS("v")
-	PAIRS("w") PAIRS("x") PAIRS("y") PAIRS("z") PAIRS("0") PAIRS("1") PAIRS("2") PAIRS("3")
-	PAIRS("4") PAIRS("5") PAIRS("6") PAIRS("7") PAIRS("8") PAIRS("9") PAIRS("-") PAIRS("_");
-/* clang-format on */
-
-static inline void put_digit_pair(char *at, uint64_t twelve_bits)
-{
-	memcpy(at, uuid_pairs + 2 * (twelve_bits & 0xfff), 2);
-}
-
-/* Prints the lowest 60 bits as ten digits. */
-static inline void put_five_pairs(char *at, uint64_t bits)
-{
-	put_digit_pair(at, bits >> 48);
-	put_digit_pair(at + 2, bits >> 36);
-	put_digit_pair(at + 4, bits >> 24);
-	put_digit_pair(at + 6, bits >> 12);
-	put_digit_pair(at + 8, bits);
-}
-
-/*
- * 128 bits are ten pairs of digits and eight more bits, which get four zero bits to make another
- * pair.
- */
-char *uuid_print(char *at, const uint8_t uuid[16])
-{
-	const uint64_t high = wire_get64(uuid), low = wire_get64(uuid + 8);
-
-	put_five_pairs(at, high >> 4);
-	put_five_pairs(at + 10, high << 56 | low >> 8);
-	put_digit_pair(at + 20, low << 4);
-	return at + UUID_TEXT;
-}
-
-bool uuid_parse_as_java(const char *text, size_t size, uint8_t uuid[16])
-{
-	uint32_t bits = 0;
-	int have = 0, n = 0;
-
-	if (size != UUID_TEXT && (size != UUID_TEXT + 2 || memcmp(text + UUID_TEXT, "==", 2) != 0))
-		return false;
-	for (size_t i = 0; i < UUID_TEXT; i++) {
-		const int digit = uuid_digit(text[i]);
-
-		if (digit < 0)
-			return false;
-		bits = bits << 6 | (uint32_t)digit;
-		have += 6;
-		if (have >= 8 && n < 16) {
-			have -= 8;
-			uuid[n++] = (uint8_t)(bits >> have);
-		}
-	}
-	return true;
-}
-
-bool uuid_parse(const char *text, size_t size, uint8_t uuid[16])
-{
-	return uuid_parse_as_java(text, size, uuid) && size == UUID_TEXT &&
-	       strchr("AQgw", text[UUID_TEXT - 1]);
 }
 
 /* ---- doubles ---- */
@@ -414,4 +293,9 @@ void scalar_double(struct kmeta_buffer *out, double value)
 void kmeta_shell_word(struct kmeta_buffer *out, struct kmeta_bytes word)
 {
 	quote_shell(out, word);
+}
+
+void kmeta_print_time(struct kmeta_buffer *out, int64_t milliseconds, unsigned flags)
+{
+	time_put(out, milliseconds, flags & KMETA_SHOW_UTC);
 }

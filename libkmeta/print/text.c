@@ -11,8 +11,8 @@
 #include "print/scalar.h"
 #include "print/secret.h"
 #include "print/text_values.h"
-#include "print/timestamp.h"
 #include "record/kind.h"
+#include "select/timestamp.h"
 
 /* Keeps text of the last record, since consecutive records often have the same time and epoch. */
 struct kmeta_text {

@@ -181,3 +181,9 @@ bool text_any_word_holds(const char *part)
 			holds |= strcasestr(enums[e].words[i].word, part) != NULL;
 	return holds;
 }
+
+const char *kmeta_field_word(const struct kmeta_schema *schema,
+                             const struct kmeta_schema_field *field, int64_t value)
+{
+	return field->kind == KMETA_INT8 ? text_word(schema->name, field->name, value) : NULL;
+}

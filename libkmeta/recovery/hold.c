@@ -6,10 +6,10 @@
 #include <stdlib.h>
 
 #include "alter/alter.h"
-#include "print/timestamp.h"
 #include "record/kind.h"
 #include "recovery/recovery.h"
 #include "rewrite/entities.h"
+#include "select/timestamp.h"
 #include "state/settings.h"
 #include "state/walk.h"
 

@@ -9,8 +9,8 @@
 #include "base/levels.h"
 #include "base/typed.h"
 #include "base/wire.h"
-#include "print/filter.h"
 #include "record/decode.h"
+#include "select/filter.h"
 #include "state/health.h"
 
 static bool add_departure_broker(struct departure *d, const struct kmeta_fields *fields)

@@ -13,8 +13,8 @@
 #include <kmeta.h>
 
 #include "make.h"
-#include "print/needle.h"
 #include "rows.h"
+#include "select/needle.h"
 
 enum { WORDS = 12, LONGEST = 40, FORMS = 3 };
 

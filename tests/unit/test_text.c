@@ -7,7 +7,7 @@
 #include <kmeta.h>
 
 #include "lines.h"
-#include "print/timestamp.h"
+#include "select/timestamp.h"
 
 #define ID   "\0\0\0\0\0\0\0\0\0\0\0\0\0\0\0\x09"
 #define HEAD "         7  2024-10-27T03:33:20.000Z  e1    "

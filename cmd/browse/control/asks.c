@@ -8,7 +8,7 @@
 #include "../../common/tables.h"
 #include "base/buffer.h"
 #include "browser.h"
-#include "print/address.h"
+#include "select/address.h"
 #include "session.h"
 #include "session_file.h"
 

@@ -4,8 +4,8 @@
  * the text that cannot come from a number or a time: if a record's bytes do not have it, its line
  * does not have the text, apart from the constant words in it.
  */
-#ifndef KMETA_PRINT_NEEDLE_H
-#define KMETA_PRINT_NEEDLE_H
+#ifndef KMETA_SELECT_NEEDLE_H
+#define KMETA_SELECT_NEEDLE_H
 
 #include "kmeta/base.h"
 

@@ -8,7 +8,7 @@
 #include <string.h>
 #include <time.h>
 
-#include "print/timestamp.h"
+#include "select/timestamp.h"
 
 enum { HINT_LONGEST = 80, HINT_PART = 16 };
 

@@ -1,9 +1,9 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* topics.h: fast look-ups of topic names, for printers and filters. */
-#ifndef KMETA_PRINT_TOPICS_H
-#define KMETA_PRINT_TOPICS_H
+#ifndef KMETA_SELECT_TOPICS_H
+#define KMETA_SELECT_TOPICS_H
 
-#include "kmeta/print.h"
+#include "kmeta/select.h"
 
 /*
  * Returns the name of a topic if scalar_is_simple(). "data" NULL: the name is not simple, or

@@ -8,10 +8,10 @@
 
 #include "base/buffer.h"
 #include "base/wire.h"
-#include "print/filter.h"
-#include "print/subject.h"
 #include "record/decode.h"
 #include "record/kind.h"
+#include "select/filter.h"
+#include "select/subject.h"
 
 enum { NAME_LIMIT = 32768 };
 

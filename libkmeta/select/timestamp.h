@@ -1,9 +1,9 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* timestamp.h: prints and parses times. */
-#ifndef KMETA_PRINT_TIMESTAMP_H
-#define KMETA_PRINT_TIMESTAMP_H
+#ifndef KMETA_SELECT_TIMESTAMP_H
+#define KMETA_SELECT_TIMESTAMP_H
 
-#include "kmeta/print.h"
+#include "kmeta/select.h"
 
 /* The most bytes that time_print() writes. */
 enum { TIME_SIZE = 32 };
@@ -13,6 +13,9 @@ enum { TIME_SIZE = 32 };
  * "zone".
  */
 char *time_print(char *at, int64_t seconds, bool utc, char zone[8]);
+
+/* Appends it with milliseconds and zone. */
+void time_put(struct kmeta_buffer *out, int64_t milliseconds, bool utc);
 
 /*
  * Parses "2026-11-24T14:05:00.123Z", "2026-11-24 14:05+02:00", "2026-11-24", "14:05" (the last one

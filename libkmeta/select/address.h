@@ -1,9 +1,9 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* address.h: the parts of parsing an address that do not look into its log. */
-#ifndef KMETA_PRINT_ADDRESS_H
-#define KMETA_PRINT_ADDRESS_H
+#ifndef KMETA_SELECT_ADDRESS_H
+#define KMETA_SELECT_ADDRESS_H
 
-#include "kmeta/print.h"
+#include "kmeta/select.h"
 
 /*
  * Returns the length of the path in PATH[@POINT]. The path may be an archive, or lie above its log. If

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* timestamp.c: prints and parses times: ISO 8601, relative ones, and times of day. */
-#include "print/timestamp.h"
+#include "select/timestamp.h"
 
 #include <stdlib.h>
 #include <string.h>
@@ -61,7 +61,7 @@ char *time_print(char *at, int64_t seconds, bool utc, char zone[8])
 	return at;
 }
 
-void kmeta_print_time(struct kmeta_buffer *out, int64_t milliseconds, unsigned flags)
+void time_put(struct kmeta_buffer *out, int64_t milliseconds, bool utc)
 {
 	const int64_t seconds = milliseconds / 1000 - (milliseconds % 1000 < 0);
 	const int rest = (int)(milliseconds % 1000 + (milliseconds % 1000 < 0 ? 1000 : 0));
@@ -70,7 +70,7 @@ void kmeta_print_time(struct kmeta_buffer *out, int64_t milliseconds, unsigned f
 
 	if (!at)
 		return;
-	at = time_print(at, seconds, flags & KMETA_SHOW_UTC, zone);
+	at = time_print(at, seconds, utc, zone);
 	*at++ = '.';
 	*at++ = (char)('0' + rest / 100);
 	at = two_digits(at, rest % 100);
@@ -84,7 +84,7 @@ struct time_text time_text(int64_t milliseconds)
 	/* It has all the room that printing asks for, so it never grows. */
 	struct kmeta_buffer out = { .at = text.at, .capacity = sizeof(text.at) - 1 };
 
-	kmeta_print_time(&out, milliseconds, KMETA_SHOW_UTC);
+	time_put(&out, milliseconds, true);
 	return text;
 }
 

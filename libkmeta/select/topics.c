@@ -1,12 +1,12 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* topics.c: learns the names of topics from the records of a stream. */
-#include "print/topics.h"
+#include "select/topics.h"
 
 #include <stdlib.h>
 #include <string.h>
 
+#include "base/chars.h"
 #include "base/table.h"
-#include "print/scalar.h"
 
 /*
  * Kafka's longest name has 249 bytes (Topic.MAX_NAME_LENGTH). Much longer ones come from damaged

@@ -1,12 +1,12 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* filter.h: the conditions of a filter, after parsing. */
-#ifndef KMETA_PRINT_FILTER_H
-#define KMETA_PRINT_FILTER_H
+#ifndef KMETA_SELECT_FILTER_H
+#define KMETA_SELECT_FILTER_H
 
 #include <stdatomic.h>
 
-#include "kmeta/print.h"
-#include "print/needle.h"
+#include "kmeta/select.h"
+#include "select/needle.h"
 
 enum { FILTER_TYPES = 64, FILTER_ID = 16, FILTER_NEEDLES = 8 };
 

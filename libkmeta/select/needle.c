@@ -1,11 +1,11 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* needle.c: searches the bytes of records for a text, to avoid printing them. */
-#include "print/needle.h"
+#include "select/needle.h"
 
 #include <ctype.h>
 #include <string.h>
 
-#include "print/scalar.h"
+#include "base/uuid.h"
 
 /* SHORTEST: shorter texts are in too many ids by chance. */
 enum { SHORTEST = 5, LONGEST_ID = 22, DIGIT_BITS = 6, BYTE_BITS = 8 };

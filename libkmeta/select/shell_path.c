@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* shell_path.c: translates the paths of kafka-metadata-shell. */
-#include "print/shell_path.h"
+#include "select/shell_path.h"
 
 #include <string.h>
 

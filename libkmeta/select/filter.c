@@ -8,10 +8,10 @@
 #include "base/entity_path.h"
 #include "base/finding.h"
 #include "base/typed.h"
-#include "print/filter.h"
-#include "print/scalar.h"
-#include "print/timestamp.h"
+#include "base/uuid.h"
 #include "record/kind.h"
+#include "select/filter.h"
+#include "select/timestamp.h"
 
 enum { DAY = 24 * 60 * 60 * 1000 };
 

@@ -1,15 +1,12 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* subject.c: finds the topic, partition and broker that a record is about. */
-#include "print/subject.h"
+#include "select/subject.h"
 
 #include <string.h>
 
-#include "print/scalar.h"
-#include "print/text_words.h"
 #include "record/kind.h"
 
-static const struct kmeta_field *field_of_role(const struct kmeta_fields *fields,
-                                               enum kmeta_role role)
+const struct kmeta_field *subject_field(const struct kmeta_fields *fields, enum kmeta_role role)
 {
 	for (size_t i = 0; i < fields->count; i++)
 		if (fields->at[i].schema->role == role &&
@@ -33,8 +30,8 @@ static struct kmeta_bytes resource_of(const struct kmeta_fields *fields, int64_t
 bool subject_topic(const struct kmeta_fields *fields, const struct kmeta_topics *topics,
                    struct kmeta_bytes *text)
 {
-	const struct kmeta_field *id = field_of_role(fields, KMETA_ROLE_TOPIC_ID);
-	const struct kmeta_field *name = field_of_role(fields, KMETA_ROLE_TOPIC_NAME);
+	const struct kmeta_field *id = subject_field(fields, KMETA_ROLE_TOPIC_ID);
+	const struct kmeta_field *name = subject_field(fields, KMETA_ROLE_TOPIC_NAME);
 
 	*text = (struct kmeta_bytes){ 0 };
 	if (name)
@@ -46,26 +43,9 @@ bool subject_topic(const struct kmeta_fields *fields, const struct kmeta_topics 
 	return text->data || id;
 }
 
-bool kmeta_fields_topic(const struct kmeta_fields *fields, const struct kmeta_topics *topics,
-                        struct kmeta_buffer *out)
-{
-	const struct kmeta_field *id = field_of_role(fields, KMETA_ROLE_TOPIC_ID);
-	struct kmeta_bytes text;
-	char printed[UUID_TEXT];
-
-	subject_topic(fields, topics, &text);
-	if (!text.data && id)
-		text = (struct kmeta_bytes){ (const uint8_t *)printed,
-			                     (size_t)(uuid_print(printed, id->value.bytes.data) -
-			                              printed) };
-	if (text.data)
-		scalar_utf8(out, text);
-	return text.data != NULL;
-}
-
 bool kmeta_fields_partition(const struct kmeta_fields *fields, int64_t *partition)
 {
-	const struct kmeta_field *field = field_of_role(fields, KMETA_ROLE_PARTITION);
+	const struct kmeta_field *field = subject_field(fields, KMETA_ROLE_PARTITION);
 
 	if (field)
 		*partition = field->value.integer;
@@ -74,7 +54,7 @@ bool kmeta_fields_partition(const struct kmeta_fields *fields, int64_t *partitio
 
 bool kmeta_fields_broker(const struct kmeta_fields *fields, int64_t *broker)
 {
-	const struct kmeta_field *field = field_of_role(fields, KMETA_ROLE_BROKER);
+	const struct kmeta_field *field = subject_field(fields, KMETA_ROLE_BROKER);
 	struct kmeta_bytes name = { 0 };
 	int64_t number = 0;
 
@@ -95,10 +75,4 @@ bool kmeta_fields_broker(const struct kmeta_fields *fields, int64_t *broker)
 	}
 	*broker = number;
 	return true;
-}
-
-const char *kmeta_field_word(const struct kmeta_schema *schema,
-                             const struct kmeta_schema_field *field, int64_t value)
-{
-	return field->kind == KMETA_INT8 ? text_word(schema->name, field->name, value) : NULL;
 }

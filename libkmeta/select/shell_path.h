@@ -1,9 +1,9 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* shell_path.h: translates the paths of kafka-metadata-shell. */
-#ifndef KMETA_PRINT_SHELL_PATH_H
-#define KMETA_PRINT_SHELL_PATH_H
+#ifndef KMETA_SELECT_SHELL_PATH_H
+#define KMETA_SELECT_SHELL_PATH_H
 
-#include "kmeta/print.h"
+#include "kmeta/select.h"
 
 /* True if a word can only be meant as such a path. */
 bool shell_path_is(const char *word);

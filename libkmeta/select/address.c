@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* address.c: parses addresses of the form PATH@POINT. */
-#include "print/address.h"
+#include "select/address.h"
 
 #include <stdlib.h>
 #include <string.h>
@@ -11,7 +11,7 @@
 #include "base/path.h"
 #include "base/typed.h"
 #include "log/logdir.h"
-#include "print/timestamp.h"
+#include "select/timestamp.h"
 
 static bool parse_offset(const char *text, int64_t *offset)
 {
