@@ -3,6 +3,7 @@
 #include <ctype.h>
 #include <string.h>
 
+#include "../common/brokers_down.h"
 #include "events/events.h"
 #include "report.h"
 
@@ -251,9 +252,35 @@ static void word_damage(struct kmeta_buffer *out, const struct report *r)
 	kmeta_buffer_format(out, ", and the report may be incomplete. ");
 }
 
-/* Appends how many partitions have no leader at the end. */
-static void word_leaders(struct kmeta_buffer *out, const struct report *r)
+/* Appends the brokers that are down and the partitions that lack replicas at the end. */
+static void word_weakness(struct kmeta_buffer *out, const struct report *r)
 {
+	enum { MOST_NAMED = 3 };
+	const size_t down = brokers_down_put(out, kmeta_story_image(r->story), MOST_NAMED);
+	struct kmeta_downtime under_minimum;
+
+	kmeta_story_downtime(r->story, KMETA_DOWNTIME_UNDER_MIN_ISR, &under_minimum);
+	if (down)
+		kmeta_buffer_format(out, down > 1 ? " are down" : " is down");
+	if (down && r->after.under_replicated)
+		kmeta_buffer_format(out, under_minimum.still ? ", " : ", and ");
+	if (r->after.under_replicated)
+		output_count(out, r->after.under_replicated, "partition is under-replicated",
+		             "partitions are under-replicated");
+	if (!under_minimum.still)
+		return;
+	kmeta_buffer_format(out, out->size ? ", and " : "");
+	output_count(out, under_minimum.still, "partition is under its minimum ISR",
+	             "partitions are under their minimum ISR");
+}
+
+/* Appends how many partitions have no leader at the end, and what else is still wrong. */
+static void word_last_state(struct kmeta_buffer *out, const struct report *r,
+                            struct kmeta_bytes weakness)
+{
+	const bool has_leaders = !r->after.leaderless && !r->offline_after;
+
+	kmeta_buffer_format(out, "; at the end ");
 	if (r->after.leaderless) {
 		output_count(out, r->after.leaderless, "partition has", "partitions have");
 		kmeta_buffer_format(out, " no leader");
@@ -263,29 +290,19 @@ static void word_leaders(struct kmeta_buffer *out, const struct report *r)
 		output_count(out, r->offline_after, "partition has", "partitions have");
 		kmeta_buffer_format(out, " a leader that is not in service");
 	}
-	if (!r->after.leaderless && !r->offline_after)
+	if (has_leaders)
 		kmeta_buffer_format(out, "every partition has a leader");
-	kmeta_buffer_format(out, ".");
+	if (weakness.size)
+		kmeta_buffer_format(out, has_leaders ? ", but " : "; ");
+	kmeta_buffer_add(out, weakness.data, weakness.size);
 }
 
-void report_verdict(struct kmeta_buffer *out, const struct report *r)
+static void word_events(struct kmeta_buffer *out, const struct report *r)
 {
 	const int64_t *of = r->of_cause;
 	const struct story_harm harm = story_harm(r->story);
 	size_t start;
 
-	if (r->is_broken)
-		word_damage(out, r);
-	if (!r->events) {
-		kmeta_buffer_format(out, "There is no event to report");
-		if (r->after.leaderless || r->offline_after) {
-			kmeta_buffer_format(out, "; at the end ");
-			word_leaders(out, r);
-		} else {
-			kmeta_buffer_format(out, ".");
-		}
-		return;
-	}
 	if (r->common.terms.count && r->format != REPORT_JSON)
 		kmeta_buffer_format(out, "In the whole cluster: ");
 	start = out->size;
@@ -310,6 +327,24 @@ void report_verdict(struct kmeta_buffer *out, const struct report *r)
 		                    : r->after.leaderless || r->offline_after
 		                            ? "Nothing more went wrong"
 		                            : "Nothing went wrong");
-	kmeta_buffer_format(out, "; at the end ");
-	word_leaders(out, r);
+}
+
+void report_verdict(struct kmeta_buffer *out, const struct report *r)
+{
+	struct kmeta_buffer weakness = { 0 };
+	bool is_wrong;
+
+	word_weakness(&weakness, r);
+	is_wrong = weakness.size || r->after.leaderless || r->offline_after;
+	if (r->is_broken)
+		word_damage(out, r);
+	if (r->events)
+		word_events(out, r);
+	else
+		kmeta_buffer_format(out, "There is no event to report");
+	if (r->events || is_wrong)
+		word_last_state(out, r, kmeta_buffer_bytes(&weakness));
+	kmeta_buffer_format(out, ".");
+	out->failed |= weakness.failed;
+	kmeta_buffer_release(&weakness);
 }

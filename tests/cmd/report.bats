@@ -146,7 +146,7 @@ events() {
 		[ "${lines[0]#In the whole cluster: }" = "$verdict" ]
 	done
 	report_of --offset=1132..1140 "$log"
-	[[ "${lines[0]}" == "Nothing more went wrong: "*"; at the end 142 partitions have no leader." ]]
+	[[ "${lines[0]}" == "Nothing more went wrong: "*"; at the end 142 partitions have no leader; brokers 11 and 12 are down, "* ]]
 }
 
 @test "sentences have no repetitions and no ambiguous words" {
@@ -176,17 +176,24 @@ events() {
 	grep -qE '\(8 events\)  a=1, a=2, a=3, a=4, a=5, \.\.\.$' <<<"$output"
 }
 
+@test "the first line names what is still wrong at the end" {
+	report_of --offset=..577 "$log"
+	[[ "${lines[0]}" == *"; at the end "*"broker 12 is down, "*"$("$KMETA_BIN/kmeta" partitions --under-replicated -o json "$log@578" | jq '.rows | length') partitions are under-replicated"* ]]
+	report_of --offset=..300 "$log"
+	[[ "${lines[0]}" == *"; at the end every partition has a leader." ]]
+}
+
 @test "a fenced leader is not reported as a recovery" {
 	report_of "$TESTDATA/cases/who-can-be-elected/node-1"
-	[[ "${lines[0]}" == "Nothing more went wrong: "*"; at the end 1 partition has a leader that is not in service." ]]
+	[[ "${lines[0]}" == "Nothing more went wrong: "*"; at the end 1 partition has a leader that is not in service; "*" down"* ]]
 	[[ $output == *"partitions without leader 0, with a leader that is not in service 0 -> 1, under-replicated"* ]]
 	end=$(report_of -o json --offset=0.. "$TESTDATA/cases/who-can-be-elected/node-1" && jq -c 'select(.summary) | .summary | [.before.offline, .after.offline]' <<<"$output")
 	[ "$end" = '[0,1]' ]
 	# Without events, the verdict still mentions problems.
 	report_of -q --offset=1174.. "$log"
-	[ "${lines[0]}" = "There is no event to report; at the end 143 partitions have no leader." ]
+	[[ "${lines[0]}" == "There is no event to report; at the end 143 partitions have no leader; brokers 11 and 12 are down, "* ]]
 	report_of "$TESTDATA/cases/replicas-on-brokers-that-are-gone/in"
-	[[ "${lines[0]}" == *"; at the end 1 partition has no leader, and 4 partitions have a leader that is not in service." ]]
+	[[ "${lines[0]}" == *"; at the end 1 partition has no leader, and 4 partitions have a leader that is not in service"* ]]
 }
 
 @test "range, numbers and downtimes cover all records read, also events that are not printed" {
