@@ -9,6 +9,7 @@
 
 #include "base/path.h"
 #include "browse/control/browser.h"
+#include "common/hosts.h"
 
 enum { DEFAULT_WIDTH = 80, DEFAULT_HEIGHT = 24, SIZE_LIMIT = 1000 };
 
@@ -144,6 +145,14 @@ static enum kmeta_status check_other(const struct other *other, struct kmeta_fin
 	return status;
 }
 
+static bool is_copy_of_host(const struct common *common, const char *path)
+{
+	for (size_t i = 0; i < common->hosts.count; i++)
+		if (!strcmp(common->hosts.at[i].path, path))
+			return true;
+	return false;
+}
+
 /* The addresses after the first one are those of other nodes. */
 static enum kmeta_status find_others(struct browse_command *c, struct kmeta_finding *why)
 {
@@ -163,6 +172,7 @@ static enum kmeta_status find_others(struct browse_command *c, struct kmeta_find
 		status = common_address(common, other->address, &other->path, &other->point, why);
 		if (status == KMETA_OK)
 			status = check_other(other, why);
+		other->is_host = status == KMETA_OK && is_copy_of_host(common, other->path);
 	}
 	return status;
 }
@@ -181,9 +191,10 @@ static enum kmeta_status browse_run(struct common *common, struct kmeta_finding 
 	status = common_address(common, common->address, &path, point, why);
 	if (status != KMETA_OK)
 		return status;
+	b->model.is_host = is_copy_of_host(common, path);
+	c->wishes.has_point = point->kind != KMETA_POINT_END || strcmp(path, common->address) != 0;
 	/* Scripts count their keys from the start. */
-	if (point->kind == KMETA_POINT_END && !strcmp(path, common->address) &&
-	    (c->wishes.print || c->wishes.keys))
+	if (!c->wishes.has_point && (c->wishes.print || c->wishes.keys))
 		point->kind = KMETA_POINT_START;
 	common->address = path;
 	c->wishes.files = &common->configs;

@@ -23,6 +23,7 @@ import termios
 import time
 
 WIDTH, HEIGHT = 120, 40
+FIRST_ROW = 3  # below the header, the tabs and the heading
 PATIENCE = 120  # seconds to wait for the expected screen
 
 # A terminal with few functions, whose screen is easy to keep.
@@ -144,7 +145,7 @@ def measure(browser, directory, last, terminfo):
     def result(name, seconds):
         return name, seconds, t.memory()
 
-    yield result("start", t.wait(lambda: shows(0, [1])))
+    yield result("start", t.wait(lambda: shows(0, [FIRST_ROW])))
     t.press("G")
     yield result("end", t.wait(lambda: shows(last, range(1, HEIGHT - 2))))
     t.wait(lambda: "indexing" not in status())
@@ -155,7 +156,7 @@ def measure(browser, directory, last, terminfo):
     t.press("s")
     yield result("state", t.wait(lambda: any("state @" in t.line(i) for i in range(HEIGHT))))
     t.press("qg")
-    t.wait(lambda: shows(0, [1]) and "state" not in t.line(HEIGHT * 2 // 5))
+    t.wait(lambda: shows(0, [FIRST_ROW]) and "[R log]" in t.line(1))
     t.press("/no-such-word-anywhere\r")
     yield result("search", t.wait(lambda: "not found: no-such-word-anywhere" in message()))
     t.end()

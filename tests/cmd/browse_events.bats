@@ -9,7 +9,7 @@ load browse
 @test "a search finds events that a line does not name, and goes to that line" {
 	press 'E/bulk-7<Enter>' 80x24
 	shows '^ offset 66 '
-	shows '^  .*  topic-made  .* [(]24 events'
+	shows '^[+] .*  topic-made  .* [(]24 events'
 	press 'E/bulk-7<Enter>n' 80x24
 	shows '^ offset 67 '
 	press 'E/broker-unfenced<Enter>' 80x24

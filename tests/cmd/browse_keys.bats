@@ -15,7 +15,7 @@ names() {
 	done
 }
 
-@test "every action has a unique name, and is in the manual" {
+@test "every action has a unique name, and is in the help" {
 	names >names
 	[ "$(wc -l <names)" -gt 60 ]
 	[ -z "$(sort names | uniq -d)" ]
@@ -23,8 +23,12 @@ names() {
 	helped=$(cat "$project"/cmd/browse/control/actions.c "$project"/cmd/browse/views/*_view.c | tr '\n' ' ' |
 		grep -oE "\{ ('[^']+'|'\\\\''|PRESS_[A-Z0-9_]+|CONTROL\('.'\)), \"[^}]*\}" | grep -cE 'NULL \}$' || true)
 	[ "$helped" -eq 0 ]
+	for view in '<Enter>' s T To t E =; do
+		press "G$view?" 200x120
+		echo "$output"
+	done >help
 	cut -d' ' -f2 names | sort -u | while read -r name; do
-		grep -qE "(^|[ ,])$name(,|\$)" "$project/man/kmeta-browse.1" || { echo "$name" && false; }
+		grep -qE " :$name( |\$)" help || { echo "$name" && false; }
 	done
 }
 

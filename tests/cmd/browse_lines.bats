@@ -32,9 +32,9 @@ load browse_terminal
 }
 
 @test "lines are not pushed out of the screen" {
-	press 30l 80x12
+	press 30l 80x14
 	shows 'ations=4096$'
-	press 99999lh 80x12
+	press 99999lh 80x14
 	shows ' iterations=4096$'
 	press 's99l' 80x24
 	shows '^  state @1 '
@@ -134,23 +134,23 @@ load browse_terminal
 @test "dragging selects, y copies the selection to the clipboard, and Escape removes it" {
 	start 100 24 "$(within xterm-256color "$node")"
 	same 100x24 '' "$node"
-	raw $'\e[<0;10;5M'
-	raw $'\e[<32;10;6M\e[<32;12;7M'
+	raw $'\e[<0;10;7M'
+	raw $'\e[<32;10;8M\e[<32;12;9M'
 	sees '^ offset 5 .*selecting'
-	raw $'\e[<32;10;8M\e[<0;10;8m'
+	raw $'\e[<32;10;10M\e[<0;10;10m'
 	sees '^ offset 6 .*selecting'
 	send y
 	sees '^copied the selection'
 	diff <(mux show-buffer) <("$KMETA_BIN/kmeta-dump" -o json --offset=3..6 "$node")
 	# A terminal that does not report moves only says where the button was released.
-	raw $'\e[<0;10;5M\e[<0;10;3m'
+	raw $'\e[<0;10;7M\e[<0;10;5m'
 	sees '^ offset 1 .*selecting'
 	send '<Esc>'
 	same 100x24 j "$node"
 	# Dragging beyond the edge of a view scrolls it.
 	send s
 	same 100x24 js "$node"
-	raw $'\e[<0;10;11M\e[<32;10;12M'
+	raw $'\e[<0;10;13M\e[<32;10;14M'
 	sees 'selecting'
 	raw $'\e[<32;10;24M\e[<0;10;24m'
 	send y

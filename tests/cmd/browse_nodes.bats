@@ -53,9 +53,9 @@ ends() {
 
 @test "a log that ends at an impossible offset can be shown beside another" {
 	press '' 120x24 "$node" "$faults/offset-overflow"
-	shows '^ends @-?[0-9]+, [0-9]+ (before|after) this log'
+	shows '^the right log is damaged at offset '
 	press '' 120x24 "$faults/offset-overflow" "$node"
-	shows '^ends @1174, [0-9]+ (before|after) this log'
+	shows '^the left log is damaged at offset '
 }
 
 @test "nothing is shown before the first record, even if its offset is high" {
@@ -172,7 +172,7 @@ PYTHON
 	"$KMETA_BIN/kmeta-dump" -o json "$quorum/node-1" --type=USER_SCRAM_CREDENTIAL -n 1 >one
 	offset=$(jq -r .offset one)
 	press ":$offset<Enter>" 250x40 "$quorum/node-1" "$quorum/node-2"
-	shows "^ +$offset .*USER_SCRAM_CRED.*hidden.* = .*hidden"
+	shows "^ +$offset .*SCRAM.*hidden.* = .*hidden"
 }
 
 @test "things that are not another log are refused" {
@@ -190,6 +190,6 @@ PYTHON
 	press '3j' 100x24 "$quorum/node-1" testdata/real/kraft-3.0/node-1
 	shows ': another log from offset|they have no batch in common'
 	checkpoint=$(echo testdata/real/kraft-4.3-full/node-1/*/*580*.checkpoint)
-	press '3j' 100x24 "$quorum/node-1" "$checkpoint"
-	shows '^── logs side by side'
+	press '=3j' 100x24 "$quorum/node-1" "$checkpoint"
+	shows '^── .* > logs side by side'
 }

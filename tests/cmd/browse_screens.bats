@@ -83,9 +83,9 @@ refused() {
 
 @test "the log has the records of kmeta-dump, in the same order" {
 	press f 200x1000
-	[ "$(awk '$1 ~ /^[0-9]+$/ { print $1 }' <<<"$output")" = "$(offsets "$node" | head -n 997)" ]
+	[ "$(awk '$1 ~ /^[0-9]+$/ { print $1 }' <<<"$output")" = "$(offsets "$node" | head -n 994)" ]
 	press fG 200x1000
-	[ "$(awk '$1 ~ /^[0-9]+$/ { print $1 }' <<<"$output")" = "$(offsets "$node" | tail -n 997)" ]
+	[ "$(awk '$1 ~ /^[0-9]+$/ { print $1 }' <<<"$output")" = "$(offsets "$node" | tail -n 995)" ]
 }
 
 @test "no-ops are folded, and f shows each" {
@@ -264,11 +264,11 @@ refused() {
 	shows '  DAMAGE at byte 3690: crc-mismatch: '
 	shows '^ offset 38  '
 	press '))' 80x24 00000000000000000000.log
-	answers 'no damage after here'
+	answers 'no damage after here: the findings (!) list all faults'
 	press 'G(' 80x24 00000000000000000000.log
 	shows '^ offset 38  '
 	press '(' 80x24 00000000000000000000.log
-	answers 'no damage before here'
+	answers 'no damage before here: the findings (!) list all faults'
 	press ')'
 	answers 'no damage after here'
 	screen damage ')<Enter>' 100x30 00000000000000000000.log
@@ -285,7 +285,7 @@ refused() {
 
 @test "damaged bytes have no offset, and the state there is the one before them" {
 	press G 80x24 "$faults/garbage-at-end/00000000000000000000.log"
-	shows '^            DAMAGE at byte 24565: bad-magic: '
+	shows '^        DAMAGE at byte 24565: bad-magic: '
 	shows '^  100%  '
 	press Gs 80x24 "$faults/garbage-at-end/00000000000000000000.log"
 	shows '^  state @310 '
@@ -299,7 +299,7 @@ refused() {
 
 @test "the fields of records begin in the same column, however long the type is" {
 	press '/^ *\d+.*BROKER_REG<Enter><Esc>/isMigrating<Enter>j' 80x24 testdata/real/kraft-4.4/node-1
-	shows '^.{16}BROKER…CHANGE broker 1 '
+	shows '^.{16}BROKER_CHANGE broker 1 '
 	press 'Gs' 200x24 testdata/real/kraft-4.4/node-1
 	shows_no 'REGISTRATION_CHANGE   ? ? ?[^ b]'
 	press ':events<Enter>' 80x24 testdata/real/kraft-4.4/node-1
@@ -438,7 +438,7 @@ refused() {
 	# Only the message is cleared.
 	press '5jZ<Esc>'
 	shows '^ offset 5  '
-	shows '^. help  Enter record'
+	shows '^Enter record  s state'
 	press 'F<Esc>'
 	shows 'following'
 }
@@ -520,8 +520,9 @@ bytes_shown() {
 	press ':11<Enter><Enter>z<Tab>G<S-Tab><Enter>' 140x45
 	shows '^- endPoints '
 	# The fields lead to their bytes too, which scroll into view.
-	press ':11<Enter><Enter><Tab><S-Tab>/^rack<Enter>' 140x45
-	shows '^  rack=null .* 913  00 1f '
+	press ':11<Enter><Enter><Tab><S-Tab>/^rack<Enter>' 140x47
+	shows '^  rack=null '
+	shows ' 913  00 1f '
 	shows_no '│ +689 '
 	press 'f:20<Enter><Enter>z' 140x50
 	position=$(sed -nE 's/.*│ +([0-9]+)  .*/\1/p' <<<"$output" | head -n 1)
@@ -681,14 +682,14 @@ actions     -               j                       offset 1\b
 actions     -               <Down>                  offset 1\b
 actions     5j              k                       offset 4\b
 actions     5j              <Up>                    offset 4\b
-actions     -               <C-d>                   offset 11\b
-actions     -               <Space>                 offset 21\b
-actions     -               <PageDown>              offset 21\b
-actions     -               <C-f>                   offset 21\b
-actions     60j             <C-u>                   offset 50\b
-actions     60j             b                       offset 41\b
-actions     60j             <PageUp>                offset 41\b
-actions     60j             <C-b>                   offset 41\b
+actions     -               <C-d>                   offset 10\b
+actions     -               <Space>                 offset 18\b
+actions     -               <PageDown>              offset 18\b
+actions     -               <C-f>                   offset 18\b
+actions     60j             <C-u>                   offset 52\b
+actions     60j             b                       offset 44\b
+actions     60j             <PageUp>                offset 44\b
+actions     60j             <C-b>                   offset 44\b
 actions     60j             g                       offset 0\b
 actions     60j             <Home>                  offset 0\b
 actions     -               G                       offset 1173\b
@@ -712,6 +713,9 @@ actions     -               U                       ^── quotas
 actions     -               L                       ^── features
 actions     20jmaj          d                       ^── changes between
 actions     -               t                       ^── statistics
+actions     s               R                       ^Enter record  s state
+actions     -               O                       ^── snapshots
+actions     -               !                       ^── findings
 actions     -               E                       ^── events
 actions     -               =                       ^── logs side by side
 actions     :1017<Enter>s   [                       offset 870\b
@@ -731,8 +735,8 @@ actions     -               Wscreen.txt<Enter>      ^written to screen.txt
 actions     -               X                       ^secrets are shown
 actions     s               ?                       ^── keys
 actions     s               <F1>                    ^── keys
-actions     s               q                       ^. help  Enter record
-actions     s               <Esc>                   ^. help  Enter record
+actions     s               q                       ^Enter record  s state
+actions     s               <Esc>                   ^Enter record  s state
 actions     -               Qj                      offset 0\b
 actions     -               <C-c>                   ^q ends kmeta-browse
 actions     -               .                       ^broker-shutting-down .*broker 12
@@ -740,8 +744,8 @@ actions     :500<Enter>     ,                       offset 378\b
 log_view    -               <Enter>                 ^── record
 log_view    -               }                       offset 317\b
 log_view    G               {                       offset 833\b
-log_view    -               )                       offset 38\b
-log_view    G               (                       offset 38\b
+log_view    -               )                       ^ offset 38\b
+log_view    G               (                       ^ offset 38\b
 log_view    G               %                       offset 0\b
 log_view    11j             ma                      ^mark a is set
 log_view    11jmag          'a                      offset 11\b
@@ -778,7 +782,9 @@ statistics_view t>              <lt>                offset 0\b
 statistics_view t>              <Left>              offset 0\b
 statistics_view 50jt            <Enter>             offset 29\b
 diff_view   :1015<Enter>ma:1018<Enter>d <Enter> ^\+ partitions .3 changed.
-snapshots_view :snapshots<Enter>j <Enter>            state @585
+snapshots_view :snapshots<Enter>j <Enter>            state @580
+snapshots_view Oj           d                       ^── snapshots > changes between two snapshots
+findings_view !             <Enter>                 ^ offset 38\b
 nodes_view  -               <Enter>                 ^── logs side by side > record
 nodes_view  -               n                       ^there is no later difference
 nodes_view  -               N                       ^there is no earlier difference
@@ -807,7 +813,7 @@ key_of() {
 		key=$(key_of "$keys")
 		rest=${keys#"$key"}
 		# Jumps to damage need damage.
-		[[ $key != [\(\)] ]] && address=$node || address=$faults/bitflip-crc/00000000000000000000.log
+		[[ $key != [\(\)] && $table != findings_view ]] && address=$node || address=$faults/bitflip-crc/00000000000000000000.log
 		others=()
 		[ "$table" != nodes_view ] || others=(testdata/real/kraft-4.3-full/node-2)
 		echo "$table: '$before' '$keys'"
@@ -827,6 +833,7 @@ keys_bound() {
 		while read -r file; do
 		sed -nE "s/^\t\{ ('.*'|PRESS_[A-Z0-9_]+|CONTROL\('.'\)), (\"|NULL).*/\1/p" "$file" | while read -r key; do
 			case $key in
+			PRESS_NONE) continue ;;
 			PRESS_ESCAPE) key='<Esc>' ;;
 			PRESS_BACK_TAB) key='<S-Tab>' ;;
 			PRESS_*) key="<$(sed -E 's/PRESS_//; s/(.)([A-Z0-9]*)(_?)/\1\L\2/g' <<<"$key")>" ;;
@@ -866,7 +873,7 @@ keys_bound() {
 	answers 'written to record.json'
 	diff record.json <("$KMETA_BIN/kmeta-dump" -o json --utc --offset=1017 "$node")
 	press 'Wscreen.txt<Enter>'
-	diff <(head -n 22 <<<"$output") screen.txt
+	diff <(sed -n 3,21p <<<"$output") <(head -n 19 screen.txt)
 	press 'sz:w state.txt<Enter>'
 	grep -q '^  state @1' state.txt
 	cp record.json before
@@ -976,10 +983,10 @@ tame() {
 @test "only cut lines end with a mark, also within a wide character" {
 	python3 "$BATS_TEST_DIRNAME/hostile_log.py" 00000000000000000000.log "$(printf '日本語%.0s' {1..15})" "$(printf 'x%.0s' {1..90})" short
 	for view in '' sz; do
-		press "$view" 400x8 00000000000000000000.log
+		press "$view" 400x10 00000000000000000000.log
 		cat <<<"$output" >whole
 		for width in $(seq 120 130); do
-			press "$view" "${width}x8" 00000000000000000000.log
+			press "$view" "${width}x10" 00000000000000000000.log
 			python3 - "$width" whole <(cat <<<"$output") <<-'END'
 				import sys, unicodedata
 
@@ -988,7 +995,7 @@ tame() {
 
 				width = int(sys.argv[1])
 				whole, cut = (open(name, encoding='utf-8').read().split('\n') for name in sys.argv[2:])
-				lines = [(a, b) for a, b in zip(whole, cut) if a[8:12].strip().isdigit() or a[:1] in '+-']
+				lines = [(a, b) for a, b in zip(whole, cut) if a[:10].strip().isdigit() or a[:1] in '+-']
 				assert len(lines) >= 3, whole
 				for a, b in lines:
 				    if columns(a) > width:
@@ -1027,13 +1034,13 @@ tame() {
 
 @test "a checkpoint" {
 	screen checkpoint '' 80x24 "testdata/${checkpoint#"$TESTDATA"/}"
-	[ "$(awk '$1 ~ /^[0-9]+$/' <<<"$output" | wc -l)" -ge 20 ]
+	[ "$(awk '$1 ~ /^[0-9]+$/' <<<"$output" | wc -l)" -ge 18 ]
 	press 's' 200x24 "$checkpoint"
 	shows '^  state @580$'
 	shows '^  as in the checkpoint$'
 	[ "$(sed -nE 's/^\+ topics \((.*)\)$/\1/p' <<<"$output")" = "$("$KMETA_BIN/kmeta-image" "$checkpoint" | sed -nE 's/^topics +([0-9]+),.*/\1/p')" ]
 	press 'majd' 200x24 "$checkpoint"
-	shows 'A checkpoint has only one state, without changes.'
+	shows 'A snapshot has only one state: '
 	# After damage the state is unknown, not empty.
 	press s 120x24 "$faults/checkpoint-cut"
 	shows '^  the state here is unknown: .* the file ends 9747 bytes'

@@ -172,7 +172,7 @@ kibibytes() {
 	local keys='ma:1018<Enter>d'
 	press "$keys/orders/3 <Enter>" 120x24
 	shows '^    [+] topics/orders/3  replicas='
-	answers 'Enter fold, open  Tab to the log: its cursor is the other end  q close  ? help'
+	answers 'Enter fold, open  Tab to the log, to move its cursor  / search  q close'
 	press "$keys/orders/3 <Enter><Enter>" 120x24
 	shows '^        partitionId=3$'
 	press "$keys/orders/3 <Enter>n" 120x24

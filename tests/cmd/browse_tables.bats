@@ -239,7 +239,7 @@ column() {
 	shows '^── partitions ─'
 	press "${keys}l<Backspace><Backspace>" 100x24
 	shows '^ offset 900  '
-	shows '^. help  Enter record'
+	shows '^Enter record  s state'
 	press "${keys}l<Backspace><Backspace><Backspace>" 100x24
 	shows '^ offset 0  '
 	press "${keys}l<Backspace><Backspace><Backspace><Backspace>" 100x24
@@ -349,7 +349,8 @@ changes() {
 		wanted=$output
 		for file in - both; do
 			press "$keys" 100x30 $file <both
-			diff <(head -n -2 <<<"$output") <(head -n -2 <<<"$wanted")
+			diff <(head -n -3 <<<"$output" | sed 1d) <(head -n -3 <<<"$wanted" | sed 1d)
+			shows '^ clean '
 		done
 	done
 	[ -z "$(ls copies)" ]
@@ -432,10 +433,10 @@ completes() {
 
 @test "Tab completes commands, columns, terms, types, topics, paths and files" {
 	completes ':par<Tab>' ':partitions'
-	completes ':qu<Tab>' ':qu  quit  quotas  quit-at-once'
-	completes ':qu<Tab><Tab>' ':quit  quit  quotas  quit-at-once'
-	completes ':qu<Tab><Tab><Tab>' ':quotas  quit  quotas  quit-at-once'
-	completes ':qu<Tab><Tab><Tab><Tab><Tab>' ':quit  quit  quotas  quit-at-once'
+	completes ':qu<Tab>' ':qu  quotas  quit-at-once  quit'
+	completes ':qu<Tab><Tab>' ':quotas  quotas  quit-at-once  quit'
+	completes ':qu<Tab><Tab><Tab>' ':quit-at-once  quotas  quit-at-once  quit'
+	completes ':qu<Tab><Tab><Tab><Tab><Tab>' ':quotas  quotas  quit-at-once  quit'
 	completes ':nosuch<Tab>' ':nosuch'
 	completes '/x<Tab>' '/x'
 	completes ':topics under<Tab>' ':topics under-replicated'

@@ -16,8 +16,6 @@ setup() {
 	mkdir tmux
 	export TMUX_TMPDIR=$PWD/tmux
 	export XDG_STATE_HOME=$PWD/state
-	# Not the first start, which shows hints.
-	(umask 077 && mkdir -p state/kmeta && : >state/kmeta/browse-history)
 	unset TMUX
 	# The server ends with its last window, which would disturb the next test.
 	mux new -d -s keep -x 10 -y 5 'sleep 600'

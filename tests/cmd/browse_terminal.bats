@@ -423,7 +423,7 @@ typed() {
 		raw $'\e'
 		sees '^q ends kmeta-browse$'
 		send j
-		sees '^. help  Enter record'
+		sees '^Enter record  s state'
 	done
 	same 80x24 3j "$node"
 	# The bytes arrive slowly.
@@ -491,8 +491,8 @@ click() {
 	same 80x24 '6j' "$node"
 	raw $'\e[<64;10;5M'
 	same 80x24 '3j' "$node"
-	# The heading is the first row.
-	click 12
+	# The heading is the third row.
+	click 14
 	same 80x24 '10j' "$node"
 	send 's'
 	same 80x24 '10js' "$node"
@@ -509,21 +509,21 @@ click() {
 	same 80x24 '10js<Tab>jjj<Tab>' "$node"
 	raw $'\e[<64;10;5M'
 	same 80x24 '10js' "$node"
-	# The twelfth row has the third line of the state, a group.
-	click 12
+	# This row has the third line of the state, a group.
+	click 14
 	send '<Enter>'
 	same 80x24 '10jsgjj<Enter>' "$node"
 	# After scrolling, it has another line.
 	send 'G'
 	same 80x24 '10jsgjj<Enter>G' "$node"
-	click 12
+	click 14
 	send '<Enter>'
-	same 80x24 "10jsgjj<Enter>G$(printf 'k%.0s' {1..10})<Enter>" "$node"
-	click 3
-	sees '^. help  Enter record'
-	# Clicks on the heading, the line between the parts, the status and the last line do nothing.
+	same 80x24 "10jsgjj<Enter>G$(printf 'k%.0s' {1..8})<Enter>" "$node"
+	click 5
+	sees '^Enter record  s state'
+	# Clicks on the header, the heading, the line between the parts, the status and the last line do nothing.
 	shown=$output
-	for row in 1 9 23 24; do
+	for row in 1 3 11 23 24; do
 		click "$row"
 	done
 	sleep 0.2
@@ -535,30 +535,30 @@ click() {
 	start 100 24 "$(within xterm-256color "$node")"
 	same 100x24 '' "$node"
 	# Two clicks and a turn of the wheel in one piece.
-	raw $'\e[<0;10;5M\e[<0;10;5m\e[<0;10;12M\e[<0;10;12m\e[<65;10;5M'
+	raw $'\e[<0;10;7M\e[<0;10;7m\e[<0;10;14M\e[<0;10;14m\e[<65;10;7M'
 	same 100x24 13j "$node"
 	# The button is pressed, a key comes, and the button is released.
-	raw $'\e[<0;10;9M'
+	raw $'\e[<0;10;11M'
 	same 100x24 7j "$node"
-	raw $'j\e[<0;10;9m'
+	raw $'j\e[<0;10;11m'
 	same 100x24 8j "$node"
 	# The mouse may move within the line while the button is pressed.
-	raw $'\e[<0;10;12M\e[<32;11;12M\e[<0;12;12m'
+	raw $'\e[<0;10;14M\e[<32;11;14M\e[<0;12;14m'
 	same 100x24 10j "$node"
 	# Two clicks on one line are no double click, and other buttons do nothing.
-	raw $'\e[<0;10;5M\e[<0;10;5m\e[<0;10;5M\e[<0;10;5m\e[<2;10;9M\e[<2;10;9m'
+	raw $'\e[<0;10;7M\e[<0;10;7m\e[<0;10;7M\e[<0;10;7m\e[<2;10;11M\e[<2;10;11m'
 	same 100x24 3j "$node"
-	for row in 4 12 7 20 3 15 9; do
+	for row in 6 14 9 22 5 17 11; do
 		raw $'\e[<0;10;'"${row}M"
 		raw $'\e[<0;10;'"${row}m"
-		same 100x24 "$((row - 2))j" "$node"
+		same 100x24 "$((row - 4))j" "$node"
 	done
 	# The bytes arrive slowly.
 	raw $'\e[<0;1'
 	sleep 0.3
-	raw '0;5M'
+	raw '0;7M'
 	same 100x24 3j "$node"
-	raw $'\e[<0;10;5m'
+	raw $'\e[<0;10;7m'
 	# Keys after bytes that only look like a click are not delayed.
 	raw $'\e[<'
 	send j
@@ -600,13 +600,13 @@ click() {
 	send "$table"
 	same 100x30 "$table" "$node"
 	# The log has five rows. After them come a border, the headline, and the heads.
-	raw $'\e[<0;36;8M\e[<0;36;8m'
+	raw $'\e[<0;36;10M\e[<0;36;10m'
 	same 100x30 "$table<Right><Right><lt>" "$node"
 	sees '^topic +partition +leader<'
-	raw $'\e[<0;36;8M\e[<0;36;8m'
+	raw $'\e[<0;36;10M\e[<0;36;10m'
 	same 100x30 "$table<Right><Right><lt>>" "$node"
 	# A click on a row goes there.
-	raw $'\e[<0;50;13M\e[<0;50;13m'
+	raw $'\e[<0;50;15M\e[<0;50;15m'
 	send '<Enter>'
 	same 100x30 "$table<Right><Right><lt>>4j<Right><Enter>" "$node"
 }
@@ -695,7 +695,7 @@ click() {
 	for keys in ':par<Tab>' '<Esc>:qu<Tab>' '<Tab>' '<Tab>'; do
 		send "$keys"
 	done
-	sees '^:quotas  quit  quotas  quit-at-once$'
+	sees '^:quit-at-once  quotas  quit-at-once  quit$'
 	send '<Esc>'
 }
 
@@ -735,8 +735,9 @@ click() {
 	# The log returns, and then another one.
 	mkdir live
 	cp "$whole/00000000000000000000.log" live/
-	sees ' up to offset 309$'
 	sees ': was replaced; read again$'
+	send G
+	sees ' up to offset 309$'
 	cp "$whole/00000000000000000310.log" live/
 	sees '^ offset 729  .*following'
 	send Q
@@ -819,22 +820,6 @@ copied() {
 	sees '^ offset 1173 '
 }
 
-@test "only the first start shows hints, until a key is pressed" {
-	start 100 24 "XDG_STATE_HOME=$PWD/fresh $(within xterm-256color "$node")"
-	sees '^  [?] lists all keys'
-	sees '^  j k and arrows move'
-	sees '^ +5 .*FEATURE_LEVEL'
-	send j
-	sees '^ offset 1 '
-	run says 'lists all keys'
-	[ "$status" -ne 0 ]
-	[ -f fresh/kmeta/browse-history ]
-	start 100 24 "XDG_STATE_HOME=$PWD/fresh $(within xterm-256color "$node")"
-	sees '^ offset 0 '
-	run says 'lists all keys'
-	[ "$status" -ne 0 ]
-}
-
 # ---- the colour of the background ----
 
 # answered ANSWERS KEYS [BEFORE]: prints what the browser writes to a terminal that gives these answers to its
@@ -880,7 +865,7 @@ answered() {
 
 @test "it opens at the end with the verdict, and marks the past" {
 	start 100 24 "TERM=xterm-256color $KMETA_BIN/kmeta-browse --utc $node"
-	sees '^clean: .*; it was stopped'
+	sees '^ clean  44 topics .* 2 brokers down$'
 	sees ' offset 1173 '
 	send P
 	sees '^── partitions ─ @1174, the end'
@@ -888,12 +873,4 @@ answered() {
 	sees 'IN THE PAST'
 	send ,
 	sees ' offset 610 '
-}
-
-@test "a narrow terminal begins with wrapped lines" {
-	start 80 24 "TERM=xterm $KMETA_BIN/kmeta-browse --utc $node@1017"
-	sees 'orders/2 isr=\[\] leader=none$'
-	[[ $output != *…$'\n'* ]]
-	send w
-	sees 'orders/2 isr=\[\] leader=none eligible.*…$'
 }

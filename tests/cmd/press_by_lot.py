@@ -85,7 +85,7 @@ def as_bytes(keys):
 def in_terminal(browser, log, lot):
     terminal = Terminal([browser, log])
     done, lives, deadline = [], True, time.monotonic() + SECONDS
-    while lives and b'OFFSET' not in terminal.seen and time.monotonic() < deadline:
+    while lives and b'help' not in terminal.seen and time.monotonic() < deadline:
         lives = terminal.read(0.02)
     for keys in draw_keys(lot):
         if lot.random() < 0.1:

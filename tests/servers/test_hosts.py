@@ -4,13 +4,14 @@ import itertools
 import os
 import re
 import signal
+import time
 from pathlib import Path
 
 import pytest
 from choices import NEWEST, RELEASES
 from kit.client import broker_address, until
 from kit.cluster import ALONE, SNAPSHOT_BYTES, Cluster, controller_address
-from kit.commands import BIN, kmeta
+from kit.commands import BIN, kmeta, run
 from kit.sandbox import WORK, spawn
 from logins import TRUST, add_listener, add_scram, address_of, make_certificate, scram_listener, scram_login, write_properties
 
@@ -53,7 +54,8 @@ def answers(lines, cwd=None):
         words = (*line.format(address(node), address(3 - node)).split(), *options)
         done = kmeta(*words, cwd=cwd, statuses=(0, 1))
         assert done.stdout, done
-        found[words] = [done.returncode, *re.sub(OF_THE_NODE, '', done.stdout).splitlines()]
+        # The header of the terminal UI says "live" in place of a verdict.
+        found[words] = [done.returncode, *re.sub(OF_THE_NODE, '', done.stdout).splitlines()[words[0] == 'browse':]]
     return found
 
 
@@ -120,3 +122,28 @@ def test_broker_leads_to_the_controller(settings):
 def test_login_is_not_sent_without_tls(settings):
     said = ask_through_broker(settings, 'PLAINTEXT', 2).stderr
     assert controller_address(1) in said and 'TLS' in said
+
+
+def test_terminal_ui_says_whether_the_cluster_answers():
+    """Without no-ops, an idle cluster writes nothing, and is still live."""
+    c = Cluster(NEWEST, ALONE, {'metadata.max.idle.interval.ms': 0})
+    c.begin()
+
+    def tmux(*words):
+        return run('tmux', '-u', '-f', '/dev/null', '-S', WORK / 'tmux', *words).stdout
+
+    def screen(name):
+        return tmux('capture-pane', '-p', '-t', name)
+
+    try:
+        for name, address in ('host', controller_address(1)), ('disk', c.directory(1)):
+            tmux('new', '-d', '-s', name, '-x', '100', '-y', '24', BIN / 'kmeta', 'browse', address)
+        c.client.create('orders')
+        until(lambda: all(' 1 topic ' in screen(name) and 'following' in screen(name) for name in ('host', 'disk')))
+        for _ in range(15):
+            time.sleep(1)
+            assert screen('host').startswith(' live ')
+        c.kill([1])
+        until(lambda: screen('host').startswith(' no answer for '))
+    finally:
+        tmux('kill-server')

@@ -80,7 +80,8 @@ void browser_settle(struct browser *b)
 
 bool browser_is_busy(struct browser *b)
 {
-	return model_is_busy(&b->model) || b->screen.search_waits;
+	return model_is_busy(&b->model) || b->screen.search_waits ||
+	       (b->screen.kind == VIEW_FINDINGS && b->model.judge.coming);
 }
 
 /* ---- moving ---- */
@@ -132,7 +133,7 @@ static void close_view(struct screen *s)
 /* The work or marks that quitting would lose, or NULL. */
 static const char *loss_at_end(const struct model *m)
 {
-	if (job_is_running(&m->search.job))
+	if (job_is_running(&m->search.finding.job))
 		return "a search is running";
 	if (m->filter.terms && job_is_running(&m->filter.job))
 		return "the filter is still running";
@@ -190,20 +191,25 @@ static void show_help(struct screen *s)
 	s->wanted = VIEW_HELP;
 }
 
-static void show_state(struct screen *s)
+static void show_log(struct screen *s)
 {
-	way_open(s, VIEW_STATE);
+	s->wanted = VIEW_LOG;
+	way_leave_views(s);
 }
 
-static void show_diff(struct screen *s)
-{
-	way_open(s, VIEW_DIFF);
-}
+#define SHOW_VIEW(name, kind)              \
+	static void name(struct screen *s) \
+	{                                  \
+		way_open(s, kind);         \
+	}
 
-static void show_statistics(struct screen *s)
-{
-	way_open(s, VIEW_STATISTICS);
-}
+SHOW_VIEW(show_state, VIEW_STATE)
+SHOW_VIEW(show_diff, VIEW_DIFF)
+SHOW_VIEW(show_statistics, VIEW_STATISTICS)
+SHOW_VIEW(show_nodes, VIEW_NODES)
+SHOW_VIEW(show_events, VIEW_EVENTS)
+SHOW_VIEW(show_snapshots, VIEW_SNAPSHOTS)
+SHOW_VIEW(show_findings, VIEW_FINDINGS)
 
 #define SHOW_TABLE(name, kind)               \
 	static void name(struct screen *s)   \
@@ -275,16 +281,6 @@ static void take_back(struct screen *s)
 		model_say(s->model, "q ends kmeta-browse");
 }
 
-static void show_nodes(struct screen *s)
-{
-	way_open(s, VIEW_NODES);
-}
-
-static void show_events(struct screen *s)
-{
-	way_open(s, VIEW_EVENTS);
-}
-
 static void suspend_browser(struct screen *s)
 {
 	if (browser_of(s)->terminal)
@@ -315,6 +311,24 @@ static void toggle_following(struct screen *s)
 }
 
 static const struct binding browser_keys[] = {
+	{ 'R', "R", "the records of the log alone", show_log, "log" },
+	{ 'E', "E", "what happened, with a chart", show_events, "events" },
+	{ 'T', "T P B C", "topics, partitions, brokers, controllers as tables", show_topics,
+	  "topics" },
+	{ 'P', NULL, NULL, show_partition_table, "partitions" },
+	{ 'B', NULL, NULL, show_brokers, "brokers" },
+	{ 'C', NULL, NULL, show_controllers, "controllers" },
+	{ 'S', "S A U L", "configs, ACLs, quotas, features as tables", show_configs, "configs" },
+	{ 'A', NULL, NULL, show_acls, "acls" },
+	{ 'U', NULL, NULL, show_quotas, "quotas" },
+	{ 'L', NULL, NULL, show_features, "features" },
+	{ 's', "s", "the state at the log's cursor", show_state, "state" },
+	{ 'd', "d", "changes since the mark or the snapshot", show_diff, "diff" },
+	{ 'O', "O", "the snapshots of the directory", show_snapshots, "snapshots" },
+	{ '!', "!", "what kmeta verify finds", show_findings, "findings" },
+	{ 't', "t", "records by type and time", show_statistics, "statistics" },
+	{ '=', "=", "the other logs beside this one", show_nodes, "nodes" },
+	{ PRESS_NONE, NULL, NULL, NULL, NULL },
 	{ 'j', "j k, arrows", "down and up; type a number first for more lines", move_down,
 	  "down" },
 	{ PRESS_DOWN, NULL, NULL, move_down, NULL },
@@ -339,22 +353,6 @@ static const struct binding browser_keys[] = {
 	{ '\t', "Tab", "to the next part of the screen: log, view, bytes", next_part, "next-part" },
 	{ PRESS_BACK_TAB, NULL, NULL, previous_part, "previous-part" },
 	{ 'z', "z", "only this part, or all again", toggle_zoom, "zoom" },
-	{ 's', "s", "the state at the log's cursor", show_state, "state" },
-	{ 'T', "T P B C", "that state's topics, partitions, brokers, controllers as a table",
-	  show_topics, "topics" },
-	{ 'P', NULL, NULL, show_partition_table, "partitions" },
-	{ 'B', NULL, NULL, show_brokers, "brokers" },
-	{ 'C', NULL, NULL, show_controllers, "controllers" },
-	{ 'S', "S A U L", "its settings, ACLs, quotas of users, levels of features as a table",
-	  show_configs, "configs" },
-	{ 'A', NULL, NULL, show_acls, "acls" },
-	{ 'U', NULL, NULL, show_quotas, "quotas" },
-	{ 'L', NULL, NULL, show_features, "features" },
-	{ 'd', "d", "what changed between the mark and the cursor", show_diff, "diff" },
-	{ 't', "t", "statistics", show_statistics, "statistics" },
-	{ '=', "=", "the other logs beside this one: where they diverge, their records here",
-	  show_nodes, "nodes" },
-	{ 'E', "E", "what happened: events, and a chart of them over time", show_events, "events" },
 	{ '.', ". ,", "next or previous record at which something went wrong", events_next_trouble,
 	  "next-trouble" },
 	{ ',', NULL, NULL, events_previous_trouble, "previous-trouble" },
@@ -372,7 +370,8 @@ static const struct binding browser_keys[] = {
 	  ask_filter, "filter" },
 	{ ':', ":", ":OFFSET, :@POINT, :PERCENT%, :topics and other tables, :session, :w FILE, :q",
 	  ask_command, "command" },
-	{ 'F', "F", "follow: go to new records as they come", toggle_following, "follow" },
+	{ 'F', "F", "follow new records, or stop; a move pauses, G resumes", toggle_following,
+	  "follow" },
 	{ 'v', "v", "select lines from this one on, as dragging does; Esc ends it", select_lines,
 	  "select" },
 	{ 'y', "y Y", "copy the record as JSON, or the selection, to the clipboard; to a file",
@@ -456,7 +455,7 @@ void browser_press(struct browser *b, int key)
 {
 	if (key == PRESS_RESIZE)
 		return;
-	b->shows_hints = false;
+	b->seeks_damage = false;
 	b->screen.key = key;
 	b->screen.wanted = VIEWS;
 	if (b->prompt.active && key == CONTROL('l'))

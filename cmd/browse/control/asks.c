@@ -228,10 +228,6 @@ static void enter_command(void *browser, const char *text)
 		session_command(b, text + 7 + strspn(text + 7, " "));
 		return;
 	}
-	if (!strcmp(text, "snapshots")) {
-		way_open(&b->screen, VIEW_SNAPSHOTS);
-		return;
-	}
 	if (open_path(b, text) || open_table(b, text) || run_action(b, text) ||
 	    open_for_topic(&b->screen, VIEW_ACCESS, text) ||
 	    open_for_topic(&b->screen, VIEW_SETTINGS, text))

@@ -5,10 +5,15 @@
 #include <time.h>
 #include <unistd.h>
 
+#include "base/path.h"
 #include "browser.h"
+#include "node/disk.h"
 #include "past.h"
 
 enum { BUSY_MILLISECONDS = 50, IDLE_MILLISECONDS = 500 };
+
+/* --print shows the first screen of a longer log at once, without verdict and counts. */
+enum { SHORT_LOG = 4 << 20 };
 
 static const struct view *const browser_views[VIEWS] = {
 	[VIEW_LOG] = &log_view,
@@ -21,6 +26,7 @@ static const struct view *const browser_views[VIEWS] = {
 	[VIEW_EVENTS] = &events_view,
 	[VIEW_NODES] = &nodes_view,
 	[VIEW_SNAPSHOTS] = &snapshots_view,
+	[VIEW_FINDINGS] = &findings_view,
 	[VIEW_SETTINGS] = &settings_view,
 	[VIEW_ACCESS] = &access_view,
 	[VIEW_HELP] = &help_view,
@@ -119,32 +125,42 @@ static bool press_next(struct browser *b)
 	return true;
 }
 
-/* True if only the log is shown, and the only work is the index. */
-static bool awaits_index_alone(const struct browser *b)
+/* Does the work that no key waits for. Returns true if the screen may have changed. */
+static bool tick_aside(struct browser *b, bool wait)
 {
-	const struct model *m = &b->model;
+	struct model *m = &b->model;
+	const bool has_verdict = judge_tick(m, wait);
+	const bool has_counted = counts_tick(m, wait);
 
-	return b->screen.kind == VIEW_LOG && !(b->script.keys && *b->script.keys) &&
-	       !b->screen.search_waits && !job_is_running(&m->task.job) &&
-	       !job_is_running(&m->filter.job) && !job_is_running(&m->search.job) &&
-	       !m->cursor.aim.reach;
+	if (has_verdict && b->seeks_damage && judge_severity(m) == KMETA_ERROR) {
+		findings_show_first(&b->screen);
+		browser_settle(b);
+	}
+	b->seeks_damage &= !has_verdict;
+	return search_count_tick(m, wait) || has_counted || has_verdict;
 }
 
-static void press_without_terminal(struct browser *b)
+/* Reading the rest of a long log would not change the screen. */
+static void print_first_screen(struct browser *b)
 {
 	const struct timespec pause = { .tv_nsec = 1000000 };
 
 	do {
-		const bool looks_at_start = awaits_index_alone(b);
-
-		browser_tick(b, !looks_at_start);
+		nanosleep(&pause, NULL);
+		browser_tick(b, false);
 		browser_draw(b);
-		/* Reading the rest of a large log would not change the screen. */
-		if (looks_at_start && b->screen.is_certain)
-			job_stop(&b->model.index->job);
-		else if (looks_at_start && browser_is_busy(b))
-			nanosleep(&pause, NULL);
+	} while (browser_is_busy(b) && (!b->screen.is_certain || b->model.cursor.aim.reach));
+}
+
+static void press_without_terminal(struct browser *b)
+{
+	do {
+		browser_tick(b, true);
+		judge_tick(&b->model, true);
+		browser_draw(b);
 	} while (!b->quit && (browser_is_busy(b) || press_next(b)));
+	while (!b->quit && tick_aside(b, true))
+		;
 	browser_draw(b);
 }
 
@@ -188,20 +204,19 @@ static bool take_keys(struct browser *b)
 }
 
 /* Shows what kmeta-fetch says of a running quorum, as one line. */
-static bool show_news_of_hosts(struct browser *b)
+static void show_news_of_hosts(struct browser *b)
 {
 	struct kmeta_buffer said = { 0 };
-	bool has_news;
 
 	hosts_listen(&b->common, &said);
-	has_news = said.size > 0;
 	for (size_t i = 0; i < said.size; i++)
 		if (said.at[i] == '\n')
 			said.at[i] = ' ';
-	if (has_news)
+	if (said.size) {
 		model_complain(&b->model, "%.*s", (int)said.size, said.at);
+		b->hosts_said = time(NULL);
+	}
 	kmeta_buffer_release(&said);
-	return has_news;
 }
 
 static void run_in_terminal(struct browser *b)
@@ -221,12 +236,16 @@ static void run_in_terminal(struct browser *b)
 		changed = press_next(b);
 		if (!changed)
 			terminal_wait(b->terminal, b->model.wake[0],
-			              browser_is_busy(b) || b->judge ? BUSY_MILLISECONDS
-			                                             : IDLE_MILLISECONDS);
+			              browser_is_busy(b) || b->model.judge.coming ||
+			                              b->model.counts.begun
+			                      ? BUSY_MILLISECONDS
+			                      : IDLE_MILLISECONDS);
 		changed |= browser_tick(b, false);
 		changed |= take_keys(b);
-		changed |= first_verdict_show(b);
-		changed |= show_news_of_hosts(b);
+		changed |= tick_aside(b, false);
+		show_news_of_hosts(b);
+		/* The header counts the seconds without an answer. */
+		changed |= b->common.hosts.count > 0;
 	}
 }
 
@@ -261,6 +280,38 @@ static void take_own_keys(struct browser *b)
 	kmeta_buffer_release(&path);
 }
 
+static bool kafka_runs_on(const char *path)
+{
+	struct disk *disk = NULL;
+	struct kmeta_finding ignored; /* the findings say what cannot be read */
+	bool runs;
+
+	if (!path_is_directory(path) || disk_open(&disk, path, &ignored) != KMETA_OK)
+		return false;
+	runs = disk->is_running;
+	disk_free(disk);
+	return runs;
+}
+
+/* Opens on what the inputs were given for, unless a point or the keys of a script say where. */
+static void open_first_view(struct browser *b, const struct browser_wishes *wishes)
+{
+	struct screen *s = &b->screen;
+	const bool is_free = !wishes->has_point && !wishes->keys;
+
+	b->seeks_damage = is_free && !wishes->print && !b->model.others_count;
+	if (model_compares_states(&b->model)) {
+		s->wish.zoomed = true;
+		browser_show(b, VIEW_DIFF);
+	} else if (b->model.others_count) {
+		s->wish.finds_difference = is_free;
+		browser_show(b, VIEW_NODES);
+	} else if (b->model.is_checkpoint && is_free) {
+		s->wish = (struct wish){ .table = KMETA_TOPIC, .zoomed = !wishes->print };
+		browser_show(b, VIEW_TABLE);
+	}
+}
+
 int browser_run(struct browser *b, const struct browser_wishes *wishes)
 {
 	int width, height;
@@ -275,23 +326,23 @@ int browser_run(struct browser *b, const struct browser_wishes *wishes)
 	    !grid_resize(&b->screen.grid, width, height))
 		return EXIT_TROUBLE;
 	b->screen.focus = FOCUS_LOG;
-	if (b->model.others_count)
-		browser_show(b, VIEW_NODES);
+	b->model.follow.is_on =
+		!wishes->print && (b->model.is_host || kafka_runs_on(b->model.address));
+	open_first_view(b, wishes);
 	if (!wishes->print && !wishes->keys_file)
 		take_own_keys(b);
 	b->script.keys = wishes->keys && *wishes->keys ? wishes->keys : NULL;
 	if (wishes->print) {
-		press_without_terminal(b);
+		if (b->script.keys || b->screen.kind != VIEW_LOG ||
+		    model_bytes(&b->model) <= SHORT_LOG)
+			press_without_terminal(b);
+		else
+			print_first_screen(b);
 		grid_print(&b->screen.grid, 0, b->screen.grid.height, &b->common.out.buffer);
 		return EXIT_CLEAN;
 	}
-	b->shows_hints = past_is_none();
-	b->screen.wraps = !wishes->keys && width < CRAMPED;
 	past_load(&b->prompt);
-	if (wishes->point.kind == KMETA_POINT_END && !wishes->keys)
-		first_verdict_ask(b);
 	run_in_terminal(b);
-	first_verdict_drop(b);
 	terminal_close(b->terminal);
 	return EXIT_CLEAN;
 }

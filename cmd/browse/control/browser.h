@@ -3,6 +3,8 @@
 #ifndef BROWSE_BROWSER_H
 #define BROWSE_BROWSER_H
 
+#include <time.h>
+
 #include "../../common.h"
 #include "../model/model.h"
 #include "../term/prompt.h"
@@ -26,8 +28,8 @@ struct browser {
 	struct prompt prompt;
 	struct script script;
 	struct own_keys own_keys;
-	struct first_verdict *judge; /* NULL: none is on its way */
-	bool shows_hints;            /* on the first start, until a key is pressed */
+	bool seeks_damage; /* the verdict may move the cursor, since no key was pressed yet */
+	time_t hosts_said; /* when kmeta-fetch said something last */
 	bool quit;
 };
 
@@ -37,17 +39,22 @@ static inline struct browser *browser_of(struct screen *s)
 	return (struct browser *)(void *)((char *)s - offsetof(struct browser, screen));
 }
 
+/* ---- header.c and tabs.c: the first two rows ---- */
+
+enum { HEADER_ROW, TABS_ROW, TOP_ROWS };
+
+void header_draw(struct browser *b);
+void tabs_draw(struct screen *s);
+
+/* Opens the tab in a column of the screen. */
+void tabs_click(struct screen *s, int x);
+
 /* ---- screen.c ---- */
 
+/* False if the screen is too low for the header and the tabs. */
+bool screen_has_top(const struct screen *s);
+
 void browser_draw(struct browser *b);
-
-/* ---- first_verdict.c ---- */
-
-void first_verdict_ask(struct browser *b);
-void first_verdict_drop(struct browser *b);
-
-/* True if it has just arrived. */
-bool first_verdict_show(struct browser *b);
 
 /* ---- take.c ---- */
 
@@ -161,6 +168,7 @@ struct browser_wishes {
 	enum ground ground;
 	int width, height; /* the size of the printed screen */
 	struct kmeta_point point;
+	bool has_point; /* the user has named it */
 };
 
 /* Shows the log until the user quits. */

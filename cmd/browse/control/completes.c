@@ -343,9 +343,7 @@ static void offer_tables(struct browser *b, struct completion *c)
 static void complete_command(struct browser *b, struct completion *c, const char *text,
                              size_t *start)
 {
-	static const char *const commands[] = {
-		"quit", "w ", "session ", "snapshots", "users", NULL
-	};
+	static const char *const commands[] = { "quit", "w ", "session ", "users", NULL };
 	const size_t size = strcspn(text, " ");
 	const enum kmeta_entity_kind kind = kmeta_entity_kind_find(text, size);
 
@@ -353,9 +351,9 @@ static void complete_command(struct browser *b, struct completion *c, const char
 		offer_paths(b, c, text, start);
 	} else if (!text[size]) {
 		begin_word(c, text, 0, start);
+		browser_offer_actions(&b->screen, offer_action, c);
 		offer_tables(b, c);
 		offer_all(c, commands);
-		browser_offer_actions(&b->screen, offer_action, c);
 	} else if (!strncmp(text, "session ", 8)) {
 		complete_session(c, text, 8, start);
 	} else if (size == 1 && *text == 'w') {

@@ -63,6 +63,8 @@ void mouse_click(struct screen *s)
 	if (!browser_of(s)->terminal)
 		return;
 	terminal_click(browser_of(s)->terminal, &y, &x);
+	if (y == TABS_ROW && screen_has_top(s))
+		tabs_click(s, x);
 	/* The first row of the log's area is its heading. */
 	if (is_inside(&s->log_area, y, x) && y > s->log_area.y)
 		s->focus = FOCUS_LOG;

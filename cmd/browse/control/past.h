@@ -9,9 +9,6 @@
 void past_load(struct prompt *prompt);
 
 /* Appends the last input to the file, if it can be written. */
-/* True the first time that the user starts the browser. */
-bool past_is_none(void);
-
 void past_keep(const struct prompt *prompt);
 
 #endif

@@ -1,10 +1,11 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* screen.c: draws the log, a view below it, a status line and a line for messages. */
+/* screen.c: lays out the screen, and draws its status line, keys and messages. */
 #include <string.h>
+#include <sys/param.h>
 
-#include "../../common/columns.h"
 #include "../term/wrap.h"
 #include "../views/nodes_view.h"
+#include "../views/table_view.h"
 #include "base/path.h"
 #include "browser.h"
 
@@ -13,7 +14,8 @@ enum {
 	SMALLEST_WIDTH = 20,
 	SMALLEST_ADDRESS = 12,
 	SMALLEST_LOG = 2,
-	HINTS = 3,
+	SMALLEST_VIEW = 2,
+	ROOMY_HEIGHT = 8,   /* for the header, the tabs, and the keys beside a message */
 	BESIDE_WIDTH = 220, /* width for the log and a view side by side */
 	LOG_SHARE_BESIDE = 55,
 	LOG_SHARE = 40, /* height of the log above a view; both in percent */
@@ -26,27 +28,36 @@ static bool is_beside(const struct screen *s)
 	return s->views[s->kind]->is_beside && !s->zoomed && s->grid.width >= BESIDE_WIDTH;
 }
 
-static void divide(struct screen *s)
+bool screen_has_top(const struct screen *s)
 {
-	const int height = s->grid.height - 2, width = s->grid.width;
+	return s->grid.height >= ROOMY_HEIGHT;
+}
+
+/* Shares the rows above the status line. A message changes only the lower part. */
+static void divide(struct screen *s, int end)
+{
+	const int top = screen_has_top(s) ? TOP_ROWS : 0;
+	const int height = end - top, usual = s->grid.height - 2 - top, width = s->grid.width;
 	const int left = width * LOG_SHARE_BESIDE / 100, share = s->views[s->kind]->log_share;
 	int log = height;
 
+	s->log_rows_lent = s->kind == VIEW_LOG || s->zoomed || is_beside(s) ? usual - height : 0;
 	if (is_beside(s)) {
-		s->log_area = (struct area){ 0, 0, height, left };
-		s->view_area = (struct area){ 1, left + 1, height - 1, width - left - 1 };
+		s->log_area = (struct area){ top, 0, height, left };
+		s->view_area = (struct area){ top + 1, left + 1, height - 1, width - left - 1 };
 		return;
 	}
 	if (s->kind != VIEW_LOG)
 		log = s->zoomed && s->focus != FOCUS_LOG ? 0
 		      : s->zoomed                        ? height
-		                  : height * (share ? share : LOG_SHARE) / 100;
+		                  : usual * (share ? share : LOG_SHARE) / 100;
 	/* Do not show a head without lines. */
-	if (s->kind != VIEW_LOG && log < SMALLEST_LOG)
+	if (s->kind != VIEW_LOG &&
+	    (log < SMALLEST_LOG || (!s->zoomed && height - log < SMALLEST_VIEW)))
 		log = s->focus == FOCUS_LOG ? height : 0;
-	s->log_area = (struct area){ 0, 0, log, width };
+	s->log_area = (struct area){ top, 0, log, width };
 	/* The line between them is the title of the lower one. */
-	s->view_area = (struct area){ log + 1, 0, height - log - 1, width };
+	s->view_area = (struct area){ top + log + 1, 0, height - log - 1, width };
 }
 
 static bool shows_a_moment(const struct screen *s)
@@ -67,14 +78,13 @@ static void draw_title(struct browser *b, struct area area)
 {
 	const struct area inside = { area.y, area.x + TITLE_INDENT, 1, area.width - TITLE_INDENT };
 	struct kmeta_buffer text = { 0 };
-	int width = 0, cut;
+	int width, cut;
 
 	way_print(&b->screen, &text);
 	if (shows_a_moment(&b->screen))
 		kmeta_buffer_format(&text, " ─ @%lld, %s", (long long)b->model.cursor.end_offset,
 		                    shows_the_past(&b->screen) ? "IN THE PAST" : "the end");
-	for (struct kmeta_bytes left = kmeta_buffer_bytes(&text); left.size;)
-		width += wcwidth(columns_next_character(&left)) == 2 ? 2 : 1;
+	width = grid_text_width(kmeta_buffer_bytes(&text));
 	cut = width > inside.width - 2 ? width - (inside.width - 2) : 0;
 	for (int i = 0; i < area.width; i++)
 		if (i < TITLE_INDENT - 1 || i > TITLE_INDENT + width - cut)
@@ -100,8 +110,8 @@ static void draw_view(struct browser *b)
 	                      ? STYLE_DIM
 	                      : STYLE_BOLD | (unsigned)(shows_the_past(s) ? YELLOW : CYAN));
 	for (int y = 0; s->view_area.x > 0 && y <= s->view_area.height; y++)
-		grid_format(&s->grid, (struct area){ y, s->view_area.x - 1, 1, 1 }, 0, STYLE_DIM,
-		            "│");
+		grid_format(&s->grid, (struct area){ title.y + y, s->view_area.x - 1, 1, 1 }, 0,
+		            STYLE_DIM, "│");
 	if (view->outline)
 		view->outline(s)->wraps = s->wraps;
 	view->draw(s, s->view_area);
@@ -161,16 +171,38 @@ static void put_work(const struct browser *b, struct kmeta_buffer *out)
 
 	put_job(out, &m->filter.job);
 	put_job(out, &m->task.job);
-	put_job(out, &m->search.job);
+	put_job(out, &m->search.finding.job);
 	if (m->cursor.aim.reach)
 		kmeta_buffer_format(out, "  %s", m->cursor.aim.what);
-	if (m->cursor.aim.reach || job_is_running(&m->task.job) || job_is_running(&m->search.job) ||
-	    job_is_running(&m->filter.job))
+	if (m->cursor.aim.reach || job_is_running(&m->task.job) ||
+	    job_is_running(&m->search.finding.job) || job_is_running(&m->filter.job))
 		kmeta_buffer_format(out, " (Esc stops)");
 	put_job(out, &m->index->job);
 }
 
-/* The progress of long work may replace the time, which the line of the log has too. */
+static void put_following(const struct screen *s, struct kmeta_buffer *out)
+{
+	const struct model *m = s->model;
+
+	if (model_follows(m))
+		kmeta_buffer_format(out, "  following");
+	else if (m->follow.is_on)
+		kmeta_buffer_format(out, "  paused, %lld new (%c resumes)",
+		                    (long long)MAX(m->follow.end - m->follow.seen, 0),
+		                    s->focus == FOCUS_LOG ? 'G' : 'F');
+}
+
+static void put_rank(struct screen *s, struct kmeta_buffer *out)
+{
+	const struct table_state *v = table_of(s);
+
+	if (s->kind != VIEW_TABLE || s->focus == FOCUS_LOG)
+		search_put_count(s->model, out);
+	else if (table_is_free(s) && v->table.count)
+		kmeta_buffer_format(out, "  row %zu of %zu", v->cursor + 1, v->table.count);
+}
+
+/* Without room it leaves out the time, which the line of the log has too. */
 static void put_status(struct browser *b, bool has_room, struct kmeta_buffer *text)
 {
 	const struct cursor *cursor = &b->model.cursor;
@@ -190,14 +222,14 @@ static void put_status(struct browser *b, bool has_room, struct kmeta_buffer *te
 		kmeta_buffer_format(text, "  %d%%",
 		                    done >= total ? 100
 		                                  : (int)((double)done * 100 / (double)total));
+	put_rank(&b->screen, text);
+	put_following(&b->screen, text);
 	if (b->model.filter.text)
 		kmeta_buffer_format(text, "  & %s", b->model.filter.text);
 	if (b->screen.count >= 0)
 		kmeta_buffer_format(text, "  typed %lld", (long long)b->screen.count);
 	if (selection_is_on(&b->screen))
 		kmeta_buffer_format(text, "  selecting");
-	if (b->model.following)
-		kmeta_buffer_format(text, "  following");
 	if (b->model.marks.last >= 0)
 		kmeta_buffer_format(text, "  mark %c", 'a' + b->model.marks.last);
 	put_work(b, text);
@@ -208,14 +240,14 @@ static void draw_status(struct browser *b, struct area area)
 	struct kmeta_buffer text = { 0 };
 
 	put_status(b, true, &text);
-	if (text.size > (size_t)area.width && model_is_busy(&b->model))
+	if (text.size > (size_t)area.width)
 		put_status(b, false, &text);
 	if (b->model.without)
 		kmeta_buffer_format(&text, "  as if without %s", b->model.without);
 	put_address(&text, path_for_people(b->model.address), area.width);
 	grid_format(&b->screen.grid, area, 0, 0, "%*s", area.width, "");
 	grid_put(&b->screen.grid, area, 0, 0, kmeta_buffer_bytes(&text), 0);
-	grid_mark_row(&b->screen.grid, area, 0, STYLE_REVERSE | (unsigned)BLUE);
+	grid_mark_row(&b->screen.grid, area, 0, STYLE_BAR | (unsigned)BLUE);
 	kmeta_buffer_release(&text);
 }
 
@@ -228,11 +260,10 @@ static struct wrapped message_line(const struct model *m)
 		                 .style = m->is_error ? STYLE_BOLD | (unsigned)RED : 0 };
 }
 
-/* A message has as many rows as it needs, and covers those of the view. */
 static int message_height(const struct browser *b)
 {
 	const struct wrapped line = message_line(&b->model);
-	const int most = b->screen.grid.height / 3;
+	const int most = MAX(b->screen.grid.height / 4, 1);
 	int height;
 
 	if (!b->model.message[0])
@@ -241,59 +272,37 @@ static int message_height(const struct browser *b)
 	return height < most ? height : most;
 }
 
-/* A hint, which has one row, is replaced by a message. A prompt is below the message. */
-static int last_height(const struct browser *b)
+/* The keys come before a message, and a prompt after it. A low screen has only one of them. */
+static bool shows_keys(const struct browser *b)
 {
-	const int height = message_height(b);
-
-	return height && !b->prompt.active ? height : height + 1;
+	return !b->prompt.active && (screen_has_top(&b->screen) || !b->model.message[0]);
 }
 
 static void draw_last_lines(struct browser *b, struct area area)
 {
-	const struct view *view = screen_view(&b->screen);
+	struct screen *s = &b->screen;
 	const struct wrapped line = message_line(&b->model);
 	const struct area typed = { area.y + area.height - 1, area.x, 1, area.width };
 
-	for (int i = 0; i < area.height; i++)
-		grid_format(&b->screen.grid, area, i, 0, "%*s", area.width, "");
+	if (shows_keys(b))
+		grid_format(&s->grid, area, 0, STYLE_DIM, "%s%s",
+		            screen_has_top(s) ? "" : "? help  ",
+		            s->focus == FOCUS_LOG ? log_view.hint : screen_view(s)->hint);
 	if (b->prompt.active)
-		prompt_draw(&b->prompt, &b->screen.grid, typed);
-	area.height -= b->prompt.active;
+		prompt_draw(&b->prompt, &s->grid, typed);
+	area.y += shows_keys(b);
+	area.height = message_height(b);
 	/* If a long message has only one row, it ends in a mark. */
-	if (b->model.message[0] && area.height == 1)
-		grid_put(&b->screen.grid, area, 0, 0, line.text, line.style);
-	else if (b->model.message[0])
-		wrap_draw(&line, &b->screen.grid, area, 0);
-	else if (!b->prompt.active)
-		grid_format(&b->screen.grid, area, 0, STYLE_DIM, "%s",
-		            b->screen.focus == FOCUS_LOG ? log_view.hint : view->hint);
-}
-
-/* Draws the hints over the lines of the log that are far from the cursor, as far as there is room. */
-static void draw_hints(struct browser *b)
-{
-	static const char *const hints[HINTS] = {
-		"j k and arrows move; Enter: record, s: state, E: events; , . what went wrong",
-		"/ searches, & filters records; T, P, B: topics, partitions, brokers as tables",
-		"? lists all keys, q closes; the next key hides these hints for good",
-	};
-	const int first = cursor_is_last(&b->model) ? 1 : b->screen.log_area.height - HINTS;
-
-	for (int i = 0; i < HINTS && b->screen.log_area.height > 2 * HINTS; i++) {
-		const struct area row = { b->screen.log_area.y + first + i, 0, 1,
-			                  b->screen.grid.width };
-
-		grid_format(&b->screen.grid, row, 0, 0, "%*s", row.width, "");
-		grid_format(&b->screen.grid, row, 0, 0, "  %s", hints[i]);
-		grid_mark_row(&b->screen.grid, row, 0, STYLE_REVERSE | (unsigned)CYAN);
-	}
+	if (area.height == 1)
+		grid_put(&s->grid, area, 0, 0, line.text, line.style);
+	else if (area.height)
+		wrap_draw(&line, &s->grid, area, 0);
 }
 
 void browser_draw(struct browser *b)
 {
 	const int height = b->screen.grid.height, width = b->screen.grid.width;
-	const int rows = last_height(b);
+	const int rows = message_height(b) + (b->prompt.active || shows_keys(b));
 	const struct area last = { height - rows, 0, rows, width };
 	const struct area status = { height - rows - 1, 0, 1, width };
 
@@ -301,15 +310,18 @@ void browser_draw(struct browser *b)
 	if (height < SMALLEST_HEIGHT || width < SMALLEST_WIDTH) {
 		/* The old areas of a larger screen may be outside this one. */
 		b->screen.log_area = b->screen.view_area = (struct area){ 0 };
-		grid_format(&b->screen.grid, last, 0, 0, "too small");
+		grid_format(&b->screen.grid, (struct area){ height - 1, 0, 1, width }, 0, 0,
+		            "too small");
 		return;
 	}
-	divide(&b->screen);
+	divide(&b->screen, status.y);
+	if (screen_has_top(&b->screen)) {
+		header_draw(b);
+		tabs_draw(&b->screen);
+	}
 	if (b->screen.log_area.height > 0)
 		log_view.draw(&b->screen, b->screen.log_area);
 	draw_view(b);
-	if (b->shows_hints)
-		draw_hints(b);
 	draw_status(b, status);
 	draw_last_lines(b, last);
 }

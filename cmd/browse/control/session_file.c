@@ -34,6 +34,7 @@ const char *const session_view_names[VIEWS] = {
 	[VIEW_EVENTS] = "events",
 	[VIEW_NODES] = "nodes",
 	[VIEW_SNAPSHOTS] = "snapshots",
+	[VIEW_FINDINGS] = "findings",
 	[VIEW_SETTINGS] = "all-configs",
 	[VIEW_ACCESS] = "access",
 	[VIEW_HELP] = "help",

@@ -40,7 +40,7 @@ void cursor_take(struct model *m, const struct line *line)
 	log->place = line->place;
 	log->is_damage = line->damage != NULL;
 	log->offset = line->damage ? line->damage->offset : line->row->record.offset;
-	log->end_offset = end_of_line(line);
+	log->end_offset = log->is_snapshot ? log->end_offset : end_of_line(line);
 	log->timestamp = line->damage ? -1 : line->row->record.timestamp;
 	log->epoch = line->batch ? line->batch->epoch : -1;
 }
@@ -73,10 +73,18 @@ bool cursor_refresh(struct model *m)
 
 void cursor_jump(struct model *m, struct aim aim)
 {
+	const bool was_snapshot = m->cursor.is_snapshot;
 	enum found found;
 
 	m->cursor.aim = (struct aim){ 0 };
+	m->cursor.is_snapshot = false;
 	found = aim.reach(m, &aim);
+	m->cursor.is_snapshot = found == ROW_FOUND ? aim.is_snapshot : was_snapshot;
+	if (found == ROW_FOUND && aim.is_snapshot)
+		m->cursor.end_offset = aim.value + 1;
+	if (found != ROW_NONE || aim.follows)
+		m->follow.is_paused = !aim.follows;
+	m->cursor.has_jumped |= found == ROW_FOUND;
 	if (found == ROW_UNKNOWN)
 		m->cursor.aim = aim;
 	else if (found == ROW_FOUND || !m->cursor.there)
@@ -278,6 +286,14 @@ void cursor_ask_offset(struct model *m, int64_t offset)
 	                             .tells = true });
 }
 
+void cursor_go_snapshot(struct model *m, int64_t end_offset)
+{
+	cursor_jump(m, (struct aim){ .reach = reach_record,
+	                             .what = "going to the snapshot",
+	                             .value = end_offset - 1,
+	                             .is_snapshot = true });
+}
+
 void cursor_go_time(struct model *m, int64_t time)
 {
 	cursor_jump(
@@ -313,7 +329,7 @@ bool cursor_is_at_end(struct model *m)
 {
 	struct kmeta_stretch last;
 
-	if (!m->filter.terms)
+	if (!m->filter.terms && !m->cursor.is_snapshot)
 		return cursor_is_last(m);
 	for (size_t n = kmeta_timeline_count(m->index->timeline); n && !index_is_coming(m->index);
 	     n--)
@@ -328,6 +344,9 @@ static void move_lines(struct model *m, bool down, int64_t count)
 	struct line line;
 	enum found found = ROW_FOUND;
 
+	m->follow.is_paused = true;
+	m->cursor.is_snapshot = false;
+	cursor_refresh(m);
 	for (int64_t i = 0; i < count && found == ROW_FOUND; i++) {
 		found = cursor_step(m, down, &line);
 		if (found == ROW_FOUND)
@@ -378,7 +397,9 @@ void cursor_move(struct model *m, enum motion motion, int64_t count)
 		cursor_jump(m, (struct aim){ .reach = reach_start, .what = "going to the start" });
 		return;
 	case TO_END:
-		cursor_jump(m, (struct aim){ .reach = reach_end, .what = "going to the end" });
+		cursor_jump(m, (struct aim){ .reach = reach_end,
+		                             .what = "going to the end",
+		                             .follows = true });
 		return;
 	case TO_LEFT:
 	case TO_RIGHT:
@@ -386,70 +407,6 @@ void cursor_move(struct model *m, enum motion motion, int64_t count)
 		return;
 	}
 	m->moved = true;
-}
-
-/* ---- scrolling ---- */
-
-/* Steps back by up to this many lines, not past "stop". Returns the number of steps. */
-static int step_back(struct model *m, struct kmeta_place *place, int lines, struct kmeta_place stop)
-{
-	struct line line;
-	int taken = 0;
-
-	while (taken < lines && place_compare(*place, stop) > 0 &&
-	       rows_previous(m->rows, *place, &line) == ROW_FOUND) {
-		*place = line.place;
-		taken++;
-	}
-	return taken;
-}
-
-static int lines_from(struct model *m, struct kmeta_place place, int limit)
-{
-	struct line line;
-	enum found found = rows_at(m->rows, place, &line);
-	int count = 0;
-
-	for (; count < limit && found == ROW_FOUND; count++)
-		found = rows_next(m->rows, line.place, &line);
-	return count;
-}
-
-/*
- * Moves the top to bring the cursor onto the screen: by a line after a step, to the middle of the
- * screen after a jump.
- */
-void cursor_scroll(struct model *m, int rows)
-{
-	static const struct kmeta_place start = { .index = -1 };
-	struct cursor *log = &m->cursor;
-	struct kmeta_place place = log->place;
-	struct line line;
-	int above;
-
-	if (place_compare(log->top, log->place) > 0) {
-		const bool is_step = rows_next(m->rows, log->place, &line) == ROW_FOUND &&
-		                     place_compare(line.place, log->top) >= 0;
-
-		if (!is_step)
-			step_back(m, &place, rows / 2, start);
-		log->top = place;
-	} else {
-		above = step_back(m, &place, rows, log->top);
-		if (above == rows && place_compare(place, log->top) > 0) {
-			place = log->place;
-			step_back(m, &place, rows / 2, start);
-			log->top = place;
-		} else if (above == rows) {
-			place = log->place;
-			step_back(m, &place, rows - 1, start);
-			log->top = place;
-		}
-	}
-	/* Do not show empty rows below the end of the log. */
-	above = rows - lines_from(m, log->top, rows);
-	if (above > 0)
-		step_back(m, &log->top, above, start);
 }
 
 /* ---- points ---- */

@@ -22,7 +22,9 @@ struct aim {
 	struct kmeta_place place;
 	int64_t value; /* an offset or a time */
 	bool down;
-	bool tells; /* a message if the log lacks this offset */
+	bool follows;     /* it is the end; any other jump pauses following */
+	bool tells;       /* a message if the log lacks this offset */
+	bool is_snapshot; /* the state is that of the snapshot that ends with this offset */
 };
 
 struct cursor {
@@ -33,6 +35,8 @@ struct cursor {
 	int64_t offset, end_offset; /* of its record, and of the state after it; -1: unknown */
 	int64_t timestamp;          /* -1: unknown */
 	int32_t epoch;
+	bool is_snapshot;  /* the state is that of the snapshot at "end_offset" */
+	bool has_jumped;   /* the next drawing puts its line in the middle */
 	int shift, height; /* columns hidden on the left, and lines on the screen */
 	bool to_match;     /* the next drawing makes the match visible: */
 	struct {
@@ -94,6 +98,9 @@ enum found cursor_find_spot(const struct model *m, const struct spot *spot, stru
 /* The same, with a message if the log does not have this offset. */
 void cursor_ask_offset(struct model *m, int64_t offset);
 
+/* Goes to the last record of a snapshot, or the nearest, and takes its state until the next move. */
+void cursor_go_snapshot(struct model *m, int64_t end_offset);
+
 /* Goes to the first record that is not earlier. */
 void cursor_go_time(struct model *m, int64_t time);
 
@@ -121,8 +128,5 @@ void cursor_take(struct model *m, const struct line *line);
 /* Goes to the next or previous change of the leader, or damage. */
 void cursor_go_leader(struct model *m, bool down);
 void cursor_go_damage(struct model *m, bool down);
-
-/* Moves the top so that the cursor is on a screen of this many lines. */
-void cursor_scroll(struct model *m, int lines);
 
 #endif

@@ -22,15 +22,21 @@ bool epochs_read(struct epochs *epochs, const char *path, const struct kmeta_poi
 	const struct kmeta_source_options options = { .size = sizeof(options), .until = until };
 	struct kmeta_source *source = NULL;
 	struct kmeta_batch batch;
-	struct kmeta_finding ignored; /* skip damage; the comparison reports failures */
-	enum kmeta_status status = kmeta_source_open(&source, path, &options, &ignored);
+	struct kmeta_finding why;
+	enum kmeta_status status = kmeta_source_open(&source, path, &options, &why);
 	int64_t done, total;
 	bool good = status == KMETA_OK;
 
 	epochs->count = 0;
-	epochs->end_offset = -1;
+	epochs->end_offset = epochs->damage = -1;
 	while (good && (status == KMETA_OK || status == KMETA_DAMAGED)) {
-		status = kmeta_source_next(source, &batch, &ignored);
+		status = kmeta_source_next(source, &batch, &why);
+		if (epochs->damage < 0 &&
+		    (status == KMETA_OK ? epochs->count && batch.base_offset > epochs->end_offset
+		                        : status != KMETA_END))
+			epochs->damage = epochs->count    ? epochs->end_offset
+			                 : why.offset > 0 ? why.offset
+			                                  : 0;
 		if (status != KMETA_OK)
 			continue;
 		good = epochs_add(epochs, &batch) && !job_should_stop(job);

@@ -17,6 +17,7 @@ struct epochs {
 	struct epoch *at;
 	size_t count, capacity;
 	int64_t end_offset; /* -1: the log has no sound batch */
+	int64_t damage;     /* the first offset that is damaged or missing; -1: none */
 };
 
 /*

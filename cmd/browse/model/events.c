@@ -9,8 +9,13 @@
 /* When the bins are full, pairs of them are merged, so that each covers twice the time. */
 enum { EVENT_BINS = 4096, FOLD_GAP = 5000 /* milliseconds */ };
 
+/* How many events of one line are listed. */
+enum { OF_LINE_KEPT = 2000 };
+
 struct events {
 	struct lines lines;
+	struct kmeta_story_event
+		sum;                /* of the line that they were made for, if they are unfolded */
 	int64_t start, width, last; /* of the bins; width 0: no event yet */
 	int64_t bins[EVENT_BINS][EVENTS_LANES];
 };
@@ -68,6 +73,25 @@ struct events *events_new(void)
 	if (events)
 		events->lines.gap = FOLD_GAP;
 	return events;
+}
+
+struct events *events_new_of_line(const struct events *all, size_t number)
+{
+	struct events *events = events_new();
+
+	if (!events)
+		return NULL;
+	events->lines.unfolded = true;
+	events->sum = all->lines.at[number].event;
+	return events;
+}
+
+bool events_are_of_line(const struct events *some, const struct events *all, size_t number)
+{
+	const struct kmeta_story_event *event = &all->lines.at[number].event;
+
+	return some && some->sum.cause == event->cause &&
+	       some->sum.first_offset == event->first_offset;
 }
 
 void events_free(struct events *events)
@@ -173,8 +197,24 @@ const char *events_lane_name(enum events_lane lane)
 
 /* ---- lines ---- */
 
+/* A line has all events of its cause between its first and its last. */
+static void add_if_of_line(struct events *events, const struct kmeta_story_event *event)
+{
+	if (event->cause != events->sum.cause || event->first_offset < events->sum.first_offset ||
+	    event->first_offset > events->sum.last_offset)
+		lines_pass_over(&events->lines, event);
+	else if (events->lines.count < OF_LINE_KEPT)
+		lines_add(&events->lines, event);
+	else
+		events->lines.dropped++;
+}
+
 void events_add(struct events *events, const struct kmeta_story_event *event)
 {
+	if (events->lines.unfolded) {
+		add_if_of_line(events, event);
+		return;
+	}
 	count_in_lanes(events, event);
 	if (!is_quiet(event))
 		lines_add(&events->lines, event);
@@ -199,11 +239,14 @@ struct events_line events_at(const struct events *events, size_t number)
 {
 	const struct kmeta_story_event *event = &events->lines.at[number].event;
 
-	return (struct events_line){
-		event->severity, event->first_offset, event->first_time, event->last_time,
-		event->severity == KMETA_ERROR ||
-			(event->severity == KMETA_WARNING && event->effects.shrunk)
-	};
+	return (struct events_line){ event->severity,
+		                     event->first_offset,
+		                     event->first_time,
+		                     event->last_time,
+		                     events->lines.at[number].count,
+		                     event->severity == KMETA_ERROR ||
+		                             (event->severity == KMETA_WARNING &&
+		                              event->effects.shrunk) };
 }
 
 void events_text(const struct events *events, size_t number, struct kmeta_buffer *out)

@@ -25,6 +25,7 @@ enum events_lane {
 struct events_line {
 	enum kmeta_severity severity;
 	int64_t first_offset, first_time, last_time;
+	int64_t count;   /* of events */
 	bool went_wrong; /* other warnings are for what people did on purpose */
 };
 
@@ -32,6 +33,13 @@ struct events;
 
 /* Returns NULL if memory runs out. */
 struct events *events_new(void);
+
+/* Does the same for the events that one line of "all" stands for, each in a line of its own. */
+struct events *events_new_of_line(const struct events *all, size_t number);
+
+/* True if they were made for this line. */
+bool events_are_of_line(const struct events *some, const struct events *all, size_t number);
+
 void events_free(struct events *events);
 
 /* Adds the next event. */

@@ -7,6 +7,7 @@
 
 #include "../../common.h"
 #include "model.h"
+#include "types.h"
 
 /* ---- which pages have matches: found in the background ---- */
 
@@ -16,8 +17,9 @@ static bool match_page(struct model *m, size_t number)
 
 	if (!kmeta_timeline_stretch(m->index->timeline, number, &page))
 		return false;
-	if (index_match(m->index, number) == MATCH_UNKNOWN)
-		index_set_match(m->index, number, rows_match_page(m->filter.rows, &page));
+	if (index_matches(m->index, OF_FILTER, number) == NOT_COUNTED)
+		index_set_matches(m->index, OF_FILTER, number,
+		                  rows_count(m->filter.rows, &page, NULL, NULL));
 	return true;
 }
 
@@ -87,7 +89,7 @@ bool filter_tick(struct model *m)
 	}
 	/* The log may have grown since the job was done: filter the new records too. */
 	if (!running && last && kmeta_timeline_stretch(m->index->timeline, last - 1, &page) &&
-	    index_match(m->index, last - 1) == MATCH_UNKNOWN)
+	    index_matches(m->index, OF_FILTER, last - 1) == NOT_COUNTED)
 		filter_start(m);
 	if (!m->cursor.there)
 		cursor_refresh(m);
@@ -100,6 +102,7 @@ static void filter_set(struct model *m, struct kmeta_filter *filter, const char 
 {
 	struct rows_options options = rows_options(m->rows);
 
+	search_count_again(m);
 	filter_stop(m);
 	options.filter = filter;
 	rows_set(m->rows, &options);
@@ -107,7 +110,8 @@ static void filter_set(struct model *m, struct kmeta_filter *filter, const char 
 	free(m->filter.text);
 	m->filter.terms = filter;
 	m->filter.text = text ? strdup(text) : NULL;
-	index_clear_matches(m->index);
+	index_clear_matches(m->index, OF_FILTER);
+	m->cursor.has_jumped = true;
 }
 
 void filter_clear(struct model *m)
@@ -188,7 +192,7 @@ void filter_enter(struct model *m, const char *text)
 		return;
 	}
 	filter = kmeta_filter_new();
-	copy = strdup(text);
+	copy = types_spell_out(text, false);
 	if (!filter || !copy) {
 		model_complain(m, "out of memory");
 		kmeta_filter_free(filter);

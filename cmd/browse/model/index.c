@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* index.c: the timeline of the log, read in the background, and which stretches match a filter. */
+/* index.c: the timeline of the log, read in the background, and the matches in each stretch. */
 #include "index.h"
 
 #include <stdlib.h>
@@ -42,26 +42,19 @@ void index_free(struct index *index)
 	kmeta_timeline_close(index->timeline);
 	pthread_mutex_destroy(&index->lock);
 	free(index->address);
-	free(index->matches);
+	for (size_t of = 0; of < MATCHES_KINDS; of++)
+		free(index->matches[of].at);
 	free(index);
 }
 
 /* ---- the scan ---- */
-
-static bool scan_progress(void *context, int64_t done, int64_t total)
-{
-	struct job *job = context;
-
-	job_progress(job, done, total);
-	return !job_should_stop(job);
-}
 
 static void scan(struct job *job, void *context)
 {
 	struct index *index = context;
 	struct kmeta_finding ignored; /* without a scan, finding places only takes longer */
 
-	if (kmeta_timeline_scan(index->timeline, scan_progress, job, &ignored) != KMETA_OK)
+	if (kmeta_timeline_scan(index->timeline, job_goes_on, job, &ignored) != KMETA_OK)
 		return;
 }
 
@@ -76,49 +69,64 @@ bool index_renew(struct index *index, const struct kmeta_pages *pages, bool repl
 	if (!kmeta_timeline_renew(index->timeline, pages, replaced))
 		return false;
 	/* The scan begins with the last stretch, which may have grown. */
-	if (replaced)
-		index_clear_matches(index);
-	else
-		index_set_match(index, kmeta_timeline_count(index->timeline), MATCH_UNKNOWN);
+	for (enum matches_of of = 0; of < MATCHES_KINDS; of++)
+		if (replaced)
+			index_clear_matches(index, of);
+		else
+			index_set_matches(index, of, kmeta_timeline_count(index->timeline),
+			                  NOT_COUNTED);
 	return index_start(index, wake);
 }
 
-/* ---- results of the filter ---- */
+/* ---- matches ---- */
 
-enum match index_match(struct index *index, size_t number)
+int32_t index_matches(struct index *index, enum matches_of of, size_t number)
 {
-	enum match match = MATCH_UNKNOWN;
+	int32_t count = NOT_COUNTED;
 
 	pthread_mutex_lock(&index->lock);
-	if (number < index->matches_count)
-		match = (enum match)index->matches[number];
+	if (number < index->matches[of].count)
+		count = index->matches[of].at[number];
 	pthread_mutex_unlock(&index->lock);
-	return match;
+	return count;
 }
 
 /* If memory runs out, the stretch stays unknown and is filtered again when it is shown. */
-void index_set_match(struct index *index, size_t number, enum match match)
+void index_set_matches(struct index *index, enum matches_of of, size_t number, int32_t count)
 {
-	pthread_mutex_lock(&index->lock);
-	if (number >= index->matches_count) {
-		const size_t count = (number + 1) * 2;
-		uint8_t *matches = realloc(index->matches, count);
+	struct matches *matches = &index->matches[of];
 
-		if (matches) {
-			memset(matches + index->matches_count, MATCH_UNKNOWN,
-			       count - index->matches_count);
-			index->matches = matches;
-			index->matches_count = count;
-		}
+	pthread_mutex_lock(&index->lock);
+	if (number >= matches->count) {
+		const size_t room = (number + 1) * 2;
+		int32_t *at = realloc(matches->at, room * sizeof(*at));
+
+		matches->at = at ? at : matches->at;
+		while (at && matches->count < room)
+			at[matches->count++] = NOT_COUNTED;
 	}
-	if (number < index->matches_count)
-		index->matches[number] = (uint8_t)match;
+	if (number < matches->count)
+		matches->at[number] = count;
 	pthread_mutex_unlock(&index->lock);
 }
 
-void index_clear_matches(struct index *index)
+void index_clear_matches(struct index *index, enum matches_of of)
 {
 	pthread_mutex_lock(&index->lock);
-	index->matches_count = 0;
+	index->matches[of].count = 0;
 	pthread_mutex_unlock(&index->lock);
+}
+
+bool index_sum_matches(struct index *index, enum matches_of of, size_t end, int64_t *sum)
+{
+	bool is_whole = true;
+
+	*sum = 0;
+	for (size_t number = 0; number < end; number++) {
+		const int32_t count = index_matches(index, of, number);
+
+		is_whole &= count != NOT_COUNTED;
+		*sum += count > 0 ? count : 0;
+	}
+	return is_whole;
 }

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* index.h: the timeline of the log, read in the background, and which stretches match a filter. */
+/* index.h: the timeline of the log, read in the background, and the matches in each stretch. */
 #ifndef BROWSE_INDEX_H
 #define BROWSE_INDEX_H
 
@@ -10,16 +10,20 @@
 /* How many bytes to read at once where the scan has not been yet. */
 enum { PAGE_STEP = 64 << 10 };
 
-/* Whether a stretch has rows that the filter accepts. */
-enum match { MATCH_UNKNOWN, MATCH_NONE, MATCH_SOME };
+/* Lines are counted for the filter, and among those for the search. */
+enum matches_of { OF_FILTER, OF_SEARCH, MATCHES_KINDS };
+
+enum { NOT_COUNTED = -1 };
 
 struct index {
 	struct kmeta_timeline *timeline;
 	char *address; /* for kmeta_image_load() */
 	struct job job;
 	pthread_mutex_t lock; /* guards the next members */
-	uint8_t *matches;     /* an enum match each; later stretches are unknown */
-	size_t matches_count;
+	struct matches {
+		int32_t *at; /* by stretch; later ones are NOT_COUNTED */
+		size_t count;
+	} matches[MATCHES_KINDS];
 };
 
 /* Returns NULL on failure, with the reason in "why". */
@@ -45,9 +49,12 @@ static inline bool index_is_coming(const struct index *index)
  */
 bool index_renew(struct index *index, const struct kmeta_pages *pages, bool replaced, int wake);
 
-/* Return, set and clear the results of the filter for stretches. */
-enum match index_match(struct index *index, size_t number);
-void index_set_match(struct index *index, size_t number, enum match match);
-void index_clear_matches(struct index *index);
+/* Return, set and clear the numbers of matches in stretches. */
+int32_t index_matches(struct index *index, enum matches_of of, size_t number);
+void index_set_matches(struct index *index, enum matches_of of, size_t number, int32_t count);
+void index_clear_matches(struct index *index, enum matches_of of);
+
+/* Adds up the matches in the stretches before "end". False: some are not counted yet. */
+bool index_sum_matches(struct index *index, enum matches_of of, size_t end, int64_t *sum);
 
 #endif

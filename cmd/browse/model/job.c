@@ -2,6 +2,7 @@
 /* job.c: work in the background. */
 #include "job.h"
 
+#include <sys/resource.h>
 #include <time.h>
 #include <unistd.h>
 
@@ -49,6 +50,19 @@ bool job_wait(struct job *job, int milliseconds)
 	pthread_join(job->thread, NULL);
 	job->started = false;
 	return true;
+}
+
+void job_give_way(void)
+{
+	enum { NICENESS = 5 };
+
+	setpriority(PRIO_PROCESS, 0, getpriority(PRIO_PROCESS, 0) + NICENESS);
+}
+
+bool job_goes_on(void *job, int64_t done, int64_t total)
+{
+	job_progress(job, done, total);
+	return !job_should_stop(job);
 }
 
 void job_stop(struct job *job)

@@ -40,6 +40,12 @@ bool job_start(struct job *job, const char *what, job_work *work, void *context,
  */
 bool job_wait(struct job *job, int milliseconds);
 
+/* For work that no key waits for: lets other threads go first. Linux has a priority for each. */
+void job_give_way(void);
+
+/* A kmeta_progress for a job. */
+bool job_goes_on(void *job, int64_t done, int64_t total);
+
 /* Asks a job to stop, and waits until it has. */
 void job_stop(struct job *job);
 

@@ -92,7 +92,10 @@ static enum found go_and_say(struct model *m, bool down, unsigned flag, row_test
 		model_say(m, "the filter shows no %s %s here: & without terms removes it", what,
 		          down ? "after" : "before");
 	else if (found == ROW_NONE)
-		model_say(m, "no %s %s here", what, down ? "after" : "before");
+		model_say(m, "no %s %s here%s", what, down ? "after" : "before",
+		          flag == KMETA_STRETCH_DAMAGE && judge_severity(m) == KMETA_ERROR
+		                  ? ": the findings (!) list all faults"
+		                  : "");
 	return found;
 }
 

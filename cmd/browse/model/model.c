@@ -9,6 +9,7 @@
 #include "../../common.h"
 #include "base/path.h"
 #include "base/port.h"
+#include "log/logdir.h"
 
 /* How often to check the files for changes, in milliseconds. */
 enum { REFRESH_EVERY = 500 };
@@ -53,6 +54,8 @@ static void model_start_over(struct model *m, const struct kmeta_finding *why)
 	model_complain(m, "%s: %s; read again", name_of(m, why), why->message);
 	task_stop(m);
 	search_stop(m);
+	search_count_stop(m);
+	counts_forget(&m->counts);
 	cursor_give_up(m);
 	filter_stop(m);
 	kmeta_pages_close(m->pages);
@@ -64,7 +67,7 @@ static void model_start_over(struct model *m, const struct kmeta_finding *why)
 		m->is_lost = true;
 	m->is_checkpoint = tell_checkpoint(m);
 	filter_start(m);
-	if (m->following)
+	if (model_follows(m))
 		cursor_move(m, TO_END, 1);
 	else if (m->cursor.there)
 		cursor_go_spot(m, &spot);
@@ -75,7 +78,8 @@ static void model_start_over(struct model *m, const struct kmeta_finding *why)
 
 static void take_more(struct model *m)
 {
-	/* Stop the job, which still uses the old log. */
+	/* Stop the jobs, which still use the old log. */
+	search_count_stop(m);
 	filter_stop(m);
 	if (!rows_reload(m->rows, m->pages) ||
 	    !index_renew(m->index, m->pages, false, m->wake[1])) {
@@ -83,7 +87,7 @@ static void take_more(struct model *m)
 		return;
 	}
 	filter_start(m);
-	if (m->following)
+	if (model_follows(m))
 		cursor_move(m, TO_END, 1);
 	else
 		cursor_refresh(m);
@@ -96,7 +100,7 @@ static bool look_at_files(struct model *m)
 
 	/* Do not start long work again for each record that arrives. */
 	if (now - m->refreshed < REFRESH_EVERY || job_is_running(&m->index->job) ||
-	    job_is_running(&m->task.job) || job_is_running(&m->search.job))
+	    job_is_running(&m->task.job) || job_is_running(&m->search.finding.job))
 		return false;
 	m->refreshed = now;
 	switch (kmeta_pages_refresh(m->pages, &why)) {
@@ -111,11 +115,27 @@ static bool look_at_files(struct model *m)
 	}
 }
 
-bool model_is_busy(struct model *m)
+static void note_end(struct model *m)
 {
-	return job_is_running(&m->index->job) || job_is_running(&m->task.job) ||
-	       job_is_running(&m->filter.job) || job_is_running(&m->search.job) ||
-	       m->cursor.aim.reach;
+	struct kmeta_stretch last;
+	const bool is_first = !m->follow.end;
+
+	if (!index_is_coming(m->index) &&
+	    kmeta_timeline_stretch(m->index->timeline, kmeta_timeline_count(m->index->timeline) - 1,
+	                           &last) &&
+	    last.last_offset >= 0)
+		m->follow.end = last.last_offset;
+	if (is_first || model_follows(m) || !m->follow.is_on)
+		m->follow.seen = m->follow.end;
+}
+
+bool model_compares_states(const struct model *m)
+{
+	int64_t offset;
+	int32_t epoch;
+
+	return m->others_count &&
+	       (m->is_checkpoint || logdir_checkpoint_name(m->others[0].path, &offset, &epoch));
 }
 
 bool model_tick(struct model *m, bool wait)
@@ -128,6 +148,7 @@ bool model_tick(struct model *m, bool wait)
 	/* Without the index, the cursor may have been on a line that is now part of another. */
 	if (job_wait(&m->index->job, wait ? -1 : 0) && (indexing || !m->cursor.there))
 		cursor_refresh(m);
+	note_end(m);
 	news |= filter_tick(m);
 	search_tick(m, wait);
 	task_tick(m, wait);
@@ -139,10 +160,10 @@ bool model_tick(struct model *m, bool wait)
 
 void model_toggle_following(struct model *m)
 {
-	m->following = !m->following;
-	model_say(m, m->following ? "following: the cursor stays at the end of the log"
-	                          : "no longer following");
-	if (m->following)
+	m->follow.is_on = !model_follows(m);
+	model_say(m, m->follow.is_on ? "following: a move pauses it, and G resumes"
+	                             : "no longer following");
+	if (m->follow.is_on)
 		cursor_move(m, TO_END, 1);
 }
 
@@ -150,6 +171,7 @@ void model_toggle_secrets(struct model *m)
 {
 	struct rows_options options = rows_options(m->rows);
 
+	search_count_again(m);
 	options.flags ^= KMETA_SHOW_SECRETS;
 	m->flags ^= KMETA_SHOW_SECRETS;
 	rows_restyle(m->rows, options.flags);
@@ -162,6 +184,7 @@ void model_toggle_fold(struct model *m)
 {
 	struct rows_options options = rows_options(m->rows);
 
+	search_count_again(m);
 	options.fold = !options.fold;
 	rows_set(m->rows, &options);
 	model_say(m, options.fold ? "no-ops are folded" : "no-ops are shown");
@@ -236,6 +259,8 @@ void model_close(struct model *m)
 	task_stop(m);
 	search_stop(m);
 	filter_clear(m);
+	counts_forget(&m->counts);
+	judge_release(&m->judge);
 	pattern_free(m->search.pattern);
 	rows_free(m->rows);
 	index_free(m->index);

@@ -6,9 +6,11 @@
 #include <kmeta.h>
 
 #include "apart.h"
+#include "counts.h"
 #include "cursor.h"
 #include "filter.h"
 #include "index.h"
+#include "judge.h"
 #include "marks.h"
 #include "message.h"
 #include "rows.h"
@@ -22,6 +24,7 @@ struct other {
 	const char *address; /* as the user gave it */
 	char *path;
 	struct kmeta_point point;
+	bool is_host; /* the path is the copy of a running cluster */
 };
 
 struct model {
@@ -30,6 +33,7 @@ struct model {
 	const struct configs *files; /* of the servers; borrowed */
 	struct other *others;        /* borrowed */
 	size_t others_count;
+	bool is_host;        /* as in struct other */
 	unsigned flags;      /* KMETA_SHOW_ */
 	bool raw_cells;      /* copied cells get no guard against formulas */
 	bool is_interactive; /* false with --print: each key waits for all work */
@@ -47,8 +51,13 @@ struct model {
 	struct filter filter;
 	struct search search;
 	struct task task;
+	struct counts counts;
+	struct judge judge;
 
-	bool following;
+	struct {
+		bool is_on, is_paused;
+		int64_t end, seen; /* the last offset of the log, now and before the pause */
+	} follow;
 	int64_t refreshed; /* when the files were checked last, in ms */
 	bool moved;        /* the cursor moved: views should follow */
 	bool replaced;     /* the files were replaced: views should drop their content */
@@ -61,8 +70,13 @@ struct model {
 enum kmeta_status model_open(struct model *m, struct kmeta_finding *why);
 void model_close(struct model *m);
 
-/* True if a job or a task runs. */
-bool model_is_busy(struct model *m);
+/* True if work runs that a key may have to wait for. */
+static inline bool model_is_busy(const struct model *m)
+{
+	return job_is_running(&m->index->job) || job_is_running(&m->task.job) ||
+	       job_is_running(&m->filter.job) || job_is_running(&m->search.finding.job) ||
+	       m->cursor.aim.reach;
+}
 
 /*
  * Handles finished jobs and changes of files. With "wait" it waits for all jobs. Returns true if
@@ -70,7 +84,25 @@ bool model_is_busy(struct model *m);
  */
 bool model_tick(struct model *m, bool wait);
 
-/* Begins or ends following: the cursor stays at the end of the log as it grows. */
+/* True if there are other inputs, and a snapshot leaves only their states to compare. */
+bool model_compares_states(const struct model *m);
+
+/* Returns the size of the log. */
+static inline int64_t model_bytes(const struct model *m)
+{
+	int64_t done, total;
+
+	rows_extent(m->rows, m->cursor.place, &done, &total);
+	return total;
+}
+
+/* True if the cursor stays at the end of the log as it grows. */
+static inline bool model_follows(const struct model *m)
+{
+	return m->follow.is_on && !m->follow.is_paused;
+}
+
+/* Begins or resumes following, or else ends it. */
 void model_toggle_following(struct model *m);
 
 /* Shows secrets, or hides them. */

@@ -75,6 +75,12 @@ static bool have_sieve(struct passing *p, const char *expression, bool caseless)
 	return p->bytes != NULL;
 }
 
+bool passing_may_match(struct passing *p, const char *expression, bool caseless,
+                       const struct kmeta_stretch *stretch)
+{
+	return !have_sieve(p, expression, caseless) || may_match(p, stretch);
+}
+
 bool passing_find(struct passing *p, const char *expression, bool caseless, bool back,
                   struct kmeta_place place, struct kmeta_place start, struct job *job,
                   size_t *number)

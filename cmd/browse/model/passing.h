@@ -26,6 +26,11 @@ struct passing {
 bool passing_find(struct passing *p, const char *expression, bool caseless, bool back,
                   struct kmeta_place place, struct kmeta_place start, struct job *job,
                   size_t *number);
+
+/* False if no line of a stretch can match. */
+bool passing_may_match(struct passing *p, const char *expression, bool caseless,
+                       const struct kmeta_stretch *stretch);
+
 void passing_release(struct passing *p);
 
 #endif

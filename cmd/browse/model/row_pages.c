@@ -60,12 +60,22 @@ static bool is_wanted(struct rows *rows, const struct slot *slot, const struct k
 	return wanted && kmeta_filter_line(filter, rows->scratch.at, rows->scratch.size);
 }
 
-static bool add_visible(struct slot *slot, size_t row)
+static bool add_visible(struct slot *slot, size_t row, int64_t missing)
 {
 	if (!ARRAY_RESERVE(slot->visible, slot->capacity, slot->count + 1))
 		return false;
-	slot->visible[slot->count++] = (struct visible){ (uint32_t)row, 0 };
+	slot->visible[slot->count++] = (struct visible){ .row = (uint32_t)row, .missing = missing };
 	return true;
+}
+
+/* Offsets may be missing in a stretch with damage. */
+bool row_pages_run_goes_on(const struct rows *rows, size_t number)
+{
+	struct kmeta_stretch before, page;
+
+	return number && kmeta_timeline_stretch(rows->index->timeline, number - 1, &before) &&
+	       kmeta_timeline_stretch(rows->index->timeline, number, &page) &&
+	       before.flags & KMETA_STRETCH_ENDS_IN_NO_OP && !(page.flags & KMETA_STRETCH_DAMAGE);
 }
 
 /* True if a run of no-ops began in the page before, which has its line. */
@@ -76,8 +86,31 @@ static bool goes_on(struct rows *rows, const struct slot *slot)
 
 	return kmeta_timeline_find_place(rows->index->timeline, slot->page.file, slot->page.begin,
 	                                 &number, &page) &&
-	       number && kmeta_timeline_stretch(rows->index->timeline, number - 1, &page) &&
-	       page.flags & KMETA_STRETCH_ENDS_IN_NO_OP;
+	       row_pages_run_goes_on(rows, number);
+}
+
+int64_t row_pages_offset_before(const struct rows *rows, const struct slot *slot)
+{
+	struct kmeta_stretch page;
+	size_t number;
+
+	if (!kmeta_timeline_find_place(rows->index->timeline, slot->page.file, slot->page.begin,
+	                               &number, &page) ||
+	    page.begin != slot->page.begin)
+		return -1;
+	while (number > 0 && kmeta_timeline_stretch(rows->index->timeline, --number, &page))
+		if (page.last_offset >= 0)
+			return page.last_offset;
+	return -1;
+}
+
+/* Counts the offsets between "last" and a valid batch, if the row is its first. */
+static int64_t missing_before(const struct slot *slot, const struct kmeta_row *row, int64_t last)
+{
+	return row->damage < 0 && !row->place.index && slot->page.batches[row->batch].valid &&
+	                       last >= 0 && row->record.offset > last
+	               ? row->record.offset - last - 1
+	               : 0;
 }
 
 /* Gives the matcher the batch of a row, once for all its rows. */
@@ -90,34 +123,44 @@ static void announce_batch(struct rows *rows, const struct slot *slot, size_t ro
 		kmeta_matcher_begin(rows->matcher, slot->page.batches[at->batch].records);
 }
 
-static void show(struct rows *rows, struct slot *slot)
+static void show_wanted(struct rows *rows, struct slot *slot)
 {
-	bool in_run = rows->options.fold && !rows->options.filter && goes_on(rows, slot);
+	for (size_t i = 0; i < slot->page.rows_count; i++) {
+		announce_batch(rows, slot, i);
+		if (is_wanted(rows, slot, &slot->page.rows[i]) && !add_visible(slot, i, 0))
+			return;
+	}
+}
 
-	slot->count = 0;
-	slot->shown = true;
+static void show_all(struct rows *rows, struct slot *slot)
+{
+	bool in_run = rows->options.fold && goes_on(rows, slot);
+	int64_t last = row_pages_offset_before(rows, slot);
+
 	for (size_t i = 0; i < slot->page.rows_count; i++) {
 		const struct kmeta_row *row = &slot->page.rows[i];
+		const bool folds = rows->options.fold && kmeta_row_is_no_op(row);
+		const int64_t missing = missing_before(slot, row, last);
 
-		if (rows->options.filter) {
-			announce_batch(rows, slot, i);
-			if (is_wanted(rows, slot, row) && !add_visible(slot, i))
-				return;
-			continue;
-		}
-		if (!rows->options.fold || !kmeta_row_is_no_op(row)) {
-			in_run = false;
-			if (!add_visible(slot, i))
-				return;
-			continue;
-		}
-		if (!in_run && !add_visible(slot, i))
+		last = row->damage < 0 ? row->record.offset : last;
+		if (missing && !add_visible(slot, i, missing))
 			return;
-		if (in_run && !slot->count)
-			continue;
-		in_run = true;
-		slot->visible[slot->count - 1].no_ops++;
+		if ((!in_run || !folds || missing) && !add_visible(slot, i, 0))
+			return;
+		in_run = folds;
+		if (folds && slot->count)
+			slot->visible[slot->count - 1].no_ops++;
 	}
+}
+
+static void show(struct rows *rows, struct slot *slot)
+{
+	slot->count = 0;
+	slot->shown = true;
+	if (rows->options.filter)
+		show_wanted(rows, slot);
+	else
+		show_all(rows, slot);
 }
 
 /* ---- pages ---- */
@@ -268,16 +311,12 @@ enum worth { WORTH_READING, WORTH_NOTHING, WORTH_UNKNOWN };
 
 static enum worth worth_of(struct rows *rows, size_t number, const struct kmeta_stretch *page)
 {
-	const enum match match = index_match(rows->index, number);
-	struct kmeta_stretch before;
+	const int32_t matches = index_matches(rows->index, OF_FILTER, number);
 
 	if (rows->options.filter)
-		return match == MATCH_SOME      ? WORTH_READING
-		       : match == MATCH_UNKNOWN ? WORTH_UNKNOWN
-		                                : WORTH_NOTHING;
-	if (rows->options.fold && page->flags & KMETA_STRETCH_ONLY_NO_OPS && number &&
-	    kmeta_timeline_stretch(rows->index->timeline, number - 1, &before) &&
-	    before.flags & KMETA_STRETCH_ENDS_IN_NO_OP)
+		return matches > 0 ? WORTH_READING : matches ? WORTH_UNKNOWN : WORTH_NOTHING;
+	if (rows->options.fold && page->flags & KMETA_STRETCH_ONLY_NO_OPS &&
+	    row_pages_run_goes_on(rows, number))
 		return WORTH_NOTHING;
 	return WORTH_READING;
 }

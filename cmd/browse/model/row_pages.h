@@ -11,6 +11,7 @@ enum { SLOTS = 12, FILTERED_FLAGS = KMETA_SHOW_SECRETS };
 struct visible {
 	uint32_t row;
 	uint32_t no_ops;
+	int64_t missing; /* the line stands for so many offsets before the row; 0: for the row */
 };
 
 /* A page in memory, and which of its rows are lines. */
@@ -36,6 +37,10 @@ struct rows {
 		struct slot *slot; /* NULL: none yet */
 		size_t number;     /* the line in it */
 	} given;                   /* returned last */
+	struct {
+		struct kmeta_row row;
+		struct kmeta_finding finding;
+	} gap; /* for that line, if it stands for missing offsets */
 	struct kmeta_fields fields;
 	struct kmeta_text *text;
 	struct kmeta_printer *printer; /* for lines without colours, or NULL */
@@ -45,6 +50,12 @@ struct rows {
 /* Return the size of a file, and whether a file has this number. */
 int64_t row_pages_size(const struct rows *rows, size_t file);
 bool row_pages_has(const struct rows *rows, size_t file);
+
+/* Returns the offset of the last record before a page, or -1 if the index knows none. */
+int64_t row_pages_offset_before(const struct rows *rows, const struct slot *slot);
+
+/* True if a run of no-ops continues from the stretch before into this one. */
+bool row_pages_run_goes_on(const struct rows *rows, size_t number);
 
 /* Returns the page that begins at a position, from memory or the file, or NULL. */
 struct slot *row_pages_read(struct rows *rows, size_t file, int64_t begin, int64_t end);

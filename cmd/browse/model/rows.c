@@ -2,6 +2,7 @@
 /* rows.c: the log as lines. Folds and the filter hide some of its rows. */
 #include <stdlib.h>
 
+#include "base/finding.h"
 #include "row_pages.h"
 
 struct rows *rows_new(const struct kmeta_pages *pages, struct index *index)
@@ -98,7 +99,7 @@ static void count_no_ops(struct rows *rows, const struct slot *slot, struct line
 	                               &number, &page))
 		return;
 	while (kmeta_timeline_stretch(rows->index->timeline, ++number, &page)) {
-		if (!page.leading_no_ops)
+		if (!page.leading_no_ops || !row_pages_run_goes_on(rows, number))
 			return;
 		line->no_ops += page.leading_no_ops;
 		line->last_offset = page.first_offset + page.leading_no_ops - 1;
@@ -108,21 +109,27 @@ static void count_no_ops(struct rows *rows, const struct slot *slot, struct line
 	line->certain &= !coming;
 }
 
-/* Returns the last offset before damage that has no offset itself, or -1. */
-static int64_t offset_before(const struct rows *rows, const struct slot *slot, size_t batch)
+/* Missing offsets are like damage before a batch. */
+static struct kmeta_place place_of_line(const struct slot *slot, size_t number)
 {
-	struct kmeta_stretch page;
-	size_t number;
+	struct kmeta_place place = slot->page.rows[slot->visible[number].row].place;
 
-	if (batch > 0)
-		return slot->page.batches[batch - 1].last_offset;
-	if (!kmeta_timeline_find_place(rows->index->timeline, slot->page.file, slot->page.begin,
-	                               &number, &page))
-		return -1;
-	while (number > 0 && kmeta_timeline_stretch(rows->index->timeline, --number, &page))
-		if (page.last_offset >= 0)
-			return page.last_offset;
-	return -1;
+	place.index -= slot->visible[number].missing > 0;
+	return place;
+}
+
+static void tell_gap(struct rows *rows, int64_t missing, struct line *line)
+{
+	struct kmeta_finding *finding = &rows->gap.finding;
+	const int64_t next = line->row->record.offset;
+
+	finding_set(finding, KMETA_OFFSET_GAP, "offsets %lld to %lld are not in the log",
+	            (long long)(next - missing), (long long)(next - 1));
+	finding->file = line->batch->file;
+	finding->offset = next - missing;
+	rows->gap.row = (struct kmeta_row){ .place = line->place };
+	line->row = &rows->gap.row;
+	line->damage = finding;
 }
 
 static enum found give(struct rows *rows, struct slot *slot, size_t number, struct line *line)
@@ -131,7 +138,7 @@ static enum found give(struct rows *rows, struct slot *slot, size_t number, stru
 	const struct kmeta_row *row = &slot->page.rows[visible->row];
 
 	*line = (struct line){
-		.place = row->place,
+		.place = place_of_line(slot, number),
 		.row = row,
 		.dialect = slot->dialect,
 		.no_ops = visible->no_ops,
@@ -143,8 +150,11 @@ static enum found give(struct rows *rows, struct slot *slot, size_t number, stru
 		line->batch = &slot->page.batches[row->batch];
 	if (row->damage >= 0)
 		line->damage = &slot->page.damage[row->damage].finding;
-	if (line->damage && line->damage->offset < 0)
-		line->last_offset = offset_before(rows, slot, row->batch);
+	if (visible->missing)
+		tell_gap(rows, visible->missing, line);
+	else if (line->damage && line->damage->offset < 0)
+		line->last_offset = row->batch ? slot->page.batches[row->batch - 1].last_offset
+		                               : row_pages_offset_before(rows, slot);
 	else if (line->no_ops && number + 1 == slot->count)
 		count_no_ops(rows, slot, line);
 	else
@@ -160,7 +170,7 @@ static size_t lines_before(const struct slot *slot, struct kmeta_place place)
 	while (low < high) {
 		const size_t middle = low + (high - low) / 2;
 
-		if (place_compare(slot->page.rows[slot->visible[middle].row].place, place) < 0)
+		if (place_compare(place_of_line(slot, middle), place) < 0)
 			low = middle + 1;
 		else
 			high = middle;
@@ -231,7 +241,7 @@ enum found rows_next(struct rows *rows, struct kmeta_place place, struct line *l
 	/* Most callers ask for the line after the last one, so try that first. */
 	if (slot && slot->used && slot->shown && before < slot->count &&
 	    (slot->known || index_is_coming(rows->index)) &&
-	    !place_compare(slot->page.rows[slot->visible[before - 1].row].place, place))
+	    !place_compare(place_of_line(slot, before - 1), place))
 		return give(rows, slot, before, line);
 	found = row_pages_at(rows, place, &slot);
 	if (found != ROW_FOUND)
@@ -403,8 +413,11 @@ static void put_damage(const struct line *line, struct kmeta_buffer *out)
 	else
 		kmeta_buffer_format(out, "%10s  ", "");
 	/* Begin with the code: a narrow screen cuts the rest. */
-	kmeta_buffer_format(out, "DAMAGE at byte %lld: %s: %s", (long long)damage->position,
-	                    kmeta_code_name(damage->code), damage->message);
+	if (damage->code == KMETA_OFFSET_GAP && damage->position < 0)
+		kmeta_buffer_format(out, "MISSING: %s", damage->message);
+	else
+		kmeta_buffer_format(out, "DAMAGE at byte %lld: %s: %s", (long long)damage->position,
+		                    kmeta_code_name(damage->code), damage->message);
 }
 
 /* Prints a common type of line without decoding its record. Returns false if it is another type. */
@@ -455,9 +468,14 @@ void rows_text(struct rows *rows, const struct line *line, bool styled, struct k
 		out->size--;
 }
 
-enum match rows_match_page(struct rows *rows, const struct kmeta_stretch *page)
+int32_t rows_count(struct rows *rows, const struct kmeta_stretch *page, line_test *test,
+                   void *context)
 {
-	const struct slot *slot = row_pages_read(rows, page->file, page->begin, page->end);
+	struct slot *slot = row_pages_read(rows, page->file, page->begin, page->end);
+	struct line line;
+	int32_t count = 0;
 
-	return slot && slot->count ? MATCH_SOME : MATCH_NONE;
+	for (size_t i = 0; slot && i < slot->count; i++)
+		count += !test || (give(rows, slot, i, &line) == ROW_FOUND && test(context, &line));
+	return count;
 }

@@ -82,8 +82,11 @@ void rows_text(struct rows *rows, const struct line *line, bool styled, struct k
  */
 bool rows_decode(const struct line *line, struct kmeta_fields *fields, struct kmeta_finding *why);
 
-/* Filters a page of the index, for the job in the background. */
-enum match rows_match_page(struct rows *rows, const struct kmeta_stretch *page);
+typedef bool line_test(void *context, const struct line *line);
+
+/* Counts the lines in a page of the index that pass a test. NULL: all. */
+int32_t rows_count(struct rows *rows, const struct kmeta_stretch *page, line_test *test,
+                   void *context);
 
 int place_compare(struct kmeta_place a, struct kmeta_place b);
 

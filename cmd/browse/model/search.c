@@ -1,56 +1,67 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* search.c: finds the next line of the log that a regular expression matches. */
+#include <stdlib.h>
 #include <string.h>
 #include <time.h>
 
 #include "model.h"
 #include "passing.h"
+#include "types.h"
 
 enum { PART_OF_DATE = 5 }; /* 11-24 */
 
-/* ---- the job ---- */
+/* ---- lines that match ---- */
+
+struct line_matcher {
+	struct rows *rows;
+	const struct pattern *pattern;
+	struct kmeta_buffer text;
+};
+
+/*
+ * True if the date matches, which narrow lines leave out. Parts shorter than "11-24" do not count.
+ */
+static bool time_matches(struct line_matcher *l, const struct line *line)
+{
+	const unsigned flags = rows_options(l->rows).flags;
+	size_t start, end;
+
+	if (!(flags & KMETA_SHOW_NARROW) || line->damage ||
+	    !strpbrk(pattern_text(l->pattern), "0123456789"))
+		return false;
+	l->text.size = 0;
+	kmeta_print_time(&l->text, line->row->record.timestamp, flags);
+	return pattern_find(l->pattern, kmeta_buffer_bytes(&l->text), 0, &start, &end) &&
+	       end - start >= PART_OF_DATE;
+}
+
+static bool line_matches(void *matcher, const struct line *line)
+{
+	struct line_matcher *l = matcher;
+	size_t start, end;
+
+	l->text.size = 0;
+	rows_text(l->rows, line, false, &l->text);
+	return pattern_find(l->pattern, kmeta_buffer_bytes(&l->text), 0, &start, &end) ||
+	       time_matches(l, line);
+}
+
+/* ---- the job that finds one ---- */
 
 struct seeker {
 	struct search *search;
 	struct job *job;
 	struct index *index;
-	struct kmeta_buffer text;
+	struct line_matcher matcher;
 	int64_t from; /* bytes before the start */
 	enum { SEEK_ON, SEEK_FROM_END, SEEK_AT, SEEK_NOTHING } step;
 	struct kmeta_place place;
 	struct passing passing;
 };
 
-/*
- * True if the date matches, which narrow lines leave out. Parts shorter than "11-24" do not count.
- */
-static bool time_matches(struct seeker *s, const struct line *line)
-{
-	const unsigned flags = rows_options(s->search->rows).flags;
-	size_t start, end;
-
-	if (!(flags & KMETA_SHOW_NARROW) || line->damage ||
-	    !strpbrk(pattern_text(s->search->wanted), "0123456789"))
-		return false;
-	s->text.size = 0;
-	kmeta_print_time(&s->text, line->row->record.timestamp, flags);
-	return pattern_find(s->search->wanted, kmeta_buffer_bytes(&s->text), 0, &start, &end) &&
-	       end - start >= PART_OF_DATE;
-}
-
-static bool seek_matches(struct seeker *s, const struct line *line)
-{
-	size_t start, end;
-
-	s->text.size = 0;
-	rows_text(s->search->rows, line, false, &s->text);
-	return pattern_find(s->search->wanted, kmeta_buffer_bytes(&s->text), 0, &start, &end) ||
-	       time_matches(s, line);
-}
-
 static enum found seek_step(struct seeker *s, struct line *line)
 {
-	struct rows *rows = s->search->rows;
+	struct rows *rows = s->matcher.rows;
 	const bool back = s->search->going_back;
 
 	if (s->step == SEEK_NOTHING)
@@ -66,7 +77,7 @@ static void seek_progress(struct seeker *s)
 {
 	int64_t done, total;
 
-	rows_extent(s->search->rows, s->place, &done, &total);
+	rows_extent(s->matcher.rows, s->place, &done, &total);
 	done = s->search->going_back ? s->from - done : done - s->from;
 	job_progress(s->job, done < 0 ? done + total : done, total);
 }
@@ -102,9 +113,9 @@ static bool pass_over(struct seeker *s, const struct line *line)
 	struct kmeta_stretch stretch;
 	size_t number;
 
-	if (!passing_find(&s->passing, pattern_text(search->wanted),
-	                  pattern_is_caseless(search->wanted), search->going_back, line->place,
-	                  search->start, s->job, &number))
+	if (!passing_find(&s->passing, pattern_text(search->finding.pattern),
+	                  pattern_is_caseless(search->finding.pattern), search->going_back,
+	                  line->place, search->start, s->job, &number))
 		return false;
 	/* Backwards, begin at the end of the stretch. */
 	if (search->going_back && number != SIZE_MAX)
@@ -137,7 +148,7 @@ static bool seek(struct seeker *s)
 		if (pass_over(s, &line))
 			continue;
 		s->place = line.place;
-		if (seek_matches(s, &line)) {
+		if (line_matches(&s->matcher, &line)) {
 			search->found = line.place;
 			return true;
 		}
@@ -152,46 +163,51 @@ static bool seek(struct seeker *s)
 static void search_work(struct job *job, void *context)
 {
 	struct model *m = context;
+	const struct search_job *own = &m->search.finding;
 	struct seeker s = { .search = &m->search,
+		            .matcher = { .rows = own->rows, .pattern = own->pattern },
 		            .job = job,
 		            .index = m->index,
 		            .place = m->search.start,
-		            .passing = { .pages = m->search.pages, .index = m->index } };
+		            .passing = { .pages = own->pages, .index = m->index } };
 	int64_t total;
 
-	rows_extent(m->search.rows, m->search.start, &s.from, &total);
+	rows_extent(own->rows, m->search.start, &s.from, &total);
 	m->search.was_found = seek(&s);
-	kmeta_buffer_release(&s.text);
+	kmeta_buffer_release(&s.matcher.text);
 	passing_release(&s.passing);
 }
 
 /* ---- beginning and end ---- */
 
-static void search_release(struct search *search)
+static void search_release(struct search_job *own)
 {
-	rows_free(search->rows);
-	kmeta_pages_close(search->pages);
-	pattern_free(search->wanted);
-	search->rows = NULL;
-	search->pages = NULL;
-	search->wanted = NULL;
+	job_stop(&own->job);
+	rows_free(own->rows);
+	kmeta_pages_close(own->pages);
+	pattern_free(own->pattern);
+	own->rows = NULL;
+	own->pages = NULL;
+	own->pattern = NULL;
 }
 
-static bool search_prepare(struct model *m)
+static bool search_start(struct model *m, struct search_job *own, const char *what, job_work *work)
 {
 	const struct rows_options options = rows_options(m->rows);
-	struct search *search = &m->search;
 	char why[64];
 
-	search->start = m->cursor.place;
-	search->was_found = search->wrapped = false;
-	search->pages = kmeta_pages_copy(m->pages);
-	search->rows = search->pages ? rows_new(search->pages, m->index) : NULL;
-	search->wanted = pattern_new(pattern_text(search->pattern), why, sizeof(why));
-	if (!search->rows || !search->wanted)
-		return false;
-	rows_set(search->rows, &options);
-	return true;
+	own->pages = kmeta_pages_copy(m->pages);
+	own->rows = own->pages ? rows_new(own->pages, m->index) : NULL;
+	own->pattern = pattern_new(pattern_text(m->search.pattern), why, sizeof(why));
+	if (own->rows)
+		rows_set(own->rows, &options);
+	m->search.is_counted =
+		own->rows && own->pattern && job_start(&own->job, what, work, m, m->wake[1]);
+	if (m->search.is_counted)
+		return true;
+	search_release(own);
+	model_complain(m, "no memory for %s", what);
+	return false;
 }
 
 static void search_finish(struct model *m)
@@ -200,36 +216,36 @@ static void search_finish(struct model *m)
 		cursor_go(m, m->search.found);
 		m->cursor.to_match = true;
 	}
-	search_say(m, m->search.wanted, m->search.was_found, m->search.wrapped);
-	search_release(&m->search);
+	search_say(m, m->search.finding.pattern, m->search.was_found, m->search.wrapped);
+	/* All lines were searched, so there is nothing to count. */
+	m->search.is_counted = m->search.was_found;
+	search_release(&m->search.finding);
 }
 
 void search_log(struct model *m, bool back)
 {
 	search_stop(m);
 	m->search.going_back = back;
-	if (!search_prepare(m) ||
-	    !job_start(&m->search.job, "searching", search_work, m, m->wake[1])) {
-		search_release(&m->search);
-		model_complain(m, "no memory for searching");
-		return;
-	}
-	if (job_wait(&m->search.job, m->is_interactive ? JOB_AT_ONCE : -1))
+	m->search.start = m->cursor.place;
+	m->search.was_found = m->search.wrapped = false;
+	if (search_start(m, &m->search.finding, "searching", search_work) &&
+	    job_wait(&m->search.finding.job, m->is_interactive ? JOB_AT_ONCE : -1))
 		search_finish(m);
 }
 
 bool search_stop(struct model *m)
 {
-	if (!job_is_running(&m->search.job))
+	if (!job_is_running(&m->search.finding.job))
 		return false;
-	job_stop(&m->search.job);
-	search_release(&m->search);
+	search_release(&m->search.finding);
+	m->search.is_counted = false;
 	return true;
 }
 
 void search_tick(struct model *m, bool wait)
 {
-	if (job_is_running(&m->search.job) && job_wait(&m->search.job, wait ? -1 : 0))
+	if (job_is_running(&m->search.finding.job) &&
+	    job_wait(&m->search.finding.job, wait ? -1 : 0))
 		search_finish(m);
 }
 
@@ -247,15 +263,125 @@ void search_say(struct model *m, const struct pattern *pattern, bool found, bool
 bool search_set(struct model *m, const char *text)
 {
 	char why[128];
-	struct pattern *pattern = pattern_new(text, why, sizeof(why));
+	char *expression = types_spell_out(text, true);
+	struct pattern *pattern = pattern_new(expression ? expression : text, why, sizeof(why));
 
+	free(expression);
 	if (!pattern) {
 		model_complain(m, "%s: %s", text, why);
 		return false;
 	}
 	/* The old search and its pattern are no longer valid. */
 	search_stop(m);
+	search_count_again(m);
 	pattern_free(m->search.pattern);
 	m->search.pattern = pattern;
+	m->search.is_counted = false;
 	return true;
+}
+
+/* ---- counting ---- */
+
+static void count_work(struct job *job, void *context)
+{
+	struct model *m = context;
+	const struct search_job *own = &m->search.counting;
+	struct line_matcher matcher = { .rows = own->rows, .pattern = own->pattern };
+	struct passing passing = { .pages = own->pages, .index = m->index };
+	struct kmeta_stretch page;
+
+	job_give_way();
+	for (size_t n = 0;
+	     !job_should_stop(job) && kmeta_timeline_stretch(m->index->timeline, n, &page); n++) {
+		int32_t count = 0;
+
+		if (index_matches(m->index, OF_SEARCH, n) != NOT_COUNTED)
+			continue;
+		if (index_matches(m->index, OF_FILTER, n) != 0 &&
+		    passing_may_match(&passing, pattern_text(own->pattern),
+		                      pattern_is_caseless(own->pattern), &page))
+			count = rows_count(own->rows, &page, line_matches, &matcher);
+		index_set_matches(m->index, OF_SEARCH, n, count);
+	}
+	kmeta_buffer_release(&matcher.text);
+	passing_release(&passing);
+}
+
+bool search_count_tick(struct model *m, bool wait)
+{
+	struct search_job *own = &m->search.counting;
+	const size_t stretches = kmeta_timeline_count(m->index->timeline);
+
+	if (!job_is_running(&own->job) &&
+	    (!m->search.is_counted || model_is_busy(m) || !stretches ||
+	     index_matches(m->index, OF_SEARCH, stretches - 1) != NOT_COUNTED ||
+	     !search_start(m, own, "counting", count_work)))
+		return false;
+	if (job_wait(&own->job, wait ? -1 : 0))
+		search_release(own);
+	return true;
+}
+
+void search_count_stop(struct model *m)
+{
+	search_release(&m->search.counting);
+}
+
+void search_count_again(struct model *m)
+{
+	search_count_stop(m);
+	index_clear_matches(m->index, OF_SEARCH);
+}
+
+struct ranking {
+	struct line_matcher matcher; /* without a pattern, all lines match */
+	struct kmeta_place end;
+};
+
+static bool matches_earlier(void *ranking, const struct line *line)
+{
+	struct ranking *r = ranking;
+
+	return place_compare(line->place, r->end) < 0 &&
+	       (!r->matcher.pattern || line_matches(&r->matcher, line));
+}
+
+/* Returns the number of the cursor's line among the matches, or 0. */
+static int64_t rank_of_cursor(struct model *m, enum matches_of of)
+{
+	struct ranking r = { { .rows = m->rows,
+		               .pattern = of == OF_SEARCH ? m->search.pattern : NULL },
+		             m->cursor.place };
+	struct kmeta_stretch page;
+	struct line line;
+	size_t number;
+	int64_t before, rank = 0;
+
+	if (kmeta_timeline_find_place(m->index->timeline, r.end.file, r.end.position, &number,
+	                              &page) &&
+	    index_sum_matches(m->index, of, number, &before) && cursor_line(m, &line) &&
+	    (of == OF_FILTER || line_matches(&r.matcher, &line)))
+		rank = before + rows_count(m->rows, &page, matches_earlier, &r) + 1;
+	kmeta_buffer_release(&r.matcher.text);
+	return rank;
+}
+
+void search_put_count(struct model *m, struct kmeta_buffer *out)
+{
+	const enum matches_of of = m->search.is_counted ? OF_SEARCH : OF_FILTER;
+	int64_t all, rank;
+	bool is_whole;
+
+	if (of == OF_FILTER && !m->filter.terms)
+		return;
+	is_whole =
+		index_sum_matches(m->index, of, kmeta_timeline_count(m->index->timeline), &all) &&
+		!index_is_coming(m->index);
+	rank = rank_of_cursor(m, of);
+	if (rank)
+		kmeta_buffer_format(out, "  match %lld of %lld%s", (long long)rank,
+		                    (long long)(all > rank ? all : rank), is_whole ? "" : "+");
+	else if (all)
+		kmeta_buffer_format(out, "  %lld%s match%s", (long long)all, is_whole ? "" : "+",
+		                    all == 1 ? "" : "es");
 }

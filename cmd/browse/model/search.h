@@ -11,15 +11,20 @@
 struct model;
 struct rows;
 
-struct search {
-	struct pattern *pattern; /* NULL: none */
-	bool backwards;          /* as the user typed it */
-
-	/* The job has its own pages, rows and pattern. */
+/* A job with pages, rows and pattern of its own. */
+struct search_job {
 	struct job job;
 	struct kmeta_pages *pages;
 	struct rows *rows;
-	struct pattern *wanted;
+	struct pattern *pattern;
+};
+
+struct search {
+	struct pattern *pattern; /* NULL: none */
+	bool backwards;          /* as the user typed it */
+	bool is_counted;         /* the log was searched for it */
+
+	struct search_job finding, counting;
 	bool going_back;
 	struct kmeta_place start, found;
 	bool was_found, wrapped;
@@ -39,6 +44,16 @@ bool search_stop(struct model *m);
 
 /* Shows the result if the search has ended. With "wait" it waits for the end. */
 void search_tick(struct model *m, bool wait);
+
+/* Begins or ends the job that counts the matches. Returns true if it ran. */
+bool search_count_tick(struct model *m, bool wait);
+
+/* Stops that job before the files change; or also drops its counts, before the lines change. */
+void search_count_stop(struct model *m);
+void search_count_again(struct model *m);
+
+/* Appends "match 3 of 105" for the search, or else for the filter, if there is one. */
+void search_put_count(struct model *m, struct kmeta_buffer *out);
 
 /* Shows a message with the result of a search for this pattern. */
 void search_say(struct model *m, const struct pattern *pattern, bool found, bool wrapped);

@@ -17,12 +17,6 @@ static bool table_goes_on(struct job *job, size_t done, size_t total)
 	return !job_should_stop(job);
 }
 
-static bool tally_goes_on(void *job, int64_t done, int64_t total)
-{
-	job_progress(job, done, total);
-	return !job_should_stop(job);
-}
-
 /* ---- beginning and end ---- */
 
 bool table_open(struct entity_table *t, const struct kmeta_image *image,
@@ -38,7 +32,7 @@ bool table_open(struct entity_table *t, const struct kmeta_image *image,
 	if (kmeta_list_open(&t->list, image, kind, KMETA_WALK_ALL, &why) == KMETA_OK) {
 		t->count = kmeta_list_count(t->list);
 		if (t->count < UINT32_MAX &&
-		    (!t->about->counts_partitions || table_tally(t, tally_goes_on, job)) &&
+		    (!t->about->counts_partitions || table_tally(t, job_goes_on, job)) &&
 		    table_choose(t, &none, job))
 			return true;
 	}

@@ -10,12 +10,6 @@ static void task_finish(struct task *task)
 		task->done(task->context);
 }
 
-bool task_goes_on(struct task *task, int64_t done, int64_t total)
-{
-	job_progress(&task->job, done, total);
-	return !job_should_stop(&task->job);
-}
-
 bool task_says_busy(struct model *m)
 {
 	if (!job_is_running(&m->task.job))

@@ -36,7 +36,4 @@ bool task_stop(struct model *m);
 /* Takes the result if the task has ended. With "wait" it waits for the end. */
 void task_tick(struct model *m, bool wait);
 
-/* Shows progress. Returns false if the task was asked to stop. */
-bool task_goes_on(struct task *task, int64_t done, int64_t total);
-
 #endif

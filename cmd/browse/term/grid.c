@@ -94,6 +94,15 @@ static wchar_t tame(wchar_t c, int *width)
 	}
 }
 
+int grid_text_width(struct kmeta_bytes text)
+{
+	int width = 0;
+
+	while (text.size)
+		width += wcwidth(columns_next_character(&text)) == 2 ? 2 : 1;
+	return width;
+}
+
 /* ---- putting text ---- */
 
 bool grid_take_color(struct kmeta_bytes *text, unsigned base, unsigned *style)
@@ -141,9 +150,9 @@ static void put_cell(struct grid *g, struct area area, int row, int column, wcha
 	if (y < 0 || y >= g->height || x < 0 || x + width > g->width)
 		return;
 	cell = &g->cells[y * g->width + x];
-	*cell = (struct cell){ c, (uint8_t)width, (uint8_t)style };
+	*cell = (struct cell){ c, (uint8_t)width, (uint16_t)style };
 	if (width == 2)
-		cell[1] = (struct cell){ L' ', 0, (uint8_t)style };
+		cell[1] = (struct cell){ L' ', 0, (uint16_t)style };
 }
 
 /* True if the text has more than blanks and colours. */
@@ -245,7 +254,7 @@ void grid_mark(struct grid *g, struct area area, int row, int from, int columns,
 		return;
 	end = end < g->width - area.x ? end : g->width - area.x;
 	for (int i = from < 0 ? 0 : from; i < end; i++)
-		g->cells[y * g->width + area.x + i].style |= (uint8_t)style;
+		g->cells[y * g->width + area.x + i].style |= (uint16_t)style;
 }
 
 void grid_mark_row(struct grid *g, struct area area, int row, unsigned style)

@@ -16,7 +16,8 @@ enum {
 	STYLE_DIM = 0x10,
 	STYLE_REVERSE = 0x20,
 	STYLE_UNDERLINE = 0x40,
-	STYLE_SELECTED = 0x80 /* the cursor's line in a part without the focus */
+	STYLE_SELECTED = 0x80, /* the cursor's line in a part without the focus */
+	STYLE_BAR = 0x100      /* the colour is the background */
 };
 
 enum { RED = 1, GREEN, YELLOW, BLUE, MAGENTA, CYAN };
@@ -24,7 +25,7 @@ enum { RED = 1, GREEN, YELLOW, BLUE, MAGENTA, CYAN };
 struct cell {
 	wchar_t text;
 	uint8_t width; /* 0: the right half of a wide character */
-	uint8_t style;
+	uint16_t style;
 };
 
 struct grid {
@@ -86,6 +87,9 @@ void grid_select_row(struct grid *g, struct area area, int row, bool focused);
 
 /* Appends the text of the rows from "from" to before "end", without blanks at the ends of lines. */
 void grid_print(const struct grid *g, int from, int end, struct kmeta_buffer *out);
+
+/* Returns how many columns a text without colour sequences takes. */
+int grid_text_width(struct kmeta_bytes text);
 
 /* Appends a character as UTF-8. */
 void grid_add_character(struct kmeta_buffer *out, wchar_t c);

@@ -426,6 +426,7 @@ static void show_match(struct outline *o, const struct pattern *pattern)
 	struct wrapped wrapped;
 
 	o->to_match = false;
+	o->top = top_for_middle(o->cursor, o->area.height);
 	o->unfurled = 0;
 	if (!line)
 		return;

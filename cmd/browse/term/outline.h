@@ -133,6 +133,14 @@ bool outline_click(struct outline *o, int y);
 void outline_draw(struct outline *o, struct grid *grid, struct area area, bool focused,
                   const struct pattern *pattern);
 
+/* Returns the first line of a pane that has the cursor in its middle. */
+static inline size_t top_for_middle(size_t cursor, int height)
+{
+	const size_t above = height > 0 ? (size_t)(height - 1) / 2 : 0;
+
+	return cursor > above ? cursor - above : 0;
+}
+
 /* Returns the shift after a move to the left or right by half a screen. */
 int shift_by(int shift, enum motion motion, int64_t count);
 

@@ -22,7 +22,7 @@
  */
 enum { ESCAPE_DELAY = 500 };
 
-enum { RESTORE_LIMIT = 256, COPY_LIMIT = 1 << 20 };
+enum { RESTORE_LIMIT = 256, COPY_LIMIT = 1 << 20, DIM_PAIR = 2 * (CYAN + 1) };
 
 struct terminal {
 	SCREEN *screen;
@@ -139,6 +139,8 @@ static short pair_of(const struct theme *theme, unsigned style)
 {
 	const short color = style & STYLE_REVERSE ? 0 : (short)(style & STYLE_COLOR);
 
+	if (style == STYLE_DIM && theme->dim)
+		return DIM_PAIR;
 	return style & STYLE_SELECTED && theme->selected ? (short)(color + CYAN + 1) : color;
 }
 
@@ -148,6 +150,8 @@ static void set_colors(struct terminal *t, enum ground ground)
 		return;
 	t->theme = theme_find(ground, COLORS);
 	use_default_colors();
+	if (t->theme && t->theme->dim)
+		init_pair(DIM_PAIR, t->theme->dim, -1);
 	for (unsigned i = 0; t->theme && i <= CYAN; i++) {
 		const short color = i ? t->theme->colors[i] : -1;
 
@@ -329,10 +333,14 @@ static attr_t attributes(const struct theme *theme, unsigned style)
 
 	if (style & STYLE_SELECTED)
 		result |= theme && theme->selected ? A_BOLD : A_BOLD | A_UNDERLINE;
+	/* Without colours, reverse video is left to the cursor. */
+	if (style & STYLE_BAR)
+		result |= theme ? A_REVERSE : A_BOLD | A_UNDERLINE;
 	if (style & STYLE_BOLD)
 		result |= A_BOLD;
 	/* Use a single colour in a reversed line, since others would look like patches. */
-	if (style & STYLE_DIM && !(style & STYLE_REVERSE))
+	if (style & STYLE_DIM && !(style & (STYLE_REVERSE | STYLE_BAR)) &&
+	    !(style == STYLE_DIM && theme && theme->dim))
 		result |= A_DIM;
 	if (style & STYLE_REVERSE)
 		result |= A_REVERSE;

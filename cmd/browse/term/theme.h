@@ -11,6 +11,7 @@ enum ground { GROUND_AUTO, GROUND_DARK, GROUND_LIGHT, GROUND_NONE };
 struct theme {
 	short colors[CYAN + 1]; /* for RED ... CYAN, as terminals number them */
 	short selected;         /* background of a selected line without the focus; 0: none */
+	short dim;              /* for dim text, since terminals cannot dim black; 0: none */
 };
 
 /* Returns the background in the value of COLORFGBG, or AUTO. The value may be NULL. */

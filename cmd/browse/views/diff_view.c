@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* diff_view.c: the changes between a mark and the log's cursor. */
+/* diff_view.c: the changes between two states. */
+#include <stdlib.h>
 #include <string.h>
 
 #include "changes/difference.h"
@@ -13,10 +14,14 @@ enum { UNFOLDED = 50, WHATS = KMETA_CHANGED + 1, SIGN = 2 };
 /* Changes are grouped by their kind of entity, except those of change_is_minor(). */
 enum { MINOR = KMETA_ENTITY_KINDS, GROUPS };
 
+enum diff_of { OF_MARK, OF_NEWEST_SNAPSHOT, OF_SNAPSHOTS, OF_INPUTS };
+
 struct diff_state {
+	enum diff_of of;
+	struct moment sides[2];
 	struct outline outline;
 	struct content made; /* changes, in lines whose "from" is their kind; built by the task */
-	int64_t from, to, changes;
+	int64_t from, to, changes; /* the task finds the end offsets too */
 	bool toggled[GROUPS];
 	int64_t counts[GROUPS][WHATS];
 	struct diff_search search;
@@ -98,17 +103,12 @@ static bool see_difference(void *context, const struct kmeta_change *change)
 	return !job_should_stop(&s->model->task.job);
 }
 
-static enum kmeta_status diff_state_at(struct screen *s, int64_t end_offset,
-                                       struct kmeta_image **image)
+static enum kmeta_status diff_load(struct screen *s, struct moment side, struct kmeta_image **image)
 {
-	const struct kmeta_reach_options options = { .size = sizeof(options),
-		                                     .progress = screen_progress,
-		                                     .context = s,
-		                                     .walk_flags = KMETA_WALK_NEWEST };
-	const struct kmeta_point point = { .kind = KMETA_POINT_OFFSET, .value = end_offset };
+	const struct kmeta_reach_options options = { .progress = screen_progress, .context = s };
 
-	return kmeta_timeline_state(s->model->index->timeline, s->model->task.pages, point, image,
-	                            &options, &s->model->task.why);
+	return moment_load(s->model, s->model->task.pages, side, image, options,
+	                   &s->model->task.why);
 }
 
 /*
@@ -116,19 +116,20 @@ static enum kmeta_status diff_state_at(struct screen *s, int64_t end_offset,
  */
 static enum kmeta_status diff_compare(struct screen *s, kmeta_change_seen *seen)
 {
+	struct diff_state *diff = diff_of(s);
 	struct kmeta_image *from = NULL, **to = state_lend(s);
-	enum kmeta_status status = diff_state_at(s, diff_of(s)->to, to);
+	enum kmeta_status status = diff_load(s, diff->sides[1], to);
 
 	if (status == KMETA_OK)
-		status = diff_state_at(s, diff_of(s)->from, &from);
-	if (status == KMETA_OK)
+		status = diff_load(s, diff->sides[0], &from);
+	if (status == KMETA_OK) {
+		diff->from = kmeta_image_moment(from).end_offset;
+		diff->to = kmeta_image_moment(*to).end_offset;
 		status = kmeta_diff(from, *to, seen, s, &s->model->task.why);
+	}
 	kmeta_image_free(from);
-	/*
-	 * The state view must not use the state of a checkpoint, which does not belong to an
-	 * offset.
-	 */
-	if (s->model->is_checkpoint) {
+	/* The state view would replay this log on top of another input. */
+	if (diff->of == OF_INPUTS) {
 		kmeta_image_free(*to);
 		*to = NULL;
 	}
@@ -253,30 +254,100 @@ static void diff_start(struct screen *s)
 	task_begin(s->model, "comparing", diff_work, diff_done, s);
 }
 
-static void diff_follow(struct screen *s)
+/* Finds what the cursor is compared with. False: nothing, and the view says why. */
+static bool find_other_side(struct screen *s, struct moment *side)
 {
-	int64_t from, to;
+	const struct model *m = s->model;
+	struct diff_state *diff = diff_of(s);
+	struct kmeta_finding ignored; /* the log itself says if its directory cannot be read */
+	char *path = NULL;
+	int64_t end;
+
+	diff->of = OF_MARK;
+	if (m->marks.last >= 0 && !m->is_checkpoint) {
+		*side = moment_of_offset(m->marks.at[m->marks.last].end_offset);
+	} else if (model_compares_states(m)) {
+		diff->of = OF_INPUTS;
+		/* A shell lists snapshots from the oldest to the newest. */
+		*side = (struct moment){ m->others[m->others_count - 1].path,
+			                 m->others[m->others_count - 1].point };
+	} else if (m->is_checkpoint) {
+		diff_explain(s,
+		             "A snapshot has only one state: kmeta browse OLD NEW compares two.");
+		return false;
+	} else if (kmeta_newest_checkpoint(m->index->address, INT64_MAX, &path, &end, &ignored) ==
+	           KMETA_OK) {
+		diff->of = OF_NEWEST_SNAPSHOT;
+		*side = moment_of_snapshot(m, end);
+		free(path);
+	} else {
+		diff_explain(
+			s, "There is no mark and no snapshot: mark a place in the log with m and a "
+			   "letter,\n"
+			   "and go to another one to see the changes between them here.");
+		return false;
+	}
+	return side->point.value >= 0;
+}
+
+static void compare_with_cursor(struct screen *s)
+{
+	const struct moment here = moment_of_cursor(s->model);
+	struct diff_state *diff = diff_of(s);
+	struct moment other;
+	bool is_later;
 
 	task_stop(s->model);
-	diff_of(s)->aim.size = 0;
-	diff_of(s)->changes = 0;
-	if (s->model->is_checkpoint) {
-		diff_explain(s, "A checkpoint has only one state, without changes.");
+	diff->aim.size = 0;
+	diff->changes = 0;
+	if (!find_other_side(s, &other) || !s->model->cursor.there || here.point.value < 0)
 		return;
-	}
-	if (s->model->marks.last < 0) {
-		diff_explain(s, "There is no mark yet: mark a place in the log with m and a "
-		                "letter,\n"
-		                "and go to another one to see the changes between them here.");
-		return;
-	}
-	from = s->model->marks.at[s->model->marks.last].end_offset;
-	to = s->model->cursor.end_offset;
-	if (!s->model->cursor.there || from < 0 || to < 0)
-		return;
-	diff_of(s)->from = from < to ? from : to;
-	diff_of(s)->to = from < to ? to : from;
+	is_later = diff->of == OF_INPUTS || other.point.value > here.point.value;
+	diff->sides[is_later] = other;
+	diff->sides[!is_later] = here;
 	diff_start(s);
+}
+
+static void diff_follow(struct screen *s)
+{
+	if (diff_of(s)->of != OF_SNAPSHOTS)
+		compare_with_cursor(s);
+}
+
+static void diff_begin(struct screen *s)
+{
+	struct diff_state *diff = diff_of(s);
+
+	if (!s->wish.to) {
+		compare_with_cursor(s);
+		return;
+	}
+	diff->of = OF_SNAPSHOTS;
+	diff->sides[0] = moment_of_snapshot(s->model, s->wish.from);
+	diff->sides[1] = moment_of_snapshot(s->model, s->wish.to);
+	diff_start(s);
+}
+
+static void diff_keep(struct screen *s, struct wish *wish)
+{
+	if (diff_of(s)->of != OF_SNAPSHOTS)
+		return;
+	wish->from = diff_of(s)->sides[0].point.value;
+	wish->to = diff_of(s)->sides[1].point.value;
+}
+
+static void diff_name(const struct screen *s, struct kmeta_buffer *out)
+{
+	const struct diff_state *diff = diff_of(s);
+
+	if (diff->of == OF_INPUTS)
+		kmeta_buffer_format(out, "changes from the first input to the %s",
+		                    s->model->others_count > 1 ? "last" : "second");
+	else if (diff->of == OF_SNAPSHOTS)
+		kmeta_buffer_format(out, "changes between two snapshots");
+	else
+		kmeta_buffer_format(out, "changes between the %s and the cursor",
+		                    diff->of == OF_MARK ? "mark" : "newest snapshot");
 }
 
 /* Folds a kind, or opens the entity of a change in the state. */
@@ -417,12 +488,14 @@ static const struct binding diff_keys[] = {
 };
 
 const struct view diff_view = {
-	.title = "changes between the mark and the cursor",
-	.hint = "Enter fold, open  Tab to the log: its cursor is the other end  q close  ? help",
+	.title = "changes",
+	.hint = "Enter fold, open  Tab to the log, to move its cursor  / search  q close",
 	.state_size = sizeof(struct diff_state),
 	.bindings = { diff_keys, sizeof(diff_keys) / sizeof(diff_keys[0]) },
 	.is_beside = true,
-	.open = diff_follow,
+	.open = diff_begin,
+	.keep = diff_keep,
+	.name = diff_name,
 	.follow = diff_follow,
 	.draw = diff_draw,
 	.search = diff_search,

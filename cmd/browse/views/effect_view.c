@@ -192,7 +192,7 @@ static const struct binding effect_keys[] = {
 };
 
 #define EFFECT_VIEW                                                                         \
-	.hint = "J K next, previous record  / search  Esc back  ? help",                    \
+	.hint = "J K next, previous record  / search  Esc back",                            \
 	.state_size = sizeof(struct effect_state),                                          \
 	.bindings = { effect_keys, sizeof(effect_keys) / sizeof(effect_keys[0]) },          \
 	.log_share = 20, .open = effect_open, .follow = effect_follow, .draw = effect_draw, \

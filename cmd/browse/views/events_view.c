@@ -1,10 +1,12 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* events_view.c: what happened in the log: a chart over time, and the events below it. */
 #include <stdio.h>
+#include <stdlib.h>
 #include <string.h>
 
 #include "../../common/progress.h"
 #include "../model/events.h"
+#include "base/buffer.h"
 #include "base/finding.h"
 #include "events/events.h"
 #include "view.h"
@@ -14,7 +16,8 @@ enum {
 	NAME_COLUMNS = 16, /* of a lane, left of it */
 	MOST_COLUMNS = 9,  /* of its highest amount, right of it */
 	LEAST_COLUMNS = 10,
-	LEAST_LIST = 4, /* rows */
+	LEAST_LIST = 4,   /* rows */
+	OPENED_SHARE = 5, /* beside an open line, the chart gets 1/OPENED_SHARE of the rows */
 	KEY_SIZE = 48,
 	QUICK = 300 /* milliseconds */
 };
@@ -28,6 +31,8 @@ struct chart {
 struct events_state {
 	struct outline outline;
 	struct events *events; /* NULL: not read */
+	struct events *opened; /* those of the open line, or NULL */
+	struct events *coming; /* the task's own: the same for a line that is being opened */
 	struct {
 		int64_t begun, took, end_offset; /* milliseconds; the cursor's end offset then */
 	} reading;
@@ -48,11 +53,14 @@ static void events_drop(struct screen *s)
 {
 	events_free(events_of(s)->events);
 	events_of(s)->events = NULL;
+	events_of(s)->is_whole = false;
 }
 
 static void events_close(struct screen *s)
 {
 	outline_release(&events_of(s)->outline);
+	events_free(events_of(s)->opened);
+	events_free(events_of(s)->coming);
 	events_drop(s);
 }
 
@@ -64,7 +72,7 @@ static bool events_report(void *context, const struct kmeta_finding *finding)
 	struct screen *s = context;
 	struct events_state *e = events_of(s);
 
-	if (!e->is_broken && kmeta_code_severity(finding->code) == KMETA_ERROR) {
+	if (!e->is_whole && !e->is_broken && kmeta_code_severity(finding->code) == KMETA_ERROR) {
 		e->is_broken = true;
 		e->damage = *finding;
 	}
@@ -92,32 +100,20 @@ static void events_work(struct job *job, void *context)
 	    !story_take_files(story, s->model->files))
 		status = finding_memory(why);
 	while (status == KMETA_OK && (status = kmeta_story_next(story, &event, why)) == KMETA_OK)
-		events_add(e->events, &event);
+		events_add(e->is_whole ? e->coming : e->events, &event);
 	s->model->task.failed = status == KMETA_FAILED;
 	kmeta_story_close(story);
 }
 
 /* ---- the list ---- */
 
-static unsigned style_of_severity(enum kmeta_severity severity)
-{
-	switch (severity) {
-	case KMETA_ERROR:
-		return STYLE_BOLD | (unsigned)RED;
-	case KMETA_WARNING:
-		return YELLOW;
-	default:
-		return 0;
-	}
-}
-
 /* Sets "text" to an event; returns the size of the word that it begins with. */
-static size_t text_of_event(const struct events_state *e, size_t number, struct kmeta_buffer *text)
+static size_t text_of_event(const struct events *events, size_t number, struct kmeta_buffer *text)
 {
 	const char *end;
 
 	text->size = 0;
-	events_text(e->events, number, text);
+	events_text(events, number, text);
 	end = text->size ? memchr(text->at, ' ', text->size) : NULL;
 	return end ? (size_t)(end - text->at) : text->size;
 }
@@ -143,23 +139,27 @@ static void put_time_of_event(const struct screen *s, struct kmeta_buffer *out, 
 }
 
 /* Aligns the texts of all lines after the longest first word. */
-static void put_event(struct screen *s, struct content *content, size_t number, size_t column)
+static void put_event(struct screen *s, struct content *content, const struct events *events,
+                      size_t number, size_t column)
 {
-	const struct events_line at = events_at(events_of(s)->events, number);
+	const struct events_line at = events_at(events, number);
+	const int depth = events == events_of(s)->opened;
 	struct kmeta_buffer text = { 0 };
 	struct outline_line *line;
 	char key[KEY_SIZE];
 	size_t word;
 
-	snprintf(key, sizeof(key), "%lld/%zu", (long long)at.first_offset, number);
-	line = content_begin(content, 0, (struct kmeta_bytes){ (const uint8_t *)key, strlen(key) });
+	snprintf(key, sizeof(key), "%zu/%lld/%d", number, (long long)at.first_offset, depth);
+	line = content_begin(content, depth, bytes_of(key));
 	if (!line)
 		return;
 	line->style = style_of_severity(at.severity);
+	line->foldable = at.count > 1;
+	line->open = !depth && events_are_of_line(events_of(s)->opened, events, number);
 	line->from = at.first_offset;
 	line->size = at.first_time;
 	put_time_of_event(s, &content->bytes, at.first_time);
-	word = text_of_event(events_of(s), number, &text);
+	word = text_of_event(events, number, &text);
 	kmeta_buffer_format(&content->bytes, "  %-*.*s", (int)column, (int)word,
 	                    text.at ? text.at : "");
 	while (word < text.size && text.at[word] == ' ')
@@ -185,12 +185,22 @@ static size_t longest_word(const struct events_state *e)
 	size_t longest = 0;
 
 	for (size_t i = 0; i < events_count(e->events); i++) {
-		const size_t size = event_is_listed(e, i) ? text_of_event(e, i, &text) : 0;
+		const size_t size = event_is_listed(e, i) ? text_of_event(e->events, i, &text) : 0;
 
 		longest = size > longest ? size : longest;
 	}
 	kmeta_buffer_release(&text);
 	return longest;
+}
+
+static void put_opened(struct screen *s, struct content *content)
+{
+	const struct events *opened = events_of(s)->opened;
+
+	for (size_t i = 0; i < events_count(opened); i++)
+		put_event(s, content, opened, i, 0);
+	if (events_left_out(opened))
+		content_line(content, 1, "", "and %lld more", (long long)events_left_out(opened));
 }
 
 static void list_events(struct screen *s)
@@ -199,9 +209,13 @@ static void list_events(struct screen *s)
 	const size_t column = longest_word(e);
 	struct content content = { 0 };
 
-	for (size_t i = 0; i < events_count(e->events); i++)
-		if (event_is_listed(e, i))
-			put_event(s, &content, i, column);
+	for (size_t i = 0; i < events_count(e->events); i++) {
+		if (!event_is_listed(e, i))
+			continue;
+		put_event(s, &content, e->events, i, column);
+		if (events_are_of_line(e->opened, e->events, i))
+			put_opened(s, &content);
+	}
 	if (!content.count)
 		content_line(&content, 0, "", "nothing happened %s",
 		             events_count(e->events) ? "in this time: - shows more" : "here");
@@ -283,22 +297,14 @@ static void events_done(void *context)
 	select_event(s);
 }
 
-static int64_t bytes_of_log(const struct screen *s)
-{
-	int64_t done, total;
-
-	rows_extent(s->model->rows, s->model->cursor.place, &done, &total);
-	return total;
-}
-
 /* Reads the whole log, as it is now. */
 static void read_events(struct screen *s, int direction)
 {
 	task_stop(s->model);
 	events_drop(s);
-	events_of(s)->is_broken = events_of(s)->is_whole = false;
+	events_of(s)->is_broken = false;
 	events_of(s)->direction = direction;
-	events_of(s)->bytes = bytes_of_log(s);
+	events_of(s)->bytes = model_bytes(s->model);
 	events_of(s)->reading.begun = clock_steady();
 	events_of(s)->reading.end_offset = s->model->cursor.end_offset;
 	events_of(s)->events = events_new();
@@ -320,7 +326,7 @@ static void seek_trouble(struct screen *s, int direction)
 
 	if (task_says_busy(s->model))
 		return;
-	if (e->is_whole && e->bytes == bytes_of_log(s))
+	if (e->is_whole && e->bytes == model_bytes(s->model))
 		go_to_trouble(s, direction > 0);
 	else
 		read_events(s, direction);
@@ -338,7 +344,7 @@ void events_previous_trouble(struct screen *s)
 
 static bool has_events(const struct screen *s)
 {
-	return events_of(s)->events && !job_is_running(&s->model->task.job);
+	return events_of(s)->is_whole;
 }
 
 /* True if there are new records, and reading the log again takes only a moment. */
@@ -347,7 +353,7 @@ static bool events_are_old(const struct screen *s)
 	const struct events_state *e = events_of(s);
 	int64_t first, end;
 
-	return s->model->following && e->reading.took < QUICK &&
+	return model_follows(s->model) && e->reading.took < QUICK &&
 	       s->model->cursor.end_offset != e->reading.end_offset &&
 	       events_span(e->events, &first, &end) && e->chart.from == first &&
 	       e->chart.end == end;
@@ -371,6 +377,39 @@ static const struct outline_line *event_at(const struct screen *s)
 	return has_events(s) && line && line->size ? line : NULL;
 }
 
+static void opening_done(void *context)
+{
+	struct screen *s = context;
+	struct events_state *e = events_of(s);
+
+	if (s->model->task.failed)
+		model_complain(s->model, "%s", s->model->task.why.message);
+	events_free(e->opened);
+	e->opened = e->coming;
+	e->coming = NULL;
+	list_events(s);
+	e->outline.top = e->outline.cursor;
+}
+
+/* Lines keep only sums, so the log is read again. The key of a line begins with its number. */
+static void toggle_line(struct screen *s, const struct outline_line *line)
+{
+	struct events_state *e = events_of(s);
+	const char *key = (const char *)content_key_of(&e->outline.content, line).data;
+
+	task_stop(s->model);
+	if (line->open) {
+		events_free(e->opened);
+		e->opened = NULL;
+		list_events(s);
+		return;
+	}
+	events_free(e->coming);
+	e->coming = events_new_of_line(e->events, strtoul(key, NULL, 10));
+	if (e->coming)
+		task_begin(s->model, "reading its events", events_work, opening_done, s);
+}
+
 static void go_to_event(struct screen *s)
 {
 	const struct outline_line *line = event_at(s);
@@ -379,6 +418,8 @@ static void go_to_event(struct screen *s)
 		return;
 	way_push(s);
 	cursor_go_offset(s->model, line->from);
+	if (line->foldable)
+		toggle_line(s, line);
 }
 
 /* Returns the time that zooming keeps in its place: that of the selected event, or the middle. */
@@ -566,7 +607,7 @@ static void events_click(struct screen *s, int y, int x)
 static int draw_chart(struct screen *s, struct area area)
 {
 	struct events_state *e = events_of(s);
-	const int room = area.height - LEAST_LIST - 1;
+	const int room = e->opened ? area.height / OPENED_SHARE : area.height - LEAST_LIST - 1;
 	int rows = 0;
 
 	e->chart.columns = area.width - NAME_COLUMNS - MOST_COLUMNS;
@@ -620,7 +661,8 @@ static void events_search(struct screen *s, bool backwards)
 }
 
 static const struct binding events_keys[] = {
-	{ '\n', "Enter", "the log goes to the first record of the event", go_to_event, "open" },
+	{ '\n', "Enter", "to its first record; opens or closes a line with +", go_to_event,
+	  "open" },
 	{ '>', "< >", "the log goes to the events in the previous or next column", later_event,
 	  "later" },
 	{ '<', NULL, NULL, earlier_event, "earlier" },
@@ -630,7 +672,7 @@ static const struct binding events_keys[] = {
 
 const struct view events_view = {
 	.title = "events",
-	.hint = "Enter to the records  + - zoom  < > through the chart  z full  q close  ? help",
+	.hint = "Enter go there, open  + - zoom  < > through the chart  z full  q close",
 	.state_size = sizeof(struct events_state),
 	.log_share = 25,
 	.bindings = { events_keys, sizeof(events_keys) / sizeof(events_keys[0]) },

@@ -55,12 +55,17 @@ static void open_help(struct screen *s)
 	const struct view *view = s->views[s->kind_before_help];
 	struct outline *outline = s->states[VIEW_HELP];
 	struct content content = { 0 };
+	struct bindings views = { s->everywhere.at, 0 }, others;
 
+	while (views.at[views.count].key != PRESS_NONE)
+		views.count++;
+	others = (struct bindings){ views.at + views.count, s->everywhere.count - views.count };
+	put_bindings(&content, "views", views);
 	if (view != &log_view)
 		put_bindings(&content, view->title, view->bindings);
 	put_own_keys(&content, s->own);
 	put_bindings(&content, "in the log", log_view.bindings);
-	put_bindings(&content, "everywhere", s->everywhere);
+	put_bindings(&content, "everywhere", others);
 	outline->cursor = outline->top = 0;
 	outline_take(outline, &content);
 	s->zoomed = true;

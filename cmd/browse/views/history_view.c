@@ -253,7 +253,7 @@ static void history_close(struct screen *s)
 
 const struct view history_view = {
 	.title = "history",
-	.hint = "Enter its record  b broker  p partitions  / search  Backspace back  ? help",
+	.hint = "Enter its record  b broker  p partitions  / search  Backspace back",
 	.state_size = sizeof(struct history_state),
 	.bindings = { history_keys, sizeof(history_keys) / sizeof(history_keys[0]) },
 	.is_beside = true,

@@ -6,6 +6,8 @@
 #include <string.h>
 #include <sys/param.h>
 
+#include "../model/types.h"
+
 /* The number of the word with the type. */
 enum { TYPE_WORD = 4 };
 
@@ -43,34 +45,33 @@ static bool log_find_word(const struct kmeta_buffer *text, int number, size_t *s
 	return in_word && !number;
 }
 
-void log_cut_type(struct kmeta_buffer *text, size_t width, const struct pattern *pattern)
+static bool has_match(const struct pattern *pattern, struct kmeta_bytes text)
 {
-	static const char mark[] = "…";
-	const size_t mark_size = sizeof(mark) - 1;
-	size_t start = 0, end = 0, from, to;
+	size_t from, to;
 
-	if (!log_find_word(text, TYPE_WORD, &start, &end) || end - start <= width)
-		return;
-	/* Do not cut off a match. */
-	if (pattern &&
-	    pattern_find(pattern,
-	                 (struct kmeta_bytes){ (const uint8_t *)text->at + start, end - start }, 0,
-	                 &from, &to))
-		return;
-	start += width - 1;
-	/* The mark may be longer than the text that it replaces. */
-	kmeta_buffer_add(text, mark, mark_size);
-	if (text->failed)
-		return;
-	text->size -= mark_size;
-	memmove(text->at + start + mark_size, text->at + end, text->size - end);
-	memcpy(text->at + start, mark, mark_size);
-	text->size = text->size - (end - start) + mark_size;
+	return pattern && pattern_find(pattern, text, 0, &from, &to);
 }
 
-/* ---- the short head of a cramped line: no epoch, no milliseconds, and less of the type ---- */
+void log_cut_type(struct kmeta_buffer *text, size_t width, const struct pattern *pattern)
+{
+	struct kmeta_bytes name, shorter;
+	size_t start = 0, end = 0;
 
-enum { SHORT_HEAD = 30, SHORT_TIME = 8, SHORTEST_OFFSET = 6, SHORTEST_TYPE = 7 };
+	if (!log_find_word(text, TYPE_WORD, &start, &end))
+		return;
+	name = (struct kmeta_bytes){ (const uint8_t *)text->at + start, end - start };
+	shorter = types_fit(name, width);
+	if (shorter.size == name.size || (has_match(pattern, name) && !has_match(pattern, shorter)))
+		return;
+	memset(text->at + start, ' ', width);
+	memcpy(text->at + start, shorter.data, shorter.size);
+	memmove(text->at + start + width, text->at + end, text->size - end);
+	text->size -= name.size - width;
+}
+
+/* ---- the short head of a cramped line: no epoch, no milliseconds, and a short type ---- */
+
+enum { SHORT_TIME = 8, SHORTEST_OFFSET = 6 };
 
 bool has_short_heads(const struct screen *s)
 {
@@ -87,13 +88,6 @@ int width_of_offsets(const struct screen *s)
 	return MAX(width, SHORTEST_OFFSET);
 }
 
-static int width_of_types(const struct screen *s)
-{
-	const int left = SHORT_HEAD - width_of_offsets(s) - SHORT_TIME - 3;
-
-	return MAX(left, SHORTEST_TYPE);
-}
-
 /* Appends only the colour sequences in a part of a line. */
 static void copy_colors(struct kmeta_buffer *out, const char *from, const char *to)
 {
@@ -104,24 +98,13 @@ static void copy_colors(struct kmeta_buffer *out, const char *from, const char *
 	}
 }
 
-/* Types differ at both ends, as PARTITION and PARTITION_CHANGE do. */
-static void put_short_type(struct kmeta_buffer *out, const char *type, int size, int width)
-{
-	const int tail = (width - 1) / 2;
-
-	if (size <= width)
-		kmeta_buffer_format(out, "%-*.*s ", width, size, type);
-	else
-		kmeta_buffer_format(out, "%.*s…%.*s ", width - 1 - tail, type, tail,
-		                    type + size - tail);
-}
-
 void shorten_head(const struct screen *s, struct kmeta_buffer *text)
 {
 	enum { OFFSET, TIME, EPOCH, TYPE, CONTENT, WORDS };
 	size_t start[WORDS] = { 0 }, end[WORDS] = { 0 };
 	struct kmeta_buffer out = { 0 };
 	const char *at = text->at;
+	struct kmeta_bytes type;
 
 	for (int word = 0; word < WORDS; word++)
 		log_find_word(text, word + 1, &start[word], &end[word]);
@@ -134,19 +117,27 @@ void shorten_head(const struct screen *s, struct kmeta_buffer *text)
 	                    (int)(end[OFFSET] - start[OFFSET]), at + start[OFFSET], SHORT_TIME,
 	                    at + start[TIME]);
 	copy_colors(&out, at + end[TIME], at + start[TYPE]);
-	put_short_type(&out, at + start[TYPE], (int)(end[TYPE] - start[TYPE]), width_of_types(s));
+	type = (struct kmeta_bytes){ (const uint8_t *)at + start[TYPE], end[TYPE] - start[TYPE] };
+	type = types_fit(type, SHORT_TYPE);
+	kmeta_buffer_format(&out, "%-*.*s ", SHORT_TYPE, (int)type.size, (const char *)type.data);
 	copy_colors(&out, at + end[TYPE], at + start[CONTENT]);
 	kmeta_buffer_add(&out, at + start[CONTENT], text->size - start[CONTENT]);
 	kmeta_buffer_release(text);
 	*text = out;
 }
 
+void shorten_offset(const struct screen *s, struct kmeta_buffer *text)
+{
+	enum { OFFSET_COLUMNS = 10 };
+
+	for (int width = OFFSET_COLUMNS;
+	     width > width_of_offsets(s) && text->size && *text->at == ' '; width--)
+		memmove(text->at, text->at + 1, --text->size);
+}
+
 static bool line_has_match(const struct screen *s, const struct kmeta_buffer *text)
 {
-	size_t from, to;
-
-	return s->model->search.pattern &&
-	       pattern_find(s->model->search.pattern, kmeta_buffer_bytes(text), 0, &from, &to);
+	return has_match(s->model->search.pattern, kmeta_buffer_bytes(text));
 }
 
 bool may_shorten_head(const struct screen *s, const struct line *line,
@@ -167,5 +158,5 @@ bool may_shorten_head(const struct screen *s, const struct line *line,
 void put_short_heading(const struct screen *s, struct kmeta_buffer *out)
 {
 	kmeta_buffer_format(out, "%*s %-*s %-*s %s", width_of_offsets(s), "OFFSET", SHORT_TIME,
-	                    "TIME", width_of_types(s), "TYPE", "WHAT IT SAYS");
+	                    "TIME", SHORT_TYPE, "TYPE", "WHAT IT SAYS");
 }

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* log_head.h: shortens the columns before the content of a record, so that 50 of 80 are left for it. */
+/* log_head.h: shortens the columns before the content of a record. */
 #ifndef BROWSE_VIEWS_LOG_HEAD_H
 #define BROWSE_VIEWS_LOG_HEAD_H
 
@@ -15,5 +15,8 @@ bool may_shorten_head(const struct screen *s, const struct line *line,
 
 /* The text is the line of a record, with or without colours. */
 void shorten_head(const struct screen *s, struct kmeta_buffer *text);
+
+/* The text is the line of damage, which has only an offset before it. */
+void shorten_offset(const struct screen *s, struct kmeta_buffer *text);
 
 #endif

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* log_view.c: the log, one record on a line. */
 #include <string.h>
+#include <sys/param.h>
 
 #include "log_head.h"
 #include "way.h"
@@ -12,6 +13,7 @@ enum { HEAD_ROWS = 1, WRAP_INDENT = 12 };
 
 static void show_record(struct screen *s)
 {
+	s->model->follow.is_paused = true;
 	way_open(s, VIEW_RECORD);
 }
 
@@ -118,13 +120,16 @@ static struct wrapped text_of_line(struct screen *s, const struct line *line,
 	for (size_t i = 0; i < 2; i++)
 		if (shortens)
 			shorten_head(s, &texts[i]);
+		else if (line->damage && has_short_heads(s))
+			shorten_offset(s, &texts[i]);
 		else if (cuts)
 			log_cut_type(&texts[i], narrow ? NARROW_TYPE : WIDE_TYPE,
 			             s->model->search.pattern);
 	return (struct wrapped){ .text = kmeta_buffer_bytes(&texts[0]),
 		                 .plain = kmeta_buffer_bytes(&texts[1]),
 		                 .style = style,
-		                 .indent = shortens ? width_of_offsets(s) + 1 : WRAP_INDENT,
+		                 .indent =
+		                         has_short_heads(s) ? width_of_offsets(s) + 1 : WRAP_INDENT,
 		                 .pattern = s->model->search.pattern };
 }
 
@@ -170,30 +175,53 @@ static int draw_log_line(struct screen *s, struct area area, int row, const stru
 	return rows;
 }
 
-/* If wrapped lines push the cursor off the screen, begin further down. */
-static void bring_into_sight(struct screen *s, struct area rows)
+/* Returns the first of the lines before a place that fit into the area. */
+static struct kmeta_place top_above(struct screen *s, struct kmeta_place place, struct area room)
 {
-	struct cursor *cursor = &s->model->cursor;
 	struct line line;
-	enum found found = rows_at(s->model->rows, cursor->top, &line);
-	int used = 0;
 
-	while (found == ROW_FOUND && place_compare(line.place, cursor->place) <= 0) {
-		const struct kmeta_place place = line.place;
-
-		used += height_of_line(s, &line, rows.width);
-		found = rows_next(s->model->rows, place, &line);
+	while (room.height > 0 && rows_previous(s->model->rows, place, &line) == ROW_FOUND) {
+		room.height -= height_of_line(s, &line, room.width);
+		if (room.height >= 0)
+			place = line.place;
 	}
-	found = rows_at(s->model->rows, cursor->top, &line);
-	while (used > rows.height && found == ROW_FOUND &&
-	       place_compare(line.place, cursor->place) < 0) {
-		const struct kmeta_place place = line.place;
+	return place;
+}
 
-		used -= height_of_line(s, &line, rows.width);
-		found = rows_next(s->model->rows, place, &line);
-		if (found == ROW_FOUND)
-			cursor->top = line.place;
+/* Returns the rows that the lines from "first" to "last" leave free, or a negative number. */
+static struct area room_beside(struct screen *s, struct kmeta_place first, struct kmeta_place last,
+                               struct area room)
+{
+	struct line line;
+	enum found found = rows_at(s->model->rows, first, &line);
+
+	while (room.height >= 0 && found == ROW_FOUND && place_compare(line.place, last) <= 0) {
+		room.height -= height_of_line(s, &line, room.width);
+		found = rows_next(s->model->rows, line.place, &line);
 	}
+	return room;
+}
+
+/* Brings the cursor into sight: in the middle after a jump, or if its part has shrunk. */
+static void log_scroll(struct screen *s, struct area rows)
+{
+	static const struct kmeta_place end = { .file = SIZE_MAX };
+	struct cursor *cursor = &s->model->cursor;
+	const struct area room = room_beside(s, cursor->place, cursor->place, rows);
+	const struct area half = { .height = MIN((room.height + s->log_rows_lent) / 2, room.height),
+		                   .width = rows.width };
+	const bool is_below = room_beside(s, cursor->top, cursor->place, rows).height < 0;
+
+	if (cursor->has_jumped || (is_below && rows.height + s->log_rows_lent < s->log_rows_before))
+		cursor->top = top_above(s, cursor->place, half);
+	else if (is_below)
+		cursor->top = top_above(s, cursor->place, room);
+	else if (place_compare(cursor->top, cursor->place) > 0)
+		cursor->top = cursor->place;
+	s->log_rows_before = rows.height + s->log_rows_lent;
+	cursor->has_jumped = false;
+	/* Do not show empty rows below the end of the log. */
+	cursor->top = top_above(s, cursor->top, room_beside(s, cursor->top, end, rows));
 }
 
 static void draw_log_head(struct screen *s, struct area area, bool narrow)
@@ -316,9 +344,7 @@ static void log_draw(struct screen *s, struct area area)
 	s->model->cursor.height = rows.height;
 	if (log_draw_nothing(s, rows))
 		return;
-	cursor_scroll(s->model, rows.height);
-	if (s->wraps || s->model->cursor.unfurled.is_on)
-		bring_into_sight(s, rows);
+	log_scroll(s, rows);
 	found = rows_at(s->model->rows, s->model->cursor.top, &line);
 	for (int row = 0; row < rows.height && found == ROW_FOUND; lines++) {
 		const struct kmeta_place place = line.place;
@@ -329,7 +355,7 @@ static void log_draw(struct screen *s, struct area area)
 	}
 	s->is_certain &= found == ROW_FOUND;
 	/* PageUp and PageDown move by the lines that are visible. */
-	if (s->wraps)
+	if (s->wraps || found == ROW_FOUND)
 		s->model->cursor.height = lines;
 	if (lines && grid_shift_back(&s->grid, rows, &s->model->cursor.shift))
 		log_draw(s, area);
@@ -350,6 +376,7 @@ static void log_click(struct screen *s, int y, int x)
 		found = rows_next(s->model->rows, place, &line);
 	}
 	cursor_go(s->model, place);
+	s->model->cursor.has_jumped = false;
 }
 
 static void log_move(struct screen *s, enum motion motion, int64_t count)
@@ -359,7 +386,7 @@ static void log_move(struct screen *s, enum motion motion, int64_t count)
 
 const struct view log_view = {
 	.title = "log",
-	.hint = "? help  Enter record  s state  d diff  t statistics  / search  & filter  q quit",
+	.hint = "Enter record  s state  d diff  / search  & filter  , . trouble  q quit",
 	.bindings = { log_keys, sizeof(log_keys) / sizeof(log_keys[0]) },
 	.draw = log_draw,
 	.move = log_move,

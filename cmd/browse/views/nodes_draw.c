@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* nodes_draw.c: draws the epochs of all nodes as a table, and below it two logs side by side. */
 #include <string.h>
+#include <sys/param.h>
 
 #include "nodes_view.h"
 
@@ -114,6 +115,22 @@ static void draw_epoch_row(struct grid *g, const struct nodes_state *v, struct a
 	}
 }
 
+/* Returns how many rows it takes: none if no log is damaged. */
+static int draw_damage_row(struct grid *g, const struct nodes_state *v, struct area area, int row)
+{
+	int rows = 0;
+
+	for (size_t i = 0; i < v->nodes_count; i++) {
+		if (!v->nodes[i].is_known || v->nodes[i].epochs.damage < 0)
+			continue;
+		grid_format(g, area, row, 0, "damage");
+		grid_format(g, node_cell(v, area, row, i), 0, STYLE_BOLD | (unsigned)RED, "%lld",
+		            (long long)v->nodes[i].epochs.damage);
+		rows = 1;
+	}
+	return rows;
+}
+
 /* Returns how many rows the table takes. */
 static int draw_epochs(struct screen *s, struct area area)
 {
@@ -139,7 +156,7 @@ static int draw_epochs(struct screen *s, struct area area)
 	}
 	grid_format(&s->grid, area, row, 0, "end");
 	draw_epoch_row(&s->grid, v, area, row++, -1);
-	return row;
+	return row + draw_damage_row(&s->grid, v, area, row);
 }
 
 /* ---- comparison of the other log with this one ---- */
@@ -158,10 +175,45 @@ static void put_how_far(struct kmeta_buffer *out, const struct kmeta_logs *logs)
 		                    (unsigned long long)(second - first));
 }
 
-/* Returns the style of the line. */
-static unsigned put_node_standing(struct kmeta_buffer *out, const struct node *node)
+/* The lower of two offsets, where -1 is none. */
+static int64_t lower_offset(int64_t a, int64_t b)
 {
+	return a < 0 || (b >= 0 && b < a) ? b : a;
+}
+
+static int64_t first_other_batch(const struct kmeta_logs *logs)
+{
+	return logs->differ ? MIN(logs->first.base_offset, logs->second.base_offset) : -1;
+}
+
+int64_t nodes_first_difference(const struct nodes_state *v, size_t node)
+{
+	return lower_offset(first_other_batch(&v->nodes[node].logs),
+	                    lower_offset(v->nodes[0].epochs.damage, v->nodes[node].epochs.damage));
+}
+
+static unsigned put_damaged(struct kmeta_buffer *out, const struct nodes_state *v, int64_t offset)
+{
+	const struct node *first = v->nodes, *other = &v->nodes[v->beside];
+	const int64_t differs = first_other_batch(&other->logs);
+	const char *who = first->epochs.damage == other->epochs.damage ? "both are"
+	                  : first->epochs.damage == offset             ? "the left log is"
+	                                                               : "the right log is";
+
+	kmeta_buffer_format(out, "%s damaged at offset %lld", who, (long long)offset);
+	if (differs >= 0)
+		kmeta_buffer_format(out, ", and they differ at %lld", (long long)differs);
+	else if (other->logs.last_common >= 0)
+		kmeta_buffer_format(out, "; equal where both can be read");
+	return STYLE_BOLD | (unsigned)RED;
+}
+
+/* Returns the style of the line. */
+static unsigned put_node_standing(struct kmeta_buffer *out, const struct nodes_state *v)
+{
+	const struct node *node = &v->nodes[v->beside];
 	const struct kmeta_logs *logs = &node->logs;
+	const int64_t damage = lower_offset(v->nodes[0].epochs.damage, node->epochs.damage);
 
 	if (!node->is_known) {
 		kmeta_buffer_format(out, "not compared yet");
@@ -171,12 +223,12 @@ static unsigned put_node_standing(struct kmeta_buffer *out, const struct node *n
 		kmeta_buffer_format(out, "cannot be compared: %s", node->why.message);
 		return STYLE_BOLD | (unsigned)RED;
 	}
+	if (damage >= 0)
+		return put_damaged(out, v, damage);
 	put_how_far(out, logs);
 	if (logs->differ) {
 		kmeta_buffer_format(out, ": another log from offset %lld on",
-		                    (long long)(logs->first.base_offset < logs->second.base_offset
-		                                        ? logs->first.base_offset
-		                                        : logs->second.base_offset));
+		                    (long long)first_other_batch(logs));
 		if (logs->first.epoch != logs->second.epoch)
 			kmeta_buffer_format(out, ", epoch %d and not %d", logs->second.epoch,
 			                    logs->first.epoch);
@@ -311,7 +363,8 @@ static bool is_read(const struct nodes_state *v, const struct nodes_look *look)
 
 	return have->top == look->top && have->beside == look->beside &&
 	       have->height == look->height && have->flags == look->flags &&
-	       have->folds == look->folds && have->size == look->size;
+	       have->folds == look->folds && have->size == look->size &&
+	       have->has_names == look->has_names;
 }
 
 static bool read_rows(struct screen *s, int height)
@@ -319,14 +372,14 @@ static bool read_rows(struct screen *s, int height)
 	struct nodes_state *v = nodes_of(s);
 	const struct pair pair = nodes_pair(s);
 	const struct pair_printer printer = nodes_printer(s);
-	struct nodes_look look = { .top = v->top,
-		                   .beside = v->beside,
-		                   .height = height,
-		                   .flags = printer.flags,
-		                   .folds = printer.folds };
-	int64_t ignored;
+	const struct nodes_look look = { .top = v->top,
+		                         .beside = v->beside,
+		                         .height = height,
+		                         .flags = printer.flags,
+		                         .folds = printer.folds,
+		                         .has_names = !index_is_coming(s->model->index),
+		                         .size = model_bytes(s->model) };
 
-	rows_extent(s->model->rows, s->model->cursor.place, &ignored, &look.size);
 	if (is_read(v, &look))
 		return true;
 	v->look = look;
@@ -350,6 +403,9 @@ static bool find_rows(struct screen *s, int height)
 	const struct pair pair = nodes_pair(s);
 	const struct pair_printer printer = nodes_printer(s);
 
+	if (v->jumps)
+		v->top = pair_before(&pair, &printer, v->at, (size_t)(height - 1) / 2);
+	v->jumps = false;
 	if (v->at < v->top)
 		v->top = v->at;
 	if (!read_rows(s, height))
@@ -442,7 +498,7 @@ void nodes_draw(struct screen *s, struct area area)
 		return;
 	}
 	rows = draw_epochs(s, area);
-	style = put_node_standing(&text, &v->nodes[v->beside]);
+	style = put_node_standing(&text, v);
 	grid_put(&s->grid, area, rows, 0, kmeta_buffer_bytes(&text), style);
 	kmeta_buffer_release(&text);
 	draw_heads(s, (struct area){ area.y + rows + 1, area.x, 1, area.width });

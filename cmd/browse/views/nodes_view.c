@@ -7,6 +7,7 @@
 #include "base/path.h"
 
 #include <stdlib.h>
+#include <sys/param.h>
 
 #include "../model/names.h"
 #include "way.h"
@@ -71,11 +72,52 @@ static void compare_nodes(struct job *job, void *context)
 	}
 }
 
+static void go_to_offset(struct screen *s, int64_t offset)
+{
+	struct nodes_state *v = nodes_of(s);
+
+	v->at = offset;
+	v->leads = true;
+	cursor_go_offset(s->model, offset);
+	v->leads = s->model->moved || s->model->cursor.aim.reach;
+}
+
+static int64_t end_of_shorter(const struct nodes_state *v, size_t node)
+{
+	const struct kmeta_logs *logs = &v->nodes[node].logs;
+
+	return logs->first_end == logs->second_end ? -1 : MIN(logs->first_end, logs->second_end);
+}
+
+/* Goes to the lowest offset that "find" returns for any node. False: all return -1. */
+static bool go_to_earliest(struct screen *s, int64_t (*find)(const struct nodes_state *, size_t))
+{
+	struct nodes_state *v = nodes_of(s);
+	int64_t earliest = -1;
+
+	for (size_t node = 1; node < v->nodes_count; node++) {
+		const int64_t offset = find(v, node);
+
+		if (offset >= 0 && (earliest < 0 || offset < earliest)) {
+			earliest = offset;
+			v->beside = node;
+		}
+	}
+	if (earliest >= 0)
+		go_to_offset(s, earliest);
+	v->jumps = true;
+	return earliest >= 0;
+}
+
+/* A log that is only shorter matters least. */
 static void nodes_done(void *context)
 {
 	struct screen *s = context;
 
 	nodes_of(s)->are_compared = true;
+	if (nodes_of(s)->finds_first && !go_to_earliest(s, nodes_first_difference) &&
+	    !s->model->follow.is_on)
+		go_to_earliest(s, end_of_shorter);
 }
 
 static void follow_log(struct screen *s)
@@ -100,7 +142,11 @@ static void open_nodes(struct screen *s)
 	if (!count)
 		return;
 	s->zoomed = true;
-	v->beside = v->beside ? v->beside : 1;
+	v->jumps = true;
+	v->finds_first = s->wish.finds_difference;
+	v->beside = s->wish.input ? s->wish.input : MAX(v->beside, 1);
+	if (s->wish.input)
+		go_to_offset(s, s->wish.from);
 	if (!v->text)
 		v->text = kmeta_text_new();
 	v->nodes = calloc(count + 1, sizeof(*v->nodes));
@@ -116,16 +162,6 @@ static void open_nodes(struct screen *s)
 }
 
 /* ---- moving ---- */
-
-static void go_to_offset(struct screen *s, int64_t offset)
-{
-	struct nodes_state *v = nodes_of(s);
-
-	v->at = offset;
-	v->leads = true;
-	cursor_go_offset(s->model, offset);
-	v->leads = s->model->moved || s->model->cursor.aim.reach;
-}
 
 /* Returns the offset of the row that is this many rows below, or of the last row. */
 static int64_t pair_row_behind(const struct screen *s, int64_t offset, int64_t rows)
@@ -228,8 +264,9 @@ static void find_difference(struct job *job, void *context)
 static void difference_done(void *context)
 {
 	struct screen *s = context;
-	const struct nodes_state *v = nodes_of(s);
+	struct nodes_state *v = nodes_of(s);
 
+	v->jumps = v->was_found;
 	if (v->was_found)
 		go_to_offset(s, v->found);
 	else
@@ -352,7 +389,7 @@ static void print_nodes(struct screen *s, size_t from, size_t last, struct kmeta
 
 const struct view nodes_view = {
 	.title = "logs side by side",
-	.hint = "n N next difference  < > another log  Enter record  / search  q close  ? help",
+	.hint = "n N next difference  < > another log  Enter record  / search  q close",
 	.state_size = sizeof(struct nodes_state),
 	.bindings = { nodes_keys, sizeof(nodes_keys) / sizeof(nodes_keys[0]) },
 	.open = open_nodes,

@@ -25,7 +25,8 @@ struct nodes_look {
 	int height;
 	unsigned flags;
 	bool folds;
-	int64_t size; /* of this log, which may grow */
+	bool has_names; /* of topics, from the index */
+	int64_t size;   /* of this log, which may grow */
 };
 
 struct nodes_state {
@@ -35,6 +36,8 @@ struct nodes_state {
 	size_t beside;     /* the node next to this log, from 1 on */
 
 	int64_t top, at;          /* offsets of the first row and of the cursor's */
+	bool jumps;               /* the next drawing puts the cursor in the middle */
+	bool finds_first;         /* the cursor goes to the first difference when it is known */
 	bool leads;               /* the log's cursor follows this one */
 	struct selected selected; /* offsets */
 
@@ -57,6 +60,9 @@ static inline struct nodes_state *nodes_of(const struct screen *s)
 /* Return the two logs, and how to print their records. */
 struct pair nodes_pair(const struct screen *s);
 struct pair_printer nodes_printer(const struct screen *s);
+
+/* Returns the first offset at which a node and this log differ, or are damaged. -1: none. */
+int64_t nodes_first_difference(const struct nodes_state *v, size_t node);
 
 void nodes_draw(struct screen *s, struct area area);
 

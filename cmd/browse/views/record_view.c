@@ -222,7 +222,8 @@ static void put_damage_fields(struct content *content, const struct kmeta_findin
 	content_line(content, 0, "", "%s", damage->message);
 	content_line(content, 0, "", "%s", kmeta_code_meaning(damage->code));
 	content_line(content, 0, "", "file=%s", damage->file ? path_for_people(damage->file) : "");
-	content_line(content, 0, "", "position=%lld", (long long)damage->position);
+	if (damage->position >= 0)
+		content_line(content, 0, "", "position=%lld", (long long)damage->position);
 	if (damage->size >= 0)
 		content_line(content, 0, "", "size=%lld", (long long)damage->size);
 	if (damage->offset >= 0)
@@ -553,7 +554,7 @@ static const struct binding record_keys[] = {
 
 const struct view record_view = {
 	.title = "record",
-	.hint = "Enter fold  e its entity  Tab bytes, log  y copy JSON  / search  q close  ? help",
+	.hint = "Enter fold  e its entity  Tab bytes, log  y copy JSON  / search  q close",
 	.state_size = sizeof(struct record_state),
 	.bindings = { record_keys, sizeof(record_keys) / sizeof(record_keys[0]) },
 	.is_beside = true,

@@ -30,15 +30,17 @@ struct tree_search {
 
 struct state_state {
 	struct outline outline;
-	struct kmeta_image *image;      /* the task's own while it runs */
-	struct content made;            /* built by the task, shown when it is done */
-	struct key_set changed;         /* paths that the record under the cursor changed */
-	struct kmeta_buffer changes;    /* the same changes as lines */
-	int64_t wanted, shown, watched; /* end offsets; 0: none */
-	unsigned shown_flags;           /* KMETA_SHOW_ */
-	char *aim;                      /* path of the line to go to after the task, or NULL */
-	bool aim_above;                 /* put that line near the top of the view */
-	unsigned long number;           /* identifies the loaded state */
+	struct kmeta_image *image;   /* the task's own while it runs */
+	struct content made;         /* built by the task, shown when it is done */
+	struct key_set changed;      /* paths that the record under the cursor changed */
+	struct kmeta_buffer changes; /* the same changes as lines */
+	struct moment wanted;
+	bool is_shown;        /* the image is that of "wanted" */
+	int64_t watched;      /* the offset of the record whose changes are listed */
+	unsigned shown_flags; /* KMETA_SHOW_ */
+	char *aim;            /* path of the line to go to after the task, or NULL */
+	bool aim_above;       /* put that line near the top of the view */
+	unsigned long number; /* identifies the loaded state */
 	struct steps steps;
 	struct tree_search search;
 };

@@ -201,7 +201,7 @@ void state_tree_build(struct state_state *state, const struct model *m, struct j
 		          .image = state->image,
 		          .flags = m->flags,
 		          .job = job,
-		          .is_checkpoint = m->is_checkpoint };
+		          .is_checkpoint = m->is_checkpoint || state->wanted.path };
 
 	put_tree(&t);
 }
@@ -213,7 +213,7 @@ void state_tree_search(struct state_state *state, const struct model *m, struct 
 		          .image = state->image,
 		          .flags = m->flags,
 		          .job = job,
-		          .is_checkpoint = m->is_checkpoint,
+		          .is_checkpoint = m->is_checkpoint || state->wanted.path,
 		          .search = &state->search };
 
 	t.total = (int64_t)kmeta_image_count(t.image, KMETA_PARTITION);

@@ -4,7 +4,6 @@
 #include <string.h>
 
 #include "state.h"
-#include "state/settings.h"
 #include "way.h"
 
 /* The row of the view for the target of a jump. */
@@ -26,48 +25,23 @@ static bool see_change_of_record(void *context, const struct kmeta_event *event)
 	return true;
 }
 
-/*
- * Stop if the checkpoint on the screen is unusable, since its state would be empty. A log can use
- * another checkpoint.
- */
-static bool pass_report(void *context, const struct kmeta_finding *finding)
-{
-	const struct screen *s = context;
-
-	return !s->model->is_checkpoint || finding->code != KMETA_UNUSABLE_CHECKPOINT;
-}
-
 static enum kmeta_status find_state(struct screen *s)
 {
 	struct state_state *view = state_of(s);
-	const struct kmeta_reach_options options = { .size = sizeof(options),
-		                                     .seen = see_change_of_record,
+	struct model *m = s->model;
+	const struct kmeta_reach_options options = { .seen = see_change_of_record,
 		                                     .watched = view->watched,
-		                                     .report = pass_report,
 		                                     .progress = screen_progress,
-		                                     .context = s,
-		                                     .walk_flags = KMETA_WALK_NEWEST };
-	const struct kmeta_point point = { .kind = s->model->is_checkpoint ? KMETA_POINT_END
-		                                                           : KMETA_POINT_OFFSET,
-		                           .value = view->wanted };
+		                                     .context = s };
 
 	key_set_release(&view->changed);
 	view->changes.size = 0;
-	view->shown = 0;
-	/* A checkpoint has the same state on every row. */
-	if (s->model->is_checkpoint && view->image)
-		return KMETA_OK;
+	view->is_shown = false;
 	view->number++;
-	if (kmeta_timeline_state(s->model->index->timeline, s->model->task.pages, point,
-	                         &view->image, &options, &s->model->task.why) != KMETA_OK)
+	if (moment_load(m, m->task.pages, view->wanted, &view->image, options, &m->task.why) !=
+	    KMETA_OK)
 		return KMETA_FAILED;
-	image_take_files(view->image, s->model->files);
-	if (!s->model->without ||
-	    kmeta_image_without(view->image, s->model->without, &s->model->task.why) == KMETA_OK)
-		return KMETA_OK;
-	kmeta_image_free(view->image);
-	view->image = NULL;
-	return KMETA_FAILED;
+	return moment_suppose(m, &view->image, &m->task.why);
 }
 
 bool state_have(struct screen *s, struct job *job)
@@ -75,12 +49,12 @@ bool state_have(struct screen *s, struct job *job)
 	struct state_state *view = state_of(s);
 	const unsigned flags = s->model->flags;
 
-	if (view->shown == view->wanted && view->shown_flags == flags && view->image)
+	if (view->is_shown && view->shown_flags == flags && view->image)
 		return true;
 	s->model->task.failed = find_state(s) != KMETA_OK;
 	if (s->model->task.failed || job_should_stop(job))
 		return false;
-	view->shown = view->wanted;
+	view->is_shown = true;
 	view->shown_flags = flags;
 	return true;
 }
@@ -90,7 +64,7 @@ struct kmeta_image **state_lend(struct screen *s)
 	struct state_state *view = state_of(s);
 
 	view->number++;
-	view->shown = 0;
+	view->is_shown = false;
 	return &view->image;
 }
 
@@ -166,7 +140,8 @@ bool state_want(struct screen *s)
 	if (!s->model->cursor.there || s->model->cursor.end_offset < 0)
 		return false;
 	task_stop(s->model);
-	state_of(s)->wanted = s->model->cursor.end_offset;
+	state_of(s)->is_shown &= moment_is_same(state_of(s)->wanted, moment_of_cursor(s->model));
+	state_of(s)->wanted = moment_of_cursor(s->model);
 	state_of(s)->watched = s->model->cursor.is_damage ? INT64_MAX : s->model->cursor.offset;
 	return true;
 }
@@ -398,7 +373,7 @@ static void state_forget(struct screen *s)
 
 	kmeta_image_free(state->image);
 	state->image = NULL;
-	state->shown = state->wanted = 0;
+	state->is_shown = false;
 	free(state->steps.target);
 	state->steps = (struct steps){ 0 };
 }
@@ -426,7 +401,7 @@ static void state_draw(struct screen *s, struct area area)
 
 const struct view state_view = {
 	.title = "state",
-	.hint = "Enter open  [ ] changes  o history  J K record  / search  q close  ? help",
+	.hint = "Enter open  [ ] changes  o history  J K record  / search  q close",
 	.state_size = sizeof(struct state_state),
 	.bindings = { state_keys, sizeof(state_keys) / sizeof(state_keys[0]) },
 	.is_beside = true,

@@ -4,7 +4,6 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "../../common/columns.h"
 #include "base/quote.h"
 #include "table_view.h"
 
@@ -26,15 +25,6 @@ struct cells {
 	struct cell_text *at; /* of each column of the look, row by row */
 	size_t rows;
 };
-
-static int text_width(struct kmeta_bytes text)
-{
-	int width = 0;
-
-	while (text.size)
-		width += wcwidth(columns_next_character(&text)) == 2 ? 2 : 1;
-	return width;
-}
 
 /* ---- cells ---- */
 
@@ -67,7 +57,7 @@ static void make_row(struct table_state *v, struct cells *cells, size_t number,
 		cell->style = wrong_of(column, &value);
 		if (cells->text.failed)
 			return;
-		cell->width = text_width((struct kmeta_bytes){
+		cell->width = grid_text_width((struct kmeta_bytes){
 			(const uint8_t *)cells->text.at + cell->start, cell->size });
 		if (cell->width > look->widths[look->columns[i]])
 			look->widths[look->columns[i]] = cell->width;
@@ -379,6 +369,8 @@ static void scroll_rows(struct table_state *v, int height)
 
 	if (v->cursor >= v->table.count)
 		v->cursor = v->table.count ? v->table.count - 1 : 0;
+	if (v->to_match)
+		v->top = top_for_middle(v->cursor, height);
 	if (v->cursor < v->top)
 		v->top = v->cursor;
 	if (v->cursor >= v->top + rows)

@@ -580,7 +580,7 @@ static void table_view_close(struct screen *s)
 
 const struct view table_view = {
 	.title = "table",
-	.hint = "Enter open  o history  < > sort  & choose  / search  Esc back  ? help",
+	.hint = "Enter open  o history  < > sort  & choose  / search  Esc back",
 	.state_size = sizeof(struct table_state),
 	.bindings = { table_keys, sizeof(table_keys) / sizeof(table_keys[0]) },
 	.log_share = 20,

@@ -21,6 +21,7 @@ enum view_kind {
 	VIEW_EVENTS,
 	VIEW_NODES,
 	VIEW_SNAPSHOTS,
+	VIEW_FINDINGS,
 	VIEW_SETTINGS,
 	VIEW_ACCESS,
 	VIEW_HELP,
@@ -40,7 +41,10 @@ struct view;
 
 typedef void screen_action(struct screen *s);
 
-/* A key and its action. If several keys have the same action, only one has its name. */
+/*
+ * A key and its action. If several keys have the same action, only one has its name. PRESS_NONE
+ * begins another part of the help.
+ */
 struct binding {
 	int key;
 	const char *keys; /* for help; NULL: see the binding before */
@@ -61,6 +65,9 @@ struct wish {
 	char *path;                   /* of the entity; NULL: keep */
 	bool unfolded;                /* unfold that entity */
 	bool zoomed;                  /* the view fills the screen */
+	int64_t from, to;             /* the snapshots to compare; 0: none */
+	size_t input;                 /* the log to put beside the first, from 1 on; 0: keep */
+	bool finds_difference;        /* between the logs, and goes there */
 };
 
 /* A place to go back to. */
@@ -99,6 +106,8 @@ struct screen {
 
 	enum view_kind kind, kind_before_help;
 	struct area log_area, view_area; /* where they are drawn */
+	int log_rows_lent;               /* to a message; jumps land as if there were none */
+	int log_rows_before;             /* its rows with those, at the last drawing */
 	enum focus focus;
 	bool zoomed; /* the part with the focus fills the screen */
 	bool wraps;  /* long lines continue in the next row */
@@ -188,12 +197,19 @@ static inline const struct view *screen_view(const struct screen *s)
 	return s->views[s->kind];
 }
 
+static inline unsigned style_of_severity(enum kmeta_severity severity)
+{
+	return severity == KMETA_ERROR     ? STYLE_BOLD | (unsigned)RED
+	       : severity == KMETA_WARNING ? (unsigned)YELLOW
+	                                   : 0;
+}
+
 /* A kmeta_progress for tasks with the screen as their context. */
 static inline bool screen_progress(void *context, int64_t done, int64_t total)
 {
 	const struct screen *s = context;
 
-	return task_goes_on(&s->model->task, done, total);
+	return job_goes_on(&s->model->task.job, done, total);
 }
 
 /* Move the cursor of the log while another view has the focus. */
@@ -208,19 +224,22 @@ static inline void log_up(struct screen *s)
 }
 
 extern const struct view log_view, record_view, state_view, table_view, history_view, diff_view,
-	statistics_view, events_view, nodes_view, snapshots_view, settings_view, access_view,
-	help_view;
+	statistics_view, events_view, nodes_view, snapshots_view, findings_view, settings_view,
+	access_view, help_view;
 
 /* Move the log to the next or the previous event at which something went wrong. */
 void events_next_trouble(struct screen *s);
 void events_previous_trouble(struct screen *s);
 
+/* Goes to the first error that was found, and says the verdict. */
+void findings_show_first(struct screen *s);
+
 /* How many columns the name of a type has in the line of a record. */
 enum { NARROW_TYPE = 16, WIDE_TYPE = 26 };
 
 /*
- * Cuts a long name of a type so that the rest of the line stays in its column, unless the name
- * matches.
+ * Shortens a long name of a type so that the rest of the line stays in its column, unless that
+ * hides a match.
  */
 void log_cut_type(struct kmeta_buffer *text, size_t width, const struct pattern *pattern);
 

@@ -145,6 +145,7 @@ void way_open_table(struct screen *s, enum kmeta_entity_kind kind, const char *t
 	wish_release(&s->wish);
 	s->wish.table = kind;
 	s->wish.terms = strdup(terms);
+	s->wish.zoomed = s->zoomed && s->kind == VIEW_TABLE;
 	s->wanted = VIEW_TABLE;
 }
 

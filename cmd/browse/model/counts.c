@@ -1,0 +1,105 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* counts.c: counts what is wrong in the state at the cursor, in the background. */
+#include <stdio.h>
+
+#include "../../common.h"
+#include "../../common/brokers_down.h"
+#include "model.h"
+#include "state/health.h"
+
+/* A larger state is not kept for the next move, since the views have one too. */
+enum { PARTITIONS_KEPT = 250000 };
+
+static void count_health(struct counted *c, const struct kmeta_image *image,
+                         const struct topic *topic)
+{
+	const struct partition *partition;
+
+	for (size_t slot = 0; (partition = topic_next(topic, &slot));) {
+		const unsigned health = health_of_partition(image, partition);
+
+		c->leaderless += (health & HEALTH_LEADERLESS) != 0;
+		c->under_replicated += (health & HEALTH_UNDER_REPLICATED) != 0;
+	}
+}
+
+static struct counted count_image(const struct kmeta_image *image)
+{
+	struct counted c = { .state = STATE_KNOWN,
+		             .topics = kmeta_image_count(image, KMETA_TOPIC),
+		             .partitions = kmeta_image_count(image, KMETA_PARTITION),
+		             .brokers = kmeta_image_count(image, KMETA_BROKER) };
+	struct kmeta_buffer down = { 0 };
+
+	for (size_t i = 0; i < image->topics.capacity; i++)
+		if (image->topics.slots[i].value)
+			count_health(&c, image, image->topics.slots[i].value);
+	if (brokers_down_put(&down, image, 1) && !down.failed)
+		snprintf(c.down, sizeof(c.down), "%.*s", (int)down.size, down.at);
+	kmeta_buffer_release(&down);
+	return c;
+}
+
+static void counts_work(struct job *job, void *context)
+{
+	struct model *m = context;
+	struct counts *c = &m->counts;
+	const struct kmeta_reach_options options = { .progress = job_goes_on, .context = job };
+	struct kmeta_finding ignored; /* the view of the state says why it is unknown */
+
+	job_give_way();
+	c->made = (struct counted){ .state = STATE_UNKNOWN };
+	if (moment_load(m, c->pages, c->moment, &c->image, options, &ignored) == KMETA_OK &&
+	    moment_suppose(m, &c->image, &ignored) == KMETA_OK)
+		c->made = count_image(c->image);
+	if (c->made.partitions > PARTITIONS_KEPT) {
+		kmeta_image_free(c->image);
+		c->image = NULL;
+	}
+}
+
+static bool counts_are_old(const struct model *m)
+{
+	return m->counts.shown.state == NOT_YET ||
+	       !moment_is_same(m->counts.moment, moment_of_cursor(m));
+}
+
+static void counts_start(struct model *m)
+{
+	struct counts *c = &m->counts;
+
+	c->moment = moment_of_cursor(m);
+	c->begun = c->begun ? c->begun : clock_steady();
+	kmeta_pages_close(c->pages);
+	c->pages = kmeta_pages_copy(m->pages);
+	if (m->cursor.end_offset < 0 || !c->pages ||
+	    !job_start(&c->job, "counting", counts_work, m, m->wake[1]))
+		c->shown.state = STATE_UNKNOWN;
+}
+
+/* A job for an earlier place is left to end, since stopping it would make the key wait. */
+bool counts_tick(struct model *m, bool wait)
+{
+	struct counts *c = &m->counts;
+	bool ran = job_is_running(&c->job);
+
+	if (ran && job_wait(&c->job, wait ? -1 : 0))
+		c->shown = c->made;
+	if (job_is_running(&c->job) || !m->cursor.there)
+		return ran;
+	if (!counts_are_old(m)) {
+		c->begun = 0;
+	} else if (!job_is_running(&m->index->job)) {
+		counts_start(m);
+		ran = true;
+	}
+	return ran;
+}
+
+void counts_forget(struct counts *counts)
+{
+	job_stop(&counts->job);
+	kmeta_pages_close(counts->pages);
+	kmeta_image_free(counts->image);
+	*counts = (struct counts){ 0 };
+}

@@ -1,0 +1,193 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* judge.c: verifies the inputs in the background, as kmeta-verify does. */
+#include <stdio.h>
+#include <stdlib.h>
+
+#include "../../common.h"
+#include "base/path.h"
+#include "model.h"
+#include "quorum/quorum.h"
+
+enum { FINDINGS_KEPT = 10000 };
+
+/* A log that grows is verified again after a pause of so many ms, plus so many times the work. */
+enum { LEAST_PAUSE = 2000, PAUSE_FACTOR = 100 };
+
+/* ---- the job ---- */
+
+struct judging {
+	struct judgement *j;
+	struct verdict verdict;
+};
+
+static bool judge_finding(void *judging, const struct kmeta_finding *finding)
+{
+	struct judging *g = judging;
+
+	verdict_take_finding(&g->verdict, finding);
+	findings_keep_copy(&g->j->findings, finding);
+	return true;
+}
+
+static void judge_start(void *judging, const struct kmeta_start *start)
+{
+	verdict_take_start(&((struct judging *)judging)->verdict, start);
+}
+
+/* People compare a directory with its copy, so the same node twice is no risk. */
+static bool quorum_says_more(struct quorum *q)
+{
+	struct kmeta_finding ignored; /* the verdict on the single disks remains */
+
+	for (size_t n = 0; n < q->opened; n++)
+		if (!q->disks.at[n]->is_directory)
+			return false;
+	return q->has_standings && q->count == q->opened &&
+	       quorum_conclude(q, &ignored) == KMETA_OK && q->tops_verdicts && q->headline.size &&
+	       q->trouble != TROUBLE_TWIN && q->trouble != TROUBLE_UNREAD;
+}
+
+static void judge_work(struct job *job, void *context)
+{
+	struct judgement *j = context;
+	struct judging g = { .j = j };
+	struct quorum q = { .verifying = { .size = sizeof(q.verifying),
+		                           .checks = j->checks,
+		                           .dialect = j->dialect,
+		                           .judged = judge_start },
+		            .take_finding = judge_finding,
+		            .findings_context = &g };
+	struct kmeta_buffer text = { 0 };
+	struct kmeta_finding why;
+
+	(void)job;
+	job_give_way();
+	g.verdict = (struct verdict){ .options = &q.verifying, .names_address = j->count > 1 };
+	if (quorum_read_disks(&q, (const char *const *)j->paths, j->count, &why) != KMETA_OK &&
+	    !q.totals.unreadable) {
+		judge_finding(&g, &why);
+		q.totals.unreadable++;
+	}
+	if (quorum_says_more(&q))
+		g.verdict.headline = kmeta_buffer_bytes(&q.headline);
+	verdict_put(&text, &g.verdict, &q.totals);
+	if (!g.verdict.headline.size)
+		quorum_complete_headline(&q, &text);
+	snprintf(j->verdict, sizeof(j->verdict), "%.*s", (int)text.size, text.at ? text.at : "");
+	kmeta_buffer_release(&text);
+	if (q.totals.errors || g.verdict.is_damaged || g.verdict.outlook >= OUTLOOK_CUT)
+		j->severity = KMETA_ERROR;
+	else if (strncmp(j->verdict, "clean", strlen("clean")) != 0)
+		j->severity = KMETA_WARNING;
+	verdict_release(&g.verdict);
+	quorum_release(&q);
+	j->ended = clock_steady();
+}
+
+/* ---- beginning and end ---- */
+
+static void judgement_free(struct judgement *j)
+{
+	if (!j)
+		return;
+	for (size_t i = 0; i < j->count; i++)
+		free(j->paths[i]);
+	free(j->paths);
+	findings_release(&j->findings);
+	free(j);
+}
+
+/* NULL: the input is a running cluster. A pipe can only be read from its copy. */
+static const char *path_to_verify(const struct model *m, size_t input)
+{
+	if (input)
+		return m->others[input - 1].is_host ? NULL : m->others[input - 1].path;
+	return m->is_host ? NULL : path_is_read_once(m->address) ? m->index->address : m->address;
+}
+
+bool judge_has_work(const struct model *m)
+{
+	for (size_t i = 0; i <= m->others_count; i++)
+		if (path_to_verify(m, i))
+			return true;
+	return false;
+}
+
+size_t judge_input_of(const struct model *m, const char *file)
+{
+	size_t best = SIZE_MAX, longest = 0;
+
+	for (size_t i = 0; file && i <= m->others_count; i++) {
+		const char *path = path_to_verify(m, i);
+		const size_t size = path ? strlen(path) : 0;
+
+		if (size > longest && !strncmp(file, path, size)) {
+			best = i;
+			longest = size;
+		}
+	}
+	return best;
+}
+
+static struct judgement *judgement_start(const struct model *m)
+{
+	struct judgement *j = calloc(1, sizeof(*j));
+	bool is_whole;
+
+	if (!j)
+		return NULL;
+	*j = (struct judgement){ .paths = calloc(m->others_count + 1, sizeof(*j->paths)),
+		                 .dialect = m->dialect,
+		                 .checks = KMETA_CHECK_ALL,
+		                 .edition = m->edition,
+		                 .bytes = model_bytes(m),
+		                 .begun = clock_steady(),
+		                 .findings.limit = FINDINGS_KEPT };
+	if (path_to_verify(m, 0) == m->index->address)
+		j->checks &= ~(unsigned)KMETA_CHECK_START;
+	is_whole = j->paths != NULL;
+	for (size_t i = 0; is_whole && i <= m->others_count; i++)
+		if (path_to_verify(m, i))
+			is_whole = (j->paths[j->count++] = strdup(path_to_verify(m, i))) != NULL;
+	if (is_whole && job_start(&j->job, "verifying", judge_work, j, -1))
+		return j;
+	judgement_free(j);
+	return NULL;
+}
+
+static bool judgement_is_due(const struct model *m, const struct judgement *j)
+{
+	if (!j || m->is_host)
+		return !j && judge_has_work(m);
+	return j->edition != m->edition ||
+	       (j->bytes != model_bytes(m) &&
+	        clock_steady() - j->ended > LEAST_PAUSE + PAUSE_FACTOR * (j->ended - j->begun));
+}
+
+/* The index goes first, since keys wait for it. */
+bool judge_tick(struct model *m, bool wait)
+{
+	struct judge *judge = &m->judge;
+
+	if (!judge->coming && !job_is_running(&m->index->job) && judgement_is_due(m, judge->known))
+		judge->coming = judgement_start(m);
+	if (!judge->coming || !job_wait(&judge->coming->job, wait ? -1 : 0))
+		return false;
+	judgement_free(judge->known);
+	*judge = (struct judge){ .known = judge->coming };
+	return true;
+}
+
+void judge_release(struct judge *judge)
+{
+	if (judge->coming && !job_wait(&judge->coming->job, 0))
+		pthread_detach(judge->coming->job.thread);
+	else
+		judgement_free(judge->coming);
+	judgement_free(judge->known);
+}
+
+enum kmeta_severity judge_severity(const struct model *m)
+{
+	return m->judge.known ? m->judge.known->severity : KMETA_NOTE;
+}

@@ -1,0 +1,67 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* moment.c: says where a state comes from, and loads it. */
+#include "model.h"
+#include "state/settings.h"
+
+struct moment moment_of_offset(int64_t end_offset)
+{
+	return (struct moment){ .point = { .kind = KMETA_POINT_OFFSET, .value = end_offset } };
+}
+
+struct moment moment_of_snapshot(const struct model *m, int64_t end_offset)
+{
+	return (struct moment){ m->index->address, moment_of_offset(end_offset).point };
+}
+
+struct moment moment_of_cursor(const struct model *m)
+{
+	if (m->cursor.is_snapshot)
+		return moment_of_snapshot(m, m->cursor.end_offset);
+	return m->is_checkpoint ? (struct moment){ .point.kind = KMETA_POINT_END }
+	                        : moment_of_offset(m->cursor.end_offset);
+}
+
+bool moment_is_same(struct moment a, struct moment b)
+{
+	return a.path == b.path && a.point.kind == b.point.kind && a.point.value == b.point.value;
+}
+
+/* The load would go on with an empty or an older state. */
+static bool refuse_unusable(void *context, const struct kmeta_finding *finding)
+{
+	(void)context;
+	return finding->code != KMETA_UNUSABLE_CHECKPOINT;
+}
+
+enum kmeta_status moment_load(const struct model *m, struct kmeta_pages *pages,
+                              struct moment moment, struct kmeta_image **image,
+                              struct kmeta_reach_options options, struct kmeta_finding *why)
+{
+	const struct kmeta_load_options loading = { .size = sizeof(loading),
+		                                    .dialect = m->dialect,
+		                                    .report = refuse_unusable,
+		                                    .progress = options.progress,
+		                                    .context = options.context,
+		                                    .walk_flags = KMETA_WALK_NEWEST };
+
+	options.size = sizeof(options);
+	options.walk_flags = loading.walk_flags;
+	options.report = m->is_checkpoint ? refuse_unusable : NULL;
+	if (!moment.path)
+		return kmeta_timeline_state(m->index->timeline, pages, moment.point, image,
+		                            &options, why);
+	kmeta_image_free(*image);
+	*image = NULL;
+	return kmeta_image_load(image, moment.path, moment.point, &loading, why);
+}
+
+enum kmeta_status moment_suppose(const struct model *m, struct kmeta_image **image,
+                                 struct kmeta_finding *why)
+{
+	image_take_files(*image, m->files);
+	if (!m->without || kmeta_image_without(*image, m->without, why) == KMETA_OK)
+		return KMETA_OK;
+	kmeta_image_free(*image);
+	*image = NULL;
+	return KMETA_FAILED;
+}
