@@ -145,20 +145,12 @@ static enum kmeta_status check_other(const struct other *other, struct kmeta_fin
 	return status;
 }
 
-static bool is_copy_of_host(const struct common *common, const char *path)
-{
-	for (size_t i = 0; i < common->hosts.count; i++)
-		if (!strcmp(common->hosts.at[i].path, path))
-			return true;
-	return false;
-}
-
 /* The addresses after the first one are those of other nodes. */
 static enum kmeta_status find_others(struct browse_command *c, struct kmeta_finding *why)
 {
 	struct common *common = &c->browser.common;
 	struct model *m = &c->browser.model;
-	const size_t count = common->operands_count - 1;
+	const size_t count = common->inputs_count - 1;
 	enum kmeta_status status = KMETA_OK;
 
 	c->others = calloc(count ? count : 1, sizeof(*c->others));
@@ -167,12 +159,13 @@ static enum kmeta_status find_others(struct browse_command *c, struct kmeta_find
 	m->others = c->others;
 	for (; m->others_count < count && status == KMETA_OK; m->others_count++) {
 		struct other *other = &c->others[m->others_count];
+		struct input *in = &common->inputs[m->others_count + 1];
 
-		other->address = common->address = common->operands[m->others_count + 1];
-		status = common_address(common, other->address, &other->path, &other->point, why);
+		status = input_resolve(common, in, USE_FILES, why);
+		*other = (struct other){ in->address, in->path, in->window.until };
 		if (status == KMETA_OK)
 			status = check_other(other, why);
-		other->is_host = status == KMETA_OK && is_copy_of_host(common, other->path);
+		other->is_host = in->origin == ORIGIN_HOST;
 	}
 	return status;
 }
@@ -182,28 +175,23 @@ static enum kmeta_status browse_run(struct common *common, struct kmeta_finding 
 	struct browse_command *c = (struct browse_command *)common;
 	struct browser *b = &c->browser;
 	struct kmeta_point *point = &c->wishes.point;
-	char *path = NULL;
+	struct input *in = common->inputs;
 	enum kmeta_status status = find_others(c, why);
 
-	if (status != KMETA_OK)
-		return status;
-	common->address = common->operands[0];
-	status = common_address(common, common->address, &path, point, why);
-	if (status != KMETA_OK)
-		return status;
-	b->model.is_host = is_copy_of_host(common, path);
-	c->wishes.has_point = point->kind != KMETA_POINT_END || strcmp(path, common->address) != 0;
+	if (status != KMETA_OK || input_resolve(common, in, USE_FILES, why) != KMETA_OK)
+		return KMETA_FAILED;
+	*point = in->window.until;
+	b->model.is_host = in->origin == ORIGIN_HOST;
+	c->wishes.has_point = in->point != NULL;
 	/* Scripts count their keys from the start. */
-	if (!c->wishes.has_point && (c->wishes.print || c->wishes.keys))
+	if (!in->point && (c->wishes.print || c->wishes.keys))
 		point->kind = KMETA_POINT_START;
-	common->address = path;
+	common->address = in->path;
 	c->wishes.files = &common->configs;
 	if (c->wishes.keys_file) {
 		status = own_keys_read(&b->own_keys, c->wishes.keys_file, browser_has_action, why);
-		if (status != KMETA_OK) {
-			free(path);
+		if (status != KMETA_OK)
 			return status;
-		}
 	}
 	status = browser_open(b, why);
 	if (status == KMETA_OK)
@@ -211,7 +199,6 @@ static enum kmeta_status browse_run(struct common *common, struct kmeta_finding 
 	else
 		common_report(common, why);
 	browser_close(b);
-	free(path);
 	return KMETA_OK;
 }
 
@@ -254,8 +241,6 @@ int main(int argc, char **argv)
 	const int status = common_main(&c.browser.common, argc, argv);
 	const int ended = terminal_ended();
 
-	for (size_t i = 0; i < c.browser.model.others_count; i++)
-		free(c.others[i].path);
 	free(c.others);
 	if (ended) {
 		signal(ended, SIG_DFL);

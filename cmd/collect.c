@@ -164,8 +164,10 @@ static enum kmeta_status collect_run(struct common *common, struct kmeta_finding
 	enum kmeta_status status = place_check(&c->place, why);
 	struct kmeta_finding notice;
 
+	for (size_t n = 0; status == KMETA_OK && n < common->inputs_count; n++)
+		status = input_refuse_point(&common->inputs[n], "kmeta collect takes a whole disk, without @POINT", why);
 	if (status == KMETA_OK)
-		status = disk_list_open(&c->disks, common->operands, common->operands_count, why);
+		status = disk_list_open(&c->disks, common->paths, common->inputs_count, why);
 	if (status == KMETA_OK && !c->skips_checksums && disk_list_measure(c->disks, &notice))
 		common_note(common, "%s", notice.message);
 	for (size_t n = 0; status == KMETA_OK && n < c->disks.count; n++)

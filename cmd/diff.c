@@ -188,40 +188,22 @@ static const struct command_operand diff_operands[] = {
 	{ .title = NULL }
 };
 
-/* Returns what to call the pipe that both addresses name, with or without a point. NULL: they do not. */
-static const char *shared_pipe(const struct common *c)
-{
-	struct kmeta_finding ignored; /* reading the address reports it */
-	struct kmeta_point point;
-	char *a = NULL, *b = NULL;
-	const bool is_shared = kmeta_address_parse(c->operands[0], clock_now(), &a, &point,
-	                                           &ignored) == KMETA_OK &&
-	                       kmeta_address_parse(c->operands[1], clock_now(), &b, &point,
-	                                           &ignored) == KMETA_OK &&
-	                       !strcmp(a, b) && path_is_read_once(a);
-	const char *name = is_shared ? path_pipe_name(a) : NULL;
-
-	free(a);
-	free(b);
-	return name;
-}
-
 /* Without output, no pager is needed. */
 static void diff_check(struct common *c)
 {
 	struct diff *d = (struct diff *)c;
-	const char *shared;
 
-	filters_prepare(c, c->operands_count, NULL);
+	filters_prepare(c, NULL);
 	if (d->log && (c->since || c->terms.count))
 		common_usage(c, "--log compares whole batches, so it takes no filter but --until");
 	if (d->by_name && c->filter->brokers.count)
 		common_usage(c, "--by-name compares no brokers, so it takes no --broker");
-	diff_choose_sides(d);
-	shared = shared_pipe(c);
-	if (shared)
-		common_usage(c, "%s can be read only once: one of the two has to be a file",
-		             shared);
+	if (c->inputs_count == 2 && c->since)
+		common_usage(c, "--since compares two states of one log: name the input once");
+	if (c->inputs_count == 1 && !c->since && !c->until)
+		common_usage(c, "%s", c->command->missing);
+	if (c->inputs->origin == ORIGIN_PIPE && !strcmp(c->paths[0], c->paths[c->inputs_count - 1]))
+		common_usage(c, "%s can be read only once: one of the two has to be a file", path_pipe_name(c->paths[0]));
 	if (d->format == DIFF_SH && (d->log || d->stat || d->ignored || d->prefix || d->limit >= 0))
 		common_usage(
 			c,
@@ -255,6 +237,8 @@ static enum kmeta_status diff_run(struct common *c, struct kmeta_finding *why)
 	d->load.progress = common_progress;
 	d->load.context = c;
 	d->load.walk_flags = KMETA_WALK_NEWEST;
+	if (diff_choose_sides(d, why) != KMETA_OK)
+		return KMETA_FAILED;
 	return d->log ? diff_logs(d, why) : diff_states(d, why);
 }
 
@@ -303,9 +287,7 @@ int main(int argc, char **argv)
 	const int status = common_main(&d.common, argc, argv);
 
 	kmeta_printer_free(d.printer);
-	free(d.one_log);
-	free(d.sides[0]);
-	free(d.sides[1]);
+	input_release(&d.earlier);
 	release_words(&d.excluded);
 	release_words(&d.defaults);
 	kmeta_image_free(d.images[0]);

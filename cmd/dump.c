@@ -247,9 +247,9 @@ static void dump_check(struct common *c)
 		                  !strcasecmp(c->terms.at[i].value, "list");
 	if (d->lists_types)
 		return;
-	if (!c->operands_count)
+	if (!c->inputs_count)
 		common_usage(c, "%s", c->command->missing);
-	if (d->follow && c->operands_count > 1)
+	if (d->follow && c->inputs_count > 1)
 		common_usage(c, "--follow takes one input");
 	if (c->flags & KMETA_SHOW_NAMES && d->format != DUMP_JSON)
 		common_usage(c, "--names works only with -o json");
@@ -264,7 +264,7 @@ static void dump_check(struct common *c)
 	for (size_t i = 0; i < c->terms.count; i++)
 		if (c->terms.at[i].option->vocabulary == words_types)
 			dump_refuse_type(d, &c->terms.at[i]);
-	filters_prepare(c, c->operands_count, NULL);
+	filters_prepare(c, NULL);
 	if (!dump_find_matcher(d))
 		common_usage(c, "out of memory");
 	if (d->format == DUMP_ARROW)
@@ -279,11 +279,11 @@ static enum kmeta_status dump_run(struct common *c, struct kmeta_finding *why)
 		dump_list_types(d);
 		return KMETA_OK;
 	}
-	(void)why; /* dump_address() has reported its failures */
-	if (d->follow && strcmp(c->operands[0], "-") != 0)
+	(void)why; /* dump_input() has reported its failures */
+	if (d->follow && c->inputs[0].origin != ORIGIN_PIPE)
 		dump_say_absent_so_far(d);
-	for (size_t i = 0; i < c->operands_count && !dump_is_done(d); i++)
-		dump_address(d, c->operands[i]);
+	for (size_t i = 0; i < c->inputs_count && !dump_is_done(d); i++)
+		dump_input(d, &c->inputs[i]);
 	if (d->arrow) {
 		kmeta_arrow_end(d->arrow, &c->out.buffer);
 		output_flush(&c->out);

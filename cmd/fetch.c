@@ -10,6 +10,7 @@
 #include <unistd.h>
 
 #include "base/path.h"
+#include "log/spool.h"
 
 enum { DEFAULT_SYNC = 1000, DEFAULT_TIMEOUT = 30000, LEAST_TIMEOUT = 100 };
 
@@ -227,7 +228,7 @@ static void fetch_check(struct common *c)
 		f->segment_bytes =
 			f->retain_time || f->retain_bytes ? retained_segment : default_segment;
 	f->to_stdout = f->out && !strcmp(f->out, "-");
-	f->has_reader = f->out && path_is_unpacked(f->out);
+	f->has_reader = f->out && spool_is_temporary(f->out) && path_for_people(f->out) != f->out;
 	if (f->to_stdout && isatty(STDOUT_FILENO))
 		common_usage(c, "a log is binary: send it to a file or a pipe");
 	if (f->to_stdout && (f->checkpoints || f->over_gap))
@@ -273,7 +274,7 @@ static enum kmeta_status open_quorum(struct fetch *f, struct kmeta_finding *why)
 		.context = f,
 	};
 
-	return kmeta_quorum_open(&f->quorum, f->common.operands[0], &options, why);
+	return kmeta_quorum_open(&f->quorum, f->common.typed[0], &options, why);
 }
 
 static enum kmeta_status open_copy(struct fetch *f, struct kmeta_finding *why)

@@ -4,7 +4,6 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "base/path.h"
 #include "common/absent.h"
 #include "history/history.h"
 #include "select/filter.h"
@@ -102,27 +101,6 @@ static const struct command_operand history_operands[] = {
 	{ .title = NULL }
 };
 
-/*
- * A later operand is an address if it is a log. If its end is unknown, it also has to be written
- * like a path, since a file may have the name of a topic.
- */
-static bool is_address(const char *operand)
-{
-	int64_t end_offset, time;
-	const enum kmeta_status status = common_log_end(operand, &end_offset, &time);
-
-	return status == KMETA_OK || (status == KMETA_END && strpbrk(operand, "./"));
-}
-
-static size_t count_addresses(const struct common *c)
-{
-	size_t count = c->operands_count ? 1 : 0;
-
-	while (count < c->operands_count && is_address(c->operands[count]))
-		count++;
-	return count;
-}
-
 /* As targets, topics spare the replay of all other partitions. */
 static void take_topics_as_targets(struct history *h)
 {
@@ -143,8 +121,8 @@ static void take_targets(struct history *h)
 	static const char *const everything[] = { "*" };
 	const struct common *c = &h->common;
 
-	h->targets = c->operands + h->addresses_count;
-	h->targets_count = c->operands_count - h->addresses_count;
+	h->targets = c->words;
+	h->targets_count = c->words_count;
 	if (!h->brokers && !h->targets_count && c->filter->topics.count)
 		take_topics_as_targets(h);
 	if (h->brokers || (h->elections && !h->targets_count)) {
@@ -156,16 +134,11 @@ static void take_targets(struct history *h)
 	}
 }
 
-/* If the ENTITY comes before the ADDRESS, it looks like an address that does not exist. */
-static _Noreturn void refuse_addresses_alone(const struct common *c)
+/* If the ENTITY comes before the INPUT, it looks like an input that does not exist. */
+static _Noreturn void refuse_inputs_alone(const struct common *c)
 {
-	int64_t end_offset, time;
-
-	if (c->operands_count > 1 &&
-	    common_log_end(c->operands[0], &end_offset, &time) == KMETA_FAILED)
-		common_usage(c,
-		             "'%s' cannot be read as a log: the INPUT comes first, then the ENTITY",
-		             c->operands[0]);
+	if (c->inputs_count > 1 && !input_end(c->inputs) && finding_is_fatal(c->inputs->extent.fault.code))
+		common_usage(c, "'%s' cannot be read as a log: the INPUT comes first, then the ENTITY", c->inputs->address);
 	common_usage(c, "name an ENTITY: orders, orders/3, brokers/11, '*', ...");
 }
 
@@ -179,18 +152,17 @@ static void history_check(struct common *c)
 	h->kept.keeps_order = !h->reverse;
 	h->reverse |= h->tail >= 0;
 	h->limit = h->tail >= 0 ? h->tail : h->limit;
-	h->addresses_count = count_addresses(c);
-	filters_prepare(c, h->addresses_count, NULL);
+	filters_prepare(c, NULL);
 	if (h->leaders && kmeta_filter_needs_fields(c->filter))
 		common_usage(c, "--leaders lists controllers, so it takes no topics or brokers");
-	if (c->operands_count == h->addresses_count && !named && !h->elections && !c->terms.count &&
+	if (!c->words_count && !named && !h->elections && !c->terms.count &&
 	    !c->since && !c->until)
-		refuse_addresses_alone(c);
-	if (c->operands_count > h->addresses_count && named)
+		refuse_inputs_alone(c);
+	if (c->words_count && named)
 		common_usage(c, "--%s takes no ENTITY, but '%s' is given",
-		             h->leaders ? "leaders" : "brokers", c->operands[h->addresses_count]);
-	if (h->addresses_count > 1 && h->follow)
-		common_usage(c, "--follow takes one INPUT, but '%s' is another", c->operands[1]);
+		             h->leaders ? "leaders" : "brokers", c->words[0]);
+	if (c->inputs_count > 1 && h->follow)
+		common_usage(c, "--follow takes one INPUT, but '%s' is another", c->inputs[1].address);
 	h->text = kmeta_text_new();
 	h->printer = kmeta_printer_new(KMETA_LINE_TEXT, c->flags);
 	if (!h->text || !h->printer)
@@ -205,38 +177,30 @@ static void history_check(struct common *c)
 	h->kept.most = h->limit > 0 ? h->limit : 0;
 }
 
-static enum kmeta_status history_of(struct history *h, const char *path, struct kmeta_finding *why)
-{
-	enum kmeta_status status = KMETA_OK;
-
-	h->common.address = path;
-	h->is_read_once = path_is_read_once(path);
-	filter_begin_at(h->common.filter, filters_since(&h->common, path));
-	h->leader = -1;
-	h->leader_offset = -1;
-	if (h->addresses_count > 1 && h->format == HISTORY_TEXT)
-		kmeta_buffer_format(&h->common.out.buffer, "%s:\n", path);
-	if (h->limit)
-		status = h->leaders ? history_leaders(h, why) : history_entities(h, why);
-	kept_lines_print(&h->kept, &h->common.out);
-	kept_lines_release(&h->kept);
-	return status;
-}
-
-static void history_of_address(struct history *h, const char *address, struct kmeta_finding *why)
+static void history_of_input(struct history *h, struct input *in, struct kmeta_finding *why)
 {
 	struct common *c = &h->common;
-	char *path = NULL;
-	enum kmeta_status status = common_address(c, address, &path, &h->until, why);
+	enum kmeta_status status = input_resolve(c, in, USE_RECORDS, why);
 
-	if (status == KMETA_OK && h->follow)
-		common_check_follow(c, address, &h->until);
-	if (status == KMETA_OK)
-		status = history_of(h, path, why);
+	if (status != KMETA_OK) {
+		common_report(c, why);
+		return;
+	}
+	h->input = in;
+	h->events = 0;
+	h->leader = -1;
+	h->leader_offset = -1;
+	c->address = in->path;
+	if (c->inputs_count > 1 && h->format == HISTORY_TEXT)
+		kmeta_buffer_format(&c->out.buffer, "%s:\n", in->path);
+	if (h->limit)
+		status = h->leaders ? history_leaders(h, why) : history_entities(h, why);
+	kept_lines_print(&h->kept, &c->out);
+	kept_lines_release(&h->kept);
 	if (status != KMETA_OK)
 		common_report(c, why);
+	in->is_held |= !h->reverse && h->limit >= 0 && h->events >= h->limit;
 	c->address = NULL;
-	free(path);
 }
 
 static enum kmeta_status history_run(struct common *c, struct kmeta_finding *why)
@@ -248,8 +212,8 @@ static enum kmeta_status history_run(struct common *c, struct kmeta_finding *why
 		/* --reverse keeps all that is in the buffer as one line. */
 		output_flush(&c->out);
 	}
-	for (size_t i = 0; i < h->addresses_count; i++)
-		history_of_address(h, c->operands[i], why);
+	for (size_t i = 0; i < c->inputs_count; i++)
+		history_of_input(h, &c->inputs[i], why);
 	absent_say_terms(c);
 	return KMETA_OK;
 }

@@ -294,17 +294,19 @@ static const struct command_operand image_operands[] = {
 	{ .title = NULL }
 };
 
-/* A directory may have the name of a topic, so it must hold a log. The hash takes no topics. */
-static bool is_further_address(const struct image *i, const char *operand)
+/* The hash takes no topics, so its operands are inputs, and a name with a colon is a host. */
+static size_t image_count_inputs(const struct common *c)
 {
-	int64_t end_offset, time;
+	size_t count = 1;
 
-	if (i->format == IMAGE_HASH &&
-	    kmeta_entity_kind_find(operand, strcspn(operand, "/")) == KMETA_ENTITY_KINDS &&
-	    (strpbrk(operand, "/@.") || !strcmp(operand, "-") || access(operand, F_OK) == 0))
-		return true;
-	return common_log_end(operand, &end_offset, &time) == KMETA_OK &&
-	       strcmp(operand, i->common.address) != 0;
+	if (((const struct image *)c)->format != IMAGE_HASH)
+		return SIZE_MAX;
+	while (count < c->typed_count &&
+	       (access(c->typed[count], F_OK) == 0 ||
+	        (strpbrk(c->typed[count], "/@.:-") &&
+	         kmeta_entity_kind_find(c->typed[count], strcspn(c->typed[count], "/")) == KMETA_ENTITY_KINDS)))
+		count++;
+	return count;
 }
 
 /* As kafka-topics, which answers a question about partitions with partitions. */
@@ -329,7 +331,7 @@ static bool prints_rows(const struct image *i)
 
 static void check_checkpoints(struct image *i)
 {
-	if (i->common.operands_count > 1 || i->common.terms.count || i->kinds || i->without ||
+	if (i->common.inputs_count > 1 || i->common.words_count || i->common.terms.count || i->kinds || i->without ||
 	    image_chooses_partitions(i))
 		common_usage(&i->common,
 		             "the list of snapshots takes one directory, and no names or filters");
@@ -367,33 +369,28 @@ static void image_check(struct common *c)
 	struct image *i = (struct image *)c;
 	size_t first;
 
-	c->address = c->operands[0];
+	c->address = c->inputs->address;
 	i->printer = kmeta_printer_new(KMETA_LINE_TEXT, c->flags);
 	if (!i->printer)
 		common_usage(c, "out of memory");
-	i->addresses_count = 1;
 	if (i->checkpoints) {
-		filters_prepare(c, 1, NULL);
+		filters_prepare(c, NULL);
 		check_checkpoints(i);
 		return;
 	}
-	while (i->addresses_count < c->operands_count &&
-	       is_further_address(i, c->operands[i->addresses_count]))
-		i->addresses_count++;
-	if (i->addresses_count > 1 && i->format != IMAGE_HASH)
+	if (c->inputs_count > 1 && i->format != IMAGE_HASH)
 		common_usage(
 			c,
 			"'%s' is a second input, and only --output=hash takes several; kmeta diff compares two, and the directory of segments has their state",
-			c->operands[1]);
-	filters_prepare(c, i->addresses_count, "topic");
+			c->inputs[1].address);
+	filters_prepare(c, "topic");
 	if (i->host && !i->access)
 		common_usage(c, "--host works only with kmeta access");
 	if (i->all || i->access)
 		check_effect(i);
 	prepare_names(i);
-	first = i->addresses_count;
-	first += shell_path_follows_command(c->operands + first, c->operands_count - first);
-	image_take_words(i, c->operands + first, c->operands_count - first);
+	first = shell_path_follows_command(c->words, c->words_count);
+	image_take_words(i, c->words + first, c->words_count - first);
 	if (i->format == IMAGE_HASH && image_chooses_entities(i))
 		common_usage(c, "--output=hash covers the whole state: it cannot be combined with "
 		                "PATH-GLOBs or options that choose entities");
@@ -436,7 +433,7 @@ static void say_no_state(struct image *i, const struct kmeta_finding *why)
 	struct kmeta_finding ignored; /* the caller reports the first failure */
 
 	common_say(&i->common, why);
-	i->common.trouble = true;
+	i->common.trouble = i->input->is_held = true;
 	if ((why->code != KMETA_MISSING_RECORDS && why->code != KMETA_UNUSABLE_CHECKPOINT) ||
 	    i->load.partial)
 		return;
@@ -444,7 +441,7 @@ static void say_no_state(struct image *i, const struct kmeta_finding *why)
 	quiet.report = NULL;
 	quiet.context = NULL;
 	quiet.progress = NULL;
-	if (common_load(&i->common, &i->state, i->common.address, &quiet, &ignored) == KMETA_OK)
+	if (common_load(&i->common, &i->state, i->input, &quiet, &ignored) == KMETA_OK)
 		common_note(&i->common, "--partial shows the state of the existing records");
 }
 
@@ -474,9 +471,8 @@ static enum kmeta_status load_and_print(struct image *i, struct kmeta_finding *w
 	i->load.walk_flags = flags_of_walk(i);
 	if (i->checkpoints)
 		return image_print_checkpoints(i, why);
-	c->address = common_apply_until(c, c->address);
 	status = i->problems ? image_load_for_problems(i, why)
-	                     : common_load(c, &i->state, c->address, &i->load, why);
+	                     : common_load(c, &i->state, i->input, &i->load, why);
 	progress_hide(&c->progress);
 	if (status == KMETA_OK && image_suppose(i, why) != KMETA_OK)
 		return KMETA_FAILED;
@@ -494,10 +490,10 @@ static enum kmeta_status image_run(struct common *c, struct kmeta_finding *why)
 	struct image *i = (struct image *)c;
 	enum kmeta_status status = KMETA_OK;
 
-	for (size_t n = 0; n < i->addresses_count && status == KMETA_OK; n++) {
+	for (size_t n = 0; n < c->inputs_count && status == KMETA_OK; n++) {
 		kmeta_image_free(i->state);
 		i->state = NULL;
-		c->address = c->operands[n];
+		i->input = &c->inputs[n];
 		status = load_and_print(i, why);
 	}
 	if (i->arrow)
@@ -511,8 +507,7 @@ static struct host_needs image_needs(const struct common *c)
 	const struct image *i = (const struct image *)c;
 
 	return (struct host_needs){ .is_about_end =
-		                            !i->problems && !i->checkpoints && !i->load.from_log,
-		                    .has_no_words = i->format == IMAGE_HASH };
+		                            !i->problems && !i->checkpoints && !i->load.from_log };
 }
 
 static const struct command image_command = {
@@ -534,6 +529,7 @@ static const struct command image_command = {
 	.filters = FILTERS_OF_STATE,
 	.takes = TAKES_ONE_LOG,
 	.takes_words = true,
+	.count_inputs = image_count_inputs,
 	.least = 1,
 	.missing = "name a directory, a checkpoint or a segment",
 	.check = image_check,

@@ -50,31 +50,14 @@ static void info_check(struct common *c)
 	const struct info *i = (const struct info *)c;
 
 	if (i->format == PLAN_AS_SCRIPT &&
-	    (i->partitions || !c->operands_count || host_is_named(c->operands[0])))
+	    (i->partitions || !c->inputs_count || c->inputs[0].origin == ORIGIN_HOST))
 		common_usage(c, "-o sh takes disks, without --partitions");
-	for (size_t n = 0; n < c->operands_count && (c->operands_count > 1 || i->partitions); n++)
-		if (host_is_named(c->operands[n]))
+	for (size_t n = 0; n < c->inputs_count && (c->inputs_count > 1 || i->partitions); n++)
+		if (c->inputs[n].origin == ORIGIN_HOST)
 			common_usage(
 				c,
 				"%s is a running quorum: name it alone, without --partitions, and its controllers between commas",
-				c->operands[n]);
-}
-
-/* Refuses a point, since the node votes with its whole log. */
-static enum kmeta_status take_whole_address(const char *address, char **path,
-                                            struct kmeta_finding *why)
-{
-	struct kmeta_point point;
-
-	if (kmeta_address_parse(address, clock_now(), path, &point, why) != KMETA_OK)
-		return KMETA_FAILED;
-	if (point.kind == KMETA_POINT_END)
-		return KMETA_OK;
-	free(*path);
-	*path = NULL;
-	return common_fault(
-		why, KMETA_BAD_ARGUMENT, address,
-		"kmeta info takes a whole log, without @POINT; kmeta image shows the state there");
+				c->inputs[n].address);
 }
 
 static void info_progress(void *context, int64_t done, int64_t total)
@@ -84,22 +67,26 @@ static void info_progress(void *context, int64_t done, int64_t total)
 
 static enum kmeta_status read_addresses(struct info *i, struct kmeta_finding *why)
 {
+	/* A node votes with its whole log. */
+	static const char whole_log[] =
+		"kmeta info takes a whole log, without @POINT; kmeta image shows the state there";
 	struct common *c = &i->common;
 	size_t count = 0;
 
-	i->paths = calloc(c->operands_count + 1, sizeof(*i->paths));
+	i->paths = calloc(c->inputs_count + 1, sizeof(*i->paths));
 	if (!i->paths)
 		return finding_memory(why);
-	for (size_t n = 0; n < c->operands_count; n++) {
-		enum kmeta_status status = info_print_output(i, c->address = c->operands[n], why);
+	for (size_t n = 0; n < c->inputs_count; n++) {
+		enum kmeta_status status =
+			info_print_output(i, c->address = c->inputs[n].address, why);
 
 		if (status == KMETA_END && !strcmp(c->address, "-"))
 			common_usage(
 				c,
 				"standard input has neither an archive nor the output of Kafka, nor its settings; kmeta verify and kmeta stat read a log there");
 		if (status == KMETA_END &&
-		    (status = take_whole_address(c->address, &i->paths[count], why)) == KMETA_OK)
-			count++;
+		    (status = input_refuse_point(&c->inputs[n], whole_log, why)) == KMETA_OK)
+			i->paths[count++] = c->paths[n];
 		if (status != KMETA_OK)
 			common_report(c, why);
 	}
@@ -110,13 +97,13 @@ static enum kmeta_status read_addresses(struct info *i, struct kmeta_finding *wh
 	i->q.verifying.context = c;
 	i->q.report = common_report;
 	i->q.configs = &c->configs;
-	if (!configs_apply(&c->configs, (const char *const *)i->paths, count, &i->q.verifying))
+	if (!configs_apply(&c->configs, i->paths, count, &i->q.verifying))
 		return finding_memory(why);
 	i->q.now = clock_now();
 	i->q.replicas.lists_all = i->partitions;
 	i->q.lists_all = i->verbose || i->format != PLAN_AS_TEXT;
 	i->q.flags = c->flags & ~(unsigned)KMETA_SHOW_COLOR;
-	return quorum_judge_disks(&i->q, (const char *const *)i->paths, count, why);
+	return quorum_judge_disks(&i->q, i->paths, count, why);
 }
 
 static void print_script(struct info *i)
@@ -188,8 +175,8 @@ static enum kmeta_status info_run(struct common *c, struct kmeta_finding *why)
 	struct info *i = (struct info *)c;
 	enum kmeta_status status;
 
-	if (c->operands_count == 1 && host_is_named(c->operands[0]))
-		return info_live(i, c->operands[0], why);
+	if (c->inputs_count == 1 && c->inputs[0].origin == ORIGIN_HOST)
+		return info_live(i, c->inputs[0].address, why);
 	status = read_addresses(i, why);
 	progress_hide(&c->progress);
 	if (status == KMETA_OK)
@@ -241,8 +228,6 @@ int main(int argc, char **argv)
 	struct info i = { .common.command = &info_command };
 	const int status = common_main(&i.common, argc, argv);
 
-	for (size_t n = 0; i.paths && i.paths[n]; n++)
-		free(i.paths[n]);
 	free(i.paths);
 	plan_release(&i.plan);
 	quorum_release(&i.q);

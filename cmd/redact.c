@@ -73,7 +73,7 @@ static void redact_check(struct common *c)
 {
 	struct redact *r = (struct redact *)c;
 
-	c->address = c->operands[0];
+	c->address = c->inputs->address;
 	if (r->out ? !*r->out || !strcmp(r->out, "-") : !r->dry_run)
 		common_usage(c, "--out names the new directory or file");
 	if (r->map && !*r->map)
@@ -155,14 +155,13 @@ static enum kmeta_status verify_copy(struct redact *r, struct kmeta_finding *why
 
 static enum kmeta_status redact_open(struct redact *r, struct kmeta_finding *why)
 {
-	struct kmeta_point point;
+	struct input *in = r->common.inputs;
 	struct stat st;
 
-	if (kmeta_address_parse(r->common.address, clock_now(), &r->path, &point, why) != KMETA_OK)
+	if (input_refuse_point(in, "a copy is always complete: leave out the @POINT", why) !=
+	    KMETA_OK)
 		return KMETA_FAILED;
-	if (point.kind != KMETA_POINT_END)
-		return common_fault(why, KMETA_BAD_ARGUMENT, NULL,
-		                    "a copy is always complete: leave out the @POINT");
+	r->path = in->path;
 	if (strcmp(r->path, "-") != 0 && stat(r->path, &st) < 0)
 		return common_fault(why, KMETA_CANNOT_READ, NULL, "%s", strerror(errno));
 	r->is_file = !strcmp(r->path, "-") || !S_ISDIR(st.st_mode);
@@ -248,6 +247,5 @@ int main(int argc, char **argv)
 	kmeta_fields_release(&r.fields);
 	kmeta_buffer_release(&r.records);
 	kmeta_buffer_release(&r.buffer);
-	free(r.path);
 	return status;
 }

@@ -156,7 +156,7 @@ static void report_check(struct common *c)
 		r->out = NULL;
 	keep_last_term(c, "topic");
 	keep_last_term(c, "broker");
-	filters_prepare(c, c->operands_count, NULL);
+	filters_prepare(c, NULL);
 	if (c->filter->brokers.hull.last < 0)
 		common_usage(c, "--broker takes ids from 0 on");
 	r->topic = filters_values(c, "topic");
@@ -202,14 +202,11 @@ static void forget(struct report *r)
 	r->last_time = -1;
 }
 
-/* If the range has no end, it ends at the point of the address. */
 static enum kmeta_status open_story(struct report *r, struct kmeta_finding *why)
 {
 	struct common *c = &r->common;
 	struct kmeta_story_options options = r->story_options;
-	struct kmeta_point until;
 	const bool is_merged = r->log.nodes_count > 1;
-	char *path = NULL;
 	enum kmeta_status status = KMETA_OK;
 
 	options.size = sizeof(options);
@@ -219,23 +216,13 @@ static enum kmeta_status open_story(struct report *r, struct kmeta_finding *why)
 	options.report = report_finding;
 	options.progress = common_progress;
 	options.context = r;
-	r->log.best = r->log.nodes[0].path;
+	r->log.best = r->log.nodes[0].input;
 	if (is_merged)
 		status = nodes_join(r, &r->log, why);
-	if (status == KMETA_OK)
-		status = common_address(c, is_merged ? r->log.best : r->log.nodes[0].address, &path,
-		                        &until, why);
-	free(path);
-	if (status != KMETA_OK)
-		return status;
-	if (options.until.kind == KMETA_POINT_END)
-		options.until = until;
-	if (c->since) {
-		options.has_from = true;
-		options.from = filters_state_before(c, r->log.best);
-	}
+	if (status != KMETA_OK || report_resolve(r, &options, why) != KMETA_OK)
+		return KMETA_FAILED;
 	status = is_merged ? kmeta_merge_story(&r->story, r->log.merge, &options, why)
-	                   : kmeta_story_open(&r->story, r->log.best, &options, why);
+	                   : kmeta_story_open(&r->story, r->log.best->path, &options, why);
 	if (status == KMETA_OK && c->configs.count && !story_take_files(r->story, &c->configs))
 		return finding_memory(why);
 	if (status == KMETA_OK && c->filter->left_out)
@@ -250,7 +237,7 @@ static void say_no_event(struct report *r)
 	struct common *c = &r->common;
 	struct kmeta_buffer text = { 0 };
 
-	absent_put_span(&text, c, c->address);
+	absent_put_span(&text, c, r->log.nodes[0].input);
 	absent_nothing(c, "%s: no event %s%.*s", c->address,
 	               r->events || r->story_options.has_from || c->since ? "matches"
 	                                                                  : "is in the log",
@@ -263,10 +250,12 @@ static void report_log(struct report *r, struct kmeta_finding *why)
 	struct common *c = &r->common;
 	enum kmeta_status status;
 
-	c->address = r->log.nodes[0].address;
+	c->address = r->log.nodes[0].input->address;
 	status = open_story(r, why);
 	if (status == KMETA_OK)
 		status = report_read(r, why);
+	if (status == KMETA_OK)
+		input_hold(c, r->log.best, report_finding, r);
 	if (status == KMETA_OK && !r->chosen_events)
 		say_no_event(r);
 	if (status == KMETA_OK)
@@ -285,11 +274,11 @@ static void report_log(struct report *r, struct kmeta_finding *why)
 static void check_points(const struct report *r, const struct story_log *log)
 {
 	for (size_t i = 0; log->nodes_count > 1 && i < log->nodes_count; i++)
-		if (log->nodes[i].point.kind != KMETA_POINT_END)
+		if (!r->common.until && log->nodes[i].input->window.until.kind != KMETA_POINT_END)
 			common_usage(&r->common,
 			             "%s: the nodes of a cluster give one report, so a point in "
 			             "one of them cannot end it: use --offset or --time",
-			             log->nodes[i].address);
+			             log->nodes[i].input->address);
 }
 
 static size_t next_cluster(const struct report *r, size_t first)
@@ -332,7 +321,7 @@ static enum kmeta_status find_clusters(struct report *r, struct kmeta_finding *w
 			common_usage(c,
 			             "a page can show only one cluster, but %s has a different "
 			             "log than %s",
-			             r->nodes[i].address, r->nodes[0].address);
+			             r->nodes[i].input->address, r->nodes[0].input->address);
 	}
 	if (r->clusters > 1)
 		common_note(c,
@@ -419,7 +408,7 @@ int main(int argc, char **argv)
 
 	const int status = common_main(&r.common, argc, argv);
 
-	nodes_release(&r);
+	free(r.nodes);
 	free(r.topic);
 	return status;
 }

@@ -75,22 +75,12 @@ static enum kmeta_status open_inputs(struct salvage *s, struct kmeta_finding *wh
 	struct common *c = &s->common;
 	const struct kmeta_merge_options options = common_merge_options(c);
 
-	s->paths = calloc(c->operands_count + 1, sizeof(*s->paths));
-	if (!s->paths)
-		return finding_memory(why);
-	for (size_t i = 0; i < c->operands_count; i++) {
-		struct kmeta_point point;
-
-		if (kmeta_address_parse(c->operands[i], clock_now(), &s->paths[i], &point, why) !=
-		            KMETA_OK ||
-		    place_check_outside(&s->place, s->paths[i], why) != KMETA_OK)
+	for (struct input *in = c->inputs; in < c->inputs + c->inputs_count; in++)
+		if (input_refuse_point(in, "kmeta salvage takes a whole log, without @POINT",
+		                       why) != KMETA_OK ||
+		    place_check_outside(&s->place, in->path, why) != KMETA_OK)
 			return KMETA_FAILED;
-		if (point.kind != KMETA_POINT_END)
-			return common_fault(why, KMETA_BAD_ARGUMENT, c->operands[i],
-			                    "kmeta salvage takes a whole log, without @POINT");
-	}
-	if (disk_list_open(&s->disks, (const char *const *)s->paths, c->operands_count, why) !=
-	            KMETA_OK ||
+	if (disk_list_open(&s->disks, c->paths, c->inputs_count, why) != KMETA_OK ||
 	    histories_find(&s->histories, s->disks, why) != KMETA_OK)
 		return KMETA_FAILED;
 	if (s->histories.count > 1)
@@ -122,7 +112,7 @@ static enum kmeta_status check_inputs(const struct salvage *s, struct kmeta_find
 	for (size_t i = 0; i < m->copies_count; i++)
 		if (m->copies[i].is_mixed)
 			return common_fault(
-				why, KMETA_BAD_ARGUMENT, s->common.operands[i],
+				why, KMETA_BAD_ARGUMENT, s->common.paths[i],
 				"it begins with a checkpoint and is not a log: kmeta snapshot makes "
 				"a directory of its state");
 	return check_begin(m->first, m->newest_checkpoint, why);
@@ -218,9 +208,6 @@ int main(int argc, char **argv)
 	histories_release(&s.histories);
 	disk_list_release(&s.disks);
 	kmeta_buffer_release(&s.report);
-	for (size_t i = 0; s.paths && s.paths[i]; i++)
-		free(s.paths[i]);
-	free(s.paths);
 	kmeta_buffer_release(&s.log.buffer);
 	return status;
 }

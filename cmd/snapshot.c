@@ -263,7 +263,7 @@ static void snapshot_check(struct common *c)
 
 	c->no_pager = true;
 	s->r.verbose |= s->format == PLAN_AS_JSON;
-	c->address = c->operands_count == 1 ? c->operands[0] : NULL;
+	c->address = c->inputs_count == 1 ? c->inputs->address : NULL;
 	if (!s->r.out && !s->dry_run)
 		common_usage(
 			c,
@@ -293,16 +293,15 @@ static enum kmeta_status check_paths(struct snapshot *s, struct kmeta_finding *w
 	struct place place = { .path = s->r.out };
 	enum kmeta_status status =
 		s->r.out_kind == OUT_STREAM ? KMETA_OK : place_check(&place, why);
-	int64_t end_offset, time;
 
 	if (status == KMETA_OK)
 		status = snapshot_open(s, why);
 	for (size_t i = 0;
 	     i < s->r.disks.count && status == KMETA_OK && s->r.out_kind == OUT_DIRECTORY; i++)
-		status = place_check_outside(&place, s->paths[i], why);
+		status = place_check_outside(&place, s->common.paths[i], why);
 	place_close(&place);
 	/* If there is no log, loading reports the real problem. */
-	if (status == KMETA_OK && common_log_end(s->paths[0], &end_offset, &time) == KMETA_OK)
+	if (status == KMETA_OK && input_end(s->common.inputs))
 		status = recovery_check_node(&s->r, why);
 	return status;
 }
@@ -367,8 +366,5 @@ int main(int argc, char **argv)
 	const int status = common_main(&s.common, argc, argv);
 
 	recovery_release(&s.r);
-	for (size_t i = 0; s.paths && s.paths[i]; i++)
-		free(s.paths[i]);
-	free(s.paths);
 	return status;
 }

@@ -3,7 +3,6 @@
 #include <errno.h>
 #include <stdlib.h>
 #include <string.h>
-#include <sys/stat.h>
 #include <unistd.h>
 
 #include "base/quote.h"
@@ -51,39 +50,35 @@ static const struct command_operand sql_operands[] = {
 /* True for an operand that is no address, and has blanks or brackets, or is like .tables. */
 static bool is_query(const char *operand)
 {
-	struct kmeta_finding ignored; /* then it is no address */
-	struct kmeta_point point;
-	struct stat st;
-	char *path = NULL;
-	bool exists = stat(operand, &st) == 0;
+	char *path = strndup(operand, input_path_size(operand));
+	const bool exists = path && access(path, F_OK) == 0;
 
-	if (!exists &&
-	    kmeta_address_parse(operand, clock_now(), &path, &point, &ignored) == KMETA_OK)
-		exists = stat(path, &st) == 0;
 	free(path);
 	return !exists && (strpbrk(operand, " \t\r\n(;*") ||
 	                   (operand[0] == '.' && operand[1] >= 'a' && !strchr(operand, '/')));
 }
 
+static size_t sql_count_inputs(const struct common *c)
+{
+	return c->typed_count - is_query(c->typed[c->typed_count - 1]);
+}
+
 static void sql_check(struct common *c)
 {
 	struct asked *a = (struct asked *)c;
-	const char *last = c->operands[c->operands_count - 1];
+	const char *last = c->typed[c->typed_count - 1];
 	struct kmeta_finding what;
 	bool uses_stdin = false;
 
-	a->addresses = c->operands;
-	a->addresses_count = c->operands_count;
-	if (is_query(last))
-		a->query = c->operands[--a->addresses_count];
-	if (!a->addresses_count)
+	a->query = c->words_count ? c->words[0] : NULL;
+	if (!c->inputs_count)
 		common_usage(c, "%s", c->command->missing);
-	if (!a->query && a->addresses_count > 1 && source_is_foreign(last, &what) &&
+	if (!a->query && c->inputs_count > 1 && source_is_foreign(last, &what) &&
 	    strstr(what.message, "is text"))
 		common_usage(c, "'%s' is no log; if it has the query, type: kmeta sql %s <%s", last,
-		             quote_path(a->addresses[0]).at, quote_path(last).at);
-	for (size_t i = 0; i < a->addresses_count; i++)
-		uses_stdin |= !strcmp(a->addresses[i], "-") || !strncmp(a->addresses[i], "-@", 2);
+		             quote_path(c->inputs->address).at, quote_path(last).at);
+	for (size_t i = 0; i < c->inputs_count; i++)
+		uses_stdin |= !strcmp(c->paths[i], "-");
 	if (uses_stdin && !a->query)
 		common_usage(c, "standard input is either the log or the query: give the query as "
 		                "the last argument");
@@ -169,24 +164,19 @@ static enum kmeta_status run_query(struct asked *a, struct kmeta_finding *why)
 }
 
 /*
- * Prints the notes about points of addresses before the first row, and fails if an address does not
- * exist, even if the query does not use it.
+ * Prints the notes about points before the first row, and fails if an input does not exist, even if the
+ * query does not use it. The tables say what is missing, since only they know what they need.
  */
-static enum kmeta_status look_at_addresses(struct asked *a, struct kmeta_finding *why)
+static enum kmeta_status look_at_inputs(struct common *c, struct kmeta_finding *why)
 {
-	enum kmeta_status status = KMETA_OK;
-
-	for (size_t i = 0; i < a->addresses_count && status == KMETA_OK; i++) {
-		struct kmeta_point point;
-		char *path = NULL;
-
-		status = common_address(&a->common, a->addresses[i], &path, &point, why);
-		if (status == KMETA_OK && strcmp(path, "-") != 0 && access(path, R_OK) < 0)
-			status = common_fault(why, KMETA_CANNOT_READ, a->addresses[i],
-			                      "cannot open: %s", strerror(errno));
-		free(path);
+	for (struct input *in = c->inputs; in < c->inputs + c->inputs_count; in++) {
+		if (input_resolve(c, in, USE_FILES, why) != KMETA_OK)
+			return KMETA_FAILED;
+		if (strcmp(in->path, "-") != 0 && access(in->path, R_OK) < 0)
+			return common_fault(why, KMETA_CANNOT_READ, in->address, "cannot open: %s", strerror(errno));
 	}
-	return status;
+	c->address = NULL;
+	return KMETA_OK;
 }
 
 static enum kmeta_status sql_run(struct common *c, struct kmeta_finding *why)
@@ -195,7 +185,7 @@ static enum kmeta_status sql_run(struct common *c, struct kmeta_finding *why)
 	enum kmeta_status status = a->query ? KMETA_OK : read_query(a, why);
 
 	if (status == KMETA_OK)
-		status = look_at_addresses(a, why);
+		status = look_at_inputs(c, why);
 	if (status == KMETA_OK)
 		status = sql_open_database(a, why);
 	return status == KMETA_OK ? run_query(a, why) : status;
@@ -203,10 +193,7 @@ static enum kmeta_status sql_run(struct common *c, struct kmeta_finding *why)
 
 static struct host_needs sql_needs(const struct common *c)
 {
-	const char *last = c->operands[c->operands_count - 1];
-
-	return (struct host_needs){ .is_about_end = is_query(last) && sql_asks_only_states(last),
-		                    .has_no_words = true };
+	return (struct host_needs){ .is_about_end = c->words_count && sql_asks_only_states(c->words[0]) };
 }
 
 static const struct command sql_command = {
@@ -230,6 +217,7 @@ static const struct command sql_command = {
 	.operands = sql_operands,
 	.takes = TAKES_ONE_LOG,
 	.takes_words = true,
+	.count_inputs = sql_count_inputs,
 	.least = 1,
 	.missing = "name a directory, a checkpoint or a segment, and a query",
 	.check = sql_check,

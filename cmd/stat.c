@@ -6,6 +6,7 @@
 #include "common.h"
 #include "common/absent.h"
 #include "dump/names.h"
+#include "log/source.h"
 #include "select/filter.h"
 #include "stat/stat.h"
 #include "stats.h"
@@ -181,13 +182,20 @@ static void put_json(struct stat_command *c)
 
 /* ---- the command line ---- */
 
-/* Any finding sets the exit status to 2, since some records were not counted. */
+/*
+ * A finding sets the exit status to 2, since some records were not counted. Snapshots and the records
+ * before the range only tell names, leaders and releases.
+ */
 static bool stat_report(void *context, const struct kmeta_finding *finding)
 {
 	struct common *c = context;
+	const bool is_outside =
+		finding->code == KMETA_UNUSABLE_CHECKPOINT || finding->code == KMETA_RECORDED_GAP ||
+		(source_is_gap(finding) && finding->offset <= c->filter->since.first);
 
-	common_say(c, finding);
-	c->trouble = true;
+	if (!is_outside || !c->quiet)
+		common_say(c, finding);
+	c->trouble |= !is_outside;
 	return true;
 }
 
@@ -197,13 +205,13 @@ static void print_statistics(struct stat_command *c)
 		put_json(c);
 		return;
 	}
-	if (c->common.operands_count > 1)
+	if (c->common.inputs_count > 1)
 		PUT(c, "%s%s:\n", c->sections++ ? "\n" : "", c->common.address);
 	print_stats(c);
 }
 
 static enum kmeta_status count_chosen(struct common *c, struct kmeta_stats **stats,
-                                      const char *path, const struct kmeta_stat_options *options,
+                                      struct input *in, const struct kmeta_stat_options *options,
                                       struct kmeta_finding *why)
 {
 	struct kmeta_dialect dialect;
@@ -212,24 +220,22 @@ static enum kmeta_status count_chosen(struct common *c, struct kmeta_stats **sta
 		                     .limit = INT64_MAX,
 		                     .progress = &c->progress };
 	enum kmeta_status status;
-	int64_t start, time;
 
 	if (!names.topics)
 		return finding_memory(why);
-	if (kmeta_dialect_init(&dialect, c->dialect) && common_log_start(path, &start, &time) &&
-	    start > 0)
-		names_learn(&names, path, start);
-	filter_begin_at(c->filter, filters_since(c, path));
-	status = stat_chosen(stats, path, options, (struct stat_choice){ c->filter, names.topics },
-	                     why);
+	if (kmeta_dialect_init(&dialect, c->dialect) && input_start(in) &&
+	    input_start(in)->offset > 0)
+		names_learn(&names, in->path, input_start(in)->offset);
+	status = stat_chosen(stats, in->path, options,
+	                     (struct stat_choice){ c->filter, names.topics }, why);
 	if (status == KMETA_OK && !(*stats)->records)
 		absent_nothing(c, "no record matches");
 	kmeta_topics_free(names.topics);
 	return status;
 }
 
-/* Counts one address. A failure is reported, and the other addresses are counted. */
-static void count_address(struct stat_command *c, const char *address, struct kmeta_finding *why)
+/* A failure is reported, and the other inputs are counted. */
+static void count_input(struct stat_command *c, struct input *in, struct kmeta_finding *why)
 {
 	struct common *common = &c->common;
 	struct kmeta_stat_options library = { .size = sizeof(library),
@@ -238,33 +244,30 @@ static void count_address(struct stat_command *c, const char *address, struct km
 		                              .progress = common_progress,
 		                              .context = common };
 	struct kmeta_stats *stats = NULL;
-	char *path = NULL;
-	enum kmeta_status status = common_address(common, address, &path, &library.until, why);
+	enum kmeta_status status = input_resolve(common, in, USE_RECORDS, why);
 
-	common->address = address;
+	library.until = in->window.until;
 	if (status == KMETA_OK)
 		status = common->since || common->terms.count
-		                 ? count_chosen(common, &stats, path, &library, why)
-		                 : kmeta_stat(&stats, path, &library, why);
+		                 ? count_chosen(common, &stats, in, &library, why)
+		                 : kmeta_stat(&stats, in->path, &library, why);
 	progress_hide(&common->progress);
 	if (status == KMETA_OK) {
 		c->stats = stats;
 		print_statistics(c);
 	} else {
-		/* Report it now, since the finding may borrow the path. */
 		common_report(common, why);
 	}
 	kmeta_stats_free(stats);
-	free(path);
 }
 
 static enum kmeta_status stat_run(struct common *common, struct kmeta_finding *why)
 {
 	struct stat_command *c = (struct stat_command *)common;
 
-	filters_prepare(common, common->operands_count, NULL);
-	for (size_t i = 0; i < common->operands_count; i++)
-		count_address(c, common->operands[i], why);
+	filters_prepare(common, NULL);
+	for (size_t i = 0; i < common->inputs_count; i++)
+		count_input(c, &common->inputs[i], why);
 	absent_say_terms(common);
 	return KMETA_OK;
 }

@@ -6,6 +6,7 @@
 
 #include "check/check_config.h"
 #include "common/static_voters.h"
+#include "log/names.h"
 #include "verify/verify.h"
 
 enum { FINDINGS_LIMIT = 1000000 };
@@ -207,7 +208,7 @@ static void verify_check(struct common *c)
 	if (v->library.checks & CHECK_PARTITIONS)
 		v->library.checks = (v->library.checks & KMETA_CHECK_ALL) | KMETA_CHECK_START;
 	/* A running quorum has started. */
-	if (c->hosts.count && c->hosts.count == c->operands_count &&
+	if (c->hosts.count && c->hosts.count == c->inputs_count &&
 	    v->library.checks == KMETA_CHECK_ALL &&
 	    !verdict_is_about_start(&(struct verdict){ .options = &v->library }))
 		v->library.checks &= ~(unsigned)KMETA_CHECK_START;
@@ -215,10 +216,10 @@ static void verify_check(struct common *c)
 		common_usage(c, "nothing is left to check");
 	if (c->configs.count && v->format == VERIFY_PROMETHEUS)
 		common_usage(c, "-o prometheus takes directories, and no server.properties");
-	if (!v->explain && !c->operands_count)
+	if (!v->explain && !c->inputs_count)
 		common_usage(c, "name a segment, a checkpoint or a directory");
-	if (v->explain && c->operands_count)
-		common_usage(c, "--explain checks nothing, but '%s' is given", c->operands[0]);
+	if (v->explain && c->inputs_count)
+		common_usage(c, "--explain checks nothing, but '%s' is given", c->inputs->address);
 }
 
 /* Called by any thread of the library, but never by two at once. */
@@ -241,7 +242,7 @@ static void set_library(struct verify *v)
 	v->library.dialect = v->common.dialect;
 	v->library.judged = verify_judged;
 	v->verdict = (struct verdict){ .options = &v->library,
-		                       .names_address = v->common.operands_count > 1 };
+		                       .names_address = v->common.inputs_count > 1 };
 	v->library.context = &v->common;
 	v->library.progress = v->common.progress.wanted ? verify_progress : NULL;
 }
@@ -251,26 +252,42 @@ static bool has_read_all(const struct verify *v, const struct quorum *q, enum km
                          const struct kmeta_finding *why)
 {
 	return status == KMETA_OK ||
-	       (why->code == KMETA_NOT_A_LOG && q->count == v->common.operands_count);
+	       (why->code == KMETA_NOT_A_LOG && q->count == v->common.inputs_count);
 }
 
-static enum kmeta_status verify_with_configs(struct verify *v, const char *const *paths,
-                                             struct quorum *q, struct kmeta_finding *why)
+/* The library checks each file by itself. */
+static void verify_between_segments(struct verify *v, struct kmeta_verify_totals *totals)
+{
+	struct common *c = &v->common;
+	const int64_t told = v->told;
+
+	c->trouble = totals->errors > 0;
+	for (struct input *in = c->inputs; in < c->inputs + c->inputs_count; in++) {
+		in->is_held = !(v->library.checks & KMETA_CHECK_ORDER) ||
+		              (in->extent.next_segment < 0 && !in->whole);
+		input_hold(c, in, verify_report, v);
+	}
+	totals->errors += v->told - told;
+}
+
+static enum kmeta_status verify_with_configs(struct verify *v, struct quorum *q,
+                                             struct kmeta_finding *why)
 {
 	struct common *c = &v->common;
 	const struct config_judge judge = { &c->configs, &v->verdict, &q->totals, verify_report,
 		                            v };
 	enum kmeta_status status;
 
-	if (!configs_apply(&c->configs, paths, c->operands_count, &v->library))
+	if (!configs_apply(&c->configs, c->paths, c->inputs_count, &v->library))
 		return finding_memory(why);
 	q->verifying = v->library;
-	status = quorum_read_disks(q, paths, c->operands_count, why);
+	status = quorum_read_disks(q, c->paths, c->inputs_count, why);
 	if (!has_read_all(v, q, status, why))
 		return KMETA_FAILED;
 	for (size_t n = 0; n < q->count; n++)
 		if (check_config(&judge, q->disks.at[n], why) != KMETA_OK)
 			return KMETA_FAILED;
+	verify_between_segments(v, &q->totals);
 	return verify_conclude(v, q, why) == KMETA_OK ? status : KMETA_FAILED;
 }
 
@@ -293,20 +310,22 @@ static enum kmeta_status verify_addresses(struct common *c, struct kmeta_finding
 		            .findings_context = v,
 		            .configs = &c->configs };
 	const struct kmeta_verify_totals *totals = &q.totals;
-	struct kmeta_point *points = calloc(c->operands_count, sizeof(*points));
-	char **paths = calloc(c->operands_count, sizeof(*paths));
+	struct kmeta_point *points = calloc(c->inputs_count, sizeof(*points));
 	enum kmeta_status status = KMETA_OK;
 
-	if (!points || !paths)
+	if (!points)
 		common_usage(c, "out of memory");
-	for (size_t i = 0; i < c->operands_count && status == KMETA_OK; i++)
-		status = common_address(c, c->operands[i], &paths[i], &points[i], why);
+	for (size_t i = 0; i < c->inputs_count && status == KMETA_OK; i++) {
+		status = input_resolve(c, &c->inputs[i], USE_FILES, why);
+		points[i] = c->inputs[i].window.until;
+	}
+	c->address = status == KMETA_OK ? NULL : c->address;
 	v->library.points = points;
 	if (status == KMETA_OK) {
-		status = verify_with_configs(v, (const char *const *)paths, &q, why);
+		status = verify_with_configs(v, &q, why);
 		c->different = verify_is_failed(v, &v->verdict, totals);
 		if (has_read_all(v, &q, status, why) && c->different && !c->quiet)
-			verify_find_steps(v, &q, (const char *const *)paths, c->operands_count);
+			verify_find_steps(v, &q, c->paths, c->inputs_count);
 		progress_hide(&c->progress);
 		verify_complete_verdict(v, &q);
 		say_what_hosts_gave(v, &q.headline);
@@ -317,16 +336,11 @@ static enum kmeta_status verify_addresses(struct common *c, struct kmeta_finding
 			                            v->told);
 		c->trouble = status != KMETA_OK;
 	}
-	/*
-	 * Report a failure here unless a finding has reported it. Do it now, since it borrows a
-	 * path.
-	 */
-	if (status != KMETA_OK && !totals->unreadable)
+	/* A finding may have reported the failure, but JSON goes to a program, and a person has to unpack a file. */
+	if (status != KMETA_OK && (!totals->unreadable || (v->format == VERIFY_JSON && why->file &&
+	                                                   logdir_unpacking_command(why->file))))
 		common_report(c, why);
 	quorum_release(&q);
-	for (size_t i = 0; i < c->operands_count; i++)
-		free(paths[i]);
-	free(paths);
 	free(points);
 	return KMETA_OK;
 }

@@ -131,25 +131,20 @@ bool absent_is_in_state(const struct kmeta_image *state, const char *word)
 
 /* ---- the extent of the log ---- */
 
-void absent_put_span(struct kmeta_buffer *out, const struct common *c, const char *address)
+void absent_put_span(struct kmeta_buffer *out, const struct common *c, struct input *in)
 {
-	struct kmeta_finding ignored; /* then the end is unknown */
-	struct kmeta_point point;
-	int64_t start_offset, start_time, end_offset, time;
-	char *path = NULL;
+	const struct log_mark *end = input_end(in), *start = end ? input_start(in) : NULL;
 
-	if (kmeta_address_parse(address, clock_now(), &path, &point, &ignored) == KMETA_OK &&
-	    kmeta_log_end(path, &end_offset, &time, &ignored) == KMETA_OK) {
-		kmeta_buffer_format(out, "; the log");
-		if (common_log_start(path, &start_offset, &start_time)) {
-			kmeta_buffer_format(out, " begins at @%lld, ", (long long)start_offset);
-			kmeta_print_time(out, start_time, c->flags);
-			kmeta_buffer_format(out, ", and");
-		}
-		kmeta_buffer_format(out, " ends at @%lld, ", (long long)end_offset);
-		kmeta_print_time(out, time, c->flags);
+	if (!end)
+		return;
+	kmeta_buffer_format(out, "; the log");
+	if (start) {
+		kmeta_buffer_format(out, " begins at @%lld, ", (long long)start->offset);
+		kmeta_print_time(out, start->time, c->flags);
+		kmeta_buffer_format(out, ", and");
 	}
-	free(path);
+	kmeta_buffer_format(out, " ends at @%lld, ", (long long)end->offset);
+	kmeta_print_time(out, end->time, c->flags);
 }
 
 /* ---- messages ---- */

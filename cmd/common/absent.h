@@ -39,7 +39,7 @@ void absent_say_values(struct common *c, const char *term, const char *list,
 void absent_say_terms(struct common *c);
 
 /* Appends the extent of a log, or nothing if it is unknown. */
-void absent_put_span(struct kmeta_buffer *out, const struct common *c, const char *address);
+void absent_put_span(struct kmeta_buffer *out, const struct common *c, struct input *in);
 
 /* Says that nothing matches. The exit status becomes EXIT_DIFFERENT. */
 __attribute__((format(printf, 2, 3))) void absent_nothing(struct common *c, const char *format,

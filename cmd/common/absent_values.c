@@ -1,11 +1,9 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* absent_values.c: finds the topics or brokers of a list that a log has never had. */
 #include <stdlib.h>
-#include <sys/stat.h>
 
 #include "absent.h"
 #include "base/entity_path.h"
-#include "base/path.h"
 #include "base/typed.h"
 
 struct sought {
@@ -107,28 +105,21 @@ static void seek_in_path(struct seeking *s, const char *path)
 }
 
 /* Begins with the checkpoints, newest first, which mostly end the search. */
-static void seek_in_address(struct seeking *s, const char *address)
+static void seek_in_input(struct seeking *s, const struct input *in)
 {
 	struct kmeta_finding ignored; /* the command has reported it */
-	struct kmeta_point point;
-	struct stat st;
-	char *path = NULL, *checkpoint;
+	char *checkpoint;
 
-	if (kmeta_address_parse(address, clock_now(), &path, &point, &ignored) != KMETA_OK ||
-	    path_is_read_once(path) || stat(path, &st) != 0) {
-		s->has_pipe = true;
-		free(path);
+	s->has_pipe |= in->origin == ORIGIN_PIPE;
+	if (in->origin == ORIGIN_PIPE)
 		return;
-	}
 	for (int64_t end = INT64_MAX;
-	     s->count && S_ISDIR(st.st_mode) &&
-	     kmeta_newest_checkpoint(path, end, &checkpoint, &end, &ignored) == KMETA_OK;
+	     s->count && kmeta_newest_checkpoint(in->path, end, &checkpoint, &end, &ignored) == KMETA_OK;
 	     end--) {
 		seek_in_path(s, checkpoint);
 		free(checkpoint);
 	}
-	seek_in_path(s, path);
-	free(path);
+	seek_in_path(s, in->path);
 }
 
 static void say_sought(struct seeking *s, const struct sought *sought)
@@ -155,8 +146,8 @@ void absent_say_values(struct common *c, const char *term, const char *list,
 		if (!used || !s.of_topics || !kmeta_filter_has_met(used, item))
 			sought_add(&s, term, item);
 	}
-	for (size_t i = 0; i < c->operands_count && s.count; i++)
-		seek_in_address(&s, c->operands[i]);
+	for (size_t i = 0; i < c->inputs_count && s.count; i++)
+		seek_in_input(&s, &c->inputs[i]);
 	for (size_t i = 0; i < s.count && !s.is_unsure; i++)
 		if (!s.has_pipe || (knows_pipe && !s.at[i].is_id))
 			say_sought(&s, &s.at[i]);

@@ -8,6 +8,7 @@
 #include "base/finding.h"
 #include "base/unknown.h"
 #include "filters.h"
+#include "input.h"
 #include "node/config.h"
 #include "option.h"
 #include "output.h"
@@ -45,7 +46,6 @@ struct host_needs {
 	bool is_about_end; /* without a point, the log from the newest checkpoint on is enough, */
 	int64_t last_records; /* if it has so many records */
 	bool follows;
-	bool has_no_words; /* this time, despite "takes_words": User:1000 would be a host */
 };
 
 struct command {
@@ -71,6 +71,8 @@ struct command {
 	bool shows_state;     /* one file of a longer log gives it an old state */
 	bool compares_states;
 	bool asks_hosts; /* it gets HOST:PORT itself, and no copy */
+	/* With "takes_words": how many operands are inputs. NULL, or SIZE_MAX: the first, and further logs. */
+	size_t (*count_inputs)(const struct common *c);
 	/* Called before "check". NULL: it takes no copy of HOST:PORT. */
 	struct host_needs (*needs)(const struct common *c);
 	/* Called after parsing, for options that depend on others. May be NULL. */
@@ -99,18 +101,18 @@ struct common {
 	const char *since, *until;          /* may be NULL */
 	struct option_list terms;           /* the conditions of the filter, as they were given */
 	struct kmeta_filter *filter;        /* NULL before filters_prepare() */
-	struct kmeta_buffer with_until;     /* the last address to which --until gave its point */
-	const char *const *operands;
-	size_t operands_count;
+	char **typed; /* the operands, as they were typed */
+	size_t typed_count;
 	size_t named_addresses; /* how many of them options have named */
 	bool has_address_list;  /* one of these options takes a list */
 	struct kmeta_buffer
 		arguments; /* as they were typed, each quoted after a blank; empty: they cannot be repeated */
-	char **typed; /* owns the list of the operands before they are opened */
-	struct operand_list {
-		char **at;
-		size_t count, capacity;
-	} opened; /* owns the operands after common_open_operands() */
+	/* After common_open_operands(): the inputs, their paths as one list, and the words that follow. */
+	struct input *inputs;
+	size_t inputs_count, inputs_capacity;
+	const char **paths;
+	const char *const *words;
+	size_t words_count;
 	struct host_list {
 		struct host *at;
 		size_t count, capacity;
@@ -197,16 +199,19 @@ void command_parse(struct common *c, int argc, char **argv);
  */
 void common_fold_directories(struct common *c);
 
+/* Tells the inputs that are segments of one directory about each other. */
+void common_join_segments(struct common *c);
+
 /*
- * Unpacks archives, copies running quorums, searches below directories, and puts the log directories
- * that the command takes in their place, as it does for a server.properties; see path_is_unpacked().
- * Ends the process if that fails.
+ * Makes inputs and words of the operands. Unpacks archives, copies running quorums, searches below
+ * directories, and takes the log directories there, as it does for a server.properties. Ends the process
+ * if that fails.
  */
 void common_open_operands(struct common *c);
 void common_release_operands(struct common *c);
 
-/* Notes if a path is one segment or checkpoint of a log that goes on. */
-void common_note_part_of_log(struct common *c, const char *path);
+/* Notes if an input is one segment or checkpoint of a log that goes on. */
+void common_note_part_of_log(struct common *c, struct input *in);
 
 /* "needs" of a command that reads the whole log. */
 struct host_needs common_needs_all(const struct common *c);
@@ -234,41 +239,14 @@ bool common_progress(void *context, int64_t done, int64_t total);
 enum { JOBS_LIMIT = 64 };
 unsigned common_jobs(unsigned asked);
 
-/*
- * Splits an address PATH[@POINT], where --until is the default. The caller frees the path.
- * Notes which day a time of day means,
- * and if the point is outside of the log. A point after the end becomes the end.
- */
-enum kmeta_status common_address(struct common *c, const char *input, char **path,
-                                 struct kmeta_point *point, struct kmeta_finding *why);
-
-/* Gives an address without a point that of --until. The result is valid until the next such call. */
-const char *common_apply_until(struct common *c, const char *address);
-
-/* Ends the process if the user wants to follow an address with a point. */
-void common_check_follow(const struct common *c, const char *address,
-                         const struct kmeta_point *point);
-
-/* Does the same as kmeta_log_end() for an address PATH[@POINT], ignoring the point. */
-enum kmeta_status common_log_end(const char *address, int64_t *end_offset, int64_t *time);
-
-/*
- * Finds offset and time of the first record of a log. False: there is none, or it is standard
- * input.
- */
-bool common_log_start(const char *path, int64_t *offset, int64_t *time);
-
-/* Returns the clock to parse times of options with: a time of day is the last one in the logs. */
-struct kmeta_clock common_clock(const char *const *addresses, size_t count);
-
 /* True for a time, as after the @ of an address. */
 bool common_is_time(const char *text);
 
 /* Ends the process if the text is two times joined by "-", and says how to write a range. */
 void common_check_range(const struct common *c, const char *text);
 
-/* Loads the state at an address PATH[@POINT]. */
-enum kmeta_status common_load(struct common *c, struct kmeta_image **image, const char *address,
+/* Resolves an input, and loads the state at its point. */
+enum kmeta_status common_load(struct common *c, struct kmeta_image **image, struct input *in,
                               const struct kmeta_load_options *options, struct kmeta_finding *why);
 
 #endif

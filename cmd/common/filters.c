@@ -5,8 +5,6 @@
 
 #include "base/typed.h"
 #include "command.h"
-#include "select/address.h"
-#include "select/timestamp.h"
 
 static const struct command_option filter_options[] = {
 	{ .name = "since",
@@ -67,62 +65,36 @@ const struct command_option *filters_option(unsigned filters, size_t number)
 	return &filter_options[__builtin_ctz(filters)];
 }
 
-/* ---- points ---- */
+/* ---- times ---- */
 
-static struct kmeta_point point_of_option(const struct common *c, const char *name,
-                                          const char *path, bool last)
+bool common_is_time(const char *text)
 {
-	const char *text = last ? c->until : c->since;
-	struct kmeta_finding why;
+	const struct kmeta_clock clock = { clock_now(), clock_now() };
 	struct kmeta_point point;
+	struct kmeta_finding ignored; /* then it is no address */
 
-	if (address_point(path, text, clock_now(), last, &point, &why) != KMETA_OK)
-		common_usage(c, "--%s: %s", name, why.message);
-	return point;
+	return kmeta_point_parse(text, clock, false, &point, &ignored) == KMETA_OK &&
+	       point.kind == KMETA_POINT_TIME;
 }
 
-struct kmeta_point filters_since(struct common *c, const char *path)
+void common_check_range(const struct common *c, const char *text)
 {
-	struct kmeta_point point = { .kind = KMETA_POINT_START };
-	int64_t offset, time;
+	enum { LONGEST = 64 };
+	char from[LONGEST];
+	const char *dash =
+		strlen(text) < LONGEST && !common_is_time(text) ? strchr(text, '-') : NULL;
 
-	if (!c->since)
-		return point;
-	point = point_of_option(c, "since", path, false);
-	if (point.kind == KMETA_POINT_END && common_log_end(path, &offset, &time) == KMETA_OK)
-		return (struct kmeta_point){ .kind = KMETA_POINT_OFFSET, .value = offset };
-	if (point.kind != KMETA_POINT_TIME || !common_log_start(path, &offset, &time) ||
-	    point.value >= time)
-		return point;
-	common_note(c, "--since=%s is %s, and the log begins later, at %s", c->since,
-	            time_text(point.value).at, time_text(time).at);
-	return point;
-}
+	for (; dash; dash = strchr(dash + 1, '-')) {
+		const char *to = dash + 1 + strspn(dash + 1, " ");
+		size_t size = (size_t)(dash - text);
 
-struct kmeta_point filters_state_before(struct common *c, const char *path)
-{
-	struct kmeta_point point = filters_since(c, path);
-	int64_t offset, time;
-
-	/* No state is known from before the log. */
-	if (point.kind == KMETA_POINT_TIME && common_log_start(path, &offset, &time) &&
-	    point.value <= time)
-		return (struct kmeta_point){ .kind = KMETA_POINT_START };
-	point.value -= point.kind == KMETA_POINT_TIME;
-	return point;
-}
-
-static void check_until(struct common *c, const char *input)
-{
-	struct kmeta_point since, until;
-
-	if (input[address_path_size(input, clock_now())])
-		common_usage(c, "%s has a point already: leave out that or --until", input);
-	until = point_of_option(c, "until", input, true);
-	since = c->since ? point_of_option(c, "since", input, false) : until;
-	/* A time of day after the end of the log gets its day later. */
-	if (since.kind == until.kind && since.value > until.value && !until.is_of_day)
-		common_usage(c, "--since=%s is after --until=%s", c->since, c->until);
+		while (size && text[size - 1] == ' ')
+			size--;
+		memcpy(from, text, size);
+		from[size] = '\0';
+		if (common_is_time(from) && common_is_time(to))
+			common_usage(c, "--time: '%s' is not a range: use %s..%s", text, from, to);
+	}
 }
 
 /* ---- terms ---- */
@@ -138,7 +110,7 @@ static bool may_have_thousands(const char *value)
 	return memchr(number, ',', first.size) && typed_number(first, &ignored);
 }
 
-static void add_term(struct common *c, const struct option_value *term, size_t inputs)
+static void add_term(struct common *c, const struct option_value *term)
 {
 	/* Options have the same names as the filter's terms. */
 	const char *name = term->option->name;
@@ -147,7 +119,7 @@ static void add_term(struct common *c, const struct option_value *term, size_t i
 
 	if (!strcmp(name, "time")) {
 		common_check_range(c, term->value);
-		clock = common_clock(c->operands, inputs);
+		clock = inputs_clock(c, term->value);
 	}
 	if (kmeta_filter_add(c->filter, name, term->value, clock, &why) != KMETA_OK)
 		common_usage(c, "%s%s", why.code == KMETA_BAD_ARGUMENT ? "--" : "", why.message);
@@ -156,16 +128,14 @@ static void add_term(struct common *c, const struct option_value *term, size_t i
 		            term->value);
 }
 
-void filters_prepare(struct common *c, size_t inputs, const char *except)
+void filters_prepare(struct common *c, const char *except)
 {
 	c->filter = kmeta_filter_new();
 	if (!c->filter)
 		common_usage(c, "out of memory");
 	for (size_t i = 0; i < c->terms.count; i++)
 		if (!except || strcmp(c->terms.at[i].option->name, except) != 0)
-			add_term(c, &c->terms.at[i], inputs);
-	for (size_t i = 0; c->until && i < inputs; i++)
-		check_until(c, c->operands[i]);
+			add_term(c, &c->terms.at[i]);
 }
 
 char *filters_values(const struct common *c, const char *name)

@@ -22,19 +22,10 @@ enum {
 /* Returns the option for one of the bits in "filters", which are counted from the lowest. */
 const struct command_option *filters_option(unsigned filters, size_t number);
 
-/*
- * Makes c->filter from c->terms, except for the option "except", which may be NULL. "inputs" is the
- * number of operands that are logs. A mistake ends the process.
- */
-void filters_prepare(struct common *c, size_t inputs, const char *except);
+/* Makes c->filter from c->terms, except for the option "except", which may be NULL. A mistake ends the process. */
+void filters_prepare(struct common *c, const char *except);
 
 /* Returns the values of an option with commas between them, or NULL. The caller frees them. */
 char *filters_values(const struct common *c, const char *name);
-
-/* Returns the first offset or time that --since wants of a log, or the start without the option. */
-struct kmeta_point filters_since(struct common *c, const char *path);
-
-/* Returns the point of the state before the first record that --since wants. */
-struct kmeta_point filters_state_before(struct common *c, const char *path);
 
 #endif

@@ -5,6 +5,7 @@
 #include <stdio.h>
 #include <string.h>
 #include <sys/stat.h>
+#include <stdlib.h>
 
 #include "base/quote.h"
 #include "command.h"
@@ -17,6 +18,13 @@ static size_t folder_size(const char *path)
 	const char *slash = strrchr(path, '/');
 
 	return slash ? (size_t)(slash + 1 - path) : 0;
+}
+
+static void put_folder(char folder[PATH_MAX], const char *path)
+{
+	const size_t size = folder_size(path);
+
+	snprintf(folder, PATH_MAX, "%.*s", (int)(size ? size - (size > 1) : 1), size ? path : ".");
 }
 
 /* Counts the operands that are existing files in the directory of the first. */
@@ -110,53 +118,123 @@ static bool has_later_file(const struct logdir_files *files, int64_t end)
 }
 
 /* The end of a compressed segment is unknown, so the names of later files decide for it. */
-static bool log_goes_on(const struct logdir *dir, const char *file)
+static bool log_goes_on(const struct logdir *dir, struct input *file, struct input *directory)
 {
-	int64_t end, log_end, time;
+	int64_t end;
 	int32_t epoch;
 
-	if (!logdir_checkpoint_name(file, &end, &epoch) &&
-	    common_log_end(file, &end, &time) != KMETA_OK)
-		return logdir_segment_name(file, &end) && has_later_file(&dir->segments, end);
-	return has_later_file(&dir->checkpoints, end) ||
-	       (common_log_end(dir->path, &log_end, &time) == KMETA_OK && log_end > end);
+	if (input_end(file))
+		end = input_end(file)->offset;
+	else if (!logdir_checkpoint_name(file->path, &end, &epoch))
+		return logdir_segment_name(file->path, &end) && has_later_file(&dir->segments, end);
+	return has_later_file(&dir->checkpoints, end) || (input_end(directory) && input_end(directory)->offset > end);
 }
 
-void common_note_part_of_log(struct common *c, const char *path)
+void common_note_part_of_log(struct common *c, struct input *in)
 {
-	const size_t size = folder_size(path);
+	const char *name = in->path + folder_size(in->path);
 	struct kmeta_finding ignored; /* then the file stands alone */
 	struct logdir dir = { 0 };
-	char parent[PATH_MAX] = ".";
+	struct input directory;
+	char folder[PATH_MAX];
 	struct stat st;
 
-	if (!logdir_has_offset(path + size) || stat(path, &st) != 0 || !S_ISREG(st.st_mode))
+	if (!logdir_has_offset(name) || stat(in->path, &st) != 0 || !S_ISREG(st.st_mode))
 		return;
 	/* Whoever compares a snapshot with something else knows that it is old. */
-	if (c->command->compares_states && !is_segment_name(path))
+	if (c->command->compares_states && !is_segment_name(name))
 		return;
-	if (size)
-		snprintf(parent, sizeof(parent), "%.*s", (int)(size - (size > 1)), path);
-	if (logdir_open(&dir, parent, false, &ignored) == KMETA_OK && log_goes_on(&dir, path))
-		common_note(c,
-		            "the log goes on after %s: for the newest state, name the directory %s",
-		            path + size, quote_path(parent).at);
+	put_folder(folder, in->path);
+	input_begin(&directory, c, folder, "", in->origin);
+	if (logdir_open(&dir, folder, false, &ignored) == KMETA_OK && log_goes_on(&dir, in, &directory))
+		common_note(c, "the log goes on after %s: for the newest state, name the directory %s", name,
+		            quote_path(folder).at);
+	logdir_release(&dir);
+	input_release(&directory);
+}
+
+/* ---- segments that are named one by one ---- */
+
+/* Counts the inputs that are segments of one directory, in their order and without a point. */
+static size_t count_segments_in_order(const struct input *in, size_t count)
+{
+	const size_t size = folder_size(in->path);
+	int64_t before = -1, offset;
+	size_t n = 0;
+
+	for (; n < count && !strcmp(in[n].address, in[n].path) && folder_size(in[n].path) == size &&
+	       !strncmp(in[n].path, in->path, size) && logdir_segment_name(in[n].path, &offset) && offset > before;
+	     n++)
+		before = offset;
+	return n;
+}
+
+/* Returns how many of the inputs are followed by their successor in the directory. */
+static size_t link_segments(struct common *c, struct input *in, size_t count, const struct logdir_files *segments)
+{
+	size_t links = 0, at = 0;
+
+	for (size_t n = 0; n + 1 < count; n++) {
+		int64_t own, next;
+
+		logdir_segment_name(in[n].path, &own);
+		logdir_segment_name(in[n + 1].path, &next);
+		while (at < segments->count && segments->at[at].offset <= own)
+			at++;
+		if (at < segments->count && segments->at[at].offset == next) {
+			in[n].extent.next_segment = next;
+			links++;
+		} else if (at < segments->count && segments->at[at].offset < next) {
+			common_note(c, "%s is not named, so its records are left out", segments->at[at].path);
+		}
+	}
+	return links;
+}
+
+static void join_in_directory(struct common *c, struct input *in, size_t count)
+{
+	struct kmeta_finding ignored; /* then each file stands alone */
+	struct logdir dir;
+	char folder[PATH_MAX];
+
+	put_folder(folder, in->path);
+	if (logdir_open(&dir, folder, false, &ignored) != KMETA_OK)
+		return;
+	if (!strcmp(dir.path, folder) && link_segments(c, in, count, &dir.segments) + 1 == count &&
+	    count == dir.segments.count) {
+		struct input *whole = malloc(sizeof(*whole));
+
+		if (!whole)
+			common_usage(c, "out of memory");
+		input_begin(whole, c, folder, "", in->origin);
+		for (size_t n = 0; n < count; n++)
+			in[n].whole = whole;
+	}
 	logdir_release(&dir);
 }
+
+void common_join_segments(struct common *c)
+{
+	for (size_t i = 0, count; i < c->inputs_count && !c->command->compares_states; i += count + !count) {
+		count = count_segments_in_order(&c->inputs[i], c->inputs_count - i);
+		if (count > 1)
+			join_in_directory(c, &c->inputs[i], count);
+	}
+}
+
+/* ---- directories that are named by all their files ---- */
 
 void common_fold_directories(struct common *c)
 {
 	char **operands = c->typed;
 	size_t kept = 0;
 
-	for (size_t i = 0, count; i < c->operands_count; i += count) {
-		const size_t size = folder_size(operands[i]);
-		char path[PATH_MAX] = ".";
+	for (size_t i = 0, count; i < c->typed_count; i += count) {
+		char path[PATH_MAX];
 
-		count = count_siblings(operands + i, c->operands_count - i);
+		count = count_siblings(operands + i, c->typed_count - i);
 		count += !count;
-		if (size)
-			snprintf(path, sizeof(path), "%.*s", (int)(size - (size > 1)), operands[i]);
+		put_folder(path, operands[i]);
 		if (stands_for_directory(c, path, operands + i, count)) {
 			/* The directory's path is no longer than that of a file in it. */
 			operands[kept++] = memcpy(operands[i], path, strlen(path) + 1);
@@ -165,5 +243,5 @@ void common_fold_directories(struct common *c)
 		for (size_t k = 0; k < count; k++)
 			operands[kept++] = operands[i + k];
 	}
-	c->operands_count = kept;
+	c->typed_count = kept;
 }

@@ -10,6 +10,7 @@
 
 #include "archives.h"
 #include "base/buffer.h"
+#include "log/spool.h"
 
 bool host_is_named(const char *name)
 {
@@ -105,8 +106,8 @@ static char *new_place_of_host(struct common *c, const char *name)
 	return path;
 }
 
-/* A follower writes one byte when it has caught up. kmeta-fetch says itself why it fails. */
-static void fetch_host(struct common *c, struct host *host, bool is_latest, bool follows)
+/* False: the leader has deleted records meanwhile. kmeta-fetch says itself why it fails otherwise. */
+static bool try_host(struct common *c, struct host *host, bool is_latest, bool follows)
 {
 	struct sibling fetcher;
 	char *out, byte;
@@ -119,12 +120,36 @@ static void fetch_host(struct common *c, struct host *host, bool is_latest, bool
 	                           (const char *[]){ out, is_latest ? "--latest" : "--checkpoints",
 	                                             follows ? "--follow" : NULL });
 	free(out);
-	if (read(fetcher.output, &byte, 1) == 1) {
+	if (read(fetcher.output, &byte, 1) != 1) {
+		if (!sibling_end(&fetcher) || follows)
+			exit(EXIT_TROUBLE);
+	} else if (byte == HOST_ASK_AGAIN) {
+		sibling_end(&fetcher);
+		return false;
+	} else {
 		fcntl(fetcher.output, F_SETFL, O_NONBLOCK);
 		host->follower = fetcher;
-	} else if (!sibling_end(&fetcher) || follows) {
-		exit(EXIT_TROUBLE);
 	}
+	return true;
+}
+
+static void fetch_host(struct common *c, struct host *host, bool is_latest, bool follows)
+{
+	enum { TRIES = 5 };
+	struct kmeta_finding gone;
+
+	for (int i = 0; i < TRIES; i++) {
+		if (try_host(c, host, is_latest, follows))
+			return;
+		spool_remove(host->path);
+		free(host->path);
+	}
+	common_fault(
+		&gone, KMETA_LOG_GONE, host->name,
+		"in %d tries, the leader has deleted records before they were copied: kmeta fetch --over-gap copies the rest",
+		TRIES);
+	common_say(c, &gone);
+	exit(EXIT_TROUBLE);
 }
 
 static void drop_copy(struct host *host)
@@ -138,20 +163,24 @@ static bool is_asked_at_a_point(const struct common *c, const char *name)
 {
 	const size_t size = strlen(name);
 
-	for (size_t i = 0; i < c->operands_count; i++)
-		if (!strncmp(c->operands[i], name, size) && c->operands[i][size] == '@' &&
-		    strcmp(c->operands[i] + size, "@end") != 0)
+	for (size_t i = 0; i < c->typed_count; i++)
+		if (!strncmp(c->typed[i], name, size) && c->typed[i][size] == '@' &&
+		    strcmp(c->typed[i] + size, "@end") != 0)
 			return true;
 	return c->since || c->until;
 }
 
-static bool has_last_records(const char *path, int64_t count)
+static bool has_last_records(const struct common *c, const char *path, int64_t count)
 {
-	int64_t start, end, time;
+	struct input copy;
+	bool has;
 
-	return !count ||
-	       (common_log_start(path, &start, &time) &&
-	        common_log_end(path, &end, &time) == KMETA_OK && (!start || end - start >= count));
+	input_begin(&copy, c, path, "", ORIGIN_HOST);
+	has = !count || (input_start(&copy) && input_end(&copy) &&
+	                 (!copy.extent.start.offset ||
+	                  copy.extent.end.offset - copy.extent.start.offset >= count));
+	input_release(&copy);
+	return has;
 }
 
 static void copy_what_is_needed(struct common *c, struct host *host)
@@ -160,7 +189,7 @@ static void copy_what_is_needed(struct common *c, struct host *host)
 
 	if (needs.is_about_end && !is_asked_at_a_point(c, host->name)) {
 		fetch_host(c, host, true, needs.follows);
-		if (has_last_records(host->path, needs.last_records))
+		if (has_last_records(c, host->path, needs.last_records))
 			return;
 		drop_copy(host);
 	}

@@ -6,6 +6,9 @@
 #include "command.h"
 #include "sibling.h"
 
+/* The one byte that kmeta-fetch may write to the command that reads its copy. */
+enum { HOST_CAUGHT_UP, HOST_ASK_AGAIN };
+
 struct host {
 	char *name; /* as it was typed, without a point */
 	char *path; /* of the copy */

@@ -78,11 +78,11 @@ static void prepare_command(struct common *c, int argc, char **argv)
 	common_fold_directories(c);
 	if (is_harmless && wants_color(c))
 		c->flags |= KMETA_SHOW_COLOR;
-	if (command->most && c->operands_count > command->most)
+	if (command->most && c->typed_count > command->most)
 		common_usage(c, "%s: it takes %zu, not %zu, so '%s' is one too many",
-		             command->missing, command->most, c->operands_count,
-		             c->operands[command->most]);
-	if (c->operands_count < command->least && !(command->judges_settings && c->configs.count))
+		             command->missing, command->most, c->typed_count,
+		             c->typed[command->most]);
+	if (c->typed_count < command->least && !(command->judges_settings && c->configs.count))
 		common_usage(c, "%s", command->missing);
 	c->accepts_unknown |= command->is_about_state && accepts && !strcmp(accepts, "1");
 	if (command->takes_schemas)
@@ -110,6 +110,8 @@ int common_main(struct common *c, int argc, char **argv)
 	}
 	prepare_command(c, argc, argv);
 	status = c->command->run(c, &why);
+	for (size_t i = 0; i < c->inputs_count && status == KMETA_OK && !c->out.closed; i++)
+		input_hold(c, &c->inputs[i], common_report, c);
 	common_say_unknown(c);
 	progress_hide(&c->progress);
 	output_end(&c->out);
@@ -123,7 +125,6 @@ int common_main(struct common *c, int argc, char **argv)
 	free(c->terms.at);
 	free(c->client_settings.at);
 	kmeta_filter_free(c->filter);
-	kmeta_buffer_release(&c->with_until);
 	kmeta_buffer_release(&c->arguments);
 	if (c->trouble || c->out.failed)
 		return EXIT_TROUBLE;

@@ -1,6 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* operands.c: replaces archives, hosts, settings, and directories above logs by the log directories that they stand for. */
-#include <stdio.h>
+/* operands.c: makes inputs of the operands: the log directories that archives, hosts, configs and directories stand for. */
 #include <stdlib.h>
 #include <unistd.h>
 
@@ -13,28 +12,26 @@
 #include "log/logdir.h"
 #include "log/search.h"
 #include "node/identity.h"
-#include "select/address.h"
 
 struct opener {
 	struct common *c;
 	struct archives archives;
 	const char *point; /* of the current operand, with its @; may be empty */
+	enum input_origin origin;
 	struct kmeta_finding why;
 };
 
-static enum kmeta_status add_operand(struct opener *o, const char *path)
+static enum kmeta_status add_input(struct opener *o, const char *path)
 {
-	struct operand_list *list = &o->c->opened;
-	char **at = array_room(list->at, &list->capacity, list->count + 1, sizeof(*at));
+	struct common *c = o->c;
+	struct input *in;
 
-	if (!at)
+	if (!ARRAY_RESERVE(c->inputs, c->inputs_capacity, c->inputs_count + 1))
 		return finding_memory(&o->why);
-	list->at = at;
-	if (asprintf(&at[list->count], "%s%s", path, o->point) < 0)
-		return finding_memory(&o->why);
-	list->count++;
-	if (o->c->command->shows_state && !*o->point)
-		common_note_part_of_log(o->c, path);
+	in = &c->inputs[c->inputs_count++];
+	input_begin(in, c, path, o->point, o->origin);
+	if (c->command->shows_state && !*o->point)
+		common_note_part_of_log(c, in);
 	return KMETA_OK;
 }
 
@@ -91,7 +88,7 @@ static enum kmeta_status add_found_places(struct opener *o, const char *path,
 		common_note(o->c, "found %s", found->at->path);
 	for (size_t i = 0; status == KMETA_OK && i < (takes == TAKES_ONE_LOG ? 1 : found->count);
 	     i++)
-		status = add_operand(o, found->at[i].path);
+		status = add_input(o, found->at[i].path);
 	return status;
 }
 
@@ -174,13 +171,23 @@ static enum kmeta_status open_below(struct opener *o, const char *path, bool mus
 	if (status == KMETA_OK && found.count)
 		status = add_found_places(o, path, &found);
 	else if (status == KMETA_OK && !must_have_log)
-		status = add_operand(o, path);
+		status = add_input(o, path);
 	else if (status == KMETA_OK)
 		status = common_fault(
 			&o->why, KMETA_NOT_A_LOG, NULL,
 			"this archive has no log directory: pack the one with meta.properties and __cluster_metadata-0");
 	search_result_release(&found);
 	return status;
+}
+
+static bool is_above_logs(const char *path)
+{
+	struct kmeta_finding ignored; /* then it is a word */
+	struct search_result found = { 0 };
+	const bool is = may_be_above_logs(path) && search_below(&found, path, &ignored) == KMETA_OK && found.count;
+
+	search_result_release(&found);
+	return is;
 }
 
 static enum kmeta_status open_operand_path(struct opener *o, const char *path)
@@ -191,52 +198,79 @@ static enum kmeta_status open_operand_path(struct opener *o, const char *path)
 	if (config_is_at(path))
 		return open_config(o, path);
 	status = archives_open(&o->archives, o->c, path, &now, &o->why);
-	if (now.path)
+	if (now.path) {
 		path = now.path;
+		o->origin = ORIGIN_ARCHIVE;
+	}
 	if (status == KMETA_OK || status == KMETA_END)
 		status = may_be_above_logs(path) ? open_below(o, path, now.has_files)
-		                                 : add_operand(o, path);
+		                                 : add_input(o, path);
 	free(now.path);
 	return status;
 }
 
-static bool is_host_to_copy(const struct common *c, const char *path, bool may_be_word)
+static char *path_of_operand(const struct common *c, const char *operand)
 {
-	const struct command *command = c->command;
+	char *path = strndup(operand, input_path_size(operand));
 
-	return !command->asks_hosts && (!may_be_word || command->needs(c).has_no_words) &&
-	       host_is_named(path);
+	if (!path)
+		common_usage(c, "out of memory");
+	return path;
 }
 
-static void list_hosts(struct common *c)
+/* "/" is the root of kafka-metadata-shell, and a topic may have the name of its directory. */
+static bool is_further_input(struct opener *o, const char *operand)
 {
-	for (size_t i = 0; i < c->operands_count; i++) {
-		char *path =
-			strndup(c->operands[i], address_path_size(c->operands[i], clock_now()));
+	struct unpacked now = { 0 };
+	char *path = path_of_operand(o->c, operand);
+	const bool is_like_path = strpbrk(path, "/.") || *path == '-';
+	bool is = false;
 
-		if (!path)
-			common_usage(c, "out of memory");
-		if (is_host_to_copy(c, path, i && c->command->takes_words))
+	if (*path && strcmp(path, "/") != 0 && (is_like_path || strcmp(operand, o->c->typed[0]) != 0))
+		is = input_is_log(path) ||
+		     (is_like_path && (!strcmp(path, "-") || config_is_at(path) || is_above_logs(path) ||
+		                       archives_open(&o->archives, o->c, path, &now, &o->why) != KMETA_END));
+	free(now.path);
+	free(path);
+	return is;
+}
+
+static size_t count_typed_inputs(struct opener *o)
+{
+	const struct common *c = o->c;
+	size_t count = c->command->count_inputs ? c->command->count_inputs(c) : SIZE_MAX;
+
+	if (!c->command->takes_words)
+		return c->typed_count;
+	if (count != SIZE_MAX)
+		return count;
+	for (count = 1; count < c->typed_count && is_further_input(o, c->typed[count]);)
+		count++;
+	return count;
+}
+
+static void list_hosts(struct common *c, size_t count)
+{
+	for (size_t i = 0; i < count && !c->command->asks_hosts; i++) {
+		char *path = path_of_operand(c, c->typed[i]);
+
+		if (host_is_named(path))
 			hosts_add(c, path);
 		free(path);
 	}
 }
 
-static enum kmeta_status open_operand(struct opener *o, const char *operand, bool may_be_word)
+static enum kmeta_status open_operand(struct opener *o, const char *operand)
 {
-	/* A directory may have the name of a topic. "/" is the root of kafka-metadata-shell. */
-	const bool is_word = may_be_word && (!strcmp(operand, "/") ||
-	                                     (!strpbrk(operand, "/.") && *operand != '-'));
+	char *path = path_of_operand(o->c, operand);
 	enum kmeta_status status;
-	char *path = strndup(operand, address_path_size(operand, clock_now()));
 
-	if (!path)
-		return finding_memory(&o->why);
 	o->point = operand + strlen(path);
-	if (is_host_to_copy(o->c, path, may_be_word))
-		status = add_operand(o, hosts_open(o->c, path));
+	o->origin = host_is_named(path) ? ORIGIN_HOST : ORIGIN_DISK;
+	if (o->origin == ORIGIN_HOST)
+		status = add_input(o, o->c->command->asks_hosts ? path : hosts_open(o->c, path));
 	else
-		status = *path && !is_word ? open_operand_path(o, path) : add_operand(o, path);
+		status = *path ? open_operand_path(o, path) : add_input(o, path);
 	free(path);
 	return status;
 }
@@ -254,7 +288,7 @@ static bool identify_directory(const char *path, struct stat *st)
 	return exists && S_ISDIR(st->st_mode) && st->st_ino;
 }
 
-static void join_names(struct common *c, const char *kept, char *dropped)
+static void join_names(struct common *c, const char *kept, const char *dropped)
 {
 	const struct config *config = configs_of_address(&c->configs, dropped);
 
@@ -264,44 +298,58 @@ static void join_names(struct common *c, const char *kept, char *dropped)
 		common_note(c, "%s is the same directory as %s, and counts once", dropped, kept);
 	else
 		common_note(c, "%s is named twice, and counts once", kept);
-	free(dropped);
 }
 
 static void drop_second_names(struct common *c)
 {
-	struct operand_list *list = &c->opened;
-	struct stat *seen = calloc(list->count + 1, sizeof(*seen));
+	struct input *at = c->inputs;
+	struct stat *seen = calloc(c->inputs_count + 1, sizeof(*seen));
 	size_t kept = 0;
 
 	if (!seen)
 		common_usage(c, "out of memory");
-	for (size_t i = 0; i < list->count; i++) {
-		size_t same = identify_directory(list->at[i], &seen[kept]) ? 0 : kept;
+	for (size_t i = 0; i < c->inputs_count; i++) {
+		size_t same = identify_directory(at[i].address, &seen[kept]) ? 0 : kept;
 
 		while (seen[same].st_ino != seen[kept].st_ino ||
 		       seen[same].st_dev != seen[kept].st_dev)
 			same++;
-		if (same < kept)
-			join_names(c, list->at[same], list->at[i]);
-		else
-			list->at[kept++] = list->at[i];
+		if (same < kept) {
+			join_names(c, at[same].address, at[i].address);
+			input_release(&at[i]);
+		} else {
+			at[kept++] = at[i];
+		}
 		seen[kept] = (struct stat){ 0 };
 	}
-	list->count = kept;
+	c->inputs_count = kept;
 	free(seen);
+}
+
+static void list_paths(struct common *c)
+{
+	c->paths = calloc(c->inputs_count + 1, sizeof(*c->paths));
+	if (!c->paths)
+		common_usage(c, "out of memory");
+	for (size_t i = 0; i < c->inputs_count; i++)
+		c->paths[i] = c->inputs[i].path;
 }
 
 void common_open_operands(struct common *c)
 {
 	struct opener o = { .c = c };
 	enum kmeta_status status = KMETA_OK;
+	size_t count;
 
-	if (c->command->takes == TAKES_NO_PATH || !c->operands_count)
+	if (c->command->takes == TAKES_NO_PATH)
 		return;
-	list_hosts(c);
-	for (size_t i = 0; status == KMETA_OK && i < c->operands_count; i++) {
-		c->address = c->operands[i];
-		status = open_operand(&o, c->operands[i], i && c->command->takes_words);
+	count = c->typed_count ? count_typed_inputs(&o) : 0;
+	c->words = (const char *const *)c->typed + count;
+	c->words_count = c->typed_count - count;
+	list_hosts(c, count);
+	for (size_t i = 0; status == KMETA_OK && i < count; i++) {
+		c->address = c->typed[i];
+		status = open_operand(&o, c->typed[i]);
 	}
 	archives_release(&o.archives);
 	if (status != KMETA_OK) {
@@ -312,15 +360,24 @@ void common_open_operands(struct common *c)
 	if (c->command->takes == TAKES_DISKS ||
 	    (c->command->takes == TAKES_LOGS && command_writes(c->command)))
 		drop_second_names(c);
-	c->operands = (const char *const *)c->opened.at;
-	c->operands_count = c->opened.count;
+	list_paths(c);
+	common_join_segments(c);
 }
 
 void common_release_operands(struct common *c)
 {
-	for (size_t i = 0; i < c->opened.count; i++)
-		free(c->opened.at[i]);
-	free(c->opened.at);
+	for (size_t i = 0; i < c->inputs_count; i++) {
+		struct input *in = &c->inputs[i];
+
+		/* The last segment owns the directory. */
+		if (in->whole && in->extent.next_segment < 0) {
+			input_release(in->whole);
+			free(in->whole);
+		}
+		input_release(in);
+	}
+	free(c->inputs);
+	free(c->paths);
 	hosts_release(c);
 	configs_release(&c->configs);
 }

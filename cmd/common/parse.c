@@ -478,7 +478,7 @@ static void insert_operand(struct common *c, size_t at, char *word)
 {
 	if (!*word)
 		common_usage(c, "an argument is empty: is a variable not set?");
-	memmove(c->typed + at + 1, c->typed + at, (c->operands_count++ - at) * sizeof(*c->typed));
+	memmove(c->typed + at + 1, c->typed + at, (c->typed_count++ - at) * sizeof(*c->typed));
 	c->typed[at] = word;
 }
 
@@ -493,7 +493,6 @@ static void make_room_for_operands(struct common *c, int argc, char **argv)
 	c->typed = calloc(room + 1, sizeof(*c->typed));
 	if (!c->typed)
 		common_usage(c, "out of memory");
-	c->operands = (const char *const *)c->typed;
 }
 
 /* Ends each item in place, when the next one has been found. */
@@ -524,7 +523,7 @@ static void take_option(struct common *c, struct parse *p, size_t number, char *
 		store_value(c, option_named(p, "output"), option->format);
 	else if (option->target == OPTION_HOST)
 		insert_operand(c,
-		               c->command->takes_words ? c->named_addresses++ : c->operands_count,
+		               c->command->takes_words ? c->named_addresses++ : c->typed_count,
 		               value);
 	else if (option->target != OPTION_ADDRESS)
 		store_value(c, option, value);
@@ -561,7 +560,7 @@ void command_parse(struct common *c, int argc, char **argv)
 		const bool is_of_stdin = id == '@' || id == '/';
 
 		if (id == OPERAND || (is_of_stdin && argv[optind - 1][1] == id)) {
-			insert_operand(c, c->operands_count, argv[optind - 1]);
+			insert_operand(c, c->typed_count, argv[optind - 1]);
 			continue;
 		}
 		if (is_of_stdin)
@@ -582,5 +581,5 @@ void command_parse(struct common *c, int argc, char **argv)
 			check_excluded(c, &p, p.options[i]);
 	note_replaced_lists(c, &p);
 	while (optind < argc)
-		insert_operand(c, c->operands_count, argv[optind++]);
+		insert_operand(c, c->typed_count, argv[optind++]);
 }

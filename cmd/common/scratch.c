@@ -12,6 +12,8 @@
 #include <stdlib.h>
 #include <sys/wait.h>
 #include <unistd.h>
+#include <stdio.h>
+#include <sys/stat.h>
 
 #include "base/port.h"
 #include "log/spool.h"
@@ -88,12 +90,20 @@ static void catch_end_of_process(void)
 	(void)atexit(wait_for_remover);
 }
 
+static bool mark_scratch(void)
+{
+	char path[PATH_MAX + sizeof(SPOOL_MARK)];
+
+	snprintf(path, sizeof(path), "%s/" SPOOL_MARK, scratch.path);
+	return mkdir(path, S_IRWXU) == 0;
+}
+
 static bool make_scratch(void)
 {
 	if (!spool_template(scratch.path) || !mkdtemp(scratch.path))
 		return false;
 	if (start_remover())
-		return true;
+		return mark_scratch();
 	rmdir(scratch.path);
 	return false;
 }

@@ -20,9 +20,8 @@ struct diff {
 	struct common common;
 	enum diff_format format;
 	bool stat, log, by_name, verbose;
-	char *sides[2];     /* owns the operands that --since and --until make */
-	char *one_log;      /* the path, if both states are of one log */
-	bool is_from_end;   /* the first state is the newest one */
+	struct input *sides[2];
+	struct input earlier; /* the first side, if one input gives both */
 	unsigned postponed; /* the kinds that another pass prints, as bits */
 	size_t minor;       /* partitions that are only counted; see change_is_minor() */
 	bool is_measuring;  /* this pass prints nothing, but */
@@ -59,14 +58,17 @@ static inline bool diff_count(struct diff *d, enum kmeta_entity_kind kind,
 	return true;
 }
 
-/* Makes two operands of one, by --since and --until. A mistake ends the process. */
-void diff_choose_sides(struct diff *d);
+/* Resolves both sides. One input gives both, by --since and --until. */
+enum kmeta_status diff_choose_sides(struct diff *d, struct kmeta_finding *why);
 
-/* Notes the changes inside the day, minute or second that an operand names as its point. */
-void diff_note_named_time(struct common *c, const char *address);
+/* Returns the path if both sides are of one log, or else NULL. */
+const char *diff_one_log(const struct diff *d);
+
+/* Notes the changes inside the day, minute or second that an input names as its point. */
+void diff_note_named_time(struct common *c, struct input *in);
 
 /* Notes if one of two logs is the beginning of the other. */
-void diff_note_lag(struct diff *d, const char *first, const char *second);
+void diff_note_lag(struct diff *d);
 
 /* Prints the changes between the two images. "with_unknown": see diff_unknown(). */
 enum kmeta_status diff_print(struct diff *d, bool with_unknown, struct kmeta_finding *why);

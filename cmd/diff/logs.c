@@ -1,6 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* logs.c: kmeta-diff --log: finds where two logs begin to differ. */
-#include <stdlib.h>
 
 #include "diff.h"
 
@@ -55,7 +54,7 @@ static void put_logs_text(struct diff *d, const struct kmeta_logs *logs)
 			batch->crc);
 	}
 	for (size_t i = 0; i < 2; i++)
-		kmeta_buffer_format(out, "%s ends @%lld\n", d->common.operands[i],
+		kmeta_buffer_format(out, "%s ends @%lld\n", d->sides[i]->address,
 		                    (long long)(i ? logs->second_end : logs->first_end));
 }
 
@@ -63,23 +62,10 @@ static void put_logs_text(struct diff *d, const struct kmeta_logs *logs)
 enum kmeta_status diff_logs(struct diff *d, struct kmeta_finding *why)
 {
 	struct kmeta_logs logs;
-	struct kmeta_point points[2];
-	char *paths[2] = { NULL, NULL };
-	enum kmeta_status status = KMETA_OK;
+	const struct kmeta_point points[] = { d->sides[0]->window.until, d->sides[1]->window.until };
 
-	for (size_t i = 0; i < 2 && status == KMETA_OK; i++)
-		status = common_address(&d->common, d->common.operands[i], &paths[i], &points[i],
-		                        why);
-	if (status == KMETA_OK)
-		status = kmeta_compare_logs(paths[0], paths[1], points, common_report, &d->common,
-		                            &logs, why);
-	/* Report it now, since the finding may borrow a path. */
-	if (status != KMETA_OK)
-		common_report(&d->common, why);
-	free(paths[0]);
-	free(paths[1]);
-	if (status != KMETA_OK)
-		return KMETA_OK;
+	if (kmeta_compare_logs(d->sides[0]->path, d->sides[1]->path, points, common_report, &d->common, &logs, why) != KMETA_OK)
+		return KMETA_FAILED;
 	d->common.different =
 		logs.differ || logs.last_common < 0 || logs.first_end != logs.second_end;
 	if (d->common.quiet)

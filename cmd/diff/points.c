@@ -1,54 +1,31 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* points.c: chooses the two points of a diff, and says where they are not what they seem. */
-#include <stdlib.h>
 
-#include "base/buffer.h"
-#include "base/path.h"
 #include "base/quote.h"
 #include "diff.h"
 #include "select/address.h"
+#include <string.h>
 
 /* ---- --since and --until ---- */
 
-static char *input_before_since(struct common *c, const char *input)
-{
-	struct kmeta_buffer text = { 0 };
-	struct kmeta_point point;
-
-	buffer_add(&text, input, address_path_size(input, clock_now()));
-	buffer_char(&text, '\0');
-	if (text.failed)
-		common_usage(c, "out of memory");
-	point = filters_state_before(c, text.at);
-	text.at[text.size - 1] = '@';
-	if (point.kind == KMETA_POINT_TIME)
-		kmeta_print_time(&text, point.value, c->flags & KMETA_SHOW_UTC);
-	else if (point.kind == KMETA_POINT_OFFSET)
-		buffer_integer(&text, point.value);
-	else
-		buffer_text(&text, point.kind == KMETA_POINT_START ? "start" : "end");
-	buffer_char(&text, '\0');
-	if (text.failed)
-		common_usage(c, "out of memory");
-	return text.at;
-}
-
-void diff_choose_sides(struct diff *d)
+enum kmeta_status diff_choose_sides(struct diff *d, struct kmeta_finding *why)
 {
 	struct common *c = &d->common;
 
-	if (c->operands_count == 2 && c->since)
-		common_usage(c, "--since compares two states of one log: name the input once");
-	if (c->operands_count == 2)
-		return;
-	if (!c->since && !c->until)
-		common_usage(c, "%s", c->command->missing);
-	d->sides[0] = input_before_since(c, c->operands[0]);
-	d->sides[1] = strdup(c->operands[0]);
-	if (!d->sides[1])
-		common_usage(c, "out of memory");
-	c->operands = (const char *const *)d->sides;
-	c->operands_count = 2;
+	for (size_t i = 0; i < c->inputs_count; i++)
+		if (input_resolve(c, &c->inputs[i], d->log ? USE_RECORDS : USE_STATE, why) != KMETA_OK)
+			return KMETA_FAILED;
+	c->address = NULL;
+	d->sides[0] = c->inputs_count == 1 ? &d->earlier : c->inputs;
+	d->sides[1] = &c->inputs[c->inputs_count - 1];
+	if (c->inputs_count == 1)
+		input_before_since(c, c->inputs, &d->earlier);
+	return KMETA_OK;
+}
+
+const char *diff_one_log(const struct diff *d)
+{
+	return strcmp(d->sides[0]->path, d->sides[1]->path) == 0 ? d->sides[0]->path : NULL;
 }
 
 /* ---- a time stands for its end ---- */
@@ -94,27 +71,23 @@ static const char *name_of_span(int64_t milliseconds)
 	return milliseconds == MINUTE ? "minute" : "time";
 }
 
-void diff_note_named_time(struct common *c, const char *address)
+void diff_note_named_time(struct common *c, struct input *in)
 {
-	const int64_t now = clock_now();
-	const char *at = address + address_path_size(address, now);
-	char *path = *at ? strndup(address, (size_t)(at - address)) : NULL;
-	struct kmeta_finding ignored; /* loading the state reports it */
+	struct kmeta_finding ignored; /* the input is resolved, so its point is right */
 	struct kmeta_point first, last;
 	int64_t offset = -1;
 
-	if (path && !path_is_read_once(path) &&
-	    address_point(path, at + 1, now, false, &first, &ignored) == KMETA_OK &&
+	if (in->point && !c->until && in->origin != ORIGIN_PIPE &&
+	    address_point(&in->extent, in->point, clock_now(), false, &first, &ignored) == KMETA_OK &&
 	    first.kind == KMETA_POINT_TIME &&
-	    address_point(path, at + 1, now, true, &last, &ignored) == KMETA_OK)
-		offset = first_change_within(path, (struct kmeta_range){ first.value, last.value });
+	    address_point(&in->extent, in->point, clock_now(), true, &last, &ignored) == KMETA_OK)
+		offset = first_change_within(in->path, (struct kmeta_range){ first.value, last.value });
 	if (offset >= 0)
 		common_note(
 			c,
-			"%s is the end of that %s, after the changes inside it; the point before them is %s@%lld",
-			at, name_of_span(last.value - first.value + 1), quote_path(path).at,
+			"@%s is the end of that %s, after the changes inside it; the point before them is %s@%lld",
+			in->point, name_of_span(last.value - first.value + 1), quote_path(in->path).at,
 			(long long)offset);
-	free(path);
 }
 
 /* ---- one copy is behind the other ---- */
@@ -125,9 +98,9 @@ static bool stop_at_hidden_records(void *context, const struct kmeta_finding *fi
 	return !common_hides(finding->code);
 }
 
-void diff_note_lag(struct diff *d, const char *first, const char *second)
+void diff_note_lag(struct diff *d)
 {
-	const char *const paths[] = { first, second };
+	const char *const paths[] = { d->sides[0]->path, d->sides[1]->path };
 	const int64_t ends[] = { kmeta_image_moment(d->images[0]).end_offset,
 		                 kmeta_image_moment(d->images[1]).end_offset };
 	const size_t behind = ends[1] < ends[0];
@@ -135,8 +108,8 @@ void diff_note_lag(struct diff *d, const char *first, const char *second)
 	struct kmeta_finding ignored; /* then the logs are not known to agree */
 	struct kmeta_logs logs;
 
-	if (ends[0] == ends[1] || path_is_read_once(first) || path_is_read_once(second) ||
-	    kmeta_compare_logs(first, second, (struct kmeta_point[]){ end, end },
+	if (ends[0] == ends[1] || d->sides[0]->origin == ORIGIN_PIPE || d->sides[1]->origin == ORIGIN_PIPE ||
+	    kmeta_compare_logs(paths[0], paths[1], (struct kmeta_point[]){ end, end },
 	                       stop_at_hidden_records, NULL, &logs, &ignored) != KMETA_OK ||
 	    logs.differ || logs.last_common < 0 || logs.last_common + 1 != end.value)
 		return;

@@ -43,7 +43,7 @@ static void put_script_title(struct kmeta_buffer *title, const struct diff *d)
 	buffer_text(title, "Takes a running cluster");
 	for (size_t i = 0; i < 2; i++)
 		buffer_format(title, " %s %s (offset %lld)", i ? "to" : "from",
-		              d->common.operands[i],
+		              d->sides[i]->address,
 		              (long long)kmeta_image_moment(d->images[i]).end_offset);
 	buffer_text(title, goes_forward(d) ? ". " NO_UNDO : ".");
 	buffer_char(title, '\0');
@@ -55,7 +55,7 @@ enum kmeta_status diff_script(struct diff *d, struct kmeta_finding *why)
 	struct kmeta_buffer title = { 0 };
 	struct alter_script script = { 0 };
 	struct alter_options options = { .cluster_id = d->cluster_id[0] ? d->cluster_id : NULL,
-		                         .log = d->one_log,
+		                         .log = diff_one_log(d),
 		                         .by_name = d->by_name,
 		                         .shows_secrets = d->common.flags & KMETA_SHOW_SECRETS,
 		                         .kinds = d->kinds,
@@ -70,7 +70,7 @@ enum kmeta_status diff_script(struct diff *d, struct kmeta_finding *why)
 	for (size_t i = 0; i < 2; i++)
 		if (is_before_cluster(d->images[i]))
 			return finding_refuse(
-				why, KMETA_BAD_ARGUMENT, d->common.operands[i],
+				why, KMETA_BAD_ARGUMENT, d->sides[i]->address,
 				"no script: this point is before the first record of the cluster");
 	put_script_title(&title, d);
 	options.title = title.at;
@@ -86,7 +86,7 @@ enum kmeta_status diff_script(struct diff *d, struct kmeta_finding *why)
 			            (long long)kmeta_image_moment(d->images[1]).end_offset,
 			            (long long)kmeta_image_moment(d->images[0]).end_offset);
 		say_script_limits(&d->common, &script);
-		if (script.calls && d->one_log && d->is_from_end)
+		if (script.calls && diff_one_log(d) && d->sides[0]->window.until.kind == KMETA_POINT_END)
 			common_note(
 				&d->common,
 				"this takes back all changes since that point; INPUT@AFTER INPUT@BEFORE takes back only those between two points");

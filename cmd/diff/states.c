@@ -1,22 +1,13 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* states.c: loads the two states, and has them compared. */
-#include <stdlib.h>
 #include <string.h>
-#include <sys/stat.h>
 
 #include "../common/absent.h"
-#include "base/path.h"
 #include "diff.h"
 #include "state/image.h"
 
-struct diff_side {
-	char *path;
-	struct kmeta_point point;
-};
-
 /* Loads two states of one log with a timeline, which replays from the first to the second. */
-static enum kmeta_status load_from_one_log(struct diff *d, const struct diff_side sides[2],
-                                           struct kmeta_finding *why)
+static enum kmeta_status load_from_one_log(struct diff *d, struct kmeta_finding *why)
 {
 	const struct kmeta_timeline_options options = { .size = sizeof(options),
 		                                        .dialect = d->load.dialect };
@@ -27,14 +18,14 @@ static enum kmeta_status load_from_one_log(struct diff *d, const struct diff_sid
 		                             .walk_flags = d->load.walk_flags };
 	struct kmeta_timeline *timeline = NULL;
 	struct kmeta_pages *pages = NULL;
-	enum kmeta_status status = kmeta_pages_open(&pages, sides[0].path, why);
+	enum kmeta_status status = kmeta_pages_open(&pages, d->sides[0]->path, why);
 
 	if (status == KMETA_OK)
 		status = kmeta_timeline_open(&timeline, pages, &options, why);
 	for (size_t i = 0; i < 2 && status == KMETA_OK; i++) {
-		d->common.address = d->common.operands[i];
+		d->common.address = d->sides[i]->address;
 		reach.keeps_nothing = i == 1;
-		status = kmeta_timeline_state(timeline, pages, sides[i].point, &d->images[i],
+		status = kmeta_timeline_state(timeline, pages, d->sides[i]->window.until, &d->images[i],
 		                              &reach, why);
 	}
 	kmeta_timeline_close(timeline);
@@ -42,68 +33,65 @@ static enum kmeta_status load_from_one_log(struct diff *d, const struct diff_sid
 	return status;
 }
 
-static enum kmeta_status load_one_by_one(struct diff *d, const struct diff_side sides[2],
-                                         struct kmeta_finding *why)
+static enum kmeta_status load_one_by_one(struct diff *d, struct kmeta_finding *why)
 {
 	enum kmeta_status status = KMETA_OK;
 
 	for (size_t i = 0; i < 2 && status == KMETA_OK; i++) {
-		d->common.address = d->common.operands[i];
-		status = kmeta_image_load(&d->images[i], sides[i].path, sides[i].point, &d->load,
+		d->common.address = d->sides[i]->address;
+		status = kmeta_image_load(&d->images[i], d->sides[i]->path, d->sides[i]->window.until, &d->load,
 		                          why);
 	}
 	return status;
 }
 
-static bool is_one_log(const struct diff *d, const struct diff_side sides[2])
+static bool is_one_log(const struct diff *d)
 {
-	return !d->load.from_log && !strcmp(sides[0].path, sides[1].path) &&
-	       path_is_directory(sides[0].path);
+	return !d->load.from_log && diff_one_log(d) && d->sides[0]->extent.is_directory;
 }
 
 /* Also keeps the id of the first. */
-static bool are_two_clusters(struct diff *d, const struct diff_side sides[2])
+static bool are_two_clusters(struct diff *d)
 {
 	struct kmeta_finding ignored; /* then the cluster is unknown */
 	struct kmeta_node nodes[2] = { 0 };
 
 	for (size_t i = 0; i < 2; i++)
-		if (kmeta_node_read(sides[i].path, &nodes[i], &ignored) == KMETA_FAILED)
+		if (kmeta_node_read(d->sides[i]->path, &nodes[i], &ignored) == KMETA_FAILED)
 			nodes[i].cluster_id[0] = '\0';
 	memcpy(d->cluster_id, nodes[0].cluster_id, sizeof(d->cluster_id));
 	return nodes[0].cluster_id[0] && nodes[1].cluster_id[0] &&
 	       strcmp(nodes[0].cluster_id, nodes[1].cluster_id) != 0;
 }
 
-static void note_about_sides(struct diff *d, const struct diff_side sides[2])
+static void note_about_sides(struct diff *d)
 {
 	struct common *c = &d->common;
 
 	if (c->quiet)
 		return;
-	for (size_t i = c->since != NULL; i < 2; i++)
-		diff_note_named_time(c, c->operands[i]);
-	if (sides[0].point.kind == KMETA_POINT_END && sides[1].point.kind == KMETA_POINT_END &&
+	for (size_t i = 0; i < c->inputs_count; i++)
+		diff_note_named_time(c, &c->inputs[i]);
+	if (d->sides[0]->window.until.kind == KMETA_POINT_END && d->sides[1]->window.until.kind == KMETA_POINT_END &&
 	    !c->trouble)
-		diff_note_lag(d, sides[0].path, sides[1].path);
+		diff_note_lag(d);
 	common_note_unknown_tags(c, d->images[d->images[1]->has_unknown_tags],
 	                         "they are not compared");
 }
 
 static enum kmeta_status load_both(struct diff *d, struct kmeta_finding *why)
 {
-	struct diff_side sides[2] = { { 0 } };
-	enum kmeta_status status = KMETA_OK;
+	struct common *c = &d->common;
+	enum kmeta_status status = is_one_log(d) ? load_from_one_log(d, why) : load_one_by_one(d, why);
 
-	for (size_t i = 0; i < 2 && status == KMETA_OK; i++) {
-		d->common.address = d->common.operands[i];
-		status = common_address(&d->common, d->common.address, &sides[i].path,
-		                        &sides[i].point, why);
+	/* The later state of one log lacks all that the earlier one lacks, unless a snapshot is between them. */
+	for (size_t i = 2; i-- > 0 && status == KMETA_OK && !(diff_one_log(d) && c->trouble);) {
+		input_note_state(c, d->sides[i], d->images[i]);
+		input_hold(c, d->sides[i], common_report, c);
 	}
-	if (status == KMETA_OK)
-		status = is_one_log(d, sides) ? load_from_one_log(d, sides, why)
-		                              : load_one_by_one(d, sides, why);
-	if (status == KMETA_OK && are_two_clusters(d, sides) && !d->by_name) {
+	for (size_t i = 0; i < 2; i++)
+		d->sides[i]->is_held = true;
+	if (status == KMETA_OK && are_two_clusters(d) && !d->by_name) {
 		if (d->format == DIFF_SH)
 			status = finding_set(
 				why, KMETA_BAD_ARGUMENT,
@@ -114,13 +102,7 @@ static enum kmeta_status load_both(struct diff *d, struct kmeta_finding *why)
 				"these are two clusters, whose ids all differ: --by-name compares their content");
 	}
 	if (status == KMETA_OK)
-		note_about_sides(d, sides);
-	d->is_from_end = sides[0].point.kind == KMETA_POINT_END;
-	if (status == KMETA_OK && !strcmp(sides[0].path, sides[1].path))
-		d->one_log = sides[0].path;
-	else
-		free(sides[0].path);
-	free(sides[1].path);
+		note_about_sides(d);
 	return status;
 }
 

@@ -102,8 +102,7 @@ static void put_unknown_records(struct diff *d, struct unknown_record *at, size_
 bool diff_is_of_checkpoints(const struct diff *d)
 {
 	for (int side = 0; side < 2; side++)
-		if (!strstr(port_basename(d->common.operands[side]), ".checkpoint") ||
-		    strchr(port_basename(d->common.operands[side]), '@'))
+		if (!strstr(port_basename(d->sides[side]->path), ".checkpoint") || d->sides[side]->point)
 			return false;
 	return true;
 }
@@ -114,7 +113,7 @@ enum kmeta_status diff_unknown(struct diff *d, struct kmeta_finding *why)
 	enum kmeta_status status = KMETA_OK;
 
 	for (int side = 0; side < 2 && status == KMETA_OK; side++)
-		status = list_unknown_records(&all, d->common.operands[side], side ? 1 : -1, why);
+		status = list_unknown_records(&all, d->sides[side]->path, side ? 1 : -1, why);
 	if (status == KMETA_OK && all.list.size)
 		put_unknown_records(d, (void *)all.list.at,
 		                    all.list.size / sizeof(struct unknown_record));

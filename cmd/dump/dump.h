@@ -28,7 +28,8 @@ struct dump {
 	struct kmeta_matcher *matcher; /* NULL: the header of a record is enough */
 	bool was_opened;               /* any of the addresses */
 
-	/* For the current address. */
+	/* For the current input. */
+	struct input *input;
 	struct kmeta_point until;
 	int64_t tail_offset;         /* with --tail: of the first record to print */
 	bool is_counting;            /* the search for that is going on */
@@ -141,10 +142,11 @@ bool dump_batch(struct dump *d, struct printed_batch *printed);
 typedef void dump_prepare(struct dump *d, int64_t offset);
 
 /* Sets "tail_offset", from a source that returns the newest batch first. */
-void dump_find_tail(struct dump *d, struct kmeta_source *backwards, dump_prepare *prepare);
+enum kmeta_status dump_find_tail(struct dump *d, struct kmeta_source *backwards,
+                                 dump_prepare *prepare, struct kmeta_finding *why);
 
 /* ---- source.c ---- */
 
-void dump_address(struct dump *d, const char *address);
+void dump_input(struct dump *d, struct input *in);
 
 #endif

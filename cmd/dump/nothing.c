@@ -41,8 +41,8 @@ void dump_say_nothing(struct dump *d)
 	}
 	if (d->printed || d->folded)
 		return;
-	if (!d->common.different && d->common.operands_count == 1)
-		absent_put_span(&text, &d->common, d->common.operands[0]);
+	if (!d->common.different && d->common.inputs_count == 1)
+		absent_put_span(&text, &d->common, d->common.inputs);
 	absent_nothing(&d->common, "no record matches%.*s", (int)text.size, text.at ? text.at : "");
 	kmeta_buffer_release(&text);
 }

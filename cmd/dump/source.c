@@ -1,14 +1,12 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* source.c: reads one address of kmeta-dump, and reports damage between batches. */
-#include <stdio.h>
+/* source.c: reads one input of kmeta-dump, and reports damage between batches. */
 #include <stdlib.h>
 #include <string.h>
 
-#include "base/path.h"
 #include "base/quote.h"
 #include "crew.h"
 #include "dump.h"
-#include "log/gaps.h"
+#include "log/source.h"
 #include "names.h"
 #include "select/address.h"
 #include "select/filter.h"
@@ -25,21 +23,7 @@ static bool sees_all(const struct dump *d)
 	return d->tail < 0 && !window.offsets && !window.times && !window.epochs && !d->reverse;
 }
 
-/* Reports that records are missing between two batches. */
-static void report_gap(struct dump *d, const struct kmeta_batch *batch, int64_t expected)
-{
-	struct kmeta_finding finding = { .code = KMETA_OFFSET_GAP,
-		                         .file = batch->file,
-		                         .position = batch->position,
-		                         .offset = batch->base_offset };
-
-	snprintf(finding.message, sizeof(finding.message), "the records %lld to %lld are missing",
-	         (long long)expected, (long long)batch->base_offset - 1);
-	gaps_excuse(&finding, expected, batch->base_offset - 1);
-	common_report(&d->common, &finding);
-}
-
-/* Reports offsets that do not follow the last batch. */
+/* Notes where the offsets go on after damage, and where they go back. */
 static void check_order(struct dump *d, const struct kmeta_batch *batch)
 {
 	const int64_t expected = d->next_offset, skipped = d->skipped + batch->skipped;
@@ -58,9 +42,7 @@ static void check_order(struct dump *d, const struct kmeta_batch *batch)
 			"the offsets %lld to %lld",
 			batch->file, (long long)batch->position, (long long)batch->base_offset,
 			(long long)skipped, (long long)expected, (long long)batch->base_offset - 1);
-	else if (d->format != DUMP_KAFKA && batch->base_offset > expected)
-		report_gap(d, batch, expected);
-	else if (d->format != DUMP_KAFKA)
+	else if (d->format != DUMP_KAFKA && batch->base_offset < expected)
 		common_note(&d->common, "%s: byte %lld (offset %lld): follows offset %lld",
 		            batch->file, (long long)batch->position, (long long)batch->base_offset,
 		            (long long)expected - 1);
@@ -84,13 +66,13 @@ static void dump_learn_names(struct dump *d, int64_t first_offset)
 		                     .limit = needs_all_names(d) ? INT64_MAX : LEARN_FOR_SHOW,
 		                     .progress = &d->common.progress };
 
-	if (!d->topics || first_offset <= 0 || path_is_read_once(d->common.address))
+	if (!d->topics || first_offset <= 0 || d->input->origin == ORIGIN_PIPE)
 		return;
 	names_learn(&names, d->common.address, first_offset);
 	dump_settle_names(d);
 }
 
-/* ---- addresses ---- */
+/* ---- inputs ---- */
 
 static void file_opened(void *context, const char *file)
 {
@@ -119,7 +101,7 @@ static bool dump_meet_damage(struct dump *d, const struct kmeta_batch *batch,
 	print_kafka_tail(d, finding);
 	output_flush(&d->common.out);
 	common_report(&d->common, finding);
-	if (!serious)
+	if (!serious || finding->code == KMETA_NO_FOOTER)
 		return true;
 	if (!d->salvage) {
 		dump_hint(d);
@@ -128,6 +110,15 @@ static bool dump_meet_damage(struct dump *d, const struct kmeta_batch *batch,
 	if (batch->size)
 		dump_batch(d, &printed);
 	return true;
+}
+
+static void dump_meet_gap(struct dump *d, const struct kmeta_source *source,
+                          const struct kmeta_finding *finding)
+{
+	if (!filter_wants_offsets(d->common.filter, source_sequence(source)->gap))
+		return;
+	output_flush(&d->common.out);
+	common_report(&d->common, finding);
 }
 
 /* Waits until the log grows. False: the reader has closed the output, or waiting failed. */
@@ -161,6 +152,8 @@ static bool dump_sound_batch(struct dump *d, const struct kmeta_batch *batch)
 	if (d->max_bytes >= 0 && d->bytes > d->max_bytes)
 		return false;
 	check_order(d, batch);
+	if (!d->reverse && filter_begins_with(d->common.filter, batch) && crew_catch_up(d))
+		filter_begin_at(d->common.filter, batch->base_offset, INT64_MIN);
 	if (d->ended || !is_batch_refused(d, batch))
 		return !d->ended && crew_take(d, batch);
 	/* Lines must not wait for more wanted records, which may never come. */
@@ -184,11 +177,15 @@ static void dump_source(struct dump *d, struct kmeta_source *source)
 			dump_learn_names(d, d->reverse && batch.last_offset < INT64_MAX
 			                            ? batch.last_offset + 1
 			                            : batch.base_offset);
+		if (status == KMETA_OK && first && d->input->origin == ORIGIN_PIPE)
+			input_note_start(&d->common, d->input, source_sequence(source)->first);
 		first = first && status != KMETA_OK;
 		if (status == KMETA_OK)
 			going = dump_sound_batch(d, &batch);
 		else if (!crew_catch_up(d))
 			going = false;
+		else if (status == KMETA_DAMAGED && source_is_gap(&finding))
+			dump_meet_gap(d, source, &finding);
 		else if (status == KMETA_DAMAGED)
 			going = dump_meet_damage(d, &batch, &finding);
 		else if (status == KMETA_END)
@@ -221,114 +218,122 @@ static enum kmeta_status narrow_to_tail(struct dump *d, struct kmeta_source_opti
 	const struct kmeta_dialect dialect = d->dialect;
 	struct kmeta_source_options backwards = *window;
 	struct kmeta_source *source = NULL;
+	enum kmeta_status status;
 
 	backwards.reverse = true;
 	backwards.follow = false;
 	backwards.opened = NULL;
-	if (path_is_read_once(d->common.address))
+	if (d->input->origin == ORIGIN_PIPE)
 		common_usage(&d->common,
 		             "--tail reads a log twice, which a pipe does not allow: use | tail");
 	/* A compressed file cannot be read backwards. */
-	if (kmeta_source_open(&source, d->common.address, &backwards, why) != KMETA_OK)
-		return KMETA_FAILED;
-	dump_find_tail(d, source, dump_learn_names);
+	status = kmeta_source_open(&source, d->common.address, &backwards, why);
+	if (status == KMETA_OK)
+		status = dump_find_tail(d, source, dump_learn_names, why);
 	kmeta_source_close(source);
+	if (status != KMETA_OK)
+		return KMETA_FAILED;
 	renew_names(d);
 	d->dialect = dialect;
-	*range = window->offsets ? *window->offsets : (struct kmeta_range){ 0, INT64_MAX };
+	*range = window->offsets ? *window->offsets : (struct kmeta_range){ INT64_MIN, INT64_MAX };
 	range->first = d->tail_offset > range->first ? d->tail_offset : range->first;
 	window->offsets = range;
 	return KMETA_OK;
 }
 
-/* Replaces a directory by its newest snapshot up to the point. */
+/* Finds the newest snapshot of a directory up to the point. The caller frees its path. */
 static enum kmeta_status choose_snapshot(struct dump *d, char **path, struct kmeta_finding *why)
 {
 	const bool has_offset = d->until.kind == KMETA_POINT_OFFSET;
 	enum kmeta_status status;
 	int64_t end;
-	char *file;
 
-	if (!path_is_directory(*path) || (!has_offset && d->until.kind != KMETA_POINT_END))
+	if (!d->input->extent.is_directory || (!has_offset && d->until.kind != KMETA_POINT_END))
 		common_usage(&d->common, "--checkpoint takes DIR, DIR@snapshot-N or DIR@OFFSET");
-	status = kmeta_newest_checkpoint(*path, has_offset ? d->until.value : INT64_MAX, &file,
-	                                 &end, why);
+	status = kmeta_newest_checkpoint(d->input->path, has_offset ? d->until.value : INT64_MAX,
+	                                 path, &end, why);
 	if (status == KMETA_END)
 		return common_fault(why, KMETA_BAD_ARGUMENT, NULL,
 		                    "there is no snapshot up to this point");
-	if (status != KMETA_OK)
-		return status;
-	free(*path);
-	*path = file;
 	d->until = (struct kmeta_point){ .kind = KMETA_POINT_END };
-	return KMETA_OK;
+	return status;
 }
 
-/* The caller frees the path in any case. */
-static enum kmeta_status resolve_input(struct dump *d, const char *address, char **path,
-                                       struct kmeta_finding *why)
+static enum kmeta_status resolve_input(struct dump *d, char **snapshot, struct kmeta_finding *why)
 {
 	struct common *c = &d->common;
-	const enum kmeta_status status = common_address(c, address, path, &d->until, why);
+	struct input *in = d->input;
 
-	if (status != KMETA_OK)
-		return status;
+	if (input_resolve(c, in, d->checkpoint ? USE_FILES : USE_RECORDS, why) != KMETA_OK)
+		return KMETA_FAILED;
+	d->until = in->window.until;
 	if (d->checkpoint)
-		return choose_snapshot(d, path, why);
-	if (address_names_snapshot(address + strlen(*path)))
+		return choose_snapshot(d, snapshot, why);
+	if (!c->until && address_names_snapshot(in->point))
 		common_note(
 			c,
 			"this is the log before the snapshot; for the snapshot itself: kmeta dump --checkpoint %s%s",
-			d->format == DUMP_JSON ? "--json " : "", quote_path(address).at);
-	filter_begin_at(c->filter, filters_since(c, *path));
+			d->format == DUMP_JSON ? "--json " : "", quote_path(in->address).at);
 	return KMETA_OK;
 }
 
-void dump_address(struct dump *d, const char *address)
+static enum kmeta_status open_source(struct dump *d, struct kmeta_source **source,
+                                     struct kmeta_finding *why)
 {
-	struct kmeta_source_options window = { .size = sizeof(window),
-		                               .reverse = d->reverse,
-		                               .follow = d->follow,
-		                               .opened = file_opened,
-		                               .context = d };
+	const struct kmeta_source_options all = { .size = sizeof(all),
+		                                  .until = &d->until,
+		                                  .reverse = d->reverse,
+		                                  .follow = d->follow,
+		                                  .opened = file_opened,
+		                                  .context = d };
+	struct kmeta_source_options asked = all;
+	struct kmeta_range last;
+
+	kmeta_filter_window(d->common.filter, &asked);
+	if (d->tail >= 0 && narrow_to_tail(d, &asked, &last, why) != KMETA_OK)
+		return KMETA_FAILED;
+	/* A pipe can be read only once, so read all of it if the names of topics are needed. */
+	return source_open_asking(
+		source, d->common.address,
+		d->input->origin == ORIGIN_PIPE && needs_topics(d) ? &all : &asked, &asked, why);
+}
+
+void dump_input(struct dump *d, struct input *in)
+{
 	struct kmeta_source *source = NULL;
 	struct kmeta_finding finding;
-	struct kmeta_range last;
-	char *path = NULL;
+	char *snapshot = NULL;
+	enum kmeta_status status;
 
-	d->common.address = address;
+	d->input = in;
 	d->next_offset = -1;
 	d->read = d->skipped = d->bytes = 0;
 	d->crew_tried = d->ended = false;
 	if (!kmeta_dialect_init(&d->dialect, d->common.dialect))
 		return;
-	if (resolve_input(d, address, &path, &finding) != KMETA_OK) {
-		common_report(&d->common, &finding);
-		free(path);
-		return;
+	status = resolve_input(d, &snapshot, &finding);
+	if (status == KMETA_OK) {
+		d->common.address = snapshot ? snapshot : in->path;
+		renew_names(d);
+		/* It has no end at which to say so. */
+		if (d->follow)
+			input_hold(&d->common, in, common_report, &d->common);
+		status = open_source(d, &source, &finding);
 	}
-	if (d->follow)
-		common_check_follow(&d->common, address, &d->until);
-	d->common.address = path;
-	window.until = &d->until;
-	renew_names(d);
-	/*
-	 * A pipe can be read only once, so read all of it if the names of topics are needed.
-	 */
-	if (!path_is_read_once(path) || !needs_all_names(d))
-		kmeta_filter_window(d->common.filter, &window);
-	if ((d->tail >= 0 && narrow_to_tail(d, &window, &last, &finding) != KMETA_OK) ||
-	    kmeta_source_open(&source, path, &window, &finding) != KMETA_OK)
-		common_report(&d->common, &finding);
-	else
+	if (status == KMETA_OK)
 		dump_source(d, source);
+	else
+		common_report(&d->common, &finding);
 	d->was_opened |= source != NULL;
 	crew_dismiss(d);
 	dump_print_fold(d);
 	output_flush(&d->common.out);
+	in->is_held |= !d->reverse && d->tail < 0 &&
+	               (dump_is_done(d) || (d->max_bytes >= 0 && d->bytes > d->max_bytes));
+	input_hold(&d->common, in, common_report, &d->common);
 	kmeta_source_close(source);
 	kmeta_topics_free(d->topics);
 	d->topics = NULL;
 	d->common.address = NULL;
-	free(path);
+	free(snapshot);
 }

@@ -3,23 +3,24 @@
 #include "dump.h"
 
 /* Like a member of a crew, a counting dump writes and reports nothing. */
-void dump_find_tail(struct dump *d, struct kmeta_source *backwards, dump_prepare *prepare)
+enum kmeta_status dump_find_tail(struct dump *d, struct kmeta_source *backwards,
+                                 dump_prepare *prepare, struct kmeta_finding *why)
 {
 	const size_t kept = d->common.out.buffer.size;
 	const int64_t printed = d->printed;
-	struct kmeta_finding ignored; /* reading forwards reports it */
 	struct kmeta_batch batch;
-	enum kmeta_status status;
+	enum kmeta_status status = KMETA_OK;
 	bool is_first = true;
 
 	d->is_ahead = d->is_counting = d->reverse = true;
 	d->printed = 0;
 	d->tail_offset = 0;
 	while ((is_first || d->printed < d->tail) &&
-	       ((status = kmeta_source_next(backwards, &batch, &ignored)) == KMETA_OK ||
+	       ((status = kmeta_source_next(backwards, &batch, why)) == KMETA_OK ||
 	        status == KMETA_DAMAGED)) {
 		struct printed_batch whole = { .batch = &batch };
 
+		/* Reading forwards reports it. */
 		if (status != KMETA_OK)
 			continue;
 		if (is_first) {
@@ -30,7 +31,11 @@ void dump_find_tail(struct dump *d, struct kmeta_source *backwards, dump_prepare
 		dump_records(d, &whole);
 		d->common.out.buffer.size = kept;
 	}
+	/* Records that are lost before the first match might have matched too. */
+	if (d->printed < d->tail)
+		d->tail_offset = 0;
 	d->is_ahead = d->is_counting = d->reverse = false;
 	d->fold.count = 0;
 	d->printed = printed;
+	return status == KMETA_FAILED ? status : KMETA_OK;
 }

@@ -409,6 +409,8 @@ enum kmeta_status copy_run(struct fetch *f, struct kmeta_finding *why)
 	enum kmeta_status status, end;
 
 	status = judge_stop(f, fetch_all(f, why), why);
+	if (status == KMETA_FAILED && why->code == KMETA_LOG_GONE && f->reader.is_waiting)
+		return reader_ask_again(why);
 	end = finish_copy(f, status == KMETA_OK, status == KMETA_OK ? why : &second);
 	if (status == KMETA_OK)
 		status = end;

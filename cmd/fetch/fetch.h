@@ -57,6 +57,9 @@ int stop_on_signals(void);
 
 void reader_begin(struct fetch *f);
 
+/* Tells the reader that the leader has deleted records before they were copied. */
+enum kmeta_status reader_ask_again(struct kmeta_finding *why);
+
 /* Tells the reader that the copy has caught up, and bounds its size from then on. */
 enum kmeta_status reader_wake(struct fetch *f, struct kmeta_finding *why);
 

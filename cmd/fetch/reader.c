@@ -6,6 +6,7 @@
 #include <stdlib.h>
 #include <unistd.h>
 
+#include "../common/hosts.h"
 #include "base/path.h"
 #include "fetch.h"
 
@@ -22,6 +23,12 @@ void reader_begin(struct fetch *f)
 	f->stop = STDOUT_FILENO;
 }
 
+enum kmeta_status reader_ask_again(struct kmeta_finding *why)
+{
+	return write(STDOUT_FILENO, &(char){ HOST_ASK_AGAIN }, 1) == 1 ? KMETA_OK
+	                                                               : finding_stopped(why);
+}
+
 enum kmeta_status reader_wake(struct fetch *f, struct kmeta_finding *why)
 {
 	if (copy_flush(&f->copy, why) != KMETA_OK)
@@ -34,7 +41,8 @@ enum kmeta_status reader_wake(struct fetch *f, struct kmeta_finding *why)
 	progress_hide(&f->common.progress);
 	f->common.progress.wanted = false;
 	/* The reader may draw on the terminal, so it passes on what is said from now on. */
-	if (dup2(STDOUT_FILENO, STDERR_FILENO) < 0 || write(STDOUT_FILENO, "", 1) < 0)
+	if (dup2(STDOUT_FILENO, STDERR_FILENO) < 0 ||
+	    write(STDOUT_FILENO, &(char){ HOST_CAUGHT_UP }, 1) < 0)
 		return finding_stopped(why);
 	return retain_size(f, why);
 }

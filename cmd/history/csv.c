@@ -42,7 +42,7 @@ static void begin_csv_line(struct history *h, const struct kmeta_batch *batch,
 
 static void end_csv_line(struct history *h)
 {
-	quote_csv(&h->common.out.buffer, bytes_of(path_for_people(h->common.address)), CSV_BLANKS);
+	quote_csv(&h->common.out.buffer, bytes_of(path_for_people(h->input->path)), CSV_BLANKS);
 	buffer_char(&h->common.out.buffer, '\n');
 }
 

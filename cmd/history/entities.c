@@ -7,13 +7,14 @@
 #include "history.h"
 #include "record/kind.h"
 #include "select/filter.h"
+#include "changes/history.h"
 
 void history_put_json_offset(struct history *h, int64_t offset)
 {
 	struct kmeta_buffer *out = &h->common.out.buffer;
 
 	kmeta_buffer_add(out, "{", 1);
-	if (h->addresses_count > 1) {
+	if (h->common.inputs_count > 1) {
 		kmeta_buffer_format(out, "\"address\":");
 		kmeta_string_json(out, h->common.address);
 		kmeta_buffer_add(out, ",", 1);
@@ -102,7 +103,7 @@ static void put_event_text(struct history *h, const struct kmeta_event *event)
  */
 static bool is_to_be_printed(const struct history *h, const struct kmeta_event *event)
 {
-	if (!event->by && !h->start_only && h->span.first_offset > 0 && !h->is_read_once)
+	if (!event->by && !h->start_only && h->span.first_offset > 0 && h->input->origin != ORIGIN_PIPE)
 		return false;
 	if (h->elections && !history_is_election(&event->change))
 		return false;
@@ -164,7 +165,7 @@ static void note_begin(struct history *h)
 static bool all_found(const struct history *h)
 {
 	/* Without an ENTITY these are all topics or brokers, and there may be none. */
-	if (h->common.operands_count == h->addresses_count)
+	if (!h->common.words_count)
 		return true;
 	for (size_t i = 0; i < h->targets_count; i++)
 		if (!h->found[i])
@@ -179,7 +180,7 @@ static void say_absent(struct history *h)
 
 	if (all_found(h) || h->common.out.closed)
 		return;
-	state = absent_state(h->common.address, h->until);
+	state = absent_state(h->common.address, h->input->window.until);
 	for (size_t i = 0; i < h->targets_count; i++)
 		if (!h->found[i] && state && absent_is_in_state(state, h->targets[i]))
 			common_note(&h->common,
@@ -229,7 +230,7 @@ static enum kmeta_status read_history(struct history *h, struct kmeta_point unti
 		.context = h
 	};
 
-	return kmeta_history(h->common.address, &library, &h->span, why);
+	return history_chosen(h->common.address, &library, h->common.filter, &h->span, why);
 }
 
 /* Prints the first state, after a history without changes. */
@@ -251,7 +252,7 @@ enum kmeta_status history_entities(struct history *h, struct kmeta_finding *why)
 	enum kmeta_status status;
 
 	h->events = h->at_start = h->changed = 0;
-	status = read_history(h, h->until, why);
+	status = read_history(h, h->input->window.until, why);
 	output_flush(&h->common.out);
 	if (status != KMETA_OK && why->code == KMETA_NO_CHECKPOINT) {
 		const struct kmeta_finding late = *why;
@@ -264,7 +265,7 @@ enum kmeta_status history_entities(struct history *h, struct kmeta_finding *why)
 	note_nothing(h);
 	say_absent(h);
 	if (!h->changed && h->at_start && h->span.first_offset > 0 && !h->elections &&
-	    !h->is_read_once)
+	    h->input->origin != ORIGIN_PIPE)
 		status = print_unchanged(h, why);
 	output_flush(&h->common.out);
 	return status;

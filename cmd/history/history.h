@@ -29,8 +29,7 @@ struct history {
 	bool leaders, brokers, elections, unclean, follow, reverse, partial;
 	int64_t tail;           /* negative: not given */
 	int64_t limit;          /* the most lines to print; negative: no limit */
-	size_t addresses_count; /* how many operands are addresses */
-	struct kmeta_point until;
+	struct input *input; /* the current one */
 	const char *const *targets;
 	size_t targets_count;
 	char **topics;       /* owns the targets that --topic gives, and ends with NULL */
@@ -43,7 +42,6 @@ struct history {
 	int64_t events;           /* how many were printed */
 	int64_t at_start;         /* how many targets the oldest state has */
 	int64_t changed;          /* how many events the targets have, printed or not */
-	bool is_read_once;        /* the log comes from a pipe */
 	bool start_only;          /* print only the targets in the oldest state */
 	struct kmeta_history_span span;
 	int32_t leader;        /* -1: not known */

@@ -4,6 +4,8 @@
 #include <string.h>
 
 #include "history.h"
+#include "log/source.h"
+#include "select/filter.h"
 
 enum { WAIT_MILLISECONDS = 1000 };
 
@@ -94,6 +96,8 @@ static enum kmeta_status read_leaders(struct history *h, struct kmeta_source *so
 		struct kmeta_batch batch;
 
 		status = kmeta_source_next(source, &batch, why);
+		if (status == KMETA_OK && filter_begins_with(h->common.filter, &batch))
+			filter_begin_at(h->common.filter, batch.base_offset, INT64_MIN);
 		if (status == KMETA_OK && !look_for_leader(h, dialect, &fields, &batch))
 			status = KMETA_END;
 		if (status == KMETA_DAMAGED)
@@ -112,8 +116,9 @@ static enum kmeta_status read_leaders(struct history *h, struct kmeta_source *so
 
 enum kmeta_status history_leaders(struct history *h, struct kmeta_finding *why)
 {
+	struct kmeta_source_options asked = { 0 };
 	const struct kmeta_source_options window = { .size = sizeof(window),
-		                                     .until = &h->until,
+		                                     .until = &h->input->window.until,
 		                                     .follow = h->follow };
 	struct kmeta_source *source = NULL;
 	struct kmeta_dialect dialect;
@@ -122,7 +127,8 @@ enum kmeta_status history_leaders(struct history *h, struct kmeta_finding *why)
 	/* The name was checked when the options were read. */
 	if (!kmeta_dialect_init(&dialect, h->common.dialect))
 		return KMETA_OK;
-	status = kmeta_source_open(&source, h->common.address, &window, why);
+	kmeta_filter_window(h->common.filter, &asked);
+	status = source_open_asking(&source, h->common.address, &window, &asked, why);
 	if (status == KMETA_OK)
 		status = read_leaders(h, source, &dialect, why);
 	kmeta_source_close(source);

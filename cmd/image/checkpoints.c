@@ -146,18 +146,14 @@ static enum kmeta_status print_checkpoint_files(struct image *i, const struct lo
 enum kmeta_status image_print_checkpoints(struct image *i, struct kmeta_finding *why)
 {
 	struct logdir dir = { 0 };
-	struct kmeta_point until;
-	char *path = NULL;
-	enum kmeta_status status =
-		common_address(&i->common, i->common.address, &path, &until, why);
+	enum kmeta_status status = input_resolve(&i->common, i->input, USE_FILES, why);
 
 	if (status == KMETA_OK)
-		status = logdir_open_for_checkpoints(&dir, path, why);
+		status = logdir_open_for_checkpoints(&dir, i->input->path, why);
 	if (status == KMETA_OK)
-		status = print_checkpoint_files(i, &dir.checkpoints, until, why);
+		status = print_checkpoint_files(i, &dir.checkpoints, i->input->window.until, why);
 	if (status != KMETA_OK)
 		why->file = NULL;
 	logdir_release(&dir);
-	free(path);
 	return status;
 }

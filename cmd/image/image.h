@@ -28,7 +28,7 @@ struct image_word {
 
 struct image {
 	struct common common;
-	size_t addresses_count; /* the first operands; several only for the hash */
+	struct input *input; /* the current one; there are several only for the hash */
 	enum image_format format;
 	unsigned walk_flags, kinds; /* bits 1 << enum kmeta_entity_kind; 0: all kinds */
 	struct kmeta_arrow *arrow;  /* of IMAGE_ARROW */

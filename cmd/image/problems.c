@@ -239,20 +239,6 @@ static void sum_severities(const struct image *i, size_t of[KMETA_ERROR + 1])
 		of[kmeta_problem_severity((enum kmeta_problem_code)code)] += i->counts[code];
 }
 
-/* True for a directory, which has checkpoints to check. */
-static bool is_directory(const char *address)
-{
-	struct kmeta_point point;
-	struct kmeta_finding ignored; /* the state was loaded from it */
-	char *path = NULL;
-	const bool is =
-		kmeta_address_parse(address, clock_now(), &path, &point, &ignored) == KMETA_OK &&
-		path_is_directory(path);
-
-	free(path);
-	return is;
-}
-
 enum kmeta_status image_print_problems(struct image *i, struct kmeta_finding *why)
 {
 	const bool json = i->format == IMAGE_JSON;
@@ -265,7 +251,7 @@ enum kmeta_status image_print_problems(struct image *i, struct kmeta_finding *wh
 		        : json || i->has_codes ? 0
 		                               : SHOWN,
 		.address = i->common.address,
-		.checkpoints = is_directory(i->common.address) && !i->load.from_log,
+		.checkpoints = i->input->extent.is_directory && !i->load.from_log,
 		.causes = &causes,
 		.seen = lists && i->limit ? put_problem : NULL,
 		.context = i,

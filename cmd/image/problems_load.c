@@ -7,14 +7,13 @@
 /* Fewer records are replayed in a moment. */
 enum { MANY_RECORDS = 250000 };
 
-static bool has_long_past(const char *address)
+static bool has_long_past(struct input *in)
 {
 	struct kmeta_finding ignored; /* the load reports it */
 	char *checkpoint = NULL;
-	int64_t start, time, end;
-	const bool has = kmeta_newest_checkpoint(address, INT64_MAX, &checkpoint, &end, &ignored) ==
-	                         KMETA_OK &&
-	                 common_log_start(address, &start, &time) && start < end - MANY_RECORDS;
+	int64_t end;
+	const bool has = !in->point && kmeta_newest_checkpoint(in->path, INT64_MAX, &checkpoint, &end, &ignored) == KMETA_OK &&
+	                 input_start(in) && input_start(in)->offset < end - MANY_RECORDS;
 
 	free(checkpoint);
 	return has;
@@ -40,8 +39,8 @@ enum kmeta_status image_load_for_problems(struct image *i, struct kmeta_finding 
 		                                      .context = &is_older };
 	enum kmeta_status status;
 
-	load.since_checkpoint = !load.from_log && has_long_past(c->address);
-	status = common_load(c, &i->state, c->address, &load, why);
+	load.since_checkpoint = !load.from_log && has_long_past(i->input);
+	status = common_load(c, &i->state, i->input, &load, why);
 	if (status != KMETA_OK || !load.since_checkpoint)
 		return status;
 	if (kmeta_problems(i->state, &search, NULL, why) != KMETA_OK)
@@ -58,5 +57,5 @@ enum kmeta_status image_load_for_problems(struct image *i, struct kmeta_finding 
 	i->state = NULL;
 	load.since_checkpoint = false;
 	load.report = NULL; /* it was all reported */
-	return common_load(c, &i->state, c->address, &load, why);
+	return common_load(c, &i->state, i->input, &load, why);
 }

@@ -12,7 +12,7 @@ struct info {
 	enum plan_format format;
 	bool partitions, verbose;
 	struct kmeta_buffer static_voters; /* the memory of q.verifying.static_voters */
-	char **paths;
+	const char **paths;                /* of the inputs that are no output of Kafka */
 
 	struct quorum q;
 	struct plan plan;

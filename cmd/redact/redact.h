@@ -67,7 +67,7 @@ struct redact {
 	bool is_file, hide_ids, dry_run, no_verify;
 	mode_t mode;
 
-	char *path;
+	const char *path;
 	struct names names;
 	struct place place;
 	struct kmeta_dialect dialect;

@@ -152,7 +152,7 @@ static enum kmeta_status page_nodes(struct report *r, struct kmeta_finding *why)
 		if (node->id >= 0)
 			PUT(r, "node %d ", node->id);
 		PUT(r, "<code>");
-		page_text(r, node->address);
+		page_text(r, node->input->address);
 		PUT(r, "</code> ");
 		if (log->nodes_count > 1)
 			report_node(&text, log, node);

@@ -57,7 +57,7 @@ static void member_nodes(struct kmeta_buffer *out, const struct story_log *log)
 		const struct node_log *node = &log->nodes[i];
 
 		kmeta_buffer_format(out, "%s{\"address\":", i ? "," : "");
-		kmeta_string_json(out, node->address);
+		kmeta_string_json(out, node->input->address);
 		if (node->id >= 0)
 			member_number(out, "node", node->id);
 		if (node->copy)

@@ -6,30 +6,15 @@
 #include <sys/stat.h>
 
 #include "../common/merging.h"
-#include "base/path.h"
 #include "base/search.h"
 #include "quorum/history.h"
 #include "report.h"
 
 /* ---- clusters ---- */
 
-static enum kmeta_status take_node(struct node_log *node, const char *address,
-                                   struct kmeta_finding *why)
+static bool node_is_pipe(const struct node_log *node)
 {
-	struct stat st;
-	enum kmeta_status status;
-
-	*node = (struct node_log){ .address = address, .id = -1 };
-	status = kmeta_address_parse(address, clock_now(), &node->path, &node->point, why);
-	if (status != KMETA_OK)
-		return status;
-	if (strcmp(node->path, "-") != 0 && stat(node->path, &st) < 0) {
-		common_fault(why, KMETA_CANNOT_READ, address, "cannot open: %s", strerror(errno));
-		free(node->path);
-		return KMETA_FAILED;
-	}
-	node->is_pipe = path_is_read_once(node->path);
-	return KMETA_OK;
+	return node->input->origin == ORIGIN_PIPE;
 }
 
 /* Keeps the nodes sorted by cluster, and those of a cluster in the order of their addresses. */
@@ -49,33 +34,37 @@ static void number_clusters(struct report *r, const struct histories *h)
 		struct node_log *node = &r->nodes[i];
 
 		node->cluster = r->clusters;
-		for (size_t k = 0, other = 0; !node->is_pipe && k < i;
-		     other += !r->nodes[k++].is_pipe)
-			if (!r->nodes[k].is_pipe && h->of[other] == h->of[disk])
+		for (size_t k = 0, other = 0; !node_is_pipe(node) && k < i;
+		     other += !node_is_pipe(&r->nodes[k++]))
+			if (!node_is_pipe(&r->nodes[k]) && h->of[other] == h->of[disk])
 				node->cluster = r->nodes[k].cluster;
 		r->clusters += node->cluster == r->clusters;
-		disk += !node->is_pipe;
+		disk += !node_is_pipe(node);
 	}
 	for (size_t i = 0; i < r->nodes_count; i++)
 		sort_in_node(r, &r->nodes[i]);
 }
 
-static enum kmeta_status add_node(struct report *r, const char *address, struct disk_list *disks,
+static enum kmeta_status add_node(struct report *r, struct input *in, struct disk_list *disks,
                                   struct kmeta_finding *why)
 {
 	struct node_log *node = &r->nodes[r->nodes_count];
 	struct disk **disk = &disks->at[disks->count];
+	struct kmeta_point point;
+	struct stat st;
 
-	if (take_node(node, address, why) != KMETA_OK)
+	*node = (struct node_log){ .input = in, .id = -1 };
+	if (!r->common.until && input_point(in, &point, why) != KMETA_OK)
 		return KMETA_FAILED;
-	if (!node->is_pipe && disk_open(disk, node->path, why) != KMETA_OK) {
-		why->file = address;
-		free(node->path);
+	if (!node_is_pipe(node) && stat(in->path, &st) < 0)
+		return common_fault(why, KMETA_CANNOT_READ, in->address, "cannot open: %s", strerror(errno));
+	if (!node_is_pipe(node) && disk_open(disk, in->path, why) != KMETA_OK) {
+		why->file = in->address;
 		return KMETA_FAILED;
 	}
 	r->nodes_count++;
-	disks->count += !node->is_pipe;
-	if (!node->is_pipe) {
+	disks->count += !node_is_pipe(node);
+	if (!node_is_pipe(node)) {
 		node->id = (*disk)->node.id;
 		memcpy(node->cluster_id, (*disk)->node.cluster_id, sizeof(node->cluster_id));
 	}
@@ -85,13 +74,13 @@ static enum kmeta_status add_node(struct report *r, const char *address, struct 
 enum kmeta_status nodes_find(struct report *r, struct kmeta_finding *why)
 {
 	const struct common *c = &r->common;
-	struct disk_list disks = { .at = calloc(c->operands_count, sizeof(struct disk *)) };
+	struct disk_list disks = { .at = calloc(c->inputs_count, sizeof(struct disk *)) };
 	struct histories histories = { 0 };
 	enum kmeta_status status;
 
-	r->nodes = calloc(c->operands_count, sizeof(*r->nodes));
-	for (size_t i = 0; r->nodes && disks.at && i < c->operands_count; i++)
-		if (add_node(r, c->operands[i], &disks, why) != KMETA_OK)
+	r->nodes = calloc(c->inputs_count, sizeof(*r->nodes));
+	for (size_t i = 0; r->nodes && disks.at && i < c->inputs_count; i++)
+		if (add_node(r, &c->inputs[i], &disks, why) != KMETA_OK)
 			common_report(&r->common, why);
 	status =
 		r->nodes && disks.at ? histories_find(&histories, disks, why) : finding_memory(why);
@@ -100,13 +89,6 @@ enum kmeta_status nodes_find(struct report *r, struct kmeta_finding *why)
 	histories_release(&histories);
 	disk_list_release(&disks);
 	return status;
-}
-
-void nodes_release(struct report *r)
-{
-	for (size_t i = 0; i < r->nodes_count; i++)
-		free(r->nodes[i].path);
-	free(r->nodes);
 }
 
 /* ---- the log of several nodes ---- */
@@ -127,7 +109,7 @@ enum kmeta_status nodes_join(struct report *r, struct story_log *log, struct kme
 	if (!paths)
 		return common_fault(why, KMETA_OUT_OF_MEMORY, NULL, "out of memory");
 	for (size_t i = 0; i < log->nodes_count; i++)
-		paths[i] = log->nodes[i].path;
+		paths[i] = log->nodes[i].input->path;
 	status = kmeta_merge_open(&log->merge, paths, log->nodes_count, &options, why);
 	free(paths);
 	if (status != KMETA_OK)
@@ -142,7 +124,7 @@ enum kmeta_status nodes_join(struct report *r, struct story_log *log, struct kme
 		             copy->last > best->copy->last) > 0)
 			best = &log->nodes[i];
 	}
-	log->best = best->path;
+	log->best = best->input;
 	return KMETA_OK;
 }
 

@@ -69,7 +69,7 @@ static void take_offsets(struct report *r)
 
 static struct kmeta_point take_time(struct report *r, const char *text, bool last)
 {
-	const struct kmeta_clock clock = common_clock(r->common.operands, r->common.operands_count);
+	const struct kmeta_clock clock = inputs_clock(&r->common, text);
 	struct kmeta_point point;
 	struct kmeta_finding why = { 0 };
 	enum kmeta_status status = kmeta_point_parse(text, clock, last, &point, &why);
@@ -187,4 +187,39 @@ void report_take_range(struct report *r)
 		take_offsets(r);
 	if (r->time_text)
 		take_times(r);
+}
+
+/* The story begins with the state before the range. */
+static void narrow_window(struct window *w, const struct kmeta_story_options *range)
+{
+	if (range->has_from && range->from.kind == KMETA_POINT_OFFSET)
+		w->offsets.first = range->from.value;
+	if (range->has_from && range->from.kind == KMETA_POINT_TIME)
+		w->times.first = range->from.value + 1;
+	if (range->until.kind == KMETA_POINT_OFFSET)
+		w->offsets.last = range->until.value - 1;
+	if (range->until.kind == KMETA_POINT_TIME)
+		w->times.last = range->until.value;
+}
+
+enum kmeta_status report_resolve(struct report *r, struct kmeta_story_options *options,
+                                 struct kmeta_finding *why)
+{
+	struct common *c = &r->common;
+	struct input *in = r->log.best;
+	const char *address = c->address;
+
+	narrow_window(&in->window, options);
+	if (input_resolve(c, in, USE_RECORDS, why) != KMETA_OK)
+		return KMETA_FAILED;
+	c->address = address;
+	/* What one of several nodes lacks may be in another, and their merged log reports its own gaps. */
+	in->is_held = r->log.nodes_count > 1;
+	if (options->until.kind == KMETA_POINT_END)
+		options->until = in->window.until;
+	if (c->since) {
+		options->has_from = true;
+		options->from = window_state_before(&in->window, &in->extent);
+	}
+	return KMETA_OK;
 }

@@ -149,7 +149,7 @@ enum kmeta_status report_causes(const struct report *r, struct kmeta_causes **ca
                                 struct kmeta_finding *why)
 {
 	const struct kmeta_problem_options options = { .size = sizeof(options),
-		                                       .address = r->log.best,
+		                                       .address = r->log.best->path,
 		                                       .causes = causes };
 
 	return kmeta_problems(kmeta_story_image(r->story), &options, NULL, why);

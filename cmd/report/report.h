@@ -100,10 +100,7 @@ struct lanes {
 
 /* An address, and the part of its cluster's log that it has. */
 struct node_log {
-	const char *address;
-	char *path;
-	struct kmeta_point point;
-	bool is_pipe;         /* it can be read only once, so it has a report of its own */
+	struct input *input; /* a pipe can be read only once, so it has a report of its own */
 	size_t cluster;       /* the number of its cluster */
 	int32_t id;           /* -1: unknown */
 	char cluster_id[128]; /* empty: unknown */
@@ -115,7 +112,7 @@ struct story_log {
 	struct node_log *nodes; /* borrowed */
 	size_t nodes_count;
 	struct kmeta_merge *merge; /* if there are several nodes */
-	const char *best;          /* the path of the node with the best log */
+	struct input *best; /* the node with the best log */
 };
 
 struct report {
@@ -162,6 +159,9 @@ bool report_drain(struct report *r);
 /* Parses --time, --offset, --only and --ignore. A mistake ends the process. */
 void report_take_range(struct report *r);
 
+/* Resolves the best log, and sets where its story begins and ends. */
+enum kmeta_status report_resolve(struct report *r, struct kmeta_story_options *options, struct kmeta_finding *why);
+
 /* Reads the open story. FAILED: memory ran out, or the log cannot be read. */
 enum kmeta_status report_read(struct report *r, struct kmeta_finding *why);
 
@@ -179,7 +179,6 @@ bool report_finding(void *context, const struct kmeta_finding *finding);
  * read.
  */
 enum kmeta_status nodes_find(struct report *r, struct kmeta_finding *why);
-void nodes_release(struct report *r);
 
 /* Merges the logs of several nodes. */
 enum kmeta_status nodes_join(struct report *r, struct story_log *log, struct kmeta_finding *why);

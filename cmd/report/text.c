@@ -67,8 +67,8 @@ static enum kmeta_status say_nodes(struct report *r, const char *end, struct kme
 		kmeta_buffer_format(out, "%s", is_one ? "" : is_markdown(r) ? "- " : "  ");
 		if (node->id >= 0)
 			kmeta_buffer_format(out, "node %-3d  ", node->id);
-		(is_markdown(r) ? quote_markdown_code : quote_terminal)(out,
-		                                                        bytes_of(node->address));
+		(is_markdown(r) ? quote_markdown_code
+		                : quote_terminal)(out, bytes_of(node->input->address));
 		if (!is_one) {
 			kmeta_buffer_format(out, "  ");
 			report_node(&text, log, node);
@@ -345,7 +345,7 @@ static void say_command(struct report *r, const char *command, const char *point
 {
 	output_keep_whole(&r->common.out);
 	kmeta_buffer_format(say_out(r), "%s%s ", is_markdown(r) ? "    " : "  ", command);
-	quote_address(say_out(r), r->log.best);
+	quote_address(say_out(r), r->log.best->path);
 	kmeta_buffer_format(say_out(r), "%s\n", point);
 }
 

@@ -57,11 +57,11 @@ static void end_stretch(struct salvage *s)
 		                    "\"batches\":%lld,\"bytes\":%lld,\"from\":",
 		                    (long long)t->first, (long long)t->last, (long long)t->batches,
 		                    (long long)t->bytes);
-		kmeta_string_json(lines(s), s->common.operands[t->input]);
+		kmeta_string_json(lines(s), s->common.paths[t->input]);
 		kmeta_buffer_add(lines(s), "}", 1);
 	} else {
 		kmeta_buffer_format(lines(s), "%lld..%lld from %s, ", (long long)t->first,
-		                    (long long)t->last, s->common.operands[t->input]);
+		                    (long long)t->last, s->common.paths[t->input]);
 		output_count(lines(s), t->batches, "batch", "batches");
 		kmeta_buffer_format(lines(s), " in ");
 		output_count(lines(s), t->bytes, "byte", "bytes");
@@ -141,7 +141,7 @@ static void report_input(struct salvage *s, size_t number)
 {
 	const struct kmeta_merge_copy *in = &s->merged->copies[number],
 				      *winner = &s->merged->copies[in->winner];
-	const char *const *addresses = s->common.operands;
+	const char *const *addresses = s->common.paths;
 
 	s->is_lost |= in->differs_from >= 0;
 	if (in->differs_from >= 0)

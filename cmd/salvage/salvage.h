@@ -25,7 +25,6 @@ struct salvage {
 	bool past_holes, dry_run, no_verify;
 
 	/* the inputs */
-	char **paths;
 	struct disk_list disks;
 	struct histories histories;
 	struct kmeta_merge *merge;

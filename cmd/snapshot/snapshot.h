@@ -18,7 +18,6 @@ struct snapshot {
 	mode_t mode;
 	unsigned only, ignored; /* bits of kinds */
 	bool dry_run, no_verify;
-	char **paths;
 
 	/* the result */
 	struct kmeta_checkpoint_totals totals;

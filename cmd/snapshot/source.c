@@ -6,20 +6,18 @@
 #include "snapshot.h"
 
 /* A point is one of the merged log, so it may be after the end of the disk that it is written at. */
-static enum kmeta_status take_disk_address(struct snapshot *s, const char *address, char **path,
-                                           struct kmeta_finding *why)
+static enum kmeta_status take_disk_point(struct snapshot *s, struct input *in, struct kmeta_finding *why)
 {
 	struct kmeta_point point;
 
-	if (s->common.operands_count == 1)
-		return common_address(&s->common, address, path, &s->r.point, why);
-	if (kmeta_address_parse(address, clock_now(), path, &point, why) != KMETA_OK)
+	if ((s->common.inputs_count == 1 ? input_resolve(&s->common, in, USE_FILES, why) : input_point(in, &point, why)) != KMETA_OK)
 		return KMETA_FAILED;
+	point = in->window.until;
 	if (point.kind == KMETA_POINT_END)
 		return KMETA_OK;
 	if (s->r.point.kind != KMETA_POINT_END &&
 	    (s->r.point.kind != point.kind || s->r.point.value != point.value))
-		return common_fault(why, KMETA_BAD_ARGUMENT, address,
+		return common_fault(why, KMETA_BAD_ARGUMENT, in->address,
 		                    "the disks make one log: write @POINT after only one of them");
 	s->r.point = point;
 	return KMETA_OK;
@@ -65,8 +63,8 @@ static enum kmeta_status open_recovery(struct snapshot *s, struct kmeta_finding 
 	names_put_word(&command, s->r.out ? s->r.out : "new");
 	buffer_char(&command, '\0');
 	status = command.failed ? finding_memory(why)
-	                        : recovery_open(&s->r, (const char *const *)s->paths,
-	                                        s->common.operands_count, command.at, why);
+	                        : recovery_open(&s->r, s->common.paths,
+	                                        s->common.inputs_count, command.at, why);
 	kmeta_buffer_release(&command);
 	if (status != KMETA_OK)
 		common_print_choices(&s->common,
@@ -79,11 +77,8 @@ enum kmeta_status snapshot_open(struct snapshot *s, struct kmeta_finding *why)
 {
 	watch_recovery(s);
 	s->r.point.kind = KMETA_POINT_END;
-	s->paths = calloc(s->common.operands_count + 1, sizeof(*s->paths));
-	if (!s->paths)
-		return finding_memory(why);
-	for (size_t i = 0; i < s->common.operands_count; i++)
-		if (take_disk_address(s, s->common.operands[i], &s->paths[i], why) != KMETA_OK)
+	for (size_t i = 0; i < s->common.inputs_count; i++)
+		if (take_disk_point(s, &s->common.inputs[i], why) != KMETA_OK)
 			return KMETA_FAILED;
 	return open_recovery(s, why);
 }

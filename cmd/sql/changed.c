@@ -123,6 +123,7 @@ static bool step_in_history(void *context, int64_t done, int64_t total)
 static bool run_history(struct pull *pull, void *context, struct kmeta_finding *why)
 {
 	struct pulled_cursor *c = context;
+	struct window window = WINDOW_WHOLE;
 	const char *all[KMETA_ENTITY_KINDS];
 	const char *const named[] = { c->arguments[1] };
 	struct kmeta_history_options options = { .size = sizeof(options),
@@ -142,7 +143,9 @@ static bool run_history(struct pull *pull, void *context, struct kmeta_finding *
 		options.targets = all;
 		options.targets_count = KMETA_ENTITY_KINDS;
 	}
-	return kmeta_history(c->path, &options, &c->span, why) == KMETA_OK;
+	window.until = c->point;
+	return kmeta_history(c->path, &options, &c->span, why) == KMETA_OK &&
+	       (c->pull.is_stopped || !sql_lacks_end(c->path, &window, why) || meet_in_history(c, why));
 }
 
 const struct pulled_kind pulled_history = {

@@ -16,8 +16,6 @@ struct asked {
 	const char *without;
 	enum sql_format format;
 	bool salvage, raw_cells;
-	const char *const *addresses;
-	size_t addresses_count;
 	const char *query;         /* NULL: read it from standard input */
 	struct kmeta_buffer typed; /* the query from standard input */
 	sqlite3 *db;

@@ -6,7 +6,6 @@
 #include <string.h>
 
 #include "base/near.h"
-#include "base/path.h"
 #include "command.h"
 
 KMETA_API int sqlite3_kmeta_init(sqlite3 *db, char **error, const struct sqlite3_api_routines *api);
@@ -115,10 +114,10 @@ static int run_statement(sqlite3 *db, const char *format, ...)
  */
 static int create_view(const struct asked *a, const char *name)
 {
-	if (a->addresses_count == 1)
+	if (a->common.inputs_count == 1)
 		return run_statement(a->db,
 		                     "CREATE TEMP VIEW \"%w\" AS SELECT * FROM \"kmeta_%w\"(%Q)",
-		                     name, name, a->addresses[0]);
+		                     name, name, a->common.inputs[0].address);
 	return run_statement(a->db,
 	                     "CREATE TEMP VIEW \"%w\" AS SELECT l.log, t.* FROM temp.logs l"
 	                     " CROSS JOIN \"kmeta_%w\"(l.log) t",
@@ -129,15 +128,15 @@ static int create_views(const struct asked *a)
 {
 	int code = run_statement(a->db, "CREATE TEMP TABLE logs(log TEXT)");
 
-	for (size_t i = 0; i < a->addresses_count && code == SQLITE_OK; i++)
+	for (size_t i = 0; i < a->common.inputs_count && code == SQLITE_OK; i++)
 		code = run_statement(a->db, "INSERT INTO temp.logs VALUES(%Q)",
-		                     path_for_people(a->addresses[i]));
+		                     a->common.inputs[i].name);
 	for (size_t i = 0; view_at(i) && code == SQLITE_OK; i++)
 		code = create_view(a, view_at(i));
-	if (code == SQLITE_OK && a->addresses_count == 2)
+	if (code == SQLITE_OK && a->common.inputs_count == 2)
 		code = run_statement(a->db,
 		                     "CREATE TEMP VIEW changes AS SELECT * FROM kmeta_diff(%Q, %Q)",
-		                     a->addresses[0], a->addresses[1]);
+		                     a->common.inputs[0].address, a->common.inputs[1].address);
 	return code;
 }
 
@@ -156,8 +155,8 @@ enum kmeta_status sql_open_database(struct asked *a, struct kmeta_finding *why)
 		.dialect = c->dialect,
 		.files = &c->configs,
 		.note = say_assumption,
-		.inputs = a->addresses,
-		.inputs_count = a->addresses_count,
+		.inputs = c->inputs,
+		.inputs_count = a->common.inputs_count,
 		.report = common_report,
 		.progress = c->progress.wanted ? common_progress : NULL,
 		.context = c

@@ -83,8 +83,8 @@ struct records_cursor {
 	char *path;
 	struct kmeta_dialect dialect;
 	struct kmeta_topics *topics; /* NULL: no names are needed */
-	int64_t next_offset;         /* the next one if no record is missing; -1: any */
-	int64_t last_offset;         /* of the last row, if rows are sorted */
+
+	int64_t last_offset; /* of the last row, if rows are sorted */
 	bool has_begun, has_row_before, is_at_end;
 
 	/*

@@ -6,47 +6,48 @@
 #include "../dump/names.h"
 #include "base/buffer.h"
 #include "base/path.h"
-#include "log/gaps.h"
+#include "log/source.h"
 #include "records.h"
 
 /* ---- opening ---- */
 
-static bool is_unbounded(const struct kmeta_range *range)
+static int check_end_of_log(struct records_cursor *c)
 {
-	return range->first == INT64_MIN && range->last == INT64_MAX;
-}
+	const struct sequence *seen = source_sequence(c->source);
+	struct window window = WINDOW_WHOLE;
+	struct kmeta_finding loss;
 
-static const struct kmeta_range *window_of(const struct kmeta_range *range)
-{
-	return is_unbounded(range) ? NULL : range;
-}
-
-/* A pipe can be read only once, so read all of it if names of topics are needed. */
-static void take_window(const struct records_cursor *c, struct kmeta_source_options *options)
-{
-	if (path_is_read_once(c->path) && c->wish.needs_names)
-		return;
-	options->offsets = window_of(&c->wish.offsets);
-	options->times = window_of(&c->wish.times);
-	options->epochs = window_of(&c->wish.epochs);
+	window.until = c->until;
+	window.offsets = c->wish.offsets;
+	window.times = c->wish.times;
+	/* A join may scan very many ranges, which mostly end before the log does. */
+	if (!c->wish.is_reverse && seen->next.offset > seen->asked.offsets.last)
+		return SQLITE_OK;
+	return sql_lacks_end(c->path, &window, &loss) ? sql_meet(&c->common, &loss) : SQLITE_OK;
 }
 
 static int scan_open_source(struct records_cursor *c)
 {
-	struct kmeta_source_options options = { .size = sizeof(options),
-		                                .until = &c->until,
-		                                .reverse = c->wish.is_reverse };
+	const struct kmeta_source_options all = { .size = sizeof(all),
+		                                  .until = &c->until,
+		                                  .reverse = c->wish.is_reverse };
+	/* A pipe can be read only once, so read all of it if names of topics are needed. */
+	const bool reads_all = c->wish.needs_names && path_is_read_once(c->path);
+	struct kmeta_source_options asked = all;
 	struct kmeta_finding why;
 	int code;
 
-	take_window(c, &options);
+	asked.offsets = &c->wish.offsets;
+	asked.times = &c->wish.times;
+	asked.epochs = &c->wish.epochs;
 	if (!kmeta_dialect_init(&c->dialect, c->common.sql->options.dialect))
 		return SQLITE_ERROR;
 	code = sql_begin_reading(&c->common, c->path);
 	if (code != SQLITE_OK)
 		return code;
-	if (kmeta_source_open(&c->source, c->path, &options, &why) == KMETA_OK)
-		return SQLITE_OK;
+	if (source_open_asking(&c->source, c->path, reads_all ? &all : &asked, &asked, &why) ==
+	    KMETA_OK)
+		return c->wish.is_reverse ? check_end_of_log(c) : SQLITE_OK;
 	if (c->wish.is_reverse && why.code == KMETA_BAD_ARGUMENT)
 		return sql_fail_text(c->common.base.pVtab,
 		                     "%s: %s; ORDER BY +offset DESC sorts the rows instead",
@@ -58,7 +59,6 @@ int records_open_log(struct records_cursor *c, const char *address)
 {
 	int code = sql_address(&c->common, address, &c->path, &c->until);
 
-	c->next_offset = -1;
 	if (code == SQLITE_OK && c->wish.needs_names) {
 		c->topics = kmeta_topics_new();
 		code = c->topics ? SQLITE_OK : SQLITE_NOMEM;
@@ -115,31 +115,6 @@ static void scan_learn_names(struct records_cursor *c)
 	records_learn_names(c->topics, &c->dialect, c->path, first, c->wish.is_reverse);
 }
 
-static bool sees_all_batches(const struct records_cursor *c)
-{
-	return is_unbounded(&c->wish.offsets) && is_unbounded(&c->wish.times) &&
-	       is_unbounded(&c->wish.epochs) && !c->wish.is_reverse;
-}
-
-/* Reports missing records between two batches, except after damage, which was reported. */
-static int scan_check_gap(struct records_cursor *c)
-{
-	const int64_t expected = c->next_offset;
-	struct kmeta_finding finding = { .code = KMETA_OFFSET_GAP,
-		                         .file = c->batch.file,
-		                         .position = c->batch.position,
-		                         .offset = c->batch.base_offset };
-
-	c->next_offset = c->batch.last_offset < INT64_MAX ? c->batch.last_offset + 1 : -1;
-	if (expected < 0 || c->batch.base_offset <= expected || c->batch.skipped ||
-	    !sees_all_batches(c))
-		return SQLITE_OK;
-	snprintf(finding.message, sizeof(finding.message), "the records %lld to %lld are missing",
-	         (long long)expected, (long long)c->batch.base_offset - 1);
-	gaps_excuse(&finding, expected, c->batch.base_offset - 1);
-	return sql_meet(&c->common, &finding);
-}
-
 /* Finds the beginnings of all records in a batch. Damage is reported when the scan gets there. */
 static int scan_find_places(struct records_cursor *c)
 {
@@ -161,8 +136,6 @@ static int scan_find_places(struct records_cursor *c)
 
 static int begin_batch(struct records_cursor *c)
 {
-	int code = c->is_damaged ? SQLITE_OK : scan_check_gap(c);
-
 	if (!c->has_begun && !c->is_damaged) {
 		c->has_begun = true;
 		scan_learn_names(c);
@@ -171,9 +144,7 @@ static int begin_batch(struct records_cursor *c)
 	c->is_in_batch = true;
 	c->nearby.file = c->batch.file;
 	c->nearby.position = c->batch.position;
-	if (code == SQLITE_OK && c->wish.is_reverse)
-		code = scan_find_places(c);
-	return code;
+	return c->wish.is_reverse ? scan_find_places(c) : SQLITE_OK;
 }
 
 static void show_progress(const struct records_cursor *c)
@@ -203,8 +174,9 @@ static int next_batch(struct records_cursor *c)
 		c->is_damaged = status == KMETA_DAMAGED;
 		if (status == KMETA_FAILED)
 			return sql_fail(c->common.base.pVtab, &c->damage, c->path);
-		if (status == KMETA_END)
-			c->is_at_end = true;
+		c->is_at_end = status == KMETA_END;
+		if (c->is_at_end && !c->wish.is_reverse)
+			code = check_end_of_log(c);
 		else if (c->is_damaged)
 			code = sql_meet(&c->common, &c->damage);
 		if (code == SQLITE_OK && !c->is_at_end && (!c->is_damaged || c->batch.size))
@@ -282,9 +254,6 @@ static int scan_is_wanted(struct records_cursor *c, bool *wanted)
 
 	*wanted = false;
 	c->decoded = RECORDS_NOT_TRIED;
-	/* After a checkpoint, the log has other offsets. */
-	if (c->record->control && c->record->type == KMETA_CONTROL_SNAPSHOT_FOOTER)
-		c->next_offset = -1;
 	if (c->until.kind == KMETA_POINT_OFFSET && c->record->offset >= c->until.value)
 		return SQLITE_OK;
 	if (c->topics)
@@ -326,7 +295,6 @@ static int scan_meet_record(struct records_cursor *c, struct kmeta_finding *why)
 static int step_ahead(struct records_cursor *c, bool *wanted)
 {
 	bool is_new_batch;
-	int code = SQLITE_OK;
 
 	if (!records_ahead_next(c, &is_new_batch)) {
 		records_ahead_end(c);
@@ -334,11 +302,9 @@ static int step_ahead(struct records_cursor *c, bool *wanted)
 	}
 	c->has_begun = true;
 	c->has_error = false;
-	if (is_new_batch) {
+	if (is_new_batch)
 		show_progress(c);
-		code = scan_check_gap(c);
-	}
-	return code == SQLITE_OK ? scan_is_wanted(c, wanted) : code;
+	return scan_is_wanted(c, wanted);
 }
 
 int records_step(struct records_cursor *c)

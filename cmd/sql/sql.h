@@ -8,6 +8,7 @@
 
 #include "base/byte_set.h"
 #include "register.h"
+#include "select/window.h"
 SQLITE_EXTENSION_INIT3
 
 /* ---- the connection ---- */
@@ -147,6 +148,9 @@ sqlite3_int64 sql_rowid(const struct sql_cursor *cursor, uint64_t group, int64_t
 /* Parses an address. The caller frees the path. A point after the end becomes the end. */
 int sql_address(struct sql_cursor *cursor, const char *address, char **path,
                 struct kmeta_point *point);
+
+/* True if the window needs records after the end of the log, which "why" then names. */
+bool sql_lacks_end(const char *path, const struct window *window, struct kmeta_finding *why);
 
 /* Call this before a path is opened. Fails for a pipe that was read before. */
 int sql_begin_reading(struct sql_cursor *cursor, const char *path);

@@ -8,7 +8,7 @@
 
 #include "base/path.h"
 #include "base/port.h"
-#include "select/address.h"
+#include "../common/input.h"
 #include "sql.h"
 #include "state/settings.h"
 
@@ -76,47 +76,23 @@ static uint64_t mark_of_address(const char *path)
 
 /* ---- addresses ---- */
 
-/* Replaces a point after the end of the log by the end. */
-static void settle_point(const char *path, struct kmeta_point *point)
-{
-	const bool is_offset = point->kind == KMETA_POINT_OFFSET;
-	struct kmeta_finding ignored; /* opening the log reports it */
-	int64_t end_offset, time;
-
-	if ((is_offset || point->kind == KMETA_POINT_TIME) &&
-	    kmeta_log_end(path, &end_offset, &time, &ignored) == KMETA_OK &&
-	    point->value > (is_offset ? end_offset : time))
-		*point = (struct kmeta_point){ .kind = KMETA_POINT_END };
-}
-
 /* Leads the name of an archive or a host to its copy. The caller frees the result with SQLite. */
 static char *real_address(const struct sql_options *options, const char *address)
 {
 	for (size_t i = 0; i < options->inputs_count; i++) {
-		const char *name = path_for_people(options->inputs[i]);
+		const char *name = options->inputs[i].name;
 		const size_t size = strlen(name);
 
 		if (!strncmp(address, name, size) && (!address[size] || address[size] == '@'))
-			return sqlite3_mprintf("%s%s", options->inputs[i], address + size);
+			return sqlite3_mprintf("%s%s", options->inputs[i].address, address + size);
 	}
 	return sqlite3_mprintf("%s", address);
-}
-
-static int parse_real_address(struct sql_cursor *cursor, const char *address, char **path,
-                              struct kmeta_point *point)
-{
-	struct kmeta_finding why;
-
-	if (kmeta_address_parse(address, cursor->sql->now, path, point, &why) != KMETA_OK)
-		return sql_fail(cursor->base.pVtab, &why, NULL);
-	if (!address_names_snapshot(address + strlen(*path)))
-		settle_point(*path, point);
-	return SQLITE_OK;
 }
 
 int sql_address(struct sql_cursor *cursor, const char *address, char **path,
                 struct kmeta_point *point)
 {
+	struct kmeta_finding why;
 	char *real;
 	int code;
 
@@ -128,9 +104,23 @@ int sql_address(struct sql_cursor *cursor, const char *address, char **path,
 				? "; this SQLite may drop it after RIGHT JOIN: write RIGHT JOIN (SELECT * FROM ...)"
 				: "");
 	real = real_address(&cursor->sql->options, address);
-	code = real ? parse_real_address(cursor, real, path, point) : SQLITE_NOMEM;
+	code = real ? SQLITE_OK : SQLITE_NOMEM;
+	if (real && window_of_address(real, cursor->sql->now, path, point, &why) != KMETA_OK)
+		code = sql_fail(cursor->base.pVtab, &why, NULL);
 	sqlite3_free(real);
 	return code;
+}
+
+bool sql_lacks_end(const char *path, const struct window *window, struct kmeta_finding *why)
+{
+	struct extent extent;
+
+	extent_begin(&extent, path);
+	/* Damage is left to the reader, which may have reported it. */
+	if (window_hold(window, &extent, why) == WINDOW_WHOLLY_THERE || why->code != KMETA_OFFSET_GAP)
+		return false;
+	why->file = path;
+	return true;
 }
 
 int sql_begin_reading(struct sql_cursor *cursor, const char *path)
@@ -232,12 +222,17 @@ static int load_kept_state(struct sql_cursor *cursor, char *path, struct kmeta_p
 		                                    .progress = step_while_loading,
 		                                    .context = cursor };
 	struct sql_state *state = calloc(1, sizeof(*state));
+	struct window window = WINDOW_WHOLE;
 	struct kmeta_finding why;
 	int code = state ? sql_begin_reading(cursor, path) : SQLITE_NOMEM;
 
 	if (code == SQLITE_OK &&
 	    kmeta_image_load(&state->image, path, point, &options, &why) != KMETA_OK)
 		code = sql_fail(cursor->base.pVtab, &why, path);
+	window.until = point;
+	window.is_about_state = true;
+	if (code == SQLITE_OK && sql_lacks_end(path, &window, &why))
+		code = sql_meet(cursor, &why);
 	if (code == SQLITE_OK)
 		image_take_files(state->image, cursor->sql->options.files);
 	if (code == SQLITE_OK && cursor->sql->options.without &&

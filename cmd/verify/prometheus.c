@@ -14,7 +14,7 @@
 /* The result for one log. */
 struct metered {
 	const char *address;
-	char *path;
+	const char *path;
 	struct kmeta_point point;
 	struct kmeta_verify_totals totals;
 	struct verdict verdict;
@@ -362,7 +362,7 @@ static void verify_between(struct meter *meter)
 static bool is_repeated(const struct common *c, size_t number)
 {
 	for (size_t i = 0; i < number; i++)
-		if (!strcmp(c->operands[i], c->operands[number]))
+		if (!strcmp(c->inputs[i].address, c->inputs[number].address))
 			return true;
 	return false;
 }
@@ -370,20 +370,22 @@ static bool is_repeated(const struct common *c, size_t number)
 /* Adds a log. An invalid address gets a status too, so that alarms notice it. */
 static void take_log(struct meter *meter, struct disk_list disks, size_t number)
 {
-	const char *address = meter->verify->common.operands[number], *paths[SEARCH_FOUND];
+	struct input *in = &meter->verify->common.inputs[number];
+	const char *paths[SEARCH_FOUND];
 	size_t count = 1;
 	struct metered *m = &meter->logs[meter->count];
 	struct kmeta_finding why;
 
-	*m = (struct metered){ .address = address,
+	*m = (struct metered){ .address = in->address,
+ .path = in->path,
 		               .verify = meter->verify,
 		               .verdict.options = &meter->verify->library,
 		               .totals = { .last_offset = -1, .last_epoch = -1, .last_time = -1 },
 		               .checkpoint_end = -1,
 		               .checkpoint_time = -1 };
-	if (common_address(&meter->verify->common, address, &m->path, &m->point, &why) ==
-	    KMETA_OK) {
-		meter->count++;
+	meter->count++;
+	if (input_resolve(&meter->verify->common, in, USE_FILES, &why) == KMETA_OK) {
+		m->point = in->window.until;
 		paths[0] = m->path;
 		for (size_t n = 0; n < disks.count && count < SEARCH_FOUND; n++)
 			if (disk_list_main(disks, disks.at[n]) == disks.at[number])
@@ -392,24 +394,22 @@ static void take_log(struct meter *meter, struct disk_list disks, size_t number)
 		return;
 	}
 	common_report(&meter->verify->common, &why);
-	m->path = strdup(address);
 	m->is_unreadable = true;
-	meter->count += m->path != NULL;
 }
 
 void verify_prometheus(struct verify *v)
 {
 	struct common *c = &v->common;
 	struct meter meter = { .verify = v,
-		               .logs = calloc(c->operands_count, sizeof(*meter.logs)) };
+		               .logs = calloc(c->inputs_count, sizeof(*meter.logs)) };
 	struct kmeta_finding ignored; /* the check of each log reports it */
 	struct disk_list disks;
 
 	if (!meter.logs)
 		common_usage(c, "out of memory");
-	if (disk_list_open(&disks, c->operands, c->operands_count, &ignored) != KMETA_OK)
+	if (disk_list_open(&disks, c->paths, c->inputs_count, &ignored) != KMETA_OK)
 		disk_list_release(&disks);
-	for (size_t i = 0; i < c->operands_count; i++)
+	for (size_t i = 0; i < c->inputs_count; i++)
 		if (!is_repeated(c, i) && !(disks.count && disk_list_main(disks, disks.at[i])))
 			take_log(&meter, disks, i);
 	disk_list_release(&disks);
@@ -423,7 +423,6 @@ void verify_prometheus(struct verify *v)
 
 		c->trouble |= status == EXIT_TROUBLE;
 		c->different |= status == EXIT_DIFFERENT;
-		free(meter.logs[i].path);
 		verdict_release(&meter.logs[i].verdict);
 	}
 	free(meter.logs);

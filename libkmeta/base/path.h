@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* path.h: tells what a path names, and whether it leads into an unpacked archive. */
+/* path.h: tells what a path names, and what people call it. */
 #ifndef KMETA_BASE_PATH_H
 #define KMETA_BASE_PATH_H
 
@@ -43,12 +43,6 @@ static inline const char *path_pipe_name(const char *path)
  * the end of each path is its name for people, and whatever quotes the path quotes that name.
  */
 #define PATH_UNPACKED "/.kmeta-unpacked/"
-
-/* True for a path in an unpacked archive. It does not outlast the command, and Kafka does not run there. */
-static inline bool path_is_unpacked(const char *path)
-{
-	return strstr(path, PATH_UNPACKED) != NULL;
-}
 
 /* Returns the end of such a path, as "node.tar/data" or "-/data", and any other path as it is. */
 static inline const char *path_for_people(const char *path)

@@ -1,5 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* history.c: reports some entities of the oldest known state, and every change of them since. */
+#include "changes/history.h"
+
 #include <string.h>
 #include <sys/stat.h>
 
@@ -28,6 +30,8 @@ struct history {
 	bool damaged; /* before the current batch */
 	struct logdir dir;
 	struct rejoin rejoin;
+	struct kmeta_filter *chosen; /* may be NULL */
+	int64_t needed_from; /* a checkpoint there has the state before the first wanted record; or 0 */
 	bool is_away; /* records are missing: skip batches up to a checkpoint that has the state */
 };
 
@@ -106,7 +110,7 @@ static bool check_gap(struct history *h, struct kmeta_finding *why)
 	rejoin_lose(&h->rejoin);
 	h->is_away = rejoin_is_ahead(&h->rejoin, batch->base_offset);
 	steps_describe_gap(&h->steps, h->is_away, why);
-	return h->damaged || history_report(h, why);
+	return h->damaged || batch->base_offset <= h->needed_from || history_report(h, why);
 }
 
 static bool history_wait(struct history *h, struct kmeta_finding *why)
@@ -277,6 +281,9 @@ static enum kmeta_status history_step(struct history *h, struct kmeta_finding *w
 		h->damaged = false;
 		return KMETA_OK;
 	case STEP_DAMAGE:
+		/* The gap that it leaves is reported if it reaches the wanted records. */
+		if (h->steps.end_offset && h->steps.end_offset < h->needed_from)
+			return KMETA_OK;
 		h->damaged = true;
 		return history_report(h, why) ? KMETA_OK : KMETA_FAILED;
 	case STEP_END:
@@ -301,6 +308,9 @@ static enum kmeta_status begin_in_directory(struct history *h, struct kmeta_find
 	enum kmeta_status status = logdir_open(&h->dir, h->path, false, why);
 
 	h->rejoin.dir = &h->dir;
+	for (size_t i = 0; h->chosen && i < h->dir.checkpoints.count; i++)
+		if (h->dir.checkpoints.at[i].offset < h->chosen->since.first)
+			h->needed_from = h->dir.checkpoints.at[i].offset;
 	if (status == KMETA_OK)
 		status = load_image(&h->image, h->path, start, &options,
 		                    (struct load_extras){ .chosen = &h->filter }, why);
@@ -314,7 +324,8 @@ static enum kmeta_status history_begin(struct history *h, struct kmeta_finding *
 
 	h->steps = (struct steps){ .progress = h->options.progress,
 		                   .context = h->options.context,
-		                   .until = h->options.until };
+		                   .until = h->options.until,
+		                   .filter = h->chosen };
 	if (status != KMETA_OK || steps_begin(&h->steps, h->options.dialect, why) != KMETA_OK)
 		return KMETA_FAILED;
 	h->filter = (struct changes_filter){ wants_topic, wants_partition, wants_number,
@@ -335,20 +346,20 @@ static enum kmeta_status open_history(struct history *h, struct kmeta_finding *w
 	enum kmeta_status status;
 
 	/* The offsets in a checkpoint are its own. */
-	if (h->has_begun) {
+	if (h->has_begun)
 		window.offsets = &from;
-		window.until = &h->options.until;
-	}
+	/* The source would pass off the newest snapshot as the log. */
+	h->stopped |= h->has_begun && !h->dir.segments.count && !h->options.follow;
 	status = steps_open(&h->steps, h->path, NULL, window, h->image, why);
 	if (h->has_begun)
 		steps_follow(&h->steps, from.first);
 	return status;
 }
 
-enum kmeta_status kmeta_history(const char *path, const struct kmeta_history_options *options,
+enum kmeta_status history_chosen(const char *path, const struct kmeta_history_options *options, struct kmeta_filter *filter,
                                 struct kmeta_history_span *span, struct kmeta_finding *why)
 {
-	struct history h = { .path = path, .span = span };
+	struct history h = { .path = path, .span = span, .chosen = filter };
 	enum kmeta_status status = OPTIONS_TAKE(h.options, only_printed, options, why);
 
 	*span = (struct kmeta_history_span){ .first_time = -1, .last_time = -1 };
@@ -370,4 +381,10 @@ enum kmeta_status kmeta_history(const char *path, const struct kmeta_history_opt
 	logdir_release(&h.dir);
 	kmeta_image_free(h.image);
 	return status;
+}
+
+enum kmeta_status kmeta_history(const char *path, const struct kmeta_history_options *options,
+                                struct kmeta_history_span *span, struct kmeta_finding *why)
+{
+	return history_chosen(path, options, NULL, span, why);
 }

@@ -7,7 +7,7 @@
 #define KMETA_CHECK_CHECK_COMPANIONS_H
 
 #include "base/findings.h"
-#include "log/logdir.h"
+#include "log/companions.h"
 
 struct companions {
 	const char *directory;
@@ -16,12 +16,9 @@ struct companions {
 	bool is_empty;      /* the segments have no batches, or there are none */
 	bool was_longer;    /* the result */
 	struct findings *findings;
-	char **paths; /* findings borrow them */
-	size_t count, capacity;
+	struct companion_files files; /* findings borrow their paths */
 };
 
-/* FAILED: out of memory. A directory that cannot be read is reported elsewhere. */
-KMETA_CHECKED enum kmeta_status companions_check(struct companions *c, struct kmeta_finding *why);
-void companions_release(struct companions *c);
+void companions_check(struct companions *c);
 
 #endif

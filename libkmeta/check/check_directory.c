@@ -244,7 +244,7 @@ void check_directory_release(struct check_directory *d)
 	findings_release(&d->findings);
 	findings_release(&d->comparisons);
 	side_files_release(&d->side_files);
-	companions_release(&d->companions);
+	companion_files_release(&d->companions.files);
 	identity_release(&d->identity);
 	release_server(d);
 	quorum_end_release(&d->quorum);
@@ -762,7 +762,6 @@ static void check_identity(struct check_directory *d)
 static enum kmeta_status check_files_beside(struct check_directory *d, int64_t end)
 {
 	struct companions *c = &d->companions;
-	struct kmeta_finding ignored; /* only for out of memory, as the status says */
 
 	*c = (struct companions){ .directory = d->dir.path,
 		                  .segments = &d->dir.segments,
@@ -772,9 +771,12 @@ static enum kmeta_status check_files_beside(struct check_directory *d, int64_t e
 		                  .findings = &d->findings };
 	if (c->is_empty && end < check_directory_base(d))
 		c->end_offset = check_directory_base(d);
+	if (!companion_files_list(&c->files, c->directory))
+		return KMETA_FAILED;
 	if (c->end_offset >= 0 && has_rolled(d))
 		c->end_offset = -1;
-	return companions_check(c, &ignored);
+	companions_check(c);
+	return KMETA_OK;
 }
 
 static enum kmeta_status check_directory(struct check_directory *d)

@@ -17,6 +17,7 @@
 #include "base/finding.h"
 #include "base/path.h"
 #include "base/port.h"
+#include "log/spool.h"
 
 enum {
 	/* At each start Kafka writes its small files, a batch, and the indexes of all segments. */
@@ -268,7 +269,7 @@ void check_disk(struct disk *disk, const char *metadata, const char *log_directo
 
 	visit_used_files(&d, survey_used_file);
 	/* An archive does not tell the free space, and its files here all belong to one user. */
-	if (path_is_unpacked(path))
+	if (spool_is_temporary(path))
 		return;
 	disk->owner = (struct disk_owner){ d.user, d.group };
 	check_rights(&d);

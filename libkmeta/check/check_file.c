@@ -469,7 +469,7 @@ static void check_end_of_checkpoint(struct checker *c)
 {
 	struct check_file *f = c->f;
 
-	if (!f->records && !f->damaged)
+	if (!(f->checksum_only ? f->batches : f->records) && !f->damaged)
 		findings_add(&f->findings, KMETA_NO_HEADER, f->path, 0, -1,
 		             "the checkpoint is empty");
 	else if (!c->has_footer)
@@ -516,7 +516,9 @@ static void end_file(struct checker *c)
 {
 	struct check_file *f = c->f;
 
-	if (f->is_checkpoint && wants(c, KMETA_CHECK_CHECKPOINT) && !f->failed)
+	/* The checksums of a cut snapshot are all right, so this goes with them. */
+	if (f->is_checkpoint && !f->failed &&
+	    (wants(c, KMETA_CHECK_CHECKPOINT) || (f->checksum_only && !f->damaged)))
 		check_end_of_checkpoint(c);
 	check_name(c);
 	if (!f->is_checkpoint && wants(c, KMETA_CHECK_DIRECTORY))
@@ -658,6 +660,8 @@ static enum kmeta_status check_stream(struct checker *c)
 			return check_fail(c, &why);
 		else if (status == KMETA_OK) {
 			take_side(c, &batch);
+			if (c->f->checksum_only)
+				c->has_footer = kmeta_batch_is_footer(&batch);
 			if (ends_before(c, &batch))
 				break;
 			if (check_batch(c, &batch, &why) != KMETA_OK)

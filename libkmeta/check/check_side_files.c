@@ -276,7 +276,12 @@ static void check_properties(const struct side_file *file)
 	const char *node;
 
 	properties_take(&says, text);
-	if (says.version != 0 && says.version != 1) {
+	if (says.version > PROPERTIES_VERSION) {
+		findings_add(file->of->findings, KMETA_UNKNOWN_VERSION, file->path, -1, -1,
+		             PROPERTIES_ARE_NEWER, says.version);
+		return;
+	}
+	if (says.version < 0) {
 		OBJECT(file, "its version is neither 0 nor 1");
 		return;
 	}

@@ -9,14 +9,16 @@
 #include <string.h>
 
 #include "base/finding.h"
+#include "base/port.h"
 #include "check/check_broker.h"
 #include "check/check_disk.h"
 #include "check/start_settings.h"
 #include "node/evidence.h"
+#include "node/small_files.h"
 
 /* ---- findings about files that keep Kafka from starting; start_rules.c has the records ---- */
 
-enum stop_place { ANYWHERE, IN_NEWEST_CHECKPOINT, IN_BOOTSTRAP };
+enum stop_place { ANYWHERE, IN_NEWEST_CHECKPOINT, IN_BOOTSTRAP, IN_PROPERTIES };
 
 /* testdata/boots/verdicts.tsv has what real servers did for each row. */
 static const struct {
@@ -29,6 +31,7 @@ static const struct {
 	{ KMETA_NO_HEADER, IN_BOOTSTRAP, BOTH_ROLES(RELEASES_ALL) },
 	{ KMETA_BAD_EPOCHS, ANYWHERE, BOTH_ROLES(RELEASES_ALL) },
 	{ KMETA_BAD_PROPERTIES, ANYWHERE, BOTH_ROLES(RELEASES_ALL) },
+	{ KMETA_UNKNOWN_VERSION, IN_PROPERTIES, BOTH_ROLES(RELEASES_ALL) },
 	{ KMETA_NO_PROPERTIES, ANYWHERE, BOTH_ROLES(RELEASES_ALL) },
 	{ KMETA_NO_CHECKPOINT, ANYWHERE, BOTH_ROLES(RELEASES_ALL) },
 	{ KMETA_STRAY_FILE, ANYWHERE, BOTH_ROLES(RELEASES_ALL) },
@@ -56,6 +59,8 @@ static enum stop_place place_of_finding(const struct check_directory *d,
 
 	if (finding->file && logdir_is_bootstrap(finding->file))
 		return IN_BOOTSTRAP;
+	if (finding->file && !strcmp(port_basename(finding->file), PROPERTIES_FILE))
+		return IN_PROPERTIES;
 	return finding->file && newest && !strcmp(finding->file, newest->path)
 	               ? IN_NEWEST_CHECKPOINT
 	               : ANYWHERE;

@@ -314,8 +314,8 @@ static void check_without_log(struct verifier *v, const struct disk *disk)
 	if (!disk->folders.count)
 		return;
 	check_broker_disk(disk, v->given, true, &findings, NULL);
-	if (disk->fault.code == KMETA_BAD_PROPERTIES)
-		check_broker_add(&findings, KMETA_BAD_PROPERTIES, disk, PROPERTIES_FILE, "%s",
+	if (disk->fault.code == KMETA_BAD_PROPERTIES || disk->fault.code == KMETA_UNKNOWN_VERSION)
+		check_broker_add(&findings, disk->fault.code, disk, PROPERTIES_FILE, "%s",
 		                 disk->fault.message);
 	else if (!disk->info.has_properties && disk->fault.code == KMETA_SOUND)
 		check_broker_add(&findings, KMETA_NO_PROPERTIES, disk, "",

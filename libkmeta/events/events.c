@@ -343,8 +343,7 @@ static enum kmeta_status open_log(struct kmeta_story *s, int64_t from, struct km
 		s->options.parts_count ? &s->options.parts[s->part] : &all;
 	/* No end: a misplaced batch with a later offset would end the part too early. */
 	const struct kmeta_range offsets = { part->first > from ? part->first : from, INT64_MAX };
-	const struct kmeta_source_options window = { .offsets = &offsets,
-		                                     .until = &s->steps.until };
+	const struct kmeta_source_options window = { .offsets = &offsets };
 	enum kmeta_status status;
 
 	steps_close(&s->steps);

@@ -94,7 +94,7 @@ struct kmeta_source;
  * read everything from beginning to end.
  *
  * The source skips batches outside of the ranges by their headers, and whole segments by their
- * names and time indexes. It does not check for damage what it skips. It returns a batch whole that
+ * names. A time index only says where to begin, if the batch there confirms it. It does not check for damage what it skips. It returns a batch whole that
  * is partly inside, so the caller must still check the offset and time of each record.
  */
 struct kmeta_source_options {
@@ -165,7 +165,7 @@ struct kmeta_source_options {
  *
  * OK: "source" is set, and the caller closes it. FAILED: KMETA_CANNOT_READ with the errno,
  * KMETA_NOT_A_LOG for a directory without segments, or for a file that is certainly something else,
- * such as an archive or a text, KMETA_BAD_ARGUMENT for an option that does not
+ * such as an archive, a text, or an empty file without the name of a segment, KMETA_BAD_ARGUMENT for an option that does not
  * go with the address, or KMETA_OUT_OF_MEMORY. "why" has no file; its message names the file if
  * that is not the address.
  */

@@ -58,7 +58,7 @@ struct kmeta_clock {
  * address, there is no point, even with an "@" in the name: release 2.8 named its directory
  * @metadata-0. "now" is the current time in milliseconds since 1970 UTC, for times such as "-10m".
  * A time of day without a date means the last one in the log; the call reads the end of the log for
- * this. "snapshot" becomes the end offset of the directory's newest checkpoint, and "snapshot-1" that
+ * this, and fails for a pipe. "snapshot" becomes the end offset of the directory's newest checkpoint, and "snapshot-1" that
  * of the one before; the call fails if it cannot list the directory, or there is no such checkpoint.
  *
  * OK: "point" is set and "path" too, which the caller frees with free(). FAILED with

@@ -61,8 +61,7 @@ void file_seek(struct log_file *f, int64_t position)
 	f->named_end = 0;
 }
 
-/* True if the reader has passed the wanted offsets. */
-static bool file_is_past(const struct log_file *f)
+bool file_is_past(const struct log_file *f)
 {
 	return f->beyond >= BEYOND_ENOUGH;
 }
@@ -507,6 +506,31 @@ static void skip_unwanted(struct stream *s, int64_t size)
 		scan_forward(s, 1, &scan);
 }
 
+/* True if wanted records are missing before the batch, which then comes again. */
+static bool meets_gap(struct log_file *f, const struct kmeta_batch *header,
+                      struct kmeta_finding *why)
+{
+	enum {
+		LARGEST_FRAME = 64 * 1024
+	}; /* the batch of a checkpoint's header has the voters too */
+	const size_t size = (size_t)header->size;
+	struct kmeta_batch batch;
+
+	if (sequence_lacks(f->sequence, log_mark_before(header), header->file, header->position,
+	                   why))
+		return true;
+	if (!(header->attributes & KMETA_BATCH_CONTROL) || size > LARGEST_FRAME ||
+	    stream_need(&f->stream, size) < size) {
+		sequence_pass(f->sequence, header);
+		return false;
+	}
+	batch = *header;
+	batch.records =
+		(struct kmeta_bytes){ stream_at(&f->stream) + BATCH_HEADER, size - BATCH_HEADER };
+	sequence_pass(f->sequence, &batch);
+	return false;
+}
+
 static enum kmeta_status file_take(struct log_file *f, struct kmeta_batch *batch,
                                    struct kmeta_finding *why)
 {
@@ -546,8 +570,14 @@ static enum kmeta_status file_take(struct log_file *f, struct kmeta_batch *batch
 			batch->size = 0;
 			return file_damaged(f, &wrong, BATCH_HEADER, why);
 		}
+		if (f->sequence && meets_gap(f, batch, why)) {
+			batch->size = 0;
+			return KMETA_DAMAGED;
+		}
 		if (!is_outside(f, batch))
 			break;
+		if (f->sequence)
+			f->sequence->skipped_end = offset_after(batch->last_offset);
 		if (file_is_past(f) || (f->growing && s->position + batch->size > s->size))
 			return KMETA_END;
 		skip_unwanted(s, batch->size);
@@ -601,6 +631,34 @@ void file_seek_offset(struct log_file *f, int64_t offset)
 	file_seek(f, low);
 }
 
+bool file_seek_batch(struct log_file *f, int64_t offset, struct kmeta_batch *header)
+{
+	struct stream *s = &f->stream;
+	struct scan scan = { .cost = SCAN_START - SEEK_BUDGET };
+	int64_t start;
+
+	if (!s->seekable)
+		return false;
+	file_seek_offset(f, offset);
+	start = s->position;
+	scan.end = start + 2 * (int64_t)BISECT_ENOUGH;
+	header->size = 0;
+	while (scan_forward(s, 0, &scan)) {
+		struct kmeta_batch next = { 0 };
+
+		batch_read_header(&next, stream_at(s));
+		if (next.base_offset > offset)
+			break;
+		*header = next;
+		start = s->position;
+		if (next.last_offset >= offset)
+			break;
+		stream_skip(s, next.size);
+	}
+	file_seek(f, start);
+	return header->size > 0;
+}
+
 /*
  * Tries the first damage of a file: a terminal spoils all of it or nothing. A single file is then a bad
  * copy, not a damaged log. In a directory, Kafka would still find damage.
@@ -631,7 +689,11 @@ enum kmeta_status file_next(struct log_file *f, struct kmeta_batch *batch,
 	if (!f->lost && f->stream.unreadable.count)
 		stream_forget_unreadable(&f->stream);
 	status = file_take(f, batch, why);
-	if (status != KMETA_DAMAGED || why->code == KMETA_UNREADABLE)
+	if (status != KMETA_DAMAGED || !f->lost)
+		return status;
+	if (f->sequence && kmeta_code_severity(why->code) == KMETA_ERROR)
+		sequence_lose(f->sequence);
+	if (why->code == KMETA_UNREADABLE)
 		return status;
 	place = stream_lacks(&f->stream, why->position,
 	                     why->position + higher_of(why->size, BATCH_HEADER));

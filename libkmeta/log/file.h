@@ -3,19 +3,15 @@
 #ifndef KMETA_LOG_FILE_H
 #define KMETA_LOG_FILE_H
 
-#include "kmeta/log.h"
+#include "log/sequence.h"
 #include "log/stream.h"
-
-/* The wanted part of a file. Batches outside of it are skipped by their headers. */
-struct file_window {
-	struct kmeta_range offsets, times, epochs;
-};
 
 extern const struct file_window file_whole;
 
 struct log_file {
 	struct stream stream;
-	const struct file_window *wanted;
+	const struct file_window *wanted; /* batches outside of it are skipped by their headers */
+	struct sequence *sequence; /* gaps are damage; NULL: they are not looked for */
 	struct kmeta_buffer unpacked; /* the records of a compressed batch */
 	int64_t pending;              /* bytes of the batch that was returned last */
 	int64_t next_offset;          /* the offset after the last batch; -1: no batch yet */
@@ -53,6 +49,15 @@ void file_seek(struct log_file *f, int64_t position);
  * must be seekable.
  */
 void file_seek_offset(struct log_file *f, int64_t offset);
+
+/*
+ * Moves to the very batch with "offset", or to the last sound one before it, and reads its header.
+ * False: there is none, or the file is not seekable.
+ */
+bool file_seek_batch(struct log_file *f, int64_t offset, struct kmeta_batch *header);
+
+/* True if the reader has passed the wanted offsets. */
+bool file_is_past(const struct log_file *f);
 
 /* Moves to the next sound batch. False: none begins before "end". */
 bool file_find_sound(struct log_file *f, int64_t end);

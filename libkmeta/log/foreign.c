@@ -245,6 +245,8 @@ static enum kmeta_status tell_foreign(struct stream *s, struct kmeta_finding *wh
 		return KMETA_OK;
 	}
 	start.size = stream_need(s, FOREIGN_SAMPLE);
+	if (!start.size && !stream_failure(s) && !logdir_is_named(name))
+		return FOREIGN(why, "this is empty, and so no metadata log: see whether the copy or the backup failed");
 	start = (struct kmeta_bytes){ stream_at(s),
 		                      start.size < FOREIGN_SAMPLE ? start.size : FOREIGN_SAMPLE };
 	if (tell_side_file(name, directory, why) != KMETA_OK ||

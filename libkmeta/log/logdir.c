@@ -4,7 +4,6 @@
  */
 #include "log/logdir.h"
 
-#include <ctype.h>
 #include <dirent.h>
 #include <errno.h>
 #include <fcntl.h>
@@ -22,173 +21,7 @@
 #include "log/stream.h"
 #include "record/batch.h"
 
-enum { OFFSET_DIGITS = 20, EPOCH_DIGITS = 10, TIME_ENTRY = 12 };
-
-/* ---- names ---- */
-
-/* Since 3.0, and in 2.8. */
-static const char *const metadata_names[] = { "__cluster_metadata-0", "@metadata-0" };
-enum { METADATA_NAMES = sizeof(metadata_names) / sizeof(metadata_names[0]) };
-
-/*
- * Reads a number with exactly this many digits. False: it is larger than "largest", or there are
- * fewer digits.
- */
-static bool take_digits(const char **name, int digits, int64_t largest, int64_t *value)
-{
-	int64_t n = 0;
-
-	for (int i = 0; i < digits; i++) {
-		const char c = (*name)[i];
-
-		if (c < '0' || c > '9' || n > (largest - (c - '0')) / 10)
-			return false;
-		n = n * 10 + (c - '0');
-	}
-	*name += digits;
-	*value = n;
-	return true;
-}
-
-/*
- * Finds the suffix ".log" or ".checkpoint", which that of a compressor may follow. NULL: the name
- * has another suffix.
- */
-static const char *find_suffix(const char *name, const char *suffix)
-{
-	static const char *const packed[] = { "", ".gz", ".zst", ".lz4" };
-	const size_t size = strlen(name), own = strlen(suffix);
-
-	for (size_t i = 0; i < sizeof(packed) / sizeof(packed[0]); i++) {
-		const size_t rest = own + strlen(packed[i]);
-		const char *at = size < rest ? NULL : name + size - rest;
-
-		if (at && !strncmp(at, suffix, own) && !strcmp(at + own, packed[i]))
-			return at;
-	}
-	return NULL;
-}
-
-static bool is_segment(const char *name, struct logdir_file *file)
-{
-	return take_digits(&name, OFFSET_DIGITS, INT64_MAX, &file->offset) &&
-	       find_suffix(name, ".log") == name;
-}
-
-static bool is_checkpoint(const char *name, struct logdir_file *file)
-{
-	int64_t epoch;
-
-	if (!take_digits(&name, OFFSET_DIGITS, INT64_MAX, &file->offset) || *name++ != '-' ||
-	    !take_digits(&name, EPOCH_DIGITS, INT32_MAX, &epoch))
-		return false;
-	file->epoch = (int32_t)epoch;
-	return find_suffix(name, ".checkpoint") == name;
-}
-
-bool logdir_checkpoint_name(const char *path, int64_t *end_offset, int32_t *epoch)
-{
-	struct logdir_file file;
-
-	if (!is_checkpoint(port_basename(path), &file))
-		return false;
-	*end_offset = file.offset;
-	*epoch = file.epoch;
-	return true;
-}
-
-bool logdir_segment_name(const char *path, int64_t *first_offset)
-{
-	struct logdir_file file;
-
-	if (!is_segment(port_basename(path), &file))
-		return false;
-	*first_offset = file.offset;
-	return true;
-}
-
-enum kmeta_named kmeta_file_named(const char *path, int64_t *offset)
-{
-	static const char *const suffixes[] = {
-		[KMETA_NAMED_SEGMENT] = ".log", [KMETA_NAMED_CHECKPOINT] = ".checkpoint"
-	};
-	const char *name = port_basename(path);
-	struct logdir_file file;
-
-	*offset = is_segment(name, &file) || is_checkpoint(name, &file) ? file.offset : -1;
-	for (enum kmeta_named i = KMETA_NAMED_SEGMENT; i <= KMETA_NAMED_CHECKPOINT; i++)
-		if (find_suffix(name, suffixes[i]) > name)
-			return i;
-	return KMETA_NAMED_OTHERWISE;
-}
-
-bool logdir_is_bootstrap(const char *path)
-{
-	return !strcmp(port_basename(path), "bootstrap.checkpoint");
-}
-
-bool logdir_is_named(const char *path)
-{
-	struct logdir_file file;
-	const char *name = port_basename(path);
-
-	return is_segment(name, &file) || is_checkpoint(name, &file) || logdir_is_bootstrap(path);
-}
-
-bool logdir_has_offset(const char *name)
-{
-	int64_t offset;
-
-	return take_digits(&name, OFFSET_DIGITS, INT64_MAX, &offset);
-}
-
-bool logdir_is_metadata_name(const char *name)
-{
-	return !strcmp(name, metadata_names[0]) || !strcmp(name, metadata_names[1]);
-}
-
-static const char *const partition_endings[] = {
-	[FOLDER_DELETE] = "-delete", [FOLDER_FUTURE] = "-future", [FOLDER_STRAY] = "-stray"
-};
-
-/* Returns the size of the name without its ending, which follows a dot and a random id. */
-static size_t cut_partition_ending(const char *name, enum folder_ending *ending)
-{
-	const char *dash = strrchr(name, '-'), *dot = strrchr(name, '.');
-
-	for (*ending = FOLDER_STRAY; *ending > FOLDER_PLAIN; --*ending)
-		if (dash && !strcmp(dash, partition_endings[*ending]))
-			return dot ? (size_t)(dot - name) : 0;
-	return strlen(name);
-}
-
-bool logdir_partition_name(const char *name, struct partition_name *parts)
-{
-	const size_t size = cut_partition_ending(name, &parts->ending);
-	size_t start = size;
-	long long number;
-	char *end;
-
-	while (start > 0 && name[start - 1] != '-')
-		start--;
-	/* Java takes a plus sign too. */
-	if (start < 2 || !isdigit((unsigned char)name[start + (name[start] == '+')]))
-		return false;
-	number = strtoll(name + start, &end, 10);
-	parts->topic = (struct kmeta_bytes){ (const uint8_t *)name, start - 1 };
-	parts->partition = (int32_t)number;
-	return end == name + size && number <= INT32_MAX;
-}
-
-bool logdir_is_partition_name(const char *name)
-{
-	static const char legal[] =
-		"abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789._-";
-	struct partition_name parts;
-
-	return !name[strspn(name, legal)] && !logdir_is_metadata_name(name) &&
-	       logdir_partition_name(name, &parts);
-}
+enum { TIME_ENTRY = 12 };
 
 /* ---- lists ---- */
 
@@ -226,6 +59,8 @@ static int by_offset(const void *a, const void *b)
 		return x->offset < y->offset ? -1 : 1;
 	if (x->epoch != y->epoch)
 		return x->epoch < y->epoch ? -1 : 1;
+	if (!logdir_unpacking_command(x->path) != !logdir_unpacking_command(y->path))
+		return logdir_unpacking_command(x->path) ? 1 : -1;
 	return strcmp(x->path, y->path);
 }
 
@@ -279,9 +114,9 @@ static enum kmeta_status list_files(struct logdir *dir, const char *path, struct
 	while (room && (entry = readdir(stream)) != NULL) {
 		struct logdir_file file = { 0 };
 
-		if (is_segment(entry->d_name, &file))
+		if (logdir_segment_name(entry->d_name, &file.offset))
 			room = append(&dir->segments, file, path, entry->d_name);
-		else if (is_checkpoint(entry->d_name, &file))
+		else if (logdir_checkpoint_name(entry->d_name, &file.offset, &file.epoch))
 			room = append(&dir->checkpoints, file, path, entry->d_name);
 		errno = 0;
 	}
@@ -395,6 +230,14 @@ static enum kmeta_status list_inside(struct logdir *dir, const char *path,
 	return KMETA_END;
 }
 
+/* A copy of the metadata directory may lie inside itself, after a repeated cp -r. */
+static bool has_metadata_name(const char *path)
+{
+	char real[PATH_MAX];
+
+	return realpath(path, real) && logdir_is_metadata_name(port_basename(real));
+}
+
 enum kmeta_status logdir_open(struct logdir *dir, const char *path, bool empty,
                               struct kmeta_finding *why)
 {
@@ -402,24 +245,21 @@ enum kmeta_status logdir_open(struct logdir *dir, const char *path, bool empty,
 
 	*dir = (struct logdir){ 0 };
 	status = list_files(dir, path, why);
-	if (status == KMETA_OK && has_files(dir) && logdir_is_of_topic(path)) {
+	if (status == KMETA_OK)
+		status = has_files(dir) && has_metadata_name(path) ? KMETA_END : list_inside(dir, path, why);
+	if (status == KMETA_END && has_files(dir) && logdir_is_of_topic(path))
 		status = finding_set(
 			why, KMETA_NOT_A_LOG,
 			"the log of a topic's partition, as its partition.metadata says, "
 			"and not the metadata log, which is in __cluster_metadata-0");
-	} else if (status == KMETA_OK && !has_files(dir)) {
-		status = list_inside(dir, path, why);
-		if ((status == KMETA_END && empty) ||
-		    (status == KMETA_OK && !has_files(dir) && empty))
-			return KMETA_OK;
-		if (status == KMETA_END || (status == KMETA_OK && !has_files(dir)))
-			status = finding_set(why, KMETA_NOT_A_LOG,
-			                     "neither a metadata directory nor a log directory: it "
-			                     "has no segment, no checkpoint and no "
-			                     "__cluster_metadata-0; kmeta info says what it is");
-	}
-	if (status != KMETA_OK)
-		logdir_release(dir);
+	else if (status != KMETA_FAILED && !has_files(dir) && !empty)
+		status = finding_set(why, KMETA_NOT_A_LOG,
+		                     "neither a metadata directory nor a log directory: it "
+		                     "has no segment, no checkpoint and no "
+		                     "__cluster_metadata-0; kmeta info says what it is");
+	if (status != KMETA_FAILED)
+		return KMETA_OK;
+	logdir_release(dir);
 	return status;
 }
 
@@ -437,7 +277,7 @@ enum kmeta_status logdir_open_for_checkpoints(struct logdir *dir, const char *pa
 
 /* ---- time index ---- */
 
-bool logdir_last_time(const char *segment, int64_t *milliseconds)
+bool logdir_last_time(const char *segment, int64_t *offset, int64_t *milliseconds)
 {
 	const size_t size = strlen(segment);
 	struct kmeta_finding ignored; /* without the time index, the segment is read */
@@ -446,7 +286,7 @@ bool logdir_last_time(const char *segment, int64_t *milliseconds)
 	int fd = -1;
 	bool found = false;
 
-	if (size < 4 || strcmp(segment + size - 4, ".log") != 0)
+	if (size < 4 || strcmp(segment + size - 4, ".log") != 0 || !logdir_segment_name(segment, offset))
 		return false;
 	path = malloc(size + sizeof("timeindex"));
 	if (path) {
@@ -466,7 +306,8 @@ bool logdir_last_time(const char *segment, int64_t *milliseconds)
 
 		found = pread(fd, entry, sizeof(entry), st.st_size - TIME_ENTRY) == sizeof(entry);
 		*milliseconds = found ? (int64_t)wire_get64(entry) : 0;
-		found = found && *milliseconds > 0;
+		found = found && *milliseconds > 0 &&
+		        !__builtin_add_overflow(*offset, wire_get32(entry + sizeof(int64_t)), offset);
 	}
 	close(fd);
 	return found;

@@ -9,12 +9,19 @@
 
 enum { STRETCH = 1 << 20 };
 
-static bool add_position(struct places *places, int64_t position)
+static bool add_position(struct places *places, const struct log_file *f, int64_t position)
 {
 	if (!ARRAY_RESERVE(places->at, places->capacity, places->count + 1))
 		return false;
-	places->at[places->count++] = position;
+	places->at[places->count++] = (struct batch_place){ position, f->sequence ? f->sequence->before : LOG_MARK_UNKNOWN };
 	return true;
+}
+
+static void go_to_place(struct log_file *f, struct batch_place place)
+{
+	file_seek(f, place.position);
+	if (f->sequence)
+		f->sequence->next = place.before;
 }
 
 /*
@@ -37,7 +44,7 @@ static enum kmeta_status find_places(struct places *places, struct log_file *f, 
 			return KMETA_OK;
 		if (last >= 0 && position - last < apart)
 			continue;
-		if (!add_position(places, position))
+		if (!add_position(places, f, position))
 			return finding_memory(why);
 		last = position;
 	}
@@ -62,19 +69,19 @@ enum kmeta_status reverse_next(struct reverse *r, struct log_file *f, struct kme
 {
 	if (!r->batches.count) {
 		enum kmeta_status status;
-		int64_t start;
+		struct batch_place start;
 
 		if (!r->stretches.count)
 			return KMETA_END;
 		start = r->stretches.at[--r->stretches.count];
-		file_seek(f, start);
+		go_to_place(f, start);
 		status = find_places(&r->batches, f, r->end, 0, why);
 		if (status != KMETA_OK)
 			return status;
-		r->end = start;
+		r->end = start.position;
 	}
 	r->batches.count--;
-	file_seek(f, r->batches.at[r->batches.count]);
+	go_to_place(f, r->batches.at[r->batches.count]);
 	/* The batch that was read last is not the one before this. */
 	f->next_offset = -1;
 	return file_next(f, batch, why);

@@ -11,7 +11,10 @@
  * the last to the first, and each is read forwards to find its batches.
  */
 struct places {
-	int64_t *at;
+	struct batch_place {
+		int64_t position;
+		struct log_mark before; /* where the batch should begin, to find a gap again */
+	} *at;
 	size_t count, capacity;
 };
 

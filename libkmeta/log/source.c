@@ -3,6 +3,8 @@
  * source.c: reads the files of an address as one stream of batches, forwards or backwards, and
  * follows them as they grow.
  */
+#include "log/source.h"
+
 #include <errno.h>
 #include <stdlib.h>
 #include <string.h>
@@ -39,10 +41,98 @@ struct kmeta_source {
 	int64_t done, total; /* bytes of the files before the current one, and of all files */
 	int64_t seen_size;   /* the size of the current file at the last wait */
 	bool told_removed;
+	bool tells_gaps;
+	struct sequence sequence;
+	struct kmeta_finding lack; /* is told next, unless it is KMETA_SOUND */
 	struct splice_reader spliced; /* read instead of an address, if it has a splice */
 };
 
+/* ---- records that are missing after a file ---- */
+
+/* The name tells where a segment begins if its first batch cannot. */
+static struct log_mark begin_of_segment(const struct logdir_file *segment)
+{
+	struct log_mark mark = { segment->offset, INT64_MAX, INT32_MAX };
+	struct kmeta_finding ignored; /* whoever reads the segment reports it */
+	struct kmeta_batch first;
+	struct log_file file;
+
+	if (file_open(&file, segment->path, segment->path, &file_whole, true, false, &ignored) != KMETA_OK)
+		return mark;
+	if (file_next(&file, &first, &ignored) == KMETA_OK)
+		mark = log_mark_before(&first);
+	file_close(&file);
+	return mark;
+}
+
+/* Call it when the sequence has reached the end of the open file. Sets "lack". */
+static void look_behind_file(struct kmeta_source *s)
+{
+	const struct logdir_files *segments = &s->dir.segments;
+	const size_t after = s->backwards ? segments->count - s->next + 1 : s->next;
+	struct sequence *sequence = &s->sequence;
+
+	if (!s->tells_gaps || file_is_past(&s->file))
+		return;
+	if (sequence->is_in_checkpoint) {
+		finding_set(&s->lack, KMETA_NO_FOOTER, "the snapshot is incomplete: it has no footer");
+		s->lack.file = s->file.stream.name;
+		sequence_lose(sequence);
+	}
+	if (after >= segments->count)
+		return;
+	if (!file_position(&s->file) && sequence->next.offset < 0)
+		sequence->next.offset = s->first_offset;
+	if (sequence->next.offset >= 0 && segments->at[after].offset > sequence->next.offset)
+		sequence_lacks(sequence, begin_of_segment(&segments->at[after]), segments->at[after].path, 0, &s->lack);
+}
+
 /* ---- opening files ---- */
+
+/*
+ * The last entry of a time index says that no batch before its offset is later than its time. The index
+ * may be cut or wrong, so the batch has to confirm that, and the rest of the segment is read.
+ */
+static void skip_by_time_index(struct kmeta_source *s)
+{
+	struct kmeta_batch batch;
+	struct log_mark last;
+
+	if (!logdir_last_time(s->file.stream.name, &last.offset, &last.time) ||
+	    last.time >= s->wanted.times.first)
+		return;
+	if (!file_seek_batch(&s->file, last.offset, &batch) || batch.max_timestamp != last.time)
+		file_seek(&s->file, 0);
+}
+
+static void seek_wanted(struct kmeta_source *s)
+{
+	const int64_t first = s->wanted.offsets.first;
+	struct kmeta_batch ignored;
+
+	if (s->directory && s->file.stream.seekable && s->wanted.times.first > INT64_MIN && first <= s->first_offset)
+		skip_by_time_index(s);
+	else if (first > s->first_offset && s->tells_gaps)
+		file_seek_batch(&s->file, first, &ignored);
+	else if (first > INT64_MIN)
+		file_seek_offset(&s->file, first);
+}
+
+static void begin_sequence(struct kmeta_source *s)
+{
+	int64_t end_offset;
+	int32_t epoch;
+
+	s->file.sequence = &s->sequence;
+	if (s->backwards || file_position(&s->file))
+		sequence_lose(&s->sequence);
+	if (file_position(&s->file) && s->sequence.first.offset < 0)
+		s->sequence.first.offset = s->first_offset;
+	if (!logdir_checkpoint_name(s->file.stream.name, &end_offset, &epoch))
+		return;
+	s->sequence.is_in_checkpoint = true;
+	s->sequence.next.offset = file_position(&s->file) ? -1 : 0;
+}
 
 static const char *keep_name(struct kmeta_source *s, const char *path)
 {
@@ -68,7 +158,7 @@ static enum kmeta_status source_open_file(struct kmeta_source *s, const char *pa
 	s->seen_size = s->file.stream.size;
 	s->told_removed = false;
 	s->file.is_alone = !s->directory && !s->regular;
-	if (s->file.is_alone && foreign_check(&s->file.stream, why) != KMETA_OK)
+	if (s->file.is_alone && !(growing && !s->file.stream.size) && foreign_check(&s->file.stream, why) != KMETA_OK)
 		return KMETA_FAILED;
 	if ((s->backwards || s->follow) && !s->file.stream.seekable) {
 		finding_set(why, KMETA_BAD_ARGUMENT,
@@ -79,9 +169,14 @@ static enum kmeta_status source_open_file(struct kmeta_source *s, const char *pa
 	}
 	if (s->opened)
 		s->opened(s->context, name);
-	if (s->wanted.offsets.first > INT64_MIN)
-		file_seek_offset(&s->file, s->wanted.offsets.first);
-	return s->backwards ? reverse_begin(&s->reverse, &s->file, why) : KMETA_OK;
+	seek_wanted(s);
+	if (s->tells_gaps)
+		begin_sequence(s);
+	if (!s->backwards)
+		return KMETA_OK;
+	status = reverse_begin(&s->reverse, &s->file, why);
+	look_behind_file(s);
+	return status;
 }
 
 static void close_file(struct kmeta_source *s)
@@ -98,15 +193,9 @@ static void close_file(struct kmeta_source *s)
 static bool segment_is_wanted(const struct kmeta_source *s, size_t i)
 {
 	const struct logdir_files *segments = &s->dir.segments;
-	const bool last = i + 1 == segments->count;
-	int64_t time;
 
-	if (segments->at[i].offset > s->wanted.offsets.last)
-		return false;
-	if (!last && segments->at[i + 1].offset <= s->wanted.offsets.first)
-		return false;
-	return last || s->wanted.times.first == INT64_MIN ||
-	       !logdir_last_time(segments->at[i].path, &time) || time >= s->wanted.times.first;
+	return segments->at[i].offset <= s->wanted.offsets.last &&
+	       (i + 1 == segments->count || segments->at[i + 1].offset > s->wanted.offsets.first);
 }
 
 /* Opens the next wanted segment in the direction of reading. */
@@ -135,6 +224,8 @@ static enum kmeta_status open_segment(struct kmeta_source *s, struct kmeta_findi
 		else
 			return status;
 		why->file = s->names[s->names_count - 1];
+		if (why->code == KMETA_UNREADABLE)
+			sequence_lose(&s->sequence);
 		return KMETA_DAMAGED;
 	}
 	return KMETA_END;
@@ -187,8 +278,17 @@ static struct kmeta_range range_of(const struct kmeta_range *wanted)
 	return wanted ? *wanted : (struct kmeta_range){ INT64_MIN, INT64_MAX };
 }
 
+static struct file_window window_of_options(const struct kmeta_source_options *options, struct kmeta_point until)
+{
+	struct file_window window = { range_of(options->offsets), range_of(options->times), range_of(options->epochs) };
+
+	if (until.kind == KMETA_POINT_OFFSET && until.value <= window.offsets.last)
+		window.offsets.last = until.value - 1;
+	return window;
+}
+
 static enum kmeta_status set_up(struct kmeta_source *s, const char *address,
-                                const struct kmeta_source_options *options,
+                                const struct kmeta_source_options *options, const struct kmeta_source_options *asked,
                                 struct kmeta_finding *why)
 {
 	const bool standard_input = !strcmp(address, "-");
@@ -198,13 +298,13 @@ static enum kmeta_status set_up(struct kmeta_source *s, const char *address,
 	s->address = strdup(address);
 	if (!s->address)
 		return finding_memory(why);
-	s->wanted.offsets = range_of(options->offsets);
-	s->wanted.times = range_of(options->times);
-	s->wanted.epochs = range_of(options->epochs);
 	if (options->until && !logdir_checkpoint_name(address, &end_offset, &epoch))
 		s->until = *options->until;
-	if (s->until.kind == KMETA_POINT_OFFSET && s->until.value <= s->wanted.offsets.last)
-		s->wanted.offsets.last = s->until.value - 1;
+	s->wanted = window_of_options(options, s->until);
+	s->tells_gaps = asked != NULL;
+	sequence_begin(&s->sequence, window_of_options(asked ? asked : options, s->until));
+	if (s->until.kind == KMETA_POINT_TIME && s->until.value < s->sequence.asked.times.last)
+		s->sequence.asked.times.last = s->until.value;
 	s->backwards = options->reverse;
 	s->follow = options->follow;
 	s->regular = options->regular;
@@ -216,8 +316,8 @@ static enum kmeta_status set_up(struct kmeta_source *s, const char *address,
 	return source_open_file(s, address, s->follow, why);
 }
 
-enum kmeta_status kmeta_source_open(struct kmeta_source **source, const char *address,
-                                    const struct kmeta_source_options *options,
+enum kmeta_status source_open_asking(struct kmeta_source **source, const char *address,
+                                    const struct kmeta_source_options *options, const struct kmeta_source_options *asked,
                                     struct kmeta_finding *why)
 {
 	struct kmeta_source_options own;
@@ -229,7 +329,7 @@ enum kmeta_status kmeta_source_open(struct kmeta_source **source, const char *ad
 	s = calloc(1, sizeof(*s));
 	if (!s)
 		return finding_memory(why);
-	status = set_up(s, address, &own, why);
+	status = set_up(s, address, &own, asked, why);
 	if (status != KMETA_OK) {
 		finding_detach(why, address);
 		kmeta_source_close(s);
@@ -237,6 +337,18 @@ enum kmeta_status kmeta_source_open(struct kmeta_source **source, const char *ad
 	}
 	*source = s;
 	return KMETA_OK;
+}
+
+enum kmeta_status kmeta_source_open(struct kmeta_source **source, const char *address,
+                                    const struct kmeta_source_options *options,
+                                    struct kmeta_finding *why)
+{
+	return source_open_asking(source, address, options, NULL, why);
+}
+
+const struct sequence *source_sequence(const struct kmeta_source *source)
+{
+	return &source->sequence;
 }
 
 enum kmeta_status source_of_splice(struct kmeta_source **source, struct splice_reader reader,
@@ -328,8 +440,15 @@ static enum kmeta_status read_onwards(struct kmeta_source *source, struct kmeta_
 	while (!source->ended) {
 		enum kmeta_status status = KMETA_OK;
 
-		if (!source->open)
+		if (!source->open && source->lack.code == KMETA_SOUND)
 			status = open_segment(source, why);
+		if (status == KMETA_OK && source->lack.code != KMETA_SOUND) {
+			*why = source->lack;
+			source->lack.code = KMETA_SOUND;
+			status = KMETA_DAMAGED;
+		}
+		if (status == KMETA_DAMAGED)
+			*batch = (struct kmeta_batch){ .file = why->file };
 		if (status != KMETA_OK)
 			return status;
 		status = source->backwards
@@ -347,9 +466,14 @@ static enum kmeta_status read_onwards(struct kmeta_source *source, struct kmeta_
 		if (status != KMETA_END)
 			return status;
 		batch->size = 0;
-		if (source->file.growing || !source->directory)
+		if (source->file.growing)
 			return status;
-		close_file(source);
+		if (!source->backwards)
+			look_behind_file(source);
+		if (source->directory)
+			close_file(source);
+		else if (source->lack.code == KMETA_SOUND)
+			return status;
 	}
 	*batch = (struct kmeta_batch){ .file = source->file.stream.name,
 		                       .size = source->unfinished };
@@ -421,6 +545,7 @@ static enum kmeta_status source_changed(struct kmeta_source *s, struct kmeta_fin
 	finding_set(why, KMETA_FILE_CHANGED, "%s", message);
 	why->file = s->file.stream.name;
 	why->position = s->file.stream.position;
+	sequence_lose(&s->sequence);
 	return KMETA_DAMAGED;
 }
 
@@ -458,6 +583,7 @@ static enum kmeta_status source_start_over(struct kmeta_source *s, struct kmeta_
 	enum kmeta_status status = KMETA_OK;
 
 	close_file(s);
+	sequence_lose(&s->sequence);
 	if (s->directory)
 		relist(s);
 	else

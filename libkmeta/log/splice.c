@@ -51,7 +51,7 @@ static void relabel(struct stream *s, struct kmeta_batch *batch, int64_t offset,
 	batch->epoch = epoch;
 }
 
-static enum kmeta_status read_extent(struct splice_reader *r, const struct extent *e,
+static enum kmeta_status read_extent(struct splice_reader *r, const struct splice_part *e,
                                      struct kmeta_batch *batch, struct kmeta_finding *why)
 {
 	enum kmeta_status status;
@@ -74,7 +74,7 @@ static enum kmeta_status read_extent(struct splice_reader *r, const struct exten
 	return KMETA_FAILED;
 }
 
-enum kmeta_status splice_next_in(struct splice_reader *r, const struct extent *e,
+enum kmeta_status splice_next_in(struct splice_reader *r, const struct splice_part *e,
                                  struct kmeta_batch *batch, struct kmeta_finding *why)
 {
 	r->offset = r->done ? r->offset : e->base;
@@ -96,7 +96,7 @@ enum kmeta_status splice_next(struct splice_reader *r, struct kmeta_batch *batch
 	const struct splice *s = r->splice;
 
 	for (;; r->extent++) {
-		const struct extent *e = r->extent < s->count ? &s->extents[r->extent] : NULL;
+		const struct splice_part *e = r->extent < s->count ? &s->extents[r->extent] : NULL;
 		enum kmeta_status status;
 
 		*batch = (struct kmeta_batch){ 0 };

@@ -7,7 +7,7 @@
 #include "log/logdir.h"
 
 /* Batches that follow each other in a file, and the offsets and epoch that they get. */
-struct extent {
+struct splice_part {
 	const char *name, *path;
 	size_t copy;
 	int64_t position, base, end;
@@ -16,7 +16,7 @@ struct extent {
 
 /* All lists are by rising offset. */
 struct splice {
-	struct extent *extents;
+	struct splice_part *extents;
 	struct kmeta_range *gaps;
 	size_t count, gaps_count;
 	struct logdir_files checkpoints;
@@ -40,7 +40,7 @@ KMETA_CHECKED enum kmeta_status splice_next(struct splice_reader *r, struct kmet
                                             struct kmeta_finding *why);
 
 /* Reads any extent, and needs no splice. After END, the reader may go on with another one. */
-KMETA_CHECKED enum kmeta_status splice_next_in(struct splice_reader *r, const struct extent *e,
+KMETA_CHECKED enum kmeta_status splice_next_in(struct splice_reader *r, const struct splice_part *e,
                                                struct kmeta_batch *batch,
                                                struct kmeta_finding *why);
 void splice_close(struct splice_reader *r);

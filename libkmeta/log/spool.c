@@ -100,7 +100,7 @@ enum kmeta_status spool_open(struct spool *spool, const char *name, bool member,
 	*spool = (struct spool){ .fd = -1, .cut.code = KMETA_SOUND };
 	if (stream_open(&stream, name, name, member, why) != KMETA_OK)
 		return KMETA_FAILED;
-	if (!member && stream.regular)
+	if (!member && (stream.regular || !stream_need(&stream, 1)))
 		status = foreign_check(&stream, why);
 	if (status == KMETA_OK && (is_input || !stream.seekable))
 		status = spool_content(spool, &stream, why);
@@ -117,4 +117,18 @@ void spool_close(struct spool *spool)
 	if (spool->fd >= 0)
 		close(spool->fd);
 	free(spool->path);
+}
+
+bool spool_is_temporary(const char *directory)
+{
+	char real[PATH_MAX], mark[PATH_MAX + sizeof(SPOOL_MARK)];
+
+	if (!realpath(directory, real))
+		return false;
+	for (const char *end = real; (end = strchr(end + 1, '/'));) {
+		snprintf(mark, sizeof(mark), "%.*s/" SPOOL_MARK, (int)(end - real), real);
+		if (access(mark, F_OK) == 0)
+			return true;
+	}
+	return false;
 }

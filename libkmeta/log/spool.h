@@ -13,6 +13,12 @@ KMETA_CHECKED bool spool_template(char path[PATH_MAX]);
 /* Opens a temporary file without a name there. -1: it failed, and errno is set. */
 int spool_new_file(void);
 
+/* A command puts an entry of this name into its temporary directory, where it unpacks archives and copies quorums. */
+#define SPOOL_MARK ".kmeta-temporary"
+
+/* True if a directory above this one has that entry. Kafka does not run there. */
+bool spool_is_temporary(const char *directory);
+
 /* Removes a directory with all that is in it. */
 void spool_remove(const char *directory);
 

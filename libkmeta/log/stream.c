@@ -12,6 +12,8 @@
 #include "base/finding.h"
 #include "base/port.h"
 #include "record/codec.h"
+#include "base/quote.h"
+#include "log/names.h"
 
 enum { CHUNK = 256 << 10, PACKED_CHUNK = 64 << 10, IDLE_WINDOW = 4 << 20 };
 enum { UNREADABLE_STEP = 4096, PROBES = 8 };
@@ -380,9 +382,12 @@ static enum kmeta_status tell_codec(struct stream *s, struct kmeta_finding *why)
 enum kmeta_status stream_open(struct stream *s, const char *path, const char *name, bool member,
                               struct kmeta_finding *why)
 {
+	const char *unpacking = logdir_unpacking_command(path);
 	enum kmeta_status status;
 
 	*s = (struct stream){ .name = name, .fd = -1, .size = -1 };
+	if (unpacking)
+		return finding_refuse(why, KMETA_CANNOT_READ, name, "kmeta reads only gzip, zstd and lz4: unpack it first: %s %s", unpacking, quote_path(path).at);
 	status = open_fd(s, path, member, why);
 	if (status == KMETA_OK) {
 		s->window = malloc(CHUNK);

@@ -63,7 +63,7 @@ static void doubt(struct kmeta_merge *m, const struct piece *p, enum kmeta_code 
 /* Two branches in one epoch may part inside a piece. */
 static int64_t first_difference(const struct piece *p, const struct piece *rival)
 {
-	const struct extent own = piece_extent(p), other = piece_extent(rival);
+	const struct splice_part own = piece_extent(p), other = piece_extent(rival);
 	struct splice_reader a = { 0 }, b = { 0 };
 	struct kmeta_finding ignored; /* the rest counts as different */
 	struct kmeta_batch x, y;

@@ -84,7 +84,7 @@ enum kmeta_status pieces_add(struct kmeta_merge *m, const struct copy_file *file
                              const struct kmeta_batch *batch, bool is_cut,
                              struct kmeta_finding *why);
 int64_t piece_end(const struct piece *p);
-struct extent piece_extent(const struct piece *p);
+struct splice_part piece_extent(const struct piece *p);
 
 /* Reports a fault of one copy, which does not end the merge. FAILED: the fault is lack of memory. */
 enum kmeta_status copy_report(const struct kmeta_merge *m, struct copy *c, const char *file,

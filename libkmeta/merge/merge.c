@@ -75,7 +75,7 @@ static void list_starts(struct kmeta_merge *m)
 
 	for (size_t i = 0; i < m->checkpoints_count; i++) {
 		struct kmeta_merge_checkpoint *c = &m->checkpoints[i];
-		const struct extent *e =
+		const struct splice_part *e =
 			s->extents + COUNT_UP_TO(s->extents, s->count, end, c->end_offset - 1);
 
 		c->contradicts = e < s->extents + s->count && e->base < c->end_offset &&

@@ -17,16 +17,16 @@ int64_t piece_end(const struct piece *p)
 	return p->base.value + p->records;
 }
 
-struct extent piece_extent(const struct piece *p)
+struct splice_part piece_extent(const struct piece *p)
 {
-	return (struct extent){ .name = p->file->name,
-		                .path = p->file->spool.path,
-		                .copy = p->copy->number,
-		                .position = p->position,
-		                .base = p->base.value,
-		                .end = piece_end(p),
-		                .epoch = (int32_t)p->epoch.value,
-		                .stored_epoch = (int32_t)p->epoch.stored };
+	return (struct splice_part){ .name = p->file->name,
+		                     .path = p->file->spool.path,
+		                     .copy = p->copy->number,
+		                     .position = p->position,
+		                     .base = p->base.value,
+		                     .end = piece_end(p),
+		                     .epoch = (int32_t)p->epoch.value,
+		                     .stored_epoch = (int32_t)p->epoch.stored };
 }
 
 /* The highest bit sets it apart from all offsets. */
@@ -116,7 +116,7 @@ static void list_cuts(const struct kmeta_merge *m, struct kmeta_buffer *cuts)
 static enum kmeta_status cut_piece(struct kmeta_merge *m, const struct piece *whole,
                                    const struct kmeta_buffer *cuts, struct kmeta_finding *why)
 {
-	const struct extent extent = piece_extent(whole);
+	const struct splice_part extent = piece_extent(whole);
 	uint64_t last_doubted = 0;
 	struct kmeta_batch batch;
 	enum kmeta_status status;

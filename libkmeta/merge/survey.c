@@ -120,6 +120,7 @@ static enum kmeta_status survey_file(struct kmeta_merge *m, struct copy *c, cons
                                      struct kmeta_finding *why)
 {
 	struct copy_file *file = &c->files[c->files_count++];
+	struct kmeta_source_options plain = { .size = sizeof(plain) };
 	struct kmeta_source *source = NULL;
 	enum kmeta_status status = spool_open(&file->spool, name, c->dir.path != NULL, why);
 	const bool is_cut = file->spool.cut.code != KMETA_SOUND;
@@ -130,8 +131,10 @@ static enum kmeta_status survey_file(struct kmeta_merge *m, struct copy *c, cons
 	file->size = stat(status == KMETA_OK ? file->spool.path : name, &st) == 0 ? st.st_size : 0;
 	if (!logdir_segment_name(name, &file->named) || file->named > OFFSET_LIMIT)
 		file->named = -1;
+	/* The copy of an empty segment has lost its name. */
+	plain.regular = !file->size;
 	if (status == KMETA_OK)
-		status = kmeta_source_open(&source, file->spool.path, NULL, why);
+		status = kmeta_source_open(&source, file->spool.path, &plain, why);
 	if (status == KMETA_OK)
 		status = survey_batches(m, file, source, why);
 	kmeta_source_close(source);

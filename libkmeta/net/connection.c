@@ -43,6 +43,11 @@ const char *connection_principal(const struct connection *c)
 	return c->principal;
 }
 
+bool connection_is_local(const struct connection *c)
+{
+	return dial_is_local(c->fd);
+}
+
 void connection_set_limits(struct connection *c, const struct call_limits *limits)
 {
 	c->limits = *limits;
@@ -80,7 +85,7 @@ static enum kmeta_status connection_encrypt(struct connection *c, const char *ho
 	return KMETA_OK;
 }
 
-enum kmeta_status connection_open(struct connection **result, const char *host, uint16_t port,
+enum kmeta_status connection_open(struct connection **result, struct dial_target target,
                                   const struct client_settings *settings,
                                   const struct call_limits *limits, struct kmeta_finding *why)
 {
@@ -94,9 +99,9 @@ enum kmeta_status connection_open(struct connection **result, const char *host, 
 	c->limits = *limits;
 	c->fd = -1;
 	connection_set_principal(c, "ANONYMOUS");
-	status = dial(host, port, &w, &c->fd, why);
+	status = dial(target, &w, &c->fd, why);
 	if (status == KMETA_OK && settings->uses_tls)
-		status = connection_encrypt(c, host, settings, &w, why);
+		status = connection_encrypt(c, target.host, settings, &w, why);
 	if (status == KMETA_OK)
 		*result = c;
 	else

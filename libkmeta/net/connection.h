@@ -3,6 +3,7 @@
 #ifndef KMETA_NET_CONNECTION_H
 #define KMETA_NET_CONNECTION_H
 
+#include "net/dial.h"
 #include "net/responses.h"
 #include "net/settings.h"
 
@@ -24,12 +25,15 @@ struct call_limits {
  * Connects, with TLS if the settings ask for it. Call login_run() and connection_ask_versions()
  * next. FAILED: CANNOT_CONNECT, ACCESS_REFUSED, STOPPED and others.
  */
-KMETA_CHECKED enum kmeta_status connection_open(struct connection **connection, const char *host,
-                                                uint16_t port,
+KMETA_CHECKED enum kmeta_status connection_open(struct connection **connection,
+                                                struct dial_target target,
                                                 const struct client_settings *settings,
                                                 const struct call_limits *limits,
                                                 struct kmeta_finding *why);
 void connection_close(struct connection *c);
+
+/* True if the server was reached at a loopback address. */
+bool connection_is_local(const struct connection *c);
 
 void connection_set_limits(struct connection *c, const struct call_limits *limits);
 enum request_kind connection_last_request(const struct connection *c);

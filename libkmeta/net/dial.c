@@ -79,7 +79,41 @@ static enum kmeta_status dial_each(const struct addrinfo *list, const struct wai
 	return status;
 }
 
-enum kmeta_status dial(const char *host, uint16_t port, const struct waiting *w, int *fd,
+/* An unspecified address leads to this machine too. */
+static bool is_loopback(const struct sockaddr *address)
+{
+	const struct in6_addr *six = &((const struct sockaddr_in6 *)address)->sin6_addr;
+	const uint8_t *four = (const uint8_t *)&((const struct sockaddr_in *)address)->sin_addr;
+
+	if (address->sa_family == AF_INET6 && !IN6_IS_ADDR_V4MAPPED(six))
+		return IN6_IS_ADDR_LOOPBACK(six) || IN6_IS_ADDR_UNSPECIFIED(six);
+	if (address->sa_family == AF_INET6)
+		four = six->s6_addr + sizeof(*six) - sizeof(struct in_addr);
+	return *four == IN_LOOPBACKNET || !*four;
+}
+
+bool dial_is_local(int fd)
+{
+	struct sockaddr_storage peer = { 0 };
+	socklen_t size = sizeof(peer);
+
+	return getpeername(fd, (struct sockaddr *)&peer, &size) == 0 &&
+	       is_loopback((struct sockaddr *)&peer);
+}
+
+static enum kmeta_status refuse_loopback(const struct addrinfo *list, uint16_t port,
+                                         struct kmeta_finding *why)
+{
+	for (const struct addrinfo *at = list; at; at = at->ai_next)
+		if (is_loopback(at->ai_addr))
+			return finding_refuse(
+				why, KMETA_NOT_A_CONTROLLER, NULL,
+				"another host has named this loopback address, which would lead to this machine: forward port %u of that host, as by ssh -L %u:localhost:%u HOST, and name localhost:%u",
+				port, port, port, port);
+	return KMETA_OK;
+}
+
+enum kmeta_status dial(struct dial_target target, const struct waiting *w, int *fd,
                        struct kmeta_finding *why)
 {
 	const struct addrinfo hints = { .ai_family = AF_UNSPEC,
@@ -90,18 +124,20 @@ enum kmeta_status dial(const char *host, uint16_t port, const struct waiting *w,
 	char service[8];
 	int error;
 
-	snprintf(service, sizeof(service), "%u", port);
-	error = getaddrinfo(host, service, &hints, &list);
+	snprintf(service, sizeof(service), "%u", target.port);
+	error = getaddrinfo(target.host, service, &hints, &list);
 	/*
 	 * "localhost" always means this host (RFC 6761), even in a small container without
 	 * /etc/hosts.
 	 */
-	if (error && !strcasecmp(host, "localhost"))
+	if (error && !strcasecmp(target.host, "localhost"))
 		error = getaddrinfo(NULL, service, &hints, &list);
 	if (error)
 		return finding_set(why, KMETA_CANNOT_CONNECT, DIAL_NO_HOST ": %s",
 		                   gai_strerror(error));
-	status = dial_each(list, w, fd, why);
+	status = target.may_be_local ? KMETA_OK : refuse_loopback(list, target.port, why);
+	if (status == KMETA_OK)
+		status = dial_each(list, w, fd, why);
 	freeaddrinfo(list);
 	return status;
 }

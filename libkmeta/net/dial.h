@@ -5,11 +5,20 @@
 
 #include "net/waiting.h"
 
+struct dial_target {
+	const char *host;
+	uint16_t port;
+	bool may_be_local; /* otherwise a loopback address is refused, with NOT_A_CONTROLLER */
+};
+
 /* Connects. "fd" is set to a socket that never blocks. FAILED: CANNOT_CONNECT or STOPPED. */
-KMETA_CHECKED enum kmeta_status dial(const char *host, uint16_t port, const struct waiting *w,
-                                     int *fd, struct kmeta_finding *why);
+KMETA_CHECKED enum kmeta_status dial(struct dial_target target, const struct waiting *w, int *fd,
+                                     struct kmeta_finding *why);
 
 /* The message begins so if the name does not resolve. */
 #define DIAL_NO_HOST "cannot find the host"
+
+/* True if the other end has a loopback address. */
+bool dial_is_local(int fd);
 
 #endif

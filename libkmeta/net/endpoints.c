@@ -117,7 +117,7 @@ static struct endpoint *find_endpoint(struct endpoints *e, const struct server_n
 	return NULL;
 }
 
-void endpoints_learn(struct endpoints *e, const struct server_nodes *nodes)
+void endpoints_learn(struct endpoints *e, const struct server_nodes *nodes, bool is_local)
 {
 	for (size_t i = 0; i < nodes->count; i++) {
 		const struct server_node *node = &nodes->at[i];
@@ -137,6 +137,7 @@ void endpoints_learn(struct endpoints *e, const struct server_nodes *nodes)
 			if (e->at[k].node == node->id)
 				e->at[k].node = -1;
 		known->node = node->id;
+		known->may_be_local |= is_local;
 	}
 }
 

@@ -20,6 +20,7 @@ struct endpoint {
 	bool is_given;                /* by the caller */
 	bool is_refused; /* it is no controller of this cluster, or one side refuses the other */
 	bool is_broker;
+	bool may_be_local; /* a server on this machine has named it, so it may be a loopback address */
 	bool is_unresolved;   /* its name has no address here */
 	int32_t named_leader; /* the leader that it has named in this search; -1: none */
 	int32_t led_as;       /* the leader that has answered here; -1: none */
@@ -34,8 +35,8 @@ struct endpoints {
 KMETA_CHECKED enum kmeta_status endpoints_parse(struct endpoints *e, const char *addresses,
                                                 struct kmeta_finding *why);
 
-/* Adds the nodes from a response. Ignores invalid hosts and ports. */
-void endpoints_learn(struct endpoints *e, const struct server_nodes *nodes);
+/* Adds the nodes from a response. Ignores invalid hosts and ports. "is_local": it came by loopback. */
+void endpoints_learn(struct endpoints *e, const struct server_nodes *nodes, bool is_local);
 
 /* Returns the most promising controller that was not tried in this round. NULL: all were tried. */
 struct endpoint *endpoints_next(struct endpoints *e, int32_t leader);

@@ -200,6 +200,12 @@ static enum kmeta_status check_cluster(struct quorum *q, struct kmeta_bytes id,
 	return KMETA_OK;
 }
 
+static bool is_of_broker(const struct connection *c)
+{
+	return connection_version(c, REQUEST_SNAPSHOT) < 0;
+}
+
+/* A broker tells the id too, so that the controllers that it names have to be its own. */
 static enum kmeta_status ask_cluster(struct quorum *q, struct connection *c,
                                      struct kmeta_finding *why)
 {
@@ -210,7 +216,7 @@ static enum kmeta_status ask_cluster(struct quorum *q, struct connection *c,
 	q->described_leader = -1;
 	if (q->hides_cluster || connection_version(c, REQUEST_CLUSTER) < 0)
 		return KMETA_OK;
-	request_put_cluster(connection_begin(c, REQUEST_CLUSTER, 1));
+	request_put_cluster(connection_begin(c, REQUEST_CLUSTER, 1), is_of_broker(c));
 	status = connection_call(c, 0, &answer, why);
 	if (status != KMETA_OK)
 		return status;
@@ -219,12 +225,13 @@ static enum kmeta_status ask_cluster(struct quorum *q, struct connection *c,
 		return connection_bad_response(c, &answer, why);
 	/* It takes the permission ALTER. Ask only once, since the server logs each refusal. */
 	q->hides_cluster = response.error == SERVER_NOT_AUTHORIZED;
-	/* Brokers answer this request with an error. */
 	if (response.error)
 		return KMETA_OK;
 	if (check_cluster(q, response.cluster_id, why) != KMETA_OK)
 		return KMETA_FAILED;
-	endpoints_learn(&q->endpoints, &response.nodes);
+	if (is_of_broker(c))
+		return KMETA_OK;
+	endpoints_learn(&q->endpoints, &response.nodes, connection_is_local(c));
 	q->described_leader = response.controller;
 	if (response.controller >= 0)
 		q->known.leader = response.controller;
@@ -299,7 +306,10 @@ static enum kmeta_status quorum_connect(struct quorum *q, struct endpoint *at,
 	enum kmeta_status status = read_client_properties(q, &settings, why);
 
 	if (status == KMETA_OK)
-		status = connection_open(&c, at->host, at->port, &settings, &limits, why);
+		status = connection_open(&c,
+		                         (struct dial_target){ at->host, at->port,
+		                                               at->is_given || at->may_be_local },
+		                         &settings, &limits, why);
 	if (status == KMETA_OK && settings.uses_login)
 		status = login_run(c, at->host, &settings, why);
 	if (status != KMETA_OK)
@@ -315,7 +325,7 @@ static enum kmeta_status quorum_connect(struct quorum *q, struct endpoint *at,
 		return status;
 	}
 	connection_set_limits(c, &q->limits);
-	at->is_broker = connection_version(c, REQUEST_SNAPSHOT) < 0;
+	at->is_broker = is_of_broker(c);
 	q->ever_connected |= !at->is_broker || q->asks_all;
 	q->connection = c;
 	q->at = at;
@@ -671,7 +681,7 @@ static void learn_listeners(struct quorum *q, const struct quorum_response *r)
 
 		nodes.at[nodes.count] = (struct server_node){ l->node, l->host, l->port };
 	}
-	endpoints_learn(&q->endpoints, &nodes);
+	endpoints_learn(&q->endpoints, &nodes, connection_is_local(q->connection));
 }
 
 /*
@@ -747,7 +757,7 @@ static enum outcome fetch_attempt(struct quorum *q, void *context, struct kmeta_
 		connection_bad_response(q->connection, &answer, why);
 		return OUTCOME_BROKEN;
 	}
-	endpoints_learn(&q->endpoints, &r->nodes);
+	endpoints_learn(&q->endpoints, &r->nodes, connection_is_local(q->connection));
 	if (!r->error && r->leader < 0 && q->known.leader < 0)
 		q->known.leader = q->at->node;
 	return quorum_judge(q, r->error, r->leader, r->leader_epoch, why);

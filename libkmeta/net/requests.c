@@ -136,11 +136,11 @@ void request_put_quorum(struct kmeta_buffer *out)
 	packet_no_tags(out);
 }
 
-void request_put_cluster(struct kmeta_buffer *out)
+void request_put_cluster(struct kmeta_buffer *out, bool of_broker)
 {
-	enum { CONTROLLERS = 2 };
+	enum { BROKERS = 1, CONTROLLERS = 2 };
 
 	packet_int8(out, 0); /* do not include authorized operations */
-	packet_int8(out, CONTROLLERS);
+	packet_int8(out, of_broker ? BROKERS : CONTROLLERS);
 	packet_no_tags(out);
 }

@@ -57,6 +57,6 @@ void request_put_login_step(struct kmeta_buffer *out, struct kmeta_bytes token);
 void request_put_fetch(struct kmeta_buffer *out, int16_t version, const struct fetch_request *f);
 void request_put_snapshot(struct kmeta_buffer *out, const struct snapshot_request *s);
 void request_put_quorum(struct kmeta_buffer *out);
-void request_put_cluster(struct kmeta_buffer *out);
+void request_put_cluster(struct kmeta_buffer *out, bool of_broker);
 
 #endif

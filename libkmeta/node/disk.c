@@ -16,6 +16,7 @@
 #include "base/path.h"
 #include "base/port.h"
 #include "base/quote.h"
+#include "log/spool.h"
 #include "node/identity.h"
 #include "node/small_files.h"
 #include "print/scalar.h"
@@ -187,7 +188,9 @@ static bool take_properties(struct disk *d, const struct side_text *text)
 
 	properties_take(&says, text);
 	fault = take_node_properties(&d->node, &says);
-	if (fault && d->fault.code == KMETA_SOUND)
+	if (fault && d->fault.code == KMETA_SOUND && says.version > PROPERTIES_VERSION)
+		finding_set(&d->fault, KMETA_UNKNOWN_VERSION, PROPERTIES_ARE_NEWER, says.version);
+	else if (fault && d->fault.code == KMETA_SOUND)
 		finding_set(&d->fault, KMETA_BAD_PROPERTIES, PROPERTIES_FILE ": %s", fault);
 	if (d->is_directory)
 		info_take_properties(&d->info, &says);
@@ -295,7 +298,7 @@ static enum kmeta_status open_disk(struct disk *d, struct kmeta_finding *why)
 	if (d->home) {
 		d->last_aside = find_last_aside(d->home);
 		d->is_running = is_locked(d->home);
-		d->is_packed = path_is_unpacked(d->home) || identity_has(d->home, COLLECTED_FILE);
+		d->is_packed = spool_is_temporary(d->home) || identity_has(d->home, COLLECTED_FILE);
 	}
 	if (d->home && d->metadata)
 		d->metadata_name = find_metadata_name(d->metadata);

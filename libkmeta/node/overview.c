@@ -524,11 +524,9 @@ static enum kmeta_status read_state(struct reader *r, const char *path)
 static const char *const metadata_suffixes[] = { ".log",      ".index",           ".timeindex",
 	                                         ".txnindex", ".snapshot",        ".checkpoint",
 	                                         ".deleted",  ".checkpoint.part", ".cleaned",
-	                                         ".swap" };
-static const char *const metadata_files[] = {
-	"leader-epoch-checkpoint",     "quorum-state",     "partition.metadata",
-	"leader-epoch-checkpoint.tmp", "quorum-state.tmp", "partition.metadata.tmp"
-};
+	                                         ".swap",     ".snapshot.tmp" };
+static const char *const metadata_files[] = { "leader-epoch-checkpoint", "quorum-state",
+	                                      "partition.metadata" };
 static const char *const log_directory_files[] = { PROPERTIES_FILE, "bootstrap.checkpoint",
 	                                           ".lock",         CLEAN_STOP_FILE,
 	                                           "lost+found",    "fetch.json",
@@ -537,10 +535,18 @@ static const char *const log_directory_files[] = { PROPERTIES_FILE, "bootstrap.c
 
 #define COUNT_OF(array) (sizeof(array) / sizeof((array)[0]))
 
+/* Kafka writes each small file under a temporary name first. */
+static bool is_file_or_its_draft(const char *name, const char *file)
+{
+	const size_t size = strlen(file);
+
+	return !strncmp(name, file, size) && (!name[size] || !strcmp(name + size, ".tmp"));
+}
+
 static bool is_among(const char *name, const char *const *names, size_t count)
 {
 	for (size_t i = 0; i < count; i++)
-		if (!strcmp(name, names[i]))
+		if (is_file_or_its_draft(name, names[i]))
 			return true;
 	return false;
 }
@@ -564,7 +570,7 @@ static bool belongs_to_log_directory(struct kmeta_info *info, const char *name)
 	struct info_name parts;
 
 	for (const char *const *file = offsets_files; *file; file++)
-		if (!strcmp(name, *file))
+		if (is_file_or_its_draft(name, *file))
 			return true;
 	if (!info_take_name(&parts, name))
 		return is_among(name, log_directory_files, COUNT_OF(log_directory_files));

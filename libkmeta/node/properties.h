@@ -7,6 +7,10 @@
 #include "node/side_text.h"
 
 /* Texts are cut to fit. "": missing. */
+/* The newest version of the file, and the message for a later one. */
+enum { PROPERTIES_VERSION = 1 };
+#define PROPERTIES_ARE_NEWER "meta.properties has the version %d, which is newer than this kmeta"
+
 struct properties {
 	int32_t version; /* -1: missing or no number */
 	bool has_node_id, has_cluster_id, has_directory_id;

@@ -8,6 +8,7 @@
 #include "base/port.h"
 #include "base/quote.h"
 #include "check/check_broker.h"
+#include "node/properties.h"
 #include "node/small_files.h"
 #include "plan/advice.h"
 #include "plan/cure_faults.h"
@@ -121,6 +122,11 @@ static bool cure_properties(struct plan *p, const struct quorum *q, const struct
 	const bool has_id = find_cluster_id(q, disk, node.cluster_id, sizeof(node.cluster_id));
 	const bool is_copy = !disk->info.has_properties && !disk->folders.count;
 
+	if (disk->info.properties_version > PROPERTIES_VERSION) {
+		plan_add(p, DO_NOTE, disk->node.id, "change nothing: " PROPERTIES_ARE_NEWER,
+		         disk->info.properties_version);
+		return false;
+	}
 	if (may_be_clone(q, disk, node.id)) {
 		plan_add(
 			p, DO_CORRECT_NODE_ID, disk->node.id,

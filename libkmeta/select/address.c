@@ -49,24 +49,22 @@ enum kmeta_status kmeta_point_parse(const char *text, struct kmeta_clock clock, 
 	                   time_hint(text, strlen(text)).at);
 }
 
-/*
- * Finds the time that refers to the end of the log: "end-1h", or a time of day, which is the last one
- * in the log. If the end cannot be read, now stands for it.
- */
-static void settle_by_end(const char *path, const char *text, int64_t now, bool last,
-                          struct kmeta_point *point)
+enum kmeta_status address_clock(struct extent *extent, int64_t now, struct kmeta_clock *clock,
+                                struct kmeta_finding *why)
 {
-	const bool is_from_end = time_is_from_end(text, strlen(text));
-	struct kmeta_clock clock = { now, now };
-	struct kmeta_finding ignored; /* opening the log reports it */
-	int64_t end_offset, time;
+	const bool has_end = extent_read_end(extent, true);
 
-	if (!(point->is_of_day || is_from_end) ||
-	    kmeta_log_end(path, &end_offset, &time, &ignored) != KMETA_OK ||
-	    (time >= now && !is_from_end))
-		return;
-	clock.latest = time;
-	parse_point(text, clock, last, point);
+	*clock = (struct kmeta_clock){ now, has_end ? extent->end.time : now };
+	if (extent->checkpoint.time > clock->latest || (!has_end && extent->checkpoint.time > 0))
+		clock->latest = extent->checkpoint.time;
+	if (extent->is_read_once)
+		return finding_refuse(why, KMETA_BAD_ARGUMENT, NULL,
+			"the end of %s is not known in advance, and so neither is the day of a time: give date and time, as in %.16sZ, or save it to a file",
+			path_pipe_name(extent->path), time_text(now).at);
+	if (has_end || !finding_is_fatal(extent->fault.code))
+		return KMETA_OK;
+	*why = extent->fault;
+	return KMETA_FAILED;
 }
 
 enum kmeta_status kmeta_point_check(const char *path, struct kmeta_point point, int64_t now,
@@ -109,23 +107,14 @@ bool address_names_snapshot(const char *point)
 {
 	int64_t back;
 
-	return *point == '@' && parse_snapshot(point + 1, &back);
+	return point && parse_snapshot(point, &back);
 }
 
-/* Commands copy HOST:PORT into a temporary directory of that name. */
-static bool is_copy_of_server(const char *path)
-{
-	const char *colon = path_is_unpacked(path) ? strrchr(path_for_people(path), ':') : NULL;
-	int64_t port;
-
-	return colon && parse_offset(colon + 1, &port);
-}
-
-static enum kmeta_status find_snapshot(const char *path, int64_t back, struct kmeta_point *point,
+static enum kmeta_status find_snapshot(const struct extent *extent, int64_t back, struct kmeta_point *point,
                                        struct kmeta_finding *why)
 {
 	struct logdir dir;
-	enum kmeta_status status = logdir_open_for_checkpoints(&dir, path, why);
+	enum kmeta_status status = logdir_open_for_checkpoints(&dir, extent->path, why);
 	const size_t count = dir.checkpoints.count;
 
 	if (status == KMETA_OK && (uint64_t)back < count)
@@ -133,7 +122,7 @@ static enum kmeta_status find_snapshot(const char *path, int64_t back, struct km
 			.kind = KMETA_POINT_OFFSET,
 			.value = dir.checkpoints.at[count - 1 - (size_t)back].offset
 		};
-	else if (status == KMETA_OK && is_copy_of_server(path))
+	else if (status == KMETA_OK && extent->is_of_server)
 		status = finding_set(
 			why, KMETA_BAD_ARGUMENT,
 			"a server gives only its newest snapshot, if any: for older ones, run kmeta on its disk, or name an offset or a time");
@@ -168,38 +157,54 @@ size_t address_path_size(const char *address, int64_t now)
 	return strlen(address);
 }
 
-enum kmeta_status address_point(const char *path, const char *text, int64_t now, bool last,
+enum kmeta_status address_point(struct extent *extent, const char *text, int64_t now, bool last,
                                 struct kmeta_point *point, struct kmeta_finding *why)
 {
+	struct kmeta_clock clock = { now, now };
 	int64_t back;
 
 	if (parse_snapshot(text, &back))
-		return find_snapshot(path, back, point, why);
-	if (kmeta_point_parse(text, (struct kmeta_clock){ now, now }, last, point, why) != KMETA_OK)
+		return find_snapshot(extent, back, point, why);
+	if (kmeta_point_parse(text, clock, last, point, why) != KMETA_OK)
 		return KMETA_FAILED;
-	settle_by_end(path, text, now, last, point);
-	return kmeta_point_check(path, *point, now, why);
+	if (!point->is_of_day && !time_is_from_end(text, strlen(text)))
+		return kmeta_point_check(extent->path, *point, now, why);
+	if (address_clock(extent, now, &clock, why) != KMETA_OK)
+		return KMETA_FAILED;
+	if (point->is_of_day && clock.latest > now)
+		clock.latest = now;
+	return kmeta_point_parse(text, clock, last, point, why);
+}
+
+enum kmeta_status address_check_path(const char *address, struct kmeta_finding *why)
+{
+	/* Dashboards have an @ of their own between date and time. */
+	const char *first = strchr(address, '@');
+	struct stat st;
+
+	if (!first || stat(address, &st) == 0)
+		return KMETA_OK;
+	return finding_set(why, KMETA_BAD_ARGUMENT,
+	                   "there is no file '%s', and the text after its @ is not an end "
+	                   "offset, a time, snapshot, snapshot-N, start or end%s",
+	                   address, time_hint(first + 1, strlen(first + 1)).at);
 }
 
 enum kmeta_status kmeta_address_parse(const char *address, int64_t now, char **path,
                                       struct kmeta_point *point, struct kmeta_finding *why)
 {
 	const size_t size = address_path_size(address, now);
-	/* Dashboards have an @ of their own between date and time. */
-	const char *first = strchr(address, '@');
-	struct stat st;
+	struct extent extent;
 
 	*point = (struct kmeta_point){ .kind = KMETA_POINT_END };
-	if (first && !address[size] && stat(address, &st) != 0)
-		return finding_set(why, KMETA_BAD_ARGUMENT,
-		                   "there is no file '%s', and the text after its @ is not an end "
-		                   "offset, a time, snapshot, snapshot-N, start or end%s",
-		                   address, time_hint(first + 1, strlen(first + 1)).at);
+	if (!address[size] && address_check_path(address, why) != KMETA_OK)
+		return KMETA_FAILED;
 	*path = strndup(address, size);
 	if (!*path)
 		return finding_memory(why);
+	extent_begin(&extent, *path);
 	if (!address[size] ||
-	    address_point(*path, address + size + 1, now, true, point, why) == KMETA_OK)
+	    address_point(&extent, address + size + 1, now, true, point, why) == KMETA_OK)
 		return KMETA_OK;
 	why->file = address;
 	free(*path);

@@ -20,7 +20,7 @@ struct kmeta_filter *kmeta_filter_new(void)
 	struct kmeta_filter *filter = calloc(1, sizeof(*filter));
 
 	if (filter)
-		filter->is_empty = true;
+		*filter = (struct kmeta_filter){ .since = { INT64_MIN, INT64_MAX }, .since_time = INT64_MIN, .is_empty = true };
 	return filter;
 }
 
@@ -50,11 +50,12 @@ void kmeta_filter_free(struct kmeta_filter *filter)
 	free(filter);
 }
 
-void filter_begin_at(struct kmeta_filter *filter, struct kmeta_point first)
+void filter_begin_at(struct kmeta_filter *filter, int64_t offset, int64_t time)
 {
-	filter->since_kind = first.kind;
-	filter->since = (struct kmeta_range){ first.value, INT64_MAX };
-	filter->is_empty &= first.kind != KMETA_POINT_OFFSET && first.kind != KMETA_POINT_TIME;
+	filter->since = filter->offsets.count ? filter->offsets.hull : (struct kmeta_range){ INT64_MIN, INT64_MAX };
+	filter->since.first = offset > filter->since.first ? offset : filter->since.first;
+	filter->since_time = time;
+	filter->is_empty &= offset == INT64_MIN && time == INT64_MIN;
 }
 
 /* ---- parsing conditions ---- */
@@ -355,6 +356,20 @@ static bool next_of_term(const char *term, struct kmeta_bytes *list, struct kmet
 	     *list = rest)
 		item->size = (size_t)(next.data + next.size - item->data);
 	return true;
+}
+
+bool filter_time_needs_end(const char *value)
+{
+	for (struct kmeta_bytes list = bytes_of(value), item; next_of_term("time", &list, &item);) {
+		const char *first = (const char *)item.data, *dots = memmem(first, item.size, "..", 2);
+		const char *second = dots ? dots + 2 : first;
+		const size_t rest = item.size - (size_t)(second - first);
+
+		if (time_is_of_day(first, item.size) || time_is_from_end(first, item.size) ||
+		    time_is_of_day(second, rest) || time_is_from_end(second, rest))
+			return true;
+	}
+	return false;
 }
 
 enum kmeta_status kmeta_filter_add(struct kmeta_filter *filter, const char *term, const char *value,

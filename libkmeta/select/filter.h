@@ -44,9 +44,8 @@ struct kmeta_filter {
 	struct needle needles[FILTER_NEEDLES];
 	size_t needles_count;
 	struct kmeta_filter *left_out; /* has the topics of "not-topic"; NULL: there are none */
-	enum kmeta_point_kind
-		since_kind; /* says whether "since" has offsets or times, or neither */
-	struct kmeta_range since;
+	struct kmeta_range since; /* the offsets from the first wanted record on, within "offsets" */
+	int64_t since_time; /* "since" is not final before a batch has reached this time; INT64_MIN: it is */
 	bool control, is_empty;
 };
 
@@ -74,8 +73,23 @@ bool filter_wants_broker(const struct kmeta_filter *filter, int32_t broker);
 /* Applies the conditions on topics and brokers to an entity of a state. False for NULL. */
 bool filter_wants_entity(const struct kmeta_filter *filter, const struct kmeta_entity *entity);
 
-/* Also refuses the records before an offset or a time, in place of an earlier such point. */
-void filter_begin_at(struct kmeta_filter *filter, struct kmeta_point first);
+/*
+ * Also refuses the records before an offset, and those before the first batch that reaches a time.
+ * INT64_MIN: none. This replaces an earlier call.
+ */
+void filter_begin_at(struct kmeta_filter *filter, int64_t offset, int64_t time);
+
+/* True if the batch is that first one. The reader then calls filter_begin_at() with its offset. */
+static inline bool filter_begins_with(const struct kmeta_filter *f, const struct kmeta_batch *batch)
+{
+	return f->since_time > INT64_MIN && batch->max_timestamp >= f->since_time;
+}
+
+/* True if a record with one of these offsets may be wanted. */
+bool filter_wants_offsets(const struct kmeta_filter *filter, struct kmeta_range offsets);
+
+/* True if a value of the term "time" counts from the end of a log, as a time of day does. */
+bool filter_time_needs_end(const char *value);
 
 /* True if one of the numbers is in the ranges. They are big-endian, with 4 bytes each. */
 bool filter_has_number(const struct ranges *ranges, struct kmeta_bytes numbers);

@@ -22,10 +22,8 @@ void kmeta_filter_window(const struct kmeta_filter *filter, struct kmeta_source_
 	options->offsets = filter->offsets.count ? &filter->offsets.hull : NULL;
 	options->times = filter->times.count ? &filter->times.hull : NULL;
 	options->epochs = filter->epochs.count ? &filter->epochs.hull : NULL;
-	if (!options->offsets && filter->since_kind == KMETA_POINT_OFFSET)
+	if (filter->since.first > INT64_MIN)
 		options->offsets = &filter->since;
-	if (!options->times && filter->since_kind == KMETA_POINT_TIME)
-		options->times = &filter->since;
 }
 
 bool kmeta_filter_needs_fields(const struct kmeta_filter *filter)
@@ -72,10 +70,19 @@ static bool has_type(const struct types *types, const struct kmeta_record *recor
 	return !record->control && types->others.count && in_ranges(&types->others, type);
 }
 
+bool filter_wants_offsets(const struct kmeta_filter *filter, struct kmeta_range offsets)
+{
+	const struct ranges *ranges = &filter->offsets;
+
+	for (size_t i = 0; i < ranges->count; i++)
+		if (offsets.last >= ranges->at[i].first && offsets.first <= ranges->at[i].last)
+			return true;
+	return !ranges->count;
+}
+
 static bool is_too_early(const struct kmeta_filter *f, const struct kmeta_record *record)
 {
-	return (f->since_kind == KMETA_POINT_OFFSET && record->offset < f->since.first) ||
-	       (f->since_kind == KMETA_POINT_TIME && record->timestamp < f->since.first);
+	return record->offset < f->since.first || record->timestamp < f->since_time;
 }
 
 bool kmeta_filter_record(const struct kmeta_filter *filter, const struct kmeta_batch *batch,

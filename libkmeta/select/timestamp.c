@@ -78,13 +78,13 @@ void time_put(struct kmeta_buffer *out, int64_t milliseconds, bool utc)
 	buffer_wrote(out, at + strlen(zone));
 }
 
-struct time_text time_text(int64_t milliseconds)
+struct time_text time_text_in(int64_t milliseconds, bool utc)
 {
 	struct time_text text = { "" };
 	/* It has all the room that printing asks for, so it never grows. */
 	struct kmeta_buffer out = { .at = text.at, .capacity = sizeof(text.at) - 1 };
 
-	time_put(&out, milliseconds, true);
+	time_put(&out, milliseconds, utc);
 	return text;
 }
 
@@ -378,6 +378,14 @@ bool time_is_of_day(const char *text, size_t size)
 	const struct reader r = reader_of_time(text, size);
 
 	return r.end - r.at >= 5 && r.at[2] == ':';
+}
+
+bool time_is_same_day(int64_t a, int64_t b)
+{
+	const time_t first = (time_t)(a / 1000), second = (time_t)(b / 1000);
+	struct tm x, y;
+
+	return localtime_r(&first, &x) && localtime_r(&second, &y) && x.tm_year == y.tm_year && x.tm_yday == y.tm_yday;
 }
 
 bool time_is_relative(const char *text, size_t size)

@@ -29,6 +29,9 @@ bool time_parse(const char *text, size_t size, struct kmeta_clock clock, bool la
 /* True if the text is a time of day. time_parse() must accept it. */
 bool time_is_of_day(const char *text, size_t size);
 
+/* True if two times have the same date in the local zone. */
+bool time_is_same_day(int64_t a, int64_t b);
+
 /* True for "-10m", "now-10m" and "end-10m". */
 bool time_is_relative(const char *text, size_t size);
 
@@ -40,8 +43,13 @@ struct time_text {
 	char at[160];
 };
 
-/* Returns a time in UTC, for a message. */
-struct time_text time_text(int64_t milliseconds);
+/* Returns a time for a message: in UTC, or else in the local zone. */
+struct time_text time_text_in(int64_t milliseconds, bool utc);
+
+static inline struct time_text time_text(int64_t milliseconds)
+{
+	return time_text_in(milliseconds, true);
+}
 
 /* time_hint.c: returns "; did you mean ...?" for a text that time_parse() refuses, or "". */
 struct time_text time_hint(const char *text, size_t size);

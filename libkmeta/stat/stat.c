@@ -11,6 +11,7 @@
 #include "base/options.h"
 #include "base/path.h"
 #include "base/table.h"
+#include "log/extent.h"
 #include "log/logdir.h"
 #include "print/scalar.h"
 #include "print/text_strings.h"
@@ -68,7 +69,6 @@ struct counter {
 	struct table topics, brokers, controllers;
 	struct pool pool;                      /* of their values */
 	struct broker *recent[RECENT_BROKERS]; /* by the low bits of the id */
-	bool is_directory;
 	struct kmeta_seam seam;
 	struct release_support releases; /* that support the records from "replayed" on */
 	int64_t replayed;                /* the end offset of the newest checkpoint */
@@ -686,6 +686,21 @@ static bool note_newest_checkpoint(struct counter *c, const struct logdir_files 
 	return true;
 }
 
+/* Their sizes are listed, and the newest one tells the releases. */
+static void report_cut_checkpoints(const struct counter *c, const struct logdir_files *checkpoints)
+{
+	for (size_t i = 0; c->options.report && i < checkpoints->count; i++) {
+		struct kmeta_finding cut;
+
+		if (!extent_is_cut_snapshot(checkpoints->at[i].path))
+			continue;
+		finding_set(&cut, KMETA_UNUSABLE_CHECKPOINT,
+		            "the snapshot is incomplete, or cannot be read");
+		cut.file = checkpoints->at[i].path;
+		c->options.report(c->options.context, &cut);
+	}
+}
+
 static enum kmeta_status list_checkpoints(struct counter *c, const char *path,
                                           struct kmeta_finding *why)
 {
@@ -701,7 +716,6 @@ static enum kmeta_status list_checkpoints(struct counter *c, const char *path,
 	status = logdir_open(&dir, path, false, why);
 	if (status != KMETA_OK)
 		return status;
-	c->is_directory = true;
 	stats->files = (int64_t)dir.segments.count;
 	stats->checkpoints = calloc(dir.checkpoints.count + 1, sizeof(*stats->checkpoints));
 	for (size_t i = 0; stats->checkpoints && i < dir.checkpoints.count; i++)
@@ -709,6 +723,7 @@ static enum kmeta_status list_checkpoints(struct counter *c, const char *path,
 			dir.checkpoints.at[i].offset, dir.checkpoints.at[i].epoch,
 			stat(dir.checkpoints.at[i].path, &st) == 0 ? st.st_size : 0
 		};
+	report_cut_checkpoints(c, &dir.checkpoints);
 	if (!stats->checkpoints || !note_newest_checkpoint(c, &dir.checkpoints))
 		status = finding_memory(why);
 	logdir_release(&dir);
@@ -776,7 +791,7 @@ void kmeta_stats_free(struct kmeta_stats *stats)
 /* True if a whole log has no metadata.version. */
 static bool is_without_level(const struct counter *c)
 {
-	return c->is_directory && !c->has_level && (c->replayed || c->has_start);
+	return !c->has_level && (c->replayed || c->has_start);
 }
 
 static void name_releases(struct counter *c)
@@ -822,7 +837,9 @@ enum kmeta_status stat_chosen(struct kmeta_stats **stats, const char *path,
 		                         .migration_time = -1 };
 	c.steps = (struct steps){ .progress = c.options.progress,
 		                  .context = c.options.context,
-		                  .until = c.options.until };
+		                  .until = c.options.until,
+		                  .filter = choice.filter,
+		                  .asked = &window };
 	status = steps_begin(&c.steps, c.options.dialect, why);
 	if (status == KMETA_OK)
 		status = list_checkpoints(&c, path, why);

@@ -6,7 +6,7 @@
 #include "kmeta/stat.h"
 
 struct stat_choice {
-	const struct kmeta_filter *filter; /* NULL: all records count */
+	struct kmeta_filter *filter; /* NULL: all records count */
 	struct kmeta_topics
 		*names; /* with a filter: the topics from before the log; it learns the others */
 };

@@ -6,6 +6,7 @@
 #include "log/file.h"
 #include "log/gaps.h"
 #include "record/batch.h"
+#include "log/source.h"
 
 enum kmeta_status steps_begin(struct steps *s, const char *dialect, struct kmeta_finding *why)
 {
@@ -30,7 +31,7 @@ enum kmeta_status steps_open(struct steps *s, const char *path, const struct spl
 	s->may_shrink = window.follow;
 	status = splice ? source_of_splice(&s->source, splice_from(splice, window.offsets->first),
 	                                   window.until, why)
-	                : kmeta_source_open(&s->source, path, &window, why);
+	                : source_open_asking(&s->source, path, &window, s->asked, why);
 	if (status != KMETA_OK)
 		return status;
 	s->reader = ahead_open(s->source, &s->dialect, &reading);
@@ -73,10 +74,26 @@ static void steps_enter(struct steps *s)
 	s->phase = PHASE_RECORDS;
 }
 
+static bool has_reached_until(const struct steps *s)
+{
+	return s->is_ordered && s->until.kind == KMETA_POINT_OFFSET && s->end_offset >= s->until.value;
+}
+
+/* A batch after "until" still shows a gap, in which the point may lie. */
+static bool is_after_gap(const struct steps *s)
+{
+	return s->batch.base_offset > s->end_offset && !batch_is_start(&s->batch) && !has_reached_until(s) &&
+	       !(s->is_past && (!s->end_offset || s->until.kind == KMETA_POINT_START));
+}
+
 enum log_step steps_between(struct steps *s, struct kmeta_finding *why)
 {
-	const enum kmeta_status status = s->phase == PHASE_READ ? steps_read(s, why) : KMETA_OK;
+	enum kmeta_status status = KMETA_OK;
 
+	if (s->phase == PHASE_READ) {
+		s->is_past = has_reached_until(s);
+		status = s->is_past ? KMETA_END : steps_read(s, why);
+	}
 	if (status != KMETA_OK)
 		return status == KMETA_END       ? STEP_END
 		       : status == KMETA_DAMAGED ? STEP_DAMAGE
@@ -84,11 +101,13 @@ enum log_step steps_between(struct steps *s, struct kmeta_finding *why)
 	if (s->is_ordered && s->phase != PHASE_BEGIN) {
 		s->phase = PHASE_BEGIN;
 		s->is_past = source_is_past(&s->until, &s->batch);
-		if (s->is_past)
-			return STEP_END;
-		if (s->batch.base_offset > s->end_offset && !batch_is_start(&s->batch))
+		if (is_after_gap(s))
 			return STEP_GAP;
 	}
+	if (s->is_past)
+		return STEP_END;
+	if (s->filter && filter_begins_with(s->filter, &s->batch))
+		filter_begin_at(s->filter, s->batch.base_offset, INT64_MIN);
 	steps_enter(s);
 	return STEP_BATCH;
 }

@@ -121,11 +121,13 @@ quotas/user:""/producer_byte_rate  value=1000.0' ]
 		properties 0 "$sound"
 	done
 	for bad in '' 'version=1\nnode.id=1\n' 'version=1\ncluster.id=x\n' 'version=1\nnode.id=x\ncluster.id=x' \
-		'version=1\nnode.id=1 \ncluster.id=x' 'version=2\nnode.id=1\ncluster.id=x' '#version=1\nnode.id=1\ncluster.id=x' \
+		'version=1\nnode.id=1 \ncluster.id=x' '#version=1\nnode.id=1\ncluster.id=x' \
 		'version=1\nnode.id=1\ncluster.id=x\ndirectory.id=7'; do
 		properties 1 "$bad"
 		[[ $output == *"bad-properties"* ]]
 	done
+	properties 1 'version=2\nnode.id=1\ncluster.id=x'
+	[[ $output == *"unknown-version"* ]]
 }
 
 @test "every command reads ADDRESS@POINT only up to the point" {

@@ -57,9 +57,9 @@ unreadable() {
 	done
 }
 
-@test "an empty device" {
+@test "an empty device is no log" {
 	dump /dev/null
-	[ "$status" -eq 0 ]
+	[ "$status" -eq 2 ]
 	[ -z "$output" ]
 }
 
@@ -153,6 +153,8 @@ unreadable() {
 	[ "$status" -eq 2 ]
 	said "byte 95 (offset 41): the records 1 to 40 are missing"
 	dump --offset=0.. "$faults"/offset-gap/*.log
+	[ "$status" -eq 2 ]
+	dump --offset=41.. "$faults"/offset-gap/*.log
 	silent
 	dump "$log"
 	silent

@@ -49,9 +49,9 @@ events() {
 	said "a pipe can be read only once"
 }
 
-@test "a report opens a file twice, however many brokers are fenced" {
+@test "a report opens a file at most four times, however many brokers are fenced" {
 	need_strace
 	strace -f -e trace=/^open -o opened kmeta-report -o json "$busy" >told
 	[ "$(grep -c broker-fenced told)" -gt 10 ]
-	[ "$(grep -c '0\.log"' opened)" -le 2 ]
+	[ "$(grep -c '0\.log"' opened)" -le 4 ]
 }

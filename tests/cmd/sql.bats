@@ -391,7 +391,9 @@ python_with_extensions() {
 		# A parameter is a constant.
 		named = 'select count(*) from kmeta_records(?) where '
 		assert one(named + 'broker = ?', sys.argv[2], 11) == one(named + 'broker = 11', sys.argv[2]) > one(named + '+broker = 11', sys.argv[2])
-		os.remove(sys.argv[2] + '/00000000000000001148.log')
+		for name in os.listdir(sys.argv[2]):
+		    if name[:20].isdigit() and int(name[:20]) >= 1148 or name == 'leader-epoch-checkpoint':
+		        os.remove(f'{sys.argv[2]}/{name}')
 		assert one('select end_offset from kmeta_state(?)', sys.argv[2]) == 1148
 		# Rows that are not used.
 		cursor = db.execute('select * from kmeta_history(?)', (sys.argv[2],))

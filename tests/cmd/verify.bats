@@ -429,7 +429,7 @@ is_unread() {
 }
 
 @test "an empty file, an empty device, an empty checkpoint" {
-	ends 0 /dev/null
+	ends 2 /dev/null
 	ends 0 "$faults/empty/00000000000000000000.log"
 	[ "$(found "$faults/checkpoint-empty/"*.checkpoint)" = no-header ]
 }

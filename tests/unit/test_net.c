@@ -474,7 +474,7 @@ Test(endpoints, endpoints_from_servers)
 		                      .count = 4 };
 
 	cr_assert_eq(endpoints_parse(&e, "a:1", &why), KMETA_OK);
-	endpoints_learn(&e, &nodes);
+	endpoints_learn(&e, &nodes, true);
 	cr_assert_eq(e.count, 2);
 	cr_assert_eq(e.at[0].node, 1);
 	cr_assert_str_eq(e.at[1].text, "d:4");
@@ -490,7 +490,7 @@ Test(endpoints, endpoints_from_servers)
 
 		snprintf(host, sizeof(host), "h%d", i);
 		nodes.at[0] = (struct server_node){ i, BYTES(host), 9 };
-		endpoints_learn(&e, &nodes);
+		endpoints_learn(&e, &nodes, true);
 	}
 	cr_assert_eq(e.count, ENDPOINTS);
 }

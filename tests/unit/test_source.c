@@ -684,7 +684,9 @@ Test(source, nothing_to_read)
 	expect_story("empty", NULL, "0..2 ");
 	expect_story("empty/00000000000000000021-0000000001.checkpoint", NULL, "0..2 ");
 	write_file("file", BYTES(""));
-	expect_story("file", NULL, "");
+	expect_story("file", NULL, "failed: not-a-log");
+	write_file(FIRST, BYTES(""));
+	expect_story(FIRST, NULL, "");
 	expect_story("file/below", NULL, "failed: cannot-read");
 	cr_expect_eq(kmeta_source_open(&source, "absent", NULL, &why), KMETA_FAILED);
 	cr_expect_null(source);
@@ -786,7 +788,7 @@ ParameterizedTest(const size_t *row, source, window, .timeout = 10)
 	cr_expect_eq(story_of("d", &backwards).size, strlen(windows[*row].story), "%s", what);
 }
 
-/* A segment is not opened if its index says that it ended before the wanted time. */
+/* An index is only a hint: whatever it says, no batch of the wanted time is lost. */
 Test(source, time_index)
 {
 	const char *what = "time index";
@@ -795,11 +797,9 @@ Test(source, time_index)
 	uint8_t entry[12] = { 0 };
 
 	make_directory("d");
-	/* This index is wrong, which shows that it was used. */
 	set(entry, (MADE_TIME + 2) * 1000LL, 8);
 	write_file("d/00000000000000000000.timeindex", (struct kmeta_bytes){ entry, 12 });
-	expect_story("d", &options, "9..11 12..14 15..17 18..20 ");
-	/* An index with zeros at the end, or a truncated one, is ignored. */
+	expect_story("d", &options, "3..5 6..8 9..11 12..14 15..17 18..20 ");
 	append_file("d/00000000000000000000.timeindex",
 	            (struct kmeta_bytes){ (uint8_t[12]){ 0 }, 12 });
 	expect_story("d", &options, "3..5 6..8 9..11 12..14 15..17 18..20 ");

@@ -145,7 +145,7 @@ static const struct {
 	  "its topic_id is not that of the metadata topic, AAAAAAAAAAAAAAAAAAAAAQ" },
 	{ META, "# by hand\nversion = 1\nnode.id=7\ncluster.id=c\n", NULL },
 	{ META, "version=0\nbroker.id=7\ncluster.id=c\n", NULL },
-	{ META, "version=2\n", "its version is neither 0 nor 1" },
+	{ META, "version=2\n", "meta.properties has the version 2, which is newer than this kmeta" },
 	{ META, "node.id=7\n", "its version is neither 0 nor 1" },
 	{ META, "version=1\nbroker.id=7\ncluster.id=c\n", "it has no node.id" },
 	{ META, "version=0\nbroker.id=x\ncluster.id=c\n", "its broker.id is not a number: 'x'" },

@@ -131,8 +131,10 @@ static void go_to_point(struct browser *b, const char *text)
 {
 	struct kmeta_point point;
 	struct kmeta_finding why;
+	struct extent extent;
 
-	if (address_point(b->model.address, text, clock_now(), false, &point, &why) != KMETA_OK) {
+	if (address_point(model_extent(&b->model, &extent), text, clock_now(), false, &point,
+	                  &why) != KMETA_OK) {
 		model_complain(&b->model, "%s", why.message);
 		return;
 	}

@@ -154,6 +154,7 @@ static bool add_terms(const struct model *m, struct kmeta_filter *filter, char *
 	for (char *term = strtok_r(text, " ", &rest); term; term = strtok_r(NULL, " ", &rest)) {
 		char *value = strchr(term, '=');
 		struct kmeta_clock clock = { 0 };
+		struct extent extent;
 		enum kmeta_status status;
 
 		/* A blank after a comma continues a list. */
@@ -165,8 +166,9 @@ static bool add_terms(const struct model *m, struct kmeta_filter *filter, char *
 		if (value && !is_name(term, why))
 			return false;
 		/* Only times need the clock of the log. */
-		if (value && !strcmp(term, "time"))
-			clock = common_clock(&m->address, 1);
+		if (value && !strcmp(term, "time") &&
+		    address_clock(model_extent(m, &extent), clock_now(), &clock, why) != KMETA_OK)
+			return false;
 		if (value)
 			status = kmeta_filter_add(filter, term, value, clock, why);
 		else if (!strcmp(term, "control"))

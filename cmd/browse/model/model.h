@@ -15,6 +15,7 @@
 #include "message.h"
 #include "rows.h"
 #include "search.h"
+#include "select/address.h"
 #include "task.h"
 
 enum { MESSAGE_LIMIT = 512 };
@@ -22,7 +23,7 @@ enum { MESSAGE_LIMIT = 512 };
 /* Another log to compare with, up to a point. */
 struct other {
 	const char *address; /* as the user gave it */
-	char *path;
+	const char *path;
 	struct kmeta_point point;
 	bool is_host; /* the path is the copy of a running cluster */
 };
@@ -110,5 +111,8 @@ void model_toggle_secrets(struct model *m);
 
 /* Folds runs of no-op records, or shows each record. */
 void model_toggle_fold(struct model *m);
+
+/* Begins an extent of the log as it is now, and returns it. That of a pipe is of its copy. */
+struct extent *model_extent(const struct model *m, struct extent *extent);
 
 #endif

@@ -1,0 +1,298 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* input.c: splits an operand into path and point, looks up the ends of its log, and says what does not fit. */
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <unistd.h>
+
+#include "base/buffer.h"
+#include "base/path.h"
+#include "command.h"
+#include "log/foreign.h"
+#include "log/search.h"
+#include "select/address.h"
+#include "select/filter.h"
+#include "select/timestamp.h"
+#include "state/image.h"
+
+/* ---- making ---- */
+
+size_t input_path_size(const char *operand)
+{
+	return address_path_size(operand, clock_now());
+}
+
+void input_begin(struct input *in, const struct common *c, const char *path, const char *point, enum input_origin origin)
+{
+	const char *until = *point ? NULL : c->until;
+
+	*in = (struct input){ .path = strdup(path), .origin = origin, .window = WINDOW_WHOLE };
+	if (!in->path || asprintf(&in->address, "%s%s", path, point) < 0 ||
+	    asprintf(&in->until_address, "%s%s%s", path, until ? "@" : point, until ? until : "") < 0)
+		common_usage(c, "out of memory");
+	in->point = *point || until ? in->until_address + strlen(path) + 1 : NULL;
+	in->name = origin >= ORIGIN_ARCHIVE ? path_for_people(in->address) : in->address;
+	extent_begin(&in->extent, in->path);
+	in->extent.is_of_server = origin == ORIGIN_HOST;
+	if (in->extent.is_read_once)
+		in->origin = ORIGIN_PIPE;
+}
+
+void input_release(struct input *in)
+{
+	free(in->path);
+	free(in->address);
+	free(in->until_address);
+}
+
+/* A file or a directory may have the name of a topic, so one without a batch has to be written like a path. */
+bool input_is_log(const char *path)
+{
+	struct kmeta_finding what;
+	struct extent extent;
+
+	extent_begin(&extent, path);
+	if (extent_read_end(&extent, false) && !extent.is_snapshot)
+		return true;
+	if (!strpbrk(path, "./") || access(path, F_OK) != 0)
+		return false;
+	if (extent.is_directory)
+		return search_ends_at(path);
+	return strchr(path, '/') || !source_is_foreign(path, &what) || !strstr(what.message, "is text");
+}
+
+const struct log_mark *input_start(struct input *in)
+{
+	return extent_read_start(&in->extent) ? &in->extent.start : NULL;
+}
+
+const struct log_mark *input_end(struct input *in)
+{
+	return extent_read_end(&in->extent, false) && !in->extent.is_snapshot ? &in->extent.end : NULL;
+}
+
+struct kmeta_clock inputs_clock(const struct common *c, const char *time)
+{
+	struct kmeta_clock clock = { clock_now(), INT64_MIN };
+
+	for (size_t i = 0; i < c->inputs_count && filter_time_needs_end(time); i++) {
+		struct input *in = &c->inputs[i];
+		struct kmeta_finding why;
+		struct kmeta_clock own;
+
+		/* The command reports an input that cannot be read. */
+		if (address_clock(&in->extent, clock.now, &own, &why) != KMETA_OK && in->origin == ORIGIN_PIPE)
+			common_usage(c, "--time: %s", why.message);
+		clock.latest = own.latest > clock.latest ? own.latest : clock.latest;
+	}
+	if (clock.latest == INT64_MIN || (clock.latest > clock.now && !strstr(time, "end-")))
+		clock.latest = clock.now;
+	return clock;
+}
+
+/* ---- notes ---- */
+
+static struct time_text local_time(const struct common *c, int64_t time)
+{
+	return time_text_in(time, c->flags & KMETA_SHOW_UTC);
+}
+
+static void note_past_end(struct common *c, const struct input *in)
+{
+	const struct extent *e = &in->extent;
+	const struct log_mark end = e->checkpoint.offset > e->end.offset ? e->checkpoint : e->end;
+	const char *span = time_is_relative(in->point, strlen(in->point)) ? strchr(in->point, '-') : NULL;
+
+	if (!strcmp(in->point, "now"))
+		return;
+	if (end.offset < 0)
+		common_note(c, "%s: this is the state of the snapshot, at %s", in->until_address, local_time(c, end.time).at);
+	else
+		common_note(c, "%s is after the end of the log, @%lld at %s: this is the end%s%s%s", in->until_address,
+		            (long long)end.offset, local_time(c, end.time).at, span ? "; @end" : "", span ? span : "",
+		            span ? " counts from there" : "");
+}
+
+static void settle_until(struct common *c, struct input *in)
+{
+	const struct kmeta_point until = in->window.until;
+	const struct log_mark *start = until.kind == KMETA_POINT_TIME ? input_start(in) : NULL;
+
+	if (until.is_of_day && !time_is_same_day(until.value, clock_now()))
+		common_note(c, "%s is on another day: %s", in->until_address, local_time(c, until.value).at);
+	if (start && !start->offset && until.value < start->time)
+		common_note(c, "%s is before the beginning of the log, at %s: the state is still empty", in->until_address,
+		            local_time(c, start->time).at);
+	window_settle(&in->window, &in->extent);
+	if (in->window.is_past_end)
+		note_past_end(c, in);
+}
+
+void input_note_start(struct common *c, const struct input *in, struct log_mark start)
+{
+	const struct kmeta_point since = in->window.since;
+
+	if (since.kind == KMETA_POINT_TIME && start.offset >= 0 && since.value < start.time)
+		common_note(c, "--since=%s is %s, and the log begins later, at %s", c->since, time_text(since.value).at,
+		            time_text(start.time).at);
+	else if (!in->window.is_about_state && window_precedes(&in->window, start))
+		common_note(c, "%s: the log begins at offset %lld: earlier records of this range are not in it", in->address,
+		            (long long)start.offset);
+}
+
+void input_note_state(struct common *c, const struct input *in, const struct kmeta_image *state)
+{
+	const struct kmeta_point until = in->window.until;
+	const int64_t end = kmeta_image_moment(state).end_offset;
+
+	if (!in->extent.is_end_hidden)
+		return;
+	if (state->has_base && state->base.end_offset == end && until.kind >= KMETA_POINT_OFFSET && until.value != end)
+		common_note(c, "%s: this is the state of the snapshot, at %s", in->until_address,
+		            local_time(c, kmeta_image_moment(state).timestamp).at);
+	else if (until.kind == KMETA_POINT_OFFSET && until.value > end)
+		common_note(c, "%s is after the end of the log, @%lld: this is the end", in->until_address, (long long)end);
+}
+
+/* A directory that was only formatted has a snapshot of its first voters, and has lost nothing. */
+static void note_no_segments(struct common *c, struct input *in)
+{
+	if (in->extent.is_directory && !input_end(in) && in->extent.is_snapshot && in->extent.end.offset > 0)
+		common_note(c, "%s has no segment, only snapshots: what follows is not the log, and its offsets and times are those of a snapshot", in->path);
+}
+
+/* ---- the range ---- */
+
+static enum kmeta_status take_ends(struct input *in, const char *since, bool *is_of_since, struct kmeta_finding *why)
+{
+	*is_of_since = false;
+	if ((!in->point || strcmp(in->address, in->until_address) != 0) && in->origin == ORIGIN_DISK &&
+	    address_check_path(in->path, why) != KMETA_OK)
+		return KMETA_FAILED;
+	if (window_resolve(&in->window, &in->extent, since, in->point, clock_now(), is_of_since, why) == KMETA_OK)
+		return KMETA_OK;
+	why->file = in->address;
+	return KMETA_FAILED;
+}
+
+static void refuse_reversed(const struct common *c, struct input *in)
+{
+	const bool is_option = strcmp(in->address, in->until_address) != 0;
+
+	if (in->point && c->until && !is_option)
+		common_usage(c, "%s has a point already: leave out that or --until", in->address);
+	if (window_is_reversed(&in->window, &in->extent))
+		common_usage(c, "--since=%s is after %s%s", c->since, is_option ? "--until=" : "@", in->point);
+	if (in->window.until.kind != KMETA_POINT_END && common_is_following(c))
+		common_usage(c, "--follow waits for new records, but %s has an end point", in->address);
+}
+
+/* A time becomes a place in the log, so that a clock that goes back later loses no record. */
+static void find_first_record(struct input *in)
+{
+	const struct kmeta_point since = in->window.since;
+
+	in->first_offset = since.kind == KMETA_POINT_OFFSET ? since.value : INT64_MIN;
+	in->first_time = since.kind == KMETA_POINT_END ? INT64_MAX : INT64_MIN;
+	if (since.kind == KMETA_POINT_TIME && !extent_find_time(&in->extent, since.value, &in->first_offset))
+		in->first_time = since.value;
+}
+
+static enum kmeta_status resolve_window(struct common *c, struct input *in, enum input_use use, struct kmeta_finding *why)
+{
+	const struct kmeta_filter *filter = c->filter;
+	bool is_of_since;
+
+	in->window.is_about_state = use != USE_RECORDS;
+	if (filter && filter->offsets.count)
+		in->window.offsets = filter->offsets.hull;
+	if (filter && filter->times.count)
+		in->window.times = filter->times.hull;
+	if (take_ends(in, c->since, &is_of_since, why) != KMETA_OK) {
+		if (why->code == KMETA_BAD_ARGUMENT && why->file && (is_of_since || c->until))
+			common_usage(c, "--%s: %s", is_of_since ? "since" : "until", why->message);
+		return KMETA_FAILED;
+	}
+	refuse_reversed(c, in);
+	settle_until(c, in);
+	if (use == USE_RECORDS) {
+		note_no_segments(c, in);
+		find_first_record(in);
+	}
+	if (use != USE_FILES && window_has_bounds(&in->window) && input_start(in))
+		input_note_start(c, in, in->extent.start);
+	in->is_resolved = true;
+	in->is_held = use == USE_FILES;
+	return KMETA_OK;
+}
+
+enum kmeta_status input_resolve(struct common *c, struct input *in, enum input_use use, struct kmeta_finding *why)
+{
+	struct input *log = in->whole ? in->whole : in;
+
+	c->address = in->address;
+	if (!log->is_resolved && resolve_window(c, log, use, why) != KMETA_OK)
+		return KMETA_FAILED;
+	if (in->whole) {
+		in->window = log->window;
+		in->is_resolved = true;
+		in->is_held = log->is_held = use == USE_FILES;
+	}
+	if (use == USE_RECORDS && c->filter)
+		filter_begin_at(c->filter, log->first_offset, log->first_time);
+	return KMETA_OK;
+}
+
+enum kmeta_status input_point(struct input *in, struct kmeta_point *point, struct kmeta_finding *why)
+{
+	bool is_of_since;
+	const enum kmeta_status status = take_ends(in, NULL, &is_of_since, why);
+
+	*point = in->window.until;
+	return status;
+}
+
+enum kmeta_status input_refuse_point(struct input *in, const char *message, struct kmeta_finding *why)
+{
+	struct kmeta_point point;
+
+	if (input_point(in, &point, why) != KMETA_OK)
+		return KMETA_FAILED;
+	return point.kind == KMETA_POINT_END ? KMETA_OK : common_fault(why, KMETA_BAD_ARGUMENT, in->address, "%s", message);
+}
+
+void input_before_since(struct common *c, struct input *in, struct input *earlier)
+{
+	const struct kmeta_point point = window_state_before(&in->window, &in->extent);
+	char text[sizeof(struct time_text) + 1];
+
+	if (point.kind == KMETA_POINT_TIME)
+		snprintf(text, sizeof(text), "@%s", local_time(c, point.value).at);
+	else if (point.kind == KMETA_POINT_OFFSET)
+		snprintf(text, sizeof(text), "@%lld", (long long)point.value);
+	else
+		snprintf(text, sizeof(text), "@%s", point.kind == KMETA_POINT_START ? "start" : "end");
+	input_begin(earlier, c, in->path, text, in->origin);
+	earlier->extent = in->extent;
+	earlier->window.is_about_state = earlier->is_resolved = true;
+	earlier->window.until = point;
+	settle_until(c, earlier);
+}
+
+/* ---- holding ---- */
+
+void input_hold(struct common *c, struct input *in, kmeta_report *report, void *context)
+{
+	struct input *log = in->whole && in->extent.next_segment < 0 ? in->whole : in;
+	struct kmeta_finding loss;
+	enum window_loss kind;
+
+	if (!in->is_resolved || in->is_held)
+		return;
+	in->is_held = true;
+	kind = window_hold(&in->window, &log->extent, &loss);
+	if (kind == WINDOW_WHOLLY_THERE || (kind == WINDOW_MEETS_DAMAGE && c->trouble))
+		return;
+	loss.file = in->path;
+	report(context, &loss);
+}

@@ -1,0 +1,84 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* input.h: an operand as a value: where it comes from, what it holds, and which part of it is asked for. */
+#ifndef COMMON_INPUT_H
+#define COMMON_INPUT_H
+
+#include <kmeta.h>
+
+#include "select/window.h"
+
+struct common;
+
+/* An archive is unpacked and a host is copied, so the path of both is a temporary directory. */
+enum input_origin { ORIGIN_DISK, ORIGIN_PIPE, ORIGIN_ARCHIVE, ORIGIN_HOST };
+
+struct input {
+	char *path;
+	char *address;       /* PATH[@POINT], for messages */
+	char *until_address; /* the same, also if --until gave the point */
+	const char *name;    /* the address as people know it, without a temporary directory */
+	const char *point;   /* the text after the @, or that of --until; NULL: none */
+	enum input_origin origin;
+	struct extent extent;
+	struct window window; /* see input_resolve() */
+	struct input *whole;  /* the directory, if its segments are named one by one; or NULL */
+	int64_t first_offset, first_time; /* of the records, for filter_begin_at() */
+	bool is_resolved;
+	bool is_held; /* against its window; a command sets it if it has stopped before the end */
+};
+
+/* What a command asks of an input. */
+enum input_use {
+	USE_RECORDS,
+	USE_STATE,
+	USE_FILES /* it judges by itself what is missing */
+};
+
+/* ---- making ---- */
+
+/* Returns the size of the path in PATH[@POINT]. */
+size_t input_path_size(const char *operand);
+
+/* "point" is empty, or begins with its @. Ends the process if memory runs out. */
+void input_begin(struct input *in, const struct common *c, const char *path, const char *point, enum input_origin origin);
+void input_release(struct input *in);
+
+/* True if a path that follows an input is a log too, and no name of a topic or an entity. */
+bool input_is_log(const char *path);
+
+/* ---- the range ---- */
+
+/*
+ * Gives the input its window, by its point and the options, and makes it the one that messages name.
+ * Notes where the window is not what it may seem. Ends the process if an option is wrong.
+ */
+KMETA_CHECKED enum kmeta_status input_resolve(struct common *c, struct input *in, enum input_use use, struct kmeta_finding *why);
+
+/* Returns only the point, without a note, and also if it is after the end of this log. */
+KMETA_CHECKED enum kmeta_status input_point(struct input *in, struct kmeta_point *point, struct kmeta_finding *why);
+
+/* FAILED with this message: the input has another point than its end. */
+KMETA_CHECKED enum kmeta_status input_refuse_point(struct input *in, const char *message, struct kmeta_finding *why);
+
+/* Makes "earlier" the state of a resolved input before its first wanted record. */
+void input_before_since(struct common *c, struct input *in, struct input *earlier);
+
+/* Returns the clock for a time of an option: a time of day is the last one in the logs. */
+struct kmeta_clock inputs_clock(const struct common *c, const char *time);
+
+/* ---- what it holds ---- */
+
+/* Each returns NULL if the input has no such batch, or cannot tell in advance. */
+const struct log_mark *input_start(struct input *in);
+const struct log_mark *input_end(struct input *in);
+
+/* Notes if the window begins before the oldest record. A pipe can tell that only while it is read. */
+void input_note_start(struct common *c, const struct input *in, struct log_mark start);
+
+/* Notes if an input whose end was unknown has given an earlier state than its point. */
+void input_note_state(struct common *c, const struct input *in, const struct kmeta_image *state);
+
+/* Reports the records that the window needs after the end of the log. common_main() does so at the latest. */
+void input_hold(struct common *c, struct input *in, kmeta_report *report, void *context);
+
+#endif

@@ -1,0 +1,20 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* load.c: loads the state of an input. */
+#include "command.h"
+#include "state/settings.h"
+
+enum kmeta_status common_load(struct common *c, struct kmeta_image **image, struct input *in,
+                              const struct kmeta_load_options *options, struct kmeta_finding *why)
+{
+	const bool is_first = !in->is_resolved;
+
+	if (input_resolve(c, in, USE_STATE, why) != KMETA_OK)
+		return KMETA_FAILED;
+	c->address = in->until_address;
+	if (kmeta_image_load(image, in->path, in->window.until, options, why) != KMETA_OK)
+		return KMETA_FAILED;
+	image_take_files(*image, &c->configs);
+	if (is_first)
+		input_note_state(c, in, *image);
+	return KMETA_OK;
+}

@@ -1,0 +1,15 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* history.h: the history of what a filter chooses. */
+#ifndef KMETA_CHANGES_HISTORY_H
+#define KMETA_CHANGES_HISTORY_H
+
+#include "kmeta/changes.h"
+
+/*
+ * Does the same as kmeta_history(). Records that are lost before those that the filter wants are not
+ * reported if a checkpoint in between has the state. "filter" may be NULL.
+ */
+KMETA_CHECKED enum kmeta_status history_chosen(const char *path, const struct kmeta_history_options *options,
+                                               struct kmeta_filter *filter, struct kmeta_history_span *span, struct kmeta_finding *why);
+
+#endif
