@@ -194,9 +194,9 @@ $(OUT)/exports: libkmeta/libkmeta.map
 	@sed -n 's/^[[:space:]]*\(kmeta_[a-z0-9_]*\);$$/--undefined=\1/p' $< >$@
 
 # The extension calls SQLite through a table of functions, and exports only its entry point.
-SQL_SHARED := $(OUT)/cmd/dump/names.o $(OUT)/cmd/history/elections.o
+SQL_SHARED := $(OUT)/cmd/history/elections.o
 SQL_OBJECTS := $(SQL_TABLES:%=$(OUT)/cmd/sql/%.o) $(OUT)/cmd/sql/extension.o $(SQL_SHARED) \
-               $(OUT)/cmd/common/words.o $(OUT)/cmd/common/progress.o
+               $(OUT)/cmd/common/words.o
 $(OUT)/kmeta.so: $(SQL_OBJECTS) $(OUT)/libkmeta.a cmd/sql/extension.map
 	$(call say,LD  )$(LINK) -shared -Wl,--version-script,cmd/sql/extension.map \
 	    $(if $(SANITIZERS),,-Wl,-z,defs)
@@ -208,7 +208,7 @@ BROWSE_OBJECTS := $(BROWSE:%=$(OUT)/cmd/browse/%.o)
 objects_image  := $(call objects_of,table)
 objects_browse := $(BROWSE_OBJECTS) $(objects_image) $(OUT)/descriptions.o $(OUT)/cmd/report/lines.o $(OUT)/cmd/report/sentences.o \
                   $(OUT)/cmd/stats.o
-objects_stat   := $(OUT)/cmd/stats.o $(OUT)/cmd/dump/names.o
+objects_stat   := $(OUT)/cmd/stats.o
 objects_sql    := $(SQL_SHARED)
 libs_browse    = $(shell $(PKG_CONFIG) --libs $(BROWSE_LIBS))
 libs_fetch     = $(NET_LIBS)

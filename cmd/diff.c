@@ -161,7 +161,8 @@ static const struct command_option diff_options[] = {
 	{ .name = "stat",
 	  .group = GROUP_OUTPUT,
 	  .help = "print only the number of changes of each kind",
-	  .manual = "Print only how many of each kind were added, removed and changed.",
+	  .manual =
+	          "Print only how many of each kind were added, removed and changed, and how many partitions differ only in epochs or order.",
 	  TO_FLAG(struct diff, stat),
 	  .excludes = "log" },
 	{ .letter = 'v',
@@ -193,7 +194,7 @@ static void diff_check(struct common *c)
 {
 	struct diff *d = (struct diff *)c;
 
-	filters_prepare(c, NULL);
+	filters_prepare(c);
 	if (d->log && (c->since || c->terms.count))
 		common_usage(c, "--log compares whole batches, so it takes no filter but --until");
 	if (d->by_name && c->filter->brokers.count)
@@ -203,7 +204,8 @@ static void diff_check(struct common *c)
 	if (c->inputs_count == 1 && !c->since && !c->until)
 		common_usage(c, "%s", c->command->missing);
 	if (c->inputs->origin == ORIGIN_PIPE && !strcmp(c->paths[0], c->paths[c->inputs_count - 1]))
-		common_usage(c, "%s can be read only once: one of the two has to be a file", path_pipe_name(c->paths[0]));
+		common_usage(c, "%s can be read only once: one of the two has to be a file",
+		             path_pipe_name(c->paths[0]));
 	if (d->format == DIFF_SH && (d->log || d->stat || d->ignored || d->prefix || d->limit >= 0))
 		common_usage(
 			c,

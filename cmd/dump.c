@@ -187,12 +187,7 @@ static const struct command_option dump_options[] = {
 
 static const struct option_text dump_texts[] = {
 	{ "topic", "only records about these topics (name, glob or ID)",
-	  "Print only records about these topics. *TOPIC* is a name, a glob (`'bulk-*'`), or a 22-character topic ID.\n\n"
-	  "Partition records contain only the topic ID, and match the name that the ID had at that point of the log. "
-	  "If a topic was deleted and created again, its name therefore matches both topics, and an ID only one. "
-	  "Names are taken from earlier records and from the newest snapshot; see [LIMITS].\n\n"
-	  "Configs and ACLs contain only a name, which must match exactly: an ACL on the prefix `pay` does not match `--topic=payments`. "
-	  "A record that applies to all topics matches every name." },
+	  "Print only records about these topics, which are names, globs (`'bulk-*'`) or IDs; see FILTERS in kmeta(7)." },
 	{ "broker", "only records about these brokers (IDs or ranges)",
 	  "Print only records about these brokers: their registration, fencing, producer IDs and configs, and partitions that list them as leader or as any kind of replica. "
 	  "A PARTITION_CHANGE record contains only the changed fields, so it matches only if one of those mentions the broker." },
@@ -264,7 +259,7 @@ static void dump_check(struct common *c)
 	for (size_t i = 0; i < c->terms.count; i++)
 		if (c->terms.at[i].option->vocabulary == words_types)
 			dump_refuse_type(d, &c->terms.at[i]);
-	filters_prepare(c, NULL);
+	filters_prepare(c);
 	if (!dump_find_matcher(d))
 		common_usage(c, "out of memory");
 	if (d->format == DUMP_ARROW)

@@ -1,6 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* history.c: kmeta-history prints every change of the named entities. */
-#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 
@@ -101,44 +100,28 @@ static const struct command_operand history_operands[] = {
 	{ .title = NULL }
 };
 
-/* As targets, topics spare the replay of all other partitions. */
-static void take_topics_as_targets(struct history *h)
-{
-	const struct words *topics = &h->common.filter->topics;
-
-	h->topics = calloc(topics->count + 1, sizeof(*h->topics));
-	for (size_t i = 0; i < topics->count; i++)
-		if (!h->topics || asprintf(&h->topics[i], "topics/%s", topics->at[i]) < 0)
-			common_usage(&h->common, "out of memory");
-	h->targets = (const char *const *)h->topics;
-	h->targets_count = topics->count;
-}
-
-/* Sets the targets: the named ones, or all of the kind that an option chooses. */
+/* Sets the targets: the named ones, or all of the kinds that the options leave. */
 static void take_targets(struct history *h)
 {
-	static const char *const all_brokers[] = { "brokers" }, *const all_topics[] = { "topics" };
-	static const char *const everything[] = { "*" };
 	const struct common *c = &h->common;
 
-	h->targets = c->words;
+	h->targets = c->words_count ? c->words : h->kinds;
 	h->targets_count = c->words_count;
-	if (!h->brokers && !h->targets_count && c->filter->topics.count)
-		take_topics_as_targets(h);
-	if (h->brokers || (h->elections && !h->targets_count)) {
-		h->targets = h->brokers ? all_brokers : all_topics;
-		h->targets_count = 1;
-	} else if (!h->targets_count) {
-		h->targets = everything;
-		h->targets_count = 1;
-	}
+	for (enum kmeta_entity_kind kind = 0; kind < KMETA_ENTITY_KINDS && !c->words_count; kind++)
+		if (h->brokers     ? kind == KMETA_BROKER
+		    : h->elections ? kind == KMETA_TOPIC
+		                   : kind != KMETA_PARTITION)
+			h->kinds[h->targets_count++] = kmeta_entity_kind_group(kind);
 }
 
 /* If the ENTITY comes before the INPUT, it looks like an input that does not exist. */
 static _Noreturn void refuse_inputs_alone(const struct common *c)
 {
-	if (c->inputs_count > 1 && !input_end(c->inputs) && finding_is_fatal(c->inputs->extent.fault.code))
-		common_usage(c, "'%s' cannot be read as a log: the INPUT comes first, then the ENTITY", c->inputs->address);
+	if (c->inputs_count > 1 && !input_end(c->inputs) &&
+	    finding_is_fatal(c->inputs->extent.fault.code))
+		common_usage(c,
+		             "'%s' cannot be read as a log: the INPUT comes first, then the ENTITY",
+		             c->inputs->address);
 	common_usage(c, "name an ENTITY: orders, orders/3, brokers/11, '*', ...");
 }
 
@@ -152,17 +135,17 @@ static void history_check(struct common *c)
 	h->kept.keeps_order = !h->reverse;
 	h->reverse |= h->tail >= 0;
 	h->limit = h->tail >= 0 ? h->tail : h->limit;
-	filters_prepare(c, NULL);
+	filters_prepare(c);
 	if (h->leaders && kmeta_filter_needs_fields(c->filter))
 		common_usage(c, "--leaders lists controllers, so it takes no topics or brokers");
-	if (!c->words_count && !named && !h->elections && !c->terms.count &&
-	    !c->since && !c->until)
+	if (!c->words_count && !named && !h->elections && !c->terms.count && !c->since && !c->until)
 		refuse_inputs_alone(c);
 	if (c->words_count && named)
 		common_usage(c, "--%s takes no ENTITY, but '%s' is given",
 		             h->leaders ? "leaders" : "brokers", c->words[0]);
 	if (c->inputs_count > 1 && h->follow)
-		common_usage(c, "--follow takes one INPUT, but '%s' is another", c->inputs[1].address);
+		common_usage(c, "--follow takes one INPUT, but '%s' is another",
+		             c->inputs[1].address);
 	h->text = kmeta_text_new();
 	h->printer = kmeta_printer_new(KMETA_LINE_TEXT, c->flags);
 	if (!h->text || !h->printer)
@@ -261,8 +244,5 @@ int main(int argc, char **argv)
 	kmeta_text_free(h.text);
 	kmeta_printer_free(h.printer);
 	free(h.found);
-	for (char **topic = h.topics; topic && *topic; topic++)
-		free(*topic);
-	free(h.topics);
 	return status;
 }

@@ -131,6 +131,12 @@ static const struct command_option image_options[] = {
 	  .help = "only partitions that are being reassigned",
 	  .manual = "Only partitions that are adding or removing a replica.",
 	  TO_FLAG(struct image, query.reassigning) },
+	{ .name = "not-preferred",
+	  .help = "only partitions that their first replica does not lead",
+	  .manual =
+	          "Only partitions whose leader is not their first replica, also those without a leader.",
+	  TO_FLAG(struct image, not_preferred),
+	  .yields = true },
 	{ .name = "on-broker",
 	  .argument = "N",
 	  .help = "only partitions with a replica on this broker",
@@ -304,7 +310,8 @@ static size_t image_count_inputs(const struct common *c)
 	while (count < c->typed_count &&
 	       (access(c->typed[count], F_OK) == 0 ||
 	        (strpbrk(c->typed[count], "/@.:-") &&
-	         kmeta_entity_kind_find(c->typed[count], strcspn(c->typed[count], "/")) == KMETA_ENTITY_KINDS)))
+	         kmeta_entity_kind_find(c->typed[count], strcspn(c->typed[count], "/")) ==
+	                 KMETA_ENTITY_KINDS)))
 		count++;
 	return count;
 }
@@ -315,9 +322,13 @@ static void prepare_names(struct image *i)
 	const bool is_table = i->format == IMAGE_TABLE || i->format == IMAGE_CSV;
 
 	i->takes_names |= is_table && i->kinds && !(i->kinds & (i->kinds - 1));
-	if (i->takes_names && i->kinds == 1u << KMETA_TOPIC &&
-	    (image_chooses_partitions(i) || i->common.filter->brokers.count))
+	if (i->takes_names && i->kinds == 1u << KMETA_TOPIC && image_asks_for_partitions(i)) {
 		i->kinds = 1u << KMETA_PARTITION;
+		if (i->common.filter->brokers.count)
+			common_note(
+				&i->common,
+				"with --broker, the rows are partitions, so a topic may have several");
+	}
 	if (i->takes_names && i->kinds && i->kinds != 1u << KMETA_PARTITION &&
 	    image_chooses_partitions(i))
 		common_usage(&i->common, "this filter is for partitions: use kmeta partitions");
@@ -331,8 +342,8 @@ static bool prints_rows(const struct image *i)
 
 static void check_checkpoints(struct image *i)
 {
-	if (i->common.inputs_count > 1 || i->common.words_count || i->common.terms.count || i->kinds || i->without ||
-	    image_chooses_partitions(i))
+	if (i->common.inputs_count > 1 || i->common.words_count || i->common.terms.count ||
+	    i->kinds || i->without || image_chooses_partitions(i))
 		common_usage(&i->common,
 		             "the list of snapshots takes one directory, and no names or filters");
 	if (i->format == IMAGE_TEXT)
@@ -374,7 +385,7 @@ static void image_check(struct common *c)
 	if (!i->printer)
 		common_usage(c, "out of memory");
 	if (i->checkpoints) {
-		filters_prepare(c, NULL);
+		filters_prepare(c);
 		check_checkpoints(i);
 		return;
 	}
@@ -383,7 +394,7 @@ static void image_check(struct common *c)
 			c,
 			"'%s' is a second input, and only --output=hash takes several; kmeta diff compares two, and the directory of segments has their state",
 			c->inputs[1].address);
-	filters_prepare(c, "topic");
+	filters_prepare(c);
 	if (i->host && !i->access)
 		common_usage(c, "--host works only with kmeta access");
 	if (i->all || i->access)

@@ -124,25 +124,6 @@ static enum report_format format_of_name(const char *name)
 	return REPORT_TEXT;
 }
 
-/* Lists add up in the other commands, but this one was released with the last one counting. */
-static void keep_last_term(struct common *c, const char *name)
-{
-	struct option_value *at = c->terms.at, *first = NULL;
-	size_t kept = 0;
-
-	for (size_t i = 0; i < c->terms.count; i++) {
-		if (strcmp(at[i].option->name, name) != 0) {
-			at[kept++] = at[i];
-			continue;
-		}
-		first = first ? first : &at[kept++];
-		*first = at[i];
-	}
-	if (kept < c->terms.count)
-		common_note(c, "only the last --%s counts: write --%s=A,B for several", name, name);
-	c->terms.count = kept;
-}
-
 static void report_check(struct common *c)
 {
 	struct report *r = (struct report *)c;
@@ -154,9 +135,7 @@ static void report_check(struct common *c)
 	/* "-" means standard output, as in other commands. */
 	if (r->out && !strcmp(r->out, "-"))
 		r->out = NULL;
-	keep_last_term(c, "topic");
-	keep_last_term(c, "broker");
-	filters_prepare(c, NULL);
+	filters_prepare(c);
 	if (c->filter->brokers.hull.last < 0)
 		common_usage(c, "--broker takes ids from 0 on");
 	r->topic = filters_values(c, "topic");
@@ -212,7 +191,6 @@ static enum kmeta_status open_story(struct report *r, struct kmeta_finding *why)
 	options.size = sizeof(options);
 	options.dialect = c->dialect;
 	options.flags = c->flags;
-	options.topic = r->topic;
 	options.report = report_finding;
 	options.progress = common_progress;
 	options.context = r;
@@ -225,8 +203,8 @@ static enum kmeta_status open_story(struct report *r, struct kmeta_finding *why)
 	                   : kmeta_story_open(&r->story, r->log.best->path, &options, why);
 	if (status == KMETA_OK && c->configs.count && !story_take_files(r->story, &c->configs))
 		return finding_memory(why);
-	if (status == KMETA_OK && c->filter->left_out)
-		story_leave_out(r->story, c->filter);
+	if (status == KMETA_OK)
+		story_choose_topics(r->story, c->filter);
 	if (status == KMETA_OK && is_merged)
 		nodes_say_losses(r);
 	return status;

@@ -5,9 +5,9 @@
 
 #include "common.h"
 #include "common/absent.h"
-#include "dump/names.h"
 #include "log/source.h"
 #include "select/filter.h"
+#include "select/learn_names.h"
 #include "stat/stat.h"
 #include "stats.h"
 
@@ -218,7 +218,8 @@ static enum kmeta_status count_chosen(struct common *c, struct kmeta_stats **sta
 	const struct names names = { .topics = kmeta_topics_new(),
 		                     .dialect = &dialect,
 		                     .limit = INT64_MAX,
-		                     .progress = &c->progress };
+		                     .progress = common_progress,
+		                     .context = c };
 	enum kmeta_status status;
 
 	if (!names.topics)
@@ -226,8 +227,9 @@ static enum kmeta_status count_chosen(struct common *c, struct kmeta_stats **sta
 	if (kmeta_dialect_init(&dialect, c->dialect) && input_start(in) &&
 	    input_start(in)->offset > 0)
 		names_learn(&names, in->path, input_start(in)->offset);
-	status = stat_chosen(stats, in->path, options,
-	                     (struct stat_choice){ c->filter, names.topics }, why);
+	status = stat_chosen(
+		stats, in->path, options,
+		(struct stat_choice){ c->filter, names.topics, in->origin == ORIGIN_PIPE }, why);
 	if (status == KMETA_OK && !(*stats)->records)
 		absent_nothing(c, "no record matches");
 	kmeta_topics_free(names.topics);
@@ -265,7 +267,7 @@ static enum kmeta_status stat_run(struct common *common, struct kmeta_finding *w
 {
 	struct stat_command *c = (struct stat_command *)common;
 
-	filters_prepare(common, NULL);
+	filters_prepare(common);
 	for (size_t i = 0; i < common->inputs_count; i++)
 		count_input(c, &common->inputs[i], why);
 	absent_say_terms(common);

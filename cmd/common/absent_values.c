@@ -5,6 +5,7 @@
 #include "absent.h"
 #include "base/entity_path.h"
 #include "base/typed.h"
+#include "select/filter.h"
 
 struct sought {
 	char *text;
@@ -63,7 +64,8 @@ static void seek_in_record(struct seeking *s, const struct kmeta_record *record)
 	if (s->of_topics && (!kmeta_fields_topic(&s->fields, NULL, &s->name) || !s->name.size))
 		return;
 	for (size_t i = s->count; i-- > 0;)
-		if (kmeta_filter_fields(s->at[i].filter, NULL, &s->fields))
+		if (kmeta_filter_fields(s->at[i].filter, NULL, &s->fields) ||
+		    (s->of_topics && s->at[i].filter->topics.at->has_met))
 			sought_remove(s, i);
 		else if (record->type == KMETA_TOPIC_RECORD)
 			near_add(&s->at[i].near, s->name.at, s->name.size);
@@ -114,7 +116,8 @@ static void seek_in_input(struct seeking *s, const struct input *in)
 	if (in->origin == ORIGIN_PIPE)
 		return;
 	for (int64_t end = INT64_MAX;
-	     s->count && kmeta_newest_checkpoint(in->path, end, &checkpoint, &end, &ignored) == KMETA_OK;
+	     s->count &&
+	     kmeta_newest_checkpoint(in->path, end, &checkpoint, &end, &ignored) == KMETA_OK;
 	     end--) {
 		seek_in_path(s, checkpoint);
 		free(checkpoint);
@@ -136,8 +139,8 @@ void absent_say_values(struct common *c, const char *term, const char *list,
                        const struct kmeta_filter *used)
 {
 	struct seeking s = { .common = c, .of_topics = !strcmp(term, "topic") };
-	/* Only the filter knows what came through a pipe, and a pattern hides later names from it. */
-	const bool knows_pipe = used && !strpbrk(list, "*?[");
+	/* Only the filter knows what came through a pipe. */
+	const bool knows_pipe = used && s.of_topics;
 
 	for (struct kmeta_bytes rest = bytes_of(list), item; typed_item(&rest, &item);) {
 		const uint8_t *name = (const uint8_t *)entity_path_topic((const char *)item.data);
@@ -149,7 +152,7 @@ void absent_say_values(struct common *c, const char *term, const char *list,
 	for (size_t i = 0; i < c->inputs_count && s.count; i++)
 		seek_in_input(&s, &c->inputs[i]);
 	for (size_t i = 0; i < s.count && !s.is_unsure; i++)
-		if (!s.has_pipe || (knows_pipe && !s.at[i].is_id))
+		if (!s.has_pipe || knows_pipe)
 			say_sought(&s, &s.at[i]);
 	while (s.count)
 		sought_remove(&s, s.count - 1);

@@ -5,6 +5,7 @@
 
 #include "base/typed.h"
 #include "command.h"
+#include "select/filter.h"
 
 static const struct command_option filter_options[] = {
 	{ .name = "since",
@@ -24,7 +25,8 @@ static const struct command_option filter_options[] = {
 	{ .name = "topic",
 	  .argument = "TOPIC,...",
 	  .help = "only these topics (name, glob or ID)",
-	  .manual = "Only these topics: names, patterns or ids.",
+	  .manual =
+	          "Only these topics, by name, pattern or id, with their partitions, configs and ACLs; see FILTERS in kmeta(7).",
 	  TO_LIST(struct common, terms),
 	  .value = "topic (name, glob or id)",
 	  .yields = true },
@@ -128,14 +130,28 @@ static void add_term(struct common *c, const struct option_value *term)
 		            term->value);
 }
 
-void filters_prepare(struct common *c, const char *except)
+void filters_prepare(struct common *c)
 {
 	c->filter = kmeta_filter_new();
 	if (!c->filter)
 		common_usage(c, "out of memory");
 	for (size_t i = 0; i < c->terms.count; i++)
-		if (!except || strcmp(c->terms.at[i].option->name, except) != 0)
-			add_term(c, &c->terms.at[i]);
+		add_term(c, &c->terms.at[i]);
+}
+
+void filters_say_left_out(struct common *c)
+{
+	struct kmeta_buffer text = { 0 };
+
+	if (!c->filter || c->out.closed)
+		return;
+	if (filter_put_unjudged(c->filter, &text))
+		common_note(c, "%.*s", (int)text.size, text.at ? text.at : "");
+	if (c->filter->tally->applying)
+		common_note(
+			c,
+			"an ACL has changed that applies to the topic by a prefix or *; it is left out, since it is for other topics too: kmeta acls --topic lists such ACLs");
+	kmeta_buffer_release(&text);
 }
 
 char *filters_values(const struct common *c, const char *name)

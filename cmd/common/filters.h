@@ -22,8 +22,11 @@ enum {
 /* Returns the option for one of the bits in "filters", which are counted from the lowest. */
 const struct command_option *filters_option(unsigned filters, size_t number);
 
-/* Makes c->filter from c->terms, except for the option "except", which may be NULL. A mistake ends the process. */
-void filters_prepare(struct common *c, const char *except);
+/* Makes c->filter from c->terms. A mistake ends the process. */
+void filters_prepare(struct common *c);
+
+/* Says what the filter could not judge, and which ACLs it has left out although they apply. */
+void filters_say_left_out(struct common *c);
 
 /* Returns the values of an option with commas between them, or NULL. The caller frees them. */
 char *filters_values(const struct common *c, const char *name);

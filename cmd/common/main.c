@@ -112,6 +112,7 @@ int common_main(struct common *c, int argc, char **argv)
 	status = c->command->run(c, &why);
 	for (size_t i = 0; i < c->inputs_count && status == KMETA_OK && !c->out.closed; i++)
 		input_hold(c, &c->inputs[i], common_report, c);
+	filters_say_left_out(c);
 	common_say_unknown(c);
 	progress_hide(&c->progress);
 	output_end(&c->out);

@@ -6,6 +6,20 @@
 
 #include "changes/difference.h"
 #include "diff.h"
+#include "state/query.h"
+
+static struct kmeta_bytes name_in_either_state(const void *context, const uint8_t *id)
+{
+	const struct diff *d = context;
+	const struct kmeta_image *image = d->images[!image_topic(d->images[0], id)];
+
+	return image_topic_names(image).of_id(image, id);
+}
+
+struct topic_names diff_topic_names(const struct diff *d)
+{
+	return (struct topic_names){ name_in_either_state, d };
+}
 
 /* True if the other state has a topic of the same name with another id. */
 static bool is_recreated(const struct diff *d, const struct kmeta_change *change)
@@ -69,9 +83,10 @@ static bool see_change(void *context, const struct kmeta_change *change)
 	const enum kmeta_entity_kind kind = kmeta_change_entity(change)->kind;
 
 	if ((d->kinds && !(d->kinds >> kind & 1)) || d->postponed >> kind & 1 ||
-	    !change_is_wanted(change, d->common.filter) || !kmeta_change_shows(change, d->ignored))
+	    change_judge(change, d->common.filter, diff_topic_names(d)) != FILTER_YES ||
+	    !kmeta_change_shows(change, d->ignored))
 		return true;
-	if (lists_as_text(d) && !d->verbose && change_is_minor(change, d->ignored)) {
+	if ((d->stat || (lists_as_text(d) && !d->verbose)) && change_is_minor(change, d->ignored)) {
 		d->common.different = true;
 		d->counts[kind][KMETA_CHANGED]++;
 		d->minor++;
@@ -98,13 +113,19 @@ static void put_stat(struct diff *d)
 		if (d->format == DIFF_JSON)
 			kmeta_buffer_format(
 				out,
-				"{\"entity\":\"%s\",\"added\":%zu,\"removed\":%zu,\"changed\":%zu}\n",
+				"{\"entity\":\"%s\",\"added\":%zu,\"removed\":%zu,\"changed\":%zu",
 				name, counts[KMETA_ADDED], counts[KMETA_REMOVED],
 				counts[KMETA_CHANGED]);
 		else
-			kmeta_buffer_format(out, "%-13s %zu added, %zu removed, %zu changed\n",
-			                    name, counts[KMETA_ADDED], counts[KMETA_REMOVED],
+			kmeta_buffer_format(out, "%-13s %zu added, %zu removed, %zu changed", name,
+			                    counts[KMETA_ADDED], counts[KMETA_REMOVED],
 			                    counts[KMETA_CHANGED]);
+		if (k == KMETA_PARTITION && d->format == DIFF_JSON)
+			kmeta_buffer_format(out, ",\"onlyEpochsOrOrder\":%zu", d->minor);
+		else if (k == KMETA_PARTITION && d->minor)
+			kmeta_buffer_format(out, " (%zu only in epochs or ISR/ELR order)",
+			                    d->minor);
+		kmeta_buffer_format(out, d->format == DIFF_JSON ? "}\n" : "\n");
 	}
 }
 
@@ -150,7 +171,7 @@ enum kmeta_status diff_print(struct diff *d, bool with_unknown, struct kmeta_fin
 		d->postponed = ~d->postponed;
 		status = pass_over_changes(d, false, why);
 	}
-	if (d->minor)
+	if (d->minor && !d->stat)
 		kmeta_buffer_format(out, "%zu %s only in epochs or ISR/ELR order; -v lists them\n",
 		                    d->minor,
 		                    d->minor == 1 ? "partition differs" : "partitions differ");

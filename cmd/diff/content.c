@@ -234,7 +234,7 @@ static void list_entity(struct lister *l, struct kmeta_entity entity, const char
 	    !rename_topic(l, entity.kind, &copy))
 		return;
 	subject_topic(&copy, NULL, &entity.topic_name);
-	if (filter_wants_entity(l->d->common.filter, &entity))
+	if (filter_wants_entity(l->d->common.filter, &entity, diff_topic_names(l->d)))
 		add_content_row(l, &entity, field);
 }
 
@@ -310,7 +310,7 @@ bool content_is_wanted(void *context, const struct kmeta_entity *entity)
 
 	if (entity->kind == KMETA_CONFIG && is_left_out_setting(f->d, entity->fields))
 		return false;
-	if (!filter_wants_entity(f->d->common.filter, entity))
+	if (!filter_wants_entity(f->d->common.filter, entity, diff_topic_names(f->d)))
 		return false;
 	if (!f->d->excluded.count)
 		return true;

@@ -4,6 +4,7 @@
 #define DIFF_DIFF_H
 
 #include "../common.h"
+#include "select/filter.h"
 
 enum diff_format { DIFF_TEXT, DIFF_JSON, DIFF_SH };
 
@@ -22,11 +23,11 @@ struct diff {
 	bool stat, log, by_name, verbose;
 	struct input *sides[2];
 	struct input earlier; /* the first side, if one input gives both */
-	unsigned postponed; /* the kinds that another pass prints, as bits */
-	size_t minor;       /* partitions that are only counted; see change_is_minor() */
-	bool is_measuring;  /* this pass prints nothing, but */
-	size_t rows;        /* counts the rows that a terminal would show */
-	const char *prefix; /* may be NULL */
+	unsigned postponed;   /* the kinds that another pass prints, as bits */
+	size_t minor;         /* partitions that are only counted; see change_is_minor() */
+	bool is_measuring;    /* this pass prints nothing, but */
+	size_t rows;          /* counts the rows that a terminal would show */
+	const char *prefix;   /* may be NULL */
 	struct diff_words excluded, defaults;
 	unsigned kinds;               /* bits; 0: all */
 	int64_t limit, printed, more; /* changes; no limit: -1 */
@@ -60,6 +61,9 @@ static inline bool diff_count(struct diff *d, enum kmeta_entity_kind kind,
 
 /* Resolves both sides. One input gives both, by --since and --until. */
 enum kmeta_status diff_choose_sides(struct diff *d, struct kmeta_finding *why);
+
+/* An id stands for the name that it has in either state. */
+struct topic_names diff_topic_names(const struct diff *d);
 
 /* Returns the path if both sides are of one log, or else NULL. */
 const char *diff_one_log(const struct diff *d);

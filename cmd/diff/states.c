@@ -3,6 +3,7 @@
 #include <string.h>
 
 #include "../common/absent.h"
+#include "base/table.h"
 #include "diff.h"
 #include "state/image.h"
 
@@ -25,8 +26,8 @@ static enum kmeta_status load_from_one_log(struct diff *d, struct kmeta_finding 
 	for (size_t i = 0; i < 2 && status == KMETA_OK; i++) {
 		d->common.address = d->sides[i]->address;
 		reach.keeps_nothing = i == 1;
-		status = kmeta_timeline_state(timeline, pages, d->sides[i]->window.until, &d->images[i],
-		                              &reach, why);
+		status = kmeta_timeline_state(timeline, pages, d->sides[i]->window.until,
+		                              &d->images[i], &reach, why);
 	}
 	kmeta_timeline_close(timeline);
 	kmeta_pages_close(pages);
@@ -39,8 +40,8 @@ static enum kmeta_status load_one_by_one(struct diff *d, struct kmeta_finding *w
 
 	for (size_t i = 0; i < 2 && status == KMETA_OK; i++) {
 		d->common.address = d->sides[i]->address;
-		status = kmeta_image_load(&d->images[i], d->sides[i]->path, d->sides[i]->window.until, &d->load,
-		                          why);
+		status = kmeta_image_load(&d->images[i], d->sides[i]->path,
+		                          d->sides[i]->window.until, &d->load, why);
 	}
 	return status;
 }
@@ -72,8 +73,8 @@ static void note_about_sides(struct diff *d)
 		return;
 	for (size_t i = 0; i < c->inputs_count; i++)
 		diff_note_named_time(c, &c->inputs[i]);
-	if (d->sides[0]->window.until.kind == KMETA_POINT_END && d->sides[1]->window.until.kind == KMETA_POINT_END &&
-	    !c->trouble)
+	if (d->sides[0]->window.until.kind == KMETA_POINT_END &&
+	    d->sides[1]->window.until.kind == KMETA_POINT_END && !c->trouble)
 		diff_note_lag(d);
 	common_note_unknown_tags(c, d->images[d->images[1]->has_unknown_tags],
 	                         "they are not compared");
@@ -82,7 +83,8 @@ static void note_about_sides(struct diff *d)
 static enum kmeta_status load_both(struct diff *d, struct kmeta_finding *why)
 {
 	struct common *c = &d->common;
-	enum kmeta_status status = is_one_log(d) ? load_from_one_log(d, why) : load_one_by_one(d, why);
+	enum kmeta_status status =
+		is_one_log(d) ? load_from_one_log(d, why) : load_one_by_one(d, why);
 
 	/* The later state of one log lacks all that the earlier one lacks, unless a snapshot is between them. */
 	for (size_t i = 2; i-- > 0 && status == KMETA_OK && !(diff_one_log(d) && c->trouble);) {
@@ -106,6 +108,31 @@ static enum kmeta_status load_both(struct diff *d, struct kmeta_finding *why)
 	return status;
 }
 
+/* Sums the ACLs that the filter leaves out although they apply. Their ids do not count, as with --by-name. */
+static uint64_t sum_applying_acls(const struct diff *d, const struct kmeta_image *image)
+{
+	struct kmeta_finding ignored; /* out of memory, which the comparison has met too */
+	struct kmeta_buffer text = { 0 };
+	struct kmeta_walk *walk = NULL;
+	struct kmeta_entity acl;
+	uint64_t sum = 0;
+
+	if (kmeta_walk_open_kind(&walk, image, KMETA_ACL, NULL, KMETA_WALK_NEWEST, &ignored) !=
+	    KMETA_OK)
+		return 0;
+	while (kmeta_walk_next(walk, &acl, &ignored) == KMETA_OK) {
+		if (filter_judge_entity(d->common.filter, &acl, diff_topic_names(d)) !=
+		    FILTER_APPLIES)
+			continue;
+		text.size = 0;
+		kmeta_entity_text(&text, &acl, 0);
+		sum += table_hash(0, text.at, text.size);
+	}
+	kmeta_walk_close(walk);
+	kmeta_buffer_release(&text);
+	return sum;
+}
+
 enum kmeta_status diff_states(struct diff *d, struct kmeta_finding *why)
 {
 	const bool compares_unknown = diff_is_of_checkpoints(d) && !d->by_name && !d->kinds &&
@@ -121,6 +148,9 @@ enum kmeta_status diff_states(struct diff *d, struct kmeta_finding *why)
 	                 : diff_print(d, compares_unknown && d->common.unknown.kinds.count, why);
 	if (status == KMETA_OK)
 		diff_say_unmatched(d);
+	if (d->common.filter->topics.count && (!d->kinds || d->kinds >> KMETA_ACL & 1))
+		d->common.filter->tally->applying =
+			sum_applying_acls(d, d->images[0]) != sum_applying_acls(d, d->images[1]);
 	/* With a prefix, the topics have other names in the logs. */
 	if (status == KMETA_OK && !d->prefix)
 		absent_say_terms(&d->common);

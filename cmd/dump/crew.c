@@ -11,6 +11,7 @@
 #include <string.h>
 
 #include "base/threads.h"
+#include "select/topics.h"
 
 /*
  * PIECE: large enough that passing a piece to another thread costs little. COPIED: larger batches
@@ -434,6 +435,13 @@ static bool is_worth_a_crew(struct dump *d, const struct kmeta_batch *batch)
 	return d->read >= START_AT;
 }
 
+/* The filter counts the records that it cannot judge, and a member may have to do its part again. */
+static bool may_lack_names(const struct dump *d, const struct kmeta_batch *batch)
+{
+	return kmeta_filter_needs_topics(d->common.filter) &&
+	       batch->base_offset < topics_known_from(d->topics);
+}
+
 bool crew_take(struct dump *d, const struct kmeta_batch *batch)
 {
 	struct printed_batch whole = { .batch = batch, .names = end_of_names(d) };
@@ -441,7 +449,8 @@ bool crew_take(struct dump *d, const struct kmeta_batch *batch)
 
 	if (is_worth_a_crew(d, batch))
 		start_crew(d);
-	if (!d->crew || (large && !dump_may_part(d)) || (!large && !foresee_names(d, batch)))
+	if (!d->crew || may_lack_names(d, batch) || (large && !dump_may_part(d)) ||
+	    (!large && !foresee_names(d, batch)))
 		return print_alone(d, &whole);
 	if (large)
 		return take_large(d, batch);

@@ -7,9 +7,9 @@
 #include "crew.h"
 #include "dump.h"
 #include "log/source.h"
-#include "names.h"
 #include "select/address.h"
 #include "select/filter.h"
+#include "select/learn_names.h"
 
 enum { WAIT_MILLISECONDS = 1000, LEARN_FOR_SHOW = 64 << 20, CATCH_UP_AT = 16 << 20 };
 
@@ -64,9 +64,10 @@ static void dump_learn_names(struct dump *d, int64_t first_offset)
 		                     .dialect = &d->dialect,
 		                     .backwards = d->reverse,
 		                     .limit = needs_all_names(d) ? INT64_MAX : LEARN_FOR_SHOW,
-		                     .progress = &d->common.progress };
+		                     .progress = d->common.progress.wanted ? common_progress : NULL,
+		                     .context = &d->common };
 
-	if (!d->topics || first_offset <= 0 || d->input->origin == ORIGIN_PIPE)
+	if (!d->topics)
 		return;
 	names_learn(&names, d->common.address, first_offset);
 	dump_settle_names(d);
@@ -216,6 +217,8 @@ static enum kmeta_status narrow_to_tail(struct dump *d, struct kmeta_source_opti
                                         struct kmeta_range *range, struct kmeta_finding *why)
 {
 	const struct kmeta_dialect dialect = d->dialect;
+	const int64_t only_id = d->common.filter->tally->only_id,
+		      only_name = d->common.filter->tally->only_name;
 	struct kmeta_source_options backwards = *window;
 	struct kmeta_source *source = NULL;
 	enum kmeta_status status;
@@ -235,6 +238,9 @@ static enum kmeta_status narrow_to_tail(struct dump *d, struct kmeta_source_opti
 		return KMETA_FAILED;
 	renew_names(d);
 	d->dialect = dialect;
+	/* Only the records from the first printed one on count. */
+	d->common.filter->tally->only_id = only_id;
+	d->common.filter->tally->only_name = only_name;
 	*range = window->offsets ? *window->offsets : (struct kmeta_range){ INT64_MIN, INT64_MAX };
 	range->first = d->tail_offset > range->first ? d->tail_offset : range->first;
 	window->offsets = range;

@@ -3,11 +3,10 @@
 #include <string.h>
 
 #include "../common/absent.h"
-#include "changes/difference.h"
+#include "changes/history.h"
 #include "history.h"
 #include "record/kind.h"
 #include "select/filter.h"
-#include "changes/history.h"
 
 void history_put_json_offset(struct history *h, int64_t offset)
 {
@@ -103,7 +102,8 @@ static void put_event_text(struct history *h, const struct kmeta_event *event)
  */
 static bool is_to_be_printed(const struct history *h, const struct kmeta_event *event)
 {
-	if (!event->by && !h->start_only && h->span.first_offset > 0 && h->input->origin != ORIGIN_PIPE)
+	if (!event->by && !h->start_only && h->span.first_offset > 0 &&
+	    h->input->origin != ORIGIN_PIPE)
 		return false;
 	if (h->elections && !history_is_election(&event->change))
 		return false;
@@ -117,8 +117,6 @@ static bool see_event(void *context, const struct kmeta_event *event)
 {
 	struct history *h = context;
 
-	if (!change_is_wanted(&event->change, h->common.filter))
-		return true;
 	h->at_start += !event->by;
 	h->changed += event->by != NULL;
 	if (!is_to_be_printed(h, event))
@@ -164,7 +162,7 @@ static void note_begin(struct history *h)
 
 static bool all_found(const struct history *h)
 {
-	/* Without an ENTITY these are all topics or brokers, and there may be none. */
+	/* Without an ENTITY these are whole kinds, and there may be none. */
 	if (!h->common.words_count)
 		return true;
 	for (size_t i = 0; i < h->targets_count; i++)

@@ -27,13 +27,13 @@ struct history {
 	struct common common;
 	enum history_format format;
 	bool leaders, brokers, elections, unclean, follow, reverse, partial;
-	int64_t tail;           /* negative: not given */
-	int64_t limit;          /* the most lines to print; negative: no limit */
+	int64_t tail;        /* negative: not given */
+	int64_t limit;       /* the most lines to print; negative: no limit */
 	struct input *input; /* the current one */
 	const char *const *targets;
 	size_t targets_count;
-	char **topics;       /* owns the targets that --topic gives, and ends with NULL */
-	bool *found;         /* for each target: it exists or existed */
+	const char *kinds[KMETA_ENTITY_KINDS]; /* the targets if no ENTITY is given */
+	bool *found;                           /* for each target: it exists or existed */
 	const char *ignored; /* fields to ignore, separated by commas; NULL: none */
 	struct kmeta_text *text;
 	struct kmeta_printer *printer;

@@ -1,6 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* effect.c: the tables of what is in effect: kmeta configs --all, and kmeta access. */
-#include <fnmatch.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <unistd.h>
@@ -78,13 +77,15 @@ static bool is_left_out_row(const struct effect_sheet *s, const struct kmeta_byt
 {
 	const struct image *i = s->sheet.i;
 	const struct kmeta_bytes name = cells[i->access ? ACCESS_RESOURCE : SETTINGS_RESOURCE];
+	const struct subject topic = subject_of_topic(name, NULL);
 	bool is_named = !s->names_settings;
 
-	for (size_t w = 0; !is_named && w < i->words_count; w++)
-		is_named = bytes_are(cells[SETTINGS_NAME], i->words[w].text);
-	return !is_named || (bytes_are(cells[i->access ? ACCESS_TYPE : SETTINGS_TYPE], "topic") &&
-	                     (filter_leaves_out(i->common.filter, name, NULL) ||
-	                      (i->excludes_internal && topic_is_internal(name))));
+	for (size_t w = 0; !is_named && w < i->words.count; w++)
+		is_named = bytes_are(cells[SETTINGS_NAME], i->words.at[w].text);
+	if (!bytes_are(cells[i->access ? ACCESS_TYPE : SETTINGS_TYPE], "topic"))
+		return !is_named || i->common.filter->topics.count;
+	return !is_named || (i->excludes_internal && topic_is_internal(name)) ||
+	       filter_judge(i->common.filter, &topic, image_topic_names(i->state)) != FILTER_YES;
 }
 
 static bool has_longest_cell(struct effect_sheet *s, const struct kmeta_bytes *cells)
@@ -130,7 +131,9 @@ static enum kmeta_status each_effect_row(struct sheet *sheet, struct kmeta_findi
 		                  ? access_rows(&s->access, resources[n], to)
 		                  : inherited_rows(&s->settings, resources[n].name, s->last, to);
 	for (size_t n = 0; goes_on && n < node_set_count(&s->brokers); n++)
-		goes_on = inherited_broker_rows(&s->settings, node_set_ids(&s->brokers)[n], to);
+		goes_on = !filter_wants_broker(sheet->i->common.filter,
+		                               node_set_ids(&s->brokers)[n]) ||
+		          inherited_broker_rows(&s->settings, node_set_ids(&s->brokers)[n], to);
 	if (s->access.by.failed || s->settings.failed || s->resources.failed ||
 	    s->brokers.ids.failed)
 		return finding_memory(why);
@@ -144,32 +147,30 @@ static void add_asked(struct effect_sheet *s, struct acl_resource resource)
 	buffer_add(&s->resources, &resource, sizeof(resource));
 }
 
-/* "word" is a name, an id or a pattern. False: no topic has it. */
-static bool add_asked_topics(struct effect_sheet *s, const char *word)
+/* "text" is a name, an id or a pattern. False: no topic has it. */
+static bool add_asked_topics(struct effect_sheet *s, const char *text)
 {
 	const struct kmeta_image *state = s->sheet.i->state;
-	const struct topic *one = image_topic_named(state, bytes_of(word)), **all = NULL;
-	const size_t before = s->resources.size;
-	uint8_t id[IMAGE_ID];
+	const struct topic *one = NULL, **all = NULL;
+	struct topic_word word;
 	size_t count = 0;
-	char name[256];
 
-	if (!one && kmeta_uuid_parse(word, id))
-		one = image_topic(state, id);
-	if (one) {
-		add_asked(s, (struct acl_resource){ ON_TOPIC, topic_name(one) });
-	} else if (strpbrk(word, "*?[")) {
+	s->resources.failed |= !topic_word_parse(&word, bytes_of(text));
+	if (word.text && !word.partition)
+		one = image_topic_of_word(state, &word);
+	if (one && word.is_glob && !bytes_are(topic_name(one), word.text)) {
 		all = walk_topics(state, &count);
 		s->resources.failed |= !all;
+	} else if (one) {
+		add_asked(s, (struct acl_resource){ ON_TOPIC, topic_name(one) });
 	}
-	for (size_t t = 0; all && t < count; t++) {
-		snprintf(name, sizeof(name), "%.*s", (int)all[t]->name_size,
-		         (const char *)all[t]->name);
-		if (!fnmatch(word, name, 0))
+	for (size_t t = 0; all && t < count; t++)
+		if (topic_word_has_topic(&word, topic_name(all[t]), all[t]->id,
+		                         (struct topic_names){ 0 }))
 			add_asked(s, (struct acl_resource){ ON_TOPIC, topic_name(all[t]) });
-	}
 	free(all);
-	return s->resources.size > before;
+	free(word.text);
+	return one;
 }
 
 static bool add_asked_broker(struct effect_sheet *s, const char *word)
@@ -213,13 +214,16 @@ static const char *choose_settings(struct effect_sheet *s)
 	const struct image *i = s->sheet.i;
 	const struct kmeta_filter *filter = i->common.filter;
 
-	for (size_t w = 0; w < i->words_count; w++)
-		take_setting_word(s, i->words[w].text);
-	for (size_t n = 0; filter->brokers.count && n < s->settings.scopes.count; n++)
+	for (size_t w = 0; w < i->words.count; w++)
+		take_setting_word(s, i->words.at[w].text);
+	for (size_t n = 0;
+	     !s->names_resources && filter->brokers.count && n < s->settings.scopes.count; n++)
 		if (filter_wants_broker(filter, s->settings.scopes.at[n].broker))
 			node_set_add(&s->brokers, s->settings.scopes.at[n].broker);
 	if (!s->names_resources && !filter->brokers.count)
-		add_asked_topics(s, "*");
+		add_asked_topics(s, filter->topics.count == 1 ? filter->topics.at->text : "*");
+	s->names_resources |= filter->topics.count > 0;
+	image_say_absent_topics(s->sheet.i);
 	node_set_sort(&s->brokers);
 	for (size_t n = 0; n < node_set_count(&s->brokers); n++)
 		if (!configs_of_node(i->state->files, node_set_ids(&s->brokers)[n]))
@@ -253,16 +257,21 @@ static void take_resource_word(struct effect_sheet *s, const char *word)
 static enum kmeta_status choose_access(struct effect_sheet *s, struct kmeta_finding *why)
 {
 	const struct image *i = s->sheet.i;
+	const struct topic_words *topics = &i->common.filter->topics;
 	const char *principal = NULL;
+	bool names_resources;
 
-	for (size_t w = 0; w < i->words_count; w++) {
-		const char *word = i->words[w].text;
+	for (size_t w = 0; w < i->words.count; w++) {
+		const char *word = i->words.at[w].text;
 
 		if (!principal && word[strcspn(word, ":/")] == ':')
 			principal = word;
 		else
 			take_resource_word(s, word);
 	}
+	names_resources = s->names_resources;
+	for (size_t w = 0; w < topics->count && !names_resources; w++)
+		take_resource_word(s, topics->at[w].text);
 	return access_open(&s->access, i->state, principal, i->host, why);
 }
 
@@ -372,7 +381,7 @@ void image_note_inherited(struct image *i)
 		i->state->files || image_resource(i->state, RESOURCE_BROKER, bytes_of(""));
 
 	i->common.out.buffer.failed |= !room;
-	for (const struct image_word *w = i->words; room && w < i->words + i->words_count; w++) {
+	for (const struct target *w = i->words.at; room && w < i->words.at + i->words.count; w++) {
 		const bool inherits =
 			add_asked_topics(&s, w->text)
 				? !w->found || !inherited_rows(

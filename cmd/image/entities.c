@@ -123,6 +123,7 @@ static enum kmeta_status put_document(struct image *i, struct kmeta_finding *why
 	                          why);
 	if (status != KMETA_OK || !i->takes_names || out->failed)
 		return status;
+	i->has_walked = true;
 	out->size -= strlen("}\n");
 	kmeta_buffer_add(out, ",", 1);
 	return image_print_tables(i, why);
@@ -165,7 +166,7 @@ enum kmeta_status image_print(struct image *i, struct kmeta_finding *why)
 	output_flush(&i->common.out);
 	if (status == KMETA_OK)
 		image_say_absent(i);
-	if (status == KMETA_OK && i->takes_names && i->words_count &&
+	if (status == KMETA_OK && i->takes_names && i->words.count &&
 	    i->kinds == 1u << KMETA_CONFIG)
 		image_note_inherited(i);
 	return status;

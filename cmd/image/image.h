@@ -5,6 +5,9 @@
 
 #include "../common.h"
 #include "effect/effect.h"
+#include "select/filter.h"
+#include "select/targets.h"
+#include "state/query.h"
 
 enum image_format {
 	IMAGE_TEXT,
@@ -16,16 +19,6 @@ enum image_format {
 	IMAGE_CSV
 };
 
-/* A PATH-GLOB of the command line. */
-struct image_word {
-	char *text;   /* as it was given */
-	char *glob;   /* the glob to match paths with */
-	bool by_id;   /* it has the id of the topic */
-	bool is_name; /* it is no path, but a name of an entity of the one chosen kind */
-	bool found;
-	struct applying applying; /* without an image: only what carries the name matches */
-};
-
 struct image {
 	struct common common;
 	struct input *input; /* the current one; there are several only for the hash */
@@ -34,7 +27,7 @@ struct image {
 	struct kmeta_arrow *arrow;  /* of IMAGE_ARROW */
 	struct kmeta_printer *printer;
 	struct kmeta_query query;
-	bool under_min_isr, at_min_isr, with_overrides, excludes_internal;
+	bool under_min_isr, at_min_isr, not_preferred, with_overrides, excludes_internal;
 	bool checkpoints;           /* list these, and load no state */
 	bool takes_names;           /* words are names, as in kmeta brokers DIR 11 */
 	const char *sort, *columns; /* may be NULL */
@@ -42,11 +35,11 @@ struct image {
 	bool all, access; /* the tables of what is in effect */
 	const char *host; /* may be NULL */
 	struct kmeta_load_options load;
-	struct image_word *words;
-	size_t words_count, words_capacity;
-	bool any_by_id;
-	bool matches;           /* an entity matched */
-	int64_t limit, printed; /* entities; no limit: -1 */
+	struct targets words;
+	struct applying *applying; /* for each word, if they are names of ACLs or quotas; or NULL */
+	bool has_walked;           /* a table and a document go through the entities twice */
+	bool matches;              /* an entity matched */
+	int64_t limit, printed;    /* entities; no limit: -1 */
 	struct kmeta_image *state;
 	struct kmeta_buffer path;
 	const char *without, *restarted; /* who leaves, and who restarts; may be NULL */
@@ -63,6 +56,8 @@ struct image {
 };
 
 bool image_chooses_partitions(const struct image *i);
+/* Also true for --broker and for --topic=NAME/3, which make partitions of the rows of topics. */
+bool image_asks_for_partitions(const struct image *i);
 bool image_chooses_entities(const struct image *i);
 
 static inline bool image_arranges_table(const struct image *i)
@@ -72,6 +67,9 @@ static inline bool image_arranges_table(const struct image *i)
 
 /* A kmeta_wanted for struct image: true for the chosen entities. */
 bool image_wants(void *context, const struct kmeta_entity *entity);
+
+/* Names the values of --topic that the state does not have. True: there was one. */
+bool image_say_absent_topics(struct image *i);
 
 /* Says which of the words matched nothing. */
 void image_say_absent(struct image *i);
@@ -86,7 +84,7 @@ enum kmeta_entity_kind image_the_kind(const struct image *i);
 void image_take_words(struct image *i, const char *const *texts, size_t count);
 void image_release_words(struct image *i);
 
-/* Returns the topic that the only word names without a wildcard. NULL: there is none. */
+/* Returns the topic that the only word or --topic names without a wildcard. NULL: there is none. */
 const struct topic *image_named_topic(const struct image *i);
 
 /* Sets the kinds for tables from the other options and words, unless --kind is given. */

@@ -45,6 +45,7 @@ static enum kmeta_status see_sheet_rows(struct sheet *s, row_seen *seen, struct 
 	s->seen = seen;
 	s->rows = s->more = 0;
 	status = s->each_row(s, why);
+	s->i->has_walked = true;
 	if (s->sorted_by)
 		sorting_print(s);
 	return status;

@@ -17,7 +17,11 @@ void sorting_keep(struct sheet *s, const struct table_row *row)
 	struct table_value value;
 
 	table_cell(row, s->sorted_by, &value, &s->kept);
-	key.number = s->sorted_by->flags & COLUMN_TEXT ? 0 : table_sort_key(&value);
+	key.number =
+		s->sorted_by->flags & COLUMN_TEXT
+			? table_sort_key_of_text((struct kmeta_bytes){
+				  (const uint8_t *)s->kept.at + key.text, s->kept.size - key.text })
+			: table_sort_key(&value);
 	key.row = s->kept.size;
 	s->seen(s, row);
 	if (!out->failed)

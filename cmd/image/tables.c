@@ -52,7 +52,7 @@ static enum kmeta_status print_sheet(struct image *i, enum kmeta_entity_kind kin
                                      struct kmeta_finding *why)
 {
 	const bool is_the_only =
-		i->kinds == 1u << kind && !i->words_count && !image_chooses_partitions(i);
+		i->kinds == 1u << kind && !i->words.count && !image_chooses_partitions(i);
 	struct entity_sheet s = {
 		.sheet = { .i = i, .each_row = each_entity_row, .may_be_empty = is_the_only },
 		.table = { .kind = kind,
@@ -93,7 +93,7 @@ enum kmeta_status image_print_tables(struct image *i, struct kmeta_finding *why)
 	enum kmeta_status status = KMETA_OK;
 
 	if (topic && i->format == IMAGE_TABLE && i->kinds == 1u << KMETA_TOPIC &&
-	    !image_arranges_table(i) && kmeta_filter_is_empty(i->common.filter))
+	    !image_arranges_table(i))
 		return describe_topic(i, topic_name(topic), why);
 	for (enum kmeta_entity_kind kind = 0; status == KMETA_OK && kind < KMETA_ENTITY_KINDS;
 	     kind++)

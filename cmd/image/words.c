@@ -8,12 +8,10 @@
 
 #include "../common/absent.h"
 #include "base/entity_path.h"
-#include "base/typed.h"
+#include "base/wire.h"
 #include "image.h"
-#include "print/entity.h"
+#include "record/decode.h"
 #include "record/kind.h"
-#include "select/entity_words.h"
-#include "select/filter.h"
 #include "state/health.h"
 
 /* ---- matching ---- */
@@ -23,59 +21,21 @@ bool image_chooses_partitions(const struct image *i)
 	const struct kmeta_query *q = &i->query;
 
 	return q->leaderless || q->under_replicated || q->under_min_isr || q->reassigning ||
-	       q->on_broker || q->on_directory || i->under_min_isr || i->at_min_isr;
+	       q->on_broker || q->on_directory || i->under_min_isr || i->at_min_isr ||
+	       i->not_preferred;
+}
+
+bool image_asks_for_partitions(const struct image *i)
+{
+	const struct kmeta_filter *filter = i->common.filter;
+
+	return image_chooses_partitions(i) || filter->brokers.count || filter->names_partitions;
 }
 
 bool image_chooses_entities(const struct image *i)
 {
 	return image_chooses_partitions(i) || i->with_overrides || i->excludes_internal ||
-	       i->words_count || i->kinds || i->common.terms.count;
-}
-
-/* Resources have two parts, and names of users may have slashes. */
-static bool matches_across(const char *glob)
-{
-	const char *rest = glob + strcspn(glob, "/*?[");
-
-	return *rest == '/' && strncmp(glob, "topics/", 7) != 0 &&
-	       (rest[1] == '*' || strstr(rest, "*/"));
-}
-
-/*
- * A glob matches entities and everything below them, but "topics" alone does not match partitions.
- */
-static bool glob_matches(const char *glob, const char *path)
-{
-	const char *slash = strchr(path, '/');
-	const bool deep = slash && !strncmp(path, "topics/", 7) && strchr(slash + 1, '/');
-
-	return entity_path_matches(glob, path, matches_across(glob)) &&
-	       (strchr(glob, '/') || !deep);
-}
-
-/* Appends the path of a topic or partition with the topic's id instead of its name. */
-static bool put_path_by_id(struct kmeta_buffer *out, const struct kmeta_entity *entity)
-{
-	const struct kmeta_field *id = kmeta_fields_find(entity->fields, "topicId");
-	const struct kmeta_field *number = kmeta_fields_find(entity->fields, "partitionId");
-
-	if (entity->kind != KMETA_TOPIC && entity->kind != KMETA_PARTITION)
-		return false;
-	kmeta_buffer_format(out, "topics/");
-	kmeta_field_text(out, entity->fields, id, 0);
-	if (number)
-		kmeta_buffer_format(out, "/%lld", (long long)number->value.integer);
-	return true;
-}
-
-static bool word_matches(const struct image_word *word, const struct kmeta_entity *entity,
-                         const char *path)
-{
-	if (word->is_name)
-		return entity_is_called(entity, word->glob) ||
-		       (word->applying.image && applying_has(&word->applying, entity));
-	return glob_matches(word->glob, path) || entity_is_of_principal(entity, word->glob) ||
-	       (entity->kind == KMETA_FEATURE && !strcmp(strchr(path, '/') + 1, word->text));
+	       i->words.count || i->kinds || i->common.terms.count;
 }
 
 /* The filters that kafka-topics has for topics. They also apply to partitions. */
@@ -89,22 +49,45 @@ static bool is_wanted_topic_name(const struct image *i, const struct kmeta_entit
 	return !i->excludes_internal || !has_topic || !topic_is_internal(entity->topic_name);
 }
 
-/* Marks the words that match the path in the buffer. True: at least one does. */
-static bool match_words(struct image *i, const struct kmeta_entity *entity, bool by_id)
+/* A partition without a leader lacks its preferred one too, as Kafka counts it. */
+static bool lacks_preferred_leader(const struct kmeta_entity *partition)
 {
-	bool matches = false;
+	const struct kmeta_bytes replicas = fields_bytes(partition->fields, "replicas");
 
-	kmeta_buffer_add(&i->path, "", 1);
-	for (size_t w = 0; w < i->words_count && !i->path.failed; w++)
-		if ((!by_id || i->words[w].by_id) && word_matches(&i->words[w], entity, i->path.at))
-			i->words[w].found = matches = true;
-	return matches;
+	return replicas.size && !kmeta_entity_is_unknown(partition, "leader") &&
+	       fields_integer(partition->fields, "leader", -1) != wire_at32(replicas, 0);
+}
+
+static bool is_named_by_word(struct image *i, const struct kmeta_entity *entity)
+{
+	bool is_named;
+
+	i->path.size = 0;
+	kmeta_entity_path(&i->path, entity, KMETA_SHOW_SECRETS);
+	buffer_char(&i->path, '\0');
+	is_named = !i->path.failed &&
+	           targets_have(&i->words, entity, i->path.at, image_topic_names(i->state));
+	for (size_t w = 0; i->applying && w < i->words.count; w++)
+		if (i->applying[w].image && applying_has(&i->applying[w], entity))
+			i->words.at[w].found = is_named = true;
+	return is_named;
+}
+
+static bool passes_filter(const struct image *i, const struct kmeta_entity *entity)
+{
+	const struct topic_names names = image_topic_names(i->state);
+
+	if (i->state->is_partial && !i->has_walked) {
+		const struct subject subject = subject_of_entity(entity);
+
+		filter_count_unjudged(i->common.filter, &subject, names);
+	}
+	return filter_wants_entity(i->common.filter, entity, names);
 }
 
 bool image_wants(void *context, const struct kmeta_entity *entity)
 {
 	struct image *i = context;
-	bool wanted = !i->words_count;
 
 	/* There is no record for a single voter. */
 	if (i->format == IMAGE_RECORDS && entity->fields->schema->control)
@@ -115,18 +98,12 @@ bool image_wants(void *context, const struct kmeta_entity *entity)
 		return false;
 	if ((i->under_min_isr && !health_is_listed_under_min_isr(i->state, entity)) ||
 	    (i->at_min_isr && !health_is_listed_at_min_isr(i->state, entity)) ||
-	    !is_wanted_topic_name(i, entity) || !filter_wants_entity(i->common.filter, entity))
+	    (i->not_preferred && !lacks_preferred_leader(entity)) ||
+	    !is_wanted_topic_name(i, entity) || !passes_filter(i, entity) ||
+	    (i->words.count && !is_named_by_word(i, entity)))
 		return false;
-	if (i->words_count) {
-		i->path.size = 0;
-		kmeta_entity_path(&i->path, entity, KMETA_SHOW_SECRETS);
-		wanted = match_words(i, entity, false);
-	}
-	i->path.size = 0;
-	if (i->any_by_id && put_path_by_id(&i->path, entity))
-		wanted |= match_words(i, entity, true);
-	i->matches |= wanted;
-	return wanted;
+	i->matches = true;
+	return true;
 }
 
 /* ---- words ---- */
@@ -147,18 +124,6 @@ static bool is_path_glob(const char *word)
 	return false;
 }
 
-static bool names_id(const char *glob)
-{
-	const char *slash = strncmp(glob, "topics/", 7) ? NULL : strchr(glob + 7, '/');
-	char name[32];
-	uint8_t id[16];
-
-	if (strncmp(glob, "topics/", 7) != 0)
-		return false;
-	snprintf(name, sizeof(name), "%.*s", (int)(slash ? slash - glob - 7 : 31), glob + 7);
-	return kmeta_uuid_parse(name, id);
-}
-
 enum kmeta_entity_kind image_the_kind(const struct image *i)
 {
 	enum kmeta_entity_kind kind = 0;
@@ -177,73 +142,50 @@ static bool is_bare_name(const struct image *i, const char *text)
 	       !(!strncmp(text, group, strlen(group)) && text[strlen(group)] == '/');
 }
 
-static bool take_word(const struct image *i, struct image_word *word, const char *text,
-                      bool is_topic, struct kmeta_finding *why)
+static void add_image_word(struct image *i, const char *text)
 {
-	const bool is_bare = is_bare_name(i, text);
-	struct kmeta_buffer glob = { 0 };
-
-	word->is_name =
-		is_bare && image_the_kind(i) != KMETA_TOPIC && image_the_kind(i) != KMETA_PARTITION;
-	if (!word->is_name && (is_bare || is_topic))
-		kmeta_buffer_format(&glob, "topics/%s", text);
-	else if (word->is_name || is_path_glob(text))
-		kmeta_buffer_add(&glob, text, strlen(text));
-	else if (kmeta_entity_word(&glob, text, why) != KMETA_OK)
-		return false;
-	kmeta_buffer_add(&glob, "", 1);
-	if (glob.failed) {
-		kmeta_buffer_release(&glob);
-		return false;
-	}
-	word->glob = glob.at; /* image_release_words() frees it */
-	word->by_id = names_id(word->glob);
-	return true;
-}
-
-static void add_image_word(struct image *i, struct kmeta_bytes text, bool is_topic)
-{
+	const enum kmeta_entity_kind kind = image_the_kind(i);
+	const bool is_topic =
+		is_bare_name(i, text) && (kind == KMETA_TOPIC || kind == KMETA_PARTITION);
+	const bool is_name = is_bare_name(i, text) && !is_topic;
 	struct kmeta_finding why = { .message = "out of memory" };
-	struct image_word *word;
+	char *of_topic = NULL;
 
-	if (!ARRAY_RESERVE(i->words, i->words_capacity, i->words_count + 1))
+	if ((is_topic && asprintf(&of_topic, "topics/%s", text) < 0) ||
+	    targets_add(&i->words, text,
+	                !is_topic && (is_name || is_path_glob(text)) ? text : of_topic,
+	                is_name ? TARGET_AS_NAME : TARGET_OF_STATE, &why) != KMETA_OK)
 		common_usage(&i->common, "%s", why.message);
-	word = &i->words[i->words_count++];
-	*word = (struct image_word){ .text = strndup((const char *)text.data, text.size) };
-	if (!word->text || !take_word(i, word, word->text, is_topic, &why))
-		common_usage(&i->common, "%s", why.message);
-	i->any_by_id |= word->by_id;
-	if (i->takes_names && image_the_kind(i) == KMETA_TOPIC &&
-	    strchr(entity_path_topic(word->glob), '/'))
+	free(of_topic);
+	if (i->takes_names && kind == KMETA_TOPIC &&
+	    strchr(entity_path_topic(i->words.at[i->words.count - 1].path), '/'))
 		i->kinds = 1u << KMETA_PARTITION;
 }
 
 void image_take_words(struct image *i, const char *const *texts, size_t count)
 {
-	char *topics = filters_values(&i->common, "topic");
-
 	if (i->takes_names && image_the_kind(i) == KMETA_ENTITY_KINDS)
 		common_usage(&i->common, "--names needs one kind, as in --kind=broker");
 	for (size_t n = 0; n < count; n++)
-		add_image_word(i, bytes_of(texts[n]), false);
-	for (struct kmeta_bytes list = bytes_of(topics ? topics : ""), item;
-	     typed_item(&list, &item);)
-		add_image_word(i, item, true);
-	if (topics && i->words_count == count)
-		common_usage(&i->common, "--topic needs a value");
-	free(topics);
+		add_image_word(i, texts[n]);
+	i->common.filter->takes_applying = i->takes_names && i->kinds == 1u << KMETA_ACL;
 }
 
 enum kmeta_status image_find_applying(struct image *i, struct kmeta_finding *why)
 {
 	const enum kmeta_entity_kind kind = image_the_kind(i);
 
-	for (size_t n = 0; (kind == KMETA_ACL || kind == KMETA_QUOTA) && n < i->words_count; n++) {
-		struct image_word *word = &i->words[n];
+	if (kind != KMETA_ACL && kind != KMETA_QUOTA)
+		return KMETA_OK;
+	i->applying = calloc(i->words.count + 1, sizeof(*i->applying));
+	if (!i->applying)
+		return finding_memory(why);
+	for (size_t n = 0; n < i->words.count; n++) {
+		const struct target *word = &i->words.at[n];
 
-		if (!word->is_name || strpbrk(word->text, "*?[("))
+		if (word->use != TARGET_AS_NAME || strpbrk(word->text, "*?[("))
 			continue;
-		if (applying_find(&word->applying, i->state, kind, word->text, why) != KMETA_OK)
+		if (applying_find(&i->applying[n], i->state, kind, word->text, why) != KMETA_OK)
 			return KMETA_FAILED;
 	}
 	return KMETA_OK;
@@ -251,21 +193,19 @@ enum kmeta_status image_find_applying(struct image *i, struct kmeta_finding *why
 
 void image_release_words(struct image *i)
 {
-	for (size_t w = 0; w < i->words_count; w++) {
-		free(i->words[w].text);
-		free(i->words[w].glob);
-	}
-	free(i->words);
+	targets_release(&i->words);
+	free(i->applying);
 }
 
 const struct topic *image_named_topic(const struct image *i)
 {
-	const char *name = i->words_count == 1 ? entity_path_topic(i->words[0].glob) : NULL;
-	uint8_t id[16];
+	const struct kmeta_filter *filter = i->common.filter;
+	struct topic_word *word = i->words.count ? &i->words.at->topic : filter->topics.at;
 
-	if (!name || (i->words[0].by_id && !image_topic_named(i->state, bytes_of(name))))
-		return name && kmeta_uuid_parse(name, id) ? image_topic(i->state, id) : NULL;
-	return image_topic_named(i->state, bytes_of(name));
+	if (i->words.count + filter->topics.count != 1 || filter->not_topics.count ||
+	    filter->brokers.count || !word->text || word->is_glob || word->partition)
+		return NULL;
+	return image_topic_of_word(i->state, word);
 }
 
 /* Returns the bits of the kinds that a glob may match. */
@@ -280,11 +220,11 @@ static unsigned kinds_of_glob(const char *glob)
 
 void image_choose_tables(struct image *i)
 {
-	if (!i->kinds && (image_chooses_partitions(i) || i->common.filter->brokers.count))
+	if (!i->kinds && image_asks_for_partitions(i))
 		i->kinds = 1u << KMETA_PARTITION;
 	if (!i->kinds) {
-		for (size_t w = 0; w < i->words_count; w++)
-			i->kinds |= kinds_of_glob(i->words[w].glob);
+		for (size_t w = 0; w < i->words.count; w++)
+			i->kinds |= kinds_of_glob(i->words.at[w].path);
 		i->kinds = i->kinds ? i->kinds : 1u << KMETA_TOPIC;
 	}
 	if (i->format == IMAGE_CSV && image_the_kind(i) == KMETA_ENTITY_KINDS)
@@ -293,36 +233,58 @@ void image_choose_tables(struct image *i)
 			"--output=csv is a table of one kind of entity: name it, as in --kind=partition");
 }
 
-static void say_absent_word(struct image *i, const struct image_word *word)
+static void say_absent_word(struct image *i, const struct target *word)
 {
 	const bool is_narrowed = image_chooses_partitions(i) || i->with_overrides ||
 	                         i->excludes_internal || !kmeta_filter_is_empty(i->common.filter);
 
-	if (word->is_name)
+	if (word->use == TARGET_AS_NAME)
 		absent_nothing(&i->common, "no %s has the name '%s'",
 		               kmeta_entity_kind_noun(image_the_kind(i), 1), word->text);
-	else if (is_narrowed && absent_is_in_state(i->state, word->glob))
+	else if (is_narrowed && absent_is_in_state(i->state, word->path))
 		absent_nothing(&i->common, "nothing of '%s' matches", word->text);
 	else
-		absent_say(&i->common, i->state, i->takes_names ? word->glob : word->text);
+		absent_say(&i->common, i->state, i->takes_names ? word->path : word->text);
+}
+
+/* An ACL needs no topic: somebody may want to create it. */
+bool image_say_absent_topics(struct image *i)
+{
+	const struct kmeta_filter *filter = i->common.filter;
+	bool has_said = false;
+
+	for (struct topic_word *word = filter->topics.at;
+	     word < filter->topics.at + filter->topics.count; word++) {
+		struct kmeta_buffer path = { 0 };
+
+		if (word->has_met || image_topic_of_word(i->state, word) ||
+		    (filter->takes_applying && i->matches))
+			continue;
+		buffer_format(&path, "topics/%s%c", word->text, '\0');
+		absent_say(&i->common, i->state, path.failed ? word->text : path.at);
+		kmeta_buffer_release(&path);
+		has_said = true;
+	}
+	return has_said;
 }
 
 void image_say_absent(struct image *i)
 {
-	bool said = false;
+	bool said;
 
 	/* If the reader has closed the output, not all entities were matched. */
 	if (i->common.out.closed || i->common.out.failed)
 		return;
-	for (size_t w = 0; w < i->words_count; w++) {
-		if (i->words[w].found && i->words[w].applying.is_unknown)
+	said = image_say_absent_topics(i);
+	for (size_t w = 0; w < i->words.count; w++) {
+		if (i->words.at[w].found && i->applying && i->applying[w].is_unknown)
 			common_note(
 				&i->common,
 				"no topic or ACL has the name '%s', so these are the ACLs for any resource; a principal is written as User:NAME",
-				i->words[w].text);
-		if (i->words[w].found)
+				i->words.at[w].text);
+		if (i->words.at[w].found)
 			continue;
-		say_absent_word(i, &i->words[w]);
+		say_absent_word(i, &i->words.at[w]);
 		said = true;
 	}
 	if (!said && !i->matches && image_chooses_partitions(i))

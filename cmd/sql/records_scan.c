@@ -3,11 +3,12 @@
 #include <stdio.h>
 #include <stdlib.h>
 
-#include "../dump/names.h"
 #include "base/buffer.h"
 #include "base/path.h"
 #include "log/source.h"
 #include "records.h"
+#include "select/filter.h"
+#include "select/learn_names.h"
 
 /* ---- opening ---- */
 
@@ -95,14 +96,11 @@ void records_close_log(struct records_cursor *c)
 void records_learn_names(struct kmeta_topics *topics, struct kmeta_dialect *dialect,
                          const char *path, int64_t first, bool is_reverse)
 {
-	struct progress none = { .wanted = false };
-	const struct names names = { .topics = topics,
-		                     .dialect = dialect,
-		                     .backwards = is_reverse,
-		                     .limit = INT64_MAX,
-		                     .progress = &none };
+	const struct names names = {
+		.topics = topics, .dialect = dialect, .backwards = is_reverse, .limit = INT64_MAX
+	};
 
-	if (topics && first > 0 && !path_is_read_once(path))
+	if (topics)
 		names_learn(&names, path, first);
 }
 
@@ -160,6 +158,20 @@ static void show_progress(const struct records_cursor *c)
 	sql_goes_on(&c->common, done, total);
 }
 
+static void note_unjudged(const struct records_cursor *c)
+{
+	const struct sql_options *o = &c->common.sql->options;
+	struct kmeta_buffer text = { 0 };
+
+	for (size_t i = 0; i < c->wish.terms_count && o->note && !text.size; i++)
+		if (c->wish.terms[i].filter &&
+		    filter_put_unjudged(c->wish.terms[i].filter, &text)) {
+			buffer_char(&text, '\0');
+			o->note(o->context, text.failed ? "out of memory" : text.at);
+		}
+	kmeta_buffer_release(&text);
+}
+
 /* Moves to the next batch with readable records, or to the end. */
 static int next_batch(struct records_cursor *c)
 {
@@ -175,6 +187,8 @@ static int next_batch(struct records_cursor *c)
 		if (status == KMETA_FAILED)
 			return sql_fail(c->common.base.pVtab, &c->damage, c->path);
 		c->is_at_end = status == KMETA_END;
+		if (c->is_at_end)
+			note_unjudged(c);
 		if (c->is_at_end && !c->wish.is_reverse)
 			code = check_end_of_log(c);
 		else if (c->is_damaged)

@@ -130,6 +130,7 @@ int records_term_add(struct records_cursor *c, struct records_term *term, sqlite
                      bool is_constant)
 {
 	const char *text;
+	int code;
 	size_t size;
 
 	if (term->column == RECORDS_PARTITION || term->column == RECORDS_BROKER)
@@ -142,8 +143,10 @@ int records_term_add(struct records_cursor *c, struct records_term *term, sqlite
 		return SQLITE_NOMEM;
 	if (is_constant && term->column == RECORDS_TYPE && strlen(text) == size)
 		return term_add_type(c, term, text);
-	if (is_constant && is_plain_topic(text, size))
-		return term_add_option(c, term, "topic", text);
+	/* The column also has the prefix of an ACL, which is no topic for the filter. */
+	if (is_constant && is_plain_topic(text, size) &&
+	    (code = term_add_option(c, term, "topic", text)) != SQLITE_OK)
+		return code;
 	return term_add_value(term, text, size);
 }
 

@@ -2,6 +2,7 @@
 /* table_columns.c: the columns of the tables, and how their cells are made. */
 #include "table_columns.h"
 
+#include <ctype.h>
 #include <stdlib.h>
 #include <string.h>
 #include <strings.h>
@@ -706,17 +707,16 @@ const struct table_kind *table_kind(enum kmeta_entity_kind kind)
 	return table_kinds[kind].columns ? &table_kinds[kind] : &any;
 }
 
-static bool same_name(const char *name, const char *word, size_t size)
+/* JSON has underReplicated for under-replicated. */
+static bool same_name(const char *own, const char *name, size_t size)
 {
-	if (strlen(name) != size)
-		return false;
-	for (size_t i = 0; i < size; i++) {
-		const char c = word[i] == '_' ? '-' : word[i];
-
-		if (strncasecmp(&c, name + i, 1) != 0)
+	for (const char *end = name + size; name < end; name++, own++) {
+		if (*own == '-' && *name != '-' && *name != '_')
+			own++;
+		if (!*own || *own != (*name == '_' ? '-' : tolower((unsigned char)*name)))
 			return false;
 	}
-	return true;
+	return !*own;
 }
 
 bool table_column(const struct table_kind *kind, const char *name, size_t size, size_t *column)

@@ -133,7 +133,7 @@ struct entity_table {
 const struct table_kind *table_kind(enum kmeta_entity_kind kind);
 
 /*
- * Finds a column by its name; ignores case, and accepts "_" for "-". Returns false if there is
+ * Finds a column by its name; ignores case, and accepts "_" or nothing for "-". Returns false if there is
  * none.
  */
 bool table_column(const struct table_kind *kind, const char *name, size_t size, size_t *column);
@@ -154,6 +154,9 @@ const struct table_node *table_node(const struct entity_table *t, int32_t id);
 
 /* table_order.c: returns a number that sorts as a number or a list does, and 0 for other cells. */
 uint64_t table_sort_key(const struct table_value *value);
+
+/* The same for a text that may be a number, as the value of a config. */
+uint64_t table_sort_key_of_text(struct kmeta_bytes text);
 
 /* ---- table_tally.c ---- */
 

@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* table_order.c: the order of cells that are no text. */
+/* table_order.c: the order of cells that are numbers or lists. */
+#include <stdlib.h>
 #include <string.h>
 
 #include "base/wire.h"
@@ -33,4 +34,18 @@ uint64_t table_sort_key(const struct table_value *value)
 	if (value->kind == VALUE_LIST)
 		return key_of_list(value);
 	return value->kind == VALUE_NUMBER ? bits_of(value->number) : 0;
+}
+
+uint64_t table_sort_key_of_text(struct kmeta_bytes text)
+{
+	char digits[40], *end;
+	double number;
+
+	if (!text.size || text.size >= sizeof(digits))
+		return 0;
+	memcpy(digits, text.data, text.size);
+	digits[text.size] = '\0';
+	number = strtod(digits, &end);
+	/* strtod() also takes blanks, hexadecimal digits and "nan". */
+	return *end || digits[strspn(digits, "0123456789+-.eE")] ? 0 : bits_of(number);
 }

@@ -5,6 +5,9 @@
 
 #include <stdbool.h>
 
+/* Of the number of a partition, or of a glob of numbers. */
+#define PARTITION_CHARACTERS "0123456789*?[]!^-"
+
 /* What is printed instead of a secret. */
 #define SECRET_HIDDEN "[hidden]"
 

@@ -313,10 +313,12 @@ void kmeta_change_text(struct kmeta_buffer *out, struct kmeta_printer *printer,
 
 /* ---- which changes matter ---- */
 
-bool change_is_wanted(const struct kmeta_change *change, const struct kmeta_filter *filter)
+enum filter_answer change_judge(const struct kmeta_change *change,
+                                const struct kmeta_filter *filter, struct topic_names names)
 {
-	return filter_wants_entity(filter, change->after) ||
-	       filter_wants_entity(filter, change->before);
+	const enum filter_answer after = filter_judge_entity(filter, change->after, names);
+
+	return after != FILTER_NO ? after : filter_judge_entity(filter, change->before, names);
 }
 
 /* Lists that are too long to compare in pairs count as different. */

@@ -4,9 +4,11 @@
 #define KMETA_CHANGES_DIFFERENCE_H
 
 #include "kmeta/changes.h"
+#include "select/filter.h"
 
 /* True if the filter wants the entity before or after the change. */
-bool change_is_wanted(const struct kmeta_change *change, const struct kmeta_filter *filter);
+enum filter_answer change_judge(const struct kmeta_change *change,
+                                const struct kmeta_filter *filter, struct topic_names names);
 
 /*
  * True for a partition of kmeta_diff() in which only epochs or the order of ISR or ELR differ, apart

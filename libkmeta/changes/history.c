@@ -5,14 +5,16 @@
 #include <string.h>
 #include <sys/stat.h>
 
+#include "base/buffer.h"
 #include "base/finding.h"
 #include "base/options.h"
 #include "base/path.h"
 #include "changes/changes.h"
-#include "changes/targets.h"
-#include "record/decode.h"
+#include "changes/difference.h"
+#include "select/targets.h"
 #include "state/load.h"
 #include "state/partial.h"
+#include "state/query.h"
 #include "state/rejoin.h"
 
 enum { WAIT_MILLISECONDS = 1000 };
@@ -20,6 +22,7 @@ enum { WAIT_MILLISECONDS = 1000 };
 struct history {
 	struct kmeta_history_options options;
 	struct targets targets;
+	struct kmeta_buffer entity_path;
 	struct changes_filter filter;
 	const char *path;
 	struct kmeta_image *image;
@@ -37,33 +40,70 @@ struct history {
 
 /* ---- what is wanted ---- */
 
+/* A fast path: partitions that no word and no topic of the filter has are not even replayed. */
+static bool wants_part_of_topic(struct history *h, struct kmeta_bytes name, const uint8_t *id,
+                                int64_t partition)
+{
+	return targets_have_topic(&h->targets, name, id, partition) &&
+	       (!h->chosen || h->options.partial ||
+	        filter_wants_topic(h->chosen, name, id, (struct topic_names){ 0 }));
+}
+
 static bool wants_topic(void *context, const uint8_t *id, struct kmeta_bytes name)
 {
-	return targets_topic(context, id, name, false);
+	return wants_part_of_topic(context, name, id, -1);
 }
 
 static bool wants_partition(void *context, const struct topic *topic, int32_t id)
 {
-	return targets_partition(context, topic, id);
+	return wants_part_of_topic(context, topic_name(topic), topic->id, id);
 }
 
 static bool wants_number(void *context, int32_t id)
 {
-	return targets_number(context, id);
+	const struct history *h = context;
+
+	return targets_have_number(&h->targets, id);
 }
 
-/* The filter has chosen topics and partitions. Other entities are chosen here, by their path. */
+/* The fast path has chosen topics and partitions. */
+static bool is_named_entity(struct history *h, const struct kmeta_entity *entity)
+{
+	if (entity->kind == KMETA_TOPIC || entity->kind == KMETA_PARTITION)
+		return true;
+	h->entity_path.size = 0;
+	kmeta_entity_path(&h->entity_path, entity, KMETA_SHOW_SECRETS);
+	buffer_char(&h->entity_path, '\0');
+	h->stopped |= h->entity_path.failed;
+	return !h->entity_path.failed &&
+	       targets_have(&h->targets, entity, h->entity_path.at, image_topic_names(h->image));
+}
+
+static bool is_chosen_change(const struct history *h, const struct kmeta_event *event)
+{
+	const struct topic_names names = image_topic_names(h->image);
+	const enum filter_answer answer = change_judge(&event->change, h->chosen, names);
+
+	if ((answer != FILTER_APPLIES && !h->image->is_partial) || !event->by ||
+	    !kmeta_filter_record(h->chosen, event->batch, event->record))
+		return answer == FILTER_YES;
+	h->chosen->tally->applying += answer == FILTER_APPLIES;
+	if (h->image->is_partial) {
+		const struct subject subject =
+			subject_of_entity(kmeta_change_entity(&event->change));
+
+		filter_count_unjudged(h->chosen, &subject, names);
+	}
+	return answer == FILTER_YES;
+}
+
 static bool history_event(void *context, const struct kmeta_event *event)
 {
 	struct history *h = context;
-	const struct kmeta_entity *entity =
-		event->change.after ? event->change.after : event->change.before;
 
-	if (entity->kind == KMETA_TOPIC || entity->kind == KMETA_PARTITION ||
-	    targets_item(&h->targets, entity))
+	if (is_named_entity(h, kmeta_change_entity(&event->change)) &&
+	    (!h->chosen || is_chosen_change(h, event)))
 		h->stopped = !h->options.seen(h->options.context, event);
-	/* Stop if there was no memory for the entity's path. */
-	h->stopped |= h->targets.path.failed;
 	return !h->stopped;
 }
 
@@ -126,22 +166,12 @@ static bool history_wait(struct history *h, struct kmeta_finding *why)
 
 /* ---- states from checkpoints: the oldest one, and those after lost records ---- */
 
-/* Chooses topics and partitions like the filter. history_event() chooses other entities. */
-static bool is_target(struct history *h, const struct kmeta_image *image,
-                      const struct kmeta_entity *entity)
+/* Chooses topics and partitions as the fast path does. history_event() chooses other entities. */
+static bool is_target(struct history *h, const struct kmeta_entity *entity)
 {
-	const struct kmeta_field *id = kmeta_fields_find(entity->fields, "topicId");
-	const struct topic *topic;
+	const struct subject s = subject_of_entity(entity);
 
-	if (entity->kind != KMETA_TOPIC && entity->kind != KMETA_PARTITION)
-		return true;
-	if (entity->kind == KMETA_TOPIC)
-		return targets_topic(&h->targets, id->value.bytes.data, entity->topic_name, false);
-	topic = image_topic(image, id->value.bytes.data);
-	return topic &&
-	       targets_partition(
-		       &h->targets, topic,
-		       (int32_t)fields_must_have(entity->fields, "partitionId")->value.integer);
+	return !s.id || wants_part_of_topic(h, entity->topic_name, s.id, s.partition);
 }
 
 static enum kmeta_status report_oldest_state(struct history *h, struct kmeta_finding *why)
@@ -158,7 +188,7 @@ static enum kmeta_status report_oldest_state(struct history *h, struct kmeta_fin
 	while (!h->stopped && status == KMETA_OK &&
 	       (status = kmeta_walk_next(walk, &entity, why)) == KMETA_OK) {
 		event.change.after = &entity;
-		if (is_target(h, h->image, &entity))
+		if (is_target(h, &entity))
 			history_event(h, &event);
 	}
 	kmeta_walk_close(walk);
@@ -202,7 +232,6 @@ static enum kmeta_status begin_in_file(struct history *h, struct kmeta_finding *
 /* Reports what changed between the last state and a checkpoint after missing records. */
 struct leap {
 	struct history *h;
-	const struct kmeta_image *before, *after;
 	struct kmeta_event event;
 };
 
@@ -211,10 +240,8 @@ static bool see_leap(void *context, const struct kmeta_change *change)
 	struct leap *leap = context;
 
 	leap->event.change = *change;
-	if ((change->before && is_target(leap->h, leap->before, change->before)) ||
-	    (change->after && is_target(leap->h, leap->after, change->after)))
-		return history_event(leap->h, &leap->event);
-	return true;
+	return !is_target(leap->h, kmeta_change_entity(change)) ||
+	       history_event(leap->h, &leap->event);
 }
 
 /*
@@ -237,9 +264,7 @@ static enum kmeta_status leap_to(struct history *h, const struct logdir_file *ch
 		const struct kmeta_batch batch = { .epoch = moment.epoch };
 		const struct kmeta_record record = { .offset = moment.end_offset,
 			                             .timestamp = moment.timestamp };
-		struct leap leap = {
-			h, h->image, image, { &batch, &record, "checkpoint", { NULL, NULL } }
-		};
+		struct leap leap = { h, { &batch, &record, "checkpoint", { NULL, NULL } } };
 
 		status = kmeta_diff(h->image, image, see_leap, &leap, why);
 	}
@@ -319,17 +344,19 @@ static enum kmeta_status begin_in_directory(struct history *h, struct kmeta_find
 
 static enum kmeta_status history_begin(struct history *h, struct kmeta_finding *why)
 {
-	enum kmeta_status status =
-		targets_parse(&h->targets, h->options.targets, h->options.targets_count, why);
+	enum kmeta_status status = KMETA_OK;
 
+	for (size_t i = 0; i < h->options.targets_count && status == KMETA_OK; i++)
+		status = targets_add(&h->targets, h->options.targets[i], NULL, TARGET_OF_CHANGES,
+		                     why);
 	h->steps = (struct steps){ .progress = h->options.progress,
 		                   .context = h->options.context,
 		                   .until = h->options.until,
 		                   .filter = h->chosen };
 	if (status != KMETA_OK || steps_begin(&h->steps, h->options.dialect, why) != KMETA_OK)
 		return KMETA_FAILED;
-	h->filter = (struct changes_filter){ wants_topic, wants_partition, wants_number,
-		                             &h->targets, h->options.only_printed };
+	h->filter = (struct changes_filter){ wants_topic, wants_partition, wants_number, h,
+		                             h->options.only_printed };
 	if (strcmp(h->path, "-") != 0 && path_is_directory(h->path))
 		return begin_in_directory(h, why);
 	h->image = kmeta_image_new();
@@ -356,8 +383,9 @@ static enum kmeta_status open_history(struct history *h, struct kmeta_finding *w
 	return status;
 }
 
-enum kmeta_status history_chosen(const char *path, const struct kmeta_history_options *options, struct kmeta_filter *filter,
-                                struct kmeta_history_span *span, struct kmeta_finding *why)
+enum kmeta_status history_chosen(const char *path, const struct kmeta_history_options *options,
+                                 struct kmeta_filter *filter, struct kmeta_history_span *span,
+                                 struct kmeta_finding *why)
 {
 	struct history h = { .path = path, .span = span, .chosen = filter };
 	enum kmeta_status status = OPTIONS_TAKE(h.options, only_printed, options, why);
@@ -370,7 +398,7 @@ enum kmeta_status history_chosen(const char *path, const struct kmeta_history_op
 		status = open_history(&h, why);
 	while (status == KMETA_OK && !h.stopped)
 		status = history_step(&h, why);
-	if (status == KMETA_OK && h.targets.path.failed)
+	if (status == KMETA_OK && h.entity_path.failed)
 		status = finding_memory(why);
 	if (status != KMETA_OK)
 		finding_detach(why, path);
@@ -378,6 +406,7 @@ enum kmeta_status history_chosen(const char *path, const struct kmeta_history_op
 		h.options.found[i] = h.targets.at[i].found;
 	steps_close(&h.steps);
 	targets_release(&h.targets);
+	kmeta_buffer_release(&h.entity_path);
 	logdir_release(&h.dir);
 	kmeta_image_free(h.image);
 	return status;

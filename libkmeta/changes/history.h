@@ -6,10 +6,13 @@
 #include "kmeta/changes.h"
 
 /*
- * Does the same as kmeta_history(). Records that are lost before those that the filter wants are not
+ * Does the same as kmeta_history(), for the entities that the filter wants too. Records that are lost before those that the filter wants are not
  * reported if a checkpoint in between has the state. "filter" may be NULL.
  */
-KMETA_CHECKED enum kmeta_status history_chosen(const char *path, const struct kmeta_history_options *options,
-                                               struct kmeta_filter *filter, struct kmeta_history_span *span, struct kmeta_finding *why);
+KMETA_CHECKED enum kmeta_status history_chosen(const char *path,
+                                               const struct kmeta_history_options *options,
+                                               struct kmeta_filter *filter,
+                                               struct kmeta_history_span *span,
+                                               struct kmeta_finding *why);
 
 #endif

@@ -11,6 +11,7 @@
 #include "base/finding.h"
 #include "base/options.h"
 #include "base/path.h"
+#include "base/typed.h"
 #include "events/events_run.h"
 #include "events/events_stop.h"
 #include "kmeta/types.h"
@@ -27,6 +28,7 @@
 /* ---- the story ---- */
 
 struct kmeta_story {
+	struct kmeta_filter *own_filter; /* for the option "topic" */
 	struct kmeta_story_options options;
 	struct kmeta_image *image;
 	struct kmeta_image *after_gap; /* the state to go on with; NULL: there is none */
@@ -523,9 +525,9 @@ const struct kmeta_image *kmeta_story_image(const struct kmeta_story *story)
 	return story->image;
 }
 
-void story_leave_out(struct kmeta_story *story, const struct kmeta_filter *filter)
+void story_choose_topics(struct kmeta_story *story, const struct kmeta_filter *filter)
 {
-	story->runs.filter = filter;
+	story->runs.filter = kmeta_filter_needs_topics(filter) ? filter : NULL;
 }
 
 bool story_take_files(struct kmeta_story *story, const struct configs *files)
@@ -696,6 +698,19 @@ static enum kmeta_status open_behind(struct kmeta_story *s, struct kmeta_finding
 	return s->is_over ? KMETA_OK : pass_checkpoint(s, why);
 }
 
+/* A list without a topic matches nothing, as no topic has a slash in its name. */
+static enum kmeta_status make_own_filter(struct kmeta_story *s, struct kmeta_finding *why)
+{
+	struct kmeta_bytes list = bytes_of(s->options.topic), first;
+
+	s->own_filter = kmeta_filter_new();
+	if (!s->own_filter)
+		return finding_memory(why);
+	return kmeta_filter_add(s->own_filter, "topic",
+	                        typed_item(&list, &first) ? s->options.topic : "//",
+	                        (struct kmeta_clock){ 0 }, why);
+}
+
 static enum kmeta_status begin(struct kmeta_story *s, const char *path, struct kmeta_finding *why)
 {
 	enum kmeta_status status;
@@ -709,6 +724,8 @@ static enum kmeta_status begin(struct kmeta_story *s, const char *path, struct k
 		                   .context = s->options.context,
 		                   .until = s->options.until };
 	status = steps_begin(&s->steps, s->options.dialect, why);
+	if (status == KMETA_OK && s->options.topic)
+		status = make_own_filter(s, why);
 	if (status == KMETA_OK)
 		status = load_begin(s, why);
 	if (status == KMETA_OK && s->options.parts_count && s->options.has_from)
@@ -718,7 +735,7 @@ static enum kmeta_status begin(struct kmeta_story *s, const char *path, struct k
 	s->last_time = s->image->moment.timestamp;
 	s->runs.image = s->image;
 	s->runs.downtimes = &s->downtimes;
-	s->runs.topic = s->options.topic;
+	s->runs.filter = s->own_filter;
 	if (!downtimes_scan(&s->downtimes, s->image, s->last_time))
 		return finding_memory(why);
 	return open_behind(s, why);
@@ -766,6 +783,7 @@ void kmeta_story_close(struct kmeta_story *s)
 	downtimes_release(&s->downtimes);
 	stop_search_release(&s->stops);
 	runs_release(&s->runs);
+	kmeta_filter_free(s->own_filter);
 	kmeta_buffer_release(&s->copy);
 	kmeta_fields_release(&s->known);
 	free(s->path);

@@ -13,8 +13,8 @@ KMETA_CHECKED enum kmeta_status story_open(struct kmeta_story **story, const cha
                                            const struct kmeta_story_options *options,
                                            struct kmeta_finding *why);
 
-/* Records of the topics that the filter leaves out do not set "touches_topic". It is borrowed. */
-void story_leave_out(struct kmeta_story *story, const struct kmeta_filter *filter);
+/* Lets the topics of a filter decide "touches_topic", in place of the option "topic". It is borrowed. */
+void story_choose_topics(struct kmeta_story *story, const struct kmeta_filter *filter);
 
 /* Does the same as image_take_files(), before the first event. False: out of memory. */
 KMETA_CHECKED bool story_take_files(struct kmeta_story *story, const struct configs *files);

@@ -2,19 +2,16 @@
 /* events_run.c: groups records into events, and finds the earlier event that an event ends. */
 #include "events/events_run.h"
 
-#include <fnmatch.h>
 #include <stddef.h>
 #include <string.h>
 #include <sys/param.h>
 
 #include "base/buffer.h"
-#include "base/entity_path.h"
-#include "base/typed.h"
 #include "kmeta/types.h"
 #include "record/decode.h"
 #include "record/kind.h"
 #include "select/filter.h"
-#include "select/subject.h"
+#include "state/query.h"
 
 enum {
 	/*
@@ -196,63 +193,32 @@ static void finish_event(struct event_runs *runs, struct open_event *o)
 
 /* ---- adding a record ---- */
 
-/* Longer than any name of a topic. */
-enum { NAME_ROOM = 250 };
-
-static bool has_wanted_topic_id(const char *wanted, const struct event_record *r,
-                                struct kmeta_bytes name)
+/* A record of a partition is not decoded, and one that removes an ACL has only its id. */
+static struct subject subject_of_event(const struct event_record *r)
 {
-	const struct topic *named;
-	uint8_t id[IMAGE_ID];
+	const struct topic_names names = image_topic_names(r->image);
+	struct subject s = { .partition = -1 };
 
-	if (!kmeta_uuid_parse(wanted, id))
-		return false;
-	if (r->topic_id)
-		return !memcmp(r->topic_id, id, IMAGE_ID);
-	named = name.size ? image_topic_named(r->image, name) : NULL;
-	return named && !memcmp(named->id, id, IMAGE_ID);
+	if (r->fields && r->fields->count)
+		s = subject_of_record(r->fields, names);
+	else if (r->topic_id)
+		s = (struct subject){ REACH_ONE_TOPIC, names.of_id(r->image, r->topic_id),
+			              r->topic_id, r->partition, NULL };
+	return s.reach == REACH_NO_TOPIC && r->known ? subject_of_record(r->known, names) : s;
 }
 
-static bool is_wanted_topic(const char *wanted, const struct event_record *r)
-{
-	const struct kmeta_bytes name = event_topic_name(r);
-	char text[NAME_ROOM];
-
-	if (has_wanted_topic_id(wanted, r, name))
-		return true;
-	if (!name.size || name.size >= sizeof(text))
-		return false;
-	memcpy(text, name.data, name.size);
-	text[name.size] = '\0';
-	return !fnmatch(wanted, text, 0);
-}
-
-static bool is_of_left_out_topic(const struct kmeta_filter *filter, const struct event_record *r)
-{
-	struct kmeta_bytes name = event_topic_name(r);
-
-	if (!name.size && r->fields)
-		subject_topic(r->fields, NULL, &name);
-	return filter_leaves_out(filter, name, r->topic_id);
-}
-
+/* The brokers of an event are known only at its end. */
 static bool is_of_topic(const struct event_runs *runs, const struct event_record *r)
 {
-	if (runs->filter && is_of_left_out_topic(runs->filter, r))
-		return false;
-	if (!runs->topic)
-		return true;
-	for (struct kmeta_bytes list = bytes_of(runs->topic), item; typed_item(&list, &item);) {
-		char wanted[2 * NAME_ROOM];
+	struct subject subject;
 
-		if (item.size >= sizeof(wanted))
-			continue;
-		memcpy(wanted, item.data, item.size);
-		wanted[item.size] = '\0';
-		if (is_wanted_topic(entity_path_topic(wanted), r))
-			return true;
-	}
-	return false;
+	if (!runs->filter)
+		return true;
+	subject = subject_of_event(r);
+	if (r->image->is_partial)
+		filter_count_unjudged(runs->filter, &subject, image_topic_names(r->image));
+	return filter_judge_topic(runs->filter, &subject, image_topic_names(r->image)) ==
+	       FILTER_YES;
 }
 
 /*

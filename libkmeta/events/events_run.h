@@ -38,8 +38,8 @@ struct away {
 struct event_runs {
 	const struct kmeta_image *image;
 	const struct downtimes *downtimes;
-	const char *topic;                 /* a pattern of names, for "touches_topic"; NULL: all */
-	const struct kmeta_filter *filter; /* see story_leave_out(); may be NULL */
+	const struct kmeta_filter
+		*filter; /* its topics decide "touches_topic"; NULL: all events do */
 	struct open_event events[2];
 	size_t current; /* the index of the open event; the other one is complete */
 	uint64_t deleted[DELETED];

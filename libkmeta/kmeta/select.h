@@ -194,8 +194,8 @@ KMETA_API bool kmeta_filter_record(const struct kmeta_filter *filter,
                                    const struct kmeta_record *record);
 
 /*
- * The second test: true if the decoded fields meet the conditions on topic, partition and broker.
- * Any field with such a role counts (enum kmeta_role), and the resource of a config. "topics" has
+ * The second test: true if the decoded fields meet the conditions on topic, partition and broker;
+ * see FILTERS in kmeta(7). "topics" has
  * the names of topics; NULL: only ids and names in the record itself match.
  */
 KMETA_API bool kmeta_filter_fields(const struct kmeta_filter *filter,

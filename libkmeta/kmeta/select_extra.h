@@ -91,8 +91,7 @@ KMETA_API bool kmeta_filter_needs_line(const struct kmeta_filter *filter);
 KMETA_API bool kmeta_filter_is_empty(const struct kmeta_filter *filter);
 
 /*
- * True if this value of the term "topic" has matched a name so far, so the topic exists. If several
- * values match one name, only the first counts.
+ * True if this value of the term "topic" has matched a name so far, so the topic exists.
  */
 KMETA_API bool kmeta_filter_has_met(const struct kmeta_filter *filter, struct kmeta_bytes topic);
 

@@ -13,10 +13,10 @@
 #include "select/topics.h"
 
 /*
- * Marks of a topic's name. WANTED: the filter wants the topic. TELLING: the name may have a text
+ * Marks of a topic's name. WANTED and LEFT_OUT: a word of "topic" or "not-topic" has it. TELLING: the name may have a text
  * that the filter searches for.
  */
-enum { MARK_WANTED = 1, MARK_TELLING = 2 };
+enum { MARK_WANTED = 1, MARK_TELLING = 2, MARK_LEFT_OUT = 4 };
 
 /*
  * NO_MATTER: flags that do not change the words of a line. OTHER_LINES: flags that print lines with
@@ -54,11 +54,23 @@ static bool may_spell(const struct kmeta_filter *f, struct kmeta_bytes name)
 	return false;
 }
 
+static bool words_have_topic(const struct topic_words *words, struct kmeta_bytes name,
+                             const uint8_t *id)
+{
+	bool has = false;
+
+	for (struct topic_word *word = words->at; word < words->at + words->count; word++)
+		has |= (name.data || word->is_id) &&
+		       topic_word_has_topic(word, name, id, (struct topic_names){ 0 });
+	return has;
+}
+
 static unsigned judge_name(const void *context, struct kmeta_bytes name)
 {
 	const struct kmeta_filter *f = context;
 
-	return (filter_wants_topic(f, name) ? MARK_WANTED : 0u) |
+	return (words_have_topic(&f->topics, name, NULL) ? MARK_WANTED : 0u) |
+	       (words_have_topic(&f->not_topics, name, NULL) ? MARK_LEFT_OUT : 0u) |
 	       (f->needles_count && may_spell(f, name) ? MARK_TELLING : 0u);
 }
 
@@ -70,9 +82,16 @@ void kmeta_matcher_mark(const struct kmeta_matcher *matcher, struct kmeta_topics
 static bool has_wanted_id(const struct kmeta_filter *f, const struct kmeta_topics *topics,
                           const uint8_t *id)
 {
+	const struct kmeta_bytes none = { 0 };
+	unsigned marks;
+
 	if (!topics || !topics_are_marked(topics, f))
-		return filter_wants_topic_id(f, topics, id);
-	return topics_marks(topics, id) & MARK_WANTED || filter_wants_topic_id(f, NULL, id);
+		return filter_wants_topic(f, topics ? kmeta_topics_name(topics, id) : none, id,
+		                          topic_names_learned(topics));
+	marks = topics_marks(topics, id);
+	return (!f->topics.count || marks & MARK_WANTED ||
+	        words_have_topic(&f->topics, none, id)) &&
+	       !(marks & MARK_LEFT_OUT) && !words_have_topic(&f->not_topics, none, id);
 }
 
 static bool has_telling_name(const struct kmeta_filter *f, const struct kmeta_topics *topics,
@@ -85,26 +104,22 @@ static bool has_telling_name(const struct kmeta_filter *f, const struct kmeta_to
 
 /* ---- fields ---- */
 
-static bool names_wanted(const struct kmeta_filter *f, const struct kmeta_topics *topics,
-                         const struct line_plan *plan, const struct scanned *scanned)
+/* Returns the id of the record's topic, or NULL. */
+static const uint8_t *scanned_topic(const struct line_plan *plan, const struct scanned *scanned)
 {
-	uint64_t left = scanned->present & plan->subjects.topic_ids;
+	const uint64_t ids = scanned->present & plan->subjects.topic_ids;
 
-	for (; left; left &= left - 1) {
-		const size_t i = (size_t)__builtin_ctzll(left);
+	return ids && scanned->values[__builtin_ctzll(ids)].size
+	               ? scanned->values[__builtin_ctzll(ids)].data
+	               : NULL;
+}
 
-		for (size_t at = 0; at < scanned->values[i].size; at += FILTER_ID)
-			if (has_wanted_id(f, topics, scanned->values[i].data + at))
-				return true;
-	}
-	for (left = scanned->present & plan->subjects.topic_names; left; left &= left - 1) {
-		const struct kmeta_bytes name = scanned->values[__builtin_ctzll(left)];
-
-		/* An empty name means all topics. */
-		if (!name.size || filter_wants_topic(f, name))
-			return true;
-	}
-	return false;
+/* The predicate counts such a record. */
+static bool lacks_name(const struct kmeta_topics *topics, const struct kmeta_record *record,
+                       const uint8_t *id)
+{
+	return id && topics && record->offset < topics_known_from(topics) &&
+	       !kmeta_topics_name(topics, id).data;
 }
 
 static bool has_number_of(const struct ranges *ranges, uint64_t fields,
@@ -120,9 +135,10 @@ static bool scanned_is_wanted(const struct kmeta_filter *f, const struct kmeta_t
                               const struct line_plan *plan, const struct scanned *scanned)
 {
 	const struct subjects *s = &plan->subjects;
+	const uint8_t *id =
+		f->topics.count || f->not_topics.count ? scanned_topic(plan, scanned) : NULL;
 
-	return (!f->topics.count || names_wanted(f, topics, plan, scanned)) &&
-	       (!f->left_out || !names_wanted(f->left_out, topics, plan, scanned)) &&
+	return (id ? has_wanted_id(f, topics, id) : !f->topics.count) &&
 	       (!f->partitions.count || has_number_of(&f->partitions, s->partitions, scanned)) &&
 	       (!f->brokers.count || has_number_of(&f->brokers, s->brokers, scanned));
 }
@@ -176,7 +192,7 @@ static bool shows_telling_name(const struct kmeta_filter *f, const struct kmeta_
 	for (; left; left &= left - 1) {
 		const size_t i = (size_t)__builtin_ctzll(left);
 
-		for (size_t at = 0; at < scanned->values[i].size; at += FILTER_ID)
+		for (size_t at = 0; at < scanned->values[i].size; at += TOPIC_ID_SIZE)
 			if (has_telling_name(f, topics, scanned->values[i].data + at))
 				return true;
 	}
@@ -199,11 +215,13 @@ static enum kmeta_match match_planned(struct kmeta_matcher *m, const struct line
                                       const struct kmeta_topics *topics)
 {
 	const struct kmeta_filter *f = m->filter;
+	const bool judges_topics = f->topics.count || f->not_topics.count;
 	struct scanned scanned;
 
 	if (!plan || (plan->subjects.has_resource && kmeta_filter_needs_fields(f)) ||
-	    (plan->subjects.topic_names && f->left_out) ||
-	    !scan_record(&plan->scan, record, &scanned))
+	    (judges_topics && (plan->subjects.topic_names || f->names_partitions)) ||
+	    !scan_record(&plan->scan, record, &scanned) ||
+	    (judges_topics && lacks_name(topics, record, scanned_topic(plan, &scanned))))
 		return KMETA_MATCH_UNKNOWN;
 	return scanned_is_wanted(f, topics, plan, &scanned) &&
 	                       may_hold_words(m, topics, plan, &scanned, batch, record)

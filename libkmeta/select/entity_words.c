@@ -97,7 +97,7 @@ bool entity_is_called(const struct kmeta_entity *entity, const char *glob)
 /* True for a number or a glob of numbers. */
 static bool may_be_partition(const char *text)
 {
-	return *text && !text[strspn(text, "0123456789*?[]!^-")];
+	return *text && !text[strspn(text, PARTITION_CHARACTERS)];
 }
 
 /* A word such as ClientQuota is a topic here: only its capitals make it a type of record. */

@@ -5,10 +5,8 @@
 #include <string.h>
 
 #include "base/buffer.h"
-#include "base/entity_path.h"
 #include "base/finding.h"
 #include "base/typed.h"
-#include "base/uuid.h"
 #include "record/kind.h"
 #include "select/filter.h"
 #include "select/timestamp.h"
@@ -17,11 +15,26 @@ enum { DAY = 24 * 60 * 60 * 1000 };
 
 struct kmeta_filter *kmeta_filter_new(void)
 {
-	struct kmeta_filter *filter = calloc(1, sizeof(*filter));
+	/* The tally changes while the filter is const. */
+	struct whole_filter {
+		struct kmeta_filter filter;
+		struct filter_tally tally;
+	} *whole = calloc(1, sizeof(*whole));
 
-	if (filter)
-		*filter = (struct kmeta_filter){ .since = { INT64_MIN, INT64_MAX }, .since_time = INT64_MIN, .is_empty = true };
-	return filter;
+	if (!whole)
+		return NULL;
+	whole->filter = (struct kmeta_filter){ .since = { INT64_MIN, INT64_MAX },
+		                               .since_time = INT64_MIN,
+		                               .tally = &whole->tally,
+		                               .is_empty = true };
+	return &whole->filter;
+}
+
+static void free_topic_words(struct topic_words *words)
+{
+	for (size_t i = 0; i < words->count; i++)
+		free(words->at[i].text);
+	free(words->at);
 }
 
 static void free_words(struct words *words)
@@ -35,7 +48,6 @@ void kmeta_filter_free(struct kmeta_filter *filter)
 {
 	if (!filter)
 		return;
-	kmeta_filter_free(filter->left_out);
 	free(filter->types.others.at);
 	free(filter->not_types.others.at);
 	free(filter->offsets.at);
@@ -43,16 +55,16 @@ void kmeta_filter_free(struct kmeta_filter *filter)
 	free(filter->epochs.at);
 	free(filter->partitions.at);
 	free(filter->brokers.at);
-	free_words(&filter->topics);
-	free(filter->met);
+	free_topic_words(&filter->topics);
+	free_topic_words(&filter->not_topics);
 	free_words(&filter->greps);
-	kmeta_buffer_release(&filter->ids);
 	free(filter);
 }
 
 void filter_begin_at(struct kmeta_filter *filter, int64_t offset, int64_t time)
 {
-	filter->since = filter->offsets.count ? filter->offsets.hull : (struct kmeta_range){ INT64_MIN, INT64_MAX };
+	filter->since = filter->offsets.count ? filter->offsets.hull
+	                                      : (struct kmeta_range){ INT64_MIN, INT64_MAX };
 	filter->since.first = offset > filter->since.first ? offset : filter->since.first;
 	filter->since_time = time;
 	filter->is_empty &= offset == INT64_MIN && time == INT64_MIN;
@@ -217,23 +229,19 @@ static uint64_t types_of_word(bool control, const char *word)
 	return named ? named : about;
 }
 
-/* A word that looks like an id may also be a name: keep both. */
-static enum kmeta_status add_topic_word(struct kmeta_filter *f, struct value value,
-                                        struct kmeta_finding *why)
+static enum kmeta_status add_topic_word(struct kmeta_filter *f, struct topic_words *words,
+                                        struct value value, struct kmeta_finding *why)
 {
-	const size_t prefix = (size_t)(entity_path_topic(value.at) - value.at);
-	atomic_bool *met = realloc(f->met, (f->topics.count + 1) * sizeof(*met));
-	uint8_t id[FILTER_ID];
+	struct topic_word *at = realloc(words->at, (words->count + 1) * sizeof(*at));
 
-	value.at += prefix;
-	value.size -= prefix;
-	if (!met)
+	if (!at)
 		return finding_memory(why);
-	f->met = met;
-	atomic_init(&met[f->topics.count], false);
-	if (uuid_parse(value.at, value.size, id))
-		buffer_add(&f->ids, id, sizeof(id));
-	return f->ids.failed ? finding_memory(why) : add_word(&f->topics, value, why);
+	words->at = at;
+	if (!topic_word_parse(&at[words->count],
+	                      (struct kmeta_bytes){ (const uint8_t *)value.at, value.size }))
+		return finding_memory(why);
+	f->names_partitions |= at[words->count++].partition != NULL;
+	return KMETA_OK;
 }
 
 static enum kmeta_status add_grep(struct kmeta_filter *f, struct value value,
@@ -314,11 +322,9 @@ static enum kmeta_status add_value(struct kmeta_filter *f, const char *term, str
 	if (!strcmp(term, "not-type"))
 		return parse_type(&f->not_types, term, value, why);
 	if (!strcmp(term, "topic"))
-		return add_topic_word(f, value, why);
-	if (!strcmp(term, "not-topic")) {
-		f->left_out = f->left_out ? f->left_out : kmeta_filter_new();
-		return f->left_out ? add_topic_word(f->left_out, value, why) : finding_memory(why);
-	}
+		return add_topic_word(f, &f->topics, value, why);
+	if (!strcmp(term, "not-topic"))
+		return add_topic_word(f, &f->not_topics, value, why);
 	return finding_set(why, KMETA_BAD_ARGUMENT, "no filter is called '%s'", term);
 }
 
@@ -361,7 +367,8 @@ static bool next_of_term(const char *term, struct kmeta_bytes *list, struct kmet
 bool filter_time_needs_end(const char *value)
 {
 	for (struct kmeta_bytes list = bytes_of(value), item; next_of_term("time", &list, &item);) {
-		const char *first = (const char *)item.data, *dots = memmem(first, item.size, "..", 2);
+		const char *first = (const char *)item.data,
+			   *dots = memmem(first, item.size, "..", 2);
 		const char *second = dots ? dots + 2 : first;
 		const size_t rest = item.size - (size_t)(second - first);
 

@@ -1,14 +1,13 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* filter.h: the conditions of a filter, after parsing. */
+/* filter.h: the conditions of a filter after parsing, and the one predicate that judges a subject by them. */
 #ifndef KMETA_SELECT_FILTER_H
 #define KMETA_SELECT_FILTER_H
 
-#include <stdatomic.h>
-
 #include "kmeta/select.h"
 #include "select/needle.h"
+#include "select/topic_word.h"
 
-enum { FILTER_TYPES = 64, FILTER_ID = 16, FILTER_NEEDLES = 8 };
+enum { FILTER_TYPES = 64, FILTER_NEEDLES = 8 };
 
 struct ranges {
 	struct kmeta_range *at;
@@ -31,20 +30,35 @@ struct words {
 	size_t count;
 };
 
+struct topic_words {
+	struct topic_word *at;
+	size_t count;
+};
+
+/* What a filter has met, in any thread. */
+struct filter_tally {
+	_Atomic int64_t only_id,
+		only_name; /* records that could not be judged, since a name is unknown */
+	_Atomic int64_t
+		applying; /* changes of ACLs that apply to a wanted topic, and are left out */
+};
+
 struct kmeta_filter {
 	struct types types, not_types;
 	struct ranges offsets, times, epochs, partitions, brokers;
-	struct words topics, greps;
-	atomic_bool *met;        /* for each of "topics": it has matched a name, in any thread */
-	struct kmeta_buffer ids; /* topics given as ids, one after the other */
+	struct topic_words topics, not_topics;
+	bool names_partitions; /* one of these words does */
+	bool takes_applying; /* it also wants the ACLs that apply to a wanted topic by a prefix or "*" */
+	struct filter_tally *tally;
+	struct words greps;
 	/*
 	 * A needle for each of "greps". There are fewer if a word has no needle, or if there are
 	 * too many words.
 	 */
 	struct needle needles[FILTER_NEEDLES];
 	size_t needles_count;
-	struct kmeta_filter *left_out; /* has the topics of "not-topic"; NULL: there are none */
-	struct kmeta_range since; /* the offsets from the first wanted record on, within "offsets" */
+	struct kmeta_range
+		since; /* the offsets from the first wanted record on, within "offsets" */
 	int64_t since_time; /* "since" is not final before a batch has reached this time; INT64_MIN: it is */
 	bool control, is_empty;
 };
@@ -59,19 +73,42 @@ static inline uint64_t filter_refused_types(const struct kmeta_filter *f)
 /* Parses a decimal number, which may be negative. False: the text is no number, or too large. */
 bool filter_decimal(const char *text, size_t size, int64_t *number);
 
-/* True if the conditions on topics match a name, or an id whose name "topics" may know. */
-bool filter_wants_topic(const struct kmeta_filter *filter, struct kmeta_bytes name);
-bool filter_wants_topic_id(const struct kmeta_filter *filter, const struct kmeta_topics *topics,
-                           const uint8_t *id);
+enum filter_answer {
+	FILTER_NO,
+	FILTER_YES,
+	FILTER_APPLIES /* an ACL that is not the own one of a wanted topic, but applies to it */
+};
 
-/* True if "not-topic" has the name or the id, which may be NULL. */
-bool filter_leaves_out(const struct kmeta_filter *filter, struct kmeta_bytes name,
-                       const uint8_t *id);
+/* The predicate: judges a subject by the conditions on topics, partitions and brokers. */
+enum filter_answer filter_judge(const struct kmeta_filter *filter, const struct subject *subject,
+                                struct topic_names names);
+
+/* Its part for the conditions on topics. */
+enum filter_answer filter_judge_topic(const struct kmeta_filter *f, const struct subject *s,
+                                      struct topic_names names);
+
+/* The same by the topic alone. False: no partition and no config of the topic is wanted. */
+bool filter_wants_topic(const struct kmeta_filter *filter, struct kmeta_bytes name,
+                        const uint8_t *id, struct topic_names names);
+
+/* Counts a subject that cannot be judged for sure. Call it only where names may be missing. */
+void filter_count_unjudged(const struct kmeta_filter *filter, const struct subject *subject,
+                           struct topic_names names);
+
+/* Appends how many were counted, and what to give instead, and forgets them. False: there were none. */
+bool filter_put_unjudged(const struct kmeta_filter *filter, struct kmeta_buffer *out);
 
 bool filter_wants_broker(const struct kmeta_filter *filter, int32_t broker);
 
-/* Applies the conditions on topics and brokers to an entity of a state. False for NULL. */
-bool filter_wants_entity(const struct kmeta_filter *filter, const struct kmeta_entity *entity);
+/* Judges an entity of a state, which may be NULL. */
+enum filter_answer filter_judge_entity(const struct kmeta_filter *filter,
+                                       const struct kmeta_entity *entity, struct topic_names names);
+
+static inline bool filter_wants_entity(const struct kmeta_filter *filter,
+                                       const struct kmeta_entity *entity, struct topic_names names)
+{
+	return filter_judge_entity(filter, entity, names) == FILTER_YES;
+}
 
 /*
  * Also refuses the records before an offset, and those before the first batch that reaches a time.

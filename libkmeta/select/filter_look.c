@@ -3,17 +3,12 @@
  * filter_look.c: applies a filter to records in three tests: record header, decoded fields, printed
  * line.
  */
-#include <fnmatch.h>
 #include <string.h>
 
 #include "base/buffer.h"
 #include "base/wire.h"
-#include "record/decode.h"
-#include "record/kind.h"
 #include "select/filter.h"
-#include "select/subject.h"
-
-enum { NAME_LIMIT = 32768 };
+#include "select/topics.h"
 
 /* ---- what a filter needs ---- */
 
@@ -29,12 +24,12 @@ void kmeta_filter_window(const struct kmeta_filter *filter, struct kmeta_source_
 bool kmeta_filter_needs_fields(const struct kmeta_filter *filter)
 {
 	return filter->topics.count || filter->partitions.count || filter->brokers.count ||
-	       filter->left_out;
+	       filter->not_topics.count;
 }
 
 bool kmeta_filter_needs_topics(const struct kmeta_filter *filter)
 {
-	return filter->topics.count > filter->ids.size / FILTER_ID || filter->left_out;
+	return filter->topics.count || filter->not_topics.count;
 }
 
 bool kmeta_filter_needs_line(const struct kmeta_filter *filter)
@@ -97,83 +92,57 @@ bool kmeta_filter_record(const struct kmeta_filter *filter, const struct kmeta_b
 	        (!filter->control || record->control));
 }
 
-/* ---- decoded fields ---- */
+/* ---- subjects ---- */
 
-bool filter_wants_topic(const struct kmeta_filter *filter, struct kmeta_bytes name)
+/* Tries all words, so that each learns whether it has matched. */
+static bool words_have(const struct topic_words *words, const struct subject *s, bool any_partition,
+                       struct topic_names names)
 {
-	char text[NAME_LIMIT];
+	bool has = false;
 
-	if (!name.data || name.size >= sizeof(text))
-		return false;
-	memcpy(text, name.data, name.size);
-	text[name.size] = '\0';
-	for (size_t i = 0; i < filter->topics.count; i++) {
-		if (fnmatch(filter->topics.at[i], text, 0) != 0)
-			continue;
-		if (!filter->met[i])
-			filter->met[i] = true;
-		return true;
-	}
+	for (struct topic_word *word = words->at; word < words->at + words->count; word++)
+		has |= topic_word_has_topic(word, s->name, s->id, names) &&
+		       (any_partition || topic_word_has_partition(word, s->partition));
+	return has;
+}
+
+static bool words_have_prefix(const struct topic_words *words, struct kmeta_bytes prefix,
+                              struct topic_names names)
+{
+	for (size_t i = 0; i < words->count; i++)
+		if (!words->at[i].partition && topic_word_has_prefix(&words->at[i], prefix, names))
+			return true;
 	return false;
+}
+
+enum filter_answer filter_judge_topic(const struct kmeta_filter *f, const struct subject *s,
+                                      struct topic_names names)
+{
+	if (s->reach == REACH_ONE_TOPIC)
+		return (!f->topics.count || words_have(&f->topics, s, false, names)) &&
+		                       !words_have(&f->not_topics, s, false, names)
+		               ? FILTER_YES
+		               : FILTER_NO;
+	if (!f->topics.count || s->reach == REACH_ALL_TOPICS)
+		return FILTER_YES;
+	if (s->reach == REACH_NO_TOPIC || !words_have_prefix(&f->topics, s->name, names))
+		return FILTER_NO;
+	return f->takes_applying ? FILTER_YES : FILTER_APPLIES;
+}
+
+bool filter_wants_topic(const struct kmeta_filter *filter, struct kmeta_bytes name,
+                        const uint8_t *id, struct topic_names names)
+{
+	const struct subject s = subject_of_topic(name, id);
+
+	return (!filter->topics.count || words_have(&filter->topics, &s, true, names)) &&
+	       !words_have(&filter->not_topics, &s, false, names);
 }
 
 bool kmeta_filter_has_met(const struct kmeta_filter *filter, struct kmeta_bytes topic)
 {
 	for (size_t i = 0; i < filter->topics.count; i++)
-		if (filter->met[i] && bytes_are(topic, filter->topics.at[i]))
-			return true;
-	return false;
-}
-
-bool filter_wants_topic_id(const struct kmeta_filter *filter, const struct kmeta_topics *topics,
-                           const uint8_t *id)
-{
-	for (size_t at = 0; at < filter->ids.size; at += FILTER_ID)
-		if (!memcmp(filter->ids.at + at, id, FILTER_ID))
-			return true;
-	return topics && filter_wants_topic(filter, kmeta_topics_name(topics, id));
-}
-
-static bool has_name_or_id(const struct kmeta_filter *f, struct kmeta_bytes name, const uint8_t *id)
-{
-	return (name.size && filter_wants_topic(f, name)) ||
-	       (id && filter_wants_topic_id(f, NULL, id));
-}
-
-bool filter_leaves_out(const struct kmeta_filter *filter, struct kmeta_bytes name,
-                       const uint8_t *id)
-{
-	return filter->left_out && has_name_or_id(filter->left_out, name, id);
-}
-
-static bool is_topic_resource(const struct kmeta_fields *fields)
-{
-	const struct kmeta_field *type = kmeta_fields_find(fields, "resourceType");
-
-	return type && type->value.integer == RESOURCE_TOPIC;
-}
-
-static bool field_names_topic(const struct kmeta_filter *f, const struct kmeta_topics *topics,
-                              const struct kmeta_fields *fields, const struct kmeta_field *field)
-{
-	switch (field->schema->role) {
-	case KMETA_ROLE_TOPIC_ID:
-		return filter_wants_topic_id(f, topics, field->value.bytes.data);
-	case KMETA_ROLE_TOPIC_NAME:
-		/* An empty topic name in a record means all topics. */
-		return !field->value.bytes.size || filter_wants_topic(f, field->value.bytes);
-	default:
-		return field->schema->kind == KMETA_STRING &&
-		       !strcmp(field->schema->name, "resourceName") && is_topic_resource(fields) &&
-		       filter_wants_topic(f, field->value.bytes);
-	}
-}
-
-static bool names_wanted_topic(const struct kmeta_filter *f, const struct kmeta_topics *topics,
-                               const struct kmeta_fields *fields)
-{
-	for (size_t i = 0; i < fields->count; i++)
-		if (field_names_topic(f, topics, fields, &fields->at[i]))
+		if (filter->topics.at[i].has_met && bytes_are(topic, filter->topics.at[i].text))
 			return true;
 	return false;
 }
@@ -195,29 +164,6 @@ static bool field_in_ranges(const struct ranges *ranges, const struct kmeta_fiel
 	               : in_ranges(ranges, field->value.integer);
 }
 
-static bool names_number(const struct ranges *ranges, const struct kmeta_fields *fields,
-                         enum kmeta_role role)
-{
-	for (size_t i = 0; i < fields->count; i++)
-		if (fields->at[i].schema->role == role && field_in_ranges(ranges, &fields->at[i]))
-			return true;
-	return false;
-}
-
-/* A config of a broker has the broker's id as text. */
-static bool names_broker_resource(const struct kmeta_filter *f, const struct kmeta_fields *fields)
-{
-	const struct kmeta_field *type = kmeta_fields_find(fields, "resourceType");
-	const struct kmeta_field *name = kmeta_fields_find(fields, "resourceName");
-	int64_t number;
-
-	return type && name && type->value.integer == RESOURCE_BROKER &&
-	       !strcmp(fields->schema->name, "CONFIG_RECORD") && name->value.bytes.size &&
-	       filter_decimal((const char *)name->value.bytes.data, name->value.bytes.size,
-	                      &number) &&
-	       in_ranges(&f->brokers, number);
-}
-
 bool filter_wants_broker(const struct kmeta_filter *filter, int32_t broker)
 {
 	return in_ranges(&filter->brokers, broker);
@@ -225,40 +171,110 @@ bool filter_wants_broker(const struct kmeta_filter *filter, int32_t broker)
 
 static bool names_wanted_broker(const struct kmeta_filter *f, const struct kmeta_fields *fields)
 {
-	return !f->brokers.count || names_number(&f->brokers, fields, KMETA_ROLE_BROKER) ||
-	       names_broker_resource(f, fields);
+	int64_t broker;
+
+	for (size_t i = 0; i < fields->count; i++)
+		if (fields->at[i].schema->role == KMETA_ROLE_BROKER &&
+		    field_in_ranges(&f->brokers, &fields->at[i]))
+			return true;
+	return subject_broker_of_config(fields, &broker) && in_ranges(&f->brokers, broker);
+}
+
+static bool has_wanted_numbers(const struct kmeta_filter *f, const struct subject *s)
+{
+	int64_t partition = s->partition;
+
+	if (f->partitions.count &&
+	    !((partition >= 0 || (s->fields && kmeta_fields_partition(s->fields, &partition))) &&
+	      in_ranges(&f->partitions, partition)))
+		return false;
+	return !f->brokers.count || (s->fields && names_wanted_broker(f, s->fields));
+}
+
+enum filter_answer filter_judge(const struct kmeta_filter *filter, const struct subject *subject,
+                                struct topic_names names)
+{
+	const enum filter_answer answer = filter_judge_topic(filter, subject, names);
+
+	return answer != FILTER_NO && has_wanted_numbers(filter, subject) ? answer : FILTER_NO;
 }
 
 bool kmeta_filter_fields(const struct kmeta_filter *filter, const struct kmeta_topics *topics,
                          const struct kmeta_fields *fields)
 {
-	struct kmeta_bytes name;
+	const struct topic_names names = topic_names_learned(topics);
+	const struct subject subject = subject_of_record(fields, names);
+	const bool is_wanted = filter_judge(filter, &subject, names) == FILTER_YES;
 
-	if (filter->left_out && subject_topic(fields, topics, &name) &&
-	    filter_leaves_out(filter, name, fields_bytes(fields, "topicId").data))
-		return false;
-	if (filter->topics.count && !names_wanted_topic(filter, topics, fields))
-		return false;
-	if (filter->partitions.count &&
-	    !names_number(&filter->partitions, fields, KMETA_ROLE_PARTITION))
-		return false;
-	return names_wanted_broker(filter, fields);
+	if (topics && topics_known_from(topics) > 0)
+		filter_count_unjudged(filter, &subject, names);
+	return is_wanted;
 }
 
-bool filter_wants_entity(const struct kmeta_filter *filter, const struct kmeta_entity *entity)
+enum filter_answer filter_judge_entity(const struct kmeta_filter *filter,
+                                       const struct kmeta_entity *entity, struct topic_names names)
 {
-	struct kmeta_bytes name;
-	const uint8_t *id;
+	struct subject subject;
 
 	if (!entity || !kmeta_filter_needs_fields(filter))
-		return entity != NULL;
-	id = fields_bytes(entity->fields, "topicId").data;
-	name = entity->topic_name;
-	if (!id)
-		subject_topic(entity->fields, NULL, &name);
-	return (!filter->topics.count || has_name_or_id(filter, name, id)) &&
-	       !filter_leaves_out(filter, name, id) && names_wanted_broker(filter, entity->fields);
+		return entity ? FILTER_YES : FILTER_NO;
+	subject = subject_of_entity(entity);
+	return filter_judge(filter, &subject, names);
 }
+
+/* ---- subjects whose topic has no known name ---- */
+
+/* Counts the words that are known to be ids, and those of them that have no name. */
+static void count_id_words(const struct topic_words *words, struct topic_names names, size_t *ids,
+                           size_t *nameless)
+{
+	for (const struct topic_word *w = words->at; w < words->at + words->count; w++) {
+		*ids += w->has_met_id;
+		*nameless += w->is_id && !(names.of_id && names.of_id(names.context, w->id).data);
+	}
+}
+
+void filter_count_unjudged(const struct kmeta_filter *filter, const struct subject *subject,
+                           struct topic_names names)
+{
+	size_t ids = 0, nameless = 0;
+
+	if (subject->reach != REACH_ONE_TOPIC || !kmeta_filter_needs_topics(filter) ||
+	    !has_wanted_numbers(filter, subject))
+		return;
+	if (!subject->name.data) {
+		filter->tally->only_id++;
+	} else if (!subject->id) {
+		count_id_words(&filter->topics, names, &ids, &nameless);
+		count_id_words(&filter->not_topics, names, &ids, &nameless);
+		filter->tally->only_name += nameless > 0;
+	}
+}
+
+bool filter_put_unjudged(const struct kmeta_filter *filter, struct kmeta_buffer *out)
+{
+	const long long only_id = atomic_exchange(&filter->tally->only_id, 0);
+	const long long only_name = atomic_exchange(&filter->tally->only_name, 0);
+	size_t ids = 0, nameless = 0;
+
+	count_id_words(&filter->topics, (struct topic_names){ 0 }, &ids, &nameless);
+	count_id_words(&filter->not_topics, (struct topic_names){ 0 }, &ids, &nameless);
+	if (only_id && ids < filter->topics.count + filter->not_topics.count)
+		buffer_format(
+			out,
+			"%lld record%s could not be judged, since only the id of the topic is known: give the whole log directory with a sound snapshot, or the topic's id",
+			only_id, only_id == 1 ? "" : "s");
+	else if (only_name && ids)
+		buffer_format(
+			out,
+			"%lld record%s of configs and ACLs could not be judged, since the name for the id is not known: give the whole log directory with a sound snapshot, or the topic's name",
+			only_name, only_name == 1 ? "" : "s");
+	else
+		return false;
+	return true;
+}
+
+/* ---- printed lines ---- */
 
 bool kmeta_filter_line(const struct kmeta_filter *filter, const char *line, size_t size)
 {

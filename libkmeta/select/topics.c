@@ -31,6 +31,7 @@ struct names {
 	topics_judge *judge; /* NULL: none */
 	const void *context;
 	uint64_t seed;
+	int64_t known_from;
 	uint64_t end; /* the place after the last learned name */
 };
 
@@ -320,6 +321,16 @@ void topics_fetch_name(const struct kmeta_topics *topics, uint64_t fetched)
 		return;
 	__builtin_prefetch(topic);
 	__builtin_prefetch(topic->name + ID_SIZE);
+}
+
+void topics_doubt(struct kmeta_topics *topics, int64_t known_from)
+{
+	topics->names->known_from = known_from;
+}
+
+int64_t topics_known_from(const struct kmeta_topics *topics)
+{
+	return topics->names->known_from;
 }
 
 /* ---- marks ---- */

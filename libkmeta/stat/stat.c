@@ -15,9 +15,11 @@
 #include "log/logdir.h"
 #include "print/scalar.h"
 #include "print/text_strings.h"
+#include "record/batch.h"
 #include "record/decode.h"
 #include "record/dialect.h"
 #include "record/kind.h"
+#include "select/topics.h"
 #include "stat/stat_times.h"
 #include "state/partition_record.h"
 #include "state/record_needs.h"
@@ -59,7 +61,7 @@ struct counter {
 	bool is_wanted; /* the current record counts; the others only tell names and leaders */
 	struct kmeta_batch
 		wanted; /* the current batch, with the offsets and the count of wanted records */
-	bool has_start; /* the log has offset 0 */
+	bool has_begun, has_start; /* a batch has come; the log has offset 0 */
 	struct new_leader waiting[WAITING_LEADERS];
 	size_t waiting_count;
 	struct steps steps;
@@ -507,6 +509,10 @@ static void begin_counted_batch(struct counter *c, const struct kmeta_batch *bat
 	/* After a checkpoint, the log has other offsets. */
 	if (kmeta_seam_take(&c->seam, batch) != before && before == KMETA_SIDE_CHECKPOINT)
 		c->stats->first_offset = -1;
+	/* The caller cannot learn where a pipe begins. */
+	if (c->choice.is_read_once && !c->has_begun && !batch_is_start(batch))
+		topics_doubt(c->choice.names, INT64_MAX);
+	c->has_begun = true;
 	c->has_start |= !batch->base_offset;
 	if (!c->choice.filter)
 		count_batch(c, batch);

@@ -9,6 +9,7 @@ struct stat_choice {
 	struct kmeta_filter *filter; /* NULL: all records count */
 	struct kmeta_topics
 		*names; /* with a filter: the topics from before the log; it learns the others */
+	bool is_read_once;
 };
 
 /*

@@ -8,6 +8,7 @@
 #include "print/scalar.h"
 #include "record/decode.h"
 #include "state/health.h"
+#include "state/query.h"
 
 bool kmeta_uuid_parse(const char *text, uint8_t uuid[16])
 {
@@ -20,6 +21,34 @@ bool kmeta_image_topic_id(const struct kmeta_image *image, struct kmeta_bytes na
 
 	if (topic)
 		memcpy(id, topic->id, IMAGE_ID);
+	return topic;
+}
+
+static struct kmeta_bytes name_in_image(const void *image, const uint8_t *id)
+{
+	const struct topic *topic = image_topic(image, id);
+
+	return topic && topic->name_size ? topic_name(topic) : (struct kmeta_bytes){ 0 };
+}
+
+struct topic_names image_topic_names(const struct kmeta_image *image)
+{
+	return (struct topic_names){ name_in_image, image };
+}
+
+const struct topic *image_topic_of_word(const struct kmeta_image *image, struct topic_word *word)
+{
+	const struct topic *topic = image_topic_named(image, bytes_of(word->text));
+
+	if (!topic && word->is_id)
+		return image_topic(image, word->id);
+	for (size_t i = 0; !topic && word->is_glob && i < image->topics.capacity; i++) {
+		const struct topic *each = image->topics.slots[i].value;
+
+		if (each && topic_word_has_topic(word, topic_name(each), each->id,
+		                                 (struct topic_names){ 0 }))
+			topic = each;
+	}
 	return topic;
 }
 

@@ -155,20 +155,27 @@ def _lists(**wishes: Optional[Words]) -> List[str]:
     return [f'--{name.replace("_", "-")}={as_words(value)}' for name, value in wishes.items() if value is not None]
 
 
+def _choice(topic: Optional[Words], not_topic: Optional[Words], broker: Optional[Words], **points: Optional[Range]) -> List[str]:
+    """The filters that all commands share; see FILTERS in kmeta(7)."""
+    return [*_lists(topic=topic, not_topic=not_topic, broker=broker),
+            *(f'--{name}={as_range(value)}' for name, value in points.items() if value is not None)]
+
+
 def records(path: Path, *, type: Optional[Words] = None, offset: Optional[Range] = None, time: Optional[Range] = None,
             epoch: Optional[Range] = None, topic: Optional[Words] = None, partition: Optional[Words] = None,
             broker: Optional[Words] = None, limit: Optional[int] = None, batch: bool = False, salvage: bool = False,
-            show_secrets: bool = False) -> Stream[Record]:
+            show_secrets: bool = False, since: Optional[Point] = None, until: Optional[Point] = None,
+            not_topic: Optional[Words] = None, not_type: Optional[Words] = None, grep: Optional[str] = None,
+            control: bool = False) -> Stream[Record]:
     """The records of a log or a checkpoint, in order, as kmeta-dump reads them.
 
     ``type``, ``topic`` and ``broker`` take one or several names, with globs. ``offset``, ``time`` and ``epoch`` take a
     value, a text such as ``'100..200'`` or ``'-10m..'``, or a pair whose ends may be None; both ends are included. With
     ``salvage``, damaged records are skipped, or have ``error``; :class:`KmetaError` is still raised at the end.
     """
-    ranges = {'offset': offset, 'time': time, 'epoch': epoch}
-    options = ['--output=json', '--utc']
-    options += _lists(type=type, topic=topic, partition=partition, broker=broker)
-    options += [f'--{name}={as_range(value)}' for name, value in ranges.items() if value is not None]
+    options = ['--output=json', '--utc', *_lists(type=type, not_type=not_type, partition=partition, grep=grep)]
+    options += _choice(topic, not_topic, broker, since=since, until=until, offset=offset, time=time, epoch=epoch)
+    options += ['--control'] * control
     options += [f'--limit={limit}'] * (limit is not None) + ['--batch'] * batch + ['--salvage'] * salvage
     options += ['--show-secrets'] * show_secrets
     address = [_address(path)]
@@ -178,24 +185,28 @@ def records(path: Path, *, type: Optional[Words] = None, offset: Optional[Range]
 
 
 def image(path: Path, at: Optional[Point] = None, *entities: str, show_secrets: bool = False,
-          without: Optional[Words] = None) -> Dict[str, Any]:
+          without: Optional[Words] = None, until: Optional[Point] = None, topic: Optional[Words] = None,
+          not_topic: Optional[Words] = None, broker: Optional[Words] = None) -> Dict[str, Any]:
     """The state of the cluster, now or at an offset or time, as the document of ``kmeta-image -o json``.
 
     ``entities`` are paths: ``'topics/orders'``, ``'brokers'``. ``without`` predicts the state after brokers
     have left: ``3``, ``[3, 4]``, ``'rack:b'``, ``'directory:ID'``.
     """
     options = ['--output=json', '--utc'] + _lists(without=without) + ['--show-secrets'] * show_secrets
+    options += _choice(topic, not_topic, broker, until=until)
     document, = pipes.lines('kmeta-image', options, [_address(path, at), *entities])
     return document
 
 
 def state(path: Path, kind: str, at: Optional[Point] = None, *entities: str, show_secrets: bool = False,
-          without: Optional[Words] = None) -> Any:
+          without: Optional[Words] = None, until: Optional[Point] = None, topic: Optional[Words] = None,
+          not_topic: Optional[Words] = None, broker: Optional[Words] = None) -> Any:
     """The entities of one kind as a ``pyarrow.Table``, as ``kmeta-image -o arrow`` prints them: ``state(log, 'partition')``.
 
     Kinds are partition, topic, broker, controller, config, acl and so on. ``entities`` are paths: ``'topics/orders/*'``.
     """
     options = [f'--kind={kind}', '--utc'] + _lists(without=without) + ['--show-secrets'] * show_secrets
+    options += _choice(topic, not_topic, broker, until=until)
     return arrow.table('kmeta-image', options, [_address(path, at), *entities])
 
 
@@ -215,27 +226,32 @@ def _rows(options: List[str], config: Optional[Path], operands: List[str]) -> Li
 
 
 def configs(path: Path, *names: Union[str, int], at: Optional[Point] = None, config: Optional[Path] = None,
-            show_secrets: bool = False) -> List[Dict[str, Any]]:
+            show_secrets: bool = False, until: Optional[Point] = None, topic: Optional[Words] = None,
+            not_topic: Optional[Words] = None, broker: Optional[Words] = None) -> List[Dict[str, Any]]:
     """Every setting of topics or brokers with its source, as ``kmeta configs --all``: ``configs(log, 'orders')``.
 
     ``config`` is a server.properties, which may replace the defaults.
     """
-    return _rows(['--all'] + ['--show-secrets'] * show_secrets, config, [_address(path, at), *map(str, names)])
+    options = ['--all', *_choice(topic, not_topic, broker, until=until)] + ['--show-secrets'] * show_secrets
+    return _rows(options, config, [_address(path, at), *map(str, names)])
 
 
 def access(path: Path, *names: str, at: Optional[Point] = None, config: Optional[Path] = None,
-           host: Optional[str] = None) -> List[Dict[str, Any]]:
+           host: Optional[str] = None, until: Optional[Point] = None, topic: Optional[Words] = None,
+           not_topic: Optional[Words] = None) -> List[Dict[str, Any]]:
     """Who may do what, as ``kmeta access``: ``access(log, 'User:alice', 'orders', 'group/billing')``.
 
     Without ``config``, a server.properties, there are no super users, and nothing is allowed without an ACL.
     """
-    return _rows(['--access', *_lists(host=host)], config, [_address(path, at), *names])
+    options = ['--access', *_lists(host=host), *_choice(topic, not_topic, None, until=until)]
+    return _rows(options, config, [_address(path, at), *names])
 
 
-def diff(a: Path, b: Path, *, only: Optional[Words] = None, ignore: Optional[Words] = None, by_name: bool = False,
-         exclude: Union[str, Iterable[str]] = (), prefix: Optional[str] = None,
-         defaults: Optional[Dict[str, str]] = None) -> Stream[Change]:
-    """Compares two states: ``diff('log@100', 'log@-10m')``. ``only`` takes kinds, ``ignore`` fields.
+def diff(a: Path, b: Optional[Path] = None, *, only: Optional[Words] = None, ignore: Optional[Words] = None,
+         by_name: bool = False, exclude: Union[str, Iterable[str]] = (), prefix: Optional[str] = None,
+         defaults: Optional[Dict[str, str]] = None, since: Optional[Point] = None, until: Optional[Point] = None,
+         topic: Optional[Words] = None, not_topic: Optional[Words] = None, broker: Optional[Words] = None) -> Stream[Change]:
+    """Compares two states: ``diff('log@100', 'log@-10m')``, or ``diff('log', since=100)``. ``only`` takes kinds, ``ignore`` fields.
 
     ``by_name`` compares two clusters. It leaves out the patterns in ``exclude``, a ``prefix`` of topics, and settings
     that have the value in ``defaults``.
@@ -243,12 +259,15 @@ def diff(a: Path, b: Path, *, only: Optional[Words] = None, ignore: Optional[Wor
     options = ['--output=json', '--utc'] + _lists(only=only, ignore=ignore, prefix=prefix) + ['--by-name'] * by_name
     options += [f'--exclude={pattern}' for pattern in ([exclude] if isinstance(exclude, str) else exclude)]
     options += [f'--default={name}={value}' for name, value in (defaults or {}).items()]
-    return Stream(pipes.lines('kmeta-diff', options, [_address(a), _address(b)]), _maker(Change))
+    options += _choice(topic, not_topic, broker, since=since, until=until)
+    return Stream(pipes.lines('kmeta-diff', options, [_address(side) for side in (a, b) if side is not None]), _maker(Change))
 
 
-def history(path: Path, *entities: str, since: Optional[Point] = None) -> Stream[Change]:
+def history(path: Path, *entities: str, since: Optional[Point] = None, until: Optional[Point] = None,
+            topic: Optional[Words] = None, not_topic: Optional[Words] = None, broker: Optional[Words] = None,
+            offset: Optional[Range] = None, time: Optional[Range] = None) -> Stream[Change]:
     """Yields every change of entities: ``history(log, 'orders', 'brokers/12')``."""
-    options = ['--output=json', '--utc'] + ([] if since is None else [f'--since={since}'])
+    options = ['--output=json', '--utc', *_choice(topic, not_topic, broker, since=since, until=until, offset=offset, time=time)]
     return Stream(pipes.lines('kmeta-history', options, [_address(path), *entities]), _maker(Change))
 
 

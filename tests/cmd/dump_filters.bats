@@ -97,8 +97,8 @@ names_orders='(.type == "TOPIC_RECORD" and .data.name == "orders") or (.data.top
 	same_as_jq "$names_orders" --topic=orders,no-such-topic
 }
 
-@test "--topic finds the same by id as by name, except records that only have a name" {
-	same_as_jq ".data.topicId? == \"$orders\"" --topic=$orders
+@test "--topic finds the same by id as by name" {
+	same_as_jq "$names_orders" --topic=$orders
 }
 
 @test "--topic by glob" {

@@ -43,14 +43,14 @@ same() {
 	ours='IN("orders", "payments")'
 	topic='(.key.topic // .key.resource // ([.fields.resourceName] | flatten | add))'
 	for command in 'diff --since=600' history; do
-		same "$command --json --topic=orders,payments LOG" "$command --json --until=end LOG" "($topic | $ours) and .entity != \"acl\""
+		same "$command --json --topic=orders,payments LOG" "$command --json --until=end LOG" "$topic | $ours"
 		same "$command --json --not-topic=orders,payments LOG" "$command --json --until=end LOG" "$topic | $ours | not"
 	done
 	same 'dump --json --names --not-topic=orders,payments LOG' 'dump --json --names LOG' ".topic | $ours | not"
 	same 'report --json --only=topic-made --not-topic=[!p]* LOG' 'report --json --only=topic-made --topic=p* LOG'
 	for table in topics partitions configs; do
 		same "$table --topic=orders,payments LOG" "$table LOG orders payments"
-		same "$table --topic=orders,p* --not-topic=orders LOG" "$table LOG p*"
+		same "$table --topic=orders*,payments --not-topic=payments LOG" "$table LOG orders*"
 	done
 	same 'partitions --broker=12,99 LOG' 'partitions --on-broker=12 LOG'
 	same 'brokers --broker=11,12 LOG' 'brokers LOG 11 12'

@@ -22,6 +22,9 @@ def describe(name, node):
     for place, (parameter, default) in enumerate(zip(given.args + given.kwonlyargs, defaults)):
         where = place if place < len(given.args) else 'keyword'
         yield f'{name} {where} {parameter.arg}' + (f'={ast.unparse(default)}' if default else '')
+        # A parameter that has become optional can still be given.
+        if default and where != 'keyword':
+            yield f'{name} {where} {parameter.arg}'
     yield from (f'{name} {sign}' for sign, rest in (('*', given.vararg), ('**', given.kwarg)) if rest)
 
 

@@ -98,7 +98,7 @@ static const struct {
 	{ { { "topic", "ord*" } }, "bceijop" },
 	{ { { "topic", "*" } }, "bceijop" },
 	{ { { "topic", "ORDERS" } }, "p" },
-	{ { { "topic", "AAAAAAAAAAAAAAAAAAAAAQ" } }, "bcijp" },
+	{ { { "topic", "AAAAAAAAAAAAAAAAAAAAAQ" } }, "bceijp" },
 	{ { { "topic", "AAAAAAAAAAAAAAAAAAAAAg" } }, "dp" },
 	{ { { "topic", "nothing,orders" } }, "bceijop" },
 	{ { { "partition", "0" } }, "ci" },
@@ -204,7 +204,7 @@ static const struct {
 	{ "partition", "3", true, false, 0, 0 },
 	{ "broker", "3", true, false, 0, 0 },
 	{ "topic", "orders", true, true, 0, 0 },
-	{ "topic", "AAAAAAAAAAAAAAAAAAAAAQ", true, false, 0, 0 },
+	{ "topic", "AAAAAAAAAAAAAAAAAAAAAQ", true, true, 0, 0 },
 	{ "topic", "AAAAAAAAAAAAAAAAAAAAAQ,o*", true, true, 0, 0 },
 	{ "grep", "x", false, false, 0, 0 },
 };

@@ -1,0 +1,99 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* topic_word.c: matches topics and partitions with a name, a glob or an id. */
+#include "select/topic_word.h"
+
+#include <fnmatch.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include "base/buffer.h"
+#include "base/entity_path.h"
+#include "base/uuid.h"
+
+static const char wildcards[] = "*?[\\";
+
+bool topic_word_parse(struct topic_word *word, struct kmeta_bytes text)
+{
+	const struct kmeta_bytes group = bytes_of("topics/");
+	const size_t cut = bytes_begin_with(text, group) ? group.size : 0;
+	char *slash;
+
+	*word = (struct topic_word){
+		.text = strndup((const char *)text.data + cut, text.size - cut), .number = -1
+	};
+	if (!word->text)
+		return false;
+	slash = strrchr(word->text, '/');
+	if (slash && !slash[1 + strspn(slash + 1, PARTITION_CHARACTERS)]) {
+		*slash = '\0';
+		word->partition = slash[1] ? slash + 1 : NULL;
+	}
+	if (word->partition && !word->partition[strspn(word->partition, "0123456789")])
+		word->number = strtoll(word->partition, NULL, 10);
+	word->plain = strcspn(word->text, wildcards);
+	word->is_glob = word->text[word->plain];
+	word->is_id = uuid_parse(word->text, strlen(word->text), word->id);
+	return true;
+}
+
+static bool is_word_for_name(const struct topic_word *word, struct kmeta_bytes name)
+{
+	char text[INT16_MAX + 1];
+
+	if (!name.data || name.size < word->plain ||
+	    memcmp(name.data, word->text, word->plain) != 0)
+		return false;
+	if (!word->is_glob || !strcmp(word->text + word->plain, "*"))
+		return word->is_glob || name.size == word->plain;
+	if (name.size >= sizeof(text))
+		return false;
+	memcpy(text, name.data, name.size);
+	text[name.size] = '\0';
+	return fnmatch(word->text, text, 0) == 0;
+}
+
+static struct kmeta_bytes name_of_word_id(const struct topic_word *word, struct topic_names names)
+{
+	return word->is_id && names.of_id ? names.of_id(names.context, word->id)
+	                                  : (struct kmeta_bytes){ 0 };
+}
+
+/* Threads share the word, so it is written only once. */
+static bool note_met(atomic_bool *has_met)
+{
+	if (!*has_met)
+		*has_met = true;
+	return true;
+}
+
+bool topic_word_has_topic(struct topic_word *word, struct kmeta_bytes name, const uint8_t *id,
+                          struct topic_names names)
+{
+	const struct kmeta_bytes own =
+		id ? (struct kmeta_bytes){ 0 } : name_of_word_id(word, names);
+
+	if (id ? word->is_id && !memcmp(word->id, id, TOPIC_ID_SIZE)
+	       : own.size && !kmeta_bytes_compare(own, name))
+		return note_met(&word->has_met_id) && note_met(&word->has_met);
+	return is_word_for_name(word, name) && note_met(&word->has_met);
+}
+
+bool topic_word_has_partition(const struct topic_word *word, int64_t partition)
+{
+	char number[DIGITS_ROOM + 1];
+
+	if (!word->partition || partition < 0 || word->number >= 0)
+		return !word->partition || (partition >= 0 && word->number == partition);
+	*digits_signed(number, partition) = '\0';
+	return fnmatch(word->partition, number, 0) == 0;
+}
+
+bool topic_word_has_prefix(const struct topic_word *word, struct kmeta_bytes prefix,
+                           struct topic_names names)
+{
+	const struct kmeta_bytes plain = { (const uint8_t *)word->text, word->plain },
+				 own = name_of_word_id(word, names);
+
+	return bytes_begin_with(own.data ? own : plain, prefix) ||
+	       (word->is_glob && bytes_begin_with(prefix, plain));
+}

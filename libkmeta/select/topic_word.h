@@ -1,0 +1,39 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* topic_word.h: a word for topics: a name, a glob or an id, and perhaps "/" and a partition. */
+#ifndef KMETA_SELECT_TOPIC_WORD_H
+#define KMETA_SELECT_TOPIC_WORD_H
+
+#include <stdatomic.h>
+
+#include "select/subject.h"
+
+enum { TOPIC_ID_SIZE = 16 };
+
+struct topic_word {
+	char *text;            /* without "topics/" and the partition */
+	const char *partition; /* a number or a glob; NULL: the whole topic */
+	int64_t number;        /* of the partition; -1: a glob */
+	size_t plain;          /* the size of the text before its first wildcard */
+	bool is_glob, is_id;   /* a word that could be an id is a name too */
+	uint8_t id[TOPIC_ID_SIZE];
+	atomic_bool has_met, has_met_id; /* a topic has matched; it has matched by its id */
+};
+
+/* False: out of memory. Free "text" in any case. */
+KMETA_CHECKED bool topic_word_parse(struct topic_word *word, struct kmeta_bytes text);
+
+/*
+ * True if the word means this topic, whatever its partition. "id" may be NULL, as for a config: an id
+ * then stands for the name that it has in "names".
+ */
+bool topic_word_has_topic(struct topic_word *word, struct kmeta_bytes name, const uint8_t *id,
+                          struct topic_names names);
+
+/* -1 stands for what is no partition. */
+bool topic_word_has_partition(const struct topic_word *word, int64_t partition);
+
+/* True if a topic that the word means may begin with the prefix. */
+bool topic_word_has_prefix(const struct topic_word *word, struct kmeta_bytes prefix,
+                           struct topic_names names);
+
+#endif
