@@ -162,10 +162,10 @@ static enum kmeta_status find_others(struct browse_command *c, struct kmeta_find
 		struct input *in = &common->inputs[m->others_count + 1];
 
 		status = input_resolve(common, in, USE_FILES, why);
-		*other = (struct other){ in->address, in->path, in->window.until };
+		*other = (struct other){ in->address, in->path, in->window.until,
+			                 in->origin == ORIGIN_HOST };
 		if (status == KMETA_OK)
 			status = check_other(other, why);
-		other->is_host = in->origin == ORIGIN_HOST;
 	}
 	return status;
 }

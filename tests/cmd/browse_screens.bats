@@ -58,9 +58,9 @@ refused() {
 	run --separate-stderr "$KMETA_BIN/kmeta-browse" --print --utc - <text
 	[ "$status" -eq 0 ]
 	shows 'DAMAGE at byte 0: .*magic'
-	: >none
+	: >00000000000000000000.log
 	for keys in '' G j '<Enter>' s mad t '/x<Enter>' '&type=TOPIC<Enter>' 'y' '5%' ':7<Enter>'; do
-		press "$keys" 80x24 none
+		press "$keys" 80x24 00000000000000000000.log
 		shows '^  (there is no record|no record matches)'
 	done
 }
