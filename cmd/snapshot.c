@@ -67,10 +67,12 @@ static const struct command_option snapshot_options[] = {
 	  .value = "kind of entity",
 	  .excludes = "ignore" },
 	{ .name = "ignore",
-	  .argument = "KIND,...",
-	  .help = "leave these kinds out, such as brokers and controllers that no longer exist",
-	  .manual = "Leave these kinds of entities out.",
-	  TO_SET(struct snapshot, ignored),
+	  .argument = "WHAT,...",
+	  .help = "leave out these kinds, or single entities such as controllers/8",
+	  .manual =
+	          "Leave out these kinds of entities, or single ones by their paths. See [LEAVING THINGS OUT].",
+	  TO_FUNCTION(snapshot_take_ignored),
+	  .is_list = true,
 	  .vocabulary = words_kinds,
 	  .find = words_find_kind,
 	  .value = "kind of entity" },
@@ -117,13 +119,13 @@ static const struct command_option snapshot_options[] = {
 	{ .name = "no-hold",
 	  .help = "do not suspend retention and compaction for topics whose configs may be outdated",
 	  .manual =
-	          "Write the settings of topics as the state has them, also if they are old or guessed, and may delete records at the first start. See [THE HOLD].",
+	          "Write the settings of topics as the state has them, also if they are old or guessed, and may delete records at the first start. See `kmeta help recovery`.",
 	  TO_FLAG(struct snapshot, r.no_hold) },
 	{ .name = "tiered",
 	  .argument = "TOPIC,...",
 	  .help = "treat these topics as using tiered storage",
 	  .manual =
-	          "Write `remote.storage.enable=true` for these topics, whatever the disks show. See [TIERED STORAGE].",
+	          "Write `remote.storage.enable=true` for these topics, whatever the disks show. See `kmeta help recovery`.",
 	  TO_TEXT(struct snapshot, r.tiered),
 	  .value = "names of topics" },
 	{ .name = "not-tiered",
@@ -246,8 +248,8 @@ static void snapshot_check_rewrites(struct snapshot *s)
 		common_usage(
 			&s->common,
 			"--bootstrap cannot be combined with --voters, --epoch, --metadata-version or --keep-brokers");
-	if (s->r.keep_log &&
-	    (s->r.out_kind != OUT_DIRECTORY || s->only || s->ignored || s->r.level || s->kept_text))
+	if (s->r.keep_log && (s->r.out_kind != OUT_DIRECTORY || s->only || s->ignored ||
+	                      s->r.left_out_paths.size || s->r.level || s->kept_text))
 		common_usage(
 			&s->common,
 			"--keep-log writes a directory, and changes only its voters and epoch");

@@ -9,6 +9,51 @@ static unsigned kind_bit(enum kmeta_entity_kind kind)
 	return 1u << kind;
 }
 
+/* Returns the kind that an item of a list names, or that its path begins with. */
+static enum kmeta_entity_kind kind_of_item(const char *item)
+{
+	return kmeta_entity_kind_find(item, strcspn(item, "/,"));
+}
+
+/* Quotas and users have commas in their paths, so a path ends only where another item can begin. */
+static size_t size_of_item(const char *item)
+{
+	size_t size = strcspn(item, ",");
+
+	while (strcspn(item, "/") < size && item[size] && item[size + 1] &&
+	       kind_of_item(item + size + 1 + strspn(item + size + 1, " ")) == KMETA_ENTITY_KINDS)
+		size += 1 + strcspn(item + size + 1, ",");
+	return size;
+}
+
+/* Paths add up. Of several lists of kinds only the last counts, as for every such option. */
+void snapshot_take_ignored(struct common *c, const struct command_option *option, const char *value)
+{
+	struct snapshot *s = (struct snapshot *)c;
+	struct kmeta_buffer kinds = { 0 };
+	const size_t paths_before = s->r.left_out_paths.size;
+
+	for (const char *item = value; *(item += strspn(item, ", ")); item += size_of_item(item)) {
+		const bool is_path = strcspn(item, "/") < size_of_item(item);
+
+		if (is_path && !recovery_takes_paths_of(kind_of_item(item)))
+			common_usage(
+				c,
+				"--ignore takes the paths of configs, acls, quotas, scram, tokens and controllers, not '%.*s'",
+				(int)size_of_item(item), item);
+		buffer_add(is_path ? &s->r.left_out_paths : &kinds, item, size_of_item(item));
+		buffer_char(is_path ? &s->r.left_out_paths : &kinds, is_path ? '\0' : ',');
+	}
+	buffer_char(&kinds, '\0');
+	if (kinds.failed || s->r.left_out_paths.failed)
+		common_usage(c, "out of memory");
+	if (*kinds.at && s->ignored)
+		common_note(c, "only the last --ignore counts: write --ignore=A,B for several");
+	if (*kinds.at || s->r.left_out_paths.size == paths_before)
+		s->ignored = option_set(c, option, kinds.at);
+	kmeta_buffer_release(&kinds);
+}
+
 /* Without topics, partitions are left out too. */
 void snapshot_take_kinds(struct snapshot *s)
 {

@@ -207,6 +207,7 @@ void snapshot_report(struct snapshot *s)
 		say_kept(s, &s->r.text);
 	} else {
 		say_lost(s, &s->r.text);
+		s->left_out[KMETA_CONFIG] += s->r.configs_left_out;
 		say_left_out(s, &s->r.text);
 		say_made(s, &s->r.text);
 	}

@@ -38,6 +38,7 @@ enum kmeta_status snapshot_open(struct snapshot *s, struct kmeta_finding *why);
 
 /* A kmeta_wanted for struct snapshot. */
 bool snapshot_wants(void *context, const struct kmeta_entity *entity);
+option_take snapshot_take_ignored;
 void snapshot_take_kinds(struct snapshot *s);
 
 /* ---- keep_log.c ---- */

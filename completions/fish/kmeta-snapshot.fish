@@ -25,7 +25,7 @@ complete -c kmeta-snapshot -l node-id -x -d 'The node.id to write (default: the 
 complete -c kmeta-snapshot -l cluster-id -x -d 'The cluster.id to write (default: the input\'s)'
 complete -c kmeta-snapshot -l directory-id -x -d 'The directory.id to write (default: the input\'s)'
 complete -c kmeta-snapshot -n 'not __fish_contains_opt ignore' -l only -x -a '(__kmeta_snapshot_list voter feature zk-migration broker controller topic partition config quota producer-ids acl scram token)' -d 'Write only these kinds of entities'
-complete -c kmeta-snapshot -n 'not __fish_contains_opt only' -l ignore -x -a '(__kmeta_snapshot_list voter feature zk-migration broker controller topic partition config quota producer-ids acl scram token)' -d 'Leave these kinds out, such as brokers and controllers that no longer exist'
+complete -c kmeta-snapshot -n 'not __fish_contains_opt only' -l ignore -x -a '(__kmeta_snapshot_list voter feature zk-migration broker controller topic partition config quota producer-ids acl scram token)' -d 'Leave out these kinds, or single entities such as controllers/8'
 complete -c kmeta-snapshot -l metadata-version -x -d 'Rewrite the state for an older release, such as 3.9'
 complete -c kmeta-snapshot -l keep-brokers -x -d 'Remove all other brokers from the partitions'
 complete -c kmeta-snapshot -l bootstrap -x -d 'Write the bootstrap.checkpoint of this new node, with the old users, ACLs and quotas'

@@ -200,7 +200,8 @@ enum kmeta_status recovery_follow_disks(struct recovery *s, struct kmeta_finding
 		return finding_set(
 			why, KMETA_BAD_ARGUMENT,
 			"--tiered, --not-tiered and --users-of are for a recovery that follows the disks: name the brokers' disks too, without --exact, --keep-log and --cluster-id");
-	if (s->is_other_cluster || (s->out_kind != OUT_DIRECTORY && !recovery_follows_disks(s)))
+	if (s->is_other_cluster ||
+	    (s->out_kind != OUT_DIRECTORY && !recovery_follows_disks(s) && !recovery_is_shaped(s)))
 		return KMETA_OK;
 	if (read_partitions(s, why) != KMETA_OK)
 		return KMETA_FAILED;

@@ -17,20 +17,16 @@
 static const char *const held_settings[][2] = { { "retention.ms", "-1" },
 	                                        { "retention.bytes", "-1" },
 	                                        { LEAST_LAG_SETTING, ENDLESS_LAG },
-	                                        { MOST_LAG_SETTING, ENDLESS_LAG },
-	                                        { UNCLEAN_SETTING, "false" } };
+	                                        { MOST_LAG_SETTING, ENDLESS_LAG } };
 
 enum { HELD_SETTINGS = sizeof(held_settings) / sizeof(held_settings[0]) };
 
-enum { FIRST_LEVEL_OF_4_0 = 22 };
-
 struct holding {
 	struct recovery *s;
-	struct kmeta_image *own; /* the topics and settings without the hold */
-	struct alter_comparison
-		*going_back; /* from the end of the log; NULL: it does not go back */
+	struct kmeta_image *own;           /* the topics and settings without the hold */
+	struct alter_comparison *with_end; /* of the input; NULL: the settings are those */
 	bool holds_all;
-	struct name_list held;
+	struct name_list held, untiered;
 };
 
 /* ---- topics ---- */
@@ -48,7 +44,8 @@ static bool is_proved_current(const struct recovery *s)
 static bool needs_hold(const struct holding *h, struct kmeta_bytes topic)
 {
 	return h->holds_all || byte_set_has(&h->s->brought_back, topic) ||
-	       (h->going_back && alter_may_cost_records(h->going_back, topic));
+	       (h->with_end && image_topic_named(h->s->settings_at_end, topic) &&
+	        alter_may_cost_records(h->with_end, topic));
 }
 
 /*
@@ -57,13 +54,14 @@ static bool needs_hold(const struct holding *h, struct kmeta_bytes topic)
  */
 static bool may_stall_followers(const struct recovery *s, const struct partition *partition)
 {
-	return s->moment.level < FIRST_LEVEL_OF_4_0 && partition->leader != NO_LEADER &&
+	return releases_of_level(s->moment.level).stable & RELEASES_UNTIL(KAFKA_3_9) &&
+	       partition->leader != NO_LEADER &&
 	       partition_numbers(partition, PARTITION_REPLICAS).size > sizeof(int32_t) &&
 	       (s->left_out_kinds & 1u << KMETA_BROKER ||
 	        !image_has_node(s->state, KMETA_BROKER, partition->leader));
 }
 
-/* Kafka then elects from the ISR, as long as it may not elect unclean. False: out of memory. */
+/* Kafka then elects from the ISR, as long as it may not elect unclean. False: there was none. */
 static bool remove_unregistered_leaders(struct recovery *s, struct kmeta_bytes name)
 {
 	const struct topic *topic = image_topic_named(s->state, name);
@@ -76,23 +74,26 @@ static bool remove_unregistered_leaders(struct recovery *s, struct kmeta_bytes n
 		partition->leader = NO_LEADER;
 		has_removed = true;
 	}
-	return !has_removed ||
-	       entities_set_topic_config(s->state, name, UNCLEAN_SETTING, "false", true);
+	return has_removed;
 }
 
-/* Kafka's own topics need their cleaner. */
+/* Kafka's own topics need their cleaner, as long as they have their settings. */
 static bool hold_topic(struct holding *h, struct kmeta_bytes topic)
 {
 	struct recovery *s = h->s;
+	const bool keeps_all = !recovery_is_kafkas_own(topic) || byte_set_has(&s->stripped, topic);
 	bool room = true;
 
-	if (!s->no_hold && !remove_unregistered_leaders(s, topic))
-		return false;
-	if (recovery_is_kafkas_own(topic))
-		return s->no_hold || !topic_elects_unclean(h->own, s->configs, topic) ||
-		       entities_set_topic_config(s->state, topic, UNCLEAN_SETTING, "false", true);
-	name_list_add(s, &h->held, topic, -1);
-	for (size_t i = 0; room && !s->no_hold && i < HELD_SETTINGS; i++)
+	if (keeps_all)
+		name_list_add(s, &h->held, topic, -1);
+	if (topic_is_tiered(s->settings_at_end, topic) && !topic_is_tiered(s->state, topic))
+		name_list_add(s, &h->untiered, topic, -1);
+	if (s->no_hold)
+		return true;
+	if (remove_unregistered_leaders(s, topic) || keeps_all ||
+	    topic_elects_unclean(h->own, s->configs, topic))
+		room = entities_set_topic_config(s->state, topic, UNCLEAN_SETTING, "false", true);
+	for (size_t i = 0; room && keeps_all && i < HELD_SETTINGS; i++)
 		room = entities_set_topic_config(s->state, topic, held_settings[i][0],
 		                                 held_settings[i][1], true);
 	return room;
@@ -151,7 +152,11 @@ static void say_hold(struct holding *h)
 {
 	struct recovery *s = h->s;
 
-	s->lost |= s->no_hold && h->held.count;
+	s->lost |= (s->no_hold && h->held.count) || h->untiered.count;
+	name_list_say(s,
+	              "at risk: without " TIERED_SETTING
+	              ", which no hold makes up for, Kafka drops the remote segments of topics ",
+	              &h->untiered, "");
 	if (s->no_hold)
 		name_list_say(
 			s,
@@ -167,23 +172,24 @@ static void say_hold(struct holding *h)
 
 enum kmeta_status recovery_hold(struct recovery *s, struct kmeta_finding *why)
 {
-	struct holding h = { .s = s, .holds_all = !is_proved_current(s) };
+	struct holding h = { .s = s,
+		             .holds_all = recovery_follows_disks(s) && !is_proved_current(s) };
 	enum kmeta_status status = KMETA_OK;
 
-	if (!recovery_follows_disks(s) ||
+	if (s->left_out_kinds & 1u << KMETA_PARTITION ||
 	    (!h.holds_all && !s->settings_at_end && !s->brought_back.table.count))
 		return KMETA_OK;
-	s->no_hold |= s->left_out_kinds & 1u << KMETA_CONFIG;
+	s->no_hold |= s->exact || s->keep_log;
 	h.own = entities_copy_settings(s->state);
 	if (h.own && s->settings_at_end)
-		h.going_back = alter_compare(s->settings_at_end, h.own);
-	if (!h.own || (s->settings_at_end && !h.going_back) || !hold_topics(&h))
+		h.with_end = alter_compare(s->settings_at_end, h.own);
+	if (!h.own || (s->settings_at_end && !h.with_end) || !hold_topics(&h))
 		status = finding_memory(why);
 	else if (!s->no_hold)
 		status = write_release(&h, why);
 	say_age(s);
 	say_hold(&h);
-	if (!alter_end_comparison(h.going_back))
+	if (!alter_end_comparison(h.with_end))
 		status = finding_memory(why);
 	kmeta_image_free(h.own);
 	return status;

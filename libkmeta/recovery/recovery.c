@@ -4,9 +4,27 @@
 
 #include <stdlib.h>
 
+#include "rewrite/entities.h"
+
+/* Another cluster does not start beside the records of this one. */
+static enum kmeta_status keep_settings_at_end(struct recovery *s, struct kmeta_finding *why)
+{
+	if (s->settings_at_end || s->is_other_cluster || !recovery_is_shaped(s))
+		return KMETA_OK;
+	s->settings_at_end = entities_copy_settings(s->latest ? s->latest : s->state);
+	return s->settings_at_end ? KMETA_OK : finding_memory(why);
+}
+
+static enum kmeta_status decide_on_bootstrap(struct recovery *s, struct kmeta_finding *why)
+{
+	return recovery_leave_out(s, why) == KMETA_OK ? recovery_make_bootstrap(s, why)
+	                                              : KMETA_FAILED;
+}
+
 static enum kmeta_status decide_on_state(struct recovery *s, struct kmeta_finding *why)
 {
 	if (recovery_read_nodes(s, why) != KMETA_OK || recovery_follow_disks(s, why) != KMETA_OK ||
+	    keep_settings_at_end(s, why) != KMETA_OK || recovery_leave_out(s, why) != KMETA_OK ||
 	    recovery_rewrite(s, why) != KMETA_OK || recovery_settle(s, why) != KMETA_OK ||
 	    recovery_hold(s, why) != KMETA_OK)
 		return KMETA_FAILED;
@@ -17,7 +35,7 @@ static enum kmeta_status decide_on_state(struct recovery *s, struct kmeta_findin
 enum kmeta_status recovery_decide(struct recovery *s, struct kmeta_finding *why)
 {
 	if (recovery_explain_choice(s, why) != KMETA_OK ||
-	    (s->bootstrap ? recovery_make_bootstrap(s, why) : decide_on_state(s, why)) != KMETA_OK)
+	    (s->bootstrap ? decide_on_bootstrap(s, why) : decide_on_state(s, why)) != KMETA_OK)
 		return KMETA_FAILED;
 	recovery_make_plan(s);
 	if (recovery_guard(s, why) != KMETA_OK)
@@ -44,6 +62,8 @@ void recovery_release(struct recovery *s)
 	kmeta_image_free(s->latest);
 	kmeta_image_free(s->settings_at_end);
 	byte_set_release(&s->brought_back);
+	byte_set_release(&s->stripped);
+	kmeta_buffer_release(&s->left_out_paths);
 	alter_release(&s->release);
 	kmeta_merge_close(s->merge);
 	histories_release(&s->histories);

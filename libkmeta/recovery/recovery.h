@@ -57,12 +57,13 @@ struct recovery {
 	enum voters_choice voters_choice;
 	int32_t epoch, node_id; /* -1: not given */
 	const char *cluster_id, *directory_id;
-	unsigned left_out_kinds; /* bits */
-	int64_t level;           /* 0: that of the state */
-	struct node_set kept;    /* brokers; empty: all */
-	const char *bootstrap;   /* the new node that gets users, ACLs and quotas; may be NULL */
-	const char *log_of;      /* the disk whose log counts, if there is a choice; may be NULL */
-	const char *topics;      /* NAME[:PARTITIONS],... that must exist, or ids; may be NULL */
+	unsigned left_out_kinds;            /* bits */
+	struct kmeta_buffer left_out_paths; /* each with a NUL */
+	int64_t level;                      /* 0: that of the state */
+	struct node_set kept;               /* brokers; empty: all */
+	const char *bootstrap; /* the new node that gets users, ACLs and quotas; may be NULL */
+	const char *log_of;    /* the disk whose log counts, if there is a choice; may be NULL */
+	const char *topics;    /* NAME[:PARTITIONS],... that must exist, or ids; may be NULL */
 	const char *tiered,
 		*not_tiered;  /* NAME,... that are so, whatever the disks show; may be NULL */
 	const char *users_of; /* the first records of a spare directory; may be NULL */
@@ -83,7 +84,8 @@ struct recovery {
 	struct kmeta_merge *merge; /* NULL: one address, read as Kafka reads it, or no log at all */
 	struct kmeta_image *state;
 	struct kmeta_image *latest; /* at the end, if the point is earlier; NULL: not loaded */
-	struct kmeta_image *settings_at_end; /* after going back from there; else NULL */
+	struct kmeta_image
+		*settings_at_end; /* of the input, if the result may have others; else NULL */
 	struct kmeta_moment moment;
 	int64_t settings_time;  /* of the last record that the settings have seen */
 	int32_t highest_epoch;  /* that any disk has seen */
@@ -106,6 +108,8 @@ struct recovery {
 	bool is_old;                  /* the state is known to be older than the cluster */
 	bool is_current;              /* the logs prove that no other is newer */
 	struct byte_set brought_back; /* names of the topics whose settings are unknown */
+	struct byte_set stripped;     /* the same for those of which a setting was left out */
+	int64_t configs_left_out;     /* by their kind */
 	struct name_list unsettled;   /* partitions that only a disk that is not given can settle */
 
 	/* the result */
@@ -173,7 +177,10 @@ KMETA_CHECKED enum kmeta_status recovery_lend_users(struct recovery *s, struct k
 /* True if the result is meant to start beside the brokers' data, and not just to be a state. */
 bool recovery_restarts_cluster(const struct recovery *s);
 
-/* True if it is, and if the state may be changed for that. */
+/* True if an earlier point or an option makes the result differ from the end of the input. */
+bool recovery_is_shaped(const struct recovery *s);
+
+/* True if it restarts the cluster, and if the state may be changed for that. */
 bool recovery_follows_disks(const struct recovery *s);
 
 /*
@@ -259,6 +266,17 @@ void recovery_explain_risks(struct recovery *s);
 
 /* Holds the state and the plan against the guard. FAILED: a recovery would lose records. */
 KMETA_CHECKED enum kmeta_status recovery_guard(struct recovery *s, struct kmeta_finding *why);
+
+/* ---- leave_out.c ---- */
+
+/* True if --ignore takes the paths of this kind. */
+bool recovery_takes_paths_of(enum kmeta_entity_kind kind);
+
+/*
+ * Removes the entities of "left_out_paths" from the state, and all configs if their kind is left out, so
+ * that the hold can add its own. FAILED: a path matches nothing.
+ */
+KMETA_CHECKED enum kmeta_status recovery_leave_out(struct recovery *s, struct kmeta_finding *why);
 
 /* ---- rewrite.c: applies --keep-brokers and --metadata-version, and says in "text" what changed ---- */
 

@@ -56,6 +56,7 @@ static void explain_strays(struct recovery *s)
 		has_strays |= s->disks.at[n]->folders.count && explain_strays_of(s, s->disks.at[n]);
 	if (!has_strays)
 		return;
+	s->lost |= recovery_is_shaped(s);
 	buffer_text(
 		&s->text,
 		s->moment.level > kmeta_metadata_version_find("3.6")
@@ -99,7 +100,8 @@ static void explain_missing(struct recovery *s)
 	for (size_t i = 0; i < s->old_voters->count; i++)
 		add_if_missing(s, &controllers, s->old_voters->at[i].id);
 	for (size_t i = 0; i < s->controllers.count; i++)
-		add_if_missing(s, &controllers, s->controllers.at[i].id);
+		if (image_has_node(s->state, KMETA_CONTROLLER, s->controllers.at[i].id))
+			add_if_missing(s, &controllers, s->controllers.at[i].id);
 	for (size_t i = 0; i < node_set_count(&s->brokers); i++)
 		add_if_missing(s, &brokers, node_set_ids(&s->brokers)[i]);
 	node_set_sort(&controllers);
@@ -140,7 +142,8 @@ static void explain_old_state(struct recovery *s)
 		s->point.kind != KMETA_POINT_END &&
 		(!s->latest || kmeta_image_moment(s->latest).end_offset > s->moment.end_offset);
 
-	if (recovery_follows_disks(s) || !kmeta_image_count(s->state, KMETA_PARTITION) ||
+	if (recovery_follows_disks(s) ||
+	    (!kmeta_image_count(s->state, KMETA_PARTITION) && !s->replicas.count) ||
 	    (!is_earlier && !recovery_restarts_cluster(s)))
 		return;
 	buffer_format(
@@ -168,6 +171,7 @@ void recovery_explain_risks(struct recovery *s)
 	if (s->is_other_cluster)
 		return;
 	explain_old_state(s);
+	explain_strays(s);
 	if (s->out_kind != OUT_DIRECTORY)
 		return;
 	if (s->is_rebuilt && s->voters_choice == VOTERS_KEEP &&
@@ -177,7 +181,6 @@ void recovery_explain_risks(struct recovery *s)
 			"beware: the disks do not say which nodes are controllers, so node %d is the only voter. Kafka refuses a controller that is no voter, and a voter that is only a broker: name all controllers with --voters=IDS, also those that have lost their disks, or give their settings with --config\n",
 			s->node.id);
 	explain_unheld_backup(s);
-	explain_strays(s);
 	explain_missing(s);
 }
 

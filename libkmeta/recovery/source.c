@@ -22,6 +22,12 @@ bool recovery_restarts_cluster(const struct recovery *s)
 	        s->past_holes || s->topics);
 }
 
+bool recovery_is_shaped(const struct recovery *s)
+{
+	return s->point.kind != KMETA_POINT_END || s->left_out_kinds || s->configs_left_out ||
+	       s->left_out_paths.size || s->level || node_set_count(&s->kept);
+}
+
 bool recovery_follows_disks(const struct recovery *s)
 {
 	return recovery_restarts_cluster(s) && !s->exact && !s->keep_log &&
@@ -450,7 +456,7 @@ enum kmeta_status recovery_load(struct recovery *s, struct kmeta_finding *why)
 	if (load_any_state(s, why) != KMETA_OK)
 		return KMETA_FAILED;
 	s->moment = kmeta_image_moment(s->state);
-	if (s->point.kind != KMETA_POINT_END && (s->out_kind == OUT_DIRECTORY || s->merge))
+	if (s->point.kind != KMETA_POINT_END)
 		s->latest =
 			source_other_state(s, s->merge ? NULL : s->logs.at[0]->info.address, end);
 	s->highest_epoch = kmeta_image_moment(s->latest ? s->latest : s->state).epoch;

@@ -226,3 +226,30 @@ settings() {
 	writes 2 --users-of="$TESTDATA"/cases/tiered-topic-rebuilt/node-1 --voters=1 node-?
 	said 'it has no SCRAM user'
 }
+
+@test "--ignore takes the path of each config, ACL, quota, user, token and controller" {
+	local state=$TESTDATA/real/kraft-4.3-full/node-3 path
+	kmeta-image "$state" configs acls quotas scram tokens controllers | sed 's/  .*//' >paths
+	grep -q '^quotas/.*,' paths
+	while read -r path; do
+		writes 0 --voters=static --cluster-id=other --ignore="$path" "$state"
+		[[ $output == *"left out: $path"$'\n'* ]]
+		[ "$(kmeta-image new configs acls quotas scram tokens controllers | sed 's/  .*//')" = "$(grep -vxF "$path" paths)" ]
+	done < <(awk -F/ '!seen[$1]++ || /^quotas.*,/' paths)
+	writes 0 --voters=static --cluster-id=other --ignore="$(grep '^quotas' paths | paste -sd,),acl" --ignore=controllers/1 "$state"
+	kmeta-image -o json new | jq -e '[.quotas, .acls, .controllers, .scram | length] == [0, 0, 2, 2]'
+}
+
+@test "--ignore refuses a path of another kind, and one that matches nothing" {
+	local state=$TESTDATA/real/kraft-4.3-full/node-3
+	writes 2 --ignore=topics/payments "$state"
+	[[ $stderr == *"takes the paths of configs"* ]]
+	writes 2 --ignore=controllers/1,controllers/77 "$state"
+	[[ $stderr == *"the state has no controllers/77"* && ! -e new ]]
+	writes 2 --keep-log --ignore=controllers/1 "$state"
+}
+
+@test "a topic of Kafka that loses its configs is held too" {
+	writes 0 --ignore=config "$TESTDATA/real/kraft-4.3-full/node-3"
+	kmeta-image new configs/topic/__transaction_state/retention.ms | grep 'value=-1'
+}

@@ -150,7 +150,7 @@ step() {
 	says $'strays: second has partitions that the new state does not know there: late-1\n'
 	says "not checked: broker-11 has partitions that cannot be read: early-0"
 	says "renames these directories"
-	writes 0 --voters=static --metadata-version=3.6 broker-11@50
+	writes 1 --voters=static --metadata-version=3.6 broker-11@50
 	says "loses topic late"
 	says "deletes these directories"
 	refused "write @POINT after only one" controller-1@40 broker-11@50

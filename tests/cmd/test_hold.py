@@ -153,3 +153,21 @@ def test_an_unregistered_leader_is_removed_only_where_no_unclean_election_can_fo
         state = json.loads(kmeta('image', '-o', 'json', out).stdout)
         assert {name for name, topic in state['topics'].items() if topic['partitions']['0']['leader'] < 0} == expected
         assert all(state['configs']['topic'][name][UNCLEAN] == 'false' for name in expected)
+
+
+def test_no_topic_keeps_less_whatever_shapes_the_result():
+    for number, lot in lots(6):
+        c = Cluster(lot, Path(f'cluster-{number}'))
+        paths = [f'configs/topic/{topic}/{name}' if topic else f'configs/broker/(default)/{name}'
+                 for topic, own in c.settings.items() for name in own if name != TIERED]
+        for n, words in enumerate((['--ignore=config', 'whole-1'], ['--only=topic,partition', 'whole-1'], [f'whole-1@{c.point}'],
+                                   *([f'--ignore={",".join(lot.sample(paths, 3))}', 'whole-1'] for _ in range(4)))):
+            done = kmeta('snapshot', f'--out=new-{n}', *words, cwd=c.home, statuses=(0, 1))
+            state = json.loads(c.kmeta('image', '-o', 'json', f'new-{n}'))
+            written = {'': {}, **state['configs'].get('broker', {}), **state['configs'].get('topic', {})}
+            for topic in (topic for topic in state['topics'] if topic[0] != '_'):
+                assert keeps_as_much(in_force(written, topic), in_force(c.settings, topic)), (c.home, words, topic)
+            loses_tiers = any(TIERED not in written.get(topic, {}) for topic in c.tiered & state['topics'].keys())
+            assert done.returncode == (loses_tiers or state['topics'].keys() != c.ids.keys()), (c.home, words)
+            if 'held, so that' in done.stdout:
+                assert 'at risk: without the hold' in c.kmeta('snapshot', '-n', '--exact', *words, status=1)
