@@ -28,6 +28,22 @@ static void put_server_message(struct info *i, const char *title, const struct s
 	}
 }
 
+static void put_unknown_errors(struct info *i, const struct server_output *o)
+{
+	const struct unknown_errors *unknown = o->unknown;
+	const int64_t decisive = o->decisive ? o->decisive->line : 0;
+
+	if (!unknown->count || (unknown->count == 1 && unknown->first->line == decisive))
+		return;
+	buffer_char(&i->common.out.buffer, '\n');
+	output_count(&i->common.out.buffer, unknown->count, "error", "errors");
+	buffer_text(&i->common.out.buffer,
+	            " since the last start that kmeta does not know; the first kinds:\n");
+	for (const struct server_message *m = unknown->first; m < unknown->first + ERROR_KINDS; m++)
+		if (m->line && m->line != decisive)
+			put_server_message(i, "", m);
+}
+
 static void print_server_text(struct info *i, const char *path, const struct server_output *o)
 {
 	struct kmeta_buffer facts = { 0 };
@@ -47,6 +63,7 @@ static void print_server_text(struct info *i, const char *path, const struct ser
 		put_server_message(i, "and ", o->earlier);
 		info_put_sentences(i, kmeta_buffer_bytes(&facts));
 	}
+	put_unknown_errors(i, o);
 	buffer_char(&i->common.out.buffer, '\n');
 	for (size_t n = 0; n < i->plan.count; n++)
 		output_step(&i->common.out, &i->plan, n, true);
@@ -64,12 +81,13 @@ static void put_text_member(struct kmeta_buffer *out, const char *key, struct km
 	scalar_string(out, text);
 }
 
-static void put_message_json(struct kmeta_buffer *out, const char *key,
+/* "before" may be a key with its comma and colon. */
+static void put_message_json(struct kmeta_buffer *out, const char *before,
                              const struct server_message *m)
 {
 	if (!m)
 		return;
-	buffer_format(out, ",\"%s\":{\"line\":%lld,\"text\":", key, (long long)m->line);
+	buffer_format(out, "%s{\"line\":%lld,\"text\":", before, (long long)m->line);
 	output_lines_as_json(out, kmeta_buffer_bytes(&m->text));
 	put_text_member(out, "area", bytes_of(area_facts(m->area)->name));
 	if (m->failure) {
@@ -90,8 +108,13 @@ static void print_server_json(struct info *i, const char *path, const struct ser
 	put_text_member(out, "logDirs", kmeta_buffer_bytes(&o->directories));
 	if (o->node >= 0)
 		buffer_format(out, ",\"nodeId\":%d", o->node);
-	put_message_json(out, "decisive", o->decisive);
-	put_message_json(out, "earlier", o->earlier);
+	put_message_json(out, ",\"decisive\":", o->decisive);
+	put_message_json(out, ",\"earlier\":", o->earlier);
+	buffer_format(out, ",\"unknownErrors\":{\"count\":%lld,\"kinds\":[",
+	              (long long)o->unknown->count);
+	for (size_t n = 0; n < ERROR_KINDS && o->unknown->first[n].line; n++)
+		put_message_json(out, n ? "," : "", &o->unknown->first[n]);
+	buffer_text(out, "]}");
 	put_text_member(out, "verdict", kmeta_buffer_bytes(&i->q.headline));
 	buffer_text(out, ",\"steps\":");
 	plan_put_json(out, &i->plan);

@@ -36,6 +36,10 @@
 #define RELEASE_BEFORE      "start the release that ran before"
 #define ONE_SERVER          "stop every Kafka that uses this directory, and copy it before the next start"
 #define RELIEVE_IT          "look at the CPU, the memory and the pauses of Java on this controller, and at the latency of its disk; change no file"
+#define LEAVE_OUT_REPORTERS "kmeta recover --ignore='configs/broker/*/metric.reporters'"
+#define WITHOUT_CONFIGS     "it runs without dynamic configs that the metadata log has, so retention can delete records"
+#define DELETE_THE_CONFIG   "correct or delete the dynamic config that the error names with kafka-configs.sh, or restore its file or class"
+#define NEW_CONFIGS         "Updating cluster configuration|Updating broker |Updating node "
 #define ASK_THE_CONTROLLERS "see whether a majority of the controllers runs, read their output, and ask them: kmeta HOST:PORT"
 
 static const struct failure failures[] = {
@@ -274,6 +278,9 @@ static const struct failure failures[] = {
 	{ STOPS(BAD_SETTINGS, SETTINGS), "ClassNotFoundException: *Authorizer", NULL, "3.9 4.3",
 	  "the settings name an authorizer that is not there",
 	  .cure = "for KRaft set authorizer.class.name to org.apache.kafka.metadata.authorizer.StandardAuthorizer, or put the jar of your own on the class path" },
+	{ STOPS(BAD_SETTINGS, SETTINGS), "Class * cannot be found", "DynamicMetricReporterState", "4.4",
+	  "metric.reporters names a class that is not there, in the file or as a dynamic config in the broker's snapshot",
+	  .cure = "put the jar back, or correct the file. Delete a dynamic config with kafka-configs.sh --bootstrap-controller, and move this broker's metadata log aside; if no controller runs, use " LEAVE_OUT_REPORTERS, .is_common = true },
 	{ STOPS(BAD_SETTINGS, SETTINGS), "Missing required configuration", "KafkaConfig", "3.9 4.3",
 	  "a setting is missing", .cure = "add the setting that this line names" },
 	{ STOPS(BAD_SETTINGS, SETTINGS), "Invalid value * for configuration", "KafkaConfig", "3.9 4.3",
@@ -333,6 +340,14 @@ static const struct failure failures[] = {
 	  "it has not heard of a leader of the quorum", .cure = ASK_THE_CONTROLLERS },
 
 	/* ---- a server that runs ---- */
+	{ REFUSES(ODD_SETTINGS, SETTINGS), "Dynamic thread count update validation failed", "could not be applied", "3.9 4.4",
+	  "it refuses a thread count, and runs without dynamic configs, so retention can delete records",
+	  .cure = "stop the broker, put the thread count of this line into server.properties, and start it again",
+	  .until = NEW_CONFIGS, .is_common = true },
+	{ REFUSES(ODD_SETTINGS, SETTINGS), "configs *could not be applied", NULL, "3.9 4.4",
+	  WITHOUT_CONFIGS, .cure = DELETE_THE_CONFIG, .until = NEW_CONFIGS },
+	{ REFUSES(ODD_SETTINGS, SETTINGS), "Failed to update broker configuration", NULL, "3.9",
+	  WITHOUT_CONFIGS, .cure = DELETE_THE_CONFIG, .until = NEW_CONFIGS },
 	{ REFUSES(TOO_FEW_REPLICAS, SYSTEM), "__consumer_offsets*INVALID_REPLICATION_FACTOR", NULL, "3.9 4.3",
 	  "there are too few brokers to create __consumer_offsets, so no consumer group works",
 	  .cure = "start the other brokers; if there are none, lower offsets.topic.replication.factor to the number of brokers, and restart",

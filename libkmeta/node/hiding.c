@@ -106,8 +106,11 @@ static struct secret_part invalid_value_at(struct kmeta_bytes line, size_t at)
 	static const char mark[] = " for configuration ";
 	const size_t end = word_place(line, at, mark);
 	const struct kmeta_bytes name = name_before(line, word_place(line, end, ":"));
-	const bool is_open = end < line.size && !has_secret_word(name) &&
-	                     (setting_find(SETTING_ANY, name) || is_at(line, at, "javax.net.ssl."));
+	/* Kafka also puts a whole exception in the place of the value. */
+	const bool is_open =
+		end < line.size && !has_secret_word(name) &&
+		(setting_find(SETTING_ANY, name) || is_at(line, at, "javax.net.ssl.") ||
+	         is_at(line, end + strlen(mark), "Invalid dynamic "));
 
 	return (struct secret_part){ at, is_open ? at : end };
 }

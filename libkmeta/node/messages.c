@@ -196,6 +196,9 @@ static void begin_run(struct server_output *o)
 		forget_message(&o->now.error);
 	}
 	forget_message(&o->now.refusal);
+	o->now.unknown.count = 0;
+	for (size_t i = 0; i < ERROR_KINDS; i++)
+		forget_message(&o->now.unknown.first[i]);
 	o->now.has_begun = true;
 	o->now.has_started = o->now.is_stopping = false;
 	o->now.leader = LEADER_UNTOLD;
@@ -486,6 +489,31 @@ static void keep_error(struct server_outputs *all, struct server_output *o)
 		keep_unknown_message(all, o, m);
 }
 
+/* Errors of one kind begin with the same letters, after the level and outside brackets. */
+static void count_unknown_error(struct server_outputs *all, struct server_output *o)
+{
+	struct unknown_errors *unknown = &o->now.unknown;
+	struct kmeta_bytes lines = kmeta_buffer_bytes(&o->message), line = { 0 };
+	char kind[sizeof(*unknown->kinds)] = "";
+	size_t size = 0, n = 0;
+	int depth = 0;
+
+	if (side_text_line(&lines, &line) && bytes_find(line, "ERROR"))
+		line = bytes_from(line, bytes_find(line, "ERROR"));
+	for (size_t i = 0; i < line.size && size + 1 < sizeof(kind); i++) {
+		depth += (line.data[i] == '[') - (line.data[i] == ']');
+		if (depth <= 0 && isalpha(line.data[i]))
+			kind[size++] = (char)line.data[i];
+	}
+	unknown->count++;
+	while (n < ERROR_KINDS && unknown->first[n].line && strcmp(unknown->kinds[n], kind) != 0)
+		n++;
+	if (n == ERROR_KINDS || unknown->first[n].line)
+		return;
+	memcpy(unknown->kinds[n], kind, sizeof(kind));
+	keep_unknown_message(all, o, &unknown->first[n]);
+}
+
 static void judge_message(struct server_outputs *all, struct server_output *o)
 {
 	struct kmeta_bytes line;
@@ -508,6 +536,7 @@ static void judge_message(struct server_outputs *all, struct server_output *o)
 	} else if (!failure && (!o->is_routine ||
 	                        area_of_stack(kmeta_buffer_bytes(&o->message)) == AREA_FORMAT)) {
 		keep_error(all, o);
+		count_unknown_error(all, o);
 	}
 }
 
@@ -646,6 +675,7 @@ static void judge_run(struct server_output *o, const struct server_run *run)
 	                                        run->pauses >= PAUSES_MANY);
 	const bool has_worse = run->harm.line || run->error.has_exception;
 
+	o->unknown = &run->unknown;
 	o->decisive = run->stop.line   ? &run->stop
 	              : run->exit.line ? reason_of_exit(run)
 	              : is_waiting(run) && !(only_seeks && (has_worse || is_slow)) ? &run->wait
@@ -684,6 +714,8 @@ static void release_run(struct server_run *run)
 	kmeta_buffer_release(&run->exit.text);
 	kmeta_buffer_release(&run->error.text);
 	kmeta_buffer_release(&run->refusal.text);
+	for (size_t i = 0; i < ERROR_KINDS; i++)
+		kmeta_buffer_release(&run->unknown.first[i].text);
 }
 
 void messages_release(struct server_output *o)

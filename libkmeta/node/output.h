@@ -21,10 +21,20 @@ struct server_message {
 		text; /* its decisive lines, without secrets unless they were asked for */
 };
 
+/* The errors of a run, up to its exit, that no row knows. */
+enum { ERROR_KINDS = 3 };
+
+struct unknown_errors {
+	int64_t count;
+	struct server_message first[ERROR_KINDS]; /* of each kind */
+	char kinds[ERROR_KINDS][40];
+};
+
 /* The output from one start of a server to the next. */
 struct server_run {
 	struct server_message stop, wait, harm, slow, exit, error; /* the first of each kind */
 	struct server_message refusal;                             /* the first that still counts */
+	struct unknown_errors unknown;
 	bool has_begun;   /* the output has its first lines */
 	bool has_started; /* a controller says so without a leader too */
 	bool is_stopping;
@@ -58,6 +68,7 @@ struct server_output {
 	enum server_fate fate;
 	const struct server_message *decisive;
 	const struct server_message *earlier; /* harm or slowness beside that */
+	const struct unknown_errors *unknown; /* never NULL */
 	bool is_of_earlier_run;               /* the last start has no result yet */
 
 	/* For the reader. */

@@ -47,6 +47,9 @@ void server_put_verdict(struct kmeta_buffer *out, const struct server_output *o)
 	else if (area_facts(area_of(o))->place)
 		buffer_format(out, "%s; it is in %s", fates[o->fate].unknown,
 		              area_facts(area_of(o))->place);
+	else if (!o->decisive && o->unknown->count && o->fate <= SERVER_SILENT)
+		buffer_format(out, "it reports %lld error%s that kmeta does not know",
+		              (long long)o->unknown->count, o->unknown->count > 1 ? "s" : "");
 	else
 		buffer_text(out, fates[o->fate].unknown);
 }

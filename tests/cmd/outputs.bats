@@ -276,3 +276,23 @@ as_layout() {
 	run -1 kmeta - < <(boot 'stalled controller' && echo '[main] ERROR No space left on device')
 	[[ ${lines[0]} == *"(disk-full)" && $output == *"also: the controller is so slow"* ]]
 }
+
+@test "unknown errors since the last start are counted, three kinds are quoted, and the status stays" {
+	boot 'flipped segment' | grep -E 'signal handlers|Server started|finished catching up' >well
+	{
+		cat well && echo '[main] ERROR of an earlier run' && cat well
+		printf '[thread-%s] ERROR [Fetcher id=%s] %s\n' a 1 'Error 1' b 2 'Error 22' c 3 Second d 4 Third e 5 Fourth
+	} >server.log
+	run -0 kmeta server.log
+	[[ $output == "started: "*"5 errors that kmeta does not know"*"Error 1"*Second*Third* ]]
+	[[ $output != *"no fault"* && $output != *earlier* && $output != *"Error 22"* && $output != *Fourth* ]]
+	kmeta -o json server.log | jq -e '.output.unknownErrors | .count == 5 and (.kinds | length) == 3'
+}
+
+@test "configs that could not be applied are a risk until the next ones are" {
+	awk '/^====/ { is_it = /a thread count$/; next } is_it' "$TESTDATA/outputs/4.4.txt" >server.log
+	run -1 kmeta server.log
+	[[ $output == "at risk: "*"num.replica.fetchers=4"* ]]
+	echo '[main] INFO [DynamicConfigPublisher broker id=1] Updating cluster configuration : log.retention.ms -> -1' >>server.log
+	run -0 kmeta server.log
+}
