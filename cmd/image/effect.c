@@ -7,6 +7,7 @@
 #include "../common/absent.h"
 #include "base/entity_path.h"
 #include "print/text_strings.h"
+#include "problems/rule.h"
 #include "record/settings.h"
 #include "select/filter.h"
 #include "sheet.h"
@@ -310,6 +311,22 @@ static void note_old_settings(const struct effect_sheet *s)
 				(int)topics[n].name.size, (const char *)topics[n].name.data);
 }
 
+/* The rows have what a running broker applies. */
+static enum kmeta_status note_dynamic_settings(struct image *i, struct kmeta_finding *why)
+{
+	struct kmeta_causes *causes = NULL;
+	const enum kmeta_status status = problems_of_start(i->state, &causes, why);
+	const struct kmeta_problem_cause *cause;
+
+	for (size_t n = 0; (cause = kmeta_causes_at(causes, n)); n++)
+		if (cause->counts[KMETA_PROBLEM_SETTING_IGNORED])
+			common_note(&i->common, "%s", cause->message);
+		else if (cause->counts[KMETA_PROBLEM_START_DROPS_DEFAULTS])
+			common_note(&i->common, "%s; %s", cause->message, cause->next);
+	kmeta_causes_free(causes);
+	return status;
+}
+
 static void release_effect_sheet(struct effect_sheet *s)
 {
 	inherited_release(&s->settings);
@@ -347,6 +364,8 @@ enum kmeta_status image_print_effect(struct image *i, struct kmeta_finding *why)
 			common_note(c, "%s", assumption);
 		note_old_settings(&s);
 	}
+	if (status == KMETA_OK && !i->access)
+		status = note_dynamic_settings(i, why);
 	release_effect_sheet(&s);
 	return status;
 }
@@ -395,4 +414,27 @@ void image_note_inherited(struct image *i)
 			            w->text);
 	}
 	release_effect_sheet(&s);
+}
+
+enum kmeta_status image_note_overridden(struct image *i, struct kmeta_finding *why)
+{
+	struct kmeta_walk *walk = NULL;
+	struct kmeta_entity quota;
+	enum kmeta_status status =
+		kmeta_walk_open_kind(&walk, i->state, KMETA_QUOTA, NULL, KMETA_WALK_NEWEST, why);
+
+	while (status == KMETA_OK && (status = kmeta_walk_next(walk, &quota, why)) == KMETA_OK)
+		for (size_t w = 0; i->applying && w < i->words.count; w++) {
+			if (!i->applying[w].image ||
+			    !applying_is_overridden(&i->applying[w], &quota))
+				continue;
+			i->path.size = 0;
+			kmeta_entity_path(&i->path, &quota, 0);
+			common_note(
+				&i->common,
+				"%.*s never counts: a quota of a user, or of a user and a client id, overrides it",
+				(int)i->path.size, i->path.at);
+		}
+	kmeta_walk_close(walk);
+	return status == KMETA_END ? KMETA_OK : status;
 }

@@ -169,5 +169,7 @@ enum kmeta_status image_print(struct image *i, struct kmeta_finding *why)
 	if (status == KMETA_OK && i->takes_names && i->words.count &&
 	    i->kinds == 1u << KMETA_CONFIG)
 		image_note_inherited(i);
+	if (status == KMETA_OK && i->takes_names && i->kinds == 1u << KMETA_QUOTA)
+		status = image_note_overridden(i, why);
 	return status;
 }

@@ -103,6 +103,9 @@ enum kmeta_status image_print_topic_settings(struct image *i, struct kmeta_bytes
 /* Names --all for the words of kmeta configs that have more settings than their own. */
 void image_note_inherited(struct image *i);
 
+/* Names the quotas of the words of kmeta quotas that others override. */
+enum kmeta_status image_note_overridden(struct image *i, struct kmeta_finding *why);
+
 /* Makes the words of kmeta acls and kmeta quotas match all that applies to them. */
 enum kmeta_status image_find_applying(struct image *i, struct kmeta_finding *why);
 

@@ -5,6 +5,7 @@
 #include "../common/cause.h"
 #include "base/buffer.h"
 #include "image.h"
+#include "problems/rule.h"
 #include "state/settings.h"
 
 /* In the order of the table. */
@@ -185,20 +186,21 @@ static void see_restart(void *context, const struct kmeta_restart *r)
 }
 
 /* JSON has a line for each restart, so there they go to standard error. */
-static enum kmeta_status put_old_settings(struct restart_output *o, struct kmeta_finding *why)
+static enum kmeta_status put_problems_of_start(struct restart_output *o, struct kmeta_finding *why)
 {
 	struct common *c = &o->i->common;
 	struct kmeta_causes *causes = NULL;
-	const struct kmeta_problem_options search = { .size = sizeof(search), .causes = &causes };
-	const enum kmeta_status status = kmeta_problems(o->i->state, &search, NULL, why);
-	const struct kmeta_problem_cause *cause =
-		causes_find(causes, KMETA_PROBLEM_OLD_SETTING_DELETES);
+	const enum kmeta_status status = problems_of_start(o->i->state, &causes, why);
+	const struct kmeta_problem_cause *cause;
 
-	if (!cause)
-		cause = causes_find(causes, KMETA_PROBLEM_OLD_SETTING);
-	if (cause) {
+	for (size_t n = 0; (cause = kmeta_causes_at(causes, n)); n++) {
+		if (!cause_is_prominent(cause))
+			continue;
 		cause_put(&o->reasons, cause, c->flags);
-		buffer_text(&o->reasons, "; --problems has the cure\n");
+		if (*cause->command)
+			buffer_text(&o->reasons, "; --problems has the cure\n");
+		else
+			buffer_format(&o->reasons, "\n  next: %s\n", cause->next);
 		if (o->i->format == IMAGE_JSON)
 			common_note(c, "%s", cause->message);
 	}
@@ -212,8 +214,8 @@ enum kmeta_status image_print_restarts(struct image *i, struct kmeta_finding *wh
 	struct restart_output o = { .i = i };
 	enum kmeta_status status = kmeta_restarts(i->state, i->restarted, see_restart, &o, why);
 
-	if (status == KMETA_OK && i->state->old_settings)
-		status = put_old_settings(&o, why);
+	if (status == KMETA_OK)
+		status = put_problems_of_start(&o, why);
 	if (status == KMETA_OK && i->format == IMAGE_TEXT) {
 		buffer_text(out, o.who.size ? "\n" : "no broker is registered\n");
 		buffer_add(out, o.reasons.at, o.reasons.size);

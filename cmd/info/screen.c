@@ -278,8 +278,7 @@ static size_t put_first_causes(struct info *i, size_t most)
 		if (!i->verbose && !cause_is_prominent(cause))
 			continue;
 		/* No step to start a node may stand without this warning. */
-		if (count++ >= most &&
-		    !(most && cause->counts[KMETA_PROBLEM_OLD_SETTING_DELETES])) {
+		if (count++ >= most && !(most && cause_endangers_start(cause))) {
 			left_out++;
 			continue;
 		}

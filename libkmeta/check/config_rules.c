@@ -799,6 +799,24 @@ RULE(has_numbers_out_of_order)
 	return false;
 }
 
+/* The authorizer parses them at the start, not KafkaConfig. */
+static bool has_untyped_super_user(const struct server *s, const struct items *list,
+                                   struct config_fault *f)
+{
+	(void)list;
+	f->setting = SUPER_USERS;
+	for (struct kmeta_bytes users = config_value(s->text, SUPER_USERS);
+	     users.size && bytes_are(config_value(s->text, AUTHORIZER), STANDARD_AUTHORIZER);) {
+		const struct kmeta_bytes user = config_part(&users, ';');
+
+		if (user.size && !memchr(user.data, ':', user.size))
+			return REFUSE(f,
+			              "has %s: write each with its type, as in User:admin;User:ops",
+			              config_shown(user).at);
+	}
+	return false;
+}
+
 /* ---- the table ---- */
 
 #define ON(subject) (1u << (subject))
@@ -866,6 +884,7 @@ static const struct config_rule {
 	{ idles_before_refusal,        OTHER,      0,                          ANY,           ALL },
 	{ has_empty_pool,              OTHER,      0,                          ANY,           RELEASE_ONLY(KAFKA_3_9) },
 	{ has_numbers_out_of_order,    OTHER,      0,                          ANY,           ALL },
+	{ has_untyped_super_user,      OTHER,      0,                          KRAFT,         ALL },
 };
 /* clang-format on */
 

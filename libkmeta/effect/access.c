@@ -7,9 +7,8 @@
 #include "print/text_words.h"
 #include "state/walk.h"
 
-#define AUTHORIZER     "authorizer.class.name"
-#define SUPER_USERS    "super.users"
 #define ALLOW_EVERYONE "allow.everyone.if.no.acl.found"
+#define THE_CLUSTER    ((struct acl_resource){ ON_CLUSTER, bytes_of(ACL_CLUSTER) })
 
 struct access_entry {
 	struct acl_entry acl;
@@ -44,30 +43,52 @@ static enum kmeta_status check_authorizer_setting(const struct config *file,
 	return KMETA_OK;
 }
 
-static enum kmeta_status configure_access(struct access *a, struct kmeta_finding *why)
+static const struct config *next_of_broker(const struct configs *files,
+                                           const struct config *previous)
+{
+	return configs_next_for(files, -1, previous);
+}
+
+static enum kmeta_status configure_authorizer(struct authorizer *to, const struct configs *files,
+                                              const struct config *(*next)(const struct configs *,
+                                                                           const struct config *),
+                                              struct kmeta_finding *why)
 {
 	static const char *const names[] = { AUTHORIZER, SUPER_USERS, ALLOW_EVERYONE };
-	const struct config *first = configs_next_for(a->image->files, -1, NULL);
+	const struct config *first = next(files, NULL);
 	struct kmeta_bytes authorizer;
 
 	if (!first)
 		return KMETA_OK;
-	for (const struct config *file = first; file;
-	     file = configs_next_for(a->image->files, -1, file))
+	for (const struct config *file = first; file; file = next(files, file))
 		for (size_t i = 0; i < sizeof(names) / sizeof(*names); i++)
 			if (check_authorizer_setting(file, first, names[i], why) != KMETA_OK)
 				return KMETA_FAILED;
 	authorizer = config_value(&first->text, AUTHORIZER);
-	if (authorizer.size &&
-	    !bytes_are(authorizer, "org.apache.kafka.metadata.authorizer.StandardAuthorizer"))
+	if (authorizer.size && !bytes_are(authorizer, STANDARD_AUTHORIZER))
 		return finding_refuse(
 			why, KMETA_BAD_ARGUMENT, first->name,
 			"the authorizer is %.100s, and kmeta knows only the rules of StandardAuthorizer; kmeta acls lists the ACLs",
 			(const char *)authorizer.data);
-	a->has_authorizer = authorizer.size > 0;
-	a->super_users = config_value(&first->text, SUPER_USERS);
-	a->allows_everyone = setting_is_true(config_value(&first->text, ALLOW_EVERYONE));
+	to->is_off = !authorizer.size;
+	to->super_users = config_value(&first->text, SUPER_USERS);
+	to->allows_everyone = setting_is_true(config_value(&first->text, ALLOW_EVERYONE));
 	return KMETA_OK;
+}
+
+/* A broker forwards these requests to the active controller, without a look at the ACLs. */
+static const struct authorizer *authorizer_for(const struct access *a, int type, int operation)
+{
+	static const unsigned forwarded[RESOURCE_TYPES] = {
+		[ON_TOPIC] = OP(CREATE) | OP(DELETE) | OP(ALTER) | OP(ALTER_CONFIGS),
+		[ON_GROUP] = OP(ALTER_CONFIGS),
+		[ON_CLUSTER] = OP(CREATE) | OP(ALTER) | OP(ALTER_CONFIGS),
+		[ON_USER] = OP(CREATE_TOKENS)
+	};
+
+	return (unsigned)type < RESOURCE_TYPES && forwarded[type] >> operation & 1
+	               ? &a->of_controllers
+	               : &a->of_brokers;
 }
 
 static bool is_among_users(struct kmeta_bytes list, struct kmeta_bytes principal)
@@ -79,10 +100,21 @@ static bool is_among_users(struct kmeta_bytes list, struct kmeta_bytes principal
 }
 
 /* User:* is no wildcard there. */
-static bool is_super_user(const struct access *a, struct kmeta_bytes principal)
+static bool is_super_user(const struct authorizer *by, struct kmeta_bytes principal)
 {
 	return principal.data && principal.size && !bytes_are(principal, ACL_EVERYBODY) &&
-	       is_among_users(a->super_users, principal);
+	       is_among_users(by->super_users, principal);
+}
+
+static bool is_any_super_user(const struct access *a, struct kmeta_bytes principal)
+{
+	return is_super_user(&a->of_brokers, principal) ||
+	       is_super_user(&a->of_controllers, principal);
+}
+
+static bool may_allow_everyone(const struct access *a)
+{
+	return a->of_brokers.allows_everyone || a->of_controllers.allows_everyone;
 }
 
 const char *access_assumption(const struct access *a)
@@ -90,9 +122,13 @@ const char *access_assumption(const struct access *a)
 	if (!a->image->files)
 		return "assumed without --config=FILE: StandardAuthorizer, no " SUPER_USERS
 		       ", and " ALLOW_EVERYONE "=false";
-	return a->has_authorizer ? NULL
-	                         : "the file sets no " AUTHORIZER
-	                           ", so all is allowed, whatever the ACLs say";
+	if (a->of_brokers.is_off != a->of_controllers.is_off ||
+	    a->of_brokers.allows_everyone != a->of_controllers.allows_everyone ||
+	    kmeta_bytes_compare(a->of_brokers.super_users, a->of_controllers.super_users))
+		return "the files of brokers and controllers differ: the controller's decides who may create, delete and alter";
+	return a->of_brokers.is_off ? "the file sets no " AUTHORIZER
+	                              ", so all is allowed, whatever the ACLs say"
+	                            : NULL;
 }
 
 /* ---- ACLs by their pattern ---- */
@@ -131,7 +167,7 @@ static bool index_acl(struct access *a, const struct item *item)
 		.acl = acl_read((struct kmeta_bytes){ item->value, item->value_size }), .item = item
 	};
 	applies = is_for_principal(a, &e->acl);
-	if (!applies && !a->allows_everyone)
+	if (!applies && !may_allow_everyone(a))
 		return true;
 	if (applies && acl_parse_host(e->acl.host, a->releases, &e->hosts) &&
 	    (!a->client.size || acl_network_has(&e->hosts, &a->client)))
@@ -159,7 +195,6 @@ enum kmeta_status access_open(struct access *a, const struct kmeta_image *image,
 	free(scopes.at);
 	*a = (struct access){ .image = image,
 		              .releases = scopes.releases,
-		              .has_authorizer = true,
 		              .types = text_words(ACL_RECORD, "resourceType"),
 		              .operations = text_words(ACL_RECORD, "operation") };
 	if (principal && !strchr(principal, ':'))
@@ -171,7 +206,9 @@ enum kmeta_status access_open(struct access *a, const struct kmeta_image *image,
 		return finding_refuse(
 			why, KMETA_BAD_ARGUMENT, NULL,
 			"the host '%.100s' is no IP address, and Kafka compares only those", host);
-	if (configure_access(a, why) != KMETA_OK)
+	if (configure_authorizer(&a->of_brokers, image->files, next_of_broker, why) != KMETA_OK ||
+	    configure_authorizer(&a->of_controllers, image->files, configs_next_of_controller,
+	                         why) != KMETA_OK)
 		return KMETA_FAILED;
 	a->entries = array_new(image->counts[KMETA_ACL], sizeof(*a->entries));
 	a->matched = array_new(image->counts[KMETA_ACL], sizeof(struct access_entry *));
@@ -208,11 +245,10 @@ static int compare_matched(const void *left, const void *right)
 	return order ? order : item_order(a->item, b->item);
 }
 
-/* Returns those for which acl_covers() is true. */
-static struct entry_list match_resource(const struct access *a, struct acl_resource resource)
+/* Adds those for which acl_covers() is true. */
+static struct entry_list match_resource(const struct access *a, struct acl_resource resource,
+                                        struct entry_list list)
 {
-	struct entry_list list = { a->matched, 0 };
-
 	match_pattern(a, (struct acl_resource){ resource.type, bytes_of("*") }, ACL_LITERAL, &list);
 	if (!bytes_are(resource.name, "*"))
 		match_pattern(a, resource, ACL_LITERAL, &list);
@@ -222,8 +258,18 @@ static struct entry_list match_resource(const struct access *a, struct acl_resou
 			              (struct acl_resource){ resource.type,
 			                                     { resource.name.data, size } },
 			              ACL_PREFIXED, &list);
-	qsort(list.at, list.count, sizeof(struct access_entry *), compare_matched);
 	return list;
+}
+
+/* Drops those from "first" on that do not decide an operation, and returns the new count. */
+static size_t keep_deciding(struct entry_list list, size_t first, int operation)
+{
+	size_t kept = first;
+
+	for (size_t i = first; i < list.count; i++)
+		if (list.at[i]->operations >> operation & 1)
+			list.at[kept++] = list.at[i];
+	return kept;
 }
 
 /* ---- the decision ---- */
@@ -234,25 +280,31 @@ struct question {
 	int operation;
 	struct entry_list own, common; /* the ACLs of the principal, and of User:* */
 	bool has_acls, hides_denied;
+	bool other_has_acls; /* see decide_through_other() */
 };
 
 struct decision {
-	enum { DENIED, ALLOWED, BY_HOST } result;
+	enum { DENIED, ALLOWED, BY_HOST, INDIRECTLY } result;
 	const struct access_entry *acl; /* NULL: "reason" decides */
 	const char *reason;
 };
+
+static const struct access_entry *entry_at(const struct question *q, size_t at)
+{
+	return at < q->own.count ? q->own.at[at] : q->common.at[at - q->own.count];
+}
 
 /* Returns the next ACL that allows or denies the operation: for all "hosts", or any if that is NULL. */
 static const struct access_entry *next_deciding(const struct question *q, bool allows,
                                                 const struct acl_network *hosts, size_t *at)
 {
 	while (*at < q->own.count + q->common.count) {
-		const struct access_entry *e =
-			*at < q->own.count ? q->own.at[*at] : q->common.at[*at - q->own.count];
+		const struct access_entry *e = entry_at(q, (*at)++);
 
-		++*at;
 		if (e->operations >> q->operation & 1 &&
 		    (e->acl.permission == ACL_ALLOW) == allows &&
+		    e->acl.resource.type == q->resource.type &&
+		    acl_covers(e->acl.pattern, e->acl.resource.name, q->resource.name) &&
 		    (!hosts || acl_network_has(&e->hosts, hosts)))
 			return e;
 	}
@@ -269,11 +321,12 @@ static struct decision decide_right(const struct access *a, const struct questio
 {
 	/* Allowed hosts are compared with denied ones in pairs, so only so many are tried. */
 	enum { TRIED_HOSTS = 64 };
+	const struct authorizer *by = authorizer_for(a, q->resource.type, q->operation);
 	const struct access_entry *allow, *deny;
 
-	if (!a->has_authorizer)
+	if (by->is_off)
 		return (struct decision){ ALLOWED, NULL, "no " AUTHORIZER };
-	if (is_super_user(a, q->principal))
+	if (is_super_user(by, q->principal))
 		return (struct decision){ ALLOWED, NULL, SUPER_USERS };
 	deny = first_deciding(q, false, &a->client);
 	if (deny)
@@ -281,7 +334,7 @@ static struct decision decide_right(const struct access *a, const struct questio
 	allow = first_deciding(q, true, &a->client);
 	/* Release 3.2 does not ask whether others have ACLs for the resource. */
 	if (allow ||
-	    (a->allows_everyone && (!q->has_acls || !(a->releases & RELEASES_FROM(KAFKA_3_3))))) {
+	    (by->allows_everyone && (!q->has_acls || !(a->releases & RELEASES_FROM(KAFKA_3_3))))) {
 		deny = first_deciding(q, false, NULL);
 		return (struct decision){ deny ? BY_HOST : ALLOWED, deny ? deny : allow,
 			                  ALLOW_EVERYONE };
@@ -292,6 +345,37 @@ static struct decision decide_right(const struct access *a, const struct questio
 			return (struct decision){ BY_HOST, allow, NULL };
 	}
 	return (struct decision){ DENIED, deny, "no ACL allows it" };
+}
+
+/* Create on the cluster is for all topics, and Write on any topic is enough for idempotent writes. */
+static struct decision decide_through_other(const struct access *a, struct question q)
+{
+	enum { TRIED_TOPICS = 64 };
+	struct decision d = { DENIED, NULL, NULL };
+
+	q.has_acls = q.other_has_acls;
+	if (q.resource.type == ON_TOPIC && q.operation == OP_CREATE) {
+		q.resource = THE_CLUSTER;
+		d = decide_right(a, &q);
+		d.reason = ALLOW_EVERYONE " on " ACL_CLUSTER;
+	} else if (q.resource.type == ON_CLUSTER && q.operation == OP_IDEMPOTENT_WRITE) {
+		q.operation = OP_WRITE;
+		for (size_t at = 0, tried = 0; at < q.own.count + q.common.count &&
+		                               tried < TRIED_TOPICS && d.result != ALLOWED;
+		     at++) {
+			const struct acl_entry *acl = &entry_at(&q, at)->acl;
+			struct decision one;
+
+			if (acl->resource.type != ON_TOPIC || acl->permission != ACL_ALLOW)
+				continue;
+			tried++;
+			q.resource = acl->resource;
+			one = decide_right(a, &q);
+			d = one.result == DENIED ? d : one;
+		}
+	}
+	d.result = d.result == ALLOWED ? INDIRECTLY : d.result;
+	return d;
 }
 
 /* ---- rows ---- */
@@ -330,7 +414,8 @@ static unsigned possible_operations(const struct access *a, const struct questio
 {
 	unsigned possible = 0;
 
-	if (!a->has_authorizer || a->allows_everyone || is_super_user(a, q->principal))
+	if (a->of_brokers.is_off || a->of_controllers.is_off || may_allow_everyone(a) ||
+	    is_any_super_user(a, q->principal))
 		return ~0u;
 	for (size_t i = 0; i < q->own.count; i++)
 		possible |= q->own.at[i]->operations;
@@ -339,7 +424,8 @@ static unsigned possible_operations(const struct access *a, const struct questio
 
 static bool pass_operations(struct access *a, struct question *q, struct row_taker to)
 {
-	static const char *const results[] = { "deny", "allow", "depends-on-host" };
+	static const char *const results[] = { "deny", "allow", "depends-on-host",
+		                               "allow-indirectly" };
 	const unsigned operations = acl_operations(q->resource.type, a->releases) &
 	                            (q->hides_denied ? possible_operations(a, q) : ~0u);
 	struct kmeta_bytes cells[ACCESS_CELLS] = { q->principal,
@@ -347,11 +433,13 @@ static bool pass_operations(struct access *a, struct question *q, struct row_tak
 		                                   q->resource.name };
 
 	for (q->operation = OP_READ; q->operation < OPERATIONS; q->operation++) {
-		struct decision d;
+		struct decision d, other;
 
 		if (!(operations >> q->operation & 1))
 			continue;
 		d = decide_right(a, q);
+		if (d.result == DENIED && (other = decide_through_other(a, *q)).result != DENIED)
+			d = other;
 		if (d.result == DENIED && q->hides_denied)
 			continue;
 		cells[ACCESS_OPERATION] = acl_word(a->operations, q->operation);
@@ -363,43 +451,82 @@ static bool pass_operations(struct access *a, struct question *q, struct row_tak
 	return true;
 }
 
-static bool pass_named_principals(struct access *a, struct question q, struct row_taker to)
+/* Returns the ACLs of one principal in a sorted list. */
+static struct entry_list entries_of(struct entry_list all, struct kmeta_bytes principal)
 {
-	const struct access_entry **const end = q.own.at + q.own.count;
+	struct entry_list own = { all.at, 0 };
 
-	for (struct kmeta_bytes list = a->super_users; list.size;) {
+	while (own.at < all.at + all.count &&
+	       kmeta_bytes_compare(own.at[0]->acl.principal, principal))
+		own.at++;
+	while (own.at + own.count < all.at + all.count &&
+	       !kmeta_bytes_compare(own.at[own.count]->acl.principal, principal))
+		own.count++;
+	return own;
+}
+
+/* Passes each once, and none that is among "others". */
+static bool pass_super_users(struct access *a, struct question q, struct kmeta_bytes list,
+                             struct kmeta_bytes others, struct row_taker to)
+{
+	const struct entry_list all = q.own;
+
+	while (list.size) {
 		q.principal = config_part(&list, ';');
-		if (is_super_user(a, q.principal) && !is_among_users(list, q.principal) &&
-		    !pass_operations(a, &q, to))
-			return false;
-	}
-	for (; q.own.at < end; q.own.at += q.own.count) {
-		q.principal = q.own.at[0]->acl.principal;
-		q.own.count = 1;
-		while (q.own.at + q.own.count < end &&
-		       !kmeta_bytes_compare(q.own.at[q.own.count]->acl.principal, q.principal))
-			q.own.count++;
-		if (!is_super_user(a, q.principal) && !pass_operations(a, &q, to))
+		q.own = entries_of(all, q.principal);
+		if (is_any_super_user(a, q.principal) && !is_among_users(list, q.principal) &&
+		    !is_among_users(others, q.principal) && !pass_operations(a, &q, to))
 			return false;
 	}
 	return true;
 }
 
+static bool pass_named_principals(struct access *a, struct question q, struct row_taker to)
+{
+	if (!pass_super_users(a, q, a->of_brokers.super_users, bytes_of(""), to) ||
+	    !pass_super_users(a, q, a->of_controllers.super_users, a->of_brokers.super_users, to))
+		return false;
+	for (struct entry_list left = q.own; left.count; left.count -= q.own.count) {
+		q.principal = left.at[0]->acl.principal;
+		q.own = entries_of(left, q.principal);
+		left.at += q.own.count;
+		if (!is_any_super_user(a, q.principal) && !pass_operations(a, &q, to))
+			return false;
+	}
+	return true;
+}
+
+/* Gives a question the ACLs of its resource, and those for decide_through_other(). */
+static void match_question(const struct access *a, struct question *q)
+{
+	struct entry_list all =
+		match_resource(a, q->resource, (struct entry_list){ a->matched, 0 });
+	const size_t direct = all.count;
+
+	if (q->resource.type == ON_TOPIC)
+		all = match_resource(a, THE_CLUSTER, all);
+	for (size_t i = 0; q->resource.type == ON_CLUSTER && i < a->count; i++)
+		if (a->entries[i].acl.resource.type == ON_TOPIC)
+			all.at[all.count++] = &a->entries[i];
+	q->has_acls = direct > 0;
+	q->other_has_acls = all.count > direct;
+	all.count = keep_deciding(all, direct, q->resource.type == ON_TOPIC ? OP_CREATE : OP_WRITE);
+	qsort(all.at, all.count, sizeof(struct access_entry *), compare_matched);
+	q->own = all;
+}
+
 static bool pass_resource(struct access *a, struct acl_resource resource, bool hides_denied,
                           struct row_taker to)
 {
-	const struct entry_list all = match_resource(a, resource);
 	struct question q = { .resource = resource,
 		              .principal = a->principal,
-		              .own = all,
-		              .has_acls = all.count > 0,
 		              .hides_denied = hides_denied };
 
+	match_question(a, &q);
 	if (a->principal.data)
 		return pass_operations(a, &q, to);
-	while (q.own.count && bytes_are(all.at[q.own.count - 1]->acl.principal, ACL_EVERYBODY))
-		q.own.count--;
-	q.common = (struct entry_list){ all.at + q.own.count, all.count - q.own.count };
+	q.common = entries_of(q.own, bytes_of(ACL_EVERYBODY));
+	q.own.count -= q.common.count;
 	if (!pass_named_principals(a, q, to))
 		return false;
 	q.principal = bytes_of(ACL_EVERYBODY);

@@ -184,3 +184,10 @@ bool applying_has(const struct applying *a, const struct kmeta_entity *entity)
 	return !a->is_key && (f.forms[a->part] == PART_DEFAULT || always_applies(a, &f)) &&
 	       f.rank >= a->least_ranks[f.kind];
 }
+
+bool applying_is_overridden(const struct applying *a, const struct kmeta_entity *quota)
+{
+	const struct quota_facts f = facts_of_quota(a, quota);
+
+	return f.has_name[a->part] && f.rank < a->least_ranks[f.kind];
+}

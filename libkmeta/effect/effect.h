@@ -43,6 +43,10 @@ struct scopes {
 KMETA_CHECKED bool scopes_list(struct scopes *scopes, const struct kmeta_image *image,
                                int32_t only);
 
+/* Adds the controllers whose files are given, unless all files have both roles. False: out of memory. */
+KMETA_CHECKED bool scopes_of_controllers(struct scopes *scopes, const struct kmeta_image *image,
+                                         release_set releases);
+
 /* ---- inherited.c ---- */
 
 /* The settings of a broker, or those that all topics inherit: a row for each value that some scope has. */
@@ -50,7 +54,7 @@ struct inherited {
 	const struct kmeta_image *image;
 	int32_t broker; /* -1: topics */
 	unsigned flags; /* KMETA_SHOW_ */
-	struct scopes scopes;
+	struct scopes scopes, controllers;
 	struct inherited_row *rows; /* by name */
 	size_t count, capacity;
 	struct pool pool;
@@ -78,13 +82,18 @@ void inherited_release(struct inherited *all);
 
 /* ---- access.c ---- */
 
+/* What the files of one role say. */
+struct authorizer {
+	bool is_off, allows_everyone;
+	struct kmeta_bytes super_users;
+};
+
 struct access {
 	const struct kmeta_image *image;
 	struct kmeta_bytes principal; /* without "data": everybody */
 	struct acl_network client;    /* without a size: any */
 	release_set releases;
-	bool has_authorizer, allows_everyone;
-	struct kmeta_bytes super_users;
+	struct authorizer of_brokers, of_controllers;
 
 	struct access_entry *entries;
 	size_t count;
@@ -143,5 +152,8 @@ KMETA_CHECKED enum kmeta_status applying_find(struct applying *a, const struct k
                                               struct kmeta_finding *why);
 
 bool applying_has(const struct applying *a, const struct kmeta_entity *entity);
+
+/* True for a quota with the name that never counts, since one of a higher rank always matches too. */
+bool applying_is_overridden(const struct applying *a, const struct kmeta_entity *quota);
 
 #endif

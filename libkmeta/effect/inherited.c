@@ -38,12 +38,21 @@ static struct kmeta_bytes shown_value(const struct inherited *all, struct kmeta_
 
 /* ---- a row for each scope ---- */
 
+/* The active controller holds the elections, whatever the brokers describe. */
+static const struct scopes *deciding_scopes(const struct inherited *all, struct kmeta_bytes name)
+{
+	return all->controllers.count && bytes_are(name, UNCLEAN_SETTING) ? &all->controllers
+	                                                                  : &all->scopes;
+}
+
 static void ask_scopes(struct inherited *all, struct kmeta_bytes name, release_set releases)
 {
+	const struct scopes *scopes = deciding_scopes(all, name);
+
 	name = keep_inherited(all, name);
-	all->failed |= !ARRAY_RESERVE(all->rows, all->capacity, all->count + all->scopes.count);
-	for (size_t i = 0; !all->failed && i < all->scopes.count; i++) {
-		const struct setting_scope *scope = &all->scopes.at[i];
+	all->failed |= !ARRAY_RESERVE(all->rows, all->capacity, all->count + scopes->count);
+	for (size_t i = 0; !all->failed && i < scopes->count; i++) {
+		const struct setting_scope *scope = &scopes->at[i];
 		struct setting_value v;
 
 		if (!(releases & RELEASE_ONLY(scope->release)))
@@ -91,6 +100,7 @@ static int compare_inherited(const void *left, const void *right)
 static struct kmeta_bytes label_rows(struct inherited *all, const struct inherited_row *rows,
                                      size_t count)
 {
+	const bool of_controllers = deciding_scopes(all, rows->name) == &all->controllers;
 	struct kmeta_buffer text = { 0 };
 	struct node_set brokers = { 0 };
 	struct release_range range;
@@ -104,9 +114,13 @@ static struct kmeta_bytes label_rows(struct inherited *all, const struct inherit
 	node_set_sort(&brokers);
 	range = releases_range(releases);
 	buffer_text(&text, source_names[rows->source]);
-	if (all->broker < 0 && node_set_count(&brokers) < all->image->counts[KMETA_BROKER]) {
+	if (of_controllers ? rows->source != SOURCE_CLUSTER && count < all->controllers.count
+	                   : all->broker < 0 &&
+	                             node_set_count(&brokers) < all->image->counts[KMETA_BROKER]) {
 		buffer_text(&text, " on ");
-		node_set_put(&text, "broker", &brokers);
+		node_set_put(&text, of_controllers ? "controller" : "broker", &brokers);
+	} else if (of_controllers && rows->source == SOURCE_FILE) {
+		buffer_text(&text, " on the controllers");
 	}
 	if (releases != all->scopes.releases)
 		buffer_format(&text,
@@ -137,7 +151,8 @@ static bool open_inherited(struct inherited *all, const struct kmeta_image *imag
                            unsigned flags)
 {
 	*all = (struct inherited){ .image = image, .broker = broker, .flags = flags };
-	if (!scopes_list(&all->scopes, image, broker))
+	if (!scopes_list(&all->scopes, image, broker) ||
+	    (broker < 0 && !scopes_of_controllers(&all->controllers, image, all->scopes.releases)))
 		return false;
 	for (const struct setting_default *d = setting_defaults;
 	     d < setting_defaults + setting_defaults_count; d++)
@@ -245,6 +260,7 @@ const char *inherited_assumption(const struct inherited *all)
 void inherited_release(struct inherited *all)
 {
 	free(all->scopes.at);
+	free(all->controllers.at);
 	free(all->rows);
 	pool_release(&all->pool);
 }

@@ -26,6 +26,16 @@ static release_set releases_of_broker(const struct kmeta_image *image,
 	               : releases_of_state(image);
 }
 
+static bool add_releases(struct scopes *all, struct setting_scope scope, release_set releases)
+{
+	if (!ARRAY_RESERVE(all->at, all->capacity, all->count + KAFKA_RELEASES))
+		return false;
+	for (scope.release = 0; scope.release < KAFKA_RELEASES; scope.release++)
+		if (releases & RELEASE_ONLY(scope.release))
+			all->at[all->count++] = scope;
+	return true;
+}
+
 static bool add_scopes(struct scopes *all, struct setting_scope scope, release_set releases,
                        bool is_alone)
 {
@@ -35,11 +45,8 @@ static bool add_scopes(struct scopes *all, struct setting_scope scope, release_s
 	scope.file = is_alone ? configs_of_node(files, scope.broker)
 	                      : configs_next_for(files, scope.broker, NULL);
 	do {
-		if (!ARRAY_RESERVE(all->at, all->capacity, all->count + KAFKA_RELEASES))
+		if (!add_releases(all, scope, releases))
 			return false;
-		for (scope.release = 0; scope.release < KAFKA_RELEASES; scope.release++)
-			if (releases & RELEASE_ONLY(scope.release))
-				all->at[all->count++] = scope;
 	} while (scope.file && (scope.file = configs_next_for(files, scope.broker, scope.file)));
 	return true;
 }
@@ -65,4 +72,18 @@ bool scopes_list(struct scopes *scopes, const struct kmeta_image *image, int32_t
 	scope.broker = only;
 	return status == KMETA_END &&
 	       (scopes->count || add_scopes(scopes, scope, releases_of_state(image), only >= 0));
+}
+
+bool scopes_of_controllers(struct scopes *scopes, const struct kmeta_image *image,
+                           release_set releases)
+{
+	const struct configs *files = image->files;
+	bool are_apart = false, room = true;
+
+	for (size_t i = 0; files && i < files->count; i++)
+		are_apart |= files->at[i].lacks_broker || !files->at[i].has_controller;
+	for (size_t i = 0; room && are_apart && i < files->count; i++)
+		if (files->at[i].has_controller)
+			room = add_releases(scopes, scope_of_file(image, &files->at[i]), releases);
+	return room;
 }

@@ -107,7 +107,23 @@ extern "C" {
 	X(THROTTLE_LEFT, NOTE, "throttle-left", \
 	  "replication is throttled, although no partition is being reassigned") \
 	X(SETTING_OVERRIDDEN, NOTE, "setting-overridden", \
-	  "the log overrides a setting of server.properties with another value")
+	  "the log overrides a setting of server.properties with another value") \
+	X(START_DROPS_DEFAULTS, WARNING, "start-drops-defaults", \
+	  "a broker that starts refuses a dynamic thread count, and then applies no cluster default") \
+	X(THREAD_COUNT_UNCHECKED, NOTE, "thread-count-unchecked", \
+	  "a broker that starts refuses a dynamic thread count, unless its server.properties has one near it") \
+	X(KEPT_ONLY_BY_LOG, NOTE, "kept-only-by-log", \
+	  "only a dynamic config of brokers keeps records that server.properties would delete") \
+	X(SETTING_IGNORED, NOTE, "setting-ignored", \
+	  "brokers ignore a dynamic config, since it is invalid or read-only") \
+	X(SETTING_IN_SNAPSHOT, NOTE, "setting-in-snapshot", \
+	  "a class or a file was deleted from the configs of a broker, but its snapshot still names it") \
+	X(OLD_SETTING_WAITS, NOTE, "old-setting-waits", \
+	  "the next topic of a name can get a setting of a deleted one, which deletes records") \
+	X(START_LOSES_USERS, WARNING, "start-loses-users", \
+	  "a node that starts can lose SCRAM users, since one was deleted after its snapshot") \
+	X(USERS_DEPEND_ON_ORDER, NOTE, "users-depend-on-order", \
+	  "only the order of their names keeps a node that starts from losing SCRAM users")
 /* clang-format on */
 
 #define KMETA_PROBLEM_ENUM(identifier, severity, name, meaning) KMETA_PROBLEM_##identifier,

@@ -65,7 +65,8 @@ struct kmeta_restart {
 
 	/*
 	 * No partition loses its leader or falls below its minimum, except those that always would, and
-	 * no setting of a deleted topic can delete records (KMETA_PROBLEM_OLD_SETTING_DELETES).
+	 * the start itself loses no records or users (KMETA_PROBLEM_OLD_SETTING_DELETES,
+	 * KMETA_PROBLEM_START_DROPS_DEFAULTS, KMETA_PROBLEM_START_LOSES_USERS).
 	 */
 	bool is_safe;
 

@@ -139,6 +139,7 @@ static void take_config(struct config *config)
 	}
 	config->unstable = config_is_word(
 		config_value(&config->text, "unstable.feature.versions.enable"), bytes_of("true"));
+	config->has_controller = config->roles & 1u << KMETA_AS_CONTROLLER;
 	config->lacks_broker = config->roles == 1u << KMETA_AS_CONTROLLER;
 	take_configured_directories(config);
 	take_configured_voters(config);

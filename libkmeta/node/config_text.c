@@ -14,11 +14,6 @@
 #include "record/kind.h"
 #include "record/settings.h"
 
-bool config_is_word(struct kmeta_bytes a, struct kmeta_bytes b)
-{
-	return a.size == b.size && !strncasecmp((const char *)a.data, (const char *)b.data, a.size);
-}
-
 static bool drop_start(struct kmeta_bytes *text, const char *start)
 {
 	const size_t size = strlen(start);

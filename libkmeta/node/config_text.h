@@ -13,9 +13,6 @@ enum config_form config_form_of(struct kmeta_bytes text);
 /* Release it in any case. False: out of memory. */
 KMETA_CHECKED bool config_text_take(struct config_text *text, struct kmeta_bytes from);
 
-/* Compares without regard to case. */
-bool config_is_word(struct kmeta_bytes a, struct kmeta_bytes b);
-
 /* True if the value matters for the start, but is a template or too long to be checked. */
 bool config_is_unchecked(const struct config_entry *entry);
 

@@ -133,28 +133,6 @@ bool side_text_word(struct kmeta_bytes *line, struct kmeta_bytes *word)
 	return true;
 }
 
-bool side_text_number(struct kmeta_bytes word, int64_t least, int64_t most, int64_t *number)
-{
-	const bool negative = word.size && word.data[0] == '-';
-	const bool has_sign = negative || (word.size && word.data[0] == '+');
-	int64_t n = 0;
-
-	if (word.size == has_sign)
-		return false;
-	/* Count downwards: the most negative number has no positive counterpart. */
-	for (size_t i = has_sign; i < word.size; i++) {
-		const int digit = word.data[i] - '0';
-
-		if (digit < 0 || digit > 9 || n < (INT64_MIN + digit) / 10)
-			return false;
-		n = n * 10 - digit;
-	}
-	if (!negative && n == INT64_MIN)
-		return false;
-	*number = negative ? n : -n;
-	return *number >= least && *number <= most;
-}
-
 /* ---- properties ---- */
 
 bool side_text_property(const struct side_text *text, const char *name, char *value, size_t room)

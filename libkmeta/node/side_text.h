@@ -3,7 +3,7 @@
 #ifndef KMETA_NODE_SIDE_TEXT_H
 #define KMETA_NODE_SIDE_TEXT_H
 
-#include "kmeta/base.h"
+#include "state/server_files.h"
 
 /* The content of a small file. Set it to { 0 } before it is read, and release it once. */
 struct side_text {
@@ -48,7 +48,11 @@ bool side_text_word(struct kmeta_bytes *line, struct kmeta_bytes *word);
  * Parses a number like Integer.parseInt() and Long.parseLong(). False: the word is no number, or
  * out of range.
  */
-bool side_text_number(struct kmeta_bytes word, int64_t least, int64_t most, int64_t *number);
+static inline bool side_text_number(struct kmeta_bytes word, int64_t least, int64_t most,
+                                    int64_t *number)
+{
+	return config_long(word, least, most, number);
+}
 
 /*
  * Finds a property like java.util.Properties, with escapes and continued lines. If there are

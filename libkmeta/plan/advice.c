@@ -338,7 +338,7 @@ static void say_all_well(struct plan *p, const struct quorum *q, enum plan_kind 
 	}
 	plan_last(p)->kind = kind;
 	plan_last(p)->is_verdict = true;
-	if (causes_find(q->causes, KMETA_PROBLEM_OLD_SETTING_DELETES)) {
+	if (causes_endanger_start(q->causes)) {
 		SAY(p, "start a broker only as the warning says; ");
 		return;
 	}

@@ -10,14 +10,34 @@
 #include "plan/trial.h"
 
 /* Zeros after the last batch are harmless, unless the verdict says that records are lost. */
-static bool has_bad_log(const struct standing *s)
+static bool has_fault_but(const struct standing *s, enum kmeta_code excused)
 {
 	for (const struct kmeta_finding *f = s->faults.at; f && f < s->faults.at + s->faults.count;
 	     f++)
 		if ((cure_of(f) == CURE_BYTES || cure_of(f) == CURE_STATE) && !s->is_torn &&
-		    (f->code != KMETA_ZERO_TAIL || s->verdict.has_lost_end))
+		    f->code != excused && (f->code != KMETA_ZERO_TAIL || s->verdict.has_lost_end))
 			return true;
 	return false;
+}
+
+static bool has_bad_log(const struct standing *s)
+{
+	return has_fault_but(s, KMETA_SOUND);
+}
+
+/* Kafka can lose entities in a snapshot, which the records still have. */
+static bool has_only_wrong_snapshots(const struct quorum *q)
+{
+	bool differs = false;
+
+	for (size_t n = 0; n < q->count; n++) {
+		if (q->standings[n].is_stranger)
+			continue;
+		if (has_fault_but(&q->standings[n], KMETA_CHECKPOINT_DIFFERS))
+			return false;
+		differs |= has_bad_log(&q->standings[n]);
+	}
+	return differs;
 }
 
 /* ---- a new log ---- */
@@ -122,7 +142,9 @@ void cure_put_recovery(struct plan *p, const struct quorum *q, size_t log)
 	}
 	p->recovers = true;
 	put_output_name(out, p,
-	                has_holes ? "kmeta snapshot --past-holes --out=" : "kmeta snapshot --out=",
+	                has_only_wrong_snapshots(q) ? "kmeta snapshot --from-log --out="
+	                : has_holes                 ? "kmeta snapshot --past-holes --out="
+	                                            : "kmeta snapshot --out=",
 	                " -o sh");
 	put_voters_option(out, q, log);
 	if (names_log) {
@@ -211,7 +233,9 @@ static void cure_by_recovery(struct plan *p, const struct quorum *q, size_t n)
 		ask_for_other_logs(p, q, n, is_bad);
 	plan_add(p, DO_RECOVER, -1, "%sstop all nodes, and %s; name the disks of all brokers",
 	         may_be_elsewhere ? "if none has, " : "",
-	         is_bad ? "salvage what can be read, with the partitions that the disks have"
+	         has_only_wrong_snapshots(q)
+	                 ? "write the state that the log has, since a snapshot differs from it"
+	         : is_bad ? "salvage what can be read, with the partitions that the disks have"
 	         : lacks_topics ? "write a log that has the partitions"
 	                        : "write a log in which only the replicas with the records lead");
 	if (!knows_voters(q) && q->nodes > 1)
@@ -319,6 +343,16 @@ static void begin_cures(struct plan *p, const struct quorum *q, const struct dis
 		cure_folders(p, &q->replicas);
 }
 
+/* A node whose log is moved aside would fetch the wrong snapshot of another voter. */
+static bool have_all_voters_wrong_snapshots(const struct quorum *q)
+{
+	for (size_t n = 0; n < q->count; n++)
+		if (q->standings[n].is_voter && q->standings[n].has_log &&
+		    !has_bad_log(&q->standings[n]))
+			return false;
+	return q->given >= q->majority && q->nodes > 1 && has_only_wrong_snapshots(q);
+}
+
 void cure_disk(struct plan *p, const struct quorum *q, size_t n)
 {
 	static bool (*const cures[])(struct plan *, const struct quorum *,
@@ -332,7 +366,9 @@ void cure_disk(struct plan *p, const struct quorum *q, size_t n)
 	begin_cures(p, q, NULL);
 	if (!is_bad && trial_passes(p, q, NULL))
 		return;
-	for (size_t i = 0; is_bad && i < sizeof(cures) / sizeof(cures[0]); i++) {
+	for (size_t i = 0;
+	     is_bad && !have_all_voters_wrong_snapshots(q) && i < sizeof(cures) / sizeof(cures[0]);
+	     i++) {
 		begin_cures(p, q, disk);
 		if (cures[i](p, q, n))
 			return;

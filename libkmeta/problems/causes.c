@@ -147,24 +147,49 @@ bool cause_is_prominent(const struct kmeta_problem_cause *cause)
 	return cause->severity > KMETA_NOTE || ((const struct cause *)cause)->is_prominent;
 }
 
-const struct kmeta_problem_cause *causes_find(const struct kmeta_causes *causes,
-                                              enum kmeta_problem_code code)
+bool cause_endangers_start(const struct kmeta_problem_cause *cause)
 {
-	for (size_t i = 0; causes && i < causes->count; i++)
-		if (causes->at[i]->counts[code])
-			return &causes->at[i]->shown;
-	return NULL;
+	return ((const struct cause *)cause)->endangers_start;
 }
 
-bool causes_borrow(struct kmeta_causes *causes, const struct kmeta_problem_cause *cause)
+bool causes_endanger_start(const struct kmeta_causes *causes)
+{
+	for (size_t i = 0; causes && i < causes->count; i++)
+		if (causes->at[i]->endangers_start)
+			return true;
+	return false;
+}
+
+/* The command for users names the node's own disk, and cures all nodes. */
+static bool has_cure_of(const struct kmeta_causes *causes, const struct cause *cause)
+{
+	for (size_t i = 0; i < causes->count; i++)
+		if (causes->at[i]->first_code == cause->first_code &&
+		    (cause->first_code != KMETA_PROBLEM_OLD_SETTING_DELETES ||
+		     strstr(causes->at[i]->shown.command, cause->shown.command)))
+			return true;
+	return false;
+}
+
+static bool insert_cause(struct kmeta_causes *causes, struct cause *cause)
 {
 	size_t at = causes->count;
 
 	if (!ARRAY_RESERVE(causes->at, causes->capacity, at + 1))
 		return false;
-	for (causes->count++; at && causes->at[at - 1]->shown.severity < cause->severity; at--)
+	for (causes->count++; at && causes->at[at - 1]->shown.severity < cause->shown.severity;
+	     at--)
 		causes->at[at] = causes->at[at - 1];
-	causes->at[at] = (struct cause *)cause;
+	causes->at[at] = cause;
+	return true;
+}
+
+bool causes_borrow(struct kmeta_causes *causes, const struct kmeta_causes *other)
+{
+	for (size_t i = 0; other && i < other->count; i++)
+		if (other->at[i]->is_of_node && !has_cure_of(causes, other->at[i]) &&
+		    !insert_cause(causes, other->at[i]))
+			return false;
 	return true;
 }
 

@@ -34,8 +34,9 @@ struct cause {
 	const char *first_path; /* NULL: no problem was described yet */
 	enum kmeta_problem_code first_code;
 	bool is_recent; /* its broker went down in the last minutes of the log, or has never come up */
-	bool is_prominent; /* see struct problem_rule */
-	bool is_brief;     /* see cause_is_brief() */
+	bool is_prominent, is_of_node; /* see struct problem_rule */
+	bool endangers_start;
+	bool is_brief; /* see cause_is_brief() */
 };
 
 struct kmeta_causes {
@@ -56,13 +57,17 @@ bool cause_is_brief(const struct kmeta_problem_cause *cause);
 /* True if the first screen shows it without being asked for more. */
 bool cause_is_prominent(const struct kmeta_problem_cause *cause);
 
-/* Returns the first cause that has such a problem, or NULL. "causes" may be NULL. */
-const struct kmeta_problem_cause *causes_find(const struct kmeta_causes *causes,
-                                              enum kmeta_problem_code code);
+/* True if a start may lose records or users by it. */
+bool cause_endangers_start(const struct kmeta_problem_cause *cause);
 
-/* Adds a cause of another list, which must live as long. False: out of memory. */
-KMETA_CHECKED bool causes_borrow(struct kmeta_causes *causes,
-                                 const struct kmeta_problem_cause *cause);
+/* True if any does. "causes" may be NULL. */
+bool causes_endanger_start(const struct kmeta_causes *causes);
+
+/*
+ * Adds the causes of another node that depend on its snapshot, and need a cure of their own. That list
+ * must live as long, and may be NULL. False: out of memory.
+ */
+KMETA_CHECKED bool causes_borrow(struct kmeta_causes *causes, const struct kmeta_causes *other);
 
 /*
  * For the log of a node that does not run. If all brokers were shut down, or the node's own broker at

@@ -84,7 +84,10 @@ static void keep_first_problem(struct problems *p, const struct kmeta_problem *p
 	cause->first_path = causes_keep(p->causes, bytes_of(problem->path));
 	cause->first_code = p->code;
 	cause->is_prominent = p->rules[p->code]->is_prominent;
+	cause->is_of_node = p->rules[p->code]->is_of_node;
 	cause->shown.severity = kmeta_problem_severity(p->code);
+	cause->endangers_start =
+		p->rules[p->code]->is_of_start && cause->shown.severity > KMETA_NOTE;
 	cause->shown.since_time = -1;
 	p->key.size = 0;
 	buffer_format(&p->key, "%s (%s): %s", *problem->path ? problem->path : "cluster",

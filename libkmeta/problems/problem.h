@@ -49,7 +49,7 @@ struct problems {
 	struct kmeta_causes *causes;
 	struct cause *cause;          /* of the current problem */
 	enum kmeta_problem_code code; /* the code to search for */
-	bool stopped;
+	bool stopped, only_of_start;
 	bool has_doubtful_candidate; /* see may_follow_empty_replica() */
 	struct kmeta_finding *why;
 };
@@ -61,6 +61,12 @@ enum kmeta_status problems_list_brokers(struct problems *p);
 
 /* In cures.c. */
 void problems_describe_causes(struct problems *p);
+
+/* In problems_effect.c. Appends NAME=VALUE to the message, without a secret. */
+void problem_say_setting(struct problems *p, struct kmeta_bytes name, struct kmeta_bytes value);
+
+/* The same as problem_begin(), and writes the path. */
+bool problem_begin_topic(struct problems *p, const struct topic *topic);
 
 /* In problems_partition.c. */
 enum kmeta_status problems_judge_partitions(struct problems *p);

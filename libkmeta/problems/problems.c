@@ -31,12 +31,13 @@ static enum kmeta_status find_all(struct problems *p)
 {
 	enum kmeta_status status = p->causes ? problems_list_brokers(p) : finding_memory(p->why);
 
-	if (status == KMETA_OK)
+	if (status == KMETA_OK && !p->only_of_start)
 		status = problems_judge_partitions(p);
 	for (int severity = KMETA_ERROR; severity >= KMETA_NOTE; severity--)
 		for (p->code = 0; status == KMETA_OK && p->code < p->codes && !p->stopped;
 		     p->code++)
-			if ((int)kmeta_problem_severity(p->code) == severity)
+			if ((int)kmeta_problem_severity(p->code) == severity &&
+			    (!p->only_of_start || p->rules[p->code]->is_of_start))
 				status = find_code(p);
 	if (status == KMETA_OK && p->options.causes && !p->causes->failed)
 		problems_describe_causes(p);
@@ -79,9 +80,10 @@ static void choose_counts(struct problems *p, struct kmeta_problem_counts *count
 	p->counts = memset(p->options.all_counts, 0, length * sizeof(*p->counts));
 }
 
-enum kmeta_status kmeta_problems(const struct kmeta_image *image,
-                                 const struct kmeta_problem_options *options,
-                                 struct kmeta_problem_counts *counts, struct kmeta_finding *why)
+static enum kmeta_status find_problems(const struct kmeta_image *image,
+                                       const struct kmeta_problem_options *options,
+                                       bool only_of_start, struct kmeta_problem_counts *counts,
+                                       struct kmeta_finding *why)
 {
 	struct problems *p = calloc(1, sizeof(*p));
 	enum kmeta_status status;
@@ -92,6 +94,7 @@ enum kmeta_status kmeta_problems(const struct kmeta_image *image,
 		return finding_memory(why);
 	status = OPTIONS_TAKE(p->options, context, options, why);
 	p->image = image;
+	p->only_of_start = only_of_start;
 	p->rules = problem_rules;
 	p->since = since_of(image);
 	choose_counts(p, counts);
@@ -108,4 +111,19 @@ enum kmeta_status kmeta_problems(const struct kmeta_image *image,
 		memcpy(counts->of, p->counts, sizeof(counts->of));
 	problems_free(p);
 	return status;
+}
+
+enum kmeta_status kmeta_problems(const struct kmeta_image *image,
+                                 const struct kmeta_problem_options *options,
+                                 struct kmeta_problem_counts *counts, struct kmeta_finding *why)
+{
+	return find_problems(image, options, false, counts, why);
+}
+
+enum kmeta_status problems_of_start(const struct kmeta_image *image, struct kmeta_causes **causes,
+                                    struct kmeta_finding *why)
+{
+	const struct kmeta_problem_options options = { .size = sizeof(options), .causes = causes };
+
+	return find_problems(image, &options, true, NULL, why);
 }

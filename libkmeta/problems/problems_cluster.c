@@ -4,6 +4,7 @@
 
 #include "base/buffer.h"
 #include "base/levels.h"
+#include "print/names.h"
 #include "problems/local_voters.h"
 #include "problems/problem.h"
 #include "record/decode.h"
@@ -65,12 +66,14 @@ static enum kmeta_status problems_brokers(struct problems *p)
 
 /* ---- controllers and voters ---- */
 
-/* The ids of the voters: from KRAFT_VOTERS, or else from the last LEADER_CHANGE. */
+/* The ids of the voters: from KRAFT_VOTERS, or else from the last LEADER_CHANGE, or else from a file. */
 static struct kmeta_bytes voters(const struct problems *p)
 {
 	const struct kmeta_buffer *ids =
 		p->image->voters.size ? &p->image->voters : &p->image->electors;
 
+	if (!ids->size && p->image->files)
+		ids = &configs_next_of_controller(p->image->files, NULL)->voters;
 	return kmeta_buffer_bytes(ids);
 }
 
@@ -103,8 +106,8 @@ static void cure_ghost(struct problems *p, int32_t id)
 	if (p->image->moment.level < FIRST_UNREGISTERED_CONTROLLERS) {
 		problem_next(
 			p,
-			"only kmeta snapshot can leave it out below metadata.version %d; see whether it fetches",
-			FIRST_UNREGISTERED_CONTROLLERS);
+			"only kmeta recover --ignore=controllers/%d can remove it below metadata.version %d; see whether it fetches",
+			id, FIRST_UNREGISTERED_CONTROLLERS);
 		problem_put_tool(p, "kafka-metadata-quorum.sh");
 		problem_command(p, " describe --replication");
 		return;
@@ -301,7 +304,9 @@ struct feature {
 	int64_t all;  /* the highest level that all nodes support */
 	int64_t some; /* the highest level that any node supports */
 	size_t listed;
-	int32_t ghost;        /* a controller that is no voter, and supports only "all"; -1: none */
+	int32_t ghost; /* a controller that is no voter, and supports only "all"; -1: none */
+	struct node_set brokers, voters,
+		others;       /* those that are listed; the last are controllers too */
 	bool put_unsupported; /* list nodes that do not support "level", not those behind "some" */
 };
 
@@ -351,6 +356,10 @@ static bool put_node(struct problems *p, const struct kmeta_entity *node, void *
 	            ? !is_unsupported(feature, support)
 	            : !counts_for(node, support) || support.highest == feature->some)
 		return true;
+	node_set_add(broker            ? &feature->brokers
+	             : is_voter(p, id) ? &feature->voters
+	                               : &feature->others,
+	             id);
 	if (feature->listed++ < SHOWN)
 		problem_say(p, "%s%s %d (%lld to %lld%s)", feature->listed > 1 ? ", " : "",
 		            broker ? "broker" : "controller", id, (long long)support.lowest,
@@ -374,6 +383,36 @@ static bool find_unsupporting(struct problems *p, const struct kmeta_entity *nod
 	(void)p;
 	feature->listed += is_unsupported(feature, image_support(node->fields, feature->name));
 	return true;
+}
+
+/* Where the voters are not known, any controller may be one that is gone. */
+static void cure_held_back(struct problems *p, const struct feature *feature)
+{
+	const struct node_set *const sets[] = { &feature->brokers, &feature->voters,
+		                                &feature->others };
+
+	for (size_t i = 0; i < sizeof(sets) / sizeof(*sets); i++)
+		if (node_set_count(sets[i])) {
+			problem_next(p, p->next.size ? ", and " : "upgrade and start ");
+			node_set_put(&p->next, i ? "controller" : "broker", sets[i]);
+		}
+	if (!node_set_count(&feature->others)) {
+		problem_put_tool(p, "kafka-features.sh");
+		problem_command(p, " describe");
+	} else if (p->image->moment.level >= FIRST_UNREGISTERED_CONTROLLERS) {
+		problem_next(p, "; ");
+		cure_ghost(p, *node_set_ids(&feature->others));
+	} else {
+		problem_next(
+			p,
+			". If a controller is gone for good, Kafka cannot unregister it below metadata.version %d: stop all nodes, and run this with the disks of all",
+			FIRST_UNREGISTERED_CONTROLLERS);
+		problem_command(p, "kmeta recover --out=new --ignore=");
+		for (size_t i = 0; i < node_set_count(&feature->others); i++)
+			problem_command(p, "%scontrollers/%d", i ? "," : "",
+			                node_set_ids(&feature->others)[i]);
+		problem_put_own(p, "", bytes_of(""));
+	}
 }
 
 static enum kmeta_status say_level(struct problems *p, struct feature *feature,
@@ -403,13 +442,7 @@ static enum kmeta_status say_level(struct problems *p, struct feature *feature,
 		level_put(&p->message, feature->name, feature->some);
 		problem_say(p, "; held back by ");
 		status = each_node(p, put_node, feature);
-		if (by_ghost) {
-			cure_ghost(p, feature->ghost);
-			break;
-		}
-		problem_next(p, "upgrade these nodes");
-		problem_put_tool(p, "kafka-features.sh");
-		problem_command(p, " describe");
+		cure_held_back(p, feature);
 		break;
 	default:
 		problem_say(p, ", and all nodes support up to ");
@@ -444,6 +477,11 @@ static bool find_level(struct problems *p, const struct kmeta_entity *entity, vo
 	}
 	if (*status == KMETA_OK && is)
 		*status = say_level(p, &feature, entity);
+	p->key.failed |= feature.brokers.ids.failed || feature.voters.ids.failed ||
+	                 feature.others.ids.failed;
+	node_set_release(&feature.brokers);
+	node_set_release(&feature.voters);
+	node_set_release(&feature.others);
 	return *status == KMETA_OK;
 }
 

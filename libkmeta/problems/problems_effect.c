@@ -1,20 +1,13 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* problems_effect.c: finds problems in the settings that are in effect. */
-#include <stdlib.h>
-
-#include "alter/alter.h"
 #include "print/names.h"
 #include "print/secret.h"
 #include "print/text_strings.h"
 #include "problems/problem.h"
 #include "record/settings.h"
 #include "state/health.h"
-#include "state/walk.h"
 
-/* The first check of retention comes after this delay, whatever the interval of the others is. */
-#define KEEP_RECORDS "log.initial.task.delay.ms=604800000 and log.cleaner.enable=false"
-
-static void say_setting(struct problems *p, struct kmeta_bytes name, struct kmeta_bytes value)
+void problem_say_setting(struct problems *p, struct kmeta_bytes name, struct kmeta_bytes value)
 {
 	text_string(&p->message, name);
 	problem_say(p, "=");
@@ -24,7 +17,7 @@ static void say_setting(struct problems *p, struct kmeta_bytes name, struct kmet
 		text_string(&p->message, value);
 }
 
-static bool begin_topic_problem(struct problems *p, const struct topic *topic)
+bool problem_begin_topic(struct problems *p, const struct topic *topic)
 {
 	struct kmeta_entity entity;
 
@@ -35,84 +28,6 @@ static bool begin_topic_problem(struct problems *p, const struct topic *topic)
 	else
 		p->path.failed = true;
 	return true;
-}
-
-/* ---- settings of deleted topics: see state/old_settings.h ---- */
-
-/* Without its file, any default of a broker may have been replaced by a value that keeps all. */
-static bool old_value_deletes(const struct problems *p, const char *name, struct kmeta_bytes old)
-{
-	for (const struct setting_scope *s = p->scopes.at; s < p->scopes.at + p->scopes.count;
-	     s++) {
-		struct setting_value meant;
-
-		if (!kmeta_bytes_compare(setting_in_effect(*s, ANY_TOPIC, name, &meant), old))
-			continue;
-		if (meant.source == SOURCE_DEFAULT && !s->file)
-			meant.text = (struct kmeta_bytes){ 0 };
-		if (alter_may_delete(bytes_of(name), meant.text, old))
-			return true;
-	}
-	return false;
-}
-
-/* The controller writes no record to remove what it does not know, so the setting is set first. */
-static void put_set_and_remove(struct problems *p, struct stored_setting s, const char *name)
-{
-	struct setting_value meant = { 0 };
-
-	if (!strcmp(name, "retention.ms") || !strcmp(name, "retention.bytes"))
-		s.value = bytes_of("-1");
-	else if (setting_in_effect(*p->scopes.at, ANY_TOPIC, name, &meant).data)
-		s.value = meant.text;
-	if (meant.source == SOURCE_DEFAULT && !p->image->files)
-		problem_next(p, " (set the value of server.properties, if that has another)");
-	problem_put_alter(p, s);
-	problem_command(p, " && ");
-	s.value = (struct kmeta_bytes){ 0 };
-	problem_put_alter(p, s);
-}
-
-static void judge_old_setting(struct problems *p, const struct item *item)
-{
-	const bool deletes = p->code == KMETA_PROBLEM_OLD_SETTING_DELETES;
-	const struct stored_setting s = item_setting(item);
-	const struct topic *topic = image_topic_named(p->image, s.resource);
-	const struct setting *known = setting_find(RESOURCE_TOPIC, s.name);
-	const bool is_back = image_item(p->image, KMETA_CONFIG, key_of_item(item)) != NULL;
-
-	if (!topic || !known || !(is_back || p->scopes.releases & RELEASES_KEEPING_SETTINGS) ||
-	    old_value_deletes(p, known->name, s.value) != deletes || !begin_topic_problem(p, topic))
-		return;
-	say_setting(p, s.name, s.value);
-	problem_say(p, " of a deleted topic with this name %s",
-	            is_back ? "has come back" : "can come back on a broker that starts");
-	if (deletes)
-		problem_say(
-			p,
-			", and can delete records: until that is cured, start a broker only with " KEEP_RECORDS);
-	problem_next(p, "on the running cluster, set each such setting and remove it again");
-	put_set_and_remove(p, s, known->name);
-	if (deletes)
-		problem_next(
-			p,
-			"; when kmeta names no more, restart without the two settings for the start");
-	problem_end(p, problem_always());
-}
-
-static enum kmeta_status problems_old_settings(struct problems *p)
-{
-	const struct item **items;
-	size_t count;
-
-	if (!p->image->old_settings)
-		return KMETA_OK;
-	items = walk_items(p->image->old_settings, KMETA_CONFIG, &count);
-	p->key.failed |= !items;
-	for (size_t i = 0; items && i < count; i++)
-		judge_old_setting(p, items[i]);
-	free(items);
-	return KMETA_OK;
 }
 
 /* ---- too few replicas ---- */
@@ -128,7 +43,7 @@ static enum kmeta_status problems_high_minimum(struct problems *p)
 		char value[DIGITS_ROOM + 1];
 
 		if (!topic->partitions || !replicas || minimum <= replicas ||
-		    !begin_topic_problem(p, topic))
+		    !problem_begin_topic(p, topic))
 			continue;
 		problem_say(p,
 		            "its replication factor is %zu and " MIN_ISR_SETTING
@@ -194,7 +109,7 @@ static enum kmeta_status problems_one_replica(struct problems *p)
 		const struct topic *topic = p->topics[t];
 
 		if (!topic_is_internal(topic_name(topic)) || topic_replication_factor(topic) != 1 ||
-		    !begin_topic_problem(p, topic))
+		    !problem_begin_topic(p, topic))
 			continue;
 		problem_say(
 			p,
@@ -250,7 +165,6 @@ static enum kmeta_status problems_throttles(struct problems *p)
 static void judge_file_entry(struct problems *p, const struct config *file,
                              const struct config_entry *entry)
 {
-	const struct setting_scope scope = { p->image, file->node, file, KAFKA_NEWEST };
 	/* The id sets it apart from other problems of that setting. */
 	const struct blame blame = { BLAME_SETTING, 1, bytes_of(entry->name) };
 	struct kmeta_bytes topic = NO_TOPIC;
@@ -263,7 +177,7 @@ static void judge_file_entry(struct problems *p, const struct config *file,
 			name = setting_synonyms[i].name;
 			topic = ANY_TOPIC;
 		}
-	setting_in_effect(scope, topic, name, &real);
+	setting_in_effect(scope_of_file(p->image, file), topic, name, &real);
 	setting_in_effect(scope_of_cluster(NULL, file), topic, name, &written);
 	if (real.source >= SOURCE_FILE || !kmeta_bytes_compare(real.text, written.text) ||
 	    !problem_begin_for(p, blame))
@@ -271,9 +185,9 @@ static void judge_file_entry(struct problems *p, const struct config *file,
 	if (real.source == SOURCE_BROKER)
 		*digits_signed(id, file->node) = '\0';
 	problem_say(p, "the file has ");
-	say_setting(p, blame.name, entry->value);
+	problem_say_setting(p, blame.name, entry->value);
 	problem_say(p, ", but the log sets ");
-	say_setting(p, bytes_of(real.key), real.text);
+	problem_say_setting(p, bytes_of(real.key), real.text);
 	problem_say(p, " for %s%s", *id ? "broker " : "all brokers", id);
 	problem_next(p, "if the file is right, change the log");
 	/* With eligible leader replicas, Kafka refuses to delete the minimum of the cluster. */
@@ -295,25 +209,6 @@ static enum kmeta_status problems_overridden(struct problems *p)
 }
 
 /* ---- the rows ---- */
-
-#define OLD_CAUSE \
-	"From Kafka 3.8 on, a node that replays a setting and the deletion of its topic in one step, as at a start, keeps the setting."
-#define OLD_ADVICE \
-	"Set the setting with kafka-configs.sh, and then delete it: deleting alone may do nothing."
-
-const struct problem_rule problem_OLD_SETTING_DELETES = {
-	.find = problems_old_settings,
-	.cause = OLD_CAUSE,
-	.advice = OLD_ADVICE " Until then, start a broker only with " KEEP_RECORDS
-			     ", which keep the records on its disks.",
-};
-
-const struct problem_rule problem_OLD_SETTING = {
-	.find = problems_old_settings,
-	.is_prominent = true,
-	.cause = OLD_CAUSE,
-	.advice = OLD_ADVICE,
-};
 
 const struct problem_rule problem_MIN_ISR_ABOVE_REPLICAS = {
 	.find = problems_high_minimum,

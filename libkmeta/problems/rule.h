@@ -35,6 +35,12 @@ struct problem_rule {
 	/* The first screen shows it although it is a note. */
 	bool is_prominent;
 
+	/* It is about what a start makes of configs and users, and reads no partition. */
+	bool is_of_start;
+
+	/* It depends on the snapshot of one node, so the newest log does not tell for the others. */
+	bool is_of_node;
+
 	/* For kmeta-verify --explain: how it comes about, and what to do. */
 	const char *cause, *advice;
 };
@@ -46,5 +52,10 @@ struct problem_rule {
 ALL_PROBLEMS(PROBLEM_RULE)
 
 const struct problem_rule *problem_rule(enum kmeta_problem_code code);
+
+/* Finds only the problems with "is_of_start". The caller frees their causes. FAILED: out of memory. */
+KMETA_CHECKED enum kmeta_status problems_of_start(const struct kmeta_image *image,
+                                                  struct kmeta_causes **causes,
+                                                  struct kmeta_finding *why);
 
 #endif

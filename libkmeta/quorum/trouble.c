@@ -374,18 +374,6 @@ static bool is_any_running(const struct quorum *q)
 	return false;
 }
 
-/* Each node has checkpoints of its own, so the newest log does not tell for the others. */
-static void borrow_old_settings(struct quorum *q, struct kmeta_causes *causes)
-{
-	const enum kmeta_problem_code code = KMETA_PROBLEM_OLD_SETTING_DELETES;
-
-	for (size_t n = 0; causes && n < q->count && !causes_find(causes, code); n++) {
-		const struct kmeta_problem_cause *cause = causes_find(q->disks.at[n]->causes, code);
-
-		q->remarks.failed |= cause && !causes_borrow(causes, cause);
-	}
-}
-
 void quorum_take_causes_of(struct quorum *q, struct disk *log)
 {
 	enum { TWO_DAYS = 48 * 60 * 60 * 1000 };
@@ -404,6 +392,7 @@ void quorum_take_causes_of(struct quorum *q, struct disk *log)
 			HEADLINE(q, " ago");
 		}
 	}
-	borrow_old_settings(q, log->causes);
+	for (size_t n = 0; log->causes && n < q->count; n++)
+		q->remarks.failed |= !causes_borrow(log->causes, q->disks.at[n]->causes);
 	quorum_take_causes(q, log->causes);
 }

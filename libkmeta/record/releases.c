@@ -117,6 +117,15 @@ const struct setting_default *release_default(int release, int64_t resource, con
 	return NULL;
 }
 
+const struct server_setting *release_server_setting(int release, struct kmeta_bytes name)
+{
+	for (const struct server_setting *s = server_setting_find(name);
+	     s && s < server_settings + server_settings_count && bytes_are(name, s->name); s++)
+		if (release >= release_find(s->first) && release <= release_find(s->last))
+			return s;
+	return NULL;
+}
+
 release_set releases_of_setting(int64_t resource, struct kmeta_bytes name)
 {
 	const struct setting *setting = setting_find(resource, name);

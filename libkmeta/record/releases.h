@@ -68,6 +68,9 @@ release_set releases_of_registration(int64_t highest);
 /* NULL: the release has no such setting. */
 const struct setting_default *release_default(int release, int64_t resource, const char *name);
 
+/* NULL: the server.properties of the release has no such setting. */
+const struct server_setting *release_server_setting(int release, struct kmeta_bytes name);
+
 /* The releases that have a setting for this type of resource. */
 release_set releases_of_setting(int64_t resource, struct kmeta_bytes name);
 

@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* setting.c: finds Kafka's settings by name, and corrects misspelled names. */
+#include <stdlib.h>
 #include <string.h>
 
 #include "record/settings.h"
@@ -29,6 +30,22 @@ const struct setting *setting_find(int64_t resource, struct kmeta_bytes name)
 		if (resource == SETTING_ANY || settings[low].resource == resource)
 			return &settings[low];
 	return NULL;
+}
+
+static int compare_with_server_setting(const void *name, const void *row)
+{
+	return -compare_setting(((const struct server_setting *)row)->name,
+	                        *(const struct kmeta_bytes *)name);
+}
+
+const struct server_setting *server_setting_find(struct kmeta_bytes name)
+{
+	const struct server_setting *s = bsearch(&name, server_settings, server_settings_count,
+	                                         sizeof(*s), compare_with_server_setting);
+
+	while (s && s > server_settings && !strcmp(s[-1].name, s->name))
+		s--;
+	return s;
 }
 
 const struct setting_synonym *setting_synonym(const char *name, int rank)

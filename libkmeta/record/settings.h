@@ -47,7 +47,8 @@ enum {
 	SETTING_FILLED = 1,   /* the value must not be empty */
 	SETTING_NO_GAPS = 2,  /* nor an item of the list */
 	SETTING_ANY_CASE = 4, /* of its words */
-	SETTING_NOT_ZERO = 8
+	SETTING_NOT_ZERO = 8,
+	SETTING_DYNAMIC = 16 /* some release lets the log set it */
 };
 
 /* What releases take for a setting in server.properties (Kafka's ConfigDef), from 3.3 on. */
@@ -63,6 +64,9 @@ struct server_setting {
 /* Sorted by name. */
 extern const struct server_setting server_settings[];
 extern const size_t server_settings_count;
+
+/* Returns the first row with a name. NULL: there is none. */
+const struct server_setting *server_setting_find(struct kmeta_bytes name);
 
 /* What a topic or a broker has if nothing is set. Kafka's internal settings are missing. */
 struct setting_default {

@@ -94,6 +94,7 @@ void kmeta_image_free(struct kmeta_image *image)
 		return;
 	image_unwatch(image);
 	kmeta_image_free(image->old_settings);
+	kmeta_image_free(image->changed_users);
 	release_partitions(image);
 	table_release(&image->topics);
 	table_release(&image->names);
@@ -121,6 +122,8 @@ void image_note_base(struct kmeta_image *image)
 	image->base_bytes = 0;
 	image->has_base = true;
 	image->first_delta = ++image->delta;
+	kmeta_image_free(image->changed_users);
+	image->changed_users = NULL;
 	image->joined_time = 0;
 }
 

@@ -204,7 +204,8 @@ struct kmeta_image {
 	int64_t joined_time; /* when the last new broker registered; 0: before the checkpoint */
 
 	/* See old_settings.h. */
-	struct kmeta_image *old_settings; /* NULL: none */
+	struct kmeta_image *old_settings;  /* NULL: none */
+	struct kmeta_image *changed_users; /* the same */
 	bool notes_old_settings;
 	uint32_t first_delta; /* after the checkpoint */
 };

@@ -69,6 +69,11 @@ static uint32_t table_size(size_t count, enum javamap_size how)
 	return (uint32_t)size;
 }
 
+uint32_t javamap_bucket(struct kmeta_bytes key, size_t count)
+{
+	return java_hash(key) & (table_size(count, JAVAMAP_GROWN) - 1);
+}
+
 static int by_bucket(const void *a, const void *b)
 {
 	const struct element *x = a, *y = b;

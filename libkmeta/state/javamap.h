@@ -20,6 +20,9 @@ enum javamap_size {
 KMETA_CHECKED bool javamap_order(struct kmeta_fields *fields, const char *array,
                                  enum javamap_size size);
 
+/* Returns the place of a key in a map that has grown to so many keys. Several may have one place. */
+uint32_t javamap_bucket(struct kmeta_bytes key, size_t count);
+
 /* Sorts uuids like Java, as pairs of signed numbers. */
 void javamap_sort_uuids(uint8_t *uuids, size_t count);
 

@@ -21,7 +21,7 @@ static const struct rule rules[] = {
 	[KMETA_UNFENCE_BROKER_RECORD] = { rule_unfence, KMETA_SOUND },
 	[KMETA_REMOVE_TOPIC_RECORD] = { rule_drop_topic, KMETA_SOUND },
 	[KMETA_DELEGATION_TOKEN_RECORD] = { rule_put, KMETA_SOUND },
-	[KMETA_USER_SCRAM_CREDENTIAL_RECORD] = { rule_put_enumerated, KMETA_SOUND },
+	[KMETA_USER_SCRAM_CREDENTIAL_RECORD] = { rule_change_user, KMETA_SOUND },
 	[KMETA_FEATURE_LEVEL_RECORD] = { rule_put_feature, KMETA_SOUND },
 	[KMETA_CLIENT_QUOTA_RECORD] = { rule_put_quota, KMETA_SOUND },
 	[KMETA_PRODUCER_IDS_RECORD] = { rule_put_producer_ids, KMETA_SOUND },
@@ -32,7 +32,7 @@ static const struct rule rules[] = {
 	/* a sign that the active controller is alive */
 	[KMETA_NO_OP_RECORD] = { rule_nothing, KMETA_SOUND },
 	[KMETA_ZK_MIGRATION_STATE_RECORD] = { rule_put_migration, KMETA_SOUND },
-	[KMETA_REMOVE_USER_SCRAM_CREDENTIAL_RECORD] = { rule_drop, KMETA_NOTHING_THERE },
+	[KMETA_REMOVE_USER_SCRAM_CREDENTIAL_RECORD] = { rule_change_user, KMETA_NOTHING_THERE },
 	/* kmeta_image_apply() handles these three. */
 	[KMETA_BEGIN_TRANSACTION_RECORD] = { rule_nothing, KMETA_SOUND },
 	[KMETA_END_TRANSACTION_RECORD] = { rule_nothing, KMETA_SOUND },

@@ -129,6 +129,14 @@ enum kmeta_status rule_put_enumerated(struct replay *r)
 	return rule_put_fields(r, r->kind, &r->image->fields);
 }
 
+enum kmeta_status rule_change_user(struct replay *r)
+{
+	if (!old_settings_note_user(r->image, r->fields))
+		return finding_memory(r->why);
+	return r->record->type == KMETA_USER_SCRAM_CREDENTIAL_RECORD ? rule_put_enumerated(r)
+	                                                             : rule_drop(r);
+}
+
 /* ---- configs, quotas, features ---- */
 
 /* Drops the setting that the copied fields name, if their resource were of this type. */
@@ -160,7 +168,7 @@ enum kmeta_status rule_put_config(struct replay *r)
 	const bool is_of_4 = r->image->past_zookeeper || r->image->moment.level > LAST_ZOOKEEPER;
 	int64_t type;
 
-	if (!rule_copy_known_values(r) || !old_settings_forget(r->image, r->fields))
+	if (!rule_copy_known_values(r) || !old_settings_note_config(r->image, r->fields))
 		return finding_memory(r->why);
 	type = fields_must_have(&r->image->fields, "resourceType")->value.integer;
 	if (!is_of_4 && (type == 0 || type == RESOURCE_GROUP))

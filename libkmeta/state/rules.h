@@ -50,6 +50,7 @@ enum kmeta_status rule_drop(struct replay *r);
 enum kmeta_status rule_put_config(struct replay *r);
 enum kmeta_status rule_put_quota(struct replay *r);
 enum kmeta_status rule_put_enumerated(struct replay *r);
+enum kmeta_status rule_change_user(struct replay *r);
 enum kmeta_status rule_put_feature(struct replay *r);
 enum kmeta_status rule_put_migration(struct replay *r);
 enum kmeta_status rule_put_producer_ids(struct replay *r);

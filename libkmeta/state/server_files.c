@@ -3,6 +3,7 @@
 #include "state/server_files.h"
 
 #include <stdlib.h>
+#include <strings.h>
 
 #include "base/buffer.h"
 #include "base/chars.h"
@@ -21,6 +22,33 @@ struct kmeta_bytes config_part(struct kmeta_bytes *text, char end)
 	text->data += part.size + (at != NULL);
 	text->size -= part.size + (at != NULL);
 	return chars_trim(part);
+}
+
+bool config_is_word(struct kmeta_bytes a, struct kmeta_bytes b)
+{
+	return a.size == b.size && !strncasecmp((const char *)a.data, (const char *)b.data, a.size);
+}
+
+bool config_long(struct kmeta_bytes word, int64_t least, int64_t most, int64_t *number)
+{
+	const bool negative = word.size && word.data[0] == '-';
+	const bool has_sign = negative || (word.size && word.data[0] == '+');
+	int64_t n = 0;
+
+	if (word.size == has_sign)
+		return false;
+	/* Count downwards: the most negative number has no positive counterpart. */
+	for (size_t i = has_sign; i < word.size; i++) {
+		const int digit = word.data[i] - '0';
+
+		if (digit < 0 || digit > 9 || n < (INT64_MIN + digit) / 10)
+			return false;
+		n = n * 10 - digit;
+	}
+	if (!negative && n == INT64_MIN)
+		return false;
+	*number = negative ? n : -n;
+	return *number >= least && *number <= most;
 }
 
 static int compare_with_entry(const void *name, const void *entry)
@@ -50,19 +78,45 @@ const struct config *configs_of_node(const struct configs *configs, int32_t node
 	return NULL;
 }
 
+static bool has_broker_role(const struct config *file)
+{
+	return !file->lacks_broker;
+}
+
+static bool has_controller_role(const struct config *file)
+{
+	return file->has_controller;
+}
+
+static const struct config *next_with_role(const struct configs *configs,
+                                           bool (*has_role)(const struct config *file),
+                                           const struct config *previous)
+{
+	bool some_has = false;
+
+	if (!configs)
+		return NULL;
+	for (size_t i = 0; i < configs->count; i++)
+		some_has |= has_role(&configs->at[i]);
+	for (size_t i = previous ? (size_t)(previous - configs->at) + 1 : 0; i < configs->count;
+	     i++)
+		if (!some_has || has_role(&configs->at[i]))
+			return &configs->at[i];
+	return NULL;
+}
+
 const struct config *configs_next_for(const struct configs *configs, int32_t broker,
                                       const struct config *previous)
 {
 	const struct config *own = configs_of_node(configs, broker);
-	bool has_broker = false;
 
-	if (own || !configs)
+	if (own)
 		return previous ? NULL : own;
-	for (size_t i = 0; i < configs->count; i++)
-		has_broker |= !configs->at[i].lacks_broker;
-	for (size_t i = previous ? (size_t)(previous - configs->at) + 1 : 0; i < configs->count;
-	     i++)
-		if (!has_broker || !configs->at[i].lacks_broker)
-			return &configs->at[i];
-	return NULL;
+	return next_with_role(configs, has_broker_role, previous);
+}
+
+const struct config *configs_next_of_controller(const struct configs *configs,
+                                                const struct config *previous)
+{
+	return next_with_role(configs, has_controller_role, previous);
 }

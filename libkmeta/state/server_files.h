@@ -5,6 +5,10 @@
 
 #include "kmeta/base.h"
 
+#define AUTHORIZER          "authorizer.class.name"
+#define STANDARD_AUTHORIZER "org.apache.kafka.metadata.authorizer.StandardAuthorizer"
+#define SUPER_USERS         "super.users"
+
 enum config_form {
 	CONFIG_NONE,
 	CONFIG_PROPERTIES,
@@ -35,6 +39,7 @@ struct config {
 	int32_t node;      /* -1: unknown */
 	unsigned roles;    /* bits 1 << enum kmeta_server_role; 0: unknown */
 	bool lacks_broker; /* it is only a controller */
+	bool has_controller;
 	bool unstable;
 	struct config_text text;
 
@@ -68,6 +73,12 @@ struct kmeta_bytes config_value(const struct config_text *text, const char *name
 /* Takes the text up to a character, or all of it, and trims that. */
 struct kmeta_bytes config_part(struct kmeta_bytes *text, char end);
 
+/* Compares without regard to case. */
+bool config_is_word(struct kmeta_bytes a, struct kmeta_bytes b);
+
+/* Reads a number like Long.parseLong(). False: it is none, or out of range. */
+bool config_long(struct kmeta_bytes word, int64_t least, int64_t most, int64_t *number);
+
 /* NULL: there is none. "configs" may be NULL. */
 const struct config *configs_of_node(const struct configs *configs, int32_t node);
 
@@ -77,5 +88,9 @@ const struct config *configs_of_node(const struct configs *configs, int32_t node
  */
 const struct config *configs_next_for(const struct configs *configs, int32_t broker,
                                       const struct config *previous);
+
+/* The same for the active controller: each file of a controller, or else each. */
+const struct config *configs_next_of_controller(const struct configs *configs,
+                                                const struct config *previous);
 
 #endif

@@ -8,7 +8,7 @@
 #include "base/buffer.h"
 #include "base/chars.h"
 #include "record/kind.h"
-#include "record/settings.h"
+#include "state/setting_values.h"
 
 struct kmeta_bytes image_setting(const struct kmeta_image *image, int64_t type,
                                  struct kmeta_bytes resource, const char *name)
@@ -35,6 +35,18 @@ static bool take_if_set(struct setting_value *value, const char *key, enum setti
 	return text.data != NULL;
 }
 
+static struct kmeta_bytes applied_setting(struct setting_scope scope, const char *owner,
+                                          const char *key)
+{
+	const struct kmeta_bytes stored =
+		image_setting(scope.image, RESOURCE_BROKER, bytes_of(owner), key);
+	struct config_fault fault;
+
+	return stored.data && !config_is_ignored(scope.release, bytes_of(key), stored, &fault)
+	               ? stored
+	               : (struct kmeta_bytes){ 0 };
+}
+
 static bool take_of_broker(struct setting_scope scope, const char *key, struct setting_value *value)
 {
 	const struct config_entry *entry = scope.file ? config_entry(&scope.file->text, key) : NULL;
@@ -46,10 +58,8 @@ static bool take_of_broker(struct setting_scope scope, const char *key, struct s
 		                     strcmp(key, "node.id") ? "node.id" : "broker.id");
 	*digits_signed(id, scope.broker) = '\0';
 	return (scope.broker >= 0 &&
-	        take_if_set(value, key, SOURCE_BROKER,
-	                    image_setting(scope.image, RESOURCE_BROKER, bytes_of(id), key))) ||
-	       take_if_set(value, key, SOURCE_CLUSTER,
-	                   image_setting(scope.image, RESOURCE_BROKER, bytes_of(""), key)) ||
+	        take_if_set(value, key, SOURCE_BROKER, applied_setting(scope, id, key))) ||
+	       take_if_set(value, key, SOURCE_CLUSTER, applied_setting(scope, "", key)) ||
 	       (entry && take_if_set(value, key, SOURCE_FILE, entry->value));
 }
 
@@ -95,12 +105,12 @@ struct kmeta_bytes setting_in_effect(struct setting_scope scope, struct kmeta_by
 bool topic_elects_unclean(const struct kmeta_image *image, const struct configs *files,
                           struct kmeta_bytes topic)
 {
+	const struct config *file = configs_next_of_controller(files, NULL);
 	struct setting_value value;
 
-	setting_in_effect(scope_of_cluster(image, NULL), topic, UNCLEAN_SETTING, &value);
-	for (size_t i = 0; files && i < files->count && !setting_is_true(value.text); i++)
-		setting_in_effect(scope_of_cluster(image, &files->at[i]), topic, UNCLEAN_SETTING,
-		                  &value);
+	do
+		setting_in_effect(scope_of_file(image, file), topic, UNCLEAN_SETTING, &value);
+	while (!setting_is_true(value.text) && (file = configs_next_of_controller(files, file)));
 	return setting_is_true(value.text);
 }
 

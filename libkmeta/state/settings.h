@@ -59,7 +59,14 @@ static inline struct setting_scope scope_of_cluster(const struct kmeta_image *im
 	return (struct setting_scope){ image, -1, file, KAFKA_NEWEST };
 }
 
-/* True if the log, or else one of the files, allows a topic unclean elections. "files" may be NULL. */
+/* For the node of a file, which may be NULL. */
+static inline struct setting_scope scope_of_file(const struct kmeta_image *image,
+                                                 const struct config *file)
+{
+	return (struct setting_scope){ image, file ? file->node : -1, file, KAFKA_NEWEST };
+}
+
+/* True if the log, or else the file of a controller, allows a topic unclean elections. "files" may be NULL. */
 bool topic_elects_unclean(const struct kmeta_image *image, const struct configs *files,
                           struct kmeta_bytes topic);
 

@@ -3,6 +3,7 @@
 #include <stdlib.h>
 
 #include "base/finding.h"
+#include "problems/rule.h"
 #include "state/health.h"
 #include "state/walk.h"
 #include "whatif/departure.h"
@@ -162,14 +163,11 @@ enum kmeta_status kmeta_restarts(const struct kmeta_image *image, const char *wh
                                  kmeta_restart_seen *seen, void *context, struct kmeta_finding *why)
 {
 	struct restarts s = { .image = image, .is_one = who };
-	size_t counts[KMETA_PROBLEM_COUNT] = { 0 };
-	const struct kmeta_problem_options search = { .size = sizeof(search),
-		                                      .all_counts = counts,
-		                                      .all_counts_length = KMETA_PROBLEM_COUNT };
+	struct kmeta_causes *causes = NULL;
 	enum kmeta_status status = departure_begin(&s.departure, image, who, why);
 
-	if (status == KMETA_OK && image->old_settings)
-		status = kmeta_problems(image, &search, NULL, why);
+	if (status == KMETA_OK)
+		status = problems_of_start(image, &causes, why);
 	s.rows = calloc(2 * s.departure.count + 1, sizeof(*s.rows));
 	s.rack_rows = calloc(s.departure.count + 1, sizeof(*s.rack_rows));
 	if (!s.rows || !s.rack_rows) {
@@ -184,9 +182,10 @@ enum kmeta_status kmeta_restarts(const struct kmeta_image *image, const char *wh
 		row->size = sizeof(*row);
 		row->is_safe = !row->effects[KMETA_RESTART_LOSES_LEADER].count &&
 		               !row->effects[KMETA_RESTART_BELOW_MINIMUM].count &&
-		               !counts[KMETA_PROBLEM_OLD_SETTING_DELETES];
+		               !causes_endanger_start(causes);
 		seen(context, row);
 	}
+	kmeta_causes_free(causes);
 	free(s.rack_rows);
 	free(s.rows);
 	departure_release(&s.departure);

@@ -57,7 +57,7 @@ PATH=$KMETA_BIN:$PATH
 	run -0 kmeta image --problems "$TESTDATA/cases/ghost-controller/node-1@29"
 	[[ $output == *"kafka-cluster.sh unregister-controller --bootstrap-server HOST:PORT --id 7"* ]]
 	run -0 kmeta image --problems "$log"
-	[[ $output == *"only kmeta snapshot can leave it out"* && $output != *unregister-controller* ]]
+	[[ $output == *"kmeta recover --ignore=controllers/"* && $output != *unregister-controller* ]]
 }
 
 @test "a running quorum" {

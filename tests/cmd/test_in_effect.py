@@ -124,7 +124,9 @@ def hold_rights(at, lines):
             ours = {row[1:4]: row[4] for who in ('User:*', principal) for row in answer if row[0] == who}
             assert {key for key in ours if ours[key] == 'allow' and key[::2] in asked} == allowed, (at, principal, host)
         assert {
-            row for row in rows('type resource operation', 'access', f'--host={host}', *at, principal) if row[0] == 'topic'
+            row[:3]
+            for row in rows('type resource operation decision', 'access', f'--host={host}', *at, principal)
+            if row[0] == 'topic' and row[3] != 'allow-indirectly'
         } == {key for key in allowed if key[0] == 'topic' and key[1:2] in topics}
 
 
@@ -309,8 +311,13 @@ def test_every_setting_that_a_start_brings_back_is_named():
             write_metadata(Path('node'), f'{1 + len(start) + len(early):020}-{1:010}.checkpoint', checkpoint([], state, 1))
         back = {pair for pair in as_one_delta(stored, late).keys() - one_by_one({}, early + late).keys() if pair[0] in ids}
         named = {
-            (p['entity'][-1], p['message'].split('=')[0]): p['code'] for p in problems() if p['code'].startswith('old-setting')
+            (p['entity'][-1], p['message'].split('=')[0]): p['code']
+            for p in problems()
+            if p['code'] in ('old-setting', 'old-setting-deletes')
         }
+        waiting = {p['message'].split(' called ')[1][0] for p in problems() if p['code'] == 'old-setting-waits'}
+        left = as_one_delta(stored, late).keys() - stored.keys()
+        assert {name for name, key in left if name not in ids and key == 'retention.ms'} <= waiting and not waiting & ids.keys()
         # A delta may end earlier, so a name that had settings in the checkpoint may be named too.
         assert back <= named.keys() and {name for name, _ in named.keys() - back} <= {name for name, _ in stored}, (
             seed,

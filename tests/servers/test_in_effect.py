@@ -55,8 +55,7 @@ def test_configs_of_deleted_topics(c):
     usual = {name: c.settings[1].get(name) for name in hold}
     restart(c, {**hold, 'metadata.log.max.snapshot.interval.ms': 5000})
     c.await_snapshot(1)
-    for _ in old:
-        c.shell(cause(c, 'old-setting-deletes')['command'])
+    c.shell(cause(c, 'old-setting-deletes')['command'])
     assert not cause(c, 'old-setting-deletes')
     restart(c, usual)
     assert not harmed_topics(c)
