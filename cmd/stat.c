@@ -191,7 +191,9 @@ static bool stat_report(void *context, const struct kmeta_finding *finding)
 	struct common *c = context;
 	const bool is_outside =
 		finding->code == KMETA_UNUSABLE_CHECKPOINT || finding->code == KMETA_RECORDED_GAP ||
-		(source_is_gap(finding) && finding->offset <= c->filter->since.first);
+		(source_is_gap(finding) &&
+	         !filter_wants_offsets(c->filter,
+	                               (struct kmeta_range){ INT64_MIN, finding->offset - 1 }));
 
 	if (!is_outside || !c->quiet)
 		common_say(c, finding);

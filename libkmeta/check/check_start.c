@@ -419,6 +419,8 @@ static void doubt_unknown_writer(struct check_directory *d)
 
 	for (size_t i = 0; i < d->count && !unknown; i++)
 		unknown = first_unknown(&d->files[i].findings);
+	if (!unknown)
+		unknown = first_unknown(&d->findings);
 	if (!unknown && (unknown = first_unknown(&known.reasons)))
 		findings_keep_copy(&d->findings, unknown);
 	if (!unknown)

@@ -69,6 +69,8 @@ bool filter_wants_offsets(const struct kmeta_filter *filter, struct kmeta_range 
 {
 	const struct ranges *ranges = &filter->offsets;
 
+	if (offsets.last < filter->since.first)
+		return false;
 	for (size_t i = 0; i < ranges->count; i++)
 		if (offsets.last >= ranges->at[i].first && offsets.first <= ranges->at[i].last)
 			return true;

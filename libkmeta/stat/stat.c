@@ -814,6 +814,12 @@ static void name_releases(struct counter *c)
 	c->stats->highest_release = range.last < 0 ? KAFKA_NEWEST : (size_t)range.last;
 }
 
+static struct kmeta_range up_to_last(const struct ranges *ranges)
+{
+	return (struct kmeta_range){ INT64_MIN,
+		                     ranges && ranges->count ? ranges->hull.last : INT64_MAX };
+}
+
 enum kmeta_status stat_chosen(struct kmeta_stats **stats, const char *path,
                               const struct kmeta_stat_options *options, struct stat_choice choice,
                               struct kmeta_finding *why)
@@ -823,6 +829,13 @@ enum kmeta_status stat_chosen(struct kmeta_stats **stats, const char *path,
 		             .releases = { RELEASES_ALL, RELEASES_ALL },
 		             .why = why };
 	const struct kmeta_source_options window = { .until = &c.options.until };
+	/* Records before the range tell names and leaders, but those after it are not needed. */
+	const struct kmeta_range offsets =
+		up_to_last(choice.filter ? &choice.filter->offsets : NULL);
+	const struct kmeta_range times = up_to_last(choice.filter ? &choice.filter->times : NULL);
+	const struct kmeta_source_options asked = { .until = &c.options.until,
+		                                    .offsets = &offsets,
+		                                    .times = &times };
 	enum kmeta_status status = OPTIONS_TAKE(c.options, context, options, why);
 
 	if (status != KMETA_OK)
@@ -845,7 +858,7 @@ enum kmeta_status stat_chosen(struct kmeta_stats **stats, const char *path,
 		                  .context = c.options.context,
 		                  .until = c.options.until,
 		                  .filter = choice.filter,
-		                  .asked = &window };
+		                  .asked = &asked };
 	status = steps_begin(&c.steps, c.options.dialect, why);
 	if (status == KMETA_OK)
 		status = list_checkpoints(&c, path, why);

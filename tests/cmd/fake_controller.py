@@ -33,6 +33,7 @@ parser.add_argument('--node', type=int, default=1)
 parser.add_argument('--leader', type=int, default=1)
 parser.add_argument('--leader-port', type=int, default=0, help='where the leader is told to be')
 parser.add_argument('--host', default='localhost', help='the name that it tells for all controllers')
+parser.add_argument('--listen', default='127.0.0.1', help='the address of its port')
 parser.add_argument('--epoch', type=int, default=0, help='of the quorum; 0: that of the last batch')
 parser.add_argument('--log-start', type=int, default=0)
 parser.add_argument('--high-watermark', help='a file that holds it; it may change')
@@ -196,7 +197,10 @@ def answer_versions():
     return i16(0) + array([i16(k) + i16(lo) + i16(hi) + tags() for k, (lo, hi) in VERSIONS.items()]) + i32(0) + tags()
 
 
-def answer_cluster():
+def answer_cluster(request):
+    _, endpoint_type = request.number('b'), request.number('b')
+    if 'broker' in faults and endpoint_type == 1:
+        return i32(0) + i16(0) + string(None) + i8(1) + string(args.cluster) + i32(args.node) + array([]) + i32(0) + tags()
     nodes = [node(args.node, port) + string(None) + tags()]
     if args.leader_port:
         nodes.append(node(args.leader, args.leader_port) + string(None) + tags())
@@ -270,6 +274,10 @@ def fetch(version, request):
     if error:
         return partition_of_fetch(error, b'', leader_tag())
     withholds = offset == 0 and 'withholds' in faults
+    if 'retention' in faults:
+        most = 4096
+        if offset and once('retention'):
+            args.log_start = checkpoints[-1][0]
     # Kafka's validateOffsetAndEpoch().
     if withholds or ((offset or args.log_start) and (offset < args.log_start or last_epoch < epoch_of_start() or
                                                      (offset == args.log_start and last_epoch != epoch_of_start()))):
@@ -479,7 +487,7 @@ def serve(stream):
                 stream.sendall(i32(len(head + body)) + head + body)
                 return
         elif key == 60:
-            body = answer_cluster()
+            body = answer_cluster(request)
         elif key == 1:
             body = fetch(version, request)
         elif key == 59:
@@ -513,7 +521,7 @@ def main():
         if args.client_ca:
             context.verify_mode = ssl.CERT_REQUIRED
             context.load_verify_locations(args.client_ca)
-    listener = socket.create_server(('127.0.0.1', 0))
+    listener = socket.create_server((args.listen, 0))
     port = listener.getsockname()[1]
     print(port, flush=True)
     while True:

@@ -246,6 +246,36 @@ count_fetches() {
 	said 'only from Kafka 3.9 on'
 }
 
+@test "a broker that names the controller of another cluster gets no answer from that" {
+	serve
+	serve --faults broker --leader-port "$port" --cluster zzzzzzzzzzzzzzzzzzzzzw
+	run -2 --separate-stderr kmeta topics "$at"
+	[ -z "$output" ]
+	said zzzzzzzzzzzzzzzzzzzzzw
+}
+
+@test "a loopback name is not followed from a broker on another address" {
+	unshare -rn ip address add 192.0.2.1/32 dev lo || skip "needs a network namespace and ip"
+	export -f serve eventually
+	export BATS_TEST_DIRNAME log PATH=$KMETA_BIN:$PATH
+	# shellcheck disable=SC2016 # variables of the inner shell
+	run -2 --separate-stderr unshare -rn bash -ec 'ip link set lo up; ip address add 192.0.2.1/32 dev lo
+		servers=()
+		trap "kill \${servers[@]}" EXIT
+		serve
+		serve --faults broker --leader-port "$port" --listen 192.0.2.1
+		kmeta topics "192.0.2.1:$port"'
+	said 'forward port'
+	[ ! -s server.0.err ]
+}
+
+@test "a question is asked again if retention deletes records meanwhile" {
+	serve --faults retention
+	run -0 --separate-stderr kmeta dump --json "$at"
+	[ "$(tail -n 1 <<<"$output" | jq .offset)" = 1173 ]
+	[ "$(grep -c connection "$errors")" -gt 1 ]
+}
+
 @test "the controller behind a broker gets the login of the file, or nothing" {
 	properties security.protocol=SASL_PLAINTEXT sasl.mechanism=PLAIN "$(jaas plain.PlainLoginModule alice one)"
 	for login in '' PLAIN:alice:two; do

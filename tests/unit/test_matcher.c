@@ -30,6 +30,10 @@ static const char *const terms[][2] = {
 	{ "broker", "100.." },
 	{ "partition", "0" },
 	{ "topic", "nobody-has-this" },
+	{ "not-topic", "[a-m]*" },
+	/* The id of "orders" in kraft-4.3-full. */
+	{ "topic", "6Iw0X54eRwa0cl6YaNpYAg" },
+	{ "not-topic", "6Iw0X54eRwa0cl6YaNpYAg,bulk-1/0" },
 };
 
 /* One pass over a log, with a filter and the expected result. */
@@ -221,6 +225,36 @@ Test(matcher, as_decoded, .timeout = 300)
 		nftw(corpus, compare_filters, 20, FTW_PHYS);
 	cr_expect(refused > 100000 && accepted > 1000 && passes > refused / 2,
 	          "%zu refused, %zu passed over, %zu accepted", refused, passes, accepted);
+}
+
+/* The fast paths have to agree with the predicate for every combination of conditions too. */
+Test(matcher, conditions_by_lot, .timeout = 300)
+{
+	enum { TRIALS = 300, CONDITIONS = 3 };
+	const char *seed = getenv("SEED");
+	unsigned state = seed ? (unsigned)strtoul(seed, NULL, 10) : 1;
+	char path[4096];
+
+	snprintf(path, sizeof(path), "%s/real/kraft-4.3-full/node-1", getenv("TESTDATA"));
+	for (int trial = 0; trial < TRIALS; trial++) {
+		struct pass p = { .format = forms[trial % FORMS], .filter = kmeta_filter_new() };
+		struct kmeta_finding why;
+
+		for (int i = rand_r(&state) % CONDITIONS; i < CONDITIONS; i++) {
+			const char *const *term =
+				terms[1 + (size_t)rand_r(&state) % (COUNT(terms) - 1)];
+
+			cr_assert_eq(kmeta_filter_add(p.filter, term[0], term[1],
+			                              (struct kmeta_clock){ 0 }, &why),
+			             KMETA_OK);
+		}
+		p.matcher = kmeta_matcher_new(p.filter, p.format, KMETA_SHOW_UTC);
+		look_at_log(&p, path);
+		kmeta_matcher_free(p.matcher);
+		kmeta_filter_free(p.filter);
+	}
+	cr_expect(refused > 10000 && accepted > 1000, "%zu refused, %zu accepted", refused,
+	          accepted);
 }
 
 /* ---- searching the bytes ---- */
