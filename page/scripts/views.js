@@ -8,9 +8,12 @@ export const VIEWS = [
   { name: 'Report', command: ['report', '--output=html'], takes: 'logs', hint: '--time=14:00..15:00   --topic=orders' },
   { name: 'Problems', command: ['image', '--problems'], takes: 'one', hint: '--verbose   @14:05   --without=3' },
   { name: 'Verify', command: ['verify'], takes: 'all', hint: '--only=start --release=4.3.1' },
+  { name: 'Topics', command: ['topics'], takes: 'one', isWide: true, hint: 'orders   --sort=-partitions   --under-replicated   @14:05' },
+  { name: 'Partitions', command: ['partitions'], takes: 'one', isWide: true, hint: 'orders   --leaderless   --broker=3   @14:05' },
+  { name: 'Brokers', command: ['brokers'], takes: 'one', isWide: true, hint: '--sort=rack   @14:05' },
   { name: 'Records', command: ['dump'], takes: 'one', isWide: true, canSave: true, opensOnEnd: true,
     hint: '--topic=orders   --type=CONFIG   --time=14:00..15:00   --grep=TEXT   --since=start' },
-  { name: 'Difference', command: ['diff'], takes: 'two', isWide: true,
+  { name: 'Difference', command: ['diff'], takes: 'two', isWide: true, countsFirst: true,
     hint: '@14:00 @14:05   @snapshot-1 @snapshot   --topic=orders   -v   --stat   --by-name' },
   { name: 'Image', command: ['image'], takes: 'one', hint: 'topics/orders   brokers   --leaderless   @14:05', isWide: true },
   { name: 'History', command: ['history'], takes: 'one', hint: 'orders   orders/3   brokers/11', typed: '--brokers', isWide: true },
@@ -60,6 +63,11 @@ export function commandOf(view, chosen, typed, snapshots) {
   const later = view.takes === 'two' ? (takePoint(words) ?? '') : point;
 
   return ['kmeta', ...view.command, ...paths.map((path, index) => path + (index ? later : point)), ...words];
+}
+
+// The command that counts the changes by kind, unless the words ask for another form of output.
+export function countingCommand(view, command) {
+  return view.countsFirst && !command.some((word) => /^(--stat|-o|--output|--json|--log)/.test(word)) ? [...command, '--stat'] : undefined;
 }
 
 export function forShell(words) {

@@ -21,7 +21,8 @@ NODE = DATA / 'real/kraft-4.3-full/node-1'
 QUORUM = DATA / 'situations/healthy-quorum'
 METADATA = '__cluster_metadata-0'
 SEGMENT = '00000000000000000000.log'
-VIEWS = ['Overview', 'Report', 'Problems', 'Verify', 'Records', 'Difference', 'Image', 'History']
+VIEWS = ['Overview', 'Report', 'Problems', 'Verify', 'Topics', 'Partitions', 'Brokers',
+         'Records', 'Difference', 'Image', 'History']
 # It has summer time, and half hours.
 ZONE = 'America/St_Johns'
 
@@ -101,6 +102,9 @@ class Desk:
         """The command that the page names prints the same in the directory from which the files came."""
         is_cut = shown.status.startswith('only the first')
         status, output, messages = self.run_natively(shown, 3 << 20 if is_cut else -1)
+        if shown.command.startswith('kmeta diff') and '--stat' not in shown.command:
+            differs, counts, _ = self.run_natively(shown._replace(command=shown.command + ' --stat'), -1)
+            output = f'{counts}\n{output}' if differs == 1 and counts else output
         # With colours, a record without fields ends in the blanks that pad its type.
         seen = re.sub(r'(?m)(?<=[A-Z]) +$', '', shown.output) if shown.command.startswith('kmeta dump') else shown.output
         if is_cut:

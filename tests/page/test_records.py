@@ -1,5 +1,6 @@
 # SPDX-License-Identifier: Apache-2.0
 """The records with their download, and the difference."""
+import re
 import shutil
 
 import pytest
@@ -40,7 +41,8 @@ def test_two_dropped_snapshots(desk, tmp_path):
         shutil.copy(checkpoint, tmp_path / f'{number}.checkpoint')
     desk.drop(*sorted(tmp_path.iterdir()))
     shown = desk.check(desk.view('Difference'))
-    assert shown.command == 'kmeta diff 0.checkpoint 1.checkpoint' and shown.output
+    assert shown.command == 'kmeta diff 0.checkpoint 1.checkpoint'
+    assert re.match(r'(\w+ +\d+ added, \d+ removed, \d+ changed.*\n)+(.+\n)*\n[-+~] ', shown.output)
     desk.page.select_option('#other', '0.checkpoint')
     desk.page.select_option('#address', '1.checkpoint')
     assert desk.check(desk.shown()).command == 'kmeta diff 1.checkpoint 0.checkpoint'
