@@ -115,9 +115,25 @@ rows_of() {
 	shows 'DAMAGE at byte 8556'
 	press '!/580-0.*checkpoint<Enter><Enter><Enter>' 100x24 bad
 	answers 'this snapshot cannot be loaded'
+	press '!g<Enter>' 100x24 bad
+	shows '^── findings'
 	flipped "$quorum/node-3" other
 	press '!<Enter>' 100x24 "$node" "$quorum/node-2" other
 	shows '^ +843 .* [?] cannot be read'
+}
+
+@test "the verdict and the findings never name kmeta's own copy of an input" {
+	mkdir nodes
+	copy "$node" nodes/good
+	flipped "$quorum/node-3" nodes/bad
+	press '!z' 400x24 - <nodes/bad/$middle
+	shows '^  error +crc-mismatch .* 843[.][.]984 at byte 8556$'
+	shows_no odd-name
+	tar -cf nodes.tar nodes
+	opened 400 nodes.tar
+	send '!'
+	sees '^ damaged at offset 843: nodes.tar/nodes/bad: '
+	sees ' in nodes.tar/nodes/bad/'
 }
 
 @test "missing offsets have a line, also among no-ops, and ) finds it" {

@@ -23,12 +23,12 @@ KEYS = {'<Enter>': '\r', '<Tab>': '\t', '<S-Tab>': '\x1b[Z', '<Esc>': '\x1b', '<
         '<C-u>': '\x15', '<C-l>': '\x0c', '<lt>': '<',
         # After q the terminal would turn it into a signal.
         '<C-c>': '\x1b'}
-LETTERS = [*"jkbgGhlzsdtEFvywWYXqnN&:/\\=[]{}()%mf'JKpoecrH>+-?0159", *KEYS]
+LETTERS = [*"ROTP!jkbgGhlzsdtEFvywWYXqnN&:/\\=[]{}()%mf'JKpoecrH>+-?0159", *KEYS]
 PHRASES = ('G Gs Gt GE ma mb \'a Gd so sl sp sb <Enter>e <Enter><Tab><Tab>l G:partitions<Enter> G:topics<Enter> '
            ':brokers<Enter> :configs<Enter> :acls<Enter> :quotas<Enter> :features<Enter> :scram<Enter> :50%<Enter> '
            ':9<Enter> :@14:05<Enter> :topics/orders/3<Enter> :par<Tab><Tab><Enter> /none<Enter> \\e<Enter> '
            '/DAMAGE<Enter> /<Up><Enter> &type=PARTITION*<Enter> &topic=o*<Enter> &zz<Enter> &<Enter> +rf<Enter> '
-           ':w&file<Enter> :session&save&./it<Enter> :session&load&./it<Enter> vjjj 999j').split()
+           ':w&file<Enter> :session&save&./it<Enter> :session&load&./it<Enter> vjjj 999j !<Enter> Oj<Enter> Ojd').split()
 SIZES = [(80, 24), (140, 40), (250, 60), (20, 4), (300, 9), (40, 100), (1, 1)]
 
 

@@ -73,6 +73,7 @@ enum kmeta_status browser_open(struct browser *b, struct kmeta_finding *why)
 	s->wish.table = KMETA_ENTITY_KINDS;
 	b->prompt.complete = complete_prompt;
 	b->model.address = b->common.address;
+	b->model.output = &b->common.out;
 	b->model.dialect = b->common.dialect;
 	b->model.flags = b->common.flags;
 	if (new_states(s))

@@ -24,6 +24,8 @@ static bool judge_finding(void *judging, const struct kmeta_finding *finding)
 {
 	struct judging *g = judging;
 
+	if (g->j->has_pipe && finding->code == KMETA_ODD_NAME)
+		return true;
 	verdict_take_finding(&g->verdict, finding);
 	findings_keep_copy(&g->j->findings, finding);
 	return true;
@@ -52,7 +54,9 @@ static void judge_work(struct job *job, void *context)
 	struct judgement *j = context;
 	struct judging g = { .j = j };
 	struct quorum q = { .verifying = { .size = sizeof(q.verifying),
-		                           .checks = j->checks,
+		                           .checks =
+		                                   KMETA_CHECK_ALL &
+		                                   ~(j->has_pipe ? (unsigned)KMETA_CHECK_START : 0),
 		                           .dialect = j->dialect,
 		                           .judged = judge_start },
 		            .take_finding = judge_finding,
@@ -138,13 +142,11 @@ static struct judgement *judgement_start(const struct model *m)
 		return NULL;
 	*j = (struct judgement){ .paths = calloc(m->others_count + 1, sizeof(*j->paths)),
 		                 .dialect = m->dialect,
-		                 .checks = KMETA_CHECK_ALL,
+		                 .has_pipe = path_is_read_once(m->address),
 		                 .edition = m->edition,
 		                 .bytes = model_bytes(m),
 		                 .begun = clock_steady(),
 		                 .findings.limit = FINDINGS_KEPT };
-	if (path_to_verify(m, 0) == m->index->address)
-		j->checks &= ~(unsigned)KMETA_CHECK_START;
 	is_whole = j->paths != NULL;
 	for (size_t i = 0; is_whole && i <= m->others_count; i++)
 		if (path_to_verify(m, i))
@@ -164,6 +166,14 @@ static bool judgement_is_due(const struct model *m, const struct judgement *j)
 	        clock_steady() - j->ended > LEAST_PAUSE + PAUSE_FACTOR * (j->ended - j->begun));
 }
 
+static void hide_scratch_directory(const struct model *m, char *text)
+{
+	struct kmeta_buffer buffer = { .at = text, .size = strlen(text), .capacity = strlen(text) };
+
+	output_hide_temporary(m->output, &buffer);
+	text[buffer.size] = '\0';
+}
+
 /* The index goes first, since keys wait for it. */
 bool judge_tick(struct model *m, bool wait)
 {
@@ -175,6 +185,9 @@ bool judge_tick(struct model *m, bool wait)
 		return false;
 	judgement_free(judge->known);
 	*judge = (struct judge){ .known = judge->coming };
+	hide_scratch_directory(m, judge->known->verdict);
+	for (size_t i = 0; i < judge->known->findings.count; i++)
+		hide_scratch_directory(m, judge->known->findings.at[i].message);
 	return true;
 }
 

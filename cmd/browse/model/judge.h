@@ -14,9 +14,9 @@ struct judgement {
 	char **paths;
 	size_t count;
 	const char *dialect; /* an argument of the process */
-	unsigned checks;
-	int edition;   /* of the files, */
-	int64_t bytes; /* their size, */
+	bool has_pipe;       /* the first path is kmeta's copy of it, from which no server starts */
+	int edition;         /* of the files, */
+	int64_t bytes;       /* their size, */
 	int64_t begun, ended;
 
 	char verdict[400]; /* the first line of kmeta-verify */

@@ -32,6 +32,7 @@ struct model {
 	const char *address, *dialect;
 	const char *without; /* the state and its tables are as if these left; may be NULL */
 	const struct configs *files; /* of the servers; borrowed */
+	const struct output *output; /* knows the scratch directory; borrowed */
 	struct other *others;        /* borrowed */
 	size_t others_count;
 	bool is_host;        /* as in struct other */

@@ -7,7 +7,7 @@
 #include "way.h"
 
 struct findings_state {
-	struct outline outline; /* "from" is the number of a finding, from 1 on */
+	struct outline outline; /* "from" is the number of a finding, or -1 */
 	int64_t listed;         /* when the listed judgement ended */
 };
 
@@ -18,7 +18,8 @@ static struct findings_state *findings_of(const struct screen *s)
 
 /* ---- the list ---- */
 
-static void put_finding(struct content *content, const struct kmeta_finding *finding)
+static void put_finding(const struct model *m, struct content *content,
+                        const struct kmeta_finding *finding)
 {
 	const enum kmeta_severity severity = kmeta_code_severity(finding->code);
 	struct kmeta_buffer *out = &content->bytes;
@@ -28,15 +29,17 @@ static void put_finding(struct content *content, const struct kmeta_finding *fin
 	if (finding->offset >= 0)
 		kmeta_buffer_format(out, "offset %lld: ", (long long)finding->offset);
 	kmeta_buffer_format(out, "%s", finding->message);
-	if (finding->file)
+	if (finding->file && (judge_input_of(m, finding->file) || !path_is_read_once(m->address)))
 		kmeta_buffer_format(out, "  in %s", path_for_people(finding->file));
 	if (finding->position >= 0)
 		kmeta_buffer_format(out, " at byte %lld", (long long)finding->position);
 }
 
-static void list_severity(struct content *content, const struct findings *findings,
+static void list_severity(const struct model *m, struct content *content,
                           enum kmeta_severity severity)
 {
+	const struct findings *findings = &m->judge.known->findings;
+
 	for (size_t i = 0; i < findings->count; i++) {
 		struct outline_line *line;
 
@@ -45,9 +48,9 @@ static void list_severity(struct content *content, const struct findings *findin
 		line = content_begin(content, 0, (struct kmeta_bytes){ 0 });
 		if (!line)
 			return;
-		line->from = (int64_t)i + 1;
+		line->from = (int64_t)i;
 		line->style = style_of_severity(severity);
-		put_finding(content, &findings->at[i]);
+		put_finding(m, content, &findings->at[i]);
 		content_end(content);
 	}
 }
@@ -65,7 +68,7 @@ static void list_findings(struct screen *s, const struct judgement *j)
 		head->unfurls = true;
 	}
 	for (int severity = KMETA_ERROR; severity >= KMETA_NOTE; severity--)
-		list_severity(&content, &j->findings, (enum kmeta_severity)severity);
+		list_severity(s->model, &content, (enum kmeta_severity)severity);
 	if (more)
 		content_line(&content, 0, "", "and %lld more, which kmeta verify lists",
 		             (long long)more);
@@ -165,7 +168,7 @@ static void open_finding(struct screen *s)
 {
 	const struct outline_line *line = outline_at(findings_outline(s));
 	const struct kmeta_finding *finding =
-		line && line->from ? &s->model->judge.known->findings.at[line->from - 1] : NULL;
+		line && line->from >= 0 ? &s->model->judge.known->findings.at[line->from] : NULL;
 
 	if (finding && !go_to_finding(s, finding))
 		model_say(s->model, "this has no place in the log. %s",
