@@ -7,9 +7,9 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "base/buffer.h"
 #include "base/path.h"
 #include "browse/control/browser.h"
-#include "common/hosts.h"
 
 enum { DEFAULT_WIDTH = 80, DEFAULT_HEIGHT = 24, SIZE_LIMIT = 1000 };
 
@@ -17,6 +17,7 @@ struct browse_command {
 	struct browser browser;
 	struct other *others;
 	struct browser_wishes wishes;
+	struct kmeta_buffer terms;
 };
 
 static void take_size(struct common *common, const struct command_option *option, const char *value)
@@ -37,8 +38,23 @@ static const struct option_word themes[] = {
 	{ "", NULL }
 };
 
+/* A term of the filter that only kmeta-dump has besides. */
+#define TERM_OPTION(term, its_argument, its_help)                             \
+	.name = (term), .argument = (its_argument), .help = "only " its_help, \
+	.manual = "Only " its_help ".", TO_LIST(struct common, terms), .yields = true
+
 static const struct command_option browse_options[] = {
+	{ TERM_OPTION("type", "TYPE,...", "these record types"), .vocabulary = words_types,
+	  .value = "record type", .is_list = true, .any_case = true },
+	{ TERM_OPTION("not-type", "TYPE,...", "other record types"), .vocabulary = words_types,
+	  .value = "record type", .is_list = true, .any_case = true },
+	{ TERM_OPTION("epoch", "RANGE,...", "these leader epochs"), .value = "epochs (A..B)" },
+	{ TERM_OPTION("partition", "RANGE,...", "these partition numbers"),
+	  .value = "partitions (number or range)" },
+	{ TERM_OPTION("grep", "TEXT", "lines with this text"), .value = "text" },
+	{ TERM_OPTION("control", NULL, "control records") },
 	{ .name = "command",
+	  .group = GROUP_OUTPUT,
 	  .argument = "KEYS",
 	  .help = "press these keys on startup, such as G<Enter>; <C-d> is Ctrl-D, and <lt> is <",
 	  .manual =
@@ -47,6 +63,7 @@ static const struct command_option browse_options[] = {
 	  TO_TEXT(struct browse_command, wishes.keys),
 	  .value = "keys (G<Enter>, /orders<Enter>s)" },
 	{ .name = "keys",
+	  .group = GROUP_OUTPUT,
 	  .argument = "FILE",
 	  .help = "read key bindings, such as <C-n> down, from FILE",
 	  .manual =
@@ -54,11 +71,13 @@ static const struct command_option browse_options[] = {
 	  TO_TEXT(struct browse_command, wishes.keys_file),
 	  .value = "file of keys" },
 	{ .name = "print",
+	  .group = GROUP_OUTPUT,
 	  .help = "print the screen after --command, and exit",
 	  .manual =
 	          "Print the screen after `--command` as plain text, and exit. No terminal is needed.",
 	  TO_FLAG(struct browse_command, wishes.print) },
 	{ .name = "size",
+	  .group = GROUP_OUTPUT,
 	  .argument = "WxH",
 	  .help = "screen size for --print (default: 80x24)",
 	  .manual =
@@ -66,6 +85,7 @@ static const struct command_option browse_options[] = {
 	  TO_FUNCTION(take_size),
 	  .value = "columns and lines (80x24)" },
 	{ .name = "theme",
+	  .group = GROUP_OUTPUT,
 	  .argument = "THEME",
 	  .help = "colour theme",
 	  .manual = "Choose the colour theme: {words}.",
@@ -117,11 +137,39 @@ static void set_locale(bool print)
 		setlocale(LC_CTYPE, "C.UTF-8");
 }
 
+static void put_term(struct kmeta_buffer *out, const char *name, const char *value)
+{
+	buffer_format(out, "%s%s%s", out->size ? " " : "", name, value ? "=" : "");
+	for (; value && *value; value++)
+		buffer_format(out, "%s%c", *value == ' ' ? "\\" : "", *value);
+}
+
+/* The options become the line that & would take, which is shown and saved like a typed one. */
+static void join_terms(struct browse_command *c)
+{
+	struct common *common = &c->browser.common;
+
+	filters_prepare(common);
+	if (common->since)
+		put_term(&c->terms, "since", common->since);
+	if (common->until)
+		put_term(&c->terms, "until", common->until);
+	for (const struct option_value *term = common->terms.at;
+	     term && term < common->terms.at + common->terms.count; term++)
+		put_term(&c->terms, term->option->name,
+		         term->option->argument ? term->value : NULL);
+	buffer_char(&c->terms, '\0');
+	if (c->terms.failed)
+		common_usage(common, "out of memory");
+	c->wishes.terms = *c->terms.at ? c->terms.at : NULL;
+}
+
 static void browse_check(struct common *common)
 {
 	struct browse_command *c = (struct browse_command *)common;
 
 	check_keys(c);
+	join_terms(c);
 	set_locale(c->wishes.print);
 	if (!(common->flags & KMETA_SHOW_COLOR))
 		c->wishes.ground = GROUND_NONE;
@@ -180,11 +228,12 @@ static enum kmeta_status browse_run(struct common *common, struct kmeta_finding 
 
 	if (status != KMETA_OK || input_resolve(common, in, USE_FILES, why) != KMETA_OK)
 		return KMETA_FAILED;
-	*point = in->window.until;
 	b->model.is_host = in->origin == ORIGIN_HOST;
-	c->wishes.has_point = in->point != NULL;
+	c->wishes.has_point = strcmp(in->address, in->path) != 0;
 	/* Scripts count their keys from the start. */
-	if (!in->point && (c->wishes.print || c->wishes.keys))
+	if (c->wishes.has_point)
+		*point = in->window.until;
+	else if (c->wishes.print || c->wishes.keys)
 		point->kind = KMETA_POINT_START;
 	common->address = in->path;
 	c->wishes.files = &common->configs;
@@ -216,14 +265,15 @@ static const struct command browse_command = {
 		"INPUT@POINT opens the log at that point. Each OTHER is the log of another node to compare with.",
 	.examples = "  kmeta browse DIR            # open a log\n"
 		    "  kmeta browse DIR@14:16      # start at a time of day\n"
-		    "  kmeta browse node-1 node-2  # press = to compare the nodes\n",
-	.common_options = " command print without utc show-secrets ",
+		    "  kmeta browse node-1 node-2  # find where two nodes differ\n",
+	.common_options = " topic type since command print without utc show-secrets ",
 	.notes = "The exit status is 0 on success, and 2 on failure.",
-	.own_group = "Keys and screen",
+	.own_group = "Which records",
 	.options = browse_options,
 	.options_count = sizeof(browse_options) / sizeof(browse_options[0]),
 	.texts = browse_texts,
 	.operands = browse_operands,
+	.filters = FILTERS_OF_RECORDS,
 	.least = 1,
 	.missing = "name a segment, checkpoint or directory",
 	.check = browse_check,
@@ -242,6 +292,7 @@ int main(int argc, char **argv)
 	const int ended = terminal_ended();
 
 	free(c.others);
+	kmeta_buffer_release(&c.terms);
 	if (ended) {
 		signal(ended, SIG_DFL);
 		raise(ended);

@@ -251,6 +251,37 @@ rows_of() {
 	sees ' 2 brokers down$'
 }
 
+# ---- filters ----
+
+@test "the filters of kmeta-dump choose the same records as options and after &" {
+	local options terms
+	while IFS='|' read -r -a options; do
+		echo "${options[*]}"
+		"$KMETA_BIN/kmeta-dump" -q --utc -o text "${options[@]}" "$node" | awk '{ print $1 }' >wanted
+		[ -s wanted ]
+		browse -q --size=200x1000 "${options[@]}" "$node"
+		awk '$1 ~ /^[0-9]+$/ { print $1 }' <<<"$output" | diff wanted -
+		terms=("${options[@]// /\\ }")
+		press "&${terms[*]#--}<Enter>" 200x1000
+		awk '$1 ~ /^[0-9]+$/ { print $1 }' <<<"$output" | diff wanted -
+	done <<-'END'
+		--since=850|--until=870
+		--since=snapshot|--topic=orders,payments|--partition=0..2
+		--since=14:15:46|--until=2026-11-24 14:15:52|--not-topic=bulk-*|--not-type=NO_OP
+		--since=14:15:52.685|--until=14:15:52.685|--broker=11
+		--until=end-40s|--type=CONFIG|--type=TOPIC
+		--topic=6Iw0X54eRwa0cl6YaNpYAg|--offset=0..500,800..|--until=900
+		--time=14:15:50..14:16:00|--grep=isr=[] leader=none
+		--control|--epoch=2..
+	END
+	browse --type=NO_SUCH_TYPE "$node"
+	[ "$status" -eq 2 ]
+	browse --since=soon "$node"
+	[ "$status" -eq 2 ]
+	press '&until=soon<Enter>'
+	shows_no ' & until'
+}
+
 # ---- calm lines ----
 
 @test "every type has a short name that fits, and that searches and filters take" {

@@ -298,7 +298,7 @@ static bool kafka_runs_on(const char *path)
 static void open_first_view(struct browser *b, const struct browser_wishes *wishes)
 {
 	struct screen *s = &b->screen;
-	const bool is_free = !wishes->has_point && !wishes->keys;
+	const bool is_free = !wishes->has_point && !wishes->keys && !wishes->terms;
 
 	b->seeks_damage = is_free && !wishes->print && !b->model.others_count;
 	if (model_compares_states(&b->model)) {
@@ -321,6 +321,8 @@ int browser_run(struct browser *b, const struct browser_wishes *wishes)
 	cursor_move(&b->model, TO_START, 1);
 	b->model.without = wishes->without;
 	b->model.files = wishes->files;
+	if (wishes->terms)
+		filter_enter(&b->model, wishes->terms);
 	cursor_go_point(&b->model, wishes->point);
 	browser_settle(b);
 	if (!open_terminal(b, wishes, &width, &height) ||
@@ -334,7 +336,7 @@ int browser_run(struct browser *b, const struct browser_wishes *wishes)
 		take_own_keys(b);
 	b->script.keys = wishes->keys && *wishes->keys ? wishes->keys : NULL;
 	if (wishes->print) {
-		if (b->script.keys || b->screen.kind != VIEW_LOG ||
+		if (b->script.keys || wishes->terms || b->screen.kind != VIEW_LOG ||
 		    model_bytes(&b->model) <= SHORT_LOG)
 			press_without_terminal(b);
 		else

@@ -163,6 +163,7 @@ struct browser_wishes {
 	const char *without;         /* see struct model */
 	const struct configs *files; /* the same */
 	const char *keys_file;       /* the file of own keys; NULL: the default one */
+	const char *terms;           /* of the filter; may be NULL */
 	const char *keys;            /* of --command */
 	bool print;                  /* use no terminal, and print the last screen */
 	enum ground ground;

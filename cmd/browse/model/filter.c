@@ -7,6 +7,8 @@
 
 #include "../../common.h"
 #include "model.h"
+#include "select/filter.h"
+#include "select/window.h"
 #include "types.h"
 
 /* ---- which pages have matches: found in the background ---- */
@@ -98,13 +100,15 @@ bool filter_tick(struct model *m)
 
 /* ---- setting it ---- */
 
-static void filter_set(struct model *m, struct kmeta_filter *filter, const char *text)
+static void filter_set(struct model *m, struct kmeta_filter *filter, struct kmeta_point until,
+                       const char *text)
 {
 	struct rows_options options = rows_options(m->rows);
 
 	search_count_again(m);
 	filter_stop(m);
 	options.filter = filter;
+	options.until = until;
 	rows_set(m->rows, &options);
 	kmeta_filter_free(m->filter.terms);
 	free(m->filter.text);
@@ -117,12 +121,12 @@ static void filter_set(struct model *m, struct kmeta_filter *filter, const char 
 void filter_clear(struct model *m)
 {
 	if (m->rows)
-		filter_set(m, NULL, NULL);
+		filter_set(m, NULL, WINDOW_WHOLE.until, NULL);
 }
 
-const char *const filter_names[] = { "type=",      "not-type=", "topic=",  "not-topic=",
-	                             "partition=", "broker=",   "offset=", "time=",
-	                             "epoch=",     "control",   "grep=",   NULL };
+const char *const filter_names[] = { "type=",   "not-type=", "topic=", "not-topic=", "partition=",
+	                             "broker=", "offset=",   "time=",  "since=",     "until=",
+	                             "epoch=",  "control",   "grep=",  NULL };
 
 /* Returns false if a name is not a term, and lists the terms in "why". */
 static bool is_name(const char *name, struct kmeta_finding *why)
@@ -145,26 +149,71 @@ static bool is_name(const char *name, struct kmeta_finding *why)
 	return false;
 }
 
+/* Cuts off the next term. A backslash before a blank keeps that in it. NULL: there is none. */
+static char *next_term(char **rest)
+{
+	char *const term = *rest + strspn(*rest, " "), *from = term, *to = term;
+
+	for (; *from && *from != ' '; from++) {
+		from += from[0] == '\\' && from[1] == ' ';
+		*to++ = *from;
+		/* A blank after a comma continues a list. */
+		if (*from == ',' && memchr(term, '=', (size_t)(to - term)) &&
+		    strncmp(term, "grep=", 5) != 0)
+			from += strspn(from + 1, " ");
+	}
+	*rest = from + (*from != '\0');
+	*to = '\0';
+	return *term ? term : NULL;
+}
+
+/* Pages are filtered in any order, so a time becomes the offset at which the log reaches it. */
+static bool set_window(const struct model *m, struct kmeta_filter *filter,
+                       const char *const ends[2], struct kmeta_point *until,
+                       struct kmeta_finding *why)
+{
+	struct window window = WINDOW_WHOLE;
+	struct extent extent;
+	int64_t offset = INT64_MIN;
+	bool is_of_since;
+
+	if (window_resolve(&window, model_extent(m, &extent), ends[0], ends[1], clock_now(),
+	                   &is_of_since, why) != KMETA_OK)
+		return false;
+	if (window.since.kind == KMETA_POINT_OFFSET)
+		filter_begin_at(filter, window.since.value, INT64_MIN);
+	else if (window.since.kind == KMETA_POINT_TIME) {
+		const bool is_reached = extent_find_time(&extent, window.since.value, &offset);
+
+		filter_begin_at(filter, offset, is_reached ? INT64_MIN : window.since.value);
+	}
+	*until = window.until;
+	if (until->kind == KMETA_POINT_TIME && until->value < INT64_MAX &&
+	    extent_find_time(&extent, until->value + 1, &offset))
+		*until = moment_of_offset(offset).point;
+	return true;
+}
+
 /* Parses the terms of a line: NAME=VALUE, or text that a line should contain. */
 static bool add_terms(const struct model *m, struct kmeta_filter *filter, char *text,
-                      struct kmeta_finding *why)
+                      struct kmeta_point *until, struct kmeta_finding *why)
 {
-	char *rest = NULL;
+	const char *ends[2] = { NULL, NULL };
 
-	for (char *term = strtok_r(text, " ", &rest); term; term = strtok_r(NULL, " ", &rest)) {
+	for (char *term = next_term(&text); term; term = next_term(&text)) {
 		char *value = strchr(term, '=');
 		struct kmeta_clock clock = { 0 };
 		struct extent extent;
 		enum kmeta_status status;
 
-		/* A blank after a comma continues a list. */
-		while (value && strncmp(term, "grep=", 5) != 0 && strchr(term, '\0')[-1] == ',' &&
-		       strtok_r(NULL, " ", &rest))
-			*strchr(term, '\0') = ' ';
 		if (value)
 			*value++ = '\0';
 		if (value && !is_name(term, why))
 			return false;
+		if (value && (!strcmp(term, "since") || !strcmp(term, "until"))) {
+			ends[*term == 'u'] = value;
+			continue;
+		}
 		/* Only times need the clock of the log. */
 		if (value && !strcmp(term, "time") &&
 		    address_clock(model_extent(m, &extent), clock_now(), &clock, why) != KMETA_OK)
@@ -178,12 +227,13 @@ static bool add_terms(const struct model *m, struct kmeta_filter *filter, char *
 		if (status != KMETA_OK)
 			return false;
 	}
-	return true;
+	return set_window(m, filter, ends, until, why);
 }
 
 void filter_enter(struct model *m, const char *text)
 {
 	struct kmeta_filter *filter;
+	struct kmeta_point until;
 	struct kmeta_finding why;
 	char *copy;
 
@@ -198,11 +248,11 @@ void filter_enter(struct model *m, const char *text)
 	if (!filter || !copy) {
 		model_complain(m, "out of memory");
 		kmeta_filter_free(filter);
-	} else if (!add_terms(m, filter, copy, &why)) {
+	} else if (!add_terms(m, filter, copy, &until, &why)) {
 		model_complain(m, "%s", why.message);
 		kmeta_filter_free(filter);
 	} else {
-		filter_set(m, filter, text);
+		filter_set(m, filter, until, text);
 		filter_start(m);
 		cursor_refresh(m);
 	}

@@ -270,10 +270,3 @@ void model_close(struct model *m)
 		if (m->wake[i] >= 0)
 			close(m->wake[i]);
 }
-
-struct extent *model_extent(const struct model *m, struct extent *extent)
-{
-	extent_begin(extent, path_is_read_once(m->address) ? kmeta_pages_file(m->pages, 0).path
-	                                                   : m->address);
-	return extent;
-}

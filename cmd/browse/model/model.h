@@ -6,6 +6,7 @@
 #include <kmeta.h>
 
 #include "apart.h"
+#include "base/path.h"
 #include "counts.h"
 #include "cursor.h"
 #include "filter.h"
@@ -114,6 +115,11 @@ void model_toggle_secrets(struct model *m);
 void model_toggle_fold(struct model *m);
 
 /* Begins an extent of the log as it is now, and returns it. That of a pipe is of its copy. */
-struct extent *model_extent(const struct model *m, struct extent *extent);
+static inline struct extent *model_extent(const struct model *m, struct extent *extent)
+{
+	extent_begin(extent, path_is_read_once(m->address) ? kmeta_pages_file(m->pages, 0).path
+	                                                   : m->address);
+	return extent;
+}
 
 #endif

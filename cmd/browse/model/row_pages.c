@@ -3,6 +3,7 @@
 #include "row_pages.h"
 
 #include "base/buffer.h"
+#include "log/file.h"
 
 /* How many bytes all pages in memory may take. */
 enum { MEMORY_LIMIT = 32 << 20 };
@@ -34,6 +35,13 @@ static bool is_refused(struct rows *rows, const struct slot *slot, const struct 
 	return match == KMETA_MATCH_NO;
 }
 
+static bool row_is_past(const struct kmeta_point *until, const struct kmeta_batch *batch,
+                        const struct kmeta_record *record)
+{
+	return until->kind == KMETA_POINT_OFFSET ? record->offset >= until->value
+	                                         : source_is_past(until, batch);
+}
+
 static bool is_wanted(struct rows *rows, const struct slot *slot, const struct kmeta_row *row)
 {
 	const struct kmeta_filter *filter = rows->options.filter;
@@ -43,8 +51,8 @@ static bool is_wanted(struct rows *rows, const struct slot *slot, const struct k
 	struct kmeta_finding why;
 	bool wanted;
 
-	if (row->damage >= 0 || !kmeta_filter_record(filter, batch, &row->record) ||
-	    is_refused(rows, slot, row))
+	if (row->damage >= 0 || row_is_past(&rows->options.until, batch, &row->record) ||
+	    !kmeta_filter_record(filter, batch, &row->record) || is_refused(rows, slot, row))
 		return false;
 	if (kmeta_decode(&dialect, &row->record, &rows->fields, &why) == KMETA_OK)
 		line.fields = &rows->fields;

@@ -9,6 +9,7 @@
 struct rows_options {
 	bool fold;                         /* a run of no-ops is one line */
 	const struct kmeta_filter *filter; /* NULL: everything; borrowed */
+	struct kmeta_point until;          /* with a filter, where the log ends */
 	unsigned flags;                    /* KMETA_SHOW_ */
 };
 
