@@ -153,11 +153,16 @@ static void print_first_screen(struct browser *b)
 	} while (browser_is_busy(b) && (!b->screen.is_certain || b->model.cursor.aim.reach));
 }
 
+/* A long log is verified beside the keys, of which only those in the findings wait for it. */
 static void press_without_terminal(struct browser *b)
 {
 	do {
+		const bool waits =
+			b->screen.kind == VIEW_FINDINGS || model_bytes(&b->model) <= SHORT_LOG;
+
 		browser_tick(b, true);
-		judge_tick(&b->model, true);
+		if (waits || !b->model.judge.coming)
+			judge_tick(&b->model, waits);
 		browser_draw(b);
 	} while (!b->quit && (browser_is_busy(b) || press_next(b)));
 	while (!b->quit && tick_aside(b, true))

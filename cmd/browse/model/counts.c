@@ -47,7 +47,8 @@ static void counts_work(struct job *job, void *context)
 	const struct kmeta_reach_options options = { .progress = job_goes_on, .context = job };
 	struct kmeta_finding ignored; /* the view of the state says why it is unknown */
 
-	job_give_way();
+	if (m->is_interactive)
+		job_give_way();
 	c->made = (struct counted){ .state = STATE_UNKNOWN };
 	if (moment_load(m, c->pages, c->moment, &c->image, options, &ignored) == KMETA_OK &&
 	    moment_suppose(m, &c->image, &ignored) == KMETA_OK)

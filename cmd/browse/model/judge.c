@@ -65,7 +65,8 @@ static void judge_work(struct job *job, void *context)
 	struct kmeta_finding why;
 
 	(void)job;
-	job_give_way();
+	if (j->gives_way)
+		job_give_way();
 	g.verdict = (struct verdict){ .options = &q.verifying, .names_address = j->count > 1 };
 	if (quorum_read_disks(&q, (const char *const *)j->paths, j->count, &why) != KMETA_OK &&
 	    !q.totals.unreadable) {
@@ -143,6 +144,7 @@ static struct judgement *judgement_start(const struct model *m)
 	*j = (struct judgement){ .paths = calloc(m->others_count + 1, sizeof(*j->paths)),
 		                 .dialect = m->dialect,
 		                 .has_pipe = path_is_read_once(m->address),
+		                 .gives_way = m->is_interactive,
 		                 .edition = m->edition,
 		                 .bytes = model_bytes(m),
 		                 .begun = clock_steady(),

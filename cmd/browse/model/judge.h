@@ -15,8 +15,9 @@ struct judgement {
 	size_t count;
 	const char *dialect; /* an argument of the process */
 	bool has_pipe;       /* the first path is kmeta's copy of it, from which no server starts */
-	int edition;         /* of the files, */
-	int64_t bytes;       /* their size, */
+	bool gives_way;
+	int edition;   /* of the files, */
+	int64_t bytes; /* their size, */
 	int64_t begun, ended;
 
 	char verdict[400]; /* the first line of kmeta-verify */
