@@ -322,11 +322,11 @@ changes() {
 		shows '^the table cannot be made: '
 	press ':topics<Enter>' 100x24 "$faults/bitflip-crc/00000000000000000000.log"
 	shows '^── topics ─'
-	: >empty.log
-	press ':topics<Enter>' 100x24 empty.log
+	: >00000000000000000000.log
+	press ':topics<Enter>' 100x24 00000000000000000000.log
 	shows '^── topics ─'
 	[ "$(grep -c '^  there is no record$' <<<"$output")" -eq 2 ]
-	press ':topics<Enter><Enter>jkblpo<lt>>rH' 100x24 empty.log
+	press ':topics<Enter><Enter>jkblpo<lt>>rH' 100x24 00000000000000000000.log
 }
 
 @test "a directory with only checkpoints shows the newest one" {
