@@ -280,6 +280,10 @@ rows_of() {
 	[ "$status" -eq 2 ]
 	press '&until=soon<Enter>'
 	shows_no ' & until'
+	browse --topic=orders "$node/$middle"
+	shows '^topics from before offset 730 have no names here'
+	browse --topic=orders "$quorum/node-11"
+	shows_no 'no names'
 }
 
 # ---- calm lines ----

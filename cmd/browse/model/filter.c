@@ -230,6 +230,26 @@ static bool add_terms(const struct model *m, struct kmeta_filter *filter, char *
 	return set_window(m, filter, ends, until, why);
 }
 
+/* Records of partitions have only the id of their topic. */
+static void say_if_names_lack(struct model *m, const struct kmeta_filter *filter)
+{
+	struct extent extent;
+	struct kmeta_finding ignored; /* then there is no snapshot to learn from */
+	char *path = NULL;
+	int64_t end;
+
+	if ((!filter->topics.count && !filter->not_topics.count) || m->is_checkpoint ||
+	    !extent_read_start(model_extent(m, &extent)) || extent.start.offset <= 1)
+		return;
+	if (kmeta_newest_checkpoint(m->index->address, INT64_MAX, &path, &end, &ignored) !=
+	    KMETA_OK)
+		model_complain(
+			m,
+			"topics from before offset %lld have no names here, so records may be judged wrongly: give the id, or open the directory with its snapshot",
+			(long long)extent.start.offset);
+	free(path);
+}
+
 void filter_enter(struct model *m, const char *text)
 {
 	struct kmeta_filter *filter;
@@ -253,6 +273,7 @@ void filter_enter(struct model *m, const char *text)
 		kmeta_filter_free(filter);
 	} else {
 		filter_set(m, filter, until, text);
+		say_if_names_lack(m, filter);
 		filter_start(m);
 		cursor_refresh(m);
 	}
