@@ -15,6 +15,9 @@ enum { BUSY_MILLISECONDS = 50, IDLE_MILLISECONDS = 500 };
 /* --print shows the first screen of a longer log at once, without verdict and counts. */
 enum { SHORT_LOG = 4 << 20 };
 
+/* Below this, a low priority would only delay the header on a busy machine. */
+enum { LONG_LOG = 64 << 20 };
+
 static const struct view *const browser_views[VIEWS] = {
 	[VIEW_LOG] = &log_view,
 	[VIEW_RECORD] = &record_view,
@@ -271,6 +274,7 @@ static bool open_terminal(struct browser *b, const struct browser_wishes *wishes
 	}
 	terminal_size(b->terminal, width, height);
 	b->model.is_interactive = true;
+	b->model.gives_way = model_bytes(&b->model) > LONG_LOG;
 	return true;
 }
 

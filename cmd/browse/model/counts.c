@@ -47,7 +47,7 @@ static void counts_work(struct job *job, void *context)
 	const struct kmeta_reach_options options = { .progress = job_goes_on, .context = job };
 	struct kmeta_finding ignored; /* the view of the state says why it is unknown */
 
-	if (m->is_interactive)
+	if (m->gives_way)
 		job_give_way();
 	c->made = (struct counted){ .state = STATE_UNKNOWN };
 	if (moment_load(m, c->pages, c->moment, &c->image, options, &ignored) == KMETA_OK &&

@@ -54,7 +54,7 @@ bool job_wait(struct job *job, int milliseconds)
 
 void job_give_way(void)
 {
-	enum { NICENESS = 5 };
+	enum { NICENESS = 15 };
 
 	setpriority(PRIO_PROCESS, 0, getpriority(PRIO_PROCESS, 0) + NICENESS);
 }

@@ -144,7 +144,7 @@ static struct judgement *judgement_start(const struct model *m)
 	*j = (struct judgement){ .paths = calloc(m->others_count + 1, sizeof(*j->paths)),
 		                 .dialect = m->dialect,
 		                 .has_pipe = path_is_read_once(m->address),
-		                 .gives_way = m->is_interactive,
+		                 .gives_way = m->gives_way,
 		                 .edition = m->edition,
 		                 .bytes = model_bytes(m),
 		                 .begun = clock_steady(),

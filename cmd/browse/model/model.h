@@ -40,6 +40,7 @@ struct model {
 	unsigned flags;      /* KMETA_SHOW_ */
 	bool raw_cells;      /* copied cells get no guard against formulas */
 	bool is_interactive; /* false with --print: each key waits for all work */
+	bool gives_way;      /* verdict and counts take so long that other work must go first */
 	int wake[2];         /* a pipe; jobs write to it when they end */
 
 	struct apart apart; /* if the input is a checkpoint with its log */
