@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* problems_dynamic.c: finds the dynamic configs of brokers that a start ignores, refuses or may drop. */
 #include <fnmatch.h>
+#include <stdlib.h>
 
 #include "alter/alter.h"
 #include "base/chars.h"
@@ -10,20 +11,19 @@
 
 /* A config of one broker, or a cluster default. */
 struct dynamic {
-	const struct kmeta_entity *entity;
+	const struct item *item;
 	struct stored_setting stored;
 	char name[128];
 	int32_t broker; /* -1: all */
 };
 
-static bool take_dynamic(const struct problems *p, const struct kmeta_entity *entity,
-                         struct dynamic *d)
+static bool take_dynamic(const struct item *item, struct dynamic *d)
 {
 	int64_t id = -1;
 
-	d->entity = entity;
-	d->stored = item_setting(image_item(p->image, KMETA_CONFIG, entity->key));
-	if (d->stored.type != RESOURCE_BROKER || d->stored.name.size >= sizeof(d->name) ||
+	d->item = item;
+	d->stored = item_setting(item);
+	if (d->stored.name.size >= sizeof(d->name) ||
 	    (d->stored.resource.size && !config_long(d->stored.resource, 0, INT32_MAX, &id)))
 		return false;
 	snprintf(d->name, sizeof(d->name), "%.*s", (int)d->stored.name.size,
@@ -32,19 +32,53 @@ static bool take_dynamic(const struct problems *p, const struct kmeta_entity *en
 	return true;
 }
 
+static int compare_dynamic(const void *a, const void *b)
+{
+	return item_order(((const struct dynamic *)a)->item, ((const struct dynamic *)b)->item);
+}
+
+/* A walk would sort the configs of all topics too. */
+static enum kmeta_status each_dynamic(struct problems *p,
+                                      void (*judge)(struct problems *p, const struct dynamic *d))
+{
+	struct kmeta_buffer all = { 0 };
+	struct dynamic d;
+
+	for (size_t i = 0; i < p->image->resources.capacity; i++) {
+		const struct resource *own = p->image->resources.slots[i].value;
+
+		for (const struct item *item = own ? own->first : NULL;
+		     item && item_setting(item).type == RESOURCE_BROKER; item = item->next)
+			if (take_dynamic(item, &d))
+				buffer_add(&all, &d, sizeof(d));
+	}
+	if (all.size)
+		qsort(all.at, all.size / sizeof(d), sizeof(d), compare_dynamic);
+	for (size_t i = 0; i < all.size / sizeof(d); i++)
+		judge(p, (const struct dynamic *)(const void *)all.at + i);
+	p->key.failed |= all.failed;
+	kmeta_buffer_release(&all);
+	return KMETA_OK;
+}
+
 /* Each has a cause of its own, since each has its own cure. The id sets it apart from its other problems. */
 static bool begin_dynamic_problem(struct problems *p, const struct dynamic *d)
 {
+	struct kmeta_entity entity;
+
 	if (!problem_begin_for(p,
 	                       (struct blame){ BLAME_SETTING, (int32_t)p->code, d->stored.name }))
 		return false;
-	kmeta_entity_path(&p->path, d->entity, 0);
+	if (snapshot_item(&p->snapshot, d->item, &entity, p->why) == KMETA_OK)
+		kmeta_entity_path(&p->path, &entity, 0);
+	else
+		p->path.failed = true;
 	return true;
 }
 
 static void end_dynamic_problem(struct problems *p, const struct dynamic *d)
 {
-	problem_end(p, problem_since_item(p, KMETA_CONFIG, d->entity->key));
+	problem_end(p, problem_since_item(p, KMETA_CONFIG, key_of_item(d->item)));
 }
 
 /* Returns the next file that a broker with this config may start with. NULL: there are no more. */
@@ -72,26 +106,23 @@ static bool is_ignored(const struct problems *p, const struct dynamic *d,
 
 /* ---- invalid and read-only values ---- */
 
-static bool judge_value(struct problems *p, const struct kmeta_entity *entity, void *context)
+static void judge_value(struct problems *p, const struct dynamic *d)
 {
 	struct config_fault fault;
-	struct dynamic d;
 
-	(void)context;
-	if (!take_dynamic(p, entity, &d) || !is_ignored(p, &d, &fault) ||
-	    !begin_dynamic_problem(p, &d))
-		return true;
+	if (!is_ignored(p, d, &fault) || !begin_dynamic_problem(p, d))
+		return;
 	problem_say(p, "Kafka ignores it, since it %s", fault.clause);
 	problem_next(p, "delete it, with --bootstrap-controller if a broker refuses that");
-	d.stored.value = (struct kmeta_bytes){ 0 };
-	problem_put_alter(p, d.stored);
-	end_dynamic_problem(p, &d);
-	return true;
+	problem_put_alter(p, (struct stored_setting){ .type = RESOURCE_BROKER,
+	                                              .resource = d->stored.resource,
+	                                              .name = d->stored.name });
+	end_dynamic_problem(p, d);
 }
 
 static enum kmeta_status problems_ignored(struct problems *p)
 {
-	return problem_each(p, KMETA_CONFIG, judge_value, NULL);
+	return each_dynamic(p, judge_value);
 }
 
 /* ---- records that only the log keeps ---- */
@@ -130,35 +161,32 @@ static bool is_inherited(const struct problems *p, const char *name)
 	return false;
 }
 
-static bool judge_keeper(struct problems *p, const struct kmeta_entity *entity, void *context)
+static void judge_keeper(struct problems *p, const struct dynamic *d)
 {
 	struct config_fault fault;
-	struct dynamic d;
 
-	(void)context;
-	if (!take_dynamic(p, entity, &d) || is_ignored(p, &d, &fault))
-		return true;
-	for (const struct config *file = NULL; (file = next_file_for(p, &d, file));) {
-		if (!keeps_records(file, d.stored) ||
-		    !is_inherited(p, setting_of_topics(d.stored.name)) ||
-		    !begin_dynamic_problem(p, &d))
+	if (is_ignored(p, d, &fault))
+		return;
+	for (const struct config *file = NULL; (file = next_file_for(p, d, file));) {
+		if (!keeps_records(file, d->stored) ||
+		    !is_inherited(p, setting_of_topics(d->stored.name)) ||
+		    !begin_dynamic_problem(p, d))
 			continue;
 		problem_say(
 			p,
 			"it keeps records that the file would not, and a start can drop dynamic configs: put ");
-		problem_say_setting(p, d.stored.name, d.stored.value);
+		problem_say_setting(p, d->stored.name, d->stored.value);
 		problem_say(p, " into ");
 		text_string(&p->message, bytes_of(file->name));
 		problem_say(p, " too");
 		problem_next(p, "give the server.properties of every broker that value");
-		end_dynamic_problem(p, &d);
+		end_dynamic_problem(p, d);
 	}
-	return true;
 }
 
 static enum kmeta_status problems_kept_by_log(struct problems *p)
 {
-	return p->image->files ? problem_each(p, KMETA_CONFIG, judge_keeper, NULL) : KMETA_OK;
+	return each_dynamic(p, judge_keeper);
 }
 
 /* ---- thread counts ---- */
@@ -235,29 +263,26 @@ static void judge_count_with(struct problems *p, const struct dynamic *d, int64_
 	end_dynamic_problem(p, d);
 }
 
-static bool judge_count(struct problems *p, const struct kmeta_entity *entity, void *context)
+static void judge_count(struct problems *p, const struct dynamic *d)
 {
 	const struct config *file;
-	struct dynamic d;
 	int64_t count;
 
-	(void)context;
-	if (!take_dynamic(p, entity, &d) || !is_thread_count(d.name) ||
-	    !config_long(chars_trim(d.stored.value), 1, INT32_MAX, &count) ||
-	    (d.broker >= 0 && !problem_broker(p, d.broker) &&
-	     !configs_of_node(p->image->files, d.broker)))
-		return true;
-	file = configs_next_for(p->image->files, d.broker, NULL);
-	if (!file || (file->lacks_broker && d.broker != file->node))
-		judge_count_with(p, &d, count, NULL);
-	for (file = NULL; (file = next_file_for(p, &d, file));)
-		judge_count_with(p, &d, count, file);
-	return true;
+	if (!is_thread_count(d->name) ||
+	    !config_long(chars_trim(d->stored.value), 1, INT32_MAX, &count) ||
+	    (d->broker >= 0 && !problem_broker(p, d->broker) &&
+	     !configs_of_node(p->image->files, d->broker)))
+		return;
+	file = configs_next_for(p->image->files, d->broker, NULL);
+	if (!file || (file->lacks_broker && d->broker != file->node))
+		judge_count_with(p, d, count, NULL);
+	for (file = NULL; (file = next_file_for(p, d, file));)
+		judge_count_with(p, d, count, file);
 }
 
 static enum kmeta_status problems_counts(struct problems *p)
 {
-	return problem_each(p, KMETA_CONFIG, judge_count, NULL);
+	return each_dynamic(p, judge_count);
 }
 
 /* ---- the rows ---- */
