@@ -126,7 +126,7 @@ LINK    = $(CC) $(SANITIZERS) $(STATIC_LINK) $(CFLAGS) $(LDFLAGS) -o $@ $(filter
 
 # ---- Sources: a layer of the library uses only layers before it (tools/lint checks this) ----
 
-ROOMS := base record log net select print state effect changes alter problems whatif timeline events node stat check quorum merge \
+ROOMS := base record log text net select print state effect changes alter problems whatif timeline events node stat check quorum merge \
          rewrite store backup plan recovery deprecated
 
 # The files of the browser. Each uses only files before it.

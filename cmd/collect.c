@@ -37,7 +37,7 @@ static const struct option_text collect_texts[] = {
 	  "Accepted as by every command. The archive always has the credentials of the log." },
 	{ "dialect", "accepted and ignored",
 	  "Accepted as by every command. No record is decoded." },
-	{ "quiet", NULL, "Say nothing but errors." },
+	{ "quiet", "print only errors", "Say nothing but errors." },
 	{ NULL, NULL, NULL }
 };
 
@@ -165,7 +165,9 @@ static enum kmeta_status collect_run(struct common *common, struct kmeta_finding
 	struct kmeta_finding notice;
 
 	for (size_t n = 0; status == KMETA_OK && n < common->inputs_count; n++)
-		status = input_refuse_point(&common->inputs[n], "kmeta collect takes a whole disk, without @POINT", why);
+		status =
+			input_refuse_point(&common->inputs[n],
+		                           "kmeta collect takes a whole disk, without @POINT", why);
 	if (status == KMETA_OK)
 		status = disk_list_open(&c->disks, common->paths, common->inputs_count, why);
 	if (status == KMETA_OK && !c->skips_checksums && disk_list_measure(c->disks, &notice))

@@ -5,6 +5,7 @@
 #include "base/path.h"
 #include "base/typed.h"
 #include "common/absent.h"
+#include "common/texts.h"
 #include "select/filter.h"
 #include <stdlib.h>
 #include <string.h>
@@ -177,7 +178,7 @@ static const struct command_option diff_options[] = {
 };
 
 static const struct option_text diff_texts[] = {
-	{ "quiet", NULL,
+	{ "quiet", "print no differences: the exit status has the result",
 	  "Print no differences, and only errors on standard error: the exit status has the result. "
 	  "`--stat` and the script of `-o sh` are still printed." },
 	{ NULL, NULL, NULL }
@@ -195,6 +196,8 @@ static void diff_check(struct common *c)
 	struct diff *d = (struct diff *)c;
 
 	filters_prepare(c);
+	if (d->format == DIFF_SH)
+		texts_refuse_hidden(c, "no script");
 	if (d->log && (c->since || c->terms.count))
 		common_usage(c, "--log compares whole batches, so it takes no filter but --until");
 	if (d->by_name && c->filter->brokers.count)

@@ -228,7 +228,8 @@ static void fetch_check(struct common *c)
 		f->segment_bytes =
 			f->retain_time || f->retain_bytes ? retained_segment : default_segment;
 	f->to_stdout = f->out && !strcmp(f->out, "-");
-	f->has_reader = f->out && spool_is_temporary(f->out) && path_for_people(f->out) != f->out;
+	f->has_reader = f->out && spool_has_mark(f->out, SPOOL_TEMPORARY) &&
+	                path_for_people(f->out) != f->out;
 	if (f->to_stdout && isatty(STDOUT_FILENO))
 		common_usage(c, "a log is binary: send it to a file or a pipe");
 	if (f->to_stdout && (f->checkpoints || f->over_gap))

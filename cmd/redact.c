@@ -61,7 +61,8 @@ static const struct command_option redact_options[] = {
 static const struct option_text redact_texts[] = {
 	{ "show-secrets", "accepted and ignored: secrets are always replaced",
 	  "Accepted as by every command. Secrets are always replaced." },
-	{ "quiet", NULL, "Print no report, and print only errors as messages." },
+	{ "quiet", "print no report, and only errors",
+	  "Print no report, and print only errors as messages." },
 	{ NULL, NULL, NULL }
 };
 

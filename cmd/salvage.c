@@ -34,7 +34,8 @@ static const struct command_option salvage_options[] = {
 };
 
 static const struct option_text salvage_texts[] = {
-	{ "quiet", NULL, "Print no report, and print only errors as messages." },
+	{ "quiet", "print no report, and only errors",
+	  "Print no report, and print only errors as messages." },
 	{ NULL, NULL, NULL }
 };
 

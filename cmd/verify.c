@@ -190,7 +190,7 @@ static const struct command_option verify_options[] = {
 static const struct option_text verify_texts[] = {
 	{ "utc", NULL, "Print times in UTC and not in local time." },
 	{ "show-secrets", NULL, "Accepted and ignored: findings never contain secrets." },
-	{ "quiet", NULL,
+	{ "quiet", "print only findings that affect the exit status",
 	  "Print only the findings that affect the exit status. With `text`, a clean log prints nothing." },
 	{ NULL, NULL, NULL }
 };

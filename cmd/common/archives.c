@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* archives.c: unpacks the archives that the command line names, each once. */
+/* archives.c: unpacks the archives and converts the texts that the command line names, each once. */
 #include "archives.h"
 
 #include <errno.h>
@@ -13,6 +13,7 @@
 #include "node/unpack.h"
 #include "peek.h"
 #include "scratch.h"
+#include "texts.h"
 
 static bool make_directories_below(char *path, size_t existing)
 {
@@ -53,8 +54,6 @@ enum kmeta_status archives_new_place(struct common *c, const char *name, char **
 	               : finding_system(why, NULL, errno, doing);
 }
 
-#ifdef KMETA_WITH_ARCHIVE
-
 /* Returns the start of a path up to the first thing that is no directory. The caller frees it. */
 static char *outer_file_of(const char *path)
 {
@@ -70,73 +69,89 @@ static char *outer_file_of(const char *path)
 	return outer;
 }
 
-static enum kmeta_status add_archive(struct archives *archives, struct common *c, const char *name,
-                                     struct kmeta_finding *why)
-{
-	struct unpack unpack = {
-		.archive = name, .limits = UNPACK_LIMITS, .progress = common_progress, .context = c
-	};
-	struct unpacked *at =
-		array_room(archives->at, &archives->capacity, archives->count + 1, sizeof(*at));
-	char *directory = NULL;
-	enum kmeta_status status;
+#ifdef KMETA_WITH_ARCHIVE
 
-	if (!at)
-		return finding_memory(why);
-	archives->at = at;
-	status = archives_new_place(c, name, &directory, why);
-	unpack.directory = directory;
-	if (status == KMETA_OK)
-		status = unpack_archive(&unpack, why);
+static enum kmeta_status unpack_to(struct common *c, const char *name, struct unpacked *place,
+                                   struct kmeta_finding *why)
+{
+	struct unpack unpack = { .archive = name,
+		                 .directory = place->path,
+		                 .limits = UNPACK_LIMITS,
+		                 .progress = common_progress,
+		                 .context = c };
+	const enum kmeta_status status = unpack_archive(&unpack, why);
+
 	progress_hide(&c->progress);
-	why->file = NULL;
-	if (status != KMETA_OK) {
-		free(directory);
-		return status;
-	}
-	if (unpack.left_out.code != KMETA_SOUND)
+	if (status == KMETA_OK && unpack.left_out.code != KMETA_SOUND)
 		common_note(c, "%s: %s", name, unpack.left_out.message);
-	at[archives->count++] = (struct unpacked){ directory, unpack.has_files };
-	return KMETA_OK;
+	place->has_files = unpack.has_files;
+	return status;
+}
+
+#endif
+
+/* END: it is no archive after all, or this build reads none. The reader of the file then says what it is. */
+static enum kmeta_status add_place(struct archives *archives, struct common *c, const char *name,
+                                   enum guess guess, struct kmeta_finding *why)
+{
+	struct unpacked place = { 0 };
+	enum kmeta_status status = KMETA_END;
+
+	if (common_is_following(c))
+		common_usage(c, "--follow waits for new records, but %s is %s", name,
+		             guess == GUESS_TEXT ? "a text" : "an archive");
+	if (!ARRAY_RESERVE(archives->at, archives->capacity, archives->count + 1))
+		return finding_memory(why);
+	if (guess == GUESS_TEXT &&
+	    (status = archives_new_place(c, name, &place.path, why)) == KMETA_OK)
+		status = texts_convert(c, name, place.path, &place.text, why);
+#ifdef KMETA_WITH_ARCHIVE
+	if (guess == GUESS_ARCHIVE &&
+	    (status = archives_new_place(c, name, &place.path, why)) == KMETA_OK)
+		status = unpack_to(c, name, &place, why);
+#endif
+	why->file = NULL;
+	if (status == KMETA_OK)
+		archives->at[archives->count++] = place;
+	else
+		free(place.path);
+	return status;
+}
+
+/* The text of one file stands for that file, and not for a directory that has nothing else. */
+static enum kmeta_status find_in_place(const struct unpacked *place, const char *rest,
+                                       struct unpacked *now, struct kmeta_finding *why)
+{
+	const bool is_one_file = !*rest && place->text.files == 1;
+
+	*now = *place;
+	if (asprintf(&now->path, "%s%s%s", place->path, is_one_file ? "/" : rest,
+	             is_one_file ? place->text.last_file : "") >= 0)
+		return KMETA_OK;
+	now->path = NULL;
+	return finding_memory(why);
 }
 
 enum kmeta_status archives_open(struct archives *archives, struct common *c, const char *path,
                                 struct unpacked *now, struct kmeta_finding *why)
 {
-	char *name = outer_file_of(path), *inner;
+	char *name = outer_file_of(path);
 	enum kmeta_status status = KMETA_OK;
+	enum guess guess;
 	size_t n = 0;
 
 	if (!name)
 		return finding_memory(why);
 	while (n < archives->count && strcmp(path_for_people(archives->at[n].path), name) != 0)
 		n++;
-	if (n == archives->count && (status = peek_for_archive(name, why)) == KMETA_OK) {
-		if (common_is_following(c))
-			common_usage(c, "--follow waits for new records, but %s is an archive",
-			             name);
-		status = add_archive(archives, c, name, why);
-	}
-	if (status == KMETA_OK &&
-	    asprintf(&inner, "%s%s", archives->at[n].path, path + strlen(name)) < 0)
-		status = finding_memory(why);
-	else if (status == KMETA_OK)
-		*now = (struct unpacked){ inner, archives->at[n].has_files };
+	if (n == archives->count && (status = peek_into(name, &guess, why)) == KMETA_OK)
+		status = guess == GUESS_NEITHER ? KMETA_END
+		                                : add_place(archives, c, name, guess, why);
+	if (status == KMETA_OK)
+		status = find_in_place(&archives->at[n], path + strlen(name), now, why);
 	free(name);
 	return status;
 }
-
-#else
-
-/* The reader of the file says that it is an archive. */
-enum kmeta_status archives_open(struct archives *archives, struct common *c, const char *path,
-                                struct unpacked *now, struct kmeta_finding *why)
-{
-	(void)archives, (void)c, (void)path, (void)now, (void)why;
-	return KMETA_END;
-}
-
-#endif
 
 void archives_release(struct archives *archives)
 {

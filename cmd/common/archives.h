@@ -1,13 +1,14 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* archives.h: unpacks the archives that the command line names, each once. */
+/* archives.h: unpacks the archives and converts the texts that the command line names, each once. */
 #ifndef COMMON_ARCHIVES_H
 #define COMMON_ARCHIVES_H
 
 #include "command.h"
 
 struct unpacked {
-	char *path;     /* its name for people is the one that the user gave */
-	bool has_files; /* the archive has more than directories */
+	char *path;             /* its name for people is the one that the user gave */
+	bool has_files;         /* the archive has more than directories */
+	struct text_facts text; /* without files, if it is an archive */
 };
 
 struct archives {
@@ -21,7 +22,7 @@ enum kmeta_status archives_new_place(struct common *c, const char *name, char **
 
 /*
  * Takes ARCHIVE or ARCHIVE/DIRECTORY, and says where that is now; the caller frees that path. END: the
- * path leads to no archive.
+ * path leads to no archive and no text.
  */
 enum kmeta_status archives_open(struct archives *archives, struct common *c, const char *path,
                                 struct unpacked *now, struct kmeta_finding *why);

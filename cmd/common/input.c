@@ -22,13 +22,15 @@ size_t input_path_size(const char *operand)
 	return address_path_size(operand, clock_now());
 }
 
-void input_begin(struct input *in, const struct common *c, const char *path, const char *point, enum input_origin origin)
+void input_begin(struct input *in, const struct common *c, const char *path, const char *point,
+                 enum input_origin origin)
 {
 	const char *until = *point ? NULL : c->until;
 
 	*in = (struct input){ .path = strdup(path), .origin = origin, .window = WINDOW_WHOLE };
 	if (!in->path || asprintf(&in->address, "%s%s", path, point) < 0 ||
-	    asprintf(&in->until_address, "%s%s%s", path, until ? "@" : point, until ? until : "") < 0)
+	    asprintf(&in->until_address, "%s%s%s", path, until ? "@" : point, until ? until : "") <
+	            0)
 		common_usage(c, "out of memory");
 	in->point = *point || until ? in->until_address + strlen(path) + 1 : NULL;
 	in->name = origin >= ORIGIN_ARCHIVE ? path_for_people(in->address) : in->address;
@@ -58,7 +60,8 @@ bool input_is_log(const char *path)
 		return false;
 	if (extent.is_directory)
 		return search_ends_at(path);
-	return strchr(path, '/') || !source_is_foreign(path, &what) || !strstr(what.message, "is text");
+	return strchr(path, '/') || !source_is_foreign(path, &what) ||
+	       !strstr(what.message, "is text");
 }
 
 const struct log_mark *input_start(struct input *in)
@@ -68,7 +71,8 @@ const struct log_mark *input_start(struct input *in)
 
 const struct log_mark *input_end(struct input *in)
 {
-	return extent_read_end(&in->extent, false) && !in->extent.is_snapshot ? &in->extent.end : NULL;
+	return extent_read_end(&in->extent, false) && !in->extent.is_snapshot ? &in->extent.end
+	                                                                      : NULL;
 }
 
 struct kmeta_clock inputs_clock(const struct common *c, const char *time)
@@ -81,7 +85,8 @@ struct kmeta_clock inputs_clock(const struct common *c, const char *time)
 		struct kmeta_clock own;
 
 		/* The command reports an input that cannot be read. */
-		if (address_clock(&in->extent, clock.now, &own, &why) != KMETA_OK && in->origin == ORIGIN_PIPE)
+		if (address_clock(&in->extent, clock.now, &own, &why) != KMETA_OK &&
+		    in->origin == ORIGIN_PIPE)
 			common_usage(c, "--time: %s", why.message);
 		clock.latest = own.latest > clock.latest ? own.latest : clock.latest;
 	}
@@ -101,15 +106,18 @@ static void note_past_end(struct common *c, const struct input *in)
 {
 	const struct extent *e = &in->extent;
 	const struct log_mark end = e->checkpoint.offset > e->end.offset ? e->checkpoint : e->end;
-	const char *span = time_is_relative(in->point, strlen(in->point)) ? strchr(in->point, '-') : NULL;
+	const char *span =
+		time_is_relative(in->point, strlen(in->point)) ? strchr(in->point, '-') : NULL;
 
 	if (!strcmp(in->point, "now"))
 		return;
 	if (end.offset < 0)
-		common_note(c, "%s: this is the state of the snapshot, at %s", in->until_address, local_time(c, end.time).at);
+		common_note(c, "%s: this is the state of the snapshot, at %s", in->until_address,
+		            local_time(c, end.time).at);
 	else
-		common_note(c, "%s is after the end of the log, @%lld at %s: this is the end%s%s%s", in->until_address,
-		            (long long)end.offset, local_time(c, end.time).at, span ? "; @end" : "", span ? span : "",
+		common_note(c, "%s is after the end of the log, @%lld at %s: this is the end%s%s%s",
+		            in->until_address, (long long)end.offset, local_time(c, end.time).at,
+		            span ? "; @end" : "", span ? span : "",
 		            span ? " counts from there" : "");
 }
 
@@ -119,10 +127,12 @@ static void settle_until(struct common *c, struct input *in)
 	const struct log_mark *start = until.kind == KMETA_POINT_TIME ? input_start(in) : NULL;
 
 	if (until.is_of_day && !time_is_same_day(until.value, clock_now()))
-		common_note(c, "%s is on another day: %s", in->until_address, local_time(c, until.value).at);
+		common_note(c, "%s is on another day: %s", in->until_address,
+		            local_time(c, until.value).at);
 	if (start && !start->offset && until.value < start->time)
-		common_note(c, "%s is before the beginning of the log, at %s: the state is still empty", in->until_address,
-		            local_time(c, start->time).at);
+		common_note(
+			c, "%s is before the beginning of the log, at %s: the state is still empty",
+			in->until_address, local_time(c, start->time).at);
 	window_settle(&in->window, &in->extent);
 	if (in->window.is_past_end)
 		note_past_end(c, in);
@@ -133,11 +143,13 @@ void input_note_start(struct common *c, const struct input *in, struct log_mark 
 	const struct kmeta_point since = in->window.since;
 
 	if (since.kind == KMETA_POINT_TIME && start.offset >= 0 && since.value < start.time)
-		common_note(c, "--since=%s is %s, and the log begins later, at %s", c->since, time_text(since.value).at,
-		            time_text(start.time).at);
+		common_note(c, "--since=%s is %s, and the log begins later, at %s", c->since,
+		            time_text(since.value).at, time_text(start.time).at);
 	else if (!in->window.is_about_state && window_precedes(&in->window, start))
-		common_note(c, "%s: the log begins at offset %lld: earlier records of this range are not in it", in->address,
-		            (long long)start.offset);
+		common_note(
+			c,
+			"%s: the log begins at offset %lld: earlier records of this range are not in it",
+			in->address, (long long)start.offset);
 }
 
 void input_note_state(struct common *c, const struct input *in, const struct kmeta_image *state)
@@ -147,29 +159,37 @@ void input_note_state(struct common *c, const struct input *in, const struct kme
 
 	if (!in->extent.is_end_hidden)
 		return;
-	if (state->has_base && state->base.end_offset == end && until.kind >= KMETA_POINT_OFFSET && until.value != end)
+	if (state->has_base && state->base.end_offset == end && until.kind >= KMETA_POINT_OFFSET &&
+	    until.value != end)
 		common_note(c, "%s: this is the state of the snapshot, at %s", in->until_address,
 		            local_time(c, kmeta_image_moment(state).timestamp).at);
 	else if (until.kind == KMETA_POINT_OFFSET && until.value > end)
-		common_note(c, "%s is after the end of the log, @%lld: this is the end", in->until_address, (long long)end);
+		common_note(c, "%s is after the end of the log, @%lld: this is the end",
+		            in->until_address, (long long)end);
 }
 
 /* A directory that was only formatted has a snapshot of its first voters, and has lost nothing. */
 static void note_no_segments(struct common *c, struct input *in)
 {
-	if (in->extent.is_directory && !input_end(in) && in->extent.is_snapshot && in->extent.end.offset > 0)
-		common_note(c, "%s has no segment, only snapshots: what follows is not the log, and its offsets and times are those of a snapshot", in->path);
+	if (in->extent.is_directory && !input_end(in) && in->extent.is_snapshot &&
+	    in->extent.end.offset > 0)
+		common_note(
+			c,
+			"%s has no segment, only snapshots: what follows is not the log, and its offsets and times are those of a snapshot",
+			in->path);
 }
 
 /* ---- the range ---- */
 
-static enum kmeta_status take_ends(struct input *in, const char *since, bool *is_of_since, struct kmeta_finding *why)
+static enum kmeta_status take_ends(struct input *in, const char *since, bool *is_of_since,
+                                   struct kmeta_finding *why)
 {
 	*is_of_since = false;
-	if ((!in->point || strcmp(in->address, in->until_address) != 0) && in->origin == ORIGIN_DISK &&
-	    address_check_path(in->path, why) != KMETA_OK)
+	if ((!in->point || strcmp(in->address, in->until_address) != 0) &&
+	    in->origin == ORIGIN_DISK && address_check_path(in->path, why) != KMETA_OK)
 		return KMETA_FAILED;
-	if (window_resolve(&in->window, &in->extent, since, in->point, clock_now(), is_of_since, why) == KMETA_OK)
+	if (window_resolve(&in->window, &in->extent, since, in->point, clock_now(), is_of_since,
+	                   why) == KMETA_OK)
 		return KMETA_OK;
 	why->file = in->address;
 	return KMETA_FAILED;
@@ -182,23 +202,27 @@ static void refuse_reversed(const struct common *c, struct input *in)
 	if (in->point && c->until && !is_option)
 		common_usage(c, "%s has a point already: leave out that or --until", in->address);
 	if (window_is_reversed(&in->window, &in->extent))
-		common_usage(c, "--since=%s is after %s%s", c->since, is_option ? "--until=" : "@", in->point);
+		common_usage(c, "--since=%s is after %s%s", c->since, is_option ? "--until=" : "@",
+		             in->point);
 	if (in->window.until.kind != KMETA_POINT_END && common_is_following(c))
-		common_usage(c, "--follow waits for new records, but %s has an end point", in->address);
+		common_usage(c, "--follow waits for new records, but %s has an end point",
+		             in->address);
 }
 
 /* A time becomes a place in the log, so that a clock that goes back later loses no record. */
-static void find_first_record(struct input *in)
+static void place_first_record(struct input *in)
 {
 	const struct kmeta_point since = in->window.since;
 
 	in->first_offset = since.kind == KMETA_POINT_OFFSET ? since.value : INT64_MIN;
 	in->first_time = since.kind == KMETA_POINT_END ? INT64_MAX : INT64_MIN;
-	if (since.kind == KMETA_POINT_TIME && !extent_find_time(&in->extent, since.value, &in->first_offset))
+	if (since.kind == KMETA_POINT_TIME &&
+	    !extent_find_time(&in->extent, since.value, &in->first_offset))
 		in->first_time = since.value;
 }
 
-static enum kmeta_status resolve_window(struct common *c, struct input *in, enum input_use use, struct kmeta_finding *why)
+static enum kmeta_status resolve_window(struct common *c, struct input *in, enum input_use use,
+                                        struct kmeta_finding *why)
 {
 	const struct kmeta_filter *filter = c->filter;
 	bool is_of_since;
@@ -217,7 +241,7 @@ static enum kmeta_status resolve_window(struct common *c, struct input *in, enum
 	settle_until(c, in);
 	if (use == USE_RECORDS) {
 		note_no_segments(c, in);
-		find_first_record(in);
+		place_first_record(in);
 	}
 	if (use != USE_FILES && window_has_bounds(&in->window) && input_start(in))
 		input_note_start(c, in, in->extent.start);
@@ -226,7 +250,8 @@ static enum kmeta_status resolve_window(struct common *c, struct input *in, enum
 	return KMETA_OK;
 }
 
-enum kmeta_status input_resolve(struct common *c, struct input *in, enum input_use use, struct kmeta_finding *why)
+enum kmeta_status input_resolve(struct common *c, struct input *in, enum input_use use,
+                                struct kmeta_finding *why)
 {
 	struct input *log = in->whole ? in->whole : in;
 
@@ -243,7 +268,8 @@ enum kmeta_status input_resolve(struct common *c, struct input *in, enum input_u
 	return KMETA_OK;
 }
 
-enum kmeta_status input_point(struct input *in, struct kmeta_point *point, struct kmeta_finding *why)
+enum kmeta_status input_point(struct input *in, struct kmeta_point *point,
+                              struct kmeta_finding *why)
 {
 	bool is_of_since;
 	const enum kmeta_status status = take_ends(in, NULL, &is_of_since, why);
@@ -252,13 +278,16 @@ enum kmeta_status input_point(struct input *in, struct kmeta_point *point, struc
 	return status;
 }
 
-enum kmeta_status input_refuse_point(struct input *in, const char *message, struct kmeta_finding *why)
+enum kmeta_status input_refuse_point(struct input *in, const char *message,
+                                     struct kmeta_finding *why)
 {
 	struct kmeta_point point;
 
 	if (input_point(in, &point, why) != KMETA_OK)
 		return KMETA_FAILED;
-	return point.kind == KMETA_POINT_END ? KMETA_OK : common_fault(why, KMETA_BAD_ARGUMENT, in->address, "%s", message);
+	return point.kind == KMETA_POINT_END
+	               ? KMETA_OK
+	               : common_fault(why, KMETA_BAD_ARGUMENT, in->address, "%s", message);
 }
 
 void input_before_since(struct common *c, struct input *in, struct input *earlier)
@@ -271,7 +300,8 @@ void input_before_since(struct common *c, struct input *in, struct input *earlie
 	else if (point.kind == KMETA_POINT_OFFSET)
 		snprintf(text, sizeof(text), "@%lld", (long long)point.value);
 	else
-		snprintf(text, sizeof(text), "@%s", point.kind == KMETA_POINT_START ? "start" : "end");
+		snprintf(text, sizeof(text), "@%s",
+		         point.kind == KMETA_POINT_START ? "start" : "end");
 	input_begin(earlier, c, in->path, text, in->origin);
 	earlier->extent = in->extent;
 	earlier->window.is_about_state = earlier->is_resolved = true;
@@ -280,6 +310,21 @@ void input_before_since(struct common *c, struct input *in, struct input *earlie
 }
 
 /* ---- holding ---- */
+
+/* No later record shows this loss. An excerpt can still be dumped and counted. */
+static bool lacks_end_of_batch(const struct input *in, struct kmeta_finding *why)
+{
+	const struct kmeta_point until = in->window.until;
+
+	if (!in->text.cut_offset || !in->window.is_about_state ||
+	    (until.kind != KMETA_POINT_END &&
+	     (until.kind != KMETA_POINT_OFFSET || until.value <= in->text.cut_offset)))
+		return false;
+	common_fault(why, KMETA_OFFSET_GAP, NULL,
+	             "the records from %lld on are missing: the text ends inside a batch",
+	             (long long)in->text.cut_offset);
+	return true;
+}
 
 void input_hold(struct common *c, struct input *in, kmeta_report *report, void *context)
 {
@@ -291,6 +336,8 @@ void input_hold(struct common *c, struct input *in, kmeta_report *report, void *
 		return;
 	in->is_held = true;
 	kind = window_hold(&in->window, &log->extent, &loss);
+	if (kind == WINDOW_WHOLLY_THERE && lacks_end_of_batch(in, &loss))
+		kind = WINDOW_MEETS_DAMAGE;
 	if (kind == WINDOW_WHOLLY_THERE || (kind == WINDOW_MEETS_DAMAGE && c->trouble))
 		return;
 	loss.file = in->path;

@@ -6,11 +6,12 @@
 #include <kmeta.h>
 
 #include "select/window.h"
+#include "text/convert.h"
 
 struct common;
 
-/* An archive is unpacked and a host is copied, so the path of both is a temporary directory. */
-enum input_origin { ORIGIN_DISK, ORIGIN_PIPE, ORIGIN_ARCHIVE, ORIGIN_HOST };
+/* An archive is unpacked, a text is converted and a host is copied, so their paths are temporary. */
+enum input_origin { ORIGIN_DISK, ORIGIN_PIPE, ORIGIN_ARCHIVE, ORIGIN_TEXT, ORIGIN_HOST };
 
 struct input {
 	char *path;
@@ -19,6 +20,7 @@ struct input {
 	const char *name;    /* the address as people know it, without a temporary directory */
 	const char *point;   /* the text after the @, or that of --until; NULL: none */
 	enum input_origin origin;
+	struct text_facts text; /* zeros for other origins */
 	struct extent extent;
 	struct window window; /* see input_resolve() */
 	struct input *whole;  /* the directory, if its segments are named one by one; or NULL */
@@ -40,7 +42,8 @@ enum input_use {
 size_t input_path_size(const char *operand);
 
 /* "point" is empty, or begins with its @. Ends the process if memory runs out. */
-void input_begin(struct input *in, const struct common *c, const char *path, const char *point, enum input_origin origin);
+void input_begin(struct input *in, const struct common *c, const char *path, const char *point,
+                 enum input_origin origin);
 void input_release(struct input *in);
 
 /* True if a path that follows an input is a log too, and no name of a topic or an entity. */
@@ -52,13 +55,16 @@ bool input_is_log(const char *path);
  * Gives the input its window, by its point and the options, and makes it the one that messages name.
  * Notes where the window is not what it may seem. Ends the process if an option is wrong.
  */
-KMETA_CHECKED enum kmeta_status input_resolve(struct common *c, struct input *in, enum input_use use, struct kmeta_finding *why);
+KMETA_CHECKED enum kmeta_status input_resolve(struct common *c, struct input *in,
+                                              enum input_use use, struct kmeta_finding *why);
 
 /* Returns only the point, without a note, and also if it is after the end of this log. */
-KMETA_CHECKED enum kmeta_status input_point(struct input *in, struct kmeta_point *point, struct kmeta_finding *why);
+KMETA_CHECKED enum kmeta_status input_point(struct input *in, struct kmeta_point *point,
+                                            struct kmeta_finding *why);
 
 /* FAILED with this message: the input has another point than its end. */
-KMETA_CHECKED enum kmeta_status input_refuse_point(struct input *in, const char *message, struct kmeta_finding *why);
+KMETA_CHECKED enum kmeta_status input_refuse_point(struct input *in, const char *message,
+                                                   struct kmeta_finding *why);
 
 /* Makes "earlier" the state of a resolved input before its first wanted record. */
 void input_before_since(struct common *c, struct input *in, struct input *earlier);

@@ -18,6 +18,7 @@ struct opener {
 	struct archives archives;
 	const char *point; /* of the current operand, with its @; may be empty */
 	enum input_origin origin;
+	struct text_facts text;
 	struct kmeta_finding why;
 };
 
@@ -30,6 +31,7 @@ static enum kmeta_status add_input(struct opener *o, const char *path)
 		return finding_memory(&o->why);
 	in = &c->inputs[c->inputs_count++];
 	input_begin(in, c, path, o->point, o->origin);
+	in->text = o->text;
 	if (c->command->shows_state && !*o->point)
 		common_note_part_of_log(c, in);
 	return KMETA_OK;
@@ -184,7 +186,8 @@ static bool is_above_logs(const char *path)
 {
 	struct kmeta_finding ignored; /* then it is a word */
 	struct search_result found = { 0 };
-	const bool is = may_be_above_logs(path) && search_below(&found, path, &ignored) == KMETA_OK && found.count;
+	const bool is = may_be_above_logs(path) &&
+	                search_below(&found, path, &ignored) == KMETA_OK && found.count;
 
 	search_result_release(&found);
 	return is;
@@ -200,7 +203,8 @@ static enum kmeta_status open_operand_path(struct opener *o, const char *path)
 	status = archives_open(&o->archives, o->c, path, &now, &o->why);
 	if (now.path) {
 		path = now.path;
-		o->origin = ORIGIN_ARCHIVE;
+		o->origin = now.text.files ? ORIGIN_TEXT : ORIGIN_ARCHIVE;
+		o->text = now.text;
 	}
 	if (status == KMETA_OK || status == KMETA_END)
 		status = may_be_above_logs(path) ? open_below(o, path, now.has_files)
@@ -226,10 +230,12 @@ static bool is_further_input(struct opener *o, const char *operand)
 	const bool is_like_path = strpbrk(path, "/.") || *path == '-';
 	bool is = false;
 
-	if (*path && strcmp(path, "/") != 0 && (is_like_path || strcmp(operand, o->c->typed[0]) != 0))
+	if (*path && strcmp(path, "/") != 0 &&
+	    (is_like_path || strcmp(operand, o->c->typed[0]) != 0))
 		is = input_is_log(path) ||
-		     (is_like_path && (!strcmp(path, "-") || config_is_at(path) || is_above_logs(path) ||
-		                       archives_open(&o->archives, o->c, path, &now, &o->why) != KMETA_END));
+		     (is_like_path &&
+		      (!strcmp(path, "-") || config_is_at(path) || is_above_logs(path) ||
+		       archives_open(&o->archives, o->c, path, &now, &o->why) != KMETA_END));
 	free(now.path);
 	free(path);
 	return is;
@@ -266,6 +272,7 @@ static enum kmeta_status open_operand(struct opener *o, const char *operand)
 	enum kmeta_status status;
 
 	o->point = operand + strlen(path);
+	o->text = (struct text_facts){ 0 };
 	o->origin = host_is_named(path) ? ORIGIN_HOST : ORIGIN_DISK;
 	if (o->origin == ORIGIN_HOST)
 		status = add_input(o, o->c->command->asks_hosts ? path : hosts_open(o->c, path));

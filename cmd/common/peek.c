@@ -1,6 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* peek.c: tells whether a file or a pipe has an archive, without taking bytes from its reader. */
-#ifdef KMETA_WITH_ARCHIVE
+/* peek.c: tells whether a file or a pipe has an archive or a text, without taking bytes from its reader. */
 #include "peek.h"
 
 #include <errno.h>
@@ -17,7 +16,6 @@
 #include "base/port.h"
 #include "base/typed.h"
 #include "log/logdir.h"
-#include "node/unpack.h"
 
 enum { RELAY_PIECE = 64 << 10 };
 
@@ -40,30 +38,31 @@ static bool read_start_up_to(int fd, int64_t from, struct kmeta_buffer *start, s
 	return true;
 }
 
-/* Reads little at first, since the writer of a pipe may pause. */
-static enum kmeta_status guess_by_start(int fd, int64_t from, struct kmeta_buffer *start)
+static enum guess guess_by_start(int fd, int64_t from, struct kmeta_buffer *start)
 {
-	enum unpack_guess guess = UNPACK_NEEDS_MORE;
+	enum guess guess = GUESS_NEEDS_MORE;
 	bool has_more = true;
 
-	for (size_t size = 1; guess == UNPACK_NEEDS_MORE && has_more && size <= UNPACK_GUESS_MOST;
+	for (size_t size = 1; guess == GUESS_NEEDS_MORE && has_more && size <= GUESS_MOST;
 	     size *= 2) {
 		has_more = read_start_up_to(fd, from, start, size);
-		guess = unpack_guess(kmeta_buffer_bytes(start));
+		guess = guess_by_bytes(kmeta_buffer_bytes(start));
 	}
-	return guess == UNPACK_YES ? KMETA_OK : KMETA_END;
+	return guess == GUESS_NEEDS_MORE ? GUESS_NEITHER : guess;
 }
 
-static enum kmeta_status peek_into_file(int fd)
+static enum guess peek_into_file(int fd)
 {
 	struct kmeta_buffer start = { 0 };
-	const enum kmeta_status status = guess_by_start(fd, lseek(fd, 0, SEEK_CUR), &start);
+	const enum guess guess = guess_by_start(fd, lseek(fd, 0, SEEK_CUR), &start);
 
 	kmeta_buffer_release(&start);
-	return status;
+	return guess;
 }
 
 /* ---- pipes ---- */
+
+#ifndef __wasi__
 
 /* Bytes cannot be put back into a pipe. So a new one takes its place, and a thread fills that. */
 struct relay {
@@ -124,26 +123,27 @@ static int start_relay(struct relay *r, int fd)
 	return error;
 }
 
-static enum kmeta_status peek_into_pipe(int fd, struct kmeta_finding *why)
+static enum kmeta_status peek_into_pipe(int fd, enum guess *guess, struct kmeta_finding *why)
 {
-	enum kmeta_status status;
 	struct relay *r;
 	int error;
 
 	/* A log begins with a zero, and should not pay for a second copy. */
 	if (port_peek(fd) == 0)
-		return KMETA_END;
+		return KMETA_OK;
 	r = calloc(1, sizeof(*r));
 	if (!r)
 		return finding_memory(why);
 	r->to = -1;
-	status = guess_by_start(fd, -1, &r->bytes);
+	*guess = guess_by_start(fd, -1, &r->bytes);
 	error = start_relay(r, fd);
 	if (!error)
-		return status; /* NOLINT(clang-analyzer-unix.Malloc): the thread frees it */
+		return KMETA_OK; /* NOLINT(clang-analyzer-unix.Malloc): the thread frees it */
 	relay_free(r);
 	return finding_system(why, NULL, error, "cannot read");
 }
+
+#endif
 
 /* Returns the descriptor that a path stands for, as after <(COMMAND) in a shell; or -1. */
 static int descriptor_named(const char *path)
@@ -161,26 +161,27 @@ static int descriptor_named(const char *path)
 	return -1;
 }
 
-enum kmeta_status peek_for_archive(const char *path, struct kmeta_finding *why)
+enum kmeta_status peek_into(const char *path, enum guess *guess, struct kmeta_finding *why)
 {
-	int fd = descriptor_named(path);
-	enum kmeta_status status;
+	const int named = descriptor_named(path);
 	struct stat st;
+	int fd;
 
-	if (logdir_is_named(path) || (fd >= 0 ? fstat(fd, &st) < 0 : stat(path, &st) < 0))
-		return KMETA_END;
-	if (fd >= 0 && (S_ISFIFO(st.st_mode) || S_ISSOCK(st.st_mode)))
-		return peek_into_pipe(fd, why);
-	if (!S_ISREG(st.st_mode))
-		return KMETA_END;
-	if (fd >= 0)
-		return peek_into_file(fd);
-	fd = open(path, O_RDONLY | O_CLOEXEC | O_NONBLOCK);
-	if (fd < 0)
-		return KMETA_END;
-	status = peek_into_file(fd);
-	close(fd);
-	return status;
-}
-
+	*guess = GUESS_NEITHER;
+	if (logdir_is_named(path) || (named >= 0 ? fstat(named, &st) < 0 : stat(path, &st) < 0))
+		return KMETA_OK;
+#ifdef __wasi__
+	(void)why;
+#else
+	if (named >= 0 && (S_ISFIFO(st.st_mode) || S_ISSOCK(st.st_mode)))
+		return peek_into_pipe(named, guess, why);
 #endif
+	if (!S_ISREG(st.st_mode))
+		return KMETA_OK;
+	fd = named >= 0 ? named : open(path, O_RDONLY | O_CLOEXEC | O_NONBLOCK);
+	if (fd >= 0)
+		*guess = peek_into_file(fd);
+	if (fd != named)
+		close(fd);
+	return KMETA_OK;
+}

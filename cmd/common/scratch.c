@@ -9,11 +9,11 @@
 #include <limits.h>
 #include <pthread.h>
 #include <signal.h>
+#include <stdio.h>
 #include <stdlib.h>
+#include <sys/stat.h>
 #include <sys/wait.h>
 #include <unistd.h>
-#include <stdio.h>
-#include <sys/stat.h>
 
 #include "base/port.h"
 #include "log/spool.h"
@@ -92,9 +92,9 @@ static void catch_end_of_process(void)
 
 static bool mark_scratch(void)
 {
-	char path[PATH_MAX + sizeof(SPOOL_MARK)];
+	char path[PATH_MAX + sizeof(SPOOL_TEMPORARY)];
 
-	snprintf(path, sizeof(path), "%s/" SPOOL_MARK, scratch.path);
+	snprintf(path, sizeof(path), "%s/" SPOOL_TEMPORARY, scratch.path);
 	return mkdir(path, S_IRWXU) == 0;
 }
 
@@ -110,6 +110,9 @@ static bool make_scratch(void)
 
 const char *scratch_directory(void)
 {
+#ifdef __wasi__
+	return PORT_SCRATCH;
+#endif
 	sigset_t all, before;
 
 	if (scratch.remover)

@@ -182,7 +182,7 @@ static const struct command_option shared_options[] = {
 	{ .letter = 'q',
 	  .name = "quiet",
 	  .group = GROUP_OUTPUT,
-	  .help = "suppress notes and warnings",
+	  .help = "print only errors on standard error",
 	  .manual = "Print only errors on standard error.",
 	  TO_FLAG(struct common, quiet) },
 	{ .letter = 'h',

@@ -56,7 +56,7 @@ complete -c kmeta-browse -l color -x -a 'auto\t"on a terminal" always never' -d 
 complete -c kmeta-browse -l utc -d 'Use UTC instead of local time'
 complete -c kmeta-browse -l show-secrets -d 'Start with credentials and sensitive configs visible'
 complete -c kmeta-browse -l progress -x -a 'auto\t"on a terminal" always never' -d 'Show progress'
-complete -c kmeta-browse -s q -l quiet -d 'Suppress notes and warnings'
+complete -c kmeta-browse -s q -l quiet -d 'Print only errors on standard error'
 complete -c kmeta-browse -l bootstrap-server -x -d 'Read from the cluster of this broker (Kafka 3.9+)'
 complete -c kmeta-browse -l bootstrap-controller -x -d 'Read from the quorum of this controller'
 complete -c kmeta-browse -s s -l snapshot -x -d 'Read this file, as in kafka-metadata-shell'

@@ -16,6 +16,6 @@ complete -c kmeta-collect -l color -x -a 'auto\t"on a terminal" always never' -d
 complete -c kmeta-collect -l utc -d 'Use UTC instead of local time'
 complete -c kmeta-collect -l show-secrets -d 'Accepted and ignored'
 complete -c kmeta-collect -l progress -x -a 'auto\t"on a terminal" always never' -d 'Show progress'
-complete -c kmeta-collect -s q -l quiet -d 'Suppress notes and warnings'
+complete -c kmeta-collect -s q -l quiet -d 'Print only errors'
 complete -c kmeta-collect -s h -l help -d 'Print this help; -h prints a short version'
 complete -c kmeta-collect -s V -l version -d 'Print the version'

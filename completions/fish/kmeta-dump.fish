@@ -62,7 +62,7 @@ complete -c kmeta-dump -l color -x -a 'auto\t"on a terminal" always never' -d 'U
 complete -c kmeta-dump -l utc -d 'Use UTC instead of local time'
 complete -c kmeta-dump -l show-secrets -d 'Print credentials and sensitive configs'
 complete -c kmeta-dump -l progress -x -a 'auto\t"on a terminal" always never' -d 'Show progress'
-complete -c kmeta-dump -s q -l quiet -d 'Suppress notes and warnings'
+complete -c kmeta-dump -s q -l quiet -d 'Print only errors on standard error'
 complete -c kmeta-dump -l files -x -d 'Read these files, with kafka-dump-log\'s output'
 complete -c kmeta-dump -l cluster-metadata-decoder -d 'Decode the records, like -o kafka'
 complete -c kmeta-dump -l print-data-log -d 'The same as --cluster-metadata-decoder'

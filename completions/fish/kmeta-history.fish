@@ -37,7 +37,7 @@ complete -c kmeta-history -l color -x -a 'auto\t"on a terminal" always never' -d
 complete -c kmeta-history -l utc -d 'Use UTC instead of local time'
 complete -c kmeta-history -l show-secrets -d 'Print credentials and sensitive configs'
 complete -c kmeta-history -l progress -x -a 'auto\t"on a terminal" always never' -d 'Show progress'
-complete -c kmeta-history -s q -l quiet -d 'Suppress notes and warnings'
+complete -c kmeta-history -s q -l quiet -d 'Print only errors on standard error'
 complete -c kmeta-history -l bootstrap-server -x -d 'Read from the cluster of this broker (Kafka 3.9+)'
 complete -c kmeta-history -l bootstrap-controller -x -d 'Read from the quorum of this controller'
 complete -c kmeta-history -s s -l snapshot -x -d 'Read this file, as in kafka-metadata-shell'

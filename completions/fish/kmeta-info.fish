@@ -24,7 +24,7 @@ complete -c kmeta-info -l color -x -a 'auto\t"on a terminal" always never' -d 'U
 complete -c kmeta-info -l utc -d 'Use UTC instead of local time'
 complete -c kmeta-info -l show-secrets -d 'Print credentials and sensitive configs'
 complete -c kmeta-info -l progress -x -a 'auto\t"on a terminal" always never' -d 'Show progress'
-complete -c kmeta-info -s q -l quiet -d 'Suppress notes and warnings'
+complete -c kmeta-info -s q -l quiet -d 'Print only errors on standard error'
 complete -c kmeta-info -l bootstrap-server -x -d 'Read from the cluster of this broker (Kafka 3.9+)'
 complete -c kmeta-info -l bootstrap-controller -x -d 'Read from the quorum of this controller'
 complete -c kmeta-info -s s -l snapshot -x -d 'Read this file, as in kafka-metadata-shell'

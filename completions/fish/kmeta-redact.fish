@@ -33,7 +33,7 @@ complete -c kmeta-redact -l color -x -a 'auto\t"on a terminal" always never' -d 
 complete -c kmeta-redact -l utc -d 'Use UTC instead of local time'
 complete -c kmeta-redact -l show-secrets -d 'Accepted and ignored: secrets are always replaced'
 complete -c kmeta-redact -l progress -x -a 'auto\t"on a terminal" always never' -d 'Show progress'
-complete -c kmeta-redact -s q -l quiet -d 'Suppress notes and warnings'
+complete -c kmeta-redact -s q -l quiet -d 'Print no report, and only errors'
 complete -c kmeta-redact -l bootstrap-server -x -d 'Read from the cluster of this broker (Kafka 3.9+)'
 complete -c kmeta-redact -l bootstrap-controller -x -d 'Read from the quorum of this controller'
 complete -c kmeta-redact -s h -l help -d 'Print this help; -h prints a short version'

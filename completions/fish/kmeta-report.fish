@@ -43,7 +43,7 @@ complete -c kmeta-report -l color -x -a 'auto\t"on a terminal" always never' -d 
 complete -c kmeta-report -l utc -d 'Use UTC instead of local time'
 complete -c kmeta-report -l show-secrets -d 'Print credentials and sensitive configs'
 complete -c kmeta-report -l progress -x -a 'auto\t"on a terminal" always never' -d 'Show progress'
-complete -c kmeta-report -s q -l quiet -d 'Suppress notes and warnings'
+complete -c kmeta-report -s q -l quiet -d 'Print only errors on standard error'
 complete -c kmeta-report -l bootstrap-server -x -d 'Read from the cluster of this broker (Kafka 3.9+)'
 complete -c kmeta-report -l bootstrap-controller -x -d 'Read from the quorum of this controller'
 complete -c kmeta-report -s h -l help -d 'Print this help; -h prints a short version'

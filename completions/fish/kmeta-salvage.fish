@@ -22,6 +22,6 @@ complete -c kmeta-salvage -l color -x -a 'auto\t"on a terminal" always never' -d
 complete -c kmeta-salvage -l utc -d 'Use UTC instead of local time'
 complete -c kmeta-salvage -l show-secrets -d 'Print credentials and sensitive configs'
 complete -c kmeta-salvage -l progress -x -a 'auto\t"on a terminal" always never' -d 'Show progress'
-complete -c kmeta-salvage -s q -l quiet -d 'Suppress notes and warnings'
+complete -c kmeta-salvage -s q -l quiet -d 'Print no report, and only errors'
 complete -c kmeta-salvage -s h -l help -d 'Print this help; -h prints a short version'
 complete -c kmeta-salvage -s V -l version -d 'Print the version'

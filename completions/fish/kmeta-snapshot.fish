@@ -55,6 +55,6 @@ complete -c kmeta-snapshot -l color -x -a 'auto\t"on a terminal" always never' -
 complete -c kmeta-snapshot -l utc -d 'Use UTC instead of local time'
 complete -c kmeta-snapshot -l show-secrets -d 'Accepted and ignored'
 complete -c kmeta-snapshot -l progress -x -a 'auto\t"on a terminal" always never' -d 'Show progress'
-complete -c kmeta-snapshot -s q -l quiet -d 'Suppress notes and warnings'
+complete -c kmeta-snapshot -s q -l quiet -d 'Print only errors on standard error'
 complete -c kmeta-snapshot -s h -l help -d 'Print this help; -h prints a short version'
 complete -c kmeta-snapshot -s V -l version -d 'Print the version'

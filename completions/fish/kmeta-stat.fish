@@ -29,7 +29,7 @@ complete -c kmeta-stat -l color -x -a 'auto\t"on a terminal" always never' -d 'U
 complete -c kmeta-stat -l utc -d 'Use UTC instead of local time'
 complete -c kmeta-stat -l show-secrets -d 'Print credentials and sensitive configs'
 complete -c kmeta-stat -l progress -x -a 'auto\t"on a terminal" always never' -d 'Show progress'
-complete -c kmeta-stat -s q -l quiet -d 'Suppress notes and warnings'
+complete -c kmeta-stat -s q -l quiet -d 'Print only errors on standard error'
 complete -c kmeta-stat -l bootstrap-server -x -d 'Read from the cluster of this broker (Kafka 3.9+)'
 complete -c kmeta-stat -l bootstrap-controller -x -d 'Read from the quorum of this controller'
 complete -c kmeta-stat -s s -l snapshot -x -d 'Read this file, as in kafka-metadata-shell'

@@ -269,7 +269,7 @@ void check_disk(struct disk *disk, const char *metadata, const char *log_directo
 
 	visit_used_files(&d, survey_used_file);
 	/* An archive does not tell the free space, and its files here all belong to one user. */
-	if (spool_is_temporary(path))
+	if (spool_has_mark(path, SPOOL_TEMPORARY))
 		return;
 	disk->owner = (struct disk_owner){ d.user, d.group };
 	check_rights(&d);

@@ -87,7 +87,8 @@ static void check_named(const struct quorum_record *r)
 		if (!has_voter_id(voters, id) && !strangers++)
 			stranger = id;
 	}
-	if (!voters->size || (named->size == voters->size && !strangers))
+	/* The text of an older tool does not tell the voters. */
+	if (!voters->size || !named->size || (named->size == voters->size && !strangers))
 		return;
 	if (strangers == 1 && (named->size > sizeof(id) || !has_leader))
 		OBJECT(r, ODD_VALUE, "LEADER_CHANGE: %d is not a voter in the log", stranger);

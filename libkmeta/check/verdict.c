@@ -73,6 +73,7 @@ void verdict_take_finding(struct verdict *v, const struct kmeta_finding *finding
 	unknown_count(&v->unknown, finding, 0);
 	v->unknown_warnings += kmeta_code_severity(code) == KMETA_WARNING &&
 	                       (unknown_is_code(code) || code == KMETA_ODD_VALUE);
+	v->lacks_checksums |= code == KMETA_NO_CHECKSUM;
 	v->has_bad_disk |= code == KMETA_UNREADABLE;
 	v->is_damaged |= code == KMETA_CONTROLLER_ENDS;
 	if (!v->risk && leaves_log_sound(code))
@@ -273,8 +274,9 @@ static const char *verdict_word(const struct verdict *v, const struct kmeta_veri
 {
 	if (verdict_is_damaged(v, t))
 		return "damaged";
-	if (t->unreadable || ((v->outlook == OUTLOOK_DOUBT || v->outlook == OUTLOOK_UNKNOWN) &&
-	                      verdict_is_about_start(v)))
+	if (t->unreadable || v->lacks_checksums ||
+	    ((v->outlook == OUTLOOK_DOUBT || v->outlook == OUTLOOK_UNKNOWN) &&
+	     verdict_is_about_start(v)))
 		return "not checked";
 	if (v->outlook == OUTLOOK_REFUSED || (verdict_refuses(v, t) && verdict_is_about_start(v)))
 		return "cannot start";
@@ -330,6 +332,11 @@ void verdict_put(struct kmeta_buffer *out, const struct verdict *v,
 		kmeta_buffer_format(out, ": ");
 		names_put_count(out, t->unreadable, "file or directory", "files or directories");
 		kmeta_buffer_format(out, " could not be read");
+		return;
+	}
+	if (v->lacks_checksums && !is_damaged) {
+		kmeta_buffer_format(
+			out, ": no damage was found, but the text cannot prove that there is none");
 		return;
 	}
 	if (names_writer) {

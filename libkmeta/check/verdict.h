@@ -34,7 +34,7 @@ struct verdict {
 
 	/* Of all directories. */
 	bool refuses[KMETA_AS_COUNT];
-	bool lacks_properties, has_bad_disk, is_damaged, has_warnings;
+	bool lacks_properties, lacks_checksums, has_bad_disk, is_damaged, has_warnings;
 	bool needs_unstable, needs_write_access;
 	bool is_quick;     /* see struct kmeta_start */
 	bool has_lost_end; /* the log had more records than Kafka keeps */

@@ -10,6 +10,7 @@
 #include "check/check_broker.h"
 #include "check/check_start.h"
 #include "kmeta/whatif.h"
+#include "log/spool.h"
 #include "node/small_files.h"
 #include "record/batch.h"
 
@@ -324,16 +325,37 @@ static void check_without_log(struct verifier *v, const struct disk *disk)
 	findings_release(&findings);
 }
 
+/* No Kafka starts from a text, and what a text leaves out is no damage of its log. Returns the checks that remain. */
+static unsigned check_what_text_lacks(struct verifier *v, const char *address)
+{
+	const bool is_excerpt = spool_has_mark(address, SPOOL_EXCERPT),
+		   hides = spool_has_mark(address, SPOOL_HIDDEN);
+	struct kmeta_finding lack;
+
+	finding_set(&lack, KMETA_NO_CHECKSUM, "%s",
+	            is_excerpt ? "the text is only an excerpt of a log"
+	            : hides    ? "the text hides its secrets"
+	                       : "the text has batches that no checksum proves");
+	lack.file = address;
+	if (is_excerpt || hides || spool_has_mark(address, SPOOL_UNCHECKED))
+		verifier_report_one(v, address, &lack);
+	return is_excerpt || hides ? KMETA_CHECK_BYTES | KMETA_CHECK_RECORDS
+	                           : KMETA_CHECK_ALL & ~(unsigned)KMETA_CHECK_START;
+}
+
 enum verified verifier_check(struct verifier *v, struct disk *disk, struct kmeta_point until,
                              bool overview)
 {
 	const char *address = disk->info.address;
+	const unsigned checks = v->wishes.checks;
 	enum verified has = VERIFIED_NO_LOG;
 	struct kmeta_finding why;
 	struct check_directory p;
 
 	if (disk_list_main(v->given, disk))
 		return VERIFIED_NO_LOG;
+	if (spool_has_mark(address, SPOOL_TEXT))
+		v->wishes.checks &= check_what_text_lacks(v, address);
 	if (check_address(v, &p, disk, until, &why) == KMETA_OK) {
 		if (overview)
 			give_overview(v, &p, disk);
@@ -345,6 +367,7 @@ enum verified verifier_check(struct verifier *v, struct disk *disk, struct kmeta
 		check_without_log(v, disk);
 	}
 	check_directory_release(&p);
+	v->wishes.checks = checks;
 	return has;
 }
 

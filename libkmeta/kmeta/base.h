@@ -755,7 +755,11 @@ enum kmeta_severity { KMETA_NOTE, KMETA_WARNING, KMETA_ERROR };
 	X(TOO_FEW_REPLICAS, WARNING, "too-few-replicas", \
 	  "a server refuses its clients, since a setting asks for more replicas than there are", \
 	  "The defaults of Kafka's internal topics need three brokers. Only the output of Kafka shows this.", \
-	  "Start the missing brokers, or lower the setting that the message names.")
+	  "Start the missing brokers, or lower the setting that the message names.") \
+	X(NO_CHECKSUM, WARNING, "no-checksum", \
+	  "a text does not prove that its records are those of the log", \
+	  "It has no checksums, only a part of a batch, or lacks something that a checksum covers.", \
+	  "Verify the files, or a text from kmeta dump --json --batch --show-secrets.")
 /* clang-format on */
 
 /*

@@ -69,6 +69,20 @@ struct kmeta_new_batch {
 };
 
 /*
+ * Encodes one record from "size" bytes of JSON, which need not be NUL-terminated: an object with
+ * "type", "version" and "data", as kmeta_json() and Kafka's converters print it. Other members, such
+ * as "offset", are ignored. Appends the value to "value", and the key of a control record to "key";
+ * a metadata record has none. Where releases differ, it takes the newest layout that has these fields.
+ *
+ * OK: they were appended. FAILED: the JSON is malformed, a field is unknown, missing, of a wrong
+ * type or out of range, or a secret is "[hidden]" (KMETA_BAD_FIELD, and the message names it); or
+ * memory ran out.
+ */
+KMETA_CHECKED enum kmeta_status kmeta_record_from_json(struct kmeta_buffer *key,
+                                                       struct kmeta_buffer *value, const char *json,
+                                                       size_t size, struct kmeta_finding *why);
+
+/*
  * Appends a batch (magic 2) with its checksum to "out", as Kafka's MemoryRecordsBuilder does
  * without a producer. A program that makes a batch of one record:
  *

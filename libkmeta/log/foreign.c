@@ -105,7 +105,7 @@ static enum kmeta_status tell_archive(const char *path, struct kmeta_bytes start
 }
 
 /* Every batch has zeros and other controls in its header. PowerShell saves text as UTF-16, with this mark. */
-static bool is_all_text(struct kmeta_bytes start)
+bool foreign_is_text(struct kmeta_bytes start)
 {
 	if (start.size > 4 && !memcmp(start.data, "\377\376", 2) && start.data[2] && !start.data[3])
 		return true;
@@ -133,7 +133,7 @@ static enum kmeta_status tell_text(const char *path, struct kmeta_bytes start,
 	const char *what = logdir_is_named(path) ? NULL : "text";
 	char first[256];
 
-	if (!is_all_text(start))
+	if (!foreign_is_text(start))
 		return KMETA_OK;
 	snprintf(first, sizeof(first), "%.*s", (int)start.size, (const char *)start.data);
 	for (size_t i = sizeof(kinds) / sizeof(kinds[0]); i-- > 0;)
@@ -246,7 +246,9 @@ static enum kmeta_status tell_foreign(struct stream *s, struct kmeta_finding *wh
 	}
 	start.size = stream_need(s, FOREIGN_SAMPLE);
 	if (!start.size && !stream_failure(s) && !logdir_is_named(name))
-		return FOREIGN(why, "this is empty, and so no metadata log: see whether the copy or the backup failed");
+		return FOREIGN(
+			why,
+			"this is empty, and so no metadata log: see whether the copy or the backup failed");
 	start = (struct kmeta_bytes){ stream_at(s),
 		                      start.size < FOREIGN_SAMPLE ? start.size : FOREIGN_SAMPLE };
 	if (tell_side_file(name, directory, why) != KMETA_OK ||

@@ -15,6 +15,8 @@ KMETA_CHECKED enum kmeta_status foreign_check(struct stream *s, struct kmeta_fin
 enum { FOREIGN_ARCHIVE_START = 1024 };
 bool foreign_may_be_archive(struct kmeta_bytes start);
 
+bool foreign_is_text(struct kmeta_bytes start);
+
 /* True if the first batch is among these bytes, and is one as a controller writes it. */
 bool foreign_begins_with_metadata(struct kmeta_bytes start);
 

@@ -5,6 +5,9 @@
 
 #include "kmeta/log.h"
 
+/* Room for the name of a segment or a checkpoint. */
+enum { LOGDIR_NAME_SIZE = 48 };
+
 struct logdir_file {
 	char *path;
 	int64_t offset; /* from the name: first offset of a segment, end offset of a checkpoint */

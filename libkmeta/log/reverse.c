@@ -13,11 +13,13 @@ static bool add_position(struct places *places, const struct log_file *f, int64_
 {
 	if (!ARRAY_RESERVE(places->at, places->capacity, places->count + 1))
 		return false;
-	places->at[places->count++] = (struct batch_place){ position, f->sequence ? f->sequence->before : LOG_MARK_UNKNOWN };
+	places->at[places->count++] =
+		(struct batch_place){ position,
+		                      f->sequence ? f->sequence->before : LOG_MARK_UNKNOWN };
 	return true;
 }
 
-static void go_to_place(struct log_file *f, struct batch_place place)
+static void go_to_batch_place(struct log_file *f, struct batch_place place)
 {
 	file_seek(f, place.position);
 	if (f->sequence)
@@ -74,14 +76,14 @@ enum kmeta_status reverse_next(struct reverse *r, struct log_file *f, struct kme
 		if (!r->stretches.count)
 			return KMETA_END;
 		start = r->stretches.at[--r->stretches.count];
-		go_to_place(f, start);
+		go_to_batch_place(f, start);
 		status = find_places(&r->batches, f, r->end, 0, why);
 		if (status != KMETA_OK)
 			return status;
 		r->end = start.position;
 	}
 	r->batches.count--;
-	go_to_place(f, r->batches.at[r->batches.count]);
+	go_to_batch_place(f, r->batches.at[r->batches.count]);
 	/* The batch that was read last is not the one before this. */
 	f->next_offset = -1;
 	return file_next(f, batch, why);

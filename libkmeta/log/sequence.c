@@ -4,6 +4,7 @@
 
 #include "base/finding.h"
 #include "log/gaps.h"
+#include "log/spool.h"
 #include "record/batch.h"
 
 void sequence_begin(struct sequence *s, struct file_window asked)
@@ -29,6 +30,10 @@ bool sequence_lacks(struct sequence *s, struct log_mark at, const char *file, in
 	if (!may_lie_within(s->asked.offsets, from.offset, at.offset - 1) ||
 	    !may_lie_within(s->asked.times, from.time, at.time) ||
 	    !may_lie_within(s->asked.epochs, from.epoch, at.epoch))
+		return false;
+	/* An excerpt lacks records on purpose. */
+	s->is_excerpt = s->is_excerpt || spool_has_mark(file, SPOOL_EXCERPT);
+	if (s->is_excerpt)
 		return false;
 	s->gap = (struct kmeta_range){ from.offset, at.offset - 1 };
 	finding_set(why, KMETA_OFFSET_GAP, "the records %lld to %lld are missing",

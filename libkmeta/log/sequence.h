@@ -27,6 +27,7 @@ struct sequence {
 	int64_t skipped_end;      /* after the last batch that was not wanted; -1: none */
 	struct kmeta_range gap;   /* the offsets of the last gap that was told */
 	bool is_in_checkpoint;    /* its footer is still to come */
+	bool is_excerpt;
 };
 
 void sequence_begin(struct sequence *s, struct file_window asked);

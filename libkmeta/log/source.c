@@ -43,7 +43,7 @@ struct kmeta_source {
 	bool told_removed;
 	bool tells_gaps;
 	struct sequence sequence;
-	struct kmeta_finding lack; /* is told next, unless it is KMETA_SOUND */
+	struct kmeta_finding lack;    /* is told next, unless it is KMETA_SOUND */
 	struct splice_reader spliced; /* read instead of an address, if it has a splice */
 };
 
@@ -57,7 +57,8 @@ static struct log_mark begin_of_segment(const struct logdir_file *segment)
 	struct kmeta_batch first;
 	struct log_file file;
 
-	if (file_open(&file, segment->path, segment->path, &file_whole, true, false, &ignored) != KMETA_OK)
+	if (file_open(&file, segment->path, segment->path, &file_whole, true, false, &ignored) !=
+	    KMETA_OK)
 		return mark;
 	if (file_next(&file, &first, &ignored) == KMETA_OK)
 		mark = log_mark_before(&first);
@@ -74,8 +75,9 @@ static void look_behind_file(struct kmeta_source *s)
 
 	if (!s->tells_gaps || file_is_past(&s->file))
 		return;
-	if (sequence->is_in_checkpoint) {
-		finding_set(&s->lack, KMETA_NO_FOOTER, "the snapshot is incomplete: it has no footer");
+	if (sequence->is_in_checkpoint && !sequence->is_excerpt) {
+		finding_set(&s->lack, KMETA_NO_FOOTER,
+		            "the snapshot is incomplete: it has no footer");
 		s->lack.file = s->file.stream.name;
 		sequence_lose(sequence);
 	}
@@ -84,7 +86,8 @@ static void look_behind_file(struct kmeta_source *s)
 	if (!file_position(&s->file) && sequence->next.offset < 0)
 		sequence->next.offset = s->first_offset;
 	if (sequence->next.offset >= 0 && segments->at[after].offset > sequence->next.offset)
-		sequence_lacks(sequence, begin_of_segment(&segments->at[after]), segments->at[after].path, 0, &s->lack);
+		sequence_lacks(sequence, begin_of_segment(&segments->at[after]),
+		               segments->at[after].path, 0, &s->lack);
 }
 
 /* ---- opening files ---- */
@@ -110,7 +113,8 @@ static void seek_wanted(struct kmeta_source *s)
 	const int64_t first = s->wanted.offsets.first;
 	struct kmeta_batch ignored;
 
-	if (s->directory && s->file.stream.seekable && s->wanted.times.first > INT64_MIN && first <= s->first_offset)
+	if (s->directory && s->file.stream.seekable && s->wanted.times.first > INT64_MIN &&
+	    first <= s->first_offset)
 		skip_by_time_index(s);
 	else if (first > s->first_offset && s->tells_gaps)
 		file_seek_batch(&s->file, first, &ignored);
@@ -158,7 +162,8 @@ static enum kmeta_status source_open_file(struct kmeta_source *s, const char *pa
 	s->seen_size = s->file.stream.size;
 	s->told_removed = false;
 	s->file.is_alone = !s->directory && !s->regular;
-	if (s->file.is_alone && !(growing && !s->file.stream.size) && foreign_check(&s->file.stream, why) != KMETA_OK)
+	if (s->file.is_alone && !(growing && !s->file.stream.size) &&
+	    foreign_check(&s->file.stream, why) != KMETA_OK)
 		return KMETA_FAILED;
 	if ((s->backwards || s->follow) && !s->file.stream.seekable) {
 		finding_set(why, KMETA_BAD_ARGUMENT,
@@ -278,9 +283,11 @@ static struct kmeta_range range_of(const struct kmeta_range *wanted)
 	return wanted ? *wanted : (struct kmeta_range){ INT64_MIN, INT64_MAX };
 }
 
-static struct file_window window_of_options(const struct kmeta_source_options *options, struct kmeta_point until)
+static struct file_window window_of_options(const struct kmeta_source_options *options,
+                                            struct kmeta_point until)
 {
-	struct file_window window = { range_of(options->offsets), range_of(options->times), range_of(options->epochs) };
+	struct file_window window = { range_of(options->offsets), range_of(options->times),
+		                      range_of(options->epochs) };
 
 	if (until.kind == KMETA_POINT_OFFSET && until.value <= window.offsets.last)
 		window.offsets.last = until.value - 1;
@@ -288,8 +295,8 @@ static struct file_window window_of_options(const struct kmeta_source_options *o
 }
 
 static enum kmeta_status set_up(struct kmeta_source *s, const char *address,
-                                const struct kmeta_source_options *options, const struct kmeta_source_options *asked,
-                                struct kmeta_finding *why)
+                                const struct kmeta_source_options *options,
+                                const struct kmeta_source_options *asked, struct kmeta_finding *why)
 {
 	const bool standard_input = !strcmp(address, "-");
 	int64_t end_offset;
@@ -317,8 +324,9 @@ static enum kmeta_status set_up(struct kmeta_source *s, const char *address,
 }
 
 enum kmeta_status source_open_asking(struct kmeta_source **source, const char *address,
-                                    const struct kmeta_source_options *options, const struct kmeta_source_options *asked,
-                                    struct kmeta_finding *why)
+                                     const struct kmeta_source_options *options,
+                                     const struct kmeta_source_options *asked,
+                                     struct kmeta_finding *why)
 {
 	struct kmeta_source_options own;
 	enum kmeta_status status = OPTIONS_TAKE(own, context, options, why);

@@ -8,6 +8,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/stat.h>
 #include <unistd.h>
 
 #include "base/finding.h"
@@ -119,16 +120,23 @@ void spool_close(struct spool *spool)
 	free(spool->path);
 }
 
-bool spool_is_temporary(const char *directory)
+bool spool_mark(const char *path, const char *mark)
 {
-	char real[PATH_MAX], mark[PATH_MAX + sizeof(SPOOL_MARK)];
+	char entry[PATH_MAX + NAME_MAX];
 
-	if (!realpath(directory, real))
-		return false;
-	for (const char *end = real; (end = strchr(end + 1, '/'));) {
-		snprintf(mark, sizeof(mark), "%.*s/" SPOOL_MARK, (int)(end - real), real);
-		if (access(mark, F_OK) == 0)
-			return true;
+	snprintf(entry, sizeof(entry), "%.*s%s", (int)(port_basename(path) - path), path, mark);
+	return mkdir(entry, S_IRWXU) == 0;
+}
+
+bool spool_has_mark(const char *path, const char *mark)
+{
+	char *real = realpath(path, NULL), entry[PATH_MAX + NAME_MAX];
+	bool has = false;
+
+	for (const char *end = real; !has && end && (end = strchr(end + 1, '/'));) {
+		snprintf(entry, sizeof(entry), "%.*s/%s", (int)(end - real), real, mark);
+		has = access(entry, F_OK) == 0;
 	}
-	return false;
+	free(real);
+	return has;
 }

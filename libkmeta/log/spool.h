@@ -13,11 +13,19 @@ KMETA_CHECKED bool spool_template(char path[PATH_MAX]);
 /* Opens a temporary file without a name there. -1: it failed, and errno is set. */
 int spool_new_file(void);
 
-/* A command puts an entry of this name into its temporary directory, where it unpacks archives and copies quorums. */
-#define SPOOL_MARK ".kmeta-temporary"
+/* What an entry of this name in a directory says of all below it. */
+#define SPOOL_TEMPORARY \
+	".kmeta-temporary" /* a command has unpacked or copied it, so Kafka does not run there */
+#define SPOOL_TEXT      ".kmeta-text" /* it was converted from a text, of which the others say more */
+#define SPOOL_UNCHECKED ".kmeta-unchecked" /* no checksum proves some batches */
+#define SPOOL_EXCERPT   ".kmeta-excerpt"   /* it has only some records */
+#define SPOOL_HIDDEN    ".kmeta-hidden"    /* it lacks the secrets */
 
-/* True if a directory above this one has that entry. Kafka does not run there. */
-bool spool_is_temporary(const char *directory);
+/* Makes such an entry in the directory above the path. False: errno is set. */
+KMETA_CHECKED bool spool_mark(const char *path, const char *mark);
+
+/* True if a directory above the path has the entry. */
+bool spool_has_mark(const char *path, const char *mark);
 
 /* Removes a directory with all that is in it. */
 void spool_remove(const char *directory);

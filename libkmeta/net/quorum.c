@@ -200,7 +200,7 @@ static enum kmeta_status check_cluster(struct quorum *q, struct kmeta_bytes id,
 	return KMETA_OK;
 }
 
-static bool is_of_broker(const struct connection *c)
+static bool leads_to_broker(const struct connection *c)
 {
 	return connection_version(c, REQUEST_SNAPSHOT) < 0;
 }
@@ -216,7 +216,7 @@ static enum kmeta_status ask_cluster(struct quorum *q, struct connection *c,
 	q->described_leader = -1;
 	if (q->hides_cluster || connection_version(c, REQUEST_CLUSTER) < 0)
 		return KMETA_OK;
-	request_put_cluster(connection_begin(c, REQUEST_CLUSTER, 1), is_of_broker(c));
+	request_put_cluster(connection_begin(c, REQUEST_CLUSTER, 1), leads_to_broker(c));
 	status = connection_call(c, 0, &answer, why);
 	if (status != KMETA_OK)
 		return status;
@@ -229,7 +229,7 @@ static enum kmeta_status ask_cluster(struct quorum *q, struct connection *c,
 		return KMETA_OK;
 	if (check_cluster(q, response.cluster_id, why) != KMETA_OK)
 		return KMETA_FAILED;
-	if (is_of_broker(c))
+	if (leads_to_broker(c))
 		return KMETA_OK;
 	endpoints_learn(&q->endpoints, &response.nodes, connection_is_local(c));
 	q->described_leader = response.controller;
@@ -325,7 +325,7 @@ static enum kmeta_status quorum_connect(struct quorum *q, struct endpoint *at,
 		return status;
 	}
 	connection_set_limits(c, &q->limits);
-	at->is_broker = is_of_broker(c);
+	at->is_broker = leads_to_broker(c);
 	q->ever_connected |= !at->is_broker || q->asks_all;
 	q->connection = c;
 	q->at = at;

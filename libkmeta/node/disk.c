@@ -298,7 +298,8 @@ static enum kmeta_status open_disk(struct disk *d, struct kmeta_finding *why)
 	if (d->home) {
 		d->last_aside = find_last_aside(d->home);
 		d->is_running = is_locked(d->home);
-		d->is_packed = spool_is_temporary(d->home) || identity_has(d->home, COLLECTED_FILE);
+		d->is_packed = spool_has_mark(d->home, SPOOL_TEMPORARY) ||
+		               identity_has(d->home, COLLECTED_FILE);
 	}
 	if (d->home && d->metadata)
 		d->metadata_name = find_metadata_name(d->metadata);

@@ -60,36 +60,6 @@ struct unpacker {
 	struct kmeta_finding *why;
 };
 
-/* ---- the first bytes ---- */
-
-static enum unpack_guess guess_plain(struct kmeta_bytes start)
-{
-	if (foreign_may_be_archive(start))
-		return UNPACK_YES;
-	return start.size >= FOREIGN_ARCHIVE_START || (start.size && !start.data[0])
-	               ? UNPACK_NO
-	               : UNPACK_NEEDS_MORE;
-}
-
-enum unpack_guess unpack_guess(struct kmeta_bytes start)
-{
-	const unsigned codec = codec_of_file(start.data, start.size);
-	uint8_t plain[FOREIGN_ARCHIVE_START];
-	struct codec_step step = { start.data, start.size, plain, sizeof(plain) };
-	struct codec_stream *decoder = NULL;
-	struct kmeta_finding ignored; /* the reader of the file reports it */
-	enum unpack_guess guess;
-	bool is_sound;
-
-	if (codec == KMETA_NONE)
-		return guess_plain(start);
-	is_sound = codec_file_open(&decoder, codec, &ignored) == KMETA_OK &&
-	           codec_stream_step(decoder, &step, &ignored) == KMETA_OK;
-	codec_stream_close(decoder);
-	guess = guess_plain((struct kmeta_bytes){ plain, sizeof(plain) - step.out_left });
-	return guess == UNPACK_NEEDS_MORE && !is_sound ? UNPACK_NO : guess;
-}
-
 /* ---- names ---- */
 
 /* False: it has "..", or is too long or too deep. */

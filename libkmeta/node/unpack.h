@@ -5,14 +5,6 @@
 
 #include "kmeta/log.h"
 
-enum unpack_guess { UNPACK_NO, UNPACK_YES, UNPACK_NEEDS_MORE };
-
-/* Tells by the first bytes of a file, which may be compressed, whether to unpack it. */
-enum unpack_guess unpack_guess(struct kmeta_bytes start);
-
-/* lz4 yields nothing before the end of its first block, which may have 4 MiB. */
-enum { UNPACK_GUESS_MOST = 8 << 20 };
-
 struct unpack_limits {
 	int64_t members, member_bytes; /* of all, also of those that are passed over */
 	int64_t files, bytes;          /* that are written; directories count as files */

@@ -18,6 +18,7 @@ class Process {
   #root = newDirectory();
   // kmeta opens its temporary files again by these names.
   #scratches = makeDirectories(this.#root, ['dev', 'fd']).children;
+  #made = [];
 
   constructor({ words, entries, output, messages, onRead }) {
     Object.assign(this, { words, onRead });
@@ -36,16 +37,36 @@ class Process {
   }
 
   openScratch() {
-    const node = newFile(new Scratch(), Date.now());
+    const node = this.#newScratch();
     const descriptor = this.open(node);
 
-    node.write = (bytes, position) => (this.#scratchSize() > UNPACKED_LIMIT ? 'NOSPC' : node.content.write(bytes, position));
     this.#scratches.set(String(descriptor), node);
     return descriptor;
   }
 
+  makeDirectory(names) {
+    return makeDirectories(this.#root, names);
+  }
+
+  // Returns the new file, or nothing if it exists.
+  makeFile(names) {
+    const { children } = this.makeDirectory(names.slice(0, -1));
+
+    if (children.has(names.at(-1))) return undefined;
+    this.#made.push(this.#newScratch());
+    children.set(names.at(-1), this.#made.at(-1));
+    return this.#made.at(-1);
+  }
+
+  #newScratch() {
+    const node = newFile(new Scratch(), Date.now());
+
+    node.write = (bytes, position) => (this.#scratchSize() > UNPACKED_LIMIT ? 'NOSPC' : node.content.write(bytes, position));
+    return node;
+  }
+
   #scratchSize() {
-    return [...this.#scratches.values()].reduce((sum, node) => sum + node.content.size, 0);
+    return [...this.#scratches.values(), ...this.#made].reduce((sum, node) => sum + node.content.size, 0);
   }
 }
 

@@ -3,7 +3,7 @@
 import { lookUp } from './tree.js';
 
 export const ERRNO = {
-  BADF: 8, INVAL: 28, ISDIR: 31, NAMETOOLONG: 37, NOENT: 44, NOSPC: 51, NOSYS: 52, NOTDIR: 54, PIPE: 64, ROFS: 69,
+  BADF: 8, EXIST: 20, INVAL: 28, ISDIR: 31, NAMETOOLONG: 37, NOENT: 44, NOSPC: 51, NOSYS: 52, NOTDIR: 54, PIPE: 64, ROFS: 69,
 };
 export const ROOT_DESCRIPTOR = 3;
 
@@ -12,6 +12,8 @@ const OPEN = { create: 1, directory: 2, truncate: 8 };
 const RIGHT_TO_WRITE = 1n << 6n;
 const ALL_RIGHTS = (1n << 30n) - 1n;
 const DIRENT_SIZE = 24;
+// PORT_SCRATCH of system/lacking.h.
+const SCRATCH = 'kmeta-scratch';
 
 const encoder = new TextEncoder();
 
@@ -144,10 +146,33 @@ function readDirectory(process, file, at, room, first, sizeAt) {
   put32(process, sizeAt, used);
 }
 
+// Returns the parts of a path in which something may be made, or nothing.
+function namesInScratch(process, pathAt, pathSize) {
+  const names = textAt(process, pathAt, pathSize).split('/').filter((name) => name !== '' && name !== '.');
+
+  return names[0] === SCRATCH && !names.includes('..') ? names : undefined;
+}
+
+function createDirectory(process, _descriptor, pathAt, pathSize) {
+  const names = namesInScratch(process, pathAt, pathSize);
+
+  if (!names) return 'ROFS';
+  process.makeDirectory(names);
+}
+
+function createFile(process, pathAt, pathSize, descriptorAt) {
+  const names = namesInScratch(process, pathAt, pathSize);
+  const node = names && process.makeFile(names);
+
+  if (!node) return names ? 'EXIST' : 'ROFS';
+  put32(process, descriptorAt, process.open(node));
+}
+
 function open(process, file, _lookup, pathAt, pathSize, how, rights, _inherited, _flags, descriptorAt) {
   const { node, error } = findPath(process, file, pathAt, pathSize);
 
-  if (how & (OPEN.create | OPEN.truncate) || rights & RIGHT_TO_WRITE) return 'ROFS';
+  if (how & OPEN.create) return createFile(process, pathAt, pathSize, descriptorAt);
+  if (how & OPEN.truncate || rights & RIGHT_TO_WRITE) return 'ROFS';
   if (error) return error;
   if (how & OPEN.directory && !node.children) return 'NOTDIR';
   put32(process, descriptorAt, process.open(node));
@@ -190,5 +215,6 @@ export const CALLS = {
   fd_tell: withFile((process, file, at) => put64(process, at, file.position)),
   fd_readdir: withFile(readDirectory),
   path_open: withFile(open),
+  path_create_directory: createDirectory,
   path_filestat_get: withFile(statusOfPath),
 };

@@ -24,6 +24,9 @@
 
 /* ---- what the page does in its own way ---- */
 
+/* The only directory in which files can be made. The host keeps it, and drops it at the end. */
+#define PORT_SCRATCH "/kmeta-scratch"
+
 #define realpath    page_realpath
 #define mkostemp    page_mkostemp
 #define strrchr     page_strrchr
@@ -42,7 +45,7 @@ struct tm *page_localtime(const time_t *when, struct tm *local);
 time_t page_mktime(struct tm *local);
 void page_tzset(void);
 
-/* ---- what fails: there are no processes, signals or terminals, and nothing is written ---- */
+/* ---- what fails: there are no processes, signals or terminals, and no file of the user is written ---- */
 
 /* Sets errno, and returns -1. It takes the arguments of the call so that they count as used. */
 static inline int page_fail(int error, ...)

@@ -251,8 +251,9 @@ def diff(a: Path, b: Optional[Path] = None, *, only: Optional[Words] = None, ign
          by_name: bool = False, exclude: Union[str, Iterable[str]] = (), prefix: Optional[str] = None,
          defaults: Optional[Dict[str, str]] = None, since: Optional[Point] = None, until: Optional[Point] = None,
          topic: Optional[Words] = None, not_topic: Optional[Words] = None, broker: Optional[Words] = None) -> Stream[Change]:
-    """Compares two states: ``diff('log@100', 'log@-10m')``, or ``diff('log', since=100)``. ``only`` takes kinds, ``ignore`` fields.
+    """Compares two states: ``diff('log@100', 'log@-10m')``, or ``diff('log', since=100)``.
 
+    ``only`` takes kinds, ``ignore`` fields.
     ``by_name`` compares two clusters. It leaves out the patterns in ``exclude``, a ``prefix`` of topics, and settings
     that have the value in ``defaults``.
     """

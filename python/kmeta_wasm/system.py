@@ -13,6 +13,7 @@ import errno
 import io
 import itertools
 import os
+import posixpath
 import stat
 import struct
 import time
@@ -23,11 +24,14 @@ import wasmtime
 # The C library puts this before each relative path.
 HERE = 'kmeta-working-directory'
 
+# PORT_SCRATCH of page/system/lacking.h. What is made there has no name in the system, so nothing is left behind.
+SCRATCH = '/kmeta-scratch'
+
 ENVIRONMENT = {'PWD': f'/{HERE}', **({'BACKSLASHES': '1'} if os.sep == '\\' else {})}
 
-ERRORS = {'EACCES': 2, 'EAGAIN': 6, 'EBADF': 8, 'EINVAL': 28, 'EIO': 29, 'EISDIR': 31, 'ELOOP': 32, 'EMFILE': 33,
-          'ENAMETOOLONG': 37, 'ENOENT': 44, 'ENOMEM': 48, 'ENOSPC': 51, 'ENOSYS': 52, 'ENOTDIR': 54, 'ENXIO': 60, 'EPERM': 63,
-          'EPIPE': 64, 'EROFS': 69, 'ESPIPE': 70}
+ERRORS = {'EACCES': 2, 'EAGAIN': 6, 'EBADF': 8, 'EEXIST': 20, 'EINVAL': 28, 'EIO': 29, 'EISDIR': 31, 'ELOOP': 32,
+          'EMFILE': 33, 'ENAMETOOLONG': 37, 'ENOENT': 44, 'ENOMEM': 48, 'ENOSPC': 51, 'ENOSYS': 52, 'ENOTDIR': 54,
+          'ENXIO': 60, 'EPERM': 63, 'EPIPE': 64, 'EROFS': 69, 'ESPIPE': 70}
 TYPES = {stat.S_IFBLK: 1, stat.S_IFCHR: 2, stat.S_IFDIR: 3, stat.S_IFREG: 4, stat.S_IFLNK: 7}
 FOLLOWS_LINKS, CREATES, WANTS_DIRECTORY, TRUNCATES, DOES_NOT_BLOCK = 1, 1, 2, 8, 4
 MAY_SEEK, MAY_WRITE, MAY_ALL = 1 << 2 | 1 << 5, 1 << 6, (1 << 30) - 1
@@ -65,6 +69,25 @@ class Directory:
         return os.stat(self.path)
 
 
+class MadeDirectory(Directory):
+    def __init__(self, path: str) -> None:
+        self.path, self.entries = path, []
+
+    def status(self) -> os.stat_result:
+        times = dict.fromkeys(('st_atime_ns', 'st_mtime_ns', 'st_ctime_ns'), 0)
+        return os.stat_result((stat.S_IFDIR | stat.S_IRWXU, 0, 0, 1, 0, 0, 0, 0, 0, 0), times)
+
+
+def _in_scratch(path: str) -> str | None:
+    plain = posixpath.normpath(path.replace(os.sep, '/'))
+    return plain if f'{plain}/'.startswith(f'{SCRATCH}/') else None
+
+
+def _new_temporary() -> File:
+    import tempfile  # few commands need it, and it is slow to load
+    return File(tempfile.TemporaryFile(buffering=0))  # type: ignore[arg-type]
+
+
 def _type_of(entry: os.DirEntry[str]) -> int:
     kind = stat.S_IFLNK if entry.is_symlink() else stat.S_IFDIR if entry.is_dir() else stat.S_IFREG if entry.is_file() else 0
     return TYPES.get(kind, 0)
@@ -77,6 +100,7 @@ class Process:
         self.words = [os.fsencode(word) + b'\0' for word in words]
         self.environment = [os.fsencode(f'{name}={value}\0') for name, value in environment.items()]
         self.files: dict[int, File | Directory] = {}
+        self.made: dict[str, File | Directory] = {}
         self.descriptors = itertools.count(FIRST_DESCRIPTOR)
         for number, mode in enumerate(('rb', 'wb', 'wb')):
             with contextlib.suppress(OSError):
@@ -243,9 +267,8 @@ class Process:
         self._put(size_at, 'I', size)
 
     def host_scratch_file(self) -> int:
-        import tempfile  # few commands need it, and it is slow to load
         try:
-            return self._add(File(tempfile.TemporaryFile(buffering=0)))  # type: ignore[arg-type]
+            return self._add(_new_temporary())
         except OSError:
             return -1
 
@@ -276,7 +299,24 @@ class Process:
             raise _error(errno.ENOTDIR)
         return os.path.join(directory.path, path)
 
-    def _temporary(self, path: str) -> File | None:
+    def _make(self, path: str, is_directory: bool) -> File | Directory:
+        plain = _in_scratch(path)
+        if not plain or plain in self.made:
+            raise _error(errno.EEXIST if plain else errno.EROFS)
+        self.made[plain] = MadeDirectory(plain) if is_directory else _new_temporary()
+        folder, name = posixpath.split(plain)
+        if isinstance(parent := self.made.get(folder), Directory):
+            parent.entries.append((os.fsencode(name), TYPES[stat.S_IFDIR if is_directory else stat.S_IFREG]))
+        return self.made[plain]
+
+    def path_create_directory(self, descriptor: int, path_at: int, size: int) -> None:
+        self._make(self._path(descriptor, path_at, size), is_directory=True)
+
+    def _temporary(self, path: str) -> File | Directory | None:
+        if plain := _in_scratch(path):
+            if plain not in self.made:
+                raise _error(errno.ENOENT)
+            return self.made[plain]
         number = path.removeprefix('/dev/fd/')
         is_own = number != path and number.isdecimal() and int(number) >= FIRST_DESCRIPTOR
         return self._file(int(number)) if is_own else None
@@ -290,9 +330,13 @@ class Process:
                   flags: int, at: int) -> None:
         path = self._path(descriptor, path_at, size)
         file: File | Directory
-        if how & (CREATES | TRUNCATES) or rights & MAY_WRITE:
+        if how & CREATES:
+            self._make(path, is_directory=False)
+        elif how & TRUNCATES or rights & MAY_WRITE:
             raise _error(errno.EROFS)
-        if temporary := self._temporary(path):
+        if isinstance(temporary := self._temporary(path), Directory):
+            file = temporary
+        elif temporary:
             file = File(temporary.raw)
             file.position = 0
         elif how & WANTS_DIRECTORY or os.path.isdir(path):
@@ -303,7 +347,8 @@ class Process:
         self._put(at, 'I', self._add(file))
 
     def host_real_path(self, path_at: int, size: int, at: int, room: int) -> None:
-        real = os.fsencode(os.path.realpath(self._text(path_at, size)))
+        path = self._text(path_at, size)
+        real = os.fsencode(_in_scratch(path) or os.path.realpath(path))
         if len(real) > room:
             raise _error(errno.ENAMETOOLONG)
         self._put(at, f'{len(real)}s', real)

@@ -192,6 +192,14 @@ prototypes() {
 	[ "$(LD_LIBRARY_PATH=$KMETA_BIN ./example "$node")" = "44 topics" ]
 }
 
+@test "the program in the manual that writes a record compiles and runs" {
+	! is_sanitized || skip "the library needs the sanitizers' runtime"
+	sed -n '/^Write a segment with one record/,/^\.Ed$/p' "$project/man/libkmeta.3" | sed '1,2d; $d' >example.c
+	cc -std=c17 -Wall -Wextra -Werror -I"$project/libkmeta" -o example example.c "$KMETA_BIN/libkmeta.so.0"
+	record='{"type":"TOPIC_RECORD","version":0,"data":{"name":"orders","topicId":"6Iw0X54eRwa0cl6YaNpYAg"}}'
+	[ "$(LD_LIBRARY_PATH=$KMETA_BIN ./example "$record" | "$KMETA_BIN/kmeta-dump" --json - | jq -c '{type, version, data}')" = "$record" ]
+}
+
 @test "a stored copy of kmeta-fetch opens, and is continued" {
 	load fetch
 	cp -r "$recorded/stored/copy" .

@@ -124,13 +124,15 @@ def check_diff(log, choice, words, offsets):
     assert sorted(changes) == sorted(record.kind for record in chosen)
     if not choice.brokers:
         script = kmeta('diff', '-o', 'sh', *words, f'node@{len(PREAMBLE) + len(BROKERS)}', 'node', statuses=(0, 1)).stdout
-        assert set(re.findall(r'run kafka-topics --create --topic=(\S+)', script)) == {each.name for each in log if each.name and choice.takes(each)}
+        created = re.findall(r'run kafka-topics --create --topic=(\S+)', script)
+        assert set(created) == {each.name for each in log if each.name and choice.takes(each)}
         assert len(re.findall(r'\tacl acls/\S+ add', script)) == sum(each.kind == 'acl' and choice.takes(each) for each in log)
 
 
 def check_tables(log, choice, words):
     chosen = [record for record in log if choice.takes(record)]
-    assert sorted(row['topic'] for row in rows('partitions', *words)) == sorted(each.name for each in chosen if each.kind == 'partition')
+    partitions = [each.name for each in chosen if each.kind == 'partition']
+    assert sorted(row['topic'] for row in rows('partitions', *words)) == sorted(partitions)
     assert len(rows('configs', *words)) == sum(each.kind == 'config' for each in chosen)
     if choice.brokers:
         return

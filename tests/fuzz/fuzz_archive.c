@@ -11,6 +11,7 @@
 #include "log/search.h"
 #include "log/spool.h"
 #include "node/unpack.h"
+#include "text/guess.h"
 
 enum { BLOCK = 512, SUM_AT = 148, SUM_SIZE = 8, MAGIC_AT = 257 };
 
@@ -66,7 +67,7 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
 {
 	uint8_t *sealed;
 
-	if (!size || unpack_guess((struct kmeta_bytes){ data, size }) != UNPACK_YES)
+	if (!size || guess_by_bytes((struct kmeta_bytes){ data, size }) != GUESS_ARCHIVE)
 		return 0;
 	sealed = malloc(size);
 	CHECK(sealed);

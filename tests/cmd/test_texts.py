@@ -1,0 +1,228 @@
+# SPDX-License-Identifier: Apache-2.0
+"""The text of kafka-dump-log and kmeta's own JSON as inputs: the same answers as from the files, and never more."""
+import gzip
+import json
+import os
+import re
+import shutil
+from pathlib import Path
+
+import pytest
+from kit.batches import METADATA, batches
+from kit.commands import BIN, TESTDATA, kmeta
+
+NODE = TESTDATA / 'real/kraft-4.3-full/node-1'
+LOG = NODE / METADATA
+SEGMENT, SNAPSHOT = LOG / f'{0:020}.log', LOG / '00000000000000000580-0000000002.checkpoint'
+SECRETS = '--show-secrets'
+NOISE = 'Defaulted container "kafka" out of: kafka, init\n[main] INFO started\nSLF4J: Defaulting to no-operation logger\n'
+ACL = {'type': 'ACCESS_CONTROL_ENTRY_RECORD', 'version': 0, 'data': {
+    'id': 'EREREREREREREREREREREQ', 'resourceType': 2, 'resourceName': 'orders', 'patternType': 3, 'principal': 'User:added',
+    'host': '*', 'operation': 3, 'permissionType': 3}}
+
+
+def printed(*words, **options):
+    return kmeta(*words, **options).stdout
+
+
+def text_of(*files):
+    """Other tests hold this format against Kafka's own output."""
+    return printed('dump', '-o', 'kafka', SECRETS, *files)
+
+
+def objects_of(*words):
+    return [json.loads(line) for line in printed('dump', '--json', SECRETS, *words).splitlines()]
+
+
+def saved(content, name='text'):
+    if isinstance(content, list):
+        content = ''.join(json.dumps(each) + '\n' for each in content)
+    Path(name).write_bytes(content if isinstance(content, bytes) else content.encode())
+    return f'./{name}'
+
+
+def checksums(path):
+    return [(each.offset, each.crc) for each in batches(path)]
+
+
+WAYS_TO_SAVE = {
+    'plain': str.encode,
+    'CRLF': lambda text: text.replace('\n', '\r\n').encode(),
+    'byte order mark': lambda text: text.encode('utf-8-sig'),
+    'UTF-16': lambda text: text.replace('\n', '\r\n').encode('utf-16'),
+    'UTF-16, big-endian': lambda text: ('\ufeff' + text).encode('utf-16-be'),
+    'compressed UTF-16': lambda text: gzip.compress(text.encode('utf-16')),
+    'among other lines': lambda text: (NOISE + text + 'pod "tool" deleted').encode(),
+}
+
+
+@pytest.mark.parametrize('way', WAYS_TO_SAVE)
+def test_a_text_is_read_as_people_save_it(way):
+    wanted = printed('dump', '--json', SECRETS, SEGMENT)
+    for text in (text_of(SEGMENT), wanted, printed('dump', '--json', '--batch', '--names', SECRETS, SEGMENT)):
+        content = WAYS_TO_SAVE[way](text)
+        assert printed('dump', '--json', SECRETS, saved(content)) == wanted
+        assert printed('dump', '--json', SECRETS, '-', input=content, text=False).decode() == wanted
+
+
+def test_json_is_read_as_jq_prints_it_and_lines_may_be_quoted():
+    records = objects_of(SEGMENT)
+    for text in (json.dumps(records), json.dumps(records, indent=2, sort_keys=True), re.sub('(?m)^', '> ', text_of(SEGMENT))):
+        assert objects_of(saved(text)) == records
+
+
+@pytest.mark.parametrize('words', ['image --json', 'history --json --since=5', 'stat --json', 'topics', 'diff --since=600'])
+def test_the_text_of_several_files_is_their_directory(words):
+    text = saved(text_of(*sorted(LOG.glob('*.checkpoint')), *sorted(LOG.glob('*.log'))))
+    got, wanted = (kmeta(*words.split(), path, statuses=(0, 1)) for path in (text, LOG))
+    assert got.returncode == wanted.returncode and got.stdout.replace(text, '') == wanted.stdout.replace(str(LOG), '')
+
+
+def test_the_records_of_a_state_are_that_state():
+    state = saved(printed('image', '-o', 'records', SECRETS, NODE))
+    assert printed('image', '-o', 'hash', state).split()[0] == printed('image', '-o', 'hash', NODE).split()[0]
+
+
+@pytest.mark.parametrize('node', sorted(TESTDATA.glob(f'real/**/{METADATA}')), ids=lambda path: '-'.join(path.parts[-3:-1]))
+def test_json_with_batches_has_the_checksums_of_every_release(node):
+    done = kmeta('dump', '--json', '--batch', SECRETS, node, statuses=(0, 1, 2))
+    if done.returncode:
+        pytest.skip('this log is not whole')
+    assert printed('verify', '--only=bytes', saved(done.stdout)).startswith('clean')
+
+
+def test_a_text_in_a_log_directory_is_no_part_of_it():
+    shutil.copytree(LOG, METADATA)
+    saved(text_of(SEGMENT).replace('orders', 'others'), f'{METADATA}/{SEGMENT.name}.txt')
+    assert objects_of(METADATA) == objects_of(LOG)
+
+
+# ---- never more than it is ----
+
+def test_a_changed_letter_fails_its_checksum():
+    for text in (text_of(SEGMENT), printed('dump', '--json', '--batch', SECRETS, SEGMENT)):
+        changed = saved(text.replace('"name":"orders"', '"name":"Orders"'))
+        done = kmeta('verify', changed, statuses=(1,))
+        assert done.stdout.startswith('damaged at offset 20') and re.search(r'text: line \d+', done.stderr)
+        kmeta('topics', changed, statuses=(2,))
+
+
+@pytest.mark.parametrize('change', [
+    lambda text: re.sub(r'LeaderChange: .*', 'controlType: LEADER_CHANGE(2)', text),
+    lambda text: text.replace('valueSize: 24 ', 'valueSize: 27 ', 1).replace('crc: 196734532', 'crc: 7'),
+    lambda text: ''.join(text.splitlines(True)[:20]),
+    lambda _: printed('dump', '--json', SECRETS, SEGMENT),
+    lambda _: printed('dump', '--json', '--batch', SEGMENT),
+], ids=['older tool', 'unknown tag', 'cut', 'no checksums', 'hidden secrets'])
+def test_what_no_checksum_proves_is_neither_clean_nor_corrupt(change):
+    said = printed('verify', saved(change(text_of(SEGMENT))), statuses=(1,))
+    assert said.startswith('not checked') and '0 errors, 1 warning in' in said and ' note ' not in said
+
+
+def test_an_excerpt_can_be_dumped_and_counted_but_has_no_state():
+    wanted = [each['offset'] for each in objects_of('--type=partition', SEGMENT)]
+    by_grep = ''.join(line for line in text_of(SEGMENT).splitlines(True) if '"PARTITION_RECORD"' in line)
+    for text in (by_grep, objects_of('--type=partition', SEGMENT), objects_of('--type=partition', '--batch', SEGMENT)):
+        excerpt = saved(text)
+        assert [each['offset'] for each in objects_of(excerpt)] == wanted
+        done = kmeta('stat', '--json', excerpt)
+        assert json.loads(done.stdout)['records'] == len(wanted) and 'excerpt' in done.stderr
+        if (BIN / 'kmeta-sql').exists():
+            assert printed('sql', '-o', 'csv', excerpt, 'select count(*) from records').split()[-1] == str(len(wanted))
+        kmeta('topics', excerpt, statuses=(2,))
+        assert printed('verify', excerpt, statuses=(1,)).startswith('not checked')
+
+
+@pytest.mark.parametrize('lines', [20, 28, 30])
+def test_a_text_that_ends_inside_a_batch_has_no_state_at_its_end(lines):
+    text = saved(''.join(text_of(SEGMENT).splitlines(True)[:lines]))
+    is_whole = text_of(SEGMENT).splitlines()[lines].startswith('baseOffset')
+    kmeta('image', text, statuses=(0,) if is_whole else (2,))
+    kmeta('image', f'{text}@13')
+
+
+def test_a_filtered_snapshot_is_not_whole():
+    for words in ([], ['--batch']):
+        kmeta('topics', saved(objects_of('--not-type=config', *words, SNAPSHOT)), statuses=(2,))
+
+
+def test_a_missing_file_is_a_gap_and_no_excerpt():
+    text = saved(text_of(SEGMENT) + text_of(LOG / f'{730:020}.log'))
+    assert 'records 310 to 729 are missing' in kmeta('dump', text, statuses=(2,)).stderr
+
+
+def test_records_of_a_corrupt_batch_do_not_become_sound():
+    fault = TESTDATA / 'faults/bitflip-crc'
+    for words in ([], ['--batch']):
+        kmeta('topics', saved(printed('dump', '--json', '--salvage', SECRETS, *words, fault, statuses=(2,))), statuses=(2,))
+
+
+def test_hidden_secrets_stay_hidden_and_nothing_is_made_of_them():
+    hidden = printed('dump', '--json', SEGMENT)
+    text = saved(hidden)
+    assert printed('dump', '--json', text) == printed('dump', '--json', SECRETS, text) == hidden
+    for words in (['salvage', '--out=out', text], ['snapshot', '--out=out', text], ['diff', '-o', 'sh', NODE, text]):
+        done = kmeta(*words, statuses=(2,))
+        assert not done.stdout and not Path('out').exists() and SECRETS in done.stderr
+
+
+@pytest.mark.parametrize('edit', [{'leaderr': 1}, {'leader': 2 ** 40}, {'isr': '1,2'}, {'leader': 1.5}, {'topicId': 'x'}],
+                         ids=str)
+def test_a_wrong_field_is_refused_with_its_line_and_name(edit):
+    records = objects_of(SEGMENT)
+    index = next(index for index, each in enumerate(records) if each['type'] == 'PARTITION_RECORD')
+    records[index]['data'] |= edit
+    done = kmeta('dump', saved(records), statuses=(2,))
+    assert not done.stdout and re.fullmatch(rf"kmeta-dump: ./text: line {index + 1}: .*'{next(iter(edit))}'.*\n", done.stderr)
+
+
+@pytest.mark.parametrize(('change', 'message'), [
+    (lambda text: text + 'x' * (17 << 20), 'at most 16 MiB'),
+    (lambda text: text[:-30], 'JSON'),
+    (lambda text: text.replace('payload: {', 'payload:\n{', 1), 'line 8'),
+    (lambda text: text + text, 'twice'),
+    (lambda text: ''.join(line for line in text.splitlines(True) if not line.startswith('|')), '--cluster-metadata-decoder'),
+    (lambda text: text + 'Found 20 invalid bytes at the end of 00000000000000000000.log\n', 'could not read all'),
+], ids=['long line', 'cut line', 'wrapped line', 'two nodes', 'no records', 'failure of the tool'])
+def test_a_broken_text_is_named_with_its_line(change, message):
+    os.mkdir('temporary')
+    done = kmeta('topics', saved(change(text_of(SEGMENT))), statuses=(2,), env={**os.environ, 'TMPDIR': 'temporary'})
+    assert message in done.stderr and './text' in done.stderr and 'temporary' not in done.stderr
+
+
+# ---- the way back ----
+
+def test_salvage_writes_the_checksums_of_kafka():
+    kmeta('salvage', '--out=out', saved(text_of(*sorted(LOG.glob('*.log')))))
+    assert checksums(Path('out', METADATA)) == checksums(LOG)
+
+
+def edited(records):
+    """Changes a config, removes another, and adds an ACL."""
+    kept = [each for each in records if each['data'].get('name') != 'max.message.bytes']
+    next(each for each in kept if each['data'].get('value') == 'zstd')['data']['value'] = 'lz4'
+    return [*kept[:-1], ACL, kept[-1]]
+
+
+def recover(text, **options):
+    return kmeta('snapshot', '--out=out', '--node-id=1', '--cluster-id=a1B2c3D4e5F6g7H8i9J0kQ', text, **options)
+
+
+def test_an_edited_snapshot_is_recovered_like_a_backup():
+    records = objects_of('--batch', SNAPSHOT)
+    for each in records:
+        del each['batch']['crc']
+    recover(saved(edited(records)), statuses=(0, 1))
+    changes = printed('diff', '--only=config,acl', SNAPSHOT, 'out', statuses=(1,))
+    assert 'lz4' in changes and 'User:added' in changes and '- configs/topic/orders/max.message.bytes' in changes
+
+
+def test_an_edit_is_refused_while_the_text_has_the_old_checksums():
+    done = recover(saved(edited(objects_of('--batch', SNAPSHOT))), statuses=(2,))
+    assert 'del(.batch.crc)' in done.stderr and not Path('out').exists()
+
+
+def test_a_snapshot_without_its_offset_is_refused_with_advice():
+    for text in (objects_of(SNAPSHOT), printed('image', '-o', 'records', SECRETS, NODE)):
+        assert '--batch' in recover(saved(text), statuses=(2,)).stderr
+    recover(saved(objects_of(SNAPSHOT), f'{SNAPSHOT.name}.json'), statuses=(0, 1))

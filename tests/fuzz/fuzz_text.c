@@ -1,0 +1,64 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* fuzz_text.c: converts its input as a text. Every batch that comes out must be one that a reader can walk. */
+#include <limits.h>
+
+#include "input.h"
+#include "log/spool.h"
+#include "text/convert.h"
+#include "text/guess.h"
+
+static void read_converted(const char *directory, const struct text_facts *facts)
+{
+	char path[PATH_MAX + LOGDIR_NAME_SIZE];
+	struct kmeta_source *source = NULL;
+	struct kmeta_finding why;
+	struct kmeta_batch batch;
+	enum kmeta_status status;
+
+	snprintf(path, sizeof(path), "%s/%s", directory, facts->last_file);
+	if (kmeta_source_open(&source, path, NULL, &why) != KMETA_OK)
+		return;
+	while ((status = kmeta_source_next(source, &batch, &why)) == KMETA_OK) {
+		struct kmeta_cursor cursor = { 0 };
+		struct kmeta_record record;
+
+		while ((status = kmeta_batch_next(&batch, &cursor, &record, &why)) == KMETA_OK)
+			continue;
+		CHECK(status == KMETA_END);
+	}
+	CHECK(status == KMETA_END || why.code != KMETA_CRC_MISMATCH || facts->differs_line);
+	kmeta_source_close(source);
+}
+
+static void encode_as_record(const uint8_t *data, size_t size)
+{
+	struct kmeta_buffer key = { 0 }, value = { 0 };
+	struct kmeta_finding why;
+
+	if (kmeta_record_from_json(&key, &value, (const char *)data, size, &why) != KMETA_OK)
+		CHECK(!key.size && !value.size);
+	kmeta_buffer_release(&key);
+	kmeta_buffer_release(&value);
+}
+
+int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
+{
+	char path[32], directory[PATH_MAX];
+	struct text_conversion conversion = { .path = path, .directory = directory };
+	struct kmeta_finding why;
+	int fd;
+
+	if (!size || guess_by_bytes((struct kmeta_bytes){ data, size }) == GUESS_NEITHER)
+		return 0;
+	encode_as_record(data, size);
+	fd = file_of(data, size, path);
+	CHECK(spool_template(directory) && mkdtemp(directory));
+	if (text_convert(&conversion, &why) == KMETA_OK) {
+		CHECK(conversion.facts.files &&
+		      conversion.facts.unchecked <= conversion.facts.batches);
+		read_converted(directory, &conversion.facts);
+	}
+	spool_remove(directory);
+	close(fd);
+	return 0;
+}
