@@ -30,7 +30,7 @@ PLACEHOLDERS = ('cp -r $FULL/node-* . && cp -r node-1 DIR && cp DIR/*/*0-0000000
                 'cp DIR/*/*2.checkpoint B.checkpoint && cp testdata/outputs/4.3.txt server.log')
 PRELUDES = {
     'help.md': PLACEHOLDERS,
-    'kmeta-questions.7': f'LOG=$FULL/node-1/__cluster_metadata-0; {DAMAGED}',
+    'kmeta-questions.7': 'LOG=$FULL/node-1/__cluster_metadata-0',
     'kmeta-image.1': 'cp $FULL/node-1/__cluster_metadata-0/*0310.log .',
     'kmeta-salvage.1': DAMAGED,
     'kmeta-snapshot.1': SURVIVORS,
