@@ -56,6 +56,27 @@ def test_filters_are_those_of_the_command():
         assert [plain(record) for record in kmeta.records(node, **wishes)] == expected
 
 
+@pytest.mark.parametrize('function, command, words', [
+    (lambda **filters: [plain(record) for record in kmeta.records(node, **filters)], 'dump', []),
+    (lambda **filters: [plain(change) for change in kmeta.history(node, since=100, **filters)], 'history', ['--since=100']),
+    (lambda **filters: [plain(change) for change in kmeta.diff(node, since=100, **filters)], 'diff', ['--since=100']),
+    (lambda **filters: [kmeta.image(node, **filters)], 'image', []),
+], ids=['records', 'history', 'diff', 'image'])
+def test_functions_take_the_filters_as_keywords(function, command, words):
+    for filters, option in [({'topic': ['orders', 'payments']}, '--topic=orders,payments'), ({'not_topic': 'orders*'}, '--not-topic=orders*'),
+                            ({'broker': 12}, '--broker=12'), ({'until': 400}, '--until=400')]:
+        expected = printed(command, *words, option, node)
+        assert expected and expected != printed(command, *words, node)
+        assert function(**filters) == expected
+
+
+def test_configs_and_access_take_the_filters_as_keywords():
+    for function in (kmeta.configs, kmeta.access):
+        assert {row['resource'] for row in function(node, topic='orders')} == {'orders'}
+        assert 'orders' not in {row['resource'] for row in function(node, not_topic='orders')}
+        assert function(node, until=400) == function(node, at=400) != function(node)
+
+
 def test_image_at_a_point():
     assert kmeta.image(node) == printed('image', node)[0]
     assert kmeta.image(node, 990, 'topics/orders/3', 'brokers') == printed('image', f'{node}@990', 'topics/orders/3', 'brokers')[0]
