@@ -63,8 +63,10 @@ def test_filters_are_those_of_the_command():
     (lambda **filters: [kmeta.image(node, **filters)], 'image', []),
 ], ids=['records', 'history', 'diff', 'image'])
 def test_functions_take_the_filters_as_keywords(function, command, words):
-    for filters, option in [({'topic': ['orders', 'payments']}, '--topic=orders,payments'), ({'not_topic': 'orders*'}, '--not-topic=orders*'),
-                            ({'broker': 12}, '--broker=12'), ({'until': 400}, '--until=400')]:
+    for filters, option in [({'topic': ['orders', 'payments']}, '--topic=orders,payments'),
+                            ({'not_topic': 'orders*'}, '--not-topic=orders*'),
+                            ({'broker': 12}, '--broker=12'),
+                            ({'until': 400}, '--until=400')]:
         expected = printed(command, *words, option, node)
         assert expected and expected != printed(command, *words, node)
         assert function(**filters) == expected
