@@ -312,6 +312,24 @@ static bool has_topic_settings(const struct kmeta_image *image)
 	return false;
 }
 
+/* No topic is created while the only broker is away. */
+static bool has_fenced_broker(struct kmeta_image *image)
+{
+	struct kmeta_finding ignored; /* out of memory */
+
+	for (size_t i = 0; image->counts[KMETA_BROKER] > 1 && i < image->items.capacity; i++) {
+		const struct item *item = image->items.slots[i].value;
+
+		if (item && item->kind == KMETA_BROKER &&
+		    (encode_reread(kind_newest_schema(KMETA_BROKER),
+		                   (struct kmeta_bytes){ item->value, item->value_size },
+		                   &image->fields, &ignored) != KMETA_OK ||
+		     fields_integer(&image->fields, "fenced", 0)))
+			return true;
+	}
+	return false;
+}
+
 bool old_settings_look_back(struct kmeta_image *image, const char *directory, const char *dialect)
 {
 	const int64_t base = image->base.end_offset;
@@ -326,7 +344,7 @@ bool old_settings_look_back(struct kmeta_image *image, const char *directory, co
 	enum kmeta_status status;
 	bool room;
 
-	if (!(has_topic_settings(image) || (image->has_base && image->counts[KMETA_BROKER] > 1)) ||
+	if (!(has_topic_settings(image) || (image->has_base && has_fenced_broker(image))) ||
 	    !kmeta_dialect_init(&k.dialect, dialect))
 		return true;
 	k.seen = kmeta_image_new();

@@ -187,7 +187,7 @@ def test_a_broker_that_was_fenced_has_missed_the_deletions():
         ([*deletions, *made_again, fence(2)], set()),
     ):
         write([*start, *records, NO_OP])
-        snapshot_after(start + records, [*start, *made_again, user('admin', 2)])
+        snapshot_after(start + records, [*start[:2], made.broker(2, True), *made_again, user('admin', 2)])
         assert codes() & {'old-setting-deletes', 'start-loses-users'} == wanted
         assert {name for name in ('old-setting-deletes', 'start-loses-users') if cause(name, 'node')} == wanted
 
