@@ -231,6 +231,7 @@ static const struct command redact_command = {
 	.texts = redact_texts,
 	.operands = redact_operands,
 	.takes = TAKES_ONE_LOG,
+	.writes_records = true,
 	.least = 1,
 	.most = 1,
 	.missing = "name one directory, segment or checkpoint",

@@ -196,6 +196,7 @@ static const struct command salvage_command = {
 	.least = 1,
 	.missing = "name one or more log directories",
 	.check = salvage_check,
+	.writes_records = true,
 	.run = salvage_run,
 };
 

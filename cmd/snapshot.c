@@ -351,6 +351,7 @@ static const struct command snapshot_command = {
 	.texts = snapshot_texts,
 	.operands = snapshot_operands,
 	.takes = TAKES_DISKS,
+	.writes_records = true,
 	.least = 1,
 	.missing = "name one directory, checkpoint or segment, or several",
 	.check = snapshot_check,

@@ -70,7 +70,8 @@ struct command {
 	bool joins_segments;  /* all segments of a directory, as *.log names them, are one log */
 	bool shows_state;     /* one file of a longer log gives it an old state */
 	bool compares_states;
-	bool asks_hosts; /* it gets HOST:PORT itself, and no copy */
+	bool writes_records; /* to a new log or snapshot */
+	bool asks_hosts;     /* it gets HOST:PORT itself, and no copy */
 	/* With "takes_words": how many operands are inputs. NULL, or SIZE_MAX: the first, and further logs. */
 	size_t (*count_inputs)(const struct common *c);
 	/* Called before "check". NULL: it takes no copy of HOST:PORT. */
@@ -101,7 +102,7 @@ struct common {
 	const char *since, *until;          /* may be NULL */
 	struct option_list terms;           /* the conditions of the filter, as they were given */
 	struct kmeta_filter *filter;        /* NULL before filters_prepare() */
-	char **typed; /* the operands, as they were typed */
+	char **typed;                       /* the operands, as they were typed */
 	size_t typed_count;
 	size_t named_addresses; /* how many of them options have named */
 	bool has_address_list;  /* one of these options takes a list */

@@ -28,7 +28,10 @@ static enum kmeta_status check_text_to_write(const struct text_facts *facts,
 		return common_fault(why, KMETA_BAD_ARGUMENT, NULL, HIDDEN_IN_TEXT,
 		                    (long long)facts->hidden_line, "no file");
 	if (facts->gap_line && strstr(facts->last_file, ".checkpoint"))
-		return common_fault(why, KMETA_BAD_ARGUMENT, NULL, "line %lld: records of the snapshot are missing; if you have removed them on purpose, dump it with --batch, and " WITHOUT_CHECKSUMS, (long long)facts->gap_line);
+		return common_fault(
+			why, KMETA_BAD_ARGUMENT, NULL,
+			"line %lld: records of the snapshot are missing; if you have removed them on purpose, dump it with --batch, and " WITHOUT_CHECKSUMS,
+			(long long)facts->gap_line);
 	if (!strcmp(facts->last_file, TEXT_NAMELESS))
 		return common_fault(
 			why, KMETA_BAD_ARGUMENT, NULL,
@@ -81,7 +84,7 @@ enum kmeta_status texts_convert(struct common *c, const char *name, const char *
 	progress_hide(&c->progress);
 	*facts = conversion.facts;
 	if (status != KMETA_OK ||
-	    (command_writes(c->command) && check_text_to_write(facts, why) != KMETA_OK))
+	    (c->command->writes_records && check_text_to_write(facts, why) != KMETA_OK))
 		return KMETA_FAILED;
 	if (!mark_text(directory, facts))
 		return finding_system(why, NULL, errno, "cannot make a temporary file");

@@ -259,10 +259,13 @@ bool extent_read_end(struct extent *e, bool at_any_cost)
 		e->knows_end = true;
 		e->is_end_hidden = e->is_read_once;
 		e->named_start = e->named_end = e->lost_segment = -1;
-		if (e->is_directory)
+		if (e->is_directory) {
+			/* In this order, a segment that expires meanwhile does not look like an empty one. */
+			extent_read_start(e);
 			read_end_of_directory(e, at_any_cost);
-		else if (!e->is_read_once)
+		} else if (!e->is_read_once) {
 			read_end_of_one_file(e, at_any_cost);
+		}
 	}
 	return e->end.time > INT64_MIN;
 }

@@ -6,6 +6,8 @@
 #include "log/source.h"
 
 #include <errno.h>
+#include <limits.h>
+#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 #include <sys/stat.h>
@@ -146,6 +148,16 @@ static const char *keep_name(struct kmeta_source *s, const char *path)
 	return s->names[s->names_count] ? s->names[s->names_count++] : NULL;
 }
 
+/* Kafka renames a segment that has expired since the directory was listed, and removes it a minute later. */
+static enum kmeta_status open_renamed(struct kmeta_source *s, const char *name,
+                                      struct kmeta_finding *why)
+{
+	char path[PATH_MAX];
+
+	snprintf(path, sizeof(path), "%s.deleted", name);
+	return file_open(&s->file, path, name, &s->wanted, true, false, why);
+}
+
 static enum kmeta_status source_open_file(struct kmeta_source *s, const char *path, bool growing,
                                           struct kmeta_finding *why)
 {
@@ -156,6 +168,8 @@ static enum kmeta_status source_open_file(struct kmeta_source *s, const char *pa
 		return finding_memory(why);
 	status = file_open(&s->file, name, name, &s->wanted, s->directory || s->regular, growing,
 	                   why);
+	if (status != KMETA_OK && s->directory && why->system_error == ENOENT)
+		status = open_renamed(s, name, why);
 	if (status != KMETA_OK)
 		return status;
 	s->open = true;

@@ -161,6 +161,7 @@ def test_hidden_secrets_stay_hidden_and_nothing_is_made_of_them():
     hidden = printed('dump', '--json', SEGMENT)
     text = saved(hidden)
     assert printed('dump', '--json', text) == printed('dump', '--json', SECRETS, text) == hidden
+    assert 'orders' in printed('report', text)
     for words in (['salvage', '--out=out', text], ['snapshot', '--out=out', text], ['diff', '-o', 'sh', NODE, text]):
         done = kmeta(*words, statuses=(2,))
         assert not done.stdout and not Path('out').exists() and SECRETS in done.stderr

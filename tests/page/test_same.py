@@ -11,6 +11,7 @@ from pathlib import Path
 
 import pytest
 from desk import DATA, METADATA, NODE, QUORUM, SEGMENT, VIEWS
+from kit.commands import kmeta
 
 NAMED = [Path(path).resolve() for pattern in os.environ.get('PAGE_LOGS', '').split() for path in sorted(glob.glob(pattern))]
 SAMPLE = [*sorted(DATA.glob('real/*/'))[::3], *sorted(DATA.glob('situations/*/'))[::3], *sorted(DATA.glob('faults/*/'))[::25]]
@@ -50,6 +51,15 @@ def test_local_times(desk):
     desk.drop(NODE)
     for time in '2020-07-01T12:00', '2020-01-01T12:00', '2020-03-08T02:30', '2020-03-08T03:30', '2040-01-01':
         desk.check(desk.view('Image', f'@{time}'))
+
+
+@pytest.mark.only_drops
+@pytest.mark.parametrize('options', [['-o', 'kafka', '--show-secrets'], ['--json']], ids=['kafka', 'json'])
+def test_a_dump_in_text(desk, tmp_path, options):
+    (tmp_path / 'dump.txt').write_text(kmeta('dump', *options, *sorted((NODE / METADATA).glob('*.log'))).stdout)
+    desk.drop(tmp_path / 'dump.txt')
+    desk.check_views(['Verify', 'Image'])
+    assert desk.check(desk.view('Report')).status.startswith('exit status 0')
 
 
 @pytest.mark.only_drops

@@ -788,6 +788,20 @@ ParameterizedTest(const size_t *row, source, window, .timeout = 10)
 	cr_expect_eq(story_of("d", &backwards).size, strlen(windows[*row].story), "%s", what);
 }
 
+Test(source, a_segment_that_expires_meanwhile_is_still_read)
+{
+	struct kmeta_source *source;
+	struct kmeta_finding why;
+	struct kmeta_batch batch;
+
+	make_directory("d");
+	cr_assert_eq(kmeta_source_open(&source, "d", NULL, &why), KMETA_OK);
+	cr_assert_eq(rename("d/" FIRST, "d/" FIRST ".deleted"), 0);
+	cr_assert_eq(kmeta_source_next(source, &batch, &why), KMETA_OK, "%s", why.message);
+	cr_expect_eq(batch.base_offset, 0);
+	kmeta_source_close(source);
+}
+
 /* An index is only a hint: whatever it says, no batch of the wanted time is lost. */
 Test(source, time_index)
 {

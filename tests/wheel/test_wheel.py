@@ -56,6 +56,14 @@ def copy(tmp_path):
     return shutil.copytree(NODE, tmp_path / 'my disks' / 'nöde')
 
 
+def test_a_dump_in_text(same, tmp_path):
+    for name, options in (('dump.txt', ['-o', 'kafka', '--show-secrets']), ('dump.json', ['--json'])):
+        (tmp_path / name).write_bytes(run([NATIVE, 'dump', *options, *sorted(NODE.glob('*/*.log'))])[1])
+        assert b'orders' in same('topics', name, cwd=tmp_path)[1]
+    assert same('verify', 'dump.txt', cwd=tmp_path)[1].startswith(b'clean')
+    assert same('verify', 'dump.json', cwd=tmp_path)[1].startswith(b'not checked')
+
+
 def test_two_first_starts_share_the_cache(installed):
     starts = [subprocess.Popen([*installed('kmeta'), '--version'], stdin=subprocess.PIPE, stdout=subprocess.PIPE,
                                stderr=subprocess.PIPE) for _ in range(2)]
