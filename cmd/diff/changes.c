@@ -6,20 +6,6 @@
 
 #include "changes/difference.h"
 #include "diff.h"
-#include "state/query.h"
-
-static struct kmeta_bytes name_in_either_state(const void *context, const uint8_t *id)
-{
-	const struct diff *d = context;
-	const struct kmeta_image *image = d->images[!image_topic(d->images[0], id)];
-
-	return image_topic_names(image).of_id(image, id);
-}
-
-struct topic_names diff_topic_names(const struct diff *d)
-{
-	return (struct topic_names){ name_in_either_state, d };
-}
 
 /* True if the other state has a topic of the same name with another id. */
 static bool is_recreated(const struct diff *d, const struct kmeta_change *change)

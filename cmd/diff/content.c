@@ -10,7 +10,21 @@
 #include "record/acl.h"
 #include "select/filter.h"
 #include "select/subject.h"
+#include "state/query.h"
 #include "state/walk.h"
+
+static struct kmeta_bytes name_in_either_state(const void *context, const uint8_t *id)
+{
+	const struct diff *d = context;
+	const struct kmeta_image *image = d->images[!image_topic(d->images[0], id)];
+
+	return image_topic_names(image).of_id(image, id);
+}
+
+struct topic_names diff_topic_names(const struct diff *d)
+{
+	return (struct topic_names){ name_in_either_state, d };
+}
 
 /* Settings and ACLs have the same number for topics. */
 enum { OF_TOPIC = 2, SETTING_OF_BROKER = 4 };

@@ -142,7 +142,7 @@ static void name_by_first_record(struct converter *c, int64_t offset)
  * The offsets in a snapshot only count its records. So a record can be added anywhere, and one can be
  * removed if the text has no offsets, or has batches without their checksums.
  */
-static void place_record(struct converter *c, struct text_item *item)
+static void place_text_record(struct converter *c, struct text_item *item)
 {
 	struct made_file *f = &c->file;
 	const struct told_batch *told = &c->batch.told;
@@ -173,7 +173,7 @@ static enum kmeta_status add_text_record(struct converter *c, struct text_item *
 		return KMETA_FAILED;
 	if (c->batch.record.has_hidden)
 		keep_first_line(&c->facts->hidden_line, c->pieces.line);
-	place_record(c, item);
+	place_text_record(c, item);
 	if (text_batch_ends_before(&c->batch, item) && end_made_batch(c) != KMETA_OK)
 		return KMETA_FAILED;
 	if (!c->batch.writer.count)

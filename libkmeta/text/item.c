@@ -244,8 +244,8 @@ static enum kmeta_status check_json_members(json_t *object, struct kmeta_finding
 	return KMETA_OK;
 }
 
-static enum kmeta_status take_json_object(struct text_item *item, struct kmeta_bytes piece,
-                                          struct kmeta_finding *why)
+static enum kmeta_status take_record_object(struct text_item *item, struct kmeta_bytes piece,
+                                            struct kmeta_finding *why)
 {
 	const json_t *object, *batch, *value;
 
@@ -275,7 +275,7 @@ enum kmeta_status text_item_parse(struct text_item *item, struct kmeta_bytes pie
 	enum kmeta_status status;
 
 	*item = (struct text_item){ .offset = -1, .time = -1, .epoch = -1, .size = -1 };
-	status = *piece.data == '{' ? take_json_object(item, piece, why)
+	status = *piece.data == '{' ? take_record_object(item, piece, why)
 	                            : take_tool_line(item, piece, why);
 	/* Bytes that are no UTF-8 were printed as this character. */
 	item->is_partial |= text_has(piece, "\357\277\275");

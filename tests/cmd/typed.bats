@@ -80,6 +80,15 @@ LOG/__cluster_metadata-0/00000000000000001148.log LOG/__cluster_metadata-0/00000
 11 12 image -o records LOG@300 --without={}
 11 12 sql LOG@300 select*from(partitions) --without={}
 11 12 browse --print --size=20x24 --command=s LOG@300 --without={}
+orders payments browse --print --size=20x24 LOG --topic={}
+orders payments browse --print --size=20x24 LOG --not-topic={}
+11 12 browse --print --size=20x24 LOG --broker={}
+TOPIC CONFIG browse --print --size=20x24 LOG --type={}
+TOPIC CONFIG browse --print --size=20x24 LOG --not-type={}
+5 7..9 browse --print --size=20x24 LOG --offset={}
+14:15:30 14:15:33,5.. browse --print --size=20x24 LOG --time={}
+1 3 browse --print --size=20x24 LOG --epoch={}
+1 3 browse --print --size=20x24 LOG --partition={}
 topic acl image LOG --kind={}
 topic acl diff LOG@100 LOG --only={}
 leader isr diff LOG@100 LOG --ignore={}
@@ -206,7 +215,7 @@ times=('dump LOG --time={}..' 'dump LOG --time=..{}' 'report -o json LOG --time=
 @test "files that are no log are named as what they are" {
 	printf '7z\274\257\047\034' >node.7z
 	python3 -c 'import lzma, sys; sys.stdout.buffer.write(lzma.compress(sys.stdin.buffer.read()))' <"$segment" >segment.xz
-	kmeta dump -o kafka "$segment" >dump.txt
+	kmeta dump -o kafka "$segment" >00000000000000000001.log
 	echo '[2026-11-24 14:15:30,123] INFO Kafka Server started' >server.log
 	cp "$log"/{quorum-state,00000000000000000000.index} "$cases"/topic/*.log .
 	while read -r file what; do
@@ -220,7 +229,7 @@ times=('dump LOG --time={}..' 'dump LOG --time=..{}' 'report -o json LOG --time=
 	done <<-'END'
 		node.7z 7z x node.7z
 		segment.xz xz -dk segment.xz
-		dump.txt kafka-dump-log prints
+		00000000000000000001.log kafka-dump-log prints
 		server.log a server's messages
 		quorum-state name its directory
 		00000000000000000000.index an index of offsets
