@@ -27,13 +27,25 @@ static bool text_has(struct kmeta_bytes text, const char *word)
 	return text_after(text, word).data != NULL;
 }
 
+/* A manifest in JSON may have the same keys, but not such a type. */
+static bool has_record_object(struct kmeta_bytes start)
+{
+	static const char *const types[] = { "_RECORD\"", "\"LEADER_CHANGE\"", "\"SNAPSHOT_",
+		                             "\"KRAFT_V", "\"UNKNOWN(" };
+	bool has_type = false;
+
+	for (size_t i = 0; i < sizeof(types) / sizeof(types[0]); i++)
+		has_type |= text_has(start, types[i]);
+	return has_type && text_has(start, "\"type\":") &&
+	       (text_has(start, "\"data\":") || text_has(start, "\"offset\":"));
+}
+
 bool text_has_items(struct kmeta_bytes start)
 {
 	return (text_has(start, "baseOffset: ") && text_has(start, " lastOffset: ")) ||
 	       (text_has(start, "| offset: ") && text_has(start, " headerKeys: ")) ||
 	       (text_has(start, "Dumping ") && text_has(start, " offset: ")) ||
-	       (text_has(start, "\"type\":") && text_has(start, "\"version\":") &&
-	        (text_has(start, "\"data\":") || text_has(start, "\"offset\":")));
+	       has_record_object(start);
 }
 
 void text_file_name(char name[LOGDIR_NAME_SIZE], struct kmeta_bytes path)
@@ -137,7 +149,7 @@ static enum kmeta_status take_record_line(struct text_item *item, struct kmeta_b
 	item->size = number_after(head, " valueSize: ");
 	/* Metadata records have neither, and the tool does not print their bytes. */
 	item->is_partial = item->size >= 0 && !text_has(head, " headerKeys: []");
-	if (text_has(head, " payload: ") && json.size && !text_has(head, "Error at")) {
+	if (text_has(head, "payload: ") && json.size && !text_has(head, "Error at")) {
 		item->is_partial |= number_after(head, " keySize: ") >= 0;
 		return json_record_parse(&item->record, json, why);
 	}
@@ -169,7 +181,7 @@ static enum kmeta_status take_tool_line(struct text_item *item, struct kmeta_byt
 		                          brace ? (size_t)(brace - line.data) : line.size };
 	const struct kmeta_bytes path = text_after(head, "Dumping ");
 
-	if (text_has(head, "| offset: ") || text_has(head, "|  payload: "))
+	if (text_has(head, "| offset: ") || bytes_are(head, "payload: "))
 		return take_record_line(item, head,
 		                        (struct kmeta_bytes){ brace, line.size - head.size }, why);
 	if (text_has(head, "baseOffset: "))

@@ -141,6 +141,11 @@ def test_a_text_that_ends_inside_a_batch_has_no_state_at_its_end(lines):
     kmeta('image', f'{text}@13')
 
 
+def test_lines_without_the_metadata_of_records_get_the_offsets_of_their_batch():
+    text = re.sub(r'(?m)^\| offset: .*?headerKeys: \[\]( payload.*)?.*', lambda found: found[1] or '', text_of(SEGMENT))
+    assert objects_of(saved(text)) == objects_of('--offset=3..', SEGMENT)
+
+
 def test_a_filtered_snapshot_is_not_whole():
     for words in ([], ['--batch']):
         kmeta('topics', saved(objects_of('--not-type=config', *words, SNAPSHOT)), statuses=(2,))
