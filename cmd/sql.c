@@ -173,7 +173,8 @@ static enum kmeta_status look_at_inputs(struct common *c, struct kmeta_finding *
 		if (input_resolve(c, in, USE_FILES, why) != KMETA_OK)
 			return KMETA_FAILED;
 		if (strcmp(in->path, "-") != 0 && access(in->path, R_OK) < 0)
-			return common_fault(why, KMETA_CANNOT_READ, in->address, "cannot open: %s", strerror(errno));
+			return common_fault(why, KMETA_CANNOT_READ, in->address, "cannot open: %s",
+			                    strerror(errno));
 	}
 	c->address = NULL;
 	return KMETA_OK;
@@ -193,7 +194,8 @@ static enum kmeta_status sql_run(struct common *c, struct kmeta_finding *why)
 
 static struct host_needs sql_needs(const struct common *c)
 {
-	return (struct host_needs){ .is_about_end = c->words_count && sql_asks_only_states(c->words[0]) };
+	return (struct host_needs){ .is_about_end =
+		                            c->words_count && sql_asks_only_states(c->words[0]) };
 }
 
 static const struct command sql_command = {

@@ -3,9 +3,9 @@
 #include <dirent.h>
 #include <limits.h>
 #include <stdio.h>
+#include <stdlib.h>
 #include <string.h>
 #include <sys/stat.h>
-#include <stdlib.h>
 
 #include "base/quote.h"
 #include "command.h"
@@ -127,7 +127,8 @@ static bool log_goes_on(const struct logdir *dir, struct input *file, struct inp
 		end = input_end(file)->offset;
 	else if (!logdir_checkpoint_name(file->path, &end, &epoch))
 		return logdir_segment_name(file->path, &end) && has_later_file(&dir->segments, end);
-	return has_later_file(&dir->checkpoints, end) || (input_end(directory) && input_end(directory)->offset > end);
+	return has_later_file(&dir->checkpoints, end) ||
+	       (input_end(directory) && input_end(directory)->offset > end);
 }
 
 void common_note_part_of_log(struct common *c, struct input *in)
@@ -146,9 +147,11 @@ void common_note_part_of_log(struct common *c, struct input *in)
 		return;
 	put_folder(folder, in->path);
 	input_begin(&directory, c, folder, "", in->origin);
-	if (logdir_open(&dir, folder, false, &ignored) == KMETA_OK && log_goes_on(&dir, in, &directory))
-		common_note(c, "the log goes on after %s: for the newest state, name the directory %s", name,
-		            quote_path(folder).at);
+	if (logdir_open(&dir, folder, false, &ignored) == KMETA_OK &&
+	    log_goes_on(&dir, in, &directory))
+		common_note(c,
+		            "the log goes on after %s: for the newest state, name the directory %s",
+		            name, quote_path(folder).at);
 	logdir_release(&dir);
 	input_release(&directory);
 }
@@ -163,14 +166,16 @@ static size_t count_segments_in_order(const struct input *in, size_t count)
 	size_t n = 0;
 
 	for (; n < count && !strcmp(in[n].address, in[n].path) && folder_size(in[n].path) == size &&
-	       !strncmp(in[n].path, in->path, size) && logdir_segment_name(in[n].path, &offset) && offset > before;
+	       !strncmp(in[n].path, in->path, size) && logdir_segment_name(in[n].path, &offset) &&
+	       offset > before;
 	     n++)
 		before = offset;
 	return n;
 }
 
 /* Returns how many of the inputs are followed by their successor in the directory. */
-static size_t link_segments(struct common *c, struct input *in, size_t count, const struct logdir_files *segments)
+static size_t link_segments(struct common *c, struct input *in, size_t count,
+                            const struct logdir_files *segments)
 {
 	size_t links = 0, at = 0;
 
@@ -185,7 +190,8 @@ static size_t link_segments(struct common *c, struct input *in, size_t count, co
 			in[n].extent.next_segment = next;
 			links++;
 		} else if (at < segments->count && segments->at[at].offset < next) {
-			common_note(c, "%s is not named, so its records are left out", segments->at[at].path);
+			common_note(c, "%s is not named, so its records are left out",
+			            segments->at[at].path);
 		}
 	}
 	return links;
@@ -215,7 +221,8 @@ static void join_in_directory(struct common *c, struct input *in, size_t count)
 
 void common_join_segments(struct common *c)
 {
-	for (size_t i = 0, count; i < c->inputs_count && !c->command->compares_states; i += count + !count) {
+	for (size_t i = 0, count; i < c->inputs_count && !c->command->compares_states;
+	     i += count + !count) {
 		count = count_segments_in_order(&c->inputs[i], c->inputs_count - i);
 		if (count > 1)
 			join_in_directory(c, &c->inputs[i], count);

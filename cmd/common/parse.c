@@ -522,8 +522,7 @@ static void take_option(struct common *c, struct parse *p, size_t number, char *
 	if (option->format)
 		store_value(c, option_named(p, "output"), option->format);
 	else if (option->target == OPTION_HOST)
-		insert_operand(c,
-		               c->command->takes_words ? c->named_addresses++ : c->typed_count,
+		insert_operand(c, c->command->takes_words ? c->named_addresses++ : c->typed_count,
 		               value);
 	else if (option->target != OPTION_ADDRESS)
 		store_value(c, option, value);

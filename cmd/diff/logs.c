@@ -62,9 +62,11 @@ static void put_logs_text(struct diff *d, const struct kmeta_logs *logs)
 enum kmeta_status diff_logs(struct diff *d, struct kmeta_finding *why)
 {
 	struct kmeta_logs logs;
-	const struct kmeta_point points[] = { d->sides[0]->window.until, d->sides[1]->window.until };
+	const struct kmeta_point points[] = { d->sides[0]->window.until,
+		                              d->sides[1]->window.until };
 
-	if (kmeta_compare_logs(d->sides[0]->path, d->sides[1]->path, points, common_report, &d->common, &logs, why) != KMETA_OK)
+	if (kmeta_compare_logs(d->sides[0]->path, d->sides[1]->path, points, common_report,
+	                       &d->common, &logs, why) != KMETA_OK)
 		return KMETA_FAILED;
 	d->common.different =
 		logs.differ || logs.last_common < 0 || logs.first_end != logs.second_end;

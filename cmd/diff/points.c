@@ -13,7 +13,8 @@ enum kmeta_status diff_choose_sides(struct diff *d, struct kmeta_finding *why)
 	struct common *c = &d->common;
 
 	for (size_t i = 0; i < c->inputs_count; i++)
-		if (input_resolve(c, &c->inputs[i], d->log ? USE_RECORDS : USE_STATE, why) != KMETA_OK)
+		if (input_resolve(c, &c->inputs[i], d->log ? USE_RECORDS : USE_STATE, why) !=
+		    KMETA_OK)
 			return KMETA_FAILED;
 	c->address = NULL;
 	d->sides[0] = c->inputs_count == 1 ? &d->earlier : c->inputs;
@@ -78,16 +79,18 @@ void diff_note_named_time(struct common *c, struct input *in)
 	int64_t offset = -1;
 
 	if (in->point && !c->until && in->origin != ORIGIN_PIPE &&
-	    address_point(&in->extent, in->point, clock_now(), false, &first, &ignored) == KMETA_OK &&
+	    address_point(&in->extent, in->point, clock_now(), false, &first, &ignored) ==
+	            KMETA_OK &&
 	    first.kind == KMETA_POINT_TIME &&
 	    address_point(&in->extent, in->point, clock_now(), true, &last, &ignored) == KMETA_OK)
-		offset = first_change_within(in->path, (struct kmeta_range){ first.value, last.value });
+		offset = first_change_within(in->path,
+		                             (struct kmeta_range){ first.value, last.value });
 	if (offset >= 0)
 		common_note(
 			c,
 			"@%s is the end of that %s, after the changes inside it; the point before them is %s@%lld",
-			in->point, name_of_span(last.value - first.value + 1), quote_path(in->path).at,
-			(long long)offset);
+			in->point, name_of_span(last.value - first.value + 1),
+			quote_path(in->path).at, (long long)offset);
 }
 
 /* ---- one copy is behind the other ---- */
@@ -108,7 +111,8 @@ void diff_note_lag(struct diff *d)
 	struct kmeta_finding ignored; /* then the logs are not known to agree */
 	struct kmeta_logs logs;
 
-	if (ends[0] == ends[1] || d->sides[0]->origin == ORIGIN_PIPE || d->sides[1]->origin == ORIGIN_PIPE ||
+	if (ends[0] == ends[1] || d->sides[0]->origin == ORIGIN_PIPE ||
+	    d->sides[1]->origin == ORIGIN_PIPE ||
 	    kmeta_compare_logs(paths[0], paths[1], (struct kmeta_point[]){ end, end },
 	                       stop_at_hidden_records, NULL, &logs, &ignored) != KMETA_OK ||
 	    logs.differ || logs.last_common < 0 || logs.last_common + 1 != end.value)

@@ -86,7 +86,8 @@ enum kmeta_status diff_script(struct diff *d, struct kmeta_finding *why)
 			            (long long)kmeta_image_moment(d->images[1]).end_offset,
 			            (long long)kmeta_image_moment(d->images[0]).end_offset);
 		say_script_limits(&d->common, &script);
-		if (script.calls && diff_one_log(d) && d->sides[0]->window.until.kind == KMETA_POINT_END)
+		if (script.calls && diff_one_log(d) &&
+		    d->sides[0]->window.until.kind == KMETA_POINT_END)
 			common_note(
 				&d->common,
 				"this takes back all changes since that point; INPUT@AFTER INPUT@BEFORE takes back only those between two points");

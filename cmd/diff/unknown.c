@@ -102,7 +102,8 @@ static void put_unknown_records(struct diff *d, struct unknown_record *at, size_
 bool diff_is_of_checkpoints(const struct diff *d)
 {
 	for (int side = 0; side < 2; side++)
-		if (!strstr(port_basename(d->sides[side]->path), ".checkpoint") || d->sides[side]->point)
+		if (!strstr(port_basename(d->sides[side]->path), ".checkpoint") ||
+		    d->sides[side]->point)
 			return false;
 	return true;
 }

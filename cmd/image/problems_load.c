@@ -12,7 +12,9 @@ static bool has_long_past(struct input *in)
 	struct kmeta_finding ignored; /* the load reports it */
 	char *checkpoint = NULL;
 	int64_t end;
-	const bool has = !in->point && kmeta_newest_checkpoint(in->path, INT64_MAX, &checkpoint, &end, &ignored) == KMETA_OK &&
+	const bool has = !in->point &&
+	                 kmeta_newest_checkpoint(in->path, INT64_MAX, &checkpoint, &end,
+	                                         &ignored) == KMETA_OK &&
 	                 input_start(in) && input_start(in)->offset < end - MANY_RECORDS;
 
 	free(checkpoint);

@@ -57,7 +57,8 @@ static enum kmeta_status add_node(struct report *r, struct input *in, struct dis
 	if (!r->common.until && input_point(in, &point, why) != KMETA_OK)
 		return KMETA_FAILED;
 	if (!node_is_pipe(node) && stat(in->path, &st) < 0)
-		return common_fault(why, KMETA_CANNOT_READ, in->address, "cannot open: %s", strerror(errno));
+		return common_fault(why, KMETA_CANNOT_READ, in->address, "cannot open: %s",
+		                    strerror(errno));
 	if (!node_is_pipe(node) && disk_open(disk, in->path, why) != KMETA_OK) {
 		why->file = in->address;
 		return KMETA_FAILED;

@@ -100,7 +100,7 @@ struct lanes {
 
 /* An address, and the part of its cluster's log that it has. */
 struct node_log {
-	struct input *input; /* a pipe can be read only once, so it has a report of its own */
+	struct input *input;  /* a pipe can be read only once, so it has a report of its own */
 	size_t cluster;       /* the number of its cluster */
 	int32_t id;           /* -1: unknown */
 	char cluster_id[128]; /* empty: unknown */
@@ -112,7 +112,7 @@ struct story_log {
 	struct node_log *nodes; /* borrowed */
 	size_t nodes_count;
 	struct kmeta_merge *merge; /* if there are several nodes */
-	struct input *best; /* the node with the best log */
+	struct input *best;        /* the node with the best log */
 };
 
 struct report {
@@ -160,7 +160,8 @@ bool report_drain(struct report *r);
 void report_take_range(struct report *r);
 
 /* Resolves the best log, and sets where its story begins and ends. */
-enum kmeta_status report_resolve(struct report *r, struct kmeta_story_options *options, struct kmeta_finding *why);
+enum kmeta_status report_resolve(struct report *r, struct kmeta_story_options *options,
+                                 struct kmeta_finding *why);
 
 /* Reads the open story. FAILED: memory ran out, or the log cannot be read. */
 enum kmeta_status report_read(struct report *r, struct kmeta_finding *why);

@@ -6,11 +6,13 @@
 #include "snapshot.h"
 
 /* A point is one of the merged log, so it may be after the end of the disk that it is written at. */
-static enum kmeta_status take_disk_point(struct snapshot *s, struct input *in, struct kmeta_finding *why)
+static enum kmeta_status take_disk_point(struct snapshot *s, struct input *in,
+                                         struct kmeta_finding *why)
 {
 	struct kmeta_point point;
 
-	if ((s->common.inputs_count == 1 ? input_resolve(&s->common, in, USE_FILES, why) : input_point(in, &point, why)) != KMETA_OK)
+	if ((s->common.inputs_count == 1 ? input_resolve(&s->common, in, USE_FILES, why)
+	                                 : input_point(in, &point, why)) != KMETA_OK)
 		return KMETA_FAILED;
 	point = in->window.until;
 	if (point.kind == KMETA_POINT_END)
@@ -63,8 +65,8 @@ static enum kmeta_status open_recovery(struct snapshot *s, struct kmeta_finding 
 	names_put_word(&command, s->r.out ? s->r.out : "new");
 	buffer_char(&command, '\0');
 	status = command.failed ? finding_memory(why)
-	                        : recovery_open(&s->r, s->common.paths,
-	                                        s->common.inputs_count, command.at, why);
+	                        : recovery_open(&s->r, s->common.paths, s->common.inputs_count,
+	                                        command.at, why);
 	kmeta_buffer_release(&command);
 	if (status != KMETA_OK)
 		common_print_choices(&s->common,

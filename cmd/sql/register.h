@@ -16,7 +16,7 @@ struct sql_options {
 	const char *dialect;         /* NULL: auto */
 	const char *without;         /* for kmeta_image_without(); may be NULL */
 	const struct configs *files; /* of the servers; may be NULL */
-	const struct input *inputs; /* a query may call them by their names */
+	const struct input *inputs;  /* a query may call them by their names */
 	size_t inputs_count;
 	/* Gets findings that do not end the statement. Its result is ignored. May be NULL. */
 	kmeta_report *report;

@@ -6,9 +6,9 @@
 #include <string.h>
 #include <sys/stat.h>
 
+#include "../common/input.h"
 #include "base/path.h"
 #include "base/port.h"
-#include "../common/input.h"
 #include "sql.h"
 #include "state/settings.h"
 
@@ -117,7 +117,8 @@ bool sql_lacks_end(const char *path, const struct window *window, struct kmeta_f
 
 	extent_begin(&extent, path);
 	/* Damage is left to the reader, which may have reported it. */
-	if (window_hold(window, &extent, why) == WINDOW_WHOLLY_THERE || why->code != KMETA_OFFSET_GAP)
+	if (window_hold(window, &extent, why) == WINDOW_WHOLLY_THERE ||
+	    why->code != KMETA_OFFSET_GAP)
 		return false;
 	why->file = path;
 	return true;

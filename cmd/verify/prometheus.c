@@ -377,7 +377,7 @@ static void take_log(struct meter *meter, struct disk_list disks, size_t number)
 	struct kmeta_finding why;
 
 	*m = (struct metered){ .address = in->address,
- .path = in->path,
+		               .path = in->path,
 		               .verify = meter->verify,
 		               .verdict.options = &meter->verify->library,
 		               .totals = { .last_offset = -1, .last_epoch = -1, .last_time = -1 },
@@ -400,8 +400,7 @@ static void take_log(struct meter *meter, struct disk_list disks, size_t number)
 void verify_prometheus(struct verify *v)
 {
 	struct common *c = &v->common;
-	struct meter meter = { .verify = v,
-		               .logs = calloc(c->inputs_count, sizeof(*meter.logs)) };
+	struct meter meter = { .verify = v, .logs = calloc(c->inputs_count, sizeof(*meter.logs)) };
 	struct kmeta_finding ignored; /* the check of each log reports it */
 	struct disk_list disks;
 

@@ -8,8 +8,8 @@
 #include "record/batch.h"
 
 enum {
-	BODY = 6,    /* after version and checksum */
-	WHOLE = 10,  /* the size of an empty snapshot, as in a metadata log */
+	BODY = 6,   /* after version and checksum */
+	WHOLE = 10, /* the size of an empty snapshot, as in a metadata log */
 	LATEST_VERSION = 1
 };
 
@@ -54,12 +54,14 @@ static void check_offset(struct companions *c, const struct companion_file *file
 		return;
 	c->was_longer = true;
 	if (file->is_snapshot)
-		findings_add(c->findings, c->is_empty ? KMETA_LOG_MISSING : KMETA_WAS_LONGER, file->path,
-		             -1, file->offset, "the log went on to offset %lld, but ends at %lld",
+		findings_add(c->findings, c->is_empty ? KMETA_LOG_MISSING : KMETA_WAS_LONGER,
+		             file->path, -1, file->offset,
+		             "the log went on to offset %lld, but ends at %lld",
 		             (long long)file->offset, (long long)c->end_offset);
 	else
-		findings_add(c->findings, c->is_empty ? KMETA_LOG_MISSING : KMETA_PAST_LOG, file->path,
-		             -1, file->offset, "its segment is missing, and so is the end of the log");
+		findings_add(c->findings, c->is_empty ? KMETA_LOG_MISSING : KMETA_PAST_LOG,
+		             file->path, -1, file->offset,
+		             "its segment is missing, and so is the end of the log");
 }
 
 static void check_any_segment(struct companions *c)

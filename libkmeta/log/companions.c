@@ -19,7 +19,8 @@ static bool add_if_companion(struct companion_files *files, const char *director
 			continue;
 		if (!ARRAY_RESERVE(files->at, files->capacity, files->count + 1))
 			return false;
-		files->at[files->count] = (struct companion_file){ logdir_join(directory, name), offset, i == 0 };
+		files->at[files->count] =
+			(struct companion_file){ logdir_join(directory, name), offset, i == 0 };
 		return files->at[files->count++].path != NULL;
 	}
 	return true;
@@ -27,7 +28,8 @@ static bool add_if_companion(struct companion_files *files, const char *director
 
 static int by_companion_path(const void *a, const void *b)
 {
-	return strcmp(((const struct companion_file *)a)->path, ((const struct companion_file *)b)->path);
+	return strcmp(((const struct companion_file *)a)->path,
+	              ((const struct companion_file *)b)->path);
 }
 
 bool companion_files_list(struct companion_files *files, const char *directory)
@@ -56,7 +58,8 @@ void companion_files_release(struct companion_files *files)
 	*files = (struct companion_files){ 0 };
 }
 
-bool companion_shows_loss(const struct companion_file *file, const struct logdir_files *segments, int64_t end_offset)
+bool companion_shows_loss(const struct companion_file *file, const struct logdir_files *segments,
+                          int64_t end_offset)
 {
 	if (file->is_snapshot)
 		return file->offset > end_offset;

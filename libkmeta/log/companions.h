@@ -10,7 +10,7 @@ struct companion_files {
 		char *path;
 		int64_t offset;
 		bool is_snapshot; /* its name is an end offset, not the first one of a segment */
-	} *at; /* in the order of their names */
+	} * at;                   /* in the order of their names */
 	size_t count, capacity;
 	bool has_run; /* Kafka writes quorum-state after its first segment, and always keeps a segment */
 };
@@ -23,6 +23,7 @@ void companion_files_release(struct companion_files *files);
  * True if the name shows that the log went on after this end offset: Kafka creates an index with its
  * segment, and a producer snapshot at the end of the log.
  */
-bool companion_shows_loss(const struct companion_file *file, const struct logdir_files *segments, int64_t end_offset);
+bool companion_shows_loss(const struct companion_file *file, const struct logdir_files *segments,
+                          int64_t end_offset);
 
 #endif

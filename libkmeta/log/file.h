@@ -11,13 +11,13 @@ extern const struct file_window file_whole;
 struct log_file {
 	struct stream stream;
 	const struct file_window *wanted; /* batches outside of it are skipped by their headers */
-	struct sequence *sequence; /* gaps are damage; NULL: they are not looked for */
-	struct kmeta_buffer unpacked; /* the records of a compressed batch */
-	int64_t pending;              /* bytes of the batch that was returned last */
-	int64_t next_offset;          /* the offset after the last batch; -1: no batch yet */
-	int beyond;                   /* consecutive batches past the wanted offsets */
-	bool growing;                 /* a batch cut off by the end of the file is not damage */
-	bool is_alone;                /* the user named this file, and not its directory */
+	struct sequence *sequence;        /* gaps are damage; NULL: they are not looked for */
+	struct kmeta_buffer unpacked;     /* the records of a compressed batch */
+	int64_t pending;                  /* bytes of the batch that was returned last */
+	int64_t next_offset;              /* the offset after the last batch; -1: no batch yet */
+	int beyond;                       /* consecutive batches past the wanted offsets */
+	bool growing;                     /* a batch cut off by the end of the file is not damage */
+	bool is_alone;                    /* the user named this file, and not its directory */
 	bool had_damage;
 	bool failure_told; /* the failure of the stream was reported */
 	bool given_up;     /* reported that the rest of the file will not be read */

@@ -246,7 +246,8 @@ enum kmeta_status logdir_open(struct logdir *dir, const char *path, bool empty,
 	*dir = (struct logdir){ 0 };
 	status = list_files(dir, path, why);
 	if (status == KMETA_OK)
-		status = has_files(dir) && has_metadata_name(path) ? KMETA_END : list_inside(dir, path, why);
+		status = has_files(dir) && has_metadata_name(path) ? KMETA_END
+		                                                   : list_inside(dir, path, why);
 	if (status == KMETA_END && has_files(dir) && logdir_is_of_topic(path))
 		status = finding_set(
 			why, KMETA_NOT_A_LOG,
@@ -286,7 +287,8 @@ bool logdir_last_time(const char *segment, int64_t *offset, int64_t *millisecond
 	int fd = -1;
 	bool found = false;
 
-	if (size < 4 || strcmp(segment + size - 4, ".log") != 0 || !logdir_segment_name(segment, offset))
+	if (size < 4 || strcmp(segment + size - 4, ".log") != 0 ||
+	    !logdir_segment_name(segment, offset))
 		return false;
 	path = malloc(size + sizeof("timeindex"));
 	if (path) {
@@ -307,7 +309,8 @@ bool logdir_last_time(const char *segment, int64_t *offset, int64_t *millisecond
 		found = pread(fd, entry, sizeof(entry), st.st_size - TIME_ENTRY) == sizeof(entry);
 		*milliseconds = found ? (int64_t)wire_get64(entry) : 0;
 		found = found && *milliseconds > 0 &&
-		        !__builtin_add_overflow(*offset, wire_get32(entry + sizeof(int64_t)), offset);
+		        !__builtin_add_overflow(*offset, wire_get32(entry + sizeof(int64_t)),
+		                                offset);
 	}
 	close(fd);
 	return found;

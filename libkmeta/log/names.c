@@ -37,9 +37,18 @@ static bool take_digits(const char **name, int digits, int64_t largest, int64_t 
 /* "command" unpacks a file. NULL: kmeta reads it as it is. */
 static const struct compression {
 	const char *suffix, *command;
-} compressions[] = { { "", NULL }, { ".gz", NULL }, { ".zst", NULL }, { ".lz4", NULL },
-		     { ".xz", "xz -dk" }, { ".lzma", "xz -dk" }, { ".bz2", "bzip2 -dk" }, { ".lz", "lzip -dk" },
-		     { ".lzo", "lzop -d" }, { ".br", "brotli -d" }, { ".Z", "uncompress" }, { ".7z", "7z x" } };
+} compressions[] = { { "", NULL },
+	             { ".gz", NULL },
+	             { ".zst", NULL },
+	             { ".lz4", NULL },
+	             { ".xz", "xz -dk" },
+	             { ".lzma", "xz -dk" },
+	             { ".bz2", "bzip2 -dk" },
+	             { ".lz", "lzip -dk" },
+	             { ".lzo", "lzop -d" },
+	             { ".br", "brotli -d" },
+	             { ".Z", "uncompress" },
+	             { ".7z", "7z x" } };
 enum { COMPRESSIONS = sizeof(compressions) / sizeof(compressions[0]) };
 
 /*

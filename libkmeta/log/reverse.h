@@ -14,7 +14,7 @@ struct places {
 	struct batch_place {
 		int64_t position;
 		struct log_mark before; /* where the batch should begin, to find a gap again */
-	} *at;
+	} * at;
 	size_t count, capacity;
 };
 

@@ -10,7 +10,8 @@
  * DAMAGED for a gap within the ranges of "asked", and for a checkpoint without its footer. The ranges
  * of "options" may be wider. "asked" NULL: it tells neither.
  */
-KMETA_CHECKED enum kmeta_status source_open_asking(struct kmeta_source **source, const char *address,
+KMETA_CHECKED enum kmeta_status source_open_asking(struct kmeta_source **source,
+                                                   const char *address,
                                                    const struct kmeta_source_options *options,
                                                    const struct kmeta_source_options *asked,
                                                    struct kmeta_finding *why);

@@ -11,9 +11,9 @@
 
 #include "base/finding.h"
 #include "base/port.h"
-#include "record/codec.h"
 #include "base/quote.h"
 #include "log/names.h"
+#include "record/codec.h"
 
 enum { CHUNK = 256 << 10, PACKED_CHUNK = 64 << 10, IDLE_WINDOW = 4 << 20 };
 enum { UNREADABLE_STEP = 4096, PROBES = 8 };
@@ -387,7 +387,9 @@ enum kmeta_status stream_open(struct stream *s, const char *path, const char *na
 
 	*s = (struct stream){ .name = name, .fd = -1, .size = -1 };
 	if (unpacking)
-		return finding_refuse(why, KMETA_CANNOT_READ, name, "kmeta reads only gzip, zstd and lz4: unpack it first: %s %s", unpacking, quote_path(path).at);
+		return finding_refuse(why, KMETA_CANNOT_READ, name,
+		                      "kmeta reads only gzip, zstd and lz4: unpack it first: %s %s",
+		                      unpacking, quote_path(path).at);
 	status = open_fd(s, path, member, why);
 	if (status == KMETA_OK) {
 		s->window = malloc(CHUNK);

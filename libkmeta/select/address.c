@@ -58,7 +58,8 @@ enum kmeta_status address_clock(struct extent *extent, int64_t now, struct kmeta
 	if (extent->checkpoint.time > clock->latest || (!has_end && extent->checkpoint.time > 0))
 		clock->latest = extent->checkpoint.time;
 	if (extent->is_read_once)
-		return finding_refuse(why, KMETA_BAD_ARGUMENT, NULL,
+		return finding_refuse(
+			why, KMETA_BAD_ARGUMENT, NULL,
 			"the end of %s is not known in advance, and so neither is the day of a time: give date and time, as in %.16sZ, or save it to a file",
 			path_pipe_name(extent->path), time_text(now).at);
 	if (has_end || !finding_is_fatal(extent->fault.code))
@@ -110,8 +111,8 @@ bool address_names_snapshot(const char *point)
 	return point && parse_snapshot(point, &back);
 }
 
-static enum kmeta_status find_snapshot(const struct extent *extent, int64_t back, struct kmeta_point *point,
-                                       struct kmeta_finding *why)
+static enum kmeta_status find_snapshot(const struct extent *extent, int64_t back,
+                                       struct kmeta_point *point, struct kmeta_finding *why)
 {
 	struct logdir dir;
 	enum kmeta_status status = logdir_open_for_checkpoints(&dir, extent->path, why);

@@ -16,7 +16,8 @@ size_t address_path_size(const char *address, int64_t now);
 KMETA_CHECKED enum kmeta_status address_check_path(const char *address, struct kmeta_finding *why);
 
 /* Gets the clock for times that count from the end of a log. FAILED: a pipe, or it cannot be read. */
-KMETA_CHECKED enum kmeta_status address_clock(struct extent *extent, int64_t now, struct kmeta_clock *clock, struct kmeta_finding *why);
+KMETA_CHECKED enum kmeta_status address_clock(struct extent *extent, int64_t now,
+                                              struct kmeta_clock *clock, struct kmeta_finding *why);
 
 /* True for snapshot and snapshot-N, and not for NULL. Their state is known, even if the log ends before it. */
 bool address_names_snapshot(const char *point);

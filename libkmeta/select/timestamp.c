@@ -385,7 +385,8 @@ bool time_is_same_day(int64_t a, int64_t b)
 	const time_t first = (time_t)(a / 1000), second = (time_t)(b / 1000);
 	struct tm x, y;
 
-	return localtime_r(&first, &x) && localtime_r(&second, &y) && x.tm_year == y.tm_year && x.tm_yday == y.tm_yday;
+	return localtime_r(&first, &x) && localtime_r(&second, &y) && x.tm_year == y.tm_year &&
+	       x.tm_yday == y.tm_yday;
 }
 
 bool time_is_relative(const char *text, size_t size)

@@ -5,8 +5,8 @@
 #include "base/finding.h"
 #include "log/file.h"
 #include "log/gaps.h"
-#include "record/batch.h"
 #include "log/source.h"
+#include "record/batch.h"
 
 enum kmeta_status steps_begin(struct steps *s, const char *dialect, struct kmeta_finding *why)
 {
@@ -76,13 +76,15 @@ static void steps_enter(struct steps *s)
 
 static bool has_reached_until(const struct steps *s)
 {
-	return s->is_ordered && s->until.kind == KMETA_POINT_OFFSET && s->end_offset >= s->until.value;
+	return s->is_ordered && s->until.kind == KMETA_POINT_OFFSET &&
+	       s->end_offset >= s->until.value;
 }
 
 /* A batch after "until" still shows a gap, in which the point may lie. */
 static bool is_after_gap(const struct steps *s)
 {
-	return s->batch.base_offset > s->end_offset && !batch_is_start(&s->batch) && !has_reached_until(s) &&
+	return s->batch.base_offset > s->end_offset && !batch_is_start(&s->batch) &&
+	       !has_reached_until(s) &&
 	       !(s->is_past && (!s->end_offset || s->until.kind == KMETA_POINT_START));
 }
 

@@ -7,8 +7,8 @@
 #define KMETA_STATE_STEPS_H
 
 #include "log/splice.h"
-#include "state/ahead.h"
 #include "select/filter.h"
+#include "state/ahead.h"
 
 enum log_step {
 	STEP_RECORD, /* "record" is the next one of "batch" */
@@ -26,9 +26,10 @@ enum steps_phase { PHASE_READ, PHASE_PLACE, PHASE_BEGIN, PHASE_RECORDS };
 struct steps {
 	kmeta_progress *progress;
 	void *context;
-	struct kmeta_point until; /* see steps_follow() */
+	struct kmeta_point until;    /* see steps_follow() */
 	struct kmeta_filter *filter; /* learns at which batch its first time is reached */
-	const struct kmeta_source_options *asked; /* see source_open_asking(); not for steps_follow() */
+	const struct kmeta_source_options
+		*asked; /* see source_open_asking(); not for steps_follow() */
 
 	struct kmeta_batch batch;
 	struct ahead_record record;
