@@ -95,9 +95,12 @@ static void put_verdict_line(struct verify *v, const struct kmeta_verify_totals 
 
 static void put_counts_line(struct verify *v, const struct kmeta_verify_totals *t)
 {
+	const bool stops =
+		!t->errors && !v->verdict.is_damaged && v->verdict.outlook == OUTLOOK_REFUSED;
+
 	if (t->errors || t->warnings) {
 		output_count(&v->common.out.buffer, t->errors, "error", "errors");
-		verify_put(v, ", ");
+		verify_put(v, stops ? " in the log, but a start fails; " : ", ");
 		output_count(&v->common.out.buffer, t->warnings, "warning", "warnings");
 		verify_put(v, " in ");
 	}

@@ -48,7 +48,7 @@ static const char *const verdict_risks[KMETA_CODE_COUNT] = {
 	[KMETA_PUT_ASIDE] = "a broker has put partitions with records aside",
 	[KMETA_MISSING_PARTITION] = "replicas that may lead lack acknowledged records",
 	[KMETA_ODD_PARTITION_FILE] =
-		"a file with an odd name in the folder of a partition stops the broker",
+		"a file with an odd name in a partition directory stops the broker",
 	[KMETA_PARTITION_TWICE] = "a partition is in two log directories, which stops the broker",
 	[KMETA_BAD_OFFSETS_FILE] = LOG_DIRECTORY_OFFLINE,
 	[KMETA_BAD_PARTITION_FILE] = LOG_DIRECTORY_OFFLINE,
@@ -218,8 +218,7 @@ static const struct kmeta_finding *judge_obstacle(struct verdict *v,
 static void judge_loss(struct verdict *v, const struct kmeta_start *start)
 {
 	if (start->cut_offset >= 0 && is_worst_outlook(v, start, OUTLOOK_CUT)) {
-		SAY(v,
-		    "copy the directory before you start Kafka, which deletes everything after it");
+		SAY(v, "a start of Kafka deletes the log from that offset on, so keep a copy");
 		v->has_offset = true;
 		v->offset = start->cut_offset;
 	}

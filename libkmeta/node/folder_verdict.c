@@ -357,7 +357,7 @@ static void put_missing_records(struct kmeta_buffer *out, const struct replica *
 	else
 		buffer_format(out, "it had records up to offset %lld, and ", last);
 	if (!replica->folder)
-		buffer_text(out, "its folder is gone");
+		buffer_text(out, "its directory is gone");
 	else if (!range_is_empty(replica->lack))
 		buffer_format(out, "segments with offsets from %lld to %lld are gone",
 		              (long long)replica->lack.start, (long long)replica->lack.end - 1);

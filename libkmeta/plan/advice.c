@@ -189,7 +189,7 @@ static void advise_replaced(struct plan *p, const struct quorum *q, size_t n)
 	         "node %d has a new directory.id, so it does not vote: ", q->at[n]->node_id);
 	say_order(p, q, "");
 	if (q->nodes < 2)
-		SAY(p, "see that the other voters have a leader");
+		SAY(p, "make sure that the other voters have a leader");
 	SAY(p, ". To add it to the voters again, see kmeta help recovery");
 }
 
@@ -209,9 +209,8 @@ static void advise_closer_look(struct plan *p, const struct quorum *q, size_t n)
 		return;
 	}
 	if (cure_is_needed(&q->standings[n], CURE_RELEASE)) {
-		plan_add(
-			p, DO_CHANGE_RELEASE, -1,
-			"start the release that ran before; if a level is too old, raise it there");
+		plan_add(p, DO_CHANGE_RELEASE, -1,
+		         "start the release that ran before; raise outdated feature levels there");
 		return;
 	}
 	plan_add(p, DO_INVESTIGATE, -1,
@@ -380,7 +379,7 @@ static void say_sound_log(struct plan *p, const struct quorum *q, size_t n)
 	else if (!s->is_voter)
 		SAY(p, "it follows the quorum as an observer, until it is added to the voters");
 	else if (!s->can_win)
-		SAY(p, "it is one of %zu voters; name the others' disks too, to see which can lead",
+		SAY(p, "it is one of %zu voters; run kmeta on all their disks to see who can lead",
 		    q->voters->count);
 	else
 		SAY(p, "it is the only voter and can start alone%s",
@@ -535,9 +534,8 @@ void plan_advise(struct plan *p, struct quorum *q)
 	    !cure_is_needed(&q->standings[q->troubled], CURE_PROPERTIES))
 		advise_recovery(p, q, DO_RECOVER_IF_LOST, IF_LOST);
 	if (!p->count)
-		plan_add(
-			p, DO_INVESTIGATE, -1,
-			"change nothing: no cure is known to keep every record; name the disks of all nodes");
+		plan_add(p, DO_INVESTIGATE, -1,
+		         "change nothing, since no safe fix is known; name the disks of all nodes");
 	ask_for_leaders_first(p, q);
 	spare_running_nodes(p, q);
 	p->asks_again |= p->changes_count > 0;

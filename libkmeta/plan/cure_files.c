@@ -194,7 +194,7 @@ void cure_foreign_folders(struct plan *p, const struct disk *disk)
 		return;
 	plan_add(
 		p, DO_CHANGE_FILES, -1,
-		"move the folders that are no partitions away; at a mount point, log.dirs is better a directory below it");
+		"move away the directories that are not partitions; at a mount point, set log.dirs to a directory below it");
 	for (size_t at = 0; at < names->size; at += strlen(names->at + at) + 1)
 		plan_change(p, plan_on_disk(disk), PLAN_ASIDE, names->at + at, NULL);
 	plan_join_last(p);

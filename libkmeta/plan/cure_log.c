@@ -250,10 +250,8 @@ static bool cure_from_voters(struct plan *p, const struct quorum *q, size_t n)
 {
 	const int32_t id = q->at[n]->node_id;
 
-	plan_add(
-		p, DO_CHANGE_FILES, id,
-		"keep node %d stopped, and move its log away, to a folder that Kafka ignores; other voters have the records",
-		id);
+	plan_add(p, DO_CHANGE_FILES, id,
+	         "keep node %d stopped, and move its log aside; other voters have the records", id);
 	cure_say_static_voters(p, q, n);
 	return id >= 0 && cure_move_log_aside(p, q->disks.at[n]) && trial_passes(p, q, NULL);
 }
@@ -270,8 +268,7 @@ static bool cure_from_leader(struct plan *p, const struct quorum *q, size_t n)
 		plan_add(
 			p, DO_NOTE, -1,
 			"the log no longer says who votes: if this is the only voter, say so with --static-voters");
-	plan_add(p, DO_CHANGE_FILES, id,
-	         "move that node's metadata log aside. Keep the node stopped until then");
+	plan_add(p, DO_CHANGE_FILES, id, "move that node's metadata log aside");
 	plan_await_leader(p, id);
 	cure_say_static_voters(p, q, n);
 	return id >= 0 && cure_move_log_aside(p, q->disks.at[n]) && trial_passes(p, q, NULL);
@@ -320,7 +317,7 @@ static bool cure_by_salvage(struct plan *p, const struct quorum *q, size_t n)
 
 	kmeta_image_free(salvaged);
 	plan_add(p, DO_SALVAGE, -1,
-	         "salvage the log: the sound parts have every record that counts");
+	         "salvage the log: its valid parts have all records that are needed");
 	command = plan_command(p);
 	put_output_name(command, p, "kmeta salvage --out=", " -o sh");
 	put_disk(command, q->disks.at[n]);

@@ -51,7 +51,8 @@ struct plan_step *plan_add(struct plan *p, enum plan_kind kind, int32_t node, co
 void plan_await_leader(struct plan *p, int32_t node)
 {
 	plan_last(p)->needs_leader = true;
-	buffer_format(&plan_last(p)->before, "once the quorum has a leader without node %d", node);
+	buffer_format(&plan_last(p)->before, "keep node %d stopped. Once the quorum has a leader",
+	              node);
 }
 
 struct kmeta_buffer *plan_command(struct plan *p)

@@ -714,8 +714,8 @@ const struct problem_rule problem_REPLICA_WITHOUT_BROKER = {
 	.has = has_replica_without_broker,
 	.say = say_replica_without_broker,
 	.awaits = awaits_broker,
-	.one = "has a replica there",
-	.many = "have a replica there",
+	.one = "has a replica on an unregistered broker",
+	.many = "have a replica on an unregistered broker",
 	.cause = "The broker was unregistered before its partitions were moved, or it has "
 		 "never registered. Kafka does not replace the replica by itself.",
 	.advice = "Start the broker with its old disk, or move the replica with "
@@ -726,8 +726,8 @@ const struct problem_rule problem_REPLICA_WITHOUT_DIRECTORY = {
 	.has = has_replica_without_directory,
 	.say = say_replica_without_directory,
 	.awaits = awaits_directory,
-	.one = "has a replica there",
-	.many = "have a replica there",
+	.one = "has a replica in a lost log directory",
+	.many = "have a replica in a lost log directory",
 	.cause = "The log directory has failed, was replaced, or is no longer in log.dirs. The "
 		 "replica cannot lead or follow.",
 	.advice = "Bring the directory back and restart the broker, or move the replica with "

@@ -107,7 +107,7 @@ static void say_old_setting(struct problems *p, const struct item *item)
 	if (p->code == KMETA_PROBLEM_OLD_SETTING_DELETES)
 		problem_say(
 			p,
-			", and can delete records: until that is cured, start a broker only with " KEEP_RECORDS);
+			", and can delete records: until that is fixed, start a broker only with " KEEP_RECORDS);
 	cure_old_settings(p, &item, 1);
 	problem_end(p, problem_always());
 }

@@ -201,7 +201,7 @@ static void remark_findings(struct quorum *q, size_t n)
 	             "the next start renames to NAME-stray, or deletes");
 	remark_files(q, n, KMETA_PUT_ASIDE, "put aside by an earlier start");
 	remark_files(q, n, KMETA_MISSING_PARTITION,
-	             "acknowledged records are missing, or the folder is gone");
+	             "acknowledged records are missing, or the partition directory is gone");
 	remark_files(q, n, KMETA_ODD_PARTITION_FILE, "Kafka expects an offset in the name of");
 	remark_files(q, n, KMETA_PARTITION_TWICE, "in another log directory too");
 	remark_files(q, n, KMETA_UNUSED_PARTITION,

@@ -269,7 +269,7 @@ static void say_misfit(struct quorum *q)
 		                 ? "two nodes have different states at the same offset"
 		         : has_blank_voter(q)
 		                 ? "a voter has an empty log"
-		                 : "no log is damaged, but the nodes do not fit together");
+		                 : "no log is damaged, but a node does not fit into the quorum");
 }
 
 static void say_soundness(struct quorum *q)

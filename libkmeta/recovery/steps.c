@@ -126,9 +126,8 @@ static void step_set_aside(struct planning *t)
 		if (!has_old_log(disk) || disk != disk_list_find(s->disks, disk->node.id))
 			continue;
 		if (!has_one)
-			plan_add(
-				t->p, DO_CHANGE_FILES, -1,
-				"move the old metadata logs aside, into a folder on the same volume that Kafka ignores; partitions stay where they are");
+			plan_add(t->p, DO_CHANGE_FILES, -1,
+			         "move the old metadata logs aside, but not the partitions");
 		has_one = true;
 		move_old_files(t, plan_on_disk(disk));
 	}

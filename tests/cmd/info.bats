@@ -203,7 +203,7 @@ first() {
 	[ "$status" -eq 1 ]
 	has "the log is damaged at offset 1143, where Kafka cuts it"
 	has "offsets 0 to 1142"
-	first "once the quorum has a leader without node 1, move that node's metadata log aside. Keep the node stopped until then"
+	first "keep node 1 stopped. Once the quorum has a leader, move that node's metadata log aside"
 	info node-1 "$quorum/node-2"
 	has "then: run kmeta again"
 }

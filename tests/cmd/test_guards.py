@@ -230,23 +230,23 @@ def test_no_leader_is_awaited_among_damaged_logs():
     log = log_of([*state(), made.NO_OP, made.NO_OP])
     assert 'move its' not in kmeta(*(node(number, corrupt(log, -2)) for number in (1, 2, 3)))
     assert 'move its' not in kmeta('node-1', node(2, name='empty'))
-    assert 'once the quorum has a leader' in kmeta('node-1')
+    assert 'Once the quorum has a leader' in kmeta('node-1')
 
 
 def test_a_damaged_log_with_the_only_later_records_stays():
     log = log_of([*state(), made.NO_OP, made.NO_OP, made.NO_OP])
     damaged = node(1, corrupt(log, -3))
     assert 'move its' not in kmeta(damaged, node(2, log[:-3]), node(3))
-    assert 'its log away' in kmeta(damaged, 'node-2', node(3, log, 'whole'))
+    assert 'its log aside; other voters have' in kmeta(damaged, 'node-2', node(3, log, 'whole'))
 
 
 def test_a_new_volume_lacks_what_another_broker_has_acknowledged():
     log = log_of(state(), [1])
     disks = node(1, log), node(11), replica(node(12, log), [5, 5])
     made.write_offsets(disks[-1] / 'replication-offset-checkpoint', {('orders', 0): 0})
-    assert 'folder is gone' not in kmeta(*disks)
+    assert 'directory is gone' not in kmeta(*disks)
     made.write_offsets(disks[-1] / 'replication-offset-checkpoint', {('orders', 0): 2})
-    assert 'folder is gone: orders-0' in kmeta(*disks)
+    assert 'directory is gone: orders-0' in kmeta(*disks)
     replica(disks[1], [5])
     assert 'acknowledged records are missing' in kmeta(*disks)
 
@@ -254,7 +254,7 @@ def test_a_new_volume_lacks_what_another_broker_has_acknowledged():
 def test_a_voter_forgets_its_vote_only_under_a_leader():
     home = node(1, log_of(state()))
     made.write_metadata(home, 'quorum-state', bytes(20))
-    assert 'once the quorum has a leader without node 1, move quorum-state' in kmeta(home)
+    assert 'keep node 1 stopped. Once the quorum has a leader, move quorum-state' in kmeta(home)
 
 
 def test_a_topic_that_a_shortened_log_lacks_may_be_deleted():

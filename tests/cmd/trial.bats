@@ -114,7 +114,7 @@ make_script() {
 	run -1 kmeta -v data more
 	[ "$(grep -c ' mv ' <<<"$output")" = 4 ]
 	run -1 kmeta data more
-	[[ $output != *" mv "* && $(grep -c 'no partitions away' <<<"$output") = 1 ]]
+	[[ $output != *" mv "* && $(grep -c 'that are not partitions' <<<"$output") = 1 ]]
 	grep '^    ' <<<"$output" | sh || true
 	kmeta data more
 }

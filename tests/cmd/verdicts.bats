@@ -125,7 +125,7 @@ PATH=$KMETA_BIN:$PATH
 	[[ ${lines[0]} == "no damage:"* ]]
 	truncate -s +4096 node/$metadata/*730.log
 	run -1 kmeta verify node
-	[[ ${lines[0]} == "damaged at offset 1148: copy the directory before you start Kafka"* ]]
+	[[ ${lines[0]} == "damaged at offset 1148: a start of Kafka deletes the log"* ]]
 }
 
 @test "a segment without an offset in its name stops Kafka" {
@@ -133,6 +133,7 @@ PATH=$KMETA_BIN:$PATH
 	touch node/$metadata/backup.log
 	run -1 kmeta verify node
 	[[ ${lines[0]} == "cannot start: "*"'backup.log': move the file away" ]]
+	[[ ${lines[-1]} == "0 errors in the log, but a start fails; 1 warning in "* ]]
 }
 
 @test "a segment of root stops a server of another user" {

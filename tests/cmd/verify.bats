@@ -1423,7 +1423,7 @@ altered() {
 	# Kafka truncates damage silently.
 	poke a/__cluster_metadata-0/00000000000000001148.log 100
 	ends 1 a
-	[[ ${lines[0]} == "damaged at offset 1148: copy the directory before you start Kafka, which deletes everything after it" ]]
+	[[ ${lines[0]} == "damaged at offset 1148: a start of Kafka deletes the log from that offset on, so keep a copy" ]]
 	[ "$(summary .truncatesAt a)" = 1148 ]
 	[ "$(summary .starts a)" = null ]
 }
