@@ -127,7 +127,7 @@ static void step_set_aside(struct planning *t)
 			continue;
 		if (!has_one)
 			plan_add(t->p, DO_CHANGE_FILES, -1,
-			         "move the old metadata logs aside, but not the partitions");
+			         "move only the old metadata logs aside, on the same volume");
 		has_one = true;
 		move_old_files(t, plan_on_disk(disk));
 	}
