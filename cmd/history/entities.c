@@ -184,6 +184,9 @@ static void say_absent(struct history *h)
 			common_note(&h->common,
 			            "'%s' exists, but no record that was read changes it",
 			            h->targets[i]);
+		else if (!h->found[i] && h->common.trouble)
+			common_note(&h->common, "the records that could be read have no '%s'",
+			            h->targets[i]);
 		else if (!h->found[i])
 			absent_say(&h->common, state, h->targets[i]);
 	kmeta_image_free(state);
