@@ -182,7 +182,8 @@ static void history_of_input(struct history *h, struct input *in, struct kmeta_f
 	kept_lines_release(&h->kept);
 	if (status != KMETA_OK)
 		common_report(c, why);
-	in->is_held |= !h->reverse && h->limit >= 0 && h->events >= h->limit;
+	if (!h->reverse && h->limit >= 0 && h->events >= h->limit)
+		input_stop_early(c, in);
 	c->address = NULL;
 }
 

@@ -6,7 +6,6 @@
 
 #include "check/check_config.h"
 #include "common/static_voters.h"
-#include "log/names.h"
 #include "verify/verify.h"
 
 enum { FINDINGS_LIMIT = 1000000 };
@@ -336,9 +335,8 @@ static enum kmeta_status verify_addresses(struct common *c, struct kmeta_finding
 			                            v->told);
 		c->trouble = status != KMETA_OK;
 	}
-	/* A finding may have reported the failure, but JSON goes to a program, and a person has to unpack a file. */
-	if (status != KMETA_OK && (!totals->unreadable || (v->format == VERIFY_JSON && why->file &&
-	                                                   logdir_unpacking_command(why->file))))
+	/* A finding may have reported the failure. */
+	if (status != KMETA_OK && !totals->unreadable)
 		common_report(c, why);
 	quorum_release(&q);
 	free(points);

@@ -326,6 +326,12 @@ static bool lacks_end_of_batch(const struct input *in, struct kmeta_finding *why
 	return true;
 }
 
+void input_stop_early(const struct common *c, struct input *in)
+{
+	/* A range that counts from the end began at another place if the end is lost. */
+	in->is_held |= !c->since || !filter_time_needs_end(c->since);
+}
+
 void input_hold(struct common *c, struct input *in, kmeta_report *report, void *context)
 {
 	struct input *log = in->whole && in->extent.next_segment < 0 ? in->whole : in;
@@ -338,7 +344,9 @@ void input_hold(struct common *c, struct input *in, kmeta_report *report, void *
 	kind = window_hold(&in->window, &log->extent, &loss);
 	if (kind == WINDOW_WHOLLY_THERE && lacks_end_of_batch(in, &loss))
 		kind = WINDOW_MEETS_DAMAGE;
-	if (kind == WINDOW_WHOLLY_THERE || (kind == WINDOW_MEETS_DAMAGE && c->trouble))
+	if (kind == WINDOW_FOLLOWS_LOSS)
+		common_note(c, "%s: before this range, %s", in->path, loss.message);
+	if (kind <= WINDOW_FOLLOWS_LOSS || (kind == WINDOW_MEETS_DAMAGE && c->trouble))
 		return;
 	loss.file = in->path;
 	report(context, &loss);

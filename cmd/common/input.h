@@ -26,7 +26,7 @@ struct input {
 	struct input *whole;  /* the directory, if its segments are named one by one; or NULL */
 	int64_t first_offset, first_time; /* of the records, for filter_begin_at() */
 	bool is_resolved;
-	bool is_held; /* against its window; a command sets it if it has stopped before the end */
+	bool is_held; /* against its window */
 };
 
 /* What a command asks of an input. */
@@ -83,6 +83,9 @@ void input_note_start(struct common *c, const struct input *in, struct log_mark 
 
 /* Notes if an input whose end was unknown has given an earlier state than its point. */
 void input_note_state(struct common *c, const struct input *in, const struct kmeta_image *state);
+
+/* Says that the command has all that it needs, as with --limit, so that a lost end does not concern it. */
+void input_stop_early(const struct common *c, struct input *in);
 
 /* Reports the records that the window needs after the end of the log. common_main() does so at the latest. */
 void input_hold(struct common *c, struct input *in, kmeta_report *report, void *context);

@@ -38,6 +38,7 @@ static bool read_start_up_to(int fd, int64_t from, struct kmeta_buffer *start, s
 	return true;
 }
 
+/* Reads little at first, since the writer of a pipe may pause. */
 static enum guess guess_by_start(int fd, int64_t from, struct kmeta_buffer *start)
 {
 	enum guess guess = GUESS_NEEDS_MORE;

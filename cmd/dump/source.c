@@ -334,8 +334,9 @@ void dump_input(struct dump *d, struct input *in)
 	crew_dismiss(d);
 	dump_print_fold(d);
 	output_flush(&d->common.out);
-	in->is_held |= !d->reverse && d->tail < 0 &&
-	               (dump_is_done(d) || (d->max_bytes >= 0 && d->bytes > d->max_bytes));
+	if (!d->reverse && d->tail < 0 &&
+	    (dump_is_done(d) || (d->max_bytes >= 0 && d->bytes > d->max_bytes)))
+		input_stop_early(&d->common, in);
 	input_hold(&d->common, in, common_report, &d->common);
 	kmeta_source_close(source);
 	kmeta_topics_free(d->topics);

@@ -117,7 +117,7 @@ bool sql_lacks_end(const char *path, const struct window *window, struct kmeta_f
 
 	extent_begin(&extent, path);
 	/* Damage is left to the reader, which may have reported it. */
-	if (window_hold(window, &extent, why) == WINDOW_WHOLLY_THERE ||
+	if (window_hold(window, &extent, why) <= WINDOW_FOLLOWS_LOSS ||
 	    why->code != KMETA_OFFSET_GAP)
 		return false;
 	why->file = path;

@@ -3,6 +3,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "log/names.h"
 #include "verify.h"
 
 void verify_put_color(struct verify *v, const char *code)
@@ -67,6 +68,10 @@ bool verify_report(void *context, const struct kmeta_finding *finding)
 	verdict_take_finding(&v->verdict, finding);
 	if (v->common.quiet && severity < v->fail_on)
 		return true;
+	/* JSON goes to a program, but a person has to unpack the file. */
+	if (v->format == VERIFY_JSON && finding->code == KMETA_CANNOT_READ && finding->file &&
+	    logdir_unpacking_command(finding->file))
+		common_say(&v->common, finding);
 	if (v->format == VERIFY_JSON)
 		kmeta_json_finding(&v->common.out.buffer, finding);
 	else

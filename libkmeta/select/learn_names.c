@@ -174,3 +174,13 @@ void names_learn(const struct names *names, const char *address, int64_t first_o
 		topics_doubt(names->topics, INT64_MAX);
 	free(directory);
 }
+
+int64_t names_lack_before(struct extent *log)
+{
+	const struct kmeta_point end = { .kind = KMETA_POINT_END };
+
+	return extent_read_start(log) && log->start.offset > 1 &&
+	                       extent_checkpoint(log, end).offset < 0
+	               ? log->start.offset
+	               : 0;
+}

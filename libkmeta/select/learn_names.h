@@ -4,6 +4,7 @@
 #define KMETA_SELECT_LEARN_NAMES_H
 
 #include "kmeta/select.h"
+#include "log/extent.h"
 
 struct names {
 	struct kmeta_topics *topics;   /* learns them */
@@ -20,5 +21,8 @@ struct names {
  * 0. It reads nothing of a pipe. If names may be missing, topics_known_from() says so afterwards.
  */
 void names_learn(const struct names *names, const char *address, int64_t first_offset);
+
+/* Returns the first offset of a log that has neither its beginning nor a snapshot to learn names from; or 0. */
+int64_t names_lack_before(struct extent *log);
 
 #endif

@@ -235,19 +235,21 @@ static bool lacks_end(const struct extent *extent, int64_t end, struct kmeta_fin
 }
 
 /* The first segments are there, but empty. A state needs no check, since its load finds that. */
-static bool lacks_start(const struct window *w, struct extent *extent, struct kmeta_finding *why)
+static enum window_loss loss_at_start(const struct window *w, struct extent *extent,
+                                      struct kmeta_finding *why)
 {
 	const struct kmeta_range offsets = range_in(w, KMETA_POINT_OFFSET);
 
 	if (w->is_about_state || extent->named_start < 0 || !extent_read_start(extent) ||
-	    extent->start_segment <= extent->named_start + 1 ||
-	    offsets.first >= extent->start_segment || offsets.last < extent->named_start ||
-	    range_in(w, KMETA_POINT_TIME).first > extent->start.time)
-		return false;
+	    extent->start_segment <= extent->named_start + 1 || offsets.last < extent->named_start)
+		return WINDOW_WHOLLY_THERE;
 	finding_set(why, KMETA_OFFSET_GAP,
 	            "the records %lld to %lld are missing: their segment is empty",
 	            (long long)extent->named_start, (long long)extent->start_segment - 1);
-	return true;
+	return offsets.first >= extent->start_segment ||
+	                       range_in(w, KMETA_POINT_TIME).first > extent->start.time
+	               ? WINDOW_FOLLOWS_LOSS
+	               : WINDOW_MEETS_DAMAGE;
 }
 
 enum window_loss window_hold(const struct window *w, struct extent *extent,
@@ -267,5 +269,5 @@ enum window_loss window_hold(const struct window *w, struct extent *extent,
 		return extent->fault.code != KMETA_SOUND || extent->ends_in_empty_segment
 		               ? WINDOW_MEETS_DAMAGE
 		               : WINDOW_LACKS_END;
-	return lacks_start(w, extent, why) ? WINDOW_MEETS_DAMAGE : WINDOW_WHOLLY_THERE;
+	return loss_at_start(w, extent, why);
 }

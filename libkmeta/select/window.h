@@ -44,6 +44,7 @@ bool window_precedes(const struct window *w, struct log_mark start);
 
 enum window_loss {
 	WINDOW_WHOLLY_THERE,
+	WINDOW_FOLLOWS_LOSS, /* it is whole, but what earlier records tell of names and counts is lost */
 	WINDOW_LACKS_END,   /* only the names of files show it */
 	WINDOW_MEETS_DAMAGE /* a reader that comes to the end reports it too */
 };

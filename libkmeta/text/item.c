@@ -64,7 +64,7 @@ void text_file_name(char name[LOGDIR_NAME_SIZE], struct kmeta_bytes path)
 		for (const uint8_t *at = path.data + start; form[size] && start + size < path.size;
 		     size++)
 			if (form[size] == '#' ? at[size] < '0' || at[size] > '9'
-			                      : at[size] != form[size])
+			                      : at[size] != (uint8_t)form[size])
 				break;
 		if (!form[size]) {
 			snprintf(name, LOGDIR_NAME_SIZE, "%.*s", (int)size,

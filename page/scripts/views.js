@@ -8,7 +8,8 @@ export const VIEWS = [
   { name: 'Report', command: ['report', '--output=html'], takes: 'logs', hint: '--time=14:00..15:00   --topic=orders' },
   { name: 'Problems', command: ['image', '--problems'], takes: 'one', hint: '--verbose   @14:05   --without=3' },
   { name: 'Verify', command: ['verify'], takes: 'all', hint: '--only=start --release=4.3.1' },
-  { name: 'Topics', command: ['topics'], takes: 'one', isWide: true, hint: 'orders   --sort=-partitions   --under-replicated   @14:05' },
+  { name: 'Topics', command: ['topics'], takes: 'one', isWide: true,
+    hint: 'orders   --sort=-partitions   --under-replicated   @14:05' },
   { name: 'Partitions', command: ['partitions'], takes: 'one', isWide: true, hint: 'orders   --leaderless   --broker=3   @14:05' },
   { name: 'Brokers', command: ['brokers'], takes: 'one', isWide: true, hint: '--sort=rack   @14:05' },
   { name: 'Records', command: ['dump'], takes: 'one', isWide: true, canSave: true, opensOnEnd: true,
@@ -67,7 +68,9 @@ export function commandOf(view, chosen, typed, snapshots) {
 
 // The command that counts the changes by kind, unless the words ask for another form of output.
 export function countingCommand(view, command) {
-  return view.countsFirst && !command.some((word) => /^(--stat|-o|--output|--json|--log)/.test(word)) ? [...command, '--stat'] : undefined;
+  const hasOwnForm = command.some((word) => /^(--stat|-o|--output|--json|--log)/.test(word));
+
+  return view.countsFirst && !hasOwnForm ? [...command, '--stat'] : undefined;
 }
 
 export function forShell(words) {

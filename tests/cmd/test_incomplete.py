@@ -154,6 +154,19 @@ def test_a_range_that_begins_before_the_log_gets_a_note_and_keeps_its_status():
     assert offsets_in(done) == list(range(20, END)) and 'begins at offset 20' in done.stderr
 
 
+def test_an_empty_first_segment_before_the_range_gets_a_note():
+    write_log([0, 20, 40])
+    segment(0).write_bytes(b'')
+    assert 'records 0 to 19 are missing' in kmeta('report', '--since=30', 'node').stderr
+
+
+def test_a_limit_hides_no_lost_end_that_the_range_counts_from():
+    write_log([0, 20, 40])
+    segment(40).unlink()
+    kmeta('dump', '--limit=1', '--since=5', 'node')
+    kmeta('dump', '--limit=1', '--since=end-5s', 'node', statuses=(2,))
+
+
 def test_both_ends_of_a_range_get_their_day_together():
     wanted = kmeta('dump', '--json', REAL).stdout
     assert kmeta('dump', '--json', '--since=13:00Z', '--until=15:00Z', REAL).stdout == wanted
@@ -172,6 +185,7 @@ def test_segments_in_an_unknown_compression_are_named():
     for command in COMMANDS:
         done = kmeta(*command.split(), 'node', statuses=(2,))
         assert '.log.xz' in done.stdout + done.stderr
+    assert '.log.xz' in kmeta('verify', '--json', 'node', statuses=(2,)).stderr
 
 
 def test_temporary_files_of_kafka_are_expected():

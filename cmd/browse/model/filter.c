@@ -8,6 +8,7 @@
 #include "../../common.h"
 #include "model.h"
 #include "select/filter.h"
+#include "select/learn_names.h"
 #include "select/window.h"
 #include "types.h"
 
@@ -234,20 +235,16 @@ static bool add_terms(const struct model *m, struct kmeta_filter *filter, char *
 static void say_if_names_lack(struct model *m, const struct kmeta_filter *filter)
 {
 	struct extent extent;
-	struct kmeta_finding ignored; /* then there is no snapshot to learn from */
-	char *path = NULL;
-	int64_t end;
+	const int64_t start =
+		(filter->topics.count || filter->not_topics.count) && !m->is_checkpoint
+			? names_lack_before(model_extent(m, &extent))
+			: 0;
 
-	if ((!filter->topics.count && !filter->not_topics.count) || m->is_checkpoint ||
-	    !extent_read_start(model_extent(m, &extent)) || extent.start.offset <= 1)
-		return;
-	if (kmeta_newest_checkpoint(m->index->address, INT64_MAX, &path, &end, &ignored) !=
-	    KMETA_OK)
+	if (start)
 		model_complain(
 			m,
 			"topics from before offset %lld have no names here, so records may be judged wrongly: give the id, or open the directory with its snapshot",
-			(long long)extent.start.offset);
-	free(path);
+			(long long)start);
 }
 
 void filter_enter(struct model *m, const char *text)
