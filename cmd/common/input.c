@@ -344,7 +344,7 @@ void input_hold(struct common *c, struct input *in, kmeta_report *report, void *
 	kind = window_hold(&in->window, &log->extent, &loss);
 	if (kind == WINDOW_WHOLLY_THERE && lacks_end_of_batch(in, &loss))
 		kind = WINDOW_MEETS_DAMAGE;
-	if (kind == WINDOW_FOLLOWS_LOSS)
+	if (kind == WINDOW_FOLLOWS_LOSS && c->command->is_about_state)
 		common_note(c, "%s: before this range, %s", in->path, loss.message);
 	if (kind <= WINDOW_FOLLOWS_LOSS || (kind == WINDOW_MEETS_DAMAGE && c->trouble))
 		return;

@@ -113,9 +113,6 @@ static void put_place_head(const struct change_words *w)
 	}
 	if (!w->is_short)
 		return;
-	if (w->c->verb == PLAN_ASIDE)
-		buffer_format(w->out, "# old files go to %s%d, since Kafka ignores that name\n",
-		              ASIDE_PREFIX, w->p->aside);
 	buffer_text(w->out, "cd ");
 	if (disk && !disk->is_packed)
 		plan_put_place(w->out, w->place);

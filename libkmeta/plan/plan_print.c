@@ -37,6 +37,14 @@ static size_t last_changing_step(const struct plan *p)
 	return p->changes[p->changes_count - 1].step;
 }
 
+static size_t first_step_that_moves_aside(const struct plan *p)
+{
+	for (size_t i = 0; i < p->changes_count; i++)
+		if (p->changes[i].verb == PLAN_ASIDE)
+			return p->changes[i].step;
+	return SIZE_MAX;
+}
+
 /* A plan with a preface is for several hosts. In any other, a cd would mislead the commands after it. */
 static bool needs_script(const struct plan *p)
 {
@@ -70,6 +78,11 @@ void plan_put_step(struct kmeta_buffer *out, const struct plan *p, size_t number
 		buffer_text(out, number ? "then: " : "first: ");
 	plan_put_sentence(out, step);
 	if (is_whole || !step->changes || !needs_script(p)) {
+		if (number == first_step_that_moves_aside(p))
+			buffer_format(out,
+			              ". Old files go to " ASIDE_PREFIX
+			              "%d, since Kafka ignores that name",
+			              p->aside);
 		put_step_commands(&lines, p, number, !is_whole);
 	} else if (number == last_changing_step(p)) {
 		buffer_text(out, "; a script makes all changes of files, so read it first");

@@ -126,8 +126,9 @@ static void step_set_aside(struct planning *t)
 		if (!has_old_log(disk) || disk != disk_list_find(s->disks, disk->node.id))
 			continue;
 		if (!has_one)
-			plan_add(t->p, DO_CHANGE_FILES, -1,
-			         "move only the old metadata logs aside, on the same volume");
+			plan_add(
+				t->p, DO_CHANGE_FILES, -1,
+				"move the old metadata logs aside, on the same volume, and leave the partitions");
 		has_one = true;
 		move_old_files(t, plan_on_disk(disk));
 	}

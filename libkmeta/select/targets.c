@@ -30,7 +30,8 @@ enum kmeta_status targets_add(struct targets *t, const char *text, const char *p
 	*target = (struct target){ .text = strdup(text), .path = meant.at, .use = use };
 	if (meant.failed || !target->text)
 		return finding_memory(why);
-	is_of_topics = use == TARGET_OF_CHANGES && !strcmp(meant.at, "topics");
+	is_of_topics =
+		use == TARGET_OF_CHANGES && (!strcmp(meant.at, "topics") || !strcmp(meant.at, "*"));
 	if (use == TARGET_AS_NAME || (!is_of_topics && entity_path_topic(meant.at) == meant.at))
 		return KMETA_OK;
 	return topic_word_parse(&target->topic, bytes_of(is_of_topics ? "*" : meant.at))

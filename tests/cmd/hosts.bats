@@ -46,7 +46,8 @@ count_fetches() {
 }
 
 @test "a host gives what its directory gives" {
-	serve
+	# Such a leader names its snapshot, on which the problems of the next start depend.
+	serve --faults withholds
 	log=$(nearby "$log")
 	for line in 'dump --json --tail=20 X' 'dump X' 'dump --tail=3 --type=TOPIC X' 'diff X@500 X' 'diff --by-name X X@end-20s' \
 		'history X orders' 'topics X' 'acls X User:1000' 'image -o hash X@700' 'image --problems X'; do
