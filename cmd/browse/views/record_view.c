@@ -159,7 +159,8 @@ static void put_record_fields(struct screen *s, struct content *content, size_t 
 
 static void hide_all(struct record_state *r)
 {
-	memset(r->hidden.at, 1, r->hidden.size);
+	if (r->hidden.size)
+		memset(r->hidden.at, 1, r->hidden.size);
 }
 
 /* If the value of a field is hidden, hide its bytes too. */
