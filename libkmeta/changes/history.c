@@ -44,7 +44,8 @@ struct history {
 static bool wants_part_of_topic(struct history *h, struct kmeta_bytes name, const uint8_t *id,
                                 int64_t partition)
 {
-	return targets_have_topic(&h->targets, name, id, partition) &&
+	return (h->targets.has_all_topics ||
+	        targets_have_topic(&h->targets, name, id, partition)) &&
 	       (!h->chosen || h->options.partial ||
 	        filter_wants_topic(h->chosen, name, id, (struct topic_names){ 0 }));
 }
@@ -63,7 +64,7 @@ static bool wants_number(void *context, int32_t id)
 {
 	const struct history *h = context;
 
-	return targets_have_number(&h->targets, id);
+	return h->targets.has_all_topics || targets_have_number(&h->targets, id);
 }
 
 /* The fast path has chosen topics and partitions. */

@@ -10,6 +10,7 @@
 #include "base/finding.h"
 #include "base/uuid.h"
 #include "kmeta/record_extra.h"
+#include "record/plain_json.h"
 #include "record/schema.h"
 
 #define WRONG_FIELD(why, ...) finding_refuse(why, KMETA_BAD_FIELD, NULL, __VA_ARGS__)
@@ -411,8 +412,10 @@ enum kmeta_status json_record_parse(json_t **object, struct kmeta_bytes text,
 {
 	json_error_t error;
 
-	*object = json_loadb((const char *)text.data, text.size,
-	                     JSON_ALLOW_NUL | JSON_REJECT_DUPLICATES, &error);
+	*object = plain_json_parse(text);
+	if (!*object)
+		*object = json_loadb((const char *)text.data, text.size,
+		                     JSON_ALLOW_NUL | JSON_REJECT_DUPLICATES, &error);
 	return *object ? KMETA_OK
 	               : WRONG_FIELD(why, "the JSON of the record cannot be read: %s", error.text);
 }

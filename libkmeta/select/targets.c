@@ -51,6 +51,19 @@ void targets_release(struct targets *t)
 
 /* ---- topics and partitions ---- */
 
+static bool has_found_all_topics(const struct targets *t)
+{
+	bool has_all = false;
+
+	for (const struct target *target = t->at; target < t->at + t->count; target++) {
+		if (target->topic.text && !target->found)
+			return false;
+		has_all |= target->topic.text && !target->topic.partition &&
+		           !strcmp(target->topic.text, "*");
+	}
+	return has_all;
+}
+
 bool targets_have_topic(struct targets *t, struct kmeta_bytes name, const uint8_t *id,
                         int64_t partition)
 {
@@ -64,7 +77,10 @@ bool targets_have_topic(struct targets *t, struct kmeta_bytes name, const uint8_
 		if (!(is_meant || (word->text && partition < 0)) ||
 		    !topic_word_has_topic(word, name, id, (struct topic_names){ 0 }))
 			continue;
-		target->found |= is_meant;
+		if (is_meant && !target->found) {
+			target->found = true;
+			t->has_all_topics = has_found_all_topics(t);
+		}
 		has = true;
 	}
 	return has;

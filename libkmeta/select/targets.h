@@ -23,6 +23,7 @@ struct target {
 struct targets {
 	struct target *at;
 	size_t count, capacity;
+	bool has_all_topics; /* a fast path: they are all wanted, and no word about them is still to be found */
 };
 
 /* "path" NULL: kmeta_entity_word() tells it. FAILED: the word is invalid, or memory ran out. */

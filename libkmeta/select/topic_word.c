@@ -40,11 +40,11 @@ static bool is_word_for_name(const struct topic_word *word, struct kmeta_bytes n
 {
 	char text[INT16_MAX + 1];
 
-	if (!name.data || name.size < word->plain ||
+	if (!name.data || name.size < word->plain || (!word->is_glob && name.size != word->plain) ||
 	    memcmp(name.data, word->text, word->plain) != 0)
 		return false;
 	if (!word->is_glob || !strcmp(word->text + word->plain, "*"))
-		return word->is_glob || name.size == word->plain;
+		return true;
 	if (name.size >= sizeof(text))
 		return false;
 	memcpy(text, name.data, name.size);

@@ -4,6 +4,7 @@
 
 #include "input.h"
 #include "log/spool.h"
+#include "record/plain_json.h"
 #include "text/convert.h"
 #include "text/guess.h"
 
@@ -30,6 +31,18 @@ static void read_converted(const char *directory, const struct text_facts *facts
 	kmeta_source_close(source);
 }
 
+/* The fast parser may decline, but never answer otherwise. */
+static void compare_parsers(const uint8_t *data, size_t size)
+{
+	json_t *fast = plain_json_parse((struct kmeta_bytes){ data, size });
+	json_t *slow =
+		fast ? json_loadb((const char *)data, size, JSON_REJECT_DUPLICATES, NULL) : NULL;
+
+	CHECK(!fast || json_equal(fast, slow));
+	json_decref(fast);
+	json_decref(slow);
+}
+
 static void encode_as_record(const uint8_t *data, size_t size)
 {
 	struct kmeta_buffer key = { 0 }, value = { 0 };
@@ -50,6 +63,7 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
 
 	if (!size || guess_by_bytes((struct kmeta_bytes){ data, size }) == GUESS_NEITHER)
 		return 0;
+	compare_parsers(data, size);
 	encode_as_record(data, size);
 	fd = file_of(data, size, path);
 	CHECK(spool_template(directory) && mkdtemp(directory));

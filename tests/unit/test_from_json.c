@@ -206,6 +206,9 @@ static const struct {
 	{ "{\"type\":\"REMOVE_DELEGATION_TOKEN_RECORD\",\"version\":0,\"data\":{\"tokenId\":\"[hidden]\"}}",
 	  "--show-secrets" },
 	{ "{\"type\":", "JSON" },
+	{ "{\"version\":0,\"version\":1}", "duplicate" },
+	{ "{\"version\":01}", "JSON" },
+	{ "{\"version\":1,}", "JSON" },
 	{ "[]", "'data'" },
 };
 
