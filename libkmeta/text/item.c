@@ -42,8 +42,7 @@ static bool has_record_object(struct kmeta_bytes start)
 
 bool text_has_items(struct kmeta_bytes start)
 {
-	return (text_has(start, "baseOffset: ") && text_has(start, " lastOffset: ")) ||
-	       (text_has(start, "| offset: ") && text_has(start, " headerKeys: ")) ||
+	return (text_has(start, "| offset: ") && text_has(start, " headerKeys: ")) ||
 	       (text_has(start, "Dumping ") && text_has(start, " offset: ")) ||
 	       has_record_object(start);
 }

@@ -97,6 +97,10 @@ def test_a_text_in_a_log_directory_is_no_part_of_it():
     assert objects_of(METADATA) == objects_of(LOG)
 
 
+def test_other_text_that_quotes_the_line_of_a_batch_is_no_dump():
+    assert 'not a metadata log' in kmeta('dump', TESTDATA / 'faults/manifest.jsonl', statuses=(2,)).stderr
+
+
 # ---- never more than it is ----
 
 def test_a_changed_letter_fails_its_checksum():
