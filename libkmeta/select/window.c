@@ -36,7 +36,7 @@ static bool lands_a_day_early(const struct window *w, struct extent *extent)
 	if (w->since.kind == KMETA_POINT_TIME)
 		return until < w->since.value && !time_is_same_day(until, w->since.value);
 	return extent_read_start(extent) && until < extent->start.time &&
-	       (double)until + DAY - (double)extent->end.time <
+	       (double)until + (double)DAY - (double)extent->end.time <
 	               (double)extent->start.time - (double)until;
 }
 
