@@ -2,13 +2,14 @@
 /* extent.c: finds the offsets that an input has, and those that it should have. */
 #include "log/extent.h"
 
+#include <errno.h>
+
 #include "base/finding.h"
 #include "base/path.h"
 #include "log/companions.h"
 #include "log/file.h"
 #include "log/source.h"
 #include "record/batch.h"
-#include <errno.h>
 
 void extent_begin(struct extent *e, const char *path)
 {

@@ -26,7 +26,7 @@ struct made_file {
 	int64_t size;
 	int64_t next_offset; /* -1: any */
 	bool is_in_snapshot;
-	bool is_edited;    /* so the offsets of the snapshot's records are counted anew */
+	bool is_edited;    /* someone has changed the snapshot, so we renumber its records */
 	bool needs_footer; /* the text has only the records of a state */
 };
 

@@ -2,7 +2,6 @@
 /* item.c: understands one line of kafka-dump-log, or one object of kmeta's JSON. */
 #include "text/item.h"
 
-#include <fnmatch.h>
 #include <stdio.h>
 
 #include "base/buffer.h"
