@@ -187,7 +187,7 @@ static const struct command_option dump_options[] = {
 
 static const struct option_text dump_texts[] = {
 	{ "topic", "only records about these topics (name, glob or ID)",
-	  "Print only records about these topics, which are names, globs (`'bulk-*'`) or IDs; see FILTERS in kmeta(7)." },
+	  "Print only records about these topics, which are names, globs (`'bulk-*'`) or IDs." },
 	{ "broker", "only records about these brokers (IDs or ranges)",
 	  "Print only records about these brokers: their registration, fencing, producer IDs and configs, and partitions that list them as leader or as any kind of replica. "
 	  "A PARTITION_CHANGE record contains only the changed fields, so it matches only if one of those mentions the broker." },

@@ -61,7 +61,7 @@ bool input_is_log(const char *path)
 	if (extent.is_directory)
 		return search_ends_at(path);
 	return strchr(path, '/') || !source_is_foreign(path, &what) ||
-	       !strstr(what.message, "is text");
+	       !foreign_is_other_text(&what);
 }
 
 const struct log_mark *input_start(struct input *in)

@@ -7,6 +7,7 @@
 #include "base/entity_path.h"
 #include "base/finding.h"
 #include "log/spool.h"
+#include "node/unpack.h"
 
 #define WITHOUT_CHECKSUMS "leave out the checksums with jq 'del(.batch.crc)'"
 #define HIDDEN_IN_TEXT                            \
@@ -78,7 +79,12 @@ static bool mark_text(const char *directory, const struct text_facts *facts)
 enum kmeta_status texts_convert(struct common *c, const char *name, const char *directory,
                                 struct text_facts *facts, struct kmeta_finding *why)
 {
-	struct text_conversion conversion = { name, directory, common_progress, c, { 0 } };
+	struct text_conversion conversion = { .path = name,
+		                              .directory = directory,
+		                              .most_files = UNPACK_LIMITS.files,
+		                              .most_bytes = UNPACK_LIMITS.bytes,
+		                              .progress = common_progress,
+		                              .context = c };
 	const enum kmeta_status status = text_convert(&conversion, why);
 
 	progress_hide(&c->progress);

@@ -400,7 +400,8 @@ void image_note_inherited(struct image *i)
 		i->state->files || image_resource(i->state, RESOURCE_BROKER, bytes_of(""));
 
 	i->common.out.buffer.failed |= !room;
-	for (const struct target *w = i->words.at; room && w < i->words.at + i->words.count; w++) {
+	for (size_t n = 0; room && n < i->words.count; n++) {
+		const struct target *w = &i->words.at[n];
 		const bool inherits =
 			add_asked_topics(&s, w->text)
 				? !w->found || !inherited_rows(

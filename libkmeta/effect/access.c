@@ -456,6 +456,8 @@ static struct entry_list entries_of(struct entry_list all, struct kmeta_bytes pr
 {
 	struct entry_list own = { all.at, 0 };
 
+	if (!all.count)
+		return own;
 	while (own.at < all.at + all.count &&
 	       kmeta_bytes_compare(own.at[0]->acl.principal, principal))
 		own.at++;

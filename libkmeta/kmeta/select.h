@@ -195,8 +195,8 @@ KMETA_API bool kmeta_filter_record(const struct kmeta_filter *filter,
 
 /*
  * The second test: true if the decoded fields meet the conditions on topic, partition and broker;
- * see FILTERS in kmeta(7). "topics" has
- * the names of topics; NULL: only ids and names in the record itself match.
+ * see "Filters" in kmeta(7). "topics" has the names of topics; NULL: only ids and names in the
+ * record itself match.
  */
 KMETA_API bool kmeta_filter_fields(const struct kmeta_filter *filter,
                                    const struct kmeta_topics *topics,

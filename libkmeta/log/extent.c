@@ -196,7 +196,7 @@ static void read_names(struct extent *e, const struct logdir *dir,
 
 	e->named_start = segments->count ? segments->at[0].offset : -1;
 	e->named_end = newest > last ? newest : last;
-	for (const struct companion_file *f = files->at; f < files->at + files->count; f++)
+	for (const struct companion_file *f = files->at; f && f < files->at + files->count; f++)
 		if (companion_shows_loss(f, segments, last))
 			raise_to(f->is_snapshot ? &e->named_end : &e->lost_segment, f->offset);
 	if (!segments->count && (files->has_run || e->lost_segment >= 0))

@@ -117,6 +117,13 @@ bool foreign_is_text(struct kmeta_bytes start)
 	return start.size > 0;
 }
 
+#define OTHER_TEXT "text"
+
+bool foreign_is_other_text(const struct kmeta_finding *what)
+{
+	return strstr(what->message, "this is " OTHER_TEXT ",") != NULL;
+}
+
 static enum kmeta_status tell_text(const char *path, struct kmeta_bytes start,
                                    struct kmeta_finding *why)
 {
@@ -130,7 +137,7 @@ static enum kmeta_status tell_text(const char *path, struct kmeta_bytes start,
 		  "the text of a server's messages, such as server.log, which kmeta info reads" },
 	};
 	/* Under the name of a segment, other text has overwritten a log. */
-	const char *what = logdir_is_named(path) ? NULL : "text";
+	const char *what = logdir_is_named(path) ? NULL : OTHER_TEXT;
 	char first[256];
 
 	if (!foreign_is_text(start))

@@ -59,9 +59,9 @@ static bool words_have_topic(const struct topic_words *words, struct kmeta_bytes
 {
 	bool has = false;
 
-	for (struct topic_word *word = words->at; word < words->at + words->count; word++)
-		has |= (name.data || word->is_id) &&
-		       topic_word_has_topic(word, name, id, (struct topic_names){ 0 });
+	for (size_t i = 0; i < words->count; i++)
+		has |= (name.data || words->at[i].is_id) &&
+		       topic_word_has_topic(&words->at[i], name, id, (struct topic_names){ 0 });
 	return has;
 }
 

@@ -102,9 +102,9 @@ static bool words_have(const struct topic_words *words, const struct subject *s,
 {
 	bool has = false;
 
-	for (struct topic_word *word = words->at; word < words->at + words->count; word++)
-		has |= topic_word_has_topic(word, s->name, s->id, names) &&
-		       (any_partition || topic_word_has_partition(word, s->partition));
+	for (size_t i = 0; i < words->count; i++)
+		has |= topic_word_has_topic(&words->at[i], s->name, s->id, names) &&
+		       (any_partition || topic_word_has_partition(&words->at[i], s->partition));
 	return has;
 }
 
@@ -230,7 +230,9 @@ enum filter_answer filter_judge_entity(const struct kmeta_filter *filter,
 static void count_id_words(const struct topic_words *words, struct topic_names names, size_t *ids,
                            size_t *nameless)
 {
-	for (const struct topic_word *w = words->at; w < words->at + words->count; w++) {
+	for (size_t i = 0; i < words->count; i++) {
+		const struct topic_word *w = &words->at[i];
+
 		*ids += w->has_met_id;
 		*nameless += w->is_id && !(names.of_id && names.of_id(names.context, w->id).data);
 	}

@@ -55,7 +55,9 @@ static bool has_found_all_topics(const struct targets *t)
 {
 	bool has_all = false;
 
-	for (const struct target *target = t->at; target < t->at + t->count; target++) {
+	for (size_t i = 0; i < t->count; i++) {
+		const struct target *target = &t->at[i];
+
 		if (target->topic.text && !target->found)
 			return false;
 		has_all |= target->topic.text && !target->topic.partition &&
@@ -69,7 +71,8 @@ bool targets_have_topic(struct targets *t, struct kmeta_bytes name, const uint8_
 {
 	bool has = false;
 
-	for (struct target *target = t->at; target < t->at + t->count; target++) {
+	for (size_t i = 0; i < t->count; i++) {
+		struct target *target = &t->at[i];
 		struct topic_word *word = &target->topic;
 		const bool is_meant = word->text && topic_word_has_partition(word, partition);
 
@@ -135,8 +138,8 @@ bool targets_have(struct targets *t, const struct kmeta_entity *entity, const ch
 {
 	bool has = false;
 
-	for (struct target *target = t->at; target < t->at + t->count; target++)
-		if (target_has(target, entity, path, names))
-			target->found = has = true;
+	for (size_t i = 0; i < t->count; i++)
+		if (target_has(&t->at[i], entity, path, names))
+			t->at[i].found = has = true;
 	return has;
 }

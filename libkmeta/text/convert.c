@@ -37,6 +37,7 @@ struct converter {
 	struct text_batch batch;
 	int64_t batch_line;
 	struct made_file file;
+	int64_t written;     /* the bytes of all files */
 	int64_t time, epoch; /* for a record that does not tell them */
 	struct kmeta_finding *why;
 };
@@ -49,6 +50,14 @@ static void keep_first_line(int64_t *first, int64_t line)
 
 /* ---- files ---- */
 
+/* A small compressed text could fill the disk. */
+static enum kmeta_status refuse_large_text(struct converter *c, int64_t limit, const char *what)
+{
+	return finding_refuse(c->why, KMETA_CANNOT_READ, NULL,
+	                      "the limit for a text is %lld %s: name the files that were dumped",
+	                      (long long)limit, what);
+}
+
 static enum kmeta_status create_made_file(struct converter *c)
 {
 	struct made_file *f = &c->file;
@@ -59,6 +68,8 @@ static enum kmeta_status create_made_file(struct converter *c)
 		return finding_refuse(
 			c->why, KMETA_NOT_A_LOG, NULL,
 			"a snapshot without a name cannot stand beside other files: dump it with --batch");
+	if ((int64_t)c->facts->files >= c->conversion->most_files)
+		return refuse_large_text(c, c->conversion->most_files, "files");
 	snprintf(path, sizeof(path), "%s/%s", c->conversion->directory, f->name);
 	f->fd = open(path, O_WRONLY | O_CREAT | O_EXCL | O_CLOEXEC, S_IRUSR | S_IWUSR);
 	if (f->fd < 0 && errno == EEXIST)
@@ -78,6 +89,9 @@ static enum kmeta_status write_made_bytes(struct converter *c)
 	struct made_file *f = &c->file;
 	const struct text_conversion *conversion = c->conversion;
 
+	c->written += (int64_t)f->bytes.size;
+	if (c->written > conversion->most_bytes)
+		return refuse_large_text(c, conversion->most_bytes >> 20, "MiB of metadata");
 	if (f->fd < 0 && create_made_file(c) != KMETA_OK)
 		return KMETA_FAILED;
 	if (!spool_write(f->fd, f->bytes.at, f->bytes.size, f->size))

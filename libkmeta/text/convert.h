@@ -24,6 +24,8 @@ struct text_facts {
 struct text_conversion {
 	const char *path;         /* or "-" */
 	const char *directory;    /* exists, is empty, and only this user can write there */
+	int64_t most_files;       /* that may be written there */
+	int64_t most_bytes;       /* in all of them */
 	kmeta_progress *progress; /* may be NULL */
 	void *context;
 	struct text_facts facts;

@@ -57,7 +57,9 @@ static void encode_as_record(const uint8_t *data, size_t size)
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
 {
 	char path[32], directory[PATH_MAX];
-	struct text_conversion conversion = { .path = path, .directory = directory };
+	struct text_conversion conversion = {
+		.path = path, .directory = directory, .most_files = 100, .most_bytes = 16 << 20
+	};
 	struct kmeta_finding why;
 	int fd;
 

@@ -128,8 +128,7 @@ static const struct kmeta_point unknown[] = {
 };
 
 ROWS(load, log_that_begins_late, unknown)
-ParameterizedTest(const size_t *row, load, log_that_begins_late, .init = scratch_begin,
-                  .fini = scratch_end)
+ParameterizedTest(const size_t *row, load, log_that_begins_late)
 {
 	struct outcome o;
 
@@ -417,7 +416,7 @@ static const struct {
 };
 
 ROWS(load, odd_record, odd)
-ParameterizedTest(const size_t *row, load, odd_record, .init = scratch_begin, .fini = scratch_end)
+ParameterizedTest(const size_t *row, load, odd_record)
 {
 	struct made m = { 0 }, records = { 0 };
 	struct batch_plan plan = { 0 };

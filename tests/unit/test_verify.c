@@ -155,7 +155,7 @@ static const struct {
 /* clang-format on */
 
 ROWS(verify, side_file, side_files)
-ParameterizedTest(const size_t *row, verify, side_file, .init = scratch_begin, .fini = scratch_end)
+ParameterizedTest(const size_t *row, verify, side_file)
 {
 	const char *content = side_files[*row].content, *message = side_files[*row].message;
 	struct told told;
