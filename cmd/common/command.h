@@ -100,6 +100,7 @@ struct common {
 	const char *timeout;                /* for kmeta-fetch; may be NULL */
 	struct option_list client_settings; /* one file for all hosts, or one for each */
 	const char *since, *until;          /* may be NULL */
+	bool times_count_from_end;          /* as end-10m does; set by inputs_clock() */
 	struct option_list terms;           /* the conditions of the filter, as they were given */
 	struct kmeta_filter *filter;        /* NULL before filters_prepare() */
 	char **typed;                       /* the operands, as they were typed */

@@ -75,10 +75,12 @@ const struct log_mark *input_end(struct input *in)
 	                                                                      : NULL;
 }
 
-struct kmeta_clock inputs_clock(const struct common *c, const char *time)
+struct kmeta_clock inputs_clock(struct common *c, const char *time)
 {
+	const bool counts_from_end = strcasestr(time, "end-") != NULL;
 	struct kmeta_clock clock = { clock_now(), INT64_MIN };
 
+	c->times_count_from_end |= counts_from_end;
 	for (size_t i = 0; i < c->inputs_count && filter_time_needs_end(time); i++) {
 		struct input *in = &c->inputs[i];
 		struct kmeta_finding why;
@@ -90,7 +92,7 @@ struct kmeta_clock inputs_clock(const struct common *c, const char *time)
 			common_usage(c, "--time: %s", why.message);
 		clock.latest = own.latest > clock.latest ? own.latest : clock.latest;
 	}
-	if (clock.latest == INT64_MIN || (clock.latest > clock.now && !strstr(time, "end-")))
+	if (clock.latest == INT64_MIN || (clock.latest > clock.now && !counts_from_end))
 		clock.latest = clock.now;
 	return clock;
 }
@@ -228,6 +230,7 @@ static enum kmeta_status resolve_window(struct common *c, struct input *in, enum
 	bool is_of_since;
 
 	in->window.is_about_state = use != USE_RECORDS;
+	in->window.counts_from_end = c->times_count_from_end;
 	if (filter && filter->offsets.count)
 		in->window.offsets = filter->offsets.hull;
 	if (filter && filter->times.count)
@@ -328,8 +331,9 @@ static bool lacks_end_of_batch(const struct input *in, struct kmeta_finding *why
 
 void input_stop_early(const struct common *c, struct input *in)
 {
-	/* A range that counts from the end began at another place if the end is lost. */
-	in->is_held |= !c->since || !filter_time_needs_end(c->since);
+	/* If the end is lost, a range that counts from it begins elsewhere, and so may a time of day. */
+	in->is_held |=
+		!in->window.counts_from_end && !(c->since && filter_time_needs_end(c->since));
 }
 
 void input_hold(struct common *c, struct input *in, kmeta_report *report, void *context)

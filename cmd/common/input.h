@@ -70,7 +70,7 @@ KMETA_CHECKED enum kmeta_status input_refuse_point(struct input *in, const char 
 void input_before_since(struct common *c, struct input *in, struct input *earlier);
 
 /* Returns the clock for a time of an option: a time of day is the last one in the logs. */
-struct kmeta_clock inputs_clock(const struct common *c, const char *time);
+struct kmeta_clock inputs_clock(struct common *c, const char *time);
 
 /* ---- what it holds ---- */
 

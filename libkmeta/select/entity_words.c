@@ -15,7 +15,8 @@
 
 static const char user_prefix[] = "User:";
 
-bool entity_word_is_principal(const char *word)
+/* A word such as User:bob, which no topic can be called. */
+static bool entity_word_is_principal(const char *word)
 {
 	return !strncmp(word, user_prefix, strlen(user_prefix));
 }

@@ -5,9 +5,6 @@
 
 #include "kmeta/select.h"
 
-/* True for a word such as User:bob, which no topic can be called. */
-bool entity_word_is_principal(const char *word);
-
 /* True for the ACLs, quotas, credentials and tokens of a principal, which may be a glob. */
 bool entity_is_of_principal(const struct kmeta_entity *entity, const char *principal);
 

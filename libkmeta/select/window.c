@@ -49,7 +49,7 @@ enum kmeta_status window_resolve(struct window *w, struct extent *extent, const 
 	if (*is_of_since ||
 	    (until && address_point(extent, until, now, true, &w->until, why) != KMETA_OK))
 		return KMETA_FAILED;
-	w->counts_from_end = is_from_end(since) || is_from_end(until);
+	w->counts_from_end |= is_from_end(since) || is_from_end(until);
 	if (until && w->until.is_of_day && lands_a_day_early(w, extent))
 		move_to_next_day(&w->until, until, now);
 	if (w->since.kind == KMETA_POINT_END && extent_read_end(extent, true) &&

@@ -167,6 +167,15 @@ def test_a_limit_hides_no_lost_end_that_the_range_counts_from():
     kmeta('dump', '--limit=1', '--since=end-5s', 'node', statuses=(2,))
 
 
+@pytest.mark.parametrize('question', ['dump', 'dump --limit=1', 'stat', 'history --topic=t*'])
+def test_a_time_that_counts_from_a_lost_end_is_not_whole(question):
+    write_log([0, 20, 40])
+    kmeta(*question.split(), '--time=end-9s..end-5s', 'node')
+    segment(40).unlink()
+    kmeta(*question.split(), f'--time=@{time_of(30)}..@{time_of(34)}', 'node')
+    assert 'from 40 on' in kmeta(*question.split(), '--time=end-9s..end-5s', 'node', statuses=(2,)).stderr
+
+
 def test_both_ends_of_a_range_get_their_day_together():
     wanted = kmeta('dump', '--json', REAL).stdout
     assert kmeta('dump', '--json', '--since=13:00Z', '--until=15:00Z', REAL).stdout == wanted
