@@ -253,8 +253,8 @@ bool image_say_absent_topics(struct image *i)
 	const struct kmeta_filter *filter = i->common.filter;
 	bool has_said = false;
 
-	for (struct topic_word *word = filter->topics.at;
-	     word < filter->topics.at + filter->topics.count; word++) {
+	for (size_t n = 0; n < filter->topics.count; n++) {
+		struct topic_word *word = &filter->topics.at[n];
 		struct kmeta_buffer path = { 0 };
 
 		if (word->has_met || image_topic_of_word(i->state, word) ||

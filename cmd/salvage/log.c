@@ -41,8 +41,9 @@ enum kmeta_status log_write(struct salvage *s, struct kmeta_finding *why)
 
 	if (write_segments(s, why) != KMETA_OK)
 		return KMETA_FAILED;
-	for (const struct kmeta_merge_checkpoint *c = m->checkpoints;
-	     c < m->checkpoints + m->checkpoints_count; c++) {
+	for (size_t i = 0; i < m->checkpoints_count; i++) {
+		const struct kmeta_merge_checkpoint *c = &m->checkpoints[i];
+
 		/* Kafka would delete a checkpoint before the log when it starts. */
 		if (c->contradicts || (s->log.segments && c->end_offset < m->usable.first))
 			continue;

@@ -288,7 +288,7 @@ void kmeta_merge_close(struct kmeta_merge *m)
 	if (!m)
 		return;
 	splice_close(&m->reader);
-	for (struct copy *c = m->copies; c < m->copies + m->count; c++) {
+	for (struct copy *c = m->copies; c && c < m->copies + m->count; c++) {
 		for (size_t i = 0; i < c->files_count; i++)
 			spool_close(&c->files[i].spool);
 		logdir_release(&c->dir);

@@ -314,8 +314,10 @@ static bool get_item(struct reader *r, struct kmeta_image *image)
 	key.size = get_size(r);
 	value.size = get_size(r);
 	key.data = get_bytes(r, key.size + value.size);
+	if (!key.data)
+		return false;
 	value.data = key.data + key.size;
-	return key.data && image_put_item(image, kind, key, value);
+	return image_put_item(image, kind, key, value);
 }
 
 static bool get_all(struct reader *r, struct kmeta_image *image)

@@ -51,7 +51,7 @@ static bool is_wanted(struct rows *rows, const struct slot *slot, const struct k
 	struct kmeta_finding why;
 	bool wanted;
 
-	if (row->damage >= 0 || row_is_past(&rows->options.until, batch, &row->record) ||
+	if (row_is_past(&rows->options.until, batch, &row->record) ||
 	    !kmeta_filter_record(filter, batch, &row->record) || is_refused(rows, slot, row))
 		return false;
 	if (kmeta_decode(&dialect, &row->record, &rows->fields, &why) == KMETA_OK)
@@ -135,7 +135,8 @@ static void show_wanted(struct rows *rows, struct slot *slot)
 {
 	for (size_t i = 0; i < slot->page.rows_count; i++) {
 		announce_batch(rows, slot, i);
-		if (is_wanted(rows, slot, &slot->page.rows[i]) && !add_visible(slot, i, 0))
+		if (slot->page.rows[i].damage < 0 && is_wanted(rows, slot, &slot->page.rows[i]) &&
+		    !add_visible(slot, i, 0))
 			return;
 	}
 }
