@@ -2,8 +2,11 @@
 /* check_companions.c: checks the producer snapshots and other files beside the segments. */
 #include "check/check_companions.h"
 
+#include <stdlib.h>
+
 #include "base/finding.h"
 #include "base/wire.h"
+#include "node/disk.h"
 #include "node/side_text.h"
 #include "record/batch.h"
 
@@ -28,6 +31,16 @@ static const char *fault_of(struct kmeta_bytes bytes)
 	return NULL;
 }
 
+/* Kafka creates the file under its final name, and a busy machine can take long to fill it. */
+static bool may_be_unfinished(const struct companions *c, size_t size)
+{
+	char *log_directory = size < WHOLE ? logdir_join(c->directory, "..") : NULL;
+	const bool is_running = log_directory && disk_is_locked(log_directory);
+
+	free(log_directory);
+	return is_running;
+}
+
 /* Checks a producer snapshot. Kafka deletes one that it cannot read, and reads the log instead. */
 static void check_snapshot(struct companions *c, const char *path)
 {
@@ -39,7 +52,7 @@ static void check_snapshot(struct companions *c, const char *path)
 	if (status == KMETA_FAILED) {
 		why.file = path;
 		findings_keep(c->findings, &why);
-	} else if (status == KMETA_OK && fault) {
+	} else if (status == KMETA_OK && fault && !may_be_unfinished(c, text.size)) {
 		findings_add(c->findings, KMETA_BAD_PRODUCERS, path, 0, -1, "%s", fault);
 	}
 	side_text_release(&text);

@@ -271,7 +271,7 @@ static bool read_node_files(struct disk *d, const char *log_directory)
 	return status != KMETA_FAILED && !d->info.unread.failed;
 }
 
-static bool is_locked(const char *log_directory)
+bool disk_is_locked(const char *log_directory)
 {
 	char *path = logdir_join(log_directory, ".lock");
 	const bool has_lock = path && port_is_locked(path);
@@ -297,7 +297,7 @@ static enum kmeta_status open_disk(struct disk *d, struct kmeta_finding *why)
 	}
 	if (d->home) {
 		d->last_aside = find_last_aside(d->home);
-		d->is_running = is_locked(d->home);
+		d->is_running = disk_is_locked(d->home);
 		d->is_packed = spool_has_mark(d->home, SPOOL_TEMPORARY) ||
 		               identity_has(d->home, COLLECTED_FILE);
 	}

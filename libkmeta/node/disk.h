@@ -94,6 +94,9 @@ struct disk {
 	struct disk_owner owner;
 };
 
+/* True if a process has the lock of a log directory, as Kafka has while it runs. */
+bool disk_is_locked(const char *log_directory);
+
 /* True if its partitions are those of one moment in the life of a running broker. */
 static inline bool disk_may_move_on(const struct disk *disk)
 {
