@@ -109,6 +109,8 @@ static const struct failure failures[] = {
 	{ STOPS(OTHER_CLUSTER, IDS), "Invalid cluster.id in: *Expected *, but read", NULL, "3.9 4.3",
 	  "a log directory has another cluster id than the start script, or than the node's other directories",
 	  .cure = "give the start script the id that was read, if that is your cluster; otherwise mount the right volume. Do not format it" },
+	{ STOPS(UNKNOWN_VERSION, DIRECTORY), "Unknown meta.properties version number", NULL, "3.9 4.3",
+	  "meta.properties is newer than this release", .cure = RELEASE_BEFORE },
 	{ STOPS(BAD_PROPERTIES, DIRECTORY), "Error while reading meta.properties file", NULL, "3.9 4.3",
 	  "meta.properties is corrupt", .cure = WRITE_THE_IDS },
 	{ STOPS(BAD_PROPERTIES, DIRECTORY), "node ID not found in", NULL, "3.9 4.3",
