@@ -236,12 +236,15 @@ rows_of() {
 @test "it follows a directory that Kafka runs on; a move pauses, and G resumes" {
 	copy "$node" live
 	mv live/$metadata/00000000000000001148.log later
+	# These would show a lost end, and the browser would open on that finding.
+	rm live/$metadata/*1148.* live/$metadata/*1174.snapshot
 	opened 100 live
 	sees '^ offset 1147 .*%  live'
 	mux new -d -s kafka "cd '$PWD' && python3 -c \"import fcntl, time; f = open('live/.lock', 'w'); fcntl.lockf(f, fcntl.LOCK_EX); open('locked', 'w'); time.sleep(60)\""
 	eventually test -e locked
 	opened 100 live
 	sees '^ offset 1147 .* following'
+	sees '^ clean '
 	send k
 	sees '^ offset 1146 .* paused, 0 new [(]G resumes[)]'
 	mv later live/$metadata/00000000000000001148.log
