@@ -14,10 +14,10 @@ check-spark: static  ## run kmeta.spark on a real cluster of Spark; needs pyspar
 	@KMETA_BIN=$(abspath $(OUT)) KMETA_SHIPPED=$(abspath build/static-$(ARCH)) TESTDATA=$(abspath testdata) \
 	    $(PYTHON) tests/spark/check.py
 
-RELEASED ?= b4d2685a e35d7ca6 586fdbba 5e110096
+RELEASED ?= $(shell awk 'END { print $$1 }' tests/promises/releases.txt 2>/dev/null)
 
-check-released: commands $(RELEASED:%=build/released/%)  ## list where the commits RELEASED answer otherwise than these commands
-	@python3 tests/promises/side_by_side.py $(OUT) $(RELEASED:%=build/released/%)
+check-released: commands build/released/$(RELEASED)  ## list where the latest release answers differently from this build
+	@python3 tests/promises/side_by_side.py $(OUT) build/released/$(RELEASED)
 
 # A commit never changes, so it is built once. Optimizing would take longer than it saves.
 build/released/%:

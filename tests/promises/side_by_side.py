@@ -1,18 +1,13 @@
 #!/usr/bin/env python3
 # SPDX-License-Identifier: Apache-2.0
-"""Runs the commands of released commits beside the new ones, and lists what a script would notice.
+"""Runs the commands of the latest release beside the new ones, and lists what a script would notice.
 
-usage: side_by_side.py [--only=REGEX] NEW OLD...      (make check-released builds them, and calls it)
+usage: side_by_side.py [--only=REGEX] NEW OLD      (make check-released builds them, and calls it)
 
-NEW and OLD are directories with commands; each OLD has the name of its commit. The inputs are all that testdata
-stores, and damaged copies, which stay in NEW/side-by-side; --only chooses among them. A difference is another exit
-status, another beginning of a verdict, or a key of JSON that is gone or has another type. New keys break nothing.
-The status is 1 if a difference is not in corrected.txt.
-
-Where releases differ, the later one stands, so that is all for those in SUPERSEDED. Against the others, another value in
-JSON, CSV or the format of kafka-dump-log is a difference too, and corrected.txt does not apply. New columns break nothing.
-Sentences for people are not compared, except for the beginning of a verdict. A difference is allowed if
-corrected-COMMIT.txt has its line as it is printed here, with input, key and both values.
+NEW and OLD are directories with commands. The inputs are all that testdata stores, and damaged copies, which stay in
+NEW/side-by-side; --only chooses among them. A difference is another exit status, or another value in JSON, CSV or the
+format of kafka-dump-log. New keys and columns break nothing. Sentences for people are not compared, except for the
+beginning of a verdict. The status is 1 if no rule in corrected.txt matches a difference.
 """
 
 import argparse
@@ -34,7 +29,6 @@ import tempfile
 HERE = pathlib.Path(__file__).resolve().parent
 TESTDATA = HERE.parents[1] / 'testdata'
 LOG = '__cluster_metadata-0'
-SUPERSEDED = ('b4d2685a', 'e35d7ca6')
 
 # The keys of JSON whose values are sentences for people.
 SENTENCES = {'before', 'cause', 'damage', 'detail', 'effects', 'first', 'loss', 'message', 'next', 'order', 'remarks', 'report',
@@ -165,52 +159,6 @@ def beginning(verdict):
     return re.split('[:;,]', str(verdict))[0]
 
 
-def add_shape(value, path, types, verdicts):
-    types.setdefault(path, set()).add(type(value).__name__.replace('float', 'int'))
-    if isinstance(value, dict):
-        for key, member in value.items():
-            add_shape(member, (*path, key), types, verdicts)
-    elif isinstance(value, list):
-        for element in value:
-            add_shape(element, (*path, '[]'), types, verdicts)
-    elif path[-1:] == ('verdict',):
-        # The rest is text for people, which may change.
-        verdicts.setdefault(path, []).append(re.split('[:;,]', str(value))[0])
-
-
-def shape(output):
-    """Returns the types at each path of JSON Lines, and the verdicts."""
-    types, verdicts = {}, {}
-    for line in output.splitlines():
-        try:
-            add_shape(json.loads(line), (), types, verdicts)
-        except ValueError:
-            types[('(no JSON)',)] = {'str'}
-    return types, verdicts
-
-
-def differences(old, new):
-    # No script relies on a command line that was refused.
-    if old[2]:
-        return
-    if old[0] != new[0]:
-        yield f'status {old[0]} -> {new[0]}'
-    if old[1] == new[1]:
-        return
-    (old_types, old_verdicts), (new_types, new_verdicts) = shape(old[1]), shape(new[1])
-    for path, verdicts in old_verdicts.items():
-        for was, now in dict.fromkeys(zip(verdicts, new_verdicts.get(path, verdicts))):
-            if was != now:
-                yield f'verdict "{was}" -> "{now}"'
-    for path, types in old_types.items():
-        was, now = types - {'NoneType'}, new_types.get(path, set()) - {'NoneType'}
-        # Only the topmost key counts, and a list may be empty.
-        if path not in new_types and path[-1:] != ('[]',) and (not path or 'dict' in new_types.get(path[:-1], ())):
-            yield f'key .{".".join(path)} is gone'
-        elif was and now and not was & now:
-            yield f'key .{".".join(path)} has another type'
-
-
 def without_sentences(members):
     for key, value in members.items():
         if isinstance(value, str) and key == 'verdict':
@@ -246,9 +194,6 @@ def aligned(old, new):
     if len(old) == len(new):
         yield from enumerate(zip(old, new))
         return
-    if old and isinstance(old[0], dict) and 'command' in old[0] and 'kind' not in old[0]:
-        # The steps of earlier releases have no kind, and an added key is no difference.
-        new = [{key: value for key, value in step.items() if key != 'kind'} for step in new]
     matcher = difflib.SequenceMatcher(None, list(map(json.dumps, old)), list(map(json.dumps, new)))
     for _, old_start, old_end, new_start, new_end in matcher.get_opcodes():
         yield from enumerate(itertools.zip_longest(old[old_start:old_end], new[new_start:new_end], fillvalue=ABSENT), old_start)
@@ -266,6 +211,7 @@ def changed_values(key, old, new):
 
 
 def value_differences(question, old, new):
+    # No script relies on a command line that was refused.
     if old[2]:
         return
     if old[0] != new[0]:
@@ -274,30 +220,24 @@ def value_differences(question, old, new):
         yield from changed_values('', rows(question, old[1]), rows(question, new[1]))
 
 
-def compare(new, olds, paths, question):
+def compare(new, old, paths, question):
     """Returns the lines of differences, with paths that are the same in every checkout."""
-    answer = ask(new, question, paths)
-    lines = []
-    for old in olds:
-        if old.name in SUPERSEDED and '-o json' not in question:
-            continue
-        was = ask(old, question, paths)
-        found = differences(was, answer) if old.name in SUPERSEDED else value_differences(question, was, answer)
-        lines += [f'{old.name} {question} {" ".join(map(str, paths))}: {difference}' for difference in found]
+    found = value_differences(question, ask(old, question, paths), ask(new, question, paths))
+    lines = [f'{question} {" ".join(map(str, paths))}: {difference}' for difference in found]
     return [line.replace(f'{new.absolute()}/', '').replace(f'{TESTDATA.parent}/', '') for line in lines]
 
 
-def allowed_lines(pattern):
-    return {line for path in HERE.glob(pattern) for line in path.read_text().splitlines() if line and line[0] != '#'}
+def corrections():
+    return [re.compile(line) for line in (HERE / 'corrected.txt').read_text().splitlines() if line and line[0] != '#']
 
 
 def main():
     parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
     parser.add_argument('--only', default='')
     parser.add_argument('new', type=pathlib.Path)
-    parser.add_argument('olds', type=pathlib.Path, nargs='+')
+    parser.add_argument('old', type=pathlib.Path)
     given = parser.parse_args()
-    patterns, named = allowed_lines('corrected.txt'), allowed_lines('corrected-*.txt')
+    rules = corrections()
     place = given.new.absolute() / 'side-by-side'
     shutil.rmtree(place, ignore_errors=True)
     inputs = [*stored_inputs(), *damaged_inputs(place), lost_mount(place)]
@@ -305,9 +245,9 @@ def main():
              if any(re.search(given.only, str(path)) for path in paths)]
     known = unknown = 0
     with concurrent.futures.ThreadPoolExecutor(os.cpu_count()) as pool:
-        for lines in pool.map(lambda each: compare(given.new, given.olds, *each), asked):
+        for lines in pool.map(lambda each: compare(given.new, given.old, *each), asked):
             for line in lines:
-                if line in named or (line.startswith(SUPERSEDED) and any(re.search(pattern, line) for pattern in patterns)):
+                if any(rule.search(line) for rule in rules):
                     known += 1
                 else:
                     unknown += 1

@@ -9,21 +9,20 @@ compare_with() {
 	rm -rf new
 	mkdir new
 	ln -s "$KMETA_BIN"/kmeta* new
-	ln -sfn "$KMETA_BIN" 586fdbba
 	rm "new/kmeta-$1"
 	printf '#!/bin/sh\nreal="%s"\n%s\n' "$KMETA_BIN/kmeta-$1" "$2" >"new/kmeta-$1"
 	chmod +x "new/kmeta-$1"
-	run python3 -B "$project/tests/promises/side_by_side.py" --only='testdata/nodes/single/data$' new 586fdbba
+	run python3 -B "$project/tests/promises/side_by_side.py" --only='testdata/nodes/single/data$' new "$KMETA_BIN"
 }
 
 @test "a dump that prints 7 for every offset fails, in JSON and in Kafka's format" {
 	compare_with dump '"$real" "$@" | sed -E "s/(\"offset\":|offset: )[0-9]+/\17/"'
 	[ "$status" -eq 1 ]
-	[[ $output == *'586fdbba dump -o json --batch testdata/nodes/single/data: [1].offset 1 -> 7'* ]]
-	[[ $output == *'586fdbba dump -o kafka '*'| offset: 1 '*' -> "| offset: 7 '* ]]
+	[[ $output == *'dump -o json --batch testdata/nodes/single/data: [1].offset 1 -> 7'* ]]
+	[[ $output == *'dump -o kafka '*'| offset: 1 '*' -> "| offset: 7 '* ]]
 }
 
-@test "a list of partitions that always fails is not excused by the corrections of earlier releases" {
+@test "a list of partitions that always fails is not excused by a correction" {
 	compare_with info '[ "$1" != --partitions ] || exit 2; exec "$real" "$@"'
 	[ "$status" -eq 1 ]
 	[[ $output == *'info --partitions -o json testdata/nodes/single/data: status 0 -> 2'* ]]
