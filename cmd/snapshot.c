@@ -189,7 +189,7 @@ static const struct option_text snapshot_texts[] = {
 	{ "show-secrets", "accepted and ignored",
 	  "Accepted as by every command. The output always has credentials, and no message shows "
 	  "one." },
-	{ "quiet", NULL, "Say nothing but errors." },
+	{ "quiet", NULL, "Print only errors and, if data may be lost, the report that says so." },
 	{ NULL, NULL, NULL }
 };
 
@@ -316,7 +316,7 @@ static enum kmeta_status snapshot_run(struct common *c, struct kmeta_finding *wh
 	    snapshot_check_understood(s, why) != KMETA_OK ||
 	    recovery_decide(&s->r, why) != KMETA_OK)
 		return KMETA_FAILED;
-	snapshot_print(s);
+	snapshot_print(s, s->r.lost || s->r.warns_of_loss);
 	if (c->out.failed)
 		return common_fault(why, KMETA_CANNOT_WRITE, s->r.out,
 		                    "nothing was written, since the messages cannot be printed");

@@ -167,16 +167,16 @@ static void say_lost(struct snapshot *s, struct kmeta_buffer *out)
 
 /* ---- printing ---- */
 
-/* Prints to standard error if the checkpoint goes to standard output. */
-void snapshot_print(struct snapshot *s)
+/* Prints to standard error if the snapshot goes to standard output, or despite --quiet. */
+void snapshot_print(struct snapshot *s, bool is_about_loss)
 {
 	struct common *c = &s->common;
 
 	if (s->format != PLAN_AS_TEXT)
 		return;
-	if (!c->quiet && s->r.text.size) {
+	if ((!c->quiet || is_about_loss) && s->r.text.size) {
 		progress_hide(&c->progress);
-		if (s->r.out_kind == OUT_STREAM)
+		if (s->r.out_kind == OUT_STREAM || c->quiet)
 			output_message(&c->out, kmeta_buffer_bytes(&s->r.text));
 		else
 			output_steps(&c->out, &s->r.text);
@@ -207,6 +207,7 @@ void snapshot_report(struct snapshot *s)
 		say_kept(s, &s->r.text);
 	} else {
 		say_lost(s, &s->r.text);
+		snapshot_print(s, true);
 		s->left_out[KMETA_CONFIG] += s->r.configs_left_out;
 		say_left_out(s, &s->r.text);
 		say_made(s, &s->r.text);
@@ -223,5 +224,5 @@ void snapshot_report(struct snapshot *s)
 		common_print_script(&s->common, &s->r.plan, kmeta_buffer_bytes(&s->r.text));
 	else
 		plan_put_text(&s->r.text, &s->r.plan, s->r.verbose);
-	snapshot_print(s);
+	snapshot_print(s, false);
 }

@@ -57,7 +57,7 @@ enum kmeta_status snapshot_write(struct snapshot *s, struct kmeta_finding *why);
 /* ---- report.c ---- */
 
 /* Prints the lines that there are so far, if the format is text. */
-void snapshot_print(struct snapshot *s);
+void snapshot_print(struct snapshot *s, bool is_about_loss);
 void snapshot_report(struct snapshot *s);
 
 #endif

@@ -2,9 +2,73 @@
 /* start_settings.c: a broker parses the settings of all topics when it starts (LogManager.startup()). */
 #include "check/start_settings.h"
 
+#include <math.h>
+
+#include "base/buffer.h"
+#include "base/chars.h"
 #include "base/finding.h"
 #include "record/decode.h"
 #include "record/settings.h"
+#include "state/server_files.h"
+
+/* A topic config has the type of the broker config that it overrides, but its own range. */
+static struct server_setting type_of_topic_config(const char *name)
+{
+	const struct setting_synonym *synonym = setting_synonym(name, 0);
+	const struct server_setting *of_broker =
+		synonym ? release_server_setting(KAFKA_NEWEST, bytes_of(synonym->of_broker)) : NULL;
+	struct server_setting type = { name, SETTING_STRING, .least = -INFINITY, .most = INFINITY };
+
+	if (of_broker) {
+		type.type = of_broker->type;
+		type.words = of_broker->words;
+	}
+	for (const struct setting_default *d = setting_defaults;
+	     !of_broker && d < setting_defaults + setting_defaults_count; d++)
+		if (!strcmp(d->name, name) && d->value &&
+		    (!strcmp(d->value, "false") || !strcmp(d->value, "true")))
+			type.type = SETTING_BOOLEAN;
+	return type;
+}
+
+/* Kafka's ThrottledReplicaListValidator. */
+static bool is_replica_list(struct kmeta_bytes list)
+{
+	int64_t number;
+
+	if (bytes_are(list, "*"))
+		return true;
+	while (list.size) {
+		struct kmeta_bytes item = config_part(&list, ',');
+
+		if (item.size && !(config_long(config_part(&item, ':'), 0, INT64_MAX, &number) &&
+		                   config_long(item, 0, INT64_MAX, &number)))
+			return false;
+	}
+	return true;
+}
+
+bool start_refuses_topic_config(release_set releases, struct kmeta_bytes name,
+                                struct kmeta_bytes value, struct config_fault *fault)
+{
+	const struct setting *known = setting_find(RESOURCE_TOPIC, name);
+	struct server_setting type;
+	char text[256];
+	double nearest;
+	const release_set refusing = releases_refusing(name, value, &nearest);
+
+	if (!known || !value.data)
+		return false;
+	if (refusing && !(releases & ~refusing))
+		return REFUSE(fault, "is %s: the limit is %.15g", config_shown(value).at, nearest);
+	type = type_of_topic_config(known->name);
+	value = chars_trim(value);
+	if (strstr(known->name, ".throttled.replicas") && !is_replica_list(value))
+		return REFUSE(fault, "is %s: write PARTITION:BROKER,... or *",
+		              config_shown(value).at);
+	snprintf(text, sizeof(text), "%.*s", (int)value.size, (const char *)value.data);
+	return config_refuses_value(&type, bytes_of(text), fault);
+}
 
 static void judge_topic_setting(struct check_directory *d, const struct kmeta_fields *config)
 {

@@ -4,8 +4,13 @@
 #define KMETA_CHECK_START_SETTINGS_H
 
 #include "check/check_directory.h"
+#include "state/setting_values.h"
 
 /* Judges the state of the server. False: out of memory. */
 KMETA_CHECKED bool start_check_settings(struct check_directory *d);
+
+/* True if a topic config has the wrong type, or is out of range in all of these releases. */
+bool start_refuses_topic_config(release_set releases, struct kmeta_bytes name,
+                                struct kmeta_bytes value, struct config_fault *fault);
 
 #endif

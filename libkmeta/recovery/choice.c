@@ -8,7 +8,7 @@
 /* ---- differences ---- */
 
 struct differences {
-	const struct recovery *s;
+	struct recovery *s;
 	bool only_undone; /* by going back in a recovery */
 	struct roll of[KMETA_CHANGED + 1];
 	int64_t all;
@@ -162,7 +162,8 @@ static enum kmeta_status explain_disks(struct recovery *s, struct kmeta_finding 
 
 		if (copy->differs_from >= 0)
 			status = explain_branch(s, n, why);
-		else if (copy->end_offset && copy->end_offset < s->moment.end_offset)
+		else if (copy->end_offset && copy->end_offset < s->moment.end_offset &&
+		         s->logs.at[n] != s->edit.text)
 			status = explain_behind(s, n, why);
 	}
 	return status;
@@ -241,10 +242,45 @@ static void explain_logs_left_out(struct recovery *s)
 	}
 }
 
+static bool say_edit(void *context, const struct kmeta_change *change)
+{
+	struct differences *d = context;
+
+	if (d->all++ < recovery_names_shown(d->s)) {
+		buffer_text(&d->s->text, "differs from the disks: ");
+		kmeta_change_text(&d->s->text, NULL, change, NULL, 0);
+		buffer_char(&d->s->text, '\n');
+	}
+	return true;
+}
+
+static enum kmeta_status explain_edit(struct recovery *s, struct kmeta_finding *why)
+{
+	struct differences d = { .s = s };
+
+	if (!s->edit.on_disks) {
+		buffer_text(
+			&s->text,
+			"not checked: no metadata log was passed to compare the text with. Topics and configs that it lacks may be lost; pass the log directories of all nodes too\n");
+		s->warns_of_loss = true;
+		return KMETA_OK;
+	}
+	if (kmeta_diff(s->edit.on_disks, s->state, say_edit, &d, why) != KMETA_OK)
+		return KMETA_FAILED;
+	if (!d.all)
+		buffer_text(&s->text, "differs from the disks: nothing\n");
+	if (d.all > recovery_names_shown(s))
+		buffer_format(&s->text, "differs from the disks: %lld more, which -v shows\n",
+		              (long long)(d.all - recovery_names_shown(s)));
+	return KMETA_OK;
+}
+
 enum kmeta_status recovery_explain_choice(struct recovery *s, struct kmeta_finding *why)
 {
 	explain_logs_left_out(s);
 	if (s->logs.count > 1 && explain_disks(s, why) != KMETA_OK)
+		return KMETA_FAILED;
+	if (s->edit.text && explain_edit(s, why) != KMETA_OK)
 		return KMETA_FAILED;
 	if (s->merge)
 		explain_doubts(s);

@@ -6,7 +6,7 @@
 #include <stdlib.h>
 
 #include "alter/alter.h"
-#include "record/kind.h"
+#include "record/settings.h"
 #include "recovery/recovery.h"
 #include "rewrite/entities.h"
 #include "select/timestamp.h"
@@ -39,6 +39,12 @@ static bool is_proved_current(const struct recovery *s)
 		    (s->logs.at[n]->node.id < 0 && s->logs.at[n]->node.has_directory_id))
 			return false;
 	return s->is_current && !s->is_old;
+}
+
+/* Without the disks' own state, any config may have been removed from a text. */
+static bool is_text_unchecked(const struct recovery *s)
+{
+	return s->edit.text && !s->edit.on_disks && !s->is_other_cluster;
 }
 
 static bool needs_hold(const struct holding *h, struct kmeta_bytes topic)
@@ -77,11 +83,41 @@ static bool remove_unregistered_leaders(struct recovery *s, struct kmeta_bytes n
 	return has_removed;
 }
 
+static void list_former_values(const struct holding *h, struct kmeta_bytes topic)
+{
+	struct recovery *s = h->s;
+	struct kmeta_buffer line = { 0 };
+
+	for (const struct setting *at = settings; at < settings + settings_count; at++) {
+		struct setting_value before, after;
+
+		if (at->resource != RESOURCE_TOPIC)
+			continue;
+		setting_in_effect(scope_of_cluster(s->settings_at_end, NULL), topic, at->name,
+		                  &before);
+		setting_in_effect(scope_of_cluster(h->own, NULL), topic, at->name, &after);
+		if (!kmeta_bytes_compare(before.text, after.text) &&
+		    (before.source == after.source || before.source == SOURCE_CLUSTER))
+			continue;
+		if (!line.size)
+			buffer_add(&line, topic.data, topic.size);
+		if (before.source == SOURCE_DEFAULT)
+			before.text = bytes_of("(unset)");
+		buffer_format(&line, " %s=", at->name);
+		buffer_add(&line, before.text.data, before.text.size);
+	}
+	if (line.size)
+		name_list_add(s, &s->former, kmeta_buffer_bytes(&line), -1);
+	s->text.failed |= line.failed;
+	kmeta_buffer_release(&line);
+}
+
 /* Kafka's own topics need their cleaner, as long as they have their settings. */
 static bool hold_topic(struct holding *h, struct kmeta_bytes topic)
 {
 	struct recovery *s = h->s;
-	const bool keeps_all = !recovery_is_kafkas_own(topic) || byte_set_has(&s->stripped, topic);
+	const bool keeps_all = !recovery_is_kafkas_own(topic) ||
+	                       byte_set_has(&s->stripped, topic) || is_text_unchecked(s);
 	bool room = true;
 
 	if (keeps_all)
@@ -90,6 +126,8 @@ static bool hold_topic(struct holding *h, struct kmeta_bytes topic)
 		name_list_add(s, &h->untiered, topic, -1);
 	if (s->no_hold)
 		return true;
+	if (h->with_end && image_topic_named(s->settings_at_end, topic))
+		list_former_values(h, topic);
 	if (remove_unregistered_leaders(s, topic) || keeps_all ||
 	    topic_elects_unclean(h->own, s->configs, topic))
 		room = entities_set_topic_config(s->state, topic, UNCLEAN_SETTING, "false", true);
@@ -173,7 +211,8 @@ static void say_hold(struct holding *h)
 enum kmeta_status recovery_hold(struct recovery *s, struct kmeta_finding *why)
 {
 	struct holding h = { .s = s,
-		             .holds_all = recovery_follows_disks(s) && !is_proved_current(s) };
+		             .holds_all = (recovery_follows_disks(s) && !is_proved_current(s)) ||
+		                          is_text_unchecked(s) };
 	enum kmeta_status status = KMETA_OK;
 
 	if (s->left_out_kinds & 1u << KMETA_PARTITION ||

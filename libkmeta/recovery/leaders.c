@@ -586,6 +586,7 @@ static void say_leaders(struct electing *e)
 	struct kmeta_buffer disks = { 0 };
 
 	s->lost |= (s->is_old && e->at_risk.count) || e->cut.count || e->trimmed.count;
+	s->warns_of_loss |= e->at_risk.count || e->unclean.count || e->without_copy.count;
 	name_list_say(
 		s,
 		"lost: Kafka cuts the longest replica at a corrupt batch, and no other has what follows; keep a copy before the start: ",

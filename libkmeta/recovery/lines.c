@@ -19,19 +19,25 @@ void name_list_add(const struct recovery *s, struct name_list *list, struct kmet
 		buffer_format(&list->names, "-%d", partition);
 }
 
-void name_list_say(struct recovery *s, const char *before, struct name_list *list,
-                   const char *after)
+void name_list_put(const struct recovery *s, struct kmeta_buffer *out, const char *before,
+                   struct name_list *list)
 {
 	const int64_t more = (int64_t)list->count - recovery_names_shown(s);
 
-	if (list->count) {
-		buffer_text(&s->text, before);
-		buffer_add(&s->text, list->names.at, list->names.size);
-		if (more > 0)
-			buffer_format(&s->text, " and %lld more", (long long)more);
-		buffer_format(&s->text, "%s\n", after);
-	}
-	s->text.failed |= list->names.failed;
+	buffer_text(out, list->count ? before : "");
+	buffer_add(out, list->names.at, list->names.size);
+	if (more > 0)
+		buffer_format(out, " and %lld more", (long long)more);
+	out->failed |= list->names.failed;
 	kmeta_buffer_release(&list->names);
 	list->count = 0;
+}
+
+void name_list_say(struct recovery *s, const char *before, struct name_list *list,
+                   const char *after)
+{
+	if (!list->count)
+		return;
+	name_list_put(s, &s->text, before, list);
+	buffer_format(&s->text, "%s\n", after);
 }

@@ -9,9 +9,13 @@
 /* Another cluster does not start beside the records of this one. */
 static enum kmeta_status keep_settings_at_end(struct recovery *s, struct kmeta_finding *why)
 {
-	if (s->settings_at_end || s->is_other_cluster || !recovery_is_shaped(s))
+	struct kmeta_image *end = s->latest ? s->latest : s->state;
+
+	if ((s->settings_at_end && !s->edit.on_disks) || s->is_other_cluster ||
+	    !recovery_is_shaped(s))
 		return KMETA_OK;
-	s->settings_at_end = entities_copy_settings(s->latest ? s->latest : s->state);
+	kmeta_image_free(s->settings_at_end);
+	s->settings_at_end = entities_copy_settings(s->edit.on_disks ? s->edit.on_disks : end);
 	return s->settings_at_end ? KMETA_OK : finding_memory(why);
 }
 
@@ -24,9 +28,10 @@ static enum kmeta_status decide_on_bootstrap(struct recovery *s, struct kmeta_fi
 static enum kmeta_status decide_on_state(struct recovery *s, struct kmeta_finding *why)
 {
 	if (recovery_read_nodes(s, why) != KMETA_OK || recovery_follow_disks(s, why) != KMETA_OK ||
+	    recovery_check_edit(s, true, why) != KMETA_OK ||
 	    keep_settings_at_end(s, why) != KMETA_OK || recovery_leave_out(s, why) != KMETA_OK ||
-	    recovery_rewrite(s, why) != KMETA_OK || recovery_settle(s, why) != KMETA_OK ||
-	    recovery_hold(s, why) != KMETA_OK)
+	    recovery_check_configs(s, why) != KMETA_OK || recovery_rewrite(s, why) != KMETA_OK ||
+	    recovery_settle(s, why) != KMETA_OK || recovery_hold(s, why) != KMETA_OK)
 		return KMETA_FAILED;
 	recovery_explain_risks(s);
 	return KMETA_OK;
@@ -34,7 +39,9 @@ static enum kmeta_status decide_on_state(struct recovery *s, struct kmeta_findin
 
 enum kmeta_status recovery_decide(struct recovery *s, struct kmeta_finding *why)
 {
-	if (recovery_explain_choice(s, why) != KMETA_OK ||
+	if (recovery_find_edit(s, why) != KMETA_OK ||
+	    recovery_check_edit(s, false, why) != KMETA_OK ||
+	    recovery_explain_choice(s, why) != KMETA_OK ||
 	    (s->bootstrap ? decide_on_bootstrap(s, why) : decide_on_state(s, why)) != KMETA_OK)
 		return KMETA_FAILED;
 	recovery_make_plan(s);
@@ -61,6 +68,11 @@ void recovery_release(struct recovery *s)
 	kmeta_image_free(s->state);
 	kmeta_image_free(s->latest);
 	kmeta_image_free(s->settings_at_end);
+	kmeta_image_free(s->edit.state);
+	kmeta_image_free(s->edit.on_disks);
+	byte_set_release(&s->edit.entities);
+	byte_set_release(&s->edit.leaders);
+	kmeta_buffer_release(&s->former.names);
 	byte_set_release(&s->brought_back);
 	byte_set_release(&s->stripped);
 	kmeta_buffer_release(&s->left_out_paths);

@@ -49,6 +49,17 @@ struct name_list {
 	size_t count;
 };
 
+/* An input in text, which a person may have edited. */
+struct edit {
+	const struct disk *text;   /* NULL: there is none */
+	struct kmeta_image *state; /* of the text alone; NULL if its checksums prove it unchanged */
+	struct kmeta_image *on_disks;      /* at the end of the other logs; NULL: unknown */
+	const char *newest_disk;           /* the most advanced of those */
+	struct byte_set entities, leaders; /* what was edited; in the second, only leader or ISR */
+	bool is_known; /* the disks have the original, so these sets are complete */
+	bool is_snapshot, is_dropped;
+};
+
 /* Begin with { 0 }, and set what is asked for. */
 struct recovery {
 	/* what was asked for */
@@ -86,6 +97,7 @@ struct recovery {
 	struct kmeta_image *latest; /* at the end, if the point is earlier; NULL: not loaded */
 	struct kmeta_image
 		*settings_at_end; /* of the input, if the result may have others; else NULL */
+	struct edit edit;
 	struct kmeta_moment moment;
 	int64_t settings_time;  /* of the last record that the settings have seen */
 	int32_t highest_epoch;  /* that any disk has seen */
@@ -108,9 +120,9 @@ struct recovery {
 	bool is_old;                  /* the state is known to be older than the cluster */
 	bool is_current;              /* the logs prove that no other is newer */
 	struct byte_set brought_back; /* names of the topics whose settings are unknown */
-	struct byte_set stripped;     /* the same for those of which a setting was left out */
-	int64_t configs_left_out;     /* by their kind */
-	struct name_list unsettled;   /* partitions that only a disk that is not given can settle */
+	struct byte_set stripped; /* the same for those of which a config was left out or edited */
+	int64_t configs_left_out; /* by their kind */
+	struct name_list unsettled; /* partitions that only a disk that is not given can settle */
 
 	/* the result */
 	struct kmeta_node node;
@@ -127,7 +139,9 @@ struct recovery {
 	struct kmeta_buffer text;    /* lines that are not printed yet */
 	struct plan plan;
 	struct alter_script release; /* of the hold; without calls: there is none */
-	bool lost;                   /* part of the state is lost, or records are at risk */
+	struct name_list former; /* the configs of held topics that the release does not restore */
+	bool warns_of_loss;      /* "text" says under which condition records are lost */
+	bool lost;               /* part of the state is lost, or records are at risk */
 };
 
 /* ---- lines.c ---- */
@@ -138,6 +152,10 @@ int64_t recovery_names_shown(const struct recovery *s);
 /* "partition" -1: the name alone. */
 void name_list_add(const struct recovery *s, struct name_list *list, struct kmeta_bytes name,
                    int32_t partition);
+
+/* Appends the list, unless it is empty, and empties it. */
+void name_list_put(const struct recovery *s, struct kmeta_buffer *out, const char *before,
+                   struct name_list *list);
 
 /* Adds a line to "text" unless the list is empty, and empties the list. */
 void name_list_say(struct recovery *s, const char *before, struct name_list *list,
@@ -177,7 +195,7 @@ KMETA_CHECKED enum kmeta_status recovery_lend_users(struct recovery *s, struct k
 /* True if the result is meant to start beside the brokers' data, and not just to be a state. */
 bool recovery_restarts_cluster(const struct recovery *s);
 
-/* True if an earlier point or an option makes the result differ from the end of the input. */
+/* True if an earlier point, an option or an edit makes the result differ from the end of the input. */
 bool recovery_is_shaped(const struct recovery *s);
 
 /* True if it restarts the cluster, and if the state may be changed for that. */
@@ -192,6 +210,20 @@ struct plan_place recovery_place_of(const struct recovery *s, int32_t id);
 /* Loads a state to compare with, without messages. "path" NULL: of the merge. NULL: it is unknown. */
 struct kmeta_image *source_other_state(struct recovery *s, const char *path,
                                        struct kmeta_point point);
+struct kmeta_image *source_state_of(struct recovery *s, const struct kmeta_merge *merge,
+                                    const char *path, struct kmeta_point point);
+
+/* ---- edit.c ---- */
+
+KMETA_CHECKED enum kmeta_status recovery_find_edit(struct recovery *s, struct kmeta_finding *why);
+
+/* FAILED: without --force, the state lacks an edit. "has_new_leaders": it has followed the disks. */
+KMETA_CHECKED enum kmeta_status recovery_check_edit(struct recovery *s, bool has_new_leaders,
+                                                    struct kmeta_finding *why);
+
+/* FAILED: without --force, a config from the text is invalid. Adds to "stripped". */
+KMETA_CHECKED enum kmeta_status recovery_check_configs(struct recovery *s,
+                                                       struct kmeta_finding *why);
 
 /* ---- voters.c ---- */
 

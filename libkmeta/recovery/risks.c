@@ -57,6 +57,7 @@ static void explain_strays(struct recovery *s)
 	if (!has_strays)
 		return;
 	s->lost |= recovery_is_shaped(s);
+	s->warns_of_loss = true;
 	buffer_text(
 		&s->text,
 		s->moment.level > kmeta_metadata_version_find("3.6")
@@ -146,6 +147,7 @@ static void explain_old_state(struct recovery *s)
 	    (!kmeta_image_count(s->state, KMETA_PARTITION) && !s->replicas.count) ||
 	    (!is_earlier && !recovery_restarts_cluster(s)))
 		return;
+	s->warns_of_loss = true;
 	buffer_format(
 		&s->text,
 		"beware: %s, a replica that is behind may lead, leader epochs may be too low for any write, and producer ids are given out again: acknowledged records are then lost. Retention and the cleaner act on the old settings.",
@@ -159,11 +161,13 @@ static void explain_old_state(struct recovery *s)
 
 static void explain_unheld_backup(struct recovery *s)
 {
-	if (!recovery_restarts_cluster(s) && s->disks.at[0]->is_backup &&
-	    kmeta_image_count(s->state, KMETA_PARTITION))
-		buffer_text(
-			&s->text,
-			"beware: if the backup is not current, its leaders and its retention delete records; with --voters=IDS and the brokers' disks, they do not\n");
+	if (recovery_restarts_cluster(s) || !s->disks.at[0]->is_backup ||
+	    !kmeta_image_count(s->state, KMETA_PARTITION))
+		return;
+	s->warns_of_loss = true;
+	buffer_text(
+		&s->text,
+		"beware: if the backup is not current, its leaders and its retention delete records; with --voters=IDS and the brokers' disks, they do not\n");
 }
 
 void recovery_explain_risks(struct recovery *s)
@@ -192,11 +196,23 @@ struct objections {
 	const struct replica *last;
 };
 
+/* A broker whose disk was not passed is trusted only because Kafka had it in sync. */
+static bool may_lead_by_edit(const struct edit *edit, const struct objection *o)
+{
+	const struct topic *topic =
+		edit->on_disks ? image_topic(edit->on_disks, o->partition->topic->id) : NULL;
+	const struct partition *before =
+		topic ? image_partition(edit->on_disks, topic, o->partition->id) : NULL;
+
+	return edit->state && !(before && replica_may_lead(before, o->node));
+}
+
 static void take_risk_of_start(void *objections, const struct objection *o)
 {
 	struct objections *all = objections;
 
-	if (o->is_unseen || o->is_best || (all->last && !replica_order(all->last, o->witness)))
+	if ((o->is_unseen && !may_lead_by_edit(&all->s->edit, o)) || o->is_best ||
+	    (all->last && !replica_order(all->last, o->witness)))
 		return;
 	all->last = o->witness;
 	name_list_add(all->s, &all->partitions, o->witness->topic, o->witness->partition);
@@ -221,7 +237,8 @@ enum kmeta_status recovery_guard(struct recovery *s, struct kmeta_finding *why)
 			s,
 			"at risk: a broker that may lead has lost records, and a disk that is not given may have those of ",
 			&s->unsettled, "");
-	s->lost |= s->text.size > start && s->force;
+	s->lost |= s->text.size > start && (s->force || s->edit.text);
+	s->warns_of_loss |= s->text.size > start;
 	if (s->text.size == start || s->text.failed || s->force || s->exact ||
 	    node_set_count(&s->kept))
 		return KMETA_OK;

@@ -37,7 +37,7 @@ static enum kmeta_status settle_epoch(struct recovery *s, struct kmeta_finding *
 		return finding_set(why, KMETA_BAD_ARGUMENT,
 		                   "the epoch of the state is unknown: name it with --epoch");
 	if (s->merge || s->is_rebuilt || s->level || node_set_count(&s->kept) ||
-	    s->left_out_paths.size)
+	    s->left_out_paths.size || (s->edit.state && s->out_kind == OUT_DIRECTORY))
 		return settle_higher_epoch(s, why);
 	s->epoch_written = s->epoch >= 0 ? s->epoch : s->moment.epoch > 0 ? s->moment.epoch : 0;
 	return KMETA_OK;

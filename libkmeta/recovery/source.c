@@ -25,7 +25,7 @@ bool recovery_restarts_cluster(const struct recovery *s)
 bool recovery_is_shaped(const struct recovery *s)
 {
 	return s->point.kind != KMETA_POINT_END || s->left_out_kinds || s->configs_left_out ||
-	       s->left_out_paths.size || s->level || node_set_count(&s->kept);
+	       s->left_out_paths.size || s->level || node_set_count(&s->kept) || s->edit.text;
 }
 
 bool recovery_follows_disks(const struct recovery *s)
@@ -232,9 +232,9 @@ static bool is_merged(const struct recovery *s)
 }
 
 /* A crash often tears the last batch. The state then ends before it, and choice.c says so. */
-static struct kmeta_point before_lost_end(const struct recovery *s, struct kmeta_point point)
+static struct kmeta_point before_lost_end(const struct kmeta_merge *merge, struct kmeta_point point)
 {
-	const struct kmeta_merged *m = kmeta_merge_outcome(s->merge);
+	const struct kmeta_merged *m = kmeta_merge_outcome(merge);
 
 	if (point.kind != KMETA_POINT_END || !m->gaps_count ||
 	    m->gaps[m->gaps_count - 1].last < INT64_MAX)
@@ -243,8 +243,8 @@ static struct kmeta_point before_lost_end(const struct recovery *s, struct kmeta
 		                     .value = m->gaps[m->gaps_count - 1].first };
 }
 
-struct kmeta_image *source_other_state(struct recovery *s, const char *path,
-                                       struct kmeta_point point)
+struct kmeta_image *source_state_of(struct recovery *s, const struct kmeta_merge *merge,
+                                    const char *path, struct kmeta_point point)
 {
 	struct kmeta_load_options options = s->load;
 	struct kmeta_image *state = NULL;
@@ -254,11 +254,17 @@ struct kmeta_image *source_other_state(struct recovery *s, const char *path,
 	options.report = NULL;
 	options.walk_flags = KMETA_WALK_NEWEST;
 	if (!path)
-		status = kmeta_merge_load(&state, s->merge, before_lost_end(s, point), &options,
+		status = kmeta_merge_load(&state, merge, before_lost_end(merge, point), &options,
 		                          &ignored);
 	else if (!path_is_read_once(path))
 		status = kmeta_image_load(&state, path, point, &options, &ignored);
 	return status == KMETA_OK ? state : NULL;
+}
+
+struct kmeta_image *source_other_state(struct recovery *s, const char *path,
+                                       struct kmeta_point point)
+{
+	return source_state_of(s, s->merge, path, point);
 }
 
 struct doubts {
@@ -300,8 +306,8 @@ static enum kmeta_status load_merged_state(struct recovery *s, struct kmeta_find
 
 	if (merge_disks(&s->merge, s->logs, &s->merging, why) != KMETA_OK)
 		return KMETA_FAILED;
-	if (kmeta_merge_load(&s->state, s->merge, before_lost_end(s, s->point), &s->load, why) ==
-	    KMETA_OK)
+	if (kmeta_merge_load(&s->state, s->merge, before_lost_end(s->merge, s->point), &s->load,
+	                     why) == KMETA_OK)
 		return KMETA_OK;
 	if (s->past_holes && s->point.kind == KMETA_POINT_END && why->code != KMETA_OUT_OF_MEMORY)
 		return load_all_that_is_sound(s, why);

@@ -331,8 +331,9 @@ static void steps_add_static(struct planning *t)
 
 /* ---- the hold ---- */
 
-static void step_release(const struct recovery *s, struct plan *p)
+static void step_release(struct recovery *s, struct plan *p)
 {
+	struct plan_step *step;
 	struct kmeta_buffer *command;
 
 	if (!s->release.calls)
@@ -343,9 +344,10 @@ static void step_release(const struct recovery *s, struct plan *p)
 			"before the start, write the state again with --no-hold. kmeta diff -o sh from the first to the second prints the script that releases the hold");
 		return;
 	}
-	plan_add(
+	step = plan_add(
 		p, DO_RELEASE_HOLD, -1,
 		"when the cluster serves, release the hold. This lists the values that each topic gets back. Where another is right, set that on the cluster. Then run it again with MAY_DELETE=yes, or for single topics with ALLOW=configs/topic/NAME: Kafka then deletes what the values do not keep");
+	name_list_put(s, &step->text, ". It does not restore these former values: ", &s->former);
 	command = plan_command(p);
 	buffer_text(command, "BOOTSTRAP=\"${BROKER:?}\" sh ");
 	plan_put_source(command, p);

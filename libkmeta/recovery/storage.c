@@ -243,6 +243,7 @@ static void say_storage(struct storage *t)
 	const bool is_refused = t->refuses_tiers && (t->tiered.count || t->doubted.count);
 
 	s->lost |= t->doubted.count || is_refused;
+	s->warns_of_loss |= t->cleaned.count || t->compacted.count;
 	name_list_say(s, "tiered: " TIERED_SETTING "=true is written for topics ", &t->tiered,
 	              "; a broker without " TIERED_SYSTEM
 	              "=true refuses them, and --not-tiered=NAME leaves it out");

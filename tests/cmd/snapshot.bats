@@ -65,7 +65,10 @@ directory.id=Aa1Aa1Aa1Aa1Aa1Aa1Aa1A" ]
 		point=${point%@}
 		snapshot -q --out="$((++n)).checkpoint" "$log$point"
 		[ "$status" -eq 0 ]
-		silent
+		case $point in
+		@1 | '' | @end) silent ;;
+		*) said "do not start this state beside brokers' data" ;;
+		esac
 		[ -z "$output" ]
 		same_state "$log$point" "$n.checkpoint"
 	done

@@ -1,0 +1,110 @@
+# SPDX-License-Identifier: Apache-2.0
+"""kmeta recover with a snapshot that was edited as JSON: the edit is in the result, and costs no records."""
+import json
+import shlex
+from pathlib import Path
+
+import pytest
+from kit.commands import TESTDATA, kmeta
+
+CASE = TESTDATA / 'cases/edit-passes-the-hold'
+NODE = CASE / 'node'
+FULL = TESTDATA / 'real/kraft-4.3-full'
+ALONE = ('--node-id=1', '--cluster-id=a1B2c3D4e5F6g7H8i9J0kQ')
+
+
+def edit(log, change):
+    """`change` gets the type and the fields of each record of the newest snapshot, and returns True to remove it."""
+    records = [json.loads(line) for line in kmeta('dump', '--checkpoint', '--json', '--batch', '--show-secrets', log).stdout.splitlines()]
+    for each in records:
+        del each['batch']['crc']
+    Path('edited.json').write_text(''.join(json.dumps(each) + '\n' for each in records if not change(each['type'], each['data'])))
+
+
+def edit_latest(change):
+    kmeta('recover', '--out=latest', NODE)
+    edit('latest', change)
+
+
+def recover(*words, status=0):
+    done = kmeta('recover', '--out=new', 'edited.json', *words, statuses=(status,))
+    assert Path('new').exists() == (status < 2)
+    return done.stdout + done.stderr
+
+
+def held():
+    return {line.split(',')[1] for line in kmeta('configs', '-o', 'csv', 'new').stdout.splitlines() if 'max.compaction.lag' in line}
+
+
+def is_config(kind, _data):
+    return kind == 'CONFIG_RECORD'
+
+
+def test_removed_configs_are_held_and_listed():
+    edit_latest(is_config)
+    said = recover(NODE)
+    assert held() == {'ledger', 'prices', '__consumer_offsets'}
+    assert 'differs from the disks: - configs/topic/ledger/retention.ms' in said
+    former = said.split('former values: ')[1]
+    assert 'ledger retention.ms=-1' in former and 'prices cleanup.policy=compact' in former
+
+
+def test_a_harmless_edit_needs_no_hold():
+    edit_latest(lambda _, data: data.get('name') == 'compression.type')
+    assert not recover('-q', NODE) and not held()
+
+
+def test_without_the_disks_all_topics_are_held_and_quiet_says_so():
+    edit_latest(is_config)
+    assert 'may be lost' in recover('-q', *ALONE)
+    assert held() == {'ledger', 'prices', '__consumer_offsets'}
+
+
+def test_quiet_does_not_hide_a_risk():
+    assert 'at risk' in kmeta('recover', '-q', '--no-hold', '--ignore=config', '--out=new', NODE, statuses=(1,)).stderr
+
+
+@pytest.mark.parametrize('replicas', [[2], [2, 1]], ids=str)
+def test_a_broker_without_the_records_does_not_become_leader(replicas):
+    edit_latest(lambda kind, data: kind == 'PARTITION_RECORD' and data.update(
+        replicas=replicas, isr=replicas, leader=2, directories=['A' * 22] * len(replicas)))
+    assert 'ledger-0' in recover(NODE, status=2)
+
+
+@pytest.mark.parametrize(('name', 'value', 'status'), [
+    ('retention.ms', '30d', 2), ('retention.ms', '-2', 2), ('retention.ms', ' 30 ', 0), ('cleanup.policy', 'compacted', 2),
+    ('cleanup.policy', 'compact, delete', 0), ('remote.storage.enable', 'yes', 2), ('segment.bytes', str(2 ** 31), 2),
+    ('leader.replication.throttled.replicas', '1', 2), ('leader.replication.throttled.replicas', '0:1, 1:1', 0)])
+def test_config_values_are_validated(name, value, status):
+    edit(NODE, lambda _, data: data.get('name') == 'retention.ms' and data.update(name=name, value=value))
+    assert (f"invalid config for topic 'ledger': {name}" in recover(NODE, status=status)) == bool(status)
+
+
+def test_an_edit_of_an_older_snapshot_names_the_newest():
+    nodes = sorted(FULL.glob('node-*'))
+    kmeta('recover', '--out=older', f'{nodes[0]}@310', statuses=(0, 1))
+    edit('older', lambda _, data: data.get('name') == 'max.message.bytes')
+    assert max(path.name for path in FULL.glob('node-*/*/*.checkpoint')) in recover(*nodes, status=2)
+    assert 'at risk: a newer snapshot' in recover('--force', *nodes, status=1)
+
+
+def test_an_edit_that_the_log_overrides_names_a_way_that_works():
+    def set_rack(kind, data):
+        return kind == 'REGISTER_BROKER_RECORD' and data.update(rack='east')
+
+    edit(NODE, set_rack)
+    kmeta(*shlex.split(recover(NODE, status=2).split('writes: kmeta ')[1]))
+    edit('latest', set_rack)
+    recover(NODE)
+    assert 'east' in kmeta('brokers', 'new').stdout
+
+
+def test_a_removed_topic_does_not_come_back_silently():
+    topic_id = (NODE / 'ledger-0/partition.metadata').read_text().split()[-1]
+    edit_latest(lambda _, data: data.get('topicId') == topic_id or data.get('resourceName') == 'ledger')
+    assert 'ledger' in recover(NODE, status=2)
+
+
+def test_a_wildcard_of_ignore_stays_within_one_part_of_the_path():
+    assert 'the state has no' in kmeta('recover', '-n', '--ignore=configs/*/cleanup.policy', NODE, statuses=(2,)).stderr
+    assert 'left out: configs/topic/prices/cleanup.policy\n' in kmeta('recover', '-n', '--ignore=configs/topic/p*', NODE).stdout
