@@ -114,9 +114,9 @@ static const struct command_option diff_options[] = {
 	  .excludes = "log" },
 	{ .name = "exclude",
 	  .argument = "PATTERN,...",
-	  .help = "with --by-name or -o sh, exclude topics or paths",
+	  .help = "with --summary, --by-name or -o sh, exclude topics or paths",
 	  .manual =
-	          "With --by-name or `-o sh`, exclude the matching topics and their configs (`'__*'`), or the matching paths (`'configs/*/retention.ms'`). "
+	          "With --summary, --by-name or `-o sh`, exclude the matching topics and their configs (`'__*'`), or the matching paths (`'configs/*/retention.ms'`). "
 	          "May be repeated.",
 	  TO_FUNCTION(take_excluded),
 	  .value = "pattern" },
@@ -159,6 +159,20 @@ static const struct command_option diff_options[] = {
 	  TO_NUMBER(struct diff, limit, 0, 0),
 	  .value = "number of changes",
 	  .excludes = "log" },
+	{ .name = "summary",
+	  .group = GROUP_OUTPUT,
+	  .help = "one line per operation (the default on a terminal)",
+	  .manual = "Group the changes by name; see [SUMMARY]. This is the default on a terminal.",
+	  TO_FLAG(struct diff, wants_summary),
+	  .excludes = "log",
+	  .yields = true },
+	{ .name = "name-only",
+	  .group = GROUP_OUTPUT,
+	  .help = "print only the paths of what changed",
+	  .manual = "Print only the paths of what changed.",
+	  TO_FLAG(struct diff, name_only),
+	  .excludes = "log",
+	  .yields = true },
 	{ .name = "stat",
 	  .group = GROUP_OUTPUT,
 	  .help = "print only the number of changes of each kind",
@@ -169,9 +183,9 @@ static const struct command_option diff_options[] = {
 	{ .letter = 'v',
 	  .name = "verbose",
 	  .group = GROUP_OUTPUT,
-	  .help = "also list partitions that differ only in epochs or ISR order",
+	  .help = "list every change",
 	  .manual =
-	          "Also list the partitions in which only epochs or the order of ISR or ELR differ. Without it, `text` counts them in one line.",
+	          "List every change. With `--summary`, they appear under their lines, and `--limit` applies to each line.",
 	  TO_FLAG(struct diff, verbose),
 	  .yields = true },
 	ACCEPT_UNKNOWN_OPTION,
@@ -186,9 +200,26 @@ static const struct option_text diff_texts[] = {
 
 static const struct command_operand diff_operands[] = {
 	{ .title = "segment, checkpoint or directory" },
-	{ .title = "segment, checkpoint or directory" },
+	{ .title = "segment, checkpoint or directory", .many = true },
 	{ .title = NULL }
 };
+
+/* A directory by itself is compared with its newest snapshot. */
+static void start_at_snapshot(struct diff *d)
+{
+	const struct kmeta_point end = { .kind = KMETA_POINT_END };
+	struct common *c = &d->common;
+
+	if (d->log || d->format == DIFF_SH || c->inputs->point || !c->inputs->extent.is_directory ||
+	    !input_end(c->inputs))
+		common_usage(c, "%s", c->command->missing);
+	if (extent_checkpoint(&c->inputs->extent, end).offset < 0)
+		common_usage(
+			c,
+			"%s has no snapshot to compare with; pass --since=start or a second input",
+			c->inputs->name);
+	c->since = "snapshot";
+}
 
 /* Without output, no pager is needed. */
 static void diff_check(struct common *c)
@@ -202,10 +233,17 @@ static void diff_check(struct common *c)
 		common_usage(c, "--log compares whole batches, so it takes no filter but --until");
 	if (d->by_name && c->filter->brokers.count)
 		common_usage(c, "--by-name compares no brokers, so it takes no --broker");
-	if (c->inputs_count == 2 && c->since)
+	if (c->inputs_count > 1 && c->since)
 		common_usage(c, "--since compares two states of one log: name the input once");
 	if (c->inputs_count == 1 && !c->since && !c->until)
-		common_usage(c, "%s", c->command->missing);
+		start_at_snapshot(d);
+	if (c->inputs_count > 2 && (d->log || d->format == DIFF_SH))
+		common_usage(c, "%s expects 2 inputs, got %zu", d->log ? "--log" : "-o sh",
+		             c->inputs_count);
+	if (d->wants_summary && (d->stat || d->format == DIFF_SH))
+		common_usage(c, "--summary cannot be combined with --stat or -o sh");
+	if (d->name_only && (d->stat || d->format != DIFF_TEXT))
+		common_usage(c, "--name-only cannot be combined with --stat, --json or -o sh");
 	if (c->inputs->origin == ORIGIN_PIPE && !strcmp(c->paths[0], c->paths[c->inputs_count - 1]))
 		common_usage(c, "%s can be read only once: one of the two has to be a file",
 		             path_pipe_name(c->paths[0]));
@@ -213,11 +251,11 @@ static void diff_check(struct common *c)
 		common_usage(
 			c,
 			"-o sh does not go with --log, --stat, --ignore, --prefix or --limit: --only and --exclude narrow it");
-	if (!d->by_name &&
-	    ((d->excluded.count && d->format != DIFF_SH) || d->prefix || d->defaults.count))
+	if (!d->by_name && ((d->excluded.count && d->format != DIFF_SH && !d->wants_summary) ||
+	                    d->prefix || d->defaults.count))
 		common_usage(
 			c,
-			"--exclude, --prefix and --default work only with --by-name; --exclude also with -o sh; --not-topic leaves out topics");
+			"--exclude, --prefix and --default work only with --by-name; --exclude also with --summary or -o sh; --not-topic leaves out topics");
 	for (size_t i = 0; i < d->excluded.count; i++)
 		absent_check_word(c, d->excluded.at[i].text);
 	for (size_t i = 0; i < d->defaults.count; i++)
@@ -244,6 +282,8 @@ static enum kmeta_status diff_run(struct common *c, struct kmeta_finding *why)
 	d->load.walk_flags = KMETA_WALK_NEWEST;
 	if (diff_choose_sides(d, why) != KMETA_OK)
 		return KMETA_FAILED;
+	if (c->inputs_count > 2)
+		return diff_series(d, why);
 	return d->log ? diff_logs(d, why) : diff_states(d, why);
 }
 
@@ -256,15 +296,16 @@ static struct host_needs diff_needs(const struct common *c)
 
 static const struct command diff_command = {
 	.name = "kmeta-diff",
-	.synopsis = "[options] INPUT[@POINT] [INPUT[@POINT]]",
+	.synopsis = "[options] INPUT[@POINT] [INPUT[@POINT]...]",
 	.about =
 		"Compares two snapshots, points in time, nodes or clusters.\n\n"
 		"It lists what was added (+), removed (-) and changed (~) from the first state to the second. "
+		"With more than two snapshots, each is compared with the next. "
 		"To undo a change, use -o sh with the point after the change first: a record at offset 725 is undone by DIR@726 DIR@725. kmeta only prints the script; you review and run it.",
 	.examples = "  kmeta diff A.checkpoint B.checkpoint    # two snapshot files\n"
-		    "  kmeta diff --stat --since=snapshot DIR  # changes since the last snapshot\n"
+		    "  kmeta diff DIR                          # changes since the last snapshot\n"
 		    "  kmeta diff -o sh DIR@726 DIR@725        # a script that undoes offset 725\n",
-	.common_options = " since topic only by-name output stat ",
+	.common_options = " since topic only by-name output summary verbose ",
 	.notes =
 		"The exit status is 0 if the states are equal, 1 if they differ, and 2 if one could not be read or determined.",
 	.own_group = "Which changes",
@@ -275,7 +316,6 @@ static const struct command diff_command = {
 	.takes = TAKES_ONE_LOG,
 	.filters = FILTERS_OF_CHANGES,
 	.least = 1,
-	.most = 2,
 	.missing =
 		"name two states, such as DIR@snapshot-1 DIR@snapshot, DIR@1500 DIR, or two checkpoints, or one input with --since",
 	.check = diff_check,

@@ -2,24 +2,13 @@
 /* by_name.c: prints the differences between the contents of two clusters. */
 #include "base/buffer.h"
 #include "content.h"
+#include "print/entity.h"
 
 struct difference {
 	enum kmeta_change_kind change;
 	const struct content_row *before, *after; /* the same unless it is changed */
 	unsigned fields;                          /* to print, as bits */
 };
-
-static bool is_ignored_field(const char *list, const char *name)
-{
-	while (list && *(list += strspn(list, ", "))) {
-		const size_t size = strcspn(list, ", ");
-
-		if (size == strlen(name) && !memcmp(list, name, size))
-			return true;
-		list += size;
-	}
-	return false;
-}
 
 static void put_difference_text(struct kmeta_buffer *out, const struct difference *x)
 {
@@ -60,16 +49,39 @@ static void put_difference_json(struct kmeta_buffer *out, const struct differenc
 	buffer_text(out, "}}\n");
 }
 
+static void summarize_rows(struct diff *d, const struct difference *x)
+{
+	struct snapshot first = { .image = d->images[0], .flags = KMETA_WALK_NEWEST };
+	struct snapshot second = { .image = d->images[1], .flags = KMETA_WALK_NEWEST };
+	struct kmeta_entity before, after;
+	const struct kmeta_change change = { x->change == KMETA_ADDED ? NULL : &before,
+		                             x->change == KMETA_REMOVED ? NULL : &after };
+
+	d->common.different = true;
+	if ((change.before && !content_entity(x->before, &first, &before)) ||
+	    (change.after && !content_entity(x->after, &second, &after)))
+		d->summary->text.failed = true;
+	else
+		summary_add(d->summary, &change);
+	snapshot_release(&first);
+	snapshot_release(&second);
+}
+
 static void see_rows(struct diff *d, struct difference x)
 {
 	for (unsigned i = 0; i < CONTENT_FIELDS && x.after->fields[i].name; i++)
 		if (x.change != KMETA_CHANGED ||
 		    (strcmp(x.before->fields[i].exact, x.after->fields[i].exact) != 0 &&
-		     !is_ignored_field(d->ignored, x.after->fields[i].name)))
+		     !entity_ignores(d->ignored, x.after->fields[i].name)))
 			x.fields |= 1u << i;
-	if ((x.change == KMETA_CHANGED && !x.fields) || !diff_count(d, x.after->kind, x.change))
+	if ((x.change == KMETA_CHANGED && !x.fields) ||
+	    (!d->summary && !diff_count(d, x.after->kind, x.change)))
 		return;
-	if (d->format == DIFF_JSON)
+	if (d->summary)
+		summarize_rows(d, &x);
+	else if (d->name_only)
+		buffer_format(&d->common.out.buffer, "%s\n", x.after->path);
+	else if (d->format == DIFF_JSON)
 		put_difference_json(&d->common.out.buffer, &x);
 	else
 		put_difference_text(&d->common.out.buffer, &x);

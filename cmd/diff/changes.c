@@ -5,7 +5,7 @@
 #include <unistd.h>
 
 #include "changes/difference.h"
-#include "diff.h"
+#include "content.h"
 
 /* True if the other state has a topic of the same name with another id. */
 static bool is_recreated(const struct diff *d, const struct kmeta_change *change)
@@ -34,6 +34,11 @@ static void put_change(struct diff *d, const struct kmeta_change *change)
 		kmeta_buffer_format(out, recreated ? ",\"recreated\":true}\n" : "}\n");
 		return;
 	}
+	if (d->name_only) {
+		kmeta_entity_path(out, kmeta_change_entity(change), d->common.flags);
+		buffer_char(out, '\n');
+		return;
+	}
 	kmeta_change_text(out, d->printer, change, d->ignored, d->common.flags);
 	if (recreated)
 		kmeta_buffer_format(out,
@@ -45,7 +50,7 @@ static void put_change(struct diff *d, const struct kmeta_change *change)
 
 static bool lists_as_text(const struct diff *d)
 {
-	return d->format == DIFF_TEXT && !d->stat && !d->common.quiet;
+	return d->format == DIFF_TEXT && !d->stat && !d->name_only && !d->common.quiet;
 }
 
 /* Adds the further rows that a terminal needs for a long line. */
@@ -96,6 +101,7 @@ static void put_stat(struct diff *d)
 
 		if (!counts[KMETA_ADDED] && !counts[KMETA_REMOVED] && !counts[KMETA_CHANGED])
 			continue;
+		diff_heading(d);
 		if (d->format == DIFF_JSON)
 			kmeta_buffer_format(
 				out,
@@ -144,11 +150,14 @@ static enum kmeta_status plan_for_terminal(struct diff *d, bool with_unknown,
 	return status;
 }
 
-enum kmeta_status diff_print(struct diff *d, bool with_unknown, struct kmeta_finding *why)
+static enum kmeta_status list_each_change(struct diff *d, bool with_unknown,
+                                          struct kmeta_finding *why)
 {
 	struct kmeta_buffer *out = &d->common.out.buffer;
 	enum kmeta_status status = KMETA_OK;
 
+	memset(d->counts, 0, sizeof(d->counts));
+	d->minor = d->rows = d->postponed = 0;
 	if (lists_as_text(d) && isatty(STDOUT_FILENO))
 		status = plan_for_terminal(d, with_unknown, why);
 	if (status == KMETA_OK)
@@ -157,12 +166,80 @@ enum kmeta_status diff_print(struct diff *d, bool with_unknown, struct kmeta_fin
 		d->postponed = ~d->postponed;
 		status = pass_over_changes(d, false, why);
 	}
+	if (d->minor)
+		diff_heading(d);
 	if (d->minor && !d->stat)
 		kmeta_buffer_format(out, "%zu %s only in epochs or ISR/ELR order; -v lists them\n",
 		                    d->minor,
 		                    d->minor == 1 ? "partition differs" : "partitions differ");
 	if (d->stat)
 		put_stat(d);
+	return status;
+}
+
+static bool summarize_change(void *context, const struct kmeta_change *change)
+{
+	struct content_filter *filter = context;
+	struct diff *d = filter->d;
+	const struct kmeta_entity *entity = kmeta_change_entity(change);
+	const bool is_selected = !d->kinds || d->kinds >> entity->kind & 1;
+
+	if (!(is_selected ||
+	      (d->kinds >> KMETA_TOPIC & 1 && summary_is_of_topic(change, d->ignored))) ||
+	    change_judge(change, d->common.filter, diff_topic_names(d)) != FILTER_YES ||
+	    !kmeta_change_shows(change, d->ignored) || !content_is_included(filter, entity))
+		return true;
+	/* The exit status must not depend on whether the output is a terminal. */
+	d->common.different |= is_selected || d->wants_summary;
+	return summary_add(d->summary, change);
+}
+
+static bool is_below_limit(void *context, struct summary_entry *entry,
+                           const struct kmeta_change *change)
+{
+	const struct diff *d = context;
+
+	(void)change;
+	return d->limit < 0 || (int64_t)entry->details.count < d->limit;
+}
+
+static enum kmeta_status summarize_changes(struct diff *d, bool with_unknown,
+                                           struct kmeta_finding *why)
+{
+	struct summary summary = { .images = { d->images[0], d->images[1] },
+		                   .ignored = d->ignored,
+		                   .flags = d->common.flags,
+		                   .by_name = d->by_name,
+		                   .wants_details =
+		                           d->verbose && lists_as_text(d) ? is_below_limit : NULL,
+		                   .context = d };
+	struct content_filter filter = { .d = d };
+	enum kmeta_status status;
+
+	d->summary = &summary;
+	d->needs_heading |= lists_as_text(d);
+	status = d->by_name
+	                 ? diff_by_name(d, why)
+	                 : kmeta_diff(d->images[0], d->images[1], summarize_change, &filter, why);
+	if (!content_filter_release(&filter))
+		status = finding_memory(why);
+	if (status == KMETA_OK)
+		status = diff_print_summary(d, why);
+	d->summary = NULL;
+	summary_release(&summary);
+	return status == KMETA_OK && with_unknown ? diff_unknown(d, why) : status;
+}
+
+enum kmeta_status diff_print(struct diff *d, bool with_unknown, struct kmeta_finding *why)
+{
+	enum kmeta_status status;
+
+	d->needs_heading = d->common.inputs_count > 2;
+	d->printed = d->more = 0;
+	if (d->wants_summary || (lists_as_text(d) && !d->verbose && isatty(STDOUT_FILENO)))
+		status = summarize_changes(d, with_unknown, why);
+	else
+		status = list_each_change(d, with_unknown, why);
 	common_note_more(&d->common, d->more);
 	return status;
 }

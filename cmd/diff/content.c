@@ -44,6 +44,7 @@ struct lister {
 	const struct kmeta_image *image;
 	const struct topic **topics; /* by name */
 	size_t topics_count;
+	const void *stored;                        /* the current topic or item */
 	struct kmeta_buffer text, pattern, fields; /* "text" also fails for the others */
 };
 
@@ -199,11 +200,9 @@ static struct content_field content_of_number(struct lister *l, const char *name
 	return (struct content_field){ name, text, text, text };
 }
 
-static void measure_topic(struct lister *l, const struct kmeta_fields *fields,
-                          struct content_row *row)
+static void measure_topic(struct lister *l, struct content_row *row)
 {
-	const struct topic *topic =
-		image_topic(l->image, kmeta_fields_find(fields, "topicId")->value.bytes.data);
+	const struct topic *topic = row->stored;
 
 	row->fields[0] = content_of_number(l, "partitions", topic->partitions);
 	row->fields[1] = content_of_number(l, "replicationFactor", topic_replication_factor(topic));
@@ -212,7 +211,10 @@ static void measure_topic(struct lister *l, const struct kmeta_fields *fields,
 static void add_content_row(struct lister *l, const struct kmeta_entity *entity, const char *field)
 {
 	struct content *content = l->content;
-	struct content_row row = { .kind = entity->kind }, *rows;
+	struct content_row row = { .kind = entity->kind,
+		                   .stored = l->stored,
+		                   .topic_name = entity->topic_name },
+			   *rows;
 
 	if (row.kind == KMETA_ACL)
 		put_acl_path(&l->text, entity->fields);
@@ -224,7 +226,7 @@ static void add_content_row(struct lister *l, const struct kmeta_entity *entity,
 	if (field)
 		row.fields[0] = content_of_field(l, entity->fields, field);
 	else if (row.kind == KMETA_TOPIC)
-		measure_topic(l, entity->fields, &row);
+		measure_topic(l, &row);
 	rows = array_room(content->rows, &content->capacity, content->count + 1, sizeof(row));
 	l->text.failed |= !rows;
 	if (!rows)
@@ -237,7 +239,13 @@ static void list_entity(struct lister *l, struct kmeta_entity entity, const char
 {
 	struct kmeta_fields copy = *entity.fields;
 
-	l->fields.size = 0;
+	image_key(&l->text, entity.kind, &copy);
+	if (entity.kind == KMETA_TOPIC)
+		l->stored = image_topic(l->image,
+		                        kmeta_fields_find(&copy, "topicId")->value.bytes.data);
+	else
+		l->stored = image_item(l->image, entity.kind, kmeta_buffer_bytes(&l->text));
+	l->text.size = l->fields.size = 0;
 	buffer_add(&l->fields, copy.at, copy.count * sizeof(*copy.at));
 	l->text.failed |= l->fields.failed;
 	if (l->text.failed || !l->fields.at)
@@ -305,6 +313,23 @@ enum kmeta_status content_list(struct content *content, struct diff *d,
 	return status == KMETA_END ? KMETA_OK : status;
 }
 
+bool content_entity(const struct content_row *row, struct snapshot *from,
+                    struct kmeta_entity *entity)
+{
+	struct kmeta_finding ignored; /* it was decoded before, so only memory can run out */
+	const struct kmeta_field *name;
+
+	if (row->kind == KMETA_TOPIC
+	            ? !snapshot_topic(from, row->stored, entity)
+	            : snapshot_item(from, row->stored, entity, &ignored) != KMETA_OK)
+		return false;
+	entity->topic_name = row->topic_name;
+	name = kmeta_fields_find(entity->fields, "resourceName");
+	if (name && row->topic_name.data)
+		entity->fields->at[name - entity->fields->at].value.bytes = row->topic_name;
+	return true;
+}
+
 void content_release_rows(struct content *content)
 {
 	free(content->rows);
@@ -320,14 +345,20 @@ static bool is_excluded_entity(struct content_filter *f)
 bool content_is_wanted(void *context, const struct kmeta_entity *entity)
 {
 	struct content_filter *f = context;
-	const struct kmeta_field *type = kmeta_fields_find(entity->fields, "resourceType");
 
 	if (entity->kind == KMETA_CONFIG && is_left_out_setting(f->d, entity->fields))
 		return false;
-	if (!filter_wants_entity(f->d->common.filter, entity, diff_topic_names(f->d)))
-		return false;
+	return filter_wants_entity(f->d->common.filter, entity, diff_topic_names(f->d)) &&
+	       content_is_included(f, entity);
+}
+
+bool content_is_included(struct content_filter *f, const struct kmeta_entity *entity)
+{
+	const struct kmeta_field *type;
+
 	if (!f->d->excluded.count)
 		return true;
+	type = kmeta_fields_find(entity->fields, "resourceType");
 	f->path.size = 0;
 	if (type && type->value.integer == OF_TOPIC) {
 		const struct kmeta_bytes topic =

@@ -5,6 +5,7 @@
 
 #include "base/table.h"
 #include "diff.h"
+#include "state/snapshot.h"
 
 enum { CONTENT_FIELDS = 2 };
 
@@ -15,7 +16,9 @@ struct content_field {
 
 struct content_row {
 	enum kmeta_entity_kind kind;
-	const char *path; /* of an ACL: with its fields instead of its id */
+	const char *path;              /* of an ACL: with its fields instead of its id */
+	const void *stored;            /* its topic or item in the image */
+	struct kmeta_bytes topic_name; /* without the prefix */
 	struct content_field fields[CONTENT_FIELDS];
 };
 
@@ -31,6 +34,10 @@ enum kmeta_status content_list(struct content *content, struct diff *d,
                                const struct kmeta_image *image, struct kmeta_finding *why);
 void content_release_rows(struct content *content);
 
+/* Decodes the entity of a row, with the prefix stripped. False: out of memory. */
+bool content_entity(const struct content_row *row, struct snapshot *from,
+                    struct kmeta_entity *entity);
+
 /* The context of content_is_wanted(). Begin with "d" alone. */
 struct content_filter {
 	struct diff *d;
@@ -39,6 +46,9 @@ struct content_filter {
 
 /* False for what --exclude, --default and --by-name leave out. */
 kmeta_wanted content_is_wanted;
+
+/* The same for --exclude alone. */
+bool content_is_included(struct content_filter *f, const struct kmeta_entity *entity);
 
 /* False: memory ran out, so an answer may have been wrong. */
 bool content_filter_release(struct content_filter *filter);

@@ -4,6 +4,8 @@
 #define DIFF_DIFF_H
 
 #include "../common.h"
+#include "base/buffer.h"
+#include "changes/summary.h"
 #include "select/filter.h"
 
 enum diff_format { DIFF_TEXT, DIFF_JSON, DIFF_SH };
@@ -21,6 +23,10 @@ struct diff {
 	struct common common;
 	enum diff_format format;
 	bool stat, log, by_name, verbose;
+	bool wants_summary, name_only;
+	struct summary *summary; /* collects the changes instead of printing them; may be NULL */
+	bool needs_heading;      /* before the next line of output */
+	size_t headings;
 	struct input *sides[2];
 	struct input earlier; /* the first side, if one input gives both */
 	unsigned postponed;   /* the kinds that another pass prints, as bits */
@@ -41,6 +47,9 @@ struct diff {
 		     [3]; /* by enum kmeta_change_kind; last, unknown records */
 };
 
+/* Names the two states, if that is still due. */
+void diff_heading(struct diff *d);
+
 /* Counts a difference. True: print it. */
 static inline bool diff_count(struct diff *d, enum kmeta_entity_kind kind,
                               enum kmeta_change_kind change)
@@ -55,6 +64,7 @@ static inline bool diff_count(struct diff *d, enum kmeta_entity_kind kind,
 		return false;
 	}
 	progress_hide(&d->common.progress);
+	diff_heading(d);
 	d->printed++;
 	return true;
 }
@@ -77,6 +87,12 @@ void diff_note_lag(struct diff *d);
 /* Prints the changes between the two images. "with_unknown": see diff_unknown(). */
 enum kmeta_status diff_print(struct diff *d, bool with_unknown, struct kmeta_finding *why);
 
+/* Finishes d->summary, and prints it. */
+enum kmeta_status diff_print_summary(struct diff *d, struct kmeta_finding *why);
+
+/* Compares each of three or more inputs with the next. */
+enum kmeta_status diff_series(struct diff *d, struct kmeta_finding *why);
+
 /* Compares the two images as different clusters. */
 enum kmeta_status diff_by_name(struct diff *d, struct kmeta_finding *why);
 
@@ -86,7 +102,8 @@ void diff_say_unmatched(struct diff *d);
 /* Prints the script of -o sh. */
 enum kmeta_status diff_script(struct diff *d, struct kmeta_finding *why);
 
-bool diff_is_of_checkpoints(const struct diff *d);
+/* True if all inputs are snapshots, and no filter is given. */
+bool diff_compares_unknown(const struct diff *d);
 
 /* Compares the records of two checkpoints that kmeta does not know. */
 enum kmeta_status diff_unknown(struct diff *d, struct kmeta_finding *why);

@@ -135,8 +135,7 @@ static uint64_t sum_applying_acls(const struct diff *d, const struct kmeta_image
 
 enum kmeta_status diff_states(struct diff *d, struct kmeta_finding *why)
 {
-	const bool compares_unknown = diff_is_of_checkpoints(d) && !d->by_name && !d->kinds &&
-	                              !d->common.terms.count && d->format != DIFF_SH;
+	const bool compares_unknown = diff_compares_unknown(d);
 	enum kmeta_status status;
 
 	d->common.accepts_unknown |= compares_unknown;

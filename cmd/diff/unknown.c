@@ -99,13 +99,15 @@ static void put_unknown_records(struct diff *d, struct unknown_record *at, size_
 	}
 }
 
-bool diff_is_of_checkpoints(const struct diff *d)
+bool diff_compares_unknown(const struct diff *d)
 {
-	for (int side = 0; side < 2; side++)
-		if (!strstr(port_basename(d->sides[side]->path), ".checkpoint") ||
-		    d->sides[side]->point)
+	const struct common *c = &d->common;
+
+	for (size_t i = 0; i < c->inputs_count; i++)
+		if (!strstr(port_basename(c->inputs[i].path), ".checkpoint") || c->inputs[i].point)
 			return false;
-	return true;
+	return c->inputs_count > 1 && !d->by_name && !d->kinds && !c->terms.count &&
+	       d->format != DIFF_SH;
 }
 
 enum kmeta_status diff_unknown(struct diff *d, struct kmeta_finding *why)

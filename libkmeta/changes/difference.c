@@ -2,6 +2,7 @@
 /* difference.c: prints the changed fields of an entity, as text and as JSON. */
 #include "changes/difference.h"
 
+#include <stdlib.h>
 #include <string.h>
 
 #include "base/buffer.h"
@@ -41,12 +42,6 @@ const struct kmeta_entity *kmeta_change_entity(const struct kmeta_change *change
 }
 
 /* ---- fields ---- */
-
-/* A field of an entity before and after. NULL: it is absent and has its default. */
-struct pair {
-	const struct kmeta_schema_field *schema;
-	const struct kmeta_field *before, *after;
-};
 
 /* The remaining fields of one side. */
 struct side {
@@ -125,8 +120,67 @@ static const struct kmeta_field *side_take(struct side *side,
 	return field;
 }
 
+static int by_member_bytes(const void *a, const void *b)
+{
+	return kmeta_bytes_compare(*(const struct kmeta_bytes *)a, *(const struct kmeta_bytes *)b);
+}
+
+/* Returns the sorted members of a list of structs, strings or UUIDs. The caller frees them. */
+static struct kmeta_bytes *sorted_members(const struct kmeta_fields *fields,
+                                          const struct kmeta_field *list, struct kmeta_buffer *text,
+                                          size_t *count)
+{
+	enum { ID = 16 };
+	const bool are_ids = list->schema->kind == KMETA_UUID;
+	const struct kmeta_field *element = list + 1;
+	struct kmeta_bytes *members;
+
+	*count = are_ids ? list->value.bytes.size / ID : (size_t)list->value.integer;
+	members = array_new(*count, sizeof(*members));
+	for (size_t i = 0; members && i < *count; i++) {
+		const size_t start = text->size;
+
+		if (are_ids) {
+			buffer_add(text, list->value.bytes.data + i * ID, ID);
+		} else {
+			kmeta_field_json(text, fields, element, KMETA_SHOW_SECRETS);
+			element += element->span;
+		}
+		members[i].size = text->size - start;
+	}
+	for (size_t i = 0, at = 0; members && !text->failed && i < *count; at += members[i++].size)
+		members[i].data = (const uint8_t *)text->at + at;
+	if (members && !text->failed)
+		qsort(members, *count, sizeof(*members), by_member_bytes);
+	return members;
+}
+
+/* Outside partitions, all lists are sets: features, endpoints, log directories and renewers. */
+static bool is_same_set(const struct kmeta_change *change, const struct field_pair *pair)
+{
+	struct kmeta_buffer texts[2] = { 0 };
+	struct kmeta_bytes *before, *after;
+	size_t counts[2];
+	bool same;
+
+	if (!pair->before || !pair->after || change->after->kind == KMETA_PARTITION ||
+	    !(pair->schema->flags & KMETA_FIELD_ARRAY) || pair->schema->kind < KMETA_UUID ||
+	    (pair->before->flags | pair->after->flags) & KMETA_VALUE_NULL)
+		return false;
+	before = sorted_members(change->before->fields, pair->before, &texts[0], &counts[0]);
+	after = sorted_members(change->after->fields, pair->after, &texts[1], &counts[1]);
+	same = before && after && !texts[0].failed && !texts[1].failed && counts[0] == counts[1];
+	for (size_t i = 0; same && i < counts[0]; i++)
+		same = same_bytes(before[i], after[i]);
+	free(before);
+	free(after);
+	kmeta_buffer_release(&texts[0]);
+	kmeta_buffer_release(&texts[1]);
+	return same;
+}
+
 /* True if both values look the same in print, as different bytes that are not UTF-8 may. */
-static bool prints_the_same(const struct kmeta_change *change, const struct pair *pair)
+static bool prints_the_same(const struct kmeta_change *change, const struct field_pair *pair)
 {
 	struct kmeta_buffer before = { 0 }, after = { 0 };
 	bool same;
@@ -145,7 +199,7 @@ static bool prints_the_same(const struct kmeta_change *change, const struct pair
  * Finds the next field that differs. Both sides have fields of the same schema, in its order.
  * False: there are no more.
  */
-static bool next_pair(struct difference *d, struct pair *pair)
+static bool next_pair(struct difference *d, struct field_pair *pair)
 {
 	const struct kmeta_schema_field *was, *is;
 
@@ -160,7 +214,7 @@ static bool next_pair(struct difference *d, struct pair *pair)
 		pair->after = side_take(&d->after, pair->schema);
 	} while (entity_is_key(d->entity, d->quick, pair->after ? pair->after : pair->before) ||
 	         (d->ignored && entity_ignores(d->ignored, pair->schema->name)) ||
-	         prints_the_same(d->change, pair));
+	         prints_the_same(d->change, pair) || is_same_set(d->change, pair));
 	return true;
 }
 
@@ -168,7 +222,7 @@ bool kmeta_change_shows(const struct kmeta_change *change, const char *ignored)
 {
 	const struct partition_change *partition = partition_change_of(change);
 	struct difference d;
-	struct pair pair;
+	struct field_pair pair;
 
 	if (partition)
 		return partition_change_shows(partition, ignored);
@@ -182,16 +236,28 @@ bool kmeta_change_shows(const struct kmeta_change *change, const char *ignored)
 
 /* True if the field is unknown on this side, and not just absent. */
 static bool is_unknown(const struct kmeta_change *change, const struct kmeta_entity *side,
-                       const struct pair *pair)
+                       const struct field_pair *pair)
 {
 	return side ? kmeta_entity_is_unknown(side, pair->schema->name)
 	            : kmeta_change_kind(change) == KMETA_CHANGED;
 }
 
+size_t change_known_fields(const struct kmeta_change *change, const char *ignored,
+                           struct field_pair pairs[CHANGE_FIELDS])
+{
+	struct difference d = difference_of(change, ignored);
+	size_t count = 0;
+
+	while (count < CHANGE_FIELDS && next_pair(&d, &pairs[count]))
+		count += !is_unknown(change, change->before, &pairs[count]) &&
+		         !is_unknown(change, change->after, &pairs[count]);
+	return count;
+}
+
 /* ---- JSON ---- */
 
 static void put_json_side(struct kmeta_buffer *out, const struct kmeta_change *change,
-                          const struct pair *pair, bool is_after, unsigned flags)
+                          const struct field_pair *pair, bool is_after, unsigned flags)
 {
 	const struct kmeta_entity *entity = is_after ? change->after : change->before;
 	const struct kmeta_field *field = is_after ? pair->after : pair->before;
@@ -207,7 +273,7 @@ void kmeta_change_fields_json(struct kmeta_buffer *out, const struct kmeta_chang
 {
 	const struct partition_change *partition = partition_change_of(change);
 	struct difference d;
-	struct pair pair;
+	struct field_pair pair;
 	bool first = true;
 
 	if (partition) {
@@ -253,7 +319,7 @@ void kmeta_change_json(struct kmeta_buffer *out, const struct kmeta_change *chan
 /* ---- text ---- */
 
 static void put_text_side(struct kmeta_buffer *out, const struct difference *d,
-                          const struct pair *pair, bool is_after, unsigned flags)
+                          const struct field_pair *pair, bool is_after, unsigned flags)
 {
 	const struct kmeta_entity *entity = is_after ? d->change->after : d->change->before;
 	const struct kmeta_field *field = is_after ? pair->after : pair->before;
@@ -268,7 +334,7 @@ static void put_text_pairs(struct kmeta_buffer *out, struct kmeta_printer *print
                            const struct kmeta_change *change, const char *ignored, unsigned flags)
 {
 	struct difference d = difference_of(change, ignored);
-	struct pair pair;
+	struct field_pair pair;
 
 	d.quick = printer_entity_plan(printer, d.entity);
 	for (bool first = true; next_pair(&d, &pair); first = false) {
@@ -332,13 +398,18 @@ static bool have_same_members(struct kmeta_bytes a, struct kmeta_bytes b)
 	return same;
 }
 
-static bool is_minor_pair(const struct pair *pair)
+bool field_pair_is_reordered(const struct field_pair *pair)
+{
+	return pair->before && pair->after &&
+	       have_same_members(pair->before->value.bytes, pair->after->value.bytes);
+}
+
+bool field_pair_is_minor(const struct field_pair *pair)
 {
 	const char *name = pair->schema->name;
 
 	if (!strcmp(name, "isr") || !strcmp(name, "eligibleLeaderReplicas"))
-		return pair->before && pair->after &&
-		       have_same_members(pair->before->value.bytes, pair->after->value.bytes);
+		return field_pair_is_reordered(pair);
 	return !strcmp(name, "leaderEpoch") || !strcmp(name, "partitionEpoch");
 }
 
@@ -347,7 +418,7 @@ bool change_is_minor(const struct kmeta_change *change, const char *ignored)
 	struct difference d = difference_of(change, ignored);
 	bool minor = change->before && change->after && d.entity->kind == KMETA_PARTITION;
 
-	for (struct pair pair; minor && next_pair(&d, &pair);)
-		minor = is_minor_pair(&pair);
+	for (struct field_pair pair; minor && next_pair(&d, &pair);)
+		minor = field_pair_is_minor(&pair);
 	return minor;
 }

@@ -16,4 +16,23 @@ enum filter_answer change_judge(const struct kmeta_change *change,
  */
 bool change_is_minor(const struct kmeta_change *change, const char *ignored);
 
+/* A field of an entity before and after. NULL: it is absent and has its default. */
+struct field_pair {
+	const struct kmeta_schema_field *schema;
+	const struct kmeta_field *before, *after;
+};
+
+/* No entity has more fields. */
+enum { CHANGE_FIELDS = 32 };
+
+/* Lists the fields that are known on both sides and differ. Returns their number. */
+size_t change_known_fields(const struct kmeta_change *change, const char *ignored,
+                           struct field_pair pairs[CHANGE_FIELDS]);
+
+/* True if a list of brokers has the same members on both sides. */
+bool field_pair_is_reordered(const struct field_pair *pair);
+
+/* The rule of change_is_minor() for one field. */
+bool field_pair_is_minor(const struct field_pair *pair);
+
 #endif

@@ -2,6 +2,7 @@
 /* text_values.c: prints the fields of a record as text. */
 #include "print/text_values.h"
 
+#include <math.h>
 #include <string.h>
 
 #include "base/buffer.h"
@@ -161,6 +162,15 @@ static void put_elements(struct printer *p, size_t i)
 	buffer_char(p->out, ']');
 }
 
+/* Quotas are doubles, but nearly always whole numbers. */
+static void text_real(struct kmeta_buffer *out, double value)
+{
+	if (!signbit(value) && value < 0x1p53 && value == (double)(int64_t)value)
+		buffer_integer(out, (int64_t)value);
+	else
+		scalar_double(out, value);
+}
+
 static void text_scalar(struct printer *p, const struct kmeta_field *field)
 {
 	switch ((enum kmeta_kind)field->schema->kind) {
@@ -174,7 +184,7 @@ static void text_scalar(struct printer *p, const struct kmeta_field *field)
 		put_uuid(p, field->schema, field->value.bytes.data);
 		break;
 	case KMETA_FLOAT64:
-		scalar_double(p->out, field->value.real);
+		text_real(p->out, field->value.real);
 		break;
 	default:
 		text_number(p, field);

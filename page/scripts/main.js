@@ -3,8 +3,9 @@
 import { listChosen, listDropped } from './dropped.js';
 import { doJob } from './jobs.js';
 import { MEBIBYTE, OUTPUT_LIMIT, UNPACKED_LIMIT } from './limits.js';
+import { showSummary } from './summary.js';
 import { element, harmless, showText } from './text.js';
-import { commandOf, countingCommand, firstPair, forShell, openingWords, pathsFor, VIEWS } from './views.js';
+import { commandOf, detailsCommand, firstPair, forShell, openingWords, pathsFor, VIEWS } from './views.js';
 
 const $ = (id) => document.getElementById(id);
 
@@ -69,29 +70,22 @@ function chosenCommand(typed) {
   return commandOf(state.view, chosen[0] ? chosen : pathsFor(state.view, state), typed, state.snapshots);
 }
 
-function runColored(command, signal) {
+function runColored(command, signal, onProgress = showProgress) {
   const words = [...command.slice(0, 2), '--color=always', ...command.slice(2)];
 
-  return doJob({ job: 'run', program: 'kmeta', entries: state.entries, words }, signal, showProgress);
-}
-
-// Status 1 means that there are differences. The command itself reports any failure.
-async function countChanges(command, signal) {
-  const counting = countingCommand(state.view, command);
-  const { status, output } = counting ? await runColored(counting, signal) : {};
-
-  return status === 1 && output ? `${output}\n` : '';
+  return doJob({ job: 'run', program: 'kmeta', entries: state.entries, words }, signal, onProgress);
 }
 
 async function runView() {
   const command = chosenCommand($('words').value || openingWords(state.view, $('address').value));
   const signal = beginWork(forShell(command));
   const start = performance.now();
-  const counts = await countChanges(command, signal);
+  const details = detailsCommand(command);
   const result = await runColored(command, signal);
 
   if (signal.aborted) return;
-  showOutput({ ...result, output: counts + (result.output ?? '') });
+  showOutput(result);
+  if (details && result.output) showSummary($('output'), result.output, () => runColored(details, signal, () => {}));
   showStatus(statusOf(result, performance.now() - start), false);
 }
 

@@ -14,11 +14,14 @@ export const VIEWS = [
   { name: 'Brokers', command: ['brokers'], takes: 'one', isWide: true, hint: '--sort=rack   @14:05' },
   { name: 'Records', command: ['dump'], takes: 'one', isWide: true, canSave: true, opensOnEnd: true,
     hint: '--topic=orders   --type=CONFIG   --time=14:00..15:00   --grep=TEXT   --since=start' },
-  { name: 'Difference', command: ['diff'], takes: 'two', isWide: true, countsFirst: true,
+  { name: 'Difference', command: ['diff'], takes: 'two', isWide: true, hasSummary: true,
     hint: '@14:00 @14:05   @snapshot-1 @snapshot   --topic=orders   -v   --stat   --by-name' },
   { name: 'Image', command: ['image'], takes: 'one', hint: 'topics/orders   brokers   --leaderless   @14:05', isWide: true },
   { name: 'History', command: ['history'], takes: 'one', hint: 'orders   orders/3   brokers/11', typed: '--brokers', isWide: true },
 ];
+
+const OTHER_FORM = /^(--stat|--summary|--name-only|-v|--verbose|-o|--output|--json|--log|-h|--help)/;
+const DETAILS_PER_LINE = 200;
 
 // The paths that a view can take.
 export function pathsFor(view, { addresses, snapshots }) {
@@ -63,14 +66,15 @@ export function commandOf(view, chosen, typed, snapshots) {
   const point = takePoint(words) ?? (view.takes === 'two' && paths[0] === paths[1] ? firstPoint(paths[0], snapshots) : '');
   const later = view.takes === 'two' ? (takePoint(words) ?? '') : point;
 
+  if (view.hasSummary && !words.some((word) => OTHER_FORM.test(word))) words.push('--summary');
   return ['kmeta', ...view.command, ...paths.map((path, index) => path + (index ? later : point)), ...words];
 }
 
-// The command that counts the changes by kind, unless the words ask for another form of output.
-export function countingCommand(view, command) {
-  const hasOwnForm = command.some((word) => /^(--stat|-o|--output|--json|--log)/.test(word));
+// The command that prints a summary again with the changes under each line, if the output is a summary.
+export function detailsCommand(command) {
+  const forms = command.filter((word) => OTHER_FORM.test(word));
 
-  return view.countsFirst && !hasOwnForm ? [...command, '--stat'] : undefined;
+  return forms.join() === '--summary' ? [...command, '--verbose', `--limit=${DETAILS_PER_LINE}`] : undefined;
 }
 
 export function forShell(words) {

@@ -264,6 +264,15 @@ def diff(a: Path, b: Optional[Path] = None, *, only: Optional[Words] = None, ign
     return Stream(pipes.lines('kmeta-diff', options, [_address(side) for side in (a, b) if side is not None]), _maker(Change))
 
 
+def summary(a: Path, b: Optional[Path] = None, *, only: Optional[Words] = None, by_name: bool = False,
+            since: Optional[Point] = None, until: Optional[Point] = None, topic: Optional[Words] = None,
+            not_topic: Optional[Words] = None, broker: Optional[Words] = None) -> Stream[Dict[str, Any]]:
+    """Like diff(), but yields one entry per operation, with the keys in kmeta-diff(1), SUMMARY."""
+    options = ['--output=json', '--utc', '--summary'] + _lists(only=only) + ['--by-name'] * by_name
+    options += _choice(topic, not_topic, broker, since=since, until=until)
+    return Stream(pipes.lines('kmeta-diff', options, [_address(side) for side in (a, b) if side is not None]), dict)
+
+
 def history(path: Path, *entities: str, since: Optional[Point] = None, until: Optional[Point] = None,
             topic: Optional[Words] = None, not_topic: Optional[Words] = None, broker: Optional[Words] = None,
             offset: Optional[Range] = None, time: Optional[Range] = None) -> Stream[Change]:

@@ -200,18 +200,27 @@ rows_of() {
 	browse "${snapshots[-1]}"
 	shows '^── topics'
 	browse --size=400x400 "${snapshots[0]}" "${snapshots[-1]}"
-	grep -E '^    [-+~] ' <<<"$output" | cut -c5- | cut -d' ' -f1,2 >shown
+	sed -n 's/^  [^ ]* \([-+~!] \)/\1/p' <<<"$output" >shown
 	[ -s shown ]
-	run ! grep -vxFf <("$KMETA_BIN/kmeta-diff" "${snapshots[0]}" "${snapshots[-1]}" | cut -d' ' -f1,2) shown
+	diff <("$KMETA_BIN/kmeta-diff" --summary --utc "${snapshots[0]}" "${snapshots[-1]}" | sed -n 's/^  //p') shown
 }
 
 @test "d compares with the newest snapshot, and in their list with the one before" {
 	press Gd 100x24
 	[[ ${lines[-1]} == *" differences between @580 and @1174" ]]
-	press Ojd 100x24
+	press Od 100x24
 	[[ ${lines[-1]} == *' differences between @0 and @580' ]]
-	press Od
+	press Okd
 	answers 'there is no valid snapshot before this one'
+}
+
+@test "the list marks the snapshots that differ from the one before" {
+	copy "$node" twice
+	cp twice/$metadata/00000000000000000{580,581}-0000000002.checkpoint
+	press O 100x24 twice
+	shows '^    @0 '
+	shows '^  [*] @580 '
+	shows '^    @581 '
 }
 
 @test "Enter opens the state of a snapshot inside no-ops, before the log, and without a log" {
@@ -224,7 +233,7 @@ rows_of() {
 			press "$keys" 100x24 "$directory"
 			shows '^  state @580\b'
 		done
-		press 'O<Enter>' 100x24 "$directory"
+		press 'Ok<Enter>' 100x24 "$directory"
 		shows '^  state @0\b'
 	done
 	press 'Oj<Enter>J' 100x24

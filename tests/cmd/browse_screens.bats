@@ -611,31 +611,25 @@ bytes_shown() {
 }
 
 @test "the changes between a mark and the cursor are those of kmeta-diff" {
-	screen diff ':1015<Enter>ma:1018<Enter>d' 120x30
+	screen diff ':1015<Enter>ma:1018<Enter>dj<Enter>' 120x30
 	"$KMETA_BIN/kmeta-diff" "$node@1016" "$node@1019" >told || [ $? -eq 1 ]
 	[ -s told ]
 	sed 's/ *$//' told | cut -c1-100 | while IFS= read -r line; do
 		grep -qF -- "$line" <<<"$output" || { echo "$line" && false; }
 	done
 	answers "$(grep -c '^[-+~]' told) differences between @1016 and @1019"
-	# The kinds have counts, and can be folded. Enter on a change goes to its entity.
-	shows '^- partitions \(3 changed\)$'
-	press ':1015<Enter>ma:1018<Enter>dj<Enter>' 120x30
+	# Enter on a change goes to its entity.
+	press ':1015<Enter>ma:1018<Enter>dj<Enter>j<Enter>' 120x30
 	shows '^── .* > state '
 	shows '^    - 3 '
-	press 'ma:1018<Enter>dz' 120x24
-	shows '^- brokers \(2 added\)$'
-	press 'ma:1018<Enter>dz' 120x160
-	shows '^[+] partitions \(142 added\)$'
-	# Lines of many changes are made only when unfolded, and inserted in their place.
-	press 'ma:1018<Enter>dz/^partitions<Enter><Enter>' 120x240
-	shows '^- partitions \(142 added\)$'
-	[ "$(grep -c '^    [+] topics/.*/[0-9]*  replicas=' <<<"$output")" -eq 142 ]
-	[ "$(grep -A 143 '^- partitions ' <<<"$output" | tail -n 1)" = "$(grep '^[+-] configs ' <<<"$output")" ]
-	press 'ma:1018<Enter>dz/^partitions<Enter><Enter><Enter>' 120x240
-	shows '^[+] partitions \(142 added\)$'
-	shows '^- configs '
-	shows_no 'replicas='
+	press 'ma:1018<Enter>dz' 400x160
+	diff <("$KMETA_BIN/kmeta-diff" --summary --utc "$node@1" "$node@1019" | sed -n 's/^  //p') \
+		<(sed -n 's/^  [^ ]* \([-+~!] \)/\1/p' <<<"$output")
+	press 'ma:1018<Enter>dz/^. orders <Enter><Enter>' 120x240
+	[ "$(grep -c '^      [+] topics/.*/[0-9]*  replicas=' <<<"$output")" -eq 9 ]
+	press 'ma:1018<Enter>dz/^. orders <Enter><Enter><Enter>' 120x240
+	shows '^  configs$'
+	shows_no ' replicas='
 	screen diff-unmarked d
 	press '10jmad'
 	shows '^  no differences between @11 and @11$'
@@ -781,7 +775,7 @@ statistics_view t               <Right>             offset [1-9]
 statistics_view t>              <lt>                offset 0\b
 statistics_view t>              <Left>              offset 0\b
 statistics_view 50jt            <Enter>             offset 29\b
-diff_view   :1015<Enter>ma:1018<Enter>d <Enter> ^\+ partitions .3 changed.
+diff_view   :1015<Enter>ma:1018<Enter>dj <Enter> ~ topics/orders/3
 snapshots_view :snapshots<Enter>j <Enter>            state @580
 snapshots_view Oj           d                       ^── snapshots > changes between two snapshots
 findings_view !             <Enter>                 ^ offset 38\b
@@ -1161,8 +1155,7 @@ tame() {
 @test "partitions that differ only in epochs or order are folded apart" {
 	node=testdata/cases/order-of-isr-is-no-change
 	press ':79<Enter>ma:295<Enter>dz' 100x60
-	shows '^. partitions, only in epochs or ISR/ELR order .1 changed'
-	shows 'topics/orders/1 '
+	shows ' 1 epoch change$'
 	shows_no 'topics/orders/2 '
 	press ':79<Enter>ma:295<Enter>dzG<Enter>' 100x60
 	shows 'topics/orders/2 '

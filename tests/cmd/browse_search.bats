@@ -169,10 +169,10 @@ kibibytes() {
 }
 
 @test "folded changes are found in both directions, and again from the other end" {
-	local keys='ma:1018<Enter>d'
+	local keys='ma:150<Enter>d'
 	press "$keys/orders/3 <Enter>" 120x24
-	shows '^    [+] topics/orders/3  replicas='
-	answers 'Enter fold, open  Tab to the log, to move its cursor  / search  q close'
+	shows '^      [+] topics/orders/3  replicas='
+	answers 'Enter details  Tab to the log, to move its cursor  / search  q close'
 	press "$keys/orders/3 <Enter><Enter>" 120x24
 	shows '^        partitionId=3$'
 	press "$keys/orders/3 <Enter>n" 120x24
@@ -181,9 +181,9 @@ kibibytes() {
 	shows '^        partitionId=4$'
 	press "$keys/orders/[34] <Enter>nN<Enter>" 120x24
 	shows '^        partitionId=3$'
-	press "$keys/^partitions<Enter>" 120x24
-	shows '^[+] partitions [(]142 added[)]$'
+	press "$keys/^. orders <Enter>" 120x24
+	shows ' [+] orders +9 partitions, RF 2'
 	press "$keys/no such thing<Enter>" 120x24
 	answers 'not found: no such thing'
-	shows_no '^- partitions'
+	shows_no ' topics/orders/'
 }

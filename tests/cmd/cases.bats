@@ -20,14 +20,14 @@ answers() {
 @test "quotas: the default and an empty name are different" {
 	in=$cases/quota-empty-name
 	answers 0 image "$in/in" quotas
-	[ "$output" = 'quotas/client-id:""/request_percentage  value=50.0
-quotas/user:(default)/producer_byte_rate  value=2000.0
-quotas/user:""/producer_byte_rate  value=1000.0' ]
+	[ "$output" = 'quotas/client-id:""/request_percentage  value=50
+quotas/user:(default)/producer_byte_rate  value=2000
+quotas/user:""/producer_byte_rate  value=1000' ]
 	answers 0 image -o json "$in/in"
 	jq -e '.quotas == {"client-id:\"\"":{"request_percentage":50},"user:(default)":{"producer_byte_rate":2000},"user:\"\"":{"producer_byte_rate":1000}}' <<<"$output" >/dev/null
 	answers 1 diff "$in/a" "$in/b"
-	[ "$output" = '- quotas/user:(default)/producer_byte_rate  value=1000.0
-+ quotas/user:""/producer_byte_rate  value=1000.0' ]
+	[ "$output" = '- quotas/user:(default)/producer_byte_rate  value=1000
++ quotas/user:""/producer_byte_rate  value=1000' ]
 	answers 0 history "$in/in" 'quotas/user:""'
 	[ "${#lines[@]}" -eq 1 ]
 	answers 0 dump --type=CLIENT_QUOTA "$in/in"

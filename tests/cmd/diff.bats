@@ -21,7 +21,8 @@ diff_states() {
 }
 
 @test "mistakes on the command line" {
-	for arguments in "" "$log" "$log $log $log" "--output=xml $log $log" "--only=tables $log $log"; do
+	for arguments in "" "$checkpoint" "--log $log $log $log" "--summary --stat $log" "--name-only --json $log" \
+		"--output=xml $log $log" "--only=tables $log $log"; do
 		# shellcheck disable=SC2086 # words
 		diff_states $arguments
 		[ "$status" -eq 2 ]

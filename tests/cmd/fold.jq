@@ -30,6 +30,8 @@ def change_of_record:
 def name: [.entity, (if .entity == "partition" then .key | del(.topic) else .key end)] | tojson;
 
 reduce (inputs | if .type then change_of_record else . end | .fields //= {}
+	# These lists are sets.
+	| .fields |= with_entries(if .key | IN("features", "endPoints", "logDirs") then .value |= map(if . then sort else . end) else . end)
 	# Keys in one order, whatever order they were told in.
 	| .key |= (to_entries | sort_by(.key) | from_entries)
 	| if .key.entity then .key.entity |= (to_entries | sort_by(.key) | from_entries) else . end) as $c

@@ -181,7 +181,8 @@ prototypes() {
 		commit=$(basename "$answers" .txt | cut -d- -f2)
 		git -C "$project" cat-file -e "$commit" 2>/dev/null || skip "needs the history of git"
 		mkdir "$commit"
-		(cd "$commit" && "$recorded/old_commands" "$commit" "$KMETA_BIN/libkmeta.so.0") | diff "$answers" -
+		(cd "$commit" && "$recorded/old_commands" "$commit" "$KMETA_BIN/libkmeta.so.0") |
+			diff <(sed -f "$recorded/corrected-answers.sed" "$answers") -
 	done
 }
 

@@ -61,7 +61,7 @@ pager() {
 
 @test "every command wraps its text, loses nothing, and leaves commands whole" {
 	cp -r "$TESTDATA"/real/kraft-4.3-full/node-{1,11} "$TESTDATA"/situations/controller-damaged/node-3 .
-	printf '%s\n' 'kmeta-image node-1 "topics/orders/*"' 'kmeta-diff --only=broker,config node-1@580 node-1' 'kmeta-verify node-3' \
+	printf '%s\n' 'kmeta-image node-1 "topics/orders/*"' 'kmeta-diff --summary --only=broker,config node-1@580 node-1' 'kmeta-verify node-3' \
 		'kmeta-image --problems -v node-1' 'kmeta-image --restart node-1@800' 'kmeta-report node-1' \
 		'kmeta-salvage -n node-1 node-11' 'kmeta-snapshot -n --voters=1 node-1 node-11' 'kmeta-stat node-1' >commands
 	is_command='^ +(next: )?(kmeta|kafka-[a-z-]*\.sh|cd|if|mkdir|test|controller\.quorum)[ .]'
@@ -156,12 +156,17 @@ said_by() {
 	[ "$(cat told)" = FRSX ]
 }
 
-@test "a diff that is longer than the screen begins with its counts, and ends with the partitions" {
-	kmeta-diff "$log@100" "$log" >whole || true
+@test "a diff is a summary by default" {
 	on_terminal 999 24 'kmeta-diff --no-pager "$log@100" "$log"'
+	diff <(kmeta-diff --summary "$log@100" "$log") - <<<"$output"
+}
+
+@test "a full diff that is longer than the screen begins with its counts, and ends with the partitions" {
+	kmeta-diff -v "$log@100" "$log" >whole || true
+	on_terminal 999 24 'kmeta-diff -v --no-pager "$log@100" "$log"'
 	partition='^. topics/[^ /]*/'
 	diff <(kmeta-diff --stat "$log@100" "$log" || echo && grep -v "$partition" whole && grep "$partition" whole) - <<<"$output"
-	on_terminal 999 900 'kmeta-diff --no-pager "$log@100" "$log"'
+	on_terminal 999 900 'kmeta-diff -v --no-pager "$log@100" "$log"'
 	diff whole - <<<"$output"
 }
 

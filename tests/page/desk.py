@@ -102,9 +102,6 @@ class Desk:
         """The command that the page names prints the same in the directory from which the files came."""
         is_cut = shown.status.startswith('only the first')
         status, output, messages = self.run_natively(shown, 3 << 20 if is_cut else -1)
-        if shown.command.startswith('kmeta diff') and '--stat' not in shown.command:
-            differs, counts, _ = self.run_natively(shown._replace(command=shown.command + ' --stat'), -1)
-            output = f'{counts}\n{output}' if differs == 1 and counts else output
         # With colours, a record without fields ends in the blanks that pad its type.
         seen = re.sub(r'(?m)(?<=[A-Z]) +$', '', shown.output) if shown.command.startswith('kmeta dump') else shown.output
         if is_cut:

@@ -30,7 +30,8 @@ def test_the_records_open_on_the_last_ones(desk):
 
 def test_two_moments(desk):
     desk.drop(NODE)
-    for words, sides in [('', 'node-1@snapshot node-1'), ('--since=900', 'node-1 --since=900'), ('@500', 'node-1@500 node-1'),
+    for words, sides in [('', 'node-1@snapshot node-1 --summary'), ('--since=900', 'node-1 --since=900 --summary'),
+                         ('@500 -v', 'node-1@500 node-1 -v'),
                          ('@500 --stat @900', 'node-1@500 node-1@900 --stat')]:
         assert desk.check(desk.view('Difference', words)).command == f'kmeta diff {sides}'
 
@@ -41,15 +42,18 @@ def test_two_dropped_snapshots(desk, tmp_path):
         shutil.copy(checkpoint, tmp_path / f'{number}.checkpoint')
     desk.drop(*sorted(tmp_path.iterdir()))
     shown = desk.check(desk.view('Difference'))
-    assert shown.command == 'kmeta diff 0.checkpoint 1.checkpoint'
-    assert re.match(r'(\w+ +\d+ added, \d+ removed, \d+ changed.*\n)+(.+\n)*\n[-+~] ', shown.output)
+    assert shown.command == 'kmeta diff 0.checkpoint 1.checkpoint --summary'
+    for line, change in [(r'\+ orders ', '+ topics/orders/3  replicas='), ('not listed', '+ producer-ids')]:
+        details = desk.page.locator('#output details', has_text=re.compile(line))
+        details.locator('summary').click()
+        details.get_by_text(change).wait_for()
     desk.page.select_option('#other', '0.checkpoint')
     desk.page.select_option('#address', '1.checkpoint')
-    assert desk.check(desk.shown()).command == 'kmeta diff 1.checkpoint 0.checkpoint'
+    assert desk.check(desk.shown()).command == 'kmeta diff 1.checkpoint 0.checkpoint --summary'
 
 
 @pytest.mark.only_drops
 def test_two_nodes(desk):
     desk.drop(QUORUM)
-    first, second = desk.check(desk.view('Difference')).command.split()[2:]
+    first, second = desk.check(desk.view('Difference')).command.split()[2:4]
     assert first != second and '@' not in first

@@ -18,7 +18,7 @@ setup() {
 
 @test "the demo counts the files, and ends with records, a difference and the verdict on one screen" {
 	run -0 "$demo" screen build/release ./make
-	[[ $output == *'building: 51 of 60 files'*'{"offset":'*'leader 11 -> 12'*'clean: '*'Try next'* ]]
+	[[ $output == *'building: 51 of 60 files'*'{"offset":'*'missing broker 11'*'clean: '*'Try next'* ]]
 	[ "$(sed -n '/^\$ PATH/,$p' <<<"$output" | fold -w 80 | wc -l)" -lt 24 ]
 }
 

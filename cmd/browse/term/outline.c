@@ -398,7 +398,8 @@ static int draw_line(const struct outline *o, struct grid *grid, struct area are
 	const bool wraps = wraps_line(o, at);
 
 	if (line->foldable && (wraps || o->shift < INDENT))
-		grid_format(grid, sign, row, line->style, "%s", line->open ? "-" : "+");
+		grid_format(grid, sign, row, line->style, "%c",
+		            (o->has_signs ? ">v" : "+-")[line->open]);
 	if (wraps)
 		return wrap_draw(&wrapped, grid, inside, row);
 	grid_put(grid, inside, row, o->shift, wrapped.text, line->style);

@@ -87,6 +87,7 @@ struct outline {
 	size_t shifted;    /* the line for which the shift was changed, or 0 */
 	size_t unfurled;   /* line that wraps while the cursor is there, counted from 1; 0: none */
 	bool unfurls;      /* the line of the cursor wraps, if that leaves room for others */
+	bool has_signs;    /* its lines start with + and -, so folds need other marks */
 	bool wraps;        /* long lines continue in the next row, */
 	int indent;        /* which has this indent; 0: a default */
 	struct selected selected;

@@ -3,16 +3,11 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "changes/difference.h"
-#include "diff_search.h"
+#include "base/buffer.h"
+#include "base/port.h"
+#include "changes/summary.h"
 #include "state.h"
 #include "way.h"
-
-/* Kinds with more than UNFOLDED changes are folded at first. */
-enum { UNFOLDED = 50, WHATS = KMETA_CHANGED + 1, SIGN = 2 };
-
-/* Changes are grouped by their kind of entity, except those of change_is_minor(). */
-enum { MINOR = KMETA_ENTITY_KINDS, GROUPS };
 
 enum diff_of { OF_MARK, OF_NEWEST_SNAPSHOT, OF_SNAPSHOTS, OF_INPUTS };
 
@@ -20,13 +15,19 @@ struct diff_state {
 	enum diff_of of;
 	struct moment sides[2];
 	struct outline outline;
-	struct content made; /* changes, in lines whose "from" is their kind; built by the task */
-	int64_t from, to, changes; /* the task finds the end offsets too */
-	bool toggled[GROUPS];
-	int64_t counts[GROUPS][WHATS];
-	struct diff_search search;
-	int64_t searched[GROUPS]; /* how many changes of each kind were searched */
-	struct kmeta_buffer aim;  /* the key of the line to go to */
+	struct content
+		made; /* built by the task; "size" is 1 if a line's details match the search */
+	struct kmeta_buffer title; /* how many changes there are, and between what */
+	struct kmeta_buffer text;  /* scratch for the task */
+	struct pattern *pattern;   /* the task's copy of the last search, or NULL */
+	enum {
+		SEARCH_IDLE,
+		SEARCH_FORWARD,
+		SEARCH_BACKWARD
+	} pending;          /* to continue after the task */
+	bool expands_above; /* the search is expanding a line above the cursor */
+	bool has_matches;   /* the lines are marked for this pattern */
+	size_t changes;
 };
 
 static struct diff_state *diff_of(const struct screen *s)
@@ -38,69 +39,115 @@ static void diff_close(struct screen *s)
 {
 	outline_release(&diff_of(s)->outline);
 	content_release(&diff_of(s)->made);
-	diff_search_release(&diff_of(s)->search);
-	kmeta_buffer_release(&diff_of(s)->aim);
+	kmeta_buffer_release(&diff_of(s)->title);
+	kmeta_buffer_release(&diff_of(s)->text);
+	pattern_free(diff_of(s)->pattern);
 }
 
 /* ---- the task ---- */
 
-static size_t group_of_change(const struct kmeta_change *change)
+/* There may be millions of changes, so only those of expanded lines are kept. */
+static bool wants_diff_details(void *context, struct summary_entry *entry,
+                               const struct kmeta_change *change)
 {
-	return change_is_minor(change, NULL) ? (size_t)MINOR : kmeta_change_entity(change)->kind;
+	const struct screen *s = context;
+	struct diff_state *diff = diff_of(s);
+	size_t start, end;
+
+	if (diff->pattern && !entry->is_marked) {
+		diff->text.size = 0;
+		kmeta_change_text(&diff->text, NULL, change, NULL, s->model->flags);
+		entry->is_marked = pattern_find(diff->pattern, kmeta_buffer_bytes(&diff->text), 0,
+		                                &start, &end);
+	}
+	return key_set_has(&diff->outline.toggled, bytes_of(entry->key));
 }
 
-static const char *name_of_group(size_t kind)
-{
-	return kind == MINOR ? "partitions, only in epochs or ISR/ELR order"
-	                     : choice_word((enum kmeta_entity_kind)kind);
-}
-
-static int64_t changes_of_kind(const struct diff_state *diff, size_t kind)
-{
-	const int64_t *counts = diff->counts[kind];
-
-	return counts[KMETA_ADDED] + counts[KMETA_REMOVED] + counts[KMETA_CHANGED];
-}
-
-static bool diff_unfolds(const struct diff_state *diff, size_t kind)
-{
-	return (kind != MINOR && changes_of_kind(diff, kind) <= UNFOLDED) != diff->toggled[kind];
-}
-
-/*
- * Only counts folded changes, since there may be millions. Their lines are made when they are
- * unfolded.
- */
 static bool see_difference(void *context, const struct kmeta_change *change)
 {
-	static const unsigned colors[] = {
-		[KMETA_ADDED] = GREEN, [KMETA_REMOVED] = RED, [KMETA_CHANGED] = YELLOW
-	};
-	const size_t kind = group_of_change(change);
-	struct screen *s = context;
-	struct content *content = &diff_of(s)->made;
-	const size_t before = content->bytes.size;
-	size_t size;
+	struct summary *summary = context;
+	const struct screen *s = summary->context;
+
+	if (!kmeta_change_shows(change, NULL))
+		return true;
+	diff_of(s)->changes++;
+	return summary_add(summary, change) && !job_should_stop(&s->model->task.job);
+}
+
+static void end_diff_line(struct content *content, struct outline_line *line)
+{
+	const int sign = content->bytes.size > line->text ? content->bytes.at[line->text] : 0;
+
+	line->style = sign == '+'                  ? GREEN
+	              : sign == '~'                ? YELLOW
+	              : sign == '-' || sign == '!' ? RED
+	                                           : 0;
+	content_end(content);
+}
+
+static void list_summary_entry(struct content *content, const struct summary *summary, size_t index)
+{
+	const struct summary_entry *entry = summary->entries[index];
+	const char *heading = summary_heading(summary, index);
 	struct outline_line *line;
 
-	diff_of(s)->changes++;
-	diff_of(s)->counts[kind][kmeta_change_kind(change)]++;
-	if (changes_of_kind(diff_of(s), kind) > UNFOLDED && !diff_of(s)->toggled[kind])
-		return !job_should_stop(&s->model->task.job);
-	/* The path is the key, and is in the text after the sign. */
-	kmeta_entity_path(&content->bytes, kmeta_change_entity(change), s->model->flags);
-	size = content->bytes.size - before;
-	content->bytes.size = before;
-	line = content_begin(content, 1, (struct kmeta_bytes){ 0 });
+	if (heading && (line = content_line(content, 0, "", "%s",
+	                                    entry->sign == SIGN_COUNTED ? "other" : heading)))
+		line->style = STYLE_BOLD;
+	line = content_begin(content, 1, bytes_of(entry->key));
 	if (!line)
-		return false;
-	line->key = line->text + SIGN;
-	line->key_size = (uint32_t)size;
-	line->style = colors[kmeta_change_kind(change)];
-	line->from = (int64_t)kind;
-	kmeta_change_text(&content->bytes, NULL, change, NULL, s->model->flags);
-	content_end(content);
-	return !job_should_stop(&s->model->task.job);
+		return;
+	line->foldable = true;
+	line->open = entry->details.count > 0;
+	line->size = entry->is_marked;
+	summary_entry_text(&content->bytes, summary, entry);
+	end_diff_line(content, line);
+	for (const struct summary_item *c = entry->details.first;
+	     c && (line = content_begin(content, 2, bytes_of(c->data))); c = c->next) {
+		buffer_text(&content->bytes, c->text);
+		end_diff_line(content, line);
+	}
+}
+
+/* A renamed snapshot has no offset, so its file name stands for it. */
+static void put_diff_title(struct screen *s, const struct summary *summary)
+{
+	struct diff_state *diff = diff_of(s);
+
+	if (diff->changes)
+		names_put_count(&diff->title, (int64_t)diff->changes, "difference", "differences");
+	else
+		buffer_text(&diff->title, "no differences");
+	for (size_t i = 0; i < 2; i++) {
+		const long long offset = kmeta_image_moment(summary->images[i]).end_offset;
+
+		buffer_text(&diff->title, i ? " and " : " between ");
+		if (offset || diff->of != OF_INPUTS)
+			buffer_format(&diff->title, "@%lld", offset);
+		else
+			buffer_text(&diff->title,
+			            port_basename(diff->sides[i].path ? diff->sides[i].path
+			                                              : s->model->address));
+	}
+}
+
+static enum kmeta_status list_changes(struct screen *s, const struct kmeta_image *from,
+                                      const struct kmeta_image *to)
+{
+	struct summary summary = { .images = { from, to },
+		                   .flags = s->model->flags,
+		                   .wants_details = wants_diff_details,
+		                   .context = s };
+	enum kmeta_status status =
+		kmeta_diff(from, to, see_difference, &summary, &s->model->task.why);
+
+	if (status == KMETA_OK)
+		status = summary_finish(&summary, &s->model->task.why);
+	for (size_t i = 0; status == KMETA_OK && i < summary.count; i++)
+		list_summary_entry(&diff_of(s)->made, &summary, i);
+	put_diff_title(s, &summary);
+	summary_release(&summary);
+	return status;
 }
 
 static enum kmeta_status diff_load(struct screen *s, struct moment side, struct kmeta_image **image)
@@ -114,7 +161,7 @@ static enum kmeta_status diff_load(struct screen *s, struct moment side, struct 
 /*
  * Replaces the state of the state view by one of the two, since a third one would need more memory.
  */
-static enum kmeta_status diff_compare(struct screen *s, kmeta_change_seen *seen)
+static enum kmeta_status diff_compare(struct screen *s)
 {
 	struct diff_state *diff = diff_of(s);
 	struct kmeta_image *from = NULL, **to = state_lend(s);
@@ -122,11 +169,8 @@ static enum kmeta_status diff_compare(struct screen *s, kmeta_change_seen *seen)
 
 	if (status == KMETA_OK)
 		status = diff_load(s, diff->sides[0], &from);
-	if (status == KMETA_OK) {
-		diff->from = kmeta_image_moment(from).end_offset;
-		diff->to = kmeta_image_moment(*to).end_offset;
-		status = kmeta_diff(from, *to, seen, s, &s->model->task.why);
-	}
+	if (status == KMETA_OK)
+		status = list_changes(s, from, *to);
 	kmeta_image_free(from);
 	/* The state view would replay this log on top of another input. */
 	if (diff->of == OF_INPUTS) {
@@ -143,102 +187,112 @@ static void diff_work(struct job *job, void *context)
 	(void)job;
 	content_clear(&diff_of(s)->made);
 	diff_of(s)->changes = 0;
-	memset(diff_of(s)->counts, 0, sizeof(diff_of(s)->counts));
-	s->model->task.failed = diff_compare(s, see_difference) != KMETA_OK;
+	diff_of(s)->title.size = 0;
+	s->model->task.failed = diff_compare(s) != KMETA_OK;
 }
 
-/* ---- the tree ---- */
+/* ---- searching ---- */
 
-static void put_diff_kind(struct kmeta_buffer *out, size_t kind, const int64_t *counts)
+static void diff_start(struct screen *s);
+
+static void toggle_diff_line(struct screen *s)
 {
-	const char *between = " (";
+	struct outline *o = &diff_of(s)->outline;
 
-	kmeta_buffer_format(out, "%s", name_of_group(kind));
-	for (size_t what = 0; what < WHATS; what++) {
-		if (!counts[what])
-			continue;
-		kmeta_buffer_format(out, "%s%lld %s", between, (long long)counts[what],
-		                    kmeta_change_kind_name((enum kmeta_change_kind)what));
-		between = ", ";
+	if (!key_set_toggle(&o->toggled, content_key_of(&o->content, outline_at(o))))
+		model_complain(s->model, "out of memory");
+	else if (outline_at(o)->open)
+		outline_fold(o);
+	else
+		diff_start(s);
+}
+
+/* Goes to the next match from the cursor. A line whose details match is expanded first. */
+static void continue_diff_search(struct screen *s)
+{
+	struct diff_state *diff = diff_of(s);
+	struct outline *o = &diff->outline;
+	const bool backwards = diff->pending == SEARCH_BACKWARD;
+	const size_t count = o->content.count;
+	size_t at = o->cursor, start, end;
+	bool found = false, wrapped = false;
+
+	for (size_t i = 0; i < count && !found; i++) {
+		const size_t next = (backwards ? at + count - 1 : at + 1) % count;
+		const struct outline_line *passed = &o->content.lines[backwards ? next : at];
+
+		if (passed->size && !passed->open &&
+		    !key_set_has(&o->toggled, content_key_of(&o->content, passed)) &&
+		    key_set_toggle(&o->toggled, content_key_of(&o->content, passed))) {
+			diff->expands_above = passed < outline_at(o);
+			diff_start(s);
+			return;
+		}
+		wrapped |= backwards ? next >= at : next <= at;
+		at = next;
+		found = pattern_find(diff->pattern,
+		                     content_text_of(&o->content, &o->content.lines[at]), 0, &start,
+		                     &end);
 	}
-	kmeta_buffer_format(out, ")");
+	o->cursor = at;
+	o->to_match = found;
+	diff->pending = SEARCH_IDLE;
+	search_say(s->model, diff->pattern, found, wrapped);
 }
 
-static bool put_kind_of_change(struct screen *s, struct content *content, size_t kind)
+/* Folded changes have no lines, so a new pattern needs another comparison. */
+static void diff_search(struct screen *s, bool backwards)
 {
-	const char *name = name_of_group(kind);
-	const struct kmeta_bytes key = { (const uint8_t *)name, strlen(name) };
-	struct outline_line *line = content_begin(content, 0, key);
+	const char *text = pattern_text(s->model->search.pattern);
+	struct diff_state *diff = diff_of(s);
+	char why[64];
 
-	if (!line)
-		return false;
-	line->foldable = true;
-	line->open = diff_unfolds(diff_of(s), kind);
-	line->from = (int64_t)kind;
-	line->style = STYLE_BOLD;
-	put_diff_kind(&content->bytes, kind, diff_of(s)->counts[kind]);
-	content_end(content);
-	return content->lines[content->count - 1].open;
-}
-
-/* Lists the changes by kind, each kind below a line with their number. */
-static void list_changes(struct screen *s)
-{
-	struct content *made = &diff_of(s)->made;
-	struct content content = { .bytes = made->bytes };
-
-	made->bytes = (struct kmeta_buffer){ 0 };
-	for (size_t kind = 0; kind < GROUPS; kind++) {
-		if (!changes_of_kind(diff_of(s), kind) || !put_kind_of_change(s, &content, kind))
-			continue;
-		for (size_t i = 0; i < made->count; i++)
-			if (made->lines[i].from == (int64_t)kind &&
-			    !content_add(&content, &made->lines[i]))
-				break;
+	task_stop(s->model);
+	if (!diff->pattern || strcmp(text, pattern_text(diff->pattern)) != 0) {
+		pattern_free(diff->pattern);
+		diff->pattern = pattern_new(text, why, sizeof(why));
+		diff->has_matches = false;
 	}
-	content_release(made);
-	outline_take(&diff_of(s)->outline, &content);
+	if (!diff->pattern) {
+		model_complain(s->model, "%s", why);
+		return;
+	}
+	diff->pending = backwards ? SEARCH_BACKWARD : SEARCH_FORWARD;
+	diff->expands_above = false;
+	if (diff->has_matches || !diff->changes)
+		continue_diff_search(s);
+	else
+		diff_start(s);
 }
 
-/*
- * Goes to the line that a search has found. Returns false if there was no search: otherwise the
- * search itself has shown a message.
- */
-static bool diff_take_aim(struct diff_state *diff)
-{
-	const bool aims = diff->aim.size > 0;
-
-	if (aims)
-		diff->outline.to_match = outline_go(&diff->outline, kmeta_buffer_bytes(&diff->aim));
-	diff->aim.size = 0;
-	return aims;
-}
+/* ---- choosing the states ---- */
 
 static void diff_done(void *context)
 {
 	struct screen *s = context;
-	struct content content = { 0 };
+	struct diff_state *diff = diff_of(s);
+	struct outline *o = &diff->outline;
+	/* Keys are not unique, so a search keeps its place by position. */
+	const size_t place =
+		o->cursor + (diff->expands_above ? diff->made.count - o->content.count : 0);
 	struct outline_line *head;
 
-	if (!s->model->task.failed && diff_of(s)->changes) {
-		list_changes(s);
-		if (diff_take_aim(diff_of(s)))
-			return;
-		model_say(s->model, "%lld differences between @%lld and @%lld",
-		          (long long)diff_of(s)->changes, (long long)diff_of(s)->from,
-		          (long long)diff_of(s)->to);
-		return;
-	}
-	content_clear(&diff_of(s)->made);
-	if (s->model->task.failed)
-		head = content_line(&content, 0, "", "they cannot be compared: %s",
+	if (s->model->task.failed) {
+		head = content_line(&diff->made, 0, "", "they cannot be compared: %s",
 		                    s->model->task.why.message);
-	else
-		head = content_line(&content, 0, "", "no differences between @%lld and @%lld",
-		                    (long long)diff_of(s)->from, (long long)diff_of(s)->to);
-	if (head && s->model->task.failed)
-		head->style = STYLE_BOLD | (unsigned)RED;
-	outline_take(&diff_of(s)->outline, &content);
+		if (head)
+			head->style = STYLE_BOLD | (unsigned)RED;
+	} else if (!diff->changes) {
+		content_line(&diff->made, 0, "", "%.*s", (int)diff->title.size, diff->title.at);
+	} else if (!diff->pending) {
+		model_say(s->model, "%.*s", (int)diff->title.size, diff->title.at);
+	}
+	o->unfurls = o->has_signs = diff->has_matches = true;
+	outline_take(o, &diff->made);
+	if (diff->pending && place < o->content.count) {
+		o->cursor = place;
+		continue_diff_search(s);
+	}
 }
 
 static void diff_explain(struct screen *s, const char *text)
@@ -298,7 +352,7 @@ static void compare_with_cursor(struct screen *s)
 	bool is_later;
 
 	task_stop(s->model);
-	diff->aim.size = 0;
+	diff->pending = SEARCH_IDLE;
 	diff->changes = 0;
 	if (!find_other_side(s, &other) || !s->model->cursor.there || here.point.value < 0)
 		return;
@@ -323,6 +377,7 @@ static void diff_begin(struct screen *s)
 		return;
 	}
 	diff->of = OF_SNAPSHOTS;
+	diff->pending = SEARCH_IDLE;
 	diff->sides[0] = moment_of_snapshot(s->model, s->wish.from);
 	diff->sides[1] = moment_of_snapshot(s->model, s->wish.to);
 	diff_start(s);
@@ -350,7 +405,7 @@ static void diff_name(const struct screen *s, struct kmeta_buffer *out)
 		                    diff->of == OF_MARK ? "mark" : "newest snapshot");
 }
 
-/* Folds a kind, or opens the entity of a change in the state. */
+/* Expands or folds a line, or opens the entity of a change in the state. */
 static void diff_open(struct screen *s)
 {
 	struct outline *o = &diff_of(s)->outline;
@@ -361,11 +416,8 @@ static void diff_open(struct screen *s)
 		return;
 	key = content_key_of(&o->content, line);
 	if (line->foldable) {
-		diff_of(s)->toggled[line->from] = !diff_of(s)->toggled[line->from];
-		if (line->open)
-			outline_fold(o);
-		else
-			diff_start(s);
+		diff_of(s)->pending = SEARCH_IDLE;
+		toggle_diff_line(s);
 		return;
 	}
 	way_push(s);
@@ -373,100 +425,6 @@ static void diff_open(struct screen *s)
 	s->wish.path = strndup((const char *)key.data, key.size);
 	s->wish.unfolded = true;
 	s->wanted = VIEW_STATE;
-}
-
-/* ---- searching ---- */
-
-static bool search_change(void *context, const struct kmeta_change *change)
-{
-	const size_t kind = group_of_change(change);
-	struct screen *s = context;
-	struct diff_state *diff = diff_of(s);
-	struct kmeta_buffer path = { 0 }, text = { 0 };
-
-	kmeta_entity_path(&path, kmeta_change_entity(change), s->model->flags);
-	kmeta_change_text(&text, NULL, change, NULL, s->model->flags);
-	diff_search_line(&diff->search,
-	                 (struct diff_place){ (int64_t)kind, ++diff->searched[kind] },
-	                 kmeta_buffer_bytes(&path), kmeta_buffer_bytes(&text));
-	kmeta_buffer_release(&path);
-	kmeta_buffer_release(&text);
-	return !job_should_stop(&s->model->task.job);
-}
-
-static void search_kinds(struct diff_state *diff)
-{
-	struct kmeta_buffer text = { 0 };
-
-	for (size_t kind = 0; kind < GROUPS; kind++) {
-		const char *name = name_of_group(kind);
-
-		text.size = 0;
-		put_diff_kind(&text, kind, diff->counts[kind]);
-		if (diff->searched[kind])
-			diff_search_line(
-				&diff->search, (struct diff_place){ (int64_t)kind, 0 },
-				(struct kmeta_bytes){ (const uint8_t *)name, strlen(name) },
-				kmeta_buffer_bytes(&text));
-	}
-	kmeta_buffer_release(&text);
-}
-
-static void diff_search_work(struct job *job, void *context)
-{
-	struct screen *s = context;
-
-	(void)job;
-	memset(diff_of(s)->searched, 0, sizeof(diff_of(s)->searched));
-	s->model->task.failed = diff_compare(s, search_change) != KMETA_OK;
-	search_kinds(diff_of(s));
-}
-
-static void go_to_match(struct screen *s, const struct diff_match *match)
-{
-	struct diff_state *diff = diff_of(s);
-	const struct kmeta_bytes key = kmeta_buffer_bytes(&match->key);
-
-	if (!match->place.number || diff_unfolds(diff, (size_t)match->place.kind)) {
-		diff->outline.to_match = outline_go(&diff->outline, key);
-		return;
-	}
-	diff->toggled[match->place.kind] = !diff->toggled[match->place.kind];
-	diff->aim.size = 0;
-	kmeta_buffer_add(&diff->aim, key.data, key.size);
-	diff_start(s);
-}
-
-static void diff_search_done(void *context)
-{
-	struct screen *s = context;
-	const struct diff_match *match;
-	bool wrapped;
-
-	if (s->model->task.failed) {
-		model_complain(s->model, "they cannot be compared: %s", s->model->task.why.message);
-		return;
-	}
-	match = diff_search_found(&diff_of(s)->search, &wrapped);
-	search_say(s->model, diff_of(s)->search.pattern, match != NULL, wrapped);
-	if (match)
-		go_to_match(s, match);
-}
-
-/* Folded changes have no lines, so compare again to search them. */
-static void diff_search(struct screen *s, bool backwards)
-{
-	const struct pattern *pattern = s->model->search.pattern;
-	struct outline *o = &diff_of(s)->outline;
-
-	if (!diff_of(s)->changes)
-		search_say(s->model, pattern, outline_search(o, pattern, backwards), false);
-	else if (diff_search_in_sight(o, pattern, backwards))
-		search_say(s->model, pattern, true, false);
-	else if (diff_search_begin(&diff_of(s)->search, o, pattern_text(pattern), backwards))
-		task_begin(s->model, "searching", diff_search_work, diff_search_done, s);
-	else
-		model_complain(s->model, "out of memory");
 }
 
 /* ---- the view ---- */
@@ -483,13 +441,13 @@ static struct outline *diff_outline(struct screen *s)
 }
 
 static const struct binding diff_keys[] = {
-	{ '\n', "Enter", "fold or unfold a kind; from a change, to the entity in the state",
+	{ '\n', "Enter", "expand or fold a line; from a change, to the entity in the state",
 	  diff_open, "open" },
 };
 
 const struct view diff_view = {
 	.title = "changes",
-	.hint = "Enter fold, open  Tab to the log, to move its cursor  / search  q close",
+	.hint = "Enter details  Tab to the log, to move its cursor  / search  q close",
 	.state_size = sizeof(struct diff_state),
 	.bindings = { diff_keys, sizeof(diff_keys) / sizeof(diff_keys[0]) },
 	.is_beside = true,

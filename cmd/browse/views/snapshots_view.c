@@ -10,7 +10,8 @@
 struct snapshots_state {
 	struct outline outline;
 	struct content made; /* built by the task; "from" is the end offset, "size" 1 if valid */
-	char *aim;           /* the path to go to afterwards, or NULL */
+	struct kmeta_buffer marks; /* the first character of each line */
+	char *aim;                 /* the path to go to afterwards, or NULL */
 };
 
 static struct snapshots_state *snapshots_of(const struct screen *s)
@@ -35,7 +36,7 @@ static void add_snapshot_line(struct screen *s, const struct logdir_file *file)
 	line->from = file->offset;
 	line->size = is_valid;
 	line->style = is_valid ? 0 : RED;
-	kmeta_buffer_format(&made->bytes, "@%-10lld epoch %-4d ", (long long)file->offset,
+	kmeta_buffer_format(&made->bytes, "  @%-10lld epoch %-3d ", (long long)file->offset,
 	                    file->epoch);
 	if (is_valid) {
 		kmeta_print_time(&made->bytes, survey.time, s->model->flags);
@@ -60,9 +61,59 @@ static void snapshots_work(struct job *job, void *context)
 	logdir_release(&dir);
 }
 
+static bool stop_at_first_change(void *differs, const struct kmeta_change *change)
+{
+	*(bool *)differs = kmeta_change_shows(change, NULL);
+	return !*(bool *)differs;
+}
+
+/* Returns the mark of a valid snapshot, whose state then replaces the earlier one. */
+static char mark_of_snapshot(struct screen *s, int64_t offset, struct kmeta_image **earlier)
+{
+	const struct kmeta_reach_options options = { .progress = screen_progress, .context = s };
+	struct kmeta_image *image = NULL;
+	struct kmeta_finding ignored; /* opening the diff reports it */
+	bool differs = false;
+	enum kmeta_status status = moment_load(s->model, NULL, moment_of_snapshot(s->model, offset),
+	                                       &image, options, &ignored);
+
+	if (status != KMETA_OK)
+		return '?';
+	if (*earlier)
+		status = kmeta_diff(*earlier, image, stop_at_first_change, &differs, &ignored);
+	kmeta_image_free(*earlier);
+	*earlier = image;
+	return status != KMETA_OK ? '?' : differs ? '*' : ' ';
+}
+
+/* Loading takes much longer than checking, so the list is already shown meanwhile. */
+static void find_snapshot_marks(struct job *job, void *context)
+{
+	struct screen *s = context;
+	const struct content *list = &snapshots_of(s)->outline.content;
+	struct kmeta_image *earlier = NULL;
+
+	snapshots_of(s)->marks.size = 0;
+	for (size_t i = 0; i < list->count && !job_should_stop(job); i++)
+		buffer_char(&snapshots_of(s)->marks,
+		            list->lines[i].size ? mark_of_snapshot(s, list->lines[i].from, &earlier)
+		                                : ' ');
+	kmeta_image_free(earlier);
+}
+
+static void show_snapshot_marks(void *context)
+{
+	struct snapshots_state *state = snapshots_of(context);
+	struct content *list = &state->outline.content;
+
+	for (size_t i = 0; i < state->marks.size && !list->bytes.failed; i++)
+		list->bytes.at[list->lines[i].text] = state->marks.at[i];
+}
+
 static void snapshots_done(void *context)
 {
 	struct screen *s = context;
+	const bool is_first = !snapshots_of(s)->outline.content.count;
 
 	if (s->model->task.failed)
 		model_complain(s->model, "%s", s->model->task.why.message);
@@ -71,6 +122,11 @@ static void snapshots_done(void *context)
 	outline_take(&snapshots_of(s)->outline, &snapshots_of(s)->made);
 	if (snapshots_of(s)->aim)
 		outline_go(&snapshots_of(s)->outline, bytes_of(snapshots_of(s)->aim));
+	else if (is_first)
+		outline_move(&snapshots_of(s)->outline, TO_END, 1);
+	if (snapshots_of(s)->outline.content.count > 1)
+		task_begin(s->model, "comparing the snapshots", find_snapshot_marks,
+		           show_snapshot_marks, s);
 }
 
 static void snapshots_open(struct screen *s)
@@ -136,6 +192,7 @@ static void snapshots_close(struct screen *s)
 {
 	outline_release(snapshots_outline(s));
 	content_release(&snapshots_of(s)->made);
+	kmeta_buffer_release(&snapshots_of(s)->marks);
 	free(snapshots_of(s)->aim);
 }
 
@@ -146,7 +203,7 @@ static const struct binding snapshots_keys[] = {
 
 const struct view snapshots_view = {
 	.title = "snapshots",
-	.hint = "Enter its state  d changes since the one before  Esc back",
+	.hint = "Enter its state  d changes since the one before (* differs)  Esc back",
 	.state_size = sizeof(struct snapshots_state),
 	.bindings = { snapshots_keys, sizeof(snapshots_keys) / sizeof(snapshots_keys[0]) },
 	.open = snapshots_open,

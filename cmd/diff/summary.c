@@ -1,0 +1,146 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* summary.c: prints the heading of a diff, and its summary. */
+#include "base/path.h"
+#include "diff.h"
+#include "log/logdir.h"
+#include "print/color.h"
+#include "select/timestamp.h"
+
+/* Returns the size of the leading directories that two paths share. */
+static size_t shared_directories(const char *a, const char *b)
+{
+	size_t size = 0;
+
+	for (size_t i = 0; a[i] && a[i] == b[i]; i++)
+		if (a[i] == '/' && a[i + 1] && b[i + 1])
+			size = i + 1;
+	return size;
+}
+
+static void put_heading_side(struct diff *d, size_t side)
+{
+	const struct kmeta_moment moment = kmeta_image_moment(d->images[side]);
+	const char *path = path_for_people(d->sides[side]->path);
+	struct kmeta_buffer *out = &d->common.out.buffer;
+	bool has_name;
+	int64_t offset;
+	int32_t epoch;
+
+	if (d->format == DIFF_JSON) {
+		buffer_text(out, side ? ",\"to\":{\"input\":" : "{\"from\":{\"input\":");
+		kmeta_string_json(out, d->sides[side]->name);
+		buffer_format(out, ",\"offset\":%lld,\"timestamp\":%lld}%s",
+		              (long long)moment.end_offset, (long long)moment.timestamp,
+		              side ? "}" : "");
+		return;
+	}
+	buffer_text(out, side ? " -> " : "");
+	path += shared_directories(path, path_for_people(d->sides[!side]->path));
+	/* The file name of a snapshot would only repeat its offset. */
+	has_name = !diff_one_log(d) &&
+	           (strchr(path, '/') || !logdir_checkpoint_name(path, &offset, &epoch));
+	if (has_name)
+		names_put_word(out, path);
+	if (!has_name || moment.end_offset)
+		buffer_format(out, "@%lld", (long long)moment.end_offset);
+	if (moment.timestamp > 0)
+		buffer_format(out, " (%.*s)", (int)strlen("2000-01-01T00:00:00"),
+		              time_text_in(moment.timestamp, d->common.flags & KMETA_SHOW_UTC).at);
+}
+
+void diff_heading(struct diff *d)
+{
+	struct kmeta_buffer *out = &d->common.out.buffer;
+
+	if (!d->needs_heading)
+		return;
+	d->needs_heading = false;
+	if (d->headings++ && d->format == DIFF_TEXT)
+		buffer_char(out, '\n');
+	put_heading_side(d, 0);
+	put_heading_side(d, 1);
+	buffer_char(out, '\n');
+}
+
+static void put_entry_details(struct diff *d, const struct summary_entry *entry)
+{
+	struct output *out = &d->common.out;
+
+	for (const struct summary_item *c = entry->details.first; c && output_drain(out);
+	     c = c->next)
+		buffer_format(&out->buffer, "      %s\n", c->text);
+	if (d->verbose && entry->related > entry->details.count)
+		buffer_format(&out->buffer, "      and %zu more\n",
+		              entry->related - entry->details.count);
+}
+
+static void put_entry_line(struct diff *d, size_t index)
+{
+	const char *heading = summary_heading(d->summary, index);
+	struct kmeta_buffer *out = &d->common.out.buffer;
+	const size_t start = out->size;
+
+	if (heading) {
+		color_put(out, d->common.flags, COLOR_BOLD);
+		buffer_text(out, heading);
+		color_put(out, d->common.flags, COLOR_PLAIN);
+		buffer_char(out, '\n');
+	}
+	buffer_text(out, "  ");
+	summary_entry_text(out, d->summary, d->summary->entries[index]);
+	buffer_char(out, '\n');
+	output_wrap(&d->common.out, start, strlen("  ~   ") + d->summary->name_width);
+	put_entry_details(d, d->summary->entries[index]);
+}
+
+/* The counts share the last line. */
+static void put_counted_entries(struct diff *d, size_t first)
+{
+	const struct summary *s = d->summary;
+	struct kmeta_buffer *out = &d->common.out.buffer;
+
+	diff_heading(d);
+	buffer_text(out, d->verbose ? "other" : summary_heading(s, first));
+	for (size_t i = first; i < s->count; i++) {
+		buffer_text(out, i == first ? ": " : ", ");
+		summary_entry_text(out, s, s->entries[i]);
+	}
+	buffer_text(out, d->verbose ? "\n" : " (-v lists everything)\n");
+	for (size_t i = first; i < s->count; i++)
+		put_entry_details(d, s->entries[i]);
+}
+
+enum kmeta_status diff_print_summary(struct diff *d, struct kmeta_finding *why)
+{
+	struct kmeta_buffer *out = &d->common.out.buffer;
+
+	if (summary_finish(d->summary, why) != KMETA_OK)
+		return KMETA_FAILED;
+	progress_hide(&d->common.progress);
+	for (size_t i = 0;
+	     i < d->summary->count && !d->common.quiet && output_drain(&d->common.out); i++) {
+		const struct summary_entry *entry = d->summary->entries[i];
+
+		if (d->name_only && (entry->sign == SIGN_COUNTED || entry->kind == KMETA_PARTITION))
+			continue;
+		if (entry->sign == SIGN_COUNTED && d->format == DIFF_TEXT) {
+			put_counted_entries(d, i);
+			break;
+		}
+		if (!d->summary->wants_details && d->limit >= 0 && d->printed++ >= d->limit) {
+			d->more++;
+			continue;
+		}
+		diff_heading(d);
+		if (d->format == DIFF_JSON) {
+			summary_entry_json(out, entry);
+			buffer_char(out, '\n');
+		} else if (d->name_only) {
+			buffer_format(out, "%s%s\n", entry->acl ? "acls/" : "",
+			              entry->acl ? entry->name : entry->key);
+		} else {
+			put_entry_line(d, i);
+		}
+	}
+	return KMETA_OK;
+}

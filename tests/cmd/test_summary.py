@@ -1,0 +1,128 @@
+# SPDX-License-Identifier: Apache-2.0
+"""Checks kmeta diff --summary against the full list of changes, and a series against its pairs."""
+import re
+from collections import Counter
+
+import pytest
+from kit import made
+from kit.batches import METADATA, batch, end_of
+from kit.commands import TESTDATA, kmeta, kmeta_json
+from kit.trials import lots, told
+
+NODE = TESTDATA / 'real/kraft-4.3-full/node-1'
+TOPIC, LITERAL, PREFIXED, READ, WRITE, ALLOW = 2, 3, 4, 3, 4, 3
+A, B, C, D = (bytes([n]) * 16 for n in range(1, 5))
+ORDERS = [made.topic('orders', A), made.partition(A, 0, [1, 2], [1, 2], 0)]
+
+
+def lines(*words):
+    return kmeta('diff', *words, statuses=(0, 1)).stdout.splitlines()
+
+
+def objects(*words):
+    return kmeta_json('diff', *words, statuses=(0, 1))
+
+
+def snapshot(folder, offset, records):
+    path = folder / f'{offset:020}-0000000001.checkpoint'
+    path.write_bytes(made.checkpoint([], [made.feature('metadata.version', 20), *records], 1))
+    return path
+
+
+def entries(*words):
+    return [' '.join(line.split()) for line in lines('--summary', *words) if line.startswith(('  ', 'not'))]
+
+
+def grant(uuid, operation, name='orders', pattern=LITERAL):
+    return made.acl(uuid, TOPIC, name, pattern, 'User:bob', '*', operation, ALLOW)
+
+
+def check_is_named(change, summary):
+    key, fields = change['key'], change['fields']
+    topics = {each['name']: each['fields'] for each in summary if each['entity'] == 'topic'}
+    if change['entity'] == 'topic' or 'replicas' in fields:
+        assert key['topic'] in topics
+    if key.get('resourceType') == 'topic':
+        assert topics[key['resource']][key['name']] == fields['value']
+
+
+def test_every_change_is_on_a_line_or_in_a_count():
+    logs = [NODE / METADATA, *sorted(TESTDATA.glob(f'stories/*/**/{METADATA}'))]
+    ends = {log: end_of(log) for log in logs}
+    seen = Counter()
+    for number, lot in lots(60):
+        log = lot.choice(logs)
+        words = [f'{log}@{lot.randrange(ends[log])}' for _ in range(2)]
+        words += lot.choice([[], [], ['--broker=11'], ['--not-topic=o*'], ['--ignore=partitionEpoch'], ['--by-name']])
+        with told(number, words):
+            changes, summary = objects(*words), objects('--summary', *words)
+            seen.update(each['change'] for each in summary)
+            assert sum(each['changes'] for each in summary) == len(changes)
+            assert all(each['text'] for each in summary if each['change'] == 'changed')
+            if '--by-name' in words:
+                continue
+            details = {line[6:] for line in lines('--summary', '-v', *words) if line.startswith(' ' * 6)}
+            assert details == {re.sub(r'  \(a.*\)$', '', line) for line in lines('-v', *words)}
+            for change in changes:
+                check_is_named(change, summary)
+            offline = sum(change['fields'].get('leader', [0, 0])[1] == -1 for change in changes)
+            assert offline == sum(each['fields']['partitions'] for each in summary if each['name'] == 'offline')
+    assert seen
+
+
+@pytest.mark.parametrize(('before', 'after', 'expected'), [
+    (ORDERS, [made.topic('orders', B), made.partition(B, 0, [1, 2], [1, 2], 0)], ['! orders deleted and recreated']),
+    ([*ORDERS, made.config(TOPIC, 'orders', 'retention.ms', '1')], [], ['- orders 1 partition, RF 2']),
+    (ORDERS, [ORDERS[0], made.partition(A, 0, [1, 3], [1], 1)],
+     ['! under-replicated 1 partition missing broker 3: orders/0',
+      '~ orders 1 partition reassigned from broker 2 to broker 3']),
+    (ORDERS, [ORDERS[0], made.partition(A, 0, [1, 2], [2, 1], 1)], ['not listed: 1 leader change (-v lists everything)']),
+    (ORDERS, [*ORDERS, made.config(TOPIC, 'orders', 'retention.ms', '60480000'),
+              made.config(TOPIC, 'orders', 'segment.bytes', '1610612736')],
+     ['~ orders retention.ms=60480000 (16h48m); segment.bytes=1610612736 (1.5 GiB)']),
+    ([made.config(4, '1', 'ssl.key.password', 'one')], [made.config(4, '1', 'ssl.key.password', 'two')],
+     ['~ broker/1 ssl.key.password changed']),
+    ([], [grant(A, WRITE), grant(B, READ), grant(C, READ, pattern=PREFIXED)],
+     ['+ User:bob allow read, write on topic orders', '+ User:bob allow read on topic orders (prefixed)']),
+    ([grant(A, READ), grant(B, WRITE)], [grant(C, READ)],
+     ['- User:bob allow write on topic orders', 'not listed: 1 ACL recreated unchanged (-v lists everything)']),
+    ([grant(A, READ), grant(B, READ)], [grant(A, READ)], ['not listed: 1 duplicate ACL (-v lists everything)']),
+    ([made.broker(1, False, A, B)], [made.broker(1, False, B, A)], []),
+    ([made.broker(1, False, A, B)], [made.broker(1, True, B, A)], ['~ 1 fenced']),
+])
+def test_wording(tmp_path, before, after, expected):
+    assert entries(snapshot(tmp_path, 10, before), snapshot(tmp_path, 20, after)) == expected
+
+
+def test_topics_include_their_growth():
+    assert entries('--only=topics', f'{NODE}@138', f'{NODE}@141') == ['~ orders partitions 6 -> 9']
+    assert not entries('--exclude=orders', f'{NODE}@138', f'{NODE}@141')
+
+
+def test_a_restart_changes_no_features():
+    [change] = objects('--only=brokers', f'{NODE}@1147', f'{NODE}@1148')
+    assert list(change['fields']) == ['incarnationId', 'brokerEpoch', 'inControlledShutdown']
+
+
+def test_two_clusters_match_without_the_prefix(tmp_path):
+    mirror = [made.topic('eu.orders', B), made.partition(B, 0, [7], [7], 0), grant(D, READ, 'eu.orders'),
+              made.config(TOPIC, 'eu.orders', 'retention.ms', '5')]
+    assert entries('--by-name', '--prefix=eu.', snapshot(tmp_path, 10, ORDERS), snapshot(tmp_path, 20, mirror)) == [
+        '~ orders RF 2 -> 1; retention.ms=5', '+ User:bob allow read on topic orders']
+
+
+def test_a_series_is_sorted_and_skips_equal_and_corrupt_snapshots(tmp_path):
+    files = [snapshot(tmp_path, offset, records) for offset, records in [(40, []), (20, ORDERS), (10, []), (30, ORDERS)]]
+    assert [re.sub(r' \(.*?\)', '', line) for line in lines('--name-only', '--summary', *files)] == [
+        '@10 -> @20', 'topics/orders', '', '@30 -> @40', 'topics/orders']
+    found = objects(*files)
+    assert [each for each in found if 'from' not in each] == objects(files[2], files[1]) + objects(files[3], files[0])
+    files[1].write_bytes(files[1].read_bytes()[:-9])
+    found = kmeta_json('diff', *files, statuses=(2,))
+    assert [(each['from']['offset'], each['to']['offset']) for each in found if 'from' in each] == [(10, 30), (30, 40)]
+
+
+def test_a_directory_alone_starts_at_its_snapshot(tmp_path):
+    assert lines(NODE) == lines(f'{NODE}@snapshot', NODE) != []
+    (tmp_path / f'{0:020}.log').write_bytes(batch(ORDERS))
+    assert 'has no snapshot' in kmeta('diff', tmp_path, statuses=(2,)).stderr
