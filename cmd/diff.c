@@ -148,6 +148,13 @@ static const struct command_option diff_options[] = {
 	            "begin with the oldest snapshot at or after their beginning.",
 	  TO_FLAG(struct diff, load.from_log),
 	  .excludes = "log" },
+	{ .name = "partial",
+	  .group = GROUP_READING,
+	  .help = "accept states with unknown values",
+	  .manual =
+	          "Accept a point before the oldest snapshot, or a log that starts late and has no snapshot. Unknown values are marked.",
+	  TO_FLAG(struct diff, load.partial),
+	  .excludes = "log" },
 	OUTPUT_OPTION(struct diff, format, diff_formats, "OUTPUT"),
 	{ .letter = 'n',
 	  .name = "limit",
@@ -279,6 +286,7 @@ static enum kmeta_status diff_run(struct common *c, struct kmeta_finding *why)
 	d->load.report = common_report;
 	d->load.progress = common_progress;
 	d->load.context = c;
+	d->load.flags = KMETA_LOAD_REWIND;
 	d->load.walk_flags = KMETA_WALK_NEWEST;
 	if (diff_choose_sides(d, why) != KMETA_OK)
 		return KMETA_FAILED;

@@ -10,6 +10,7 @@
 #include "problems/rule.h"
 #include "select/filter.h"
 #include "select/shell_path.h"
+#include "state/partial.h"
 
 static const struct option_word image_formats[] = {
 	[IMAGE_TEXT] = { "text", "default" },
@@ -203,9 +204,9 @@ static const struct command_option image_options[] = {
 	  TO_FLAG(struct image, load.from_log) },
 	{ .name = "partial",
 	  .group = GROUP_READING,
-	  .help = "accept a log whose beginning is missing",
-	  .manual = "Accept a log that begins late and has no snapshot, such as a single segment; "
-	            "see [PARTIAL LOGS].",
+	  .help = "accept a state with unknown values",
+	  .manual =
+	          "Accept a point before the oldest snapshot, or a log that starts late and has no snapshot; see [PARTIAL LOGS].",
 	  TO_FLAG(struct image, load.partial) },
 	{ .name = "strict",
 	  .group = GROUP_READING,
@@ -465,6 +466,23 @@ static unsigned flags_of_walk(const struct image *i)
 	                                                                      : i->walk_flags;
 }
 
+/* Reports the unknown values of a rewound state. False: the answer would depend on them. */
+static bool can_answer(struct image *i)
+{
+	/* Their rows also count partitions, or depend on brokers and configs. */
+	const unsigned derived = 1u << KMETA_TOPIC | 1u << KMETA_PARTITION | 1u << KMETA_BROKER;
+	struct kmeta_finding why;
+
+	if ((i->all || i->access || i->restart || i->without || i->format == IMAGE_HASH) &&
+	    partial_refuse(i->state, &why) != KMETA_OK) {
+		common_report(&i->common, &why);
+		return false;
+	}
+	if (!i->kinds || i->kinds & (derived | partial_kinds(i->state)))
+		common_say_rewound(&i->common, i->state, i->load.partial);
+	return true;
+}
+
 static enum kmeta_status load_and_print(struct image *i, struct kmeta_finding *why)
 {
 	struct common *c = &i->common;
@@ -472,6 +490,7 @@ static enum kmeta_status load_and_print(struct image *i, struct kmeta_finding *w
 
 	i->load.size = sizeof(i->load);
 	i->load.nearest = true;
+	i->load.flags = KMETA_LOAD_REWIND;
 	i->load.since = i->problems || i->restart;
 	i->load.since_checkpoint = i->restart;
 	i->load.strict = i->strict && !i->problems;
@@ -485,6 +504,8 @@ static enum kmeta_status load_and_print(struct image *i, struct kmeta_finding *w
 	status = i->problems ? image_load_for_problems(i, why)
 	                     : common_load(c, &i->state, i->input, &i->load, why);
 	progress_hide(&c->progress);
+	if (status == KMETA_OK && !can_answer(i))
+		return KMETA_OK;
 	if (status == KMETA_OK && image_suppose(i, why) != KMETA_OK)
 		return KMETA_FAILED;
 	if (status == KMETA_OK && (i->all || i->access))

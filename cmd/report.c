@@ -194,6 +194,7 @@ static enum kmeta_status open_story(struct report *r, struct kmeta_finding *why)
 	options.report = report_finding;
 	options.progress = common_progress;
 	options.context = r;
+	options.load_flags = KMETA_LOAD_REWIND;
 	r->log.best = r->log.nodes[0].input;
 	if (is_merged)
 		status = nodes_join(r, &r->log, why);
@@ -207,6 +208,9 @@ static enum kmeta_status open_story(struct report *r, struct kmeta_finding *why)
 		story_choose_topics(r->story, c->filter);
 	if (status == KMETA_OK && is_merged)
 		nodes_say_losses(r);
+	if (status == KMETA_OK && (!options.has_from || options.from.kind == KMETA_POINT_START))
+		input_note_skipped(c, r->log.best,
+		                   kmeta_image_moment(kmeta_story_image(r->story)).end_offset);
 	return status;
 }
 

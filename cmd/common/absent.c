@@ -8,6 +8,9 @@
 #include <string.h>
 
 #include "base/entity_path.h"
+#include "select/learn_names.h"
+#include "select/timestamp.h"
+#include "state/partial.h"
 
 static const char topics[] = "topics/";
 
@@ -246,6 +249,28 @@ static void put_absence(struct kmeta_buffer *out, const struct kmeta_image *stat
 	near_put(&near, out);
 }
 
+void absent_note_lost_names(struct common *c)
+{
+	for (size_t i = 0; i < c->inputs_count && !c->has_noted_lost_names && !c->quiet; i++) {
+		const struct lost_names lost = names_find_lost(c->inputs[i].path);
+		const struct time_text first =
+			time_text_in(lost.first_time, c->flags & KMETA_SHOW_UTC);
+		const struct time_text last =
+			time_text_in(lost.last_time, c->flags & KMETA_SHOW_UTC);
+
+		c->has_noted_lost_names = lost.count > 0;
+		if (lost.count == 1)
+			common_note(c, "1 topic whose name is no longer known was deleted at %s",
+			            first.at);
+		else if (lost.count)
+			common_note(
+				c,
+				"%lld topics whose names are no longer known were deleted between %s and %s",
+				(long long)lost.count, first.at, last.at);
+	}
+	c->has_noted_lost_names = true;
+}
+
 void absent_say(struct common *c, const struct kmeta_image *state, const char *word)
 {
 	struct kmeta_buffer path = { 0 }, text = { 0 };
@@ -255,10 +280,12 @@ void absent_say(struct common *c, const struct kmeta_image *state, const char *w
 		kmeta_buffer_add(&path, "", 1);
 		if (!path.failed)
 			put_absence(&text, state, word, path.at);
-		if (state && kmeta_image_partial_from(state) >= 0)
+		if (state && partial_lacks_base(state))
 			kmeta_buffer_format(&text, "; the log before @%lld is missing",
 			                    (long long)kmeta_image_partial_from(state));
 		absent_nothing(c, "%.*s", (int)text.size, text.at ? text.at : "");
+		if (!path.failed && !strncmp(path.at, topics, sizeof(topics) - 1))
+			absent_note_lost_names(c);
 	}
 	kmeta_buffer_release(&path);
 	kmeta_buffer_release(&text);

@@ -45,4 +45,7 @@ void absent_put_span(struct kmeta_buffer *out, const struct common *c, struct in
 __attribute__((format(printf, 2, 3))) void absent_nothing(struct common *c, const char *format,
                                                           ...);
 
+/* After a topic was not found: notes once that it may be one of the deleted, unnamed ones. */
+void absent_note_lost_names(struct common *c);
+
 #endif

@@ -133,6 +133,8 @@ static void say_sought(struct seeking *s, const struct sought *sought)
 		buffer_text(&s->name, "; put commas between names");
 	absent_nothing(s->common, "no %s is called '%s'%.*s", s->of_topics ? "topic" : "broker",
 	               sought->text, (int)s->name.size, s->name.at ? s->name.at : "");
+	if (s->of_topics)
+		absent_note_lost_names(s->common);
 }
 
 void absent_say_values(struct common *c, const char *term, const char *list,

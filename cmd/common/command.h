@@ -101,9 +101,10 @@ struct common {
 	struct option_list client_settings; /* one file for all hosts, or one for each */
 	const char *since, *until;          /* may be NULL */
 	bool times_count_from_end;          /* as end-10m does; set by inputs_clock() */
-	struct option_list terms;           /* the conditions of the filter, as they were given */
-	struct kmeta_filter *filter;        /* NULL before filters_prepare() */
-	char **typed;                       /* the operands, as they were typed */
+	bool has_noted_lost_names;
+	struct option_list terms;    /* the conditions of the filter, as they were given */
+	struct kmeta_filter *filter; /* NULL before filters_prepare() */
+	char **typed;                /* the operands, as they were typed */
 	size_t typed_count;
 	size_t named_addresses; /* how many of them options have named */
 	bool has_address_list;  /* one of these options takes a list */
@@ -250,5 +251,8 @@ void common_check_range(const struct common *c, const char *text);
 /* Resolves an input, and loads the state at its point. */
 enum kmeta_status common_load(struct common *c, struct kmeta_image **image, struct input *in,
                               const struct kmeta_load_options *options, struct kmeta_finding *why);
+
+/* Says from when a rewound state is complete. Unless it is accepted, the exit status becomes 2. */
+void common_say_rewound(struct common *c, const struct kmeta_image *state, bool is_accepted);
 
 #endif

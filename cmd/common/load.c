@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* load.c: loads the state of an input. */
 #include "command.h"
+#include "state/partial.h"
 #include "state/settings.h"
 
 enum kmeta_status common_load(struct common *c, struct kmeta_image **image, struct input *in,
@@ -17,4 +18,17 @@ enum kmeta_status common_load(struct common *c, struct kmeta_image **image, stru
 	if (is_first)
 		input_note_state(c, in, *image);
 	return KMETA_OK;
+}
+
+void common_say_rewound(struct common *c, const struct kmeta_image *state, bool is_accepted)
+{
+	struct kmeta_finding why;
+
+	if (!partial_is_rewound(state))
+		return;
+	partial_describe(state, is_accepted ? "" : "; use --partial to accept this", &why);
+	if (is_accepted)
+		common_note(c, "%s", why.message);
+	else
+		common_report(c, &why);
 }

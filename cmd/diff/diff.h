@@ -81,6 +81,9 @@ const char *diff_one_log(const struct diff *d);
 /* Notes the changes inside the day, minute or second that an input names as its point. */
 void diff_note_named_time(struct common *c, struct input *in);
 
+/* Reports unknown values in the two states. FAILED: this kind of comparison needs all values. */
+enum kmeta_status diff_check_partial(struct diff *d, struct kmeta_finding *why);
+
 /* Notes if one of two logs is the beginning of the other. */
 void diff_note_lag(struct diff *d);
 

@@ -2,8 +2,10 @@
 /* points.c: chooses the two points of a diff, and says where they are not what they seem. */
 
 #include "base/quote.h"
+#include "changes/certain.h"
 #include "diff.h"
 #include "select/address.h"
+#include "state/partial.h"
 #include <string.h>
 
 /* ---- --since and --until ---- */
@@ -27,6 +29,48 @@ enum kmeta_status diff_choose_sides(struct diff *d, struct kmeta_finding *why)
 const char *diff_one_log(const struct diff *d)
 {
 	return strcmp(d->sides[0]->path, d->sides[1]->path) == 0 ? d->sides[0]->path : NULL;
+}
+
+/* ---- points before the oldest snapshot ---- */
+
+/* A time before the log means @start, which is not where the segments start. */
+static void note_later_start(struct diff *d)
+{
+	const int64_t end_offset = kmeta_image_moment(d->images[0]).end_offset;
+	const struct log_mark *start = input_start(d->sides[1]);
+
+	if (start && start->offset < end_offset)
+		common_note(
+			&d->common,
+			"comparing from the oldest snapshot, @%lld; use --since=%lld --partial to include the records before it",
+			(long long)end_offset, (long long)start->offset);
+}
+
+enum kmeta_status diff_check_partial(struct diff *d, struct kmeta_finding *why)
+{
+	const size_t side = !d->images[0]->is_partial;
+	const struct kmeta_image *state = d->images[side];
+
+	if (d->sides[0]->window.until.kind == KMETA_POINT_START &&
+	    d->sides[1]->window.since.kind == KMETA_POINT_TIME && d->sides[1]->extent.is_directory)
+		note_later_start(d);
+	if (!state->is_partial)
+		return KMETA_OK;
+	d->common.address = d->sides[side]->address;
+	if (d->format == DIFF_SH || d->by_name)
+		return partial_is_rewound(state)
+		               ? partial_refuse(state, why)
+		               : finding_refuse(
+					 why, KMETA_MISSING_RECORDS, NULL,
+					 "--by-name and -o sh need complete states, but the log starts late");
+	if (partial_lacks_base(state))
+		common_note(
+			&d->common,
+			"the records before offset %lld are missing, so any entity may be missing too",
+			(long long)state->partial_from);
+	else if (!diff_is_certain(d->images[0], d->images[1], d->kinds ? d->kinds : ~0u))
+		common_say_rewound(&d->common, state, d->load.partial);
+	return KMETA_OK;
 }
 
 /* ---- a time stands for its end ---- */

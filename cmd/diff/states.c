@@ -11,7 +11,8 @@
 static enum kmeta_status load_from_one_log(struct diff *d, struct kmeta_finding *why)
 {
 	const struct kmeta_timeline_options options = { .size = sizeof(options),
-		                                        .dialect = d->load.dialect };
+		                                        .dialect = d->load.dialect,
+		                                        .load_flags = d->load.flags };
 	struct kmeta_reach_options reach = { .size = sizeof(reach),
 		                             .report = d->load.report,
 		                             .progress = d->load.progress,
@@ -48,7 +49,8 @@ static enum kmeta_status load_one_by_one(struct diff *d, struct kmeta_finding *w
 
 static bool is_one_log(const struct diff *d)
 {
-	return !d->load.from_log && diff_one_log(d) && d->sides[0]->extent.is_directory;
+	return !d->load.from_log && !d->load.partial && diff_one_log(d) &&
+	       d->sides[0]->extent.is_directory;
 }
 
 /* Also keeps the id of the first. */
@@ -103,6 +105,8 @@ static enum kmeta_status load_both(struct diff *d, struct kmeta_finding *why)
 				&d->common,
 				"these are two clusters, whose ids all differ: --by-name compares their content");
 	}
+	if (status == KMETA_OK)
+		status = diff_check_partial(d, why);
 	if (status == KMETA_OK)
 		note_about_sides(d);
 	return status;

@@ -146,7 +146,7 @@ static void note_begin(struct history *h)
 {
 	struct kmeta_buffer time = { 0 };
 
-	if (h->span.first_offset <= 0)
+	if (h->span.first_offset <= 0 || h->input->first_offset > h->span.first_offset)
 		return;
 	kmeta_print_time(&time, h->span.first_time, h->common.flags);
 	kmeta_buffer_add(&time, "", 1);
@@ -156,6 +156,7 @@ static void note_begin(struct history *h)
 	            h->span.first_time >= 0 && !time.failed ? ", " : "",
 	            h->span.first_time >= 0 && !time.failed ? time.at : "");
 	kmeta_buffer_release(&time);
+	input_note_skipped(&h->common, h->input, h->span.first_offset);
 	if (h->common.trouble && !h->at_start && !h->partial)
 		common_note(&h->common, "%s", partial_hint);
 }
@@ -228,10 +229,18 @@ static enum kmeta_status read_history(struct history *h, struct kmeta_point unti
 		.report = report_or_refuse,
 		.idle = history_idle,
 		.progress = common_progress,
-		.context = h
+		.context = h,
+		.load_flags = KMETA_LOAD_REWIND
 	};
 
-	return history_chosen(h->common.address, &library, h->common.filter, &h->span, why);
+	return history_chosen(h->common.address, &library, h->common.filter, &h->span, &h->rewound,
+	                      why);
+}
+
+static bool names_entity(const struct history *h)
+{
+	return h->common.words_count || h->common.filter->topics.count ||
+	       h->common.filter->brokers.count;
 }
 
 /* Prints the first state, after a history without changes. */
@@ -253,6 +262,7 @@ enum kmeta_status history_entities(struct history *h, struct kmeta_finding *why)
 	enum kmeta_status status;
 
 	h->events = h->at_start = h->changed = 0;
+	h->rewound.code = KMETA_SOUND;
 	status = read_history(h, h->input->window.until, why);
 	output_flush(&h->common.out);
 	if (status != KMETA_OK && why->code == KMETA_NO_CHECKPOINT) {
@@ -263,10 +273,12 @@ enum kmeta_status history_entities(struct history *h, struct kmeta_finding *why)
 	if (status != KMETA_OK)
 		return status;
 	note_begin(h);
+	if (h->rewound.code != KMETA_SOUND)
+		common_note(&h->common, "%s", h->rewound.message);
 	note_nothing(h);
 	say_absent(h);
 	if (!h->changed && h->at_start && h->span.first_offset > 0 && !h->elections &&
-	    h->input->origin != ORIGIN_PIPE)
+	    names_entity(h) && h->input->origin != ORIGIN_PIPE)
 		status = print_unchanged(h, why);
 	output_flush(&h->common.out);
 	return status;

@@ -26,6 +26,7 @@ struct line_head {
 struct history {
 	struct common common;
 	enum history_format format;
+	struct kmeta_finding rewound; /* see history_chosen() */
 	bool leaders, brokers, elections, unclean, follow, reverse, partial;
 	int64_t tail;        /* negative: not given */
 	int64_t limit;       /* the most lines to print; negative: no limit */

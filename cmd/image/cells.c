@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* cells.c: prints the cells of a table as values of CSV and JSON. */
 #include "base/quote.h"
+#include "print/entity.h"
 #include "print/scalar.h"
 #include "record/kind.h"
 #include "sheet.h"
@@ -60,8 +61,7 @@ static void put_settings_json(struct kmeta_buffer *out, const struct table_row *
 		}
 		scalar_string(out, kmeta_fields_find(setting.fields, "name")->value.bytes);
 		buffer_char(out, ':');
-		kmeta_field_json(out, setting.fields, kmeta_fields_find(setting.fields, "value"),
-		                 t->flags);
+		entity_member_json(out, &setting, "value", t->flags);
 		buffer_text(out, item->next ? "," : "");
 	}
 	buffer_char(out, '}');
@@ -76,7 +76,7 @@ void cell_put_json(struct kmeta_buffer *out, const struct table_row *row,
 	const bool is_number = value->kind == VALUE_NUMBER && !(column->flags & COLUMN_TEXT);
 
 	if (value->kind == VALUE_UNKNOWN)
-		buffer_text(out, "{\"unknown\":true}");
+		buffer_text(out, UNKNOWN_JSON);
 	else if (column->flags & COLUMN_WORDS)
 		put_settings_json(out, row);
 	else if (is_number && column->flags & COLUMN_FLAG)

@@ -2,6 +2,8 @@
 /* overview.c: prints the moment and the counts of a state. */
 #include "base/levels.h"
 #include "image.h"
+#include "state/partial.h"
+#include "state/totals.h"
 
 static void put_position(struct image *i)
 {
@@ -17,7 +19,10 @@ static void put_position(struct image *i)
 		kmeta_print_time(out, moment.timestamp, i->common.flags);
 	}
 	kmeta_buffer_format(out, "\n");
-	if (partial_from >= 0)
+	if (partial_is_rewound(i->state))
+		kmeta_buffer_format(out, "%-17s until @%lld: counts include only known entities\n",
+		                    "partial", (long long)i->state->rewound.complete.end_offset);
+	else if (partial_from >= 0)
 		kmeta_buffer_format(
 			out, "%-17s from @%lld on: the content of earlier records is unknown\n",
 			"partial", (long long)partial_from);
@@ -44,6 +49,7 @@ static bool has_row(const struct image *i, enum kmeta_entity_kind kind)
 void image_print_overview(struct image *i)
 {
 	const struct kmeta_partition_counts counts = kmeta_image_partitions(i->state);
+	const unsigned unknown = totals_unknown(i->state);
 	struct kmeta_buffer *out = &i->common.out.buffer;
 
 	put_position(i);
@@ -55,10 +61,17 @@ void image_print_overview(struct image *i)
 		if (kind == KMETA_TOPIC)
 			kmeta_buffer_format(
 				out,
-				", with %zu partitions: %zu without a leader, %zu under-replicated, "
-				"%zu reassigning",
-				kmeta_image_count(i->state, KMETA_PARTITION), counts.leaderless,
-				counts.under_replicated, counts.reassigning);
+				", with %s partitions: %s without a leader, %s under-replicated, %s reassigning",
+				total_text((int64_t)i->state->counts[KMETA_PARTITION], unknown,
+			                   TOTAL_PARTITIONS)
+					.at,
+				total_text((int64_t)counts.leaderless, unknown, TOTAL_LEADERLESS)
+					.at,
+				total_text((int64_t)counts.under_replicated, unknown,
+			                   TOTAL_UNDER_REPLICATED)
+					.at,
+				total_text((int64_t)counts.reassigning, unknown, TOTAL_REASSIGNING)
+					.at);
 		kmeta_buffer_format(out, "\n");
 	}
 	if (kmeta_image_open_transaction(i->state) >= 0)

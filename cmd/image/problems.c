@@ -7,6 +7,7 @@
 #include "../common/cause.h"
 #include "base/path.h"
 #include "image.h"
+#include "state/partial.h"
 
 /* How many problems of one kind to print without --limit. */
 enum { SHOWN = 20 };
@@ -139,7 +140,10 @@ static void put_counts(struct image *i, const size_t of[])
 	struct kmeta_buffer *out = &i->common.out.buffer;
 	const bool any = of[KMETA_ERROR] || of[KMETA_WARNING] || of[KMETA_NOTE];
 
-	kmeta_buffer_format(out, "%s", any ? "\n" : "no problems: ");
+	kmeta_buffer_format(out, "%s",
+	                    any                                       ? "\n"
+	                    : kmeta_image_partial_from(i->state) >= 0 ? "no known problems: "
+	                                                              : "no problems: ");
 	output_count(out, (int64_t)of[KMETA_ERROR], "error", "errors");
 	kmeta_buffer_format(out, ", ");
 	output_count(out, (int64_t)of[KMETA_WARNING], "warning", "warnings");
@@ -159,7 +163,9 @@ static void put_moment(struct image *i)
 		kmeta_buffer_format(out, ", ");
 		kmeta_print_time(out, moment.timestamp, i->common.flags);
 	}
-	if (partial_from >= 0)
+	if (partial_is_rewound(i->state))
+		kmeta_buffer_format(out, ", partial");
+	else if (partial_from >= 0)
 		kmeta_buffer_format(out,
 		                    ", only partly known, from @%lld "
 		                    "on",

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* tables.c: makes sheets of the chosen entities, with the columns of the browser. */
 #include "sheet.h"
+#include "state/partial.h"
 #include "state/walk.h"
 
 /* The one topic of a description has its settings in a table of their own. */
@@ -80,9 +81,12 @@ static enum kmeta_status print_sheet(struct image *i, enum kmeta_entity_kind kin
 static enum kmeta_status describe_topic(struct image *i, struct kmeta_bytes name,
                                         struct kmeta_finding *why)
 {
-	enum kmeta_status status = print_sheet(i, KMETA_TOPIC, described_topic, NULL, why);
+	/* An unknown config may hide an inherited one, so the row then shows the topic's own. */
+	const bool inherits = !partial_is_rewound(i->state);
+	enum kmeta_status status =
+		print_sheet(i, KMETA_TOPIC, inherits ? described_topic : NULL, NULL, why);
 
-	if (status == KMETA_OK)
+	if (status == KMETA_OK && inherits)
 		status = image_print_topic_settings(i, name, why);
 	return status == KMETA_OK ? print_sheet(i, KMETA_PARTITION, NULL, &name, why) : status;
 }

@@ -13,6 +13,7 @@
 #include "record/decode.h"
 #include "record/kind.h"
 #include "state/health.h"
+#include "state/partial.h"
 
 /* ---- matching ---- */
 
@@ -77,7 +78,7 @@ static bool passes_filter(const struct image *i, const struct kmeta_entity *enti
 {
 	const struct topic_names names = image_topic_names(i->state);
 
-	if (i->state->is_partial && !i->has_walked) {
+	if (partial_lacks_base(i->state) && !i->has_walked) {
 		const struct subject subject = subject_of_entity(entity);
 
 		filter_count_unjudged(i->common.filter, &subject, names);

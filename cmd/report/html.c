@@ -131,10 +131,12 @@ static void page_head(struct report *r)
 
 /* ---- the head of the page ---- */
 
-static void page_row(struct report *r, const char *what, int64_t before, int64_t after)
+static void page_row(struct report *r, const char *what, enum state_total total, int64_t before,
+                     int64_t after)
 {
-	PUT(r, "<tr><th scope=\"row\">%s</th><td>%lld</td><td>%lld</td></tr>\n", what,
-	    (long long)before, (long long)after);
+	PUT(r, "<tr><th scope=\"row\">%s</th><td>%s</td><td>%s</td></tr>\n", what,
+	    total_text(before, r->unknown_before, total).at,
+	    total_text(after, r->unknown_after, total).at);
 }
 
 /* Writes the nodes, and which part of the log each has if there are several. */
@@ -186,15 +188,16 @@ static enum kmeta_status page_frame(struct report *r, struct kmeta_finding *why)
 	PUT(r,
 	    "<table><thead><tr><th></th><th scope=\"col\">before</th><th scope=\"col\">after</th>"
 	    "</tr></thead><tbody>\n");
-	page_row(r, "brokers", r->before.brokers, r->after.brokers);
-	page_row(r, "brokers fenced", r->before.fenced, r->after.fenced);
-	page_row(r, "topics", r->before.topics, r->after.topics);
-	page_row(r, "partitions", r->before.partitions, r->after.partitions);
-	page_row(r, "partitions without leader", r->before.leaderless, r->after.leaderless);
-	page_row(r, "partitions whose leader is not in service", r->offline_before,
+	page_row(r, "brokers", TOTAL_BROKERS, r->before.brokers, r->after.brokers);
+	page_row(r, "brokers fenced", TOTAL_FENCED, r->before.fenced, r->after.fenced);
+	page_row(r, "topics", TOTAL_TOPICS, r->before.topics, r->after.topics);
+	page_row(r, "partitions", TOTAL_PARTITIONS, r->before.partitions, r->after.partitions);
+	page_row(r, "partitions without leader", TOTAL_LEADERLESS, r->before.leaderless,
+	         r->after.leaderless);
+	page_row(r, "partitions whose leader is not in service", TOTAL_OFFLINE, r->offline_before,
 	         r->offline_after);
-	page_row(r, "partitions under-replicated", r->before.under_replicated,
-	         r->after.under_replicated);
+	page_row(r, "partitions under-replicated", TOTAL_UNDER_REPLICATED,
+	         r->before.under_replicated, r->after.under_replicated);
 	PUT(r, "</tbody></table>\n");
 	return status;
 }

@@ -68,8 +68,16 @@ static void member_nodes(struct kmeta_buffer *out, const struct story_log *log)
 }
 
 static void member_counts(struct kmeta_buffer *out, const char *key,
-                          const struct kmeta_story_counts *c, int64_t offline)
+                          const struct kmeta_story_counts *c, int64_t offline, unsigned unknown)
 {
+	static const char *const keys[STATE_TOTALS] = {
+		[TOTAL_TOPICS] = "topics",         [TOTAL_PARTITIONS] = "partitions",
+		[TOTAL_LEADERLESS] = "leaderless", [TOTAL_UNDER_REPLICATED] = "underReplicated",
+		[TOTAL_BROKERS] = "brokers",       [TOTAL_FENCED] = "fenced",
+		[TOTAL_OFFLINE] = "offline"
+	};
+	size_t listed = 0;
+
 	kmeta_buffer_format(out, ",\"%s\":{\"brokers\":%lld", key, (long long)c->brokers);
 	member_number(out, "fenced", c->fenced);
 	member_number(out, "topics", c->topics);
@@ -77,7 +85,11 @@ static void member_counts(struct kmeta_buffer *out, const char *key,
 	member_number(out, "leaderless", c->leaderless);
 	member_number(out, "offline", offline);
 	member_number(out, "underReplicated", c->under_replicated);
-	kmeta_buffer_format(out, "}");
+	for (size_t i = 0; i < STATE_TOTALS; i++)
+		if (keys[i] && unknown >> i & 1)
+			kmeta_buffer_format(out, "%s\"%s\"", listed++ ? "," : ",\"unknown\":[",
+			                    keys[i]);
+	kmeta_buffer_format(out, listed ? "]}" : "}");
 }
 
 static void member_downtime(struct report *r, const char *key, enum kmeta_downtime_kind kind)
@@ -124,8 +136,10 @@ void report_json_summary(struct report *r)
 	if (r->events)
 		member_range(out, r);
 	member_text(out, "verdict", verdict.failed ? "" : verdict.at);
-	member_counts(out, "before", &r->before, r->offline_before);
-	member_counts(out, "after", &r->after, r->offline_after);
+	member_counts(out, "before", &r->before, r->offline_before, r->unknown_before);
+	member_counts(out, "after", &r->after, r->offline_after, r->unknown_after);
+	if (r->complete_from)
+		member_number(out, "completeFrom", r->complete_from);
 	member_downtime(r, "withoutLeader", KMETA_DOWNTIME_LEADERLESS);
 	member_downtime(r, "underMinIsr", KMETA_DOWNTIME_UNDER_MIN_ISR);
 	kmeta_buffer_format(out, ",\"complete\":%s", r->is_broken || r->gaps ? "false" : "true");

@@ -9,6 +9,7 @@
 #include "base/search.h"
 #include "quorum/history.h"
 #include "report.h"
+#include "state/partial.h"
 
 /* ---- clusters ---- */
 
@@ -141,7 +142,7 @@ void nodes_say_losses(struct report *r)
 		report_finding(r, &merged->doubts[i]);
 	/* If the range begins with a whole state, it needs nothing before that. */
 	if (r->story_options.has_from && start.end_offset &&
-	    kmeta_image_partial_from(kmeta_story_image(r->story)) < 0 &&
+	    !partial_lacks_base(kmeta_story_image(r->story)) &&
 	    from->value >= (from->kind == KMETA_POINT_TIME ? start.timestamp : start.end_offset))
 		return;
 	for (size_t i = 0; i < merged->gaps_count && merged->gaps[i].last < begin; i++) {

@@ -5,6 +5,7 @@
 
 #include "report.h"
 #include "select/filter.h"
+#include "state/partial.h"
 
 static bool is_of_broker(const struct kmeta_filter *filter, const struct kmeta_story_event *e)
 {
@@ -136,6 +137,8 @@ static enum kmeta_status begin_lanes(struct report *r, struct kmeta_finding *why
 		const struct kmeta_field *id = kmeta_fields_find(entity.fields, "brokerId"),
 					 *fenced = kmeta_fields_find(entity.fields, "fenced");
 
+		if (!fenced && entity.unknown)
+			continue;
 		event.broker = (int32_t)id->value.integer;
 		event.cause = fenced && fenced->value.integer ? KMETA_CAUSE_BROKER_FENCED
 		                                              : KMETA_CAUSE_BROKER_UNFENCED;
@@ -157,10 +160,11 @@ enum kmeta_status report_causes(const struct report *r, struct kmeta_causes **ca
 
 /* Counts the entities and offline partitions of the current state. */
 static enum kmeta_status count_state(const struct report *r, struct kmeta_story_counts *counts,
-                                     int64_t *offline, struct kmeta_finding *why)
+                                     int64_t *offline, unsigned *unknown, struct kmeta_finding *why)
 {
 	const enum kmeta_status status = kmeta_story_count(r->story, counts, why);
 
+	*unknown = totals_unknown(kmeta_story_image(r->story));
 	return status == KMETA_OK ? kmeta_image_offline(kmeta_story_image(r->story), offline, why)
 	                          : status;
 }
@@ -168,8 +172,11 @@ static enum kmeta_status count_state(const struct report *r, struct kmeta_story_
 enum kmeta_status report_read(struct report *r, struct kmeta_finding *why)
 {
 	struct kmeta_story_event event;
-	enum kmeta_status status = count_state(r, &r->before, &r->offline_before, why);
+	const struct kmeta_image *first = kmeta_story_image(r->story);
+	enum kmeta_status status =
+		count_state(r, &r->before, &r->offline_before, &r->unknown_before, why);
 
+	r->complete_from = partial_is_rewound(first) ? first->rewound.complete.end_offset : 0;
 	if (status == KMETA_OK)
 		status = begin_lanes(r, why);
 	while (status == KMETA_OK &&
@@ -182,5 +189,7 @@ enum kmeta_status report_read(struct report *r, struct kmeta_finding *why)
 	progress_hide(&r->common.progress);
 	if (r->lines.failed)
 		return common_fault(why, KMETA_OUT_OF_MEMORY, NULL, "out of memory");
-	return status == KMETA_END ? count_state(r, &r->after, &r->offline_after, why) : status;
+	return status == KMETA_END
+	               ? count_state(r, &r->after, &r->offline_after, &r->unknown_after, why)
+	               : status;
 }

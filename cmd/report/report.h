@@ -5,6 +5,7 @@
 
 #include "../common.h"
 #include "../common/open_place.h"
+#include "state/totals.h"
 
 enum report_format {
 	REPORT_TEXT,
@@ -143,9 +144,11 @@ struct report {
 	int64_t lost, unclean, shutdowns;
 	int64_t worst_leaderless; /* the highest number of partitions */
 	struct kmeta_story_counts before, after;
-	int64_t offline_before, offline_after; /* partitions whose leader is offline */
-	struct place_file *file;               /* NULL: standard output */
-	bool is_broken;                        /* the log has errors: "damage" is the first */
+	unsigned unknown_before, unknown_after; /* see totals_unknown() */
+	int64_t complete_from;                  /* the snapshot that was rewound; 0: none */
+	int64_t offline_before, offline_after;  /* partitions whose leader is offline */
+	struct place_file *file;                /* NULL: standard output */
+	bool is_broken;                         /* the log has errors: "damage" is the first */
 	struct kmeta_finding damage;
 	int64_t gaps, gap_offset; /* how many gaps the copy records, and where the first begins */
 	bool has_leapt;           /* over a gap, since the lanes began */

@@ -202,7 +202,10 @@ void report_gaps(struct kmeta_buffer *out, const struct report *r)
 {
 	const int64_t from = kmeta_image_partial_from(kmeta_story_image(r->story));
 
-	if (from >= 0)
+	if (r->complete_from)
+		kmeta_buffer_format(out, "; the state is complete from offset %lld",
+		                    (long long)r->complete_from);
+	else if (from >= 0)
 		kmeta_buffer_format(out, "; what was before offset %lld is unknown",
 		                    (long long)from);
 	if (r->gaps)
@@ -291,7 +294,9 @@ static void word_last_state(struct kmeta_buffer *out, const struct report *r,
 		kmeta_buffer_format(out, " a leader that is not in service");
 	}
 	if (has_leaders)
-		kmeta_buffer_format(out, "every partition has a leader");
+		kmeta_buffer_format(out, r->unknown_after >> TOTAL_LEADERLESS & 1
+		                                 ? "no partition is known to lack a leader"
+		                                 : "every partition has a leader");
 	if (weakness.size)
 		kmeta_buffer_format(out, has_leaders ? ", but " : "; ");
 	kmeta_buffer_add(out, weakness.data, weakness.size);

@@ -45,10 +45,14 @@ static void begin_item(struct report *r)
 
 /* ---- the head ---- */
 
-static void say_change(struct report *r, const char *what, int64_t before, int64_t after)
+static void say_change(struct report *r, const char *what, enum state_total total, int64_t before,
+                       int64_t after)
 {
-	kmeta_buffer_format(say_out(r), before == after ? "%s %lld" : "%s %lld -> %lld", what,
-	                    (long long)before, (long long)after);
+	const struct total_text was = total_text(before, r->unknown_before, total);
+	const struct total_text is = total_text(after, r->unknown_after, total);
+
+	kmeta_buffer_format(say_out(r), strcmp(was.at, is.at) ? "%s %s -> %s" : "%s %s", what,
+	                    was.at, is.at);
 }
 
 /* Prints the nodes, and which part of the log each has if there are several. */
@@ -105,18 +109,19 @@ static enum kmeta_status say_frame(struct report *r, struct kmeta_finding *why)
 	report_amount(out, r);
 	report_gaps(out, r);
 	kmeta_buffer_format(out, "%s", end);
-	say_change(r, "brokers", a->brokers, b->brokers);
-	say_change(r, ", fenced", a->fenced, b->fenced);
-	say_change(r, ", topics", a->topics, b->topics);
-	say_change(r, ", partitions", a->partitions, b->partitions);
+	say_change(r, "brokers", TOTAL_BROKERS, a->brokers, b->brokers);
+	say_change(r, ", fenced", TOTAL_FENCED, a->fenced, b->fenced);
+	say_change(r, ", topics", TOTAL_TOPICS, a->topics, b->topics);
+	say_change(r, ", partitions", TOTAL_PARTITIONS, a->partitions, b->partitions);
 	kmeta_buffer_format(out, "%s", end);
-	say_change(r, "partitions without leader", a->leaderless, b->leaderless);
+	say_change(r, "partitions without leader", TOTAL_LEADERLESS, a->leaderless, b->leaderless);
 	if (r->worst_leaderless > b->leaderless)
 		kmeta_buffer_format(out, " (%lld at the peak)", (long long)r->worst_leaderless);
 	if (r->offline_before || r->offline_after)
-		say_change(r, ", with a leader that is not in service", r->offline_before,
-		           r->offline_after);
-	say_change(r, ", under-replicated", a->under_replicated, b->under_replicated);
+		say_change(r, ", with a leader that is not in service", TOTAL_OFFLINE,
+		           r->offline_before, r->offline_after);
+	say_change(r, ", under-replicated", TOTAL_UNDER_REPLICATED, a->under_replicated,
+	           b->under_replicated);
 	kmeta_buffer_format(out, "\n");
 	return status;
 }

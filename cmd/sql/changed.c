@@ -134,7 +134,8 @@ static bool run_history(struct pull *pull, void *context, struct kmeta_finding *
 		                                 .seen = pull_event,
 		                                 .report = meet_in_history,
 		                                 .progress = step_in_history,
-		                                 .context = c };
+		                                 .context = c,
+		                                 .load_flags = KMETA_LOAD_REWIND };
 
 	(void)pull;
 	if (!c->arguments[1]) {

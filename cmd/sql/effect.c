@@ -6,6 +6,7 @@
 
 #include "base/finding.h"
 #include "pulled.h"
+#include "state/partial.h"
 #include "state/walk.h"
 
 struct pulled_cells {
@@ -33,6 +34,16 @@ static void note_assumption(const struct pulled_cursor *c, const char *text)
 		return;
 	byte_set_add(&sql->noted, bytes_of(text));
 	sql->options.note(sql->options.context, text);
+}
+
+static int take_complete_state(struct pulled_cursor *c)
+{
+	const int code = pulled_take_state(c);
+	struct kmeta_finding why;
+
+	if (code == SQLITE_OK && partial_refuse(sql_state_image(c->states[0]), &why) != KMETA_OK)
+		return sql_fail(c->common.base.pVtab, &why, c->arguments[0]);
+	return code;
 }
 
 static bool run_all_configs(struct pull *pull, void *context, struct kmeta_finding *why)
@@ -65,7 +76,7 @@ const struct pulled_kind pulled_all_configs = {
 	.columns = SETTINGS_CELLS,
 	.time = -1,
 	.arguments = { .first = SETTINGS_CELLS, .names = { "address" }, .needed = 1 },
-	.prepare = pulled_take_state,
+	.prepare = take_complete_state,
 	.run = run_all_configs,
 };
 
@@ -93,6 +104,6 @@ const struct pulled_kind pulled_access = {
 	.columns = ACCESS_CELLS,
 	.time = -1,
 	.arguments = { .first = ACCESS_CELLS, .names = { "address", "who", "host" }, .needed = 1 },
-	.prepare = pulled_take_state,
+	.prepare = take_complete_state,
 	.run = run_access,
 };

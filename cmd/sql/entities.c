@@ -327,7 +327,7 @@ static int entities_column(sqlite3_vtab_cursor *cursor, sqlite3_context *result,
 	else if (field)
 		sql_result_field(result, &c->scratch, c->entity.fields, field,
 		                 c->common.sql->options.flags);
-	else if (!as_text)
+	else if (!as_text && !kmeta_entity_is_unknown(&c->entity, wanted->name))
 		sql_result_default(result, c->entity.fields->schema, wanted);
 	return SQLITE_OK;
 }

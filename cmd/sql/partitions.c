@@ -6,6 +6,7 @@
 #include "base/buffer.h"
 #include "entities.h"
 #include "record/decode.h"
+#include "state/health.h"
 
 /* X(identifier, declaration, the field that it shows or NULL) */
 /* clang-format off */
@@ -32,28 +33,39 @@
 	X(TOPIC_ID, "topic_id TEXT", "topicId")
 /* clang-format on */
 
-#define AS_NUMBER(identifier, declaration, field)      PARTITION_##identifier,
+#define AS_NUMBER(identifier, declaration, field)      COLUMN_##identifier,
 #define AS_DECLARATION(identifier, declaration, field) declaration ", "
 #define AS_FIELD(identifier, declaration, field)       field,
 
-enum partition_column { PARTITION_COLUMNS(AS_NUMBER) PARTITION_ADDRESS };
+enum partition_column { PARTITION_COLUMNS(AS_NUMBER) COLUMN_ADDRESS };
 
 static const char *const partition_fields[] = { PARTITION_COLUMNS(AS_FIELD) };
 
 const char *const partitions_declaration =
 	"CREATE TABLE partitions(" PARTITION_COLUMNS(AS_DECLARATION) "address HIDDEN)";
 
-const int partitions_address = PARTITION_ADDRESS, partitions_topic = PARTITION_TOPIC,
-	  partitions_leader = PARTITION_LEADER;
+const int partitions_address = COLUMN_ADDRESS, partitions_topic = COLUMN_TOPIC,
+	  partitions_leader = COLUMN_LEADER;
 
-static int count_numbers(const struct entities_cursor *c, const char *name)
+/* Among the gathered leaders, this stands for NULL, and sorts first as that does. */
+enum { LEADER_IS_UNKNOWN = INT32_MIN };
+
+/* These functions leave the result NULL if it is unknown. */
+static void partition_put_count(const struct entities_cursor *c, sqlite3_context *result,
+                                const char *name)
 {
-	return (int)(fields_bytes(c->entity.fields, name).size / sizeof(int32_t));
+	if (!kmeta_entity_is_unknown(&c->entity, name))
+		sqlite3_result_int(
+			result, (int)(fields_bytes(c->entity.fields, name).size / sizeof(int32_t)));
 }
 
-static bool partition_is(const struct entities_cursor *c, struct kmeta_query query)
+static void partition_put_health(const struct entities_cursor *c, sqlite3_context *result,
+                                 unsigned bit)
 {
-	return kmeta_query_matches(&query, sql_state_image(c->state), &c->entity);
+	const struct kmeta_image *image = sql_state_image(c->state);
+
+	if (!(health_unknown_of_entity(image, &c->entity) & bit))
+		sqlite3_result_int(result, health_of_entity(image, &c->entity, bit) != 0);
 }
 
 static void partition_put_field(struct entities_cursor *c, sqlite3_context *result, int column)
@@ -62,6 +74,8 @@ static void partition_put_field(struct entities_cursor *c, sqlite3_context *resu
 	const struct kmeta_field *field = kmeta_fields_find(c->entity.fields, name);
 	const struct kmeta_schema *schema = kmeta_entity_kind_schema(KMETA_PARTITION);
 
+	if (kmeta_entity_is_unknown(&c->entity, name))
+		return;
 	if (field) {
 		sql_result_field(result, &c->scratch, c->entity.fields, field,
 		                 c->common.sql->options.flags);
@@ -74,40 +88,37 @@ static void partition_put_field(struct entities_cursor *c, sqlite3_context *resu
 
 void partitions_put_column(struct entities_cursor *c, sqlite3_context *result, int column)
 {
-	if (c->leaders && column == PARTITION_LEADER) {
+	if (c->leaders && column == COLUMN_LEADER &&
+	    (c->leaders[c->row] != LEADER_IS_UNKNOWN || !sql_state_image(c->state)->is_partial)) {
 		sqlite3_result_int(result, c->leaders[c->row]);
 		return;
 	}
-	if (c->leaders && column != PARTITION_ADDRESS)
+	if (c->leaders && column != COLUMN_ADDRESS)
 		return;
 	switch ((enum partition_column)column) {
-	case PARTITION_TOPIC:
+	case COLUMN_TOPIC:
 		sqlite3_result_text64(result, (const char *)c->entity.topic_name.data,
 		                      c->entity.topic_name.size, SQLITE_TRANSIENT, SQLITE_UTF8);
 		break;
-	case PARTITION_REPLICA_COUNT:
-		sqlite3_result_int(result, count_numbers(c, "replicas"));
+	case COLUMN_REPLICA_COUNT:
+		partition_put_count(c, result, "replicas");
 		break;
-	case PARTITION_ISR_COUNT:
-		sqlite3_result_int(result, count_numbers(c, "isr"));
+	case COLUMN_ISR_COUNT:
+		partition_put_count(c, result, "isr");
 		break;
-	case PARTITION_UNDER_REPLICATED:
-		sqlite3_result_int(
-			result, partition_is(c, (struct kmeta_query){ .under_replicated = true }));
+	case COLUMN_UNDER_REPLICATED:
+		partition_put_health(c, result, HEALTH_UNDER_REPLICATED);
 		break;
-	case PARTITION_LEADERLESS:
-		sqlite3_result_int(result,
-		                   partition_is(c, (struct kmeta_query){ .leaderless = true }));
+	case COLUMN_LEADERLESS:
+		partition_put_health(c, result, HEALTH_LEADERLESS);
 		break;
-	case PARTITION_UNDER_MIN_ISR:
-		sqlite3_result_int(result,
-		                   partition_is(c, (struct kmeta_query){ .under_min_isr = true }));
+	case COLUMN_UNDER_MIN_ISR:
+		partition_put_health(c, result, HEALTH_UNDER_MIN_ISR);
 		break;
-	case PARTITION_REASSIGNING:
-		sqlite3_result_int(result,
-		                   partition_is(c, (struct kmeta_query){ .reassigning = true }));
+	case COLUMN_REASSIGNING:
+		partition_put_health(c, result, HEALTH_REASSIGNING);
 		break;
-	case PARTITION_ADDRESS:
+	case COLUMN_ADDRESS:
 		sql_result_argument(result, &c->common, 0);
 		break;
 	default:
@@ -164,7 +175,8 @@ int partitions_gather_leaders(struct entities_cursor *c)
 			const struct kmeta_field *field = kmeta_fields_find(fields, "leader");
 
 			field_at = field ? (size_t)(field - fields->at) : 0;
-			c->leaders[c->leaders_count++] = field ? (int32_t)field->value.integer : -1;
+			c->leaders[c->leaders_count++] =
+				field ? (int32_t)field->value.integer : LEADER_IS_UNKNOWN;
 			continue;
 		}
 		c->leaders[c->leaders_count++] = (int32_t)fields->at[field_at].value.integer;
@@ -184,11 +196,11 @@ struct led_partition {
 static sqlite3_int64 rowid_of(const struct entities_cursor *c, const struct kmeta_entity *partition)
 {
 	const struct kmeta_field *id =
-		kmeta_fields_find(partition->fields, partition_fields[PARTITION_TOPIC_ID]);
+		kmeta_fields_find(partition->fields, partition_fields[COLUMN_TOPIC_ID]);
 
 	return sql_rowid(&c->common,
 	                 id ? sql_hash(0, id->value.bytes.data, id->value.bytes.size) : 0,
-	                 fields_integer(partition->fields, partition_fields[PARTITION_NUMBER], -1));
+	                 fields_integer(partition->fields, partition_fields[COLUMN_NUMBER], -1));
 }
 
 /* Takes a second walk, since few statements that count by leader need rowids. */
@@ -207,7 +219,8 @@ static int gather_rowids(struct entities_cursor *c)
 		if (entity.kind == KMETA_PARTITION)
 			c->led[count++] = (struct led_partition){
 				(int32_t)fields_integer(entity.fields,
-				                        partition_fields[PARTITION_LEADER], -1),
+				                        partition_fields[COLUMN_LEADER],
+				                        LEADER_IS_UNKNOWN),
 				rowid_of(c, &entity)
 			};
 	kmeta_walk_close(walk);

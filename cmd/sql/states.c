@@ -10,6 +10,7 @@
 #include "base/path.h"
 #include "base/port.h"
 #include "sql.h"
+#include "state/partial.h"
 #include "state/settings.h"
 
 /* The most bytes of memory for states that no cursor uses. */
@@ -221,7 +222,8 @@ static int load_kept_state(struct sql_cursor *cursor, char *path, struct kmeta_p
 		                                    .dialect = cursor->sql->options.dialect,
 		                                    .report = meet_while_loading,
 		                                    .progress = step_while_loading,
-		                                    .context = cursor };
+		                                    .context = cursor,
+		                                    .flags = KMETA_LOAD_REWIND };
 	struct sql_state *state = calloc(1, sizeof(*state));
 	struct window window = WINDOW_WHOLE;
 	struct kmeta_finding why;
@@ -230,6 +232,11 @@ static int load_kept_state(struct sql_cursor *cursor, char *path, struct kmeta_p
 	if (code == SQLITE_OK &&
 	    kmeta_image_load(&state->image, path, point, &options, &why) != KMETA_OK)
 		code = sql_fail(cursor->base.pVtab, &why, path);
+	if (code == SQLITE_OK && partial_is_rewound(state->image)) {
+		partial_describe(state->image,
+		                 cursor->salvage ? "" : "; with salvage, they are NULL", &why);
+		code = sql_meet(cursor, &why);
+	}
 	window.until = point;
 	window.is_about_state = true;
 	if (code == SQLITE_OK && sql_lacks_end(path, &window, &why))

@@ -181,7 +181,7 @@ static void cell_time(const struct table_row *row, const struct column *column,
 	const struct kmeta_field *field = field_of_row(row, column->field);
 
 	if (field_is_unknown(row, column->field) || !field) {
-		cell_nothing(value, text, field ? VALUE_UNKNOWN : VALUE_NONE);
+		cell_nothing(value, text, row->entity->unknown ? VALUE_UNKNOWN : VALUE_NONE);
 		return;
 	}
 	value->kind = VALUE_NUMBER;
@@ -200,7 +200,7 @@ static void cell_level(const struct table_row *row, const struct column *column,
 		name && level ? level_name(name->value.bytes, level->value.integer) : NULL;
 
 	if (!word) {
-		cell_nothing(value, text, VALUE_NONE);
+		cell_nothing(value, text, row->entity->unknown ? VALUE_UNKNOWN : VALUE_NONE);
 		return;
 	}
 	value->kind = VALUE_TEXT;
@@ -336,6 +336,10 @@ static void cell_reassigning(const struct table_row *row, const struct column *c
 	} sides[] = { { "addingReplicas", "+" }, { "removingReplicas", "-" } };
 
 	(void)column;
+	if (health_unknown_of_entity(row->table->image, row->entity) & HEALTH_REASSIGNING) {
+		cell_nothing(value, text, VALUE_UNKNOWN);
+		return;
+	}
 	value->kind = VALUE_LIST;
 	for (size_t side = 0; side < 2; side++) {
 		const struct kmeta_bytes ids = ids_of(row, sides[side].field);
@@ -362,24 +366,18 @@ static bool may_be_wrong(const struct table_row *row)
 	       ids_of(row, "addingReplicas").size || ids_of(row, "removingReplicas").size;
 }
 
-/* The same conditions as the options of kmeta-image. */
-enum { QUERY_LEADERLESS, QUERY_UNDER_REPLICATED, QUERY_UNDER_MIN_ISR };
-
+/* The same conditions as the options of kmeta-image. The column's number is a HEALTH_ bit. */
 static void cell_query(const struct table_row *row, const struct column *column,
                        struct table_value *value, struct kmeta_buffer *text)
 {
-	static const struct kmeta_query queries[] = {
-		[QUERY_LEADERLESS] = { .leaderless = true },
-		[QUERY_UNDER_REPLICATED] = { .under_replicated = true },
-		[QUERY_UNDER_MIN_ISR] = { .under_min_isr = true },
-	};
+	const struct kmeta_image *image = row->table->image;
 
-	if (field_is_unknown(row, column->field))
+	if (health_unknown_of_entity(image, row->entity) & column->number)
 		cell_nothing(value, text, VALUE_UNKNOWN);
 	else
 		cell_flag(value, text,
-		          may_be_wrong(row) && kmeta_query_matches(&queries[column->number],
-		                                                   row->table->image, row->entity));
+		          may_be_wrong(row) &&
+		                  health_of_entity(image, row->entity, (unsigned)column->number));
 }
 
 /* The worst that is wrong, and whether it is being moved. */
@@ -395,7 +393,10 @@ static void cell_partition_wrong(const struct table_row *row, const struct colum
 
 	(void)column;
 	if (!health) {
-		cell_nothing(value, text, row->entity->unknown ? VALUE_UNKNOWN : VALUE_NONE);
+		cell_nothing(value, text,
+		             health_unknown_of_entity(row->table->image, row->entity)
+		                     ? VALUE_UNKNOWN
+		                     : VALUE_NONE);
 		return;
 	}
 	value->kind = VALUE_TEXT;
@@ -413,10 +414,43 @@ static uint32_t tally_of(const struct table_row *row, size_t which)
 	return t->tallies ? t->tallies[row->number * t->about->tallies + which] : 0;
 }
 
+/* Returns the totals that are unknown for a topic, or for any broker. */
+static unsigned unknown_totals_of(const struct table_row *row)
+{
+	const struct kmeta_image *image = row->table->image;
+
+	if (row->entity->kind != KMETA_TOPIC || !partial_is_rewound(image))
+		return row->table->unknown_totals;
+	return totals_unknown_of_topic(image, image_topic(image, ids_of(row, "topicId").data));
+}
+
+/* Without any snapshot, the tallies are documented to cover only the known partitions. */
+static bool tally_is_unknown(const struct table_row *row, size_t which)
+{
+	/* For each tally, a total that depends on the same fields. */
+	static const enum state_total of_topic[] = { [TALLY_PARTITIONS] = TOTAL_PARTITIONS,
+		                                     [TALLY_LEADERLESS] = TOTAL_LEADERLESS,
+		                                     [TALLY_UNDER_REPLICATED] =
+		                                             TOTAL_UNDER_REPLICATED,
+		                                     [TALLY_REASSIGNING] = TOTAL_REASSIGNING,
+		                                     [TALLY_OVERRIDES] = TOTAL_PARTITIONS };
+	static const enum state_total of_broker[] = { [TALLY_LEADERS] = TOTAL_LEADERLESS,
+		                                      [TALLY_REPLICAS] = TOTAL_UNDER_REPLICATED,
+		                                      [TALLY_BEHIND] = TOTAL_UNDER_REPLICATED };
+
+	return partial_is_rewound(row->table->image) &&
+	       unknown_totals_of(row) >>
+	                       (row->entity->kind == KMETA_TOPIC ? of_topic : of_broker)[which] &
+	               1;
+}
+
 static void cell_tally(const struct table_row *row, const struct column *column,
                        struct table_value *value, struct kmeta_buffer *text)
 {
-	cell_number(value, text, tally_of(row, column->number));
+	if (tally_is_unknown(row, column->number))
+		cell_nothing(value, text, VALUE_UNKNOWN);
+	else
+		cell_number(value, text, tally_of(row, column->number));
 }
 
 /* The replication factor of a topic: "3", or "1-3" if its partitions differ. */
@@ -454,8 +488,7 @@ static void cell_topic_wrong(const struct table_row *row, const struct column *c
 		value->kind = VALUE_TEXT;
 	}
 	if (value->kind != VALUE_TEXT)
-		cell_nothing(value, text,
-		             row->table->image->is_partial ? VALUE_UNKNOWN : VALUE_NONE);
+		cell_nothing(value, text, unknown_totals_of(row) ? VALUE_UNKNOWN : VALUE_NONE);
 }
 
 static int settings_by_key(const void *a, const void *b)
@@ -479,9 +512,10 @@ static void put_settings(const struct entity_table *t, const struct item **items
 		buffer_text(text, i ? " " : "");
 		kmeta_field_text(text, setting.fields, kmeta_fields_find(setting.fields, "name"),
 		                 t->flags);
-		buffer_char(text, '=');
-		kmeta_field_text(text, setting.fields, kmeta_fields_find(setting.fields, "value"),
-		                 t->flags);
+		buffer_text(text, setting.unknown ? "=?" : "=");
+		if (!setting.unknown)
+			kmeta_field_text(text, setting.fields,
+			                 kmeta_fields_find(setting.fields, "value"), t->flags);
 	}
 	snapshot_release(&view);
 }
@@ -498,7 +532,8 @@ static void cell_settings(const struct table_row *row, const struct column *colu
 
 	(void)column;
 	if (!resource || !room) {
-		cell_nothing(value, text, VALUE_NONE);
+		cell_nothing(value, text,
+		             tally_is_unknown(row, TALLY_OVERRIDES) ? VALUE_UNKNOWN : VALUE_NONE);
 		return;
 	}
 	value->kind = VALUE_TEXT;
@@ -555,14 +590,14 @@ static const struct column partition_columns[] = {
 	{ "leader-epoch", cell_field, "leaderEpoch", 0, 12, RIGHT, 0, FROM(digits, "leaderEpoch") },
 	{ "recovery", cell_field, "leaderRecoveryState", 0, 10, WRONG, CAUTION,
 	  FROM(NULL, "leaderRecoveryState") },
-	{ "under-min-isr", cell_query, "isr", QUERY_UNDER_MIN_ISR, 13, FLAG | WRONG, ALARM,
+	{ "under-min-isr", cell_query, "isr", HEALTH_UNDER_MIN_ISR, 13, FLAG | WRONG, ALARM,
 	  FROM(yes_or_no, "topicId", "replicas", "isr") },
 	{ "directories", cell_field, "directories", 0, 48, 0, 0, FROM(NULL, "directories") },
 	{ "topic-id", cell_field, "topicId", 0, 22, TEXT, 0, FROM(NULL, "topicId") },
 	{ "rf", cell_size, "replicas", 0, 4, RIGHT | HIDDEN, 0, FROM(digits, "replicas") },
-	{ "leaderless", cell_query, "leader", QUERY_LEADERLESS, 10, FLAG | HIDDEN | WRONG, ALARM,
+	{ "leaderless", cell_query, "leader", HEALTH_LEADERLESS, 10, FLAG | HIDDEN | WRONG, ALARM,
 	  FROM(yes_or_no, "leader") },
-	{ "under-replicated", cell_query, "isr", QUERY_UNDER_REPLICATED, 16, FLAG | HIDDEN | WRONG,
+	{ "under-replicated", cell_query, "isr", HEALTH_UNDER_REPLICATED, 16, FLAG | HIDDEN | WRONG,
 	  CAUTION, FROM(yes_or_no, "replicas", "isr", "addingReplicas") },
 	{ "wrong", cell_partition_wrong, NULL, 0, 28, TEXT | HIDDEN, 0, NULL },
 };

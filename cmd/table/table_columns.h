@@ -5,6 +5,8 @@
 
 #include <kmeta.h>
 
+#include "state/totals.h"
+
 struct entity_table;
 
 /* The value of a cell. A flag is a number: 1 or 0. */
@@ -83,18 +85,6 @@ enum {
 };
 enum { TALLY_LEADERS, TALLY_REPLICAS, TALLY_BEHIND, TALLIES_OF_BROKER };
 
-/* What the headline counts. */
-enum table_total {
-	TOTAL_TOPICS,
-	TOTAL_PARTITIONS,
-	TOTAL_LEADERLESS,
-	TOTAL_UNDER_REPLICATED,
-	TOTAL_REASSIGNING,
-	TOTAL_BROKERS,
-	TOTAL_FENCED,
-	TABLE_TOTALS
-};
-
 /* The most columns of a kind. */
 enum { TABLE_COLUMNS = 24 };
 
@@ -125,7 +115,8 @@ struct entity_table {
 	uint32_t *tallies;        /* about->tallies of each entity */
 	struct table_node *nodes; /* the brokers, sorted */
 	size_t nodes_count;
-	size_t totals[TABLE_TOTALS];
+	size_t totals[STATE_TOTALS]; /* for the headline */
+	unsigned unknown_totals;
 	struct kmeta_entity entity; /* of the last row that was read */
 };
 

@@ -157,6 +157,7 @@ bool table_tally(struct entity_table *t, kmeta_progress *progress, void *context
 	         kmeta_walk_open(&walk, t->image, 0, &why) == KMETA_OK;
 	t->totals[TOTAL_TOPICS] = kmeta_image_count(t->image, KMETA_TOPIC);
 	t->totals[TOTAL_PARTITIONS] = all;
+	t->unknown_totals = totals_unknown(t->image);
 	while (enough && kmeta_walk_next(walk, &entity, &why) == KMETA_OK) {
 		if (entity.kind > KMETA_PARTITION)
 			break;

@@ -43,7 +43,7 @@ complete -c kmeta-image -l without -x -d 'Simulate the loss of these brokers, ra
 complete -c kmeta-image -l min-isr -x -d 'The brokers\' static min.insync.replicas (default: 1)'
 complete -c kmeta-image -l config -x -d 'Also read this server.properties'
 complete -c kmeta-image -l from-log -d 'Ignore snapshots, and replay the log segments'
-complete -c kmeta-image -l partial -d 'Accept a log whose beginning is missing'
+complete -c kmeta-image -l partial -d 'Accept a state with unknown values'
 complete -c kmeta-image -l strict -d 'Stop at the first record that Kafka rejects'
 complete -c kmeta-image -l accept-unknown -d 'Do not fail on records from a newer Kafka release or another distribution'
 complete -c kmeta-image -l command-config -x -d 'Client properties (TLS, SASL) for HOST:PORT'

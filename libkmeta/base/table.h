@@ -74,6 +74,14 @@ static inline void *table_likely(const struct table *t, uint64_t hash)
 	return t->capacity ? t->slots[i].value : NULL;
 }
 
+/* Returns the next value, or NULL at the end. Begin with "slot" 0. */
+static inline void *table_next(const struct table *t, size_t *slot)
+{
+	while (*slot < t->capacity && !t->slots[*slot].value)
+		++*slot;
+	return *slot < t->capacity ? t->slots[(*slot)++].value : NULL;
+}
+
 /* Adds a value whose key the table does not have yet. False: out of memory. */
 KMETA_CHECKED bool table_add(struct table *t, uint64_t hash, void *value);
 

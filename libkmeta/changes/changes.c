@@ -24,7 +24,7 @@ struct look {
 	uint8_t topic_id[IMAGE_ID];
 	int32_t partition;
 	struct kmeta_buffer key; /* of an item */
-	bool existed;
+	bool existed, is_uncertain;
 	struct kmeta_entity entity; /* before the record; borrows from the members below */
 	struct kmeta_buffer value, entity_key, topic_name;
 	struct kmeta_fields fields;
@@ -123,7 +123,7 @@ static struct look *new_look(struct changes *c, enum kmeta_entity_kind kind)
 	}
 	look = &c->looks[c->looks_count++];
 	look->kind = kind;
-	look->existed = false;
+	look->existed = look->is_uncertain = false;
 	return look;
 }
 
@@ -190,6 +190,7 @@ static enum kmeta_status look_at_item(struct changes *c, enum kmeta_entity_kind 
 	if (!look)
 		return finding_memory(why);
 	copy(&look->key, key);
+	look->is_uncertain = partial_is_uncertain(c->image, kind, key);
 	return look->key.failed ? finding_memory(why) : finish_look(c, look, why);
 }
 
@@ -257,7 +258,7 @@ static enum kmeta_status look_at_named_partition(struct changes *c, const struct
 	topic = replay_topic(r);
 	if (!topic)
 		return KMETA_OK;
-	if (c->image->is_partial)
+	if (partial_lacks_base(c->image))
 		return look_at_partition(c, topic, id, r->why);
 	if (c->filter && !c->filter->partition(c->filter->context, topic, id))
 		return KMETA_OK;
@@ -275,7 +276,8 @@ static enum kmeta_status look_at_elr(struct changes *c, const struct topic *topi
 	if (!partition_list_fill(&c->partitions, topic))
 		return finding_memory(why);
 	for (size_t i = 0; i < c->partitions.count && status == KMETA_OK; i++)
-		if (partition_has_elr(c->partitions.at[i]))
+		if (partition_has_elr(c->partitions.at[i]) ||
+		    c->partitions.at[i]->unknown & UNKNOWN_ELRS)
 			status = look_at_partition(c, topic, c->partitions.at[i]->id, why);
 	return status;
 }
@@ -307,21 +309,15 @@ static enum kmeta_status look_at_clearing(struct changes *c, struct kmeta_bytes 
 static enum kmeta_status look_at_named(struct changes *c, const struct kmeta_record *record,
                                        const struct kmeta_fields *fields, struct kmeta_finding *why)
 {
-	const struct record_kind *kind = record_kind(record->control, record->type);
 	struct kmeta_buffer key = { 0 };
-	bool is_named = true;
+	enum kmeta_entity_kind kind;
+	const bool is_named = image_key_of_record(&key, record, fields, &kind);
 	enum kmeta_status status = KMETA_OK;
 
-	if (!kind || !kind->has_entity)
-		return KMETA_OK;
-	if (kind->number)
-		image_key_number(&key, fields_must_have(fields, kind->number)->value.integer);
-	else
-		is_named = image_key(&key, kind->entity, fields);
 	if (key.failed)
 		status = finding_memory(why);
 	else if (is_named)
-		status = look_at_item(c, kind->entity, kmeta_buffer_bytes(&key), why);
+		status = look_at_item(c, kind, kmeta_buffer_bytes(&key), why);
 	kmeta_buffer_release(&key);
 	return status;
 }
@@ -435,7 +431,8 @@ static enum kmeta_status report_partition(struct changes *c, struct kmeta_event 
 
 	if (!is)
 		return KMETA_OK;
-	if (c->filter && c->filter->only_printed && partition_change_take(&c->change, was, is)) {
+	if (c->filter && c->filter->only_printed && !(was && was->unknown) && !is->unknown &&
+	    partition_change_take(&c->change, was, is)) {
 		if (c->change.differing)
 			report_change(c, event, was ? &c->change.entity : NULL, &c->change.entity);
 		return KMETA_OK;
@@ -466,6 +463,12 @@ static enum kmeta_status after(void *context, const struct replay *r)
 
 		if (status != KMETA_OK && status != KMETA_END)
 			return status;
+		if (exists && look->is_uncertain) {
+			if (keep_look(look, &now, r->why) != KMETA_OK)
+				return KMETA_FAILED;
+			partial_hide(&look->entity, &look->fields, partial_values(look->kind));
+			look->existed = true;
+		}
 		/* new_look() may have moved the array of looks. */
 		look->entity.fields = &look->fields;
 		if (look->existed && exists && kmeta_entity_same(&look->entity, &now))

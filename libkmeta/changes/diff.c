@@ -8,6 +8,7 @@
 
 #include "base/buffer.h"
 #include "base/finding.h"
+#include "state/partial.h"
 #include "state/snapshot.h"
 
 /* ---- entities ---- */
@@ -35,7 +36,7 @@ bool kmeta_entity_same(const struct kmeta_entity *a, const struct kmeta_entity *
 {
 	const struct kmeta_fields *x = a->fields, *y = b->fields;
 
-	if (x->schema != y->schema || x->count != y->count)
+	if (x->schema != y->schema || x->count != y->count || a->unknown != b->unknown)
 		return false;
 	for (size_t i = 0; i < x->count; i++)
 		if (!same_field(&x->at[i], &y->at[i]))
@@ -61,6 +62,8 @@ struct diff {
 	struct partition_list old_partitions, new_partitions; /* of the current topics */
 	kmeta_change_seen *seen;
 	void *context;
+	const struct kmeta_image
+		*with_unnamed; /* has an unnamed topic that the other lacks; or NULL */
 	bool stopped;
 };
 
@@ -84,7 +87,7 @@ static const struct item *if_written(const struct snapshot *v, const struct item
 
 static bool same_item(const struct item *a, const struct item *b)
 {
-	return a == b || (a && b && a->value_size == b->value_size &&
+	return a == b || (a && b && a->unknown == b->unknown && a->value_size == b->value_size &&
 	                  !memcmp(a->value, b->value, a->value_size));
 }
 
@@ -145,13 +148,19 @@ static bool find_topics(struct diff *d)
 		const struct topic *was = before->slots[i].value;
 		const struct topic *is = was ? same_topic(&d->after, was) : NULL;
 
+		if (was && !is && was->is_unnamed)
+			d->with_unnamed = d->before.image;
 		if (was && !(is && same_partitions(d, was, is)) && !add_pair(&d->topics, was, is))
 			return false;
 	}
 	for (size_t i = 0; i < after->capacity; i++) {
 		const struct topic *is = after->slots[i].value;
 
-		if (is && !same_topic(&d->before, is) && !add_pair(&d->topics, NULL, is))
+		if (!is || same_topic(&d->before, is))
+			continue;
+		if (is->is_unnamed)
+			d->with_unnamed = d->after.image;
+		if (!add_pair(&d->topics, NULL, is))
 			return false;
 	}
 	return true;
@@ -191,19 +200,41 @@ static void report_pair(struct diff *d, const struct kmeta_entity *before,
 		d->stopped = !d->seen(d->context, &change);
 }
 
+/* A topic that seems new may be an unnamed one that was recreated, with the same configs. */
+static bool may_have_item(const struct diff *d, const struct kmeta_image *image,
+                          const struct item *item)
+{
+	return partial_is_uncertain(image, item->kind, key_of_item(item)) ||
+	       (image == d->with_unnamed && partial_is_ownerless(image, item));
+}
+
+/* Makes the entity of one side. END: the state certainly does not have it. */
+static enum kmeta_status entity_of_side(const struct diff *d, struct snapshot *side,
+                                        const struct item *own, const struct item *other,
+                                        struct kmeta_entity *entity, struct kmeta_finding *why)
+{
+	if (!own && !may_have_item(d, side->image, other))
+		return KMETA_END;
+	if (snapshot_item(side, own ? own : other, entity, why) != KMETA_OK)
+		return KMETA_FAILED;
+	if (!own)
+		partial_hide(entity, &side->fields, partial_values(other->kind));
+	return KMETA_OK;
+}
+
 static enum kmeta_status tell_item(struct diff *d, const struct pair *pair,
                                    struct kmeta_finding *why)
 {
 	struct kmeta_entity before, after;
-	enum kmeta_status status = KMETA_OK;
+	const enum kmeta_status was =
+		entity_of_side(d, &d->before, pair->before, pair->after, &before, why);
+	const enum kmeta_status is =
+		entity_of_side(d, &d->after, pair->after, pair->before, &after, why);
 
-	if (pair->before)
-		status = snapshot_item(&d->before, pair->before, &before, why);
-	if (pair->after && status == KMETA_OK)
-		status = snapshot_item(&d->after, pair->after, &after, why);
-	if (status == KMETA_OK)
-		report_pair(d, pair->before ? &before : NULL, pair->after ? &after : NULL);
-	return status;
+	if (was == KMETA_FAILED || is == KMETA_FAILED)
+		return KMETA_FAILED;
+	report_pair(d, was == KMETA_OK ? &before : NULL, is == KMETA_OK ? &after : NULL);
+	return KMETA_OK;
 }
 
 /* Reports items, from "next" on, up to the first of the kind "end". */

@@ -55,6 +55,7 @@ struct difference {
 	const struct quick_text *quick; /* the plan for a partition's fields, or NULL */
 	const char *ignored;
 	struct side before, after;
+	uint64_t half_known; /* the fields that are unknown on only one side */
 };
 
 static struct side side_of(const struct kmeta_entity *entity)
@@ -71,7 +72,11 @@ static struct difference difference_of(const struct kmeta_change *change, const 
 		                    .entity = kmeta_change_entity(change),
 		                    .ignored = ignored,
 		                    .before = side_of(change->before),
-		                    .after = side_of(change->after) };
+		                    .after = side_of(change->after),
+		                    .half_known = change->before && change->after
+		                                          ? change->before->unknown ^
+		                                                    change->after->unknown
+		                                          : 0 };
 }
 
 /*
@@ -195,6 +200,23 @@ static bool prints_the_same(const struct kmeta_change *change, const struct fiel
 	return same;
 }
 
+/* Finds a field that neither side has: it is unknown on one, and has its default on the other. */
+static bool next_absent_pair(struct difference *d, struct field_pair *pair)
+{
+	while (d->half_known) {
+		const struct kmeta_schema_field *field =
+			&d->entity->fields->schema->fields[__builtin_ctzll(d->half_known)];
+
+		d->half_known &= d->half_known - 1;
+		*pair = (struct field_pair){ .schema = field };
+		if (!kmeta_fields_find(d->change->before->fields, field->name) &&
+		    !kmeta_fields_find(d->change->after->fields, field->name) &&
+		    !entity_ignores(d->ignored, field->name))
+			return true;
+	}
+	return false;
+}
+
 /*
  * Finds the next field that differs. Both sides have fields of the same schema, in its order.
  * False: there are no more.
@@ -209,7 +231,7 @@ static bool next_pair(struct difference *d, struct field_pair *pair)
 		is = d->after.at < d->after.end ? d->after.at->schema : NULL;
 		pair->schema = !was || (is && is < was) ? is : was;
 		if (!pair->schema)
-			return false;
+			return next_absent_pair(d, pair);
 		pair->before = side_take(&d->before, pair->schema);
 		pair->after = side_take(&d->after, pair->schema);
 	} while (entity_is_key(d->entity, d->quick, pair->after ? pair->after : pair->before) ||
@@ -227,7 +249,8 @@ bool kmeta_change_shows(const struct kmeta_change *change, const char *ignored)
 	if (partition)
 		return partition_change_shows(partition, ignored);
 	/* Partitions have only numbers and uuids, whose changes always show. */
-	if ((!ignored && kmeta_change_entity(change)->kind == KMETA_PARTITION) ||
+	if ((!ignored &&
+	     (!change->before || kmeta_change_entity(change)->kind == KMETA_PARTITION)) ||
 	    kmeta_change_kind(change) != KMETA_CHANGED)
 		return true;
 	d = difference_of(change, ignored);
@@ -242,6 +265,14 @@ static bool is_unknown(const struct kmeta_change *change, const struct kmeta_ent
 	            : kmeta_change_kind(change) == KMETA_CHANGED;
 }
 
+/* A record that sets one of these is an operator's action, whatever the previous value was. */
+static bool is_set_on_request(const struct kmeta_entity *entity, const struct field_pair *pair)
+{
+	return entity->kind == KMETA_CONFIG || entity->kind == KMETA_QUOTA ||
+	       entity->kind == KMETA_FEATURE || !strcmp(pair->schema->name, "storedKey") ||
+	       !strcmp(pair->schema->name, "replicas");
+}
+
 size_t change_known_fields(const struct kmeta_change *change, const char *ignored,
                            struct field_pair pairs[CHANGE_FIELDS])
 {
@@ -249,7 +280,8 @@ size_t change_known_fields(const struct kmeta_change *change, const char *ignore
 	size_t count = 0;
 
 	while (count < CHANGE_FIELDS && next_pair(&d, &pairs[count]))
-		count += !is_unknown(change, change->before, &pairs[count]) &&
+		count += (!is_unknown(change, change->before, &pairs[count]) ||
+		          (change->before && is_set_on_request(d.entity, &pairs[count]))) &&
 		         !is_unknown(change, change->after, &pairs[count]);
 	return count;
 }
@@ -265,7 +297,7 @@ static void put_json_side(struct kmeta_buffer *out, const struct kmeta_change *c
 	if (field)
 		kmeta_field_json(out, entity->fields, field, flags);
 	else
-		buffer_text(out, is_unknown(change, entity, pair) ? "{\"unknown\":true}" : "null");
+		buffer_text(out, is_unknown(change, entity, pair) ? UNKNOWN_JSON : "null");
 }
 
 void kmeta_change_fields_json(struct kmeta_buffer *out, const struct kmeta_change *change,

@@ -25,7 +25,7 @@ struct field_pair {
 /* No entity has more fields. */
 enum { CHANGE_FIELDS = 32 };
 
-/* Lists the fields that are known on both sides and differ. Returns their number. */
+/* Lists the fields that are known to differ, or that an operator has set. Returns their number. */
 size_t change_known_fields(const struct kmeta_change *change, const char *ignored,
                            struct field_pair pairs[CHANGE_FIELDS]);
 

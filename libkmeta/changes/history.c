@@ -16,6 +16,7 @@
 #include "state/partial.h"
 #include "state/query.h"
 #include "state/rejoin.h"
+#include "state/rewind.h"
 
 enum { WAIT_MILLISECONDS = 1000 };
 
@@ -33,7 +34,8 @@ struct history {
 	bool damaged; /* before the current batch */
 	struct logdir dir;
 	struct rejoin rejoin;
-	struct kmeta_filter *chosen; /* may be NULL */
+	struct kmeta_filter *chosen;   /* may be NULL */
+	struct kmeta_finding *rewound; /* see history_chosen() */
 	int64_t needed_from; /* a checkpoint there has the state before the first wanted record; or 0 */
 	bool is_away; /* records are missing: skip batches up to a checkpoint that has the state */
 };
@@ -89,7 +91,7 @@ static bool is_chosen_change(const struct history *h, const struct kmeta_event *
 	    !kmeta_filter_record(h->chosen, event->batch, event->record))
 		return answer == FILTER_YES;
 	h->chosen->tally->applying += answer == FILTER_APPLIES;
-	if (h->image->is_partial) {
+	if (partial_lacks_base(h->image)) {
 		const struct subject subject =
 			subject_of_entity(kmeta_change_entity(&event->change));
 
@@ -305,7 +307,9 @@ static enum kmeta_status history_step(struct history *h, struct kmeta_finding *w
 		return h->has_begun ? history_batch(h, why) : begin_in_file(h, why);
 	case STEP_BATCH_END:
 		h->damaged = false;
-		return KMETA_OK;
+		return rewind_is_over(h->image, h->steps.end_offset)
+		               ? load_complete(h->image, h->options.dialect, why)
+		               : KMETA_OK;
 	case STEP_DAMAGE:
 		/* The gap that it leaves is reported if it reaches the wanted records. */
 		if (h->steps.end_offset && h->steps.end_offset < h->needed_from)
@@ -322,7 +326,7 @@ static enum kmeta_status history_step(struct history *h, struct kmeta_finding *w
 
 /* ---- the whole history ---- */
 
-/* Begins with the first known state: an empty one, or the oldest checkpoint. */
+/* Begins with the first known state: an empty one, or the oldest snapshot, possibly rewound. */
 static enum kmeta_status begin_in_directory(struct history *h, struct kmeta_finding *why)
 {
 	const struct kmeta_point start = { .kind = KMETA_POINT_START };
@@ -330,7 +334,8 @@ static enum kmeta_status begin_in_directory(struct history *h, struct kmeta_find
 		                                    .dialect = h->options.dialect,
 		                                    .report = history_report,
 		                                    .context = h,
-		                                    .walk_flags = KMETA_WALK_NEWEST };
+		                                    .walk_flags = KMETA_WALK_NEWEST,
+		                                    .flags = h->options.load_flags };
 	enum kmeta_status status = logdir_open(&h->dir, h->path, false, why);
 
 	h->rejoin.dir = &h->dir;
@@ -338,8 +343,15 @@ static enum kmeta_status begin_in_directory(struct history *h, struct kmeta_find
 		if (h->dir.checkpoints.at[i].offset < h->chosen->since.first)
 			h->needed_from = h->dir.checkpoints.at[i].offset;
 	if (status == KMETA_OK)
-		status = load_image(&h->image, h->path, start, &options,
-		                    (struct load_extras){ .chosen = &h->filter }, why);
+		status = load_image(
+			&h->image, h->path, start, &options,
+			(struct load_extras){ .chosen = &h->filter,
+		                              .starts_with_log =
+		                                      !h->needed_from &&
+		                                      h->options.until.kind != KMETA_POINT_START },
+			why);
+	if (status == KMETA_OK && partial_is_rewound(h->image) && h->rewound)
+		partial_describe(h->image, "", h->rewound);
 	return status == KMETA_OK ? begin_with_state(h, why) : status;
 }
 
@@ -386,9 +398,9 @@ static enum kmeta_status open_history(struct history *h, struct kmeta_finding *w
 
 enum kmeta_status history_chosen(const char *path, const struct kmeta_history_options *options,
                                  struct kmeta_filter *filter, struct kmeta_history_span *span,
-                                 struct kmeta_finding *why)
+                                 struct kmeta_finding *rewound, struct kmeta_finding *why)
 {
-	struct history h = { .path = path, .span = span, .chosen = filter };
+	struct history h = { .path = path, .span = span, .chosen = filter, .rewound = rewound };
 	enum kmeta_status status = OPTIONS_TAKE(h.options, only_printed, options, why);
 
 	*span = (struct kmeta_history_span){ .first_time = -1, .last_time = -1 };
@@ -416,5 +428,5 @@ enum kmeta_status history_chosen(const char *path, const struct kmeta_history_op
 enum kmeta_status kmeta_history(const char *path, const struct kmeta_history_options *options,
                                 struct kmeta_history_span *span, struct kmeta_finding *why)
 {
-	return history_chosen(path, options, NULL, span, why);
+	return history_chosen(path, options, NULL, span, NULL, why);
 }

@@ -2,6 +2,7 @@
 /* summary_fields.c: describes the changed fields of an entity in a few words. */
 #include "base/levels.h"
 #include "changes/summary_parts.h"
+#include "print/entity.h"
 #include "print/scalar.h"
 #include "print/text_strings.h"
 #include "print/text_values.h"
@@ -88,7 +89,7 @@ static void describe_side(struct summary *s, size_t side, const struct kmeta_ent
 
 	value->size = 0;
 	if (!field) {
-		buffer_text(&s->data, "null");
+		buffer_text(&s->data, entity && entity->unknown ? UNKNOWN_JSON : "null");
 		return;
 	}
 	kmeta_field_text(value, entity->fields, field, s->flags);
@@ -152,6 +153,13 @@ void summary_add_fields(struct summary *s, struct summary_entry *entry,
 	struct field_pair pairs[CHANGE_FIELDS];
 	const size_t count = change_known_fields(change, has_both ? s->ignored : NULL, pairs);
 
+	if (!change->after && entity->unknown && !entry->hides_configs) {
+		if (label)
+			text_string(&s->text, fields_bytes(entity->fields, label));
+		buffer_text(&s->text,
+		            label ? " removed, previous value unknown" : "details unknown");
+		summary_append(s, &entry->clauses);
+	}
 	for (const struct field_pair *p = pairs; p < pairs + count; p++) {
 		const struct kmeta_bytes name =
 			label ? fields_bytes(entity->fields, label) : bytes_of(p->schema->name);
@@ -177,6 +185,9 @@ void summary_add_fields(struct summary *s, struct summary_entry *entry,
 			                              : phrase->text);
 		else if (!entry->hides_configs && !s->text.failed)
 			put_changed_value(s, label || has_both, name);
+		if (!phrase && has_both && !p->before && change->before->unknown &&
+		    entry->sign == SIGN_CHANGED)
+			buffer_text(&s->text, ", previous value unknown");
 		summary_append(s, &entry->clauses);
 	}
 }

@@ -48,7 +48,7 @@ static void add_topic_measure(struct summary *s, bool is_factor)
 	size_t values[2] = { 0 };
 
 	for (size_t i = 0; i < 2; i++)
-		if (t->sides[i])
+		if (t->sides[i] && !t->sides[i]->is_unnamed)
 			values[i] = is_factor ? topic_replication_factor(t->sides[i])
 			                      : t->sides[i]->partitions;
 	if (t->sides[0] && t->sides[1]) {
@@ -85,6 +85,10 @@ static void close_summary_topic(struct summary *s)
 
 	if (!t->entry)
 		return;
+	if (t->sides[0] && t->sides[0]->is_unnamed && t->is_resized) {
+		buffer_text(&s->text, "name unknown");
+		summary_append(s, &t->entry->clauses);
+	}
 	if (t->is_resized)
 		add_topic_measure(s, false);
 	if (t->is_resized || t->moves[MOVE_DONE] || t->moves[MOVE_RUNNING])
@@ -209,26 +213,21 @@ bool summary_is_of_topic(const struct kmeta_change *change, const char *ignored)
 	                                           aspect_of_change(change, ignored) < OF_LEADER);
 }
 
-static bool is_compared_field(const struct summary *s, const struct kmeta_change *change,
-                              const char *name)
-{
-	return !entity_ignores(s->ignored, name) && !kmeta_entity_is_unknown(change->after, name) &&
-	       !(change->before && kmeta_entity_is_unknown(change->before, name));
-}
-
 /* "was" is NULL for a new partition. Returns SUMMARY_HEALTHS if there is nothing to report. */
-static enum summary_health change_of_health(const struct summary *s,
-                                            const struct kmeta_change *change,
-                                            const struct partition *was, const struct partition *is)
+static enum summary_health change_of_health(const struct summary *s, const struct partition *was,
+                                            const struct partition *is)
 {
-	const unsigned before = was ? health_if_known(s->images[0], was) : 0,
-		       after = health_if_known(s->images[1], is);
+	const unsigned before = was ? health_of_partition(s->images[0], was) : 0,
+		       after = health_of_partition(s->images[1], is);
 	unsigned mask = (before | after) & (HEALTH_LEADERLESS | HEALTH_UNDER_REPLICATED);
 
-	if (mask)
-		mask &= ~health_unknown(!is_compared_field(s, change, "leader"),
-		                        !is_compared_field(s, change, "isr") ||
-		                                !is_compared_field(s, change, "replicas"));
+	if (!mask)
+		return SUMMARY_HEALTHS;
+	mask &= ~health_unknown(s->images[1], is);
+	if (entity_ignores(s->ignored, "leader"))
+		mask &= HEALTH_UNDER_REPLICATED;
+	if (entity_ignores(s->ignored, "isr") || entity_ignores(s->ignored, "replicas"))
+		mask &= HEALTH_LEADERLESS;
 	if (after & mask & HEALTH_LEADERLESS)
 		return before & HEALTH_LEADERLESS ? SUMMARY_HEALTHS : WENT_OFFLINE;
 	if (!(after & mask))
@@ -294,8 +293,7 @@ struct summary_entry *summary_add_partition(struct summary *s, const struct kmet
 	const struct partition *is =
 		change->after ? image_partition(s->images[1], stored_topic(s, 1, change), id)
 			      : NULL;
-	const enum summary_health health =
-		is ? change_of_health(s, change, was, is) : SUMMARY_HEALTHS;
+	const enum summary_health health = is ? change_of_health(s, was, is) : SUMMARY_HEALTHS;
 	const enum aspect aspect =
 		was && is ? aspect_of_change(change, s->ignored) : OF_REASSIGNMENT;
 	struct summary_entry *entry = NULL;

@@ -22,6 +22,7 @@
 #include "state/load.h"
 #include "state/partial.h"
 #include "state/rejoin.h"
+#include "state/rewind.h"
 #include "state/rules.h"
 #include "state/settings.h"
 
@@ -87,8 +88,7 @@ static enum kmeta_status look_at_known(struct kmeta_story *s, struct event_recor
 		status = encode_reread(kind_newest_schema(kind),
 		                       (struct kmeta_bytes){ item->value, item->value_size },
 		                       &s->known, why);
-		partial_strip(&s->known, kind,
-		              partial_unknown(s->image, kind, kmeta_buffer_bytes(&key)));
+		partial_strip(&s->known, kind, item->unknown);
 		r->known = &s->known;
 	}
 	kmeta_buffer_release(&key);
@@ -446,6 +446,15 @@ static enum kmeta_status leap_over_gap(struct kmeta_story *s, struct kmeta_findi
 	return open_log(s, s->image->moment.end_offset, why);
 }
 
+/* Continues a rewound state with its snapshot, which may reveal partitions that are down. */
+static enum kmeta_status complete_story_state(struct kmeta_story *s, struct kmeta_finding *why)
+{
+	if (load_complete(s->image, s->options.dialect, why) != KMETA_OK)
+		return KMETA_FAILED;
+	return downtimes_scan(&s->downtimes, s->image, s->last_time) ? KMETA_OK
+	                                                             : finding_memory(why);
+}
+
 /* DAMAGED: records are missing, on which later events depend. "after_gap" may then be set. */
 static inline enum kmeta_status story_record(struct kmeta_story *s, struct kmeta_finding *why)
 {
@@ -455,6 +464,9 @@ static inline enum kmeta_status story_record(struct kmeta_story *s, struct kmeta
 
 		if (step == STEP_RECORD)
 			return steps_is_past(&s->steps) ? KMETA_END : KMETA_OK;
+		if (step == STEP_BATCH_END && rewind_is_over(s->image, s->steps.end_offset) &&
+		    complete_story_state(s, why) != KMETA_OK)
+			return KMETA_FAILED;
 		if (step == STEP_GAP && s->steps.end_offset) {
 			meet_gap(s, why);
 			return KMETA_DAMAGED;
@@ -612,7 +624,10 @@ static enum kmeta_status load_state_at(struct kmeta_story *s, struct kmeta_point
                                        struct kmeta_finding *why)
 {
 	return load_image(&s->image, s->path, point, load,
-	                  (struct load_extras){ .splice = s->splice }, why);
+	                  (struct load_extras){ .splice = s->splice,
+	                                        .starts_with_log = s->options.until.kind !=
+	                                                           KMETA_POINT_START },
+	                  why);
 }
 
 static enum kmeta_status load_begin(struct kmeta_story *s, struct kmeta_finding *why)
@@ -624,7 +639,8 @@ static enum kmeta_status load_begin(struct kmeta_story *s, struct kmeta_finding 
 		                           .dialect = s->options.dialect,
 		                           .report = story_report,
 		                           .context = s,
-		                           .walk_flags = KMETA_WALK_NEWEST };
+		                           .walk_flags = KMETA_WALK_NEWEST,
+		                           .flags = s->options.load_flags };
 
 	if (s->is_read_once && s->options.has_from)
 		return finding_set(why, KMETA_BAD_ARGUMENT,

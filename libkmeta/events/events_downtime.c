@@ -69,9 +69,7 @@ static struct down *new_down(struct downtimes *d, const struct partition *p, uin
 
 static inline unsigned event_health(const struct kmeta_image *image, struct event_partition p)
 {
-	return p.at ? health_if_known(image, p.at) & ~health_unknown(p.unknown & UNKNOWN_LEADER,
-	                                                             p.unknown & 1 << PARTITION_ISR)
-	            : 0;
+	return p.at ? health_of_partition(image, p.at) : 0;
 }
 
 static void set_down(struct down *down, enum kmeta_downtime_kind kind, bool is, int64_t time)

@@ -6,7 +6,6 @@
 
 #include "base/wire.h"
 #include "record/kind.h"
-#include "state/partial.h"
 #include "state/partition_record.h"
 
 enum { NONE = -1, SEVERAL = -2 };
@@ -45,34 +44,6 @@ static bool set_is_same(struct kmeta_bytes a, struct kmeta_bytes b)
 	while (at < a.size && !memcmp(a.data + at, b.data + at, sizeof(int32_t)))
 		at += sizeof(int32_t);
 	return at >= a.size;
-}
-
-/* ---- unknown fields ---- */
-
-static unsigned unknown_bit(uint8_t attribute)
-{
-	if (attribute >= ATTRIBUTE_ARRAYS)
-		return 1u << (attribute - ATTRIBUTE_ARRAYS);
-	return attribute == ATTRIBUTE_LEADER           ? UNKNOWN_LEADER
-	       : attribute == ATTRIBUTE_RECOVERY_STATE ? UNKNOWN_RECOVERY
-	                                               : 0;
-}
-
-unsigned event_unknown(const struct kmeta_image *image, const struct partition *partition)
-{
-	const struct kmeta_schema *schema = kind_newest_schema(KMETA_PARTITION);
-	uint8_t key[PARTIAL_KEY];
-	uint64_t unknown;
-	unsigned bits = 0;
-
-	if (!partition)
-		return UNKNOWN_ALL;
-	unknown = partial_unknown(image, KMETA_PARTITION,
-	                          partial_key(key, partition->topic->id, partition->id));
-	for (size_t i = 0; unknown && i < schema->count; i++)
-		if (unknown & kind_field_bit(KMETA_PARTITION, schema->fields[i].name))
-			bits |= unknown_bit(partition_attribute_of(schema->fields[i].name));
-	return bits;
 }
 
 /* ---- kinds of changes ---- */

@@ -4,28 +4,20 @@
 #define KMETA_EVENTS_EVENTS_PARTITION_H
 
 #include "kmeta/events.h"
+#include "state/partial.h"
 #include "state/record_loss.h"
-
-/* What may be unknown of a partition if the log begins late: bits for its arrays, and these. */
-enum {
-	UNKNOWN_LEADER = 1 << PARTITION_ARRAYS,
-	UNKNOWN_RECOVERY = 2 << PARTITION_ARRAYS,
-	UNKNOWN_ALL = (4 << PARTITION_ARRAYS) - 1
-};
 
 struct event_partition {
 	const struct partition *at; /* NULL: it does not exist, or is unknown */
 	unsigned unknown;
 };
 
-/* Returns bits for what is unknown of a partition. */
-unsigned event_unknown(const struct kmeta_image *image, const struct partition *partition);
-
 static inline struct event_partition event_partition(const struct kmeta_image *image,
                                                      const struct partition *partition)
 {
-	return (struct event_partition){ partition,
-		                         image->is_partial ? event_unknown(image, partition) : 0 };
+	const unsigned if_absent = partial_lacks_base(image) ? UNKNOWN_ALL : 0;
+
+	return (struct event_partition){ partition, partition ? partition->unknown : if_absent };
 }
 
 /* The cause and the effects of a change. */

@@ -410,13 +410,13 @@ static void put_levels(struct kmeta_buffer *out, const struct event_record *r)
 {
 	const struct kmeta_bytes feature = fields_must_have(r->fields, "name")->value.bytes;
 	const int64_t level = fields_integer(r->fields, "featureLevel", 0),
-		      before = fields_integer(r->known, "featureLevel", 0);
+		      before = fields_integer(r->known, "featureLevel", -1);
 
 	buffer_text(out, "featureLevel=");
 	level_put(out, feature, level);
 	if (r->known && level == before) {
 		buffer_text(out, ", as before");
-	} else if (r->known) {
+	} else if (before >= 0) {
 		buffer_text(out, ", before ");
 		level_put(out, feature, before);
 	}
@@ -479,7 +479,9 @@ void event_detail(struct kmeta_buffer *out, const struct event_rule *rule,
 			put_event_fields(out, r->fields, cordoned, r->flags);
 		break;
 	case KMETA_CAUSE_TOPIC_DELETED:
-		if (r->topic)
+		if (r->topic && r->topic->is_unnamed)
+			buffer_text(out, "name and partition count unknown");
+		else if (r->topic)
 			buffer_format(out, "%zu partitions", r->topic->partitions);
 		break;
 	case KMETA_CAUSE_SETTING:

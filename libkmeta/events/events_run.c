@@ -132,7 +132,8 @@ static bool is_without_shutdowns(const struct kmeta_image *image)
 {
 	enum { WITH_SHUTDOWNS = 7 };
 
-	return !image->is_partial && image->moment.level < WITH_SHUTDOWNS;
+	return (!image->is_partial || (partial_is_rewound(image) && image->moment.level)) &&
+	       image->moment.level < WITH_SHUTDOWNS;
 }
 
 /* In early releases, a broker that loses its leaderships without being fenced is shutting down. */
@@ -215,7 +216,7 @@ static bool is_of_topic(const struct event_runs *runs, const struct event_record
 	if (!runs->filter)
 		return true;
 	subject = subject_of_event(r);
-	if (r->image->is_partial)
+	if (partial_lacks_base(r->image))
 		filter_count_unjudged(runs->filter, &subject, image_topic_names(r->image));
 	return filter_judge_topic(runs->filter, &subject, image_topic_names(r->image)) ==
 	       FILTER_YES;

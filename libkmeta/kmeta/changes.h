@@ -212,6 +212,9 @@ struct kmeta_history_options {
 	 * entities have only the fields that name them, and no key.
 	 */
 	bool only_printed;
+
+	/* KMETA_LOAD_REWIND to include the records before the oldest snapshot. Since version 1.1.0. */
+	uint64_t load_flags;
 };
 
 /* The part of a log that a history covers. Changes before the first offset are unknown. */

@@ -106,7 +106,7 @@ KMETA_API struct kmeta_moment kmeta_image_moment(const struct kmeta_image *image
 
 /*
  * Returns the offset at which the log begins, if the state before it is unknown. -1: the state is
- * complete, or was not loaded with "partial". Constant time.
+ * complete, as it always is without "partial" and KMETA_LOAD_REWIND. Constant time.
  */
 KMETA_API int64_t kmeta_image_partial_from(const struct kmeta_image *image);
 
@@ -134,6 +134,19 @@ KMETA_API bool kmeta_image_topic_id(const struct kmeta_image *image, struct kmet
                                     uint8_t id[16]);
 
 /* ---- Loading the state at a point of a log ---- */
+
+/* Bits of "flags" in struct kmeta_load_options. */
+enum {
+	/*
+	 * If the point is in the segments but before the oldest snapshot, derive the state from that
+	 * snapshot: what no record in between touches already had the snapshot's value. Other values
+	 * are unknown until a record sets them, as with "partial", and kmeta_image_partial_from()
+	 * tells whether there are any. An unknown config, quota or feature may have been unset. This
+	 * takes precedence over "partial" and "nearest", which still apply if a gap, corruption or
+	 * an unknown record lies between the point and the snapshot.
+	 */
+	KMETA_LOAD_REWIND = 1
+};
 
 /*
  * How to load a state. Set "size" to sizeof the struct and leave the rest zero to load as Kafka
@@ -215,6 +228,9 @@ struct kmeta_load_options {
 
 	/* With "since": watch only the records after the loaded checkpoint, which is much faster. */
 	bool since_checkpoint;
+
+	/* KMETA_LOAD_ bits. Since version 1.1.0. */
+	uint64_t flags;
 };
 
 /*

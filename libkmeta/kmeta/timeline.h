@@ -58,6 +58,9 @@ struct kmeta_timeline_options {
 	 * timeline drops every second one, and has to replay more records for each state.
 	 */
 	size_t memory;
+
+	/* KMETA_LOAD_REWIND to include the records before the oldest snapshot. Since version 1.1.0. */
+	uint64_t load_flags;
 };
 
 /* What is in a stretch of the log, as bits of kmeta_stretch.flags. */

@@ -118,6 +118,16 @@ void entity_unknown_json(struct kmeta_buffer *out, const struct kmeta_entity *en
 	buffer_char(out, ']');
 }
 
+void entity_member_json(struct kmeta_buffer *out, const struct kmeta_entity *entity,
+                        const char *name, unsigned flags)
+{
+	if (kmeta_entity_is_unknown(entity, name))
+		buffer_text(out, UNKNOWN_JSON);
+	else
+		kmeta_field_json(out, entity->fields, fields_must_have(entity->fields, name),
+		                 flags);
+}
+
 /* ---- paths ---- */
 
 static bool is_default_name(struct kmeta_bytes name)

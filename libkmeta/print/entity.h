@@ -30,4 +30,10 @@ void entity_quota_name(struct kmeta_buffer *out, const struct kmeta_fields *fiel
 /* ,"unknown":["replicas","isr"] */
 void entity_unknown_json(struct kmeta_buffer *out, const struct kmeta_entity *entity);
 
+#define UNKNOWN_JSON "{\"unknown\":true}"
+
+/* Appends the value of a field that the entity has unless it is unknown. */
+void entity_member_json(struct kmeta_buffer *out, const struct kmeta_entity *entity,
+                        const char *name, unsigned flags);
+
 #endif

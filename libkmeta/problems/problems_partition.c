@@ -49,7 +49,8 @@ static bool lacks_directory(const struct problems *p, const struct partition_sta
 static bool waits_for_offline(const struct problems *p, struct kmeta_bytes adding)
 {
 	for (size_t i = 0; i < adding.size / NUMBER; i++)
-		if (!problem_is_online(p, wire_at32(adding, i)))
+		if (!problem_is_online(p, wire_at32(adding, i)) &&
+		    (!p->image->is_partial || problem_broker(p, wire_at32(adding, i))))
 			return true;
 	return false;
 }

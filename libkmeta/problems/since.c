@@ -209,7 +209,6 @@ static bool see_partition(struct since *since, const struct replay *r)
 	const struct partition_record *record = r->partition;
 	struct before *was = &since->was;
 	const struct partition *partition;
-	uint8_t key[PARTIAL_KEY];
 
 	was->topic = replay_topic(r);
 	if (!was->topic)
@@ -222,8 +221,7 @@ static bool see_partition(struct since *since, const struct replay *r)
 	    !record_loss_is_possible(partition, record->state.leader, record->state.recovery_state,
 	                             record->state.arrays[PARTITION_ISR]))
 		return true;
-	was->knows_isr = record_loss_knows_isr(partial_unknown(
-		r->image, KMETA_PARTITION, partial_key(key, was->topic->id, was->id)));
+	was->knows_isr = record_loss_knows_isr(partial_fields_of(partition));
 	return partition_keep(&was->copy, partition);
 }
 
@@ -239,6 +237,7 @@ static int see_broker(struct since *since)
 	                           (struct kmeta_bytes){ item->value, item->value_size },
 	                           &since->fields, &ignored) != KMETA_OK)
 		return -1;
+	partial_strip(&since->fields, KMETA_BROKER, item->unknown);
 	fenced = kmeta_fields_find(&since->fields, "fenced");
 	return fenced && fenced->value.integer;
 }

@@ -59,9 +59,7 @@ static bool is_of_user(const struct kmeta_entity *entity, const char *user)
 		return is_name_matched(user, fields_must_have(entity->fields, "name")->value.bytes);
 	if (entity->kind != KMETA_ACL && entity->kind != KMETA_TOKEN)
 		return false;
-	principal =
-		fields_must_have(entity->fields, entity->kind == KMETA_ACL ? "principal" : "owner")
-			->value.bytes;
+	principal = fields_bytes(entity->fields, entity->kind == KMETA_ACL ? "principal" : "owner");
 	return principal.size >= cut && !memcmp(principal.data, user_prefix, cut) &&
 	       is_name_matched(user,
 	                       (struct kmeta_bytes){ principal.data + cut, principal.size - cut });

@@ -41,6 +41,7 @@ struct filter_tally {
 		only_name; /* records that could not be judged, since a name is unknown */
 	_Atomic int64_t
 		applying; /* changes of ACLs that apply to a wanted topic, and are left out */
+	_Atomic bool has_snapshot; /* so only the names of deleted topics are unknown */
 };
 
 struct kmeta_filter {

@@ -208,8 +208,11 @@ bool kmeta_filter_fields(const struct kmeta_filter *filter, const struct kmeta_t
 	const struct subject subject = subject_of_record(fields, names);
 	const bool is_wanted = filter_judge(filter, &subject, names) == FILTER_YES;
 
-	if (topics && topics_known_from(topics) > 0)
+	if (topics && topics_known_from(topics) > 0) {
 		filter_count_unjudged(filter, &subject, names);
+		if (!filter->tally->has_snapshot && topics_known_from(topics) < INT64_MAX)
+			filter->tally->has_snapshot = true;
+	}
 	return is_wanted;
 }
 
@@ -259,6 +262,7 @@ bool filter_put_unjudged(const struct kmeta_filter *filter, struct kmeta_buffer 
 {
 	const long long only_id = atomic_exchange(&filter->tally->only_id, 0);
 	const long long only_name = atomic_exchange(&filter->tally->only_name, 0);
+	const bool has_snapshot = filter->tally->has_snapshot;
 	size_t ids = 0, nameless = 0;
 
 	count_id_words(&filter->topics, (struct topic_names){ 0 }, &ids, &nameless);
@@ -266,13 +270,17 @@ bool filter_put_unjudged(const struct kmeta_filter *filter, struct kmeta_buffer 
 	if (only_id && ids < filter->topics.count + filter->not_topics.count)
 		buffer_format(
 			out,
-			"%lld record%s could not be judged, since only the id of the topic is known: give the whole log directory with a sound snapshot, or the topic's id",
-			only_id, only_id == 1 ? "" : "s");
+			"%lld record%s could not be judged, since only the id of the topic is known: %s",
+			only_id, only_id == 1 ? "" : "s",
+			has_snapshot
+				? "it was deleted before the oldest snapshot"
+				: "give the whole log directory with a sound snapshot, or the topic's id");
 	else if (only_name && ids)
 		buffer_format(
 			out,
-			"%lld record%s of configs and ACLs could not be judged, since the name for the id is not known: give the whole log directory with a sound snapshot, or the topic's name",
-			only_name, only_name == 1 ? "" : "s");
+			"%lld record%s of configs and ACLs could not be judged, since the name for the id is not known: give %sthe topic's name",
+			only_name, only_name == 1 ? "" : "s",
+			has_snapshot ? "" : "the whole log directory with a sound snapshot, or ");
 	else
 		return false;
 	return true;

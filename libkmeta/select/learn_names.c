@@ -10,6 +10,7 @@
 #include "log/logdir.h"
 #include "log/source.h"
 #include "record/batch.h"
+#include "record/decode.h"
 #include "select/topics.h"
 
 /* False: out of memory. */
@@ -25,6 +26,12 @@ static bool learn_batch(const struct names *n, const struct kmeta_batch *batch,
 		    (n->backwards && record.type != KMETA_TOPIC_RECORD) ||
 		    kmeta_decode(n->dialect, &record, fields, &ignored) != KMETA_OK)
 			continue;
+		if (n->lost && record.type == KMETA_REMOVE_TOPIC_RECORD &&
+		    !kmeta_topics_name(n->topics, fields_bytes(fields, "topicId").data).data) {
+			if (!n->lost->count++)
+				n->lost->first_time = record.timestamp;
+			n->lost->last_time = record.timestamp;
+		}
 		if (!kmeta_topics_learn(n->topics, &record, fields))
 			return false;
 	}
@@ -183,4 +190,24 @@ int64_t names_lack_before(struct extent *log)
 	                       extent_checkpoint(log, end).offset < 0
 	               ? log->start.offset
 	               : 0;
+}
+
+struct lost_names names_find_lost(const char *path)
+{
+	struct lost_names lost = { 0 };
+	struct kmeta_dialect dialect;
+	struct names n = { .dialect = &dialect, .limit = INT64_MAX, .lost = &lost };
+	struct kmeta_finding ignored; /* the command reports it */
+	struct logdir dir;
+
+	if (!path_is_directory(path) || logdir_open(&dir, path, false, &ignored) != KMETA_OK)
+		return lost;
+	n.topics = kmeta_topics_new();
+	if (n.topics && dir.checkpoints.count && dir.segments.count &&
+	    dir.segments.at[0].offset > 1 && kmeta_dialect_init(&dialect, NULL))
+		learn_from(&n, path, false,
+		           (struct kmeta_range){ 0, dir.checkpoints.at[0].offset - 1 });
+	kmeta_topics_free(n.topics);
+	logdir_release(&dir);
+	return lost;
 }

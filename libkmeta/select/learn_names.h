@@ -13,6 +13,7 @@ struct names {
 	int64_t limit;                 /* the most bytes to read of a checkpoint, and of the log */
 	bool (*progress)(void *context, int64_t done, int64_t total); /* may be NULL */
 	void *context;
+	struct lost_names *lost; /* counts the deletions of unnamed topics; may be NULL */
 };
 
 /*
@@ -24,5 +25,14 @@ void names_learn(const struct names *names, const char *address, int64_t first_o
 
 /* Returns the first offset of a log that has neither its beginning nor a snapshot to learn names from; or 0. */
 int64_t names_lack_before(struct extent *log);
+
+/* Topics that were created before the segments and deleted before the oldest snapshot. */
+struct lost_names {
+	int64_t count;
+	int64_t first_time, last_time; /* of the deletions */
+};
+
+/* Scans a directory up to its oldest snapshot. The count is 0 for other inputs. */
+struct lost_names names_find_lost(const char *path);
 
 #endif

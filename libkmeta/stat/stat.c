@@ -19,6 +19,7 @@
 #include "record/decode.h"
 #include "record/dialect.h"
 #include "record/kind.h"
+#include "select/learn_names.h"
 #include "select/topics.h"
 #include "stat/stat_times.h"
 #include "state/partition_record.h"
@@ -583,7 +584,7 @@ static int by_broker_records(const void *a, const void *b)
 }
 
 /* Moves the topics with their names to the result. */
-static bool list_topics(struct counter *c)
+static bool list_topics(struct counter *c, const struct kmeta_topics *names)
 {
 	struct kmeta_stats *stats = c->stats;
 
@@ -596,8 +597,8 @@ static bool list_topics(struct counter *c)
 
 		if (!topic || !topic->count.count.records)
 			continue;
-		if (c->choice.filter)
-			name = kmeta_topics_name(c->choice.names, topic->count.id);
+		if (!topic->count.name.data)
+			name = kmeta_topics_name(names, topic->count.id);
 		if (name.data && !name_topic(topic, name))
 			return false;
 		stats->topics[stats->topics_count++] = topic->count;
@@ -605,6 +606,26 @@ static bool list_topics(struct counter *c)
 	}
 	qsort(stats->topics, stats->topics_count, sizeof(*stats->topics), by_topic_bytes);
 	return true;
+}
+
+/* The topics that are older than the segments have their names in a snapshot. */
+static bool list_named_topics(struct counter *c, const char *path)
+{
+	struct kmeta_dialect dialect = { 0 };
+	const struct names names = { .topics = kmeta_topics_new(),
+		                     .dialect = &dialect,
+		                     .backwards = true,
+		                     .limit = INT64_MAX };
+	struct extent log;
+	bool is_listed;
+
+	extent_begin(&log, path);
+	if (names.topics && (log.is_directory || c->choice.filter) && extent_read_start(&log) &&
+	    kmeta_dialect_init(&dialect, c->options.dialect))
+		names_learn(&names, path, log.start.offset);
+	is_listed = names.topics && list_topics(c, names.topics);
+	kmeta_topics_free(names.topics);
+	return is_listed;
 }
 
 /* Lists the nodes that the migration from ZooKeeper waits for. */
@@ -671,6 +692,9 @@ static bool note_checkpoint(struct counter *c, const struct logdir_file *checkpo
 		status = step == STEP_BATCH_END && has_partitions ? KMETA_END : steps_status(step);
 		if (step == STEP_RECORD && !note_release(c, &steps.record))
 			status = finding_memory(&why);
+		if (step == STEP_RECORD && checkpoint->offset && steps.record.fields &&
+		    steps.record.record->type == KMETA_FEATURE_LEVEL_RECORD)
+			note_state(c, steps.record.record, steps.record.fields);
 		has_partitions |=
 			step == STEP_RECORD && record_is_about_partition(steps.record.record);
 	}
@@ -866,7 +890,8 @@ enum kmeta_status stat_chosen(struct kmeta_stats **stats, const char *path,
 		status = steps_open(&c.steps, path, NULL, window, NULL, why);
 	if (status == KMETA_OK)
 		status = count_log(&c);
-	if (status == KMETA_OK && (!list_topics(&c) || !list_brokers(&c) || !list_migration(&c)))
+	if (status == KMETA_OK &&
+	    (!list_named_topics(&c, path) || !list_brokers(&c) || !list_migration(&c)))
 		status = finding_memory(why);
 	if (status == KMETA_OK) {
 		stat_tell_times(&c.times, c.stats);

@@ -10,7 +10,7 @@
 #include "print/secret.h"
 #include "print/text_words.h"
 #include "record/kind.h"
-#include "state/image.h"
+#include "state/partial.h"
 
 /* ---- the document ---- */
 
@@ -124,18 +124,12 @@ static void add_name(struct document *d, struct kmeta_buffer *name,
 
 /* ---- the value of an entity ---- */
 
-static void put_member(struct document *d, const struct kmeta_entity *entity, const char *member)
-{
-	kmeta_field_json(d->out, entity->fields, kmeta_fields_find(entity->fields, member),
-	                 d->flags);
-}
-
 static void put_members(struct document *d, const struct kmeta_entity *entity,
                         const char *const members[KIND_MEMBERS])
 {
 	for (size_t i = 0; i < KIND_MEMBERS && members[i]; i++) {
 		buffer_format(d->out, "%c\"%s\":", i ? ',' : '{', members[i]);
-		put_member(d, entity, members[i]);
+		entity_member_json(d->out, entity, members[i], d->flags);
 	}
 	buffer_char(d->out, '}');
 }
@@ -152,7 +146,7 @@ static void put_content(struct document *d, const struct kmeta_entity *entity)
 			buffer_char(d->out, '}');
 		}
 	} else if (!kind->members[1])
-		put_member(d, entity, kind->members[0]);
+		entity_member_json(d->out, entity, kind->members[0], d->flags);
 	else
 		put_members(d, entity, kind->members);
 }
@@ -192,6 +186,9 @@ static void document_head(struct document *d, const struct kmeta_image *image)
 	              (long long)moment.end_offset, moment.epoch, (long long)moment.timestamp);
 	if (image->is_partial)
 		buffer_format(d->out, ",\"partialFrom\":%lld", (long long)image->partial_from);
+	if (partial_is_rewound(image))
+		buffer_format(d->out, ",\"completeFrom\":%lld",
+		              (long long)image->rewound.complete.end_offset);
 	if (moment.level)
 		buffer_format(d->out, ",\"metadataVersion\":{\"level\":%lld,\"name\":%s%s%s}",
 		              (long long)moment.level, name ? "\"" : "", name ? name : "null",

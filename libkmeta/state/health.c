@@ -24,22 +24,53 @@ size_t health_setting_of_brokers(const struct kmeta_image *image, struct kmeta_b
 	return highest;
 }
 
-static unsigned health_left_open(uint64_t unknown)
+static bool is_min_isr_unknown(const struct kmeta_image *image, const struct topic *topic)
 {
-	return unknown ? health_unknown(unknown & kind_field_bit(KMETA_PARTITION, "leader"),
-	                                unknown & kind_field_bit(KMETA_PARTITION, "isr"))
-	               : 0;
+	const struct item *config;
+
+	if (topic->min_isr || !partial_is_rewound(image))
+		return false;
+	config = image_config(image, RESOURCE_TOPIC, topic_name(topic), MIN_ISR_SETTING);
+	if (!config)
+		config = image_config(image, RESOURCE_BROKER, bytes_of(""), MIN_ISR_SETTING);
+	return topic->is_unnamed || (config && config->unknown);
 }
 
-unsigned health_of_partition(const struct kmeta_image *image, const struct partition *p)
+unsigned health_unknown(const struct kmeta_image *image, const struct partition *p)
 {
-	const unsigned health = health_if_known(image, p);
-	uint8_t key[PARTIAL_KEY];
+	const bool lacks_replica = p->counts[PARTITION_ISR] < p->counts[PARTITION_REPLICAS];
+	const bool is_moving = p->counts[PARTITION_ADDING] || p->counts[PARTITION_REMOVING];
+	unsigned open = p->unknown & UNKNOWN_LEADER ? HEALTH_LEADERLESS : 0;
 
-	if (!health || !image->is_partial)
-		return health;
-	return health & ~health_left_open(partial_unknown(image, KMETA_PARTITION,
-	                                                  partial_key(key, p->topic->id, p->id)));
+	if (p->unknown & (1 << PARTITION_ISR | 1 << PARTITION_REPLICAS))
+		open |= HEALTH_UNDER_REPLICATED | HEALTH_UNDER_MIN_ISR;
+	else if (lacks_replica && is_min_isr_unknown(image, p->topic))
+		open |= HEALTH_UNDER_MIN_ISR;
+	if (lacks_replica && p->unknown & 1 << PARTITION_ADDING)
+		open |= HEALTH_UNDER_REPLICATED;
+	if (!is_moving && p->unknown & (1 << PARTITION_ADDING | 1 << PARTITION_REMOVING))
+		open |= HEALTH_REASSIGNING;
+	return open;
+}
+
+static const struct partition *partition_of_entity(const struct kmeta_image *image,
+                                                   const struct kmeta_entity *entity)
+{
+	const uint8_t *id = fields_bytes(entity->fields, "topicId").data;
+	const struct topic *topic = id ? image_topic(image, id) : NULL;
+
+	return topic ? image_partition(image, topic,
+	                               (int32_t)fields_integer(entity->fields, "partitionId", 0))
+	             : NULL;
+}
+
+unsigned health_unknown_of_entity(const struct kmeta_image *image,
+                                  const struct kmeta_entity *entity)
+{
+	const struct partition *p =
+		image && image->is_partial ? partition_of_entity(image, entity) : NULL;
+
+	return p ? health_unknown(image, p) : 0;
 }
 
 static size_t count_of_ids(const struct kmeta_entity *entity, const char *name)
@@ -49,10 +80,7 @@ static size_t count_of_ids(const struct kmeta_entity *entity, const char *name)
 
 static size_t setting_of(const struct kmeta_image *image, const struct kmeta_entity *entity)
 {
-	const struct topic *topic = image_topic_named(image, entity->topic_name);
-	const int32_t id = (int32_t)fields_integer(entity->fields, "partitionId", 0);
-
-	return health_setting(image, topic ? image_partition(image, topic, id) : NULL);
+	return health_setting(image, partition_of_entity(image, entity));
 }
 
 static unsigned health_of_isr(const struct kmeta_image *image, const struct kmeta_entity *entity,
@@ -83,22 +111,26 @@ unsigned health_of_entity(const struct kmeta_image *image, const struct kmeta_en
 	if (wanted & HEALTH_REASSIGNING &&
 	    (count_of_ids(entity, "addingReplicas") || count_of_ids(entity, "removingReplicas")))
 		health |= HEALTH_REASSIGNING;
-	return health & wanted & ~health_left_open(entity->unknown);
+	return health & wanted & ~health_unknown_of_entity(image, entity);
 }
 
-static bool knows_isr(const struct kmeta_entity *entity)
+static bool can_compare_isr(const struct kmeta_image *image, const struct kmeta_entity *entity)
 {
-	return !(health_left_open(entity->unknown) & HEALTH_UNDER_MIN_ISR);
+	const struct partition *p = image->is_partial ? partition_of_entity(image, entity) : NULL;
+
+	return !p || !(p->unknown & 1 << PARTITION_ISR || is_min_isr_unknown(image, p->topic));
 }
 
 bool health_is_listed_under_min_isr(const struct kmeta_image *image,
                                     const struct kmeta_entity *entity)
 {
 	return health_of_entity(image, entity, HEALTH_LEADERLESS) ||
-	       (knows_isr(entity) && count_of_ids(entity, "isr") < setting_of(image, entity));
+	       (can_compare_isr(image, entity) &&
+	        count_of_ids(entity, "isr") < setting_of(image, entity));
 }
 
 bool health_is_listed_at_min_isr(const struct kmeta_image *image, const struct kmeta_entity *entity)
 {
-	return knows_isr(entity) && count_of_ids(entity, "isr") == setting_of(image, entity);
+	return can_compare_isr(image, entity) &&
+	       count_of_ids(entity, "isr") == setting_of(image, entity);
 }

@@ -64,12 +64,12 @@ static inline unsigned health_if_known(const struct kmeta_image *image, const st
 	return health;
 }
 
-/* The bits that unknown fields leave open. Unknown replicas are empty, which sets none. */
-static inline unsigned health_unknown(bool leader_is_unknown, bool isr_is_unknown)
-{
-	return (leader_is_unknown ? HEALTH_LEADERLESS : 0u) |
-	       (isr_is_unknown ? HEALTH_UNDER_REPLICATED | HEALTH_UNDER_MIN_ISR : 0u);
-}
+/* Returns the bits that unknown values leave open. */
+unsigned health_unknown(const struct kmeta_image *image, const struct partition *p);
+
+/* The same for its entity. */
+unsigned health_unknown_of_entity(const struct kmeta_image *image,
+                                  const struct kmeta_entity *entity);
 
 /* Kafka's DirectoryId reserves 0 for MIGRATING, 1 for UNASSIGNED and 2 for LOST. */
 enum { DIRECTORY_LOST = 2 };
@@ -91,7 +91,13 @@ static inline bool health_has_directory(struct kmeta_bytes online, const uint8_t
 }
 
 /* Returns what is known to be wrong with a partition of the image. */
-unsigned health_of_partition(const struct kmeta_image *image, const struct partition *p);
+static inline unsigned health_of_partition(const struct kmeta_image *image,
+                                           const struct partition *p)
+{
+	const unsigned health = health_if_known(image, p);
+
+	return health && image->is_partial ? health & ~health_unknown(image, p) : health;
+}
 
 /* The same for its entity. Looks only at the fields that the "wanted" bits need. */
 unsigned health_of_entity(const struct kmeta_image *image, const struct kmeta_entity *entity,

@@ -9,6 +9,8 @@
 #include "base/port.h"
 #include "base/wire.h"
 #include "print/scalar.h"
+#include "record/decode.h"
+#include "record/encode.h"
 #include "record/kind.h"
 #include "state/pending.h"
 
@@ -107,7 +109,11 @@ void kmeta_image_free(struct kmeta_image *image)
 	kmeta_buffer_release(&image->scratch);
 	kmeta_buffer_release(&image->directories);
 	kmeta_buffer_release(&image->cordoned);
-	table_release(&image->unknown);
+	free(image->rewound.snapshot);
+	for (size_t kind = 0; image->rewound.uncertain && kind < KMETA_ENTITY_KINDS; kind++)
+		byte_set_release(&image->rewound.uncertain[kind]);
+	free(image->rewound.uncertain);
+	kmeta_buffer_release(&image->rewound.ownerless);
 	table_release(&image->kept_tags);
 	pending_drop(image);
 	kmeta_buffer_release(&image->pending);
@@ -401,17 +407,38 @@ static void note_min_isr(struct kmeta_image *image, const struct item *config, b
 	image->has_broker_min_isr |= s.type == RESOURCE_BROKER && s.resource.size;
 }
 
-bool image_put_item(struct kmeta_image *image, enum kmeta_entity_kind kind, struct kmeta_bytes key,
-                    struct kmeta_bytes value)
+struct item *image_put_item(struct kmeta_image *image, enum kmeta_entity_kind kind,
+                            struct kmeta_bytes key, struct kmeta_bytes value)
 {
 	struct item *item = image_item(image, kind, key);
 
 	if (!item)
 		item = add_image_item(image, kind, key, value);
 	else if (!set_value(image, item, value))
-		return false;
+		return NULL;
 	if (item && item->resource)
 		note_min_isr(image, item, true);
+	return item;
+}
+
+struct item *image_put_fields(struct kmeta_image *image, enum kmeta_entity_kind kind,
+                              const struct kmeta_fields *fields)
+{
+	struct kmeta_buffer *scratch = &image->scratch;
+	struct kmeta_bytes key, value;
+	struct item *item;
+
+	scratch->size = 0;
+	if (!image_key(scratch, kind, fields))
+		return NULL;
+	key.size = scratch->size;
+	encode_fields(scratch, kind_newest_schema(kind), fields);
+	if (scratch->failed)
+		return NULL;
+	key.data = (uint8_t *)scratch->at;
+	value = (struct kmeta_bytes){ key.data + key.size, scratch->size - key.size };
+	item = image_put_item(image, kind, key, value);
+	scratch->failed = !item;
 	return item;
 }
 
@@ -539,6 +566,20 @@ bool image_key(struct kmeta_buffer *out, enum kmeta_entity_kind kind,
 	return true;
 }
 
+bool image_key_of_record(struct kmeta_buffer *out, const struct kmeta_record *record,
+                         const struct kmeta_fields *fields, enum kmeta_entity_kind *kind)
+{
+	const struct record_kind *about = record_kind(record->control, record->type);
+
+	if (!about || !about->has_entity)
+		return false;
+	*kind = about->entity;
+	if (!about->number)
+		return image_key(out, *kind, fields);
+	image_key_number(out, fields_must_have(fields, about->number)->value.integer);
+	return true;
+}
+
 /* ---- deleting a topic with everything that belongs to it ---- */
 
 struct resource *image_resource(const struct kmeta_image *image, int64_t type,
@@ -598,18 +639,23 @@ static void drop_topic_configs(struct kmeta_image *image, const struct topic *to
 	}
 }
 
-void image_drop_topic(struct kmeta_image *image, struct topic *topic)
+void image_drop_bare_topic(struct kmeta_image *image, struct topic *topic)
 {
 	const struct kmeta_bytes name = { topic->name, topic->name_size };
 
 	image->generation++;
 	image_drop_partitions(image, topic);
-	drop_topic_configs(image, topic);
 	if (image_topic_named(image, name) == topic)
 		table_drop(&image->names, table_hash(image->seed, name.data, name.size), topic);
 	table_drop(&image->topics, table_hash(image->seed, topic->id, IMAGE_ID), topic);
 	image->counts[KMETA_TOPIC]--;
 	pool_put(&image->pool, topic, sizeof(*topic) + topic->name_size);
+}
+
+void image_drop_topic(struct kmeta_image *image, struct topic *topic)
+{
+	drop_topic_configs(image, topic);
+	image_drop_bare_topic(image, topic);
 }
 
 bool image_has_replica(const struct kmeta_image *image, int32_t broker)

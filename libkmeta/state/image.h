@@ -6,7 +6,7 @@
 #ifndef KMETA_STATE_IMAGE_H
 #define KMETA_STATE_IMAGE_H
 
-#include "base/table.h"
+#include "base/byte_set.h"
 #include "kmeta/state.h"
 #include "state/directory_ids.h"
 
@@ -26,6 +26,18 @@ enum partition_array {
 	PARTITION_ALL_ARRAYS = (1 << PARTITION_ARRAYS) - 1 /* as bits */
 };
 
+/* The unknown fields of a partition: a bit for each array, and these. See partial.h. */
+enum {
+	UNKNOWN_LEADER = 1 << PARTITION_ARRAYS,
+	UNKNOWN_RECOVERY = 2 << PARTITION_ARRAYS,
+	UNKNOWN_LEADER_EPOCH = 4 << PARTITION_ARRAYS,
+	UNKNOWN_EPOCH = 8 << PARTITION_ARRAYS,
+	UNKNOWN_EPOCHS = UNKNOWN_LEADER_EPOCH | UNKNOWN_EPOCH,
+	UNKNOWN_ELRS = 1 << PARTITION_ELR | 1 << PARTITION_LAST_KNOWN_ELR,
+	UNKNOWN_BITS = PARTITION_ARRAYS + 4,
+	UNKNOWN_ALL = (1 << UNKNOWN_BITS) - 1
+};
+
 /*
  * Packed, since most entities are partitions. The arrays are as in records, except for directories.
  */
@@ -33,8 +45,9 @@ struct partition {
 	struct topic *topic;
 	int32_t id, leader, leader_epoch, partition_epoch;
 	uint16_t counts[PARTITION_ARRAYS];
-	int8_t recovery_state;
-	bool has_ids; /* it has the ids of directories; false: their numbers */
+	unsigned unknown : UNKNOWN_BITS;
+	bool recovery_state : 1;
+	bool has_ids : 1; /* it has the ids of directories; false: their numbers */
 	uint8_t data[];
 };
 
@@ -70,6 +83,7 @@ struct topic {
 	uint32_t name_size;
 	uint16_t min_isr;     /* that of its resource */
 	bool has_simple_name; /* see scalar_is_simple() */
+	bool is_unnamed;      /* see partial_topic() */
 	uint8_t name[];
 };
 
@@ -94,6 +108,7 @@ struct item {
 	enum kmeta_entity_kind kind;
 	uint32_t key_size, value_size;
 	bool has_lost_directory; /* of a broker: one has failed, or a registration has lacked it */
+	uint64_t unknown;        /* its unknown fields, as bits of kind_field_bit() */
 	uint8_t *value;
 	struct resource *resource; /* of a config */
 	union {
@@ -157,6 +172,16 @@ static inline bool election_run_is_storm(const struct election_run *run)
 	return run->count >= MANY;
 }
 
+/* What a state keeps if it was rewound from a later snapshot: see rewind.h. */
+struct rewound {
+	char *snapshot;               /* its path; NULL: the state was not rewound */
+	struct kmeta_moment complete; /* its moment */
+	struct byte_set *uncertain;   /* keys by kind, for partial_is_uncertain(); may be NULL */
+	struct kmeta_buffer
+		ownerless; /* configs that an unnamed topic may own, as sizes and keys */
+	int64_t clearings; /* CLEAR_ELR records so far, whose effect may not show */
+};
+
 struct kmeta_image {
 	struct pool pool;
 	struct directory_ids *directory_ids;
@@ -186,9 +211,9 @@ struct kmeta_image {
 	const char *kept_name;      /* the file name of the last record read from "pending" */
 	bool in_transaction;
 	int64_t transaction_offset;
-	bool is_partial;        /* the log begins late, and the state before it is unknown */
-	int64_t partial_from;   /* where the log begins */
-	struct table unknown;   /* entities with unknown fields: see partial.h */
+	bool is_partial;      /* the log begins late, and the state before it is unknown */
+	int64_t partial_from; /* where the log begins */
+	struct rewound rewound;
 	uint16_t min_isr;       /* that of the resource of all brokers */
 	bool is_predicted;      /* kmeta_image_without() changed it: no log leads to it */
 	bool has_other_level;   /* a distribution's feature stands for metadata.version */
@@ -240,6 +265,9 @@ KMETA_CHECKED bool image_name_topic(struct kmeta_image *image, struct topic *top
 /* The image must not have a topic with this id. False: out of memory. */
 KMETA_CHECKED bool image_add_topic(struct kmeta_image *image, const uint8_t *id,
                                    struct kmeta_bytes name);
+
+/* Removes a topic with its partitions, but keeps its configs. */
+void image_drop_bare_topic(struct kmeta_image *image, struct topic *topic);
 
 /* Removes a topic with its partitions and configs. */
 void image_drop_topic(struct kmeta_image *image, struct topic *topic);
@@ -305,6 +333,7 @@ bool partition_same_directories(const struct partition *a, const struct partitio
 /* True if two partitions of topics with the same id are equal. */
 bool partition_same(const struct partition *a, const struct partition *b);
 
+void image_drop_partition(struct kmeta_image *image, struct partition *partition);
 void image_drop_partitions(struct kmeta_image *image, struct topic *topic);
 /* Its size in bytes, with the data after the struct. */
 size_t partition_size(const struct partition *partition);
@@ -351,6 +380,11 @@ int topic_order(const struct topic *a, const struct topic *b);
 /* Order by kind, then by key. */
 int item_order(const struct item *a, const struct item *b);
 
+static inline struct kmeta_bytes value_of_item(const struct item *item)
+{
+	return (struct kmeta_bytes){ item->value, item->value_size };
+}
+
 /* The fields of a config, borrowed from its item. */
 struct stored_setting {
 	int64_t type;
@@ -387,8 +421,16 @@ static inline bool image_has_node(const struct kmeta_image *image, enum kmeta_en
 /* True for a registered controller or a voter. Either may have dynamic settings of its own. */
 bool image_has_controller(const struct kmeta_image *image, int32_t id);
 
-KMETA_CHECKED bool image_put_item(struct kmeta_image *image, enum kmeta_entity_kind kind,
-                                  struct kmeta_bytes key, struct kmeta_bytes value);
+/* NULL: out of memory. */
+KMETA_CHECKED struct item *image_put_item(struct kmeta_image *image, enum kmeta_entity_kind kind,
+                                          struct kmeta_bytes key, struct kmeta_bytes value);
+
+/*
+ * Encodes the fields in image->scratch, and stores them. NULL: memory ran out if that buffer has
+ * failed, and otherwise the fields have no key.
+ */
+struct item *image_put_fields(struct kmeta_image *image, enum kmeta_entity_kind kind,
+                              const struct kmeta_fields *fields);
 void image_drop_item(struct kmeta_image *image, struct item *item);
 
 /*
@@ -397,6 +439,10 @@ void image_drop_item(struct kmeta_image *image, struct item *item);
  */
 bool image_key(struct kmeta_buffer *out, enum kmeta_entity_kind kind,
                const struct kmeta_fields *fields);
+
+/* The same for the item that a record adds, changes or removes. False: there is none. */
+bool image_key_of_record(struct kmeta_buffer *out, const struct kmeta_record *record,
+                         const struct kmeta_fields *fields, enum kmeta_entity_kind *kind);
 
 /* Applies the records of an open transaction, only to check them. Free the image afterwards. */
 KMETA_CHECKED enum kmeta_status image_try_pending(struct kmeta_image *image, kmeta_report *report,

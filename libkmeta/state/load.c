@@ -14,6 +14,7 @@
 #include "state/load.h"
 #include "state/old_settings.h"
 #include "state/partial.h"
+#include "state/rewind.h"
 
 /*
  * With these levels of metadata.version, snapshots depend on the release that writes them: see
@@ -28,9 +29,11 @@ struct loader {
 	struct load_extras extras;
 	struct steps *steps;
 	struct kmeta_finding *why;
-	bool stopped;    /* the report asked to stop */
-	bool only_reads; /* the records of a checkpoint are not applied */
+	const struct kmeta_image *completed; /* see load_complete(); may be NULL */
+	bool stopped;                        /* the report asked to stop */
+	bool only_reads;                     /* the records of a checkpoint are not applied */
 	/* About the checkpoint that is being read. */
+	const char *snapshot; /* its path in a directory */
 	struct kmeta_seam seam;
 	bool has_migration; /* it has a ZK_MIGRATION_STATE_RECORD */
 	int64_t next;       /* its next offset; checkpoints count from 0 on */
@@ -116,7 +119,7 @@ static enum kmeta_status apply_checkpoint_batch(struct loader *l)
 
 /*
  * Reads a checkpoint. "is_alone": nothing may follow it in the file. DAMAGED: the checkpoint is not
- * complete.
+ * complete. END: its header is past the point.
  */
 static enum kmeta_status read_checkpoint(struct loader *l, bool is_alone)
 {
@@ -127,6 +130,8 @@ static enum kmeta_status read_checkpoint(struct loader *l, bool is_alone)
 		if (status != KMETA_OK ||
 		    kmeta_seam_take(&l->seam, &l->steps->batch) != KMETA_SIDE_CHECKPOINT)
 			break;
+		if (!l->next && l->point.kind == KMETA_POINT_TIME && l->seam.time > l->point.value)
+			return KMETA_END;
 		status = apply_checkpoint_batch(l);
 	}
 	return status == KMETA_FAILED || status == KMETA_DAMAGED ? status : check_whole(l);
@@ -177,7 +182,7 @@ static enum kmeta_status load_start_over(struct loader *l)
 	l->has_migration = false;
 	l->next = 0;
 	kmeta_image_free(l->image);
-	l->image = kmeta_image_new();
+	l->image = l->completed ? image_new_seeded(l->completed->seed) : kmeta_image_new();
 	if (!l->image)
 		return finding_memory(l->why);
 	l->image->chosen = l->extras.chosen;
@@ -196,15 +201,13 @@ static enum kmeta_status try_checkpoint(struct loader *l, const struct logdir_fi
 	const struct kmeta_source_options plain = { .regular = true };
 	enum kmeta_status status = load_start_over(l);
 
+	l->snapshot = checkpoint->path;
 	if (status == KMETA_OK)
 		status = steps_open(l->steps, checkpoint->path, NULL, plain, l->image, l->why);
 	if (status == KMETA_OK)
-		status = read_checkpoint(l, !l->extras.splice);
+		status = read_checkpoint(l, !l->extras.splice && !l->completed);
 	if (status == KMETA_OK)
 		place_at_checkpoint(l, checkpoint->offset, checkpoint->epoch);
-	if (status == KMETA_OK && l->point.kind == KMETA_POINT_TIME &&
-	    l->seam.time > l->point.value)
-		status = KMETA_END;
 	if (status == KMETA_DAMAGED ||
 	    (status == KMETA_FAILED && !l->stopped && l->why->system_error &&
 	     l->why->code != KMETA_OUT_OF_MEMORY)) {
@@ -424,36 +427,89 @@ static struct time_text point_text(struct kmeta_point like, int64_t value)
 	return text;
 }
 
-/*
- * Loads the first usable checkpoint after the point, since the state at the point is unknown. END:
- * there is none.
- */
-static enum kmeta_status load_nearest(struct loader *l, const struct logdir *dir)
+/* True if the segments start before the loaded state, or there is none, and the point may be there. */
+static bool precedes_snapshots(const struct loader *l, const struct logdir *dir, bool from_start)
+{
+	const int64_t loaded = l->image->moment.end_offset;
+
+	return !l->options.from_log && l->point.kind != KMETA_POINT_END && dir->segments.count &&
+	       !is_followed(dir, 0) &&
+	       (!loaded || (from_start && loaded > dir->segments.at[0].offset));
+}
+
+/* Loads the first usable snapshot after the point. END: there is none. */
+static enum kmeta_status load_next_snapshot(struct loader *l, const struct logdir *dir)
 {
 	const struct kmeta_point wanted = l->point;
 	enum kmeta_status status = KMETA_END;
 
 	l->point = (struct kmeta_point){ .kind = KMETA_POINT_END };
 	for (size_t i = 0; i < dir->checkpoints.count && status == KMETA_END; i++)
-		status = try_checkpoint(l, &dir->checkpoints.at[i]);
+		if (wanted.kind == KMETA_POINT_TIME || dir->checkpoints.at[i].offset > wanted.value)
+			status = try_checkpoint(l, &dir->checkpoints.at[i]);
 	l->point = wanted;
-	if (status != KMETA_OK)
-		return status == KMETA_END && load_start_over(l) != KMETA_OK ? KMETA_FAILED
-		                                                             : status;
+	return status;
+}
+
+/* END: the loaded snapshot cannot be rewound as far as the point, and is unchanged. */
+static enum kmeta_status rewind_loaded(struct loader *l, const char *path, struct kmeta_point point)
+{
+	const struct kmeta_range all = { 0, INT64_MAX };
+	const struct kmeta_source_options window = { .offsets = &all };
+	struct steps steps;
+	enum kmeta_status status;
+
+	/* An older release may have written the records than the snapshot. */
+	if (steps_begin(l->steps, l->options.dialect, l->why) != KMETA_OK)
+		return KMETA_FAILED;
+	steps = *l->steps;
+	status = steps_open(&steps, path, l->extras.splice, window, NULL, l->why);
+	if (status == KMETA_OK)
+		status = rewind_snapshot(l->image, l->snapshot, &steps, point, l->why);
+	if (status == KMETA_FAILED)
+		finding_detach(l->why, path);
+	steps_close(&steps);
+	return status;
+}
+
+static enum kmeta_status report_nearest(struct loader *l, const struct logdir *dir)
+{
 	finding_set(l->why, KMETA_MISSING_RECORDS,
 	            "the state @%s is unknown, since the log begins at offset %lld: this is the "
 	            "next known state, @%lld",
-	            point_text(wanted, wanted.value).at, (long long)dir->segments.at[0].offset,
+	            point_text(l->point, l->point.value).at, (long long)dir->segments.at[0].offset,
 	            (long long)kmeta_image_moment(l->image).end_offset);
-	return load_report(l) ? KMETA_OK : KMETA_FAILED;
+	return load_report(l) ? KMETA_END : KMETA_FAILED;
 }
 
-/* True if only a checkpoint after the point can be loaded. */
-static bool wants_nearest(const struct loader *l, const struct logdir *dir)
+/*
+ * Chooses the state from which the replay starts: a snapshot before the point, a later one that is
+ * rewound, or an empty state. END: the load is finished.
+ */
+static enum kmeta_status choose_base(struct loader *l, const struct logdir *dir, const char *path)
 {
-	return l->options.nearest && !l->options.from_log && l->point.kind != KMETA_POINT_END &&
-	       dir->segments.count && !is_followed(dir, 0) &&
-	       !kmeta_image_moment(l->image).end_offset;
+	const struct kmeta_point wanted = l->point;
+	const bool is_start = wanted.kind == KMETA_POINT_START;
+	const bool rewinds =
+		l->options.flags & KMETA_LOAD_REWIND && (!is_start || l->extras.starts_with_log);
+	enum kmeta_status status;
+	bool has_base;
+
+	settle_start(l, dir);
+	status = load_base(l, dir);
+	if (status != KMETA_OK || !(rewinds || l->options.nearest) ||
+	    !precedes_snapshots(l, dir, is_start && rewinds))
+		return status;
+	has_base = l->image->moment.end_offset > 0;
+	status = has_base ? KMETA_OK : load_next_snapshot(l, dir);
+	if (status != KMETA_OK)
+		return status == KMETA_END ? load_start_over(l) : status;
+	status = rewinds ? rewind_loaded(l, path, wanted) : KMETA_END;
+	if (status != KMETA_END)
+		return status == KMETA_OK && is_start ? KMETA_END : status;
+	if (has_base)
+		return KMETA_OK;
+	return l->options.nearest ? report_nearest(l, dir) : load_start_over(l);
 }
 
 /*
@@ -476,7 +532,8 @@ static enum kmeta_status watch_from_oldest(struct loader *l, const struct logdir
 
 	if (!l->extras.watch(l->image))
 		return finding_memory(l->why);
-	if (!end_offset || !dir->segments.count || l->options.since_checkpoint)
+	if (!end_offset || !dir->segments.count || l->options.since_checkpoint ||
+	    l->image->is_partial)
 		return KMETA_OK;
 	older.options.report = NULL;
 	older.options.strict = older.options.partial = false;
@@ -499,21 +556,18 @@ static enum kmeta_status watch_from_oldest(struct loader *l, const struct logdir
 
 static enum kmeta_status load_listed(struct loader *l, const struct logdir *dir, const char *path)
 {
-	enum kmeta_status status;
+	enum kmeta_status status = choose_base(l, dir, path);
 
-	settle_start(l, dir);
-	status = load_base(l, dir);
 	if (status == KMETA_OK && l->options.since)
 		status = watch_from_oldest(l, dir, path);
-	if (status == KMETA_OK)
-		status = wants_nearest(l, dir) ? load_nearest(l, dir) : KMETA_END;
-	if (status == KMETA_END && dir->segments.count)
+	if (status == KMETA_OK && dir->segments.count)
 		status = load_segments(l, path);
-	else if (status == KMETA_END)
-		status = KMETA_OK;
-	if (status != KMETA_OK)
+	if (status != KMETA_OK && status != KMETA_END) {
 		finding_detach(l->why, path);
-	return status;
+		return status;
+	}
+	rewind_settle(l->image);
+	return KMETA_OK;
 }
 
 /* A splice loads like a directory with one segment. */
@@ -536,7 +590,7 @@ static enum kmeta_status load_directory(struct loader *l, const char *path)
 		return status;
 	status = load_listed(l, &dir, path);
 	logdir_release(&dir);
-	if (status == KMETA_OK && l->options.since &&
+	if (status == KMETA_OK && l->options.since && !l->image->rewound.snapshot &&
 	    !old_settings_look_back(l->image, path, l->options.dialect))
 		return finding_memory(l->why);
 	return status;
@@ -743,6 +797,30 @@ enum kmeta_status load_advance(struct kmeta_image *image, const char *path,
 	if (status != KMETA_OK)
 		return status;
 	return load_segments(&l, path);
+}
+
+enum kmeta_status load_complete(struct kmeta_image *image, const char *dialect,
+                                struct kmeta_finding *why)
+{
+	const struct kmeta_moment moment = image->rewound.complete;
+	const struct logdir_file snapshot = { .path = image->rewound.snapshot,
+		                              .offset = moment.end_offset,
+		                              .epoch = moment.epoch };
+	struct steps steps = { 0 };
+	struct loader l = {
+		.steps = &steps, .completed = image, .extras.chosen = image->chosen, .why = why
+	};
+	enum kmeta_status status = steps_begin(&steps, dialect, why);
+
+	if (status == KMETA_OK)
+		status = try_checkpoint(&l, &snapshot);
+	if (status == KMETA_OK) {
+		l.image->notes_old_settings = false;
+		l.image->elections = image->elections;
+		image_swap(image, l.image);
+	}
+	kmeta_image_free(l.image);
+	return status == KMETA_OK ? KMETA_OK : KMETA_FAILED;
 }
 
 enum kmeta_status load_image(struct kmeta_image **image, const char *path, struct kmeta_point point,

@@ -16,6 +16,10 @@ KMETA_CHECKED enum kmeta_status load_advance(struct kmeta_image *image, const ch
                                              const struct kmeta_load_options *options,
                                              struct kmeta_finding *why);
 
+/* Replaces a rewound state by its snapshot, once rewind_is_over(). It keeps its watcher and seed. */
+KMETA_CHECKED enum kmeta_status load_complete(struct kmeta_image *image, const char *dialect,
+                                              struct kmeta_finding *why);
+
 /* -1: unknown. */
 struct checkpoint_survey {
 	int64_t time;    /* of the last batch that its state contains */
@@ -40,6 +44,8 @@ struct load_extras {
 	bool (*watch)(struct kmeta_image *image);
 	/* Moves that watcher to another image of the same moment. False: out of memory. */
 	bool (*hand_over)(struct kmeta_image *from, struct kmeta_image *to);
+	/* With KMETA_LOAD_REWIND, the start is that of the segments, not the oldest snapshot. */
+	bool starts_with_log;
 };
 
 /* Does the work of kmeta_image_load(), which is in problems/since_load.c. */

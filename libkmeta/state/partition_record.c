@@ -6,7 +6,6 @@
 
 #include <string.h>
 
-#include "record/kind.h"
 #include "record/scan_values.h"
 
 static const struct {
@@ -198,13 +197,3 @@ bool partition_record_scan(struct partition_scan *scan, struct partition_scanner
 }
 
 /* ---- known fields ---- */
-
-uint64_t partition_record_known(const struct partition_record *partition)
-{
-	uint64_t known = 0;
-
-	for (size_t i = 0; i < ATTRIBUTES; i++)
-		if (partition->sets >> attributes[i].attribute & 1)
-			known |= kind_field_bit(KMETA_PARTITION, attributes[i].name);
-	return known;
-}

@@ -97,7 +97,4 @@ static inline void partition_record_expand(struct partition_record *restrict p,
 			(struct kmeta_bytes){ value + scan->arrays[i].at, scan->arrays[i].size };
 }
 
-/* Returns the fields of the partition that the record sets, as bits of kind_field_bit(). */
-uint64_t partition_record_known(const struct partition_record *partition);
-
 #endif

@@ -188,7 +188,7 @@ bool partition_same(const struct partition *a, const struct partition *b)
 
 	return a->id == b->id && a->leader == b->leader && a->leader_epoch == b->leader_epoch &&
 	       a->partition_epoch == b->partition_epoch && a->recovery_state == b->recovery_state &&
-	       !memcmp(a->counts, b->counts, sizeof(a->counts)) &&
+	       a->unknown == b->unknown && !memcmp(a->counts, b->counts, sizeof(a->counts)) &&
 	       partition_same_directories(a, b) &&
 	       !memcmp(a->data + directories_a, b->data + directories_b,
 	               partition_size(a) - sizeof(*a) - directories_a);
@@ -199,7 +199,7 @@ static void pack_numbers(struct partition *partition, const struct partition_sta
 	partition->leader = state->leader;
 	partition->leader_epoch = state->leader_epoch;
 	partition->partition_epoch = state->partition_epoch;
-	partition->recovery_state = (int8_t)state->recovery_state;
+	partition->recovery_state = state->recovery_state;
 }
 
 /* Returns the size of the packed array. */
@@ -357,6 +357,19 @@ static void replace_partition(struct kmeta_image *image, struct partition *befor
 		table_replace(&topic->far, hash_of(image, before->id), before, after);
 }
 
+void image_drop_partition(struct kmeta_image *image, struct partition *partition)
+{
+	struct topic *topic = partition->topic;
+
+	if (is_stored_near(partition))
+		topic->near[partition->id] = NULL;
+	else
+		table_drop(&topic->far, hash_of(image, partition->id), partition);
+	topic->partitions--;
+	image->counts[KMETA_PARTITION]--;
+	pool_put(&image->pool, partition, partition_size(partition));
+}
+
 /* ---- notes ---- */
 
 static bool is_note_of(const void *note, const void *number)
@@ -428,6 +441,7 @@ static bool move_partition(struct kmeta_image *image, struct partition *partitio
 	after = new_partition(image, partition->topic, partition->id, &state, has_ids);
 	if (!after)
 		return false;
+	after->unknown = partition->unknown;
 	replace_partition(image, partition, after);
 	pool_put(&image->pool, partition, partition_size(partition));
 	return true;

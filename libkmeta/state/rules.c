@@ -69,20 +69,16 @@ static bool rule_key(struct replay *r, enum kmeta_entity_kind kind)
 enum kmeta_status rule_put_fields(struct replay *r, enum kmeta_entity_kind kind,
                                   const struct kmeta_fields *fields)
 {
-	struct kmeta_buffer *scratch = &r->image->scratch;
-	struct kmeta_bytes key, value;
-	size_t key_size;
+	/* The other records of a broker set single fields. */
+	const bool sets_all =
+		kind != KMETA_BROKER || r->record->type == KMETA_REGISTER_BROKER_RECORD;
+	struct item *item = image_put_fields(r->image, kind, fields);
 
-	scratch->size = 0;
-	if (!image_key(scratch, kind, fields))
+	if (!item && !r->image->scratch.failed)
 		return rule_object(r, KMETA_BAD_VALUE, "it names no entity that Kafka knows");
-	key_size = scratch->size;
-	encode_fields(scratch, kind_newest_schema(kind), fields);
-	if (scratch->failed)
+	if (!item || (r->image->is_partial && sets_all && !partial_learn(r->image, item)))
 		return finding_memory(r->why);
-	key = (struct kmeta_bytes){ (uint8_t *)scratch->at, key_size };
-	value = (struct kmeta_bytes){ (uint8_t *)scratch->at + key_size, scratch->size - key_size };
-	return image_put_item(r->image, kind, key, value) ? KMETA_OK : finding_memory(r->why);
+	return KMETA_OK;
 }
 
 enum kmeta_status rule_put(struct replay *r)

@@ -78,19 +78,6 @@ static enum kmeta_status put_in_order(struct replay *r, enum kmeta_entity_kind k
 	return status == KMETA_OK ? rule_put_fields(r, kind, fields) : status;
 }
 
-/* Marks all fields of the broker as known. */
-static bool know_broker(struct replay *r)
-{
-	struct kmeta_buffer *scratch = &r->image->scratch;
-
-	if (!r->image->is_partial || r->kind != KMETA_BROKER)
-		return true;
-	scratch->size = 0;
-	image_key_number(scratch, rule_integer(r, "brokerId", -1));
-	return !scratch->failed &&
-	       partial_set(r->image, KMETA_BROKER, kmeta_buffer_bytes(scratch), 0);
-}
-
 static enum kmeta_status reread(struct replay *r, const struct item *item)
 {
 	return encode_reread(kind_newest_schema(item->kind),
@@ -124,7 +111,7 @@ enum kmeta_status rule_put_registration(struct replay *r)
 	image_note_software(r->image, r->fields);
 	if (r->kind == KMETA_BROKER && !rule_named_item(r, KMETA_BROKER))
 		r->image->joined_time = r->record->timestamp;
-	if (!rule_copy_fields(r) || !know_broker(r))
+	if (!rule_copy_fields(r))
 		return finding_memory(r->why);
 	return put_in_order(r, r->kind, &r->image->fields);
 }
@@ -171,60 +158,38 @@ static bool replace_field(struct kmeta_fields *fields, const char *name,
 	return true;
 }
 
-/* Marks one field of a broker as known. The broker's key is in image->scratch. */
-static bool know_field(struct replay *r, const char *name)
-{
-	const struct kmeta_bytes key = kmeta_buffer_bytes(&r->image->scratch);
-
-	return !r->image->is_partial || partial_set(r->image, KMETA_BROKER, key,
-	                                            partial_unknown(r->image, KMETA_BROKER, key) &
-	                                                    ~kind_field_bit(KMETA_BROKER, name));
-}
-
-static enum kmeta_status change_field(struct replay *r, const char *name,
+static enum kmeta_status change_field(struct replay *r, struct item *broker, const char *name,
                                       const struct kmeta_field *by)
 {
-	if (!know_field(r, name))
-		return finding_memory(r->why);
+	if (broker->unknown)
+		broker->unknown &= ~kind_field_bit(KMETA_BROKER, name);
 	return replace_field(&r->image->fields, name, by) ? KMETA_OK : finding_memory(r->why);
 }
 
-static enum kmeta_status set_flag(struct replay *r, const char *name, bool value)
+static enum kmeta_status set_flag(struct replay *r, struct item *broker, const char *name,
+                                  bool value)
 {
 	const struct kmeta_field flag = { .value.integer = value };
 
-	return change_field(r, name, &flag);
+	return change_field(r, broker, name, &flag);
 }
 
-/*
- * Adds a broker with only its id and epoch, for a log that begins late. Its fields are in
- * image->fields, its key in image->scratch.
- */
+/* Adds a broker with only its ID and epoch, for a log that starts late. */
 static struct item *unknown_broker(struct replay *r, int64_t id, int64_t epoch,
                                    enum kmeta_status *status)
 {
 	const struct kmeta_field number = { .value.integer = id },
 				 given = { .value.integer = epoch };
 	struct kmeta_fields *fields = &r->image->fields;
-	struct kmeta_buffer *scratch = &r->image->scratch;
-	const uint64_t unknown = kind_field_bits(KMETA_BROKER) &
-	                         ~kind_field_bit(KMETA_BROKER, "brokerId") &
-	                         ~kind_field_bit(KMETA_BROKER, "brokerEpoch");
+	struct item *broker = NULL;
 
 	fields->schema = kind_newest_schema(KMETA_BROKER);
 	fields->count = fields->unknown_count = 0;
-	if (!replace_field(fields, "brokerId", &number) ||
-	    !replace_field(fields, "brokerEpoch", &given) ||
-	    !partial_set(r->image, KMETA_BROKER, kmeta_buffer_bytes(scratch), unknown)) {
-		*status = finding_memory(r->why);
-		return NULL;
-	}
-	*status = rule_put_fields(r, KMETA_BROKER, fields);
-	scratch->size = 0;
-	image_key_number(scratch, id);
-	return *status != KMETA_OK || scratch->failed
-	               ? NULL
-	               : image_item(r->image, KMETA_BROKER, kmeta_buffer_bytes(scratch));
+	if (replace_field(fields, "brokerId", &number) &&
+	    replace_field(fields, "brokerEpoch", &given))
+		broker = partial_put(r->image, KMETA_BROKER, fields, partial_registration());
+	*status = broker ? KMETA_OK : finding_memory(r->why);
+	return broker;
 }
 
 /*
@@ -265,7 +230,7 @@ static enum kmeta_status change_fenced(struct replay *r, struct item *broker, bo
 {
 	if (!fenced || !broker->fenced_time)
 		broker->fenced_time = fenced ? r->record->timestamp : 0;
-	return set_flag(r, "fenced", fenced);
+	return set_flag(r, broker, "fenced", fenced);
 }
 
 static enum kmeta_status set_fenced(struct replay *r, bool fenced)
@@ -309,10 +274,10 @@ enum kmeta_status rule_change_broker(struct replay *r)
 	if (fenced)
 		status = change_fenced(r, broker, fenced > 0);
 	if (status == KMETA_OK && shutdown)
-		status = set_flag(r, "inControlledShutdown", true);
+		status = set_flag(r, broker, "inControlledShutdown", true);
 	if (status == KMETA_OK && dirs && dirs->value.bytes.size)
-		status = change_field(r, "logDirs", dirs);
+		status = change_field(r, broker, "logDirs", dirs);
 	if (status == KMETA_OK && cordoned && !(cordoned->flags & KMETA_VALUE_NULL))
-		status = change_field(r, "cordonedLogDirs", cordoned);
+		status = change_field(r, broker, "cordonedLogDirs", cordoned);
 	return status == KMETA_OK ? put_in_order(r, KMETA_BROKER, &r->image->fields) : status;
 }

@@ -21,7 +21,6 @@ enum kmeta_status rule_put_topic(struct replay *r)
 	const struct kmeta_bytes name = rule_bytes(r, "name");
 	struct topic *same_id = image_topic(r->image, id);
 	enum kmeta_status status = KMETA_OK;
-	uint8_t bytes[PARTIAL_KEY];
 
 	if (same_id || image_topic_named(r->image, name))
 		status = rule_object(r, KMETA_DUPLICATE_TOPIC,
@@ -31,9 +30,8 @@ enum kmeta_status rule_put_topic(struct replay *r)
 		return status;
 	if (same_id)
 		image_drop_topic(r->image, same_id);
-	if (r->image->is_partial &&
-	    !partial_set(r->image, KMETA_TOPIC, partial_key(bytes, id, -1), 0))
-		return finding_memory(r->why);
+	if (r->image->is_partial)
+		partial_drop_stale_configs(r->image, name);
 	return image_add_topic(r->image, id, name) ? KMETA_OK : finding_memory(r->why);
 }
 
@@ -48,7 +46,8 @@ enum kmeta_status rule_drop_topic(struct replay *r)
 
 	if (!topic)
 		return no_topic(r);
-	if (!old_settings_note(r->image, topic_name(topic)))
+	if (!old_settings_note(r->image, topic_name(topic)) ||
+	    (topic->is_unnamed && !partial_forget_ownerless(r->image)))
 		return finding_memory(r->why);
 	image_drop_topic(r->image, topic);
 	return KMETA_OK;
@@ -130,19 +129,17 @@ static inline struct topic *topic_of(struct replay *r, enum kmeta_status *status
 	return topic;
 }
 
-/*
- * Marks fields that are still unknown after a change. The epochs stay unknown, since a change only
- * adds 1 to them. False: out of memory.
- */
-static bool note_unknown(struct replay *r, const struct topic *topic, bool is_new)
+/* Unknown epochs stay unknown, since a change only increments them. */
+static unsigned unknown_after(const struct partition *partition,
+                              const struct partition_state *change)
 {
-	uint8_t bytes[PARTIAL_KEY];
-	const struct kmeta_bytes key = partial_key(bytes, topic->id, r->partition->id);
-	const uint64_t unknown = is_new ? kind_field_bits(KMETA_PARTITION)
-	                                : partial_unknown(r->image, KMETA_PARTITION, key);
+	unsigned written = change->given;
 
-	return partial_set(r->image, KMETA_PARTITION, key,
-	                   unknown & ~partition_record_known(r->partition));
+	if (change->leader != NO_LEADER_CHANGE)
+		written |= UNKNOWN_LEADER;
+	if (change->recovery_state != NO_STATE_CHANGE)
+		written |= UNKNOWN_RECOVERY;
+	return partition->unknown & ~written;
 }
 
 /*
@@ -152,8 +149,6 @@ static bool note_unknown(struct replay *r, const struct topic *topic, bool is_ne
 static struct partition *changed_partition(struct replay *r, struct topic *topic,
                                            enum kmeta_status *status)
 {
-	static const struct partition_state nothing = { .leader = -1,
-		                                        .given = PARTITION_ALL_ARRAYS };
 	const int32_t id = r->partition->id;
 	struct partition *partition = image_partition(r->image, topic, id);
 
@@ -161,24 +156,11 @@ static struct partition *changed_partition(struct replay *r, struct topic *topic
 		*status = no_partition(r, topic, id);
 		return NULL;
 	}
-	if (r->image->is_partial && !note_unknown(r, topic, !partition)) {
-		*status = finding_memory(r->why);
-		return NULL;
-	}
-	if (!partition && image_put_partition(r->image, topic, id, &nothing))
-		partition = image_partition(r->image, topic, id);
+	if (!partition)
+		partition = partial_partition(r->image, topic, id);
 	if (!partition)
 		*status = finding_memory(r->why);
 	return partition;
-}
-
-/* Marks all fields of a partition as known. */
-static bool forget_unknown(struct replay *r, const struct topic *topic, int32_t id)
-{
-	uint8_t bytes[PARTIAL_KEY];
-
-	return !r->image->is_partial ||
-	       partial_set(r->image, KMETA_PARTITION, partial_key(bytes, topic->id, id), 0);
 }
 
 /* ---- both records ---- */
@@ -209,9 +191,11 @@ enum kmeta_status rule_put_partition(struct replay *r)
 		return status;
 	state.given = PARTITION_ALL_ARRAYS;
 	drop_unknown_directories(&state);
-	return forget_unknown(r, topic, id) && image_put_partition(r->image, topic, id, &state)
-	               ? KMETA_OK
-	               : finding_memory(r->why);
+	if (!image_put_partition(r->image, topic, id, &state))
+		return finding_memory(r->why);
+	if (r->image->is_partial)
+		image_partition(r->image, topic, id)->unknown = 0;
+	return KMETA_OK;
 }
 
 /*
@@ -247,7 +231,8 @@ static bool directories_fit(const struct partition *partition, const struct part
 {
 	const size_t directories = count_after(partition, change, PARTITION_DIRECTORIES);
 
-	return !directories || directories == count_after(partition, change, PARTITION_REPLICAS);
+	return !directories || directories == count_after(partition, change, PARTITION_REPLICAS) ||
+	       unknown_after(partition, change) & 1u << PARTITION_REPLICAS;
 }
 
 enum kmeta_status rule_change_partition(struct replay *r)
@@ -272,6 +257,8 @@ enum kmeta_status rule_change_partition(struct replay *r)
 		                   "%zu replicas and %zu directories would be left",
 		                   count_after(partition, &change, PARTITION_REPLICAS),
 		                   count_after(partition, &change, PARTITION_DIRECTORIES));
+	if (partition->unknown)
+		partition->unknown = unknown_after(partition, &change) & UNKNOWN_ALL;
 	change_numbers(&change, partition);
 	drop_unknown_directories(&change);
 	return image_change_partition(r->image, partition, &change) ? KMETA_OK
@@ -286,6 +273,8 @@ static enum kmeta_status clear_elr_of(struct replay *r, struct topic *topic)
 	while ((p = topic_next(topic, &at)) != NULL) {
 		struct partition_state state;
 
+		if (partial_is_rewound(r->image))
+			p->unknown &= UNKNOWN_ALL & ~UNKNOWN_ELRS;
 		if (!partition_has_elr(p))
 			continue;
 		partition_unpack(&state, p, NULL);
@@ -298,13 +287,31 @@ static enum kmeta_status clear_elr_of(struct replay *r, struct topic *topic)
 	return KMETA_OK;
 }
 
+/* The record names a topic that is not known by its name, so it may be any unnamed one. */
+static enum kmeta_status forget_unnamed_elrs(struct replay *r)
+{
+	for (size_t i = 0; i < r->image->topics.capacity; i++) {
+		const struct topic *topic = r->image->topics.slots[i].value;
+		struct partition *p;
+
+		for (size_t at = 0; topic && topic->is_unnamed && (p = topic_next(topic, &at));)
+			if (partition_has_elr(p) &&
+			    !partial_forget_partition(r->image, p, UNKNOWN_ELRS | UNKNOWN_EPOCH))
+				return finding_memory(r->why);
+	}
+	return KMETA_OK;
+}
+
 enum kmeta_status rule_clear_elr(struct replay *r)
 {
 	const struct kmeta_bytes name = rule_bytes(r, "topicName");
 	struct topic *topic;
 
+	r->image->rewound.clearings++;
 	if (name.size) {
 		topic = image_topic_named(r->image, name);
+		if (!topic && partial_is_rewound(r->image))
+			return forget_unnamed_elrs(r);
 		if (!topic)
 			return rule_object(r, KMETA_UNKNOWN_TOPIC, "no topic has this name");
 		return clear_elr_of(r, topic);

@@ -10,8 +10,8 @@
 #include "record/kind.h"
 #include "state/setting_values.h"
 
-struct kmeta_bytes image_setting(const struct kmeta_image *image, int64_t type,
-                                 struct kmeta_bytes resource, const char *name)
+const struct item *image_config(const struct kmeta_image *image, int64_t type,
+                                struct kmeta_bytes resource, const char *name)
 {
 	/* A key takes up to two bytes for one, and must not outgrow the stack. */
 	char room[2048];
@@ -25,6 +25,14 @@ struct kmeta_bytes image_setting(const struct kmeta_image *image, int64_t type,
 	item = image ? image_item(image, KMETA_CONFIG, kmeta_buffer_bytes(&key)) : NULL;
 	if (!fits)
 		kmeta_buffer_release(&key);
+	return item;
+}
+
+struct kmeta_bytes image_setting(const struct kmeta_image *image, int64_t type,
+                                 struct kmeta_bytes resource, const char *name)
+{
+	const struct item *item = image_config(image, type, resource, name);
+
 	return item ? item_setting(item).value : (struct kmeta_bytes){ 0 };
 }
 

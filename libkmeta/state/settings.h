@@ -82,4 +82,8 @@ bool topic_is_compacted(const struct kmeta_image *image, struct kmeta_bytes topi
 /* The second lag is Kafka's default, so a person who stops the cleaner has no reason to set it. */
 bool topic_is_held(const struct kmeta_image *image, struct kmeta_bytes topic);
 
+/* Returns the item behind image_setting(), or NULL. */
+const struct item *image_config(const struct kmeta_image *image, int64_t type,
+                                struct kmeta_bytes resource, const char *name);
+
 #endif

@@ -46,7 +46,7 @@ static bool migration_is_written(const struct snapshot *s, const struct item *it
 	if (s->image->past_zookeeper || level_of(s) > LAST_ZOOKEEPER)
 		return false;
 	if (s->flags & KMETA_WALK_NEWEST)
-		return item->value[IMAGE_FRAME] != 0;
+		return item->value[IMAGE_FRAME] != 0 || item->unknown;
 	return level_of(s) >= lowest_level(KMETA_ZK_MIGRATION);
 }
 
@@ -278,7 +278,6 @@ bool snapshot_topic(struct snapshot *s, const struct topic *topic, struct kmeta_
 	const struct kmeta_schema *schema = schema_of(s, KMETA_TOPIC);
 	const struct kmeta_bytes name = { topic->name, topic->name_size };
 	struct kmeta_fields *fields = &s->fields;
-	uint8_t partial[PARTIAL_KEY];
 
 	if (!reserve(fields, schema->count))
 		return false;
@@ -291,8 +290,8 @@ bool snapshot_topic(struct snapshot *s, const struct topic *topic, struct kmeta_
 	image_key_text(&s->key, name);
 	buffer_add(&s->key, topic->id, IMAGE_ID);
 	*entity = (struct kmeta_entity){ KMETA_TOPIC, snapshot_key(s), name, fields, 0 };
-	if (s->image->is_partial)
-		partial_hide(s->image, partial_key(partial, topic->id, -1), fields, entity);
+	if (topic->is_unnamed)
+		partial_hide(entity, fields, kind_field_bit(KMETA_TOPIC, "name"));
 	return !s->key.failed;
 }
 
@@ -302,7 +301,6 @@ bool snapshot_topic(struct snapshot *s, const struct topic *topic, struct kmeta_
 bool snapshot_partition(struct snapshot *s, const struct partition *p, struct kmeta_entity *entity)
 {
 	const struct kmeta_bytes name = { p->topic->name, p->topic->name_size };
-	uint8_t partial[PARTIAL_KEY];
 
 	if (!fill_partition(s, p))
 		return false;
@@ -312,9 +310,8 @@ bool snapshot_partition(struct snapshot *s, const struct partition *p, struct km
 	image_key_number(&s->key, p->id);
 	*entity = (struct kmeta_entity){ KMETA_PARTITION, snapshot_key(s), name,
 		                         &s->partition_fields, 0 };
-	if (s->image->is_partial) {
-		partial_hide(s->image, partial_key(partial, p->topic->id, p->id),
-		             &s->partition_fields, entity);
+	if (p->unknown) {
+		partial_hide(entity, &s->partition_fields, partial_fields_of(p));
 		s->is_arranged = false;
 	}
 	return !s->key.failed;
@@ -323,7 +320,7 @@ bool snapshot_partition(struct snapshot *s, const struct partition *p, struct km
 bool snapshot_partition_like(struct snapshot *s, const struct partition *p,
                              const struct kmeta_entity *like, struct kmeta_entity *entity)
 {
-	if (s->image->is_partial)
+	if (p->unknown)
 		return snapshot_partition(s, p, entity);
 	*entity = *like;
 	entity->fields = &s->partition_fields;
@@ -344,8 +341,7 @@ enum kmeta_status snapshot_item(struct snapshot *s, const struct item *item,
 	*entity = (struct kmeta_entity){ .kind = item->kind,
 		                         .key = { item->key, item->key_size },
 		                         .fields = &s->fields };
-	if (s->image->is_partial)
-		partial_hide(s->image, entity->key, &s->fields, entity);
+	partial_hide(entity, &s->fields, item->unknown);
 	return KMETA_OK;
 }
 

@@ -8,6 +8,7 @@
 
 #include "base/buffer.h"
 #include "state/kept_tags.h"
+#include "state/partial.h"
 #include "state/pending.h"
 
 enum { CHUNK = 256 << 10 };
@@ -35,8 +36,8 @@ static bool copy_rest(struct kmeta_image *to, const struct kmeta_image *from)
 	buffer_add(&to->voters, from->voters.at, from->voters.size);
 	buffer_add(&to->electors, from->electors.at, from->electors.size);
 	return directory_ids_copy(to->directory_ids, from->directory_ids) &&
-	       pending_copy(to, from) && kept_tags_copy(to, from) && !to->voters.failed &&
-	       !to->electors.failed;
+	       pending_copy(to, from) && kept_tags_copy(to, from) && partial_copy(to, from) &&
+	       !to->voters.failed && !to->electors.failed;
 }
 
 static struct kmeta_image *copy_of_rest(const struct kmeta_image *image)
@@ -138,6 +139,7 @@ static void put_topic(struct writer *w, const struct kmeta_image *image, const s
 
 	write_bytes(w, topic->id, sizeof(topic->id));
 	write_bytes(w, &named, sizeof(named));
+	write_bytes(w, &topic->is_unnamed, sizeof(topic->is_unnamed));
 	write_size(w, name.size);
 	write_bytes(w, name.data, name.size);
 	write_size(w, topic->partitions);
@@ -152,6 +154,7 @@ static void put_topic(struct writer *w, const struct kmeta_image *image, const s
 static void put_item(struct writer *w, const struct item *item)
 {
 	write_size(w, (size_t)item->kind);
+	write_bytes(w, &item->unknown, sizeof(item->unknown));
 	write_size(w, item->key_size);
 	write_size(w, item->value_size);
 	write_bytes(w, item->key, item->key_size);
@@ -286,6 +289,7 @@ static bool get_partitions(struct reader *r, struct kmeta_image *image, struct t
 		partition_unpack(&state, p, &room);
 		if (!image_put_partition(image, topic, p->id, &state))
 			return false;
+		image_partition(image, topic, p->id)->unknown = p->unknown;
 	}
 	return !r->failed;
 }
@@ -295,13 +299,16 @@ static bool get_topic(struct reader *r, struct kmeta_image *image)
 	uint8_t id[IMAGE_ID];
 	struct kmeta_bytes name;
 	struct topic *topic;
-	bool named;
+	bool named, is_unnamed;
 
 	get(r, id, sizeof(id));
 	get(r, &named, sizeof(named));
+	get(r, &is_unnamed, sizeof(is_unnamed));
 	name.size = get_size(r);
 	name.data = get_bytes(r, name.size);
 	topic = name.data ? image_new_topic(image, id, name) : NULL;
+	if (topic)
+		topic->is_unnamed = is_unnamed;
 	return topic && (!named || image_name_topic(image, topic)) &&
 	       get_partitions(r, image, topic);
 }
@@ -310,14 +317,20 @@ static bool get_item(struct reader *r, struct kmeta_image *image)
 {
 	const enum kmeta_entity_kind kind = (enum kmeta_entity_kind)get_size(r);
 	struct kmeta_bytes key = { 0 }, value = { 0 };
+	struct item *item;
+	uint64_t unknown;
 
+	get(r, &unknown, sizeof(unknown));
 	key.size = get_size(r);
 	value.size = get_size(r);
 	key.data = get_bytes(r, key.size + value.size);
 	if (!key.data)
 		return false;
 	value.data = key.data + key.size;
-	return image_put_item(image, kind, key, value);
+	item = image_put_item(image, kind, key, value);
+	if (item)
+		item->unknown = unknown;
+	return item;
 }
 
 static bool get_all(struct reader *r, struct kmeta_image *image)

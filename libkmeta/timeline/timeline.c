@@ -98,6 +98,7 @@ static bool fill_timeline(struct kmeta_timeline *t, const struct kmeta_pages *pa
                           const struct kmeta_timeline_options *options)
 {
 	t->address = address_of(pages);
+	t->load_flags = options->load_flags;
 	t->dialect = options->dialect ? strdup(options->dialect) : NULL;
 	t->pages = kmeta_pages_copy(pages);
 	t->topics = kmeta_topics_new();

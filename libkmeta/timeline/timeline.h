@@ -15,6 +15,7 @@ enum { STRETCH_BYTES = 64 << 10 };
 struct kmeta_timeline {
 	char *address; /* as kmeta_image_load() takes it */
 	char *dialect; /* as the user chose it; NULL: auto */
+	uint64_t load_flags;
 	/* only one state, which is loaded when needed */
 	bool is_checkpoint;
 

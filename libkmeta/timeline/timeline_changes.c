@@ -54,7 +54,8 @@ static enum kmeta_status find_changes(struct search *s, const char *target,
 		                                       .dialect = t->dialect,
 		                                       .seen = note_change,
 		                                       .progress = search_progress,
-		                                       .context = s };
+		                                       .context = s,
+		                                       .load_flags = t->load_flags };
 	struct kmeta_history_span span;
 	char *name = strdup(target);
 	enum kmeta_status status;

@@ -8,6 +8,7 @@
 #include "base/options.h"
 #include "state/expect.h"
 #include "state/load.h"
+#include "state/rewind.h"
 #include "timeline/timeline.h"
 
 /* After a long replay, keep a copy of the state this many records before its end. */
@@ -137,7 +138,8 @@ static struct kmeta_load_options load_options(const struct reach *r)
 		                            .report = r->options.report,
 		                            .progress = r->options.progress,
 		                            .context = r->options.context,
-		                            .walk_flags = r->options.walk_flags };
+		                            .walk_flags = r->options.walk_flags,
+		                            .flags = r->timeline->load_flags };
 }
 
 /* Replays the segments without the help of stretches, before a scan. */
@@ -211,17 +213,39 @@ static bool is_final(const struct reach *r, enum kmeta_status status)
 	       (r->why->code == KMETA_STOPPED || r->why->code == KMETA_OUT_OF_MEMORY);
 }
 
-/* Takes the nearest copy of the state. Returns none if a checkpoint is nearer, before a scan. */
+/* Takes the nearest copy of the state. Returns none if a checkpoint is nearer, before a scan or for a rewound copy. */
 static void take_kept(struct reach *r, int64_t end_offset, struct kmeta_image **image)
 {
 	struct kmeta_timeline *t = r->timeline;
 
 	kept_states_take(t->kept, end_offset, image);
-	if (*image && !kmeta_timeline_count(t) &&
+	if (*image && (!kmeta_timeline_count(t) || (*image)->rewound.snapshot) &&
 	    checkpoint_below(t, end_offset) > kmeta_image_moment(*image).end_offset) {
 		kmeta_image_free(*image);
 		*image = NULL;
 	}
+}
+
+/*
+ * Loads the state at an offset, or a little before it if that needs a rewind. The scan keeps no
+ * copies there, and each step backwards would rewind again.
+ */
+static enum kmeta_status reach_load_near(struct reach *r, int64_t offset,
+                                         struct kmeta_image **image)
+{
+	struct kmeta_timeline *t = r->timeline;
+	const int64_t near = timeline_stretch_at(t, offset).first_offset;
+
+	if (t->load_flags & KMETA_LOAD_REWIND && kmeta_timeline_count(t) && near > 0 &&
+	    near <= offset && !checkpoint_below(t, offset)) {
+		const enum kmeta_status status = reach_load(r, at_offset(near), image);
+
+		if (status == KMETA_OK)
+			kept_states_put_near(t->kept, *image);
+		if (status == KMETA_OK || is_final(r, status))
+			return status;
+	}
+	return reach_load(r, at_offset(offset), image);
 }
 
 static enum kmeta_status reach_offset(struct reach *r, struct kmeta_image **image)
@@ -234,12 +258,13 @@ static enum kmeta_status reach_offset(struct reach *r, struct kmeta_image **imag
 		from = r->options.watched;
 	take_kept(r, from, image);
 	if (!*image)
-		status = reach_load(r, at_offset(from), image);
+		status = reach_load_near(r, from, image);
 	if (status != KMETA_OK)
 		return status;
 	r->image = *image;
 	status = reached(r) < r->end_offset ? reach_replay(r) : KMETA_OK;
 	if (status == KMETA_OK) {
+		rewind_settle(*image);
 		keep_if_dear(r);
 		return KMETA_OK;
 	}

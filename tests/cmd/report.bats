@@ -271,7 +271,7 @@ acts() {
 
 @test "a broker without leaders can be away too, and return in another rack" {
 	report_of "$TESTDATA/incidents/moved-broker"/*.log
-	[[ "${lines[0]}" == "1 broker shut down; at the end every partition has a leader." ]]
+	[[ "${lines[0]}" == "1 broker shut down; at the end no partition is known to lack a leader." ]]
 	# A fenced broker was in no ISR.
 	[[ $output == *"@843       isr-grown  broker 14 (6 events): 16 ISRs grown"* ]]
 	[[ $output == *"@895       broker-stopped  broker 14: 16 ISRs shrunk; back after 47 s"* ]]
@@ -697,11 +697,11 @@ acts() {
 @test "a damaged length before the checkpoint does not hide the rest of the segment" {
 	mkdir late
 	cp "$checkpoint" "$log"/*0310.log late
-	"$KMETA_BIN/kmeta-report" -o json late >wanted
+	"$KMETA_BIN/kmeta-report" -o json --since=312 late >wanted
 	printf '\x10' | dd of=late/00000000000000000310.log bs=1 seek=9 conv=notrunc status=none
-	"$KMETA_BIN/kmeta-report" -o json late | diff wanted -
+	"$KMETA_BIN/kmeta-report" -o json --since=312 late | diff wanted -
 	gzip late/*.log
-	"$KMETA_BIN/kmeta-report" -o json late | diff wanted -
+	"$KMETA_BIN/kmeta-report" -o json --since=312 late | diff wanted -
 }
 
 @test "a topic that a transaction deletes is not down afterwards" {

@@ -161,6 +161,8 @@ static void header_counts(struct header *h, const struct counts *counts)
 		header_add(h, plain, "the state here is unknown");
 	if (c->state != STATE_KNOWN)
 		return;
+	if (c->complete_from)
+		header_add(h, plain, "partial until @%lld", (long long)c->complete_from);
 	if (h->detail < FAULTS_ONLY)
 		header_count(h, plain, c->topics, "topic");
 	if (h->detail < FEW_COUNTS)

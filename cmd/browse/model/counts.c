@@ -28,7 +28,9 @@ static struct counted count_image(const struct kmeta_image *image)
 	struct counted c = { .state = STATE_KNOWN,
 		             .topics = kmeta_image_count(image, KMETA_TOPIC),
 		             .partitions = kmeta_image_count(image, KMETA_PARTITION),
-		             .brokers = kmeta_image_count(image, KMETA_BROKER) };
+		             .brokers = kmeta_image_count(image, KMETA_BROKER),
+		             .complete_from =
+		                     image->is_partial ? image->rewound.complete.end_offset : 0 };
 	struct kmeta_buffer down = { 0 };
 
 	for (size_t i = 0; i < image->topics.capacity; i++)

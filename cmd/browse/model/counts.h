@@ -9,7 +9,8 @@
 struct counted {
 	enum { NOT_YET, STATE_UNKNOWN, STATE_KNOWN } state;
 	size_t topics, partitions, leaderless, under_replicated, brokers;
-	char down[32]; /* "broker 19", "5 brokers", or empty */
+	int64_t complete_from; /* if the state is partial; otherwise 0 */
+	char down[32];         /* "broker 19", "5 brokers", or empty */
 };
 
 struct counts {

@@ -16,7 +16,8 @@ struct index *index_new(const struct kmeta_pages *pages, const char *address, co
 {
 	const struct kmeta_timeline_options options = { .size = sizeof(options),
 		                                        .memory = STATES_MEMORY,
-		                                        .dialect = dialect };
+		                                        .dialect = dialect,
+		                                        .load_flags = KMETA_LOAD_REWIND };
 	struct index *index = calloc(1, sizeof(*index));
 
 	*why = (struct kmeta_finding){ .code = KMETA_OUT_OF_MEMORY,

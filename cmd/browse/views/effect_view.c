@@ -6,6 +6,7 @@
 #include "base/quote.h"
 #include "effect/effect.h"
 #include "state.h"
+#include "state/partial.h"
 #include "way.h"
 
 /* The cells that a view shows; the title has the topic. */
@@ -73,6 +74,8 @@ static enum kmeta_status add_effect_lines(struct effect_state *e, const struct k
 	struct inherited settings = { 0 };
 	struct access access = { 0 };
 
+	if (partial_refuse(image, why) != KMETA_OK)
+		return KMETA_FAILED;
 	if (is_access)
 		status = access_open(&access, image, NULL, NULL, why);
 	else if (!inherited_open(&settings, image, e->screen->model->flags))

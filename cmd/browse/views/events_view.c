@@ -89,7 +89,8 @@ static void events_work(struct job *job, void *context)
 		                                     .flags = s->model->flags,
 		                                     .report = events_report,
 		                                     .progress = screen_progress,
-		                                     .context = s };
+		                                     .context = s,
+		                                     .load_flags = KMETA_LOAD_REWIND };
 	struct kmeta_story *story = NULL;
 	struct kmeta_story_event event;
 	enum kmeta_status status =

@@ -120,7 +120,8 @@ static void history_work(struct job *job, void *context)
 		                                       .dialect = s->model->dialect,
 		                                       .seen = see_history,
 		                                       .progress = screen_progress,
-		                                       .context = s };
+		                                       .context = s,
+		                                       .load_flags = KMETA_LOAD_REWIND };
 	struct kmeta_history_span span;
 
 	(void)job;

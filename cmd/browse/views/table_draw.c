@@ -303,7 +303,7 @@ static const struct {
 	const char *name;
 	unsigned color;
 	bool always; /* also if it is 0 */
-} totals[TABLE_TOTALS] = {
+} totals[STATE_TOTALS] = {
 	[TOTAL_TOPICS] = { "topics", 0, true },
 	[TOTAL_PARTITIONS] = { "partitions", 0, true },
 	[TOTAL_LEADERLESS] = { "leaderless", RED, true },
@@ -318,15 +318,17 @@ static int put_totals(const struct entity_table *t, bool briefly, struct kmeta_b
 {
 	int width = 0;
 
-	for (size_t i = 0; i < TABLE_TOTALS; i++) {
+	for (size_t i = 0; i < STATE_TOTALS; i++) {
 		const bool some = t->totals[i] != 0;
+		const struct total_text count =
+			total_text((int64_t)t->totals[i], t->unknown_totals, (enum state_total)i);
 
 		if ((!some && !totals[i].always) || (briefly && i == TOTAL_BROKERS))
 			continue;
 		if (some && totals[i].color)
 			kmeta_buffer_format(out, "\x1b[1;%um", 30 + totals[i].color);
-		width += snprintf(NULL, 0, "%s %zu  ", totals[i].name, t->totals[i]);
-		kmeta_buffer_format(out, "%s %zu", totals[i].name, t->totals[i]);
+		width += snprintf(NULL, 0, "%s %s  ", totals[i].name, count.at);
+		kmeta_buffer_format(out, "%s %s", totals[i].name, count.at);
 		kmeta_buffer_format(out, some && totals[i].color ? "\x1b[0m  " : "  ");
 	}
 	return width;
