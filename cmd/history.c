@@ -183,7 +183,7 @@ static void history_of_input(struct history *h, struct input *in, struct kmeta_f
 	if (status != KMETA_OK)
 		common_report(c, why);
 	if (!h->reverse && h->limit >= 0 && h->events >= h->limit)
-		input_stop_early(c, in);
+		input_stop_early(in);
 	c->address = NULL;
 }
 

@@ -184,7 +184,7 @@ static void forget(struct report *r)
 static enum kmeta_status open_story(struct report *r, struct kmeta_finding *why)
 {
 	struct common *c = &r->common;
-	struct kmeta_story_options options = r->story_options;
+	struct kmeta_story_options options = { 0 };
 	const bool is_merged = r->log.nodes_count > 1;
 	enum kmeta_status status = KMETA_OK;
 
@@ -207,7 +207,7 @@ static enum kmeta_status open_story(struct report *r, struct kmeta_finding *why)
 	if (status == KMETA_OK)
 		story_choose_topics(r->story, c->filter);
 	if (status == KMETA_OK && is_merged)
-		nodes_say_losses(r);
+		nodes_say_losses(r, &options);
 	if (status == KMETA_OK && (!options.has_from || options.from.kind == KMETA_POINT_START))
 		input_note_skipped(c, r->log.best,
 		                   kmeta_image_moment(kmeta_story_image(r->story)).end_offset);
@@ -221,8 +221,8 @@ static void say_no_event(struct report *r)
 
 	absent_put_span(&text, c, r->log.nodes[0].input);
 	absent_nothing(c, "%s: no event %s%.*s", c->address,
-	               r->events || r->story_options.has_from || c->since ? "matches"
-	                                                                  : "is in the log",
+	               r->events || r->time_text || r->offset_text || c->since ? "matches"
+	                                                                       : "is in the log",
 	               (int)text.size, text.at ? text.at : "");
 	kmeta_buffer_release(&text);
 }

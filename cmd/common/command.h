@@ -100,7 +100,6 @@ struct common {
 	const char *timeout;                /* for kmeta-fetch; may be NULL */
 	struct option_list client_settings; /* one file for all hosts, or one for each */
 	const char *since, *until;          /* may be NULL */
-	bool times_count_from_end;          /* as end-10m does; set by inputs_clock() */
 	bool has_noted_lost_names;
 	struct option_list terms;    /* the conditions of the filter, as they were given */
 	struct kmeta_filter *filter; /* NULL before filters_prepare() */
@@ -245,8 +244,8 @@ unsigned common_jobs(unsigned asked);
 /* True for a time, as after the @ of an address. */
 bool common_is_time(const char *text);
 
-/* Ends the process if the text is two times joined by "-", and says how to write a range. */
-void common_check_range(const struct common *c, const char *text);
+/* Adds the value of an option to the filter, as a list or as one value. Exits if it is invalid. */
+void filters_add(struct common *c, const char *name, const char *value, bool is_list);
 
 /* Resolves an input, and loads the state at its point. */
 enum kmeta_status common_load(struct common *c, struct kmeta_image **image, struct input *in,

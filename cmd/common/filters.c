@@ -79,7 +79,7 @@ bool common_is_time(const char *text)
 	       point.kind == KMETA_POINT_TIME;
 }
 
-void common_check_range(const struct common *c, const char *text)
+static void refuse_dash_range(const struct common *c, const char *text)
 {
 	enum { LONGEST = 64 };
 	char from[LONGEST];
@@ -112,22 +112,26 @@ static bool may_have_thousands(const char *value)
 	return memchr(number, ',', first.size) && typed_number(first, &ignored);
 }
 
-static void add_term(struct common *c, const struct option_value *term)
+void filters_add(struct common *c, const char *name, const char *value, bool is_list)
 {
-	/* Options have the same names as the filter's terms. */
-	const char *name = term->option->name;
-	struct kmeta_clock clock = { 0 };
+	const bool is_time = !strcmp(name, "time");
+	struct window_clock clock = { .now = clock_now() };
 	struct kmeta_finding why;
 
-	if (!strcmp(name, "time")) {
-		common_check_range(c, term->value);
-		clock = inputs_clock(c, term->value);
-	}
-	if (kmeta_filter_add(c->filter, name, term->value, clock, &why) != KMETA_OK)
+	if (is_time)
+		refuse_dash_range(c, value);
+	/* The command reports an input that cannot be read. */
+	for (size_t i = 0; is_time && i < c->inputs_count && filter_time_needs_end(value); i++)
+		if (window_clock_add(&clock, &c->inputs[i].extent, &why) != KMETA_OK &&
+		    c->inputs[i].origin == ORIGIN_PIPE)
+			common_usage(c, "--time: %s", why.message);
+	if ((is_list ? filter_add(c->filter, name, value, &clock, &why)
+	             : filter_add_value(c->filter, name, bytes_of(value), &clock, &why)) !=
+	    KMETA_OK)
 		common_usage(c, "%s%s", why.code == KMETA_BAD_ARGUMENT ? "--" : "", why.message);
-	if (!strcmp(name, "offset") && may_have_thousands(term->value))
+	if (is_list && !strcmp(name, "offset") && may_have_thousands(value))
 		common_note(c, "--offset=%s is read as a list: write a number without commas",
-		            term->value);
+		            value);
 }
 
 void filters_prepare(struct common *c)
@@ -135,8 +139,9 @@ void filters_prepare(struct common *c)
 	c->filter = kmeta_filter_new();
 	if (!c->filter)
 		common_usage(c, "out of memory");
+	/* Options have the same names as the filter's terms. */
 	for (size_t i = 0; i < c->terms.count; i++)
-		add_term(c, &c->terms.at[i]);
+		filters_add(c, c->terms.at[i].option->name, c->terms.at[i].value, true);
 }
 
 void filters_say_left_out(struct common *c)

@@ -75,28 +75,6 @@ const struct log_mark *input_end(struct input *in)
 	                                                                      : NULL;
 }
 
-struct kmeta_clock inputs_clock(struct common *c, const char *time)
-{
-	const bool counts_from_end = strcasestr(time, "end-") != NULL;
-	struct kmeta_clock clock = { clock_now(), INT64_MIN };
-
-	c->times_count_from_end |= counts_from_end;
-	for (size_t i = 0; i < c->inputs_count && filter_time_needs_end(time); i++) {
-		struct input *in = &c->inputs[i];
-		struct kmeta_finding why;
-		struct kmeta_clock own;
-
-		/* The command reports an input that cannot be read. */
-		if (address_clock(&in->extent, clock.now, &own, &why) != KMETA_OK &&
-		    in->origin == ORIGIN_PIPE)
-			common_usage(c, "--time: %s", why.message);
-		clock.latest = own.latest > clock.latest ? own.latest : clock.latest;
-	}
-	if (clock.latest == INT64_MIN || (clock.latest > clock.now && !counts_from_end))
-		clock.latest = clock.now;
-	return clock;
-}
-
 /* ---- notes ---- */
 
 static struct time_text local_time(const struct common *c, int64_t time)
@@ -240,7 +218,7 @@ static enum kmeta_status resolve_window(struct common *c, struct input *in, enum
 	bool is_of_since;
 
 	in->window.is_about_state = use != USE_RECORDS;
-	in->window.counts_from_end = c->times_count_from_end;
+	in->window.needs = filter ? filter->time_needs : 0;
 	if (filter && filter->offsets.count)
 		in->window.offsets = filter->offsets.hull;
 	if (filter && filter->times.count)
@@ -339,11 +317,10 @@ static bool lacks_end_of_batch(const struct input *in, struct kmeta_finding *why
 	return true;
 }
 
-void input_stop_early(const struct common *c, struct input *in)
+void input_stop_early(struct input *in)
 {
 	/* If the end is lost, a range that counts from it begins elsewhere, and so may a time of day. */
-	in->is_held |=
-		!in->window.counts_from_end && !(c->since && filter_time_needs_end(c->since));
+	in->is_held |= !in->window.needs;
 }
 
 void input_hold(struct common *c, struct input *in, kmeta_report *report, void *context)

@@ -69,9 +69,6 @@ KMETA_CHECKED enum kmeta_status input_refuse_point(struct input *in, const char 
 /* Makes "earlier" the state of a resolved input before its first wanted record. */
 void input_before_since(struct common *c, struct input *in, struct input *earlier);
 
-/* Returns the clock for a time of an option: a time of day is the last one in the logs. */
-struct kmeta_clock inputs_clock(struct common *c, const char *time);
-
 /* ---- what it holds ---- */
 
 /* Each returns NULL if the input has no such batch, or cannot tell in advance. */
@@ -88,7 +85,7 @@ void input_note_skipped(struct common *c, struct input *in, int64_t offset);
 void input_note_state(struct common *c, const struct input *in, const struct kmeta_image *state);
 
 /* Says that the command has all that it needs, as with --limit, so that a lost end does not concern it. */
-void input_stop_early(const struct common *c, struct input *in);
+void input_stop_early(struct input *in);
 
 /* Reports the records that the window needs after the end of the log. common_main() does so at the latest. */
 void input_hold(struct common *c, struct input *in, kmeta_report *report, void *context);

@@ -336,7 +336,7 @@ void dump_input(struct dump *d, struct input *in)
 	output_flush(&d->common.out);
 	if (!d->reverse && d->tail < 0 &&
 	    (dump_is_done(d) || (d->max_bytes >= 0 && d->bytes > d->max_bytes)))
-		input_stop_early(&d->common, in);
+		input_stop_early(in);
 	input_hold(&d->common, in, common_report, &d->common);
 	kmeta_source_close(source);
 	kmeta_topics_free(d->topics);

@@ -130,18 +130,18 @@ enum kmeta_status nodes_join(struct report *r, struct story_log *log, struct kme
 	return KMETA_OK;
 }
 
-void nodes_say_losses(struct report *r)
+void nodes_say_losses(struct report *r, const struct kmeta_story_options *range)
 {
 	const struct kmeta_merged *merged = kmeta_merge_outcome(r->log.merge);
 	const struct kmeta_moment start = kmeta_image_moment(kmeta_story_image(r->story));
 	const int64_t begin = start.end_offset > merged->first ? start.end_offset : merged->first;
-	const struct kmeta_point *from = &r->story_options.from;
+	const struct kmeta_point *from = &range->from;
 	struct kmeta_finding loss;
 
 	for (size_t i = 0; i < merged->doubts_count; i++)
 		report_finding(r, &merged->doubts[i]);
 	/* If the range begins with a whole state, it needs nothing before that. */
-	if (r->story_options.has_from && start.end_offset &&
+	if (range->has_from && start.end_offset &&
 	    !partial_lacks_base(kmeta_story_image(r->story)) &&
 	    from->value >= (from->kind == KMETA_POINT_TIME ? start.timestamp : start.end_offset))
 		return;

@@ -124,7 +124,6 @@ struct report {
 	const char *time_text, *offset_text, *only_text, *ignore_text, *out;
 	char *topic; /* the values of --topic; may be NULL */
 	bool only[KMETA_CAUSE_COUNT];
-	struct kmeta_story_options story_options;
 
 	struct node_log *nodes; /* sorted by cluster */
 	size_t nodes_count, clusters;
@@ -188,7 +187,7 @@ enum kmeta_status nodes_find(struct report *r, struct kmeta_finding *why);
 enum kmeta_status nodes_join(struct report *r, struct story_log *log, struct kmeta_finding *why);
 
 /* Reports the losses and doubts of the merge that the open story will not meet itself. */
-void nodes_say_losses(struct report *r);
+void nodes_say_losses(struct report *r, const struct kmeta_story_options *range);
 
 /* Appends "(crc-mismatch at byte 12, offset 3)". */
 void report_damage(struct kmeta_buffer *out, const struct kmeta_finding *damage);

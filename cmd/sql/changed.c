@@ -146,7 +146,7 @@ static bool run_history(struct pull *pull, void *context, struct kmeta_finding *
 	}
 	window.until = c->point;
 	return kmeta_history(c->path, &options, &c->span, why) == KMETA_OK &&
-	       (c->pull.is_stopped || !sql_lacks_end(c->path, &window, why) ||
+	       (c->pull.is_stopped || !window_lacks_end(&window, c->path, why) ||
 	        meet_in_history(c, why));
 }
 

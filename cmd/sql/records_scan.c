@@ -24,7 +24,7 @@ static int check_end_of_log(struct records_cursor *c)
 	/* A join may scan very many ranges, which mostly end before the log does. */
 	if (!c->wish.is_reverse && seen->next.offset > seen->asked.offsets.last)
 		return SQLITE_OK;
-	return sql_lacks_end(c->path, &window, &loss) ? sql_meet(&c->common, &loss) : SQLITE_OK;
+	return window_lacks_end(&window, c->path, &loss) ? sql_meet(&c->common, &loss) : SQLITE_OK;
 }
 
 static int scan_open_source(struct records_cursor *c)

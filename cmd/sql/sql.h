@@ -149,9 +149,6 @@ sqlite3_int64 sql_rowid(const struct sql_cursor *cursor, uint64_t group, int64_t
 int sql_address(struct sql_cursor *cursor, const char *address, char **path,
                 struct kmeta_point *point);
 
-/* True if the window needs records after the end of the log, which "why" then names. */
-bool sql_lacks_end(const char *path, const struct window *window, struct kmeta_finding *why);
-
 /* Call this before a path is opened. Fails for a pipe that was read before. */
 int sql_begin_reading(struct sql_cursor *cursor, const char *path);
 

@@ -112,19 +112,6 @@ int sql_address(struct sql_cursor *cursor, const char *address, char **path,
 	return code;
 }
 
-bool sql_lacks_end(const char *path, const struct window *window, struct kmeta_finding *why)
-{
-	struct extent extent;
-
-	extent_begin(&extent, path);
-	/* Damage is left to the reader, which may have reported it. */
-	if (window_hold(window, &extent, why) <= WINDOW_FOLLOWS_LOSS ||
-	    why->code != KMETA_OFFSET_GAP)
-		return false;
-	why->file = path;
-	return true;
-}
-
 int sql_begin_reading(struct sql_cursor *cursor, const char *path)
 {
 	const struct kmeta_bytes name = { (const uint8_t *)path, strlen(path) };
@@ -223,9 +210,9 @@ static int load_kept_state(struct sql_cursor *cursor, char *path, struct kmeta_p
 		                                    .report = meet_while_loading,
 		                                    .progress = step_while_loading,
 		                                    .context = cursor,
-		                                    .flags = KMETA_LOAD_REWIND };
+		                                    .flags = KMETA_LOAD_REWIND |
+		                                             KMETA_LOAD_REPORT_MISSING };
 	struct sql_state *state = calloc(1, sizeof(*state));
-	struct window window = WINDOW_WHOLE;
 	struct kmeta_finding why;
 	int code = state ? sql_begin_reading(cursor, path) : SQLITE_NOMEM;
 
@@ -237,10 +224,6 @@ static int load_kept_state(struct sql_cursor *cursor, char *path, struct kmeta_p
 		                 cursor->salvage ? "" : "; with salvage, they are NULL", &why);
 		code = sql_meet(cursor, &why);
 	}
-	window.until = point;
-	window.is_about_state = true;
-	if (code == SQLITE_OK && sql_lacks_end(path, &window, &why))
-		code = sql_meet(cursor, &why);
 	if (code == SQLITE_OK)
 		image_take_files(state->image, cursor->sql->options.files);
 	if (code == SQLITE_OK && cursor->sql->options.without &&

@@ -145,6 +145,19 @@ struct kmeta_source_options {
 
 	/* Passed to "opened". Like the function, it has to stay valid as long as the source. */
 	void *context;
+
+	/* KMETA_SOURCE_ bits. Since version 1.1.0. */
+	uint64_t flags;
+};
+
+enum {
+	/*
+	 * Report missing records within the ranges: kmeta_source_next() returns DAMAGED with
+	 * KMETA_OFFSET_GAP at each gap, and before END if the other files of a directory show that its
+	 * last segments are missing. It also reports a snapshot without a footer. Without this bit,
+	 * the source returns the batches that exist.
+	 */
+	KMETA_SOURCE_REPORT_MISSING = 1
 };
 
 /*

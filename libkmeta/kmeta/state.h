@@ -145,7 +145,13 @@ enum {
 	 * takes precedence over "partial" and "nearest", which still apply if a gap, corruption or
 	 * an unknown record lies between the point and the snapshot.
 	 */
-	KMETA_LOAD_REWIND = 1
+	KMETA_LOAD_REWIND = 1,
+
+	/*
+	 * Report KMETA_OFFSET_GAP if the other files of a directory show that its last segments are
+	 * missing, and the point may be in them. If there is no function "report", the call fails.
+	 */
+	KMETA_LOAD_REPORT_MISSING = 2
 };
 
 /*
@@ -248,9 +254,10 @@ struct kmeta_load_options {
  * the caller's thread.
  *
  * OK: "image" is set, and the caller frees it; it borrows nothing. FAILED: no image is returned.
- * KMETA_MISSING_RECORDS: the state at the point is unknown, because records are missing or damaged,
- * or the log ends before that offset; the message says what is missing, and up to which point the
- * state can be loaded. Other codes: the path cannot be read or holds no log, an option is wrong,
+ * KMETA_MISSING_RECORDS: the state at the point is unknown, because records are missing or corrupt;
+ * the message says what is missing, and up to which point the state can be loaded. A log that ends
+ * before the point gives OK and its last state; see KMETA_LOAD_REPORT_MISSING.
+ * Other codes: the path cannot be read or holds no log, an option is wrong,
  * memory ran out, or a function of the caller asked to stop. "why" has no file then; its message
  * names the file if that is not "path".
  */

@@ -34,7 +34,7 @@ static struct log_mark moment_of_snapshot(const char *path)
 	struct kmeta_batch header;
 
 	logdir_checkpoint_name(path, &moment.offset, &moment.epoch);
-	if (kmeta_source_open(&source, path, &plain, &ignored) == KMETA_OK &&
+	if (source_open_asking(&source, path, &plain, NULL, &ignored) == KMETA_OK &&
 	    kmeta_source_next(source, &header, &ignored) == KMETA_OK &&
 	    kmeta_seam_take(&seam, &header) == KMETA_SIDE_CHECKPOINT)
 		moment.time = seam.time;
@@ -93,7 +93,7 @@ bool extent_read_start(struct extent *e)
 	struct kmeta_source *source = NULL;
 
 	if (!e->knows_start && !e->is_read_once &&
-	    kmeta_source_open(&source, e->path, NULL, &ignored) == KMETA_OK)
+	    source_open_asking(&source, e->path, NULL, NULL, &ignored) == KMETA_OK)
 		read_first_batch(e, source);
 	kmeta_source_close(source);
 	e->knows_start = true;

@@ -45,8 +45,9 @@ struct kmeta_source {
 	bool told_removed;
 	bool tells_gaps;
 	struct sequence sequence;
-	struct kmeta_finding lack;    /* is told next, unless it is KMETA_SOUND */
-	struct splice_reader spliced; /* read instead of an address, if it has a splice */
+	struct kmeta_finding lack;     /* is told next, unless it is KMETA_SOUND */
+	struct kmeta_finding lost_end; /* is told last, unless it is KMETA_SOUND */
+	struct splice_reader spliced;  /* read instead of an address, if it has a splice */
 };
 
 /* ---- records that are missing after a file ---- */
@@ -361,11 +362,10 @@ enum kmeta_status source_open_asking(struct kmeta_source **source, const char *a
 	return KMETA_OK;
 }
 
-enum kmeta_status kmeta_source_open(struct kmeta_source **source, const char *address,
-                                    const struct kmeta_source_options *options,
-                                    struct kmeta_finding *why)
+void source_end_with(struct kmeta_source *source, const struct kmeta_finding *loss)
 {
-	return source_open_asking(source, address, options, NULL, why);
+	source->lost_end = *loss;
+	source->lost_end.file = source->address;
 }
 
 const struct sequence *source_sequence(const struct kmeta_source *source)
@@ -521,9 +521,17 @@ static enum kmeta_status read_spliced(struct kmeta_source *s, struct kmeta_batch
 enum kmeta_status kmeta_source_next(struct kmeta_source *source, struct kmeta_batch *batch,
                                     struct kmeta_finding *why)
 {
+	enum kmeta_status status;
+
 	if (source->spliced.splice)
 		return read_spliced(source, batch, why);
-	return source_result(source, read_onwards(source, batch, why), why);
+	status = source_result(source, read_onwards(source, batch, why), why);
+	if (status != KMETA_END || source->lost_end.code == KMETA_SOUND)
+		return status;
+	*why = source->lost_end;
+	source->lost_end.code = KMETA_SOUND;
+	batch->size = 0;
+	return KMETA_DAMAGED;
 }
 
 void kmeta_source_progress(const struct kmeta_source *source, int64_t *done, int64_t *total)
@@ -685,7 +693,7 @@ bool source_is_foreign(const char *path, struct kmeta_finding *what)
 	struct kmeta_source *source = NULL;
 	struct stat st;
 	const bool is_foreign = stat(path, &st) == 0 && S_ISREG(st.st_mode) &&
-	                        kmeta_source_open(&source, path, NULL, what) != KMETA_OK &&
+	                        source_open_asking(&source, path, NULL, NULL, what) != KMETA_OK &&
 	                        what->code == KMETA_NOT_A_LOG;
 
 	kmeta_source_close(source);

@@ -16,6 +16,9 @@ KMETA_CHECKED enum kmeta_status source_open_asking(struct kmeta_source **source,
                                                    const struct kmeta_source_options *asked,
                                                    struct kmeta_finding *why);
 
+/* Has kmeta_source_next() report this before the end. */
+void source_end_with(struct kmeta_source *source, const struct kmeta_finding *loss);
+
 /* What such a source has seen so far. */
 const struct sequence *source_sequence(const struct kmeta_source *source);
 

@@ -9,9 +9,7 @@
 #include "base/typed.h"
 #include "record/kind.h"
 #include "select/filter.h"
-#include "select/timestamp.h"
-
-enum { DAY = 24 * 60 * 60 * 1000 };
+#include "select/window.h"
 
 struct kmeta_filter *kmeta_filter_new(void)
 {
@@ -76,7 +74,6 @@ void filter_begin_at(struct kmeta_filter *filter, int64_t offset, int64_t time)
 struct value {
 	const char *at;
 	size_t size;
-	struct kmeta_clock clock;
 };
 
 static enum kmeta_status add_range(struct ranges *ranges, int64_t first, int64_t last,
@@ -125,61 +122,6 @@ bool filter_decimal(const char *text, size_t size, int64_t *number)
 	}
 	*number = negative ? -n : n;
 	return true;
-}
-
-static bool parse_decimal(const char *text, size_t size, struct kmeta_clock clock, bool last,
-                          int64_t *number)
-{
-	(void)clock;
-	(void)last;
-	return typed_number((struct kmeta_bytes){ (const uint8_t *)text, size }, number);
-}
-
-typedef bool parser(const char *text, size_t size, struct kmeta_clock clock, bool last,
-                    int64_t *result);
-
-/* "wrong" is the end of the range that cannot be parsed. A time may go on after a comma. */
-static enum kmeta_status refuse_range(const char *term, struct value value, const char *wrong,
-                                      struct kmeta_finding *why)
-{
-	const char *dots = strstr(wrong, "..");
-
-	if (strcmp(term, "time") != 0)
-		return finding_set(why, KMETA_BAD_ARGUMENT,
-		                   "%s '%.*s' is not a number or range: use A, A..B, A.. or ..B",
-		                   term, (int)value.size, value.at);
-	return finding_set(why, KMETA_BAD_ARGUMENT,
-	                   "time '%.*s' is not a time or range of times: use "
-	                   "2026-11-24T14:05[:00][Z], -10m, now, A..B, A.. or ..B%s",
-	                   (int)value.size, value.at,
-	                   time_hint(wrong, dots ? (size_t)(dots - wrong) : strlen(wrong)).at);
-}
-
-/* A, A..B, A.. or ..B; both ends are included. */
-static enum kmeta_status parse_range(struct ranges *ranges, const char *term, struct value value,
-                                     parser *parse, struct kmeta_finding *why)
-{
-	const char *dots = memmem(value.at, value.size, "..", 2);
-	const char *second = dots ? dots + 2 : value.at;
-	const size_t first_size = dots ? (size_t)(dots - value.at) : value.size;
-	const size_t second_size = (size_t)(value.at + value.size - second);
-	int64_t first = INT64_MIN, last = INT64_MAX;
-
-	if (first_size && !parse(value.at, first_size, value.clock, false, &first))
-		return refuse_range(term, value, value.at, why);
-	if (second_size ? !parse(second, second_size, value.clock, true, &last) : !first_size)
-		return refuse_range(term, value, second, why);
-	/* "-10m" alone means from then on. */
-	if (parse == time_parse && !dots && time_is_relative(value.at, value.size))
-		last = INT64_MAX;
-	/* 22:00..06:00 ends on the next day. */
-	if (parse == time_parse && first > last && time_is_of_day(value.at, first_size) &&
-	    time_is_of_day(second, second_size))
-		last += DAY;
-	if (first > last)
-		return finding_set(why, KMETA_BAD_ARGUMENT, "%s '%.*s' begins after its end", term,
-		                   (int)value.size, value.at);
-	return add_range(ranges, first, last, why);
 }
 
 /* True if a pattern matches a type with or without _RECORD, in any case. */
@@ -299,24 +241,36 @@ static enum kmeta_status parse_type(struct types *types, const char *term, struc
 	return KMETA_OK;
 }
 
-static enum kmeta_status add_value(struct kmeta_filter *f, const char *term, struct value value,
+static enum kmeta_status parse_range(struct kmeta_filter *f, struct ranges *ranges,
+                                     const char *term, struct kmeta_bytes text,
+                                     const struct window_clock *clock, struct kmeta_finding *why)
+{
+	const bool is_time = ranges == &f->times;
+	struct kmeta_range range;
+
+	if (window_parse_range(&range, term, text, is_time ? clock : NULL, why) != KMETA_OK)
+		return KMETA_FAILED;
+	f->time_needs |= is_time ? window_range_needs(text) : 0;
+	return add_range(ranges, range.first, range.last, why);
+}
+
+enum kmeta_status filter_add_value(struct kmeta_filter *f, const char *term,
+                                   struct kmeta_bytes text, const struct window_clock *clock,
                                    struct kmeta_finding *why)
 {
+	const struct value value = { (const char *)text.data, text.size };
 	const struct {
 		const char *term;
 		struct ranges *ranges;
-		parser *parse;
 	} ranges[] = {
-		{ "offset", &f->offsets, parse_decimal },
-		{ "time", &f->times, time_parse },
-		{ "epoch", &f->epochs, parse_decimal },
-		{ "partition", &f->partitions, parse_decimal },
-		{ "broker", &f->brokers, parse_decimal },
+		{ "offset", &f->offsets },       { "time", &f->times },     { "epoch", &f->epochs },
+		{ "partition", &f->partitions }, { "broker", &f->brokers },
 	};
 
+	f->is_empty = false;
 	for (size_t i = 0; i < sizeof(ranges) / sizeof(ranges[0]); i++)
 		if (!strcmp(term, ranges[i].term))
-			return parse_range(ranges[i].ranges, term, value, ranges[i].parse, why);
+			return parse_range(f, ranges[i].ranges, term, text, clock, why);
 	if (!strcmp(term, "type"))
 		return parse_type(&f->types, term, value, why);
 	if (!strcmp(term, "not-type"))
@@ -366,21 +320,14 @@ static bool next_of_term(const char *term, struct kmeta_bytes *list, struct kmet
 
 bool filter_time_needs_end(const char *value)
 {
-	for (struct kmeta_bytes list = bytes_of(value), item; next_of_term("time", &list, &item);) {
-		const char *first = (const char *)item.data,
-			   *dots = memmem(first, item.size, "..", 2);
-		const char *second = dots ? dots + 2 : first;
-		const size_t rest = item.size - (size_t)(second - first);
-
-		if (time_is_of_day(first, item.size) || time_is_from_end(first, item.size) ||
-		    time_is_of_day(second, rest) || time_is_from_end(second, rest))
+	for (struct kmeta_bytes list = bytes_of(value), item; next_of_term("time", &list, &item);)
+		if (window_range_needs(item))
 			return true;
-	}
 	return false;
 }
 
-enum kmeta_status kmeta_filter_add(struct kmeta_filter *filter, const char *term, const char *value,
-                                   struct kmeta_clock clock, struct kmeta_finding *why)
+enum kmeta_status filter_add(struct kmeta_filter *filter, const char *term, const char *value,
+                             const struct window_clock *clock, struct kmeta_finding *why)
 {
 	enum kmeta_status status = KMETA_OK;
 	struct kmeta_bytes list, item, before = { 0 };
@@ -393,7 +340,7 @@ enum kmeta_status kmeta_filter_add(struct kmeta_filter *filter, const char *term
 	if (!value || !*value)
 		return finding_set(why, KMETA_BAD_ARGUMENT, "%s needs a value", term);
 	if (!strcmp(term, "grep"))
-		return add_grep(filter, (struct value){ value, strlen(value), clock }, why);
+		return add_grep(filter, (struct value){ value, strlen(value) }, why);
 	for (list = bytes_of(value); status == KMETA_OK && next_of_term(term, &list, &item);
 	     before = item) {
 		if (before.size && !strstr(term, "topic") && is_inside_number(before, item))
@@ -401,10 +348,16 @@ enum kmeta_status kmeta_filter_add(struct kmeta_filter *filter, const char *term
 				why, KMETA_BAD_ARGUMENT,
 				"%s '%s': a comma separates values here, so write numbers without one",
 				term, value);
-		status =
-			add_value(filter, term,
-		                  (struct value){ (const char *)item.data, item.size, clock }, why);
+		status = filter_add_value(filter, term, item, clock, why);
 	}
 	return before.size ? status
 	                   : finding_set(why, KMETA_BAD_ARGUMENT, "%s needs a value", term);
+}
+
+enum kmeta_status kmeta_filter_add(struct kmeta_filter *filter, const char *term, const char *value,
+                                   struct kmeta_clock clock, struct kmeta_finding *why)
+{
+	const struct window_clock own = { clock.now, INT64_MIN, clock.latest, clock.latest, true };
+
+	return filter_add(filter, term, value, &own, why);
 }

@@ -45,6 +45,7 @@ struct filter_tally {
 };
 
 struct kmeta_filter {
+	unsigned time_needs; /* see window_range_needs() */
 	struct types types, not_types;
 	struct ranges offsets, times, epochs, partitions, brokers;
 	struct topic_words topics, not_topics;
@@ -128,6 +129,19 @@ bool filter_wants_offsets(const struct kmeta_filter *filter, struct kmeta_range 
 
 /* True if a value of the term "time" counts from the end of a log, as a time of day does. */
 bool filter_time_needs_end(const char *value);
+
+struct window_clock;
+
+/* Does the same as kmeta_filter_add(). */
+KMETA_CHECKED enum kmeta_status filter_add(struct kmeta_filter *filter, const char *term,
+                                           const char *value, const struct window_clock *clock,
+                                           struct kmeta_finding *why);
+
+/* The same for a single value, in which a comma separates nothing. */
+KMETA_CHECKED enum kmeta_status filter_add_value(struct kmeta_filter *f, const char *term,
+                                                 struct kmeta_bytes text,
+                                                 const struct window_clock *clock,
+                                                 struct kmeta_finding *why);
 
 /* True if one of the numbers is in the ranges. They are big-endian, with 4 bytes each. */
 bool filter_has_number(const struct ranges *ranges, struct kmeta_bytes numbers);

@@ -14,7 +14,7 @@ enum { HINT_LONGEST = 80, HINT_PART = 16 };
 
 static const char hint_digits[] = "0123456789";
 
-/* "10 minutes ago", "last 2h" */
+/* "last 2h" */
 static bool hint_span(const char *text, struct time_text *hint)
 {
 	const char *number = text + strcspn(text, hint_digits);
@@ -100,7 +100,7 @@ struct time_text time_hint(const char *text, size_t size)
 	count = hint_dates(date, dates);
 	if (!count && !rest)
 		return hint;
-	/* Something stands where a date would, such as "yesterday". */
+	/* Something stands where a date would, such as "Monday". */
 	if (!count && date < rest)
 		snprintf(dates[count++], HINT_PART, "YYYY-MM-DD");
 	between = count && rest ? "T" : "";

@@ -159,35 +159,62 @@ static bool long_number(struct reader *r, int64_t *value)
 	return r->at > start;
 }
 
-/* Parses "10m", "1h30m", "2d" as milliseconds. */
-static bool parse_span(struct reader *r, int64_t *milliseconds)
+/* Takes a unit of time, and returns its milliseconds, or 0. Case matters, since "M" may be months. */
+static int64_t take_unit(struct reader *r)
 {
 	static const struct {
-		const char *unit;
+		const char *names[3]; /* all but the first have a plural */
 		int64_t milliseconds;
-	} units[] = { { "ms", 1 },      { "s", 1000 },     { "m", 60000 },
-		      { "h", 3600000 }, { "d", 86400000 }, { "w", 604800000 } };
-	int64_t total = 0;
+	} units[] = { { { "ms", "msec", "millisecond" }, 1 }, { { "s", "sec", "second" }, 1000 },
+		      { { "m", "min", "minute" }, 60000 },    { { "h", "hr", "hour" }, 3600000 },
+		      { { "d", "day" }, 86400000 },           { { "w", "week" }, 604800000 } };
+	struct kmeta_bytes word = { (const uint8_t *)r->at, 0 }, singular;
 
-	while (r->at < r->end) {
-		int64_t n;
-		size_t i, size = 0;
+	for (; r->at < r->end && *r->at >= 'a' && *r->at <= 'z'; r->at++)
+		word.size++;
+	singular = (struct kmeta_bytes){ word.data, word.size - (word.size && r->at[-1] == 's') };
+	for (size_t i = 0; i < sizeof(units) / sizeof(units[0]); i++)
+		for (size_t n = 0; n < 3 && units[i].names[n]; n++)
+			if (bytes_are(n ? singular : word, units[i].names[n]))
+				return units[i].milliseconds;
+	return 0;
+}
 
-		if (!long_number(r, &n))
-			return false;
-		for (i = 0; i < sizeof(units) / sizeof(units[0]); i++) {
-			size = strlen(units[i].unit);
-			if ((size_t)(r->end - r->at) >= size && !memcmp(r->at, units[i].unit, size))
-				break;
-		}
-		if (i == sizeof(units) / sizeof(units[0]) ||
-		    __builtin_mul_overflow(n, units[i].milliseconds, &n) ||
+/* Parses all of "10m", "1h30m" or "2 days ago" as milliseconds. */
+static bool parse_span(struct reader r, int64_t *milliseconds)
+{
+	int64_t total = 0, n;
+
+	while (long_number(&r, &n)) {
+		int64_t unit;
+
+		take_char(&r, ' ');
+		unit = take_unit(&r);
+		if (!unit || __builtin_mul_overflow(n, unit, &n) ||
 		    __builtin_add_overflow(total, n, &total))
 			return false;
-		r->at += size;
+		take_char(&r, ' ');
 	}
+	take_phrase(&r, "ago");
 	*milliseconds = total;
-	return total > 0;
+	return total > 0 && r.at == r.end;
+}
+
+/* Parses "today" and "yesterday", in the local zone. */
+static bool parse_day_name(struct reader *r, int64_t now, struct tm *t)
+{
+	const bool is_yesterday = take_phrase(r, "yesterday");
+	const time_t seconds = (time_t)(now / 1000);
+	struct tm day;
+
+	if (!(is_yesterday || take_phrase(r, "today")) || !localtime_r(&seconds, &day))
+		return false;
+	day.tm_mday -= is_yesterday;
+	timegm(&day);
+	t->tm_year = day.tm_year;
+	t->tm_mon = day.tm_mon;
+	t->tm_mday = day.tm_mday;
+	return true;
 }
 
 static bool parse_date(struct reader *r, struct tm *t)
@@ -341,14 +368,14 @@ static bool looks_like_range(const struct reader *r)
 	return r->at < r->end && *r->at == '-' && memchr(r->at, ':', (size_t)(r->end - r->at));
 }
 
-static bool parse_calendar(struct reader *r, int64_t latest, bool last, int64_t *result)
+static bool parse_calendar(struct reader *r, struct kmeta_clock clock, bool last, int64_t *result)
 {
 	const struct reader start = *r;
 	struct tm t = { .tm_hour = last ? 23 : 0,
 		        .tm_min = last ? 59 : 0,
 		        .tm_sec = last ? 59 : 0 };
 	int milliseconds = last ? 999 : 0, length, east, hour;
-	const bool dated = parse_date(r, &t);
+	const bool dated = parse_day_name(r, clock.now, &t) || parse_date(r, &t);
 	bool local, has_clock;
 	int64_t seconds;
 
@@ -364,7 +391,7 @@ static bool parse_calendar(struct reader *r, int64_t latest, bool last, int64_t 
 	length = last && r->at - start.at == sizeof("HH:MM") - 1 ? 59 : 0;
 	if ((!dated && looks_like_range(r)) || !parse_zone(r, &local, &east) || r->at != r->end)
 		return false;
-	if (!dated && !last_of_day(&t, length, latest, local, east, &seconds))
+	if (!dated && !last_of_day(&t, length, clock.latest, local, east, &seconds))
 		return false;
 	/* mktime() moves an hour that summer time skips. */
 	if (dated && (!to_seconds(&t, local, east, &seconds) || (hour >= 0 && t.tm_hour != hour)))
@@ -392,8 +419,10 @@ bool time_is_same_day(int64_t a, int64_t b)
 bool time_is_relative(const char *text, size_t size)
 {
 	struct reader r = reader_of_time(text, size);
+	int64_t span;
 
-	return take_char(&r, '-') || take_phrase(&r, "now-") || take_phrase(&r, "end-");
+	return parse_span(r, &span) || take_char(&r, '-') || take_phrase(&r, "now-") ||
+	       take_phrase(&r, "end-");
 }
 
 bool time_is_from_end(const char *text, size_t size)
@@ -412,7 +441,7 @@ bool time_parse(const char *text, size_t size, struct kmeta_clock clock, bool la
 	int64_t span = 0;
 
 	if (is_now || time_is_relative(text, size)) {
-		if ((r.at < r.end && (!take_char(&r, '-') || !parse_span(&r, &span))) ||
+		if ((r.at < r.end && ((!take_char(&r, '-') && is_now) || !parse_span(r, &span))) ||
 		    __builtin_sub_overflow(is_from_end ? clock.latest : clock.now, span, &span))
 			return false;
 		*milliseconds = span;
@@ -421,5 +450,5 @@ bool time_parse(const char *text, size_t size, struct kmeta_clock clock, bool la
 	if (take_char(&r, '@'))
 		return parse_count(r, true, last, milliseconds);
 	return parse_count(r, false, last, milliseconds) ||
-	       parse_calendar(&r, clock.latest, last, milliseconds);
+	       parse_calendar(&r, clock, last, milliseconds);
 }

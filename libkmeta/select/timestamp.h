@@ -19,7 +19,8 @@ void time_put(struct kmeta_buffer *out, int64_t milliseconds, bool utc);
 
 /*
  * Parses "2026-11-24T14:05:00.123Z", "2026-11-24 14:05+02:00", "2026-11-24", "14:05" (the last one
- * that begins at or before clock.latest), "-10m", "now", "end-10m" (before clock.latest), or a count since 1970. A day, minute or
+ * that begins at or before clock.latest), "today", "yesterday 14:05",
+ * "-10m", "10m", "10 minutes ago", "now", "end-10m" (before clock.latest), or a count since 1970. A day, minute or
  * second means its first millisecond, or its last one with "last". Times without a zone are local.
  * "02:00-04:00" is refused.
  */
@@ -32,7 +33,7 @@ bool time_is_of_day(const char *text, size_t size);
 /* True if two times have the same date in the local zone. */
 bool time_is_same_day(int64_t a, int64_t b);
 
-/* True for "-10m", "now-10m" and "end-10m". */
+/* True for "-10m", "10m", "10 minutes ago", "now-10m" and "end-10m". */
 bool time_is_relative(const char *text, size_t size);
 
 /* True for "end-10m". */

@@ -3,41 +3,171 @@
 #include "select/window.h"
 
 #include <string.h>
+#include <strings.h>
 
+#include "base/buffer.h"
 #include "base/finding.h"
+#include "base/typed.h"
 #include "select/address.h"
 #include "select/timestamp.h"
 
 enum { DAY = 24 * 60 * 60 * 1000 };
 
-/* ---- resolving ---- */
+/* ---- choosing the day ---- */
 
-static bool is_from_end(const char *text)
+enum kmeta_status window_clock_add(struct window_clock *clock, struct extent *extent,
+                                   struct kmeta_finding *why)
 {
-	return text && time_is_from_end(text, strlen(text));
-}
+	struct kmeta_clock own;
+	const enum kmeta_status status = address_clock(extent, clock->now, &own, why);
+	const int64_t start = extent_read_start(extent) ? extent->start.time : INT64_MIN;
 
-/* Parses the time of day again, since a day has 23 or 25 hours when summer time begins or ends. */
-static void move_to_next_day(struct kmeta_point *point, const char *text, int64_t now)
-{
-	const struct kmeta_clock later = { now, point->value + DAY + DAY / 2 };
-
-	time_parse(text, strlen(text), later, true, &point->value);
+	if (!clock->has_log || start < clock->start)
+		clock->start = start;
+	if (!clock->has_log || own.latest > clock->end)
+		clock->end = own.latest;
+	clock->last_day = clock->end < clock->now ? clock->end : clock->now;
+	clock->has_log = true;
+	return status;
 }
 
 /*
- * A time of day is the last one in the log, so one that is a little after the end lands a day early. That
- * is not meant if it is then before the other end of the range, or far before the start of the log.
+ * Returns the end of a range that a time of day names. That is the last such time in the log, unless it
+ * is before the start of the range, or further before the log than the next one is after it.
  */
-static bool lands_a_day_early(const struct window *w, struct extent *extent)
+static int64_t choose_last_day(struct kmeta_range range, struct kmeta_bytes text,
+                               const struct window_clock *clock)
 {
-	const int64_t until = w->until.value;
+	/* The text is parsed again, since a day has 23 or 25 hours when summer time begins or ends. */
+	const struct kmeta_clock later = { clock->now, range.last + DAY + DAY / 2 };
+	const double last = (double)range.last;
 
-	if (w->since.kind == KMETA_POINT_TIME)
-		return until < w->since.value && !time_is_same_day(until, w->since.value);
-	return extent_read_start(extent) && until < extent->start.time &&
-	       (double)until + (double)DAY - (double)extent->end.time <
-	               (double)extent->start.time - (double)until;
+	if (range.first > INT64_MIN
+	            ? range.last < range.first
+	            : range.last < clock->start &&
+	                      last + (double)DAY - (double)clock->end < (double)clock->start - last)
+		time_parse((const char *)text.data, text.size, later, true, &range.last);
+	return range.last;
+}
+
+/* ---- A..B ---- */
+
+/* Without dots, both ends are the whole text. */
+static void split_ends(struct kmeta_bytes text, struct kmeta_bytes ends[2])
+{
+	const uint8_t *dots = memmem(text.data, text.size, "..", 2);
+
+	ends[0] = ends[1] = text;
+	if (!dots)
+		return;
+	ends[0].size = (size_t)(dots - text.data);
+	ends[1] = (struct kmeta_bytes){ dots + 2, text.size - ends[0].size - 2 };
+}
+
+static unsigned needs_of_end(struct kmeta_bytes text)
+{
+	if (time_is_from_end((const char *)text.data, text.size))
+		return RANGE_FROM_END;
+	return time_is_of_day((const char *)text.data, text.size) ? RANGE_OF_DAY : 0;
+}
+
+unsigned window_range_needs(struct kmeta_bytes text)
+{
+	struct kmeta_bytes ends[2];
+
+	split_ends(text, ends);
+	return needs_of_end(ends[0]) | needs_of_end(ends[1]);
+}
+
+/* Leaves the value of an open end unchanged. */
+static bool parse_end(struct kmeta_bytes text, const struct window_clock *clock, bool last,
+                      int64_t *value)
+{
+	const char *at = (const char *)text.data, *open = last ? "end" : "start";
+
+	if (!text.size || (text.size == strlen(open) && !strncasecmp(at, open, text.size)))
+		return true;
+	if (!clock)
+		return typed_number(text, value);
+	return time_parse(at, text.size,
+	                  (struct kmeta_clock){ clock->now, needs_of_end(text) == RANGE_OF_DAY
+	                                                            ? clock->last_day
+	                                                            : clock->end },
+	                  last, value);
+}
+
+/* "wrong" is the end that cannot be parsed. A time may continue after a comma, outside of "text". */
+static enum kmeta_status refuse_range(const char *term, struct kmeta_bytes text, const char *wrong,
+                                      struct kmeta_finding *why)
+{
+	const char *dots = strstr(wrong, "..");
+	const size_t size = dots ? (size_t)(dots - wrong) : strlen(wrong);
+
+	if (strcmp(term, "time") != 0)
+		return finding_set(why, KMETA_BAD_ARGUMENT,
+		                   "%s '%.*s' is not a number or range: use A, A..B, A.. or ..B",
+		                   term, (int)text.size, text.data);
+	return finding_set(why, KMETA_BAD_ARGUMENT,
+	                   "time '%.*s' is not a time or range of times: use "
+	                   "2026-11-24T14:05[:00][Z], -10m, now, A..B, A.. or ..B%s",
+	                   (int)text.size, text.data,
+	                   size && strspn(wrong, "0123456789") == size
+	                           ? "; use --offset for offsets"
+	                           : time_hint(wrong, size).at);
+}
+
+enum kmeta_status window_parse_range(struct kmeta_range *range, const char *term,
+                                     struct kmeta_bytes text, const struct window_clock *clock,
+                                     struct kmeta_finding *why)
+{
+	struct kmeta_bytes ends[2];
+
+	split_ends(text, ends);
+	*range = (struct kmeta_range){ INT64_MIN, INT64_MAX };
+	if (!parse_end(ends[0], clock, false, &range->first) || !(ends[0].size || ends[1].size))
+		return refuse_range(term, text, (const char *)ends[0].data, why);
+	if (!parse_end(ends[1], clock, true, &range->last))
+		return refuse_range(term, text, (const char *)ends[1].data, why);
+	/* "-10m" alone means from then on. */
+	if (clock && ends[0].size == text.size &&
+	    time_is_relative((const char *)text.data, text.size))
+		range->last = INT64_MAX;
+	if (clock && needs_of_end(ends[1]) == RANGE_OF_DAY)
+		range->last = choose_last_day(*range, ends[1], clock);
+	if (range->first > range->last)
+		return finding_set(why, KMETA_BAD_ARGUMENT, "%s '%.*s' begins after its end", term,
+		                   (int)text.size, text.data);
+	return KMETA_OK;
+}
+
+void window_take_range(struct window *w)
+{
+	const bool is_time = w->times.first > INT64_MIN || w->times.last < INT64_MAX;
+	const enum kmeta_point_kind kind = is_time ? KMETA_POINT_TIME : KMETA_POINT_OFFSET;
+	const struct kmeta_range range = is_time ? w->times : w->offsets;
+
+	if (range.first > INT64_MIN)
+		w->since = (struct kmeta_point){ .kind = kind, .value = range.first };
+	if (range.last < INT64_MAX)
+		w->until = (struct kmeta_point){ .kind = kind, .value = range.last + !is_time };
+}
+
+/* ---- --since, --until and @POINT ---- */
+
+/* Two options in the wrong order within one day were probably swapped, and so stay reversed. */
+static void choose_day_of_until(struct window *w, struct extent *extent, const char *text,
+                                int64_t now)
+{
+	const struct kmeta_range range = { w->since.kind == KMETA_POINT_TIME ? w->since.value
+		                                                             : INT64_MIN,
+		                           w->until.value };
+	struct window_clock clock = { .now = now };
+	struct kmeta_finding ignored; /* the point could not have been resolved */
+
+	if (w->until.is_of_day &&
+	    (range.first == INT64_MIN || !time_is_same_day(range.first, range.last)) &&
+	    window_clock_add(&clock, extent, &ignored) == KMETA_OK)
+		w->until.value = choose_last_day(range, bytes_of(text), &clock);
 }
 
 enum kmeta_status window_resolve(struct window *w, struct extent *extent, const char *since,
@@ -49,9 +179,12 @@ enum kmeta_status window_resolve(struct window *w, struct extent *extent, const 
 	if (*is_of_since ||
 	    (until && address_point(extent, until, now, true, &w->until, why) != KMETA_OK))
 		return KMETA_FAILED;
-	w->counts_from_end |= is_from_end(since) || is_from_end(until);
-	if (until && w->until.is_of_day && lands_a_day_early(w, extent))
-		move_to_next_day(&w->until, until, now);
+	if (since)
+		w->needs |= needs_of_end(bytes_of(since));
+	if (until) {
+		w->needs |= needs_of_end(bytes_of(until)) & RANGE_FROM_END;
+		choose_day_of_until(w, extent, until, now);
+	}
 	if (w->since.kind == KMETA_POINT_END && extent_read_end(extent, true) &&
 	    extent->end.offset >= 0)
 		w->since = (struct kmeta_point){ .kind = KMETA_POINT_OFFSET,
@@ -121,8 +254,7 @@ enum kmeta_status window_of_address(const char *address, int64_t now, char **pat
 	if (kmeta_address_parse(address, now, path, &w.until, why) != KMETA_OK)
 		return KMETA_FAILED;
 	extent_begin(&extent, *path);
-	if (w.until.is_of_day && extent_read_end(&extent, true) && lands_a_day_early(&w, &extent))
-		move_to_next_day(&w.until, address + strlen(*path) + 1, now);
+	choose_day_of_until(&w, &extent, address + strlen(*path) + 1, now);
 	window_settle(&w, &extent);
 	*until = w.until;
 	return KMETA_OK;
@@ -192,7 +324,7 @@ static bool reaches_past(const struct window *w, const struct extent *extent, st
 
 	if (extent->next_segment >= 0 && offsets.first >= extent->next_segment)
 		return false;
-	return w->counts_from_end ||
+	return w->needs & RANGE_FROM_END ||
 	       (w->until.kind != KMETA_POINT_START && offsets.last >= end.offset &&
 	        range_in(w, KMETA_POINT_TIME).last >= end.time);
 }
@@ -270,4 +402,15 @@ enum window_loss window_hold(const struct window *w, struct extent *extent,
 		               ? WINDOW_MEETS_DAMAGE
 		               : WINDOW_LACKS_END;
 	return loss_at_start(w, extent, why);
+}
+
+bool window_lacks_end(const struct window *w, const char *path, struct kmeta_finding *why)
+{
+	struct extent extent;
+
+	extent_begin(&extent, path);
+	if (window_hold(w, &extent, why) <= WINDOW_FOLLOWS_LOSS || why->code != KMETA_OFFSET_GAP)
+		return false;
+	why->file = path;
+	return true;
 }

@@ -10,7 +10,7 @@ struct window {
 	struct kmeta_point since, until;   /* START and END if they are not given */
 	struct kmeta_range offsets, times; /* no record outside of these is wanted */
 	bool is_about_state;               /* a snapshot stands for the records before it */
-	bool counts_from_end;              /* so it would be another one if the log were longer */
+	unsigned needs;   /* RANGE_ bits: it would be another one if the log were longer */
 	bool is_past_end; /* "until" was after the end of the log, and is the end now */
 };
 
@@ -18,6 +18,31 @@ struct window {
 	((struct window){ .since.kind = KMETA_POINT_START,     \
 	                  .offsets = { INT64_MIN, INT64_MAX }, \
 	                  .times = { INT64_MIN, INT64_MAX } })
+
+/* What the times of a range refer to. Set "now", and add the logs if the range needs them. */
+struct window_clock {
+	int64_t now;
+	int64_t start, end; /* of the logs; the start is INT64_MIN if it is unknown */
+	int64_t last_day;   /* a time of day is the last one that begins up to here */
+	bool has_log;
+};
+
+/* Widens a clock to the times of one more log. FAILED: it is a pipe, or cannot be read. */
+KMETA_CHECKED enum kmeta_status window_clock_add(struct window_clock *clock, struct extent *extent,
+                                                 struct kmeta_finding *why);
+
+/* How a range of times depends on the end of the log, as bits. */
+enum { RANGE_OF_DAY = 1, RANGE_FROM_END = 2 };
+unsigned window_range_needs(struct kmeta_bytes text);
+
+/*
+ * Parses A, A..B, A.. or ..B, which include both ends: times if there is a clock, and otherwise
+ * numbers. "term" is for the message.
+ */
+KMETA_CHECKED enum kmeta_status window_parse_range(struct kmeta_range *range, const char *term,
+                                                   struct kmeta_bytes text,
+                                                   const struct window_clock *clock,
+                                                   struct kmeta_finding *why);
 
 /*
  * Resolves the texts of the two ends, each of which may be NULL. Times of day get their day together.
@@ -35,6 +60,9 @@ void window_settle(struct window *w, struct extent *extent);
 
 /* Returns the point of the state before the first record of the window. */
 struct kmeta_point window_state_before(const struct window *w, struct extent *extent);
+
+/* Turns its range of offsets or times into the two ends, for a reader that replays up to a point. */
+void window_take_range(struct window *w);
 
 /* False if it is the whole log. */
 bool window_has_bounds(const struct window *w);
@@ -55,6 +83,9 @@ enum window_loss {
  */
 enum window_loss window_hold(const struct window *w, struct extent *extent,
                              struct kmeta_finding *why);
+
+/* The same for a path, without corruption, which its reader reports. True: "why" has the loss. */
+bool window_lacks_end(const struct window *w, const char *path, struct kmeta_finding *why);
 
 /* Splits, resolves and settles PATH[@POINT], for those who have no other options. The caller frees the path. */
 KMETA_CHECKED enum kmeta_status window_of_address(const char *address, int64_t now, char **path,

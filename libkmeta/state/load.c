@@ -10,6 +10,7 @@
 #include "log/logdir.h"
 #include "record/batch.h"
 #include "select/timestamp.h"
+#include "select/window.h"
 #include "state/image.h"
 #include "state/load.h"
 #include "state/old_settings.h"
@@ -823,6 +824,19 @@ enum kmeta_status load_complete(struct kmeta_image *image, const char *dialect,
 	return status == KMETA_OK ? KMETA_OK : KMETA_FAILED;
 }
 
+static enum kmeta_status report_lost_end(struct loader *l, const char *path,
+                                         struct kmeta_point point)
+{
+	struct window window = WINDOW_WHOLE;
+
+	window.until = point;
+	window.is_about_state = true;
+	if (!window_lacks_end(&window, path, l->why) || (l->options.report && load_report(l)))
+		return KMETA_OK;
+	l->why->file = NULL;
+	return KMETA_FAILED;
+}
+
 enum kmeta_status load_image(struct kmeta_image **image, const char *path, struct kmeta_point point,
                              const struct kmeta_load_options *options, struct load_extras extras,
                              struct kmeta_finding *why)
@@ -839,6 +853,8 @@ enum kmeta_status load_image(struct kmeta_image **image, const char *path, struc
 		status = load_directory(&l, path);
 	else
 		status = load_file(&l, path);
+	if (status == KMETA_OK && l.options.flags & KMETA_LOAD_REPORT_MISSING && !extras.splice)
+		status = report_lost_end(&l, path, point);
 	if (status != KMETA_OK) {
 		kmeta_image_free(l.image);
 		return KMETA_FAILED;

@@ -93,7 +93,7 @@ refused() {
 }
 
 @test "wrong times" {
-	for time in yesterday 25:00 2026-02-30 -10 12..; do
+	for time in Monday 25:00 2026-02-30 -10 12..; do
 		refused "--time '$time' is not a time or range of times: use 2026-11-24T14:05[:00][Z]" \
 			--time=$time "$segment"
 	done

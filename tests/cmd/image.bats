@@ -25,7 +25,7 @@ hash_of() {
 
 @test "mistakes on the command line" {
 	for arguments in "" "--output=xml $log" "--on-broker=x $log" "--on-directory=short $log" "-o hash $log topics" \
-		"-o hash --leaderless $log" "-o json --newest $log" "$log@yesterday"; do
+		"-o hash --leaderless $log" "-o json --newest $log" "$log@Monday"; do
 		# shellcheck disable=SC2086 # words
 		image $arguments
 		[ "$status" -eq 2 ]

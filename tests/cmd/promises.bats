@@ -191,6 +191,28 @@ prototypes() {
 	sed -n '/^Count the topics/,/^\.Ed$/p' "$project/man/libkmeta.3" | sed '1,2d; $d; s/\\e/\\/' >example.c
 	cc -std=c17 -Wall -Wextra -Werror -I"$project/libkmeta" -o example example.c "$KMETA_BIN/libkmeta.so.0"
 	[ "$(LD_LIBRARY_PATH=$KMETA_BIN ./example "$node")" = "44 topics" ]
+	cp -r "$node" lost
+	rm "$(ls lost/*/*.log | tail -n 1)"
+	run -2 env LD_LIBRARY_PATH="$KMETA_BIN" ./example lost
+}
+
+@test "the reading program in the manual learns of missing segments, but only through its option" {
+	! is_sanitized || skip "the library needs the sanitizers' runtime"
+	sed -n '/^Print each change of a partition/,/^\.Ed$/p' "$project/man/libkmeta.3" | sed '1,2d; $d; s/\\e/\\/' >with.c
+	sed s/KMETA_SOURCE_REPORT_MISSING/0/ with.c >without.c
+	for program in with without; do
+		cc -std=c17 -Wall -Wextra -Werror -I"$project/libkmeta" -o $program $program.c "$KMETA_BIN/libkmeta.so.0"
+	done
+	export LD_LIBRARY_PATH=$KMETA_BIN
+	run -0 ./with "$node"
+	for segment in 2 '$'; do
+		rm -rf lost
+		cp -r "$node" lost
+		rm "$(ls lost/*/*.log | sed -n "${segment}p")"
+		run -0 ./without lost
+		run -2 ./with lost
+		[[ $output == *'the records '*' are missing'* ]]
+	done
 }
 
 @test "the program in the manual that writes a record compiles and runs" {

@@ -656,7 +656,7 @@ acts() {
 		report_of --time=$range "$log"
 		[ "$status" -eq 2 ]
 		[ -z "$output" ]
-		said "is not a time: use 2026-11-24T14:05[Z], 14:05 or -10m, and --offset for offsets"
+		said "is not a time or range of times: use 2026-11-24T14:05[:00][Z], -10m, now, A..B, A.. or ..B; use --offset for offsets"
 	done
 }
 

@@ -79,6 +79,19 @@ def offsets_in(done):
     return [json.loads(line)['offset'] for line in done.stdout.splitlines()]
 
 
+def test_a_range_that_ends_on_the_first_lost_record_is_incomplete():
+    write_log([0, 30])
+    segment(30).unlink()
+    kmeta('dump', '--offset=..29', 'node')
+    assert 'from 30 on are missing' in kmeta('dump', '--offset=..30', 'node', statuses=(2,)).stderr
+
+
+def test_a_gap_of_one_record_is_reported():
+    write_log([0, 30, 31])
+    segment(30).unlink()
+    assert '30 to 30 are missing' in kmeta('dump', 'node', statuses=(2,)).stderr
+
+
 def test_an_answer_is_whole_or_names_what_is_missing():
     outcomes = set()
     for number, dice in lots(250):

@@ -178,7 +178,7 @@ times=('dump LOG --time={}..' 'dump LOG --time=..{}' 'report -o json LOG --time=
 		Tue Nov 24 14:15:30 UTC 2026|mean 2026-11-24T14:15:30, with its zone
 		2026-11-24 15:15 CET|mean 2026-11-24T15:15, with its zone
 		yesterday 9:05|mean YYYY-MM-DDT09:05?
-		10 minutes ago|mean -10m?
+		last 10 minutes|mean -10m?
 		2026-11-24-09|mean 2026-11-24?
 	END
 	for line in 'image LOG@{}' 'history LOG orders --since={}' "sql LOG select*from(kmeta_state('LOG@{}'))"; do

@@ -275,7 +275,7 @@ static const struct {
 	{ "epoch", "one", "epoch 'one' is not a number or range" },
 	{ "partition", "0x1", "partition '0x1' is not a number or range" },
 	{ "broker", "1..x", "broker '1..x' is not a number or range" },
-	{ "time", "yesterday", "time 'yesterday' is not a time or range of times" },
+	{ "time", "Monday", "time 'Monday' is not a time or range of times" },
 	{ "time", "now..-10m", "time 'now..-10m' begins after its end" },
 	{ "type", "TOPICZ", "type 'TOPICZ' matches no record type" },
 	{ "type", "[", "type '[' matches no record type" },

@@ -150,7 +150,7 @@ ParameterizedTest(const size_t *row, timestamp, read, .timeout = 10)
 static const char *const bad[] = {
 	"",
 	" ",
-	"yesterday",
+	"Monday",
 	"nowhere",
 	"2026",
 	"2026-11",
@@ -201,7 +201,7 @@ static const char *const bad[] = {
 	"@12x",
 	"@99999999999999999999",
 	"+10m",
-	"10m",
+	"10M",
 };
 
 ROWS(timestamp, unreadable, bad)

@@ -203,7 +203,7 @@ static bool add_terms(const struct model *m, struct kmeta_filter *filter, char *
 
 	for (char *term = next_term(&text); term; term = next_term(&text)) {
 		char *value = strchr(term, '=');
-		struct kmeta_clock clock = { 0 };
+		struct window_clock clock = { .now = clock_now() };
 		struct extent extent;
 		enum kmeta_status status;
 
@@ -217,14 +217,14 @@ static bool add_terms(const struct model *m, struct kmeta_filter *filter, char *
 		}
 		/* Only times need the clock of the log. */
 		if (value && !strcmp(term, "time") &&
-		    address_clock(model_extent(m, &extent), clock_now(), &clock, why) != KMETA_OK)
+		    window_clock_add(&clock, model_extent(m, &extent), why) != KMETA_OK)
 			return false;
 		if (value)
-			status = kmeta_filter_add(filter, term, value, clock, why);
+			status = filter_add(filter, term, value, &clock, why);
 		else if (!strcmp(term, "control"))
-			status = kmeta_filter_add(filter, term, "", clock, why);
+			status = filter_add(filter, term, "", &clock, why);
 		else
-			status = kmeta_filter_add(filter, "grep", term, clock, why);
+			status = filter_add(filter, "grep", term, &clock, why);
 		if (status != KMETA_OK)
 			return false;
 	}
