@@ -656,7 +656,11 @@ acts() {
 		report_of --time=$range "$log"
 		[ "$status" -eq 2 ]
 		[ -z "$output" ]
-		said "is not a time or range of times: use 2026-11-24T14:05[:00][Z], -10m, now, A..B, A.. or ..B; use --offset for offsets"
+		said "is not a time or range of times: use 2026-11-24T14:05[:00][Z], -10m, now, A..B, A.. or ..B"
+		case $range in
+		*pm) said "; did you mean 14:00?" ;;
+		*) said "; use --offset for offsets" ;;
+		esac
 	done
 }
 
