@@ -322,6 +322,7 @@ static const struct command dump_command = {
 	.takes_schemas = true,
 	.text = TEXT_RECORDS,
 	.needs = dump_needs,
+	.lists_records = true,
 	.run = dump_run,
 };
 

@@ -157,7 +157,9 @@ static enum kmeta_status print_standing(struct info *i, struct kmeta_finding *wh
 		return finding_memory(why);
 	if (i->partitions)
 		return info_print_partitions(i, why);
-	i->common.different |= i->q.trouble != TROUBLE_NONE;
+	i->common.different |= i->q.trouble != TROUBLE_NONE ||
+	                       i->q.disks.at[i->q.troubled]->text.excerpt_line ||
+	                       i->q.disks.at[i->q.troubled]->text.changed_line;
 	i->common.trouble |= i->q.trouble == TROUBLE_UNREAD || has_foreign_input(&i->q);
 	if (i->format == PLAN_AS_JSON)
 		info_print_json(i);

@@ -296,6 +296,7 @@ static const struct command stat_command = {
 	.least = 1,
 	.missing = "name a directory, segment or checkpoint",
 	.is_about_state = true,
+	.lists_records = true,
 	.takes_schemas = true,
 	.needs = common_needs_all,
 	.run = stat_run,

@@ -40,8 +40,10 @@ static void say_line(struct common *c, struct kmeta_buffer *line)
 	kmeta_buffer_release(line);
 }
 
-void common_say(struct common *c, const struct kmeta_finding *finding)
+void common_say(struct common *c, const struct kmeta_finding *found)
 {
+	char text[PATH_MAX];
+	const struct kmeta_finding located = text_locate(found, text), *finding = &located;
 	const char *file = finding->file ? finding->file : c->address;
 	const char *wants_codes = getenv("KMETA_CODES");
 	struct kmeta_buffer line = { 0 };

@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* operands.c: makes inputs of the operands: the log directories that archives, hosts, configs and directories stand for. */
+#include <dirent.h>
 #include <stdlib.h>
 #include <unistd.h>
 
@@ -12,6 +13,9 @@
 #include "log/logdir.h"
 #include "log/search.h"
 #include "node/identity.h"
+#include "peek.h"
+
+#define JOIN_TEXTS "to read several texts as one log, concatenate them: cat TEXT... >all"
 
 struct opener {
 	struct common *c;
@@ -162,6 +166,28 @@ static bool may_be_above_logs(const char *path)
 	return path_is_directory(path) && access(path, R_OK) == 0 && !search_ends_at(path);
 }
 
+static bool has_text_dump(const char *path)
+{
+	enum { FILES_TRIED = 20 };
+	struct kmeta_finding ignored; /* only a pipe fails */
+	enum guess guess = GUESS_NEITHER;
+	DIR *directory = opendir(path);
+	const struct dirent *entry;
+
+	if (!directory)
+		return false;
+	for (int n = 0; n < FILES_TRIED && guess != GUESS_TEXT && (entry = readdir(directory));
+	     n++) {
+		char *file = logdir_join(path, entry->d_name);
+
+		if (file && !path_is_read_once(file))
+			peek_into(file, &guess, &ignored);
+		free(file);
+	}
+	closedir(directory);
+	return guess == GUESS_TEXT;
+}
+
 /* A directory with nothing of Kafka stays: it may be the empty volume of a voter. */
 static enum kmeta_status open_below(struct opener *o, const char *path, bool must_have_log)
 {
@@ -172,6 +198,9 @@ static enum kmeta_status open_below(struct opener *o, const char *path, bool mus
 		common_report(o->c, &found.unseen);
 	if (status == KMETA_OK && found.count)
 		status = add_found_places(o, path, &found);
+	else if (status == KMETA_OK && has_text_dump(path))
+		status = common_fault(&o->why, KMETA_NOT_A_LOG, NULL,
+		                      "this directory has text dumps, but no log; " JOIN_TEXTS);
 	else if (status == KMETA_OK && !must_have_log)
 		status = add_input(o, path);
 	else if (status == KMETA_OK)
@@ -364,6 +393,10 @@ void common_open_operands(struct common *c)
 		exit(EXIT_TROUBLE);
 	}
 	c->address = NULL;
+	if (c->command->joins_segments && c->inputs_count > 1 && c->inputs[0].text.files &&
+	    c->inputs[1].text.files &&
+	    strcmp(c->inputs[0].text.last_file, c->inputs[1].text.last_file) != 0)
+		common_note(c, JOIN_TEXTS);
 	if (c->command->takes == TAKES_DISKS ||
 	    (c->command->takes == TAKES_LOGS && command_writes(c->command)))
 		drop_second_names(c);

@@ -146,6 +146,17 @@ static const char *after_temporary(const char *at, const char *end)
 	return (size_t)(end - at) >= mark && !memcmp(at, PATH_UNPACKED, mark) ? at + mark : at;
 }
 
+/* Returns the converted file whose path begins here, or NULL. */
+static const char *find_text_file(const struct output *out, const char *at, const char *end)
+{
+	for (size_t n = 0; n < out->texts.size; n += strlen(out->texts.at + n) + 1)
+		if (bytes_begin_with(
+			    (struct kmeta_bytes){ (const uint8_t *)at, (size_t)(end - at) },
+			    bytes_of(out->texts.at + n)))
+			return out->texts.at + n;
+	return NULL;
+}
+
 /* Here, and not where lines are made, so that no message and no format is forgotten. */
 void output_hide_temporary(const struct output *out, struct kmeta_buffer *text)
 {
@@ -157,9 +168,18 @@ void output_hide_temporary(const struct output *out, struct kmeta_buffer *text)
 		const char *found =
 			memmem(at, (size_t)(end - at), out->temporary, strlen(out->temporary));
 		const size_t size = (size_t)((found ? found : end) - at);
+		const char *file = found && !(out->prints_file_names && text == &out->buffer)
+		                           ? find_text_file(out, found, end)
+		                           : NULL;
 
 		to = (char *)memmove(to, at, size) + size;
 		at = found ? after_temporary(found + strlen(out->temporary), end) : end;
+		if (file) {
+			const size_t name = (size_t)(found + (strrchr(file, '/') - file) - at);
+
+			to = (char *)memmove(to, at, name) + name;
+			at = found + strlen(file);
+		}
 	}
 	buffer_wrote(text, to);
 }
@@ -300,6 +320,7 @@ void output_close(struct output *out)
 {
 	pager_finish(&out->pager);
 	columns_close(&out->columns);
+	kmeta_buffer_release(&out->texts);
 	kmeta_buffer_release(&out->rows);
 	kmeta_buffer_release(&out->records.line);
 	kmeta_buffer_release(&out->harmless);

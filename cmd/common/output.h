@@ -18,6 +18,9 @@ struct output {
 	const char *command; /* the name of the command, for messages */
 	struct kmeta_buffer buffer;
 	const char *temporary; /* the directory with unpacked archives; NULL: none */
+	struct kmeta_buffer
+		texts;          /* the files there that are named by their text, each with a NUL */
+	bool prints_file_names; /* as data, so only messages are changed that way */
 	struct pager pager;
 	bool is_for_people;           /* characters that are not harmless become escapes */
 	bool has_colors;              /* except for those of our own colours */

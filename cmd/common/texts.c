@@ -6,10 +6,11 @@
 
 #include "base/entity_path.h"
 #include "base/finding.h"
-#include "log/spool.h"
 #include "node/unpack.h"
 
 #define WITHOUT_CHECKSUMS "leave out the checksums with jq 'del(.batch.crc)'"
+#define CHANGED_TEXT \
+	"line %lld: the text was changed after the dump, by an edit or a charset other than UTF-8"
 #define HIDDEN_IN_TEXT                            \
 	"line %lld: a secret is \"" SECRET_HIDDEN \
 	"\", so %s is made of this text: dump it with --show-secrets"
@@ -20,6 +21,10 @@ void texts_refuse_hidden(const struct common *c, const char *what)
 		if (in->text.hidden_line)
 			common_usage(c, "%s: " HIDDEN_IN_TEXT, in->path,
 			             (long long)in->text.hidden_line, what);
+		else if (in->text.changed_line || in->text.gap_line)
+			common_usage(c,
+			             "%s: the text is changed or incomplete, so %s is made of it",
+			             in->path, what);
 }
 
 static enum kmeta_status check_text_to_write(const struct text_facts *facts,
@@ -33,7 +38,11 @@ static enum kmeta_status check_text_to_write(const struct text_facts *facts,
 			why, KMETA_BAD_ARGUMENT, NULL,
 			"line %lld: records of the snapshot are missing; if you have removed them on purpose, dump it with --batch, and " WITHOUT_CHECKSUMS,
 			(long long)facts->gap_line);
-	if (!strcmp(facts->last_file, TEXT_NAMELESS))
+	if (facts->changed_line)
+		return common_fault(why, KMETA_BAD_ARGUMENT, NULL,
+		                    CHANGED_TEXT "; to use edited JSON, " WITHOUT_CHECKSUMS,
+		                    (long long)facts->changed_line);
+	if (facts->bare_line || !strcmp(facts->last_file, TEXT_NAMELESS))
 		return common_fault(
 			why, KMETA_BAD_ARGUMENT, NULL,
 			"this text does not tell the end offset of its snapshot: print the .checkpoint file with kmeta dump --json --batch --show-secrets, and if you edit that, " WITHOUT_CHECKSUMS);
@@ -54,46 +63,61 @@ static void say_what_text_lacks(struct common *c, const char *name, const struct
 			c,
 			"%s: line %lld: the text hides its secrets, so they cannot be shown or compared",
 			name, (long long)facts->hidden_line);
-	if (facts->differs_line)
+	if (facts->bare_line && c->command->lists_records)
 		common_note(
 			c,
-			"%s: line %lld: this batch does not have the checksum that the text tells; if you have edited JSON, " WITHOUT_CHECKSUMS,
-			name, (long long)facts->differs_line);
+			"%s: the records have no offsets, epochs or times; they are numbered from 0",
+			name);
+	if (facts->changed_line)
+		common_note(c, "%s: " CHANGED_TEXT, name, (long long)facts->changed_line);
 	if (facts->failure_line) {
-		common_fault(&failure, KMETA_TRUNCATED, name,
-		             "line %lld: kafka-dump-log could not read all of the file",
+		common_fault(&failure, KMETA_TRUNCATED, name, TEXT_FAILURE,
 		             (long long)facts->failure_line);
 		common_report(c, &failure);
 	}
 }
 
-static bool mark_text(const char *directory, const struct text_facts *facts)
+/* A text in the wrong format has a fault in every line. */
+enum { BAD_LINES_SHOWN = 10 };
+
+static bool say_bad_line(void *context, const struct kmeta_finding *finding)
 {
-	return spool_mark(directory, SPOOL_TEXT) &&
-	       ((!facts->unchecked && !facts->cut_offset) ||
-	        spool_mark(directory, SPOOL_UNCHECKED)) &&
-	       (!facts->gap_line || spool_mark(directory, SPOOL_EXCERPT)) &&
-	       (!facts->hidden_line || spool_mark(directory, SPOOL_HIDDEN));
+	struct common *c = context;
+
+	if (c->bad_lines++ < BAD_LINES_SHOWN)
+		common_say(c, finding);
+	c->trouble |= !(c->accepts_unknown && unknown_is_code(finding->code));
+	return true;
 }
 
 enum kmeta_status texts_convert(struct common *c, const char *name, const char *directory,
                                 struct text_facts *facts, struct kmeta_finding *why)
 {
-	struct text_conversion conversion = { .path = name,
-		                              .directory = directory,
-		                              .most_files = UNPACK_LIMITS.files,
-		                              .most_bytes = UNPACK_LIMITS.bytes,
-		                              .progress = common_progress,
-		                              .context = c };
+	struct text_conversion conversion = {
+		.path = name,
+		.directory = directory,
+		.most_files = UNPACK_LIMITS.files,
+		.most_bytes = UNPACK_LIMITS.bytes,
+		.adds_placeholders = !c->command->lists_records && !c->command->writes_records,
+		.report = c->command->writes_records ? NULL : say_bad_line,
+		.progress = common_progress,
+		.context = c
+	};
 	const enum kmeta_status status = text_convert(&conversion, why);
 
 	progress_hide(&c->progress);
+	common_note_more(c, c->bad_lines > BAD_LINES_SHOWN ? c->bad_lines - BAD_LINES_SHOWN : 0);
+	c->bad_lines = 0;
 	*facts = conversion.facts;
 	if (status != KMETA_OK ||
 	    (c->command->writes_records && check_text_to_write(facts, why) != KMETA_OK))
 		return KMETA_FAILED;
-	if (!mark_text(directory, facts))
+	if (!spool_mark(directory, SPOOL_TEXT, facts, sizeof(*facts)) ||
+	    (facts->gap_line && !spool_mark(directory, SPOOL_EXCERPT, NULL, 0)))
 		return finding_system(why, NULL, errno, "cannot make a temporary file");
+	c->out.prints_file_names = c->command->lists_records;
+	if (facts->files == 1)
+		kmeta_buffer_format(&c->out.texts, "%s/%s%c", directory, facts->last_file, '\0');
 	say_what_text_lacks(c, name, facts);
 	/* The bytes in place of a secret must not be printed as if they were one. */
 	if (facts->hidden_line)

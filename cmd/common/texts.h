@@ -10,7 +10,7 @@ KMETA_CHECKED enum kmeta_status texts_convert(struct common *c, const char *name
                                               const char *directory, struct text_facts *facts,
                                               struct kmeta_finding *why);
 
-/* Ends the process if an input is a text with hidden secrets. "what" would be made of it. */
+/* Ends the process if an input is a text that hides secrets, lacks records or was changed. "what" would be made of it. */
 void texts_refuse_hidden(const struct common *c, const char *what);
 
 #endif

@@ -45,9 +45,10 @@ static void put_kind(struct info *i, const struct kmeta_info *info)
 
 	put_label(i, "path");
 	SAY(i, "%s: %s\n", info->address,
-	    is_file      ? "neither a segment nor a snapshot"
-	    : is_emptied ? "its segments are gone"
-	                 : kinds[info->kind]);
+	    i->q.disks.at[0]->text.files ? "a text dump"
+	    : is_file                    ? "neither a segment nor a snapshot"
+	    : is_emptied                 ? "its segments are gone"
+	                                 : kinds[info->kind]);
 }
 
 static void put_identity(struct info *i, const struct kmeta_info *info)
@@ -91,7 +92,7 @@ static void put_quorum_state(struct info *i, const struct kmeta_info *info)
 
 static void put_log(struct info *i, const struct kmeta_info *info)
 {
-	if (info->end_offset < 0)
+	if (info->end_offset < 0 || i->q.disks.at[0]->text.excerpt_line)
 		return;
 	put_label(i, "log");
 	if (info->segments) {

@@ -37,8 +37,10 @@ static void put_file(struct verify *v, const char *file)
 	verify_put_color(v, "\x1b[0m");
 }
 
-static void put_finding_text(struct verify *v, const struct kmeta_finding *finding)
+static void put_finding_text(struct verify *v, const struct kmeta_finding *found)
 {
+	char text[PATH_MAX];
+	const struct kmeta_finding located = text_locate(found, text), *finding = &located;
 	static const char *const colors[] = { "\x1b[2m", "\x1b[33m", "\x1b[31m" };
 	const enum kmeta_severity severity = kmeta_code_severity(finding->code);
 	struct kmeta_buffer *out = &v->common.out.buffer;

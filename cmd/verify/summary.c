@@ -49,10 +49,12 @@ static void put_contents(struct verify *v, const struct kmeta_verify_totals *t)
 		output_count(&v->common.out.buffer, t->records, "record", "records");
 	}
 	if (t->first_offset >= 0)
-		kmeta_buffer_format(&v->common.out.buffer, ", offsets %lld..%lld, epochs %d..%d",
-		                    (long long)t->first_offset, (long long)t->last_offset,
-		                    t->first_epoch, t->last_epoch);
-	if (t->first_time >= 0) {
+		kmeta_buffer_format(&v->common.out.buffer, ", offsets %lld..%lld",
+		                    (long long)t->first_offset, (long long)t->last_offset);
+	if (t->first_epoch >= 0)
+		kmeta_buffer_format(&v->common.out.buffer, ", epochs %d..%d", t->first_epoch,
+		                    t->last_epoch);
+	if (t->first_time >= 0 && t->last_time) {
 		verify_put(v, ", ");
 		kmeta_print_time(&v->common.out.buffer, t->first_time, v->common.flags);
 		verify_put(v, " to ");

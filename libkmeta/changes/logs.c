@@ -7,6 +7,7 @@
 #include "base/finding.h"
 #include "kmeta/changes.h"
 #include "log/file.h"
+#include "log/spool.h"
 #include "record/batch.h"
 
 struct side {
@@ -14,6 +15,7 @@ struct side {
 	kmeta_report *report; /* may be NULL */
 	void *context;
 	const struct kmeta_point *until; /* NULL: the end */
+	struct text_facts text;
 	struct kmeta_seam seam;
 	struct kmeta_batch batch;
 	enum kmeta_status status;
@@ -53,6 +55,22 @@ bool logs_same_batch(const struct kmeta_batch *a, const struct kmeta_batch *b)
 {
 	return a->base_offset == b->base_offset && a->last_offset == b->last_offset &&
 	       a->size == b->size && a->epoch == b->epoch && a->crc == b->crc;
+}
+
+/* True if the batch of a text differs from another one only in what the text may not know. */
+static bool may_stand_for(const struct side *side, const struct kmeta_batch *other)
+{
+	const struct kmeta_batch *own = &side->batch;
+
+	if (side->text.bare_line ||
+	    (side->text.gap_line &&
+	     (own->last_offset < other->base_offset || other->last_offset < own->base_offset)))
+		return true;
+	return side->text.unchecked && (own->epoch < 0 || own->epoch == other->epoch) &&
+	       own->base_timestamp <= other->max_timestamp &&
+	       other->base_timestamp <= own->max_timestamp &&
+	       (side->text.inexact || own->epoch < 0 || own->base_offset != other->base_offset ||
+	        own->last_offset != other->last_offset);
 }
 
 static void note_difference(struct kmeta_logs *logs, const struct side *a, const struct side *b)
@@ -95,8 +113,12 @@ static void compare_sides(struct kmeta_logs *logs, struct side *a, struct side *
 	while (a->status == KMETA_OK && b->status == KMETA_OK) {
 		if ((!aligned || a->lost || b->lost) && !align(a, b))
 			break;
-		aligned = true;
-		if (!logs_same_batch(&a->batch, &b->batch)) {
+		aligned = logs_same_batch(&a->batch, &b->batch);
+		if (!aligned && (may_stand_for(a, &b->batch) || may_stand_for(b, &a->batch))) {
+			next_sound(a->batch.last_offset < b->batch.last_offset ? a : b);
+			continue;
+		}
+		if (!aligned) {
 			note_difference(logs, a, b);
 			break;
 		}
@@ -117,6 +139,7 @@ static enum kmeta_status open_side(struct side *side, const char *path, struct k
 {
 	const enum kmeta_status status = kmeta_source_open(&side->source, path, NULL, why);
 
+	side->text = spool_text_facts(path);
 	if (status != KMETA_OK)
 		why->file = path;
 	return status;

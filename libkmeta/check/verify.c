@@ -10,9 +10,9 @@
 #include "check/check_broker.h"
 #include "check/check_start.h"
 #include "kmeta/whatif.h"
-#include "log/spool.h"
 #include "node/small_files.h"
 #include "record/batch.h"
+#include "text/convert.h"
 
 /* TRIES: how often to check a directory again if Kafka deletes files meanwhile. */
 enum { FINDINGS_LIMIT = 10000, TRIES = 8 };
@@ -326,21 +326,33 @@ static void check_without_log(struct verifier *v, const struct disk *disk)
 }
 
 /* No Kafka starts from a text, and what a text leaves out is no damage of its log. Returns the checks that remain. */
-static unsigned check_what_text_lacks(struct verifier *v, const char *address)
+static unsigned check_what_text_lacks(struct verifier *v, const struct disk *disk)
 {
-	const bool is_excerpt = spool_has_mark(address, SPOOL_EXCERPT),
-		   hides = spool_has_mark(address, SPOOL_HIDDEN);
-	struct kmeta_finding lack;
+	const struct text_facts *text = &disk->text;
+	const struct logdir_files *segments = &disk->files.segments,
+				  *snapshots = &disk->files.checkpoints;
+	const bool is_incomplete = text->excerpt_line || text->hidden_line || text->changed_line;
+	const bool lacks_files =
+		segments->count && (snapshots->count ? snapshots->at[snapshots->count - 1].offset
+	                                             : 0) < segments->at->offset;
+	const char *address = disk->info.address;
+	struct kmeta_finding finding;
 
-	finding_set(&lack, KMETA_NO_CHECKSUM, "%s",
-	            is_excerpt ? "the text is only an excerpt of a log"
-	            : hides    ? "the text hides its secrets"
-	                       : "the text has batches that no checksum proves");
-	lack.file = address;
-	if (is_excerpt || hides || spool_has_mark(address, SPOOL_UNCHECKED))
-		verifier_report_one(v, address, &lack);
-	return is_excerpt || hides ? KMETA_CHECK_BYTES | KMETA_CHECK_RECORDS
-	                           : KMETA_CHECK_ALL & ~(unsigned)KMETA_CHECK_START;
+	finding_refuse(&finding, KMETA_TRUNCATED, address, TEXT_FAILURE,
+	               (long long)text->failure_line);
+	if (text->failure_line)
+		verifier_report_one(v, address, &finding);
+	finding_refuse(&finding, KMETA_NO_CHECKSUM, address, "%s",
+	               text->changed_line ? "the text differs from what its checksums cover"
+	               : text->excerpt_line || lacks_files ? "the text is only an excerpt of a log"
+	               : text->hidden_line                 ? "the text hides its secrets"
+	                                   : "the text has batches that no checksum proves");
+	if (is_incomplete || text->unchecked ||
+	    (lacks_files && v->wishes.checks & KMETA_CHECK_MEANING))
+		verifier_report_one(v, address, &finding);
+	return is_incomplete || lacks_files
+	               ? KMETA_CHECK_BYTES | KMETA_CHECK_RECORDS
+	               : KMETA_CHECK_ALL & ~(unsigned)(KMETA_CHECK_START | KMETA_CHECK_DIRECTORY);
 }
 
 enum verified verifier_check(struct verifier *v, struct disk *disk, struct kmeta_point until,
@@ -354,8 +366,8 @@ enum verified verifier_check(struct verifier *v, struct disk *disk, struct kmeta
 
 	if (disk_list_main(v->given, disk))
 		return VERIFIED_NO_LOG;
-	if (spool_has_mark(address, SPOOL_TEXT))
-		v->wishes.checks &= check_what_text_lacks(v, address);
+	if (disk->text.files)
+		v->wishes.checks &= check_what_text_lacks(v, disk);
 	if (check_address(v, &p, disk, until, &why) == KMETA_OK) {
 		if (overview)
 			give_overview(v, &p, disk);

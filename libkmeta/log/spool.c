@@ -12,6 +12,7 @@
 #include <unistd.h>
 
 #include "base/finding.h"
+#include "base/path.h"
 #include "base/port.h"
 #include "log/foreign.h"
 #include "log/stream.h"
@@ -120,23 +121,49 @@ void spool_close(struct spool *spool)
 	free(spool->path);
 }
 
-bool spool_mark(const char *path, const char *mark)
+bool spool_mark(const char *path, const char *mark, const void *data, size_t size)
 {
-	char entry[PATH_MAX + NAME_MAX];
+	char entry[SPOOL_PATH_SIZE];
+	bool is_written;
+	int fd;
 
 	snprintf(entry, sizeof(entry), "%.*s%s", (int)(port_basename(path) - path), path, mark);
-	return mkdir(entry, S_IRWXU) == 0;
+	fd = open(entry, O_WRONLY | O_CREAT | O_CLOEXEC, S_IRUSR | S_IWUSR);
+	is_written = fd >= 0 && spool_write(fd, data, size, lseek(fd, 0, SEEK_END));
+	return fd >= 0 && close(fd) == 0 && is_written;
 }
 
-bool spool_has_mark(const char *path, const char *mark)
+bool spool_find_mark(char entry[SPOOL_PATH_SIZE], const char *path, const char *mark)
 {
-	char *real = realpath(path, NULL), entry[PATH_MAX + NAME_MAX];
+	char *real = realpath(path, NULL);
 	bool has = false;
 
 	for (const char *end = real; !has && end && (end = strchr(end + 1, '/'));) {
-		snprintf(entry, sizeof(entry), "%.*s/%s", (int)(end - real), real, mark);
+		snprintf(entry, SPOOL_PATH_SIZE, "%.*s/%s", (int)(end - real), real, mark);
 		has = access(entry, F_OK) == 0;
 	}
 	free(real);
 	return has;
+}
+
+bool spool_has_mark(const char *path, const char *mark)
+{
+	char entry[SPOOL_PATH_SIZE];
+
+	return spool_find_mark(entry, path, mark);
+}
+
+struct text_facts spool_text_facts(const char *path)
+{
+	struct text_facts facts = { 0 };
+	char entry[SPOOL_PATH_SIZE];
+	int fd;
+
+	if (path_for_people(path) == path || !spool_find_mark(entry, path, SPOOL_TEXT) ||
+	    (fd = open(entry, O_RDONLY | O_CLOEXEC)) < 0)
+		return facts;
+	if (read(fd, &facts, sizeof(facts)) != sizeof(facts))
+		facts = (struct text_facts){ 0 };
+	close(fd);
+	return facts;
 }

@@ -6,6 +6,7 @@
 #include <limits.h>
 
 #include "kmeta/log.h"
+#include "log/names.h"
 
 /* Writes a template for mkstemp() or mkdtemp(), in TMPDIR or /tmp. False: errno is set. */
 KMETA_CHECKED bool spool_template(char path[PATH_MAX]);
@@ -16,13 +17,35 @@ int spool_new_file(void);
 /* What an entry of this name in a directory says of all below it. */
 #define SPOOL_TEMPORARY \
 	".kmeta-temporary" /* a command has unpacked or copied it, so Kafka does not run there */
-#define SPOOL_TEXT      ".kmeta-text" /* it was converted from a text, of which the others say more */
-#define SPOOL_UNCHECKED ".kmeta-unchecked" /* no checksum proves some batches */
-#define SPOOL_EXCERPT   ".kmeta-excerpt"   /* it has only some records */
-#define SPOOL_HIDDEN    ".kmeta-hidden"    /* it lacks the secrets */
+#define SPOOL_TEXT    ".kmeta-text"    /* it was converted from a text: a struct text_facts */
+#define SPOOL_EXCERPT ".kmeta-excerpt" /* records are missing inside its files */
+#define SPOOL_NAMES   ".kmeta-names"   /* a log with the topics that the text only names */
 
-/* Makes such an entry in the directory above the path. False: errno is set. */
-KMETA_CHECKED bool spool_mark(const char *path, const char *mark);
+/* What a text says about its log, and what it lacks. Each line is the first of its kind; 0: none. */
+struct text_facts {
+	int64_t batches, unchecked; /* no checksum proves these */
+	int64_t inexact;      /* log batches that are known to lack something, or were changed */
+	int64_t changed_line; /* a batch was valid when it was dumped, but has another checksum now */
+	int64_t failure_line; /* the tool reported corruption that no converted batch shows */
+	int64_t gap_line;     /* records are missing inside a file */
+	int64_t excerpt_line; /* the same, or whole files, control records or batch headers are */
+	int64_t bare_line;    /* the records have no offsets */
+	int64_t hidden_line;
+	int64_t cut_offset; /* the last batch lacks its records from here on; 0: none */
+	int64_t end_offset; /* 0: unknown */
+	size_t files;       /* 0: this is no text */
+	char last_file[LOGDIR_NAME_SIZE];
+};
+
+/* All zeros unless the path was converted from a text. */
+struct text_facts spool_text_facts(const char *path);
+
+/* Appends to such an entry in the directory above the path. False: errno is set. */
+KMETA_CHECKED bool spool_mark(const char *path, const char *mark, const void *data, size_t size);
+
+/* Finds the entry in a directory above the path. */
+enum { SPOOL_PATH_SIZE = PATH_MAX + NAME_MAX };
+bool spool_find_mark(char entry[SPOOL_PATH_SIZE], const char *path, const char *mark);
 
 /* True if a directory above the path has the entry. */
 bool spool_has_mark(const char *path, const char *mark);

@@ -31,6 +31,7 @@ struct copy {
 	const char *path;
 	size_t number;     /* of that path */
 	struct logdir dir; /* all zero if the path is a file */
+	bool is_inexact;   /* a text with placeholders, or without unknown fields */
 	struct copy_file *files;
 	struct epoch_start *epochs; /* of leader-epoch-checkpoint */
 	size_t files_count, epochs_count;
@@ -73,7 +74,8 @@ struct kmeta_merge {
 	struct piece start;             /* stands before the merged log */
 	struct kmeta_merge_checkpoint *checkpoints;
 	size_t count, pieces_count, pieces_capacity, checkpoints_count, checkpoints_capacity;
-	size_t newest; /* the number of the path with the newest log */
+	size_t newest;    /* the number of the path with the newest log */
+	bool has_inexact; /* then batches are identified without their checksums */
 	struct findings doubts;
 	struct splice splice;
 	struct splice_reader reader;

@@ -40,12 +40,14 @@ static enum kmeta_status list_copies(struct kmeta_merge *m, const char *const *p
 		*c = (struct copy){ .facts = &m->facts[m->count],
 			            .path = paths ? paths[m->count] : disk->info.address,
 			            .number = m->count,
+			            .is_inexact = disk->text.inexact > 0,
 			            .listed = { -1, -1 } };
 		*c->facts = (struct kmeta_merge_copy){ .node = disk->node,
 			                               .first = -1,
 			                               .last = -1,
 			                               .last_epoch = -1,
 			                               .differs_from = -1 };
+		m->has_inexact |= c->is_inexact && count > 1;
 		if (disk->fault.code == KMETA_SOUND)
 			continue;
 		*why = disk->fault;

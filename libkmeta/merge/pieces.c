@@ -30,10 +30,12 @@ struct splice_part piece_extent(const struct piece *p)
 }
 
 /* The highest bit sets it apart from all offsets. */
-static uint64_t id_of_batch(const struct kmeta_batch *batch)
+static uint64_t id_of_batch(const struct kmeta_merge *m, const struct kmeta_batch *batch)
 {
 	return table_mix(table_mix(0, (uint64_t)batch->max_timestamp),
-	                 (uint64_t)batch->size << 32 | batch->crc) |
+	                 m->has_inexact
+	                         ? (uint64_t)batch->base_offset << 32 | (uint32_t)batch->count
+	                         : (uint64_t)batch->size << 32 | batch->crc) |
 	       UINT64_C(1) << 63;
 }
 
@@ -61,7 +63,7 @@ enum kmeta_status pieces_add(struct kmeta_merge *m, const struct copy_file *file
 			             .epoch = { batch->epoch, batch->epoch, 0 },
 			             .opens_epoch = opens_epoch };
 	}
-	p->last_id = id_of_batch(batch);
+	p->last_id = id_of_batch(m, batch);
 	p->id = p->id * 31 + p->last_id;
 	p->end_position = batch->position + batch->size;
 	p->records += batch->count;
@@ -122,7 +124,7 @@ static enum kmeta_status cut_piece(struct kmeta_merge *m, const struct piece *wh
 	enum kmeta_status status;
 
 	while ((status = splice_next_in(&m->reader, &extent, &batch, why)) == KMETA_OK) {
-		const uint64_t id = id_of_batch(&batch);
+		const uint64_t id = id_of_batch(m, &batch);
 		const uint64_t doubted = has_cut(cuts, (int64_t)id, (int64_t)id) ? id : 0;
 		/* A row of equal batches stays one piece. */
 		const bool is_cut = doubted != last_doubted ||

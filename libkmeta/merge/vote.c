@@ -156,11 +156,14 @@ static int order_of_twins(const struct piece *x, const struct piece *y, int then
 	                order_by((int64_t)x->id, (int64_t)y->id, then));
 }
 
+/* The bytes of the first twin are the ones that are kept. */
 static int by_twins(const void *a, const void *b)
 {
 	const struct piece *const *x = a, *const *y = b;
 
-	return order_of_twins(*x, *y, order_by(*x - *y, 0, 0));
+	return order_of_twins(
+		*x, *y,
+		order_by((*x)->copy->is_inexact, (*y)->copy->is_inexact, order_by(*x - *y, 0, 0)));
 }
 
 /* A corrected piece is a better witness for its neighbours in the next round. */

@@ -285,6 +285,7 @@ static enum kmeta_status open_disk(struct disk *d, struct kmeta_finding *why)
 	char *log_directory = NULL;
 	bool room;
 
+	d->text = spool_text_facts(d->info.address);
 	d->is_directory = path_is_directory(d->info.address);
 	if (d->is_directory && find_inside(d, why) != KMETA_OK)
 		return KMETA_FAILED;

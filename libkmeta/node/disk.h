@@ -7,6 +7,7 @@
 #define KMETA_NODE_DISK_H
 
 #include "log/logdir.h"
+#include "log/spool.h"
 #include "node/folders.h"
 #include "node/quorum_state.h"
 #include "print/names.h"
@@ -70,6 +71,7 @@ struct disk {
 	bool is_packed;               /* it came in an archive, so Kafka runs somewhere else */
 	bool is_running;              /* a process has its lock, as Kafka has */
 	bool is_directory;
+	struct text_facts text; /* zeros, unless it was converted from a text */
 	struct logdir files;
 	char *metadata; /* the metadata directory, also an empty one; NULL: there is none */
 	const char *metadata_name; /* its name in the log directory; NULL: it has none of Kafka's */

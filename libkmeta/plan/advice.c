@@ -529,7 +529,12 @@ void plan_advise(struct plan *p, struct quorum *q)
 	};
 
 	plan_choose_aside(p, q->disks, 1);
-	advisers[q->trouble](p, q, q->troubled);
+	if (q->disks.at[q->troubled]->text.files)
+		plan_add(
+			p, DO_NAME_MORE, -1,
+			"to check the node, run kmeta on the log directory that this text was dumped from");
+	else
+		advisers[q->trouble](p, q, q->troubled);
 	if (q->nodes > 1 && q->given < q->majority && !p->recovers &&
 	    !cure_is_needed(&q->standings[q->troubled], CURE_PROPERTIES))
 		advise_recovery(p, q, DO_RECOVER_IF_LOST, IF_LOST);

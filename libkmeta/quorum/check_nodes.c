@@ -185,7 +185,10 @@ static void compare_logs(struct comparing *c, struct node *a, struct node *b)
 
 static bool has_state(const struct node *node)
 {
-	return !node->obstacle && !node->is_apart && node->end > 0;
+	const struct text_facts *text = &node->disk->text;
+
+	return !text->excerpt_line && !text->hidden_line && !text->changed_line &&
+	       !node->obstacle && !node->is_apart && node->end > 0;
 }
 
 /* Returns the end offset of the shortest log. */

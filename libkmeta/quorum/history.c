@@ -30,6 +30,7 @@ struct sample {
 	int64_t first_offset;
 	int compared, same;
 	bool begins_alike, is_one_epoch;
+	bool is_inexact; /* one is a text that cannot reproduce its checksums */
 };
 
 static void next_sampled(struct sampled_log *log)
@@ -60,7 +61,8 @@ static void open_sampled(struct sampled_log *log, const struct disk *disk, int64
 static void compare_sampled(struct sample *s)
 {
 	const struct kmeta_batch *a = &s->logs[0].batch, *b = &s->logs[1].batch;
-	const bool is_same = a->crc == b->crc && a->size == b->size;
+	const bool is_same = s->is_inexact ? a->base_timestamp == b->base_timestamp
+	                                   : a->crc == b->crc && a->size == b->size;
 
 	if (!s->compared++) {
 		s->first_offset = a->base_offset;
@@ -189,14 +191,16 @@ static void join_groups(const struct grouping *g, size_t x, size_t y)
 
 static bool is_comparable(const struct disk *disk)
 {
-	return disk_has_records(disk) && !path_is_read_once(disk->info.address);
+	return disk_has_records(disk) && !disk->text.excerpt_line &&
+	       !path_is_read_once(disk->info.address);
 }
 
 /* False: out of memory. */
 static bool relate_pair(const struct grouping *g, size_t a, size_t b, bool by_states)
 {
 	struct disk *const *disks = g->disks.at;
-	struct sample sample = { 0 };
+	struct sample sample = { .is_inexact =
+		                         disks[a]->text.unchecked || disks[b]->text.unchecked };
 	enum relation relation = UNKNOWN_RELATION;
 
 	if (g->of[a] == g->of[b] || !is_comparable(disks[a]) || !is_comparable(disks[b]) ||

@@ -116,6 +116,22 @@ static bool is_only_torn(const struct disk *disk, const struct standing *s)
 	       disk->info.damage_offset == disk->info.end_offset;
 }
 
+/* A text is no node's directory, and only its verdict tells corruption from omission. */
+static void forget_what_text_lacks(struct disk *disk)
+{
+	struct kmeta_info *info = &disk->info;
+
+	info->kind = KMETA_INFO_FILE;
+	if (disk->text.gap_line || disk->text.cut_offset || info->damage[0] ||
+	    (disk->text.bare_line && disk->text.excerpt_line)) {
+		info->has_state = false;
+		kmeta_causes_free(disk->causes);
+		disk->causes = NULL;
+	}
+	info->damage[0] = info->state_fault[0] = '\0';
+	info->damage_offset = -1;
+}
+
 /* False: the disk cannot be read. */
 static bool complete_standing(struct reading_disks *r, struct disk *disk, struct standing *s)
 {
@@ -129,7 +145,9 @@ static bool complete_standing(struct reading_disks *r, struct disk *disk, struct
 	struct kmeta_finding why;
 	enum kmeta_status status = disk_read(disk, DISK_LOG, &options, NULL, &why);
 
-	if (status == KMETA_OK && !is_for_a_server(&disk->info))
+	if (disk->text.files)
+		forget_what_text_lacks(disk);
+	else if (status == KMETA_OK && !is_for_a_server(&disk->info))
 		drop_verdict(s, disk->info.kind == KMETA_INFO_PARTITIONS || disk->folders.count);
 	else if (status == KMETA_OK && r->v.failed && !disk->info.unread.size)
 		report_failure(r, disk->info.address, &r->failure);
@@ -246,7 +264,7 @@ static void verify_member(struct reading_disks *r, size_t n)
 		node.until = q->verifying.points[s->number];
 	r->v.failed &= q->take_finding != NULL;
 	share_with(r, s);
-	if (q->take_finding || disk->is_directory)
+	if (q->take_finding || disk->is_directory || disk->text.files)
 		add_compared_node(r, node,
 		                  verifier_check(&r->v, disk, node.until,
 		                                 q->has_standings || q->verifying.infos));

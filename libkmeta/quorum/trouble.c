@@ -276,7 +276,7 @@ static void say_soundness(struct quorum *q)
 {
 	const struct standing *s = &q->standings[q->troubled];
 
-	if (s->totals.judged && q->nodes < 2)
+	if ((s->totals.judged && q->nodes < 2) || q->disks.at[q->troubled]->text.files)
 		put_own_verdict(q, q->troubled);
 	else if (s->totals.judged)
 		HEADLINE(
@@ -307,6 +307,24 @@ static bool names_disk(const struct kmeta_buffer *line, const struct kmeta_info 
 	        found[strlen(path.at)] == ':');
 }
 
+/* Nothing in a text shows whether the log went on. */
+static void say_ends_of_texts(const struct quorum *q, struct kmeta_buffer *line)
+{
+	for (size_t n = 0; line->size && n < q->opened; n++) {
+		const struct disk *disk = q->disks.at[n];
+
+		if (!disk->text.files)
+			continue;
+		buffer_format(line, "%c %s ", memchr(line->at, ':', line->size) ? ';' : ':',
+		              q->opened > 1 ? quote_path(disk->info.address).at : "the text");
+		if (disk->text.end_offset)
+			buffer_format(line, "goes up to offset %lld, and the log may go on",
+			              (long long)disk->text.end_offset - 1);
+		else
+			buffer_text(line, "does not show up to which offset it goes");
+	}
+}
+
 void quorum_complete_headline(const struct quorum *q, struct kmeta_buffer *line)
 {
 	const char *between = "; damage in ";
@@ -320,6 +338,7 @@ void quorum_complete_headline(const struct quorum *q, struct kmeta_buffer *line)
 		buffer_format(line, "%s%s", between, quote_path(disk->info.address).at);
 		between = ", ";
 	}
+	say_ends_of_texts(q, line);
 	if (line->size && q->nodes > 1 && node_set_count(&q->held_back)) {
 		buffer_text(line, "; do not start ");
 		node_set_put(line, "node", &q->held_back);
@@ -369,7 +388,8 @@ void quorum_take_causes(struct quorum *q, const struct kmeta_causes *causes)
 static bool is_any_running(const struct quorum *q)
 {
 	for (size_t n = 0; n < q->count; n++)
-		if (disk_may_move_on(q->disks.at[n]) || q->disks.at[n]->is_backup)
+		if (disk_may_move_on(q->disks.at[n]) || q->disks.at[n]->is_backup ||
+		    q->disks.at[n]->text.files)
 			return true;
 	return false;
 }

@@ -79,8 +79,8 @@ static void find_nodes(struct quorum *q)
 		const bool is_second = has_better_directory(q, n);
 
 		s->is_twin = is_second && s->has_log && !s->is_stranger;
-		s->is_node =
-			!is_second && !s->is_stranger && (s->has_log || q->at[n]->has_properties);
+		s->is_node = !is_second && !s->is_stranger && !q->disks.at[n]->text.files &&
+		             (s->has_log || q->at[n]->has_properties);
 		s->is_blank = s->is_node && has_records && q->at[n]->end_offset <= 0 &&
 		              q->at[n]->kind != KMETA_INFO_FILE;
 		q->nodes += s->is_node;

@@ -10,6 +10,7 @@
 #include "base/finding.h"
 #include "base/uuid.h"
 #include "kmeta/record_extra.h"
+#include "record/kind.h"
 #include "record/plain_json.h"
 #include "record/schema.h"
 
@@ -336,6 +337,7 @@ static enum kmeta_status encode_json_as(struct json_record *r, const struct kmet
 
 	r->value.size = 0;
 	r->type = schema->control ? schema->type : -1;
+	r->is_of_state = kind_of_snapshot_record(schema->type) != KMETA_ENTITY_KINDS;
 	if (!json_is_object(data))
 		return refuse_json_value(&e, "data", "an object");
 	if (tags && !json_is_array(tags))
@@ -365,6 +367,7 @@ static enum kmeta_status encode_json_data(struct json_record *r, const json_t *o
 			why,
 			"a record needs a name as its 'type', and a small number as its 'version'");
 	count = list_json_layouts(r, name, (int32_t)json_integer_value(version), layouts);
+	r->is_unknown = !count;
 	if (!count)
 		return WRONG_FIELD(why, "no known release has the type '%.100s' in version %d",
 		                   name, (int)json_integer_value(version));
@@ -398,7 +401,7 @@ static enum kmeta_status encode_json_bytes(struct json_record *r, const json_t *
 enum kmeta_status json_record_encode(struct json_record *r, const json_t *object,
                                      struct kmeta_finding *why)
 {
-	r->has_hidden = false;
+	r->has_hidden = r->is_unknown = false;
 	r->other_releases = 0;
 	if ((json_object_get(object, "data") ? encode_json_data
 	                                     : encode_json_bytes)(r, object, why) != KMETA_OK)
@@ -407,17 +410,68 @@ enum kmeta_status json_record_encode(struct json_record *r, const json_t *object
 	return r->value.failed ? finding_memory(why) : KMETA_OK;
 }
 
+/* They bound the stack and the memory of the parser. kmeta(7) states them. */
+enum { JSON_DEPTH = 32, JSON_VALUES = 500000 };
+
+static bool is_json_too_large(struct kmeta_bytes text)
+{
+	bool is_in_string = false;
+	int depth = 0, values = 0;
+
+	for (size_t at = 0; at < text.size && depth <= JSON_DEPTH && values <= JSON_VALUES; at++) {
+		const uint8_t c = text.data[at];
+
+		at += c == '\\';
+		is_in_string ^= c == '"';
+		if (is_in_string)
+			continue;
+		depth += (c == '{' || c == '[') - (c == '}' || c == ']');
+		values += c == '{' || c == '[' || c == ',';
+	}
+	return depth > JSON_DEPTH || values > JSON_VALUES;
+}
+
+/* jq 1.6 prints a large double as an integer, which jansson refuses. A record has at most one double. */
+static json_t *load_json(struct kmeta_bytes text, json_error_t *error)
+{
+	enum { FLAGS = JSON_ALLOW_NUL | JSON_REJECT_DUPLICATES };
+	json_t *object = json_loadb((const char *)text.data, text.size, FLAGS, error);
+	struct kmeta_buffer real = { 0 };
+
+	if (object || json_error_code(error) != json_error_numeric_overflow)
+		return object;
+	buffer_add(&real, text.data, (size_t)error->position);
+	buffer_text(&real, ".0");
+	buffer_add(&real, text.data + error->position, text.size - (size_t)error->position);
+	object = json_loadb(real.at, real.size, FLAGS, NULL);
+	kmeta_buffer_release(&real);
+	return object;
+}
+
+/* jansson's own message quotes the text, which may be a secret. */
 enum kmeta_status json_record_parse(json_t **object, struct kmeta_bytes text,
                                     struct kmeta_finding *why)
 {
-	json_error_t error;
+	static const char *const causes[json_error_index_out_of_range + 1] = {
+		[json_error_premature_end_of_input] =
+			"unexpected end; is the line truncated or wrapped?",
+		[json_error_invalid_utf8] = "not UTF-8",
+		[json_error_duplicate_key] = "duplicate key",
+	};
+	json_error_t error = { 0 };
 
-	*object = plain_json_parse(text);
-	if (!*object)
-		*object = json_loadb((const char *)text.data, text.size,
-		                     JSON_ALLOW_NUL | JSON_REJECT_DUPLICATES, &error);
-	return *object ? KMETA_OK
-	               : WRONG_FIELD(why, "the JSON of the record cannot be read: %s", error.text);
+	*object = text.size <= JSON_VALUES ? plain_json_parse(text) : NULL;
+	if (!*object && is_json_too_large(text))
+		return WRONG_FIELD(why,
+		                   "a record may have at most %d levels of nesting and %d values",
+		                   JSON_DEPTH, JSON_VALUES);
+	if (*object || (*object = load_json(text, &error)))
+		return KMETA_OK;
+	WRONG_FIELD(why, "invalid JSON: %s",
+	            causes[json_error_code(&error)] ? causes[json_error_code(&error)]
+	                                            : "syntax error");
+	why->position = error.position;
+	return KMETA_FAILED;
 }
 
 enum kmeta_status kmeta_record_from_json(struct kmeta_buffer *key, struct kmeta_buffer *value,

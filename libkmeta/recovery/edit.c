@@ -5,7 +5,6 @@
 #include "base/path.h"
 #include "base/quote.h"
 #include "check/start_settings.h"
-#include "log/spool.h"
 #include "merge/merge_disks.h"
 #include "record/decode.h"
 #include "recovery/recovery.h"
@@ -116,7 +115,7 @@ static enum kmeta_status take_text_input(struct recovery *s, const struct disk *
 	const char *path = text->info.address;
 	int64_t ignored;
 	const bool is_snapshot = kmeta_file_named(path, &ignored) == KMETA_NAMED_CHECKPOINT;
-	const bool may_be_edited = spool_has_mark(path, SPOOL_UNCHECKED);
+	const bool may_be_edited = text->text.unchecked > 0;
 
 	if (e->state && e->is_snapshot && is_snapshot && may_be_edited)
 		return finding_refuse(
@@ -141,7 +140,7 @@ enum kmeta_status recovery_find_edit(struct recovery *s, struct kmeta_finding *w
 	for (size_t n = 0; status == KMETA_OK && n < s->logs.count; n++) {
 		struct disk *log = s->logs.at[n];
 
-		if (spool_has_mark(log->info.address, SPOOL_TEXT))
+		if (log->text.files)
 			status = take_text_input(s, log, why);
 		else if (disk_has_records(log) && !path_is_read_once(log->info.address))
 			disks.at[disks.count++] = log;

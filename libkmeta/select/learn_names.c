@@ -9,6 +9,7 @@
 #include "log/extent.h"
 #include "log/logdir.h"
 #include "log/source.h"
+#include "log/spool.h"
 #include "record/batch.h"
 #include "record/decode.h"
 #include "select/topics.h"
@@ -170,8 +171,10 @@ static int64_t learn_beside(const struct names *n, const char *address, const ch
 
 void names_learn(const struct names *names, const char *address, int64_t first_offset)
 {
-	char *directory;
+	char *directory, of_text[SPOOL_PATH_SIZE];
 
+	if (path_for_people(address) != address && spool_find_mark(of_text, address, SPOOL_NAMES))
+		learn_checkpoint(names, of_text);
 	if (first_offset <= 0)
 		return;
 	directory = path_is_read_once(address) ? NULL : directory_of(address);

@@ -118,23 +118,25 @@ static bool replace_by_other_release(struct text_batch *b, struct kmeta_buffer *
 enum kmeta_status text_batch_end(struct text_batch *b, struct kmeta_buffer *out,
                                  enum batch_proof *proof, struct kmeta_finding *why)
 {
-	const bool is_whole = b->told.crc >= 0 && b->writer.count == b->told.count;
+	const bool is_whole = b->told.crc >= 0 && b->writer.count == b->told.count &&
+	                      b->writer.batch.base_offset == b->told.base_offset;
 	const size_t start = out->size;
 
 	if (b->pieces.failed)
 		return finding_memory(why);
 	if (batch_writer_end(&b->writer, out, why) != KMETA_OK)
 		return KMETA_FAILED;
-	if (is_whole && (has_told_crc(b, out, start) || replace_by_other_release(b, out, start)))
+	if (b->told.is_corrupt)
+		*proof = BATCH_CORRUPT;
+	else if (is_whole &&
+	         (has_told_crc(b, out, start) || replace_by_other_release(b, out, start)))
 		*proof = BATCH_MATCHES;
 	else
-		*proof = b->told.is_corrupt || (is_whole && !b->is_partial) ? BATCH_DIFFERS
-		                                                            : BATCH_UNCHECKED;
+		*proof = is_whole && !b->is_partial ? BATCH_CHANGED : BATCH_UNCHECKED;
 	if (out->failed)
 		return finding_memory(why);
-	for (int i = 0; *proof == BATCH_DIFFERS && i < 4; i++)
-		out->at[start + CRC_POSITION + (size_t)i] =
-			(char)((uint64_t)b->told.crc >> (24 - 8 * i));
+	if (*proof == BATCH_CORRUPT)
+		out->at[start + CRC_POSITION] ^= 1;
 	return KMETA_OK;
 }
 

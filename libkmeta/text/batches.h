@@ -6,7 +6,7 @@
 #include "record/write.h"
 #include "text/item.h"
 
-enum batch_proof { BATCH_MATCHES, BATCH_UNCHECKED, BATCH_DIFFERS };
+enum batch_proof { BATCH_MATCHES, BATCH_UNCHECKED, BATCH_CHANGED, BATCH_CORRUPT };
 
 /* Begin with zeros and "told" as TOLD_NOTHING. */
 struct text_batch {
@@ -18,15 +18,13 @@ struct text_batch {
 	bool is_partial; /* the text lacks something that the checksum covers */
 };
 
-#define TOLD_NOTHING ((struct told_batch){ -1, -1, -1, -1, -1, false, false })
-
 /* True if the record that was just encoded cannot be the next one of the batch. */
 bool text_batch_ends_before(const struct text_batch *b, const struct text_item *item);
 
 /* Adds that record. The offset, the time and the epoch of the item must be set. */
 void text_batch_add(struct text_batch *b, const struct text_item *item, struct kmeta_bytes piece);
 
-/* Appends the batch, which must have a record. If it differs, it gets the checksum of the text, and so is corrupt. */
+/* Appends the batch, which must have a record. It gets a wrong checksum if the text calls it corrupt. */
 KMETA_CHECKED enum kmeta_status text_batch_end(struct text_batch *b, struct kmeta_buffer *out,
                                                enum batch_proof *proof, struct kmeta_finding *why);
 void text_batch_release(struct text_batch *b);

@@ -31,8 +31,15 @@ static enum guess guess_plain(struct kmeta_bytes start)
 
 	if (foreign_may_be_archive(start))
 		return GUESS_ARCHIVE;
-	if (start.size && !start.data[0])
+	/* A log begins with zeros, and UTF-16 with at most one. */
+	if (start.size > 1 && !start.data[0] && !start.data[1])
 		return GUESS_NEITHER;
+	/* The converter refuses it with the reason. */
+	if (start.size && text_has_other_encoding(start, text_encoding_of(start)))
+		return GUESS_TEXT;
+	if (start.size > 3 && start.size < TEXT_START && !start.data[0] != !start.data[1] &&
+	    !start.data[2] != !start.data[3])
+		return GUESS_NEEDS_MORE;
 	guess = guess_text(start);
 	return guess == GUESS_NEITHER && start.size < FOREIGN_ARCHIVE_START ? GUESS_NEEDS_MORE
 	                                                                    : guess;

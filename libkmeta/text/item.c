@@ -35,8 +35,8 @@ static bool has_record_object(struct kmeta_bytes start)
 
 	for (size_t i = 0; i < sizeof(types) / sizeof(types[0]); i++)
 		has_type |= text_has(start, types[i]);
-	return has_type && text_has(start, "\"type\":") &&
-	       (text_has(start, "\"data\":") || text_has(start, "\"offset\":"));
+	return has_type && text_has(start, "\"type\"") &&
+	       (text_has(start, "\"data\"") || text_has(start, "\"offset\""));
 }
 
 bool text_has_items(struct kmeta_bytes start)
@@ -91,8 +91,15 @@ static int64_t number_after(struct kmeta_bytes line, const char *word)
 	return at ? number : -1;
 }
 
-static enum kmeta_status take_batch_line(struct text_item *item, struct kmeta_bytes line,
-                                         struct kmeta_finding *why)
+/* No checksum covers the magic byte. */
+static bool reports_corrupt_batch(struct kmeta_bytes line)
+{
+	return text_has(line, " isvalid: false") ||
+	       (text_has(line, " isvalid: ") && text_has(line, " magic: ") &&
+	        number_after(line, " magic: ") != 2);
+}
+
+static void take_batch_line(struct text_item *item, struct kmeta_bytes line)
 {
 	item->has_batch = true;
 	item->epoch = number_after(line, " partitionLeaderEpoch: ");
@@ -102,16 +109,19 @@ static enum kmeta_status take_batch_line(struct text_item *item, struct kmeta_by
 		.position = number_after(line, " position: "),
 		.time = number_after(line, "Time: "),
 		.crc = number_after(line, " crc: "),
-		.is_corrupt = text_has(line, " isvalid: false"),
+		.is_corrupt = reports_corrupt_batch(line),
+		.is_control = text_has(line, " isControl: true"),
 		.is_unusual = !text_has(line, " producerId: -1 ") ||
 		              !(text_has(line, "codec: none") || text_has(line, "codec: NONE")),
 	};
-	if (item->batch.base_offset < 0 || item->batch.count < 0 || item->batch.crc < 0 ||
-	    item->batch.crc > UINT32_MAX || item->epoch > INT32_MAX)
-		return WRONG_ITEM(
-			why,
-			"the line of a batch needs baseOffset, count and crc, with numbers in their ranges: is it cut or wrapped?");
-	return KMETA_OK;
+	if (item->batch.base_offset >= 0 && item->batch.count >= 0 && item->batch.crc >= 0 &&
+	    item->batch.crc <= UINT32_MAX && item->epoch <= INT32_MAX &&
+	    text_has(line, " isvalid: "))
+		return;
+	/* A complete line has an impossible header. The records of a truncated one are still valid. */
+	item->is_failure = text_has(line, " isvalid: ");
+	item->batch = TOLD_NOTHING;
+	item->epoch = -1;
 }
 
 /* Older tools print only the type of a control record. Its place is kept by one that says nothing. */
@@ -179,19 +189,28 @@ static enum kmeta_status take_tool_line(struct text_item *item, struct kmeta_byt
 		                          brace ? (size_t)(brace - line.data) : line.size };
 	const struct kmeta_bytes path = text_after(head, "Dumping ");
 
-	if (text_has(head, "| offset: ") || bytes_are(head, "payload: "))
+	/* An exception may interrupt any line. A missing file is no corruption. */
+	item->is_failure = text_has(head, " invalid bytes at the end of ") ||
+	                   (text_has(head, "Exception in thread \"main\"") &&
+	                    !text_has(head, "java.nio.file."));
+	if (item->is_failure)
+		return KMETA_OK;
+	item->json_start = head.size;
+	if (text_has(head, "| offset: ") ||
+	    (text_has(head, "payload: ") &&
+	     (text_has(line, "{\"type\"") || text_has(head, "Error at"))))
 		return take_record_line(item, head,
 		                        (struct kmeta_bytes){ brace, line.size - head.size }, why);
 	if (text_has(head, "baseOffset: "))
-		return take_batch_line(item, head, why);
+		take_batch_line(item, head);
+	else
+		item->is_failure = reports_corrupt_batch(head);
 	if (text_has(line, "\"data\":") || text_has(line, "\"type\":"))
-		return WRONG_ITEM(why, "this is a part of a record: is its line cut or wrapped?");
+		return WRONG_ITEM(why, "incomplete record: is the line truncated or wrapped?");
 	if (path.data) {
 		text_file_name(item->file, path);
 		item->has_file = *item->file;
 	}
-	item->is_failure = text_has(head, " invalid bytes at the end of ") ||
-	                   text_has(head, "Exception in thread \"main\"");
 	return KMETA_OK;
 }
 
@@ -273,8 +292,8 @@ static enum kmeta_status take_record_object(struct text_item *item, struct kmeta
 	                   json_object_get(object, "unknownTags");
 	item->is_hidden = json_text_is(value, SECRET_HIDDEN);
 	/* --salvage prints the records of a corrupt batch, which must not become sound ones. */
-	item->is_left_out = item->is_hidden || json_is_null(value) ||
-	                    json_text_is(json_object_get(object, "code"), "crc-mismatch") ||
+	item->is_failure = json_text_is(json_object_get(object, "code"), "crc-mismatch");
+	item->is_left_out = item->is_hidden || json_is_null(value) || item->is_failure ||
 	                    (json_object_get(object, "error") && !value);
 	return batch ? take_json_batch(item, batch, why) : KMETA_OK;
 }
@@ -289,6 +308,9 @@ enum kmeta_status text_item_parse(struct text_item *item, struct kmeta_bytes pie
 	                            : take_tool_line(item, piece, why);
 	/* Bytes that are no UTF-8 were printed as this character. */
 	item->is_partial |= text_has(piece, "\357\277\275");
+	if (status != KMETA_OK)
+		item->has_file = item->has_batch = false;
+	item->is_left_out |= status != KMETA_OK;
 	if (item->is_left_out) {
 		json_decref(item->record);
 		item->record = NULL;

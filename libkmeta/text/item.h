@@ -11,8 +11,11 @@ struct told_batch {
 	int64_t base_offset, count, position, time; /* -1: not told */
 	int64_t crc;                                /* -1: not told */
 	bool is_corrupt;                            /* the tool has said so */
+	bool is_control;
 	bool is_unusual; /* compressed, or with a producer: its bytes cannot be made again */
 };
+
+#define TOLD_NOTHING ((struct told_batch){ -1, -1, -1, -1, -1, false, false, false })
 
 /* A line of JSON tells all three parts, and a line of kafka-dump-log one of them. */
 struct text_item {
@@ -23,9 +26,10 @@ struct text_item {
 	json_t *record;                    /* NULL: none, or "is_left_out" */
 	int64_t offset, time, epoch, size; /* -1: not told */
 	bool is_partial;                   /* the text lacks a part of the record */
-	bool is_left_out; /* the text has a line for it, but no content that can be trusted */
-	bool is_hidden;   /* the same, since it is a secret */
-	bool is_failure;  /* the tool says that it could not read on */
+	bool is_left_out;  /* the text has a line for it, but no content that can be trusted */
+	bool is_hidden;    /* the same, since it is a secret */
+	bool is_failure;   /* the tool reports corruption */
+	size_t json_start; /* in its line */
 };
 
 /* Other lines give an item without any part. The caller releases "record", even if the call fails. */

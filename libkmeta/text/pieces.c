@@ -17,6 +17,15 @@ enum text_encoding text_encoding_of(struct kmeta_bytes start)
 	return bytes_begin_with(start, bytes_of("\376\377")) ? ENCODING_UTF16_BIG : ENCODING_UTF8;
 }
 
+bool text_has_other_encoding(struct kmeta_bytes bytes, enum text_encoding encoding)
+{
+	static const char narrow[] = "\"type\"", wide[] = "\"\0t\0y\0p\0e\0\"";
+
+	return encoding == ENCODING_UTF8
+	               ? memmem(bytes.data, bytes.size, wide, sizeof(wide) - 1)
+	               : memmem(bytes.data, bytes.size, narrow, sizeof(narrow) - 1);
+}
+
 static int32_t utf16_unit(const uint8_t *at, enum text_encoding encoding)
 {
 	return encoding == ENCODING_UTF16_BIG ? at[0] << 8 | at[1] : at[1] << 8 | at[0];
@@ -81,6 +90,8 @@ static bool read_more_text(struct pieces *p)
 	}
 	if (p->text.size > PIECE_LIMIT || !have)
 		return false;
+	p->is_mixed |= text_has_other_encoding((struct kmeta_bytes){ stream_at(&p->stream), have },
+	                                       p->encoding);
 	taken = text_decode(&p->text, (struct kmeta_bytes){ stream_at(&p->stream), have },
 	                    p->encoding);
 	stream_skip(&p->stream, (int64_t)taken);
@@ -117,7 +128,7 @@ static size_t measure_line(struct pieces *p)
 	return size;
 }
 
-/* A line that ends inside a string was cut, and its object ends there. */
+/* A line was truncated if it ends inside a string, or if it is the first and another object follows. */
 static size_t measure_object(struct pieces *p)
 {
 	bool is_in_string = false, is_escaped = false;
@@ -126,7 +137,9 @@ static size_t measure_object(struct pieces *p)
 	do {
 		const char c = p->text.at[p->at + size];
 
-		if (c == '\n' && is_in_string)
+		if (c == '\n' &&
+		    (is_in_string || (p->next_line == p->line && has_text_at(p, size + 1) &&
+		                      p->text.at[p->at + size + 1] == '{')))
 			break;
 		p->next_line += c == '\n';
 		if (!is_in_string)
@@ -149,6 +162,10 @@ enum kmeta_status pieces_next(struct pieces *p, struct kmeta_bytes *piece,
 		size = p->text.at[p->at] == '{' ? measure_object(p) : measure_line(p);
 	if (p->text.failed)
 		return finding_memory(why);
+	if (p->is_mixed)
+		return finding_refuse(
+			why, KMETA_NOT_A_LOG, NULL,
+			"the text mixes encodings, or is UTF-16 without a byte order mark: convert each part with iconv -t UTF-8");
 	if (size > PIECE_LIMIT)
 		return finding_refuse(why, KMETA_TOO_LARGE, NULL,
 		                      "a line or a record may have at most %d MiB",

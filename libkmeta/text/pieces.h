@@ -15,6 +15,7 @@ struct pieces {
 	enum text_encoding encoding;
 	struct kmeta_buffer text; /* in UTF-8; the next piece is at or after "at" */
 	size_t at;
+	bool is_mixed;           /* a part has another encoding */
 	int64_t line, next_line; /* where the last piece begins, and ends */
 };
 
@@ -31,6 +32,9 @@ KMETA_CHECKED enum kmeta_status pieces_next(struct pieces *p, struct kmeta_bytes
                                             struct kmeta_finding *why);
 
 enum text_encoding text_encoding_of(struct kmeta_bytes start);
+
+/* True if the bytes have a record in UTF-16 where UTF-8 is expected, or the reverse. */
+bool text_has_other_encoding(struct kmeta_bytes bytes, enum text_encoding encoding);
 
 /* Appends the whole characters as UTF-8, and returns how many bytes they had. */
 size_t text_decode(struct kmeta_buffer *out, struct kmeta_bytes bytes, enum text_encoding encoding);

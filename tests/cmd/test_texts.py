@@ -10,6 +10,7 @@ from pathlib import Path
 import pytest
 from kit.batches import METADATA, batches
 from kit.commands import BIN, TESTDATA, kmeta
+from kit.trials import lots
 
 NODE = TESTDATA / 'real/kraft-4.3-full/node-1'
 LOG = NODE / METADATA
@@ -107,8 +108,97 @@ def test_a_changed_letter_fails_its_checksum():
     for text in (text_of(SEGMENT), printed('dump', '--json', '--batch', SECRETS, SEGMENT)):
         changed = saved(text.replace('"name":"orders"', '"name":"Orders"'))
         done = kmeta('verify', changed, statuses=(1,))
-        assert done.stdout.startswith('damaged at offset 20') and re.search(r'text: line \d+', done.stderr)
-        kmeta('topics', changed, statuses=(2,))
+        assert done.stdout.startswith('not checked') and re.search(r'text: line \d+: the text was changed', done.stderr)
+        assert 'Orders' in printed('topics', changed)
+        for words in (['salvage', '--out=out'], ['diff', '-o', 'sh', SEGMENT]):
+            assert not printed(*words, changed, statuses=(2,))
+
+
+@pytest.mark.parametrize(('old', 'new'), [
+    ('isvalid: true', 'isvalid: false'), ('magic: 2', 'magic: 6'), ('count: ', 'count: -'),
+    ('baseOffset: .*', 'offset: 20 position: 9 size: 9 magic: 1 compresscodec: none crc: 9 isvalid: false'),
+    ('isvalid: true.*', 'isvalid: false'), ('baseOffset: .*', 'Found 9 invalid bytes at the end of 0.log'),
+    (' position: .*', 'Exception in thread "main" java.lang.IllegalArgumentException: Unknown compression type id: 5')])
+def test_the_tool_decides_whether_the_log_was_corrupt(old, new):
+    text = text_of(SEGMENT)
+    for at in (text.index('baseOffset: 0 '), text.index('baseOffset: 20 ')):
+        path = saved(text[:at] + re.sub(old, new, text[at:], count=1, flags=re.S))
+        said = printed('verify', path, statuses=(1,))
+        assert said.startswith('damaged') and re.search(r'line \d+', said) and 'text/' not in said
+        assert printed(path, statuses=(1, 2)).startswith('damaged')
+
+
+def test_a_verdict_says_where_the_text_ends():
+    for command in ('verify', 'info'):
+        assert printed(command, saved(text_of(SEGMENT))).startswith('clean: the text goes up to offset 309,')
+
+
+def test_no_selection_of_lines_is_damaged_or_differs_from_its_log():
+    files = [text_of(path).splitlines(True) for path in (SNAPSHOT, *sorted(LOG.glob('*.log')))]
+    for _, lot in lots(25):
+        share, width = lot.choice((1, 1, 0.98, 0.3)), lot.choice((None, None, None, 250))
+        lines = [line for n in sorted(lot.sample(range(len(files)), lot.randint(1, 3)))
+                 for line in files[n][:lot.choice((None, None, 100))] if line.startswith('Dumping') or lot.random() < share]
+        text = saved(''.join(line[:-1][:width] + '\n' for line in lines))
+        for words in (['verify', text], ['verify', '--checksum-only', text], [text], ['verify', text, NODE]):
+            said = printed(*words, statuses=(0, 1, 2))
+            assert said.startswith(('clean', 'not checked')) and not re.search('  error|salvage|text/0', said), said
+
+
+def test_payloads_alone_are_dumped_as_they_are():
+    payloads = re.findall('payload: (.*)', text_of(SEGMENT))[1:]
+    got = objects_of(saved('\n'.join(payloads)))
+    assert [each['data'] for each in got] == [json.loads(each)['data'] for each in payloads]
+    assert {(each['epoch'], each['timestamp']) for each in got} == {(-1, -1)}
+    assert printed('./text', statuses=(1,)).startswith('not checked')
+
+
+def test_a_placeholder_neither_differs_from_the_real_batch_nor_replaces_it():
+    text = saved(re.sub(r'LeaderChange: .*', 'controlType: LEADER_CHANGE(2)', text_of(*sorted(LOG.glob('*.log')))))
+    kmeta('diff', '--log', text, LOG)
+    kmeta('salvage', '--out=out', text, NODE)
+    assert checksums(Path('out', METADATA)) == checksums(LOG)
+
+
+def test_an_unknown_type_is_skipped_on_request():
+    text = saved(text_of(SEGMENT).replace('NO_OP_RECORD', 'VENDOR_RECORD', 1))
+    assert 'VENDOR_RECORD' in kmeta('topics', text, statuses=(2,)).stderr
+    assert printed('topics', '--accept-unknown', text) == printed('topics', SEGMENT)
+
+
+def test_the_names_in_a_text_select_its_records():
+    text = saved(objects_of('--names', '--since=800', LOG))
+    assert objects_of('--topic=orders', text) == objects_of('--topic=orders', '--since=800', LOG)
+
+
+def test_a_quota_is_read_as_jq_prints_it():
+    quota = objects_of('--type=client_quota', SEGMENT)[0]
+    quota['data']['value'] = 9223372036854776000
+    assert objects_of(saved(json.dumps(quota, separators=(' , ', ' : '))))[0]['data']['value'] == 2.0 ** 63
+
+
+def password(value):
+    return {'offset': 310, 'type': 'CONFIG_RECORD', 'version': 0,
+            'data': {'resourceType': 4, 'resourceName': '11', 'name': 'ssl.key.password', 'value': value}}
+
+
+def test_a_hidden_config_value_is_never_written():
+    assert SECRETS in kmeta('salvage', '--out=out', saved([*objects_of(SEGMENT), password('[hidden]')]), statuses=(2,)).stderr
+
+
+@pytest.mark.parametrize('cut', [1, 4])
+def test_a_truncated_line_costs_one_record_and_is_not_quoted(cut):
+    line = json.dumps(password('Tr0ub4dor'))[:-cut]
+    done = kmeta('dump', '--json', saved(line + '\n' + json.dumps(password('x') | {'offset': 311})), statuses=(2,))
+    assert json.loads(done.stdout)['offset'] == 311
+    assert f'line 1, column {len(line)}: ' in done.stderr and 'Tr0' not in done.stderr
+
+
+def test_one_text_for_each_segment_gets_a_hint():
+    os.mkdir('texts')
+    texts = [saved(text_of(path), f'texts/{path.name}.txt') for path in sorted(LOG.glob('*.log'))]
+    for words in (['texts'], ['topics', *texts]):
+        assert 'concatenate' in kmeta(*words, statuses=(2,)).stderr
 
 
 @pytest.mark.parametrize('change', [
@@ -148,6 +238,9 @@ def test_a_text_that_ends_inside_a_batch_has_no_state_at_its_end(lines):
 def test_lines_without_the_metadata_of_records_get_the_offsets_of_their_batch():
     text = re.sub(r'(?m)^\| offset: .*?headerKeys: \[\]( payload.*)?.*', lambda found: found[1] or '', text_of(SEGMENT))
     assert objects_of(saved(text)) == objects_of('--offset=3..', SEGMENT)
+    for path in (SEGMENT, SNAPSHOT):
+        text = re.sub(r'(?m)^\| offset: .*?headerKeys: \[\]( payload.*)?.*', lambda found: f'|{found[1]}' if found[1] else '', text_of(path))
+        assert printed('topics', saved(text)) == printed('topics', path)
 
 
 def test_a_filtered_snapshot_is_not_whole():
@@ -178,12 +271,14 @@ def test_hidden_secrets_stay_hidden_and_nothing_is_made_of_them():
 
 @pytest.mark.parametrize('edit', [{'leaderr': 1}, {'leader': 2 ** 40}, {'isr': '1,2'}, {'leader': 1.5}, {'topicId': 'x'}],
                          ids=str)
-def test_a_wrong_field_is_refused_with_its_line_and_name(edit):
+def test_a_wrong_field_is_reported_with_its_line_and_name(edit):
     records = objects_of(SEGMENT)
     index = next(index for index, each in enumerate(records) if each['type'] == 'PARTITION_RECORD')
     records[index]['data'] |= edit
     done = kmeta('dump', saved(records), statuses=(2,))
-    assert not done.stdout and re.fullmatch(rf"kmeta-dump: ./text: line {index + 1}: .*'{next(iter(edit))}'.*\n", done.stderr)
+    assert len(done.stdout.splitlines()) == len(records) - 1
+    assert re.match(rf"kmeta-dump: ./text: line {index + 1}, column 1: .*'{next(iter(edit))}'.*\n", done.stderr)
+    assert f'line {index + 1}: ' in kmeta('salvage', '--out=out', './text', statuses=(2,)).stderr and not Path('out').exists()
 
 
 @pytest.mark.parametrize(('change', 'message'), [
@@ -193,7 +288,14 @@ def test_a_wrong_field_is_refused_with_its_line_and_name(edit):
     (lambda text: text + text, 'twice'),
     (lambda text: ''.join(line for line in text.splitlines(True) if not line.startswith('|')), '--cluster-metadata-decoder'),
     (lambda text: text + 'Found 20 invalid bytes at the end of 00000000000000000000.log\n', 'could not read all'),
-], ids=['long line', 'cut line', 'wrapped line', 'two nodes', 'no records', 'failure of the tool'])
+    (lambda text: ''.join(reversed(text.splitlines(True))), 'ascending order'),
+    (lambda text: text.encode('utf-16-be'), 'byte order mark'),
+    (lambda text: text.encode('utf-16') + text.encode(), 'mixes encodings'),
+    (lambda text: text.encode() + text.encode('utf-16'), 'mixes encodings'),
+    (lambda text: text + '{"data":[' + '{},' * 250_000 + '{}]}', '500000 values'),
+    (lambda text: text + '{"data":' + '[' * 32 + ']' * 32 + '}', '32 levels'),
+], ids=['long line', 'cut line', 'wrapped line', 'two nodes', 'no records', 'failure of the tool', 'reversed', 'no mark',
+        'UTF-16 first', 'UTF-8 first', 'many values', 'deep'])
 def test_a_broken_text_is_named_with_its_line(change, message):
     os.mkdir('temporary')
     done = kmeta('topics', saved(change(text_of(SEGMENT))), statuses=(2,), env={**os.environ, 'TMPDIR': 'temporary'})

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* fuzz_text.c: converts its input as a text. Every batch that comes out must be one that a reader can walk. */
 #include <limits.h>
+#include <sys/stat.h>
 
 #include "input.h"
 #include "log/spool.h"
@@ -10,7 +11,7 @@
 
 static void read_converted(const char *directory, const struct text_facts *facts)
 {
-	char path[PATH_MAX + LOGDIR_NAME_SIZE];
+	char path[2 * PATH_MAX];
 	struct kmeta_source *source = NULL;
 	struct kmeta_finding why;
 	struct kmeta_batch batch;
@@ -27,7 +28,8 @@ static void read_converted(const char *directory, const struct text_facts *facts
 			continue;
 		CHECK(status == KMETA_END);
 	}
-	CHECK(status == KMETA_END || why.code != KMETA_CRC_MISMATCH || facts->differs_line);
+	CHECK(status == KMETA_END || why.code != KMETA_CRC_MISMATCH ||
+	      facts->unchecked < facts->batches);
 	kmeta_source_close(source);
 }
 
@@ -54,12 +56,22 @@ static void encode_as_record(const uint8_t *data, size_t size)
 	kmeta_buffer_release(&value);
 }
 
+static bool skip_bad_line(void *context, const struct kmeta_finding *finding)
+{
+	(void)context;
+	CHECK(!strncmp(finding->message, "line ", 5));
+	return true;
+}
+
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
 {
-	char path[32], directory[PATH_MAX];
-	struct text_conversion conversion = {
-		.path = path, .directory = directory, .most_files = 100, .most_bytes = 16 << 20
-	};
+	char path[32], parent[PATH_MAX], directory[PATH_MAX + 8];
+	struct text_conversion conversion = { .path = path,
+		                              .directory = directory,
+		                              .most_files = 100,
+		                              .most_bytes = 16 << 20,
+		                              .adds_placeholders = size & 1,
+		                              .report = size & 6 ? skip_bad_line : NULL };
 	struct kmeta_finding why;
 	int fd;
 
@@ -68,13 +80,15 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
 	compare_parsers(data, size);
 	encode_as_record(data, size);
 	fd = file_of(data, size, path);
-	CHECK(spool_template(directory) && mkdtemp(directory));
+	CHECK(spool_template(parent) && mkdtemp(parent));
+	snprintf(directory, sizeof(directory), "%s/text", parent);
+	CHECK(mkdir(directory, S_IRWXU) == 0);
 	if (text_convert(&conversion, &why) == KMETA_OK) {
 		CHECK(conversion.facts.files &&
 		      conversion.facts.unchecked <= conversion.facts.batches);
 		read_converted(directory, &conversion.facts);
 	}
-	spool_remove(directory);
+	spool_remove(parent);
 	close(fd);
 	return 0;
 }
