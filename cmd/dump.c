@@ -323,6 +323,7 @@ static const struct command dump_command = {
 	.text = TEXT_RECORDS,
 	.needs = dump_needs,
 	.lists_records = true,
+	.joins_segments = true,
 	.run = dump_run,
 };
 

@@ -74,7 +74,7 @@ static void sql_check(struct common *c)
 	if (!c->inputs_count)
 		common_usage(c, "%s", c->command->missing);
 	if (!a->query && c->inputs_count > 1 && source_is_foreign(last, &what) &&
-	    foreign_is_other_text(&what))
+	    foreign_is_other_text(last))
 		common_usage(c, "'%s' is no log; if it has the query, type: kmeta sql %s <%s", last,
 		             quote_path(c->inputs->address).at, quote_path(last).at);
 	for (size_t i = 0; i < c->inputs_count; i++)

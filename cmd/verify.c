@@ -115,7 +115,7 @@ static const struct command_option verify_options[] = {
 	  .manual =
 	          "Check only the length, magic byte, checksum and attributes of each batch, and "
 	          "decompress it, but do not read its records. This is about as fast as reading "
-	          "the files. Of the other classes, only `nodes` remains, and the check that each "
+	          "the files. Of the other classes, only `nodes` remains, within each cluster, and the check that each "
 	          "segment begins where the one before it ends. `--only` and `--skip` cannot be "
 	          "combined with it.",
 	  TO_FLAG(struct verify, library.checksum_only),
@@ -131,6 +131,13 @@ static const struct command_option verify_options[] = {
 	  TO_NUMBER(struct verify, library.jobs, 1, JOBS_LIMIT),
 	  .value = "number of jobs" },
 	OUTPUT_OPTION(struct verify, format, verify_formats, "OUTPUT FORMATS"),
+	{ .name = "list",
+	  .group = GROUP_OUTPUT,
+	  .help = "print OK or FAILED for each file",
+	  .manual =
+	          "Print OK or FAILED for each segment and snapshot, and FAILED for any other path with a finding that counts. The findings go to standard error.",
+	  TO_FLAG(struct verify, lists),
+	  .excludes = "explain" },
 	{ .name = "explain",
 	  .argument = "CODE",
 	  .help = "explain a finding's code or a Kafka error message",
@@ -215,6 +222,8 @@ static void verify_check(struct common *c)
 		common_usage(c, "nothing is left to check");
 	if (c->configs.count && v->format == VERIFY_PROMETHEUS)
 		common_usage(c, "-o prometheus takes directories, and no server.properties");
+	if (v->lists && v->format != VERIFY_TEXT)
+		common_usage(c, "--list requires text output");
 	if (!v->explain && !c->inputs_count)
 		common_usage(c, "name a segment, a checkpoint or a directory");
 	if (v->explain && c->inputs_count)
@@ -306,6 +315,7 @@ static enum kmeta_status verify_addresses(struct common *c, struct kmeta_finding
 {
 	struct verify *v = (struct verify *)c;
 	struct quorum q = { .take_finding = verify_report,
+		            .take_file = v->lists ? verify_list_file : NULL,
 		            .findings_context = v,
 		            .configs = &c->configs };
 	const struct kmeta_verify_totals *totals = &q.totals;
@@ -323,7 +333,7 @@ static enum kmeta_status verify_addresses(struct common *c, struct kmeta_finding
 	if (status == KMETA_OK) {
 		status = verify_with_configs(v, &q, why);
 		c->different = verify_is_failed(v, &v->verdict, totals);
-		if (has_read_all(v, &q, status, why) && c->different && !c->quiet)
+		if (has_read_all(v, &q, status, why) && c->different && !c->quiet && !v->lists)
 			verify_find_steps(v, &q, c->paths, c->inputs_count);
 		progress_hide(&c->progress);
 		verify_complete_verdict(v, &q);

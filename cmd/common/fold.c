@@ -83,7 +83,7 @@ static bool are_all_segments(const struct common *c, const char *path, char *con
 	size_t segments = 0;
 
 	if (count < 2 || !c->command->joins_segments || common_has_flag(c, "partial") ||
-	    common_has_flag(c, "leaders"))
+	    common_has_flag(c, "leaders") || common_has_flag(c, "checkpoint"))
 		return false;
 	for (size_t i = 0; i < count; i++)
 		if (!is_segment_name(files[i]) || (i && !strcmp(files[i], files[i - 1])))
@@ -104,11 +104,11 @@ static bool stands_for_directory(struct common *c, const char *path, char *const
 	if (are_whole_directory(path, files, count))
 		common_note(c, "these are all %zu files of %s, so the directory is read", count,
 		            path);
-	else if (are_all_segments(c, path, files, count))
+	else if (!are_all_segments(c, path, files, count))
+		return false;
+	else if (!c->command->lists_records)
 		common_note(c, "these are all %zu segments of one log, so it is read as by %s %s",
 		            count, c->out.command, quote_path(path).at);
-	else
-		return false;
 	return true;
 }
 
@@ -226,6 +226,14 @@ void common_join_segments(struct common *c)
 		count = count_segments_in_order(&c->inputs[i], c->inputs_count - i);
 		if (count > 1)
 			join_in_directory(c, &c->inputs[i], count);
+		for (size_t n = 0;
+		     n < count / 2 && c->command->lists_records && common_has_flag(c, "reverse");
+		     n++) {
+			const struct input earlier = c->inputs[i + n];
+
+			c->inputs[i + n] = c->inputs[i + count - 1 - n];
+			c->inputs[i + count - 1 - n] = earlier;
+		}
 	}
 }
 

@@ -60,8 +60,7 @@ bool input_is_log(const char *path)
 		return false;
 	if (extent.is_directory)
 		return search_ends_at(path);
-	return strchr(path, '/') || !source_is_foreign(path, &what) ||
-	       !foreign_is_other_text(&what);
+	return strchr(path, '/') || !source_is_foreign(path, &what) || !foreign_is_other_text(path);
 }
 
 const struct log_mark *input_start(struct input *in)

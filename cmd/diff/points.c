@@ -150,20 +150,27 @@ void diff_note_lag(struct diff *d)
 	const char *const paths[] = { d->sides[0]->path, d->sides[1]->path };
 	const int64_t ends[] = { kmeta_image_moment(d->images[0]).end_offset,
 		                 kmeta_image_moment(d->images[1]).end_offset };
+	const bool are_hosts =
+		d->sides[0]->origin == ORIGIN_HOST && d->sides[1]->origin == ORIGIN_HOST;
 	const size_t behind = ends[1] < ends[0];
 	const struct kmeta_point end = { .kind = KMETA_POINT_OFFSET, .value = ends[behind] };
 	struct kmeta_finding ignored; /* then the logs are not known to agree */
 	struct kmeta_logs logs;
 
-	if (ends[0] == ends[1] || d->sides[0]->origin == ORIGIN_PIPE ||
+	if ((ends[0] == ends[1] && !are_hosts) || d->sides[0]->origin == ORIGIN_PIPE ||
 	    d->sides[1]->origin == ORIGIN_PIPE ||
 	    kmeta_compare_logs(paths[0], paths[1], (struct kmeta_point[]){ end, end },
 	                       stop_at_hidden_records, NULL, &logs, &ignored) != KMETA_OK ||
 	    logs.differ || logs.last_common < 0 || logs.last_common + 1 != end.value)
 		return;
-	common_note(
-		&d->common,
-		"the log of %s is only behind: it ends at @%lld and the other at @%lld, and they agree up to there; --until=%lld compares the states at that offset",
-		paths[behind], (long long)end.value, (long long)ends[!behind],
-		(long long)end.value);
+	if (are_hosts)
+		common_note(
+			&d->common,
+			"both addresses belong to one quorum, so both sides are the leader's log; to compare nodes, pass their log directories");
+	else
+		common_note(
+			&d->common,
+			"the log of %s is only behind: it ends at @%lld and the other at @%lld, and they agree up to there; --until=%lld compares the states at that offset",
+			paths[behind], (long long)end.value, (long long)ends[!behind],
+			(long long)end.value);
 }

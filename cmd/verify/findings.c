@@ -68,8 +68,14 @@ bool verify_report(void *context, const struct kmeta_finding *finding)
 	progress_hide(&v->common.progress);
 	v->told++;
 	verdict_take_finding(&v->verdict, finding);
-	if (v->common.quiet && severity < v->fail_on)
+	if ((v->common.quiet || v->lists) && severity < v->fail_on)
 		return true;
+	if (v->lists) {
+		common_say(&v->common, finding);
+		if (finding->file && !(v->common.accepts_unknown && unknown_is_code(finding->code)))
+			verify_list_file(v, finding->file, true);
+		return true;
+	}
 	/* JSON goes to a program, but a person has to unpack the file. */
 	if (v->format == VERIFY_JSON && finding->code == KMETA_CANNOT_READ && finding->file &&
 	    logdir_unpacking_command(finding->file))

@@ -1,5 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* steps.c: gives kmeta-verify the verdict and the steps of the first screen. */
+#include <sys/param.h>
+
 #include "base/quote.h"
 #include "plan/advice.h"
 #include "plan/variables.h"
@@ -35,6 +37,20 @@ static void report_risk(struct verify *v, struct quorum *q)
 	q->totals.warnings++;
 }
 
+/* True if a backup or a running quorum was compared with a disk, and has the same records. */
+static bool agrees_with_backup(const struct quorum *q)
+{
+	int64_t start = 0, end = INT64_MAX;
+	bool has_backup = false;
+
+	for (size_t n = 0; n < q->count; n++) {
+		has_backup |= q->disks.at[n]->is_backup;
+		start = MAX(start, q->at[n]->start_offset);
+		end = MIN(end, q->at[n]->end_offset);
+	}
+	return has_backup && q->count > 1 && q->are_alike && start < end && !q->totals.errors;
+}
+
 enum kmeta_status verify_conclude(struct verify *v, struct quorum *q, struct kmeta_finding *why)
 {
 	if (!has_all_findings(v) || !q->has_standings || !are_whole_directories(v, q))
@@ -43,7 +59,8 @@ enum kmeta_status verify_conclude(struct verify *v, struct quorum *q, struct kme
 		return KMETA_FAILED;
 	/* People compare a directory with its copy, and the findings say what could not be read. */
 	if (!q->tops_verdicts || q->trouble == TROUBLE_TWIN || q->trouble == TROUBLE_UNREAD ||
-	    !q->headline.size || verdict_is_about_start(&v->verdict))
+	    (q->trouble == TROUBLE_NO_MAJORITY && agrees_with_backup(q)) || !q->headline.size ||
+	    verdict_is_about_start(&v->verdict))
 		return KMETA_OK;
 	v->verdict.headline = kmeta_buffer_bytes(&q->headline);
 	v->may_be_copies = q->proof.may_be_copies;
@@ -56,7 +73,10 @@ void verify_complete_verdict(struct verify *v, struct quorum *q)
 	if (v->verdict.headline.size)
 		return;
 	q->headline.size = 0;
+	v->verdict.is_only_in_old_snapshots =
+		q->opened == 1 && q->standings->verdict.is_only_in_old_snapshots;
 	verdict_put(&q->headline, &v->verdict, &q->totals);
+	buffer_text(&q->headline, agrees_with_backup(q) ? "; the logs agree" : "");
 	quorum_complete_headline(q, &q->headline);
 	v->verdict.headline = kmeta_buffer_bytes(&q->headline);
 	v->common.out.buffer.failed |= q->headline.failed;
@@ -111,7 +131,8 @@ static void find_steps_again(struct verify *v, const char *const *paths, size_t 
 	q.verifying.findings_limit = 0;
 	q.verifying.judged = NULL;
 	if ((count == 1 || v->library.checks & KMETA_CHECK_NODES) &&
-	    quorum_judge_disks(&q, paths, count, &ignored) == KMETA_OK && q.count)
+	    quorum_judge_disks(&q, paths, count, &ignored) == KMETA_OK && q.count &&
+	    !(v->library.checksum_only && q.histories.count > 1))
 		put_steps(v, &q);
 	quorum_release(&q);
 }

@@ -131,7 +131,9 @@ static void put_summary_text(struct verify *v, const struct kmeta_verify_totals 
 
 void verify_print_summary(struct verify *v, const struct kmeta_verify_totals *t)
 {
-	if (v->format == VERIFY_JSON)
+	if (v->lists)
+		verify_print_list(v);
+	else if (v->format == VERIFY_JSON)
 		put_summary_json(v, t);
 	else if (!v->common.quiet)
 		put_summary_text(v, t);

@@ -8,6 +8,11 @@
 
 enum verify_format { VERIFY_TEXT, VERIFY_JSON, VERIFY_PROMETHEUS };
 
+struct file_list {
+	struct kmeta_buffer paths; /* each with a NUL */
+	struct byte_set seen, failed;
+};
+
 struct verify {
 	struct common common;
 	enum verify_format format;
@@ -19,7 +24,9 @@ struct verify {
 	int64_t told;               /* the number of findings, also those that --quiet hides */
 	struct kmeta_buffer steps;  /* in the format of the output; may be empty */
 	bool may_be_copies;         /* see struct proof */
-	char *grouped;              /* the current file */
+	bool lists;
+	struct file_list list;
+	char *grouped; /* the current file */
 };
 
 /* By enum kmeta_severity. */
@@ -30,6 +37,10 @@ void verify_put_color(struct verify *v, const char *code);
 
 /* A kmeta_report for struct verify. */
 bool verify_report(void *context, const struct kmeta_finding *finding);
+
+/* For --list. A file may be added several times. Printing releases the list. */
+void verify_list_file(void *verify, const char *path, bool has_failed);
+void verify_print_list(struct verify *v);
 
 /* The names of findings and problems, for completion. */
 option_words verify_codes;

@@ -25,15 +25,12 @@ bool unknown_count(struct unknown_tally *t, const struct kmeta_finding *finding,
 struct kmeta_finding unknown_finding(const struct unknown_tally *t, size_t kind)
 {
 	const struct kmeta_finding *first = &t->kinds.at[kind];
-	const char *type =
-		first->code == KMETA_UNKNOWN_RECORD ? strstr(first->message, "record type ") : NULL;
 	const long long count = t->counts[kind];
 	struct kmeta_finding all = *first;
 
-	if (count > 1 && type)
+	if (count > 1 && first->code == KMETA_UNKNOWN_RECORD)
 		snprintf(all.message, sizeof(all.message),
-		         "%lld records of %.40s were not interpreted", count,
-		         type + strlen("record "));
+		         "%lld records of %.400s were not interpreted", count, first->message);
 	else if (count > 1)
 		snprintf(all.message, sizeof(all.message), "%.400s (%lld records)", first->message,
 		         count);

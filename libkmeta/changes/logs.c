@@ -63,7 +63,7 @@ static bool may_stand_for(const struct side *side, const struct kmeta_batch *oth
 	const struct kmeta_batch *own = &side->batch;
 
 	if (side->text.bare_line ||
-	    (side->text.gap_line &&
+	    (side->text.excerpt_line &&
 	     (own->last_offset < other->base_offset || other->last_offset < own->base_offset)))
 		return true;
 	return side->text.unchecked && (own->epoch < 0 || own->epoch == other->epoch) &&

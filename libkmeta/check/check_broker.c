@@ -129,10 +129,8 @@ static void check_twin(const struct broker_check *b, const struct folder *folder
 static void check_partition_files(const struct broker_check *b)
 {
 	const struct folders *folders = &b->disk->folders;
-	size_t unread = 0;
 
 	for (const struct folder *at = folders->at; at && at < folders->at + folders->count; at++) {
-		unread += at->error != 0;
 		if (at->error && check_broker_is_asked(b->disk))
 			check_broker_add(b->findings, KMETA_CANNOT_READ, b->disk, at->name,
 			                 "cannot read the partition: %s", folder_error_text(at));
@@ -141,9 +139,6 @@ static void check_partition_files(const struct broker_check *b)
 		check_odd_files(b, at);
 		check_twin(b, at);
 	}
-	if (unread && !check_broker_is_asked(b->disk))
-		check_broker_add(b->findings, KMETA_NOT_CHECKED, b->disk, "",
-		                 PARTITIONS_UNSEEN ": %zu cannot be read", unread);
 }
 
 /* ---- folders ---- */

@@ -14,6 +14,7 @@
 #include "check/check_index.h"
 #include "log/file.h"
 #include "log/logdir.h"
+#include "log/truncation.h"
 #include "print/scalar.h"
 #include "record/batch.h"
 #include "record/decode.h"
@@ -555,7 +556,7 @@ static void check_damage(struct checker *c, const struct kmeta_batch *batch,
 	const bool framed = batch->size && why->code != KMETA_CRC_MISMATCH;
 	const int64_t first = next_offset(c);
 
-	if (c->f->cut_offset < 0 && finding_cuts_log(why->code))
+	if (c->f->cut_offset < 0 && finding_cuts_log(why->code) && !truncation_spares(why))
 		c->f->cut_offset = first;
 	c->f->lost_start |= error && !c->f->batches;
 	if (error)

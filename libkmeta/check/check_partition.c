@@ -118,13 +118,12 @@ static void check_arrays(const struct partition_check *c, const struct partition
 
 		if (has_changed(c, i))
 			check_replica_twins(c, s, i);
-		if (i != PARTITION_REPLICAS)
+		/* A reassignment leaves the last known ELR as it is. */
+		if (i != PARTITION_REPLICAS && i != PARTITION_LAST_KNOWN_ELR)
 			check_within(c, s, i);
 	}
 	if (has_changed(c, PARTITION_ISR) || has_changed(c, PARTITION_ELR))
 		check_apart(c, s, PARTITION_ISR, PARTITION_ELR);
-	if (has_changed(c, PARTITION_ADDING) || has_changed(c, PARTITION_REMOVING))
-		check_apart(c, s, PARTITION_ADDING, PARTITION_REMOVING);
 }
 
 static void check_nodes(const struct partition_check *c, const struct partition_state *s)

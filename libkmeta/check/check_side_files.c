@@ -69,13 +69,14 @@ static bool open_text(struct side_file *file, struct side_files *d, char *path,
 /* ---- leader-epoch-checkpoint: Kafka's CheckpointFile and LeaderEpochCheckpointFile ---- */
 
 /*
- * True if a checkpoint ends here. Kafka may have moved the start of the log to that checkpoint: the
- * file then begins there, although the first segment begins earlier.
+ * True if a snapshot ends here, or one that is gone may have. Retention moves the start of the log
+ * to the oldest snapshot: the file then begins there, although the first segment begins earlier.
  */
 static bool is_cut(const struct side_files *d, int64_t start)
 {
 	for (size_t i = 0; i < d->checkpoints->count; i++)
-		if (d->checkpoints->at[i].offset == start)
+		if (i ? d->checkpoints->at[i].offset == start
+		      : d->checkpoints->at[i].offset >= start)
 			return true;
 	return false;
 }
@@ -318,7 +319,7 @@ static bool ends_with(const char *name, const char *suffix)
 
 static void note_leftovers(struct side_files *d)
 {
-	static const char *const suffixes[] = { ".deleted", ".part", ".swap", ".tmp", ".cleaned" };
+	static const char *const suffixes[] = { ".part", ".swap", ".tmp", ".cleaned" };
 	DIR *directory = opendir(d->directory);
 	const struct dirent *entry;
 	struct kmeta_finding why;
@@ -334,11 +335,10 @@ static void note_leftovers(struct side_files *d)
 	if (directory)
 		closedir(directory);
 	if (count)
-		findings_add(
-			d->findings, KMETA_LEFTOVER, d->directory, -1, -1,
-			"%zu %s of an interrupted write or deletion, which Kafka removes at the "
-			"next start",
-			count, count == 1 ? "file" : "files");
+		findings_add(d->findings, KMETA_LEFTOVER, d->directory, -1, -1,
+		             "%zu %s of an interrupted write, which Kafka removes at the "
+		             "next start",
+		             count, count == 1 ? "file" : "files");
 }
 
 void side_files_check(struct side_files *d)

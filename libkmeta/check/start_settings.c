@@ -11,6 +11,20 @@
 #include "record/settings.h"
 #include "state/server_files.h"
 
+/* Kafka accepts an index size that cannot hold one time index entry, and then fails to load the partition. */
+static release_set releases_exiting_at(struct kmeta_bytes name, struct kmeta_bytes value,
+                                       double *limit)
+{
+	enum { TIME_INDEX_ENTRY = 12 };
+	int64_t size;
+
+	if (!bytes_are(name, "segment.index.bytes") ||
+	    !config_long(chars_trim(value), INT32_MIN, TIME_INDEX_ENTRY - 1, &size))
+		return releases_refusing(name, value, limit);
+	*limit = TIME_INDEX_ENTRY;
+	return RELEASES_FROM(KAFKA_PRODUCTION);
+}
+
 /* A topic config has the type of the broker config that it overrides, but its own range. */
 static struct server_setting type_of_topic_config(const char *name)
 {
@@ -55,7 +69,7 @@ bool start_refuses_topic_config(release_set releases, struct kmeta_bytes name,
 	struct server_setting type;
 	char text[256];
 	double nearest;
-	const release_set refusing = releases_refusing(name, value, &nearest);
+	const release_set refusing = releases_exiting_at(name, value, &nearest);
 
 	if (!known || !value.data)
 		return false;
@@ -77,7 +91,7 @@ static void judge_topic_setting(struct check_directory *d, const struct kmeta_fi
 				 value = fields_must_have(config, "value")->value.bytes;
 	struct kmeta_finding why;
 	double nearest;
-	const release_set refusing = releases_refusing(name, value, &nearest);
+	const release_set refusing = releases_exiting_at(name, value, &nearest);
 	const struct release_range range = releases_range(refusing);
 
 	if (!(refusing & RELEASES_FROM(KAFKA_PRODUCTION)) ||

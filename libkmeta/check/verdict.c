@@ -268,6 +268,8 @@ bool verdict_refuses(const struct verdict *v, const struct kmeta_verify_totals *
 	return t->judged && !t->first_release;
 }
 
+static const char clean_word[] = "clean";
+
 /* A file that could not be read may be sound: it counts as not checked. */
 static const char *verdict_word(const struct verdict *v, const struct kmeta_verify_totals *t)
 {
@@ -285,7 +287,12 @@ static const char *verdict_word(const struct verdict *v, const struct kmeta_veri
 		return "at risk";
 	return t->errors || t->warnings || v->has_warnings || v->outlook == OUTLOOK_UNKNOWN
 	               ? VERDICT_WITH_WARNINGS
-	               : "clean";
+	               : clean_word;
+}
+
+bool verdict_is_clean(const struct verdict *v, const struct kmeta_verify_totals *t)
+{
+	return !v->headline.size && verdict_word(v, t) == clean_word;
 }
 
 static void put_who_starts(struct kmeta_buffer *out, const struct verdict *v,
@@ -354,7 +361,10 @@ void verdict_put(struct kmeta_buffer *out, const struct verdict *v,
 	if (v->outlook <= OUTLOOK_NEW)
 		put_who_starts(out, v, t);
 	if (is_damaged && v->outlook <= OUTLOOK_NEW)
-		kmeta_buffer_format(out, ", but perhaps with a wrong state: make a copy first");
+		kmeta_buffer_format(
+			out, v->is_only_in_old_snapshots
+				     ? "; only an old snapshot is corrupt, which it does not read"
+				     : ", but perhaps with a wrong state: make a copy first");
 	if (v->has_lost_end && v->outlook == OUTLOOK_REFUSED)
 		kmeta_buffer_format(out, "; records are damaged or missing too: make a copy first");
 }

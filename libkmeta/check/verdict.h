@@ -36,8 +36,9 @@ struct verdict {
 	bool refuses[KMETA_AS_COUNT];
 	bool lacks_properties, lacks_checksums, has_bad_disk, is_damaged, has_warnings;
 	bool needs_unstable, needs_write_access;
-	bool is_quick;     /* see struct kmeta_start */
-	bool has_lost_end; /* the log had more records than Kafka keeps */
+	bool is_only_in_old_snapshots; /* the damage; the caller sets it */
+	bool is_quick;                 /* see struct kmeta_start */
+	bool has_lost_end;             /* the log had more records than Kafka keeps */
 	struct unknown_tally unknown;
 	int64_t unknown_warnings; /* those that such software explains */
 	bool has_offset;
@@ -53,6 +54,7 @@ void verdict_take_finding(struct verdict *v, const struct kmeta_finding *finding
 void verdict_take_start(struct verdict *v, const struct kmeta_start *start);
 
 bool verdict_is_damaged(const struct verdict *v, const struct kmeta_verify_totals *t);
+bool verdict_is_clean(const struct verdict *v, const struct kmeta_verify_totals *t);
 
 /* True if the options ask about the start in particular. */
 bool verdict_is_about_start(const struct verdict *v);

@@ -202,6 +202,9 @@ static void tell_place(struct verifier *v, const char *address, const struct che
 {
 	for (size_t i = 0; i < p->count; i++) {
 		verifier_report(v, address, &p->files[i].findings);
+		if (v->take_file)
+			v->take_file(v->report_context, p->files[i].path,
+			             p->files[i].findings.severities[KMETA_ERROR] > 0);
 		/* Do not count bootstrap.checkpoint, which is no part of the log. */
 		if (p->files[i].path == p->bootstrap)
 			continue;
@@ -359,7 +362,7 @@ enum verified verifier_check(struct verifier *v, struct disk *disk, struct kmeta
                              bool overview)
 {
 	const char *address = disk->info.address;
-	const unsigned checks = v->wishes.checks;
+	const struct check_wishes wishes = v->wishes;
 	enum verified has = VERIFIED_NO_LOG;
 	struct kmeta_finding why;
 	struct check_directory p;
@@ -368,6 +371,8 @@ enum verified verifier_check(struct verifier *v, struct disk *disk, struct kmeta
 		return VERIFIED_NO_LOG;
 	if (disk->text.files)
 		v->wishes.checks &= check_what_text_lacks(v, disk);
+	/* That mode always looks for missing footers and segments. */
+	v->wishes.checksum_only &= !disk->text.excerpt_line;
 	if (check_address(v, &p, disk, until, &why) == KMETA_OK) {
 		if (overview)
 			give_overview(v, &p, disk);
@@ -379,7 +384,7 @@ enum verified verifier_check(struct verifier *v, struct disk *disk, struct kmeta
 		check_without_log(v, disk);
 	}
 	check_directory_release(&p);
-	v->wishes.checks = checks;
+	v->wishes = wishes;
 	return has;
 }
 

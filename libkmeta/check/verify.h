@@ -15,9 +15,10 @@ struct verify_share {
 
 void verify_totals_begin(struct kmeta_verify_totals *totals);
 
-/* Set the first five members, and the rest to zero. */
+/* Set the first six members, and the rest to zero. */
 struct verifier {
-	kmeta_report *report; /* may be NULL */
+	kmeta_report *report;                                                /* may be NULL */
+	void (*take_file)(void *context, const char *path, bool has_errors); /* may be NULL */
 	void *report_context;
 	struct kmeta_verify_totals *totals;
 	struct kmeta_finding *why; /* of the first failure */

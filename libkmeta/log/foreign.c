@@ -117,15 +117,8 @@ bool foreign_is_text(struct kmeta_bytes start)
 	return start.size > 0;
 }
 
-#define OTHER_TEXT "text"
-
-bool foreign_is_other_text(const struct kmeta_finding *what)
-{
-	return strstr(what->message, "this is " OTHER_TEXT ",") != NULL;
-}
-
-static enum kmeta_status tell_text(const char *path, struct kmeta_bytes start,
-                                   struct kmeta_finding *why)
+/* NULL: it is of no known kind. */
+static const char *kind_of_text(struct kmeta_bytes start)
 {
 	static const struct {
 		const char *pattern, *what;
@@ -136,22 +129,42 @@ static enum kmeta_status tell_text(const char *path, struct kmeta_bytes start,
 		{ "*\\[2*-*-?? ??:??:??,???]*",
 		  "the text of a server's messages, such as server.log, which kmeta info reads" },
 	};
-	/* Under the name of a segment, other text has overwritten a log. */
-	const char *what = logdir_is_named(path) ? NULL : OTHER_TEXT;
 	char first[256];
 
-	if (!foreign_is_text(start))
-		return KMETA_OK;
 	snprintf(first, sizeof(first), "%.*s", (int)start.size, (const char *)start.data);
-	for (size_t i = sizeof(kinds) / sizeof(kinds[0]); i-- > 0;)
+	for (size_t i = 0; i < sizeof(kinds) / sizeof(kinds[0]); i++)
 		if (!fnmatch(kinds[i].pattern, first, 0))
-			what = kinds[i].what;
-	if (!what)
+			return kinds[i].what;
+	return NULL;
+}
+
+bool foreign_is_other_text(const char *path)
+{
+	struct kmeta_finding ignored; /* the result is enough */
+	struct kmeta_bytes start;
+	struct stream s;
+	bool is_other;
+
+	if (tell_side_file(port_basename(path), ".", &ignored) != KMETA_OK ||
+	    stream_open(&s, path, path, false, &ignored) != KMETA_OK)
+		return false;
+	start.size = stream_need(&s, FOREIGN_SAMPLE);
+	start.data = stream_at(&s);
+	is_other = foreign_is_text(start) && !kind_of_text(start);
+	stream_close(&s);
+	return is_other;
+}
+
+static enum kmeta_status tell_text(const char *path, struct kmeta_bytes start,
+                                   struct kmeta_finding *why)
+{
+	/* Under the name of a segment, other text has overwritten a log. */
+	if (!foreign_is_text(start) || (!kind_of_text(start) && logdir_is_named(path)))
 		return KMETA_OK;
 	return FOREIGN(
 		why,
 		"this is %s, not a metadata log: name the directory __cluster_metadata-0 in metadata.log.dir or log.dirs, or a .log or .checkpoint from it",
-		what);
+		kind_of_text(start) ? kind_of_text(start) : "text");
 }
 
 /* ---- segments of other topics ---- */

@@ -29,7 +29,7 @@ bool foreign_blame_terminal(struct stream *s, struct kmeta_finding *why);
 /* In source.c. True for a regular file that is known to be no log; "what" then says what it is. */
 bool source_is_foreign(const char *path, struct kmeta_finding *what);
 
-/* True if foreign_check() has found text of no kind that it knows, such as a query or notes. */
-bool foreign_is_other_text(const struct kmeta_finding *what);
+/* True if such a file is text of no known kind, such as a query or notes. */
+bool foreign_is_other_text(const char *path);
 
 #endif

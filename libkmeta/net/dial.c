@@ -132,9 +132,12 @@ enum kmeta_status dial(struct dial_target target, const struct waiting *w, int *
 	 */
 	if (error && !strcasecmp(target.host, "localhost"))
 		error = getaddrinfo(NULL, service, &hints, &list);
-	if (error)
-		return finding_set(why, KMETA_CANNOT_CONNECT, DIAL_NO_HOST ": %s",
-		                   gai_strerror(error));
+	if (error) {
+		status = finding_set(why, KMETA_CANNOT_CONNECT, "cannot find the host: %s",
+		                     gai_strerror(error));
+		why->system_error = DIAL_NO_HOST;
+		return status;
+	}
 	status = target.may_be_local ? KMETA_OK : refuse_loopback(list, target.port, why);
 	if (status == KMETA_OK)
 		status = dial_each(list, w, fd, why);

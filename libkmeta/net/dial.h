@@ -3,6 +3,8 @@
 #ifndef KMETA_NET_DIAL_H
 #define KMETA_NET_DIAL_H
 
+#include <errno.h>
+
 #include "net/waiting.h"
 
 struct dial_target {
@@ -15,8 +17,8 @@ struct dial_target {
 KMETA_CHECKED enum kmeta_status dial(struct dial_target target, const struct waiting *w, int *fd,
                                      struct kmeta_finding *why);
 
-/* The message begins so if the name does not resolve. */
-#define DIAL_NO_HOST "cannot find the host"
+/* The "system_error" if the name does not resolve. */
+#define DIAL_NO_HOST ENXIO
 
 /* True if the other end has a loopback address. */
 bool dial_is_local(int fd);

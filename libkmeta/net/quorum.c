@@ -433,8 +433,7 @@ static enum kmeta_status quorum_reach(struct quorum *q, struct kmeta_finding *wh
 		next->is_behind = next->denies = false;
 		next->named_leader = -1;
 		status = quorum_connect(q, next, why);
-		next->is_unresolved =
-			status != KMETA_OK && strstr(why->message, DIAL_NO_HOST) == why->message;
+		next->is_unresolved = status != KMETA_OK && why->system_error == DIAL_NO_HOST;
 		if (status == KMETA_OK)
 			return KMETA_OK;
 		if (!next->is_refused && !next->denies && ends_search(why->code)) {

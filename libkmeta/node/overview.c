@@ -14,6 +14,7 @@
 #include "base/path.h"
 #include "kmeta/whatif.h"
 #include "log/gaps.h"
+#include "log/truncation.h"
 #include "node/disk.h"
 #include "node/identity.h"
 #include "node/small_files.h"
@@ -157,6 +158,10 @@ static enum kmeta_status measure(struct reader *r, struct kmeta_source *source)
 			continue;
 		if (status == KMETA_DAMAGED && r->why->code == KMETA_UNREADABLE)
 			return KMETA_FAILED;
+		if (status == KMETA_DAMAGED && truncation_spares(r->why)) {
+			note_damage(r, false, r->why->message);
+			continue;
+		}
 		if (status == KMETA_DAMAGED) {
 			note_damage(r, true, r->why->message);
 			return KMETA_OK;

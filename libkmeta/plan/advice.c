@@ -2,6 +2,8 @@
 /* advice.c: says what to do about the trouble of the disks. */
 #include "plan/advice.h"
 
+#include <sys/param.h>
+
 #include "base/quote.h"
 #include "log/foreign.h"
 #include "plan/cure_faults.h"
@@ -174,12 +176,22 @@ static void advise_difference(struct plan *p, const struct quorum *q, size_t n)
 	info_put_name(&plan_last(p)->text, q->at[other]);
 	SAY(p, ": see which log is right");
 	command = plan_command(p);
-	buffer_text(command, is_log ? "kmeta diff --log " : "kmeta verify ");
+	if (is_log)
+		buffer_text(command, "kmeta diff --log ");
+	else
+		buffer_format(command, "kmeta diff --until=%lld ",
+		              (long long)MIN(q->at[n]->end_offset, q->at[other]->end_offset));
 	plan_put_address(command, q->disks.at[other]);
 	buffer_char(command, ' ');
 	plan_put_address(command, q->disks.at[n]);
-	plan_add(p, DO_BY_HAND, -1,
-	         "move the other metadata directory away so that its node is empty");
+	if (quorum_is_odd_one_out(q, n))
+		plan_add(
+			p, DO_BY_HAND, -1,
+			"if the majority is right, stop the node of %s, and move its metadata directory away",
+			quote_path(q->at[n]->address).at);
+	else
+		plan_add(p, DO_BY_HAND, -1,
+		         "move the other metadata directory away so that its node is empty");
 	p->asks_again = true;
 }
 
@@ -213,6 +225,14 @@ static void advise_closer_look(struct plan *p, const struct quorum *q, size_t n)
 		         "start the release that ran before; raise outdated feature levels there");
 		return;
 	}
+	for (size_t i = 0;
+	     !is_damaged && !q->standings[n].totals.errors && i < q->standings[n].faults.count; i++)
+		if (q->standings[n].faults.at[i].code == KMETA_REFUSED_SETTING) {
+			plan_add(
+				p, DO_BY_HAND, -1,
+				"correct the value with kafka-configs.sh; if no broker runs, remove it with kmeta recover --ignore=configs/topic/TOPIC/NAME");
+			return;
+		}
 	plan_add(p, DO_INVESTIGATE, -1,
 	         is_damaged ? "name the log directory that it is from, or copy the sound part"
 	                    : "do not start it yet, and see what is wrong");
@@ -404,6 +424,16 @@ static void say_no_kafka(struct plan *p, const struct kmeta_info *info)
 
 static void advise_well(struct plan *p, const struct quorum *q, size_t n)
 {
+	if (q->awaits_log) {
+		plan_add(
+			p, DO_START_IF_LED, q->at[n]->node_id,
+			"start node %d once the other voters have a leader that lists your topics%s. If they have none, run kmeta on the disks of all nodes",
+			q->at[n]->node_id,
+			q->voters && !q->is_assumed
+				? ""
+				: "; its configuration must still name those voters");
+		return;
+	}
 	plan_add(p, DO_NAME_MORE, -1, "%s", "");
 	if (quorum_has_voters_to_compare(q)) {
 		say_all_well(p, q, DO_ALL_WELL);

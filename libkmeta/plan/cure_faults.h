@@ -34,7 +34,7 @@ struct cure_row {
 struct cure_row cure_row_of(enum kmeta_code code);
 
 /* The same for a finding, whose file may ask for another cure. */
-enum cure cure_of(const struct kmeta_finding *finding);
+enum cure cure_of(const struct standing *s, const struct kmeta_finding *finding);
 
 /* True if a finding of the disk has this cure. */
 bool cure_is_needed(const struct standing *s, enum cure cure);

@@ -261,8 +261,8 @@ static void cure_needless_files(struct plan *p, const struct quorum *q, const st
 		for (size_t i = 0; is_curable(q, n) && i < faults->count; i++) {
 			const char *path = faults->at[i].file;
 
-			if (cure_of(&faults->at[i]) != CURE_FILE || is_in_log_of(replaced, path) ||
-			    byte_set_has(&moved, bytes_of(path)))
+			if (cure_of(&q->standings[n], &faults->at[i]) != CURE_FILE ||
+			    is_in_log_of(replaced, path) || byte_set_has(&moved, bytes_of(path)))
 				continue;
 			if (!moved.table.count)
 				plan_add(p, DO_CHANGE_FILES, -1, "%s", "");

@@ -14,7 +14,7 @@ static bool has_fault_but(const struct standing *s, enum kmeta_code excused)
 {
 	for (const struct kmeta_finding *f = s->faults.at; f && f < s->faults.at + s->faults.count;
 	     f++)
-		if ((cure_of(f) == CURE_BYTES || cure_of(f) == CURE_STATE) && !s->is_torn &&
+		if ((cure_of(s, f) == CURE_BYTES || cure_of(s, f) == CURE_STATE) && !s->is_torn &&
 		    f->code != excused && (f->code != KMETA_ZERO_TAIL || s->verdict.has_lost_end))
 			return true;
 	return false;
@@ -288,7 +288,7 @@ static bool can_gain_by_merge(const struct quorum *q, size_t n)
 
 	for (const struct kmeta_finding *f = s->faults.at;
 	     q->nodes < 2 && f && f < s->faults.at + s->faults.count; f++)
-		if ((cure_of(f) == CURE_STATE && f->code != KMETA_MISSING_RECORDS) ||
+		if ((cure_of(s, f) == CURE_STATE && f->code != KMETA_MISSING_RECORDS) ||
 		    (f->code == KMETA_CRC_MISMATCH && f->offset >= start &&
 		     kmeta_file_named(f->file, &ignored) == KMETA_NAMED_SEGMENT))
 			return false;

@@ -163,11 +163,13 @@ struct cure_row cure_row_of(enum kmeta_code code)
 	return cure_rows[code];
 }
 
-enum cure cure_of(const struct kmeta_finding *finding)
+enum cure cure_of(const struct standing *s, const struct kmeta_finding *finding)
 {
 	const enum cure cure = cure_rows[finding->code].cure;
 	const char *name = port_basename(finding->file);
 
+	if ((cure == CURE_BYTES || cure == CURE_STATE) && standing_is_in_old_snapshot(s, finding))
+		return CURE_FILE;
 	/* Its records matter only to an empty log. */
 	if (!strcmp(name, "bootstrap.checkpoint"))
 		return kmeta_code_severity(finding->code) == KMETA_ERROR && cure ? CURE_FILE
@@ -181,7 +183,7 @@ enum cure cure_of(const struct kmeta_finding *finding)
 bool cure_is_needed(const struct standing *s, enum cure cure)
 {
 	for (size_t i = 0; i < s->faults.count; i++)
-		if (cure_of(&s->faults.at[i]) == cure)
+		if (cure_of(s, &s->faults.at[i]) == cure)
 			return true;
 	return false;
 }

@@ -137,13 +137,12 @@ static const char *setting_of_topics(struct kmeta_bytes of_broker)
 	return NULL;
 }
 
-/* Without a file, the value that comes after a dynamic one may be any. */
 static bool keeps_records(const struct config *file, struct stored_setting s)
 {
 	const char *name = setting_of_topics(s.name);
 	struct setting_value written = { 0 };
 
-	if (name && file)
+	if (name)
 		setting_in_effect(scope_of_file(NULL, file), ANY_TOPIC, name, &written);
 	return name && kmeta_bytes_compare(s.value, written.text) &&
 	       alter_may_delete(bytes_of(name), s.value, written.text);
@@ -215,16 +214,6 @@ static int64_t count_at_start(const struct config *file, int release, const char
 	return count_at_start(NULL, release, name, is_known);
 }
 
-static bool has_default_that_keeps_records(const struct problems *p)
-{
-	const struct resource *all = image_resource(p->image, RESOURCE_BROKER, bytes_of(""));
-
-	for (const struct item *item = all ? all->first : NULL; item; item = item->next)
-		if (keeps_records(NULL, item_setting(item)))
-			return true;
-	return false;
-}
-
 /* A broker lets a count only double or halve, and takes its start for one such change. */
 static void judge_count_with(struct problems *p, const struct dynamic *d, int64_t count,
                              const struct config *file)
@@ -237,9 +226,7 @@ static void judge_count_with(struct problems *p, const struct dynamic *d, int64_
 			first = count_at_start(file, release, d->name, &is_known);
 			is_refused = first > 0 && (count > 2 * first || count < first / 2);
 		}
-	if (!is_refused ||
-	    (is_known || has_default_that_keeps_records(p)) !=
-	            (p->code == KMETA_PROBLEM_START_DROPS_DEFAULTS) ||
+	if (!is_refused || is_known != (p->code == KMETA_PROBLEM_START_DROPS_DEFAULTS) ||
 	    !begin_dynamic_problem(p, d))
 		return;
 	problem_say(p, "a broker that starts with %lld", (long long)first);

@@ -4,6 +4,7 @@
 
 #include "alter/alter.h"
 #include "base/finding.h"
+#include "base/path.h"
 #include "print/text_strings.h"
 #include "problems/problem.h"
 #include "record/decode.h"
@@ -15,8 +16,10 @@
 /* The first check of retention comes after this delay, whatever the interval of the others is. */
 #define KEEP_RECORDS "log.initial.task.delay.ms=604800000 and log.cleaner.enable=false"
 
+/* A node that has lost the users gets them back only by replaying its log again. */
 #define USERS_CURE \
-	"on the running cluster, add each deleted user again with a random password, and delete it once all nodes have written a snapshot"
+	"on the running cluster, add each deleted user again with a random password, and at once restart "
+#define USERS_AFTER ", before it writes a snapshot; delete the user once all nodes have written one"
 
 /* ---- settings of deleted topics ---- */
 
@@ -241,8 +244,12 @@ static enum kmeta_status judge_mechanism(struct problems *p, uint8_t mechanism,
 	problem_say(p, " can make a node that starts lose the other users of SCRAM-SHA-%d, %s",
 	            256 * mechanism,
 	            is_warning ? "who then cannot log in" : "though not with their present names");
+	problem_next(p, USERS_CURE "the node of ");
+	text_string(&p->next, bytes_of(p->options.address ? path_for_people(p->options.address)
+	                                                  : "this log"));
 	problem_next(
-		p, USERS_CURE
+		p,
+		" and any other that has started since the deletion" USERS_AFTER
 		"; if no node runs, write a snapshot that has the users, and name the disks of all nodes");
 	problem_put_own(p, "kmeta recover --out=new", bytes_of(""));
 	problem_end(p, problem_always());
@@ -314,8 +321,9 @@ const struct problem_rule problem_SETTING_IN_SNAPSHOT = {
 
 #define USERS_CAUSE \
 	"A node that replays the deletion of a user in one step with the creation of all others can drop them, and its next snapshot lacks them."
-#define USERS_ADVICE                       \
-	"Restart no node yet: " USERS_CURE \
+#define USERS_ADVICE                                                \
+	"Restart no node yet: " USERS_CURE                          \
+	"each node that has started since the deletion" USERS_AFTER \
 	". If no node runs, kmeta recover writes a snapshot that has the users."
 
 const struct problem_rule problem_START_LOSES_USERS = {

@@ -6,8 +6,11 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "base/buffer.h"
 #include "base/finding.h"
+#include "base/port.h"
 #include "base/quote.h"
+#include "base/search.h"
 #include "changes/logs.h"
 #include "check/check_quorum.h"
 #include "check/compare_checkpoint.h"
@@ -30,6 +33,7 @@ struct comparing {
 	const char *dialect;
 	const struct nodes_watcher *watcher;
 	struct differences known;
+	bool is_counting; /* the opponents of each node; nothing is reported yet */
 	bool failed;
 	struct kmeta_finding *why; /* of the first failure */
 };
@@ -102,19 +106,27 @@ static void tell_stranger(struct comparing *c, const struct histories *h, struct
 	free(file);
 }
 
-static void compare_histories(struct comparing *c)
+/* The caller frees the array of "disks", and releases the histories. */
+static void group_nodes(struct comparing *c, struct histories *histories, struct disk_list *disks)
 {
-	struct disk_list disks = { calloc(c->count, sizeof(struct disk *)), c->count };
-	struct histories histories = { 0 };
 	struct kmeta_finding why;
 
-	for (size_t i = 0; disks.at && i < c->count; i++)
-		disks.at[i] = c->nodes[i].disk;
-	if (!disks.at || histories_find(&histories, disks, &why) != KMETA_OK) {
+	*disks = (struct disk_list){ array_new(c->count, sizeof(struct disk *)), c->count };
+	for (size_t i = 0; disks->at && i < c->count; i++)
+		disks->at[i] = c->nodes[i].disk;
+	if (!disks->at || histories_find(histories, *disks, &why) != KMETA_OK) {
 		finding_memory(&why);
 		fail_nodes(c, c->nodes->address, &why);
-		histories.count = 0;
+		histories->count = 0;
 	}
+}
+
+static void compare_histories(struct comparing *c)
+{
+	struct histories histories = { 0 };
+	struct disk_list disks;
+
+	group_nodes(c, &histories, &disks);
 	for (size_t i = 0; histories.count > 1 && i < c->count; i++)
 		if (histories.of[i])
 			tell_stranger(c, &histories, disks, i);
@@ -170,6 +182,8 @@ static void compare_logs(struct comparing *c, struct node *a, struct node *b)
 	b->end = logs.second_end;
 	a->is_apart |= logs.differ;
 	b->is_apart |= logs.differ;
+	a->opponents += logs.differ && c->is_counting;
+	b->opponents += logs.differ && c->is_counting;
 	if (logs.differ && c->watcher->differ)
 		c->watcher->differ(c->watcher->context, a, b, &logs);
 	if (logs.differ && !is_known(&c->known, &logs)) {
@@ -205,7 +219,7 @@ static int64_t common_end(const struct comparing *c)
 /* A comparison of the states of two nodes. */
 struct states {
 	struct comparing *c;
-	const struct node *first, *second;
+	struct node *first, *second;
 	const struct kmeta_image *image; /* of the first */
 	bool has_observer;               /* one of the nodes does not take itself for a voter */
 	bool has_other_voters;
@@ -267,6 +281,8 @@ static void compare_states(struct states *s, const struct kmeta_image *first)
 		s->has_observer = is_observer(s->first, first) || is_observer(s->second, second);
 		status = kmeta_diff(first, second, see_state_difference, s, &why);
 	}
+	s->second->has_first_state = status == KMETA_OK && !s->differences;
+	s->second->has_other_state = status == KMETA_OK && s->differences;
 	if (s->has_other_voters)
 		TELL(s->c, s->second->address, VOTERS_REPLACED, s->second->address, -1, s->end,
 		     "it knows other voters than %s, as after a restore", s->first->address);
@@ -290,7 +306,7 @@ static void compare_states(struct states *s, const struct kmeta_image *first)
 static void compare_all_states(struct comparing *c)
 {
 	const int64_t end = common_end(c);
-	const struct node *first = NULL;
+	struct node *first = NULL;
 	struct kmeta_image *image = NULL;
 	struct kmeta_finding why;
 
@@ -303,6 +319,7 @@ static void compare_all_states(struct comparing *c)
 			compare_states(&s, image);
 		} else if (load_node(c, s.second, end, &image, &why) == KMETA_OK) {
 			first = s.second;
+			first->has_first_state = true;
 		} else {
 			tell_not_compared(c, s.second->address, "the others' states", why.message);
 			image = NULL;
@@ -318,7 +335,63 @@ static int by_address(const void *a, const void *b)
 {
 	const struct node *x = a, *y = b;
 
-	return strcmp(x->address, y->address);
+	return order_by((int64_t)x->cluster, (int64_t)y->cluster, strcmp(x->address, y->address));
+}
+
+static bool are_of_one_log(const char *a, const char *b)
+{
+	const ptrdiff_t folder = port_basename(a) - a;
+	int64_t first, second;
+
+	return logdir_segment_name(a, &first) && logdir_segment_name(b, &second) &&
+	       first != second && port_basename(b) - b == folder && !strncmp(a, b, (size_t)folder);
+}
+
+static void compare_all_nodes(struct comparing *c)
+{
+	struct node *nodes = c->nodes;
+
+	c->known.count = 0;
+	for (size_t i = 0; i < c->count; i++) {
+		nodes[i].end = -1;
+		if (nodes[i].obstacle)
+			tell_not_compared(c, nodes[i].address, "the others", nodes[i].obstacle);
+		for (size_t j = 0; j < i; j++)
+			if (!nodes[i].obstacle && !nodes[j].obstacle &&
+			    !are_of_one_log(nodes[i].address, nodes[j].address))
+				compare_logs(c, &nodes[j], &nodes[i]);
+	}
+	compare_all_states(c);
+}
+
+static void note_any_finding(void *has_findings, const char *address,
+                             const struct findings *findings)
+{
+	(void)address, (void)findings;
+	*(bool *)has_findings = true;
+}
+
+/* Findings blame the later of two nodes, so the majority goes first. False: there is nothing to report. */
+static bool put_majority_first(struct comparing c)
+{
+	bool has_findings = false;
+	struct node *nodes = c.nodes;
+
+	c.watcher = &(struct nodes_watcher){ .tell = note_any_finding, .context = &has_findings };
+	c.is_counting = true;
+	compare_all_nodes(&c);
+	for (size_t i = 0; i < c.count; i++) {
+		struct node node = nodes[i];
+		size_t at = i;
+
+		for (size_t j = 0; j < c.count; j++)
+			node.opponents += (node.has_first_state && nodes[j].has_other_state) ||
+			                  (node.has_other_state && nodes[j].has_first_state);
+		for (; at && nodes[at - 1].opponents > node.opponents; at--)
+			nodes[at] = nodes[at - 1];
+		nodes[at] = node;
+	}
+	return has_findings;
 }
 
 enum kmeta_status compare_nodes(struct node *nodes, size_t count, const char *dialect,
@@ -333,16 +406,8 @@ enum kmeta_status compare_nodes(struct node *nodes, size_t count, const char *di
 
 	if (!c.known.at)
 		return finding_memory(why);
-	for (size_t i = 0; count > 1 && i < count; i++) {
-		nodes[i].end = -1;
-		if (nodes[i].obstacle)
-			tell_not_compared(&c, nodes[i].address, "the others", nodes[i].obstacle);
-		for (size_t j = 0; j < i; j++)
-			if (!nodes[i].obstacle && !nodes[j].obstacle)
-				compare_logs(&c, &nodes[j], &nodes[i]);
-	}
-	if (count > 1)
-		compare_all_states(&c);
+	if (count == 2 || (count > 2 && put_majority_first(c)))
+		compare_all_nodes(&c);
 	free(c.known.at);
 	return c.failed ? KMETA_FAILED : KMETA_OK;
 }
@@ -360,4 +425,32 @@ enum kmeta_status check_nodes(struct node *nodes, size_t count, const char *dial
 			compare_identities(&c, &nodes[j], &nodes[i]);
 	compare_histories(&c);
 	return c.failed ? KMETA_FAILED : compare_nodes(nodes, count, dialect, watcher, why);
+}
+
+enum kmeta_status check_each_cluster(struct node *nodes, size_t count, const char *dialect,
+                                     const struct nodes_watcher *watcher, struct kmeta_finding *why)
+{
+	struct comparing c = { .nodes = nodes, .count = count, .why = why };
+	struct histories histories = { 0 };
+	struct disk_list disks;
+
+	if (count < 2)
+		return KMETA_OK;
+	group_nodes(&c, &histories, &disks);
+	for (size_t i = 0; histories.count > 1 && i < count; i++) {
+		nodes[i].cluster = histories.of[i];
+		for (size_t j = 0; j < i && *nodes[i].disk->node.cluster_id; j++)
+			if (!strcmp(nodes[i].disk->node.cluster_id, nodes[j].disk->node.cluster_id))
+				nodes[i].cluster = nodes[j].cluster;
+	}
+	histories_release(&histories);
+	free(disks.at);
+	qsort(nodes, count, sizeof(*nodes), by_address);
+	for (size_t first = 0, end = 0; first < count && !c.failed; first = end) {
+		while (end < count && nodes[end].cluster == nodes[first].cluster)
+			end++;
+		c.failed =
+			check_nodes(nodes + first, end - first, dialect, watcher, why) != KMETA_OK;
+	}
+	return c.failed ? KMETA_FAILED : KMETA_OK;
 }

@@ -13,8 +13,11 @@ struct node {
 	struct kmeta_point until;
 	const char *obstacle; /* why it cannot be compared with others; NULL: no obstacle */
 	struct disk *disk;
-	int64_t end;   /* the end offset of its log; -1: not compared */
-	bool is_apart; /* its log differs from that of another node */
+	int64_t end;      /* the end offset of its log; -1: not compared */
+	size_t opponents; /* how many nodes differ from it, if there are three or more */
+	size_t cluster;   /* see check_each_cluster() */
+	bool has_first_state, has_other_state; /* compared with the first node that has one */
+	bool is_apart;                         /* its log differs from that of another node */
 };
 
 /* Each function may be NULL. What it gets is valid until it returns. */
@@ -40,5 +43,11 @@ KMETA_CHECKED enum kmeta_status compare_nodes(struct node *nodes, size_t count, 
 KMETA_CHECKED enum kmeta_status check_nodes(struct node *nodes, size_t count, const char *dialect,
                                             const struct nodes_watcher *watcher,
                                             struct kmeta_finding *why);
+
+/* Does so within each cluster, and accepts that there are several. */
+KMETA_CHECKED enum kmeta_status check_each_cluster(struct node *nodes, size_t count,
+                                                   const char *dialect,
+                                                   const struct nodes_watcher *watcher,
+                                                   struct kmeta_finding *why);
 
 #endif

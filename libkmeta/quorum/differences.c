@@ -50,17 +50,18 @@ static size_t number_of_disk(const struct quorum *q, const struct disk *disk)
 	return n;
 }
 
-/* The newest voter is taken to be right. Between two others, one that differs from it is wrong. */
+/* The node that fewer others differ from is taken to be right, or else the newest voter. */
 static void take_difference(void *context, const struct node *a, const struct node *b,
                             const struct kmeta_logs *logs)
 {
 	struct quorum *q = context;
 	size_t right = number_of_disk(q, a->disk), wrong = number_of_disk(q, b->disk);
 
-	if ((int)wrong == q->newest) {
+	if ((int)wrong == q->newest && b->opponents <= a->opponents) {
 		wrong = right;
 		right = (size_t)q->newest;
 	}
+	q->standings[wrong].is_outvoted |= b->opponents > a->opponents;
 	q->has_branch |= logs && logs->first.epoch != logs->second.epoch;
 	if (!logs) {
 		q->standings[wrong].has_other_state = true;
@@ -103,4 +104,14 @@ enum kmeta_status quorum_find_differences(struct quorum *q, struct kmeta_finding
 	free(nodes);
 	/* The standing of a disk says what cannot be read of it. */
 	return status == KMETA_OK || why->code != KMETA_OUT_OF_MEMORY ? KMETA_OK : KMETA_FAILED;
+}
+
+bool quorum_is_odd_one_out(const struct quorum *q, size_t n)
+{
+	size_t agreeing = 0;
+
+	for (const struct standing *s = q->standings; s < q->standings + q->count; s++)
+		agreeing += s->is_node && s->has_log && !s->has_other_state && s->apart_at < 0;
+	return (q->trouble == TROUBLE_APART || q->trouble == TROUBLE_OTHER_STATE) &&
+	       q->standings[n].is_outvoted && quorum_is_majority(agreeing, q->nodes);
 }

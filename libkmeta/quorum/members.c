@@ -116,6 +116,26 @@ static bool is_only_torn(const struct disk *disk, const struct standing *s)
 	       disk->info.damage_offset == disk->info.end_offset;
 }
 
+static void judge_old_snapshots(const struct disk *disk, struct standing *s)
+{
+	const struct logdir_files *all = &disk->files.checkpoints;
+	int64_t errors = 0;
+
+	if (!all->count || !s->totals.judged)
+		return;
+	s->valid_snapshot = all->at[all->count - 1].offset;
+	for (const struct kmeta_finding *f = s->faults.at; f && f < s->faults.at + s->faults.count;
+	     f++) {
+		if (kmeta_code_severity(f->code) != KMETA_ERROR)
+			continue;
+		errors += standing_is_in_old_snapshot(s, f);
+		if (!strcmp(f->file, all->at[all->count - 1].path))
+			s->valid_snapshot = 0;
+	}
+	s->verdict.is_only_in_old_snapshots =
+		errors && errors == s->totals.errors && s->verdict.outlook <= OUTLOOK_NEW;
+}
+
 /* A text is no node's directory, and only its verdict tells corruption from omission. */
 static void forget_what_text_lacks(struct disk *disk)
 {
@@ -159,6 +179,7 @@ static bool complete_standing(struct reading_disks *r, struct disk *disk, struct
 		report_failure(r, disk->info.address, &why);
 	if (status != KMETA_OK && why.code == KMETA_OUT_OF_MEMORY)
 		verifier_fail(&r->v, r->paths[s->number], &why);
+	judge_old_snapshots(disk, s);
 	s->is_faulty =
 		verdict_is_damaged(&s->verdict, &s->totals) || s->verdict.outlook >= OUTLOOK_PARTLY;
 	return status == KMETA_OK;
@@ -297,7 +318,8 @@ static void compare_members(struct reading_disks *r)
 	r->q->are_alike =
 		r->q->take_finding && wishes->checks & KMETA_CHECK_NODES && !wishes->start_alone;
 	if (r->q->are_alike &&
-	    check_nodes(r->nodes, r->nodes_count, wishes->dialect, &watcher, &why) != KMETA_OK)
+	    (wishes->checksum_only ? check_each_cluster : check_nodes)(
+		    r->nodes, r->nodes_count, wishes->dialect, &watcher, &why) != KMETA_OK)
 		verifier_fail(&r->v, why.file, &why);
 }
 
@@ -381,6 +403,7 @@ enum kmeta_status quorum_read_disks(struct quorum *q, const char *const *paths, 
 		                   .paths = paths,
 		                   .v = { .report = q->take_finding,
 		                          .report_context = q->findings_context,
+		                          .take_file = q->take_file,
 		                          .totals = &q->totals,
 		                          .why = &r.failure },
 		                   .nodes = array_new(count, sizeof(*r.nodes)) };

@@ -1,5 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* partitions.c: holds the folders of partitions against the newest state, and reports their verdicts. */
+#include <stdio.h>
+
+#include "base/file_names.h"
 #include "base/finding.h"
 #include "check/check_broker.h"
 #include "node/guard.h"
@@ -26,6 +29,32 @@ static bool has_folders_to_judge(const struct quorum *q)
 	return q->replicas.lists_all;
 }
 
+static bool has_other_voter(const struct kmeta_info_voters *voters, int32_t id)
+{
+	return voters && voters->count > info_is_voter_id(voters, id);
+}
+
+/* A node cannot elect itself with an empty log while others vote. Without its configs, the old log names them. */
+static bool has_moved_log_aside(const struct quorum *q, const struct disk *disk)
+{
+	struct kmeta_finding ignored; /* then the voters are unknown */
+	struct disk *old = NULL;
+	char path[PATH_MAX];
+	bool follows;
+
+	if (!disk->last_aside || disk->node.id < 0)
+		return false;
+	snprintf(path, sizeof(path), "%s/" ASIDE_PREFIX "%d/" METADATA_DIRECTORY, disk->home,
+	         disk->last_aside);
+	follows = disk_open(&old, path, &ignored) == KMETA_OK && old->is_directory &&
+	          disk_read(old, DISK_LOG, NULL, NULL, &ignored) == KMETA_OK &&
+	          has_other_voter(q->voters && !q->is_assumed ? q->voters
+	                                                      : info_named_voters(&old->info),
+	                          disk->node.id);
+	disk_free(old);
+	return follows;
+}
+
 /* False: the state is unknown, and "state_doubt" says why. */
 static bool find_basis(struct quorum *q, struct replica_basis *basis)
 {
@@ -35,7 +64,13 @@ static bool find_basis(struct quorum *q, struct replica_basis *basis)
 		                         .logs = q->disks,
 		                         .is_decisive = q->is_decisive,
 		                         .is_cut = log->info.damage[0] };
-	if (q->histories.count > 1)
+	for (size_t n = 0;
+	     n < q->count && q->nodes == 1 && !disk_has_records(log) && !log->info.checkpoints; n++)
+		q->awaits_log |= has_moved_log_aside(q, q->disks.at[n]);
+	if (q->awaits_log)
+		finding_set(&q->state_doubt, KMETA_MISSING_RECORDS,
+		            "the metadata log was moved aside");
+	else if (q->histories.count > 1)
 		finding_set(&q->state_doubt, KMETA_OTHER_CLUSTER,
 		            "the logs have no history in common");
 	else if (disk_has_records(log) && !(basis->image = q->state = log->state))
@@ -219,12 +254,18 @@ static size_t count_directories(struct disk_list disks, int32_t id, bool all)
 	return count;
 }
 
-static void say_what_is_unseen(const struct quorum *q, const struct disk *disk, struct findings *f)
+void quorum_find_unseen(const struct quorum *q, const struct disk *disk, struct findings *f)
 {
 	const size_t given = count_directories(q->disks, disk->node.id, true);
 	const bool is_broker =
 		disk->in_state.is_broker && disk == disk_list_find(q->disks, disk->node.id);
+	size_t unread = 0;
 
+	for (size_t i = 0; i < disk->folders.count; i++)
+		unread += disk->folders.at[i].error != 0;
+	if (unread && !check_broker_is_asked(disk))
+		check_broker_add(f, KMETA_NOT_CHECKED, disk, "",
+		                 PARTITIONS_UNSEEN ": %zu cannot be read", unread);
 	if (disk->folders.count && q->state_doubt.code != KMETA_SOUND)
 		check_broker_add(f, KMETA_NOT_CHECKED, disk, "",
 		                 PARTITIONS_UNSEEN " against the state: %.150s",
@@ -237,8 +278,6 @@ static void say_what_is_unseen(const struct quorum *q, const struct disk *disk, 
 		check_broker_add(f, KMETA_NOT_CHECKED, disk, "",
 		                 PARTITIONS_UNSEEN " in %zu of the broker's %zu log directories",
 		                 disk->in_state.directories - given, disk->in_state.directories);
-	if (!disk->is_running && folders_are_unchecked(&disk->folders))
-		check_broker_add(f, KMETA_NOT_CHECKED, disk, "", CHECKSUMS_UNSEEN);
 }
 
 static void add_verdicts(const struct replicas *r, const struct disk *disk, struct findings *f)
@@ -274,5 +313,7 @@ void quorum_find_partition_faults(const struct quorum *q, size_t n, struct findi
 		return;
 	}
 	add_verdicts(&q->replicas, disk, findings);
-	say_what_is_unseen(q, disk, findings);
+	quorum_find_unseen(q, disk, findings);
+	if (!disk->is_running && folders_are_unchecked(&disk->folders))
+		check_broker_add(findings, KMETA_NOT_CHECKED, disk, "", CHECKSUMS_UNSEEN);
 }

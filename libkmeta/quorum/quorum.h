@@ -34,7 +34,8 @@ struct standing {
 	struct findings contradictions; /* those that are about its settings */
 	bool is_faulty;                 /* it is damaged, or Kafka does not start from it */
 	bool is_torn;                   /* its only fault is a last batch that a crash has cut */
-	bool is_at_risk;                /* it has an error beside the log */
+	int64_t valid_snapshot; /* the end of its newest one, if that has no error; else 0 */
+	bool is_at_risk;        /* it has an error beside the log */
 
 	/* From voters.c. */
 	bool has_log;     /* it has a metadata log, or a checkpoint */
@@ -63,6 +64,7 @@ struct standing {
 	int64_t apart_at;     /* here it differs from another log within an epoch; -1: nowhere */
 	size_t apart_from;    /* that log */
 	bool ends_in_batch;   /* that offset is its end, and inside a batch of that log */
+	bool is_outvoted;     /* it differs from more nodes than that other one does */
 	bool has_other_state; /* its log is like the others, but its checkpoint is not */
 };
 
@@ -106,6 +108,7 @@ struct quorum {
 	struct kmeta_verify_options verifying;
 	/* Gets all findings in order, and then every address is verified in full. May be NULL. */
 	kmeta_report *take_finding;
+	void (*take_file)(void *context, const char *path, bool has_errors); /* may be NULL */
 	void *findings_context;
 	/* Without that, this gets what cannot be read, with the context of "verifying". May be NULL. */
 	kmeta_report *report;
@@ -127,7 +130,8 @@ struct quorum {
 	struct kmeta_finding state_doubt; /* why they were not judged; KMETA_SOUND: they were */
 	const struct kmeta_image *state;  /* that they were held against; may be NULL. Borrowed */
 	struct node_set held_back;        /* the nodes whose start can lose records of partitions */
-	bool is_loss_past;         /* one of them has records that its leader has gone on without */
+	bool awaits_log;   /* the only given node had its log moved aside, and other nodes vote */
+	bool is_loss_past; /* one of them has records that its leader has gone on without */
 	struct node_set unseen;    /* brokers whose replicas the guard cannot judge */
 	bool has_no_whole_replica; /* the best replica of a partition lacks older records of another */
 	struct proof proof;
@@ -195,6 +199,9 @@ const struct kmeta_info *quorum_log_of_voters(const struct quorum *q);
 /* An empty or damaged disk may have had records that it no longer shows. */
 bool standing_is_intact(const struct standing *s);
 
+/* True for a finding in a snapshot that Kafka does not read, since a newer one is valid. */
+bool standing_is_in_old_snapshot(const struct standing *s, const struct kmeta_finding *finding);
+
 /* What disk "n" loses if "winner" is elected, and the worst of that for all disks. */
 enum records_loss quorum_loss_of(const struct quorum *q, size_t winner, size_t n);
 enum records_loss quorum_loss(const struct quorum *q, size_t winner);
@@ -225,6 +232,9 @@ KMETA_CHECKED enum kmeta_status quorum_judge_partitions(struct quorum *q,
 /* Sets "is_outdated" of a log that may win. False: out of memory. */
 KMETA_CHECKED bool quorum_guard_log(struct quorum *q, size_t n);
 
+/* Adds which partitions of a disk were not checked. */
+void quorum_find_unseen(const struct quorum *q, const struct disk *disk, struct findings *findings);
+
 /* Adds what the next start does to the folders of disk "n", and what was not looked at. */
 void quorum_find_partition_faults(const struct quorum *q, size_t n, struct findings *findings);
 
@@ -233,6 +243,9 @@ void quorum_find_partition_faults(const struct quorum *q, size_t n, struct findi
 /* Finds logs and states that Raft takes for the same, and that are not. FAILED: out of memory. */
 KMETA_CHECKED enum kmeta_status quorum_find_differences(struct quorum *q,
                                                         struct kmeta_finding *why);
+
+/* True if most nodes agree with each other, and this one differs from them. */
+bool quorum_is_odd_one_out(const struct quorum *q, size_t n);
 
 /* ---- election.c ---- */
 

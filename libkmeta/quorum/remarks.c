@@ -7,6 +7,7 @@
 #include "base/quote.h"
 #include "check/check_broker.h"
 #include "quorum/quorum.h"
+#include "text/convert.h"
 
 #define REMARK(q, ...) kmeta_buffer_format(&(q)->remarks, __VA_ARGS__)
 
@@ -171,15 +172,15 @@ static void remark_files(struct quorum *q, size_t n, enum kmeta_code code, const
 		kmeta_buffer_format(out, "\n");
 }
 
-/* Says the message of the first finding with this code, if it begins with "lead". */
-static void remark_message(struct quorum *q, size_t n, enum kmeta_code code, const char *lead)
+/* Says the message of the first finding with this code. */
+static void remark_message(struct quorum *q, size_t n, const struct findings *faults,
+                           enum kmeta_code code)
 {
-	const struct findings *faults = &q->standings[n].faults;
 	struct kmeta_buffer *out =
 		kmeta_code_severity(code) == KMETA_ERROR ? &q->remarks : &q->asides;
 
 	for (const struct kmeta_finding *f = faults->at; f && f < faults->at + faults->count; f++) {
-		if (f->code != code || strncmp(f->message, lead, strlen(lead)) != 0)
+		if (f->code != code)
 			continue;
 		if (q->count > 1) {
 			info_put_name(out, q->at[n]);
@@ -192,9 +193,35 @@ static void remark_message(struct quorum *q, size_t n, enum kmeta_code code, con
 	}
 }
 
+/* For damage that neither the verdict nor another remark describes. */
+static void remark_first_error(struct quorum *q, size_t n)
+{
+	const struct standing *s = &q->standings[n];
+	const struct kmeta_buffer *said = &s->verdict.consequence;
+	struct kmeta_finding error;
+	char text[PATH_MAX], *name;
+	size_t i = 0;
+
+	while (i < s->faults.count && kmeta_code_severity(s->faults.at[i].code) != KMETA_ERROR)
+		i++;
+	if (i == s->faults.count || q->at[n]->damage[0] ||
+	    !verdict_is_damaged(&s->verdict, &s->totals))
+		return;
+	error = text_locate(&s->faults.at[i], text);
+	if (said->size && memmem(said->at, said->size, error.message, strlen(error.message)))
+		return;
+	name = q->count > 1 ? NULL : disk_name_of(q->disks.at[n], error.file);
+	quote_terminal(&q->remarks, bytes_of(name && *name ? name : error.file));
+	REMARK(q, ": %s\n", error.message);
+	free(name);
+}
+
 static void remark_findings(struct quorum *q, size_t n)
 {
-	remark_message(q, n, KMETA_OTHER_NODE_ID, "");
+	const struct findings *faults = &q->standings[n].faults;
+	struct findings unseen = { .limit = 1 };
+
+	remark_message(q, n, faults, KMETA_OTHER_NODE_ID);
 	remark_files(q, n, KMETA_BAD_OFFSETS_FILE, "corrupt");
 	remark_files(q, n, KMETA_BAD_PARTITION_FILE, "corrupt");
 	remark_files(q, n, KMETA_STRAY_PARTITION,
@@ -206,12 +233,14 @@ static void remark_findings(struct quorum *q, size_t n)
 	remark_files(q, n, KMETA_PARTITION_TWICE, "in another log directory too");
 	remark_files(q, n, KMETA_UNUSED_PARTITION,
 	             "not served, since the state does not give them to this node");
-	remark_message(q, n, KMETA_READ_ONLY, "");
-	remark_message(q, n, KMETA_NOT_WRITABLE, "");
-	if (q->histories.count < 2)
-		remark_message(q, n, KMETA_NOT_CHECKED, PARTITIONS_UNSEEN);
+	remark_message(q, n, faults, KMETA_READ_ONLY);
+	remark_message(q, n, faults, KMETA_NOT_WRITABLE);
+	if (q->histories.count < 2 && q->disks.at[n]->home)
+		quorum_find_unseen(q, q->disks.at[n], &unseen);
+	remark_message(q, n, &unseen, KMETA_NOT_CHECKED);
+	findings_release(&unseen);
 	if (q->at[n] == quorum_newest_log(q))
-		remark_message(q, n, KMETA_REFUSED_SETTING, "");
+		remark_message(q, n, faults, KMETA_REFUSED_SETTING);
 }
 
 /* ---- one disk ---- */
@@ -221,6 +250,7 @@ static void remark_one(struct quorum *q, size_t n)
 	const struct kmeta_info *info = q->at[n];
 	const struct standing *standing = &q->standings[n];
 
+	remark_first_error(q, n);
 	if (q->count > 1 && info->kind == KMETA_INFO_NOTHING && info->log_directory)
 		REMARK(q, "%s: " EMPTY_VOLUME "\n", info->address);
 	if (!q->disks.at[n]->is_backup)

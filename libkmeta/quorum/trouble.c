@@ -155,6 +155,8 @@ static int weigh_directory(const struct quorum *q, size_t n)
 	enum { FAULTY = 4, DAMAGED = FAULTY + OUTLOOK_REFUSED + 1 };
 	const struct standing *s = &q->standings[n];
 
+	if (s->verdict.is_only_in_old_snapshots)
+		return FAULTY;
 	if (is_damaged(s) || q->at[n]->damage[0])
 		return DAMAGED + (s->is_torn ? 0 : 1 + (int)s->verdict.outlook);
 	if (s->is_faulty)
@@ -185,7 +187,7 @@ static void put_own_verdict(struct quorum *q, size_t n)
 	}
 	verdict.has_warnings |= q->has_doubts;
 	verdict_put(&q->headline, &verdict, &q->standings[n].totals);
-	q->tops_verdicts = false;
+	q->tops_verdicts = verdict.is_only_in_old_snapshots;
 }
 
 static void say_damage(struct quorum *q)
@@ -270,13 +272,22 @@ static void say_misfit(struct quorum *q)
 		         : has_blank_voter(q)
 		                 ? "a voter has an empty log"
 		                 : "no log is damaged, but a node does not fit into the quorum");
+	if (q->headline.size && quorum_is_odd_one_out(q, q->troubled)) {
+		HEADLINE(q, "; ");
+		info_put_name(&q->headline, q->at[q->troubled]);
+		HEADLINE(q, " differs from the majority");
+	}
 }
 
 static void say_soundness(struct quorum *q)
 {
 	const struct standing *s = &q->standings[q->troubled];
 
-	if ((s->totals.judged && q->nodes < 2) || q->disks.at[q->troubled]->text.files)
+	if (q->awaits_log)
+		HEADLINE(
+			q,
+			"waiting: its metadata log was moved aside, and it has to fetch the leader's");
+	else if ((s->totals.judged && q->nodes < 2) || q->disks.at[q->troubled]->text.files)
 		put_own_verdict(q, q->troubled);
 	else if (s->totals.judged)
 		HEADLINE(

@@ -46,7 +46,7 @@ def test_a_thread_count_may_double_or_halve_that_of_the_file():
         ('num.replica.fetchers', '1', 4, [], True),
         ('num.replica.fetchers', '7', 4, [], False),
         ('num.replica.fetchers', '', 4, ['num.replica.fetchers=2'], False),
-        ('num.replica.fetchers', '', 4, ['num.replica.fetchers=${env:N}'], True),
+        ('num.replica.fetchers', '', 4, ['num.replica.fetchers=${env:N}'], False),
         ('num.io.threads', '', 4, ['num.io.threads=9'], False),
         ('num.io.threads', '', 3, [], True),
         ('log.cleaner.threads', '', 4, [], True),
@@ -69,7 +69,7 @@ def test_each_file_counts_for_a_thread_count_and_none_leaves_a_doubt():
     write([*cluster('4.3'), four, config(BROKER, '1', 'num.replica.fetchers', '2')])
     assert 'start-drops-defaults' not in codes(file(1))
     write([*cluster('4.3'), four, FOR_EVER])
-    assert 'start-drops-defaults' in codes() and 'all is well' not in kmeta('node')
+    assert 'thread-count-unchecked' in kmeta('node') and is_safe()
 
 
 def test_a_note_says_what_only_the_log_keeps():

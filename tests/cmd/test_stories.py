@@ -97,9 +97,7 @@ class Action:
             yield 'a leader is said to have led nothing', [], [e for e in idle if e['broker'] in leaders & set(died)]
         if self.meant['kind'] == 'routine':
             yield 'errors for a routine action', [], [e for e in events if e['severity'] == 'error' and e not in idle]
-            # Kafka can leave a broker among both the added and the removed replicas, and verify says so.
-            yield 'warnings of verify', [], [f for f in self.of['verify'] if f['severity'] != 'note'
-                                             and 'both addingReplicas and' not in f['message']]
+            yield 'warnings of verify', [], [f for f in self.of['verify'] if f['severity'] != 'note']
         if self.meant['kind'] == 'loss' or died:
             yield 'a failure is more than a note', True, any(e['severity'] != 'note' for e in events)
             yield 'the verdict says that nothing went wrong', False, self.summary['verdict'].startswith('Nothing')

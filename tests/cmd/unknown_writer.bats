@@ -37,7 +37,7 @@ newer=$TESTDATA/cases/log-of-a-newer-release
 	for question in image 'image --problems' report 'history --brokers'; do
 		# shellcheck disable=SC2086 # several words
 		run -0 --separate-stderr kmeta $question --accept-unknown "$records"
-		[[ $(grep -c 511 <<<"$stderr") = 1 && $stderr == *"9 records of type 511 were not interpreted"* ]]
+		[[ $(grep -c 511 <<<"$stderr") = 1 && $stderr == *"9 records of unknown record type 511 were not interpreted"* ]]
 	done
 	run -2 kmeta image "$records" topics
 	[[ $output == topics/* ]]

@@ -162,6 +162,9 @@ def test_deleted_user(release, is_running):
     change_user(c, admin.UserScramCredentialDeletion('test', admin.ScramMechanism.SCRAM_SHA_512))
     warning = cause(c, 'start-loses-users')
     if is_running:
+        c.shut_down([1])
+        c.start([1])
+        assert 'restart the node of' in warning['next']
         add_user(c, re.search(r'deletion of (\w+)', warning['message'])[1])
         c.shut_down([1])
         c.start([1])
@@ -203,3 +206,24 @@ def test_gone_controller(release):
     upgrade(c, 0)
     assert not cause(c, 'level-held-back')
     c.client.expect_all_records()
+
+
+@pytest.mark.parametrize('size', [11, 12])
+def test_small_index(release, size):
+    c = Cluster(release, ALONE).begin()
+    c.client.create('orders', partitions=1)
+    c.client.write('orders')
+    c.client.alter('orders', {'segment.index.bytes': size})
+    c.shut_down([1])
+    assert c.json('verify', 'node-1')['summary']['brokerStarts'] == c.launch([1])[0].await_start() == (size == 12)
+
+
+def test_wrong_magic(release):
+    c = Cluster(release, ALONE).begin()
+    c.shut_down([1])
+    segment = max(c.log(1).glob('*.log'))
+    content = bytearray(segment.read_bytes())
+    content[12 + int.from_bytes(content[8:12], 'big') + 16] = 6
+    segment.write_bytes(content)
+    assert not c.json('verify', 'node-1')['summary']['starts'] and not c.launch([1])[0].await_start()
+    assert segment.read_bytes().startswith(content) and output_of(c)['decisive']['code'] == 'bad-magic'

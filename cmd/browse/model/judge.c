@@ -82,7 +82,7 @@ static void judge_work(struct job *job, void *context)
 	kmeta_buffer_release(&text);
 	if (q.totals.errors || g.verdict.is_damaged || g.verdict.outlook >= OUTLOOK_CUT)
 		j->severity = KMETA_ERROR;
-	else if (strncmp(j->verdict, "clean", strlen("clean")) != 0)
+	else if (!verdict_is_clean(&g.verdict, &q.totals))
 		j->severity = KMETA_WARNING;
 	verdict_release(&g.verdict);
 	quorum_release(&q);
