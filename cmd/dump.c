@@ -324,6 +324,7 @@ static const struct command dump_command = {
 	.needs = dump_needs,
 	.lists_records = true,
 	.joins_segments = true,
+	.joins_silently = true,
 	.run = dump_run,
 };
 

@@ -213,8 +213,8 @@ static void verify_check(struct common *c)
 	/* The partitions are checked as a part of the start. */
 	if (v->library.checks & CHECK_PARTITIONS)
 		v->library.checks = (v->library.checks & KMETA_CHECK_ALL) | KMETA_CHECK_START;
-	/* A running quorum has started. */
-	if (c->hosts.count && c->hosts.count == c->inputs_count &&
+	/* A running quorum has started, and no server starts from segments alone. */
+	if ((c->has_joined_segments || (c->hosts.count && c->hosts.count == c->inputs_count)) &&
 	    v->library.checks == KMETA_CHECK_ALL &&
 	    !verdict_is_about_start(&(struct verdict){ .options = &v->library }))
 		v->library.checks &= ~(unsigned)KMETA_CHECK_START;
@@ -386,6 +386,8 @@ static const struct command verify_command = {
 	.takes = TAKES_DISKS,
 	.check = verify_check,
 	.is_about_state = true,
+	.joins_segments = true,
+	.joins_silently = true,
 	.takes_schemas = true,
 	.needs = common_needs_all,
 	.run = verify_run,

@@ -70,6 +70,7 @@ struct command {
 	bool joins_segments;  /* all segments of a directory, as *.log names them, are one log */
 	bool shows_state;     /* one file of a longer log gives it an old state */
 	bool compares_states;
+	bool joins_silently; /* it takes any number of segments, so that needs no note */
 	bool lists_records;  /* and needs no state, so a text gets no placeholders */
 	bool writes_records; /* to a new log or snapshot */
 	bool asks_hosts;     /* it gets HOST:PORT itself, and no copy */
@@ -91,6 +92,7 @@ struct command {
 /* The first member of every command's own struct, so that a pointer to it can be cast to that. */
 struct common {
 	const struct command *command;
+	bool has_joined_segments;     /* a directory stands for the segments that were named */
 	int64_t bad_lines;            /* of the text that is being converted */
 	struct unknown_tally unknown; /* said at the end */
 	const char *schemas;          /* may be NULL */

@@ -75,7 +75,7 @@ static bool is_segment_name(const char *path)
 	return kmeta_file_named(path, &offset) == KMETA_NAMED_SEGMENT;
 }
 
-/* With --partial and --leaders, each segment has an answer of its own. */
+/* With these options, each segment has an answer of its own. */
 static bool are_all_segments(const struct common *c, const char *path, char *const *files,
                              size_t count)
 {
@@ -83,7 +83,8 @@ static bool are_all_segments(const struct common *c, const char *path, char *con
 	size_t segments = 0;
 
 	if (count < 2 || !c->command->joins_segments || common_has_flag(c, "partial") ||
-	    common_has_flag(c, "leaders") || common_has_flag(c, "checkpoint"))
+	    common_has_flag(c, "leaders") || common_has_flag(c, "checkpoint") ||
+	    common_has_flag(c, "checksum-only"))
 		return false;
 	for (size_t i = 0; i < count; i++)
 		if (!is_segment_name(files[i]) || (i && !strcmp(files[i], files[i - 1])))
@@ -101,15 +102,17 @@ static bool are_all_segments(const struct common *c, const char *path, char *con
 static bool stands_for_directory(struct common *c, const char *path, char *const *files,
                                  size_t count)
 {
-	if (are_whole_directory(path, files, count))
+	if (are_whole_directory(path, files, count)) {
 		common_note(c, "these are all %zu files of %s, so the directory is read", count,
 		            path);
-	else if (!are_all_segments(c, path, files, count))
+		return true;
+	}
+	if (!are_all_segments(c, path, files, count))
 		return false;
-	else if (!c->command->lists_records)
+	if (!c->command->joins_silently)
 		common_note(c, "these are all %zu segments of one log, so it is read as by %s %s",
 		            count, c->out.command, quote_path(path).at);
-	return true;
+	return c->has_joined_segments = true;
 }
 
 static bool has_later_file(const struct logdir_files *files, int64_t end)

@@ -393,7 +393,7 @@ void common_open_operands(struct common *c)
 		exit(EXIT_TROUBLE);
 	}
 	c->address = NULL;
-	if (c->command->joins_segments && c->command->is_about_state && c->inputs_count > 1 &&
+	if (c->command->joins_segments && !c->command->joins_silently && c->inputs_count > 1 &&
 	    c->inputs[0].text.files && c->inputs[1].text.files &&
 	    strcmp(c->inputs[0].text.last_file, c->inputs[1].text.last_file) != 0)
 		common_note(c, JOIN_TEXTS);

@@ -119,6 +119,8 @@ enum kmeta_status texts_convert(struct common *c, const char *name, const char *
 	if (facts->files == 1)
 		kmeta_buffer_format(&c->out.texts, "%s/%s%c", directory, facts->last_file, '\0');
 	say_what_text_lacks(c, name, facts);
+	if (facts->gap_line && common_has_flag(c, "partial"))
+		facts->cut_offset = 0;
 	/* The bytes in place of a secret must not be printed as if they were one. */
 	if (facts->hidden_line)
 		c->flags &= ~(unsigned)KMETA_SHOW_SECRETS;

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* by_name.c: prints the differences between the contents of two clusters. */
 #include "base/buffer.h"
+#include "base/entity_path.h"
 #include "content.h"
 #include "print/entity.h"
 
@@ -72,6 +73,8 @@ static void see_rows(struct diff *d, struct difference x)
 	for (unsigned i = 0; i < CONTENT_FIELDS && x.after->fields[i].name; i++)
 		if (x.change != KMETA_CHANGED ||
 		    (strcmp(x.before->fields[i].exact, x.after->fields[i].exact) != 0 &&
+		     !((d->sides[0]->text.hidden_line || d->sides[1]->text.hidden_line) &&
+		       !strcmp(x.after->fields[i].text, SECRET_HIDDEN)) &&
 		     !entity_ignores(d->ignored, x.after->fields[i].name)))
 			x.fields |= 1u << i;
 	if ((x.change == KMETA_CHANGED && !x.fields) ||

@@ -8,6 +8,7 @@
 
 #include "base/buffer.h"
 #include "base/finding.h"
+#include "print/secret.h"
 #include "state/partial.h"
 #include "state/snapshot.h"
 
@@ -42,6 +43,21 @@ bool kmeta_entity_same(const struct kmeta_entity *a, const struct kmeta_entity *
 		if (!same_field(&x->at[i], &y->at[i]))
 			return false;
 	return true;
+}
+
+static bool is_hidden_in_text(const struct kmeta_fields *fields, size_t i)
+{
+	return secret_is_hidden(&fields->at[i], secret_is_config(fields)) &&
+	       bytes_are(fields->at[i].value.bytes, SECRET_HIDDEN);
+}
+
+static bool differ_only_in_hidden(const struct kmeta_fields *x, const struct kmeta_fields *y)
+{
+	for (size_t i = 0; i < x->count && i < y->count; i++)
+		if (!same_field(&x->at[i], &y->at[i]) && !is_hidden_in_text(x, i) &&
+		    !is_hidden_in_text(y, i))
+			return false;
+	return x->count == y->count;
 }
 
 /* ---- finding differences ---- */
@@ -235,6 +251,30 @@ static enum kmeta_status tell_item(struct diff *d, const struct pair *pair,
 		return KMETA_FAILED;
 	report_pair(d, was == KMETA_OK ? &before : NULL, is == KMETA_OK ? &after : NULL);
 	return KMETA_OK;
+	enum kmeta_status status = KMETA_OK;
+
+	if (pair->before)
+		status = snapshot_item(&d->before, pair->before, &before, why);
+	if (pair->after && status == KMETA_OK)
+		status = snapshot_item(&d->after, pair->after, &after, why);
+	if (status == KMETA_OK &&
+	    !(pair->before && pair->after && differ_only_in_hidden(before.fields, after.fields)))
+		report_pair(d, pair->before ? &before : NULL, pair->after ? &after : NULL);
+	return status;
+}
+
+/* The id of a token is a secret. Without it, no token can be matched with those of the other state. */
+static bool hides_token_ids(const struct kmeta_image *a, const struct kmeta_image *b)
+{
+	struct kmeta_buffer key = { 0 };
+	bool hides;
+
+	image_key_text(&key, bytes_of(SECRET_HIDDEN));
+	hides = a->counts[KMETA_TOKEN] && b->counts[KMETA_TOKEN] && !key.failed &&
+	        (image_item(a, KMETA_TOKEN, kmeta_buffer_bytes(&key)) ||
+	         image_item(b, KMETA_TOKEN, kmeta_buffer_bytes(&key)));
+	kmeta_buffer_release(&key);
+	return hides;
 }
 
 /* Reports items, from "next" on, up to the first of the kind "end". */
@@ -248,7 +288,9 @@ static enum kmeta_status tell_items(struct diff *d, size_t *next, enum kmeta_ent
 
 		if (((const struct item *)either(pair))->kind >= end)
 			break;
-		status = tell_item(d, pair, why);
+		if (((const struct item *)either(pair))->kind != KMETA_TOKEN ||
+		    !hides_token_ids(d->before.image, d->after.image))
+			status = tell_item(d, pair, why);
 		++*next;
 	}
 	return status;

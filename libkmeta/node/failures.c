@@ -186,7 +186,7 @@ static const struct failure failures[] = {
 	  "the offset of a batch is corrupt", .cure = OTHER_LOG },
 	{ HARMS(CRC_MISMATCH, METADATA), "Found invalid messages in log segment *__cluster_metadata-0", "stored crc", "3.6 3.9 4.3",
 	  "the metadata log was corrupt, and Kafka has deleted everything after that place", .cure = LET_OTHERS_LEAD },
-	{ HARMS(TRUNCATED, METADATA), "partition=__cluster_metadata-0*Corruption found in segment *truncating to offset", NULL, "3.6 3.9 4.3",
+	{ HARMS(TRUNCATED, METADATA), "__cluster_metadata-0*Corruption found in segment *truncating to offset", NULL, "3.6 3.9 4.3",
 	  "Kafka has truncated the metadata log at a corrupt or incomplete batch", .cure = LET_OTHERS_LEAD },
 	{ HARMS(LOG_MISSING, METADATA), "Found an orphaned index file *__cluster_metadata-0", NULL, "3.9 4.3",
 	  "a segment of the metadata log is gone", .cure = LET_OTHERS_LEAD },

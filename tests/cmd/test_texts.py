@@ -182,6 +182,14 @@ def password(value):
             'data': {'resourceType': 4, 'resourceName': '11', 'name': 'ssl.key.password', 'value': value}}
 
 
+def test_a_hidden_secret_differs_from_nothing():
+    real = saved([*objects_of(SEGMENT), password('Tr0ub4dor')], 'real')
+    hidden, other = saved(printed('dump', '--json', real)), saved([*objects_of(SEGMENT), password('other')], 'other')
+    for words in ([], ['--by-name']):
+        assert not printed('diff', '--json', *words, hidden, real) + printed('diff', '--json', *words, real, hidden)
+    kmeta('diff', real, other, statuses=(1,))
+
+
 def test_a_hidden_config_value_is_never_written():
     assert SECRETS in kmeta('salvage', '--out=out', saved([*objects_of(SEGMENT), password('[hidden]')]), statuses=(2,)).stderr
 

@@ -748,7 +748,7 @@ is_unread() {
 	ends 1 0.log
 	[[ $output == *"byte 0: the file is 300 zero bytes and nothing else"* ]]
 	node a
-	touch a/__cluster_metadata-0/00000000000000000000.log.deleted
+	touch a/__cluster_metadata-0/00000000000000000000.log.swap
 	ends 0 a
 	[[ $output == *"  1 file of an interrupted write"* ]]
 }
@@ -1060,7 +1060,7 @@ verify_slowly() {
 	wait "$follower"
 	[ ! -s ../err ]
 	[ "$(jq -c 'select(.summary).summary | [.files, .firstOffset, .lastOffset]' ../out)" = '[4,310,1173]' ]
-	[ "$(jq -r 'select(.code).code' ../out)" = leftover ]
+	[ -z "$(jq -r 'select(.code).code' ../out)" ]
 }
 
 @test "a checkpoint is not ahead of the log if its segment was created meanwhile" {
