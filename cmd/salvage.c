@@ -172,6 +172,12 @@ static enum kmeta_status salvage_run(struct common *c, struct kmeta_finding *why
 		                     s->is_lost && !cure_merge_keeps_state(s->merge));
 		report_made(s);
 	}
+	for (const struct input *in = c->inputs; in < c->inputs + c->inputs_count; in++)
+		if (in->text.unchecked && strstr(in->text.last_file, ".checkpoint"))
+			common_note(
+				c,
+				"%s: if you edited this snapshot, use kmeta recover, which protects the records of topics",
+				in->path);
 	c->different |= s->is_lost;
 	place_close(&s->place);
 	return status;

@@ -150,8 +150,9 @@ void diff_note_lag(struct diff *d)
 	const char *const paths[] = { d->sides[0]->path, d->sides[1]->path };
 	const int64_t ends[] = { kmeta_image_moment(d->images[0]).end_offset,
 		                 kmeta_image_moment(d->images[1]).end_offset };
-	const bool are_hosts =
-		d->sides[0]->origin == ORIGIN_HOST && d->sides[1]->origin == ORIGIN_HOST;
+	const bool are_hosts = d->sides[0]->origin == ORIGIN_HOST &&
+	                       d->sides[1]->origin == ORIGIN_HOST &&
+	                       strcmp(paths[0], paths[1]) != 0;
 	const size_t behind = ends[1] < ends[0];
 	const struct kmeta_point end = { .kind = KMETA_POINT_OFFSET, .value = ends[behind] };
 	struct kmeta_finding ignored; /* then the logs are not known to agree */

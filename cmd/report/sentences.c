@@ -248,6 +248,11 @@ void report_damage(struct kmeta_buffer *out, const struct kmeta_finding *damage)
 /* Says that the log is damaged, since the report may be incomplete. */
 static void word_damage(struct kmeta_buffer *out, const struct report *r)
 {
+	if (r->common.inputs->text.excerpt_line && r->damage.code != KMETA_CRC_MISMATCH) {
+		kmeta_buffer_format(
+			out, "The text is only an excerpt, so the report may be incomplete. ");
+		return;
+	}
 	kmeta_buffer_format(out, kmeta_code_severity(r->damage.code) == KMETA_ERROR
 	                                 ? "The log is damaged "
 	                                 : "A record was not understood ");

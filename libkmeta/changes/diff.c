@@ -249,18 +249,10 @@ static enum kmeta_status tell_item(struct diff *d, const struct pair *pair,
 
 	if (was == KMETA_FAILED || is == KMETA_FAILED)
 		return KMETA_FAILED;
-	report_pair(d, was == KMETA_OK ? &before : NULL, is == KMETA_OK ? &after : NULL);
+	if (was != KMETA_OK || is != KMETA_OK ||
+	    !differ_only_in_hidden(before.fields, after.fields))
+		report_pair(d, was == KMETA_OK ? &before : NULL, is == KMETA_OK ? &after : NULL);
 	return KMETA_OK;
-	enum kmeta_status status = KMETA_OK;
-
-	if (pair->before)
-		status = snapshot_item(&d->before, pair->before, &before, why);
-	if (pair->after && status == KMETA_OK)
-		status = snapshot_item(&d->after, pair->after, &after, why);
-	if (status == KMETA_OK &&
-	    !(pair->before && pair->after && differ_only_in_hidden(before.fields, after.fields)))
-		report_pair(d, pair->before ? &before : NULL, pair->after ? &after : NULL);
-	return status;
 }
 
 /* The id of a token is a secret. Without it, no token can be matched with those of the other state. */

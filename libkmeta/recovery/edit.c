@@ -140,7 +140,12 @@ enum kmeta_status recovery_find_edit(struct recovery *s, struct kmeta_finding *w
 	for (size_t n = 0; status == KMETA_OK && n < s->logs.count; n++) {
 		struct disk *log = s->logs.at[n];
 
-		if (log->text.files)
+		if (log->text.unchecked && s->merge &&
+		    kmeta_merge_outcome(s->merge)->copies[n].end_offset <= 0)
+			status = finding_refuse(
+				why, KMETA_BAD_ARGUMENT, log->info.address,
+				"nothing in this text can be used, so the result would lack its edits");
+		else if (log->text.files)
 			status = take_text_input(s, log, why);
 		else if (disk_has_records(log) && !path_is_read_once(log->info.address))
 			disks.at[disks.count++] = log;

@@ -8,6 +8,7 @@
 #include "base/options.h"
 #include "base/path.h"
 #include "log/logdir.h"
+#include "log/spool.h"
 #include "record/batch.h"
 #include "select/timestamp.h"
 #include "select/window.h"
@@ -35,6 +36,7 @@ struct loader {
 	bool only_reads;                     /* the records of a checkpoint are not applied */
 	/* About the checkpoint that is being read. */
 	const char *snapshot; /* its path in a directory */
+	bool is_excerpt;      /* of a text, with the option "partial": its gaps are skipped */
 	struct kmeta_seam seam;
 	bool has_migration; /* it has a ZK_MIGRATION_STATE_RECORD */
 	int64_t next;       /* its next offset; checkpoints count from 0 on */
@@ -101,7 +103,7 @@ static enum kmeta_status apply_checkpoint_batch(struct loader *l)
 	const struct kmeta_batch *batch = &l->steps->batch;
 	enum log_step step;
 
-	if (batch->base_offset != l->next)
+	if (batch->base_offset != l->next && !l->is_excerpt)
 		return finding_set(
 			l->why, KMETA_UNUSABLE_CHECKPOINT,
 			"the checkpoint is incomplete: its offset %lld is followed by %lld",
@@ -135,7 +137,9 @@ static enum kmeta_status read_checkpoint(struct loader *l, bool is_alone)
 			return KMETA_END;
 		status = apply_checkpoint_batch(l);
 	}
-	return status == KMETA_FAILED || status == KMETA_DAMAGED ? status : check_whole(l);
+	if (status == KMETA_FAILED || status == KMETA_DAMAGED)
+		return status;
+	return l->is_excerpt ? KMETA_OK : check_whole(l);
 }
 
 static bool is_unsure(const struct loader *l)
@@ -188,6 +192,8 @@ static enum kmeta_status load_start_over(struct loader *l)
 		return finding_memory(l->why);
 	l->image->chosen = l->extras.chosen;
 	l->image->notes_old_settings = true;
+	if (l->is_excerpt)
+		partial_begin(l->image, 0);
 	return KMETA_OK;
 }
 
@@ -369,7 +375,7 @@ static enum kmeta_status read_segments(struct loader *l)
 
 		/* Fail even if the batch is past the point, which may be in the gap. */
 		if (step == STEP_GAP && !done && batch->last_offset >= l->steps->from &&
-		    !begin_partial(l, batch))
+		    !begin_partial(l, batch) && !l->is_excerpt)
 			return missing(l, batch->base_offset);
 		if (step == STEP_GAP ||
 		    (step == STEP_DAMAGE && kmeta_code_severity(l->why->code) != KMETA_ERROR))
@@ -847,6 +853,7 @@ enum kmeta_status load_image(struct kmeta_image **image, const char *path, struc
 
 	if (status != KMETA_OK)
 		return status;
+	l.is_excerpt = l.options.partial && spool_text_facts(path).excerpt_line;
 	if (l.extras.splice)
 		status = load_spliced(&l, path);
 	else if (strcmp(path, "-") != 0 && !l.options.regular && path_is_directory(path))

@@ -98,6 +98,7 @@ count_fetches() {
 	behind=$at
 	serve
 	run -1 kmeta diff "$behind" "$at"
+	[[ $output == *"both sides are the leader's log"* && $output != *"only behind"* ]]
 	run -0 kmeta diff "$at" "$at@end"
 }
 

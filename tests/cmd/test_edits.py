@@ -108,3 +108,10 @@ def test_a_removed_topic_does_not_come_back_silently():
 def test_a_wildcard_of_ignore_stays_within_one_part_of_the_path():
     assert 'the state has no' in kmeta('recover', '-n', '--ignore=configs/*/cleanup.policy', NODE, statuses=(2,)).stderr
     assert 'left out: configs/topic/prices/cleanup.policy\n' in kmeta('recover', '-n', '--ignore=configs/topic/p*', NODE).stdout
+
+
+def test_an_unusable_edit_is_not_replaced_by_the_disks():
+    edit(NODE, is_config)
+    text = Path('edited.json').read_text()
+    Path('edited.json').write_text(text + text.splitlines()[2])
+    assert 'after the footer' in recover(NODE, status=2)

@@ -190,6 +190,12 @@ def test_a_hidden_secret_differs_from_nothing():
     kmeta('diff', real, other, statuses=(1,))
 
 
+@pytest.mark.parametrize('path', [SEGMENT, SNAPSHOT], ids=['segment', 'snapshot'])
+def test_a_partial_state_is_built_across_the_gaps_of_an_excerpt(path):
+    text = saved(re.sub('.*(NO_OP|CLIENT_QUOTA)_RECORD.*', '', text_of(path)))
+    assert printed('topics', '--partial', '--columns=topic', text) == printed('topics', '--columns=topic', path)
+
+
 def test_a_hidden_config_value_is_never_written():
     assert SECRETS in kmeta('salvage', '--out=out', saved([*objects_of(SEGMENT), password('[hidden]')]), statuses=(2,)).stderr
 
@@ -232,6 +238,7 @@ def test_an_excerpt_can_be_dumped_and_counted_but_has_no_state():
         if (BIN / 'kmeta-sql').exists():
             assert printed('sql', '-o', 'csv', excerpt, 'select count(*) from records').split()[-1] == str(len(wanted))
         kmeta('topics', excerpt, statuses=(2,))
+        assert 'damaged' not in printed('report', excerpt, statuses=(2,))
         assert printed('verify', excerpt, statuses=(1,)).startswith('not checked')
 
 
