@@ -3,6 +3,7 @@
 #include <stdlib.h>
 #include <string.h>
 #include <strings.h>
+#include <unistd.h>
 
 #include "dump/dump.h"
 #include "print/dumplog.h"
@@ -11,7 +12,7 @@ static const struct option_word dump_formats[] = { [DUMP_TEXT] = { "text", "defa
 	                                           [DUMP_JSON] = { "json", "one line per record" },
 	                                           [DUMP_KAFKA] = { "kafka",
 	                                                            "like kafka-dump-log" },
-	                                           [DUMP_ARROW] = { "arrow", "an Arrow stream" },
+	                                           [DUMP_ARROW] = { "arrow", "IPC" },
 	                                           { "", NULL } };
 
 static const struct command_option dump_options[] = {
@@ -21,7 +22,7 @@ static const struct command_option dump_options[] = {
 	  .manual =
 	          "Print only records of these types. "
 	          "*TYPE* is a name with or without _RECORD (`PARTITION_CHANGE`), a glob (`'TOPIC*'`), or the number of a metadata record (`5`). "
-	          "Control records must be given by name. Case is ignored, and plurals are accepted. "
+	          "Control records must be given by name. Case is ignored, and plurals and the short names of kmeta-browse(1) work. "
 	          "A kind of entity, such as `acl` or `brokers`, selects every type that affects it. See [RECORD TYPES].\n\n"
 	          "`--type=list` describes all types, and needs no input.",
 	  TO_LIST(struct common, terms),
@@ -134,8 +135,16 @@ static const struct command_option dump_options[] = {
 	  .help = "hide no-op records, and print their count",
 	  .manual =
 	          "Hide the no-op records that an idle controller writes about twice a second. "
-	          "The `text` format replaces each run with its count; other formats report the total at the end.",
+	          "The `text` format replaces each run with its count; other formats report the total at the end. "
+	          "This is the default for text on a terminal, unless `--type` or `--grep` is given.",
 	  TO_FLAG(struct dump, fold_noops) },
+	{ .name = "no-fold",
+	  .group = GROUP_OUTPUT,
+	  .help = "print each no-op record on a terminal too",
+	  .manual = "Print each no-op on a terminal too.",
+	  TO_FLAG(struct dump, no_fold),
+	  .excludes = "fold",
+	  .yields = true },
 	SCHEMAS_OPTION,
 	{ .name = "files",
 	  .argument = "FILE,...",
@@ -202,15 +211,35 @@ static const struct command_operand dump_operands[] = {
 	{ .title = "segment, checkpoint or directory", .many = true }, { .title = NULL }
 };
 
+static enum dump_format format_of_options(const struct dump *d)
+{
+	if (d->format != DUMP_NOT_CHOSEN)
+		return d->format;
+	return d->decodes || d->prints_data || d->is_deep || d->skips_metadata ||
+	                       d->common.has_address_list
+	               ? DUMP_KAFKA
+	               : DUMP_TEXT;
+}
+
+/* The other filters either ask for no-ops or never match one. */
+static bool folds_no_ops(const struct dump *d)
+{
+	static const char *const neutral[] = { "offset", "time", "epoch", "not-type", "not-topic" };
+	size_t others = d->common.terms.count;
+
+	for (size_t i = 0; i < d->common.terms.count; i++)
+		for (size_t n = 0; n < sizeof(neutral) / sizeof(neutral[0]); n++)
+			others -= !strcmp(d->common.terms.at[i].option->name, neutral[n]);
+	return d->fold_noops || (!d->no_fold && !others && format_of_options(d) == DUMP_TEXT &&
+	                         !(d->common.flags & KMETA_SHOW_BATCH) && isatty(STDOUT_FILENO));
+}
+
 static void choose_format(struct dump *d)
 {
 	const bool has_content = d->decodes || d->prints_data || d->format == DUMP_KAFKA;
 
-	if (d->format == DUMP_NOT_CHOSEN)
-		d->format =
-			has_content || d->is_deep || d->skips_metadata || d->common.has_address_list
-				? DUMP_KAFKA
-				: DUMP_TEXT;
+	d->format = format_of_options(d);
+	d->fold_noops = folds_no_ops(d);
 	if (d->format != DUMP_KAFKA && d->skips_metadata)
 		common_usage(&d->common, "--skip-record-metadata works only with -o kafka");
 	if (d->format == DUMP_ARROW && d->tail >= 0)
@@ -295,7 +324,7 @@ static struct host_needs dump_needs(const struct common *c)
 	const struct dump *d = (const struct dump *)c;
 
 	return (struct host_needs){ .is_about_end =
-		                            d->tail >= 0 && !c->terms.count && !d->fold_noops,
+		                            d->tail >= 0 && !c->terms.count && !folds_no_ops(d),
 		                    .last_records = d->tail,
 		                    .follows = d->follow };
 }
@@ -307,7 +336,8 @@ static const struct command dump_command = {
 	.examples = "  kmeta dump --json DIR                    # all records as JSON Lines\n"
 		    "  kmeta dump --topic=orders --tail=10 DIR  # the last 10 about one topic\n"
 		    "  kmeta dump --type=REMOVE_TOPIC DIR       # topic deletions\n",
-	.common_options = " since until topic broker type limit tail follow output json ",
+	.common_options =
+		" since until topic broker type limit tail follow output json fold names ",
 	.notes =
 		"The exit status is 0 on success, 1 if no record matches, and 2 if something could not be read.",
 	.own_group = "Which records",

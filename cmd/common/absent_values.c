@@ -5,6 +5,7 @@
 #include "absent.h"
 #include "base/entity_path.h"
 #include "base/typed.h"
+#include "log/source.h"
 #include "select/filter.h"
 
 struct sought {
@@ -65,7 +66,7 @@ static void seek_in_record(struct seeking *s, const struct kmeta_record *record)
 		return;
 	for (size_t i = s->count; i-- > 0;)
 		if (kmeta_filter_fields(s->at[i].filter, NULL, &s->fields) ||
-		    (s->of_topics && s->at[i].filter->topics.at->has_met))
+		    (s->of_topics && s->at[i].filter->topics.at[0]->has_met))
 			sought_remove(s, i);
 		else if (record->type == KMETA_TOPIC_RECORD)
 			near_add(&s->at[i].near, s->name.at, s->name.size);
@@ -99,7 +100,8 @@ static void seek_in_path(struct seeking *s, const char *path)
 	status = kmeta_source_open(&source, path, NULL, &why);
 	while (s->count && status == KMETA_OK &&
 	       (status = kmeta_source_next(source, &batch, &why)) == KMETA_OK)
-		seek_in_batch(s, &batch);
+		if (!source_take_no_ops(source, NULL))
+			seek_in_batch(s, &batch);
 	/* A log may end in zeros, or in a batch that is being written. */
 	s->is_unsure |= s->count && status != KMETA_END && why.code != KMETA_ZERO_TAIL &&
 	                why.code != KMETA_TRUNCATED;

@@ -16,7 +16,7 @@ enum dump_format {
 struct dump {
 	struct common common;
 	enum dump_format format;
-	bool reverse, follow, salvage, fold_noops, lists_types, checkpoint;
+	bool reverse, follow, salvage, fold_noops, no_fold, lists_types, checkpoint;
 	int64_t limit;           /* -1: none */
 	int64_t tail, max_bytes; /* -1: not given */
 	/* The options of kafka-dump-log, and what they leave of the line about a record. */
@@ -43,6 +43,7 @@ struct dump {
 	struct kmeta_buffer search; /* the line of a row, to search it */
 	struct kmeta_fold fold;     /* no-ops that are not printed yet */
 	int64_t folded;             /* the number of all no-ops so far */
+	bool holds_fold; /* while waiting, so that an idle log does not scroll a terminal */
 	int64_t printed, next_offset;
 	int64_t skipped;   /* damaged bytes since the last sound batch */
 	int64_t read;      /* bytes of batches, until there is a crew */
@@ -135,6 +136,12 @@ void dump_say_absent_so_far(struct dump *d);
 
 /* Prints a batch. False: there is damage inside, and --salvage was not given. */
 bool dump_batch(struct dump *d, struct printed_batch *printed);
+
+/* ---- no_ops.c ---- */
+
+/* If the batch that was just handled is a no-op, handles the run that follows it. */
+void dump_no_ops_after(struct dump *d, struct kmeta_source *source,
+                       const struct kmeta_batch *batch);
 
 /* ---- tail.c ---- */
 

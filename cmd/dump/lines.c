@@ -113,7 +113,9 @@ bool dump_print_usual(struct dump *d, struct printed_batch *printed,
 	const size_t start = out->size;
 	size_t at;
 
-	if (d->format == DUMP_ARROW || d->fold_noops || printed->damage || d->has_short_lines)
+	if (d->format == DUMP_ARROW || d->fold.count ||
+	    (d->fold_noops && record->type == KMETA_NO_OP_RECORD) || printed->damage ||
+	    d->has_short_lines)
 		return false;
 	dump_announce(d, printed);
 	at = out->size;

@@ -2,6 +2,7 @@
 /* source.c: reads one input of kmeta-dump, and reports damage between batches. */
 #include <stdlib.h>
 #include <string.h>
+#include <unistd.h>
 
 #include "base/quote.h"
 #include "crew.h"
@@ -67,7 +68,8 @@ static void dump_learn_names(struct dump *d, int64_t first_offset)
 		                     .progress = d->common.progress.wanted ? common_progress : NULL,
 		                     .context = &d->common };
 
-	if (!d->topics)
+	/* The search for the tail prints nothing, so only a filter can need names. */
+	if (!d->topics || (d->is_counting && !d->matcher))
 		return;
 	names_learn(&names, d->common.address, first_offset);
 	dump_settle_names(d);
@@ -128,7 +130,9 @@ static bool dump_wait(struct dump *d, struct kmeta_source *source)
 	struct kmeta_finding finding;
 	enum kmeta_status status = KMETA_END;
 
-	dump_print_fold(d);
+	if (!d->holds_fold)
+		dump_print_fold(d);
+	d->holds_fold = isatty(STDOUT_FILENO);
 	if (d->arrow)
 		kmeta_arrow_flush(d->arrow, &d->common.out.buffer);
 	while (status == KMETA_END && output_flush(&d->common.out) && hosts_keep_up(&d->common))
@@ -195,6 +199,8 @@ static void dump_source(struct dump *d, struct kmeta_source *source)
 			common_report(&d->common, &finding);
 			going = false;
 		}
+		if (status == KMETA_OK && going)
+			dump_no_ops_after(d, source, &batch);
 		progress_step(&d->common.progress, source);
 	}
 }

@@ -29,6 +29,7 @@ enum kmeta_status dump_find_tail(struct dump *d, struct kmeta_source *backwards,
 		}
 		is_first = false;
 		dump_records(d, &whole);
+		dump_no_ops_after(d, backwards, &batch);
 		d->common.out.buffer.size = kept;
 	}
 	/* Records that are lost before the first match might have matched too. */

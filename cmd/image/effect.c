@@ -222,7 +222,7 @@ static const char *choose_settings(struct effect_sheet *s)
 		if (filter_wants_broker(filter, s->settings.scopes.at[n].broker))
 			node_set_add(&s->brokers, s->settings.scopes.at[n].broker);
 	if (!s->names_resources && !filter->brokers.count)
-		add_asked_topics(s, filter->topics.count == 1 ? filter->topics.at->text : "*");
+		add_asked_topics(s, filter->topics.count == 1 ? filter->topics.at[0]->text : "*");
 	s->names_resources |= filter->topics.count > 0;
 	image_say_absent_topics(s->sheet.i);
 	node_set_sort(&s->brokers);
@@ -272,7 +272,7 @@ static enum kmeta_status choose_access(struct effect_sheet *s, struct kmeta_find
 	}
 	names_resources = s->names_resources;
 	for (size_t w = 0; w < topics->count && !names_resources; w++)
-		take_resource_word(s, topics->at[w].text);
+		take_resource_word(s, topics->at[w]->text);
 	return access_open(&s->access, i->state, principal, i->host, why);
 }
 

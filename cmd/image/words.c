@@ -201,7 +201,9 @@ void image_release_words(struct image *i)
 const struct topic *image_named_topic(const struct image *i)
 {
 	const struct kmeta_filter *filter = i->common.filter;
-	struct topic_word *word = i->words.count ? &i->words.at->topic : filter->topics.at;
+	struct topic_word *word = i->words.count         ? &i->words.at->topic
+	                          : filter->topics.count ? filter->topics.at[0]
+	                                                 : NULL;
 
 	if (i->words.count + filter->topics.count != 1 || filter->not_topics.count ||
 	    filter->brokers.count || !word->text || word->is_glob || word->partition)
@@ -255,7 +257,7 @@ bool image_say_absent_topics(struct image *i)
 	bool has_said = false;
 
 	for (size_t n = 0; n < filter->topics.count; n++) {
-		struct topic_word *word = &filter->topics.at[n];
+		struct topic_word *word = filter->topics.at[n];
 		struct kmeta_buffer path = { 0 };
 
 		if (word->has_met || image_topic_of_word(i->state, word) ||

@@ -102,6 +102,38 @@ static void sum_effects(struct kmeta_effects *sum, const struct kmeta_effects *m
 	}
 }
 
+/* The description of an ACL says more than its ID. */
+static const char *about_of_event(const struct kmeta_story_event *event)
+{
+	const bool is_acl =
+		event->cause == KMETA_CAUSE_ACL_ADDED || event->cause == KMETA_CAUSE_ACL_REMOVED;
+
+	return is_acl && strstr(event->detail, "principal=") ? "" : event->about;
+}
+
+/* Adds the operation of an ACL that is otherwise the same as that of the line. False: it is not. */
+static bool join_acl_operation(struct line *line, const char *detail)
+{
+	static const char key[] = " operation=";
+	const char *operation = strstr(detail, key), *rest;
+	char *joined;
+	size_t size;
+
+	if (!operation || strlen(line->detail) > 2 * DETAIL_SIZE)
+		return false;
+	operation += strlen(key);
+	if (strncmp(line->detail, detail, (size_t)(operation - detail)) != 0)
+		return false;
+	size = strcspn(operation, " ");
+	rest = strchr(line->detail + (operation - detail), ' ');
+	if (!rest || strcmp(rest, operation + size) != 0 ||
+	    asprintf(&joined, "%.*s,%s", (int)(rest - line->detail), line->detail, operation) < 0)
+		return false;
+	free(line->detail);
+	line->detail = joined;
+	return true;
+}
+
 /*
  * Adds the description of an event to a line. For several entities there is none, unless it is the
  * same for all brokers. False: out of memory.
@@ -113,11 +145,13 @@ static bool fold_detail(struct line *line, const struct kmeta_story_event *event
 	bool is_long;
 	char *joined;
 
-	if (!line->detail[0] && !event->detail[0])
+	if ((!line->detail[0] && !event->detail[0]) ||
+	    (!line->about[0] && join_acl_operation(line, event->detail)))
 		return true;
 	size = strlen(line->detail);
 	is_long = size + strlen(event->detail) > DETAIL_SIZE;
-	line->is_of_several = line->is_of_several || strcmp(line->about, event->about) != 0;
+	line->is_of_several =
+		line->is_of_several || strcmp(line->about, about_of_event(event)) != 0;
 	if (line->is_of_several) {
 		if (event->broker < 0 || strcmp(line->detail, event->detail) != 0)
 			line->detail[0] = '\0';
@@ -275,7 +309,7 @@ void lines_add(struct lines *lines, const struct kmeta_story_event *event)
 		               .back = -1,
 		               .absences = report_is_absence(event),
 		               .away = report_is_absence(event),
-		               .about = strdup(event->about),
+		               .about = strdup(about_of_event(event)),
 		               .detail = strdup(event->detail) };
 	if (!line->about || !line->detail) {
 		release_line(line);

@@ -307,6 +307,7 @@ static enum kmeta_status history_step(struct history *h, struct kmeta_finding *w
 		return h->has_begun ? history_batch(h, why) : begin_in_file(h, why);
 	case STEP_BATCH_END:
 		h->damaged = false;
+		steps_skip_no_ops(&h->steps, h->steps.until, h->image);
 		return rewind_is_over(h->image, h->steps.end_offset)
 		               ? load_complete(h->image, h->options.dialect, why)
 		               : KMETA_OK;

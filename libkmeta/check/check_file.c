@@ -639,6 +639,25 @@ static bool ends_before(const struct checker *c, const struct kmeta_batch *batch
 	       source_is_past(c->f->until, batch);
 }
 
+/* The reader has checked the no-ops that repeat a batch. Only an index or the replay may need one. */
+static void pass_checked_no_ops(struct checker *c, const struct kmeta_batch *batch)
+{
+	struct check_file *f = c->f;
+	struct no_op_limit limit = { batch->last_offset, INT64_MAX };
+	int64_t count;
+
+	if (batch->size != NO_OP_BATCH || batch->last_offset < 0 || !c->ahead || f->is_checkpoint ||
+	    f->is_nameless || !f->epochs.count ||
+	    f->epochs.at[f->epochs.count - 1].epoch != batch->epoch)
+		return;
+	limit.offset += index_check_distance(&c->index, batch);
+	count = f->observer ? f->observer->skip_no_ops(f->observer->context, batch, c->ahead, limit)
+	                    : ahead_skip_no_ops(c->ahead, limit);
+	f->last_offset += count;
+	f->batches += count;
+	f->records += decodes(f) ? count : 0;
+}
+
 static enum kmeta_status check_stream(struct checker *c)
 {
 	struct loss *lost = &c->f->lost;
@@ -667,6 +686,7 @@ static enum kmeta_status check_stream(struct checker *c)
 				break;
 			if (check_batch(c, &batch, &why) != KMETA_OK)
 				return check_fail(c, &why);
+			pass_checked_no_ops(c, &batch);
 		}
 		report_bytes(c);
 	}

@@ -20,6 +20,9 @@ struct check_observer {
 	/* the next record is the first one of a checkpoint, or of a log: see struct kmeta_seam */
 	void (*turned)(void *context, const struct kmeta_seam *seam,
 	               const struct kmeta_batch *batch);
+	/* calls ahead_skip_no_ops() after a batch, as far as the replay allows */
+	int64_t (*skip_no_ops)(void *context, const struct kmeta_batch *batch, struct ahead *ahead,
+	                       struct no_op_limit limit);
 	/* the image that the records change; may be NULL */
 	const struct kmeta_image *image;
 	void *context;

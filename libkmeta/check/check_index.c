@@ -128,6 +128,17 @@ void index_check_batch(struct index_check *c, const struct kmeta_batch *batch)
 	}
 }
 
+int64_t index_check_distance(const struct index_check *c, const struct kmeta_batch *batch)
+{
+	const int64_t to_offset = c->offsets.waiting
+	                                  ? (c->offsets.second - batch->position) / batch->size
+	                                  : INT64_MAX;
+	const int64_t to_time =
+		(c->times.waiting ? c->times.second : INT64_MAX) - batch->last_offset;
+
+	return to_offset < to_time ? to_offset : to_time;
+}
+
 static void close_index(struct index_check *c, struct index_file *file, bool damaged,
                         const char *message)
 {

@@ -34,6 +34,9 @@ struct index_check {
 void index_check_open(struct index_check *c, const char *segment, struct findings *findings);
 void index_check_batch(struct index_check *c, const struct kmeta_batch *batch);
 
+/* How many batches like this one, with one record each, can follow it up to the next entry. */
+int64_t index_check_distance(const struct index_check *c, const struct kmeta_batch *batch);
+
 /* "damaged": part of the segment could not be read, so do not report entries without a batch. */
 void index_check_close(struct index_check *c, bool damaged);
 

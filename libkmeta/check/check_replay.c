@@ -223,9 +223,36 @@ static void turned(void *context, const struct kmeta_seam *seam, const struct km
 	begin_behind(m, seam->end_offset);
 }
 
+/* Stops before the next checkpoint, where a replay starts or is compared. */
+static int64_t skip_replayed_no_ops(void *context, const struct kmeta_batch *batch,
+                                    struct ahead *ahead, struct no_op_limit limit)
+{
+	struct replay_check *m = context;
+	const struct logdir_files *checkpoints = m->rejoin.dir ? &m->rejoin.dir->checkpoints : NULL;
+	struct kmeta_batch run = *batch;
+	size_t next = m->next_checkpoint;
+	int64_t count;
+
+	if (m->image && m->image->in_transaction)
+		return 0;
+	while (checkpoints && next < checkpoints->count &&
+	       checkpoints->at[next].offset <= batch->last_offset)
+		next++;
+	if (checkpoints && next < checkpoints->count &&
+	    checkpoints->at[next].offset <= limit.offset)
+		limit.offset = checkpoints->at[next].offset - 1;
+	count = ahead_skip_no_ops(ahead, limit);
+	run.last_offset += count;
+	run.size *= count;
+	if (count)
+		batch_done(m, &run);
+	return count;
+}
+
 struct check_observer replay_check_observer(struct replay_check *m)
 {
-	return (struct check_observer){ replay_record, batch_done, lost, turned, m->image, m };
+	return (struct check_observer){ replay_record,        batch_done, lost, turned,
+		                        skip_replayed_no_ops, m->image,   m };
 }
 
 /* ---- comparing checkpoints with the log ---- */

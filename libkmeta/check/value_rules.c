@@ -211,8 +211,12 @@ static void apply_value_rule(const struct applied *a)
 
 	for (size_t i = 0; i < fields->count; i += fields->at[i].span) {
 		const char *name = fields->at[i].schema->name;
-		const char *rest = behind_array(a->rule->field, name);
+		const char *rest;
 
+		/* Comparing the first letter here avoids most calls. */
+		if (*name != *a->rule->field)
+			continue;
+		rest = behind_array(a->rule->field, name);
 		if (rest)
 			check_rule_elements(a, i, rest);
 		else if (!strcmp(a->rule->field, name))

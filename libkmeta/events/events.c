@@ -455,6 +455,14 @@ static enum kmeta_status complete_story_state(struct kmeta_story *s, struct kmet
 	                                                             : finding_memory(why);
 }
 
+static void extend_no_op_event(struct kmeta_story *s)
+{
+	struct open_event *open = &s->runs.events[s->runs.current];
+
+	if (open->is_open && open->event.cause == KMETA_CAUSE_NO_OP)
+		open->event.records += steps_skip_no_ops(&s->steps, s->steps.until, s->image);
+}
+
 /* DAMAGED: records are missing, on which later events depend. "after_gap" may then be set. */
 static inline enum kmeta_status story_record(struct kmeta_story *s, struct kmeta_finding *why)
 {
@@ -467,6 +475,9 @@ static inline enum kmeta_status story_record(struct kmeta_story *s, struct kmeta
 		if (step == STEP_BATCH_END && rewind_is_over(s->image, s->steps.end_offset) &&
 		    complete_story_state(s, why) != KMETA_OK)
 			return KMETA_FAILED;
+		if (step == STEP_BATCH_END && s->steps.batch.size == NO_OP_BATCH &&
+		    !s->options.parts_count)
+			extend_no_op_event(s);
 		if (step == STEP_GAP && s->steps.end_offset) {
 			meet_gap(s, why);
 			return KMETA_DAMAGED;

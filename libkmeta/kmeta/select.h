@@ -30,7 +30,8 @@ KMETA_API void kmeta_topics_free(struct kmeta_topics *topics);
  * Learns from a decoded record: TOPIC_RECORD adds a name, REMOVE_TOPIC_RECORD removes it, except in
  * a transaction, which may be aborted. The call ignores records for which kmeta_topics_wants() is
  * false, and their "fields". Pass every record of the stream in order, before you print it: the
- * name of a removed topic stays known until the next call. Names are copied.
+ * name of a removed topic stays known until the next call. Names are copied. ACLs are learned in
+ * the same way, so that text and filters can identify one that is removed.
  *
  * False: out of memory. Only the name in this record is then unknown.
  */

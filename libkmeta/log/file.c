@@ -592,6 +592,32 @@ static enum kmeta_status file_take(struct log_file *f, struct kmeta_batch *batch
 	return trust(f, batch, why);
 }
 
+size_t file_take_no_ops(struct log_file *f, int64_t last_time, struct no_op *run)
+{
+	const struct no_op_limit limit = { f->wanted->offsets.last,
+		                           last_time < f->wanted->times.last
+		                                   ? last_time
+		                                   : f->wanted->times.last };
+	struct stream *s = &f->stream;
+	struct kmeta_batch last;
+	size_t count;
+
+	if (f->pending != NO_OP_BATCH)
+		return 0;
+	count = no_ops_scan(&f->no_op_crcs, (struct kmeta_bytes){ stream_at(s), s->end - s->start },
+	                    limit, run);
+	if (!count)
+		return 0;
+	/* The last batch of the run is now the pending one. */
+	stream_skip(s, (int64_t)count * NO_OP_BATCH);
+	batch_read_header(&last, stream_at(s));
+	f->next_offset = offset_after(last.last_offset);
+	if (f->sequence)
+		f->sequence->next =
+			(struct log_mark){ f->next_offset, last.max_timestamp, last.epoch };
+	return count;
+}
+
 /* ---- seeking an offset ---- */
 
 /* True if the file has no batch before "offset". */

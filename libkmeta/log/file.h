@@ -5,6 +5,7 @@
 
 #include "log/sequence.h"
 #include "log/stream.h"
+#include "record/no_ops.h"
 
 extern const struct file_window file_whole;
 
@@ -26,6 +27,7 @@ struct log_file {
 	int64_t lost_size; /* the size of the damaged batch; 0: its length is wrong */
 	bool is_found; /* the next sound batch was found, but skipped ranges are still to report */
 	int64_t named_end; /* after the last unreadable range that was reported */
+	struct no_op_crcs no_op_crcs;
 };
 
 /* "name" and "wanted" are borrowed; "member" as for stream_open(). */
@@ -37,6 +39,9 @@ void file_close(struct log_file *f);
 /* Does the same as kmeta_source_next(), for one file. */
 KMETA_CHECKED enum kmeta_status file_next(struct log_file *f, struct kmeta_batch *batch,
                                           struct kmeta_finding *why);
+
+/* Does the same as source_take_no_ops(), up to a time. */
+size_t file_take_no_ops(struct log_file *f, int64_t last_time, struct no_op *run);
 
 /* The position where the next file_next() begins. */
 int64_t file_position(const struct log_file *f);

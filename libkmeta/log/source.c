@@ -534,6 +534,17 @@ enum kmeta_status kmeta_source_next(struct kmeta_source *source, struct kmeta_ba
 	return KMETA_DAMAGED;
 }
 
+size_t source_take_no_ops(struct kmeta_source *source, struct no_op *run)
+{
+	if (source->spliced.splice)
+		return 0;
+	if (source->backwards)
+		return run ? 0 : reverse_skip_no_ops(&source->reverse);
+	return file_take_no_ops(
+		&source->file,
+		source->until.kind == KMETA_POINT_TIME ? source->until.value : INT64_MAX, run);
+}
+
 void kmeta_source_progress(const struct kmeta_source *source, int64_t *done, int64_t *total)
 {
 	const struct stream *stream = &source->file.stream;

@@ -4,6 +4,7 @@
 #define KMETA_LOG_SOURCE_H
 
 #include "log/sequence.h"
+#include "record/no_ops.h"
 
 /*
  * Does the same as kmeta_source_open(). In either direction, kmeta_source_next() then also returns
@@ -18,6 +19,13 @@ KMETA_CHECKED enum kmeta_status source_open_asking(struct kmeta_source **source,
 
 /* Has kmeta_source_next() report this before the end. */
 void source_end_with(struct kmeta_source *source, const struct kmeta_finding *loss);
+
+/*
+ * Call it after kmeta_source_next() has returned OK. If that batch is a no-op, consumes some of the
+ * valid no-op batches that follow it, and returns their number; see no_ops_scan(). The batch stays
+ * valid. Backwards, "run" must be NULL, and the oldest batch of a run is never consumed.
+ */
+size_t source_take_no_ops(struct kmeta_source *source, struct no_op *run);
 
 /* What such a source has seen so far. */
 const struct sequence *source_sequence(const struct kmeta_source *source);

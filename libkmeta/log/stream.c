@@ -261,6 +261,22 @@ void stream_seek(struct stream *s, int64_t position)
 	s->position = position;
 }
 
+void stream_seek_back(struct stream *s, int64_t position)
+{
+	const int64_t before = position < CHUNK / 2 ? position : CHUNK / 2;
+
+	s->position -= (int64_t)s->start;
+	s->start = 0;
+	if (position < s->position) {
+		stream_seek(s, position - before);
+		stream_need(s, (size_t)before);
+	}
+	stream_seek(s, position);
+	/* Zeros in the window may stand for bad sectors that were forgotten. */
+	if (s->unreadable.error)
+		stream_forget(s);
+}
+
 void stream_forget(struct stream *s)
 {
 	if (!s->seekable)

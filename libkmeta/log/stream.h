@@ -113,6 +113,9 @@ int64_t stream_hole(const struct stream *s);
 /* Moves to a position of a seekable stream. */
 void stream_seek(struct stream *s, int64_t position);
 
+/* The same for a reader that moves backwards: keeps the bytes before the position in the window. */
+void stream_seek_back(struct stream *s, int64_t position);
+
 /* Empties the window of a seekable stream, so that its bytes are read again. */
 void stream_forget(struct stream *s);
 

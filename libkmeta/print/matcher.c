@@ -57,12 +57,10 @@ static bool may_spell(const struct kmeta_filter *f, struct kmeta_bytes name)
 static bool words_have_topic(const struct topic_words *words, struct kmeta_bytes name,
                              const uint8_t *id)
 {
-	bool has = false;
+	const struct subject topic = subject_of_topic(name, id);
 
-	for (size_t i = 0; i < words->count; i++)
-		has |= (name.data || words->at[i].is_id) &&
-		       topic_word_has_topic(&words->at[i], name, id, (struct topic_names){ 0 });
-	return has;
+	return (name.data || words->others_count) &&
+	       topic_words_have(words, &topic, true, (struct topic_names){ 0 });
 }
 
 static unsigned judge_name(const void *context, struct kmeta_bytes name)

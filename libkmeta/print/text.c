@@ -13,6 +13,7 @@
 #include "print/text_values.h"
 #include "record/kind.h"
 #include "select/timestamp.h"
+#include "select/topics.h"
 
 /* Keeps text of the last record, since consecutive records often have the same time and epoch. */
 struct kmeta_text {
@@ -25,6 +26,7 @@ struct kmeta_text {
 	unsigned flags;
 	struct kmeta_buffer moment;
 	struct text_plans plans;
+	struct kmeta_fields acl; /* that the current record removes */
 };
 
 static void put_fraction(struct kmeta_buffer *out, int milliseconds)
@@ -191,8 +193,10 @@ struct kmeta_text *kmeta_text_new(void)
 
 void kmeta_text_free(struct kmeta_text *text)
 {
-	if (text)
-		kmeta_buffer_release(&text->moment);
+	if (!text)
+		return;
+	kmeta_buffer_release(&text->moment);
+	kmeta_fields_release(&text->acl);
 	free(text);
 }
 
@@ -202,8 +206,13 @@ void kmeta_text(struct kmeta_buffer *out, struct kmeta_text *text, const struct 
 	kmeta_text_head(out, text, line->record->offset, line->record->timestamp,
 	                line->batch->epoch, flags);
 	if (line->fields) {
+		struct kmeta_line shown = *line;
+
 		text_type(out, line->fields->schema, flags);
-		text_summary(out, text_plan_of(&text->plans, line->fields->schema), line, flags);
+		if (!line->fields->unknown_count &&
+		    topics_removed_acl(line->topics, line->fields, &text->acl))
+			shown.fields = &text->acl;
+		text_summary(out, text_plan_of(&text->plans, shown.fields->schema), &shown, flags);
 		buffer_char(out, ' ');
 	} else {
 		put_unknown_type(out, line->record, flags);

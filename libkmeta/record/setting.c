@@ -72,13 +72,10 @@ const char *setting_near(struct kmeta_bytes name)
 {
 	const char *near = NULL;
 
-	for (size_t i = 0; i < settings_count; i++) {
-		const int differences = setting_distance(settings[i].name, name);
-
-		if (!differences)
-			return NULL;
-		if (differences == 1)
+	if (setting_find(SETTING_ANY, name))
+		return NULL;
+	for (size_t i = 0; i < settings_count; i++)
+		if (setting_distance(settings[i].name, name) == 1)
 			near = settings[i].name;
-	}
 	return near;
 }

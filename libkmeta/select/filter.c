@@ -8,6 +8,7 @@
 #include "base/finding.h"
 #include "base/typed.h"
 #include "record/kind.h"
+#include "record/short_types.h"
 #include "select/filter.h"
 #include "select/window.h"
 
@@ -28,13 +29,6 @@ struct kmeta_filter *kmeta_filter_new(void)
 	return &whole->filter;
 }
 
-static void free_topic_words(struct topic_words *words)
-{
-	for (size_t i = 0; i < words->count; i++)
-		free(words->at[i].text);
-	free(words->at);
-}
-
 static void free_words(struct words *words)
 {
 	for (size_t i = 0; i < words->count; i++)
@@ -53,8 +47,8 @@ void kmeta_filter_free(struct kmeta_filter *filter)
 	free(filter->epochs.at);
 	free(filter->partitions.at);
 	free(filter->brokers.at);
-	free_topic_words(&filter->topics);
-	free_topic_words(&filter->not_topics);
+	topic_words_release(&filter->topics);
+	topic_words_release(&filter->not_topics);
 	free_words(&filter->greps);
 	free(filter);
 }
@@ -174,15 +168,9 @@ static uint64_t types_of_word(bool control, const char *word)
 static enum kmeta_status add_topic_word(struct kmeta_filter *f, struct topic_words *words,
                                         struct value value, struct kmeta_finding *why)
 {
-	struct topic_word *at = realloc(words->at, (words->count + 1) * sizeof(*at));
-
-	if (!at)
+	if (!topic_words_add(words, (struct kmeta_bytes){ (const uint8_t *)value.at, value.size }))
 		return finding_memory(why);
-	words->at = at;
-	if (!topic_word_parse(&at[words->count],
-	                      (struct kmeta_bytes){ (const uint8_t *)value.at, value.size }))
-		return finding_memory(why);
-	f->names_partitions |= at[words->count++].partition != NULL;
+	f->names_partitions |= words->at[words->count - 1]->partition != NULL;
 	return KMETA_OK;
 }
 
@@ -199,6 +187,7 @@ static enum kmeta_status parse_type(struct types *types, const char *term, struc
                                     struct kmeta_finding *why)
 {
 	char pattern[64];
+	const char *whole;
 	int64_t number;
 	uint64_t metadata, control;
 	bool is_defined = false;
@@ -222,6 +211,12 @@ static enum kmeta_status parse_type(struct types *types, const char *term, struc
 	if (!metadata && !control) {
 		metadata = types_of_word(false, pattern);
 		control = types_of_word(true, pattern);
+	}
+	/* ACL, SCRAM and TOKEN are also kinds of entities, which take precedence. */
+	whole = metadata || control ? NULL : type_whole_name(bytes_of(pattern));
+	if (whole) {
+		metadata = matching_types(false, whole);
+		control = matching_types(true, whole);
 	}
 	for (int32_t type = FILTER_TYPES; type < kmeta_types_end(); type++) {
 		if (!kmeta_type_name(false, type) ||

@@ -30,11 +30,6 @@ struct words {
 	size_t count;
 };
 
-struct topic_words {
-	struct topic_word *at;
-	size_t count;
-};
-
 /* What a filter has met, in any thread. */
 struct filter_tally {
 	_Atomic int64_t only_id,

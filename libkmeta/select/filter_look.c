@@ -96,23 +96,11 @@ bool kmeta_filter_record(const struct kmeta_filter *filter, const struct kmeta_b
 
 /* ---- subjects ---- */
 
-/* Tries all words, so that each learns whether it has matched. */
-static bool words_have(const struct topic_words *words, const struct subject *s, bool any_partition,
-                       struct topic_names names)
-{
-	bool has = false;
-
-	for (size_t i = 0; i < words->count; i++)
-		has |= topic_word_has_topic(&words->at[i], s->name, s->id, names) &&
-		       (any_partition || topic_word_has_partition(&words->at[i], s->partition));
-	return has;
-}
-
 static bool words_have_prefix(const struct topic_words *words, struct kmeta_bytes prefix,
                               struct topic_names names)
 {
 	for (size_t i = 0; i < words->count; i++)
-		if (!words->at[i].partition && topic_word_has_prefix(&words->at[i], prefix, names))
+		if (!words->at[i]->partition && topic_word_has_prefix(words->at[i], prefix, names))
 			return true;
 	return false;
 }
@@ -121,8 +109,8 @@ enum filter_answer filter_judge_topic(const struct kmeta_filter *f, const struct
                                       struct topic_names names)
 {
 	if (s->reach == REACH_ONE_TOPIC)
-		return (!f->topics.count || words_have(&f->topics, s, false, names)) &&
-		                       !words_have(&f->not_topics, s, false, names)
+		return (!f->topics.count || topic_words_have(&f->topics, s, false, names)) &&
+		                       !topic_words_have(&f->not_topics, s, false, names)
 		               ? FILTER_YES
 		               : FILTER_NO;
 	if (!f->topics.count || s->reach == REACH_ALL_TOPICS)
@@ -137,16 +125,19 @@ bool filter_wants_topic(const struct kmeta_filter *filter, struct kmeta_bytes na
 {
 	const struct subject s = subject_of_topic(name, id);
 
-	return (!filter->topics.count || words_have(&filter->topics, &s, true, names)) &&
-	       !words_have(&filter->not_topics, &s, false, names);
+	return (!filter->topics.count || topic_words_have(&filter->topics, &s, true, names)) &&
+	       !topic_words_have(&filter->not_topics, &s, false, names);
 }
 
 bool kmeta_filter_has_met(const struct kmeta_filter *filter, struct kmeta_bytes topic)
 {
-	for (size_t i = 0; i < filter->topics.count; i++)
-		if (filter->topics.at[i].has_met && bytes_are(topic, filter->topics.at[i].text))
+	const struct topic_word *named = topic_words_find(&filter->topics, topic);
+
+	for (size_t i = 0; i < filter->topics.others_count && !named; i++)
+		if (filter->topics.others[i]->has_met &&
+		    bytes_are(topic, filter->topics.others[i]->text))
 			return true;
-	return false;
+	return named && named->has_met;
 }
 
 bool filter_has_number(const struct ranges *ranges, struct kmeta_bytes numbers)
@@ -205,7 +196,9 @@ bool kmeta_filter_fields(const struct kmeta_filter *filter, const struct kmeta_t
                          const struct kmeta_fields *fields)
 {
 	const struct topic_names names = topic_names_learned(topics);
-	const struct subject subject = subject_of_record(fields, names);
+	struct kmeta_fields acl = { 0 };
+	const struct subject subject =
+		subject_of_record(topics_removed_acl(topics, fields, &acl) ? &acl : fields, names);
 	const bool is_wanted = filter_judge(filter, &subject, names) == FILTER_YES;
 
 	if (topics && topics_known_from(topics) > 0) {
@@ -213,6 +206,7 @@ bool kmeta_filter_fields(const struct kmeta_filter *filter, const struct kmeta_t
 		if (!filter->tally->has_snapshot && topics_known_from(topics) < INT64_MAX)
 			filter->tally->has_snapshot = true;
 	}
+	kmeta_fields_release(&acl);
 	return is_wanted;
 }
 
@@ -233,8 +227,8 @@ enum filter_answer filter_judge_entity(const struct kmeta_filter *filter,
 static void count_id_words(const struct topic_words *words, struct topic_names names, size_t *ids,
                            size_t *nameless)
 {
-	for (size_t i = 0; i < words->count; i++) {
-		const struct topic_word *w = &words->at[i];
+	for (size_t i = 0; i < words->others_count; i++) {
+		const struct topic_word *w = words->others[i];
 
 		*ids += w->has_met_id;
 		*nameless += w->is_id && !(names.of_id && names.of_id(names.context, w->id).data);

@@ -24,7 +24,7 @@ static bool learn_batch(const struct names *n, const struct kmeta_batch *batch,
 
 	while (kmeta_batch_next(batch, &cursor, &record, &ignored) == KMETA_OK) {
 		if (!kmeta_topics_wants(&record) ||
-		    (n->backwards && record.type != KMETA_TOPIC_RECORD) ||
+		    (n->backwards && !topics_is_creation(&record)) ||
 		    kmeta_decode(n->dialect, &record, fields, &ignored) != KMETA_OK)
 			continue;
 		if (n->lost && record.type == KMETA_REMOVE_TOPIC_RECORD &&
@@ -64,7 +64,8 @@ static int64_t learn_from(const struct names *n, const char *address, bool regul
 		if (status == KMETA_OK && !bytes)
 			first = batch_is_start(&batch) ? 0 : batch.base_offset;
 		bytes += status == KMETA_OK ? batch.size : 0;
-		if (status == KMETA_OK && !learn_batch(n, &batch, &fields))
+		if (status == KMETA_OK && !source_take_no_ops(source, NULL) &&
+		    !learn_batch(n, &batch, &fields))
 			break;
 		is_whole &= status != KMETA_DAMAGED || why.code == KMETA_ZERO_TAIL;
 		kmeta_source_progress(source, &done, &total);

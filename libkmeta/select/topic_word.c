@@ -97,3 +97,59 @@ bool topic_word_has_prefix(const struct topic_word *word, struct kmeta_bytes pre
 	return bytes_begin_with(own.data ? own : plain, prefix) ||
 	       (word->is_glob && bytes_begin_with(prefix, plain));
 }
+
+/* ---- lists ---- */
+
+static bool word_is_name(const void *word, const void *name)
+{
+	return is_word_for_name(word, *(const struct kmeta_bytes *)name);
+}
+
+struct topic_word *topic_words_find(const struct topic_words *words, struct kmeta_bytes name)
+{
+	return name.data && words->names.count
+	               ? table_find(&words->names, table_hash(0, name.data, name.size),
+	                            word_is_name, &name)
+	               : NULL;
+}
+
+bool topic_words_add(struct topic_words *words, struct kmeta_bytes text)
+{
+	struct topic_word *word = malloc(sizeof(*word));
+
+	if (!word || !ARRAY_RESERVE(words->at, words->capacity, words->count + 1) ||
+	    !ARRAY_RESERVE(words->others, words->others_capacity, words->others_count + 1) ||
+	    !topic_word_parse(word, text)) {
+		free(word);
+		return false;
+	}
+	words->at[words->count++] = word;
+	if (word->is_glob || word->is_id || word->partition ||
+	    topic_words_find(words, bytes_of(word->text)) ||
+	    !table_add(&words->names, table_hash(0, word->text, word->plain), word))
+		words->others[words->others_count++] = word;
+	return true;
+}
+
+void topic_words_release(struct topic_words *words)
+{
+	for (size_t i = 0; i < words->count; i++) {
+		free(words->at[i]->text);
+		free(words->at[i]);
+	}
+	free(words->at);
+	free(words->others);
+	table_release(&words->names);
+}
+
+bool topic_words_have(const struct topic_words *words, const struct subject *s, bool any_partition,
+                      struct topic_names names)
+{
+	struct topic_word *named = topic_words_find(words, s->name);
+	bool has = named && note_met(&named->has_met);
+
+	for (size_t i = 0; i < words->others_count; i++)
+		has |= topic_word_has_topic(words->others[i], s->name, s->id, names) &&
+		       (any_partition || topic_word_has_partition(words->others[i], s->partition));
+	return has;
+}

@@ -5,6 +5,7 @@
 
 #include <stdatomic.h>
 
+#include "base/table.h"
 #include "select/subject.h"
 
 enum { TOPIC_ID_SIZE = 16 };
@@ -35,5 +36,25 @@ bool topic_word_has_partition(const struct topic_word *word, int64_t partition);
 /* True if a topic that the word means may begin with the prefix. */
 bool topic_word_has_prefix(const struct topic_word *word, struct kmeta_bytes prefix,
                            struct topic_names names);
+
+/* A list of words, in which plain names are found by their hash. Initialize it with zeros. */
+struct topic_words {
+	struct topic_word **at;
+	size_t count, capacity;
+	struct table names;
+	struct topic_word **others; /* globs, IDs, partitions and repeated names */
+	size_t others_count, others_capacity;
+};
+
+/* False: out of memory. */
+KMETA_CHECKED bool topic_words_add(struct topic_words *words, struct kmeta_bytes text);
+void topic_words_release(struct topic_words *words);
+
+/* Returns the word that is just this name, or NULL. */
+struct topic_word *topic_words_find(const struct topic_words *words, struct kmeta_bytes name);
+
+/* True if a word means the subject. Each such word learns that it has matched. */
+bool topic_words_have(const struct topic_words *words, const struct subject *s, bool any_partition,
+                      struct topic_names names);
 
 #endif

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* topics.c: learns the names of topics from the records of a stream. */
+/* topics.c: learns the names of topics, and the contents of ACLs, from the records of a stream. */
 #include "select/topics.h"
 
 #include <stdlib.h>
@@ -7,6 +7,9 @@
 
 #include "base/chars.h"
 #include "base/table.h"
+#include "record/decode.h"
+#include "record/encode.h"
+#include "record/kind.h"
 
 /*
  * Kafka's longest name has 249 bytes (Topic.MAX_NAME_LENGTH). Much longer ones come from damaged
@@ -21,6 +24,7 @@ struct topic {
 	uint16_t size;
 	uint8_t marks;
 	bool is_simple;
+	bool is_acl; /* "name" is the value of its record */
 	uint8_t name[];
 };
 
@@ -42,6 +46,8 @@ struct kmeta_topics {
 	bool removed;        /* the next call drops "removed_id" */
 	bool in_transaction; /* keep removed names, since the transaction may be aborted */
 	uint8_t removed_id[ID_SIZE];
+	uint64_t removed_hash;
+	struct kmeta_buffer acl; /* scratch */
 };
 
 struct kmeta_topics *kmeta_topics_new(void)
@@ -72,6 +78,7 @@ void kmeta_topics_free(struct kmeta_topics *topics)
 		free(topics->own.table.slots[i].value);
 	table_release(&topics->own.table);
 	table_release(&topics->own.marked);
+	kmeta_buffer_release(&topics->acl);
 	free(topics);
 }
 
@@ -141,35 +148,62 @@ static void drop(struct names *names, uint64_t hash, struct topic *topic)
 	free(topic);
 }
 
-static struct topic *make_topic(const struct names *names, const uint8_t *id,
-                                struct kmeta_bytes name, uint64_t place)
+/* An ID that a record creates or removes. */
+struct lesson {
+	const uint8_t *id;       /* NULL: the record has none */
+	uint64_t hash;           /* inverted for an ACL, so that it never matches a topic */
+	struct kmeta_bytes name; /* "data" NULL: a removal */
+	bool is_acl;
+};
+
+static struct lesson lesson_of(struct kmeta_topics *t, const struct kmeta_record *record,
+                               const struct kmeta_fields *fields)
 {
-	struct topic *topic = malloc(sizeof(*topic) + name.size);
+	const bool adds_acl = record->type == KMETA_ACCESS_CONTROL_ENTRY_RECORD;
+	struct lesson l = { .is_acl = adds_acl ||
+		                      record->type == KMETA_REMOVE_ACCESS_CONTROL_ENTRY_RECORD };
+
+	l.id = fields_bytes(fields, l.is_acl ? "id" : "topicId").data;
+	if (!l.id)
+		return l;
+	l.hash = l.is_acl ? ~topic_hash(t, l.id) : topic_hash(t, l.id);
+	t->acl.size = 0;
+	if (adds_acl)
+		encode_fields(&t->acl, kind_newest_schema(KMETA_ACL), fields);
+	l.name = adds_acl && !t->acl.failed ? kmeta_buffer_bytes(&t->acl)
+	                                    : fields_bytes(fields, "name");
+	return l;
+}
+
+static struct topic *make_topic(const struct names *names, const struct lesson *l, uint64_t place)
+{
+	struct topic *topic = malloc(sizeof(*topic) + l->name.size);
 
 	if (!topic)
 		return NULL;
-	memcpy(topic->id, id, ID_SIZE);
-	memcpy(topic->name, name.data, name.size);
-	topic->size = (uint16_t)name.size;
+	memcpy(topic->id, l->id, ID_SIZE);
+	memcpy(topic->name, l->name.data, l->name.size);
+	topic->size = (uint16_t)l->name.size;
 	topic->place = place;
-	topic->is_simple = scalar_is_simple(name);
-	topic->marks = names->judge ? (uint8_t)names->judge(names->context, name) : 0;
+	topic->is_simple = scalar_is_simple(l->name);
+	topic->is_acl = l->is_acl;
+	topic->marks =
+		names->judge && !l->is_acl ? (uint8_t)names->judge(names->context, l->name) : 0;
 	return topic;
 }
 
-static void remove_topic(struct kmeta_topics *t, const uint8_t *id)
+static void remove_topic(struct kmeta_topics *t)
 {
-	const uint64_t hash = topic_hash(t, id);
-	struct topic *topic = find_id(&t->names->table, hash, id);
+	struct topic *topic = find_id(&t->names->table, t->removed_hash, t->removed_id);
 
 	if (topic)
-		drop(t->names, hash, topic);
+		drop(t->names, t->removed_hash, topic);
 }
 
-static bool add_topic(struct kmeta_topics *t, const uint8_t *id, struct kmeta_bytes name)
+static bool add_topic(struct kmeta_topics *t, const struct lesson *l)
 {
-	const uint64_t hash = topic_hash(t, id);
-	struct topic *topic = find_id(&t->names->table, hash, id);
+	const uint64_t hash = l->hash;
+	struct topic *topic = find_id(&t->names->table, hash, l->id);
 
 	/* kmeta_topics_foresee() has learned it. */
 	if (topic && topic->place == t->place) {
@@ -178,9 +212,9 @@ static bool add_topic(struct kmeta_topics *t, const uint8_t *id, struct kmeta_by
 	}
 	if (topic)
 		drop(t->names, hash, topic);
-	if (name.size > LONGEST_NAME)
+	if (l->name.size > LONGEST_NAME)
 		return true;
-	topic = make_topic(t->names, id, name, t->place);
+	topic = make_topic(t->names, l, t->place);
 	if (!topic)
 		return false;
 	if (!table_add(&t->names->table, hash, topic)) {
@@ -205,11 +239,11 @@ bool kmeta_topics_wants(const struct kmeta_record *record)
 bool kmeta_topics_learn(struct kmeta_topics *topics, const struct kmeta_record *record,
                         const struct kmeta_fields *fields)
 {
-	const struct kmeta_field *id, *name;
+	struct lesson l;
 
 	if (topics->removed) {
 		topics->removed = false;
-		remove_topic(topics, topics->removed_id);
+		remove_topic(topics);
 	}
 	if (!kmeta_topics_wants(record))
 		return true;
@@ -218,20 +252,18 @@ bool kmeta_topics_learn(struct kmeta_topics *topics, const struct kmeta_record *
 		topics->place++;
 		return true;
 	}
-	if (record->type != KMETA_TOPIC_RECORD && record->type != KMETA_REMOVE_TOPIC_RECORD) {
+	if (TRANSACTION_TYPES >> record->type & 1) {
 		topics->in_transaction = record->type == KMETA_BEGIN_TRANSACTION_RECORD;
 		return true;
 	}
-	id = kmeta_fields_find(fields, "topicId");
-	name = kmeta_fields_find(fields, "name");
-	if (!id)
-		return true;
-	if (record->type == KMETA_TOPIC_RECORD)
-		return !name || add_topic(topics, id->value.bytes.data, name->value.bytes);
-	if (topics->in_transaction)
-		return true;
-	topics->removed = true;
-	memcpy(topics->removed_id, id->value.bytes.data, ID_SIZE);
+	l = lesson_of(topics, record, fields);
+	if (l.name.data)
+		return add_topic(topics, &l);
+	if (l.id && !topics->in_transaction) {
+		topics->removed = true;
+		topics->removed_hash = l.hash;
+		memcpy(topics->removed_id, l.id, ID_SIZE);
+	}
 	return true;
 }
 
@@ -239,19 +271,13 @@ bool kmeta_topics_foresee(struct kmeta_topics *topics, const struct kmeta_record
                           const struct kmeta_fields *fields)
 {
 	struct names *names = topics->names;
-	const struct kmeta_field *id = kmeta_fields_find(fields, "topicId");
-	const struct kmeta_field *name = kmeta_fields_find(fields, "name");
+	const struct lesson l = lesson_of(topics, record, fields);
 	struct topic *topic;
-	uint64_t hash;
 
-	if (record->type != KMETA_TOPIC_RECORD || !id || !name ||
-	    name->value.bytes.size > LONGEST_NAME)
+	if (!l.name.data || l.name.size > LONGEST_NAME || find_id(&names->table, l.hash, l.id))
 		return false;
-	hash = topic_hash(topics, id->value.bytes.data);
-	if (find_id(&names->table, hash, id->value.bytes.data))
-		return false;
-	topic = make_topic(names, id->value.bytes.data, name->value.bytes, names->end);
-	if (!topic || topic->marks || !add_beside_readers(&names->table, hash, topic)) {
+	topic = make_topic(names, &l, names->end);
+	if (!topic || topic->marks || !add_beside_readers(&names->table, l.hash, topic)) {
 		free(topic);
 		return false;
 	}
@@ -286,13 +312,31 @@ bool kmeta_topics_next(const struct kmeta_topics *topics, size_t *at, struct kme
 	while (*at < table->capacity) {
 		const struct topic *topic = topic_in(&table->slots[(*at)++]);
 
-		if (!topic || topic->place >= topics->place)
+		if (!topic || topic->is_acl || topic->place >= topics->place)
 			continue;
 		*id = (struct kmeta_bytes){ topic->id, ID_SIZE };
 		*name = (struct kmeta_bytes){ topic->name, topic->size };
 		return true;
 	}
 	return false;
+}
+
+bool topics_removed_acl(const struct kmeta_topics *topics, const struct kmeta_fields *fields,
+                        struct kmeta_fields *acl)
+{
+	struct kmeta_finding ignored; /* then the ACL is known only by its ID */
+	const struct topic *known;
+	const uint8_t *id;
+
+	if (!topics || !fields->schema ||
+	    fields->schema->type != KMETA_REMOVE_ACCESS_CONTROL_ENTRY_RECORD)
+		return false;
+	id = fields_bytes(fields, "id").data;
+	known = id ? find_id(&topics->names->table, ~topic_hash(topics, id), id) : NULL;
+	return known && known->place < topics->place &&
+	       encode_reread(kind_newest_schema(KMETA_ACL),
+	                     (struct kmeta_bytes){ known->name, known->size }, acl,
+	                     &ignored) == KMETA_OK;
 }
 
 struct kmeta_bytes topics_simple_name(const struct kmeta_topics *topics, const uint8_t *id,

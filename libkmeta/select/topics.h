@@ -37,10 +37,25 @@ bool topics_are_marked(const struct kmeta_topics *topics, const void *context);
 /* Returns the marks of the topic with this id. 0: none, or the name is unknown. */
 unsigned topics_marks(const struct kmeta_topics *topics, const uint8_t *id);
 
+/* Decodes the ACL that a record removes. False: it is another record, or the ACL is unknown. */
+bool topics_removed_acl(const struct kmeta_topics *topics, const struct kmeta_fields *fields,
+                        struct kmeta_fields *acl);
+
+/* True for the records that give an ID its name or content. */
+static inline bool topics_is_creation(const struct kmeta_record *record)
+{
+	return !record->control && (record->type == KMETA_TOPIC_RECORD ||
+	                            record->type == KMETA_ACCESS_CONTROL_ENTRY_RECORD);
+}
+
+#define TRANSACTION_TYPES                                                          \
+	(1 << KMETA_BEGIN_TRANSACTION_RECORD | 1 << KMETA_END_TRANSACTION_RECORD | \
+	 1 << KMETA_ABORT_TRANSACTION_RECORD)
+
 /* The types of kmeta_topics_wants(), as bits. */
-#define TOPICS_WANTED_TYPES                                                                   \
-	((uint64_t)(1 << KMETA_TOPIC_RECORD | 1 << KMETA_REMOVE_TOPIC_RECORD |                \
-	            1 << KMETA_BEGIN_TRANSACTION_RECORD | 1 << KMETA_END_TRANSACTION_RECORD | \
-	            1 << KMETA_ABORT_TRANSACTION_RECORD))
+#define TOPICS_WANTED_TYPES                                                    \
+	((uint64_t)(1 << KMETA_TOPIC_RECORD | 1 << KMETA_REMOVE_TOPIC_RECORD | \
+	            1 << KMETA_ACCESS_CONTROL_ENTRY_RECORD |                   \
+	            1 << KMETA_REMOVE_ACCESS_CONTROL_ENTRY_RECORD | TRANSACTION_TYPES))
 
 #endif

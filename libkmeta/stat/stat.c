@@ -464,13 +464,13 @@ static bool count_record(struct counter *c, const struct ahead_record *r)
 	        (count_topic(c, record) && count_broker(c, record) && note_controller(c, record)));
 }
 
-static void count_size(struct kmeta_stats *stats, int64_t size)
+static void count_size(struct kmeta_stats *stats, int64_t size, int64_t batches)
 {
 	size_t i = 0;
 
 	while (i + 1 < KMETA_STAT_SIZES && size >> (i + 1))
 		i++;
-	stats->batch_sizes[i]++;
+	stats->batch_sizes[i] += batches;
 	if (size > stats->largest_batch)
 		stats->largest_batch = size;
 }
@@ -482,7 +482,7 @@ static void count_batch(struct counter *c, const struct kmeta_batch *batch)
 	stats->batches++;
 	stats->bytes += batch->size;
 	stats->compressed_batches += (batch->attributes & KMETA_BATCH_CODEC) != 0;
-	count_size(stats, batch->size);
+	count_size(stats, batch->size, 1);
 	stat_count_time(&c->times, batch);
 	if (stats->first_offset < 0) {
 		stats->first_offset = batch->base_offset;
@@ -519,6 +519,27 @@ static void begin_counted_batch(struct counter *c, const struct kmeta_batch *bat
 		count_batch(c, batch);
 }
 
+/* Counts the no-ops that repeat the last batch within its time bucket. */
+static void count_no_op_run(struct counter *c)
+{
+	struct kmeta_batch run = c->steps.batch;
+	const struct kmeta_point end = { .kind = KMETA_POINT_TIME,
+		                         .value = stat_bucket_end(&c->times, run.max_timestamp) };
+
+	run.count = (int32_t)steps_skip_no_ops(&c->steps, end, NULL);
+	if (!run.count)
+		return;
+	run.size *= run.count;
+	c->stats->records += run.count;
+	c->stats->batches += run.count;
+	c->stats->bytes += run.size;
+	c->stats->types[c->last_type].count.records += run.count;
+	c->stats->types[c->last_type].count.bytes +=
+		run.count * (int64_t)c->steps.record.record->value.size;
+	count_size(c->stats, NO_OP_BATCH, run.count);
+	stat_count_time(&c->times, &run);
+}
+
 /* Reports damage and counts the records around it. */
 static enum kmeta_status count_log(struct counter *c)
 {
@@ -531,6 +552,9 @@ static enum kmeta_status count_log(struct counter *c)
 			return finding_memory(c->why);
 		if (step == STEP_BATCH)
 			begin_counted_batch(c, &c->steps.batch);
+		if (step == STEP_BATCH_END && c->steps.batch.size == NO_OP_BATCH &&
+		    !c->choice.filter && c->seam.side == KMETA_SIDE_LOG)
+			count_no_op_run(c);
 		if (step == STEP_DAMAGE && c->options.report)
 			c->options.report(c->options.context, c->why);
 	}

@@ -87,6 +87,13 @@ void stat_count_time(struct stat_times *t, const struct kmeta_batch *batch)
 	          &(struct kmeta_count){ batch->count, batch->size });
 }
 
+int64_t stat_bucket_end(const struct stat_times *t, int64_t time)
+{
+	if (time < t->start || time >= t->start + FINE_TIMES * t->width)
+		return time;
+	return round_down(time, t->width, t->start) + t->width - 1;
+}
+
 void stat_tell_times(const struct stat_times *t, struct kmeta_stats *stats)
 {
 	int64_t last = 0, width = t->width, start;

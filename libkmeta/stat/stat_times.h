@@ -24,6 +24,9 @@ struct stat_times {
  */
 void stat_count_time(struct stat_times *t, const struct kmeta_batch *batch);
 
+/* Returns the last time in the bucket of a time that was counted. */
+int64_t stat_bucket_end(const struct stat_times *t, int64_t time);
+
 /* Writes the result, with the narrowest buckets that are enough for the log. */
 void stat_tell_times(const struct stat_times *t, struct kmeta_stats *stats);
 

@@ -37,6 +37,8 @@ struct ahead {
 	const struct block *block;  /* the current one; NULL: none yet */
 	size_t stretch;             /* in the current block */
 	size_t next_record;
+	size_t no_ops;             /* how many of the stretch have been passed */
+	struct kmeta_record no_op; /* the last of them */
 	struct expectation expectation;
 	struct kmeta_fields fields;
 	struct kmeta_record record; /* of a partition; it has no key and no headers */
@@ -167,6 +169,7 @@ static const struct stretch *next_stretch(struct ahead *a)
 		a->expectation = (struct expectation){ 0 };
 	}
 	a->next_record = at_hand(a)->begin;
+	a->no_ops = 0;
 	prefetch_later(at_hand(a));
 	return at_hand(a);
 }
@@ -179,12 +182,41 @@ static bool is_over(const struct ahead *a)
 	return a->ring.threaded && s && (s->status == KMETA_END || s->status == KMETA_FAILED);
 }
 
+static void repeat_no_op(struct ahead *a, const struct stretch *s, struct kmeta_batch *batch)
+{
+	*batch = s->batch;
+	no_ops_advance(batch, a->block->no_ops + s->first_no_op, ++a->no_ops);
+	a->next_record = s->begin;
+	a->no_op = a->block->records[a->block->entries[s->begin].index].record;
+	a->no_op.offset = batch->base_offset;
+	a->no_op.timestamp = batch->max_timestamp;
+	a->no_op.position += batch->position - s->batch.position;
+	a->no_op.value_position += batch->position - s->batch.position;
+}
+
+int64_t ahead_skip_no_ops(struct ahead *ahead, struct no_op_limit limit)
+{
+	const struct stretch *s = at_hand(ahead);
+	const size_t first = ahead->no_ops;
+	size_t next = first + 1;
+
+	while (next < s->no_ops && s->batch.base_offset + (int64_t)next < limit.offset &&
+	       ahead->block->no_ops[s->first_no_op + next].time <= limit.time)
+		next++;
+	ahead->no_ops = next - 1;
+	return (int64_t)(ahead->no_ops - first);
+}
+
 enum kmeta_status ahead_batch(struct ahead *ahead, struct kmeta_batch *batch,
                               struct kmeta_finding *why)
 {
 	const struct stretch *s = at_hand(ahead);
 	bool passing = !is_over(ahead);
 
+	if (s && ahead->no_ops < s->no_ops) {
+		repeat_no_op(ahead, s, batch);
+		return KMETA_OK;
+	}
 	while (passing) {
 		passing = s && s->goes_on;
 		s = next_stretch(ahead);
@@ -259,7 +291,7 @@ enum kmeta_status ahead_record(struct ahead *ahead, struct ahead_record *record,
 		if (!s)
 			return finding_memory(why);
 	}
-	if (a->image)
+	if (a->image && !a->no_ops)
 		likely = image_expect_next(a->image, &a->expectation, a->block->expected,
 		                           a->next_record, a->block->entries_count);
 	else if (a->topics)
@@ -282,7 +314,7 @@ enum kmeta_status ahead_record(struct ahead *ahead, struct ahead_record *record,
 	}
 	r = &a->block->records[entry->index];
 	prefetch_later(r);
-	record->record = &r->record;
+	record->record = a->no_ops ? &a->no_op : &r->record;
 	record->schema = r->schema;
 	record->fields = fields_of(a, r);
 	if (r->fault >= 0)

@@ -33,6 +33,12 @@ KMETA_CHECKED enum kmeta_status ahead_batch(struct ahead *ahead, struct kmeta_ba
                                             struct kmeta_finding *why);
 
 /*
+ * After a no-op batch, skips those that repeat it, and returns their number. The next batch is then
+ * still a no-op within the limit, so callers see both ends of what was skipped.
+ */
+int64_t ahead_skip_no_ops(struct ahead *ahead, struct no_op_limit limit);
+
+/*
  * From some later batch on, decodes only records for which "wants" returns true. Others come
  * without schema and fields.
  */

@@ -6,6 +6,7 @@
 #include <string.h>
 
 #include "base/buffer.h"
+#include "log/source.h"
 
 enum {
 	ENOUGH_FIELDS = 1 << 14,
@@ -178,6 +179,21 @@ static void read_batch(struct block *b, struct block_reader *r, struct stretch *
 		r->batch.records = (struct kmeta_bytes){ 0 };
 }
 
+/* A no-op that cannot be decoded needs a finding for each record. */
+static void add_no_op_run(struct block *b, struct block_reader *r, struct stretch *s)
+{
+	s->no_ops = 0;
+	if (s->batch.size != NO_OP_BATCH || s->status != KMETA_OK || r->in_batch ||
+	    b->faults_count || b->no_memory)
+		return;
+	if (!b->no_ops)
+		b->no_ops = malloc(BLOCK_NO_OPS * sizeof(*b->no_ops));
+	if (b->no_ops)
+		s->no_ops = (uint32_t)source_take_no_ops(r->source, b->no_ops + b->no_ops_count);
+	s->first_no_op = b->no_ops_count;
+	b->no_ops_count += s->no_ops;
+}
+
 /* ---- blocks ---- */
 
 struct block *block_new(void)
@@ -203,13 +219,15 @@ void block_free(struct block *block)
 	free(block->entries);
 	free(block->faults);
 	free(block->bytes);
+	free(block->no_ops);
 	free(block);
 }
 
 static bool takes_more(const struct block *b, const struct block_reader *r)
 {
 	return !r->ended && !r->lent && !b->no_memory && !has_enough(b, r) &&
-	       b->bytes_count <= ROOM - COPIED_BATCH && b->stretches_count < BLOCK_BATCHES;
+	       b->bytes_count <= ROOM - COPIED_BATCH && b->stretches_count < BLOCK_BATCHES &&
+	       b->no_ops_count <= BLOCK_NO_OPS - NO_OPS_AT_ONCE;
 }
 
 void block_fill(struct block *block, struct block_reader *reader)
@@ -217,7 +235,7 @@ void block_fill(struct block *block, struct block_reader *reader)
 	struct block *b = block;
 
 	b->stretches_count = b->records_count = b->fields_count = b->entries_count = 0;
-	b->faults_count = b->bytes_count = 0;
+	b->faults_count = b->bytes_count = b->no_ops_count = 0;
 	b->no_memory = false;
 	do {
 		struct stretch *s = &b->stretches[b->stretches_count++];
@@ -228,6 +246,7 @@ void block_fill(struct block *block, struct block_reader *reader)
 			read_batch(b, reader, s);
 		s->batch = reader->batch;
 		fill_records(b, reader, s);
+		add_no_op_run(b, reader, s);
 	} while (takes_more(b, reader));
 	kmeta_source_progress(reader->source, &b->done, &b->total);
 }

@@ -4,10 +4,11 @@
 #define KMETA_STATE_BLOCK_H
 
 #include "kmeta/state.h"
+#include "record/no_ops.h"
 #include "state/expect.h"
 #include "state/partition_record.h"
 
-enum { BLOCK_BATCHES = 256 };
+enum { BLOCK_BATCHES = 256, BLOCK_NO_OPS = 3 * NO_OPS_AT_ONCE };
 
 /*
  * A record, with its fields in the block's array. "status" DAMAGED: no record, but the reason why
@@ -39,7 +40,8 @@ struct stretch {
 	enum kmeta_status status;
 	bool goes_on; /* the batch continues in the next block */
 	struct kmeta_batch batch;
-	size_t begin, end; /* of its entries in the block */
+	size_t begin, end;            /* of its entries in the block */
+	uint32_t first_no_op, no_ops; /* the batches that repeat this no-op, in the block's array */
 };
 
 struct block {
@@ -50,7 +52,9 @@ struct block {
 	struct block_record *records;
 	struct kmeta_field *fields;
 	struct kmeta_finding *faults;
-	uint8_t *bytes; /* of copied batches */
+	uint8_t *bytes;       /* of copied batches */
+	struct no_op *no_ops; /* NULL until the first no-op */
+	uint32_t no_ops_count;
 	size_t stretches_count, records_count, fields_count, entries_count, faults_count,
 		bytes_count;
 	size_t records_capacity, expected_capacity, fields_capacity, entries_capacity,

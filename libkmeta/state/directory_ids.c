@@ -38,7 +38,7 @@ static bool add_directory(struct directory_ids *ids, const uint8_t *id, uint64_t
 {
 	/* The system gives memory only to the pages in use. */
 	if (!ids->at)
-		ids->at = calloc(DIRECTORY_IDS, sizeof(*ids->at));
+		ids->at = malloc(DIRECTORY_IDS * sizeof(*ids->at));
 	if (!ids->at || !table_add(&ids->table, hash, ids->at[ids->count]))
 		return false;
 	memcpy(ids->at[ids->count++], id, DIRECTORY_ID);

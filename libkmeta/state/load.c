@@ -391,6 +391,10 @@ static enum kmeta_status read_segments(struct loader *l)
 			return status;
 		if (done && !depends_on_rest(l))
 			break;
+		/* A watcher may count the no-ops. */
+		if (step == STEP_BATCH && !done && !l->image->watcher.before &&
+		    !l->image->watcher.after)
+			steps_skip_no_ops(l->steps, l->point, l->image);
 	}
 	return KMETA_OK;
 }

@@ -4,6 +4,7 @@
 
 #include "base/buffer.h"
 #include "base/byte_set.h"
+#include "log/source.h"
 #include "record/decode.h"
 #include "record/encode.h"
 #include "record/kind.h"
@@ -352,7 +353,7 @@ bool old_settings_look_back(struct kmeta_image *image, const char *directory, co
 	status = kmeta_source_open(&source, directory, &window, &why);
 	while (room && status != KMETA_FAILED &&
 	       (status = kmeta_source_next(source, &batch, &why)) != KMETA_END)
-		if (status == KMETA_OK)
+		if (status == KMETA_OK && !source_take_no_ops(source, NULL))
 			room = look_back_at_batch(&k, &batch);
 	room = room && take_what_was_missed(&k);
 	kmeta_source_close(source);

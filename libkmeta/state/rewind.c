@@ -15,8 +15,8 @@
 #include "base/finding.h"
 #include "record/decode.h"
 #include "record/kind.h"
-#include "state/rules.h"
 #include "state/javamap.h"
+#include "state/rules.h"
 
 struct rewind {
 	struct kmeta_image *written; /* NULL: start over at the next batch */
@@ -213,6 +213,8 @@ static enum kmeta_status scan_writes(struct rewind *w, const struct kmeta_image 
 			steps_skip(steps);
 		if (step == STEP_BATCH)
 			epoch = steps->batch.epoch;
+		if (step == STEP_BATCH_END && w->written)
+			steps_skip_no_ops(steps, steps->until, w->written);
 	}
 	/* With another epoch, the snapshot is not the result of these records. */
 	return w->written && steps->end_offset == end.end_offset && epoch == end.epoch ? KMETA_OK

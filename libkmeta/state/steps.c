@@ -114,6 +114,34 @@ enum log_step steps_between(struct steps *s, struct kmeta_finding *why)
 	return STEP_BATCH;
 }
 
+static void limit_to_point(struct no_op_limit *limit, struct kmeta_point point)
+{
+	if (point.kind == KMETA_POINT_OFFSET && point.value <= limit->offset)
+		limit->offset = point.value - 1;
+	else if (point.kind == KMETA_POINT_TIME && point.value < limit->time)
+		limit->time = point.value;
+}
+
+int64_t steps_skip_no_ops(struct steps *s, struct kmeta_point point, struct kmeta_image *image)
+{
+	struct no_op_limit limit = { INT64_MAX, INT64_MAX };
+	int64_t count;
+
+	if (s->batch.size != NO_OP_BATCH || s->batch.base_offset < s->from ||
+	    s->end_offset != offset_after(s->batch.last_offset) ||
+	    (image && image->in_transaction) || (s->filter && s->filter->since_time > INT64_MIN))
+		return 0;
+	if (image && image->rewound.snapshot)
+		limit.offset = image->rewound.complete.end_offset - 1;
+	limit_to_point(&limit, point);
+	limit_to_point(&limit, s->until);
+	count = ahead_skip_no_ops(s->reader, limit);
+	s->end_offset += count;
+	if (image)
+		image->base_bytes += count * NO_OP_BATCH;
+	return count;
+}
+
 void steps_describe_gap(const struct steps *s, bool has_state_after, struct kmeta_finding *why)
 {
 	finding_set(why, KMETA_MISSING_RECORDS, "the records %lld to %lld are missing%s",

@@ -96,6 +96,12 @@ static inline void steps_skip(struct steps *s)
 	s->phase = PHASE_READ;
 }
 
+/*
+ * Call it between batches. Does the same as ahead_skip_no_ops(), but also stops before "point",
+ * "until" and the start of the filter. "image" is the one that the records would change, or NULL.
+ */
+int64_t steps_skip_no_ops(struct steps *s, struct kmeta_point point, struct kmeta_image *image);
+
 /* True if "until" is inside the batch, and before the record. */
 static inline bool steps_is_past(const struct steps *s)
 {

@@ -14,6 +14,8 @@
 #include "log/page_ahead.h"
 #include "log/pages.h"
 #include "record/batch.h"
+#include "record/kind.h"
+#include "select/topics.h"
 #include "state/ahead.h"
 #include "state/expect.h"
 #include "timeline/freeze.h"
@@ -208,19 +210,18 @@ static void load_state(struct kmeta_timeline *t, struct kmeta_point point)
 		t->image = NULL;
 }
 
-static void learn_names(struct kmeta_timeline *t)
+static void learn_names(struct kmeta_timeline *t, enum kmeta_entity_kind kind)
 {
-	const struct kmeta_record topic = { .type = KMETA_TOPIC_RECORD };
+	const struct kmeta_record record = { .type = kinds[kind].type };
 	struct kmeta_walk *walk = NULL;
 	struct kmeta_entity entity;
 	struct kmeta_finding ignored; /* names are optional */
 
-	if (!t->image ||
-	    kmeta_walk_open_kind(&walk, t->image, KMETA_TOPIC, NULL, 0, &ignored) != KMETA_OK)
+	if (!t->image || kmeta_walk_open_kind(&walk, t->image, kind, NULL, 0, &ignored) != KMETA_OK)
 		return;
 	pthread_mutex_lock(&t->lock);
 	while (kmeta_walk_next(walk, &entity, &ignored) == KMETA_OK)
-		if (!kmeta_topics_learn(t->topics, &topic, entity.fields))
+		if (!entity.unknown && !kmeta_topics_learn(t->topics, &record, entity.fields))
 			break;
 	pthread_mutex_unlock(&t->lock);
 	kmeta_walk_close(walk);
@@ -233,7 +234,8 @@ static void begin_state(struct kmeta_timeline *t)
 		return;
 	t->begun = true;
 	load_state(t, (struct kmeta_point){ .kind = KMETA_POINT_START });
-	learn_names(t);
+	learn_names(t, KMETA_TOPIC);
+	learn_names(t, KMETA_ACL);
 	if (t->image)
 		kept_states_offer(t->kept, t->image);
 	else
@@ -299,7 +301,7 @@ static bool learn_topic(struct kmeta_timeline *t, const struct kmeta_record *rec
 {
 	bool learned;
 
-	if (record->control || record->type != KMETA_TOPIC_RECORD)
+	if (!topics_is_creation(record))
 		return true;
 	pthread_mutex_lock(&t->lock);
 	learned = kmeta_topics_learn(t->topics, record, &t->fields);

@@ -171,3 +171,18 @@ load browse_terminal
 	send y
 	eventually says '^more than 100000 lines are selected: kmeta dump --offset=A..B'
 }
+
+@test "the log shows where the day changes" {
+	python3 "$BATS_TEST_DIRNAME/no_op_log.py" days.log '3600000*30'
+	press f 80x24 days.log
+	[[ $(grep -A 1 '^ *-- 2023-11-15 --' <<<"$output") == *' 2 00:13:20 NO_OP' ]]
+	press fG 80x12 days.log
+	shows '^ *-- 2023-11-16 --'
+	shows '^ +30 04:13:20 '
+}
+
+@test "a removed ACL is described, and a search finds it" {
+	press '/User:bob<Enter>n' 160x24
+	shows '^ +290 .* deny User:bob '
+	shows '^ offset 290 '
+}

@@ -128,6 +128,9 @@ readable() {
 		colors = {int(n) for n in re.findall(r'\x1b\[(?:\d+;)*38;5;(\d+)', text)}
 		behind = {int(n) for n in re.findall(r'\x1b\[(?:\d+;)*48;5;(\d+)', text)}
 		assert len(colors) >= fewest and min(colors) >= 16, colors
+		# Bars are reversed, and set the expected background as the colour of their text.
+		behind.remove(231 if ground else 16)
+		assert (16 if ground else 231) in colors, colors
 		assert len(behind) == 1, behind
 		for color in colors:
 		    assert contrast(lightness(color), ground) >= 4.5, (color, ground)

@@ -232,3 +232,17 @@ names_orders='(.type == "TOPIC_RECORD" and .data.name == "orders") or (.data.top
 		diff <(offsets --not-type="$one" "$log") <(offsets --not-type="$other" "$log")
 	done
 }
+
+@test "a removed ACL is described and found by its content" {
+	for options in --grep=User:bob --since=290 '--reverse --type=remove_acl' '--type=REMOVE_ACL --tail=1'; do
+		# shellcheck disable=SC2086 # words
+		"$KMETA_BIN/kmeta-dump" $options "$log" | grep -E '^ +290 .* deny User:bob from 10.0.0.1 write on topic pay prefixed id='
+	done
+	python3 - >acls.log <<-'END'
+		import sys
+		from kit import batches, made
+		grants = [made.acl(bytes([n]) * 16, 2, name, 3, 'User:a', '*', 3, 3) for n, name in enumerate(['one', 'two'])]
+		sys.stdout.buffer.write(batches.batch(grants + [b'\1\23\0' + bytes([n]) * 16 + b'\0' for n in range(2)]))
+	END
+	[ "$("$KMETA_BIN/kmeta-dump" --json --topic=two acls.log | jq .offset | xargs)" = '1 3' ]
+}

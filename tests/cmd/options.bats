@@ -213,7 +213,7 @@ offers() {
 		diff <(table "$name" '.options[] | if .letter then "-\(.letter)" else empty end' | sort) \
 			<(completes "$name" - | grep -v '^--')
 	done
-	offers "--not-topic= --not-type= --no-pager" kmeta-dump --no
+	offers "--not-topic= --not-type= --no-fold --no-pager" kmeta-dump --no
 	offers "--leaderless" kmeta-image "$log" --lea
 }
 

@@ -715,3 +715,14 @@ acts() {
 		"$KMETA_BIN/kmeta-image" "$log" | grep ": $(jq .summary.after.leaderless <<<"${lines[-1]}") without a leader"
 	done
 }
+
+@test "a removed ACL is named by its principal and operations" {
+	python3 - >acls.log <<-'END'
+		import sys
+		from kit import batches, made
+		grants = [made.acl(bytes([n]) * 16, 2, 'orders', 3, 'User:bob', '*', n, 3) for n in (3, 4)]
+		sys.stdout.buffer.write(batches.batch(grants + [b'\1\23\0' + bytes([n]) * 16 + b'\0' for n in (3, 4)]))
+	END
+	run "$KMETA_BIN/kmeta-report" acls.log
+	[[ $output == *'acl-removed (2 events)  principal=User:bob permissionType=allow operation=read,write '* ]]
+}

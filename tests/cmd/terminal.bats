@@ -210,10 +210,10 @@ said_by() {
 
 @test "a terminal that does not know its size has 24 rows" {
 	pager 'cat >paged'
-	on_terminal 0 0 'kmeta-dump --limit=23 "$log"'
+	on_terminal 0 0 'kmeta-dump --no-fold --limit=23 "$log"'
 	[ "${#lines[@]}" -eq 23 ]
 	[ ! -e paged ]
-	on_terminal 0 0 'kmeta-dump --limit=24 "$log"'
+	on_terminal 0 0 'kmeta-dump --no-fold --limit=24 "$log"'
 	[ "$(wc -l <paged)" -eq 24 ]
 }
 
@@ -233,11 +233,11 @@ said_by() {
 	pager 'cat >paged-by-less'
 	paged_by() {
 		rm -f paged-by*
-		on_terminal 999 10 "$1 kmeta-dump \"\$log\""
+		on_terminal 999 10 "$1 kmeta-dump --no-fold \"\$log\""
 		[ "$status" -eq 0 ]
 		ls paged-by* || { echo "$output" && false; }
 		[ "$(echo paged-by*)" = "$2" ]
-		diff <(kmeta-dump "$log") "$2"
+		diff <(kmeta-dump --no-fold "$log") "$2"
 	}
 	paged_by "" paged-by-less
 	paged_by "PAGER='tee paged-by-words'" paged-by-words
@@ -248,15 +248,15 @@ said_by() {
 
 @test "no pager: --no-pager, cat, an empty variable, a dumb terminal, --follow, --help" {
 	pager 'cat >paged'
-	for command in 'kmeta-dump --no-pager' 'PAGER=cat kmeta-dump' 'PAGER=less KMETA_PAGER=cat kmeta-dump' \
+	for command in 'kmeta-dump --no-fold --no-pager' 'PAGER=cat kmeta-dump' 'PAGER=less KMETA_PAGER=cat kmeta-dump' \
 		'PAGER= kmeta-dump' 'KMETA_PAGER= PAGER=less kmeta-dump' 'TERM=dumb kmeta-dump' 'TERM= kmeta-dump' \
-		'kmeta-dump --follow --limit=50'; do
+		'kmeta-dump --no-fold --follow --limit=50'; do
 		on_terminal 999 10 "$command \"\$log\" | cat; $command --limit=20 \"\$log\""
 		[ "$status" -eq 0 ]
 		[ ! -e paged ] || { echo "$command" && false; }
 		[ "${#lines[@]}" -ge 20 ]
 	done
-	on_terminal 999 10 'kmeta-dump --help'
+	on_terminal 999 10 'kmeta-dump --no-fold --help'
 	[[ $output == usage* ]]
 	on_terminal 999 10 'kmeta-diff -q "$log@100" "$log"'
 	[ "$status" -eq 1 ]
@@ -266,27 +266,27 @@ said_by() {
 
 @test "the settings of the user for less and lv are kept" {
 	pager 'cat >paged' 'echo "$LESS $LV" >told'
-	on_terminal 999 10 'LESS=R LV= kmeta-dump "$log"'
+	on_terminal 999 10 'LESS=R LV= kmeta-dump --no-fold "$log"'
 	[ "$(cat told)" = "R " ]
 }
 
 @test "a pager that cannot be started is reported, and the output is printed" {
-	on_terminal 999 10 'PAGER=no-such-pager kmeta-dump --limit=30 "$log"'
+	on_terminal 999 10 'PAGER=no-such-pager kmeta-dump --no-fold --limit=30 "$log"'
 	[ "$status" -eq 0 ]
 	[ "${lines[0]}" = "kmeta-dump: cannot start the pager 'no-such-pager': No such file or directory" ]
-	kmeta-dump --limit=30 "$log" >whole
+	kmeta-dump --no-fold --limit=30 "$log" >whole
 	diff whole <(tail -n +2 <<<"$output")
 }
 
 @test "messages go through the pager, in order, if standard error is a terminal" {
 	pager 'cat >paged'
-	on_terminal 999 10 'kmeta-dump "$TESTDATA"/faults/trailing-bytes/*.log "$log"'
+	on_terminal 999 10 'kmeta-dump --no-fold "$TESTDATA"/faults/trailing-bytes/*.log "$log"'
 	[ "$status" -eq 2 ]
 	[ -z "$output" ]
 	[[ $(sed -n 2p paged) == "kmeta-dump: "*"2 bytes after its last field" ]]
-	on_terminal 999 10 'kmeta-dump "$TESTDATA"/faults/trailing-bytes/*.log "$log" 2>messages'
+	on_terminal 999 10 'kmeta-dump --no-fold "$TESTDATA"/faults/trailing-bytes/*.log "$log" 2>messages'
 	[ "$status" -eq 2 ]
-	diff <(kmeta-dump "$TESTDATA"/faults/trailing-bytes/*.log "$log" 2>/dev/null) paged
+	diff <(kmeta-dump --no-fold "$TESTDATA"/faults/trailing-bytes/*.log "$log" 2>/dev/null) paged
 	[[ $(cat messages) == "kmeta-dump: "*"2 bytes after its last field" ]]
 }
 
@@ -322,4 +322,14 @@ said_by() {
 	pager 'cat >paged'
 	on_terminal 999 10 'kmeta-dump --progress=always -o json "$log"'
 	diff <(kmeta-dump -o json "$log") paged
+}
+
+@test "a terminal folds no-ops, unless they are asked for" {
+	on_terminal 999 0 'kmeta-dump --no-pager --tail=20 "$log@600"'
+	diff <(kmeta-dump --fold --tail=20 "$log@600") - <<<"$output"
+	[[ $output == *' folded, '* ]]
+	for option in --no-fold --type=NO_OP --grep=NO_OP --json; do
+		on_terminal 999 0 "kmeta-dump --no-pager --tail=20 $option \"\$log@600\""
+		diff <(kmeta-dump --tail=20 $option "$log@600") - <<<"$output"
+	done
 }

@@ -4,6 +4,8 @@
 
 #include <stdlib.h>
 
+#include "select/topics.h"
+
 enum { ID_SIZE = 16 };
 
 /* The tools for learning names. */
@@ -22,7 +24,7 @@ static bool names_in_batch(struct pupil *p, const struct kmeta_batch *batch)
 	bool good = true;
 
 	while (good && kmeta_batch_next(batch, &cursor, &record, &ignored) == KMETA_OK)
-		if (!record.control && record.type == KMETA_TOPIC_RECORD &&
+		if (topics_is_creation(&record) &&
 		    kmeta_decode(&p->dialect, &record, &p->fields, &ignored) == KMETA_OK)
 			good = kmeta_topics_learn(p->topics, &record, &p->fields);
 	return good;

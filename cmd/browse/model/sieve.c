@@ -22,6 +22,7 @@ enum {
 	LANE_TEXT = PHASES,
 	LANE_LONG_S,
 	LANE_KELVIN,
+	LANE_REMOVED_ACL,
 	LANE_IDS,
 	LANE_SHIFT = 21,
 	LANES_APART = 8, /* lanes with a bit of their own; others share one */
@@ -195,6 +196,9 @@ static void allow_folded(struct sieve *s)
 
 /* ---- names of topics ---- */
 
+/* The size, frame version and type of a record that removes an ACL. Its text comes from another record. */
+static const uint8_t removed_acl[] = { 2 * 20, 1, KMETA_REMOVE_ACCESS_CONTROL_ENTRY_RECORD };
+
 static bool word_is_at(const struct sieve *s, const uint8_t *bytes, size_t from, size_t size)
 {
 	for (size_t i = 0; i < size; i++)
@@ -247,6 +251,7 @@ bool sieve_make(struct sieve *sieve, const char *expression, bool caseless,
 	allow_text(sieve);
 	allow_ids(sieve);
 	allow_folded(sieve);
+	allow_bytes(sieve, LANE_REMOVED_ACL, removed_acl);
 	good = take_topics(sieve, kmeta_timeline_lock_topics(timeline));
 	kmeta_timeline_unlock_topics(timeline);
 	return good;
@@ -314,6 +319,8 @@ static bool fits_closely(const struct sieve *s, struct kmeta_bytes bytes, size_t
 	for (int phase = 0; phase < PHASES; phase++)
 		if (lanes >> phase & 1 && has_digits(s, bytes, at, phase))
 			return true;
+	if (lanes >> LANE_REMOVED_ACL & 1)
+		return true;
 	if (lanes >> LANE_TEXT & 1 && has_text(s, bytes, at))
 		return true;
 	if (lanes >> LANE_LONG_S & 3 && has_folded(s, bytes, at))

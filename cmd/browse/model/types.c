@@ -2,45 +2,14 @@
 /* types.c: short names for the types of records, for narrow columns. */
 #include "types.h"
 
+#include <ctype.h>
+
 #include "base/buffer.h"
-
-enum { WHOLE, SHORT };
-
-static const char *const short_types[][2] = {
-	{ "ABORT_TRANSACTION", "ABORT_TXN" },
-	{ "ACCESS_CONTROL", "OLD_ACL" },
-	{ "ACCESS_CONTROL_ENTRY", "ACL" },
-	{ "BEGIN_TRANSACTION", "BEGIN_TXN" },
-	{ "BROKER_REGISTRATION_CHANGE", "BROKER_CHANGE" },
-	{ "DELEGATION_TOKEN", "TOKEN" },
-	{ "END_TRANSACTION", "END_TXN" },
-	{ "PARTITION_CHANGE", "PART_CHANGE" },
-	{ "REGISTER_BROKER", "REG_BROKER" },
-	{ "REGISTER_CONTROLLER", "REG_CTRL" },
-	{ "REMOVE_ACCESS_CONTROL_ENTRY", "REMOVE_ACL" },
-	{ "REMOVE_DELEGATION_TOKEN", "REMOVE_TOKEN" },
-	{ "REMOVE_FEATURE_LEVEL", "REMOVE_LEVEL" },
-	{ "REMOVE_USER_SCRAM_CREDENTIAL", "REMOVE_SCRAM" },
-	{ "SNAPSHOT_FOOTER", "SNAP_FOOTER" },
-	{ "SNAPSHOT_HEADER", "SNAP_HEADER" },
-	{ "UNFENCE_BROKER", "UNFENCE" },
-	{ "UNREGISTER_BROKER", "UNREG_BROKER" },
-	{ "UNREGISTER_CONTROLLER", "UNREG_CTRL" },
-	{ "USER_SCRAM_CREDENTIAL", "SCRAM" },
-	{ "ZK_MIGRATION_STATE", "ZK_MIGRATION" },
-};
-
-static const char *other_name(struct kmeta_bytes name, int form)
-{
-	for (size_t i = 0; i < sizeof(short_types) / sizeof(short_types[0]); i++)
-		if (bytes_are(name, short_types[i][form]))
-			return short_types[i][!form];
-	return NULL;
-}
+#include "record/short_types.h"
 
 struct kmeta_bytes types_fit(struct kmeta_bytes name, size_t width)
 {
-	const char *shorter = name.size > width ? other_name(name, WHOLE) : NULL;
+	const char *shorter = name.size > width ? type_short_name(name) : NULL;
 
 	return shorter ? bytes_of(shorter) : name;
 }
@@ -53,7 +22,9 @@ char *types_spell_out(const char *text, bool is_expression)
 	for (bool goes_on = true; goes_on; goes_on = *text++) {
 		const size_t size = strcspn(text, is_expression ? " " : " =,");
 		const struct kmeta_bytes word = { (const uint8_t *)text, size };
-		const char *whole = is_type ? other_name(word, SHORT) : NULL;
+		const char *whole = is_type && size && isupper(word.data[size - 1])
+		                            ? type_whole_name(word)
+		                            : NULL;
 
 		if (whole && is_expression)
 			buffer_format(&out, "(?:%.*s|%s)%s", (int)size, text, whole,

@@ -22,7 +22,7 @@
  */
 enum { ESCAPE_DELAY = 500 };
 
-enum { RESTORE_LIMIT = 256, COPY_LIMIT = 1 << 20, DIM_PAIR = 2 * (CYAN + 1) };
+enum { RESTORE_LIMIT = 256, COPY_LIMIT = 1 << 20, DIM_PAIR = 2 * (CYAN + 1), BAR_PAIRS };
 
 struct terminal {
 	SCREEN *screen;
@@ -141,6 +141,8 @@ static short pair_of(const struct theme *theme, unsigned style)
 
 	if (style == STYLE_DIM && theme->dim)
 		return DIM_PAIR;
+	if (style & STYLE_BAR && color)
+		return (short)(BAR_PAIRS + color);
 	return style & STYLE_SELECTED && theme->selected ? (short)(color + CYAN + 1) : color;
 }
 
@@ -153,10 +155,13 @@ static void set_colors(struct terminal *t, enum ground ground)
 	if (t->theme && t->theme->dim)
 		init_pair(DIM_PAIR, t->theme->dim, -1);
 	for (unsigned i = 0; t->theme && i <= CYAN; i++) {
-		const short color = i ? t->theme->colors[i] : -1;
+		const short color = i ? t->theme->colors[i] : t->theme->text;
 
-		if (i)
+		/* Bars and selections set both colours, since the background may be a guess. */
+		if (i) {
 			init_pair(pair_of(t->theme, i), color, -1);
+			init_pair(pair_of(t->theme, i | STYLE_BAR), color, t->theme->ground);
+		}
 		if (t->theme->selected)
 			init_pair(pair_of(t->theme, i | STYLE_SELECTED), color, t->theme->selected);
 	}

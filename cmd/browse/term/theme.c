@@ -16,10 +16,10 @@ static const struct {
 	struct theme theme;
 } themes[] = {
 	/* red, green, yellow, blue, magenta, cyan */
-	{ GROUND_DARK, 256, { { 0, 203, 114, 221, 75, 176, 80 }, 237, 0 } },
-	{ GROUND_DARK, 8, { { 0, RED, GREEN, YELLOW, CYAN, MAGENTA, CYAN }, 0, 0 } },
-	{ GROUND_LIGHT, 256, { { 0, 124, 22, 94, 25, 90, 23 }, 253, 242 } },
-	{ GROUND_LIGHT, 8, { { 0, RED, BLUE, MAGENTA, BLUE, MAGENTA, BLUE }, 0, 0 } },
+	{ GROUND_DARK, 256, { { 0, 203, 114, 221, 75, 176, 80 }, 237, 0, 231, 16 } },
+	{ GROUND_DARK, 8, { { 0, RED, GREEN, YELLOW, CYAN, MAGENTA, CYAN }, 0, 0, 7, 0 } },
+	{ GROUND_LIGHT, 256, { { 0, 124, 22, 94, 25, 90, 23 }, 253, 242, 16, 231 } },
+	{ GROUND_LIGHT, 8, { { 0, RED, BLUE, MAGENTA, BLUE, MAGENTA, BLUE }, 0, 0, 0, 7 } },
 };
 
 /* "15;0", or "0;default;15": the background is after the last semicolon. */

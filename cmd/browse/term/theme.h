@@ -12,6 +12,7 @@ struct theme {
 	short colors[CYAN + 1]; /* for RED ... CYAN, as terminals number them */
 	short selected;         /* background of a selected line without the focus; 0: none */
 	short dim;              /* for dim text, since terminals cannot dim black; 0: none */
+	short text, ground;     /* the colours that the theme expects of the terminal */
 };
 
 /* Returns the background in the value of COLORFGBG, or AUTO. The value may be NULL. */

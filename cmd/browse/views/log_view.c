@@ -4,6 +4,7 @@
 #include <sys/param.h>
 
 #include "log_head.h"
+#include "select/timestamp.h"
 #include "way.h"
 
 /* The wrapped rows of a record are aligned with its time. */
@@ -133,6 +134,28 @@ static struct wrapped text_of_line(struct screen *s, const struct line *line,
 		                 .pattern = s->model->search.pattern };
 }
 
+/* Returns the date of a record, or an empty text for damage. */
+static struct time_text date_of_line(const struct screen *s, const struct line *line)
+{
+	struct time_text date = { "" };
+
+	if (!line->damage)
+		date = time_text_in(line->row->record.timestamp, s->model->flags & KMETA_SHOW_UTC);
+	date.at[strcspn(date.at, "T")] = '\0';
+	return date;
+}
+
+/* True if a row with the date precedes the line. This reads another line, so it may invalidate this one. */
+static bool starts_day(struct screen *s, const struct line *line)
+{
+	const struct time_text date = date_of_line(s, line);
+	struct line before;
+
+	return s->log_area.height > HEAD_ROWS + 1 && !line->damage &&
+	       rows_previous(s->model->rows, line->place, &before) == ROW_FOUND && !before.damage &&
+	       strcmp(date.at, date_of_line(s, &before).at) != 0;
+}
+
 static int height_of_line(struct screen *s, const struct line *line, int width)
 {
 	struct kmeta_buffer texts[2] = { 0 };
@@ -145,7 +168,7 @@ static int height_of_line(struct screen *s, const struct line *line, int width)
 	}
 	kmeta_buffer_release(&texts[0]);
 	kmeta_buffer_release(&texts[1]);
-	return height;
+	return height + starts_day(s, line);
 }
 
 /* Returns how many rows it takes. */
@@ -348,7 +371,15 @@ static void log_draw(struct screen *s, struct area area)
 	found = rows_at(s->model->rows, s->model->cursor.top, &line);
 	for (int row = 0; row < rows.height && found == ROW_FOUND; lines++) {
 		const struct kmeta_place place = line.place;
+		const bool has_date = starts_day(s, &line);
 
+		if (rows_at(s->model->rows, place, &line) != ROW_FOUND)
+			break;
+		if (has_date)
+			grid_format(&s->grid, rows, row++, STYLE_BOLD | (unsigned)BLUE, " -- %s --",
+			            date_of_line(s, &line).at);
+		if (row == rows.height)
+			break;
 		s->is_certain &= line.certain;
 		row += draw_log_line(s, rows, row, &line);
 		found = rows_next(s->model->rows, place, &line);

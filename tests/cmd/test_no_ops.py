@@ -1,0 +1,77 @@
+# SPDX-License-Identifier: Apache-2.0
+"""Compares the fast path for runs of no-ops with the plain path, also with a fault inside a run.
+
+The plain path reads a twin of each log, whose no-ops have the unused attribute byte of the record set.
+"""
+import re
+import struct
+
+from kit import made
+from kit.batches import METADATA, TIME, batch, batch_around, record
+from kit.commands import kmeta
+from kit.trials import lots, told
+
+NO_OP = record(b'\x01\x14\x00\x00')
+BODIES = {'fast': NO_OP, 'plain': NO_OP[:1] + b'\x01' + NO_OP[2:]}
+FAULTS = [None, 'crc', 'bit', 'gap', 'overlap', 'epoch', 'clock', 'times', 'producer', 'cut', 'index', None]
+FIRST = [made.feature('metadata.version', 20), made.topic('orders', b'\1' * 16)]
+
+
+def write_log(home, body, pauses, fault, place, bit):
+    """A pause of None stands for a config. The log has an index, and a snapshot inside a run."""
+    log, index, offset, time, state = bytearray(batch(FIRST)), b'', len(FIRST), TIME, []
+    for number, pause in enumerate(pauses):
+        here = fault if number == place else None
+        if number == len(pauses) // 3:
+            made.write_metadata(home, f'{offset:020}-0000000001.checkpoint', made.checkpoint([], FIRST + state, 1))
+        offset += {'gap': 3, 'overlap': -1}.get(here, 0)
+        time += -70000 if here == 'clock' else pause or 0
+        odd = {'epoch': {'epoch': 2}, 'times': {'first_time': time - 1}, 'producer': {'producer': 5}}.get(here, {})
+        if pause is None:
+            state = [made.config(2, 'orders', 'retention.ms', str(number))]
+        data = bytearray(batch_around(record(state[0]) if pause is None else body, 1, time, offset=offset, **odd))
+        if here in ('crc', 'bit'):
+            data[17 + bit // 8 % (4 if here == 'crc' else 55)] ^= 1 << bit % 8
+        if number % 57 == 56 or here == 'index':
+            index += struct.pack('>ii', offset + (here == 'index'), len(log))
+        log += data[:30] if here == 'cut' else data
+        offset += 1
+    made.write_metadata(home, f'{0:020}.log', log)
+    made.write_metadata(home, f'{0:020}.index', index)
+
+
+def answer(home, question):
+    done = kmeta(*question.split(), cwd=home, statuses=(0, 1, 2))
+    return done.returncode, re.sub(r'(?<=is |ys )[0-9a-f]{8}\b', 'CRC', (done.stdout + done.stderr).replace(str(home), '')).split('\n')
+
+
+def test_runs_give_the_same_answers(tmp_path):
+    for number, lot in lots(len(FAULTS)):
+        count = lot.choice([300, 5000])
+        pauses = lot.choices([None, 0, 500, 100000], [1, 10, 300, 1], k=count)
+        fault, place, bit = FAULTS[number % len(FAULTS)], lot.randrange(count // 2, count), lot.randrange(440)
+        for name, body in BODIES.items():
+            made.write_node(tmp_path / f'{number}{name}/n', 1)
+            write_log(tmp_path / f'{number}{name}/n', body, pauses, fault, place, bit)
+        a, b = sorted(lot.sample(range(count), 2))
+        for question in ['dump --json --salvage n', 'dump --fold --salvage n', 'dump --fold --reverse --salvage n',
+                         f'dump --fold --tail=2 n@{b}', f'dump --fold --offset=..{a},{b}.. n', f'dump -n {a} n',
+                         'dump --topic=orders n', 'dump --json --since=end-60s --until=end-9s n',
+                         'dump --fold --time=end-60s..end-9s n', 'stat --json n', f'stat --json --since={a} n@{b}',
+                         'report --json n', f'report --json --since={a} n@end-9s', f'image n@{b}', 'image n@end-20s',
+                         'image --problems n', f'history n@{b} orders', 'verify --json n', 'info --json n']:
+            with told(number, [fault, question]):
+                assert answer(tmp_path / f'{number}fast', question) == answer(tmp_path / f'{number}plain', question)
+
+
+def test_a_long_segment_is_read_backwards_in_blocks(tmp_path):
+    made.write_node(tmp_path / 'n', 1)
+    write_log(tmp_path / 'n', NO_OP, ([None] + [500] * 4999) * 10, None, 0, 0)
+    segment = tmp_path / 'n' / METADATA / f'{0:020}.log'
+    whole = segment.read_bytes()
+    # The reader searches for a batch about 1 MiB before the end.
+    for distance, size in [(0, 0), (500, 5), *(((1 << 20) + shift, 72) for shift in (-72, 0, 72)), (3 << 19, 9)]:
+        segment.write_bytes(whole[:len(whole) - distance - size] + whole[len(whole) - distance:])
+        forwards, backwards = (kmeta('dump', '--json', '--salvage', *words, segment, statuses=(0, 2)) for words in ([], ['--reverse']))
+        assert backwards.stdout.splitlines() == forwards.stdout.splitlines()[::-1]
+        assert backwards.returncode == forwards.returncode == (2 if size else 0)
