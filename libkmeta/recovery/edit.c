@@ -135,8 +135,10 @@ static enum kmeta_status take_text_input(struct recovery *s, const struct disk *
 enum kmeta_status recovery_find_edit(struct recovery *s, struct kmeta_finding *why)
 {
 	struct disk_list disks = { .at = array_new(s->logs.count, sizeof(struct disk *)) };
-	enum kmeta_status status = disks.at ? KMETA_OK : finding_memory(why);
+	enum kmeta_status status = KMETA_OK;
 
+	if (!disks.at)
+		return finding_memory(why);
 	for (size_t n = 0; status == KMETA_OK && n < s->logs.count; n++) {
 		struct disk *log = s->logs.at[n];
 

@@ -15,7 +15,8 @@ ALONE = ('--node-id=1', '--cluster-id=a1B2c3D4e5F6g7H8i9J0kQ')
 
 def edit(log, change):
     """`change` gets the type and the fields of each record of the newest snapshot, and returns True to remove it."""
-    records = [json.loads(line) for line in kmeta('dump', '--checkpoint', '--json', '--batch', '--show-secrets', log).stdout.splitlines()]
+    dump = kmeta('dump', '--checkpoint', '--json', '--batch', '--show-secrets', log).stdout
+    records = [json.loads(line) for line in dump.splitlines()]
     for each in records:
         del each['batch']['crc']
     Path('edited.json').write_text(''.join(json.dumps(each) + '\n' for each in records if not change(each['type'], each['data'])))
@@ -33,7 +34,7 @@ def recover(*words, status=0):
 
 
 def held():
-    return {line.split(',')[1] for line in kmeta('configs', '-o', 'csv', 'new').stdout.splitlines() if 'max.compaction.lag' in line}
+    return {row.split(',')[1] for row in kmeta('configs', '-o', 'csv', 'new').stdout.splitlines() if 'max.compaction.lag' in row}
 
 
 def is_config(kind, _data):

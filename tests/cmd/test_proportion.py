@@ -11,7 +11,8 @@ from kit.batches import METADATA, batch, end_of
 from kit.commands import CORPUS, TESTDATA, kmeta, run
 
 FULL = TESTDATA / 'real/kraft-4.3-full/node-1'
-UNTOUCHED = 'real', 'stories', 'incidents', 'departures', 'nodes', 'in-effect', 'applies', 'days', 'cases/overlapping-reassignments'
+UNTOUCHED = ('real', 'stories', 'incidents', 'departures', 'nodes', 'in-effect', 'applies', 'days',
+             'cases/overlapping-reassignments')
 
 
 def unpack(case):

@@ -254,7 +254,8 @@ def test_lines_without_the_metadata_of_records_get_the_offsets_of_their_batch():
     text = re.sub(r'(?m)^\| offset: .*?headerKeys: \[\]( payload.*)?.*', lambda found: found[1] or '', text_of(SEGMENT))
     assert objects_of(saved(text)) == objects_of('--offset=3..', SEGMENT)
     for path in (SEGMENT, SNAPSHOT):
-        text = re.sub(r'(?m)^\| offset: .*?headerKeys: \[\]( payload.*)?.*', lambda found: f'|{found[1]}' if found[1] else '', text_of(path))
+        text = re.sub(r'(?m)^\| offset: .*?headerKeys: \[\]( payload.*)?.*', lambda found: f'|{found[1]}' if found[1] else '',
+                      text_of(path))
         assert printed('topics', saved(text)) == printed('topics', path)
 
 
