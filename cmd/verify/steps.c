@@ -120,6 +120,15 @@ static void put_steps(struct verify *v, struct quorum *q)
 	plan_release(&plan);
 }
 
+static bool has_several_clusters(const struct quorum *q)
+{
+	for (size_t n = 1; q->histories.count > 1 && n < q->count; n++)
+		if (!*q->at[n]->cluster_id ||
+		    strcmp(q->at[n]->cluster_id, q->at[0]->cluster_id) != 0)
+			return true;
+	return false;
+}
+
 /* The steps for several disks depend on how they fit together. */
 static void find_steps_again(struct verify *v, const char *const *paths, size_t count)
 {
@@ -132,7 +141,7 @@ static void find_steps_again(struct verify *v, const char *const *paths, size_t 
 	q.verifying.judged = NULL;
 	if ((count == 1 || v->library.checks & KMETA_CHECK_NODES) &&
 	    quorum_judge_disks(&q, paths, count, &ignored) == KMETA_OK && q.count &&
-	    !(v->library.checksum_only && q.histories.count > 1))
+	    !(v->library.checksum_only && has_several_clusters(&q)))
 		put_steps(v, &q);
 	quorum_release(&q);
 }
