@@ -53,38 +53,28 @@ static bool lists_as_text(const struct diff *d)
 	return d->format == DIFF_TEXT && !d->stat && !d->name_only && !d->common.quiet;
 }
 
-/* Adds the further rows that a terminal needs for a long line. */
-static void measure_change(struct diff *d, const struct kmeta_change *change)
-{
-	enum { TALLEST_SCREEN = 1000 };
-	struct output *out = &d->common.out;
-	const size_t start = out->buffer.size;
-
-	if (!out->width || d->rows > TALLEST_SCREEN)
-		return;
-	kmeta_change_text(&out->buffer, d->printer, change, d->ignored,
-	                  d->common.flags & KMETA_SHOW_SECRETS);
-	d->rows += (out->buffer.size - start) / (out->width + 1);
-	out->buffer.size = start;
-}
-
 static bool see_change(void *context, const struct kmeta_change *change)
 {
-	struct diff *d = context;
+	struct content_filter *filter = context;
+	struct diff *d = filter->d;
 	const enum kmeta_entity_kind kind = kmeta_change_entity(change)->kind;
+	const bool is_selected = !d->kinds || d->kinds >> kind & 1;
 
-	if ((d->kinds && !(d->kinds >> kind & 1)) || d->postponed >> kind & 1 ||
+	if (!(is_selected || (d->summary && d->kinds >> KMETA_TOPIC & 1 &&
+	                      summary_is_of_topic(change, d->ignored))) ||
 	    change_judge(change, d->common.filter, diff_topic_names(d)) != FILTER_YES ||
-	    !kmeta_change_shows(change, d->ignored))
+	    !kmeta_change_shows(change, d->ignored) ||
+	    !content_is_included(filter, kmeta_change_entity(change)))
 		return true;
+	/* The exit status must not depend on whether the output is a terminal. */
+	d->common.different |= is_selected || d->wants_summary;
+	if (d->summary)
+		return summary_add(d->summary, change);
 	if ((d->stat || (lists_as_text(d) && !d->verbose)) && change_is_minor(change, d->ignored)) {
-		d->common.different = true;
 		d->counts[kind][KMETA_CHANGED]++;
 		d->minor++;
 	} else if (diff_count(d, kind, kmeta_change_kind(change))) {
 		put_change(d, change);
-	} else if (d->is_measuring) {
-		measure_change(d, change);
 	}
 	return output_drain(&d->common.out);
 }
@@ -121,51 +111,10 @@ static void put_stat(struct diff *d)
 	}
 }
 
-static enum kmeta_status pass_over_changes(struct diff *d, bool with_unknown,
-                                           struct kmeta_finding *why)
-{
-	const enum kmeta_status status =
-		d->by_name ? diff_by_name(d, why)
-			   : kmeta_diff(d->images[0], d->images[1], see_change, d, why);
-
-	return status == KMETA_OK && with_unknown ? diff_unknown(d, why) : status;
-}
-
-/* A diff that is longer than the screen begins with its counts, and has the partitions last. */
-static enum kmeta_status plan_for_terminal(struct diff *d, bool with_unknown,
-                                           struct kmeta_finding *why)
-{
-	enum kmeta_status status;
-
-	d->is_measuring = true;
-	status = pass_over_changes(d, with_unknown, why);
-	d->is_measuring = false;
-	if (status == KMETA_OK && d->rows + (d->minor > 0) >= columns_rows_of_terminal()) {
-		progress_hide(&d->common.progress);
-		put_stat(d);
-		kmeta_buffer_add(&d->common.out.buffer, "\n", 1);
-		d->postponed = d->by_name ? 0 : 1u << KMETA_PARTITION;
-	}
-	d->minor = 0;
-	return status;
-}
-
-static enum kmeta_status list_each_change(struct diff *d, bool with_unknown,
-                                          struct kmeta_finding *why)
+static void put_totals_of_list(struct diff *d)
 {
 	struct kmeta_buffer *out = &d->common.out.buffer;
-	enum kmeta_status status = KMETA_OK;
 
-	memset(d->counts, 0, sizeof(d->counts));
-	d->minor = d->rows = d->postponed = 0;
-	if (lists_as_text(d) && isatty(STDOUT_FILENO))
-		status = plan_for_terminal(d, with_unknown, why);
-	if (status == KMETA_OK)
-		status = pass_over_changes(d, with_unknown, why);
-	if (status == KMETA_OK && d->postponed) {
-		d->postponed = ~d->postponed;
-		status = pass_over_changes(d, false, why);
-	}
 	if (d->minor)
 		diff_heading(d);
 	if (d->minor && !d->stat)
@@ -174,24 +123,10 @@ static enum kmeta_status list_each_change(struct diff *d, bool with_unknown,
 		                    d->minor == 1 ? "partition differs" : "partitions differ");
 	if (d->stat)
 		put_stat(d);
-	return status;
-}
-
-static bool summarize_change(void *context, const struct kmeta_change *change)
-{
-	struct content_filter *filter = context;
-	struct diff *d = filter->d;
-	const struct kmeta_entity *entity = kmeta_change_entity(change);
-	const bool is_selected = !d->kinds || d->kinds >> entity->kind & 1;
-
-	if (!(is_selected ||
-	      (d->kinds >> KMETA_TOPIC & 1 && summary_is_of_topic(change, d->ignored))) ||
-	    change_judge(change, d->common.filter, diff_topic_names(d)) != FILTER_YES ||
-	    !kmeta_change_shows(change, d->ignored) || !content_is_included(filter, entity))
-		return true;
-	/* The exit status must not depend on whether the output is a terminal. */
-	d->common.different |= is_selected || d->wants_summary;
-	return summary_add(d->summary, change);
+	common_note_more(&d->common, d->more);
+	memset(d->counts, 0, sizeof(d->counts));
+	d->minor = 0;
+	d->printed = d->more = 0;
 }
 
 static bool is_below_limit(void *context, struct summary_entry *entry,
@@ -203,8 +138,7 @@ static bool is_below_limit(void *context, struct summary_entry *entry,
 	return d->limit < 0 || (int64_t)entry->details.count < d->limit;
 }
 
-static enum kmeta_status summarize_changes(struct diff *d, bool with_unknown,
-                                           struct kmeta_finding *why)
+enum kmeta_status diff_print(struct diff *d, bool with_unknown, struct kmeta_finding *why)
 {
 	struct summary summary = { .images = { d->images[0], d->images[1] },
 		                   .ignored = d->ignored,
@@ -216,30 +150,19 @@ static enum kmeta_status summarize_changes(struct diff *d, bool with_unknown,
 	struct content_filter filter = { .d = d };
 	enum kmeta_status status;
 
-	d->summary = &summary;
-	d->needs_heading |= lists_as_text(d);
-	status = d->by_name
-	                 ? diff_by_name(d, why)
-	                 : kmeta_diff(d->images[0], d->images[1], summarize_change, &filter, why);
+	if (d->wants_summary || (lists_as_text(d) && !d->verbose && isatty(STDOUT_FILENO)))
+		d->summary = &summary;
+	d->needs_heading = d->common.inputs_count > 2 || (d->summary && lists_as_text(d));
+	status = d->by_name ? diff_by_name(d, why)
+	                    : kmeta_diff(d->images[0], d->images[1], see_change, &filter, why);
 	if (!content_filter_release(&filter))
 		status = finding_memory(why);
-	if (status == KMETA_OK)
+	if (status == KMETA_OK && d->summary)
 		status = diff_print_summary(d, why);
 	d->summary = NULL;
 	summary_release(&summary);
-	return status == KMETA_OK && with_unknown ? diff_unknown(d, why) : status;
-}
-
-enum kmeta_status diff_print(struct diff *d, bool with_unknown, struct kmeta_finding *why)
-{
-	enum kmeta_status status;
-
-	d->needs_heading = d->common.inputs_count > 2;
-	d->printed = d->more = 0;
-	if (d->wants_summary || (lists_as_text(d) && !d->verbose && isatty(STDOUT_FILENO)))
-		status = summarize_changes(d, with_unknown, why);
-	else
-		status = list_each_change(d, with_unknown, why);
-	common_note_more(&d->common, d->more);
+	if (status == KMETA_OK && with_unknown)
+		status = diff_unknown(d, why);
+	put_totals_of_list(d);
 	return status;
 }

@@ -29,10 +29,7 @@ struct diff {
 	size_t headings;
 	struct input *sides[2];
 	struct input earlier; /* the first side, if one input gives both */
-	unsigned postponed;   /* the kinds that another pass prints, as bits */
 	size_t minor;         /* partitions that are only counted; see change_is_minor() */
-	bool is_measuring;    /* this pass prints nothing, but */
-	size_t rows;          /* counts the rows that a terminal would show */
 	const char *prefix;   /* may be NULL */
 	struct diff_words excluded, defaults;
 	unsigned kinds;               /* bits; 0: all */
@@ -56,8 +53,7 @@ static inline bool diff_count(struct diff *d, enum kmeta_entity_kind kind,
 {
 	d->common.different = true;
 	d->counts[kind][change]++;
-	d->rows++;
-	if (d->stat || d->common.quiet || d->is_measuring)
+	if (d->stat || d->common.quiet)
 		return false;
 	if (d->limit >= 0 && d->printed >= d->limit) {
 		d->more++;

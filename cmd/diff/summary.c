@@ -110,6 +110,16 @@ static void put_counted_entries(struct diff *d, size_t first)
 		put_entry_details(d, s->entries[i]);
 }
 
+/* The ACLs of a principal share one path. */
+static bool has_own_path(const struct summary *s, size_t index)
+{
+	const struct summary_entry *entry = s->entries[index];
+
+	if (entry->acl && !summary_heading(s, index))
+		return strcmp(entry->name, s->entries[index - 1]->name) != 0;
+	return entry->sign != SIGN_COUNTED && entry->kind != KMETA_PARTITION;
+}
+
 enum kmeta_status diff_print_summary(struct diff *d, struct kmeta_finding *why)
 {
 	struct kmeta_buffer *out = &d->common.out.buffer;
@@ -121,7 +131,7 @@ enum kmeta_status diff_print_summary(struct diff *d, struct kmeta_finding *why)
 	     i < d->summary->count && !d->common.quiet && output_drain(&d->common.out); i++) {
 		const struct summary_entry *entry = d->summary->entries[i];
 
-		if (d->name_only && (entry->sign == SIGN_COUNTED || entry->kind == KMETA_PARTITION))
+		if (d->name_only && !has_own_path(d->summary, i))
 			continue;
 		if (entry->sign == SIGN_COUNTED && d->format == DIFF_TEXT) {
 			put_counted_entries(d, i);

@@ -161,7 +161,7 @@ static struct kmeta_bytes *sorted_members(const struct kmeta_fields *fields,
 }
 
 /* Outside partitions, all lists are sets: features, endpoints, log directories and renewers. */
-static bool is_same_set(const struct kmeta_change *change, const struct field_pair *pair)
+static bool is_reordered_set(const struct kmeta_change *change, const struct field_pair *pair)
 {
 	struct kmeta_buffer texts[2] = { 0 };
 	struct kmeta_bytes *before, *after;
@@ -236,7 +236,7 @@ static bool next_pair(struct difference *d, struct field_pair *pair)
 		pair->after = side_take(&d->after, pair->schema);
 	} while (entity_is_key(d->entity, d->quick, pair->after ? pair->after : pair->before) ||
 	         (d->ignored && entity_ignores(d->ignored, pair->schema->name)) ||
-	         prints_the_same(d->change, pair) || is_same_set(d->change, pair));
+	         prints_the_same(d->change, pair) || is_reordered_set(d->change, pair));
 	return true;
 }
 

@@ -88,7 +88,7 @@ static void describe_side(struct summary *s, size_t side, const struct kmeta_ent
 	int64_t whole;
 
 	value->size = 0;
-	if (!field) {
+	if (!entity || !field) {
 		buffer_text(&s->data, entity && entity->unknown ? UNKNOWN_JSON : "null");
 		return;
 	}

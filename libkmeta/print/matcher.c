@@ -59,7 +59,7 @@ static bool words_have_topic(const struct topic_words *words, struct kmeta_bytes
 {
 	const struct subject topic = subject_of_topic(name, id);
 
-	return (name.data || words->others_count) &&
+	return (name.data || words->has_ids) &&
 	       topic_words_have(words, &topic, true, (struct topic_names){ 0 });
 }
 

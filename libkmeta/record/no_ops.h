@@ -27,7 +27,8 @@ struct no_op_limit {
 /*
  * Finds the valid batches that repeat the no-op at the start of "bytes": in the same epoch, with the
  * next offset, and not earlier. Returns their number, which is 0 if the first batch is not a no-op as
- * Kafka writes it. "run" has room for NO_OPS_AT_ONCE, or is NULL.
+ * Kafka writes it. That batch must be valid, and have NO_OP_BATCH bytes.
+ * "run" has room for NO_OPS_AT_ONCE, or is NULL.
  */
 size_t no_ops_scan(struct no_op_crcs *crcs, struct kmeta_bytes bytes, struct no_op_limit limit,
                    struct no_op *run);

@@ -124,6 +124,7 @@ bool topic_words_add(struct topic_words *words, struct kmeta_bytes text)
 		return false;
 	}
 	words->at[words->count++] = word;
+	words->has_ids |= word->is_id;
 	if (word->is_glob || word->is_id || word->partition ||
 	    topic_words_find(words, bytes_of(word->text)) ||
 	    !table_add(&words->names, table_hash(0, word->text, word->plain), word))

@@ -44,6 +44,7 @@ struct topic_words {
 	struct table names;
 	struct topic_word **others; /* globs, IDs, partitions and repeated names */
 	size_t others_count, others_capacity;
+	bool has_ids;
 };
 
 /* False: out of memory. */

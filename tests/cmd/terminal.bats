@@ -159,15 +159,8 @@ said_by() {
 @test "a diff is a summary by default" {
 	on_terminal 999 24 'kmeta-diff --no-pager "$log@100" "$log"'
 	diff <(kmeta-diff --summary "$log@100" "$log") - <<<"$output"
-}
-
-@test "a full diff that is longer than the screen begins with its counts, and ends with the partitions" {
-	kmeta-diff -v "$log@100" "$log" >whole || true
 	on_terminal 999 24 'kmeta-diff -v --no-pager "$log@100" "$log"'
-	partition='^. topics/[^ /]*/'
-	diff <(kmeta-diff --stat "$log@100" "$log" || echo && grep -v "$partition" whole && grep "$partition" whole) - <<<"$output"
-	on_terminal 999 900 'kmeta-diff -v --no-pager "$log@100" "$log"'
-	diff whole - <<<"$output"
+	diff <(kmeta-diff -v "$log@100" "$log") - <<<"$output"
 }
 
 @test "never wrapped: --wide, other formats, pipes and files, a terminal without a width" {

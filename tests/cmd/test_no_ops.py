@@ -42,7 +42,8 @@ def write_log(home, body, pauses, fault, place, bit):
 
 def answer(home, question):
     done = kmeta(*question.split(), cwd=home, statuses=(0, 1, 2))
-    return done.returncode, re.sub(r'(?<=is |ys )[0-9a-f]{8}\b', 'CRC', (done.stdout + done.stderr).replace(str(home), '')).split('\n')
+    text = (done.stdout + done.stderr).replace(str(home), '')
+    return done.returncode, re.sub(r'(?<=is |ys )[0-9a-f]{8}\b', 'CRC', text).split('\n')
 
 
 def test_runs_give_the_same_answers(tmp_path):
@@ -72,6 +73,7 @@ def test_a_long_segment_is_read_backwards_in_blocks(tmp_path):
     # The reader searches for a batch about 1 MiB before the end.
     for distance, size in [(0, 0), (500, 5), *(((1 << 20) + shift, 72) for shift in (-72, 0, 72)), (3 << 19, 9)]:
         segment.write_bytes(whole[:len(whole) - distance - size] + whole[len(whole) - distance:])
-        forwards, backwards = (kmeta('dump', '--json', '--salvage', *words, segment, statuses=(0, 2)) for words in ([], ['--reverse']))
+        forwards, backwards = (kmeta('dump', '--json', '--salvage', *words, segment, statuses=(0, 2))
+                               for words in ([], ['--reverse']))
         assert backwards.stdout.splitlines() == forwards.stdout.splitlines()[::-1]
         assert backwards.returncode == forwards.returncode == (2 if size else 0)

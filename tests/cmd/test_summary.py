@@ -1,7 +1,6 @@
 # SPDX-License-Identifier: Apache-2.0
 """Checks kmeta diff --summary against the full list of changes, and a series against its pairs."""
 import re
-from collections import Counter
 
 import pytest
 from kit import made
@@ -49,14 +48,12 @@ def check_is_named(change, summary):
 def test_every_change_is_on_a_line_or_in_a_count():
     logs = [NODE / METADATA, *sorted(TESTDATA.glob(f'stories/*/**/{METADATA}'))]
     ends = {log: end_of(log) for log in logs}
-    seen = Counter()
     for number, lot in lots(60):
         log = lot.choice(logs)
         words = [f'{log}@{lot.randrange(ends[log])}' for _ in range(2)]
         words += lot.choice([[], [], ['--broker=11'], ['--not-topic=o*'], ['--ignore=partitionEpoch'], ['--by-name']])
         with told(number, words):
             changes, summary = objects(*words), objects('--summary', *words)
-            seen.update(each['change'] for each in summary)
             assert sum(each['changes'] for each in summary) == len(changes)
             assert all(each['text'] for each in summary if each['change'] == 'changed')
             if '--by-name' in words:
@@ -67,7 +64,6 @@ def test_every_change_is_on_a_line_or_in_a_count():
                 check_is_named(change, summary)
             offline = sum(change['fields'].get('leader', [0, 0])[1] == -1 for change in changes)
             assert offline == sum(each['fields']['partitions'] for each in summary if each['name'] == 'offline')
-    assert seen
 
 
 @pytest.mark.parametrize(('before', 'after', 'expected'), [

@@ -360,7 +360,7 @@ times=('dump LOG --time={}..' 'dump LOG --time=..{}' 'report -o json LOG --time=
 
 @test "too many addresses, a file of SQL, and the lists of tables" {
 	ends 2 'kmeta diff compares two' 'image LOG LOG@5'
-	ends 2 "'third' is one too many" 'diff LOG LOG third'
+	ends 2 '--log expects 2 inputs, got 3' 'diff --log LOG LOG third'
 	ends 0 "$(kmeta image -o hash LOG@5 && kmeta image -o hash LOG)" 'image -o hash LOG@5 LOG'
 	ends 2 '@1174  LOG' 'image -o hash ./nowhere LOG'
 	echo 'select 1' >my.sql
