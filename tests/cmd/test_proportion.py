@@ -64,11 +64,13 @@ def test_a_corrupt_old_snapshot_is_all_that_is_moved(number):
 
 
 def test_no_snapshot_is_moved_without_a_valid_successor():
-    unpack('odd-node-out')
-    for path in snapshots('node-2')[-2:]:
+    shutil.copytree(TESTDATA / 'cases/edit-passes-the-hold/node', 'node')
+    kmeta('recover', '--out=newer', 'node')
+    shutil.copy(snapshots('newer')[0], Path('node', METADATA))
+    for path in [*snapshots('node'), *Path('node', METADATA).glob('*.log')]:
         flip(path, 200)
-    assert 'mv -n __cluster_metadata-0/' not in said('node-2', status=1)
-    assert 'does not need' not in said('info', '--static-voters=2', 'node-2', status=1)
+    screen = said('node', status=1)
+    assert '--past-holes' in screen and 'mv -n' not in screen
 
 
 def test_the_node_that_differs_from_the_majority_is_named():
