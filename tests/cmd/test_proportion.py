@@ -70,7 +70,7 @@ def test_no_snapshot_is_moved_without_a_valid_successor():
     for path in [*snapshots('node'), *Path('node', METADATA).glob('*.log')]:
         flip(path, 200)
     screen = said('node', status=1)
-    assert '--past-holes' in screen and 'mv -n' not in screen
+    assert 'first: stop all nodes, and salvage' in screen
 
 
 def test_the_node_that_differs_from_the_majority_is_named():
