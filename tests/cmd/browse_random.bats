@@ -24,7 +24,7 @@ pressed() {
 
 @test "directories of nodes, damaged and sound" {
 	mapfile -t logs < <(find testdata/faults-dir/ testdata/real/ testdata/cases/ -name '*.log' -printf '%h\n' |
-		grep -vE '/node-[0-9]+/([a-z]|__(con|tra|rem))' | sort -u)
+		grep -vE '/node(-[0-9]+)?/([a-z]|__(con|tra|rem))' | sort -u)
 	[ ${#logs[@]} -ge 40 ]
 	pressed "${logs[@]}"
 }
