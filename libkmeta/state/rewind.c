@@ -280,7 +280,7 @@ static bool undo_clearing(struct kmeta_image *image, const struct topic *topic,
 	return true;
 }
 
-static bool restore_topic(struct kmeta_image *image, const struct topic *placeholder)
+static bool rewind_removed_topic(struct kmeta_image *image, const struct topic *placeholder)
 {
 	const struct partition *p;
 	struct topic *topic;
@@ -305,7 +305,7 @@ static bool undo_writes(struct kmeta_image *image, const struct rewind *w)
 	for (size_t i = 0; room && (topic = table_next(&image->topics, &i));)
 		room = undo_clearing(image, topic, &w->cleared);
 	for (size_t i = 0; room && (topic = table_next(&w->placeholders->topics, &i));)
-		room = restore_topic(image, topic);
+		room = rewind_removed_topic(image, topic);
 	for (size_t i = 0; room && (item = table_next(&w->written->items, &i));)
 		room = undo_item(image, item);
 	for (size_t i = 0; room && (item = table_next(&w->placeholders->items, &i));)
