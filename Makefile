@@ -126,8 +126,11 @@ LINK    = $(CC) $(SANITIZERS) $(STATIC_LINK) $(CFLAGS) $(LDFLAGS) -o $@ $(filter
 
 # ---- Sources: a layer of the library uses only layers before it (tools/lint checks this) ----
 
-ROOMS := base record log text net select print state effect changes alter problems whatif timeline events node stat check quorum merge \
-         rewrite store backup plan recovery deprecated
+ROOMS := $(addprefix core/,base record log text net select print) \
+         $(addprefix cluster/,state effect changes alter problems whatif timeline events stat) \
+         $(addprefix diagnose/,node check quorum) \
+         $(addprefix repair/,merge rewrite store backup plan recovery) \
+         deprecated
 
 # The files of the browser. Each uses only files before it.
 term   := grid theme ask_ground keys user_files own_keys pattern wrap outline prompt input terminal
@@ -249,9 +252,9 @@ $(OUT)/commit.c: FORCE
 	    echo "$$text" | cmp -s - $@ || echo "$$text" >$@
 
 # One string for each line, since C promises no string longer than 4095 bytes.
-$(OUT)/plan_script.c: libkmeta/plan/script.sh
-$(OUT)/alter_script.c: libkmeta/alter/alter.sh
-$(OUT)/alter_judge.c: libkmeta/alter/judge.awk
+$(OUT)/plan_script.c: libkmeta/repair/plan/script.sh
+$(OUT)/alter_script.c: libkmeta/cluster/alter/alter.sh
+$(OUT)/alter_judge.c: libkmeta/cluster/alter/judge.awk
 $(EMBEDDED:%=$(OUT)/%.c): $(OUT)/%.c:
 	@mkdir -p $(@D)
 	$(call say,GEN ){ printf '#include <stddef.h>\n\nconst char *const $*_lines[] = {\n'; \

@@ -7,9 +7,9 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "base/buffer.h"
-#include "base/path.h"
 #include "browse/control/browser.h"
+#include "core/base/buffer.h"
+#include "core/base/path.h"
 
 enum { DEFAULT_WIDTH = 80, DEFAULT_HEIGHT = 24, SIZE_LIMIT = 1000 };
 

@@ -6,7 +6,7 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
-#include "node/unpack.h"
+#include "diagnose/node/unpack.h"
 
 static const struct command_option collect_options[] = {
 	{ .name = "out",

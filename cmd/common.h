@@ -3,12 +3,12 @@
 #ifndef KMETA_COMMON_H
 #define KMETA_COMMON_H
 
-#include "base/near.h"
 #include "common/command.h"
 #include "common/hosts.h"
 #include "common/option.h"
 #include "common/output.h"
 #include "common/progress.h"
 #include "common/words.h"
+#include "core/base/near.h"
 
 #endif

@@ -2,11 +2,11 @@
 /* diff.c: kmeta-diff prints what changed between two states, or where two logs begin to differ. */
 #include "diff/diff.h"
 
-#include "base/path.h"
-#include "base/typed.h"
 #include "common/absent.h"
 #include "common/texts.h"
-#include "select/filter.h"
+#include "core/base/path.h"
+#include "core/base/typed.h"
+#include "core/select/filter.h"
 #include <stdlib.h>
 #include <string.h>
 

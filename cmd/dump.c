@@ -5,8 +5,8 @@
 #include <strings.h>
 #include <unistd.h>
 
+#include "core/print/dumplog.h"
 #include "dump/dump.h"
-#include "print/dumplog.h"
 
 static const struct option_word dump_formats[] = { [DUMP_TEXT] = { "text", "default" },
 	                                           [DUMP_JSON] = { "json", "one line per record" },

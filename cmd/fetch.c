@@ -9,8 +9,8 @@
 #include <sys/resource.h>
 #include <unistd.h>
 
-#include "base/path.h"
-#include "log/spool.h"
+#include "core/base/path.h"
+#include "core/log/spool.h"
 
 enum { DEFAULT_SYNC = 1000, DEFAULT_TIMEOUT = 30000, LEAST_TIMEOUT = 100 };
 

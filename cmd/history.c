@@ -4,8 +4,8 @@
 #include <string.h>
 
 #include "common/absent.h"
+#include "core/select/filter.h"
 #include "history/history.h"
-#include "select/filter.h"
 
 static const struct option_word history_formats[] = {
 	[HISTORY_TEXT] = { "text", "default" },

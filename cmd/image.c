@@ -6,11 +6,11 @@
 #include <string.h>
 #include <unistd.h>
 
+#include "cluster/problems/rule.h"
+#include "cluster/state/partial.h"
 #include "common/tables.h"
-#include "problems/rule.h"
-#include "select/filter.h"
-#include "select/shell_path.h"
-#include "state/partial.h"
+#include "core/select/filter.h"
+#include "core/select/shell_path.h"
 
 static const struct option_word image_formats[] = {
 	[IMAGE_TEXT] = { "text", "default" },

@@ -3,10 +3,10 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "check/check_config.h"
 #include "common/static_voters.h"
+#include "diagnose/check/check_config.h"
 #include "info/info.h"
-#include "plan/variables.h"
+#include "repair/plan/variables.h"
 
 static const struct option_word info_formats[] = PLAN_FORMATS("one line per directory");
 

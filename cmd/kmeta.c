@@ -12,15 +12,15 @@
 #include <strings.h>
 #include <unistd.h>
 
-#include "base/near.h"
-#include "base/port.h"
-#include "base/quote.h"
 #include "common/pager.h"
 #include "common/pages.h"
 #include "common/sibling.h"
 #include "common/tables.h"
 #include "common/version.h"
-#include "select/shell_path.h"
+#include "core/base/near.h"
+#include "core/base/port.h"
+#include "core/base/quote.h"
+#include "core/select/shell_path.h"
 
 enum { EXIT_CLEAN = 0, EXIT_TROUBLE = 2 };
 

@@ -10,8 +10,8 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
-#include "base/port.h"
 #include "common/reread.h"
+#include "core/base/port.h"
 
 /* ---- options ---- */
 

@@ -5,10 +5,10 @@
 #include <string.h>
 #include <strings.h>
 
+#include "cluster/events/events.h"
 #include "common/absent.h"
-#include "events/events.h"
+#include "core/select/filter.h"
 #include "report/report.h"
-#include "select/filter.h"
 
 enum { FILE_MODE = 0600, DEFAULT_GAP = 5 };
 

@@ -7,8 +7,8 @@
 
 #include "common/merging.h"
 #include "common/reread.h"
-#include "merge/merge_disks.h"
-#include "store/new_log.h"
+#include "repair/merge/merge_disks.h"
+#include "repair/store/new_log.h"
 
 /* ---- options ---- */
 

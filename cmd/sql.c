@@ -5,10 +5,10 @@
 #include <string.h>
 #include <unistd.h>
 
-#include "base/quote.h"
-#include "base/typed.h"
 #include "common/absent.h"
-#include "log/foreign.h"
+#include "core/base/quote.h"
+#include "core/base/typed.h"
+#include "core/log/foreign.h"
 #include "sql/command.h"
 
 static const struct option_word sql_formats[] = { [SQL_TEXT] = { "text", "default" },

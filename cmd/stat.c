@@ -3,12 +3,12 @@
 #include <stdio.h>
 #include <stdlib.h>
 
+#include "cluster/stat/stat.h"
 #include "common.h"
 #include "common/absent.h"
-#include "log/source.h"
-#include "select/filter.h"
-#include "select/learn_names.h"
-#include "stat/stat.h"
+#include "core/log/source.h"
+#include "core/select/filter.h"
+#include "core/select/learn_names.h"
 #include "stats.h"
 
 enum stat_format { STAT_TEXT, STAT_JSON };

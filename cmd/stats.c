@@ -5,8 +5,8 @@
 #include <stdio.h>
 #include <string.h>
 
-#include "base/levels.h"
 #include "common.h"
+#include "core/base/levels.h"
 
 enum { SMALLEST_BAR = 8 };
 

@@ -4,8 +4,8 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "check/check_config.h"
 #include "common/static_voters.h"
+#include "diagnose/check/check_config.h"
 #include "verify/verify.h"
 
 enum { FINDINGS_LIMIT = 1000000 };

@@ -10,8 +10,8 @@
 #include <stdio.h>
 #include <string.h>
 
-#include "log/search.h"
-#include "log/stream.h"
+#include "core/log/search.h"
+#include "core/log/stream.h"
 
 enum { UNPACK_CHUNK = 1 << 16 };
 

@@ -5,8 +5,8 @@
 
 #include "../common.h"
 #include "../common/open_place.h"
-#include "base/buffer.h"
-#include "node/disk.h"
+#include "core/base/buffer.h"
+#include "diagnose/node/disk.h"
 
 struct collect {
 	struct common common;

@@ -9,9 +9,9 @@
 #include <unistd.h>
 
 #include "collect.h"
-#include "node/collected.h"
-#include "node/small_files.h"
-#include "store/tar.h"
+#include "diagnose/node/collected.h"
+#include "diagnose/node/small_files.h"
+#include "repair/store/tar.h"
 
 struct packer {
 	struct collect *c;

@@ -7,10 +7,10 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "base/entity_path.h"
-#include "select/learn_names.h"
-#include "select/timestamp.h"
-#include "state/partial.h"
+#include "cluster/state/partial.h"
+#include "core/base/entity_path.h"
+#include "core/select/learn_names.h"
+#include "core/select/timestamp.h"
 
 static const char topics[] = "topics/";
 

@@ -3,8 +3,8 @@
 #ifndef COMMON_ABSENT_H
 #define COMMON_ABSENT_H
 
-#include "base/near.h"
 #include "command.h"
+#include "core/base/near.h"
 
 /* Ends the process if a word cannot mean any entity. */
 void absent_check_word(const struct common *c, const char *word);

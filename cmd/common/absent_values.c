@@ -3,10 +3,10 @@
 #include <stdlib.h>
 
 #include "absent.h"
-#include "base/entity_path.h"
-#include "base/typed.h"
-#include "log/source.h"
-#include "select/filter.h"
+#include "core/base/entity_path.h"
+#include "core/base/typed.h"
+#include "core/log/source.h"
+#include "core/select/filter.h"
 
 struct sought {
 	char *text;

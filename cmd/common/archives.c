@@ -7,10 +7,10 @@
 #include <stdlib.h>
 #include <sys/stat.h>
 
-#include "base/buffer.h"
-#include "base/finding.h"
-#include "base/path.h"
-#include "node/unpack.h"
+#include "core/base/buffer.h"
+#include "core/base/finding.h"
+#include "core/base/path.h"
+#include "diagnose/node/unpack.h"
 #include "peek.h"
 #include "scratch.h"
 #include "texts.h"

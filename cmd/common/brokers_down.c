@@ -2,8 +2,8 @@
 /* brokers_down.c: names the fenced brokers of a state. */
 #include "brokers_down.h"
 
-#include "print/names.h"
-#include "record/decode.h"
+#include "core/print/names.h"
+#include "core/record/decode.h"
 
 size_t brokers_down_put(struct kmeta_buffer *out, const struct kmeta_image *image,
                         size_t most_named)

@@ -2,7 +2,7 @@
 /* cause.c: prints the cause of problems, for every command that shows it. */
 #include "cause.h"
 
-#include "base/buffer.h"
+#include "core/base/buffer.h"
 
 void cause_put(struct kmeta_buffer *out, const struct kmeta_problem_cause *cause, unsigned flags)
 {

@@ -5,7 +5,7 @@
 
 #include <kmeta.h>
 
-#include "problems/causes.h"
+#include "cluster/problems/causes.h"
 
 /* Appends "broker 11 is down since TIME: 204 partitions have no leader". "flags" are for the time. */
 void cause_put(struct kmeta_buffer *out, const struct kmeta_problem_cause *cause, unsigned flags);

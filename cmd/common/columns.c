@@ -8,7 +8,7 @@
 #include <unistd.h>
 #include <wchar.h>
 
-#include "base/port.h"
+#include "core/base/port.h"
 
 enum {
 	DEFAULT_WIDTH = 80,

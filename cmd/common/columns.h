@@ -6,7 +6,7 @@
 #include <kmeta.h>
 #include <locale.h>
 
-#include "base/port.h"
+#include "core/base/port.h"
 
 /*
  * Returns the width of the terminal at standard output, or else COLUMNS, or else 80. 0: a terminal

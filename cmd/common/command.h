@@ -5,11 +5,11 @@
 
 #include <kmeta.h>
 
-#include "base/finding.h"
-#include "base/unknown.h"
+#include "core/base/finding.h"
+#include "core/base/unknown.h"
+#include "diagnose/node/config.h"
 #include "filters.h"
 #include "input.h"
-#include "node/config.h"
 #include "option.h"
 #include "output.h"
 #include "progress.h"

@@ -4,7 +4,7 @@
 #include <string.h>
 
 #include "absent.h"
-#include "base/typed.h"
+#include "core/base/typed.h"
 
 /* Higher than any record type and version. */
 enum { TYPES = 256, VERSIONS = 16, NAME_ROOM = 64 };

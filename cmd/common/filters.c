@@ -3,9 +3,9 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "base/typed.h"
 #include "command.h"
-#include "select/filter.h"
+#include "core/base/typed.h"
+#include "core/select/filter.h"
 
 static const struct command_option filter_options[] = {
 	{ .name = "since",

@@ -7,10 +7,10 @@
 #include <string.h>
 #include <sys/stat.h>
 
-#include "base/quote.h"
 #include "command.h"
-#include "log/foreign.h"
-#include "log/logdir.h"
+#include "core/base/quote.h"
+#include "core/log/foreign.h"
+#include "core/log/logdir.h"
 
 /* The size of a path up to its last slash, with it. */
 static size_t folder_size(const char *path)

@@ -9,8 +9,8 @@
 #include <unistd.h>
 
 #include "archives.h"
-#include "base/buffer.h"
-#include "log/spool.h"
+#include "core/base/buffer.h"
+#include "core/log/spool.h"
 
 bool host_is_named(const char *name)
 {

@@ -5,15 +5,15 @@
 #include <string.h>
 #include <unistd.h>
 
-#include "base/buffer.h"
-#include "base/path.h"
+#include "cluster/state/image.h"
 #include "command.h"
-#include "log/foreign.h"
-#include "log/search.h"
-#include "select/address.h"
-#include "select/filter.h"
-#include "select/timestamp.h"
-#include "state/image.h"
+#include "core/base/buffer.h"
+#include "core/base/path.h"
+#include "core/log/foreign.h"
+#include "core/log/search.h"
+#include "core/select/address.h"
+#include "core/select/filter.h"
+#include "core/select/timestamp.h"
 
 /* ---- making ---- */
 

@@ -5,8 +5,8 @@
 
 #include <kmeta.h>
 
-#include "select/window.h"
-#include "text/convert.h"
+#include "core/select/window.h"
+#include "core/text/convert.h"
 
 struct common;
 

@@ -6,8 +6,8 @@
 #include <string.h>
 #include <unistd.h>
 
-#include "base/quote.h"
 #include "command.h"
+#include "core/base/quote.h"
 #include "sibling.h"
 
 bool common_progress(void *context, int64_t done, int64_t total)

@@ -6,8 +6,8 @@
 #include <stdio.h>
 #include <stdlib.h>
 
-#include "base/quote.h"
-#include "state/image.h"
+#include "cluster/state/image.h"
+#include "core/base/quote.h"
 
 void common_usage(const struct common *c, const char *format, ...)
 {

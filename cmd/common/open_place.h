@@ -3,7 +3,7 @@
 #ifndef COMMON_OPEN_PLACE_H
 #define COMMON_OPEN_PLACE_H
 
-#include "store/place.h"
+#include "repair/store/place.h"
 
 struct common;
 

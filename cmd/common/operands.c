@@ -5,14 +5,14 @@
 #include <unistd.h>
 
 #include "archives.h"
-#include "base/file_names.h"
-#include "base/finding.h"
-#include "base/path.h"
-#include "base/quote.h"
+#include "core/base/file_names.h"
+#include "core/base/finding.h"
+#include "core/base/path.h"
+#include "core/base/quote.h"
+#include "core/log/logdir.h"
+#include "core/log/search.h"
+#include "diagnose/node/identity.h"
 #include "hosts.h"
-#include "log/logdir.h"
-#include "log/search.h"
-#include "node/identity.h"
 #include "peek.h"
 
 #define JOIN_TEXTS "to read several texts as one log, concatenate them: cat TEXT... >all"

@@ -7,9 +7,9 @@
 #include <string.h>
 #include <unistd.h>
 
-#include "base/chars.h"
-#include "base/path.h"
-#include "base/quote.h"
+#include "core/base/chars.h"
+#include "core/base/path.h"
+#include "core/base/quote.h"
 
 enum { DRAIN_AT = 256 << 10 };
 

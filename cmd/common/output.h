@@ -6,8 +6,8 @@
 #include <kmeta.h>
 
 #include "columns.h"
+#include "core/print/names.h"
 #include "pager.h"
-#include "print/names.h"
 #include "record_lines.h"
 
 /*

@@ -11,7 +11,7 @@
 #include <sys/wait.h>
 #include <unistd.h>
 
-#include "base/port.h"
+#include "core/base/port.h"
 #include "scratch.h"
 
 enum { WORDS_LIMIT = 32 };

@@ -9,9 +9,9 @@
 #include <strings.h>
 #include <unistd.h>
 
-#include "base/near.h"
-#include "base/typed.h"
 #include "command.h"
+#include "core/base/near.h"
+#include "core/base/typed.h"
 
 /*
  * getopt_long() returns a letter, a number from FIRST_NUMBER on for a long name, or OPERAND.

@@ -11,11 +11,11 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
-#include "base/buffer.h"
-#include "base/finding.h"
-#include "base/port.h"
-#include "base/typed.h"
-#include "log/logdir.h"
+#include "core/base/buffer.h"
+#include "core/base/finding.h"
+#include "core/base/port.h"
+#include "core/base/typed.h"
+#include "core/log/logdir.h"
 
 enum { RELAY_PIECE = 64 << 10 };
 

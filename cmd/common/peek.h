@@ -5,7 +5,7 @@
 
 #include <kmeta.h>
 
-#include "text/guess.h"
+#include "core/text/guess.h"
 
 /*
  * It is neither if it has the name of a segment or checkpoint, or cannot be looked into, as a

@@ -4,9 +4,9 @@
 
 #include <unistd.h>
 
-#include "base/quote.h"
-#include "node/side_text.h"
-#include "print/scalar.h"
+#include "core/base/quote.h"
+#include "core/print/scalar.h"
+#include "diagnose/node/side_text.h"
 
 void common_offer_script(const struct common *c, struct plan *p, const char *out)
 {

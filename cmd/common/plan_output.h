@@ -4,7 +4,7 @@
 #define COMMON_PLAN_OUTPUT_H
 
 #include "command.h"
-#include "plan/plan.h"
+#include "repair/plan/plan.h"
 
 enum plan_format { PLAN_AS_TEXT, PLAN_AS_JSON, PLAN_AS_SCRIPT };
 

@@ -5,7 +5,7 @@
 
 #include <kmeta.h>
 
-#include "base/clock.h"
+#include "core/base/clock.h"
 
 struct progress {
 	const char *command;    /* the name of the command, for the line */

@@ -8,7 +8,7 @@
 #include <stdio.h>
 #include <string.h>
 
-#include "base/buffer.h"
+#include "core/base/buffer.h"
 
 enum {
 	WHOLE_HEADS_FROM = 180, /* columns of the terminal */

@@ -15,8 +15,8 @@
 #include <sys/wait.h>
 #include <unistd.h>
 
-#include "base/port.h"
-#include "log/spool.h"
+#include "core/base/port.h"
+#include "core/log/spool.h"
 
 /* For atexit() and the signal handler, which have no parameters. */
 static struct {

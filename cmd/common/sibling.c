@@ -10,7 +10,7 @@
 #include <sys/wait.h>
 #include <unistd.h>
 
-#include "base/port.h"
+#include "core/base/port.h"
 
 bool sibling_find(char path[PATH_MAX], const char *format, const char *name, int mode)
 {

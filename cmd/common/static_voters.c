@@ -5,7 +5,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "base/typed.h"
+#include "core/base/typed.h"
 
 void static_voters_take(const struct common *c, const char *value, struct kmeta_buffer *ids,
                         struct kmeta_verify_options *options)

@@ -4,9 +4,9 @@
 
 #include <errno.h>
 
-#include "base/entity_path.h"
-#include "base/finding.h"
-#include "node/unpack.h"
+#include "core/base/entity_path.h"
+#include "core/base/finding.h"
+#include "diagnose/node/unpack.h"
 
 #define WITHOUT_CHECKSUMS "leave out the checksums with jq 'del(.batch.crc)'"
 #define CHANGED_TEXT \

@@ -5,7 +5,7 @@
 #include <stdio.h>
 #include <string.h>
 
-#include "record/kind.h"
+#include "core/record/kind.h"
 
 static struct option_word word_of(const char *text, size_t size, const char *about)
 {

@@ -1,9 +1,9 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* by_name.c: prints the differences between the contents of two clusters. */
-#include "base/buffer.h"
-#include "base/entity_path.h"
 #include "content.h"
-#include "print/entity.h"
+#include "core/base/buffer.h"
+#include "core/base/entity_path.h"
+#include "core/print/entity.h"
 
 struct difference {
 	enum kmeta_change_kind change;

@@ -4,7 +4,7 @@
 #include <string.h>
 #include <unistd.h>
 
-#include "changes/difference.h"
+#include "cluster/changes/difference.h"
 #include "content.h"
 
 /* True if the other state has a topic of the same name with another id. */

@@ -4,14 +4,14 @@
 
 #include <stdlib.h>
 
-#include "base/buffer.h"
-#include "base/entity_path.h"
-#include "base/finding.h"
-#include "record/acl.h"
-#include "select/filter.h"
-#include "select/subject.h"
-#include "state/query.h"
-#include "state/walk.h"
+#include "cluster/state/query.h"
+#include "cluster/state/walk.h"
+#include "core/base/buffer.h"
+#include "core/base/entity_path.h"
+#include "core/base/finding.h"
+#include "core/record/acl.h"
+#include "core/select/filter.h"
+#include "core/select/subject.h"
 
 static struct kmeta_bytes name_in_either_state(const void *context, const uint8_t *id)
 {

@@ -3,9 +3,9 @@
 #ifndef DIFF_CONTENT_H
 #define DIFF_CONTENT_H
 
-#include "base/table.h"
+#include "cluster/state/snapshot.h"
+#include "core/base/table.h"
 #include "diff.h"
-#include "state/snapshot.h"
 
 enum { CONTENT_FIELDS = 2 };
 

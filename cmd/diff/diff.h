@@ -4,9 +4,9 @@
 #define DIFF_DIFF_H
 
 #include "../common.h"
-#include "base/buffer.h"
-#include "changes/summary.h"
-#include "select/filter.h"
+#include "cluster/changes/summary.h"
+#include "core/base/buffer.h"
+#include "core/select/filter.h"
 
 enum diff_format { DIFF_TEXT, DIFF_JSON, DIFF_SH };
 

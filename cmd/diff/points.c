@@ -1,11 +1,11 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* points.c: chooses the two points of a diff, and says where they are not what they seem. */
 
-#include "base/quote.h"
-#include "changes/certain.h"
+#include "cluster/changes/certain.h"
+#include "cluster/state/partial.h"
+#include "core/base/quote.h"
+#include "core/select/address.h"
 #include "diff.h"
-#include "select/address.h"
-#include "state/partial.h"
 #include <string.h>
 
 /* ---- --since and --until ---- */

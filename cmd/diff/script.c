@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* script.c: prints the calls of Kafka's tools that take a running cluster to the second state. */
-#include "alter/alter.h"
-#include "base/buffer.h"
+#include "cluster/alter/alter.h"
 #include "content.h"
+#include "core/base/buffer.h"
 
 static void note_each_line(struct common *c, const struct kmeta_buffer *lines)
 {

@@ -3,9 +3,9 @@
 #include <string.h>
 
 #include "../common/absent.h"
-#include "base/table.h"
+#include "cluster/state/image.h"
+#include "core/base/table.h"
 #include "diff.h"
-#include "state/image.h"
 
 /* Loads two states of one log with a timeline, which replays from the first to the second. */
 static enum kmeta_status load_from_one_log(struct diff *d, struct kmeta_finding *why)

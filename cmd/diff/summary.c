@@ -1,10 +1,10 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* summary.c: prints the heading of a diff, and its summary. */
-#include "base/path.h"
+#include "core/base/path.h"
+#include "core/log/logdir.h"
+#include "core/print/color.h"
+#include "core/select/timestamp.h"
 #include "diff.h"
-#include "log/logdir.h"
-#include "print/color.h"
-#include "select/timestamp.h"
 
 /* Returns the size of the leading directories that two paths share. */
 static size_t shared_directories(const char *a, const char *b)

@@ -10,8 +10,8 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "base/threads.h"
-#include "select/topics.h"
+#include "core/base/threads.h"
+#include "core/select/topics.h"
 
 /*
  * PIECE: large enough that passing a piece to another thread costs little. COPIED: larger batches

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* lines.c: prints the lines of kmeta-dump: records, batches, and folded no-ops. */
+#include "core/print/dumplog.h"
 #include "dump.h"
-#include "print/dumplog.h"
 
 bool dump_is_done(const struct dump *d)
 {

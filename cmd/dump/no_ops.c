@@ -1,11 +1,11 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* no_ops.c: skips, folds or prints a run of no-ops without decoding each. */
-#include "base/buffer.h"
+#include "core/base/buffer.h"
+#include "core/log/source.h"
+#include "core/print/json.h"
+#include "core/record/batch.h"
+#include "core/select/filter.h"
 #include "crew.h"
-#include "log/source.h"
-#include "print/json.h"
-#include "record/batch.h"
-#include "select/filter.h"
 
 /* A shorter run is not worth waiting for the other threads. */
 enum { LONG_NO_OP_RUN = 64 };

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* records.c: filters and prints the records of one batch, forwards or backwards. */
-#include "base/buffer.h"
+#include "core/base/buffer.h"
 #include "dump.h"
 
 /* True for records after the point of the address, in the last batch. */

@@ -4,13 +4,13 @@
 #include <string.h>
 #include <unistd.h>
 
-#include "base/quote.h"
+#include "core/base/quote.h"
+#include "core/log/source.h"
+#include "core/select/address.h"
+#include "core/select/filter.h"
+#include "core/select/learn_names.h"
 #include "crew.h"
 #include "dump.h"
-#include "log/source.h"
-#include "select/address.h"
-#include "select/filter.h"
-#include "select/learn_names.h"
 
 enum { WAIT_MILLISECONDS = 1000, LEARN_FOR_SHOW = 64 << 20, CATCH_UP_AT = 16 << 20 };
 

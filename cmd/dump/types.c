@@ -3,9 +3,9 @@
 #include <string.h>
 #include <strings.h>
 
-#include "base/typed.h"
+#include "core/base/typed.h"
+#include "core/record/kind.h"
 #include "dump.h"
-#include "record/kind.h"
 
 enum { LISTED_NAME = 64 };
 

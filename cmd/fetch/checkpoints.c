@@ -6,8 +6,8 @@
 #include <unistd.h>
 
 #include "../common/reread.h"
-#include "base/port.h"
-#include "base/unknown.h"
+#include "core/base/port.h"
+#include "core/base/unknown.h"
 #include "fetch.h"
 
 enum { CHECKPOINT_TRIES = 3 };

@@ -3,7 +3,7 @@
 #include <stdio.h>
 #include <string.h>
 
-#include "base/search.h"
+#include "core/base/search.h"
 #include "fetch.h"
 
 enum {

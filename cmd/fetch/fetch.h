@@ -4,9 +4,9 @@
 #define FETCH_H
 
 #include "../common.h"
-#include "backup/disk.h"
-#include "log/gaps.h"
-#include "log/logdir.h"
+#include "core/log/gaps.h"
+#include "core/log/logdir.h"
+#include "repair/backup/disk.h"
 
 enum fetch_format { FETCH_TEXT, FETCH_JSON };
 

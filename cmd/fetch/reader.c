@@ -7,7 +7,7 @@
 #include <unistd.h>
 
 #include "../common/hosts.h"
-#include "base/path.h"
+#include "core/base/path.h"
 #include "fetch.h"
 
 enum { READER_SLACK = 64 << 20 };

@@ -5,9 +5,9 @@
  */
 #include <stdio.h>
 
-#include "backup/past.h"
-#include "base/search.h"
+#include "core/base/search.h"
 #include "fetch.h"
+#include "repair/backup/past.h"
 
 enum {
 	STEPS = 16,            /* the beginning of the copy moves by this part of --retain */

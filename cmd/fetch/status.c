@@ -3,9 +3,9 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "core/net/quorum.h"
+#include "diagnose/node/properties.h"
 #include "fetch.h"
-#include "net/quorum.h"
-#include "node/properties.h"
 
 /*
  * A voter is in step if it had all of the log within this time, which is five times the fetch

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* csv.c: prints the lines of a history as CSV. Scripts rely on the order of the columns. */
-#include "base/path.h"
-#include "base/quote.h"
+#include "core/base/path.h"
+#include "core/base/quote.h"
 #include "history.h"
 
 void history_put_csv_head(struct history *h)

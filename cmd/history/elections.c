@@ -1,9 +1,9 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* elections.c: finds changes of a partition that are elections of a leader, and unclean ones. */
+#include "cluster/state/partition_record.h"
+#include "cluster/state/record_loss.h"
+#include "core/record/decode.h"
 #include "history.h"
-#include "record/decode.h"
-#include "state/partition_record.h"
-#include "state/record_loss.h"
 
 static int64_t leader_of(const struct kmeta_entity *entity)
 {

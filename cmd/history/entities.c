@@ -3,10 +3,10 @@
 #include <string.h>
 
 #include "../common/absent.h"
-#include "changes/history.h"
+#include "cluster/changes/history.h"
+#include "core/record/kind.h"
+#include "core/select/filter.h"
 #include "history.h"
-#include "record/kind.h"
-#include "select/filter.h"
 
 void history_put_json_offset(struct history *h, int64_t offset)
 {

@@ -3,9 +3,9 @@
 #include <assert.h>
 #include <string.h>
 
+#include "core/log/source.h"
+#include "core/select/filter.h"
 #include "history.h"
-#include "log/source.h"
-#include "select/filter.h"
 
 enum { WAIT_MILLISECONDS = 1000 };
 

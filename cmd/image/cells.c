@@ -1,11 +1,11 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* cells.c: prints the cells of a table as values of CSV and JSON. */
-#include "base/quote.h"
-#include "print/entity.h"
-#include "print/scalar.h"
-#include "record/kind.h"
+#include "cluster/state/snapshot.h"
+#include "core/base/quote.h"
+#include "core/print/entity.h"
+#include "core/print/scalar.h"
+#include "core/record/kind.h"
 #include "sheet.h"
-#include "state/snapshot.h"
 
 /* NULL: the cell is not made of one field. */
 static const struct kmeta_field *field_of_cell(const struct table_row *row,

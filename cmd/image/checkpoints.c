@@ -3,10 +3,10 @@
 #include <stdlib.h>
 #include <sys/stat.h>
 
-#include "base/buffer.h"
-#include "log/logdir.h"
+#include "cluster/state/load.h"
+#include "core/base/buffer.h"
+#include "core/log/logdir.h"
 #include "sheet.h"
-#include "state/load.h"
 
 enum { FACT_OFFSET, FACT_EPOCH, FACT_TIME, FACT_SIZE, FACT_RECORDS, FACT_WHOLE, FACTS };
 

@@ -5,13 +5,13 @@
 #include <unistd.h>
 
 #include "../common/absent.h"
-#include "base/entity_path.h"
-#include "print/text_strings.h"
-#include "problems/rule.h"
-#include "record/settings.h"
-#include "select/filter.h"
+#include "cluster/problems/rule.h"
+#include "cluster/state/walk.h"
+#include "core/base/entity_path.h"
+#include "core/print/text_strings.h"
+#include "core/record/settings.h"
+#include "core/select/filter.h"
 #include "sheet.h"
-#include "state/walk.h"
 
 struct effect_sheet {
 	struct sheet sheet;

@@ -3,7 +3,7 @@
 #include <stdio.h>
 
 #include "../common/tables.h"
-#include "base/buffer.h"
+#include "core/base/buffer.h"
 #include "sheet.h"
 
 static const struct option_word table_formats[] = { { "table", "the default" },

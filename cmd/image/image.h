@@ -4,10 +4,10 @@
 #define IMAGE_IMAGE_H
 
 #include "../common.h"
-#include "effect/effect.h"
-#include "select/filter.h"
-#include "select/targets.h"
-#include "state/query.h"
+#include "cluster/effect/effect.h"
+#include "cluster/state/query.h"
+#include "core/select/filter.h"
+#include "core/select/targets.h"
 
 enum image_format {
 	IMAGE_TEXT,

@@ -1,9 +1,9 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* overview.c: prints the moment and the counts of a state. */
-#include "base/levels.h"
+#include "cluster/state/partial.h"
+#include "cluster/state/totals.h"
+#include "core/base/levels.h"
 #include "image.h"
-#include "state/partial.h"
-#include "state/totals.h"
 
 static void put_position(struct image *i)
 {

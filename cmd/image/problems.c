@@ -5,9 +5,9 @@
 #include <sys/stat.h>
 
 #include "../common/cause.h"
-#include "base/path.h"
+#include "cluster/state/partial.h"
+#include "core/base/path.h"
 #include "image.h"
-#include "state/partial.h"
 
 /* How many problems of one kind to print without --limit. */
 enum { SHOWN = 20 };

@@ -4,8 +4,8 @@
 
 #include <unistd.h>
 
-#include "base/buffer.h"
-#include "base/typed.h"
+#include "core/base/buffer.h"
+#include "core/base/typed.h"
 
 enum { COLUMN_GAP = 2, BELOW_INDENT = 4, WIDTH_IF_UNKNOWN = 80 };
 

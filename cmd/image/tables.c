@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* tables.c: makes sheets of the chosen entities, with the columns of the browser. */
+#include "cluster/state/partial.h"
+#include "cluster/state/walk.h"
 #include "sheet.h"
-#include "state/partial.h"
-#include "state/walk.h"
 
 /* The one topic of a description has its settings in a table of their own. */
 static const char described_topic[] = "topic id partitions rf wrong";

@@ -3,10 +3,10 @@
 #include <string.h>
 
 #include "../common/cause.h"
-#include "base/buffer.h"
+#include "cluster/problems/rule.h"
+#include "cluster/state/settings.h"
+#include "core/base/buffer.h"
 #include "image.h"
-#include "problems/rule.h"
-#include "state/settings.h"
 
 /* In the order of the table. */
 static const struct effect {

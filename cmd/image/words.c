@@ -7,13 +7,13 @@
 #include <string.h>
 
 #include "../common/absent.h"
-#include "base/entity_path.h"
-#include "base/wire.h"
+#include "cluster/state/health.h"
+#include "cluster/state/partial.h"
+#include "core/base/entity_path.h"
+#include "core/base/wire.h"
+#include "core/record/decode.h"
+#include "core/record/kind.h"
 #include "image.h"
-#include "record/decode.h"
-#include "record/kind.h"
-#include "state/health.h"
-#include "state/partial.h"
 
 /* ---- matching ---- */
 

@@ -5,7 +5,7 @@
 
 #include "../common.h"
 #include "../common/plan_output.h"
-#include "plan/advice.h"
+#include "repair/plan/advice.h"
 
 struct info {
 	struct common common;

@@ -5,9 +5,9 @@
 
 #include <jansson.h>
 
-#include "base/buffer.h"
+#include "cluster/state/settings.h"
+#include "core/base/buffer.h"
 #include "info.h"
-#include "state/settings.h"
 
 /* ---- kmeta-fetch ---- */
 

@@ -4,14 +4,14 @@
 #include <stdlib.h>
 #include <unistd.h>
 
-#include "base/path.h"
-#include "base/quote.h"
+#include "core/base/path.h"
+#include "core/base/quote.h"
+#include "core/log/logdir.h"
+#include "core/log/search.h"
+#include "core/print/scalar.h"
+#include "diagnose/node/side_text.h"
 #include "info.h"
-#include "log/logdir.h"
-#include "log/search.h"
-#include "node/side_text.h"
-#include "plan/output_advice.h"
-#include "print/scalar.h"
+#include "repair/plan/output_advice.h"
 
 /* ---- text ---- */
 

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* partitions.c: kmeta-info --partitions: compares partition directories with the state. */
-#include "base/finding.h"
+#include "core/base/finding.h"
 #include "info.h"
 
 /* True for temporary states, which the broker ends by itself. */

@@ -4,7 +4,7 @@
 #include <string.h>
 
 #include "../common/cause.h"
-#include "base/levels.h"
+#include "core/base/levels.h"
 #include "info.h"
 
 #define SAY(i, ...) kmeta_buffer_format(&(i)->common.out.buffer, __VA_ARGS__)

@@ -1,11 +1,11 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* settings.c: prints whether Kafka takes settings, where no disk is judged with them. */
-#include "base/path.h"
-#include "base/quote.h"
-#include "check/config_verdict.h"
-#include "check/verdict.h"
+#include "core/base/path.h"
+#include "core/base/quote.h"
+#include "core/print/scalar.h"
+#include "diagnose/check/config_verdict.h"
+#include "diagnose/check/verdict.h"
 #include "info.h"
-#include "print/scalar.h"
 
 struct settings_answer {
 	const struct config *config;

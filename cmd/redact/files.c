@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* files.c: copies the files of a directory, and replaces or leaves out everything secret. */
-#include "store/new_log.h"
+#include "repair/store/new_log.h"
 
 #include <fcntl.h>
 #include <stdio.h>
@@ -9,8 +9,8 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
-#include "base/path.h"
-#include "base/port.h"
+#include "core/base/path.h"
+#include "core/base/port.h"
 #include "redact.h"
 
 enum { CHUNK = 64 << 10, WRITE_AT = 1 << 20 };

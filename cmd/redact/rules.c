@@ -4,7 +4,7 @@
  */
 #include <string.h>
 
-#include "record/decode.h"
+#include "core/record/decode.h"
 #include "redact.h"
 
 /* ---- the table ---- */

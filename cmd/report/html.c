@@ -8,7 +8,7 @@
 #include <nettle/sha2.h>
 
 #include "../common/cause.h"
-#include "base/chars.h"
+#include "core/base/chars.h"
 #include "report.h"
 
 /* Limits that keep a page below 2 MB. */

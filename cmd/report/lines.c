@@ -7,7 +7,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "base/buffer.h"
+#include "core/base/buffer.h"
 #include "report.h"
 
 enum { LINES_KEPT = 4000, DETAIL_SIZE = 160 };

@@ -6,10 +6,10 @@
 #include <sys/stat.h>
 
 #include "../common/merging.h"
-#include "base/search.h"
-#include "quorum/history.h"
+#include "cluster/state/partial.h"
+#include "core/base/search.h"
+#include "diagnose/quorum/history.h"
 #include "report.h"
-#include "state/partial.h"
 
 /* ---- clusters ---- */
 

@@ -3,9 +3,9 @@
 #include <string.h>
 #include <strings.h>
 
-#include "base/typed.h"
+#include "core/base/typed.h"
+#include "core/select/filter.h"
 #include "report.h"
-#include "select/filter.h"
 
 /* Marks the causes in a list. */
 static void take_causes(const struct common *c, const char *option, const char *list, bool *of)

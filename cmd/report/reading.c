@@ -3,9 +3,9 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "cluster/state/partial.h"
+#include "core/select/filter.h"
 #include "report.h"
-#include "select/filter.h"
-#include "state/partial.h"
 
 static bool is_of_broker(const struct kmeta_filter *filter, const struct kmeta_story_event *e)
 {

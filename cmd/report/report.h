@@ -5,7 +5,7 @@
 
 #include "../common.h"
 #include "../common/open_place.h"
-#include "state/totals.h"
+#include "cluster/state/totals.h"
 
 enum report_format {
 	REPORT_TEXT,

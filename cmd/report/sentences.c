@@ -4,7 +4,7 @@
 #include <string.h>
 
 #include "../common/brokers_down.h"
-#include "events/events.h"
+#include "cluster/events/events.h"
 #include "report.h"
 
 static void word_part(struct kmeta_buffer *out, size_t start, int64_t count, const char *one,

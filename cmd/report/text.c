@@ -4,7 +4,7 @@
 #include <stdlib.h>
 
 #include "../common/cause.h"
-#include "base/quote.h"
+#include "core/base/quote.h"
 #include "report.h"
 
 /* Limits for markdown. */

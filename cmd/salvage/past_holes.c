@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* past_holes.c: writes the state after all sound records as a checkpoint. */
-#include "merge/past_holes.h"
+#include "repair/merge/past_holes.h"
 
 #include <stdio.h>
 

@@ -3,7 +3,7 @@
 #include <stdarg.h>
 #include <stdio.h>
 
-#include "base/port.h"
+#include "core/base/port.h"
 #include "salvage.h"
 
 static struct kmeta_buffer *lines(struct salvage *s)

@@ -6,9 +6,9 @@
 #include "../common.h"
 #include "../common/open_place.h"
 #include "../common/plan_output.h"
-#include "base/file_names.h"
-#include "plan/advice.h"
-#include "store/new_log.h"
+#include "core/base/file_names.h"
+#include "repair/plan/advice.h"
+#include "repair/store/new_log.h"
 
 /* A part of the log, and the input that it came from. */
 struct stretch {

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* keep_log.c: recovers without understanding the records: it copies them, and appends an election. */
+#include "repair/store/new_log.h"
 #include "snapshot.h"
-#include "store/new_log.h"
 
 static enum kmeta_status check_keeping(const struct snapshot *s, struct kmeta_finding *why)
 {

@@ -6,7 +6,7 @@
 #include "../common.h"
 #include "../common/open_place.h"
 #include "../common/plan_output.h"
-#include "recovery/recovery.h"
+#include "repair/recovery/recovery.h"
 
 struct snapshot {
 	struct common common;

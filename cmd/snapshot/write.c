@@ -4,10 +4,10 @@
 #include <stdlib.h>
 
 #include "../common/reread.h"
+#include "cluster/state/settings.h"
+#include "repair/store/compare.h"
+#include "repair/store/new_log.h"
 #include "snapshot.h"
-#include "state/settings.h"
-#include "store/compare.h"
-#include "store/new_log.h"
 
 static const char directory_name[] = METADATA_DIRECTORY;
 

@@ -5,8 +5,8 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "base/near.h"
 #include "command.h"
+#include "core/base/near.h"
 
 KMETA_API int sqlite3_kmeta_init(sqlite3 *db, char **error, const struct sqlite3_api_routines *api);
 

@@ -1,13 +1,13 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* effect.c: the tables kmeta_all_configs() and kmeta_access(), with what is in effect. */
-#include "effect/effect.h"
+#include "cluster/effect/effect.h"
 
 #include <stdlib.h>
 
-#include "base/finding.h"
+#include "cluster/state/partial.h"
+#include "cluster/state/walk.h"
+#include "core/base/finding.h"
 #include "pulled.h"
-#include "state/partial.h"
-#include "state/walk.h"
 
 struct pulled_cells {
 	struct pull *pull;

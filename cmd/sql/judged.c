@@ -5,7 +5,7 @@
  */
 #include <stdio.h>
 
-#include "base/path.h"
+#include "core/base/path.h"
 #include "pulled.h"
 
 /* ---- findings ---- */

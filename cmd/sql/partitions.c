@@ -3,10 +3,10 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "base/buffer.h"
+#include "cluster/state/health.h"
+#include "core/base/buffer.h"
+#include "core/record/decode.h"
 #include "entities.h"
-#include "record/decode.h"
-#include "state/health.h"
 
 /* X(identifier, declaration, the field that it shows or NULL) */
 /* clang-format off */

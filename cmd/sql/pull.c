@@ -7,7 +7,7 @@
 
 #include <string.h>
 
-#include "base/threads.h"
+#include "core/base/threads.h"
 
 enum { BLOCK_BYTES = 256 << 10 };
 

@@ -5,9 +5,9 @@
  */
 #include <stdlib.h>
 
-#include "base/buffer.h"
-#include "base/port.h"
-#include "base/ring.h"
+#include "core/base/buffer.h"
+#include "core/base/port.h"
+#include "core/base/ring.h"
 #include "records.h"
 
 /*

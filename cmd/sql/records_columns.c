@@ -2,7 +2,7 @@
 /* records_columns.c: makes the columns of the table of records when they are needed. */
 #include <string.h>
 
-#include "base/path.h"
+#include "core/base/path.h"
 #include "records.h"
 
 static void column_put_type(const struct records_cursor *c, sqlite3_context *result)

@@ -7,7 +7,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "base/path.h"
+#include "core/base/path.h"
 #include "records.h"
 
 /* The largest distance between close offsets, and how many bytes of the log to keep. */

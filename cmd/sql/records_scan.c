@@ -3,12 +3,12 @@
 #include <stdio.h>
 #include <stdlib.h>
 
-#include "base/buffer.h"
-#include "base/path.h"
-#include "log/source.h"
+#include "core/base/buffer.h"
+#include "core/base/path.h"
+#include "core/log/source.h"
+#include "core/select/filter.h"
+#include "core/select/learn_names.h"
 #include "records.h"
-#include "select/filter.h"
-#include "select/learn_names.h"
 
 /* ---- opening ---- */
 

@@ -5,8 +5,8 @@
 #include <string.h>
 
 #include "../common/columns.h"
-#include "base/quote.h"
 #include "command.h"
+#include "core/base/quote.h"
 
 /* The width of columns depends on the first ROWS_LOOKED_AT rows. */
 enum { ROWS_LOOKED_AT = 500, WIDEST = 60, JSON_SUBTYPE = 'J' };

@@ -6,9 +6,9 @@
 #include <kmeta.h>
 #include <sqlite3ext.h>
 
-#include "base/byte_set.h"
+#include "core/base/byte_set.h"
+#include "core/select/window.h"
 #include "register.h"
-#include "select/window.h"
 SQLITE_EXTENSION_INIT3
 
 /* ---- the connection ---- */

@@ -7,11 +7,11 @@
 #include <sys/stat.h>
 
 #include "../common/input.h"
-#include "base/path.h"
-#include "base/port.h"
+#include "cluster/state/partial.h"
+#include "cluster/state/settings.h"
+#include "core/base/path.h"
+#include "core/base/port.h"
 #include "sql.h"
-#include "state/partial.h"
-#include "state/settings.h"
 
 /* The most bytes of memory for states that no cursor uses. */
 static const size_t kept_bytes = (size_t)512 << 20;

@@ -5,7 +5,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "base/clock.h"
+#include "core/base/clock.h"
 #include "sql.h"
 SQLITE_EXTENSION_INIT1
 

@@ -7,13 +7,13 @@
 #include <string.h>
 #include <strings.h>
 
-#include "base/buffer.h"
-#include "base/levels.h"
-#include "base/wire.h"
-#include "print/scalar.h"
-#include "record/kind.h"
-#include "state/health.h"
-#include "state/snapshot.h"
+#include "cluster/state/health.h"
+#include "cluster/state/snapshot.h"
+#include "core/base/buffer.h"
+#include "core/base/levels.h"
+#include "core/base/wire.h"
+#include "core/print/scalar.h"
+#include "core/record/kind.h"
 
 static void cell_word(struct kmeta_buffer *text, const char *word)
 {

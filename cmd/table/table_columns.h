@@ -5,7 +5,7 @@
 
 #include <kmeta.h>
 
-#include "state/totals.h"
+#include "cluster/state/totals.h"
 
 struct entity_table;
 

@@ -3,7 +3,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "base/wire.h"
+#include "core/base/wire.h"
 #include "table_columns.h"
 
 /* Returns bits that compare like the number. */

@@ -2,9 +2,9 @@
 /* table_tally.c: counts the partitions of topics and brokers in one walk. */
 #include <stdlib.h>
 
-#include "base/wire.h"
-#include "record/kind.h"
-#include "state/image.h"
+#include "cluster/state/image.h"
+#include "core/base/wire.h"
+#include "core/record/kind.h"
 #include "table_columns.h"
 
 enum { TALLY_EVERY = 4096 };

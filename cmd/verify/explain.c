@@ -4,10 +4,10 @@
 #include <string.h>
 
 #include "../common/plan_output.h"
-#include "base/near.h"
-#include "plan/output_advice.h"
-#include "print/scalar.h"
-#include "problems/rule.h"
+#include "cluster/problems/rule.h"
+#include "core/base/near.h"
+#include "core/print/scalar.h"
+#include "repair/plan/output_advice.h"
 #include "verify.h"
 
 enum {

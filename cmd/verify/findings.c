@@ -3,7 +3,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "log/names.h"
+#include "core/log/names.h"
 #include "verify.h"
 
 void verify_put_color(struct verify *v, const char *code)

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* list.c: kmeta-verify --list prints one result per file. */
-#include "base/quote.h"
+#include "core/base/quote.h"
 #include "verify.h"
 
 void verify_list_file(void *verify, const char *path, bool has_failed)

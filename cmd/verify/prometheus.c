@@ -7,8 +7,8 @@
 #include <string.h>
 #include <wchar.h>
 
-#include "log/search.h"
-#include "node/disk.h"
+#include "core/log/search.h"
+#include "diagnose/node/disk.h"
 #include "verify.h"
 
 /* The result for one log. */

@@ -2,9 +2,9 @@
 /* steps.c: gives kmeta-verify the verdict and the steps of the first screen. */
 #include <sys/param.h>
 
-#include "base/quote.h"
-#include "plan/advice.h"
-#include "plan/variables.h"
+#include "core/base/quote.h"
+#include "repair/plan/advice.h"
+#include "repair/plan/variables.h"
 #include "verify.h"
 
 /* A verdict or a cure that rests on some of the findings may be wrong. */

@@ -4,7 +4,7 @@
 #define VERIFY_VERIFY_H
 
 #include "../common.h"
-#include "quorum/quorum.h"
+#include "diagnose/quorum/quorum.h"
 
 enum verify_format { VERIFY_TEXT, VERIFY_JSON, VERIFY_PROMETHEUS };
 

@@ -2,9 +2,9 @@
 /* deprecated.c: passes the calls of earlier programs on. */
 #include "kmeta/deprecated.h"
 
-#include "state/expect.h"
-#include "state/image.h"
-#include "timeline/freeze.h"
+#include "cluster/state/expect.h"
+#include "cluster/state/image.h"
+#include "cluster/timeline/freeze.h"
 
 struct kmeta_frozen *kmeta_image_freeze(const struct kmeta_image *image)
 {

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* port.c: those calls of base/port.h that the commands of the page use. */
-#include "base/port.h"
+#include "core/base/port.h"
 
 #include <stdlib.h>
 

@@ -304,7 +304,7 @@ rows_of() {
 	"$KMETA_BIN/kmeta-dump" --type=list | awk 'length($2) > 13 { print $2 }' >long
 	[ "$(wc -l <long)" -ge 20 ]
 	while read -r name; do
-		grep -qE "\{ \"$name\", \"[A-Z_]{1,13}\" \}" "$project/libkmeta/record/short_types.c"
+		grep -qE "\{ \"$name\", \"[A-Z_]{1,13}\" \}" "$project/libkmeta/core/record/short_types.c"
 	done <long
 	press '/BROKER_CHANGE broker|never<Enter>'
 	shows '^ offset 16 '

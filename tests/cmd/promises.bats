@@ -72,7 +72,7 @@ keys() {
 }
 
 @test "kinds of steps" {
-	sed -nE 's/^[[:space:]]*X\([A-Z_]+, "([a-z-]+)".*/\1/p' "$project/libkmeta/plan/step_kinds.h" | holds step-kinds
+	sed -nE 's/^[[:space:]]*X\([A-Z_]+, "([a-z-]+)".*/\1/p' "$project/libkmeta/repair/plan/step_kinds.h" | holds step-kinds
 }
 
 @test "keys of JSON" {

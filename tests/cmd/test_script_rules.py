@@ -106,7 +106,7 @@ NEVER_HARMLESS = {
     'message.timestamp.type': ('CreateTime', 'LogAppendTime'),
     'message.format.version': ('2.8', '3.0'),
 }
-CLASSES = (commands.PROJECT / 'libkmeta/alter/classes.c').read_text()
+CLASSES = (commands.PROJECT / 'libkmeta/cluster/alter/classes.c').read_text()
 
 
 def needs_consent(name, before, after, kind=TOPIC, resource='t'):

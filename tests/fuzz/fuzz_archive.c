@@ -7,11 +7,11 @@
 #include <limits.h>
 #include <sys/stat.h>
 
+#include "core/log/search.h"
+#include "core/log/spool.h"
+#include "core/text/guess.h"
+#include "diagnose/node/unpack.h"
 #include "input.h"
-#include "log/search.h"
-#include "log/spool.h"
-#include "node/unpack.h"
-#include "text/guess.h"
 
 enum { BLOCK = 512, SUM_AT = 148, SUM_SIZE = 8, MAGIC_AT = 257 };
 

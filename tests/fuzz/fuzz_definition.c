@@ -2,9 +2,9 @@
 /* fuzz_definition.c: reads a message definition, and prints what follows its NUL as a record of it. */
 #include <string.h>
 
+#include "core/record/decode.h"
+#include "core/record/definition.h"
 #include "input.h"
-#include "record/decode.h"
-#include "record/definition.h"
 
 static void print_as(const struct kmeta_schema *schema, struct kmeta_bytes value)
 {

@@ -8,7 +8,7 @@
 
 #include <kmeta.h>
 
-#include "timeline/freeze.h"
+#include "cluster/timeline/freeze.h"
 
 #include "input.h"
 

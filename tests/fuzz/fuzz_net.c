@@ -6,9 +6,9 @@
  */
 #include "input.h"
 
-#include "net/jks.h"
-#include "net/responses.h"
-#include "net/settings.h"
+#include "core/net/jks.h"
+#include "core/net/responses.h"
+#include "core/net/settings.h"
 
 /* Reads the bytes, which must be part of the response. */
 static void check_inside(const struct wire *w, struct kmeta_bytes bytes)

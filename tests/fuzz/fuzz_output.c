@@ -3,9 +3,9 @@
  * fuzz_output.c: reads its input as the output of servers, and as a server.properties. What is kept
  * must be small, and a password must not be repeated.
  */
-#include "check/config_verdict.h"
+#include "diagnose/check/config_verdict.h"
 #include "input.h"
-#include "plan/output_advice.h"
+#include "repair/plan/output_advice.h"
 
 enum { KEPT_MOST = 16 << 10 };
 

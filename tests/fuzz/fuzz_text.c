@@ -3,11 +3,11 @@
 #include <limits.h>
 #include <sys/stat.h>
 
+#include "core/log/spool.h"
+#include "core/record/plain_json.h"
+#include "core/text/convert.h"
+#include "core/text/guess.h"
 #include "input.h"
-#include "log/spool.h"
-#include "record/plain_json.h"
-#include "text/convert.h"
-#include "text/guess.h"
 
 static void read_converted(const char *directory, const struct text_facts *facts)
 {

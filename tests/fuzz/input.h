@@ -11,7 +11,7 @@
 
 #include <kmeta.h>
 
-#include "record/batch.h"
+#include "core/record/batch.h"
 
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size);
 

@@ -11,7 +11,7 @@
 
 #include <kmeta.h>
 
-#include "record/batch.h"
+#include "core/record/batch.h"
 
 enum { PARTITION = 3 };
 

@@ -7,9 +7,9 @@
 
 #include <kmeta.h>
 
-#include "base/buffer.h"
-#include "record/decode.h"
-#include "record/definition.h"
+#include "core/base/buffer.h"
+#include "core/record/decode.h"
+#include "core/record/definition.h"
 
 struct trial {
 	struct definition definition;

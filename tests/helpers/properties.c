@@ -3,7 +3,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 
-#include "base/property.h"
+#include "core/base/property.h"
 
 enum { MOST = 4096 };
 

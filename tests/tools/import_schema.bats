@@ -79,7 +79,7 @@ compiles() {
 
 @test "the project's schema.c matches the store" {
 	"$root/tools/import-schema" --generate --output schema.c
-	cmp schema.c "$root/libkmeta/record/schema.c"
+	cmp schema.c "$root/libkmeta/core/record/schema.c"
 }
 
 @test "the first import writes the store and the C source" {

@@ -6,7 +6,7 @@
 setup() {
 	root=$(cd "$BATS_TEST_DIRNAME/../.." && pwd)
 	cd "$BATS_TEST_TMPDIR" || return
-	mkdir -p bin tools libkmeta/record
+	mkdir -p bin tools libkmeta/core/record
 	cp "$root/tools/import-settings" tools
 	echo old >tools/dynamic-settings.txt
 	echo 'releases 4.2.1 4.3.1 4.4.0' >tools/schemas.txt
@@ -14,7 +14,7 @@ setup() {
 		echo 'const struct setting settings[] = {'
 		printf '\t{ "%s", RESOURCE_%s, "%s", "%s" },\n' a TOPIC 4.2 4.3 b TOPIC 4.2 4.3 c BROKER 4.2 4.2 d BROKER 4.3 4.3
 		echo '};'
-	} >libkmeta/record/settings.c
+	} >libkmeta/core/record/settings.c
 	printf '#!/bin/sh\ncat settings\n' >bin/java
 	chmod +x bin/java
 	PATH=$PWD/bin:$PATH
@@ -29,7 +29,7 @@ import() {
 }
 
 rows() {
-	grep '^.{ "' -E libkmeta/record/settings.c | tr -d '\t{},"' | tr -s ' '
+	grep '^.{ "' -E libkmeta/core/record/settings.c | tr -d '\t{},"' | tr -s ' '
 }
 
 @test "a release is added to the known ones" {
@@ -41,13 +41,13 @@ rows() {
  c RESOURCE_BROKER 4.2 4.2 
  d RESOURCE_BROKER 4.3 4.4 
  e RESOURCE_TOPIC 4.4 4.4 " ]
-	cp libkmeta/record/settings.c before
+	cp libkmeta/core/record/settings.c before
 	import 4.4.0 topic b topic e dynamic d
-	cmp before libkmeta/record/settings.c
+	cmp before libkmeta/core/record/settings.c
 }
 
 @test "an import that would lose settings is refused" {
-	cp libkmeta/record/settings.c before
+	cp libkmeta/core/record/settings.c before
 	import 4.5.0 topic a broker d
 	[ "$status" -eq 1 ]
 	[[ $output == *"4.5 is new: run tools/import-schema with its jars first" ]]
@@ -60,7 +60,7 @@ rows() {
 	import 4.4.0 topic a dynamic c
 	[ "$status" -eq 1 ]
 	[[ $output == *"broker c: not in 4.3, but before and after" ]]
-	cmp before libkmeta/record/settings.c
+	cmp before libkmeta/core/record/settings.c
 }
 
 @test "each release keeps its own default, and synonyms their units" {

@@ -2,7 +2,7 @@
 /* test_ahead.c: the thread that reads ahead returns the same as source, batches and decoder. */
 #include <kmeta.h>
 
-#include "state/ahead.h"
+#include "cluster/state/ahead.h"
 
 #include <stdio.h>
 

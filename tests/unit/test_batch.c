@@ -2,7 +2,7 @@
 /* test_batch.c: headers, checksums and records of batches, sound and damaged. */
 #include <kmeta.h>
 
-#include "record/batch.h"
+#include "core/record/batch.h"
 
 #include "rows.h"
 

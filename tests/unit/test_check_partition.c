@@ -6,8 +6,8 @@
 #include <stdio.h>
 #include <string.h>
 
-#include "base/buffer.h"
-#include "check/check_partition.h"
+#include "core/base/buffer.h"
+#include "diagnose/check/check_partition.h"
 
 enum { MOST = 4, BROKERS = 4 };
 

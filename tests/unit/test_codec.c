@@ -2,7 +2,7 @@
 /* test_codec.c: every codec unpacks what its own library has packed, and survives damaged input. */
 #include <kmeta.h>
 
-#include "record/codec.h"
+#include "core/record/codec.h"
 
 #include <zlib.h>
 #ifdef KMETA_WITH_SNAPPY

@@ -2,9 +2,9 @@
 /* test_convert.c: a text writes no more temporary files than its limits allow. */
 #include <criterion/criterion.h>
 
-#include "base/buffer.h"
+#include "core/base/buffer.h"
+#include "core/text/convert.h"
 #include "files.h"
-#include "text/convert.h"
 
 #define NO_OP_AT(offset)                                                            \
 	"| offset: " offset " CreateTime: 1 keySize: -1 valueSize: 4 sequence: -1 " \

@@ -2,7 +2,7 @@
 /* test_cures.c: every finding has a cure, or a reason why it needs none. */
 #include <criterion/criterion.h>
 
-#include "plan/cure_faults.h"
+#include "repair/plan/cure_faults.h"
 
 Test(cures, each_code_has_a_cure_or_a_reason)
 {

@@ -5,8 +5,8 @@
 
 #include <kmeta.h>
 
-#include "record/decode.h"
-#include "record/encode.h"
+#include "core/record/decode.h"
+#include "core/record/encode.h"
 
 #include "rows.h"
 #include "values.h"

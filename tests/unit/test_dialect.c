@@ -3,8 +3,8 @@
  */
 #include <kmeta.h>
 
-#include "record/dialect.h"
-#include "record/schema.h"
+#include "core/record/dialect.h"
+#include "core/record/schema.h"
 
 #include <string.h>
 

@@ -9,7 +9,7 @@
 
 #include <kmeta.h>
 
-#include "timeline/freeze.h"
+#include "cluster/timeline/freeze.h"
 
 #include "failing.h"
 #include "files.h"

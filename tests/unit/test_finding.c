@@ -2,13 +2,13 @@
 /* test_finding.c: the list of codes, messages, and buffers that remember a failure. */
 #include <kmeta.h>
 
-#include "base/finding.h"
+#include "core/base/finding.h"
 
 #include <ctype.h>
 #include <errno.h>
 #include <stdio.h>
 
-#include "base/buffer.h"
+#include "core/base/buffer.h"
 #include "rows.h"
 
 /* ---- codes ---- */

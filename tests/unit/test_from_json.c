@@ -7,10 +7,10 @@
 #include <criterion/criterion.h>
 #include <kmeta.h>
 
-#include "base/buffer.h"
-#include "record/decode.h"
-#include "record/from_json.h"
-#include "record/schema.h"
+#include "core/base/buffer.h"
+#include "core/record/decode.h"
+#include "core/record/from_json.h"
+#include "core/record/schema.h"
 #include "rows.h"
 
 static size_t records_compared;

@@ -4,9 +4,9 @@
 
 #include <kmeta.h>
 
-#include "state/expect.h"
-#include "state/image.h"
-#include "timeline/freeze.h"
+#include "cluster/state/expect.h"
+#include "cluster/state/image.h"
+#include "cluster/timeline/freeze.h"
 
 #include "apply.h"
 #include "rows.h"

@@ -7,7 +7,7 @@
 #include <criterion/criterion.h>
 #include <kmeta.h>
 
-#include "node/folders.h"
+#include "diagnose/node/folders.h"
 #include "rows.h"
 
 TestSuite(info, .timeout = 10);

@@ -2,7 +2,7 @@
 /* test_json.c: every record is one line of valid JSON, without secrets. */
 #include <kmeta.h>
 
-#include "print/json.h"
+#include "core/print/json.h"
 
 #include <stdio.h>
 

@@ -12,9 +12,9 @@
 #include <criterion/criterion.h>
 #include <kmeta.h>
 
+#include "core/select/needle.h"
 #include "make.h"
 #include "rows.h"
-#include "select/needle.h"
 
 enum { WORDS = 12, LONGEST = 40, FORMS = 3 };
 

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* test_near.c: suggestions for misspelled names. */
-#include "base/near.h"
+#include "core/base/near.h"
 
 #include <stdio.h>
 #include <string.h>

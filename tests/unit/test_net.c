@@ -5,13 +5,13 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "base/property.h"
-#include "net/endpoints.h"
-#include "net/jaas.h"
-#include "net/packet.h"
-#include "net/responses.h"
-#include "net/scram.h"
-#include "net/settings.h"
+#include "core/base/property.h"
+#include "core/net/endpoints.h"
+#include "core/net/jaas.h"
+#include "core/net/packet.h"
+#include "core/net/responses.h"
+#include "core/net/scram.h"
+#include "core/net/settings.h"
 
 #define BYTES(text) ((struct kmeta_bytes){ (const uint8_t *)(text), strlen(text) })
 

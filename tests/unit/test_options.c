@@ -2,7 +2,7 @@
 /* test_options.c: programs built with an older or newer release pass options with another size. */
 #include <kmeta.h>
 
-#include "base/options.h"
+#include "core/base/options.h"
 
 #include <criterion/criterion.h>
 #include <string.h>

@@ -10,7 +10,7 @@
 #include <criterion/criterion.h>
 #include <kmeta.h>
 
-#include "state/partition_record.h"
+#include "cluster/state/partition_record.h"
 
 enum { LONGEST = 1 << 12, VARIANTS = 3 };
 

@@ -7,8 +7,8 @@
 
 #include <kmeta.h>
 
+#include "cluster/state/image.h"
 #include "make.h"
-#include "state/image.h"
 
 TestSuite(partitions, .timeout = 60);
 

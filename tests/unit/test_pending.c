@@ -7,7 +7,7 @@
 
 #include <kmeta.h>
 
-#include "timeline/freeze.h"
+#include "cluster/timeline/freeze.h"
 
 #include "apply.h"
 

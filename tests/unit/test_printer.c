@@ -11,7 +11,7 @@
 #include <criterion/criterion.h>
 #include <kmeta.h>
 
-#include "print/printer.h"
+#include "core/print/printer.h"
 
 enum { DAMAGES = 4, LONGEST = 512 };
 

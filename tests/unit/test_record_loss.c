@@ -2,9 +2,9 @@
 /* test_record_loss.c: the problems of a state say that records were lost when they were, and only then. */
 #include <criterion/criterion.h>
 
+#include "cluster/problems/since.h"
+#include "core/record/kind.h"
 #include "make.h"
-#include "problems/since.h"
-#include "record/kind.h"
 
 TestSuite(record_loss, .timeout = 60);
 

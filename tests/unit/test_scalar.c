@@ -2,7 +2,7 @@
 /* test_scalar.c: strings, base64, uuids and doubles in the format of Kafka's JSON. */
 #include <kmeta.h>
 
-#include "print/scalar.h"
+#include "core/print/scalar.h"
 
 #include <float.h>
 #include <math.h>

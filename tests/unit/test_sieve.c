@@ -12,7 +12,7 @@
 #include <criterion/criterion.h>
 
 #include "../../cmd/browse/model/sieve.h"
-#include "print/text_strings.h"
+#include "core/print/text_strings.h"
 #include "values.h"
 
 enum { LONGEST = 40, EVERY = 5 };

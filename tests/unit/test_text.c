@@ -6,8 +6,8 @@
 
 #include <kmeta.h>
 
+#include "core/select/timestamp.h"
 #include "lines.h"
-#include "select/timestamp.h"
 
 #define ID   "\0\0\0\0\0\0\0\0\0\0\0\0\0\0\0\x09"
 #define HEAD "         7  2024-10-27T03:33:20.000Z  e1    "

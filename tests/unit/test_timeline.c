@@ -6,9 +6,9 @@
 
 #include <kmeta.h>
 
-#include "timeline/freeze.h"
-#include "timeline/kept_states.h"
-#include "timeline/timeline.h"
+#include "cluster/timeline/freeze.h"
+#include "cluster/timeline/kept_states.h"
+#include "cluster/timeline/timeline.h"
 
 #include "files.h"
 #include "rows.h"

@@ -2,7 +2,7 @@
 /* test_timestamp.c: prints and parses times in several time zones. */
 #include <kmeta.h>
 
-#include "select/timestamp.h"
+#include "core/select/timestamp.h"
 
 #include <stdlib.h>
 #include <time.h>

@@ -6,7 +6,7 @@
 
 #include <kmeta.h>
 
-#include "record/kind.h"
+#include "core/record/kind.h"
 
 #include "apply.h"
 #include "rows.h"

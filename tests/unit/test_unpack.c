@@ -7,11 +7,11 @@
 #include <stdlib.h>
 #include <unistd.h>
 
-#include "base/buffer.h"
-#include "log/spool.h"
-#include "node/folder_scan.h"
-#include "node/unpack.h"
-#include "record/batch.h"
+#include "core/base/buffer.h"
+#include "core/log/spool.h"
+#include "core/record/batch.h"
+#include "diagnose/node/folder_scan.h"
+#include "diagnose/node/unpack.h"
 
 static char top[] = "/tmp/test_unpack-XXXXXX";
 

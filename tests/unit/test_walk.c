@@ -4,8 +4,8 @@
 
 #include <kmeta.h>
 
+#include "cluster/state/walk.h"
 #include "rows.h"
-#include "state/walk.h"
 
 TestSuite(walk, .timeout = 60);
 

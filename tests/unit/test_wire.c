@@ -4,7 +4,7 @@
  */
 #include <kmeta.h>
 
-#include "base/wire.h"
+#include "core/base/wire.h"
 
 #include "rows.h"
 

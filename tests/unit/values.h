@@ -8,8 +8,8 @@
 
 #include <kmeta.h>
 
+#include "core/record/schema.h"
 #include "make.h"
-#include "record/schema.h"
 
 enum { VALUE_FIELDS = 4096, VALUE_UNKNOWN = 64, NOISE = 1024 };
 

@@ -6,9 +6,9 @@
 #include <strings.h>
 
 #include "../../common/tables.h"
-#include "base/buffer.h"
 #include "browser.h"
-#include "select/address.h"
+#include "core/base/buffer.h"
+#include "core/select/address.h"
 #include "session.h"
 #include "session_file.h"
 

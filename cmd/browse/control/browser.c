@@ -5,9 +5,9 @@
 #include <time.h>
 #include <unistd.h>
 
-#include "base/path.h"
 #include "browser.h"
-#include "node/disk.h"
+#include "core/base/path.h"
+#include "diagnose/node/disk.h"
 #include "past.h"
 
 enum { BUSY_MILLISECONDS = 50, IDLE_MILLISECONDS = 500 };

@@ -6,8 +6,8 @@
 #include <strings.h>
 
 #include "../views/table_view.h"
-#include "base/buffer.h"
 #include "browser.h"
+#include "core/base/buffer.h"
 #include "session.h"
 
 /* Limits, since nobody reads longer lists. */

@@ -6,11 +6,11 @@
 #include <sys/param.h>
 #include <sys/stat.h>
 
-#include "base/buffer.h"
-#include "base/path.h"
 #include "browser.h"
-#include "log/logdir.h"
-#include "print/names.h"
+#include "core/base/buffer.h"
+#include "core/base/path.h"
+#include "core/log/logdir.h"
+#include "core/print/names.h"
 
 /* Counts that are older than so many milliseconds are dim. */
 enum { COUNTS_LATE = 200 };

@@ -6,8 +6,8 @@
 #include "../term/wrap.h"
 #include "../views/nodes_view.h"
 #include "../views/table_view.h"
-#include "base/path.h"
 #include "browser.h"
+#include "core/base/path.h"
 
 enum {
 	SMALLEST_HEIGHT = 4,

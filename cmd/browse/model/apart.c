@@ -10,7 +10,7 @@
 #include <stdlib.h>
 #include <unistd.h>
 
-#include "base/port.h"
+#include "core/base/port.h"
 
 enum { COPY_CHUNK = 1 << 16 };
 

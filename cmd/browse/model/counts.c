@@ -4,8 +4,8 @@
 
 #include "../../common.h"
 #include "../../common/brokers_down.h"
+#include "cluster/state/health.h"
 #include "model.h"
-#include "state/health.h"
 
 /* A larger state is not kept for the next move, since the views have one too. */
 enum { PARTITIONS_KEPT = 250000 };

@@ -4,7 +4,7 @@
 
 #include <stdlib.h>
 
-#include "base/buffer.h"
+#include "core/base/buffer.h"
 
 static bool epochs_add(struct epochs *epochs, const struct kmeta_batch *batch)
 {

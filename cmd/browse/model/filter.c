@@ -6,10 +6,10 @@
 #include <time.h>
 
 #include "../../common.h"
+#include "core/select/filter.h"
+#include "core/select/learn_names.h"
+#include "core/select/window.h"
 #include "model.h"
-#include "select/filter.h"
-#include "select/learn_names.h"
-#include "select/window.h"
 #include "types.h"
 
 /* ---- which pages have matches: found in the background ---- */

@@ -6,7 +6,7 @@
 #include <time.h>
 #include <unistd.h>
 
-#include "base/threads.h"
+#include "core/base/threads.h"
 
 static void *run(void *context)
 {

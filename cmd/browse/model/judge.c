@@ -4,9 +4,9 @@
 #include <stdlib.h>
 
 #include "../../common.h"
-#include "base/path.h"
+#include "core/base/path.h"
+#include "diagnose/quorum/quorum.h"
 #include "model.h"
-#include "quorum/quorum.h"
 
 enum { FINDINGS_KEPT = 10000 };
 

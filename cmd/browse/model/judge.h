@@ -3,7 +3,7 @@
 #ifndef BROWSE_MODEL_JUDGE_H
 #define BROWSE_MODEL_JUDGE_H
 
-#include "base/findings.h"
+#include "core/base/findings.h"
 #include "job.h"
 
 struct model;

@@ -7,9 +7,9 @@
 #include <unistd.h>
 
 #include "../../common.h"
-#include "base/path.h"
-#include "base/port.h"
-#include "log/logdir.h"
+#include "core/base/path.h"
+#include "core/base/port.h"
+#include "core/log/logdir.h"
 
 /* How often to check the files for changes, in milliseconds. */
 enum { REFRESH_EVERY = 500 };

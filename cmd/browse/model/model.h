@@ -6,7 +6,8 @@
 #include <kmeta.h>
 
 #include "apart.h"
-#include "base/path.h"
+#include "core/base/path.h"
+#include "core/select/address.h"
 #include "counts.h"
 #include "cursor.h"
 #include "filter.h"
@@ -16,7 +17,6 @@
 #include "message.h"
 #include "rows.h"
 #include "search.h"
-#include "select/address.h"
 #include "task.h"
 
 enum { MESSAGE_LIMIT = 512 };

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* moment.c: says where a state comes from, and loads it. */
+#include "cluster/state/settings.h"
 #include "model.h"
-#include "state/settings.h"
 
 struct moment moment_of_offset(int64_t end_offset)
 {

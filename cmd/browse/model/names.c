@@ -4,7 +4,7 @@
 
 #include <stdlib.h>
 
-#include "select/topics.h"
+#include "core/select/topics.h"
 
 enum { ID_SIZE = 16 };
 

@@ -5,8 +5,8 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "base/buffer.h"
-#include "changes/logs.h"
+#include "cluster/changes/logs.h"
+#include "core/base/buffer.h"
 #include "names.h"
 
 /* FOLD_LIMIT is the longest run of no-ops in one row, so that reading a row does not take long. */

@@ -4,7 +4,7 @@
 
 #include <stdlib.h>
 
-#include "base/batch_frame.h"
+#include "core/base/batch_frame.h"
 
 /* Stretches above STRETCH_LIMIT are searched line by line. */
 enum { STRETCH_LIMIT = 1 << 20 };

@@ -2,8 +2,8 @@
 /* row_pages.c: reads the pages of rows.c, and caches the last ones. */
 #include "row_pages.h"
 
-#include "base/buffer.h"
-#include "log/file.h"
+#include "core/base/buffer.h"
+#include "core/log/file.h"
 
 /* How many bytes all pages in memory may take. */
 enum { MEMORY_LIMIT = 32 << 20 };

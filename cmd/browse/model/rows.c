@@ -2,7 +2,7 @@
 /* rows.c: the log as lines. Folds and the filter hide some of its rows. */
 #include <stdlib.h>
 
-#include "base/finding.h"
+#include "core/base/finding.h"
 #include "row_pages.h"
 
 struct rows *rows_new(const struct kmeta_pages *pages, struct index *index)

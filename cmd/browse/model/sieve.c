@@ -12,7 +12,7 @@
 #include <ctype.h>
 #include <string.h>
 
-#include "print/scalar.h"
+#include "core/print/scalar.h"
 
 enum {
 	SHORTEST = 5,

@@ -5,7 +5,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "base/port.h"
+#include "core/base/port.h"
 #include "table_judge.h"
 
 enum { ROWS_EVERY = 4096, DIGITS = 8, VALUES = 256 };

@@ -8,7 +8,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "base/wire.h"
+#include "core/base/wire.h"
 #include "table.h"
 #include "table_judge.h"
 

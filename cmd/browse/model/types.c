@@ -4,8 +4,8 @@
 
 #include <ctype.h>
 
-#include "base/buffer.h"
-#include "record/short_types.h"
+#include "core/base/buffer.h"
+#include "core/record/short_types.h"
 
 struct kmeta_bytes types_fit(struct kmeta_bytes name, size_t width)
 {

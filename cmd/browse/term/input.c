@@ -4,7 +4,7 @@
 
 #include <string.h>
 
-#include "base/clock.h"
+#include "core/base/clock.h"
 #include "keys.h"
 
 /* On a slow line, wait so many milliseconds for the end of a sequence. */

@@ -7,7 +7,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "base/buffer.h"
+#include "core/base/buffer.h"
 
 enum { INDENT = 2, SHIFT = 16, LINE_LIMIT = 1024 };
 

@@ -3,7 +3,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "record/decode.h"
+#include "core/record/decode.h"
 #include "way.h"
 
 void choice_release(struct choice *choice)

@@ -3,9 +3,9 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "base/buffer.h"
-#include "base/port.h"
-#include "changes/summary.h"
+#include "cluster/changes/summary.h"
+#include "core/base/buffer.h"
+#include "core/base/port.h"
 #include "state.h"
 #include "way.h"
 

@@ -2,11 +2,11 @@
 /* effect_view.c: a topic's settings in effect, and who may use it, at the log's cursor. */
 #include <stdlib.h>
 
-#include "base/finding.h"
-#include "base/quote.h"
-#include "effect/effect.h"
+#include "cluster/effect/effect.h"
+#include "cluster/state/partial.h"
+#include "core/base/finding.h"
+#include "core/base/quote.h"
 #include "state.h"
-#include "state/partial.h"
 #include "way.h"
 
 /* The cells that a view shows; the title has the topic. */

@@ -6,9 +6,9 @@
 
 #include "../../common/progress.h"
 #include "../model/events.h"
-#include "base/buffer.h"
-#include "base/finding.h"
-#include "events/events.h"
+#include "cluster/events/events.h"
+#include "core/base/buffer.h"
+#include "core/base/finding.h"
 #include "view.h"
 #include "way.h"
 

@@ -2,8 +2,8 @@
 /* findings_view.c: the verdict and the findings of kmeta-verify, each of which leads to its place. */
 #include <string.h>
 
-#include "base/path.h"
-#include "log/logdir.h"
+#include "core/base/path.h"
+#include "core/log/logdir.h"
 #include "way.h"
 
 struct findings_state {

@@ -3,8 +3,8 @@
 #include <string.h>
 #include <sys/param.h>
 
+#include "core/select/timestamp.h"
 #include "log_head.h"
-#include "select/timestamp.h"
 #include "way.h"
 
 /* The wrapped rows of a record are aligned with its time. */

@@ -4,7 +4,7 @@
 
 #include <string.h>
 
-#include "base/wire.h"
+#include "core/base/wire.h"
 
 /* Returns the text as a string that the caller frees, or NULL. */
 static char *end_text(struct kmeta_buffer *text)

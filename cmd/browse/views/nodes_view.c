@@ -4,7 +4,7 @@
  * all nodes.
  */
 #include "nodes_view.h"
-#include "base/path.h"
+#include "core/base/path.h"
 
 #include <stdlib.h>
 #include <sys/param.h>

@@ -4,7 +4,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "base/path.h"
+#include "core/base/path.h"
 #include "named.h"
 #include "way.h"
 

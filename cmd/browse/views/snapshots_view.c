@@ -2,9 +2,9 @@
 /* snapshots_view.c: the snapshots of a directory, each of which leads to its place in the log. */
 #include <stdlib.h>
 
-#include "base/buffer.h"
-#include "log/logdir.h"
-#include "state/load.h"
+#include "cluster/state/load.h"
+#include "core/base/buffer.h"
+#include "core/log/logdir.h"
 #include "way.h"
 
 struct snapshots_state {

@@ -4,7 +4,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "base/quote.h"
+#include "core/base/quote.h"
 #include "table_view.h"
 
 enum { HEAD_LINE = 1, TABLE_HEAD = 2, GAP = 2, WORTH_CUTTING = 6 };

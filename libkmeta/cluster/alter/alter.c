@@ -1,0 +1,190 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* alter.c: puts the script together that takes a running cluster to another state. */
+#include <stdlib.h>
+
+#include "cluster/alter/parts.h"
+#include "core/base/finding.h"
+#include "core/base/quote.h"
+
+static const struct other_kind {
+	enum kmeta_entity_kind kind;
+	const char *compared; /* the field that two clusters can share; NULL: none */
+	const char *limit;
+} other_kinds[] = {
+	{ KMETA_FEATURE, "featureLevel", "features take kafka-features" },
+	{ KMETA_SCRAM, "iterations", "SCRAM users stay as they are: the log has no password" },
+	{ KMETA_TOKEN, NULL, "delegation tokens take kafka-delegation-tokens" },
+};
+
+static void see_other(struct alter *a, const struct kmeta_change *pair, void *context)
+{
+	const struct other_kind *other = context;
+	const struct kmeta_change change = alter_narrow(a, pair);
+
+	if (!alter_differs(&change) || (a->options->by_name && change.before && change.after &&
+	                                alter_number(change.before, other->compared) ==
+	                                        alter_number(change.after, other->compared)))
+		return;
+	a->scratch.size = 0;
+	buffer_format(&a->scratch, "%c ", "+-~"[kmeta_change_kind(&change)]);
+	kmeta_entity_path(&a->scratch, kmeta_change_entity(&change), 0);
+	alter_limit(a, kmeta_buffer_bytes(&a->scratch), "%s", other->limit);
+}
+
+static void list_other_kinds(struct alter *a)
+{
+	for (size_t i = 0; i < sizeof(other_kinds) / sizeof(other_kinds[0]); i++) {
+		struct other_kind other = other_kinds[i];
+
+		if (alter_has_kind(a, other.kind) && (other.compared || !a->options->by_name))
+			alter_pairs(a, other.kind, see_other, &other);
+	}
+}
+
+static void put_script_preface(const struct alter *a)
+{
+	const struct alter_script *script = a->script;
+	struct kmeta_buffer *out = &a->script->text;
+
+	buffer_text(out, "#!/bin/sh\n# ");
+	quote_terminal(out, bytes_of(a->options->title));
+	buffer_text(
+		out,
+		"\n#\n#   BOOTSTRAP=HOST:PORT [CLIENT=FILE] [CHECK=yes] [ALLOW='PATH...'] [MAY_DELETE=yes] sh SCRIPT\n#\n"
+		"# CLIENT has the login of a super user, as for --command-config. Kafka's tools are on the PATH,\n"
+		"# or in $KAFKA_HOME/bin. The script reads the cluster, changes only what still has its first value,\n"
+		"# and lists what is then not as wanted. It may run again. CHECK=yes only lists.\n"
+		"# A config that is not known to be harmless, or an ACL that covers a later topic, needs consent:\n"
+		"# its path in ALLOW, or MAY_DELETE=yes for all. On a terminal the script asks once before it adds\n"
+		"# an ALLOW, removes a DENY or adds partitions; without a terminal it does these unasked.\n");
+	if (a->summary.size)
+		buffer_text(out, "#\n# What it changes:\n");
+	buffer_add(out, a->summary.at, a->summary.size);
+	if (script->limits.size)
+		buffer_text(out, "#\n# What it does not do:\n");
+	for (size_t i = 0; i < script->limits.size; i++) {
+		buffer_text(out, !i || script->limits.at[i - 1] == '\n' ? "#   " : "");
+		buffer_char(out, script->limits.at[i]);
+	}
+}
+
+static void put_script_function(struct kmeta_buffer *out, const char *name,
+                                const struct kmeta_buffer *body)
+{
+	size_t size = body->size;
+
+	while (size && body->at[size - 1] == '\n')
+		size--;
+	buffer_format(out, "\n%s() {\n%s", name, size ? "" : "\t:");
+	buffer_add(out, body->at, size);
+	buffer_text(out, "\n}\n");
+}
+
+static void put_shared_lines(struct kmeta_buffer *out, const char *const *lines)
+{
+	for (; *lines; lines++)
+		buffer_format(out, "%s\n", *lines);
+}
+
+static void put_script_body(const struct alter *a)
+{
+	struct kmeta_buffer *out = &a->script->text;
+
+	put_script_function(out, "changes", &a->calls);
+	put_script_function(out, "checks", &a->checks);
+	buffer_text(out, "\ncluster=");
+	quote_shell(out, bytes_of(a->options->cluster_id ? a->options->cluster_id : ""));
+	buffer_format(out, "\nbrokers=%zu\ncalls=%zu\nneeds_utf8=%s\ntools='",
+	              kmeta_image_count(a->from, KMETA_BROKER), a->script->calls,
+	              a->needs_utf8 ? "yes" : "no");
+	for (size_t i = 0; i < ALTER_TOOLS; i++)
+		if (a->uses[i])
+			buffer_format(out, " %s", alter_tool_names[i]);
+	buffer_text(out, "'\n\nprint_judge() {\n\tcat <<'END'\n");
+	put_shared_lines(out, alter_judge_lines);
+	buffer_text(out, "END\n}\n\n");
+	put_shared_lines(out, alter_script_lines);
+}
+
+/* False: memory ran out at some time. */
+static bool finish_alter(struct alter *a)
+{
+	struct kmeta_buffer *buffers[] = { &a->calls, &a->checks, &a->scratch, &a->summary };
+	struct byte_set *sets[] = { &a->touched, &a->of_single_brokers, &a->changed_defaults };
+	bool failed = a->failed;
+
+	for (size_t i = 0; i < sizeof(buffers) / sizeof(buffers[0]); i++) {
+		failed |= buffers[i]->failed;
+		kmeta_buffer_release(buffers[i]);
+	}
+	for (size_t i = 0; i < sizeof(sets) / sizeof(sets[0]); i++) {
+		failed |= sets[i]->failed;
+		byte_set_release(sets[i]);
+	}
+	table_release(&a->times);
+	pool_release(&a->texts);
+	return !failed;
+}
+
+enum kmeta_status alter_write(struct alter_script *script, const struct kmeta_image *from,
+                              const struct kmeta_image *to, const struct alter_options *options,
+                              struct kmeta_finding *why)
+{
+	struct alter a = { .from = from,
+		           .to = to,
+		           .options = options,
+		           .script = script,
+		           .uses[ALTER_TOPICS] = true,
+		           .touched.seed = from->seed,
+		           .of_single_brokers.seed = from->seed,
+		           .changed_defaults.seed = from->seed };
+
+	if (from->is_partial || to->is_partial)
+		return finding_refuse(why, KMETA_MISSING_RECORDS, NULL,
+		                      "a script needs two whole states, but a log begins late");
+	alter_find_times(&a);
+	alter_topics(&a);
+	alter_settings(&a);
+	/* Last, since they may take rights from whoever runs the script. */
+	alter_acls(&a);
+	list_other_kinds(&a);
+	alter_check_topics(&a);
+	put_script_preface(&a);
+	if (script->calls)
+		put_script_body(&a);
+	else
+		buffer_text(&script->text, "\necho 'There is nothing to change.'\n");
+	return finish_alter(&a) && !script->text.failed && !script->limits.failed &&
+	                       !script->widening.failed
+	               ? KMETA_OK
+	               : finding_memory(why);
+}
+
+struct alter_comparison *alter_compare(const struct kmeta_image *from, const struct kmeta_image *to)
+{
+	struct alter_comparison *c = malloc(sizeof(*c));
+
+	if (!c)
+		return NULL;
+	c->a = (struct alter){ .from = from,
+		               .to = to,
+		               .of_single_brokers.seed = from->seed,
+		               .changed_defaults.seed = from->seed };
+	alter_pairs(&c->a, KMETA_CONFIG, alter_note_default, NULL);
+	return c;
+}
+
+bool alter_end_comparison(struct alter_comparison *c)
+{
+	const bool had_room = !c || finish_alter(&c->a);
+
+	free(c);
+	return had_room;
+}
+
+void alter_release(struct alter_script *script)
+{
+	kmeta_buffer_release(&script->text);
+	kmeta_buffer_release(&script->limits);
+	kmeta_buffer_release(&script->widening);
+}

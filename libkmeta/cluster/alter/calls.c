@@ -1,0 +1,176 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* calls.c: pairs the entities of two states, and writes calls, comments and limits. */
+#include <stdarg.h>
+#include <stdio.h>
+
+#include "cluster/alter/parts.h"
+#include "core/base/chars.h"
+#include "core/base/quote.h"
+
+const char *const alter_tool_names[ALTER_TOOLS] = { [ALTER_TOPICS] = "kafka-topics",
+	                                            [ALTER_CONFIGS] = "kafka-configs",
+	                                            [ALTER_ACLS] = "kafka-acls" };
+
+struct kmeta_bytes alter_keep(struct alter *a, struct kmeta_bytes text)
+{
+	uint8_t *copy = text.size ? pool_get(&a->texts, text.size) : NULL;
+
+	a->failed |= text.size && !copy;
+	if (!copy)
+		return bytes_of("");
+	return (struct kmeta_bytes){ memcpy(copy, text.data, text.size), text.size };
+}
+
+struct kmeta_bytes alter_describe(struct alter *a, const struct kmeta_change *change)
+{
+	a->scratch.size = 0;
+	kmeta_change_text(&a->scratch, NULL, change, NULL, 0);
+	return alter_keep(a, kmeta_buffer_bytes(&a->scratch));
+}
+
+struct kmeta_bytes alter_path(struct alter *a, const struct kmeta_entity *entity)
+{
+	a->scratch.size = 0;
+	kmeta_entity_path(&a->scratch, entity, 0);
+	return alter_keep(a, kmeta_buffer_bytes(&a->scratch));
+}
+
+/* False: there are no more. */
+static bool next_of_walk(struct alter *a, struct kmeta_walk *walk, struct kmeta_entity *entity)
+{
+	struct kmeta_finding ignored; /* out of memory */
+	const enum kmeta_status status =
+		walk ? kmeta_walk_next(walk, entity, &ignored) : KMETA_FAILED;
+
+	a->failed |= status == KMETA_FAILED;
+	return status == KMETA_OK;
+}
+
+static struct kmeta_walk *walk_of(const struct kmeta_image *image, enum kmeta_entity_kind kind)
+{
+	struct kmeta_finding ignored; /* out of memory */
+	struct kmeta_walk *walk = NULL;
+
+	return kmeta_walk_open_kind(&walk, image, kind, NULL, KMETA_WALK_NEWEST, &ignored) ==
+	                       KMETA_OK
+	               ? walk
+	               : NULL;
+}
+
+/* The key of a topic has its id too. */
+static int pair_order(const struct kmeta_entity *x, const struct kmeta_entity *y)
+{
+	return x->kind == KMETA_TOPIC ? kmeta_bytes_compare(x->topic_name, y->topic_name)
+	                              : kmeta_bytes_compare(x->key, y->key);
+}
+
+void alter_pairs(struct alter *a, enum kmeta_entity_kind kind, alter_seen *seen, void *context)
+{
+	struct kmeta_walk *from = walk_of(a->from, kind), *to = walk_of(a->to, kind);
+	struct kmeta_entity before, after;
+	bool has_before = next_of_walk(a, from, &before), has_after = next_of_walk(a, to, &after);
+
+	while (!a->failed && (has_before || has_after)) {
+		const int order = !has_before ? 1 : !has_after ? -1 : pair_order(&before, &after);
+		const struct kmeta_change pair = { order <= 0 ? &before : NULL,
+			                           order >= 0 ? &after : NULL };
+
+		seen(a, &pair, context);
+		if (order <= 0)
+			has_before = next_of_walk(a, from, &before);
+		if (order >= 0)
+			has_after = next_of_walk(a, to, &after);
+	}
+	kmeta_walk_close(from);
+	kmeta_walk_close(to);
+}
+
+struct kmeta_change alter_narrow(const struct alter *a, const struct kmeta_change *pair)
+{
+	return (struct kmeta_change){
+		pair->before && alter_wants(a, pair->before) ? pair->before : NULL,
+		pair->after && alter_wants(a, pair->after) ? pair->after : NULL
+	};
+}
+
+bool alter_differs(const struct kmeta_change *pair)
+{
+	return pair->before && pair->after ? !kmeta_entity_same(pair->before, pair->after)
+	                                   : pair->before || pair->after;
+}
+
+void alter_limit(struct alter *a, struct kmeta_bytes what, const char *format, ...)
+{
+	char cause[200];
+	va_list arguments;
+
+	va_start(arguments, format);
+	vsnprintf(cause, sizeof(cause), format, arguments);
+	va_end(arguments);
+	quote_terminal(&a->script->limits, what);
+	buffer_format(&a->script->limits, ": %s\n", cause);
+}
+
+void alter_comment(struct alter *a, struct kmeta_bytes change)
+{
+	buffer_text(&a->calls, "\t# ");
+	quote_terminal(&a->calls, change);
+	buffer_char(&a->calls, '\n');
+}
+
+void alter_stage(struct alter *a)
+{
+	buffer_text(&a->calls, "\tstage\n");
+}
+
+void alter_call(struct alter *a, enum alter_tool tool, const char *words)
+{
+	a->uses[tool] = true;
+	a->script->calls++;
+	buffer_format(&a->calls, "\trun %s %s", alter_tool_names[tool], words);
+}
+
+/* Not every sh has $'\n', so the script has a variable for it. */
+void alter_join(struct alter *a, struct kmeta_buffer *out, const char *lead,
+                struct kmeta_bytes text)
+{
+	size_t start = 0;
+
+	buffer_text(out, lead);
+	for (size_t i = 0; i < text.size; i++) {
+		a->needs_utf8 |= text.data[i] >= 0x80;
+		if (text.data[i] != '\n')
+			continue;
+		quote_shell(out, (struct kmeta_bytes){ text.data + start, i - start });
+		buffer_text(out, "\"$newline\"");
+		start = i + 1;
+	}
+	quote_shell(out, (struct kmeta_bytes){ text.data + start, text.size - start });
+}
+
+void alter_word(struct alter *a, struct kmeta_buffer *out, const char *lead,
+                struct kmeta_bytes text)
+{
+	buffer_char(out, ' ');
+	alter_join(a, out, lead, text);
+}
+
+bool alter_is_word(struct kmeta_bytes text)
+{
+	bool is_word = text.size > 0;
+
+	while (is_word && text.size)
+		is_word = utf8_take(&text) > 0;
+	return is_word;
+}
+
+bool alter_is_name(struct kmeta_bytes text)
+{
+	for (size_t i = 0; i < text.size; i++) {
+		const uint8_t c = text.data[i], small = c | 0x20;
+
+		if (!(small >= 'a' && small <= 'z') && !(c && strchr("0123456789.-_", c)))
+			return false;
+	}
+	return text.size > 0;
+}

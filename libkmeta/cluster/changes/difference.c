@@ -1,0 +1,456 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* difference.c: prints the changed fields of an entity, as text and as JSON. */
+#include "cluster/changes/difference.h"
+
+#include <stdlib.h>
+#include <string.h>
+
+#include "cluster/changes/partition_change.h"
+#include "core/base/buffer.h"
+#include "core/base/wire.h"
+#include "core/print/color.h"
+#include "core/print/entity.h"
+#include "core/print/printer.h"
+#include "core/record/schema.h"
+#include "core/select/filter.h"
+
+static const struct {
+	const char *name, *sign;
+	enum color color;
+} kinds_of_change[] = {
+	[KMETA_ADDED] = { "added", "+ ", COLOR_GREEN },
+	[KMETA_REMOVED] = { "removed", "- ", COLOR_RED },
+	[KMETA_CHANGED] = { "changed", "~ ", COLOR_YELLOW },
+};
+
+enum kmeta_change_kind kmeta_change_kind(const struct kmeta_change *change)
+{
+	/* An entity with unknown fields existed before: a record has changed it. */
+	if (!change->before)
+		return change->after->unknown ? KMETA_CHANGED : KMETA_ADDED;
+	return change->after ? KMETA_CHANGED : KMETA_REMOVED;
+}
+
+const char *kmeta_change_kind_name(enum kmeta_change_kind kind)
+{
+	return kinds_of_change[kind].name;
+}
+
+const struct kmeta_entity *kmeta_change_entity(const struct kmeta_change *change)
+{
+	return change->after ? change->after : change->before;
+}
+
+/* ---- fields ---- */
+
+/* The remaining fields of one side. */
+struct side {
+	const struct kmeta_field *at, *end;
+};
+
+/* The remaining fields of both sides. */
+struct difference {
+	const struct kmeta_change *change;
+	const struct kmeta_entity *entity;
+	const struct quick_text *quick; /* the plan for a partition's fields, or NULL */
+	const char *ignored;
+	struct side before, after;
+	uint64_t half_known; /* the fields that are unknown on only one side */
+};
+
+static struct side side_of(const struct kmeta_entity *entity)
+{
+	const struct kmeta_fields *fields = entity ? entity->fields : NULL;
+
+	return fields ? (struct side){ fields->at, fields->at + fields->count }
+	              : (struct side){ 0 };
+}
+
+static struct difference difference_of(const struct kmeta_change *change, const char *ignored)
+{
+	return (struct difference){ .change = change,
+		                    .entity = kmeta_change_entity(change),
+		                    .ignored = ignored,
+		                    .before = side_of(change->before),
+		                    .after = side_of(change->after),
+		                    .half_known = change->before && change->after
+		                                          ? change->before->unknown ^
+		                                                    change->after->unknown
+		                                          : 0 };
+}
+
+/*
+ * True for numbers, uuids, and arrays of them: if these differ, they also look different in print.
+ */
+static bool tells_by_value(const struct kmeta_field *field)
+{
+	return field->schema->kind <= KMETA_INT64 || field->schema->kind == KMETA_UUID;
+}
+
+static bool same_bytes(struct kmeta_bytes a, struct kmeta_bytes b)
+{
+	return a.size == b.size && (!a.size || !memcmp(a.data, b.data, a.size));
+}
+
+static bool same_plain_value(const struct kmeta_field *a, const struct kmeta_field *b)
+{
+	const unsigned null = (a->flags | b->flags) & KMETA_VALUE_NULL;
+
+	if (null)
+		return a->flags & b->flags & KMETA_VALUE_NULL;
+	return a->schema->kind == KMETA_UUID || a->schema->flags & KMETA_FIELD_ARRAY
+	               ? same_bytes(a->value.bytes, b->value.bytes)
+	               : a->value.integer == b->value.integer;
+}
+
+/* Skips equal fields fast. */
+static void pass_same(struct side *before, struct side *after)
+{
+	while (before->at < before->end && after->at < after->end &&
+	       before->at->schema == after->at->schema && tells_by_value(before->at) &&
+	       same_plain_value(before->at, after->at)) {
+		before->at += before->at->span;
+		after->at += after->at->span;
+	}
+}
+
+static const struct kmeta_field *side_take(struct side *side,
+                                           const struct kmeta_schema_field *schema)
+{
+	const struct kmeta_field *field = side->at;
+
+	if (field == side->end || field->schema != schema)
+		return NULL;
+	side->at += field->span;
+	return field;
+}
+
+static int by_member_bytes(const void *a, const void *b)
+{
+	return kmeta_bytes_compare(*(const struct kmeta_bytes *)a, *(const struct kmeta_bytes *)b);
+}
+
+/* Returns the sorted members of a list of structs, strings or UUIDs. The caller frees them. */
+static struct kmeta_bytes *sorted_members(const struct kmeta_fields *fields,
+                                          const struct kmeta_field *list, struct kmeta_buffer *text,
+                                          size_t *count)
+{
+	enum { ID = 16 };
+	const bool are_ids = list->schema->kind == KMETA_UUID;
+	const struct kmeta_field *element = list + 1;
+	struct kmeta_bytes *members;
+
+	*count = are_ids ? list->value.bytes.size / ID : (size_t)list->value.integer;
+	members = array_new(*count, sizeof(*members));
+	for (size_t i = 0; members && i < *count; i++) {
+		const size_t start = text->size;
+
+		if (are_ids) {
+			buffer_add(text, list->value.bytes.data + i * ID, ID);
+		} else {
+			kmeta_field_json(text, fields, element, KMETA_SHOW_SECRETS);
+			element += element->span;
+		}
+		members[i].size = text->size - start;
+	}
+	for (size_t i = 0, at = 0; members && !text->failed && i < *count; at += members[i++].size)
+		members[i].data = (const uint8_t *)text->at + at;
+	if (members && !text->failed)
+		qsort(members, *count, sizeof(*members), by_member_bytes);
+	return members;
+}
+
+/* Outside partitions, all lists are sets: features, endpoints, log directories and renewers. */
+static bool is_reordered_set(const struct kmeta_change *change, const struct field_pair *pair)
+{
+	struct kmeta_buffer texts[2] = { 0 };
+	struct kmeta_bytes *before, *after;
+	size_t counts[2];
+	bool same;
+
+	if (!pair->before || !pair->after || change->after->kind == KMETA_PARTITION ||
+	    !(pair->schema->flags & KMETA_FIELD_ARRAY) || pair->schema->kind < KMETA_UUID ||
+	    (pair->before->flags | pair->after->flags) & KMETA_VALUE_NULL)
+		return false;
+	before = sorted_members(change->before->fields, pair->before, &texts[0], &counts[0]);
+	after = sorted_members(change->after->fields, pair->after, &texts[1], &counts[1]);
+	same = before && after && !texts[0].failed && !texts[1].failed && counts[0] == counts[1];
+	for (size_t i = 0; same && i < counts[0]; i++)
+		same = same_bytes(before[i], after[i]);
+	free(before);
+	free(after);
+	kmeta_buffer_release(&texts[0]);
+	kmeta_buffer_release(&texts[1]);
+	return same;
+}
+
+/* True if both values look the same in print, as different bytes that are not UTF-8 may. */
+static bool prints_the_same(const struct kmeta_change *change, const struct field_pair *pair)
+{
+	struct kmeta_buffer before = { 0 }, after = { 0 };
+	bool same;
+
+	if (!pair->before || !pair->after || tells_by_value(pair->before))
+		return false;
+	kmeta_field_json(&before, change->before->fields, pair->before, KMETA_SHOW_SECRETS);
+	kmeta_field_json(&after, change->after->fields, pair->after, KMETA_SHOW_SECRETS);
+	same = !kmeta_bytes_compare(kmeta_buffer_bytes(&before), kmeta_buffer_bytes(&after));
+	kmeta_buffer_release(&before);
+	kmeta_buffer_release(&after);
+	return same;
+}
+
+/* Finds a field that neither side has: it is unknown on one, and has its default on the other. */
+static bool next_absent_pair(struct difference *d, struct field_pair *pair)
+{
+	while (d->half_known) {
+		const struct kmeta_schema_field *field =
+			&d->entity->fields->schema->fields[__builtin_ctzll(d->half_known)];
+
+		d->half_known &= d->half_known - 1;
+		*pair = (struct field_pair){ .schema = field };
+		if (!kmeta_fields_find(d->change->before->fields, field->name) &&
+		    !kmeta_fields_find(d->change->after->fields, field->name) &&
+		    !entity_ignores(d->ignored, field->name))
+			return true;
+	}
+	return false;
+}
+
+/*
+ * Finds the next field that differs. Both sides have fields of the same schema, in its order.
+ * False: there are no more.
+ */
+static bool next_pair(struct difference *d, struct field_pair *pair)
+{
+	const struct kmeta_schema_field *was, *is;
+
+	do {
+		pass_same(&d->before, &d->after);
+		was = d->before.at < d->before.end ? d->before.at->schema : NULL;
+		is = d->after.at < d->after.end ? d->after.at->schema : NULL;
+		pair->schema = !was || (is && is < was) ? is : was;
+		if (!pair->schema)
+			return next_absent_pair(d, pair);
+		pair->before = side_take(&d->before, pair->schema);
+		pair->after = side_take(&d->after, pair->schema);
+	} while (entity_is_key(d->entity, d->quick, pair->after ? pair->after : pair->before) ||
+	         (d->ignored && entity_ignores(d->ignored, pair->schema->name)) ||
+	         prints_the_same(d->change, pair) || is_reordered_set(d->change, pair));
+	return true;
+}
+
+bool kmeta_change_shows(const struct kmeta_change *change, const char *ignored)
+{
+	const struct partition_change *partition = partition_change_of(change);
+	struct difference d;
+	struct field_pair pair;
+
+	if (partition)
+		return partition_change_shows(partition, ignored);
+	/* Partitions have only numbers and uuids, whose changes always show. */
+	if ((!ignored &&
+	     (!change->before || kmeta_change_entity(change)->kind == KMETA_PARTITION)) ||
+	    kmeta_change_kind(change) != KMETA_CHANGED)
+		return true;
+	d = difference_of(change, ignored);
+	return next_pair(&d, &pair);
+}
+
+/* True if the field is unknown on this side, and not just absent. */
+static bool is_unknown(const struct kmeta_change *change, const struct kmeta_entity *side,
+                       const struct field_pair *pair)
+{
+	return side ? kmeta_entity_is_unknown(side, pair->schema->name)
+	            : kmeta_change_kind(change) == KMETA_CHANGED;
+}
+
+/* A record that sets one of these is an operator's action, whatever the previous value was. */
+static bool is_set_on_request(const struct kmeta_entity *entity, const struct field_pair *pair)
+{
+	return entity->kind == KMETA_CONFIG || entity->kind == KMETA_QUOTA ||
+	       entity->kind == KMETA_FEATURE || !strcmp(pair->schema->name, "storedKey") ||
+	       !strcmp(pair->schema->name, "replicas");
+}
+
+size_t change_known_fields(const struct kmeta_change *change, const char *ignored,
+                           struct field_pair pairs[CHANGE_FIELDS])
+{
+	struct difference d = difference_of(change, ignored);
+	size_t count = 0;
+
+	while (count < CHANGE_FIELDS && next_pair(&d, &pairs[count]))
+		count += (!is_unknown(change, change->before, &pairs[count]) ||
+		          (change->before && is_set_on_request(d.entity, &pairs[count]))) &&
+		         !is_unknown(change, change->after, &pairs[count]);
+	return count;
+}
+
+/* ---- JSON ---- */
+
+static void put_json_side(struct kmeta_buffer *out, const struct kmeta_change *change,
+                          const struct field_pair *pair, bool is_after, unsigned flags)
+{
+	const struct kmeta_entity *entity = is_after ? change->after : change->before;
+	const struct kmeta_field *field = is_after ? pair->after : pair->before;
+
+	if (field)
+		kmeta_field_json(out, entity->fields, field, flags);
+	else
+		buffer_text(out, is_unknown(change, entity, pair) ? UNKNOWN_JSON : "null");
+}
+
+void kmeta_change_fields_json(struct kmeta_buffer *out, const struct kmeta_change *change,
+                              const char *ignored, unsigned flags)
+{
+	const struct partition_change *partition = partition_change_of(change);
+	struct difference d;
+	struct field_pair pair;
+	bool first = true;
+
+	if (partition) {
+		partition_change_json(out, partition, ignored);
+		return;
+	}
+	d = difference_of(change, ignored);
+	buffer_char(out, '{');
+	while (next_pair(&d, &pair)) {
+		const struct schema_key *key = schema_key(pair.schema);
+
+		/* The key begins with a comma. */
+		buffer_add(out, key->key + first, key->size - (size_t)first);
+		buffer_char(out, '[');
+		put_json_side(out, change, &pair, false, flags);
+		buffer_char(out, ',');
+		put_json_side(out, change, &pair, true, flags);
+		buffer_char(out, ']');
+		first = false;
+	}
+	buffer_char(out, '}');
+}
+
+void kmeta_change_json(struct kmeta_buffer *out, const struct kmeta_change *change,
+                       const char *ignored, unsigned flags)
+{
+	const struct partition_change *partition = partition_change_of(change);
+	const struct kmeta_entity *entity = kmeta_change_entity(change);
+
+	buffer_text(out, "\"change\":\"");
+	buffer_text(out, kmeta_change_kind_name(kmeta_change_kind(change)));
+	buffer_text(out, "\",\"entity\":\"");
+	buffer_text(out, kmeta_entity_kind_name(entity->kind));
+	buffer_text(out, "\",\"key\":");
+	if (partition)
+		partition_change_key_json(out, partition);
+	else
+		kmeta_entity_key_json(out, entity, flags);
+	buffer_text(out, ",\"fields\":");
+	kmeta_change_fields_json(out, change, ignored, flags);
+}
+
+/* ---- text ---- */
+
+static void put_text_side(struct kmeta_buffer *out, const struct difference *d,
+                          const struct field_pair *pair, bool is_after, unsigned flags)
+{
+	const struct kmeta_entity *entity = is_after ? d->change->after : d->change->before;
+	const struct kmeta_field *field = is_after ? pair->after : pair->before;
+
+	if (field)
+		entity_value(out, entity, d->quick, field, flags);
+	else
+		buffer_text(out, is_unknown(d->change, entity, pair) ? "(unknown)" : "(none)");
+}
+
+static void put_text_pairs(struct kmeta_buffer *out, struct kmeta_printer *printer,
+                           const struct kmeta_change *change, const char *ignored, unsigned flags)
+{
+	struct difference d = difference_of(change, ignored);
+	struct field_pair pair;
+
+	d.quick = printer_entity_plan(printer, d.entity);
+	for (bool first = true; next_pair(&d, &pair); first = false) {
+		const struct schema_key *key = schema_key(pair.schema);
+
+		if (!first)
+			buffer_char(out, ',');
+		buffer_char(out, ' ');
+		buffer_add(out, key->name, key->size - 4u);
+		buffer_char(out, ' ');
+		put_text_side(out, &d, &pair, false, flags);
+		buffer_add(out, " -> ", 4);
+		put_text_side(out, &d, &pair, true, flags);
+	}
+}
+
+void kmeta_change_text(struct kmeta_buffer *out, struct kmeta_printer *printer,
+                       const struct kmeta_change *change, const char *ignored, unsigned flags)
+{
+	const struct partition_change *partition = partition_change_of(change);
+	const enum kmeta_change_kind kind = kmeta_change_kind(change);
+	const struct kmeta_entity *entity = kmeta_change_entity(change);
+
+	color_put(out, flags, kinds_of_change[kind].color);
+	buffer_add(out, kinds_of_change[kind].sign, 2);
+	if (partition)
+		partition_change_path(out, partition);
+	else
+		kmeta_entity_path(out, entity, flags);
+	if (kind == KMETA_CHANGED)
+		color_put(out, flags, COLOR_PLAIN);
+	buffer_text(out, kind == KMETA_CHANGED ? " " : "  ");
+	if (partition)
+		partition_change_text(out, partition, ignored);
+	else if (kind == KMETA_CHANGED)
+		put_text_pairs(out, printer, change, ignored, flags);
+	else
+		kmeta_printer_entity(printer, out, entity, flags);
+	if (kind != KMETA_CHANGED)
+		color_put(out, flags, COLOR_PLAIN);
+}
+
+/* ---- which changes matter ---- */
+
+enum filter_answer change_judge(const struct kmeta_change *change,
+                                const struct kmeta_filter *filter, struct topic_names names)
+{
+	const enum filter_answer after = filter_judge_entity(filter, change->after, names);
+
+	return after != FILTER_NO ? after : filter_judge_entity(filter, change->before, names);
+}
+
+/* Lists that are too long to compare in pairs count as different. */
+static bool have_same_members(struct kmeta_bytes a, struct kmeta_bytes b)
+{
+	enum { ID = 4, LONGEST = 64 * ID };
+	bool same = a.size == b.size && a.size <= LONGEST;
+
+	for (size_t at = 0; same && at < a.size; at += ID)
+		same = wire_has(a, b.data + at, ID) && wire_has(b, a.data + at, ID);
+	return same;
+}
+
+bool field_pair_is_reordered(const struct field_pair *pair)
+{
+	return pair->before && pair->after &&
+	       have_same_members(pair->before->value.bytes, pair->after->value.bytes);
+}
+
+bool field_pair_is_minor(const struct field_pair *pair)
+{
+	const char *name = pair->schema->name;
+
+	if (!strcmp(name, "isr") || !strcmp(name, "eligibleLeaderReplicas"))
+		return field_pair_is_reordered(pair);
+	return !strcmp(name, "leaderEpoch") || !strcmp(name, "partitionEpoch");
+}
+
+bool change_is_minor(const struct kmeta_change *change, const char *ignored)
+{
+	struct difference d = difference_of(change, ignored);
+	bool minor = change->before && change->after && d.entity->kind == KMETA_PARTITION;
+
+	for (struct field_pair pair; minor && next_pair(&d, &pair);)
+		minor = field_pair_is_minor(&pair);
+	return minor;
+}

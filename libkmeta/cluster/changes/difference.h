@@ -1,0 +1,38 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* difference.h: tells which changes matter to the person who asks. */
+#ifndef KMETA_CHANGES_DIFFERENCE_H
+#define KMETA_CHANGES_DIFFERENCE_H
+
+#include "core/select/filter.h"
+#include "kmeta/changes.h"
+
+/* True if the filter wants the entity before or after the change. */
+enum filter_answer change_judge(const struct kmeta_change *change,
+                                const struct kmeta_filter *filter, struct topic_names names);
+
+/*
+ * True for a partition of kmeta_diff() in which only epochs or the order of ISR or ELR differ, apart
+ * from the ignored fields. A rolling restart does that to nearly all partitions.
+ */
+bool change_is_minor(const struct kmeta_change *change, const char *ignored);
+
+/* A field of an entity before and after. NULL: it is absent and has its default. */
+struct field_pair {
+	const struct kmeta_schema_field *schema;
+	const struct kmeta_field *before, *after;
+};
+
+/* No entity has more fields. */
+enum { CHANGE_FIELDS = 32 };
+
+/* Lists the fields that are known to differ, or that an operator has set. Returns their number. */
+size_t change_known_fields(const struct kmeta_change *change, const char *ignored,
+                           struct field_pair pairs[CHANGE_FIELDS]);
+
+/* True if a list of brokers has the same members on both sides. */
+bool field_pair_is_reordered(const struct field_pair *pair);
+
+/* The rule of change_is_minor() for one field. */
+bool field_pair_is_minor(const struct field_pair *pair);
+
+#endif

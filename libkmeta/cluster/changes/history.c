@@ -1,0 +1,433 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* history.c: reports some entities of the oldest known state, and every change of them since. */
+#include "cluster/changes/history.h"
+
+#include <string.h>
+#include <sys/stat.h>
+
+#include "cluster/changes/changes.h"
+#include "cluster/changes/difference.h"
+#include "cluster/state/load.h"
+#include "cluster/state/partial.h"
+#include "cluster/state/query.h"
+#include "cluster/state/rejoin.h"
+#include "cluster/state/rewind.h"
+#include "core/base/buffer.h"
+#include "core/base/finding.h"
+#include "core/base/options.h"
+#include "core/base/path.h"
+#include "core/select/targets.h"
+
+enum { WAIT_MILLISECONDS = 1000 };
+
+struct history {
+	struct kmeta_history_options options;
+	struct targets targets;
+	struct kmeta_buffer entity_path;
+	struct changes_filter filter;
+	const char *path;
+	struct kmeta_image *image;
+	struct steps steps;
+	struct kmeta_history_span *span;
+	bool has_begun; /* the oldest state was reported */
+	bool stopped;
+	bool damaged; /* before the current batch */
+	struct logdir dir;
+	struct rejoin rejoin;
+	struct kmeta_filter *chosen;   /* may be NULL */
+	struct kmeta_finding *rewound; /* see history_chosen() */
+	int64_t needed_from; /* a checkpoint there has the state before the first wanted record; or 0 */
+	bool is_away; /* records are missing: skip batches up to a checkpoint that has the state */
+};
+
+/* ---- what is wanted ---- */
+
+/* A fast path: partitions that no word and no topic of the filter has are not even replayed. */
+static bool wants_part_of_topic(struct history *h, struct kmeta_bytes name, const uint8_t *id,
+                                int64_t partition)
+{
+	return (h->targets.has_all_topics ||
+	        targets_have_topic(&h->targets, name, id, partition)) &&
+	       (!h->chosen || h->options.partial ||
+	        filter_wants_topic(h->chosen, name, id, (struct topic_names){ 0 }));
+}
+
+static bool wants_topic(void *context, const uint8_t *id, struct kmeta_bytes name)
+{
+	return wants_part_of_topic(context, name, id, -1);
+}
+
+static bool wants_partition(void *context, const struct topic *topic, int32_t id)
+{
+	return wants_part_of_topic(context, topic_name(topic), topic->id, id);
+}
+
+static bool wants_number(void *context, int32_t id)
+{
+	const struct history *h = context;
+
+	return h->targets.has_all_topics || targets_have_number(&h->targets, id);
+}
+
+/* The fast path has chosen topics and partitions. */
+static bool is_named_entity(struct history *h, const struct kmeta_entity *entity)
+{
+	if (entity->kind == KMETA_TOPIC || entity->kind == KMETA_PARTITION)
+		return true;
+	h->entity_path.size = 0;
+	kmeta_entity_path(&h->entity_path, entity, KMETA_SHOW_SECRETS);
+	buffer_char(&h->entity_path, '\0');
+	h->stopped |= h->entity_path.failed;
+	return !h->entity_path.failed &&
+	       targets_have(&h->targets, entity, h->entity_path.at, image_topic_names(h->image));
+}
+
+static bool is_chosen_change(const struct history *h, const struct kmeta_event *event)
+{
+	const struct topic_names names = image_topic_names(h->image);
+	const enum filter_answer answer = change_judge(&event->change, h->chosen, names);
+
+	if ((answer != FILTER_APPLIES && !h->image->is_partial) || !event->by ||
+	    !kmeta_filter_record(h->chosen, event->batch, event->record))
+		return answer == FILTER_YES;
+	h->chosen->tally->applying += answer == FILTER_APPLIES;
+	if (partial_lacks_base(h->image)) {
+		const struct subject subject =
+			subject_of_entity(kmeta_change_entity(&event->change));
+
+		filter_count_unjudged(h->chosen, &subject, names);
+	}
+	return answer == FILTER_YES;
+}
+
+static bool history_event(void *context, const struct kmeta_event *event)
+{
+	struct history *h = context;
+
+	if (is_named_entity(h, kmeta_change_entity(&event->change)) &&
+	    (!h->chosen || is_chosen_change(h, event)))
+		h->stopped = !h->options.seen(h->options.context, event);
+	return !h->stopped;
+}
+
+/* ---- the log ---- */
+
+static bool history_report(void *context, const struct kmeta_finding *finding)
+{
+	struct history *h = context;
+
+	return !h->options.report || h->options.report(h->options.context, finding);
+}
+
+static void history_note(struct history *h, const struct kmeta_batch *batch)
+{
+	struct kmeta_history_span *span = h->span;
+
+	if (span->first_time < 0)
+		span->first_time = batch->max_timestamp;
+	if (batch->max_timestamp > span->last_time)
+		span->last_time = batch->max_timestamp;
+	span->end_offset = h->steps.end_offset;
+}
+
+static bool report_late_begin(struct history *h, const struct kmeta_batch *batch,
+                              struct kmeta_finding *why)
+{
+	finding_set(why, KMETA_NO_CHECKPOINT,
+	            "the log begins at offset %lld, and no usable checkpoint has the state there",
+	            (long long)batch->base_offset);
+	return history_report(h, why);
+}
+
+/* Reports records that are missing before a batch, unless damage there was reported. */
+static bool check_gap(struct history *h, struct kmeta_finding *why)
+{
+	const struct kmeta_batch *batch = &h->steps.batch;
+
+	if (!h->steps.end_offset) {
+		h->span->first_offset = batch->base_offset;
+		if (h->options.partial)
+			partial_begin(h->image, batch->base_offset);
+		return h->options.partial || h->damaged || report_late_begin(h, batch, why);
+	}
+	rejoin_lose(&h->rejoin);
+	h->is_away = rejoin_is_ahead(&h->rejoin, batch->base_offset);
+	steps_describe_gap(&h->steps, h->is_away, why);
+	return h->damaged || batch->base_offset <= h->needed_from || history_report(h, why);
+}
+
+static bool history_wait(struct history *h, struct kmeta_finding *why)
+{
+	enum kmeta_status status = KMETA_END;
+
+	while (status == KMETA_END && (!h->options.idle || h->options.idle(h->options.context)))
+		status = kmeta_source_wait(h->steps.source, WAIT_MILLISECONDS, why);
+	if (status == KMETA_DAMAGED)
+		history_report(h, why);
+	return status == KMETA_OK || status == KMETA_DAMAGED;
+}
+
+/* ---- states from checkpoints: the oldest one, and those after lost records ---- */
+
+/* Chooses topics and partitions as the fast path does. history_event() chooses other entities. */
+static bool is_target(struct history *h, const struct kmeta_entity *entity)
+{
+	const struct subject s = subject_of_entity(entity);
+
+	return !s.id || wants_part_of_topic(h, entity->topic_name, s.id, s.partition);
+}
+
+static enum kmeta_status report_oldest_state(struct history *h, struct kmeta_finding *why)
+{
+	const struct kmeta_moment moment = h->image->moment;
+	const struct kmeta_batch batch = { .epoch = moment.epoch };
+	const struct kmeta_record record = { .offset = moment.end_offset,
+		                             .timestamp = moment.timestamp };
+	struct kmeta_event event = { .batch = &batch, .record = &record };
+	struct kmeta_walk *walk = NULL;
+	struct kmeta_entity entity;
+	enum kmeta_status status = kmeta_walk_open(&walk, h->image, KMETA_WALK_NEWEST, why);
+
+	while (!h->stopped && status == KMETA_OK &&
+	       (status = kmeta_walk_next(walk, &entity, why)) == KMETA_OK) {
+		event.change.after = &entity;
+		if (is_target(h, &entity))
+			history_event(h, &event);
+	}
+	kmeta_walk_close(walk);
+	return status == KMETA_END ? KMETA_OK : status;
+}
+
+/* Reports the oldest state, and begins to report changes. */
+static enum kmeta_status begin_with_state(struct history *h, struct kmeta_finding *why)
+{
+	enum kmeta_status status;
+
+	h->has_begun = true;
+	h->span->first_offset = h->span->end_offset = h->image->moment.end_offset;
+	status = report_oldest_state(h, why);
+	if (status == KMETA_OK && !changes_watch(h->image, &h->filter, history_event, h))
+		return finding_memory(why);
+	return status;
+}
+
+/*
+ * Begins with a file or stream, which is read only once. If it begins with a checkpoint, this loads
+ * it.
+ */
+static enum kmeta_status begin_in_file(struct history *h, struct kmeta_finding *why)
+{
+	const struct kmeta_load_options options = { .size = sizeof(options),
+		                                    .partial = h->options.partial,
+		                                    .dialect = h->options.dialect,
+		                                    .report = history_report,
+		                                    .context = h };
+	const enum kmeta_status status =
+		load_first_checkpoint(h->image, &h->steps, h->path, &options, why);
+
+	if (status == KMETA_FAILED || (status == KMETA_DAMAGED && !history_report(h, why)))
+		return KMETA_FAILED;
+	h->damaged = status == KMETA_DAMAGED;
+	steps_follow(&h->steps, h->image->moment.end_offset);
+	return begin_with_state(h, why);
+}
+
+/* Reports what changed between the last state and a checkpoint after missing records. */
+struct leap {
+	struct history *h;
+	struct kmeta_event event;
+};
+
+static bool see_leap(void *context, const struct kmeta_change *change)
+{
+	struct leap *leap = context;
+
+	leap->event.change = *change;
+	return !is_target(leap->h, kmeta_change_entity(change)) ||
+	       history_event(leap->h, &leap->event);
+}
+
+/*
+ * Continues with the state of a checkpoint. Returns OK, after a report, even if it cannot be used.
+ */
+static enum kmeta_status leap_to(struct history *h, const struct logdir_file *checkpoint,
+                                 struct kmeta_finding *why)
+{
+	struct kmeta_image *image = NULL;
+	enum kmeta_status status = rejoin_load(&image, checkpoint, h->options.dialect, why);
+	struct kmeta_moment moment;
+
+	if (status != KMETA_OK) {
+		why->code = KMETA_UNUSABLE_CHECKPOINT;
+		why->file = checkpoint->path;
+		return history_report(h, why) ? KMETA_OK : KMETA_FAILED;
+	}
+	moment = kmeta_image_moment(image);
+	{
+		const struct kmeta_batch batch = { .epoch = moment.epoch };
+		const struct kmeta_record record = { .offset = moment.end_offset,
+			                             .timestamp = moment.timestamp };
+		struct leap leap = { h, { &batch, &record, "checkpoint", { NULL, NULL } } };
+
+		status = kmeta_diff(h->image, image, see_leap, &leap, why);
+	}
+	image_swap(h->image, image);
+	kmeta_image_free(image);
+	h->is_away = false;
+	return status;
+}
+
+static enum kmeta_status history_batch(struct history *h, struct kmeta_finding *why)
+{
+	const struct logdir_file *checkpoint;
+
+	h->damaged = false;
+	history_note(h, &h->steps.batch);
+	while (h->is_away && (checkpoint = rejoin_find(&h->rejoin, &h->steps.batch)) != NULL) {
+		if (leap_to(h, checkpoint, why) != KMETA_OK)
+			return KMETA_FAILED;
+		h->steps.from = checkpoint->offset;
+	}
+	if (h->is_away)
+		steps_skip(&h->steps);
+	return KMETA_OK;
+}
+
+/* Reports damage and continues. Later records may not fit the state without the lost ones. */
+static enum kmeta_status history_step(struct history *h, struct kmeta_finding *why)
+{
+	switch (steps_next(&h->steps, why)) {
+	case STEP_RECORD:
+		return steps_is_past(&h->steps)
+		               ? KMETA_OK
+		               : steps_apply(&h->steps, h->image, history_report, h, why);
+	case STEP_GAP:
+		return check_gap(h, why) ? KMETA_OK : KMETA_FAILED;
+	case STEP_BATCH:
+		return h->has_begun ? history_batch(h, why) : begin_in_file(h, why);
+	case STEP_BATCH_END:
+		h->damaged = false;
+		steps_skip_no_ops(&h->steps, h->steps.until, h->image);
+		return rewind_is_over(h->image, h->steps.end_offset)
+		               ? load_complete(h->image, h->options.dialect, why)
+		               : KMETA_OK;
+	case STEP_DAMAGE:
+		/* The gap that it leaves is reported if it reaches the wanted records. */
+		if (h->steps.end_offset && h->steps.end_offset < h->needed_from)
+			return KMETA_OK;
+		h->damaged = true;
+		return history_report(h, why) ? KMETA_OK : KMETA_FAILED;
+	case STEP_END:
+		h->stopped = h->steps.is_past || !h->options.follow || !history_wait(h, why);
+		return KMETA_OK;
+	default:
+		return KMETA_FAILED;
+	}
+}
+
+/* ---- the whole history ---- */
+
+/* Begins with the first known state: an empty one, or the oldest snapshot, possibly rewound. */
+static enum kmeta_status begin_in_directory(struct history *h, struct kmeta_finding *why)
+{
+	const struct kmeta_point start = { .kind = KMETA_POINT_START };
+	const struct kmeta_load_options options = { .size = sizeof(options),
+		                                    .dialect = h->options.dialect,
+		                                    .report = history_report,
+		                                    .context = h,
+		                                    .walk_flags = KMETA_WALK_NEWEST,
+		                                    .flags = h->options.load_flags };
+	enum kmeta_status status = logdir_open(&h->dir, h->path, false, why);
+
+	h->rejoin.dir = &h->dir;
+	for (size_t i = 0; h->chosen && i < h->dir.checkpoints.count; i++)
+		if (h->dir.checkpoints.at[i].offset < h->chosen->since.first)
+			h->needed_from = h->dir.checkpoints.at[i].offset;
+	if (status == KMETA_OK)
+		status = load_image(
+			&h->image, h->path, start, &options,
+			(struct load_extras){ .chosen = &h->filter,
+		                              .starts_with_log =
+		                                      !h->needed_from &&
+		                                      h->options.until.kind != KMETA_POINT_START },
+			why);
+	if (status == KMETA_OK && partial_is_rewound(h->image) && h->rewound)
+		partial_describe(h->image, "", h->rewound);
+	return status == KMETA_OK ? begin_with_state(h, why) : status;
+}
+
+static enum kmeta_status history_begin(struct history *h, struct kmeta_finding *why)
+{
+	enum kmeta_status status = KMETA_OK;
+
+	for (size_t i = 0; i < h->options.targets_count && status == KMETA_OK; i++)
+		status = targets_add(&h->targets, h->options.targets[i], NULL, TARGET_OF_CHANGES,
+		                     why);
+	h->steps = (struct steps){ .progress = h->options.progress,
+		                   .context = h->options.context,
+		                   .until = h->options.until,
+		                   .filter = h->chosen };
+	if (status != KMETA_OK || steps_begin(&h->steps, h->options.dialect, why) != KMETA_OK)
+		return KMETA_FAILED;
+	h->filter = (struct changes_filter){ wants_topic, wants_partition, wants_number, h,
+		                             h->options.only_printed };
+	if (strcmp(h->path, "-") != 0 && path_is_directory(h->path))
+		return begin_in_directory(h, why);
+	h->image = kmeta_image_new();
+	if (!h->image)
+		return finding_memory(why);
+	h->image->chosen = &h->filter;
+	return KMETA_OK;
+}
+
+static enum kmeta_status open_history(struct history *h, struct kmeta_finding *why)
+{
+	const struct kmeta_range from = { h->span->first_offset, INT64_MAX };
+	struct kmeta_source_options window = { .follow = h->options.follow };
+	enum kmeta_status status;
+
+	/* The offsets in a checkpoint are its own. */
+	if (h->has_begun)
+		window.offsets = &from;
+	/* The source would pass off the newest snapshot as the log. */
+	h->stopped |= h->has_begun && !h->dir.segments.count && !h->options.follow;
+	status = steps_open(&h->steps, h->path, NULL, window, h->image, why);
+	if (h->has_begun)
+		steps_follow(&h->steps, from.first);
+	return status;
+}
+
+enum kmeta_status history_chosen(const char *path, const struct kmeta_history_options *options,
+                                 struct kmeta_filter *filter, struct kmeta_history_span *span,
+                                 struct kmeta_finding *rewound, struct kmeta_finding *why)
+{
+	struct history h = { .path = path, .span = span, .chosen = filter, .rewound = rewound };
+	enum kmeta_status status = OPTIONS_TAKE(h.options, only_printed, options, why);
+
+	*span = (struct kmeta_history_span){ .first_time = -1, .last_time = -1 };
+	if (status != KMETA_OK)
+		return status;
+	status = history_begin(&h, why);
+	if (status == KMETA_OK)
+		status = open_history(&h, why);
+	while (status == KMETA_OK && !h.stopped)
+		status = history_step(&h, why);
+	if (status == KMETA_OK && h.entity_path.failed)
+		status = finding_memory(why);
+	if (status != KMETA_OK)
+		finding_detach(why, path);
+	for (size_t i = 0; h.options.found && i < h.targets.count; i++)
+		h.options.found[i] = h.targets.at[i].found;
+	steps_close(&h.steps);
+	targets_release(&h.targets);
+	kmeta_buffer_release(&h.entity_path);
+	logdir_release(&h.dir);
+	kmeta_image_free(h.image);
+	return status;
+}
+
+enum kmeta_status kmeta_history(const char *path, const struct kmeta_history_options *options,
+                                struct kmeta_history_span *span, struct kmeta_finding *why)
+{
+	return history_chosen(path, options, NULL, span, NULL, why);
+}

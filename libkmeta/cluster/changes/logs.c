@@ -1,0 +1,186 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* logs.c: compares two logs batch by batch. */
+#include "cluster/changes/logs.h"
+
+#include <stdio.h>
+
+#include "core/base/finding.h"
+#include "core/log/file.h"
+#include "core/log/spool.h"
+#include "core/record/batch.h"
+#include "kmeta/changes.h"
+
+struct side {
+	struct kmeta_source *source;
+	kmeta_report *report; /* may be NULL */
+	void *context;
+	const struct kmeta_point *until; /* NULL: the end */
+	struct text_facts text;
+	struct kmeta_seam seam;
+	struct kmeta_batch batch;
+	enum kmeta_status status;
+	struct kmeta_finding why;
+	bool lost;   /* there was damage before the current batch */
+	int64_t end; /* after the last batch so far */
+};
+
+/* Reads the next sound batch. Skips a checkpoint, which has its own offsets. */
+static void next_sound(struct side *side)
+{
+	side->lost = false;
+	do {
+		side->status = kmeta_source_next(side->source, &side->batch, &side->why);
+		if (side->status != KMETA_DAMAGED)
+			continue;
+		/* Damaged batches cannot be compared. */
+		side->lost = true;
+		if (side->report && !side->report(side->context, &side->why))
+			side->status = KMETA_FAILED;
+	} while (side->status == KMETA_DAMAGED ||
+	         (side->status == KMETA_OK &&
+	          kmeta_seam_take(&side->seam, &side->batch) == KMETA_SIDE_CHECKPOINT));
+	if (side->status == KMETA_OK && side->until && source_is_past(side->until, &side->batch))
+		side->status = KMETA_END;
+	if (side->status == KMETA_OK)
+		side->end = offset_after(side->batch.last_offset);
+}
+
+static void skip_to(struct side *side, int64_t offset)
+{
+	while (side->status == KMETA_OK && side->batch.last_offset < offset)
+		next_sound(side);
+}
+
+bool logs_same_batch(const struct kmeta_batch *a, const struct kmeta_batch *b)
+{
+	return a->base_offset == b->base_offset && a->last_offset == b->last_offset &&
+	       a->size == b->size && a->epoch == b->epoch && a->crc == b->crc;
+}
+
+/* True if the batch of a text differs from another one only in what the text may not know. */
+static bool may_stand_for(const struct side *side, const struct kmeta_batch *other)
+{
+	const struct kmeta_batch *own = &side->batch;
+
+	if (side->text.bare_line ||
+	    (side->text.excerpt_line &&
+	     (own->last_offset < other->base_offset || other->last_offset < own->base_offset)))
+		return true;
+	return side->text.unchecked && (own->epoch < 0 || own->epoch == other->epoch) &&
+	       own->base_timestamp <= other->max_timestamp &&
+	       other->base_timestamp <= own->max_timestamp &&
+	       (side->text.inexact || own->epoch < 0 || own->base_offset != other->base_offset ||
+	        own->last_offset != other->last_offset);
+}
+
+static void note_difference(struct kmeta_logs *logs, const struct side *a, const struct side *b)
+{
+	logs->differ = true;
+	logs->first = a->batch;
+	logs->second = b->batch;
+	snprintf(logs->first_file, sizeof(logs->first_file), "%s", a->batch.file);
+	snprintf(logs->second_file, sizeof(logs->second_file), "%s", b->batch.file);
+	logs->first.file = logs->first_file;
+	logs->second.file = logs->second_file;
+}
+
+static int64_t run_to_end(struct side *side)
+{
+	while (side->status == KMETA_OK)
+		next_sound(side);
+	return side->end;
+}
+
+/* Moves both logs to their first common offset. False: there is none. */
+static bool align(struct side *a, struct side *b)
+{
+	skip_to(a, b->batch.base_offset);
+	if (a->status == KMETA_OK)
+		skip_to(b, a->batch.base_offset);
+	return a->status == KMETA_OK && b->status == KMETA_OK;
+}
+
+/*
+ * After the first common batch, moves both sides one batch at a time, and compares offsets too,
+ * since no checksum covers them. Aligns the sides by offset again only after damage.
+ */
+static void compare_sides(struct kmeta_logs *logs, struct side *a, struct side *b)
+{
+	bool aligned = false;
+
+	next_sound(a);
+	next_sound(b);
+	while (a->status == KMETA_OK && b->status == KMETA_OK) {
+		if ((!aligned || a->lost || b->lost) && !align(a, b))
+			break;
+		aligned = logs_same_batch(&a->batch, &b->batch);
+		if (!aligned && (may_stand_for(a, &b->batch) || may_stand_for(b, &a->batch))) {
+			next_sound(a->batch.last_offset < b->batch.last_offset ? a : b);
+			continue;
+		}
+		if (!aligned) {
+			note_difference(logs, a, b);
+			break;
+		}
+		if (logs->first_common < 0)
+			logs->first_common = a->batch.base_offset;
+		logs->last_common = a->batch.last_offset;
+		logs->last_epoch = a->batch.epoch;
+		next_sound(a);
+		next_sound(b);
+	}
+	if (a->status == KMETA_FAILED || b->status == KMETA_FAILED)
+		return;
+	logs->first_end = run_to_end(a);
+	logs->second_end = run_to_end(b);
+}
+
+static enum kmeta_status open_side(struct side *side, const char *path, struct kmeta_finding *why)
+{
+	const enum kmeta_status status = kmeta_source_open(&side->source, path, NULL, why);
+
+	side->text = spool_text_facts(path);
+	if (status != KMETA_OK)
+		why->file = path;
+	return status;
+}
+
+static enum kmeta_status check_is_log(const struct side *side, const char *path,
+                                      struct kmeta_finding *why)
+{
+	if (side->seam.side != KMETA_SIDE_CHECKPOINT)
+		return KMETA_OK;
+	finding_set(why, KMETA_BAD_ARGUMENT,
+	            "a checkpoint is not a log: only its state can be compared");
+	why->file = path;
+	return KMETA_FAILED;
+}
+
+enum kmeta_status kmeta_compare_logs(const char *first, const char *second,
+                                     const struct kmeta_point *points, kmeta_report *report,
+                                     void *context, struct kmeta_logs *logs,
+                                     struct kmeta_finding *why)
+{
+	struct side a = { .report = report, .context = context, .until = points }, b = a;
+	enum kmeta_status status = open_side(&a, first, why);
+
+	*logs = (struct kmeta_logs){ .first_common = -1, .last_common = -1, .last_epoch = -1 };
+	if (status == KMETA_OK)
+		status = open_side(&b, second, why);
+	b.until = points ? points + 1 : NULL;
+	if (status == KMETA_OK)
+		compare_sides(logs, &a, &b);
+	if (a.status == KMETA_FAILED || b.status == KMETA_FAILED) {
+		status = KMETA_FAILED;
+		*why = a.status == KMETA_FAILED ? a.why : b.why;
+		finding_detach(why, a.status == KMETA_FAILED ? first : second);
+		why->file = a.status == KMETA_FAILED ? first : second;
+	}
+	if (status == KMETA_OK)
+		status = check_is_log(&a, first, why);
+	if (status == KMETA_OK)
+		status = check_is_log(&b, second, why);
+	kmeta_source_close(a.source);
+	kmeta_source_close(b.source);
+	return status;
+}

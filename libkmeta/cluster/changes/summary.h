@@ -1,0 +1,117 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* summary.h: groups the changes between two states by name, into one entry per operation. */
+#ifndef KMETA_CHANGES_SUMMARY_H
+#define KMETA_CHANGES_SUMMARY_H
+
+#include "cluster/changes/difference.h"
+#include "core/base/table.h"
+#include "core/print/names.h"
+
+/* The first three match enum kmeta_change_kind. */
+enum summary_sign {
+	SIGN_ADDED,
+	SIGN_REMOVED,
+	SIGN_CHANGED,
+	SIGN_RECREATED,
+	SIGN_DEGRADED,
+	SIGN_COUNTED /* routine changes, of which only the number is shown */
+};
+
+/* A clause of an entry, or one of the changes behind it. */
+struct summary_item {
+	struct summary_item *next;
+	const char *text; /* empty if the clause is only in JSON */
+	const char *data; /* the JSON members of a clause; the path of a change */
+};
+
+struct summary_items {
+	struct summary_item *first, *last;
+	size_t count;
+};
+
+struct summary_entry {
+	enum kmeta_entity_kind kind;
+	enum summary_sign sign;
+	const char *key, *name;
+	size_t number;  /* in order of creation */
+	size_t changes; /* each change counts in exactly one entry */
+	size_t related; /* also those that count in another entry */
+	struct summary_items clauses, details;
+	const struct acl_entry *acl; /* the first ACL of the entry, or NULL */
+	unsigned operations;         /* of all its ACLs, as bits */
+	bool hides_configs;
+	bool is_marked; /* for the caller */
+};
+
+/* Returns true to keep the change among the details of the entry. */
+typedef bool summary_wants(void *context, struct summary_entry *entry,
+                           const struct kmeta_change *change);
+
+enum summary_count {
+	COUNT_LEADER,
+	COUNT_ISR,
+	COUNT_EPOCHS,
+	COUNT_ACL_RECREATED,
+	COUNT_ACL_DUPLICATE,
+	COUNT_PRODUCER_IDS,
+	COUNT_UNKNOWN,
+	SUMMARY_COUNTS
+};
+enum summary_move { MOVE_DONE, MOVE_RUNNING, MOVE_ORDER, MOVE_DIRECTORY, SUMMARY_MOVES };
+enum summary_health { WENT_OFFLINE, WENT_UNDER_REPLICATED, CAME_BACK, SUMMARY_HEALTHS };
+
+/* A node_set that stays small when the same IDs are added many times. */
+struct summary_brokers {
+	struct node_set set;
+	size_t sorted;
+};
+
+/* Set the first group of members, and zero the rest. */
+struct summary {
+	const struct kmeta_image *images[2];
+	const char *ignored;          /* as for kmeta_change_shows() */
+	unsigned flags;               /* KMETA_SHOW_ */
+	bool by_name;                 /* two clusters, whose IDs and salts always differ */
+	summary_wants *wants_details; /* may be NULL */
+	void *context;
+
+	struct summary_entry **entries; /* sorted by summary_finish() */
+	size_t count, capacity, name_width;
+
+	struct table by_key;
+	struct pool pool;
+	struct kmeta_buffer text, data,
+		values[2]; /* scratch; text.failed stands for all failures */
+	struct table acls; /* all ACLs by content, once one has changed */
+	struct summary_entry *counts[SUMMARY_COUNTS];
+	struct summary_topic {
+		struct summary_entry *entry;
+		const struct topic *sides[2];
+		size_t moves[SUMMARY_MOVES];
+		struct summary_brokers brokers[SUMMARY_MOVES]
+					      [2]; /* that lost and gained replicas */
+		bool is_resized;
+	} topic; /* whose partitions are being added */
+	struct summary_partitions {
+		struct summary_entry *entry;
+		struct summary_brokers brokers;
+		struct roll roll;
+	} health[SUMMARY_HEALTHS];
+};
+
+/* Takes the changes in the order of kmeta_diff(). False: out of memory. */
+bool summary_add(struct summary *s, const struct kmeta_change *change);
+KMETA_CHECKED enum kmeta_status summary_finish(struct summary *s, struct kmeta_finding *why);
+void summary_release(struct summary *s);
+
+/* True for a change of a partition or config that is shown on the line of its topic. */
+bool summary_is_of_topic(const struct kmeta_change *change, const char *ignored);
+
+/* Returns the heading above the entry at this index, or NULL if its section continues. */
+const char *summary_heading(const struct summary *s, size_t index);
+
+void summary_entry_text(struct kmeta_buffer *out, const struct summary *s,
+                        const struct summary_entry *entry);
+void summary_entry_json(struct kmeta_buffer *out, const struct summary_entry *entry);
+
+#endif

@@ -1,0 +1,193 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* summary_fields.c: describes the changed fields of an entity in a few words. */
+#include "cluster/changes/summary_parts.h"
+#include "core/base/levels.h"
+#include "core/print/entity.h"
+#include "core/print/scalar.h"
+#include "core/print/text_strings.h"
+#include "core/print/text_values.h"
+#include "core/print/text_words.h"
+#include "core/record/decode.h"
+#include "core/select/filter.h"
+
+#define COUNT(array) (sizeof(array) / sizeof((array)[0]))
+
+/* Fields whose values say less than the reason why they change. */
+static const struct phrase {
+	const char *field, *text, *when_false;
+} phrases[] = {
+	{ "incarnationId", "restarted", NULL },
+	{ "brokerEpoch", "registered again", NULL },
+	{ "features", "supported features changed", NULL },
+	{ "fenced", "fenced", "unfenced" },
+	{ "inControlledShutdown", "in controlled shutdown", "no longer in controlled shutdown" },
+	{ "salt", "password changed", NULL },
+	{ "storedKey", "password changed", NULL },
+	{ "serverKey", "password changed", NULL },
+};
+
+enum { SECOND = 1000, MINUTE = 60 * SECOND, HOUR = 60 * MINUTE, DAY = 24 * HOUR, KIB = 1024 };
+
+static void put_exact_duration(struct kmeta_buffer *out, int64_t ms)
+{
+	static const struct {
+		int64_t ms;
+		const char *name;
+	} units[] = { { DAY, "d" }, { HOUR, "h" }, { MINUTE, "m" }, { SECOND, "s" }, { 1, "ms" } };
+
+	for (size_t i = 0; i < COUNT(units); ms %= units[i++].ms)
+		if (ms >= units[i].ms)
+			buffer_format(out, "%lld%s", (long long)(ms / units[i].ms), units[i].name);
+}
+
+static void put_binary_size(struct kmeta_buffer *out, int64_t bytes)
+{
+	const int power = (63 - __builtin_clzll((uint64_t)bytes)) / 10;
+	const int tenths = (int)((double)bytes * 10 / (double)(INT64_C(1) << 10 * power) + 0.5);
+
+	buffer_integer(out, tenths / 10);
+	if (tenths % 10)
+		buffer_format(out, ".%d", tenths % 10);
+	buffer_format(out, " %ciB", "KMGTPE"[power - 1]);
+}
+
+static bool name_has_part(struct kmeta_bytes name, const char *part)
+{
+	return name.size && memmem(name.data, name.size, part, strlen(part));
+}
+
+/* Appends " (7d)" or " (1 GiB)" to the value of a config or quota, whose name tells the unit. */
+static void add_readable_form(struct kmeta_buffer *value, struct kmeta_bytes name)
+{
+	const bool is_time = name_has_part(name, ".ms");
+	const bool is_rate = name_has_part(name, "byte_rate") ||
+	                     name_has_part(name, "throttled.rate") ||
+	                     name_has_part(name, "bytes.per.second");
+	int64_t number;
+
+	if (!(is_time || is_rate || name_has_part(name, ".bytes") ||
+	      name_has_part(name, "buffer.size")) ||
+	    value->failed || !filter_decimal(value->at, value->size, &number) ||
+	    number < (is_time ? SECOND : KIB))
+		return;
+	buffer_text(value, " (");
+	if (number == INT64_MAX)
+		buffer_text(value, "unlimited");
+	else if (is_time)
+		put_exact_duration(value, number);
+	else
+		put_binary_size(value, number);
+	buffer_text(value, is_rate && number < INT64_MAX ? "/s)" : ")");
+}
+
+/* Writes one side of a field to s->values, and appends its JSON to s->data. */
+static void describe_side(struct summary *s, size_t side, const struct kmeta_entity *entity,
+                          const struct kmeta_field *field, struct kmeta_bytes name)
+{
+	struct kmeta_buffer *value = &s->values[side];
+	int64_t whole;
+
+	value->size = 0;
+	if (!entity || !field) {
+		buffer_text(&s->data, entity && entity->unknown ? UNKNOWN_JSON : "null");
+		return;
+	}
+	kmeta_field_text(value, entity->fields, field, s->flags);
+	s->text.failed |= value->failed;
+	if (field->schema->kind == KMETA_STRUCT ||
+	    text_words(entity->fields->schema->name, field->schema->name))
+		scalar_string(&s->data, kmeta_buffer_bytes(value));
+	else if (entity->kind == KMETA_QUOTA && filter_decimal(value->at, value->size, &whole))
+		buffer_integer(&s->data, whole);
+	else
+		kmeta_field_json(&s->data, entity->fields, field, s->flags);
+	if (entity->kind == KMETA_FEATURE)
+		level_put_name(value, fields_bytes(entity->fields, "name"), field->value.integer);
+	else
+		add_readable_form(value, name);
+}
+
+/* "is_member": the value can be removed while its owner remains. */
+static void put_changed_value(struct summary *s, bool is_member, struct kmeta_bytes name)
+{
+	const struct kmeta_bytes was = kmeta_buffer_bytes(&s->values[0]),
+				 is = kmeta_buffer_bytes(&s->values[1]);
+
+	text_string(&s->text, name);
+	if (!was.size)
+		buffer_format(&s->text, "=%.*s", (int)is.size, is.data);
+	else if (!is.size)
+		buffer_format(&s->text, is_member ? " removed, was %.*s" : "=%.*s", (int)was.size,
+		              was.data);
+	else if (!kmeta_bytes_compare(was, is))
+		buffer_text(&s->text, " changed");
+	else
+		buffer_format(&s->text, " %.*s -> %.*s", (int)was.size, was.data, (int)is.size,
+		              is.data);
+}
+
+static const struct phrase *phrase_of_field(const char *name)
+{
+	for (size_t i = 0; i < COUNT(phrases); i++)
+		if (!strcmp(phrases[i].field, name))
+			return &phrases[i];
+	return NULL;
+}
+
+/* A node that was added or removed is described without its IDs, epoch and unset flags. */
+static bool is_worth_a_clause(const struct kmeta_field *field, const struct phrase *phrase)
+{
+	if (field->schema->kind == KMETA_BOOL)
+		return field->value.integer;
+	return !phrase && field->schema->kind != KMETA_UUID && text_is_telling(field);
+}
+
+void summary_add_fields(struct summary *s, struct summary_entry *entry,
+                        const struct kmeta_change *change)
+{
+	const struct kmeta_entity *entity = kmeta_change_entity(change);
+	const char *label = entity->kind == KMETA_CONFIG  ? "name"
+	                    : entity->kind == KMETA_QUOTA ? "key"
+	                                                  : NULL;
+	const bool has_both = change->before && change->after;
+	struct field_pair pairs[CHANGE_FIELDS];
+	const size_t count = change_known_fields(change, has_both ? s->ignored : NULL, pairs);
+
+	if (!change->after && entity->unknown && !entry->hides_configs) {
+		if (label)
+			text_string(&s->text, fields_bytes(entity->fields, label));
+		buffer_text(&s->text,
+		            label ? " removed, previous value unknown" : "details unknown");
+		summary_append(s, &entry->clauses);
+	}
+	for (const struct field_pair *p = pairs; p < pairs + count; p++) {
+		const struct kmeta_bytes name =
+			label ? fields_bytes(entity->fields, label) : bytes_of(p->schema->name);
+		const struct kmeta_field *field = p->after ? p->after : p->before;
+		const struct phrase *phrase = phrase_of_field(p->schema->name);
+
+		if ((s->by_name && phrase) ||
+		    !(has_both || label || is_worth_a_clause(field, phrase)))
+			continue;
+		scalar_string(&s->data, name);
+		buffer_text(&s->data, ":[");
+		describe_side(s, 0, change->before, p->before, name);
+		buffer_char(&s->data, ',');
+		describe_side(s, 1, change->after, p->after, name);
+		buffer_char(&s->data, ']');
+		/* A restart implies a new epoch. */
+		if (p > pairs && !strcmp(p[-1].schema->name, "incarnationId") &&
+		    bytes_are(name, "brokerEpoch"))
+			phrase = phrase_of_field("incarnationId");
+		if (phrase)
+			buffer_text(&s->text, phrase->when_false && !field->value.integer
+			                              ? phrase->when_false
+			                              : phrase->text);
+		else if (!entry->hides_configs && !s->text.failed)
+			put_changed_value(s, label || has_both, name);
+		if (!phrase && has_both && !p->before && change->before->unknown &&
+		    entry->sign == SIGN_CHANGED)
+			buffer_text(&s->text, ", previous value unknown");
+		summary_append(s, &entry->clauses);
+	}
+}

@@ -1,0 +1,40 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* summary_parts.h: what the files of the summary share. */
+#ifndef KMETA_CHANGES_SUMMARY_PARTS_H
+#define KMETA_CHANGES_SUMMARY_PARTS_H
+
+#include "cluster/changes/summary.h"
+#include "core/base/buffer.h"
+
+/*
+ * Finds or creates the entry whose key is in s->text, and empties the scratch buffers. Its name is
+ * in s->data, or else follows the first slash of the key. NULL: out of memory.
+ */
+struct summary_entry *summary_entry(struct summary *s, enum kmeta_entity_kind kind,
+                                    enum summary_sign sign);
+struct summary_entry *summary_counter(struct summary *s, enum summary_count count);
+
+/* Allocates from the pool of the summary. NULL: out of memory. */
+void *summary_allocate(struct summary *s, size_t size);
+
+/* Moves s->text and s->data to the end of a list. */
+void summary_append(struct summary *s, struct summary_items *items);
+
+/* Offers a change as a detail of an entry. */
+void summary_relate(struct summary *s, struct summary_entry *entry,
+                    const struct kmeta_change *change);
+
+/* Adds a clause for each field that differs. */
+void summary_add_fields(struct summary *s, struct summary_entry *entry,
+                        const struct kmeta_change *change);
+
+/* Each returns the entry in which the change counts. NULL: out of memory. */
+struct summary_entry *summary_add_topic(struct summary *s, const struct kmeta_change *change);
+struct summary_entry *summary_add_partition(struct summary *s, const struct kmeta_change *change);
+struct summary_entry *summary_add_acl(struct summary *s, const struct kmeta_change *change);
+
+/* Write the clauses that cover several changes. */
+void summary_finish_acls(struct summary *s, struct summary_entry *entry);
+void summary_finish_topics(struct summary *s);
+
+#endif

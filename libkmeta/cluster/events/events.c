@@ -1,0 +1,818 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* events.c: reads a log and returns its events one by one. */
+#include "cluster/events/events.h"
+
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <sys/stat.h>
+
+#include "cluster/events/events_run.h"
+#include "cluster/events/events_stop.h"
+#include "cluster/state/load.h"
+#include "cluster/state/partial.h"
+#include "cluster/state/rejoin.h"
+#include "cluster/state/rewind.h"
+#include "cluster/state/rules.h"
+#include "cluster/state/settings.h"
+#include "core/base/buffer.h"
+#include "core/base/finding.h"
+#include "core/base/options.h"
+#include "core/base/path.h"
+#include "core/base/typed.h"
+#include "core/log/logdir.h"
+#include "core/record/decode.h"
+#include "core/record/encode.h"
+#include "core/record/kind.h"
+#include "kmeta/types.h"
+
+/* ---- the story ---- */
+
+struct kmeta_story {
+	struct kmeta_filter *own_filter; /* for the option "topic" */
+	struct kmeta_story_options options;
+	struct kmeta_image *image;
+	struct kmeta_image *after_gap; /* the state to go on with; NULL: there is none */
+	struct steps steps;
+	char *path;
+	const struct splice *splice; /* read instead of the path; may be NULL */
+	size_t part;                 /* the index of the current part */
+	bool has_begun, is_over, is_read_once;
+	int64_t last_time;
+	struct event_runs runs;
+	struct downtimes downtimes;
+	struct stop_search stops;
+	struct event_partition before; /* the partition before the record */
+	struct kmeta_buffer copy;      /* which is here */
+	struct kmeta_fields known;
+};
+
+/* ---- the log ---- */
+
+/*
+ * The kind of entity that a record changes, if its previous fields are needed. KMETA_ENTITY_KINDS:
+ * they are not.
+ */
+static enum kmeta_entity_kind kind_to_know(const struct kmeta_record *record)
+{
+	switch (record->type) {
+	case KMETA_FEATURE_LEVEL_RECORD:
+		return KMETA_FEATURE;
+	case KMETA_REGISTER_BROKER_RECORD:
+	case KMETA_BROKER_REGISTRATION_CHANGE_RECORD:
+		return KMETA_BROKER;
+	case KMETA_REMOVE_ACCESS_CONTROL_ENTRY_RECORD:
+		return KMETA_ACL;
+	default:
+		return KMETA_ENTITY_KINDS;
+	}
+}
+
+/* Sets r->known to the fields of the broker, feature or ACL before the record changes it. */
+static enum kmeta_status look_at_known(struct kmeta_story *s, struct event_record *r,
+                                       struct kmeta_finding *why)
+{
+	const enum kmeta_entity_kind kind = kind_to_know(r->record);
+	struct kmeta_buffer key = { 0 };
+	const struct item *item;
+	enum kmeta_status status = KMETA_OK;
+
+	if (kind == KMETA_ENTITY_KINDS)
+		return KMETA_OK;
+	item = image_key(&key, kind, r->fields) && !key.failed
+	               ? image_item(s->image, kind, kmeta_buffer_bytes(&key))
+	               : NULL;
+	if (key.failed)
+		status = finding_memory(why);
+	if (item) {
+		status = encode_reread(kind_newest_schema(kind),
+		                       (struct kmeta_bytes){ item->value, item->value_size },
+		                       &s->known, why);
+		partial_strip(&s->known, kind, item->unknown);
+		r->known = &s->known;
+	}
+	kmeta_buffer_release(&key);
+	return status;
+}
+
+/*
+ * True if the record removes partitions. TOPIC_RECORD replaces an existing topic by an empty one.
+ */
+static bool drops_topic(const struct replay *r)
+{
+	return r->fields && !r->record->control &&
+	       (r->record->type == KMETA_REMOVE_TOPIC_RECORD ||
+	        r->record->type == KMETA_TOPIC_RECORD);
+}
+
+/* Ends the downtimes of a topic's partitions before the topic is deleted. */
+static bool note_deleted(struct kmeta_story *s, const struct topic *topic, int64_t time)
+{
+	const struct partition *p;
+	size_t slot = 0;
+
+	while (topic && (p = topic_next(topic, &slot)) != NULL)
+		if (!downtimes_note(&s->downtimes, s->image, event_partition(s->image, p),
+		                    (struct event_partition){ 0 }, time))
+			return false;
+	return true;
+}
+
+static inline const struct partition *partition_in(const struct kmeta_story *s,
+                                                   const struct topic *topic, int32_t id)
+{
+	return topic ? image_partition(s->image, topic, id) : NULL;
+}
+
+/* False: out of memory. */
+static inline bool keep_before(struct kmeta_story *s, const struct partition *partition)
+{
+	const bool is_kept = partition_keep(&s->copy, partition);
+
+	s->before = event_partition(s->image, partition_kept(&s->copy));
+	return is_kept;
+}
+
+/* The records of a transaction take effect at the time of its end. */
+static int64_t time_of_effect(const struct kmeta_story *s)
+{
+	return s->steps.record.record->timestamp;
+}
+
+static enum kmeta_status before_effect(void *context, const struct replay *r)
+{
+	struct kmeta_story *s = context;
+	bool is_noted = true;
+
+	if (r->partition)
+		is_noted = keep_before(s, partition_in(s, replay_topic(r), r->partition->id));
+	else if (drops_topic(r))
+		is_noted = note_deleted(s, image_topic(s->image, event_topic_id(r->fields)),
+		                        time_of_effect(s));
+	return is_noted ? KMETA_OK : finding_memory(r->why);
+}
+
+static enum kmeta_status after_effect(void *context, const struct replay *r)
+{
+	struct kmeta_story *s = context;
+	bool is_noted = true;
+
+	if (r->partition) {
+		const struct partition *after = partition_in(s, replay_topic(r), r->partition->id);
+
+		is_noted = downtimes_note(&s->downtimes, s->image, s->before,
+		                          event_partition(s->image, after), time_of_effect(s));
+	} else if (!r->record->control && r->record->type == KMETA_CONFIG_RECORD) {
+		is_noted = downtimes_note_setting(&s->downtimes, s->image, r->fields,
+		                                  time_of_effect(s));
+	}
+	return is_noted ? KMETA_OK : finding_memory(r->why);
+}
+
+static bool story_report(void *context, const struct kmeta_finding *finding)
+{
+	const struct kmeta_story *s = context;
+
+	return !s->options.report || s->options.report(s->options.context, finding);
+}
+
+static enum kmeta_status apply(struct kmeta_story *s, struct kmeta_finding *why)
+{
+	const enum kmeta_status status = steps_apply(&s->steps, s->image, story_report, s, why);
+
+	if (status == KMETA_OK && !s->steps.record.fault)
+		kmeta_image_reach(s->image, &s->steps.batch, s->steps.record.record->offset + 1);
+	return status;
+}
+
+/*
+ * True if the record must be applied first, because only its effect on a partition tells the cause.
+ */
+static bool tells_by_effect(const struct kmeta_story *s, const struct ahead_record *a)
+{
+	return !a->fault && !s->image->in_transaction && record_is_about_partition(a->record);
+}
+
+/*
+ * The arrays of a partition that a record may change, as bits. A PARTITION_RECORD sets all of them.
+ */
+static unsigned given_by(const struct ahead_record *a)
+{
+	const unsigned early = a->record->version ? 0 : GIVES_ANY_LEADER;
+
+	return early | (a->partition && a->record->type == KMETA_PARTITION_CHANGE_RECORD
+	                        ? a->partition->state.given
+	                        : PARTITION_ALL_ARRAYS);
+}
+
+static void look_at_registration(struct event_record *r)
+{
+	struct emptied_partitions emptied = { .image = r->image,
+		                              .former = r->known,
+		                              .present = r->fields };
+
+	while (emptied_partitions_next(&emptied))
+		r->emptied++;
+}
+
+/* Finds out whether a fenced broker was shutting down, which the record itself does not tell. */
+static void look_at_fencing(struct kmeta_story *s, struct event_record *r)
+{
+	const bool is_early = r->record->type == KMETA_FENCE_BROKER_RECORD;
+
+	if (!is_early && (r->record->type != KMETA_BROKER_REGISTRATION_CHANGE_RECORD ||
+	                  fields_integer(r->fields, "fenced", 0) <= 0))
+		return;
+	r->was_stopped = runs_was_shut_down(&s->runs, event_broker(r->fields), r->batch);
+	r->is_starting = runs_is_starting(&s->runs, event_broker(r->fields));
+	if (r->was_stopped || fields_integer(r->known, "fenced", 0) ||
+	    fields_integer(r->known, "inControlledShutdown", 0) ||
+	    runs_lead_away(&s->runs, event_broker(r->fields)))
+		return;
+	r->led_nothing = true;
+	r->has_no_replica =
+		!s->image->is_partial && !image_has_replica(s->image, event_broker(r->fields));
+	r->was_stopped =
+		!is_early && !s->is_read_once && stop_search_finds(&s->stops, &s->steps.dialect, r);
+}
+
+static void name_partition(struct event_record *r, const struct partition_record *named)
+{
+	if (named) {
+		r->topic_id = named->topic_id;
+		r->partition = named->id;
+		return;
+	}
+	r->topic_id = event_topic_id(r->fields);
+	if (r->topic_id)
+		r->partition = (int32_t)fields_integer(r->fields, "partitionId", -1);
+}
+
+/* Finds the entities in the state that a record refers to. */
+static enum kmeta_status look_up(struct kmeta_story *s, struct event_record *r,
+                                 const struct partition_record *named, struct kmeta_finding *why)
+{
+	enum kmeta_status status;
+
+	if (!r->fields || r->record->control)
+		return KMETA_OK;
+	name_partition(r, named);
+	r->topic = s->steps.record.topic;
+	if (!r->topic && r->topic_id)
+		r->topic = image_topic(s->image, r->topic_id);
+	if (named)
+		return KMETA_OK;
+	status = look_at_known(s, r, why);
+	if (status != KMETA_OK)
+		return status;
+	if (r->record->type == KMETA_REGISTER_BROKER_RECORD)
+		look_at_registration(r);
+	else
+		look_at_fencing(s, r);
+	return KMETA_OK;
+}
+
+/* The event needs the state before the record, whose topic may not exist afterwards. */
+static enum kmeta_status take_by_record(struct kmeta_story *s, const struct event_record *r,
+                                        struct kmeta_finding *why)
+{
+	const bool goes_on = runs_take(&s->runs, r);
+	enum kmeta_status status;
+
+	s->image->watcher = (struct image_watcher){ before_effect, after_effect, NULL, s };
+	status = apply(s, why);
+	image_unwatch(s->image);
+	return status != KMETA_OK || goes_on ? status : KMETA_END;
+}
+
+static enum kmeta_status take_by_effect(struct kmeta_story *s, struct event_record *r,
+                                        struct kmeta_finding *why)
+{
+	const enum kmeta_status status = keep_before(s, partition_in(s, r->topic, r->partition))
+	                                         ? apply(s, why)
+	                                         : finding_memory(why);
+	struct event_partition after;
+	bool goes_on;
+
+	if (status != KMETA_OK)
+		return status;
+	/* If the log begins late, an unknown topic appears with its first record. */
+	if (!r->topic && r->topic_id)
+		r->topic = image_topic(s->image, r->topic_id);
+	after = event_partition(s->image, partition_in(s, r->topic, r->partition));
+	event_change_of(&r->change, s->before, after, given_by(&s->steps.record));
+	if (r->change.is_open)
+		runs_find_growth(&s->runs, &r->change);
+	goes_on = runs_take(&s->runs, r);
+	if (!downtimes_note(&s->downtimes, s->image, s->before, after, time_of_effect(s)))
+		return finding_memory(why);
+	return goes_on ? KMETA_OK : KMETA_END;
+}
+
+/*
+ * Applies a record, and adds it to the open event or begins a new one. END: an event is complete.
+ */
+static enum kmeta_status story_take(struct kmeta_story *s, const struct ahead_record *a,
+                                    struct kmeta_finding *why)
+{
+	/*
+	 * For a record of a partition, the states before and after are compared instead of its
+	 * fields.
+	 */
+	const struct kmeta_fields none = { .schema = a->schema };
+	struct event_record r = { .image = s->image,
+		                  .batch = &s->steps.batch,
+		                  .last_time = s->last_time,
+		                  .record = a->record,
+		                  .fields = a->partition ? &none : a->fields,
+		                  .flags = s->options.flags,
+		                  .partition = -1,
+		                  .change.broker = -1 };
+	const enum kmeta_status status = look_up(s, &r, a->partition, why);
+
+	if (status != KMETA_OK)
+		return status;
+	if (a->record->timestamp > s->last_time)
+		s->last_time = a->record->timestamp;
+	return tells_by_effect(s, a) ? take_by_effect(s, &r, why) : take_by_record(s, &r, why);
+}
+
+/* Opens the log after an end offset: all of it, or the current part. */
+static enum kmeta_status open_log(struct kmeta_story *s, int64_t from, struct kmeta_finding *why)
+{
+	const struct kmeta_story_part all = { s->path, from, INT64_MAX };
+	const struct kmeta_story_part *part =
+		s->options.parts_count ? &s->options.parts[s->part] : &all;
+	/* No end: a misplaced batch with a later offset would end the part too early. */
+	const struct kmeta_range offsets = { part->first > from ? part->first : from, INT64_MAX };
+	const struct kmeta_source_options window = { .offsets = &offsets };
+	enum kmeta_status status;
+
+	steps_close(&s->steps);
+	stop_search_release(&s->stops);
+	s->stops = (struct stop_search){ .path = part->path, .splice = s->splice };
+	status = steps_open(&s->steps, part->path, s->splice, window, s->image, why);
+	steps_follow(&s->steps, from);
+	return status;
+}
+
+/* A part has all its offsets in order, so damage and misplaced batches between them do not count. */
+static enum log_step step_of_parts(struct kmeta_story *s, struct kmeta_finding *why)
+{
+	for (;;) {
+		const struct kmeta_story_part *part = &s->options.parts[s->part];
+		const bool is_between = s->steps.phase == PHASE_READ;
+		const enum log_step step = is_between && s->steps.end_offset > part->last
+		                                   ? STEP_END
+		                                   : steps_next(&s->steps, why);
+
+		if (step == STEP_END && s->part + 1 < s->options.parts_count) {
+			s->part++;
+			if (open_log(s, s->steps.end_offset, why) != KMETA_OK)
+				return STEP_FAILED;
+		} else if ((step == STEP_GAP && s->steps.batch.base_offset > part->first) ||
+		           (step == STEP_DAMAGE && is_between)) {
+			steps_skip(&s->steps);
+		} else {
+			return step;
+		}
+	}
+}
+
+static bool names_directory(const char *path)
+{
+	return strcmp(path, "-") != 0 && path_is_directory(path);
+}
+
+static bool is_within_story(const struct kmeta_story *s, struct kmeta_moment moment)
+{
+	const struct kmeta_point until = s->options.until;
+
+	return until.kind == KMETA_POINT_OFFSET ? moment.end_offset <= until.value
+	       : until.kind == KMETA_POINT_TIME ? moment.timestamp <= until.value
+	                                        : true;
+}
+
+/* Returns the state of the first usable checkpoint after a gap. NULL: the story has none. */
+static struct kmeta_image *load_after_gap(const struct kmeta_story *s)
+{
+	struct kmeta_finding ignored; /* the gap is then reported as the end of the story */
+	struct kmeta_image *image = NULL;
+	struct logdir dir;
+
+	if (s->splice || s->options.parts_count || !names_directory(s->path) ||
+	    logdir_open(&dir, s->path, false, &ignored) != KMETA_OK)
+		return NULL;
+	for (size_t i = 0; i < dir.checkpoints.count; i++)
+		if (dir.checkpoints.at[i].offset >= s->steps.batch.base_offset &&
+		    rejoin_load(&image, &dir.checkpoints.at[i], s->options.dialect, &ignored) ==
+		            KMETA_OK)
+			break;
+	logdir_release(&dir);
+	if (!image || is_within_story(s, image->moment))
+		return image;
+	kmeta_image_free(image);
+	return NULL;
+}
+
+static void meet_gap(struct kmeta_story *s, struct kmeta_finding *why)
+{
+	size_t used;
+
+	s->after_gap = load_after_gap(s);
+	steps_describe_gap(&s->steps, s->after_gap, why);
+	used = strlen(why->message);
+	if (s->after_gap && s->after_gap->moment.end_offset > s->steps.batch.base_offset)
+		snprintf(why->message + used, sizeof(why->message) - used,
+		         "; the story goes on at offset %lld",
+		         (long long)s->after_gap->moment.end_offset);
+}
+
+/* Goes on with the state after a gap. Nobody knows what was down meanwhile, so that time does not count. */
+static enum kmeta_status leap_over_gap(struct kmeta_story *s, struct kmeta_finding *why)
+{
+	/* The thread that reads ahead looks at the image. */
+	steps_close(&s->steps);
+	image_swap(s->image, s->after_gap);
+	kmeta_image_free(s->after_gap);
+	s->after_gap = NULL;
+	downtimes_end(&s->downtimes, s->last_time);
+	runs_forget_brokers(&s->runs);
+	if (s->image->moment.timestamp > s->last_time)
+		s->last_time = s->image->moment.timestamp;
+	if (!downtimes_scan(&s->downtimes, s->image, s->last_time))
+		return finding_memory(why);
+	s->is_over = false;
+	return open_log(s, s->image->moment.end_offset, why);
+}
+
+/* Continues a rewound state with its snapshot, which may reveal partitions that are down. */
+static enum kmeta_status complete_story_state(struct kmeta_story *s, struct kmeta_finding *why)
+{
+	if (load_complete(s->image, s->options.dialect, why) != KMETA_OK)
+		return KMETA_FAILED;
+	return downtimes_scan(&s->downtimes, s->image, s->last_time) ? KMETA_OK
+	                                                             : finding_memory(why);
+}
+
+static void extend_no_op_event(struct kmeta_story *s)
+{
+	struct open_event *open = &s->runs.events[s->runs.current];
+
+	if (open->is_open && open->event.cause == KMETA_CAUSE_NO_OP)
+		open->event.records += steps_skip_no_ops(&s->steps, s->steps.until, s->image);
+}
+
+/* DAMAGED: records are missing, on which later events depend. "after_gap" may then be set. */
+static inline enum kmeta_status story_record(struct kmeta_story *s, struct kmeta_finding *why)
+{
+	for (;;) {
+		const enum log_step step =
+			s->options.parts_count ? step_of_parts(s, why) : steps_next(&s->steps, why);
+
+		if (step == STEP_RECORD)
+			return steps_is_past(&s->steps) ? KMETA_END : KMETA_OK;
+		if (step == STEP_BATCH_END && rewind_is_over(s->image, s->steps.end_offset) &&
+		    complete_story_state(s, why) != KMETA_OK)
+			return KMETA_FAILED;
+		if (step == STEP_BATCH_END && s->steps.batch.size == NO_OP_BATCH &&
+		    !s->options.parts_count)
+			extend_no_op_event(s);
+		if (step == STEP_GAP && s->steps.end_offset) {
+			meet_gap(s, why);
+			return KMETA_DAMAGED;
+		}
+		if (step == STEP_GAP)
+			partial_begin(s->image, s->steps.batch.base_offset);
+		if (steps_status(step) != KMETA_OK)
+			return steps_status(step);
+	}
+}
+
+/* OK: no event is complete yet. END: one is, or the log has ended ("is_over"). */
+static enum kmeta_status story_step(struct kmeta_story *s, struct kmeta_finding *why)
+{
+	const enum kmeta_status status = story_record(s, why);
+
+	s->is_over = status != KMETA_OK;
+	if (s->is_over)
+		return status;
+	/* Count downtimes from the beginning of the story. */
+	if (!s->has_begun)
+		downtimes_begin(&s->downtimes, s->steps.record.record->timestamp);
+	s->has_begun = true;
+	return story_take(s, &s->steps.record, why);
+}
+
+/* Reads until an event is complete. END: the log has ended or broken off, and none was open. */
+static enum kmeta_status complete_event(struct kmeta_story *s, struct kmeta_finding *why)
+{
+	enum kmeta_status status = s->is_over ? KMETA_END : KMETA_OK;
+	struct kmeta_finding damage;
+
+	while (status == KMETA_OK)
+		status = story_step(s, &damage);
+	if (status == KMETA_FAILED) {
+		*why = damage;
+		finding_detach(why, s->path);
+		return status;
+	}
+	if (status == KMETA_DAMAGED && !story_report(s, &damage)) {
+		*why = damage;
+		return KMETA_FAILED;
+	}
+	if (s->is_over && !runs_end(&s->runs))
+		return KMETA_END;
+	return runs_failed(&s->runs) ? finding_memory(why) : KMETA_OK;
+}
+
+/* Damage is reported before the last event in front of it is returned. */
+enum kmeta_status kmeta_story_next(struct kmeta_story *s, struct kmeta_story_event *event,
+                                   struct kmeta_finding *why)
+{
+	enum kmeta_status status;
+
+	do {
+		status = complete_event(s, why);
+		if (status != KMETA_FAILED && s->after_gap && leap_over_gap(s, why) != KMETA_OK)
+			status = KMETA_FAILED;
+	} while (status == KMETA_END && !s->is_over);
+	s->is_over |= status == KMETA_FAILED;
+	if (status == KMETA_OK)
+		runs_ended(&s->runs, event);
+	return status;
+}
+
+const struct kmeta_image *kmeta_story_image(const struct kmeta_story *story)
+{
+	return story->image;
+}
+
+void story_choose_topics(struct kmeta_story *story, const struct kmeta_filter *filter)
+{
+	story->runs.filter = kmeta_filter_needs_topics(filter) ? filter : NULL;
+}
+
+bool story_take_files(struct kmeta_story *story, const struct configs *files)
+{
+	image_take_files(story->image, files);
+	return downtimes_scan(&story->downtimes, story->image, story->last_time);
+}
+
+struct story_harm story_harm(const struct kmeta_story *story)
+{
+	return story->runs.harm;
+}
+
+enum kmeta_status kmeta_story_count(const struct kmeta_story *story,
+                                    struct kmeta_story_counts *counts, struct kmeta_finding *why)
+{
+	const struct kmeta_image *image = story->image;
+	struct kmeta_walk *walk = NULL;
+	struct kmeta_entity entity;
+	enum kmeta_status status = kmeta_walk_open_kind(&walk, image, KMETA_BROKER, NULL, 0, why);
+
+	*counts = (struct kmeta_story_counts){
+		.brokers = (int64_t)kmeta_image_count(image, KMETA_BROKER),
+		.controllers = (int64_t)kmeta_image_count(image, KMETA_CONTROLLER),
+		.topics = (int64_t)kmeta_image_count(image, KMETA_TOPIC),
+		.partitions = (int64_t)kmeta_image_count(image, KMETA_PARTITION),
+		.leaderless = story->downtimes.leaderless,
+		.under_replicated = story->downtimes.under_replicated,
+	};
+	while (status == KMETA_OK && (status = kmeta_walk_next(walk, &entity, why)) == KMETA_OK)
+		counts->fenced += fields_integer(entity.fields, "fenced", 0) > 0;
+	kmeta_walk_close(walk);
+	return status == KMETA_END ? KMETA_OK : status;
+}
+
+void kmeta_story_downtime(struct kmeta_story *story, enum kmeta_downtime_kind kind,
+                          struct kmeta_downtime *downtime)
+{
+	downtimes_sum(&story->downtimes, kind, story->last_time, downtime);
+}
+
+/* ---- opening ---- */
+
+/* Opens a file that may begin with a checkpoint, whose offsets are its own, and reads a batch. */
+static enum kmeta_status open_whole_file(struct kmeta_story *s, struct kmeta_finding *why)
+{
+	const enum kmeta_status status = steps_open(
+		&s->steps, s->path, NULL, (struct kmeta_source_options){ 0 }, s->image, why);
+
+	return status == KMETA_OK ? steps_status(steps_next(&s->steps, why)) : status;
+}
+
+/*
+ * Begins the story of a whole file, with the checkpoint at its beginning if there is one. This
+ * reads the file only once.
+ */
+static enum kmeta_status read_begin(struct kmeta_story *s, const struct kmeta_load_options *load,
+                                    struct kmeta_finding *why)
+{
+	enum kmeta_status status;
+
+	s->image = kmeta_image_new();
+	if (!s->image)
+		return finding_memory(why);
+	status = open_whole_file(s, why);
+	s->is_over = status != KMETA_OK;
+	if (status == KMETA_DAMAGED)
+		return story_report(s, why) ? KMETA_OK : KMETA_FAILED;
+	if (status != KMETA_OK)
+		return status == KMETA_END ? KMETA_OK : status;
+	status = load_first_checkpoint(s->image, &s->steps, s->path, load, why);
+	steps_follow(&s->steps, s->image->moment.end_offset);
+	/* If records are missing after the checkpoint, the story is over. */
+	s->is_over = status == KMETA_DAMAGED;
+	return status == KMETA_FAILED || (status == KMETA_DAMAGED && !story_report(s, why))
+	               ? KMETA_FAILED
+	               : KMETA_OK;
+}
+
+static enum kmeta_status load_state_at(struct kmeta_story *s, struct kmeta_point point,
+                                       const struct kmeta_load_options *load,
+                                       struct kmeta_finding *why)
+{
+	return load_image(&s->image, s->path, point, load,
+	                  (struct load_extras){ .splice = s->splice,
+	                                        .starts_with_log = s->options.until.kind !=
+	                                                           KMETA_POINT_START },
+	                  why);
+}
+
+static enum kmeta_status load_begin(struct kmeta_story *s, struct kmeta_finding *why)
+{
+	const struct kmeta_point start = { .kind = KMETA_POINT_START };
+	const bool has_from = s->options.has_from && !s->options.parts_count;
+	enum kmeta_status status;
+	struct kmeta_load_options load = { .size = sizeof(load),
+		                           .dialect = s->options.dialect,
+		                           .report = story_report,
+		                           .context = s,
+		                           .walk_flags = KMETA_WALK_NEWEST,
+		                           .flags = s->options.load_flags };
+
+	if (s->is_read_once && s->options.has_from)
+		return finding_set(why, KMETA_BAD_ARGUMENT,
+		                   "%s can be read only once: a range needs a file",
+		                   path_pipe_name(s->path));
+	if (!has_from && !s->options.parts_count && !s->splice && !names_directory(s->path))
+		return read_begin(s, &load, why);
+	/*
+	 * Not for a file without a range: without its header, a checkpoint would look like a log.
+	 */
+	load.partial = true;
+	status = load_state_at(s, has_from ? s->options.from : start, &load, why);
+	if (status != KMETA_OK || !has_from || s->image->moment.end_offset)
+		return status;
+	/* If the range begins before the log, begin with the first known state. */
+	kmeta_image_free(s->image);
+	s->image = NULL;
+	return load_state_at(s, start, &load, why);
+}
+
+/* Replays the parts up to the beginning of the story, since no single path may have all records. */
+static enum kmeta_status replay_parts(struct kmeta_story *s, struct kmeta_finding *why)
+{
+	enum kmeta_status status;
+
+	s->steps.until = s->options.from;
+	status = open_log(s, s->image->moment.end_offset, why);
+	while (status == KMETA_OK && (status = story_record(s, why)) == KMETA_OK)
+		status = apply(s, why);
+	s->steps.until = s->options.until;
+	s->part = 0;
+	return status == KMETA_END ? KMETA_OK : KMETA_FAILED;
+}
+
+/*
+ * Skips the checkpoint at the beginning of the file, which is loaded already. A log may follow it.
+ */
+static enum kmeta_status pass_checkpoint(struct kmeta_story *s, struct kmeta_finding *why)
+{
+	enum kmeta_status status = open_whole_file(s, why);
+
+	while (status == KMETA_OK && !kmeta_batch_is_footer(&s->steps.batch))
+		status = steps_status(steps_next(&s->steps, why));
+	steps_skip(&s->steps);
+	steps_follow(&s->steps, s->image->moment.end_offset);
+	return status == KMETA_FAILED ? KMETA_FAILED : KMETA_OK;
+}
+
+/*
+ * Opens the log after the first state. There is none after a file with the name of a checkpoint, or
+ * in a directory without segments, such as that of a node that was formatted but never started.
+ */
+static enum kmeta_status open_behind(struct kmeta_story *s, struct kmeta_finding *why)
+{
+	struct logdir dir;
+	int64_t end_offset;
+	int32_t epoch;
+
+	if (s->steps.source && !s->options.parts_count)
+		return KMETA_OK;
+	if (!s->image->has_base || s->options.parts_count || s->splice)
+		return open_log(s, s->image->moment.end_offset, why);
+	if (logdir_open(&dir, s->path, false, why) == KMETA_OK) {
+		s->is_over = !dir.segments.count;
+		logdir_release(&dir);
+		return open_log(s, s->image->moment.end_offset, why);
+	}
+	if (why->code == KMETA_OUT_OF_MEMORY)
+		return KMETA_FAILED;
+	s->is_over = logdir_checkpoint_name(s->path, &end_offset, &epoch);
+	return s->is_over ? KMETA_OK : pass_checkpoint(s, why);
+}
+
+/* A list without a topic matches nothing, as no topic has a slash in its name. */
+static enum kmeta_status make_own_filter(struct kmeta_story *s, struct kmeta_finding *why)
+{
+	struct kmeta_bytes list = bytes_of(s->options.topic), first;
+
+	s->own_filter = kmeta_filter_new();
+	if (!s->own_filter)
+		return finding_memory(why);
+	return kmeta_filter_add(s->own_filter, "topic",
+	                        typed_item(&list, &first) ? s->options.topic : "//",
+	                        (struct kmeta_clock){ 0 }, why);
+}
+
+static enum kmeta_status begin(struct kmeta_story *s, const char *path, struct kmeta_finding *why)
+{
+	enum kmeta_status status;
+
+	s->path = strdup(path);
+	if (!s->path)
+		return finding_memory(why);
+	s->stops.path = s->path;
+	s->is_read_once = path_is_read_once(path);
+	s->steps = (struct steps){ .progress = s->options.progress,
+		                   .context = s->options.context,
+		                   .until = s->options.until };
+	status = steps_begin(&s->steps, s->options.dialect, why);
+	if (status == KMETA_OK && s->options.topic)
+		status = make_own_filter(s, why);
+	if (status == KMETA_OK)
+		status = load_begin(s, why);
+	if (status == KMETA_OK && s->options.parts_count && s->options.has_from)
+		status = replay_parts(s, why);
+	if (status != KMETA_OK)
+		return status;
+	s->last_time = s->image->moment.timestamp;
+	s->runs.image = s->image;
+	s->runs.downtimes = &s->downtimes;
+	s->runs.filter = s->own_filter;
+	if (!downtimes_scan(&s->downtimes, s->image, s->last_time))
+		return finding_memory(why);
+	return open_behind(s, why);
+}
+
+enum kmeta_status story_open(struct kmeta_story **story, const char *path,
+                             const struct splice *splice, const struct kmeta_story_options *options,
+                             struct kmeta_finding *why)
+{
+	struct kmeta_story *s = calloc(1, sizeof(*s));
+	enum kmeta_status status;
+
+	*story = NULL;
+	if (!s)
+		return finding_memory(why);
+	status = OPTIONS_TAKE(s->options, parts_count, options, why);
+	s->splice = splice;
+	if (splice)
+		s->options.parts_count = 0;
+	if (status == KMETA_OK)
+		status = begin(s, path, why);
+	if (status == KMETA_OK) {
+		*story = s;
+		return KMETA_OK;
+	}
+	finding_detach(why, path);
+	kmeta_story_close(s);
+	return status;
+}
+
+enum kmeta_status kmeta_story_open(struct kmeta_story **story, const char *path,
+                                   const struct kmeta_story_options *options,
+                                   struct kmeta_finding *why)
+{
+	return story_open(story, path, NULL, options, why);
+}
+
+void kmeta_story_close(struct kmeta_story *s)
+{
+	if (!s)
+		return;
+	steps_close(&s->steps);
+	kmeta_image_free(s->image);
+	kmeta_image_free(s->after_gap);
+	downtimes_release(&s->downtimes);
+	stop_search_release(&s->stops);
+	runs_release(&s->runs);
+	kmeta_filter_free(s->own_filter);
+	kmeta_buffer_release(&s->copy);
+	kmeta_fields_release(&s->known);
+	free(s->path);
+	free(s);
+}

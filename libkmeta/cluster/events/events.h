@@ -1,0 +1,31 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* events.h: calls for stories that only the commands need. */
+#ifndef KMETA_EVENTS_EVENTS_H
+#define KMETA_EVENTS_EVENTS_H
+
+#include "cluster/state/server_files.h"
+#include "core/log/splice.h"
+#include "kmeta/events.h"
+
+/* Does the same as kmeta_story_open(). Reads "splice" instead of the path, unless it is NULL. */
+KMETA_CHECKED enum kmeta_status story_open(struct kmeta_story **story, const char *path,
+                                           const struct splice *splice,
+                                           const struct kmeta_story_options *options,
+                                           struct kmeta_finding *why);
+
+/* Lets the topics of a filter decide "touches_topic", in place of the option "topic". It is borrowed. */
+void story_choose_topics(struct kmeta_story *story, const struct kmeta_filter *filter);
+
+/* Does the same as image_take_files(), before the first event. False: out of memory. */
+KMETA_CHECKED bool story_take_files(struct kmeta_story *story, const struct configs *files);
+
+/* What went wrong so far that the causes and effects of events do not tell. */
+struct story_harm {
+	int64_t crashes; /* of brokers that were back before they were fenced */
+	int64_t losses;  /* partitions that may have lost records without an unclean election */
+	bool has_storm;  /* of elections of a controller */
+};
+
+struct story_harm story_harm(const struct kmeta_story *story);
+
+#endif

@@ -1,0 +1,236 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* events_downtime.c: counts partitions that are down, and measures how long. */
+#include "cluster/events/events_downtime.h"
+
+#include <string.h>
+
+#include "cluster/state/health.h"
+#include "core/base/buffer.h"
+#include "core/record/decode.h"
+#include "core/record/kind.h"
+
+int64_t kmeta_time_span(int64_t from, int64_t to)
+{
+	int64_t span;
+
+	return !__builtin_sub_overflow(to, from, &span) ? span : to > from ? INT64_MAX : INT64_MIN;
+}
+
+/* Adds two spans, neither of which is negative. */
+static int64_t time_sum(int64_t a, int64_t b)
+{
+	int64_t sum;
+
+	return __builtin_add_overflow(a, b, &sum) ? INT64_MAX : sum;
+}
+
+/* A partition that is or was down. */
+struct down {
+	uint8_t topic[IMAGE_ID];
+	int32_t partition;
+	bool is[KMETA_DOWNTIMES], was[KMETA_DOWNTIMES];
+	int64_t since[KMETA_DOWNTIMES], total[KMETA_DOWNTIMES];
+	size_t name_size;
+	uint8_t name[];
+};
+
+static bool matches(const void *value, const void *key)
+{
+	const struct down *down = value;
+	const struct partition *partition = key;
+
+	return down->partition == partition->id &&
+	       !memcmp(down->topic, partition->topic->id, IMAGE_ID);
+}
+
+static uint64_t down_hash(const struct kmeta_image *image, const struct partition *p)
+{
+	uint8_t key[IMAGE_ID + sizeof(p->id)];
+
+	memcpy(key, p->topic->id, IMAGE_ID);
+	memcpy(key + IMAGE_ID, &p->id, sizeof(p->id));
+	return table_hash(image->seed, key, sizeof(key));
+}
+
+static struct down *new_down(struct downtimes *d, const struct partition *p, uint64_t hash)
+{
+	const size_t size = sizeof(struct down) + p->topic->name_size;
+	struct down *down = pool_get(&d->pool, size);
+
+	if (!down)
+		return NULL;
+	memset(down, 0, sizeof(*down));
+	memcpy(down->topic, p->topic->id, IMAGE_ID);
+	down->partition = p->id;
+	down->name_size = p->topic->name_size;
+	memcpy(down->name, p->topic->name, p->topic->name_size);
+	return table_add(&d->table, hash, down) ? down : NULL;
+}
+
+static inline unsigned event_health(const struct kmeta_image *image, struct event_partition p)
+{
+	return p.at ? health_of_partition(image, p.at) : 0;
+}
+
+static void set_down(struct down *down, enum kmeta_downtime_kind kind, bool is, int64_t time)
+{
+	if (is && !down->is[kind])
+		down->since[kind] = time;
+	if (!is && down->is[kind] && time > down->since[kind])
+		down->total[kind] =
+			time_sum(down->total[kind], kmeta_time_span(down->since[kind], time));
+	down->is[kind] = is;
+	down->was[kind] |= is;
+}
+
+/*
+ * Starts or ends the downtimes of a partition, without changing the counts. The partition may be
+ * deleted.
+ */
+static bool set_partition(struct downtimes *d, const struct kmeta_image *image,
+                          const struct partition *p, unsigned health, int64_t time)
+{
+	const bool leaderless = health & HEALTH_LEADERLESS;
+	const bool under = health & HEALTH_UNDER_MIN_ISR;
+	uint64_t hash;
+	struct down *down;
+
+	if (!leaderless && !under && !d->table.count)
+		return true;
+	hash = down_hash(image, p);
+	down = table_find(&d->table, hash, matches, p);
+	if (!down && (leaderless || under)) {
+		down = new_down(d, p, hash);
+		if (!down)
+			return false;
+	}
+	if (!down)
+		return true;
+	set_down(down, KMETA_DOWNTIME_LEADERLESS, leaderless, time);
+	set_down(down, KMETA_DOWNTIME_UNDER_MIN_ISR, under, time);
+	return true;
+}
+
+bool downtimes_note(struct downtimes *d, const struct kmeta_image *image,
+                    struct event_partition before, struct event_partition after, int64_t time)
+{
+	const unsigned was = event_health(image, before), is = event_health(image, after);
+
+	d->leaderless += !!(is & HEALTH_LEADERLESS) - !!(was & HEALTH_LEADERLESS);
+	d->under_replicated += !!(is & HEALTH_UNDER_REPLICATED) - !!(was & HEALTH_UNDER_REPLICATED);
+	return !((was ^ is) & (HEALTH_LEADERLESS | HEALTH_UNDER_MIN_ISR)) ||
+	       set_partition(d, image, after.at ? after.at : before.at, is, time);
+}
+
+static bool scan_topic_downtimes(struct downtimes *d, const struct kmeta_image *image,
+                                 const struct topic *topic, int64_t time)
+{
+	const struct partition *p;
+	size_t slot = 0;
+
+	while (topic && (p = topic_next(topic, &slot)) != NULL)
+		if (!set_partition(d, image, p, health_of_partition(image, p), time))
+			return false;
+	return true;
+}
+
+bool downtimes_scan(struct downtimes *d, const struct kmeta_image *image, int64_t time)
+{
+	const struct kmeta_partition_counts counts = kmeta_image_partitions(image);
+
+	d->leaderless = (int64_t)counts.leaderless;
+	d->under_replicated = (int64_t)counts.under_replicated;
+	for (size_t i = 0; i < image->topics.capacity; i++)
+		if (!scan_topic_downtimes(d, image, image->topics.slots[i].value, time))
+			return false;
+	return true;
+}
+
+bool downtimes_note_setting(struct downtimes *d, const struct kmeta_image *image,
+                            const struct kmeta_fields *setting, int64_t time)
+{
+	const struct kmeta_bytes resource = fields_must_have(setting, "resourceName")->value.bytes;
+
+	if (!bytes_are(fields_must_have(setting, "name")->value.bytes, MIN_ISR_SETTING))
+		return true;
+	if (fields_must_have(setting, "resourceType")->value.integer == RESOURCE_TOPIC)
+		return scan_topic_downtimes(d, image, image_topic_named(image, resource), time);
+	return resource.size || downtimes_scan(d, image, time);
+}
+
+void downtimes_begin(struct downtimes *d, int64_t time)
+{
+	for (size_t i = 0; i < d->table.capacity; i++) {
+		struct down *down = d->table.slots[i].value;
+
+		for (size_t kind = 0; down && kind < KMETA_DOWNTIMES; kind++)
+			down->since[kind] = time;
+	}
+}
+
+void downtimes_end(struct downtimes *d, int64_t time)
+{
+	for (size_t i = 0; i < d->table.capacity; i++) {
+		struct down *down = d->table.slots[i].value;
+
+		for (size_t kind = 0; down && kind < KMETA_DOWNTIMES; kind++)
+			set_down(down, (enum kmeta_downtime_kind)kind, false, time);
+	}
+}
+
+/* Sorts by duration, longest first, and then by name and number. */
+static bool row_is_before(const struct kmeta_downtime_row *a, const struct kmeta_downtime_row *b)
+{
+	const int order = kmeta_bytes_compare(a->name, b->name);
+
+	if (a->milliseconds != b->milliseconds)
+		return a->milliseconds > b->milliseconds;
+	return order ? order < 0 : a->partition < b->partition;
+}
+
+/* Inserts a row if it is among the longest. */
+static void keep_worst(struct kmeta_downtime *sum, const struct kmeta_downtime_row *row)
+{
+	size_t at = sum->worst_count;
+
+	while (at > 0 && row_is_before(row, &sum->worst[at - 1]))
+		at--;
+	if (at == KMETA_DOWNTIME_WORST)
+		return;
+	if (sum->worst_count < KMETA_DOWNTIME_WORST)
+		sum->worst_count++;
+	memmove(&sum->worst[at + 1], &sum->worst[at],
+	        (sum->worst_count - 1 - at) * sizeof(sum->worst[0]));
+	sum->worst[at] = *row;
+}
+
+void downtimes_sum(const struct downtimes *d, enum kmeta_downtime_kind kind, int64_t now,
+                   struct kmeta_downtime *sum)
+{
+	*sum = (struct kmeta_downtime){ 0 };
+	for (size_t i = 0; i < d->table.capacity; i++) {
+		const struct down *down = d->table.slots[i].value;
+		struct kmeta_downtime_row row;
+
+		if (!down || !down->was[kind])
+			continue;
+		row = (struct kmeta_downtime_row){ { down->name, down->name_size },
+			                           down->partition,
+			                           down->total[kind],
+			                           down->is[kind],
+			                           0 };
+		if (down->is[kind] && now > down->since[kind])
+			row.lasting = kmeta_time_span(down->since[kind], now);
+		row.milliseconds = time_sum(row.milliseconds, row.lasting);
+		sum->partitions++;
+		sum->still += down->is[kind];
+		sum->total = time_sum(sum->total, row.milliseconds);
+		keep_worst(sum, &row);
+	}
+}
+
+void downtimes_release(struct downtimes *d)
+{
+	table_release(&d->table);
+	pool_release(&d->pool);
+}

@@ -1,0 +1,44 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* events_downtime.h: counts partitions that are down, and measures how long. */
+#ifndef KMETA_EVENTS_EVENTS_DOWNTIME_H
+#define KMETA_EVENTS_EVENTS_DOWNTIME_H
+
+#include "cluster/events/events_partition.h"
+
+/* The partitions that are or were down. */
+struct downtimes {
+	struct table table;
+	struct pool pool;
+	int64_t leaderless, under_replicated;
+};
+
+/* Call this after a CONFIG_RECORD has taken effect. False: out of memory. */
+KMETA_CHECKED bool downtimes_note_setting(struct downtimes *d, const struct kmeta_image *image,
+                                          const struct kmeta_fields *setting, int64_t time);
+
+/*
+ * Call this when a partition changes, is created ("before" empty) or deleted ("after" empty).
+ * False: out of memory.
+ */
+KMETA_CHECKED bool downtimes_note(struct downtimes *d, const struct kmeta_image *image,
+                                  struct event_partition before, struct event_partition after,
+                                  int64_t time);
+
+/*
+ * Counts all partitions of the image again, and starts or ends their downtimes. False: out of
+ * memory.
+ */
+KMETA_CHECKED bool downtimes_scan(struct downtimes *d, const struct kmeta_image *image,
+                                  int64_t time);
+
+/* Restarts all downtimes at this time. */
+void downtimes_begin(struct downtimes *d, int64_t time);
+
+/* Ends all downtimes at this time. */
+void downtimes_end(struct downtimes *d, int64_t time);
+
+void downtimes_sum(const struct downtimes *d, enum kmeta_downtime_kind kind, int64_t now,
+                   struct kmeta_downtime *sum);
+void downtimes_release(struct downtimes *d);
+
+#endif

@@ -1,0 +1,520 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* events_rules.c: finds the cause of an event from its first record, and describes the event. */
+#include "cluster/events/events_rules.h"
+
+#include <string.h>
+
+#include "cluster/state/javamap.h"
+#include "core/base/buffer.h"
+#include "core/base/levels.h"
+#include "core/print/entity.h"
+#include "core/print/text_strings.h"
+#include "core/record/decode.h"
+#include "core/record/kind.h"
+#include "kmeta/types.h"
+
+int32_t event_broker(const struct kmeta_fields *fields)
+{
+	return (int32_t)fields_integer(fields, "brokerId", fields_integer(fields, "id", -1));
+}
+
+struct kmeta_bytes event_topic_name(const struct event_record *r)
+{
+	const struct kmeta_field *name = NULL;
+
+	if (r->topic)
+		return topic_name(r->topic);
+	if (r->fields && !r->record->control && r->record->type == KMETA_TOPIC_RECORD)
+		name = kmeta_fields_find(r->fields, "name");
+	else if (r->fields && !r->record->control && r->record->type == KMETA_CONFIG_RECORD &&
+	         fields_integer(r->fields, "resourceType", 0) == RESOURCE_TOPIC)
+		name = kmeta_fields_find(r->fields, "resourceName");
+	return name ? name->value.bytes : (struct kmeta_bytes){ 0 };
+}
+
+const uint8_t *event_topic_id(const struct kmeta_fields *fields)
+{
+	const struct kmeta_field *id = kmeta_fields_find(fields, "topicId");
+
+	return id && id->value.bytes.size == IMAGE_ID ? id->value.bytes.data : NULL;
+}
+
+/* ---- conditions ---- */
+
+static bool is_same_field(const struct event_record *r, const char *name)
+{
+	const struct kmeta_field *was = kmeta_fields_find(r->known, name),
+				 *is = kmeta_fields_find(r->fields, name);
+
+	return was && is && was->value.bytes.size == is->value.bytes.size &&
+	       (!is->value.bytes.size ||
+	        !memcmp(was->value.bytes.data, is->value.bytes.data, is->value.bytes.size));
+}
+
+static bool is_registered(const struct event_record *r)
+{
+	return r->known;
+}
+
+static bool is_same_process(const struct event_record *r)
+{
+	return r->known && is_same_field(r, "incarnationId");
+}
+
+bool event_is_crash(const struct event_record *r)
+{
+	return r->record->type == KMETA_REGISTER_BROKER_RECORD && !is_same_process(r) &&
+	       fields_integer(r->fields, "fenced", 1) && !fields_integer(r->known, "fenced", 1) &&
+	       !fields_integer(r->known, "inControlledShutdown", 0);
+}
+
+static bool is_unfencing(const struct event_record *r)
+{
+	return fields_integer(r->fields, "fenced", 0) < 0;
+}
+
+/*
+ * True if a stopped broker is fenced again: the controller does so some seconds later, when the
+ * heartbeats end.
+ */
+static bool is_stopped_already(const struct event_record *r)
+{
+	return fields_integer(r->fields, "fenced", 0) > 0 &&
+	       fields_integer(r->known, "fenced", 0) && !r->is_starting;
+}
+
+static bool is_end_of_shutdown(const struct event_record *r)
+{
+	return fields_integer(r->fields, "fenced", 0) > 0 &&
+	       (r->was_stopped || fields_integer(r->known, "inControlledShutdown", 0));
+}
+
+/*
+ * True if a starting broker is fenced again: the controller does so if the start takes long. This
+ * changes nothing.
+ */
+static bool is_fenced_at_start(const struct event_record *r)
+{
+	return r->is_starting && fields_integer(r->fields, "fenced", 0) > 0 &&
+	       fields_integer(r->known, "fenced", 0);
+}
+
+static bool was_stopped(const struct event_record *r)
+{
+	return r->was_stopped;
+}
+
+static bool is_fencing(const struct event_record *r)
+{
+	return fields_integer(r->fields, "fenced", 0) > 0;
+}
+
+static bool is_shutting_down(const struct event_record *r)
+{
+	return fields_integer(r->fields, "inControlledShutdown", 0) > 0;
+}
+
+static size_t directories(const struct kmeta_fields *fields)
+{
+	return fields_bytes(fields, "logDirs").size / IMAGE_ID;
+}
+
+static bool is_directory_lost(const struct event_record *r)
+{
+	return directories(r->fields) && directories(r->fields) < directories(r->known);
+}
+
+/* True if the record repeats the cordoned directories. A broker sends them at each start. */
+static bool tells_cordoned_anew(const struct event_record *r)
+{
+	const struct kmeta_field *was = r->known ? kmeta_fields_find(r->known, "cordonedLogDirs")
+	                                         : NULL,
+				 *is = kmeta_fields_find(r->fields, "cordonedLogDirs");
+
+	return is && !(is->flags & KMETA_VALUE_NULL) &&
+	       is->value.bytes.size == (was ? was->value.bytes.size : 0) &&
+	       (!is->value.bytes.size || is_same_field(r, "cordonedLogDirs"));
+}
+
+static bool has_directories(const struct event_record *r)
+{
+	return directories(r->fields) || tells_cordoned_anew(r);
+}
+
+static bool is_of_known_topic(const struct event_record *r)
+{
+	return r->topic;
+}
+
+/* Compares the name, since release 2.8 wrote LEADER_CHANGE with the number of another record. */
+static bool is_leader_change(const struct event_record *r)
+{
+	return !strcmp(r->fields->schema->name, "LEADER_CHANGE");
+}
+
+/* ---- the table ---- */
+
+#define METADATA(name) .type = KMETA_##name##_RECORD
+#define CONTROL(name)  .control = true, .type = KMETA_CONTROL_##name
+#define CAUSE(name)    .cause = KMETA_CAUSE_##name
+
+/*
+ * The first matching row applies. PARTITION_CHANGE_RECORD is missing here: event_change_of() finds
+ * its cause.
+ */
+static const struct event_rule rules[] = {
+	/* The most frequent records come first, to be found fast. */
+	{ CAUSE(NO_OP), METADATA(NO_OP) },
+	{ CAUSE(TOPIC_GROWN), METADATA(PARTITION), .about = ABOUT_TOPIC,
+	  .when = is_of_known_topic },
+
+	{ CAUSE(CONTROLLER_ELECTED), CONTROL(LEADER_CHANGE), .about = ABOUT_CONTROLLER },
+	{ CAUSE(CONTROLLER_ELECTED), CONTROL(SNAPSHOT_HEADER), .about = ABOUT_CONTROLLER,
+	  .when = is_leader_change },
+	{ CAUSE(VOTERS_CHANGED), CONTROL(KRAFT_VOTERS) },
+	{ CAUSE(KRAFT_VERSION), CONTROL(KRAFT_VERSION) },
+
+	{ CAUSE(BROKER_REGISTERED_AGAIN), METADATA(REGISTER_BROKER), .about = ABOUT_BROKER,
+	  .when = is_same_process, .before = EFFECT_LOSS },
+	{ CAUSE(BROKER_RESTARTED), METADATA(REGISTER_BROKER), .about = ABOUT_BROKER,
+	  .when = is_registered, .before = EFFECT_LOSS },
+	{ CAUSE(BROKER_REGISTERED), METADATA(REGISTER_BROKER), .about = ABOUT_BROKER,
+	  .before = EFFECT_LOSS },
+	{ CAUSE(BROKER_UNREGISTERED), METADATA(UNREGISTER_BROKER), .about = ABOUT_BROKER,
+	  .before = EFFECT_LOSS },
+	{ CAUSE(BROKER_SILENT), METADATA(BROKER_REGISTRATION_CHANGE), .about = ABOUT_BROKER,
+	  .when = is_stopped_already, .before = EFFECT_LOSS },
+	{ CAUSE(BROKER_STOPPED), METADATA(BROKER_REGISTRATION_CHANGE), .about = ABOUT_BROKER,
+	  .when = is_end_of_shutdown, .before = EFFECT_LOSS },
+	{ CAUSE(BROKER_CHANGED), METADATA(BROKER_REGISTRATION_CHANGE), .about = ABOUT_BROKER,
+	  .when = is_fenced_at_start },
+	{ CAUSE(BROKER_FENCED), METADATA(BROKER_REGISTRATION_CHANGE), .about = ABOUT_BROKER,
+	  .when = is_fencing, .before = EFFECT_LOSS },
+	{ CAUSE(BROKER_UNFENCED), METADATA(BROKER_REGISTRATION_CHANGE), .about = ABOUT_BROKER,
+	  .when = is_unfencing, .after = EFFECT_FOUND },
+	{ CAUSE(BROKER_SHUTTING_DOWN), METADATA(BROKER_REGISTRATION_CHANGE), .about = ABOUT_BROKER,
+	  .when = is_shutting_down, .after = EFFECT_LOSS },
+	{ CAUSE(DIRECTORY_LOST), METADATA(BROKER_REGISTRATION_CHANGE), .about = ABOUT_BROKER,
+	  .when = is_directory_lost, .before = EFFECT_LOSS, .after = EFFECT_LOSS },
+	{ CAUSE(DIRECTORIES_CHANGED), METADATA(BROKER_REGISTRATION_CHANGE), .about = ABOUT_BROKER,
+	  .when = has_directories },
+	{ CAUSE(BROKER_CHANGED), METADATA(BROKER_REGISTRATION_CHANGE), .about = ABOUT_BROKER },
+	{ CAUSE(BROKER_STOPPED), METADATA(FENCE_BROKER), .about = ABOUT_BROKER, .when = was_stopped,
+	  .before = EFFECT_LOSS },
+	{ CAUSE(BROKER_FENCED), METADATA(FENCE_BROKER), .about = ABOUT_BROKER,
+	  .before = EFFECT_LOSS },
+	{ CAUSE(BROKER_UNFENCED), METADATA(UNFENCE_BROKER), .about = ABOUT_BROKER,
+	  .after = EFFECT_FOUND },
+
+	{ CAUSE(CONTROLLER_REGISTERED), METADATA(REGISTER_CONTROLLER), .about = ABOUT_CONTROLLER },
+	{ CAUSE(CONTROLLER_UNREGISTERED), METADATA(UNREGISTER_CONTROLLER),
+	  .about = ABOUT_CONTROLLER },
+
+	{ CAUSE(TOPIC_MADE), METADATA(TOPIC), .about = ABOUT_TOPIC },
+	{ CAUSE(TOPIC_DELETED), METADATA(REMOVE_TOPIC), .about = ABOUT_TOPIC },
+	{ CAUSE(ELR_CLEARED), METADATA(CLEAR_ELR), .about = ABOUT_TOPIC },
+
+	{ CAUSE(SETTING), METADATA(CONFIG), .about = ABOUT_ENTITY },
+	{ CAUSE(QUOTA), METADATA(CLIENT_QUOTA), .about = ABOUT_ENTITY },
+	{ CAUSE(ACL_ADDED), METADATA(ACCESS_CONTROL_ENTRY), .about = ABOUT_ENTITY },
+	{ CAUSE(ACL_REMOVED), METADATA(REMOVE_ACCESS_CONTROL_ENTRY), .about = ABOUT_ENTITY },
+	{ CAUSE(SCRAM_SET), METADATA(USER_SCRAM_CREDENTIAL), .about = ABOUT_ENTITY },
+	{ CAUSE(SCRAM_REMOVED), METADATA(REMOVE_USER_SCRAM_CREDENTIAL), .about = ABOUT_ENTITY },
+	{ CAUSE(TOKEN_SET), METADATA(DELEGATION_TOKEN), .about = ABOUT_ENTITY },
+	{ CAUSE(TOKEN_REMOVED), METADATA(REMOVE_DELEGATION_TOKEN), .about = ABOUT_ENTITY },
+	{ CAUSE(FEATURE), METADATA(FEATURE_LEVEL), .about = ABOUT_ENTITY },
+	{ CAUSE(FEATURE), METADATA(REMOVE_FEATURE_LEVEL), .about = ABOUT_ENTITY },
+	{ CAUSE(MIGRATION), METADATA(ZK_MIGRATION_STATE) },
+	{ CAUSE(TRANSACTION), METADATA(BEGIN_TRANSACTION) },
+	{ CAUSE(PRODUCER_IDS), METADATA(PRODUCER_IDS), .about = ABOUT_BROKER },
+};
+
+static const struct event_rule other = { CAUSE(OTHER) };
+static const struct event_rule without_row = { CAUSE(OTHER), .about = ABOUT_ENTITY };
+
+const struct event_rule *event_rule_of(const struct event_record *r)
+{
+	if (!r->fields || event_is_change(r))
+		return &other;
+	for (size_t i = 0; i < sizeof(rules) / sizeof(rules[0]); i++) {
+		const struct event_rule *rule = &rules[i];
+
+		if (rule->type == r->record->type && rule->control == r->record->control &&
+		    (!rule->when || rule->when(r)))
+			return rule;
+	}
+	return &without_row;
+}
+
+unsigned event_effects_of(const struct event_change *change)
+{
+	switch (change->cause) {
+	case KMETA_CAUSE_ISR_CHANGED:
+	case KMETA_CAUSE_ISR_SHRUNK:
+	case KMETA_CAUSE_LEADERS_MOVED:
+	case KMETA_CAUSE_LEADERS_LOST:
+	case KMETA_CAUSE_ELR_CHANGED:
+	case KMETA_CAUSE_EPOCHS_RAISED:
+	case KMETA_CAUSE_LEADERS_PREFERRED:
+		/* The previous leader is unknown: there may have been none. */
+		if (change->is_open)
+			return EFFECT_LOSS | (change->moved || change->found ? EFFECT_FOUND : 0);
+		return (change->found ? EFFECT_FOUND : 0) | (change->broker >= 0 ? EFFECT_LOSS : 0);
+	case KMETA_CAUSE_UNCLEAN_ELECTION:
+		return change->moved && change->broker >= 0 ? EFFECT_LOSS : 0;
+	default:
+		return 0;
+	}
+}
+
+/* ---- descriptions ---- */
+
+static void put_field(struct kmeta_buffer *out, const struct event_record *r, const char *name)
+{
+	const struct kmeta_field *field = kmeta_fields_find(r->fields, name);
+
+	if (field)
+		kmeta_field_text(out, r->fields, field, r->flags);
+}
+
+/* Appends the path of the topic: by the name in the record or in the state, or else by the id. */
+static void about_topic(struct kmeta_buffer *out, const struct event_record *r)
+{
+	const struct kmeta_field *name =
+		event_is_change(r) ? NULL : kmeta_fields_find(r->fields, "name");
+
+	if (!name && !event_is_change(r))
+		name = kmeta_fields_find(r->fields, "topicName");
+	buffer_text(out, "topics");
+	if (name && !name->value.bytes.size)
+		return; /* the record is about all topics */
+	buffer_text(out, "/");
+	if (name)
+		text_string(out, name->value.bytes);
+	else if (r->topic && r->topic->has_simple_name)
+		buffer_add(out, r->topic->name, r->topic->name_size);
+	else if (r->topic)
+		text_string(out, topic_name(r->topic));
+	else
+		put_field(out, r, "topicId");
+}
+
+/* The name of a setting, quota or mechanism is in the detail of the event. */
+static void put_entity(struct kmeta_buffer *out, const struct event_record *r)
+{
+	const struct record_kind *kind = record_kind(r->record->control, r->record->type);
+	struct kmeta_entity entity = { .fields = r->fields };
+	struct kmeta_fields ordered = { 0 };
+
+	if (!kind || !kind->has_entity)
+		return;
+	entity.kind = kind->entity;
+	/* The state has the parts of a quota's entity in an order of its own. */
+	if (entity.kind == KMETA_QUOTA && fields_copy(&ordered, r->fields) &&
+	    javamap_order(&ordered, "entity", JAVAMAP_GROWN))
+		entity.fields = &ordered;
+	entity_owner_path(out, &entity, r->flags);
+	kmeta_fields_release(&ordered);
+}
+
+void event_about(struct kmeta_buffer *out, const struct event_rule *rule,
+                 const struct event_record *r)
+{
+	switch (rule->about) {
+	case ABOUT_BROKER:
+		buffer_format(out, "brokers/%d", event_broker(r->fields));
+		break;
+	case ABOUT_CONTROLLER:
+		buffer_format(
+			out, "controllers/%lld",
+			(long long)fields_integer(
+				r->fields, r->record->control ? "leaderId" : "controllerId", -1));
+		break;
+	case ABOUT_TOPIC:
+		about_topic(out, r);
+		break;
+	case ABOUT_ENTITY:
+		put_entity(out, r);
+		break;
+	default:
+		break;
+	}
+}
+
+/* Appends " NAME=VALUE" for each field in "names". */
+static void put_event_fields(struct kmeta_buffer *out, const struct kmeta_fields *fields,
+                             const char *const *names, unsigned flags)
+{
+	for (size_t i = 0; fields && names[i]; i++) {
+		const struct kmeta_field *field = kmeta_fields_find(fields, names[i]);
+
+		if (!field)
+			continue;
+		buffer_format(out, "%s%s=", out->size ? " " : "", names[i]);
+		kmeta_field_text(out, fields, field, flags);
+	}
+}
+
+/*
+ * Returns a sum that does not depend on the order of the entries, since Kafka's maps have no fixed
+ * order.
+ */
+static uint64_t sum_of_entries(const struct event_record *r, const struct kmeta_buffer *list)
+{
+	uint64_t sum = 0;
+
+	for (size_t begin = 0, end; begin < list->size; begin = end + 1) {
+		for (end = begin; end < list->size && !strchr("[,]", list->at[end]);)
+			end++;
+		sum += table_hash(r->image->seed, list->at + begin, end - begin);
+	}
+	return sum;
+}
+
+static void put_registration(struct kmeta_buffer *out, const struct event_record *r)
+{
+	static const char *const names[] = { "endPoints", "features", "rack", "logDirs" };
+	size_t count = 0;
+
+	for (size_t i = 0; r->known && i < sizeof(names) / sizeof(names[0]); i++) {
+		struct kmeta_buffer was = { 0 }, is = { 0 };
+		const struct kmeta_field *a = kmeta_fields_find(r->known, names[i]),
+					 *b = kmeta_fields_find(r->fields, names[i]);
+
+		if (a && b) {
+			kmeta_field_text(&was, r->known, a, 0);
+			kmeta_field_text(&is, r->fields, b, 0);
+			if (sum_of_entries(r, &was) != sum_of_entries(r, &is))
+				buffer_format(out, "%s%s", count++ ? ", " : "changed: ", names[i]);
+			out->failed |= was.failed || is.failed;
+		}
+		kmeta_buffer_release(&was);
+		kmeta_buffer_release(&is);
+	}
+}
+
+/* Appends NAME=VALUE. A removed setting has a null value, a removed quota has "remove". */
+static void put_assignment(struct kmeta_buffer *out, const struct event_record *r, const char *name)
+{
+	const struct kmeta_field *value = kmeta_fields_find(r->fields, "value");
+
+	put_field(out, r, name);
+	buffer_text(out, "=");
+	if (fields_integer(r->fields, "remove", 0) || (value && value->flags & KMETA_VALUE_NULL))
+		buffer_text(out, "(removed)");
+	else
+		put_field(out, r, "value");
+}
+
+static void put_levels(struct kmeta_buffer *out, const struct event_record *r)
+{
+	const struct kmeta_bytes feature = fields_must_have(r->fields, "name")->value.bytes;
+	const int64_t level = fields_integer(r->fields, "featureLevel", 0),
+		      before = fields_integer(r->known, "featureLevel", -1);
+
+	buffer_text(out, "featureLevel=");
+	level_put(out, feature, level);
+	if (r->known && level == before) {
+		buffer_text(out, ", as before");
+	} else if (before >= 0) {
+		buffer_text(out, ", before ");
+		level_put(out, feature, before);
+	}
+}
+
+static void put_clause(struct kmeta_buffer *out, const char *text)
+{
+	buffer_format(out, "%s%s", out->size ? "; " : "", text);
+}
+
+void event_loss_detail(struct kmeta_buffer *out, enum record_loss loss, int64_t partitions)
+{
+	if (record_loss_is_return(loss)) {
+		put_clause(out, "the last leader is back after what Kafka takes for a crash");
+	} else if (loss == RECORDS_OF_DOUBTED_LEADER) {
+		put_clause(
+			out,
+			"the last leader is back, but has lost a log directory: it may be empty, and records lost");
+	} else if (loss == RECORDS_OF_STALE_ISR) {
+		put_clause(out,
+		           "a replica that was not in sync became the ISR: records may be lost");
+	} else if (loss == RECORDS_OF_EMPTY_BROKER) {
+		put_clause(
+			out,
+			"it was the last in sync, and a log directory is gone: records are lost in ");
+		buffer_format(out, "%lld partition%s", (long long)partitions,
+		              partitions == 1 ? "" : "s");
+	}
+}
+
+void event_detail(struct kmeta_buffer *out, const struct event_rule *rule,
+                  const struct event_record *r)
+{
+	static const char *const acl[] = { "principal",    "permissionType",
+		                           "operation",    "resourceType",
+		                           "resourceName", "patternType",
+		                           "host",         NULL };
+	static const char *const voters[] = { "voters", "kRaftVersion", NULL };
+	static const char *const cordoned[] = { "cordonedLogDirs", NULL };
+	static const char *const mechanism[] = { "mechanism", NULL };
+	static const char *const state[] = { "zkMigrationState", "name", NULL };
+	static const char *const ids[] = { "nextProducerId", NULL };
+
+	switch (rule->cause) {
+	case KMETA_CAUSE_BROKER_RESTARTED:
+	case KMETA_CAUSE_BROKER_REGISTERED_AGAIN:
+		put_registration(out, r);
+		if (event_is_crash(r))
+			put_clause(out, "it had crashed, and was not fenced yet");
+		break;
+	case KMETA_CAUSE_BROKER_FENCED:
+		if (r->led_nothing)
+			buffer_format(out, "it %s, and may have been stopped",
+			              r->has_no_replica ? "had no replica" : "led no partition");
+		break;
+	case KMETA_CAUSE_BROKER_CHANGED:
+		if (is_fenced_at_start(r))
+			buffer_text(out, "fenced again while it starts");
+		else
+			put_event_fields(out, r->fields, cordoned, r->flags);
+		break;
+	case KMETA_CAUSE_TOPIC_DELETED:
+		if (r->topic && r->topic->is_unnamed)
+			buffer_text(out, "name and partition count unknown");
+		else if (r->topic)
+			buffer_format(out, "%zu partitions", r->topic->partitions);
+		break;
+	case KMETA_CAUSE_SETTING:
+		put_assignment(out, r, "name");
+		break;
+	case KMETA_CAUSE_QUOTA:
+		put_assignment(out, r, "key");
+		break;
+	case KMETA_CAUSE_ACL_ADDED:
+		put_event_fields(out, r->fields, acl, r->flags);
+		break;
+	case KMETA_CAUSE_ACL_REMOVED:
+		put_event_fields(out, r->known, acl, r->flags);
+		break;
+	case KMETA_CAUSE_VOTERS_CHANGED:
+	case KMETA_CAUSE_KRAFT_VERSION:
+		put_event_fields(out, r->fields, voters, r->flags);
+		break;
+	case KMETA_CAUSE_FEATURE:
+		put_levels(out, r);
+		break;
+	case KMETA_CAUSE_SCRAM_SET:
+	case KMETA_CAUSE_SCRAM_REMOVED:
+		put_event_fields(out, r->fields, mechanism, r->flags);
+		break;
+	case KMETA_CAUSE_MIGRATION:
+	case KMETA_CAUSE_TRANSACTION:
+		put_event_fields(out, r->fields, state, r->flags);
+		break;
+	case KMETA_CAUSE_PRODUCER_IDS:
+		put_event_fields(out, r->fields, ids, r->flags);
+		break;
+	default:
+		break;
+	}
+}

@@ -1,0 +1,134 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/*
+ * events_stop.c: searches the log for the second fencing of a broker, which only a stopped one has.
+ */
+#include "cluster/events/events_stop.h"
+
+#include <string.h>
+#include <sys/param.h>
+
+#include "core/base/buffer.h"
+#include "core/record/batch.h"
+#include "core/record/decode.h"
+
+/* CHANGES_LIMIT bounds time and memory if the clock of a log stands still. */
+enum { LONGEST_SESSION = 60000, CHANGES_LIMIT = 1 << 14 };
+
+#define REGISTRATION_TYPES                             \
+	(UINT64_C(1) << KMETA_REGISTER_BROKER_RECORD | \
+	 UINT64_C(1) << KMETA_BROKER_REGISTRATION_CHANGE_RECORD)
+
+struct registration_change {
+	int64_t offset;
+	int64_t latest; /* the highest time since the change before it */
+	int32_t broker;
+	bool fences;
+};
+
+static size_t count_changes(const struct stop_search *s)
+{
+	return s->changes.size / sizeof(struct registration_change);
+}
+
+static const struct registration_change *change_at(const struct stop_search *s, size_t i)
+{
+	return (const struct registration_change *)(const void *)s->changes.at + i;
+}
+
+static void drop_changes_up_to(struct stop_search *s, int64_t offset)
+{
+	while (s->first < count_changes(s) && change_at(s, s->first)->offset <= offset)
+		s->first++;
+	if (s->first <= count_changes(s) / 2)
+		return;
+	s->changes.size -= s->first * sizeof(struct registration_change);
+	memmove(s->changes.at, change_at(s, s->first), s->changes.size);
+	s->first = 0;
+}
+
+static void keep_changes(struct stop_search *s, struct kmeta_dialect *dialect,
+                         const struct kmeta_batch *batch)
+{
+	struct kmeta_cursor at = { 0 };
+	struct kmeta_record record;
+	struct kmeta_finding ignored; /* the story will report it */
+
+	s->latest = MAX(s->latest, batch->max_timestamp);
+	for (;;) {
+		struct registration_change change;
+
+		batch_skip_types(batch, &at, batch->records.size, ~REGISTRATION_TYPES);
+		if (kmeta_batch_next(batch, &at, &record, &ignored) != KMETA_OK)
+			return;
+		if (record.control ||
+		    (record.type != KMETA_REGISTER_BROKER_RECORD &&
+		     record.type != KMETA_BROKER_REGISTRATION_CHANGE_RECORD) ||
+		    kmeta_decode(dialect, &record, &s->fields, &ignored) != KMETA_OK)
+			continue;
+		change = (struct registration_change){
+			record.offset, s->latest, event_broker(&s->fields),
+			record.type != KMETA_REGISTER_BROKER_RECORD &&
+				fields_integer(&s->fields, "fenced", 0) > 0
+		};
+		buffer_add(&s->changes, &change, sizeof(change));
+		s->latest = batch->max_timestamp;
+	}
+}
+
+/* Reads the next batch with "offset" or a later one. Damage hides what follows it, as a late time does. */
+static void read_changes(struct stop_search *s, struct kmeta_dialect *dialect, int64_t offset)
+{
+	const struct kmeta_range offsets = { offset, INT64_MAX };
+	const struct kmeta_source_options window = { .size = sizeof(window), .offsets = &offsets };
+	struct kmeta_finding ignored; /* the story will report it */
+	struct kmeta_batch batch;
+	enum kmeta_status status = KMETA_OK;
+
+	if (!s->source)
+		status = s->splice ? source_of_splice(&s->source, splice_from(s->splice, offset),
+		                                      NULL, &ignored)
+		                   : kmeta_source_open(&s->source, s->path, &window, &ignored);
+	while (status == KMETA_OK &&
+	       (status = kmeta_source_next(s->source, &batch, &ignored)) == KMETA_OK &&
+	       batch.last_offset < offset)
+		continue;
+	if (status == KMETA_OK)
+		keep_changes(s, dialect, &batch);
+	else
+		s->latest = INT64_MAX;
+	s->is_over = status == KMETA_END || status == KMETA_FAILED || s->changes.failed;
+}
+
+bool stop_search_finds(struct stop_search *s, const struct kmeta_dialect *known,
+                       const struct event_record *r)
+{
+	const int64_t offset = r->record->offset;
+	const int32_t broker = event_broker(r->fields);
+	struct kmeta_dialect dialect = *known;
+
+	/* The record is a change too, so the times after it begin there. */
+	while (!s->is_over &&
+	       (!count_changes(s) || change_at(s, count_changes(s) - 1)->offset < offset))
+		read_changes(s, &dialect, offset);
+	drop_changes_up_to(s, offset);
+	for (size_t i = s->first; i - s->first < CHANGES_LIMIT; i++) {
+		while (i == count_changes(s) && !s->is_over &&
+		       kmeta_time_span(r->record->timestamp, s->latest) <= LONGEST_SESSION)
+			read_changes(s, &dialect, offset);
+		if (i == count_changes(s) ||
+		    kmeta_time_span(r->record->timestamp, change_at(s, i)->latest) >
+		            LONGEST_SESSION)
+			break;
+		if (change_at(s, i)->broker == broker)
+			return change_at(s, i)->fences;
+	}
+	return false;
+}
+
+void stop_search_release(struct stop_search *s)
+{
+	kmeta_source_close(s->source);
+	kmeta_buffer_release(&s->changes);
+	kmeta_fields_release(&s->fields);
+	*s = (struct stop_search){ 0 };
+}

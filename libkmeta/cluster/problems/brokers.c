@@ -1,0 +1,115 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* brokers.c: lists the brokers for a search for problems, and finds those that are down together. */
+#include <stdlib.h>
+
+#include "cluster/problems/problem.h"
+#include "core/base/buffer.h"
+#include "core/base/finding.h"
+#include "core/record/decode.h"
+
+/* Takes a port that Kafka's tools can use without a file of settings. */
+static void take_open_port(struct problems *p, const struct kmeta_fields *broker)
+{
+	enum { HOST = 2, PORT, PROTOCOL, PLAINTEXT = 0 };
+	const struct kmeta_field *array = kmeta_fields_find(broker, "endPoints");
+
+	if (!array)
+		return;
+	for (const struct kmeta_field *at = array + 1; !p->server.size && at < array + array->span;
+	     at += at->span) {
+		const struct kmeta_bytes host = at[HOST].value.bytes;
+
+		if (host.size && at[PROTOCOL].value.integer == PLAINTEXT)
+			buffer_format(&p->server,
+			              memchr(host.data, ':', host.size) ? "[%.*s]:%lld"
+			                                                : "%.*s:%lld",
+			              (int)host.size, (const char *)host.data,
+			              (long long)at[PORT].value.integer);
+	}
+}
+
+static bool add_broker(struct problems *p, const struct kmeta_entity *entity, void *context)
+{
+	const struct kmeta_field *directories = kmeta_fields_find(entity->fields, "logDirs");
+	const struct kmeta_field *rack = kmeta_fields_find(entity->fields, "rack");
+	struct problem_broker *broker = &p->brokers.at[p->brokers.count];
+
+	(void)context;
+	broker->id = (int32_t)fields_integer(entity->fields, "brokerId", -1);
+	broker->fenced = fields_integer(entity->fields, "fenced", 0) != 0;
+	broker->shutting_down = fields_integer(entity->fields, "inControlledShutdown", 0) != 0;
+	broker->of_zookeeper = fields_integer(entity->fields, "isMigratingZkBroker", 0) != 0;
+	if (rack)
+		broker->rack = rack->value.bytes;
+	broker->fenced_time = image_item(p->image, KMETA_BROKER, entity->key)->fenced_time;
+	broker->if_down = (struct blame){ .kind = BLAME_BROKER, .id = broker->id };
+	if (!broker->fenced && !broker->shutting_down)
+		take_open_port(p, entity->fields);
+	if (directories)
+		broker->directories = directories->value.bytes;
+	if (broker->id >= 0 && broker->id < NEAR_BROKERS)
+		p->brokers.near[broker->id] = (int32_t)p->brokers.count;
+	p->brokers.count++;
+	return true;
+}
+
+static int by_rack_and_id(const void *a, const void *b)
+{
+	const struct problem_broker *x = *(struct problem_broker *const *)a,
+				    *y = *(struct problem_broker *const *)b;
+	const int order = kmeta_bytes_compare(x->rack, y->rack);
+
+	return order ? order : (x->id > y->id) - (x->id < y->id);
+}
+
+/* Gives several brokers one cause, if all of them are fenced. */
+static bool join_if_down(struct problem_broker *const *group, size_t count, struct blame blame)
+{
+	for (size_t i = 0; i < count; i++)
+		if (!group[i]->fenced || count == 1)
+			return false;
+	for (size_t i = 0; i < count; i++) {
+		group[i]->if_down = blame;
+		group[i]->if_down.id = group[0]->id;
+		group[i]->next_down = i + 1 < count ? group[i + 1] : NULL;
+	}
+	return true;
+}
+
+static void join_racks(struct problem_broker **all, size_t count)
+{
+	qsort(all, count, sizeof(struct problem_broker *), by_rack_and_id);
+	for (size_t first = 0, end = 0; first < count; first = end) {
+		const struct blame rack = { .kind = BLAME_RACK, .name = all[first]->rack };
+
+		while (end < count && !kmeta_bytes_compare(all[end]->rack, rack.name))
+			end++;
+		if (rack.name.size)
+			join_if_down(all + first, end - first, rack);
+	}
+}
+
+static enum kmeta_status join_brokers(struct problems *p)
+{
+	struct problem_broker **all = calloc(p->brokers.count + 1, sizeof(struct problem_broker *));
+
+	if (!all)
+		return finding_memory(p->why);
+	for (size_t i = 0; i < p->brokers.count; i++)
+		all[i] = &p->brokers.at[i];
+	if (!join_if_down(all, p->brokers.count, (struct blame){ .kind = BLAME_ALL_BROKERS }))
+		join_racks(all, p->brokers.count);
+	free(all);
+	return KMETA_OK;
+}
+
+enum kmeta_status problems_list_brokers(struct problems *p)
+{
+	memset(p->brokers.near, 0xff, sizeof(p->brokers.near));
+	p->brokers.at = calloc(p->image->counts[KMETA_BROKER] + 1, sizeof(*p->brokers.at));
+	if (!p->brokers.at || !scopes_list(&p->scopes, p->image, -1))
+		return finding_memory(p->why);
+	if (problem_each(p, KMETA_BROKER, add_broker, NULL) != KMETA_OK)
+		return KMETA_FAILED;
+	return p->image->is_partial ? KMETA_OK : join_brokers(p);
+}

@@ -1,0 +1,204 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* cures.c: says of each cause what it is, what it does, and what cures it. */
+#include "cluster/problems/problem.h"
+#include "core/base/buffer.h"
+
+static void put_effect(struct kmeta_buffer *out, const struct problem_rule *rule, size_t count,
+                       const struct cause *c)
+{
+	const char *effect = count == 1 ? rule->one : rule->many;
+
+	if (out->size)
+		buffer_format(out, ", %zu %s", count, effect);
+	else
+		buffer_format(out, "%zu partition%s %s", count, count == 1 ? "" : "s", effect);
+	if (rule->is_of_only_replica && c->only_replicas == count)
+		buffer_format(out, " (%s only replica is there)", count == 1 ? "its" : "their");
+}
+
+/* Problems of the ISR come first, since clients notice them. */
+static void put_partition_effects(const struct problems *p, struct kmeta_buffer *out,
+                                  const struct cause *c)
+{
+	for (int of_isr = 1; of_isr >= 0; of_isr--)
+		for (size_t code = 0; code < KMETA_PROBLEM_COUNT; code++)
+			if (c->counts[code] && p->rules[code]->one &&
+			    p->rules[code]->is_of_isr == of_isr)
+				put_effect(out, p->rules[code], c->counts[code], c);
+	if (out->size && c->first_code != KMETA_PROBLEM_BROKER_FENCED)
+		buffer_format(out, "; see %s", c->first_path);
+}
+
+/* Names the brokers that are down together, and returns when the last of them was fenced. */
+static int64_t put_down_brokers(struct problems *p, const struct problem_broker *first)
+{
+	enum { NAMED = 12 };
+	int64_t last = -1;
+	size_t count = 0;
+
+	problem_next(p, "broker%s", first->next_down ? "s" : "");
+	for (const struct problem_broker *b = first; b; b = b->next_down, count++) {
+
+		if (count < NAMED)
+			problem_next(p, "%s %d", count ? "," : "", b->id);
+		if (b->fenced_time > 0 && b->fenced_time > last)
+			last = b->fenced_time;
+	}
+	if (count > NAMED)
+		problem_next(p, " and %zu more", count - NAMED);
+	return last;
+}
+
+/* Kafka elects leaders whenever it unfences a broker, and a registration can make it resign. */
+static int64_t advise_start(struct problems *p, const struct problem_broker *first)
+{
+	const bool may_set_off_storm =
+		problems_have_storm(p) && first->fenced_time <= p->image->elections.last_time;
+	int64_t fenced_time;
+
+	problem_next(p, may_set_off_storm ? "keep " : "start ");
+	fenced_time = put_down_brokers(p, first);
+	if (may_set_off_storm)
+		problem_next(p, " down until you know why the controllers resign: a registration "
+		                "may set that off");
+	return fenced_time;
+}
+
+/* One process has both roles, so a controller that runs for a day without its broker has lost that role. */
+static bool has_changed_role(const struct problems *p, const struct problem_broker *broker)
+{
+	enum { DAY = 24 * 60 * 60 * 1000 };
+
+	return !broker->next_down && broker->fenced_time > 0 && !p->image->is_partial &&
+	       p->image->moment.timestamp > DAY &&
+	       p->image->moment.timestamp - DAY > broker->fenced_time &&
+	       image_has_node(p->image, KMETA_CONTROLLER, broker->id);
+}
+
+static void cure_changed_role(struct problems *p, struct cause *c,
+                              const struct problem_broker *broker)
+{
+	c->shown.since_time = broker->fenced_time;
+	problem_say(p, "broker %d is down", broker->id);
+	problem_next(
+		p,
+		"if node %d runs only as a controller now, %sunregister its broker; if not, start it",
+		broker->id, broker->has_replicas ? "reassign its partitions and then " : "");
+	problem_put_tool(p, "kafka-cluster.sh unregister");
+	problem_command(p, " --id %d", broker->id);
+}
+
+static bool is_down_recently(const struct problems *p, const struct problem_broker *broker)
+{
+	enum { MINUTES = 5 * 60 * 1000 };
+
+	return !broker->fenced || broker->fenced_time <= 0 ||
+	       p->image->moment.timestamp < broker->fenced_time ||
+	       p->image->moment.timestamp - broker->fenced_time < MINUTES;
+}
+
+static void cure_down_broker(struct problems *p, struct cause *c)
+{
+	const struct problem_broker *broker = problem_broker(p, c->blame.id);
+
+	c->is_recent = is_down_recently(p, broker);
+	if (!broker->fenced) {
+		problem_say(p, "broker %d is shutting down", broker->id);
+		problem_next(p, "start broker %d when it has stopped", broker->id);
+		return;
+	}
+	if (has_changed_role(p, broker)) {
+		cure_changed_role(p, c, broker);
+		return;
+	}
+	c->shown.since_time = advise_start(p, broker);
+	if (c->blame.kind == BLAME_ALL_BROKERS)
+		problem_say(p, "all brokers are down");
+	else if (c->blame.kind == BLAME_RACK)
+		problem_say(p, "rack %s is down", (const char *)c->blame.name.data);
+	else
+		problem_say(p, "broker %d is down", broker->id);
+	if (broker->next_down || broker->has_replicas || p->image->is_partial)
+		return;
+	problem_next(p, "; or unregister it, if it is %s",
+	             image_has_node(p->image, KMETA_CONTROLLER, broker->id)
+	                     ? "only a controller now"
+	                     : "gone for good");
+	problem_put_tool(p, "kafka-cluster.sh unregister");
+	problem_command(p, " --id %d", broker->id);
+}
+
+static void cure_broker(struct problems *p, struct cause *c)
+{
+	const int32_t id = c->blame.id;
+
+	if (p->has_doubtful_candidate && c->blame.kind != BLAME_LAG)
+		problem_next(
+			p,
+			"an empty replica may lead, and the others then drop their records, so run kmeta on the disks of all nodes, and see " EMPTY_LEADER_HELP
+			"; if there is no risk, ");
+	if (c->blame.kind == BLAME_LAG) {
+		problem_say(p, "broker %d is behind", id);
+		problem_next(
+			p,
+			"wait until broker %d has caught up; if it does not, look at its disk, network and throttles",
+			id);
+	} else if (c->blame.kind == BLAME_UNREGISTERED) {
+		problem_say(p, "broker %d is not registered", id);
+		problem_next(p, "start broker %d with its old disk, or reassign its partitions",
+		             id);
+	} else if (c->blame.kind == BLAME_DIRECTORY) {
+		problem_say(p, "broker %d has lost a log directory", id);
+		problem_next(p, "bring the directory back, and restart broker %d", id);
+	} else {
+		cure_down_broker(p, c);
+	}
+}
+
+/* With an ELR, Kafka elects an only replica uncleanly after a crash, and it stays "recovering" for good. */
+static void lower_lasting_recovery(struct kmeta_causes *causes)
+{
+	for (size_t i = 0; i < causes->count; i++) {
+		struct cause *c = causes->at[i];
+
+		if (c->first_code != KMETA_PROBLEM_UNCLEAN_ELECTION ||
+		    c->only_replicas < c->counts[c->first_code])
+			continue;
+		causes_lower(causes, i);
+		return;
+	}
+}
+
+/* Before metadata.version 3.3-IV3 no record tells a shutdown from a crash. */
+static bool are_all_shut_down(const struct problems *p)
+{
+	enum { FIRST_WITH_SHUTDOWN = 7 };
+	const bool can_tell = p->image->moment.level >= FIRST_WITH_SHUTDOWN;
+
+	for (const struct problem_broker *b = p->brokers.at; b < p->brokers.at + p->brokers.count;
+	     b++)
+		if (!b->shutting_down && (can_tell || !b->fenced || !is_down_recently(p, b)))
+			return false;
+	return true;
+}
+
+void problems_describe_causes(struct problems *p)
+{
+	p->causes->are_all_shut_down = are_all_shut_down(p);
+	lower_lasting_recovery(p->causes);
+	for (size_t i = 0; i < p->causes->count; i++) {
+		struct cause *c = p->causes->at[i];
+		struct kmeta_buffer *effects = &p->path;
+
+		effects->size = p->message.size = p->next.size = p->command.size = 0;
+		if (c->blame.kind >= BLAME_LAG) {
+			c->is_brief = true;
+			cure_broker(p, c);
+			put_partition_effects(p, effects, c);
+			problem_keep_texts(p, c);
+		} else if (c->counts[c->first_code] > 1) {
+			buffer_format(effects, "%zu more like it", c->counts[c->first_code] - 1);
+		}
+		c->shown.effects = causes_keep(p->causes, kmeta_buffer_bytes(effects));
+	}
+}

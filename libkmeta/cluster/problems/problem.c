@@ -1,0 +1,258 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* problem.c: helpers for all searches for problems: reporting, and looking up brokers. */
+#include "cluster/problems/problem.h"
+
+#include <stdlib.h>
+
+#include "core/base/buffer.h"
+#include "core/base/quote.h"
+#include "core/record/kind.h"
+
+/* ---- the codes ---- */
+
+struct problem_kind {
+	enum kmeta_severity severity;
+	const char *name, *meaning;
+};
+
+#define PROBLEM_KIND(identifier, severity, name, meaning) { KMETA_##severity, name, meaning },
+
+static const struct problem_kind problem_kinds[] = { ALL_PROBLEMS(PROBLEM_KIND) };
+
+const char *kmeta_problem_name(enum kmeta_problem_code code)
+{
+	return problem_kinds[code].name;
+}
+
+const char *kmeta_problem_meaning(enum kmeta_problem_code code)
+{
+	return problem_kinds[code].meaning;
+}
+
+enum kmeta_severity kmeta_problem_severity(enum kmeta_problem_code code)
+{
+	return problem_kinds[code].severity;
+}
+
+/* ---- reporting ---- */
+
+/* A problem with what the public struct has no room for. */
+struct whole_problem {
+	struct kmeta_problem problem;
+	const char *cause;
+};
+
+const char *kmeta_problem_cause_name(const struct kmeta_problem *problem)
+{
+	return ((const struct whole_problem *)problem)->cause;
+}
+
+static bool is_problem_wanted(const struct problems *p)
+{
+	return p->options.seen && !p->stopped &&
+	       (!p->options.most || p->counts[p->code] <= p->options.most);
+}
+
+bool problem_begin_for(struct problems *p, struct blame blame)
+{
+	if (blame.kind == BLAME_CODE)
+		blame.name = bytes_of(kmeta_problem_name(p->code));
+	p->counts[p->code]++;
+	p->cause = causes_count(p->causes, blame, p->code);
+	p->path.size = p->message.size = p->next.size = p->command.size = 0;
+	return p->cause && (is_problem_wanted(p) || !p->cause->first_path);
+}
+
+bool problem_begin(struct problems *p)
+{
+	return problem_begin_for(p, (struct blame){ .kind = BLAME_CODE });
+}
+
+void problem_keep_texts(struct problems *p, struct cause *cause)
+{
+	cause->shown.message = causes_keep(p->causes, kmeta_buffer_bytes(&p->message));
+	cause->shown.next = causes_keep(p->causes, kmeta_buffer_bytes(&p->next));
+	cause->shown.command = causes_keep(p->causes, kmeta_buffer_bytes(&p->command));
+}
+
+/* The first problem of a cause is its worst, and stands for it. */
+static void keep_first_problem(struct problems *p, const struct kmeta_problem *problem)
+{
+	struct cause *cause = p->cause;
+
+	problem_keep_texts(p, cause);
+	cause->first_path = causes_keep(p->causes, bytes_of(problem->path));
+	cause->first_code = p->code;
+	cause->is_prominent = p->rules[p->code]->is_prominent;
+	cause->is_of_node = p->rules[p->code]->is_of_node;
+	cause->shown.severity = kmeta_problem_severity(p->code);
+	cause->endangers_start =
+		p->rules[p->code]->is_of_start && cause->shown.severity > KMETA_NOTE;
+	cause->shown.since_time = -1;
+	p->key.size = 0;
+	buffer_format(&p->key, "%s (%s): %s", *problem->path ? problem->path : "cluster",
+	              kmeta_problem_name(p->code), problem->message);
+	cause->shown.message = causes_keep(p->causes, kmeta_buffer_bytes(&p->key));
+}
+
+static const char *text_of(struct kmeta_buffer *buffer)
+{
+	buffer_char(buffer, '\0');
+	return buffer->failed ? "" : buffer->at;
+}
+
+void problem_end(struct problems *p, struct since_mark since)
+{
+	const struct since_mark begin = p->since ? since_begin(p->since) : problem_always();
+	struct kmeta_problem problem = { .code = p->code,
+		                         .path = text_of(&p->path),
+		                         .message = text_of(&p->message),
+		                         .command = text_of(&p->command),
+		                         .since_offset = since.offset,
+		                         .since_time = since.time };
+
+	/* A problem cannot be older than the first record of the log. */
+	if (since.offset == SINCE_BEFORE && since.time >= 0 && begin.offset > 0) {
+		problem.since_before = true;
+		problem.since_offset = begin.offset;
+		problem.since_time = begin.time;
+	} else if (since.offset == SINCE_BEFORE) {
+		problem.since_offset = problem.since_time = -1;
+	}
+	if (!p->cause->first_path)
+		keep_first_problem(p, &problem);
+	if (is_problem_wanted(p))
+		p->stopped = !p->options.seen(
+			p->options.context,
+			&(struct whole_problem){ problem, p->cause->shown.name }.problem);
+}
+
+struct since_mark problem_always(void)
+{
+	return (struct since_mark){ .offset = SINCE_BEFORE, .time = -1 };
+}
+
+struct since_mark problem_since_item(struct problems *p, enum kmeta_entity_kind kind,
+                                     struct kmeta_bytes key)
+{
+	return p->since ? since_item(p->since, kind, key) : problem_always();
+}
+
+struct since_mark problem_since_broker(struct problems *p, int32_t id)
+{
+	p->key.size = 0;
+	image_key_number(&p->key, id);
+	return p->key.failed ? problem_always()
+	                     : problem_since_item(p, KMETA_BROKER, kmeta_buffer_bytes(&p->key));
+}
+
+/* ---- commands ---- */
+
+void problem_put_own(struct problems *p, const char *command, struct kmeta_bytes word)
+{
+	problem_command(p, "%s ", command);
+	quote_address(&p->command, p->options.address ? p->options.address : "INPUT");
+	if (!word.size)
+		return;
+	buffer_char(&p->command, ' ');
+	kmeta_shell_word(&p->command, word);
+}
+
+void problem_put_tool(struct problems *p, const char *tool)
+{
+	problem_command(p, "%s --bootstrap-server ", tool);
+	kmeta_shell_word(&p->command,
+	                 p->server.size ? kmeta_buffer_bytes(&p->server) : bytes_of("HOST:PORT"));
+}
+
+/* The --entity-type of kafka-configs.sh for a kind of resource. */
+static const char *entity_type(int64_t resource)
+{
+	switch (resource) {
+	case RESOURCE_TOPIC:
+		return "topics";
+	case RESOURCE_GROUP:
+		return "groups";
+	case RESOURCE_CLIENT_METRICS:
+		return "client-metrics";
+	default:
+		return "brokers";
+	}
+}
+
+void problem_put_alter(struct problems *p, struct stored_setting s)
+{
+	const bool is_list =
+		s.value.data && (!s.value.size || memchr(s.value.data, ',', s.value.size));
+
+	problem_put_tool(p, "kafka-configs.sh");
+	problem_command(p, " --entity-type %s --entity-%s", entity_type(s.type),
+	                s.resource.size ? "name " : "default");
+	if (s.resource.size)
+		kmeta_shell_word(&p->command, s.resource);
+	problem_command(p, " --alter --%s-config ", s.value.data ? "add" : "delete");
+	p->key.size = 0;
+	buffer_add(&p->key, s.name.data, s.name.size);
+	if (s.value.data)
+		buffer_format(&p->key, is_list ? "=[%.*s]" : "=%.*s", (int)s.value.size,
+		              (const char *)s.value.data);
+	kmeta_shell_word(&p->command, kmeta_buffer_bytes(&p->key));
+}
+
+/* ---- brokers ---- */
+
+const struct problem_broker *problem_broker(const struct problems *p, int32_t id)
+{
+	const struct problem_brokers *brokers = &p->brokers;
+
+	if (id >= 0 && id < NEAR_BROKERS)
+		return brokers->near[id] >= 0 ? &brokers->at[brokers->near[id]] : NULL;
+	return brokers->count ? bsearch(&id, brokers->at, brokers->count, sizeof(*brokers->at),
+	                                numbers_order)
+	                      : NULL;
+}
+
+bool problem_is_online(const struct problems *p, int32_t id)
+{
+	const struct problem_broker *broker = problem_broker(p, id);
+
+	return broker && !broker->fenced;
+}
+
+const char *problem_standing(const struct problems *p, int32_t id)
+{
+	const struct problem_broker *broker = problem_broker(p, id);
+
+	return !broker                 ? "not registered"
+	       : broker->fenced        ? "fenced"
+	       : broker->shutting_down ? "shutting down"
+	                               : "online";
+}
+
+/* ---- controllers ---- */
+
+bool problems_have_storm(const struct problems *p)
+{
+	enum { HOUR = 60 * 60 * 1000 };
+	const struct election_run *run = &p->image->elections;
+
+	return election_run_is_storm(run) && (p->image->moment.timestamp < run->last_time ||
+	                                      p->image->moment.timestamp - run->last_time < HOUR);
+}
+
+/* ---- entities ---- */
+
+enum kmeta_status problem_each(struct problems *p, enum kmeta_entity_kind kind,
+                               problem_entity *function, void *context)
+{
+	struct kmeta_walk *walk = NULL;
+	struct kmeta_entity entity;
+	enum kmeta_status status =
+		kmeta_walk_open_kind(&walk, p->image, kind, NULL, KMETA_WALK_NEWEST, p->why);
+
+	while (status == KMETA_OK && (status = kmeta_walk_next(walk, &entity, p->why)) == KMETA_OK)
+		if (!function(p, &entity, context))
+			break;
+	kmeta_walk_close(walk);
+	return status == KMETA_END ? KMETA_OK : status;
+}

@@ -1,0 +1,129 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* problems.c: finds the problems of a state, worst first. */
+#include <stdlib.h>
+#include <string.h>
+
+#include "cluster/problems/problem.h"
+#include "core/base/finding.h"
+#include "core/base/options.h"
+
+/* ---- the codes ---- */
+
+#define PROBLEM_ROW(identifier, ...) &problem_##identifier,
+
+static const struct problem_rule *const problem_rules[] = { ALL_PROBLEMS(PROBLEM_ROW) };
+
+const struct problem_rule *problem_rule(enum kmeta_problem_code code)
+{
+	return problem_rules[code];
+}
+
+static enum kmeta_status find_code(struct problems *p)
+{
+	const struct problem_rule *rule = p->rules[p->code];
+
+	return rule->find ? rule->find(p) : problems_of_partitions(p);
+}
+
+/* ---- all codes ---- */
+
+static enum kmeta_status find_all(struct problems *p)
+{
+	enum kmeta_status status = p->causes ? problems_list_brokers(p) : finding_memory(p->why);
+
+	if (status == KMETA_OK && !p->only_of_start)
+		status = problems_judge_partitions(p);
+	for (int severity = KMETA_ERROR; severity >= KMETA_NOTE; severity--)
+		for (p->code = 0; status == KMETA_OK && p->code < p->codes && !p->stopped;
+		     p->code++)
+			if ((int)kmeta_problem_severity(p->code) == severity &&
+			    (!p->only_of_start || p->rules[p->code]->is_of_start))
+				status = find_code(p);
+	if (status == KMETA_OK && p->options.causes && !p->causes->failed)
+		problems_describe_causes(p);
+	if (status == KMETA_OK &&
+	    (p->causes->failed || p->next.failed || p->server.failed || p->path.failed ||
+	     p->message.failed || p->command.failed || p->key.failed))
+		status = finding_memory(p->why);
+	return status;
+}
+
+static void problems_free(struct problems *p)
+{
+	free(p->brokers.at);
+	free(p->scopes.at);
+	free(p->has_problems);
+	free(p->topics);
+	free(p->topic_has_problems);
+	free(p->list.at);
+	snapshot_release(&p->snapshot);
+	kmeta_buffer_release(&p->path);
+	kmeta_buffer_release(&p->message);
+	kmeta_buffer_release(&p->command);
+	kmeta_buffer_release(&p->key);
+	kmeta_buffer_release(&p->next);
+	kmeta_buffer_release(&p->server);
+	kmeta_causes_free(p->causes);
+	free(p);
+}
+
+/* Counts in the caller's array, which its function may read meanwhile. */
+static void choose_counts(struct problems *p, struct kmeta_problem_counts *counts)
+{
+	const size_t length = p->options.all_counts ? p->options.all_counts_length : 0;
+
+	p->codes = p->options.causes && !counts ? KMETA_PROBLEM_COUNT : KMETA_PROBLEM_CODES;
+	p->counts = counts ? counts->of : p->own_counts;
+	if (length < KMETA_PROBLEM_CODES)
+		return;
+	p->codes = length < KMETA_PROBLEM_COUNT ? length : KMETA_PROBLEM_COUNT;
+	p->counts = memset(p->options.all_counts, 0, length * sizeof(*p->counts));
+}
+
+static enum kmeta_status find_problems(const struct kmeta_image *image,
+                                       const struct kmeta_problem_options *options,
+                                       bool only_of_start, struct kmeta_problem_counts *counts,
+                                       struct kmeta_finding *why)
+{
+	struct problems *p = calloc(1, sizeof(*p));
+	enum kmeta_status status;
+
+	if (counts)
+		memset(counts, 0, sizeof(*counts));
+	if (!p)
+		return finding_memory(why);
+	status = OPTIONS_TAKE(p->options, context, options, why);
+	p->image = image;
+	p->only_of_start = only_of_start;
+	p->rules = problem_rules;
+	p->since = since_of(image);
+	choose_counts(p, counts);
+	p->why = why;
+	p->causes = calloc(1, sizeof(*p->causes));
+	p->snapshot = (struct snapshot){ .image = image, .flags = KMETA_WALK_NEWEST };
+	if (status == KMETA_OK)
+		status = find_all(p);
+	if (status == KMETA_OK && p->options.causes) {
+		*p->options.causes = p->causes;
+		p->causes = NULL;
+	}
+	if (counts && p->counts != counts->of)
+		memcpy(counts->of, p->counts, sizeof(counts->of));
+	problems_free(p);
+	return status;
+}
+
+enum kmeta_status kmeta_problems(const struct kmeta_image *image,
+                                 const struct kmeta_problem_options *options,
+                                 struct kmeta_problem_counts *counts, struct kmeta_finding *why)
+{
+	return find_problems(image, options, false, counts, why);
+}
+
+enum kmeta_status problems_of_start(const struct kmeta_image *image, struct kmeta_causes **causes,
+                                    struct kmeta_finding *why)
+{
+	const struct kmeta_problem_options options = { .size = sizeof(options), .causes = causes };
+
+	return find_problems(image, &options, true, NULL, why);
+}

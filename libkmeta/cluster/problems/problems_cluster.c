@@ -1,0 +1,638 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* problems_cluster.c: finds problems with brokers, controllers, and the levels of features. */
+#include <string.h>
+
+#include "cluster/problems/local_voters.h"
+#include "cluster/problems/problem.h"
+#include "core/base/buffer.h"
+#include "core/base/levels.h"
+#include "core/print/names.h"
+#include "core/record/decode.h"
+#include "core/record/kind.h"
+#include "core/record/releases.h"
+
+/* Controllers register from this metadata.version on, 3.7-IV0 (KIP-919). */
+enum { FIRST_REGISTERED_CONTROLLERS = 15 };
+
+/* They can be unregistered from this one on, 4.4-IV2 (KIP-1312). */
+enum { FIRST_UNREGISTERED_CONTROLLERS = 33 };
+
+/* The values of Kafka's ZkMigrationState during a migration. */
+enum { MIGRATION = 1, PRE_MIGRATION = 2 };
+
+static void entity_path(struct problems *p, const struct kmeta_entity *entity)
+{
+	kmeta_entity_path(&p->path, entity, 0);
+}
+
+/* ---- brokers ---- */
+
+static bool find_broker(struct problems *p, const struct kmeta_entity *entity, void *context)
+{
+	const int32_t id = (int32_t)fields_integer(entity->fields, "brokerId", -1);
+	const struct problem_broker *broker = problem_broker(p, id);
+	const bool fenced = p->code == KMETA_PROBLEM_BROKER_FENCED,
+		   zookeeper = p->code == KMETA_PROBLEM_BROKER_OF_ZOOKEEPER;
+
+	(void)context;
+	if (!broker || kmeta_entity_is_unknown(entity, "fenced") ||
+	    !(fenced      ? broker->fenced
+	      : zookeeper ? broker->of_zookeeper
+	                  : broker->shutting_down && !broker->fenced) ||
+	    !(zookeeper ? problem_begin(p) : problem_begin_for(p, broker->if_down)))
+		return true;
+	entity_path(p, entity);
+	if (fenced)
+		problem_say(p,
+		            "broker %d is fenced%s: it leads no partition until it sends "
+		            "heartbeats and has caught up",
+		            id, broker->shutting_down ? " after its shutdown" : "");
+	else if (zookeeper)
+		problem_say(p,
+		            "broker %d is still registered as a broker of ZooKeeper: restart it "
+		            "as a broker of KRaft",
+		            id);
+	else
+		problem_say(p, "broker %d is shutting down", id);
+	problem_put_own(p, "kmeta history", kmeta_buffer_bytes(&p->path));
+	problem_end(p, fenced ? problem_since_broker(p, id) : problem_always());
+	return true;
+}
+
+static enum kmeta_status problems_brokers(struct problems *p)
+{
+	return problem_each(p, KMETA_BROKER, find_broker, NULL);
+}
+
+/* ---- controllers and voters ---- */
+
+/* The ids of the voters: from KRAFT_VOTERS, or else from the last LEADER_CHANGE, or else from a file. */
+static struct kmeta_bytes voters(const struct problems *p)
+{
+	const struct kmeta_buffer *ids =
+		p->image->voters.size ? &p->image->voters : &p->image->electors;
+
+	if (!ids->size && p->image->files)
+		ids = &configs_next_of_controller(p->image->files, NULL)->voters;
+	return kmeta_buffer_bytes(ids);
+}
+
+static int32_t voter_at(struct kmeta_bytes ids, size_t at)
+{
+	int32_t id;
+
+	memcpy(&id, ids.data + at, sizeof(id));
+	return id;
+}
+
+static bool is_voter(const struct problems *p, int32_t id)
+{
+	const struct kmeta_bytes ids = voters(p);
+
+	for (size_t at = 0; at < ids.size; at += sizeof(id))
+		if (voter_at(ids, at) == id)
+			return true;
+	return false;
+}
+
+static struct blame blame_controller(int32_t id)
+{
+	return (struct blame){ .kind = BLAME_CONTROLLER, .id = id };
+}
+
+static void cure_ghost(struct problems *p, int32_t id)
+{
+	problem_next(p, "if controller %d is gone for good, ", id);
+	if (p->image->moment.level < FIRST_UNREGISTERED_CONTROLLERS) {
+		problem_next(
+			p,
+			"only kmeta recover --ignore=controllers/%d can remove it below metadata.version %d; see whether it fetches",
+			id, FIRST_UNREGISTERED_CONTROLLERS);
+		problem_put_tool(p, "kafka-metadata-quorum.sh");
+		problem_command(p, " describe --replication");
+		return;
+	}
+	problem_next(p, "unregister it");
+	problem_put_tool(p, "kafka-cluster.sh unregister-controller");
+	problem_command(p, " --id %d", id);
+}
+
+static enum kmeta_status problems_voters(struct problems *p)
+{
+	const struct kmeta_bytes ids = voters(p);
+
+	/* If no controller is registered at all, this is no problem of a single voter. */
+	if (p->image->moment.level < FIRST_REGISTERED_CONTROLLERS || p->image->is_partial ||
+	    !p->image->counts[KMETA_CONTROLLER])
+		return KMETA_OK;
+	for (size_t at = 0; at < ids.size; at += sizeof(int32_t)) {
+		const int32_t id = voter_at(ids, at);
+
+		if (image_has_node(p->image, KMETA_CONTROLLER, id) ||
+		    !problem_begin_for(p, blame_controller(id)))
+			continue;
+		buffer_format(&p->path, "voters/%d", id);
+		problem_say(p,
+		            "voter %d has never registered as a controller: it may not run, or "
+		            "may not have this metadata.version",
+		            id);
+		problem_next(p, "start controller %d, and see whether it fetches", id);
+		problem_put_tool(p, "kafka-metadata-quorum.sh");
+		problem_command(p, " describe --replication");
+		problem_end(p, problem_always());
+	}
+	return KMETA_OK;
+}
+
+static void say_local_voter(void *context, const struct voter_address *voter)
+{
+	struct problems *p = context;
+
+	if (!problem_begin(p))
+		return;
+	buffer_format(&p->path, "voters/%d", voter->id);
+	problem_say(
+		p,
+		"voters on other hosts cannot reach voter %d at %.*s:%u, so the next election may fail: correct its advertised.listeners and restart it while there is a leader",
+		voter->id, (int)voter->host.size, (const char *)voter->host.data, voter->port);
+	problem_put_tool(p, "kafka-metadata-quorum.sh");
+	problem_command(p, " describe --status");
+	problem_end(p, problem_always());
+}
+
+static enum kmeta_status problems_local_voters(struct problems *p)
+{
+	return local_voters_find(p->image, say_local_voter, p, p->why);
+}
+
+static bool find_controller(struct problems *p, const struct kmeta_entity *entity, void *context)
+{
+	const int32_t id = (int32_t)fields_integer(entity->fields, "controllerId", -1);
+	const bool ready = p->code == KMETA_PROBLEM_CONTROLLER_NOT_READY;
+
+	(void)context;
+	if ((ready ? fields_integer(entity->fields, "zkMigrationReady", 1) != 0
+	           : is_voter(p, id)) ||
+	    !(ready ? problem_begin(p) : problem_begin_for(p, blame_controller(id))))
+		return true;
+	entity_path(p, entity);
+	if (ready) {
+		problem_say(p,
+		            "controller %d is not ready for the migration from ZooKeeper: set "
+		            "zookeeper.metadata.migration.enable and zookeeper.connect there",
+		            id);
+		problem_put_own(p, "kmeta history", kmeta_buffer_bytes(&p->path));
+	} else {
+		problem_say(p, "controller %d is registered, but not among the voters [", id);
+		for (size_t at = 0; at < voters(p).size; at += sizeof(int32_t))
+			problem_say(p, "%s%d", at ? "," : "", voter_at(voters(p), at));
+		problem_say(p, "]: it may wait to become one, or no longer exist");
+		cure_ghost(p, id);
+	}
+	problem_end(p, problem_since_item(p, KMETA_CONTROLLER, entity->key));
+	return true;
+}
+
+static bool take_migration(struct problems *p, const struct kmeta_entity *entity, void *context)
+{
+	(void)p;
+	*(int64_t *)context = fields_integer(entity->fields, "zkMigrationState", 0);
+	return false;
+}
+
+static enum kmeta_status problems_controllers(struct problems *p)
+{
+	int64_t state = 0;
+	enum kmeta_status status = KMETA_OK;
+
+	if (p->code == KMETA_PROBLEM_CONTROLLER_NOT_READY) {
+		status = problem_each(p, KMETA_ZK_MIGRATION, take_migration, &state);
+		if (status != KMETA_OK || (state != MIGRATION && state != PRE_MIGRATION))
+			return status;
+	} else if (!voters(p).size) {
+		return KMETA_OK;
+	}
+	return problem_each(p, KMETA_CONTROLLER, find_controller, NULL);
+}
+
+/* ---- the migration from ZooKeeper ---- */
+
+/* Appends a node that the migration waits for, and counts it in "context". */
+static bool put_unready(struct problems *p, const struct kmeta_entity *entity, void *context)
+{
+	const bool broker = entity->kind == KMETA_BROKER;
+	size_t *count = context;
+
+	if (broker ? !fields_integer(entity->fields, "isMigratingZkBroker", 0)
+	           : fields_integer(entity->fields, "zkMigrationReady", 1) != 0)
+		return true;
+	problem_say(p, "%s%s %lld", (*count)++ ? ", " : "; waits for ",
+	            broker ? "broker" : "controller",
+	            (long long)fields_integer(entity->fields, broker ? "brokerId" : "controllerId",
+	                                      -1));
+	return true;
+}
+
+static bool find_migration(struct problems *p, const struct kmeta_entity *entity, void *context)
+{
+	const int64_t state = fields_integer(entity->fields, "zkMigrationState", 0);
+	size_t waits = 0;
+	enum kmeta_status *status = context;
+
+	if ((state != MIGRATION && state != PRE_MIGRATION) || !problem_begin(p))
+		return true;
+	entity_path(p, entity);
+	problem_say(p, "the migration from ZooKeeper is in the state %s",
+	            state == MIGRATION ? "migration" : "pre-migration");
+	*status = problem_each(p, KMETA_BROKER, put_unready, &waits);
+	if (*status == KMETA_OK)
+		*status = problem_each(p, KMETA_CONTROLLER, put_unready, &waits);
+	if (!waits)
+		problem_say(
+			p, "; no node keeps it: %s",
+			state == MIGRATION
+				? "it can be finished by restarting the controllers "
+				  "without zookeeper.metadata.migration.enable; that is final, with no way back to ZooKeeper"
+				: "the controller still copies from ZooKeeper");
+	if (state == MIGRATION && !p->image->counts[KMETA_TOPIC] && !p->image->is_partial)
+		problem_say(
+			p,
+			"; no topic was copied: if ZooKeeper has topics, do not finish, and look there for a node /migration that a rollback has left");
+	problem_put_own(p, "kmeta stat", bytes_of("--utc"));
+	problem_end(p, problem_since_item(p, KMETA_ZK_MIGRATION, entity->key));
+	return true;
+}
+
+static enum kmeta_status problems_migration(struct problems *p)
+{
+	enum kmeta_status inner = KMETA_OK;
+	const enum kmeta_status status =
+		problem_each(p, KMETA_ZK_MIGRATION, find_migration, &inner);
+
+	return status == KMETA_OK ? inner : status;
+}
+
+/* A quorum without brokers may have been made for a migration, which releases 3.4 to 3.9 can do. */
+static enum kmeta_status problems_no_migration(struct problems *p)
+{
+	enum { FIRST_LEVEL = 8, LAST_LEVEL = 21 };
+	const struct kmeta_image *image = p->image;
+	int64_t state = 0;
+
+	if (problem_each(p, KMETA_ZK_MIGRATION, take_migration, &state) != KMETA_OK)
+		return KMETA_FAILED;
+	if (state || image->is_partial || image->moment.end_offset <= 0 ||
+	    image->counts[KMETA_BROKER] || image->counts[KMETA_TOPIC] ||
+	    image->moment.level < FIRST_LEVEL || image->moment.level > LAST_LEVEL ||
+	    !problem_begin(p))
+		return KMETA_OK;
+	buffer_text(&p->path, "features/metadata.version");
+	problem_say(
+		p,
+		"it began without zookeeper.metadata.migration.enable, so it can no longer migrate from ZooKeeper");
+	problem_end(p, problem_always());
+	return KMETA_OK;
+}
+
+/* ---- levels of features ---- */
+
+/* A feature, and the levels that the nodes support. */
+struct feature {
+	struct kmeta_bytes name;
+	int64_t level;
+	size_t nodes;
+	int64_t all;  /* the highest level that all nodes support */
+	int64_t some; /* the highest level that any node supports */
+	size_t listed;
+	int32_t ghost; /* a controller that is no voter, and supports only "all"; -1: none */
+	struct node_set brokers, voters,
+		others;       /* those that are listed; the last are controllers too */
+	bool put_unsupported; /* list nodes that do not support "level", not those behind "some" */
+};
+
+/*
+ * False for ZooKeeper brokers, which register only their current level, and for nodes that do not
+ * have the feature.
+ */
+static bool counts_for(const struct kmeta_entity *node, struct support support)
+{
+	return support.named && !fields_integer(node->fields, "isMigratingZkBroker", 0);
+}
+
+static bool sum_support(struct problems *p, const struct kmeta_entity *node, void *context)
+{
+	struct feature *feature = context;
+	const struct support support = image_support(node->fields, feature->name);
+
+	if (!counts_for(node, support))
+		return true;
+	if (!feature->nodes++ || support.highest < feature->all) {
+		const int32_t id = (int32_t)fields_integer(node->fields, "controllerId", -1);
+
+		feature->all = support.highest;
+		feature->ghost = voters(p).size && !is_voter(p, id) ? id : -1;
+	}
+	if (support.highest > feature->some)
+		feature->some = support.highest;
+	return true;
+}
+
+static bool is_unsupported(const struct feature *feature, struct support support)
+{
+	return feature->level && support.named &&
+	       (feature->level < support.lowest || feature->level > support.highest);
+}
+
+static bool put_node(struct problems *p, const struct kmeta_entity *node, void *context)
+{
+	enum { SHOWN = 20 };
+	struct feature *feature = context;
+	const bool broker = node->kind == KMETA_BROKER;
+	const struct support support = image_support(node->fields, feature->name);
+	const int32_t id =
+		(int32_t)fields_integer(node->fields, broker ? "brokerId" : "controllerId", -1);
+
+	if (feature->put_unsupported
+	            ? !is_unsupported(feature, support)
+	            : !counts_for(node, support) || support.highest == feature->some)
+		return true;
+	node_set_add(broker            ? &feature->brokers
+	             : is_voter(p, id) ? &feature->voters
+	                               : &feature->others,
+	             id);
+	if (feature->listed++ < SHOWN)
+		problem_say(p, "%s%s %d (%lld to %lld%s)", feature->listed > 1 ? ", " : "",
+		            broker ? "broker" : "controller", id, (long long)support.lowest,
+		            (long long)support.highest,
+		            !broker && voters(p).size && !is_voter(p, id) ? ", no voter" : "");
+	return true;
+}
+
+static enum kmeta_status each_node(struct problems *p, problem_entity *function,
+                                   struct feature *feature)
+{
+	const enum kmeta_status status = problem_each(p, KMETA_BROKER, function, feature);
+
+	return status == KMETA_OK ? problem_each(p, KMETA_CONTROLLER, function, feature) : status;
+}
+
+static bool find_unsupporting(struct problems *p, const struct kmeta_entity *node, void *context)
+{
+	struct feature *feature = context;
+
+	(void)p;
+	feature->listed += is_unsupported(feature, image_support(node->fields, feature->name));
+	return true;
+}
+
+/* Where the voters are not known, any controller may be one that is gone. */
+static void cure_held_back(struct problems *p, const struct feature *feature)
+{
+	const struct node_set *const sets[] = { &feature->brokers, &feature->voters,
+		                                &feature->others };
+
+	for (size_t i = 0; i < sizeof(sets) / sizeof(*sets); i++)
+		if (node_set_count(sets[i])) {
+			problem_next(p, p->next.size ? ", and " : "upgrade and start ");
+			node_set_put(&p->next, i ? "controller" : "broker", sets[i]);
+		}
+	if (!node_set_count(&feature->others)) {
+		problem_put_tool(p, "kafka-features.sh");
+		problem_command(p, " describe");
+	} else if (p->image->moment.level >= FIRST_UNREGISTERED_CONTROLLERS) {
+		problem_next(p, "; ");
+		cure_ghost(p, *node_set_ids(&feature->others));
+	} else {
+		problem_next(
+			p,
+			". If a controller is gone for good, Kafka cannot unregister it below metadata.version %d: stop all nodes, and run this with the disks of all",
+			FIRST_UNREGISTERED_CONTROLLERS);
+		problem_command(p, "kmeta recover --out=new --ignore=");
+		for (size_t i = 0; i < node_set_count(&feature->others); i++)
+			problem_command(p, "%scontrollers/%d", i ? "," : "",
+			                node_set_ids(&feature->others)[i]);
+		problem_put_own(p, "", bytes_of(""));
+	}
+}
+
+static enum kmeta_status say_level(struct problems *p, struct feature *feature,
+                                   const struct kmeta_entity *entity)
+{
+	const bool by_ghost = p->code == KMETA_PROBLEM_LEVEL_HELD_BACK && feature->ghost >= 0;
+	enum kmeta_status status = KMETA_OK;
+
+	if (!(by_ghost ? problem_begin_for(p, blame_controller(feature->ghost)) : problem_begin(p)))
+		return KMETA_OK;
+	entity_path(p, entity);
+	problem_say(p, "%.*s is ", (int)feature->name.size, (const char *)feature->name.data);
+	level_put(&p->message, feature->name, feature->level);
+	feature->listed = 0;
+	switch (p->code) {
+	case KMETA_PROBLEM_LEVEL_UNSUPPORTED:
+		feature->put_unsupported = true;
+		problem_say(p, "; not supported by ");
+		status = each_node(p, put_node, feature);
+		problem_put_own(p, "kmeta image", bytes_of("brokers"));
+		problem_command(p, " controllers");
+		break;
+	case KMETA_PROBLEM_LEVEL_HELD_BACK:
+		problem_say(p, " and can be ");
+		level_put(&p->message, feature->name, feature->all);
+		problem_say(p, " at most, though others support ");
+		level_put(&p->message, feature->name, feature->some);
+		problem_say(p, "; held back by ");
+		status = each_node(p, put_node, feature);
+		cure_held_back(p, feature);
+		break;
+	default:
+		problem_say(p, ", and all nodes support up to ");
+		level_put(&p->message, feature->name, feature->all);
+		problem_next(p, "raise it once you will not go back to an older release");
+		problem_put_tool(p, "kafka-features.sh");
+		problem_command(p, " upgrade --feature metadata.version=%lld",
+		                (long long)feature->all);
+	}
+	problem_end(p, p->code == KMETA_PROBLEM_LEVEL_CAN_RISE
+	                       ? problem_since_item(p, KMETA_FEATURE, entity->key)
+	                       : problem_always());
+	return status;
+}
+
+static bool find_level(struct problems *p, const struct kmeta_entity *entity, void *context)
+{
+	enum kmeta_status *status = context;
+	struct feature feature = { .name = fields_bytes(entity->fields, "name"),
+		                   .level = fields_integer(entity->fields, "featureLevel", 0) };
+	bool is = false;
+
+	*status = each_node(p, sum_support, &feature);
+	if (*status == KMETA_OK && p->code == KMETA_PROBLEM_LEVEL_UNSUPPORTED) {
+		*status = each_node(p, find_unsupporting, &feature);
+		is = feature.listed > 0;
+	} else if (p->code == KMETA_PROBLEM_LEVEL_HELD_BACK) {
+		is = feature.nodes && feature.all < feature.some && feature.level < feature.some;
+	} else {
+		is = feature.nodes && feature.level < feature.all &&
+		     bytes_are(feature.name, "metadata.version");
+	}
+	if (*status == KMETA_OK && is)
+		*status = say_level(p, &feature, entity);
+	p->key.failed |= feature.brokers.ids.failed || feature.voters.ids.failed ||
+	                 feature.others.ids.failed;
+	node_set_release(&feature.brokers);
+	node_set_release(&feature.voters);
+	node_set_release(&feature.others);
+	return *status == KMETA_OK;
+}
+
+static enum kmeta_status problems_levels(struct problems *p)
+{
+	enum kmeta_status inner = KMETA_OK;
+	const enum kmeta_status status = problem_each(p, KMETA_FEATURE, find_level, &inner);
+
+	return status == KMETA_OK ? inner : status;
+}
+
+static bool is_level_of_newest(int64_t level)
+{
+	return releases_of_level(level).unstable & RELEASE_ONLY(KAFKA_NEWEST);
+}
+
+/* True for a new log, in which the level is not set yet. */
+static bool is_level_to_come(const struct kmeta_image *image)
+{
+	return !image->moment.level && !kmeta_image_count(image, KMETA_BROKER) &&
+	       !kmeta_image_count(image, KMETA_TOPIC);
+}
+
+/* Reports a metadata.version that the newest release does not start with. */
+static enum kmeta_status problems_old_level(struct problems *p)
+{
+	const int64_t level = p->image->moment.level;
+	const char *name = kmeta_metadata_version_name(level);
+	int64_t lowest = level + 1;
+
+	if (is_level_of_newest(level) || p->image->is_partial || (level && !name) ||
+	    is_level_to_come(p->image) || !problem_begin(p))
+		return KMETA_OK;
+	while (kmeta_metadata_version_name(lowest) && !is_level_of_newest(lowest))
+		lowest++;
+	buffer_format(&p->path, "features/metadata.version");
+	problem_say(p, level ? "metadata.version is "
+	                     : "the log sets no metadata.version, as those of releases before 3.3");
+	if (level)
+		level_put_metadata(&p->message, level);
+	problem_say(p, ": release 4.0 and later do not start, they need ");
+	level_put_metadata(&p->message, lowest);
+	problem_say(p, " or a later one");
+	problem_put_tool(p, "kafka-features.sh");
+	problem_command(p, " upgrade --metadata 3.9");
+	problem_next(p, "run Kafka 3.9 on all nodes, and raise it with the tools of 3.9");
+	problem_end(p, problem_always());
+	return KMETA_OK;
+}
+
+/* ---- the rows ---- */
+
+const struct problem_rule problem_BROKER_FENCED = {
+	.find = problems_brokers,
+	.cause = "The broker has stopped, its heartbeats do not reach the active controller, "
+		 "or it has just started and still reads the metadata log.",
+	.advice = "Start the broker; if it runs, look whether it reaches the controllers. If it "
+		  "is gone for good, reassign its partitions, and then run kafka-cluster.sh "
+		  "unregister.",
+};
+
+const struct problem_rule problem_BROKER_OF_ZOOKEEPER = {
+	.find = problems_brokers,
+	.cause = "The broker takes part in a migration, and still runs in ZooKeeper mode. The "
+		 "migration cannot be finished before it has left that mode.",
+	.advice = "Restart it as a broker of KRaft, with process.roles=broker and without the "
+		  "settings for ZooKeeper.",
+};
+
+const struct problem_rule problem_BROKER_SHUTTING_DOWN = {
+	.find = problems_brokers,
+	.cause = "The broker has asked for a controlled shutdown. The controller moves its "
+		 "leaders away, and then fences it.",
+	.advice = "Wait until it has stopped, and start it again.",
+};
+
+const struct problem_rule problem_VOTER_NOT_REGISTERED = {
+	.find = problems_voters,
+	.cause = "Controllers register from metadata.version 3.7-IV0 on. This voter has not "
+		 "run since then, or has an older release.",
+	.advice = "Start the controller, and see with kafka-metadata-quorum.sh describe "
+		  "--replication whether it fetches.",
+};
+
+const struct problem_rule problem_VOTER_UNREACHABLE = {
+	.find = problems_local_voters,
+	.cause = "The voter has advertised localhost, and the quorum has stored that address. "
+		 "Voters on other hosts reach themselves there, so the next election may fail.",
+	.advice = "Correct its advertised.listeners, and restart it while there is a leader.",
+};
+
+const struct problem_rule problem_CONTROLLER_NOT_READY = {
+	.find = problems_controllers,
+	.cause = "The controller runs without the settings for the migration, which waits for "
+		 "all controllers.",
+	.advice = "Set zookeeper.metadata.migration.enable and zookeeper.connect there, and "
+		  "restart it.",
+};
+
+const struct problem_rule problem_CONTROLLER_NO_VOTER = {
+	.find = problems_controllers,
+	.cause = "The controller has not been added to the quorum yet, or was removed from it. "
+		 "Its registration stays, and may hold a feature back.",
+	.advice = "If it is new, add it with kafka-metadata-quorum.sh add-controller. If it is "
+		  "gone for good, run kafka-cluster.sh unregister-controller, which needs "
+		  "metadata.version 4.4-IV2.",
+};
+
+const struct problem_rule problem_NO_MIGRATION = {
+	.find = problems_no_migration,
+	.cause =
+		"The first active controller decides whether the cluster is new or comes from ZooKeeper, and writes that into the log.",
+	.advice =
+		"Nothing, if the cluster is new. To migrate, empty all controllers, format them again, and start them with zookeeper.metadata.migration.enable=true.",
+};
+
+const struct problem_rule problem_MIGRATION_UNFINISHED = {
+	.find = problems_migration,
+	.cause = "The controller still copies from ZooKeeper, or writes every change there "
+		 "too. Kafka 4.0 and later cannot do that.",
+	.advice = "Restart all brokers as brokers of KRaft, and check that all topics were "
+		  "copied. Then restart the controllers without "
+		  "zookeeper.metadata.migration.enable; that is final.",
+};
+
+const struct problem_rule problem_LEVEL_UNSUPPORTED = {
+	.find = problems_levels,
+	.cause = "The node has registered with a release that is too old or too new for the "
+		 "cluster's level. It cannot run with this log.",
+	.advice = "Start the node with a release that supports the level, or unregister it if "
+		  "it is gone for good.",
+};
+
+const struct problem_rule problem_LEVEL_HELD_BACK = {
+	.find = problems_levels,
+	.cause = "Some nodes have registered with an older release. Kafka raises a feature "
+		 "only to a level that all registered nodes support.",
+	.advice = "Upgrade these nodes, and unregister those that are gone for good.",
+};
+
+const struct problem_rule problem_LEVEL_CAN_RISE = {
+	.find = problems_levels,
+	.cause = "The nodes were upgraded. Kafka does not raise metadata.version by itself.",
+	.advice = "Raise it with kafka-features.sh upgrade once you will not go back to an "
+		  "older release.",
+};
+
+const struct problem_rule problem_OLD_METADATA_VERSION = {
+	.find = problems_old_level,
+	.cause = "The cluster was formatted by an early release, and its metadata.version was "
+		 "never raised.",
+	.advice = "Run Kafka 3.9 on all nodes, and raise it with kafka-features.sh upgrade "
+		  "--metadata 3.9 before you install 4.0 or later.",
+};

@@ -1,0 +1,203 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/*
+ * problems_config.c: finds settings of missing topics and brokers, and settings that releases do
+ * not know.
+ */
+#include <stdlib.h>
+#include <string.h>
+
+#include "cluster/problems/problem.h"
+#include "cluster/state/settings.h"
+#include "core/base/buffer.h"
+#include "core/print/names.h"
+#include "core/record/decode.h"
+#include "core/record/kind.h"
+#include "core/record/releases.h"
+#include "core/record/settings.h"
+
+/* ---- settings of missing topics and brokers ---- */
+
+static bool has_node_named(const struct problems *p, struct kmeta_bytes resource)
+{
+	char text[16] = "";
+	char *end;
+	long long id;
+
+	if (!resource.size || resource.size >= sizeof(text))
+		return false;
+	memcpy(text, resource.data, resource.size);
+	id = strtoll(text, &end, 10);
+	return !*end && id >= 0 && id <= INT32_MAX &&
+	       (problem_broker(p, (int32_t)id) || image_has_controller(p->image, (int32_t)id));
+}
+
+static bool find_config(struct problems *p, const struct kmeta_entity *entity, void *context)
+{
+	const bool topic = p->code == KMETA_PROBLEM_CONFIG_WITHOUT_TOPIC;
+	const struct kmeta_bytes name = fields_bytes(entity->fields, "resourceName");
+
+	(void)context;
+	if (fields_integer(entity->fields, "resourceType", 0) !=
+	            (topic ? RESOURCE_TOPIC : RESOURCE_BROKER) ||
+	    !name.size ||
+	    (topic ? image_topic_named(p->image, name) != NULL : has_node_named(p, name)) ||
+	    !problem_begin(p))
+		return true;
+	kmeta_entity_path(&p->path, entity, 0);
+	problem_say(p, topic ? "there is no such topic; Kafka itself keeps such settings if a "
+	                       "topic was created and deleted at once"
+	                     : "no such broker is registered");
+	problem_put_own(p, "kmeta history", kmeta_buffer_bytes(&p->path));
+	problem_end(p, problem_since_item(p, KMETA_CONFIG, entity->key));
+	return true;
+}
+
+static enum kmeta_status problems_configs(struct problems *p)
+{
+	return p->image->is_partial ? KMETA_OK : problem_each(p, KMETA_CONFIG, find_config, NULL);
+}
+
+/* ---- unknown settings ---- */
+
+static void say_removed(struct problems *p, struct kmeta_bytes name, int last)
+{
+	problem_say(p, "%s was the last release with %.*s: Kafka %s and later ignore it",
+	            release_series(last), (int)name.size, (const char *)name.data,
+	            release_series(last + 1));
+}
+
+static void say_unknown(struct problems *p, struct kmeta_bytes name)
+{
+	const char *near = setting_near(name);
+
+	problem_say(p, "no known release has this setting");
+	if (near)
+		problem_say(p, "; did you mean %s?", near);
+}
+
+/* True if unknown settings are no problem: plugins and listeners of brokers have their own. */
+static bool may_be_unknown(int64_t resource)
+{
+	return resource != RESOURCE_TOPIC && resource != RESOURCE_GROUP &&
+	       resource != RESOURCE_CLIENT_METRICS;
+}
+
+static bool find_setting(struct problems *p, const struct kmeta_entity *entity, void *context)
+{
+	const int *oldest = context;
+	const bool wants_unknown = p->code == KMETA_PROBLEM_SETTING_UNKNOWN;
+	const int64_t resource = fields_integer(entity->fields, "resourceType", 0);
+	const struct kmeta_bytes name = fields_bytes(entity->fields, "name");
+	const int last = releases_range(releases_of_setting(resource, name)).last;
+	const bool is = last < 0 ? wants_unknown && !may_be_unknown(resource)
+	                         : last < KAFKA_NEWEST && wants_unknown == (last < *oldest);
+
+	if (!is || !problem_begin_for(p, (struct blame){ .kind = BLAME_SETTING, .name = name }))
+		return true;
+	kmeta_entity_path(&p->path, entity, 0);
+	if (last >= 0)
+		say_removed(p, name, last);
+	else
+		say_unknown(p, name);
+	if (last >= 0 && resource == RESOURCE_TOPIC && wants_unknown) {
+		problem_next(p, "nothing from Kafka 4.2.1 on, which drops the setting%s",
+		             *oldest > release_find("4.2") ? "" : "; before that, delete it");
+	}
+	if (!p->next.size || *oldest <= release_find("4.2"))
+		problem_put_alter(p,
+		                  (struct stored_setting){
+					  .type = resource,
+					  .resource = fields_bytes(entity->fields, "resourceName"),
+					  .name = name });
+	problem_end(p, problem_since_item(p, KMETA_CONFIG, entity->key));
+	return true;
+}
+
+static enum kmeta_status problems_settings(struct problems *p)
+{
+	const release_set running = releases_of_level(p->image->moment.level).unstable;
+	int oldest = running ? releases_range(running).first : KAFKA_NEWEST;
+
+	return problem_each(p, KMETA_CONFIG, find_setting, &oldest);
+}
+
+/* ---- the hold of a recovery ---- */
+
+struct held_topics {
+	int64_t count;
+	struct kmeta_buffer key; /* of a setting of the first */
+};
+
+static bool count_held_topic(struct problems *p, const struct kmeta_entity *entity, void *context)
+{
+	struct held_topics *held = context;
+	const struct kmeta_bytes topic =
+		kmeta_fields_find(entity->fields, "resourceName")->value.bytes;
+
+	if (fields_integer(entity->fields, "resourceType", 0) != RESOURCE_TOPIC ||
+	    !bytes_are(kmeta_fields_find(entity->fields, "name")->value.bytes, MOST_LAG_SETTING) ||
+	    !topic_is_held(p->image, topic))
+		return true;
+	if (!held->count++)
+		buffer_add(&held->key, entity->key.data, entity->key.size);
+	return true;
+}
+
+static enum kmeta_status problems_held(struct problems *p)
+{
+	struct held_topics held = { 0 };
+	const enum kmeta_status status = problem_each(p, KMETA_CONFIG, count_held_topic, &held);
+
+	p->key.failed |= held.key.failed;
+	if (status == KMETA_OK && held.count && problem_begin(p)) {
+		problem_say(p, "a recovery holds ");
+		names_put_count(&p->message, held.count, "topic", "topics");
+		problem_say(p, ", so disks grow: " RELEASE_FILE
+		               ", which kmeta snapshot wrote, releases the hold");
+		problem_put_own(p, "kmeta image", bytes_of("configs/topic/*/" MOST_LAG_SETTING));
+		problem_end(p, problem_since_item(p, KMETA_CONFIG, kmeta_buffer_bytes(&held.key)));
+	}
+	kmeta_buffer_release(&held.key);
+	return status;
+}
+
+/* ---- the rows ---- */
+
+const struct problem_rule problem_TOPICS_HELD = {
+	.find = problems_held,
+	.cause =
+		"kmeta-snapshot did not know the settings of these topics, and gave them values that keep all records.",
+	.advice =
+		"Read " RELEASE_FILE
+		" in the directory that it wrote, and run it. Without that file, set retention.ms, retention.bytes and " UNCLEAN_SETTING
+		" of each topic, and delete " LEAST_LAG_SETTING " and " MOST_LAG_SETTING ".",
+};
+
+const struct problem_rule problem_CONFIG_WITHOUT_TOPIC = {
+	.find = problems_configs,
+	.cause = "Kafka keeps such settings if a topic is created, configured and deleted "
+		 "while a node catches up.",
+	.advice = "Nothing, unless a topic of that name is created again: then check its "
+		  "settings.",
+};
+
+const struct problem_rule problem_CONFIG_WITHOUT_BROKER = {
+	.find = problems_configs,
+	.cause = "The broker was unregistered, or has not registered yet. Kafka keeps its "
+		 "settings, and a new broker with that id gets them.",
+	.advice = "Check them before you use the id again.",
+};
+
+const struct problem_rule problem_SETTING_UNKNOWN = {
+	.find = problems_settings,
+	.cause = "The name is misspelled, or an earlier release has stored the setting. It has "
+		 "no effect.",
+	.advice = "Delete it with kafka-configs.sh --alter --delete-config.",
+};
+
+const struct problem_rule problem_SETTING_REMOVED = {
+	.find = problems_settings,
+	.cause = "A later release has removed the setting, and ignores it.",
+	.advice = "Check that nothing relies on it, and delete it with kafka-configs.sh --alter "
+		  "--delete-config before the upgrade.",
+};

@@ -1,0 +1,172 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/*
+ * problems_log.c: finds problems of the log: an open transaction, the end of producer ids, missing
+ * checkpoints, the rate of NO_OP records, and storms of elections.
+ */
+#include "cluster/problems/problem.h"
+#include "core/base/buffer.h"
+#include "core/record/decode.h"
+
+static enum kmeta_status problems_transaction(struct problems *p)
+{
+	const int64_t offset = kmeta_image_open_transaction(p->image);
+
+	if (offset < 0 || !problem_begin(p))
+		return KMETA_OK;
+	problem_say(p, "a transaction is open since offset %lld: its records have no effect yet",
+	            (long long)offset);
+	problem_put_own(p, "kmeta dump", bytes_of(""));
+	problem_command(p, " --offset=%lld..", (long long)offset);
+	problem_end(p, (struct since_mark){ .offset = offset, .time = -1 });
+	return KMETA_OK;
+}
+
+static bool find_producer_ids(struct problems *p, const struct kmeta_entity *entity, void *context)
+{
+	enum { BLOCK = 1000, BLOCKS = 1000000000 };
+	const int64_t next = fields_integer(entity->fields, "nextProducerId", 0);
+
+	(void)context;
+	if (next <= INT64_MAX - (int64_t)BLOCK * BLOCKS || !problem_begin(p))
+		return true;
+	kmeta_entity_path(&p->path, entity, 0);
+	problem_say(p, "the next producer id is %lld: %lld are left", (long long)next,
+	            (long long)(INT64_MAX - next));
+	problem_put_own(p, "kmeta history", bytes_of("producer-ids"));
+	problem_end(p, problem_always());
+	return true;
+}
+
+static enum kmeta_status problems_producer_ids(struct problems *p)
+{
+	return problem_each(p, KMETA_PRODUCER_IDS, find_producer_ids, NULL);
+}
+
+/*
+ * A controller writes a checkpoint after metadata.log.max.record.bytes.between.snapshots, 20 MiB
+ * unless it is set, and from release 3.5 on after an hour. Report it only after far more than that.
+ */
+enum {
+	MANY_BYTES = 3 * (20 << 20),
+	LONG_MILLISECONDS = 25 * 60 * 60 * 1000,
+	HOUR_MILLISECONDS = 60 * 60 * 1000,
+	FIRST_HOURLY_LEVEL = 9 /* 3.5-IV0 */
+};
+
+static enum kmeta_status problems_checkpoints(struct problems *p)
+{
+	const struct kmeta_moment *base = &p->image->base, *now = &p->image->moment;
+	/* Kafka counts the hour from its start. */
+	const int64_t since =
+		base->timestamp > p->image->resumed_time ? base->timestamp : p->image->resumed_time;
+	const bool old = base->timestamp >= 0 && now->level >= FIRST_HOURLY_LEVEL &&
+	                 now->timestamp - since >= LONG_MILLISECONDS &&
+	                 now->end_offset > base->end_offset;
+
+	if (!p->options.checkpoints || p->image->is_partial ||
+	    (p->image->base_bytes < MANY_BYTES && !old) || !problem_begin(p))
+		return KMETA_OK;
+	if (base->end_offset)
+		problem_say(p,
+		            "the newest checkpoint is that @%lld: ", (long long)base->end_offset);
+	else
+		problem_say(p, "there is no checkpoint: ");
+	problem_say(p, "%lld records and %lld MiB follow it",
+	            (long long)(now->end_offset - base->end_offset),
+	            (long long)(p->image->base_bytes >> 20));
+	if (base->timestamp >= 0)
+		problem_say(p, ", %lld hours",
+		            (long long)((now->timestamp - base->timestamp) / HOUR_MILLISECONDS));
+	problem_say(p, "; by default, Kafka writes one after 20 MiB, and each hour from 3.5 on");
+	problem_put_own(p, "kmeta verify", bytes_of("--utc"));
+	problem_end(p, (struct since_mark){ .offset = base->end_offset, .time = base->timestamp });
+	return KMETA_OK;
+}
+
+/*
+ * An idle controller writes a NO_OP after metadata.max.idle.interval.ms, 500 unless it is set, from
+ * metadata.version 3.3-IV1 on (KIP-835).
+ */
+enum { USUAL_NO_OPS = 2, MANY_NO_OPS = 2 * USUAL_NO_OPS, LONG_ENOUGH = 60 * 1000, SECOND = 1000 };
+
+static enum kmeta_status problems_no_ops(struct problems *p)
+{
+	const struct since_no_ops *seen = p->since ? since_no_ops(p->since) : NULL;
+	const int64_t span = seen ? seen->last.time - seen->first.time : 0;
+	const bool often = span >= LONG_ENOUGH && seen->count > span / SECOND * MANY_NO_OPS;
+
+	if (!seen || (!often && seen->silence < LONG_ENOUGH) || !problem_begin(p))
+		return KMETA_OK;
+	if (often)
+		problem_say(p,
+		            "%lld NO_OP records a second, where %d are usual: "
+		            "metadata.max.idle.interval.ms is far below 500",
+		            (long long)(seen->count / (span / SECOND)), USUAL_NO_OPS);
+	else
+		problem_say(
+			p,
+			"there was no record for %lld s after offset %lld, instead of a NO_OP each "
+			"half second: metadata.max.idle.interval.ms is 0 or large, or the active "
+			"controller was blocked",
+			(long long)(seen->silence / SECOND),
+			(long long)seen->before_silence.offset);
+	problem_put_own(p, "kmeta stat", (struct kmeta_bytes){ 0 });
+	problem_end(p, often ? seen->first : seen->before_silence);
+	return KMETA_OK;
+}
+
+static enum kmeta_status problems_storm(struct problems *p)
+{
+	const struct election_run *run = &p->image->elections;
+
+	if (!problems_have_storm(p) || !problem_begin(p))
+		return KMETA_OK;
+	problem_say(p, "%lld elections of a controller in %lld s", (long long)run->count,
+	            (long long)((run->last_time - run->first_time) / SECOND));
+	problem_next(p, "find in the controllers' output why they resign");
+	problem_put_own(p, "kmeta history --leaders", (struct kmeta_bytes){ 0 });
+	problem_end(p, (struct since_mark){ run->first_offset, run->first_time });
+	return KMETA_OK;
+}
+
+/* ---- the rows ---- */
+
+const struct problem_rule problem_OPEN_TRANSACTION = {
+	.find = problems_transaction,
+	.cause = "The state ends inside a change of several batches. The controller was still "
+		 "writing it, or has lost its leadership; the next active controller aborts "
+		 "it.",
+	.advice = "Look at a later state. If the quorum has no leader, start its voters.",
+};
+
+const struct problem_rule problem_PRODUCER_IDS_END = {
+	.find = problems_producer_ids,
+	.cause = "Brokers take producer ids in blocks of 1000, which does not use them up. A "
+		 "record has set the next id far too high.",
+	.advice = "Find that record with kmeta history INPUT producer-ids.",
+};
+
+const struct problem_rule problem_CHECKPOINTS_STOPPED = {
+	.find = problems_checkpoints,
+	.cause = "The node cannot write checkpoints, or "
+		 "metadata.log.max.record.bytes.between.snapshots and "
+		 "metadata.log.max.snapshot.interval.ms are far above their defaults. The log "
+		 "grows, and each start takes longer.",
+	.advice = "Look at these settings, at the free space, and at the server's output. "
+		  "kmeta verify shows whether a record stops the node's loader.",
+};
+
+const struct problem_rule problem_NO_OP_RATE = {
+	.find = problems_no_ops,
+	.cause = "metadata.max.idle.interval.ms is far from its default of 500, or the active "
+		 "controller was blocked.",
+	.advice = "Look at that setting, and at pauses of the active controller at that time.",
+};
+
+const struct problem_rule problem_ELECTION_STORM = {
+	.find = problems_storm,
+	.cause = "The voters do not reach each other in time, or the active controller fails at "
+		 "a request, such as the registration of a broker, and resigns each time.",
+	.advice = "Look for \"Renouncing leadership\" and the exception before it in the "
+		  "controllers' output. Keep a broker down whose start sets it off.",
+};

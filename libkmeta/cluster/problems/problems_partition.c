@@ -1,0 +1,902 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/*
+ * problems_partition.c: finds problems of partitions. One pass notes which partitions have any.
+ * Makes text only for those that the caller gets.
+ */
+#include <stdlib.h>
+
+#include "cluster/problems/problem.h"
+#include "cluster/state/expect.h"
+#include "cluster/state/health.h"
+#include "cluster/state/settings.h"
+#include "cluster/state/walk.h"
+#include "core/base/buffer.h"
+#include "core/base/finding.h"
+#include "core/base/wire.h"
+#include "core/print/scalar.h"
+#include "core/record/kind.h"
+
+enum { NUMBER = 4, RECOVERING = 1 };
+
+/* Only a hostile log has more, and each costs a search in another list. */
+enum { MOST_REPLICAS = 64 };
+
+/* A reassignment without any change for this long is stuck. */
+enum { STUCK_MILLISECONDS = 10 * 60 * 1000 };
+
+struct suspect {
+	const struct partition *partition;
+	struct partition_state state;
+	struct partition_room room;
+	const struct since_partition *known; /* NULL: it did not change, or nothing was watched */
+	unsigned health;
+	bool lacks_broker, lacks_directory; /* for any replica */
+};
+
+/* ---- replicas ---- */
+
+static bool lacks_directory(const struct problems *p, const struct partition_state *state,
+                            size_t replica)
+{
+	const struct kmeta_bytes directories = state->arrays[PARTITION_DIRECTORIES];
+	const struct problem_broker *broker =
+		problem_broker(p, wire_at32(state->arrays[PARTITION_REPLICAS], replica));
+
+	return broker && (replica + 1) * IMAGE_ID <= directories.size &&
+	       !health_has_directory(broker->directories, directories.data + replica * IMAGE_ID);
+}
+
+static bool waits_for_offline(const struct problems *p, struct kmeta_bytes adding)
+{
+	for (size_t i = 0; i < adding.size / NUMBER; i++)
+		if (!problem_is_online(p, wire_at32(adding, i)) &&
+		    (!p->image->is_partial || problem_broker(p, wire_at32(adding, i))))
+			return true;
+	return false;
+}
+
+/* ---- tests ---- */
+
+static bool has_no_leader(const struct problems *p, const struct suspect *s)
+{
+	(void)p;
+	return s->health & HEALTH_LEADERLESS;
+}
+
+/* In a partial state, an unknown broker may be online. */
+static bool has_offline_leader(const struct problems *p, const struct suspect *s)
+{
+	return !p->image->is_partial && !problem_is_online(p, s->partition->leader);
+}
+
+static bool has_small_isr(const struct problems *p, const struct suspect *s)
+{
+	(void)p;
+	return s->health & HEALTH_UNDER_MIN_ISR;
+}
+
+static bool has_replica_out_of_sync(const struct problems *p, const struct suspect *s)
+{
+	(void)p;
+	return s->health & HEALTH_UNDER_REPLICATED;
+}
+
+static bool has_replica_without_broker(const struct problems *p, const struct suspect *s)
+{
+	(void)p;
+	return s->lacks_broker;
+}
+
+static bool has_replica_without_directory(const struct problems *p, const struct suspect *s)
+{
+	(void)p;
+	return s->lacks_directory;
+}
+
+static bool has_stuck_reassignment(const struct problems *p, const struct suspect *s)
+{
+	int64_t moved;
+
+	if (!(s->health & HEALTH_REASSIGNING))
+		return false;
+	moved = p->since ? since_begin(p->since).time : -1;
+	if (s->known && s->known->moved.offset != SINCE_BEFORE)
+		moved = s->known->moved.time;
+	return waits_for_offline(p, s->state.arrays[PARTITION_ADDING]) ||
+	       (moved >= 0 && p->image->moment.timestamp - moved >= STUCK_MILLISECONDS);
+}
+
+static bool has_moving_reassignment(const struct problems *p, const struct suspect *s)
+{
+	return s->health & HEALTH_REASSIGNING && !has_stuck_reassignment(p, s);
+}
+
+static bool has_unclean_election(const struct problems *p, const struct suspect *s)
+{
+	(void)p;
+	return s->state.recovery_state == RECOVERING || (s->known && s->known->unclean);
+}
+
+/* A directory that was only offline, or not mounted, comes back with its records. */
+static bool is_lasting_loss(const struct problems *p, const struct suspect *s,
+                            const struct since_loss *loss)
+{
+	const struct problem_broker *broker = loss ? problem_broker(p, loss->broker) : NULL;
+
+	return loss && !(broker && wire_has(broker->directories, loss->directory, IMAGE_ID) &&
+	                 wire_has(directory_of_replica(&s->state, loss->broker), loss->directory,
+	                          IMAGE_ID));
+}
+
+/* What can still be prevented comes first. NULL: there is none. */
+static const struct since_loss *loss_of_suspect(const struct problems *p, const struct suspect *s)
+{
+	if (s->known && is_lasting_loss(p, s, s->known->candidate))
+		return s->known->candidate;
+	return s->known && is_lasting_loss(p, s, s->known->lost) ? s->known->lost : NULL;
+}
+
+static bool has_lost_records(const struct problems *p, const struct suspect *s)
+{
+	return loss_of_suspect(p, s);
+}
+
+static bool has_one_replica(const struct problems *p, const struct suspect *s)
+{
+	(void)p;
+	return s->partition->counts[PARTITION_REPLICAS] == 1;
+}
+
+/* True if the only replica is back after a crash, with its records. */
+static bool is_only_replica_back(const struct problems *p, const struct suspect *s)
+{
+	if (has_lost_records(p, s))
+		return false;
+	if (s->known && s->known->unclean)
+		return s->known->unclean->kind == RECORDS_OF_ONLY_REPLICA;
+	/* The election was not watched. Only such a partition stays "recovering" for long. */
+	return has_one_replica(p, s) && !broker_has_lost_directory(p->image, s->state.leader);
+}
+
+/* ---- messages ---- */
+
+static void put_ids(struct problems *p, const char *name, struct kmeta_bytes ids)
+{
+	problem_say(p, "%s [", name);
+	for (size_t i = 0; i < ids.size / NUMBER; i++)
+		problem_say(p, "%s%d", i ? "," : "", wire_at32(ids, i));
+	problem_say(p, "]");
+}
+
+/* True if the broker has the log directory of its replica. */
+static bool has_directory(const struct problems *p, const struct partition_state *state, int32_t id)
+{
+	for (size_t i = 0; i < state->arrays[PARTITION_REPLICAS].size / NUMBER; i++)
+		if (wire_at32(state->arrays[PARTITION_REPLICAS], i) == id)
+			return !lacks_directory(p, state, i);
+	return true;
+}
+
+static bool is_usable(const struct problems *p, const struct partition_state *state, int32_t id)
+{
+	return problem_is_online(p, id) && !problem_broker(p, id)->shutting_down &&
+	       has_directory(p, state, id);
+}
+
+/* Appends the brokers of a list that may become leader. Returns their number so far. */
+static size_t put_candidates(struct problems *p, const struct partition_state *state,
+                             enum partition_array array, const char *from, size_t count)
+{
+	const struct kmeta_bytes ids = state->arrays[array];
+
+	for (size_t i = 0; i < ids.size / NUMBER; i++, count++)
+		problem_say(p, "%sbroker %d (%s, %s%s)", count ? ", " : "", wire_at32(ids, i), from,
+		            problem_standing(p, wire_at32(ids, i)),
+		            has_directory(p, state, wire_at32(ids, i)) ? ""
+		                                                       : ", its directory is lost");
+	return count;
+}
+
+/* The list from which Kafka would elect. */
+static enum partition_array candidates_of(const struct partition_state *state)
+{
+	return state->arrays[PARTITION_ISR].size   ? PARTITION_ISR
+	       : state->arrays[PARTITION_ELR].size ? PARTITION_ELR
+	                                           : PARTITION_LAST_KNOWN_ELR;
+}
+
+static bool any_usable(const struct problems *p, const struct partition_state *state,
+                       enum partition_array array)
+{
+	const struct kmeta_bytes ids = state->arrays[array];
+
+	for (size_t i = 0; i < ids.size / NUMBER; i++)
+		if (is_usable(p, state, wire_at32(ids, i)))
+			return true;
+	return false;
+}
+
+/*
+ * Appends the replicas that are online but not in the ISR. They can become leader only by an
+ * unclean election.
+ */
+static void put_unclean_candidates(struct problems *p, const struct partition_state *state)
+{
+	const struct kmeta_bytes replicas = state->arrays[PARTITION_REPLICAS];
+	size_t count = 0;
+
+	for (size_t i = 0; i < replicas.size / NUMBER; i++) {
+		const int32_t id = wire_at32(replicas, i);
+
+		if (!is_usable(p, state, id) || wire_has32(state->arrays[PARTITION_ISR], id) ||
+		    wire_has32(state->arrays[PARTITION_ELR], id))
+			continue;
+		problem_say(p, "%s%d", count++ ? ", " : "; unclean, with loss of records: broker ",
+		            id);
+	}
+}
+
+static struct kmeta_bytes problem_path(struct problems *p)
+{
+	return kmeta_buffer_bytes(&p->path);
+}
+
+/*
+ * Kafka elects a replica as soon as its broker is unfenced, unless its directory is missing. So one
+ * that could lead but does not has come to another directory, and may be empty.
+ */
+static bool is_passed_over(const struct problems *p, const struct suspect *s)
+{
+	return s->health & HEALTH_LEADERLESS && any_usable(p, &s->state, candidates_of(&s->state));
+}
+
+/* Only a registration after a crash, or with a new disk, takes the last leader out of the ELR. */
+static bool has_last_leader_returned(const struct suspect *s)
+{
+	const struct kmeta_bytes last = s->state.arrays[PARTITION_LAST_KNOWN_ELR];
+
+	return s->health & HEALTH_LEADERLESS && last.size &&
+	       s->partition->counts[PARTITION_REPLICAS] > 1 &&
+	       !wire_has32(s->state.arrays[PARTITION_ELR], wire_at32(last, 0));
+}
+
+/* A broker that has run since the loss has followed already, and has nothing left to drop. */
+static bool has_replica_from_before(const struct problems *p, const struct suspect *s,
+                                    int32_t empty, int64_t time)
+{
+	const struct kmeta_bytes replicas = s->state.arrays[PARTITION_REPLICAS];
+
+	for (size_t i = 0; i < replicas.size / NUMBER; i++) {
+		const struct problem_broker *other = problem_broker(p, wire_at32(replicas, i));
+
+		if (wire_at32(replicas, i) != empty &&
+		    (s->health & HEALTH_LEADERLESS || !other ||
+		     (other->fenced && other->fenced_time <= time)))
+			return replica_may_lead(s->partition, empty);
+	}
+	return false;
+}
+
+/*
+ * The first two signs outlast a checkpoint. Without a watcher, only the broker is known, and not
+ * its replicas.
+ */
+static bool may_follow_empty_replica(const struct problems *p, const struct suspect *s)
+{
+	const struct kmeta_bytes replicas = s->state.arrays[PARTITION_REPLICAS];
+	const struct since_loss *loss = loss_of_suspect(p, s);
+
+	if (is_passed_over(p, s) || has_last_leader_returned(s))
+		return true;
+	for (size_t i = 0;
+	     !p->since && s->health && i < replicas.size / NUMBER && i < MOST_REPLICAS; i++) {
+		const int32_t id = wire_at32(replicas, i);
+		const struct item *broker = image_node(p->image, KMETA_BROKER, id);
+
+		if (broker && broker->has_lost_directory &&
+		    has_replica_from_before(p, s, id, broker->loss_time))
+			return true;
+	}
+	return loss && loss->kind == RECORDS_OF_EMPTY_BROKER &&
+	       has_replica_from_before(p, s, loss->broker, loss->at.time);
+}
+
+static void say_no_leader(struct problems *p, const struct suspect *s)
+{
+	const struct kmeta_bytes isr = s->state.arrays[PARTITION_ISR],
+				 elr = s->state.arrays[PARTITION_ELR],
+				 last = s->state.arrays[PARTITION_LAST_KNOWN_ELR];
+
+	problem_say(p, "no leader; ");
+	if (isr.size || elr.size) {
+		problem_say(p, "may lead: ");
+		put_candidates(p, &s->state, PARTITION_ELR, "ELR",
+		               put_candidates(p, &s->state, PARTITION_ISR, "ISR", 0));
+	} else if (last.size) {
+		problem_say(p, "no replica is sure to have all records; led last: ");
+		put_candidates(p, &s->state, PARTITION_LAST_KNOWN_ELR, "last known ELR", 0);
+	} else {
+		problem_say(p, "ISR and ELR are empty: no replica is sure to have all records");
+	}
+	if (is_passed_over(p, s)) {
+		problem_say(p, "; Kafka has passed it over, so its replica may be empty");
+		problem_next(
+			p, "elect no replica before you have seen that its folder has the records");
+	} else {
+		put_unclean_candidates(p, &s->state);
+	}
+	problem_put_own(p, "kmeta history", problem_path(p));
+}
+
+static void say_leader_offline(struct problems *p, const struct suspect *s)
+{
+	problem_say(p, "its leader, broker %d, is %s; ", s->partition->leader,
+	            problem_standing(p, s->partition->leader));
+	put_ids(p, "ISR", s->state.arrays[PARTITION_ISR]);
+	problem_put_own(p, "kmeta history", problem_path(p));
+}
+
+/* "ISR [11] of replicas [11,12]; out of sync: broker 12 (fenced)" */
+static void say_isr(struct problems *p, const struct partition_state *state)
+{
+	const struct kmeta_bytes replicas = state->arrays[PARTITION_REPLICAS],
+				 isr = state->arrays[PARTITION_ISR];
+	size_t count = 0;
+
+	put_ids(p, "ISR", isr);
+	put_ids(p, " of replicas", replicas);
+	for (size_t i = 0; i < replicas.size / NUMBER; i++)
+		if (!wire_has32(isr, wire_at32(replicas, i)))
+			problem_say(p, "%sbroker %d (%s)",
+			            count++ ? ", " : "; out of sync: ", wire_at32(replicas, i),
+			            problem_standing(p, wire_at32(replicas, i)));
+}
+
+static void say_under_min_isr(struct problems *p, const struct suspect *s)
+{
+	problem_say(p, "min.insync.replicas is %lld; ",
+	            (long long)health_setting(p->image, s->partition));
+	say_isr(p, &s->state);
+	problem_put_own(p, "kmeta history", problem_path(p));
+}
+
+static void say_under_replicated(struct problems *p, const struct suspect *s)
+{
+	say_isr(p, &s->state);
+	problem_put_own(p, "kmeta history", problem_path(p));
+}
+
+/* Says since when the broker is missing: it was unregistered, or never registered in this log. */
+static void say_missing_broker(struct problems *p, int32_t id)
+{
+	const struct since_mark gone = problem_since_broker(p, id);
+
+	problem_say(p, "broker %d ", id);
+	if (gone.offset >= 0)
+		problem_say(p, "was unregistered at offset %lld", (long long)gone.offset);
+	else if (p->since && since_begin(p->since).offset == 0)
+		problem_say(p, "was never registered");
+	else
+		problem_say(p, "is not registered");
+}
+
+static void say_replica_without_broker(struct problems *p, const struct suspect *s)
+{
+	const struct kmeta_bytes replicas = s->state.arrays[PARTITION_REPLICAS];
+	size_t count = 0;
+
+	put_ids(p, "replicas", replicas);
+	for (size_t i = 0; i < replicas.size / NUMBER; i++) {
+		if (problem_broker(p, wire_at32(replicas, i)))
+			continue;
+		problem_say(p, count++ ? ", " : ": ");
+		say_missing_broker(p, wire_at32(replicas, i));
+	}
+	problem_put_own(p, "kmeta history", problem_path(p));
+}
+
+static void say_replica_without_directory(struct problems *p, const struct suspect *s)
+{
+	size_t count = 0;
+
+	for (size_t i = 0; i < s->state.arrays[PARTITION_REPLICAS].size / NUMBER; i++) {
+		const int32_t id = wire_at32(s->state.arrays[PARTITION_REPLICAS], i);
+		const uint8_t *directory;
+		char uuid[UUID_TEXT + 1] = "";
+
+		if (!lacks_directory(p, &s->state, i))
+			continue;
+		directory = s->state.arrays[PARTITION_DIRECTORIES].data + i * IMAGE_ID;
+		*uuid_print(uuid, directory) = '\0';
+		if (!wire_get64(directory) && wire_get64(directory + 8) == DIRECTORY_LOST)
+			problem_say(p, "%sthe directory of the replica on broker %d is lost",
+			            count++ ? "; " : "", id);
+		else
+			problem_say(p, "%sbroker %d has no directory %s", count++ ? "; " : "", id,
+			            uuid);
+	}
+	problem_put_tool(p, "kafka-log-dirs.sh");
+	problem_command(p, " --describe");
+}
+
+static void say_reassignment(struct problems *p, const struct suspect *s)
+{
+	const struct kmeta_bytes adding = s->state.arrays[PARTITION_ADDING],
+				 removing = s->state.arrays[PARTITION_REMOVING];
+
+	if (adding.size)
+		put_ids(p, "adds", adding);
+	if (removing.size)
+		put_ids(p, adding.size ? ", removes" : "removes", removing);
+	for (size_t i = 0; i < adding.size / NUMBER; i++)
+		if (!problem_is_online(p, wire_at32(adding, i)))
+			problem_say(p, "; broker %d is %s", wire_at32(adding, i),
+			            problem_standing(p, wire_at32(adding, i)));
+	if (s->known && s->known->moved.offset != SINCE_BEFORE) {
+		problem_say(p, "; moved last at offset %lld", (long long)s->known->moved.offset);
+	}
+	problem_put_tool(p, "kafka-reassign-partitions.sh");
+	problem_command(p, " --list");
+}
+
+static void put_lost_records(struct problems *p, const struct since_loss *loss,
+                             enum record_loss kind)
+{
+	problem_say(p, "broker %d ", loss->broker);
+	if (kind == RECORDS_OF_EMPTY_BROKER) {
+		problem_say(
+			p,
+			"was the last in sync, and came back without the log directory of this replica: its records are lost");
+	} else if (record_loss_is_return(kind)) {
+		problem_say(
+			p,
+			"was the %s, and is back after what Kafka takes for a crash: it may lack records that it "
+			"had not flushed",
+			kind == RECORDS_OF_ONLY_REPLICA ? "only replica" : "last leader");
+	} else {
+		problem_say(p, "%s although it was not in sync; the ISR was [",
+		            kind == RECORDS_OF_STALE_ISR ? "became the ISR" : "was elected");
+		for (size_t i = 0; i < loss->isr_count; i++)
+			problem_say(p, "%s%d", i ? "," : "", loss->isr[i]);
+		problem_say(p, "]: records of other replicas may be lost");
+	}
+}
+
+static void say_unclean(struct problems *p, const struct suspect *s)
+{
+	const struct since_loss *unclean = s->known ? s->known->unclean : NULL;
+
+	if (unclean) {
+		put_lost_records(p, unclean,
+		                 has_lost_records(p, s) ? RECORDS_OF_UNCLEAN_LEADER
+		                                        : unclean->kind);
+		if (s->state.recovery_state == RECOVERING)
+			problem_say(p, "; it is still recovering");
+	} else {
+		problem_say(p, "it is still recovering from the election of a leader that was not "
+		               "in sync: records may be lost");
+	}
+	problem_next(p, "see when it happened, and check the topic for lost records");
+	problem_put_own(p, "kmeta history --unclean", problem_path(p));
+}
+
+static void say_records_lost(struct problems *p, const struct suspect *s)
+{
+	const struct since_loss *loss = loss_of_suspect(p, s);
+
+	if (loss == s->known->candidate) {
+		problem_say(
+			p,
+			"broker %d came back without the log directory of this replica, so it is empty: if Kafka elects it, the records are lost",
+			loss->broker);
+		problem_next(
+			p,
+			"stop broker %d before another replica starts, and follow " EMPTY_LEADER_HELP,
+			loss->broker);
+		return;
+	}
+	put_lost_records(p, loss, loss->kind);
+	problem_next(
+		p,
+		"keep the partition's folders of all replicas, and check the topic for lost records");
+	problem_put_own(p, "kmeta history", problem_path(p));
+}
+
+/* ---- since when ---- */
+
+static struct since_mark later_of(struct since_mark a, struct since_mark b)
+{
+	return a.offset >= b.offset ? a : b;
+}
+
+static struct since_mark since_config(struct problems *p, int64_t type, struct kmeta_bytes resource)
+{
+	p->key.size = 0;
+	image_key_number(&p->key, type);
+	image_key_text(&p->key, resource);
+	image_key_text(&p->key, bytes_of(MIN_ISR_SETTING));
+	return p->key.failed ? problem_always()
+	                     : problem_since_item(p, KMETA_CONFIG, kmeta_buffer_bytes(&p->key));
+}
+
+static struct since_mark since_trouble(const struct suspect *s, size_t trouble)
+{
+	return s->known ? s->known->marks[trouble] : (struct since_mark){ .offset = SINCE_BEFORE };
+}
+
+static struct since_mark since_no_leader(struct problems *p, const struct suspect *s)
+{
+	(void)p;
+	return since_trouble(s, TROUBLE_LEADERLESS);
+}
+
+static struct since_mark since_leader_offline(struct problems *p, const struct suspect *s)
+{
+	return problem_since_broker(p, s->partition->leader);
+}
+
+/* The later of two changes: the ISR became too small, or the minimum was raised. */
+static struct since_mark since_under_min(struct problems *p, const struct suspect *s)
+{
+	const struct topic *topic = s->partition->topic;
+	const size_t size = health_min_isr(health_setting(p->image, s->partition),
+	                                   s->partition->counts[PARTITION_REPLICAS]);
+	const struct since_mark isr =
+		since_trouble(s, size <= 3 ? TROUBLE_NO_ISR + size - 1 : TROUBLE_UNDER_REPLICATED);
+	struct since_mark raised;
+	struct setting_value value;
+
+	if (!s->known)
+		return isr;
+	raised = since_config(p, RESOURCE_TOPIC, topic_name(topic));
+	setting_in_effect(scope_of_cluster(p->image, NULL), topic_name(topic), MIN_ISR_SETTING,
+	                  &value);
+	if (value.source != SOURCE_TOPIC)
+		raised = later_of(raised, since_config(p, RESOURCE_BROKER, bytes_of("")));
+	return later_of(isr, raised);
+}
+
+static struct since_mark since_under_replicated(struct problems *p, const struct suspect *s)
+{
+	(void)p;
+	return since_trouble(s, TROUBLE_UNDER_REPLICATED);
+}
+
+static struct since_mark since_reassigning(struct problems *p, const struct suspect *s)
+{
+	(void)p;
+	return since_trouble(s, TROUBLE_REASSIGNING);
+}
+
+static struct since_mark since_unclean(struct problems *p, const struct suspect *s)
+{
+	(void)p;
+	return s->known && s->known->unclean ? s->known->unclean->at
+	                                     : (struct since_mark){ .offset = SINCE_BEFORE };
+}
+
+static struct since_mark since_lost(struct problems *p, const struct suspect *s)
+{
+	return loss_of_suspect(p, s)->at;
+}
+
+/* ---- causes ---- */
+
+static struct blame blame_replica(const struct problems *p, const struct partition_state *state,
+                                  size_t replica)
+{
+	const int32_t id = wire_at32(state->arrays[PARTITION_REPLICAS], replica);
+	const struct problem_broker *broker = problem_broker(p, id);
+
+	if (!broker && p->image->is_partial)
+		return (struct blame){ .kind = BLAME_CODE };
+	if (!broker || lacks_directory(p, state, replica))
+		return (struct blame){ .kind = broker ? BLAME_DIRECTORY : BLAME_UNREGISTERED,
+			               .id = id };
+	return broker->fenced || broker->shutting_down
+	               ? broker->if_down
+	               : (struct blame){ .kind = BLAME_LAG, .id = id };
+}
+
+static bool awaits_candidate(const struct suspect *s, struct blame replica)
+{
+	return replica.kind != BLAME_LAG &&
+	       wire_has32(s->state.arrays[candidates_of(&s->state)], replica.id);
+}
+
+static bool awaits_leader(const struct suspect *s, struct blame replica)
+{
+	return replica.id == s->state.leader;
+}
+
+static bool awaits_sync(const struct suspect *s, struct blame replica)
+{
+	return !wire_has32(s->state.arrays[PARTITION_ISR], replica.id);
+}
+
+static bool awaits_broker(const struct suspect *s, struct blame replica)
+{
+	(void)s;
+	return replica.kind == BLAME_UNREGISTERED;
+}
+
+static bool awaits_directory(const struct suspect *s, struct blame replica)
+{
+	(void)s;
+	return replica.kind == BLAME_DIRECTORY;
+}
+
+static bool awaits_addition(const struct suspect *s, struct blame replica)
+{
+	return wire_has32(s->state.arrays[PARTITION_ADDING], replica.id) && awaits_sync(s, replica);
+}
+
+static struct blame blame_partition(const struct problems *p, const struct suspect *s)
+{
+	const struct problem_rule *rule = p->rules[p->code];
+	const struct kmeta_bytes replicas = s->state.arrays[PARTITION_REPLICAS];
+	struct blame best = { .kind = BLAME_CODE };
+
+	for (size_t i = 0; rule->awaits && i < replicas.size / NUMBER && i < MOST_REPLICAS; i++) {
+		const struct blame blame = blame_replica(p, &s->state, i);
+		/* The blame of a rack has the id of its first broker. */
+		const struct blame replica = { .kind = blame.kind, .id = wire_at32(replicas, i) };
+
+		if (blame.kind > best.kind && rule->awaits(s, replica))
+			best = blame;
+	}
+	return best;
+}
+
+/* ---- the rows ---- */
+
+const struct problem_rule problem_NO_LEADER = {
+	.has = has_no_leader,
+	.say = say_no_leader,
+	.since = since_no_leader,
+	.awaits = awaits_candidate,
+	.one = "has no leader",
+	.many = "have no leader",
+	.is_of_isr = true,
+	.is_of_only_replica = has_one_replica,
+	.cause = "All replicas that are sure to have every record are on brokers that are "
+		 "down, or in log directories that are lost. Kafka waits for one of them.",
+	.advice =
+		"Start one of the brokers that may lead, with its old disk; if one has a new disk, first read kmeta help recovery. Only if none "
+		"comes back, elect another replica with kafka-leader-election.sh "
+		"--election-type unclean: that loses the records it lacks.",
+};
+
+const struct problem_rule problem_LEADER_OFFLINE = {
+	.has = has_offline_leader,
+	.say = say_leader_offline,
+	.since = since_leader_offline,
+	.awaits = awaits_leader,
+	.one = "has an offline leader",
+	.many = "have an offline leader",
+	.is_of_isr = true,
+	.cause = "The controller moves leaders away when it fences or unregisters a broker. "
+		 "The state is from the middle of that change, or the change did not reach "
+		 "this partition.",
+	.advice = "Look at a later state. If the leader stays, start its broker.",
+};
+
+const struct problem_rule problem_UNDER_MIN_ISR = {
+	.has = has_small_isr,
+	.say = say_under_min_isr,
+	.since = since_under_min,
+	.awaits = awaits_sync,
+	.one = "is below min.insync.replicas",
+	.many = "are below min.insync.replicas",
+	.is_of_isr = true,
+	.cause = "Replicas have left the ISR because their brokers are down or behind, or the "
+		 "minimum was raised. The leader refuses records with acks=all until enough "
+		 "are back.",
+	.advice = "Start the brokers that are out of sync, and wait until they have caught up. "
+		  "A lower min.insync.replicas lets producers go on, with fewer copies of what "
+		  "they write.",
+};
+
+const struct problem_rule problem_UNDER_REPLICATED = {
+	.has = has_replica_out_of_sync,
+	.say = say_under_replicated,
+	.since = since_under_replicated,
+	.awaits = awaits_sync,
+	.one = "is under-replicated",
+	.many = "are under-replicated",
+	.is_of_isr = true,
+	.cause = "A replica has left the ISR because its broker is down, or has not fetched in "
+		 "time. The partition works, with fewer copies.",
+	.advice = "Start the broker. If it runs and does not catch up, look at its disk, "
+		  "network and throttles. Restart no other broker until then.",
+};
+
+const struct problem_rule problem_REPLICA_WITHOUT_BROKER = {
+	.has = has_replica_without_broker,
+	.say = say_replica_without_broker,
+	.awaits = awaits_broker,
+	.one = "has a replica on an unregistered broker",
+	.many = "have a replica on an unregistered broker",
+	.cause = "The broker was unregistered before its partitions were moved, or it has "
+		 "never registered. Kafka does not replace the replica by itself.",
+	.advice = "Start the broker with its old disk, or move the replica with "
+		  "kafka-reassign-partitions.sh.",
+};
+
+const struct problem_rule problem_REPLICA_WITHOUT_DIRECTORY = {
+	.has = has_replica_without_directory,
+	.say = say_replica_without_directory,
+	.awaits = awaits_directory,
+	.one = "has a replica in a lost log directory",
+	.many = "have a replica in a lost log directory",
+	.cause = "The log directory has failed, was replaced, or is no longer in log.dirs. The "
+		 "replica cannot lead or follow.",
+	.advice = "Bring the directory back and restart the broker, or move the replica with "
+		  "kafka-reassign-partitions.sh.",
+};
+
+const struct problem_rule problem_REASSIGNMENT_STUCK = {
+	.has = has_stuck_reassignment,
+	.say = say_reassignment,
+	.since = since_reassigning,
+	.awaits = awaits_addition,
+	.one = "cannot finish its reassignment",
+	.many = "cannot finish their reassignment",
+	.cause = "A broker that is to get a replica is not online, or the partition has not "
+		 "changed for ten minutes. A large partition may simply take that long.",
+	.advice = "Start the broker, or raise the throttle. kafka-reassign-partitions.sh "
+		  "--cancel takes the reassignment back.",
+};
+
+const struct problem_rule problem_REASSIGNING = {
+	.has = has_moving_reassignment,
+	.say = say_reassignment,
+	.since = since_reassigning,
+	.cause = "New replicas copy the partition. Kafka removes the old ones when the new "
+		 "ones are in sync.",
+	.advice = "Wait. Afterwards, kafka-reassign-partitions.sh --verify removes the "
+		  "throttles.",
+};
+
+const struct problem_rule problem_UNCLEAN_ELECTION = {
+	.has = has_unclean_election,
+	.say = say_unclean,
+	.since = since_unclean,
+	.is_of_only_replica = is_only_replica_back,
+	.cause = "No replica in sync was available, and unclean.leader.election.enable or a "
+		 "person let another one lead, or Kafka elected the last leader after its crash. "
+		 "The other replicas cut their logs to match it.",
+	.advice = "See with kmeta history --unclean when it happened, and check the topic for "
+		  "lost records. Copy the partition's folder from the former leader before its "
+		  "broker starts again.",
+};
+
+const struct problem_rule problem_RECORDS_LOST = {
+	.has = has_lost_records,
+	.say = say_records_lost,
+	.since = since_lost,
+	.cause = "A replica that may lead came back without its log directory, or a cancelled "
+		 "reassignment made one that was behind the ISR. Kafka elects it as if it had all "
+		 "records, and the other replicas cut their logs to match it.",
+	.advice = "Copy the partition's folder from the other replicas and from the old disk "
+		  "before another broker starts. Check the topic for lost records.",
+};
+
+/* ---- all partitions ---- */
+
+static void examine_replicas(struct problems *p, struct suspect *s)
+{
+	const struct kmeta_bytes replicas = s->state.arrays[PARTITION_REPLICAS];
+
+	for (size_t i = 0; i < replicas.size / NUMBER; i++) {
+		const struct problem_broker *broker = problem_broker(p, wire_at32(replicas, i));
+
+		if (broker)
+			p->brokers.at[broker - p->brokers.at].has_replicas = true;
+		s->lacks_broker |= !broker;
+		s->lacks_directory |= lacks_directory(p, &s->state, i);
+	}
+}
+
+static void examine_partition(struct problems *p, const struct partition *partition,
+                              struct suspect *s)
+{
+	s->partition = partition;
+	s->known = p->since ? since_partition(p->since, partition) : NULL;
+	s->health = health_of_partition(p->image, partition);
+	s->lacks_broker = s->lacks_directory = false;
+	partition_unpack(&s->state, partition, &s->room);
+	if (!p->image->is_partial)
+		examine_replicas(p, s);
+}
+
+static bool has_problem(const struct problems *p, const struct suspect *s, size_t code)
+{
+	const struct problem_rule *rule = p->rules[code];
+
+	if (!rule->has(p, s))
+		return false;
+	for (size_t worse = 0; rule->is_of_isr && worse < code; worse++)
+		if (p->rules[worse]->is_of_isr && p->rules[worse]->has(p, s))
+			return false;
+	return true;
+}
+
+/* Notes which problems occur. True: this partition has one. */
+static bool judge(struct problems *p, const struct partition *partition)
+{
+	struct suspect s;
+	bool any = false;
+
+	examine_partition(p, partition, &s);
+	p->has_doubtful_candidate |= may_follow_empty_replica(p, &s);
+	for (size_t code = 0; code < p->codes; code++)
+		if (p->rules[code]->has && has_problem(p, &s, code))
+			any = p->partitions_have[code] = true;
+	return any;
+}
+
+enum kmeta_status problems_judge_partitions(struct problems *p)
+{
+	size_t topics, number = 0;
+
+	p->topics = walk_topics(p->image, &topics);
+	p->topic_has_problems = calloc(topics + 1, sizeof(bool));
+	p->has_problems = calloc(p->image->counts[KMETA_PARTITION] + 1, sizeof(bool));
+	if (!p->topics || !p->topic_has_problems || !p->has_problems)
+		return finding_memory(p->why);
+	for (size_t t = 0; t < topics; t++) {
+		expect_topics(p->topics + t, topics - t);
+		if (!partition_list_fill(&p->list, p->topics[t]))
+			return finding_memory(p->why);
+		for (size_t i = 0; i < p->list.count; i++, number++) {
+			p->has_problems[number] = judge(p, p->list.at[i]);
+			p->topic_has_problems[t] |= p->has_problems[number];
+		}
+	}
+	return KMETA_OK;
+}
+
+/* Reports the current problem if the partition has it. False: out of memory. */
+static bool tell_if_partition_has(struct problems *p, const struct partition *partition)
+{
+	const struct problem_rule *rule = p->rules[p->code];
+	struct kmeta_entity entity;
+	struct suspect s;
+	bool is_wanted;
+
+	examine_partition(p, partition, &s);
+	if (!has_problem(p, &s, p->code))
+		return true;
+	is_wanted = problem_begin_for(p, blame_partition(p, &s));
+	if (p->cause && rule->is_of_only_replica)
+		p->cause->only_replicas += rule->is_of_only_replica(p, &s);
+	if (!is_wanted)
+		return true;
+	if (!snapshot_partition(&p->snapshot, partition, &entity))
+		return false;
+	kmeta_entity_path(&p->path, &entity, 0);
+	rule->say(p, &s);
+	problem_end(p, p->since && rule->since ? rule->since(p, &s) : problem_always());
+	return !p->message.failed;
+}
+
+enum kmeta_status problems_of_partitions(struct problems *p)
+{
+	size_t first = 0;
+
+	for (size_t t = 0; p->partitions_have[p->code] && t < p->image->topics.count; t++) {
+		const size_t count = p->topics[t]->partitions;
+		const bool any = p->topic_has_problems[t];
+
+		if (any)
+			expect_topics(p->topics + t, p->image->topics.count - t);
+		if (any && !partition_list_fill(&p->list, p->topics[t]))
+			return finding_memory(p->why);
+		for (size_t i = 0; any && i < count; i++)
+			if (p->has_problems[first + i] && !tell_if_partition_has(p, p->list.at[i]))
+				return finding_memory(p->why);
+		first += count;
+	}
+	return KMETA_OK;
+}

@@ -1,0 +1,940 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* stat.c: counts what fills a log, by type, topic, broker and time, in one pass. */
+#include "cluster/stat/stat.h"
+
+#include <stdlib.h>
+#include <string.h>
+#include <sys/stat.h>
+
+#include "cluster/stat/stat_times.h"
+#include "cluster/state/partition_record.h"
+#include "cluster/state/record_needs.h"
+#include "cluster/state/steps.h"
+#include "core/base/buffer.h"
+#include "core/base/finding.h"
+#include "core/base/options.h"
+#include "core/base/path.h"
+#include "core/base/table.h"
+#include "core/log/extent.h"
+#include "core/log/logdir.h"
+#include "core/print/scalar.h"
+#include "core/print/text_strings.h"
+#include "core/record/batch.h"
+#include "core/record/decode.h"
+#include "core/record/dialect.h"
+#include "core/record/kind.h"
+#include "core/select/learn_names.h"
+#include "core/select/topics.h"
+
+/* Kafka's longest name of a topic has 249 bytes. Much longer ones come from damaged records. */
+enum { LONGEST_NAME = 1000 };
+
+enum { RECENT_BROKERS = 256, WAITING_LEADERS = 256 };
+
+struct topic_counter {
+	struct kmeta_topic_count count; /* its "name" belongs to this struct */
+	int32_t *leaders;               /* by partition; NO_LEADER also if it is unknown */
+	size_t room, elections;         /* the records that named a leader justify the room */
+};
+
+struct new_leader {
+	struct topic_counter *topic;
+	uint32_t partition;
+	int32_t leader;
+	bool is_wanted;
+};
+
+/* The id must be the first member, for node_of(). */
+struct broker {
+	struct kmeta_broker_count count;
+	bool is_migrating;
+};
+
+struct controller {
+	int32_t id;
+	bool is_unready; /* not ready for the migration from ZooKeeper */
+};
+
+struct counter {
+	struct kmeta_stat_options options;
+	struct kmeta_stats *stats;
+	struct stat_choice choice;
+	bool is_wanted; /* the current record counts; the others only tell names and leaders */
+	struct kmeta_batch
+		wanted; /* the current batch, with the offsets and the count of wanted records */
+	bool has_begun, has_start; /* a batch has come; the log has offset 0 */
+	struct new_leader waiting[WAITING_LEADERS];
+	size_t waiting_count;
+	struct steps steps;
+	const struct kmeta_fields *fields; /* of the current record */
+	struct kmeta_fields trial;
+	struct partition_layout layouts[2];
+	struct table topics, brokers, controllers;
+	struct pool pool;                      /* of their values */
+	struct broker *recent[RECENT_BROKERS]; /* by the low bits of the id */
+	struct kmeta_seam seam;
+	struct release_support releases; /* that support the records from "replayed" on */
+	int64_t replayed;                /* the end offset of the newest checkpoint */
+	bool has_level;                  /* these set a metadata.version */
+	uint64_t seed;
+	struct stat_times times;
+	size_t types_capacity, last_type; /* the index of the last record's type */
+	struct kmeta_finding *why;
+};
+
+/* ---- types ---- */
+
+static void note_level(struct counter *c, const struct kmeta_schema *schema)
+{
+	const int64_t level = schema->control ? 0 : record_level(schema->type, schema->version);
+
+	if (level <= c->stats->lowest_level)
+		return;
+	c->stats->lowest_level = level;
+	/* The part of a log that does not set the level shows it by its records. */
+	if (!c->has_level)
+		c->releases.unstable &= RELEASES_FROM(dialect_release_of_level(level));
+}
+
+static void keep_supporting(struct counter *c, struct release_support support)
+{
+	c->releases.unstable &= support.unstable;
+	c->releases.stable &= support.stable;
+}
+
+/* Keeps the releases that can replay a record. False: out of memory. */
+static bool note_release(struct counter *c, const struct ahead_record *r)
+{
+	struct feature_level feature;
+
+	if (record_sets_feature(r->fields, &feature)) {
+		keep_supporting(c, releases_of_feature(feature.name, feature.level));
+		c->has_level |= bytes_are(feature.name, "metadata.version");
+	}
+	return record_keep_readers(&c->releases.unstable, r, &c->trial);
+}
+
+static bool count_type(struct counter *c, const struct kmeta_schema *schema, int64_t bytes)
+{
+	struct kmeta_stats *stats = c->stats;
+	size_t i = c->last_type;
+
+	if (!c->is_wanted) {
+		if (schema)
+			note_level(c, schema);
+		return true;
+	}
+	if (i >= stats->types_count || stats->types[i].schema != schema)
+		for (i = 0; i < stats->types_count && stats->types[i].schema != schema;)
+			i++;
+	c->last_type = i;
+	if (i == c->types_capacity) {
+		struct kmeta_type_count *types =
+			array_grow(stats->types, &c->types_capacity, i + 1, sizeof(*types));
+
+		if (!types)
+			return false;
+		stats->types = types;
+	}
+	if (i == stats->types_count) {
+		stats->types[i] = (struct kmeta_type_count){ .schema = schema };
+		stats->types_count++;
+		if (schema)
+			note_level(c, schema);
+	}
+	stats->types[i].count.records++;
+	stats->types[i].count.bytes += bytes;
+	return true;
+}
+
+/* ---- topics ---- */
+
+static bool is_topic(const void *value, const void *id)
+{
+	const struct topic_counter *topic = value;
+
+	return !memcmp(topic->count.id, id, sizeof(topic->count.id));
+}
+
+static struct topic_counter *counter_of_topic(struct counter *c, const uint8_t *id)
+{
+	const struct ahead_record *r = &c->steps.record;
+	const uint64_t hash =
+		r->partition ? r->expected->topic_hash : table_hash(r->seed, id, IMAGE_ID);
+	struct topic_counter *topic = table_likely(&c->topics, hash);
+
+	if (topic && !is_topic(topic, id))
+		topic = table_find(&c->topics, hash, is_topic, id);
+	if (topic)
+		return topic;
+	topic = pool_get(&c->pool, sizeof(*topic));
+	if (!topic)
+		return NULL;
+	*topic = (struct topic_counter){ 0 };
+	memcpy(topic->count.id, id, sizeof(topic->count.id));
+	return table_add(&c->topics, hash, topic) ? topic : NULL;
+}
+
+static bool name_topic(struct topic_counter *topic, struct kmeta_bytes name)
+{
+	uint8_t *copy;
+
+	if (name.size > LONGEST_NAME)
+		return true;
+	copy = malloc(name.size + 1);
+	if (!copy)
+		return false;
+	memcpy(copy, name.data, name.size);
+	free((void *)(uintptr_t)topic->count.name.data);
+	topic->count.name = (struct kmeta_bytes){ copy, name.size };
+	return true;
+}
+
+/* NULL: out of memory. */
+static struct topic_counter *count_topic_record(struct counter *c, const uint8_t *id,
+                                                const struct kmeta_record *record)
+{
+	struct topic_counter *topic = counter_of_topic(c, id);
+
+	if (topic && c->is_wanted) {
+		topic->count.count.records++;
+		topic->count.count.bytes += (int64_t)record->value.size;
+	}
+	return topic;
+}
+
+static bool count_topic(struct counter *c, const struct kmeta_record *record)
+{
+	const struct kmeta_field *id = kmeta_fields_find(c->fields, "topicId");
+	struct topic_counter *topic;
+
+	if (!id)
+		return true;
+	topic = count_topic_record(c, id->value.bytes.data, record);
+	return topic && (record->type != KMETA_TOPIC_RECORD ||
+	                 name_topic(topic, fields_must_have(c->fields, "name")->value.bytes));
+}
+
+/* ---- brokers ---- */
+
+static bool has_node_id(const void *value, const void *id)
+{
+	return *(const int32_t *)value == *(const int32_t *)id;
+}
+
+/*
+ * Finds a broker or controller by its id, or adds one of "size" bytes, all zero. NULL: out of
+ * memory.
+ */
+static void *node_of(struct counter *c, struct table *nodes, int32_t id, size_t size)
+{
+	const uint64_t hash = table_hash(c->seed, &id, sizeof(id));
+	void *node = table_find(nodes, hash, has_node_id, &id);
+
+	if (node)
+		return node;
+	node = pool_get(&c->pool, size);
+	if (!node)
+		return NULL;
+	memcpy(memset(node, 0, size), &id, sizeof(id));
+	return table_add(nodes, hash, node) ? node : NULL;
+}
+
+/* Returns the field with the broker that the record is about, or NULL. */
+static const struct kmeta_field *broker_field(const struct counter *c,
+                                              const struct kmeta_record *record)
+{
+	const struct record_kind *kind = record_kind(record->control, record->type);
+
+	if (!kind || !kind->has_entity || kind->entity != KMETA_BROKER)
+		return NULL;
+	return kmeta_fields_find(c->fields,
+	                         kind->number ? kind->number : kinds[KMETA_BROKER].keys[0].field);
+}
+
+static struct broker *counter_of_broker(struct counter *c, int64_t id)
+{
+	struct broker **recent = &c->recent[(size_t)id % RECENT_BROKERS];
+
+	if (!*recent || (*recent)->count.broker != id)
+		*recent = node_of(c, &c->brokers, (int32_t)id, sizeof(struct broker));
+	return *recent;
+}
+
+static bool count_broker(struct counter *c, const struct kmeta_record *record)
+{
+	const struct kmeta_field *field = broker_field(c, record), *migrating;
+	struct broker *broker;
+
+	if (!field || field->value.integer < 0)
+		return true;
+	broker = counter_of_broker(c, field->value.integer);
+	if (!broker)
+		return false;
+	if (record->type == KMETA_REGISTER_BROKER_RECORD) {
+		migrating = kmeta_fields_find(c->fields, "isMigratingZkBroker");
+		broker->is_migrating = migrating && migrating->value.integer;
+		broker->count.registrations += c->is_wanted;
+	} else {
+		broker->count.changes += c->is_wanted;
+		broker->is_migrating &= record->type != KMETA_UNREGISTER_BROKER_RECORD;
+	}
+	return true;
+}
+
+/* ---- controllers ---- */
+
+/* False: out of memory. */
+static bool note_controller(struct counter *c, const struct kmeta_record *record)
+{
+	const struct kmeta_field *id, *ready;
+	struct controller *controller;
+
+	if (record->type != KMETA_REGISTER_CONTROLLER_RECORD &&
+	    record->type != KMETA_UNREGISTER_CONTROLLER_RECORD)
+		return true;
+	id = kmeta_fields_find(c->fields, "controllerId");
+	ready = kmeta_fields_find(c->fields, "zkMigrationReady");
+	controller = node_of(c, &c->controllers, (int32_t)id->value.integer, sizeof(*controller));
+	if (controller)
+		controller->is_unready = ready && !ready->value.integer;
+	return controller;
+}
+
+/* ---- records and batches ---- */
+
+static void note_state(struct counter *c, const struct kmeta_record *record,
+                       const struct kmeta_fields *fields)
+{
+	struct kmeta_stats *stats = c->stats;
+	const struct kmeta_field *field;
+
+	switch (record->type) {
+	case KMETA_BEGIN_TRANSACTION_RECORD:
+		stats->open_transaction = record->offset;
+		break;
+	case KMETA_END_TRANSACTION_RECORD:
+	case KMETA_ABORT_TRANSACTION_RECORD:
+		stats->open_transaction = -1;
+		break;
+	case KMETA_FEATURE_LEVEL_RECORD:
+		field = kmeta_fields_find(fields, "name");
+		if (bytes_are(field->value.bytes, "metadata.version")) {
+			field = kmeta_fields_find(fields, "featureLevel");
+			stats->metadata_version = field ? field->value.integer : 0;
+		}
+		break;
+	case KMETA_ZK_MIGRATION_STATE_RECORD:
+		stats->migration_state =
+			(int32_t)fields_must_have(fields, "zkMigrationState")->value.integer;
+		stats->migration_offset = record->offset;
+		stats->migration_time = record->timestamp;
+		break;
+	default:
+		break;
+	}
+}
+
+/* Makes room for the leader of a partition, unless the topic has too few records for that number. */
+static bool make_leader_room(struct topic_counter *topic, size_t id)
+{
+	enum { FEW = 64 };
+	size_t known = topic->room;
+	int32_t *leaders;
+
+	if (id < known || id >= 2 * topic->elections + FEW)
+		return true;
+	leaders = array_grow(topic->leaders, &topic->room, id + 1, sizeof(*leaders));
+	if (!leaders)
+		return false;
+	topic->leaders = leaders;
+	while (known < topic->room)
+		leaders[known++] = NO_LEADER;
+	return true;
+}
+
+/*
+ * Kafka repeats the leader to raise its epoch, which is no election. The earlier leaders are scattered
+ * over memory, so many are fetched together. False: out of memory.
+ */
+static bool count_leaderships(struct counter *c)
+{
+	const struct new_leader *const end = c->waiting + c->waiting_count;
+
+	c->waiting_count = 0;
+	for (const struct new_leader *n = c->waiting; n < end; n++)
+		if (n->partition < n->topic->room)
+			__builtin_prefetch(&n->topic->leaders[n->partition]);
+	for (const struct new_leader *n = c->waiting; n < end; n++) {
+		struct broker *broker = n->leader < 0 ? NULL : counter_of_broker(c, n->leader);
+		bool is_new = true;
+
+		n->topic->elections++;
+		if (!make_leader_room(n->topic, n->partition) || (!broker && n->leader >= 0))
+			return false;
+		if (n->partition < n->topic->room) {
+			is_new = n->topic->leaders[n->partition] != n->leader;
+			n->topic->leaders[n->partition] = n->leader;
+		}
+		if (broker)
+			broker->count.leaderships += is_new && n->is_wanted;
+	}
+	return true;
+}
+
+/* False: out of memory. */
+static bool count_partition_record(struct counter *c, const struct kmeta_record *record,
+                                   const struct partition_record *partition)
+{
+	struct topic_counter *topic = count_topic_record(c, partition->topic_id, record);
+	const int32_t leader = partition->state.leader;
+
+	c->waiting[c->waiting_count] =
+		(struct new_leader){ topic, (uint32_t)partition->id, leader, c->is_wanted };
+	c->waiting_count += leader != NO_LEADER_CHANGE;
+	return topic && (c->waiting_count < WAITING_LEADERS || count_leaderships(c)) &&
+	       count_type(c, partition->schema, (int64_t)record->value.size);
+}
+
+/* Sets "is_wanted". False: out of memory. */
+static bool apply_choice(struct counter *c, const struct ahead_record *r)
+{
+	const struct kmeta_filter *filter = c->choice.filter;
+	const struct kmeta_fields *fields = r->fields;
+
+	if (fields && !kmeta_topics_learn(c->choice.names, r->record, fields))
+		return false;
+	c->is_wanted = kmeta_filter_record(filter, &c->steps.batch, r->record);
+	if (c->is_wanted && kmeta_filter_needs_fields(filter)) {
+		if (r->partition && decode_as(r->schema, r->record, &c->trial, c->why) == KMETA_OK)
+			fields = &c->trial;
+		c->is_wanted = fields && kmeta_filter_fields(filter, c->choice.names, fields);
+	}
+	if (!c->is_wanted)
+		return true;
+	if (!c->wanted.count) {
+		c->wanted = c->steps.batch;
+		c->wanted.base_offset = r->record->offset;
+		c->wanted.count = 0;
+	}
+	c->wanted.last_offset = r->record->offset;
+	c->wanted.count++;
+	return true;
+}
+
+/* False: out of memory. */
+static bool count_record(struct counter *c, const struct ahead_record *r)
+{
+	const struct kmeta_record *record = r->record;
+	const struct kmeta_fields *fields = r->fields;
+	const int64_t size = (int64_t)record->value.size;
+
+	if (c->choice.filter && !apply_choice(c, r))
+		return false;
+	c->stats->records += c->is_wanted;
+	if (record->offset >= c->replayed &&
+	    (r->fields || c->releases.unstable & ~record_sure_readers(r)) && !note_release(c, r))
+		return false;
+	if (r->partition)
+		return count_partition_record(c, record, r->partition);
+	c->fields = fields;
+	c->stats->control_records += record->control && c->is_wanted;
+	if (!fields) {
+		struct kmeta_finding fault = *r->fault;
+
+		if (decode_defined(record, &c->trial, &fault) == KMETA_OK)
+			return count_type(c, c->trial.schema, size);
+		if (c->options.report)
+			c->options.report(c->options.context, &fault);
+		return count_type(c, NULL, size);
+	}
+	if (record_is_about_partition(record)) {
+		struct partition_record partition;
+
+		partition_record_take(&partition, c->layouts, fields);
+		return count_partition_record(c, record, &partition);
+	}
+	if (record->control)
+		c->stats->leader_changes +=
+			c->is_wanted && !strcmp(fields->schema->name, "LEADER_CHANGE");
+	else
+		note_state(c, record, fields);
+	return count_type(c, fields->schema, size) &&
+	       (record->control ||
+	        (count_topic(c, record) && count_broker(c, record) && note_controller(c, record)));
+}
+
+static void count_size(struct kmeta_stats *stats, int64_t size, int64_t batches)
+{
+	size_t i = 0;
+
+	while (i + 1 < KMETA_STAT_SIZES && size >> (i + 1))
+		i++;
+	stats->batch_sizes[i] += batches;
+	if (size > stats->largest_batch)
+		stats->largest_batch = size;
+}
+
+static void count_batch(struct counter *c, const struct kmeta_batch *batch)
+{
+	struct kmeta_stats *stats = c->stats;
+
+	stats->batches++;
+	stats->bytes += batch->size;
+	stats->compressed_batches += (batch->attributes & KMETA_BATCH_CODEC) != 0;
+	count_size(stats, batch->size, 1);
+	stat_count_time(&c->times, batch);
+	if (stats->first_offset < 0) {
+		stats->first_offset = batch->base_offset;
+		stats->first_time = batch->max_timestamp;
+		stats->first_epoch = batch->epoch;
+	}
+	stats->last_offset = batch->last_offset;
+	stats->last_epoch = batch->epoch;
+	if (batch->max_timestamp > stats->last_time)
+		stats->last_time = batch->max_timestamp;
+}
+
+static void count_wanted_part(struct counter *c)
+{
+	if (c->wanted.count)
+		count_batch(c, &c->wanted);
+	c->wanted.count = 0;
+}
+
+static void begin_counted_batch(struct counter *c, const struct kmeta_batch *batch)
+{
+	const enum kmeta_side before = c->seam.side;
+
+	count_wanted_part(c);
+	/* After a checkpoint, the log has other offsets. */
+	if (kmeta_seam_take(&c->seam, batch) != before && before == KMETA_SIDE_CHECKPOINT)
+		c->stats->first_offset = -1;
+	/* The caller cannot learn where a pipe begins. */
+	if (c->choice.is_read_once && !c->has_begun && !batch_is_start(batch))
+		topics_doubt(c->choice.names, INT64_MAX);
+	c->has_begun = true;
+	c->has_start |= !batch->base_offset;
+	if (!c->choice.filter)
+		count_batch(c, batch);
+}
+
+/* Counts the no-ops that repeat the last batch within its time bucket. */
+static void count_no_op_run(struct counter *c)
+{
+	struct kmeta_batch run = c->steps.batch;
+	const struct kmeta_point end = { .kind = KMETA_POINT_TIME,
+		                         .value = stat_bucket_end(&c->times, run.max_timestamp) };
+
+	run.count = (int32_t)steps_skip_no_ops(&c->steps, end, NULL);
+	if (!run.count)
+		return;
+	run.size *= run.count;
+	c->stats->records += run.count;
+	c->stats->batches += run.count;
+	c->stats->bytes += run.size;
+	c->stats->types[c->last_type].count.records += run.count;
+	c->stats->types[c->last_type].count.bytes +=
+		run.count * (int64_t)c->steps.record.record->value.size;
+	count_size(c->stats, NO_OP_BATCH, run.count);
+	stat_count_time(&c->times, &run);
+}
+
+/* Reports damage and counts the records around it. */
+static enum kmeta_status count_log(struct counter *c)
+{
+	enum log_step step;
+
+	ahead_prefetch_in(c->steps.reader, &c->topics);
+	while ((step = steps_next(&c->steps, c->why)) != STEP_END && step != STEP_FAILED) {
+		if (step == STEP_RECORD && !steps_is_past(&c->steps) &&
+		    !count_record(c, &c->steps.record))
+			return finding_memory(c->why);
+		if (step == STEP_BATCH)
+			begin_counted_batch(c, &c->steps.batch);
+		if (step == STEP_BATCH_END && c->steps.batch.size == NO_OP_BATCH &&
+		    !c->choice.filter && c->seam.side == KMETA_SIDE_LOG)
+			count_no_op_run(c);
+		if (step == STEP_DAMAGE && c->options.report)
+			c->options.report(c->options.context, c->why);
+	}
+	count_wanted_part(c);
+	if (!count_leaderships(c))
+		return finding_memory(c->why);
+	return step == STEP_END ? KMETA_OK : KMETA_FAILED;
+}
+
+/* ---- lists ---- */
+
+static int by_type_bytes(const void *a, const void *b)
+{
+	const struct kmeta_type_count *x = a, *y = b;
+	int order;
+
+	if (x->count.bytes != y->count.bytes)
+		return x->count.bytes < y->count.bytes ? 1 : -1;
+	if (!x->schema || !y->schema)
+		return !x->schema - !y->schema;
+	order = strcmp(x->schema->name, y->schema->name);
+	return order ? order : x->schema->version - y->schema->version;
+}
+
+static int by_topic_bytes(const void *a, const void *b)
+{
+	const struct kmeta_topic_count *x = a, *y = b;
+	int order;
+
+	if (x->count.bytes != y->count.bytes)
+		return x->count.bytes < y->count.bytes ? 1 : -1;
+	order = kmeta_bytes_compare(x->name, y->name);
+	return order ? order : memcmp(x->id, y->id, sizeof(x->id));
+}
+
+static int64_t broker_records(const struct kmeta_broker_count *b)
+{
+	return b->registrations + b->changes + b->leaderships;
+}
+
+static int by_broker_records(const void *a, const void *b)
+{
+	const int64_t x = broker_records(a), y = broker_records(b);
+
+	if (x != y)
+		return x < y ? 1 : -1;
+	return ((const struct kmeta_broker_count *)a)->broker <
+	                       ((const struct kmeta_broker_count *)b)->broker
+	               ? -1
+	               : 1;
+}
+
+/* Moves the topics with their names to the result. */
+static bool list_topics(struct counter *c, const struct kmeta_topics *names)
+{
+	struct kmeta_stats *stats = c->stats;
+
+	stats->topics = calloc(c->topics.count + 1, sizeof(*stats->topics));
+	if (!stats->topics)
+		return false;
+	for (size_t i = 0; i < c->topics.capacity; i++) {
+		struct topic_counter *topic = c->topics.slots[i].value;
+		struct kmeta_bytes name = { 0 };
+
+		if (!topic || !topic->count.count.records)
+			continue;
+		if (!topic->count.name.data)
+			name = kmeta_topics_name(names, topic->count.id);
+		if (name.data && !name_topic(topic, name))
+			return false;
+		stats->topics[stats->topics_count++] = topic->count;
+		topic->count.name.data = NULL;
+	}
+	qsort(stats->topics, stats->topics_count, sizeof(*stats->topics), by_topic_bytes);
+	return true;
+}
+
+/* The topics that are older than the segments have their names in a snapshot. */
+static bool list_named_topics(struct counter *c, const char *path)
+{
+	struct kmeta_dialect dialect = { 0 };
+	const struct names names = { .topics = kmeta_topics_new(),
+		                     .dialect = &dialect,
+		                     .backwards = true,
+		                     .limit = INT64_MAX };
+	struct extent log;
+	bool is_listed;
+
+	extent_begin(&log, path);
+	if (names.topics && (log.is_directory || c->choice.filter) && extent_read_start(&log) &&
+	    kmeta_dialect_init(&dialect, c->options.dialect))
+		names_learn(&names, path, log.start.offset);
+	is_listed = names.topics && list_topics(c, names.topics);
+	kmeta_topics_free(names.topics);
+	return is_listed;
+}
+
+/* Lists the nodes that the migration from ZooKeeper waits for. */
+static bool list_migration(struct counter *c)
+{
+	struct kmeta_stats *stats = c->stats;
+
+	stats->migrating_brokers = calloc(c->brokers.count + 1, sizeof(int32_t));
+	stats->unready_controllers = calloc(c->controllers.count + 1, sizeof(int32_t));
+	if (!stats->migrating_brokers || !stats->unready_controllers)
+		return false;
+	for (size_t i = 0; i < c->brokers.capacity; i++) {
+		const struct broker *broker = c->brokers.slots[i].value;
+
+		if (broker && broker->is_migrating)
+			stats->migrating_brokers[stats->migrating_brokers_count++] =
+				broker->count.broker;
+	}
+	for (size_t i = 0; i < c->controllers.capacity; i++) {
+		const struct controller *controller = c->controllers.slots[i].value;
+
+		if (controller && controller->is_unready)
+			stats->unready_controllers[stats->unready_controllers_count++] =
+				controller->id;
+	}
+	numbers_sort(stats->migrating_brokers, stats->migrating_brokers_count);
+	numbers_sort(stats->unready_controllers, stats->unready_controllers_count);
+	return true;
+}
+
+static bool list_brokers(struct counter *c)
+{
+	struct kmeta_stats *stats = c->stats;
+
+	stats->brokers = calloc(c->brokers.count + 1, sizeof(*stats->brokers));
+	if (!stats->brokers)
+		return false;
+	for (size_t i = 0; i < c->brokers.capacity; i++) {
+		const struct broker *broker = c->brokers.slots[i].value;
+
+		if (!broker || !broker_records(&broker->count))
+			continue;
+		stats->brokers[stats->brokers_count++] = broker->count;
+	}
+	qsort(stats->brokers, stats->brokers_count, sizeof(*stats->brokers), by_broker_records);
+	return true;
+}
+
+/*
+ * Kafka writes the features before the partitions, so the beginning of a checkpoint is
+ * enough. kmeta_verify() reports a checkpoint that cannot be read. False: out of memory.
+ */
+static bool note_checkpoint(struct counter *c, const struct logdir_file *checkpoint)
+{
+	const struct kmeta_source_options plain = { .regular = true };
+	struct steps steps = { .dialect = c->steps.dialect };
+	struct kmeta_finding why = { .code = KMETA_SOUND };
+	enum kmeta_status status = steps_open(&steps, checkpoint->path, NULL, plain, NULL, &why);
+	bool has_partitions = false;
+
+	while (status == KMETA_OK) {
+		const enum log_step step = steps_next(&steps, &why);
+
+		status = step == STEP_BATCH_END && has_partitions ? KMETA_END : steps_status(step);
+		if (step == STEP_RECORD && !note_release(c, &steps.record))
+			status = finding_memory(&why);
+		if (step == STEP_RECORD && checkpoint->offset && steps.record.fields &&
+		    steps.record.record->type == KMETA_FEATURE_LEVEL_RECORD)
+			note_state(c, steps.record.record, steps.record.fields);
+		has_partitions |=
+			step == STEP_RECORD && record_is_about_partition(steps.record.record);
+	}
+	if (why.code == KMETA_SOUND)
+		c->replayed = checkpoint->offset;
+	steps_close(&steps);
+	return why.code != KMETA_OUT_OF_MEMORY;
+}
+
+/* Does so for the newest checkpoint that is known to be before the end of the count. */
+static bool note_newest_checkpoint(struct counter *c, const struct logdir_files *checkpoints)
+{
+	const struct kmeta_point until = c->options.until;
+
+	for (size_t i = checkpoints->count; i-- > 0;)
+		if (until.kind == KMETA_POINT_END ||
+		    (until.kind == KMETA_POINT_OFFSET && checkpoints->at[i].offset <= until.value))
+			return note_checkpoint(c, &checkpoints->at[i]);
+	return true;
+}
+
+/* Their sizes are listed, and the newest one tells the releases. */
+static void report_cut_checkpoints(const struct counter *c, const struct logdir_files *checkpoints)
+{
+	for (size_t i = 0; c->options.report && i < checkpoints->count; i++) {
+		struct kmeta_finding cut;
+
+		if (!extent_is_cut_snapshot(checkpoints->at[i].path))
+			continue;
+		finding_set(&cut, KMETA_UNUSABLE_CHECKPOINT,
+		            "the snapshot is incomplete, or cannot be read");
+		cut.file = checkpoints->at[i].path;
+		c->options.report(c->options.context, &cut);
+	}
+}
+
+static enum kmeta_status list_checkpoints(struct counter *c, const char *path,
+                                          struct kmeta_finding *why)
+{
+	struct kmeta_stats *stats = c->stats;
+	struct logdir dir;
+	struct stat st;
+	enum kmeta_status status;
+
+	if (!path_is_directory(path)) {
+		stats->files = 1;
+		return KMETA_OK;
+	}
+	status = logdir_open(&dir, path, false, why);
+	if (status != KMETA_OK)
+		return status;
+	stats->files = (int64_t)dir.segments.count;
+	stats->checkpoints = calloc(dir.checkpoints.count + 1, sizeof(*stats->checkpoints));
+	for (size_t i = 0; stats->checkpoints && i < dir.checkpoints.count; i++)
+		stats->checkpoints[stats->checkpoints_count++] = (struct kmeta_checkpoint_file){
+			dir.checkpoints.at[i].offset, dir.checkpoints.at[i].epoch,
+			stat(dir.checkpoints.at[i].path, &st) == 0 ? st.st_size : 0
+		};
+	report_cut_checkpoints(c, &dir.checkpoints);
+	if (!stats->checkpoints || !note_newest_checkpoint(c, &dir.checkpoints))
+		status = finding_memory(why);
+	logdir_release(&dir);
+	return status;
+}
+
+void kmeta_topic_text(struct kmeta_buffer *out, const struct kmeta_topic_count *topic)
+{
+	char *at;
+
+	if (topic->name.data) {
+		text_string(out, topic->name);
+		return;
+	}
+	at = buffer_room(out, UUID_TEXT);
+	if (at)
+		buffer_wrote(out, uuid_print(at, topic->id));
+}
+
+void kmeta_topic_json(struct kmeta_buffer *out, const struct kmeta_topic_count *topic)
+{
+	if (topic->name.data) {
+		scalar_string(out, topic->name);
+		return;
+	}
+	buffer_char(out, '"');
+	kmeta_topic_text(out, topic);
+	buffer_char(out, '"');
+}
+
+/* ---- the whole log ---- */
+
+static void release_counter(struct counter *c)
+{
+	for (size_t i = 0; i < c->topics.capacity; i++) {
+		struct topic_counter *topic = c->topics.slots[i].value;
+
+		if (!topic)
+			continue;
+		free((void *)(uintptr_t)topic->count.name.data);
+		free(topic->leaders);
+	}
+	pool_release(&c->pool);
+	table_release(&c->topics);
+	table_release(&c->brokers);
+	table_release(&c->controllers);
+	kmeta_fields_release(&c->trial);
+}
+
+void kmeta_stats_free(struct kmeta_stats *stats)
+{
+	if (!stats)
+		return;
+	for (size_t i = 0; i < stats->topics_count; i++)
+		free((void *)(uintptr_t)stats->topics[i].name.data);
+	free(stats->types);
+	free(stats->topics);
+	free(stats->brokers);
+	free(stats->migrating_brokers);
+	free(stats->unready_controllers);
+	free(stats->checkpoints);
+	free(stats);
+}
+
+/* True if a whole log has no metadata.version. */
+static bool is_without_level(const struct counter *c)
+{
+	return !c->has_level && (c->replayed || c->has_start);
+}
+
+static void name_releases(struct counter *c)
+{
+	release_set stable;
+	struct release_range range;
+
+	if (is_without_level(c))
+		keep_supporting(c, releases_of_level(0));
+	stable = c->releases.stable & c->releases.unstable;
+	range = releases_range(stable ? stable : c->releases.unstable);
+	c->stats->needs_unstable = !stable && c->releases.unstable;
+	c->stats->lowest_release = range.last < 0 ? KAFKA_RELEASES : (size_t)range.first;
+	c->stats->highest_release = range.last < 0 ? KAFKA_NEWEST : (size_t)range.last;
+}
+
+static struct kmeta_range up_to_last(const struct ranges *ranges)
+{
+	return (struct kmeta_range){ INT64_MIN,
+		                     ranges && ranges->count ? ranges->hull.last : INT64_MAX };
+}
+
+enum kmeta_status stat_chosen(struct kmeta_stats **stats, const char *path,
+                              const struct kmeta_stat_options *options, struct stat_choice choice,
+                              struct kmeta_finding *why)
+{
+	struct counter c = { .choice = choice,
+		             .is_wanted = true,
+		             .releases = { RELEASES_ALL, RELEASES_ALL },
+		             .why = why };
+	const struct kmeta_source_options window = { .until = &c.options.until };
+	/* Records before the range tell names and leaders, but those after it are not needed. */
+	const struct kmeta_range offsets =
+		up_to_last(choice.filter ? &choice.filter->offsets : NULL);
+	const struct kmeta_range times = up_to_last(choice.filter ? &choice.filter->times : NULL);
+	const struct kmeta_source_options asked = { .until = &c.options.until,
+		                                    .offsets = &offsets,
+		                                    .times = &times };
+	enum kmeta_status status = OPTIONS_TAKE(c.options, context, options, why);
+
+	if (status != KMETA_OK)
+		return status;
+	c.stats = calloc(1, sizeof(*c.stats));
+	if (!c.stats)
+		return finding_memory(why);
+	c.seed = (uint64_t)(uintptr_t)c.stats;
+	*c.stats = (struct kmeta_stats){ .first_offset = -1,
+		                         .last_offset = -1,
+		                         .first_time = -1,
+		                         .last_time = -1,
+		                         .first_epoch = -1,
+		                         .last_epoch = -1,
+		                         .open_transaction = -1,
+		                         .migration_state = -1,
+		                         .migration_offset = -1,
+		                         .migration_time = -1 };
+	c.steps = (struct steps){ .progress = c.options.progress,
+		                  .context = c.options.context,
+		                  .until = c.options.until,
+		                  .filter = choice.filter,
+		                  .asked = &asked };
+	status = steps_begin(&c.steps, c.options.dialect, why);
+	if (status == KMETA_OK)
+		status = list_checkpoints(&c, path, why);
+	if (status == KMETA_OK)
+		status = steps_open(&c.steps, path, NULL, window, NULL, why);
+	if (status == KMETA_OK)
+		status = count_log(&c);
+	if (status == KMETA_OK &&
+	    (!list_named_topics(&c, path) || !list_brokers(&c) || !list_migration(&c)))
+		status = finding_memory(why);
+	if (status == KMETA_OK) {
+		stat_tell_times(&c.times, c.stats);
+		name_releases(&c);
+		if (c.stats->types_count)
+			qsort(c.stats->types, c.stats->types_count, sizeof(*c.stats->types),
+			      by_type_bytes);
+		*stats = c.stats;
+	} else {
+		finding_detach(why, path);
+		kmeta_stats_free(c.stats);
+	}
+	steps_close(&c.steps);
+	release_counter(&c);
+	return status;
+}
+
+enum kmeta_status kmeta_stat(struct kmeta_stats **stats, const char *path,
+                             const struct kmeta_stat_options *options, struct kmeta_finding *why)
+{
+	return stat_chosen(stats, path, options, (struct stat_choice){ 0 }, why);
+}

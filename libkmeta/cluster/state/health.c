@@ -1,0 +1,136 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* health.c: applies the rules of health.h to partitions whose fields may be unknown. */
+#include "cluster/state/health.h"
+
+#include "cluster/state/settings.h"
+#include "core/record/decode.h"
+#include "core/record/kind.h"
+
+size_t health_setting_of_brokers(const struct kmeta_image *image, struct kmeta_bytes ids,
+                                 size_t common)
+{
+	struct setting_scope scope = scope_of_cluster(image, NULL);
+	size_t highest = 1;
+
+	for (size_t i = 0; i < ids.size / sizeof(int32_t); i++) {
+		struct setting_value value;
+		size_t minimum;
+
+		scope.broker = wire_at32(ids, i);
+		setting_in_effect(scope, NO_TOPIC, MIN_ISR_SETTING, &value);
+		minimum = value.source == SOURCE_BROKER ? setting_replicas(value.text) : common;
+		highest = minimum > highest ? minimum : highest;
+	}
+	return highest;
+}
+
+static bool is_min_isr_unknown(const struct kmeta_image *image, const struct topic *topic)
+{
+	const struct item *config;
+
+	if (topic->min_isr || !partial_is_rewound(image))
+		return false;
+	config = image_config(image, RESOURCE_TOPIC, topic_name(topic), MIN_ISR_SETTING);
+	if (!config)
+		config = image_config(image, RESOURCE_BROKER, bytes_of(""), MIN_ISR_SETTING);
+	return topic->is_unnamed || (config && config->unknown);
+}
+
+unsigned health_unknown(const struct kmeta_image *image, const struct partition *p)
+{
+	const bool lacks_replica = p->counts[PARTITION_ISR] < p->counts[PARTITION_REPLICAS];
+	const bool is_moving = p->counts[PARTITION_ADDING] || p->counts[PARTITION_REMOVING];
+	unsigned open = p->unknown & UNKNOWN_LEADER ? HEALTH_LEADERLESS : 0;
+
+	if (p->unknown & (1 << PARTITION_ISR | 1 << PARTITION_REPLICAS))
+		open |= HEALTH_UNDER_REPLICATED | HEALTH_UNDER_MIN_ISR;
+	else if (lacks_replica && is_min_isr_unknown(image, p->topic))
+		open |= HEALTH_UNDER_MIN_ISR;
+	if (lacks_replica && p->unknown & 1 << PARTITION_ADDING)
+		open |= HEALTH_UNDER_REPLICATED;
+	if (!is_moving && p->unknown & (1 << PARTITION_ADDING | 1 << PARTITION_REMOVING))
+		open |= HEALTH_REASSIGNING;
+	return open;
+}
+
+static const struct partition *partition_of_entity(const struct kmeta_image *image,
+                                                   const struct kmeta_entity *entity)
+{
+	const uint8_t *id = fields_bytes(entity->fields, "topicId").data;
+	const struct topic *topic = id ? image_topic(image, id) : NULL;
+
+	return topic ? image_partition(image, topic,
+	                               (int32_t)fields_integer(entity->fields, "partitionId", 0))
+	             : NULL;
+}
+
+unsigned health_unknown_of_entity(const struct kmeta_image *image,
+                                  const struct kmeta_entity *entity)
+{
+	const struct partition *p =
+		image && image->is_partial ? partition_of_entity(image, entity) : NULL;
+
+	return p ? health_unknown(image, p) : 0;
+}
+
+static size_t count_of_ids(const struct kmeta_entity *entity, const char *name)
+{
+	return fields_bytes(entity->fields, name).size / sizeof(int32_t);
+}
+
+static size_t setting_of(const struct kmeta_image *image, const struct kmeta_entity *entity)
+{
+	return health_setting(image, partition_of_entity(image, entity));
+}
+
+static unsigned health_of_isr(const struct kmeta_image *image, const struct kmeta_entity *entity,
+                              unsigned wanted)
+{
+	const size_t isr = count_of_ids(entity, "isr"), replicas = count_of_ids(entity, "replicas");
+	unsigned health = 0;
+
+	if (isr >= replicas)
+		return 0;
+	if (health_is_under_replicated(isr, replicas, count_of_ids(entity, "addingReplicas")))
+		health |= HEALTH_UNDER_REPLICATED;
+	if (wanted & HEALTH_UNDER_MIN_ISR &&
+	    isr < health_min_isr(setting_of(image, entity), replicas))
+		health |= HEALTH_UNDER_MIN_ISR;
+	return health;
+}
+
+unsigned health_of_entity(const struct kmeta_image *image, const struct kmeta_entity *entity,
+                          unsigned wanted)
+{
+	const struct kmeta_field *leader =
+		wanted & HEALTH_LEADERLESS ? kmeta_fields_find(entity->fields, "leader") : NULL;
+	unsigned health = leader && leader->value.integer == NO_LEADER ? HEALTH_LEADERLESS : 0;
+
+	if (wanted & (HEALTH_UNDER_REPLICATED | HEALTH_UNDER_MIN_ISR))
+		health |= health_of_isr(image, entity, wanted);
+	if (wanted & HEALTH_REASSIGNING &&
+	    (count_of_ids(entity, "addingReplicas") || count_of_ids(entity, "removingReplicas")))
+		health |= HEALTH_REASSIGNING;
+	return health & wanted & ~health_unknown_of_entity(image, entity);
+}
+
+static bool can_compare_isr(const struct kmeta_image *image, const struct kmeta_entity *entity)
+{
+	const struct partition *p = image->is_partial ? partition_of_entity(image, entity) : NULL;
+
+	return !p || !(p->unknown & 1 << PARTITION_ISR || is_min_isr_unknown(image, p->topic));
+}
+
+bool health_is_listed_under_min_isr(const struct kmeta_image *image,
+                                    const struct kmeta_entity *entity)
+{
+	return health_of_entity(image, entity, HEALTH_LEADERLESS) ||
+	       (can_compare_isr(image, entity) &&
+	        count_of_ids(entity, "isr") < setting_of(image, entity));
+}
+
+bool health_is_listed_at_min_isr(const struct kmeta_image *image, const struct kmeta_entity *entity)
+{
+	return can_compare_isr(image, entity) &&
+	       count_of_ids(entity, "isr") == setting_of(image, entity);
+}

@@ -1,0 +1,115 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/*
+ * health.h: says when a partition is leaderless, under-replicated, under its minimum ISR or
+ * reassigning. Every command gets its answer from here.
+ */
+#ifndef KMETA_STATE_HEALTH_H
+#define KMETA_STATE_HEALTH_H
+
+#include "cluster/state/partial.h"
+#include "core/base/wire.h"
+
+/* What may be wrong with a partition, as bits. */
+enum {
+	HEALTH_LEADERLESS = 1,
+	HEALTH_UNDER_REPLICATED = 2,
+	HEALTH_REASSIGNING = 4,
+	HEALTH_UNDER_MIN_ISR = 8
+};
+
+/* As Kafka's Partition.isUnderReplicated(): replicas that a reassignment adds do not count. */
+static inline bool health_is_under_replicated(size_t isr, size_t replicas, size_t adding)
+{
+	return isr < (replicas > adding ? replicas - adding : replicas);
+}
+
+/* As Kafka's Partition.effectiveMinIsr(): the minimum is never above the number of replicas. */
+static inline size_t health_min_isr(size_t setting, size_t replicas)
+{
+	return setting < replicas ? setting : replicas;
+}
+
+/* The highest min.insync.replicas among brokers; "common" for those without their own. */
+size_t health_setting_of_brokers(const struct kmeta_image *image, struct kmeta_bytes ids,
+                                 size_t common);
+
+/*
+ * min.insync.replicas of a partition. Each change of one needs it, so the image caches what
+ * setting_in_effect() would look up. If its brokers differ the highest counts, since each may lead.
+ */
+static inline size_t health_setting(const struct kmeta_image *image, const struct partition *p)
+{
+	const size_t of_files = image->files_min_isr ? image->files_min_isr : 1;
+	const size_t common = image->min_isr ? image->min_isr : of_files;
+
+	if (p && p->topic->min_isr)
+		return p->topic->min_isr;
+	if (p && image->has_broker_min_isr)
+		return health_setting_of_brokers(image, partition_numbers(p, PARTITION_REPLICAS),
+		                                 common);
+	return common;
+}
+
+/* Judges a partition as if all its fields were known. */
+static inline unsigned health_if_known(const struct kmeta_image *image, const struct partition *p)
+{
+	const size_t isr = p->counts[PARTITION_ISR], replicas = p->counts[PARTITION_REPLICAS];
+	const size_t adding = p->counts[PARTITION_ADDING];
+	const size_t min_isr = health_min_isr(health_setting(image, p), replicas);
+	unsigned health = p->leader == NO_LEADER ? HEALTH_LEADERLESS : 0;
+
+	health |= health_is_under_replicated(isr, replicas, adding) ? HEALTH_UNDER_REPLICATED : 0;
+	health |= adding | p->counts[PARTITION_REMOVING] ? HEALTH_REASSIGNING : 0;
+	health |= isr < min_isr ? HEALTH_UNDER_MIN_ISR : 0;
+	return health;
+}
+
+/* Returns the bits that unknown values leave open. */
+unsigned health_unknown(const struct kmeta_image *image, const struct partition *p);
+
+/* The same for its entity. */
+unsigned health_unknown_of_entity(const struct kmeta_image *image,
+                                  const struct kmeta_entity *entity);
+
+/* Kafka's DirectoryId reserves 0 for MIGRATING, 1 for UNASSIGNED and 2 for LOST. */
+enum { DIRECTORY_LOST = 2 };
+
+static inline bool health_is_reserved_directory(const uint8_t *id)
+{
+	return !wire_get64(id) && wire_get64(id + 8) <= DIRECTORY_LOST;
+}
+
+/*
+ * As Kafka's DirectoryId.isOnline(). A broker without directories has an older release, which did
+ * not register them. "id" NULL: the partition names none.
+ */
+static inline bool health_has_directory(struct kmeta_bytes online, const uint8_t *id)
+{
+	if (id && health_is_reserved_directory(id))
+		return wire_get64(id + 8) != DIRECTORY_LOST;
+	return !id || !online.size || wire_has(online, id, IMAGE_ID);
+}
+
+/* Returns what is known to be wrong with a partition of the image. */
+static inline unsigned health_of_partition(const struct kmeta_image *image,
+                                           const struct partition *p)
+{
+	const unsigned health = health_if_known(image, p);
+
+	return health && image->is_partial ? health & ~health_unknown(image, p) : health;
+}
+
+/* The same for its entity. Looks only at the fields that the "wanted" bits need. */
+unsigned health_of_entity(const struct kmeta_image *image, const struct kmeta_entity *entity,
+                          unsigned wanted);
+
+/*
+ * As kafka-topics lists partitions (TopicCommand.PartitionDescription). Unlike a broker, it counts
+ * those without a leader as under the minimum, and does not lower that to the number of replicas.
+ */
+bool health_is_listed_under_min_isr(const struct kmeta_image *image,
+                                    const struct kmeta_entity *entity);
+bool health_is_listed_at_min_isr(const struct kmeta_image *image,
+                                 const struct kmeta_entity *entity);
+
+#endif

@@ -1,0 +1,682 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* image.c: stores the entities of a state, and finds them by their keys. */
+#include "cluster/state/image.h"
+
+#include <stdlib.h>
+#include <string.h>
+
+#include "cluster/state/pending.h"
+#include "core/base/buffer.h"
+#include "core/base/port.h"
+#include "core/base/wire.h"
+#include "core/print/scalar.h"
+#include "core/record/decode.h"
+#include "core/record/encode.h"
+#include "core/record/kind.h"
+
+/* ---- the image ---- */
+
+/* Adds the migration state "none", which every image has from the beginning. */
+static bool put_no_migration(struct kmeta_image *image)
+{
+	static const uint8_t none[] = { 1, KMETA_ZK_MIGRATION_STATE_RECORD, 0, 0, 0 };
+
+	return image_put_item(image, KMETA_ZK_MIGRATION, (struct kmeta_bytes){ none, 0 },
+	                      (struct kmeta_bytes){ none, sizeof(none) });
+}
+
+static struct kmeta_image *new_image(const uint64_t *seed)
+{
+	struct kmeta_image *image = calloc(1, sizeof(*image));
+
+	if (!image)
+		return NULL;
+	image->seed = seed ? *seed : (uint64_t)(uintptr_t)image;
+	image->moment = (struct kmeta_moment){ .timestamp = -1, .epoch = -1 };
+	image->quorum =
+		(struct kmeta_quorum){ .leader = -1, .leader_epoch = -1, .kraft_version = -1 };
+	image->transaction_offset = image->delta_base = -1;
+	image->directory_ids = directory_ids_new();
+	if (image->directory_ids && put_no_migration(image))
+		return image;
+	kmeta_image_free(image);
+	return NULL;
+}
+
+struct kmeta_image *kmeta_image_new(void)
+{
+	return new_image(NULL);
+}
+
+struct kmeta_image *image_new_seeded(uint64_t seed)
+{
+	return new_image(&seed);
+}
+
+void image_swap(struct kmeta_image *a, struct kmeta_image *b)
+{
+	const struct image_watcher of_a = a->watcher, of_b = b->watcher;
+	const struct changes_filter *chosen_a = a->chosen, *chosen_b = b->chosen;
+	const struct kmeta_image content = *a;
+
+	*a = *b;
+	*b = content;
+	a->watcher = of_a;
+	b->watcher = of_b;
+	a->files = content.files;
+	a->files_min_isr = content.files_min_isr;
+	a->chosen = chosen_a;
+	b->chosen = chosen_b;
+	a->generation = b->generation = a->generation + b->generation + 1;
+}
+
+/* Frees the memory of partitions that is not in the pool. */
+static void release_partitions(struct kmeta_image *image)
+{
+	for (size_t i = 0; i < image->topics.capacity; i++) {
+		struct topic *topic = image->topics.slots[i].value;
+
+		if (!topic)
+			continue;
+		table_release(&topic->far);
+		table_release(&topic->far_notes);
+	}
+}
+
+void image_unwatch(struct kmeta_image *image)
+{
+	if (image->watcher.release)
+		image->watcher.release(image->watcher.context);
+	image->watcher = (struct image_watcher){ 0 };
+}
+
+void kmeta_image_free(struct kmeta_image *image)
+{
+	if (!image)
+		return;
+	image_unwatch(image);
+	kmeta_image_free(image->old_settings);
+	kmeta_image_free(image->changed_users);
+	release_partitions(image);
+	table_release(&image->topics);
+	table_release(&image->names);
+	table_release(&image->resources);
+	table_release(&image->items);
+	pool_release(&image->pool);
+	directory_ids_free(image->directory_ids);
+	kmeta_buffer_release(&image->voters);
+	kmeta_buffer_release(&image->electors);
+	kmeta_buffer_release(&image->scratch);
+	kmeta_buffer_release(&image->directories);
+	kmeta_buffer_release(&image->cordoned);
+	free(image->rewound.snapshot);
+	for (size_t kind = 0; image->rewound.uncertain && kind < KMETA_ENTITY_KINDS; kind++)
+		byte_set_release(&image->rewound.uncertain[kind]);
+	free(image->rewound.uncertain);
+	kmeta_buffer_release(&image->rewound.ownerless);
+	table_release(&image->kept_tags);
+	pending_drop(image);
+	kmeta_buffer_release(&image->pending);
+	kmeta_buffer_release(&image->pending_name);
+	kmeta_fields_release(&image->fields);
+	free(image);
+}
+
+void image_note_base(struct kmeta_image *image)
+{
+	image->base = image->moment;
+	image->base_bytes = 0;
+	image->has_base = true;
+	image->first_delta = ++image->delta;
+	kmeta_image_free(image->changed_users);
+	image->changed_users = NULL;
+	image->joined_time = 0;
+}
+
+struct kmeta_moment kmeta_image_moment(const struct kmeta_image *image)
+{
+	return image->moment;
+}
+
+int64_t kmeta_image_partial_from(const struct kmeta_image *image)
+{
+	return image->is_partial ? image->partial_from : -1;
+}
+
+struct kmeta_quorum kmeta_image_quorum(const struct kmeta_image *image)
+{
+	return image->quorum;
+}
+
+size_t kmeta_image_count(const struct kmeta_image *image, enum kmeta_entity_kind kind)
+{
+	return image->counts[kind];
+}
+
+int64_t kmeta_image_open_transaction(const struct kmeta_image *image)
+{
+	return image->transaction_offset;
+}
+
+/* ---- topics ---- */
+
+static bool image_has_id(const void *value, const void *id)
+{
+	const struct topic *topic = value;
+
+	return !memcmp(topic->id, id, IMAGE_ID);
+}
+
+static bool has_name(const void *value, const void *key)
+{
+	const struct topic *topic = value;
+	const struct kmeta_bytes *name = key;
+
+	return topic->name_size == name->size && !memcmp(topic->name, name->data, name->size);
+}
+
+struct topic *image_topic(const struct kmeta_image *image, const uint8_t *id)
+{
+	return table_find(&image->topics, table_hash(image->seed, id, IMAGE_ID), image_has_id, id);
+}
+
+struct topic *image_topic_named(const struct kmeta_image *image, struct kmeta_bytes name)
+{
+	return table_find(&image->names, table_hash(image->seed, name.data, name.size), has_name,
+	                  &name);
+}
+
+struct topic *image_new_topic(struct kmeta_image *image, const uint8_t *id, struct kmeta_bytes name)
+{
+	struct topic *topic = pool_get(&image->pool, sizeof(*topic) + name.size);
+
+	if (!topic)
+		return NULL;
+	*topic = (struct topic){ .directory_ids = image->directory_ids,
+		                 .name_size = (uint32_t)name.size,
+		                 .has_simple_name = name.size && scalar_is_simple(name) };
+	memcpy(topic->id, id, IMAGE_ID);
+	memcpy(topic->name, name.data, name.size);
+	if (!table_add(&image->topics, table_hash(image->seed, id, IMAGE_ID), topic))
+		return NULL;
+	image->counts[KMETA_TOPIC]++;
+	return topic;
+}
+
+/* Makes a topic findable by its name. If several topics have the name, the last one is found. */
+bool image_name_topic(struct kmeta_image *image, struct topic *topic)
+{
+	const struct kmeta_bytes name = { topic->name, topic->name_size };
+	const uint64_t hash = table_hash(image->seed, name.data, name.size);
+	struct topic *const before = image_topic_named(image, name);
+	const struct resource *configs = image_resource(image, RESOURCE_TOPIC, name);
+
+	topic->min_isr = configs ? configs->min_isr : 0;
+	if (before)
+		table_drop(&image->names, hash, before);
+	return table_add(&image->names, hash, topic);
+}
+
+bool image_add_topic(struct kmeta_image *image, const uint8_t *id, struct kmeta_bytes name)
+{
+	struct topic *topic = image_new_topic(image, id, name);
+
+	return topic && image_name_topic(image, topic);
+}
+
+int topic_order(const struct topic *a, const struct topic *b)
+{
+	const int order = kmeta_bytes_compare(topic_name(a), topic_name(b));
+
+	return order ? order : memcmp(a->id, b->id, IMAGE_ID);
+}
+
+/* ---- other entities ---- */
+
+int item_order(const struct item *a, const struct item *b)
+{
+	if (a->kind != b->kind)
+		return a->kind < b->kind ? -1 : 1;
+	return kmeta_bytes_compare((struct kmeta_bytes){ a->key, a->key_size },
+	                           (struct kmeta_bytes){ b->key, b->key_size });
+}
+
+struct item_key {
+	enum kmeta_entity_kind kind;
+	struct kmeta_bytes key;
+};
+
+static bool is_item(const void *value, const void *wanted)
+{
+	const struct item *item = value;
+	const struct item_key *key = wanted;
+
+	/* An empty key may be NULL. */
+	return item->kind == key->kind && item->key_size == key->key.size &&
+	       (!item->key_size || !memcmp(item->key, key->key.data, item->key_size));
+}
+
+static uint64_t item_hash(const struct kmeta_image *image, enum kmeta_entity_kind kind,
+                          struct kmeta_bytes key)
+{
+	return table_hash(image->seed + kind, key.data, key.size);
+}
+
+struct item *image_item(const struct kmeta_image *image, enum kmeta_entity_kind kind,
+                        struct kmeta_bytes key)
+{
+	const struct item_key wanted = { kind, key };
+
+	return table_find(&image->items, item_hash(image, kind, key), is_item, &wanted);
+}
+
+static bool is_resource(const void *value, const void *key)
+{
+	const struct resource *resource = value;
+	const struct kmeta_bytes *wanted = key;
+
+	return resource->key_size == wanted->size &&
+	       !memcmp(resource->key, wanted->data, wanted->size);
+}
+
+static struct resource *find_resource(const struct kmeta_image *image, struct kmeta_bytes key)
+{
+	return table_find(&image->resources, table_hash(image->seed, key.data, key.size),
+	                  is_resource, &key);
+}
+
+/* The part of a config's key that identifies the resource: a number and a text. */
+static struct kmeta_bytes resource_part(struct kmeta_bytes key)
+{
+	size_t size = 8;
+
+	while (size + 1 < key.size && (key.data[size] || key.data[size + 1]))
+		size += key.data[size] ? 1 : 2;
+	return (struct kmeta_bytes){ key.data, size + 2 < key.size ? size + 2 : key.size };
+}
+
+static bool join_resource(struct kmeta_image *image, struct item *item, struct kmeta_bytes key)
+{
+	struct resource *resource = find_resource(image, key);
+
+	if (!resource) {
+		resource = pool_get(&image->pool, sizeof(*resource) + key.size);
+		if (!resource)
+			return false;
+		*resource = (struct resource){ .key_size = key.size, .delta = image->delta };
+		memcpy(resource->key, key.data, key.size);
+		if (!table_add(&image->resources, table_hash(image->seed, key.data, key.size),
+		               resource))
+			return false;
+	}
+	item->resource = resource;
+	item->next = resource->first;
+	if (resource->first)
+		resource->first->previous = item;
+	resource->first = item;
+	return true;
+}
+
+static void leave_resource(struct kmeta_image *image, struct item *item)
+{
+	struct resource *resource = item->resource;
+
+	if (!resource)
+		return;
+	if (item->next)
+		item->next->previous = item->previous;
+	if (item->previous)
+		item->previous->next = item->next;
+	else
+		resource->first = item->next;
+	if (resource->first)
+		return;
+	table_drop(&image->resources, table_hash(image->seed, resource->key, resource->key_size),
+	           resource);
+	pool_put(&image->pool, resource, sizeof(*resource) + resource->key_size);
+}
+
+static bool set_value(struct kmeta_image *image, struct item *item, struct kmeta_bytes value)
+{
+	uint8_t *copy = item->value;
+
+	if (item->value_size != value.size || !copy) {
+		copy = pool_get(&image->pool, value.size);
+		if (!copy)
+			return false;
+		pool_put(&image->pool, item->value, item->value_size);
+	}
+	memcpy(copy, value.data, value.size);
+	item->value = copy;
+	item->value_size = (uint32_t)value.size;
+	return true;
+}
+
+static struct item *add_image_item(struct kmeta_image *image, enum kmeta_entity_kind kind,
+                                   struct kmeta_bytes key, struct kmeta_bytes value)
+{
+	struct item *item = pool_get(&image->pool, sizeof(*item) + key.size);
+
+	if (!item)
+		return NULL;
+	*item = (struct item){ .kind = kind, .key_size = (uint32_t)key.size };
+	if (key.size)
+		memcpy(item->key, key.data, key.size);
+	if (!set_value(image, item, value) ||
+	    !table_add(&image->items, item_hash(image, kind, key), item))
+		return NULL;
+	image->counts[kind]++;
+	return kind != KMETA_CONFIG || join_resource(image, item, resource_part(key)) ? item : NULL;
+}
+
+struct stored_setting item_setting(const struct item *config)
+{
+	struct wire w = wire_over(config->value + IMAGE_FRAME, config->value_size - IMAGE_FRAME);
+	struct stored_setting setting = { .type = wire_int8(&w) };
+
+	setting.resource = wire_compact(&w);
+	setting.name = wire_compact(&w);
+	setting.value = wire_compact(&w);
+	return setting;
+}
+
+uint16_t setting_replicas(struct kmeta_bytes value)
+{
+	char text[24] = "";
+	long long number;
+
+	if (value.size && value.size < sizeof(text))
+		memcpy(text, value.data, value.size);
+	number = strtoll(text, NULL, 10);
+	return (uint16_t)(number < 0 ? 0 : number < UINT16_MAX ? number : UINT16_MAX);
+}
+
+static void note_min_isr(struct kmeta_image *image, const struct item *config, bool is_set)
+{
+	const struct stored_setting s = item_setting(config);
+	struct topic *topic;
+
+	if (!bytes_are(s.name, MIN_ISR_SETTING))
+		return;
+	config->resource->min_isr = is_set ? setting_replicas(s.value) : 0;
+	topic = s.type == RESOURCE_TOPIC ? image_topic_named(image, s.resource) : NULL;
+	if (topic)
+		topic->min_isr = config->resource->min_isr;
+	if (s.type == RESOURCE_BROKER && !s.resource.size)
+		image->min_isr = config->resource->min_isr;
+	image->has_broker_min_isr |= s.type == RESOURCE_BROKER && s.resource.size;
+}
+
+struct item *image_put_item(struct kmeta_image *image, enum kmeta_entity_kind kind,
+                            struct kmeta_bytes key, struct kmeta_bytes value)
+{
+	struct item *item = image_item(image, kind, key);
+
+	if (!item)
+		item = add_image_item(image, kind, key, value);
+	else if (!set_value(image, item, value))
+		return NULL;
+	if (item && item->resource)
+		note_min_isr(image, item, true);
+	return item;
+}
+
+struct item *image_put_fields(struct kmeta_image *image, enum kmeta_entity_kind kind,
+                              const struct kmeta_fields *fields)
+{
+	struct kmeta_buffer *scratch = &image->scratch;
+	struct kmeta_bytes key, value;
+	struct item *item;
+
+	scratch->size = 0;
+	if (!image_key(scratch, kind, fields))
+		return NULL;
+	key.size = scratch->size;
+	encode_fields(scratch, kind_newest_schema(kind), fields);
+	if (scratch->failed)
+		return NULL;
+	key.data = (uint8_t *)scratch->at;
+	value = (struct kmeta_bytes){ key.data + key.size, scratch->size - key.size };
+	item = image_put_item(image, kind, key, value);
+	scratch->failed = !item;
+	return item;
+}
+
+void image_drop_item(struct kmeta_image *image, struct item *item)
+{
+	const struct kmeta_bytes key = { item->key, item->key_size };
+
+	table_drop(&image->items, item_hash(image, item->kind, key), item);
+	if (item->resource)
+		note_min_isr(image, item, false);
+	leave_resource(image, item);
+	image->counts[item->kind]--;
+	pool_put(&image->pool, item->value, item->value_size);
+	pool_put(&image->pool, item, sizeof(*item) + item->key_size);
+}
+
+/* ---- keys ---- */
+
+/* With the sign bit flipped, the bytes of big-endian numbers sort correctly. */
+static uint64_t key_of_number(int64_t number)
+{
+	return htobe64((uint64_t)number ^ (uint64_t)1 << 63);
+}
+
+void image_key_number(struct kmeta_buffer *out, int64_t number)
+{
+	const uint64_t key = key_of_number(number);
+
+	buffer_add(out, &key, sizeof(key));
+}
+
+const struct item *image_node(const struct kmeta_image *image, enum kmeta_entity_kind kind,
+                              int32_t id)
+{
+	const uint64_t key = key_of_number(id);
+
+	return image_item(image, kind, (struct kmeta_bytes){ (const uint8_t *)&key, sizeof(key) });
+}
+
+bool image_has_controller(const struct kmeta_image *image, int32_t id)
+{
+	return image_has_node(image, KMETA_CONTROLLER, id) ||
+	       image_has_node(image, KMETA_VOTER, id);
+}
+
+/*
+ * Text ends with two zeros, and a zero inside it is followed by 0xff, so that no key is a prefix of
+ * another.
+ */
+void image_key_text(struct kmeta_buffer *out, struct kmeta_bytes text)
+{
+	const bool has_zero = text.size && memchr(text.data, 0, text.size);
+
+	if (!has_zero)
+		buffer_add(out, text.data, text.size);
+	for (size_t i = 0; has_zero && i < text.size; i++) {
+		buffer_char(out, (char)text.data[i]);
+		if (!text.data[i])
+			buffer_char(out, (char)0xff);
+	}
+	buffer_add(out, "\0", 2);
+}
+
+/* The default entity of a quota has a null name and sorts first. */
+static void key_nullable(struct kmeta_buffer *out, const struct kmeta_field *field)
+{
+	const bool null = field->flags & KMETA_VALUE_NULL;
+
+	buffer_char(out, null ? 1 : 2);
+	if (!null)
+		image_key_text(out, field->value.bytes);
+}
+
+/* ENTITY_LIMIT: Kafka has only three types: user, client id and ip. */
+enum { ENTITY_LIMIT = 16 };
+
+/* Sorts the parts of a quota's entity by type, since their order in the record does not matter. */
+static void key_entity(struct kmeta_buffer *out, const struct kmeta_fields *fields,
+                       const struct kmeta_field *array)
+{
+	const size_t start = (size_t)(array - fields->at), end = start + array->span;
+	struct kmeta_bytes last = { 0 };
+
+	for (;;) {
+		const struct kmeta_field *next = NULL;
+
+		for (size_t i = start + 1; i < end; i += fields->at[i].span) {
+			const struct kmeta_field *type = &fields->at[i + 1];
+
+			if (last.data && kmeta_bytes_compare(type->value.bytes, last) <= 0)
+				continue;
+			if (!next || kmeta_bytes_compare(type->value.bytes, next->value.bytes) < 0)
+				next = type;
+		}
+		if (!next)
+			break;
+		image_key_text(out, next->value.bytes);
+		key_nullable(out, next + 1);
+		last = next->value.bytes;
+	}
+	buffer_char(out, 0);
+}
+
+bool image_key(struct kmeta_buffer *out, enum kmeta_entity_kind kind,
+               const struct kmeta_fields *fields)
+{
+	for (size_t i = 0; i < KIND_KEYS && kinds[kind].keys[i].field; i++) {
+		const struct kmeta_field *field =
+			kmeta_fields_find(fields, kinds[kind].keys[i].field);
+
+		if (!field)
+			return false;
+		if (field->schema->flags & KMETA_FIELD_ARRAY && field->value.integer > ENTITY_LIMIT)
+			return false;
+		if (field->schema->flags & KMETA_FIELD_ARRAY)
+			key_entity(out, fields, field);
+		else if (field->schema->kind == KMETA_STRING)
+			image_key_text(out, field->value.bytes);
+		else if (field->schema->kind == KMETA_UUID)
+			buffer_add(out, field->value.bytes.data, IMAGE_ID);
+		else
+			image_key_number(out, kind_known_value(kind, field->schema->name,
+			                                       field->value.integer));
+	}
+	return true;
+}
+
+bool image_key_of_record(struct kmeta_buffer *out, const struct kmeta_record *record,
+                         const struct kmeta_fields *fields, enum kmeta_entity_kind *kind)
+{
+	const struct record_kind *about = record_kind(record->control, record->type);
+
+	if (!about || !about->has_entity)
+		return false;
+	*kind = about->entity;
+	if (!about->number)
+		return image_key(out, *kind, fields);
+	image_key_number(out, fields_must_have(fields, about->number)->value.integer);
+	return true;
+}
+
+/* ---- deleting a topic with everything that belongs to it ---- */
+
+struct resource *image_resource(const struct kmeta_image *image, int64_t type,
+                                struct kmeta_bytes name)
+{
+	/* Enough for the key of any legal name, so that the buffer never grows. */
+	char room[1024];
+	const bool fits = name.size <= sizeof(room) / 4;
+	struct kmeta_buffer key = { .at = fits ? room : NULL, .capacity = fits ? sizeof(room) : 0 };
+	struct resource *resource = NULL;
+
+	image_key_number(&key, type);
+	image_key_text(&key, name);
+	if (!key.failed)
+		resource =
+			find_resource(image, (struct kmeta_bytes){ (uint8_t *)key.at, key.size });
+	if (!fits)
+		kmeta_buffer_release(&key);
+	return resource;
+}
+
+void image_next_delta(struct kmeta_image *image)
+{
+	image->delta++;
+}
+
+void image_enter_batch(struct kmeta_image *image, int64_t base_offset)
+{
+	if (image->delta_base == base_offset)
+		return;
+	image->delta_base = base_offset;
+	image_next_delta(image);
+}
+
+/*
+ * From 3.8 on, Kafka removes the configs of a topic only if the image before the delta had some
+ * (ConfigurationsDelta). It keeps configs that were set in the same delta as the removal.
+ */
+static bool keeps_configs(const struct kmeta_image *image, const struct resource *resource)
+{
+	return resource->delta == image->delta && image->moment.level >= FIRST_TO_KEEP_CONFIGS;
+}
+
+static void drop_topic_configs(struct kmeta_image *image, const struct topic *topic)
+{
+	struct resource *resource = image_resource(image, RESOURCE_TOPIC, topic_name(topic));
+
+	if (resource && keeps_configs(image, resource))
+		return;
+	while (resource) {
+		/* Dropping the last one frees the resource. */
+		const bool last = !resource->first->next;
+
+		image_drop_item(image, resource->first);
+		if (last)
+			break;
+	}
+}
+
+void image_drop_bare_topic(struct kmeta_image *image, struct topic *topic)
+{
+	const struct kmeta_bytes name = { topic->name, topic->name_size };
+
+	image->generation++;
+	image_drop_partitions(image, topic);
+	if (image_topic_named(image, name) == topic)
+		table_drop(&image->names, table_hash(image->seed, name.data, name.size), topic);
+	table_drop(&image->topics, table_hash(image->seed, topic->id, IMAGE_ID), topic);
+	image->counts[KMETA_TOPIC]--;
+	pool_put(&image->pool, topic, sizeof(*topic) + topic->name_size);
+}
+
+void image_drop_topic(struct kmeta_image *image, struct topic *topic)
+{
+	drop_topic_configs(image, topic);
+	image_drop_bare_topic(image, topic);
+}
+
+bool image_has_replica(const struct kmeta_image *image, int32_t broker)
+{
+	const struct partition *partition;
+
+	for (size_t i = 0; i < image->topics.capacity; i++) {
+		const struct topic *topic = image->topics.slots[i].value;
+
+		for (size_t slot = 0; topic && (partition = topic_next(topic, &slot)) != NULL;)
+			if (wire_has32(partition_numbers(partition, PARTITION_REPLICAS), broker))
+				return true;
+	}
+	return false;
+}
+
+int64_t image_entities(const struct kmeta_image *image)
+{
+	int64_t all = 0;
+
+	for (size_t kind = 0; kind < KMETA_ENTITY_KINDS; kind++)
+		all += (int64_t)image->counts[kind];
+	return all;
+}

@@ -1,0 +1,367 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* old_settings.c: finds the configs and users that a node gets wrong when it replays many records in one step. */
+#include "cluster/state/old_settings.h"
+
+#include "core/base/buffer.h"
+#include "core/base/byte_set.h"
+#include "core/log/source.h"
+#include "core/record/decode.h"
+#include "core/record/encode.h"
+#include "core/record/kind.h"
+
+enum {
+	/* Kafka writes a checkpoint before a log has deleted so many. */
+	MOST_OLD_SETTINGS = 200000,
+	/* More than an idle log has in the seven days for which Kafka keeps it. */
+	RECORDS_LOOKED_BACK = 1500000
+};
+
+static bool keep_in(struct kmeta_image **set, enum kmeta_entity_kind kind, struct kmeta_bytes key,
+                    struct kmeta_bytes value)
+{
+	if (!*set || (*set)->counts[kind] >= MOST_OLD_SETTINGS) {
+		kmeta_image_free(*set);
+		*set = kmeta_image_new();
+	}
+	return *set && image_put_item(*set, kind, key, value);
+}
+
+static bool keep_setting_in(struct kmeta_image **set, const struct item *item)
+{
+	return keep_in(set, KMETA_CONFIG, key_of_item(item),
+	               (struct kmeta_bytes){ item->value, item->value_size });
+}
+
+/* "all" may be NULL. */
+static bool keep_settings_in(struct kmeta_image **set, const struct resource *all)
+{
+	for (const struct item *item = all ? all->first : NULL; item; item = item->next)
+		if (!keep_setting_in(set, item))
+			return false;
+	return true;
+}
+
+static void drop_setting_from(struct kmeta_image *set, struct kmeta_bytes key)
+{
+	struct item *item = set ? image_item(set, KMETA_CONFIG, key) : NULL;
+
+	if (item)
+		image_drop_item(set, item);
+}
+
+static struct kmeta_bytes key_of_config(struct kmeta_image *image,
+                                        const struct kmeta_fields *config)
+{
+	image->scratch.size = 0;
+	image_key(&image->scratch, KMETA_CONFIG, config);
+	return kmeta_buffer_bytes(&image->scratch);
+}
+
+bool old_settings_note(struct kmeta_image *image, struct kmeta_bytes topic)
+{
+	const struct resource *all =
+		image->notes_old_settings ? image_resource(image, RESOURCE_TOPIC, topic) : NULL;
+
+	return !all || all->delta < image->first_delta ||
+	       keep_settings_in(&image->old_settings, all);
+}
+
+static bool removes_config(const struct kmeta_fields *config)
+{
+	const struct kmeta_field *value = kmeta_fields_find(config, "value");
+
+	return !value || value->flags & KMETA_VALUE_NULL;
+}
+
+static bool names_class_or_file(struct stored_setting s)
+{
+	return s.type == RESOURCE_BROKER && s.value.size &&
+	       (bytes_are(s.name, "metric.reporters") ||
+	        memmem(s.name.data, s.name.size, ".class", strlen(".class")) ||
+	        memmem(s.name.data, s.name.size, "store.location", strlen("store.location")));
+}
+
+bool old_settings_note_config(struct kmeta_image *image, const struct kmeta_fields *config)
+{
+	const struct item *item;
+
+	if (image->old_settings)
+		drop_setting_from(image->old_settings, key_of_config(image, config));
+	if (!image->notes_old_settings || !image->has_base || !removes_config(config))
+		return !image->scratch.failed;
+	item = image_item(image, KMETA_CONFIG, key_of_config(image, config));
+	if (item && item->resource->delta < image->first_delta &&
+	    names_class_or_file(item_setting(item)))
+		return keep_setting_in(&image->old_settings, item);
+	return !image->scratch.failed;
+}
+
+/* "before" is the state before the record. NULL: it has no users. */
+static bool keep_user_in(struct kmeta_image **set, const struct kmeta_image *before,
+                         struct kmeta_buffer *scratch, const struct kmeta_fields *user)
+{
+	const struct kmeta_bytes name = fields_bytes(user, "name");
+	struct changed_user changed = { .mechanism =
+		                                (uint8_t)fields_integer(user, "mechanism", 0) };
+	size_t size;
+
+	scratch->size = 0;
+	if (!image_key(scratch, KMETA_SCRAM, user) ||
+	    (*set && image_item(*set, KMETA_SCRAM, kmeta_buffer_bytes(scratch))))
+		return !scratch->failed;
+	changed.is_in_checkpoint =
+		before && image_item(before, KMETA_SCRAM, kmeta_buffer_bytes(scratch));
+	size = scratch->size;
+	buffer_add(scratch, &changed, sizeof(changed));
+	buffer_add(scratch, name.data, name.size);
+	return !scratch->failed &&
+	       keep_in(set, KMETA_SCRAM, (struct kmeta_bytes){ (uint8_t *)scratch->at, size },
+	               (struct kmeta_bytes){ (uint8_t *)scratch->at + size, scratch->size - size });
+}
+
+/* The checkpoint at offset 0 has only what the first leader writes into the log. */
+bool old_settings_note_user(struct kmeta_image *image, const struct kmeta_fields *user)
+{
+	return !image->notes_old_settings ||
+	       keep_user_in(&image->changed_users,
+	                    image->has_base && image->base.end_offset > 0 ? image : NULL,
+	                    &image->scratch, user);
+}
+
+/* ---- in the checkpoint: a setting is old if its last record is older than its topic ---- */
+
+struct look_back {
+	struct kmeta_image *image;
+	struct kmeta_image *recorded; /* the settings of the image whose record was seen */
+	/* The keys of those since the last deletion. Release 3.3 writes a topic after its settings. */
+	struct byte_set fresh;
+	struct kmeta_image *seen; /* the topics, their settings and the fenced brokers so far */
+	struct kmeta_image
+		*missed; /* the settings of topics that were deleted while one was fenced */
+	struct kmeta_image *users; /* as "changed_users", for a broker without a checkpoint */
+	bool misses_user;          /* one was deleted in such a time too */
+	struct kmeta_dialect dialect;
+	struct kmeta_fields fields;
+};
+
+static bool look_back_at_config(struct look_back *k)
+{
+	const struct kmeta_bytes key = key_of_config(k->image, &k->fields);
+	const struct item *item = image_item(k->image, KMETA_CONFIG, key);
+
+	if (!item)
+		return !k->image->scratch.failed;
+	drop_setting_from(k->image->old_settings, key);
+	drop_setting_from(k->recorded, key);
+	byte_set_add(&k->fresh, key);
+	return kmeta_bytes_compare(item_setting(item).value, fields_bytes(&k->fields, "value")) ||
+	       keep_setting_in(&k->recorded, item);
+}
+
+static bool look_back_at_topic(struct look_back *k)
+{
+	const struct kmeta_bytes name = fields_bytes(&k->fields, "name");
+	const struct resource *all =
+		k->recorded ? image_resource(k->recorded, RESOURCE_TOPIC, name) : NULL;
+
+	for (struct item *item = all ? all->first : NULL, *next; item; item = next) {
+		next = item->next;
+		if (!byte_set_has(&k->fresh, key_of_item(item)) &&
+		    !keep_setting_in(&k->image->old_settings, item))
+			return false;
+		image_drop_item(k->recorded, item);
+	}
+	return true;
+}
+
+/* ---- on a broker that was away: its checkpoint is not known, so it may be of any age ---- */
+
+static bool see_config(struct look_back *k)
+{
+	struct kmeta_buffer *scratch = &k->image->scratch;
+	const size_t size = key_of_config(k->image, &k->fields).size;
+
+	drop_setting_from(k->missed, kmeta_buffer_bytes(scratch));
+	drop_setting_from(k->seen, kmeta_buffer_bytes(scratch));
+	if (fields_integer(&k->fields, "resourceType", 0) != RESOURCE_TOPIC ||
+	    removes_config(&k->fields))
+		return true;
+	encode_fields(scratch, kind_newest_schema(KMETA_CONFIG), &k->fields);
+	return !scratch->failed &&
+	       image_put_item(
+		       k->seen, KMETA_CONFIG, (struct kmeta_bytes){ (uint8_t *)scratch->at, size },
+		       (struct kmeta_bytes){ (uint8_t *)scratch->at + size, scratch->size - size });
+}
+
+static bool see_creation(struct look_back *k)
+{
+	const uint8_t *id = fields_bytes(&k->fields, "topicId").data;
+
+	return image_topic(k->seen, id) ||
+	       image_add_topic(k->seen, id, fields_bytes(&k->fields, "name"));
+}
+
+static bool see_deletion(struct look_back *k)
+{
+	struct topic *topic = image_topic(k->seen, fields_bytes(&k->fields, "topicId").data);
+
+	byte_set_release(&k->fresh);
+	k->fresh = (struct byte_set){ .seed = k->image->seed };
+	if (topic && k->seen->counts[KMETA_BROKER] &&
+	    !keep_settings_in(&k->missed,
+	                      image_resource(k->seen, RESOURCE_TOPIC, topic_name(topic))))
+		return false;
+	if (topic)
+		image_drop_topic(k->seen, topic);
+	return true;
+}
+
+/* "fenced" is 1, -1 for the opposite, or 0 for no change. */
+static bool see_fencing(struct look_back *k, const char *field, int64_t fenced)
+{
+	const int64_t id = fields_integer(&k->fields, field, -1);
+	const struct kmeta_bytes key = { (const uint8_t *)&id, sizeof(id) };
+	struct item *item = image_item(k->seen, KMETA_BROKER, key);
+
+	if (fenced < 0 && item)
+		image_drop_item(k->seen, item);
+	return fenced <= 0 || image_put_item(k->seen, KMETA_BROKER, key, key);
+}
+
+/* ---- both ---- */
+
+static bool look_back_at_fields(struct look_back *k, int type)
+{
+	switch (type) {
+	case KMETA_CONFIG_RECORD:
+		return look_back_at_config(k) && !k->fresh.failed && see_config(k);
+	case KMETA_TOPIC_RECORD:
+		return look_back_at_topic(k) && see_creation(k);
+	case KMETA_REMOVE_TOPIC_RECORD:
+		return see_deletion(k);
+	case KMETA_FENCE_BROKER_RECORD:
+	case KMETA_UNFENCE_BROKER_RECORD:
+		return see_fencing(k, "id", type == KMETA_FENCE_BROKER_RECORD ? 1 : -1);
+	case KMETA_BROKER_REGISTRATION_CHANGE_RECORD:
+		return see_fencing(k, "brokerId", fields_integer(&k->fields, "fenced", 0));
+	case KMETA_UNREGISTER_BROKER_RECORD:
+		return see_fencing(k, "brokerId", -1);
+	default:
+		k->misses_user |= type == KMETA_REMOVE_USER_SCRAM_CREDENTIAL_RECORD &&
+		                  k->seen->counts[KMETA_BROKER];
+		return keep_user_in(&k->users, NULL, &k->image->scratch, &k->fields);
+	}
+}
+
+static bool look_back_at_record(struct look_back *k, const struct kmeta_record *r)
+{
+	static const int types[] = { KMETA_CONFIG_RECORD,
+		                     KMETA_TOPIC_RECORD,
+		                     KMETA_REMOVE_TOPIC_RECORD,
+		                     KMETA_FENCE_BROKER_RECORD,
+		                     KMETA_UNFENCE_BROKER_RECORD,
+		                     KMETA_BROKER_REGISTRATION_CHANGE_RECORD,
+		                     KMETA_UNREGISTER_BROKER_RECORD,
+		                     KMETA_USER_SCRAM_CREDENTIAL_RECORD,
+		                     KMETA_REMOVE_USER_SCRAM_CREDENTIAL_RECORD };
+	struct kmeta_finding ignored; /* the checks of the log report damage */
+
+	for (size_t i = 0; i < sizeof(types) / sizeof(*types); i++)
+		if (r->type == types[i])
+			return kmeta_decode(&k->dialect, r, &k->fields, &ignored) != KMETA_OK ||
+			       look_back_at_fields(k, types[i]);
+	return true;
+}
+
+static bool take_what_was_missed(struct look_back *k)
+{
+	struct kmeta_image *own = k->image->changed_users;
+	bool room = true;
+
+	for (size_t i = 0; room && k->missed && i < k->missed->resources.capacity; i++)
+		room = keep_settings_in(&k->image->old_settings,
+		                        k->missed->resources.slots[i].value);
+	if (k->misses_user) {
+		k->image->changed_users = k->users;
+		k->users = own;
+	}
+	return room;
+}
+
+static bool look_back_at_batch(struct look_back *k, const struct kmeta_batch *batch)
+{
+	struct kmeta_finding ignored;
+	struct kmeta_cursor cursor = { 0 };
+	struct kmeta_record r;
+
+	while (kmeta_batch_next(batch, &cursor, &r, &ignored) == KMETA_OK)
+		if (!r.control && r.offset < k->image->moment.end_offset &&
+		    !look_back_at_record(k, &r))
+			return false;
+	return true;
+}
+
+static bool has_topic_settings(const struct kmeta_image *image)
+{
+	for (size_t i = 0; i < image->resources.capacity; i++) {
+		const struct resource *all = image->resources.slots[i].value;
+
+		if (all && all->delta < image->first_delta &&
+		    item_setting(all->first).type == RESOURCE_TOPIC)
+			return true;
+	}
+	return false;
+}
+
+/* No topic is created while the only broker is away. */
+static bool has_fenced_broker(struct kmeta_image *image)
+{
+	struct kmeta_finding ignored; /* out of memory */
+
+	for (size_t i = 0; image->counts[KMETA_BROKER] > 1 && i < image->items.capacity; i++) {
+		const struct item *item = image->items.slots[i].value;
+
+		if (item && item->kind == KMETA_BROKER &&
+		    (encode_reread(kind_newest_schema(KMETA_BROKER),
+		                   (struct kmeta_bytes){ item->value, item->value_size },
+		                   &image->fields, &ignored) != KMETA_OK ||
+		     fields_integer(&image->fields, "fenced", 0)))
+			return true;
+	}
+	return false;
+}
+
+bool old_settings_look_back(struct kmeta_image *image, const char *directory, const char *dialect)
+{
+	const int64_t base = image->base.end_offset;
+	const struct kmeta_range offsets = { base > RECORDS_LOOKED_BACK ? base - RECORDS_LOOKED_BACK
+		                                                        : 0,
+		                             image->moment.end_offset };
+	const struct kmeta_source_options window = { .size = sizeof(window), .offsets = &offsets };
+	struct look_back k = { .image = image, .fresh.seed = image->seed };
+	struct kmeta_source *source = NULL;
+	struct kmeta_finding why;
+	struct kmeta_batch batch;
+	enum kmeta_status status;
+	bool room;
+
+	if (!(has_topic_settings(image) || (image->has_base && has_fenced_broker(image))) ||
+	    !kmeta_dialect_init(&k.dialect, dialect))
+		return true;
+	k.seen = kmeta_image_new();
+	room = k.seen;
+	status = kmeta_source_open(&source, directory, &window, &why);
+	while (room && status != KMETA_FAILED &&
+	       (status = kmeta_source_next(source, &batch, &why)) != KMETA_END)
+		if (status == KMETA_OK && !source_take_no_ops(source, NULL))
+			room = look_back_at_batch(&k, &batch);
+	room = room && take_what_was_missed(&k);
+	kmeta_source_close(source);
+	kmeta_image_free(k.seen);
+	kmeta_image_free(k.missed);
+	kmeta_image_free(k.users);
+	kmeta_fields_release(&k.fields);
+	kmeta_image_free(k.recorded);
+	byte_set_release(&k.fresh);
+	return room && (status != KMETA_FAILED || why.code != KMETA_OUT_OF_MEMORY);
+}

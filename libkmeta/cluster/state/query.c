@@ -1,0 +1,140 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* query.c: finds partitions in trouble. */
+#include <string.h>
+
+#include "cluster/state/health.h"
+#include "cluster/state/query.h"
+#include "core/base/buffer.h"
+#include "core/base/finding.h"
+#include "core/base/wire.h"
+#include "core/print/scalar.h"
+#include "core/record/decode.h"
+
+bool kmeta_uuid_parse(const char *text, uint8_t uuid[16])
+{
+	return uuid_parse(text, strlen(text), uuid);
+}
+
+bool kmeta_image_topic_id(const struct kmeta_image *image, struct kmeta_bytes name, uint8_t id[16])
+{
+	const struct topic *topic = image_topic_named(image, name);
+
+	if (topic)
+		memcpy(id, topic->id, IMAGE_ID);
+	return topic;
+}
+
+static struct kmeta_bytes name_in_image(const void *image, const uint8_t *id)
+{
+	const struct topic *topic = image_topic(image, id);
+
+	return topic && topic->name_size ? topic_name(topic) : (struct kmeta_bytes){ 0 };
+}
+
+struct topic_names image_topic_names(const struct kmeta_image *image)
+{
+	return (struct topic_names){ name_in_image, image };
+}
+
+const struct topic *image_topic_of_word(const struct kmeta_image *image, struct topic_word *word)
+{
+	const struct topic *topic = image_topic_named(image, bytes_of(word->text));
+
+	if (!topic && word->is_id)
+		return image_topic(image, word->id);
+	for (size_t i = 0; !topic && word->is_glob && i < image->topics.capacity; i++) {
+		const struct topic *each = image->topics.slots[i].value;
+
+		if (each && topic_word_has_topic(word, topic_name(each), each->id,
+		                                 (struct topic_names){ 0 }))
+			topic = each;
+	}
+	return topic;
+}
+
+/* ---- partitions ---- */
+
+bool kmeta_query_matches(const struct kmeta_query *query, const struct kmeta_image *image,
+                         const struct kmeta_entity *entity)
+{
+	const unsigned wanted = (query->leaderless ? HEALTH_LEADERLESS : 0u) |
+	                        (query->under_replicated ? HEALTH_UNDER_REPLICATED : 0u) |
+	                        (query->under_min_isr ? HEALTH_UNDER_MIN_ISR : 0u) |
+	                        (query->reassigning ? HEALTH_REASSIGNING : 0u);
+
+	if (entity->kind != KMETA_PARTITION || health_of_entity(image, entity, wanted) != wanted)
+		return false;
+	if (query->on_broker &&
+	    !wire_has32(fields_bytes(entity->fields, "replicas"), query->broker))
+		return false;
+	return !query->on_directory ||
+	       wire_has(fields_bytes(entity->fields, "directories"), query->directory, IMAGE_ID);
+}
+
+static void tally_partition(struct kmeta_partition_counts *counts, unsigned health)
+{
+	counts->leaderless += (health & HEALTH_LEADERLESS) != 0;
+	counts->under_replicated += (health & HEALTH_UNDER_REPLICATED) != 0;
+	counts->reassigning += (health & HEALTH_REASSIGNING) != 0;
+}
+
+struct kmeta_partition_counts kmeta_image_partitions(const struct kmeta_image *image)
+{
+	struct kmeta_partition_counts counts = { 0 };
+
+	for (size_t i = 0; i < image->topics.capacity; i++) {
+		const struct topic *topic = image->topics.slots[i].value;
+		const struct partition *p;
+		size_t slot = 0;
+
+		while (topic && (p = topic_next(topic, &slot)) != NULL)
+			tally_partition(&counts, health_of_partition(image, p));
+	}
+	return counts;
+}
+
+/* ---- leaders that are offline ---- */
+
+/* Appends the ids of all brokers that are not fenced, and sorts them. */
+static enum kmeta_status list_in_service(const struct kmeta_image *image, struct kmeta_buffer *ids,
+                                         struct kmeta_finding *why)
+{
+	struct kmeta_walk *walk = NULL;
+	struct kmeta_entity entity;
+	enum kmeta_status status =
+		kmeta_walk_open_kind(&walk, image, KMETA_BROKER, NULL, KMETA_WALK_NEWEST, why);
+
+	while (status == KMETA_OK && (status = kmeta_walk_next(walk, &entity, why)) == KMETA_OK) {
+		const struct kmeta_field *id = kmeta_fields_find(entity.fields, "brokerId"),
+					 *fenced = kmeta_fields_find(entity.fields, "fenced");
+		const int32_t number = id ? (int32_t)id->value.integer : NO_LEADER;
+
+		if (!fenced || !fenced->value.integer)
+			kmeta_buffer_add(ids, &number, sizeof(number));
+	}
+	kmeta_walk_close(walk);
+	if (ids->failed)
+		return finding_memory(why);
+	numbers_sort(ids->at, ids->size / sizeof(int32_t));
+	return status == KMETA_END ? KMETA_OK : status;
+}
+
+enum kmeta_status kmeta_image_offline(const struct kmeta_image *image, int64_t *count,
+                                      struct kmeta_finding *why)
+{
+	struct kmeta_buffer ids = { 0 };
+	const enum kmeta_status status = list_in_service(image, &ids, why);
+
+	*count = 0;
+	for (size_t i = 0; i < image->topics.capacity && !image->is_partial; i++) {
+		const struct topic *topic = image->topics.slots[i].value;
+		const struct partition *p;
+		size_t slot = 0;
+
+		while (topic && (p = topic_next(topic, &slot)) != NULL)
+			*count += p->leader != NO_LEADER &&
+			          !numbers_have(ids.at, ids.size / sizeof(int32_t), p->leader);
+	}
+	kmeta_buffer_release(&ids);
+	return status;
+}

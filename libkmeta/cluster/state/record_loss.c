@@ -1,0 +1,234 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* record_loss.c: the rules for losses of records, after Kafka's PartitionChangeBuilder. */
+#include "cluster/state/record_loss.h"
+
+#include "cluster/state/health.h"
+#include "core/record/decode.h"
+#include "core/record/kind.h"
+
+/* Only a hostile log has longer lists. What follows in them is no evidence against a loss. */
+enum { MOST = 256 };
+
+static size_t count_of_replicas(struct kmeta_bytes brokers)
+{
+	return brokers.size / sizeof(int32_t);
+}
+
+/* ---- changes of partitions ---- */
+
+/* True if a reassignment has ended, and has left exactly the replicas that are not in "dropped". */
+static bool ends_without(const struct partition_state *before, const struct partition_state *after,
+                         enum partition_array dropped)
+{
+	const struct kmeta_bytes were = before->arrays[PARTITION_REPLICAS],
+				 are = after->arrays[PARTITION_REPLICAS];
+	size_t kept = 0;
+
+	if (!(before->arrays[PARTITION_ADDING].size || before->arrays[PARTITION_REMOVING].size) ||
+	    after->arrays[PARTITION_ADDING].size || after->arrays[PARTITION_REMOVING].size ||
+	    count_of_replicas(were) > MOST)
+		return false;
+	for (size_t i = 0; i < count_of_replicas(were); i++) {
+		const bool stays = wire_has32(are, wire_at32(were, i));
+
+		if (stays == wire_has32(before->arrays[dropped], wire_at32(were, i)))
+			return false;
+		kept += stays;
+	}
+	return kept == count_of_replicas(are);
+}
+
+bool reassignment_is_cancelled(const struct partition *before, const struct partition *after)
+{
+	struct partition_state was, is;
+
+	partition_unpack(&was, before, NULL);
+	partition_unpack(&is, after, NULL);
+	return ends_without(&was, &is, PARTITION_ADDING);
+}
+
+bool record_loss_knows_isr(uint64_t unknown)
+{
+	return !unknown || !(unknown & (kind_field_bit(KMETA_PARTITION, "isr") |
+	                                kind_field_bit(KMETA_PARTITION, "eligibleLeaderReplicas")));
+}
+
+static bool has_all_records(const struct partition_state *state, int32_t broker)
+{
+	return wire_has32(state->arrays[PARTITION_ISR], broker) ||
+	       wire_has32(state->arrays[PARTITION_ELR], broker);
+}
+
+static bool is_isr_stale(const struct partition_state *before, struct kmeta_bytes isr)
+{
+	for (size_t i = 0; i < count_of_replicas(isr) && i < MOST; i++)
+		if (has_all_records(before, wire_at32(isr, i)))
+			return false;
+	return isr.size;
+}
+
+static bool is_only(struct kmeta_bytes brokers, int32_t broker)
+{
+	return count_of_replicas(brokers) == 1 && wire_at32(brokers, 0) == broker;
+}
+
+/*
+ * A crash takes a broker out of the ELR. When none is left there, Kafka elects the last leader,
+ * even in the record that empties the ELR.
+ */
+static bool awaits_last_leader(const struct partition_state *state, int32_t broker)
+{
+	return !state->arrays[PARTITION_ISR].size &&
+	       is_only(state->arrays[PARTITION_LAST_KNOWN_ELR], broker);
+}
+
+static enum record_loss loss_of_election(const struct partition_state *before, int32_t leader)
+{
+	if (!awaits_last_leader(before, leader))
+		return RECORDS_OF_UNCLEAN_LEADER;
+	return is_only(before->arrays[PARTITION_REPLICAS], leader) ? RECORDS_OF_ONLY_REPLICA
+	                                                           : RECORDS_OF_LAST_LEADER;
+}
+
+enum record_loss record_loss_of_states(const struct partition_state *before,
+                                       const struct partition_state *after, bool knows_isr)
+{
+	const bool elects = after->leader >= 0 && after->leader != before->leader;
+
+	if (elects && after->recovery_state && !before->recovery_state)
+		return knows_isr ? loss_of_election(before, after->leader)
+		                 : RECORDS_OF_UNCLEAN_LEADER;
+	/* The replica that completes a reassignment joins the ISR in the same record. */
+	if (!knows_isr || ends_without(before, after, PARTITION_REMOVING))
+		return RECORDS_KEPT;
+	if (elects && !has_all_records(before, after->leader))
+		return loss_of_election(before, after->leader);
+	return is_isr_stale(before, after->arrays[PARTITION_ISR]) ? RECORDS_OF_STALE_ISR
+	                                                          : RECORDS_KEPT;
+}
+
+enum record_loss record_loss_of_change(const struct partition *before,
+                                       const struct partition *after, bool knows_isr)
+{
+	struct partition_state was, is;
+
+	partition_unpack(&was, before, NULL);
+	partition_unpack(&is, after, NULL);
+	return record_loss_of_states(&was, &is, knows_isr);
+}
+
+/* ---- brokers ---- */
+
+bool broker_is_emptied(struct kmeta_bytes former, struct kmeta_bytes present)
+{
+	bool had_any = false;
+
+	for (size_t i = 0; i < former.size / IMAGE_ID && i < MOST; i++) {
+		const uint8_t *id = former.data + i * IMAGE_ID;
+
+		if (health_is_reserved_directory(id))
+			continue;
+		if (health_has_directory(present, id))
+			return false;
+		had_any = true;
+	}
+	return had_any;
+}
+
+static bool has_directories_of(const struct kmeta_fields *broker, const struct kmeta_fields *other)
+{
+	const struct kmeta_bytes own = fields_bytes(broker, "logDirs"),
+				 ids = fields_bytes(other, "logDirs");
+
+	for (size_t i = 0; i < ids.size / IMAGE_ID && i < MOST; i++)
+		if (!health_has_directory(own, ids.data + i * IMAGE_ID))
+			return false;
+	return true;
+}
+
+bool broker_loses_directory(const struct kmeta_fields *former, const struct kmeta_fields *present)
+{
+	return !has_directories_of(present, former);
+}
+
+bool replica_may_lead(const struct partition *partition, int32_t broker)
+{
+	return wire_has32(partition_numbers(partition, PARTITION_ISR), broker) ||
+	       wire_has32(partition_numbers(partition, PARTITION_ELR), broker) ||
+	       wire_has32(partition_numbers(partition, PARTITION_LAST_KNOWN_ELR), broker);
+}
+
+bool broker_has_lost_directory(const struct kmeta_image *image, int32_t id)
+{
+	const struct item *broker = image_node(image, KMETA_BROKER, id);
+
+	return broker && broker->has_lost_directory;
+}
+
+/* True if no other replica is known to have all records. */
+static bool rests_on(const struct partition_state *state, int32_t broker)
+{
+	const struct kmeta_bytes isr = state->arrays[PARTITION_ISR],
+				 elr = state->arrays[PARTITION_ELR];
+
+	return (!elr.size && is_only(isr, broker)) || (!isr.size && is_only(elr, broker)) ||
+	       (!elr.size && awaits_last_leader(state, broker));
+}
+
+struct kmeta_bytes directory_of_replica(const struct partition_state *state, int32_t broker)
+{
+	const struct kmeta_bytes replicas = state->arrays[PARTITION_REPLICAS],
+				 directories = state->arrays[PARTITION_DIRECTORIES];
+
+	for (size_t i = 0; i < count_of_replicas(replicas) && i < directories.size / IMAGE_ID; i++)
+		if (wire_at32(replicas, i) == broker)
+			return (struct kmeta_bytes){ directories.data + i * IMAGE_ID, IMAGE_ID };
+	return (struct kmeta_bytes){ 0 };
+}
+
+/* A replica that is assigned to no directory was in one of the former ones. */
+static bool is_emptied(struct emptied_partitions *e, const struct partition *p, int32_t broker)
+{
+	struct partition_room room;
+	struct partition_state state;
+	struct kmeta_bytes own;
+
+	if (!replica_may_lead(p, broker))
+		return false;
+	partition_unpack(&state, p, &room);
+	own = directory_of_replica(&state, broker);
+	memset(e->directory, 0, IMAGE_ID);
+	if (own.size && !health_is_reserved_directory(own.data))
+		memcpy(e->directory, own.data, IMAGE_ID);
+	else
+		own = fields_bytes(e->former, "logDirs");
+	e->is_candidate = !rests_on(&state, broker);
+	return (!e->is_candidate || (e->wants_candidates && p->leader < 0)) &&
+	       broker_is_emptied(own, fields_bytes(e->present, "logDirs"));
+}
+
+/* Most restarts keep all directories. One that has failed has left the registration before. */
+static bool may_lack_directory(const struct emptied_partitions *e, int32_t broker)
+{
+	return !e->former || broker_has_lost_directory(e->image, broker) ||
+	       !has_directories_of(e->present, e->former) ||
+	       !has_directories_of(e->former, e->present);
+}
+
+const struct partition *emptied_partitions_next(struct emptied_partitions *e)
+{
+	const struct table *topics = &e->image->topics;
+	const int32_t broker = (int32_t)fields_must_have(e->present, "brokerId")->value.integer;
+
+	if (!fields_bytes(e->present, "logDirs").size || !may_lack_directory(e, broker))
+		return NULL;
+	for (; e->topic < topics->capacity; e->topic++, e->slot = 0) {
+		const struct topic *topic = topics->slots[e->topic].value;
+		const struct partition *p;
+
+		while (topic && (p = topic_next(topic, &e->slot)) != NULL)
+			if (is_emptied(e, p, broker))
+				return p;
+	}
+	return NULL;
+}

@@ -1,0 +1,100 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/*
+ * record_loss.h: says whether a change of a partition, or the registration of a broker, can lose
+ * acknowledged records, and why. Every command gets its answer from here.
+ */
+#ifndef KMETA_STATE_RECORD_LOSS_H
+#define KMETA_STATE_RECORD_LOSS_H
+
+#include "cluster/state/image.h"
+#include "core/base/wire.h"
+
+/* Why records may be lost, from mild to worst. */
+enum record_loss {
+	RECORDS_KEPT,
+	/* The last leader leads again after a crash. It lacks at most what it had not flushed. */
+	RECORDS_OF_ONLY_REPLICA,
+	RECORDS_OF_LAST_LEADER,
+	RECORDS_OF_UNCLEAN_LEADER,
+	/* The last leader again, of a broker that has lost a log directory at some time. */
+	RECORDS_OF_DOUBTED_LEADER,
+	/* These have no election yet, and Kafka will take the next one for a clean one. */
+	RECORDS_OF_STALE_ISR,
+	RECORDS_OF_EMPTY_BROKER
+};
+
+static inline bool record_loss_is_election(enum record_loss loss)
+{
+	return loss != RECORDS_KEPT && loss <= RECORDS_OF_DOUBTED_LEADER;
+}
+
+static inline bool record_loss_is_return(enum record_loss loss)
+{
+	return loss == RECORDS_OF_ONLY_REPLICA || loss == RECORDS_OF_LAST_LEADER;
+}
+
+/* ---- changes of partitions ---- */
+
+/* True if a partition with these unknown fields tells who was in sync: see partial.h. */
+bool record_loss_knows_isr(uint64_t unknown);
+
+/* Without "knows_isr" for the state before, only the mark of Kafka tells of a loss. */
+enum record_loss record_loss_of_states(const struct partition_state *before,
+                                       const struct partition_state *after, bool knows_isr);
+enum record_loss record_loss_of_change(const struct partition *before,
+                                       const struct partition *after, bool knows_isr);
+
+/*
+ * A fast test that spares most records the one above. False: a change to this leader, recovery
+ * state and ISR keeps all records. Negative numbers and an empty ISR stand for no change.
+ */
+static inline bool record_loss_is_possible(const struct partition *before, int32_t leader,
+                                           int32_t recovery_state, struct kmeta_bytes isr)
+{
+	const struct kmeta_bytes in_sync = partition_numbers(before, PARTITION_ISR);
+
+	return (leader >= 0 && (recovery_state > 0 || !wire_has32(in_sync, leader))) ||
+	       (isr.size && !wire_has32(in_sync, wire_at32(isr, 0)));
+}
+
+/* True if a reassignment has ended with the replicas from before it: all but the added ones. */
+bool reassignment_is_cancelled(const struct partition *before, const struct partition *after);
+
+/* ---- brokers ---- */
+
+/*
+ * True if a broker has none of its former log directories, and so none of its records. Both lists
+ * are ids of IMAGE_ID bytes each. False if one of them is empty, as before release 3.7. Kafka's
+ * reserved ids, as that for "unassigned", do not count as former ones.
+ */
+bool broker_is_emptied(struct kmeta_bytes former, struct kmeta_bytes present);
+
+/* True if a record of a broker lacks a log directory of its registration before. */
+bool broker_loses_directory(const struct kmeta_fields *former, const struct kmeta_fields *present);
+
+/* True if the state has seen such a record of the broker. A checkpoint does not keep that. */
+bool broker_has_lost_directory(const struct kmeta_image *image, int32_t id);
+
+/* True if the broker is in the ISR, the ELR or the last known ELR. */
+bool replica_may_lead(const struct partition *partition, int32_t broker);
+
+/* Returns the id of the log directory of a broker's replica. Empty: the state names none. */
+struct kmeta_bytes directory_of_replica(const struct partition_state *state, int32_t broker);
+
+/*
+ * The partitions that lose their records by a registration: the replica that they rest on is empty,
+ * since its log directory is gone. Set the first three members, and perhaps the fourth.
+ */
+struct emptied_partitions {
+	const struct kmeta_image *image; /* before the registration */
+	const struct kmeta_fields *former, *present;
+	bool wants_candidates; /* also leaderless ones in which it is one of several to elect */
+	bool is_candidate;     /* the last result is one of these */
+	uint8_t directory[IMAGE_ID]; /* that its replica was in; zeros: unknown */
+	size_t topic, slot;
+};
+
+/* Returns the next one. NULL: there are no more. */
+const struct partition *emptied_partitions_next(struct emptied_partitions *e);
+
+#endif

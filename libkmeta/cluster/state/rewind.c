@@ -1,0 +1,355 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/*
+ * rewind.c: derives the state at the start of the segments from a later snapshot.
+ *
+ * The records before the snapshot are replayed onto an empty partial state, so the ordinary rules
+ * decide what they write, also in transactions. What is known in that state afterwards is unknown
+ * at the start, and its epochs are the increments to subtract. A watcher collects placeholders for
+ * what the records overwrite or delete.
+ */
+#include "cluster/state/rewind.h"
+
+#include <string.h>
+
+#include "cluster/state/javamap.h"
+#include "cluster/state/rules.h"
+#include "core/base/buffer.h"
+#include "core/base/finding.h"
+#include "core/record/decode.h"
+#include "core/record/kind.h"
+
+struct rewind {
+	struct kmeta_image *written; /* NULL: start over at the next batch */
+	struct kmeta_image *placeholders;
+	struct byte_set cleared; /* the topic names in CLEAR_ELR records; empty for all topics */
+	struct kmeta_buffer key;
+	bool has_voters; /* a record has replaced all voters */
+};
+
+/* ---- placeholders. False: out of memory ---- */
+
+/* Only the partitions that a record has changed are known to have existed. */
+static bool place_deleted_topic(struct rewind *w, const uint8_t *id)
+{
+	const struct topic *written = image_topic(w->written, id);
+	const struct partition *p;
+	struct topic *topic;
+
+	if ((written && !written->is_unnamed) || image_topic(w->placeholders, id))
+		return true;
+	topic = partial_topic(w->placeholders, id);
+	for (size_t slot = 0; topic && written && (p = topic_next(written, &slot));)
+		if (p->unknown && !partial_partition(w->placeholders, topic, p->id))
+			return false;
+	return topic;
+}
+
+static bool place_voters(struct rewind *w, const struct kmeta_fields *record)
+{
+	struct kmeta_fields voter;
+
+	for (size_t at = 0; !w->has_voters && decode_next_voter(record, &at, &voter);) {
+		w->key.size = 0;
+		if (!image_key(&w->key, KMETA_VOTER, &voter) || w->key.failed ||
+		    !partial_set_uncertain(w->placeholders, KMETA_VOTER,
+		                           kmeta_buffer_bytes(&w->key)))
+			return false;
+	}
+	w->has_voters = true;
+	return true;
+}
+
+static bool is_config_of_new_topic(const struct rewind *w, const struct kmeta_fields *config)
+{
+	return fields_integer(config, "resourceType", 0) == RESOURCE_TOPIC &&
+	       image_topic_named(w->written, fields_bytes(config, "resourceName"));
+}
+
+/* The state orders the parts of the entity, and has no removed quota. */
+static bool place_quota(struct kmeta_image *placeholders, const struct kmeta_fields *record)
+{
+	struct kmeta_fields *quota = &placeholders->fields;
+
+	if (!fields_copy(quota, record) || !javamap_order(quota, "entity", JAVAMAP_GROWN))
+		return false;
+	partial_strip(quota, KMETA_QUOTA, kind_field_bit(KMETA_QUOTA, "remove"));
+	return partial_put(placeholders, KMETA_QUOTA, quota, partial_values(KMETA_QUOTA));
+}
+
+/* Decides what the first record about an item says of the time before it. */
+static bool place_item(struct rewind *w, const struct replay *r, enum kmeta_entity_kind kind,
+                       struct kmeta_bytes key)
+{
+	const struct item *written = image_item(w->written, kind, key);
+
+	/* Every image has a migration state, also before a record sets it. */
+	if ((written && !written->unknown && kind != KMETA_ZK_MIGRATION) ||
+	    image_item(w->placeholders, kind, key) ||
+	    partial_is_uncertain(w->placeholders, kind, key))
+		return true;
+	switch (r->record->type) {
+	case KMETA_ACCESS_CONTROL_ENTRY_RECORD:       /* each ACL gets a new ID */
+	case KMETA_BROKER_REGISTRATION_CHANGE_RECORD: /* see undo_item() */
+	case KMETA_FENCE_BROKER_RECORD:
+	case KMETA_UNFENCE_BROKER_RECORD:
+		return true;
+	case KMETA_REGISTER_BROKER_RECORD:
+	case KMETA_REGISTER_CONTROLLER_RECORD:
+	case KMETA_USER_SCRAM_CREDENTIAL_RECORD:
+	case KMETA_DELEGATION_TOKEN_RECORD:
+		return written ? partial_put_item(w->placeholders, written, partial_registration())
+		               : partial_set_uncertain(w->placeholders, kind, key);
+	case KMETA_UNREGISTER_BROKER_RECORD:
+		return partial_put(w->placeholders, kind, r->fields, partial_registration());
+	case KMETA_CLIENT_QUOTA_RECORD:
+		return place_quota(w->placeholders, r->fields);
+	default:
+		return (kind == KMETA_CONFIG && is_config_of_new_topic(w, r->fields)) ||
+		       partial_put(w->placeholders, kind, r->fields, partial_values(kind));
+	}
+}
+
+static bool place_for_record(struct rewind *w, const struct replay *r)
+{
+	enum kmeta_entity_kind kind;
+
+	if (r->record->control)
+		return r->record->type != KMETA_CONTROL_KRAFT_VOTERS || place_voters(w, r->fields);
+	if (r->partition || r->record->type == KMETA_TOPIC_RECORD)
+		return true;
+	if (r->record->type == KMETA_REMOVE_TOPIC_RECORD)
+		return place_deleted_topic(w, rule_bytes(r, "topicId").data);
+	if (r->record->type == KMETA_CLEAR_ELR_RECORD) {
+		byte_set_add(&w->cleared, rule_bytes(r, "topicName"));
+		return !w->cleared.failed;
+	}
+	w->key.size = 0;
+	return !image_key_of_record(&w->key, r->record, r->fields, &kind) ||
+	       (!w->key.failed && place_item(w, r, kind, kmeta_buffer_bytes(&w->key)));
+}
+
+static enum kmeta_status before_write(void *context, const struct replay *r)
+{
+	return place_for_record(context, r) ? KMETA_OK : finding_memory(r->why);
+}
+
+/* ---- the scan ---- */
+
+static void rewind_reset(struct rewind *w)
+{
+	kmeta_image_free(w->written);
+	kmeta_image_free(w->placeholders);
+	byte_set_release(&w->cleared);
+	kmeta_buffer_release(&w->key);
+	*w = (struct rewind){ 0 };
+}
+
+/* END: the batch is after the point. */
+static enum kmeta_status rewind_start(struct rewind *w, const struct kmeta_image *image,
+                                      const struct kmeta_batch *batch, struct kmeta_point point,
+                                      struct kmeta_finding *why)
+{
+	if ((point.kind == KMETA_POINT_OFFSET && point.value < batch->base_offset) ||
+	    (point.kind == KMETA_POINT_TIME && point.value < batch->max_timestamp))
+		return KMETA_END;
+	w->written = kmeta_image_new();
+	w->placeholders = kmeta_image_new();
+	if (!w->written || !w->placeholders)
+		return finding_memory(why);
+	image_drop_item(w->placeholders,
+	                image_item(w->placeholders, KMETA_ZK_MIGRATION, bytes_of("")));
+	partial_begin(w->placeholders, batch->base_offset);
+	partial_begin(w->written, batch->base_offset);
+	w->written->watcher = (struct image_watcher){ .before = before_write, .context = w };
+	w->written->past_zookeeper = image->past_zookeeper;
+	w->cleared.seed = image->seed;
+	return KMETA_OK;
+}
+
+static bool hides_no_write(void *context, const struct kmeta_finding *finding)
+{
+	(void)context;
+	return kmeta_code_severity(finding->code) != KMETA_ERROR;
+}
+
+/* DAMAGED: the rewind cannot cross this step. */
+static enum kmeta_status scan_step(struct rewind *w, const struct steps *steps, enum log_step step,
+                                   struct kmeta_finding *why)
+{
+	if (step == STEP_RECORD && steps->record.fault)
+		return KMETA_DAMAGED;
+	if (step == STEP_RECORD &&
+	    steps_apply(steps, w->written, hides_no_write, NULL, why) != KMETA_OK)
+		return why->code == KMETA_OUT_OF_MEMORY ? KMETA_FAILED : KMETA_DAMAGED;
+	if (step == STEP_DAMAGE && hides_no_write(NULL, why))
+		return KMETA_OK;
+	/* The snapshot is usable without a segment that cannot be read. */
+	if (step == STEP_FAILED && why->code != KMETA_OUT_OF_MEMORY && why->code != KMETA_STOPPED)
+		return KMETA_END;
+	return step == STEP_GAP ? KMETA_DAMAGED : steps_status(step);
+}
+
+static enum kmeta_status scan_writes(struct rewind *w, const struct kmeta_image *image,
+                                     struct steps *steps, struct kmeta_point point,
+                                     struct kmeta_finding *why)
+{
+	const struct kmeta_moment end = image->moment;
+	int32_t epoch = -1;
+	enum log_step step;
+
+	steps->until = (struct kmeta_point){ .kind = KMETA_POINT_OFFSET, .value = end.end_offset };
+	steps_follow(steps, 0);
+	while ((step = steps_next(steps, why)) != STEP_END) {
+		const enum kmeta_status status =
+			step == STEP_BATCH && !w->written
+				? rewind_start(w, image, &steps->batch, point, why)
+				: scan_step(w, steps, step, why);
+
+		if (status == KMETA_END || status == KMETA_FAILED)
+			return status;
+		if (status == KMETA_DAMAGED)
+			rewind_reset(w);
+		if (status == KMETA_DAMAGED && step != STEP_GAP)
+			steps_skip(steps);
+		if (step == STEP_BATCH)
+			epoch = steps->batch.epoch;
+		if (step == STEP_BATCH_END && w->written)
+			steps_skip_no_ops(steps, steps->until, w->written);
+	}
+	/* With another epoch, the snapshot is not the result of these records. */
+	return w->written && steps->end_offset == end.end_offset && epoch == end.epoch ? KMETA_OK
+	                                                                               : KMETA_END;
+}
+
+/* ---- undoing the writes. False: out of memory ---- */
+
+static bool undo_partition(struct kmeta_image *image, struct partition *p,
+                           const struct partition *written)
+{
+	if (!written->unknown) {
+		image_drop_partition(image, p);
+		return true;
+	}
+	p->leader_epoch = (int32_t)((uint32_t)p->leader_epoch - (uint32_t)written->leader_epoch);
+	p->partition_epoch =
+		(int32_t)((uint32_t)p->partition_epoch - (uint32_t)written->partition_epoch);
+	return partial_forget_partition(image, p, UNKNOWN_ALL ^ written->unknown);
+}
+
+static bool undo_topic(struct kmeta_image *image, const struct topic *written)
+{
+	struct topic *topic = image_topic(image, written->id);
+	const struct partition *changed;
+
+	if (topic && !written->is_unnamed) {
+		image_drop_bare_topic(image, topic);
+		return true;
+	}
+	for (size_t slot = 0; topic && (changed = topic_next(written, &slot));) {
+		struct partition *p = image_partition(image, topic, changed->id);
+
+		if (p && !undo_partition(image, p, changed))
+			return false;
+	}
+	return true;
+}
+
+/* Only a broker can be written in part. */
+static bool undo_item(struct kmeta_image *image, const struct item *written)
+{
+	struct item *item = image_item(image, written->kind, key_of_item(written));
+
+	if (item && written->unknown)
+		return partial_put_item(image, item, partial_registration() & ~written->unknown);
+	if (item && item->kind != KMETA_ZK_MIGRATION)
+		image_drop_item(image, item);
+	return true;
+}
+
+/* CLEAR_ELR increments the epoch of only those partitions that had an ELR. */
+static bool undo_clearing(struct kmeta_image *image, const struct topic *topic,
+                          const struct byte_set *cleared)
+{
+	struct partition *p;
+
+	if (!byte_set_has(cleared, bytes_of("")) && !byte_set_has(cleared, topic_name(topic)))
+		return true;
+	for (size_t slot = 0; (p = topic_next(topic, &slot));)
+		if (!partial_forget_partition(image, p, UNKNOWN_ELRS | UNKNOWN_EPOCH))
+			return false;
+	return true;
+}
+
+static bool rewind_removed_topic(struct kmeta_image *image, const struct topic *placeholder)
+{
+	const struct partition *p;
+	struct topic *topic;
+
+	if (image_topic(image, placeholder->id))
+		return true;
+	topic = partial_topic(image, placeholder->id);
+	for (size_t slot = 0; topic && (p = topic_next(placeholder, &slot));)
+		if (!partial_partition(image, topic, p->id))
+			return false;
+	return topic;
+}
+
+static bool undo_writes(struct kmeta_image *image, const struct rewind *w)
+{
+	const struct topic *topic;
+	const struct item *item;
+	bool room = partial_copy(image, w->placeholders);
+
+	for (size_t i = 0; room && (topic = table_next(&w->written->topics, &i));)
+		room = undo_topic(image, topic);
+	for (size_t i = 0; room && (topic = table_next(&image->topics, &i));)
+		room = undo_clearing(image, topic, &w->cleared);
+	for (size_t i = 0; room && (topic = table_next(&w->placeholders->topics, &i));)
+		room = rewind_removed_topic(image, topic);
+	for (size_t i = 0; room && (item = table_next(&w->written->items, &i));)
+		room = undo_item(image, item);
+	for (size_t i = 0; room && (item = table_next(&w->placeholders->items, &i));)
+		room = partial_put_item(image, item, item->unknown);
+	return room;
+}
+
+/* The time and the epoch are those of the batch before the log, and so are unknown. */
+static void move_to_start(struct kmeta_image *image, const struct rewind *w)
+{
+	image->rewound.complete = image->moment;
+	image->moment.end_offset = image->partial_from;
+	image->moment.timestamp = image->moment.epoch = -1;
+	if (w->written->moment.level)
+		image->moment.level = 0;
+	if (w->written->quorum.kraft_version >= 0)
+		image->quorum.kraft_version = -1;
+	if (w->has_voters)
+		image->voters.size = 0;
+	image->base = image->moment;
+	image->has_base = image->notes_old_settings = false;
+	image_next_delta(image);
+}
+
+enum kmeta_status rewind_snapshot(struct kmeta_image *image, const char *snapshot,
+                                  struct steps *steps, struct kmeta_point point,
+                                  struct kmeta_finding *why)
+{
+	struct rewind w = { 0 };
+	enum kmeta_status status = scan_writes(&w, image, steps, point, why);
+
+	if (status == KMETA_OK) {
+		image->rewound.snapshot = strdup(snapshot);
+		if (image->rewound.snapshot && undo_writes(image, &w))
+			move_to_start(image, &w);
+		else
+			status = finding_memory(why);
+	}
+	rewind_reset(&w);
+	return status;
+}
+
+void rewind_settle(struct kmeta_image *image)
+{
+	if (partial_is_rewound(image) && !partial_kinds(image))
+		image->is_partial = false;
+}

@@ -1,0 +1,283 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* rules_broker.c: the rules for registrations of brokers and controllers. */
+#include <string.h>
+
+#include "cluster/state/javamap.h"
+#include "cluster/state/partial.h"
+#include "cluster/state/record_loss.h"
+#include "cluster/state/rules.h"
+#include "core/base/buffer.h"
+#include "core/base/finding.h"
+#include "core/record/decode.h"
+#include "core/record/encode.h"
+#include "core/record/kind.h"
+
+/* ---- brokers ---- */
+
+struct support image_support(const struct kmeta_fields *registration, struct kmeta_bytes feature)
+{
+	const struct kmeta_field *const features = kmeta_fields_find(registration, "features");
+	const struct kmeta_field *const fields = registration->at;
+	size_t at = features ? (size_t)(features - fields) + 1 : 0;
+	const size_t end = features ? at - 1 + features->span : 0;
+
+	for (; at < end; at += fields[at].span)
+		/* The fields of an element: name, lowest and highest supported level. */
+		if (!kmeta_bytes_compare(fields[at + 1].value.bytes, feature))
+			return (struct support){ fields[at + 2].value.integer,
+				                 fields[at + 3].value.integer, true };
+	return (struct support){ 0 };
+}
+
+/*
+ * Release 4.0 supports metadata.version 7 to 25, release 3.9 supports 1 to 21. A broker that
+ * migrates from ZooKeeper registers only its current one.
+ */
+enum { LOWEST_OF_4 = 7, HIGHEST_OF_4 = 25 };
+
+void image_note_software(struct kmeta_image *image, const struct kmeta_fields *fields)
+{
+	const struct support support = image_support(fields, bytes_of("metadata.version"));
+
+	if (support.lowest >= LOWEST_OF_4 && support.highest >= HIGHEST_OF_4)
+		image->past_zookeeper = true;
+}
+
+/* Kafka keeps directories sorted. Sorts a copy, and makes the field point to it. */
+static enum kmeta_status sort_directories(struct replay *r, const char *name,
+                                          struct kmeta_fields *fields)
+{
+	const struct kmeta_field *field = kmeta_fields_find(fields, name);
+	struct kmeta_buffer *copy;
+
+	if (!field || field->value.bytes.size <= IMAGE_ID)
+		return KMETA_OK;
+	copy = strcmp(name, "logDirs") ? &r->image->cordoned : &r->image->directories;
+	copy->size = 0;
+	buffer_add(copy, field->value.bytes.data, field->value.bytes.size);
+	if (copy->failed)
+		return finding_memory(r->why);
+	javamap_sort_uuids((uint8_t *)copy->at, copy->size / IMAGE_ID);
+	fields->at[field - fields->at].value.bytes = kmeta_buffer_bytes(copy);
+	return KMETA_OK;
+}
+
+/* Sorts the arrays like Kafka's maps, since its snapshots have them in this order. */
+static enum kmeta_status put_in_order(struct replay *r, enum kmeta_entity_kind kind,
+                                      struct kmeta_fields *fields)
+{
+	const bool broker = kind == KMETA_BROKER;
+	enum kmeta_status status;
+
+	if (!javamap_order(fields, "endPoints", broker ? JAVAMAP_SIZED : JAVAMAP_GROWN) ||
+	    !javamap_order(fields, "features", broker ? JAVAMAP_COPIED : JAVAMAP_GROWN))
+		return finding_memory(r->why);
+	status = sort_directories(r, "logDirs", fields);
+	if (status == KMETA_OK)
+		status = sort_directories(r, "cordonedLogDirs", fields);
+	return status == KMETA_OK ? rule_put_fields(r, kind, fields) : status;
+}
+
+static enum kmeta_status reread(struct replay *r, const struct item *item)
+{
+	return encode_reread(kind_newest_schema(item->kind),
+	                     (struct kmeta_bytes){ item->value, item->value_size },
+	                     &r->image->fields, r->why);
+}
+
+/* The registration before the record is in the fields of the image. */
+static void note_lost_directory(const struct replay *r, struct item *broker)
+{
+	if (!broker_loses_directory(&r->image->fields, r->fields))
+		return;
+	broker->has_lost_directory = true;
+	broker->loss_time = r->record->timestamp;
+}
+
+static enum kmeta_status compare_registrations(struct replay *r)
+{
+	struct item *broker = r->kind == KMETA_BROKER ? rule_named_item(r, KMETA_BROKER) : NULL;
+	const enum kmeta_status status = broker ? reread(r, broker) : KMETA_OK;
+
+	if (broker && status == KMETA_OK)
+		note_lost_directory(r, broker);
+	return status;
+}
+
+enum kmeta_status rule_put_registration(struct replay *r)
+{
+	if (compare_registrations(r) != KMETA_OK)
+		return KMETA_FAILED;
+	image_note_software(r->image, r->fields);
+	if (r->kind == KMETA_BROKER && !rule_named_item(r, KMETA_BROKER))
+		r->image->joined_time = r->record->timestamp;
+	if (!rule_copy_fields(r))
+		return finding_memory(r->why);
+	return put_in_order(r, r->kind, &r->image->fields);
+}
+
+enum kmeta_status rule_drop_broker(struct replay *r)
+{
+	struct item *item = rule_named_item(r, KMETA_BROKER);
+	enum kmeta_status status;
+	int64_t epoch, own;
+
+	if (!item)
+		return rule_object(r, r->rule->missing, "broker %lld is not registered",
+		                   (long long)rule_integer(r, "brokerId", -1));
+	status = reread(r, item);
+	if (status != KMETA_OK)
+		return status;
+	epoch = rule_integer(r, "brokerEpoch", -1);
+	own = fields_must_have(&r->image->fields, "brokerEpoch")->value.integer;
+	image_drop_item(r->image, item);
+	if (epoch == own)
+		return KMETA_OK;
+	return rule_object(r, KMETA_OTHER_EPOCH, "broker epoch %lld, but the registration has %lld",
+	                   (long long)epoch, (long long)own);
+}
+
+/* Replaces a field of the decoded registration, or appends it. */
+static bool replace_field(struct kmeta_fields *fields, const char *name,
+                          const struct kmeta_field *by)
+{
+	struct kmeta_field *at = (struct kmeta_field *)(uintptr_t)kmeta_fields_find(fields, name);
+	const struct kmeta_schema *schema = fields->schema;
+
+	for (size_t i = 0; !at && i < schema->count; i += schema->fields[i].span) {
+		if (strcmp(schema->fields[i].name, name) != 0)
+			continue;
+		at = decode_append(fields, &schema->fields[i]);
+		if (!at)
+			return false;
+	}
+	if (!at)
+		return true;
+	at->value = by->value;
+	at->flags = by->flags & KMETA_VALUE_NULL;
+	return true;
+}
+
+static enum kmeta_status change_field(struct replay *r, struct item *broker, const char *name,
+                                      const struct kmeta_field *by)
+{
+	if (broker->unknown)
+		broker->unknown &= ~kind_field_bit(KMETA_BROKER, name);
+	return replace_field(&r->image->fields, name, by) ? KMETA_OK : finding_memory(r->why);
+}
+
+static enum kmeta_status set_flag(struct replay *r, struct item *broker, const char *name,
+                                  bool value)
+{
+	const struct kmeta_field flag = { .value.integer = value };
+
+	return change_field(r, broker, name, &flag);
+}
+
+/* Adds a broker with only its ID and epoch, for a log that starts late. */
+static struct item *unknown_broker(struct replay *r, int64_t id, int64_t epoch,
+                                   enum kmeta_status *status)
+{
+	const struct kmeta_field number = { .value.integer = id },
+				 given = { .value.integer = epoch };
+	struct kmeta_fields *fields = &r->image->fields;
+	struct item *broker = NULL;
+
+	fields->schema = kind_newest_schema(KMETA_BROKER);
+	fields->count = fields->unknown_count = 0;
+	if (replace_field(fields, "brokerId", &number) &&
+	    replace_field(fields, "brokerEpoch", &given))
+		broker = partial_put(r->image, KMETA_BROKER, fields, partial_registration());
+	*status = broker ? KMETA_OK : finding_memory(r->why);
+	return broker;
+}
+
+/*
+ * Decodes the current registration of the record's broker into image->fields. NULL: there is none,
+ * which was reported.
+ */
+static struct item *registration(struct replay *r, const char *id, const char *epoch,
+                                 enum kmeta_status *status)
+{
+	const int64_t number = rule_integer(r, id, -1), wanted = rule_integer(r, epoch, -1);
+	struct kmeta_buffer *scratch = &r->image->scratch;
+	struct item *item;
+	int64_t own;
+
+	scratch->size = 0;
+	image_key_number(scratch, number);
+	item = scratch->failed ? NULL
+	                       : image_item(r->image, KMETA_BROKER, kmeta_buffer_bytes(scratch));
+	if (!item && r->image->is_partial && !scratch->failed)
+		item = unknown_broker(r, number, wanted, status);
+	else if (!item)
+		*status = rule_object(r, KMETA_UNKNOWN_BROKER, "broker %lld is not registered",
+		                      (long long)number);
+	if (!item)
+		return NULL;
+	*status = reread(r, item);
+	if (*status != KMETA_OK)
+		return NULL;
+	own = fields_must_have(&r->image->fields, "brokerEpoch")->value.integer;
+	if (own == wanted)
+		return item;
+	*status = rule_object(r, KMETA_STALE_EPOCH, "broker %lld has epoch %lld, not %lld",
+	                      (long long)number, (long long)own, (long long)wanted);
+	return NULL;
+}
+
+static enum kmeta_status change_fenced(struct replay *r, struct item *broker, bool fenced)
+{
+	if (!fenced || !broker->fenced_time)
+		broker->fenced_time = fenced ? r->record->timestamp : 0;
+	return set_flag(r, broker, "fenced", fenced);
+}
+
+static enum kmeta_status set_fenced(struct replay *r, bool fenced)
+{
+	enum kmeta_status status;
+	struct item *broker = registration(r, "id", "epoch", &status);
+
+	if (!broker)
+		return status;
+	status = change_fenced(r, broker, fenced);
+	return status == KMETA_OK ? rule_put_fields(r, KMETA_BROKER, &r->image->fields) : status;
+}
+
+enum kmeta_status rule_fence(struct replay *r)
+{
+	return set_fenced(r, true);
+}
+
+enum kmeta_status rule_unfence(struct replay *r)
+{
+	return set_fenced(r, false);
+}
+
+/* Missing or empty arrays and zeros in the record change nothing. */
+enum kmeta_status rule_change_broker(struct replay *r)
+{
+	const int64_t fenced = rule_integer(r, "fenced", 0),
+		      shutdown = rule_integer(r, "inControlledShutdown", 0);
+	const struct kmeta_field *dirs = rule_field(r, "logDirs"),
+				 *cordoned = rule_field(r, "cordonedLogDirs");
+	enum kmeta_status status;
+	struct item *broker;
+
+	if (fenced < -1 || fenced > 1 || shutdown < 0 || shutdown > 1)
+		return rule_object(r, KMETA_BAD_VALUE, "fenced %lld, inControlledShutdown %lld",
+		                   (long long)fenced, (long long)shutdown);
+	broker = registration(r, "brokerId", "brokerEpoch", &status);
+	if (!broker)
+		return status;
+	note_lost_directory(r, broker);
+	if (fenced)
+		status = change_fenced(r, broker, fenced > 0);
+	if (status == KMETA_OK && shutdown)
+		status = set_flag(r, broker, "inControlledShutdown", true);
+	if (status == KMETA_OK && dirs && dirs->value.bytes.size)
+		status = change_field(r, broker, "logDirs", dirs);
+	if (status == KMETA_OK && cordoned && !(cordoned->flags & KMETA_VALUE_NULL))
+		status = change_field(r, broker, "cordonedLogDirs", cordoned);
+	return status == KMETA_OK ? put_in_order(r, KMETA_BROKER, &r->image->fields) : status;
+}

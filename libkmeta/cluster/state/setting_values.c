@@ -1,0 +1,187 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* setting_values.c: holds one value against the type, range and words of its config (Kafka's ConfigDef). */
+#include "cluster/state/setting_values.h"
+
+#include <ctype.h>
+#include <math.h>
+
+#include "cluster/state/server_files.h"
+#include "core/base/buffer.h"
+#include "core/base/chars.h"
+
+struct config_shown config_shown(struct kmeta_bytes value)
+{
+	struct config_shown shown = { "'" };
+	const size_t most = sizeof(shown.at) - sizeof("'...'");
+	const size_t size = value.size < most ? value.size : most;
+
+	for (size_t i = 0; i < size; i++)
+		shown.at[i + 1] =
+			(char)(value.data[i] >= ' ' && value.data[i] <= '~' ? value.data[i] : '?');
+	snprintf(shown.at + 1 + size, sizeof("...'"), "%s'", size < value.size ? "..." : "");
+	return shown;
+}
+
+/* ---- numbers ---- */
+
+/* Reads a number like Double.parseDouble(); strtod() would depend on the locale. */
+static bool take_java_double(struct kmeta_bytes text, double *number)
+{
+	enum { EXPONENT_MOST = 400 };
+	const char *at = (const char *)text.data, *end = at + text.size;
+	const double sign = *at == '-' ? -1 : 1;
+	int64_t exponent = 0, digits = 0, whole = -1;
+
+	at += *at == '-' || *at == '+';
+	end -= end > at && strchr("dDfF", end[-1]);
+	for (*number = 0; isdigit((uint8_t)*at) || (*at == '.' && whole < 0); at++) {
+		whole = *at == '.' ? digits : whole;
+		digits += *at != '.';
+		*number = *at == '.' ? *number : *number * 10 + sign * (*at - '0');
+	}
+	if (at < end &&
+	    (tolower((uint8_t)*at) != 'e' ||
+	     !config_long((struct kmeta_bytes){ (const uint8_t *)at + 1, (size_t)(end - at - 1) },
+	                  INT32_MIN, INT32_MAX, &exponent)))
+		return false;
+	exponent = exponent > EXPONENT_MOST    ? EXPONENT_MOST
+	           : exponent < -EXPONENT_MOST ? -EXPONENT_MOST
+	                                       : exponent;
+	for (exponent -= whole < 0 ? 0 : digits - whole; exponent;
+	     exponent += exponent < 0 ? 1 : -1)
+		*number = exponent < 0 ? *number / 10 : *number * 10;
+	return digits > 0;
+}
+
+static bool is_out_of_range(const struct server_setting *s, double number,
+                            struct config_fault *fault)
+{
+	if (number == 0 && s->flags & SETTING_NOT_ZERO)
+		return REFUSE(fault, "is 0: write 1 to %.15g, or -1", s->most);
+	if (number >= s->least && number <= s->most)
+		return false;
+	return isinf(s->most)
+	               ? REFUSE(fault, "is %.15g: write %.15g or more", number, s->least)
+	               : REFUSE(fault, "is %.15g: write %.15g to %.15g", number, s->least, s->most);
+}
+
+static bool is_bad_integer(const struct server_setting *s, struct kmeta_bytes value,
+                           struct config_fault *fault)
+{
+	const int64_t most = s->type == SETTING_SHORT ? INT16_MAX
+	                     : s->type == SETTING_INT ? INT32_MAX
+	                                              : INT64_MAX;
+	int64_t number;
+
+	if (!config_long(value, INT64_MIN, INT64_MAX, &number))
+		return REFUSE(fault, "is %s: write a whole number, in digits alone",
+		              config_shown(value).at);
+	if (number > most || number < -most - 1)
+		return REFUSE(fault, "is %s: write a number up to %lld", config_shown(value).at,
+		              (long long)most);
+	return is_out_of_range(s, (double)number, fault);
+}
+
+/* ---- words and lists ---- */
+
+static bool is_among_words(struct kmeta_bytes word, struct kmeta_bytes list, bool in_any_case)
+{
+	while (list.size) {
+		const struct kmeta_bytes item = config_part(&list, ',');
+
+		if (in_any_case ? config_is_word(word, item) : !kmeta_bytes_compare(word, item))
+			return true;
+	}
+	return false;
+}
+
+static bool is_bad_word(const struct server_setting *s, struct kmeta_bytes word,
+                        struct config_fault *fault)
+{
+	return s->words && !is_among_words(word, bytes_of(s->words), s->flags & SETTING_ANY_CASE) &&
+	       REFUSE(fault, "%s %s: write %s %s", s->type == SETTING_LIST ? "has" : "is",
+	              config_shown(word).at,
+	              s->type == SETTING_LIST ? "one or more, with commas, of" : "one of",
+	              s->words);
+}
+
+bool config_has_gap(struct kmeta_bytes list, bool also_at_end, struct config_fault *fault)
+{
+	bool has_gap = also_at_end && list.size && list.data[list.size - 1] == ',';
+
+	for (bool is_after_gap = false; list.size;) {
+		const bool is_empty = !config_part(&list, ',').size;
+
+		has_gap |= is_after_gap && !is_empty;
+		is_after_gap |= is_empty;
+	}
+	return has_gap && REFUSE(fault, "has an empty item: remove a comma");
+}
+
+static bool is_bad_list(const struct server_setting *s, struct kmeta_bytes list,
+                        struct config_fault *fault)
+{
+	if (s->flags & SETTING_NO_GAPS && config_has_gap(list, true, fault))
+		return true;
+	while (list.size)
+		if (is_bad_word(s, config_part(&list, ','), fault))
+			return true;
+	return false;
+}
+
+/* Whether a class is there depends on the class path, so only its spelling is checked. */
+static bool is_bad_class(struct kmeta_bytes name, struct config_fault *fault)
+{
+	return (!name.size || strpbrk((const char *)name.data, " \"'#;,")) &&
+	       REFUSE(fault, "is %s: write the name of a class", config_shown(name).at);
+}
+
+bool config_refuses_value(const struct server_setting *s, struct kmeta_bytes value,
+                          struct config_fault *fault)
+{
+	double number;
+
+	if (!value.size && s->flags & SETTING_FILLED)
+		return REFUSE(fault, "is empty: write %s%s", s->words ? "one of " : "a value",
+		              s->words ? s->words : "");
+	switch (s->type) {
+	case SETTING_BOOLEAN:
+		return !is_among_words(value, bytes_of("true,false"), true) &&
+		       REFUSE(fault, "is %s: write true or false", config_shown(value).at);
+	case SETTING_SHORT:
+	case SETTING_INT:
+	case SETTING_LONG:
+		return is_bad_integer(s, value, fault);
+	case SETTING_DOUBLE:
+		return take_java_double(value, &number)
+		               ? is_out_of_range(s, number, fault)
+		               : REFUSE(fault, "is %s: write a number, as 0.5",
+		                        config_shown(value).at);
+	case SETTING_LIST:
+		return is_bad_list(s, value, fault);
+	case SETTING_CLASS:
+		return is_bad_class(value, fault);
+	default:
+		return is_bad_word(s, value, fault);
+	}
+}
+
+/* ---- dynamic configs ---- */
+
+/* Kafka's DynamicBrokerConfig.fromPersistentProps(). A provider may fill in a value. */
+bool config_is_ignored(int release, struct kmeta_bytes name, struct kmeta_bytes value,
+                       struct config_fault *fault)
+{
+	const struct server_setting *s = release_server_setting(release, name);
+	char text[256];
+
+	if (!s)
+		return false;
+	if (!(s->flags & SETTING_DYNAMIC))
+		return REFUSE(fault, "is read-only: only server.properties can set it");
+	value = chars_trim(value);
+	if (value.size >= sizeof(text))
+		return false;
+	snprintf(text, sizeof(text), "%.*s", (int)value.size, (const char *)value.data);
+	return !strstr(text, "${") && config_refuses_value(s, bytes_of(text), fault);
+}

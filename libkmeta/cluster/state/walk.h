@@ -1,0 +1,26 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* walk.h: sorts the entities of an image, and walks over a share of them in each thread. */
+#ifndef KMETA_STATE_WALK_H
+#define KMETA_STATE_WALK_H
+
+#include "cluster/state/image.h"
+#include "kmeta/state.h"
+
+/*
+ * Return the items of a kind, or all topics, in the order of a walk. The caller frees them. NULL:
+ * out of memory.
+ */
+const struct item **walk_items(const struct kmeta_image *image, enum kmeta_entity_kind kind,
+                               size_t *count);
+const struct topic **walk_topics(const struct kmeta_image *image, size_t *count);
+
+/*
+ * Does the same as kmeta_walk_open() for one of "count" shares, which together are the whole image.
+ * Topics are not sorted if there are several shares.
+ */
+KMETA_CHECKED enum kmeta_status walk_open_share(struct kmeta_walk **walk,
+                                                const struct kmeta_image *image, size_t number,
+                                                size_t count, unsigned flags,
+                                                struct kmeta_finding *why);
+
+#endif

@@ -1,0 +1,496 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/*
+ * timeline.c: scans a log stretch by stretch, and keeps a summary of each and copies of the state.
+ */
+#include "cluster/timeline/timeline.h"
+
+#include <stdlib.h>
+#include <string.h>
+
+#include "cluster/state/ahead.h"
+#include "cluster/state/expect.h"
+#include "cluster/timeline/freeze.h"
+#include "core/base/buffer.h"
+#include "core/base/finding.h"
+#include "core/base/options.h"
+#include "core/log/logdir.h"
+#include "core/log/page_ahead.h"
+#include "core/log/pages.h"
+#include "core/record/batch.h"
+#include "core/record/kind.h"
+#include "core/select/topics.h"
+
+enum { DEFAULT_MEMORY = 64 << 20 };
+
+/* ---- opening ---- */
+
+static char *address_of(const struct kmeta_pages *pages)
+{
+	const char *directory = pages_directory(pages);
+
+	return strdup(directory ? directory : kmeta_pages_file(pages, 0).path);
+}
+
+static bool is_snapshot_header(const struct kmeta_row *row, const char *dialect)
+{
+	struct kmeta_dialect any;
+	struct kmeta_fields fields = { 0 };
+	struct kmeta_finding ignored; /* then it is no header */
+	/* Decode the record, since release 2.8 wrote LEADER_CHANGE with this type. */
+	const bool is_header = row->damage < 0 && row->record.control &&
+	                       row->record.type == KMETA_CONTROL_SNAPSHOT_HEADER &&
+	                       kmeta_dialect_init(&any, dialect) &&
+	                       kmeta_decode(&any, &row->record, &fields, &ignored) == KMETA_OK &&
+	                       kmeta_fields_find(&fields, "lastContainedLogTimestamp");
+
+	kmeta_fields_release(&fields);
+	return is_header;
+}
+
+/*
+ * Sets is_checkpoint: for a directory without segments, and for a file that begins with a snapshot
+ * header.
+ */
+static void timeline_tell_kind(struct kmeta_timeline *t)
+{
+	const struct kmeta_pages_file first = kmeta_pages_file(t->pages, 0);
+	struct kmeta_page page = { 0 };
+	struct kmeta_finding ignored; /* reading the pages reports it */
+	int64_t offset;
+
+	if (pages_directory(t->pages))
+		t->is_checkpoint = first.path && !logdir_segment_name(first.path, &offset);
+	else
+		t->is_checkpoint =
+			kmeta_pages_read(t->pages, 0, 0, 1, &page, &ignored) == KMETA_OK &&
+			page.rows_count && is_snapshot_header(&page.rows[0], t->dialect);
+	kmeta_page_release(&page);
+}
+
+/*
+ * Uses the original name of a decompressed checkpoint, which has the end offset. False: out of
+ * memory.
+ */
+static bool name_checkpoint(struct kmeta_timeline *t)
+{
+	const char *name = kmeta_pages_file(t->pages, 0).name;
+	char *copy;
+
+	if (!t->is_checkpoint || pages_directory(t->pages) || !strcmp(name, "-"))
+		return true;
+	copy = strdup(name);
+	if (!copy)
+		return false;
+	free(t->address);
+	t->address = copy;
+	return true;
+}
+
+static void forget_position(struct kmeta_timeline *t)
+{
+	t->begun = false;
+	t->next_offset = t->lost_offset = t->tried_offset = t->left_at = -1;
+	t->count = t->file = 0;
+	t->position = 0;
+	t->latest = INT64_MIN;
+	t->complete = t->out_of_memory = false;
+}
+
+static bool fill_timeline(struct kmeta_timeline *t, const struct kmeta_pages *pages,
+                          const struct kmeta_timeline_options *options)
+{
+	t->address = address_of(pages);
+	t->load_flags = options->load_flags;
+	t->dialect = options->dialect ? strdup(options->dialect) : NULL;
+	t->pages = kmeta_pages_copy(pages);
+	t->topics = kmeta_topics_new();
+	t->kept = kept_states_new(options->memory ? options->memory : DEFAULT_MEMORY);
+	return t->address && (t->dialect || !options->dialect) && t->pages && t->topics && t->kept;
+}
+
+enum kmeta_status kmeta_timeline_open(struct kmeta_timeline **timeline,
+                                      const struct kmeta_pages *pages,
+                                      const struct kmeta_timeline_options *options,
+                                      struct kmeta_finding *why)
+{
+	struct kmeta_timeline_options own;
+	enum kmeta_status status = OPTIONS_TAKE(own, memory, options, why);
+	struct kmeta_timeline *t;
+
+	if (status != KMETA_OK)
+		return status;
+	t = calloc(1, sizeof(*t));
+	if (!t)
+		return finding_memory(why);
+	pthread_mutex_init(&t->lock, NULL);
+	forget_position(t);
+	if (!kmeta_dialect_init(&t->stream, own.dialect))
+		status = finding_set(why, KMETA_BAD_ARGUMENT, "no release '%s' is known",
+		                     own.dialect);
+	else if (!fill_timeline(t, pages, &own))
+		status = finding_memory(why);
+	if (status == KMETA_OK)
+		timeline_tell_kind(t);
+	if (status == KMETA_OK && !name_checkpoint(t))
+		status = finding_memory(why);
+	if (status == KMETA_OK) {
+		*timeline = t;
+	} else {
+		kmeta_timeline_close(t);
+	}
+	return status;
+}
+
+void kmeta_timeline_close(struct kmeta_timeline *timeline)
+{
+	struct kmeta_timeline *t = timeline;
+
+	if (!t)
+		return;
+	kmeta_pages_close(t->pages);
+	kmeta_image_free(t->image);
+	frozen_free(t->frozen);
+	kmeta_fields_release(&t->fields);
+	kmeta_topics_free(t->topics);
+	kept_states_free(t->kept);
+	pthread_mutex_destroy(&t->lock);
+	free(t->address);
+	free(t->dialect);
+	free(t->stretches);
+	free(t->target);
+	free(t->changes);
+	free(t);
+}
+
+bool kmeta_timeline_renew(struct kmeta_timeline *timeline, const struct kmeta_pages *pages,
+                          bool replaced)
+{
+	struct kmeta_timeline *t = timeline;
+	struct kmeta_pages *copy = kmeta_pages_copy(pages);
+
+	if (!copy)
+		return false;
+	kmeta_pages_close(t->pages);
+	t->pages = copy;
+	timeline_forget_changes(t);
+	pthread_mutex_lock(&t->lock);
+	t->complete = false;
+	if (replaced) {
+		frozen_free(t->frozen);
+		t->frozen = NULL;
+		forget_position(t);
+	} else if (t->count) {
+		/* Scan the last stretch again: it may have ended with an incomplete batch. */
+		const struct kmeta_stretch *last = &t->stretches[--t->count];
+
+		t->file = last->file;
+		t->position = last->begin;
+		t->next_offset = last->first_offset;
+	}
+	pthread_mutex_unlock(&t->lock);
+	if (replaced) {
+		kept_states_clear(t->kept);
+		timeline_tell_kind(t);
+	}
+	return true;
+}
+
+/* ---- the state during the scan ---- */
+
+/* Loads a state, maybe from a checkpoint. After a failure the state is unknown. */
+static void load_state(struct kmeta_timeline *t, struct kmeta_point point)
+{
+	const struct kmeta_load_options options = { .size = sizeof(options),
+		                                    .dialect = t->dialect };
+	struct kmeta_finding ignored; /* the state is unknown, for whatever reason */
+
+	kmeta_image_free(t->image);
+	t->image = NULL;
+	if (kmeta_image_load(&t->image, t->address, point, &options, &ignored) != KMETA_OK)
+		t->image = NULL;
+}
+
+static void learn_names(struct kmeta_timeline *t, enum kmeta_entity_kind kind)
+{
+	const struct kmeta_record record = { .type = kinds[kind].type };
+	struct kmeta_walk *walk = NULL;
+	struct kmeta_entity entity;
+	struct kmeta_finding ignored; /* names are optional */
+
+	if (!t->image || kmeta_walk_open_kind(&walk, t->image, kind, NULL, 0, &ignored) != KMETA_OK)
+		return;
+	pthread_mutex_lock(&t->lock);
+	while (kmeta_walk_next(walk, &entity, &ignored) == KMETA_OK)
+		if (!entity.unknown && !kmeta_topics_learn(t->topics, &record, entity.fields))
+			break;
+	pthread_mutex_unlock(&t->lock);
+	kmeta_walk_close(walk);
+}
+
+/* Loads the state at the beginning of the log. */
+static void begin_state(struct kmeta_timeline *t)
+{
+	if (t->begun || t->is_checkpoint)
+		return;
+	t->begun = true;
+	load_state(t, (struct kmeta_point){ .kind = KMETA_POINT_START });
+	learn_names(t, KMETA_TOPIC);
+	learn_names(t, KMETA_ACL);
+	if (t->image)
+		kept_states_offer(t->kept, t->image);
+	else
+		t->lost_offset = 0;
+}
+
+/* After a gap, looks for a checkpoint that makes the state known again. */
+static void look_for_checkpoint(struct kmeta_timeline *t)
+{
+	struct kmeta_finding ignored; /* without a checkpoint the state stays unknown */
+	char *path = NULL;
+	int64_t end_offset;
+
+	if (t->next_offset < 0 || kmeta_newest_checkpoint(t->address, t->next_offset, &path,
+	                                                  &end_offset, &ignored) != KMETA_OK)
+		return;
+	if (end_offset >= t->lost_offset && end_offset > t->tried_offset) {
+		t->tried_offset = end_offset;
+		load_state(t, (struct kmeta_point){ .kind = KMETA_POINT_OFFSET,
+		                                    .value = t->next_offset });
+	}
+	free(path);
+}
+
+static void lose_state(struct kmeta_timeline *t, int64_t offset)
+{
+	kmeta_image_free(t->image);
+	t->image = NULL;
+	t->lost_offset = offset;
+}
+
+/* Compresses the image until the next scan, or drops it if another copy is near enough. */
+static void freeze_state(struct kmeta_timeline *t)
+{
+	if (t->image && kept_states_lead_to(t->kept, t->image))
+		t->left_at = kmeta_image_moment(t->image).end_offset;
+	else if (t->image)
+		t->frozen = image_freeze(t->image);
+	kmeta_image_free(t->image);
+	t->image = NULL;
+}
+
+static void thaw_state(struct kmeta_timeline *t)
+{
+	const int64_t left_at = t->left_at;
+
+	begin_state(t);
+	if (t->frozen)
+		t->image = image_thaw(t->frozen);
+	else if (left_at >= 0)
+		t->image = timeline_state_again(t, left_at);
+	if (left_at >= 0 && !t->image)
+		lose_state(t, left_at);
+	frozen_free(t->frozen);
+	t->frozen = NULL;
+	t->left_at = -1;
+}
+
+/* ---- stretches ---- */
+
+/* Learns names, but keeps those of deleted topics: earlier records refer to their ids. */
+static bool learn_topic(struct kmeta_timeline *t, const struct kmeta_record *record)
+{
+	bool learned;
+
+	if (!topics_is_creation(record))
+		return true;
+	pthread_mutex_lock(&t->lock);
+	learned = kmeta_topics_learn(t->topics, record, &t->fields);
+	pthread_mutex_unlock(&t->lock);
+	t->out_of_memory |= !learned;
+	return learned;
+}
+
+/* Applies a record. False: it failed, and the state is unknown from here on. */
+static bool replay_row(struct kmeta_timeline *t, const struct kmeta_batch *batch,
+                       const struct kmeta_row *row, struct kmeta_stretch *stretch)
+{
+	const struct kmeta_record *record = &row->record;
+	const bool no_op = kmeta_row_is_no_op(row);
+	struct partition_record partition;
+	struct partition_scan scan;
+	const bool is_scanned = record_is_about_partition(record) &&
+	                        partition_record_scan(&scan, &t->scanner, &t->stream, record);
+	const struct ahead_record read = { .record = record,
+		                           .fields = &t->fields,
+		                           .partition = is_scanned ? &partition : NULL };
+	struct kmeta_finding ignored; /* the stretch is marked; reading its page reports it */
+	int64_t have;
+
+	if (is_scanned)
+		partition_record_expand(&partition, &scan, record);
+	if (!no_op && !is_scanned &&
+	    kmeta_decode(&t->stream, record, &t->fields, &ignored) != KMETA_OK) {
+		stretch->flags |= KMETA_STRETCH_DAMAGE;
+		return false;
+	}
+	if (!no_op && !learn_topic(t, record))
+		return false;
+	if (!t->image)
+		return true;
+	have = kmeta_image_moment(t->image).end_offset;
+	if (record->offset != have && (have || !batch_is_start(batch)))
+		return record->offset < have;
+	if (!no_op && ahead_apply(&read, t->image, batch, NULL, NULL, &ignored) != KMETA_OK)
+		return false;
+	kmeta_image_reach(t->image, batch, offset_after(record->offset));
+	return true;
+}
+
+static void note_record(struct kmeta_timeline *t, const struct kmeta_batch *batch,
+                        const struct kmeta_row *row, struct kmeta_stretch *stretch)
+{
+	const struct kmeta_record *record = &row->record;
+
+	if (stretch->first_offset < 0) {
+		stretch->first_offset = record->offset;
+		stretch->time = record->timestamp;
+	}
+	stretch->last_offset = record->offset;
+	if (kmeta_row_is_leader_change(row))
+		stretch->flags |= KMETA_STRETCH_LEADER_CHANGE;
+	if (!batch->valid)
+		return;
+	if (t->next_offset >= 0 && record->offset != t->next_offset) {
+		stretch->flags |= KMETA_STRETCH_DAMAGE;
+		if (record->offset > t->next_offset)
+			lose_state(t, record->offset);
+	}
+	t->next_offset = offset_after(record->offset);
+	if (!replay_row(t, batch, row, stretch))
+		lose_state(t, record->offset);
+}
+
+static void note_rows(struct kmeta_timeline *t, const struct kmeta_page *page,
+                      struct kmeta_stretch *stretch)
+{
+	bool only = page->rows_count > 0, leading = true;
+
+	for (size_t i = 0; i < page->rows_count; i++) {
+		const struct kmeta_row *row = &page->rows[i];
+		const bool no_op = kmeta_row_is_no_op(row);
+
+		if (t->image && i % IMAGE_EXPECT == 0)
+			timeline_expect(t->image, row, page->rows_count - i);
+		only &= no_op;
+		leading &= no_op;
+		stretch->leading_no_ops += leading;
+		if (row->damage >= 0)
+			stretch->flags |= KMETA_STRETCH_DAMAGE;
+		else
+			note_record(t, &page->batches[row->batch], row, stretch);
+	}
+	if (only)
+		stretch->flags |= KMETA_STRETCH_ONLY_NO_OPS;
+	if (page->rows_count && kmeta_row_is_no_op(&page->rows[page->rows_count - 1]))
+		stretch->flags |= KMETA_STRETCH_ENDS_IN_NO_OP;
+}
+
+static void note_batches(struct kmeta_timeline *t, const struct kmeta_page *page)
+{
+	for (size_t i = 0; i < page->batches_count; i++)
+		if (page->batches[i].valid && page->batches[i].max_timestamp > t->latest)
+			t->latest = page->batches[i].max_timestamp;
+}
+
+static bool add_stretch(struct kmeta_timeline *t, const struct kmeta_stretch *stretch)
+{
+	struct kmeta_stretch *stretches;
+
+	pthread_mutex_lock(&t->lock);
+	stretches = array_room(t->stretches, &t->capacity, t->count + 1, sizeof(*stretches));
+	if (stretches) {
+		t->stretches = stretches;
+		t->stretches[t->count++] = *stretch;
+	}
+	pthread_mutex_unlock(&t->lock);
+	return stretches != NULL;
+}
+
+/* False: out of memory. */
+static bool scan_stretch(struct kmeta_timeline *t, const struct kmeta_page *page)
+{
+	struct kmeta_stretch stretch = { .dialect = t->stream,
+		                         .file = page->file,
+		                         .begin = page->begin,
+		                         .end = page->end,
+		                         .rows = (uint32_t)page->rows_count,
+		                         .first_offset = -1,
+		                         .last_offset = -1,
+		                         .time = -1 };
+
+	note_batches(t, page);
+	stretch.latest = t->latest;
+	note_rows(t, page, &stretch);
+	if (t->out_of_memory || !add_stretch(t, &stretch))
+		return false;
+	if (!t->image && !t->is_checkpoint)
+		look_for_checkpoint(t);
+	if (t->image)
+		kept_states_offer(t->kept, t->image);
+	t->file = page->file;
+	t->position = page->end;
+	return true;
+}
+
+/* ---- scanning ---- */
+
+static int64_t size_of_files(const struct kmeta_pages *pages, size_t count)
+{
+	int64_t size = 0;
+
+	for (size_t i = 0; i < count && kmeta_pages_file(pages, i).name; i++)
+		size += kmeta_pages_file(pages, i).size;
+	return size;
+}
+
+/* Skips a file that cannot be read: reading its pages reports the failure. */
+static enum kmeta_status scan_files(struct kmeta_timeline *t, kmeta_progress *progress,
+                                    void *context, struct kmeta_finding *why)
+{
+	const int64_t total = size_of_files(t->pages, SIZE_MAX);
+	int64_t before = size_of_files(t->pages, t->file);
+	struct page_ahead *ahead = page_ahead_open(t->pages, t->file, t->position, STRETCH_BYTES);
+	const struct kmeta_page *page;
+	enum kmeta_status status = ahead ? KMETA_OK : finding_memory(why);
+
+	while (status == KMETA_OK && (status = page_ahead_next(ahead, &page, why)) != KMETA_END) {
+		if (status == KMETA_FAILED) {
+			if (why->code != KMETA_OUT_OF_MEMORY)
+				status = KMETA_OK;
+			continue;
+		}
+		for (size_t i = t->file; i < page->file; i++)
+			before += kmeta_pages_file(t->pages, i).size;
+		if (progress && !progress(context, before + page->begin, total))
+			status = finding_stopped(why);
+		else if (!scan_stretch(t, page))
+			status = finding_memory(why);
+	}
+	page_ahead_close(ahead);
+	return status == KMETA_END ? KMETA_OK : status;
+}
+
+enum kmeta_status kmeta_timeline_scan(struct kmeta_timeline *timeline, kmeta_progress *progress,
+                                      void *context, struct kmeta_finding *why)
+{
+	struct kmeta_timeline *t = timeline;
+	enum kmeta_status status;
+
+	thaw_state(t);
+	status = scan_files(t, progress, context, why);
+	freeze_state(t);
+	pthread_mutex_lock(&t->lock);
+	t->complete = status == KMETA_OK;
+	pthread_mutex_unlock(&t->lock);
+	return status;
+}

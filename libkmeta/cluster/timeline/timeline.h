@@ -1,0 +1,71 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* timeline.h: the data of a timeline: stretches, names of topics, and copies of the state. */
+#ifndef KMETA_TIMELINE_TIMELINE_H
+#define KMETA_TIMELINE_TIMELINE_H
+
+#include <pthread.h>
+
+#include "cluster/state/partition_record.h"
+#include "cluster/timeline/kept_states.h"
+#include "kmeta/state.h"
+
+/* Bytes of the log in one stretch. */
+enum { STRETCH_BYTES = 64 << 10 };
+
+struct kmeta_timeline {
+	char *address; /* as kmeta_image_load() takes it */
+	char *dialect; /* as the user chose it; NULL: auto */
+	uint64_t load_flags;
+	/* only one state, which is loaded when needed */
+	bool is_checkpoint;
+
+	pthread_mutex_t lock; /* guards the next members */
+	struct kmeta_stretch *stretches;
+	size_t count, capacity;
+	bool complete; /* the scan has reached the end of the log */
+	struct kmeta_topics *topics;
+
+	struct kept_states *kept; /* has a lock of its own */
+
+	/* Only for the scan. */
+	struct kmeta_pages *pages;
+	struct kmeta_dialect stream; /* learns from the records */
+	struct kmeta_image *image;   /* NULL: the state is unknown here */
+	struct kmeta_frozen *frozen; /* the image between two scans */
+	int64_t left_at;             /* its offset, if a copy near it is enough; -1: none */
+	bool begun;                  /* the first state was loaded, or is unknown */
+	int64_t next_offset;         /* of the next record; -1: any */
+	int64_t lost_offset;         /* the state is unknown from here on; -1: known */
+	int64_t latest;              /* time of any batch; INT64_MIN: none */
+	bool out_of_memory;
+	int64_t tried_offset; /* of the last checkpoint tried after "lost_offset" */
+	size_t file;          /* where to continue */
+	int64_t position;
+	struct kmeta_fields fields;
+	struct partition_scanner scanner;
+
+	/* Only for kmeta_timeline_next_change(). */
+	char *target;
+	int64_t *changes;
+	size_t changes_count, changes_capacity;
+};
+
+/* Drops what kmeta_timeline_next_change() has found. */
+void timeline_forget_changes(struct kmeta_timeline *t);
+
+/*
+ * Returns the stretch in which to begin a replay at an offset. If there is none, "rows" is 0, and
+ * the dialect is that of the whole log.
+ */
+struct kmeta_stretch timeline_stretch_at(struct kmeta_timeline *t, int64_t offset);
+
+/* Returns the state at an offset, without keeping copies. NULL: it is unknown. */
+struct kmeta_image *timeline_state_again(struct kmeta_timeline *t, int64_t end_offset);
+
+/* Finds the first stretch with a batch later than a time. False: the scan has not found one. */
+bool timeline_find_later(struct kmeta_timeline *t, int64_t time, struct kmeta_stretch *stretch);
+
+/* Prefetches the partitions that the next rows will change. */
+void timeline_expect(const struct kmeta_image *image, const struct kmeta_row *rows, size_t count);
+
+#endif

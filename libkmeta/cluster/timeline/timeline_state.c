@@ -1,0 +1,384 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* timeline_state.c: returns the state at any point of a timeline. */
+#include <stdlib.h>
+#include <string.h>
+
+#include "cluster/state/expect.h"
+#include "cluster/state/load.h"
+#include "cluster/state/rewind.h"
+#include "cluster/timeline/timeline.h"
+#include "core/base/buffer.h"
+#include "core/base/finding.h"
+#include "core/base/options.h"
+
+/* After a long replay, keep a copy of the state this many records before its end. */
+enum { NEAR = 1 << 10 };
+
+struct reach {
+	struct kmeta_timeline *timeline;
+	struct kmeta_pages *pages;
+	struct kmeta_image *image;
+	struct kmeta_reach_options options;
+	struct kmeta_dialect dialect;
+	struct kmeta_fields fields;
+	int64_t start, end_offset;
+	struct kmeta_finding *why;
+};
+
+static int64_t reached(const struct reach *r)
+{
+	return kmeta_image_moment(r->image).end_offset;
+}
+
+static enum kmeta_status reach_progress(const struct reach *r)
+{
+	if (!r->options.progress || r->options.progress(r->options.context, reached(r) - r->start,
+	                                                r->end_offset - r->start))
+		return KMETA_OK;
+	return finding_stopped(r->why);
+}
+
+/* ---- replay ---- */
+
+void timeline_expect(const struct kmeta_image *image, const struct kmeta_row *rows, size_t count)
+{
+	struct expected expected[IMAGE_EXPECT];
+
+	count = count < IMAGE_EXPECT ? count : IMAGE_EXPECT;
+	for (size_t i = 0; i < count; i++)
+		expected[i] = expected_of(image->seed, &rows[i].record);
+	image_expect(image, expected, count);
+}
+
+static enum kmeta_status watch_from(struct reach *r, int64_t offset)
+{
+	if (!r->options.seen || offset != r->options.watched)
+		return KMETA_OK;
+	return kmeta_image_watch(r->image, r->options.seen, r->options.context)
+	               ? KMETA_OK
+	               : finding_memory(r->why);
+}
+
+/* Applies a row. DAMAGED: records are missing before it. */
+static enum kmeta_status reach_row(struct reach *r, const struct kmeta_page *page,
+                                   const struct kmeta_row *row)
+{
+	const struct kmeta_batch *batch = &page->batches[row->batch];
+	const int64_t have = reached(r);
+	enum kmeta_status status;
+
+	if (row->damage >= 0 || !batch->valid || row->record.offset < have)
+		return KMETA_OK;
+	if (row->record.offset > have)
+		return KMETA_DAMAGED;
+	status = watch_from(r, have);
+	if (status == KMETA_OK && !kmeta_row_is_no_op(row))
+		status = kmeta_decode(&r->dialect, &row->record, &r->fields, r->why);
+	if (status == KMETA_OK && !kmeta_row_is_no_op(row))
+		status = kmeta_image_apply(r->image, batch, &row->record, &r->fields,
+		                           r->options.report, r->options.context, r->why);
+	if (status != KMETA_OK)
+		return status;
+	kmeta_image_reach(r->image, batch, have + 1);
+	if (have + 1 == r->end_offset - NEAR && have - r->start > WORTH_THAWING &&
+	    !r->options.keeps_nothing)
+		kept_states_put_near(r->timeline->kept, r->image);
+	return KMETA_OK;
+}
+
+static enum kmeta_status reach_page(struct reach *r, const struct kmeta_page *page)
+{
+	enum kmeta_status status = KMETA_OK;
+
+	for (size_t i = 0; i < page->rows_count && status == KMETA_OK; i++) {
+		if (reached(r) >= r->end_offset)
+			break;
+		if (i % IMAGE_EXPECT == 0)
+			timeline_expect(r->image, &page->rows[i], page->rows_count - i);
+		status = reach_row(r, page, &page->rows[i]);
+	}
+	return status == KMETA_OK ? reach_progress(r) : status;
+}
+
+/* Replays pages up to the wanted offset. DAMAGED: records are missing before it. */
+static enum kmeta_status reach_pages(struct reach *r, size_t file, int64_t position)
+{
+	struct kmeta_page page = { 0 };
+	enum kmeta_status status = KMETA_OK;
+
+	while (status == KMETA_OK && reached(r) < r->end_offset) {
+		const struct kmeta_pages_file info = kmeta_pages_file(r->pages, file);
+
+		if (!info.name) {
+			status = KMETA_DAMAGED;
+		} else if (position >= info.size) {
+			file++;
+			position = 0;
+		} else {
+			status = kmeta_pages_read(r->pages, file, position,
+			                          position + STRETCH_BYTES, &page, r->why);
+			position = page.end;
+			if (status == KMETA_OK)
+				status = reach_page(r, &page);
+		}
+	}
+	kmeta_page_release(&page);
+	return status;
+}
+
+static struct kmeta_point at_offset(int64_t end_offset)
+{
+	return (struct kmeta_point){ .kind = KMETA_POINT_OFFSET, .value = end_offset };
+}
+
+static struct kmeta_load_options load_options(const struct reach *r)
+{
+	return (struct kmeta_load_options){ .size = sizeof(struct kmeta_load_options),
+		                            .dialect = r->timeline->dialect,
+		                            .report = r->options.report,
+		                            .progress = r->options.progress,
+		                            .context = r->options.context,
+		                            .walk_flags = r->options.walk_flags,
+		                            .flags = r->timeline->load_flags };
+}
+
+/* Replays the segments without the help of stretches, before a scan. */
+static enum kmeta_status reach_segments(struct reach *r, struct kmeta_image *image,
+                                        struct kmeta_point point)
+{
+	const struct kmeta_load_options options = load_options(r);
+
+	return load_advance(image, r->timeline->address, point, &options, r->why);
+}
+
+static enum kmeta_status reach_replay(struct reach *r)
+{
+	const struct kmeta_stretch from = timeline_stretch_at(r->timeline, reached(r));
+	enum kmeta_status status;
+
+	if (!from.rows && !r->options.seen)
+		return reach_segments(r, r->image, at_offset(r->end_offset));
+	r->dialect = from.dialect;
+	r->start = reached(r);
+	status = reach_pages(r, from.file, from.begin);
+	if (!kmeta_image_watch(r->image, NULL, NULL) && status == KMETA_OK)
+		status = finding_memory(r->why);
+	kmeta_fields_release(&r->fields);
+	return status;
+}
+
+/* ---- loading ---- */
+
+/* Loads the state from the beginning or a checkpoint. This also handles missing records. */
+static enum kmeta_status reach_load(struct reach *r, struct kmeta_point point,
+                                    struct kmeta_image **image)
+{
+	const struct kmeta_load_options options = load_options(r);
+
+	kmeta_image_free(*image);
+	*image = NULL;
+	return kmeta_image_load(image, r->timeline->address, point, &options, r->why);
+}
+
+/* Returns the end offset of the newest checkpoint at or below an offset. 0: there is none. */
+static int64_t checkpoint_below(const struct kmeta_timeline *t, int64_t end_offset)
+{
+	struct kmeta_finding ignored; /* then the log begins with an empty state */
+	int64_t found = 0;
+	char *path = NULL;
+
+	if (kmeta_newest_checkpoint(t->address, end_offset, &path, &found, &ignored) != KMETA_OK)
+		return 0;
+	free(path);
+	return found;
+}
+
+/* Keeps a copy of a state that took long to load, to make the next call fast. */
+static void keep_if_dear(const struct reach *r)
+{
+	const int64_t have = reached(r);
+	const int64_t replayed = have - checkpoint_below(r->timeline, have);
+
+	if (!r->options.keeps_nothing && !kmeta_timeline_count(r->timeline) &&
+	    replayed > kept_states_worth(r->image))
+		kept_states_put_near(r->timeline->kept, r->image);
+}
+
+/* ---- offsets ---- */
+
+/* True if loading the state in another way would fail too. */
+static bool is_final(const struct reach *r, enum kmeta_status status)
+{
+	return status == KMETA_FAILED &&
+	       (r->why->code == KMETA_STOPPED || r->why->code == KMETA_OUT_OF_MEMORY);
+}
+
+/* Takes the nearest copy of the state. Returns none if a checkpoint is nearer, before a scan or for a rewound copy. */
+static void take_kept(struct reach *r, int64_t end_offset, struct kmeta_image **image)
+{
+	struct kmeta_timeline *t = r->timeline;
+
+	kept_states_take(t->kept, end_offset, image);
+	if (*image && (!kmeta_timeline_count(t) || (*image)->rewound.snapshot) &&
+	    checkpoint_below(t, end_offset) > kmeta_image_moment(*image).end_offset) {
+		kmeta_image_free(*image);
+		*image = NULL;
+	}
+}
+
+/*
+ * Loads the state at an offset, or a little before it if that needs a rewind. The scan keeps no
+ * copies there, and each step backwards would rewind again.
+ */
+static enum kmeta_status reach_load_near(struct reach *r, int64_t offset,
+                                         struct kmeta_image **image)
+{
+	struct kmeta_timeline *t = r->timeline;
+	const int64_t near = timeline_stretch_at(t, offset).first_offset;
+
+	if (t->load_flags & KMETA_LOAD_REWIND && kmeta_timeline_count(t) && near > 0 &&
+	    near <= offset && !checkpoint_below(t, offset)) {
+		const enum kmeta_status status = reach_load(r, at_offset(near), image);
+
+		if (status == KMETA_OK)
+			kept_states_put_near(t->kept, *image);
+		if (status == KMETA_OK || is_final(r, status))
+			return status;
+	}
+	return reach_load(r, at_offset(offset), image);
+}
+
+static enum kmeta_status reach_offset(struct reach *r, struct kmeta_image **image)
+{
+	enum kmeta_status status = KMETA_OK;
+	int64_t from = r->end_offset;
+
+	/* To report the changes of a record, it must be replayed. */
+	if (r->options.seen && r->options.watched < from)
+		from = r->options.watched;
+	take_kept(r, from, image);
+	if (!*image)
+		status = reach_load_near(r, from, image);
+	if (status != KMETA_OK)
+		return status;
+	r->image = *image;
+	status = reached(r) < r->end_offset ? reach_replay(r) : KMETA_OK;
+	if (status == KMETA_OK) {
+		rewind_settle(*image);
+		keep_if_dear(r);
+		return KMETA_OK;
+	}
+	kmeta_image_free(*image);
+	*image = NULL;
+	return is_final(r, status) ? status : reach_load(r, at_offset(r->end_offset), image);
+}
+
+struct kmeta_image *timeline_state_again(struct kmeta_timeline *t, int64_t end_offset)
+{
+	struct kmeta_finding ignored; /* the state is unknown, for whatever reason */
+	struct kmeta_image *image = NULL;
+	struct reach r = { .timeline = t,
+		           .pages = t->pages,
+		           .options = { .size = sizeof(r.options), .keeps_nothing = true },
+		           .end_offset = end_offset,
+		           .why = &ignored };
+
+	if (reach_offset(&r, &image) == KMETA_OK)
+		return image;
+	kmeta_image_free(image);
+	return NULL;
+}
+
+/* ---- times ---- */
+
+static bool find_later_batch(const struct kmeta_page *page, int64_t time, int64_t *offset)
+{
+	for (size_t i = 0; i < page->batches_count; i++)
+		if (page->batches[i].valid && page->batches[i].max_timestamp > time) {
+			*offset = page->batches[i].base_offset;
+			return true;
+		}
+	return false;
+}
+
+/* Finds the offset of the first batch later than a time. END: the scan has not found one. */
+static enum kmeta_status offset_of_time(struct reach *r, int64_t time, int64_t *offset)
+{
+	struct kmeta_stretch stretch;
+	struct kmeta_page page = { 0 };
+	enum kmeta_status status = KMETA_END;
+
+	if (timeline_find_later(r->timeline, time, &stretch))
+		status = kmeta_pages_read(r->pages, stretch.file, stretch.begin, stretch.end, &page,
+		                          r->why);
+	if (status == KMETA_OK && !find_later_batch(&page, time, offset))
+		status = KMETA_END;
+	kmeta_page_release(&page);
+	return status;
+}
+
+/*
+ * Continues from the last copy to the end of the log. END: there is no copy, or records are
+ * missing.
+ */
+static enum kmeta_status reach_log_end(struct reach *r, struct kmeta_image **image)
+{
+	enum kmeta_status status = KMETA_END;
+
+	take_kept(r, INT64_MAX, image);
+	if (*image)
+		status = reach_segments(r, *image, (struct kmeta_point){ .kind = KMETA_POINT_END });
+	if (status == KMETA_OK || is_final(r, status))
+		return status;
+	kmeta_image_free(*image);
+	*image = NULL;
+	return KMETA_END;
+}
+
+/*
+ * Handles points that are no offsets. kmeta_image_load() resolves start and end, and times that the
+ * scan has not reached.
+ */
+static enum kmeta_status reach_point(struct reach *r, struct kmeta_point point,
+                                     struct kmeta_image **image)
+{
+	enum kmeta_status status;
+
+	r->options.seen = NULL;
+	if (point.kind == KMETA_POINT_TIME &&
+	    offset_of_time(r, point.value, &r->end_offset) == KMETA_OK)
+		return reach_offset(r, image);
+	status = point.kind == KMETA_POINT_END ? reach_log_end(r, image) : KMETA_END;
+	if (status == KMETA_END)
+		status = reach_load(r, point, image);
+	if (status != KMETA_OK)
+		return status;
+	r->image = *image;
+	keep_if_dear(r);
+	return KMETA_OK;
+}
+
+enum kmeta_status kmeta_timeline_state(struct kmeta_timeline *timeline, struct kmeta_pages *pages,
+                                       struct kmeta_point point, struct kmeta_image **image,
+                                       const struct kmeta_reach_options *options,
+                                       struct kmeta_finding *why)
+{
+	struct reach r = {
+		.timeline = timeline, .pages = pages, .end_offset = point.value, .why = why
+	};
+	enum kmeta_status status = OPTIONS_TAKE(r.options, keeps_nothing, options, why);
+
+	if (*image && (*image)->is_predicted) {
+		kmeta_image_free(*image);
+		*image = NULL;
+	}
+	if (status == KMETA_OK)
+		status = timeline->is_checkpoint            ? reach_load(&r, point, image)
+		         : point.kind == KMETA_POINT_OFFSET ? reach_offset(&r, image)
+		                                            : reach_point(&r, point, image);
+	if (status != KMETA_OK) {
+		kmeta_image_free(*image);
+		*image = NULL;
+	}
+	return status == KMETA_OK ? KMETA_OK : KMETA_FAILED;
+}

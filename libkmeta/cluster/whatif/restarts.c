@@ -1,0 +1,193 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* restarts.c: judges the restart of every broker and rack, in one pass over the partitions. */
+#include <stdlib.h>
+
+#include "cluster/problems/rule.h"
+#include "cluster/state/health.h"
+#include "cluster/state/walk.h"
+#include "cluster/whatif/departure.h"
+#include "core/base/finding.h"
+
+struct restarts {
+	const struct kmeta_image *image;
+	struct departure departure;
+	bool is_one;                /* the only row is for those that leave */
+	struct kmeta_restart *rows; /* the brokers as in "departure", then the racks */
+	size_t count;
+	size_t *rack_rows; /* of each broker; 0: it has no rack */
+};
+
+static int by_rack(const void *a, const void *b)
+{
+	return strcmp(((const struct kmeta_restart *)a)->rack,
+	              ((const struct kmeta_restart *)b)->rack);
+}
+
+/* Sorts a row for each broker with a rack, and keeps the first of each rack. */
+static void list_racks(struct restarts *s)
+{
+	struct kmeta_restart *racks = s->rows + s->count;
+	size_t count = 0;
+
+	for (size_t i = 0; i < s->departure.count; i++)
+		if (s->rows[i].rack)
+			racks[count++] = (struct kmeta_restart){ .broker = (int32_t)i,
+				                                 .rack = s->rows[i].rack };
+	qsort(racks, count, sizeof(*racks), by_rack);
+	for (size_t i = 0; i < count; i++) {
+		const size_t broker = (size_t)racks[i].broker;
+
+		if (!i || by_rack(&racks[i], &s->rows[s->count - 1]) != 0)
+			s->rows[s->count++] = (struct kmeta_restart){ .broker = -1,
+				                                      .rack = s->rows[broker].rack,
+				                                      .is_down = true };
+		s->rows[s->count - 1].is_down &= s->rows[broker].is_down;
+		s->rack_rows[broker] = s->count - 1;
+	}
+}
+
+static void list_restarts(struct restarts *s)
+{
+	const struct departure *d = &s->departure;
+
+	if (s->is_one)
+		s->rows[s->count++] = (struct kmeta_restart){ .broker = -1, .is_down = true };
+	for (const struct departure_broker *b = d->brokers; b < d->brokers + d->count; b++)
+		if (!s->is_one)
+			s->rows[s->count++] = (struct kmeta_restart){ .broker = b->id,
+				                                      .rack = b->rack,
+				                                      .is_down = b->is_fenced };
+		else if (b->leaves || b->kept.size < b->directories.size)
+			s->rows->is_down &= b->is_fenced;
+	if (!s->is_one)
+		list_racks(s);
+}
+
+static void add_effect(struct kmeta_restart *row, enum kmeta_restart_effect effect,
+                       const struct partition *partition)
+{
+	struct kmeta_restart_partitions *with = &row->effects[effect];
+
+	if (with->count < KMETA_RESTART_NAMED) {
+		with->topics[with->count] = topic_name(partition->topic);
+		with->numbers[with->count] = partition->id;
+	}
+	with->count++;
+}
+
+static size_t count_replicas(uint64_t set)
+{
+	size_t count = 0;
+
+	for (; set; set &= set - 1)
+		count++;
+	return count;
+}
+
+/*
+ * A partition is excused only for what the restart of any one of its brokers would do as well.
+ * Otherwise they can be restarted one after the other.
+ */
+static void judge_restart(const struct restarts *s, struct kmeta_restart *row,
+                          const struct partition *partition, const struct replicas *r,
+                          uint64_t gone)
+{
+	const size_t minimum = health_min_isr(health_setting(s->image, partition), r->count);
+	const size_t others = r->count - 1, in_sync = count_replicas(r->isr & ~gone);
+	const uint64_t electable = replicas_electable(r, gone);
+
+	if (!(gone & r->isr) || !r->leader)
+		return;
+	/* A change of the ISR also ends the term of a leader that is shutting down itself. */
+	if (electable && !(electable & r->leader))
+		add_effect(row, KMETA_RESTART_MOVES_LEADER, partition);
+	if (!electable && others)
+		add_effect(row, KMETA_RESTART_LOSES_LEADER, partition);
+	else if (others < minimum)
+		add_effect(row, KMETA_RESTART_CANNOT_SPARE, partition);
+	else if (in_sync <= minimum)
+		add_effect(row,
+		           in_sync < minimum ? KMETA_RESTART_BELOW_MINIMUM
+		                             : KMETA_RESTART_AT_MINIMUM,
+		           partition);
+}
+
+static size_t rack_row_of(const struct restarts *s, const struct departure_broker *broker)
+{
+	return broker ? s->rack_rows[broker - s->departure.brokers] : 0;
+}
+
+static void judge_each_restart(struct restarts *s, const struct partition *partition,
+                               const struct replicas *r)
+{
+	for (size_t i = 0; i < r->count; i++) {
+		const size_t rack = rack_row_of(s, r->brokers[i]);
+		const uint64_t own = UINT64_C(1) << i;
+		uint64_t in_rack = 0;
+
+		if (r->brokers[i])
+			judge_restart(s, &s->rows[r->brokers[i] - s->departure.brokers], partition,
+			              r, own);
+		for (size_t other = 0; rack && other < r->count; other++)
+			in_rack |= (uint64_t)(rack_row_of(s, r->brokers[other]) == rack) << other;
+		if ((in_rack & -in_rack) == own)
+			judge_restart(s, &s->rows[rack], partition, r, in_rack);
+	}
+}
+
+static enum kmeta_status judge_restarts(struct restarts *s, struct kmeta_finding *why)
+{
+	size_t count = 0;
+	const struct topic **topics = walk_topics(s->image, &count);
+	struct partition_list list = { 0 };
+	enum kmeta_status status = topics ? KMETA_OK : finding_memory(why);
+	struct replicas r;
+
+	for (size_t t = 0; topics && status == KMETA_OK && t < count; t++) {
+		if (!partition_list_fill(&list, topics[t]))
+			status = finding_memory(why);
+		for (size_t i = 0; status == KMETA_OK && i < list.count; i++) {
+			status = departure_replicas(&s->departure, list.at[i], &r, why);
+			if (status == KMETA_OK && s->is_one)
+				judge_restart(s, s->rows, list.at[i], &r, r.leaving);
+			else if (status == KMETA_OK)
+				judge_each_restart(s, list.at[i], &r);
+		}
+	}
+	free(list.at);
+	free(topics);
+	return status;
+}
+
+enum kmeta_status kmeta_restarts(const struct kmeta_image *image, const char *who,
+                                 kmeta_restart_seen *seen, void *context, struct kmeta_finding *why)
+{
+	struct restarts s = { .image = image, .is_one = who };
+	struct kmeta_causes *causes = NULL;
+	enum kmeta_status status = departure_begin(&s.departure, image, who, why);
+
+	if (status == KMETA_OK)
+		status = problems_of_start(image, &causes, why);
+	s.rows = calloc(2 * s.departure.count + 1, sizeof(*s.rows));
+	s.rack_rows = calloc(s.departure.count + 1, sizeof(*s.rack_rows));
+	if (!s.rows || !s.rack_rows) {
+		status = finding_memory(why);
+	} else if (status == KMETA_OK) {
+		list_restarts(&s);
+		status = judge_restarts(&s, why);
+	}
+	for (size_t i = 0; s.rows && status == KMETA_OK && i < s.count; i++) {
+		struct kmeta_restart *row = &s.rows[i];
+
+		row->size = sizeof(*row);
+		row->is_safe = !row->effects[KMETA_RESTART_LOSES_LEADER].count &&
+		               !row->effects[KMETA_RESTART_BELOW_MINIMUM].count &&
+		               !causes_endanger_start(causes);
+		seen(context, row);
+	}
+	kmeta_causes_free(causes);
+	free(s.rack_rows);
+	free(s.rows);
+	departure_release(&s.departure);
+	return status;
+}

@@ -1,0 +1,157 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* quote.c: appends text so that it stays text: one function for each kind of reader. */
+#include "core/base/quote.h"
+
+#include "core/base/chars.h"
+
+void quote_terminal(struct kmeta_buffer *out, struct kmeta_bytes text)
+{
+	if (chars_harmless(text) == text.size) {
+		buffer_add(out, text.data, text.size);
+		return;
+	}
+	while (text.size) {
+		const uint8_t *at = text.data;
+		const int32_t c = utf8_take(&text);
+
+		if (char_is_harmless(c))
+			buffer_add(out, at, (size_t)(text.data - at));
+		else if (c >= 0x7f)
+			buffer_format(out, "\\u%04x", (unsigned)c);
+		else
+			for (; at < text.data; at++)
+				buffer_format(out, "\\x%02x", *at);
+	}
+}
+
+static bool is_unquoted(uint8_t c)
+{
+	return (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z') || (c >= '0' && c <= '9') ||
+	       (c && strchr("._-/:@+,%", c));
+}
+
+/*
+ * Every shell has printf. $() drops a newline at its end, so the next byte goes with it. After the last
+ * byte there is none, and the newline comes from the usual IFS.
+ */
+static void put_shell_escape(struct kmeta_buffer *out, const uint8_t *at, struct kmeta_bytes *left)
+{
+	while (left->data[-1] == '\n' && left->size && *left->data)
+		utf8_take(left);
+	for (; !*at || left->data[-1] == '\n'; at++) {
+		buffer_text(out, *at ? "'\"${IFS#??}\"'" : "?");
+		if (at + 1 == left->data)
+			return;
+	}
+	buffer_text(out, "'\"$(printf '");
+	for (; at < left->data; at++)
+		buffer_format(out, "\\%03o", *at);
+	buffer_text(out, "')\"'");
+}
+
+void quote_shell(struct kmeta_buffer *out, struct kmeta_bytes word)
+{
+	bool plain = word.size > 0;
+
+	for (size_t i = 0; i < word.size && plain; i++)
+		plain = is_unquoted(word.data[i]);
+	if (plain) {
+		buffer_add(out, word.data, word.size);
+		return;
+	}
+	buffer_char(out, '\'');
+	while (word.size) {
+		const uint8_t *at = word.data;
+		const int32_t c = utf8_take(&word);
+
+		if (c == '\'')
+			buffer_text(out, "'\\''");
+		else if (char_is_harmless(c))
+			buffer_add(out, at, (size_t)(word.data - at));
+		else
+			put_shell_escape(out, at, &word);
+	}
+	buffer_char(out, '\'');
+}
+
+struct quoted_path quote_path(const char *path)
+{
+	struct quoted_path quoted = { "PATH" };
+	struct kmeta_buffer word = { 0 };
+
+	/* A command would take it for an option. */
+	buffer_text(&word, path[0] == '-' && path[1] ? "./" : "");
+	quote_shell(&word, bytes_of(path));
+	buffer_char(&word, '\0');
+	if (!word.failed && word.size <= sizeof(quoted.at))
+		memcpy(quoted.at, word.at, word.size);
+	kmeta_buffer_release(&word);
+	return quoted;
+}
+
+void quote_markdown(struct kmeta_buffer *out, struct kmeta_bytes text)
+{
+	while (text.size) {
+		const uint8_t *at = text.data;
+
+		utf8_take(&text);
+		if (*at && strchr("\\`*_{}[]<>#|&!~", *at))
+			buffer_char(out, '\\');
+		quote_terminal(out, (struct kmeta_bytes){ at, (size_t)(text.data - at) });
+	}
+}
+
+void quote_markdown_code(struct kmeta_buffer *out, struct kmeta_bytes text)
+{
+	/* A span has no escapes, and chats know no longer fences. */
+	if (!text.size || memchr(text.data, '`', text.size)) {
+		quote_markdown(out, text);
+		return;
+	}
+	buffer_char(out, '`');
+	quote_terminal(out, text);
+	buffer_char(out, '`');
+}
+
+bool quote_is_formula(struct kmeta_bytes cell)
+{
+	struct kmeta_bytes text = chars_trim(cell);
+	size_t digits = 1;
+
+	/* A spreadsheet takes quotes off first. */
+	if (text.size && text.data[0] == '"')
+		text = chars_trim((struct kmeta_bytes){ text.data + 1, text.size - 1 });
+	if (!text.size || !strchr("=+-@", text.data[0]))
+		return false;
+	while (digits < text.size && text.data[digits] && strchr("0123456789.", text.data[digits]))
+		digits++;
+	/* A number with its sign is no formula, nor is a dash for "none". */
+	return digits < text.size || text.data[0] == '=' || text.data[0] == '@';
+}
+
+void quote_csv(struct kmeta_buffer *out, struct kmeta_bytes cell, unsigned flags)
+{
+	const char *specials = flags & CSV_BLANKS ? ",\"\r\n \t" : ",\"\r\n";
+	/* A table may have millions of cells, and the first character rules out nearly all. */
+	const bool is_formula = !(flags & CSV_RAW) && cell.size &&
+	                        (*cell.data < '0' || *cell.data == '=' || *cell.data == '@') &&
+	                        quote_is_formula(cell);
+	bool is_quoted = false;
+
+	for (size_t i = 0; i < cell.size && !is_quoted; i++)
+		is_quoted = cell.data[i] <= ',' && cell.data[i] && strchr(specials, cell.data[i]);
+	if (is_quoted)
+		buffer_char(out, '"');
+	if (is_formula)
+		buffer_char(out, '\'');
+	for (const uint8_t *quote; is_quoted && (quote = memchr(cell.data, '"', cell.size));) {
+		const size_t size = (size_t)(quote + 1 - cell.data);
+
+		buffer_add(out, cell.data, size);
+		buffer_char(out, '"');
+		cell = (struct kmeta_bytes){ cell.data + size, cell.size - size };
+	}
+	buffer_add(out, cell.data, cell.size);
+	if (is_quoted)
+		buffer_char(out, '"');
+}

@@ -1,0 +1,29 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* companions.h: lists the indexes and producer snapshots beside the segments. Their names outlive a segment. */
+#ifndef KMETA_LOG_COMPANIONS_H
+#define KMETA_LOG_COMPANIONS_H
+
+#include "core/log/logdir.h"
+
+struct companion_files {
+	struct companion_file {
+		char *path;
+		int64_t offset;
+		bool is_snapshot; /* its name is an end offset, not the first one of a segment */
+	} * at;                   /* in the order of their names */
+	size_t count, capacity;
+	bool has_run; /* Kafka writes quorum-state after its first segment, and always keeps a segment */
+};
+
+/* A directory that cannot be read has none. False: out of memory. Release the list in any case. */
+KMETA_CHECKED bool companion_files_list(struct companion_files *files, const char *directory);
+void companion_files_release(struct companion_files *files);
+
+/*
+ * True if the name shows that the log went on after this end offset: Kafka creates an index with its
+ * segment, and a producer snapshot at the end of the log.
+ */
+bool companion_shows_loss(const struct companion_file *file, const struct logdir_files *segments,
+                          int64_t end_offset);
+
+#endif

@@ -1,0 +1,299 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* extent.c: finds the offsets that an input has, and those that it should have. */
+#include "core/log/extent.h"
+
+#include <errno.h>
+
+#include "core/base/finding.h"
+#include "core/base/path.h"
+#include "core/log/companions.h"
+#include "core/log/file.h"
+#include "core/log/source.h"
+#include "core/record/batch.h"
+
+void extent_begin(struct extent *e, const char *path)
+{
+	*e = (struct extent){ .path = path,
+		              .is_read_once = path_is_read_once(path),
+		              .start_segment = -1,
+		              .next_segment = -1 };
+	e->is_directory = !e->is_read_once && path_is_directory(path);
+	e->start = e->end = e->checkpoint = LOG_MARK_UNKNOWN;
+}
+
+/* ---- snapshots ---- */
+
+/* The name of a checkpoint has its end offset, and its header the time. */
+static struct log_mark moment_of_snapshot(const char *path)
+{
+	const struct kmeta_source_options plain = { .size = sizeof(plain), .regular = true };
+	struct log_mark moment = LOG_MARK_UNKNOWN;
+	struct kmeta_finding ignored; /* whoever loads the snapshot reports it */
+	struct kmeta_source *source = NULL;
+	struct kmeta_seam seam = { 0 };
+	struct kmeta_batch header;
+
+	logdir_checkpoint_name(path, &moment.offset, &moment.epoch);
+	if (source_open_asking(&source, path, &plain, NULL, &ignored) == KMETA_OK &&
+	    kmeta_source_next(source, &header, &ignored) == KMETA_OK &&
+	    kmeta_seam_take(&seam, &header) == KMETA_SIDE_CHECKPOINT)
+		moment.time = seam.time;
+	kmeta_source_close(source);
+	return moment;
+}
+
+struct log_mark extent_checkpoint(const struct extent *e, struct kmeta_point point)
+{
+	struct log_mark found = LOG_MARK_UNKNOWN;
+	struct kmeta_finding ignored; /* then there is no checkpoint */
+	struct logdir dir;
+
+	if (!e->is_directory || logdir_open(&dir, e->path, true, &ignored) != KMETA_OK)
+		return found;
+	for (size_t i = dir.checkpoints.count; i-- > 0 && found.offset < 0;) {
+		if (point.kind == KMETA_POINT_OFFSET && dir.checkpoints.at[i].offset > point.value)
+			continue;
+		found = moment_of_snapshot(dir.checkpoints.at[i].path);
+		if (point.kind == KMETA_POINT_TIME && found.time > point.value)
+			found = LOG_MARK_UNKNOWN;
+	}
+	logdir_release(&dir);
+	return found;
+}
+
+/* ---- the start ---- */
+
+static void read_first_batch(struct extent *e, struct kmeta_source *source)
+{
+	struct kmeta_finding ignored; /* then there is no first batch */
+	struct kmeta_seam seam = { 0 };
+	struct kmeta_batch batch;
+	enum kmeta_status status;
+	int64_t offset;
+	int32_t epoch;
+
+	while ((status = kmeta_source_next(source, &batch, &ignored)) == KMETA_OK) {
+		if (kmeta_seam_take(&seam, &batch) != KMETA_SIDE_CHECKPOINT) {
+			e->start = log_mark_before(&batch);
+			if (logdir_segment_name(batch.file, &offset))
+				e->start_segment = offset;
+			return;
+		}
+		e->has_snapshot_first = true;
+		/* Nothing follows it in a file with such a name. */
+		if (logdir_checkpoint_name(batch.file, &offset, &epoch))
+			break;
+	}
+	e->is_snapshot |= e->has_snapshot_first && (status == KMETA_OK || status == KMETA_END);
+}
+
+bool extent_read_start(struct extent *e)
+{
+	struct kmeta_finding ignored; /* then there is no first batch */
+	struct kmeta_source *source = NULL;
+
+	if (!e->knows_start && !e->is_read_once &&
+	    source_open_asking(&source, e->path, NULL, NULL, &ignored) == KMETA_OK)
+		read_first_batch(e, source);
+	kmeta_source_close(source);
+	e->knows_start = true;
+	return e->start.offset >= 0;
+}
+
+bool extent_find_time(struct extent *e, int64_t time, int64_t *offset)
+{
+	const struct kmeta_range times = { time, INT64_MAX };
+	const struct kmeta_source_options later = { .size = sizeof(later), .times = &times };
+	struct kmeta_finding ignored; /* whoever reads the records reports it */
+	struct kmeta_source *source = NULL;
+	struct kmeta_batch batch;
+	enum kmeta_status status;
+
+	*offset = INT64_MIN;
+	extent_read_start(e);
+	if (e->is_read_once || e->has_snapshot_first ||
+	    source_open_asking(&source, e->path, &later, &later, &ignored) != KMETA_OK)
+		return false;
+	do
+		status = kmeta_source_next(source, &batch, &ignored);
+	while (status == KMETA_DAMAGED && !batch.size);
+	/* No checksum covers the offset of a skipped batch, so the lower of two offsets counts. */
+	if (status != KMETA_FAILED && source_sequence(source)->skipped_end >= 0) {
+		*offset = source_sequence(source)->skipped_end;
+		if (status != KMETA_END && batch.base_offset < *offset)
+			*offset = batch.base_offset;
+	}
+	kmeta_source_close(source);
+	return status == KMETA_OK || status == KMETA_DAMAGED;
+}
+
+/* ---- the end ---- */
+
+static void take_last_batch(struct extent *e, const struct kmeta_batch *batch)
+{
+	e->end.offset = offset_after(batch->last_offset);
+	e->end.time = batch->max_timestamp > e->end.time ? batch->max_timestamp : e->end.time;
+	e->end.epoch = batch->epoch;
+	e->is_snapshot = !e->is_directory && kmeta_batch_is_footer(batch);
+}
+
+static void keep_fault(struct extent *e, const struct kmeta_finding *why)
+{
+	e->fault = *why;
+	finding_detach(&e->fault, e->path);
+}
+
+/* False: the file is empty or all corrupt, so the log ends in an earlier one. */
+static bool read_end_of_file(struct extent *e, const char *path, bool at_any_cost)
+{
+	const struct kmeta_finding later = e->fault;
+	struct kmeta_finding why = { .file = path };
+	struct kmeta_batch batch;
+	struct log_file file;
+	enum kmeta_status status =
+		file_open(&file, path, path, &file_whole, e->is_directory, false, &why);
+
+	if (status != KMETA_OK) {
+		keep_fault(e, &why);
+		return true;
+	}
+	e->is_end_hidden = !file.stream.seekable && !at_any_cost;
+	file_seek_offset(&file, INT64_MAX);
+	for (bool is_sound = true;
+	     !e->is_end_hidden && status != KMETA_END && status != KMETA_FAILED;) {
+		status = file_next(&file, &batch, &why);
+		if (status == KMETA_OK)
+			take_last_batch(e, &batch);
+		if (status == KMETA_OK && !is_sound)
+			e->fault = later;
+		else if (status == KMETA_FAILED || (status == KMETA_DAMAGED && is_sound &&
+		                                    kmeta_code_severity(why.code) == KMETA_ERROR))
+			keep_fault(e, &why);
+		is_sound = status == KMETA_OK;
+		if (status == KMETA_DAMAGED && file.stream.seekable &&
+		    file_is_being_written(path, &why)) {
+			e->fault = later;
+			break;
+		}
+	}
+	file_close(&file);
+	return e->end.offset >= 0 || e->is_end_hidden || status == KMETA_FAILED;
+}
+
+static void raise_to(int64_t *highest, int64_t offset)
+{
+	*highest = offset > *highest ? offset : *highest;
+}
+
+/* Learns what the names of files show about the time after the last segment began. */
+static void read_names(struct extent *e, const struct logdir *dir,
+                       const struct companion_files *files)
+{
+	const struct logdir_files *segments = &dir->segments, *checkpoints = &dir->checkpoints;
+	const int64_t newest =
+		checkpoints->count ? checkpoints->at[checkpoints->count - 1].offset : -1;
+	const int64_t last = segments->count ? segments->at[segments->count - 1].offset : newest;
+
+	e->named_start = segments->count ? segments->at[0].offset : -1;
+	e->named_end = newest > last ? newest : last;
+	for (const struct companion_file *f = files->at; f && f < files->at + files->count; f++)
+		if (companion_shows_loss(f, segments, last))
+			raise_to(f->is_snapshot ? &e->named_end : &e->lost_segment, f->offset);
+	if (!segments->count && (files->has_run || e->lost_segment >= 0))
+		raise_to(&e->lost_segment, newest > 0 ? newest : 0);
+	raise_to(&e->named_end, e->lost_segment);
+}
+
+static void read_end_of_segments(struct extent *e, const struct logdir_files *segments,
+                                 bool at_any_cost)
+{
+	for (size_t i = segments->count; i-- > 0; e->ends_in_empty_segment = true)
+		if (read_end_of_file(e, segments->at[i].path,
+		                     at_any_cost || e->named_end > segments->at[i].offset))
+			return;
+	if (segments->count)
+		e->end.offset = segments->at[0].offset;
+}
+
+/* The names come first: a running Kafka may add to the log meanwhile, but it never names a later offset. */
+static void read_end_of_directory(struct extent *e, bool at_any_cost)
+{
+	struct companion_files files = { 0 };
+	struct logdir named, dir = { 0 };
+	const bool is_listed = logdir_open(&named, e->path, true, &e->fault) == KMETA_OK &&
+	                       (companion_files_list(&files, named.path) ||
+	                        finding_memory(&e->fault) == KMETA_OK) &&
+	                       logdir_open(&dir, e->path, true, &e->fault) == KMETA_OK;
+
+	if (is_listed) {
+		read_names(e, &dir, &files);
+		read_end_of_segments(e, &dir.segments, at_any_cost);
+		e->is_snapshot = !dir.segments.count && dir.checkpoints.count;
+	}
+	if (is_listed && dir.checkpoints.count &&
+	    dir.checkpoints.at[dir.checkpoints.count - 1].offset >= e->end.offset)
+		e->checkpoint =
+			moment_of_snapshot(dir.checkpoints.at[dir.checkpoints.count - 1].path);
+	if (e->is_snapshot)
+		e->end = e->checkpoint;
+	companion_files_release(&files);
+	logdir_release(&named);
+	logdir_release(&dir);
+}
+
+static void read_end_of_one_file(struct extent *e, bool at_any_cost)
+{
+	int64_t offset;
+	int32_t epoch;
+
+	e->is_snapshot = logdir_checkpoint_name(e->path, &offset, &epoch);
+	if (!e->is_snapshot && !read_end_of_file(e, e->path, at_any_cost || e->next_segment >= 0))
+		logdir_segment_name(e->path, &e->end.offset);
+	if (e->is_snapshot)
+		e->end = moment_of_snapshot(e->path);
+	e->named_end = e->next_segment;
+}
+
+bool extent_read_end(struct extent *e, bool at_any_cost)
+{
+	if (!e->knows_end || (e->is_end_hidden && at_any_cost)) {
+		e->knows_end = true;
+		e->is_end_hidden = e->is_read_once;
+		e->named_start = e->named_end = e->lost_segment = -1;
+		if (e->is_directory) {
+			/* In this order, a segment that expires meanwhile does not look like an empty one. */
+			extent_read_start(e);
+			read_end_of_directory(e, at_any_cost);
+		} else if (!e->is_read_once) {
+			read_end_of_one_file(e, at_any_cost);
+		}
+	}
+	return e->end.time > INT64_MIN;
+}
+
+bool extent_is_cut_snapshot(const char *path)
+{
+	struct extent e;
+
+	extent_begin(&e, path);
+	read_end_of_file(&e, path, false);
+	return !e.is_snapshot && !e.is_end_hidden && e.fault.system_error != ENOENT &&
+	       e.fault.code != KMETA_OUT_OF_MEMORY;
+}
+
+enum kmeta_status kmeta_log_end(const char *address, int64_t *end_offset, int64_t *time,
+                                struct kmeta_finding *why)
+{
+	struct extent e;
+
+	extent_begin(&e, address);
+	if (extent_read_end(&e, e.is_directory) && !e.is_snapshot) {
+		*end_offset = e.end.offset;
+		*time = e.end.time;
+		return KMETA_OK;
+	}
+	if (!finding_is_fatal(e.fault.code))
+		return KMETA_END;
+	*why = e.fault;
+	return KMETA_FAILED;
+}

@@ -1,0 +1,732 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* file.c: reads and checks the batches of one file, and finds the next sound batch after damage. */
+#include "core/log/file.h"
+
+#include <string.h>
+#include <sys/stat.h>
+#include <time.h>
+
+#include "core/base/finding.h"
+#include "core/base/port.h"
+#include "core/log/foreign.h"
+#include "core/record/batch.h"
+#include "core/record/codec.h"
+
+enum {
+	SCAN_CHUNK = 64 << 10,
+	UNPACKED_KEPT = 16 << 20,
+	BISECT_ENOUGH = 512 << 10, /* reading so many bytes is faster than bisecting */
+	SEEK_BUDGET = 8 << 20,     /* Kafka writes no larger batch */
+	PLACE_ENOUGH = 1 << 20,    /* longer unreadable ranges are reported once they are skipped */
+	ZEROS_ENOUGH = 1 << 30,    /* as a segment by default: no data follows more zeros */
+	BEYOND_ENOUGH = 2          /* batches past the range: one may have a flipped bit */
+};
+
+const struct file_window file_whole = { { INT64_MIN, INT64_MAX },
+	                                { INT64_MIN, INT64_MAX },
+	                                { INT64_MIN, INT64_MAX } };
+
+/*
+ * Limits for a search through hostile input: it may compute checksums of SCAN_START bytes, and of
+ * SCAN_COST bytes more for each byte that it has passed.
+ */
+#define SCAN_COST  ((uint64_t)64)
+#define SCAN_START ((uint64_t)1 << 30)
+
+enum kmeta_status file_open(struct log_file *f, const char *path, const char *name,
+                            const struct file_window *wanted, bool member, bool growing,
+                            struct kmeta_finding *why)
+{
+	*f = (struct log_file){ .wanted = wanted, .growing = growing, .next_offset = -1 };
+	return stream_open(&f->stream, path, name, member, why);
+}
+
+void file_close(struct log_file *f)
+{
+	stream_close(&f->stream);
+	kmeta_buffer_release(&f->unpacked);
+}
+
+int64_t file_position(const struct log_file *f)
+{
+	return f->stream.position + f->pending;
+}
+
+void file_seek(struct log_file *f, int64_t position)
+{
+	stream_seek(&f->stream, position);
+	f->pending = 0;
+	f->beyond = 0;
+	f->lost = f->failure_told = f->given_up = f->is_found = false;
+	f->named_end = 0;
+}
+
+bool file_is_past(const struct log_file *f)
+{
+	return f->beyond >= BEYOND_ENOUGH;
+}
+
+/* ---- batches that Kafka is writing ---- */
+
+/* Milliseconds after which Kafka has certainly finished a write, and the pause between checks. */
+enum { WRITE_TIME = 100, WRITE_LOOK = 5 };
+
+static int64_t milliseconds_since(struct timespec then)
+{
+	struct timespec now;
+
+	clock_gettime(CLOCK_REALTIME, &now);
+	return ((int64_t)now.tv_sec - then.tv_sec) * 1000 + (now.tv_nsec - then.tv_nsec) / 1000000;
+}
+
+/*
+ * True if the file grows past the incomplete batch. Waits if the last change is so recent that it
+ * may still grow.
+ */
+bool file_is_being_written(const char *path, const struct kmeta_finding *why)
+{
+	const struct timespec pause = { 0, WRITE_LOOK * 1000000L };
+	struct stat st;
+
+	if (why->code != KMETA_TRUNCATED)
+		return false;
+	while (stat(path, &st) == 0 && S_ISREG(st.st_mode)) {
+		const int64_t age = milliseconds_since(st.st_mtim);
+
+		if (st.st_size > why->position + why->size)
+			return true;
+		if (age < 0 || age >= WRITE_TIME)
+			break;
+		nanosleep(&pause, NULL);
+	}
+	return false;
+}
+
+/* ---- finding the next sound batch ---- */
+
+struct scan {
+	uint64_t passed, cost;
+	int64_t end;   /* where the search ends; 0: at the end of the file */
+	int64_t zeros; /* the number of consecutive zeros so far */
+	bool given_up; /* there were too many zeros */
+};
+
+static bool is_zeros(const uint8_t *at, size_t size)
+{
+	return !size || (!*at && !memcmp(at, at + 1, size - 1));
+}
+
+/* Skips "size" zeros, and the rest of the hole if they are in one. */
+static void skip_empty(struct stream *s, size_t size, int64_t *read)
+{
+	const int64_t hole = size ? stream_hole(s) : 0;
+
+	*read += hole ? 0 : (int64_t)size;
+	/* A batch header may begin with zeros at the end of the hole. */
+	stream_skip(s, hole > (int64_t)size + BATCH_HEADER ? hole - BATCH_HEADER : (int64_t)size);
+}
+
+/* Returns false for a batch whose checksum would exceed the limit of the search. */
+static bool is_sound_at(struct stream *s, size_t at, struct scan *scan)
+{
+	const uint64_t budget = SCAN_START + scan->passed * SCAN_COST - scan->cost;
+	struct kmeta_batch batch;
+	size_t size;
+
+	if (stream_need(s, at + BATCH_HEADER) < at + BATCH_HEADER ||
+	    !batch_may_be_sound(&batch, stream_at(s) + at))
+		return false;
+	size = (size_t)batch.size;
+	if (size > budget || stream_need(s, at + size) < at + size)
+		return false;
+	scan->cost += size;
+	return batch_crc(stream_at(s) + at, size) == batch.crc;
+}
+
+/*
+ * Moves to the next sound batch at least "from" bytes from here. False: there is none before the
+ * end.
+ */
+static bool scan_forward(struct stream *s, size_t from, struct scan *scan)
+{
+	size_t at = from;
+
+	for (;;) {
+		const size_t have = stream_need(s, at + SCAN_CHUNK);
+		const uint8_t *magic;
+
+		if (have < at + BATCH_HEADER) {
+			stream_skip(s, (int64_t)have);
+			return false;
+		}
+		if (scan->end && s->position + (int64_t)at >= scan->end)
+			return false;
+		magic = memchr(stream_at(s) + at + 16, 2, have - at - 16);
+		if (!magic) {
+			scan->passed += have - at - 16;
+			if (!is_zeros(stream_at(s) + at, have - at))
+				scan->zeros = 0;
+			else if (scan->zeros > ZEROS_ENOUGH)
+				scan->given_up = true;
+			if (scan->given_up)
+				return false;
+			skip_empty(s, have - 16, &scan->zeros);
+			at = 0;
+			continue;
+		}
+		scan->passed += (size_t)(magic - 16 - stream_at(s)) - at;
+		at = (size_t)(magic - 16 - stream_at(s));
+		if (is_sound_at(s, at, scan)) {
+			stream_skip(s, (int64_t)at);
+			return true;
+		}
+		at++;
+		scan->passed++;
+		if (at >= SCAN_CHUNK) {
+			stream_skip(s, (int64_t)at);
+			at = 0;
+		}
+	}
+}
+
+bool file_find_sound(struct log_file *f, int64_t end)
+{
+	struct scan scan = { .end = end };
+
+	return scan_forward(&f->stream, 0, &scan) && f->stream.position < end;
+}
+
+/* Tries the length of the damaged batch first, which is mostly intact. */
+static void find_sound(struct log_file *f)
+{
+	struct stream *s = &f->stream;
+	struct scan scan = { 0 };
+	const size_t size = (size_t)f->lost_size;
+
+	if (size && (is_sound_at(s, size, &scan) || stream_need(s, size + 1) == size))
+		stream_skip(s, (int64_t)size);
+	else
+		scan_forward(s, 1, &scan);
+	f->given_up = scan.given_up;
+}
+
+/* ---- damage ---- */
+
+static enum kmeta_status file_damaged(struct log_file *f, const struct kmeta_batch *batch,
+                                      int64_t size, struct kmeta_finding *why)
+{
+	why->file = f->stream.name;
+	why->position = f->stream.position;
+	why->size = size;
+	why->offset = batch ? batch->base_offset : f->next_offset;
+	f->lost = true;
+	f->lost_from = f->stream.position;
+	f->lost_size = 0;
+	return KMETA_DAMAGED;
+}
+
+/* What follows a run of zeros. WITHOUT_END: the reader gave up. */
+enum zeros_end { ZEROS_END_OF_FILE, ZEROS_END_AT_DATA, ZEROS_WITHOUT_END };
+
+/* Skips zeros, except for the last ones, where a batch header may begin. */
+static enum zeros_end skip_zeros(struct stream *s)
+{
+	int64_t read = 0;
+	size_t have;
+
+	while ((have = stream_need(s, SCAN_CHUNK)) > 0) {
+		const size_t keep = have == SCAN_CHUNK || !s->ended ? BATCH_HEADER : 0;
+
+		if (!is_zeros(stream_at(s), have))
+			return ZEROS_END_AT_DATA;
+		if (read > ZEROS_ENOUGH)
+			return ZEROS_WITHOUT_END;
+		skip_empty(s, have - keep, &read);
+		if (!keep)
+			break;
+	}
+	return ZEROS_END_OF_FILE;
+}
+
+static enum kmeta_status zeros(struct log_file *f, struct kmeta_finding *why)
+{
+	const int64_t start = f->stream.position;
+	const enum zeros_end end = skip_zeros(&f->stream);
+	const int64_t size = f->stream.position - start;
+	const bool tail = end == ZEROS_END_OF_FILE && start;
+	enum kmeta_status status;
+
+	if (end == ZEROS_END_AT_DATA)
+		finding_set(why, KMETA_BAD_LENGTH, "zeros where a batch should begin");
+	else if (end == ZEROS_WITHOUT_END)
+		finding_set(
+			why, KMETA_BAD_LENGTH,
+			"%lld zero bytes where a batch should begin: the rest of the file was not "
+			"read",
+			(long long)size);
+	else if (!start)
+		finding_set(why, KMETA_BAD_LENGTH, "the file is %lld zero bytes and nothing else",
+		            (long long)size);
+	else
+		finding_set(why, KMETA_ZERO_TAIL,
+		            "%lld zero bytes up to the end, as after a power cut or preallocation",
+		            (long long)size);
+	status = file_damaged(f, NULL, size, why);
+	why->position = start;
+	/* A tail of zeros holds no records, so nothing is lost. */
+	f->lost_from = tail ? f->stream.position : start;
+	f->given_up = end == ZEROS_WITHOUT_END;
+	return status;
+}
+
+/* Ends the file after giving up, and counts the rest of it as lost. */
+static enum kmeta_status end_early(struct log_file *f, struct kmeta_batch *batch)
+{
+	const struct stream *s = &f->stream;
+	const int64_t end = s->seekable ? s->size : s->position;
+
+	*batch = (struct kmeta_batch){ .file = s->name,
+		                       .position = end,
+		                       .skipped = f->lost ? end - f->lost_from : 0 };
+	f->lost = false;
+	return KMETA_END;
+}
+
+/* Reports that the search after damage found only zeros and gave up. */
+static enum kmeta_status give_up(struct log_file *f, struct kmeta_finding *why)
+{
+	const int64_t from = f->lost_from;
+	enum kmeta_status status;
+
+	finding_set(why, KMETA_BAD_LENGTH,
+	            "too many zero bytes: the rest of the file was not read");
+	status = file_damaged(f, NULL, BATCH_HEADER, why);
+	f->lost_from = from;
+	return status;
+}
+
+static int64_t left_in_file(const struct log_file *f, size_t have)
+{
+	return f->stream.seekable && f->stream.size > f->stream.position
+	               ? f->stream.size - f->stream.position
+	               : (int64_t)have;
+}
+
+/* The file ends inside a header or inside a batch. */
+static enum kmeta_status ends_early(struct log_file *f, const struct kmeta_batch *batch,
+                                    size_t have, struct kmeta_finding *why)
+{
+	if (stream_failure(&f->stream) && f->failure_told)
+		return KMETA_END;
+	if (stream_failure(&f->stream)) {
+		*why = *stream_failure(&f->stream);
+		f->lost = true;
+		f->lost_from = f->stream.position;
+		f->lost_size = 0;
+		stream_skip(&f->stream, (int64_t)have);
+		f->failure_told = true;
+		return why->code == KMETA_BAD_PAYLOAD ? KMETA_DAMAGED : KMETA_FAILED;
+	}
+	if (!have || f->growing)
+		return KMETA_END;
+	if (batch)
+		finding_set(why, KMETA_TRUNCATED, "the file ends %zu byte%s into a batch of %lld",
+		            have, have == 1 ? "" : "s", (long long)batch->size);
+	else
+		finding_set(why, KMETA_TRUNCATED, "the file ends %zu byte%s into a batch header%s",
+		            have, have == 1 ? "" : "s",
+		            is_zeros(stream_at(&f->stream), have) ? ", all zeros" : "");
+	return file_damaged(f, batch, left_in_file(f, have), why);
+}
+
+/* ---- batches ---- */
+
+static int64_t higher_of(int64_t a, int64_t b)
+{
+	return a > b ? a : b;
+}
+
+/* The last offset according to the number of records. */
+static int64_t last_counted(const struct kmeta_batch *batch)
+{
+	const int64_t more = batch->count > 0 ? batch->count - 1 : 0;
+
+	return batch->base_offset > INT64_MAX - more ? INT64_MAX : batch->base_offset + more;
+}
+
+/*
+ * The header may be damaged: a batch is outside only if none of its fields allows a wanted record.
+ */
+static bool is_outside(struct log_file *f, const struct kmeta_batch *batch)
+{
+	const struct file_window *w = f->wanted;
+	const int64_t last = higher_of(batch->last_offset, last_counted(batch));
+	const int64_t latest = higher_of(batch->base_timestamp, batch->max_timestamp);
+
+	if (batch->base_offset > w->offsets.last) {
+		f->beyond++;
+		return true;
+	}
+	f->beyond = 0;
+	return last < w->offsets.first || batch->epoch < w->epochs.first ||
+	       batch->epoch > w->epochs.last || latest < w->times.first ||
+	       (batch->base_timestamp > w->times.last && batch->max_timestamp > w->times.last);
+}
+
+static enum kmeta_status unpack(struct log_file *f, struct kmeta_batch *batch,
+                                struct kmeta_finding *why)
+{
+	const unsigned codec = batch->attributes & KMETA_BATCH_CODEC;
+	const struct kmeta_bytes packed = batch->records;
+	enum kmeta_status status;
+
+	if (codec == KMETA_NONE)
+		return KMETA_OK;
+	/* Do not keep the memory of an unusually large batch. */
+	if (f->unpacked.capacity > UNPACKED_KEPT)
+		kmeta_buffer_release(&f->unpacked);
+	f->unpacked.size = 0;
+	status = codec_unpack(codec, packed, &f->unpacked, KMETA_BATCH_LIMIT, why);
+	batch->records = (struct kmeta_bytes){ (uint8_t *)f->unpacked.at, f->unpacked.size };
+	if (status == KMETA_OK)
+		return KMETA_OK;
+	/* Drop what was decompressed before the fault, since any of it may be wrong. */
+	batch->records = (struct kmeta_bytes){ 0 };
+	batch->count = 0;
+	if (status == KMETA_FAILED && why->code != KMETA_BAD_CODEC)
+		return status;
+	return file_damaged(f, batch, batch->size, why);
+}
+
+/* Verifies the checksum of a batch that is complete in the window, and decompresses it. */
+static enum kmeta_status trust(struct log_file *f, struct kmeta_batch *batch,
+                               struct kmeta_finding *why)
+{
+	const uint8_t *at = stream_at(&f->stream);
+	enum kmeta_status status;
+
+	batch->records =
+		(struct kmeta_bytes){ at + BATCH_HEADER, (size_t)batch->size - BATCH_HEADER };
+	batch->computed_crc = batch_crc(at, (size_t)batch->size);
+	batch->valid = batch->computed_crc == batch->crc;
+	if (batch->valid) {
+		status = unpack(f, batch, why);
+		if (status == KMETA_DAMAGED)
+			f->lost_size = batch->size;
+		if (status == KMETA_OK)
+			f->pending = batch->size;
+		return status;
+	}
+	if (batch->attributes & KMETA_BATCH_CODEC) {
+		batch->records = (struct kmeta_bytes){ 0 };
+		batch->count = 0;
+	}
+	finding_set(why, KMETA_CRC_MISMATCH, "CRC-32C is %08x, but the batch says %08x",
+	            batch->computed_crc, batch->crc);
+	status = file_damaged(f, batch, batch->size, why);
+	f->lost_size = batch->size;
+	return status;
+}
+
+/* Reads on if a bad place continues after the window. This may move the batch in the window. */
+static void read_place(struct stream *s, const struct unreadable_place *place,
+                       struct kmeta_batch *batch)
+{
+	const uint8_t *records = batch->records.data;
+	const bool is_inside = records >= s->window && records < s->window + s->end;
+	const size_t at = is_inside ? (size_t)(records - stream_at(s)) : 0;
+	size_t have = s->end - s->start;
+
+	while (place->end == s->taken && have < PLACE_ENOUGH && stream_need(s, have + 1) > have)
+		have = s->end - s->start;
+	if (is_inside)
+		batch->records.data = stream_at(s) + at;
+}
+
+/* Returns the beginning of the part of an unreadable range that was not reported yet. */
+static int64_t rest_of_place(const struct log_file *f, const struct unreadable_place *place)
+{
+	return f->named_end > place->from && f->named_end < place->end ? f->named_end : place->from;
+}
+
+/*
+ * Replaces a finding by KMETA_UNREADABLE. Unreadable bytes are read as zeros, so they look like
+ * other damage at first.
+ */
+static void blame_disk(struct log_file *f, const struct unreadable_place *place,
+                       struct kmeta_finding *why)
+{
+	const int error = f->stream.unreadable.error;
+	const struct kmeta_finding damage = *why;
+
+	finding_set(why, KMETA_UNREADABLE, "the disk cannot read bytes %lld to %lld: %s",
+	            (long long)rest_of_place(f, place), (long long)place->end - 1, strerror(error));
+	why->file = damage.file;
+	why->position = damage.position;
+	why->size = damage.size;
+	why->offset = damage.offset;
+	why->system_error = error;
+	f->named_end = place->end;
+}
+
+/*
+ * Reports the next unreadable range that the search for a sound batch has skipped. The damage
+ * before the range ends there. False: there is no such range.
+ */
+static bool report_skipped_place(struct log_file *f, struct kmeta_batch *batch,
+                                 struct kmeta_finding *why)
+{
+	const struct unreadable_place *place =
+		stream_lacks(&f->stream, higher_of(f->lost_from, f->named_end), f->stream.position);
+
+	if (!place)
+		return false;
+	*why = (struct kmeta_finding){ .file = f->stream.name,
+		                       .position = higher_of(rest_of_place(f, place), f->lost_from),
+		                       .offset = f->next_offset };
+	why->size = place->end - why->position;
+	blame_disk(f, place, why);
+	*batch = (struct kmeta_batch){ .file = f->stream.name,
+		                       .position = why->position,
+		                       .skipped = why->position - f->lost_from };
+	f->lost_from = why->position;
+	f->lost = f->is_found = true;
+	return true;
+}
+
+/* A length that leads past the end may be damaged, and must not hide the batches after it. */
+static void skip_unwanted(struct stream *s, int64_t size)
+{
+	struct scan scan = { 0 };
+
+	if (s->seekable ? s->position + size <= s->size
+	                : stream_need(s, (size_t)size) >= (size_t)size)
+		stream_skip(s, size);
+	else
+		scan_forward(s, 1, &scan);
+}
+
+/* True if wanted records are missing before the batch, which then comes again. */
+static bool meets_gap(struct log_file *f, const struct kmeta_batch *header,
+                      struct kmeta_finding *why)
+{
+	enum {
+		LARGEST_FRAME = 64 * 1024
+	}; /* the batch of a checkpoint's header has the voters too */
+	const size_t size = (size_t)header->size;
+	struct kmeta_batch batch;
+
+	if (sequence_lacks(f->sequence, log_mark_before(header), header->file, header->position,
+	                   why))
+		return true;
+	if (!(header->attributes & KMETA_BATCH_CONTROL) || size > LARGEST_FRAME ||
+	    stream_need(&f->stream, size) < size) {
+		sequence_pass(f->sequence, header);
+		return false;
+	}
+	batch = *header;
+	batch.records =
+		(struct kmeta_bytes){ stream_at(&f->stream) + BATCH_HEADER, size - BATCH_HEADER };
+	sequence_pass(f->sequence, &batch);
+	return false;
+}
+
+static enum kmeta_status file_take(struct log_file *f, struct kmeta_batch *batch,
+                                   struct kmeta_finding *why)
+{
+	struct stream *s = &f->stream;
+	int64_t skipped = 0;
+
+	stream_skip(s, f->pending);
+	f->pending = 0;
+	if (f->given_up)
+		return end_early(f, batch);
+	if (f->lost) {
+		f->lost = false;
+		if (!f->is_found)
+			find_sound(f);
+		f->is_found = false;
+		if (f->given_up)
+			return give_up(f, why);
+		if (report_skipped_place(f, batch, why))
+			return KMETA_DAMAGED;
+		skipped = s->position - f->lost_from;
+	}
+	for (;;) {
+		const size_t have = stream_need(s, BATCH_HEADER);
+
+		*batch = (struct kmeta_batch){ .file = s->name,
+			                       .position = s->position,
+			                       .skipped = skipped };
+		if (have < BATCH_HEADER)
+			return ends_early(f, NULL, have, why);
+		if (batch_frame_size(stream_at(s)) == BATCH_OVERHEAD &&
+		    is_zeros(stream_at(s), BATCH_HEADER))
+			return zeros(f, why);
+		batch_read_header(batch, stream_at(s));
+		if (batch_check_header(batch, why) != KMETA_OK) {
+			const struct kmeta_batch wrong = *batch;
+
+			batch->size = 0;
+			return file_damaged(f, &wrong, BATCH_HEADER, why);
+		}
+		if (f->sequence && meets_gap(f, batch, why)) {
+			batch->size = 0;
+			return KMETA_DAMAGED;
+		}
+		if (!is_outside(f, batch))
+			break;
+		if (f->sequence)
+			f->sequence->skipped_end = offset_after(batch->last_offset);
+		if (file_is_past(f) || (f->growing && s->position + batch->size > s->size))
+			return KMETA_END;
+		skip_unwanted(s, batch->size);
+	}
+	if (stream_need(s, (size_t)batch->size) < (size_t)batch->size) {
+		const struct kmeta_batch cut = *batch;
+
+		batch->size = 0;
+		return ends_early(f, &cut, stream_need(s, 1), why);
+	}
+	f->next_offset = offset_after(batch->last_offset);
+	return trust(f, batch, why);
+}
+
+size_t file_take_no_ops(struct log_file *f, int64_t last_time, struct no_op *run)
+{
+	const struct no_op_limit limit = { f->wanted->offsets.last,
+		                           last_time < f->wanted->times.last
+		                                   ? last_time
+		                                   : f->wanted->times.last };
+	struct stream *s = &f->stream;
+	struct kmeta_batch last;
+	size_t count;
+
+	if (f->pending != NO_OP_BATCH)
+		return 0;
+	count = no_ops_scan(&f->no_op_crcs, (struct kmeta_bytes){ stream_at(s), s->end - s->start },
+	                    limit, run);
+	if (!count)
+		return 0;
+	/* The last batch of the run is now the pending one. */
+	stream_skip(s, (int64_t)count * NO_OP_BATCH);
+	batch_read_header(&last, stream_at(s));
+	f->next_offset = offset_after(last.last_offset);
+	if (f->sequence)
+		f->sequence->next =
+			(struct log_mark){ f->next_offset, last.max_timestamp, last.epoch };
+	return count;
+}
+
+/* ---- seeking an offset ---- */
+
+/* True if the file has no batch before "offset". */
+static bool begins_behind(struct log_file *f, int64_t offset)
+{
+	struct kmeta_batch first;
+
+	if (stream_need(&f->stream, BATCH_HEADER) < BATCH_HEADER)
+		return true;
+	batch_read_header(&first, stream_at(&f->stream));
+	return first.base_offset >= offset;
+}
+
+void file_seek_offset(struct log_file *f, int64_t offset)
+{
+	struct stream *s = &f->stream;
+	int64_t low = 0, high = s->size;
+
+	if (!s->seekable || begins_behind(f, offset))
+		return;
+	while (high - low > BISECT_ENOUGH) {
+		const int64_t middle = low + (high - low) / 2;
+		struct kmeta_batch batch;
+		/* Kafka writes no larger batch, so ignore headers that claim more. */
+		struct scan scan = { .cost = SCAN_START - SEEK_BUDGET };
+		bool found;
+
+		stream_seek(s, middle);
+		found = scan_forward(s, 0, &scan) && s->position < high;
+		if (found)
+			batch_read_header(&batch, stream_at(s));
+		if (found && batch.base_offset <= offset)
+			low = s->position;
+		else
+			high = middle;
+	}
+	file_seek(f, low);
+}
+
+bool file_seek_batch(struct log_file *f, int64_t offset, struct kmeta_batch *header)
+{
+	struct stream *s = &f->stream;
+	struct scan scan = { .cost = SCAN_START - SEEK_BUDGET };
+	int64_t start;
+
+	if (!s->seekable)
+		return false;
+	file_seek_offset(f, offset);
+	start = s->position;
+	scan.end = start + 2 * (int64_t)BISECT_ENOUGH;
+	header->size = 0;
+	while (scan_forward(s, 0, &scan)) {
+		struct kmeta_batch next = { 0 };
+
+		batch_read_header(&next, stream_at(s));
+		if (next.base_offset > offset)
+			break;
+		*header = next;
+		start = s->position;
+		if (next.last_offset >= offset)
+			break;
+		stream_skip(s, next.size);
+	}
+	file_seek(f, start);
+	return header->size > 0;
+}
+
+/*
+ * Tries the first damage of a file: a terminal spoils all of it or nothing. A single file is then a bad
+ * copy, not a damaged log. In a directory, Kafka would still find damage.
+ */
+static enum kmeta_status blame_terminal(struct log_file *f, struct kmeta_batch *batch,
+                                        struct kmeta_finding *why)
+{
+	bool is_cause;
+
+	if (f->had_damage || !finding_cuts_log(why->code) || why->position != f->stream.position)
+		return KMETA_DAMAGED;
+	f->had_damage = true;
+	is_cause = foreign_blame_terminal(&f->stream, why);
+	if (batch->records.data)
+		batch->records.data = stream_at(&f->stream) + BATCH_HEADER;
+	if (!is_cause || !f->is_alone)
+		return KMETA_DAMAGED;
+	why->code = KMETA_NOT_A_LOG;
+	return KMETA_FAILED;
+}
+
+enum kmeta_status file_next(struct log_file *f, struct kmeta_batch *batch,
+                            struct kmeta_finding *why)
+{
+	const struct unreadable_place *place;
+	enum kmeta_status status;
+
+	if (!f->lost && f->stream.unreadable.count)
+		stream_forget_unreadable(&f->stream);
+	status = file_take(f, batch, why);
+	if (status != KMETA_DAMAGED || !f->lost)
+		return status;
+	if (f->sequence && kmeta_code_severity(why->code) == KMETA_ERROR)
+		sequence_lose(f->sequence);
+	if (why->code == KMETA_UNREADABLE)
+		return status;
+	place = stream_lacks(&f->stream, why->position,
+	                     why->position + higher_of(why->size, BATCH_HEADER));
+	if (!place)
+		return blame_terminal(f, batch, why);
+	read_place(&f->stream, place, batch);
+	blame_disk(f, place, why);
+	f->lost_from = why->position;
+	return status;
+}

@@ -1,0 +1,326 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* foreign.c: recognizes files that are no metadata log, and says what to do with them. */
+#include "core/log/foreign.h"
+
+#include <fnmatch.h>
+#include <limits.h>
+#include <stdio.h>
+
+#include "core/base/finding.h"
+#include "core/base/port.h"
+#include "core/base/quote.h"
+#include "core/log/logdir.h"
+#include "core/record/batch.h"
+#include "core/record/codec.h"
+
+/* How many bytes tell the kind of a file, and the largest batch to look into. */
+enum { FOREIGN_SAMPLE = 4096, FOREIGN_BATCH = 8 << 20 };
+
+#define FOREIGN(why, ...) finding_set(why, KMETA_NOT_A_LOG, __VA_ARGS__)
+
+/* ---- files without batches ---- */
+
+static enum kmeta_status tell_side_file(const char *name, const char *directory,
+                                        struct kmeta_finding *why)
+{
+	static const struct {
+		const char *pattern, *what;
+	} files[] = {
+		{ "*[0-9].index*", "an index of offsets" },
+		{ "*[0-9].timeindex*", "an index of times" },
+		{ "*[0-9].txnindex*", "an index of transactions" },
+		{ "0*[0-9].snapshot*",
+		  "a state of producers (snapshots of metadata end in .checkpoint)" },
+		{ "quorum-state", "the vote of a node" },
+		{ "leader-epoch-checkpoint", "a list of epochs" },
+		{ "*-offset-checkpoint", "a list of offsets" },
+		{ "partition.metadata", "the id of a topic" },
+		{ "meta.properties", "the ids of a node" },
+		{ "fetch.json", "the description of a copy" },
+		{ "collect.json", "the ends of partitions" },
+	};
+
+	for (size_t i = 0; i < sizeof(files) / sizeof(files[0]); i++)
+		if (!fnmatch(files[i].pattern, name, 0))
+			return FOREIGN(
+				why,
+				"a side file with %s, not a log: name its directory, as in: kmeta verify %s",
+				files[i].what, quote_path(directory).at);
+	return KMETA_OK;
+}
+
+/* The label of a GNU tar archive is a header without magic. */
+static const struct archive_kind {
+	size_t at;
+	const char *magic, *what, *command;
+	bool is_unpacked; /* by unpack.c */
+} archive_kinds[] = {
+	{ 257, "ustar", "a tar archive", "tar -xf", true },
+	{ 512 + 257, "ustar", "a tar archive", "tar -xf", true },
+	{ 0, "PK\3\4", "a zip archive", "unzip", true },
+	{ 0, "7z\274\257", "a 7z archive", "7z x", false },
+	{ 0, "\3757zXZ", "compressed by xz", "xz -dk", true },
+	{ 4, "1AY&SY", "compressed by bzip2", "bzip2 -dk", true },
+};
+
+/* A damaged log may have such letters in a name, but begins with a zero. */
+static const struct archive_kind *kind_of_archive(struct kmeta_bytes start)
+{
+	for (size_t i = 0; i < sizeof(archive_kinds) / sizeof(archive_kinds[0]); i++) {
+		const struct archive_kind *kind = &archive_kinds[i];
+
+		if (start.size > kind->at + strlen(kind->magic) && start.data[0] &&
+		    !memcmp(start.data + kind->at, kind->magic, strlen(kind->magic)))
+			return kind;
+	}
+	return NULL;
+}
+
+bool foreign_may_be_archive(struct kmeta_bytes start)
+{
+	const struct archive_kind *kind = kind_of_archive(start);
+
+	return kind && kind->is_unpacked;
+}
+
+#ifdef KMETA_WITH_ARCHIVE
+#define WITHOUT_ARCHIVE ""
+#elif defined __wasi__
+#define WITHOUT_ARCHIVE ", and libarchive is not in this build" PORT_FULL_BUILD
+#else
+#define WITHOUT_ARCHIVE ", and libarchive is not in this build"
+#endif
+
+static enum kmeta_status tell_archive(const char *path, struct kmeta_bytes start,
+                                      struct kmeta_finding *why)
+{
+	const struct archive_kind *kind = kind_of_archive(start);
+
+	if (!kind)
+		return KMETA_OK;
+	return FOREIGN(why,
+	               "this is %s" WITHOUT_ARCHIVE ": unpack it, and name what comes out: %s %s",
+	               kind->what, !fnmatch("*.tar.*", path, 0) ? "tar -xf" : kind->command,
+	               quote_path(path).at);
+}
+
+/* Every batch has zeros and other controls in its header. PowerShell saves text as UTF-16, with this mark. */
+bool foreign_is_text(struct kmeta_bytes start)
+{
+	if (start.size > 4 && !memcmp(start.data, "\377\376", 2) && start.data[2] && !start.data[3])
+		return true;
+	for (size_t i = 0; i < start.size; i++)
+		if (start.data[i] == 0xff ||
+		    (start.data[i] < ' ' &&
+		     (!start.data[i] || !strchr("\t\n\f\r\033", start.data[i]))))
+			return false;
+	return start.size > 0;
+}
+
+/* NULL: it is of no known kind. */
+static const char *kind_of_text(struct kmeta_bytes start)
+{
+	static const struct {
+		const char *pattern, *what;
+	} kinds[] = {
+		{ "Dumping *", "the text that kafka-dump-log prints" },
+		{ "*baseOffset: *", "the text that kafka-dump-log prints" },
+		{ "{\"offset\":*", "the text that kmeta dump prints" },
+		{ "*\\[2*-*-?? ??:??:??,???]*",
+		  "the text of a server's messages, such as server.log, which kmeta info reads" },
+	};
+	char first[256];
+
+	snprintf(first, sizeof(first), "%.*s", (int)start.size, (const char *)start.data);
+	for (size_t i = 0; i < sizeof(kinds) / sizeof(kinds[0]); i++)
+		if (!fnmatch(kinds[i].pattern, first, 0))
+			return kinds[i].what;
+	return NULL;
+}
+
+bool foreign_is_other_text(const char *path)
+{
+	struct kmeta_finding ignored; /* the result is enough */
+	struct kmeta_bytes start;
+	struct stream s;
+	bool is_other;
+
+	if (tell_side_file(port_basename(path), ".", &ignored) != KMETA_OK ||
+	    stream_open(&s, path, path, false, &ignored) != KMETA_OK)
+		return false;
+	start.size = stream_need(&s, FOREIGN_SAMPLE);
+	start.data = stream_at(&s);
+	is_other = foreign_is_text(start) && !kind_of_text(start);
+	stream_close(&s);
+	return is_other;
+}
+
+static enum kmeta_status tell_text(const char *path, struct kmeta_bytes start,
+                                   struct kmeta_finding *why)
+{
+	/* Under the name of a segment, other text has overwritten a log. */
+	if (!foreign_is_text(start) || (!kind_of_text(start) && logdir_is_named(path)))
+		return KMETA_OK;
+	return FOREIGN(
+		why,
+		"this is %s, not a metadata log: name the directory __cluster_metadata-0 in metadata.log.dir or log.dirs, or a .log or .checkpoint from it",
+		kind_of_text(start) ? kind_of_text(start) : "text");
+}
+
+/* ---- segments of other topics ---- */
+
+/*
+ * Metadata has no key and no producer, and begins with the version of its frame: 0 in release 2.8, now
+ * 1, and one day perhaps a little more.
+ */
+static bool is_message(const struct kmeta_batch *batch, const struct kmeta_record *record)
+{
+	enum { FRAMES = 8 };
+	const int frame = record->value.size ? record->value.data[0] : 0;
+
+	return frame >= FRAMES || (!frame && (record->key.size || batch->producer_id >= 0));
+}
+
+static bool has_only_messages(struct kmeta_batch batch, const uint8_t *at)
+{
+	const unsigned codec = batch.attributes & KMETA_BATCH_CODEC;
+	struct kmeta_buffer unpacked = { 0 };
+	struct kmeta_cursor cursor = { 0 };
+	struct kmeta_record record;
+	struct kmeta_finding ignored; /* then it counts as a log, whose reader reports it */
+	enum kmeta_status status = KMETA_OK;
+
+	if (batch.attributes & KMETA_BATCH_CONTROL)
+		return batch.producer_id >= 0;
+	batch.records =
+		(struct kmeta_bytes){ at + BATCH_HEADER, (size_t)batch.size - BATCH_HEADER };
+	if (codec) {
+		status = codec_unpack(codec, batch.records, &unpacked, FOREIGN_BATCH, &ignored);
+		batch.records = kmeta_buffer_bytes(&unpacked);
+	}
+	while (status == KMETA_OK &&
+	       (status = kmeta_batch_next(&batch, &cursor, &record, &ignored)) == KMETA_OK &&
+	       is_message(&batch, &record))
+		continue;
+	kmeta_buffer_release(&unpacked);
+	return status == KMETA_END && batch_crc(at, (size_t)batch.size) == batch.crc;
+}
+
+/* True if the first batches are sound, and have only what producers write. */
+static bool begins_with_messages(struct stream *s)
+{
+	struct kmeta_batch batch = { 0 };
+	bool any = false;
+
+	for (size_t at = 0;
+	     at < FOREIGN_SAMPLE && stream_need(s, at + BATCH_HEADER) >= at + BATCH_HEADER;
+	     at += (size_t)batch.size) {
+		if (!batch_may_be_sound(&batch, stream_at(s) + at) || batch.size > FOREIGN_BATCH ||
+		    stream_need(s, at + (size_t)batch.size) < at + (size_t)batch.size)
+			break;
+		if (!has_only_messages(batch, stream_at(s) + at))
+			return false;
+		any |= batch.count > 0 && !(batch.attributes & KMETA_BATCH_CONTROL);
+	}
+	return any;
+}
+
+bool foreign_begins_with_metadata(struct kmeta_bytes start)
+{
+	struct kmeta_cursor cursor = { 0 };
+	struct kmeta_batch batch = { 0 };
+	struct kmeta_record record;
+	struct kmeta_finding ignored; /* the result is enough */
+
+	if (start.size < BATCH_HEADER || !batch_may_be_sound(&batch, start.data) ||
+	    batch.producer_id >= 0 || batch.attributes & KMETA_BATCH_CODEC ||
+	    (uint64_t)batch.size > start.size)
+		return false;
+	batch.records = (struct kmeta_bytes){ start.data + BATCH_HEADER,
+		                              (size_t)batch.size - BATCH_HEADER };
+	return batch.attributes & KMETA_BATCH_CONTROL ||
+	       (kmeta_batch_next(&batch, &cursor, &record, &ignored) == KMETA_OK &&
+	        !record.key.size && record.value.size && record.value.data[0] == 1);
+}
+
+static enum kmeta_status tell_foreign(struct stream *s, struct kmeta_finding *why)
+{
+	const char *name = port_basename(s->name);
+	char directory[PATH_MAX] = ".";
+	struct kmeta_batch first;
+	struct kmeta_bytes start;
+
+	if (name > s->name)
+		snprintf(directory, sizeof(directory), "%.*s",
+		         (int)(name - s->name - (name > s->name + 1)), s->name);
+	/* A time index may look like a batch by chance, with a time for its offset. */
+	if (stream_need(s, BATCH_HEADER) >= BATCH_HEADER &&
+	    batch_may_be_sound(&first, stream_at(s)) &&
+	    (!strstr(name, ".timeindex") || first.base_offset <= UINT32_MAX)) {
+		if ((logdir_is_named(name) && logdir_is_of_topic(directory)) ||
+		    (fnmatch("*[_@]metadata-0", directory, 0) != 0 && begins_with_messages(s)))
+			return FOREIGN(
+				why,
+				"the log of a topic's partition, and not the metadata log, which is in __cluster_metadata-0");
+		return KMETA_OK;
+	}
+	start.size = stream_need(s, FOREIGN_SAMPLE);
+	if (!start.size && !stream_failure(s) && !logdir_is_named(name))
+		return FOREIGN(
+			why,
+			"this is empty, and so no metadata log: see whether the copy or the backup failed");
+	start = (struct kmeta_bytes){ stream_at(s),
+		                      start.size < FOREIGN_SAMPLE ? start.size : FOREIGN_SAMPLE };
+	if (tell_side_file(name, directory, why) != KMETA_OK ||
+	    tell_archive(s->name, start, why) != KMETA_OK)
+		return KMETA_FAILED;
+	return tell_text(s->name, start, why);
+}
+
+enum kmeta_status foreign_check(struct stream *s, struct kmeta_finding *why)
+{
+	if (tell_foreign(s, why) == KMETA_OK)
+		return KMETA_OK;
+	why->file = s->name;
+	return KMETA_FAILED;
+}
+
+/* ---- logs that went through a terminal ---- */
+
+/* Appends bytes from "*at" on without the CR before LF, up to a size. False: an LF has none, or the file ends. */
+static bool undo_line_ends(struct stream *s, size_t *at, size_t size, struct kmeta_buffer *out)
+{
+	while (out->size < size && !out->failed) {
+		const size_t have = stream_need(s, *at + 2);
+		const uint8_t *next = stream_at(s) + *at;
+
+		if (have <= *at || next[0] == '\n')
+			return false;
+		*at += have > *at + 1 && next[0] == '\r' && next[1] == '\n';
+		buffer_add(out, stream_at(s) + (*at)++, 1);
+	}
+	return !out->failed;
+}
+
+bool foreign_blame_terminal(struct stream *s, struct kmeta_finding *why)
+{
+	struct kmeta_buffer undone = { 0 };
+	struct kmeta_batch batch;
+	size_t at = 0;
+	const bool is_cause = undo_line_ends(s, &at, BATCH_HEADER, &undone) &&
+	                      batch_may_be_sound(&batch, (const uint8_t *)undone.at) &&
+	                      batch.size <= FOREIGN_BATCH &&
+	                      undo_line_ends(s, &at, (size_t)batch.size, &undone) &&
+	                      at > undone.size &&
+	                      batch_crc((const uint8_t *)undone.at, undone.size) == batch.crc;
+
+	kmeta_buffer_release(&undone);
+	if (!is_cause)
+		return false;
+	why->offset = batch.base_offset;
+	snprintf(
+		why->message, sizeof(why->message),
+		"a terminal wrote CR LF for every LF, as kubectl exec -t and ssh -t do: copy the file again without -t, or undo it: perl -pe 's/\\r\\n/\\n/' <%.300s >undone",
+		strcmp(s->name, "-") != 0 ? quote_path(s->name).at : "FILE");
+	return true;
+}

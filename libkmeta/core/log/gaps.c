@@ -1,0 +1,87 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* gaps.c: reads the gaps that kmeta-fetch has recorded in the fetch.json of a copy. */
+#include "core/log/gaps.h"
+
+#include <limits.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <unistd.h>
+
+#include <jansson.h>
+
+#include "core/base/buffer.h"
+#include "core/log/stream.h"
+
+/* NULL: there is none that can be read. */
+static json_t *load_about(const char *directory)
+{
+	struct kmeta_finding ignored; /* without the file, each gap stays an error */
+	char path[PATH_MAX];
+	json_t *about;
+	int fd;
+
+	snprintf(path, sizeof(path), "%s/../fetch.json", directory);
+	fd = stream_open_member(path, &ignored);
+	if (fd < 0)
+		return NULL;
+	about = json_loadfd(fd, 0, NULL);
+	close(fd);
+	return about;
+}
+
+bool gaps_read(struct gaps *gaps, const char *directory)
+{
+	json_t *about = load_about(directory);
+	const json_t *list = json_object_get(about, "gaps");
+	bool has_room = true;
+
+	for (size_t i = 0; has_room && i < json_array_size(list); i++) {
+		const json_t *first = json_object_get(json_array_get(list, i), "firstOffset");
+		const json_t *last = json_object_get(json_array_get(list, i), "lastOffset");
+
+		if (json_is_integer(first) && json_is_integer(last))
+			has_room = gaps_add(gaps, (struct kmeta_range){ json_integer_value(first),
+			                                                json_integer_value(last) });
+	}
+	json_decref(about);
+	return has_room;
+}
+
+bool gaps_add(struct gaps *gaps, struct kmeta_range offsets)
+{
+	if (!ARRAY_RESERVE(gaps->at, gaps->capacity, gaps->count + 1))
+		return false;
+	if (gaps->count && gaps->at[gaps->count - 1].first == offsets.first)
+		gaps->count--;
+	gaps->at[gaps->count++] = offsets;
+	return true;
+}
+
+static bool has_gap(const struct gaps *gaps, int64_t first, int64_t last)
+{
+	for (size_t i = 0; i < gaps->count; i++)
+		if (gaps->at[i].first <= first && last <= gaps->at[i].last)
+			return true;
+	return false;
+}
+
+void gaps_excuse(struct kmeta_finding *finding, int64_t first, int64_t last)
+{
+	const char *slash = finding->file ? strrchr(finding->file, '/') : NULL;
+	struct gaps gaps = { 0 };
+	char *directory;
+
+	if (!slash || finding->position != 0)
+		return;
+	directory = strndup(finding->file, (size_t)(slash - finding->file));
+	if (directory && gaps_read(&gaps, directory) && has_gap(&gaps, first, last)) {
+		finding->code = KMETA_RECORDED_GAP;
+		snprintf(
+			finding->message, sizeof(finding->message),
+			"the records %lld to %lld are not in the copy: the quorum had deleted them",
+			(long long)first, (long long)last);
+	}
+	free(gaps.at);
+	free(directory);
+}

@@ -1,0 +1,317 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/*
+ * logdir.c: lists the segments and checkpoints of a metadata directory, by Kafka's names for them.
+ */
+#include "core/log/logdir.h"
+
+#include <dirent.h>
+#include <errno.h>
+#include <fcntl.h>
+#include <limits.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <sys/stat.h>
+#include <unistd.h>
+
+#include "core/base/buffer.h"
+#include "core/base/finding.h"
+#include "core/base/port.h"
+#include "core/base/wire.h"
+#include "core/log/stream.h"
+#include "core/record/batch.h"
+
+enum { TIME_ENTRY = 12 };
+
+/* ---- lists ---- */
+
+char *logdir_join(const char *directory, const char *name)
+{
+	const size_t size = strlen(directory);
+	const bool slash = size && !*port_basename(directory);
+	char *path = malloc(size + strlen(name) + 2);
+
+	if (path) {
+		strcpy(path, directory);
+		strcpy(path + size, slash ? "" : "/");
+		strcat(path, name);
+	}
+	return path;
+}
+
+static bool append(struct logdir_files *files, struct logdir_file file, const char *directory,
+                   const char *name)
+{
+	if (!ARRAY_RESERVE(files->at, files->capacity, files->count + 1))
+		return false;
+	file.path = logdir_join(directory, name);
+	if (!file.path)
+		return false;
+	files->at[files->count++] = file;
+	return true;
+}
+
+static int by_offset(const void *a, const void *b)
+{
+	const struct logdir_file *x = a, *y = b;
+
+	if (x->offset != y->offset)
+		return x->offset < y->offset ? -1 : 1;
+	if (x->epoch != y->epoch)
+		return x->epoch < y->epoch ? -1 : 1;
+	if (!logdir_unpacking_command(x->path) != !logdir_unpacking_command(y->path))
+		return logdir_unpacking_command(x->path) ? 1 : -1;
+	return strcmp(x->path, y->path);
+}
+
+/* gzip -k leaves a file beside its packed copy. The plain one sorts first, and is the one that Kafka reads. */
+static void sort_without_copies(struct logdir_files *files)
+{
+	size_t kept = 1;
+
+	if (!files->count)
+		return;
+	qsort(files->at, files->count, sizeof(*files->at), by_offset);
+	for (size_t i = 1; i < files->count; i++) {
+		const struct logdir_file file = files->at[i], *last = &files->at[kept - 1];
+
+		if (file.offset == last->offset && file.epoch == last->epoch)
+			free(file.path);
+		else
+			files->at[kept++] = file;
+	}
+	files->count = kept;
+}
+
+static void release_files(struct logdir_files *files)
+{
+	for (size_t i = 0; i < files->count; i++)
+		free(files->at[i].path);
+	free(files->at);
+	*files = (struct logdir_files){ 0 };
+}
+
+void logdir_release(struct logdir *dir)
+{
+	release_files(&dir->segments);
+	release_files(&dir->checkpoints);
+	free(dir->path);
+	dir->path = NULL;
+}
+
+/* ---- directories ---- */
+
+static enum kmeta_status list_files(struct logdir *dir, const char *path, struct kmeta_finding *why)
+{
+	DIR *stream = opendir(path);
+	const struct dirent *entry;
+	bool room = true;
+	int error;
+
+	if (!stream)
+		return finding_system(why, NULL, errno, "cannot open directory");
+	errno = 0;
+	while (room && (entry = readdir(stream)) != NULL) {
+		struct logdir_file file = { 0 };
+
+		if (logdir_segment_name(entry->d_name, &file.offset))
+			room = append(&dir->segments, file, path, entry->d_name);
+		else if (logdir_checkpoint_name(entry->d_name, &file.offset, &file.epoch))
+			room = append(&dir->checkpoints, file, path, entry->d_name);
+		errno = 0;
+	}
+	error = errno;
+	closedir(stream);
+	if (!room)
+		return finding_memory(why);
+	if (error)
+		return finding_system(why, NULL, error, "cannot read directory");
+	sort_without_copies(&dir->segments);
+	sort_without_copies(&dir->checkpoints);
+	dir->path = strdup(path);
+	return dir->path ? KMETA_OK : finding_memory(why);
+}
+
+static bool has_files(const struct logdir *dir)
+{
+	return dir->segments.count || dir->checkpoints.count;
+}
+
+/* Reads the start of a small file, and adds a final NUL. False: it cannot be read. */
+static bool read_start(const char *directory, const char *name, char *text, size_t room)
+{
+	struct kmeta_finding ignored; /* the result is enough */
+	char *path = logdir_join(directory, name);
+	const int fd = path ? stream_open_member(path, &ignored) : -1;
+	const ssize_t size = fd < 0 ? -1 : read(fd, text, room - 1);
+
+	text[size > 0 ? size : 0] = '\0';
+	if (fd >= 0)
+		close(fd);
+	free(path);
+	return size >= 0;
+}
+
+bool logdir_has_start(const struct logdir *dir)
+{
+	const struct logdir_file *first = dir->segments.count ? dir->segments.at : NULL;
+	char header[BATCH_HEADER + 1] = "";
+	struct kmeta_batch batch;
+
+	/* The one segment of a merged log is no file. */
+	if (!first || first->offset != 1 || !first->path)
+		return first && !first->offset;
+	return read_start(dir->path, port_basename(first->path), header, sizeof(header)) &&
+	       batch_may_be_sound(&batch, (const uint8_t *)header) && batch_is_start(&batch);
+}
+
+bool logdir_is_of_topic(const char *path)
+{
+	static const char key[] = "\ntopic_id: ", metadata[] = "AAAAAAAAAAAAAAAAAAAAAQ";
+	char text[128];
+	const char *id;
+	size_t same = 0;
+
+	/*
+	 * Only the metadata log has a quorum-state. If there is one, ignore the topic id, which
+	 * must be damaged.
+	 */
+	if (read_start(path, "quorum-state", text, sizeof(text)) ||
+	    !read_start(path, "partition.metadata", text, sizeof(text)))
+		return false;
+	id = strstr(text, key);
+	id = id ? id + sizeof(key) - 1 : "";
+	if (strcspn(id, "\r\n") != sizeof(metadata) - 1)
+		return false;
+	/*
+	 * Topic ids are random. An id with at least half of the right characters is that of the
+	 * metadata log, damaged.
+	 */
+	for (size_t i = 0; i < sizeof(metadata) - 1; i++)
+		same += id[i] == metadata[i];
+	return same < sizeof(metadata) / 2;
+}
+
+bool logdir_is_log_directory(int at, const char *path)
+{
+	const char *const signs[] = { "meta.properties", metadata_names[0], metadata_names[1] };
+	char inside[PATH_MAX];
+	struct stat st;
+
+	for (size_t i = 0; i < sizeof(signs) / sizeof(signs[0]); i++)
+		if (snprintf(inside, sizeof(inside), "%s/%s", path, signs[i]) <
+		            (int)sizeof(inside) &&
+		    fstatat(at, inside, &st, AT_SYMLINK_NOFOLLOW) == 0)
+			return true;
+	return false;
+}
+
+/* Lists the metadata directory inside a log directory. */
+static enum kmeta_status list_inside(struct logdir *dir, const char *path,
+                                     struct kmeta_finding *why)
+{
+	for (size_t i = 0; i < METADATA_NAMES; i++) {
+		char *inside = logdir_join(path, metadata_names[i]);
+		enum kmeta_status status = KMETA_END;
+		struct stat st;
+
+		if (!inside)
+			return finding_memory(why);
+		if (stat(inside, &st) == 0 && S_ISDIR(st.st_mode)) {
+			logdir_release(dir);
+			status = list_files(dir, inside, why);
+		} else if (errno != ENOENT && errno != ENOTDIR && lstat(inside, &st) < 0) {
+			status = finding_system(why, NULL, errno, "cannot look inside");
+		}
+		free(inside);
+		if (status != KMETA_END)
+			return status;
+	}
+	return KMETA_END;
+}
+
+/* A copy of the metadata directory may lie inside itself, after a repeated cp -r. */
+static bool has_metadata_name(const char *path)
+{
+	char real[PATH_MAX];
+
+	return realpath(path, real) && logdir_is_metadata_name(port_basename(real));
+}
+
+enum kmeta_status logdir_open(struct logdir *dir, const char *path, bool empty,
+                              struct kmeta_finding *why)
+{
+	enum kmeta_status status;
+
+	*dir = (struct logdir){ 0 };
+	status = list_files(dir, path, why);
+	if (status == KMETA_OK)
+		status = has_files(dir) && has_metadata_name(path) ? KMETA_END
+		                                                   : list_inside(dir, path, why);
+	if (status == KMETA_END && has_files(dir) && logdir_is_of_topic(path))
+		status = finding_set(
+			why, KMETA_NOT_A_LOG,
+			"the log of a topic's partition, as its partition.metadata says, "
+			"and not the metadata log, which is in __cluster_metadata-0");
+	else if (status != KMETA_FAILED && !has_files(dir) && !empty)
+		status = finding_set(why, KMETA_NOT_A_LOG,
+		                     "neither a metadata directory nor a log directory: it "
+		                     "has no segment, no checkpoint and no "
+		                     "__cluster_metadata-0; kmeta info says what it is");
+	if (status != KMETA_FAILED)
+		return KMETA_OK;
+	logdir_release(dir);
+	return status;
+}
+
+enum kmeta_status logdir_open_for_checkpoints(struct logdir *dir, const char *path,
+                                              struct kmeta_finding *why)
+{
+	struct stat st;
+
+	*dir = (struct logdir){ 0 };
+	if (!strcmp(path, "-") || (stat(path, &st) == 0 && !S_ISDIR(st.st_mode)))
+		return finding_set(why, KMETA_BAD_ARGUMENT,
+		                   "only a directory has a list of snapshots, and this is none");
+	return logdir_open(dir, path, false, why);
+}
+
+/* ---- time index ---- */
+
+bool logdir_last_time(const char *segment, int64_t *offset, int64_t *milliseconds)
+{
+	const size_t size = strlen(segment);
+	struct kmeta_finding ignored; /* without the time index, the segment is read */
+	char *path;
+	struct stat st;
+	int fd = -1;
+	bool found = false;
+
+	if (size < 4 || strcmp(segment + size - 4, ".log") != 0 ||
+	    !logdir_segment_name(segment, offset))
+		return false;
+	path = malloc(size + sizeof("timeindex"));
+	if (path) {
+		memcpy(path, segment, size - 3);
+		strcpy(path + size - 3, "timeindex");
+		fd = stream_open_member(path, &ignored);
+		free(path);
+	}
+	if (fd < 0)
+		return false;
+	/*
+	 * Kafka truncates the index of a finished segment to its entries. Zeros at the end mean
+	 * that the segment is not finished.
+	 */
+	if (fstat(fd, &st) == 0 && st.st_size >= TIME_ENTRY && st.st_size % TIME_ENTRY == 0) {
+		uint8_t entry[TIME_ENTRY];
+
+		found = pread(fd, entry, sizeof(entry), st.st_size - TIME_ENTRY) == sizeof(entry);
+		*milliseconds = found ? (int64_t)wire_get64(entry) : 0;
+		found = found && *milliseconds > 0 &&
+		        !__builtin_add_overflow(*offset, wire_get32(entry + sizeof(int64_t)),
+		                                offset);
+	}
+	close(fd);
+	return found;
+}

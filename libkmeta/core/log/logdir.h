@@ -1,0 +1,49 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* logdir.h: lists the segments and checkpoints of a metadata directory. */
+#ifndef KMETA_LOG_LOGDIR_H
+#define KMETA_LOG_LOGDIR_H
+
+#include "core/log/names.h"
+
+struct logdir_files {
+	struct logdir_file *at;
+	size_t count, capacity;
+};
+
+/* Both lists are in order of offset and epoch. */
+struct logdir {
+	char *path; /* the path of the metadata directory */
+	struct logdir_files segments, checkpoints;
+};
+
+/*
+ * Lists a metadata directory, or the one inside a log directory, whatever lies beside it. NOT_A_LOG: the path is neither.
+ * "empty": accept a directory without segments and checkpoints.
+ */
+KMETA_CHECKED enum kmeta_status logdir_open(struct logdir *dir, const char *path, bool empty,
+                                            struct kmeta_finding *why);
+
+/* The same for one who asks for its checkpoints: it says that a file or a pipe has no list of them. */
+KMETA_CHECKED enum kmeta_status logdir_open_for_checkpoints(struct logdir *dir, const char *path,
+                                                            struct kmeta_finding *why);
+void logdir_release(struct logdir *dir);
+
+/*
+ * True if a directory has the log of a topic's partition, whose files have the same names as those
+ * of the metadata log.
+ */
+bool logdir_is_of_topic(const char *path);
+
+/* True if a directory has meta.properties or a metadata directory. "at" as for openat(). */
+bool logdir_is_log_directory(int at, const char *path);
+
+/* Returns a path, which the caller frees. NULL: out of memory. */
+char *logdir_join(const char *directory, const char *name);
+
+/* Reads the last entry of the time index of a finished segment. False: there is none. */
+bool logdir_last_time(const char *segment, int64_t *offset, int64_t *milliseconds);
+
+/* True if no metadata comes before the first segment; see batch_is_start(). */
+bool logdir_has_start(const struct logdir *dir);
+
+#endif

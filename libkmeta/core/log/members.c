@@ -1,0 +1,260 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* members.c: reads the members of a tar or zip archive with libarchive. */
+#ifdef KMETA_WITH_ARCHIVE
+#include "core/log/members.h"
+
+#include <archive.h>
+#include <archive_entry.h>
+#include <locale.h>
+#include <stdio.h>
+#include <stdlib.h>
+
+#include "core/base/finding.h"
+#include "core/base/library.h"
+#include "core/base/port.h"
+#include "core/log/foreign.h"
+#include "core/log/stream.h"
+
+/* ---- the library ---- */
+
+/* clang-format off */
+#define LIBARCHIVE_CALLS(X) \
+	X(read_new) X(read_free) X(read_open1) X(read_next_header) X(read_data) \
+	X(read_support_format_tar) X(read_support_format_zip) \
+	X(read_support_filter_xz) X(read_support_filter_bzip2) \
+	X(read_set_callback_data) X(read_set_read_callback) \
+	X(read_set_skip_callback) X(read_set_seek_callback) \
+	X(read_header_position) X(error_string) X(format) X(filter_bytes) X(filter_count) \
+	X(entry_pathname) X(entry_hardlink) X(entry_filetype) X(entry_size) X(entry_mtime)
+/* clang-format on */
+
+/* NOLINTNEXTLINE(bugprone-macro-parentheses): it declares a member */
+#define LIBARCHIVE_MEMBER(name) __typeof__(archive_##name) *name;
+
+struct libarchive {
+	LIBARCHIVE_CALLS(LIBARCHIVE_MEMBER)
+};
+
+#define LIBARCHIVE_LINKED(name) archive_##name,
+#define LIBARCHIVE_NAME(name)   "archive_" #name,
+
+static bool find_libarchive(struct libarchive *calls)
+{
+#ifdef KMETA_STATIC
+	*calls = (struct libarchive){ LIBARCHIVE_CALLS(LIBARCHIVE_LINKED) };
+	return true;
+#else
+	static const char *const names[] = { LIBARCHIVE_CALLS(LIBARCHIVE_NAME) NULL };
+
+	return library_load(PORT_LIBARCHIVE, names, calls);
+#endif
+}
+
+struct members {
+	struct libarchive call;
+	struct archive *archive;
+	struct stream stream; /* it undoes gzip, zstd and lz4 as for any other file */
+	size_t lent;          /* bytes of its window that libarchive has */
+	locale_t utf8;        /* without it, libarchive drops the names of zip that are not ASCII */
+	kmeta_progress *progress;
+	void *context;
+	char last[200]; /* the name of the last member */
+	uint8_t piece[MEMBERS_PIECE];
+};
+
+/* ---- its input ---- */
+
+static void take_back_window(struct members *m)
+{
+	stream_skip(&m->stream, (int64_t)m->lent);
+	m->lent = 0;
+}
+
+static la_ssize_t lend_window(struct archive *archive, void *context, const void **bytes)
+{
+	struct members *m = context;
+
+	(void)archive;
+	take_back_window(m);
+	m->lent = stream_need(&m->stream, 1);
+	*bytes = stream_at(&m->stream);
+	if (m->progress && !m->progress(m->context, m->stream.taken, m->stream.size))
+		return -1;
+	return m->stream.unreadable.count ? -1 : (la_ssize_t)m->lent;
+}
+
+static la_int64_t seek_archive(struct archive *archive, void *context, la_int64_t distance,
+                               int whence)
+{
+	struct members *m = context;
+	int64_t from;
+
+	(void)archive;
+	take_back_window(m);
+	from = whence == SEEK_SET ? 0 : whence == SEEK_END ? m->stream.size : m->stream.position;
+	if (distance < -from || distance > m->stream.size - from)
+		return ARCHIVE_FATAL;
+	stream_seek(&m->stream, from + distance);
+	return m->stream.position;
+}
+
+/* After 0 libarchive reads on, and so finds that the file ends early. */
+static la_int64_t skip_archive(struct archive *archive, void *context, la_int64_t distance)
+{
+	return seek_archive(archive, context, distance, SEEK_CUR) < 0 ? 0 : distance;
+}
+
+/* ---- faults ---- */
+
+static enum kmeta_status archive_is_broken(struct members *m, const char *what,
+                                           struct kmeta_finding *why)
+{
+	if (m->stream.unreadable.count)
+		what = strerror(m->stream.unreadable.error);
+	else if (stream_failure(&m->stream))
+		what = stream_failure(&m->stream)->message;
+	return finding_set(
+		why, KMETA_CANNOT_READ,
+		"the archive is cut or damaged %s%s (%.120s): copy it again, without -t if by kubectl exec or ssh; or unpack what is left",
+		*m->last ? "in or after " : "at its start", m->last,
+		what ? what : "no reason given");
+}
+
+static enum kmeta_status libarchive_failed(struct members *m, struct kmeta_finding *why)
+{
+	return archive_is_broken(m, m->call.error_string(m->archive), why);
+}
+
+/* Moves past zeros. True: another archive begins there. */
+static bool finds_next_archive(struct stream *s)
+{
+	size_t have;
+
+	while (stream_need(s, 1) && !*stream_at(s))
+		stream_skip(s, 1);
+	have = stream_need(s, FOREIGN_ARCHIVE_START);
+	return foreign_may_be_archive((struct kmeta_bytes){ stream_at(s), have });
+}
+
+/*
+ * libarchive accepts a tar archive that is cut between two members, and ignores what follows the end.
+ * The checksum of gzip is there too, and the writer of a pipe wants to finish.
+ */
+static enum kmeta_status check_end_of_archive(struct members *m, struct kmeta_finding *why)
+{
+	const int64_t end = m->call.filter_bytes(m->archive, 0);
+	const bool is_tar =
+		(m->call.format(m->archive) & ARCHIVE_FORMAT_BASE_MASK) == ARCHIVE_FORMAT_TAR;
+
+	if (is_tar && end == m->call.read_header_position(m->archive))
+		return archive_is_broken(m, "it ends early", why);
+	if (is_tar && m->call.filter_count(m->archive) == 1) {
+		stream_skip(&m->stream, end > m->stream.position ? end - m->stream.position : 0);
+		if (finds_next_archive(&m->stream))
+			return finding_set(
+				why, KMETA_CANNOT_READ,
+				"several archives follow each other here: name each by itself");
+	}
+	for (size_t have; !m->stream.seekable && (have = stream_need(&m->stream, 1));)
+		stream_skip(&m->stream, (int64_t)have);
+	return stream_failure(&m->stream) ? archive_is_broken(m, NULL, why) : KMETA_END;
+}
+
+/* ---- members ---- */
+
+enum kmeta_status members_open(struct members **members, const char *path, kmeta_progress *progress,
+                               void *context, struct kmeta_finding *why)
+{
+	struct members *m = *members = calloc(1, sizeof(*m));
+
+	if (!m)
+		return finding_memory(why);
+	if (!find_libarchive(&m->call))
+		return finding_set(why, KMETA_CANNOT_READ,
+		                   "this is an archive, and " PORT_LIBARCHIVE
+		                   " (Debian's libarchive13) is not installed: unpack it");
+	if (stream_open(&m->stream, path, path, false, why) != KMETA_OK)
+		return KMETA_FAILED;
+	m->progress = progress;
+	m->context = context;
+	m->utf8 = newlocale(LC_CTYPE_MASK, "C.UTF-8", (locale_t)0);
+	m->archive = m->call.read_new();
+	if (!m->archive)
+		return finding_memory(why);
+	m->call.read_support_format_tar(m->archive);
+	m->call.read_support_format_zip(m->archive);
+	m->call.read_support_filter_xz(m->archive);
+	m->call.read_support_filter_bzip2(m->archive);
+	m->call.read_set_callback_data(m->archive, m);
+	m->call.read_set_read_callback(m->archive, lend_window);
+	m->call.read_set_skip_callback(m->archive, m->stream.seekable ? skip_archive : NULL);
+	m->call.read_set_seek_callback(m->archive, m->stream.seekable ? seek_archive : NULL);
+	if (m->call.read_open1(m->archive) == ARCHIVE_OK)
+		return KMETA_OK;
+	libarchive_failed(m, why);
+	return m->stream.regular ? KMETA_END : KMETA_FAILED;
+}
+
+static enum member_kind kind_of_member(const struct members *m, struct archive_entry *entry)
+{
+	if (m->call.entry_hardlink(entry))
+		return MEMBER_HARD_LINK;
+	if (m->call.entry_filetype(entry) == AE_IFDIR)
+		return MEMBER_DIRECTORY;
+	return m->call.entry_filetype(entry) == AE_IFREG ? MEMBER_FILE : MEMBER_SPECIAL;
+}
+
+enum kmeta_status members_next(struct members *m, struct member *member, struct kmeta_finding *why)
+{
+	const locale_t before = uselocale(m->utf8);
+	struct archive_entry *entry;
+	const int result = m->call.read_next_header(m->archive, &entry);
+	const bool has_entry = result == ARCHIVE_OK || result == ARCHIVE_WARN;
+
+	if (has_entry)
+		*member = (struct member){ kind_of_member(m, entry), m->call.entry_pathname(entry),
+			                   m->call.entry_hardlink(entry), m->call.entry_size(entry),
+			                   m->call.entry_mtime(entry) };
+	uselocale(before);
+	if (result == ARCHIVE_EOF)
+		return check_end_of_archive(m, why);
+	if (!has_entry || !member->name)
+		return libarchive_failed(m, why);
+	snprintf(m->last, sizeof(m->last), "%s", member->name);
+	return KMETA_OK;
+}
+
+bool members_are_packed(const struct members *m)
+{
+	return m->stream.decoder || m->call.filter_count(m->archive) > 1;
+}
+
+enum kmeta_status members_read(struct members *m, struct kmeta_bytes *piece,
+                               struct kmeta_finding *why)
+{
+	la_ssize_t got = 1;
+
+	*piece = (struct kmeta_bytes){ m->piece, 0 };
+	while (got > 0 && piece->size < sizeof(m->piece)) {
+		got = m->call.read_data(m->archive, m->piece + piece->size,
+		                        sizeof(m->piece) - piece->size);
+		piece->size += got > 0 ? (size_t)got : 0;
+	}
+	if (got < 0)
+		return libarchive_failed(m, why);
+	return piece->size ? KMETA_OK : KMETA_END;
+}
+
+void members_close(struct members *m)
+{
+	if (!m)
+		return;
+	if (m->archive)
+		m->call.read_free(m->archive);
+	if (m->utf8)
+		freelocale(m->utf8);
+	stream_close(&m->stream);
+	free(m);
+}
+
+#endif

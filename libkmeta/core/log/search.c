@@ -1,0 +1,268 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* search.c: finds the log directories below a directory, such as the mount point of a volume. */
+#include "core/log/search.h"
+
+#include <dirent.h>
+#include <errno.h>
+#include <limits.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <sys/stat.h>
+
+#include "core/base/buffer.h"
+#include "core/base/finding.h"
+#include "core/base/port.h"
+#include "core/base/table.h"
+#include "core/log/foreign.h"
+#include "core/log/logdir.h"
+
+struct directory_key {
+	uint64_t device, inode;
+};
+
+struct waiting_path {
+	struct waiting_path *next;
+	int depth;
+	char path[];
+};
+
+struct searcher {
+	struct search_result *found;
+	struct table seen; /* of struct directory_key */
+	struct pool pool;
+	/* Links wait until all else is searched, so that a directory is found under its own name. */
+	struct waiting_path *directories, *links;
+	size_t entries;
+	struct kmeta_finding *why;
+};
+
+/* ---- what a directory is ---- */
+
+bool search_ends_at(const char *path)
+{
+	DIR *directory = opendir(path);
+	bool is;
+
+	if (!directory)
+		return false;
+	is = logdir_is_log_directory(dirfd(directory), ".");
+	for (const struct dirent *entry; !is && (entry = readdir(directory));)
+		is = logdir_is_named(entry->d_name);
+	closedir(directory);
+	return is;
+}
+
+/* A partition from before 2.8 has no partition.metadata, and a copied log may be named node-1. */
+static bool has_messages(const struct logdir *dir, const char *path)
+{
+	const char *segment = dir->segments.count ? dir->segments.at->path : NULL;
+	struct kmeta_finding what;
+	struct stream first;
+	bool has;
+
+	if (!segment || strcmp(dir->path, path) != 0 ||
+	    !logdir_is_partition_name(port_basename(path)) ||
+	    stream_open(&first, segment, segment, true, &what) != KMETA_OK)
+		return false;
+	has = foreign_check(&first, &what) != KMETA_OK;
+	stream_close(&first);
+	return has;
+}
+
+static enum kmeta_status add_search_place(struct searcher *s, const char *path, bool has_log)
+{
+	struct search_result *found = s->found;
+
+	if (!ARRAY_RESERVE(found->at, found->capacity, found->count + 1))
+		return finding_memory(s->why);
+	if (found->count == SEARCH_FOUND)
+		return finding_set(s->why, KMETA_CANNOT_READ,
+		                   "more than %d log directories are below it: name some of them",
+		                   SEARCH_FOUND);
+	found->at[found->count] = (struct search_place){ strdup(path), has_log };
+	return found->at[found->count++].path ? KMETA_OK : finding_memory(s->why);
+}
+
+/* A log that cannot be listed is a log all the same; the command reports it. */
+static enum kmeta_status take_unless_partition(struct searcher *s, const char *path)
+{
+	struct kmeta_finding what;
+	struct logdir dir;
+	const bool is_listed = logdir_open(&dir, path, false, &what) == KMETA_OK;
+	const bool is_partition = is_listed ? has_messages(&dir, path) : logdir_is_of_topic(path);
+
+	logdir_release(&dir);
+	return is_partition ? KMETA_OK
+	                    : add_search_place(s, path, is_listed || what.code != KMETA_NOT_A_LOG);
+}
+
+/* ---- circles ---- */
+
+static bool is_directory_key(const void *value, const void *key)
+{
+	return !memcmp(value, key, sizeof(struct directory_key));
+}
+
+/* END: it was seen before. */
+static enum kmeta_status mark_seen(struct searcher *s, const struct stat *st)
+{
+	const struct directory_key key = { (uint64_t)st->st_dev, (uint64_t)st->st_ino };
+	const uint64_t hash = table_hash((uintptr_t)s, &key, sizeof(key));
+	struct directory_key *kept;
+
+	if (table_find(&s->seen, hash, is_directory_key, &key))
+		return KMETA_END;
+	kept = pool_get(&s->pool, sizeof(key));
+	if (!kept || !table_add(&s->seen, hash, kept))
+		return finding_memory(s->why);
+	*kept = key;
+	return KMETA_OK;
+}
+
+/* A link to a directory above the top would bring in its neighbours. */
+static enum kmeta_status mark_upwards(struct searcher *s, const char *top)
+{
+	enum kmeta_status status = KMETA_OK;
+	char path[PATH_MAX];
+	struct stat st;
+
+	for (size_t size = (size_t)snprintf(path, sizeof(path), "%s", top);
+	     status == KMETA_OK && size < sizeof(path) && stat(path, &st) == 0;
+	     size += (size_t)snprintf(path + size, sizeof(path) - size, "/.."))
+		status = mark_seen(s, &st);
+	return status == KMETA_END ? KMETA_OK : status;
+}
+
+/* ---- the walk ---- */
+
+static enum kmeta_status note_unsearched(struct searcher *s, const char *path, const char *reason)
+{
+	if (s->found->unseen.code == KMETA_SOUND)
+		finding_set(&s->found->unseen, KMETA_CANNOT_READ, "%.300s was not searched: %s",
+		            path, reason);
+	return KMETA_OK;
+}
+
+static enum kmeta_status put_off(struct searcher *s, struct waiting_path **list, const char *path,
+                                 int depth)
+{
+	struct waiting_path *waiting = pool_get(&s->pool, sizeof(*waiting) + strlen(path) + 1);
+
+	if (!waiting)
+		return finding_memory(s->why);
+	waiting->next = *list;
+	waiting->depth = depth;
+	memcpy(waiting->path, path, strlen(path) + 1);
+	*list = waiting;
+	return KMETA_OK;
+}
+
+/* Hidden directories are those of version control, or snapshots of the file system. */
+static bool is_worth_search(const struct dirent *entry)
+{
+	return entry->d_type != DT_REG && entry->d_name[0] != '.' &&
+	       strcmp(entry->d_name, "__MACOSX") != 0 && strcmp(entry->d_name, "lost+found") != 0;
+}
+
+static enum kmeta_status take_search_entry(struct searcher *s, const char *directory,
+                                           const struct dirent *entry, int depth)
+{
+	const bool is_here = !strcmp(directory, ".") && entry->d_name[0] != '-';
+	char *path = is_here ? strdup(entry->d_name) : logdir_join(directory, entry->d_name);
+	const enum kmeta_status status =
+		path ? put_off(s, entry->d_type == DT_LNK ? &s->links : &s->directories, path,
+	                       depth)
+		     : finding_memory(s->why);
+
+	free(path);
+	return status;
+}
+
+static enum kmeta_status search_directory(struct searcher *s, const char *path, int depth)
+{
+	enum kmeta_status status = KMETA_OK;
+	DIR *directory;
+
+	if (depth > SEARCH_DEPTH)
+		return note_unsearched(s, path, "it is too deep");
+	if (search_ends_at(path))
+		return take_unless_partition(s, path);
+	directory = opendir(path);
+	if (!directory)
+		return note_unsearched(s, path, strerror(errno));
+	for (const struct dirent *entry;
+	     status == KMETA_OK && (errno = 0, entry = readdir(directory));) {
+		if (++s->entries > SEARCH_ENTRIES)
+			status = finding_set(
+				s->why, KMETA_CANNOT_READ,
+				"the search for logs ends after %d entries: name a directory nearer to them",
+				SEARCH_ENTRIES);
+		else if (is_worth_search(entry))
+			status = take_search_entry(s, path, entry, depth + 1);
+	}
+	if (status == KMETA_OK && errno)
+		note_unsearched(s, path, strerror(errno));
+	closedir(directory);
+	return status;
+}
+
+static enum kmeta_status search_next_waiting(struct searcher *s)
+{
+	struct waiting_path **list = s->directories ? &s->directories : &s->links;
+	const struct waiting_path *waiting = *list;
+	enum kmeta_status status;
+	struct stat st;
+
+	*list = waiting->next;
+	if (stat(waiting->path, &st) < 0)
+		return errno == ENOENT || errno == ELOOP || errno == ENOTDIR
+		               ? KMETA_OK
+		               : note_unsearched(s, waiting->path, strerror(errno));
+	status = S_ISDIR(st.st_mode) ? mark_seen(s, &st) : KMETA_END;
+	if (status == KMETA_OK)
+		return search_directory(s, waiting->path, waiting->depth);
+	return status == KMETA_END ? KMETA_OK : status;
+}
+
+/* node-2 comes before node-10. */
+static int by_name_and_number(const void *a, const void *b)
+{
+	static const char digits[] = "0123456789";
+	const char *x = ((const struct search_place *)a)->path,
+		   *y = ((const struct search_place *)b)->path;
+
+	for (; *x && *y; x++, y++) {
+		const size_t of_x = strspn(x, digits), of_y = strspn(y, digits);
+
+		if (of_x && of_y && of_x != of_y)
+			return of_x < of_y ? -1 : 1;
+		if (*x != *y)
+			break;
+	}
+	return (unsigned char)*x - (unsigned char)*y;
+}
+
+enum kmeta_status search_below(struct search_result *found, const char *path,
+                               struct kmeta_finding *why)
+{
+	struct searcher s = { .found = found, .why = why };
+	enum kmeta_status status = mark_upwards(&s, path);
+
+	*found = (struct search_result){ .unseen.code = KMETA_SOUND };
+	if (status == KMETA_OK)
+		status = search_directory(&s, path, 0);
+	while (status == KMETA_OK && (s.directories || s.links))
+		status = search_next_waiting(&s);
+	if (status == KMETA_OK && found->count)
+		qsort(found->at, found->count, sizeof(*found->at), by_name_and_number);
+	table_release(&s.seen);
+	pool_release(&s.pool);
+	return status;
+}
+
+void search_result_release(struct search_result *found)
+{
+	for (size_t i = 0; i < found->count; i++)
+		free(found->at[i].path);
+	free(found->at);
+}

@@ -1,0 +1,58 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* acl_text.c: describes an ACL by its content instead of its ID. */
+#include "core/print/acl_text.h"
+
+#include "core/print/text_strings.h"
+#include "core/print/text_words.h"
+#include "core/record/decode.h"
+
+struct acl_entry acl_of_fields(const struct kmeta_fields *fields)
+{
+	return (struct acl_entry){ .resource = { (int)fields_integer(fields, "resourceType", 0),
+		                                 fields_bytes(fields, "resourceName") },
+		                   .principal = fields_bytes(fields, "principal"),
+		                   .host = fields_bytes(fields, "host"),
+		                   .pattern = (int)fields_integer(fields, "patternType", 0),
+		                   .operation = (int)fields_integer(fields, "operation", 0),
+		                   .permission = (int)fields_integer(fields, "permissionType", 0) };
+}
+
+static const char *acl_enum_name(const char *field, int value)
+{
+	const char *word = text_word(ACL_RECORD, field, value);
+
+	return word ? word : "unknown";
+}
+
+void acl_put_rule(struct kmeta_buffer *out, const struct acl_entry *acl, unsigned operations)
+{
+	buffer_text(out, acl_enum_name("permissionType", acl->permission));
+	for (unsigned left = operations; left; left &= left - 1)
+		buffer_format(out, "%s %s", left == operations ? "" : ",",
+		              acl_enum_name("operation", __builtin_ctz(left)));
+	buffer_format(out, " on %s ", acl_enum_name("resourceType", acl->resource.type));
+	text_string(out, acl->resource.name);
+	if (acl->pattern != ACL_LITERAL)
+		buffer_format(out, " (%s)", acl_enum_name("patternType", acl->pattern));
+	if (!bytes_are(acl->host, "*")) {
+		buffer_text(out, " from ");
+		text_string(out, acl->host);
+	}
+}
+
+void acl_put_json(struct kmeta_buffer *out, const struct acl_entry *acl, unsigned operations)
+{
+	buffer_text(out, "\"principal\":");
+	scalar_string(out, acl->principal);
+	buffer_format(out, ",\"permissionType\":\"%s\",\"operations\":[",
+	              acl_enum_name("permissionType", acl->permission));
+	for (unsigned left = operations; left; left &= left - 1)
+		buffer_format(out, "%s\"%s\"", left == operations ? "" : ",",
+		              acl_enum_name("operation", __builtin_ctz(left)));
+	buffer_format(out, "],\"resourceType\":\"%s\",\"patternType\":\"%s\",\"resourceName\":",
+	              acl_enum_name("resourceType", acl->resource.type),
+	              acl_enum_name("patternType", acl->pattern));
+	scalar_string(out, acl->resource.name);
+	buffer_text(out, ",\"host\":");
+	scalar_string(out, acl->host);
+}

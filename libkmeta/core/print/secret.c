@@ -1,0 +1,148 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* secret.c: decides which values are secret. */
+#include "core/print/secret.h"
+
+#include <fnmatch.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include "core/base/typed.h"
+#include "core/record/defined.h"
+#include "core/record/kind.h"
+#include "core/record/settings.h"
+
+/*
+ * A config with one of these words in its name is sensitive. They cover all of Kafka's configs of
+ * type PASSWORD (ssl.key.password, sasl.jaas.config, ssl.keystore.key, ...), with or without the
+ * prefix of a listener, and those of common plugins.
+ */
+static const char *const sensitive[] = {
+	"password",
+	"secret",
+	"passphrase",
+	"credential",
+	"jaas.config",
+	"ssl.keystore.key",
+	"ssl.keystore.certificate.chain",
+	"ssl.truststore.certificates",
+	"master.key",
+	"private.key",
+	"privatekey",
+	"api.key",
+	"apikey",
+	"access.key",
+	"auth.token",
+	"bearer.token",
+	"basic.auth",
+	"user.info",
+};
+
+/*
+ * Configs with these endings are not secret: the location of a keystore is harmless, its content is
+ * not.
+ */
+static const char *const plain_endings[] = { ".location", ".type", ".algorithm", ".provider",
+	                                     ".class" };
+
+static char lower(uint8_t c)
+{
+	return (char)(c >= 'A' && c <= 'Z' ? c + 32 : c);
+}
+
+static bool has_part_at(struct kmeta_bytes name, size_t at, const char *part)
+{
+	for (size_t i = 0; part[i]; i++)
+		if (at + i >= name.size || lower(name.data[at + i]) != part[i])
+			return false;
+	return true;
+}
+
+static bool ends_plainly(struct kmeta_bytes name)
+{
+	for (size_t i = 0; i < sizeof(plain_endings) / sizeof(plain_endings[0]); i++) {
+		const size_t size = strlen(plain_endings[i]);
+
+		if (name.size >= size && has_part_at(name, name.size - size, plain_endings[i]))
+			return true;
+	}
+	return false;
+}
+
+static bool has_sensitive_word(struct kmeta_bytes name)
+{
+	if (ends_plainly(name))
+		return false;
+	for (size_t at = 0; at < name.size; at++)
+		for (size_t i = 0; i < sizeof(sensitive) / sizeof(sensitive[0]); i++)
+			if (has_part_at(name, at, sensitive[i]))
+				return true;
+	return false;
+}
+
+static struct kmeta_bytes after_dot(struct kmeta_bytes name)
+{
+	const uint8_t *dot = memchr(name.data, '.', name.size);
+	const size_t size = dot ? (size_t)(dot + 1 - name.data) : name.size;
+
+	return (struct kmeta_bytes){ name.data + size, name.size - size };
+}
+
+struct kmeta_bytes kmeta_setting_defined(struct kmeta_bytes name)
+{
+	static const char *const mechanisms[] = { "plain.", "scram-sha-256.", "scram-sha-512.",
+		                                  "gssapi.", "oauthbearer." };
+
+	if (has_part_at(name, 0, "listener.name.")) {
+		name = after_dot(after_dot(after_dot(name)));
+		for (size_t i = 0; i < sizeof(mechanisms) / sizeof(mechanisms[0]); i++)
+			if (has_part_at(name, 0, mechanisms[i]))
+				name = after_dot(name);
+	}
+	return setting_find(SETTING_ANY, name) ? name : (struct kmeta_bytes){ 0 };
+}
+
+static bool is_called_harmless(struct kmeta_bytes name)
+{
+	const char *patterns = getenv("KMETA_HARMLESS_SETTINGS");
+	char text[256], pattern[256];
+
+	if (!patterns || !name.size || name.size >= sizeof(text))
+		return false;
+	snprintf(text, sizeof(text), "%.*s", (int)name.size, (const char *)name.data);
+	for (struct kmeta_bytes list = bytes_of(patterns), item; typed_item(&list, &item);) {
+		snprintf(pattern, sizeof(pattern), "%.*s", (int)item.size, (const char *)item.data);
+		/* A pattern for a whole plugin must not open its password. */
+		if (bytes_are(name, pattern) ||
+		    (!fnmatch(pattern, text, 0) && !has_sensitive_word(name)))
+			return true;
+	}
+	return false;
+}
+
+/* Like Kafka's KafkaConfigSchema.isSensitive(): nobody knows what a plugin's setting holds. */
+bool secret_is_setting(struct kmeta_bytes name)
+{
+	const struct kmeta_bytes defined = kmeta_setting_defined(name);
+
+	return defined.size ? has_sensitive_word(defined) : !is_called_harmless(name);
+}
+
+bool secret_is_config(const struct kmeta_fields *fields)
+{
+	const struct kmeta_field *name;
+
+	if (fields->schema->control || fields->schema->type != KMETA_CONFIG_RECORD)
+		return false;
+	name = kmeta_fields_find(fields, "name");
+	return !name || secret_is_setting(name->value.bytes);
+}
+
+bool secret_is_raw(const struct kmeta_batch *batch, const struct kmeta_record *record)
+{
+	const struct record_kind *kind = record_kind(record->control, record->type);
+
+	return !batch->valid || (kind && kind->holds_secrets) ||
+	       (!record->control && defined_type(record->type) &&
+	        !kmeta_schema_find(false, record->type, record->version));
+}

@@ -1,0 +1,261 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* text.c: prints a record as one line for people. */
+#include "core/print/text.h"
+
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include "core/base/buffer.h"
+#include "core/print/color.h"
+#include "core/print/scalar.h"
+#include "core/print/secret.h"
+#include "core/print/text_values.h"
+#include "core/record/kind.h"
+#include "core/select/timestamp.h"
+#include "core/select/topics.h"
+
+/* Keeps text of the last record, since consecutive records often have the same time and epoch. */
+struct kmeta_text {
+	int64_t second;
+	char time[TIME_SIZE], zone[8];
+	uint8_t time_size;
+	/* "moment" is the text between offset and type, for this time, this epoch and these flags. */
+	int64_t timestamp;
+	int32_t epoch;
+	unsigned flags;
+	struct kmeta_buffer moment;
+	struct text_plans plans;
+	struct kmeta_fields acl; /* that the current record removes */
+};
+
+static void put_fraction(struct kmeta_buffer *out, int milliseconds)
+{
+	const char text[4] = { '.', (char)('0' + milliseconds / 100),
+		               digit_pairs[milliseconds % 100 * 2],
+		               digit_pairs[milliseconds % 100 * 2 + 1] };
+
+	buffer_add(out, text, sizeof(text));
+}
+
+/* Formats only a new second, since consecutive records often have the same one. */
+void text_time(struct kmeta_buffer *out, struct kmeta_text *text, int64_t milliseconds,
+               unsigned flags)
+{
+	const int64_t second = milliseconds / 1000 - (milliseconds % 1000 < 0);
+	const int rest = (int)(milliseconds % 1000 + (milliseconds % 1000 < 0 ? 1000 : 0));
+
+	if (second != text->second || !text->time_size) {
+		text->time_size = (uint8_t)(time_print(text->time, second, flags & KMETA_SHOW_UTC,
+		                                       text->zone) -
+		                            text->time);
+		text->second = second;
+	}
+	buffer_add(out, "  ", 2);
+	if (flags & KMETA_SHOW_NARROW) {
+		const char *clock = memchr(text->time, 'T', text->time_size);
+		const size_t date = clock ? (size_t)(clock + 1 - text->time) : 0;
+
+		buffer_add(out, text->time + date, text->time_size - date);
+		put_fraction(out, rest);
+		return;
+	}
+	buffer_add(out, text->time, text->time_size);
+	put_fraction(out, rest);
+	buffer_text(out, text->zone);
+}
+
+static size_t type_width(unsigned flags)
+{
+	return flags & KMETA_SHOW_NARROW ? 16 : 26;
+}
+
+static void put_blanks(struct kmeta_buffer *out, size_t count)
+{
+	char *at = buffer_room(out, count);
+
+	if (!at)
+		return;
+	memset(at, ' ', count);
+	buffer_wrote(out, at + count);
+}
+
+static void put_padded(struct kmeta_buffer *out, const char *text, size_t size, size_t width)
+{
+	buffer_add(out, text, size);
+	put_blanks(out, size < width ? width - size : 0);
+}
+
+static void put_type(struct kmeta_buffer *out, bool control, int type, const char *name,
+                     unsigned flags)
+{
+	color_put(out, flags, color_of_type(control, type));
+	put_padded(out, name, kind_type_size(name), type_width(flags));
+	color_put(out, flags, COLOR_PLAIN);
+	buffer_text(out, "  ");
+}
+
+void text_type(struct kmeta_buffer *out, const struct kmeta_schema *schema, unsigned flags)
+{
+	put_type(out, schema->control, schema->type, schema->name, flags);
+}
+
+/* Does the same for a record that has no schema. */
+static void put_unknown_type(struct kmeta_buffer *out, const struct kmeta_record *record,
+                             unsigned flags)
+{
+	const char *name = kmeta_type_name(record->control, record->type);
+	char number[32] = "UNKNOWN";
+
+	if (!name && (record->type >= 0 || record->control))
+		snprintf(number, sizeof(number), "UNKNOWN(%d)", record->type);
+	put_type(out, record->control, record->type, name ? name : number, flags);
+}
+
+static void put_fault(struct kmeta_buffer *out, const struct kmeta_line *line, unsigned flags)
+{
+	color_put(out, flags, COLOR_RED);
+	buffer_format(out, "!! %s", line->error->message);
+	if (!line->fields) {
+		buffer_format(out, " (%zu bytes: ", line->record->value.size);
+		if (secret_is_raw(line->batch, line->record) && !(flags & KMETA_SHOW_SECRETS))
+			buffer_text(out, SECRET_HIDDEN);
+		else
+			kmeta_base64(out, line->record->value);
+		buffer_char(out, ')');
+	}
+	color_put(out, flags, COLOR_PLAIN);
+}
+
+void text_offset(struct kmeta_buffer *out, int64_t offset)
+{
+	enum { WIDTH = 10 };
+	char digits[DIGITS_ROOM];
+	const size_t size = (size_t)(digits_signed(digits, offset) - digits);
+	char *at = buffer_room(out, WIDTH + DIGITS_ROOM);
+
+	if (!at)
+		return;
+	memset(at, ' ', WIDTH);
+	at += size < WIDTH ? WIDTH - size : 0;
+	memcpy(at, digits, sizeof(digits));
+	buffer_wrote(out, at + size);
+}
+
+void text_epoch(struct kmeta_buffer *out, int32_t epoch, unsigned flags)
+{
+	const size_t around = flags & KMETA_SHOW_NARROW ? 1 : 2;
+	char digits[DIGITS_ROOM];
+	const size_t size = (size_t)(digits_signed(digits, epoch) - digits);
+
+	put_blanks(out, around);
+	buffer_char(out, 'e');
+	put_padded(out, digits, size, 3);
+	put_blanks(out, around);
+}
+
+void kmeta_text_head(struct kmeta_buffer *out, struct kmeta_text *text, int64_t offset,
+                     int64_t timestamp, int32_t epoch, unsigned flags)
+{
+	color_put(out, flags, COLOR_DIM);
+	text_offset(out, offset);
+	if (!text->moment.size || timestamp != text->timestamp || epoch != text->epoch ||
+	    flags != text->flags) {
+		text->timestamp = timestamp;
+		text->epoch = epoch;
+		text->flags = flags;
+		text->moment.size = 0;
+		text_time(&text->moment, text, timestamp, flags);
+		text_epoch(&text->moment, epoch, flags);
+		color_put(&text->moment, flags, COLOR_PLAIN);
+		out->failed |= text->moment.failed;
+	}
+	buffer_add(out, text->moment.at, text->moment.size);
+}
+
+void kmeta_text_fold(struct kmeta_buffer *out, struct kmeta_text *text,
+                     const struct kmeta_fold *fold, unsigned flags)
+{
+	kmeta_text_head(out, text, fold->first_offset, fold->timestamp, fold->epoch, flags);
+	color_put(out, flags, COLOR_DIM);
+	put_padded(out, "NO_OP", 5, type_width(flags));
+	buffer_format(out, "  %lld folded, %s to offset %lld", (long long)fold->count,
+	              fold->last_offset < fold->first_offset ? "down" : "up",
+	              (long long)fold->last_offset);
+	color_put(out, flags, COLOR_PLAIN);
+	buffer_char(out, '\n');
+}
+
+struct kmeta_text *kmeta_text_new(void)
+{
+	return calloc(1, sizeof(struct kmeta_text));
+}
+
+void kmeta_text_free(struct kmeta_text *text)
+{
+	if (!text)
+		return;
+	kmeta_buffer_release(&text->moment);
+	kmeta_fields_release(&text->acl);
+	free(text);
+}
+
+void kmeta_text(struct kmeta_buffer *out, struct kmeta_text *text, const struct kmeta_line *line,
+                unsigned flags)
+{
+	kmeta_text_head(out, text, line->record->offset, line->record->timestamp,
+	                line->batch->epoch, flags);
+	if (line->fields) {
+		struct kmeta_line shown = *line;
+
+		text_type(out, line->fields->schema, flags);
+		if (!line->fields->unknown_count &&
+		    topics_removed_acl(line->topics, line->fields, &text->acl))
+			shown.fields = &text->acl;
+		text_summary(out, text_plan_of(&text->plans, shown.fields->schema), &shown, flags);
+		buffer_char(out, ' ');
+	} else {
+		put_unknown_type(out, line->record, flags);
+	}
+	if (line->error)
+		put_fault(out, line, flags);
+	while (out->size && out->at[out->size - 1] == ' ')
+		out->size--;
+	buffer_char(out, '\n');
+}
+
+static void put_verdict(struct kmeta_buffer *out, bool valid, unsigned flags)
+{
+	if (valid) {
+		buffer_text(out, "right");
+		return;
+	}
+	color_put(out, flags, COLOR_PLAIN);
+	color_put(out, flags, COLOR_RED);
+	buffer_text(out, "WRONG");
+	color_put(out, flags, COLOR_PLAIN);
+	color_put(out, flags, COLOR_DIM);
+}
+
+void kmeta_text_batch(struct kmeta_buffer *out, const struct kmeta_batch *batch, unsigned flags)
+{
+	const char *codec = kmeta_codec_name(batch->attributes & KMETA_BATCH_CODEC);
+
+	color_put(out, flags, COLOR_DIM);
+	buffer_format(out, "batch %lld..%lld: %d records, %lld bytes at ",
+	              (long long)batch->base_offset, (long long)batch->last_offset, batch->count,
+	              (long long)batch->size);
+	scalar_utf8(out, bytes_of(batch->file));
+	buffer_format(out, ":%lld, epoch %d, %s, crc %08x ", (long long)batch->position,
+	              batch->epoch, codec ? codec : "unknown codec", batch->crc);
+	put_verdict(out, batch->valid, flags);
+	if (batch->attributes & KMETA_BATCH_CONTROL)
+		buffer_text(out, ", control");
+	color_put(out, flags, COLOR_PLAIN);
+	buffer_char(out, '\n');
+}
+
+bool kmeta_record_is_secret(const struct kmeta_batch *batch, const struct kmeta_record *record)
+{
+	return secret_is_raw(batch, record);
+}

@@ -1,0 +1,291 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/*
+ * filter_look.c: applies a filter to records in three tests: record header, decoded fields, printed
+ * line.
+ */
+#include <string.h>
+
+#include "core/base/buffer.h"
+#include "core/base/wire.h"
+#include "core/select/filter.h"
+#include "core/select/topics.h"
+
+/* ---- what a filter needs ---- */
+
+void kmeta_filter_window(const struct kmeta_filter *filter, struct kmeta_source_options *options)
+{
+	options->offsets = filter->offsets.count ? &filter->offsets.hull : NULL;
+	options->times = filter->times.count ? &filter->times.hull : NULL;
+	options->epochs = filter->epochs.count ? &filter->epochs.hull : NULL;
+	if (filter->since.first > INT64_MIN)
+		options->offsets = &filter->since;
+}
+
+bool kmeta_filter_needs_fields(const struct kmeta_filter *filter)
+{
+	return filter->topics.count || filter->partitions.count || filter->brokers.count ||
+	       filter->not_topics.count;
+}
+
+bool kmeta_filter_needs_topics(const struct kmeta_filter *filter)
+{
+	return filter->topics.count || filter->not_topics.count;
+}
+
+bool kmeta_filter_needs_line(const struct kmeta_filter *filter)
+{
+	return filter->greps.count;
+}
+
+bool kmeta_filter_is_empty(const struct kmeta_filter *filter)
+{
+	return filter->is_empty;
+}
+
+/* ---- record headers ---- */
+
+static bool in_ranges(const struct ranges *ranges, int64_t value)
+{
+	for (size_t i = 0; i < ranges->count; i++)
+		if (value >= ranges->at[i].first && value <= ranges->at[i].last)
+			return true;
+	return !ranges->count;
+}
+
+static bool has_type(const struct types *types, const struct kmeta_record *record)
+{
+	const uint64_t bits = record->control ? types->control : types->metadata;
+	int32_t type = record->type;
+
+	if (record->control && type == KMETA_CONTROL_SNAPSHOT_HEADER &&
+	    record->value.size != KMETA_SNAPSHOT_HEADER_SIZE)
+		type = KMETA_CONTROL_LEADER_CHANGE;
+	if (type >= 0 && type < FILTER_TYPES)
+		return bits >> type & 1;
+	return !record->control && types->others.count && in_ranges(&types->others, type);
+}
+
+bool filter_wants_offsets(const struct kmeta_filter *filter, struct kmeta_range offsets)
+{
+	const struct ranges *ranges = &filter->offsets;
+
+	if (offsets.last < filter->since.first)
+		return false;
+	for (size_t i = 0; i < ranges->count; i++)
+		if (offsets.last >= ranges->at[i].first && offsets.first <= ranges->at[i].last)
+			return true;
+	return !ranges->count;
+}
+
+static bool is_too_early(const struct kmeta_filter *f, const struct kmeta_record *record)
+{
+	return record->offset < f->since.first || record->timestamp < f->since_time;
+}
+
+bool kmeta_filter_record(const struct kmeta_filter *filter, const struct kmeta_batch *batch,
+                         const struct kmeta_record *record)
+{
+	return filter->is_empty ||
+	       (in_ranges(&filter->offsets, record->offset) && !is_too_early(filter, record) &&
+	        in_ranges(&filter->times, record->timestamp) &&
+	        in_ranges(&filter->epochs, batch->epoch) &&
+	        (!filter->types.any || has_type(&filter->types, record)) &&
+	        (!filter->not_types.any || !has_type(&filter->not_types, record)) &&
+	        (!filter->control || record->control));
+}
+
+/* ---- subjects ---- */
+
+static bool words_have_prefix(const struct topic_words *words, struct kmeta_bytes prefix,
+                              struct topic_names names)
+{
+	for (size_t i = 0; i < words->count; i++)
+		if (!words->at[i]->partition && topic_word_has_prefix(words->at[i], prefix, names))
+			return true;
+	return false;
+}
+
+enum filter_answer filter_judge_topic(const struct kmeta_filter *f, const struct subject *s,
+                                      struct topic_names names)
+{
+	if (s->reach == REACH_ONE_TOPIC)
+		return (!f->topics.count || topic_words_have(&f->topics, s, false, names)) &&
+		                       !topic_words_have(&f->not_topics, s, false, names)
+		               ? FILTER_YES
+		               : FILTER_NO;
+	if (!f->topics.count || s->reach == REACH_ALL_TOPICS)
+		return FILTER_YES;
+	if (s->reach == REACH_NO_TOPIC || !words_have_prefix(&f->topics, s->name, names))
+		return FILTER_NO;
+	return f->takes_applying ? FILTER_YES : FILTER_APPLIES;
+}
+
+bool filter_wants_topic(const struct kmeta_filter *filter, struct kmeta_bytes name,
+                        const uint8_t *id, struct topic_names names)
+{
+	const struct subject s = subject_of_topic(name, id);
+
+	return (!filter->topics.count || topic_words_have(&filter->topics, &s, true, names)) &&
+	       !topic_words_have(&filter->not_topics, &s, false, names);
+}
+
+bool kmeta_filter_has_met(const struct kmeta_filter *filter, struct kmeta_bytes topic)
+{
+	const struct topic_word *named = topic_words_find(&filter->topics, topic);
+
+	for (size_t i = 0; i < filter->topics.others_count && !named; i++)
+		if (filter->topics.others[i]->has_met &&
+		    bytes_are(topic, filter->topics.others[i]->text))
+			return true;
+	return named && named->has_met;
+}
+
+bool filter_has_number(const struct ranges *ranges, struct kmeta_bytes numbers)
+{
+	for (size_t at = 0; at + 4 <= numbers.size; at += 4)
+		if (in_ranges(ranges, (int32_t)wire_get32(numbers.data + at)))
+			return true;
+	return false;
+}
+
+static bool field_in_ranges(const struct ranges *ranges, const struct kmeta_field *field)
+{
+	if (field->flags & KMETA_VALUE_NULL || field->schema->kind != KMETA_INT32)
+		return false;
+	return field->schema->flags & KMETA_FIELD_ARRAY
+	               ? filter_has_number(ranges, field->value.bytes)
+	               : in_ranges(ranges, field->value.integer);
+}
+
+bool filter_wants_broker(const struct kmeta_filter *filter, int32_t broker)
+{
+	return in_ranges(&filter->brokers, broker);
+}
+
+static bool names_wanted_broker(const struct kmeta_filter *f, const struct kmeta_fields *fields)
+{
+	int64_t broker;
+
+	for (size_t i = 0; i < fields->count; i++)
+		if (fields->at[i].schema->role == KMETA_ROLE_BROKER &&
+		    field_in_ranges(&f->brokers, &fields->at[i]))
+			return true;
+	return subject_broker_of_config(fields, &broker) && in_ranges(&f->brokers, broker);
+}
+
+static bool has_wanted_numbers(const struct kmeta_filter *f, const struct subject *s)
+{
+	int64_t partition = s->partition;
+
+	if (f->partitions.count &&
+	    !((partition >= 0 || (s->fields && kmeta_fields_partition(s->fields, &partition))) &&
+	      in_ranges(&f->partitions, partition)))
+		return false;
+	return !f->brokers.count || (s->fields && names_wanted_broker(f, s->fields));
+}
+
+enum filter_answer filter_judge(const struct kmeta_filter *filter, const struct subject *subject,
+                                struct topic_names names)
+{
+	const enum filter_answer answer = filter_judge_topic(filter, subject, names);
+
+	return answer != FILTER_NO && has_wanted_numbers(filter, subject) ? answer : FILTER_NO;
+}
+
+bool kmeta_filter_fields(const struct kmeta_filter *filter, const struct kmeta_topics *topics,
+                         const struct kmeta_fields *fields)
+{
+	const struct topic_names names = topic_names_learned(topics);
+	struct kmeta_fields acl = { 0 };
+	const struct subject subject =
+		subject_of_record(topics_removed_acl(topics, fields, &acl) ? &acl : fields, names);
+	const bool is_wanted = filter_judge(filter, &subject, names) == FILTER_YES;
+
+	if (topics && topics_known_from(topics) > 0) {
+		filter_count_unjudged(filter, &subject, names);
+		if (!filter->tally->has_snapshot && topics_known_from(topics) < INT64_MAX)
+			filter->tally->has_snapshot = true;
+	}
+	kmeta_fields_release(&acl);
+	return is_wanted;
+}
+
+enum filter_answer filter_judge_entity(const struct kmeta_filter *filter,
+                                       const struct kmeta_entity *entity, struct topic_names names)
+{
+	struct subject subject;
+
+	if (!entity || !kmeta_filter_needs_fields(filter))
+		return entity ? FILTER_YES : FILTER_NO;
+	subject = subject_of_entity(entity);
+	return filter_judge(filter, &subject, names);
+}
+
+/* ---- subjects whose topic has no known name ---- */
+
+/* Counts the words that are known to be ids, and those of them that have no name. */
+static void count_id_words(const struct topic_words *words, struct topic_names names, size_t *ids,
+                           size_t *nameless)
+{
+	for (size_t i = 0; i < words->others_count; i++) {
+		const struct topic_word *w = words->others[i];
+
+		*ids += w->has_met_id;
+		*nameless += w->is_id && !(names.of_id && names.of_id(names.context, w->id).data);
+	}
+}
+
+void filter_count_unjudged(const struct kmeta_filter *filter, const struct subject *subject,
+                           struct topic_names names)
+{
+	size_t ids = 0, nameless = 0;
+
+	if (subject->reach != REACH_ONE_TOPIC || !kmeta_filter_needs_topics(filter) ||
+	    !has_wanted_numbers(filter, subject))
+		return;
+	if (!subject->name.data) {
+		filter->tally->only_id++;
+	} else if (!subject->id) {
+		count_id_words(&filter->topics, names, &ids, &nameless);
+		count_id_words(&filter->not_topics, names, &ids, &nameless);
+		filter->tally->only_name += nameless > 0;
+	}
+}
+
+bool filter_put_unjudged(const struct kmeta_filter *filter, struct kmeta_buffer *out)
+{
+	const long long only_id = atomic_exchange(&filter->tally->only_id, 0);
+	const long long only_name = atomic_exchange(&filter->tally->only_name, 0);
+	const bool has_snapshot = filter->tally->has_snapshot;
+	size_t ids = 0, nameless = 0;
+
+	count_id_words(&filter->topics, (struct topic_names){ 0 }, &ids, &nameless);
+	count_id_words(&filter->not_topics, (struct topic_names){ 0 }, &ids, &nameless);
+	if (only_id && ids < filter->topics.count + filter->not_topics.count)
+		buffer_format(
+			out,
+			"%lld record%s could not be judged, since only the id of the topic is known: %s",
+			only_id, only_id == 1 ? "" : "s",
+			has_snapshot
+				? "it was deleted before the oldest snapshot"
+				: "give the whole log directory with a sound snapshot, or the topic's id");
+	else if (only_name && ids)
+		buffer_format(
+			out,
+			"%lld record%s of configs and ACLs could not be judged, since the name for the id is not known: give %sthe topic's name",
+			only_name, only_name == 1 ? "" : "s",
+			has_snapshot ? "" : "the whole log directory with a sound snapshot, or ");
+	else
+		return false;
+	return true;
+}
+
+/* ---- printed lines ---- */
+
+bool kmeta_filter_line(const struct kmeta_filter *filter, const char *line, size_t size)
+{
+	for (size_t i = 0; i < filter->greps.count; i++)
+		if (memmem(line, size, filter->greps.at[i], strlen(filter->greps.at[i])))
+			return true;
+	return !filter->greps.count;
+}

@@ -1,0 +1,145 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* targets.c: matches entities with the words after an input. */
+#include "core/select/targets.h"
+
+#include <stdlib.h>
+#include <string.h>
+
+#include "core/base/buffer.h"
+#include "core/base/entity_path.h"
+#include "core/base/finding.h"
+#include "core/select/entity_words.h"
+
+enum kmeta_status targets_add(struct targets *t, const char *text, const char *path,
+                              enum target_use use, struct kmeta_finding *why)
+{
+	struct kmeta_buffer meant = { 0 };
+	struct target *target;
+	bool is_of_topics;
+
+	if (!ARRAY_RESERVE(t->at, t->capacity, t->count + 1))
+		return finding_memory(why);
+	if (path)
+		buffer_text(&meant, path);
+	else if (kmeta_entity_word(&meant, text, why) != KMETA_OK) {
+		kmeta_buffer_release(&meant);
+		return KMETA_FAILED;
+	}
+	buffer_char(&meant, '\0');
+	target = &t->at[t->count++];
+	*target = (struct target){ .text = strdup(text), .path = meant.at, .use = use };
+	if (meant.failed || !target->text)
+		return finding_memory(why);
+	is_of_topics =
+		use == TARGET_OF_CHANGES && (!strcmp(meant.at, "topics") || !strcmp(meant.at, "*"));
+	if (use == TARGET_AS_NAME || (!is_of_topics && entity_path_topic(meant.at) == meant.at))
+		return KMETA_OK;
+	return topic_word_parse(&target->topic, bytes_of(is_of_topics ? "*" : meant.at))
+	               ? KMETA_OK
+	               : finding_memory(why);
+}
+
+void targets_release(struct targets *t)
+{
+	for (size_t i = 0; i < t->count; i++) {
+		free(t->at[i].text);
+		free(t->at[i].path);
+		free(t->at[i].topic.text);
+	}
+	free(t->at);
+}
+
+/* ---- topics and partitions ---- */
+
+static bool has_found_all_topics(const struct targets *t)
+{
+	bool has_all = false;
+
+	for (size_t i = 0; i < t->count; i++) {
+		const struct target *target = &t->at[i];
+
+		if (target->topic.text && !target->found)
+			return false;
+		has_all |= target->topic.text && !target->topic.partition &&
+		           !strcmp(target->topic.text, "*");
+	}
+	return has_all;
+}
+
+bool targets_have_topic(struct targets *t, struct kmeta_bytes name, const uint8_t *id,
+                        int64_t partition)
+{
+	bool has = false;
+
+	for (size_t i = 0; i < t->count; i++) {
+		struct target *target = &t->at[i];
+		struct topic_word *word = &target->topic;
+		const bool is_meant = word->text && topic_word_has_partition(word, partition);
+
+		/* The history of a partition begins with its topic, which may never get that partition. */
+		if (!(is_meant || (word->text && partition < 0)) ||
+		    !topic_word_has_topic(word, name, id, (struct topic_names){ 0 }))
+			continue;
+		if (is_meant && !target->found) {
+			target->found = true;
+			t->has_all_topics = has_found_all_topics(t);
+		}
+		has = true;
+	}
+	return has;
+}
+
+bool targets_have_number(const struct targets *t, int32_t partition)
+{
+	for (size_t i = 0; i < t->count; i++)
+		if (t->at[i].topic.text && topic_word_has_partition(&t->at[i].topic, partition))
+			return true;
+	return false;
+}
+
+/* ---- all entities ---- */
+
+/* Resources have two parts, and names of users may have slashes. */
+static bool matches_across(const struct target *t)
+{
+	const char *rest = t->path + strcspn(t->path, "/*?[");
+
+	return t->use == TARGET_OF_CHANGES ||
+	       (*rest == '/' && !t->topic.text && (rest[1] == '*' || strstr(rest, "*/")));
+}
+
+static bool has_topic_of(struct target *t, const struct kmeta_entity *entity,
+                         struct topic_names names)
+{
+	struct subject s;
+
+	if (!t->topic.text ||
+	    !(t->use == TARGET_OF_CHANGES ? entity->kind == KMETA_CONFIG : t->topic.is_id))
+		return false;
+	s = subject_of_entity(entity);
+	return s.reach == REACH_ONE_TOPIC && (s.id || t->use == TARGET_OF_CHANGES) &&
+	       topic_word_has_partition(&t->topic, s.partition) &&
+	       topic_word_has_topic(&t->topic, s.name, s.id, names);
+}
+
+static bool target_has(struct target *t, const struct kmeta_entity *entity, const char *path,
+                       struct topic_names names)
+{
+	if (t->use == TARGET_AS_NAME)
+		return entity_is_called(entity, t->path);
+	if (entity_path_matches(t->path, path, matches_across(t)))
+		return entity->kind != KMETA_PARTITION || strchr(t->path, '/');
+	return has_topic_of(t, entity, names) || entity_is_of_principal(entity, t->path) ||
+	       (entity->kind == KMETA_FEATURE && !strcmp(strchr(path, '/') + 1, t->text));
+}
+
+bool targets_have(struct targets *t, const struct kmeta_entity *entity, const char *path,
+                  struct topic_names names)
+{
+	bool has = false;
+
+	for (size_t i = 0; i < t->count; i++)
+		if (target_has(&t->at[i], entity, path, names))
+			t->at[i].found = has = true;
+	return has;
+}

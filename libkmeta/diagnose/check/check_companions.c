@@ -1,0 +1,102 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* check_companions.c: checks the producer snapshots and other files beside the segments. */
+#include "diagnose/check/check_companions.h"
+
+#include <stdlib.h>
+
+#include "core/base/finding.h"
+#include "core/base/wire.h"
+#include "core/record/batch.h"
+#include "diagnose/node/disk.h"
+#include "diagnose/node/side_text.h"
+
+enum {
+	BODY = 6,   /* after version and checksum */
+	WHOLE = 10, /* the size of an empty snapshot, as in a metadata log */
+	LATEST_VERSION = 1
+};
+
+/* ---- producer snapshots: Kafka's ProducerStateManager ---- */
+
+static const char *fault_of(struct kmeta_bytes bytes)
+{
+	if (bytes.size < WHOLE)
+		return "it is incomplete";
+	if (wire_get16(bytes.data) != LATEST_VERSION)
+		return "its version is not 1";
+	if (crc32c(bytes.data + BODY, bytes.size - BODY) != wire_get32(bytes.data + 2))
+		return "its checksum is wrong";
+	if (bytes.size != WHOLE || wire_get32(bytes.data + BODY))
+		return "it has producers, which metadata never has";
+	return NULL;
+}
+
+/* Kafka creates the file under its final name, and a busy machine can take long to fill it. */
+static bool may_be_unfinished(const struct companions *c, size_t size)
+{
+	char *log_directory = size < WHOLE ? logdir_join(c->directory, "..") : NULL;
+	const bool is_running = log_directory && disk_is_locked(log_directory);
+
+	free(log_directory);
+	return is_running;
+}
+
+/* Checks a producer snapshot. Kafka deletes one that it cannot read, and reads the log instead. */
+static void check_snapshot(struct companions *c, const char *path)
+{
+	struct side_text text = { 0 };
+	struct kmeta_finding why;
+	const enum kmeta_status status = side_text_read(&text, path, &why);
+	const char *fault = fault_of((struct kmeta_bytes){ (uint8_t *)text.at, text.size });
+
+	if (status == KMETA_FAILED) {
+		why.file = path;
+		findings_keep(c->findings, &why);
+	} else if (status == KMETA_OK && fault && !may_be_unfinished(c, text.size)) {
+		findings_add(c->findings, KMETA_BAD_PRODUCERS, path, 0, -1, "%s", fault);
+	}
+	side_text_release(&text);
+}
+
+/* ---- names ---- */
+
+static void check_offset(struct companions *c, const struct companion_file *file)
+{
+	if (c->end_offset < 0 || (c->is_empty && c->was_longer) ||
+	    !companion_shows_loss(file, c->segments, c->end_offset))
+		return;
+	c->was_longer = true;
+	if (file->is_snapshot)
+		findings_add(c->findings, c->is_empty ? KMETA_LOG_MISSING : KMETA_WAS_LONGER,
+		             file->path, -1, file->offset,
+		             "the log went on to offset %lld, but ends at %lld",
+		             (long long)file->offset, (long long)c->end_offset);
+	else
+		findings_add(c->findings, c->is_empty ? KMETA_LOG_MISSING : KMETA_PAST_LOG,
+		             file->path, -1, file->offset,
+		             "its segment is missing, and so is the end of the log");
+}
+
+static void check_any_segment(struct companions *c)
+{
+	if (!c->files.has_run || c->segments->count || c->was_longer || c->end_offset < 0)
+		return;
+	c->was_longer = true;
+	findings_add(c->findings, KMETA_LOG_MISSING, c->directory, -1, c->end_offset,
+	             "quorum-state shows that Kafka ran here, but every segment is missing");
+}
+
+void companions_check(struct companions *c)
+{
+	const size_t count = c->files.count;
+
+	/* An empty log is reported once, by the file with the highest offset. */
+	for (size_t i = 0; i < count; i++) {
+		const struct companion_file *file = &c->files.at[c->is_empty ? count - 1 - i : i];
+
+		check_offset(c, file);
+		if (file->is_snapshot)
+			check_snapshot(c, file->path);
+	}
+	check_any_segment(c);
+}

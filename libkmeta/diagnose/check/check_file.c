@@ -1,0 +1,742 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/*
+ * check_file.c: checks one segment or checkpoint: bytes, records, their order, and a checkpoint's
+ * header and footer.
+ */
+#include "diagnose/check/check_file.h"
+
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include "core/base/buffer.h"
+#include "core/base/finding.h"
+#include "core/log/file.h"
+#include "core/log/logdir.h"
+#include "core/log/truncation.h"
+#include "core/print/scalar.h"
+#include "core/record/batch.h"
+#include "core/record/decode.h"
+#include "core/record/kind.h"
+#include "core/select/timestamp.h"
+#include "diagnose/check/check_index.h"
+
+enum {
+	PROGRESS_STEP = 1 << 20, /* bytes */
+	FORMATTING = 3600000     /* milliseconds; formatting a directory never takes longer */
+};
+
+struct checker {
+	struct check_file *f;
+	struct kmeta_fields defined; /* of a record that only --schemas knows */
+	struct kmeta_dialect dialect;
+	struct kmeta_source *source;
+	struct ahead *ahead;               /* NULL: do not read records */
+	const struct kmeta_schema *schema; /* of the current record */
+	const struct kmeta_fields *fields; /* NULL: no need to check them */
+	struct index_check index;
+	bool has_footer;
+	int64_t header_time;
+	int32_t name_epoch;     /* from the name of a checkpoint; -1: unknown */
+	struct kmeta_seam seam; /* only for a file whose name does not have Kafka's form */
+	bool lost;              /* there was damage before the current batch */
+	int64_t latest;         /* the latest time of the current batch's records */
+	int64_t untold;         /* bytes of progress not reported yet */
+};
+
+#define ADD(c, code, batch, ...)                                                       \
+	findings_add(&(c)->f->findings, KMETA_##code, (c)->f->path, (batch)->position, \
+	             (batch)->base_offset, __VA_ARGS__)
+
+static bool wants(const struct checker *c, unsigned check)
+{
+	return c->f->checks & check;
+}
+
+/* ---- order ---- */
+
+static void check_offsets(struct checker *c, const struct kmeta_batch *batch)
+{
+	const struct check_file *f = c->f;
+	const int64_t expected = offset_after(f->last_offset);
+
+	if (batch->base_offset < 0 || batch->last_offset < batch->base_offset - 1)
+		ADD(c, BAD_BASE, batch, "base offset %lld with %d more",
+		    (long long)batch->base_offset, batch->last_offset_delta);
+	if (batch->last_offset_delta != (int64_t)batch->count - 1)
+		ADD(c, BAD_DELTA, batch, "the last offset is %d above the first, for %d record%s",
+		    batch->last_offset_delta, batch->count, batch->count == 1 ? "" : "s");
+	/* A gap after damage is due to the damage. */
+	if (f->first_offset < 0 || (c->lost && batch->base_offset > expected))
+		return;
+	if (batch->base_offset > expected)
+		ADD(c, OFFSET_GAP, batch,
+		    "begins at offset %lld, but the batch before it ends at %lld",
+		    (long long)batch->base_offset, (long long)f->last_offset);
+	else if (batch->base_offset < expected)
+		ADD(c, OFFSET_OVERLAP, batch,
+		    "begins at offset %lld, but the batch before it ends at %lld",
+		    (long long)batch->base_offset, (long long)f->last_offset);
+}
+
+static bool keep_epoch(struct check_epochs *epochs, int32_t epoch, int64_t offset)
+{
+	if (!ARRAY_RESERVE(epochs->at, epochs->capacity, epochs->count + 1))
+		return false;
+	epochs->at[epochs->count++] = (struct check_epoch){ epoch, offset };
+	return true;
+}
+
+static void check_epoch(struct checker *c, const struct kmeta_batch *batch)
+{
+	struct check_epochs *epochs = &c->f->epochs;
+	const bool first = !epochs->count;
+	const int32_t last = first ? -1 : epochs->at[epochs->count - 1].epoch;
+
+	if (batch->epoch < 0 || (!first && batch->epoch < last)) {
+		if (wants(c, KMETA_CHECK_ORDER))
+			ADD(c, EPOCH_BACK, batch, "leader epoch %d follows %d", batch->epoch, last);
+		return;
+	}
+	if ((first || batch->epoch > last) && !keep_epoch(epochs, batch->epoch, batch->base_offset))
+		c->f->findings.failed = true;
+}
+
+/* ---- records ---- */
+
+static void check_irregular(struct checker *c, const struct kmeta_record *record)
+{
+	static const struct {
+		unsigned bit;
+		enum kmeta_code code;
+	} codes[] = {
+		{ KMETA_IRREGULAR_ORDER, KMETA_TAGS_UNSORTED },
+		{ KMETA_IRREGULAR_REPEAT, KMETA_TAG_REPEATED },
+		{ KMETA_IRREGULAR_DEFAULT, KMETA_TAG_DEFAULT },
+		{ KMETA_IRREGULAR_BOOLEAN, KMETA_BAD_BOOLEAN },
+	};
+
+	for (size_t i = 0; i < sizeof(codes) / sizeof(codes[0]); i++)
+		if (c->fields->irregular & codes[i].bit)
+			findings_add(&c->f->findings, codes[i].code, c->f->path, record->position,
+			             record->offset, "%s: %s", c->schema->name,
+			             kmeta_code_meaning(codes[i].code));
+}
+
+static void keep_undecoded(struct checker *c, const struct kmeta_record *record,
+                           struct kmeta_finding fault)
+{
+	if (decode_defined(record, &c->defined, &fault) == KMETA_OK) {
+		fault.code = KMETA_DEFINED_RECORD;
+		snprintf(fault.message, sizeof(fault.message), "%s fits its definition",
+		         c->defined.schema->name);
+	}
+	if (!unknown_count(&c->f->unknown, &fault, 1))
+		findings_keep(&c->f->findings, &fault);
+}
+
+static void count_unknown_tag(struct checker *c, const struct kmeta_record *record)
+{
+	struct kmeta_finding finding;
+
+	finding_set(&finding, KMETA_UNKNOWN_TAG, "%s has an unknown tagged field", c->schema->name);
+	finding.file = c->f->path;
+	finding.position = record->position;
+	finding.offset = record->offset;
+	unknown_count(&c->f->unknown, &finding, 1);
+}
+
+static bool is_utf8(struct kmeta_bytes text)
+{
+	size_t i = 0;
+
+	while (i < text.size) {
+		bool valid;
+
+		i += utf8_step(text.data + i, text.size - i, &valid);
+		if (!valid)
+			return false;
+	}
+	return true;
+}
+
+static void check_strings(struct checker *c, const struct kmeta_record *record)
+{
+	for (size_t i = 0; i < c->fields->count; i++) {
+		const struct kmeta_field *field = &c->fields->at[i];
+		const bool array = field->schema->flags & KMETA_FIELD_ARRAY &&
+		                   !(field->flags & KMETA_VALUE_ELEMENT);
+
+		if (field->schema->kind == KMETA_STRING && !array && !is_utf8(field->value.bytes))
+			findings_add(&c->f->findings, KMETA_BAD_UTF8, c->f->path, record->position,
+			             record->offset, "%s: %s is not UTF-8", c->schema->name,
+			             field->schema->name);
+	}
+}
+
+/*
+ * True for types of records that Kafka writes into snapshots (MetadataImage.write(), and the
+ * control records).
+ */
+static bool belongs_in_snapshot(const struct kmeta_record *record)
+{
+	if (record->control)
+		return record->type >= KMETA_CONTROL_SNAPSHOT_HEADER &&
+		       record->type <= KMETA_CONTROL_KRAFT_VOTERS;
+	return kind_of_snapshot_record(record->type) != KMETA_ENTITY_KINDS;
+}
+
+/* True for a file with the first records of a new cluster. */
+static bool is_of_nothing(const struct check_file *f)
+{
+	int64_t end_offset;
+	int32_t epoch;
+
+	return (logdir_checkpoint_name(f->path, &end_offset, &epoch) && !end_offset) ||
+	       logdir_is_bootstrap(f->path);
+}
+
+static void check_frame(struct checker *c, const struct kmeta_batch *batch,
+                        const struct kmeta_record *record)
+{
+	/* Release 2.8 wrote LEADER_CHANGE with this type. */
+	const struct kmeta_field *time =
+		record->control && record->type == KMETA_CONTROL_SNAPSHOT_HEADER
+			? kmeta_fields_find(c->fields, "lastContainedLogTimestamp")
+			: NULL;
+	const bool header = time, first = !c->f->records;
+
+	if (first && !header)
+		ADD(c, NO_HEADER, batch, "the checkpoint begins with %s, not with its header",
+		    c->schema->name);
+	if (header && !first)
+		ADD(c, SECOND_HEADER, batch, "another header at record %lld",
+		    (long long)record->offset);
+	if (c->has_footer)
+		ADD(c, BEHIND_FOOTER, batch, "%s after the footer", c->schema->name);
+	if (wants(c, KMETA_CHECK_MEANING) && !belongs_in_snapshot(record))
+		ADD(c, NOT_FOR_SNAPSHOT, batch,
+		    "%s does not belong in a "
+		    "checkpoint",
+		    c->schema->name);
+	if (header) {
+		c->header_time = c->f->contained_time = time->value.integer;
+		if (is_of_nothing(c->f) && c->header_time &&
+		    record->timestamp - c->header_time > FORMATTING)
+			ADD(c, BAD_TIME, batch,
+			    "its header has time %s, long before its own records, so it cannot "
+			    "cover a log",
+			    time_text(c->header_time).at);
+	}
+	if (record->timestamp < c->header_time)
+		ADD(c, BAD_TIME, batch, "time %s is before the checkpoint's own, %s",
+		    time_text(record->timestamp).at, time_text(c->header_time).at);
+	c->has_footer = record->control && record->type == KMETA_CONTROL_SNAPSHOT_FOOTER;
+}
+
+/*
+ * True between a checkpoint and the first batch that its state does not contain. Damage there may
+ * not matter.
+ */
+static bool is_in_seam(const struct checker *c)
+{
+	return c->seam.is_whole && c->seam.side != KMETA_SIDE_LOG;
+}
+
+static void tell_lost(struct checker *c, const struct kmeta_finding *why)
+{
+	if (c->f->observer && !is_in_seam(c))
+		c->f->observer->lost(c->f->observer->context, why);
+}
+
+static void lose(struct checker *c, const struct kmeta_finding *why)
+{
+	c->lost = c->f->damaged = true;
+	tell_lost(c, why);
+}
+
+/* False for batches that the checkpoint before them contains: do not replay them again. */
+static bool observes(const struct checker *c)
+{
+	return c->f->observer && c->seam.side != KMETA_SIDE_CONTAINED;
+}
+
+static enum kmeta_status check_record(struct checker *c, const struct kmeta_batch *batch,
+                                      const struct ahead_record *r, struct kmeta_finding *why)
+{
+	const struct kmeta_record *record = r->record;
+
+	c->schema = r->schema;
+	c->fields = r->fields;
+	if (r->fault) {
+		struct kmeta_finding fault = *r->fault;
+
+		/*
+		 * Report it whatever the classes of checks are, since all of them miss this record.
+		 */
+		fault.file = c->f->path;
+		keep_undecoded(c, record, fault);
+		tell_lost(c, &fault);
+		c->f->records++;
+		return KMETA_OK;
+	}
+	c->latest = record->timestamp > c->latest ? record->timestamp : c->latest;
+	if (wants(c, KMETA_CHECK_RECORDS)) {
+		if (c->fields && c->fields->irregular)
+			check_irregular(c, record);
+		if (c->fields && c->fields->irregular & KMETA_IRREGULAR_UNKNOWN)
+			count_unknown_tag(c, record);
+		if (c->fields)
+			check_strings(c, record);
+		if (record->timestamp < 0)
+			ADD(c, BAD_TIME, batch, "record %lld has time %lld",
+			    (long long)record->offset, (long long)record->timestamp);
+	}
+	if (c->f->is_checkpoint && wants(c, KMETA_CHECK_CHECKPOINT))
+		check_frame(c, batch, record);
+	c->f->records++;
+	return observes(c) ? c->f->observer->record(c->f->observer->context, batch, r, why)
+	                   : KMETA_OK;
+}
+
+/* False: check only the frames of records. */
+static bool decodes(const struct check_file *f)
+{
+	return f->observer || f->checks & KMETA_CHECK_RECORDS ||
+	       (f->is_checkpoint && f->checks & KMETA_CHECK_CHECKPOINT);
+}
+
+static enum kmeta_status check_records(struct checker *c, const struct kmeta_batch *batch,
+                                       struct kmeta_finding *why)
+{
+	struct ahead_record record;
+	enum kmeta_status status;
+
+	while ((status = ahead_record(c->ahead, &record, why)) != KMETA_END) {
+		if (status == KMETA_OK && decodes(c->f))
+			status = check_record(c, batch, &record, why);
+		if (status == KMETA_FAILED)
+			return status;
+		if (status == KMETA_DAMAGED) {
+			why->file = c->f->path;
+			findings_keep(&c->f->findings, why);
+			lose(c, why);
+		}
+	}
+	return KMETA_OK;
+}
+
+/* ---- batches ---- */
+
+static void check_attributes(struct checker *c, const struct kmeta_batch *batch)
+{
+	enum { KNOWN = KMETA_BATCH_CODEC | KMETA_BATCH_CONTROL };
+
+	if (batch->attributes & (unsigned)~KNOWN)
+		ADD(c, BAD_ATTRIBUTES, batch, "attributes %04x", batch->attributes);
+	if (batch->producer_id != -1 || batch->producer_epoch != -1 || batch->base_sequence != -1)
+		ADD(c, BAD_ATTRIBUTES, batch,
+		    "producer id %lld, producer epoch %d, base sequence %d: Kafka writes -1 here",
+		    (long long)batch->producer_id, batch->producer_epoch, batch->base_sequence);
+}
+
+/*
+ * Checks that all records of a batch have the same time, as Kafka's BatchAccumulator writes them.
+ */
+static void check_times(struct checker *c, const struct kmeta_batch *batch)
+{
+	if (c->latest > INT64_MIN && c->latest != batch->max_timestamp)
+		ADD(c, BAD_TIME, batch,
+		    "the latest time of its records is %s, but its header says %s",
+		    time_text(c->latest).at, time_text(batch->max_timestamp).at);
+}
+
+static void note_batch(struct checker *c, const struct kmeta_batch *batch)
+{
+	struct check_file *f = c->f;
+
+	if (f->first_offset < 0) {
+		f->first_offset = batch->base_offset;
+		f->first_time = batch->max_timestamp;
+	} else if (batch->base_offset != offset_after(f->last_offset)) {
+		f->has_jump = true;
+	}
+	f->last_offset = batch->last_offset;
+	f->end_time = batch->max_timestamp;
+	f->end_epoch = batch->epoch;
+	if (batch->max_timestamp > f->last_time)
+		f->last_time = batch->max_timestamp;
+	f->batches++;
+}
+
+static void check_name_epoch(struct checker *c, const struct kmeta_batch *batch)
+{
+	if (c->name_epoch >= 0 && batch->epoch != c->name_epoch)
+		ADD(c, OTHER_NAME, batch, "the batch has epoch %d, the file's name says %d",
+		    batch->epoch, c->name_epoch);
+	/* Report it once. */
+	if (batch->epoch != c->name_epoch)
+		c->name_epoch = -1;
+}
+
+static void check_end_of_checkpoint(struct checker *c);
+
+/* Begins the checks again for a log after a checkpoint, as if it were another file. */
+static void begin_log(struct checker *c)
+{
+	struct check_file *f = c->f;
+
+	if (wants(c, KMETA_CHECK_CHECKPOINT))
+		check_end_of_checkpoint(c);
+	f->is_checkpoint = false;
+	f->is_joined = true;
+	f->first_offset = f->last_offset = f->first_time = f->last_time = -1;
+	f->epochs.count = 0;
+}
+
+/*
+ * Finds out whether a batch belongs to a checkpoint or a log, if the name of the file does not
+ * tell.
+ */
+static void take_side(struct checker *c, const struct kmeta_batch *batch)
+{
+	const enum kmeta_side before = c->seam.side;
+	struct kmeta_finding why;
+
+	if (!c->f->is_nameless || kmeta_seam_take(&c->seam, batch) == before)
+		return;
+	if (before == KMETA_SIDE_CHECKPOINT)
+		begin_log(c);
+	else
+		c->f->is_checkpoint |= c->seam.side == KMETA_SIDE_CHECKPOINT;
+	/* Do not report this in addition to damage or a gap. */
+	if (seam_check(&c->seam, batch, &why) != KMETA_OK && !c->lost &&
+	    batch->base_offset == offset_after(c->f->last_offset))
+		findings_keep(&c->f->findings, &why);
+	if (c->f->observer)
+		c->f->observer->turned(c->f->observer->context, &c->seam, batch);
+}
+
+static enum kmeta_status check_batch(struct checker *c, const struct kmeta_batch *batch,
+                                     struct kmeta_finding *why)
+{
+	enum kmeta_status status = KMETA_OK;
+
+	if (wants(c, KMETA_CHECK_BYTES))
+		check_attributes(c, batch);
+	if (c->f->first_offset >= 0 && batch->base_offset <= c->f->last_offset &&
+	    c->f->back_offset < 0)
+		c->f->back_offset = offset_after(c->f->last_offset);
+	if (wants(c, KMETA_CHECK_ORDER))
+		check_offsets(c, batch);
+	check_epoch(c, batch);
+	if (c->f->is_checkpoint && wants(c, KMETA_CHECK_CHECKPOINT))
+		check_name_epoch(c, batch);
+	if (wants(c, KMETA_CHECK_DIRECTORY))
+		index_check_batch(&c->index, batch);
+	c->lost = false;
+	c->latest = INT64_MIN;
+	if (c->ahead)
+		status = check_records(c, batch, why);
+	if (wants(c, KMETA_CHECK_RECORDS) && !c->lost)
+		check_times(c, batch);
+	note_batch(c, batch);
+	if (observes(c))
+		c->f->observer->batch_done(c->f->observer->context, batch);
+	return status;
+}
+
+/* ---- files ---- */
+
+static void check_segment_name(struct checker *c)
+{
+	struct check_file *f = c->f;
+	int64_t named;
+
+	if (!f->bytes)
+		return;
+	if (!logdir_segment_name(f->path, &named)) {
+		findings_add(&f->findings, KMETA_ODD_NAME, f->path, -1, -1,
+		             "the name of a segment is its first offset in 20 digits, and .log");
+		return;
+	}
+	if (f->batches && f->first_offset != named && !f->damaged)
+		findings_add(&f->findings, KMETA_OTHER_NAME, f->path, 0, f->first_offset,
+		             "the name of the file has offset %lld, but it begins at %lld",
+		             (long long)named, (long long)f->first_offset);
+}
+
+static void check_end_of_checkpoint(struct checker *c)
+{
+	struct check_file *f = c->f;
+
+	if (!(f->checksum_only ? f->batches : f->records) && !f->damaged)
+		findings_add(&f->findings, KMETA_NO_HEADER, f->path, 0, -1,
+		             "the checkpoint is empty");
+	else if (!c->has_footer)
+		findings_add(&f->findings, KMETA_NO_FOOTER, f->path, f->bytes, f->last_offset,
+		             "the checkpoint ends without its footer: it is incomplete");
+	if (f->batches && f->first_offset > 0 && !f->damaged)
+		findings_add(&f->findings, KMETA_OFFSET_GAP, f->path, 0, f->first_offset,
+		             "the checkpoint begins at record %lld, not at 0",
+		             (long long)f->first_offset);
+}
+
+/*
+ * Compares the name of a file with its content. No name is right for a checkpoint with a log after
+ * it.
+ */
+static void check_name(struct checker *c)
+{
+	struct check_file *f = c->f;
+
+	if (f->is_joined || !strcmp(f->path, "-"))
+		return;
+	if (!f->is_checkpoint && wants(c, KMETA_CHECK_ORDER))
+		check_segment_name(c);
+	if (f->is_checkpoint && f->is_nameless && wants(c, KMETA_CHECK_CHECKPOINT))
+		findings_add(
+			&f->findings, KMETA_ODD_NAME, f->path, -1, -1,
+			"the name of a checkpoint is its end offset in 20 digits and its epoch in "
+			"10");
+}
+
+static void begin_file(struct checker *c)
+{
+	struct check_file *f = c->f;
+	int64_t end_offset;
+
+	c->header_time = INT64_MIN;
+	if (!logdir_checkpoint_name(f->path, &end_offset, &c->name_epoch))
+		c->name_epoch = -1;
+	if (!f->is_checkpoint && wants(c, KMETA_CHECK_DIRECTORY))
+		index_check_open(&c->index, f->path, &f->findings);
+}
+
+static void end_file(struct checker *c)
+{
+	struct check_file *f = c->f;
+
+	/* The checksums of a cut snapshot are all right, so this goes with them. */
+	if (f->is_checkpoint && !f->failed &&
+	    (wants(c, KMETA_CHECK_CHECKPOINT) || (f->checksum_only && !f->damaged)))
+		check_end_of_checkpoint(c);
+	check_name(c);
+	if (!f->is_checkpoint && wants(c, KMETA_CHECK_DIRECTORY))
+		index_check_close(&c->index, f->damaged || check_file_ends_early(f));
+	f->index_paths[0] = c->index.offsets.path;
+	f->index_paths[1] = c->index.times.path;
+}
+
+/* ---- damage ---- */
+
+/* The next offset according to the last batch or the name. -1: unknown. */
+static int64_t next_offset(const struct checker *c)
+{
+	const struct check_file *f = c->f;
+	int64_t named;
+
+	/* After a checkpoint, the log has other offsets. */
+	if (c->seam.is_whole && f->is_checkpoint)
+		return -1;
+	if (f->last_offset >= 0)
+		return offset_after(f->last_offset);
+	if (f->is_checkpoint)
+		return 0;
+	return logdir_segment_name(f->path, &named) ? named : -1;
+}
+
+/* Reports damage whatever the classes of checks are, since all of them miss the damaged records. */
+static void check_damage(struct checker *c, const struct kmeta_batch *batch,
+                         const struct kmeta_finding *why)
+{
+	struct findings *findings = &c->f->findings;
+	const bool error = kmeta_code_severity(why->code) == KMETA_ERROR;
+	/* The next offset is known if the header of the batch is readable. */
+	const bool framed = batch->size && why->code != KMETA_CRC_MISMATCH;
+	const int64_t first = next_offset(c);
+
+	if (c->f->cut_offset < 0 && finding_cuts_log(why->code) && !truncation_spares(why))
+		c->f->cut_offset = first;
+	c->f->lost_start |= error && !c->f->batches;
+	if (error)
+		loss_begin(&c->f->lost, findings, framed ? batch->base_offset : first,
+		           framed ? offset_after(batch->last_offset) : -1);
+	if (error || wants(c, KMETA_CHECK_BYTES))
+		findings_keep(findings, why);
+	if (framed)
+		note_batch(c, batch);
+	if (error)
+		lose(c, why);
+}
+
+/* ---- the stream ---- */
+
+static void report_bytes(struct checker *c)
+{
+	struct check_file *f = c->f;
+	const int64_t told = f->bytes;
+	int64_t total;
+
+	if (c->ahead)
+		ahead_progress(c->ahead, &f->bytes, &total);
+	else
+		kmeta_source_progress(c->source, &f->bytes, &total);
+	if (!f->progress)
+		return;
+	c->untold += f->bytes - told;
+	if (c->untold < PROGRESS_STEP)
+		return;
+	f->progress(f->progress_context, c->untold);
+	c->untold = 0;
+}
+
+static enum kmeta_status check_fail(struct checker *c, const struct kmeta_finding *why)
+{
+	c->f->why = *why;
+	c->f->why.file = c->f->path;
+	c->f->failed = c->f->damaged = true;
+	findings_keep(&c->f->findings, &c->f->why);
+	return KMETA_FAILED;
+}
+
+static enum kmeta_status begin_records(struct checker *c, struct kmeta_batch *first,
+                                       struct kmeta_finding *why)
+{
+	const struct check_file *f = c->f;
+	const struct ahead_options options = { .undecoded = !decodes(f) && !f->is_nameless,
+		                               .scans = true,
+		                               .first = first,
+		                               .alone = f->alone || !f->observer,
+		                               .image = f->observer ? f->observer->image : NULL };
+
+	c->ahead = ahead_open(c->source, &c->dialect, &options);
+	return c->ahead ? ahead_batch(c->ahead, first, why) : finding_memory(why);
+}
+
+/* Reads the next batch: from the source, until the first one whose records are checked. */
+static enum kmeta_status check_next_batch(struct checker *c, struct kmeta_batch *batch,
+                                          struct kmeta_finding *why)
+{
+	enum kmeta_status status;
+
+	if (c->ahead)
+		return ahead_batch(c->ahead, batch, why);
+	status = kmeta_source_next(c->source, batch, why);
+	if (status != KMETA_OK || c->f->checksum_only ||
+	    (c->f->records_from && batch->last_offset < c->f->records_from))
+		return status;
+	return begin_records(c, batch, why);
+}
+
+/*
+ * True if the check ends before the batch. The source cannot decide this after a checkpoint, whose
+ * offsets are its own.
+ */
+static bool ends_before(const struct checker *c, const struct kmeta_batch *batch)
+{
+	return c->f->is_nameless && c->f->until && c->seam.side > KMETA_SIDE_CHECKPOINT &&
+	       source_is_past(c->f->until, batch);
+}
+
+/* The reader has checked the no-ops that repeat a batch. Only an index or the replay may need one. */
+static void pass_checked_no_ops(struct checker *c, const struct kmeta_batch *batch)
+{
+	struct check_file *f = c->f;
+	struct no_op_limit limit = { batch->last_offset, INT64_MAX };
+	int64_t count;
+
+	if (batch->size != NO_OP_BATCH || batch->last_offset < 0 || !c->ahead || f->is_checkpoint ||
+	    f->is_nameless || !f->epochs.count ||
+	    f->epochs.at[f->epochs.count - 1].epoch != batch->epoch)
+		return;
+	limit.offset += index_check_distance(&c->index, batch);
+	count = f->observer ? f->observer->skip_no_ops(f->observer->context, batch, c->ahead, limit)
+	                    : ahead_skip_no_ops(c->ahead, limit);
+	f->last_offset += count;
+	f->batches += count;
+	f->records += decodes(f) ? count : 0;
+}
+
+static enum kmeta_status check_stream(struct checker *c)
+{
+	struct loss *lost = &c->f->lost;
+	struct kmeta_batch batch = { 0 };
+	struct kmeta_finding why;
+	enum kmeta_status status = KMETA_OK;
+
+	while (status != KMETA_END) {
+		status = check_next_batch(c, &batch, &why);
+		/* Findings outlive the source, which owns the name in the batch. */
+		batch.file = why.file = c->f->path;
+		if (lost->hole.open)
+			loss_end(lost, &c->f->findings, batch.skipped,
+			         status == KMETA_OK || (status == KMETA_DAMAGED && batch.size)
+			                 ? batch.base_offset
+			                 : lost->hole.next);
+		if (status == KMETA_DAMAGED)
+			check_damage(c, &batch, &why);
+		else if (status == KMETA_FAILED)
+			return check_fail(c, &why);
+		else if (status == KMETA_OK) {
+			take_side(c, &batch);
+			if (c->f->checksum_only)
+				c->has_footer = kmeta_batch_is_footer(&batch);
+			if (ends_before(c, &batch))
+				break;
+			if (check_batch(c, &batch, &why) != KMETA_OK)
+				return check_fail(c, &why);
+			pass_checked_no_ops(c, &batch);
+		}
+		report_bytes(c);
+	}
+	return KMETA_OK;
+}
+
+static enum kmeta_status check_open(struct checker *c, struct kmeta_finding *why)
+{
+	const struct check_file *f = c->f;
+	const struct kmeta_source_options plain = { .size = sizeof(plain),
+		                                    .until = f->is_nameless ? NULL : f->until,
+		                                    .regular = f->is_member };
+
+	return kmeta_source_open(&c->source, f->path, &plain, why);
+}
+
+enum kmeta_status check_file(struct check_file *f)
+{
+	struct checker c = { .f = f };
+	struct kmeta_finding why;
+	enum kmeta_status status;
+
+	f->first_offset = f->last_offset = f->first_time = f->last_time = f->contained_time = -1;
+	f->lost.first = f->lost.last = f->cut_offset = f->back_offset = -1;
+	if (!kmeta_dialect_init(&c.dialect, f->dialect)) {
+		finding_set(&why, KMETA_BAD_ARGUMENT, "no release '%s' is known", f->dialect);
+		return check_fail(&c, &why);
+	}
+	begin_file(&c);
+	status = check_open(&c, &why) == KMETA_OK ? check_stream(&c) : check_fail(&c, &why);
+	end_file(&c);
+	ahead_close(c.ahead);
+	kmeta_fields_release(&c.defined);
+	f->learned = c.dialect;
+	kmeta_source_close(c.source);
+	return status;
+}
+
+bool check_file_ends_early(const struct check_file *f)
+{
+	return f->until && f->until->kind != KMETA_POINT_END;
+}
+
+void check_file_release(struct check_file *f)
+{
+	findings_release(&f->unknown.kinds);
+	findings_release(&f->findings);
+	findings_release(&f->meaning);
+	free(f->epochs.at);
+	free(f->index_paths[0]);
+	free(f->index_paths[1]);
+	f->epochs = (struct check_epochs){ 0 };
+}

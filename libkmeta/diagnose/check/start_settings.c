@@ -1,0 +1,126 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* start_settings.c: a broker parses the settings of all topics when it starts (LogManager.startup()). */
+#include "diagnose/check/start_settings.h"
+
+#include <math.h>
+
+#include "cluster/state/server_files.h"
+#include "core/base/buffer.h"
+#include "core/base/chars.h"
+#include "core/base/finding.h"
+#include "core/record/decode.h"
+#include "core/record/settings.h"
+
+/* Kafka accepts an index size that cannot hold one time index entry, and then fails to load the partition. */
+static release_set releases_exiting_at(struct kmeta_bytes name, struct kmeta_bytes value,
+                                       double *limit)
+{
+	enum { TIME_INDEX_ENTRY = 12 };
+	int64_t size;
+
+	if (!bytes_are(name, "segment.index.bytes") ||
+	    !config_long(chars_trim(value), INT32_MIN, TIME_INDEX_ENTRY - 1, &size))
+		return releases_refusing(name, value, limit);
+	*limit = TIME_INDEX_ENTRY;
+	return RELEASES_FROM(KAFKA_PRODUCTION);
+}
+
+/* A topic config has the type of the broker config that it overrides, but its own range. */
+static struct server_setting type_of_topic_config(const char *name)
+{
+	const struct setting_synonym *synonym = setting_synonym(name, 0);
+	const struct server_setting *of_broker =
+		synonym ? release_server_setting(KAFKA_NEWEST, bytes_of(synonym->of_broker)) : NULL;
+	struct server_setting type = { name, SETTING_STRING, .least = -INFINITY, .most = INFINITY };
+
+	if (of_broker) {
+		type.type = of_broker->type;
+		type.words = of_broker->words;
+	}
+	for (const struct setting_default *d = setting_defaults;
+	     !of_broker && d < setting_defaults + setting_defaults_count; d++)
+		if (!strcmp(d->name, name) && d->value &&
+		    (!strcmp(d->value, "false") || !strcmp(d->value, "true")))
+			type.type = SETTING_BOOLEAN;
+	return type;
+}
+
+/* Kafka's ThrottledReplicaListValidator. */
+static bool is_replica_list(struct kmeta_bytes list)
+{
+	int64_t number;
+
+	if (bytes_are(list, "*"))
+		return true;
+	while (list.size) {
+		struct kmeta_bytes item = config_part(&list, ',');
+
+		if (item.size && !(config_long(config_part(&item, ':'), 0, INT64_MAX, &number) &&
+		                   config_long(item, 0, INT64_MAX, &number)))
+			return false;
+	}
+	return true;
+}
+
+bool start_refuses_topic_config(release_set releases, struct kmeta_bytes name,
+                                struct kmeta_bytes value, struct config_fault *fault)
+{
+	const struct setting *known = setting_find(RESOURCE_TOPIC, name);
+	struct server_setting type;
+	char text[256];
+	double nearest;
+	const release_set refusing = releases_exiting_at(name, value, &nearest);
+
+	if (!known || !value.data)
+		return false;
+	if (refusing && !(releases & ~refusing))
+		return REFUSE(fault, "is %s: the limit is %.15g", config_shown(value).at, nearest);
+	type = type_of_topic_config(known->name);
+	value = chars_trim(value);
+	if (strstr(known->name, ".throttled.replicas") && !is_replica_list(value))
+		return REFUSE(fault, "is %s: write PARTITION:BROKER,... or *",
+		              config_shown(value).at);
+	snprintf(text, sizeof(text), "%.*s", (int)value.size, (const char *)value.data);
+	return config_refuses_value(&type, bytes_of(text), fault);
+}
+
+static void judge_topic_setting(struct check_directory *d, const struct kmeta_fields *config)
+{
+	const struct kmeta_bytes topic = fields_must_have(config, "resourceName")->value.bytes,
+				 name = fields_must_have(config, "name")->value.bytes,
+				 value = fields_must_have(config, "value")->value.bytes;
+	struct kmeta_finding why;
+	double nearest;
+	const release_set refusing = releases_exiting_at(name, value, &nearest);
+	const struct release_range range = releases_range(refusing);
+
+	if (!(refusing & RELEASES_FROM(KAFKA_PRODUCTION)) ||
+	    !image_topic_named(d->server.image, topic) || memchr(topic.data, '\0', topic.size))
+		return;
+	finding_set(
+		&why, KMETA_REFUSED_SETTING,
+		"topic %.*s has %.*s=%.*s, at which a broker of Kafka %s%s%s exits: the limit is %.15g",
+		(int)(topic.size < 80 ? topic.size : 80), (const char *)topic.data, (int)name.size,
+		(const char *)name.data, (int)value.size, (const char *)value.data,
+		release_series(range.first), range.first != range.last ? " to " : "",
+		range.first != range.last ? release_series(range.last) : "", nearest);
+	why.file = d->dir.path;
+	findings_keep(&d->findings, &why);
+	start_stops_add(&d->stops, (struct servers)BROKERS(refusing), &why);
+}
+
+bool start_check_settings(struct check_directory *d)
+{
+	struct kmeta_finding why;
+	struct kmeta_walk *walk = NULL;
+	struct kmeta_entity config;
+	enum kmeta_status status = kmeta_walk_open_kind(&walk, d->server.image, KMETA_CONFIG, NULL,
+	                                                KMETA_WALK_NEWEST, &why);
+
+	while (status == KMETA_OK && (status = kmeta_walk_next(walk, &config, &why)) == KMETA_OK)
+		if (fields_must_have(config.fields, "resourceType")->value.integer ==
+		    RESOURCE_TOPIC)
+			judge_topic_setting(d, config.fields);
+	kmeta_walk_close(walk);
+	return status == KMETA_END || why.code != KMETA_OUT_OF_MEMORY;
+}

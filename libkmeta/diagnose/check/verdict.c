@@ -1,0 +1,405 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* verdict.c: says in one sentence what kmeta_verify() found, and what follows from it. */
+#include "diagnose/check/verdict.h"
+
+#include <string.h>
+
+#include "core/print/names.h"
+
+#define SAY(v, ...) kmeta_buffer_format(&(v)->consequence, __VA_ARGS__)
+
+/* A broker logs a record that it cannot apply, and may go on without it. */
+static const struct {
+	const char *name, *at_record;
+} roles[KMETA_AS_COUNT] = { { "controller", "exits" }, { "broker", "fails" } };
+
+static bool asks_for_role(const struct verdict *v, int role)
+{
+	return !v->options->roles || v->options->roles & 1u << role;
+}
+
+bool verdict_is_about_start(const struct verdict *v)
+{
+	return v->options->checks == KMETA_CHECK_START || v->options->release || v->options->roles;
+}
+
+void verdict_put_releases(struct kmeta_buffer *out, const char *first, const char *last)
+{
+	kmeta_buffer_format(out, "Kafka %s", first);
+	if (first != last)
+		kmeta_buffer_format(out, " to %s", last);
+}
+
+/* ---- findings ---- */
+
+static bool is_named_as(const struct kmeta_finding *finding, enum kmeta_named named)
+{
+	int64_t ignored;
+
+	return finding->file && kmeta_file_named(finding->file, &ignored) == named;
+}
+
+/* The words of the first line for an error that is found beside the metadata log. */
+#define LOG_DIRECTORY_OFFLINE "a corrupt file takes a log directory offline"
+static const char *const verdict_risks[KMETA_CODE_COUNT] = {
+	[KMETA_OTHER_NODE_ID] =
+		"meta.properties has the wrong node id, so a start puts the partitions aside",
+	[KMETA_STRAY_PARTITION] = "a start puts partitions with records aside, or deletes them",
+	[KMETA_PUT_ASIDE] = "a broker has put partitions with records aside",
+	[KMETA_MISSING_PARTITION] = "replicas that may lead lack acknowledged records",
+	[KMETA_ODD_PARTITION_FILE] =
+		"a file with an odd name in a partition directory stops the broker",
+	[KMETA_PARTITION_TWICE] = "a partition is in two log directories, which stops the broker",
+	[KMETA_BAD_OFFSETS_FILE] = LOG_DIRECTORY_OFFLINE,
+	[KMETA_BAD_PARTITION_FILE] = LOG_DIRECTORY_OFFLINE,
+	[KMETA_MISSING_RECORDS] = "the partitions are newer than the metadata log",
+};
+
+const char *verdict_risk(enum kmeta_code code)
+{
+	return verdict_risks[code];
+}
+
+/* Missing records are a fault of the log, even if only the partitions show them. */
+static bool leaves_log_sound(enum kmeta_code code)
+{
+	return verdict_risks[code] && code != KMETA_MISSING_RECORDS;
+}
+
+void verdict_take_finding(struct verdict *v, const struct kmeta_finding *finding)
+{
+	const enum kmeta_code code = finding->code;
+
+	unknown_count(&v->unknown, finding, 0);
+	v->unknown_warnings += kmeta_code_severity(code) == KMETA_WARNING &&
+	                       (unknown_is_code(code) || code == KMETA_ODD_VALUE);
+	v->lacks_checksums |= code == KMETA_NO_CHECKSUM;
+	v->has_bad_disk |= code == KMETA_UNREADABLE;
+	v->is_damaged |= code == KMETA_CONTROLLER_ENDS;
+	if (!v->risk && leaves_log_sound(code))
+		v->risk = code;
+	if (code == KMETA_WRONG_RELEASE || code == KMETA_OTHER_VOTERS ||
+	    code == KMETA_NO_PROPERTIES || leaves_log_sound(code)) {
+		v->harmless_errors++;
+	} else if (!v->has_offset && kmeta_code_severity(code) == KMETA_ERROR &&
+	           finding->offset >= 0 && is_named_as(finding, KMETA_NAMED_SEGMENT) &&
+	           v->outlook < OUTLOOK_PARTLY) {
+		v->has_offset = true;
+		v->offset = finding->offset;
+	}
+}
+
+/* ---- the consequence for one directory ---- */
+
+/* Begins the sentence again. False: something as bad was said already. */
+static bool is_worst_outlook(struct verdict *v, const struct kmeta_start *start,
+                             enum outlook outlook)
+{
+	if (outlook <= v->outlook)
+		return false;
+	v->outlook = outlook;
+	v->consequence.size = 0;
+	v->has_offset &= outlook < OUTLOOK_PARTLY;
+	if (v->names_address) {
+		kmeta_shell_word(&v->consequence,
+		                 (struct kmeta_bytes){ (const uint8_t *)start->address,
+		                                       strlen(start->address) });
+		SAY(v, ": ");
+	}
+	return true;
+}
+
+static bool is_at_record(const struct kmeta_finding *stop)
+{
+	return stop->position >= 0 && stop->offset >= 0 && stop->code != KMETA_WRONG_RELEASE &&
+	       is_named_as(stop, KMETA_NAMED_SEGMENT);
+}
+
+static void say_reason(struct verdict *v, const struct kmeta_finding *stop)
+{
+	const char *slash = stop->file ? strrchr(stop->file, '/') : NULL;
+
+	if (is_at_record(stop))
+		SAY(v, "offset %lld: ", (long long)stop->offset);
+	else if (slash && stop->position >= 0 && stop->code != KMETA_WRONG_RELEASE)
+		SAY(v, "%s: ", slash + 1);
+	SAY(v, "%s", stop->message);
+}
+
+static void say_role(struct verdict *v, const struct kmeta_start *start, int role)
+{
+	const struct kmeta_role_start *r = &start->roles[role];
+	const char *release = v->options->release;
+
+	SAY(v, "a %s %s%s%s", roles[role].name, release ? "of Kafka " : "", release ? release : "",
+	    release ? " " : "");
+	if (!r->stop || r->unstable_release) {
+		SAY(v, "starts%s",
+		    r->stop ? " only with unstable.feature.versions.enable=true" : "");
+		return;
+	}
+	if (r->starts) {
+		SAY(v, "starts only with ");
+		verdict_put_releases(&v->consequence, r->first_release, r->last_release);
+		SAY(v, ", and with others ");
+	}
+	if (is_at_record(r->stop))
+		SAY(v, "%s at ", roles[role].at_record);
+	else
+		SAY(v, "does not start: ");
+	say_reason(v, r->stop);
+}
+
+static void say_both_roles(struct verdict *v, const struct kmeta_role_start *r)
+{
+	if (r->starts) {
+		SAY(v, "only ");
+		verdict_put_releases(&v->consequence, r->first_release, r->last_release);
+		SAY(v, " can start from it: ");
+	} else if (v->options->release) {
+		SAY(v, "Kafka %s does not start from it", v->options->release);
+		if (r->first_release) {
+			SAY(v, " (");
+			verdict_put_releases(&v->consequence, r->first_release, r->last_release);
+			SAY(v, " can)");
+		}
+		SAY(v, ": ");
+	} else {
+		SAY(v, "no release of Kafka starts from it: ");
+	}
+	say_reason(v, r->stop);
+}
+
+static enum outlook outlook_of_role(const struct kmeta_role_start *r)
+{
+	if (r->starts)
+		return r->stop ? OUTLOOK_PARTLY : OUTLOOK_STARTS;
+	return r->unstable_release ? OUTLOOK_CONDITION : OUTLOOK_REFUSED;
+}
+
+static void judge_role(struct verdict *v, const struct kmeta_start *start, int role)
+{
+	const int other = KMETA_AS_COUNT - 1 - role;
+	const struct kmeta_role_start *r = &start->roles[role];
+	const enum outlook outlook = outlook_of_role(r);
+
+	v->needs_unstable |= outlook == OUTLOOK_CONDITION;
+	if (!is_worst_outlook(v, start, outlook))
+		return;
+	if (outlook == OUTLOOK_CONDITION) {
+		SAY(v,
+		    "Kafka %s can start from it only with unstable.feature.versions.enable=true: %s",
+		    r->unstable_release, r->stop->message);
+	} else if (asks_for_role(v, other) && outlook_of_role(&start->roles[other]) == outlook) {
+		say_both_roles(v, r);
+	} else {
+		say_role(v, start, role);
+		if (asks_for_role(v, other) && !start->doubt && !start->obstacle) {
+			SAY(v, "; ");
+			say_role(v, start, other);
+		}
+	}
+}
+
+/* People mount a disk read-only to show it to kmeta, so that counts only if they ask about a start. */
+static const struct kmeta_finding *judge_obstacle(struct verdict *v,
+                                                  const struct kmeta_start *start)
+{
+	const struct kmeta_finding *obstacle = start->obstacle;
+
+	v->needs_write_access |= obstacle && obstacle->code == KMETA_READ_ONLY;
+	if (!obstacle || (obstacle->code == KMETA_READ_ONLY && !verdict_is_about_start(v)))
+		return NULL;
+	if (is_worst_outlook(v, start, OUTLOOK_REFUSED))
+		SAY(v, "Kafka does not start from it as it is: %s", obstacle->message);
+	return obstacle;
+}
+
+static void judge_loss(struct verdict *v, const struct kmeta_start *start)
+{
+	if (start->cut_offset >= 0 && is_worst_outlook(v, start, OUTLOOK_CUT)) {
+		SAY(v, "a start of Kafka deletes the log from that offset on, so keep a copy");
+		v->has_offset = true;
+		v->offset = start->cut_offset;
+	}
+	if (start->missing_offset >= 0 && is_worst_outlook(v, start, OUTLOOK_MISSING))
+		SAY(v,
+		    "records from offset %lld on are missing, and Kafka would start without them",
+		    (long long)start->missing_offset);
+	v->has_lost_end |= start->cut_offset >= 0 || start->missing_offset >= 0;
+}
+
+void verdict_take_start(struct verdict *v, const struct kmeta_start *start)
+{
+	v->is_damaged |= start->other_errors > 0 || start->cut_offset >= 0;
+	v->has_warnings |= start->other_warnings > 0;
+	v->lacks_properties |= start->lacks_properties;
+	v->is_quick |= start->is_quick;
+	for (int role = 0; role < KMETA_AS_COUNT; role++) {
+		v->refuses[role] |= !start->roles[role].starts;
+		if (asks_for_role(v, role))
+			judge_role(v, start, role);
+	}
+	if (judge_obstacle(v, start))
+		v->refuses[KMETA_AS_CONTROLLER] = v->refuses[KMETA_AS_BROKER] = true;
+	if (start->doubt && unknown_is_code(start->doubt->code)) {
+		if (is_worst_outlook(v, start, OUTLOOK_UNKNOWN))
+			SAY(v, "kmeta cannot tell what starts from it");
+	} else if (start->doubt && is_worst_outlook(v, start, OUTLOOK_DOUBT)) {
+		SAY(v, "assume that Kafka does not start from it: %s", start->doubt->message);
+	}
+	judge_loss(v, start);
+	if (start->is_new && is_worst_outlook(v, start, OUTLOOK_NEW))
+		SAY(v, "formatted, and still empty; ");
+}
+
+/* ---- all directories ---- */
+
+bool verdict_is_damaged(const struct verdict *v, const struct kmeta_verify_totals *t)
+{
+	return v->is_damaged || t->errors > t->unreadable + v->harmless_errors;
+}
+
+bool verdict_refuses(const struct verdict *v, const struct kmeta_verify_totals *t)
+{
+	for (int role = 0; role < KMETA_AS_COUNT; role++)
+		if (asks_for_role(v, role) && v->refuses[role])
+			return true;
+	return t->judged && !t->first_release;
+}
+
+static const char clean_word[] = "clean";
+
+/* A file that could not be read may be sound: it counts as not checked. */
+static const char *verdict_word(const struct verdict *v, const struct kmeta_verify_totals *t)
+{
+	if (verdict_is_damaged(v, t))
+		return "damaged";
+	if (t->unreadable || v->lacks_checksums ||
+	    ((v->outlook == OUTLOOK_DOUBT || v->outlook == OUTLOOK_UNKNOWN) &&
+	     verdict_is_about_start(v)))
+		return "not checked";
+	if (v->outlook == OUTLOOK_REFUSED || (verdict_refuses(v, t) && verdict_is_about_start(v)))
+		return "cannot start";
+	if (v->outlook == OUTLOOK_MISSING)
+		return "incomplete";
+	if (v->risk)
+		return "at risk";
+	return t->errors || t->warnings || v->has_warnings || v->outlook == OUTLOOK_UNKNOWN
+	               ? VERDICT_WITH_WARNINGS
+	               : clean_word;
+}
+
+bool verdict_is_clean(const struct verdict *v, const struct kmeta_verify_totals *t)
+{
+	return !v->headline.size && verdict_word(v, t) == clean_word;
+}
+
+static void put_who_starts(struct kmeta_buffer *out, const struct verdict *v,
+                           const struct kmeta_verify_totals *t)
+{
+	const char *release = v->options->release;
+
+	if (!t->first_release) {
+		kmeta_buffer_format(out, "no single release of Kafka starts from all of them");
+		return;
+	}
+	for (int role = 0; role < KMETA_AS_COUNT; role++)
+		if (v->options->roles == 1u << role)
+			kmeta_buffer_format(out, "a %s of ", roles[role].name);
+	verdict_put_releases(out, release ? release : t->first_release,
+	                     release ? release : t->last_release);
+	kmeta_buffer_format(out, " can start from %s%s", t->judged > 1 ? "each" : "it",
+	                    v->lacks_properties ? " once it has a meta.properties" : "");
+}
+
+void verdict_put(struct kmeta_buffer *out, const struct verdict *v,
+                 const struct kmeta_verify_totals *t)
+{
+	const bool is_damaged = verdict_is_damaged(v, t);
+	const bool names_writer =
+		v->unknown.kinds.count && !is_damaged && v->outlook <= OUTLOOK_UNKNOWN;
+	const int64_t offset = !t->judged ? t->first_lost : v->has_offset ? v->offset : -1;
+
+	if (v->headline.size) {
+		kmeta_buffer_add(out, (const char *)v->headline.data, v->headline.size);
+		return;
+	}
+	kmeta_buffer_format(out, "%s", verdict_word(v, t));
+	if (is_damaged && offset >= 0)
+		kmeta_buffer_format(out, " at offset %lld", (long long)offset);
+	if (v->has_bad_disk) {
+		kmeta_buffer_format(
+			out,
+			": the disk cannot read all of it: copy the readable part before you start Kafka");
+		return;
+	}
+	if (t->unreadable && v->outlook < OUTLOOK_CUT) {
+		kmeta_buffer_format(out, ": ");
+		names_put_count(out, t->unreadable, "file or directory", "files or directories");
+		kmeta_buffer_format(out, " could not be read");
+		return;
+	}
+	if (v->lacks_checksums && !is_damaged) {
+		kmeta_buffer_format(
+			out, ": no damage was found, but the text cannot prove that there is none");
+		return;
+	}
+	if (names_writer) {
+		kmeta_buffer_format(out, ": " UNKNOWN_WRITER ": ");
+		unknown_put(out, &v->unknown);
+	}
+	if (!t->judged)
+		return;
+	if (v->risk && !is_damaged && v->outlook < OUTLOOK_MISSING) {
+		kmeta_buffer_format(out, "%s %s", names_writer ? ";" : ":", verdict_risk(v->risk));
+		return;
+	}
+	kmeta_buffer_format(out, names_writer ? "; " : ": ");
+	kmeta_buffer_add(out, v->consequence.at, v->consequence.size);
+	out->failed |= v->consequence.failed;
+	if (v->outlook <= OUTLOOK_NEW)
+		put_who_starts(out, v, t);
+	if (is_damaged && v->outlook <= OUTLOOK_NEW)
+		kmeta_buffer_format(
+			out, v->is_only_in_old_snapshots
+				     ? "; only an old snapshot is corrupt, which it does not read"
+				     : ", but perhaps with a wrong state: make a copy first");
+	if (v->has_lost_end && v->outlook == OUTLOOK_REFUSED)
+		kmeta_buffer_format(out, "; records are damaged or missing too: make a copy first");
+}
+
+void verdict_put_json(struct kmeta_buffer *out, const struct verdict *v,
+                      const struct kmeta_verify_totals *t)
+{
+	struct kmeta_buffer text = { 0 };
+	const bool refuses = verdict_refuses(v, t), is_sure = t->judged && !t->unknown_states;
+
+	/* A start that truncates the log counts only for those who ask about the start. */
+	if (refuses || (is_sure && (v->outlook != OUTLOOK_CUT || verdict_is_about_start(v))))
+		kmeta_buffer_format(out, ",\"starts\":%s", refuses ? "false" : "true");
+	if (is_sure && t->first_release)
+		kmeta_buffer_format(out, ",\"firstRelease\":\"%s\",\"lastRelease\":\"%s\"",
+		                    t->first_release, t->last_release);
+	for (int role = 0; role < KMETA_AS_COUNT; role++)
+		if (v->refuses[role] || is_sure)
+			kmeta_buffer_format(out, ",\"%sStarts\":%s", roles[role].name,
+			                    v->refuses[role] ? "false" : "true");
+	if (v->outlook == OUTLOOK_CUT)
+		kmeta_buffer_format(out, ",\"truncatesAt\":%lld", (long long)v->offset);
+	if (v->unknown.kinds.count)
+		kmeta_buffer_format(out, ",\"unknownWriter\":true");
+	if (v->needs_unstable)
+		kmeta_buffer_format(out, ",\"needsUnstable\":true");
+	verdict_put(&text, v, t);
+	kmeta_buffer_add(&text, "", 1);
+	kmeta_buffer_format(out, ",\"verdict\":");
+	kmeta_string_json(out, text.failed ? "" : text.at);
+	kmeta_buffer_release(&text);
+}
+
+void verdict_release(struct verdict *v)
+{
+	kmeta_buffer_release(&v->consequence);
+	findings_release(&v->unknown.kinds);
+}

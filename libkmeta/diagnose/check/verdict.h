@@ -1,0 +1,78 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* verdict.h: says in one sentence what kmeta_verify() found, and what follows from it. */
+#ifndef KMETA_CHECK_VERDICT_H
+#define KMETA_CHECK_VERDICT_H
+
+#include "core/base/unknown.h"
+#include "kmeta/check.h"
+
+/* The first words, if nothing is damaged, but not all is as Kafka writes it. */
+#define VERDICT_WITH_WARNINGS "no damage"
+
+/* What happens at a start, the worst last. */
+enum outlook {
+	OUTLOOK_STARTS,
+	OUTLOOK_NEW,       /* only formatted */
+	OUTLOOK_CONDITION, /* Kafka starts with another setting */
+	OUTLOOK_UNKNOWN,   /* kmeta does not know the software that wrote it */
+	OUTLOOK_PARTLY,    /* a fault stops some releases */
+	OUTLOOK_MISSING,
+	OUTLOOK_DOUBT,
+	OUTLOOK_CUT,
+	OUTLOOK_REFUSED,
+};
+
+/* Begin with "options", and "names_address" if there are several. */
+struct verdict {
+	const struct kmeta_verify_options *options;
+	bool names_address;
+	struct kmeta_bytes headline; /* of all disks together, if that says more. Borrowed */
+
+	/* Of the worst directory. */
+	enum outlook outlook;
+	struct kmeta_buffer consequence;
+
+	/* Of all directories. */
+	bool refuses[KMETA_AS_COUNT];
+	bool lacks_properties, lacks_checksums, has_bad_disk, is_damaged, has_warnings;
+	bool needs_unstable, needs_write_access;
+	bool is_only_in_old_snapshots; /* the damage; the caller sets it */
+	bool is_quick;                 /* see struct kmeta_start */
+	bool has_lost_end;             /* the log had more records than Kafka keeps */
+	struct unknown_tally unknown;
+	int64_t unknown_warnings; /* those that such software explains */
+	bool has_offset;
+	int64_t offset;          /* of the damage */
+	enum kmeta_code risk;    /* the first error beside the log; KMETA_SOUND: none */
+	int64_t harmless_errors; /* those that a sound log can have */
+};
+
+/* Says what an error beside the metadata log leads to. NULL: it is no such error. */
+const char *verdict_risk(enum kmeta_code code);
+
+void verdict_take_finding(struct verdict *v, const struct kmeta_finding *finding);
+void verdict_take_start(struct verdict *v, const struct kmeta_start *start);
+
+bool verdict_is_damaged(const struct verdict *v, const struct kmeta_verify_totals *t);
+bool verdict_is_clean(const struct verdict *v, const struct kmeta_verify_totals *t);
+
+/* True if the options ask about the start in particular. */
+bool verdict_is_about_start(const struct verdict *v);
+
+/* True if a role that was asked for does not start. */
+bool verdict_refuses(const struct verdict *v, const struct kmeta_verify_totals *t);
+
+/* Appends the sentence, without the end of the line. */
+void verdict_put(struct kmeta_buffer *out, const struct verdict *v,
+                 const struct kmeta_verify_totals *t);
+
+/* Appends the members about the start to a JSON object, each after a comma. */
+void verdict_put_json(struct kmeta_buffer *out, const struct verdict *v,
+                      const struct kmeta_verify_totals *t);
+
+/* Appends "Kafka 4.2 to 4.4". */
+void verdict_put_releases(struct kmeta_buffer *out, const char *first, const char *last);
+
+void verdict_release(struct verdict *v);
+
+#endif

@@ -1,0 +1,174 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* collected.c: writes and reads collect.json. kmeta-collect(1) describes it. */
+#include "diagnose/node/collected.h"
+
+#include <errno.h>
+#include <stdlib.h>
+#include <unistd.h>
+
+#include <jansson.h>
+
+#include "core/base/file_names.h"
+#include "core/base/finding.h"
+#include "core/log/logdir.h"
+#include "core/log/stream.h"
+#include "core/print/scalar.h"
+
+enum { COLLECTED_VERSION = 1 };
+
+/* ---- writing ---- */
+
+static void put_collected_head(struct kmeta_buffer *out)
+{
+	buffer_format(out, "{\"version\":%d,\"partitions\":{", COLLECTED_VERSION);
+}
+
+static void put_collected_end(struct kmeta_buffer *out, const struct folder_end *end)
+{
+	buffer_format(
+		out,
+		"\"endOffset\":%lld,\"epoch\":%d,\"producerId\":%lld,\"bytes\":%lld,\"timestamp\":%lld,\"startOffset\":%lld",
+		(long long)end->offset, end->epoch, (long long)end->producer_id,
+		(long long)end->bytes, (long long)end->time, (long long)end->start);
+	buffer_text(out, end->has_no_segment ? ",\"noSegment\":true" : "");
+	buffer_text(out, end->has_remains ? ",\"remains\":true" : "");
+	buffer_text(out, end->has_hole ? ",\"hole\":true" : "");
+	if (!range_is_empty(end->gap))
+		buffer_format(out, ",\"gapStart\":%lld,\"gapEnd\":%lld", (long long)end->gap.start,
+		              (long long)end->gap.end);
+}
+
+static bool are_ends_alike(const struct folder_end *a, const struct folder_end *b)
+{
+	return a->offset == b->offset && a->epoch == b->epoch && a->time == b->time &&
+	       a->producer_id == b->producer_id && a->has_hole == b->has_hole;
+}
+
+void collected_add(struct kmeta_buffer *out, const char *folder, const struct folder_ends *ends,
+                   int error)
+{
+	if (out->size)
+		buffer_char(out, ',');
+	else
+		put_collected_head(out);
+	buffer_char(out, '\n');
+	scalar_string(out, bytes_of(folder));
+	if (error) {
+		buffer_text(out, ":{\"unreadable\":true}");
+		return;
+	}
+	buffer_text(out, ":{");
+	put_collected_end(out, &ends->loaded);
+	buffer_text(out, ends->is_checked ? ",\"checked\":true" : "");
+	if (!are_ends_alike(&ends->loaded, &ends->tail)) {
+		buffer_text(out, ",\"tail\":{");
+		put_collected_end(out, &ends->tail);
+		buffer_char(out, '}');
+	}
+	buffer_char(out, '}');
+}
+
+void collected_end(struct kmeta_buffer *out, bool is_stopped)
+{
+	if (!out->size)
+		put_collected_head(out);
+	buffer_format(out, "\n},\"stopped\":%s}\n", is_stopped ? "true" : "false");
+}
+
+/* ---- reading ---- */
+
+/* -1: it is missing, or out of range. */
+static int64_t collected_number(const json_t *object, const char *key, int64_t most)
+{
+	const json_t *value = json_object_get(object, key);
+	const int64_t number = json_is_integer(value) ? json_integer_value(value) : -1;
+
+	return number >= 0 && number <= most ? number : -1;
+}
+
+static bool collected_flag(const json_t *object, const char *key)
+{
+	return json_is_true(json_object_get(object, key));
+}
+
+static struct folder_end take_collected_end(const json_t *end)
+{
+	/* The sum over all folders must not overflow. */
+	const int64_t bytes = collected_number(end, "bytes", INT64_MAX >> 20);
+
+	return (struct folder_end){ .offset = collected_number(end, "endOffset", INT64_MAX),
+		                    .start = collected_number(end, "startOffset", INT64_MAX),
+		                    .bytes = bytes < 0 ? 0 : bytes,
+		                    .time = collected_number(end, "timestamp", INT64_MAX),
+		                    .producer_id = collected_number(end, "producerId", INT64_MAX),
+		                    .epoch = (int32_t)collected_number(end, "epoch", INT32_MAX),
+		                    .has_no_segment = collected_flag(end, "noSegment"),
+		                    .has_remains = collected_flag(end, "remains"),
+		                    .has_hole = collected_flag(end, "hole"),
+		                    .gap = { collected_number(end, "gapStart", INT64_MAX),
+		                             collected_number(end, "gapEnd", INT64_MAX) } };
+}
+
+bool collected_find(const struct collected *collected, const char *folder, struct folder_ends *ends)
+{
+	const json_t *entry =
+		json_object_get(json_object_get((const json_t *)collected, "partitions"), folder);
+	const json_t *tail = json_object_get(entry, "tail");
+
+	*ends = (struct folder_ends){ take_collected_end(tail ? tail : entry),
+		                      take_collected_end(entry), collected_flag(entry, "checked") };
+	return collected_flag(entry, "unreadable");
+}
+
+bool collected_was_stopped(const struct collected *collected)
+{
+	return collected_flag((const json_t *)collected, "stopped");
+}
+
+static enum kmeta_status check_collected(const json_t *all, struct kmeta_finding *why)
+{
+	const int64_t version = collected_number(all, "version", INT32_MAX);
+
+	if (version > COLLECTED_VERSION)
+		return finding_set(why, KMETA_CANNOT_READ,
+		                   COLLECTED_FILE " has version %lld: use a newer kmeta",
+		                   (long long)version);
+	if (version < COLLECTED_VERSION || !json_is_object(json_object_get(all, "partitions")))
+		return finding_set(why, KMETA_CANNOT_READ,
+		                   COLLECTED_FILE " is damaged: run kmeta collect again");
+	return KMETA_OK;
+}
+
+static size_t read_collected_bytes(void *at, size_t size, void *fd)
+{
+	return (size_t)read(*(const int *)fd, at, size);
+}
+
+enum kmeta_status collected_read(struct collected **collected, const char *log_directory,
+                                 struct kmeta_finding *why)
+{
+	char *path = logdir_join(log_directory, COLLECTED_FILE);
+	int fd = path ? stream_open_member(path, why) : -1;
+	json_t *all;
+
+	*collected = NULL;
+	if (!path)
+		return finding_memory(why);
+	if (fd < 0)
+		finding_detach(why, log_directory);
+	free(path);
+	if (fd < 0)
+		return why->system_error == ENOENT ? KMETA_OK : KMETA_FAILED;
+	all = json_load_callback(read_collected_bytes, &fd, 0, NULL);
+	close(fd);
+	*collected = (struct collected *)all;
+	if (check_collected(all, why) == KMETA_OK)
+		return KMETA_OK;
+	why->file = log_directory;
+	return KMETA_FAILED;
+}
+
+void collected_free(struct collected *collected)
+{
+	json_decref((json_t *)collected);
+}

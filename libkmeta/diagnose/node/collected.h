@@ -1,0 +1,32 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* collected.h: writes and reads COLLECTED_FILE, which stands for the segments of partitions. */
+#ifndef KMETA_NODE_COLLECTED_H
+#define KMETA_NODE_COLLECTED_H
+
+#include "core/base/buffer.h"
+#include "diagnose/node/folder_scan.h"
+
+/* Appends the entry of a folder to an empty buffer, or to earlier entries. "error" is an errno, or 0. */
+void collected_add(struct kmeta_buffer *out, const char *folder, const struct folder_ends *ends,
+                   int error);
+
+/* Completes the file, also one without entries. */
+void collected_end(struct kmeta_buffer *out, bool is_stopped);
+
+struct collected;
+
+/* Sets NULL if the log directory has no such file. The caller frees "collected". */
+KMETA_CHECKED enum kmeta_status collected_read(struct collected **collected,
+                                               const char *log_directory,
+                                               struct kmeta_finding *why);
+
+/* Sets the ends of a folder, which may be unknown. True: it could not be read when it was packed. */
+bool collected_find(const struct collected *collected, const char *folder,
+                    struct folder_ends *ends);
+
+/* False: Kafka ran on the directory, or the file does not say. */
+bool collected_was_stopped(const struct collected *collected);
+
+void collected_free(struct collected *collected);
+
+#endif

@@ -1,0 +1,194 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/*
+ * disk.h: what one address says about its node. The address is a log directory, a metadata
+ * directory, a file in that, or a copy by kmeta-fetch.
+ */
+#ifndef KMETA_NODE_DISK_H
+#define KMETA_NODE_DISK_H
+
+#include "core/log/logdir.h"
+#include "core/log/spool.h"
+#include "core/print/names.h"
+#include "diagnose/node/folders.h"
+#include "diagnose/node/quorum_state.h"
+
+/* The first offset of an epoch. */
+struct check_epoch {
+	int32_t epoch;
+	int64_t offset;
+};
+
+struct check_epochs {
+	struct check_epoch *at;
+	size_t count, capacity;
+};
+
+/* What the checks have read of a directory whose batches are sound and in order. */
+struct info_known {
+	struct kmeta_image *image; /* its state at the end */
+	const struct check_epochs *epochs;
+	int64_t start_offset, end_offset, first_time, last_time; /* -1: there is no batch */
+	int32_t last_epoch;
+};
+
+/* What disk_read() adds to the small files. */
+enum disk_part {
+	DISK_LOG = 1,      /* the ends of the log, and its state: all of "info" */
+	DISK_FOLDERS = 2,  /* the folders of partitions, and where their last batches end */
+	DISK_CHECKSUMS = 4 /* the same, but where Kafka ends them: it reads what was not synced */
+};
+
+/* What a state says about a log directory. */
+struct disk_in_state {
+	struct kmeta_node node; /* whose it is, without a cluster id; its id is -1 if unknown */
+	bool is_registered;     /* a broker has registered its directory id */
+	bool is_broker;         /* a broker has registered its node id */
+	bool is_copy; /* that broker has replicas, but no partition is here: the log was copied alone */
+	size_t directories; /* that this broker has registered; 0 before release 3.7 */
+};
+
+/* The owner of most files that are not root's, and so probably Kafka's user. 0: unknown. */
+struct disk_owner {
+	uid_t user;
+	gid_t group;
+};
+
+struct disk {
+	struct kmeta_info info; /* first, so that the public calls find the rest */
+	unsigned parts;         /* that were read */
+
+	/* Set these before DISK_LOG. */
+	const struct configs *configs; /* of all nodes; may be NULL */
+	bool keeps_state, skips_causes;
+
+	size_t configured; /* how many directories the settings of its node name; 0: unknown */
+
+	/* From the small files. */
+	struct kmeta_node node;       /* its id is -1 without a usable meta.properties */
+	struct kmeta_finding fault;   /* of the first file that cannot be used; KMETA_SOUND: none */
+	struct quorum_state election; /* all -1 without a quorum-state */
+	bool is_backup;               /* kmeta-fetch made it */
+	bool is_packed;               /* it came in an archive, so Kafka runs somewhere else */
+	bool is_running;              /* a process has its lock, as Kafka has */
+	bool is_directory;
+	struct text_facts text; /* zeros, unless it was converted from a text */
+	struct logdir files;
+	char *metadata; /* the metadata directory, also an empty one; NULL: there is none */
+	const char *metadata_name; /* its name in the log directory; NULL: it has none of Kafka's */
+	char *home;                /* the log directory as an absolute path; NULL: it is in none */
+	int32_t last_aside;        /* the highest number after ASIDE_PREFIX there */
+	int64_t log_bytes;         /* of all segments; -1: some are compressed, or gone */
+
+	/* DISK_LOG */
+	int64_t first_time;                               /* -1: unknown */
+	struct kmeta_buffer nodes[KMETA_NODE_FACT_COUNT]; /* ids as int32_t, sorted */
+	struct kmeta_buffer topic_ids;                    /* sorted */
+	size_t users;                                     /* SCRAM credentials and ACLs */
+	struct kmeta_causes *causes;
+	struct kmeta_image
+		*state; /* with "keeps_state", what Kafka keeps of the log; may be NULL */
+
+	/* DISK_FOLDERS */
+	struct folders folders;
+
+	/* From a verifier. */
+	struct disk_in_state in_state;
+	struct disk_owner owner;
+};
+
+/* True if a process has the lock of a log directory, as Kafka has while it runs. */
+bool disk_is_locked(const char *log_directory);
+
+/* True if its partitions are those of one moment in the life of a running broker. */
+static inline bool disk_may_move_on(const struct disk *disk)
+{
+	return disk->is_running || disk->folders.may_move_on;
+}
+
+/* The disks of one or several nodes. Those with the same node id are one node's log directories. */
+struct disk_list {
+	struct disk **at;
+	size_t count;
+};
+
+/* Reads the small files of an address, which need not exist. The caller frees "disk". */
+KMETA_CHECKED enum kmeta_status disk_open(struct disk **disk, const char *address,
+                                          struct kmeta_finding *why);
+
+/*
+ * Reads those of the parts that were not read yet. "options" and "known" may be NULL. After a
+ * failure, the parts are incomplete.
+ */
+KMETA_CHECKED enum kmeta_status disk_read(struct disk *disk, unsigned parts,
+                                          const struct kmeta_info_options *options,
+                                          const struct info_known *known,
+                                          struct kmeta_finding *why);
+
+void disk_free(struct disk *disk);
+
+/* True if it has a segment with bytes, or a checkpoint after offset 0; or if it is a file. */
+bool disk_has_records(const struct disk *disk);
+
+/* True if it has a log and no partition, although that log gives its node some. Needs "in_state". */
+static inline bool disk_is_log_alone(const struct disk *disk)
+{
+	return disk->in_state.is_copy && disk_has_records(disk);
+}
+
+/* True for another log directory of the same node, and false for a copy of this one. */
+bool disk_is_beside(const struct disk *disk, const struct disk *other);
+
+/* Returns the path of one of its files below the log directory, or NULL. The caller frees it. */
+char *disk_name_of(const struct disk *disk, const char *path);
+
+/* Returns the log directory as the user spells it. The disk needs a "home". */
+static inline const char *disk_log_directory(const struct disk *disk)
+{
+	return disk->info.log_directory ? disk->info.log_directory : disk->home;
+}
+
+/* Needs DISK_LOG. */
+bool disk_has_topic(const struct disk *disk, const uint8_t id[16]);
+
+/* Appends "node 3", or the address if the id is unknown. */
+void info_put_name(struct kmeta_buffer *out, const struct kmeta_info *info);
+
+/* Opens a disk for each path. The file of a failure is the path. Release "disks" in any case. */
+KMETA_CHECKED enum kmeta_status disk_list_open(struct disk_list *disks, const char *const *paths,
+                                               size_t count, struct kmeta_finding *why);
+
+/* Returns the log directory of a node, best the one with its metadata log. NULL: none was given. */
+const struct disk *disk_list_find(struct disk_list disks, int32_t id);
+
+/* Returns the disk with the metadata log of the node, if "disk" is another of its log directories. */
+const struct disk *disk_list_main(struct disk_list disks, const struct disk *disk);
+
+/*
+ * True if the newest log of these disks is final: they are those of a majority of the voters, or of all
+ * brokers, which act only on what their own logs have. "brokers" may be NULL.
+ */
+bool disk_list_is_final(struct disk_list disks, const struct node_set *voters,
+                        const struct node_set *brokers);
+
+/*
+ * Call it before DISK_CHECKSUMS. True: that takes long, and "notice" says so. Only its message is
+ * meant for people.
+ */
+bool disk_list_measure(struct disk_list disks, struct kmeta_finding *notice);
+
+/* Frees the disks and the array. */
+void disk_list_release(struct disk_list *disks);
+
+/* True if a log directory has the directory of a topic's partition. */
+bool info_has_partitions(const char *directory);
+
+/* True if a log directory without a metadata log is meant to get one, and not just for partitions. */
+bool info_awaits_log(const char *directory);
+
+/* Returns the protocol of a controller listener in a state. "listener" may be empty: the first one. */
+int disk_controller_protocol(const struct kmeta_image *image, struct kmeta_bytes listener);
+
+/* Replaces control characters by '?'. */
+void info_tame(char *text);
+
+#endif

@@ -1,0 +1,446 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* folder_verdict.c: says what each folder shows by itself beside a state, and has the words for it. */
+#include <stdlib.h>
+
+#include "cluster/state/walk.h"
+#include "core/base/search.h"
+#include "core/print/scalar.h"
+#include "core/record/decode.h"
+#include "diagnose/node/guard.h"
+#include "diagnose/node/small_files.h"
+
+#define PUTS_ASIDE "a start puts it aside, or deletes it"
+
+/* A verdict without a code is no fault, or one that check_broker_disk() finds without any state. */
+static const struct verdict_row {
+	enum kmeta_code code;
+	enum kmeta_stray stray;
+	const char *word; /* NULL: that of "stray" */
+	const char *sentence;
+} verdict_rows[] = {
+	[FOLDER_UNREADABLE] = { KMETA_SOUND, KMETA_STRAY_UNKNOWN, NULL, "it cannot be read" },
+	[FOLDER_PUT_ASIDE] = { KMETA_PUT_ASIDE, KMETA_STRAY_MARKED, NULL,
+	                       "a broker has put it aside, and does not serve its records" },
+	[FOLDER_BEING_DELETED] = { KMETA_SOUND, KMETA_STRAY_DELETED, NULL,
+	                           "the broker was removing it" },
+	[FOLDER_BEING_MOVED] = { KMETA_SOUND, KMETA_STRAY_FUTURE, NULL,
+	                         "a copy that was being moved here" },
+	[FOLDER_LEFT_ASIDE] = { KMETA_UNUSED_PARTITION, KMETA_STRAY_MARKED, NULL,
+	                        "a broker has put it aside, and the state does not ask for it" },
+	[FOLDER_WITHOUT_LOG] = { KMETA_STRAY_PARTITION, KMETA_STRAY_NO_TOPIC, NULL,
+	                         "no given disk has a metadata log: without one, " PUTS_ASIDE },
+	[FOLDER_COPY] = { KMETA_UNUSED_PARTITION, KMETA_STRAY_NO_TOPIC, NULL,
+	                  "it has the id of a topic with another name: somebody has copied or renamed it" },
+	[FOLDER_TOPIC_LOST] = { KMETA_STRAY_PARTITION, KMETA_STRAY_NO_TOPIC, NULL,
+	                        "the metadata log lacks this partition: " PUTS_ASIDE },
+	[FOLDER_PARTITION_LOST] = { KMETA_STRAY_PARTITION, KMETA_STRAY_NO_PARTITION, NULL,
+	                            "the metadata log lacks this partition: " PUTS_ASIDE },
+	[FOLDER_TOPIC_DELETED] = { KMETA_UNUSED_PARTITION, KMETA_STRAY_NO_TOPIC, NULL,
+	                           "its topic was deleted: " PUTS_ASIDE },
+	[FOLDER_MOVED_AWAY] = { KMETA_UNUSED_PARTITION, KMETA_STRAY_NO_REPLICA, NULL, PUTS_ASIDE },
+	[FOLDER_CORRUPT_ID] = { KMETA_SOUND, KMETA_STRAY_UNKNOWN, NULL,
+	                        "its " TOPIC_ID_FILE " cannot be read" },
+	[FOLDER_WITHOUT_ID] = { KMETA_STRAY_PARTITION, KMETA_STRAY_UNKNOWN, NULL,
+	                        "its " TOPIC_ID_FILE " is missing: " PUTS_ASIDE },
+	[FOLDER_WRONG_ID] = { KMETA_STRAY_PARTITION, KMETA_STRAY_OTHER_ID, NULL,
+	                      "its " TOPIC_ID_FILE " has a wrong topic id: " PUTS_ASIDE },
+	[FOLDER_TWICE] = { KMETA_SOUND, KMETA_STRAY_OTHER_DIRECTORY, "twice",
+	                   "another log directory of this node has it too, which stops the broker" },
+	[FOLDER_NEWER_EPOCH] = { KMETA_MISSING_RECORDS, KMETA_STRAY_NONE, "newer",
+	                         "that log lacks its end" },
+	[FOLDER_NEWER_PRODUCER] = { KMETA_MISSING_RECORDS, KMETA_STRAY_NONE, "newer",
+	                            "new records would be dropped as duplicates" },
+	[FOLDER_SHORTENED] = { KMETA_MISSING_PARTITION, KMETA_STRAY_NONE, "shortened", NULL },
+	[FOLDER_OTHER_DIRECTORY] = { KMETA_SOUND, KMETA_STRAY_OTHER_DIRECTORY, NULL,
+	                             "the state has the replica in another directory" },
+	[FOLDER_FITS] = { KMETA_SOUND, KMETA_STRAY_NONE, NULL, "it belongs here" },
+	[FOLDER_CHANGING] = { KMETA_SOUND, KMETA_STRAY_NONE, NULL, "it changed while it was read" },
+	[FOLDER_GONE] = { KMETA_MISSING_PARTITION, KMETA_STRAY_MISSING, NULL, NULL },
+	[FOLDER_ABSENT] = { KMETA_SOUND, KMETA_STRAY_MISSING, NULL,
+	                    "the state has this replica here: the broker makes it empty, and copies it if another one leads" },
+};
+
+/* ---- what the state says ---- */
+
+static int64_t find_next_producer_id(const struct kmeta_image *state)
+{
+	struct kmeta_finding why;
+	struct kmeta_walk *walk = NULL;
+	struct kmeta_entity ids;
+	enum kmeta_status status = kmeta_walk_open_kind(&walk, state, KMETA_PRODUCER_IDS, NULL,
+	                                                KMETA_WALK_NEWEST, &why);
+	int64_t next = -1;
+
+	if (status == KMETA_OK)
+		status = kmeta_walk_next(walk, &ids, &why);
+	if (status == KMETA_OK)
+		next = fields_must_have(ids.fields, "nextProducerId")->value.integer;
+	kmeta_walk_close(walk);
+	return status == KMETA_FAILED ? -1 : next < 0 ? 0 : next;
+}
+
+static void take_other_id(struct replica *replica, const uint8_t *id)
+{
+	replica->has_other_id = true;
+	memcpy(replica->other_id, id, IMAGE_ID);
+}
+
+static void take_partition(struct replica *replica, const struct partition *partition)
+{
+	replica->state_epoch = partition->leader_epoch;
+	replica->is_only_replica =
+		partition_numbers(partition, PARTITION_REPLICAS).size == sizeof(int32_t);
+}
+
+/* ---- a folder ---- */
+
+/* A copy of the small files does not tell. */
+static bool may_have_records(const struct folder *folder)
+{
+	return !folder->error &&
+	       (folder->tail.offset < 0 ? folder->has_id : folder_has_records(folder));
+}
+
+static enum folder_verdict verdict_by_ending(const struct replica *replica, bool has_log)
+{
+	const enum kmeta_stray suffix = replica->folder->parts.suffix;
+
+	if (replica->is_used || (!has_log && suffix == KMETA_STRAY_MARKED))
+		return FOLDER_PUT_ASIDE;
+	return suffix == KMETA_STRAY_DELETED  ? FOLDER_BEING_DELETED
+	       : suffix == KMETA_STRAY_FUTURE ? FOLDER_BEING_MOVED
+	                                      : FOLDER_LEFT_ASIDE;
+}
+
+static enum folder_verdict verdict_on_replica(const struct replicas *r, struct replica *replica,
+                                              const struct partition *partition, bool is_decisive)
+{
+	const struct folder *folder = replica->folder;
+	const struct kmeta_node *node = &replica->disk->node;
+	struct partition_room room;
+	const uint8_t *directory;
+
+	if (replica_lacks_id(replica) && (folder->has_id || folder->tail.bytes))
+		return folder->has_id ? FOLDER_WRONG_ID : FOLDER_WITHOUT_ID;
+	if (replicas_find_twin(r->disks, replica->disk, folder))
+		return FOLDER_TWICE;
+	if (is_decisive && replica->is_newer)
+		return folder_last_epoch(folder) > partition->leader_epoch ? FOLDER_NEWER_EPOCH
+		                                                           : FOLDER_NEWER_PRODUCER;
+	if (folder->tail.offset >= 0 && folder->tail.offset < replica->watermark &&
+	    !replica->is_displaced && replica_may_lead(partition, node->id))
+		return FOLDER_SHORTENED;
+	if (partition_is_on(partition, replica->disk, true) ||
+	    !partition_finds_replica(partition, node->id, &room, &directory))
+		return FOLDER_FITS;
+	take_other_id(replica, directory);
+	return FOLDER_OTHER_DIRECTORY;
+}
+
+static enum folder_verdict verdict_on_folder(const struct replicas *r, struct replica *replica,
+                                             const struct partition *partition,
+                                             const struct replica_basis *basis)
+{
+	const struct topic *named;
+
+	if (replica->folder->error)
+		return FOLDER_UNREADABLE;
+	if (replica->folder->parts.suffix != KMETA_STRAY_NONE)
+		return verdict_by_ending(replica, basis->image);
+	if (!basis->image)
+		return FOLDER_WITHOUT_LOG;
+	if (replica->folder->id_fault)
+		return FOLDER_CORRUPT_ID;
+	if (replica->is_copy)
+		return FOLDER_COPY;
+	if (partition)
+		return replica_is_in(replica, partition)
+		               ? verdict_on_replica(r, replica, partition, basis->is_decisive)
+		               : FOLDER_MOVED_AWAY;
+	if (replica->fate == TOPIC_KNOWN)
+		return FOLDER_PARTITION_LOST;
+	named = image_topic_named(basis->image, replica->topic);
+	if (named)
+		take_other_id(replica, named->id);
+	return replica->is_deleted ? FOLDER_TOPIC_DELETED : FOLDER_TOPIC_LOST;
+}
+
+/* The leader of the quorum may have what a damaged log lacks. */
+static bool needs_finding(const struct replica *replica, const struct replica_basis *basis)
+{
+	const bool is_lacking =
+		replica->verdict == FOLDER_TOPIC_LOST || replica->verdict == FOLDER_PARTITION_LOST;
+
+	return !basis->image || replica->verdict == FOLDER_SHORTENED ||
+	       (may_have_records(replica->folder) &&
+	        (!is_lacking || basis->is_decisive || !basis->is_cut));
+}
+
+static void give_folder_verdict(const struct replicas *r, struct replica *replica,
+                                const struct replica_basis *basis)
+{
+	const struct folder *folder = replica->folder;
+	const bool is_in_use = folder->parts.suffix == KMETA_STRAY_NONE;
+	const struct topic *topic = replica->fate == TOPIC_KNOWN && basis->image
+	                                    ? image_topic(basis->image, replica->topic_id)
+	                                    : NULL;
+	const struct partition *partition =
+		topic ? image_partition(basis->image, topic, replica->partition) : NULL;
+
+	if (partition)
+		take_partition(replica, partition);
+	replica->has_other_id = false;
+	replica->witness = NULL;
+	replica->other_watermark = 0;
+	replica->lack = (struct offset_range){ 0 };
+	replica->watermark = is_in_use ? offsets_of(&replica->disk->folders.watermarks,
+	                                            replica->topic, replica->partition)
+	                               : 0;
+	replica->is_newer = replica->is_wanted && (is_in_use || replica->is_used) &&
+	                    (!partition || folder_last_epoch(folder) > partition->leader_epoch ||
+	                     folder->end.producer_id >= r->next_producer_id);
+	replica->verdict = verdict_on_folder(r, replica, partition, basis);
+	replica->code =
+		needs_finding(replica, basis) ? verdict_rows[replica->verdict].code : KMETA_SOUND;
+}
+
+/* ---- partitions without a folder ---- */
+
+/* "is_own": it must be in use, and not be of another topic. */
+static bool has_folder_of(const struct replicas *r, int32_t node, const struct partition *partition,
+                          bool is_own)
+{
+	const struct replica wanted = { .topic = topic_name(partition->topic),
+		                        .partition = partition->id };
+
+	for (const struct replica *at = r->at + replicas_find(r, &wanted);
+	     at < r->at + r->count && !replica_order(at, &wanted); at++)
+		if (at->disk->node.id == node &&
+		    (is_own ? at->fate == TOPIC_KNOWN &&
+		                      at->folder->parts.suffix == KMETA_STRAY_NONE
+		            : at->is_used || at->folder->parts.suffix != KMETA_STRAY_MARKED))
+			return true;
+	return false;
+}
+
+static int by_partition_and_node_id(const void *a, const void *b)
+{
+	const struct replica *x = a, *y = b;
+	const int order = replica_order(x, y);
+
+	return order ? order : order_by(x->disk->node.id, y->disk->node.id, 0);
+}
+
+struct replica *replicas_add_missing(struct replicas *r, const struct disk *disk,
+                                     const struct partition *partition)
+{
+	const struct replica wanted = { .disk = disk,
+		                        .topic = topic_name(partition->topic),
+		                        .partition = partition->id };
+	struct replica *at = r->missing_sorted ? bsearch(&wanted, r->missing, r->missing_sorted,
+	                                                 sizeof(*at), by_partition_and_node_id)
+	                                       : NULL;
+
+	if (at)
+		return at;
+	at = array_room(r->missing, &r->missing_capacity, r->missing_count + 1, sizeof(*at));
+	if (!at)
+		return NULL;
+	r->missing = at;
+	at += r->missing_count++;
+	*at = (struct replica){ .disk = disk,
+		                .topic = replicas_keep_name(r, topic_name(partition->topic)),
+		                .partition = partition->id,
+		                .verdict = FOLDER_ABSENT };
+	memcpy(at->topic_id, partition->topic->id, IMAGE_ID);
+	take_partition(at, partition);
+	return at->topic.data ? at : NULL;
+}
+
+/* A watermark has only a name. It is that of an earlier topic if the node has not heard of this one. */
+static bool may_know_topic(const struct replicas *r, const struct disk *disk,
+                           const struct topic *topic)
+{
+	const struct disk *log = disk_list_find(r->disks, disk->node.id);
+
+	return !log || !disk_has_records(log) || !log->info.has_state || log->info.damage[0] ||
+	       disk_has_topic(log, topic->id);
+}
+
+/* A disk without any folder may be a copy of the log. False: out of memory. */
+static bool look_for_folder(struct replicas *r, const struct disk *disk,
+                            const struct partition *partition)
+{
+	const int32_t id = disk->node.id;
+	const int64_t watermark =
+		offsets_of(&disk->folders.watermarks, topic_name(partition->topic), partition->id);
+	const bool is_gone =
+		watermark > 0 && disk->folders.count && replica_may_lead(partition, id) &&
+		partition_is_on(partition, disk, true) && !has_folder_of(r, id, partition, false) &&
+		may_know_topic(r, disk, partition->topic);
+	struct replica *at;
+
+	if (!is_gone && !(r->lists_all && partition_is_on(partition, disk, false) &&
+	                  !has_folder_of(r, id, partition, true)))
+		return true;
+	at = replicas_add_missing(r, disk, partition);
+	if (at && is_gone) {
+		at->verdict = FOLDER_GONE;
+		at->code = verdict_rows[FOLDER_GONE].code;
+		at->watermark = watermark;
+	}
+	return at;
+}
+
+static bool look_for_folders(struct replicas *r, const struct replica_basis *basis)
+{
+	size_t count;
+	const struct topic **topics = walk_topics(basis->image, &count);
+	const struct partition *partition;
+	bool room = topics;
+
+	for (size_t d = 0; d < r->disks.count; d++)
+		for (size_t n = replicas_have_disk(r, d) ? 0 : count; room && n < count; n++)
+			for (size_t slot = 0;
+			     room && (partition = topic_next(topics[n], &slot)) != NULL;)
+				room = look_for_folder(r, r->disks.at[d], partition);
+	free(topics);
+	r->missing_sorted = room ? r->missing_count : 0;
+	if (r->missing_sorted)
+		qsort(r->missing, r->missing_sorted, sizeof(*r->missing), by_partition_and_node_id);
+	return room;
+}
+
+/* Each broker writes its watermarks at its own time, so another may have the records above its own. */
+static void share_watermark(struct replicas *r, const struct replica *lacking)
+{
+	for (struct replica *at = r->at + replicas_find(r, lacking);
+	     at < r->at + r->count && !replica_order(at, lacking); at++)
+		if (at->is_used && at->other_watermark < lacking->watermark &&
+		    (!lacking->folder || at->folder->end.epoch >= lacking->folder->end.epoch))
+			at->other_watermark = lacking->watermark;
+}
+
+bool replicas_give_verdicts(struct replicas *r, const struct replica_basis *basis)
+{
+	bool room;
+
+	r->next_producer_id = basis->image ? find_next_producer_id(basis->image) : 0;
+	r->missing_count = r->missing_sorted = 0;
+	room = r->next_producer_id >= 0;
+	for (size_t i = 0; i < r->count; i++)
+		give_folder_verdict(r, &r->at[i], basis);
+	room = room && (!basis->image || look_for_folders(r, basis));
+	for (size_t n = 0; room && n < r->count + r->missing_count; n++)
+		if (replica_at(r, n)->code == KMETA_MISSING_PARTITION)
+			share_watermark(r, replica_at(r, n));
+	return room;
+}
+
+/* ---- words ---- */
+
+bool replica_has_led(const struct replica *replica)
+{
+	return replica->witness &&
+	       (disk_may_move_on(replica->disk) ||
+	        (replica->folder && range_is_empty(replica->lack) &&
+	         folder_last_epoch(replica->folder) > folder_last_epoch(replica->witness->folder)));
+}
+
+static void put_missing_records(struct kmeta_buffer *out, const struct replica *replica)
+{
+	const long long last = replica->watermark - 1;
+
+	if (replica->witness)
+		buffer_format(out, "node %d has acknowledged records up to offset %lld, and here ",
+		              replica->witness->disk->node.id, last);
+	else
+		buffer_format(out, "it had records up to offset %lld, and ", last);
+	if (!replica->folder)
+		buffer_text(out, "its directory is gone");
+	else if (!range_is_empty(replica->lack))
+		buffer_format(out, "segments with offsets from %lld to %lld are gone",
+		              (long long)replica->lack.start, (long long)replica->lack.end - 1);
+	else if (!replica->folder->tail.offset)
+		buffer_text(out, "all of them are gone");
+	else
+		buffer_format(out, "those from %lld on are gone",
+		              (long long)replica->folder->tail.offset);
+	buffer_text(
+		out,
+		replica->is_only_replica ? ": it has no other replica"
+		: replica->folder && replica->lack.start >= replica->folder->end.start &&
+				replica->lack.end
+			? ": while it leads, consumers do not get them"
+		: replica_has_led(replica)
+			? ": the partition has gone on without them, so that node drops them when it starts"
+			: ": if it leads without them, the other replicas drop theirs");
+}
+
+void replica_put_verdict(struct kmeta_buffer *out, const struct replica *replica)
+{
+	const char *sentence = verdict_rows[replica->verdict].sentence;
+	char id[UUID_TEXT + 1];
+
+	if (replica->verdict == FOLDER_NEWER_EPOCH)
+		buffer_format(out, "it has leader epoch %d, and the metadata log only %d: ",
+		              folder_last_epoch(replica->folder), replica->state_epoch);
+	else if (replica->verdict == FOLDER_NEWER_PRODUCER)
+		buffer_format(out,
+		              "the metadata log would give out its producer id %lld again, and ",
+		              (long long)replica->folder->end.producer_id);
+	else if (replica->verdict == FOLDER_MOVED_AWAY)
+		buffer_format(out, "the partition has no replica on broker %d any more: ",
+		              replica->disk->node.id);
+	if (sentence)
+		buffer_text(out, sentence);
+	else
+		put_missing_records(out, replica);
+	if (!replica->has_other_id)
+		return;
+	*uuid_print(id, replica->other_id) = '\0';
+	buffer_format(out,
+	              replica->verdict == FOLDER_OTHER_DIRECTORY ? ", %s"
+	              : replica->verdict == FOLDER_TOPIC_DELETED
+	                      ? "; it was created again with the id %s"
+	                      : "; a topic of this name has the id %s",
+	              id);
+}
+
+void replica_put_name(struct kmeta_buffer *out, const struct replica *replica)
+{
+	if (replica->folder) {
+		buffer_text(out, replica->folder->name);
+		return;
+	}
+	buffer_add(out, replica->topic.data, replica->topic.size);
+	buffer_format(out, "-%d", replica->partition);
+}
+
+enum kmeta_stray replica_stray(const struct replica *replica)
+{
+	const enum kmeta_stray stray = verdict_rows[replica->verdict].stray;
+
+	return stray == KMETA_STRAY_NO_TOPIC && replica->has_other_id ? KMETA_STRAY_OTHER_ID
+	                                                              : stray;
+}
+
+const char *replica_verdict_word(const struct replica *replica)
+{
+	static const char *const words[KMETA_STRAYS] = {
+		[KMETA_STRAY_NONE] = "sound",
+		[KMETA_STRAY_NO_TOPIC] = "no-topic",
+		[KMETA_STRAY_OTHER_ID] = "other-topic-id",
+		[KMETA_STRAY_NO_PARTITION] = "no-partition",
+		[KMETA_STRAY_NO_REPLICA] = "no-replica",
+		[KMETA_STRAY_OTHER_DIRECTORY] = "other-directory",
+		[KMETA_STRAY_DELETED] = "being-deleted",
+		[KMETA_STRAY_FUTURE] = "being-moved",
+		[KMETA_STRAY_MARKED] = "put-aside",
+		[KMETA_STRAY_MISSING] = "missing",
+		[KMETA_STRAY_UNKNOWN] = "unreadable",
+	};
+	const char *word = verdict_rows[replica->verdict].word;
+
+	return word ? word : words[replica_stray(replica)];
+}

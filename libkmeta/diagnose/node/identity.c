@@ -1,0 +1,96 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* identity.c: reads the ids of cluster, node and directory. */
+#include "diagnose/node/identity.h"
+
+#include <limits.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <sys/stat.h>
+#include <unistd.h>
+
+#include "core/base/buffer.h"
+#include "core/base/file_names.h"
+#include "diagnose/node/side_text.h"
+
+/* ---- paths ---- */
+
+bool identity_has(const char *directory, const char *name)
+{
+	char path[PATH_MAX];
+
+	return snprintf(path, sizeof(path), "%s/%s", directory, name) < PATH_MAX &&
+	       access(path, F_OK) == 0;
+}
+
+static struct kmeta_bytes last_name(const char *path)
+{
+	size_t end = strlen(path), begin;
+
+	while (end && path[end - 1] == '/')
+		end--;
+	for (begin = end; begin && path[begin - 1] != '/';)
+		begin--;
+	return (struct kmeta_bytes){ (const uint8_t *)path + begin, end - begin };
+}
+
+bool identity_is_metadata(const char *path)
+{
+	return bytes_are(last_name(path), METADATA_DIRECTORY) ||
+	       bytes_are(last_name(path), OLD_METADATA_DIRECTORY);
+}
+
+char *identity_metadata(const char *directory)
+{
+	return identity_is_metadata(directory) ? strdup(directory)
+	                                       : logdir_join(directory, METADATA_DIRECTORY);
+}
+
+/* Cuts the name off where it can, since ".." leads elsewhere after a link. */
+char *identity_parent(const char *directory)
+{
+	const size_t before = (size_t)((const char *)last_name(directory).data - directory);
+
+	if (!identity_is_metadata(directory))
+		return logdir_join(directory, "..");
+	return before ? strndup(directory, before > 1 ? before - 1 : 1) : strdup(".");
+}
+
+char *identity_beside(const char *directory, const char *name)
+{
+	char *parent = identity_parent(directory);
+	char *path = parent ? logdir_join(parent, name) : NULL;
+
+	free(parent);
+	return path;
+}
+
+/* ---- meta.properties ---- */
+
+bool identity_read(struct identity *identity, const char *directory)
+{
+	struct side_text text = { 0 };
+	struct kmeta_finding why; /* the check of the file reports it */
+	enum kmeta_status status;
+
+	*identity = (struct identity){ .says = { .node = -1 } };
+	identity->path = identity_beside(directory, "meta.properties");
+	if (!identity->path)
+		return false;
+	status = side_text_read(&text, identity->path, &why);
+	if (status == KMETA_OK) {
+		properties_take(&identity->says, &text);
+	} else {
+		free(identity->path);
+		identity->path = NULL;
+		identity->is_missing = status == KMETA_END;
+	}
+	side_text_release(&text);
+	return status != KMETA_FAILED || why.code != KMETA_OUT_OF_MEMORY;
+}
+
+void identity_release(struct identity *identity)
+{
+	free(identity->path);
+	*identity = (struct identity){ 0 };
+}

@@ -1,0 +1,638 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* unpack.c: unpacks those files of an archive that kmeta reads. */
+#ifdef KMETA_WITH_ARCHIVE
+#include "diagnose/node/unpack.h"
+
+#include <dirent.h>
+#include <errno.h>
+#include <fcntl.h>
+#include <fnmatch.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <sys/stat.h>
+#include <unistd.h>
+
+#include "core/base/buffer.h"
+#include "core/base/file_names.h"
+#include "core/base/finding.h"
+#include "core/base/port.h"
+#include "core/base/table.h"
+#include "core/log/foreign.h"
+#include "core/log/logdir.h"
+#include "core/log/members.h"
+#include "core/log/spool.h"
+#include "core/record/codec.h"
+#include "diagnose/node/collected.h"
+#include "diagnose/node/offsets.h"
+
+enum { NAME_SIZE = 1024, NAME_DEPTH = 32, OTHER_NAMES_SIZE = 128 << 20 };
+
+/* A name inside the directory. It begins with ".", and has no other ".", no ".." and no empty part. */
+struct inner_name {
+	char path[NAME_SIZE], folder[NAME_SIZE];
+	const char *base; /* in "path" */
+};
+
+/* A folder with the name of a partition. */
+struct scanned_folder {
+	struct folder_scan scan;
+	bool lacks_segment; /* one was passed over */
+	bool is_unknown;    /* one could not be read, so its end may be too early */
+	bool is_link;
+	size_t name_at; /* in "path" */
+	char path[];
+};
+
+struct unpacker {
+	struct unpack *unpack;
+	struct members *members;
+	int directory;
+	struct unpack_limits left;
+	struct member member;
+	struct inner_name name; /* of that member */
+	char made[NAME_SIZE];   /* the last folder, which exists */
+	struct scanned_folder **folders;
+	size_t folders_count, folders_capacity;
+	struct table by_path;
+	struct pool pool;
+	/* What kmeta does not read: names, each with its NUL, and with a slash if it is a directory. */
+	struct kmeta_buffer others;
+	struct kmeta_finding *why;
+};
+
+/* ---- names ---- */
+
+/* False: it has "..", or is too long or too deep. */
+static bool take_inner_name(struct inner_name *name, const char *text)
+{
+	size_t size = 1, folder = 1, depth = 0;
+
+	name->path[0] = '.';
+	for (size_t part; *text; text += part + (text[part] == '/')) {
+		part = strcspn(text, "/");
+		if (!part || (part == 1 && *text == '.'))
+			continue;
+		if ((part == 2 && !memcmp(text, "..", 2)) || ++depth > NAME_DEPTH ||
+		    size + 1 + part >= NAME_SIZE)
+			return false;
+		folder = size;
+		name->path[size] = '/';
+		memcpy(name->path + size + 1, text, part);
+		size += 1 + part;
+	}
+	name->path[size] = '\0';
+	name->base = port_basename(name->path);
+	memcpy(name->folder, name->path, folder);
+	name->folder[folder] = '\0';
+	return true;
+}
+
+static const char *without_dot(const char *path)
+{
+	return path[1] ? path + 2 : path;
+}
+
+/* Kafka would take ._00000000000000000000.log for a stray file. */
+static bool is_of_macos(const struct inner_name *name)
+{
+	return !strncmp(name->base, "._", 2) || !strcmp(name->base, ".DS_Store") ||
+	       strstr(name->path, "/__MACOSX");
+}
+
+static bool is_small_file_of_kafka(const char *name)
+{
+	static const char *const patterns[] = { "meta.properties", "*-checkpoint",
+		                                "quorum-state",    "partition.metadata",
+		                                "fetch.json",      CLEAN_STOP_FILE,
+		                                COLLECTED_FILE };
+
+	for (size_t i = 0; i < sizeof(patterns) / sizeof(patterns[0]); i++)
+		if (!fnmatch(patterns[i], name, 0))
+			return true;
+	return false;
+}
+
+enum member_use { USE_CONTENT, USE_NAME, USE_SCAN };
+
+static bool is_in_partition(const struct inner_name *name)
+{
+	return logdir_is_partition_name(port_basename(name->folder));
+}
+
+static bool is_odd_in_partition(const struct inner_name *name)
+{
+	int64_t offset;
+
+	return is_in_partition(name) && folder_file_of(name->base, &offset) == FOLDER_FILE_ODD;
+}
+
+static enum member_use use_of_name(const struct inner_name *name)
+{
+	int64_t offset;
+
+	if (is_in_partition(name) && logdir_segment_name(name->base, &offset))
+		return USE_SCAN;
+	if (logdir_is_named(name->base) || is_small_file_of_kafka(name->base))
+		return USE_CONTENT;
+	if (!logdir_has_offset(name->base) || is_odd_in_partition(name))
+		return USE_NAME;
+	return is_in_partition(name) ? USE_SCAN : USE_CONTENT;
+}
+
+/* ---- writing ---- */
+
+static enum kmeta_status beyond_limit(struct unpacker *u, int64_t limit, const char *what)
+{
+	return finding_set(
+		u->why, KMETA_CANNOT_READ,
+		"%.200s: the limit for an archive is %lld %s: unpack it, and name the directory",
+		without_dot(u->name.path), (long long)limit, what);
+}
+
+static enum kmeta_status too_many_bytes(struct unpacker *u)
+{
+	return beyond_limit(u, u->unpack->limits.bytes >> 20, "MiB of metadata");
+}
+
+static enum kmeta_status member_too_large(struct unpacker *u)
+{
+	return beyond_limit(u, u->unpack->limits.member_bytes >> 20, "MiB in one file");
+}
+
+static enum kmeta_status cannot_unpack(struct unpacker *u, const char *path)
+{
+	return finding_set(u->why, KMETA_CANNOT_READ, "%.200s: cannot unpack it into TMPDIR: %s",
+	                   without_dot(path), strerror(errno));
+}
+
+static enum kmeta_status count_new_file(struct unpacker *u)
+{
+	return u->left.files-- > 0
+	               ? KMETA_OK
+	               : beyond_limit(u, u->unpack->limits.files, "directories and files of Kafka");
+}
+
+static enum kmeta_status make_folders(struct unpacker *u, const char *path)
+{
+	enum kmeta_status status = KMETA_OK;
+
+	if (!strcmp(u->made, path))
+		return KMETA_OK;
+	for (size_t size = 1; status == KMETA_OK && path[size];) {
+		size += 1 + strcspn(path + size + 1, "/");
+		snprintf(u->made, sizeof(u->made), "%.*s", (int)size, path);
+		if (mkdirat(u->directory, u->made, S_IRWXU) == 0)
+			status = count_new_file(u);
+		else if (errno != EEXIST)
+			status = cannot_unpack(u, path);
+	}
+	return status;
+}
+
+static int create_unpacked(const struct unpacker *u, const char *path)
+{
+	return openat(u->directory, path, O_WRONLY | O_CREAT | O_EXCL | O_CLOEXEC,
+	              S_IRUSR | S_IWUSR);
+}
+
+/* Index files are mostly zeros, which need no space. */
+static bool write_unless_zeros(int fd, struct kmeta_bytes piece, int64_t at)
+{
+	const bool is_zeros = !piece.data[0] && !memcmp(piece.data, piece.data + 1, piece.size - 1);
+
+	return is_zeros || spool_write(fd, piece.data, piece.size, at);
+}
+
+static enum kmeta_status fill_unpacked(struct unpacker *u, int fd, struct kmeta_bytes piece,
+                                       struct segment_scan *scan)
+{
+	const struct timespec times[] = { { .tv_nsec = UTIME_OMIT },
+		                          { .tv_sec = u->member.modified } };
+	enum kmeta_status status = piece.size ? KMETA_OK : KMETA_END;
+	int64_t size = 0;
+
+	for (; status == KMETA_OK; status = members_read(u->members, &piece, u->why)) {
+		u->left.bytes -= (int64_t)piece.size;
+		if (u->left.bytes < 0)
+			return too_many_bytes(u);
+		if (!write_unless_zeros(fd, piece, size))
+			return cannot_unpack(u, u->name.path);
+		if (scan)
+			segment_scan_take(scan, piece);
+		size += (int64_t)piece.size;
+	}
+	if (status != KMETA_END)
+		return status;
+	return ftruncate(fd, size) < 0 || futimens(fd, times) < 0 ? cannot_unpack(u, u->name.path)
+	                                                          : KMETA_OK;
+}
+
+/* As with tar, a later member replaces an earlier one. "first" is read already; "scan" may be NULL. */
+static enum kmeta_status keep_content(struct unpacker *u, struct kmeta_bytes first,
+                                      struct segment_scan *scan)
+{
+	enum kmeta_status status =
+		u->member.size > u->left.bytes ? too_many_bytes(u) : count_new_file(u);
+	int fd;
+
+	if (status != KMETA_OK)
+		return status;
+	unlinkat(u->directory, u->name.path, 0);
+	fd = create_unpacked(u, u->name.path);
+	if (fd < 0)
+		return cannot_unpack(u, u->name.path);
+	status = fill_unpacked(u, fd, first, scan);
+	return close(fd) < 0 && status == KMETA_OK ? cannot_unpack(u, u->name.path) : status;
+}
+
+static enum kmeta_status keep_other_name(struct unpacker *u)
+{
+	if (u->member.size > 0 && members_are_packed(u->members))
+		u->left.other_bytes -= u->member.size;
+	if (u->left.other_bytes < 0)
+		return beyond_limit(u, u->unpack->limits.other_bytes >> 20,
+		                    "MiB of other files, if it is compressed");
+	buffer_format(&u->others, "%s%s%c", u->name.path,
+	              u->member.kind == MEMBER_DIRECTORY ? "/" : "", '\0');
+	if (u->others.size > OTHER_NAMES_SIZE)
+		return beyond_limit(u, OTHER_NAMES_SIZE >> 20, "MiB of other names");
+	return u->others.failed ? finding_memory(u->why) : KMETA_OK;
+}
+
+/* ---- links ---- */
+
+static enum kmeta_status refuse_link(struct unpacker *u)
+{
+	return finding_set(
+		u->why, KMETA_CANNOT_READ,
+		"%.200s is a link or a special file: pack what it stands for, as by tar -h --hard-dereference",
+		without_dot(u->name.path));
+}
+
+static enum kmeta_status keep_hard_link(struct unpacker *u, const struct inner_name *target)
+{
+	struct stat st;
+
+	if (fstatat(u->directory, target->path, &st, 0) < 0 || !S_ISREG(st.st_mode))
+		return refuse_link(u);
+	u->left.bytes -= st.st_size;
+	if (u->left.bytes < 0)
+		return too_many_bytes(u);
+	unlinkat(u->directory, u->name.path, 0);
+	if (linkat(u->directory, target->path, u->directory, u->name.path, 0) < 0)
+		return cannot_unpack(u, u->name.path);
+	return count_new_file(u);
+}
+
+/* ---- partitions ---- */
+
+static bool is_folder_at(const void *value, const void *path)
+{
+	return !strcmp(((const struct scanned_folder *)value)->path, path);
+}
+
+/* NULL: out of memory. */
+static struct scanned_folder *find_scanned_folder(struct unpacker *u, const char *path)
+{
+	const size_t size = strlen(path) + 1;
+	const uint64_t hash = table_hash((uintptr_t)u, path, size);
+	struct scanned_folder *folder = table_find(&u->by_path, hash, is_folder_at, path), **all;
+
+	if (folder)
+		return folder;
+	all = array_room(u->folders, &u->folders_capacity, u->folders_count + 1,
+	                 sizeof(struct scanned_folder *));
+	u->folders = all ? all : u->folders;
+	folder = all ? pool_get(&u->pool, sizeof(*folder) + size) : NULL;
+	if (!folder || !table_add(&u->by_path, hash, folder))
+		return NULL;
+	*folder = (struct scanned_folder){ .name_at = (size_t)(port_basename(path) - path) };
+	memcpy(folder->path, path, size);
+	return u->folders[u->folders_count++] = folder;
+}
+
+static enum kmeta_status pass_messages(struct unpacker *u, struct kmeta_bytes piece,
+                                       struct segment_scan *scan)
+{
+	enum kmeta_status status = KMETA_OK;
+
+	for (int64_t size = 0; status == KMETA_OK;
+	     status = members_read(u->members, &piece, u->why)) {
+		size += (int64_t)piece.size;
+		if (size > u->unpack->limits.member_bytes)
+			return member_too_large(u);
+		segment_scan_take(scan, piece);
+	}
+	return status == KMETA_END ? KMETA_OK : status;
+}
+
+/* Whether node-1 is a partition shows only at the end, so a segment that may be metadata stays until then. */
+static enum kmeta_status scan_member(struct unpacker *u, struct scanned_folder *folder,
+                                     struct segment *segment)
+{
+	struct segment_scan scan;
+	struct kmeta_bytes first;
+	enum kmeta_status status;
+
+	if (members_read(u->members, &first, u->why) == KMETA_FAILED)
+		return KMETA_FAILED;
+	/* A zip in a pipe may tell the size only afterwards. */
+	segment->size = u->member.size ? u->member.size : INT64_MAX;
+	segment_scan_begin(&scan, segment, 0, true);
+	if (!first.size || foreign_begins_with_metadata(first)) {
+		status = keep_content(u, first, &scan);
+	} else {
+		folder->lacks_segment = true;
+		status = pass_messages(u, first, &scan);
+	}
+	segment->size = segment_scan_skip(&scan);
+	segment_scan_end(&scan);
+	return status;
+}
+
+static enum kmeta_status take_partition_file(struct unpacker *u)
+{
+	struct scanned_folder *folder = find_scanned_folder(u, u->name.folder);
+	int64_t offset = 0;
+	const enum folder_file kind = folder_file_of(u->name.base, &offset);
+	struct segment *segment;
+	struct kmeta_bytes content;
+
+	if (!folder)
+		return finding_memory(u->why);
+	if (kind == FOLDER_FILE_SEGMENT && u->member.kind != MEMBER_FILE) {
+		folder->is_unknown = folder->lacks_segment = true;
+		return KMETA_OK;
+	}
+	folder->lacks_segment |=
+		kind == FOLDER_FILE_OTHER && logdir_segment_name(u->name.base, &offset);
+	segment = folder_scan_add(&folder->scan, kind, offset, 0);
+	if (folder->scan.failed)
+		return finding_memory(u->why);
+	if (segment)
+		return scan_member(u, folder, segment);
+	if (kind != FOLDER_FILE_PRODUCERS || u->member.kind != MEMBER_FILE)
+		return KMETA_OK;
+	if (members_read(u->members, &content, u->why) == KMETA_FAILED)
+		return KMETA_FAILED;
+	folder_scan_take_producers(&folder->scan, offset, content);
+	return KMETA_OK;
+}
+
+/* Kafka follows a link in place of a folder, so its records are not gone. */
+static enum kmeta_status take_partition_link(struct unpacker *u)
+{
+	struct scanned_folder *folder = find_scanned_folder(u, u->name.path);
+
+	if (folder)
+		folder->is_link = true;
+	return folder ? KMETA_OK : finding_memory(u->why);
+}
+
+static void remove_kept_segments(const char *path)
+{
+	DIR *directory = opendir(path);
+	int64_t offset;
+
+	if (!directory)
+		return;
+	for (const struct dirent *entry; (entry = readdir(directory));)
+		if (logdir_segment_name(entry->d_name, &offset))
+			unlinkat(dirfd(directory), entry->d_name, 0);
+	closedir(directory);
+}
+
+/* The folders of one directory. */
+struct settling {
+	struct inner_name name; /* of the first one */
+	bool is_log_directory;
+	struct recovery_points recovery_points;
+	struct kmeta_buffer collected;
+};
+
+static void add_scanned_ends(struct settling *s, struct scanned_folder *folder)
+{
+	const char *name = folder->path + folder->name_at;
+	const int64_t recovery_point = recovery_point_of(&s->recovery_points, name);
+	struct folder_ends ends = { .is_checked = true };
+
+	folder_scan_close(&folder->scan, recovery_point);
+	ends.tail = folder_scan_tail(&folder->scan, true);
+	ends.loaded = folder_scan_load(&folder->scan, recovery_point, ends.tail);
+	collected_add(&s->collected, name, &ends, folder->is_link ? ELOOP : 0);
+}
+
+static enum kmeta_status settle_folder(struct unpacker *u, struct settling *s,
+                                       struct scanned_folder *folder)
+{
+	char *path = logdir_join(u->unpack->directory, folder->path);
+	enum kmeta_status status = KMETA_OK;
+
+	if (!path)
+		return finding_memory(u->why);
+	if (s->is_log_directory || (folder->scan.count && logdir_is_of_topic(path))) {
+		status = make_folders(u, folder->path);
+		remove_kept_segments(path);
+		if (!folder->is_unknown)
+			add_scanned_ends(s, folder);
+	} else if (folder->lacks_segment) {
+		status = finding_set(
+			u->why, KMETA_CANNOT_READ,
+			"%.200s is named like a partition, but is in no log directory: unpack it, and name the directory",
+			without_dot(folder->path));
+	}
+	free(path);
+	return status;
+}
+
+/* The file of kmeta-collect stays: its archive has no segments to tell the ends. */
+static enum kmeta_status write_scanned_ends(struct unpacker *u, struct settling *s)
+{
+	char path[NAME_SIZE + sizeof(COLLECTED_FILE)];
+	enum kmeta_status status = KMETA_OK;
+	int fd;
+
+	collected_end(&s->collected, true);
+	if (s->collected.failed)
+		return finding_memory(u->why);
+	snprintf(path, sizeof(path), "%s/" COLLECTED_FILE, s->name.folder);
+	fd = create_unpacked(u, path);
+	if (fd < 0 ? errno != EEXIST : !spool_write(fd, s->collected.at, s->collected.size, 0))
+		status = cannot_unpack(u, path);
+	if (fd >= 0)
+		close(fd);
+	return status;
+}
+
+static int by_parent(const void *a, const void *b)
+{
+	const struct scanned_folder *x = *(struct scanned_folder *const *)a,
+				    *y = *(struct scanned_folder *const *)b;
+
+	return kmeta_bytes_compare((struct kmeta_bytes){ (const uint8_t *)x->path, x->name_at },
+	                           (struct kmeta_bytes){ (const uint8_t *)y->path, y->name_at });
+}
+
+/* Settles the folders from "*next" on that are in one directory. */
+static enum kmeta_status settle_directory(struct unpacker *u, size_t *next)
+{
+	struct scanned_folder *const *first = &u->folders[*next];
+	struct settling s = { 0 };
+	enum kmeta_status status = KMETA_OK;
+	char *path;
+
+	take_inner_name(&s.name, (*first)->path);
+	s.is_log_directory = logdir_is_log_directory(u->directory, s.name.folder);
+	path = logdir_join(u->unpack->directory, s.name.folder);
+	if (!path || !recovery_points_read(&s.recovery_points, path))
+		status = finding_memory(u->why);
+	for (; status == KMETA_OK && *next < u->folders_count &&
+	       !by_parent(first, &u->folders[*next]);
+	     ++*next)
+		status = settle_folder(u, &s, u->folders[*next]);
+	if (status == KMETA_OK && (s.collected.size || s.collected.failed))
+		status = write_scanned_ends(u, &s);
+	offsets_release(&s.recovery_points.offsets);
+	kmeta_buffer_release(&s.collected);
+	free(path);
+	return status;
+}
+
+static enum kmeta_status settle_partitions(struct unpacker *u)
+{
+	enum kmeta_status status = KMETA_OK;
+
+	if (u->folders_count)
+		qsort(u->folders, u->folders_count, sizeof(struct scanned_folder *), by_parent);
+	for (size_t next = 0; status == KMETA_OK && next < u->folders_count;)
+		status = settle_directory(u, &next);
+	return status;
+}
+
+/* ---- all members ---- */
+
+/* Makes the first part of a name that does not exist, if that is in a directory of Kafka. */
+static enum kmeta_status make_other_name(struct unpacker *u, char *path)
+{
+	char *slash = strchr(path + 1, '/');
+	int fd;
+
+	while (slash && (slash = strchr(slash + 1, '/'))) {
+		*slash = '\0';
+		if (faccessat(u->directory, path, F_OK, 0) < 0)
+			break;
+		*slash = '/';
+	}
+	take_inner_name(&u->name, path);
+	if (!logdir_is_metadata_name(port_basename(u->name.folder)) &&
+	    (slash || !is_odd_in_partition(&u->name)) &&
+	    !logdir_is_log_directory(u->directory, u->name.folder))
+		return KMETA_OK;
+	if (slash)
+		return make_folders(u, u->name.path);
+	fd = create_unpacked(u, u->name.path);
+	if (fd < 0)
+		return errno == EEXIST || errno == ENOTDIR ? KMETA_OK
+		                                           : cannot_unpack(u, u->name.path);
+	close(fd);
+	return count_new_file(u);
+}
+
+/* A stray file or folder can stop Kafka by its name. Only now it is known where the log directories are. */
+static enum kmeta_status make_other_names(struct unpacker *u)
+{
+	enum kmeta_status status = KMETA_OK;
+
+	for (size_t at = 0, size; status == KMETA_OK && at < u->others.size; at += size) {
+		size = strlen(u->others.at + at) + 1;
+		status = make_other_name(u, u->others.at + at);
+	}
+	return status;
+}
+
+static enum kmeta_status take_file_member(struct unpacker *u)
+{
+	const enum member_use use = use_of_name(&u->name);
+	struct inner_name target;
+	struct kmeta_bytes first;
+	const bool has_target = u->member.target && take_inner_name(&target, u->member.target);
+
+	/* GNU tar writes a link to itself for a file that is named twice. */
+	if (has_target && !strcmp(target.path, u->name.path))
+		return KMETA_OK;
+	if (u->member.kind == MEMBER_SPECIAL && logdir_is_partition_name(u->name.base))
+		return take_partition_link(u);
+	if (use == USE_NAME &&
+	    (u->member.kind == MEMBER_FILE || !logdir_is_metadata_name(u->name.base)))
+		return keep_other_name(u);
+	if (make_folders(u, u->name.folder) != KMETA_OK)
+		return KMETA_FAILED;
+	if (use == USE_SCAN)
+		return take_partition_file(u);
+	if (is_in_partition(&u->name) && !find_scanned_folder(u, u->name.folder))
+		return finding_memory(u->why);
+	if (u->member.kind != MEMBER_FILE)
+		return has_target ? keep_hard_link(u, &target) : refuse_link(u);
+	if (members_read(u->members, &first, u->why) == KMETA_FAILED)
+		return KMETA_FAILED;
+	return keep_content(u, first, NULL);
+}
+
+static enum kmeta_status take_archive_member(struct unpacker *u)
+{
+	const bool is_inside = take_inner_name(&u->name, u->member.name);
+
+	if (!is_inside)
+		take_inner_name(&u->name, "");
+	if (u->left.members-- <= 0)
+		return beyond_limit(u, u->unpack->limits.members, "members");
+	if (u->member.size > u->unpack->limits.member_bytes)
+		return member_too_large(u);
+	u->unpack->has_files |= u->member.kind != MEMBER_DIRECTORY;
+	if (!is_inside && u->unpack->left_out.code == KMETA_SOUND)
+		finding_set(&u->unpack->left_out, KMETA_CANNOT_READ,
+		            "names that have .. or are too long are left out, such as %.200s",
+		            u->member.name);
+	if (!is_inside || is_of_macos(&u->name))
+		return KMETA_OK;
+	if (u->member.kind != MEMBER_DIRECTORY)
+		return take_file_member(u);
+	return logdir_is_metadata_name(u->name.base) ? make_folders(u, u->name.path)
+	                                             : keep_other_name(u);
+}
+
+static enum kmeta_status take_archive_members(struct unpacker *u)
+{
+	enum kmeta_status status;
+
+	while ((status = members_next(u->members, &u->member, u->why)) == KMETA_OK)
+		if (take_archive_member(u) != KMETA_OK)
+			return KMETA_FAILED;
+	if (status == KMETA_END)
+		status = settle_partitions(u);
+	return status == KMETA_OK ? make_other_names(u) : status;
+}
+
+enum kmeta_status unpack_archive(struct unpack *unpack, struct kmeta_finding *why)
+{
+	struct unpacker u = { .unpack = unpack, .left = unpack->limits, .why = why };
+	enum kmeta_status status =
+		members_open(&u.members, unpack->archive, unpack->progress, unpack->context, why);
+
+	unpack->left_out.code = KMETA_SOUND;
+	u.directory = open(unpack->directory, O_RDONLY | O_DIRECTORY | O_CLOEXEC);
+	if (status == KMETA_OK)
+		status = u.directory < 0 ? cannot_unpack(&u, ".") : take_archive_members(&u);
+	if (u.directory >= 0)
+		close(u.directory);
+	members_close(u.members);
+	for (size_t n = 0; n < u.folders_count; n++)
+		folder_scan_release(&u.folders[n]->scan);
+	free(u.folders);
+	table_release(&u.by_path);
+	pool_release(&u.pool);
+	kmeta_buffer_release(&u.others);
+	return status;
+}
+
+#endif

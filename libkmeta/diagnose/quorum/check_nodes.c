@@ -1,0 +1,456 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* check_nodes.c: compares the directories of several nodes with each other. */
+#include "diagnose/quorum/check_nodes.h"
+
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include "cluster/changes/logs.h"
+#include "cluster/state/image.h"
+#include "core/base/buffer.h"
+#include "core/base/finding.h"
+#include "core/base/port.h"
+#include "core/base/quote.h"
+#include "core/base/search.h"
+#include "diagnose/check/check_quorum.h"
+#include "diagnose/check/compare_checkpoint.h"
+#include "diagnose/node/small_files.h"
+#include "diagnose/quorum/history.h"
+#include "kmeta/state.h"
+
+enum { NAMED = 10 }; /* list so many entities, and count the others */
+
+/* The first batches that differ, for each reported difference. */
+struct differences {
+	struct kmeta_batch (*at)[2];
+	size_t count;
+};
+
+struct comparing {
+	struct node *nodes;
+	size_t count;
+	const char *dialect;
+	const struct nodes_watcher *watcher;
+	struct differences known;
+	bool is_counting; /* the opponents of each node; nothing is reported yet */
+	bool failed;
+	struct kmeta_finding *why; /* of the first failure */
+};
+
+#define TELL(c, address, code, ...)                                                  \
+	do {                                                                         \
+		struct findings told = { .limit = 1 };                               \
+                                                                                     \
+		findings_add(&told, KMETA_##code, __VA_ARGS__);                      \
+		if ((c)->watcher->tell)                                              \
+			(c)->watcher->tell((c)->watcher->context, (address), &told); \
+		findings_release(&told);                                             \
+	} while (0)
+
+static void fail_nodes(struct comparing *c, const char *address, const struct kmeta_finding *why)
+{
+	if (!c->failed) {
+		*c->why = *why;
+		finding_detach(c->why, address);
+		c->why->file = address;
+	}
+	c->failed = true;
+}
+
+static void tell_not_compared(struct comparing *c, const char *address, const char *other,
+                              const char *cause)
+{
+	TELL(c, address, NOT_CHECKED, address, -1, -1, "not compared with %s: %s", other, cause);
+}
+
+/* ---- ids ---- */
+
+/* Reports nodes with the same ids. Copies of one directory have all ids in common. */
+static void compare_identities(struct comparing *c, const struct node *a, const struct node *b)
+{
+	const struct kmeta_info *x = &a->disk->info, *y = &b->disk->info;
+	char *own, *other;
+
+	if (x->node_id < 0 || x->node_id != y->node_id || !x->log_directory || !y->log_directory ||
+	    !strcmp(x->log_directory, y->log_directory))
+		return;
+	own = logdir_join(y->log_directory, PROPERTIES_FILE);
+	other = logdir_join(x->log_directory, PROPERTIES_FILE);
+	if (other && x->directory_id[0] && !strcmp(x->directory_id, y->directory_id))
+		TELL(c, b->address, SAME_DIRECTORY, own, -1, -1,
+		     "node.id and directory.id are those of %s: one is a copy of the other", other);
+	else if (other)
+		TELL(c, b->address, SAME_NODE, own, -1, -1,
+		     "node.id is %d, as in %s: two nodes of one cluster cannot have the same",
+		     y->node_id, other);
+	free(own);
+	free(other);
+}
+
+static void tell_stranger(struct comparing *c, const struct histories *h, struct disk_list disks,
+                          size_t n)
+{
+	const struct disk *own = disks.at[n], *common = disks.at[h->at[0].newest];
+	char *file = own->info.log_directory ? logdir_join(own->info.log_directory, PROPERTIES_FILE)
+	                                     : NULL;
+	struct kmeta_finding why;
+
+	history_refuse(h, disks, n, &why);
+	if (file && !own->is_backup && history_has_other_id(own, common))
+		TELL(c, c->nodes[n].address, OTHER_CLUSTER, file, -1, -1,
+		     "cluster.id is %s, but the other nodes have %s", own->node.cluster_id,
+		     common->node.cluster_id);
+	else
+		TELL(c, c->nodes[n].address, OTHER_CLUSTER, why.file, -1, -1, "%s", why.message);
+	free(file);
+}
+
+/* The caller frees the array of "disks", and releases the histories. */
+static void group_nodes(struct comparing *c, struct histories *histories, struct disk_list *disks)
+{
+	struct kmeta_finding why;
+
+	*disks = (struct disk_list){ array_new(c->count, sizeof(struct disk *)), c->count };
+	for (size_t i = 0; disks->at && i < c->count; i++)
+		disks->at[i] = c->nodes[i].disk;
+	if (!disks->at || histories_find(histories, *disks, &why) != KMETA_OK) {
+		finding_memory(&why);
+		fail_nodes(c, c->nodes->address, &why);
+		histories->count = 0;
+	}
+}
+
+static void compare_histories(struct comparing *c)
+{
+	struct histories histories = { 0 };
+	struct disk_list disks;
+
+	group_nodes(c, &histories, &disks);
+	for (size_t i = 0; histories.count > 1 && i < c->count; i++)
+		if (histories.of[i])
+			tell_stranger(c, &histories, disks, i);
+	histories_release(&histories);
+	free(disks.at);
+}
+
+/* ---- logs ---- */
+
+/* True if the same batches were reported for other nodes. */
+static bool is_known(const struct differences *known, const struct kmeta_logs *logs)
+{
+	for (size_t i = 0; i < known->count; i++) {
+		const struct kmeta_batch *pair = known->at[i];
+
+		if ((logs_same_batch(&pair[0], &logs->first) &&
+		     logs_same_batch(&pair[1], &logs->second)) ||
+		    (logs_same_batch(&pair[0], &logs->second) &&
+		     logs_same_batch(&pair[1], &logs->first)))
+			return true;
+	}
+	return false;
+}
+
+static void tell_difference(struct comparing *c, const char *second, const struct kmeta_logs *logs)
+{
+	char common[80] = "nothing in common";
+
+	if (logs->last_common >= 0)
+		snprintf(common, sizeof(common), "in common up to offset %lld, epoch %d",
+		         (long long)logs->last_common, logs->last_epoch);
+	TELL(c, second, NODES_DIFFER, logs->second_file, logs->second.position,
+	     logs->second.base_offset, "differs from %s byte %lld; %s", logs->first_file,
+	     (long long)logs->first.position, common);
+}
+
+/*
+ * Compares the logs of two nodes. Reports each difference only once, even if several nodes have it.
+ */
+static void compare_logs(struct comparing *c, struct node *a, struct node *b)
+{
+	const struct kmeta_point points[2] = { a->until, b->until };
+	struct kmeta_logs logs;
+	struct kmeta_finding why;
+
+	if (kmeta_compare_logs(a->address, b->address, points, NULL, NULL, &logs, &why) !=
+	    KMETA_OK) {
+		tell_not_compared(c, b->address, a->address, why.message);
+		fail_nodes(c, b->address, &why);
+		return;
+	}
+	a->end = logs.first_end;
+	b->end = logs.second_end;
+	a->is_apart |= logs.differ;
+	b->is_apart |= logs.differ;
+	a->opponents += logs.differ && c->is_counting;
+	b->opponents += logs.differ && c->is_counting;
+	if (logs.differ && c->watcher->differ)
+		c->watcher->differ(c->watcher->context, a, b, &logs);
+	if (logs.differ && !is_known(&c->known, &logs)) {
+		c->known.at[c->known.count][0] = logs.first;
+		c->known.at[c->known.count++][1] = logs.second;
+		tell_difference(c, b->address, &logs);
+	} else if (!logs.differ && logs.last_common < 0) {
+		tell_not_compared(c, b->address, a->address, "they have no offset in common");
+	}
+}
+
+/* ---- states ---- */
+
+static bool has_state(const struct node *node)
+{
+	const struct text_facts *text = &node->disk->text;
+
+	return !text->excerpt_line && !text->hidden_line && !text->changed_line &&
+	       !node->obstacle && !node->is_apart && node->end > 0;
+}
+
+/* Returns the end offset of the shortest log. */
+static int64_t common_end(const struct comparing *c)
+{
+	int64_t end = INT64_MAX;
+
+	for (size_t i = 0; i < c->count; i++)
+		if (has_state(&c->nodes[i]) && c->nodes[i].end < end)
+			end = c->nodes[i].end;
+	return end;
+}
+
+/* A comparison of the states of two nodes. */
+struct states {
+	struct comparing *c;
+	struct node *first, *second;
+	const struct kmeta_image *image; /* of the first */
+	bool has_observer;               /* one of the nodes does not take itself for a voter */
+	bool has_other_voters;
+	int64_t end, differences;
+	struct kmeta_buffer path;
+};
+
+static bool see_state_difference(void *context, const struct kmeta_change *change)
+{
+	struct states *s = context;
+	const struct kmeta_entity *entity = change->before ? change->before : change->after;
+
+	if ((!change->before || !change->after) && setting_may_be_dropped(s->image, entity))
+		return true;
+	if (entity->kind == KMETA_VOTER && s->has_observer) {
+		s->has_other_voters = true;
+		return true;
+	}
+	if (s->differences++ >= NAMED)
+		return true;
+	s->path.size = 0;
+	kmeta_entity_path(&s->path, entity, 0);
+	TELL(s->c, s->second->address, STATES_DIFFER, s->second->address, -1, s->end,
+	     "%.*s%s: %s %s", (int)(s->path.size < 160 ? s->path.size : 160), s->path.at,
+	     s->path.size < 160 ? "" : "...",
+	     !change->after    ? "missing here, but present at"
+	     : !change->before ? "present here, but missing at"
+	                       : "different from",
+	     s->first->address);
+	return !s->path.failed;
+}
+
+/* Loads the state at an offset like the node itself: with its newest checkpoint. */
+static enum kmeta_status load_node(const struct comparing *c, const struct node *node, int64_t end,
+                                   struct kmeta_image **image, struct kmeta_finding *why)
+{
+	const struct kmeta_point point = { .kind = KMETA_POINT_OFFSET, .value = end };
+	const struct kmeta_load_options options = { .size = sizeof(options),
+		                                    .dialect = c->dialect,
+		                                    .walk_flags = KMETA_WALK_NEWEST };
+
+	return kmeta_image_load(image, node->address, point, &options, why);
+}
+
+static bool is_observer(const struct node *node, const struct kmeta_image *image)
+{
+	return node->disk->info.node_id >= 0 && image->voters.size &&
+	       !has_voter_id(&image->voters, node->disk->info.node_id);
+}
+
+static void compare_states(struct states *s, const struct kmeta_image *first)
+{
+	struct kmeta_image *second = NULL;
+	struct kmeta_finding why;
+	enum kmeta_status status = load_node(s->c, s->second, s->end, &second, &why);
+
+	s->image = first;
+	if (status == KMETA_OK) {
+		s->has_observer = is_observer(s->first, first) || is_observer(s->second, second);
+		status = kmeta_diff(first, second, see_state_difference, s, &why);
+	}
+	s->second->has_first_state = status == KMETA_OK && !s->differences;
+	s->second->has_other_state = status == KMETA_OK && s->differences;
+	if (s->has_other_voters)
+		TELL(s->c, s->second->address, VOTERS_REPLACED, s->second->address, -1, s->end,
+		     "it knows other voters than %s, as after a restore", s->first->address);
+	if (status != KMETA_OK)
+		tell_not_compared(s->c, s->second->address, s->first->address, why.message);
+	else if (s->differences)
+		TELL(s->c, s->second->address, STATES_DIFFER, s->second->address, -1, s->end,
+		     "%lld %s, shown by: kmeta diff %s@%lld %s@%lld", (long long)s->differences,
+		     s->differences == 1 ? "entity differs" : "entities differ",
+		     quote_path(s->first->address).at, (long long)s->end,
+		     quote_path(s->second->address).at, (long long)s->end);
+	if (status == KMETA_OK && s->differences && s->c->watcher->differ)
+		s->c->watcher->differ(s->c->watcher->context, s->first, s->second, NULL);
+	kmeta_image_free(second);
+}
+
+/*
+ * Compares the states of all nodes. They can differ although the logs are the same, because of the
+ * checkpoints.
+ */
+static void compare_all_states(struct comparing *c)
+{
+	const int64_t end = common_end(c);
+	struct node *first = NULL;
+	struct kmeta_image *image = NULL;
+	struct kmeta_finding why;
+
+	for (size_t i = 0; i < c->count; i++) {
+		struct states s = { .c = c, .first = first, .second = &c->nodes[i], .end = end };
+
+		if (!has_state(s.second))
+			continue;
+		if (image) {
+			compare_states(&s, image);
+		} else if (load_node(c, s.second, end, &image, &why) == KMETA_OK) {
+			first = s.second;
+			first->has_first_state = true;
+		} else {
+			tell_not_compared(c, s.second->address, "the others' states", why.message);
+			image = NULL;
+		}
+		kmeta_buffer_release(&s.path);
+	}
+	kmeta_image_free(image);
+}
+
+/* ---- all checks ---- */
+
+static int by_address(const void *a, const void *b)
+{
+	const struct node *x = a, *y = b;
+
+	return order_by((int64_t)x->cluster, (int64_t)y->cluster, strcmp(x->address, y->address));
+}
+
+static bool are_of_one_log(const char *a, const char *b)
+{
+	const ptrdiff_t folder = port_basename(a) - a;
+	int64_t first, second;
+
+	return logdir_segment_name(a, &first) && logdir_segment_name(b, &second) &&
+	       first != second && port_basename(b) - b == folder && !strncmp(a, b, (size_t)folder);
+}
+
+static void compare_all_nodes(struct comparing *c)
+{
+	struct node *nodes = c->nodes;
+
+	c->known.count = 0;
+	for (size_t i = 0; i < c->count; i++) {
+		nodes[i].end = -1;
+		if (nodes[i].obstacle)
+			tell_not_compared(c, nodes[i].address, "the others", nodes[i].obstacle);
+		for (size_t j = 0; j < i; j++)
+			if (!nodes[i].obstacle && !nodes[j].obstacle &&
+			    !are_of_one_log(nodes[i].address, nodes[j].address))
+				compare_logs(c, &nodes[j], &nodes[i]);
+	}
+	compare_all_states(c);
+}
+
+static void note_any_finding(void *has_findings, const char *address,
+                             const struct findings *findings)
+{
+	(void)address, (void)findings;
+	*(bool *)has_findings = true;
+}
+
+/* Findings blame the later of two nodes, so the majority goes first. False: there is nothing to report. */
+static bool put_majority_first(struct comparing c)
+{
+	bool has_findings = false;
+	struct node *nodes = c.nodes;
+
+	c.watcher = &(struct nodes_watcher){ .tell = note_any_finding, .context = &has_findings };
+	c.is_counting = true;
+	compare_all_nodes(&c);
+	for (size_t i = 0; i < c.count; i++) {
+		struct node node = nodes[i];
+		size_t at = i;
+
+		for (size_t j = 0; j < c.count; j++)
+			node.opponents += (node.has_first_state && nodes[j].has_other_state) ||
+			                  (node.has_other_state && nodes[j].has_first_state);
+		for (; at && nodes[at - 1].opponents > node.opponents; at--)
+			nodes[at] = nodes[at - 1];
+		nodes[at] = node;
+	}
+	return has_findings;
+}
+
+enum kmeta_status compare_nodes(struct node *nodes, size_t count, const char *dialect,
+                                const struct nodes_watcher *watcher, struct kmeta_finding *why)
+{
+	struct comparing c = { .nodes = nodes,
+		               .count = count,
+		               .dialect = dialect,
+		               .watcher = watcher,
+		               .known.at = array_new(count * count, sizeof(*c.known.at)),
+		               .why = why };
+
+	if (!c.known.at)
+		return finding_memory(why);
+	if (count == 2 || (count > 2 && put_majority_first(c)))
+		compare_all_nodes(&c);
+	free(c.known.at);
+	return c.failed ? KMETA_FAILED : KMETA_OK;
+}
+
+enum kmeta_status check_nodes(struct node *nodes, size_t count, const char *dialect,
+                              const struct nodes_watcher *watcher, struct kmeta_finding *why)
+{
+	struct comparing c = { .nodes = nodes, .count = count, .watcher = watcher, .why = why };
+
+	if (count < 2)
+		return KMETA_OK;
+	qsort(nodes, count, sizeof(*nodes), by_address);
+	for (size_t i = 0; i < count; i++)
+		for (size_t j = 0; j < i; j++)
+			compare_identities(&c, &nodes[j], &nodes[i]);
+	compare_histories(&c);
+	return c.failed ? KMETA_FAILED : compare_nodes(nodes, count, dialect, watcher, why);
+}
+
+enum kmeta_status check_each_cluster(struct node *nodes, size_t count, const char *dialect,
+                                     const struct nodes_watcher *watcher, struct kmeta_finding *why)
+{
+	struct comparing c = { .nodes = nodes, .count = count, .why = why };
+	struct histories histories = { 0 };
+	struct disk_list disks;
+
+	if (count < 2)
+		return KMETA_OK;
+	group_nodes(&c, &histories, &disks);
+	for (size_t i = 0; histories.count > 1 && i < count; i++) {
+		nodes[i].cluster = histories.of[i];
+		for (size_t j = 0; j < i && *nodes[i].disk->node.cluster_id; j++)
+			if (!strcmp(nodes[i].disk->node.cluster_id, nodes[j].disk->node.cluster_id))
+				nodes[i].cluster = nodes[j].cluster;
+	}
+	histories_release(&histories);
+	free(disks.at);
+	qsort(nodes, count, sizeof(*nodes), by_address);
+	for (size_t first = 0, end = 0; first < count && !c.failed; first = end) {
+		while (end < count && nodes[end].cluster == nodes[first].cluster)
+			end++;
+		c.failed =
+			check_nodes(nodes + first, end - first, dialect, watcher, why) != KMETA_OK;
+	}
+	return c.failed ? KMETA_FAILED : KMETA_OK;
+}

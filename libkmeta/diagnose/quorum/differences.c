@@ -1,0 +1,117 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/*
+ * differences.c: finds logs and states that Raft takes for the same, and that are not. A follower
+ * compares only epochs and offsets with its leader, and then appends whole batches.
+ */
+#include <stdlib.h>
+
+#include "core/base/finding.h"
+#include "diagnose/quorum/check_nodes.h"
+#include "diagnose/quorum/quorum.h"
+
+/* Reads the header of the batch that has this offset. False: the log has no such sound batch. */
+static bool read_batch_at(const struct kmeta_info *info, int64_t offset, struct kmeta_batch *batch)
+{
+	const struct kmeta_range only = { offset, offset };
+	const struct kmeta_source_options options = { .size = sizeof(options), .offsets = &only };
+	struct kmeta_source *source = NULL;
+	struct kmeta_finding ignored; /* the verdict has it */
+	const bool has =
+		info->segments && offset >= info->start_offset &&
+		kmeta_source_open(&source, info->address, &options, &ignored) == KMETA_OK &&
+		kmeta_source_next(source, batch, &ignored) == KMETA_OK;
+
+	kmeta_source_close(source);
+	return has;
+}
+
+static void find_end_in_batch(struct quorum *q, size_t n)
+{
+	const struct kmeta_info *own = q->at[n], *leader = q->at[q->newest];
+	struct standing *s = &q->standings[n];
+	struct kmeta_batch theirs;
+
+	s->ends_in_batch = own->end_offset > 0 &&
+	                   kmeta_info_common(leader, own) == own->end_offset &&
+	                   read_batch_at(leader, own->end_offset - 1, &theirs) &&
+	                   theirs.last_offset >= own->end_offset;
+	if (!s->ends_in_batch)
+		return;
+	s->apart_at = own->end_offset;
+	s->apart_from = (size_t)q->newest;
+}
+
+static size_t number_of_disk(const struct quorum *q, const struct disk *disk)
+{
+	size_t n = 0;
+
+	while (q->disks.at[n] != disk)
+		n++;
+	return n;
+}
+
+/* The node that fewer others differ from is taken to be right, or else the newest voter. */
+static void take_difference(void *context, const struct node *a, const struct node *b,
+                            const struct kmeta_logs *logs)
+{
+	struct quorum *q = context;
+	size_t right = number_of_disk(q, a->disk), wrong = number_of_disk(q, b->disk);
+
+	if ((int)wrong == q->newest && b->opponents <= a->opponents) {
+		wrong = right;
+		right = (size_t)q->newest;
+	}
+	q->standings[wrong].is_outvoted |= b->opponents > a->opponents;
+	q->has_branch |= logs && logs->first.epoch != logs->second.epoch;
+	if (!logs) {
+		q->standings[wrong].has_other_state = true;
+		if (q->standings[wrong].apart_at < 0)
+			q->standings[wrong].apart_from = right;
+	} else if (logs->first.epoch == logs->second.epoch && q->standings[right].apart_at < 0 &&
+	           q->standings[wrong].apart_at < 0) {
+		q->standings[wrong].apart_at = logs->second.base_offset;
+		q->standings[wrong].apart_from = right;
+	}
+}
+
+static void add_compared(const struct quorum *q, size_t n, struct node *nodes, size_t *count)
+{
+	if (q->standings[n].is_node && q->at[n]->segments && !q->at[n]->unread.size)
+		nodes[(*count)++] =
+			(struct node){ .address = q->at[n]->address, .disk = q->disks.at[n] };
+}
+
+enum kmeta_status quorum_find_differences(struct quorum *q, struct kmeta_finding *why)
+{
+	const struct nodes_watcher watcher = { .differ = take_difference, .context = q };
+	struct node *nodes = calloc(q->count, sizeof(*nodes));
+	enum kmeta_status status;
+	size_t count = 0;
+
+	if (!nodes)
+		return finding_memory(why);
+	if (q->newest >= 0)
+		add_compared(q, (size_t)q->newest, nodes, &count);
+	for (size_t n = 0; n < q->count; n++) {
+		if ((int)n == q->newest)
+			continue;
+		add_compared(q, n, nodes, &count);
+		if (q->newest >= 0 && q->standings[n].is_node)
+			find_end_in_batch(q, n);
+	}
+	status = q->are_alike ? KMETA_OK
+	                      : compare_nodes(nodes, count, q->verifying.dialect, &watcher, why);
+	free(nodes);
+	/* The standing of a disk says what cannot be read of it. */
+	return status == KMETA_OK || why->code != KMETA_OUT_OF_MEMORY ? KMETA_OK : KMETA_FAILED;
+}
+
+bool quorum_is_odd_one_out(const struct quorum *q, size_t n)
+{
+	size_t agreeing = 0;
+
+	for (const struct standing *s = q->standings; s < q->standings + q->count; s++)
+		agreeing += s->is_node && s->has_log && !s->has_other_state && s->apart_at < 0;
+	return (q->trouble == TROUBLE_APART || q->trouble == TROUBLE_OTHER_STATE) &&
+	       q->standings[n].is_outvoted && quorum_is_majority(agreeing, q->nodes);
+}

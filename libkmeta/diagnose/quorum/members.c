@@ -1,0 +1,472 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* members.c: reads and verifies the disks, for kmeta-verify and the first screen alike. */
+#include <stdlib.h>
+
+#include "core/base/finding.h"
+#include "core/base/path.h"
+#include "diagnose/check/check_config.h"
+#include "diagnose/check/verify.h"
+#include "diagnose/quorum/check_nodes.h"
+#include "diagnose/quorum/quorum.h"
+
+/* A cure needs each file, and a broker may have so many. */
+enum { FAULTS_KEPT = 1 << 18 };
+
+struct reading_disks {
+	struct quorum *q;
+	const char *const *paths;
+	struct verifier v;
+	struct kmeta_finding failure; /* the first one of the verifier */
+	struct verify_share share;
+	struct node *nodes; /* those that kmeta-verify compares */
+	size_t nodes_count;
+};
+
+/* ---- the standing of one disk ---- */
+
+static void info_take_finding(void *context, const struct kmeta_finding *finding)
+{
+	struct standing *s = context;
+
+	if (finding->file)
+		findings_keep_copy(&s->faults, finding);
+	verdict_take_finding(&s->verdict, finding);
+}
+
+static bool take_contradiction(void *context, const struct kmeta_finding *finding)
+{
+	struct standing *s = context;
+
+	findings_keep_copy(&s->contradictions, finding);
+	verdict_take_finding(&s->verdict, finding);
+	return true;
+}
+
+static void info_take_start(void *standing, const struct kmeta_start *start)
+{
+	verdict_take_start(&((struct standing *)standing)->verdict, start);
+}
+
+static bool pass_progress(void *context, int64_t done, int64_t total)
+{
+	const struct kmeta_verify_options *options = context;
+
+	options->progress(options->context, done, total);
+	return true;
+}
+
+static void report_failure(struct reading_disks *r, const char *path, struct kmeta_finding *why)
+{
+	why->file = why->file ? why->file : path;
+	if (!r->q->take_finding && r->q->report)
+		r->q->report(r->q->verifying.context, why);
+}
+
+static bool is_for_a_server(const struct kmeta_info *info)
+{
+	return info->kind == KMETA_INFO_METADATA ||
+	       (info->kind == KMETA_INFO_FORMATTED && (info->has_properties || info->directory));
+}
+
+static void release_standing(struct standing *s)
+{
+	verdict_release(&s->verdict);
+	findings_release(&s->faults);
+	findings_release(&s->contradictions);
+}
+
+static bool is_beside_log(void *context, const struct kmeta_finding *finding)
+{
+	(void)context;
+	return finding->code != KMETA_NOT_A_LOG;
+}
+
+/* No server starts from such a disk alone, but its files may have faults. */
+static void drop_verdict(struct standing *s, bool keeps_faults)
+{
+	const struct kmeta_verify_options *options = s->verdict.options;
+
+	verdict_release(&s->verdict);
+	s->verdict = (struct verdict){ .options = options };
+	s->totals = (struct kmeta_verify_totals){ 0 };
+	if (keeps_faults)
+		findings_select(&s->faults, is_beside_log, NULL);
+	else
+		findings_release(&s->faults);
+	s->faults.limit = FAULTS_KEPT;
+}
+
+/* Kafka acknowledges a batch only when all of it is on the disk. */
+static bool is_only_torn(const struct disk *disk, const struct standing *s)
+{
+	const struct logdir_files *segments = &disk->files.segments;
+	size_t torn = 0;
+
+	for (const struct kmeta_finding *f = s->faults.at; f && f < s->faults.at + s->faults.count;
+	     f++) {
+		if (f->code == KMETA_TRUNCATED && segments->count &&
+		    !strcmp(f->file, segments->at[segments->count - 1].path))
+			torn++;
+		else if (kmeta_code_severity(f->code) == KMETA_ERROR ||
+		         f->code == KMETA_WAS_LONGER || f->code == KMETA_LOG_BEHIND ||
+		         f->code == KMETA_BAD_INDEX)
+			return false;
+	}
+	return torn == 1 && s->verdict.outlook == OUTLOOK_CUT && disk->info.level > 0 &&
+	       disk->info.damage_offset == disk->info.end_offset;
+}
+
+static void judge_old_snapshots(const struct disk *disk, struct standing *s)
+{
+	const struct logdir_files *all = &disk->files.checkpoints;
+	int64_t errors = 0;
+
+	if (!all->count || !s->totals.judged)
+		return;
+	s->valid_snapshot = all->at[all->count - 1].offset;
+	for (const struct kmeta_finding *f = s->faults.at; f && f < s->faults.at + s->faults.count;
+	     f++) {
+		if (kmeta_code_severity(f->code) != KMETA_ERROR)
+			continue;
+		errors += standing_is_in_old_snapshot(s, f);
+		if (!strcmp(f->file, all->at[all->count - 1].path))
+			s->valid_snapshot = 0;
+	}
+	s->verdict.is_only_in_old_snapshots =
+		errors && errors == s->totals.errors && s->verdict.outlook <= OUTLOOK_NEW;
+}
+
+/* A text is no node's directory, and only its verdict tells corruption from omission. */
+static void forget_what_text_lacks(struct disk *disk)
+{
+	struct kmeta_info *info = &disk->info;
+
+	info->kind = KMETA_INFO_FILE;
+	if (disk->text.gap_line || disk->text.cut_offset || info->damage[0] ||
+	    (disk->text.bare_line && disk->text.excerpt_line)) {
+		info->has_state = false;
+		kmeta_causes_free(disk->causes);
+		disk->causes = NULL;
+	}
+	info->damage[0] = info->state_fault[0] = '\0';
+	info->damage_offset = -1;
+}
+
+/* False: the disk cannot be read. */
+static bool complete_standing(struct reading_disks *r, struct disk *disk, struct standing *s)
+{
+	struct quorum *q = r->q;
+	const struct kmeta_info_options options = { .size = sizeof(options),
+		                                    .dialect = q->verifying.dialect,
+		                                    .progress = q->verifying.progress
+		                                                        ? pass_progress
+		                                                        : NULL,
+		                                    .context = &q->verifying };
+	struct kmeta_finding why;
+	enum kmeta_status status = disk_read(disk, DISK_LOG, &options, NULL, &why);
+
+	if (disk->text.files)
+		forget_what_text_lacks(disk);
+	else if (status == KMETA_OK && !is_for_a_server(&disk->info))
+		drop_verdict(s, disk->info.kind == KMETA_INFO_PARTITIONS || disk->folders.count);
+	else if (status == KMETA_OK && r->v.failed && !disk->info.unread.size)
+		report_failure(r, disk->info.address, &r->failure);
+	if (status == KMETA_OK && s->totals.judged)
+		status = check_config(&(struct config_judge){ q->configs, &s->verdict, &s->totals,
+		                                              take_contradiction, s },
+		                      disk, &why);
+	if (status != KMETA_OK)
+		report_failure(r, disk->info.address, &why);
+	if (status != KMETA_OK && why.code == KMETA_OUT_OF_MEMORY)
+		verifier_fail(&r->v, r->paths[s->number], &why);
+	judge_old_snapshots(disk, s);
+	s->is_faulty =
+		verdict_is_damaged(&s->verdict, &s->totals) || s->verdict.outlook >= OUTLOOK_PARTLY;
+	return status == KMETA_OK;
+}
+
+/* ---- each disk ---- */
+
+static void open_members(struct reading_disks *r, size_t count)
+{
+	struct quorum *q = r->q;
+	struct kmeta_finding why;
+
+	for (size_t n = 0; n < count; n++) {
+		struct standing *s = &q->standings[q->disks.count];
+
+		r->v.has_points |=
+			q->verifying.points && q->verifying.points[n].kind != KMETA_POINT_END;
+		if (disk_open(&q->disks.at[q->disks.count], r->paths[n], &why) != KMETA_OK) {
+			why.file = q->take_finding ? r->paths[n] : why.file;
+			verifier_report_one(&r->v, r->paths[n], &why);
+			report_failure(r, r->paths[n], &why);
+			continue;
+		}
+		*s = (struct standing){ .number = n,
+			                .verdict.options = &q->verifying,
+			                .faults.limit = FAULTS_KEPT,
+			                .contradictions.limit = FAULTS_KEPT,
+			                .apart_at = -1 };
+		verify_totals_begin(&s->totals);
+		q->disks.count++;
+	}
+	r->v.given = q->disks;
+}
+
+static void share_with(struct reading_disks *r, struct standing *s)
+{
+	r->share = (struct verify_share){ info_take_finding, info_take_start, s, &s->totals };
+	r->v.share = &r->share;
+}
+
+/* Reads the folders, and so finds out what the logs are needed for. */
+static void prepare_members(struct reading_disks *r)
+{
+	struct quorum *q = r->q;
+	bool has_directory = false, has_folders = q->replicas.lists_all, is_one_node = true;
+
+	for (size_t n = 1; n < q->disks.count; n++)
+		is_one_node &= q->disks.at[n]->node.id == q->disks.at[0]->node.id;
+	for (size_t n = 0; n < q->disks.count; n++) {
+		q->disks.at[n]->folders.skips_gaps = is_one_node;
+		share_with(r, &q->standings[n]);
+		verifier_read_folders(&r->v, q->disks.at[n]);
+		has_directory |= q->disks.at[n]->is_directory;
+		has_folders |= q->disks.at[n]->folders.count > 0;
+	}
+	q->has_standings = !q->take_finding || (has_directory && verifier_checks_start(&r->v));
+	for (size_t n = 0; n < q->disks.count; n++) {
+		struct disk *disk = q->disks.at[n];
+
+		disk->configs = q->configs;
+		disk->configured = configs_count_directories(q->configs, disk->node.id);
+		disk->keeps_state = has_folders;
+		disk->skips_causes = q->take_finding && !q->verifying.infos;
+	}
+}
+
+static void add_compared_node(struct reading_disks *r, struct node node, enum verified has)
+{
+	if (path_is_read_once(node.address))
+		node.obstacle = strcmp(node.address, "-") != 0
+		                        ? "a pipe can be read only once"
+		                        : "standard input can be read only once";
+	else if (has == VERIFIED_NO_SEGMENT)
+		node.obstacle = "it has no segment";
+	if (has != VERIFIED_NO_LOG)
+		r->nodes[r->nodes_count++] = node;
+}
+
+/* Only the newest state is needed, and each may be large. */
+static void drop_older_state(struct disk_list disks, struct disk *disk)
+{
+	for (size_t n = 0; disk->state && disks.at[n] != disk; n++) {
+		struct disk *older = kmeta_info_compare(&disk->info, &disks.at[n]->info) > 0
+		                             ? disks.at[n]
+		                             : disk;
+
+		if (!disks.at[n]->state)
+			continue;
+		kmeta_image_free(older->state);
+		older->state = NULL;
+	}
+}
+
+/* The first screen verifies no single file, and each disk has its own failure there. */
+static void verify_member(struct reading_disks *r, size_t n)
+{
+	struct quorum *q = r->q;
+	struct disk *disk = q->disks.at[n];
+	struct standing *s = &q->standings[n];
+	struct node node = { .address = r->paths[s->number], .disk = disk };
+
+	if (q->verifying.points)
+		node.until = q->verifying.points[s->number];
+	r->v.failed &= q->take_finding != NULL;
+	share_with(r, s);
+	if (q->take_finding || disk->is_directory || disk->text.files)
+		add_compared_node(r, node,
+		                  verifier_check(&r->v, disk, node.until,
+		                                 q->has_standings || q->verifying.infos));
+	r->v.share = NULL;
+	if (q->has_standings && complete_standing(r, disk, s))
+		q->at[n] = &disk->info;
+	drop_older_state(q->disks, disk);
+}
+
+/* ---- all disks ---- */
+
+static void note_unlike_logs(void *context, const struct node *a, const struct node *b,
+                             const struct kmeta_logs *logs)
+{
+	(void)a, (void)b, (void)logs;
+	((struct reading_disks *)context)->q->are_alike = false;
+}
+
+static void report_of_nodes(void *context, const char *address, const struct findings *findings)
+{
+	verifier_report(&((struct reading_disks *)context)->v, address, findings);
+}
+
+static void compare_members(struct reading_disks *r)
+{
+	const struct nodes_watcher watcher = { report_of_nodes, note_unlike_logs, r };
+	const struct check_wishes *wishes = &r->v.wishes;
+	struct kmeta_finding why;
+
+	r->q->are_alike =
+		r->q->take_finding && wishes->checks & KMETA_CHECK_NODES && !wishes->start_alone;
+	if (r->q->are_alike &&
+	    (wishes->checksum_only ? check_each_cluster : check_nodes)(
+		    r->nodes, r->nodes_count, wishes->dialect, &watcher, &why) != KMETA_OK)
+		verifier_fail(&r->v, why.file, &why);
+}
+
+/* Moves the disks that have no overview behind the others, where only the clean-up sees them. */
+static void count_members(struct quorum *q)
+{
+	for (size_t n = 0; n < q->disks.count; n++) {
+		const struct standing standing = q->standings[n];
+		struct disk *disk = q->disks.at[n];
+
+		if (!q->at[n])
+			continue;
+		q->standings[n] = q->standings[q->count];
+		q->disks.at[n] = q->disks.at[q->count];
+		q->standings[q->count] = standing;
+		q->disks.at[q->count] = disk;
+		q->at[q->count++] = &disk->info;
+	}
+	q->disks.count = q->count;
+	q->has_standings = q->count > 0;
+}
+
+static void take_partition_faults(struct reading_disks *r, size_t n)
+{
+	struct quorum *q = r->q;
+	struct standing *s = &q->standings[n];
+	struct findings findings = { .limit = q->take_finding ? r->v.wishes.findings_limit
+		                                              : FAULTS_KEPT };
+
+	if (verifier_checks_partitions(&r->v))
+		quorum_find_partition_faults(q, n, &findings);
+	verifier_report(&r->v, q->at[n]->address, &findings);
+	for (size_t i = 0; i < findings.count; i++)
+		findings_keep_copy(&s->faults, &findings.at[i]);
+	findings_release(&findings);
+	s->is_torn = is_only_torn(q->disks.at[n], s);
+	for (size_t i = 0; i < s->faults.count; i++)
+		s->is_at_risk |=
+			kmeta_code_severity(s->faults.at[i].code) == KMETA_ERROR && !s->is_faulty;
+}
+
+static enum kmeta_status read_members(struct reading_disks *r, size_t count,
+                                      struct kmeta_finding *why)
+{
+	struct quorum *q = r->q;
+
+	open_members(r, count);
+	q->opened = q->disks.count;
+	prepare_members(r);
+	for (size_t n = 0; n < q->disks.count; n++)
+		verify_member(r, n);
+	compare_members(r);
+	count_members(q);
+	if (!q->count)
+		return KMETA_OK;
+	if (histories_find(&q->histories, q->disks, why) != KMETA_OK || !quorum_find_voters(q) ||
+	    quorum_judge_partitions(q, why) != KMETA_OK)
+		return finding_memory(why);
+	for (size_t n = 0; n < q->count; n++) {
+		take_partition_faults(r, n);
+		r->v.lacks_memory |= q->standings[n].faults.failed;
+	}
+	/* A verdict on some of the findings may be wrong. */
+	return r->v.lacks_memory ? finding_memory(why) : KMETA_OK;
+}
+
+/* The failure must name the caller's own copy of an address. */
+static enum kmeta_status return_failure(const struct reading_disks *r, struct kmeta_finding *why)
+{
+	*why = r->failure;
+	for (size_t n = 0; n < r->q->opened; n++)
+		if (why->file == r->q->disks.at[n]->info.address)
+			why->file = r->paths[r->q->standings[n].number];
+	return KMETA_FAILED;
+}
+
+enum kmeta_status quorum_read_disks(struct quorum *q, const char *const *paths, size_t count,
+                                    struct kmeta_finding *why)
+{
+	struct reading_disks r = { .q = q,
+		                   .paths = paths,
+		                   .v = { .report = q->take_finding,
+		                          .report_context = q->findings_context,
+		                          .take_file = q->take_file,
+		                          .totals = &q->totals,
+		                          .why = &r.failure },
+		                   .nodes = array_new(count, sizeof(*r.nodes)) };
+	enum kmeta_status status = verifier_begin(&r.v, &q->verifying);
+
+	q->disks.at = array_new(count, sizeof(struct disk *));
+	q->at = array_new(count, sizeof(struct kmeta_info *));
+	q->standings = array_new(count, sizeof(*q->standings));
+	if (status != KMETA_OK)
+		*why = r.failure;
+	else if (!q->disks.at || !q->at || !q->standings || !r.nodes)
+		status = finding_memory(why);
+	else
+		status = read_members(&r, count, why);
+	if (verifier_end(&r.v) != KMETA_OK && q->take_finding)
+		status = return_failure(&r, why);
+	free(r.nodes);
+	return status;
+}
+
+/* ---- the verdict ---- */
+
+enum kmeta_status quorum_conclude(struct quorum *q, struct kmeta_finding *why)
+{
+	const struct kmeta_info *newest;
+
+	if (!q->has_standings)
+		return KMETA_OK;
+	if (quorum_hold_election(q, why) != KMETA_OK)
+		return KMETA_FAILED;
+	quorum_remark(q);
+	quorum_give_verdict(q);
+	newest = quorum_newest_log(q);
+	/* The state of a damaged log is that of some moment in the past. */
+	if (newest && !newest->damage[0] && q->trouble != TROUBLE_HISTORIES)
+		quorum_take_causes_of(q, (struct disk *)newest);
+	return q->headline.failed || q->remarks.failed || q->asides.failed ? finding_memory(why)
+	                                                                   : KMETA_OK;
+}
+
+enum kmeta_status quorum_judge_disks(struct quorum *q, const char *const *paths, size_t count,
+                                     struct kmeta_finding *why)
+{
+	q->verifying.size = sizeof(q->verifying);
+	q->verifying.quick = true;
+	return quorum_read_disks(q, paths, count, why) == KMETA_OK ? quorum_conclude(q, why)
+	                                                           : KMETA_FAILED;
+}
+
+void quorum_release(struct quorum *q)
+{
+	for (size_t n = 0; n < q->opened; n++)
+		release_standing(&q->standings[n]);
+	q->disks.count = q->opened;
+	replicas_release(&q->replicas);
+	disk_list_release(&q->disks);
+	histories_release(&q->histories);
+	node_set_release(&q->held_back);
+	node_set_release(&q->unseen);
+	free(q->at);
+	free(q->standings);
+	free(q->configured.at);
+	kmeta_buffer_release(&q->headline);
+	kmeta_buffer_release(&q->remarks);
+	kmeta_buffer_release(&q->asides);
+}

@@ -1,0 +1,319 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* partitions.c: holds the folders of partitions against the newest state, and reports their verdicts. */
+#include <stdio.h>
+
+#include "core/base/file_names.h"
+#include "core/base/finding.h"
+#include "diagnose/check/check_broker.h"
+#include "diagnose/node/guard.h"
+#include "diagnose/node/small_files.h"
+#include "diagnose/quorum/quorum.h"
+
+/* ---- the state ---- */
+
+/* A broker of ZooKeeper needs no metadata log, unless its settings are those of KRaft. */
+static bool needs_metadata(const struct quorum *q, const struct disk *disk)
+{
+	const struct config *config =
+		q->configs ? configs_of_address(q->configs, disk->info.address) : NULL;
+
+	return disk->folders.count &&
+	       (disk->info.properties_version != 0 || (config && config->roles));
+}
+
+static bool has_folders_to_judge(const struct quorum *q)
+{
+	for (size_t n = 0; n < q->count; n++)
+		if (needs_metadata(q, q->disks.at[n]))
+			return true;
+	return q->replicas.lists_all;
+}
+
+static bool has_other_voter(const struct kmeta_info_voters *voters, int32_t id)
+{
+	return voters && voters->count > info_is_voter_id(voters, id);
+}
+
+/* A node cannot elect itself with an empty log while others vote. Without its configs, the old log names them. */
+static bool has_moved_log_aside(const struct quorum *q, const struct disk *disk)
+{
+	struct kmeta_finding ignored; /* then the voters are unknown */
+	struct disk *old = NULL;
+	char path[PATH_MAX];
+	bool follows;
+
+	if (!disk->last_aside || disk->node.id < 0)
+		return false;
+	snprintf(path, sizeof(path), "%s/" ASIDE_PREFIX "%d/" METADATA_DIRECTORY, disk->home,
+	         disk->last_aside);
+	follows = disk_open(&old, path, &ignored) == KMETA_OK && old->is_directory &&
+	          disk_read(old, DISK_LOG, NULL, NULL, &ignored) == KMETA_OK &&
+	          has_other_voter(q->voters && !q->is_assumed ? q->voters
+	                                                      : info_named_voters(&old->info),
+	                          disk->node.id);
+	disk_free(old);
+	return follows;
+}
+
+/* False: the state is unknown, and "state_doubt" says why. */
+static bool find_basis(struct quorum *q, struct replica_basis *basis)
+{
+	const struct disk *log = q->disks.at[q->histories.at->newest];
+
+	*basis = (struct replica_basis){ .trust = STATE_CURRENT,
+		                         .logs = q->disks,
+		                         .is_decisive = q->is_decisive,
+		                         .is_cut = log->info.damage[0] };
+	for (size_t n = 0;
+	     n < q->count && q->nodes == 1 && !disk_has_records(log) && !log->info.checkpoints; n++)
+		q->awaits_log |= has_moved_log_aside(q, q->disks.at[n]);
+	if (q->awaits_log)
+		finding_set(&q->state_doubt, KMETA_MISSING_RECORDS,
+		            "the metadata log was moved aside");
+	else if (q->histories.count > 1)
+		finding_set(&q->state_doubt, KMETA_OTHER_CLUSTER,
+		            "the logs have no history in common");
+	else if (disk_has_records(log) && !(basis->image = q->state = log->state))
+		finding_set(&q->state_doubt, KMETA_MISSING_RECORDS, "%s",
+		            *log->info.state_fault ? log->info.state_fault
+		                                   : "the log cannot be read");
+	return q->state_doubt.code == KMETA_SOUND;
+}
+
+/* ---- the guard ---- */
+
+/* The verdict on such a folder already says why the node has nothing. */
+static bool explains_objection(const struct replica *replica, const struct objection *o)
+{
+	return (replica_has_error(replica) && replica->verdict != FOLDER_SHORTENED) ||
+	       (replica->is_used && replica->folder != o->folder &&
+	        folder_has_records(replica->folder));
+}
+
+/* A partition that the state lacks has its verdict too. */
+static void take_objection(void *quorum, const struct objection *o)
+{
+	struct quorum *q = quorum;
+	struct replicas *r = &q->replicas;
+	struct replica *own = NULL;
+
+	if (o->is_unseen)
+		node_set_add(&q->unseen, o->node);
+	if (o->is_unseen || !o->partition)
+		return;
+	for (struct replica *at = r->at + replicas_find(r, o->witness);
+	     at < r->at + r->count && !replica_order(at, o->witness); at++) {
+		if (at->disk->node.id == o->node && explains_objection(at, o))
+			return;
+		own = at->folder == o->folder ? at : own;
+	}
+	own = own ? own : replicas_add_missing(r, o->disk, o->partition);
+	q->held_back.ids.failed |= !own;
+	if (!own)
+		return;
+	own->verdict = o->folder ? FOLDER_SHORTENED : FOLDER_GONE;
+	own->code = KMETA_MISSING_PARTITION;
+	own->witness = o->witness;
+	own->lack = o->lack;
+	q->has_no_whole_replica |= o->is_best;
+	own->watermark = guard_acknowledged(o->witness);
+	own->has_other_id = false;
+}
+
+/* False: out of memory. */
+static bool judge_and_guard(struct quorum *q, const struct replica_basis *basis)
+{
+	if (!replicas_judge(&q->replicas, basis))
+		return false;
+	q->has_no_whole_replica = false;
+	if (q->state)
+		guard_check(&q->replicas, q->disks, q->state, take_objection, q);
+	return !q->held_back.ids.failed;
+}
+
+/* What no given disk has any more is no reason to wait. False: out of memory. */
+static bool find_held_back(struct quorum *q)
+{
+	const struct replicas *r = &q->replicas;
+
+	for (size_t n = 0; n < r->count + r->missing_count; n++) {
+		const struct replica *at = replica_at(r, n);
+		const struct replica *dropping = replica_has_led(at) ? at->witness : NULL;
+
+		if (!replica_has_error(at) || (!at->witness && at->code == KMETA_MISSING_PARTITION))
+			continue;
+		node_set_add(&q->held_back, (dropping ? dropping : at)->disk->node.id);
+		q->is_loss_past |= dropping != NULL;
+	}
+	proof_find_absent(q);
+	node_set_sort(&q->held_back);
+	node_set_sort(&q->unseen);
+	return !q->held_back.ids.failed && !q->unseen.ids.failed;
+}
+
+/* A running node has moved on. A log that cannot be loaded fails. */
+bool quorum_guard_log(struct quorum *q, size_t n)
+{
+	const struct kmeta_load_options options = { .size = sizeof(options),
+		                                    .dialect = q->verifying.dialect };
+	const struct kmeta_point end = { .kind = KMETA_POINT_OFFSET,
+		                         .value = q->at[n]->end_offset };
+	struct kmeta_image *state = NULL;
+	struct kmeta_finding why = { 0 };
+
+	if (!q->state || !q->replicas.count || node_set_count(&q->held_back) ||
+	    disk_may_move_on(q->disks.at[n]) ||
+	    kmeta_info_compare(q->at[n], quorum_newest_log(q)) >= 0)
+		return true;
+	q->standings[n].is_outdated =
+		kmeta_image_load(&state, q->at[n]->address, end, &options, &why) != KMETA_OK ||
+		guard_check(&q->replicas, q->disks, state, NULL, NULL);
+	kmeta_image_free(state);
+	return why.code != KMETA_OUT_OF_MEMORY;
+}
+
+/* ---- a second look: a running broker changes its folders while they are read ---- */
+
+static bool is_alarm(const struct replica *replica)
+{
+	return replica_has_error(replica) && !replica->disk->is_packed;
+}
+
+static struct kmeta_bytes alarm_key(struct kmeta_buffer *key, const struct replica *replica)
+{
+	key->size = 0;
+	buffer_format(key, "%d %s/", replica->verdict, replica->disk->home);
+	replica_put_name(key, replica);
+	return kmeta_buffer_bytes(key);
+}
+
+/* What cannot be read now stays as it was, or has no folders. False: out of memory. */
+static bool read_folders_again(struct quorum *q)
+{
+	struct kmeta_finding why;
+
+	for (size_t n = 0; n < q->count; n++) {
+		struct disk *disk = q->disks.at[n];
+
+		if (disk->folders.count && !disk->is_packed &&
+		    folders_read(&disk->folders, disk_log_directory(disk), false, NULL, NULL,
+		                 &why) != KMETA_OK &&
+		    why.code == KMETA_OUT_OF_MEMORY)
+			return false;
+	}
+	return replicas_list(&q->replicas, q->disks);
+}
+
+/* The first look was before the state was read, and this one is after it. False: out of memory. */
+static bool keep_lasting_alarms(struct quorum *q, const struct replica_basis *basis)
+{
+	struct replicas *r = &q->replicas;
+	struct byte_set first = { 0 };
+	struct kmeta_buffer key = { 0 };
+	bool room;
+
+	for (size_t n = 0; n < r->count + r->missing_count; n++)
+		if (is_alarm(replica_at(r, n)))
+			byte_set_add(&first, alarm_key(&key, replica_at(r, n)));
+	room = !key.size || (read_folders_again(q) && judge_and_guard(q, basis));
+	for (size_t n = 0; room && key.size && n < r->count + r->missing_count; n++) {
+		struct replica *replica = replica_at(r, n);
+
+		if (!is_alarm(replica) || byte_set_has(&first, alarm_key(&key, replica)))
+			continue;
+		replica->verdict = replica->folder ? FOLDER_CHANGING : FOLDER_ABSENT;
+		replica->code = KMETA_SOUND;
+	}
+	room &= !first.failed && !key.failed;
+	byte_set_release(&first);
+	kmeta_buffer_release(&key);
+	return room;
+}
+
+enum kmeta_status quorum_judge_partitions(struct quorum *q, struct kmeta_finding *why)
+{
+	struct replica_basis basis;
+
+	if (!has_folders_to_judge(q) || !find_basis(q, &basis))
+		return KMETA_OK;
+	return replicas_list(&q->replicas, q->disks) && judge_and_guard(q, &basis) &&
+	                       keep_lasting_alarms(q, &basis) && find_held_back(q)
+	               ? KMETA_OK
+	               : finding_memory(why);
+}
+
+/* ---- findings ---- */
+
+/* Returns how many of the node's given directories have partitions, or with "all" exist. */
+static size_t count_directories(struct disk_list disks, int32_t id, bool all)
+{
+	size_t count = 0;
+
+	for (size_t n = 0; n < disks.count; n++)
+		count += disks.at[n]->node.id == id && (all || disks.at[n]->folders.count);
+	return count;
+}
+
+void quorum_find_unseen(const struct quorum *q, const struct disk *disk, struct findings *f)
+{
+	const size_t given = count_directories(q->disks, disk->node.id, true);
+	const bool is_broker =
+		disk->in_state.is_broker && disk == disk_list_find(q->disks, disk->node.id);
+	size_t unread = 0;
+
+	for (size_t i = 0; i < disk->folders.count; i++)
+		unread += disk->folders.at[i].error != 0;
+	if (unread && !check_broker_is_asked(disk))
+		check_broker_add(f, KMETA_NOT_CHECKED, disk, "",
+		                 PARTITIONS_UNSEEN ": %zu cannot be read", unread);
+	if (disk->folders.count && q->state_doubt.code != KMETA_SOUND)
+		check_broker_add(f, KMETA_NOT_CHECKED, disk, "",
+		                 PARTITIONS_UNSEEN " against the state: %.150s",
+		                 q->state_doubt.message);
+	if (is_broker && !count_directories(q->disks, disk->node.id, false) &&
+	    disk->in_state.is_copy)
+		check_broker_add(f, KMETA_NOT_CHECKED, disk, "",
+		                 PARTITIONS_UNSEEN ": this directory has none");
+	else if (is_broker && given < disk->in_state.directories)
+		check_broker_add(f, KMETA_NOT_CHECKED, disk, "",
+		                 PARTITIONS_UNSEEN " in %zu of the broker's %zu log directories",
+		                 disk->in_state.directories - given, disk->in_state.directories);
+}
+
+static void add_verdicts(const struct replicas *r, const struct disk *disk, struct findings *f)
+{
+	struct kmeta_partition_directory words;
+	struct kmeta_buffer text = { 0 };
+
+	for (size_t n = 0; n < r->count + r->missing_count; n++) {
+		const struct replica *replica = replica_at(r, n);
+
+		if (replica->disk == disk && replica->code != KMETA_SOUND &&
+		    replica_describe(replica, &text, &words))
+			check_broker_add(f, replica->code, disk,
+			                 replica->folder ? replica->folder->name : words.name, "%s",
+			                 words.message);
+	}
+	f->failed |= text.failed;
+	kmeta_buffer_release(&text);
+}
+
+void quorum_find_partition_faults(const struct quorum *q, size_t n, struct findings *findings)
+{
+	const struct disk *disk = q->disks.at[n];
+	const int32_t rightful = disk->in_state.node.id;
+
+	if (!disk->home)
+		return;
+	if (disk->node.id >= 0 && rightful >= 0 && rightful != disk->node.id) {
+		check_broker_add(
+			findings, KMETA_OTHER_NODE_ID, disk, PROPERTIES_FILE,
+			"it says node %d, but the log has this directory as that of node %d",
+			disk->node.id, rightful);
+		return;
+	}
+	add_verdicts(&q->replicas, disk, findings);
+	quorum_find_unseen(q, disk, findings);
+	if (!disk->is_running && folders_are_unchecked(&disk->folders))
+		check_broker_add(findings, KMETA_NOT_CHECKED, disk, "", CHECKSUMS_UNSEEN);
+}

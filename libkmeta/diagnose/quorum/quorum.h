@@ -1,0 +1,313 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/*
+ * quorum.h: what several disks say together: who votes, who can be elected, what is lost then, and
+ * the verdict. A file calls only those before it here.
+ */
+#ifndef KMETA_QUORUM_QUORUM_H
+#define KMETA_QUORUM_QUORUM_H
+
+#include "core/base/buffer.h"
+#include "core/print/names.h"
+#include "diagnose/check/verdict.h"
+#include "diagnose/node/config.h"
+#include "diagnose/node/replicas.h"
+#include "diagnose/quorum/history.h"
+
+#define EMPTY_VOLUME "nothing of Kafka is here: see whether the right volume is mounted"
+
+/* What the other disks lose if a node is elected, the worst last. */
+enum records_loss {
+	LOSS_NONE,
+	LOSS_UNCOMMITTED,
+	LOSS_MAYBE_COMMITTED,
+	LOSS_ON_MAJORITY,
+	LOSS_COMMITTED
+};
+
+/* The role of a directory in the quorum. */
+struct standing {
+	/* From members.c. */
+	size_t number; /* of its address among those that were given */
+	struct verdict verdict;
+	struct kmeta_verify_totals totals;
+	struct findings faults;         /* the findings that are about its files */
+	struct findings contradictions; /* those that are about its settings */
+	bool is_faulty;                 /* it is damaged, or Kafka does not start from it */
+	bool is_torn;                   /* its only fault is a last batch that a crash has cut */
+	int64_t valid_snapshot; /* the end of its newest one, if that has no error; else 0 */
+	bool is_at_risk;        /* it has an error beside the log */
+
+	/* From voters.c. */
+	bool has_log;     /* it has a metadata log, or a checkpoint */
+	bool is_stranger; /* it is not of the first history */
+	bool is_twin;     /* an earlier directory has a log of the same node */
+	bool is_node;     /* it is neither, nor one more log directory: it stands for its node */
+	bool is_blank;    /* it is empty while others have a log: it votes for any node */
+	bool is_broker;   /* and no controller */
+	bool is_voter;    /* its node id, and its directory id if known, are those of a voter */
+	bool is_other;    /* it has the node id of a voter, but another directory id */
+	bool has_other_voters; /* it is a controller whose static voters are not those of the disks */
+	bool has_moved; /* its settings have another address than the log has for this voter */
+	/* The voters that it would ask for votes. NULL: it does not take itself for one. */
+	const struct kmeta_info_voters *electors;
+	/* The voters that its own disk names, or else those of all. NULL: unknown. */
+	const struct kmeta_info_voters *own_voters;
+
+	/* From election.c. */
+	size_t votes; /* how many of the given nodes would vote for it, itself included */
+	bool can_win;
+	bool is_outdated; /* the guard objects to its state, and not to the newest */
+	bool leads_alone; /* it wrongly takes itself for the only voter */
+	bool is_rival;    /* it can be elected beside the newest log, or has lost commits to that */
+	bool starts_first;
+	bool forgot_lead;     /* another node takes it for the leader, but its own disk does not */
+	int64_t apart_at;     /* here it differs from another log within an epoch; -1: nowhere */
+	size_t apart_from;    /* that log */
+	bool ends_in_batch;   /* that offset is its end, and inside a batch of that log */
+	bool is_outvoted;     /* it differs from more nodes than that other one does */
+	bool has_other_state; /* its log is like the others, but its checkpoint is not */
+};
+
+/* What is wrong with the disks, in the order of the cures. Each of the first ones is about one disk. */
+enum trouble {
+	TROUBLE_UNREAD,
+	TROUBLE_HISTORIES, /* several of them hold something, and the person has to choose */
+	TROUBLE_VOTERS,    /* wrong settings make any cure of a disk unsafe */
+	TROUBLE_STRANGER,  /* no partition is judged beside one */
+	TROUBLE_DAMAGED,
+	TROUBLE_TWIN,
+	TROUBLE_ALONE,
+	TROUBLE_RIVAL,
+	TROUBLE_APART,
+	TROUBLE_FAULTY,
+	TROUBLE_PARTITIONS,
+	TROUBLE_REPLACED,
+	TROUBLE_OTHER_STATE,
+	TROUBLE_NO_MAJORITY,
+	TROUBLE_MOVED,
+	TROUBLE_NO_SAFE_ORDER,
+	TROUBLE_ORDER,
+	TROUBLE_UNREACHABLE,
+	TROUBLE_TORN,
+	TROUBLE_NONE
+};
+
+/* What the given disks can prove. An alarm and its first step say what they depend on. */
+struct proof {
+	bool lacks_brokers; /* one with replicas is not given, and may lead them now */
+	bool may_follow;    /* if it does, a start cures the trouble */
+	bool may_be_copies; /* of running nodes, from different moments: that would explain the trouble */
+};
+
+#define IF_COPIES \
+	"copies of running nodes differ like this too: if these are such copies, and all their nodes still run, the cluster needs nothing"
+
+/* Begin with { 0 }, and set what is asked. */
+struct quorum {
+	/* What is asked. */
+	struct kmeta_verify_options verifying;
+	/* Gets all findings in order, and then every address is verified in full. May be NULL. */
+	kmeta_report *take_finding;
+	void (*take_file)(void *context, const char *path, bool has_errors); /* may be NULL */
+	void *findings_context;
+	/* Without that, this gets what cannot be read, with the context of "verifying". May be NULL. */
+	kmeta_report *report;
+	unsigned flags;                /* KMETA_SHOW_, for times */
+	const struct configs *configs; /* of the servers; may be NULL. Borrowed */
+	int64_t now;                   /* milliseconds since 1970; 0: say no ages */
+	bool lists_all;                /* names all partitions, and not only the first */
+
+	struct kmeta_verify_totals totals;
+	bool has_standings; /* the rest is known: the options leave nothing out that it needs */
+	bool are_alike;     /* logs and states were compared, and do not differ */
+	struct disk_list disks;
+	struct kmeta_info **at; /* the overview of each */
+	struct standing *standings;
+	size_t count,
+		opened; /* the arrays have the disks without an overview too, after the others */
+	struct histories histories;
+	struct replicas replicas;
+	struct kmeta_finding state_doubt; /* why they were not judged; KMETA_SOUND: they were */
+	const struct kmeta_image *state;  /* that they were held against; may be NULL. Borrowed */
+	struct node_set held_back;        /* the nodes whose start can lose records of partitions */
+	bool awaits_log;   /* the only given node had its log moved aside, and other nodes vote */
+	bool is_loss_past; /* one of them has records that its leader has gone on without */
+	struct node_set unseen;    /* brokers whose replicas the guard cannot judge */
+	bool has_no_whole_replica; /* the best replica of a partition lacks older records of another */
+	struct proof proof;
+
+	/* The voters that the disks name, and where. NULL: none. Borrowed. */
+	const struct kmeta_info_voters *recorded;
+	const char *recorded_in;
+	/* controller.quorum.voters: from --static-voters, or all nodes that it may have. */
+	struct kmeta_info_voters configured;
+	const struct kmeta_info_voters *voters; /* one of the two; NULL: unknown */
+	bool is_dynamic;                        /* the log names the voters */
+	bool is_decisive;                       /* a start may make the newest given log final */
+	bool is_assumed;                        /* neither the log nor --static-voters does */
+	size_t nodes, given,
+		majority; /* nodes and voters among the directories; votes needed to win */
+
+	int newest;             /* the voter with the newest log; -1: none */
+	int worst;              /* the node that can win with the worst loss; -1: none can */
+	enum records_loss loss; /* that loss */
+	bool has_branch;        /* two logs differ, in different epochs */
+	bool has_order;         /* "starts_first" marks nodes that can elect only the newest log */
+
+	/* The verdict. The first line and the exit status follow from "trouble". */
+	enum trouble trouble;
+	size_t troubled; /* the disk that it is about, or else the one that says most */
+	struct kmeta_buffer headline;
+	bool has_doubts;                   /* without any trouble, it is not known to be clean */
+	bool tops_verdicts;                /* it says more than the verdicts on the single disks */
+	struct kmeta_buffer remarks;       /* what does not fit, one line each */
+	struct kmeta_buffer asides;        /* the same for what is no fault */
+	const struct kmeta_causes *causes; /* of the newest state; may be NULL. Borrowed */
+	size_t bad_causes;                 /* the first ones are worse than notes */
+};
+
+static inline bool quorum_is_majority(size_t count, size_t voters)
+{
+	return count > voters / 2;
+}
+
+/* ---- voters.c ---- */
+
+bool info_is_voter_id(const struct kmeta_info_voters *voters, int32_t id);
+void info_put_voter_ids(struct kmeta_buffer *out, const struct kmeta_info_voters *voters);
+
+/* True if a directory is that of one of these voters. */
+bool info_is_among(const struct kmeta_info_voters *voters, const struct kmeta_info *info);
+
+/* Returns the voters that one disk names. NULL: it names none. */
+const struct kmeta_info_voters *info_named_voters(const struct kmeta_info *info);
+
+/* Finds the voters, and the role of each directory. False: out of memory. */
+bool quorum_find_voters(struct quorum *q);
+
+/* Returns the ids, as int32_t, that controller.quorum.voters has for a disk. Empty: unknown. */
+struct kmeta_bytes quorum_set_voters(const struct quorum *q, size_t n);
+
+/* Returns the directory with the newest log of the cluster. NULL: there is none. */
+const struct kmeta_info *quorum_newest_log(const struct quorum *q);
+
+/* The same, but prefers a controller in the same epoch. */
+const struct kmeta_info *quorum_log_of_voters(const struct quorum *q);
+
+/* ---- loss.c ---- */
+
+/* An empty or damaged disk may have had records that it no longer shows. */
+bool standing_is_intact(const struct standing *s);
+
+/* True for a finding in a snapshot that Kafka does not read, since a newer one is valid. */
+bool standing_is_in_old_snapshot(const struct standing *s, const struct kmeta_finding *finding);
+
+/* What disk "n" loses if "winner" is elected, and the worst of that for all disks. */
+enum records_loss quorum_loss_of(const struct quorum *q, size_t winner, size_t n);
+enum records_loss quorum_loss(const struct quorum *q, size_t winner);
+
+/* True if a majority of the voters is missing, or has lost records. */
+bool quorum_may_lack_records(const struct quorum *q);
+
+/* Appends "node 1 loses offsets 16..17, ..." for each node that would, or "nothing is lost". */
+void quorum_put_loss(const struct quorum *q, size_t winner, struct kmeta_buffer *out);
+
+/* Appends the ids of those nodes, as a member of a JSON object. */
+void quorum_put_loss_json(const struct quorum *q, size_t winner, struct kmeta_buffer *out);
+
+/* ---- proof.c ---- */
+
+/* Sets "lacks_brokers" and adds them to "unseen", once the folders are judged. */
+void proof_find_absent(struct quorum *q);
+
+/* Sets the rest, once the trouble is known. */
+void proof_judge_trouble(struct quorum *q);
+
+/* ---- partitions.c ---- */
+
+/* Holds the folders against the newest state. FAILED: out of memory. */
+KMETA_CHECKED enum kmeta_status quorum_judge_partitions(struct quorum *q,
+                                                        struct kmeta_finding *why);
+
+/* Sets "is_outdated" of a log that may win. False: out of memory. */
+KMETA_CHECKED bool quorum_guard_log(struct quorum *q, size_t n);
+
+/* Adds which partitions of a disk were not checked. */
+void quorum_find_unseen(const struct quorum *q, const struct disk *disk, struct findings *findings);
+
+/* Adds what the next start does to the folders of disk "n", and what was not looked at. */
+void quorum_find_partition_faults(const struct quorum *q, size_t n, struct findings *findings);
+
+/* ---- differences.c ---- */
+
+/* Finds logs and states that Raft takes for the same, and that are not. FAILED: out of memory. */
+KMETA_CHECKED enum kmeta_status quorum_find_differences(struct quorum *q,
+                                                        struct kmeta_finding *why);
+
+/* True if most nodes agree with each other, and this one differs from them. */
+bool quorum_is_odd_one_out(const struct quorum *q, size_t n);
+
+/* ---- election.c ---- */
+
+/* FAILED: out of memory. */
+KMETA_CHECKED enum kmeta_status quorum_hold_election(struct quorum *q, struct kmeta_finding *why);
+
+/* True for a controller that can join after those that start first. */
+bool quorum_starts_later(const struct quorum *q, size_t n);
+
+/* Appends "start nodes 0 and 1; start node 2 only when node 1 has caught up". */
+void quorum_put_order(const struct quorum *q, struct kmeta_buffer *out);
+
+/* Appends the same as members of an object, each after a comma. */
+void quorum_put_order_json(const struct quorum *q, struct kmeta_buffer *out);
+
+/* ---- remarks.c ---- */
+
+/* Finds what does not fit, and what was not checked. */
+void quorum_remark(struct quorum *q);
+
+/* Returns the next voter from "*at" on that the others cannot reach. NULL: there are no more. */
+const struct kmeta_info_voter *quorum_next_unreachable(const struct quorum *q, size_t *at);
+
+/* ---- trouble.c ---- */
+
+/* False for the disks of one node, of a new cluster, and of brokers and observers alone. */
+bool quorum_has_voters_to_compare(const struct quorum *q);
+
+/* True if a majority of the voters runs with whole logs, and one of them leads. */
+bool quorum_runs(const struct quorum *q);
+
+/* True if stopped voters can elect a log that lacks records which only seem uncommitted. */
+bool quorum_may_drop_tail(const struct quorum *q);
+
+/* Sets trouble and headline. */
+void quorum_give_verdict(struct quorum *q);
+
+/* Completes a first line: with the damaged disks that it does not name, and who must not start. */
+void quorum_complete_headline(const struct quorum *q, struct kmeta_buffer *line);
+
+/* Takes the problems of the cluster, and names the worst in the headline. */
+void quorum_take_causes(struct quorum *q, const struct kmeta_causes *causes);
+
+/* Does so for the disk with the newest log. Brokers that went down with it are no problem. */
+void quorum_take_causes_of(struct quorum *q, struct disk *log);
+
+/* ---- members.c ---- */
+
+/*
+ * Reads and verifies the disks, each in one pass if it is sound. A path that cannot be opened is
+ * reported and left out. FAILED: out of memory; with "take_finding" also if something cannot be read.
+ * Release "q" in any case.
+ */
+KMETA_CHECKED enum kmeta_status quorum_read_disks(struct quorum *q, const char *const *paths,
+                                                  size_t count, struct kmeta_finding *why);
+
+/* Gives the verdict, if "has_standings". FAILED: out of memory. */
+KMETA_CHECKED enum kmeta_status quorum_conclude(struct quorum *q, struct kmeta_finding *why);
+
+/* Does both. */
+KMETA_CHECKED enum kmeta_status quorum_judge_disks(struct quorum *q, const char *const *paths,
+                                                   size_t count, struct kmeta_finding *why);
+void quorum_release(struct quorum *q);
+
+#endif

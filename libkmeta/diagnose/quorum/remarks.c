@@ -1,0 +1,425 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* remarks.c: finds what does not fit together. */
+#include <stdlib.h>
+#include <string.h>
+
+#include "core/base/path.h"
+#include "core/base/quote.h"
+#include "core/text/convert.h"
+#include "diagnose/check/check_broker.h"
+#include "diagnose/quorum/quorum.h"
+
+#define REMARK(q, ...) kmeta_buffer_format(&(q)->remarks, __VA_ARGS__)
+
+static void remark_unread(struct quorum *q, const struct kmeta_info *info)
+{
+	struct kmeta_bytes lines = kmeta_buffer_bytes(&info->unread);
+
+	for (struct kmeta_bytes line; side_text_line(&lines, &line);) {
+		info_put_name(&q->remarks, info);
+		REMARK(q, ": %.*s\n", (int)line.size, (const char *)line.data);
+	}
+}
+
+/* Lists the first names, and the number of others. */
+static void remark_others(struct quorum *q, const struct kmeta_info *info)
+{
+	enum { NAMED = 5 };
+	struct kmeta_bytes lines = kmeta_buffer_bytes(&info->others);
+	size_t count = 0;
+
+	for (struct kmeta_bytes line; side_text_line(&lines, &line);) {
+		if (!count)
+			info_put_name(&q->remarks, info);
+		if (count++ < NAMED)
+			REMARK(q, "%s%.*s",
+			       count > 1 ? ", " : ": unexpected files in its log directory: ",
+			       (int)line.size, (const char *)line.data);
+	}
+	if (count > NAMED)
+		REMARK(q, " and %zu more", count - NAMED);
+	if (count)
+		REMARK(q, "\n");
+}
+
+static void remark_settings(struct quorum *q, const struct kmeta_info *info,
+                            const struct standing *s)
+{
+	const struct findings *faults = &s->contradictions;
+
+	/* The first error is in the headline. */
+	for (size_t i = 0, errors = 0; i < faults->count; i++)
+		if (kmeta_code_severity(faults->at[i].code) != KMETA_ERROR || errors++) {
+			info_put_name(&q->remarks, info);
+			REMARK(q, ": %s\n", faults->at[i].message);
+		}
+}
+
+static bool is_same_set(const struct kmeta_info_voters *a, const struct kmeta_info_voters *b)
+{
+	for (size_t v = 0; v < a->count; v++)
+		if (!info_is_voter_id(b, a->at[v].id))
+			return false;
+	return a->count == b->count;
+}
+
+static void remark_voter_sets(struct quorum *q, const struct kmeta_info *info)
+{
+	if (!info->file_voters.count || !info->elected_voters.known ||
+	    is_same_set(&info->file_voters, &info->elected_voters))
+		return;
+	info_put_name(&q->remarks, info);
+	REMARK(q, ": quorum-state names the voters ");
+	info_put_voter_ids(&q->remarks, &info->file_voters);
+	REMARK(q, ", the last election in the log ");
+	info_put_voter_ids(&q->remarks, &info->elected_voters);
+	REMARK(q, "\n");
+}
+
+static void remark_voter_directory(struct quorum *q, const struct kmeta_info *info)
+{
+	for (size_t v = 0; v < q->voters->count; v++) {
+		const struct kmeta_info_voter *voter = &q->voters->at[v];
+
+		if (voter->id != info->node_id)
+			continue;
+		info_put_name(&q->remarks, info);
+		REMARK(q,
+		       ": its directory.id is %s, but the log has voter %d with %s: it only observes\n",
+		       info->directory_id, voter->id, voter->directory);
+	}
+}
+
+static void remark_properties(struct quorum *q, const struct kmeta_info *info)
+{
+	static const char name[] = "/meta.properties: ";
+
+	if (info->kind == KMETA_INFO_NOTHING || info->kind == KMETA_INFO_FILE ||
+	    info->kind == KMETA_INFO_TOPIC)
+		return;
+	/* The file exists but cannot be read, which is reported elsewhere. */
+	if (info->unread.size &&
+	    memmem(info->unread.at, info->unread.size, name, sizeof(name) - 1) != NULL)
+		return;
+	if (!info->has_properties) {
+		info_put_name(&q->remarks, info);
+		REMARK(q, ": there is no meta.properties, so its node is unknown\n");
+		return;
+	}
+	if (info->node_id < 0)
+		REMARK(q, "%s: meta.properties has no node.id\n", info->address);
+	if (!info->cluster_id[0]) {
+		info_put_name(&q->remarks, info);
+		REMARK(q, ": the cluster.id in meta.properties is %s\n",
+		       info->has_cluster_id ? "empty" : "missing");
+	}
+}
+
+static void remark_election(struct quorum *q, const struct kmeta_info *info,
+                            const struct standing *standing)
+{
+	if (standing->is_blank) {
+		info_put_name(&q->remarks, info);
+		REMARK(q, ": its log is empty, %s%s\n",
+		       info->damage[0] ? "once Kafka has truncated it"
+		       : info->kind == KMETA_INFO_PARTITIONS
+		               ? "unless it is in a directory that is not given"
+		               : "as after formatting",
+		       standing->is_voter
+		               ? ": it votes for any candidate, even one that lacks records"
+		               : "");
+	}
+	if (standing->leads_alone)
+		REMARK(q, "node %d: %s it as the only voter, so it elects itself\n", info->node_id,
+		       info->log_voters.known ? "its own log names"
+		                              : "controller.quorum.voters may name");
+	if (standing->apart_at < 0)
+		return;
+	info_put_name(&q->remarks, info);
+	REMARK(q,
+	       standing->ends_in_batch ? ": its log ends at offset %lld, inside a batch of "
+	                               : ": at offset %lld it has another batch than ",
+	       (long long)standing->apart_at);
+	info_put_name(&q->remarks, q->at[standing->apart_from]);
+	REMARK(q, standing->ends_in_batch ? "\n" : ", in the same epoch\n");
+}
+
+/* ---- findings ---- */
+
+static void remark_files(struct quorum *q, size_t n, enum kmeta_code code, const char *words)
+{
+	enum { NAMED = 5 };
+	const struct findings *faults = &q->standings[n].faults;
+	struct kmeta_buffer *out =
+		kmeta_code_severity(code) == KMETA_ERROR ? &q->remarks : &q->asides;
+	size_t count = 0;
+
+	for (const struct kmeta_finding *f = faults->at; f && f < faults->at + faults->count; f++) {
+		char *name = NULL;
+
+		if (f->code != code || (++count > NAMED && !q->lists_all))
+			continue;
+		if (count == 1)
+			info_put_name(out, q->at[n]);
+		kmeta_buffer_format(out, count == 1 ? ": %s: " : ", ", words);
+		name = disk_name_of(q->disks.at[n], f->file);
+		quote_terminal(out, bytes_of(name ? name : path_for_people(f->file)));
+		free(name);
+	}
+	if (count > NAMED && !q->lists_all)
+		kmeta_buffer_format(out, " and %zu more", count - NAMED);
+	if (count)
+		kmeta_buffer_format(out, "\n");
+}
+
+/* Says the message of the first finding with this code. */
+static void remark_message(struct quorum *q, size_t n, const struct findings *faults,
+                           enum kmeta_code code)
+{
+	struct kmeta_buffer *out =
+		kmeta_code_severity(code) == KMETA_ERROR ? &q->remarks : &q->asides;
+
+	for (const struct kmeta_finding *f = faults->at; f && f < faults->at + faults->count; f++) {
+		if (f->code != code)
+			continue;
+		if (q->count > 1) {
+			info_put_name(out, q->at[n]);
+			kmeta_buffer_format(out, ": ");
+		}
+		kmeta_buffer_format(out, "%s%s\n",
+		                    code == KMETA_OTHER_NODE_ID ? "meta.properties: " : "",
+		                    f->message);
+		return;
+	}
+}
+
+/* For damage that neither the verdict nor another remark describes. */
+static void remark_first_error(struct quorum *q, size_t n)
+{
+	const struct standing *s = &q->standings[n];
+	const struct kmeta_buffer *said = &s->verdict.consequence;
+	struct kmeta_finding error;
+	char text[PATH_MAX], *name;
+	size_t i = 0;
+
+	while (i < s->faults.count && kmeta_code_severity(s->faults.at[i].code) != KMETA_ERROR)
+		i++;
+	if (i == s->faults.count || q->at[n]->damage[0] ||
+	    !verdict_is_damaged(&s->verdict, &s->totals))
+		return;
+	error = text_locate(&s->faults.at[i], text);
+	if (said->size && memmem(said->at, said->size, error.message, strlen(error.message)))
+		return;
+	name = q->count > 1 ? NULL : disk_name_of(q->disks.at[n], error.file);
+	quote_terminal(&q->remarks, bytes_of(name && *name ? name : error.file));
+	REMARK(q, ": %s\n", error.message);
+	free(name);
+}
+
+static void remark_findings(struct quorum *q, size_t n)
+{
+	const struct findings *faults = &q->standings[n].faults;
+	struct findings unseen = { .limit = 1 };
+
+	remark_message(q, n, faults, KMETA_OTHER_NODE_ID);
+	remark_files(q, n, KMETA_BAD_OFFSETS_FILE, "corrupt");
+	remark_files(q, n, KMETA_BAD_PARTITION_FILE, "corrupt");
+	remark_files(q, n, KMETA_STRAY_PARTITION,
+	             "the next start renames to NAME-stray, or deletes");
+	remark_files(q, n, KMETA_PUT_ASIDE, "put aside by an earlier start");
+	remark_files(q, n, KMETA_MISSING_PARTITION,
+	             "acknowledged records are missing, or the partition directory is gone");
+	remark_files(q, n, KMETA_ODD_PARTITION_FILE, "Kafka expects an offset in the name of");
+	remark_files(q, n, KMETA_PARTITION_TWICE, "in another log directory too");
+	remark_files(q, n, KMETA_UNUSED_PARTITION,
+	             "not served, since the state does not give them to this node");
+	remark_message(q, n, faults, KMETA_READ_ONLY);
+	remark_message(q, n, faults, KMETA_NOT_WRITABLE);
+	if (q->histories.count < 2 && q->disks.at[n]->home)
+		quorum_find_unseen(q, q->disks.at[n], &unseen);
+	remark_message(q, n, &unseen, KMETA_NOT_CHECKED);
+	findings_release(&unseen);
+	if (q->at[n] == quorum_newest_log(q))
+		remark_message(q, n, faults, KMETA_REFUSED_SETTING);
+}
+
+/* ---- one disk ---- */
+
+static void remark_one(struct quorum *q, size_t n)
+{
+	const struct kmeta_info *info = q->at[n];
+	const struct standing *standing = &q->standings[n];
+
+	remark_first_error(q, n);
+	if (q->count > 1 && info->kind == KMETA_INFO_NOTHING && info->log_directory)
+		REMARK(q, "%s: " EMPTY_VOLUME "\n", info->address);
+	if (!q->disks.at[n]->is_backup)
+		remark_properties(q, info);
+	if (standing->is_stranger &&
+	    history_has_other_id(q->disks.at[n], q->disks.at[q->histories.at->newest])) {
+		info_put_name(&q->remarks, info);
+		REMARK(q,
+		       ": its cluster.id is %s, unlike that of the others: it was formatted "
+		       "again, or belongs to another cluster\n",
+		       info->cluster_id);
+	}
+	if (standing->is_twin)
+		REMARK(q, "%s: another directory has node id %d as well\n", info->address,
+		       info->node_id);
+	if (standing->is_other)
+		remark_voter_directory(q, info);
+	remark_election(q, info, standing);
+	if (standing->has_other_state) {
+		info_put_name(&q->remarks, info);
+		REMARK(q, ": its checkpoint gives it another state than ");
+		info_put_name(&q->remarks, q->at[standing->apart_from]);
+		REMARK(q, " has\n");
+	}
+	remark_voter_sets(q, info);
+	if (info->damage[0]) {
+		info_put_name(&q->remarks, info);
+		if (info->damage_offset < 0)
+			REMARK(q, ": the log is damaged from its first batch on: %s\n",
+			       info->damage);
+		else
+			REMARK(q, ": the log is damaged at offset %lld, %s: %s\n",
+			       (long long)info->damage_offset,
+			       info->is_cut ? "where Kafka cuts it" : "where Kafka does not cut it",
+			       info->damage);
+	}
+	if (info->state_fault[0]) {
+		info_put_name(&q->remarks, info);
+		REMARK(q, ": the state is unknown: %s\n", info->state_fault);
+	}
+	if (q->nodes > 1 && !info->damage[0] &&
+	    (standing->is_faulty || standing->verdict.outlook == OUTLOOK_CONDITION)) {
+		info_put_name(&q->remarks, info);
+		REMARK(q, ": ");
+		verdict_put(&q->remarks, &standing->verdict, &standing->totals);
+		REMARK(q, "\n");
+	}
+	remark_findings(q, n);
+	remark_unread(q, info);
+	remark_others(q, info);
+	remark_settings(q, info, standing);
+}
+
+/* Reports nodes that know different leaders for the same epoch. */
+static void remark_leaders(struct quorum *q)
+{
+	for (size_t a = 0; a < q->count; a++)
+		for (size_t b = a + 1; b < q->count; b++) {
+			const struct kmeta_info *x = q->at[a], *y = q->at[b];
+
+			if (q->histories.of[a] != q->histories.of[b] || x->leader_id < 0 ||
+			    y->leader_id < 0 || x->leader_epoch != y->leader_epoch ||
+			    x->leader_id == y->leader_id)
+				continue;
+			info_put_name(&q->remarks, x);
+			REMARK(q, ": it names node %d the leader of epoch %d, but ", x->leader_id,
+			       x->leader_epoch);
+			info_put_name(&q->remarks, y);
+			REMARK(q, " names node %d\n", y->leader_id);
+		}
+}
+
+const struct kmeta_info_voter *quorum_next_unreachable(const struct quorum *q, size_t *at)
+{
+	const struct kmeta_info *newest = quorum_log_of_voters(q);
+
+	while (newest && *at < newest->log_voters.count) {
+		const struct kmeta_info_voter *voter = &newest->log_voters.at[(*at)++];
+
+		if (kmeta_info_node_is(newest, voter->id, KMETA_NODE_UNREACHABLE))
+			return voter;
+	}
+	return NULL;
+}
+
+/* The first screen shows no other note without -v. */
+static void remark_cluster_notes(struct quorum *q, const struct kmeta_info *log)
+{
+	const struct kmeta_problem_cause *cause;
+
+	for (size_t n = 0; log && (cause = kmeta_causes_at(kmeta_info_causes(log), n)); n++)
+		if (cause->counts[KMETA_PROBLEM_NO_MIGRATION] ||
+		    cause->counts[KMETA_PROBLEM_TOPICS_HELD])
+			kmeta_buffer_format(&q->asides, "%s\n", cause->message);
+}
+
+static void remark_brokers(struct quorum *q)
+{
+	struct node_set running = { 0 };
+	bool is_unchecked = false;
+
+	for (size_t n = 0; n < q->count; n++) {
+		const struct disk *disk = q->disks.at[n];
+
+		if (disk->is_running && disk->node.id >= 0)
+			node_set_add(&running, disk->node.id);
+		is_unchecked |= !disk->is_running && folders_are_unchecked(&disk->folders);
+	}
+	node_set_sort(&running);
+	if (node_set_count(&running)) {
+		kmeta_buffer_format(&q->asides, "Kafka runs on ");
+		node_set_put(&q->asides, "node", &running);
+		kmeta_buffer_format(&q->asides, "\n");
+	}
+	if (q->nodes > 1 && node_set_count(&q->unseen)) {
+		buffer_text(
+			&q->asides,
+			"not checked, since not all log directories are given: the replicas on ");
+		node_set_put(&q->asides, "broker", &q->unseen);
+		buffer_text(&q->asides, ", which may lead or have more\n");
+	}
+	if (is_unchecked)
+		kmeta_buffer_format(&q->asides, CHECKSUMS_UNSEEN "\n");
+	node_set_release(&running);
+}
+
+/* A recovery leaves one voter. The others are easily forgotten, since they run as before. */
+static void remark_observers(struct quorum *q, const struct kmeta_info *log)
+{
+	const struct kmeta_buffer *ids =
+		log ? &((const struct disk *)log)->nodes[KMETA_NODE_CONTROLLER] : NULL;
+	struct node_set observers = { 0 };
+
+	for (size_t at = 0; ids && q->is_dynamic && at < ids->size; at += sizeof(int32_t)) {
+		int32_t id;
+
+		memcpy(&id, ids->at + at, sizeof(id));
+		if (!info_is_voter_id(q->voters, id) && !disk_list_find(q->disks, id))
+			node_set_add(&observers, id);
+	}
+	if (node_set_count(&observers) && q->voters->count == 1) {
+		kmeta_buffer_format(&q->asides, "registered, but no voter until add-controller: ");
+		node_set_put(&q->asides, "controller", &observers);
+		kmeta_buffer_format(&q->asides, "\n");
+	}
+	node_set_release(&observers);
+}
+
+void quorum_remark(struct quorum *q)
+{
+	const struct kmeta_info_voter *voter;
+	size_t at = 0;
+
+	histories_put(&q->remarks, &q->histories, q->disks, q->flags);
+	for (size_t n = 0; n < q->count; n++)
+		remark_one(q, n);
+	for (size_t n = 0; n < q->count; n++) {
+		if (!q->standings[n].verdict.is_quick)
+			continue;
+		info_put_name(&q->asides, q->at[n]);
+		kmeta_buffer_format(
+			&q->asides,
+			": only checksums were checked before the checkpoint; kmeta verify checks the records too\n");
+	}
+	remark_brokers(q);
+	remark_cluster_notes(q, quorum_newest_log(q));
+	remark_observers(q, quorum_log_of_voters(q));
+	remark_leaders(q);
+	while ((voter = quorum_next_unreachable(q, &at)) != NULL)
+		REMARK(q, "node %d: voters on other hosts cannot reach it at %s\n", voter->id,
+		       voter->endpoints);
+}

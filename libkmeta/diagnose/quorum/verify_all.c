@@ -1,0 +1,47 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* verify_all.c: kmeta_verify(), which reads the disks as the first screen does, and gives no verdict. */
+#include "core/base/options.h"
+#include "diagnose/check/verify.h"
+#include "diagnose/quorum/quorum.h"
+
+static bool ignore_finding(void *context, const struct kmeta_finding *finding)
+{
+	(void)context, (void)finding;
+	return true;
+}
+
+/* The caller owns these overviews from now on. */
+static void hand_over_infos(struct quorum *q)
+{
+	for (size_t n = 0; q->verifying.infos && n < q->opened; n++) {
+		struct disk *disk = q->disks.at[n];
+
+		if (!disk->is_directory || !(disk->parts & DISK_LOG))
+			continue;
+		kmeta_image_free(disk->state);
+		disk->state = NULL;
+		q->verifying.infos[q->standings[n].number] = &disk->info;
+		q->disks.at[n] = NULL;
+	}
+}
+
+enum kmeta_status kmeta_verify(const char *const *addresses, size_t count,
+                               const struct kmeta_verify_options *options, kmeta_report *report,
+                               void *context, struct kmeta_verify_totals *totals,
+                               struct kmeta_finding *why)
+{
+	struct quorum q = { .take_finding = report ? report : ignore_finding,
+		            .findings_context = context };
+	enum kmeta_status status = OPTIONS_TAKE(q.verifying, context, options, why);
+
+	verify_totals_begin(&q.totals);
+	/* It tells the release that the caller was built for. */
+	q.verifying.size =
+		options && options->size < sizeof(*options) ? options->size : sizeof(*options);
+	if (status == KMETA_OK)
+		status = quorum_read_disks(&q, addresses, count, why);
+	*totals = q.totals;
+	hand_over_infos(&q);
+	quorum_release(&q);
+	return status;
+}

@@ -1,0 +1,599 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* advice.c: says what to do about the trouble of the disks. */
+#include "repair/plan/advice.h"
+
+#include <sys/param.h>
+
+#include "cluster/problems/causes.h"
+#include "core/base/quote.h"
+#include "core/log/foreign.h"
+#include "core/print/scalar.h"
+#include "repair/plan/cure_faults.h"
+#include "repair/plan/trial.h"
+
+#define SAY(p, ...) kmeta_buffer_format(&plan_last(p)->text, __VA_ARGS__)
+
+#define IF_LOST "if a majority of the voters is lost for good, stop all nodes, and write a new log"
+
+static void say_path(struct plan *p, const char *path, const char *after)
+{
+	quote_shell(&plan_last(p)->text, bytes_of(path));
+	SAY(p, "%s", after);
+}
+
+static void say_order(struct plan *p, const struct quorum *q, const char *before)
+{
+	if (!q->has_order || q->nodes < 2)
+		return;
+	SAY(p, "%s", before);
+	quorum_put_order(q, &plan_last(p)->text);
+	quorum_put_order_json(q, &plan_last(p)->details);
+}
+
+static void advise_recovery(struct plan *p, const struct quorum *q, enum plan_kind kind,
+                            const char *sentence)
+{
+	if (!q->voters || !q->voters->count)
+		return;
+	plan_add(p, kind, -1, "%s%s", sentence,
+	         q->given < q->voters->count
+	                 ? ". Take a voter out of --voters only if its host is gone"
+	                 : "");
+	cure_put_recovery(p, q, q->histories.at->newest);
+	cure_run_script(p);
+}
+
+/* ---- faults of one directory ---- */
+
+static void advise_unread(struct plan *p, const struct quorum *q, size_t n)
+{
+	plan_add(p, DO_MAKE_READABLE, -1, "make sure that ");
+	say_path(p, q->at[n]->address, " can be read");
+}
+
+static void advise_histories(struct plan *p, const struct quorum *q, size_t n)
+{
+	(void)n;
+	plan_add(p, DO_INVESTIGATE, -1,
+	         "start nothing yet, and find out which log is that of your cluster");
+	plan_choose_history(p, &q->histories, q->disks,
+	                    (struct history_choice){ "kmeta snapshot --out=new", true, q->flags });
+}
+
+/* Kafka cannot change static voters safely, so a difference is more often a slip than a wish. */
+static void advise_voters(struct plan *p, const struct quorum *q, size_t n)
+{
+	if (!q->recorded) {
+		plan_add(
+			p, DO_ALIGN_VOTERS, -1,
+			"change nothing on the disk, and give all nodes the same controller.quorum.voters");
+		return;
+	}
+	plan_add(
+		p, DO_RESTORE_VOTERS, q->at[n]->node_id,
+		"change nothing on the disk, and give controller.quorum.voters the earlier voters again: ");
+	info_put_voter_ids(&plan_last(p)->text, q->recorded);
+	info_put_voter_ids(plan_detail(p, "voters"), q->recorded);
+	advise_recovery(
+		p, q, DO_RECOVER,
+		"if other voters are meant, stop all nodes, and name the disks of all of them, the brokers too");
+}
+
+static void advise_stranger(struct plan *p, const struct quorum *q, size_t first)
+{
+	const bool has_no_content = q->histories.at[q->histories.of[first]].logs &&
+	                            history_may_join(&q->histories, q->disks, 0, first);
+
+	plan_add(p, DO_KEEP_STOPPED, -1, "do not start ");
+	for (size_t n = first; n < q->count; n++)
+		if (q->standings[n].is_stranger) {
+			SAY(p, "%s", n > first ? " or " : "");
+			say_path(p, q->at[n]->address, "");
+		}
+	SAY(p, " together with the others: %s",
+	    has_no_content                      ? "it has started a new log, which has no topics"
+	    : cure_has_own_partitions(q, first) ? "its cluster.id is wrong"
+	                                        : "it belongs to another cluster");
+	if (q->given < q->majority && !cure_has_own_partitions(q, first)) {
+		advise_recovery(p, q, DO_RECOVER_IF_LOST, IF_LOST);
+		return;
+	}
+	for (size_t n = first; n < q->count; n++)
+		if (q->standings[n].is_stranger)
+			cure_stranger(p, q, n);
+}
+
+static void advise_twin(struct plan *p, const struct quorum *q, size_t n)
+{
+	plan_add(p, DO_COMPARE, -1, "find out which of the directories of node %d is the right one",
+	         q->at[n]->node_id);
+}
+
+static void advise_alone(struct plan *p, const struct quorum *q, size_t n)
+{
+	plan_add(p, DO_KEEP_STOPPED, q->at[n]->node_id,
+	         "do not start node %d, which would lead a quorum of its own%s", q->at[n]->node_id,
+	         q->standings[n].has_log ? ": move its metadata directory away"
+	                                 : " while controller.quorum.voters names only it");
+	if (!cure_move_log_aside(p, q->disks.at[n]))
+		return;
+	plan_last(p)->kind = DO_CHANGE_FILES;
+	if (trial_passes(p, q, NULL))
+		return;
+	plan_clear(p);
+	advise_recovery(p, q, DO_RECOVER,
+	                "start nothing yet: to keep all records, give every node one log");
+}
+
+/* A node without its log votes for anybody, so an old voter that cannot win now may win afterwards. */
+static bool has_old_voters(const struct quorum *q, size_t n)
+{
+	const struct kmeta_info_voters *own = q->standings[n].electors;
+
+	for (size_t i = 0; own && q->standings[n].has_log && i < own->count; i++)
+		if (!info_is_voter_id(q->standings[q->newest].own_voters, own->at[i].id))
+			return true;
+	return false;
+}
+
+static void advise_rival(struct plan *p, const struct quorum *q, size_t best)
+{
+	const size_t newest = (size_t)q->newest;
+	struct plan_step *step =
+		plan_add(p, DO_CHANGE_FILES, -1,
+	                 "node %d has other voters, as after a restore: move away the old logs of ",
+	                 q->at[newest]->node_id);
+
+	for (size_t n = 0; n < q->count; n++) {
+		if (q->standings[n].is_rival || (n != newest && has_old_voters(q, n)))
+			cure_move_log_aside(p, q->disks.at[n]);
+		if (q->standings[n].is_rival && kmeta_info_compare(q->at[n], q->at[best]) > 0)
+			best = n;
+	}
+	node_set_put(&step->text, "node", &step->nodes);
+	if (p->changes_count && trial_passes(p, q, NULL))
+		return;
+	plan_clear(p);
+	plan_add(
+		p, DO_CHOOSE_LOG, -1,
+		"start nothing yet: the log of node %d lacks records of node %d. To keep these, recover again from all disks",
+		q->at[newest]->node_id, q->at[best]->node_id);
+	cure_put_recovery(p, q, best);
+	plan_add(p, DO_CHOOSE_LOG, -1, "or, to keep the log of node %d and lose them",
+	         q->at[newest]->node_id);
+	cure_put_recovery(p, q, newest);
+	cure_run_script(p);
+}
+
+static void advise_difference(struct plan *p, const struct quorum *q, size_t n)
+{
+	const size_t other = q->standings[n].apart_from;
+	const bool is_log = q->standings[n].apart_at >= 0;
+	struct kmeta_buffer *command;
+
+	info_put_name(&plan_add(p, DO_COMPARE, -1, "%s", "")->text, q->at[n]);
+	SAY(p, is_log ? " cannot follow " : " has another state than ");
+	info_put_name(&plan_last(p)->text, q->at[other]);
+	SAY(p, ": see which log is right");
+	command = plan_command(p);
+	if (is_log)
+		buffer_text(command, "kmeta diff --log ");
+	else
+		buffer_format(command, "kmeta diff --until=%lld ",
+		              (long long)MIN(q->at[n]->end_offset, q->at[other]->end_offset));
+	plan_put_address(command, q->disks.at[other]);
+	buffer_char(command, ' ');
+	plan_put_address(command, q->disks.at[n]);
+	if (quorum_is_odd_one_out(q, n))
+		plan_add(
+			p, DO_BY_HAND, -1,
+			"if the majority is right, stop the node of %s, and move its metadata directory away",
+			quote_path(q->at[n]->address).at);
+	else
+		plan_add(p, DO_BY_HAND, -1,
+		         "move the other metadata directory away so that its node is empty");
+	p->asks_again = true;
+}
+
+static void advise_replaced(struct plan *p, const struct quorum *q, size_t n)
+{
+	plan_add(p, DO_NOTE, -1,
+	         "node %d has a new directory.id, so it does not vote: ", q->at[n]->node_id);
+	say_order(p, q, "");
+	if (q->nodes < 2)
+		SAY(p, "make sure that the other voters have a leader");
+	SAY(p, ". To add it to the voters again, see kmeta help recovery");
+}
+
+/* For what is no node's directory, and for doubts: kmeta-verify has the details. */
+static void advise_closer_look(struct plan *p, const struct quorum *q, size_t n)
+{
+	const struct disk *disk = q->disks.at[n];
+	const bool is_damaged = q->trouble == TROUBLE_DAMAGED;
+
+	if (!is_damaged && !q->at[n]->has_properties && !disk->is_backup) {
+		plan_add(p, DO_NAME_MORE, -1, CURE_FIND_PROPERTIES);
+		return;
+	}
+	if (q->standings[n].contradictions.severities[KMETA_ERROR]) {
+		plan_add(p, DO_CORRECT_CONFIG, disk->node.id,
+		         "correct its settings, and change nothing on the disk");
+		return;
+	}
+	if (cure_is_needed(&q->standings[n], CURE_RELEASE)) {
+		plan_add(p, DO_CHANGE_RELEASE, -1,
+		         "start the release that ran before; raise outdated feature levels there");
+		return;
+	}
+	for (size_t i = 0;
+	     !is_damaged && !q->standings[n].totals.errors && i < q->standings[n].faults.count; i++)
+		if (q->standings[n].faults.at[i].code == KMETA_REFUSED_SETTING) {
+			plan_add(
+				p, DO_BY_HAND, -1,
+				"correct the value with kafka-configs.sh; if no broker runs, remove it with kmeta recover --ignore=configs/topic/TOPIC/NAME");
+			return;
+		}
+	plan_add(p, DO_INVESTIGATE, -1,
+	         is_damaged ? "name the log directory that it is from, or copy the sound part"
+	                    : "do not start it yet, and see what is wrong");
+	buffer_text(plan_command(p), is_damaged ? "kmeta salvage --out=new " : "kmeta verify ");
+	plan_put_address(&plan_last(p)->command, disk);
+}
+
+static void advise_faulty(struct plan *p, const struct quorum *q, size_t n)
+{
+	/* Wrong settings make sound files look wrong. */
+	if (q->standings[n].contradictions.severities[KMETA_ERROR] &&
+	    q->trouble != TROUBLE_DAMAGED) {
+		advise_closer_look(p, q, n);
+		return;
+	}
+	cure_disk(p, q, n);
+	if (!p->count) {
+		advise_closer_look(p, q, n);
+		return;
+	}
+	/* A folder that nobody has stays a fault, which must not hide the order. */
+	if (p->count > 1 || node_set_count(&q->held_back) || q->nodes < 2 || p->changes_count ||
+	    p->steps->command.size || q->trouble != TROUBLE_PARTITIONS ||
+	    !cure_is_needed(&q->standings[n], CURE_REPLICA))
+		p->asks_again = true;
+	else if (q->has_order)
+		say_order(p, q, "; if they are lost for good, ");
+	else if (q->is_decisive)
+		advise_recovery(p, q, DO_RECOVER,
+		                "if they are lost for good, give every voter the newest log");
+}
+
+static void advise_torn(struct plan *p, const struct quorum *q, size_t n)
+{
+	plan_add(
+		p, DO_START, q->at[n]->node_id,
+		"Kafka drops that batch, which was never acknowledged unless somebody cut the file: start it");
+}
+
+/* ---- risks of the quorum ---- */
+
+static void say_missing(struct plan *p, const struct quorum *q)
+{
+	size_t count = 0;
+
+	SAY(p, "look for ");
+	for (size_t v = 0; v < q->voters->count; v++) {
+		bool given = false;
+
+		for (size_t n = 0; n < q->count; n++)
+			given |= q->standings[n].is_voter &&
+			         q->at[n]->node_id == q->voters->at[v].id;
+		if (!given)
+			SAY(p, "%snode %d", count++ ? ", " : "", q->voters->at[v].id);
+	}
+}
+
+static void advise_no_majority(struct plan *p, const struct quorum *q, size_t n)
+{
+	(void)n;
+	plan_add(p, DO_NAME_MORE, -1,
+	         "no majority: %zu of %zu voters are given and %zu are needed; ", q->given,
+	         q->voters->count, q->majority);
+	say_missing(p, q);
+	SAY(p, " before anything is formatted");
+}
+
+static void advise_moved(struct plan *p, const struct quorum *q, size_t n)
+{
+	(void)n;
+	plan_add(p, DO_CORRECT_CONFIG, -1,
+	         "change nothing on the disks, and give the voters their old addresses again");
+	advise_recovery(p, q, DO_RECOVER,
+	                "if the new ones are meant, stop all nodes, and write them into the log");
+}
+
+static void advise_no_order(struct plan *p, const struct quorum *q, size_t n)
+{
+	(void)n;
+	plan_add(p, DO_KEEP_STOPPED, -1,
+	         "start nothing yet: no order elects the newest log, that of ");
+	say_path(p, quorum_newest_log(q)->address,
+	         q->is_assumed ? "; --static-voters may show one" : "");
+	advise_recovery(p, q, DO_RECOVER, "to give every voter that log");
+}
+
+static void advise_order(struct plan *p, const struct quorum *q, size_t n)
+{
+	const bool may_lack = quorum_may_lack_records(q) && q->given < q->voters->count;
+
+	(void)n;
+	plan_add(p, may_lack ? DO_NAME_MORE : DO_START, -1, "%s", "");
+	if (may_lack)
+		say_missing(p, q);
+	say_order(p, q, may_lack ? ", which may have newer records; failing that, " : "");
+}
+
+static void advise_unreachable(struct plan *p, const struct quorum *q, size_t n)
+{
+	size_t at = 0;
+	const int32_t id = quorum_next_unreachable(q, &at)->id;
+
+	(void)n;
+	plan_add(
+		p, DO_CORRECT_CONFIG, id,
+		"correct advertised.listeners of node %d and restart it while there is a leader: the next election may fail",
+		id);
+}
+
+/* ---- nothing is wrong ---- */
+
+static void say_all_well(struct plan *p, const struct quorum *q, enum plan_kind kind)
+{
+	bool needs_setting = false, needs_mount = false, is_unknown = false;
+
+	for (size_t n = 0; n < q->count; n++) {
+		const struct verdict *verdict = &q->standings[n].verdict;
+
+		is_unknown |= verdict->outlook == OUTLOOK_UNKNOWN;
+		needs_setting |= verdict->needs_unstable;
+		needs_mount |= verdict->needs_write_access;
+	}
+	plan_last(p)->kind = kind;
+	plan_last(p)->is_verdict = true;
+	if (causes_endanger_start(q->causes)) {
+		SAY(p, "start a broker only as the warning says; ");
+		return;
+	}
+	SAY(p, "%s%s%s: ", q->has_doubts ? "no repair is needed" : "all is well",
+	    !q->bad_causes  ? ""
+	    : q->has_doubts ? " on the disks"
+	    : q->count > 1  ? " with the disks"
+	                    : " with the disk",
+	    is_unknown ? " if the cluster runs such software (if not, take the log of another node)"
+	    : needs_setting ? " if Kafka has unstable.feature.versions.enable=true"
+	    : needs_mount   ? " once Kafka can write there"
+	                    : "");
+}
+
+static void say_sound_log(struct plan *p, const struct quorum *q, size_t n)
+{
+	const struct standing *s = &q->standings[n];
+
+	if (q->disks.at[n]->is_backup) {
+		SAY(p,
+		    "it is a copy by kmeta-fetch; to make a node's directory of it, add the disks of the brokers to this");
+		plan_last(p)->kind = DO_RECOVER_IF_LOST;
+		cure_put_recovery(p, q, n);
+		return;
+	}
+	if (q->at[n]->node_id < 0) {
+		SAY(p, CURE_FIND_PROPERTIES);
+		return;
+	}
+	say_all_well(p, q, q->nodes < 2 && s->is_voter && s->can_win ? DO_ALL_WELL : DO_DISK_WELL);
+	if (q->nodes > 1)
+		SAY(p, "these are disks of brokers or observers, which follow the quorum");
+	else if (s->verdict.outlook == OUTLOOK_UNKNOWN)
+		SAY(p, "use only the software that wrote it");
+	else if (!q->voters)
+		SAY(p, "only controller.quorum.voters says whether it is a voter");
+	else if (s->is_broker)
+		SAY(p, "it is the disk of a broker, which follows the quorum");
+	else if (!s->is_voter)
+		SAY(p, "it follows the quorum as an observer, until it is added to the voters");
+	else if (!s->can_win)
+		SAY(p, "it is one of %zu voters; run kmeta on all their disks to see who can lead",
+		    q->voters->count);
+	else
+		SAY(p, "it is the only voter and can start alone%s",
+		    q->is_assumed ? ", if controller.quorum.voters still says so" : "");
+}
+
+static void say_no_kafka(struct plan *p, const struct kmeta_info *info)
+{
+	struct kmeta_finding what;
+
+	if (info->below) {
+		SAY(p, "look below it: kmeta ");
+		say_path(p, info->below, "");
+	} else if (info->log_directory) {
+		SAY(p, EMPTY_VOLUME);
+	} else if (source_is_foreign(info->address, &what)) {
+		SAY(p, "%s", what.message);
+	} else {
+		SAY(p, "name the log directory that it is from");
+	}
+}
+
+static void advise_well(struct plan *p, const struct quorum *q, size_t n)
+{
+	if (q->awaits_log) {
+		plan_add(
+			p, DO_START_IF_LED, q->at[n]->node_id,
+			"start node %d once the other voters have a leader that lists your topics%s. If they have none, run kmeta on the disks of all nodes",
+			q->at[n]->node_id,
+			q->voters && !q->is_assumed
+				? ""
+				: "; its configuration must still name those voters");
+		return;
+	}
+	plan_add(p, DO_NAME_MORE, -1, "%s", "");
+	if (quorum_has_voters_to_compare(q)) {
+		say_all_well(p, q, DO_ALL_WELL);
+		if (quorum_may_drop_tail(q)) {
+			SAY(p,
+			    "an older log can win. That loses nothing, unless a voter's disk was restored from a copy");
+			say_order(p, q, ". To elect the newest, ");
+		} else if (quorum_runs(q)) {
+			SAY(p,
+			    "a majority of the voters runs; while it has a leader, any other node can start");
+		} else {
+			SAY(p,
+			    q->has_doubts ? "check the notes above, then start the %scontrollers"
+			                  : "start the %svoters in any order",
+			    q->given < q->voters->count ? "given " : "");
+		}
+		return;
+	}
+	switch (q->at[n]->kind) {
+	case KMETA_INFO_NOTHING:
+		say_no_kafka(p, q->at[n]);
+		break;
+	case KMETA_INFO_TOPIC:
+		SAY(p,
+		    "name the directory above it: the metadata log is in __cluster_metadata-0 there, or in that of metadata.log.dir");
+		break;
+	case KMETA_INFO_PARTITIONS:
+		SAY(p,
+		    q->at[n]->properties_version == 0
+		            ? CURE_MIGRATE
+		            : "the metadata log is in another directory of this node (metadata.log.dir, or the first of log.dirs): name that one");
+		break;
+	case KMETA_INFO_FORMATTED:
+		say_all_well(p, q, DO_DISK_WELL);
+		SAY(p,
+		    "it was only formatted; if the cluster is not new, name the other controllers too before you start it");
+		break;
+	case KMETA_INFO_FILE:
+		SAY(p, "name the directory that it is from, to see whose it is");
+		break;
+	case KMETA_INFO_METADATA:
+		say_sound_log(p, q, n);
+		break;
+	}
+}
+
+/* ---- all steps ---- */
+
+/* That a disk is well is no step, if the cluster needs some. */
+static void set_first_aside(struct plan *p, struct quorum *q)
+{
+	plan_put_sentence(&q->asides, plan_last(p));
+	buffer_char(&q->asides, '\n');
+	q->asides.failed |= plan_has_failed(p);
+	plan_clear(p);
+}
+
+/* A follower fetches what it lacks. Only the running cluster knows whether this one will follow. */
+static void ask_for_leaders_first(struct plan *p, const struct quorum *q)
+{
+	struct plan_step first;
+
+	if (!q->proof.may_follow || !p->count || p->changes_count)
+		return;
+	buffer_text(&p->steps->before, "otherwise");
+	plan_add(
+		p, DO_START_IF_LED, -1,
+		"if other brokers lead all of these partitions now, a start is enough: a follower fetches the records again. To see the leaders, with HOST:PORT of a running broker as SERVER");
+	buffer_text(plan_command(p), "kafka-topics.sh --bootstrap-server \"$SERVER\" --describe");
+	first = p->steps[p->count - 1];
+	memmove(p->steps + 1, p->steps, (p->count - 1) * sizeof(first));
+	*p->steps = first;
+}
+
+/* Its files say nothing final, and a server that loses a file under its hands may lose more. */
+static void spare_running_nodes(struct plan *p, const struct quorum *q)
+{
+	struct node_set running = { 0 };
+
+	for (size_t n = 0; n < q->count; n++)
+		if (disk_may_move_on(q->disks.at[n]) &&
+		    (n == q->troubled || node_set_count(&q->held_back) ||
+		     plan_changes_disk(p, q->disks.at[n])))
+			node_set_add(&running, q->disks.at[n]->node.id);
+	node_set_sort(&running);
+	if (node_set_count(&running) &&
+	    (p->changes_count || q->trouble == TROUBLE_DAMAGED || q->trouble == TROUBLE_FAULTY ||
+	     q->trouble == TROUBLE_PARTITIONS)) {
+		plan_clear(p);
+		node_set_put(&plan_add(p, DO_STOP, -1, "Kafka runs on ")->text, "node", &running);
+		SAY(p, ", so change no file there; if this stays, stop %s",
+		    node_set_count(&q->held_back) ? "all nodes" : "it");
+		if (!node_set_count(&q->held_back))
+			buffer_add(&plan_last(p)->nodes.ids, running.ids.at, running.ids.size);
+		p->asks_again = true;
+	}
+	node_set_release(&running);
+}
+
+void plan_advise(struct plan *p, struct quorum *q)
+{
+	static void (*const advisers[])(struct plan *, const struct quorum *, size_t) = {
+		[TROUBLE_UNREAD] = advise_unread,
+		[TROUBLE_HISTORIES] = advise_histories,
+		[TROUBLE_VOTERS] = advise_voters,
+		[TROUBLE_DAMAGED] = advise_faulty,
+		[TROUBLE_STRANGER] = advise_stranger,
+		[TROUBLE_TWIN] = advise_twin,
+		[TROUBLE_ALONE] = advise_alone,
+		[TROUBLE_RIVAL] = advise_rival,
+		[TROUBLE_APART] = advise_difference,
+		[TROUBLE_FAULTY] = advise_faulty,
+		[TROUBLE_PARTITIONS] = advise_faulty,
+		[TROUBLE_REPLACED] = advise_replaced,
+		[TROUBLE_OTHER_STATE] = advise_difference,
+		[TROUBLE_NO_MAJORITY] = advise_no_majority,
+		[TROUBLE_MOVED] = advise_moved,
+		[TROUBLE_NO_SAFE_ORDER] = advise_no_order,
+		[TROUBLE_ORDER] = advise_order,
+		[TROUBLE_UNREACHABLE] = advise_unreachable,
+		[TROUBLE_TORN] = advise_torn,
+		[TROUBLE_NONE] = advise_well,
+	};
+
+	plan_choose_aside(p, q->disks, 1);
+	if (q->disks.at[q->troubled]->text.files)
+		plan_add(
+			p, DO_NAME_MORE, -1,
+			"to check the node, run kmeta on the log directory that this text was dumped from");
+	else
+		advisers[q->trouble](p, q, q->troubled);
+	if (q->nodes > 1 && q->given < q->majority && !p->recovers &&
+	    !cure_is_needed(&q->standings[q->troubled], CURE_PROPERTIES))
+		advise_recovery(p, q, DO_RECOVER_IF_LOST, IF_LOST);
+	if (!p->count)
+		plan_add(p, DO_INVESTIGATE, -1,
+		         "change nothing, since no safe fix is known; name the disks of all nodes");
+	ask_for_leaders_first(p, q);
+	spare_running_nodes(p, q);
+	p->asks_again |= p->changes_count > 0;
+	if (p->asks_again)
+		plan_add(p, DO_ASK_AGAIN, -1, "run kmeta again");
+	if (q->trouble == TROUBLE_NONE && q->bad_causes && q->nodes < 2 &&
+	    q->at[q->troubled]->node_id >= 0)
+		set_first_aside(p, q);
+}
+
+void plan_advise_on_causes(struct plan *p, const struct quorum *q)
+{
+	for (size_t n = 0; !p->asks_again && !node_set_count(&q->held_back) && n < q->bad_causes;
+	     n++) {
+		const struct kmeta_problem_cause *cause = kmeta_causes_at(q->causes, n);
+		struct plan_step *step =
+			plan_add(p, DO_CURE_CAUSE, -1, *cause->next ? "%s" : "for %s",
+		                 *cause->next ? cause->next : cause->name);
+
+		/* A broker may be a voter too, which must not start out of turn. */
+		if (q->trouble != TROUBLE_NONE && q->count)
+			buffer_text(&step->before, "when the quorum has a leader");
+		buffer_text(&step->command, cause->command);
+		scalar_string(plan_detail(p, "cause"), bytes_of(cause->name));
+	}
+}

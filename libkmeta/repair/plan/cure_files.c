@@ -1,0 +1,363 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* cure_files.c: writes the steps that cure the small files and the folders of log directories. */
+#include <stdio.h>
+#include <stdlib.h>
+
+#include "core/base/byte_set.h"
+#include "core/base/path.h"
+#include "core/base/port.h"
+#include "core/base/quote.h"
+#include "core/print/scalar.h"
+#include "diagnose/check/check_broker.h"
+#include "diagnose/node/properties.h"
+#include "diagnose/node/small_files.h"
+#include "repair/plan/advice.h"
+#include "repair/plan/cure_faults.h"
+
+static bool is_curable(const struct quorum *q, size_t n)
+{
+	return !q->standings[n].is_stranger && q->disks.at[n]->home;
+}
+
+/* ---- the file system ---- */
+
+static void cure_full_disk(struct plan *p, const struct disk *disk)
+{
+	plan_add(p, DO_MAKE_ROOM, disk->node.id,
+	         "make room, but delete nothing in a metadata directory or a partition");
+	buffer_text(plan_command(p), "df -h ");
+	plan_put_address(&plan_last(p)->command, disk);
+	plan_join_last(p);
+}
+
+static void cure_owner(struct plan *p, const struct disk *disk)
+{
+	plan_add(p, DO_CHANGE_OWNER, disk->node.id, "if Kafka runs as user %u, give it the files",
+	         (unsigned)disk->owner.user);
+	buffer_format(plan_command(p), "chown -R -H %u:%u ", (unsigned)disk->owner.user,
+	              (unsigned)disk->owner.group);
+	if (disk->home)
+		plan_put_place(&plan_last(p)->command, plan_on_disk(disk));
+	else
+		plan_put_address(&plan_last(p)->command, disk);
+	plan_join_last(p);
+}
+
+/* ---- meta.properties ---- */
+
+/* True if no other node can have a copy of the log. */
+static bool is_only_node(const struct quorum *q, const struct kmeta_info *log, int32_t id)
+{
+	const struct kmeta_info_voters *voters = q->recorded ? q->recorded : q->voters;
+
+	return voters && voters->count == 1 && voters->at->id == id &&
+	       log->brokers <= kmeta_info_node_is(log, id, KMETA_NODE_BROKER);
+}
+
+static void take_voter_ids(struct kmeta_node *node, const struct kmeta_info *info)
+{
+	const struct kmeta_info_voters *voters = &info->log_voters;
+	const struct kmeta_info_voter *found = NULL;
+
+	for (const struct kmeta_info_voter *v = voters->at; v && v < voters->at + voters->count;
+	     v++)
+		if (!strcmp(v->directory, info->directory_id) || (!found && v->id == node->id))
+			found = v;
+	if (!found)
+		return;
+	node->id = found->id;
+	node->has_directory_id = kmeta_uuid_parse(found->directory, node->directory_id);
+}
+
+/* What the log knows comes before what is left of the file. */
+static struct kmeta_node rightful_node(const struct quorum *q, const struct disk *disk)
+{
+	const struct kmeta_info *info = &disk->info;
+	struct kmeta_node node = disk->in_state.node;
+
+	if (node.id < 0)
+		node.id = info->node_id;
+	if (node.id < 0 && info->has_state && q->voters && q->voters->count &&
+	    is_only_node(q, info, q->voters->at->id))
+		node.id = q->voters->at->id;
+	if (!node.has_directory_id)
+		node.has_directory_id = kmeta_uuid_parse(info->directory_id, node.directory_id);
+	take_voter_ids(&node, info);
+	return node;
+}
+
+/* No record of the log has the cluster id. False: it is lost, and "to" has a new one. */
+static bool find_cluster_id(const struct quorum *q, const struct disk *disk, char *to, size_t room)
+{
+	const char *found = disk->node.id >= 0 ? disk->node.cluster_id : cure_cluster_id(q);
+	const int64_t seed = quorum_newest_log(q) ? quorum_newest_log(q)->last_time : q->now;
+	uint8_t id[IMAGE_ID];
+
+	if (!found && kmeta_uuid_parse(disk->info.cluster_id, id))
+		found = disk->info.cluster_id;
+	if (found) {
+		snprintf(to, room, "%s", found);
+		return true;
+	}
+	for (size_t i = 0; i < IMAGE_ID; i++)
+		id[i] = (uint8_t)table_hash(i, &seed, sizeof(seed));
+	/* Kafka's own ids never begin with a dash. */
+	id[0] &= 0x7f;
+	*uuid_print(to, id) = '\0';
+	return false;
+}
+
+/* Two nodes with one id take it from each other. Settings for the new id show that it is meant. */
+static bool may_be_clone(const struct quorum *q, const struct disk *disk, int32_t rightful)
+{
+	return disk->node.id >= 0 && rightful >= 0 && rightful != disk->node.id &&
+	       !(quorum_newest_log(q) && is_only_node(q, quorum_newest_log(q), rightful) &&
+	         !disk_list_find(q->disks, rightful) && !disk->configured);
+}
+
+static bool cure_properties(struct plan *p, const struct quorum *q, const struct disk *disk)
+{
+	const struct kmeta_info *log = quorum_newest_log(q);
+	struct kmeta_node node = rightful_node(q, disk);
+	const bool has_id = find_cluster_id(q, disk, node.cluster_id, sizeof(node.cluster_id));
+	const bool is_copy = !disk->info.has_properties && !disk->folders.count;
+
+	if (disk->info.properties_version > PROPERTIES_VERSION) {
+		plan_add(p, DO_NOTE, disk->node.id, "change nothing: " PROPERTIES_ARE_NEWER,
+		         disk->info.properties_version);
+		return false;
+	}
+	if (may_be_clone(q, disk, node.id)) {
+		plan_add(
+			p, DO_CORRECT_NODE_ID, disk->node.id,
+			"change nothing yet: this is the disk of node %d, or a copy of it. A new node needs a new volume; if it is the only disk of node %d, correct node.id in " PROPERTIES_FILE,
+			node.id, node.id);
+		buffer_format(plan_detail(p, "nodeId"), "%d", node.id);
+		plan_join_last(p);
+		return false;
+	}
+	if (is_copy)
+		plan_add(p, DO_NAME_MORE, -1, CURE_FIND_PROPERTIES);
+	if (!has_id && q->voters && log && !is_only_node(q, log, node.id)) {
+		plan_add(p, DO_NAME_MORE, -1,
+		         "%sname the disk of another node too: only that has the cluster id",
+		         is_copy ? "if it is lost, " : "");
+		plan_join_last(p);
+		return false;
+	}
+	if (!has_id)
+		plan_add(
+			p, DO_NOTE, -1,
+			"the cluster id is lost, and a new one stands below: put the old one there if CLUSTER_ID, server.log or another node has it");
+	if (node.id < 0) {
+		plan_add(p, DO_CHANGE_FILES, -1, "move " PROPERTIES_FILE " away");
+		plan_change(p, plan_on_disk(disk), PLAN_ASIDE, PROPERTIES_FILE, NULL);
+		plan_add(p, DO_FORMAT, -1,
+		         "as Kafka's user, with its server.properties as CONFIG, write a new one");
+		plan_format_node(p, node.cluster_id, q->is_dynamic);
+		return false;
+	}
+	plan_add(p, DO_CHANGE_FILES, -1,
+	         "%s" PROPERTIES_FILE " for node %d, which must be node.id in its settings too",
+	         is_copy ? "if it is lost, write " : "write ", node.id);
+	cure_write_properties(p, disk, &node);
+	/* The other cures depend on which node it is. */
+	return node.id == disk->node.id;
+}
+
+/* ---- folders that are no partitions ---- */
+
+static bool cure_inner_cluster(struct plan *p, const struct disk *disk, const char *name)
+{
+	char *inner = logdir_join(disk_log_directory(disk), name);
+	const bool is_cluster = inner && check_broker_is_log_directory(disk, name) &&
+	                        !disk->folders.count && !disk->info.topics;
+
+	if (is_cluster) {
+		struct plan_step *step = plan_add(
+			p, DO_CHECK, disk->node.id,
+			"the cluster lies one folder deeper, as after a change of the image: check that one, and make it log.dirs");
+
+		buffer_text(&step->command, "kmeta ");
+		quote_shell(&step->command, bytes_of(path_for_people(inner)));
+	}
+	p->failed |= !inner;
+	free(inner);
+	return is_cluster;
+}
+
+void cure_foreign_folders(struct plan *p, const struct disk *disk)
+{
+	const struct kmeta_buffer *names = &disk->folders.foreign;
+
+	if (!names->size)
+		return;
+	plan_add(
+		p, DO_CHANGE_FILES, -1,
+		"move away the directories that are not partitions; at a mount point, set log.dirs to a directory below it");
+	for (size_t at = 0; at < names->size; at += strlen(names->at + at) + 1)
+		plan_change(p, plan_on_disk(disk), PLAN_ASIDE, names->at + at, NULL);
+	plan_join_last(p);
+}
+
+static bool stops_at_folders(const struct quorum *q, size_t n)
+{
+	const struct disk *with_log = disk_list_main(q->disks, q->disks.at[n]);
+
+	for (size_t k = 0; k < q->count; k++)
+		if (q->disks.at[k] == with_log)
+			n = k;
+	return cure_is_needed(&q->standings[n], CURE_FOLDER) &&
+	       (q->standings[n].verdict.refuses[KMETA_AS_BROKER] || !q->standings[n].totals.judged);
+}
+
+static bool cure_stray_folders(struct plan *p, const struct quorum *q, size_t n)
+{
+	const struct disk *disk = q->disks.at[n];
+	const struct kmeta_buffer *names = &disk->folders.foreign;
+
+	for (size_t at = 0; at < names->size; at += strlen(names->at + at) + 1)
+		if (cure_inner_cluster(p, disk, names->at + at))
+			return false;
+	cure_foreign_folders(p, disk);
+	return true;
+}
+
+/* ---- files that Kafka makes again ---- */
+
+static void move_file_aside(struct plan *p, const struct quorum *q, size_t n, const char *path)
+{
+	for (size_t k = 0; k < q->count; k++) {
+		const struct disk *disk = q->disks.at[k];
+		char *name = k == n || disk_list_main(q->disks, disk) == q->disks.at[n]
+		                     ? disk_name_of(disk, path)
+		                     : NULL;
+
+		if (name)
+			plan_change(p, plan_on_disk(disk), PLAN_ASIDE, name, NULL);
+		free(name);
+	}
+}
+
+static bool is_in_log_of(const struct disk *disk, const char *path)
+{
+	char *name = disk && disk->metadata_name ? disk_name_of(disk, path) : NULL;
+	const size_t size = name ? strlen(disk->metadata_name) : 0;
+	const bool is_in = name && !strncmp(name, disk->metadata_name, size) && name[size] == '/';
+
+	free(name);
+	return is_in;
+}
+
+static void cure_needless_files(struct plan *p, const struct quorum *q, const struct disk *replaced)
+{
+	struct byte_set moved = { 0 };
+	const size_t before = p->changes_count;
+	bool has_starts = false;
+
+	for (size_t n = 0; n < q->count; n++) {
+		const struct findings *faults = &q->standings[n].faults;
+
+		for (size_t i = 0; is_curable(q, n) && i < faults->count; i++) {
+			const char *path = faults->at[i].file;
+
+			if (cure_of(&q->standings[n], &faults->at[i]) != CURE_FILE ||
+			    is_in_log_of(replaced, path) || byte_set_has(&moved, bytes_of(path)))
+				continue;
+			if (!moved.table.count)
+				plan_add(p, DO_CHANGE_FILES, -1, "%s", "");
+			byte_set_add(&moved, bytes_of(path));
+			move_file_aside(p, q, n, path);
+			has_starts |= !strcmp(port_basename(path), LOG_STARTS_FILE);
+		}
+	}
+	if (moved.table.count)
+		buffer_format(&plan_last(p)->text, "%s%s",
+		              p->changes_count > before + 1
+		                      ? "move these files away: Kafka does not need them"
+		                      : "move this file away: Kafka does not need it",
+		              has_starts ? "; without " LOG_STARTS_FILE
+		                           ", records that were deleted may come back"
+		                         : "");
+	p->failed |= moved.failed;
+	byte_set_release(&moved);
+}
+
+/* A voter that forgets its vote may vote twice in one epoch, unless the election is over. */
+static void cure_vote(struct plan *p, const struct quorum *q, size_t n)
+{
+	const struct disk *disk = q->disks.at[n];
+	char *name = disk->metadata_name ? logdir_join(disk->metadata_name, "quorum-state") : NULL;
+
+	plan_add(p, DO_CHANGE_FILES, -1, "move quorum-state away: Kafka writes it again");
+	cure_say_static_voters(p, q, n);
+	if (q->standings[n].is_voter && q->voters->count > 1)
+		plan_await_leader(p, disk->node.id);
+	if (name)
+		plan_change(p, plan_on_disk(disk), PLAN_ASIDE, name, NULL);
+	plan_join_last(p);
+	free(name);
+}
+
+/* ---- partitions in two log directories ---- */
+
+/* An old disk that is in no log.dirs looks like one that is. True if there are none. */
+static bool ask_about_twins(struct plan *p, const struct quorum *q)
+{
+	for (size_t n = 0; n < q->count; n++)
+		if (is_curable(q, n) && cure_is_needed(&q->standings[n], CURE_TWIN)) {
+			plan_add(
+				p, DO_COMPARE, q->at[n]->node_id,
+				"change nothing yet, and leave out any directory that is in no log.dirs of node %d; if both are, move the folder with fewer records out of its log directory",
+				q->at[n]->node_id);
+			return false;
+		}
+	return true;
+}
+
+/* ---- all disks: one kind of step after the other, so that none stands twice ---- */
+
+bool cure_files(struct plan *p, const struct quorum *q, const struct disk *replaced)
+{
+	bool is_complete = true;
+
+	for (size_t n = 0; n < q->count; n++)
+		if (!q->standings[n].is_stranger && cure_is_needed(&q->standings[n], CURE_ROOM))
+			cure_full_disk(p, q->disks.at[n]);
+	for (size_t n = 0; n < q->count; n++)
+		if (!q->standings[n].is_stranger && cure_is_needed(&q->standings[n], CURE_OWNER) &&
+		    q->disks.at[n]->owner.user)
+			cure_owner(p, q->disks.at[n]);
+	for (size_t n = 0; n < q->count; n++)
+		if (is_curable(q, n) && cure_is_needed(&q->standings[n], CURE_PROPERTIES))
+			is_complete &= cure_properties(p, q, q->disks.at[n]);
+	for (size_t n = 0; is_complete && n < q->count; n++)
+		if (is_curable(q, n) && stops_at_folders(q, n))
+			is_complete = cure_stray_folders(p, q, n);
+	if (!is_complete || !ask_about_twins(p, q))
+		return false;
+	cure_needless_files(p, q, replaced);
+	return true;
+}
+
+void cure_votes_and_replicas(struct plan *p, const struct quorum *q, const struct disk *replaced)
+{
+	for (size_t n = 0; n < q->count; n++)
+		if (is_curable(q, n) && q->disks.at[n] != replaced &&
+		    cure_is_needed(&q->standings[n], CURE_VOTE))
+			cure_vote(p, q, n);
+	if (q->has_no_whole_replica)
+		plan_add(
+			p, DO_RESTORE_SEGMENTS, -1,
+			"no replica has all records: put the deleted segments back if you still have them. If not, move the other replicas of these partitions out of their log directories, and keep them: only they have the older records");
+	for (size_t n = 0; !node_set_count(&q->held_back) && n < q->count; n++) {
+		if (!is_curable(q, n) || !cure_is_needed(&q->standings[n], CURE_REPLICA))
+			continue;
+		plan_add(
+			p, DO_RESTORE_PARTITIONS, q->at[n]->node_id,
+			node_set_count(&q->unseen)
+				? "put these folders back if you still have them, or name the disks of other brokers that have the records: else a start may serve only what is left"
+				: "no given disk has these records: they are lost, unless you can put their folders back");
+		plan_join_last(p);
+	}
+}

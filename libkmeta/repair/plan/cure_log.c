@@ -1,0 +1,376 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* cure_log.c: tries the cures of a metadata log, the smallest first; the last one is a recovery. */
+#include <stdlib.h>
+
+#include "core/base/quote.h"
+#include "diagnose/check/check_config.h"
+#include "repair/merge/merge_disks.h"
+#include "repair/plan/advice.h"
+#include "repair/plan/cure_faults.h"
+#include "repair/plan/trial.h"
+
+/* Zeros after the last batch are harmless, unless the verdict says that records are lost. */
+static bool has_fault_but(const struct standing *s, enum kmeta_code excused)
+{
+	for (const struct kmeta_finding *f = s->faults.at; f && f < s->faults.at + s->faults.count;
+	     f++)
+		if ((cure_of(s, f) == CURE_BYTES || cure_of(s, f) == CURE_STATE) && !s->is_torn &&
+		    f->code != excused && (f->code != KMETA_ZERO_TAIL || s->verdict.has_lost_end))
+			return true;
+	return false;
+}
+
+static bool has_bad_log(const struct standing *s)
+{
+	return has_fault_but(s, KMETA_SOUND);
+}
+
+/* Kafka can lose entities in a snapshot, which the records still have. */
+static bool has_only_wrong_snapshots(const struct quorum *q)
+{
+	bool differs = false;
+
+	for (size_t n = 0; n < q->count; n++) {
+		if (q->standings[n].is_stranger)
+			continue;
+		if (has_fault_but(&q->standings[n], KMETA_CHECKPOINT_DIFFERS))
+			return false;
+		differs |= has_bad_log(&q->standings[n]);
+	}
+	return differs;
+}
+
+/* ---- a new log ---- */
+
+/* Each plan has a name of its own, since a command writes over nothing. */
+static void put_output_name(struct kmeta_buffer *out, const struct plan *p, const char *before,
+                            const char *after)
+{
+	buffer_format(out, p->aside > 1 ? "%snew-%d" : "%snew", before, p->aside);
+	buffer_text(out, after);
+}
+
+static void put_disk(struct kmeta_buffer *out, const struct disk *disk)
+{
+	buffer_char(out, ' ');
+	plan_put_address(out, disk);
+}
+
+void cure_run_script(struct plan *p)
+{
+	put_output_name(&plan_add(p, DO_RUN_SCRIPT, -1, "%s", "")->text, p, "read ",
+	                p->recovers ? ".sh, and run it on each node"
+	                            : ".sh, and run it on this node");
+	put_output_name(plan_command(p), p, "sh ", ".sh");
+	p->asks_again = true;
+}
+
+/* A voter that has not moved has the address of the log, which begins with the name of a listener. */
+static void put_moved_voters(struct kmeta_buffer *out, const struct quorum *q)
+{
+	struct kmeta_buffer list = { 0 };
+
+	for (const struct kmeta_info_voter *v = q->voters->at; v < q->voters->at + q->voters->count;
+	     v++) {
+		const struct disk *disk = disk_list_find(q->disks, v->id);
+		const struct config *config = configs_of_node(q->configs, v->id);
+		const char *name_end = strstr(v->endpoints, "://");
+		struct kmeta_bytes addresses = bytes_of(name_end ? name_end + strlen("://") : ""),
+				   address = config_part(&addresses, ' ');
+
+		buffer_format(&list, "%s%d@%s@", list.size ? "," : "", v->id,
+		              disk && *disk->info.directory_id ? disk->info.directory_id
+		                                               : v->directory);
+		if (config && config_has_moved(config, v)) {
+			while (address.size && address.data[--address.size] != ':')
+				continue;
+			if (config_controller_host(config).size)
+				address = config_controller_host(config);
+			buffer_format(&list, "%.*s:%d", (int)address.size,
+			              (const char *)address.data, config->controller_port);
+		} else {
+			buffer_add(&list, address.data, address.size);
+		}
+	}
+	buffer_text(out, " --voters=");
+	quote_shell(out, kmeta_buffer_bytes(&list));
+	out->failed |= list.failed;
+	kmeta_buffer_release(&list);
+}
+
+/* Without any log or setting, an empty broker looks like a controller, and a combined node like a broker. */
+static bool knows_voters(const struct quorum *q)
+{
+	return q->recorded || (q->voters && !q->is_assumed);
+}
+
+static void put_voters_option(struct kmeta_buffer *out, const struct quorum *q, size_t log)
+{
+	bool has_moved = false;
+
+	for (size_t n = 0; n < q->count; n++)
+		has_moved |= q->standings[n].has_moved;
+	if (q->standings[log].is_rival)
+		plan_put_voters_option(out, q->standings[log].own_voters, q->at[log]->node_id);
+	else if (has_moved)
+		put_moved_voters(out, q);
+	else if (knows_voters(q) || (quorum_newest_log(q) && q->nodes < 2))
+		plan_put_voters_option(out, q->voters, q->at[log]->node_id);
+}
+
+/* An empty volume has nothing to give, and the command refuses it. */
+static bool is_for_recovery(const struct quorum *q, size_t n)
+{
+	return q->standings[n].is_stranger ? history_may_join(&q->histories, q->disks, 0, n)
+	                                   : q->standings[n].has_log || q->at[n]->node_id >= 0 ||
+	                                             q->disks.at[n]->folders.count;
+}
+
+/* The settings say whether the given directories are all that a broker has. */
+void cure_put_recovery(struct plan *p, const struct quorum *q, size_t log)
+{
+	struct kmeta_buffer *out = plan_command(p);
+	bool names_log = q->standings[log].is_rival, has_holes = false;
+
+	for (size_t n = 0; n < q->count; n++) {
+		const struct standing *s = &q->standings[n];
+
+		names_log |=
+			is_for_recovery(q, n) && n != log &&
+			(s->is_stranger || (s->leads_alone && disk_has_records(q->disks.at[n])));
+		has_holes |= !s->is_stranger && has_bad_log(s);
+	}
+	p->recovers = true;
+	put_output_name(out, p,
+	                has_only_wrong_snapshots(q) ? "kmeta snapshot --from-log --out="
+	                : has_holes                 ? "kmeta snapshot --past-holes --out="
+	                                            : "kmeta snapshot --out=",
+	                " -o sh");
+	put_voters_option(out, q, log);
+	if (names_log) {
+		buffer_text(out, " --log-of=");
+		plan_put_address(out, q->disks.at[log]);
+	}
+	for (size_t n = 0; q->configs && n < q->configs->count; n++)
+		if (q->configs->at[n].path)
+			buffer_format(out, " --config=%s", quote_path(q->configs->at[n].name).at);
+	for (size_t n = 0; n < q->count; n++)
+		if (is_for_recovery(q, n))
+			put_disk(out, q->disks.at[n]);
+	put_output_name(out, p, " >", ".sh");
+}
+
+static bool is_for_salvage(const struct quorum *q, size_t n)
+{
+	return !q->standings[n].is_stranger && q->standings[n].has_log;
+}
+
+/* NULL: the sound parts of all logs together lack a record that counts. The caller frees it. */
+static struct kmeta_image *load_salvaged(struct plan *p, const struct quorum *q)
+{
+	const struct kmeta_load_options strict = { .size = sizeof(strict), .strict = true };
+	struct disk_list logs = { .at = calloc(q->count, sizeof(struct disk *)) };
+	struct kmeta_finding why = { 0 }; /* any other fault needs a recovery */
+	struct kmeta_merge *merge = NULL;
+	struct kmeta_image *state = NULL;
+
+	for (size_t n = 0; logs.at && n < q->count; n++)
+		if (is_for_salvage(q, n))
+			logs.at[logs.count++] = q->disks.at[n];
+	if (!logs.count || merge_disks(&merge, logs, NULL, &why) != KMETA_OK ||
+	    !cure_merge_keeps_state(merge) ||
+	    kmeta_merge_load(&state, merge, (struct kmeta_point){ .kind = KMETA_POINT_END },
+	                     &strict, &why) != KMETA_OK)
+		state = NULL;
+	p->failed |= !logs.at || (!state && why.code == KMETA_OUT_OF_MEMORY);
+	kmeta_merge_close(merge);
+	free(logs.at);
+	return state;
+}
+
+static bool is_only_voter(const struct quorum *q, size_t n)
+{
+	return q->voters && q->voters->count == 1 &&
+	       (q->standings[n].is_voter || q->at[n]->node_id < 0);
+}
+
+/* People delete the log of a broker, which costs nothing. Its disk alone looks like a single node. */
+static bool may_have_quorum_elsewhere(const struct quorum *q)
+{
+	return !quorum_newest_log(q) && (!q->voters || q->given < q->voters->count);
+}
+
+static bool is_needed_anywhere(const struct quorum *q, enum cure cure)
+{
+	for (size_t n = 0; n < q->count; n++)
+		if (cure_is_needed(&q->standings[n], cure))
+			return true;
+	return false;
+}
+
+static void ask_for_other_logs(struct plan *p, const struct quorum *q, size_t n, bool is_bad)
+{
+	if (q->at[n]->properties_version == 0 && !q->standings[n].has_log)
+		plan_add(p, DO_NOTE, -1, CURE_MIGRATE);
+	plan_add(
+		p, DO_NAME_MORE, -1,
+		"start nothing yet: if metadata.log.dir, another of log.dirs or another node has %s, name that too",
+		is_bad ? "this log" : "a log with these topics");
+	if (!is_bad && may_have_quorum_elsewhere(q))
+		plan_add(
+			p, DO_START_IF_LED, -1,
+			"if a quorum with a leader has them, a start is enough: a node fetches its log again");
+}
+
+static void cure_by_recovery(struct plan *p, const struct quorum *q, size_t n)
+{
+	const bool is_bad = has_bad_log(&q->standings[n]),
+		   lacks_topics = is_needed_anywhere(q, CURE_PARTITIONS),
+		   may_be_elsewhere =
+			   is_bad ? !is_only_voter(q, n) || !q->standings[n].has_log : lacks_topics;
+
+	if (may_be_elsewhere)
+		ask_for_other_logs(p, q, n, is_bad);
+	plan_add(p, DO_RECOVER, -1, "%sstop all nodes, and %s; name the disks of all brokers",
+	         may_be_elsewhere ? "if none has, " : "",
+	         has_only_wrong_snapshots(q)
+	                 ? "write the state that the log has, since a snapshot differs from it"
+	         : is_bad ? "salvage what can be read, with the partitions that the disks have"
+	         : lacks_topics ? "write a log that has the partitions"
+	                        : "write a log in which only the replicas with the records lead");
+	if (!knows_voters(q) && q->nodes > 1)
+		buffer_text(&plan_last(p)->text, ", and the controllers with --voters");
+	cure_put_recovery(p, q, quorum_newest_log(q) ? q->histories.at->newest : n);
+	cure_run_script(p);
+}
+
+/* ---- the cures of a log: each adds its steps, and says whether the plan passes its trial ---- */
+
+static bool cure_from_voters(struct plan *p, const struct quorum *q, size_t n)
+{
+	const int32_t id = q->at[n]->node_id;
+
+	plan_add(p, DO_CHANGE_FILES, id,
+	         "keep node %d stopped, and move its log aside; other voters have the records", id);
+	cure_say_static_voters(p, q, n);
+	return id >= 0 && cure_move_log_aside(p, q->disks.at[n]) && trial_passes(p, q, NULL);
+}
+
+/* If the voters were lost with the log, to fetch it in vain costs nothing, unless there are partitions. */
+static bool cure_from_leader(struct plan *p, const struct quorum *q, size_t n)
+{
+	const int32_t id = q->at[n]->node_id;
+	const bool has_followed = q->at[n]->leader_id >= 0 && q->at[n]->leader_id != id;
+
+	if (!q->voters && !has_followed && q->nodes < 2 && q->disks.at[n]->folders.count)
+		return false;
+	if (!q->voters && !has_followed)
+		plan_add(
+			p, DO_NOTE, -1,
+			"the log no longer says who votes: if this is the only voter, say so with --static-voters");
+	plan_add(p, DO_CHANGE_FILES, id, "move that node's metadata log aside");
+	plan_await_leader(p, id);
+	cure_say_static_voters(p, q, n);
+	return id >= 0 && cure_move_log_aside(p, q->disks.at[n]) && trial_passes(p, q, NULL);
+}
+
+/*
+ * A log that has lost its end or a batch after its checkpoint, or whose records stop a server, comes out
+ * of a merge as it went in.
+ */
+static bool can_gain_by_merge(const struct quorum *q, size_t n)
+{
+	const struct standing *s = &q->standings[n];
+	const struct logdir_files *checkpoints = &q->disks.at[n]->files.checkpoints;
+	const int64_t start =
+		checkpoints->count ? checkpoints->at[checkpoints->count - 1].offset : 0;
+	int64_t ignored;
+
+	for (const struct kmeta_finding *f = s->faults.at;
+	     q->nodes < 2 && f && f < s->faults.at + s->faults.count; f++)
+		if ((cure_of(s, f) == CURE_STATE && f->code != KMETA_MISSING_RECORDS) ||
+		    (f->code == KMETA_CRC_MISMATCH && f->offset >= start &&
+		     kmeta_file_named(f->file, &ignored) == KMETA_NAMED_SEGMENT))
+			return false;
+	return q->nodes > 1 || cure_is_needed(s, CURE_BYTES);
+}
+
+/* Even a corrupt checkpoint shows by its name how far the log was committed. */
+static bool reaches_checkpoints(const struct quorum *q, const struct kmeta_image *state)
+{
+	for (size_t n = 0; n < q->count; n++) {
+		const struct logdir_files *all = &q->disks.at[n]->files.checkpoints;
+
+		if (!q->standings[n].is_stranger && all->count &&
+		    all->at[all->count - 1].offset > kmeta_image_moment(state).end_offset)
+			return false;
+	}
+	return true;
+}
+
+static bool cure_by_salvage(struct plan *p, const struct quorum *q, size_t n)
+{
+	struct kmeta_image *salvaged = can_gain_by_merge(q, n) ? load_salvaged(p, q) : NULL;
+	const bool passes =
+		salvaged && reaches_checkpoints(q, salvaged) && trial_passes(p, q, salvaged);
+	struct kmeta_buffer *command;
+
+	kmeta_image_free(salvaged);
+	plan_add(p, DO_SALVAGE, -1,
+	         "salvage the log: its valid parts have all records that are needed");
+	command = plan_command(p);
+	put_output_name(command, p, "kmeta salvage --out=", " -o sh");
+	put_disk(command, q->disks.at[n]);
+	for (size_t other = 0; other < q->count; other++)
+		if (other != n && is_for_salvage(q, other))
+			put_disk(command, q->disks.at[other]);
+	put_output_name(command, p, " >", ".sh");
+	cure_run_script(p);
+	return passes;
+}
+
+/* ---- the choice ---- */
+
+static void begin_cures(struct plan *p, const struct quorum *q, const struct disk *replaced)
+{
+	plan_clear(p);
+	cure_files(p, q, replaced);
+	cure_votes_and_replicas(p, q, replaced);
+	if (is_needed_anywhere(q, CURE_PARTITIONS))
+		cure_folders(p, &q->replicas);
+}
+
+/* A node whose log is moved aside would fetch the wrong snapshot of another voter. */
+static bool have_all_voters_wrong_snapshots(const struct quorum *q)
+{
+	for (size_t n = 0; n < q->count; n++)
+		if (q->standings[n].is_voter && q->standings[n].has_log &&
+		    !has_bad_log(&q->standings[n]))
+			return false;
+	return q->given >= q->majority && q->nodes > 1 && has_only_wrong_snapshots(q);
+}
+
+void cure_disk(struct plan *p, const struct quorum *q, size_t n)
+{
+	static bool (*const cures[])(struct plan *, const struct quorum *,
+	                             size_t) = { cure_from_voters, cure_from_leader,
+		                                 cure_by_salvage };
+	const struct disk *disk = q->disks.at[n];
+	const bool is_bad = has_bad_log(&q->standings[n]);
+
+	if (!cure_files(p, q, NULL) || !disk->home || !disk->is_directory)
+		return;
+	begin_cures(p, q, NULL);
+	if (!is_bad && trial_passes(p, q, NULL))
+		return;
+	for (size_t i = 0;
+	     is_bad && !have_all_voters_wrong_snapshots(q) && i < sizeof(cures) / sizeof(cures[0]);
+	     i++) {
+		begin_cures(p, q, disk);
+		if (cures[i](p, q, n))
+			return;
+	}
+	plan_clear(p);
+	cure_files(p, q, NULL);
+	cure_by_recovery(p, q, n);
+}

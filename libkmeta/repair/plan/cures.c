@@ -1,0 +1,212 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* cures.c: writes the steps that cure a directory. */
+#include <limits.h>
+#include <stdio.h>
+
+#include "core/print/scalar.h"
+#include "diagnose/node/identity.h"
+#include "diagnose/node/small_files.h"
+#include "repair/plan/advice.h"
+
+/* ---- files ---- */
+
+bool cure_move_log_aside(struct plan *p, const struct disk *disk)
+{
+	if (!disk->home || !disk->metadata_name)
+		return false;
+	plan_change(p, plan_on_disk(disk), PLAN_ASIDE, disk->metadata_name, NULL);
+	return true;
+}
+
+void cure_say_static_voters(struct plan *p, const struct quorum *q, size_t n)
+{
+	if (!q->is_assumed || !q->recorded || q->recorded->count < 2 || !q->standings[n].is_voter)
+		return;
+	buffer_text(&plan_last(p)->text, "; its controller.quorum.voters must still name ");
+	info_put_voter_ids(&plan_last(p)->text, q->recorded);
+	info_put_voter_ids(plan_detail(p, "voters"), q->recorded);
+}
+
+bool cure_merge_keeps_state(const struct kmeta_merge *merge)
+{
+	const struct kmeta_merged *m = kmeta_merge_outcome(merge);
+
+	return m->last >= m->newest_checkpoint && !m->lacks_start && !m->doubts_count &&
+	       (!m->gaps_count || m->gaps[m->gaps_count - 1].last < m->newest_checkpoint);
+}
+
+/* Kafka deletes the partitions that a log does not know, so such a log must not start beside them. */
+static bool recover_instead(struct plan *p, struct disk_list disks)
+{
+	bool has_partitions = false;
+
+	for (size_t n = 0; n < disks.count; n++)
+		has_partitions |= disks.at[n]->home && info_has_partitions(disks.at[n]->home);
+	if (!has_partitions)
+		return false;
+	plan_add(
+		p, DO_KEEP_STOPPED, -1,
+		"do not start a broker with this log: it would drop the partitions that the lost records made");
+	plan_add(
+		p, DO_RECOVER_IF_LOST, -1,
+		"if no leader has the whole log, write one that follows the partitions; name the disks of all brokers");
+	p->recovers = true;
+	buffer_text(plan_command(p), "kmeta snapshot --out=recovered --past-holes");
+	for (size_t n = 0; n < disks.count; n++) {
+		buffer_char(&plan_last(p)->command, ' ');
+		plan_put_address(&plan_last(p)->command, disks.at[n]);
+	}
+	return true;
+}
+
+void cure_by_salvaged_log(struct plan *p, struct disk_list disks, const char *source, bool is_lost)
+{
+	const struct disk *disk = disks.at[0];
+	const int32_t id = disk->node.id;
+	const struct plan_place place = { disk->home ? disk : NULL, id, NULL };
+
+	*p = (struct plan){ .source = source, .cluster_id = disk->node.cluster_id };
+	plan_choose_aside(p, disks, 1);
+	if (is_lost && recover_instead(p, disks))
+		return;
+	if (id < 0) {
+		plan_add(p, DO_BY_HAND, -1,
+		         "put a meta.properties into it: the first input has none");
+		return;
+	}
+	plan_add(p, DO_STOP, id, "stop node %d", id);
+	plan_add(p, DO_CHANGE_FILES, id, "move its log aside, and put the new one in its place");
+	plan_change(p, place, PLAN_ASIDE,
+	            disk->metadata_name ? disk->metadata_name : METADATA_DIRECTORY, NULL);
+	plan_change(p, place, PLAN_INSTALL, METADATA_DIRECTORY, METADATA_DIRECTORY);
+	plan_add(p, DO_ASK_AGAIN, id,
+	         "run kmeta on the disks of all nodes, which says who may start");
+}
+
+const char *cure_cluster_id(const struct quorum *q)
+{
+	for (size_t n = 0; n < q->count; n++)
+		if (!q->standings[n].is_stranger && *q->disks.at[n]->node.cluster_id)
+			return q->disks.at[n]->node.cluster_id;
+	return NULL;
+}
+
+void cure_write_properties(struct plan *p, const struct disk *disk, const struct kmeta_node *node)
+{
+	struct kmeta_buffer lines = { 0 };
+
+	properties_put(&lines, node);
+	buffer_char(&lines, '\0');
+	p->failed |= lines.failed;
+	if (identity_has(disk->home, PROPERTIES_FILE))
+		plan_change(p, plan_on_disk(disk), PLAN_ASIDE, PROPERTIES_FILE, NULL);
+	plan_change(p, plan_on_disk(disk), PLAN_WRITE, PROPERTIES_FILE, lines.at);
+	kmeta_buffer_release(&lines);
+}
+
+bool cure_has_own_partitions(const struct quorum *q, size_t n)
+{
+	const struct disk *log = (const struct disk *)quorum_newest_log(q);
+	const struct folders *folders = &q->disks.at[n]->folders;
+
+	for (size_t i = 0; log && i < folders->count; i++)
+		if (folders->at[i].has_id && disk_has_topic(log, folders->at[i].topic_id))
+			return history_has_other_id(q->disks.at[n], log);
+	return false;
+}
+
+static bool has_partition_records(const struct disk *disk)
+{
+	for (size_t i = 0; i < disk->folders.count; i++)
+		if (disk->folders.at[i].tail.offset)
+			return true;
+	return false;
+}
+
+/* Its meta.properties is corrupt, or it was formatted again, perhaps over its partitions. */
+void cure_stranger(struct plan *p, const struct quorum *q, size_t n)
+{
+	const struct disk *disk = q->disks.at[n];
+	const char *cluster_id = cure_cluster_id(q);
+	const bool is_ours = cure_has_own_partitions(q, n);
+	struct kmeta_node node = disk->node;
+
+	if (!cluster_id || !quorum_newest_log(q) || !disk->home || node.id < 0)
+		return;
+	if (!strcmp(cluster_id, node.cluster_id)) {
+		plan_add(p, DO_CHANGE_FILES, node.id,
+		         "if node %d should join the others, move its log away", node.id);
+		cure_move_log_aside(p, disk);
+		return;
+	}
+	if (!is_ours && has_partition_records(disk)) {
+		plan_add(
+			p, DO_BY_HAND, node.id,
+			"change nothing there, since it has partitions: to join the others, node %d needs a new volume",
+			node.id);
+		p->asks_again = true;
+		return;
+	}
+	plan_add(
+		p, DO_CHANGE_FILES, node.id,
+		is_ours ? "keep node %d stopped, and give it the id of the cluster that its partitions belong to"
+			: "if node %d should join the others, keep it stopped, and give it their cluster id",
+		node.id);
+	snprintf(node.cluster_id, sizeof(node.cluster_id), "%s", cluster_id);
+	cure_write_properties(p, disk, &node);
+	if (!is_ours || (!disk->info.topics && disk_has_records(disk)))
+		cure_move_log_aside(p, disk);
+}
+
+/* ---- partitions ---- */
+
+static void cure_folder(struct plan *p, const struct replica *replica)
+{
+	const struct folder *folder = replica->folder;
+	const struct plan_place place = plan_on_disk(replica->disk);
+	char name[NAME_MAX + sizeof("/" TOPIC_ID_FILE)], lines[64] = "version: 0\ntopic_id: ";
+	const int size = snprintf(name, sizeof(name), "%.*s-%d", (int)replica->topic.size,
+	                          (const char *)replica->topic.data, replica->partition);
+
+	if (!replica->is_used) {
+		snprintf(name, sizeof(name), "%s/" TOPIC_ID_FILE, folder->name);
+		plan_change(p, place, PLAN_ASIDE, name, NULL);
+		return;
+	}
+	if (folder->parts.suffix != KMETA_STRAY_NONE)
+		plan_change(p, place, PLAN_RENAME, name, folder->name);
+	if (!replica_lacks_id(replica))
+		return;
+	snprintf(name + size, sizeof(name) - (size_t)size, "/" TOPIC_ID_FILE);
+	*uuid_print(lines + strlen(lines), replica->topic_id) = '\0';
+	if (folder->has_id || folder->id_fault)
+		plan_change(p, place, PLAN_ASIDE, name, NULL);
+	plan_change(p, place, PLAN_WRITE, name, lines);
+}
+
+/* A corrupt id stops the broker, even in a folder that it would not use. */
+static bool needs_cure(const struct replica *replica)
+{
+	if (!replica->is_used)
+		return replica->folder->id_fault && !replica->is_displaced;
+	return !replica->folder->error &&
+	       (replica->folder->parts.suffix != KMETA_STRAY_NONE || replica_lacks_id(replica));
+}
+
+void cure_folders(struct plan *p, const struct replicas *replicas)
+{
+	const struct replica *const end = replicas->at + replicas->count;
+	const struct replica *first = replicas->at;
+
+	while (first < end && !needs_cure(first))
+		first++;
+	if (first == end)
+		return;
+	plan_add(p, DO_CHANGE_FILES, -1, "give these partitions their names and topic ids back");
+	for (const struct replica *at = replicas->at; at < end; at++)
+		if (at->is_displaced && !at->is_used)
+			plan_change(p, plan_on_disk(at->disk), PLAN_ASIDE, at->folder->name, NULL);
+	for (const struct replica *at = first; at < end; at++)
+		if (needs_cure(at))
+			cure_folder(p, at);
+}

@@ -1,0 +1,114 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* output_advice.c: says what the output of a server means, and what to do next. */
+#include "repair/plan/output_advice.h"
+
+#include "core/base/quote.h"
+#include "core/base/typed.h"
+
+static const struct {
+	const char *name, *verdict, *unknown;
+} fates[] = {
+	[SERVER_WELL] = { "started", "started", "it reports no fault that kmeta knows" },
+	[SERVER_SILENT] = { "silent", "no error",
+	                    "these lines report no fault, but they are only a piece of the output" },
+	[SERVER_UNFINISHED] = { "silent", "unfinished",
+	                        "no line shows that it has started and has a leader of the quorum" },
+	[SERVER_WAITS] = { "waits", "waiting", NULL },
+	[SERVER_REPORTS] = { "reports", "at risk", "it reports an error that kmeta does not know" },
+	[SERVER_CRASHED] = { "crashed", "crashed", "kmeta does not know this error" },
+};
+
+const char *server_fate_name(enum server_fate fate)
+{
+	return fates[fate].name;
+}
+
+static const struct failure *failure_of(const struct server_output *o)
+{
+	return o->decisive ? o->decisive->failure : NULL;
+}
+
+static enum failure_area area_of(const struct server_output *o)
+{
+	return o->decisive ? o->decisive->area : AREA_UNKNOWN;
+}
+
+void server_put_verdict(struct kmeta_buffer *out, const struct server_output *o)
+{
+	const struct failure *failure = failure_of(o);
+
+	buffer_format(out, "%s: ", fates[o->fate].verdict);
+	if (o->node >= 0)
+		buffer_format(out, "node %d: ", o->node);
+	if (failure)
+		buffer_format(out, "%s (%s)", failure->cause, kmeta_code_name(failure->code));
+	else if (area_of(o) == AREA_SETTINGS)
+		buffer_text(out, "Kafka refuses its settings");
+	else if (area_facts(area_of(o))->place)
+		buffer_format(out, "%s; it is in %s", fates[o->fate].unknown,
+		              area_facts(area_of(o))->place);
+	else if (!o->decisive && o->unknown->count && o->fate <= SERVER_SILENT)
+		buffer_format(out, "it reports %lld error%s that kmeta does not know",
+		              (long long)o->unknown->count, o->unknown->count > 1 ? "s" : "");
+	else
+		buffer_text(out, fates[o->fate].unknown);
+}
+
+/* Only an absolute path is sure to be no option, and to mean the same for kmeta. */
+static void put_directories_command(struct plan *p, const struct server_output *o)
+{
+	struct kmeta_buffer *command = plan_command(p);
+	struct kmeta_bytes list = kmeta_buffer_bytes(&o->directories), path;
+	bool has_one = false;
+
+	buffer_text(command, "kmeta");
+	while (list.size && typed_item(&list, &path)) {
+		struct kmeta_bytes before = { (const uint8_t *)o->directories.at,
+			                      (size_t)(path.data -
+			                               (const uint8_t *)o->directories.at) },
+				   other;
+		bool is_new = *path.data == '/';
+
+		while (is_new && before.size && typed_item(&before, &other))
+			is_new = kmeta_bytes_compare(path, other) != 0;
+		if (!is_new)
+			continue;
+		buffer_char(command, ' ');
+		quote_shell(command, path);
+		has_one = true;
+	}
+	if (has_one)
+		return;
+	buffer_text(command, " \"$DIR\"");
+	buffer_text(&plan_last(p)->text, "; DIR is its volume or log directory");
+}
+
+void plan_advise_on_output(struct plan *p, const struct server_output *o)
+{
+	const struct failure *failure = failure_of(o);
+	const enum failure_area area = area_of(o);
+	const bool has_harm = o->earlier && o->earlier->failure->kind == FAILURE_HARMS;
+
+	if (o->fate == SERVER_SILENT || o->fate == SERVER_UNFINISHED)
+		plan_add(
+			p, DO_NOTE, o->node,
+			"if it was killed, as for lack of memory, only the system says so; if it was restarted, read the output before (kubectl logs --previous)");
+	if (o->decisive && area < AREA_DIRECTORY)
+		plan_add(p, DO_BY_HAND, o->node, "%s",
+		         failure ? failure->cure : area_facts(area)->step);
+	if (area == AREA_SETTINGS) {
+		plan_add(
+			p, DO_CHECK, o->node,
+			"to see the line and what to write there, run this; CONFIG is the server.properties, or a file with what env prints");
+		buffer_text(plan_command(p), "kmeta \"$CONFIG\"");
+	}
+	if (o->decisive && area < AREA_DIRECTORY && !has_harm)
+		return;
+	plan_add(
+		p, DO_CHECK, o->node,
+		!o->decisive && !has_harm ? "to check its disk too, run this on the node"
+		: failure && failure->kind == FAILURE_HARMS
+			? "stop the node, copy its disk, and run this there"
+			: "change nothing yet, and run this on the node, or on a copy of its disk");
+	put_directories_command(p, o);
+}

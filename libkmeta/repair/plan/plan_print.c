@@ -1,0 +1,158 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* plan_print.c: prints a plan as text, and as JSON. */
+#include "core/print/scalar.h"
+#include "diagnose/node/side_text.h"
+#include "repair/plan/plan.h"
+
+enum { COMMANDS_SHOWN = 3 };
+
+/* ---- text ---- */
+
+void plan_put_sentence(struct kmeta_buffer *out, const struct plan_step *step)
+{
+	buffer_add(out, step->before.at, step->before.size);
+	buffer_text(out, step->before.size ? ", " : "");
+	buffer_add(out, step->text.at, step->text.size);
+}
+
+static void put_indented(struct kmeta_buffer *out, const struct kmeta_buffer *lines, size_t most)
+{
+	struct kmeta_bytes left = kmeta_buffer_bytes(lines), line;
+	size_t count = 0;
+
+	while (side_text_line(&left, &line))
+		if (count++ < most) {
+			buffer_text(out, "    ");
+			buffer_add(out, line.data, line.size);
+			buffer_char(out, '\n');
+		}
+	if (count > most)
+		buffer_format(out, "    # and %zu more, which -v shows\n", count - most);
+	out->failed |= lines->failed;
+}
+
+/* Returns the last step with changes. */
+static size_t last_changing_step(const struct plan *p)
+{
+	return p->changes[p->changes_count - 1].step;
+}
+
+static size_t first_step_that_moves_aside(const struct plan *p)
+{
+	for (size_t i = 0; i < p->changes_count; i++)
+		if (p->changes[i].verb == PLAN_ASIDE)
+			return p->changes[i].step;
+	return SIZE_MAX;
+}
+
+/* A plan with a preface is for several hosts. In any other, a cd would mislead the commands after it. */
+static bool needs_script(const struct plan *p)
+{
+	bool is_long = !p->preface && p->changes_count &&
+	               (p->changes_count > COMMANDS_SHOWN || p->places_count > 1);
+
+	for (size_t n = 0; p->changes_count && n < p->count; n++)
+		is_long |= p->steps[n].changes > COMMANDS_SHOWN ||
+		           (!p->preface && n > p->changes->step && p->steps[n].command.size &&
+		            memmem(p->steps[n].command.at, p->steps[n].command.size, "kmeta ",
+		                   strlen("kmeta ")));
+	return is_long && p->script_call.size;
+}
+
+static void put_step_commands(struct kmeta_buffer *out, const struct plan *p, size_t number,
+                              bool is_short)
+{
+	const struct plan_step *step = &p->steps[number];
+
+	buffer_add(out, step->variables.at, step->variables.size);
+	buffer_add(out, step->command.at, step->command.size);
+	plan_put_changes(out, p, number, is_short);
+}
+
+void plan_put_step(struct kmeta_buffer *out, const struct plan *p, size_t number, bool is_whole)
+{
+	const struct plan_step *step = &p->steps[number];
+	struct kmeta_buffer lines = { 0 };
+
+	if (!step->is_verdict)
+		buffer_text(out, number ? "then: " : "first: ");
+	plan_put_sentence(out, step);
+	if (is_whole || !step->changes || !needs_script(p)) {
+		if (number == first_step_that_moves_aside(p))
+			buffer_format(out,
+			              ". Old files go to " ASIDE_PREFIX
+			              "%d, since Kafka ignores that name",
+			              p->aside);
+		put_step_commands(&lines, p, number, !is_whole);
+	} else if (number == last_changing_step(p)) {
+		buffer_text(out, "; a script makes all changes of files, so read it first");
+		buffer_add(&lines, p->script_call.at, p->script_call.size);
+		buffer_text(&lines, " >plan.sh\nsh plan.sh");
+	}
+	buffer_text(out, lines.size || step->setting.size ? ":\n" : "\n");
+	put_indented(out, &step->setting, SIZE_MAX);
+	put_indented(out, &lines,
+	             is_whole || step->changes || step->variables.size ? SIZE_MAX : COMMANDS_SHOWN);
+	kmeta_buffer_release(&lines);
+}
+
+void plan_put_text(struct kmeta_buffer *out, const struct plan *p, bool is_whole)
+{
+	if (p->preface)
+		buffer_format(out, "next: %s\n", p->preface);
+	for (size_t n = 0; n < p->count; n++)
+		plan_put_step(out, p, n, is_whole);
+	out->failed |= plan_has_failed(p);
+}
+
+/* ---- JSON ---- */
+
+#define PLAN_NAME(constant, name) name,
+static const char *const step_names[] = { PLAN_KINDS(PLAN_NAME) };
+
+static void put_step_member(struct kmeta_buffer *out, const char *key,
+                            const struct kmeta_buffer *value)
+{
+	buffer_format(out, ",\"%s\":", key);
+	if (value->size)
+		scalar_string(out, kmeta_buffer_bytes(value));
+	else
+		buffer_text(out, "null");
+}
+
+static void put_step_nodes(struct kmeta_buffer *out, const struct node_set *nodes)
+{
+	for (size_t n = 0; n < node_set_count(nodes); n++)
+		buffer_format(out, "%s%d", n ? "," : ",\"nodes\":[", node_set_ids(nodes)[n]);
+	buffer_text(out, node_set_count(nodes) ? "]" : "");
+}
+
+void plan_put_json(struct kmeta_buffer *out, const struct plan *p)
+{
+	struct kmeta_buffer sentence = { 0 };
+
+	buffer_char(out, '[');
+	for (size_t n = 0; n < p->count; n++) {
+		const struct plan_step *step = &p->steps[n];
+
+		sentence.size = 0;
+		plan_put_sentence(&sentence, step);
+		buffer_text(out, n ? ",{\"text\":" : "{\"text\":");
+		scalar_string(out, kmeta_buffer_bytes(&sentence));
+		sentence.size = 0;
+		put_step_commands(&sentence, p, n, false);
+		put_step_member(out, "command", &sentence);
+		put_step_nodes(out, &step->nodes);
+		if (step->before.size)
+			put_step_member(out, "before", &step->before);
+		if (step->setting.size)
+			put_step_member(out, "setting", &step->setting);
+		buffer_format(out, ",\"kind\":\"%s\"", step_names[step->kind]);
+		buffer_add(out, step->details.at, step->details.size);
+		buffer_text(out, step->needs_leader ? ",\"needsLeader\":true" : "");
+		buffer_text(out, step->changes ? ",\"inScript\":true}" : "}");
+	}
+	buffer_char(out, ']');
+	out->failed |= sentence.failed || plan_has_failed(p);
+	kmeta_buffer_release(&sentence);
+}

@@ -1,0 +1,62 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* variables.c: sets CONFIG and DIR before the commands that use them, where settings tell. */
+#include "repair/plan/variables.h"
+
+#include "core/base/file_names.h"
+#include "core/base/quote.h"
+
+static void set_variable(struct plan_step *step, const char *name, const char *value)
+{
+	if (!value)
+		return;
+	buffer_format(&step->variables, "%s=", name);
+	quote_shell(&step->variables, bytes_of(value));
+	buffer_char(&step->variables, '\n');
+}
+
+static bool has_words(const struct kmeta_buffer *commands, const char *text)
+{
+	return commands->size && memmem(commands->at, commands->size, text, strlen(text));
+}
+
+/* Of several directories, only that of the metadata log is known to be meant. */
+static const char *directory_of_step(const struct kmeta_buffer *commands,
+                                     const struct config *config)
+{
+	const char *first = config_next_directory(config, NULL);
+
+	if (!first || *first != '/')
+		return NULL;
+	return !config_next_directory(config, first) || has_words(commands, METADATA_DIRECTORY)
+	               ? first
+	               : NULL;
+}
+
+static void set_variables(struct plan *p, size_t number, const struct config *config)
+{
+	struct plan_step *step = &p->steps[number];
+	struct kmeta_buffer commands = { 0 };
+
+	buffer_add(&commands, step->command.at, step->command.size);
+	plan_put_changes(&commands, p, number, false);
+	if (has_words(&commands, "\"$CONFIG\""))
+		set_variable(step, "CONFIG", config->path);
+	if (has_words(&commands, "\"$DIR\""))
+		set_variable(step, "DIR", directory_of_step(&commands, config));
+	p->failed |= commands.failed;
+	kmeta_buffer_release(&commands);
+}
+
+void plan_set_variables(struct plan *p, const struct configs *configs)
+{
+	for (size_t n = 0; n < p->count; n++) {
+		struct plan_step *step = &p->steps[n];
+		const struct config *config =
+			node_set_count(&step->nodes) == 1
+				? configs_of_node(configs, *node_set_ids(&step->nodes))
+				: NULL;
+
+		if (config)
+			set_variables(p, n, config);
+	}
+}

@@ -1,0 +1,221 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* follow.c: decides how far the state can be trusted, and brings it up to the disks. */
+#include <stdlib.h>
+
+#include "core/record/kind.h"
+#include "diagnose/node/evidence.h"
+#include "repair/merge/merge_disks.h"
+#include "repair/recovery/recovery.h"
+#include "repair/rewrite/entities.h"
+
+/* More than a cluster gives out in its life, and a ten-millionth of all ids. */
+#define PRODUCER_ID_MARGIN INT64_C(1000000000000)
+
+/* ---- is the state current? ---- */
+
+static const struct kmeta_merge_copy *copy_of_log(const struct recovery *s, size_t n)
+{
+	return &kmeta_merge_outcome(s->merge)->copies[n];
+}
+
+/* Only whole logs count. False: out of memory. */
+static bool find_current(struct recovery *s)
+{
+	struct disk_list whole = { .at = array_new(s->logs.count, sizeof(struct disk *)) };
+	struct node_set voters = { 0 };
+	bool room;
+
+	for (size_t n = 0; whole.at && s->merge && n < s->logs.count; n++)
+		if (copy_of_log(s, n)->last >= 0 && copy_of_log(s, n)->damage.code == KMETA_SOUND &&
+		    copy_of_log(s, n)->differs_from < 0)
+			whole.at[whole.count++] = s->logs.at[n];
+	for (size_t v = 0; v < s->old_voters->count; v++)
+		node_set_add(&voters, s->old_voters->at[v].id);
+	s->is_current = !s->has_lost_records && !s->past_holes && s->logs.count == s->disks.count &&
+	                disk_list_is_final(whole, &voters,
+	                                   node_set_count(&s->kept) ? &s->kept : &s->brokers);
+	room = whole.at && !voters.ids.failed;
+	node_set_release(&voters);
+	free(whole.at);
+	return room;
+}
+
+static bool is_from_backup(const struct recovery *s)
+{
+	const struct kmeta_merge_copy *newest = copy_of_log(s, merge_newest_copy(s->merge));
+
+	for (size_t n = 0; n < s->logs.count; n++)
+		if (s->logs.at[n]->node.id >= 0 &&
+		    copy_of_log(s, n)->end_offset >= newest->end_offset &&
+		    copy_of_log(s, n)->last_epoch >= newest->last_epoch)
+			return false;
+	return true;
+}
+
+static bool judge_replicas(struct recovery *s)
+{
+	return replicas_judge(
+		&s->replicas,
+		&(struct replica_basis){ .image = s->state, .trust = s->trust, .logs = s->logs });
+}
+
+static bool judge_state(struct recovery *s)
+{
+	bool puts_back = false;
+
+	s->is_old |= !s->merge || s->has_lost_records || is_from_backup(s);
+	if (!find_current(s))
+		return false;
+	s->trust = s->is_current ? STATE_CURRENT : STATE_DOUBTED;
+	if (!judge_replicas(s))
+		return false;
+	for (const struct replica *at = s->replicas.at; at < s->replicas.at + s->replicas.count;
+	     at++) {
+		s->is_old |= at->is_newer && !byte_set_has(&s->replicas.named, at->topic);
+		puts_back |= at->is_used && (at->fate != TOPIC_KNOWN ||
+		                             at->folder->parts.suffix != KMETA_STRAY_NONE);
+	}
+	if (!s->is_current || (!s->is_old && !puts_back && !s->topics))
+		return true;
+	s->trust = STATE_DOUBTED;
+	/* What a current state has deleted stays deleted. */
+	return !s->is_old || judge_replicas(s);
+}
+
+/* ---- an earlier point ---- */
+
+static bool take_named_topics(const struct recovery *s)
+{
+	struct kmeta_bytes list = bytes_of(s->topics ? s->topics : ""), name;
+	int32_t partitions;
+
+	while (recovery_next_topic(&list, &name, &partitions)) {
+		const struct topic *topic = image_topic_named(s->state, name);
+
+		if (topic && !image_topic_named(s->latest, name) &&
+		    !image_topic(s->latest, topic->id) && !earlier_take_topic(s->latest, topic))
+			return false;
+	}
+	return true;
+}
+
+static bool go_back_in_settings(struct recovery *s)
+{
+	s->settings_time = s->moment.timestamp;
+	if (s->point.kind == KMETA_POINT_END)
+		return true;
+	if (!s->latest) {
+		s->has_lost_records = true;
+		return true;
+	}
+	if (!take_named_topics(s))
+		return false;
+	s->settings_at_end = entities_copy_settings(s->latest);
+	if (!s->settings_at_end || !earlier_take_settings(s->latest, s->state))
+		return false;
+	kmeta_image_free(s->state);
+	s->state = s->latest;
+	s->latest = NULL;
+	s->moment = kmeta_image_moment(s->state);
+	return true;
+}
+
+/* ---- the state ---- */
+
+static bool chooses_leaders(const struct recovery *s)
+{
+	return recovery_follows_disks(s) || (!s->exact && node_set_count(&s->kept));
+}
+
+/* A broker's log without partitions is a copy if it gives the broker some. False: out of memory. */
+static bool take_signs_of_age(struct recovery *s, struct disk *disk)
+{
+	const struct kmeta_point end = { .kind = KMETA_POINT_END };
+	struct kmeta_image *own;
+	bool room;
+
+	disk->configured = configs_count_directories(s->configs, disk->node.id);
+	if (disk->folders.count || !disk_has_records(disk) ||
+	    !node_set_has(&s->brokers, disk->node.id))
+		return true;
+	own = s->replicas.count ? source_other_state(s, disk->info.address, end) : NULL;
+	room = evidence_take(disk, own ? own : s->state, true, s->disks);
+	kmeta_image_free(own);
+	return room;
+}
+
+static enum kmeta_status read_partitions(struct recovery *s, struct kmeta_finding *why)
+{
+	const struct kmeta_info_options options = { .size = sizeof(options),
+		                                    .progress = s->merging.progress,
+		                                    .context = s->merging.context };
+	struct kmeta_bytes list = bytes_of(s->topics ? s->topics : ""), name;
+	int32_t partitions;
+	const bool checks = chooses_leaders(s) && !s->skips_checksums;
+	struct kmeta_finding notice;
+	bool room;
+
+	if (checks && disk_list_measure(s->disks, &notice) && s->announce)
+		s->announce(s->load.context, notice.message);
+	for (size_t n = 0; n < s->disks.count; n++)
+		if (disk_read(s->disks.at[n], checks ? DISK_CHECKSUMS : DISK_FOLDERS, &options,
+		              NULL, why) != KMETA_OK)
+			return KMETA_FAILED;
+	while (recovery_next_topic(&list, &name, &partitions))
+		byte_set_add(&s->replicas.named, name);
+	room = replicas_list(&s->replicas, s->disks);
+	for (size_t n = 0; room && n < s->disks.count; n++)
+		room = take_signs_of_age(s, s->disks.at[n]);
+	return room ? KMETA_OK : finding_memory(why);
+}
+
+/* A broker takes the batches of a producer whose id was given out twice for duplicates, and drops them. */
+static bool raise_producer_ids(struct recovery *s)
+{
+	int64_t next = s->replicas.next_producer_id;
+
+	for (size_t i = 0; i < s->replicas.count; i++)
+		if (s->replicas.at[i].folder->end.producer_id > next)
+			next = s->replicas.at[i].folder->end.producer_id;
+	buffer_text(
+		&s->text,
+		s->is_old
+			? "raised, since the brokers have moved on: leader epochs, partition epochs and the next producer id\n"
+			: "raised, in case the brokers have moved on: leader epochs, partition epochs and the next producer id\n");
+	return next > INT64_MAX - 2 * PRODUCER_ID_MARGIN ||
+	       entities_set_next_producer_id(s->state,
+	                                     next - next % PRODUCER_IDS_BLOCK + PRODUCER_ID_MARGIN);
+}
+
+/* Without a recovery, the disks only choose among the brokers that are kept. */
+static bool take_state_as_it_is(struct recovery *s)
+{
+	s->trust = STATE_EXACT;
+	return judge_replicas(s) && (!chooses_leaders(s) || recovery_choose_leaders(s));
+}
+
+enum kmeta_status recovery_follow_disks(struct recovery *s, struct kmeta_finding *why)
+{
+	if ((s->tiered || s->not_tiered || s->users_of) && !recovery_follows_disks(s))
+		return finding_set(
+			why, KMETA_BAD_ARGUMENT,
+			"--tiered, --not-tiered and --users-of are for a recovery that follows the disks: name the brokers' disks too, without --exact, --keep-log and --cluster-id");
+	if (s->is_other_cluster ||
+	    (s->out_kind != OUT_DIRECTORY && !recovery_follows_disks(s) && !recovery_is_shaped(s)))
+		return KMETA_OK;
+	if (read_partitions(s, why) != KMETA_OK)
+		return KMETA_FAILED;
+	if (!recovery_follows_disks(s))
+		return take_state_as_it_is(s) ? KMETA_OK : finding_memory(why);
+	if (!go_back_in_settings(s) || !judge_state(s))
+		return finding_memory(why);
+	if (recovery_lend_users(s, why) != KMETA_OK)
+		return KMETA_FAILED;
+	if (s->is_rebuilt)
+		recovery_explain_rebuilt(s);
+	if (recovery_add_topics(s, why) != KMETA_OK || recovery_follow_storage(s, why) != KMETA_OK)
+		return KMETA_FAILED;
+	if ((s->trust == STATE_DOUBTED && !raise_producer_ids(s)) || !recovery_choose_leaders(s))
+		return finding_memory(why);
+	return recovery_fill_topics(s, why);
+}

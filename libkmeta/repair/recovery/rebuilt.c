@@ -1,0 +1,93 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* rebuilt.c: says what a state lacks that only the partitions made, and how to get it back. */
+#include "repair/recovery/recovery.h"
+#include "repair/rewrite/entities.h"
+
+/* Returns the value of the first broker that has one. Without "data": no settings are whole. */
+static struct kmeta_bytes value_of_brokers(const struct recovery *s, const char *name)
+{
+	struct kmeta_bytes value = { 0 };
+
+	for (const struct config *at = NULL; !value.size && (at = recovery_broker_config(s, at));) {
+		const struct config_entry *entry = config_entry(&at->text, name);
+
+		if (entry ? !entry->is_template : at->text.form != CONFIG_OVERRIDES)
+			value = entry ? entry->value : bytes_of("");
+	}
+	return value;
+}
+
+static void say_features(struct recovery *s)
+{
+	const char *level = kmeta_metadata_version_name(s->moment.level);
+
+	buffer_format(
+		&s->text, "rebuilt from the partitions alone, with metadata.version %s and %s\n",
+		level ? level : "unknown",
+		s->has_first_records
+			? "the features of bootstrap.checkpoint; kafka-features.sh upgrade repeats later upgrades"
+			: "no other feature, such as group.version or transaction.version; kafka-features.sh upgrade raises them");
+	if (s->had_elr)
+		buffer_text(
+			&s->text,
+			"left out: the feature " ELR_FEATURE
+			", with which no replica could lead at the first start; switch it on when all brokers run\n");
+}
+
+static void say_rights(struct recovery *s)
+{
+	const struct kmeta_bytes authorizer = value_of_brokers(s, "authorizer.class.name");
+	const enum configured allows =
+		recovery_configured_switch(s, "allow.everyone.if.no.acl.found");
+
+	buffer_format(&s->text, "lost: settings, ACLs, quotas and %susers. ",
+	              s->state->counts[KMETA_SCRAM] ? "all but the first " : "");
+	if (authorizer.data && !authorizer.size)
+		buffer_text(&s->text, "The brokers have no authorizer, so they need no ACLs\n");
+	else if (allows == CONFIGURED_UNKNOWN)
+		buffer_text(
+			&s->text,
+			"With an authorizer, only super.users have rights until you add ACLs; with allow.everyone.if.no.acl.found=true, everyone has all\n");
+	else if (allows == CONFIGURED_OFF)
+		buffer_text(&s->text, "Only super.users have rights until you add ACLs\n");
+	else
+		buffer_text(
+			&s->text,
+			"Everyone has all rights until you add ACLs, since allow.everyone.if.no.acl.found is true: keep clients out until then\n");
+}
+
+/* No broker serves before it can log in, so no tool can add its user afterwards. */
+static void say_users(struct recovery *s)
+{
+	static const char *const mechanisms[] = { "SCRAM-SHA-256", "SCRAM-SHA-512" };
+	const struct kmeta_bytes value =
+		value_of_brokers(s, "sasl.mechanism.inter.broker.protocol");
+	const char *mechanism = mechanisms[bytes_are(value, mechanisms[1])];
+
+	buffer_text(
+		&s->text,
+		"  kafka-configs.sh --alter --add-config 'SCRAM-SHA-256=[password=...]' --user NAME brings a user back\n");
+	if (s->users_of || (value.data && !bytes_are(value, mechanism)))
+		return;
+	buffer_format(
+		&s->text,
+		"beware: %s by SCRAM, %sthey need their user at the first start. %s a spare directory with it, and run this again with --users-of=spare:\n"
+		"     printf '%%s\\n' process.roles=controller node.id=1 controller.quorum.voters=1@localhost:1 controller.listener.names=C listeners=C://localhost:1 log.dirs=spare >spare.properties\n"
+		"     kafka-storage.sh format -t SpareSpareSpareSpareAA -c spare.properties --add-scram \"%s=[name=$NAME,password=$PASSWORD]\"\n",
+		value.data ? "the brokers log in" : "if the brokers log in",
+		value.data ? "so " : "",
+		s->state->counts[KMETA_SCRAM] ? "Unless the first users include it, format"
+					      : "Format",
+		mechanism);
+}
+
+void recovery_explain_rebuilt(struct recovery *s)
+{
+	s->lost = true;
+	say_features(s);
+	say_rights(s);
+	say_users(s);
+	buffer_text(
+		&s->text,
+		"beware: name every log directory of every broker: one that is left out may have newer records, and puts its partitions aside\n");
+}

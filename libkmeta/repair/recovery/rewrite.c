@@ -1,0 +1,140 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* rewrite.c: applies --keep-brokers and --metadata-version, and says what they changed. */
+#include "core/record/acl.h"
+#include "repair/recovery/recovery.h"
+#include "repair/rewrite/entities.h"
+#include "repair/rewrite/rewriter.h"
+
+/* The line for each change, around its entities. */
+static const struct {
+	const char *before, *after;
+} rewrite_lines[] = {
+	[KMETA_REWRITE_UNKNOWN] = { "left out, since the older release does not know them: ", "" },
+	[KMETA_REWRITE_UNSTABLE] = { "left out, since the older release calls the level unstable: ",
+	                             "" },
+	[KMETA_REWRITE_LOWERED] = { "lowered to the highest level of the older release: ", "" },
+	[KMETA_REWRITE_UNCORDONED] = { "changed: no directory of ", " is cordoned any more" },
+	[KMETA_REWRITE_DIRECTORIES] = { "beware: several log directories need metadata.version 3.7-IV2: ",
+	                                "" },
+	[KMETA_REWRITE_GONE] = { "left out: ", "" },
+	[KMETA_REWRITE_CUT] = { "changed: replicas, ISR and leader of ",
+	                        " are cut to the kept brokers; kafka-reassign-partitions.sh adds replicas again" },
+	[KMETA_REWRITE_ELIGIBLE] = { "changed: the members of the ELR become the ISR of ", "" },
+	[KMETA_REWRITE_UNCLEAN] = { "beware: a replica that was not in sync will lead, and may lack records: ",
+	                            "" },
+	[KMETA_REWRITE_NO_COPY] = { "lost: no kept broker has a copy, so there is no leader for ",
+	                            "" },
+};
+
+enum { REWRITES = sizeof(rewrite_lines) / sizeof(rewrite_lines[0]) };
+
+struct rewrites {
+	struct roll of[REWRITES];
+	int64_t named;
+};
+
+static void note_rewrite(void *context, enum kmeta_rewrite what, const struct kmeta_entity *entity)
+{
+	struct rewrites *rolls = context;
+
+	roll_add(&rolls->of[what], entity, what == KMETA_REWRITE_CUT ? 0 : rolls->named);
+}
+
+/* ---- ACLs that an older release reads differently ---- */
+
+struct misread {
+	struct rewriter r;
+	struct recovery *s;
+	int64_t level;
+	struct name_list denying, allowing;
+};
+
+static bool note_misread(struct rewriter *r)
+{
+	struct misread *m = (struct misread *)r;
+	struct kmeta_buffer name = { 0 };
+
+	if (!older_misreads(&r->entity, m->level))
+		return true;
+	kmeta_entity_path(&name, &r->entity, 0);
+	buffer_text(&name, " for ");
+	buffer_add(&name, rewriter_bytes(r, "host").data, rewriter_bytes(r, "host").size);
+	name_list_add(m->s,
+	              rewriter_integer(r, "permissionType") == ACL_DENY ? &m->denying
+	                                                                : &m->allowing,
+	              kmeta_buffer_bytes(&name), -1);
+	m->s->text.failed |= name.failed;
+	kmeta_buffer_release(&name);
+	return true;
+}
+
+enum kmeta_status recovery_check_acls(struct recovery *s, int64_t level, struct kmeta_finding *why)
+{
+	struct misread m = { .r.image = s->state, .s = s, .level = level };
+	enum kmeta_status status = KMETA_OK;
+
+	if (!(s->left_out_kinds & 1u << KMETA_ACL) && !rewriter_each(&m.r, KMETA_ACL, note_misread))
+		status = finding_memory(why);
+	else if (m.denying.count && !s->force)
+		status = finding_set(
+			why, KMETA_BAD_ARGUMENT,
+			"a release before 4.4 takes a network (CIDR) for a host name, so these ACLs would stop denying, and refused users would get in (--force writes it nevertheless): %.*s",
+			(int)m.denying.names.size, m.denying.names.at);
+	s->lost |= m.denying.count || m.allowing.count;
+	name_list_say(
+		s,
+		"lost: a release before 4.4 takes a network for a host name, so these stop denying: ",
+		&m.denying, "");
+	name_list_say(
+		s,
+		"lost: a release before 4.4 takes a network for a host name, so these stop allowing: ",
+		&m.allowing, "");
+	return status;
+}
+
+/* ---- the state ---- */
+
+static enum kmeta_status lower_state(struct recovery *s, struct rewrites *rolls,
+                                     struct kmeta_finding *why)
+{
+	const bool had_voters = kmeta_image_quorum(s->state).kraft_version > 0;
+
+	if (kmeta_image_lower(s->state, s->level, note_rewrite, rolls, why) != KMETA_OK ||
+	    recovery_check_acls(s, s->level, why) != KMETA_OK)
+		return KMETA_FAILED;
+	if (s->level != s->moment.level)
+		buffer_format(&s->text, "changed: metadata.version %s becomes %s (level %lld)\n",
+		              kmeta_metadata_version_name(s->moment.level),
+		              kmeta_metadata_version_name(s->level), (long long)s->level);
+	if (had_voters && !kmeta_image_quorum(s->state).kraft_version)
+		buffer_text(
+			&s->text,
+			"changed: the voters become static, since kraft.version 1 needs release 3.9\n");
+	s->moment.level = s->level;
+	return KMETA_OK;
+}
+
+enum kmeta_status recovery_rewrite(struct recovery *s, struct kmeta_finding *why)
+{
+	struct rewrites rolls = { .named = recovery_names_shown(s) };
+	enum kmeta_status status = KMETA_OK;
+
+	/* The brokers come first, since the choice of their leaders needs the ELR. */
+	if (node_set_count(&s->kept))
+		status = kmeta_image_keep_brokers(s->state, node_set_ids(&s->kept),
+		                                  node_set_count(&s->kept), note_rewrite, &rolls,
+		                                  why);
+	if (s->level && status == KMETA_OK)
+		status = lower_state(s, &rolls, why);
+	s->lost |= rolls.of[KMETA_REWRITE_NO_COPY].all > 0;
+	s->warns_of_loss |= rolls.of[KMETA_REWRITE_UNCLEAN].all > 0;
+	for (size_t i = 0; i < REWRITES; i++) {
+		if (rolls.of[i].all) {
+			buffer_text(&s->text, rewrite_lines[i].before);
+			roll_put(&s->text, "", &rolls.of[i]);
+			buffer_format(&s->text, "%s\n", rewrite_lines[i].after);
+		}
+		roll_release(&rolls.of[i]);
+	}
+	return status;
+}

@@ -1,0 +1,249 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* risks.c: names the disks that were not given, and the partitions that a start with the new state loses. */
+#include "diagnose/node/guard.h"
+#include "repair/plan/trial.h"
+#include "repair/recovery/recovery.h"
+
+/* ---- partitions on the given disks ---- */
+
+static void say_of_disk(struct recovery *s, const char *what, const struct disk *disk,
+                        const char *text, struct name_list *names)
+{
+	if (!names->count)
+		return;
+	buffer_format(&s->text, "%s: ", what);
+	names_put_word(&s->text, disk->info.address);
+	name_list_say(s, text, names, "");
+}
+
+/* True if the disk has strays. */
+static bool explain_strays_of(struct recovery *s, const struct disk *disk)
+{
+	const bool has_partitions = !(s->left_out_kinds & 1u << KMETA_PARTITION);
+	struct name_list unknown = { 0 }, unread = { 0 }, twice = { 0 };
+	bool has_strays;
+
+	for (const struct replica *at = s->replicas.at; at < s->replicas.at + s->replicas.count;
+	     at++) {
+		const struct folder *folder = at->folder;
+
+		if (at->disk != disk || folder->parts.suffix != KMETA_STRAY_NONE ||
+		    at->is_displaced || at->is_copy || recovery_leaves_out(s, at))
+			continue;
+		if (folder->error || (folder->id_fault && s->trust == STATE_EXACT))
+			name_list_add(s, &unread, bytes_of(folder->name), -1);
+		else if (!at->is_used && at->verdict == FOLDER_TWICE)
+			name_list_add(s, &twice, bytes_of(folder->name), -1);
+		else if (!at->is_used || !has_partitions)
+			name_list_add(s, &unknown, bytes_of(folder->name), -1);
+	}
+	has_strays = unknown.count > 0;
+	say_of_disk(s, "strays", disk,
+	            " has partitions that the new state does not know there: ", &unknown);
+	say_of_disk(s, "not checked", disk, " has partitions that cannot be read: ", &unread);
+	say_of_disk(
+		s, "beware", disk,
+		" stops its broker if it is in log.dirs, until you move out the partitions that another directory has too: ",
+		&twice);
+	return has_strays;
+}
+
+static void explain_strays(struct recovery *s)
+{
+	bool has_strays = false;
+
+	for (size_t n = 0; n < s->disks.count; n++)
+		has_strays |= s->disks.at[n]->folders.count && explain_strays_of(s, s->disks.at[n]);
+	if (!has_strays)
+		return;
+	s->lost |= recovery_is_shaped(s);
+	s->warns_of_loss = true;
+	buffer_text(
+		&s->text,
+		s->moment.level > kmeta_metadata_version_find("3.6")
+			? "beware: when it starts, a broker of 3.7 or later renames these directories to NAME-stray and no longer serves their records\n"
+			: "beware: when it starts, a broker of 3.6 or older deletes these directories, so copy them first; a later one renames them to NAME-stray\n");
+}
+
+/* ---- other disks ---- */
+
+static void add_if_missing(const struct recovery *s, struct node_set *missing, int32_t id)
+{
+	if (!disk_list_find(s->disks, id))
+		node_set_add(missing, id);
+}
+
+static void say_missing_nodes(struct recovery *s, const struct node_set *controllers,
+                              const struct node_set *brokers)
+{
+	const struct kmeta_moment end = kmeta_image_moment(s->latest ? s->latest : s->state);
+	struct kmeta_buffer *out = &s->text;
+
+	buffer_text(out, "not given: the logs of ");
+	if (node_set_count(controllers))
+		node_set_put(out, "controller", controllers);
+	if (node_set_count(controllers) && node_set_count(brokers))
+		buffer_text(out, " and of ");
+	if (node_set_count(brokers))
+		node_set_put(out, "broker", brokers);
+	buffer_format(
+		out,
+		", which may be ahead. On each host that is left, run this with its log directory:\n"
+		"     kmeta info -v \"$DIR\"\n"
+		"  If the log there ends after epoch %d, or in it after offset %lld, copy the directory and name it too.\n",
+		end.epoch, (long long)end.end_offset - 1);
+}
+
+static void explain_missing(struct recovery *s)
+{
+	struct node_set controllers = { 0 }, brokers = { 0 };
+
+	for (size_t i = 0; i < s->old_voters->count; i++)
+		add_if_missing(s, &controllers, s->old_voters->at[i].id);
+	for (size_t i = 0; i < s->controllers.count; i++)
+		if (image_has_node(s->state, KMETA_CONTROLLER, s->controllers.at[i].id))
+			add_if_missing(s, &controllers, s->controllers.at[i].id);
+	for (size_t i = 0; i < node_set_count(&s->brokers); i++)
+		add_if_missing(s, &brokers, node_set_ids(&s->brokers)[i]);
+	node_set_sort(&controllers);
+	if (node_set_count(&controllers) || node_set_count(&brokers))
+		say_missing_nodes(s, &controllers, &brokers);
+	/* All brokers stop, so any of them may be the last one in an ISR. */
+	if (node_set_count(&brokers) && !node_set_count(&s->kept) &&
+	    kmeta_image_count(s->state, KMETA_PARTITION) &&
+	    !(s->left_out_kinds & 1u << KMETA_PARTITION))
+		buffer_text(
+			&s->text,
+			"beware: if a broker has lost its disk, name the others with --keep-brokers; else its partitions may stay without a leader, or follow its empty copy\n");
+	s->text.failed |= controllers.ids.failed || brokers.ids.failed;
+	node_set_release(&controllers);
+	node_set_release(&brokers);
+}
+
+/* ---- a state that is written as it was ---- */
+
+static void say_right_call(struct recovery *s)
+{
+	const struct disk *disk = s->disks.at[0];
+
+	buffer_text(&s->text, " To undo settings, ACLs, users and quotas, and keep all records:\n"
+	                      "     kmeta snapshot --out=new --voters=");
+	for (size_t v = 0; v < s->old_voters->count; v++)
+		buffer_format(&s->text, "%s%d", v ? "," : "", s->old_voters->at[v].id);
+	if (!s->old_voters->count)
+		buffer_format(&s->text, "%d", disk->node.id < 0 ? 1 : disk->node.id);
+	buffer_char(&s->text, ' ');
+	plan_put_address(&s->text, disk);
+	buffer_format(&s->text, "@%lld \"$BROKER_DISK\"...\n", (long long)s->moment.end_offset);
+}
+
+static void explain_old_state(struct recovery *s)
+{
+	const bool is_earlier =
+		s->point.kind != KMETA_POINT_END &&
+		(!s->latest || kmeta_image_moment(s->latest).end_offset > s->moment.end_offset);
+
+	if (recovery_follows_disks(s) ||
+	    (!kmeta_image_count(s->state, KMETA_PARTITION) && !s->replicas.count) ||
+	    (!is_earlier && !recovery_restarts_cluster(s)))
+		return;
+	s->warns_of_loss = true;
+	buffer_format(
+		&s->text,
+		"beware: %s, a replica that is behind may lead, leader epochs may be too low for any write, and producer ids are given out again: acknowledged records are then lost. Retention and the cleaner act on the old settings.",
+		is_earlier ? "do not start this state beside brokers' data. There"
+			   : "the state is written as it was. If the brokers have moved on since");
+	if (recovery_restarts_cluster(s))
+		buffer_char(&s->text, '\n');
+	else
+		say_right_call(s);
+}
+
+static void explain_unheld_backup(struct recovery *s)
+{
+	if (recovery_restarts_cluster(s) || !s->disks.at[0]->is_backup ||
+	    !kmeta_image_count(s->state, KMETA_PARTITION))
+		return;
+	s->warns_of_loss = true;
+	buffer_text(
+		&s->text,
+		"beware: if the backup is not current, its leaders and its retention delete records; with --voters=IDS and the brokers' disks, they do not\n");
+}
+
+void recovery_explain_risks(struct recovery *s)
+{
+	if (s->is_other_cluster)
+		return;
+	explain_old_state(s);
+	explain_strays(s);
+	if (s->out_kind != OUT_DIRECTORY)
+		return;
+	if (s->is_rebuilt && s->voters_choice == VOTERS_KEEP &&
+	    !voters_find(s->old_voters, s->node.id))
+		buffer_format(
+			&s->text,
+			"beware: the disks do not say which nodes are controllers, so node %d is the only voter. Kafka refuses a controller that is no voter, and a voter that is only a broker: name all controllers with --voters=IDS, also those that have lost their disks, or give their settings with --config\n",
+			s->node.id);
+	explain_unheld_backup(s);
+	explain_missing(s);
+}
+
+/* ---- the guard ---- */
+
+struct objections {
+	const struct recovery *s;
+	struct name_list partitions;
+	const struct replica *last;
+};
+
+/* A broker whose disk was not passed is trusted only because Kafka had it in sync. */
+static bool may_lead_by_edit(const struct edit *edit, const struct objection *o)
+{
+	const struct topic *topic =
+		edit->on_disks ? image_topic(edit->on_disks, o->partition->topic->id) : NULL;
+	const struct partition *before =
+		topic ? image_partition(edit->on_disks, topic, o->partition->id) : NULL;
+
+	return edit->state && !(before && replica_may_lead(before, o->node));
+}
+
+static void take_risk_of_start(void *objections, const struct objection *o)
+{
+	struct objections *all = objections;
+
+	if ((o->is_unseen && !may_lead_by_edit(&all->s->edit, o)) || o->is_best ||
+	    (all->last && !replica_order(all->last, o->witness)))
+		return;
+	all->last = o->witness;
+	name_list_add(all->s, &all->partitions, o->witness->topic, o->witness->partition);
+}
+
+enum kmeta_status recovery_guard(struct recovery *s, struct kmeta_finding *why)
+{
+	const size_t start = s->text.size;
+	struct objections all = { .s = s };
+	struct disk_list after;
+
+	if ((!s->replicas.count && !s->unsettled.count) ||
+	    s->left_out_kinds & 1u << KMETA_PARTITION ||
+	    (!recovery_restarts_cluster(s) && !node_set_count(&s->kept)))
+		return KMETA_OK;
+	after = trial_apply(&s->plan, s->disks);
+	guard_check(&s->replicas, after, s->state, take_risk_of_start, &all);
+	name_list_say(s, "at risk: a start can lose acknowledged records of ", &all.partitions, "");
+	trial_release(after);
+	if (!all.last || s->force)
+		name_list_say(
+			s,
+			"at risk: a broker that may lead has lost records, and a disk that is not given may have those of ",
+			&s->unsettled, "");
+	s->lost |= s->text.size > start && (s->force || s->edit.text);
+	s->warns_of_loss |= s->text.size > start;
+	if (s->text.size == start || s->text.failed || s->force || s->exact ||
+	    node_set_count(&s->kept))
+		return KMETA_OK;
+	return finding_set(
+		why, KMETA_MISSING_PARTITION,
+		"nothing was written: name all log directories of all brokers, or with --keep-brokers those whose records count (--force writes it nevertheless); %.*s",
+		(int)(s->text.size - start - 1), s->text.at + start);
+}

@@ -1,0 +1,189 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* settle.c: decides on the epoch, the name and the node of the result. */
+#include <ctype.h>
+#include <stdio.h>
+
+#include "core/base/file_names.h"
+#include "core/base/port.h"
+#include "repair/recovery/recovery.h"
+
+/* ---- name and epoch ---- */
+
+/* No node may take a recovered or rewritten state for a part of the log that it knows. */
+static enum kmeta_status settle_higher_epoch(struct recovery *s, struct kmeta_finding *why)
+{
+	if (s->epoch >= 0 && s->epoch <= s->highest_epoch && !s->force)
+		return finding_set(
+			why, KMETA_BAD_ARGUMENT,
+			"--epoch %d is not above %d, which a disk has seen (--force writes it nevertheless)",
+			s->epoch, s->highest_epoch);
+	if (s->epoch < 0 && s->highest_epoch >= INT32_MAX - EPOCH_MARGIN)
+		return finding_set(
+			why, KMETA_BAD_ARGUMENT,
+			"a disk has seen epoch %d, and hardly any is left above it: name one with --epoch",
+			s->highest_epoch);
+	s->epoch_written = s->epoch >= 0 ? s->epoch : s->highest_epoch + EPOCH_MARGIN;
+	return KMETA_OK;
+}
+
+static enum kmeta_status settle_epoch(struct recovery *s, struct kmeta_finding *why)
+{
+	if (s->epoch >= 0 && s->epoch < s->moment.epoch)
+		return finding_set(why, KMETA_BAD_ARGUMENT,
+		                   "--epoch %d is below the last batch's, %d: a leader would "
+		                   "write below its own log",
+		                   s->epoch, s->moment.epoch);
+	if (s->epoch < 0 && s->moment.epoch < 0 && s->moment.end_offset > 0)
+		return finding_set(why, KMETA_BAD_ARGUMENT,
+		                   "the epoch of the state is unknown: name it with --epoch");
+	if (s->merge || s->is_rebuilt || s->level || node_set_count(&s->kept) ||
+	    s->left_out_paths.size || (s->edit.state && s->out_kind == OUT_DIRECTORY))
+		return settle_higher_epoch(s, why);
+	s->epoch_written = s->epoch >= 0 ? s->epoch : s->moment.epoch > 0 ? s->moment.epoch : 0;
+	return KMETA_OK;
+}
+
+static bool names_another_state(const struct recovery *s)
+{
+	const char *file = port_basename(s->out);
+	int64_t end_offset;
+
+	kmeta_file_named(file, &end_offset);
+	return end_offset >= 0 && strcmp(file, s->name) != 0;
+}
+
+/* The name of a checkpoint must have the end offset. */
+static enum kmeta_status settle_name(struct recovery *s, struct kmeta_finding *why)
+{
+	if (s->moment.end_offset <= 0)
+		return finding_set(why, KMETA_BAD_ARGUMENT,
+		                   "it is the state @0, or a checkpoint whose name has no end "
+		                   "offset: Kafka starts from no checkpoint at offset 0");
+	snprintf(s->name, sizeof(s->name), CHECKPOINT_NAME, (long long)s->moment.end_offset,
+	         s->epoch_written);
+	if (s->out_kind == OUT_FILE && names_another_state(s))
+		return finding_refuse(
+			why, KMETA_BAD_ARGUMENT, s->out,
+			"Kafka would read another state from that name: this one is %s", s->name);
+	return KMETA_OK;
+}
+
+/* ---- meta.properties ---- */
+
+static void settle_directory_id(struct recovery *s)
+{
+	const struct kmeta_voter *own = voters_find(s->voters, s->node.id);
+
+	if (!own || !s->is_dynamic || s->node.has_directory_id)
+		return;
+	memcpy(s->node.directory_id, own->directory, sizeof(own->directory));
+	s->node.has_directory_id = true;
+}
+
+/*
+ * False if the id has unprintable characters, or question marks, by which the library replaces
+ * bytes that are not ASCII.
+ */
+static bool is_plain_id(const char *id)
+{
+	while (*id && isgraph((unsigned char)*id) && *id != '?')
+		id++;
+	return !*id;
+}
+
+/* Prefers a voter whose disk is given. Of equals the lowest id wins, whatever their order. -1: none. */
+static int32_t choose_node(const struct recovery *s)
+{
+	const int32_t *named = node_set_ids(&s->voter_ids);
+	const size_t count = named           ? node_set_count(&s->voter_ids)
+	                     : s->old_voters ? s->old_voters->count
+	                                     : 0;
+	int32_t lowest = -1;
+
+	if (s->node_id >= 0)
+		return s->node_id;
+	if (s->disks.count == 1 && s->voters_choice != VOTERS_BY_ID &&
+	    s->old_voters != &s->configured)
+		return s->disks.at[0]->node.id;
+	for (size_t i = 0; i < count; i++) {
+		const int32_t id = named ? named[i] : s->old_voters->at[i].id;
+
+		if (disk_list_find(s->disks, id))
+			return id;
+	}
+	if (count)
+		return named ? named[0] : s->old_voters->at[0].id;
+	for (size_t n = 0; n < s->disks.count; n++)
+		if (s->disks.at[n]->node.id >= 0 &&
+		    (lowest < 0 || s->disks.at[n]->node.id < lowest))
+			lowest = s->disks.at[n]->node.id;
+	return lowest;
+}
+
+enum kmeta_status recovery_check_node(const struct recovery *s, struct kmeta_finding *why)
+{
+	const bool lacks_node = choose_node(s) < 0,
+		   lacks_cluster = !s->cluster_id && !s->cluster_of_disks;
+
+	if (s->out_kind != OUT_DIRECTORY || (!lacks_node && !lacks_cluster))
+		return KMETA_OK;
+	if (s->disks.at[0]->fault.code != KMETA_SOUND) {
+		*why = s->disks.at[0]->fault;
+		return KMETA_FAILED;
+	}
+	return finding_set(why, KMETA_BAD_ARGUMENT, "there is no meta.properties: name %s%s%s",
+	                   lacks_node ? "the node with --node-id" : "",
+	                   lacks_node && lacks_cluster ? " and " : "",
+	                   lacks_cluster ? "the cluster with --cluster-id" : "");
+}
+
+static enum kmeta_status settle_node(struct recovery *s, struct kmeta_finding *why)
+{
+	const int32_t id = choose_node(s);
+	const struct disk *own = recovery_place_of(s, id).disk;
+	struct kmeta_node *node = &s->node;
+
+	*node = own ? own->node : (struct kmeta_node){ .id = id };
+	if (s->out_kind != OUT_DIRECTORY)
+		return KMETA_OK;
+	if (recovery_check_node(s, why) != KMETA_OK)
+		return KMETA_FAILED;
+	if (s->directory_id)
+		node->has_directory_id = kmeta_uuid_parse(s->directory_id, node->directory_id);
+	snprintf(node->cluster_id, sizeof(node->cluster_id), "%s",
+	         s->cluster_id ? s->cluster_id : s->cluster_of_disks);
+	if (!is_plain_id(node->cluster_id))
+		return finding_set(why, KMETA_BAD_ARGUMENT,
+		                   "the source's cluster.id is not valid: name it with "
+		                   "--cluster-id");
+	return KMETA_OK;
+}
+
+/* ---- all of it ---- */
+
+static enum kmeta_status check_leadership(struct recovery *s, struct kmeta_finding *why)
+{
+	struct kmeta_buffer obstacle = { 0 };
+	enum kmeta_status status = KMETA_OK;
+
+	recovery_put_obstacle(s, &obstacle);
+	if (obstacle.size && (s->force || s->out_kind != OUT_DIRECTORY))
+		buffer_format(&s->text, "beware: no node can become leader from it: %.*s\n",
+		              (int)obstacle.size, obstacle.at);
+	else if (obstacle.size)
+		status = finding_set(why, KMETA_BAD_ARGUMENT,
+		                     "%.*s (--force writes it nevertheless)", (int)obstacle.size,
+		                     obstacle.at);
+	s->text.failed |= obstacle.failed;
+	kmeta_buffer_release(&obstacle);
+	return status;
+}
+
+enum kmeta_status recovery_settle(struct recovery *s, struct kmeta_finding *why)
+{
+	if (settle_epoch(s, why) != KMETA_OK || settle_name(s, why) != KMETA_OK ||
+	    settle_node(s, why) != KMETA_OK || recovery_settle_voters(s, why) != KMETA_OK)
+		return KMETA_FAILED;
+	settle_directory_id(s);
+	return check_leadership(s, why);
+}

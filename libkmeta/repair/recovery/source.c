@@ -1,0 +1,482 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* source.c: finds the logs among the given disks, and loads the state that they have together. */
+#include <stdio.h>
+#include <stdlib.h>
+#include <sys/stat.h>
+
+#include "core/base/path.h"
+#include "core/base/quote.h"
+#include "diagnose/node/identity.h"
+#include "diagnose/node/small_files.h"
+#include "repair/merge/merge_disks.h"
+#include "repair/merge/past_holes.h"
+#include "repair/recovery/recovery.h"
+#include "repair/rewrite/entities.h"
+
+/* ---- disks ---- */
+
+bool recovery_restarts_cluster(const struct recovery *s)
+{
+	return !s->bootstrap && !s->is_other_cluster &&
+	       (s->voters_choice == VOTERS_BY_ID || s->disks.count > 1 || !s->logs.count ||
+	        s->past_holes || s->topics);
+}
+
+bool recovery_is_shaped(const struct recovery *s)
+{
+	return s->point.kind != KMETA_POINT_END || s->left_out_kinds || s->configs_left_out ||
+	       s->left_out_paths.size || s->level || node_set_count(&s->kept) || s->edit.text;
+}
+
+bool recovery_follows_disks(const struct recovery *s)
+{
+	return recovery_restarts_cluster(s) && !s->exact && !s->keep_log &&
+	       !(s->left_out_kinds & 1u << KMETA_PARTITION);
+}
+
+static bool is_same_file(const char *a, const char *b)
+{
+	struct stat x, y;
+
+	return stat(a, &x) == 0 && stat(b, &y) == 0 && x.st_dev == y.st_dev && x.st_ino == y.st_ino;
+}
+
+/* A broker writes its offset checkpoints into each of its log.dirs, also before it has a partition. */
+static bool is_only_for_metadata(const struct disk *disk)
+{
+	return !info_has_partitions(disk->home) && !identity_has(disk->home, RECOVERY_POINTS_FILE);
+}
+
+/* Returns how sure it is that the log belongs there. "path" may be NULL. */
+static int weigh_place(const struct recovery *s, const struct disk *disk, const char *path)
+{
+	const struct kmeta_voter *voter = voters_find(&s->voters_of_state, disk->node.id);
+
+	if (path && !disk->is_packed && is_same_file(disk->home, path))
+		return 4;
+	if (disk->metadata)
+		return 3;
+	if (voter && !memcmp(voter->directory, disk->node.directory_id, IMAGE_ID))
+		return 2;
+	return is_only_for_metadata(disk);
+}
+
+struct plan_place recovery_place_of(const struct recovery *s, int32_t id)
+{
+	const struct config *config = s->configs ? configs_of_node(s->configs, id) : NULL;
+	const char *first = config ? config_next_directory(config, NULL) : NULL;
+	struct plan_place place = { .node = id };
+	const size_t directories = configs_count_directories(s->configs, id);
+	size_t given = 0;
+	int most = -1;
+
+	place.path = first && directories > 1 && *first == '/' ? first : NULL;
+	for (size_t n = 0; id >= 0 && n < s->disks.count; n++) {
+		const struct disk *disk = s->disks.at[n];
+
+		if (!disk->home || disk->node.id != id)
+			continue;
+		given++;
+		if (weigh_place(s, disk, place.path) > most) {
+			most = weigh_place(s, disk, place.path);
+			place.disk = disk;
+		}
+	}
+	if (!most && given < directories)
+		place.disk = NULL;
+	return place;
+}
+
+/* A newer log on another branch would win over the chosen one. */
+static bool goes_with_chosen(const struct recovery *s, size_t n, size_t chosen)
+{
+	const struct kmeta_info *own = &s->disks.at[n]->info, *log = &s->disks.at[chosen]->info;
+
+	return s->histories.of[n] == s->histories.of[chosen] &&
+	       (kmeta_info_compare(own, log) <= 0 ||
+	        kmeta_info_common(own, log) >= log->end_offset);
+}
+
+static enum kmeta_status take_chosen_logs(struct recovery *s, struct kmeta_finding *why)
+{
+	size_t chosen = 0;
+
+	while (chosen < s->disks.count &&
+	       !is_same_file(s->disks.at[chosen]->info.address, s->log_of) &&
+	       strcmp(path_for_people(s->disks.at[chosen]->info.address), s->log_of) != 0)
+		chosen++;
+	if (chosen == s->disks.count || !disk_has_records(s->disks.at[chosen]))
+		return finding_set(why, KMETA_BAD_ARGUMENT,
+		                   "--log-of takes one of the inputs that have a log, not '%s'",
+		                   s->log_of);
+	for (size_t n = 0; n < s->disks.count; n++)
+		if (disk_read(s->disks.at[n], DISK_LOG, NULL, NULL, why) != KMETA_OK)
+			return KMETA_FAILED;
+	for (size_t n = 0; n < s->disks.count; n++) {
+		if (history_has_other_id(s->disks.at[n], s->disks.at[chosen]))
+			return history_refuse_id(s->disks.at[n], s->disks.at[chosen], why);
+		if (goes_with_chosen(s, n, chosen))
+			s->logs.at[s->logs.count++] = s->disks.at[n];
+	}
+	return KMETA_OK;
+}
+
+/* What is no log directory counts as a log, so that the load says what is wrong with it. */
+static bool has_only_partitions(struct disk_list disks)
+{
+	bool has_partitions = false;
+
+	for (size_t n = 0; n < disks.count; n++) {
+		if (disk_has_records(disks.at[n]) || disks.at[n]->node.id < 0)
+			return false;
+		has_partitions |= info_has_partitions(disks.at[n]->home);
+	}
+	return has_partitions;
+}
+
+/* Any other directory without Kafka's files may be a volume that is not mounted. */
+static bool is_empty_log_place(const struct recovery *s, const struct disk *disk)
+{
+	for (size_t n = 0;
+	     s->configs && !disk->metadata && disk->node.id < 0 && n < s->configs->count; n++) {
+		const char *first = config_next_directory(&s->configs->at[n], NULL);
+
+		if (first && config_next_directory(&s->configs->at[n], first) &&
+		    is_same_file(first, disk->info.address) && !info_has_partitions(first))
+			return true;
+	}
+	return false;
+}
+
+/* recovery_place_of() finds such a directory in the settings. */
+static void drop_empty_log_places(struct recovery *s)
+{
+	for (size_t n = s->disks.count; s->disks.count > 1 && n-- > 0;) {
+		if (!is_empty_log_place(s, s->disks.at[n]))
+			continue;
+		disk_free(s->disks.at[n]);
+		memmove(s->disks.at + n, s->disks.at + n + 1,
+		        (--s->disks.count - n) * sizeof(struct disk *));
+	}
+}
+
+/* Nobody copies a disk without its log, and a copy often lacks the partitions. */
+static int weigh_original(const struct disk *disk)
+{
+	return 4 * !disk_has_records(disk) + 2 * info_has_partitions(disk->home) + !disk->is_packed;
+}
+
+static bool are_twins(const struct disk *a, const struct disk *b)
+{
+	return a->home && b->home && strcmp(a->home, b->home) != 0 && a->node.id >= 0 &&
+	       a->node.id == b->node.id && a->node.has_directory_id &&
+	       !memcmp(a->node.directory_id, b->node.directory_id, IMAGE_ID);
+}
+
+/* The copy becomes no node's, so no step changes it. */
+static void disown_copy(struct recovery *s, struct disk *a, struct disk *b)
+{
+	const int order = weigh_original(a) - weigh_original(b);
+	struct disk *copy = (order ? order : kmeta_info_compare(&a->info, &b->info)) < 0 ? a : b;
+
+	buffer_text(&s->text, "copy: ");
+	quote_terminal(&s->text, bytes_of(copy->info.address));
+	buffer_format(
+		&s->text,
+		" has the directory id of another disk of node %d; only its metadata log counts\n",
+		copy->node.id);
+	copy->node.id = -1;
+}
+
+enum kmeta_status recovery_open(struct recovery *s, const char *const *paths, size_t count,
+                                const char *command, struct kmeta_finding *why)
+{
+	if (disk_list_open(&s->disks, paths, count, why) != KMETA_OK)
+		return KMETA_FAILED;
+	drop_empty_log_places(s);
+	count = s->disks.count;
+	if (histories_find(&s->histories, s->disks, why) != KMETA_OK)
+		return KMETA_FAILED;
+	for (size_t n = 0; n < count; n++)
+		for (size_t m = 0; m < n; m++)
+			if (are_twins(s->disks.at[m], s->disks.at[n]))
+				disown_copy(s, s->disks.at[m], s->disks.at[n]);
+	s->logs.at = calloc(count, sizeof(struct disk *));
+	if (!s->logs.at)
+		return finding_memory(why);
+	for (size_t n = 0; n < count; n++) {
+		const struct kmeta_node *node = &s->disks.at[n]->node;
+
+		if (*node->cluster_id || (node->id >= 0 && !s->cluster_of_disks))
+			s->cluster_of_disks = node->cluster_id;
+	}
+	s->is_other_cluster = s->cluster_id && s->cluster_of_disks &&
+	                      strcmp(s->cluster_of_disks, s->cluster_id) != 0;
+	if (s->log_of)
+		return take_chosen_logs(s, why);
+	if (s->histories.count > 1)
+		return plan_refuse_histories(&s->plan, &s->text, &s->histories, s->disks,
+		                             (struct history_choice){ command, true, s->flags },
+		                             why);
+	if (!has_only_partitions(s->disks))
+		memcpy(s->logs.at, s->disks.at, (s->logs.count = count) * sizeof(struct disk *));
+	return KMETA_OK;
+}
+
+/* ---- states ---- */
+
+static bool is_merged(const struct recovery *s)
+{
+	return recovery_restarts_cluster(s) || s->disks.count > 1 ||
+	       s->voters_choice == VOTERS_BY_ID || s->keep_log;
+}
+
+/* A crash often tears the last batch. The state then ends before it, and choice.c says so. */
+static struct kmeta_point before_lost_end(const struct kmeta_merge *merge, struct kmeta_point point)
+{
+	const struct kmeta_merged *m = kmeta_merge_outcome(merge);
+
+	if (point.kind != KMETA_POINT_END || !m->gaps_count ||
+	    m->gaps[m->gaps_count - 1].last < INT64_MAX)
+		return point;
+	return (struct kmeta_point){ .kind = KMETA_POINT_OFFSET,
+		                     .value = m->gaps[m->gaps_count - 1].first };
+}
+
+struct kmeta_image *source_state_of(struct recovery *s, const struct kmeta_merge *merge,
+                                    const char *path, struct kmeta_point point)
+{
+	struct kmeta_load_options options = s->load;
+	struct kmeta_image *state = NULL;
+	struct kmeta_finding ignored; /* the caller says that the state is unknown */
+	enum kmeta_status status = KMETA_FAILED;
+
+	options.report = NULL;
+	options.walk_flags = KMETA_WALK_NEWEST;
+	if (!path)
+		status = kmeta_merge_load(&state, merge, before_lost_end(merge, point), &options,
+		                          &ignored);
+	else if (!path_is_read_once(path))
+		status = kmeta_image_load(&state, path, point, &options, &ignored);
+	return status == KMETA_OK ? state : NULL;
+}
+
+struct kmeta_image *source_other_state(struct recovery *s, const char *path,
+                                       struct kmeta_point point)
+{
+	return source_state_of(s, s->merge, path, point);
+}
+
+struct doubts {
+	struct recovery *s;
+	int64_t count;
+};
+
+static void say_doubt(void *context, struct kmeta_bytes line)
+{
+	struct doubts *d = context;
+
+	if (d->count++ < recovery_names_shown(d->s))
+		buffer_format(&d->s->text, "doubtful: %.*s\n", (int)line.size,
+		              (const char *)line.data);
+}
+
+static enum kmeta_status load_all_that_is_sound(struct recovery *s, struct kmeta_finding *why)
+{
+	struct doubts doubts = { .s = s };
+	const struct past_holes_options options = { .dialect = s->load.dialect,
+		                                    .doubt = say_doubt,
+		                                    .context = &doubts,
+		                                    .flags = s->flags & ~(unsigned)KMETA_SHOW_COLOR,
+		                                    .from_nothing = true };
+	const enum kmeta_status status = merge_load_past_holes(&s->state, s->merge, &options, why);
+
+	if (doubts.count > recovery_names_shown(s))
+		buffer_format(&s->text, "doubtful: %lld more, which -v shows\n",
+		              (long long)(doubts.count - recovery_names_shown(s)));
+	buffer_text(&s->text,
+	            "lost: what the damaged parts of the log had; all sound records are kept\n");
+	s->lost = s->has_lost_records = true;
+	return status;
+}
+
+static enum kmeta_status load_merged_state(struct recovery *s, struct kmeta_finding *why)
+{
+	size_t size;
+
+	if (merge_disks(&s->merge, s->logs, &s->merging, why) != KMETA_OK)
+		return KMETA_FAILED;
+	if (kmeta_merge_load(&s->state, s->merge, before_lost_end(s->merge, s->point), &s->load,
+	                     why) == KMETA_OK)
+		return KMETA_OK;
+	if (s->past_holes && s->point.kind == KMETA_POINT_END && why->code != KMETA_OUT_OF_MEMORY)
+		return load_all_that_is_sound(s, why);
+	size = strlen(why->message);
+	if (why->code == KMETA_MISSING_RECORDS && kmeta_merge_outcome(s->merge)->gaps_count)
+		snprintf(
+			why->message + size, sizeof(why->message) - size,
+			": name more disks, or an earlier point, or keep what is sound with --past-holes");
+	return KMETA_FAILED;
+}
+
+/* ---- no state ---- */
+
+static enum kmeta_status load_formatted(struct kmeta_image **image, const char *path,
+                                        struct kmeta_finding *why)
+{
+	const struct kmeta_load_options options = { .size = sizeof(options),
+		                                    .strict = true,
+		                                    .regular = true };
+
+	return kmeta_image_load(image, path, (struct kmeta_point){ .kind = KMETA_POINT_END },
+	                        &options, why);
+}
+
+/* It has the levels and the users that the cluster was formatted with. NULL: no disk has one. */
+static struct kmeta_image *load_first_records(const struct recovery *s)
+{
+	struct kmeta_image *image = NULL;
+	struct kmeta_finding ignored; /* then the levels are guessed */
+
+	for (size_t n = 0; n < s->disks.count && !image; n++) {
+		char *path = s->disks.at[n]->home
+		                     ? logdir_join(s->disks.at[n]->home, "bootstrap.checkpoint")
+		                     : NULL;
+
+		if (path && load_formatted(&image, path, &ignored) == KMETA_OK &&
+		    !image->moment.level) {
+			kmeta_image_free(image);
+			image = NULL;
+		}
+		free(path);
+	}
+	return image;
+}
+
+/* Every release that can have written the disks starts with this level, and can raise it. */
+static int64_t lowest_level_of_disks(const struct recovery *s)
+{
+	for (size_t n = 0; n < s->disks.count; n++)
+		if (s->disks.at[n]->node.has_directory_id)
+			return kmeta_metadata_version_find("3.7");
+	return kmeta_metadata_version_find(s->users_of ? "3.5" : "3.3");
+}
+
+/*
+ * Without registrations, each broker's start counts as unclean. With the ELR, the last one would then
+ * leave the ISR too, and nobody could lead.
+ */
+static bool begin_without_state(struct recovery *s)
+{
+	/* Kafka starts from no checkpoint at offset 0. */
+	const struct kmeta_batch start = { .epoch = 0, .max_timestamp = 0 };
+	struct kmeta_image *first = load_first_records(s);
+	const int64_t level = s->level ? s->level
+	                      : first  ? first->moment.level
+	                               : lowest_level_of_disks(s);
+
+	s->has_first_records = first;
+	s->had_elr = first && entities_have_feature(first, ELR_FEATURE);
+	if (!s->state)
+		s->state = first ? first : kmeta_image_new();
+	if (first != s->state)
+		kmeta_image_free(first);
+	if (s->state && s->state->moment.end_offset <= 0)
+		kmeta_image_reach(s->state, &start, 1);
+	return s->state && entities_set_feature(s->state, "metadata.version", level) &&
+	       entities_set_feature(s->state, ELR_FEATURE, 0);
+}
+
+static bool has_nothing(const struct kmeta_image *state)
+{
+	return !state->moment.level && !state->counts[KMETA_TOPIC] &&
+	       !state->counts[KMETA_CONFIG] && !state->counts[KMETA_ACL] &&
+	       !state->counts[KMETA_SCRAM] && !state->counts[KMETA_QUOTA] &&
+	       !state->counts[KMETA_VOTER];
+}
+
+static enum kmeta_status load_any_state(struct recovery *s, struct kmeta_finding *why)
+{
+	if (!s->logs.count && (s->point.kind != KMETA_POINT_END || !recovery_follows_disks(s)))
+		return finding_set(
+			why, KMETA_NOT_A_LOG,
+			"no disk has a metadata log: without @POINT, --exact, --keep-log, --bootstrap and --cluster-id, the state is built from the partitions");
+	if (s->logs.count && !is_merged(s))
+		return kmeta_image_load(&s->state, s->logs.at[0]->info.address, s->point, &s->load,
+		                        why);
+	if (s->logs.count && load_merged_state(s, why) != KMETA_OK)
+		return KMETA_FAILED;
+	if (s->state && (s->state->moment.level || !s->past_holes))
+		return KMETA_OK;
+	if (s->state && has_nothing(s->state) && s->state->moment.end_offset <= 0) {
+		kmeta_image_free(s->state);
+		s->state = NULL;
+	}
+	s->is_rebuilt = !s->state;
+	s->has_lost_records = true;
+	return begin_without_state(s) ? KMETA_OK : finding_memory(why);
+}
+
+/* Release 4.4 keeps the first records in the checkpoint at offset 0, earlier ones in a file of their own. */
+const char *recovery_find_first_records(const char *directory)
+{
+	static const char *const names[] = { "bootstrap.checkpoint", METADATA_DIRECTORY
+		                             "/00000000000000000000-0000000000.checkpoint" };
+
+	for (size_t i = 0; directory && i < sizeof(names) / sizeof(names[0]); i++)
+		if (identity_has(directory, names[i]))
+			return names[i];
+	return NULL;
+}
+
+enum kmeta_status recovery_lend_users(struct recovery *s, struct kmeta_finding *why)
+{
+	const char *name = recovery_find_first_records(s->users_of);
+	struct kmeta_image *lent = NULL;
+	char *file;
+	enum kmeta_status status;
+
+	if (!s->users_of)
+		return KMETA_OK;
+	file = name ? logdir_join(s->users_of, name) : strdup(s->users_of);
+	if (!file)
+		return finding_memory(why);
+	status = load_formatted(&lent, file, why);
+	if (status != KMETA_OK)
+		why->file = s->users_of;
+	else if (!lent->counts[KMETA_SCRAM])
+		status = finding_refuse(
+			why, KMETA_BAD_ARGUMENT, s->users_of,
+			"it has no SCRAM user: --users-of takes a directory after kafka-storage.sh format --add-scram");
+	else if (!entities_copy(s->state, lent, KMETA_SCRAM))
+		status = finding_memory(why);
+	kmeta_image_free(lent);
+	free(file);
+	return status == KMETA_OK ? status : KMETA_FAILED;
+}
+
+enum kmeta_status recovery_load(struct recovery *s, struct kmeta_finding *why)
+{
+	const struct kmeta_point end = { .kind = KMETA_POINT_END };
+
+	if (load_any_state(s, why) != KMETA_OK)
+		return KMETA_FAILED;
+	s->moment = kmeta_image_moment(s->state);
+	if (s->point.kind != KMETA_POINT_END)
+		s->latest =
+			source_other_state(s, s->merge ? NULL : s->logs.at[0]->info.address, end);
+	s->highest_epoch = kmeta_image_moment(s->latest ? s->latest : s->state).epoch;
+	if (s->merge && s->highest_epoch < kmeta_merge_outcome(s->merge)->highest_epoch)
+		s->highest_epoch = kmeta_merge_outcome(s->merge)->highest_epoch;
+	/* The merge has not seen a log that --log-of leaves out. */
+	for (size_t n = 0; n < s->disks.count; n++) {
+		const struct disk *disk = s->disks.at[n];
+		const int32_t epoch = disk->node.leader_epoch > disk->info.last_epoch
+		                              ? disk->node.leader_epoch
+		                              : disk->info.last_epoch;
+
+		if (epoch > s->highest_epoch && (s->log_of || disk->node.leader_epoch == epoch))
+			s->highest_epoch = epoch;
+	}
+	return KMETA_OK;
+}

@@ -1,0 +1,432 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/*
+ * steps.c: plans how to bring a cluster back with the result. tests/kit/person.py follows these
+ * steps on real servers.
+ *
+ * Every node gives up its old metadata log. So none can be ahead of the new leader or remember other
+ * voters, and the same steps serve a lost majority, an earlier point and a rewritten state.
+ */
+#include "cluster/state/settings.h"
+#include "core/base/quote.h"
+#include "diagnose/node/identity.h"
+#include "diagnose/node/properties.h"
+#include "diagnose/node/small_files.h"
+#include "repair/recovery/recovery.h"
+
+#define FIRST_RECORDS "bootstrap.checkpoint"
+
+struct planning {
+	const struct recovery *s;
+	struct plan *p;
+	struct node_set others; /* old voters that are none now */
+};
+
+/* ---- words ---- */
+
+static struct plan_step *add_step_for(struct planning *t, enum plan_kind kind, const char *before,
+                                      const struct node_set *nodes, const char *after)
+{
+	struct plan_step *step = plan_add(t->p, kind, -1, "%s", before);
+
+	buffer_add(&step->nodes.ids, nodes->ids.at, nodes->ids.size);
+	node_set_put(&step->text, "node", nodes);
+	buffer_text(&step->text, after);
+	return step;
+}
+
+/* A host from a log may be anything. */
+static void put_voter_address(struct kmeta_buffer *out, const struct kmeta_voter *voter)
+{
+	if (!voters_has_address(voter)) {
+		buffer_text(out, "HOST:PORT");
+		return;
+	}
+	buffer_text(out, strchr(voter->host, ':') ? "[" : "");
+	quote_terminal(out, bytes_of(voter->host));
+	buffer_format(out, "%s:%u", strchr(voter->host, ':') ? "]" : "", voter->port);
+}
+
+static void put_listed_voter(const struct planning *t, const char *before,
+                             const struct kmeta_voter *voter)
+{
+	struct kmeta_buffer *out = &plan_last(t->p)->setting;
+
+	buffer_text(out, before);
+	if (!t->s->is_dynamic)
+		buffer_format(out, "%d@", voter->id);
+	put_voter_address(out, voter);
+}
+
+static void say_listener(const struct planning *t)
+{
+	if (t->s->endpoints.count > t->s->voters->count)
+		plan_name_listener(t->p, bytes_of(t->s->voters->at->listener));
+}
+
+static void put_quorum_setting(const struct planning *t, bool with_others)
+{
+	const struct recovery *s = t->s;
+
+	say_listener(t);
+	buffer_format(&plan_last(t->p)->setting,
+	              "controller.quorum.%s=", s->is_dynamic ? "bootstrap.servers" : "voters");
+	for (size_t i = 0; i < s->voters->count; i++)
+		put_listed_voter(t, i ? "," : "", &s->voters->at[i]);
+	for (size_t i = 0; with_others && i < s->old_voters->count; i++)
+		if (node_set_has(&t->others, s->old_voters->at[i].id))
+			put_listed_voter(t, ",", &s->old_voters->at[i]);
+}
+
+static struct plan_place place_of_node(const struct recovery *s, int32_t id)
+{
+	return s->is_other_cluster ? (struct plan_place){ .node = id } : recovery_place_of(s, id);
+}
+
+/* ---- old files ---- */
+
+static bool has_old_log(const struct disk *disk)
+{
+	return disk->home && disk->node.id >= 0 && disk->metadata_name;
+}
+
+/* The older release cannot read the level in that file. */
+static void move_old_files(const struct planning *t, struct plan_place place)
+{
+	plan_change(t->p, place, PLAN_ASIDE,
+	            place.disk && place.disk->metadata_name ? place.disk->metadata_name
+	                                                    : METADATA_DIRECTORY,
+	            NULL);
+	if (t->s->level && (!place.disk || identity_has(place.disk->home, FIRST_RECORDS)))
+		plan_change(t->p, place, PLAN_ASIDE, FIRST_RECORDS, NULL);
+}
+
+/* Their settings still name the old voters. The script of a container may format a dynamic one so too. */
+static bool leaves_empty_majority(const struct planning *t)
+{
+	return quorum_is_majority(node_set_count(&t->others), t->s->old_voters->count);
+}
+
+static void step_set_aside(struct planning *t)
+{
+	const struct recovery *s = t->s;
+	bool has_one = false;
+
+	plan_add(t->p, DO_STOP, -1, "stop every node, the brokers too");
+	if (leaves_empty_majority(t)) {
+		buffer_text(&plan_last(t->p)->text,
+		            ", and let nothing, such as systemd or Kubernetes, start ");
+		node_set_put(&plan_last(t->p)->text, "node", &t->others);
+		buffer_text(
+			&plan_last(t->p)->text,
+			" again: once empty, they elect each other and put their partitions aside. With all voters in --voters, that cannot happen");
+	}
+	for (size_t n = 0; n < s->disks.count; n++) {
+		const struct disk *disk = s->disks.at[n];
+
+		if (!has_old_log(disk) || disk != disk_list_find(s->disks, disk->node.id))
+			continue;
+		if (!has_one)
+			plan_add(
+				t->p, DO_CHANGE_FILES, -1,
+				"move the old metadata logs aside, on the same volume, and leave the partitions");
+		has_one = true;
+		move_old_files(t, plan_on_disk(disk));
+	}
+	plan_add(
+		t->p, DO_CHANGE_FILES, -1,
+		"on every %snode that has a metadata log, move it aside. A lost controller that comes back needs this before it starts, or it may elect a second leader",
+		has_one ? "other " : "");
+	move_old_files(t, (struct plan_place){ .node = -1 });
+	if (s->level)
+		plan_add(t->p, DO_CHANGE_RELEASE, -1, "on every node, install the older release");
+}
+
+/* The new log cannot tell that they were deleted, so kmeta would take them for lost. */
+static void step_leave_out(const struct planning *t)
+{
+	const struct replicas *all = &t->s->replicas;
+	const size_t before = t->p->count;
+
+	for (const struct replica *at = all->at; at && at < all->at + all->count; at++) {
+		if (!recovery_leaves_out(t->s, at) && !(at->is_used && at->is_displaced))
+			continue;
+		if (t->p->count == before)
+			plan_add(
+				t->p, DO_CHANGE_FILES, -1,
+				"move aside the folders of deleted topics, and corrupt or incomplete ones that a sound replica replaces");
+		plan_change(t->p, plan_on_disk(at->disk), PLAN_ASIDE, at->folder->name, NULL);
+	}
+}
+
+/* ---- the new log ---- */
+
+static void put_properties_of(const struct planning *t, struct plan_place place,
+                              const struct kmeta_voter *voter, enum plan_verb verb)
+{
+	struct kmeta_node node = t->s->node;
+	struct kmeta_buffer text = { 0 };
+
+	if (voter->id != node.id) {
+		node.id = voter->id;
+		node.has_directory_id = t->s->is_dynamic;
+		memcpy(node.directory_id, voter->directory, sizeof(node.directory_id));
+	}
+	properties_put(&text, &node);
+	buffer_char(&text, '\0');
+	if (verb == PLAN_WRITE)
+		plan_change(t->p, place, PLAN_ASIDE, PROPERTIES_FILE, NULL);
+	plan_change(t->p, place, verb, PROPERTIES_FILE, text.failed ? "" : text.at);
+	t->p->failed |= text.failed;
+	kmeta_buffer_release(&text);
+}
+
+/* The script of a container may have formatted an empty volume, with another directory id. */
+static void step_new_log(struct planning *t, const struct kmeta_voter *voter)
+{
+	const struct recovery *s = t->s;
+	const struct plan_place place = place_of_node(s, voter->id);
+
+	if (place.disk) {
+		plan_add(t->p, DO_CHANGE_FILES, voter->id, "on node %d, put the new log in place",
+		         voter->id);
+		/* An earlier plan or a start may have left one since. */
+		if (!has_old_log(place.disk))
+			move_old_files(t, place);
+		if (voter->id == s->node.id && s->node.has_directory_id &&
+		    memcmp(s->node.directory_id, place.disk->node.directory_id, IMAGE_ID) != 0)
+			put_properties_of(t, place, voter, PLAN_WRITE);
+	} else {
+		plan_add(
+			t->p, DO_CHANGE_FILES, voter->id,
+			"on node %d, put the new log in place. DIR may be empty, and must belong to Kafka's user",
+			voter->id);
+		move_old_files(t, place);
+		put_properties_of(t, place, voter, s->is_dynamic ? PLAN_WRITE : PLAN_SUPPLY);
+	}
+	plan_change(t->p, place, PLAN_INSTALL, METADATA_DIRECTORY, METADATA_DIRECTORY);
+}
+
+/* ---- up to the first leader ---- */
+
+/* The records that name dynamic voters may be in a hole, which quorum-state shows. The new quorum is static. */
+static bool has_lost_voters(const struct recovery *s)
+{
+	for (size_t n = 0; s->past_holes && !s->was_dynamic && n < s->logs.count; n++)
+		if (s->logs.at[n]->election.version > 0)
+			return true;
+	return s->is_rebuilt;
+}
+
+/* Other nodes find the leader among the old static voters, so they need no change. */
+static bool keeps_static_setting(const struct recovery *s)
+{
+	return !s->was_dynamic && !s->is_other_cluster && !has_lost_voters(s) &&
+	       (!s->old_voters->count || voters_find(s->old_voters, s->node.id));
+}
+
+static void step_configure(struct planning *t)
+{
+	const struct recovery *s = t->s;
+
+	if (s->is_dynamic || has_lost_voters(s)) {
+		plan_add(t->p, DO_SET_QUORUM, -1,
+		         "make sure that every node has this setting, and no controller.quorum.%s",
+		         s->is_dynamic ? "voters" : "bootstrap.servers");
+		put_quorum_setting(t, true);
+		return;
+	}
+	if (keeps_static_setting(s) && !recovery_changes_voters(s))
+		return;
+	add_step_for(t, DO_SET_VOTERS, "give ", &s->voter_ids, " this setting");
+	put_quorum_setting(t, false);
+	if (keeps_static_setting(s))
+		return;
+	plan_add(t->p, DO_SET_VOTERS, -1, "give every other node this setting");
+	put_quorum_setting(t, true);
+}
+
+static bool is_only_a_broker(const struct planning *t, int32_t id)
+{
+	return id >= 0 && !node_set_has(&t->s->voter_ids, id) && !node_set_has(&t->others, id) &&
+	       (!node_set_count(&t->s->kept) || node_set_has(&t->s->kept, id));
+}
+
+static void step_start(struct planning *t)
+{
+	const struct recovery *s = t->s;
+	struct plan_step *step = add_step_for(t, DO_START_RECOVERED, "start ", &s->voter_ids, "");
+	struct node_set brokers = { 0 };
+
+	for (size_t b = 0; b < node_set_count(&s->brokers) && !s->is_other_cluster; b++)
+		if (is_only_a_broker(t, node_set_ids(&s->brokers)[b]))
+			node_set_add(&brokers, node_set_ids(&s->brokers)[b]);
+	for (size_t n = 0; n < s->disks.count && !s->is_other_cluster; n++)
+		if (s->disks.at[n]->folders.count && is_only_a_broker(t, s->disks.at[n]->node.id))
+			node_set_add(&brokers, s->disks.at[n]->node.id);
+	node_set_sort(&brokers);
+	if (node_set_count(&brokers) || s->is_other_cluster) {
+		buffer_text(&step->text, s->is_other_cluster ? ", then the brokers" : ", then ");
+		node_set_put(&step->text, s->is_other_cluster ? NULL : "broker", &brokers);
+	}
+	if (node_set_count(&t->others)) {
+		buffer_text(&step->text, ". Leave ");
+		node_set_put(&step->text, "node", &t->others);
+		buffer_text(&step->text, " stopped for now");
+	}
+	/* Until they time out, Kafka puts new partitions on brokers that do not run. */
+	if (kmeta_image_count(s->state, KMETA_BROKER) && !(s->left_out_kinds & 1u << KMETA_BROKER))
+		buffer_text(
+			&step->text,
+			". Wait 10 seconds (broker.session.timeout.ms) before you create topics");
+	t->p->failed |= brokers.ids.failed;
+	node_set_release(&brokers);
+}
+
+/* ---- back to all voters ---- */
+
+static void steps_add_dynamic(struct planning *t)
+{
+	const struct kmeta_voter *leader = &t->s->voters->at[0];
+	struct kmeta_buffer address = { 0 };
+
+	add_step_for(t, DO_FORMAT_AND_START,
+	             "to get the other voters back, run this as Kafka's user on ", &t->others,
+	             ", and start them");
+	plan_format_node(t->p, t->s->node.cluster_id, true);
+	add_step_for(t, DO_ADD_VOTER, "run this on ", &t->others,
+	             ", one after the other, when each has started");
+	put_voter_address(&address, leader);
+	say_listener(t);
+	plan_change_voters(t->p, kmeta_buffer_bytes(&address),
+	                   disk_controller_protocol(t->s->state, bytes_of(leader->listener)),
+	                   "add-controller");
+	t->p->failed |= address.failed;
+	kmeta_buffer_release(&address);
+}
+
+/* Each gets a copy of the log, since empty voters could elect one of their own. */
+static void steps_add_static(struct planning *t)
+{
+	const struct recovery *s = t->s;
+
+	buffer_format(&add_step_for(t, DO_WIDEN_VOTERS, "to get the other voters back, stop ",
+	                            &s->voter_ids, ", and there ")
+	                       ->text,
+	              "set controller.quorum.voters %s, and rename the file that lists the voters",
+	              keeps_static_setting(s) ? "as it was before" : "as on the other nodes");
+	buffer_text(plan_command(t->p),
+	            "(cd \"$DIR\"/" METADATA_DIRECTORY " && mv quorum-state quorum-state.before)");
+	plan_add(t->p, DO_COPY_LOG, -1,
+	         "bring a copy of the last leader's " METADATA_DIRECTORY
+	         ", COPY, to each other voter, and run this there as Kafka's user");
+	plan_format_node(t->p, s->node.cluster_id, false);
+	/* A kept log may have the snapshot at offset 0, which 4.4 has just written read-only. */
+	buffer_format(plan_command(t->p),
+	              "mkdir -p \"$DIR\"/" METADATA_DIRECTORY
+	              " && cp%s \"$COPY\"/*.* \"$COPY\"/" EPOCHS_FILE
+	              " \"$DIR\"/" METADATA_DIRECTORY,
+	              s->keep_log ? " -f" : "");
+	plan_add(t->p, DO_START, -1, "start all voters");
+}
+
+/* ---- the hold ---- */
+
+static void step_release(struct recovery *s, struct plan *p)
+{
+	struct plan_step *step;
+	struct kmeta_buffer *command;
+
+	if (!s->release.calls)
+		return;
+	if (s->out_kind != OUT_DIRECTORY) {
+		plan_add(
+			p, DO_BY_HAND, -1,
+			"before the start, write the state again with --no-hold. kmeta diff -o sh from the first to the second prints the script that releases the hold");
+		return;
+	}
+	step = plan_add(
+		p, DO_RELEASE_HOLD, -1,
+		"when the cluster serves, release the hold. This lists the values that each topic gets back. Where another is right, set that on the cluster. Then run it again with MAY_DELETE=yes, or for single topics with ALLOW=configs/topic/NAME: Kafka then deletes what the values do not keep");
+	name_list_put(s, &step->text, ". It does not restore these former values: ", &s->former);
+	command = plan_command(p);
+	buffer_text(command, "BOOTSTRAP=\"${BROKER:?}\" sh ");
+	plan_put_source(command, p);
+	buffer_text(command, "/" RELEASE_FILE);
+}
+
+/* ---- all steps ---- */
+
+static void steps_for_directory(struct planning *t)
+{
+	const struct recovery *s = t->s;
+
+	for (size_t i = 0; i < s->old_voters->count && !s->is_other_cluster; i++)
+		if (!node_set_has(&s->voter_ids, s->old_voters->at[i].id))
+			node_set_add(&t->others, s->old_voters->at[i].id);
+	node_set_sort(&t->others);
+	t->p->preface =
+		"do each step on the node's own host. DIR is its metadata.log.dir, or else the first of its log.dirs;\n"
+		"  CONFIG is its configuration file. Where you named a copy of a disk, use the node's DIR instead.\n"
+		"  With -o sh, a script makes the changes of files: it checks first, and can undo them.";
+	if (!s->is_other_cluster)
+		step_set_aside(t);
+	step_leave_out(t);
+	if (s->trust != STATE_EXACT)
+		cure_folders(t->p, &s->replicas);
+	for (size_t n = 0; !s->is_other_cluster && n < s->disks.count; n++)
+		if (s->disks.at[n]->folders.count && s->disks.at[n]->node.id >= 0)
+			cure_foreign_folders(t->p, s->disks.at[n]);
+	for (size_t i = 0; i < s->voters->count; i++)
+		step_new_log(t, &s->voters->at[i]);
+	step_configure(t);
+	step_start(t);
+	/* Before release 3.7, controllers do not register: there may be others. */
+	if (s->is_dynamic && s->voters->count && node_set_count(&t->others))
+		steps_add_dynamic(t);
+	else if (!s->is_dynamic && !s->is_other_cluster && !has_lost_voters(s) &&
+	         (node_set_count(&t->others) || !s->old_voters->count))
+		steps_add_static(t);
+}
+
+static void steps_for_bootstrap(const struct recovery *s, struct plan *p)
+{
+	const struct plan_place places[] = { plan_on_disk(s->bootstrap_disk), { .node = -1 } };
+
+	p->preface = "start no node of the new cluster yet.";
+	p->cluster_id = s->bootstrap_disk->node.cluster_id;
+	plan_choose_aside(p, (struct disk_list){ (struct disk **)&s->bootstrap_disk, 1 }, 1);
+	for (size_t n = 0; n < 2; n++) {
+		plan_add(
+			p, DO_REPLACE_BOOTSTRAP, -1, "%s",
+			n ? "do the same on every other controller, since any of them may lead first"
+			  : "put the new records in place of those from kafka-storage.sh format");
+		plan_change(p, places[n], PLAN_ASIDE, s->bootstrap_name, NULL);
+		plan_change(p, places[n], PLAN_INSTALL, s->bootstrap_name, NULL);
+	}
+	plan_add(p, DO_START, -1,
+	         "start every node. ACLs take effect only with authorizer.class.name");
+}
+
+void recovery_make_plan(struct recovery *s)
+{
+	struct planning t = { .s = s, .p = &s->plan };
+
+	t.p->source = s->out_kind == OUT_STREAM ? NULL : s->out;
+	t.p->cluster_id = s->node.cluster_id;
+	plan_choose_aside(t.p, s->disks, s->epoch_written);
+	if (s->bootstrap) {
+		steps_for_bootstrap(s, t.p);
+	} else if (s->out_kind == OUT_DIRECTORY) {
+		steps_for_directory(&t);
+	} else {
+		plan_add(t.p, DO_BY_HAND, -1,
+		         s->out_kind == OUT_FILE
+		                 ? "put it alone into an empty " METADATA_DIRECTORY
+		                   ", as %s, in a log directory with meta.properties"
+		                 : "keep its name, %s: Kafka needs it",
+		         s->name);
+	}
+	step_release(s, t.p);
+	t.p->failed |= t.others.ids.failed;
+	node_set_release(&t.others);
+}

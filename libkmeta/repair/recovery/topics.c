@@ -1,0 +1,377 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* topics.c: brings back the topics that only the disks know. */
+#include <stdio.h>
+
+#include "cluster/state/settings.h"
+#include "core/base/typed.h"
+#include "core/print/scalar.h"
+#include "diagnose/node/side_text.h"
+#include "repair/recovery/recovery.h"
+#include "repair/rewrite/entities.h"
+
+/* ---- settings ---- */
+
+enum { MOST_SETTINGS = 5 };
+
+/* Kafka's own topics get what their coordinators set. No other one may lose a record at its start. */
+static const struct topic_kind {
+	const char *name; /* NULL: any other topic */
+	const char *settings[MOST_SETTINGS][2];
+	/* Settings of the servers; may be NULL. The number of partitions must equal the first. */
+	const char *partitions, *min_isr;
+} topic_kinds[] = {
+	{ "__consumer_offsets",
+	  { { "cleanup.policy", "compact" },
+	    { "compression.type", "producer" },
+	    { "segment.bytes", "104857600" } },
+	  "offsets.topic.num.partitions",
+	  NULL },
+	{ "__transaction_state",
+	  { { "cleanup.policy", "compact" },
+	    { "compression.type", "uncompressed" },
+	    { "segment.bytes", "104857600" },
+	    { "unclean.leader.election.enable", "false" } },
+	  "transaction.state.log.num.partitions",
+	  "transaction.state.log.min.isr" },
+	{ "__share_group_state",
+	  { { "cleanup.policy", "delete" },
+	    { "compression.type", "producer" },
+	    { "segment.bytes", "104857600" },
+	    { "retention.ms", "-1" } },
+	  "share.coordinator.state.topic.num.partitions",
+	  "share.coordinator.state.topic.min.isr" },
+	{ REMOTE_METADATA_TOPIC,
+	  { { "cleanup.policy", "delete" },
+	    { "retention.ms", "-1" },
+	    { "retention.bytes", "-1" },
+	    { TIERED_SETTING, "false" } },
+	  "rlmm.config.remote.log.metadata.topic.num.partitions",
+	  "rlmm.config.remote.log.metadata.topic.min.isr" },
+	{ NULL,
+	  { { "cleanup.policy", "delete" }, { "retention.ms", "-1" }, { "retention.bytes", "-1" } },
+	  NULL,
+	  NULL },
+};
+
+static const struct topic_kind *kind_of_topic(struct kmeta_bytes name)
+{
+	const struct topic_kind *kind = topic_kinds;
+
+	while (kind->name && !bytes_are(name, kind->name))
+		kind++;
+	return kind;
+}
+
+bool recovery_is_kafkas_own(struct kmeta_bytes topic)
+{
+	return kind_of_topic(topic)->name;
+}
+
+/* More than the topic has replicas would refuse every write. False: out of memory. */
+static bool restore_min_isr(struct recovery *s, const struct topic *topic)
+{
+	enum { USUAL = 2 };
+	const char *setting = kind_of_topic(topic_name(topic))->min_isr;
+	const size_t replicas = topic_replication_factor(topic);
+	size_t wanted = setting ? (size_t)recovery_configured_number(s, setting) : 0;
+	char text[24];
+
+	wanted = wanted ? wanted : USUAL;
+	snprintf(text, sizeof(text), "%zu", replicas && replicas < wanted ? replicas : wanted);
+	return !setting ||
+	       entities_set_topic_config(s->state, topic_name(topic), MIN_ISR_SETTING, text, false);
+}
+
+/* The settings of a topic whose own record was lost may have survived. False: out of memory. */
+static bool restore_topic(struct kmeta_image *image, const struct replica *replica)
+{
+	const struct kmeta_bytes name = replica->topic;
+	const struct topic_kind *kind = kind_of_topic(name);
+	struct topic *namesake = image_topic_named(image, name);
+	const bool replaces = namesake;
+
+	if (namesake)
+		image_drop_topic(image, namesake);
+	if (!image_add_topic(image, replica->topic_id, name))
+		return false;
+	for (size_t i = 0; i < MOST_SETTINGS && kind->settings[i][0]; i++)
+		if (!entities_set_topic_config(image, name, kind->settings[i][0],
+		                               kind->settings[i][1], replaces))
+			return false;
+	return true;
+}
+
+/* ---- topics ---- */
+
+bool recovery_next_topic(struct kmeta_bytes *list, struct kmeta_bytes *name, int32_t *partitions)
+{
+	const uint8_t *colon;
+	int64_t number = 0;
+
+	if (!typed_item(list, name))
+		return false;
+	colon = memchr(name->data, ':', name->size);
+	if (colon) {
+		const size_t size = (size_t)(colon - name->data);
+
+		if (!side_text_number((struct kmeta_bytes){ colon + 1, name->size - size - 1 }, 1,
+		                      MOST_PARTITIONS, &number))
+			number = -1;
+		name->size = size;
+	}
+	*partitions = (int32_t)number;
+	return true;
+}
+
+bool recovery_are_topics(const char *text)
+{
+	struct kmeta_bytes list = bytes_of(text), name;
+	int32_t partitions;
+	size_t count = 0;
+
+	for (; recovery_next_topic(&list, &name, &partitions); count++)
+		if (!name.size || partitions < 0)
+			return false;
+	return count > 0;
+}
+
+/* True for a folder that has lost its name to another topic, although no log shows its removal. */
+static bool is_hidden(const struct replica *replica)
+{
+	return replica->fate == TOPIC_LOST || (replica->fate != TOPIC_DELETED &&
+	                                       replica->folder->parts.suffix == KMETA_STRAY_NONE);
+}
+
+bool recovery_leaves_out(const struct recovery *s, const struct replica *replica)
+{
+	return s->trust != STATE_EXACT && !replica->is_wanted && !replica->is_copy &&
+	       !replica->is_displaced && replica->folder->has_id && !replica->folder->error &&
+	       replica->folder->parts.suffix == KMETA_STRAY_NONE && replica->folder->tail.offset;
+}
+
+/* FAILED: two topics have had the name of the folders from "first" to "end". */
+static enum kmeta_status check_decided(const struct recovery *s, size_t first, size_t end,
+                                       struct kmeta_finding *why)
+{
+	const struct replica *other = NULL, *chosen = NULL;
+	const struct topic *known = image_topic_named(s->state, s->replicas.at[first].topic);
+	char ids[2][UUID_TEXT + 1];
+
+	for (const struct replica *at = s->replicas.at + first; at < s->replicas.at + end; at++)
+		if (at->is_undecided)
+			*(at->is_wanted ? &chosen : &other) = at;
+	if (s->force || (!other && !chosen))
+		return KMETA_OK;
+	*uuid_print(ids[0], chosen ? chosen->topic_id : known ? known->id : other->topic_id) = '\0';
+	*uuid_print(ids[1], other ? other->topic_id : known ? known->id : chosen->topic_id) = '\0';
+	return finding_set(
+		why, KMETA_BAD_ARGUMENT,
+		"no log tells which topic had the name %.*s last: add the disks of the other nodes, or choose with --topics=%s or --topics=%s; kmeta info --partitions shows the ids of the folders",
+		(int)s->replicas.at[first].topic.size,
+		(const char *)s->replicas.at[first].topic.data, ids[0], ids[1]);
+}
+
+/* Returns the first folder that is used. "*left" is set for one with records whose topic is not. */
+static const struct replica *look_at_name(const struct replicas *all, size_t first, size_t end,
+                                          const struct replica **left)
+{
+	const struct replica *used = NULL;
+
+	*left = NULL;
+	for (const struct replica *at = all->at + first; at < all->at + end; at++) {
+		used = !used && at->is_used ? at : used;
+		if (!at->is_wanted && !at->is_copy && folder_has_records(at->folder) &&
+		    (!*left || !is_hidden(*left)))
+			*left = at;
+	}
+	return used;
+}
+
+static enum kmeta_status check_named_topics(const struct recovery *s, struct kmeta_finding *why)
+{
+	struct kmeta_bytes list = bytes_of(s->topics ? s->topics : ""), name;
+	int32_t partitions;
+	uint8_t id[IMAGE_ID];
+
+	while (recovery_next_topic(&list, &name, &partitions))
+		if (!image_topic_named(s->state, name) &&
+		    !(uuid_parse((const char *)name.data, name.size, id) &&
+		      image_topic(s->state, id)))
+			return finding_set(
+				why, KMETA_BAD_ARGUMENT,
+				"--topics: neither the state nor a given disk has a topic '%.*s'",
+				(int)name.size, (const char *)name.data);
+	return KMETA_OK;
+}
+
+static void say_doubtful_names(struct recovery *s)
+{
+	struct name_list cut = { 0 }, copies = { 0 };
+
+	for (const struct replica *at = s->replicas.at; at < s->replicas.at + s->replicas.count;
+	     at++)
+		if (at->is_name_cut && at->fate != TOPIC_DELETED && folder_has_records(at->folder))
+			name_list_add(s, &cut, bytes_of(at->folder->name), -1);
+		else if (at->is_copy)
+			name_list_add(s, &copies, bytes_of(at->folder->name), -1);
+	s->lost |= cut.count > 0;
+	name_list_say(
+		s,
+		"beware: Kafka has cut the names of these topics, and no file tells which is which: ",
+		&cut,
+		"; rename each folder to TOPIC-PARTITION, and run this again. replication-offset-checkpoint may have the names");
+	name_list_say(s, "left out, since they have the id of a topic with another name: ", &copies,
+	              "");
+}
+
+enum kmeta_status recovery_add_topics(struct recovery *s, struct kmeta_finding *why)
+{
+	struct name_list added = { 0 }, internal = { 0 }, deleted = { 0 }, hidden = { 0 };
+	bool room = true;
+
+	for (size_t first = 0, end; first < s->replicas.count; first = end)
+		if (check_decided(s, first, end = replicas_of_topic(&s->replicas, first), why) !=
+		    KMETA_OK)
+			return KMETA_FAILED;
+	for (size_t first = 0, end; room && first < s->replicas.count; first = end) {
+		const struct kmeta_bytes name = s->replicas.at[first].topic;
+		const struct replica *left, *used;
+
+		end = replicas_of_topic(&s->replicas, first);
+		used = look_at_name(&s->replicas, first, end, &left);
+		if (left && !used)
+			name_list_add(s, &deleted, name, -1);
+		else if (left && is_hidden(left))
+			name_list_add(s, &hidden, name, -1);
+		if (!used || used->fate == TOPIC_KNOWN)
+			continue;
+		name_list_add(s, recovery_is_kafkas_own(name) ? &internal : &added, name, -1);
+		byte_set_add(&s->brought_back, name);
+		room = restore_topic(s->state, used) && !s->brought_back.failed;
+	}
+	s->lost |= hidden.count > 0;
+	name_list_say(
+		s, "brought back, since only the disks know them: topics ", &added,
+		"; their settings are unknown, so they keep all records until you set retention.ms, retention.bytes and cleanup.policy");
+	name_list_say(s, "brought back with Kafka's usual settings: topics ", &internal, "");
+	name_list_say(s, "left as deleted, although the disks have records: topics ", &deleted,
+	              "; --topics=NAME brings one back");
+	name_list_say(s, "lost: another topic has records under the same name, and stays aside: ",
+	              &hidden, "");
+	say_doubtful_names(s);
+	return room ? check_named_topics(s, why) : finding_memory(why);
+}
+
+/* ---- partitions that no disk has ---- */
+
+static int32_t named_partitions(const struct recovery *s, struct kmeta_bytes topic)
+{
+	struct kmeta_bytes list = bytes_of(s->topics ? s->topics : ""), name;
+	int32_t partitions;
+
+	while (recovery_next_topic(&list, &name, &partitions))
+		if (!kmeta_bytes_compare(name, topic))
+			return partitions;
+	return 0;
+}
+
+static const struct partition *last_partition(const struct topic *topic)
+{
+	const struct partition *last = NULL, *partition;
+
+	for (size_t slot = 0; (partition = topic_next(topic, &slot)) != NULL;)
+		last = !last || partition->id > last->id ? partition : last;
+	return last;
+}
+
+/* They go to the brokers of the last partition. False: out of memory. */
+static bool add_missing(struct recovery *s, struct topic *topic, int32_t count,
+                        struct name_list *missing)
+{
+	struct kmeta_buffer model = { 0 };
+	struct partition_state state;
+	struct partition_room room;
+	bool has_room = partition_keep(&model, last_partition(topic));
+
+	if (has_room)
+		partition_unpack(&state, partition_kept(&model), &room);
+	state.given = PARTITION_ALL_ARRAYS;
+	for (int32_t id = 0; has_room && id < count; id++) {
+		if (image_partition(s->state, topic, id))
+			continue;
+		name_list_add(s, missing, topic_name(topic), id);
+		has_room = image_put_partition(s->state, topic, id, &state);
+	}
+	kmeta_buffer_release(&model);
+	return has_room;
+}
+
+/* A group or a transaction is found by a hash of its name, modulo this number. */
+static enum kmeta_status check_coordinators(struct recovery *s, const struct topic *topic,
+                                            int32_t count, struct kmeta_finding *why)
+{
+	enum { USUAL = 50 };
+	const struct topic_kind *kind = kind_of_topic(topic_name(topic));
+
+	if (!kind->partitions || count == USUAL ||
+	    count == recovery_configured_number(s, kind->partitions))
+		return KMETA_OK;
+	if (topic->partitions < (size_t)count)
+		return finding_set(
+			why, KMETA_BAD_ARGUMENT,
+			"the disks have only %zu %s of %s, and a wrong number misplaces its records: add the other disks, or say what %s was with --topics=%s:NUMBER",
+			topic->partitions,
+			kmeta_entity_kind_noun(KMETA_PARTITION, (int64_t)topic->partitions),
+			kind->name, kind->partitions, kind->name);
+	buffer_format(
+		&s->text,
+		"beware: %s gets the %d partitions that the disks have; if %s (by default %d) was higher, use --topics=%s:NUMBER\n",
+		kind->name, count, kind->partitions, USUAL, kind->name);
+	return KMETA_OK;
+}
+
+static enum kmeta_status fill_topic(struct recovery *s, const struct replica *used,
+                                    struct name_list *missing, struct kmeta_finding *why)
+{
+	struct topic *topic = image_topic(s->state, used->topic_id);
+	const struct partition *last = last_partition(topic);
+	const int32_t named = named_partitions(s, topic_name(topic));
+
+	/* Its only copies are on brokers that are not kept. */
+	if (!last) {
+		image_drop_topic(s->state, topic);
+		return KMETA_OK;
+	}
+	if (last->id >= MOST_PARTITIONS || (named && named <= last->id))
+		return finding_set(why, KMETA_BAD_ARGUMENT,
+		                   "the topic %.*s has a partition %d, so it cannot have %d",
+		                   (int)topic->name_size, (const char *)topic->name, last->id,
+		                   named ? named : MOST_PARTITIONS);
+	if (!named && used->fate != TOPIC_KNOWN &&
+	    check_coordinators(s, topic, last->id + 1, why) != KMETA_OK)
+		return KMETA_FAILED;
+	if (used->fate != TOPIC_KNOWN && !restore_min_isr(s, topic))
+		return finding_memory(why);
+	return add_missing(s, topic, named ? named : last->id + 1, missing) ? KMETA_OK
+	                                                                    : finding_memory(why);
+}
+
+enum kmeta_status recovery_fill_topics(struct recovery *s, struct kmeta_finding *why)
+{
+	struct name_list missing = { 0 };
+	enum kmeta_status status = KMETA_OK;
+
+	for (size_t first = 0, end; status == KMETA_OK && first < s->replicas.count; first = end) {
+		const struct replica *left, *used;
+
+		end = replicas_of_topic(&s->replicas, first);
+		used = look_at_name(&s->replicas, first, end, &left);
+		if (used)
+			status = fill_topic(s, used, &missing, why);
+	}
+	s->lost |= missing.count > 0;
+	name_list_say(
+		s, "missing: no given disk has ", &missing,
+		", so they start empty; add the disks of the other brokers, which would put them aside");
+	return status;
+}

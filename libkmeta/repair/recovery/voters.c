@@ -1,0 +1,528 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* voters.c: decides on the voters of the result, and checks that one can become leader. */
+#include <ctype.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include "core/base/typed.h"
+#include "diagnose/node/properties.h"
+#include "diagnose/node/side_text.h"
+#include "repair/recovery/recovery.h"
+
+/* The levels of kraft.version that nodes with voters in the log support. */
+enum { LEAST_VERSION = 0, MOST_VERSION = 1 };
+
+/* ---- lists ---- */
+
+static char *keep_text(struct voters *v, const char *text, size_t size)
+{
+	char **texts = realloc(v->texts, (v->texts_count + 1) * sizeof(*texts));
+
+	if (!texts)
+		return NULL;
+	v->texts = texts;
+	texts[v->texts_count] = strndup(text, size);
+	return texts[v->texts_count] ? texts[v->texts_count++] : NULL;
+}
+
+static struct kmeta_voter *add_voter(struct voters *v)
+{
+	struct kmeta_voter *at = realloc(v->at, (v->count + 1) * sizeof(*at));
+
+	if (!at)
+		return NULL;
+	v->at = at;
+	at[v->count] = (struct kmeta_voter){ .least_version = LEAST_VERSION,
+		                             .most_version = MOST_VERSION };
+	return &at[v->count++];
+}
+
+void voters_release(struct voters *voters)
+{
+	for (size_t i = 0; i < voters->texts_count; i++)
+		free(voters->texts[i]);
+	free(voters->texts);
+	free(voters->at);
+	*voters = (struct voters){ 0 };
+}
+
+bool voters_has_address(const struct kmeta_voter *voter)
+{
+	for (const char *at = voter->host; *at; at++)
+		if (!isalnum((unsigned char)*at) && !strchr(".-_:%", *at))
+			return false;
+	return voter->host[strspn(voter->host, "0.:")] && voter->port;
+}
+
+/* ---- the command line ---- */
+
+/* ID@DIRECTORYID@[LISTENER://]HOST:PORT, or ID@HOST:PORT:DIRECTORYID as for kafka-storage. */
+struct voter_parts {
+	const char *id, *directory, *listener, *host, *port;
+	size_t listener_size, host_size;
+};
+
+static bool split_voter(char *text, struct voter_parts *parts)
+{
+	char *second = strchr(text, '@'), *rest, *scheme, *colon;
+
+	*parts = (struct voter_parts){ .id = text };
+	if (!second)
+		return false;
+	*second++ = '\0';
+	rest = strchr(second, '@');
+	if (rest) {
+		*rest++ = '\0';
+		parts->directory = second;
+	} else {
+		rest = second;
+		colon = strrchr(rest, ':');
+		if (!colon)
+			return false;
+		*colon = '\0';
+		parts->directory = colon + 1;
+	}
+	scheme = strstr(rest, "://");
+	if (scheme) {
+		parts->listener = rest;
+		parts->listener_size = (size_t)(scheme - rest);
+		rest = scheme + 3;
+	}
+	colon = strrchr(rest, ':');
+	if (!colon || colon == rest)
+		return false;
+	parts->host = rest;
+	parts->host_size = (size_t)(colon - rest);
+	parts->port = colon + 1;
+	/* Kafka stores IPv6 addresses without brackets. */
+	if (rest[0] == '[' && colon[-1] == ']') {
+		parts->host++;
+		parts->host_size -= 2;
+	}
+	return parts->host_size > 0 && (!parts->listener || parts->listener_size);
+}
+
+static bool take_number(const char *text, long least, long most, long *number)
+{
+	char *end;
+
+	*number = strtol(text, &end, 10);
+	return end != text && !*end && *number >= least && *number <= most;
+}
+
+/* Parses a voter. False: the text is invalid. */
+static bool take_voter(struct voters *v, char *text)
+{
+	struct voter_parts parts;
+	struct kmeta_voter *voter;
+	long id, port;
+
+	if (!split_voter(text, &parts) || !take_number(parts.id, 0, INT32_MAX, &id) ||
+	    !take_number(parts.port, 1, UINT16_MAX, &port))
+		return false;
+	voter = add_voter(v);
+	if (!voter || !kmeta_uuid_parse(parts.directory, voter->directory))
+		return false;
+	voter->id = (int32_t)id;
+	voter->port = (uint16_t)port;
+	voter->host = keep_text(v, parts.host, parts.host_size);
+	if (parts.listener)
+		voter->listener = keep_text(v, parts.listener, parts.listener_size);
+	return voter->host && (!parts.listener || voter->listener);
+}
+
+static enum kmeta_status take_given_voter(struct recovery *s, struct kmeta_bytes item,
+                                          struct kmeta_finding *why)
+{
+	char *one = strndup((const char *)item.data, item.size);
+	const struct voters *v = &s->voters_given;
+	const bool is_valid = one && take_voter(&s->voters_given, one);
+
+	free(one);
+	if (!is_valid)
+		return finding_set(why, KMETA_BAD_ARGUMENT,
+		                   "--voters takes keep, static, node ids as 1,2, or "
+		                   "ID@DIRECTORYID@HOST:PORT,..., not '%.*s': DIRECTORYID is the "
+		                   "directory.id in that node's meta.properties",
+		                   (int)item.size, (const char *)item.data);
+	if (voters_find(v, v->at[v->count - 1].id) != &v->at[v->count - 1])
+		return finding_set(why, KMETA_BAD_ARGUMENT, "--voters names node %d twice",
+		                   v->at[v->count - 1].id);
+	node_set_add(&s->voter_ids, v->at[v->count - 1].id);
+	return KMETA_OK;
+}
+
+enum kmeta_status recovery_take_voters(struct recovery *s, const char *text,
+                                       struct kmeta_finding *why)
+{
+	if (!text || !strcmp(text, "keep"))
+		return KMETA_OK;
+	s->voters_choice = !strcmp(text, "static")               ? VOTERS_STATIC
+	                   : node_set_parse(&s->voter_ids, text) ? VOTERS_BY_ID
+	                                                         : VOTERS_GIVEN;
+	for (struct kmeta_bytes list = bytes_of(text), item = list;
+	     s->voters_choice == VOTERS_GIVEN &&
+	     (typed_item(&list, &item) || !s->voters_given.count);)
+		if (take_given_voter(s, item, why) != KMETA_OK)
+			return KMETA_FAILED;
+	node_set_sort(&s->voter_ids);
+	return KMETA_OK;
+}
+
+/* ---- the nodes of the source ---- */
+
+/* The fields of an endpoint are name, host and port. "endpoint" NULL: the node has none. */
+static bool keep_endpoint(struct voters *v, const struct kmeta_fields *node,
+                          const struct kmeta_field *endpoint)
+{
+	const struct kmeta_field *directory = kmeta_fields_find(node, "voterDirectoryId");
+	const struct kmeta_bytes name = endpoint ? endpoint[1].value.bytes : bytes_of(""),
+				 host = endpoint ? endpoint[2].value.bytes : bytes_of("");
+	struct kmeta_voter *voter = add_voter(v);
+
+	if (!voter)
+		return false;
+	voter->id = (int32_t)node->at[0].value.integer;
+	if (directory)
+		memcpy(voter->directory, directory->value.bytes.data, sizeof(voter->directory));
+	voter->port = endpoint ? (uint16_t)endpoint[3].value.integer : 0;
+	voter->listener = keep_text(v, (const char *)name.data, name.size);
+	voter->host = keep_text(v, (const char *)host.data, host.size);
+	return voter->listener && voter->host;
+}
+
+/* The records of all three kinds begin with the id. */
+static bool keep_source_node(struct recovery *s, const struct kmeta_entity *entity)
+{
+	const bool is_voter = entity->kind == KMETA_VOTER;
+	const struct kmeta_field *array =
+		kmeta_fields_find(entity->fields, is_voter ? "endpoints" : "endPoints");
+	const size_t span = array ? array->span : 0;
+
+	if (entity->kind == KMETA_BROKER) {
+		node_set_add(&s->brokers, (int32_t)entity->fields->at[0].value.integer);
+		return !s->brokers.ids.failed;
+	}
+	if (!keep_endpoint(is_voter ? &s->voters_of_state : &s->controllers, entity->fields,
+	                   span > 1 ? array + 1 : NULL))
+		return false;
+	for (size_t at = span > 1 ? 1 + array[1].span : span; at < span; at += array[at].span)
+		if (!keep_endpoint(is_voter ? &s->more_of_state : &s->more_of_controllers,
+		                   entity->fields, array + at))
+			return false;
+	return true;
+}
+
+/* The voters of the last election. The registration of a controller stays after it has left. */
+static bool keep_elected(struct recovery *s, const struct kmeta_image *state)
+{
+	const struct kmeta_buffer *ids = &state->electors;
+
+	for (size_t n = 0; !ids->size && n < s->logs.count; n++)
+		ids = &s->logs.at[n]->election.voters;
+	for (size_t at = 0; at < ids->size; at += sizeof(int32_t)) {
+		struct kmeta_voter one = { .listener = "", .host = "" }, *voter;
+
+		memcpy(&one.id, ids->at + at, sizeof(one.id));
+		if (one.id < 0 || voters_find(&s->elected, one.id))
+			continue;
+		voter = add_voter(&s->elected);
+		if (!voter)
+			return false;
+		*voter = voters_find(&s->controllers, one.id)
+		                 ? *voters_find(&s->controllers, one.id)
+		                 : one;
+	}
+	return true;
+}
+
+static enum kmeta_status keep_nodes(struct recovery *s, const struct kmeta_image *state,
+                                    enum kmeta_entity_kind kind, struct kmeta_finding *why)
+{
+	struct kmeta_walk *walk = NULL;
+	struct kmeta_entity entity;
+	enum kmeta_status status = kmeta_walk_open_kind(&walk, state, kind, NULL, 0, why);
+
+	while (status == KMETA_OK && (status = kmeta_walk_next(walk, &entity, why)) == KMETA_OK)
+		if (!keep_source_node(s, &entity))
+			status = finding_memory(why);
+	kmeta_walk_close(walk);
+	return status == KMETA_END ? KMETA_OK : status;
+}
+
+/* ---- the settings of the servers ---- */
+
+/* Takes HOST:PORT. Of two addresses of a node, the first that others can connect to counts. */
+static bool keep_configured(struct recovery *s, int64_t id, struct kmeta_bytes address)
+{
+	struct voters *all = &s->configured;
+	struct kmeta_voter *voter = (struct kmeta_voter *)voters_find(all, (int32_t)id);
+	size_t colon = address.size, bracket;
+	int64_t port;
+
+	if (voter && voters_has_address(voter))
+		return true;
+	voter = voter ? voter : add_voter(all);
+	if (!voter)
+		return false;
+	*voter = (struct kmeta_voter){ .id = (int32_t)id, .listener = "", .host = "" };
+	while (colon && address.data[colon - 1] != ':')
+		colon--;
+	if (!colon ||
+	    !side_text_number((struct kmeta_bytes){ address.data + colon, address.size - colon }, 1,
+	                      UINT16_MAX, &port))
+		return true;
+	bracket = colon > 2 && address.data[0] == '[' && address.data[colon - 2] == ']';
+	voter->port = (uint16_t)port;
+	voter->host = keep_text(all, (const char *)address.data + bracket, colon - 1 - 2 * bracket);
+	return voter->host;
+}
+
+static bool keep_listed_voters(struct recovery *s, const struct config *config)
+{
+	struct kmeta_bytes list = config_value(&config->text, "controller.quorum.voters");
+	int64_t id;
+
+	while (config->voters.size && list.size) {
+		struct kmeta_bytes voter = config_part(&list, ',');
+
+		if (side_text_number(config_part(&voter, '@'), 0, INT32_MAX, &id) &&
+		    !keep_configured(s, id, voter))
+			return false;
+	}
+	return true;
+}
+
+static bool keep_configured_controllers(struct recovery *s)
+{
+	const size_t count = s->configs ? s->configs->count : 0;
+	bool room = true;
+
+	for (size_t n = 0; room && n < count; n++)
+		room = keep_listed_voters(s, &s->configs->at[n]);
+	for (size_t n = 0; room && n < count; n++)
+		if (s->configs->at[n].node >= 0 &&
+		    s->configs->at[n].roles & 1u << KMETA_AS_CONTROLLER)
+			room = keep_configured(s, s->configs->at[n].node,
+			                       s->configs->at[n].controller);
+	return room;
+}
+
+/* The bootstrap servers of a dynamic quorum have no ids, so each needs the settings of its node. */
+static bool are_all_configured(const struct recovery *s)
+{
+	size_t servers = 0;
+
+	for (size_t n = 0; s->configured.count && n < s->configs->count; n++) {
+		const struct config *config = &s->configs->at[n];
+		struct kmeta_bytes list = config_value(&config->text,
+		                                       "controller.quorum.bootstrap.servers"),
+				   item;
+		size_t count = 0;
+
+		if (config->voters.size)
+			return true;
+		while (typed_item(&list, &item))
+			count++;
+		servers = count > servers ? count : servers;
+	}
+	return servers && s->configured.count >= servers;
+}
+
+/* The nodes of today matter, also for an earlier state; unless its own voters are written. */
+enum kmeta_status recovery_read_nodes(struct recovery *s, struct kmeta_finding *why)
+{
+	const struct kmeta_image *today = s->latest ? s->latest : s->state;
+
+	s->was_dynamic = kmeta_image_quorum(today).kraft_version > 0;
+	if (keep_nodes(s,
+	               s->voters_choice == VOTERS_KEEP && !recovery_follows_disks(s) ? s->state
+	                                                                             : today,
+	               KMETA_VOTER, why) != KMETA_OK ||
+	    keep_nodes(s, today, KMETA_CONTROLLER, why) != KMETA_OK)
+		return KMETA_FAILED;
+	if (!keep_elected(s, today) || !keep_configured_controllers(s))
+		return finding_memory(why);
+	s->old_voters = s->voters_of_state.count ? &s->voters_of_state
+	                : s->elected.count       ? &s->elected
+	                                         : &s->controllers;
+	if (s->is_rebuilt && s->voters_choice == VOTERS_KEEP && are_all_configured(s))
+		s->old_voters = &s->configured;
+	return keep_nodes(s, today, KMETA_BROKER, why);
+}
+
+/* ---- deciding ---- */
+
+/* Kafka looks up the endpoint of a voter by the name of the controller listener. */
+static void settle_listeners(struct recovery *s)
+{
+	const struct voters *old = s->old_voters;
+	const char *usual =
+		old->count && old->at[0].listener[0] ? old->at[0].listener : "CONTROLLER";
+
+	for (size_t i = 0; i < s->voters_given.count; i++) {
+		struct kmeta_voter *voter = &s->voters_given.at[i];
+		const struct kmeta_voter *same = voters_find(old, voter->id);
+
+		if (!voter->listener)
+			voter->listener = same && same->listener[0] ? same->listener : usual;
+	}
+}
+
+/* The directory id of a given disk wins over that in the log, since the disk may be a new one. */
+static enum kmeta_status add_voter_by_id(struct recovery *s, int32_t id, struct kmeta_finding *why)
+{
+	const struct kmeta_voter *const old = voters_find(&s->voters_of_state, id),
+					*const registered = voters_find(&s->controllers, id),
+					*const known =
+						old && (!registered || voters_has_address(old))
+							? old
+							: registered;
+	const struct kmeta_voter *configured = voters_find(&s->configured, id);
+	const struct disk *disk = recovery_place_of(s, id).disk;
+	const struct kmeta_node *node = id == s->node.id ? &s->node : disk ? &disk->node : NULL;
+	const uint8_t *directory = node && node->has_directory_id ? node->directory_id
+	                           : old                          ? old->directory
+	                                                          : NULL;
+	struct kmeta_voter *voter = add_voter(&s->voters_given);
+
+	if (!voter)
+		return finding_memory(why);
+	voter->id = id;
+	voter->host = known && (s->is_dynamic || !s->is_other_cluster) ? known->host : "";
+	voter->port = known ? known->port : 0;
+	if (configured && !voters_has_address(voter)) {
+		voter->host = configured->host;
+		voter->port = configured->port;
+	}
+	if (directory)
+		memcpy(voter->directory, directory, sizeof(voter->directory));
+	if (s->is_dynamic && (!directory || !voters_has_address(voter)))
+		return finding_set(
+			why, KMETA_BAD_ARGUMENT,
+			"the log has no %s of a controller %d: name it as --voters=%d@DIRECTORYID@HOST:PORT",
+			voters_has_address(voter) ? "directory id" : "address", id, id);
+	if (!known && s->controllers.count && !voters_find(s->old_voters, id) &&
+	    s->voters_choice == VOTERS_BY_ID)
+		return finding_set(
+			why, KMETA_BAD_ARGUMENT,
+			"the log knows no controller %d: for a new one, use --voters=static --node-id=%d",
+			id, id);
+	return KMETA_OK;
+}
+
+static enum kmeta_status settle_kind_of_quorum(struct recovery *s, struct kmeta_finding *why)
+{
+	const bool is_too_old = s->level && s->level < kmeta_metadata_version_find("3.9");
+
+	if (s->voters_choice == VOTERS_GIVEN && is_too_old)
+		return finding_set(
+			why, KMETA_BAD_ARGUMENT,
+			"voters in the log need release 3.9 or later: give --voters only node ids");
+	s->is_dynamic = s->voters_choice == VOTERS_GIVEN ||
+	                (s->voters_choice != VOTERS_STATIC &&
+	                 kmeta_image_quorum(s->state).kraft_version > 0);
+	return KMETA_OK;
+}
+
+/* Nodes use the first of controller.listener.names, which the log does not tell: so all are kept. */
+static bool add_endpoints(struct recovery *s, const struct kmeta_voter *voter)
+{
+	const struct kmeta_voter *old = voters_find(&s->voters_of_state, voter->id),
+				 *registered = voters_find(&s->controllers, voter->id);
+	const bool is_of_state = old && (!registered || voters_has_address(old));
+	const struct kmeta_voter *first = is_of_state ? old : registered;
+	const struct voters *more = is_of_state ? &s->more_of_state : &s->more_of_controllers;
+
+	for (size_t n = 0; n < more->count + 2; n++) {
+		const struct kmeta_voter *other = !n ? voter : n == 1 ? first : &more->at[n - 2];
+		struct kmeta_voter *added;
+
+		if (n && (!other || other->id != voter->id ||
+		          !strcmp(other->listener, voter->listener) ||
+		          (n == 1 && !voters_find(more, voter->id))))
+			continue;
+		added = add_voter(&s->endpoints);
+		if (!added)
+			return false;
+		*added = *voter;
+		added->listener = other->listener;
+		added->port = other->port;
+		/* A voter that has moved takes its other listeners along. */
+		if (first && strcmp(other->host, first->host) != 0)
+			added->host = other->host;
+	}
+	return true;
+}
+
+static void take_voters_as_they_are(struct recovery *s, const struct voters *voters)
+{
+	for (size_t i = 0; i < voters->count; i++)
+		node_set_add(&s->voter_ids, voters->at[i].id);
+	node_set_sort(&s->voter_ids);
+}
+
+enum kmeta_status recovery_settle_voters(struct recovery *s, struct kmeta_finding *why)
+{
+	enum kmeta_status status = settle_kind_of_quorum(s, why);
+
+	s->voters = &s->voters_given;
+	if (s->voters_choice == VOTERS_KEEP && s->is_dynamic) {
+		s->voters = &s->voters_of_state;
+		take_voters_as_they_are(s, s->voters);
+	} else if (s->voters_choice != VOTERS_GIVEN) {
+		if (s->voters_choice == VOTERS_KEEP && recovery_restarts_cluster(s) &&
+		    voters_find(s->old_voters, s->node.id))
+			take_voters_as_they_are(s, s->old_voters);
+		else if (s->voters_choice != VOTERS_BY_ID)
+			node_set_add(&s->voter_ids, s->node.id);
+		for (size_t i = 0; i < node_set_count(&s->voter_ids) && status == KMETA_OK; i++)
+			status = add_voter_by_id(s, node_set_ids(&s->voter_ids)[i], why);
+	}
+	settle_listeners(s);
+	for (size_t i = 0; i < s->voters->count && status == KMETA_OK; i++)
+		if (!add_endpoints(s, &s->voters->at[i]))
+			status = finding_memory(why);
+	return s->voter_ids.ids.failed ? finding_memory(why) : status;
+}
+
+bool recovery_changes_voters(const struct recovery *s)
+{
+	if (s->voters == s->old_voters)
+		return false;
+	if (s->was_dynamic != s->is_dynamic || s->old_voters->count != s->voters->count)
+		return true;
+	for (size_t i = 0; i < s->voters->count; i++) {
+		const struct kmeta_voter *same = voters_find(s->old_voters, s->voters->at[i].id);
+
+		if (!same ||
+		    (s->is_dynamic && memcmp(same->directory, s->voters->at[i].directory, 16) != 0))
+			return true;
+	}
+	return false;
+}
+
+void recovery_put_obstacle(const struct recovery *s, struct kmeta_buffer *out)
+{
+	const struct kmeta_voter *own = voters_find(s->voters, s->node.id);
+
+	if (!s->voters->count) {
+		kmeta_buffer_format(out,
+		                    "kraft.version is %d, but there are no voters: name them "
+		                    "with --voters, or use --voters=static",
+		                    kmeta_image_quorum(s->state).kraft_version);
+	} else if (s->out_kind != OUT_DIRECTORY) {
+		return;
+	} else if (!own) {
+		kmeta_buffer_format(out, "node %d is not among the voters (", s->node.id);
+		node_set_put(out, NULL, &s->voter_ids);
+		kmeta_buffer_format(out, "): name others with --voters, or another --node-id");
+	} else if (s->is_dynamic && memcmp(own->directory, s->node.directory_id, 16) != 0) {
+		kmeta_buffer_format(out, "voter %d has the directory id ", own->id);
+		properties_put_uuid(out, own->directory);
+		kmeta_buffer_format(out, ", but directory.id of meta.properties is ");
+		properties_put_uuid(out, s->node.directory_id);
+		kmeta_buffer_format(out, ": for Kafka they are two nodes; use the same id for "
+		                         "--voters and --directory-id");
+	}
+}
