@@ -199,7 +199,7 @@ $(OUT)/exports: libkmeta/libkmeta.map
 # The extension calls SQLite through a table of functions, and exports only its entry point.
 SQL_SHARED := $(OUT)/cmd/history/elections.o
 SQL_OBJECTS := $(SQL_TABLES:%=$(OUT)/cmd/sql/%.o) $(OUT)/cmd/sql/extension.o $(SQL_SHARED) \
-               $(OUT)/cmd/common/words.o
+               $(OUT)/cmd/common/options/words.o
 $(OUT)/kmeta.so: $(SQL_OBJECTS) $(OUT)/libkmeta.a cmd/sql/extension.map
 	$(call say,LD  )$(LINK) -shared -Wl,--version-script,cmd/sql/extension.map \
 	    $(if $(SANITIZERS),,-Wl,-z,defs)
@@ -209,16 +209,14 @@ $(OUT)/kmeta.so: $(SQL_OBJECTS) $(OUT)/libkmeta.a cmd/sql/extension.map
 objects_of     = $(patsubst %.c,$(OUT)/%.o,$(wildcard cmd/$(1)/*.c))
 BROWSE_OBJECTS := $(BROWSE:%=$(OUT)/cmd/browse/%.o)
 objects_image  := $(call objects_of,table)
-objects_browse := $(BROWSE_OBJECTS) $(objects_image) $(OUT)/descriptions.o $(OUT)/cmd/report/lines.o $(OUT)/cmd/report/sentences.o \
-                  $(OUT)/cmd/stats.o
-objects_stat   := $(OUT)/cmd/stats.o
+objects_browse := $(BROWSE_OBJECTS) $(objects_image) $(OUT)/descriptions.o $(OUT)/cmd/report/lines.o $(OUT)/cmd/report/sentences.o
 objects_sql    := $(SQL_SHARED)
 libs_browse    = $(shell $(PKG_CONFIG) --libs $(BROWSE_LIBS))
 libs_fetch     = $(NET_LIBS)
 libs_sql       = $(shell $(PKG_CONFIG) --libs $(SQL_LIBS))
 libs_redact    = $(shell $(PKG_CONFIG) --libs $(REDACT_LIBS))
 parts_of       = $(OUT)/cmd/$(1).o $(call objects_of,$(1)) $(objects_$(1))
-COMMON_OBJECTS := $(call objects_of,common)
+COMMON_OBJECTS := $(call objects_of,common) $(call objects_of,common/*)
 ARCHIVES       := $(OUT)/common.a $(OUT)/libkmeta.a
 
 $(OUT)/common.a: $(COMMON_OBJECTS) $(OUT)/commit.o $(OUT)/library-files
@@ -286,7 +284,7 @@ $(OUT)/tests/unit/%: $(OUT)/tests/unit/%.o $(OUT)/libkmeta.a
 # Internal files of commands that have unit tests.
 $(OUT)/tests/unit/test_sieve: $(OUT)/cmd/browse/model/sieve.o
 $(OUT)/tests/unit/test_table_judge: $(patsubst %,$(OUT)/cmd/browse/%.o,$(filter model/table% model/job term/pattern term/grid,$(BROWSE))) \
-                                    $(objects_image) $(OUT)/cmd/common/columns.o
+                                    $(objects_image) $(OUT)/cmd/common/output/columns.o
 $(OUT)/tests/unit/test_table_judge: EXTRA_LIBS += $(shell $(PKG_CONFIG) --libs $(BROWSE_LIBS))
 
 $(OUT)/tests/%: EXTRA_LIBS = $(shell $(PKG_CONFIG) --libs jansson)

@@ -4,11 +4,11 @@
 #define KMETA_COMMON_H
 
 #include "common/command.h"
-#include "common/hosts.h"
-#include "common/option.h"
-#include "common/output.h"
-#include "common/progress.h"
-#include "common/words.h"
+#include "common/input/hosts.h"
+#include "common/options/option.h"
+#include "common/options/words.h"
+#include "common/output/output.h"
+#include "common/output/progress.h"
 #include "core/base/near.h"
 
 #endif

@@ -2,8 +2,8 @@
 /* diff.c: kmeta-diff prints what changed between two states, or where two logs begin to differ. */
 #include "diff/diff.h"
 
-#include "common/absent.h"
-#include "common/texts.h"
+#include "common/input/texts.h"
+#include "common/output/absent.h"
 #include "core/base/path.h"
 #include "core/base/typed.h"
 #include "core/select/filter.h"

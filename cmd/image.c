@@ -8,7 +8,7 @@
 
 #include "cluster/problems/rule.h"
 #include "cluster/state/partial.h"
-#include "common/tables.h"
+#include "common/options/tables.h"
 #include "core/select/filter.h"
 #include "core/select/shell_path.h"
 

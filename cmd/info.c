@@ -3,7 +3,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "common/static_voters.h"
+#include "common/options/static_voters.h"
 #include "diagnose/check/check_config.h"
 #include "info/info.h"
 #include "repair/plan/variables.h"

@@ -12,10 +12,10 @@
 #include <strings.h>
 #include <unistd.h>
 
-#include "common/pager.h"
+#include "common/options/tables.h"
+#include "common/output/pager.h"
 #include "common/pages.h"
 #include "common/sibling.h"
-#include "common/tables.h"
 #include "common/version.h"
 #include "core/base/near.h"
 #include "core/base/port.h"

@@ -6,7 +6,7 @@
 #include <strings.h>
 
 #include "cluster/events/events.h"
-#include "common/absent.h"
+#include "common/output/absent.h"
 #include "core/select/filter.h"
 #include "report/report.h"
 

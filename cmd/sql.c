@@ -5,7 +5,7 @@
 #include <string.h>
 #include <unistd.h>
 
-#include "common/absent.h"
+#include "common/output/absent.h"
 #include "core/base/quote.h"
 #include "core/base/typed.h"
 #include "core/log/foreign.h"

@@ -5,11 +5,11 @@
 
 #include "cluster/stat/stat.h"
 #include "common.h"
-#include "common/absent.h"
+#include "common/output/absent.h"
+#include "common/output/stats.h"
 #include "core/log/source.h"
 #include "core/select/filter.h"
 #include "core/select/learn_names.h"
-#include "stats.h"
 
 enum stat_format { STAT_TEXT, STAT_JSON };
 

@@ -4,7 +4,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "common/static_voters.h"
+#include "common/options/static_voters.h"
 #include "diagnose/check/check_config.h"
 #include "verify/verify.h"
 

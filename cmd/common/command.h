@@ -8,11 +8,11 @@
 #include "core/base/finding.h"
 #include "core/base/unknown.h"
 #include "diagnose/node/config.h"
-#include "filters.h"
-#include "input.h"
-#include "option.h"
-#include "output.h"
-#include "progress.h"
+#include "input/input.h"
+#include "options/filters.h"
+#include "options/option.h"
+#include "output/output.h"
+#include "output/progress.h"
 
 /* Exit statuses of every command. */
 enum { EXIT_CLEAN = 0, EXIT_DIFFERENT = 1, EXIT_TROUBLE = 2 };

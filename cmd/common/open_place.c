@@ -5,7 +5,7 @@
 #include <stdlib.h>
 
 #include "command.h"
-#include "scratch.h"
+#include "input/scratch.h"
 #include "sibling.h"
 
 mode_t place_parse_mode(const struct common *c, const char *text)

@@ -2,7 +2,7 @@
 /* series.c: compares each of many snapshots with the next, holding two states at a time. */
 #include <stdlib.h>
 
-#include "../common/absent.h"
+#include "../common/output/absent.h"
 #include "diff.h"
 
 struct series_member {

@@ -2,7 +2,7 @@
 /* states.c: loads the two states, and has them compared. */
 #include <string.h>
 
-#include "../common/absent.h"
+#include "../common/output/absent.h"
 #include "cluster/state/image.h"
 #include "core/base/table.h"
 #include "diff.h"

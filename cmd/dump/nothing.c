@@ -3,7 +3,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "../common/absent.h"
+#include "../common/output/absent.h"
 #include "dump.h"
 
 /*

@@ -6,7 +6,7 @@
 #include <stdlib.h>
 #include <unistd.h>
 
-#include "../common/hosts.h"
+#include "../common/input/hosts.h"
 #include "core/base/path.h"
 #include "fetch.h"
 

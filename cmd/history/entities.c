@@ -2,7 +2,7 @@
 /* entities.c: prints every change of the named entities. */
 #include <string.h>
 
-#include "../common/absent.h"
+#include "../common/output/absent.h"
 #include "cluster/changes/history.h"
 #include "core/record/kind.h"
 #include "core/select/filter.h"

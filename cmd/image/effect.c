@@ -4,7 +4,7 @@
 #include <stdlib.h>
 #include <unistd.h>
 
-#include "../common/absent.h"
+#include "../common/output/absent.h"
 #include "cluster/problems/rule.h"
 #include "cluster/state/walk.h"
 #include "core/base/entity_path.h"

@@ -2,7 +2,7 @@
 /* help.c: prints --help for one table, as in kmeta topics --help. */
 #include <stdio.h>
 
-#include "../common/tables.h"
+#include "../common/options/tables.h"
 #include "core/base/buffer.h"
 #include "sheet.h"
 

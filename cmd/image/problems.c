@@ -4,7 +4,7 @@
 #include <string.h>
 #include <sys/stat.h>
 
-#include "../common/cause.h"
+#include "../common/output/cause.h"
 #include "cluster/state/partial.h"
 #include "core/base/path.h"
 #include "image.h"

@@ -2,7 +2,7 @@
 /* what_if.c: answers --without and --restart, and says what the answers assume. */
 #include <string.h>
 
-#include "../common/cause.h"
+#include "../common/output/cause.h"
 #include "cluster/problems/rule.h"
 #include "cluster/state/settings.h"
 #include "core/base/buffer.h"

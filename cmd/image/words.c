@@ -6,7 +6,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "../common/absent.h"
+#include "../common/output/absent.h"
 #include "cluster/state/health.h"
 #include "cluster/state/partial.h"
 #include "core/base/entity_path.h"

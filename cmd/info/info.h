@@ -4,7 +4,7 @@
 #define INFO_INFO_H
 
 #include "../common.h"
-#include "../common/plan_output.h"
+#include "../common/output/plan_output.h"
 #include "repair/plan/advice.h"
 
 struct info {

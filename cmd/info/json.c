@@ -2,7 +2,7 @@
 /* json.c: prints the overview as JSON: one line for each directory, and one for all of them. */
 #include <stdio.h>
 
-#include "../common/cause.h"
+#include "../common/output/cause.h"
 #include "info.h"
 
 #define SAY(i, ...) kmeta_buffer_format(&(i)->common.out.buffer, __VA_ARGS__)

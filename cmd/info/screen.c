@@ -3,7 +3,7 @@
 #include <stdio.h>
 #include <string.h>
 
-#include "../common/cause.h"
+#include "../common/output/cause.h"
 #include "core/base/levels.h"
 #include "info.h"
 

@@ -7,7 +7,7 @@
 
 #include <nettle/sha2.h>
 
-#include "../common/cause.h"
+#include "../common/output/cause.h"
 #include "core/base/chars.h"
 #include "report.h"
 

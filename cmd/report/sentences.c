@@ -3,7 +3,7 @@
 #include <ctype.h>
 #include <string.h>
 
-#include "../common/brokers_down.h"
+#include "../common/output/brokers_down.h"
 #include "cluster/events/events.h"
 #include "report.h"
 

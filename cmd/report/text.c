@@ -3,7 +3,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 
-#include "../common/cause.h"
+#include "../common/output/cause.h"
 #include "core/base/quote.h"
 #include "report.h"
 

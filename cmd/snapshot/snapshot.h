@@ -5,7 +5,7 @@
 
 #include "../common.h"
 #include "../common/open_place.h"
-#include "../common/plan_output.h"
+#include "../common/output/plan_output.h"
 #include "repair/recovery/recovery.h"
 
 struct snapshot {

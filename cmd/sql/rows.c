@@ -4,7 +4,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "../common/columns.h"
+#include "../common/output/columns.h"
 #include "command.h"
 #include "core/base/quote.h"
 

@@ -3,7 +3,7 @@
 #include <stdio.h>
 #include <string.h>
 
-#include "../common/plan_output.h"
+#include "../common/output/plan_output.h"
 #include "cluster/problems/rule.h"
 #include "core/base/near.h"
 #include "core/print/scalar.h"

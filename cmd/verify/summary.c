@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* summary.c: prints the verdict and the counts of kmeta-verify. */
-#include "../common/plan_output.h"
+#include "../common/output/plan_output.h"
 #include "verify.h"
 
 /* After more findings than this, the verdict may have left the screen. */

@@ -247,6 +247,6 @@ prototypes() {
 	while read -r command short name; do
 		[ "$("$KMETA_BIN/$command" "--$short" 2>&1 </dev/null | sed "s/--$short needs/--$name needs/")" = \
 			"$("$KMETA_BIN/$command" "--$name" 2>&1 </dev/null)" ] ||
-			{ echo "add to abbreviations in cmd/common/parse.c: $command $short $name" && false; }
+			{ echo "add to abbreviations in cmd/common/options/parse.c: $command $short $name" && false; }
 	done <ambiguous
 }

@@ -5,7 +5,7 @@
 #include <string.h>
 #include <strings.h>
 
-#include "../../common/tables.h"
+#include "../../common/options/tables.h"
 #include "browser.h"
 #include "core/base/buffer.h"
 #include "core/select/address.h"

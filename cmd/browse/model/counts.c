@@ -3,7 +3,7 @@
 #include <stdio.h>
 
 #include "../../common.h"
-#include "../../common/brokers_down.h"
+#include "../../common/output/brokers_down.h"
 #include "cluster/state/health.h"
 #include "model.h"
 

@@ -7,7 +7,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "../../common/columns.h"
+#include "../../common/output/columns.h"
 
 enum { LINE_LIMIT = 1024, CUT_MARK = 0x2026 };
 

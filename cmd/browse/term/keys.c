@@ -6,7 +6,7 @@
 #include <string.h>
 #include <strings.h>
 
-#include "../../common/columns.h"
+#include "../../common/output/columns.h"
 #include "grid.h"
 
 static const struct {

@@ -11,7 +11,7 @@
 #define PCRE2_CODE_UNIT_WIDTH 8
 #include <pcre2.h>
 
-#include "../../common/columns.h"
+#include "../../common/output/columns.h"
 
 /* Limits, so that no expression can block the screen or a search forever. */
 enum { STEP_LIMIT = 1000000, LEAST_STACK = 32 * 1024, MOST_STACK = 16 * 1024 * 1024 };

@@ -4,7 +4,7 @@
 #include <wchar.h>
 #include <wctype.h>
 
-#include "../../common/columns.h"
+#include "../../common/output/columns.h"
 #include "prompt.h"
 
 void prompt_ask(struct prompt *prompt, char lead, const char *title, prompt_enter *enter,

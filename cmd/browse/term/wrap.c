@@ -2,7 +2,7 @@
 /* wrap.c: wraps lines that are too long for their area. */
 #include "wrap.h"
 
-#include "../../common/columns.h"
+#include "../../common/output/columns.h"
 
 /* A word that begins in the first 1/EARLY of a row is split instead of moved to the next row. */
 enum { EARLY = 3 };

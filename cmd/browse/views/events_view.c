@@ -4,7 +4,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "../../common/progress.h"
+#include "../../common/output/progress.h"
 #include "../model/events.h"
 #include "cluster/events/events.h"
 #include "core/base/buffer.h"

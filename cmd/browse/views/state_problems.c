@@ -2,7 +2,7 @@
 /* state_problems.c: the problems of a state, as a branch of its tree. */
 #include <string.h>
 
-#include "../../common/cause.h"
+#include "../../common/output/cause.h"
 #include "tree.h"
 
 #define GROUP "problems"

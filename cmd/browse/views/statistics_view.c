@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* statistics_view.c: what fills the log, and a bar of intervals to move through it. */
-#include "../../stats.h"
+#include "../../common/output/stats.h"
 #include "view.h"
 
 enum { TOP = 20, STRIP_ROWS = 2 };

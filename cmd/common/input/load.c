@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* load.c: loads the state of an input. */
+#include "../command.h"
 #include "cluster/state/partial.h"
 #include "cluster/state/settings.h"
-#include "command.h"
 
 enum kmeta_status common_load(struct common *c, struct kmeta_image **image, struct input *in,
                               const struct kmeta_load_options *options, struct kmeta_finding *why)

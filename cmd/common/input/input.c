@@ -5,8 +5,8 @@
 #include <string.h>
 #include <unistd.h>
 
+#include "../command.h"
 #include "cluster/state/image.h"
-#include "command.h"
 #include "core/base/buffer.h"
 #include "core/base/path.h"
 #include "core/log/foreign.h"

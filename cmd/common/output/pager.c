@@ -11,8 +11,8 @@
 #include <sys/wait.h>
 #include <unistd.h>
 
+#include "../input/scratch.h"
 #include "core/base/port.h"
-#include "scratch.h"
 
 enum { WORDS_LIMIT = 32 };
 

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* message.c: prints messages on standard error. */
-#include "command.h"
+#include "../command.h"
 
 #include <stdarg.h>
 #include <stdio.h>

@@ -9,7 +9,7 @@
 #include <strings.h>
 #include <unistd.h>
 
-#include "command.h"
+#include "../command.h"
 #include "core/base/near.h"
 #include "core/base/typed.h"
 

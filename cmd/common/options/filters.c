@@ -3,7 +3,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "command.h"
+#include "../command.h"
 #include "core/base/typed.h"
 #include "core/select/filter.h"
 

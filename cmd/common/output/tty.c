@@ -3,7 +3,7 @@
 #include <string.h>
 #include <unistd.h>
 
-#include "command.h"
+#include "../command.h"
 
 static const struct command_option *own_option(const struct command *command, const char *name)
 {

@@ -7,7 +7,7 @@
 #include <string.h>
 #include <sys/stat.h>
 
-#include "command.h"
+#include "../command.h"
 #include "core/base/quote.h"
 #include "core/log/foreign.h"
 #include "core/log/logdir.h"

@@ -3,7 +3,7 @@
 #ifndef COMMON_ARCHIVES_H
 #define COMMON_ARCHIVES_H
 
-#include "command.h"
+#include "../command.h"
 
 struct unpacked {
 	char *path;             /* its name for people is the one that the user gave */

@@ -3,8 +3,8 @@
 #ifndef COMMON_HOSTS_H
 #define COMMON_HOSTS_H
 
-#include "command.h"
-#include "sibling.h"
+#include "../command.h"
+#include "../sibling.h"
 
 /* The one byte that kmeta-fetch may write to the command that reads its copy. */
 enum { HOST_CAUGHT_UP, HOST_ASK_AGAIN };

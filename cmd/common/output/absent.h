@@ -3,7 +3,7 @@
 #ifndef COMMON_ABSENT_H
 #define COMMON_ABSENT_H
 
-#include "command.h"
+#include "../command.h"
 #include "core/base/near.h"
 
 /* Ends the process if a word cannot mean any entity. */

@@ -3,7 +3,7 @@
 #ifndef COMMON_TEXTS_H
 #define COMMON_TEXTS_H
 
-#include "command.h"
+#include "../command.h"
 
 /* Converts the text into an empty directory. FAILED also if the command would write what is not proven. */
 KMETA_CHECKED enum kmeta_status texts_convert(struct common *c, const char *name,

@@ -3,7 +3,7 @@
 #include <stdio.h>
 #include <string.h>
 
-#include "absent.h"
+#include "../output/absent.h"
 #include "core/base/typed.h"
 
 /* Higher than any record type and version. */

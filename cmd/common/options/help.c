@@ -3,7 +3,7 @@
 #include <stdio.h>
 #include <string.h>
 
-#include "command.h"
+#include "../command.h"
 
 enum { HELP_WIDTH = 80, HELP_COLUMN = 27 };
 

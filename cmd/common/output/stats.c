@@ -5,7 +5,7 @@
 #include <stdio.h>
 #include <string.h>
 
-#include "common.h"
+#include "../../common.h"
 #include "core/base/levels.h"
 
 enum { SMALLEST_BAR = 8 };

@@ -3,7 +3,7 @@
 #ifndef COMMON_STATIC_VOTERS_H
 #define COMMON_STATIC_VOTERS_H
 
-#include "command.h"
+#include "../command.h"
 
 /* The row of the option. "about" is its text in the manual. */
 #define STATIC_VOTERS_OPTION(function, about)                                                      \

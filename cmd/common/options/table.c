@@ -2,7 +2,7 @@
 /* table.c: prints the table of options as JSON, for tools/generate. */
 #include <stdio.h>
 
-#include "command.h"
+#include "../command.h"
 
 static void table_put_string(struct kmeta_buffer *out, const char *name, const char *text)
 {

@@ -3,7 +3,7 @@
 #ifndef COMMON_PLAN_OUTPUT_H
 #define COMMON_PLAN_OUTPUT_H
 
-#include "command.h"
+#include "../command.h"
 #include "repair/plan/plan.h"
 
 enum plan_format { PLAN_AS_TEXT, PLAN_AS_JSON, PLAN_AS_SCRIPT };

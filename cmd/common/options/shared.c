@@ -6,8 +6,8 @@
 #include <string.h>
 #include <time.h>
 
-#include "command.h"
-#include "version.h"
+#include "../command.h"
+#include "../version.h"
 
 static const char *last_known_release(void)
 {
