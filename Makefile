@@ -316,8 +316,8 @@ check:  ## build and run every test, or TESTS; installs missing packages (Debian
 	@tests/run $(OUT) $(TESTS)
 
 # The tests of the steps that keep records, and the fast ones of what those rest on.
-QUICK := unit/ oracle/ cmd/answers cmd/plans cmd/trial cmd/disks cmd/folders cmd/snapshot cmd/merge cmd/whole_node cmd/cases cmd/info \
-         cmd/test_ -test_in_effect -test_stories cmd/verdicts cmd/image cmd/dump_damage cmd/bad_disk cmd/gaps
+QUICK := unit/ oracle/ verify/answers recover/plans recover/trial recover/disks recover/folders recover/snapshot recover/merge verify/whole_node verify/cases verify/info \
+         .py -python/ -test_in_effect -test_stories verify/verdicts state/image dump/dump_damage inputs/bad_disk inputs/gaps
 
 quick:  ## run the unit tests, the oracle on testdata, and the tests that guard records
 	$(AGAIN) check CORPUS=/nonexistent TESTS='$(QUICK)'

@@ -2,8 +2,12 @@
 """conftest.py: each test of the commands works in a directory of its own."""
 import os
 import shutil
+import sys
 
 import pytest
+from kit.commands import PROJECT
+
+sys.path.insert(0, str(PROJECT / 'tests/kit/scripts'))
 
 
 @pytest.fixture(autouse=True)

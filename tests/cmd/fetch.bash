@@ -20,7 +20,7 @@ teardown() {
 # "served.PORT".
 serve() {
 	local said=server.${#servers[@]}
-	"${python-python3}" "$BATS_TEST_DIRNAME/fake_controller.py" "$@" "${served:-$log}" >"$said" 2>"$said.err" 3>&- &
+	"${python-python3}" "$scripts/fake_controller.py" "$@" "${served:-$log}" >"$said" 2>"$said.err" 3>&- &
 	servers+=($!)
 	eventually test -s "$said"
 	port=$(cat "$said")

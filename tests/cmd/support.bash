@@ -18,11 +18,12 @@ if [ "${BATS_TRACE_LEVEL:-0}" = 0 ] && declare -F bats_capture_stack_trace bats_
 	}
 fi
 
-project=$(cd "$BATS_TEST_DIRNAME/../.." && pwd)
+project=$(cd "${BASH_SOURCE[0]%/*}/../.." && pwd)
 : "${KMETA_BIN:=$project/build/release}"
 : "${TESTDATA:=$project/testdata}"
 export KMETA_BIN TESTDATA TZ=UTC LC_ALL=C.UTF-8
-export PYTHONPATH=$project/tests:$project/tests/cmd
+scripts=$project/tests/kit/scripts
+export PYTHONPATH=$project/tests:$scripts
 unset NO_COLOR
 
 # A quorum of 4.3, with four segments and a checkpoint in the middle.
@@ -101,7 +102,7 @@ is_counted() {
 # golden NAME: standard input is the same as the approved file. KMETA_UPDATE_GOLDEN=1 writes the file again:
 # review the change in git.
 golden() {
-	local file=$BATS_TEST_DIRNAME/golden/$1
+	local file=$project/tests/cmd/golden/$1
 	if [ "${KMETA_UPDATE_GOLDEN-}" = 1 ]; then
 		cat >"$file"
 	else
@@ -161,7 +162,7 @@ records_of() {
 
 # fold: prints each entity as the records and changes on standard input leave it
 fold() {
-	jq -nS -f "$BATS_TEST_DIRNAME/fold.jq"
+	jq -nS -f "$scripts/fold.jq"
 }
 
 # make_stream: writes "late", a log that begins with a checkpoint, and "stream", the output of kmeta-fetch for

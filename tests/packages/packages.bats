@@ -74,7 +74,7 @@ add_python() {
 	[[ $output == *"no command 'vreify'"*verify* ]]
 
 	mkfifo port
-	PYTHONPATH=$tree/tests python3 -B "$tree/tests/cmd/fake_controller.py" root/node-1/__cluster_metadata-0 >port 2>/dev/null 3>&- &
+	PYTHONPATH=$tree/tests python3 -B "$tree/tests/kit/scripts/fake_controller.py" root/node-1/__cluster_metadata-0 >port 2>/dev/null 3>&- &
 	read -r number <port
 	mkdir root/tmp
 	run inside /kmeta-1.0 "127.0.0.1:$number"

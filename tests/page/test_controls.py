@@ -57,7 +57,7 @@ def test_names_stay_text(desk, tmp_path):
     names = [f'<!doctype html>{MARKUP}', '--help', '__proto__', 'größe@1 日本']
     for name in names:
         (tmp_path / name).mkdir()
-        subprocess.run([sys.executable, '-B', PROJECT / 'tests/cmd/hostile_log.py', tmp_path / name / SEGMENT,
+        subprocess.run([sys.executable, '-B', PROJECT / 'tests/kit/scripts/hostile_log.py', tmp_path / name / SEGMENT,
                         '<img src>', '</script></iframe><img>', '\\x1b[31mred', '\\u202eevil', MARKUP], check=True)
     desk.drop(*(tmp_path / name for name in names))
     assert './--help' in desk.shown().command

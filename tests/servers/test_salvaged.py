@@ -33,7 +33,7 @@ def test_salvaged_log_starts(name):
         shutil.copytree(TESTDATA / 'real/kraft-3.3/node-1', c.home / copy, ignore=shutil.ignore_patterns('expected*'))
     for copies, ending, *how in map(str.split, faults):
         for path in c.home.glob(f'[{copies}]/{METADATA}/*0{ending}'):
-            run(sys.executable, PROJECT / 'tests/cmd/spoil.py', path, *how)
+            run(sys.executable, PROJECT / 'tests/kit/scripts/spoil.py', path, *how)
     (c.home / 'plan.sh').write_text(c.kmeta('salvage', *options, '-o', 'sh', '--out=out', *'abc', statuses=(status,)))
     c.shell(f'sh plan.sh a; diff -r out/{METADATA} a/{METADATA}')
     topics = c.json('image', 'a')['topics']

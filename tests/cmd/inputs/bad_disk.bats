@@ -1,0 +1,99 @@
+# SPDX-License-Identifier: Apache-2.0
+# bad_disk.bats: a disk that cannot read some of its bytes.
+load ../support
+
+# The second page of the first segment.
+page=00000000000000000000.log:4096:8192
+
+setup_file() {
+	cc -D_GNU_SOURCE -shared -fPIC -o "$BATS_FILE_TMPDIR/bad_disk.so" "$scripts/bad_disk.c"
+}
+
+# on_bad_disk SECTORS COMMAND ARGUMENT...: leaves $status, $output and $stderr
+on_bad_disk() {
+	local sectors=$1 command=$2
+	shift 2
+	run --separate-stderr env LD_PRELOAD="$BATS_FILE_TMPDIR/bad_disk.so" BAD_DISK="$sectors" \
+		"$KMETA_BIN/kmeta-$command" "$@"
+}
+
+setup() {
+	cd "$BATS_TEST_TMPDIR" || return
+	# The sanitizer must be loaded first. The copy is made because the original may be read-only.
+	! is_sanitized || [[ $BATS_TEST_DESCRIPTION == *"no file"* ]] || skip "nothing can be preloaded"
+	mkdir node
+	cp "$log"/*.log node/
+	chmod -R u+w node
+}
+
+@test "batches before and after bad sectors are printed" {
+	on_bad_disk "$page" dump -o json --salvage node
+	[ "$status" -eq 2 ]
+	said "the disk cannot read bytes 4096 to 8191: Input/output error"
+	said "continues here"
+	lost=$(sed -n 's/.*with the offsets \([0-9]*\) to \([0-9]*\).*/.offset < \1 or .offset > \2/p' <<<"$stderr")
+	[ -n "$lost" ]
+	diff <(jq -c "select($lost).offset" <<<"$output") <(dump_offsets "$lost")
+	on_bad_disk "$page" dump -o json --salvage --reverse node
+	diff <(jq -c "select($lost).offset" <<<"$output" | sort -n) <(dump_offsets "$lost")
+}
+
+dump_offsets() {
+	"$KMETA_BIN/kmeta-dump" -o json node | jq "select($1).offset"
+}
+
+@test "each of several bad places is reported" {
+	local between
+	# There are complete batches between the first two ranges, none between the next two, and the last two
+	# are in one batch.
+	on_bad_disk "$page:16384:20480" dump -o json --salvage node
+	[ "$(grep -o 'read bytes [0-9]* to [0-9]*' <<<"$stderr" | xargs)" = "read bytes 4096 to 8191 read bytes 16384 to 20479" ]
+	between=$(jq .offset <<<"$output" | awk '$1 > 117 && $1 < 146' | wc -l)
+	[ "$between" -eq 28 ]
+	on_bad_disk "$page:8704:12288" verify node
+	[[ $output == *"read bytes 4096 to 8191: Input/output error; 5014 bytes lost, offsets 38..117"* ]]
+	[[ $output == *"read bytes 8704 to 12287: Input/output error; 3618 bytes lost, offsets 118..143"* ]]
+	on_bad_disk "$page:8704:12288" dump -o json --salvage node
+	said "continues here, after 8632 damaged bytes with the offsets 38 to 143"
+	on_bad_disk 00000000000000000000.log:4096:4608:9728:10240 dump -o json --salvage node
+	[ "$(grep -c 'disk cannot read' <<<"$stderr")" -eq 2 ]
+}
+
+@test "a segment that the disk cannot read at all hides no other" {
+	on_bad_disk 00000000000000000310.log:0:999999 dump -o json --salvage node
+	[ "$status" -eq 2 ]
+	said "node/00000000000000000310.log: byte 0: cannot read: Input/output error"
+	diff <(jq -c .offset <<<"$output") <(dump_offsets ".offset < 310 or .offset >= 730")
+}
+
+@test "a log with bad sectors is not clean, but Kafka does not truncate it" {
+	on_bad_disk "$page" verify node
+	[ "$status" -eq 1 ]
+	[[ $output == *"error    unreadable  "*"the disk cannot read bytes 4096 to 8191"* ]]
+	[[ ${lines[0]} == damaged*": the disk cannot read all of it: copy the readable part before you start Kafka" ]]
+	on_bad_disk "$page" info node
+	[[ $output == *"node: 00000000000000000000.log: byte "*"the disk cannot read bytes 4096 to 8191"* ]]
+	[[ $output != *"Kafka cuts it"* ]]
+}
+
+@test "another node has the records in the bad sectors" {
+	mkdir other
+	# The other node has only the beginning of the log.
+	head -c 12000 "$segment" >other/00000000000000000000.log
+	on_bad_disk "node/$page" salvage --out=out node other
+	"$KMETA_BIN/kmeta-dump" out -o json | jq -c .offset | diff - <(dump_offsets true)
+}
+
+@test "every command reports a segment that is not a file" {
+	mkdir -p odd/00000000000000009999.log
+	cp "$segment" odd/
+	for arguments in "dump odd" "dump --reverse odd" "history --leaders odd" "history odd *" "stat odd" "info odd" \
+		"image odd" "report odd" "snapshot --dry-run odd" "diff odd odd" "diff --log odd odd" "salvage --dry-run odd"; do
+		IFS=' ' read -ra words <<<"$arguments"
+		run "$KMETA_BIN/kmeta-${words[0]}" "${words[@]:1}"
+		[ "$status" -eq 2 ] && [[ $output == *"00000000000000009999.log: cannot read: Is a directory"* ]] || {
+			echo "kmeta-$arguments: $status: $output"
+			return 1
+		}
+	done
+}

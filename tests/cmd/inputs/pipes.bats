@@ -1,0 +1,57 @@
+#!/usr/bin/env bats
+# SPDX-License-Identifier: Apache-2.0
+# pipes.bats: a pipe with a name is read once, as standard input is. A second reader would take bytes away, and
+# make a sound log look damaged.
+
+# shellcheck disable=SC2154 # variables come from support.bash and bats
+load ../support
+
+PATH=$KMETA_BIN:$PATH
+busy=$BATS_FILE_TMPDIR/00000000000000000000.log
+
+setup_file() {
+	"$KMETA_BIN/tests/churn" 40 "$BATS_FILE_TMPDIR"
+}
+
+# piped COMMAND...: runs it with the log in the pipe /dev/fd/5
+piped() {
+	"$@" 5< <(cat "$busy")
+}
+
+events() {
+	kmeta report -o json "$1" | grep '^{"event' | cksum
+}
+
+@test "a report of a pipe is that of the file" {
+	[ "$(piped events /dev/fd/5)" = "$(events "$busy")" ]
+}
+
+@test "a point in time does not take the first bytes" {
+	piped kmeta image -o hash /dev/fd/5@-1h | cut -d' ' -f1 >state
+	kmeta image -o hash "$busy" | cut -d' ' -f1 | diff state -
+	piped kmeta stat /dev/fd/5@-1h
+}
+
+@test "what needs a second reading is refused" {
+	run -2 --separate-stderr piped kmeta report --offset=5000..9000 /dev/fd/5
+	said "a pipe can be read only once"
+	run -2 --separate-stderr piped kmeta diff /dev/fd/5@1000 /dev/fd/5@5000
+	said "a pipe can be read only once"
+	run -2 --separate-stderr piped kmeta diff --log /dev/fd/5 /dev/fd/5
+	said "a pipe can be read only once"
+	run -0 piped kmeta verify /dev/fd/5 "$busy"
+	[[ $output == *"not compared with the others: a pipe can be read only once"* ]]
+}
+
+@test "SQL does not take a pipe that was read for an empty log" {
+	[ -x "$KMETA_BIN/kmeta-sql" ] || skip "built without kmeta-sql"
+	run -2 --separate-stderr piped kmeta sql /dev/fd/5 'select (select count(*) from topics), (select count(*) from records)'
+	said "a pipe can be read only once"
+}
+
+@test "a report opens a file at most four times, however many brokers are fenced" {
+	need_strace
+	strace -f -e trace=/^open -o opened kmeta-report -o json "$busy" >told
+	[ "$(grep -c broker-fenced told)" -gt 10 ]
+	[ "$(grep -c '0\.log"' opened)" -le 4 ]
+}

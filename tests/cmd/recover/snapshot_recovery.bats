@@ -1,0 +1,275 @@
+#!/usr/bin/env bats
+# SPDX-License-Identifier: Apache-2.0
+# snapshot_recovery.bats: kmeta-snapshot with several disks, and the states that it rewrites.
+# tests/servers holds the same against real servers.
+
+# shellcheck disable=SC2154,SC2034,SC2016 # variables of support.bash and bats; steps have variables too
+load ../support
+load ../snapshot
+
+setup() {
+	PATH=$KMETA_BIN:$PATH
+	mkdir "$BATS_TEST_TMPDIR/work" && cd "$BATS_TEST_TMPDIR/work" || return
+	cp -r "$TESTDATA"/cases/broker-ahead-of-the-survivor/* .
+}
+
+full=$TESTDATA/real/kraft-4.3-full
+segment=__cluster_metadata-0/00000000000000000000.log
+
+refused() {
+	local text=$1
+	shift
+	writes 2 "$@"
+	said "$text"
+	[[ -z $output && ! -e new ]]
+}
+
+says() {
+	[[ $output == *"$1"* ]]
+}
+
+same_state() {
+	kmeta-image -o records "$1" >../state
+	kmeta-image -o records "$2" | diff ../state -
+}
+
+# fields TYPE FILTER: of the records in "new"
+fields() {
+	kmeta-dump -o json --type="$1" new/*/*.checkpoint | jq -c ".data | $2" | paste -sd' '
+}
+
+# step TEXT: runs the commands below the step with this text
+step() {
+	awk -v text="$1" '/^(first|then): / { on = index($0, text); next } on' <<<"$output" | sh -eu
+}
+
+# ---- several disks ----
+
+@test "the broker's newer log makes the controller's directory, in any order" {
+	writes 0 --voters=1 controller-1 broker-11
+	says "broker-11 (node 11) ends in epoch 1 at offset 91: the most advanced log"
+	says $'behind: controller-1 lacks topic late\nnot given: the logs of controllers 2 and 3, which'
+	[[ $output != *beware* && $output != *strays* ]]
+	same_state new broker-11
+	[ "$(fields KRAFT_VOTERS '.voters[] | [.voterId, .voterDirectoryId, .endpoints[0].port]')" = '[1,"Aa1Aa1Aa1Aa1Aa1Aa1Aa1A",20303]' ]
+	diff <(grep -v '^#' controller-1/meta.properties | sort) <(sort new/meta.properties)
+	mv new first
+	writes 0 --voters=1 broker-11 controller-1
+	diff -r first new
+	writes 0 --voters=1 broker-11
+	diff -r first new
+}
+
+@test "a controller alone: the brokers may be ahead" {
+	writes 0 --voters=1 controller-1
+	says "and of broker 11, which may be ahead"
+	says 'kmeta info -v "$DIR"'
+	says "--keep-brokers"
+}
+
+@test "kmeta-info prints the command, without the disk of another cluster" {
+	mv broker-11 "it's here"
+	cp -r controller-1 stranger
+	sed -i 's/^cluster.id=.*/cluster.id=other/' stranger/meta.properties
+	refused "it belongs to another cluster" --voters=1 controller-1 stranger
+	said "kmeta snapshot --out=new --voters=1,2,3 stranger"
+	kmeta-info controller-1 "it's here" stranger | grep -m1 -o 'kmeta snapshot --.*' | sh -e
+	same_state new "it's here"
+}
+
+@test "the epoch is above all that a disk has seen" {
+	sed -i 's/"leaderEpoch":1/"leaderEpoch":500/' controller-1/*/quorum-state
+	writes 0 --voters=1 controller-1 broker-11
+	says 00000000000000000092-0000000600.checkpoint
+	refused "--epoch 500 is not above 500" --epoch=500 --voters=1 controller-1 broker-11
+	sed -i 's/:500/:2147483647/' controller-1/*/quorum-state
+	refused "hardly any is left" --voters=1 controller-1 broker-11
+}
+
+@test "a recovered directory wins over the old disks" {
+	writes 0 --voters=1 controller-1
+	mv new recovered
+	writes 1 --voters=1 recovered broker-11
+	kmeta-image new topics | grep -q late
+	writes 1 --exact --voters=1 recovered broker-11
+	same_state new recovered
+	says "lost: broker-11 is on another branch from offset 46 on, with topic late"
+}
+
+@test "others fill damage; a torn end is a loss, and a hole is refused" {
+	cp -r broker-11 sound
+	"$scripts/spoil.py" "broker-11/$segment" 5 flip
+	writes 0 --exact --voters=1 controller-1 broker-11
+	same_state new sound
+	truncate -s -3 "broker-11/$segment"
+	writes 1 --exact --voters=1 controller-1 broker-11
+	says "lost: the log went on at offset 91"
+	same_state new sound@91
+	refused "--past-holes" --voters=1 broker-11
+	writes 1 --past-holes --voters=1 broker-11
+	kmeta-image new topics | grep -q late
+}
+
+@test "a copy by kmeta-fetch says its cluster and its epoch" {
+	mkdir backup
+	cp -r broker-11/__cluster_metadata-0 backup
+	refused "name the cluster with --cluster-id" --voters=2 backup
+	echo '{"clusterId": "of-the-backup", "leaderEpoch": 7}' >backup/fetch.json
+	writes 1 --voters=2 backup
+	says "epoch 107"
+	[ "$(paste -sd' ' new/meta.properties)" = "version=1 node.id=2 cluster.id=of-the-backup directory.id=Bb2Bb2Bb2Bb2Bb2Bb2Bb2A" ]
+	refused "it belongs to another cluster" --voters=1 controller-1 backup
+}
+
+@test "voters by id: a replaced disk, a static quorum, and nodes that are no controllers" {
+	rm -r controller-1/__cluster_metadata-0
+	sed -i 's/=Aa1/=Zz9/' controller-1/meta.properties
+	writes 0 --voters=2,1 controller-1 broker-11
+	[ "$(fields KRAFT_VOTERS '.voters[].voterDirectoryId[:3]')" = '"Zz9" "Bb2"' ]
+	refused "the log has no address of a controller 11" --voters=11 broker-11
+	kmeta-snapshot -q --voters=static --out=static broker-11
+	writes 0 --voters=3 static
+	says "controller.quorum.voters=3@localhost:20307"
+	[ -z "$(fields KRAFT_VOTERS .)" ]
+	refused "the log knows no controller 4" --voters=4 static
+	writes 0 --voters=static --node-id=4 static
+	says "give every other node this setting"
+}
+
+@test "an earlier point: what is undone, and the strays in each directory of a broker" {
+	mkdir second
+	sed 's/^directory.id=.*/directory.id=SecondSecondSecondSecA/' broker-11/meta.properties >second/meta.properties
+	mv broker-11/late-1 second
+	echo garbage >broker-11/early-0/partition.metadata
+	writes 0 -n --voters=1 controller-1@50 broker-11 second
+	says "kept as at the end of the log"
+	[[ $output != *strays:* ]]
+	run kmeta-snapshot -n --exact --voters=1 controller-1@50 broker-11 second
+	says "undone: going back from @92 to @50 loses topic late"
+	says $'strays: broker-11 has partitions that the new state does not know there: late-0\n'
+	says $'strays: second has partitions that the new state does not know there: late-1\n'
+	says "not checked: broker-11 has partitions that cannot be read: early-0"
+	says "renames these directories"
+	writes 1 --voters=static --metadata-version=3.6 broker-11@50
+	says "loses topic late"
+	says "deletes these directories"
+	refused "write @POINT after only one" controller-1@40 broker-11@50
+}
+
+# ---- the steps ----
+
+@test "the steps exchange only the metadata log, and delete nothing even if they run twice" {
+	local node='a "b" $(c)'"'"
+	mv controller-1 "$node"
+	cp -r broker-11/early-0 "$node"
+	find . -type f -exec md5sum {} + | cut -c-32 | sort >../before
+	writes 0 --voters=1 "$node/__cluster_metadata-0" broker-11/
+	step "move the old"
+	step "put the new log"
+	if step "put the new log"; then false; fi
+	step "move the old" || true
+	diff -r new/__cluster_metadata-0 "$node/__cluster_metadata-0"
+	[[ -d $node/early-0 && ! -e broker-11/__cluster_metadata-0 ]]
+	[ -z "$(find . -type f -exec md5sum {} + | cut -c-32 | sort | comm -13 - ../before)" ]
+}
+
+@test "the steps for another cluster do not touch the old one" {
+	writes 0 --voters=static --cluster-id=other controller-1
+	[[ $output != *controller-1* && $output != *"stop every"* && $output != *20303* ]]
+}
+
+# ---- rewriting ----
+
+@test "an older release: older records, no unknown features, the ELR in the ISR" {
+	writes 0 --metadata-version=3.9 "$TESTDATA/cases/back-to-an-older-level/in"
+	says "does not know them: features eligible.leader.replicas.version, share.version"
+	says "only the metadata is rewritten"
+	[ "$(fields FEATURE_LEVEL '[.name, .featureLevel]')" = '["metadata.version",21]' ]
+	[ "$(fields PARTITION '[.isr, .leader, .eligibleLeaderReplicas, .partitionEpoch]')" = '[[1],-1,null,2]' ]
+	writes 0 --metadata-version=4.0-IV3 "$TESTDATA/cases/back-to-an-older-level/in"
+	[ "$(fields PARTITION '[.isr, .eligibleLeaderReplicas]')" = '[[],[1]]' ]
+}
+
+@test "each older release can start from the result" {
+	local release
+	for release in 3.6 3.7 3.8 3.9 4.0 4.1 4.2; do
+		writes 0 --metadata-version=$release --voters=2 "$full/node-2"
+		kmeta-verify --release=$release new
+	done
+	writes 0 --metadata-version=21 "$full/node-2"
+	says "calls the level unstable: feature transaction.version"
+	says "config group/g1/consumer.session.timeout.ms"
+	writes 1 --metadata-version=3.3 "$full/node-2"
+	says "the voters become static"
+	says "several log directories need metadata.version 3.7-IV2: brokers 11, 12"
+	says "lost: 3 SCRAM credentials, 1 delegation token"
+	kmeta-verify --release=3.3 new
+	writes 0 --metadata-version=4.3 "$TESTDATA/real/kraft-4.4/node-1"
+	says "lowered to the highest level of the older release: feature share.version"
+	kmeta-verify --release=4.3 new
+}
+
+@test "levels that cannot be written" {
+	local level
+	for level in 3.2 6 99 3.9-IV7 '' x; do
+		refused "--metadata-version takes" --metadata-version="$level" controller-1
+	done
+	refused "is above that of the state" --metadata-version=4.4 controller-1
+	refused "need release 3.9" --metadata-version=3.8 --voters=1@Aa1Aa1Aa1Aa1Aa1Aa1Aa1A@h:1 controller-1
+}
+
+@test "fewer brokers: replicas, ISR, leaders, epochs and directories" {
+	writes 0 --keep-brokers=3,1 "$TESTDATA/cases/one-third-of-the-brokers/in"
+	[ "$(fields REGISTER_BROKER .brokerId)" = "1 3" ]
+	[ "$(fields PARTITION '[.replicas, .isr, .leader, .leaderEpoch, .partitionEpoch]')" = '[[1,3],[1,3],1,1,1] [[1,3],[1,3],1,1,1]' ]
+	[ "$(fields PARTITION '.directories | map(.[-2:])')" = '["AQ","AQ"] ["AQ","AQ"]' ]
+	kmeta-verify new
+	writes 0 --keep-brokers=11,12 "$full/node-2"
+	same_state new "$full/node-2"
+	writes 1 --keep-brokers=11 "$full/node-2"
+	says $'no leader for partition __transaction_state/0\n'
+	says "may lack records: partitions after-change-0/0, "
+	refused "broker 4 cannot be kept" --keep-brokers=11,4 controller-1
+	refused "--keep-brokers takes" --keep-brokers=11,x controller-1
+}
+
+@test "a controller's own setting is no problem, and stays with fewer brokers" {
+	cp -r "$full/node-2" node
+	python3 "$scripts/appended.py" node settings 1 11 12 99
+	[ "$(kmeta-image --problems=config-without-broker -o json node | grep -o 'configs/broker/[0-9]*' | sort -u)" = configs/broker/99 ]
+	writes 1 --keep-brokers=11 node
+	[ "$(fields CONFIG 'select(.name == "max.connections").resourceName | tonumber')" = "1 11" ]
+}
+
+@test "random histories stay coherent with half of their brokers, on an older release" {
+	local history kept
+	for history in "$TESTDATA"/generated/{history-4.3.1-12,history-4.4.0-13e,image-4.3.1}; do
+		kept=$(kmeta-image -o records "$history" brokers | jq .data.brokerId | sed -n 'p;n' | paste -sd,)
+		rm -rf new
+		kmeta-snapshot -q --node-id=1 --cluster-id=x --force --metadata-version=3.7 --keep-brokers="$kept" --out=new "$history" || [ $? = 1 ]
+		fields PARTITION . | jq -se --argjson kept "[$kept]" --slurpfile old <(kmeta-image -o records "$history") '
+			[., [$old[] | select(.type == "PARTITION_RECORD").data]] | transpose | length > 0 and all(
+			.[1] as $was | ($was.replicas - $kept) as $gone | .[0] |
+			if $gone == [] then .replicas == $was.replicas and .leader == $was.leader
+			elif $gone == $was.replicas then .replicas == $gone and .leader == -1
+			else .replicas == $was.replicas - $gone and .isr - .replicas == [] and [.leader] - .isr == [] and
+				.leaderEpoch == $was.leaderEpoch + 1 and .addingReplicas + .removingReplicas == [] end)'
+		kmeta-verify --only=start --role=broker --release=3.7 new
+	done
+}
+
+@test "users, ACLs and quotas for a new cluster, whose own records stay" {
+	run --separate-stderr kmeta-snapshot -n --bootstrap=controller-1 "$full/node-1"
+	said "it has a log already"
+	rm controller-1/*/*.log
+	refused "--bootstrap writes one file" --bootstrap=controller-1 "$full/node-1"
+	refused "cannot be combined" --bootstrap=controller-1 --voters=1 "$full/node-1"
+	run -0 kmeta-snapshot --bootstrap=controller-1 --out=bootstrap.checkpoint "$full/node-1"
+	step "put the new records"
+	diff <(kmeta-image -o records --show-secrets controller-1/bootstrap.checkpoint) \
+		<(kmeta-image -o records controller-1/__cluster_metadata-1/bootstrap.checkpoint && kmeta-image -o records --show-secrets "$full/node-1" quotas acls scram)
+	run -0 kmeta-snapshot -n --only=acl --bootstrap=controller-1 "$TESTDATA/real/kraft-3.3/node-1"
+	says "2 quotas"
+	run -0 kmeta-snapshot -n --bootstrap=controller-1 "$TESTDATA/real/kraft-4.4/node-1"
+	says "since the new cluster has its own: "
+}

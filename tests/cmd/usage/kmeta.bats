@@ -1,0 +1,165 @@
+#!/usr/bin/env bats
+# SPDX-License-Identifier: Apache-2.0
+# kmeta.bats: kmeta NAME runs kmeta-NAME.
+
+# shellcheck disable=SC2154,SC2030,SC2031 # variables come from and go to support.bash and bats
+load ../support
+
+project=$BATS_TEST_DIRNAME/../../..
+
+setup() {
+	cd "$BATS_TEST_TMPDIR" || return
+}
+
+kmeta() {
+	run --separate-stderr "$KMETA_BIN/kmeta" "$@"
+}
+
+@test "a command gets its arguments, and its exit status is returned" {
+	kmeta dump --limit=3 "$log"
+	[ "$status" -eq 0 ]
+	[ "$output" = "$("$KMETA_BIN/kmeta-dump" --limit=3 "$log")" ]
+	kmeta diff "$log@100" "$log@700"
+	[ "$status" -eq 1 ]
+	kmeta dump nowhere
+	[ "$status" -eq 2 ]
+	said "kmeta-dump: nowhere:"
+}
+
+@test "help lists every command, and so does the manual" {
+	kmeta help
+	[ "$status" -eq 0 ]
+	list=$output
+	[ "$(awk '/^  / { print $1 }' <<<"$list" | head -n 4 | xargs)" = "dump diff browse verify" ]
+	for command in "$KMETA_BIN"/kmeta-*; do
+		name=${command##*/kmeta-}
+		grep -qE "^  $name +[a-z]" <<<"$list" || { echo "$name is not in kmeta help" && false; }
+		grep -q "^.Xr kmeta-$name 1" "$project/man/kmeta.1" || { echo "$name is not in kmeta(1)" && false; }
+	done
+	kmeta --help
+	[ "$output" = "$list" ]
+	kmeta
+	[ "$status" -eq 2 ]
+	[ -z "$output" ]
+	[ "$stderr" = "$list" ]
+}
+
+@test "help NAME prints the help of the command" {
+	kmeta help stat
+	[ "$status" -eq 0 ]
+	[ "$output" = "$("$KMETA_BIN/kmeta-stat" --help)" ]
+}
+
+@test "help PAGE prints a page of the documents" {
+	for page in tutorial questions recovery containers; do
+		diff <("$KMETA_BIN/kmeta" help $page) <(grep -v '^<!--' "$project/docs/$page.md")
+	done
+	diff <("$KMETA_BIN/kmeta" help troubleshooting | tr -s ' \n' '\n') \
+		<(sed '/^<!--/d; s/\\_/_/g' "$project/docs/troubleshooting.md" | tr -s ' \n' '\n')
+	[ -z "$("$KMETA_BIN/kmeta" help troubleshooting | awk 'length > 80')" ]
+	command -v script >/dev/null || skip "no script(1)"
+	KMETA_PAGER='head -n 1' run script -qec "'$KMETA_BIN/kmeta' help tutorial" /dev/null
+	[[ $status = 0 && $output == '# Tutorial'? ]]
+}
+
+@test "the full name of a command works too, as in messages" {
+	kmeta kmeta-dump --limit=3 "$log"
+	[ "$status" -eq 0 ]
+	[ "$output" = "$("$KMETA_BIN/kmeta-dump" --limit=3 "$log")" ]
+	kmeta help kmeta-stat
+	[ "$output" = "$("$KMETA_BIN/kmeta-stat" --help)" ]
+}
+
+@test "on a terminal, help NAME opens the manual, also before make install" {
+	[ "$KMETA_BIN" = "$(cd "$project/build/release" && pwd)" ] || skip "another build"
+	command -v man >/dev/null || skip "needs man"
+	MANPAGER='col -b' run script -qc "'$KMETA_BIN/kmeta' help stat" /dev/null
+	[[ $output == *DESCRIPTION* ]]
+}
+
+@test "recover is another name of snapshot" {
+	for name in recover snapshot; do
+		kmeta $name --voters=static --out=new "$log@700"
+		echo "$status $output" >new/said
+		mv new by-$name
+	done
+	diff -r by-recover by-snapshot
+	kmeta help recover
+	[[ $output == "$("$KMETA_BIN/kmeta-snapshot" --help)" && $output == *"or: kmeta recover "* ]]
+	kmeta recover "$log"
+	[ "$status" -eq 2 ]
+	said --out
+}
+
+@test "a directory or a command in PATH that is named recover keeps its meaning" {
+	cp -r "$log/.." recover
+	for more in -v --out=json '--out sh' "-o json"; do
+		read -ra words <<<"$more"
+		diff <("$KMETA_BIN/kmeta" recover "${words[@]}" 2>&1) <("$KMETA_BIN/kmeta-info" recover "${words[@]}" 2>&1)
+	done
+	kmeta recover
+	[[ $output == clean:* ]]
+	kmeta recover --voters=static --dry-run recover
+	[[ $output == *"would write"* ]]
+	kmeta recover --voters=static --out new recover
+	[ -d new/__cluster_metadata-0 ]
+	printf '#!/bin/sh\necho mine\n' >kmeta-recover
+	chmod +x kmeta-recover
+	PATH=$PWD:$PATH kmeta recover --out=other
+	[ "$output" = mine ]
+}
+
+@test "the sample of the README has only Kafka's files" {
+	for name in info verify; do
+		kmeta $name "$log/.."
+		[[ $status = 0 && $output != *unexpected* && $output != *stray* ]]
+	done
+}
+
+@test "unknown names" {
+	kmeta dmup
+	[ "$status" -eq 2 ]
+	[ "$stderr" = "kmeta: there is no command 'dmup'; did you mean dump? (kmeta help)" ]
+	kmeta help $'x\033[31m'
+	[ "$status" -eq 2 ]
+	[ "$stderr" = "kmeta: there is no command 'x\x1b[31m' (kmeta help)" ]
+	for name in ../kmeta-dump '' kmeta- kmeta-kmeta-dump; do
+		kmeta "$name"
+		[ "$status" -eq 2 ]
+	done
+}
+
+@test "a command in PATH, and the version" {
+	printf '#!/bin/sh\necho mine "$@"\n' >kmeta-mine
+	chmod +x kmeta-mine
+	PATH=$PWD:$PATH kmeta mine a b
+	[ "$output" = 'mine a b' ]
+	kmeta --version
+	[ "${output#kmeta }" = "$("$KMETA_BIN/kmeta-dump" --version | sed 's/^kmeta-dump //')" ]
+}
+
+@test "bash completes the names of commands, and their operands" {
+	complete_words() {
+		# shellcheck disable=SC2016 # for the other bash
+		PATH=$KMETA_BIN:$PATH bash -c '
+			. "$0"
+			COMP_WORDS=("$@") COMP_CWORD=$(($# - 1))
+			_kmeta
+			printf "%s\n" "${COMPREPLY[@]}"
+		' "$project/completions/bash/kmeta" "$@"
+	}
+	[ "$(complete_words kmeta hi)" = history ]
+	[ "$(complete_words kmeta help sal)" = salvage ]
+	[ "$(complete_words kmeta stat --out)" = --output= ]
+	[ "$(complete_words kmeta rec)" = recover ]
+	[ "$(complete_words kmeta recover --vot)" = --voters= ]
+	[ "$(complete_words kmeta access --hos)" = --host= ]
+	[ "$(complete_words kmeta nonsense x)" = '' ]
+}
+
+@test "a command that was not built is named as that" {
+	cp "$KMETA_BIN/kmeta" .
+	run --separate-stderr env PATH=/nowhere ./kmeta browse
+	[ "$status" -eq 2 ]
+	[[ $stderr == "kmeta: kmeta-browse is not installed: "* ]]
+}

@@ -1,0 +1,252 @@
+#!/usr/bin/env bats
+# SPDX-License-Identifier: Apache-2.0
+# promises.bats: scripts and programs rely on options, formats, keys of JSON, codes and functions: none may
+# disappear.
+#
+# The lists are in tests/promises. A missing line is a broken promise. KMETA_UPDATE_GOLDEN=1 adds new lines,
+# and never removes any.
+
+# shellcheck disable=SC2154,SC2030,SC2031 # variables come from and go to support.bash and bats
+load ../support
+
+project=$BATS_TEST_DIRNAME/../../..
+recorded=$project/tests/promises
+node=$TESTDATA/real/kraft-4.3-full/node-1
+damaged=$TESTDATA/faults/checkpoint-no-footer
+
+setup() {
+	cd "$BATS_TEST_TMPDIR" || return
+}
+
+# holds NAME: standard input has all lines of the list, and no new ones
+holds() {
+	LC_ALL=C sort -u >now
+	[ -s now ]
+	[ -z "${KMETA_UPDATE_GOLDEN-}" ] || { cat "$recorded/$1.txt" now 2>/dev/null || true; } | LC_ALL=C sort -u >all
+	[ -z "${KMETA_UPDATE_GOLDEN-}" ] || cp all "$recorded/$1.txt"
+	# Commands that this build leaves out are ignored.
+	while read -r name rest; do
+		[[ $name == kmeta-* && ! -x $KMETA_BIN/${name%--*} ]] || echo "$name${rest:+ $rest}"
+	done <"$recorded/$1.txt" | LC_ALL=C sort -u >before
+	# An option may gain a letter.
+	sed 'p; s/ -.$//' now | LC_ALL=C sort -u | LC_ALL=C comm -23 before - >gone
+	LC_ALL=C comm -13 before now >new
+	sed 's/^/gone: /' gone
+	sed 's/^/new, to be recorded with KMETA_UPDATE_GOLDEN=1: /' new
+	[ ! -s gone ] && [ ! -s new ]
+}
+
+commands() {
+	local command
+	for command in "$KMETA_BIN"/kmeta-*; do
+		[ -d "$command" ] || echo "${command##*/}"
+	done
+}
+
+# keys NAME: compares the keys of the JSON on standard input, except those below fields that Kafka's schemas
+# or the log name
+keys() {
+	jq -r --arg name "$1" 'paths | map(if type == "number" then "[]" else . end) | join(".") | "\($name) \(.)"' |
+		grep -vE '^\S+ (data|fields)\.|^\S+ key\.[^.]*$|\.problems\.|\.to\.' | sort -u
+}
+
+@test "options, their letters, and the formats" {
+	for command in $(commands); do
+		"$KMETA_BIN/$command" --print-table-of-options | jq -r '.name as $command | .options[] |
+			"\($command) --\(.name)\(if .letter then " -\(.letter)" else "" end)",
+			(select(.name == "output") | .words[]? | "\($command) --output=\(.[0])")'
+	done | holds options
+}
+
+@test "names of commands and tables" {
+	"$KMETA_BIN/kmeta" help | awk '/^List as/, !NF { if (/^ /) print; next } /^Read a/ { exit } /^ / { print $1 }' |
+		xargs -n 1 | holds commands
+}
+
+@test "codes of findings, of problems, and of causes" {
+	{
+		sed -nE 's/^[[:space:]]*X\([A-Z0-9_]+, *[A-Z]+, *"([a-z0-9-]+)".*/finding \1/p' "$project/libkmeta/kmeta/base.h"
+		sed -nE 's/^[[:space:]]*X\([A-Z0-9_]+, *[A-Z]+, *"([a-z0-9-]+)".*/problem \1/p' "$project/libkmeta/kmeta/problems.h"
+		sed -nE 's/^[[:space:]]*X\([A-Z0-9_]+, *[A-Z]+, *"([a-z0-9-]+)".*/cause \1/p' "$project/libkmeta/kmeta/events.h"
+	} | holds codes
+}
+
+@test "kinds of steps" {
+	sed -nE 's/^[[:space:]]*X\([A-Z_]+, "([a-z-]+)".*/\1/p' "$project/libkmeta/repair/plan/step_kinds.h" | holds step-kinds
+}
+
+@test "keys of JSON" {
+	{
+		"$KMETA_BIN/kmeta-dump" -o json --batch "$node" | keys kmeta-dump
+		"$KMETA_BIN/kmeta-dump" -o json --salvage "$TESTDATA/faults"/bad-utf8 "$TESTDATA/faults/bitflip-crc" 2>/dev/null | keys kmeta-dump
+		"$KMETA_BIN/kmeta-image" -o json "$node" | jq -c 'map_values(if type == "object" then {} else . end)' | keys kmeta-image
+		"$KMETA_BIN/kmeta-image" --problems -o json "$node" | keys kmeta-image--problems
+		"$KMETA_BIN/kmeta-diff" -o json "$node@100" "$node@700" | keys kmeta-diff
+		"$KMETA_BIN/kmeta-history" -o json "$node" orders | keys kmeta-history
+		"$KMETA_BIN/kmeta-report" -o json "$node" | keys kmeta-report
+		"$KMETA_BIN/kmeta-stat" -o json "$node" | keys kmeta-stat
+		"$KMETA_BIN/kmeta-info" -o json "$node" | keys kmeta-info
+		"$KMETA_BIN/kmeta-info" -o json "$TESTDATA/situations/controller-damaged/node-3" | keys kmeta-info
+		"$KMETA_BIN/kmeta-info" -o json "$TESTDATA/situations/stray-file/node-3" | keys kmeta-info
+		"$KMETA_BIN/kmeta-info" -o json "$TESTDATA/outputs/4.3.txt" | keys kmeta-info
+		"$KMETA_BIN/kmeta-verify" -o json --explain=all | keys kmeta-verify--explain
+		"$KMETA_BIN/kmeta-verify" -o json "$node" "$damaged" | keys kmeta-verify
+	} 2>/dev/null | holds keys
+}
+
+@test "columns of CSV, and their places" {
+	# columns NAME: of the CSV on standard input
+	columns() {
+		sed -n 1p | tr , '\n' | awk -v name="$1" '{ print name, NR, $0 }'
+	}
+	{
+		for kind in $("$KMETA_BIN/kmeta-image" --print-table-of-options | jq -r '.options[] | select(.name == "kind").words[][0]'); do
+			"$KMETA_BIN/kmeta-image" -o csv --kind="$kind" "$node" | columns "$kind"
+		done
+		"$KMETA_BIN/kmeta-image" -o csv --checkpoints "$node" | columns checkpoint
+		"$KMETA_BIN/kmeta-history" -o csv "$node" orders | columns history
+		"$KMETA_BIN/kmeta-history" -o csv --leaders "$node" | columns leaders
+	} | holds csv
+}
+
+@test "exit statuses" {
+	node=$(nearby "$node") damaged=$(nearby "$damaged")
+	for question in "verify $node" "verify $damaged" "verify nowhere" "dump $node" "dump nowhere" "diff $node@100 $node@700" \
+		"diff $node@100 $node@100" "image --problems --strict $node" "image $node" "history $node orders" "dump --nonsense"; do
+		read -ra words <<<"$question"
+		"$KMETA_BIN/kmeta-${words[0]}" "${words[@]:1}" >/dev/null 2>&1 && status=0 || status=$?
+		echo "${question//testdata\//}: $status"
+	done | holds statuses
+}
+
+@test "functions of the library" {
+	sed -nE 's/^[[:space:]]*(kmeta_[a-z0-9_]+);$/\1/p' "$project/libkmeta/libkmeta.map" | holds functions
+}
+
+@test "the binary interface: values of constants, layouts of structs" {
+	echo '#include <kmeta.h>' | cc -std=c17 -I"$project/libkmeta" -g -fno-eliminate-unused-debug-types -c -o types.o -x c -
+	readelf --debug-dump=info --wide types.o | awk -f "$recorded/layouts.awk" | holds layouts
+}
+
+# prototypes HEADER: prints the functions that it declares
+prototypes() {
+	echo "#include <$1>" | gcc -std=c17 -I"$project/libkmeta" -aux-info declared -fsyntax-only -x c -
+	sed -nE 's|^/\*.*\*/ (extern\|static) (.*kmeta_.*\));.*|\2|p' declared
+}
+
+@test "prototypes, and the lowest header that declares each" {
+	command -v gcc >/dev/null || skip "needs gcc"
+	prototypes kmeta.h | holds prototypes
+	for header in base record log net print state events check; do
+		prototypes "kmeta/$header.h" | grep -oE 'kmeta_[a-z0-9_]+ \(' | sed "s|(|kmeta/$header.h|"
+	done | awk 'NR == FNR { promised[$0]; next } !seen[$1]++ || $0 in promised' "$recorded/headers.txt" - | holds headers
+}
+
+@test "columns of SQL" {
+	[ -x "$KMETA_BIN/kmeta-sql" ] || skip "built without kmeta-sql"
+	"$KMETA_BIN/kmeta-sql" -o json "$node" "SELECT m.name || ' ' || c.name || ' ' ||
+		iif(c.hidden, 'argument', c.cid || ' ' || c.type) AS line
+		FROM pragma_module_list m, pragma_table_xinfo(m.name) c WHERE m.name GLOB 'kmeta_*'
+		UNION SELECT 'view ' || name FROM sqlite_temp_schema" | jq -r '.line | rtrimstr(" ")' | holds sql
+}
+
+@test "columns of Arrow" {
+	{
+		"$KMETA_BIN/kmeta-dump" -o arrow "$node" | python3 "$recorded/arrow_columns.py" records
+		for type in $("$KMETA_BIN/kmeta-dump" -o json "$node" | jq -r .type | sort -u); do
+			"$KMETA_BIN/kmeta-dump" -o arrow --type="$type" "$node" | python3 "$recorded/arrow_columns.py" "$type"
+		done
+		for kind in $("$KMETA_BIN/kmeta-diff" -o json "$node@0" "$node" | jq -r .entity | sort -u); do
+			"$KMETA_BIN/kmeta-image" -o arrow --kind="$kind" "$node" | python3 "$recorded/arrow_columns.py" "$kind"
+		done
+	} | holds arrow
+}
+
+@test "signatures of Python" {
+	python3 "$recorded/signatures.py" "$project/python/kmeta" | holds python
+}
+
+@test "a program of the first release runs with this library, built then or now" {
+	! is_sanitized || skip "the library needs the sanitizers' runtime"
+	for headers in "$recorded/1.0.0" "$project/libkmeta"; do
+		cc -std=c17 -Wall -Werror -I"$headers" -o program "$recorded/program.c" "$KMETA_BIN/libkmeta.so.0"
+		LD_LIBRARY_PATH=$KMETA_BIN ./program "$node" | diff "$recorded/program.txt" -
+	done
+	readelf --dyn-syms --wide program | grep 'kmeta_verify@KMETA_1 '
+}
+
+@test "the commands of each release, built from its sources, answer as they did with their own library" {
+	! is_sanitized || skip "the library needs the sanitizers' runtime"
+	for answers in "$recorded"/answers-*.txt; do
+		commit=$(basename "$answers" .txt | cut -d- -f2)
+		git -C "$project" cat-file -e "$commit" 2>/dev/null || skip "needs the history of git"
+		mkdir "$commit"
+		(cd "$commit" && "$recorded/old_commands" "$commit" "$KMETA_BIN/libkmeta.so.0") |
+			diff <(sed -f "$recorded/corrected-answers.sed" "$answers") -
+	done
+}
+
+@test "the first program in the manual compiles and runs" {
+	! is_sanitized || skip "the library needs the sanitizers' runtime"
+	sed -n '/^Count the topics/,/^\.Ed$/p' "$project/man/libkmeta.3" | sed '1,2d; $d; s/\\e/\\/' >example.c
+	cc -std=c17 -Wall -Wextra -Werror -I"$project/libkmeta" -o example example.c "$KMETA_BIN/libkmeta.so.0"
+	[ "$(LD_LIBRARY_PATH=$KMETA_BIN ./example "$node")" = "44 topics" ]
+	cp -r "$node" lost
+	rm "$(ls lost/*/*.log | tail -n 1)"
+	run -2 env LD_LIBRARY_PATH="$KMETA_BIN" ./example lost
+}
+
+@test "the reading program in the manual learns of missing segments, but only through its option" {
+	! is_sanitized || skip "the library needs the sanitizers' runtime"
+	sed -n '/^Print each change of a partition/,/^\.Ed$/p' "$project/man/libkmeta.3" | sed '1,2d; $d; s/\\e/\\/' >with.c
+	sed s/KMETA_SOURCE_REPORT_MISSING/0/ with.c >without.c
+	for program in with without; do
+		cc -std=c17 -Wall -Wextra -Werror -I"$project/libkmeta" -o $program $program.c "$KMETA_BIN/libkmeta.so.0"
+	done
+	export LD_LIBRARY_PATH=$KMETA_BIN
+	run -0 ./with "$node"
+	for segment in 2 '$'; do
+		rm -rf lost
+		cp -r "$node" lost
+		rm "$(ls lost/*/*.log | sed -n "${segment}p")"
+		run -0 ./without lost
+		run -2 ./with lost
+		[[ $output == *'the records '*' are missing'* ]]
+	done
+}
+
+@test "the program in the manual that writes a record compiles and runs" {
+	! is_sanitized || skip "the library needs the sanitizers' runtime"
+	sed -n '/^Write a segment with one record/,/^\.Ed$/p' "$project/man/libkmeta.3" | sed '1,2d; $d' >example.c
+	cc -std=c17 -Wall -Wextra -Werror -I"$project/libkmeta" -o example example.c "$KMETA_BIN/libkmeta.so.0"
+	record='{"type":"TOPIC_RECORD","version":0,"data":{"name":"orders","topicId":"6Iw0X54eRwa0cl6YaNpYAg"}}'
+	[ "$(LD_LIBRARY_PATH=$KMETA_BIN ./example "$record" | "$KMETA_BIN/kmeta-dump" --json - | jq -c '{type, version, data}')" = "$record" ]
+}
+
+@test "a stored copy of kmeta-fetch opens, and is continued" {
+	load ../fetch
+	cp -r "$recorded/stored/copy" .
+	[ "$("$KMETA_BIN/kmeta-image" -o hash copy | cut -d" " -f1)" = "$("$KMETA_BIN/kmeta-image" -o hash "$node@600" | cut -d" " -f1)" ]
+	serve
+	fetch "$at" --out copy
+	[ "$status" -eq 0 ]
+	[ "$("$KMETA_BIN/kmeta-image" -o hash copy | cut -d" " -f1)" = "$("$KMETA_BIN/kmeta-image" -o hash "$node" | cut -d" " -f1)" ]
+}
+
+@test "abbreviations of options that worked in a release still mean the same" {
+	local command short name
+	commands_with_options() {
+		for command in "$KMETA_BIN"/kmeta-*; do
+			"$command" --print-table-of-options | jq -r '.name + " " + .options[].name'
+		done
+	}
+	# Only what is ambiguous by now needs a run.
+	commands_with_options | awk 'NR == FNR { names[$1] = names[$1] " " $2; next }
+		split(names[$1], parts, " " $2) > 2' - "$recorded/abbreviations.txt" >ambiguous
+	[ -s ambiguous ]
+	while read -r command short name; do
+		[ "$("$KMETA_BIN/$command" "--$short" 2>&1 </dev/null | sed "s/--$short needs/--$name needs/")" = \
+			"$("$KMETA_BIN/$command" "--$name" 2>&1 </dev/null)" ] ||
+			{ echo "add to abbreviations in cmd/common/options/parse.c: $command $short $name" && false; }
+	done <ambiguous
+}

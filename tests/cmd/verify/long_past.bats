@@ -1,0 +1,76 @@
+#!/usr/bin/env bats
+# SPDX-License-Identifier: Apache-2.0
+# A long log with checkpoints: what kmeta-info and --problems read of it, and what they say of the rest.
+# shellcheck disable=SC2154 # variables come from support.bash and bats
+load ../support
+
+PATH=$KMETA_BIN:$PATH
+long=$BATS_FILE_TMPDIR/long/__cluster_metadata-0
+
+setup_file() {
+	cd "$BATS_FILE_TMPDIR" || return
+	mkdir -p "$long"
+	"$KMETA_BIN/tests/churn" 60 "$long"
+	for end in $(offsets --type=NO_OP --reverse -n 200 "$long" | sed -n '100p; 200p'); do
+		kmeta snapshot -q --node-id=1 --cluster-id=test --out="at-$end" "$long@$end"
+	done
+	mv at-*/*/*.checkpoint "$long"
+}
+
+@test "kmeta-info reads each file once, and says what it left out" {
+	need_strace
+	run -0 strace -f -e trace=/^open -o opened kmeta-info "$long"
+	[[ $output == *"only checksums were checked before the checkpoint"* ]]
+	[ "$(grep -oE '[0-9]\.(log|checkpoint)"' opened | wc -l)" = "$(find "$long" -type f | wc -l)" ]
+	kmeta info -o json "$long" | head -n 1 | jq -c '[.endOffset, .lastEpoch, .topics, .partitions]' >said
+	kmeta image -o json --kind=topic,partition "$long" |
+		jq -c '[.endOffset, .epoch, (.topics | length), ([.topics[].partitions | length] | add)]' | diff said -
+}
+
+@test "kmeta-info reads the log once also if a file beside it has an error" {
+	need_strace
+	cp -r "${long%/*}" node
+	echo wrong >node/meta.properties
+	run -1 strace -f -e trace=/^open -o opened kmeta-info node
+	[ "$(grep -cE '[0-9]\.(log|checkpoint)"' opened)" = "$(find "$long" -type f | wc -l)" ]
+}
+
+@test "kmeta-info names a gap that only the part before the checkpoint has" {
+	cp -r "$TESTDATA/real/kraft-4.3-full/node-1" node
+	rm node/*/*0000.log
+	"$scripts/spoil.py" node/*/*0310.log 3 drop
+	run -1 kmeta info -o json node
+	[[ $output == *'"damage":"records are missing before the next batch"'* ]]
+}
+
+@test "kmeta-info finds damage before the checkpoint, and in an older checkpoint" {
+	for kind in log checkpoint; do
+		cp -r "$long" "$kind"
+		files=("$kind"/*."$kind")
+		printf damage | dd of="${files[0]}" bs=1 seek=500000 conv=notrunc status=none
+		run -1 kmeta info "$kind"
+		[[ ${lines[0]} == damaged* ]]
+	done
+}
+
+@test "--problems replays the past for a problem that began there" {
+	kmeta image --problems -o json "$long" 2>note | grep '"under-replicated",' >found
+	grep "older than the newest checkpoint" note
+	kmeta image --problems -o json --from-log "$long" | grep '"under-replicated",' | diff found -
+}
+
+@test "--problems leaves the past of a healthy cluster out, and says so" {
+	mkdir quiet
+	python3 -B - <<-END
+		import sys
+		from kit.batches import batch
+		from kit.replays import OLD, record
+		no_ops = batch([record(20, 0)] * 1000)[8:]
+		with open('quiet/' + '0' * 20 + '.log', 'wb') as file:
+		    file.write(batch([OLD]) + b''.join(at.to_bytes(8, 'big') + no_ops for at in range(1, 300000, 1000)))
+	END
+	kmeta snapshot -q --node-id=1 --cluster-id=test --out=made quiet@299001
+	mv made/*/*.checkpoint quiet
+	run -0 --separate-stderr kmeta image --problems quiet
+	said "before the newest checkpoint are not listed"
+}
