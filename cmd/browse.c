@@ -27,11 +27,13 @@ static void take_size(struct common *common, const struct command_option *option
 
 	if (sscanf(value, "%dx%d%c", &w->width, &w->height, &rest) != 2 || w->width < 1 ||
 	    w->height < 1 || w->width > SIZE_LIMIT || w->height > SIZE_LIMIT)
-		common_usage(common, "--%s: '%s' is not like 80x24", option->name, value);
+		common_usage(common,
+		             "--%s: invalid size '%s'; expected COLUMNSxLINES, such as 80x24",
+		             option->name, value);
 }
 
 static const struct option_word themes[] = {
-	[GROUND_AUTO] = { "auto", "ask COLORFGBG or the terminal, else dark" },
+	[GROUND_AUTO] = { "auto", "detect from COLORFGBG or the terminal, otherwise dark" },
 	[GROUND_DARK] = { "dark", "for a dark background" },
 	[GROUND_LIGHT] = { "light", "for a light background" },
 	[GROUND_NONE] = { "none", "no colours" },
@@ -69,7 +71,7 @@ static const struct command_option browse_options[] = {
 	  .manual =
 	          "Read key bindings from this file instead of `~/.config/kmeta/browse`; see [KEY BINDINGS].",
 	  TO_TEXT(struct browse_command, wishes.keys_file),
-	  .value = "file of keys" },
+	  .value = "key bindings file" },
 	{ .name = "print",
 	  .group = GROUP_OUTPUT,
 	  .help = "print the screen after --command, and exit",
@@ -95,9 +97,9 @@ static const struct command_option browse_options[] = {
 	{ .name = "raw-cells",
 	  .group = GROUP_OUTPUT,
 	  .help = "do not escape cells that look like formulas",
-	  .manual =
-	          "Write text in copied rows of tables as it is. By default, text that begins with =, +, - or @ and is no "
-	          "number gets an apostrophe in front, so that a spreadsheet does not run it.",
+	  .manual = "Do not escape copied table cells. By default, non-numeric text that starts "
+	            "with =, +, - or @ is prefixed with an apostrophe, so that a spreadsheet does "
+	            "not evaluate it.",
 	  TO_FLAG(struct browse_command, browser.model.raw_cells) },
 	CONFIG_OPTION,
 	WITHOUT_OPTION(struct browse_command, wishes.without),
@@ -107,14 +109,14 @@ static const struct command_option browse_options[] = {
 static const struct option_text browse_texts[] = {
 	{ "color", NULL, "`auto` (the default: if the terminal has them), `always` or `never`." },
 	{ "progress", NULL, "Accepted and ignored: the screen always shows progress." },
-	{ "utc", NULL, "Show times in UTC and not in local time, and read them so." },
+	{ "utc", NULL, "Show and parse times in UTC instead of local time." },
 	{ "show-secrets", "start with credentials and sensitive configs visible",
-	  "Begin with credentials and the values of sensitive configurations shown." },
+	  "Start with credentials and sensitive configs visible." },
 	{ NULL, NULL, NULL }
 };
 
 static const struct command_operand browse_operands[] = {
-	{ .title = "segment, checkpoint or directory", .many = true }, { .title = NULL }
+	{ .title = "segment, snapshot or directory", .many = true }, { .title = NULL }
 };
 
 /* ---- the command line ---- */
@@ -126,7 +128,7 @@ static void check_keys(const struct browse_command *c)
 
 	while (keys && *keys)
 		if (press_parse(&keys) == PRESS_NONE)
-			common_usage(&c->browser.common, "--command: there is no key '%s'", keys);
+			common_usage(&c->browser.common, "--command: unknown key '%s'", keys);
 }
 
 /* A printed screen is always UTF-8. */
@@ -275,7 +277,7 @@ static const struct command browse_command = {
 	.operands = browse_operands,
 	.filters = FILTERS_OF_RECORDS,
 	.least = 1,
-	.missing = "name a segment, checkpoint or directory",
+	.missing = "specify a segment, snapshot or directory",
 	.check = browse_check,
 	.takes_schemas = true,
 	.joins_segments = true,

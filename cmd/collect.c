@@ -19,25 +19,25 @@ static const struct command_option collect_options[] = {
 	{ .name = "skip-checksums",
 	  .group = GROUP_READING,
 	  .help = "do not verify the last segments of partitions",
-	  .manual =
-	          "Do not read the last segment of each partition, nor the others that a broker checks after a crash. The partitions then count as not checked, and a recovery may let a damaged replica lead.",
+	  .manual = "Skip each partition's last segment, and the others that a broker checks after "
+	            "a crash. The partitions then count as not checked, and a recovery may elect a "
+	            "corrupt replica.",
 	  TO_FLAG(struct collect, skips_checksums) },
 	{ .name = "mode",
 	  .argument = "MODE",
 	  .group = GROUP_OUTPUT,
 	  .help = "file permissions, such as 640 (default: 600)",
-	  .manual =
-	          "The mode of the archive, in octal digits such as `640`. By default it has 600, as the metadata log holds credentials.",
+	  .manual = "The octal file mode of the archive, such as `640`. The default is 600, "
+	            "because the metadata log contains credentials.",
 	  TO_TEXT(struct collect, mode_text),
-	  .value = "mode of files" },
+	  .value = "file mode" },
 };
 
 static const struct option_text collect_texts[] = {
 	{ "show-secrets", "accepted and ignored",
-	  "Accepted as by every command. The archive always has the credentials of the log." },
-	{ "dialect", "accepted and ignored",
-	  "Accepted as by every command. No record is decoded." },
-	{ "quiet", "print only errors", "Say nothing but errors." },
+	  "Ignored: the archive always contains the log's credentials." },
+	{ "dialect", "accepted and ignored", "Ignored: no record is decoded." },
+	{ "quiet", "print only errors", "Print only errors." },
 	{ NULL, NULL, NULL }
 };
 
@@ -55,11 +55,14 @@ static void collect_check(struct common *common)
 	struct collect *c = (struct collect *)common;
 
 	if (!c->out || !*c->out)
-		common_usage(common, "--out names the new archive, or - for standard output");
+		common_usage(
+			common,
+			"--out is required: specify the new archive, or - for standard output");
 	if (writes_stream(c) && isatty(STDOUT_FILENO))
 		common_usage(
 			common,
-			"an archive is binary: send it to a file or a pipe, without -t if by kubectl exec or ssh");
+			"refusing to write a binary archive to a terminal: redirect it, and omit "
+			"-t with kubectl exec or ssh");
 	c->place = (struct place){ .path = writes_stream(c) ? NULL : c->out,
 		                   .mode = place_parse_mode(common, c->mode_text) };
 	c->archive = writes_stream(c) ? &common->out.buffer : &c->own;
@@ -77,14 +80,14 @@ static enum kmeta_status read_disk_to_pack(struct collect *c, struct disk *disk,
 		return finding_system(why, address, ENOENT, "cannot open");
 	if (!disk->is_directory || !disk->home ||
 	    (!disk->info.has_properties && !disk->metadata && !info_has_partitions(disk->home)))
-		return common_fault(
-			why, KMETA_NOT_A_LOG, address,
-			"this is no log directory: name those of log.dirs and metadata.log.dir");
+		return common_fault(why, KMETA_NOT_A_LOG, address,
+		                    "not a log directory: pass the directories in log.dirs and "
+		                    "metadata.log.dir");
 	if (disk->is_running)
-		common_note(
-			&c->common,
-			"Kafka runs on %s: its partitions move on, so collect again after it has stopped, before a recovery",
-			address);
+		common_note(&c->common,
+		            "Kafka is running on %s, so its partitions are still changing: stop it "
+		            "and collect again before a recovery",
+		            address);
 	disk->folders.keeps_files = true;
 	return place_check_outside(&c->place, address, why) == KMETA_OK
 	               ? disk_read(disk, c->skips_checksums ? DISK_FOLDERS : DISK_CHECKSUMS,
@@ -115,10 +118,10 @@ static void warn_of_limits(struct collect *c)
 			                   disk->folders.at[i].epochs_file.size);
 	}
 	if (files > limits.files || bytes > limits.bytes - limits.bytes / 16)
-		common_note(
-			&c->common,
-			"kmeta reads no archive with more than %lld files or %lld MiB of metadata: unpack this one with tar, and name the directory",
-			(long long)limits.files, (long long)(limits.bytes >> 20));
+		common_note(&c->common,
+		            "kmeta cannot read an archive with more than %lld files or %lld MiB of "
+		            "metadata: unpack this one with tar, and name the directory",
+		            (long long)limits.files, (long long)(limits.bytes >> 20));
 }
 
 static enum kmeta_status write_archive_file(struct collect *c, struct kmeta_finding *why)
@@ -150,7 +153,7 @@ static void say_collected(struct collect *c)
 	output_count(&line, c->bytes, "byte", "bytes");
 	buffer_text(&line,
 	            logs ? "\n"
-	                 : "\nbeware: if metadata.log.dir is another directory, name that too\n");
+	                 : "\nwarning: if metadata.log.dir is another directory, pass that too\n");
 	if (writes_stream(c))
 		output_message(&c->common.out, kmeta_buffer_bytes(&line));
 	else
@@ -165,9 +168,8 @@ static enum kmeta_status collect_run(struct common *common, struct kmeta_finding
 	struct kmeta_finding notice;
 
 	for (size_t n = 0; status == KMETA_OK && n < common->inputs_count; n++)
-		status =
-			input_refuse_point(&common->inputs[n],
-		                           "kmeta collect takes a whole disk, without @POINT", why);
+		status = input_refuse_point(&common->inputs[n],
+		                            "kmeta collect does not accept @POINT", why);
 	if (status == KMETA_OK)
 		status = disk_list_open(&c->disks, common->paths, common->inputs_count, why);
 	if (status == KMETA_OK && !c->skips_checksums && disk_list_measure(c->disks, &notice))
@@ -205,7 +207,7 @@ static const struct command collect_command = {
 	.operands = collect_operands,
 	.takes = TAKES_DISKS,
 	.least = 1,
-	.missing = "name the log directories of the node",
+	.missing = "specify the log directories of the node",
 	.check = collect_check,
 	.run = collect_run,
 };

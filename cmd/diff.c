@@ -96,7 +96,7 @@ static const struct command_option diff_options[] = {
 	  TO_SET(struct diff, kinds),
 	  .vocabulary = words_kinds,
 	  .find = words_find_kind,
-	  .value = "kind of entity",
+	  .value = "entity kind",
 	  .excludes = "log" },
 	{ .name = "ignore",
 	  .argument = "FIELD,...",
@@ -105,7 +105,7 @@ static const struct command_option diff_options[] = {
 	          "Ignore differences in these fields, such as `brokerEpoch`, `partitionEpoch` or `directories`. "
 	          "Added and removed entities still show them.",
 	  TO_TEXT(struct diff, ignored),
-	  .value = "fields of records (brokerEpoch,directories)",
+	  .value = "record fields (brokerEpoch,directories)",
 	  .excludes = "log" },
 	{ .name = "by-name",
 	  .help = "compare two clusters, ignoring IDs and leaders",
@@ -135,7 +135,7 @@ static const struct command_option diff_options[] = {
 	          "With --by-name, treat a config with this value as unset, such as `cleanup.policy=delete`. "
 	          "The log does not record the brokers' defaults. May be repeated.",
 	  TO_FUNCTION(take_defaults),
-	  .value = "setting with its value" },
+	  .value = "config with its value" },
 	{ .name = "log",
 	  .group = GROUP_READING,
 	  .help = "find the batch at which two logs diverge",
@@ -199,15 +199,15 @@ static const struct command_option diff_options[] = {
 };
 
 static const struct option_text diff_texts[] = {
-	{ "quiet", "print no differences: the exit status has the result",
-	  "Print no differences, and only errors on standard error: the exit status has the result. "
-	  "`--stat` and the script of `-o sh` are still printed." },
+	{ "quiet", "print nothing, and only set the exit status",
+	  "Print only errors, and set the exit status. `--stat` and the script of `-o sh` are "
+	  "still printed." },
 	{ NULL, NULL, NULL }
 };
 
 static const struct command_operand diff_operands[] = {
-	{ .title = "segment, checkpoint or directory" },
-	{ .title = "segment, checkpoint or directory", .many = true },
+	{ .title = "segment, snapshot or directory" },
+	{ .title = "segment, snapshot or directory", .many = true },
 	{ .title = NULL }
 };
 
@@ -237,11 +237,15 @@ static void diff_check(struct common *c)
 	if (d->format == DIFF_SH)
 		texts_refuse_hidden(c, "no script");
 	if (d->log && (c->since || c->terms.count))
-		common_usage(c, "--log compares whole batches, so it takes no filter but --until");
+		common_usage(
+			c,
+			"--log compares whole batches, so the only filter it accepts is --until");
 	if (d->by_name && c->filter->brokers.count)
-		common_usage(c, "--by-name compares no brokers, so it takes no --broker");
+		common_usage(c,
+		             "--broker cannot be combined with --by-name, which does not compare "
+		             "brokers");
 	if (c->inputs_count > 1 && c->since)
-		common_usage(c, "--since compares two states of one log: name the input once");
+		common_usage(c, "--since compares two states of one log: pass only one input");
 	if (c->inputs_count == 1 && !c->since && !c->until)
 		start_at_snapshot(d);
 	if (c->inputs_count > 2 && (d->log || d->format == DIFF_SH))
@@ -255,14 +259,15 @@ static void diff_check(struct common *c)
 		common_usage(c, "%s can be read only once: one of the two has to be a file",
 		             path_pipe_name(c->paths[0]));
 	if (d->format == DIFF_SH && (d->log || d->stat || d->ignored || d->prefix || d->limit >= 0))
-		common_usage(
-			c,
-			"-o sh does not go with --log, --stat, --ignore, --prefix or --limit: --only and --exclude narrow it");
+		common_usage(c,
+		             "-o sh cannot be combined with --log, --stat, --ignore, --prefix or "
+		             "--limit: use --only or --exclude");
 	if (!d->by_name && ((d->excluded.count && d->format != DIFF_SH && !d->wants_summary) ||
 	                    d->prefix || d->defaults.count))
 		common_usage(
 			c,
-			"--exclude, --prefix and --default work only with --by-name; --exclude also with --summary or -o sh; --not-topic leaves out topics");
+			"--prefix and --default require --by-name; --exclude requires --by-name, "
+			"--summary or -o sh; use --not-topic to exclude topics");
 	for (size_t i = 0; i < d->excluded.count; i++)
 		absent_check_word(c, d->excluded.at[i].text);
 	for (size_t i = 0; i < d->defaults.count; i++)
@@ -324,8 +329,8 @@ static const struct command diff_command = {
 	.takes = TAKES_ONE_LOG,
 	.filters = FILTERS_OF_CHANGES,
 	.least = 1,
-	.missing =
-		"name two states, such as DIR@snapshot-1 DIR@snapshot, DIR@1500 DIR, or two checkpoints, or one input with --since",
+	.missing = "specify two states, such as DIR@snapshot-1 DIR@snapshot, DIR@1500 DIR, or two "
+		   "snapshots, or one input with --since",
 	.check = diff_check,
 	.is_about_state = true,
 	.needs = diff_needs,

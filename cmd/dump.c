@@ -64,7 +64,7 @@ static const struct command_option dump_options[] = {
 	{ .name = "control",
 	  .help = "only control records",
 	  .manual = "Only control records: leader changes, voters, headers and footers of "
-	            "checkpoints.",
+	            "snapshots.",
 	  TO_LIST(struct common, terms) },
 	{ .letter = 'n',
 	  .name = "limit",
@@ -208,7 +208,7 @@ static const struct option_text dump_texts[] = {
 };
 
 static const struct command_operand dump_operands[] = {
-	{ .title = "segment, checkpoint or directory", .many = true }, { .title = NULL }
+	{ .title = "segment, snapshot or directory", .many = true }, { .title = NULL }
 };
 
 static enum dump_format format_of_options(const struct dump *d)
@@ -347,7 +347,7 @@ static const struct command dump_command = {
 	.operands = dump_operands,
 	.filters = FILTERS_OF_RECORDS,
 	.takes = TAKES_ONE_LOG,
-	.missing = "name a segment, a checkpoint, a directory, or - for standard input",
+	.missing = "specify a segment, a snapshot, a directory, or - for standard input",
 	.check = dump_check,
 	.takes_schemas = true,
 	.text = TEXT_RECORDS,

@@ -71,7 +71,7 @@ static void take_max_rate(struct common *c, const struct command_option *option,
 {
 	fetch_of(c)->most_per_second = amount_bytes(value);
 	if (fetch_of(c)->most_per_second < 1)
-		common_usage(c, "--%s takes bytes a second such as 500K or 10MiB, not '%s'",
+		common_usage(c, "--%s takes bytes per second such as 500K or 10MiB, not '%s'",
 		             option->name, value);
 }
 
@@ -107,19 +107,19 @@ static const struct command_option fetch_options[] = {
 	  .argument = "DIR",
 	  .help = "the backup directory, or - for standard output",
 	  .manual = "The directory of the copy, which is created or continued. `-` writes "
-	            "checkpoint and batches to standard output, as does `-o -`.",
+	            "snapshot and batches to standard output, as does `-o -`.",
 	  TO_TEXT(struct fetch, out),
 	  .value = "directory of the copy" },
 	{ .letter = 'f',
 	  .name = "follow",
 	  .help = "keep copying new records until ^C",
-	  .manual = "Keep copying new committed records, through changes of leaders, restarts and "
-	            "broken networks. SIGINT and SIGTERM end it, after everything is on the disk.",
+	  .manual = "Keep copying new committed records across leader changes, restarts and "
+	            "network failures. SIGINT and SIGTERM stop it after flushing to disk.",
 	  TO_FLAG(struct fetch, follow) },
 	{ .name = "latest",
 	  .help = "start at the newest snapshot instead of the oldest",
-	  .manual = "Begin a new copy, or its part after a gap, at the newest snapshot. By default "
-	            "the copy has all of the log that the leader gives.",
+	  .manual = "Start a new copy, or its part after a gap, at the newest snapshot. By "
+	            "default, everything that the leader serves is copied.",
 	  TO_FLAG(struct fetch, latest) },
 	{ .name = "over-gap",
 	  .help = "continue even if the quorum has deleted records that the backup lacks",
@@ -129,10 +129,9 @@ static const struct command_option fetch_options[] = {
 	  TO_FLAG(struct fetch, over_gap) },
 	{ .name = "checkpoints",
 	  .help = "also fetch each new snapshot from the leader",
-	  .manual =
-	          "Also fetch the newest snapshot at the end, and with `--follow` each new one, "
-	          "so that kmeta-verify(1) can compare it with the log. Before release 3.6, a leader does not announce "
-	          "checkpoints as long as its log begins at offset 0.",
+	  .manual = "Also fetch the newest snapshot at the end, and with `--follow` each new one, "
+	            "so that kmeta-verify(1) can compare it with the log. Before release 3.6, a "
+	            "leader does not announce snapshots as long as its log begins at offset 0.",
 	  TO_FLAG(struct fetch, checkpoints) },
 	{ .name = "retain",
 	  .argument = "AMOUNT",
@@ -146,11 +145,11 @@ static const struct command_option fetch_options[] = {
 	{ .name = "segment-bytes",
 	  .argument = "SIZE",
 	  .help = "size of a segment; default 1GiB",
-	  .manual =
-	          "Begin another segment before one exceeds this size, by default `1GiB`, or `64MiB` with "
-	          "`--retain`. A segment has at most a sixteenth of a size in `--retain`.",
+	  .manual = "Roll a new segment before one exceeds this size, by default `1GiB`, or "
+	            "`64MiB` with `--retain`. A segment has at most a sixteenth of a size in "
+	            "`--retain`.",
 	  TO_FUNCTION(take_segment_bytes),
-	  .value = "size of a segment" },
+	  .value = "segment size" },
 	{ .name = "sync-every",
 	  .argument = "TIME",
 	  .help = "how often to sync the copy with --follow; default 1s",
@@ -169,30 +168,31 @@ static const struct command_option fetch_options[] = {
 	  .help = "client properties (TLS, SASL), as in Kafka's tools",
 	  .manual = "The properties file of a client, as for Kafka's own tools. See [SECURITY].",
 	  TO_TEXT(struct fetch, properties),
-	  .value = "file of properties" },
+	  .value = "properties file" },
 	{ .name = "cluster-id",
 	  .argument = "ID",
 	  .group = GROUP_READING,
 	  .help = "fetch from this cluster only",
 	  .manual = "Fetch only from the cluster with this id. An existing copy remembers the id "
-	            "of its cluster. Give it if the controllers do not tell it: see [SECURITY].",
+	            "of its cluster. Pass it if the controllers do not report it: see [SECURITY].",
 	  TO_TEXT(struct fetch, cluster_id),
-	  .value = "id of the cluster" },
+	  .value = "cluster ID" },
 	{ .name = "timeout",
 	  .argument = "TIME",
 	  .group = GROUP_READING,
 	  .help = "how long to wait for a connection, a response or a leader (default: 30s)",
-	  .manual = "How long to wait for a connection, an answer or a leader, by default `30s`. "
-	            "With `--follow` the search for a leader does not end once there was one.",
+	  .manual = "How long to wait for a connection, a response or a leader; the default is "
+	            "`30s`. With `--follow`, it retries indefinitely once a leader has been "
+	            "found.",
 	  TO_FUNCTION(take_timeout),
 	  .value = "time" },
 	{ .name = "max-rate",
 	  .argument = "SIZE",
 	  .group = GROUP_READING,
 	  .help = "fetch at most this many bytes a second",
-	  .manual = "Fetch at most this many bytes a second, such as `10MiB`.",
+	  .manual = "Fetch at most this many bytes per second, such as `10MiB`.",
 	  TO_FUNCTION(take_max_rate),
-	  .value = "bytes a second" },
+	  .value = "bytes per second" },
 	{ .letter = 'o',
 	  .name = "output",
 	  .argument = "FORMAT",
@@ -206,10 +206,9 @@ static const struct command_option fetch_options[] = {
 };
 
 static const struct option_text fetch_texts[] = {
-	{ "dialect", "accepted and ignored", "Accepted as by every command. Nothing is decoded." },
+	{ "dialect", "accepted and ignored", "Ignored: nothing is decoded." },
 	{ "show-secrets", "accepted and ignored",
-	  "Accepted as by every command. The copy holds all that the log does, and no message shows a "
-	  "secret." },
+	  "Ignored: the copy always contains secrets, and messages never do." },
 	{ NULL, NULL, NULL }
 };
 
@@ -221,7 +220,10 @@ static void fetch_check(struct common *c)
 	struct fetch *f = fetch_of(c);
 
 	if (!f->show_status && (!f->out || !*f->out))
-		common_usage(c, "--out names the directory of the copy, or - for standard output");
+		common_usage(
+			c,
+			"--out is required: specify the directory of the copy, or - for standard "
+			"output");
 	if (f->show_status && f->out)
 		common_usage(c, "--status and --out cannot be combined");
 	if (!f->segment_bytes)
@@ -231,7 +233,9 @@ static void fetch_check(struct common *c)
 	f->has_reader = f->out && spool_has_mark(f->out, SPOOL_TEMPORARY) &&
 	                path_for_people(f->out) != f->out;
 	if (f->to_stdout && isatty(STDOUT_FILENO))
-		common_usage(c, "a log is binary: send it to a file or a pipe");
+		common_usage(
+			c, "refusing to write a binary log to a terminal: redirect it to a file or "
+			   "a pipe");
 	if (f->to_stdout && (f->checkpoints || f->over_gap))
 		common_usage(c, "--checkpoints, --retain and --over-gap take a directory");
 }
@@ -292,13 +296,13 @@ static enum kmeta_status open_copy(struct fetch *f, struct kmeta_finding *why)
 	if (status == KMETA_FAILED)
 		return status;
 	if (f->cluster_id && *f->cluster && strcmp(f->cluster_id, f->cluster) != 0)
-		return common_fault(why, KMETA_OTHER_CLUSTER, f->out, "the copy is of cluster %s",
-		                    f->cluster);
+		return common_fault(why, KMETA_OTHER_CLUSTER, f->out,
+		                    "the copy belongs to cluster %s", f->cluster);
 	status = copy_settle(&f->copy, why);
 	if (status != KMETA_OK)
 		return status;
 	if (f->copy.cut)
-		common_note(&f->common, "cut off %lld bytes of an incomplete batch",
+		common_note(&f->common, "truncated %lld bytes of an incomplete batch",
 		            (long long)f->copy.cut);
 	return KMETA_OK;
 }
@@ -345,7 +349,7 @@ static const struct command fetch_command = {
 	.takes = TAKES_NO_PATH,
 	.least = 1,
 	.most = 1,
-	.missing = "name the controllers as HOST:PORT,HOST:PORT",
+	.missing = "specify the controllers as HOST:PORT,HOST:PORT",
 	.check = fetch_check,
 	.run = fetch_run,
 };

@@ -21,10 +21,10 @@ static const struct command_option history_options[] = {
 	  .manual = "Ignore these fields of records, such as `partitionEpoch` or `directories`. "
 	            "If only they change, nothing is printed.",
 	  TO_TEXT(struct history, ignored),
-	  .value = "fields of records (partitionEpoch,directories)" },
+	  .value = "record fields (partitionEpoch,directories)" },
 	{ .name = "leaders",
 	  .help = "list the active controllers over time",
-	  .manual = "The active controllers, one after another. Takes no *ENTITY*.",
+	  .manual = "List the active controllers in order. Takes no *ENTITY*.",
 	  TO_FLAG(struct history, leaders),
 	  .excludes = "brokers" },
 	{ .name = "elections",
@@ -36,11 +36,11 @@ static const struct command_option history_options[] = {
 	  .excludes = "leaders brokers" },
 	{ .name = "unclean",
 	  .help = "list unclean elections, which may have lost records",
-	  .manual =
-	          "Only elections of a leader that was neither in the ISR nor among the eligible leader "
-	          "replicas, or that the controller marked as unclean by the state `recovering`. "
-	          "The end of a reassignment is none. The last leader that is back after a crash is one, "
-	          "but lacks only what it had not flushed. Without an *ENTITY*: of all partitions.",
+	  .manual = "Only elections of a leader that was neither in the ISR nor among the eligible "
+	            "leader replicas, or that the controller marked as unclean by the state "
+	            "`recovering`. Completing a reassignment does not count. The last leader's "
+	            "return after a crash does, but loses only unflushed records. Without an "
+	            "*ENTITY*: of all partitions.",
 	  TO_FLAG(struct history, unclean),
 	  .excludes = "leaders brokers" },
 	{ .letter = 'n',
@@ -122,7 +122,7 @@ static _Noreturn void refuse_inputs_alone(const struct common *c)
 		common_usage(c,
 		             "'%s' cannot be read as a log: the INPUT comes first, then the ENTITY",
 		             c->inputs->address);
-	common_usage(c, "name an ENTITY: orders, orders/3, brokers/11, '*', ...");
+	common_usage(c, "specify an ENTITY: orders, orders/3, brokers/11, '*', ...");
 }
 
 static void history_check(struct common *c)
@@ -224,7 +224,7 @@ static const struct command history_command = {
 	.takes = TAKES_ONE_LOG,
 	.takes_words = true,
 	.least = 1,
-	.missing = "name a directory and an ENTITY",
+	.missing = "specify a directory and an ENTITY",
 	.check = history_check,
 	.is_about_state = true,
 	.text = TEXT_RECORDS,

@@ -79,11 +79,11 @@ static const struct command_option image_options[] = {
 	  TO_SET(struct image, kinds),
 	  .vocabulary = words_kinds,
 	  .find = words_find_kind,
-	  .value = "kind of entity" },
+	  .value = "entity kind" },
 	{ .name = "names",
 	  .help = "with one --kind, treat arguments as names, not paths",
-	  .manual =
-	          "With one `--kind`: the words are names of its entities, as in `kmeta brokers DIR 11`. The formats `table` and `csv` imply it. See [TABLES].",
+	  .manual = "With one `--kind`: the arguments are entity names, as in `kmeta brokers DIR "
+	            "11`. The formats `table` and `csv` imply it. See [TABLES].",
 	  TO_FLAG(struct image, takes_names) },
 	{ .name = "checkpoints",
 	  .help = "list the snapshots, like kmeta snapshots",
@@ -92,8 +92,8 @@ static const struct command_option image_options[] = {
 	  .excludes = "problems restart" },
 	{ .name = "all",
 	  .help = "show every config in effect, with its source",
-	  .manual =
-	          "List every setting that is in effect for the named topics or brokers, as `kmeta configs --all`. See [SETTINGS IN EFFECT].",
+	  .manual = "List every config that is in effect for the named topics or brokers, as "
+	            "`kmeta configs --all`. See [SETTINGS IN EFFECT].",
 	  TO_FLAG(struct image, all),
 	  .excludes = "checkpoints access",
 	  .yields = true },
@@ -144,14 +144,14 @@ static const struct command_option image_options[] = {
 	  .manual = "Only partitions with a replica on this broker.",
 	  TO_FUNCTION(take_broker),
 	  .most = INT32_MAX,
-	  .value = "number of a broker" },
+	  .value = "broker ID" },
 	{ .name = "on-directory",
 	  .argument = "ID",
 	  .help = "only partitions with a replica in this log directory",
 	  .manual = "Only partitions with a replica in the log directory with this id of 22 "
 	            "characters, one of a broker's `logDirs`.",
 	  TO_FUNCTION(take_directory),
-	  .value = "id of a log directory" },
+	  .value = "log directory ID" },
 	{ .name = "problems",
 	  .argument = "CODE,...",
 	  .is_optional = true,
@@ -179,9 +179,9 @@ static const struct command_option image_options[] = {
 	  .argument = "WHO",
 	  .is_optional = true,
 	  .help = "check whether it is safe to restart each broker and rack, or the given ones together",
-	  .manual =
-	          "Say for each broker and rack whether a restart is safe now. With *WHO* as for "
-	          "--without: say it for these together, and exit with status 1 if it is not. See [WHAT IF].",
+	  .manual = "Report whether each broker and rack can be restarted safely now. With *WHO* "
+	            "as for --without, check those together, and exit with status 1 if it is "
+	            "unsafe. See [WHAT IF].",
 	  TO_FUNCTION(take_restart),
 	  .value = "brokers or racks",
 	  .excludes = "problems limit" },
@@ -248,7 +248,7 @@ static const struct command_option image_options[] = {
 	{ .name = "no-headers",
 	  .group = GROUP_OUTPUT,
 	  .help = "omit the header row of a table",
-	  .manual = "Print a table or CSV without the names of its columns.",
+	  .manual = "Omit the header row of a table or CSV.",
 	  TO_FLAG(struct image, no_headers),
 	  .yields = true },
 	{ .name = "newest",
@@ -283,7 +283,7 @@ static const struct command_option image_options[] = {
 	{ .name = "topics-with-overrides",
 	  .group = GROUP_KAFKA,
 	  .help = "only topics with config overrides",
-	  .manual = "Only topics with settings of their own, and their partitions.",
+	  .manual = "Only topics with config overrides, and their partitions.",
 	  TO_FLAG(struct image, with_overrides),
 	  .excludes = "problems restart" },
 	{ .name = "exclude-internal",
@@ -296,7 +296,7 @@ static const struct command_option image_options[] = {
 };
 
 static const struct command_operand image_operands[] = {
-	{ .title = "segment, checkpoint or directory" },
+	{ .title = "segment, snapshot or directory" },
 	{ .title = "path or pattern", .vocabulary = words_groups, .many = true },
 	{ .title = NULL }
 };
@@ -351,7 +351,7 @@ static void check_checkpoints(struct image *i)
 		i->format = IMAGE_TABLE;
 	if (i->format != IMAGE_TABLE && i->format != IMAGE_CSV && i->format != IMAGE_JSON)
 		common_usage(&i->common,
-		             "the list of snapshots has the formats table, csv and json");
+		             "the list of snapshots supports only table, csv and json output");
 }
 
 static void check_effect(struct image *i)
@@ -359,20 +359,20 @@ static void check_effect(struct image *i)
 	struct common *c = &i->common;
 
 	if (i->kinds && i->kinds != 1u << KMETA_CONFIG)
-		common_usage(c, "--all lists settings: use kmeta configs --all");
+		common_usage(c, "--all lists configs: use kmeta configs --all");
 	if (image_chooses_partitions(i) || i->with_overrides ||
 	    (i->access && c->filter->brokers.count))
 		common_usage(c, "this filter is for partitions: use kmeta partitions");
 	if (i->load.partial)
-		common_usage(c,
-		             "what is in effect depends on the whole state: leave out --partial");
+		common_usage(c, "--partial is not supported here: the result depends on the "
+		                "complete state");
 	/* So the words stay as they were typed. */
 	i->takes_names = true;
 	i->kinds = 1u << KMETA_CONFIG;
 	if (i->format == IMAGE_TEXT)
 		i->format = IMAGE_TABLE;
 	if (!prints_rows(i))
-		common_usage(c, "this table has the formats table, csv and json");
+		common_usage(c, "this table supports only table, csv and json output");
 }
 
 /* --output=hash excludes options that choose entities. */
@@ -393,7 +393,9 @@ static void image_check(struct common *c)
 	if (c->inputs_count > 1 && i->format != IMAGE_HASH)
 		common_usage(
 			c,
-			"'%s' is a second input, and only --output=hash takes several; kmeta diff compares two, and the directory of segments has their state",
+			"unexpected second input '%s': only --output=hash accepts several; use "
+			"kmeta diff to compare two, or pass the directory that contains the "
+			"segments",
 			c->inputs[1].address);
 	filters_prepare(c);
 	if (i->host && !i->access)
@@ -454,7 +456,8 @@ static void say_no_state(struct image *i, const struct kmeta_finding *why)
 	quiet.context = NULL;
 	quiet.progress = NULL;
 	if (common_load(&i->common, &i->state, i->input, &quiet, &ignored) == KMETA_OK)
-		common_note(&i->common, "--partial shows the state of the existing records");
+		common_note(&i->common,
+		            "use --partial to show the state from the available records");
 }
 
 /*
@@ -563,7 +566,7 @@ static const struct command image_command = {
 	.takes_words = true,
 	.count_inputs = image_count_inputs,
 	.least = 1,
-	.missing = "name a directory, a checkpoint or a segment",
+	.missing = "specify a directory, a snapshot or a segment",
 	.check = image_check,
 	.help = image_print_help,
 	.is_about_state = true,

@@ -22,9 +22,8 @@ static void info_take_static_voters(struct common *c, const struct command_optio
 static const struct command_option info_options[] = {
 	{ .name = "partitions",
 	  .help = "compare the partition directories with the metadata",
-	  .manual =
-	          "Compare the directories of partitions in the log directories of a node with the state in "
-	          "its metadata log; see [PARTITIONS].",
+	  .manual = "Compare a node's partition directories with the state in its metadata log; "
+	            "see [PARTITIONS].",
 	  TO_FLAG(struct info, partitions) },
 	STATIC_VOTERS_OPTION(
 		info_take_static_voters,
@@ -41,7 +40,7 @@ static const struct command_option info_options[] = {
 };
 
 static const struct command_operand info_operands[] = {
-	{ .title = "log directory, metadata directory, segment or checkpoint", .many = true },
+	{ .title = "log directory, metadata directory, segment or snapshot", .many = true },
 	{ .title = NULL }
 };
 
@@ -51,13 +50,15 @@ static void info_check(struct common *c)
 
 	if (i->format == PLAN_AS_SCRIPT &&
 	    (i->partitions || !c->inputs_count || c->inputs[0].origin == ORIGIN_HOST))
-		common_usage(c, "-o sh takes disks, without --partitions");
+		common_usage(
+			c,
+			"-o sh requires log directories, and cannot be combined with --partitions");
 	for (size_t n = 0; n < c->inputs_count && (c->inputs_count > 1 || i->partitions); n++)
 		if (c->inputs[n].origin == ORIGIN_HOST)
-			common_usage(
-				c,
-				"%s is a running quorum: name it alone, without --partitions, and its controllers between commas",
-				c->inputs[n].address);
+			common_usage(c,
+			             "%s is a running quorum: pass it as the only input, without "
+			             "--partitions, and separate its controllers with commas",
+			             c->inputs[n].address);
 }
 
 static void info_progress(void *context, int64_t done, int64_t total)
@@ -69,7 +70,7 @@ static enum kmeta_status read_addresses(struct info *i, struct kmeta_finding *wh
 {
 	/* A node votes with its whole log. */
 	static const char whole_log[] =
-		"kmeta info takes a whole log, without @POINT; kmeta image shows the state there";
+		"kmeta info does not accept @POINT; use kmeta image for the state at a point";
 	struct common *c = &i->common;
 	size_t count = 0;
 
@@ -81,9 +82,10 @@ static enum kmeta_status read_addresses(struct info *i, struct kmeta_finding *wh
 			info_print_output(i, c->address = c->inputs[n].address, why);
 
 		if (status == KMETA_END && !strcmp(c->address, "-"))
-			common_usage(
-				c,
-				"standard input has neither an archive nor the output of Kafka, nor its settings; kmeta verify and kmeta stat read a log there");
+			common_usage(c,
+			             "standard input is not an archive, a server log or a "
+			             "server.properties; to read a metadata log from it, use kmeta "
+			             "verify or kmeta stat");
 		if (status == KMETA_END &&
 		    (status = input_refuse_point(&c->inputs[n], whole_log, why)) == KMETA_OK)
 			i->paths[count++] = c->paths[n];
@@ -139,10 +141,10 @@ static void check_partition_disks(const struct info *i)
 			             i->q.at[n]->address);
 	}
 	if (!has_log)
-		common_usage(
-			&i->common,
-			"--partitions takes a log directory with a metadata log in it too, not only %s",
-			i->q.at[0]->address);
+		common_usage(&i->common,
+		             "--partitions also needs the log directory that contains the metadata "
+		             "log, not only %s",
+		             i->q.at[0]->address);
 }
 
 static enum kmeta_status print_standing(struct info *i, struct kmeta_finding *why)
@@ -216,7 +218,7 @@ static const struct command info_command = {
 	.operands = info_operands,
 	.takes = TAKES_DISKS,
 	.least = 1,
-	.missing = "name one or more log directories",
+	.missing = "specify one or more log directories",
 	.check = info_check,
 	.asks_hosts = true,
 	.judges_settings = true,

@@ -57,7 +57,7 @@ static const struct {
 	{ "repair",
 	  "kmeta salvage repairs a corrupt log, and kmeta DIR... says whether you need it" },
 	{ "backup", "kmeta fetch backs up the log of a live quorum" },
-	{ "checkpoints", "kmeta snapshots lists those of a directory" },
+	{ "checkpoints", "kmeta snapshots lists the snapshots in a directory" },
 	{ "check", "kmeta verify checks a log" },
 	{ "fsck", "kmeta verify checks a log, and kmeta salvage repairs it" },
 };
@@ -90,6 +90,17 @@ static void become_command(const char *name, int argc, char **argv)
 {
 	become_built_in(name, argc, argv);
 	sibling_become(name, argv);
+}
+
+/* Returns only if kmeta-snapshot is not installed. */
+static void become_recover(int argc, char **argv)
+{
+	char alias[] = SIBLING_RECOVER;
+	char *const typed = argv[0];
+
+	argv[0] = alias;
+	become_command("snapshot", argc, argv);
+	argv[0] = typed;
 }
 
 /* NULL: no table has this name. */
@@ -154,7 +165,7 @@ static int refuse_command(const char *name)
 
 	for (size_t i = 0; i < sizeof(usual_words) / sizeof(usual_words[0]); i++)
 		if (!strcmp(name, usual_words[i].word)) {
-			fprintf(stderr, "kmeta: there is no command '%s': %s\n", name,
+			fprintf(stderr, "kmeta: unknown command '%s': %s\n", name,
 			        usual_words[i].hint);
 			return EXIT_TROUBLE;
 		}
@@ -163,7 +174,8 @@ static int refuse_command(const char *name)
 		if (!strcmp(name, commands[i].name)) {
 			sibling_require(name);
 			fprintf(stderr,
-			        "kmeta: kmeta-%s is not installed: the build leaves out a command whose libraries are missing\n",
+			        "kmeta: kmeta-%s is not installed: the build omits a command "
+			        "whose libraries are missing\n",
 			        name);
 			return EXIT_TROUBLE;
 		}
@@ -174,7 +186,7 @@ static int refuse_command(const char *name)
 	quote_terminal(&hint, bytes_of(name));
 	buffer_char(&hint, '\'');
 	near_put(&near, &hint);
-	fprintf(stderr, "kmeta: there is no command '%.*s (kmeta help)\n", (int)hint.size,
+	fprintf(stderr, "kmeta: unknown command '%.*s (kmeta help)\n", (int)hint.size,
 	        hint.at ? hint.at : "");
 	kmeta_buffer_release(&hint);
 	return EXIT_TROUBLE;
@@ -205,6 +217,7 @@ static int help_command(const char *name)
 	static const char *const pages[] = { "../share/man/man1/kmeta-%s.1",
 		                             "../share/man/man1/kmeta-%s.1.gz",
 		                             "../../man/kmeta-%s.1" };
+	const bool is_recover = !strcmp(name, "recover");
 	char program[] = "kmeta", option[] = "--help";
 	char *with_help[] = { program, option, NULL };
 	char path[PATH_MAX];
@@ -212,12 +225,14 @@ static int help_command(const char *name)
 	for (const struct help_page *page = help_pages; page->name; page++)
 		if (!strcmp(name, page->name))
 			return show_help_page(page);
-	if (!strcmp(name, "recover"))
+	if (is_recover)
 		name = "snapshot";
 	become_table(name, 2, with_help);
 	for (size_t i = 0; i < sizeof(pages) / sizeof(pages[0]); i++)
 		if (isatty(STDOUT_FILENO) && sibling_find(path, pages[i], name, R_OK))
 			execlp("man", "man", path, NULL);
+	if (is_recover)
+		become_recover(2, with_help);
 	become_command(name, 2, with_help);
 	return refuse_command(name);
 }
@@ -289,7 +304,7 @@ int main(int argc, char **argv)
 	become_table(name, argc - 1, argv + 1);
 	become_command(name, argc - 1, argv + 1);
 	if (!strcmp(name, "recover") && is_for_snapshot(argv))
-		become_command("snapshot", argc - 1, argv + 1);
+		become_recover(argc - 1, argv + 1);
 	if (!strncmp(name, "--explain", strlen("--explain")))
 		become_command("verify", argc, argv);
 	if (is_for_shell(argc, argv))

@@ -47,7 +47,7 @@ static const struct command_option redact_options[] = {
 	            "copies of several nodes fit together. Keep it secret. By default each run has "
 	            "a random key.",
 	  TO_TEXT(struct redact, key_file),
-	  .value = "file with a key" },
+	  .value = "key file" },
 	{ .name = "map",
 	  .argument = "FILE",
 	  .help = "write pseudonyms and names to this new file; keep it secret",
@@ -60,14 +60,13 @@ static const struct command_option redact_options[] = {
 
 static const struct option_text redact_texts[] = {
 	{ "show-secrets", "accepted and ignored: secrets are always replaced",
-	  "Accepted as by every command. Secrets are always replaced." },
-	{ "quiet", "print no report, and only errors",
-	  "Print no report, and print only errors as messages." },
+	  "Ignored: secrets are always replaced." },
+	{ "quiet", "print no report, and only errors", "Print only errors, without the report." },
 	{ NULL, NULL, NULL }
 };
 
 static const struct command_operand redact_operands[] = {
-	{ .title = "segment, checkpoint or directory" }, { .title = NULL }
+	{ .title = "segment, snapshot or directory" }, { .title = NULL }
 };
 
 static void redact_check(struct common *c)
@@ -76,9 +75,9 @@ static void redact_check(struct common *c)
 
 	c->address = c->inputs->address;
 	if (r->out ? !*r->out || !strcmp(r->out, "-") : !r->dry_run)
-		common_usage(c, "--out names the new directory or file");
+		common_usage(c, "--out is required: specify the new directory or file");
 	if (r->map && !*r->map)
-		common_usage(c, "--map names a new file");
+		common_usage(c, "--map requires a new file");
 	r->mode = place_parse_mode(c, r->mode_text);
 }
 
@@ -117,9 +116,7 @@ static enum kmeta_status redact_take_key(struct redact *r, struct kmeta_finding 
 	r->names.key = malloc(KEY_SIZE);
 	r->names.key_size = KEY_SIZE;
 	if (!r->names.key || getentropy(r->names.key, KEY_SIZE) < 0)
-		return common_fault(why, KMETA_OUT_OF_MEMORY, NULL,
-		                    "the system has no random "
-		                    "numbers for a key");
+		return common_fault(why, KMETA_OUT_OF_MEMORY, NULL, "cannot generate a random key");
 	return KMETA_OK;
 }
 
@@ -159,8 +156,8 @@ static enum kmeta_status redact_open(struct redact *r, struct kmeta_finding *why
 	struct input *in = r->common.inputs;
 	struct stat st;
 
-	if (input_refuse_point(in, "a copy is always complete: leave out the @POINT", why) !=
-	    KMETA_OK)
+	if (input_refuse_point(in, "@POINT is not supported: the whole log is always copied",
+	                       why) != KMETA_OK)
 		return KMETA_FAILED;
 	r->path = in->path;
 	if (strcmp(r->path, "-") != 0 && stat(r->path, &st) < 0)
@@ -234,7 +231,7 @@ static const struct command redact_command = {
 	.writes_records = true,
 	.least = 1,
 	.most = 1,
-	.missing = "name one directory, segment or checkpoint",
+	.missing = "specify one directory, segment or snapshot",
 	.check = redact_check,
 	.needs = common_needs_all,
 	.run = redact_run,

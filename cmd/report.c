@@ -66,8 +66,8 @@ static const struct command_option report_options[] = {
 	  .argument = "SECONDS",
 	  .group = GROUP_OUTPUT,
 	  .help = "merge similar events this close in time (default: 5)",
-	  .manual = "Events of one kind become one line if at most this many seconds are between "
-	            "them; by default 5. In JSON each event is an object of its own.",
+	  .manual = "Merge events of one kind into one line if they are at most this many "
+	            "seconds apart; the default is 5. JSON always lists each event.",
 	  TO_NUMBER(struct report, gap_seconds, 0, 86400000),
 	  .value = "seconds" },
 	{ .letter = 'v',
@@ -129,7 +129,7 @@ static void report_check(struct common *c)
 	struct report *r = (struct report *)c;
 
 	if (r->out && !*r->out)
-		common_usage(c, "--out names the new file");
+		common_usage(c, "--out requires a file name");
 	if (r->format == REPORT_BY_NAME)
 		r->format = format_of_name(r->out);
 	/* "-" means standard output, as in other commands. */
@@ -137,7 +137,7 @@ static void report_check(struct common *c)
 		r->out = NULL;
 	filters_prepare(c);
 	if (c->filter->brokers.hull.last < 0)
-		common_usage(c, "--broker takes ids from 0 on");
+		common_usage(c, "--broker: IDs must not be negative");
 	r->topic = filters_values(c, "topic");
 	if ((c->since || c->until) && (r->time_text || r->offset_text))
 		common_usage(c, "--since and --until cannot be combined with --time or --offset");
@@ -258,8 +258,8 @@ static void check_points(const struct report *r, const struct story_log *log)
 	for (size_t i = 0; log->nodes_count > 1 && i < log->nodes_count; i++)
 		if (!r->common.until && log->nodes[i].input->window.until.kind != KMETA_POINT_END)
 			common_usage(&r->common,
-			             "%s: the nodes of a cluster give one report, so a point in "
-			             "one of them cannot end it: use --offset or --time",
+			             "%s: @POINT is not supported with several nodes of one "
+			             "cluster: use --offset or --time",
 			             log->nodes[i].input->address);
 }
 
@@ -373,7 +373,7 @@ static const struct command report_command = {
 	.filters = FILTERS_OF_CHANGES,
 	.operands = report_operands,
 	.least = 1,
-	.missing = "name a directory or segment",
+	.missing = "specify a directory or segment",
 	.check = report_check,
 	.is_about_state = true,
 	.joins_segments = true,

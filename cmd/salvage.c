@@ -25,19 +25,17 @@ static const struct command_option salvage_options[] = {
 	  .value = "new directory" },
 	{ .name = "past-holes",
 	  .help = "build a snapshot from all valid records, including those after a range that no node has",
-	  .manual = "Also replay the records after a hole, and write a snapshot at the end offset "
-	            "instead of the log, since Kafka accepts no log with a hole. "
+	  .manual = "Also replay the records after a hole, and write a snapshot at the end "
+	            "offset instead of the log, since Kafka does not accept a log with a hole. "
 	            "See [HOLES].",
 	  TO_FLAG(struct salvage, past_holes) },
 	OUTPUT_OPTION(struct salvage, format, salvage_formats, "REPORT"),
 	WRITING_OPTIONS(struct salvage),
 };
 
-static const struct option_text salvage_texts[] = {
-	{ "quiet", "print no report, and only errors",
-	  "Print no report, and print only errors as messages." },
-	{ NULL, NULL, NULL }
-};
+static const struct option_text salvage_texts[] = { { "quiet", "print no report, and only errors",
+	                                              "Print only errors, without the report." },
+	                                            { NULL, NULL, NULL } };
 
 static const struct command_operand salvage_operands[] = {
 	{ .title = "log directory", .many = true }, { .title = NULL }
@@ -48,7 +46,7 @@ static void salvage_check(struct common *c)
 	struct salvage *s = (struct salvage *)c;
 
 	if (s->out ? !*s->out || !strcmp(s->out, "-") : !s->dry_run)
-		common_usage(c, "--out names the new directory");
+		common_usage(c, "--out is required: specify the new directory");
 	s->place = (struct place){ .path = s->out, .mode = place_parse_mode(c, s->mode_text) };
 	c->no_pager |= c->quiet;
 }
@@ -77,8 +75,8 @@ static enum kmeta_status open_inputs(struct salvage *s, struct kmeta_finding *wh
 	const struct kmeta_merge_options options = common_merge_options(c);
 
 	for (struct input *in = c->inputs; in < c->inputs + c->inputs_count; in++)
-		if (input_refuse_point(in, "kmeta salvage takes a whole log, without @POINT",
-		                       why) != KMETA_OK ||
+		if (input_refuse_point(in, "kmeta salvage does not accept @POINT", why) !=
+		            KMETA_OK ||
 		    place_check_outside(&s->place, in->path, why) != KMETA_OK)
 			return KMETA_FAILED;
 	if (disk_list_open(&s->disks, c->paths, c->inputs_count, why) != KMETA_OK ||
@@ -97,11 +95,11 @@ static enum kmeta_status check_begin(int64_t begin, int64_t newest, struct kmeta
 {
 	if (begin < 0 && !newest)
 		return common_fault(why, KMETA_NOT_A_LOG, NULL,
-		                    "no input has a sound batch or a sound checkpoint");
+		                    "no input has a valid batch or a valid snapshot");
 	if (begin <= newest)
 		return KMETA_OK;
 	return common_fault(why, KMETA_MISSING_RECORDS, NULL,
-	                    "the log begins at offset %lld, and no sound checkpoint has the state "
+	                    "the log begins at offset %lld, and no valid snapshot has the state "
 	                    "there: Kafka would refuse the log",
 	                    (long long)begin);
 }
@@ -114,8 +112,8 @@ static enum kmeta_status check_inputs(const struct salvage *s, struct kmeta_find
 		if (m->copies[i].is_mixed)
 			return common_fault(
 				why, KMETA_BAD_ARGUMENT, s->common.paths[i],
-				"it begins with a checkpoint and is not a log: kmeta snapshot makes "
-				"a directory of its state");
+				"this is a snapshot, not a log: use kmeta recover to create a "
+				"directory from it");
 	return check_begin(m->first, m->newest_checkpoint, why);
 }
 
@@ -200,7 +198,7 @@ static const struct command salvage_command = {
 	.texts = salvage_texts,
 	.operands = salvage_operands,
 	.least = 1,
-	.missing = "name one or more log directories",
+	.missing = "specify one or more log directories",
 	.check = salvage_check,
 	.writes_records = true,
 	.run = salvage_run,

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* snapshot.c: kmeta-snapshot writes a state as a checkpoint with which Kafka starts. */
 #include "snapshot/snapshot.h"
+#include "common/sibling.h"
 
 #include <stdlib.h>
 #include <string.h>
@@ -41,21 +42,21 @@ static const struct command_option snapshot_options[] = {
 	  .help = "the node.id to write (default: the input's)",
 	  .manual = "`node.id` of the new `meta.properties`. By default it is that of the source.",
 	  TO_NUMBER(struct snapshot, r.node_id, 0, INT32_MAX),
-	  .value = "id of a node" },
+	  .value = "node ID" },
 	{ .name = "cluster-id",
 	  .argument = "ID",
 	  .help = "the cluster.id to write (default: the input's)",
 	  .manual =
 	          "`cluster.id` of the new `meta.properties`. By default it is that of the source.",
 	  TO_TEXT(struct snapshot, r.cluster_id),
-	  .value = "id of a cluster" },
+	  .value = "cluster ID" },
 	{ .name = "directory-id",
 	  .argument = "ID",
 	  .help = "the directory.id to write (default: the input's)",
 	  .manual = "`directory.id` of the new `meta.properties`, of 22 characters. By default it "
 	            "is that of the source, or of the node's own voter if the source has none.",
 	  TO_TEXT(struct snapshot, r.directory_id),
-	  .value = "id of a log directory" },
+	  .value = "log directory ID" },
 	{ .name = "only",
 	  .argument = "KIND,...",
 	  .help = "write only these kinds of entities",
@@ -64,7 +65,7 @@ static const struct command_option snapshot_options[] = {
 	  TO_SET(struct snapshot, only),
 	  .vocabulary = words_kinds,
 	  .find = words_find_kind,
-	  .value = "kind of entity",
+	  .value = "entity kind",
 	  .excludes = "ignore" },
 	{ .name = "ignore",
 	  .argument = "WHAT,...",
@@ -75,7 +76,7 @@ static const struct command_option snapshot_options[] = {
 	  .is_list = true,
 	  .vocabulary = words_kinds,
 	  .find = words_find_kind,
-	  .value = "kind of entity" },
+	  .value = "entity kind" },
 	{ .name = "metadata-version",
 	  .argument = "RELEASE",
 	  .help = "rewrite the state for an older release, such as 3.9",
@@ -87,9 +88,9 @@ static const struct command_option snapshot_options[] = {
 	{ .name = "keep-brokers",
 	  .argument = "ID,...",
 	  .help = "remove all other brokers from the partitions",
-	  .manual = "Go on with only these brokers. See [FEWER BROKERS].",
+	  .manual = "Continue with only these brokers. See [FEWER BROKERS].",
 	  TO_TEXT(struct snapshot, kept_text),
-	  .value = "ids of brokers" },
+	  .value = "broker IDs" },
 	{ .name = "bootstrap",
 	  .argument = "DIR",
 	  .help = "write the bootstrap.checkpoint of this new node, with the old users, ACLs and quotas",
@@ -109,7 +110,7 @@ static const struct command_option snapshot_options[] = {
 	  .manual =
 	          "Bring these topics back from the directories on the disks, also if the log shows that somebody deleted them. The id of a topic chooses among several that have had one name. `orders:12` also gives the number of partitions, if the disks lack the last ones. See [FOLLOWING THE DISKS].",
 	  TO_TEXT(struct snapshot, r.topics),
-	  .value = "names of topics" },
+	  .value = "topic names" },
 	{ .name = "exact",
 	  .help = "write the state as it was, even if the disks are newer",
 	  .manual =
@@ -119,7 +120,8 @@ static const struct command_option snapshot_options[] = {
 	{ .name = "no-hold",
 	  .help = "do not suspend retention and compaction for topics whose configs may be outdated",
 	  .manual =
-	          "Write the settings of topics as the state has them, also if they are old or guessed, and may delete records at the first start. See `kmeta help recovery`.",
+	          "Write the configs of topics as the state has them, also if they are old or "
+	          "guessed, and may delete records at the first start. See `kmeta help recovery`.",
 	  TO_FLAG(struct snapshot, r.no_hold) },
 	{ .name = "tiered",
 	  .argument = "TOPIC,...",
@@ -127,13 +129,13 @@ static const struct command_option snapshot_options[] = {
 	  .manual =
 	          "Write `remote.storage.enable=true` for these topics, whatever the disks show. See `kmeta help recovery`.",
 	  TO_TEXT(struct snapshot, r.tiered),
-	  .value = "names of topics" },
+	  .value = "topic names" },
 	{ .name = "not-tiered",
 	  .argument = "TOPIC,...",
 	  .help = "treat these topics as not using tiered storage",
-	  .manual = "Do not take these topics for tiered ones, although they lack old segments.",
+	  .manual = "Do not treat these topics as tiered, although they lack old segments.",
 	  TO_TEXT(struct snapshot, r.not_tiered),
-	  .value = "names of topics" },
+	  .value = "topic names" },
 	{ .name = "users-of",
 	  .argument = "DIR",
 	  .help = "add the SCRAM users that this spare directory was formatted with",
@@ -172,8 +174,9 @@ static const struct command_option snapshot_options[] = {
 	{ .name = "skip-checksums",
 	  .group = GROUP_READING,
 	  .help = "do not verify the last segments of partitions",
-	  .manual =
-	          "Do not read the last segment of each partition, nor the others that a broker checks after a crash. The partitions then count as not checked, and a damaged replica may lead. See [FOLLOWING THE DISKS].",
+	  .manual = "Skip each partition's last segment, and the others that a broker checks after "
+	            "a crash. The partitions then count as not checked, and a corrupt replica may "
+	            "be elected. See [FOLLOWING THE DISKS].",
 	  TO_FLAG(struct snapshot, r.skips_checksums) },
 	OUTPUT_OPTION(struct snapshot, format, snapshot_formats, "STEPS"),
 	{ .letter = 'v',
@@ -187,14 +190,13 @@ static const struct command_option snapshot_options[] = {
 
 static const struct option_text snapshot_texts[] = {
 	{ "show-secrets", "accepted and ignored",
-	  "Accepted as by every command. The output always has credentials, and no message shows "
-	  "one." },
+	  "Ignored: the output always contains credentials, and messages never do." },
 	{ "quiet", NULL, "Print only errors and, if data may be lost, the report that says so." },
 	{ NULL, NULL, NULL }
 };
 
 static const struct command_operand snapshot_operands[] = {
-	{ .title = "segment, checkpoint or directory", .many = true }, { .title = NULL }
+	{ .title = "segment, snapshot or directory", .many = true }, { .title = NULL }
 };
 
 /* If --out has the name of a checkpoint, the output is this file and not a directory. */
@@ -227,7 +229,7 @@ static void snapshot_check_properties(const struct snapshot *s)
 		             s->r.directory_id);
 	if (s->r.cluster_id && (!*s->r.cluster_id || strpbrk(s->r.cluster_id, "\r\n") ||
 	                        strlen(s->r.cluster_id) >= sizeof(s->r.node.cluster_id)))
-		common_usage(&s->common, "--cluster-id takes the id of a cluster, not '%s'",
+		common_usage(&s->common, "--cluster-id takes a cluster ID, not '%s'",
 		             s->r.cluster_id);
 }
 
@@ -237,7 +239,8 @@ static void snapshot_check_rewrites(struct snapshot *s)
 	if (s->level_text && !s->r.level)
 		common_usage(
 			&s->common,
-			"--metadata-version takes a release from 3.3 on or its level, as 3.9, 3.9-IV0 or 21, not '%s'",
+			"--metadata-version takes a release (3.3 or later) or its level, such as "
+			"3.9, 3.9-IV0 or 21, not '%s'",
 			s->level_text);
 	if (s->r.topics && !recovery_are_topics(s->r.topics))
 		common_usage(&s->common, "--topics takes names as orders,payments:12, not '%s'",
@@ -268,17 +271,22 @@ static void snapshot_check(struct common *c)
 	c->address = c->inputs_count == 1 ? c->inputs->address : NULL;
 	if (!s->r.out && !s->dry_run)
 		common_usage(
-			c,
-			"--out names the new directory, FILE.checkpoint or -; this command writes a state. To read a snapshot, use kmeta image FILE or kmeta dump FILE; kmeta snapshots DIR lists them");
+			c, "--out is required: specify the new directory, FILE.checkpoint or -; "
+			   "this command writes a state. To read a snapshot, use kmeta image FILE "
+			   "or kmeta dump FILE; kmeta snapshots DIR lists them");
 	if (s->r.out && !*s->r.out)
-		common_usage(c, "--out names the new directory, FILE.checkpoint or -");
+		common_usage(c,
+		             "--out is required: specify the new directory, FILE.checkpoint or -");
 	s->r.out_kind = s->r.out ? out_kind_of(s) : s->r.bootstrap ? OUT_FILE : OUT_DIRECTORY;
 	if (s->r.out_kind == OUT_STREAM && !s->dry_run && isatty(STDOUT_FILENO))
-		common_usage(c, "a checkpoint is binary: send it to a file or a pipe");
+		common_usage(c,
+		             "refusing to write a binary snapshot to a terminal: redirect it to a "
+		             "file or a pipe");
 	if (s->format != PLAN_AS_TEXT && s->r.out_kind == OUT_STREAM)
-		common_usage(c, "with --out=-, standard output has the checkpoint: leave out -o");
+		common_usage(c, "-o cannot be combined with --out=-, which writes the snapshot to "
+		                "standard output");
 	if (s->format == PLAN_AS_SCRIPT && s->r.out_kind == OUT_FILE && !s->r.bootstrap)
-		common_usage(c, "-o sh puts a directory in place: use --out=DIR");
+		common_usage(c, "-o sh installs a directory: use --out=DIR");
 	s->mode = place_parse_mode(c, s->mode_text);
 	snapshot_check_properties(s);
 	snapshot_check_rewrites(s);
@@ -319,7 +327,7 @@ static enum kmeta_status snapshot_run(struct common *c, struct kmeta_finding *wh
 	snapshot_print(s, s->r.lost || s->r.warns_of_loss);
 	if (c->out.failed)
 		return common_fault(why, KMETA_CANNOT_WRITE, s->r.out,
-		                    "nothing was written, since the messages cannot be printed");
+		                    "cannot write the output; no files were created");
 	if (snapshot_write(s, why) != KMETA_OK) {
 		/* It is trouble also if the reader of the messages has gone. */
 		c->trouble |= s->r.out_kind != OUT_STREAM;
@@ -331,8 +339,7 @@ static enum kmeta_status snapshot_run(struct common *c, struct kmeta_finding *wh
 
 static const struct command snapshot_command = {
 	.name = "kmeta-snapshot",
-	.synopsis = "[options] --out=PATH INPUT[@POINT]...\n"
-		    "   or: kmeta recover [options] --out=PATH INPUT[@POINT]...",
+	.synopsis = "[options] --out=PATH INPUT[@POINT]...",
 	.about =
 		"Rebuilds a lost quorum, or restores a backup or an earlier state. "
 		"It writes a new log directory and prints the steps to install it; no input is changed.\n\n"
@@ -353,7 +360,7 @@ static const struct command snapshot_command = {
 	.takes = TAKES_DISKS,
 	.writes_records = true,
 	.least = 1,
-	.missing = "name one directory, checkpoint or segment, or several",
+	.missing = "specify one or more directories, snapshots or segments",
 	.check = snapshot_check,
 	.joins_segments = true,
 	.shows_state = true,
@@ -364,6 +371,7 @@ int main(int argc, char **argv)
 {
 	struct snapshot s = {
 		.common.command = &snapshot_command,
+		.common.out.command = argc && !strcmp(argv[0], SIBLING_RECOVER) ? argv[0] : NULL,
 		.r = { .epoch = -1, .node_id = -1, .node = { .id = -1, .leader_epoch = -1 } }
 	};
 	const int status = common_main(&s.common, argc, argv);

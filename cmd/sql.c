@@ -20,7 +20,8 @@ static const struct command_option sql_options[] = {
 	{ .name = "salvage",
 	  .group = GROUP_READING,
 	  .help = "skip corrupt batches instead of failing",
-	  .manual = "Continue after damage. By default, a statement fails at damage; see [DAMAGE].",
+	  .manual = "Continue after corruption. By default, a statement fails at corruption; see "
+	            "[DAMAGE].",
 	  TO_FLAG(struct asked, salvage) },
 	CONFIG_OPTION,
 	WITHOUT_OPTION(struct asked, without),
@@ -28,9 +29,9 @@ static const struct command_option sql_options[] = {
 	{ .name = "raw-cells",
 	  .group = GROUP_OUTPUT,
 	  .help = "do not escape cells that look like formulas",
-	  .manual =
-	          "Write text in `csv` as it is. By default, text that begins with =, +, - or @ and is no "
-	          "number gets an apostrophe in front, so that a spreadsheet does not run it.",
+	  .manual = "Do not escape text in `csv`. By default, non-numeric text that starts with =, "
+	            "+, - or @ is prefixed with an apostrophe, so that a spreadsheet does not "
+	            "evaluate it.",
 	  TO_FLAG(struct asked, raw_cells) },
 	SCHEMAS_OPTION,
 	ACCEPT_UNKNOWN_OPTION,
@@ -44,7 +45,7 @@ static const struct option_text sql_texts[] = {
 };
 
 static const struct command_operand sql_operands[] = {
-	{ .title = "segment, checkpoint or directory", .many = true }, { .title = NULL }
+	{ .title = "segment, snapshot or directory", .many = true }, { .title = NULL }
 };
 
 /* True for an operand that is no address, and has blanks or brackets, or is like .tables. */
@@ -75,13 +76,14 @@ static void sql_check(struct common *c)
 		common_usage(c, "%s", c->command->missing);
 	if (!a->query && c->inputs_count > 1 && source_is_foreign(last, &what) &&
 	    foreign_is_other_text(last))
-		common_usage(c, "'%s' is no log; if it has the query, type: kmeta sql %s <%s", last,
-		             quote_path(c->inputs->address).at, quote_path(last).at);
+		common_usage(c,
+		             "'%s' is not a log; if it contains the query, run: kmeta sql %s <%s",
+		             last, quote_path(c->inputs->address).at, quote_path(last).at);
 	for (size_t i = 0; i < c->inputs_count; i++)
 		uses_stdin |= !strcmp(c->paths[i], "-");
 	if (uses_stdin && !a->query)
-		common_usage(c, "standard input is either the log or the query: give the query as "
-		                "the last argument");
+		common_usage(c, "standard input is either the log or the query: pass the query "
+		                "as the last argument");
 }
 
 static enum kmeta_status read_query(struct asked *a, struct kmeta_finding *why)
@@ -122,7 +124,7 @@ static enum kmeta_status prepare_next(struct asked *a, const char **rest, sqlite
 		               : sql_database_fault(a, why);
 	if (!bytes_are(word, ".tables") && !bytes_are(word, ".schema"))
 		return common_fault(why, KMETA_BAD_ARGUMENT, NULL,
-		                    "there is no %.*s, only .tables and .schema [TABLE]",
+		                    "unknown command %.*s; expected .tables or .schema [TABLE]",
 		                    (int)word.size, line);
 	*rest = line + strcspn(line, "\n;");
 	name = typed_trim(
@@ -221,7 +223,7 @@ static const struct command sql_command = {
 	.takes_words = true,
 	.count_inputs = sql_count_inputs,
 	.least = 1,
-	.missing = "name a directory, a checkpoint or a segment, and a query",
+	.missing = "specify a directory, a snapshot or a segment, and a query",
 	.check = sql_check,
 	.is_about_state = true,
 	.takes_schemas = true,

@@ -50,7 +50,7 @@ static const struct command_option stat_options[] = {
 };
 
 static const struct command_operand stat_operands[] = {
-	{ .title = "segment, checkpoint or directory", .many = true }, { .title = NULL }
+	{ .title = "segment, snapshot or directory", .many = true }, { .title = NULL }
 };
 
 #define PUT(c, ...) kmeta_buffer_format(&(c)->common.out.buffer, __VA_ARGS__)
@@ -294,7 +294,7 @@ static const struct command stat_command = {
 	.options_count = sizeof(stat_options) / sizeof(stat_options[0]),
 	.operands = stat_operands,
 	.least = 1,
-	.missing = "name a directory, segment or checkpoint",
+	.missing = "specify a directory, segment or snapshot",
 	.is_about_state = true,
 	.lists_records = true,
 	.takes_schemas = true,

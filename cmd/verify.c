@@ -80,7 +80,7 @@ static void take_release(struct common *c, const struct command_option *option, 
 		newest = kmeta_start_release(i);
 	}
 	if (!v->library.release)
-		common_usage(c, "--%s: no release '%s' is known that could start: use %s to %s",
+		common_usage(c, "--%s: unknown or unsupported release '%s': use %s to %s",
 		             option->name, value, kmeta_start_release(0), newest);
 }
 
@@ -170,7 +170,7 @@ static const struct command_option verify_options[] = {
 	  TO_FLAG(struct verify, library.unstable) },
 	STATIC_VOTERS_OPTION(
 		take_static_voters,
-		"Check for servers with these ids of voters in `controller.quorum.voters`."),
+		"Check for servers with these voter IDs in `controller.quorum.voters`."),
 	CONFIG_OPTION,
 	{ .name = "fail-on",
 	  .argument = "SEVERITY",
@@ -202,7 +202,7 @@ static const struct option_text verify_texts[] = {
 };
 
 static const struct command_operand verify_operands[] = {
-	{ .title = "segment, checkpoint or directory", .many = true }, { .title = NULL }
+	{ .title = "segment, snapshot or directory", .many = true }, { .title = NULL }
 };
 
 static void verify_check(struct common *c)
@@ -221,13 +221,14 @@ static void verify_check(struct common *c)
 	if (!v->library.checks)
 		common_usage(c, "nothing is left to check");
 	if (c->configs.count && v->format == VERIFY_PROMETHEUS)
-		common_usage(c, "-o prometheus takes directories, and no server.properties");
+		common_usage(c, "-o prometheus requires directories, not a server.properties");
 	if (v->lists && v->format != VERIFY_TEXT)
 		common_usage(c, "--list requires text output");
 	if (!v->explain && !c->inputs_count)
-		common_usage(c, "name a segment, a checkpoint or a directory");
+		common_usage(c, "specify a segment, a snapshot or a directory");
 	if (v->explain && c->inputs_count)
-		common_usage(c, "--explain checks nothing, but '%s' is given", c->inputs->address);
+		common_usage(c, "--explain does not accept an input, but got '%s'",
+		             c->inputs->address);
 }
 
 /* Called by any thread of the library, but never by two at once. */
@@ -307,7 +308,7 @@ static void say_what_hosts_gave(struct verify *v, struct kmeta_buffer *headline)
 		return;
 	for (size_t i = 0; i < hosts->count; i++)
 		buffer_format(headline, "%s %s", i ? " and" : "; of", hosts->at[i].name);
-	buffer_text(headline, " kmeta checked the leader's committed log, and no disk");
+	buffer_text(headline, " kmeta checked the leader's committed log, not the disks");
 	v->verdict.headline = kmeta_buffer_bytes(headline);
 }
 

@@ -27,10 +27,11 @@ void place_close(struct place *p);
 	  TO_FLAG(type, no_verify) }, \
 	{ .name = "mode", .argument = "MODE", .group = GROUP_OUTPUT, \
 	  .help = "file permissions, such as 640 (default: 600)", \
-	  .manual = "The mode of files, in octal digits such as `640`; the owner can always read " \
-	            "and write them. By default files have 600 and directories 700, as they may hold " \
-	            "credentials. Those who can read the files can also enter the directories.", \
-	  TO_TEXT(type, mode_text), .value = "mode of files" }
+	  .manual = "The octal file mode, such as `640`; the owner can always read and write. " \
+"The default is 600 for files and 700 for directories, because they may " \
+"contain credentials. Read permission on files implies search permission " \
+"on directories.", \
+	  TO_TEXT(type, mode_text), .value = "file mode" }
 /* clang-format on */
 
 #endif

@@ -46,7 +46,8 @@ void sibling_become(const char *name, char **argv)
 
 	if (!*name || name[strspn(name, "abcdefghijklmnopqrstuvwxyz")])
 		return;
-	argv[0] = path;
+	if (strcmp(first, SIBLING_RECOVER) != 0)
+		argv[0] = path;
 	if (sibling_find(path, "kmeta-%s", name, X_OK))
 		execv(path, argv);
 	snprintf(path, sizeof(path), "kmeta-%s", name);

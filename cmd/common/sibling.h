@@ -7,6 +7,9 @@
 #include <stdbool.h>
 #include <sys/types.h>
 
+/* The argv[0] of kmeta-snapshot when it is invoked by this name, which its messages then use. */
+#define SIBLING_RECOVER "kmeta recover"
+
 /*
  * Makes the path of a file relative to the directory of this program. False: there is no such file.
  */

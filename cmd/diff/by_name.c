@@ -112,7 +112,7 @@ void diff_say_unmatched(struct diff *d)
 {
 	for (size_t i = 0; i < d->excluded.count; i++)
 		if (!d->excluded.at[i].has_matched && !strpbrk(d->excluded.at[i].text, "*?["))
-			common_note(&d->common, "--exclude: '%s' is not among what is compared",
+			common_note(&d->common, "--exclude: '%s' matches nothing",
 			            d->excluded.at[i].text);
 }
 

@@ -41,10 +41,9 @@ static void put_change(struct diff *d, const struct kmeta_change *change)
 	}
 	kmeta_change_text(out, d->printer, change, d->ignored, d->common.flags);
 	if (recreated)
-		kmeta_buffer_format(out,
-		                    kmeta_change_kind(change) == KMETA_REMOVED
-		                            ? "  (and created again under another id)"
-		                            : "  (a new topic with the name of an earlier one)");
+		kmeta_buffer_format(out, kmeta_change_kind(change) == KMETA_REMOVED
+		                                 ? "  (recreated)"
+		                                 : "  (recreated)");
 	kmeta_buffer_format(out, "\n");
 }
 

@@ -18,12 +18,12 @@ static void say_script_limits(struct common *c, const struct alter_script *scrip
 	note_each_line(c, &script->limits);
 	note_each_line(c, &script->widening);
 	if (script->risks)
-		common_note(
-			c, "changes of settings that may need consent, by ALLOW or MAY_DELETE: %zu",
-			script->risks);
+		common_note(c,
+		            "config changes that may need consent through ALLOW or MAY_DELETE: %zu",
+		            script->risks);
 }
 
-#define NO_UNDO "This is no undo: the second state is later than the first."
+#define NO_UNDO "This is not an undo: the second state is later than the first."
 
 static bool goes_forward(const struct diff *d)
 {
@@ -66,7 +66,7 @@ enum kmeta_status diff_script(struct diff *d, struct kmeta_finding *why)
 	if (d->common.trouble)
 		return finding_refuse(
 			why, KMETA_MISSING_RECORDS, NULL,
-			"no script: it would take what could not be read for deleted");
+			"no script was written: it would treat unreadable data as deleted");
 	for (size_t i = 0; i < 2; i++)
 		if (is_before_cluster(d->images[i]))
 			return finding_refuse(
@@ -82,15 +82,15 @@ enum kmeta_status diff_script(struct diff *d, struct kmeta_finding *why)
 		if (goes_forward(d))
 			common_note(&d->common,
 			            NO_UNDO
-			            " To undo, name the later state first: INPUT@%lld INPUT@%lld",
+			            " To undo, pass the later state first: INPUT@%lld INPUT@%lld",
 			            (long long)kmeta_image_moment(d->images[1]).end_offset,
 			            (long long)kmeta_image_moment(d->images[0]).end_offset);
 		say_script_limits(&d->common, &script);
 		if (script.calls && diff_one_log(d) &&
 		    d->sides[0]->window.until.kind == KMETA_POINT_END)
-			common_note(
-				&d->common,
-				"this takes back all changes since that point; INPUT@AFTER INPUT@BEFORE takes back only those between two points");
+			common_note(&d->common,
+			            "this undoes all changes since that point; use INPUT@AFTER "
+			            "INPUT@BEFORE to undo only those between two points");
 		buffer_add(&d->common.out.buffer, script.text.at, script.text.size);
 		d->common.different = script.calls || script.limits.size;
 	}

@@ -59,8 +59,8 @@ void dump_begin_arrow(struct dump *d)
 	struct kmeta_filter *filter;
 
 	if (isatty(STDOUT_FILENO))
-		common_usage(&d->common, "--output=arrow is for programs and not for a terminal: "
-		                         "send standard output to a file or a pipe");
+		common_usage(&d->common, "refusing to write Arrow to a terminal: redirect "
+		                         "standard output to a file or a pipe");
 	if (d->common.flags & KMETA_SHOW_BATCH)
 		common_usage(&d->common, "--batch cannot be used with --output=arrow");
 	filter = filter_of_types(d);

@@ -39,8 +39,8 @@ static void check_order(struct dump *d, const struct kmeta_batch *batch)
 	if (skipped && batch->base_offset > expected)
 		common_note(
 			&d->common,
-			"%s: byte %lld (offset %lld): continues here, after %lld damaged bytes with "
-			"the offsets %lld to %lld",
+			"%s: byte %lld (offset %lld): resuming after %lld corrupt bytes covering "
+			"offsets %lld to %lld",
 			batch->file, (long long)batch->position, (long long)batch->base_offset,
 			(long long)skipped, (long long)expected, (long long)batch->base_offset - 1);
 	else if (d->format != DUMP_KAFKA && batch->base_offset < expected)
@@ -233,8 +233,7 @@ static enum kmeta_status narrow_to_tail(struct dump *d, struct kmeta_source_opti
 	backwards.follow = false;
 	backwards.opened = NULL;
 	if (d->input->origin == ORIGIN_PIPE)
-		common_usage(&d->common,
-		             "--tail reads a log twice, which a pipe does not allow: use | tail");
+		common_usage(&d->common, "--tail does not work on a pipe: use | tail");
 	/* A compressed file cannot be read backwards. */
 	status = kmeta_source_open(&source, d->common.address, &backwards, why);
 	if (status == KMETA_OK)

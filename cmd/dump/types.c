@@ -76,7 +76,7 @@ static _Noreturn void refuse_word(const struct dump *d, const struct command_opt
 			near_add(&near, word.word, strlen(word.word));
 	near_put(&near, &nearest);
 	kmeta_buffer_add(&nearest, "", 1);
-	common_usage(&d->common, "--%s: '%.*s' is no %s, see --type=list%s", option->name,
+	common_usage(&d->common, "--%s: '%.*s' is not a known %s, see --type=list%s", option->name,
 	             (int)size, text, option->value, nearest.failed ? "" : nearest.at);
 }
 

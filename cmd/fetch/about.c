@@ -17,7 +17,7 @@ static enum kmeta_status refuse_log(const struct fetch *f, struct kmeta_finding 
 {
 	return common_fault(why, KMETA_CANNOT_WRITE, f->out,
 	                    "it has a metadata log but no fetch.json, so kmeta-fetch did not "
-	                    "make it: it was not changed");
+	                    "create it; nothing was changed");
 }
 
 enum kmeta_status about_read(struct fetch *f, struct kmeta_finding *why)

@@ -101,9 +101,9 @@ static enum kmeta_status fetch_to_stdout(struct arriving *a, struct kmeta_findin
 	enum kmeta_status status;
 
 	if (!path)
-		return copy_fault(why, NULL, "cannot make a temporary file", ENOMEM);
+		return copy_fault(why, NULL, "cannot create a temporary file", ENOMEM);
 	part.fd = mkostemp(path, O_CLOEXEC);
-	status = part.fd < 0 ? copy_fault(why, path, "cannot make a temporary file", errno)
+	status = part.fd < 0 ? copy_fault(why, path, "cannot create a temporary file", errno)
 	                     : fetch_whole(a, &part, why);
 	if (part.fd >= 0)
 		unlink(path);
@@ -173,7 +173,7 @@ static enum kmeta_status write_own(void *context, struct copy_part *part, struct
 
 	kmeta_buffer_release(&out);
 	common_note_unknown_tags(&a->fetch->common, a->state,
-	                         "the snapshot that begins the copy drops them");
+	                         "the copy's initial snapshot omits them");
 	a->part = part;
 	return status == KMETA_OK && verify_arrived(a, why) == KMETA_OK ? KMETA_OK : KMETA_DAMAGED;
 }

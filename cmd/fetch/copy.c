@@ -22,7 +22,7 @@ static enum kmeta_status take_cluster(struct fetch *f, struct kmeta_finding *why
 
 	if (*id && *f->cluster && strcmp(id, f->cluster) != 0)
 		return common_fault(why, KMETA_OTHER_CLUSTER, f->out,
-		                    "the copy is of cluster %s, and this is %s: nothing was "
+		                    "the copy belongs to cluster %s, but this is %s: nothing was "
 		                    "changed",
 		                    f->cluster, id);
 	if (*id)
@@ -72,7 +72,8 @@ static enum kmeta_status begin_copy(struct fetch *f, struct kmeta_finding *why)
 	}
 	if (status == KMETA_END)
 		return common_fault(why, KMETA_LOG_GONE, NULL,
-		                    "the leader deletes its checkpoints while they are fetched");
+		                    "the leader keeps deleting its snapshots while they are "
+		                    "being fetched");
 	if (status == KMETA_OK)
 		continue_from(f, from);
 	return status;
@@ -129,13 +130,13 @@ static void say_beginning(struct fetch *f, const struct kmeta_batch *first)
 		kmeta_buffer_format(&time, ", ");
 		kmeta_print_time(&time, first->base_timestamp, f->common.flags);
 	}
-	common_note(
-		&f->common, "the copy begins at offset %lld%.*s: %s", (long long)offset,
-		(int)time.size, time.at ? time.at : "",
-		!f->copy.offset ? "the leader withholds only offset 0"
-		: f->latest
-			? "--latest leaves out the history before it"
-			: "the leader gives only the state of the records before it, not their history");
+	common_note(&f->common, "the copy begins at offset %lld%.*s: %s", (long long)offset,
+	            (int)time.size, time.at ? time.at : "",
+	            !f->copy.offset ? "the leader withholds only offset 0"
+	            : f->latest
+	                    ? "--latest skips the earlier history"
+	                    : "the leader serves only a snapshot of the earlier records, not their "
+	                      "history");
 	kmeta_buffer_release(&time);
 	say_first_state(f, offset);
 }
@@ -147,11 +148,10 @@ static void ask_for_cluster(struct fetch *f)
 
 	if (*f->cluster || f->to_stdout || f->has_reader || (f->common.quiet && !f->is_new))
 		return;
-	common_fault(
-		&missing, KMETA_BAD_ARGUMENT, f->out,
-		"the copy lacks the id of the cluster, which a restore needs: run again with --cluster-id=ID, "
-		"the cluster.id in meta.properties of any node (controllers tell it only from release 3.7 on, "
-		"and only with the permission ALTER)");
+	common_fault(&missing, KMETA_BAD_ARGUMENT, f->out,
+	             "the copy lacks the id of the cluster, which a restore needs: run again with "
+	             "--cluster-id=ID, the cluster.id in meta.properties of any node (controllers "
+	             "report it only in 3.7 or later, and only with the ALTER permission)");
 	common_say(&f->common, &missing);
 }
 

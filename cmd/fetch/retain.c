@@ -64,10 +64,10 @@ static void say_too_small(struct fetch *f)
 {
 	char reason[160];
 
-	snprintf(
-		reason, sizeof(reason),
-		"one checkpoint has %lld bytes, so the copy needs twice that; allow four times as much",
-		(long long)newest_size(&f->copy));
+	snprintf(reason, sizeof(reason),
+	         "one snapshot has %lld bytes, so the copy needs twice that; allow four times as "
+	         "much",
+	         (long long)newest_size(&f->copy));
 	say_too_large(f, reason);
 }
 
@@ -157,8 +157,8 @@ static enum kmeta_status find_base(struct fetch *f, int64_t from, int64_t *base,
 	if (next_offset >= 0 || copy_newest_checkpoint(c) > c->offset)
 		return KMETA_OK;
 	say_too_large(
-		f,
-		"the state after its newest checkpoint is not fully known, so the log stays until the leader's next one");
+		f, "the state after its newest snapshot is not fully known, so the log stays until "
+		   "the leader's next one");
 	return KMETA_END;
 }
 

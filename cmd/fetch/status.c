@@ -97,7 +97,7 @@ static void print_status(struct fetch *f, const struct kmeta_quorum_status *s)
 	SAY(f, "leader          %d, epoch %d\n", s->leader, s->epoch);
 	SAY(f, "high watermark  %lld, end of the leader's log %lld\n", (long long)s->high_watermark,
 	    (long long)leader_end(s));
-	SAY(f, "voters          %zu of %zu in step\n\n", count_voters(s, true),
+	SAY(f, "voters          %zu of %zu caught up\n\n", count_voters(s, true),
 	    count_voters(s, false));
 	SAY(f, "%6s  %-8s  %12s  %8s  %10s  %10s  %-7s  %-22s  %s\n", "NODE", "IS", "END OFFSET",
 	    "LAG", "FETCHED", "CAUGHT UP", "IN STEP", "DIRECTORY", "ENDPOINTS");
@@ -172,7 +172,7 @@ static void put_tried_addresses(struct fetch *f)
 		if (f->format != FETCH_JSON) {
 			SAY(f, "  %s  %s\n", address,
 			    answers && !quorum_endpoints(f->quorum)->at[n].denies
-			            ? "answers, and does not lead"
+			            ? "responds, but is not the leader"
 			            : reason);
 			continue;
 		}
@@ -184,7 +184,8 @@ static void put_tried_addresses(struct fetch *f)
 }
 
 static const char logins_need_leader[] =
-	"logins may fail for want of a leader: a restarted controller knows no SCRAM users and no ACLs until there is one";
+	"logins may fail because there is no leader: a restarted controller loads SCRAM users "
+	"and ACLs only after an election";
 
 /* A follower may name a leader that has died, so this is no all-clear. */
 static void print_unreached_leader(struct fetch *f, int32_t leader, const char *message)
@@ -208,9 +209,9 @@ static void print_no_leader(struct fetch *f, struct endpoints_tally t)
 {
 	if (f->format == FETCH_JSON)
 		SAY(f, "{\"leader\":null,\"verdict\":\"");
-	SAY(f, "no leader: %zu of %zu controllers answer%s; %s", t.answering, t.count,
+	SAY(f, "no leader: %zu of %zu controllers respond%s; %s", t.answering, t.count,
 	    t.answering == 1 ? "s" : "",
-	    t.answering * 2 > t.count ? "an election goes on, or these are not all voters"
+	    t.answering * 2 > t.count ? "an election is in progress, or some voters were not listed"
 	                              : "a majority is missing, or cannot be reached from here");
 	if (t.denying)
 		SAY(f, "%s%s", f->format == FETCH_JSON ? "; " : "\n", logins_need_leader);

@@ -140,7 +140,7 @@ bool history_idle(void *context)
 
 /* ---- the whole history ---- */
 
-static const char partial_hint[] = "--partial accepts this log, and marks what is unknown";
+static const char partial_hint[] = "use --partial to accept this log and mark unknown values";
 
 static void note_begin(struct history *h)
 {
@@ -186,7 +186,7 @@ static void say_absent(struct history *h)
 			            "'%s' exists, but no record that was read changes it",
 			            h->targets[i]);
 		else if (!h->found[i] && h->common.trouble)
-			common_note(&h->common, "the records that could be read have no '%s'",
+			common_note(&h->common, "the readable records do not mention '%s'",
 			            h->targets[i]);
 		else if (!h->found[i])
 			absent_say(&h->common, state, h->targets[i]);

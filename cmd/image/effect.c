@@ -204,7 +204,7 @@ static void take_setting_word(struct effect_sheet *s, const char *word)
 	}
 	s->names_resources = true;
 	if (!is_found && !word[strspn(word, "0123456789")])
-		absent_nothing(&s->sheet.i->common, "no broker or topic is called '%s'", word);
+		absent_nothing(&s->sheet.i->common, "no broker or topic named '%s'", word);
 	else if (!is_found)
 		absent_say(&s->sheet.i->common, s->sheet.i->state, word);
 }
@@ -243,7 +243,8 @@ static void take_resource_word(struct effect_sheet *s, const char *word)
 	    (resource.type == ON_CLUSTER && !bytes_are(resource.name, ACL_CLUSTER)))
 		common_usage(
 			c,
-			"'%s' is no resource: use topic/NAME, group/NAME, transactional-id/NAME, delegation-token/ID, user/PRINCIPAL or cluster/" ACL_CLUSTER,
+			"invalid resource '%s': use topic/NAME, group/NAME, "
+			"transactional-id/NAME, delegation-token/ID, user/PRINCIPAL or cluster/" ACL_CLUSTER,
 			word);
 	if (resource.type == ON_TOPIC && add_asked_topics(s, (const char *)resource.name.data))
 		return;
@@ -305,10 +306,10 @@ static void note_old_settings(const struct effect_sheet *s)
 	                   n < s->resources.size / sizeof(*topics);
 	     n++)
 		if (image_resource(old, RESOURCE_TOPIC, topics[n].name))
-			common_note(
-				&s->sheet.i->common,
-				"a broker may have settings of a deleted topic for %.*s: see kmeta image --problems",
-				(int)topics[n].name.size, (const char *)topics[n].name.data);
+			common_note(&s->sheet.i->common,
+			            "a broker may have configs of a deleted topic for %.*s: see "
+			            "kmeta image --problems",
+			            (int)topics[n].name.size, (const char *)topics[n].name.data);
 }
 
 /* The rows have what a running broker applies. */
@@ -355,11 +356,11 @@ enum kmeta_status image_print_effect(struct image *i, struct kmeta_finding *why)
 		status = sheet_print(&s.sheet, why);
 		output_flush(&c->out);
 		if (!i->matches && !c->different)
-			absent_nothing(
-				c,
-				s.access.principal.data
-					? "it may use no topic, and no ACL names another resource for it"
-					: "nothing matches");
+			absent_nothing(c,
+			               s.access.principal.data
+			                       ? "it has no access to any topic, and no ACL covers "
+			                         "another resource for it"
+			                       : "nothing matches");
 		if (assumption)
 			common_note(c, "%s", assumption);
 		note_old_settings(&s);
@@ -411,7 +412,7 @@ void image_note_inherited(struct image *i)
 
 		if (inherits)
 			common_note(&i->common,
-			            "'%s' inherits settings, which --all lists with their sources",
+			            "'%s' inherits configs, which --all lists with their sources",
 			            w->text);
 	}
 	release_effect_sheet(&s);
@@ -431,10 +432,10 @@ enum kmeta_status image_note_overridden(struct image *i, struct kmeta_finding *w
 				continue;
 			i->path.size = 0;
 			kmeta_entity_path(&i->path, &quota, 0);
-			common_note(
-				&i->common,
-				"%.*s never counts: a quota of a user, or of a user and a client id, overrides it",
-				(int)i->path.size, i->path.at);
+			common_note(&i->common,
+			            "%.*s never applies: a user quota, or a user and client-id "
+			            "quota, overrides it",
+			            (int)i->path.size, i->path.at);
 		}
 	kmeta_walk_close(walk);
 	return status == KMETA_END ? KMETA_OK : status;

@@ -12,12 +12,11 @@ void image_begin_arrow(struct image *i)
 	const enum kmeta_entity_kind kind = image_the_kind(i);
 
 	if (isatty(STDOUT_FILENO))
-		common_usage(&i->common, "--output=arrow is for programs and not for a terminal: "
-		                         "send standard output to a file or a pipe");
+		common_usage(&i->common, "refusing to write Arrow to a terminal: redirect "
+		                         "standard output to a file or a pipe");
 	if (kind == KMETA_ENTITY_KINDS)
 		common_usage(&i->common,
-		             "--output=arrow is a table of one kind of entity: name it, "
-		             "as in --kind=partition");
+		             "--output=arrow requires one entity kind, as in --kind=partition");
 	i->arrow = kmeta_arrow_new_entities(kind, i->common.flags);
 	if (!i->arrow)
 		common_usage(&i->common, "out of memory");

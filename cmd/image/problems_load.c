@@ -50,11 +50,11 @@ enum kmeta_status image_load_for_problems(struct image *i, struct kmeta_finding 
 	if (!is_older) {
 		common_note(
 			c,
-			"unclean elections and stalls before the newest checkpoint are not listed; --from-log finds them");
+			"unclean elections and stalls before the newest snapshot are not listed; "
+			"--from-log finds them");
 		return KMETA_OK;
 	}
-	common_note(c,
-	            "a problem is older than the newest checkpoint: replaying the log before it");
+	common_note(c, "a problem is older than the newest snapshot: replaying the log before it");
 	kmeta_image_free(i->state);
 	i->state = NULL;
 	load.since_checkpoint = false;

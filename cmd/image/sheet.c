@@ -264,7 +264,7 @@ static const struct column *named_column(const struct sheet *s, const struct tab
 		return &kind->columns[c];
 	for (c = 0; c < kind->count; c++)
 		buffer_format(&all, "%s%s", c ? ", " : "", kind->columns[c].name);
-	common_usage(&s->i->common, "there is no column '%.*s': use %.*s", (int)name.size,
+	common_usage(&s->i->common, "unknown column '%.*s': use %.*s", (int)name.size,
 	             (const char *)name.data, (int)all.size, all.at ? all.at : "");
 }
 
@@ -275,8 +275,7 @@ static void choose_named_columns(struct sheet *s, const struct table_kind *kind)
 	while (s->count < TABLE_COLUMNS && typed_item(&list, &name))
 		s->columns[s->count++] = named_column(s, kind, name);
 	if (!s->count || typed_item(&list, &name))
-		common_usage(&s->i->common, "--columns takes 1 to %d names of columns",
-		             TABLE_COLUMNS);
+		common_usage(&s->i->common, "--columns takes 1 to %d column names", TABLE_COLUMNS);
 }
 
 static void choose_usual_columns(struct sheet *s, const struct table_kind *kind, const char *names)

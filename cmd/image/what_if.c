@@ -19,7 +19,7 @@ static const struct effect {
 	  "would be below min.insync.replicas" },
 	{ KMETA_RESTART_AT_MINIMUM, "AT MIN", "atMinimum", NULL },
 	{ KMETA_RESTART_CANNOT_SPARE, "CANNOT SPARE", "cannotSpare",
-	  "would refuse writes in any restart, for too few replicas" }
+	  "would reject writes during any restart, because of too few replicas" }
 };
 
 struct restart_output {
@@ -60,7 +60,7 @@ enum kmeta_status image_suppose(struct image *i, struct kmeta_finding *why)
 	if (kmeta_image_without(i->state, i->without, why) != KMETA_OK)
 		return KMETA_FAILED;
 	put_assumptions(&note, i);
-	common_note(&i->common, "a prediction, without %s: %.*s", i->without, (int)note.size,
+	common_note(&i->common, "simulating the loss of %s: %.*s", i->without, (int)note.size,
 	            note.at);
 	kmeta_buffer_release(&note);
 	return KMETA_OK;
@@ -198,7 +198,7 @@ static enum kmeta_status put_problems_of_start(struct restart_output *o, struct 
 			continue;
 		cause_put(&o->reasons, cause, c->flags);
 		if (*cause->command)
-			buffer_text(&o->reasons, "; --problems has the cure\n");
+			buffer_text(&o->reasons, "; see --problems for the fix\n");
 		else
 			buffer_format(&o->reasons, "\n  next: %s\n", cause->next);
 		if (o->i->format == IMAGE_JSON)

@@ -231,9 +231,8 @@ void image_choose_tables(struct image *i)
 		i->kinds = i->kinds ? i->kinds : 1u << KMETA_TOPIC;
 	}
 	if (i->format == IMAGE_CSV && image_the_kind(i) == KMETA_ENTITY_KINDS)
-		common_usage(
-			&i->common,
-			"--output=csv is a table of one kind of entity: name it, as in --kind=partition");
+		common_usage(&i->common,
+		             "--output=csv requires one entity kind, as in --kind=partition");
 }
 
 static void say_absent_word(struct image *i, const struct target *word)
@@ -242,10 +241,10 @@ static void say_absent_word(struct image *i, const struct target *word)
 	                         i->excludes_internal || !kmeta_filter_is_empty(i->common.filter);
 
 	if (word->use == TARGET_AS_NAME)
-		absent_nothing(&i->common, "no %s has the name '%s'",
+		absent_nothing(&i->common, "no %s named '%s'",
 		               kmeta_entity_kind_noun(image_the_kind(i), 1), word->text);
 	else if (is_narrowed && absent_is_in_state(i->state, word->path))
-		absent_nothing(&i->common, "nothing of '%s' matches", word->text);
+		absent_nothing(&i->common, "nothing in '%s' matches", word->text);
 	else
 		absent_say(&i->common, i->state, i->takes_names ? word->path : word->text);
 }

@@ -74,7 +74,7 @@ static void advise_leaderless(struct info *i, const json_t *quorum)
 		buffer_format(&i->q.remarks, "%s: %s\n", live_text(each, "address"),
 		              live_text(each, "reason"));
 		plan_add(&i->plan, DO_START, -1,
-		         "start the controller at %s, if its disk is not damaged",
+		         "start the controller at %s, if its disk is not corrupt",
 		         live_text(each, "address"));
 		kmeta_string_json(plan_detail(&i->plan, "address"), live_text(each, "address"));
 	}
@@ -94,14 +94,14 @@ static void advise_live_voters(struct info *i, const json_t *quorum)
 			continue;
 		buffer_format(&i->q.remarks, "controller %lld is down or behind\n",
 		              live_number(each, "id"));
-		plan_add(
-			&i->plan, DO_START, (int32_t)live_number(each, "id"),
-			"start controller %lld; if it runs or does not start, run kmeta on its disk",
-			live_number(each, "id"));
+		plan_add(&i->plan, DO_START, (int32_t)live_number(each, "id"),
+		         "start controller %lld; if it is already running or does not start, run "
+		         "kmeta on its disk",
+		         live_number(each, "id"));
 		i->common.different = true;
 	}
 	buffer_format(&i->q.headline,
-	              "%s: controller %lld leads, and %lld of %lld voters are in step",
+	              "%s: controller %lld leads, and %lld of %lld voters are caught up",
 	              i->common.different ? "at risk" : "running", live_number(quorum, "leader"),
 	              live_number(quorum, "votersInStep"), live_number(quorum, "voters"));
 }
@@ -109,9 +109,8 @@ static void advise_live_voters(struct info *i, const json_t *quorum)
 static void say_what_is_left(struct info *i)
 {
 	if (i->common.trouble)
-		plan_add(
-			&i->plan, DO_MAKE_READABLE, -1,
-			"the log could not be read: mend what the message names, and run kmeta again");
+		plan_add(&i->plan, DO_MAKE_READABLE, -1,
+		         "the log could not be read: fix the reported error, and run kmeta again");
 	else if (!i->plan.count && !i->q.bad_causes)
 		plan_add(&i->plan, DO_ALL_WELL, -1, "all is well: there is nothing to do");
 }

@@ -38,7 +38,8 @@ static void put_unknown_errors(struct info *i, const struct server_output *o)
 	buffer_char(&i->common.out.buffer, '\n');
 	output_count(&i->common.out.buffer, unknown->count, "error", "errors");
 	buffer_text(&i->common.out.buffer,
-	            " since the last start that kmeta does not know; the first kinds:\n");
+	            " since the last startup that kmeta does not recognize; the first of each "
+	            "kind:\n");
 	for (const struct server_message *m = unknown->first; m < unknown->first + ERROR_KINDS; m++)
 		if (m->line && m->line != decisive)
 			put_server_message(i, "", m);
@@ -48,10 +49,10 @@ static void print_server_text(struct info *i, const char *path, const struct ser
 {
 	struct kmeta_buffer facts = { 0 };
 
-	buffer_format(&facts, "the output of Kafka%s%s%s%s in %s%s", *o->release ? " " : "",
+	buffer_format(&facts, "Kafka server log%s%s%s%s in %s%s", *o->release ? " " : "",
 	              o->release, *o->source ? " from " : "", o->source,
 	              strcmp(path, "-") != 0 ? path_for_people(path) : "standard input",
-	              o->is_of_earlier_run ? "; a later start has no result yet" : "");
+	              o->is_of_earlier_run ? "; a later startup has not finished" : "");
 	info_put_headline(i, "");
 	info_put_sentences(i, kmeta_buffer_bytes(&facts));
 	if (o->decisive)

@@ -40,15 +40,15 @@ static void put_partition_steps(struct info *i, bool has_strays)
 	struct kmeta_buffer *out = &i->common.out.buffer;
 
 	if (!has_strays) {
-		kmeta_buffer_format(out, "all %zu directories of partitions are as in the state\n",
+		kmeta_buffer_format(out, "all %zu partition directories match the metadata\n",
 		                    i->q.replicas.count);
 		return;
 	}
 	buffer_char(out, '\n');
 	if (i->q.trouble == TROUBLE_NONE) {
-		buffer_text(out, "first: copy what is still needed out of the directories above; a "
-		                 "broker of 3.7 or later puts strays aside when it starts, and no "
-		                 "broker reads them\n");
+		buffer_text(out, "first: copy what is still needed out of the directories above; "
+		                 "brokers running 3.7 or later rename stray partitions on "
+		                 "startup, and no broker reads them\n");
 		return;
 	}
 	for (size_t n = 0; n < i->disk_steps; n++)

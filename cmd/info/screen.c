@@ -32,11 +32,11 @@ static void put_kind(struct info *i, const struct kmeta_info *info)
 {
 	static const char *const kinds[] = {
 		[KMETA_INFO_METADATA] = "a metadata log",
-		[KMETA_INFO_FORMATTED] = "formatted, and without a record of a cluster yet",
+		[KMETA_INFO_FORMATTED] = "formatted, but without any records yet",
 		[KMETA_INFO_PARTITIONS] = "a log directory without metadata",
-		[KMETA_INFO_NOTHING] = "nothing of Kafka",
-		[KMETA_INFO_FILE] = "a file by itself",
-		[KMETA_INFO_TOPIC] = "the log of a topic's partition",
+		[KMETA_INFO_NOTHING] = "not a Kafka directory",
+		[KMETA_INFO_FILE] = "a single file",
+		[KMETA_INFO_TOPIC] = "a topic partition's log",
 	};
 
 	const bool is_file = info->kind == KMETA_INFO_NOTHING && !info->log_directory;
@@ -119,7 +119,7 @@ static void put_checkpoint(struct info *i, const struct kmeta_info *info)
 		return;
 	}
 	if (info->checkpoint_offset < 0) {
-		SAY(i, "without its name, which says where it ends\n");
+		SAY(i, "renamed, so its end offset is unknown\n");
 		return;
 	}
 	SAY(i, "@%lld", (long long)info->checkpoint_offset);
@@ -174,7 +174,7 @@ static void put_voter_lines(struct info *i, const struct kmeta_info *info)
 	if (info->elected_voters.known) {
 		put_label(i, "voters");
 		info_put_voter_ids(&i->common.out.buffer, &info->elected_voters);
-		SAY(i, ", as the last election in the log names them\n");
+		SAY(i, ", according to the last election in the log\n");
 	}
 	if (info->kind == KMETA_INFO_METADATA && info->kraft_version < 1 && !info->damage[0]) {
 		put_label(i, "quorum");
@@ -454,7 +454,7 @@ static void put_voters_source(struct info *i)
 		SAY(i, " (from %s)",
 		    i->q.is_assumed || i->q.is_dynamic ? i->q.recorded_in
 		    : i->static_voters.size            ? "--static-voters"
-		                                       : "the settings");
+		                                       : "the configs");
 	SAY(i, ": %zu %s, and %zu of the voters %s given\n", i->q.majority,
 	    i->q.majority == 1 ? "vote wins" : "votes win", i->q.given,
 	    i->q.given == 1 ? "is" : "are");

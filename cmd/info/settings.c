@@ -44,7 +44,7 @@ static void write_settings_verdict(struct settings_answer *a)
 	buffer_text(&a->verdict, a->findings.count ? "settings accepted, with remarks: "
 	                                           : "settings accepted: ");
 	verdict_put_releases(&a->verdict, release_series(range.first), release_series(range.last));
-	buffer_text(&a->verdict, " can read them; no disk was looked at, nor keys and logins");
+	buffer_text(&a->verdict, " can read them; disks, keys and logins were not checked");
 }
 
 static void advise_on_settings(struct plan *p, const struct settings_answer *a)
@@ -54,16 +54,16 @@ static void advise_on_settings(struct plan *p, const struct settings_answer *a)
 
 	if (a->obstacle) {
 		plan_add(p, DO_CORRECT_CONFIG, -1,
-		         "correct the settings, and change nothing on the disk");
+		         "fix the configuration, and do not change the disk");
 		return;
 	}
 	if (a->unmounted) {
-		plan_add(
-			p, DO_MAKE_READABLE, -1,
-			"see whether its volume is mounted, and format nothing unless the node is new");
+		plan_add(p, DO_MAKE_READABLE, -1,
+		         "check that its volume is mounted, and do not format it unless the node "
+		         "is new");
 		return;
 	}
-	plan_add(p, DO_CHECK, -1, "to check the disk too, name its volume or a copy as DIR");
+	plan_add(p, DO_CHECK, -1, "to check the disk too, pass its volume or a copy as DIR");
 	if (directory && !is_pipe)
 		buffer_format(&plan_last(p)->text, "; %s is not here", quote_path(directory).at);
 	buffer_format(plan_command(p), "kmeta --config=%s \"$DIR\"",

@@ -71,7 +71,8 @@ static enum kmeta_status redact_record(struct redact *r, const struct kmeta_batc
 	}
 	if (!rules_redact(r, &r->fields, value, record->value.data))
 		return common_fault(why, KMETA_BAD_VALUE, NULL, "%s",
-		                    r->names.fault ? r->names.fault : "a record is too deep");
+		                    r->names.fault ? r->names.fault
+		                                   : "a record is nested too deeply");
 	for (size_t i = 0; i < r->fields.unknown_count; i++) {
 		const struct kmeta_bytes tag = r->fields.unknown[i].value;
 

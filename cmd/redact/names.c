@@ -12,15 +12,15 @@
 #include "redact.h"
 
 const struct option_word name_classes[] = {
-	[CLASS_TOPIC] = { "topic", "names of topics" },
+	[CLASS_TOPIC] = { "topic", "topic names" },
 	[CLASS_USER] = { "user", "users and principals" },
 	[CLASS_GROUP] = { "group", "consumer and other groups" },
-	[CLASS_CLIENT] = { "client", "client ids, and resources of client metrics" },
+	[CLASS_CLIENT] = { "client", "client IDs and client metrics resources" },
 	[CLASS_HOST] = { "host", "hosts and addresses" },
-	[CLASS_RACK] = { "rack", "racks of brokers" },
-	[CLASS_LISTENER] = { "listener", "names of listeners" },
-	[CLASS_TRANSACTION] = { "transaction", "names and ids of transactions" },
-	[CLASS_VALUE] = { "value", "values of configurations" },
+	[CLASS_RACK] = { "rack", "broker racks" },
+	[CLASS_LISTENER] = { "listener", "listener names" },
+	[CLASS_TRANSACTION] = { "transaction", "transaction names and IDs" },
+	[CLASS_VALUE] = { "value", "config values" },
 	{ "", NULL }
 };
 

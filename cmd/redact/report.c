@@ -15,7 +15,7 @@ static const struct {
 	[CLASS_RACK] = { "rack", "racks" },
 	[CLASS_LISTENER] = { "listener", "listeners" },
 	[CLASS_TRANSACTION] = { "transaction", "transactions" },
-	[CLASS_VALUE] = { "value of a configuration", "values of configurations" },
+	[CLASS_VALUE] = { "config value", "config values" },
 	[CLASS_SECRET] = { "credential", "credentials" },
 	[CLASS_ID] = { "id", "ids" },
 	[CLASS_TEXT] = { "other text", "other texts" },
@@ -77,14 +77,14 @@ void redact_report(struct redact *r)
 	put_kept(r, out);
 	if (r->bytes_raw)
 		kmeta_buffer_format(out,
-		                    "lost: %lld bytes that were not understood, and were replaced "
-		                    "by a remark\n",
+		                    "lost: %lld unrecognized bytes, which were replaced by a "
+		                    "placeholder\n",
 		                    (long long)r->bytes_raw);
 	kmeta_buffer_format(
 		out,
-		"beware: it cannot hide the number of entities, which names are the same, their "
-		"lengths, times, offsets, sizes, %sids of nodes, numbers in configurations, and "
-		"which settings are set\n",
+		"warning: it cannot hide the number of entities, which names are the same, their "
+		"lengths, times, offsets, sizes, %snode IDs, numeric config values, and which "
+		"configs are set\n",
 		r->hide_ids ? "" : "random ids, the cluster's id, ");
 	kmeta_buffer_format(out, "next: check it with kmeta dump before you send it\n");
 }

@@ -194,7 +194,7 @@ static enum kmeta_status page_frame(struct report *r, struct kmeta_finding *why)
 	page_row(r, "partitions", TOTAL_PARTITIONS, r->before.partitions, r->after.partitions);
 	page_row(r, "partitions without leader", TOTAL_LEADERLESS, r->before.leaderless,
 	         r->after.leaderless);
-	page_row(r, "partitions whose leader is not in service", TOTAL_OFFLINE, r->offline_before,
+	page_row(r, "partitions whose leader is offline", TOTAL_OFFLINE, r->offline_before,
 	         r->offline_after);
 	page_row(r, "partitions under-replicated", TOTAL_UNDER_REPLICATED,
 	         r->before.under_replicated, r->after.under_replicated);
@@ -328,7 +328,7 @@ static void page_kinds(struct report *r)
 		{ OF_CONTROLLERS, "controllers" }, { OF_BROKERS, "brokers" },
 		{ OF_LEADERS, "leaders" },         { OF_ISRS, "ISRs" },
 		{ OF_REPLICAS, "replicas" },       { OF_TOPICS, "topics" },
-		{ OF_SETTINGS, "settings" },       { OF_OTHERS, "other" },
+		{ OF_SETTINGS, "configs" },        { OF_OTHERS, "other" },
 	};
 
 	begin_chart(r, "Events over time by kind", severity_key, EVENT_KINDS * LANE + AXIS);
@@ -464,7 +464,7 @@ static void page_events(struct report *r)
 	}
 	PUT(r, "</tbody></table>\n");
 	if (left_out)
-		PUT(r, "<p>%lld more events, none worse, are not shown.</p>\n",
+		PUT(r, "<p>%lld more events of equal or lower severity are not shown.</p>\n",
 		    (long long)left_out);
 }
 
@@ -499,7 +499,7 @@ static void page_settings(struct report *r)
 
 	if (!r->has_bad || !count)
 		return;
-	PUT(r, "<h2>Settings changed before the first bad event</h2>\n<ul>\n");
+	PUT(r, "<h2>Configs changed before the first error</h2>\n<ul>\n");
 	for (size_t i = 0; i < count; i++) {
 		const struct setting *s =
 			&r->settings[(r->settings_count - count + i) % SETTINGS_KEPT];

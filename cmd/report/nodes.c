@@ -118,7 +118,7 @@ enum kmeta_status nodes_join(struct report *r, struct story_log *log, struct kme
 		return status;
 	merged = kmeta_merge_outcome(log->merge);
 	if (merged->first < 0)
-		return common_fault(why, KMETA_NOT_A_LOG, NULL, "no node has a sound batch");
+		return common_fault(why, KMETA_NOT_A_LOG, NULL, "no node has a valid batch");
 	for (size_t i = 0; i < log->nodes_count; i++) {
 		const struct kmeta_merge_copy *copy = log->nodes[i].copy = &merged->copies[i];
 
@@ -147,7 +147,7 @@ void nodes_say_losses(struct report *r, const struct kmeta_story_options *range)
 		return;
 	for (size_t i = 0; i < merged->gaps_count && merged->gaps[i].last < begin; i++) {
 		common_fault(&loss, KMETA_MISSING_RECORDS, NULL,
-		             "the records %lld to %lld are lost in every copy",
+		             "records %lld to %lld are lost in every copy",
 		             (long long)merged->gaps[i].first, (long long)merged->gaps[i].last);
 		loss.offset = merged->gaps[i].first;
 		report_finding(r, &loss);
@@ -169,7 +169,7 @@ void report_node(struct kmeta_buffer *out, const struct story_log *log, const st
 	const int64_t last = kmeta_merge_outcome(log->merge)->last;
 
 	if (copy->first < 0)
-		kmeta_buffer_format(out, "no sound batch");
+		kmeta_buffer_format(out, "no valid batch");
 	else
 		kmeta_buffer_format(out, "offsets %lld to %lld", (long long)copy->first,
 		                    (long long)copy->last);
@@ -183,7 +183,7 @@ void report_node(struct kmeta_buffer *out, const struct story_log *log, const st
 	}
 	if (copy->damage.code == KMETA_SOUND)
 		return;
-	kmeta_buffer_format(out, "; damaged ");
+	kmeta_buffer_format(out, "; corrupt ");
 	report_damage(out, &copy->damage);
 }
 

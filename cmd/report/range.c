@@ -13,7 +13,7 @@ static void take_causes(const struct common *c, const char *option, const char *
 	struct kmeta_bytes rest = bytes_of(list), item;
 
 	if (!typed_item(&rest, &item))
-		common_usage(c, "--%s names no event", option);
+		common_usage(c, "--%s requires an event", option);
 	for (rest = bytes_of(list); typed_item(&rest, &item);) {
 		const char *at = (const char *)item.data;
 		const size_t size = item.size;
@@ -31,7 +31,7 @@ static void take_causes(const struct common *c, const char *option, const char *
 		}
 		if (!found) {
 			near_put(&near, &text);
-			common_usage(c, "--%s: there is no event '%.*s'%.*s", option, (int)size, at,
+			common_usage(c, "--%s: unknown event '%.*s'%.*s", option, (int)size, at,
 			             (int)text.size, text.at ? text.at : "");
 		}
 	}

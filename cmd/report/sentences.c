@@ -192,7 +192,7 @@ void report_amount(struct kmeta_buffer *out, const struct report *r)
 	output_count(out, r->events, "event", "events");
 	if (r->chosen_events == r->events)
 		return;
-	kmeta_buffer_format(out, "; the options choose ");
+	kmeta_buffer_format(out, "; the filters select ");
 	output_count(out, r->chosen_records, "record", "records");
 	kmeta_buffer_format(out, " in ");
 	output_count(out, r->chosen_events, "event", "events");
@@ -206,7 +206,7 @@ void report_gaps(struct kmeta_buffer *out, const struct report *r)
 		kmeta_buffer_format(out, "; the state is complete from offset %lld",
 		                    (long long)r->complete_from);
 	else if (from >= 0)
-		kmeta_buffer_format(out, "; what was before offset %lld is unknown",
+		kmeta_buffer_format(out, "; the state before offset %lld is unknown",
 		                    (long long)from);
 	if (r->gaps)
 		kmeta_buffer_format(out, "; the copy has %s at offset %lld",

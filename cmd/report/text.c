@@ -118,8 +118,8 @@ static enum kmeta_status say_frame(struct report *r, struct kmeta_finding *why)
 	if (r->worst_leaderless > b->leaderless)
 		kmeta_buffer_format(out, " (%lld at the peak)", (long long)r->worst_leaderless);
 	if (r->offline_before || r->offline_after)
-		say_change(r, ", with a leader that is not in service", TOTAL_OFFLINE,
-		           r->offline_before, r->offline_after);
+		say_change(r, ", with an offline leader", TOTAL_OFFLINE, r->offline_before,
+		           r->offline_after);
 	say_change(r, ", under-replicated", TOTAL_UNDER_REPLICATED, a->under_replicated,
 	           b->under_replicated);
 	kmeta_buffer_format(out, "\n");
@@ -199,7 +199,7 @@ static void say_events_left_out(struct report *r, int64_t count)
 	begin_item(r);
 	kmeta_buffer_format(say_out(r), "... and ");
 	output_count(say_out(r), count, "more event", "more events");
-	kmeta_buffer_format(say_out(r), ", none worse; -o json has all\n");
+	kmeta_buffer_format(say_out(r), ", none more severe; -o json lists all\n");
 }
 
 /* Prints at most "most" lines, in the order of time. */
@@ -235,7 +235,7 @@ static void say_settings(struct report *r)
 
 	if (!r->has_bad || !count)
 		return;
-	begin_part(r, "Settings changed before the first bad event");
+	begin_part(r, "Configs changed before the first error");
 	for (size_t i = is_markdown(r) && count > MARKDOWN_LIST ? count - MARKDOWN_LIST : 0;
 	     i < count; i++) {
 		const struct setting *s =
@@ -293,7 +293,7 @@ static void say_downtime(struct report *r, const char *title, const struct kmeta
 	begin_part(r, title);
 	begin_item(r);
 	if (told && is_same_downtime(told, d)) {
-		kmeta_buffer_format(out, "the same partitions, for as long\n");
+		kmeta_buffer_format(out, "the same partitions and durations\n");
 		return;
 	}
 	output_count(out, d->partitions, "partition", "partitions");

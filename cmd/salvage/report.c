@@ -75,11 +75,11 @@ static void end_stretch(struct salvage *s)
 static const char *meaning_of_hole(const struct salvage *s, struct kmeta_range hole)
 {
 	if (hole.last < s->merged->usable.first)
-		return "a checkpoint has the state after them, and the log begins there now";
+		return "a later snapshot covers them, and the log now starts there";
 	if (s->past_holes)
 		return "the records after them are replayed";
 	return hole.first == s->merged->usable.last + 1 ? "the log ends there"
-	                                                : "this is a further hole";
+	                                                : "this is another hole";
 }
 
 static void put_batch_time(struct kmeta_buffer *out, const struct salvage *s, const char *word,
@@ -100,10 +100,10 @@ static void report_hole(struct salvage *s, struct kmeta_range hole)
 		put_batch_time(&between, s, " and", &s->step.batch);
 	}
 	if (hole.last == INT64_MAX)
-		report_line(
-			s, "lost",
-			"offsets from %lld on: an input shows that the log went on, but none has a sound batch there",
-			(long long)hole.first);
+		report_line(s, "lost",
+		            "offsets from %lld on: an input shows that the log continued, but none "
+		            "has a valid batch there",
+		            (long long)hole.first);
 	else
 		report_line(s, "lost", "offsets %lld..%lld, which no input has%.*s; %s",
 		            (long long)hole.first, (long long)hole.last, (int)between.size,
@@ -161,15 +161,13 @@ void report_losses(struct salvage *s)
 	const struct kmeta_merged *m = s->merged;
 
 	if (!s->past_holes && m->usable.last < m->last)
-		report_line(
-			s, "lost",
-			"offsets %lld..%lld, which exist but are after the hole: --past-holes makes a "
-			"checkpoint with them",
-			(long long)s->step.batch.base_offset, (long long)m->last);
+		report_line(s, "lost",
+		            "offsets %lld..%lld, which exist but are after the hole: --past-holes "
+		            "creates a snapshot with them",
+		            (long long)s->step.batch.base_offset, (long long)m->last);
 	report_holes_before(s, INT64_MAX);
 	if (m->first >= 0 && m->last < m->usable.first)
-		report_line(s, "dropped",
-		            "the log up to offset %lld: a checkpoint is newer than its end",
+		report_line(s, "dropped", "the log up to offset %lld: a newer snapshot covers it",
 		            (long long)m->last);
 	for (size_t i = 0; i < m->copies_count; i++)
 		report_input(s, i);
@@ -194,7 +192,7 @@ static void say_next_steps(struct salvage *s)
 	struct kmeta_buffer text = { 0 };
 
 	report_line(
-		s, "beware",
+		s, "warning",
 		"a node that lost records may help to elect a leader that lacks committed ones: "
 		"if other controllers still have a majority, let it copy their log");
 	if (s->format == PLAN_AS_SCRIPT) {
@@ -245,7 +243,7 @@ void report_made(struct salvage *s)
 	if (s->past_holes)
 		kmeta_buffer_format(&content, "the state as %s", s->state_name);
 	else
-		output_count(&content, (int64_t)s->checkpoints_count, "checkpoint", "checkpoints");
+		output_count(&content, (int64_t)s->checkpoints_count, "snapshot", "snapshots");
 	kmeta_buffer_add(&content, "", 1);
 	report_line(s, s->dry_run ? "would write" : "wrote", "%s%s%s%s", s->out ? s->out : "",
 	            s->out ? ": " : "", content.failed ? "" : content.at,

@@ -7,11 +7,12 @@ static enum kmeta_status check_keeping(const struct snapshot *s, struct kmeta_fi
 {
 	if (s->r.point.kind != KMETA_POINT_END)
 		return common_fault(why, KMETA_BAD_ARGUMENT, NULL,
-		                    "--keep-log keeps all of the log, so it takes no @POINT");
+		                    "--keep-log copies the whole log, so @POINT is not supported");
 	if (s->r.voters_choice == VOTERS_STATIC && kmeta_image_quorum(s->r.state).kraft_version > 0)
 		return common_fault(
 			why, KMETA_BAD_ARGUMENT, NULL,
-			"this log names its voters, so it cannot become static: with --keep-log use --voters=ID");
+			"this log stores its voters, so it cannot become static: with --keep-log "
+			"use --voters=ID");
 	return KMETA_OK;
 }
 
@@ -30,7 +31,7 @@ enum kmeta_status snapshot_check_understood(struct snapshot *s, struct kmeta_fin
 	               : common_fault(
 				 why, KMETA_BAD_ARGUMENT, NULL,
 				 "%s: --keep-log copies the log as it is, and --force writes what kmeta knows",
-				 has_records ? "a checkpoint would lack these records"
+				 has_records ? "a snapshot would lack these records"
 					     : UNKNOWN_WRITER
 					 ", with a level that kmeta does not know");
 }

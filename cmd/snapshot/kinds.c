@@ -48,7 +48,7 @@ void snapshot_take_ignored(struct common *c, const struct command_option *option
 	if (kinds.failed || s->r.left_out_paths.failed)
 		common_usage(c, "out of memory");
 	if (*kinds.at && s->ignored)
-		common_note(c, "only the last --ignore counts: write --ignore=A,B for several");
+		common_note(c, "only the last --ignore is used: write --ignore=A,B for several");
 	if (*kinds.at || s->r.left_out_paths.size == paths_before)
 		s->ignored = option_set(c, option, kinds.at);
 	kmeta_buffer_release(&kinds);
@@ -60,7 +60,8 @@ void snapshot_take_kinds(struct snapshot *s)
 	const unsigned out = s->only ? ~s->only : s->ignored;
 
 	if ((s->only | s->ignored) & kind_bit(KMETA_VOTER))
-		common_usage(&s->common, "--only and --ignore do not choose voters: --voters does");
+		common_usage(&s->common,
+		             "--only and --ignore do not apply to voters: use --voters");
 	s->r.left_out_kinds = out & kind_bit(KMETA_TOPIC) ? out | kind_bit(KMETA_PARTITION) : out;
 }
 

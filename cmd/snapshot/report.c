@@ -29,9 +29,12 @@ static void say_kept(struct snapshot *s, struct kmeta_buffer *out)
 	for (size_t kind = 0; kind < KMETA_ENTITY_KINDS; kind++)
 		s->totals.entities[kind] =
 			(int64_t)kmeta_image_count(s->r.state, (enum kmeta_entity_kind)kind);
-	buffer_format(out, "%s %s: the log as it is, and at offset %lld an election in epoch %d\n",
-	              s->dry_run ? "would write" : "wrote", out_name(s),
-	              (long long)s->r.moment.end_offset, s->r.epoch_written);
+	buffer_format(
+		out,
+		"%s %s: a copy of the log, with a leader change appended at offset %lld, epoch "
+		"%d\n",
+		s->dry_run ? "would write" : "wrote", out_name(s),
+		(long long)s->r.moment.end_offset, s->r.epoch_written);
 }
 
 static void say_made(const struct snapshot *s, struct kmeta_buffer *out)
@@ -65,16 +68,17 @@ static void say_left_out(const struct snapshot *s, struct kmeta_buffer *out)
 	names_put_counts(out, s->left_out);
 	kmeta_buffer_add(out, "\n", 1);
 	if (s->topics_without_partitions)
-		kmeta_buffer_format(out, "beware: %lld of the topics have no partitions\n",
+		kmeta_buffer_format(out, "warning: %lld of the topics have no partitions\n",
 		                    (long long)s->topics_without_partitions);
 	if (s->partitions_without_brokers)
 		kmeta_buffer_format(
 			out,
-			"beware: the replicas of %lld partitions are on brokers that were left "
+			"warning: the replicas of %lld partitions are on brokers that were left "
 			"out; they return when these brokers register\n",
 			(long long)s->partitions_without_brokers);
 	if (s->configs_without_brokers)
-		kmeta_buffer_format(out, "beware: %lld configs are of brokers that were left out\n",
+		kmeta_buffer_format(out,
+		                    "warning: %lld configs belong to brokers that were left out\n",
 		                    (long long)s->configs_without_brokers);
 }
 
@@ -86,16 +90,17 @@ static void say_voters(const struct snapshot *s, struct kmeta_buffer *out)
 		s->r.out_kind == OUT_DIRECTORY || s->r.voters_choice != VOTERS_KEEP;
 
 	if (s->r.voters->count > 1 && starts_quorum) {
-		buffer_text(out, "beware: the voters are ");
+		buffer_text(out, "warning: the voters are ");
 		node_set_put(out, NULL, &s->r.voter_ids);
-		buffer_format(out, ", and %zu of them have to run before one can lead\n",
+		buffer_format(out, ", and %zu of them must be running to elect a leader\n",
 		              s->r.voters->count / 2 + 1);
 	}
 	if (starts_quorum && !s->r.is_other_cluster && recovery_changes_voters(&s->r) &&
 	    s->r.epoch_written <= s->r.highest_epoch)
 		buffer_format(
 			out,
-			"beware: other voters may have elected a leader since epoch %d; to stay above it, use --epoch %lld\n",
+			"warning: other voters may have elected a leader since epoch %d; to stay "
+			"above it, use --epoch %lld\n",
 			s->r.highest_epoch, (long long)s->r.highest_epoch + EPOCH_MARGIN);
 }
 
@@ -106,18 +111,20 @@ static void say_release(const struct snapshot *s, struct kmeta_buffer *out)
 	if (s->r.voters_choice == VOTERS_GIVEN &&
 	    s->r.moment.level < kmeta_metadata_version_find("3.9"))
 		buffer_format(out,
-		              "beware: voters in the log need release 3.9 or later, and the "
-		              "metadata.version is %s; --voters=static needs none\n",
+		              "warning: a dynamic quorum needs Kafka 3.9 or later, but "
+		              "metadata.version is %s; use --voters=static\n",
 		              name ? name : "not set");
 	if (name && !kmeta_metadata_version_is_stable(s->r.moment.level))
-		buffer_format(
-			out,
-			"beware: metadata.version %s is unstable: set unstable.feature.versions.enable=true\n",
-			name);
+		buffer_format(out,
+		              "warning: metadata.version %s is unstable: set "
+		              "unstable.feature.versions.enable=true\n",
+		              name);
 	if (s->r.level)
 		buffer_text(
 			out,
-			"beware: only the metadata is rewritten, not the records of groups and transactions on the brokers: the older release may not read __consumer_offsets and __transaction_state\n");
+			"warning: only the metadata is rewritten, not the records of groups and "
+			"transactions on the brokers: the older release may not read "
+			"__consumer_offsets and __transaction_state\n");
 }
 
 static void say_beware(const struct snapshot *s, struct kmeta_buffer *out)
@@ -131,15 +138,17 @@ static void say_beware(const struct snapshot *s, struct kmeta_buffer *out)
 	say_release(s, out);
 	if (open >= 0)
 		buffer_format(out,
-		              "beware: a transaction is open since offset %lld; its "
-		              "records are not in the state\n",
+		              "warning: a transaction is open since offset %lld; its records are "
+		              "not in the state\n",
 		              (long long)open);
 	if (entities[KMETA_TOKEN] && s->r.is_other_cluster)
-		buffer_text(out, "beware: delegation tokens need the old cluster's "
+		buffer_text(out, "warning: delegation tokens need the old cluster's "
 		                 "delegation.token.secret.key (before 3.8: master.key)\n");
 	if (is_exposed &&
 	    (entities[KMETA_SCRAM] || entities[KMETA_TOKEN] || entities[KMETA_CONFIG]))
-		buffer_text(out, "beware: whoever can read it sees its credentials and settings\n");
+		buffer_text(out,
+		            "warning: anyone who can read the output can see its credentials and "
+		            "configs\n");
 }
 
 /*
@@ -161,7 +170,7 @@ static void say_lost(struct snapshot *s, struct kmeta_buffer *out)
 	s->r.lost = true;
 	kmeta_buffer_format(out, "lost: ");
 	names_put_counts(out, lost);
-	kmeta_buffer_format(out, ": the metadata.version, %s, cannot hold them\n",
+	kmeta_buffer_format(out, ": the metadata.version, %s, does not support them\n",
 	                    version ? version : "which is not set");
 }
 

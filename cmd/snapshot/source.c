@@ -20,7 +20,8 @@ static enum kmeta_status take_disk_point(struct snapshot *s, struct input *in,
 	if (s->r.point.kind != KMETA_POINT_END &&
 	    (s->r.point.kind != point.kind || s->r.point.value != point.value))
 		return common_fault(why, KMETA_BAD_ARGUMENT, in->address,
-		                    "the disks make one log: write @POINT after only one of them");
+		                    "the inputs are merged into one log: append @POINT to only "
+		                    "one of them");
 	s->r.point = point;
 	return KMETA_OK;
 }
@@ -61,7 +62,7 @@ static enum kmeta_status open_recovery(struct snapshot *s, struct kmeta_finding 
 	struct kmeta_buffer command = { 0 };
 	enum kmeta_status status;
 
-	buffer_text(&command, "kmeta snapshot --out=");
+	buffer_format(&command, "kmeta %s --out=", s->common.out.command + strlen("kmeta-"));
 	names_put_word(&command, s->r.out ? s->r.out : "new");
 	buffer_char(&command, '\0');
 	status = command.failed ? finding_memory(why)

@@ -113,8 +113,7 @@ static int term_add_type(struct records_cursor *c, struct records_term *term, co
 	if (sscanf(text, "UNKNOWN(%11[-0-9])", number) == 1)
 		return term_add_value(term, text, strlen(text));
 	return sql_fail_text(c->common.base.pVtab,
-	                     "no type of record is called '%s': kmeta dump --type=list prints all",
-	                     text);
+	                     "unknown record type '%s': see kmeta dump --type=list", text);
 }
 
 /* True for the characters of ids and of legal names. A filter would read others as a list or a pattern. */

@@ -212,10 +212,10 @@ static void explain_line(struct verify *v)
 		                            ? area_facts(all.at->decisive->area)->place
 		                            : NULL;
 
-		common_note(
-			&v->common,
-			"this line is unknown, or has many causes%s%s; give the exception after it too, or the whole output: kmeta server.log",
-			place ? "; it seems to be about " : "", place ? place : "");
+		common_note(&v->common,
+		            "this line is unknown or ambiguous%s%s; include the exception that "
+		            "follows it, or pass the whole log: kmeta server.log",
+		            place ? "; it seems to be about " : "", place ? place : "");
 		v->common.different = true;
 	}
 	server_outputs_release(&all);

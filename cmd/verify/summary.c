@@ -102,7 +102,7 @@ static void put_counts_line(struct verify *v, const struct kmeta_verify_totals *
 
 	if (t->errors || t->warnings) {
 		output_count(&v->common.out.buffer, t->errors, "error", "errors");
-		verify_put(v, stops ? " in the log, but a start fails; " : ", ");
+		verify_put(v, stops ? " in the log, but startup fails; " : ", ");
 		output_count(&v->common.out.buffer, t->warnings, "warning", "warnings");
 		verify_put(v, " in ");
 	}

@@ -50,7 +50,7 @@ complete -c kmeta-browse -l command -x -d 'Press these keys on startup, such as 
 complete -c kmeta-browse -l keys -x -d 'Read key bindings, such as <C-n> down, from FILE'
 complete -c kmeta-browse -l print -d 'Print the screen after --command, and exit'
 complete -c kmeta-browse -l size -x -d 'Screen size for --print (default: 80x24)'
-complete -c kmeta-browse -l theme -x -a 'auto\t"ask COLORFGBG or the terminal, else dark" dark\t"for a dark background" light\t"for a light background" none\t"no colours"' -d 'Colour theme'
+complete -c kmeta-browse -l theme -x -a 'auto\t"detect from COLORFGBG or the terminal, otherwise dark" dark\t"for a dark background" light\t"for a light background" none\t"no colours"' -d 'Colour theme'
 complete -c kmeta-browse -l raw-cells -d 'Do not escape cells that look like formulas'
 complete -c kmeta-browse -l color -x -a 'auto\t"on a terminal" always never' -d 'Use colours'
 complete -c kmeta-browse -l utc -d 'Use UTC instead of local time'

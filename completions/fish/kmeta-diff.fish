@@ -49,7 +49,7 @@ complete -c kmeta-diff -l color -x -a 'auto\t"on a terminal" always never' -d 'U
 complete -c kmeta-diff -l utc -d 'Use UTC instead of local time'
 complete -c kmeta-diff -l show-secrets -d 'Print credentials and sensitive configs'
 complete -c kmeta-diff -l progress -x -a 'auto\t"on a terminal" always never' -d 'Show progress'
-complete -c kmeta-diff -s q -l quiet -d 'Print no differences: the exit status has the result'
+complete -c kmeta-diff -s q -l quiet -d 'Print nothing, and only set the exit status'
 complete -c kmeta-diff -l bootstrap-server -x -d 'Read from the cluster of this broker (Kafka 3.9+)'
 complete -c kmeta-diff -l bootstrap-controller -x -d 'Read from the quorum of this controller'
 complete -c kmeta-diff -s s -l snapshot -x -d 'Read this file, as in kafka-metadata-shell'

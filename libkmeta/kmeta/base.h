@@ -114,32 +114,33 @@ enum kmeta_severity { KMETA_NOTE, KMETA_WARNING, KMETA_ERROR };
 	  "a file or directory cannot be opened or read", \
 	  "The path does not exist, the permissions forbid it, or the disk reports an error. " \
 	  "\"system_error\" is the errno. What was read before is still valid.", \
-	  "Check the path, its rights and the disk (dmesg); copy what can be read with ddrescue before " \
-	  "anything else.") \
+	  "Check the path, its permissions and the disk (dmesg); copy what can be read with " \
+"ddrescue before anything else.") \
 	X(CANNOT_WRITE, ERROR, "cannot-write", \
 	  "a file or directory cannot be created or written", \
 	  "The disk is full, the permissions forbid it, or the file exists already. \"system_error\" " \
 	  "is the errno. Nothing is left under the name that was asked for.", \
-	  "Make room, or choose a new name in a directory that you may write to.") \
+	  "Free up space, or choose a new name in a writable directory.") \
 	X(NOT_A_LOG, ERROR, "not-a-log", \
 	  "the path is not a metadata log", \
-	  "The directory has neither segments nor checkpoints, and no metadata directory inside. Name " \
-	  "the directory that holds __cluster_metadata-0, or a file.", \
-	  "Name the directory that holds __cluster_metadata-0, that directory itself, or a file of it.") \
+	  "The directory has neither segments nor snapshots, and no metadata directory inside. " \
+"Pass the directory that holds __cluster_metadata-0, or a file.", \
+	  "Pass the directory that holds __cluster_metadata-0, that directory itself, or a " \
+"file in it.") \
 	X(OUT_OF_MEMORY, ERROR, "out-of-memory", \
 	  "there is not enough memory", \
 	  "The call gave up and freed what it could. Memory depends on the size of the state and of " \
 	  "single batches, never on lengths in the input.", \
-	  "Give the process more memory, or name fewer files at once.") \
+	  "Give the process more memory, or pass fewer files at once.") \
 	X(BAD_ARGUMENT, ERROR, "bad-argument", \
-	  "an option or input cannot be understood", \
+	  "an option or input is invalid", \
 	  "The message names the option or the part of an input, and usually the accepted values.", \
 	  "Correct the option or the input; the message says how.") \
 	X(STOPPED, NOTE, "stopped", \
-	  "the work was stopped before it was done", \
-	  "A function of the caller asked to stop. The header of the call says whether earlier results " \
-	  "are valid.", \
-	  "Start again if you need the rest.") \
+	  "the operation was interrupted", \
+	  "A callback asked to stop. The function's documentation says whether earlier results " \
+"are valid.", \
+	  "Run it again if you need the rest.") \
 	X(FILE_CHANGED, WARNING, "file-changed", \
 	  "a followed file was truncated, replaced or removed", \
 	  "Kafka truncated the log, or deleted an old segment. Only sources that follow a log, and " \
@@ -148,24 +149,25 @@ enum kmeta_severity { KMETA_NOTE, KMETA_WARNING, KMETA_ERROR };
 	/* ---- a live quorum ---- */ \
 	X(CANNOT_CONNECT, ERROR, "cannot-connect", \
 	  "no controller of a quorum could be reached, or none answers as its leader", \
-	  "The port is closed, the network is broken, TLS is spoken on one side only, or no leader is " \
-	  "elected. Releases before 3.7 do not tell where the other controllers are.", \
-	  "Name all controllers with the ports of their controller listener; the message has the cause " \
-	  "for each.") \
+	  "The port is closed, the network is broken, TLS is enabled on one side only, or no " \
+"leader is elected. Releases before 3.7 do not report where the other controllers " \
+"are.", \
+	  "List all controllers with the ports of their controller listener; the message has " \
+"the cause for each.") \
 	X(NOT_A_CONTROLLER, ERROR, "not-a-controller", \
-	  "a port is not that of a controller", \
+	  "the port is not a controller listener", \
 	  "Brokers do not serve the metadata log. controller.listener.names has the name of the right " \
 	  "listener.", \
-	  "Name the port of the controller listener.") \
+	  "Use the port of the controller listener.") \
 	X(ACCESS_REFUSED, ERROR, "access-refused", \
 	  "a login, a certificate or a permission was refused", \
 	  "Reading the metadata log needs the permission CLUSTER_ACTION on the cluster. There is a " \
 	  "second attempt only if it has worked before: each one is an error in the server's log.", \
-	  "Give the right password, certificate or permission; the message says which.") \
+	  "Provide the correct password, certificate or permission; the message says which.") \
 	X(BAD_RESPONSE, ERROR, "bad-response", \
-	  "a response of a server cannot be understood", \
-	  "Another program listens there, something between changes bytes, or the release is newer " \
-	  "than kmeta. Nothing of the response was used.", \
+	  "invalid response from a server", \
+	  "Another program listens there, a proxy alters the data, or the release is newer " \
+"than kmeta. The response was discarded.", \
 	  "Check host and port; use a newer kmeta for a newer Kafka.") \
 	X(DIVERGING, ERROR, "diverging", \
 	  "the quorum's log does not have the end of the copy", \
@@ -174,58 +176,60 @@ enum kmeta_severity { KMETA_NOTE, KMETA_WARNING, KMETA_ERROR };
 	  "diverge.") \
 	X(LOG_GONE, ERROR, "log-gone", \
 	  "the quorum has deleted the requested part of the log", \
-	  "Kafka deletes segments below its checkpoints. Too much time has passed since the last fetch.", \
+	  "Kafka deletes segments below its snapshots. Too much time has passed since the last " \
+"fetch.", \
 	  "Continue with what is left (kmeta fetch --over-gap), or fetch into a new " \
 	  "directory.") \
 	/* ---- bytes of a file: what follows cannot be trusted up to the next sound batch ---- */ \
 	X(TRUNCATED, ERROR, "truncated", \
 	  "the file ends inside a batch", \
-	  "Usual after a crash: the last batch was not written completely. Kafka truncates it when it " \
-	  "starts. Anywhere else, records are lost.", \
+	  "Common after a crash: the last batch was not written completely. Kafka truncates it " \
+"when it starts. Anywhere else, records are lost.", \
 	  "At the end of the newest segment: nothing. Elsewhere: copy the directory first, and compare " \
 	  "it with another node of the quorum.") \
 	X(ZERO_TAIL, WARNING, "zero-tail", \
 	  "the file ends in zeros, as after a power cut or preallocation", \
 	  "File systems leave zeros after a power cut, and Kafka preallocates files. No record is lost " \
 	  "unless a batch was there before.", \
-	  "In the newest segment: nothing, Kafka cuts the zeros when it starts. In an older one, copy " \
-	  "the directory first: Kafka deletes all later segments.") \
+	  "In the newest segment: nothing, Kafka truncates the zeros on startup. In an older " \
+"one, copy the directory first: Kafka deletes all later segments.") \
 	X(BAD_LENGTH, ERROR, "bad-length", \
 	  "a batch length is below the header's size or above the limit", \
-	  "The length field is damaged, or these bytes are not a batch at all. The reader looks for " \
-	  "the next batch with a right checksum.", \
+	  "The length field is corrupt, or these bytes are not a batch at all. The reader " \
+"looks for the next batch with a valid checksum.", \
 	  "Copy the directory before Kafka starts: it truncates a segment here, and exits at a " \
-	  "checkpoint. Compare with another node, and check the disk.") \
+"snapshot. Compare with another node, and check the disk.") \
 	X(BAD_MAGIC, ERROR, "bad-magic", \
 	  "the magic byte is not 2", \
-	  "Metadata logs have magic 2 only. Another value is damage, or the file belongs to an old " \
-	  "topic.", \
+	  "Metadata logs have magic 2 only. Another value is corruption, or the file belongs " \
+"to an old topic.", \
 	  "Copy the directory before Kafka starts: it truncates a segment here, and exits at a " \
-	  "checkpoint. Compare with another node, and check the disk.") \
+"snapshot. Compare with another node, and check the disk.") \
 	X(CRC_MISMATCH, ERROR, "crc-mismatch", \
 	  "stored and computed CRC-32C differ", \
 	  "The batch is corrupt: at least one bit changed after it was written. Its records can be " \
 	  "read but not trusted.", \
 	  "Copy the directory before Kafka starts: it truncates a segment here, and exits at a " \
-	  "checkpoint. Compare with another node, and check the disk.") \
+"snapshot. Compare with another node, and check the disk.") \
 	X(BAD_CODEC, ERROR, "bad-codec", \
 	  "the compression codec is unknown or was left out of this build", \
-	  "The number of the codec is damaged, or the library was built without that codec.", \
-	  "Use a build of kmeta that has the codec. If the number is damaged, proceed as after " \
-	  "crc-mismatch.") \
+	  "The number of the codec is corrupt, or the library was built without that codec.", \
+	  "Use a build of kmeta that has the codec. If the number is corrupt, proceed as after " \
+"crc-mismatch.") \
 	X(BAD_PAYLOAD, ERROR, "bad-payload", \
 	  "compressed records cannot be decompressed", \
-	  "The checksum may be right: then the writer was faulty. Kafka writes its metadata " \
-	  "uncompressed.", \
+	  "The checksum may be valid, in which case the writer was faulty. Kafka writes its " \
+"metadata uncompressed.", \
 	  "Copy the directory before Kafka starts, and take these records from another node.") \
 	X(TOO_LARGE, ERROR, "too-large", \
 	  "decompressed records exceed the limit", \
-	  "The records unpack to more than KMETA_BATCH_LIMIT. Kafka writes 8 MiB at most.", \
-	  "Treat the file as hostile or damaged; Kafka does not write such a batch.") \
+	  "The records decompress to more than KMETA_BATCH_LIMIT. Kafka writes 8 MiB at most.", \
+	  "Treat the file as hostile or corrupt; Kafka does not write such a batch.") \
 	/* ---- the records of a batch ---- */ \
 	X(BAD_COUNT, ERROR, "bad-count", \
 	  "the record count does not fit the batch's content", \
-	  "The header announces more or fewer records than the batch has. All existing ones are read.", \
+	  "The header declares more or fewer records than the batch has. All existing ones are " \
+"read.", \
 	  "Copy the directory before Kafka starts, and compare with another node.") \
 	X(BAD_RECORD, ERROR, "bad-record", \
 	  "a record's own lengths contradict each other", \
@@ -243,7 +247,8 @@ enum kmeta_severity { KMETA_NOTE, KMETA_WARNING, KMETA_ERROR };
 	/* ---- the value of one record ---- */ \
 	X(BAD_CONTROL_KEY, ERROR, "bad-control-key", \
 	  "a control record has no usable key", \
-	  "The key of a control record is its type. Without it, nobody can tell what the record is.", \
+	  "The key of a control record is its type. Without it, the record cannot be " \
+"identified.", \
 	  "Compare with another node; another program may have written the record.") \
 	X(NO_VALUE, ERROR, "no-value", \
 	  "a metadata record has no value", \
@@ -251,7 +256,7 @@ enum kmeta_severity { KMETA_NOTE, KMETA_WARNING, KMETA_ERROR };
 	  "Do not start Kafka on it: it fails on this record. Take the log of another node.") \
 	X(BAD_FRAME, ERROR, "bad-frame", \
 	  "frame version, type or version of a record cannot be read", \
-	  "The value is too short, or the numbers at its beginning are damaged.", \
+	  "The value is too short, or the numbers at its beginning are corrupt.", \
 	  "Do not start Kafka on it: it fails on this record. Take the log of another node.") \
 	X(UNKNOWN_FRAME, ERROR, "unknown-frame", \
 	  "the frame version is not one that Kafka has used", \
@@ -268,8 +273,8 @@ enum kmeta_severity { KMETA_NOTE, KMETA_WARNING, KMETA_ERROR };
 	  "Use a newer kmeta, and do not start an older Kafka on this directory.") \
 	X(LATER_VERSION, WARNING, "later-version", \
 	  "no release writes this version of the record, but its newest layout fits", \
-	  "A newer release wrote the record, or its version is damaged. Kafka reads it as the newest " \
-	  "version that it knows.", \
+	  "A newer release wrote the record, or its version is corrupt. Kafka reads it as the " \
+"newest version that it knows.", \
 	  "Use a newer kmeta, and compare with another node.") \
 	X(BAD_FIELD, ERROR, "bad-field", \
 	  "a field of a record cannot be read", \
@@ -278,43 +283,43 @@ enum kmeta_severity { KMETA_NOTE, KMETA_WARNING, KMETA_ERROR };
 	  "Do not start Kafka on it: it fails on this record. Take the log of another node.") \
 	X(TRAILING_BYTES, ERROR, "trailing-bytes", \
 	  "bytes are left after a record's last field", \
-	  "The record is longer than its layout. Either it is damaged, or another release wrote it " \
-	  "with a different layout.", \
+	  "The record is longer than its layout. Either it is corrupt, or another release " \
+"wrote it with a different layout.", \
 	  "Try --dialect with the release that wrote the log; otherwise take the log of another node.") \
 	/* ---- meaning of records: Kafka's image throws on errors, only its controller objects to warnings ---- */ \
 	X(UNKNOWN_TOPIC, ERROR, "unknown-topic", \
 	  "a record names a topic that does not exist", \
 	  "The topic's record is missing, or it was removed before. A controller exits with an exception.", \
-	  "Do not start Kafka on it: loading fails here. Take the log of another node, or a checkpoint " \
-	  "from before.") \
+	  "Do not start Kafka on it: loading fails here. Take the log of another node, or a " \
+"snapshot from before.") \
 	X(UNKNOWN_PARTITION, ERROR, "unknown-partition", \
 	  "a record changes a partition that does not exist", \
 	  "A PARTITION_CHANGE_RECORD without an earlier PARTITION_RECORD. A controller exits with an " \
 	  "exception.", \
-	  "Do not start Kafka on it: loading fails here. Take the log of another node, or a checkpoint " \
-	  "from before.") \
+	  "Do not start Kafka on it: loading fails here. Take the log of another node, or a " \
+"snapshot from before.") \
 	X(UNKNOWN_BROKER, ERROR, "unknown-broker", \
 	  "a record changes a broker that is not registered", \
 	  "The broker's registration is missing, or it was unregistered before. A controller exits with an " \
 	  "exception.", \
-	  "Do not start Kafka on it: loading fails here. Take the log of another node, or a checkpoint " \
-	  "from before.") \
+	  "Do not start Kafka on it: loading fails here. Take the log of another node, or a " \
+"snapshot from before.") \
 	X(STALE_EPOCH, ERROR, "stale-broker-epoch", \
-	  "a record has another broker epoch than the registration", \
+	  "a record's broker epoch does not match the registration", \
 	  "The change was meant for an earlier registration of the broker. A controller exits with an " \
 	  "exception.", \
-	  "Do not start Kafka on it: loading fails here. Take the log of another node, or a checkpoint " \
-	  "from before.") \
+	  "Do not start Kafka on it: loading fails here. Take the log of another node, or a " \
+"snapshot from before.") \
 	X(UNKNOWN_ACL, ERROR, "unknown-acl", \
 	  "a record removes an ACL that does not exist", \
 	  "The ACL was removed before, or its record is missing. A controller exits with an exception.", \
-	  "Do not start Kafka on it: loading fails here. Take the log of another node, or a checkpoint " \
-	  "from before.") \
+	  "Do not start Kafka on it: loading fails here. Take the log of another node, or a " \
+"snapshot from before.") \
 	X(BAD_VALUE, ERROR, "bad-value", \
 	  "a field has a value that Kafka does not accept", \
 	  "For example a leaderRecoveryState of 2, or more or fewer directories than replicas.", \
-	  "Do not start Kafka on it: loading fails here. Take the log of another node, or a checkpoint " \
-	  "from before.") \
+	  "Do not start Kafka on it: loading fails here. Take the log of another node, or a " \
+"snapshot from before.") \
 	X(NO_TRANSACTION, ERROR, "no-transaction", \
 	  "a transaction ends without a beginning", \
 	  "END_TRANSACTION or ABORT_TRANSACTION without a BEGIN_TRANSACTION before it (KIP-868).", \
@@ -336,34 +341,34 @@ enum kmeta_severity { KMETA_NOTE, KMETA_WARNING, KMETA_ERROR };
 	  "The record has no effect on a broker. A controller that replays it exits.", \
 	  "Compare with another node: records before it may be missing.") \
 	X(OTHER_EPOCH, WARNING, "other-broker-epoch", \
-	  "a broker is unregistered under another epoch than its own", \
-	  "A broker's image unregisters it nevertheless. A controller that replays the record exits.", \
+	  "a broker is unregistered with the wrong epoch", \
+	  "A broker's image unregisters it anyway. A controller that replays the record exits.", \
 	  "Compare with another node: records before it may be missing.") \
 	X(MISSING_RECORDS, ERROR, "missing-records", \
 	  "the state is unknown, because records are missing", \
-	  "The log begins late, or a segment or checkpoint is missing. The message says which state is " \
-	  "known instead.", \
-	  "Name a directory that has the missing segment or a later checkpoint, or use --partial.") \
+	  "The log begins late, or a segment or snapshot is missing. The message says which " \
+"state is known instead.", \
+	  "Pass a directory that has the missing segment or a later snapshot, or use --partial.") \
 	X(UNUSABLE_CHECKPOINT, ERROR, "unusable-checkpoint", \
-	  "a checkpoint is corrupt or incomplete, and an older one is used", \
-	  "Kafka takes the newest checkpoint by its name, complete or not. Move a damaged one away before " \
-	  "Kafka starts.", \
-	  "Move the damaged checkpoint away before Kafka starts, if an older one and the log after it " \
-	  "are sound.") \
+	  "a snapshot is corrupt or incomplete, and an older one is used", \
+	  "Kafka takes the newest snapshot by its name, complete or not. Move a corrupt one " \
+"away before Kafka starts.", \
+	  "Move the corrupt snapshot away before Kafka starts, if an older one and the log " \
+"after it are valid.") \
 	X(PRODUCER_IDS_BACK, WARNING, "producer-ids-back", \
-	  "the next producer id goes back", \
+	  "the next producer id decreases", \
 	  "Two producers may get the same id. A controller that replays the record exits.", \
 	  "Compare with another node. Idempotent producers may collide: restart those that began since.") \
 	X(ODD_VALUE, WARNING, "odd-value", \
 	  "a field has a value that no Kafka writes", \
-	  "Kafka would take the value, but never writes it: somebody else wrote the record, or a bit " \
-	  "changed before its checksum was computed.", \
-	  "Compare with another node by kmeta diff. If they agree, another program wrote it: find out " \
-	  "which.") \
+	  "Kafka would accept the value, but never writes it: somebody else wrote the record, " \
+"or a bit changed before its checksum was computed.", \
+	  "Compare with another node using kmeta diff. If they agree, another program wrote " \
+"it: find out which.") \
 	/* ---- form of a record: Kafka reads it, but would not write it so ---- */ \
 	X(TAGS_UNSORTED, WARNING, "tags-unsorted", \
-	  "the tags of a record do not rise", \
-	  "Kafka writes tagged fields by rising tag. Another program wrote the record.", \
+	  "the tags of a record are not in ascending order", \
+	  "Kafka writes tagged fields in ascending order. Another program wrote the record.", \
 	  "Nothing, unless the record is wrong: find out which program wrote it.") \
 	X(TAG_REPEATED, WARNING, "tag-repeated", \
 	  "a tag is written twice; Kafka takes the last", \
@@ -371,7 +376,7 @@ enum kmeta_severity { KMETA_NOTE, KMETA_WARNING, KMETA_ERROR };
 	  "Nothing, unless the record is wrong: find out which program wrote it.") \
 	X(TAG_DEFAULT, WARNING, "tag-default", \
 	  "a tagged field is written although it holds its default", \
-	  "Kafka leaves such a field out. Another program wrote the record.", \
+	  "Kafka omits such a field. Another program wrote the record.", \
 	  "Nothing, unless the record is wrong: find out which program wrote it.") \
 	X(BAD_BOOLEAN, WARNING, "bad-boolean", \
 	  "a boolean is neither 0 nor 1", \
@@ -379,87 +384,91 @@ enum kmeta_severity { KMETA_NOTE, KMETA_WARNING, KMETA_ERROR };
 	  "Compare with another node: a bit may have flipped.") \
 	X(BAD_UTF8, WARNING, "bad-utf8", \
 	  "a string is not UTF-8", \
-	  "Java replaces such bytes by U+FFFD, so the name that Kafka sees is another one.", \
+	  "Java replaces such bytes with U+FFFD, so Kafka sees a different name.", \
 	  "Compare with another node: a bit may have flipped.") \
 	X(BAD_ATTRIBUTES, WARNING, "bad-attributes", \
 	  "a batch has attributes that metadata never has", \
 	  "For example a transactional batch, or unused bits. Kafka ignores them.", \
 	  "Compare with another node: a bit may have flipped.") \
 	X(BAD_TIME, WARNING, "bad-time", \
-	  "a time is negative, or does not fit its batch or checkpoint", \
-	  "The clock of a controller was wrong, or the field is damaged in a batch with a right " \
-	  "checksum.", \
+	  "a time is negative, or does not fit its batch or snapshot", \
+	  "The clock of a controller was wrong, or the field is corrupt in a batch with a " \
+"valid checksum.", \
 	  "Check the clocks of the controllers, and compare with another node.") \
 	/* ---- checkpoints ---- */ \
 	X(NO_HEADER, ERROR, "no-header", \
-	  "a checkpoint does not begin with a header", \
-	  "The beginning of the checkpoint is missing, or the file is not a checkpoint.", \
-	  "Move the file away before Kafka starts, if an older checkpoint and the log after it are " \
-	  "complete.") \
+	  "a snapshot does not begin with a header", \
+	  "The beginning of the snapshot is missing, or the file is not a snapshot.", \
+	  "Move the file away before Kafka starts, if an older snapshot and the log after it " \
+"are complete.") \
 	X(NO_FOOTER, ERROR, "no-footer", \
-	  "a checkpoint does not end with a footer: it is incomplete", \
-	  "The checkpoint was not written completely. Kafka loads it nevertheless, with missing " \
-	  "entities.", \
-	  "Move the file away before Kafka starts, if an older checkpoint and the log after it are " \
-	  "complete.") \
+	  "a snapshot does not end with a footer: it is incomplete", \
+	  "The snapshot was not written completely. Kafka loads it anyway, with missing " \
+"entities.", \
+	  "Move the file away before Kafka starts, if an older snapshot and the log after it " \
+"are complete.") \
 	X(SECOND_HEADER, ERROR, "second-header", \
-	  "a checkpoint has another header inside", \
-	  "Two checkpoints were joined, or the file was overwritten in part.", \
-	  "Move the file away before Kafka starts, if an older checkpoint and the log after it are " \
-	  "complete.") \
+	  "a snapshot has another header inside", \
+	  "Two snapshots were joined, or the file was overwritten in part.", \
+	  "Move the file away before Kafka starts, if an older snapshot and the log after it " \
+"are complete.") \
 	X(BEHIND_FOOTER, ERROR, "behind-footer", \
-	  "a checkpoint continues after its footer", \
-	  "Two checkpoints were joined, or the file was overwritten in part.", \
-	  "Move the file away before Kafka starts, if an older checkpoint and the log after it are " \
-	  "complete.") \
+	  "a snapshot continues after its footer", \
+	  "Two snapshots were joined, or the file was overwritten in part.", \
+	  "Move the file away before Kafka starts, if an older snapshot and the log after it " \
+"are complete.") \
 	X(OTHER_NAME, ERROR, "other-name", \
 	  "a file's name contradicts its content", \
-	  "Kafka trusts the name: the end offset and epoch of a checkpoint, the first offset of a " \
-	  "segment.", \
+	  "Kafka trusts the name: the end offset and epoch of a snapshot, the first offset of " \
+"a segment.", \
 	  "Rename the file to fit its content, if it belongs here; kmeta dump shows the content.") \
 	X(ODD_NAME, NOTE, "odd-name", \
-	  "a file has another name than Kafka would give it", \
+	  "a file name does not follow Kafka's format", \
 	  "Kafka does not see the file. Restore the name if the file belongs here.", \
-	  "Nothing for a copy. In a metadata directory, give the file its name.") \
+	  "Nothing for a copy. In a metadata directory, restore the file's name.") \
 	X(NOT_FOR_SNAPSHOT, WARNING, "not-for-snapshot", \
-	  "a checkpoint has a record that Kafka does not write there", \
-	  "Kafka applies the record nevertheless when it loads the checkpoint.", \
-	  "Take the checkpoint of another node.") \
+	  "a snapshot has a record that Kafka does not write there", \
+	  "Kafka applies the record anyway when it loads the snapshot.", \
+	  "Take the snapshot of another node.") \
 	X(PAST_LOG, ERROR, "past-log", \
-	  "the name of a file has an offset after the end of the log", \
-	  "The end of the log is missing: no segment reaches the offset of a checkpoint or an index.", \
+	  "a file name has an offset after the end of the log", \
+	  "The end of the log is missing: no segment reaches the offset of a snapshot or an " \
+"index.", \
 	  "Look for the missing segment. Do not start this node as the only one of its quorum: records " \
 	  "are lost.") \
 	X(LOG_BEHIND, NOTE, "log-behind", \
-	  "a checkpoint is newer than the log: Kafka deletes the log at the next start", \
-	  "The node stopped after it had fetched the checkpoint, and before it deleted its log. Kafka " \
-	  "continues from the checkpoint.", \
+	  "a snapshot is newer than the log: Kafka deletes the log on the next startup", \
+	  "The node stopped after it had fetched the snapshot, and before it deleted its log. " \
+"Kafka continues from the snapshot.", \
 	  "Nothing: a follower catches up like this. If there are no other nodes, copy the log first.") \
 	X(CHECKPOINT_DIFFERS, ERROR, "checkpoint-differs", \
-	  "the state in a checkpoint differs from that of the log", \
-	  "A node that starts from the checkpoint has another state than one that replays the log.", \
-	  "Compare with another node to find out which is right; kmeta diff shows all entities. Move a " \
-	  "wrong checkpoint away before Kafka starts.") \
+	  "the state in a snapshot differs from that of the log", \
+	  "A node that starts from the snapshot has a different state than one that replays " \
+"the log.", \
+	  "Compare with another node to find out which is right; kmeta diff shows all " \
+"entities. Move a wrong snapshot away before Kafka starts.") \
 	X(LEFT_BEHIND, NOTE, "left-behind", \
-	  "Kafka kept a setting of a topic that was deleted", \
-	  "A topic was created, configured and deleted, and the node replayed these records at once, " \
-	  "as at a start. Kafka's image then keeps the settings (MetadataDelta), also for a later " \
-	  "topic of the same name.", \
-	  "To get rid of the setting on all nodes, set it with kafka-configs and remove it again.") \
+	  "Kafka kept a config of a topic that was deleted", \
+	  "A topic was created, configured and deleted, and the node replayed these records at " \
+"once, as it does on startup. Kafka's image then keeps the configs (MetadataDelta), " \
+"also for a later topic of the same name.", \
+	  "To get rid of the config on all nodes, set it with kafka-configs and remove it " \
+"again.") \
 	/* ---- other files of a directory ---- */ \
 	X(BAD_INDEX, WARNING, "bad-index", \
 	  "an index does not fit its segment; Kafka rebuilds it when it starts", \
 	  "Harmless: Kafka rebuilds it. Until then, lookups in the segment may be wrong.", \
-	  "Nothing: Kafka makes it again. If there are other signs of a bad disk, check the disk.") \
+	  "Nothing: Kafka rebuilds it. If there are other signs of a bad disk, check the disk.") \
 	X(OTHER_EPOCHS, ERROR, "other-epochs", \
 	  "leader-epoch-checkpoint or quorum-state does not fit the batches", \
 	  "Kafka trusts leader-epoch-checkpoint when followers ask where an epoch ends. It corrects an " \
 	  "old epoch in quorum-state.", \
-	  "Move leader-epoch-checkpoint away while the node is stopped: Kafka makes it again from the log.") \
+	  "Move leader-epoch-checkpoint away while the node is stopped: Kafka rebuilds it from " \
+"the log.") \
 	X(BAD_EPOCHS, ERROR, "bad-epochs", \
 	  "leader-epoch-checkpoint is malformed", \
 	  "Kafka reads the file when it starts, and fails if a line is malformed.", \
-	  "Move the file away: Kafka makes it again from the log.") \
+	  "Move the file away: Kafka rebuilds it from the log.") \
 	X(BAD_QUORUM_STATE, ERROR, "bad-quorum-state", \
 	  "quorum-state is malformed", \
 	  "The file holds the vote and the epoch of the node. Kafka fails to start if it cannot be " \
@@ -476,57 +485,58 @@ enum kmeta_severity { KMETA_NOTE, KMETA_WARNING, KMETA_ERROR };
 	  "the name of a producer snapshot has an offset after the end of the log", \
 	  "Kafka writes a producer snapshot where a segment ends and when it stops. One with a later " \
 	  "offset shows that the last segment is missing, or that the log was truncated.", \
-	  "Check whether a segment is missing. If the node joined again or truncated its log: nothing.") \
+	  "Check whether a segment is missing. If the node rejoined or truncated its log: " \
+"nothing.") \
 	X(BAD_PRODUCERS, WARNING, "bad-producer-state", \
-	  "a producer snapshot next to a segment is damaged", \
-	  "A producer snapshot, NNN.snapshot, is not a snapshot of metadata. Kafka deletes it at the " \
-	  "next start; the damage shows that the disk or a copy lost bytes.", \
+	  "a producer snapshot next to a segment is corrupt", \
+	  "A producer snapshot, NNN.snapshot, is not a snapshot of metadata. Kafka deletes it " \
+"on the next startup; the corruption shows that the disk or a copy lost bytes.", \
 	  "Nothing: Kafka deletes it. Check the disk.") \
 	X(LEFTOVER, NOTE, "leftover", \
 	  "a file that Kafka deletes when it starts", \
 	  "A write or a deletion was interrupted. The file only takes space.", \
-	  "Nothing: the next start deletes it.") \
+	  "Nothing: Kafka deletes it on the next startup.") \
 	/* ---- checks that were not made ---- */ \
 	X(NOT_CHECKED, NOTE, "not-checked", \
-	  "a check could not be made", \
+	  "a check could not be run", \
 	  "The message says why: another problem prevents it, or there is nothing to compare with. So " \
 	  "the log may not be clean.", \
-	  "Solve the problem that the message names, and verify again.") \
+	  "Fix the reported problem, and verify again.") \
 	X(OPEN_TRANSACTION, NOTE, "open-transaction", \
 	  "the log ends inside a transaction", \
 	  "The controller had begun to write related records. A new leader aborts the transaction.", \
 	  "Nothing, if the controller runs. Otherwise the next leader aborts it.") \
 	/* ---- what Kafka says when it starts ---- */ \
 	X(NO_CHECKPOINT, ERROR, "no-checkpoint", \
-	  "the log begins late, and no checkpoint reaches its beginning", \
-	  "Kafka keeps a checkpoint at or after the beginning of its log, and refuses to start without " \
-	  "one. A checkpoint was deleted or not copied, or a segment is missing.", \
-	  "Take the checkpoint from a backup or from another node; or, if the other voters are " \
-	  "healthy, move away the segments of this node and let it fetch a checkpoint.") \
+	  "the log begins late, and no snapshot reaches its beginning", \
+	  "Kafka keeps a snapshot at or after the beginning of its log, and refuses to start " \
+"without one. A snapshot was deleted or not copied, or a segment is missing.", \
+	  "Take the snapshot from a backup or from another node; or, if the other voters are " \
+"healthy, move away the segments of this node and let it fetch a snapshot.") \
 	X(INSIDE_BATCH, ERROR, "inside-batch", \
-	  "a checkpoint ends inside a batch of the log", \
-	  "Kafka writes checkpoints only at the end of a batch. After this one it reads the whole " \
-	  "batch again, and fails if the records cannot be applied twice.", \
-	  "Move the checkpoint away if an older one and the log after it are sound.") \
+	  "a snapshot ends inside a batch of the log", \
+	  "Kafka writes snapshots only at batch boundaries. After this one it reads the whole " \
+"batch again, and fails if the records cannot be applied twice.", \
+	  "Move the snapshot away if an older one and the log after it are valid.") \
 	X(WRONG_RELEASE, ERROR, "wrong-release", \
-	  "no release of Kafka, or not the given one, starts on these feature levels", \
+	  "no Kafka release, or not the specified one, starts with these feature levels", \
 	  "Each release knows a range of metadata.version and of each other feature, and stops when it " \
 	  "loads a level outside of it. Release 4.0 and later need 3.3-IV3 at least.", \
-	  "Start the release that ran before. If a level is too old, raise it with release 3.9; if no " \
-	  "release has it, it is damage.") \
+	  "Start the release that ran before. If a level is too old, raise it with release " \
+"3.9; if no release has it, it is corruption.") \
 	X(NO_VOTERS, ERROR, "no-voters", \
 	  "the voters of the quorum should be in the log, but there are none", \
 	  "With kraft.version 1 the log itself names the voters (KIP-853). Without voters, no node can " \
 	  "ever become leader.", \
-	  "Take a directory or checkpoint that names the voters.") \
+	  "Take a directory or snapshot that names the voters.") \
 	X(NEVER_LEADS, ERROR, "never-leads", \
 	  "the only voter of the quorum is this node with another directory, or another node with this one", \
 	  "A voter in the log has a node.id and a directory.id. If only one of them fits, the node " \
 	  "starts, and waits forever for a leader.", \
-	  "Give meta.properties the directory.id of the voter, if this is its data; otherwise start from the " \
-	  "voter's own directory.") \
+	  "Set the voter's directory.id in meta.properties, if this is its data; otherwise " \
+"start from the voter's own directory.") \
 	X(OTHER_VOTERS, ERROR, "other-voters", \
-	  "quorum-state names other voters than the configuration", \
+	  "the voters in quorum-state differ from the configuration", \
 	  "Up to release 3.8 Kafka refuses to start when the voters of controller.quorum.voters are not those " \
 	  "of its state file.", \
 	  "Configure the same voters; or move quorum-state away, if no other node can have been leader " \
@@ -534,13 +544,14 @@ enum kmeta_severity { KMETA_NOTE, KMETA_WARNING, KMETA_ERROR };
 	X(NO_PROPERTIES, ERROR, "no-properties", \
 	  "a log directory has no meta.properties", \
 	  "Kafka does not start on a log directory that was not formatted.", \
-	  "Write meta.properties with the node's own node.id, the cluster.id and the directory.id that the " \
-	  "quorum's voters name; kafka-storage format would begin a new log.") \
+	  "Write meta.properties with the node's own node.id, the cluster.id and the " \
+"directory.id that the quorum's voters name; kafka-storage format would start a new " \
+"log.") \
 	X(STRAY_FOLDER, NOTE, "stray-folder", \
-	  "a folder in a log directory is not a partition", \
+	  "a directory in a log directory is not a partition", \
 	  "A broker does not start if it finds one, such as lost+found; a node that is only a " \
 	  "controller ignores it.", \
-	  "Move the folder away, or use a directory below the mount point.") \
+	  "Move the directory away, or use a directory below the mount point.") \
 	/* ---- nodes ---- */ \
 	X(NODES_DIFFER, ERROR, "nodes-differ", \
 	  "two nodes have different batches at the same offset", \
@@ -550,20 +561,20 @@ enum kmeta_severity { KMETA_NOTE, KMETA_WARNING, KMETA_ERROR };
 	  "where they diverge.") \
 	X(STATES_DIFFER, WARNING, "states-differ", \
 	  "two nodes have different states at the same offset", \
-	  "The logs are the same, but a checkpoint of one node differs: that node has other settings " \
-	  "or registrations than the rest.", \
-	  "Verify each node by itself, to compare its checkpoints with its log. Then let the wrong " \
-	  "node fetch the state again: stop it, and empty its metadata directory while the others are " \
-	  "healthy.") \
+	  "The logs are the same, but a snapshot of one node differs: that node has different " \
+"configs or registrations than the rest.", \
+	  "Verify each node by itself, to compare its snapshots with its log. Then let the " \
+"wrong node fetch the state again: stop it, and empty its metadata directory while " \
+"the others are healthy.") \
 	X(OTHER_CLUSTER, ERROR, "other-cluster", \
-	  "a node has another cluster.id than the others", \
+	  "a node has a different cluster.id than the others", \
 	  "The node was formatted again, or the directory belongs to another cluster. The other nodes " \
 	  "refuse it with INCONSISTENT_CLUSTER_ID.", \
 	  "Do not start this node with the others. Find out which directory belongs here.") \
 	X(SAME_NODE, WARNING, "same-node-id", \
 	  "two directories have the same node.id", \
 	  "Two nodes of a quorum with the same id replace each other.", \
-	  "Give each node an id of its own before any of them starts.") \
+	  "Assign each node a unique id before starting any of them.") \
 	X(SAME_DIRECTORY, NOTE, "same-directory", \
 	  "two directories have the same node.id and directory.id", \
 	  "Reading them is harmless, but they must not both run.", \
@@ -576,8 +587,8 @@ enum kmeta_severity { KMETA_NOTE, KMETA_WARNING, KMETA_ERROR };
 	  "add-controller.") \
 	/* ---- order of the log ---- */ \
 	X(EPOCH_BACK, ERROR, "epoch-back", \
-	  "a leader epoch goes back", \
-	  "Epochs only ever rise in a log. Batches were reordered, or come from another log.", \
+	  "a leader epoch decreases", \
+	  "Epochs only increase in a log. Batches were reordered, or come from another log.", \
 	  "Copy the directory first. Batches of two logs may be mixed: compare with another node.") \
 	X(BAD_BASE, ERROR, "bad-base-offset", \
 	  "a base offset is negative, or a last offset too large", \
@@ -598,74 +609,75 @@ enum kmeta_severity { KMETA_NOTE, KMETA_WARNING, KMETA_ERROR };
 	  "leader: the reader of the log waits for the missing records.", \
 	  "Look for the missing segment. If there is none, move the empty segment with its indexes away.") \
 	X(OFFSET_OVERLAP, ERROR, "offset-overlap", \
-	  "offsets go back", \
+	  "offsets decrease", \
 	  "Batches were written twice, or segments overlap. Kafka may crash, or delete the segment.", \
 	  "Copy the directory first, and compare with another node.") \
 	/* ---- later ones: programs have the numbers of those above compiled in ---- */ \
 	X(INSIDE_TRANSACTION, ERROR, "inside-transaction", \
-	  "a checkpoint ends inside a transaction of the log", \
-	  "Kafka never writes a checkpoint inside a transaction. After this one it reads the end of a " \
-	  "transaction without its beginning, and stops.", \
-	  "Move the checkpoint away if an older one and the log after it are sound.") \
+	  "a snapshot ends inside a transaction of the log", \
+	  "Kafka never writes a snapshot inside a transaction. After this one it reads the end " \
+"of a transaction without its beginning, and stops.", \
+	  "Move the snapshot away if an older one and the log after it are valid.") \
 	X(UNREADABLE, ERROR, "unreadable", \
-	  "the disk cannot read some bytes of a file", \
-	  "A bad sector, or a wrong checksum of the file system: \"system_error\" is the errno. The " \
-	  "bytes before and after them are read. Kafka fails when it reads them.", \
+	  "some bytes of a file are unreadable", \
+	  "A bad sector, or a file system checksum error: \"system_error\" is the errno. The " \
+"bytes before and after them are read. Kafka fails when it reads them.", \
 	  "Check dmesg, and first copy what can be read with ddrescue. kmeta salvage takes the missing " \
 	  "batches from other nodes.") \
 	X(CONTROLLER_ENDS, WARNING, "controller-ends", \
 	  "a controller exits at a record that a broker accepts", \
 	  "A controller also replays the log into managers of its own, which are stricter than " \
 	  "the image. Such a fault crashes it.", \
-	  "Do not start a controller on it. Take the log of another node, or write the state as" \
-	  " a checkpoint with kmeta snapshot and verify that.") \
+	  "Do not start a controller on it. Take the log of another node, or write the state " \
+"as a snapshot with kmeta recover and verify that.") \
 	X(NEEDS_UNSTABLE, NOTE, "needs-unstable", \
 	  "a feature has a level that the release supports only for tests", \
-	  "With its default settings, a controller exits at such a level, and a broker cannot " \
-	  "register.", \
+	  "With its default configs, a controller exits at such a level, and a broker cannot " \
+"register.", \
 	  "Use a later release, or set unstable.feature.versions.enable=true; kmeta verify " \
 	  "--unstable checks for such servers.") \
 	X(LOG_MISSING, ERROR, "log-missing", \
 	  "the segments are gone or empty, but other files show that there was a log", \
-	  "Somebody deleted *.log, or did not copy it. Kafka starts from the newest checkpoint," \
-	  " or empty, without the records after it.", \
+	  "Somebody deleted *.log, or did not copy it. Kafka starts from the newest snapshot, " \
+"or empty, without the records after it.", \
 	  "Look for the segments, also on brokers. Start this node only when other voters have " \
 	  "elected a leader.") \
 	X(STRAY_FILE, WARNING, "stray-file", \
-	  "a file has the suffix of a segment, index or checkpoint, but no offset in its name", \
+	  "a file has the suffix of a segment, index or snapshot, but no offset in its name", \
 	  "Kafka reads an offset from the name of every such file in the metadata directory, " \
 	  "and exits if there is none.", \
 	  "Move the file out of the directory.") \
 	X(DISK_FULL, WARNING, "disk-full", \
 	  "the file system has no space or no inodes left", \
-	  "Kafka writes files at each start. It maps its index files, so it may crash with an " \
-	  "InternalError that does not name the disk.", \
-	  "Make room, but delete nothing in the metadata directory. Nothing, if Kafka does not " \
-	  "run on this copy.") \
+	  "Kafka writes files on every startup. It maps its index files, so it may crash with " \
+"an InternalError that does not name the disk.", \
+	  "Free up space, but do not delete anything in the metadata directory. No action is " \
+"needed if Kafka does not run on this copy.") \
 	X(DISK_NEARLY_FULL, NOTE, "disk-nearly-full", \
-	  "the file system has room for a start, but not for the index files and a checkpoint", \
+	  "the file system has enough space to start, but not for the index files and a " \
+"snapshot", \
 	  "Kafka exits when it cannot write its metadata log.", \
-	  "Make room, but delete nothing in the metadata directory.") \
+	  "Free up space, but do not delete anything in the metadata directory.") \
 	X(READ_ONLY, NOTE, "read-only", \
-	  "the file system is mounted read-only, or the owner may not use a file", \
-	  "Kafka opens all segments and indexes for writing, and exits if it cannot. The kernel " \
-	  "makes a file system read-only after errors of the disk.", \
+	  "the file system is mounted read-only, or the owner cannot access a file", \
+	  "Kafka opens all segments and indexes for writing, and exits if it cannot. The " \
+"kernel makes a file system read-only after disk errors.", \
 	  "Nothing for a copy, or if Kafka has another mount. Otherwise check dmesg, or the " \
-	  "rights of the file.") \
+"file permissions.") \
 	X(OTHER_OWNER, WARNING, "other-owner", \
-	  "a file belongs to another user than the rest, who may not use it", \
-	  "Usual after a copy by root. Kafka exits if it runs as the owner of the other files, " \
-	  "unless an ACL or another group gives it the right.", \
-	  "Give the files to the user that Kafka runs as: chown -R.") \
+	  "a file has a different owner, and the owner of the other files cannot access it", \
+	  "Common after a copy by root. Kafka exits if it runs as the owner of the other " \
+"files, unless an ACL or another group grants it access.", \
+	  "Run chown -R to give the Kafka user ownership of the files.") \
 	X(SETTING_DROPPED, NOTE, "setting-dropped", \
-	  "a checkpoint lacks a setting that a release does not define", \
-	  "From release 4.2.1 on, Kafka drops such settings of topics, groups and client " \
-	  "metrics when it replays the log.", \
-	  "Nothing: the setting has no effect in that release.") \
+	  "a snapshot lacks a config that a release does not define", \
+	  "Since release 4.2.1, Kafka drops such configs of topics, groups and client metrics " \
+"when it replays the log.", \
+	  "Nothing: the config has no effect in that release.") \
 	X(VOTERS_REPLACED, NOTE, "voters-replaced", \
 	  "a log still names the voters from before a restore", \
-	  "A restore puts other voters into a checkpoint, not into the log. Nodes that kept their " \
-	  "log follow the new leader, and learn the voters at their next change.", \
+	  "A restore puts other voters into a snapshot, not into the log. Nodes that kept " \
+"their log follow the new leader, and learn the voters at their next change.", \
 	  "Nothing on a broker after a restore. Otherwise compare with the log of a voter.") \
 	X(UNKNOWN_FEATURE, WARNING, "unknown-feature", \
 	  "no known release has this feature, or this level of it", \
@@ -675,7 +687,7 @@ enum kmeta_severity { KMETA_NOTE, KMETA_WARNING, KMETA_ERROR };
 	X(UNKNOWN_TAG, NOTE, "unknown-tag", \
 	  "a record has a tagged field that no known release has", \
 	  "A newer release or another distribution wrote it. Kafka skips such fields.", \
-	  "Nothing. kmeta snapshot keeps them only with --keep-log.") \
+	  "Nothing. kmeta recover keeps them only with --keep-log.") \
 	X(DEFINED_RECORD, NOTE, "defined-record", \
 	  "a record fits a definition from --schemas", \
 	  "kmeta can print it, but does not know what it does to the state.", \
@@ -683,7 +695,7 @@ enum kmeta_severity { KMETA_NOTE, KMETA_WARNING, KMETA_ERROR };
 	X(RECORDED_GAP, NOTE, "recorded-gap", \
 	  "a copy lacks records that the quorum had deleted", \
 	  "kmeta fetch --over-gap continued after them, and wrote the gap into fetch.json. The " \
-	  "states inside the gap are unknown, up to the next checkpoint.", \
+"states inside the gap are unknown, up to the next snapshot.", \
 	  "Nothing. To avoid gaps, fetch more often than the quorum deletes its log.") \
 	X(BAD_OFFSETS_FILE, ERROR, "bad-offset-checkpoint", \
 	  "an offset checkpoint in a log directory is corrupt", \
@@ -696,66 +708,71 @@ enum kmeta_severity { KMETA_NOTE, KMETA_WARNING, KMETA_ERROR };
 	  "Move leader-epoch-checkpoint away. Write partition.metadata again with the topic's id: " \
 	  "without it the broker puts the partition aside. kmeta DIR prints the commands.") \
 	X(STRAY_PARTITION, ERROR, "stray-partition", \
-	  "the next start puts a partition with records aside, or deletes it", \
-	  "The metadata log lacks the partition, or the folder lacks the id of its topic. A broker " \
-	  "renames such a folder to NAME-stray; release 3.6 deletes it.", \
+	  "a partition with records will be set aside or deleted on the next startup", \
+	  "The metadata log lacks the partition, or the directory lacks the id of its topic. A " \
+"broker renames such a directory to NAME-stray; release 3.6 deletes it.", \
 	  "Start nothing yet. kmeta DIR prints the steps that keep the records.") \
 	X(PUT_ASIDE, ERROR, "partition-put-aside", \
-	  "the records of a partition are in a folder that a broker has put aside", \
-	  "A broker has started with metadata that lacked the topic. It never reads a folder " \
-	  "NAME-stray again, and deletes a folder NAME-delete.", \
+	  "the records of a partition are in a directory that a broker has set aside", \
+	  "A broker has started with metadata that lacked the topic. It never reads a " \
+"directory NAME-stray again, and deletes a directory NAME-delete.", \
 	  "Stop Kafka. kmeta DIR prints the steps that bring the records back.") \
 	X(UNUSED_PARTITION, NOTE, "unused-partition", \
-	  "a folder has a partition that was deleted, or moved to another broker", \
-	  "The broker was down at that time. It puts the folder aside when it starts, and keeps it.", \
-	  "Nothing. If you need the space and not the records, delete the folder.") \
+	  "a directory has a partition that was deleted, or moved to another broker", \
+	  "The broker was down at that time. It puts the directory aside when it starts, and " \
+"keeps it.", \
+	  "Nothing. If you need the space and not the records, delete the directory.") \
 	X(OTHER_NODE_ID, ERROR, "other-node-id", \
-	  "meta.properties has another node id than the log or the settings", \
-	  "Kafka exits if node.id in its settings differs. If both were changed, the broker puts all " \
-	  "partitions aside, since they belong to the earlier id.", \
-	  "Give meta.properties and the settings the id that the node had before.") \
+	  "the node id in meta.properties does not match the log or the configuration", \
+	  "Kafka exits if node.id in its configs differs. If both were changed, the broker " \
+"puts all partitions aside, since they belong to the earlier id.", \
+	  "Restore the node's previous id in meta.properties and in the configuration.") \
 	X(REFUSED_SETTING, NOTE, "refused-setting", \
 	  "a topic has a value that some releases refuse", \
-	  "A broker checks the settings of all topics when it starts, and exits at such a value.", \
+	  "A broker checks the configs of all topics when it starts, and exits at such a value.", \
 	  "Change the value with kafka-configs.sh before you start such a release.") \
 	X(NOT_WRITABLE, NOTE, "not-writable", \
-	  "you may not write a file that Kafka writes", \
+	  "you do not have write permission for a file that Kafka writes", \
 	  "If Kafka runs as the same user as kmeta, it exits with \"Permission denied\".", \
-	  "Nothing, if Kafka runs as the owner. Otherwise give it the files: chown -R.") \
+	  "Nothing, if Kafka runs as the owner. Otherwise change the owner with chown -R.") \
 	X(BAD_SETTINGS, ERROR, "bad-settings", \
-	  "the settings of a server are invalid, or contradict its disk", \
+	  "the server configuration is invalid, or contradicts the disk", \
 	  "Kafka checks server.properties when it starts. A controller of a static quorum also needs " \
 	  "controller.quorum.voters, with itself among them.", \
-	  "Correct the settings, and change nothing on the disk.") \
+	  "Fix the configuration, and do not change the disk.") \
 	X(ODD_SETTINGS, WARNING, "odd-settings", \
-	  "the settings of a server do not fit its log, or those of other nodes", \
+	  "the server configuration does not match its log, or that of other nodes", \
 	  "Kafka starts, but the voters may not reach each other, or count their votes differently.", \
-	  "Correct the settings, unless a proxy maps the port or the voters are being changed.") \
+	  "Fix the configuration, unless a proxy maps the port or the voters are being changed.") \
 	X(IN_USE, ERROR, "in-use", \
-	  "another process has the log directory or the port of a server", \
-	  "Usually the same server still runs, or shuts down. Only the output of Kafka shows this.", \
+	  "another process is using the server's log directory or port", \
+	  "Usually the same server is still running or shutting down. Only the output of Kafka " \
+"shows this.", \
 	  "Stop the other process, or wait for it. Do not delete .lock: two servers corrupt a directory.") \
 	X(MISSING_PARTITION, ERROR, "missing-partition", \
-	  "a replica that may lead lacks acknowledged records, or its whole folder", \
-	  "A broker makes an empty folder without a word. If it then leads the partition, the other " \
-	  "replicas drop their records to match it.", \
+	  "a replica that may lead lacks acknowledged records, or its whole directory", \
+	  "A broker silently creates an empty directory. If it then leads the partition, the " \
+"other replicas drop their records to match it.", \
 	  "Start nothing yet, and run kmeta on the disks of all nodes. If another replica has the records, a recovery lets that one lead.") \
 	X(ODD_PARTITION_FILE, ERROR, "odd-partition-file", \
-	  "a file in the folder of a partition has the suffix of a segment or index, but no offset in its name", \
+	  "a file in the directory of a partition has the suffix of a segment or index, but no " \
+"offset in its name", \
 	  "A broker reads an offset from the name of every such file, and exits if there is none.", \
-	  "Move the file out of the folder.") \
+	  "Move the file out of the directory.") \
 	X(PARTITION_TWICE, ERROR, "partition-twice", \
-	  "two log directories of a node have a folder of the same partition", \
-	  "Somebody has copied the folder, or a disk came back after it had failed. The broker exits.", \
-	  "Move the copy that has less out of its log directory. kmeta DIR... prints the commands.") \
+	  "the same partition exists in two log directories of a node", \
+	  "Somebody has copied the directory, or a disk came back after it had failed. The " \
+"broker exits.", \
+	  "Move the copy with fewer records out of its log directory. kmeta DIR... prints the " \
+"commands.") \
 	X(QUORUM_AT_RISK, WARNING, "quorum-at-risk", \
 	  "no file has a fault, but the voters may elect a log that lacks records, or none", \
 	  "A voter is empty or behind, or the others cannot reach it. Only kmeta-verify reports it.", \
 	  "Start the nodes in the order that kmeta DIR... prints.") \
 	X(TOO_FEW_REPLICAS, WARNING, "too-few-replicas", \
-	  "a server refuses its clients, since a setting asks for more replicas than there are", \
+	  "a server rejects its clients, because a config requires more replicas than exist", \
 	  "The defaults of Kafka's internal topics need three brokers. Only the output of Kafka shows this.", \
-	  "Start the missing brokers, or lower the setting that the message names.") \
+	  "Start the missing brokers, or lower the config that the message names.") \
 	X(NO_CHECKSUM, WARNING, "no-checksum", \
 	  "a text does not prove that its records are those of the log", \
 	  "It has no checksums, only a part of a batch, or lacks something that a checksum covers.", \

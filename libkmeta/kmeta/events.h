@@ -49,12 +49,12 @@ extern "C" {
 	X(CONTROLLER_UNREGISTERED, NOTE, "controller-unregistered", "a controller was removed") \
 	X(VOTERS_CHANGED, WARNING, "voters-changed", "the voters of the quorum changed") \
 	X(KRAFT_VERSION, NOTE, "kraft-version", "the version of the quorum's protocol was set") \
-	X(BROKER_REGISTERED, NOTE, "broker-registered", "a broker came for the first time") \
-	X(BROKER_RESTARTED, NOTE, "broker-restarted", "a broker came again, as a new process") \
-	X(BROKER_REGISTERED_AGAIN, NOTE, "broker-registered-again", "the same process of a broker registered again") \
+	X(BROKER_REGISTERED, NOTE, "broker-registered", "a broker registered for the first time") \
+	X(BROKER_RESTARTED, NOTE, "broker-restarted", "a broker registered again after a restart") \
+	X(BROKER_REGISTERED_AGAIN, NOTE, "broker-registered-again", "the same broker process registered again") \
 	X(BROKER_UNFENCED, NOTE, "broker-unfenced", "a broker is in service") \
 	X(BROKER_SHUTTING_DOWN, NOTE, "broker-shutting-down", "a broker began a controlled shutdown") \
-	X(BROKER_STOPPED, NOTE, "broker-stopped", "a controlled shutdown was granted its end") \
+	X(BROKER_STOPPED, NOTE, "broker-stopped", "a controlled shutdown completed") \
 	X(BROKER_FENCED, ERROR, "broker-fenced", "a broker sent no heartbeat for too long") \
 	X(BROKER_UNREGISTERED, WARNING, "broker-unregistered", "an operator removed a broker") \
 	X(DIRECTORY_LOST, ERROR, "directory-lost", "a broker lost a log directory") \
@@ -62,40 +62,40 @@ extern "C" {
 	X(BROKER_CHANGED, NOTE, "broker-changed", "the registration of a broker changed in another way") \
 	X(UNCLEAN_ELECTION, ERROR, "unclean-election", "a leader was elected that was not in sync: records may be lost") \
 	X(LEADERS_LOST, ERROR, "leaders-lost", "partitions lost their leader") \
-	X(LEADERS_MOVED, NOTE, "leaders-moved", "partitions got another leader") \
+	X(LEADERS_MOVED, NOTE, "leaders-moved", "partitions changed leader") \
 	X(LEADERS_PREFERRED, NOTE, "leaders-preferred", "partitions got their preferred leader back") \
 	X(ISR_SHRUNK, WARNING, "isr-shrunk", "replicas fell out of sync") \
 	X(ISR_GROWN, NOTE, "isr-grown", "replicas are in sync again") \
 	X(RECOVERED, NOTE, "recovered", "leaders recovered from an unclean election") \
-	X(REASSIGNMENT_BEGUN, NOTE, "reassignment-begun", "partitions are to move to other brokers") \
-	X(REASSIGNMENT_CHANGED, NOTE, "reassignment-changed", "a reassignment went a step further") \
+	X(REASSIGNMENT_BEGUN, NOTE, "reassignment-begun", "a reassignment started") \
+	X(REASSIGNMENT_CHANGED, NOTE, "reassignment-changed", "a reassignment made progress") \
 	X(REASSIGNMENT_DONE, NOTE, "reassignment-done", "partitions moved to other brokers") \
-	X(REASSIGNMENT_CANCELLED, WARNING, "reassignment-cancelled", "a reassignment was taken back") \
+	X(REASSIGNMENT_CANCELLED, WARNING, "reassignment-cancelled", "a reassignment was cancelled") \
 	X(DIRECTORIES_ASSIGNED, NOTE, "directories-assigned", "brokers reported the log directories of replicas") \
-	X(EPOCHS_RAISED, NOTE, "epochs-raised", "partitions got a higher leader epoch, and no other leader") \
+	X(EPOCHS_RAISED, NOTE, "epochs-raised", "the leader epoch was bumped without a leader change") \
 	X(ELR_CHANGED, NOTE, "elr-changed", "the eligible leader replicas changed") \
 	X(ELR_CLEARED, NOTE, "elr-cleared", "the eligible leader replicas were dropped") \
 	X(TOPIC_MADE, NOTE, "topic-made", "a topic was created") \
 	X(TOPIC_MADE_AGAIN, WARNING, "topic-made-again", "a topic was created under the name of a deleted one") \
 	X(TOPIC_GROWN, NOTE, "topic-grown", "a topic got more partitions") \
 	X(TOPIC_DELETED, WARNING, "topic-deleted", "a topic was deleted") \
-	X(SETTING, NOTE, "setting", "a setting changed") \
+	X(SETTING, NOTE, "setting", "a config changed") \
 	X(QUOTA, NOTE, "quota", "a quota changed") \
 	X(ACL_ADDED, NOTE, "acl-added", "an ACL was added") \
 	X(ACL_REMOVED, WARNING, "acl-removed", "an ACL was removed") \
 	X(SCRAM_SET, NOTE, "scram-set", "the SCRAM credential of a user was set") \
 	X(SCRAM_REMOVED, NOTE, "scram-removed", "the SCRAM credential of a user was removed") \
 	X(TOKEN_SET, NOTE, "token-set", "a delegation token was issued or renewed") \
-	X(TOKEN_REMOVED, NOTE, "token-removed", "a delegation token ended") \
+	X(TOKEN_REMOVED, NOTE, "token-removed", "a delegation token was removed") \
 	X(FEATURE, WARNING, "feature", "the level of a feature changed") \
-	X(MIGRATION, WARNING, "migration", "the migration from ZooKeeper went a step further") \
+	X(MIGRATION, WARNING, "migration", "the migration from ZooKeeper advanced") \
 	X(TRANSACTION, NOTE, "transaction", "records that took effect together") \
 	X(TRANSACTION_ABORTED, WARNING, "transaction-aborted", "records that never took effect") \
 	X(PRODUCER_IDS, NOTE, "producer-ids", "a broker took a block of producer ids") \
-	X(NO_OP, NOTE, "no-op", "the active controller was alive, and nothing else") \
+	X(NO_OP, NOTE, "no-op", "the active controller was idle") \
 	X(OTHER, NOTE, "other", "records that no rule explains") \
-	X(ISR_CHANGED, NOTE, "isr-changed", "the replicas in sync changed; a log that begins late does not tell how") \
-	X(BROKER_SILENT, NOTE, "broker-silent", "the heartbeats of a broker ended, which had stopped before") \
+	X(ISR_CHANGED, NOTE, "isr-changed", "the ISR changed, and its previous value is unknown") \
+	X(BROKER_SILENT, NOTE, "broker-silent", "the heartbeats of an already stopped broker timed out") \
 	X(REPLICAS_REORDERED, NOTE, "replicas-reordered", "partitions have the same replicas in another order")
 /* clang-format on */
 

@@ -29,7 +29,7 @@ extern "C" {
 	X(LEVEL_UNSUPPORTED, ERROR, "level-unsupported", \
 	  "a registered node does not support the level of a feature") \
 	X(OPEN_TRANSACTION, WARNING, "open-transaction", \
-	  "the records of a transaction wait for its end") \
+	  "a transaction is open, so its records have not taken effect") \
 	X(BROKER_FENCED, WARNING, "broker-fenced", \
 	  "a broker is registered, but fenced: it leads no partition") \
 	X(REPLICA_WITHOUT_BROKER, WARNING, "replica-without-broker", \
@@ -39,37 +39,37 @@ extern "C" {
 	X(UNDER_REPLICATED, WARNING, "under-replicated", \
 	  "fewer replicas are in sync than the partition has") \
 	X(REASSIGNMENT_STUCK, WARNING, "reassignment-stuck", \
-	  "a reassignment does not move, or waits for a broker that is offline") \
+	  "a reassignment is stalled, or is waiting for an offline broker") \
 	X(UNCLEAN_ELECTION, WARNING, "unclean-election", \
 	  "a leader was elected that was not in sync: records may be lost") \
 	X(VOTER_NOT_REGISTERED, WARNING, "voter-not-registered", \
 	  "a voter has no registration as a controller") \
 	X(LEVEL_HELD_BACK, WARNING, "level-held-back", \
-	  "some nodes keep a feature from a level that the others support") \
+	  "some nodes block a feature upgrade that the others support") \
 	X(MIGRATION_UNFINISHED, WARNING, "migration-unfinished", \
 	  "the migration from ZooKeeper is not finished") \
 	X(BROKER_OF_ZOOKEEPER, WARNING, "broker-of-zookeeper", \
-	  "a broker is still registered as one of ZooKeeper") \
+	  "a broker is still registered in ZooKeeper mode") \
 	X(CONTROLLER_NOT_READY, WARNING, "controller-not-ready", \
 	  "a controller is not ready for the migration from ZooKeeper") \
 	X(CONFIG_WITHOUT_TOPIC, WARNING, "config-without-topic", \
-	  "a setting is of a topic that does not exist") \
+	  "a config belongs to a topic that does not exist") \
 	X(SETTING_UNKNOWN, WARNING, "setting-unknown", \
-	  "no release that runs this metadata.version knows a setting") \
+	  "no release that runs this metadata.version knows a config") \
 	X(PRODUCER_IDS_END, WARNING, "producer-ids-end", \
 	  "hardly any producer ids are left") \
 	X(CHECKPOINTS_STOPPED, WARNING, "checkpoints-stopped", \
-	  "no checkpoint has been written for long") \
+	  "no snapshot has been written for a long time") \
 	X(REASSIGNING, NOTE, "reassigning", \
 	  "a partition is being reassigned") \
 	X(BROKER_SHUTTING_DOWN, NOTE, "broker-shutting-down", \
 	  "a broker is shutting down") \
 	X(CONTROLLER_NO_VOTER, NOTE, "controller-no-voter", \
-	  "a controller is registered, but no voter") \
+	  "a controller is registered, but is not a voter") \
 	X(CONFIG_WITHOUT_BROKER, NOTE, "config-without-broker", \
-	  "a setting is of a broker that is not registered") \
+	  "a config belongs to a broker that is not registered") \
 	X(SETTING_REMOVED, NOTE, "setting-removed", \
-	  "later releases do not know a setting") \
+	  "later releases do not know a config") \
 	X(NO_OP_RATE, NOTE, "no-op-rate", \
 	  "an idle controller writes NO_OP records far too often, or hardly ever") \
 	X(OLD_METADATA_VERSION, NOTE, "old-metadata-version", \
@@ -87,15 +87,16 @@ extern "C" {
 	X(NO_MIGRATION, NOTE, "no-migration", \
 	  "controllers without brokers began as a new cluster, so no migration from ZooKeeper can begin") \
 	X(TOPICS_HELD, NOTE, "topics-held", \
-	  "a recovery holds topics: they delete and compact nothing, so disks grow until the release") \
+	  "a recovery has suspended retention and compaction, so disk usage grows until the " \
+"hold is released") \
 	X(RECORDS_LOST, WARNING, "records-lost", \
 	  "only replicas that were behind or empty were left in sync: records may be lost") \
 	X(ELECTION_STORM, WARNING, "election-storm", \
-	  "the active controller changed again and again in the last hour") \
+	  "the active controller changed repeatedly in the last hour") \
 	X(OLD_SETTING_DELETES, WARNING, "old-setting-deletes", \
-	  "a setting of a deleted topic can come back for its successor, and delete records") \
+	  "a deleted topic's config can reappear on the recreated topic, and delete records") \
 	X(OLD_SETTING, NOTE, "old-setting", \
-	  "a setting of a deleted topic can come back for its successor") \
+	  "a deleted topic's config can reappear on the recreated topic") \
 	X(MIN_ISR_ABOVE_REPLICAS, ERROR, "min-isr-above-replicas", \
 	  "a topic has fewer replicas than min.insync.replicas: before Kafka 3.7, producers with acks=all fail") \
 	X(GROUPS_LACK_BROKERS, WARNING, "groups-lack-brokers", \
@@ -107,23 +108,25 @@ extern "C" {
 	X(THROTTLE_LEFT, NOTE, "throttle-left", \
 	  "replication is throttled, although no partition is being reassigned") \
 	X(SETTING_OVERRIDDEN, NOTE, "setting-overridden", \
-	  "the log overrides a setting of server.properties with another value") \
+	  "the log overrides a config of server.properties with another value") \
 	X(START_DROPS_DEFAULTS, WARNING, "start-drops-defaults", \
-	  "a broker that starts refuses a dynamic thread count, and then applies no cluster default") \
+	  "a broker rejects a dynamic thread count on startup, and then applies no cluster " \
+"defaults") \
 	X(THREAD_COUNT_UNCHECKED, NOTE, "thread-count-unchecked", \
-	  "a broker that starts refuses a dynamic thread count, unless its server.properties has one near it") \
+	  "a broker rejects a dynamic thread count on startup, unless its server.properties " \
+"has a similar value") \
 	X(KEPT_ONLY_BY_LOG, NOTE, "kept-only-by-log", \
-	  "only a dynamic config of brokers keeps records that server.properties would delete") \
+	  "only a dynamic broker config retains records that server.properties would delete") \
 	X(SETTING_IGNORED, NOTE, "setting-ignored", \
 	  "brokers ignore a dynamic config, since it is invalid or read-only") \
 	X(SETTING_IN_SNAPSHOT, NOTE, "setting-in-snapshot", \
 	  "a class or a file was deleted from the configs of a broker, but its snapshot still names it") \
 	X(OLD_SETTING_WAITS, NOTE, "old-setting-waits", \
-	  "the next topic of a name can get a setting of a deleted one, which deletes records") \
+	  "a recreated topic can inherit a deleted topic's config, which deletes records") \
 	X(START_LOSES_USERS, WARNING, "start-loses-users", \
-	  "a node that starts can lose SCRAM users, since one was deleted after its snapshot") \
+	  "a node can lose SCRAM users on startup, because one was deleted after its snapshot") \
 	X(USERS_DEPEND_ON_ORDER, NOTE, "users-depend-on-order", \
-	  "only the order of their names keeps a node that starts from losing SCRAM users")
+	  "only the order of their names prevents a node from losing SCRAM users on startup")
 /* clang-format on */
 
 #define KMETA_PROBLEM_ENUM(identifier, severity, name, meaning) KMETA_PROBLEM_##identifier,

@@ -25,7 +25,7 @@ function resultOf(worker, request, signal, onProgress) {
   return new Promise((resolve) => {
     signal.addEventListener('abort', () => resolve({}));
     worker.onmessage = ({ data }) => (data.progress ? onProgress(data.progress) : resolve(data));
-    worker.onerror = ({ message }) => resolve({ failure: `kmeta stopped: ${message ?? 'its worker does not start'}` });
+    worker.onerror = ({ message }) => resolve({ failure: `kmeta stopped: ${message ?? 'its worker failed to start'}` });
     worker.postMessage(request);
   });
 }

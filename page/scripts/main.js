@@ -43,7 +43,7 @@ function showOutput({ output = '', messages = '', failure = '' }) {
 
 function statusOf({ failure, isCut, status }, milliseconds) {
   if (failure) return 'failed';
-  if (isCut) return `only the first ${OUTPUT_LIMIT / MEBIBYTE} MiB of output: ask for less in the box`;
+  if (isCut) return `only the first ${OUTPUT_LIMIT / MEBIBYTE} MiB of output: add a filter`;
   return `exit status ${status}, ${(milliseconds / 1000).toFixed(1)} s`;
 }
 
@@ -103,7 +103,7 @@ async function saveView() {
   const result = await doJob({ job: 'run', program: 'kmeta', entries: state.entries, words, isSaved: true }, signal, showProgress);
 
   if (signal.aborted) return;
-  if (result.isCut) result.failure = `The page saves ${UNPACKED_LIMIT / MEBIBYTE} MiB at most: ask for less in the box.`;
+  if (result.isCut) result.failure = `The page saves ${UNPACKED_LIMIT / MEBIBYTE} MiB at most: add a filter.`;
   const isSaved = !result.failure && result.output.size > 0;
 
   if (isSaved) download(result.output);

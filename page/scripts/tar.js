@@ -159,11 +159,11 @@ export function walkTar(blob, visit) {
   for (let at = 0, count = 0, facts = {}; count <= MEMBERS_LIMIT; ) {
     const header = bytesOf(blob, at, TAR_BLOCK);
 
-    if (header.length < TAR_BLOCK) return 'it ends early';
+    if (header.length < TAR_BLOCK) return 'it is truncated';
     if (!header.some(Boolean) && !bytesOf(blob, at + TAR_BLOCK, TAR_BLOCK).some(Boolean)) return undefined;
     const taken = isHeader(header) && takeHeader(blob, header, facts, at + TAR_BLOCK);
 
-    if (!taken) return `the header at byte ${at} is damaged`;
+    if (!taken) return `the header at byte ${at} is corrupt`;
     if (taken.member) {
       visit(taken.member);
       // A sparse file takes as much memory as several others.

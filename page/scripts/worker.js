@@ -36,7 +36,7 @@ function run({ program, entries, words, isSaved }) {
 // A file that the browser refuses must not reach kmeta as an error of reading, which it would blame on the disk.
 function explain(error) {
   if (['NotReadableError', 'NotFoundError'].includes(error.name))
-    return 'The browser cannot read a file: it has changed since it was dropped, is not yours to read, or is too large to ' +
+    return 'The browser cannot read a file: it has changed since it was dropped, is not readable by you, or is too large to ' +
       'unpack here. Drop an unpacked copy that does not change.';
   return `kmeta stopped: ${error}`;
 }

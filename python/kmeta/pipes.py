@@ -62,7 +62,7 @@ def judge(command: str, status: int, messages: List[str]) -> None:
     if status not in (0, DIFFERENT):
         raise KmetaError(command, status, messages)
     for message in messages:
-        if re.match(r"no \w+ is called '|there is no '", message):
+        if re.match(r"no \w+ named '|there is no '", message):
             warnings.warn(message, stacklevel=2)
 
 

@@ -75,7 +75,7 @@ def test_files_of_macos_and_topics_are_passed_over(desk, tmp_path):
 def test_a_cut_archive_says_so(desk, tmp_path, pack):
     whole = pack(archive_of(NODE))
     shown = drop_bytes(desk, tmp_path, whole[:len(whole) // 2])
-    assert 'ends early' in shown.notes and shown.command == 'kmeta info a/node' and shown.output
+    assert 'is truncated' in shown.notes and shown.command == 'kmeta info a/node' and shown.output
 
 
 HOSTILE = {
@@ -84,7 +84,7 @@ HOSTILE = {
     'hard link': (member('loop', type=tarfile.LNKTYPE, linkname='loop'), 'left out 1 '),
     'deep': (member('a/' * 50000 + 'a'), 'left out 1 '),
     'negative size': (member('a', pax_headers={'size': '-1536'}), 'is damaged'),
-    'huge size': (member('a', size=1 << 50), 'ends early'),
+    'huge size': (member('a', size=1 << 50), 'is truncated'),
     'huge name': (member('a', type=tarfile.GNUTYPE_LONGNAME, size=1 << 32), 'is damaged'),
     'empty record': (member('a', b'0 a=b\n', type=tarfile.XHDTYPE), 'is damaged'),
     'lost header': (member('a') + bytes(512), 'is damaged'),

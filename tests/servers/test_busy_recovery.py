@@ -82,7 +82,7 @@ def test_old_backup(release, shape):
         lose_all_metadata(c, app)
         words = all_voters(c), 'backup', *collect_brokers(c)
         c.kmeta('snapshot', '--dry-run', *words, statuses=(0,))
-        assert 'late' in named_in(follow_plan(c, *words), 'brought back')
+        assert 'late' in named_in(follow_plan(c, *words), 'restored')
         assert c.client.configs('orders')['retention.ms'] == '-1'
         assert f'=-1 ={RETENTION}' in (c.home / 'new/release.sh').read_text()
 

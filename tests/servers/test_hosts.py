@@ -144,6 +144,6 @@ def test_terminal_ui_says_whether_the_cluster_answers():
             time.sleep(1)
             assert screen('host').startswith(' live ')
         c.kill([1])
-        until(lambda: screen('host').startswith(' no answer for '))
+        until(lambda: screen('host').startswith(' no response for '))
     finally:
         tmux('kill-server')

@@ -323,7 +323,7 @@ def test_large_files_come_in_pieces(spark):
 
 def test_a_bucket_over_s3a(spark):
     if not ThreadedMotoServer:
-        return 'left out: it takes moto[server]'
+        return 'left out: expected moto[server]'
     logging.getLogger('werkzeug').setLevel(logging.ERROR)
     server = ThreadedMotoServer(ip_address='127.0.0.1', port=S3_PORT)
     server.start()

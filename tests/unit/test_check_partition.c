@@ -39,17 +39,17 @@ static const struct plan plans[] = {
 	{ SOUND, .said = "" },
 	{ SOUND, .leader = -1, .said = "" },
 	{ SOUND, .leader = 3, .said = "leader 3 is not in the isr" },
-	{ SOUND, .leader = -2, .said = "leader -2 is neither a node nor -1, which means none" },
+	{ SOUND, .leader = -2, .said = "invalid leader -2: expected a node ID or -1" },
 	{ SOUND, .leader_epoch = -1, .said = "an epoch is negative: leaderEpoch -1, partitionEpoch 0" },
 	{ SOUND, .partition_epoch = 7, .said = "" },
 	{ SOUND, .partition_epoch = 7, .is_new = true,
 	  .said = "a new partition begins with leaderEpoch 0 and partitionEpoch 7, not 0" },
-	{ SOUND, .arrays[PARTITION_REPLICAS] = { 1, 2, 1, END }, .said = "replicas name node 1 twice" },
+	{ SOUND, .arrays[PARTITION_REPLICAS] = { 1, 2, 1, END }, .said = "replicas contains broker 1 twice" },
 	{ SOUND, .arrays[PARTITION_REPLICAS] = { 1, 2, 9, END },
 	  .said = "replica 9 is on a broker that was never registered" },
 	{ SOUND, .arrays[PARTITION_REPLICAS] = { 1, 2, -3, END },
 	  .said = "replica -3 is on a broker that was never registered" },
-	{ SOUND, .arrays[PARTITION_ISR] = { 1, 4, END }, .said = "isr name node 4, which is not a replica" },
+	{ SOUND, .arrays[PARTITION_ISR] = { 1, 4, END }, .said = "isr contains broker 4, which is not a replica" },
 	{ SOUND, .arrays[PARTITION_ELR] = { 3, END }, .said = "" },
 	{ SOUND, .arrays[PARTITION_ELR] = { 2, END },
 	  .said = "node 2 is in both isr and eligibleLeaderReplicas" },
@@ -166,8 +166,8 @@ Test(check_partition, only_changed_parts)
 		unsigned changed;
 		const char *said;
 	} records[] = {
-		{ 1u << PARTITION_ISR, "isr name node 4, which is not a replica" },
-		{ 1u << PARTITION_REPLICAS, "isr name node 4, which is not a replica" },
+		{ 1u << PARTITION_ISR, "isr contains broker 4, which is not a replica" },
+		{ 1u << PARTITION_REPLICAS, "isr contains broker 4, which is not a replica" },
 		{ 1u << PARTITION_ADDING, "" },
 		{ 0, "" },
 	};

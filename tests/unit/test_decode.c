@@ -287,7 +287,7 @@ static const struct {
 	{ "tag past the end", BYTES("\x01\x02\x00\x02" "a" ID "\x01\x07\x05" "abc"), KMETA_BAD_FIELD,
 	  "a tagged field longer than the rest of the record", 24 },
 	{ "tag number does not end", BYTES("\x01\x02\x00\x02" "a" ID "\x01\xff\xff\xff\xff\xff\xff"), KMETA_BAD_FIELD,
-	  "a variable-length number does not end", 27 },
+	  "unterminated varint", 27 },
 	{ "bytes after it", BYTES("\x01\x02\x00\x02" "a" ID "\x00\xde\xad"), KMETA_TRAILING_BYTES,
 	  "TOPIC_RECORD version 0: 2 bytes after its last field", 22 },
 	{ "array past the end", BYTES("\x01\x03\x00\0\0\0\0" ID "\xff\xff\xff\xff\x07\0\0"), KMETA_BAD_FIELD,

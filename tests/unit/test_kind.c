@@ -68,5 +68,5 @@ Test(kind, every_type_has_a_purpose)
 			             !kmeta_type_about(control, type), "%d", type);
 	cr_assert_null(kmeta_type_about(false, -1));
 	cr_assert_str_eq(kmeta_type_about(true, KMETA_CONTROL_SNAPSHOT_HEADER),
-	                 "the first record of a checkpoint");
+	                 "the first record of a snapshot");
 }

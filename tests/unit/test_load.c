@@ -84,8 +84,9 @@ static void expect_no_state(int64_t offset, const char *told)
 
 	cr_assert_eq(o.status, KMETA_FAILED);
 	cr_expect_eq(o.why.code, KMETA_MISSING_RECORDS);
-	cr_expect(strstr(o.why.message, "the log begins at offset 9, and no usable checkpoint"),
-	          "%s", o.why.message);
+	cr_expect(
+		strstr(o.why.message, "the log begins at offset 9, and no usable snapshot covers"),
+		"%s", o.why.message);
 	cr_expect_str_eq(o.told.text, told);
 }
 
@@ -154,7 +155,7 @@ Test(load, gap_between_segments)
 		o = load(at(offset), false);
 		cr_assert_eq(o.status, KMETA_FAILED);
 		cr_expect_str_eq(o.why.message,
-		                 "the records 6 to 8 are missing; the state is known up to @6");
+		                 "records 6 to 8 are missing; the state is known up to @6");
 	}
 	o = load((struct kmeta_point){ .kind = KMETA_POINT_TIME,
 	                               .value = (MADE_TIME + 3) * INT64_C(1000) },
@@ -456,7 +457,7 @@ Test(load, unknown_release)
 	append_run("d/" FIRST, 0, 3);
 	cr_expect_eq(kmeta_image_load(&image, "d", at(3), &options, &why), KMETA_FAILED);
 	cr_expect(!image && why.code == KMETA_BAD_ARGUMENT);
-	cr_expect_str_eq(why.message, "no release '1.0' is known");
+	cr_expect_str_eq(why.message, "unknown release '1.0'");
 	why = (struct kmeta_finding){ 0 };
 	cr_expect_eq(kmeta_history("d", &history, &span, &why), KMETA_FAILED);
 	cr_expect_eq(why.code, KMETA_BAD_ARGUMENT);

@@ -490,7 +490,7 @@ Test(pages, unreadable_paths)
 	cr_assert_eq(mkdir("d", 0755), 0);
 	write_gzip("d/" FIRST ".gz", made_bytes(&m));
 	/* For a directory, the finding names the file. */
-	expect_failure("d", KMETA_CANNOT_READ, FIRST ".gz: cannot make a temporary file");
+	expect_failure("d", KMETA_CANNOT_READ, FIRST ".gz: cannot create a temporary file");
 	cr_expect_eq(open_files(), files);
 	made_release(&m);
 }

@@ -160,7 +160,7 @@ Test(pending, no_room_for_the_file)
 		status = kmeta_image_apply(image, &batch, &record, &fields, NULL, NULL, &why);
 	}
 	cr_expect_eq(status, KMETA_FAILED);
-	cr_expect(strstr(why.message, "cannot make a temporary file for a transaction"), "%s",
+	cr_expect(strstr(why.message, "cannot create a temporary file for a transaction"), "%s",
 	          why.message);
 	kmeta_fields_release(&fields);
 	made_release(&value);

@@ -18,11 +18,11 @@ static const struct {
 	const char *name;
 	int64_t first;
 	struct { int32_t epoch; int64_t after, skipped; } batches[5];
-	const char *sides; /* the sides of the checkpoint's last batch and of each of these */
+	const char *sides; /* the sides of the snapshot's last batch and of each of these */
 	int64_t end_offset;
 } cases[] = {
 	{ "nothing", 0, { { 0 } }, "c", -1 },
-	{ "it goes on", 580, { { 2, 5, 0 }, { 2, 9, 0 } }, "cll", 580 },
+	{ "wait for broker.session.timeout.ms; if it persists, stop the other broker, or give a new one an id and a disk of its own", 580, { { 2, 5, 0 }, { 2, 9, 0 } }, "cll", 580 },
 	{ "within the same millisecond", 580, { { 2, 0, 0 }, { 2, 9, 0 } }, "cll", 580 },
 	{ "in another epoch, by a clock that is behind", 580, { { 3, -900, 0 } }, "cl", 580 },
 	{ "it begins earlier", 577, { { 1, -9, 0 }, { 2, -5, 0 }, { 2, 0, 0 }, { 2, 5, 0 } }, "coool", 580 },

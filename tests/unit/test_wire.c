@@ -82,12 +82,12 @@ static const struct {
 	{ UVARINT, BYTES(""), "it ends inside a field" },
 	{ UVARINT, BYTES("\x80"), "it ends inside a field" },
 	{ UVARINT, BYTES("\xff\xff\xff\xff"), "it ends inside a field" },
-	{ UVARINT, BYTES("\x80\x80\x80\x80\x80\x00"), "a variable-length number does not end" },
-	{ UVARINT, BYTES("\xff\xff\xff\xff\xff\xff\xff"), "a variable-length number does not end" },
-	{ VARINT, BYTES("\xff\xff\xff\xff\xff\x01"), "a variable-length number does not end" },
+	{ UVARINT, BYTES("\x80\x80\x80\x80\x80\x00"), "unterminated varint" },
+	{ UVARINT, BYTES("\xff\xff\xff\xff\xff\xff\xff"), "unterminated varint" },
+	{ VARINT, BYTES("\xff\xff\xff\xff\xff\x01"), "unterminated varint" },
 	{ VARLONG, BYTES("\x80\x80\x80\x80\x80\x80\x80\x80\x80"), "it ends inside a field" },
 	{ VARLONG, BYTES("\x80\x80\x80\x80\x80\x80\x80\x80\x80\x80\x00"),
-	  "a variable-length number does not end" },
+	  "unterminated varint" },
 };
 /* clang-format on */
 

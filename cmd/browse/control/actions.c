@@ -38,7 +38,7 @@ static void go_back(struct screen *s)
 	struct crumb crumb;
 
 	if (!way_pop(s, &crumb)) {
-		model_say(s->model, "there is no earlier place to go back to");
+		model_say(s->model, "no previous position");
 		return;
 	}
 	task_stop(s->model);
@@ -139,7 +139,7 @@ static const char *loss_at_end(const struct model *m)
 		return "the filter is still running";
 	for (size_t i = 0; i < MARKS; i++)
 		if (m->marks.at[i].set && !m->marks.are_kept)
-			return "marks are lost (:session save NAME keeps them)";
+			return "marks will be lost (use :session save NAME to keep them)";
 	return NULL;
 }
 
@@ -151,7 +151,7 @@ static void close_or_quit(struct screen *s)
 		close_view(s);
 	} else if (loss && !s->asked_to_end) {
 		s->asked_to_end = true;
-		model_say(s->model, "%s: q again quits", loss);
+		model_say(s->model, "%s: press q again to quit", loss);
 	} else {
 		browser_of(s)->quit = true;
 	}
@@ -171,7 +171,8 @@ static void next_part(struct screen *s)
 	else
 		s->focus = FOCUS_LOG;
 	if (s->kind == VIEW_LOG)
-		model_say(s->model, "there is only the log: Enter opens the record, s the state");
+		model_say(s->model,
+		          "no other pane is open: press Enter for the record, or s for the state");
 }
 
 static void previous_part(struct screen *s)
@@ -232,7 +233,7 @@ static void leave_filter(struct model *m)
 {
 	filter_clear(m);
 	cursor_refresh(m);
-	model_say(m, "the filter is off: & and Up bring it back");
+	model_say(m, "filter cleared: press & and Up to restore it");
 }
 
 /* Returns false if there was no work to stop. */
@@ -254,7 +255,7 @@ static bool stop_work(struct screen *s)
 static void interrupt(struct screen *s)
 {
 	if (!stop_work(s))
-		model_say(s->model, "q ends kmeta-browse");
+		model_say(s->model, "press q to quit");
 }
 
 static void leave_view(struct screen *s)
@@ -278,7 +279,7 @@ static void take_back(struct screen *s)
 	else if (s->model->filter.terms)
 		leave_filter(s->model);
 	else if (!s->had_message)
-		model_say(s->model, "q ends kmeta-browse");
+		model_say(s->model, "press q to quit");
 }
 
 static void suspend_browser(struct screen *s)
@@ -297,7 +298,7 @@ static void toggle_wrap(struct screen *s)
 {
 	s->wraps = !s->wraps;
 	s->model->cursor.shift = 0;
-	model_say(s->model, s->wraps ? "long lines are wrapped" : "long lines are cut");
+	model_say(s->model, s->wraps ? "long lines are wrapped" : "long lines are truncated");
 }
 
 static void toggle_secrets(struct screen *s)
@@ -311,8 +312,8 @@ static void toggle_following(struct screen *s)
 }
 
 static const struct binding browser_keys[] = {
-	{ 'R', "R", "the records of the log alone", show_log, "log" },
-	{ 'E', "E", "what happened, with a chart", show_events, "events" },
+	{ 'R', "R", "log records", show_log, "log" },
+	{ 'E', "E", "event timeline, with a chart", show_events, "events" },
 	{ 'T', "T P B C", "topics, partitions, brokers, controllers as tables", show_topics,
 	  "topics" },
 	{ 'P', NULL, NULL, show_partition_table, "partitions" },
@@ -327,7 +328,7 @@ static const struct binding browser_keys[] = {
 	{ 'O', "O", "the snapshots of the directory", show_snapshots, "snapshots" },
 	{ '!', "!", "what kmeta verify finds", show_findings, "findings" },
 	{ 't', "t", "records by type and time", show_statistics, "statistics" },
-	{ '=', "=", "the other logs beside this one", show_nodes, "nodes" },
+	{ '=', "=", "compare nodes", show_nodes, "nodes" },
 	{ PRESS_NONE, NULL, NULL, NULL, NULL },
 	{ 'j', "j k, arrows", "down and up; type a number first for more lines", move_down,
 	  "down" },
@@ -350,14 +351,13 @@ static const struct binding browser_keys[] = {
 	{ PRESS_LEFT, NULL, NULL, move_left, NULL },
 	{ 'l', NULL, NULL, move_right, "right" },
 	{ PRESS_RIGHT, NULL, NULL, move_right, NULL },
-	{ '\t', "Tab", "to the next part of the screen: log, view, bytes", next_part, "next-part" },
+	{ '\t', "Tab", "next pane: log, view, bytes", next_part, "next-part" },
 	{ PRESS_BACK_TAB, NULL, NULL, previous_part, "previous-part" },
-	{ 'z', "z", "only this part, or all again", toggle_zoom, "zoom" },
-	{ '.', ". ,", "next or previous record at which something went wrong", events_next_trouble,
-	  "next-trouble" },
+	{ 'z', "z", "maximize or restore this pane", toggle_zoom, "zoom" },
+	{ '.', ". ,", "next or previous problem", events_next_trouble, "next-trouble" },
 	{ ',', NULL, NULL, events_previous_trouble, "previous-trouble" },
-	{ PRESS_BACKSPACE, "Backspace", "back to the place before the last jump or view", go_back,
-	  "back" },
+	{ PRESS_BACKSPACE, "Backspace", "back to the position before the last jump or view",
+	  go_back, "back" },
 	{ '[', "[ ]", "previous or next change of the selected entity", step_backwards,
 	  "previous-change" },
 	{ ']', NULL, NULL, step_forwards, "next-change" },
@@ -366,28 +366,29 @@ static const struct binding browser_keys[] = {
 	{ '\\', NULL, NULL, ask_search_backwards, "search-backwards" },
 	{ 'n', "n N", "next or previous match", search_again, "next-match" },
 	{ 'N', NULL, NULL, search_back, "previous-match" },
-	{ '&', "&", "only lines that match: type=PARTITION_CHANGE topic=orders; none: everything",
+	{ '&', "&", "filter lines: type=PARTITION_CHANGE topic=orders; empty clears the filter",
 	  ask_filter, "filter" },
 	{ ':', ":", ":OFFSET, :@POINT, :PERCENT%, :topics and other tables, :session, :w FILE, :q",
 	  ask_command, "command" },
-	{ 'F', "F", "follow new records, or stop; a move pauses, G resumes", toggle_following,
+	{ 'F', "F", "toggle following new records; moving pauses, G resumes", toggle_following,
 	  "follow" },
-	{ 'v', "v", "select lines from this one on, as dragging does; Esc ends it", select_lines,
+	{ 'v', "v", "start selecting lines, as dragging does; Esc cancels", select_lines,
 	  "select" },
 	{ 'y', "y Y", "copy the record as JSON, or the selection, to the clipboard; to a file",
 	  copy_record, "copy-record" },
 	{ 'Y', NULL, NULL, ask_file_of_record, "write-record" },
-	{ 'w', "w", "wrap long lines, or cut them", toggle_wrap, "wrap" },
+	{ 'w', "w", "toggle line wrapping", toggle_wrap, "wrap" },
 	{ 'W', "W", "write what is shown to a file", ask_file_of_screen, "write-screen" },
-	{ 'X', "X", "show secrets, or hide them", toggle_secrets, "secrets" },
+	{ 'X', "X", "show or hide secrets", toggle_secrets, "secrets" },
 	{ '?', "?, F1", "this help", show_help, "help" },
 	{ PRESS_F1, NULL, NULL, show_help, NULL },
 	{ 'q', "q", "close the view, or quit; asks if marks or work would be lost", close_or_quit,
 	  "close" },
-	{ 'Q', "Q", "quit at once", quit_at_once, "quit-at-once" },
-	{ PRESS_ESCAPE, "Esc", "end the selection or work, go back one view, or drop the filter",
-	  take_back, "stop-or-close" },
-	{ CONTROL('c'), "^C", "stop the current work", interrupt, "stop" },
+	{ 'Q', "Q", "quit immediately", quit_at_once, "quit-at-once" },
+	{ PRESS_ESCAPE, "Esc",
+	  "cancel the selection or task, go back one view, or clear the filter", take_back,
+	  "stop-or-close" },
+	{ CONTROL('c'), "^C", "cancel the current task", interrupt, "stop" },
 	{ CONTROL('l'), "^L", "redraw the screen", redraw_screen, "redraw" },
 	{ CONTROL('z'), "^Z", "suspend; fg continues", suspend_browser, "suspend" },
 	{ PRESS_CLICK, NULL, NULL, mouse_click, NULL },
@@ -446,7 +447,7 @@ static void act(struct browser *b, int key)
 	if (action)
 		action(s);
 	else
-		model_say(&b->model, "%s does nothing here: ? lists the keys",
+		model_say(&b->model, "%s is not bound here: press ? for the keys",
 		          press_name(key, name, sizeof(name)));
 	s->count = -1;
 }

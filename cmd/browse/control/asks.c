@@ -52,7 +52,7 @@ static void search_on(struct browser *b, bool backwards)
 	const struct search *search = &b->model.search;
 
 	if (!search->pattern) {
-		model_say(&b->model, "there was no search yet: / begins one");
+		model_say(&b->model, "no previous search: press / to search");
 		return;
 	}
 	s->search_back = backwards != search->backwards;
@@ -190,7 +190,7 @@ static bool open_for_topic(struct screen *s, enum view_kind kind, const char *te
 		return false;
 	way_open_topic(s, kind, topic);
 	if (!*topic)
-		model_say(s->model, "name a topic, as in :%s orders", session_view_names[kind]);
+		model_say(s->model, "specify a topic, as in :%s orders", session_view_names[kind]);
 	return true;
 }
 
@@ -237,11 +237,10 @@ static void enter_command(void *browser, const char *text)
 	errno = 0;
 	number = strtoll(text, &end, 10);
 	if (end == text || errno || (*end && strcmp(end, "%") != 0) || number < 0) {
-		model_complain(
-			&b->model,
-			"'%s' is unknown: use :OFFSET, :@TIME, :PERCENT%%, :topics, :w FILE, "
-			":q",
-			text);
+		model_complain(&b->model,
+		               "unknown command '%s': use :OFFSET, :@TIME, :N%%, :topics, :w "
+		               "FILE, :q",
+		               text);
 	} else if (*end) {
 		way_push(&b->screen);
 		cursor_go_percent(&b->model, number);

@@ -90,7 +90,7 @@ static void header_liveness(struct header *h)
 
 	names_put_span(&span, (int64_t)h->silence * 1000);
 	if (h->silence)
-		header_add(h, STYLE_BAR | (unsigned)RED, "no answer for %.*s", (int)span.size,
+		header_add(h, STYLE_BAR | (unsigned)RED, "no response for %.*s", (int)span.size,
 		           span.at);
 	else
 		header_add(h, STYLE_BAR | (unsigned)GREEN, "live");

@@ -243,7 +243,7 @@ static void draw_status(struct browser *b, struct area area)
 	if (text.size > (size_t)area.width)
 		put_status(b, false, &text);
 	if (b->model.without)
-		kmeta_buffer_format(&text, "  as if without %s", b->model.without);
+		kmeta_buffer_format(&text, "  simulating the loss of %s", b->model.without);
 	put_address(&text, path_for_people(b->model.address), area.width);
 	grid_format(&b->screen.grid, area, 0, 0, "%*s", area.width, "");
 	grid_put(&b->screen.grid, area, 0, 0, kmeta_buffer_bytes(&text), 0);

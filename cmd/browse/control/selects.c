@@ -42,7 +42,7 @@ void select_lines(struct screen *s)
 		lines = lines_of_view(s, &cursor);
 		*lines = (struct selected){ true, cursor };
 	}
-	model_say(s->model, "selecting up to the cursor: y copies it, Y writes it, Esc ends it");
+	model_say(s->model, "selecting up to the cursor: y copies it, Y writes it, Esc cancels");
 }
 
 bool selection_end(struct screen *s)
@@ -81,7 +81,7 @@ static enum kmeta_status refuse_selection(struct kmeta_finding *why)
 {
 	*why = (struct kmeta_finding){ .code = KMETA_BAD_ARGUMENT, .position = -1, .offset = -1 };
 	snprintf(why->message, sizeof(why->message),
-	         "more than %d lines are selected: kmeta dump --offset=A..B writes any number",
+	         "more than %d lines are selected: use kmeta dump --offset=A..B instead",
 	         SELECTED_LIMIT);
 	return KMETA_FAILED;
 }

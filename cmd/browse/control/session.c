@@ -156,14 +156,14 @@ static void save_session(struct browser *b, const char *name, char *path)
 	if (!strchr(name, '/'))
 		user_file_directories(path);
 	if (!may_write(path)) {
-		model_complain(&b->model, "%s: there is a file that is not a session", path);
+		model_complain(&b->model, "%s: the file exists and is not a session", path);
 	} else if (!put_session(b, &text)) {
 		model_complain(&b->model, "out of memory");
 	} else if (!user_file_write(path, kmeta_buffer_bytes(&text))) {
 		model_complain(&b->model, "%s: %s", path, strerror(errno));
 	} else {
 		b->model.marks.are_kept = true;
-		model_say(&b->model, "the session is saved in %s", path);
+		model_say(&b->model, "session saved to %s", path);
 	}
 	kmeta_buffer_release(&text);
 }
@@ -216,13 +216,13 @@ static bool find_points(struct model *m, struct session *session, char *why, siz
 		snprintf(why, why_size, "the log is still being indexed: try again later");
 	else if (i == session->points_count)
 		snprintf(why, why_size,
-		         "the log begins at offset %" PRId64 " now, after all places of the "
+		         "the log begins at offset %" PRId64 " now, after every position in the "
 		         "session",
 		         begin);
 	else
 		snprintf(why, why_size,
 		         "it belongs to another log: there is no record at offset %" PRId64
-		         " with its time",
+		         " with the saved timestamp",
 		         session->points[i].offset);
 	return false;
 }
@@ -283,13 +283,11 @@ static void load_session(struct browser *b, const char *name, char *path)
 	    find_points(&b->model, &session, why, sizeof(why))) {
 		use_session(b, &session);
 		if (!b->model.is_error && session.points_lost)
-			model_say(
-				&b->model,
-				"the session is loaded, except %zu of its places, which the log no "
-				"longer has",
-				session.points_lost);
+			model_say(&b->model,
+			          "session loaded; %zu of its positions are no longer in the log",
+			          session.points_lost);
 		else if (!b->model.is_error)
-			model_say(&b->model, "the session is loaded");
+			model_say(&b->model, "session loaded");
 	} else {
 		model_complain(&b->model, "%s: %s", path, why);
 	}
@@ -317,6 +315,6 @@ void session_command(struct browser *b, const char *text)
 		kmeta_buffer_release(&path);
 		return;
 	}
-	model_complain(&b->model, ":session save NAME saves marks, filter, place and tables; "
+	model_complain(&b->model, ":session save NAME saves marks, filter, position and tables; "
 	                          ":session load NAME loads them");
 }

@@ -207,24 +207,24 @@ static bool read_lines(struct session *session, FILE *file, char *why, size_t wh
 
 		if (number == 1 && (size != strlen(session_first_line) ||
 		                    memcmp(line, session_first_line, size) != 0)) {
-			snprintf(why, why_size, "it is not a session of kmeta-browse");
+			snprintf(why, why_size, "not a kmeta-browse session");
 			return false;
 		}
 		/* The line is too long or has a NUL in it. */
 		if (!line[size]) {
-			snprintf(why, why_size, "line %d is damaged", number);
+			snprintf(why, why_size, "line %d is corrupt", number);
 			return false;
 		}
 		line[size] = '\0';
 		if (!strcmp(line, session_last_line))
 			return true;
 		if (number > 1 && !take_session_line(session, line)) {
-			snprintf(why, why_size, "line %d is damaged, or from a later release",
+			snprintf(why, why_size, "line %d is corrupt, or from a later release",
 			         number);
 			return false;
 		}
 	}
-	snprintf(why, why_size, "it ends early");
+	snprintf(why, why_size, "the file is truncated");
 	return false;
 }
 
@@ -236,12 +236,12 @@ bool session_read(struct session *session, const char *path, char *why, size_t w
 
 	if (!file) {
 		snprintf(why, why_size, "%s",
-		         info.st_mode ? "it is not a plain file" : strerror(errno));
+		         info.st_mode ? "not a regular file" : strerror(errno));
 		return false;
 	}
 	if (info.st_size > FILE_LIMIT) {
 		fclose(file);
-		snprintf(why, why_size, "it is not a session of kmeta-browse");
+		snprintf(why, why_size, "not a kmeta-browse session");
 		return false;
 	}
 	good = read_lines(session, file, why, why_size);

@@ -18,7 +18,7 @@ static void save(struct browser *b, const char *path, const struct kmeta_buffer 
 	kmeta_buffer_release(&typed);
 	if (!file) {
 		model_complain(&b->model, "%s: %s", *path ? path : "no file",
-		               *path ? strerror(reason) : "a name is needed");
+		               *path ? strerror(reason) : "a file name is required");
 		return;
 	}
 	written = !text->failed && fwrite(text->at, 1, text->size, file) == text->size;
@@ -91,9 +91,10 @@ void copy_record(struct screen *s)
 		return;
 	}
 	if (!b->terminal) {
-		model_say(&b->model, "there is no terminal with a clipboard: Y writes a file");
+		model_say(&b->model, "no terminal clipboard: press Y to write a file");
 	} else if (text.failed || !terminal_copy(b->terminal, kmeta_buffer_bytes(&text))) {
-		model_complain(&b->model, "%zu KiB are too much for a clipboard: Y writes a file",
+		model_complain(&b->model,
+		               "%zu KiB is too large for the clipboard: press Y to write a file",
 		               text.size >> 10);
 	} else {
 		selection_end(s);

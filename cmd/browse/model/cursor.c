@@ -144,19 +144,15 @@ static void say_other_offset(struct model *m, int64_t offset)
 	if (cursor->offset < 0)
 		return;
 	if (m->filter.terms && (offset >= cursor->end_offset || offset < cursor->offset))
-		model_say(m,
-		          "record %lld does not match the filter: this is the nearest one that "
-		          "does",
+		model_say(m, "record %lld does not match the filter: showing the nearest match",
 		          (long long)offset);
 	else if (offset >= cursor->end_offset)
-		model_say(m, "there is no record %lld: this is the last one before it",
+		model_say(m, "there is no record %lld: showing the previous one",
 		          (long long)offset);
 	else if (offset < cursor->offset)
-		model_say(m, "there is no record %lld: this is the first one after it",
-		          (long long)offset);
+		model_say(m, "there is no record %lld: showing the next one", (long long)offset);
 	else if (offset > cursor->offset && !cursor->is_damage)
-		model_say(m, "record %lld is a no-op that this line folds: f shows each",
-		          (long long)offset);
+		model_say(m, "record %lld is a folded no-op: press f to unfold", (long long)offset);
 }
 
 static enum found reach_record(struct model *m, const struct aim *aim)
@@ -199,10 +195,10 @@ static void say_outside(struct model *m, int64_t time)
 	kmeta_print_time(&asked, time, m->flags);
 	kmeta_buffer_add(&asked, "", 1);
 	if (found < time)
-		model_say(m, "the log ends before %s: this is its last record",
+		model_say(m, "the log ends before %s: showing its last record",
 		          asked.failed ? "that time" : asked.at);
 	else if (found > time && rows_previous(m->rows, m->cursor.place, &before) == ROW_NONE)
-		model_say(m, "the log begins after %s: this is its first record",
+		model_say(m, "the log begins after %s: showing its first record",
 		          asked.failed ? "that time" : asked.at);
 	kmeta_buffer_release(&asked);
 }

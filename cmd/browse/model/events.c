@@ -188,7 +188,7 @@ const char *events_lane_name(enum events_lane lane)
 		[LANE_LEADERS] = "leaders moved", [LANE_SHRUNK] = "ISR shrunk",
 		[LANE_GROWN] = "ISR grown",       [LANE_BROKERS] = "brokers",
 		[LANE_CONTROLLERS] = "quorum",    [LANE_TOPICS] = "topics",
-		[LANE_SETTINGS] = "settings",     [LANE_ACCESS] = "access",
+		[LANE_SETTINGS] = "configs",      [LANE_ACCESS] = "access",
 		[LANE_OTHERS] = "other changes",
 	};
 

@@ -138,7 +138,7 @@ static bool is_name(const char *name, struct kmeta_finding *why)
 	for (const char *const *known = filter_names; *known; known++)
 		if (!strncmp(*known, name, size) && (!(*known)[size] || (*known)[size] == '='))
 			return true;
-	at = (size_t)snprintf(why->message, sizeof(why->message), "there is no term '%s', only",
+	at = (size_t)snprintf(why->message, sizeof(why->message), "unknown term '%s'; expected",
 	                      name);
 	for (const char *const *known = filter_names; *known && at < sizeof(why->message); known++)
 		at += (size_t)snprintf(why->message + at, sizeof(why->message) - at, " %.*s",
@@ -243,7 +243,8 @@ static void say_if_names_lack(struct model *m, const struct kmeta_filter *filter
 	if (start)
 		model_complain(
 			m,
-			"topics from before offset %lld have no names here, so records may be judged wrongly: give the id, or open the directory with its snapshot",
+			"topics created before offset %lld have no names here, so the filter may "
+			"miss records: use the topic id, or open the directory with its snapshot",
 			(long long)start);
 }
 

@@ -89,7 +89,7 @@ static enum found go_and_say(struct model *m, bool down, unsigned flag, row_test
 	const enum found found = go_to_row(m, down, flag, is_it);
 
 	if (found == ROW_NONE && m->filter.terms)
-		model_say(m, "the filter shows no %s %s here: & without terms removes it", what,
+		model_say(m, "the filter shows no %s %s here: press & and Enter to clear it", what,
 		          down ? "after" : "before");
 	else if (found == ROW_NONE)
 		model_say(m, "no %s %s here%s", what, down ? "after" : "before",
@@ -106,7 +106,7 @@ static enum found reach_leader(struct model *m, const struct aim *aim)
 
 static enum found reach_damage(struct model *m, const struct aim *aim)
 {
-	return go_and_say(m, aim->down, KMETA_STRETCH_DAMAGE, is_damage, "damage");
+	return go_and_say(m, aim->down, KMETA_STRETCH_DAMAGE, is_damage, "corruption");
 }
 
 void cursor_go_leader(struct model *m, bool down)
@@ -118,6 +118,7 @@ void cursor_go_leader(struct model *m, bool down)
 
 void cursor_go_damage(struct model *m, bool down)
 {
-	cursor_jump(m, (struct aim){
-			       .reach = reach_damage, .what = "looking for damage", .down = down });
+	cursor_jump(m, (struct aim){ .reach = reach_damage,
+	                             .what = "looking for corruption",
+	                             .down = down });
 }

@@ -22,7 +22,7 @@ void marks_set(struct model *m, int letter)
 	*mark = (struct mark){ true, cursor_spot(m), m->cursor.end_offset };
 	m->marks.last = letter - 'a';
 	m->marks.are_kept = false;
-	model_say(m, "mark %c is set: '%c comes back, d shows what changed since", letter, letter);
+	model_say(m, "mark %c set: '%c returns to it, d shows the changes since", letter, letter);
 }
 
 void marks_go(struct model *m, int letter)
@@ -30,7 +30,7 @@ void marks_go(struct model *m, int letter)
 	const struct mark *mark = mark_of(m, letter);
 
 	if (!mark || !mark->set)
-		model_say(m, "there is no such mark");
+		model_say(m, "mark not set");
 	else
 		cursor_go_spot(m, &mark->spot);
 }

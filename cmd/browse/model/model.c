@@ -161,8 +161,8 @@ bool model_tick(struct model *m, bool wait)
 void model_toggle_following(struct model *m)
 {
 	m->follow.is_on = !model_follows(m);
-	model_say(m, m->follow.is_on ? "following: a move pauses it, and G resumes"
-	                             : "no longer following");
+	model_say(m,
+	          m->follow.is_on ? "following: moving pauses, G resumes" : "no longer following");
 	if (m->follow.is_on)
 		cursor_move(m, TO_END, 1);
 }
@@ -250,7 +250,7 @@ enum kmeta_status model_open(struct model *m, struct kmeta_finding *why)
 	rows_set(m->rows, &options);
 	m->is_checkpoint = tell_checkpoint(m);
 	if (!index_start(m->index, m->wake[1]))
-		model_complain(m, "the log cannot be indexed: the system has no thread");
+		model_complain(m, "cannot index the log: failed to start a thread");
 	return KMETA_OK;
 }
 

@@ -206,7 +206,7 @@ static bool search_start(struct model *m, struct search_job *own, const char *wh
 	if (m->search.is_counted)
 		return true;
 	search_release(own);
-	model_complain(m, "no memory for %s", what);
+	model_complain(m, "out of memory while %s", what);
 	return false;
 }
 
@@ -257,7 +257,7 @@ void search_say(struct model *m, const struct pattern *pattern, bool found, bool
 	else if (!found)
 		model_complain(m, "not found: %s", pattern_text(pattern));
 	else if (wrapped)
-		model_say(m, "continued at the other end");
+		model_say(m, "search wrapped");
 }
 
 bool search_set(struct model *m, const char *text)

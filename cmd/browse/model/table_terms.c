@@ -61,7 +61,7 @@ static bool say_unknown_column(const struct table_kind *kind, const char *name, 
 
 	table_terms_known(&known, kind);
 	kmeta_buffer_add(&known, "", 1);
-	snprintf(why, why_size, "there is no column '%.*s', only %s", (int)size, name,
+	snprintf(why, why_size, "unknown column '%.*s'; expected %s", (int)size, name,
 	         known.failed ? "" : known.at);
 	kmeta_buffer_release(&known);
 	return false;
@@ -101,7 +101,7 @@ static bool take_right_side(struct table_term *term, const struct table_kind *ki
 	term->number = strtod(term->text, &end);
 	if (!is_order(term->compare) || term->other || (*term->text && !*end))
 		return true;
-	snprintf(why, why_size, "'%s' is neither a number nor a column to compare %s with",
+	snprintf(why, why_size, "invalid operand '%s' for %s: expected a number or a column",
 	         term->text, term->column->name);
 	return false;
 }
@@ -157,7 +157,7 @@ bool table_terms_parse(struct table_terms *terms, const struct table_kind *kind,
 		const size_t size = term_size(text);
 
 		if (terms->count == TERMS_LIMIT)
-			snprintf(why, why_size, "there are more than %d terms", TERMS_LIMIT);
+			snprintf(why, why_size, "too many terms (maximum %d)", TERMS_LIMIT);
 		if (terms->count == TERMS_LIMIT ||
 		    !take_term(terms, kind, text, size, why, why_size)) {
 			table_terms_release(terms);

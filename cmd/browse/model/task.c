@@ -14,7 +14,7 @@ bool task_says_busy(struct model *m)
 {
 	if (!job_is_running(&m->task.job))
 		return false;
-	model_say(m, "still %s: Esc stops it", m->task.job.what);
+	model_say(m, "still %s: press Esc to cancel", m->task.job.what);
 	return true;
 }
 
@@ -45,7 +45,7 @@ void task_begin(struct model *m, const char *what, job_work *work, task_done *do
 	if (!task->pages || !job_start(&task->job, what, work, context, m->wake[1])) {
 		kmeta_pages_close(task->pages);
 		task->pages = NULL;
-		model_complain(m, "no memory for %s", what);
+		model_complain(m, "out of memory while %s", what);
 		return;
 	}
 	if (job_wait(&task->job, m->is_interactive ? JOB_AT_ONCE : -1))

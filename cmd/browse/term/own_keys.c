@@ -45,16 +45,17 @@ static enum kmeta_status take_key_line(struct own_keys *keys, char *line, int nu
 	if (!*at || *at == '#')
 		return KMETA_OK;
 	if (keys->count == OWN_KEYS)
-		return wrong_line(why, path, number, "there are too many keys before", at);
+		return wrong_line(why, path, number, "too many key bindings before", at);
 	own->key = press_parse(&at);
 	if (own->key == PRESS_NONE || !*at || !strchr(blanks, *at))
-		return wrong_line(why, path, number, "there is no key as in", at);
+		return wrong_line(why, path, number, "unknown key in", at);
 	at += strspn(at, blanks);
 	size = strcspn(at, blanks);
 	line[(size_t)(at - line) + size] = '\0';
 	if (size >= OWN_NAME || !is_action(at))
 		return wrong_line(why, path, number,
-		                  "at : in kmeta-browse, Tab lists the actions; none is called",
+		                  "press : and Tab in kmeta-browse to list the actions; unknown "
+		                  "action",
 		                  at);
 	memcpy(own->name, at, size + 1);
 	keys->count++;
@@ -70,7 +71,7 @@ enum kmeta_status own_keys_read(struct own_keys *keys, const char *path,
 	enum kmeta_status status = KMETA_OK;
 
 	if (!file && info.st_mode && !S_ISREG(info.st_mode))
-		return wrong_file(why, path, "this is not a plain file");
+		return wrong_file(why, path, "not a regular file");
 	if (!file)
 		return wrong_file(why, path, "%s", strerror(errno));
 	for (int number = 1;

@@ -278,7 +278,7 @@ static void diff_done(void *context)
 	struct outline_line *head;
 
 	if (s->model->task.failed) {
-		head = content_line(&diff->made, 0, "", "they cannot be compared: %s",
+		head = content_line(&diff->made, 0, "", "cannot compare: %s",
 		                    s->model->task.why.message);
 		if (head)
 			head->style = STYLE_BOLD | (unsigned)RED;
@@ -335,10 +335,9 @@ static bool find_other_side(struct screen *s, struct moment *side)
 		*side = moment_of_snapshot(m, end);
 		free(path);
 	} else {
-		diff_explain(
-			s, "There is no mark and no snapshot: mark a place in the log with m and a "
-			   "letter,\n"
-			   "and go to another one to see the changes between them here.");
+		diff_explain(s, "No mark or snapshot to compare with. Set a mark in the log with m "
+		                "and a letter,\n"
+		                "then move the cursor to see the changes since the mark.");
 		return false;
 	}
 	return side->point.value >= 0;

@@ -190,7 +190,7 @@ static void close_access_view(struct screen *s)
 }
 
 static const struct binding effect_keys[] = {
-	{ 'J', "J K", "next record, previous record: the answer follows", log_down, "next-record" },
+	{ 'J', "J K", "next or previous record, updating this view", log_down, "next-record" },
 	{ 'K', NULL, NULL, log_up, "previous-record" },
 };
 

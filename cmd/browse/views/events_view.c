@@ -219,13 +219,14 @@ static void list_events(struct screen *s)
 	}
 	if (!content.count)
 		content_line(&content, 0, "", "nothing happened %s",
-		             events_count(e->events) ? "in this time: - shows more" : "here");
+		             events_count(e->events) ? "in this period: press - to zoom out"
+		                                     : "here");
 	if (events_left_out(e->events))
 		content_line(&content, 0, "left-out",
 		             "%lld of the least severe events are not shown: there were too many",
 		             (long long)events_left_out(e->events));
 	if (e->is_broken)
-		content_line(&content, 0, "damage",
+		content_line(&content, 0, "corrupt",
 		             "the log has errors, and events may be missing: %s: %s (offset %lld, "
 		             "byte %lld)",
 		             kmeta_code_name(e->damage.code), e->damage.message,
@@ -270,8 +271,8 @@ static void go_to_trouble(struct screen *s, bool down)
 		kmeta_buffer_release(&text);
 		return;
 	}
-	model_say(s->model, "no bad event %s here%s", down ? "after" : "before",
-	          events_of(s)->is_broken ? ", but the log is damaged: ( and ) go there" : "");
+	model_say(s->model, "no more problems %s here%s", down ? "after" : "before",
+	          events_of(s)->is_broken ? "; press ( or ) to jump to the corruption" : "");
 }
 
 static void events_done(void *context)
@@ -282,12 +283,12 @@ static void events_done(void *context)
 
 	e->reading.took = clock_steady() - e->reading.begun;
 	if (s->model->task.failed || events_have_failed(e->events)) {
-		content_line(&content, 0, "", "there are no events: %s",
+		content_line(&content, 0, "", "cannot load events: %s",
 		             s->model->task.failed ? s->model->task.why.message : "out of memory");
 		outline_take(&e->outline, &content);
 		events_drop(s);
 		if (e->direction)
-			model_complain(s->model, "the events are unknown: E says why");
+			model_complain(s->model, "cannot load events: press E for details");
 		return;
 	}
 	e->is_whole = true;
@@ -313,7 +314,7 @@ static void read_events(struct screen *s, int direction)
 		model_complain(s->model, "out of memory");
 		return;
 	}
-	task_begin(s->model, "reading what happened", events_work, events_done, s);
+	task_begin(s->model, "loading events", events_work, events_done, s);
 }
 
 static void open_events(struct screen *s)
@@ -408,7 +409,7 @@ static void toggle_line(struct screen *s, const struct outline_line *line)
 	events_free(e->coming);
 	e->coming = events_new_of_line(e->events, strtoul(key, NULL, 10));
 	if (e->coming)
-		task_begin(s->model, "reading its events", events_work, opening_done, s);
+		task_begin(s->model, "loading its events", events_work, opening_done, s);
 }
 
 static void go_to_event(struct screen *s)
@@ -664,8 +665,7 @@ static void events_search(struct screen *s, bool backwards)
 static const struct binding events_keys[] = {
 	{ '\n', "Enter", "to its first record; opens or closes a line with +", go_to_event,
 	  "open" },
-	{ '>', "< >", "the log goes to the events in the previous or next column", later_event,
-	  "later" },
+	{ '>', "< >", "jump to the events in the previous or next column", later_event, "later" },
 	{ '<', NULL, NULL, earlier_event, "earlier" },
 	{ '+', "+ -", "zoom in on the event, zoom out", zoom_in, "zoom-in" },
 	{ '-', NULL, NULL, zoom_out, "zoom-out" },

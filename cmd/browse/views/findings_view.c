@@ -171,7 +171,7 @@ static void open_finding(struct screen *s)
 		line && line->from >= 0 ? &s->model->judge.known->findings.at[line->from] : NULL;
 
 	if (finding && !go_to_finding(s, finding))
-		model_say(s->model, "this has no place in the log. %s",
+		model_say(s->model, "this finding has no log position. %s",
 		          kmeta_code_meaning(finding->code));
 }
 
@@ -202,7 +202,7 @@ void findings_show_first(struct screen *s)
 }
 
 static const struct binding findings_keys[] = {
-	{ '\n', "Enter", "to its place in the log, or to its snapshot", open_finding, "open" },
+	{ '\n', "Enter", "jump to its log position or snapshot", open_finding, "open" },
 };
 
 const struct view findings_view = {

@@ -26,7 +26,7 @@ static void put_own_keys(struct content *content, const struct own_keys *own)
 
 	if (!own->count)
 		return;
-	line = content_line(content, 0, "", "of your own");
+	line = content_line(content, 0, "", "custom keys");
 	if (line)
 		line->style = STYLE_BOLD;
 	for (size_t i = 0; i < own->count; i++)

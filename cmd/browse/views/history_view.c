@@ -152,7 +152,7 @@ static void history_done(void *context)
 		struct outline_line *line;
 
 		content_clear(&h->made);
-		line = content_line(&h->made, 0, "", "its history is unknown: %s",
+		line = content_line(&h->made, 0, "", "cannot load the history: %s",
 		                    s->model->task.why.message);
 		if (line)
 			line->style = STYLE_BOLD | (unsigned)RED;

@@ -158,5 +158,5 @@ bool may_shorten_head(const struct screen *s, const struct line *line,
 void put_short_heading(const struct screen *s, struct kmeta_buffer *out)
 {
 	kmeta_buffer_format(out, "%*s %-*s %-*s %s", width_of_offsets(s), "OFFSET", SHORT_TIME,
-	                    "TIME", SHORT_TYPE, "TYPE", "WHAT IT SAYS");
+	                    "TIME", SHORT_TYPE, "TYPE", "DETAILS");
 }

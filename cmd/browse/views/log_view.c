@@ -58,13 +58,13 @@ static void go_to_mark(struct screen *s)
 static void ask_mark(struct screen *s)
 {
 	s->letter = set_mark;
-	model_say(s->model, "mark: a letter from a to z");
+	model_say(s->model, "set mark: press a letter from a to z");
 }
 
 static void ask_where(struct screen *s)
 {
 	s->letter = go_to_mark;
-	model_say(s->model, "go to mark: its letter");
+	model_say(s->model, "go to mark: press its letter");
 }
 
 static void toggle_fold(struct screen *s)
@@ -74,14 +74,14 @@ static void toggle_fold(struct screen *s)
 
 static const struct binding log_keys[] = {
 	{ '\n', "Enter", "the record, its fields and bytes", show_record, "record" },
-	{ '}', "} {", "next or previous change of the leader", next_leader, "next-leader" },
+	{ '}', "} {", "next or previous leader change", next_leader, "next-leader" },
 	{ '{', NULL, NULL, previous_leader, "previous-leader" },
-	{ ')', ") (", "next or previous damage", next_damage, "next-damage" },
+	{ ')', ") (", "next or previous corruption", next_damage, "next-damage" },
 	{ '(', NULL, NULL, previous_damage, "previous-damage" },
 	{ '%', "N %", "to this percentage of the log", go_to_percent, "percent" },
-	{ 'm', "m LETTER", "mark this place", ask_mark, "mark" },
+	{ 'm', "m LETTER", "set a mark", ask_mark, "mark" },
 	{ '\'', "' LETTER", "back to a mark", ask_where, "go-to-mark" },
-	{ 'f', "f", "fold no-ops, or show each", toggle_fold, "fold" },
+	{ 'f', "f", "fold or unfold no-ops", toggle_fold, "fold" },
 };
 
 /* ---- drawing ---- */
@@ -261,10 +261,10 @@ static void draw_log_head(struct screen *s, struct area area, bool narrow)
 		put_short_heading(s, &head);
 	else if (narrow)
 		kmeta_buffer_format(&head, "%10s  %-11s %-5s %-*s  %s", "OFFSET", "TIME", "EPOCH",
-		                    NARROW_TYPE, "TYPE", "WHAT IT SAYS");
+		                    NARROW_TYPE, "TYPE", "DETAILS");
 	else
 		kmeta_buffer_format(&head, "%10s  %-*s  %-5s %-*s  %s", "OFFSET", width, "TIME",
-		                    "EPOCH", WIDE_TYPE, "TYPE", "WHAT IT SAYS");
+		                    "EPOCH", WIDE_TYPE, "TYPE", "DETAILS");
 	grid_put(&s->grid, area, 0, s->model->cursor.shift, kmeta_buffer_bytes(&head), 0);
 	grid_mark_row(&s->grid, area, 0, STYLE_UNDERLINE);
 	kmeta_buffer_release(&time);
@@ -417,7 +417,7 @@ static void log_move(struct screen *s, enum motion motion, int64_t count)
 
 const struct view log_view = {
 	.title = "log",
-	.hint = "Enter record  s state  d diff  / search  & filter  , . trouble  q quit",
+	.hint = "Enter record  s state  d diff  / search  & filter  ,/. problem  q quit",
 	.bindings = { log_keys, sizeof(log_keys) / sizeof(log_keys[0]) },
 	.draw = log_draw,
 	.move = log_move,

@@ -123,7 +123,7 @@ static int draw_damage_row(struct grid *g, const struct nodes_state *v, struct a
 	for (size_t i = 0; i < v->nodes_count; i++) {
 		if (!v->nodes[i].is_known || v->nodes[i].epochs.damage < 0)
 			continue;
-		grid_format(g, area, row, 0, "damage");
+		grid_format(g, area, row, 0, "corrupt");
 		grid_format(g, node_cell(v, area, row, i), 0, STYLE_BOLD | (unsigned)RED, "%lld",
 		            (long long)v->nodes[i].epochs.damage);
 		rows = 1;
@@ -168,11 +168,9 @@ static void put_how_far(struct kmeta_buffer *out, const struct kmeta_logs *logs)
 
 	kmeta_buffer_format(out, "ends @%lld", (long long)logs->second_end);
 	if (logs->first_end > logs->second_end)
-		kmeta_buffer_format(out, ", %llu before this log",
-		                    (unsigned long long)(first - second));
+		kmeta_buffer_format(out, ", %llu behind", (unsigned long long)(first - second));
 	else if (logs->first_end < logs->second_end)
-		kmeta_buffer_format(out, ", %llu after this log's end",
-		                    (unsigned long long)(second - first));
+		kmeta_buffer_format(out, ", %llu ahead", (unsigned long long)(second - first));
 }
 
 /* The lower of two offsets, where -1 is none. */
@@ -200,7 +198,7 @@ static unsigned put_damaged(struct kmeta_buffer *out, const struct nodes_state *
 	                  : first->epochs.damage == offset             ? "the left log is"
 	                                                               : "the right log is";
 
-	kmeta_buffer_format(out, "%s damaged at offset %lld", who, (long long)offset);
+	kmeta_buffer_format(out, "%s corrupt at offset %lld", who, (long long)offset);
 	if (differs >= 0)
 		kmeta_buffer_format(out, ", and they differ at %lld", (long long)differs);
 	else if (other->logs.last_common >= 0)
@@ -227,10 +225,10 @@ static unsigned put_node_standing(struct kmeta_buffer *out, const struct nodes_s
 		return put_damaged(out, v, damage);
 	put_how_far(out, logs);
 	if (logs->differ) {
-		kmeta_buffer_format(out, ": another log from offset %lld on",
+		kmeta_buffer_format(out, ": diverges at offset %lld",
 		                    (long long)first_other_batch(logs));
 		if (logs->first.epoch != logs->second.epoch)
-			kmeta_buffer_format(out, ", epoch %d and not %d", logs->second.epoch,
+			kmeta_buffer_format(out, ", epoch %d instead of %d", logs->second.epoch,
 			                    logs->first.epoch);
 		return STYLE_BOLD | (unsigned)RED;
 	}
@@ -238,8 +236,8 @@ static unsigned put_node_standing(struct kmeta_buffer *out, const struct nodes_s
 		kmeta_buffer_format(out, ": they have no batch in common");
 		return YELLOW;
 	}
-	kmeta_buffer_format(out, ": the same from offset %lld to %lld",
-	                    (long long)logs->first_common, (long long)logs->last_common);
+	kmeta_buffer_format(out, ": offsets %lld to %lld match", (long long)logs->first_common,
+	                    (long long)logs->last_common);
 	return logs->first_end != logs->second_end ? YELLOW : GREEN;
 }
 
@@ -276,8 +274,8 @@ static const struct {
 static const char *missing_text(enum relation relation, int log)
 {
 	if (relation == RELATION_HIDDEN)
-		return "cannot be read: this log is damaged here";
-	return (relation == RELATION_ONLY_FIRST) == (log == 1) ? "is not there" : "";
+		return "cannot be read: this log is corrupt here";
+	return (relation == RELATION_ONLY_FIRST) == (log == 1) ? "is missing" : "";
 }
 
 /* Marks the part in which two lines differ. */
@@ -489,8 +487,8 @@ void nodes_draw(struct screen *s, struct area area)
 	if (!v->nodes) {
 		grid_format(&s->grid, area, 0, STYLE_DIM, "%s",
 		            s->model->others_count
-		                    ? "the files were replaced: = compares them again"
-		                    : "there is no other log: kmeta browse LOG OTHER... compares");
+		                    ? "the files were replaced: press = to compare again"
+		                    : "no other log to compare: run kmeta browse LOG OTHER...");
 		return;
 	}
 	if (job_is_running(&s->model->task.job) && !v->are_compared) {

@@ -314,7 +314,7 @@ static void turn_nodes(struct screen *s, size_t by)
 	if (others > 1)
 		v->beside = (v->beside - 1 + by) % others + 1;
 	else
-		model_say(s->model, "there is no other log: kmeta browse LOG OTHER...");
+		model_say(s->model, "no other log to compare: run kmeta browse LOG OTHER...");
 }
 
 static void next_node(struct screen *s)

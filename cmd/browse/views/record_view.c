@@ -433,7 +433,7 @@ static void show_named(struct screen *s)
 	if (!r->fields.count ||
 	    !named_find(&r->fields, selected_field(r), s->model->index->timeline, s->model->flags,
 	                &wish, &view)) {
-		model_say(s->model, "this record names no entity of the state");
+		model_say(s->model, "this record does not refer to an entity");
 		return;
 	}
 	way_push(s);

@@ -101,7 +101,7 @@ static bool any_open(const struct tree *t)
 
 static void put_failure(struct tree *t, const struct kmeta_finding *why)
 {
-	content_line(t->content, 0, "", "its problems are unknown: %s", why->message);
+	content_line(t->content, 0, "", "cannot list the problems: %s", why->message);
 	tree_end_line(t);
 }
 
@@ -188,7 +188,7 @@ void tree_problems(struct tree *t)
 	if (kmeta_image_count(t->image, KMETA_PARTITION) > MANY_PARTITIONS &&
 	    !is_unfolded(t, group_key())) {
 		tree_branch(t, 0, group_key(), GROUP, sizeof(GROUP) - 1, true);
-		kmeta_buffer_format(&t->content->bytes, ": Enter looks for them");
+		kmeta_buffer_format(&t->content->bytes, ": press Enter to check");
 		tree_end_line(t);
 		return;
 	}

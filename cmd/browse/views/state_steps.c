@@ -113,7 +113,7 @@ void state_step(struct screen *s, bool backwards)
 	/* Keep stepping through the same entity in states that do not have it. */
 	target = steps->target && !steps->left ? strdup(steps->target) : selected_path(s);
 	if (!target) {
-		model_say(s->model, "go to a topic, a partition, a broker ... first");
+		model_say(s->model, "select a topic, partition, broker or other entity first");
 		return;
 	}
 	free(steps->target);

@@ -167,7 +167,7 @@ static void put_changes(struct tree *t)
 	if (!text.size) {
 		struct outline_line *line = content_line(
 			t->content, 0, "", "%s",
-			t->is_checkpoint ? "as in the checkpoint" : "this record changed nothing");
+			t->is_checkpoint ? "as in the snapshot" : "this record changed nothing");
 
 		if (line)
 			line->style = STYLE_DIM;

@@ -91,14 +91,13 @@ static bool take_aim(struct screen *s)
 	if (found && state->aim_above)
 		o->top = o->cursor > AIM_ROW ? o->cursor - AIM_ROW : 0;
 	else if (state->aim_above && key_set_has(&state->changed, key))
-		model_say(s->model, "this record removed %s: K goes to the state before it", aim);
+		model_say(s->model, "this record removed %s: press K for the previous state", aim);
 	else if (state->aim_above && cursor_is_last(s->model))
-		model_say(s->model, "the state here does not have %s", aim);
+		model_say(s->model, "%s does not exist at this offset", aim);
 	else if (state->aim_above)
-		model_say(
-			s->model,
-			"the state at offset %lld does not have %s: :100%% goes to the end of the log",
-			(long long)s->model->cursor.offset, aim);
+		model_say(s->model,
+		          "at offset %lld, %s does not exist; type :100%% to go to the end",
+		          (long long)s->model->cursor.offset, aim);
 	free(state->aim);
 	state->aim = NULL;
 	state->aim_above = false;
@@ -132,7 +131,7 @@ static void state_done(void *context)
 
 static void state_refresh(struct screen *s)
 {
-	task_begin(s->model, "finding the state", state_work, state_done, s);
+	task_begin(s->model, "loading the state", state_work, state_done, s);
 }
 
 bool state_want(struct screen *s)
@@ -355,7 +354,7 @@ static void state_search(struct screen *s, bool backwards)
 static const struct binding state_keys[] = {
 	{ '\n', "Enter", "fold or unfold; from a change or a problem, to its entity", state_toggle,
 	  "open" },
-	{ 'J', "J K", "next record, previous record: the state follows", log_down, "next-record" },
+	{ 'J', "J K", "next or previous record, updating the state", log_down, "next-record" },
 	{ 'K', NULL, NULL, log_up, "previous-record" },
 	WAY_KEYS,
 };

@@ -84,7 +84,7 @@ static void statistics_done(void *context)
 	struct content content = { 0 };
 
 	if (s->model->task.failed) {
-		content_line(&content, 0, "", "there are no statistics: %s",
+		content_line(&content, 0, "", "cannot compute statistics: %s",
 		             s->model->task.why.message);
 	} else {
 		put_statistics(s, &content);
@@ -197,11 +197,11 @@ static struct outline *statistics_outline(struct screen *s)
 }
 
 static const struct binding statistics_keys[] = {
-	{ '>', "< >, Left Right", "the log goes to the previous or next time", later, "later" },
+	{ '>', "< >, Left Right", "jump to the previous or next interval", later, "later" },
 	{ '<', NULL, NULL, earlier, "earlier" },
 	{ PRESS_RIGHT, NULL, NULL, later, NULL },
 	{ PRESS_LEFT, NULL, NULL, earlier, NULL },
-	{ '\n', "Enter", "the log goes to the selected time", go_to_selected, "open" },
+	{ '\n', "Enter", "jump to the selected interval", go_to_selected, "open" },
 };
 
 const struct view statistics_view = {

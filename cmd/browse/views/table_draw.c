@@ -415,13 +415,12 @@ static void say_why_empty(struct screen *s, struct area area)
 	if (!kmeta_list_count(v->table.list) && !s->model->is_checkpoint &&
 	    !cursor_is_last(s->model))
 		grid_format(&s->grid, area, 0, STYLE_BOLD,
-		            "there are none yet at offset %lld: :100%% goes to the end of the log",
+		            "none exist yet at offset %lld; type :100%% to go to the end",
 		            (long long)s->model->cursor.offset);
 	else
 		grid_format(&s->grid, area, 0, STYLE_DIM, "%s",
-		            v->terms.count ? "no row matches the "
-		                             "terms"
-		                           : "the state here has none");
+		            v->terms.count ? "no row matches the filter"
+		                           : "none exist at this offset");
 }
 
 /* If there is little room, leave out the line of counts. */
@@ -460,8 +459,7 @@ void table_draw(struct screen *s, struct area area)
 		draw_picture(s, area);
 	} else {
 		grid_format(&s->grid, area, 0, STYLE_DIM,
-		            "the table is not loaded: Enter loads "
-		            "it");
+		            "the table is not loaded: press Enter to load it");
 	}
 }
 

@@ -107,8 +107,7 @@ static void table_done(void *context)
 
 	v->ready = !s->model->task.failed;
 	if (!v->ready)
-		model_complain(s->model, "the table cannot be made: %s",
-		               s->model->task.why.message);
+		model_complain(s->model, "cannot load the table: %s", s->model->task.why.message);
 	free(v->path);
 	v->path = NULL;
 	v->key.size = 0;
@@ -131,7 +130,7 @@ static void table_start(struct screen *s, int from)
 	static const struct {
 		const char *what;
 		job_work *work;
-	} tasks[] = { [MAKE_TABLE] = { "making the table", make_table_work },
+	} tasks[] = { [MAKE_TABLE] = { "loading the table", make_table_work },
 		      [CHOOSE_ROWS] = { "choosing rows", choose_rows_work },
 		      [SORT_ROWS] = { "sorting", sort_rows_work } };
 	struct table_state *v = table_of(s);
@@ -230,7 +229,7 @@ static bool have_table(struct screen *s)
 	if (table_is_free(s))
 		return true;
 	if (!task_says_busy(s->model))
-		model_say(s->model, "the table is not loaded: Enter loads it");
+		model_say(s->model, "the table is not loaded: press Enter to load it");
 	return false;
 }
 
@@ -327,7 +326,7 @@ static void hide_column(struct screen *s)
 	const struct column *column;
 
 	if (look->count < 2) {
-		model_say(s->model, "it is the last column");
+		model_say(s->model, "cannot hide the last column");
 		return;
 	}
 	column = &table_kind(table_of(s)->kind)->columns[look->columns[look->chosen]];
@@ -355,7 +354,7 @@ static void add_column(struct screen *s, const char *name)
 	if (!table_column(about, name, strlen(name), &column)) {
 		table_terms_known(&known, about);
 		kmeta_buffer_add(&known, "", 1);
-		model_complain(s->model, "there is no column '%s', only %s", name,
+		model_complain(s->model, "unknown column '%s'; expected %s", name,
 		               known.failed ? "" : known.at);
 		kmeta_buffer_release(&known);
 		return;
@@ -391,22 +390,21 @@ static void table_enter(struct screen *s, char lead, const char *text)
 }
 
 static const struct binding table_keys[] = {
-	{ '\n', "Enter", "the partitions of a topic; any other entity in the tree of the state",
+	{ '\n', "Enter", "open a topic's partitions, or any other entity in the state tree",
 	  open_entity, "open" },
 	WAY_KEYS,
 	{ PRESS_LEFT, "Left Right, h", "choose a column", column_left, "column-left" },
 	{ PRESS_RIGHT, NULL, NULL, column_right, "column-right" },
 	{ 'h', NULL, NULL, column_left, NULL },
-	{ '<', "< >", "sort by the chosen column, the smallest or the largest first", sort_up,
-	  "sort" },
+	{ '<', "< >", "sort by the selected column, ascending or descending", sort_up, "sort" },
 	{ '>', NULL, NULL, sort_down, "sort-down" },
 	{ 'r', "r", "reverse the order", sort_other_way, "reverse" },
-	{ 'H', "H", "hide the chosen column", hide_column, "hide-column" },
-	{ '+', "+", "show a column by its name; none: the default columns", ask_column,
+	{ 'H', "H", "hide the selected column", hide_column, "hide-column" },
+	{ '+', "+", "show a column by name; empty restores the default columns", ask_column,
 	  "add-column" },
 	{ '&', "&", "only rows that match: leader=none rf<3 topic~svc isr<replicas", ask_terms,
 	  "filter" },
-	{ 'J', "J K", "next record, previous record: the table follows", log_down, "next-record" },
+	{ 'J', "J K", "next or previous record, updating the table", log_down, "next-record" },
 	{ 'K', NULL, NULL, log_up, "previous-record" },
 };
 
@@ -580,7 +578,7 @@ static void table_view_close(struct screen *s)
 
 const struct view table_view = {
 	.title = "table",
-	.hint = "Enter open  o history  < > sort  & choose  / search  Esc back",
+	.hint = "Enter open  o history  < > sort  & filter  / search  Esc back",
 	.state_size = sizeof(struct table_state),
 	.bindings = { table_keys, sizeof(table_keys) / sizeof(table_keys[0]) },
 	.log_share = 20,

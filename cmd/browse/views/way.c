@@ -163,7 +163,7 @@ static bool chosen(struct screen *s, struct choice *choice)
 	if (screen_view(s)->choose && screen_view(s)->choose(s, choice))
 		return true;
 	if (!task_says_busy(s->model))
-		model_say(s->model, "go to a topic, a partition, a broker ... first");
+		model_say(s->model, "select a topic, partition, broker or other entity first");
 	return false;
 }
 
@@ -245,7 +245,7 @@ static void jump_from_topic(struct screen *s, enum view_kind kind)
 	if (choice.topic)
 		way_open_topic(s, kind, choice.topic);
 	else
-		model_say(s->model, "go to a topic or a partition first");
+		model_say(s->model, "select a topic or a partition first");
 	choice_release(&choice);
 }
 

@@ -36,7 +36,7 @@ static bool make_directories_below(char *path, size_t existing)
 enum kmeta_status archives_new_place(struct common *c, const char *name, char **directory,
                                      struct kmeta_finding *why)
 {
-	static const char doing[] = "cannot make a directory in TMPDIR for its files";
+	static const char doing[] = "cannot create a temporary directory in TMPDIR";
 	struct kmeta_buffer path = { 0 };
 
 	c->out.temporary = scratch_directory();

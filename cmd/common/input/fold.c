@@ -103,15 +103,14 @@ static bool stands_for_directory(struct common *c, const char *path, char *const
                                  size_t count)
 {
 	if (are_whole_directory(path, files, count)) {
-		common_note(c, "these are all %zu files of %s, so the directory is read", count,
-		            path);
+		common_note(c, "reading %zu files as the directory %s", count, path);
 		return true;
 	}
 	if (!are_all_segments(c, path, files, count))
 		return false;
 	if (!c->command->joins_silently)
-		common_note(c, "these are all %zu segments of one log, so it is read as by %s %s",
-		            count, c->out.command, quote_path(path).at);
+		common_note(c, "reading %zu segments as one log, like %s %s", count, c->out.command,
+		            quote_path(path).at);
 	return c->has_joined_segments = true;
 }
 
@@ -193,7 +192,7 @@ static size_t link_segments(struct common *c, struct input *in, size_t count,
 			in[n].extent.next_segment = next;
 			links++;
 		} else if (at < segments->count && segments->at[at].offset < next) {
-			common_note(c, "%s is not named, so its records are left out",
+			common_note(c, "%s was not passed, so its records are omitted",
 			            segments->at[at].path);
 		}
 	}

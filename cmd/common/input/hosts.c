@@ -49,14 +49,14 @@ static const char *settings_of_host(const struct common *c, const char *name)
 	if (files->count < 2 || hosts < 2)
 		return files->count ? files->at[files->count - 1].value : NULL;
 	if (files->count != hosts)
-		common_usage(
-			c,
-			"there are %zu --command-config for %zu hosts: give one for all, or one for each",
-			files->count, hosts);
+		common_usage(c,
+		             "got %zu --command-config options for %zu hosts: pass one for all, or "
+		             "one for each",
+		             files->count, hosts);
 	if (c->named_addresses && c->named_addresses < hosts)
-		common_usage(
-			c,
-			"the order of the hosts is unclear: name all of them by options, or none");
+		common_usage(c,
+		             "the order of the hosts is ambiguous: pass all of them as options, or "
+		             "none");
 	return files->at[number_of_host(&c->hosts, name)].value;
 }
 
@@ -146,7 +146,8 @@ static void fetch_host(struct common *c, struct host *host, bool is_latest, bool
 	}
 	common_fault(
 		&gone, KMETA_LOG_GONE, host->name,
-		"in %d tries, the leader has deleted records before they were copied: kmeta fetch --over-gap copies the rest",
+		"the leader deleted records before they were copied (%d attempts): kmeta fetch "
+		"--over-gap copies the rest",
 		TRIES);
 	common_say(c, &gone);
 	exit(EXIT_TROUBLE);
@@ -203,7 +204,8 @@ void hosts_add(struct common *c, const char *name)
 
 	if (!c->command->needs)
 		common_usage(c,
-		             "this takes disks: kmeta fetch %s --out=DIR copies a running quorum",
+		             "this command needs log directories: use kmeta fetch %s --out=DIR "
+		             "to copy a running quorum",
 		             name);
 	if (number_of_host(list, name) < list->count)
 		return;
@@ -236,7 +238,7 @@ static bool listen_to(struct host *host, struct kmeta_buffer *said)
 	if (size < 0)
 		return true;
 	sibling_end(&host->follower);
-	buffer_text(said, "kmeta-fetch has ended, so no further records come\n");
+	buffer_text(said, "kmeta-fetch has exited, so no more records will arrive\n");
 	return false;
 }
 

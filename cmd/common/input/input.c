@@ -94,7 +94,7 @@ static void note_past_end(struct common *c, const struct input *in)
 		common_note(c, "%s: this is the state of the snapshot, at %s", in->until_address,
 		            local_time(c, end.time).at);
 	else
-		common_note(c, "%s is after the end of the log, @%lld at %s: this is the end%s%s%s",
+		common_note(c, "%s is after the end of the log, @%lld at %s: using the end%s%s%s",
 		            in->until_address, (long long)end.offset, local_time(c, end.time).at,
 		            span ? "; @end" : "", span ? span : "",
 		            span ? " counts from there" : "");
@@ -153,7 +153,7 @@ void input_note_state(struct common *c, const struct input *in, const struct kme
 		common_note(c, "%s: this is the state of the snapshot, at %s", in->until_address,
 		            local_time(c, kmeta_image_moment(state).timestamp).at);
 	else if (until.kind == KMETA_POINT_OFFSET && until.value > end)
-		common_note(c, "%s is after the end of the log, @%lld: this is the end",
+		common_note(c, "%s is after the end of the log, @%lld: using the end",
 		            in->until_address, (long long)end);
 }
 
@@ -189,7 +189,7 @@ static void refuse_reversed(const struct common *c, struct input *in)
 	const bool is_option = strcmp(in->address, in->until_address) != 0;
 
 	if (in->point && c->until && !is_option)
-		common_usage(c, "%s has a point already: leave out that or --until", in->address);
+		common_usage(c, "%s already has a point: remove it or --until", in->address);
 	if (window_is_reversed(&in->window, &in->extent))
 		common_usage(c, "--since=%s is after %s%s", c->since, is_option ? "--until=" : "@",
 		             in->point);
@@ -311,7 +311,7 @@ static bool lacks_end_of_batch(const struct input *in, struct kmeta_finding *why
 	     (until.kind != KMETA_POINT_OFFSET || until.value <= in->text.cut_offset)))
 		return false;
 	common_fault(why, KMETA_OFFSET_GAP, NULL,
-	             "the records from %lld on are missing: the text ends inside a batch",
+	             "records from %lld on are missing: the text ends inside a batch",
 	             (long long)in->text.cut_offset);
 	return true;
 }

@@ -67,7 +67,7 @@ static _Noreturn void refuse_several_logs(const struct opener *o, const char *pa
 
 	buffer_format(&text, "%s: ", o->c->out.command);
 	quote_terminal(&text, bytes_of(path_for_people(path)));
-	buffer_format(&text, " has %zu logs; name one of them:\n", found->count);
+	buffer_format(&text, " has %zu logs; specify one of them:\n", found->count);
 	for (size_t i = 0; i < found->count && i < LISTED; i++) {
 		buffer_text(&text, "  ");
 		quote_shell(&text, bytes_of(path_for_people(found->at[i].path)));
@@ -153,7 +153,8 @@ static enum kmeta_status open_config(struct opener *o, const char *path)
 	else
 		status = common_fault(
 			&o->why, KMETA_NOT_A_LOG, NULL,
-			"its log directory %.150s is not here: name the volume or a copy, as in: kmeta --config=%s DIR",
+			"its log directory %.150s is not here: pass the volume or a copy, as in: "
+			"kmeta --config=%s DIR",
 			first ? first : "(unknown)", quote_path(path).at);
 	search_result_release(&found);
 	return status;
@@ -331,9 +332,10 @@ static void join_names(struct common *c, const char *kept, const char *dropped)
 	if (config && !configs_use(&c->configs, (size_t)(config - c->configs.at), kept))
 		common_usage(c, "out of memory");
 	if (strcmp(kept, dropped) != 0)
-		common_note(c, "%s is the same directory as %s, and counts once", dropped, kept);
+		common_note(c, "%s is the same directory as %s; ignoring the duplicate", dropped,
+		            kept);
 	else
-		common_note(c, "%s is named twice, and counts once", kept);
+		common_note(c, "%s was passed twice; ignoring the duplicate", kept);
 }
 
 static void drop_second_names(struct common *c)

@@ -8,12 +8,12 @@
 #include "core/base/finding.h"
 #include "diagnose/node/unpack.h"
 
-#define WITHOUT_CHECKSUMS "leave out the checksums with jq 'del(.batch.crc)'"
+#define WITHOUT_CHECKSUMS "remove the checksums with jq 'del(.batch.crc)'"
 #define CHANGED_TEXT \
 	"line %lld: the text was changed after the dump, by an edit or a charset other than UTF-8"
 #define HIDDEN_IN_TEXT                            \
 	"line %lld: a secret is \"" SECRET_HIDDEN \
-	"\", so %s is made of this text: dump it with --show-secrets"
+	"\", so %s can be created from this text: dump it with --show-secrets"
 
 void texts_refuse_hidden(const struct common *c, const char *what)
 {
@@ -23,7 +23,8 @@ void texts_refuse_hidden(const struct common *c, const char *what)
 			             (long long)in->text.hidden_line, what);
 		else if (in->text.changed_line || in->text.gap_line)
 			common_usage(c,
-			             "%s: the text is changed or incomplete, so %s is made of it",
+			             "%s: the text is modified or incomplete, so %s can be "
+			             "created from it",
 			             in->path, what);
 }
 
@@ -45,7 +46,9 @@ static enum kmeta_status check_text_to_write(const struct text_facts *facts,
 	if (facts->bare_line || !strcmp(facts->last_file, TEXT_NAMELESS))
 		return common_fault(
 			why, KMETA_BAD_ARGUMENT, NULL,
-			"this text does not tell the end offset of its snapshot: print the .checkpoint file with kmeta dump --json --batch --show-secrets, and if you edit that, " WITHOUT_CHECKSUMS);
+			"this text does not include the end offset of its snapshot: print the "
+			".checkpoint file with kmeta dump --json --batch --show-secrets, and if "
+			"you edit that, " WITHOUT_CHECKSUMS);
 	return KMETA_OK;
 }
 
@@ -114,7 +117,7 @@ enum kmeta_status texts_convert(struct common *c, const char *name, const char *
 		return KMETA_FAILED;
 	if (!spool_mark(directory, SPOOL_TEXT, facts, sizeof(*facts)) ||
 	    (facts->gap_line && !spool_mark(directory, SPOOL_EXCERPT, NULL, 0)))
-		return finding_system(why, NULL, errno, "cannot make a temporary file");
+		return finding_system(why, NULL, errno, "cannot create a temporary file");
 	c->out.prints_file_names = c->command->lists_records;
 	if (facts->files == 1)
 		kmeta_buffer_format(&c->out.texts, "%s/%s%c", directory, facts->last_file, '\0');

@@ -11,7 +11,7 @@ static const struct command_option filter_options[] = {
 	{ .name = "since",
 	  .argument = "POINT",
 	  .help = "start at this point: 1500, 14:05, -1h or snapshot",
-	  .manual = "Begin at this offset, time or `snapshot`.",
+	  .manual = "Start at this offset, time or `snapshot`.",
 	  TO_TEXT(struct common, since),
 	  .value = "point (1500, 14:05, -1h, snapshot)",
 	  .yields = true },
@@ -33,7 +33,7 @@ static const struct command_option filter_options[] = {
 	{ .name = "not-topic",
 	  .argument = "TOPIC,...",
 	  .help = "exclude these topics",
-	  .manual = "Leave out these topics.",
+	  .manual = "Exclude these topics.",
 	  TO_LIST(struct common, terms),
 	  .value = "topic (name, glob or id)",
 	  .yields = true },
@@ -153,9 +153,9 @@ void filters_say_left_out(struct common *c)
 	if (filter_put_unjudged(c->filter, &text))
 		common_note(c, "%.*s", (int)text.size, text.at ? text.at : "");
 	if (c->filter->tally->applying)
-		common_note(
-			c,
-			"an ACL has changed that applies to the topic by a prefix or *; it is left out, since it is for other topics too: kmeta acls --topic lists such ACLs");
+		common_note(c,
+		            "a prefixed or wildcard ACL also changed (not shown); see kmeta acls "
+		            "--topic");
 	kmeta_buffer_release(&text);
 }
 

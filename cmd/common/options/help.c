@@ -128,8 +128,10 @@ static void print_short_help(const struct command *command)
 
 static void print_inputs(const struct command *command)
 {
-	puts("\nINPUT is a log directory or a directory above it, __cluster_metadata-0, a\n"
-	     "segment (.log), a snapshot (.checkpoint), or a tar or zip archive of these.");
+	puts("\n"
+	     "INPUT is a log directory or a directory above it, __cluster_metadata-0, a\n"
+	     "segment (.log), a snapshot (.checkpoint), a tar or zip archive of these, or a\n"
+	     "text dump from kafka-dump-log or kmeta dump --json.");
 	if (command->needs)
 		puts("It can also be the HOST:PORT of a running cluster, or - for standard input.");
 	if (command->needs || strstr(command->synopsis, "@POINT"))

@@ -110,7 +110,7 @@ static _Noreturn void refuse_item(const struct common *c, const struct command_o
 	char all[1024];
 
 	join_words(option, all, sizeof(all));
-	common_usage(c, "--%s: '%.*s' is no %s: use %s", option->name, (int)item.size,
+	common_usage(c, "--%s: '%.*s' is not a valid %s: use %s", option->name, (int)item.size,
 	             (const char *)item.data, option->value, all);
 }
 
@@ -236,8 +236,8 @@ static const char *same_elsewhere(const struct common *c, const struct parse *p,
 		{ " time from ", "since", "; did you mean --since?" },
 		{ " to at ", "until", "; did you mean --until?" },
 		{ " time since until from at ", "[@POINT]",
-		  ": a moment is part of the input, as in DIR@14:05" },
-		{ " format ", "output", ": -o names the format, as in -o json" },
+		  ": append the point to the input, as in DIR@14:05" },
+		{ " format ", "output", ": use -o for the format, as in -o json" },
 		{ " exclude ", "not-topic", "; did you mean --not-topic?" },
 		{ " describe list ", "PATH-GLOB",
 		  ": kmeta topics DIR lists topics, and kmeta topics DIR NAME describes one" },
@@ -280,18 +280,18 @@ static _Noreturn void refuse_name(const struct common *c, const struct parse *p,
 static const struct {
 	const char *word, *option, *hint;
 } misleading_words[] = {
-	{ "--exclude", "exclude-internal", "--not-topic=TOPIC leaves out topics" },
-	{ "--topics", "topics-with-overrides", "--topic=TOPIC,... chooses topics" },
+	{ "--exclude", "exclude-internal", "--not-topic=TOPIC excludes topics" },
+	{ "--topics", "topics-with-overrides", "--topic=TOPIC,... selects topics" },
 	{ "--leader", "leaderless",
-	  "--broker=ID chooses the partitions of a broker, and --sort=leader orders them" },
+	  "--broker=ID selects the partitions of a broker, and --sort=leader orders them" },
 	{ "--time", "timeout",
 	  "for an earlier moment, use kmeta image --problems --until=TIME INPUT, or INPUT@TIME there" },
-	{ "--broker", "brokers", "--broker=ID chooses one broker" },
+	{ "--broker", "brokers", "--broker=ID selects one broker" },
 	{ "--to", "topic", "--until=POINT ends at an offset or a time" },
 	{ "--to", "top", "--until=POINT ends at an offset or a time" },
 	{ "--top", "topic",
 	  "kmeta dump --limit=N prints the first records, and kmeta stat --top=N the largest topics" },
-	{ "--skip", "skip-record-metadata", "--not-type=TYPE leaves out records" },
+	{ "--skip", "skip-record-metadata", "--not-type=TYPE excludes records" },
 	{ "--from", "from-log", "--since=POINT of kmeta diff begins at an offset or a time" },
 };
 
@@ -366,7 +366,7 @@ static void note_replaced_lists(struct common *c, const struct parse *p)
 
 		if (p->repeated[i] && (o->target == OPTION_SET || o->target == OPTION_TEXT) &&
 		    strchr(o->argument, ','))
-			common_note(c, "only the last --%s counts: write --%s=A,B for several",
+			common_note(c, "only the last --%s is used: write --%s=A,B for several",
 			            o->name, o->name);
 	}
 }

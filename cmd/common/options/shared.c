@@ -24,7 +24,7 @@ static void take_dialect(struct common *c, const struct command_option *option, 
 
 	(void)option;
 	if (!kmeta_dialect_init(&dialect, value))
-		common_usage(c, "no release '%s' is known: use 2.8 to %s, or auto", value,
+		common_usage(c, "unknown release '%s': use 2.8 to %s, or auto", value,
 		             last_known_release());
 	c->dialect = value;
 }
@@ -43,17 +43,20 @@ static _Noreturn void finish_printing(const struct common *c)
 {
 	if ((fflush(stdout) == 0 && !ferror(stdout)) || errno == EPIPE)
 		exit(EXIT_CLEAN);
-	fprintf(stderr, "%s: cannot write: %s\n", c->command->name, strerror(errno));
+	fprintf(stderr, "%s: cannot write: %s\n", c->out.command, strerror(errno));
 	exit(EXIT_TROUBLE);
 }
 
 static void take_help(struct common *c, const struct command_option *option, const char *value)
 {
+	struct command as_typed = *c->command;
+
 	(void)option, (void)value;
+	as_typed.name = c->out.command;
 	if (c->command->help)
 		c->command->help(c);
 	else
-		command_print_help(c->command, c->wants_short_help);
+		command_print_help(&as_typed, c->wants_short_help);
 	finish_printing(c);
 }
 
@@ -73,9 +76,7 @@ static const struct command_option printing_options[] = {
 	{ .name = "wide",
 	  .group = GROUP_OUTPUT,
 	  .help = "do not wrap or shorten lines on a terminal",
-	  .manual =
-	          "Print `text` as for a file. By default its lines are fitted to the width of the "
-	          "terminal; see kmeta(7).",
+	  .manual = "Do not fit `text` output to the terminal width; see kmeta(7).",
 	  TO_FLAG(struct common, wide) },
 	{ .name = "no-pager",
 	  .group = GROUP_OUTPUT,

@@ -10,9 +10,8 @@
 	{                                                                                          \
 		.name = "static-voters", .argument = "ID,...",                                     \
 		.help = "the node IDs in controller.quorum.voters",                                \
-		.manual =                                                                          \
-			about " The value of that setting, `1@host:9093,...`, is understood too.", \
-		TO_FUNCTION(function), .value = "ids of voters"                                    \
+		.manual = about " The value of that config, `1@host:9093,...`, is also accepted.", \
+		TO_FUNCTION(function), .value = "voter IDs"                                        \
 	}
 
 /* Reads the ids into "ids", and points the options to them. A wrong value ends the process. */

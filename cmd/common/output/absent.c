@@ -206,8 +206,7 @@ static bool put_other_meaning(struct kmeta_buffer *out, const struct kmeta_image
 	uint8_t id[16];
 
 	if (strpbrk(word, ", "))
-		kmeta_buffer_format(out,
-		                    "; give each name as an argument of its own, without commas");
+		kmeta_buffer_format(out, "; separate names with spaces, not commas");
 	else if (ends_path(state, KMETA_CONFIG, word))
 		kmeta_buffer_format(out, "; did you mean 'configs/*/%s'?", word);
 	else if (ends_path(state, KMETA_BROKER, word))
@@ -238,7 +237,7 @@ static void put_absence(struct kmeta_buffer *out, const struct kmeta_image *stat
 		near_begin(&near, path + sizeof(topics) - 1, strlen(path) - (sizeof(topics) - 1));
 		if (state)
 			absent_near_topics(&near, state);
-		kmeta_buffer_format(out, "no topic is called '%s'", path + sizeof(topics) - 1);
+		kmeta_buffer_format(out, "no topic named '%s'", path + sizeof(topics) - 1);
 		if (state && put_other_meaning(out, state, word))
 			return;
 	} else {

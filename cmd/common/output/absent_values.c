@@ -132,8 +132,8 @@ static void say_sought(struct seeking *s, const struct sought *sought)
 	s->name.size = 0;
 	near_put(&sought->near, &s->name);
 	if (!s->name.size && strpbrk(sought->text, " ;|"))
-		buffer_text(&s->name, "; put commas between names");
-	absent_nothing(s->common, "no %s is called '%s'%.*s", s->of_topics ? "topic" : "broker",
+		buffer_text(&s->name, "; separate names with commas");
+	absent_nothing(s->common, "no %s named '%s'%.*s", s->of_topics ? "topic" : "broker",
 	               sought->text, (int)s->name.size, s->name.at ? s->name.at : "");
 	if (s->of_topics)
 		absent_note_lost_names(s->common);

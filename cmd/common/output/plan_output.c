@@ -14,7 +14,7 @@ void common_offer_script(const struct common *c, struct plan *p, const char *out
 
 	if (!c->arguments.size)
 		return;
-	buffer_format(call, "kmeta %s", c->command->name + strlen("kmeta-"));
+	buffer_format(call, "kmeta %s", c->out.command + strlen("kmeta-"));
 	buffer_add(call, c->arguments.at, c->arguments.size);
 	buffer_text(call, " -o sh");
 	if (!out)

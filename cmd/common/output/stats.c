@@ -148,9 +148,8 @@ static void put_checkpoints(const struct stats_text *c)
 
 	if (!s->checkpoints_count)
 		return;
-	put_title(
-		c,
-		"checkpoints       end offset   epoch         bytes   offsets since the one before");
+	put_title(c, "snapshots         end offset   epoch         bytes   offsets since the one "
+	             "before");
 	for (size_t i = 0; i < s->checkpoints_count; i++) {
 		PUT(c, "  %26lld %7d %13lld", (long long)s->checkpoints[i].end_offset,
 		    s->checkpoints[i].epoch, (long long)s->checkpoints[i].bytes);

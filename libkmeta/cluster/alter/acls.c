@@ -227,7 +227,7 @@ static bool is_possible(struct alter *a, const struct acl *acl)
 	                                            : NULL;
 
 	if (obstacle)
-		alter_limit(a, acl->comment, "kafka-acls does not take %s", obstacle);
+		alter_limit(a, acl->comment, "kafka-acls does not accept %s", obstacle);
 	return !obstacle;
 }
 
@@ -255,7 +255,7 @@ static void summarize_acl(struct alter *a, const struct acl *acl)
 	put_resource_option(a, call, acl);
 	buffer_text(call, acl->pattern == ACL_LITERAL ? "" : " --resource-pattern-type=prefixed");
 	alter_summarize(a, acl->path, kmeta_buffer_bytes(call),
-	                denies != acl->is_wanted ? "widens a right" : NULL);
+	                denies != acl->is_wanted ? "widens access" : NULL);
 }
 
 static void put_acl_change(struct alter *a, const struct acl *acl)

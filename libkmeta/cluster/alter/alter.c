@@ -11,9 +11,9 @@ static const struct other_kind {
 	const char *compared; /* the field that two clusters can share; NULL: none */
 	const char *limit;
 } other_kinds[] = {
-	{ KMETA_FEATURE, "featureLevel", "features take kafka-features" },
-	{ KMETA_SCRAM, "iterations", "SCRAM users stay as they are: the log has no password" },
-	{ KMETA_TOKEN, NULL, "delegation tokens take kafka-delegation-tokens" },
+	{ KMETA_FEATURE, "featureLevel", "use kafka-features for features" },
+	{ KMETA_SCRAM, "iterations", "SCRAM users are left unchanged: the log has no passwords" },
+	{ KMETA_TOKEN, NULL, "use kafka-delegation-tokens for delegation tokens" },
 };
 
 static void see_other(struct alter *a, const struct kmeta_change *pair, void *context)
@@ -50,13 +50,22 @@ static void put_script_preface(const struct alter *a)
 	quote_terminal(out, bytes_of(a->options->title));
 	buffer_text(
 		out,
-		"\n#\n#   BOOTSTRAP=HOST:PORT [CLIENT=FILE] [CHECK=yes] [ALLOW='PATH...'] [MAY_DELETE=yes] sh SCRIPT\n#\n"
-		"# CLIENT has the login of a super user, as for --command-config. Kafka's tools are on the PATH,\n"
-		"# or in $KAFKA_HOME/bin. The script reads the cluster, changes only what still has its first value,\n"
-		"# and lists what is then not as wanted. It may run again. CHECK=yes only lists.\n"
-		"# A config that is not known to be harmless, or an ACL that covers a later topic, needs consent:\n"
-		"# its path in ALLOW, or MAY_DELETE=yes for all. On a terminal the script asks once before it adds\n"
-		"# an ALLOW, removes a DENY or adds partitions; without a terminal it does these unasked.\n");
+		"\n"
+		"#\n"
+		"#   BOOTSTRAP=HOST:PORT [CLIENT=FILE] [CHECK=yes] [ALLOW='PATH...'] "
+		"[MAY_DELETE=yes] sh SCRIPT\n"
+		"#\n"
+		"# CLIENT has the login of a super user, as for --command-config. Kafka's tools "
+		"are on the PATH,\n"
+		"# or in $KAFKA_HOME/bin. The script reads the cluster, changes only what still "
+		"has its first value,\n"
+		"# and lists what still differs. It is safe to rerun. CHECK=yes only lists.\n"
+		"# A config that is not known to be harmless, or an ACL that covers a later "
+		"topic, needs consent:\n"
+		"# its path in ALLOW, or MAY_DELETE=yes for all. On a terminal the script asks "
+		"once before it adds\n"
+		"# an ALLOW, removes a DENY or adds partitions; without a terminal it does not "
+		"ask.\n");
 	if (a->summary.size)
 		buffer_text(out, "#\n# What it changes:\n");
 	buffer_add(out, a->summary.at, a->summary.size);
@@ -141,7 +150,7 @@ enum kmeta_status alter_write(struct alter_script *script, const struct kmeta_im
 
 	if (from->is_partial || to->is_partial)
 		return finding_refuse(why, KMETA_MISSING_RECORDS, NULL,
-		                      "a script needs two whole states, but a log begins late");
+		                      "a script needs two complete states, but a log starts late");
 	alter_find_times(&a);
 	alter_topics(&a);
 	alter_settings(&a);

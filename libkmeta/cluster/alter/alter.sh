@@ -39,7 +39,7 @@ use_utf8() {
 	for name in "${LC_ALL:-${LC_CTYPE:-${LANG-}}}" C.UTF-8 en_US.UTF-8; do
 		[ "$(LC_ALL=$name locale charmap 2>/dev/null)" != UTF-8 ] || { export LC_ALL="$name" && return; }
 	done
-	! command -v locale >/dev/null || fail "some names need a locale with UTF-8: set LC_ALL to one"
+	! command -v locale >/dev/null || fail "some names need a UTF-8 locale: set LC_ALL to one"
 	export LC_ALL=C.UTF-8
 }
 
@@ -84,7 +84,7 @@ note() {
 # Runs through the changes without making one: each notes itself, and asks for what it needs.
 look() {
 	pass=look asked=''
-	kafka kafka-topics --describe || fail "cannot ask $BOOTSTRAP; a login needs CLIENT=FILE"
+	kafka kafka-topics --describe || fail "cannot query $BOOTSTRAP; a login needs CLIENT=FILE"
 	printf '%s partitions\n' "$mark" | cat - "$work/said" >"$work/cluster" || fail "cannot write to $work"
 	{ checks && changes; } >"$work/wanted"
 }
@@ -92,12 +92,12 @@ look() {
 # judge cluster|widening|STAGE|all
 judge() {
 	env LC_ALL=C work="$work" mark="$mark" brokers="$brokers" declined="$declined" awk -v question="$1" -f "$work/judge.awk" >"$work/verdicts" ||
-		fail "awk has failed"
+		fail "awk failed"
 }
 
 check_cluster_id() {
 	[ -n "$cluster" ] && find_tool kafka-cluster >/dev/null || return 1
-	kafka kafka-cluster cluster-id || fail "cannot ask $BOOTSTRAP; a login needs CLIENT=FILE"
+	kafka kafka-cluster cluster-id || fail "cannot query $BOOTSTRAP; a login needs CLIENT=FILE"
 	found=$(sed -n 's/^Cluster ID: //p' "$work/said")
 	[ "$found" = "$cluster" ] || fail "$BOOTSTRAP is the cluster '$found', but this script is for $cluster"
 }
@@ -106,7 +106,7 @@ check_topic_ids() {
 	judge cluster
 	case $(cat "$work/verdicts") in
 	other) fail "$BOOTSTRAP has no topic with an id that this script knows: it is another cluster, or has changed" ;;
-	unknown) say "cannot check which cluster $BOOTSTRAP is: that takes kafka-cluster and a known id, or a topic" ;;
+	unknown) say "cannot check which cluster $BOOTSTRAP is: that requires kafka-cluster and a known id, or a topic" ;;
 	esac
 }
 
@@ -218,11 +218,11 @@ run() {
 ask_about_widening() {
 	judge widening
 	[ -s "$work/verdicts" ] || return 0
-	echo 'These changes widen a right or add partitions:'
+	echo 'These changes grant more access or add partitions:'
 	cat "$work/verdicts"
 	[ -t 0 ] && [ "${CHECK-}" != yes ] || return 0
 	[ -t 1 ] || cat "$work/verdicts" >&2
-	printf 'Make them too? Type yes: ' >&2
+	printf 'Apply them too? Type yes: ' >&2
 	read -r answer || answer=no
 	case $answer in [Yy] | [Yy][Ee][Ss]) ;; *) declined=yes ;; esac
 }
@@ -240,7 +240,7 @@ look_again() {
 if [ $# != 0 ] || [ -z "${BOOTSTRAP-}" ]; then
 	fail "usage: BOOTSTRAP=HOST:PORT [CLIENT=FILE] [CHECK=yes] [ALLOW='PATH...'] [MAY_DELETE=yes] sh $0"
 fi
-case ${CHECK:-no} in yes | no) ;; *) fail "CHECK is yes or no" ;; esac
+case ${CHECK:-no} in yes | no) ;; *) fail "CHECK must be yes or no" ;; esac
 [ -z "${CLIENT-}" ] || [ -r "$CLIENT" ] || fail "cannot read CLIENT=$CLIENT"
 for needed in awk cat env grep mktemp rm sed sleep; do
 	command -v $needed >/dev/null || fail "this script needs $needed, which is not on the PATH; nothing was changed"
@@ -250,7 +250,7 @@ for needed in $tools; do
 done
 [ "$needs_utf8" = no ] || use_utf8
 leave_ports_alone
-work=$(mktemp -d) || fail "cannot make a temporary directory: set TMPDIR"
+work=$(mktemp -d) || fail "cannot create a temporary directory: set TMPDIR"
 trap 'rm -rf "$work"' EXIT
 trap 'exit 2' HUP INT TERM
 mark=mark-${work##*/} stages=0 made=0 status=1 declined=no
@@ -264,9 +264,9 @@ if [ "${CHECK-}" != yes ]; then
 fi
 if [ $made = 0 ]; then judge all; else look_again; fi
 [ -s "$work/verdicts" ] || { echo Done. && exit 0; }
-echo 'Not as wanted:'
+echo 'Not applied:'
 cat "$work/verdicts"
 ! grep -q '; it needs consent$' "$work/verdicts" ||
-	echo "To consent, run it again with ALLOW='PATH...' for single changes, or with MAY_DELETE=yes for all."
+	echo "To confirm, run it again with ALLOW='PATH...' for individual changes, or with MAY_DELETE=yes for all."
 ! grep -q "^$mark .* unread\$" "$work/cluster" || status=2
 exit $status

@@ -14,12 +14,12 @@ const struct alter_class alter_classes[] = {
 	{ "retention.bytes", ORDER_LARGER, "retention may get smaller", true },
 	{ "local.retention.ms", ORDER_LARGER, "local retention may get shorter", true },
 	{ "local.retention.bytes", ORDER_LARGER, "local retention may get smaller", true },
-	{ "delete.retention.ms", ORDER_LARGER, "tombstones may go sooner", true },
+	{ "delete.retention.ms", ORDER_LARGER, "tombstones may be deleted sooner", true },
 	{ "min.compaction.lag.ms", ORDER_LARGER, "compaction may begin sooner", true },
 	{ "max.compaction.lag.ms", ORDER_LARGER, "compaction may be forced sooner", true },
 	{ "min.cleanable.dirty.ratio", ORDER_LARGER, "compaction may begin sooner", true },
-	{ "cleanup.policy", ORDER_SAME, "another cleanup policy", true },
-	{ "message.timestamp.type", ORDER_SAME, "retention may count from other times", true },
+	{ "cleanup.policy", ORDER_SAME, "the cleanup policy changes", true },
+	{ "message.timestamp.type", ORDER_SAME, "retention may use different timestamps", true },
 	{ "unclean.leader.election.enable", ORDER_FALSE, "an unclean election may lose records", true },
 	{ "remote.storage.enable", ORDER_SAME, "switching tiered storage may delete remote segments", true },
 	{ "remote.log.delete.on.disable", ORDER_FALSE, "remote segments may be deleted", true },
@@ -34,13 +34,13 @@ const struct alter_class alter_classes[] = {
 	{ "internal.segment.bytes", ORDER_SAME, ROLLS_SOONER, true },
 
 	{ "min.insync.replicas", ORDER_LARGER, "acknowledged records may have fewer copies", false },
-	{ "file.delete.delay.ms", ORDER_LARGER, "deleted files may go sooner", false },
+	{ "file.delete.delay.ms", ORDER_LARGER, "deleted files may be removed sooner", false },
 	{ "flush.messages", ORDER_SMALLER, "records may reach the disk later", false },
 	{ "flush.ms", ORDER_SMALLER, "records may reach the disk later", false },
 	{ "remote.copy.lag.ms", ORDER_SAME, "segments may be copied later", false },
 	{ "remote.copy.lag.bytes", ORDER_SAME, "segments may be copied later", false },
-	{ "message.timestamp.before.max.ms", ORDER_SMALLER, "records may come that expire at once", false },
-	{ "message.timestamp.difference.max.ms", ORDER_SMALLER, "records may come that expire at once", false },
+	{ "message.timestamp.before.max.ms", ORDER_SMALLER, "new records may expire immediately", false },
+	{ "message.timestamp.difference.max.ms", ORDER_SMALLER, "new records may expire immediately", false },
 	{ "message.format.version", ORDER_SAME, "records may lose their headers", false },
 };
 /* clang-format on */
@@ -80,20 +80,20 @@ static const struct {
 	  " streams.initial.rebalance.delay.ms streams.num.standby.replicas streams.num.warmup.replicas"
 	  " streams.rack.aware.assignment.tags streams.session.timeout.ms"
 	  " streams.task.offset.interval.ms interval.ms match metrics " },
-	{ { .order = ORDER_NONE, .risk = "it may wake a cleaner that somebody has stopped" },
+	{ { .order = ORDER_NONE, .risk = "it may restart a cleaner that was stopped on purpose" },
 	  " log.cleaner.backoff.ms log.cleaner.dedupe.buffer.size log.cleaner.io.buffer.load.factor"
 	  " log.cleaner.io.buffer.size log.cleaner.io.max.bytes.per.second log.cleaner.threads"
 	  " remote.log.manager.expiration.thread.pool.size " },
-	{ { .order = ORDER_NONE, .risk = "consumers may miss records, or see others" },
+	{ { .order = ORDER_NONE, .risk = "consumers may miss records, or see different ones" },
 	  " share.auto.offset.reset share.delivery.count.limit share.isolation.level"
 	  " share.record.lock.duration.ms share.renew.acknowledge.enable"
 	  " errors.deadletterqueue.auto.create.topics.enable errors.deadletterqueue.copy.record.enable"
 	  " errors.deadletterqueue.group.enable errors.deadletterqueue.topic.name"
 	  " errors.deadletterqueue.topic.name.prefix producer.id.expiration.ms"
 	  " transaction.partition.verification.enable " },
-	{ { .order = ORDER_NONE, .risk = "new replicas may get other records or disks" },
+	{ { .order = ORDER_NONE, .risk = "new replicas may get different records or disks" },
 	  " cordoned.log.dirs follower.fetch.last.tiered.offset.enable " },
-	{ { .order = ORDER_NONE, .risk = "it may let in hosts or code that were kept out" },
+	{ { .order = ORDER_NONE, .risk = "it may admit hosts or code that were blocked" },
 	  " max.connections.per.ip max.connections.per.ip.overrides metric.reporters " },
 	{ { .order = ORDER_TOGETHER, .risk = "it changes who can log in" },
 	  " advertised.listeners config.providers listener.security.protocol.map listeners"
@@ -133,7 +133,7 @@ const char *alter_synonym(const struct alter_class *class)
 const struct alter_class *alter_class_of(int64_t type, struct kmeta_bytes name)
 {
 	static const struct alter_class unknown = { .order = ORDER_NONE,
-		                                    .risk = "kmeta does not know this setting" };
+		                                    .risk = "kmeta does not know this config" };
 	static const char of_listener[] = "listener.name.";
 
 	/* The last list has the logins, and nearly all that a listener can have is one. */

@@ -235,7 +235,7 @@ function take_change(w, n) {
 	else
 		verdict[n] = judge_acl(n, w[2] == "add", acl_key(w, 3))
 	if (verdict[n] == "go" && ENVIRON["declined"] == "yes" && (widens[n] || may_open[n]))
-		verdict[n] = widens[n] ? "you have declined it" : "it could open the resource, and you have declined wider rights"
+		verdict[n] = widens[n] ? "you declined it" : "it could open the resource, and you declined wider access"
 	if (verdict[n] != "" && outcome[n] == "refused")
 		verdict[n] = "Kafka refused call " call_of[n]
 	if (n in group && verdict[n] != "" && verdict[n] != "go")
@@ -266,7 +266,7 @@ function report(n,    line) {
 		print_change(n, "")
 	if (question != "all" || verdict[n] == "")
 		return
-	line = verdict[n] != "go" ? verdict[n] : outcome[n] == "made" ? "Kafka took the call, but does not show it" : "a run would change it"
+	line = verdict[n] != "go" ? verdict[n] : outcome[n] == "made" ? "Kafka accepted the request, but does not show the change" : "a run would change it"
 	print_change(n, ": " line)
 }
 
@@ -303,7 +303,7 @@ function has_elr(name) {
 }
 
 function why_other(name) {
-	return name in id_of ? "the cluster has another topic of this name" : "the cluster has no such topic"
+	return name in id_of ? "the cluster has a different topic with this name" : "the cluster has no such topic"
 }
 
 # "from" and "to" are numbers of partitions; 0: there is no topic.
@@ -312,7 +312,7 @@ function judge_topic(n, name, from, to,    now) {
 	about[n] = "partitions " from " -> " to
 	widens[n] = from > 0
 	if (from)
-		return !is_same[name] ? why_other(name) : now == to ? "" : now == from ? "go" : "somebody has changed it to " now
+		return !is_same[name] ? why_other(name) : now == to ? "" : now == from ? "go" : "it has since been changed to " now
 	topic_of[n] = name
 	is_same[name] = !now || now == to
 	return !now ? "go" : now == to ? "" : why_other(name) ", with " now
@@ -348,7 +348,7 @@ function judge_setting(n, from, to, risk, order, of_broker,    name, now, values
 	if (order == "created")
 		return resource in id_of ? why_other(resource) ", with " shown(now) : "go"
 	if (now == "hidden" ? from == "unset" : from != "hidden" ? !are_equal(now, from) : now == "unset")
-		return now == "hidden" ? "it has a value by now, which Kafka hides" : "somebody has changed it to " shown(now)
+		return now == "hidden" ? "it now has a value, which Kafka hides" : "it has since been changed to " shown(now)
 	if (inherits_as_much(order, from, to, values))
 		risk = ""
 	if (name == "min.insync.replicas" && (source == "topics" ? (source, resource) in elr : any_elr))
@@ -458,9 +458,9 @@ function judge_acl(n, is_added, key,    acl, denies, other) {
 	if ((key in present) == is_added)
 		return ""
 	if (denies != is_added && (other = overlap_for_principal("missing denial", acl)) != "")
-		return "it could give too much without the ACL " other
+		return "it could grant too much without the ACL " other
 	if (denies && !is_added && (other = overlap_for_principal("extra", acl)) != "")
-		return "it could give too much beside the ACL " other
+		return "it could grant too much together with the ACL " other
 	if (!is_added && !((acl[1], acl[2], acl[3]) in is_closed) && (other = overlap("missing", acl)) != "")
 		return "it could open a resource without the ACL " other
 	other = overlap("later", acl)

@@ -121,7 +121,7 @@ enum alter_order {
 	ORDER_TOGETHER /* none, and all such settings of a resource change together or not at all */
 };
 
-#define ROLLS_SOONER "segments may close, and go, sooner"
+#define ROLLS_SOONER "segments may roll and be deleted sooner"
 
 struct alter_class {
 	const char *of_topic;

@@ -124,10 +124,9 @@ static void create_topic(struct alter *a, const struct topic *topic, struct kmet
 	const size_t factor = brokers && brokers < wanted ? brokers : wanted;
 	struct kmeta_buffer call = { 0 };
 
-	alter_limit(a, path, "is created empty: its records do not come with it");
+	alter_limit(a, path, "is created empty: its records are not restored");
 	if (factor < wanted)
-		alter_limit(a, path,
-		            "gets replication factor %zu, not %zu: there are no more brokers",
+		alter_limit(a, path, "gets replication factor %zu, not %zu: not enough brokers",
 		            factor, wanted);
 	buffer_format(&a->calls, "\t# + %.*s  (empty)\n", (int)path.size, (const char *)path.data);
 	put_topic_change(a, topic, 0, path);
@@ -178,10 +177,10 @@ static void compare_placement(struct alter *a, const struct topic *now, const st
 	}
 	if (has != wants)
 		alter_limit(a, path,
-		            "replication factor %zu -> %zu takes kafka-reassign-partitions", has,
+		            "replication factor %zu -> %zu requires kafka-reassign-partitions", has,
 		            wants);
 	else if (moved)
-		alter_limit(a, path, "the placement of %zu %s takes kafka-reassign-partitions",
+		alter_limit(a, path, "the placement of %zu %s requires kafka-reassign-partitions",
 		            moved, kmeta_entity_kind_noun(KMETA_PARTITION, (int64_t)moved));
 }
 
@@ -193,8 +192,9 @@ static void change_topic(struct alter *a, const struct topic *now, const struct 
 	else if (now->partitions != then->partitions)
 		alter_limit(a, path, "keeps its %zu partitions instead of %zu: %s", now->partitions,
 		            then->partitions,
-		            now->partitions > then->partitions ? "Kafka removes none"
-		                                               : "Kafka finds its data by them");
+		            now->partitions > then->partitions
+		                    ? "Kafka cannot remove partitions"
+		                    : "Kafka locates its data by partition");
 	compare_placement(a, now, then, path);
 }
 
@@ -202,11 +202,13 @@ static const char *why_topic_is_left(const struct alter *a, const struct topic *
                                      const struct topic *then)
 {
 	if (!then)
-		return "stays with its settings, and without consent with its ACLs: the script deletes no topic";
+		return "is kept with its configs, and its ACLs change only with consent: the "
+		       "script never deletes topics";
 	if (now && !a->options->by_name)
-		return "stays with its settings, and without consent with its ACLs: it is another topic of the same name";
-	return is_kafkas_own(topic_name(then)) ? "Kafka creates it when it needs it"
-	                                       : "Kafka takes no such topic";
+		return "is kept with its configs, and its ACLs change only with consent: it is a "
+		       "different topic with the same name";
+	return is_kafkas_own(topic_name(then)) ? "Kafka creates it on demand"
+	                                       : "Kafka does not accept such a topic";
 }
 
 static void see_topic(struct alter *a, const struct kmeta_change *pair, void *context)

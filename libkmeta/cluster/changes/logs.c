@@ -151,7 +151,7 @@ static enum kmeta_status check_is_log(const struct side *side, const char *path,
 	if (side->seam.side != KMETA_SIDE_CHECKPOINT)
 		return KMETA_OK;
 	finding_set(why, KMETA_BAD_ARGUMENT,
-	            "a checkpoint is not a log: only its state can be compared");
+	            "a snapshot is not a log: only its state can be compared");
 	why->file = path;
 	return KMETA_FAILED;
 }

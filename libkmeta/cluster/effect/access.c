@@ -38,8 +38,8 @@ static enum kmeta_status check_authorizer_setting(const struct config *file,
 			name);
 	if (kmeta_bytes_compare(config_value(&file->text, name), config_value(&first->text, name)))
 		return finding_refuse(why, KMETA_BAD_ARGUMENT, file->name,
-		                      "%s differs from that in %.100s: give one of the files", name,
-		                      first->name);
+		                      "%s differs from that in %.100s: pass only one of the files",
+		                      name, first->name);
 	return KMETA_OK;
 }
 
@@ -127,7 +127,7 @@ const char *access_assumption(const struct access *a)
 	    kmeta_bytes_compare(a->of_brokers.super_users, a->of_controllers.super_users))
 		return "the files of brokers and controllers differ: the controller's decides who may create, delete and alter";
 	return a->of_brokers.is_off ? "the file sets no " AUTHORIZER
-	                              ", so all is allowed, whatever the ACLs say"
+	                              ", so everything is allowed, regardless of the ACLs"
 	                            : NULL;
 }
 
@@ -199,13 +199,13 @@ enum kmeta_status access_open(struct access *a, const struct kmeta_image *image,
 		              .operations = text_words(ACL_RECORD, "operation") };
 	if (principal && !strchr(principal, ':'))
 		return finding_refuse(why, KMETA_BAD_ARGUMENT, NULL,
-		                      "a principal has a type, as in User:%.100s", principal);
+		                      "a principal needs a type, as in User:%.100s", principal);
 	if (principal)
 		a->principal = bytes_of(principal);
 	if (host && !acl_parse_address(host, &a->client))
-		return finding_refuse(
-			why, KMETA_BAD_ARGUMENT, NULL,
-			"the host '%.100s' is no IP address, and Kafka compares only those", host);
+		return finding_refuse(why, KMETA_BAD_ARGUMENT, NULL,
+		                      "'%.100s' is not an IP address; ACLs match only IP addresses",
+		                      host);
 	if (configure_authorizer(&a->of_brokers, image->files, next_of_broker, why) != KMETA_OK ||
 	    configure_authorizer(&a->of_controllers, image->files, configs_next_of_controller,
 	                         why) != KMETA_OK)

@@ -73,7 +73,7 @@ bool inherited_rows(const struct inherited *all, struct kmeta_bytes resource,
 bool inherited_broker_rows(struct inherited *all, int32_t broker, struct row_taker to);
 
 #define WITHOUT_FILE \
-	"the broker's server.properties may replace the defaults: name it with --config=FILE"
+	"the broker's server.properties may override the defaults: pass it with --config=FILE"
 
 /* Returns a sentence about what the rows assume. NULL: nothing. */
 const char *inherited_assumption(const struct inherited *all);

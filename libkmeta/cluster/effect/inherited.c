@@ -250,9 +250,11 @@ const char *inherited_assumption(const struct inherited *all)
 		if (!s->file)
 			return WITHOUT_FILE;
 		if (s->file->text.form == CONFIG_OVERRIDES)
-			return "the server.properties in the image of the container may replace the defaults";
+			return "the server.properties in the container image may override the "
+			       "defaults";
 		if (s->file->node != s->broker)
-			return "assumed: a broker whose server.properties was not given has one like those that were";
+			return "assumed: the other brokers have the same server.properties as "
+			       "those that were passed";
 	}
 	return NULL;
 }

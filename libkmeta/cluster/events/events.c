@@ -424,7 +424,7 @@ static void meet_gap(struct kmeta_story *s, struct kmeta_finding *why)
 	used = strlen(why->message);
 	if (s->after_gap && s->after_gap->moment.end_offset > s->steps.batch.base_offset)
 		snprintf(why->message + used, sizeof(why->message) - used,
-		         "; the story goes on at offset %lld",
+		         "; the report resumes at offset %lld",
 		         (long long)s->after_gap->moment.end_offset);
 }
 

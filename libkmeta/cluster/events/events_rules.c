@@ -430,7 +430,7 @@ static void put_clause(struct kmeta_buffer *out, const char *text)
 void event_loss_detail(struct kmeta_buffer *out, enum record_loss loss, int64_t partitions)
 {
 	if (record_loss_is_return(loss)) {
-		put_clause(out, "the last leader is back after what Kafka takes for a crash");
+		put_clause(out, "the last leader is back after what Kafka treats as a crash");
 	} else if (loss == RECORDS_OF_DOUBTED_LEADER) {
 		put_clause(
 			out,
@@ -439,9 +439,9 @@ void event_loss_detail(struct kmeta_buffer *out, enum record_loss loss, int64_t 
 		put_clause(out,
 		           "a replica that was not in sync became the ISR: records may be lost");
 	} else if (loss == RECORDS_OF_EMPTY_BROKER) {
-		put_clause(
-			out,
-			"it was the last in sync, and a log directory is gone: records are lost in ");
+		put_clause(out,
+		           "it was the last in-sync replica, and a log directory is gone: records "
+		           "are lost in ");
 		buffer_format(out, "%lld partition%s", (long long)partitions,
 		              partitions == 1 ? "" : "s");
 	}
@@ -474,7 +474,7 @@ void event_detail(struct kmeta_buffer *out, const struct event_rule *rule,
 		break;
 	case KMETA_CAUSE_BROKER_CHANGED:
 		if (is_fenced_at_start(r))
-			buffer_text(out, "fenced again while it starts");
+			buffer_text(out, "fenced again during startup");
 		else
 			put_event_fields(out, r->fields, cordoned, r->flags);
 		break;

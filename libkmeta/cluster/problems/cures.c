@@ -60,7 +60,7 @@ static int64_t advise_start(struct problems *p, const struct problem_broker *fir
 	fenced_time = put_down_brokers(p, first);
 	if (may_set_off_storm)
 		problem_next(p, " down until you know why the controllers resign: a registration "
-		                "may set that off");
+		                "may trigger it");
 	return fenced_time;
 }
 
@@ -123,7 +123,7 @@ static void cure_down_broker(struct problems *p, struct cause *c)
 	problem_next(p, "; or unregister it, if it is %s",
 	             image_has_node(p->image, KMETA_CONTROLLER, broker->id)
 	                     ? "only a controller now"
-	                     : "gone for good");
+	                     : "permanently gone");
 	problem_put_tool(p, "kafka-cluster.sh unregister");
 	problem_command(p, " --id %d", broker->id);
 }
@@ -149,7 +149,7 @@ static void cure_broker(struct problems *p, struct cause *c)
 		             id);
 	} else if (c->blame.kind == BLAME_DIRECTORY) {
 		problem_say(p, "broker %d has lost a log directory", id);
-		problem_next(p, "bring the directory back, and restart broker %d", id);
+		problem_next(p, "restore the directory, and restart broker %d", id);
 	} else {
 		cure_down_broker(p, c);
 	}

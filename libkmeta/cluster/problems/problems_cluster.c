@@ -49,8 +49,8 @@ static bool find_broker(struct problems *p, const struct kmeta_entity *entity, v
 		            id, broker->shutting_down ? " after its shutdown" : "");
 	else if (zookeeper)
 		problem_say(p,
-		            "broker %d is still registered as a broker of ZooKeeper: restart it "
-		            "as a broker of KRaft",
+		            "broker %d is still registered in ZooKeeper mode: restart it in "
+		            "KRaft mode",
 		            id);
 	else
 		problem_say(p, "broker %d is shutting down", id);
@@ -102,12 +102,12 @@ static struct blame blame_controller(int32_t id)
 
 static void cure_ghost(struct problems *p, int32_t id)
 {
-	problem_next(p, "if controller %d is gone for good, ", id);
+	problem_next(p, "if controller %d is permanently gone, ", id);
 	if (p->image->moment.level < FIRST_UNREGISTERED_CONTROLLERS) {
-		problem_next(
-			p,
-			"only kmeta recover --ignore=controllers/%d can remove it below metadata.version %d; see whether it fetches",
-			id, FIRST_UNREGISTERED_CONTROLLERS);
+		problem_next(p,
+		             "only kmeta recover --ignore=controllers/%d can remove it below "
+		             "metadata.version %d; check whether it is fetching",
+		             id, FIRST_UNREGISTERED_CONTROLLERS);
 		problem_put_tool(p, "kafka-metadata-quorum.sh");
 		problem_command(p, " describe --replication");
 		return;
@@ -133,10 +133,10 @@ static enum kmeta_status problems_voters(struct problems *p)
 			continue;
 		buffer_format(&p->path, "voters/%d", id);
 		problem_say(p,
-		            "voter %d has never registered as a controller: it may not run, or "
-		            "may not have this metadata.version",
+		            "voter %d has never registered as a controller: it may not be "
+		            "running, or may not support this metadata.version",
 		            id);
-		problem_next(p, "start controller %d, and see whether it fetches", id);
+		problem_next(p, "start controller %d, and check whether it is fetching", id);
 		problem_put_tool(p, "kafka-metadata-quorum.sh");
 		problem_command(p, " describe --replication");
 		problem_end(p, problem_always());
@@ -186,7 +186,7 @@ static bool find_controller(struct problems *p, const struct kmeta_entity *entit
 		problem_say(p, "controller %d is registered, but not among the voters [", id);
 		for (size_t at = 0; at < voters(p).size; at += sizeof(int32_t))
 			problem_say(p, "%s%d", at ? "," : "", voter_at(voters(p), at));
-		problem_say(p, "]: it may wait to become one, or no longer exist");
+		problem_say(p, "]: it may be waiting to be added, or may no longer exist");
 		cure_ghost(p, id);
 	}
 	problem_end(p, problem_since_item(p, KMETA_CONTROLLER, entity->key));
@@ -242,22 +242,21 @@ static bool find_migration(struct problems *p, const struct kmeta_entity *entity
 	if ((state != MIGRATION && state != PRE_MIGRATION) || !problem_begin(p))
 		return true;
 	entity_path(p, entity);
-	problem_say(p, "the migration from ZooKeeper is in the state %s",
+	problem_say(p, "the migration from ZooKeeper is in state %s",
 	            state == MIGRATION ? "migration" : "pre-migration");
 	*status = problem_each(p, KMETA_BROKER, put_unready, &waits);
 	if (*status == KMETA_OK)
 		*status = problem_each(p, KMETA_CONTROLLER, put_unready, &waits);
 	if (!waits)
 		problem_say(
-			p, "; no node keeps it: %s",
+			p, "; no node blocks it: %s",
 			state == MIGRATION
 				? "it can be finished by restarting the controllers "
 				  "without zookeeper.metadata.migration.enable; that is final, with no way back to ZooKeeper"
-				: "the controller still copies from ZooKeeper");
+				: "the controller is still copying from ZooKeeper");
 	if (state == MIGRATION && !p->image->counts[KMETA_TOPIC] && !p->image->is_partial)
-		problem_say(
-			p,
-			"; no topic was copied: if ZooKeeper has topics, do not finish, and look there for a node /migration that a rollback has left");
+		problem_say(p, "; no topic was copied: if ZooKeeper has topics, do not finish, and "
+		               "check for a /migration znode left by a rollback");
 	problem_put_own(p, "kmeta stat", bytes_of("--utc"));
 	problem_end(p, problem_since_item(p, KMETA_ZK_MIGRATION, entity->key));
 	return true;
@@ -287,9 +286,8 @@ static enum kmeta_status problems_no_migration(struct problems *p)
 	    !problem_begin(p))
 		return KMETA_OK;
 	buffer_text(&p->path, "features/metadata.version");
-	problem_say(
-		p,
-		"it began without zookeeper.metadata.migration.enable, so it can no longer migrate from ZooKeeper");
+	problem_say(p, "it first started without zookeeper.metadata.migration.enable, so it can no "
+	               "longer migrate from ZooKeeper");
 	problem_end(p, problem_always());
 	return KMETA_OK;
 }
@@ -405,7 +403,8 @@ static void cure_held_back(struct problems *p, const struct feature *feature)
 	} else {
 		problem_next(
 			p,
-			". If a controller is gone for good, Kafka cannot unregister it below metadata.version %d: stop all nodes, and run this with the disks of all",
+			". If a controller is permanently gone, Kafka cannot unregister it below "
+			"metadata.version %d: stop all nodes, and run this with all their disks",
 			FIRST_UNREGISTERED_CONTROLLERS);
 		problem_command(p, "kmeta recover --out=new --ignore=");
 		for (size_t i = 0; i < node_set_count(&feature->others); i++)
@@ -447,7 +446,7 @@ static enum kmeta_status say_level(struct problems *p, struct feature *feature,
 	default:
 		problem_say(p, ", and all nodes support up to ");
 		level_put(&p->message, feature->name, feature->all);
-		problem_next(p, "raise it once you will not go back to an older release");
+		problem_next(p, "raise it once you no longer need to downgrade");
 		problem_put_tool(p, "kafka-features.sh");
 		problem_command(p, " upgrade --feature metadata.version=%lld",
 		                (long long)feature->all);
@@ -519,12 +518,12 @@ static enum kmeta_status problems_old_level(struct problems *p)
 		lowest++;
 	buffer_format(&p->path, "features/metadata.version");
 	problem_say(p, level ? "metadata.version is "
-	                     : "the log sets no metadata.version, as those of releases before 3.3");
+	                     : "the log sets no metadata.version, as in releases before 3.3");
 	if (level)
 		level_put_metadata(&p->message, level);
-	problem_say(p, ": release 4.0 and later do not start, they need ");
+	problem_say(p, ": Kafka 4.0 and later will not start; they require ");
 	level_put_metadata(&p->message, lowest);
-	problem_say(p, " or a later one");
+	problem_say(p, " or later");
 	problem_put_tool(p, "kafka-features.sh");
 	problem_command(p, " upgrade --metadata 3.9");
 	problem_next(p, "run Kafka 3.9 on all nodes, and raise it with the tools of 3.9");
@@ -536,24 +535,24 @@ static enum kmeta_status problems_old_level(struct problems *p)
 
 const struct problem_rule problem_BROKER_FENCED = {
 	.find = problems_brokers,
-	.cause = "The broker has stopped, its heartbeats do not reach the active controller, "
-		 "or it has just started and still reads the metadata log.",
-	.advice = "Start the broker; if it runs, look whether it reaches the controllers. If it "
-		  "is gone for good, reassign its partitions, and then run kafka-cluster.sh "
-		  "unregister.",
+	.cause = "The broker has stopped, its heartbeats do not reach the active controller, or "
+		 "it has just started and is still reading the metadata log.",
+	.advice = "Start the broker; if it is running, check that it can reach the controllers. "
+		  "If it is permanently gone, reassign its partitions, and then run "
+		  "kafka-cluster.sh unregister.",
 };
 
 const struct problem_rule problem_BROKER_OF_ZOOKEEPER = {
 	.find = problems_brokers,
-	.cause = "The broker takes part in a migration, and still runs in ZooKeeper mode. The "
-		 "migration cannot be finished before it has left that mode.",
-	.advice = "Restart it as a broker of KRaft, with process.roles=broker and without the "
-		  "settings for ZooKeeper.",
+	.cause = "The broker is part of a migration, and still runs in ZooKeeper mode. The "
+		 "migration cannot be finished until it has left that mode.",
+	.advice = "Restart it in KRaft mode, with process.roles=broker and without the ZooKeeper "
+		  "configs.",
 };
 
 const struct problem_rule problem_BROKER_SHUTTING_DOWN = {
 	.find = problems_brokers,
-	.cause = "The broker has asked for a controlled shutdown. The controller moves its "
+	.cause = "The broker has requested a controlled shutdown. The controller moves its "
 		 "leaders away, and then fences it.",
 	.advice = "Wait until it has stopped, and start it again.",
 };
@@ -562,8 +561,8 @@ const struct problem_rule problem_VOTER_NOT_REGISTERED = {
 	.find = problems_voters,
 	.cause = "Controllers register from metadata.version 3.7-IV0 on. This voter has not "
 		 "run since then, or has an older release.",
-	.advice = "Start the controller, and see with kafka-metadata-quorum.sh describe "
-		  "--replication whether it fetches.",
+	.advice = "Start the controller, and check that it is fetching with "
+		  "kafka-metadata-quorum.sh describe --replication.",
 };
 
 const struct problem_rule problem_VOTER_UNREACHABLE = {
@@ -575,8 +574,8 @@ const struct problem_rule problem_VOTER_UNREACHABLE = {
 
 const struct problem_rule problem_CONTROLLER_NOT_READY = {
 	.find = problems_controllers,
-	.cause = "The controller runs without the settings for the migration, which waits for "
-		 "all controllers.",
+	.cause = "The controller is running without the migration configs, and the migration "
+		 "waits for all controllers.",
 	.advice = "Set zookeeper.metadata.migration.enable and zookeeper.connect there, and "
 		  "restart it.",
 };
@@ -584,9 +583,9 @@ const struct problem_rule problem_CONTROLLER_NOT_READY = {
 const struct problem_rule problem_CONTROLLER_NO_VOTER = {
 	.find = problems_controllers,
 	.cause = "The controller has not been added to the quorum yet, or was removed from it. "
-		 "Its registration stays, and may hold a feature back.",
+		 "Its registration stays, and may block a feature upgrade.",
 	.advice = "If it is new, add it with kafka-metadata-quorum.sh add-controller. If it is "
-		  "gone for good, run kafka-cluster.sh unregister-controller, which needs "
+		  "permanently gone, run kafka-cluster.sh unregister-controller, which needs "
 		  "metadata.version 4.4-IV2.",
 };
 
@@ -600,33 +599,32 @@ const struct problem_rule problem_NO_MIGRATION = {
 
 const struct problem_rule problem_MIGRATION_UNFINISHED = {
 	.find = problems_migration,
-	.cause = "The controller still copies from ZooKeeper, or writes every change there "
+	.cause = "The controller is still copying from ZooKeeper, or writes every change there "
 		 "too. Kafka 4.0 and later cannot do that.",
-	.advice = "Restart all brokers as brokers of KRaft, and check that all topics were "
-		  "copied. Then restart the controllers without "
-		  "zookeeper.metadata.migration.enable; that is final.",
+	.advice = "Restart all brokers in KRaft mode, and check that all topics were copied. "
+		  "Then restart the controllers without zookeeper.metadata.migration.enable; "
+		  "that is final.",
 };
 
 const struct problem_rule problem_LEVEL_UNSUPPORTED = {
 	.find = problems_levels,
 	.cause = "The node has registered with a release that is too old or too new for the "
 		 "cluster's level. It cannot run with this log.",
-	.advice = "Start the node with a release that supports the level, or unregister it if "
-		  "it is gone for good.",
+	.advice = "Start the node with a release that supports the level, or unregister it if it "
+		  "is permanently gone.",
 };
 
 const struct problem_rule problem_LEVEL_HELD_BACK = {
 	.find = problems_levels,
 	.cause = "Some nodes have registered with an older release. Kafka raises a feature "
 		 "only to a level that all registered nodes support.",
-	.advice = "Upgrade these nodes, and unregister those that are gone for good.",
+	.advice = "Upgrade these nodes, and unregister those that are permanently gone.",
 };
 
 const struct problem_rule problem_LEVEL_CAN_RISE = {
 	.find = problems_levels,
 	.cause = "The nodes were upgraded. Kafka does not raise metadata.version by itself.",
-	.advice = "Raise it with kafka-features.sh upgrade once you will not go back to an "
-		  "older release.",
+	.advice = "Raise it with kafka-features.sh upgrade once you no longer need to downgrade.",
 };
 
 const struct problem_rule problem_OLD_METADATA_VERSION = {

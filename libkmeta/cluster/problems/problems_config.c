@@ -44,8 +44,8 @@ static bool find_config(struct problems *p, const struct kmeta_entity *entity, v
 	    !problem_begin(p))
 		return true;
 	kmeta_entity_path(&p->path, entity, 0);
-	problem_say(p, topic ? "there is no such topic; Kafka itself keeps such settings if a "
-	                       "topic was created and deleted at once"
+	problem_say(p, topic ? "there is no such topic; Kafka itself keeps such configs if a "
+	                       "topic was deleted right after it was created"
 	                     : "no such broker is registered");
 	problem_put_own(p, "kmeta history", kmeta_buffer_bytes(&p->path));
 	problem_end(p, problem_since_item(p, KMETA_CONFIG, entity->key));
@@ -70,7 +70,7 @@ static void say_unknown(struct problems *p, struct kmeta_bytes name)
 {
 	const char *near = setting_near(name);
 
-	problem_say(p, "no known release has this setting");
+	problem_say(p, "no known release has this config");
 	if (near)
 		problem_say(p, "; did you mean %s?", near);
 }
@@ -100,7 +100,7 @@ static bool find_setting(struct problems *p, const struct kmeta_entity *entity, 
 	else
 		say_unknown(p, name);
 	if (last >= 0 && resource == RESOURCE_TOPIC && wants_unknown) {
-		problem_next(p, "nothing from Kafka 4.2.1 on, which drops the setting%s",
+		problem_next(p, "nothing from Kafka 4.2.1 on, which drops the config%s",
 		             *oldest > release_find("4.2") ? "" : "; before that, delete it");
 	}
 	if (!p->next.size || *oldest <= release_find("4.2"))
@@ -150,10 +150,10 @@ static enum kmeta_status problems_held(struct problems *p)
 
 	p->key.failed |= held.key.failed;
 	if (status == KMETA_OK && held.count && problem_begin(p)) {
-		problem_say(p, "a recovery holds ");
+		problem_say(p, "a recovery has suspended retention for ");
 		names_put_count(&p->message, held.count, "topic", "topics");
-		problem_say(p, ", so disks grow: " RELEASE_FILE
-		               ", which kmeta snapshot wrote, releases the hold");
+		problem_say(p, ", so disk usage grows: " RELEASE_FILE
+		               ", which kmeta recover wrote, releases the hold");
 		problem_put_own(p, "kmeta image", bytes_of("configs/topic/*/" MOST_LAG_SETTING));
 		problem_end(p, problem_since_item(p, KMETA_CONFIG, kmeta_buffer_bytes(&held.key)));
 	}
@@ -165,8 +165,8 @@ static enum kmeta_status problems_held(struct problems *p)
 
 const struct problem_rule problem_TOPICS_HELD = {
 	.find = problems_held,
-	.cause =
-		"kmeta-snapshot did not know the settings of these topics, and gave them values that keep all records.",
+	.cause = "kmeta recover did not know the configs of these topics, and set values that "
+		 "keep all records.",
 	.advice =
 		"Read " RELEASE_FILE
 		" in the directory that it wrote, and run it. Without that file, set retention.ms, retention.bytes and " UNCLEAN_SETTING
@@ -175,29 +175,28 @@ const struct problem_rule problem_TOPICS_HELD = {
 
 const struct problem_rule problem_CONFIG_WITHOUT_TOPIC = {
 	.find = problems_configs,
-	.cause = "Kafka keeps such settings if a topic is created, configured and deleted "
-		 "while a node catches up.",
-	.advice = "Nothing, unless a topic of that name is created again: then check its "
-		  "settings.",
+	.cause = "Kafka keeps such configs if a topic is created, configured and deleted while a "
+		 "node catches up.",
+	.advice = "Nothing, unless a topic of that name is created again: then check its configs.",
 };
 
 const struct problem_rule problem_CONFIG_WITHOUT_BROKER = {
 	.find = problems_configs,
 	.cause = "The broker was unregistered, or has not registered yet. Kafka keeps its "
-		 "settings, and a new broker with that id gets them.",
+		 "configs, and a new broker with that id gets them.",
 	.advice = "Check them before you use the id again.",
 };
 
 const struct problem_rule problem_SETTING_UNKNOWN = {
 	.find = problems_settings,
-	.cause = "The name is misspelled, or an earlier release has stored the setting. It has "
-		 "no effect.",
+	.cause = "The name is misspelled, or an earlier release has stored the config. It has no "
+		 "effect.",
 	.advice = "Delete it with kafka-configs.sh --alter --delete-config.",
 };
 
 const struct problem_rule problem_SETTING_REMOVED = {
 	.find = problems_settings,
-	.cause = "A later release has removed the setting, and ignores it.",
+	.cause = "A later release has removed the config, and ignores it.",
 	.advice = "Check that nothing relies on it, and delete it with kafka-configs.sh --alter "
 		  "--delete-config before the upgrade.",
 };

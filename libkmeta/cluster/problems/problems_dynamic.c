@@ -113,7 +113,7 @@ static void judge_value(struct problems *p, const struct dynamic *d)
 	if (!is_ignored(p, d, &fault) || !begin_dynamic_problem(p, d))
 		return;
 	problem_say(p, "Kafka ignores it, since it %s", fault.clause);
-	problem_next(p, "delete it, with --bootstrap-controller if a broker refuses that");
+	problem_next(p, "delete it, with --bootstrap-controller if a broker rejects that");
 	problem_put_alter(p, (struct stored_setting){ .type = RESOURCE_BROKER,
 	                                              .resource = d->stored.resource,
 	                                              .name = d->stored.name });
@@ -173,12 +173,13 @@ static void judge_keeper(struct problems *p, const struct dynamic *d)
 			continue;
 		problem_say(
 			p,
-			"it keeps records that the file would not, and a start can drop dynamic configs: put ");
+			"it retains more than server.properties does, and dynamic configs can be "
+			"dropped on startup: put ");
 		problem_say_setting(p, d->stored.name, d->stored.value);
 		problem_say(p, " into ");
 		text_string(&p->message, bytes_of(file->name));
 		problem_say(p, " too");
-		problem_next(p, "give the server.properties of every broker that value");
+		problem_next(p, "set that value in the server.properties of every broker");
 		end_dynamic_problem(p, d);
 	}
 }
@@ -233,20 +234,21 @@ static void judge_count_with(struct problems *p, const struct dynamic *d, int64_
 	problem_say(p, is_known ? " from " : ", Kafka's default,");
 	if (is_known)
 		text_string(&p->message, bytes_of(file->name));
-	problem_say(
-		p,
-		" refuses %lld, which is %s that. It %s no cluster default, so retention can delete records",
-		(long long)count, count > first ? "above twice" : "below half of",
-		d->broker < 0 ? "then applies" : "may then apply");
-	problem_next(p, "before the start, put ");
+	problem_say(p,
+	            " rejects %lld, which is %s that. It %s no cluster default, so retention can "
+	            "delete records",
+	            (long long)count, count > first ? "above twice" : "less than half of",
+	            d->broker < 0 ? "then applies" : "may then apply");
+	problem_next(p, "before startup, put ");
 	text_string(&p->next, d->stored.name);
 	problem_next(p, "=%lld into the server.properties of ", (long long)count);
 	if (d->broker < 0)
-		problem_next(p, "every broker, also of one that joins");
+		problem_next(p, "every broker, including new ones");
 	else
 		problem_next(p, "broker %d", d->broker);
 	problem_next(p, "%s",
-	             file ? "" : "; with --config=FILE, kmeta checks whether it has one near that");
+	             file ? ""
+	                  : "; with --config=FILE, kmeta checks whether it has a similar value");
 	end_dynamic_problem(p, d);
 }
 
@@ -274,8 +276,9 @@ static enum kmeta_status problems_counts(struct problems *p)
 
 /* ---- the rows ---- */
 
-#define COUNT_CAUSE \
-	"A broker refuses a thread count above twice its current one, or below half. At a start, the current one is that of server.properties."
+#define COUNT_CAUSE                                                                              \
+	"A broker rejects a thread count that is more than twice or less than half its current " \
+	"one. On startup, the current one comes from server.properties."
 #define COUNT_ADVICE "Put the dynamic value into server.properties before the broker starts."
 
 const struct problem_rule problem_START_DROPS_DEFAULTS = {
@@ -297,8 +300,8 @@ const struct problem_rule problem_KEPT_ONLY_BY_LOG = {
 	.find = problems_kept_by_log,
 	.is_of_start = true,
 	.is_prominent = true,
-	.cause =
-		"A broker that refuses one dynamic config at its start, such as a key store that is gone, applies none of the others.",
+	.cause = "A broker that rejects one dynamic config on startup, such as a missing "
+		 "keystore, applies none of the others.",
 	.advice = "Put the value into server.properties too.",
 };
 
@@ -306,8 +309,8 @@ const struct problem_rule problem_SETTING_IGNORED = {
 	.find = problems_ignored,
 	.is_of_start = true,
 	.is_prominent = true,
-	.cause =
-		"A controller stores the configs of brokers unchecked, as after kafka-configs.sh --bootstrap-controller.",
+	.cause = "A controller stores broker configs without validation, for example after "
+		 "kafka-configs.sh --bootstrap-controller.",
 	.advice =
 		"Delete it, and set a valid value, or put a read-only one into server.properties.",
 };

@@ -47,7 +47,7 @@ static enum kmeta_status problems_high_minimum(struct problems *p)
 			continue;
 		problem_say(p,
 		            "its replication factor is %zu and " MIN_ISR_SETTING
-		            " is %zu, so this release refuses every write with acks=all",
+		            " is %zu, so this release rejects every write with acks=all",
 		            replicas, minimum);
 		problem_next(p, "add replicas, or lower the minimum");
 		*digits_unsigned(value, replicas) = '\0';
@@ -113,10 +113,10 @@ static enum kmeta_status problems_one_replica(struct problems *p)
 			continue;
 		problem_say(
 			p,
-			"it has one replica, so the clients that a broker coordinates stop with that broker");
+			"it has one replica, so clients fail when their coordinator broker stops");
 		problem_next(
-			p,
-			"add replicas with kafka-reassign-partitions.sh; this lists the present ones");
+			p, "add replicas with kafka-reassign-partitions.sh; this lists the current "
+			   "ones");
 		problem_put_own(p, "kmeta partitions", topic_name(topic));
 		problem_end(p, problem_always());
 	}
@@ -145,7 +145,8 @@ static bool judge_throttle(struct problems *p, const struct kmeta_entity *entity
 		"nothing is being reassigned, and the throttle may slow a replica that falls behind");
 	problem_next(
 		p,
-		"run kafka-reassign-partitions.sh --verify with the file of the move, or delete each throttle");
+		"run kafka-reassign-partitions.sh --verify with the reassignment file, or delete "
+		"each throttle");
 	s.value = (struct kmeta_bytes){ 0 };
 	problem_put_alter(p, s);
 	problem_end(p, problem_since_item(p, KMETA_CONFIG, entity->key));
@@ -189,7 +190,7 @@ static void judge_file_entry(struct problems *p, const struct config *file,
 	problem_say(p, ", but the log sets ");
 	problem_say_setting(p, bytes_of(real.key), real.text);
 	problem_say(p, " for %s%s", *id ? "broker " : "all brokers", id);
-	problem_next(p, "if the file is right, change the log");
+	problem_next(p, "if the file is correct, change the dynamic config");
 	/* With eligible leader replicas, Kafka refuses to delete the minimum of the cluster. */
 	if (*id || strcmp(name, MIN_ISR_SETTING) != 0)
 		written.text = (struct kmeta_bytes){ 0 };
@@ -220,21 +221,21 @@ const struct problem_rule problem_MIN_ISR_ABOVE_REPLICAS = {
 const struct problem_rule problem_GROUPS_LACK_BROKERS = {
 	.find = problems_lacking_brokers,
 	.cause = "offsets.topic.replication.factor is 3 unless server.properties sets it.",
-	.advice = "Add brokers, or lower that setting and restart.",
+	.advice = "Add brokers, or lower that config and restart.",
 };
 
 const struct problem_rule problem_TRANSACTIONS_LACK_BROKERS = {
 	.find = problems_lacking_brokers,
 	.is_prominent = true,
 	.cause = "transaction.state.log.replication.factor is 3 unless server.properties sets it.",
-	.advice =
-		"If clients use transactions, add brokers, or lower that setting and transaction.state.log.min.isr, and restart.",
+	.advice = "If clients use transactions, add brokers, or lower that config and "
+		  "transaction.state.log.min.isr, and restart.",
 };
 
 const struct problem_rule problem_INTERNAL_ONE_REPLICA = {
 	.find = problems_one_replica,
-	.cause =
-		"The topic was created with the factor 1 of Kafka's sample files. A later change of the setting does not change the topic.",
+	.cause = "The topic was created with replication factor 1, as in Kafka's sample "
+		 "configuration. Changing the config later does not affect the topic.",
 	.advice = "Add replicas with kafka-reassign-partitions.sh.",
 };
 
@@ -242,15 +243,13 @@ const struct problem_rule problem_THROTTLE_LEFT = {
 	.find = problems_throttles,
 	.cause =
 		"kafka-reassign-partitions.sh sets throttles with --throttle, and removes them only with --verify.",
-	.advice = "Unless the throttle is meant to stay, run --verify, or delete the settings.",
+	.advice = "Unless the throttle is meant to stay, run --verify, or delete the configs.",
 };
 
 const struct problem_rule problem_SETTING_OVERRIDDEN = {
 	.find = problems_overridden,
 	.is_prominent = true,
-	.cause =
-		"Dynamic settings count before the file. With eligible leader replicas, Kafka itself writes " MIN_ISR_SETTING
-		" into the log.",
-	.advice =
-		"Change or delete the dynamic setting with kafka-configs.sh, or correct the file.",
+	.cause = "Dynamic configs override the file. With eligible leader replicas, Kafka itself "
+		 "writes " MIN_ISR_SETTING " into the log.",
+	.advice = "Change or delete the dynamic config with kafka-configs.sh, or correct the file.",
 };

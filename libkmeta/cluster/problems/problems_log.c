@@ -13,7 +13,8 @@ static enum kmeta_status problems_transaction(struct problems *p)
 
 	if (offset < 0 || !problem_begin(p))
 		return KMETA_OK;
-	problem_say(p, "a transaction is open since offset %lld: its records have no effect yet",
+	problem_say(p,
+	            "a transaction has been open since offset %lld: its records have no effect yet",
 	            (long long)offset);
 	problem_put_own(p, "kmeta dump", bytes_of(""));
 	problem_command(p, " --offset=%lld..", (long long)offset);
@@ -67,10 +68,9 @@ static enum kmeta_status problems_checkpoints(struct problems *p)
 	    (p->image->base_bytes < MANY_BYTES && !old) || !problem_begin(p))
 		return KMETA_OK;
 	if (base->end_offset)
-		problem_say(p,
-		            "the newest checkpoint is that @%lld: ", (long long)base->end_offset);
+		problem_say(p, "the newest snapshot is @%lld: ", (long long)base->end_offset);
 	else
-		problem_say(p, "there is no checkpoint: ");
+		problem_say(p, "there is no snapshot: ");
 	problem_say(p, "%lld records and %lld MiB follow it",
 	            (long long)(now->end_offset - base->end_offset),
 	            (long long)(p->image->base_bytes >> 20));
@@ -99,15 +99,15 @@ static enum kmeta_status problems_no_ops(struct problems *p)
 		return KMETA_OK;
 	if (often)
 		problem_say(p,
-		            "%lld NO_OP records a second, where %d are usual: "
+		            "%lld NO_OP records per second, where %d are usual: "
 		            "metadata.max.idle.interval.ms is far below 500",
 		            (long long)(seen->count / (span / SECOND)), USUAL_NO_OPS);
 	else
 		problem_say(
 			p,
-			"there was no record for %lld s after offset %lld, instead of a NO_OP each "
-			"half second: metadata.max.idle.interval.ms is 0 or large, or the active "
-			"controller was blocked",
+			"there was no record for %lld s after offset %lld, instead of a NO_OP "
+			"every half second: metadata.max.idle.interval.ms is 0 or large, or the "
+			"active controller was blocked",
 			(long long)(seen->silence / SECOND),
 			(long long)seen->before_silence.offset);
 	problem_put_own(p, "kmeta stat", (struct kmeta_bytes){ 0 });
@@ -121,9 +121,9 @@ static enum kmeta_status problems_storm(struct problems *p)
 
 	if (!problems_have_storm(p) || !problem_begin(p))
 		return KMETA_OK;
-	problem_say(p, "%lld elections of a controller in %lld s", (long long)run->count,
+	problem_say(p, "%lld controller elections in %lld s", (long long)run->count,
 	            (long long)((run->last_time - run->first_time) / SECOND));
-	problem_next(p, "find in the controllers' output why they resign");
+	problem_next(p, "check the controllers' logs to see why they resign");
 	problem_put_own(p, "kmeta history --leaders", (struct kmeta_bytes){ 0 });
 	problem_end(p, (struct since_mark){ run->first_offset, run->first_time });
 	return KMETA_OK;
@@ -133,40 +133,40 @@ static enum kmeta_status problems_storm(struct problems *p)
 
 const struct problem_rule problem_OPEN_TRANSACTION = {
 	.find = problems_transaction,
-	.cause = "The state ends inside a change of several batches. The controller was still "
-		 "writing it, or has lost its leadership; the next active controller aborts "
-		 "it.",
+	.cause = "The state ends inside a transaction that spans several batches. The controller "
+		 "was still writing it, or has lost its leadership; the next active controller "
+		 "aborts it.",
 	.advice = "Look at a later state. If the quorum has no leader, start its voters.",
 };
 
 const struct problem_rule problem_PRODUCER_IDS_END = {
 	.find = problems_producer_ids,
-	.cause = "Brokers take producer ids in blocks of 1000, which does not use them up. A "
+	.cause = "Brokers allocate producer ids in blocks of 1000, which cannot exhaust them. A "
 		 "record has set the next id far too high.",
 	.advice = "Find that record with kmeta history INPUT producer-ids.",
 };
 
 const struct problem_rule problem_CHECKPOINTS_STOPPED = {
 	.find = problems_checkpoints,
-	.cause = "The node cannot write checkpoints, or "
+	.cause = "The node cannot write snapshots, or "
 		 "metadata.log.max.record.bytes.between.snapshots and "
 		 "metadata.log.max.snapshot.interval.ms are far above their defaults. The log "
-		 "grows, and each start takes longer.",
-	.advice = "Look at these settings, at the free space, and at the server's output. "
-		  "kmeta verify shows whether a record stops the node's loader.",
+		 "grows, and startup takes longer.",
+	.advice = "Check these configs, the free disk space, and the server log. kmeta verify "
+		  "shows whether a record stops the node's loader.",
 };
 
 const struct problem_rule problem_NO_OP_RATE = {
 	.find = problems_no_ops,
 	.cause = "metadata.max.idle.interval.ms is far from its default of 500, or the active "
 		 "controller was blocked.",
-	.advice = "Look at that setting, and at pauses of the active controller at that time.",
+	.advice = "Check that config, and whether the active controller paused at that time.",
 };
 
 const struct problem_rule problem_ELECTION_STORM = {
 	.find = problems_storm,
-	.cause = "The voters do not reach each other in time, or the active controller fails at "
+	.cause = "The voters do not reach each other in time, or the active controller fails on "
 		 "a request, such as the registration of a broker, and resigns each time.",
 	.advice = "Look for \"Renouncing leadership\" and the exception before it in the "
-		  "controllers' output. Keep a broker down whose start sets it off.",
+		  "controllers' output. If starting a broker triggers it, keep that broker down.",
 };

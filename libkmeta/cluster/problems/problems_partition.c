@@ -231,8 +231,7 @@ static void put_unclean_candidates(struct problems *p, const struct partition_st
 		if (!is_usable(p, state, id) || wire_has32(state->arrays[PARTITION_ISR], id) ||
 		    wire_has32(state->arrays[PARTITION_ELR], id))
 			continue;
-		problem_say(p, "%s%d", count++ ? ", " : "; unclean, with loss of records: broker ",
-		            id);
+		problem_say(p, "%s%d", count++ ? ", " : "; unclean, with data loss: broker ", id);
 	}
 }
 
@@ -313,15 +312,17 @@ static void say_no_leader(struct problems *p, const struct suspect *s)
 		put_candidates(p, &s->state, PARTITION_ELR, "ELR",
 		               put_candidates(p, &s->state, PARTITION_ISR, "ISR", 0));
 	} else if (last.size) {
-		problem_say(p, "no replica is sure to have all records; led last: ");
+		problem_say(p, "no replica is guaranteed to have all records; last leader: ");
 		put_candidates(p, &s->state, PARTITION_LAST_KNOWN_ELR, "last known ELR", 0);
 	} else {
-		problem_say(p, "ISR and ELR are empty: no replica is sure to have all records");
+		problem_say(p,
+		            "ISR and ELR are empty: no replica is guaranteed to have all records");
 	}
 	if (is_passed_over(p, s)) {
-		problem_say(p, "; Kafka has passed it over, so its replica may be empty");
-		problem_next(
-			p, "elect no replica before you have seen that its folder has the records");
+		problem_say(p, "; Kafka has skipped it, so its replica may be empty");
+		problem_next(p,
+		             "do not elect a replica until you have checked that its directory has "
+		             "the records");
 	} else {
 		put_unclean_candidates(p, &s->state);
 	}
@@ -433,7 +434,7 @@ static void say_reassignment(struct problems *p, const struct suspect *s)
 			problem_say(p, "; broker %d is %s", wire_at32(adding, i),
 			            problem_standing(p, wire_at32(adding, i)));
 	if (s->known && s->known->moved.offset != SINCE_BEFORE) {
-		problem_say(p, "; moved last at offset %lld", (long long)s->known->moved.offset);
+		problem_say(p, "; last changed at offset %lld", (long long)s->known->moved.offset);
 	}
 	problem_put_tool(p, "kafka-reassign-partitions.sh");
 	problem_command(p, " --list");
@@ -444,14 +445,14 @@ static void put_lost_records(struct problems *p, const struct since_loss *loss,
 {
 	problem_say(p, "broker %d ", loss->broker);
 	if (kind == RECORDS_OF_EMPTY_BROKER) {
-		problem_say(
-			p,
-			"was the last in sync, and came back without the log directory of this replica: its records are lost");
+		problem_say(p,
+		            "was the last in-sync replica, and came back without the log directory "
+		            "of this replica: its records are lost");
 	} else if (record_loss_is_return(kind)) {
 		problem_say(
 			p,
-			"was the %s, and is back after what Kafka takes for a crash: it may lack records that it "
-			"had not flushed",
+			"was the %s, and is back after what Kafka considers an unclean shutdown: "
+			"it may lack records that it had not flushed",
 			kind == RECORDS_OF_ONLY_REPLICA ? "only replica" : "last leader");
 	} else {
 		problem_say(p, "%s although it was not in sync; the ISR was [",
@@ -476,7 +477,7 @@ static void say_unclean(struct problems *p, const struct suspect *s)
 		problem_say(p, "it is still recovering from the election of a leader that was not "
 		               "in sync: records may be lost");
 	}
-	problem_next(p, "see when it happened, and check the topic for lost records");
+	problem_next(p, "find out when it happened, and check the topic for lost records");
 	problem_put_own(p, "kmeta history --unclean", problem_path(p));
 }
 
@@ -497,8 +498,8 @@ static void say_records_lost(struct problems *p, const struct suspect *s)
 	}
 	put_lost_records(p, loss, loss->kind);
 	problem_next(
-		p,
-		"keep the partition's folders of all replicas, and check the topic for lost records");
+		p, "keep the partition's directories of all replicas, and check the topic for lost "
+		   "records");
 	problem_put_own(p, "kmeta history", problem_path(p));
 }
 
@@ -659,7 +660,7 @@ const struct problem_rule problem_NO_LEADER = {
 	.many = "have no leader",
 	.is_of_isr = true,
 	.is_of_only_replica = has_one_replica,
-	.cause = "All replicas that are sure to have every record are on brokers that are "
+	.cause = "All replicas that are guaranteed to have every record are on brokers that are "
 		 "down, or in log directories that are lost. Kafka waits for one of them.",
 	.advice =
 		"Start one of the brokers that may lead, with its old disk; if one has a new disk, first read kmeta help recovery. Only if none "
@@ -690,10 +691,10 @@ const struct problem_rule problem_UNDER_MIN_ISR = {
 	.many = "are below min.insync.replicas",
 	.is_of_isr = true,
 	.cause = "Replicas have left the ISR because their brokers are down or behind, or the "
-		 "minimum was raised. The leader refuses records with acks=all until enough "
-		 "are back.",
-	.advice = "Start the brokers that are out of sync, and wait until they have caught up. "
-		  "A lower min.insync.replicas lets producers go on, with fewer copies of what "
+		 "minimum was raised. The leader rejects writes with acks=all until enough are "
+		 "back.",
+	.advice = "Start the brokers that are out of sync, and wait until they have caught up. A "
+		  "lower min.insync.replicas lets producers continue, with fewer copies of what "
 		  "they write.",
 };
 
@@ -707,8 +708,8 @@ const struct problem_rule problem_UNDER_REPLICATED = {
 	.is_of_isr = true,
 	.cause = "A replica has left the ISR because its broker is down, or has not fetched in "
 		 "time. The partition works, with fewer copies.",
-	.advice = "Start the broker. If it runs and does not catch up, look at its disk, "
-		  "network and throttles. Restart no other broker until then.",
+	.advice = "Start the broker. If it is running but does not catch up, check its disk, "
+		  "network and throttles. Do not restart any other broker until then.",
 };
 
 const struct problem_rule problem_REPLICA_WITHOUT_BROKER = {
@@ -731,7 +732,7 @@ const struct problem_rule problem_REPLICA_WITHOUT_DIRECTORY = {
 	.many = "have a replica in a lost log directory",
 	.cause = "The log directory has failed, was replaced, or is no longer in log.dirs. The "
 		 "replica cannot lead or follow.",
-	.advice = "Bring the directory back and restart the broker, or move the replica with "
+	.advice = "Restore the directory and restart the broker, or move the replica with "
 		  "kafka-reassign-partitions.sh.",
 };
 
@@ -742,18 +743,18 @@ const struct problem_rule problem_REASSIGNMENT_STUCK = {
 	.awaits = awaits_addition,
 	.one = "cannot finish its reassignment",
 	.many = "cannot finish their reassignment",
-	.cause = "A broker that is to get a replica is not online, or the partition has not "
-		 "changed for ten minutes. A large partition may simply take that long.",
+	.cause = "A target broker is offline, or the partition has not changed for ten minutes. "
+		 "A large partition may simply take that long.",
 	.advice = "Start the broker, or raise the throttle. kafka-reassign-partitions.sh "
-		  "--cancel takes the reassignment back.",
+		  "--cancel cancels the reassignment.",
 };
 
 const struct problem_rule problem_REASSIGNING = {
 	.has = has_moving_reassignment,
 	.say = say_reassignment,
 	.since = since_reassigning,
-	.cause = "New replicas copy the partition. Kafka removes the old ones when the new "
-		 "ones are in sync.",
+	.cause = "New replicas are copying the partition. Kafka removes the old ones when the "
+		 "new ones are in sync.",
 	.advice = "Wait. Afterwards, kafka-reassign-partitions.sh --verify removes the "
 		  "throttles.",
 };
@@ -763,12 +764,12 @@ const struct problem_rule problem_UNCLEAN_ELECTION = {
 	.say = say_unclean,
 	.since = since_unclean,
 	.is_of_only_replica = is_only_replica_back,
-	.cause = "No replica in sync was available, and unclean.leader.election.enable or a "
-		 "person let another one lead, or Kafka elected the last leader after its crash. "
-		 "The other replicas cut their logs to match it.",
-	.advice = "See with kmeta history --unclean when it happened, and check the topic for "
-		  "lost records. Copy the partition's folder from the former leader before its "
-		  "broker starts again.",
+	.cause = "No in-sync replica was available, and unclean.leader.election.enable or an "
+		 "operator let another one lead, or Kafka elected the last leader after its "
+		 "crash. The other replicas truncate their logs to match it.",
+	.advice = "Run kmeta history --unclean to see when it happened, and check the topic for "
+		  "lost records. Copy the partition's directory from the former leader before "
+		  "its broker starts again.",
 };
 
 const struct problem_rule problem_RECORDS_LOST = {
@@ -776,9 +777,9 @@ const struct problem_rule problem_RECORDS_LOST = {
 	.say = say_records_lost,
 	.since = since_lost,
 	.cause = "A replica that may lead came back without its log directory, or a cancelled "
-		 "reassignment made one that was behind the ISR. Kafka elects it as if it had all "
-		 "records, and the other replicas cut their logs to match it.",
-	.advice = "Copy the partition's folder from the other replicas and from the old disk "
+		 "reassignment left a lagging replica as the ISR. Kafka elects it as if it had "
+		 "all records, and the other replicas truncate their logs to match it.",
+	.advice = "Copy the partition's directory from the other replicas and from the old disk "
 		  "before another broker starts. Check the topic for lost records.",
 };
 

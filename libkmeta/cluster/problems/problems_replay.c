@@ -17,8 +17,9 @@
 #define KEEP_RECORDS "log.initial.task.delay.ms=604800000 and log.cleaner.enable=false"
 
 /* A node that has lost the users gets them back only by replaying its log again. */
-#define USERS_CURE \
-	"on the running cluster, add each deleted user again with a random password, and at once restart "
+#define USERS_CURE                                                                         \
+	"on the running cluster, add each deleted user again with a random password, and " \
+	"immediately restart "
 #define USERS_AFTER ", before it writes a snapshot; delete the user once all nodes have written one"
 
 /* ---- settings of deleted topics ---- */
@@ -88,12 +89,12 @@ static void cure_old_settings(struct problems *p, const struct item *const *item
 	p->next.size = p->command.size = 0;
 	for (size_t i = 0; i < count; i++)
 		has_guess |= put_set_and_remove(p, item_setting(items[i]));
-	problem_next(
-		p, "on the running cluster, set each such setting and remove it again%s%s",
-		has_guess ? " (set the value of server.properties, if that has another)" : "",
-		p->code == KMETA_PROBLEM_OLD_SETTING_DELETES
-			? "; when kmeta names no more, restart without the two settings for the start"
-			: "");
+	problem_next(p, "on the running cluster, set each such config and remove it again%s%s",
+	             has_guess ? " (use the value from server.properties, if that differs)" : "",
+	             p->code == KMETA_PROBLEM_OLD_SETTING_DELETES
+	                     ? "; when kmeta reports no more, restart without the two temporary "
+	                       "configs"
+	                     : "");
 }
 
 static void say_old_setting(struct problems *p, const struct item *item)
@@ -105,8 +106,8 @@ static void say_old_setting(struct problems *p, const struct item *item)
 	problem_say_setting(p, s.name, s.value);
 	problem_say(p, " of a deleted topic with this name %s",
 	            image_item(p->image, KMETA_CONFIG, key_of_item(item))
-	                    ? "has come back"
-	                    : "can come back on a broker that starts");
+	                    ? "has reappeared"
+	                    : "can reappear when a broker starts");
 	if (p->code == KMETA_PROBLEM_OLD_SETTING_DELETES)
 		problem_say(
 			p,
@@ -138,12 +139,12 @@ static void say_deleted_setting(struct problems *p, struct stored_setting s)
 		problem_say(p, " can get ");
 		problem_say_setting(p, s.name, s.value);
 		problem_say(p, " of the deleted one");
-		problem_next(p, "if you create it again, give it its own value of that setting");
+		problem_next(p, "if you recreate it, set that config explicitly");
 	} else {
 		problem_say_setting(p, s.name, s.value);
-		problem_say(
-			p,
-			" is deleted, but a broker reads it from its own snapshot at the start, and stops if what it names is gone");
+		problem_say(p,
+		            " is deleted, but a broker reads it from its own snapshot on startup, "
+		            "and stops if what it refers to is gone");
 		problem_next(
 			p,
 			"if so, move the metadata log of that broker aside while the quorum has a leader");
@@ -241,16 +242,16 @@ static enum kmeta_status judge_mechanism(struct problems *p, uint8_t mechanism,
 			text_string(&p->message, name_of_user(changed[i]));
 			before = ", ";
 		}
-	problem_say(p, " can make a node that starts lose the other users of SCRAM-SHA-%d, %s",
+	problem_say(p, " can make a node lose the other SCRAM-SHA-%d users on startup, %s",
 	            256 * mechanism,
-	            is_warning ? "who then cannot log in" : "though not with their present names");
+	            is_warning ? "who then cannot log in" : "though not with their current names");
 	problem_next(p, USERS_CURE "the node of ");
 	text_string(&p->next, bytes_of(p->options.address ? path_for_people(p->options.address)
 	                                                  : "this log"));
 	problem_next(
-		p,
-		" and any other that has started since the deletion" USERS_AFTER
-		"; if no node runs, write a snapshot that has the users, and name the disks of all nodes");
+		p, " and any other that has started since the deletion" USERS_AFTER
+		   "; if no node runs, write a snapshot that has the users, and pass the disks of "
+		   "all nodes");
 	problem_put_own(p, "kmeta recover --out=new", bytes_of(""));
 	problem_end(p, problem_always());
 	return KMETA_OK;
@@ -280,10 +281,12 @@ static enum kmeta_status problems_users(struct problems *p)
 
 /* ---- the rows ---- */
 
-#define OLD_CAUSE \
-	"From Kafka 3.8 on, a node that replays a setting and the deletion of its topic in one step, as at a start, keeps the setting."
-#define OLD_ADVICE \
-	"Set the setting with kafka-configs.sh, and then delete it: deleting alone may do nothing."
+#define OLD_CAUSE                                                                               \
+	"From Kafka 3.8 on, a node that replays a config and the deletion of its topic in one " \
+	"step, as on startup, keeps the config."
+#define OLD_ADVICE                                                                         \
+	"Set the config with kafka-configs.sh, and then delete it: deleting alone may do " \
+	"nothing."
 
 const struct problem_rule problem_OLD_SETTING_DELETES = {
 	.find = problems_old_settings,
@@ -305,7 +308,7 @@ const struct problem_rule problem_OLD_SETTING = {
 const struct problem_rule problem_OLD_SETTING_WAITS = {
 	.find = problems_old_settings,
 	.cause = OLD_CAUSE,
-	.advice = "If you create a topic of that name again, give it its own value of the setting.",
+	.advice = "If you recreate a topic with that name, set the config explicitly.",
 };
 
 const struct problem_rule problem_SETTING_IN_SNAPSHOT = {
@@ -313,8 +316,8 @@ const struct problem_rule problem_SETTING_IN_SNAPSHOT = {
 	.is_of_start = true,
 	.is_of_node = true,
 	.is_prominent = true,
-	.cause =
-		"From Kafka 4.0 on, a broker that starts reads the dynamic configs in its own snapshot before it fetches the log.",
+	.cause = "From Kafka 4.0 on, a starting broker reads the dynamic configs in its own "
+		 "snapshot before it fetches the log.",
 	.advice =
 		"If the class or the file is gone, move the metadata log of the stopped broker aside while the quorum has a leader.",
 };
@@ -322,7 +325,7 @@ const struct problem_rule problem_SETTING_IN_SNAPSHOT = {
 #define USERS_CAUSE \
 	"A node that replays the deletion of a user in one step with the creation of all others can drop them, and its next snapshot lacks them."
 #define USERS_ADVICE                                                \
-	"Restart no node yet: " USERS_CURE                          \
+	"Do not restart any node yet: " USERS_CURE                  \
 	"each node that has started since the deletion" USERS_AFTER \
 	". If no node runs, kmeta recover writes a snapshot that has the users."
 

@@ -235,7 +235,7 @@ static enum kmeta_status add_entities(struct checkpoint *c)
 static enum kmeta_status check_checkpoint_options(const struct checkpoint *c)
 {
 	if (c->options.epoch < 0)
-		return finding_set(c->why, KMETA_BAD_ARGUMENT, "the epoch %d is below 0",
+		return finding_set(c->why, KMETA_BAD_ARGUMENT, "epoch %d is negative",
 		                   c->options.epoch);
 	if (c->options.static_voters && c->options.voters)
 		return finding_set(c->why, KMETA_BAD_ARGUMENT,

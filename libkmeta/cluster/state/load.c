@@ -94,7 +94,7 @@ static enum kmeta_status check_whole(const struct loader *l)
 
 	if (l->seam.is_whole && l->seam.side == KMETA_SIDE_CHECKPOINT)
 		return KMETA_OK;
-	return finding_set(l->why, KMETA_UNUSABLE_CHECKPOINT, "the checkpoint %s", fault);
+	return finding_set(l->why, KMETA_UNUSABLE_CHECKPOINT, "the snapshot %s", fault);
 }
 
 /* DAMAGED: the offset does not follow the last batch, so records are missing or repeated. */
@@ -106,7 +106,7 @@ static enum kmeta_status apply_checkpoint_batch(struct loader *l)
 	if (batch->base_offset != l->next && !l->is_excerpt)
 		return finding_set(
 			l->why, KMETA_UNUSABLE_CHECKPOINT,
-			"the checkpoint is incomplete: its offset %lld is followed by %lld",
+			"the snapshot is incomplete: its offset %lld is followed by %lld",
 			(long long)l->next - 1, (long long)batch->base_offset);
 	l->next = offset_after(batch->last_offset);
 	while ((step = steps_next(l->steps, l->why)) == STEP_RECORD) {
@@ -294,12 +294,12 @@ static enum kmeta_status missing(struct loader *l, int64_t offset)
 
 	if (have)
 		finding_set(l->why, KMETA_MISSING_RECORDS,
-		            "the records %lld to %lld are missing; the state is known up to @%lld",
+		            "records %lld to %lld are missing; the state is known up to @%lld",
 		            (long long)have, (long long)offset - 1, (long long)have);
 	else
 		finding_set(l->why, KMETA_MISSING_RECORDS,
-		            "the log begins at offset %lld, and no usable checkpoint has the state "
-		            "there",
+		            "the log begins at offset %lld, and no usable snapshot covers the "
+		            "earlier records",
 		            (long long)offset);
 	l->why->offset = offset;
 	return KMETA_FAILED;
@@ -486,7 +486,7 @@ static enum kmeta_status rewind_loaded(struct loader *l, const char *path, struc
 static enum kmeta_status report_nearest(struct loader *l, const struct logdir *dir)
 {
 	finding_set(l->why, KMETA_MISSING_RECORDS,
-	            "the state @%s is unknown, since the log begins at offset %lld: this is the "
+	            "the state @%s is unknown, since the log starts at offset %lld: showing the "
 	            "next known state, @%lld",
 	            point_text(l->point, l->point.value).at, (long long)dir->segments.at[0].offset,
 	            (long long)kmeta_image_moment(l->image).end_offset);
@@ -617,7 +617,7 @@ static enum kmeta_status check_not_before(struct loader *l)
 	if ((!is_time && l->point.kind != KMETA_POINT_OFFSET) || l->point.value >= own)
 		return KMETA_OK;
 	finding_set(l->why, KMETA_MISSING_RECORDS,
-	            "the state @%s is unknown: this checkpoint has the state @%s",
+	            "the state @%s is unknown: this snapshot has the state @%s",
 	            point_text(l->point, l->point.value).at, point_text(l->point, own).at);
 	return KMETA_FAILED;
 }
@@ -699,7 +699,7 @@ static bool is_to_be_checkpoint(const struct loader *l, const char *path)
 
 static enum kmeta_status lacks_header(struct loader *l)
 {
-	finding_set(l->why, KMETA_UNUSABLE_CHECKPOINT, "the checkpoint has no header");
+	finding_set(l->why, KMETA_UNUSABLE_CHECKPOINT, "the snapshot has no header");
 	return KMETA_FAILED;
 }
 

@@ -55,7 +55,7 @@ static struct pending_file *new_file(struct kmeta_finding *why)
 	file->fd = spool_new_file();
 	if (file->fd >= 0)
 		return file;
-	finding_system(why, NULL, errno, "cannot make a temporary file for a transaction");
+	finding_system(why, NULL, errno, "cannot create a temporary file for a transaction");
 	free(file);
 	return NULL;
 }

@@ -75,7 +75,7 @@ enum kmeta_status rule_put_fields(struct replay *r, enum kmeta_entity_kind kind,
 	struct item *item = image_put_fields(r->image, kind, fields);
 
 	if (!item && !r->image->scratch.failed)
-		return rule_object(r, KMETA_BAD_VALUE, "it names no entity that Kafka knows");
+		return rule_object(r, KMETA_BAD_VALUE, "unknown entity type");
 	if (!item || (r->image->is_partial && sets_all && !partial_learn(r->image, item)))
 		return finding_memory(r->why);
 	return KMETA_OK;

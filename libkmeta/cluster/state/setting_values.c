@@ -57,12 +57,12 @@ static bool is_out_of_range(const struct server_setting *s, double number,
                             struct config_fault *fault)
 {
 	if (number == 0 && s->flags & SETTING_NOT_ZERO)
-		return REFUSE(fault, "is 0: write 1 to %.15g, or -1", s->most);
+		return REFUSE(fault, "is 0: use 1 to %.15g, or -1", s->most);
 	if (number >= s->least && number <= s->most)
 		return false;
 	return isinf(s->most)
-	               ? REFUSE(fault, "is %.15g: write %.15g or more", number, s->least)
-	               : REFUSE(fault, "is %.15g: write %.15g to %.15g", number, s->least, s->most);
+	               ? REFUSE(fault, "is %.15g: use %.15g or more", number, s->least)
+	               : REFUSE(fault, "is %.15g: use %.15g to %.15g", number, s->least, s->most);
 }
 
 static bool is_bad_integer(const struct server_setting *s, struct kmeta_bytes value,
@@ -74,10 +74,10 @@ static bool is_bad_integer(const struct server_setting *s, struct kmeta_bytes va
 	int64_t number;
 
 	if (!config_long(value, INT64_MIN, INT64_MAX, &number))
-		return REFUSE(fault, "is %s: write a whole number, in digits alone",
+		return REFUSE(fault, "is %s: use an integer, with digits only",
 		              config_shown(value).at);
 	if (number > most || number < -most - 1)
-		return REFUSE(fault, "is %s: write a number up to %lld", config_shown(value).at,
+		return REFUSE(fault, "is %s: use a number up to %lld", config_shown(value).at,
 		              (long long)most);
 	return is_out_of_range(s, (double)number, fault);
 }
@@ -99,10 +99,9 @@ static bool is_bad_word(const struct server_setting *s, struct kmeta_bytes word,
                         struct config_fault *fault)
 {
 	return s->words && !is_among_words(word, bytes_of(s->words), s->flags & SETTING_ANY_CASE) &&
-	       REFUSE(fault, "%s %s: write %s %s", s->type == SETTING_LIST ? "has" : "is",
+	       REFUSE(fault, "%s %s: use %s %s", s->type == SETTING_LIST ? "has" : "is",
 	              config_shown(word).at,
-	              s->type == SETTING_LIST ? "one or more, with commas, of" : "one of",
-	              s->words);
+	              s->type == SETTING_LIST ? "a comma-separated list of" : "one of", s->words);
 }
 
 bool config_has_gap(struct kmeta_bytes list, bool also_at_end, struct config_fault *fault)
@@ -133,7 +132,7 @@ static bool is_bad_list(const struct server_setting *s, struct kmeta_bytes list,
 static bool is_bad_class(struct kmeta_bytes name, struct config_fault *fault)
 {
 	return (!name.size || strpbrk((const char *)name.data, " \"'#;,")) &&
-	       REFUSE(fault, "is %s: write the name of a class", config_shown(name).at);
+	       REFUSE(fault, "is %s: use a class name", config_shown(name).at);
 }
 
 bool config_refuses_value(const struct server_setting *s, struct kmeta_bytes value,
@@ -142,12 +141,12 @@ bool config_refuses_value(const struct server_setting *s, struct kmeta_bytes val
 	double number;
 
 	if (!value.size && s->flags & SETTING_FILLED)
-		return REFUSE(fault, "is empty: write %s%s", s->words ? "one of " : "a value",
+		return REFUSE(fault, "is empty: use %s%s", s->words ? "one of " : "a value",
 		              s->words ? s->words : "");
 	switch (s->type) {
 	case SETTING_BOOLEAN:
 		return !is_among_words(value, bytes_of("true,false"), true) &&
-		       REFUSE(fault, "is %s: write true or false", config_shown(value).at);
+		       REFUSE(fault, "is %s: use true or false", config_shown(value).at);
 	case SETTING_SHORT:
 	case SETTING_INT:
 	case SETTING_LONG:
@@ -155,7 +154,7 @@ bool config_refuses_value(const struct server_setting *s, struct kmeta_bytes val
 	case SETTING_DOUBLE:
 		return take_java_double(value, &number)
 		               ? is_out_of_range(s, number, fault)
-		               : REFUSE(fault, "is %s: write a number, as 0.5",
+		               : REFUSE(fault, "is %s: use a number, such as 0.5",
 		                        config_shown(value).at);
 	case SETTING_LIST:
 		return is_bad_list(s, value, fault);

@@ -12,7 +12,7 @@ enum kmeta_status steps_begin(struct steps *s, const char *dialect, struct kmeta
 {
 	return kmeta_dialect_init(&s->dialect, dialect)
 	               ? KMETA_OK
-	               : finding_set(why, KMETA_BAD_ARGUMENT, "no release '%s' is known", dialect);
+	               : finding_set(why, KMETA_BAD_ARGUMENT, "unknown release '%s'", dialect);
 }
 
 enum kmeta_status steps_open(struct steps *s, const char *path, const struct splice *splice,
@@ -144,9 +144,9 @@ int64_t steps_skip_no_ops(struct steps *s, struct kmeta_point point, struct kmet
 
 void steps_describe_gap(const struct steps *s, bool has_state_after, struct kmeta_finding *why)
 {
-	finding_set(why, KMETA_MISSING_RECORDS, "the records %lld to %lld are missing%s",
+	finding_set(why, KMETA_MISSING_RECORDS, "records %lld to %lld are missing%s",
 	            (long long)s->end_offset, (long long)s->batch.base_offset - 1,
-	            has_state_after ? ": a checkpoint after them has the state" : "");
+	            has_state_after ? ": a later snapshot covers them" : "");
 	why->file = s->batch.file;
 	why->position = s->batch.position;
 	why->offset = s->end_offset;

@@ -125,8 +125,7 @@ enum kmeta_status kmeta_timeline_open(struct kmeta_timeline **timeline,
 	pthread_mutex_init(&t->lock, NULL);
 	forget_position(t);
 	if (!kmeta_dialect_init(&t->stream, own.dialect))
-		status = finding_set(why, KMETA_BAD_ARGUMENT, "no release '%s' is known",
-		                     own.dialect);
+		status = finding_set(why, KMETA_BAD_ARGUMENT, "unknown release '%s'", own.dialect);
 	else if (!fill_timeline(t, pages, &own))
 		status = finding_memory(why);
 	if (status == KMETA_OK)

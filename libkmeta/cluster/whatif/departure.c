@@ -79,7 +79,8 @@ static enum kmeta_status take_leaver(struct departure *d, const char *word,
 	              : !rack && !filter_decimal(number, strlen(number), &id))
 		return finding_set(
 			why, KMETA_BAD_ARGUMENT,
-			"'%s' is neither the id of a broker, nor rack:NAME, nor directory:ID with 22 characters",
+			"invalid broker '%s': expected a broker id, rack:NAME, or directory:ID "
+			"with 22 characters",
 			word);
 	for (struct departure_broker *b = d->brokers; b < d->brokers + d->count; b++)
 		if (directory)
@@ -124,7 +125,8 @@ enum kmeta_status departure_begin(struct departure *d, const struct kmeta_image 
 		return finding_memory(why);
 	if (image->is_partial)
 		return finding_set(why, KMETA_BAD_ARGUMENT,
-		                   "a prediction needs the whole state, and the log begins late");
+		                   "a prediction needs the complete state, but the start of the "
+		                   "log is missing");
 	status = kmeta_walk_open_kind(&walk, image, KMETA_BROKER, NULL, KMETA_WALK_NEWEST, why);
 	while (status == KMETA_OK && (status = kmeta_walk_next(walk, &broker, why)) == KMETA_OK)
 		if (!add_departure_broker(d, broker.fields))
@@ -182,10 +184,10 @@ enum kmeta_status departure_replicas(const struct departure *d, const struct par
 	r->count = partition->counts[PARTITION_REPLICAS];
 	r->leader = r->isr = r->elr = r->usable = r->leaving = 0;
 	if (r->count > MOST_REPLICAS || partition->counts[PARTITION_ISR] > MOST_REPLICAS) {
-		finding_set(
-			why, KMETA_BAD_ARGUMENT,
-			"a partition has more than %d replicas, which a prediction does not take",
-			MOST_REPLICAS);
+		finding_set(why, KMETA_BAD_ARGUMENT,
+		            "a partition has more than %d replicas, which a prediction does not "
+		            "support",
+		            MOST_REPLICAS);
 		return KMETA_FAILED;
 	}
 	partition_unpack(&s, partition, &room);

@@ -128,7 +128,7 @@ enum kmeta_status finding_memory(struct kmeta_finding *why)
 
 enum kmeta_status finding_stopped(struct kmeta_finding *why)
 {
-	finding_set(why, KMETA_STOPPED, "stopped before it was done");
+	finding_set(why, KMETA_STOPPED, "interrupted");
 	return KMETA_FAILED;
 }
 

@@ -140,7 +140,7 @@ static inline uint64_t wire_varint_long(struct wire *w, unsigned bits)
 		if (!(*at & 0x80))
 			return value;
 	}
-	wire_fail(w, "a variable-length number does not end");
+	wire_fail(w, "unterminated varint");
 	return 0;
 }
 

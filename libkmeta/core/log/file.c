@@ -459,7 +459,7 @@ static void blame_disk(struct log_file *f, const struct unreadable_place *place,
 	const int error = f->stream.unreadable.error;
 	const struct kmeta_finding damage = *why;
 
-	finding_set(why, KMETA_UNREADABLE, "the disk cannot read bytes %lld to %lld: %s",
+	finding_set(why, KMETA_UNREADABLE, "I/O error reading bytes %lld to %lld: %s",
 	            (long long)rest_of_place(f, place), (long long)place->end - 1, strerror(error));
 	why->file = damage.file;
 	why->position = damage.position;

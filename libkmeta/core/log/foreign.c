@@ -26,11 +26,10 @@ static enum kmeta_status tell_side_file(const char *name, const char *directory,
 	static const struct {
 		const char *pattern, *what;
 	} files[] = {
-		{ "*[0-9].index*", "an index of offsets" },
-		{ "*[0-9].timeindex*", "an index of times" },
-		{ "*[0-9].txnindex*", "an index of transactions" },
-		{ "0*[0-9].snapshot*",
-		  "a state of producers (snapshots of metadata end in .checkpoint)" },
+		{ "*[0-9].index*", "an offset index" },
+		{ "*[0-9].timeindex*", "a time index" },
+		{ "*[0-9].txnindex*", "a transaction index" },
+		{ "0*[0-9].snapshot*", "producer state (metadata snapshots end in .checkpoint)" },
 		{ "quorum-state", "the vote of a node" },
 		{ "leader-epoch-checkpoint", "a list of epochs" },
 		{ "*-offset-checkpoint", "a list of offsets" },
@@ -44,7 +43,8 @@ static enum kmeta_status tell_side_file(const char *name, const char *directory,
 		if (!fnmatch(files[i].pattern, name, 0))
 			return FOREIGN(
 				why,
-				"a side file with %s, not a log: name its directory, as in: kmeta verify %s",
+				"an auxiliary file with %s, not a log: pass its directory, as "
+				"in: kmeta verify %s",
 				files[i].what, quote_path(directory).at);
 	return KMETA_OK;
 }
@@ -98,8 +98,7 @@ static enum kmeta_status tell_archive(const char *path, struct kmeta_bytes start
 
 	if (!kind)
 		return KMETA_OK;
-	return FOREIGN(why,
-	               "this is %s" WITHOUT_ARCHIVE ": unpack it, and name what comes out: %s %s",
+	return FOREIGN(why, "this is %s" WITHOUT_ARCHIVE ": unpack it, and pass the result: %s %s",
 	               kind->what, !fnmatch("*.tar.*", path, 0) ? "tar -xf" : kind->command,
 	               quote_path(path).at);
 }
@@ -127,7 +126,7 @@ static const char *kind_of_text(struct kmeta_bytes start)
 		{ "*baseOffset: *", "the text that kafka-dump-log prints" },
 		{ "{\"offset\":*", "the text that kmeta dump prints" },
 		{ "*\\[2*-*-?? ??:??:??,???]*",
-		  "the text of a server's messages, such as server.log, which kmeta info reads" },
+		  "a server log, such as server.log, which kmeta info reads" },
 	};
 	char first[256];
 
@@ -161,10 +160,10 @@ static enum kmeta_status tell_text(const char *path, struct kmeta_bytes start,
 	/* Under the name of a segment, other text has overwritten a log. */
 	if (!foreign_is_text(start) || (!kind_of_text(start) && logdir_is_named(path)))
 		return KMETA_OK;
-	return FOREIGN(
-		why,
-		"this is %s, not a metadata log: name the directory __cluster_metadata-0 in metadata.log.dir or log.dirs, or a .log or .checkpoint from it",
-		kind_of_text(start) ? kind_of_text(start) : "text");
+	return FOREIGN(why,
+	               "this is %s, not a metadata log: pass the directory __cluster_metadata-0 in "
+	               "metadata.log.dir or log.dirs, or a .log or .checkpoint from it",
+	               kind_of_text(start) ? kind_of_text(start) : "text");
 }
 
 /* ---- segments of other topics ---- */
@@ -259,16 +258,17 @@ static enum kmeta_status tell_foreign(struct stream *s, struct kmeta_finding *wh
 	    (!strstr(name, ".timeindex") || first.base_offset <= UINT32_MAX)) {
 		if ((logdir_is_named(name) && logdir_is_of_topic(directory)) ||
 		    (fnmatch("*[_@]metadata-0", directory, 0) != 0 && begins_with_messages(s)))
-			return FOREIGN(
-				why,
-				"the log of a topic's partition, and not the metadata log, which is in __cluster_metadata-0");
+			return FOREIGN(why,
+			               "a topic partition's log, not the metadata log, which is in "
+			               "__cluster_metadata-0");
 		return KMETA_OK;
 	}
 	start.size = stream_need(s, FOREIGN_SAMPLE);
 	if (!start.size && !stream_failure(s) && !logdir_is_named(name))
 		return FOREIGN(
 			why,
-			"this is empty, and so no metadata log: see whether the copy or the backup failed");
+			"the input is empty, so it is not a metadata log: check whether the copy "
+			"or the backup failed");
 	start = (struct kmeta_bytes){ stream_at(s),
 		                      start.size < FOREIGN_SAMPLE ? start.size : FOREIGN_SAMPLE };
 	if (tell_side_file(name, directory, why) != KMETA_OK ||

@@ -77,10 +77,9 @@ void gaps_excuse(struct kmeta_finding *finding, int64_t first, int64_t last)
 	directory = strndup(finding->file, (size_t)(slash - finding->file));
 	if (directory && gaps_read(&gaps, directory) && has_gap(&gaps, first, last)) {
 		finding->code = KMETA_RECORDED_GAP;
-		snprintf(
-			finding->message, sizeof(finding->message),
-			"the records %lld to %lld are not in the copy: the quorum had deleted them",
-			(long long)first, (long long)last);
+		snprintf(finding->message, sizeof(finding->message),
+		         "records %lld to %lld are not in the copy: the quorum had deleted them",
+		         (long long)first, (long long)last);
 	}
 	free(gaps.at);
 	free(directory);

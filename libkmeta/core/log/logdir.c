@@ -251,13 +251,13 @@ enum kmeta_status logdir_open(struct logdir *dir, const char *path, bool empty,
 	if (status == KMETA_END && has_files(dir) && logdir_is_of_topic(path))
 		status = finding_set(
 			why, KMETA_NOT_A_LOG,
-			"the log of a topic's partition, as its partition.metadata says, "
-			"and not the metadata log, which is in __cluster_metadata-0");
+			"a topic partition's log, according to its partition.metadata, not the "
+			"metadata log, which is in __cluster_metadata-0");
 	else if (status != KMETA_FAILED && !has_files(dir) && !empty)
 		status = finding_set(why, KMETA_NOT_A_LOG,
-		                     "neither a metadata directory nor a log directory: it "
-		                     "has no segment, no checkpoint and no "
-		                     "__cluster_metadata-0; kmeta info says what it is");
+		                     "neither a metadata directory nor a log directory: it has "
+		                     "no segment, no snapshot and no __cluster_metadata-0; kmeta "
+		                     "info says what it is");
 	if (status != KMETA_FAILED)
 		return KMETA_OK;
 	logdir_release(dir);
@@ -272,7 +272,7 @@ enum kmeta_status logdir_open_for_checkpoints(struct logdir *dir, const char *pa
 	*dir = (struct logdir){ 0 };
 	if (!strcmp(path, "-") || (stat(path, &st) == 0 && !S_ISDIR(st.st_mode)))
 		return finding_set(why, KMETA_BAD_ARGUMENT,
-		                   "only a directory has a list of snapshots, and this is none");
+		                   "cannot list snapshots: not a directory");
 	return logdir_open(dir, path, false, why);
 }
 

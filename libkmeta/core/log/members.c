@@ -115,7 +115,8 @@ static enum kmeta_status archive_is_broken(struct members *m, const char *what,
 		what = stream_failure(&m->stream)->message;
 	return finding_set(
 		why, KMETA_CANNOT_READ,
-		"the archive is cut or damaged %s%s (%.120s): copy it again, without -t if by kubectl exec or ssh; or unpack what is left",
+		"the archive is truncated or corrupt %s%s (%.120s): copy it again, omitting -t "
+		"with kubectl exec or ssh; or unpack what is left",
 		*m->last ? "in or after " : "at its start", m->last,
 		what ? what : "no reason given");
 }
@@ -147,13 +148,13 @@ static enum kmeta_status check_end_of_archive(struct members *m, struct kmeta_fi
 		(m->call.format(m->archive) & ARCHIVE_FORMAT_BASE_MASK) == ARCHIVE_FORMAT_TAR;
 
 	if (is_tar && end == m->call.read_header_position(m->archive))
-		return archive_is_broken(m, "it ends early", why);
+		return archive_is_broken(m, "the file is truncated", why);
 	if (is_tar && m->call.filter_count(m->archive) == 1) {
 		stream_skip(&m->stream, end > m->stream.position ? end - m->stream.position : 0);
 		if (finds_next_archive(&m->stream))
 			return finding_set(
 				why, KMETA_CANNOT_READ,
-				"several archives follow each other here: name each by itself");
+				"these are several concatenated archives: pass each separately");
 	}
 	for (size_t have; !m->stream.seekable && (have = stream_need(&m->stream, 1));)
 		stream_skip(&m->stream, (int64_t)have);

@@ -77,7 +77,8 @@ static enum kmeta_status add_search_place(struct searcher *s, const char *path, 
 		return finding_memory(s->why);
 	if (found->count == SEARCH_FOUND)
 		return finding_set(s->why, KMETA_CANNOT_READ,
-		                   "more than %d log directories are below it: name some of them",
+		                   "more than %d log directories are below it: specify some of "
+		                   "them",
 		                   SEARCH_FOUND);
 	found->at[found->count] = (struct search_place){ strdup(path), has_log };
 	return found->at[found->count++].path ? KMETA_OK : finding_memory(s->why);
@@ -195,7 +196,8 @@ static enum kmeta_status search_directory(struct searcher *s, const char *path, 
 		if (++s->entries > SEARCH_ENTRIES)
 			status = finding_set(
 				s->why, KMETA_CANNOT_READ,
-				"the search for logs ends after %d entries: name a directory nearer to them",
+				"gave up searching for logs after %d entries: specify a "
+				"directory closer to them",
 				SEARCH_ENTRIES);
 		else if (is_worth_search(entry))
 			status = take_search_entry(s, path, entry, depth + 1);

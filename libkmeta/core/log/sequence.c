@@ -36,7 +36,7 @@ bool sequence_lacks(struct sequence *s, struct log_mark at, const char *file, in
 	if (s->is_excerpt)
 		return false;
 	s->gap = (struct kmeta_range){ from.offset, at.offset - 1 };
-	finding_set(why, KMETA_OFFSET_GAP, "the records %lld to %lld are missing",
+	finding_set(why, KMETA_OFFSET_GAP, "records %lld to %lld are missing",
 	            (long long)s->gap.first, (long long)s->gap.last);
 	why->file = file;
 	why->position = position;

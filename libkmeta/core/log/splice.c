@@ -33,7 +33,7 @@ static enum kmeta_status describe_gap(struct kmeta_range gap, struct kmeta_findi
 		finding_set(why, KMETA_MISSING_RECORDS, "the end of the log is lost in every copy");
 	else
 		finding_set(why, KMETA_MISSING_RECORDS,
-		            "the records %lld to %lld are lost in every copy", (long long)gap.first,
+		            "records %lld to %lld are lost in every copy", (long long)gap.first,
 		            (long long)gap.last);
 	why->offset = gap.first;
 	return KMETA_DAMAGED;

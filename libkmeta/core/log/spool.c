@@ -79,7 +79,7 @@ static enum kmeta_status spool_content(struct spool *spool, struct stream *strea
 
 	spool->fd = spool_new_file();
 	if (spool->fd < 0)
-		return finding_system(why, stream->name, errno, "cannot make a temporary file");
+		return finding_system(why, stream->name, errno, "cannot create a temporary file");
 	while ((have = stream_need(stream, SPOOL_CHUNK)) > 0) {
 		if (!spool_write(spool->fd, stream_at(stream), have, stream->position))
 			return finding_system(why, stream->name, errno,

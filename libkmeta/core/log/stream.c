@@ -129,7 +129,7 @@ static bool refill_packed(struct stream *s, bool *ended)
 		return false;
 	*ended = !s->packed_end;
 	if (*ended && !codec_stream_complete(s->decoder))
-		return stream_fail(s, KMETA_BAD_PAYLOAD, "the compressed file ends early");
+		return stream_fail(s, KMETA_BAD_PAYLOAD, "the compressed file is truncated");
 	return true;
 }
 

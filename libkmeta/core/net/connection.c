@@ -160,13 +160,13 @@ static enum kmeta_status transfer_failed(const struct connection *c, ssize_t n,
 	if (c->tls && (n < 0 || !c->has_answered))
 		return tls_failure(c->has_answered ? NULL : c->tls, why);
 	if (n < 0 && errno != ECONNRESET && errno != EPIPE)
-		return finding_set(why, KMETA_CANNOT_CONNECT, "the connection broke: %s",
+		return finding_set(why, KMETA_CANNOT_CONNECT, "connection lost: %s",
 		                   strerror(errno));
 	if (c->has_answered)
 		return finding_set(why, KMETA_CANNOT_CONNECT, "the server closed the connection");
 	return finding_set(why, KMETA_CANNOT_CONNECT,
-	                   "the server closed the connection without an answer (the listener may "
-	                   "want TLS or a login: security.protocol)");
+	                   "the server closed the connection without a response (the listener "
+	                   "may require TLS or a login: security.protocol)");
 }
 
 /* Waits for "events" if a read or write would block; otherwise reports its failure. */
@@ -246,10 +246,10 @@ static enum kmeta_status bad_size(const uint8_t first[4], struct kmeta_finding *
 
 	if (first[0] == TLS_ALERT && first[1] == 3)
 		return finding_set(why, KMETA_CANNOT_CONNECT,
-		                   "the listener speaks TLS: security.protocol=SSL or SASL_SSL");
+		                   "the listener uses TLS: set security.protocol=SSL or SASL_SSL");
 	return finding_set(why, KMETA_BAD_RESPONSE,
-	                   "a response of %d bytes makes no sense: this is not a listener of "
-	                   "Kafka, or it wants TLS",
+	                   "invalid response size of %d bytes: this is not a Kafka listener, or "
+	                   "it requires TLS",
 	                   (int)(int32_t)wire_get32(first));
 }
 
@@ -316,7 +316,8 @@ enum kmeta_status connection_call(struct connection *c, int64_t extra, struct wi
 		return status;
 	*answer = wire_over(c->response, size);
 	if (wire_int32(answer) != c->correlation)
-		return finding_set(why, KMETA_BAD_RESPONSE, "the response answers another request");
+		return finding_set(why, KMETA_BAD_RESPONSE,
+		                   "the response belongs to a different request");
 	if (request_forms[c->kind].flexible_answer)
 		packet_skip_tags(answer);
 	if (answer->fault)

@@ -108,7 +108,9 @@ static enum kmeta_status refuse_loopback(const struct addrinfo *list, uint16_t p
 		if (is_loopback(at->ai_addr))
 			return finding_refuse(
 				why, KMETA_NOT_A_CONTROLLER, NULL,
-				"another host has named this loopback address, which would lead to this machine: forward port %u of that host, as by ssh -L %u:localhost:%u HOST, and name localhost:%u",
+				"a remote host advertised this loopback address, which would "
+				"lead to this machine: forward port %u of that host, for example "
+				"with ssh -L %u:localhost:%u HOST, and use localhost:%u",
 				port, port, port, port);
 	return KMETA_OK;
 }
@@ -133,7 +135,7 @@ enum kmeta_status dial(struct dial_target target, const struct waiting *w, int *
 	if (error && !strcasecmp(target.host, "localhost"))
 		error = getaddrinfo(NULL, service, &hints, &list);
 	if (error) {
-		status = finding_set(why, KMETA_CANNOT_CONNECT, "cannot find the host: %s",
+		status = finding_set(why, KMETA_CANNOT_CONNECT, "cannot resolve the host: %s",
 		                     gai_strerror(error));
 		why->system_error = DIAL_NO_HOST;
 		return status;

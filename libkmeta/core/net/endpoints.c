@@ -265,10 +265,11 @@ bool endpoints_are_unresolved(const struct endpoints *e)
 static const char *way_to_leader(const struct endpoint *witness, const struct endpoint *leader)
 {
 	if (!leader)
-		return "name all controllers, or forward the port of that one";
+		return "list all controllers, or forward the port of that one";
 	if (leader->is_unresolved || !witness->is_broker)
 		return "forward that port, or run kmeta where that address works";
-	return "forward that port, or give --command-config the TLS and login of the controller listener";
+	return "forward that port, or pass the controller listener's TLS and login properties "
+	       "with --command-config";
 }
 
 void endpoints_put_unreached(const struct endpoints *e, const struct endpoint *witness, char *text,

@@ -143,15 +143,14 @@ static enum kmeta_status acquire_tickets(struct kerberos *k, const struct client
 	if (GSS_ERROR(major) && keytab) {
 		/* Kerberos would only say that there are no tickets. */
 		if (access(keytab, R_OK) < 0)
-			return finding_set(why, KMETA_BAD_ARGUMENT,
-			                   "cannot read the key table %s: %s", keytab,
-			                   strerror(errno));
+			return finding_set(why, KMETA_BAD_ARGUMENT, "cannot read the keytab %s: %s",
+			                   keytab, strerror(errno));
 		snprintf(typed, sizeof(typed), "FILE:%s", keytab);
 		major = acquire_from(k, &k->credential, principal, "MEMORY:kmeta-fetch", typed,
 		                     &minor);
 	}
 	if (GSS_ERROR(major))
-		return refuse_ticket(k, why, major, minor, "no tickets (kinit gets some) of",
+		return refuse_ticket(k, why, major, minor, "no tickets (run kinit) for",
 		                     s->principal ? s->principal : "this user");
 	return KMETA_OK;
 }
@@ -244,7 +243,7 @@ static enum kmeta_status prove(struct kerberos *k, gss_buffer_desc *challenge,
 	kmeta_buffer_add(out, token.value, token.length);
 	k->use.gss_release_buffer(&ignored, &token);
 	if (GSS_ERROR(major))
-		return refuse_ticket(k, why, major, minor, "no login at", k->target);
+		return refuse_ticket(k, why, major, minor, "cannot log in to", k->target);
 	k->proved = major == GSS_S_COMPLETE;
 	return KMETA_OK;
 }
@@ -267,13 +266,14 @@ static enum kmeta_status choose_layer(struct kerberos *k, gss_buffer_desc *chall
 	k->use.gss_release_buffer(&ignored, &offer);
 	if (!can_do_without)
 		return finding_set(why, KMETA_ACCESS_REFUSED,
-		                   "Kerberos: %s wants a security layer, which Kafka does not have",
+		                   "Kerberos: %s requires a security layer, which Kafka does not "
+		                   "support",
 		                   k->target);
 	major = k->use.gss_wrap(&minor, k->context, 0, GSS_C_QOP_DEFAULT, &choice, NULL, &token);
 	kmeta_buffer_add(out, token.value, token.length);
 	k->use.gss_release_buffer(&ignored, &token);
 	if (GSS_ERROR(major))
-		return refuse_ticket(k, why, major, minor, "no login at", k->target);
+		return refuse_ticket(k, why, major, minor, "cannot log in to", k->target);
 	return KMETA_OK;
 }
 

@@ -38,7 +38,7 @@ static enum kmeta_status shake_hands_for_login(struct login *l, struct kmeta_fin
 		return connection_bad_response(l->connection, &answer, why);
 	if (response.error == SERVER_BAD_STATE)
 		return finding_set(why, KMETA_ACCESS_REFUSED,
-		                   "the listener wants no login: security.protocol=%s",
+		                   "the listener does not use SASL: set security.protocol=%s",
 		                   l->settings->uses_tls ? "SSL" : "PLAINTEXT");
 	if (response.error)
 		return finding_set(why, KMETA_ACCESS_REFUSED,

@@ -144,7 +144,7 @@ enum kmeta_status pkcs12_add_key(struct store *s, const X509_SIG *sealed, struct
 	EVP_PKEY *key;
 
 	if (!sealed)
-		return store_refuse(s, why, "a private key is damaged");
+		return store_refuse(s, why, "a private key is corrupt");
 	X509_SIG_get0(sealed, &algorithm, &data);
 	info = decrypt_item(algorithm, data, s->key_password ? s->key_password : s->password,
 	                    ASN1_ITEM_rptr(PKCS8_PRIV_KEY_INFO));

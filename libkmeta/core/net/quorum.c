@@ -399,7 +399,7 @@ static enum kmeta_status end_round(struct quorum *q, struct kmeta_finding *why)
 	if (witness && (gives_up(q) || endpoints_are_unresolved(&q->endpoints)))
 		return finding_set(why, KMETA_CANNOT_CONNECT, "%s", reasons);
 	if (gives_up(q))
-		return finding_set(why, KMETA_CANNOT_CONNECT, "no controller leads: %s", reasons);
+		return finding_set(why, KMETA_CANNOT_CONNECT, "no active controller: %s", reasons);
 	/* Say nothing if the search may soon succeed, or fail with the same message. */
 	if (q->ever_led || (witness && !witness->is_broker) ||
 	    clock_steady() - q->failing_since >= SILENCE)
@@ -580,7 +580,7 @@ static enum outcome not_leading(const struct quorum *q, int16_t error, struct km
 	else
 		finding_set(why, KMETA_CANNOT_CONNECT, "controller %d leads, not this one (%s)%s",
 		            q->known.leader, server_error_name(error),
-		            is_known ? "" : ", and its address is not known: name all controllers");
+		            is_known ? "" : ", and its address is not known: list all controllers");
 	return OUTCOME_ELSEWHERE;
 }
 
@@ -623,14 +623,14 @@ enum outcome quorum_judge(struct quorum *q, int16_t error, int32_t leader, int32
 		return not_permitted(q, why);
 	case SERVER_OTHER_CLUSTER:
 		finding_set(why, KMETA_OTHER_CLUSTER,
-		            "INCONSISTENT_CLUSTER_ID: this is another cluster than %s",
+		            "INCONSISTENT_CLUSTER_ID: this is a different cluster than %s",
 		            q->cluster_id);
 		return OUTCOME_FINAL;
 	case SERVER_UNKNOWN_TOPIC:
 	case SERVER_NO_PARTITION:
 		return final(why, KMETA_NOT_A_CONTROLLER,
-		             "it does not know the metadata log: name the port of the "
-		             "controller listener");
+		             "it does not know the metadata log: use the port of the controller "
+		             "listener");
 	case SERVER_BAD_VERSION:
 	case SERVER_INVALID_REQUEST:
 		finding_set(why, KMETA_BAD_RESPONSE, "it does not understand the request: %s",
@@ -691,7 +691,8 @@ static enum outcome leave_broker(struct quorum *q, struct kmeta_finding *why)
 {
 	struct quorum_response *r = calloc(1, sizeof(*r));
 	struct kmeta_finding failure = {
-		.message = "a broker names them only from Kafka 3.9 on, and while one leads"
+		.message = "a broker reports them only in Kafka 3.9 or later, and only while there "
+			   "is a leader"
 	};
 
 	if (!r)
@@ -705,7 +706,8 @@ static enum outcome leave_broker(struct quorum *q, struct kmeta_finding *why)
 	} else {
 		finding_set(
 			why, KMETA_NOT_A_CONTROLLER,
-			"this listener is a broker's, not a controller's, and did not name the controllers (%.250s): name the port of controller.listener.names",
+			"this listener is a broker's, not a controller's, and did not report the "
+			"controllers (%.250s): use the port of controller.listener.names",
 			failure.message);
 	}
 	free(r);
@@ -740,7 +742,7 @@ static enum outcome fetch_attempt(struct quorum *q, void *context, struct kmeta_
 	if (version < 0)
 		return final(why, KMETA_NOT_A_CONTROLLER,
 		             "this listener does not serve the metadata log, so it is not a "
-		             "controller's: name the port of controller.listener.names");
+		             "controller's: use the port of controller.listener.names");
 	/* The server refuses a leader epoch below that of the last record. */
 	if (q->known.leader_epoch < f->last_epoch)
 		q->known.leader_epoch = f->last_epoch;

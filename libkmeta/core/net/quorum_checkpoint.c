@@ -90,7 +90,7 @@ enum kmeta_status kmeta_quorum_checkpoint(struct kmeta_quorum *quorum,
 			return KMETA_END;
 		if (!piece_fits(&s, total)) {
 			finding_set(why, KMETA_BAD_RESPONSE,
-			            "the parts of the checkpoint do not fit together");
+			            "the parts of the snapshot do not fit together");
 			return KMETA_FAILED;
 		}
 		total = s.response.size;

@@ -43,7 +43,7 @@ static enum kmeta_status check_fetched(const struct quorum *q, struct kmeta_batc
 		                   "the server skipped records");
 	if (batch->epoch < q->last_epoch)
 		return wrong_batch(why, KMETA_BAD_RESPONSE, batch->base_offset,
-		                   "the epoch of a batch goes back");
+		                   "the epoch of a batch decreases");
 	return KMETA_OK;
 }
 
@@ -104,8 +104,8 @@ static enum kmeta_status log_is_gone(const struct quorum *q, const struct fetch_
                                      struct kmeta_finding *why)
 {
 	finding_set(why, KMETA_LOG_GONE,
-	            "the leader has deleted the records after offset %lld: its log begins at %lld, "
-	            "and its newest checkpoint ends at %lld",
+	            "the leader has deleted the records after offset %lld: its log begins at "
+	            "%lld, and its newest snapshot ends at %lld",
 	            (long long)q->offset, (long long)response->log_start,
 	            (long long)response->snapshot_end);
 	why->file = q->at ? q->at->text : NULL;
@@ -195,7 +195,7 @@ static enum kmeta_status after_wrong_batch(struct quorum *q, struct kmeta_findin
 		why->file = q->at ? q->at->text : NULL;
 		return KMETA_FAILED;
 	}
-	quorum_note(q, "%s: offset %lld: %s; asking again", q->at ? q->at->text : "",
+	quorum_note(q, "%s: offset %lld: %s; retrying", q->at ? q->at->text : "",
 	            (long long)why->offset, why->message);
 	quorum_drop(q, why);
 	return waiting_pause(q->options.stop, (int64_t)SHORTEST_LOOK << (q->bad < 5 ? q->bad : 5),

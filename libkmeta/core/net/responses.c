@@ -224,7 +224,7 @@ void response_snapshot(struct wire *w, struct snapshot_response *r)
 	}
 	packet_skip_tags(w);
 	if (!w->fault && !r->error && (topics != 1 || r->size < 0))
-		wire_fail(w, "it does not have exactly one checkpoint");
+		wire_fail(w, "it does not have exactly one snapshot");
 }
 
 /* ---- the cluster ---- */

@@ -39,7 +39,7 @@ enum kmeta_status scram_begin(struct scram *s, struct kmeta_finding *why)
 	uint8_t random[SCRAM_NONCE / 4 * 3];
 
 	if (RAND_bytes(random, sizeof(random)) != 1)
-		return scram_refuse(why, "the system has no random numbers");
+		return scram_refuse(why, "cannot generate random numbers");
 	EVP_EncodeBlock((unsigned char *)s->nonce, random, sizeof(random));
 	s->hash_size = (size_t)EVP_MD_get_size(digest_of(s));
 	return KMETA_OK;
@@ -184,9 +184,9 @@ enum kmeta_status scram_answer(struct scram *s, struct kmeta_bytes challenge,
 	const size_t own = strlen(s->nonce);
 
 	if (!read_challenge(challenge, &c))
-		return scram_refuse(why, "the server's challenge makes no sense");
+		return scram_refuse(why, "invalid server challenge");
 	if (c.nonce.size <= own || memcmp(c.nonce.data, s->nonce, own) != 0)
-		return scram_refuse(why, "the server answers another client");
+		return scram_refuse(why, "the server's nonce does not match");
 	if (c.iterations < LEAST_ITERATIONS || c.iterations > MOST_ITERATIONS)
 		return scram_refuse(why, "the server asks for too few or too many iterations");
 	return put_answer(s, &c, challenge, out) ? KMETA_OK : finding_memory(why);
@@ -200,7 +200,7 @@ enum kmeta_status scram_check(struct scram *s, struct kmeta_bytes final, struct 
 	char name;
 
 	if (!take_attribute(&final, &name, &value))
-		return scram_refuse(why, "the server's last message makes no sense");
+		return scram_refuse(why, "invalid final message from the server");
 	if (name == 'e')
 		return scram_refuse(why, "the server refuses it");
 	if (name != 'v' || !take_base64(value, signature, sizeof(signature), &size) ||

@@ -115,7 +115,7 @@ static enum kmeta_status refuse_value(struct kmeta_finding *why, const char *fil
 {
 	const int shown = (int)strcspn(value, "=");
 
-	finding_set(why, KMETA_BAD_ARGUMENT, "%s: it takes %s, not '%.*s%s'", name, takes, shown,
+	finding_set(why, KMETA_BAD_ARGUMENT, "%s: expected %s, got '%.*s%s'", name, takes, shown,
 	            value, value[shown] ? "=..." : "");
 	why->file = file;
 	return KMETA_FAILED;
@@ -129,7 +129,7 @@ static enum kmeta_status check_properties_text(struct kmeta_bytes all, const cha
 
 	if (memchr(all.data, '\0', all.size))
 		return refuse_property(why, file, "it is binary or UTF-16",
-		                       "Kafka's tools take a text in ISO-8859-1");
+		                       "Kafka's tools expect ISO-8859-1 text");
 	if (!property_is_malformed(all, &raw))
 		return KMETA_OK;
 	property_decode(raw, PROPERTY_LATIN1, name, sizeof(name));
@@ -296,7 +296,7 @@ static enum kmeta_status check_password(struct client_settings *settings, const 
 	return settings->username && settings->password
 	               ? KMETA_OK
 	               : refuse_property(why, file, "sasl.jaas.config",
-	                                 "it has to name a username and a password");
+	                                 "it must contain a username and a password");
 }
 
 static enum kmeta_status check_token_file(struct client_settings *settings, const char *file,
@@ -310,7 +310,8 @@ static enum kmeta_status check_token_file(struct client_settings *settings, cons
 	if (!path || *path != '/')
 		return refuse_property(
 			why, file, "sasl.oauthbearer.token.endpoint.url",
-			"it has to be file:///PATH of a file that holds the token; a server of tokens is not supported");
+			"it has to be file:///PATH of a file that holds the token; a token "
+			"endpoint is not supported");
 	memmove(url, path, strlen(path) + 1);
 	return KMETA_OK;
 }

@@ -123,7 +123,7 @@ enum kmeta_status tls_failure(const struct tls *fresh, struct kmeta_finding *why
 		return finding_set(
 			why, KMETA_CANNOT_CONNECT,
 			"TLS: the connection was closed after the handshake (the server may "
-			"want %sa login: security.protocol)",
+			"require %sa login: security.protocol)",
 			SSL_get_certificate(fresh->ssl)
 				? ""
 				: "a client's certificate: ssl.keystore.location; or ");
@@ -149,8 +149,8 @@ static enum kmeta_status handshake_failure(const struct tls *tls, const char *ho
 		                   host, X509_verify_cert_error_string(verified),
 		                   verified == X509_V_ERR_HOSTNAME_MISMATCH ||
 		                                   verified == X509_V_ERR_IP_ADDRESS_MISMATCH
-		                           ? " (set ssl.endpoint.identification.algorithm to "
-		                             "nothing to ignore that)"
+		                           ? " (set ssl.endpoint.identification.algorithm to an "
+		                             "empty value to ignore that)"
 		                           : "");
 	if (error && is_certificate_alert(error))
 		return certificate_refused(why, reason);

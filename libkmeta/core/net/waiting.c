@@ -41,7 +41,7 @@ enum kmeta_status waiting_for(const struct waiting *w, int fd, short events,
 	if (stopped)
 		return finding_stopped(why);
 	if (ready == 0)
-		return finding_set(why, KMETA_CANNOT_CONNECT, "no answer in time");
+		return finding_set(why, KMETA_CANNOT_CONNECT, "timed out");
 	return finding_set(why, KMETA_CANNOT_CONNECT, "%s", strerror(errno));
 }
 

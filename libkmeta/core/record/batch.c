@@ -271,7 +271,7 @@ static void take_record(struct wire *w, const struct kmeta_batch *batch,
 		take_headers(w, record);
 	}
 	if (!w->fault && wire_left(w))
-		wire_fail(w, "bytes left after its last part");
+		wire_fail(w, "trailing bytes");
 }
 
 /*

@@ -320,7 +320,7 @@ static enum kmeta_status unpack_stream(struct codec_stream *stream, unsigned cod
 		room = out->size;
 	} while (!step.out_left);
 	if (!codec_stream_complete(stream))
-		return finding_set(why, KMETA_BAD_PAYLOAD, "%s data ends early",
+		return finding_set(why, KMETA_BAD_PAYLOAD, "%s data is truncated",
 		                   decompressors[codec].name);
 	return KMETA_OK;
 }
@@ -375,7 +375,7 @@ static enum kmeta_status unpack_snappy(struct kmeta_bytes packed, struct kmeta_b
 		block.size = (uint32_t)wire_int32(&w);
 		block.data = wire_take(&w, block.size);
 		if (!block.data)
-			return finding_set(why, KMETA_BAD_PAYLOAD, "snappy data ends early");
+			return finding_set(why, KMETA_BAD_PAYLOAD, "snappy data is truncated");
 		status = unpack_snappy_block(&snappy, block, out, limit, why);
 		if (status != KMETA_OK)
 			return status;
@@ -393,8 +393,7 @@ enum kmeta_status codec_unpack(unsigned codec, struct kmeta_bytes packed, struct
 	if (codec > KMETA_ZSTD)
 		return finding_set(why, KMETA_BAD_CODEC, "unknown compression codec %u", codec);
 	if (!packed.size)
-		return finding_set(why, KMETA_BAD_PAYLOAD, "no %s data at all",
-		                   decompressors[codec].name);
+		return finding_set(why, KMETA_BAD_PAYLOAD, "no %s data", decompressors[codec].name);
 	if (codec == KMETA_SNAPPY) {
 #ifdef KMETA_WITH_SNAPPY
 		return unpack_snappy(packed, out, limit, why);

@@ -648,7 +648,7 @@ enum kmeta_status decode_defined(const struct kmeta_record *record, struct kmeta
 		return KMETA_DAMAGED;
 	if (decode_as(d->versions[record->version], record, fields, &misfit) == KMETA_OK)
 		return KMETA_OK;
-	snprintf(why->message, sizeof(why->message), "it does not fit its definition: %.400s",
+	snprintf(why->message, sizeof(why->message), "it does not match its definition: %.400s",
 	         misfit.message);
 	fields->schema = NULL;
 	fields->count = fields->unknown_count = 0;

@@ -102,10 +102,9 @@ enum kmeta_status kmeta_schemas_load(const char *path, struct kmeta_finding *why
 	enum kmeta_status status;
 
 	if (!directory)
-		status = finding_system(why, path, errno,
-		                        "cannot open the directory of definitions");
+		status = finding_system(why, path, errno, "cannot open the definitions directory");
 	else if (defined_any())
-		status = finding_set(why, KMETA_BAD_ARGUMENT, "definitions were loaded already");
+		status = finding_set(why, KMETA_BAD_ARGUMENT, "definitions are already loaded");
 	else
 		status = all.by_type && text ? add_definitions(&all, directory, text, why)
 		                             : finding_memory(why);

@@ -91,7 +91,7 @@ static bool has_defined_version(struct definer *d, const json_t *object, const c
 		last = strtol(end + 1, &end, 10);
 	if (!isdigit((unsigned char)*text) || last < first || (*end && strcmp(end, "+") != 0))
 		return refuse_definition(d, object, key,
-		                         "is no range of versions, such as 0+ or 1-3");
+		                         "is not a version range, such as 0+ or 1-3");
 	return first <= d->schema.version && (*end || d->schema.version <= last);
 }
 
@@ -166,7 +166,7 @@ static void define_role(struct definer *d, const json_t *json, struct kmeta_sche
 			continue;
 		if (known->kind != field->kind || (known->flags ^ field->flags) & KMETA_FIELD_ARRAY)
 			refuse_definition(d, json, "type",
-			                  "is not that of this field in Apache Kafka");
+			                  "differs from Apache Kafka's for this field");
 		field->role = known->role;
 	}
 	if (field->kind == KMETA_STRING || field->kind == KMETA_BYTES)
@@ -187,7 +187,7 @@ static void define_struct(struct definer *d, const json_t *json, const char *typ
 		define_fields(d, body, (uint8_t)(field->depth + 1));
 	field->span = (uint16_t)(d->fields + d->schema.count - field);
 	if (field->span == 1)
-		refuse_definition(d, json, "type", "is neither known, nor a struct with fields");
+		refuse_definition(d, json, "type", "is not a known type or a struct with fields");
 }
 
 static void define_field(struct definer *d, const json_t *json, uint8_t depth)
@@ -211,7 +211,7 @@ static void define_field(struct definer *d, const json_t *json, uint8_t depth)
 		                  "works only for strings, bytes and arrays");
 	if (json_object_get(json, "flexibleVersions") &&
 	    has_defined_version(d, json, "flexibleVersions") != d->schema.flexible)
-		refuse_definition(d, json, "flexibleVersions", "must be that of the record");
+		refuse_definition(d, json, "flexibleVersions", "must match the record's");
 	if (has_defined_version(d, json, "taggedVersions"))
 		define_tag(d, json, field);
 	define_role(d, json, field);
@@ -224,7 +224,7 @@ static void define_fields(struct definer *d, const json_t *parent, uint8_t depth
 	const json_t *fields = json_object_get(parent, "fields");
 
 	if (!json_is_array(fields))
-		refuse_definition(d, parent, "fields", "is no array");
+		refuse_definition(d, parent, "fields", "is not an array");
 	for (size_t i = 0; !d->failed && i < json_array_size(fields); i++) {
 		const json_t *json = json_array_get(fields, i);
 		const char *range =
@@ -233,7 +233,7 @@ static void define_fields(struct definer *d, const json_t *parent, uint8_t depth
 		if (d->schema.count == DEFINED_FIELDS || i == DEFINED_FIELDS ||
 		    depth == DEFINED_DEPTH)
 			refuse_definition(d, parent, "fields",
-			                  "are more than 256, or deeper than 8");
+			                  "exceed 256 in number or 8 in depth");
 		else if (!json_object_get(json, range))
 			refuse_definition(d, json, "versions", "is missing");
 		else if (has_defined_version(d, json, range))

@@ -77,7 +77,7 @@ static enum kmeta_status add_json_integer(const struct json_encoder *e,
 
 	if (!json_is_integer(value) || number < least || number > most)
 		return WRONG_FIELD(e->why,
-		                   "the field '%s' of %s must be a whole number from %lld to %lld",
+		                   "the field '%s' of %s must be an integer from %lld to %lld",
 		                   field->name, e->schema->name, (long long)least, (long long)most);
 	buffer_big_endian(e->out, (uint64_t)number, size);
 	return KMETA_OK;

@@ -138,6 +138,6 @@ enum kmeta_status codec_pack(unsigned codec, struct kmeta_bytes records, struct 
 	if (!name)
 		return finding_set(why, KMETA_BAD_CODEC, "unknown compression codec %u", codec);
 	if (codec >= sizeof(packers) / sizeof(packers[0]) || !packers[codec])
-		return finding_set(why, KMETA_BAD_CODEC, "%s is not in this build", name);
+		return finding_set(why, KMETA_BAD_CODEC, "this build does not support %s", name);
 	return packers[codec](records, out, why);
 }

@@ -73,7 +73,7 @@ enum kmeta_status seam_check(const struct kmeta_seam *seam, const struct kmeta_b
 		return KMETA_OK;
 	finding_set(
 		why, KMETA_MISSING_RECORDS,
-		"no batch after the checkpoint has the epoch %d and time %lld of its end: records "
+		"no batch after the snapshot has the epoch %d and time %lld of its end: records "
 		"may be missing",
 		seam->epoch, (long long)seam->time);
 	why->file = batch->file;

@@ -128,9 +128,9 @@ static enum kmeta_status check_batch_to_write(const struct batch_writer *w,
                                               struct kmeta_finding *why)
 {
 	if (!w->count)
-		return finding_set(why, KMETA_BAD_ARGUMENT, "a batch needs a record");
+		return finding_set(why, KMETA_BAD_ARGUMENT, "a batch needs at least one record");
 	if (w->batch.base_offset < 0 || w->batch.base_offset > INT64_MAX - w->count)
-		return finding_set(why, KMETA_BAD_ARGUMENT, "no batch can begin at offset %lld",
+		return finding_set(why, KMETA_BAD_ARGUMENT, "invalid base offset %lld",
 		                   (long long)w->batch.base_offset);
 	return w->records.failed ? finding_memory(why) : KMETA_OK;
 }

@@ -44,8 +44,7 @@ enum kmeta_status kmeta_point_parse(const char *text, struct kmeta_clock clock, 
 {
 	if (parse_point(text, clock, last, point))
 		return KMETA_OK;
-	return finding_set(why, KMETA_BAD_ARGUMENT,
-	                   "'%s' is neither an end offset nor a time, start or end%s", text,
+	return finding_set(why, KMETA_BAD_ARGUMENT, "invalid offset or time '%s'%s", text,
 	                   time_hint(text, strlen(text)).at);
 }
 
@@ -60,7 +59,8 @@ enum kmeta_status address_clock(struct extent *extent, int64_t now, struct kmeta
 	if (extent->is_read_once)
 		return finding_refuse(
 			why, KMETA_BAD_ARGUMENT, NULL,
-			"the end of %s is not known in advance, and so neither is the day of a time: give date and time, as in %.16sZ, or save it to a file",
+			"the end of %s is not known in advance, so a time needs a date: specify "
+			"both, as in %.16sZ, or save the input to a file",
 			path_pipe_name(extent->path), time_text(now).at);
 	if (has_end || !finding_is_fatal(extent->fault.code))
 		return KMETA_OK;
@@ -88,7 +88,8 @@ enum kmeta_status kmeta_point_check(const char *path, struct kmeta_point point, 
 		return KMETA_OK;
 	return finding_set(
 		why, KMETA_BAD_ARGUMENT,
-		"%lld is an offset here, but looks like a time: write %s, or put one more @ before it",
+		"%lld is an offset here, but looks like a time: use %s, or put one more @ before "
+		"it",
 		(long long)point.value, time_text(time).at);
 }
 
@@ -126,7 +127,8 @@ static enum kmeta_status find_snapshot(const struct extent *extent, int64_t back
 	else if (status == KMETA_OK && extent->is_of_server)
 		status = finding_set(
 			why, KMETA_BAD_ARGUMENT,
-			"a server gives only its newest snapshot, if any: for older ones, run kmeta on its disk, or name an offset or a time");
+			"a server provides only its newest snapshot, if any: for older ones, run "
+			"kmeta on its disk, or specify an offset or a time");
 	else if (status == KMETA_OK && count)
 		status = finding_set(why, KMETA_BAD_ARGUMENT,
 		                     "there %s only %zu snapshot%s: kmeta snapshots DIR lists them",

@@ -123,7 +123,7 @@ enum kmeta_status kmeta_entity_word(struct kmeta_buffer *out, const char *word,
 	if (shell_path_is(word))
 		return shell_path_put(out, word, why);
 	if (!size)
-		return finding_set(why, KMETA_BAD_ARGUMENT, "'%s' is not a kind of entity", word);
+		return finding_set(why, KMETA_BAD_ARGUMENT, "unknown entity kind '%s'", word);
 	if (entity_word_is_principal(word)) {
 		buffer_text(out, word);
 		return KMETA_OK;
@@ -136,8 +136,8 @@ enum kmeta_status kmeta_entity_word(struct kmeta_buffer *out, const char *word,
 	if (slash && slash[1] && !may_be_partition(slash + 1))
 		return finding_set(
 			why, KMETA_BAD_ARGUMENT,
-			"'%s' is not a path: '%.*s' is not a kind of entity, and '%s' is not the "
-			"number of a partition",
+			"invalid path '%s': '%.*s' is not an entity kind, and '%s' is not a "
+			"partition number",
 			word, (int)size, word, slash + 1);
 	buffer_text(out, "topics/");
 	buffer_text(out, word);

@@ -274,7 +274,7 @@ enum kmeta_status filter_add_value(struct kmeta_filter *f, const char *term,
 		return add_topic_word(f, &f->topics, value, why);
 	if (!strcmp(term, "not-topic"))
 		return add_topic_word(f, &f->not_topics, value, why);
-	return finding_set(why, KMETA_BAD_ARGUMENT, "no filter is called '%s'", term);
+	return finding_set(why, KMETA_BAD_ARGUMENT, "unknown filter '%s'", term);
 }
 
 /* True if a comma is part of a time, as in 14:15:30,123 and in 2026-11-24, 14:15. */

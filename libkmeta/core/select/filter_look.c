@@ -264,17 +264,19 @@ bool filter_put_unjudged(const struct kmeta_filter *filter, struct kmeta_buffer 
 	if (only_id && ids < filter->topics.count + filter->not_topics.count)
 		buffer_format(
 			out,
-			"%lld record%s could not be judged, since only the id of the topic is known: %s",
+			"%lld record%s could not be evaluated, since only the topic id is known: "
+			"%s",
 			only_id, only_id == 1 ? "" : "s",
-			has_snapshot
-				? "it was deleted before the oldest snapshot"
-				: "give the whole log directory with a sound snapshot, or the topic's id");
+			has_snapshot ? "it was deleted before the oldest snapshot"
+				     : "pass the whole log directory with a valid snapshot, or the "
+				       "topic's id");
 	else if (only_name && ids)
-		buffer_format(
-			out,
-			"%lld record%s of configs and ACLs could not be judged, since the name for the id is not known: give %sthe topic's name",
-			only_name, only_name == 1 ? "" : "s",
-			has_snapshot ? "" : "the whole log directory with a sound snapshot, or ");
+		buffer_format(out,
+		              "%lld record%s of configs and ACLs could not be evaluated, since the "
+		              "name for the id is not known: pass %sthe topic's name",
+		              only_name, only_name == 1 ? "" : "s",
+		              has_snapshot ? ""
+		                           : "the whole log directory with a valid snapshot, or ");
 	else
 		return false;
 	return true;

@@ -176,11 +176,12 @@ enum kmeta_status shell_path_put(struct kmeta_buffer *out, const char *word,
 			return KMETA_OK;
 		}
 	if (!take_path_prefix(&rest, "image") && strcmp(word, "/") != 0)
-		return finding_set(why, KMETA_BAD_ARGUMENT, "'%s' is not a kind of entity", word);
+		return finding_set(why, KMETA_BAD_ARGUMENT, "unknown entity kind '%s'", word);
 	if (next_path_part(&rest).size)
 		return finding_set(
 			why, KMETA_BAD_ARGUMENT,
-			"'%s' names no entity: kmeta image without a path shows offset, epoch, time and kinds",
+			"'%s' is not an entity: kmeta image without a path shows offset, epoch, "
+			"time and kinds",
 			word);
 	buffer_char(out, '*');
 	return KMETA_OK;

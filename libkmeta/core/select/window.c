@@ -135,7 +135,7 @@ enum kmeta_status window_parse_range(struct kmeta_range *range, const char *term
 	if (clock && needs_of_end(ends[1]) == RANGE_OF_DAY)
 		range->last = choose_last_day(*range, ends[1], clock);
 	if (range->first > range->last)
-		return finding_set(why, KMETA_BAD_ARGUMENT, "%s '%.*s' begins after its end", term,
+		return finding_set(why, KMETA_BAD_ARGUMENT, "%s '%.*s' starts after it ends", term,
 		                   (int)text.size, text.data);
 	return KMETA_OK;
 }
@@ -335,23 +335,23 @@ static void say_lost_end(const struct extent *extent, int64_t end, struct kmeta_
 
 	if (extent->next_segment >= 0)
 		finding_set(why, KMETA_OFFSET_GAP,
-		            "the records %lld to %lld are missing before the next segment", first,
+		            "records %lld to %lld are missing before the next segment", first,
 		            last);
 	else if (extent->lost_segment >= extent->named_end)
-		finding_set(
-			why, KMETA_OFFSET_GAP,
-			"the records from %lld on are missing: other files show that a segment is gone",
-			first);
+		finding_set(why, KMETA_OFFSET_GAP,
+		            "records from %lld on are missing: other files show that a segment is "
+		            "gone",
+		            first);
 	else if (extent->is_snapshot)
-		finding_set(
-			why, KMETA_OFFSET_GAP,
-			"the records %lld to %lld are missing: there is no segment, so only the states of the snapshots are known",
-			first, last);
+		finding_set(why, KMETA_OFFSET_GAP,
+		            "records %lld to %lld are missing: there is no segment, so only the "
+		            "states of the snapshots are known",
+		            first, last);
 	else
-		finding_set(
-			why, KMETA_OFFSET_GAP,
-			"the records %lld to %lld are missing: other files show that the log was that long",
-			first, last);
+		finding_set(why, KMETA_OFFSET_GAP,
+		            "records %lld to %lld are missing: other files show that the log was "
+		            "that long",
+		            first, last);
 }
 
 static bool lacks_end(const struct extent *extent, int64_t end, struct kmeta_finding *why)
@@ -376,7 +376,7 @@ static enum window_loss loss_at_start(const struct window *w, struct extent *ext
 	    extent->start_segment <= extent->named_start + 1 || offsets.last < extent->named_start)
 		return WINDOW_WHOLLY_THERE;
 	finding_set(why, KMETA_OFFSET_GAP,
-	            "the records %lld to %lld are missing: their segment is empty",
+	            "records %lld to %lld are missing: their segment is empty",
 	            (long long)extent->named_start, (long long)extent->start_segment - 1);
 	return offsets.first >= extent->start_segment ||
 	                       range_in(w, KMETA_POINT_TIME).first > extent->start.time

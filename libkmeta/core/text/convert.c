@@ -76,7 +76,8 @@ static void note_text_gap(struct converter *c)
 static enum kmeta_status refuse_large_text(struct converter *c, int64_t limit, const char *what)
 {
 	return finding_refuse(c->why, KMETA_CANNOT_READ, NULL,
-	                      "the limit for a text is %lld %s: name the files that were dumped",
+	                      "the limit for a text dump is %lld %s: pass the files that were "
+	                      "dumped",
 	                      (long long)limit, what);
 }
 
@@ -89,7 +90,8 @@ static enum kmeta_status create_made_file(struct converter *c)
 	    (!strcmp(f->name, TEXT_NAMELESS) || !strcmp(c->facts->last_file, TEXT_NAMELESS)))
 		return finding_refuse(
 			c->why, KMETA_NOT_A_LOG, NULL,
-			"a snapshot without a name cannot stand beside other files: dump it with --batch");
+			"a snapshot without a name cannot be combined with other files: dump it "
+			"with --batch");
 	if ((int64_t)c->facts->files >= c->conversion->most_files)
 		return refuse_large_text(c, c->conversion->most_files, "files");
 	snprintf(path, sizeof(path), "%s/%s", c->conversion->directory, f->name);
@@ -97,10 +99,10 @@ static enum kmeta_status create_made_file(struct converter *c)
 	if (f->fd < 0 && errno == EEXIST)
 		return finding_refuse(
 			c->why, KMETA_NOT_A_LOG, NULL,
-			"the text has %s twice: save the files of each node as a text of their own",
+			"the text has %s twice: save the files of each node in a separate dump",
 			f->name);
 	if (f->fd < 0)
-		return finding_system(c->why, NULL, errno, "cannot make a temporary file");
+		return finding_system(c->why, NULL, errno, "cannot create a temporary file");
 	c->facts->files++;
 	memcpy(c->facts->last_file, f->name, sizeof(f->name));
 	return KMETA_OK;

@@ -223,7 +223,7 @@ static enum kmeta_status take_json_number(int64_t *number, const json_t *object,
 
 	*number = value ? json_integer_value(value) : -1;
 	if (value && (!json_is_integer(value) || *number < -1 || *number > most))
-		return WRONG_ITEM(why, "'%s' must be a whole number from -1 to %lld", name,
+		return WRONG_ITEM(why, "'%s' must be an integer from -1 to %lld", name,
 		                  (long long)most);
 	return KMETA_OK;
 }
@@ -268,7 +268,7 @@ static enum kmeta_status check_json_members(json_t *object, struct kmeta_finding
 		while (*same && strcmp(*same, name) != 0)
 			same++;
 		if (!*same)
-			return WRONG_ITEM(why, "a record has no member '%.100s'", name);
+			return WRONG_ITEM(why, "unknown record key '%.100s'", name);
 	}
 	return KMETA_OK;
 }

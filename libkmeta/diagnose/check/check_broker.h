@@ -18,7 +18,7 @@ void check_broker_disk(const struct disk *disk, struct disk_list given, bool is_
 #define PARTITIONS_UNSEEN "partitions were not checked"
 
 /* Kafka checks them after a crash, and so do kmeta-collect and kmeta-snapshot. */
-#define CHECKSUMS_UNSEEN "the checksums of partitions were not checked"
+#define CHECKSUMS_UNSEEN "partition checksums were not checked"
 
 /* True if the address is that of the log directory, and not just that of its metadata log. */
 bool check_broker_is_asked(const struct disk *disk);

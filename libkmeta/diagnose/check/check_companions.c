@@ -69,7 +69,7 @@ static void check_offset(struct companions *c, const struct companion_file *file
 	if (file->is_snapshot)
 		findings_add(c->findings, c->is_empty ? KMETA_LOG_MISSING : KMETA_WAS_LONGER,
 		             file->path, -1, file->offset,
-		             "the log went on to offset %lld, but ends at %lld",
+		             "the log once reached offset %lld, but now ends at %lld",
 		             (long long)file->offset, (long long)c->end_offset);
 	else
 		findings_add(c->findings, c->is_empty ? KMETA_LOG_MISSING : KMETA_PAST_LOG,

@@ -81,7 +81,7 @@ static void check_configured_id(struct config_check *c, const char *directory, i
 {
 	if (id >= 0 && c->config->node >= 0 && id != c->config->node)
 		CONTRADICT(c, KMETA_OTHER_NODE_ID,
-		           "the settings have node.id=%d, but %.300s is the disk of node %d",
+		           "the configuration has node.id=%d, but %.300s is the disk of node %d",
 		           c->config->node, directory, id);
 }
 
@@ -101,7 +101,7 @@ static void check_further_directory(struct config_check *c, const char *director
 
 	if (!identity_has(directory, "meta.properties")) {
 		CONTRADICT(c, KMETA_NO_PROPERTIES,
-		           "the settings also name %.300s, which has no meta.properties",
+		           "the configuration also lists %.300s, which has no meta.properties",
 		           directory);
 		return;
 	}
@@ -110,7 +110,8 @@ static void check_further_directory(struct config_check *c, const char *director
 	check_configured_id(c, directory, node.id);
 	if (*c->disk->node.cluster_id && strcmp(node.cluster_id, c->disk->node.cluster_id) != 0)
 		CONTRADICT(c, KMETA_OTHER_CLUSTER,
-		           "the settings also name %.200s, which is of cluster %.64s, not %.64s",
+		           "the configuration also lists %.200s, which belongs to cluster %.64s, "
+		           "not %.64s",
 		           directory, node.cluster_id, c->disk->node.cluster_id);
 }
 
@@ -125,10 +126,10 @@ static void check_configured_directories(struct config_check *c)
 	if (!own || !c->disk->metadata)
 		return;
 	if (own != first)
-		CONTRADICT(
-			c, KMETA_BAD_SETTINGS,
-			"the settings expect the metadata log in %.150s, but it is in %.150s: set metadata.log.dir",
-			first, own);
+		CONTRADICT(c, KMETA_BAD_SETTINGS,
+		           "the configuration expects the metadata log in %.150s, but it is in "
+		           "%.150s: set metadata.log.dir",
+		           first, own);
 	for (const char *at = first; at; at = config_next_directory(c->config, at))
 		if (at != own)
 			check_further_directory(c, at);
@@ -148,7 +149,8 @@ static void check_configured_role(struct config_check *c)
 	    info->kraft_version < 1 && !info->log_voters.known)
 		CONTRADICT(
 			c, KMETA_BAD_SETTINGS,
-			"the quorum is static (kraft.version 0), but the settings lack controller.quorum.voters");
+			"the quorum is static (kraft.version 0), but controller.quorum.voters is "
+			"not set");
 }
 
 struct kmeta_bytes config_controller_host(const struct config *config)
@@ -220,7 +222,7 @@ static void check_configured_voters(struct config_check *c, const struct configs
 		if (other->voters.size &&
 		    kmeta_bytes_compare(own, kmeta_buffer_bytes(&other->voters))) {
 			CONTRADICT(c, KMETA_ODD_SETTINGS,
-			           "controller.quorum.voters has other ids than in %.300s",
+			           "controller.quorum.voters lists different IDs than in %.300s",
 			           other->name);
 			return;
 		}

@@ -439,7 +439,7 @@ static void check_bootstrap_level(struct check_file *f, const struct kmeta_image
 		             "it has no metadata.version, so Kafka does not start on it");
 	else if (!kmeta_metadata_version_name(level))
 		findings_add(&f->meaning, level > 0 ? KMETA_UNKNOWN_FEATURE : KMETA_BAD_VALUE,
-		             f->path, -1, -1, "no known release has metadata.version %lld",
+		             f->path, -1, -1, "no known release supports metadata.version %lld",
 		             (long long)level);
 }
 
@@ -624,7 +624,7 @@ static void check_epoch_order(struct check_directory *d, const struct check_file
 	    f->epochs.at[0].epoch < all->at[all->count - 1].epoch &&
 	    d->wishes->checks & KMETA_CHECK_ORDER)
 		findings_add(&d->findings, KMETA_EPOCH_BACK, f->path, 0, f->first_offset,
-		             "leader epoch %d follows %d of the segment before",
+		             "leader epoch %d follows %d in the previous segment",
 		             f->epochs.at[0].epoch, all->at[all->count - 1].epoch);
 }
 
@@ -731,10 +731,10 @@ static void judge_checkpoint_name(struct check_directory *d, size_t number, int6
 	             : reached ? KMETA_OTHER_NAME
 	                       : KMETA_LOG_BEHIND,
 	             checkpoint->path, 0, checkpoint->offset,
-	             "the name of the checkpoint has end offset %lld, but the log ends at %lld%s%s",
+	             "the snapshot's file name has end offset %lld, but the log ends at %lld%s%s",
 	             (long long)checkpoint->offset, (long long)end,
 	             dropped && reached ? " and has all of it" : "",
-	             dropped ? ": Kafka deletes the log at the next start" : "");
+	             dropped ? ": Kafka deletes the log on the next startup" : "");
 }
 
 static void check_checkpoint_names(struct check_directory *d, int64_t end)

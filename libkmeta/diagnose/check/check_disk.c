@@ -193,12 +193,12 @@ static void check_access(struct disk_use *d, const struct used_file *file)
 	d->is_denied = true;
 	if (is_own)
 		findings_add(d->findings, KMETA_READ_ONLY, file->directory, -1, -1,
-		             "the owner of %.100s may not %s it", name, verb);
+		             "the owner of %.100s has no permission to %s it", name, verb);
 	else
 		findings_add(
 			d->findings, KMETA_OTHER_OWNER, file->directory, -1, -1,
-			"%.100s belongs to user %u, and user %u, the owner of other files, may not %s it: if Kafka "
-			"runs as %u, chown the files",
+			"%.100s belongs to user %u, and user %u, the owner of other files, has "
+			"no permission to %s it: if Kafka runs as %u, chown the files",
 			name, (unsigned)file->st.st_uid, (unsigned)d->user, verb,
 			(unsigned)d->user);
 }
@@ -227,7 +227,8 @@ static void check_rights(struct disk_use *d)
 		visit_used_files(d, check_own_access);
 	if (d->unwritable)
 		findings_add(d->findings, KMETA_NOT_WRITABLE, d->first_unwritable.file, -1, -1,
-		             "you (user %u) may not write %.130s%s: Kafka must not run as you",
+		             "you (user %u) have no permission to write %.130s%s: Kafka must not "
+		             "run as you",
 		             (unsigned)port_user(), d->first_unwritable.message,
 		             d->unwritable > 1 ? ", and other files" : "");
 }
@@ -246,12 +247,14 @@ static void check_space(const struct disk_use *d, const char *path, const struct
 		findings_add(
 			d->findings, room < to_start ? KMETA_DISK_FULL : KMETA_DISK_NEARLY_FULL,
 			path, -1, -1,
-			"the disk is %s (%llu KiB free): Kafka needs %llu MiB of space for its index files and a checkpoint",
+			"the disk is %s (%llu KiB free): Kafka needs %llu MiB of space for its "
+			"index files and a snapshot",
 			room < to_start ? "full" : "nearly full", (unsigned long long)room >> 10,
 			(unsigned long long)(to_run >> 20) + 1);
 	if (fs->f_files && fs->f_favail < INODES_TO_START)
 		findings_add(d->findings, KMETA_DISK_FULL, path, -1, -1,
-		             "the disk has %llu free inodes, and Kafka creates files at each start",
+		             "the disk has %llu free inodes, and Kafka creates files on every "
+		             "startup",
 		             (unsigned long long)fs->f_favail);
 }
 

@@ -207,7 +207,7 @@ static void check_frame(struct checker *c, const struct kmeta_batch *batch,
 	const bool header = time, first = !c->f->records;
 
 	if (first && !header)
-		ADD(c, NO_HEADER, batch, "the checkpoint begins with %s, not with its header",
+		ADD(c, NO_HEADER, batch, "the snapshot begins with %s, not with its header",
 		    c->schema->name);
 	if (header && !first)
 		ADD(c, SECOND_HEADER, batch, "another header at record %lld",
@@ -215,9 +215,7 @@ static void check_frame(struct checker *c, const struct kmeta_batch *batch,
 	if (c->has_footer)
 		ADD(c, BEHIND_FOOTER, batch, "%s after the footer", c->schema->name);
 	if (wants(c, KMETA_CHECK_MEANING) && !belongs_in_snapshot(record))
-		ADD(c, NOT_FOR_SNAPSHOT, batch,
-		    "%s does not belong in a "
-		    "checkpoint",
+		ADD(c, NOT_FOR_SNAPSHOT, batch, "%s does not belong in a snapshot",
 		    c->schema->name);
 	if (header) {
 		c->header_time = c->f->contained_time = time->value.integer;
@@ -229,7 +227,7 @@ static void check_frame(struct checker *c, const struct kmeta_batch *batch,
 			    time_text(c->header_time).at);
 	}
 	if (record->timestamp < c->header_time)
-		ADD(c, BAD_TIME, batch, "time %s is before the checkpoint's own, %s",
+		ADD(c, BAD_TIME, batch, "time %s is before the snapshot's own, %s",
 		    time_text(record->timestamp).at, time_text(c->header_time).at);
 	c->has_footer = record->control && record->type == KMETA_CONTROL_SNAPSHOT_FOOTER;
 }
@@ -457,12 +455,12 @@ static void check_segment_name(struct checker *c)
 		return;
 	if (!logdir_segment_name(f->path, &named)) {
 		findings_add(&f->findings, KMETA_ODD_NAME, f->path, -1, -1,
-		             "the name of a segment is its first offset in 20 digits, and .log");
+		             "unexpected file name; expected OFFSET.log, with 20 digits");
 		return;
 	}
 	if (f->batches && f->first_offset != named && !f->damaged)
 		findings_add(&f->findings, KMETA_OTHER_NAME, f->path, 0, f->first_offset,
-		             "the name of the file has offset %lld, but it begins at %lld",
+		             "the file name has offset %lld, but it begins at %lld",
 		             (long long)named, (long long)f->first_offset);
 }
 
@@ -472,13 +470,13 @@ static void check_end_of_checkpoint(struct checker *c)
 
 	if (!(f->checksum_only ? f->batches : f->records) && !f->damaged)
 		findings_add(&f->findings, KMETA_NO_HEADER, f->path, 0, -1,
-		             "the checkpoint is empty");
+		             "the snapshot is empty");
 	else if (!c->has_footer)
 		findings_add(&f->findings, KMETA_NO_FOOTER, f->path, f->bytes, f->last_offset,
-		             "the checkpoint ends without its footer: it is incomplete");
+		             "the snapshot ends without its footer: it is incomplete");
 	if (f->batches && f->first_offset > 0 && !f->damaged)
 		findings_add(&f->findings, KMETA_OFFSET_GAP, f->path, 0, f->first_offset,
-		             "the checkpoint begins at record %lld, not at 0",
+		             "the snapshot begins at record %lld, not at 0",
 		             (long long)f->first_offset);
 }
 
@@ -497,8 +495,8 @@ static void check_name(struct checker *c)
 	if (f->is_checkpoint && f->is_nameless && wants(c, KMETA_CHECK_CHECKPOINT))
 		findings_add(
 			&f->findings, KMETA_ODD_NAME, f->path, -1, -1,
-			"the name of a checkpoint is its end offset in 20 digits and its epoch in "
-			"10");
+			"unexpected file name; expected OFFSET-EPOCH.checkpoint, with 20 and 10 "
+			"digits");
 }
 
 static void begin_file(struct checker *c)
@@ -712,7 +710,7 @@ enum kmeta_status check_file(struct check_file *f)
 	f->first_offset = f->last_offset = f->first_time = f->last_time = f->contained_time = -1;
 	f->lost.first = f->lost.last = f->cut_offset = f->back_offset = -1;
 	if (!kmeta_dialect_init(&c.dialect, f->dialect)) {
-		finding_set(&why, KMETA_BAD_ARGUMENT, "no release '%s' is known", f->dialect);
+		finding_set(&why, KMETA_BAD_ARGUMENT, "unknown release '%s'", f->dialect);
 		return check_fail(&c, &why);
 	}
 	begin_file(&c);

@@ -61,14 +61,14 @@ static void next_entry(struct index_check *c, struct index_file *file, bool time
 	if (!have || bytes_are_zero(stream_at(&file->stream), have < size ? have : size))
 		return;
 	if (have < size) {
-		object(c, file, "the size of the index is not a multiple of an entry");
+		object(c, file, "the index size is not a multiple of the entry size");
 		return;
 	}
 	take_entry(c, file, stream_at(&file->stream), times);
 	stream_skip(&file->stream, (int64_t)size);
 	file->waiting = true;
 	if (file->position && (file->first <= file->last_first || file->second < file->last_second))
-		object(c, file, "the index's entries do not rise");
+		object(c, file, "the index entries are not in ascending order");
 }
 
 /* ---- files ---- */
@@ -90,7 +90,7 @@ static void open_index(struct index_check *c, struct index_file *file, const cha
 	if (!file->open && why.system_error != ENOENT)
 		findings_keep(c->findings, &why);
 	if (file->open && file->stream.size % (int64_t)entry)
-		object(c, file, "the size of the index is not a multiple of an entry");
+		object(c, file, "the index size is not a multiple of the entry size");
 }
 
 void index_check_open(struct index_check *c, const char *segment, struct findings *findings)
@@ -113,17 +113,16 @@ void index_check_batch(struct index_check *c, const struct kmeta_batch *batch)
 		c->latest = batch->max_timestamp;
 	while (c->offsets.waiting && c->offsets.second <= batch->position) {
 		if (c->offsets.second != batch->position)
-			object(c, &c->offsets,
-			       "an entry of the index points into the middle of a batch");
+			object(c, &c->offsets, "an index entry points into the middle of a batch");
 		else if (c->offsets.first != batch->last_offset)
 			object(c, &c->offsets,
-			       "an entry of the index has another offset than the batch it points at");
+			       "an index entry does not match the offset of its batch");
 		next_entry(c, &c->offsets, false);
 	}
 	while (c->times.waiting && c->times.second <= batch->last_offset) {
 		if (c->times.first > c->latest)
 			object(c, &c->times,
-			       "an entry of the time index is later than every batch up to its offset");
+			       "a time index entry is later than every batch up to its offset");
 		next_entry(c, &c->times, true);
 	}
 }
@@ -151,8 +150,6 @@ static void close_index(struct index_check *c, struct index_file *file, bool dam
 
 void index_check_close(struct index_check *c, bool damaged)
 {
-	close_index(c, &c->offsets, damaged,
-	            "an entry of the index points past the end of the segment");
-	close_index(c, &c->times, damaged,
-	            "an entry of the time index has an offset past the segment's last");
+	close_index(c, &c->offsets, damaged, "an index entry points past the end of the segment");
+	close_index(c, &c->times, damaged, "a time index entry is past the segment's last offset");
 }

@@ -70,8 +70,7 @@ static void check_version(struct meaning_check *m)
 	if (m->now->record->control || !level)
 		return;
 	if (needed > level && m->now->record->version > 0)
-		odd(m,
-		    "version %d of the record is written from metadata.version %lld on, not %lld",
+		odd(m, "record version %d requires metadata.version %lld, not %lld",
 		    m->now->record->version, (long long)needed, (long long)level);
 	if (m->now->fields && m->now->fields->irregular & KMETA_IRREGULAR_UNKNOWN)
 		odd(m, "it has a tagged field that no release writes");
@@ -124,7 +123,7 @@ static void check_config(struct meaning_check *m)
 	const char *near = setting_near(setting);
 
 	if (near)
-		odd(m, "Kafka has no setting %.*s, but it has %s", (int)setting.size,
+		odd(m, "Kafka has no config %.*s, but it has %s", (int)setting.size,
 		    (const char *)setting.data, near);
 	if (!kind_known_value(KMETA_CONFIG, "resourceType", type) || type == RESOURCE_BROKER_LOGGER)
 		odd(m, "the metadata has no configs for resourceType %lld", (long long)type);
@@ -134,9 +133,9 @@ static void check_config(struct meaning_check *m)
 	/* Up to release 3.3 the configs of a new topic came before it. */
 	if (type == RESOURCE_TOPIC && m->image->moment.level > LAST_CONFIGS_FIRST &&
 	    !image_topic_named(m->image, name))
-		odd(m, "there is no topic of this name");
+		odd(m, "there is no topic with this name");
 	if (type == RESOURCE_BROKER && !is_node_name(m, name))
-		odd(m, "there is no broker or controller of this name");
+		odd(m, "there is no broker or controller with this ID");
 }
 
 /*
@@ -249,7 +248,7 @@ static void check_token(struct meaning_check *m)
 	const int64_t most = fields_integer(m->now->fields, "maxTimestamp", -1);
 
 	if (issued > most || expires > most)
-		odd(m, "it is issued at %lld, expires at %lld, and at %lld at the latest",
+		odd(m, "issued at %lld, expires at %lld, maximum lifetime ends at %lld",
 		    (long long)issued, (long long)expires, (long long)most);
 }
 

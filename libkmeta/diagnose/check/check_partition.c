@@ -37,7 +37,7 @@ static void check_replica_twins(const struct partition_check *c, const struct pa
 
 	for (size_t at = ID; at < ids.size; at += ID)
 		if (wire_has((struct kmeta_bytes){ ids.data, at }, ids.data + at, ID)) {
-			ODD(c, "%s name node %d twice", names[array],
+			ODD(c, "%s contains broker %d twice", names[array],
 			    (int32_t)wire_get32(ids.data + at));
 			return;
 		}
@@ -54,7 +54,7 @@ static void check_within(const struct partition_check *c, const struct partition
 
 	for (size_t at = 0; at < ids.size; at += ID)
 		if (!wire_has(s->arrays[PARTITION_REPLICAS], ids.data + at, ID)) {
-			ODD(c, "%s name node %d, which is not a replica", names[array],
+			ODD(c, "%s contains broker %d, which is not a replica", names[array],
 			    (int32_t)wire_get32(ids.data + at));
 			return;
 		}
@@ -151,7 +151,7 @@ static void check_nodes(const struct partition_check *c, const struct partition_
 static void check_partition_leader(const struct partition_check *c, const struct partition_state *s)
 {
 	if (s->leader < -1)
-		ODD(c, "leader %d is neither a node nor -1, which means none", s->leader);
+		ODD(c, "invalid leader %d: expected a node ID or -1", s->leader);
 	else if (s->leader >= 0 && !wire_has32(s->arrays[PARTITION_ISR], s->leader))
 		ODD(c, "leader %d is not in the isr", s->leader);
 }
@@ -246,7 +246,7 @@ void partition_check_after(const struct partition_check *c, const struct partiti
 
 	partition_unpack(&state, p, has_moved(c) ? &room : NULL);
 	if (p->id < 0)
-		ODD(c, "%d cannot be the number of a partition", p->id);
+		ODD(c, "invalid partition number %d", p->id);
 	check_partition_epochs(c, &state, is_new);
 	if (has_long_array(c, p, &state))
 		return;

@@ -94,7 +94,8 @@ static void check_named(const struct quorum_record *r)
 		OBJECT(r, ODD_VALUE, "LEADER_CHANGE: %d is not a voter in the log", stranger);
 	else
 		OBJECT(r, VOTERS_REPLACED,
-		       "LEADER_CHANGE: it names other voters than the log, as after a restore");
+		       "LEADER_CHANGE: its voters differ from those in the log, as after a "
+		       "restore");
 }
 
 /*
@@ -132,7 +133,7 @@ static void check_kraft_version(const struct quorum_record *r)
 		OBJECT(r, BAD_VALUE, "KRAFT_VERSION: no release knows kraft.version %lld",
 		       (long long)version);
 	else if (version < r->image->quorum.kraft_version)
-		OBJECT(r, ODD_VALUE, "KRAFT_VERSION: kraft.version goes back from %d to %lld",
+		OBJECT(r, ODD_VALUE, "KRAFT_VERSION: kraft.version decreases from %d to %lld",
 		       r->image->quorum.kraft_version, (long long)version);
 }
 
@@ -184,7 +185,7 @@ static void check_voter(const struct quorum_record *r, const struct kmeta_fields
 	if (status == KMETA_END ||
 	    (copied && status == KMETA_OK && memcmp(own, directory, IMAGE_ID)))
 		OBJECT(r, ODD_VALUE,
-		       "KRAFT_VOTERS: the checkpoint at offset 0 has no voter %d with this "
+		       "KRAFT_VOTERS: the snapshot at offset 0 has no voter %d with this "
 		       "directory",
 		       id);
 }
@@ -200,7 +201,7 @@ static void check_voter_twins(const struct quorum_record *r, const struct kmeta_
 
 		if (memcmp(at, at - sizeof(int32_t), sizeof(int32_t)) != 0)
 			continue;
-		OBJECT(r, ODD_VALUE, "KRAFT_VOTERS: a voter is named twice");
+		OBJECT(r, ODD_VALUE, "KRAFT_VOTERS: a voter is listed twice");
 		return;
 	}
 }

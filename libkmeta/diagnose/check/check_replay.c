@@ -59,7 +59,7 @@ static void stop_at_gap(struct replay_check *m, const struct kmeta_batch *batch)
 void replay_check_give_up(struct replay_check *m, const char *file, int64_t start)
 {
 	stop(m, file, -1, start,
-	     "replay: the log begins at offset %lld, and no checkpoint has the state there",
+	     "replay: the log begins at offset %lld, and no snapshot covers the earlier records",
 	     (long long)start);
 }
 
@@ -90,7 +90,7 @@ static enum kmeta_status begin_with(struct replay_check *m, const struct logdir_
 
 	if (rejoin_load(&image, checkpoint, m->dialect, &why) != KMETA_OK) {
 		findings_add(m->findings, KMETA_NOT_CHECKED, checkpoint->path, -1, -1,
-		             "replay: this checkpoint has the state @%lld, but cannot be used: %s",
+		             "replay: this snapshot has the state @%lld, but cannot be used: %s",
 		             (long long)checkpoint->offset, why.message);
 		return KMETA_DAMAGED;
 	}
@@ -117,8 +117,7 @@ static void replay_check_go_on(struct replay_check *m, const struct kmeta_batch 
 		if (status == KMETA_OK)
 			findings_add(m->findings, KMETA_NOT_CHECKED, batch->file, batch->position,
 			             checkpoint->offset,
-			             "replay continues here, with the state of the checkpoint "
-			             "@%lld",
+			             "replay continues here, with the state of the snapshot @%lld",
 			             (long long)checkpoint->offset);
 	}
 }
@@ -265,14 +264,14 @@ static void check_place_of_checkpoint(struct replay_check *m, const struct logdi
 
 	if (batch->base_offset < end)
 		findings_add(m->comparisons, KMETA_INSIDE_BATCH, checkpoint->path, -1, end,
-		             "end offset %lld is inside the batch with offsets %lld to %lld: Kafka "
-		             "never writes such a checkpoint",
+		             "end offset %lld is inside the batch with offsets %lld to %lld: "
+		             "Kafka never writes such a snapshot",
 		             (long long)end, (long long)batch->base_offset,
 		             (long long)batch->last_offset);
 	if (open >= 0)
 		findings_add(m->comparisons, KMETA_INSIDE_TRANSACTION, checkpoint->path, -1, end,
 		             "end offset %lld is inside the transaction that begins at offset "
-		             "%lld: Kafka never writes such a checkpoint",
+		             "%lld: Kafka never writes such a snapshot",
 		             (long long)end, (long long)open);
 }
 

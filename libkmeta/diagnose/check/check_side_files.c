@@ -151,7 +151,7 @@ static bool check_epoch_lines(const struct side_file *file, struct kmeta_bytes l
 	}
 	if (lines == count)
 		return true;
-	OBJECT(file, "it announces %lld line%s, but has %lld", (long long)count,
+	OBJECT(file, "it declares %lld line%s, but has %lld", (long long)count,
 	       count == 1 ? "" : "s", (long long)lines);
 	return false;
 }
@@ -195,7 +195,7 @@ static void check_quorum_voters(const struct side_file *file, const struct quoru
 			             "%s %d is not a voter", names[i], ids[i]);
 	if (is_last && state->leader >= 0 && state->leader != quorum->leader)
 		findings_add(file->of->findings, KMETA_ODD_VALUE, file->path, 0, -1,
-		             "the leader of epoch %d is %d, but in the log %d", state->epoch,
+		             "the leader of epoch %d is %d, but the log says %d", state->epoch,
 		             state->leader, quorum->leader);
 }
 
@@ -336,8 +336,8 @@ static void note_leftovers(struct side_files *d)
 		closedir(directory);
 	if (count)
 		findings_add(d->findings, KMETA_LEFTOVER, d->directory, -1, -1,
-		             "%zu %s of an interrupted write, which Kafka removes at the "
-		             "next start",
+		             "%zu %s left by an interrupted write, which Kafka removes on the "
+		             "next startup",
 		             count, count == 1 ? "file" : "files");
 }
 

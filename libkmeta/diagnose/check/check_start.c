@@ -193,7 +193,7 @@ static void check_log_start(struct check_directory *d)
 
 	if (!reaches_start_now(&d->dir))
 		findings_add(&d->findings, KMETA_NO_CHECKPOINT, first->path, -1, first->offset,
-		             "the log starts at offset %lld, and no checkpoint covers the records "
+		             "the log starts at offset %lld, and no snapshot covers the records "
 		             "before it: \"there must be a snapshot at an offset larger than the "
 		             "current log start offset\"",
 		             (long long)first->offset);
@@ -234,8 +234,8 @@ static void check_properties_exist(struct check_directory *d)
 		return;
 	if (d->parent && identity_has(d->parent, "fetch.json"))
 		findings_add(&d->findings, KMETA_NOT_CHECKED, d->parent, -1, -1,
-		             "start: a copy by kmeta-fetch has no meta.properties: use "
-		             "kmeta snapshot to write a directory that Kafka starts on");
+		             "start: a copy by kmeta-fetch has no meta.properties: use kmeta "
+		             "recover to write a directory that Kafka can start from");
 	else if (d->parent)
 		findings_add(&d->findings, KMETA_NO_PROPERTIES, d->parent, -1, -1,
 		             "\"No readable meta.properties files found.\"");
@@ -255,10 +255,9 @@ static void check_static_voters(struct check_directory *d)
 	if (!own.size || !wanted.size || !(d->wishes->releases & RELEASES_UNTIL(KAFKA_3_8)) ||
 	    (own.size == wanted.size && !memcmp(own.data, wanted.data, own.size)))
 		return;
-	findings_add(
-		&d->findings, KMETA_OTHER_VOTERS, d->dir.path, -1, -1,
-		"quorum-state does not name the voters of the configuration: \"Configured voter "
-		"set is different from the voter set read from the state file\"");
+	findings_add(&d->findings, KMETA_OTHER_VOTERS, d->dir.path, -1, -1,
+	             "quorum-state does not match the configured voters: \"Configured voter set is "
+	             "different from the voter set read from the state file\"");
 }
 
 /* Reports a single voter that is not this node with this directory. */
@@ -347,7 +346,8 @@ static void doubt_order(struct check_directory *d)
 		if (d->files[i].back_offset >= 0 && (cut < 0 || d->files[i].back_offset <= cut))
 			start_stops_doubt(
 				&d->stops, d->files[i].path, d->files[i].back_offset,
-				"offsets go back in a segment, and Kafka may crash, refuse all changes or delete the segment");
+				"offsets decrease in a segment, and Kafka may crash, refuse all "
+				"changes or delete the segment");
 }
 
 /* kmeta reads files that were compressed as a whole, and Kafka does not see them. */
@@ -356,7 +356,7 @@ static void doubt_compressed(struct check_directory *d)
 	for (size_t i = 0; i < d->count; i++)
 		if (fnmatch(i < d->segments ? "*.log" : "*.checkpoint", d->files[i].path, 0) != 0)
 			start_stops_doubt(&d->stops, d->files[i].path, -1,
-			                  "it does not see compressed files: unpack them first");
+			                  "it cannot read compressed files: decompress them first");
 }
 
 /* ---- the replay ---- */

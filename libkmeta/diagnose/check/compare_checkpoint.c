@@ -64,12 +64,12 @@ static bool see_checkpoint_difference(void *context, const struct kmeta_change *
 		w->failed |= !left_behind_add(&w->left_behind, w->image, change->after);
 	else if (!change->after && setting_may_be_dropped(w->image, change->before))
 		add_compared_entity(w, KMETA_SETTING_DROPPED, w->dropped++, change->before,
-		                    "Kafka dropped it, since its release has no such setting");
+		                    "Kafka dropped it, since its release has no such config");
 	else
 		add_difference(w, change->after ? change->after : change->before,
-		               !change->before  ? "only in the checkpoint"
+		               !change->before  ? "only in the snapshot"
 		               : !change->after ? "only in the log"
-		                                : "different in the checkpoint and in the log");
+		                                : "different in the snapshot and in the log");
 	return !w->failed;
 }
 
@@ -91,10 +91,10 @@ static enum kmeta_status settle_settings(struct comparison *w, struct kmeta_find
 		if (left_behind_is(&w->left_behind, &entity))
 			add_compared_entity(
 				w, KMETA_LEFT_BEHIND, w->left++, &entity,
-				"Kafka kept it when the topic was deleted: it is still in force on "
-				"this node, but perhaps not on others");
+				"Kafka kept it when the topic was deleted: it is still in effect "
+				"on this node, but perhaps not on others");
 		else
-			add_difference(w, &entity, "only in the checkpoint");
+			add_difference(w, &entity, "only in the snapshot");
 	kmeta_walk_close(walk);
 	return status == KMETA_END ? KMETA_OK : status;
 }
@@ -108,7 +108,7 @@ static void compare_kraft_version(struct comparison *w)
 	if ((log < 0 ? 0 : log) != (checkpoint < 0 ? 0 : checkpoint))
 		findings_add(w->c->findings, KMETA_CHECKPOINT_DIFFERS, w->c->checkpoint->path, 0,
 		             w->c->checkpoint->offset,
-		             "kraft.version is %d in the checkpoint, but %d in the log", checkpoint,
+		             "kraft.version is %d in the snapshot, but %d in the log", checkpoint,
 		             log);
 }
 
@@ -152,7 +152,7 @@ static void add_counts(struct comparison *w)
 		             (long long)checkpoint->offset, quote_path(checkpoint->path).at);
 	if (w->left > NAMED)
 		findings_add(w->c->findings, KMETA_LEFT_BEHIND, checkpoint->path, 0,
-		             checkpoint->offset, "%lld more settings of topics that were deleted",
+		             checkpoint->offset, "%lld more configs of topics that were deleted",
 		             (long long)w->left - NAMED);
 }
 

@@ -304,14 +304,14 @@ RULE(lacks_roles)
 	                       config_entry(s->text, "zookeeper.metadata.migration.enable"));
 
 	return !list->count && !may_lack &&
-	       REFUSE(f, "is missing: write broker, controller, or broker,controller");
+	       REFUSE(f, "is missing: set it to broker, controller, or broker,controller");
 }
 
 RULE(has_item_twice)
 {
 	FOR_EACH_ITEM (item, list)
 		if (item_named(list, item->name) != item)
-			return REFUSE(f, "has %s twice: write it once", SHOWN(item->name));
+			return REFUSE(f, "has %s twice: remove the duplicate", SHOWN(item->name));
 	return false;
 }
 
@@ -320,21 +320,21 @@ RULE(lacks_node)
 	const struct config_entry *other = config_entry(s->text, "broker.id");
 
 	return s->node < 0 && (list->is_set || !other || !other->is_template) &&
-	       REFUSE(f, "is %s: write the id of this node, 0 or more",
+	       REFUSE(f, "is %s: use this node's ID, 0 or more",
 	              list->is_set ? "negative" : "missing");
 }
 
 RULE(has_two_ids)
 {
 	return list->is_set && number_set(s, "broker.id", s->node, s->node) != s->node &&
-	       REFUSE(f, "is %lld, but broker.id is another: remove broker.id", (long long)s->node);
+	       REFUSE(f, "is %lld, but broker.id differs: remove broker.id", (long long)s->node);
 }
 
 static bool has_bad_item(const struct items *list, const char *form, struct config_fault *f)
 {
 	FOR_EACH_ITEM (item, list)
 		if (!item->is_address)
-			return REFUSE(f, "has %s: write %s, with commas between several",
+			return REFUSE(f, "has %s: use %s, with commas between several",
 			              SHOWN(item->all), form);
 	return false;
 }
@@ -365,10 +365,10 @@ RULE(has_bad_pair)
 			counts &= !is_same(later->name, pair->name);
 		if (counts && !is_secure(pair->host) &&
 		    !config_is_word(pair->host, bytes_of("PLAINTEXT")))
-			return REFUSE(
-				f,
-				"has the protocol %s: write PLAINTEXT, SSL, SASL_PLAINTEXT or SASL_SSL",
-				SHOWN(pair->host));
+			return REFUSE(f,
+			              "has the protocol %s: use PLAINTEXT, SSL, SASL_PLAINTEXT or "
+			              "SASL_SSL",
+			              SHOWN(pair->host));
 	}
 	return false;
 }
@@ -377,13 +377,13 @@ RULE(has_blank_in_names)
 {
 	return config_has_gap(list->all, false, f) ||
 	       (list->count > 1 && memchr(list->all.data, ' ', list->all.size) &&
-	        REFUSE(f, "has a blank: write only commas between the names"));
+	        REFUSE(f, "contains a space: separate the names with commas only"));
 }
 
 RULE(lacks_voters)
 {
 	return !list->count && (s->release < KAFKA_3_9 || !s->of[BOOTSTRAP].count) &&
-	       REFUSE(f, "is missing: write ID@HOST:PORT of each controller%s",
+	       REFUSE(f, "is missing: list ID@HOST:PORT for each controller%s",
 	              s->release < KAFKA_3_9
 	                      ? ""
 	                      : ", or set controller.quorum.bootstrap.servers for a dynamic quorum");
@@ -408,7 +408,8 @@ RULE(is_voter_without_role)
 RULE(lacks_names)
 {
 	return !list->count &&
-	       REFUSE(f, "is missing: write the name of the controllers' listener, as CONTROLLER");
+	       REFUSE(f, "is missing: set it to the name of the controller listener, such as "
+	                 "CONTROLLER");
 }
 
 RULE(shares_port)
@@ -450,7 +451,8 @@ RULE(lacks_inter_protocol)
 
 	return list->is_set && !protocol_of(s, &inter).size &&
 	       REFUSE(f,
-	              "is %s, which listener.security.protocol.map lacks: write the name of a listener",
+	              "is %s, which listener.security.protocol.map lacks: use the name of a "
+	              "listener",
 	              SHOWN(inter.name));
 }
 
@@ -467,7 +469,8 @@ RULE(lacks_controller_listener)
 		if (!is_for_controllers(s, listener))
 			return REFUSE(
 				f,
-				"does not match %s of controller.listener.names: write that name in capitals",
+				"does not match %s of controller.listener.names: use that name "
+				"in upper case",
 				SHOWN(name->all));
 	}
 	return false;
@@ -529,11 +532,12 @@ RULE(advertises_unknown_listener)
 		    !item_named(&s->of[LISTENERS], listener->name)) {
 			f->setting =
 				s->of[LISTENERS].is_set ? f->setting : subjects[LISTENERS].name;
-			return REFUSE(
-				f,
-				"%s %s%s: write the same names in listeners and advertised.listeners",
-				s->of[LISTENERS].is_set ? "has" : "lacks", SHOWN(listener->name),
-				s->of[LISTENERS].is_set ? ", which listeners lacks" : "");
+			return REFUSE(f,
+			              "%s %s%s: use the same names in listeners and "
+			              "advertised.listeners",
+			              s->of[LISTENERS].is_set ? "has" : "lacks",
+			              SHOWN(listener->name),
+			              s->of[LISTENERS].is_set ? ", which listeners lacks" : "");
 		}
 	return false;
 }
@@ -543,7 +547,7 @@ RULE(advertises_any_address)
 	FOR_EACH_ITEM (listener, advertised_of(s))
 		if (bytes_are(listener->host, "0.0.0.0") &&
 		    (list->is_set || !is_for_controllers(s, listener)))
-			return REFUSE(f, "%s 0.0.0.0 for %s: write a host that others can reach",
+			return REFUSE(f, "%s 0.0.0.0 for %s: use a host that others can reach",
 			              list->is_set ? "has" : "is missing, and listeners has",
 			              SHOWN(listener->name));
 	return false;
@@ -552,7 +556,7 @@ RULE(advertises_any_address)
 RULE(has_two_inter_settings)
 {
 	return list->is_set && s->of[INTER_PROTOCOL].is_set &&
-	       REFUSE(f, "is set beside security.inter.broker.protocol: remove one of them");
+	       REFUSE(f, "is set together with security.inter.broker.protocol: remove one of them");
 }
 
 RULE(hides_inter_listener)
@@ -561,7 +565,7 @@ RULE(hides_inter_listener)
 	const struct item *listener = item_named(advertised_of(s), inter.name);
 
 	return (!listener || is_for_controllers(s, listener)) &&
-	       REFUSE(f, "%s %s, which is no listener of a broker in %s: write one that is",
+	       REFUSE(f, "%s %s, which is not a broker listener in %s: use one that is",
 	              list->is_set ? "is"
 	                           : "is missing, so security.inter.broker.protocol makes it",
 	              SHOWN(inter.name), subjects[advertised_of(s) - s->of].name);
@@ -582,7 +586,7 @@ RULE(starts_unknown_listener)
 		const struct item *listener = item_named(&s->of[LISTENERS], name->all);
 
 		if (!listener || !is_listed(list, listener))
-			return REFUSE(f, "has %s: write names from listeners, in capitals",
+			return REFUSE(f, "has %s: use names from listeners, in upper case",
 			              SHOWN(name->all));
 	}
 	return false;
@@ -610,7 +614,7 @@ RULE(lacks_inter_mechanism)
 		if (is_same(config_part(&enabled, ','), list->all))
 			return false;
 	return !(own && own->is_template) &&
-	       REFUSE(f, "%s %s, which sasl.enabled.mechanisms lacks: write one that it has",
+	       REFUSE(f, "%s %s, which sasl.enabled.mechanisms lacks: use one that it has",
 	              list->is_set ? "is" : "is missing, so it is", SHOWN(list->all));
 }
 
@@ -624,7 +628,8 @@ RULE(is_only_voter_elsewhere)
 	return list->count == 1 && voter && listener && listener->port != voter->port &&
 	       !(advertised && advertised->port == voter->port) &&
 	       REFUSE(f,
-	              "has port %lld for the only voter, but its listener has port %lld: write that, unless a proxy maps the port",
+	              "has port %lld for the only voter, but its listener has port %lld: use "
+	              "that, unless a proxy maps the port",
 	              (long long)voter->port, (long long)listener->port);
 }
 
@@ -648,7 +653,7 @@ RULE(lacks_directory)
 	f->setting = entry ? "log.dirs" : "log.dir";
 	entry = config_entry(s->text, f->setting);
 	return entry && strspn((const char *)entry->value.data, ", ") == entry->value.size &&
-	       REFUSE(f, "is empty: write a value");
+	       REFUSE(f, "is empty: set a value");
 }
 
 /* The finest unit that is set counts. */
@@ -661,7 +666,8 @@ RULE(keeps_nothing)
 	while (i + 1 < sizeof(names) / sizeof(*names) && !config_entry(s->text, names[i]))
 		i++;
 	f->setting = names[i];
-	return !number_set(s, names[i], 1, 1) && REFUSE(f, "is 0: write 1 or more, or -1 for ever");
+	return !number_set(s, names[i], 1, 1) &&
+	       REFUSE(f, "is 0: use 1 or more, or -1 for unlimited");
 }
 
 RULE(starves_cleaner)
@@ -671,7 +677,7 @@ RULE(starves_cleaner)
 	f->setting = "log.cleaner.dedupe.buffer.size";
 	return threads > 0 &&
 	       number_set(s, f->setting, 128 << 20, INT64_MAX) / threads <= 1 << 20 &&
-	       REFUSE(f, "is too small: write more than 1048576 for each of log.cleaner.threads");
+	       REFUSE(f, "is too small: use more than 1048576 for each of log.cleaner.threads");
 }
 
 RULE(queues_no_request)
@@ -680,7 +686,7 @@ RULE(queues_no_request)
 
 	f->setting = "queued.max.request.bytes";
 	return bytes > 0 && bytes < number_set(s, "socket.request.max.bytes", 100 << 20, 0) &&
-	       REFUSE(f, "is too small: write at least socket.request.max.bytes");
+	       REFUSE(f, "is too small: use at least socket.request.max.bytes");
 }
 
 RULE(takes_no_connection)
@@ -690,7 +696,7 @@ RULE(takes_no_connection)
 
 	f->setting = "max.connections.per.ip";
 	return !number_set(s, f->setting, 1, 1) && !(overrides && overrides->value.size) &&
-	       REFUSE(f, "is 0: write 1 or more, or set max.connections.per.ip.overrides");
+	       REFUSE(f, "is 0: use 1 or more, or set max.connections.per.ip.overrides");
 }
 
 /* A negative idle time stands for none. */
@@ -701,7 +707,7 @@ RULE(idles_before_refusal)
 	f->setting = "connections.max.idle.ms";
 	return idle >= 0 &&
 	       idle <= number_set(s, "connection.failed.authentication.delay.ms", 100, -1) &&
-	       REFUSE(f, "is %lld: write more than connection.failed.authentication.delay.ms",
+	       REFUSE(f, "is %lld: use more than connection.failed.authentication.delay.ms",
 	              (long long)idle);
 }
 
@@ -710,7 +716,7 @@ RULE(has_empty_pool)
 	f->setting = "remote.log.manager.copier.thread.pool.size";
 	if (number_set(s, f->setting, 1, 1))
 		f->setting = "remote.log.manager.expiration.thread.pool.size";
-	return !number_set(s, f->setting, 1, 1) && REFUSE(f, "is 0: write 1 or more");
+	return !number_set(s, f->setting, 1, 1) && REFUSE(f, "is 0: use 1 or more");
 }
 
 /* ---- numbers that must be in order ---- */
@@ -785,7 +791,7 @@ static bool breaks_order(const struct server *s, const struct number_order *orde
 
 	f->setting = lowers ? order->low.name : order->high.name;
 	return (order->is_strict ? low >= high : low > high) &&
-	       REFUSE(f, "is %lld: write %s %lld%s%s", (long long)(lowers ? low : high),
+	       REFUSE(f, "is %lld: use %s %lld%s%s", (long long)(lowers ? low : high),
 	              limits[lowers][order->is_strict], (long long)(lowers ? high : low),
 	              other ? ", or change " : "", other ? other : "");
 }
@@ -811,7 +817,8 @@ static bool has_untyped_super_user(const struct server *s, const struct items *l
 
 		if (user.size && !memchr(user.data, ':', user.size))
 			return REFUSE(f,
-			              "has %s: write each with its type, as in User:admin;User:ops",
+			              "has %s: prefix each with its type, as in "
+			              "User:admin;User:ops",
 			              config_shown(user).at);
 	}
 	return false;

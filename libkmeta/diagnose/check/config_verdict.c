@@ -48,7 +48,7 @@ static void put_config_place(struct config_speaker *s, const struct config_entry
 	const char *name = s->config->name, *slash = strrchr(name, '/');
 
 	if (path_is_read_once(name))
-		name = "the settings";
+		name = "the configs";
 	else if (slash && strlen(name) > FILE_SHOWN)
 		name = slash + 1;
 	buffer_format(&s->text, "%.*s", FILE_SHOWN, name);
@@ -149,9 +149,9 @@ static void say_service_port(struct config_speaker *s)
 	if (!entry || s->config->text.form != CONFIG_VARIABLES)
 		return;
 	put_config_place(s, entry);
-	buffer_text(
-		&s->text,
-		"Confluent's image does not start with KAFKA_PORT; if a Service called kafka sets it, write enableServiceLinks: false in the pod");
+	buffer_text(&s->text,
+	            "Confluent's image does not start with KAFKA_PORT; if a Service called kafka "
+	            "sets it, set enableServiceLinks: false in the pod");
 	say_of_config(s, KMETA_NOT_CHECKED);
 }
 
@@ -163,9 +163,9 @@ static void say_address_of_3_9_0(struct config_speaker *s)
 	if (!bytes_are(config_part(&address, ':'), "0.0.0.0"))
 		return;
 	put_config_place(s, config_entry(&s->config->text, "listeners"));
-	buffer_text(
-		&s->text,
-		"Kafka 3.9.0 alone refuses 0.0.0.0 for the controller listener: leave the host out there, which means the same");
+	buffer_text(&s->text,
+	            "Kafka 3.9.0 rejects 0.0.0.0 for the controller listener: omit the host, which "
+	            "is equivalent");
 	say_of_config(s, KMETA_NOT_CHECKED);
 }
 

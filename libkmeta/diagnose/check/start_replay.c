@@ -152,7 +152,7 @@ static enum kmeta_status judge_marker(struct start_replay *s, struct site site,
 			stop_at(s, site, every_server, why);
 		}
 	} else if (type == KMETA_BEGIN_TRANSACTION_RECORD && s->in_checkpoint) {
-		finding_set(why, KMETA_BAD_VALUE, "%s: a checkpoint has no transactions",
+		finding_set(why, KMETA_BAD_VALUE, "%s: a snapshot has no transactions",
 		            r->schema->name);
 		stop_at(s, site, every_server, why);
 	} else if (type == KMETA_BEGIN_TRANSACTION_RECORD && s->checkpoint_end &&
@@ -162,7 +162,7 @@ static enum kmeta_status judge_marker(struct start_replay *s, struct site site,
 		 * transaction needs the state under the offset before its own.
 		 */
 		finding_set(why, KMETA_CONTROLLER_ENDS,
-		            "%s: a transaction begins directly after the newest checkpoint",
+		            "%s: a transaction begins directly after the newest snapshot",
 		            r->schema->name);
 		stop_at(s, site, every_controller, why);
 	} else if (type == KMETA_ABORT_TRANSACTION_RECORD) {
@@ -357,7 +357,7 @@ void start_replay_judge_checkpoint(struct start_replay *s, const struct logdir_f
 	s->checkpoint_end = checkpoint->offset;
 	if (!s->image->moment.level && s->image->counts[KMETA_FEATURE])
 		start_stops_doubt(s->stops, checkpoint->path, -1,
-		                  "the checkpoint has features, but no metadata.version");
+		                  "the snapshot has features, but no metadata.version");
 }
 
 enum kmeta_status start_replay_log(struct start_replay *s, const struct logdir_files *segments,

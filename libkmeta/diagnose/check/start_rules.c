@@ -95,7 +95,7 @@ static const char *isr_index_holds(struct start_rules *s, const struct replay *r
 		if (wire_has((struct kmeta_bytes){ isr.data, at }, isr.data + at, sizeof(int32_t)))
 			byte_set_add(&s->doubled, isr_key(s, r, isr.data + at));
 	return s->doubled.table.count && doubled_member_leaves(s, r, isr)
-	               ? "a broker leaves the ISR in which it was twice"
+	               ? "a broker listed twice in the ISR is removed from it"
 	               : NULL;
 }
 
@@ -104,7 +104,7 @@ static const char *producer_ids_rise(struct start_rules *s, const struct replay 
 	const struct kmeta_field *before = field_before(s, r, KMETA_PRODUCER_IDS, "nextProducerId");
 
 	return before && rule_integer(r, "nextProducerId", 0) <= before->value.integer
-	               ? "the next producer id does not rise"
+	               ? "the next producer id does not increase"
 	               : NULL;
 }
 
@@ -207,7 +207,7 @@ static const char *acl_is_left(struct start_rules *s, const struct replay *r)
 	const struct item *acl = entity_before(s, r, KMETA_ACL);
 
 	return acl && !byte_set_remove(&s->acls, acl_without_id(acl->value, acl->value_size))
-	               ? "an equal ACL with another id was removed before"
+	               ? "an identical ACL with a different id was removed earlier"
 	               : NULL;
 }
 

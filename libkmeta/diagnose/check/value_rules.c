@@ -141,7 +141,7 @@ static const struct value_rule rules[] = {
 	NUMBER(KMETA_FEATURE_LEVEL_RECORD, "featureLevel"),
 	{ KMETA_CLIENT_QUOTA_RECORD, "entity.entityType", "user, client-id or ip",
 	  WORDS(quota_kinds) },
-	{ KMETA_CLIENT_QUOTA_RECORD, "key", "a quota that Kafka has", WORDS(quota_keys) },
+	{ KMETA_CLIENT_QUOTA_RECORD, "key", "a quota that Kafka supports", WORDS(quota_keys) },
 	{ KMETA_PRODUCER_IDS_RECORD, "nextProducerId", "the end of a block of 1000",
 	  .fits = is_block },
 	{ KMETA_ACCESS_CONTROL_ENTRY_RECORD, "resourceType", "2 to 7", RANGE(2, 7) },

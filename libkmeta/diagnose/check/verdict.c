@@ -43,12 +43,13 @@ static bool is_named_as(const struct kmeta_finding *finding, enum kmeta_named na
 #define LOG_DIRECTORY_OFFLINE "a corrupt file takes a log directory offline"
 static const char *const verdict_risks[KMETA_CODE_COUNT] = {
 	[KMETA_OTHER_NODE_ID] =
-		"meta.properties has the wrong node id, so a start puts the partitions aside",
-	[KMETA_STRAY_PARTITION] = "a start puts partitions with records aside, or deletes them",
+		"meta.properties has the wrong node id, so the broker will set its partitions "
+		"aside on startup",
+	[KMETA_STRAY_PARTITION] = "partitions with records will be set aside or deleted on startup",
 	[KMETA_PUT_ASIDE] = "a broker has put partitions with records aside",
 	[KMETA_MISSING_PARTITION] = "replicas that may lead lack acknowledged records",
 	[KMETA_ODD_PARTITION_FILE] =
-		"a file with an odd name in a partition directory stops the broker",
+		"a file with an invalid name in a partition directory stops the broker",
 	[KMETA_PARTITION_TWICE] = "a partition is in two log directories, which stops the broker",
 	[KMETA_BAD_OFFSETS_FILE] = LOG_DIRECTORY_OFFLINE,
 	[KMETA_BAD_PARTITION_FILE] = LOG_DIRECTORY_OFFLINE,
@@ -165,7 +166,7 @@ static void say_both_roles(struct verdict *v, const struct kmeta_role_start *r)
 		}
 		SAY(v, ": ");
 	} else {
-		SAY(v, "no release of Kafka starts from it: ");
+		SAY(v, "no Kafka release starts from it: ");
 	}
 	say_reason(v, r->stop);
 }
@@ -218,7 +219,7 @@ static const struct kmeta_finding *judge_obstacle(struct verdict *v,
 static void judge_loss(struct verdict *v, const struct kmeta_start *start)
 {
 	if (start->cut_offset >= 0 && is_worst_outlook(v, start, OUTLOOK_CUT)) {
-		SAY(v, "a start of Kafka deletes the log from that offset on, so keep a copy");
+		SAY(v, "Kafka will truncate the log here on startup; back it up first");
 		v->has_offset = true;
 		v->offset = start->cut_offset;
 	}
@@ -244,7 +245,7 @@ void verdict_take_start(struct verdict *v, const struct kmeta_start *start)
 		v->refuses[KMETA_AS_CONTROLLER] = v->refuses[KMETA_AS_BROKER] = true;
 	if (start->doubt && unknown_is_code(start->doubt->code)) {
 		if (is_worst_outlook(v, start, OUTLOOK_UNKNOWN))
-			SAY(v, "kmeta cannot tell what starts from it");
+			SAY(v, "kmeta cannot tell whether Kafka starts from it");
 	} else if (start->doubt && is_worst_outlook(v, start, OUTLOOK_DOUBT)) {
 		SAY(v, "assume that Kafka does not start from it: %s", start->doubt->message);
 	}
@@ -301,7 +302,7 @@ static void put_who_starts(struct kmeta_buffer *out, const struct verdict *v,
 	const char *release = v->options->release;
 
 	if (!t->first_release) {
-		kmeta_buffer_format(out, "no single release of Kafka starts from all of them");
+		kmeta_buffer_format(out, "no single Kafka release starts from all of them");
 		return;
 	}
 	for (int role = 0; role < KMETA_AS_COUNT; role++)
@@ -330,8 +331,8 @@ void verdict_put(struct kmeta_buffer *out, const struct verdict *v,
 		kmeta_buffer_format(out, " at offset %lld", (long long)offset);
 	if (v->has_bad_disk) {
 		kmeta_buffer_format(
-			out,
-			": the disk cannot read all of it: copy the readable part before you start Kafka");
+			out, ": part of it is unreadable: copy the readable part before you start "
+			     "Kafka");
 		return;
 	}
 	if (t->unreadable && v->outlook < OUTLOOK_CUT) {
@@ -342,7 +343,8 @@ void verdict_put(struct kmeta_buffer *out, const struct verdict *v,
 	}
 	if (v->lacks_checksums && !is_damaged) {
 		kmeta_buffer_format(
-			out, ": no damage was found, but the text cannot prove that there is none");
+			out, ": no corruption was found, but the text cannot prove that there is "
+			     "none");
 		return;
 	}
 	if (names_writer) {
@@ -364,9 +366,9 @@ void verdict_put(struct kmeta_buffer *out, const struct verdict *v,
 		kmeta_buffer_format(
 			out, v->is_only_in_old_snapshots
 				     ? "; only an old snapshot is corrupt, which it does not read"
-				     : ", but perhaps with a wrong state: make a copy first");
+				     : ", but possibly with an incorrect state: back it up first");
 	if (v->has_lost_end && v->outlook == OUTLOOK_REFUSED)
-		kmeta_buffer_format(out, "; records are damaged or missing too: make a copy first");
+		kmeta_buffer_format(out, "; records are corrupt or missing too: back it up first");
 }
 
 void verdict_put_json(struct kmeta_buffer *out, const struct verdict *v,

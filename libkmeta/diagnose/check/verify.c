@@ -349,7 +349,7 @@ static unsigned check_what_text_lacks(struct verifier *v, const struct disk *dis
 	               text->changed_line ? "the text differs from what its checksums cover"
 	               : text->excerpt_line || lacks_files ? "the text is only an excerpt of a log"
 	               : text->hidden_line                 ? "the text hides its secrets"
-	                                   : "the text has batches that no checksum proves");
+	                                   : "the text has batches without a verifiable checksum");
 	if (is_incomplete || text->unchecked ||
 	    (lacks_files && v->wishes.checks & KMETA_CHECK_MEANING))
 		verifier_report_one(v, address, &finding);
@@ -418,8 +418,7 @@ static enum kmeta_status take_wishes(struct verifier *v, struct kmeta_finding *w
 		.context = v,
 	};
 	if (own->release && release < KAFKA_PRODUCTION)
-		return finding_set(why, KMETA_BAD_ARGUMENT, "no release '%s' is known",
-		                   own->release);
+		return finding_set(why, KMETA_BAD_ARGUMENT, "unknown release '%s'", own->release);
 	return KMETA_OK;
 }
 

@@ -135,7 +135,7 @@ static enum kmeta_status check_collected(const json_t *all, struct kmeta_finding
 		                   (long long)version);
 	if (version < COLLECTED_VERSION || !json_is_object(json_object_get(all, "partitions")))
 		return finding_set(why, KMETA_CANNOT_READ,
-		                   COLLECTED_FILE " is damaged: run kmeta collect again");
+		                   COLLECTED_FILE " is corrupt: run kmeta collect again");
 	return KMETA_OK;
 }
 

@@ -153,9 +153,13 @@ static const char *hint_for_yaml(struct kmeta_bytes text)
 		const char *key, *hint;
 	} kinds[] = {
 		{ "services:",
-		  "this is a Compose file; give kmeta the variables of the container, also of one that has exited: docker inspect -f '{{range .Config.Env}}{{println .}}{{end}}' \"$CONTAINER\" | kmeta -" },
+		  "this is a Compose file; pass the container's environment instead, which also "
+		  "works after it has exited: docker inspect -f '{{range .Config.Env}}{{println "
+		  ".}}{{end}}' \"$CONTAINER\" | kmeta -" },
 		{ "apiVersion:",
-		  "this is a manifest of Kubernetes; give kmeta the variables of the pod, also of one that crashes: kubectl set env \"pod/$POD\" --list --resolve | kmeta -" },
+		  "this is a Kubernetes manifest; pass the pod's environment instead, which also "
+		  "works if it is crashing: kubectl set env \"pod/$POD\" --list --resolve | "
+		  "kmeta -" },
 	};
 
 	for (struct kmeta_bytes line; side_text_line(&text, &line);)
@@ -220,7 +224,8 @@ static enum kmeta_status read_config(struct config *config, struct stream *s,
 	if (!text.size)
 		return finding_refuse(
 			why, KMETA_BAD_ARGUMENT, s->name,
-			"this is no server.properties: it sets neither process.roles nor log.dirs, also not as KAFKA_NAME=value");
+			"this is not a server.properties: it sets neither process.roles nor "
+			"log.dirs, directly or as KAFKA_NAME=value");
 	if (hint_for_yaml(text))
 		return finding_refuse(why, KMETA_BAD_ARGUMENT, s->name, "%s", hint_for_yaml(text));
 	if (!config_text_take(&config->text, text))

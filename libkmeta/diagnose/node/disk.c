@@ -456,10 +456,10 @@ bool disk_list_measure(struct disk_list disks, struct kmeta_finding *notice)
 			folders_measure(&disks.at[n]->folders, disk_log_directory(disks.at[n]));
 		gibibytes += (double)disks.at[n]->folders.bytes_to_check / gibibyte;
 	}
-	finding_set(
-		notice, KMETA_SOUND,
-		"reading %.0f GiB to check the checksums of partitions; --skip-checksums leaves that out, but a damaged replica may then lead",
-		gibibytes);
+	finding_set(notice, KMETA_SOUND,
+	            "reading %.0f GiB to verify partition checksums; --skip-checksums skips this, "
+	            "but a corrupt replica may then be elected",
+	            gibibytes);
 	return gibibytes > many;
 }
 

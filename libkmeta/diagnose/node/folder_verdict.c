@@ -9,7 +9,7 @@
 #include "diagnose/node/guard.h"
 #include "diagnose/node/small_files.h"
 
-#define PUTS_ASIDE "a start puts it aside, or deletes it"
+#define PUTS_ASIDE "Kafka will set it aside or delete it on startup"
 
 /* A verdict without a code is no fault, or one that check_broker_disk() finds without any state. */
 static const struct verdict_row {
@@ -20,17 +20,18 @@ static const struct verdict_row {
 } verdict_rows[] = {
 	[FOLDER_UNREADABLE] = { KMETA_SOUND, KMETA_STRAY_UNKNOWN, NULL, "it cannot be read" },
 	[FOLDER_PUT_ASIDE] = { KMETA_PUT_ASIDE, KMETA_STRAY_MARKED, NULL,
-	                       "a broker has put it aside, and does not serve its records" },
+	                       "a broker has set it aside, and does not serve its records" },
 	[FOLDER_BEING_DELETED] = { KMETA_SOUND, KMETA_STRAY_DELETED, NULL,
 	                           "the broker was removing it" },
 	[FOLDER_BEING_MOVED] = { KMETA_SOUND, KMETA_STRAY_FUTURE, NULL,
 	                         "a copy that was being moved here" },
 	[FOLDER_LEFT_ASIDE] = { KMETA_UNUSED_PARTITION, KMETA_STRAY_MARKED, NULL,
-	                        "a broker has put it aside, and the state does not ask for it" },
+	                        "a broker has set it aside, and the metadata does not assign it "
+	                        "here" },
 	[FOLDER_WITHOUT_LOG] = { KMETA_STRAY_PARTITION, KMETA_STRAY_NO_TOPIC, NULL,
-	                         "no given disk has a metadata log: without one, " PUTS_ASIDE },
+	                         "none of these disks has a metadata log: without one, " PUTS_ASIDE },
 	[FOLDER_COPY] = { KMETA_UNUSED_PARTITION, KMETA_STRAY_NO_TOPIC, NULL,
-	                  "it has the id of a topic with another name: somebody has copied or renamed it" },
+	                  "its topic id belongs to a different topic: it was copied or renamed" },
 	[FOLDER_TOPIC_LOST] = { KMETA_STRAY_PARTITION, KMETA_STRAY_NO_TOPIC, NULL,
 	                        "the metadata log lacks this partition: " PUTS_ASIDE },
 	[FOLDER_PARTITION_LOST] = { KMETA_STRAY_PARTITION, KMETA_STRAY_NO_PARTITION, NULL,
@@ -43,21 +44,23 @@ static const struct verdict_row {
 	[FOLDER_WITHOUT_ID] = { KMETA_STRAY_PARTITION, KMETA_STRAY_UNKNOWN, NULL,
 	                        "its " TOPIC_ID_FILE " is missing: " PUTS_ASIDE },
 	[FOLDER_WRONG_ID] = { KMETA_STRAY_PARTITION, KMETA_STRAY_OTHER_ID, NULL,
-	                      "its " TOPIC_ID_FILE " has a wrong topic id: " PUTS_ASIDE },
+	                      "its " TOPIC_ID_FILE " has the wrong topic id: " PUTS_ASIDE },
 	[FOLDER_TWICE] = { KMETA_SOUND, KMETA_STRAY_OTHER_DIRECTORY, "twice",
-	                   "another log directory of this node has it too, which stops the broker" },
+	                   "it also exists in another log directory of this node, which stops "
+	                   "the broker" },
 	[FOLDER_NEWER_EPOCH] = { KMETA_MISSING_RECORDS, KMETA_STRAY_NONE, "newer",
-	                         "that log lacks its end" },
+	                         "the end of that log is missing" },
 	[FOLDER_NEWER_PRODUCER] = { KMETA_MISSING_RECORDS, KMETA_STRAY_NONE, "newer",
 	                            "new records would be dropped as duplicates" },
 	[FOLDER_SHORTENED] = { KMETA_MISSING_PARTITION, KMETA_STRAY_NONE, "shortened", NULL },
 	[FOLDER_OTHER_DIRECTORY] = { KMETA_SOUND, KMETA_STRAY_OTHER_DIRECTORY, NULL,
-	                             "the state has the replica in another directory" },
+	                             "the metadata assigns the replica to another directory" },
 	[FOLDER_FITS] = { KMETA_SOUND, KMETA_STRAY_NONE, NULL, "it belongs here" },
-	[FOLDER_CHANGING] = { KMETA_SOUND, KMETA_STRAY_NONE, NULL, "it changed while it was read" },
+	[FOLDER_CHANGING] = { KMETA_SOUND, KMETA_STRAY_NONE, NULL, "it changed while being read" },
 	[FOLDER_GONE] = { KMETA_MISSING_PARTITION, KMETA_STRAY_MISSING, NULL, NULL },
 	[FOLDER_ABSENT] = { KMETA_SOUND, KMETA_STRAY_MISSING, NULL,
-	                    "the state has this replica here: the broker makes it empty, and copies it if another one leads" },
+	                    "this replica is assigned here: the broker creates it empty, and "
+	                    "catches up if another replica is the leader" },
 };
 
 /* ---- what the state says ---- */
@@ -371,10 +374,12 @@ static void put_missing_records(struct kmeta_buffer *out, const struct replica *
 		replica->is_only_replica ? ": it has no other replica"
 		: replica->folder && replica->lack.start >= replica->folder->end.start &&
 				replica->lack.end
-			? ": while it leads, consumers do not get them"
+			? ": while it is the leader, consumers cannot read them"
 		: replica_has_led(replica)
-			? ": the partition has gone on without them, so that node drops them when it starts"
-			: ": if it leads without them, the other replicas drop theirs");
+			? ": the partition has continued without them, so that node truncates "
+			  "them on startup"
+			: ": if it becomes the leader without them, the other replicas truncate "
+			  "theirs");
 }
 
 void replica_put_verdict(struct kmeta_buffer *out, const struct replica *replica)
@@ -383,14 +388,13 @@ void replica_put_verdict(struct kmeta_buffer *out, const struct replica *replica
 	char id[UUID_TEXT + 1];
 
 	if (replica->verdict == FOLDER_NEWER_EPOCH)
-		buffer_format(out, "it has leader epoch %d, and the metadata log only %d: ",
+		buffer_format(out, "it is at leader epoch %d, but the metadata log is only at %d: ",
 		              folder_last_epoch(replica->folder), replica->state_epoch);
 	else if (replica->verdict == FOLDER_NEWER_PRODUCER)
-		buffer_format(out,
-		              "the metadata log would give out its producer id %lld again, and ",
+		buffer_format(out, "its producer id %lld would be allocated again, and ",
 		              (long long)replica->folder->end.producer_id);
 	else if (replica->verdict == FOLDER_MOVED_AWAY)
-		buffer_format(out, "the partition has no replica on broker %d any more: ",
+		buffer_format(out, "the partition no longer has a replica on broker %d: ",
 		              replica->disk->node.id);
 	if (sentence)
 		buffer_text(out, sentence);
@@ -402,8 +406,8 @@ void replica_put_verdict(struct kmeta_buffer *out, const struct replica *replica
 	buffer_format(out,
 	              replica->verdict == FOLDER_OTHER_DIRECTORY ? ", %s"
 	              : replica->verdict == FOLDER_TOPIC_DELETED
-	                      ? "; it was created again with the id %s"
-	                      : "; a topic of this name has the id %s",
+	                      ? "; it was recreated with id %s"
+	                      : "; a topic with this name has id %s",
 	              id);
 }
 

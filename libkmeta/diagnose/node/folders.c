@@ -501,7 +501,8 @@ bool folders_are_unchecked(const struct folders *f)
 const char *folder_error_text(const struct folder *folder)
 {
 	return folder->error == ELOOP
-	               ? "it was a link, or unreadable, when it was packed (tar -h follows links)"
+	               ? "it was a symbolic link or unreadable when archived (tar -h follows "
+	                 "links)"
 	               : strerror(folder->error);
 }
 

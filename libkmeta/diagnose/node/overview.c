@@ -172,8 +172,7 @@ static enum kmeta_status measure(struct reader *r, struct kmeta_source *source)
 		    !follows_recorded_gap(&batch, info->end_offset))
 			note_damage(r, false, "records are missing before the next batch");
 		if (batch.base_offset < info->end_offset)
-			note_damage(r, false,
-			            "the next batch goes back to offsets that were before");
+			note_damage(r, false, "the next batch repeats earlier offsets");
 		if (r->disk->first_time < 0)
 			r->disk->first_time = batch.max_timestamp;
 		take_batch(info, &batch);
@@ -778,8 +777,7 @@ static enum kmeta_status read_overview(struct reader *r)
 	if (stat(info->address, &st) < 0)
 		return finding_system(r->why, NULL, errno, "cannot open");
 	if (!S_ISDIR(st.st_mode) && !S_ISREG(st.st_mode))
-		return finding_set(r->why, KMETA_CANNOT_READ,
-		                   "it is neither a directory nor a file");
+		return finding_set(r->why, KMETA_CANNOT_READ, "not a directory or regular file");
 	status = r->disk->is_directory ? read_directory(r) : read_file(r);
 	free(r->bootstrap);
 	return status == KMETA_OK && (info->others.failed || info->unread.failed)

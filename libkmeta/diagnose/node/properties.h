@@ -9,7 +9,8 @@
 /* Texts are cut to fit. "": missing. */
 /* The newest version of the file, and the message for a later one. */
 enum { PROPERTIES_VERSION = 1 };
-#define PROPERTIES_ARE_NEWER "meta.properties has the version %d, which is newer than this kmeta"
+#define PROPERTIES_ARE_NEWER \
+	"meta.properties has version %d, which is newer than this kmeta supports"
 
 struct properties {
 	int32_t version; /* -1: missing or no number */

@@ -41,7 +41,7 @@ static int32_t json_id(const json_t *object, const char *name)
 static void find_field_fault(struct quorum_state *state, const json_t *object)
 {
 	if (state->version < 0 || state->version > 1)
-		snprintf(state->fault, sizeof(state->fault), "data_version is neither 0 nor 1");
+		snprintf(state->fault, sizeof(state->fault), "data_version must be 0 or 1");
 	for (size_t i = 0; !*state->fault && i < sizeof(quorum_fields) / sizeof(*quorum_fields);
 	     i++)
 		if (state->version >= quorum_fields[i].first &&

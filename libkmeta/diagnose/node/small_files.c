@@ -91,7 +91,7 @@ static const char *parse_checkpoint_file(const struct side_text *text, bool has_
 		listed->highest = number > listed->highest ? (int32_t)number : listed->highest;
 		listed->start = listed->start < 0 ? offset : listed->start;
 	}
-	return count ? "it has another number of lines than it announces" : NULL;
+	return count ? "the number of lines does not match its header" : NULL;
 }
 
 const char *epochs_file_parse(const struct side_text *text, struct listed_epochs *listed)

@@ -145,7 +145,7 @@ static enum kmeta_status beyond_limit(struct unpacker *u, int64_t limit, const c
 {
 	return finding_set(
 		u->why, KMETA_CANNOT_READ,
-		"%.200s: the limit for an archive is %lld %s: unpack it, and name the directory",
+		"%.200s: the limit for an archive is %lld %s: unpack it, and pass the directory",
 		without_dot(u->name.path), (long long)limit, what);
 }
 
@@ -169,7 +169,7 @@ static enum kmeta_status count_new_file(struct unpacker *u)
 {
 	return u->left.files-- > 0
 	               ? KMETA_OK
-	               : beyond_limit(u, u->unpack->limits.files, "directories and files of Kafka");
+	               : beyond_limit(u, u->unpack->limits.files, "Kafka files and directories");
 }
 
 static enum kmeta_status make_folders(struct unpacker *u, const char *path)
@@ -265,7 +265,8 @@ static enum kmeta_status refuse_link(struct unpacker *u)
 {
 	return finding_set(
 		u->why, KMETA_CANNOT_READ,
-		"%.200s is a link or a special file: pack what it stands for, as by tar -h --hard-dereference",
+		"%.200s is a link or a special file: archive its target instead, with tar -h "
+		"--hard-dereference",
 		without_dot(u->name.path));
 }
 
@@ -438,7 +439,8 @@ static enum kmeta_status settle_folder(struct unpacker *u, struct settling *s,
 	} else if (folder->lacks_segment) {
 		status = finding_set(
 			u->why, KMETA_CANNOT_READ,
-			"%.200s is named like a partition, but is in no log directory: unpack it, and name the directory",
+			"%.200s is named like a partition, but is not in a log directory: unpack "
+			"it, and pass the directory",
 			without_dot(folder->path));
 	}
 	free(path);
@@ -591,7 +593,7 @@ static enum kmeta_status take_archive_member(struct unpacker *u)
 	u->unpack->has_files |= u->member.kind != MEMBER_DIRECTORY;
 	if (!is_inside && u->unpack->left_out.code == KMETA_SOUND)
 		finding_set(&u->unpack->left_out, KMETA_CANNOT_READ,
-		            "names that have .. or are too long are left out, such as %.200s",
+		            "skipped names that contain .. or are too long, such as %.200s",
 		            u->member.name);
 	if (!is_inside || is_of_macos(&u->name))
 		return KMETA_OK;

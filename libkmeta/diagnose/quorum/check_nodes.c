@@ -79,10 +79,10 @@ static void compare_identities(struct comparing *c, const struct node *a, const 
 	other = logdir_join(x->log_directory, PROPERTIES_FILE);
 	if (other && x->directory_id[0] && !strcmp(x->directory_id, y->directory_id))
 		TELL(c, b->address, SAME_DIRECTORY, own, -1, -1,
-		     "node.id and directory.id are those of %s: one is a copy of the other", other);
+		     "node.id and directory.id are the same as in %s: one is a copy of the other",
+		     other);
 	else if (other)
-		TELL(c, b->address, SAME_NODE, own, -1, -1,
-		     "node.id is %d, as in %s: two nodes of one cluster cannot have the same",
+		TELL(c, b->address, SAME_NODE, own, -1, -1, "duplicate node.id %d, also used by %s",
 		     y->node_id, other);
 	free(own);
 	free(other);
@@ -156,7 +156,7 @@ static void tell_difference(struct comparing *c, const char *second, const struc
 	char common[80] = "nothing in common";
 
 	if (logs->last_common >= 0)
-		snprintf(common, sizeof(common), "in common up to offset %lld, epoch %d",
+		snprintf(common, sizeof(common), "identical up to offset %lld, epoch %d",
 		         (long long)logs->last_common, logs->last_epoch);
 	TELL(c, second, NODES_DIFFER, logs->second_file, logs->second.position,
 	     logs->second.base_offset, "differs from %s byte %lld; %s", logs->first_file,
@@ -285,7 +285,8 @@ static void compare_states(struct states *s, const struct kmeta_image *first)
 	s->second->has_other_state = status == KMETA_OK && s->differences;
 	if (s->has_other_voters)
 		TELL(s->c, s->second->address, VOTERS_REPLACED, s->second->address, -1, s->end,
-		     "it knows other voters than %s, as after a restore", s->first->address);
+		     "its voters differ from those of %s, for example after a restore",
+		     s->first->address);
 	if (status != KMETA_OK)
 		tell_not_compared(s->c, s->second->address, s->first->address, why.message);
 	else if (s->differences)

@@ -319,7 +319,7 @@ void quorum_put_order(const struct quorum *q, struct kmeta_buffer *out)
 		     behind = count_nodes(q, must_catch_up);
 
 	if (count_nodes(q, must_forget_leader)) {
-		kmeta_buffer_format(out, "set leaderId to -1 in the file quorum-state of ");
+		kmeta_buffer_format(out, "set leaderId to -1 in the quorum-state file of ");
 		put_node_list(q, must_forget_leader, out);
 		kmeta_buffer_format(out, ", or another node may crash; then ");
 	}

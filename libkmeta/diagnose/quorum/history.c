@@ -426,7 +426,7 @@ static void put_history(struct kmeta_buffer *out, const struct histories *h, str
 	names_put_count(out, (int64_t)newest->users, "user or ACL", "users and ACLs");
 	put_time_span(out, newest, flags);
 	if (h->partitions)
-		buffer_format(out, "; it fits %zu of the %zu partitions on these disks",
+		buffer_format(out, "; it matches %zu of the %zu partitions on these disks",
 		              h->at[number].fitting, h->partitions);
 }
 
@@ -445,7 +445,7 @@ enum kmeta_status history_refuse_id(const struct disk *own, const struct disk *o
                                     struct kmeta_finding *why)
 {
 	return finding_refuse(why, KMETA_OTHER_CLUSTER, own->info.address,
-	                      "it belongs to another cluster: cluster.id is %s, and %s in %s",
+	                      "it belongs to another cluster: cluster.id is %s, but %s in %s",
 	                      own->node.cluster_id, other->node.cluster_id, other->info.address);
 }
 

@@ -154,14 +154,16 @@ void quorum_put_loss(const struct quorum *q, size_t winner, struct kmeta_buffer 
 			                    (long long)q->at[n]->end_offset - 1,
 			                    words[quorum_loss_of(q, winner, n)]);
 		else
-			kmeta_buffer_format(out, is_apart ? " cannot follow it"
-			                                  : " loses what follows its damage");
+			kmeta_buffer_format(out,
+			                    is_apart ? " cannot follow it"
+			                             : " loses the records after the corruption");
 	}
 	if (!count)
 		kmeta_buffer_format(
 			out,
 			quorum_may_lack_records(q)
-				? "the given disks lose nothing, but the empty, damaged or missing voters may have had more"
+				? "these disks lose nothing, but the empty, corrupt or missing "
+				  "voters may have had more"
 				: "nothing is lost");
 }
 

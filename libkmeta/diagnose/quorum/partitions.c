@@ -306,10 +306,9 @@ void quorum_find_partition_faults(const struct quorum *q, size_t n, struct findi
 	if (!disk->home)
 		return;
 	if (disk->node.id >= 0 && rightful >= 0 && rightful != disk->node.id) {
-		check_broker_add(
-			findings, KMETA_OTHER_NODE_ID, disk, PROPERTIES_FILE,
-			"it says node %d, but the log has this directory as that of node %d",
-			disk->node.id, rightful);
+		check_broker_add(findings, KMETA_OTHER_NODE_ID, disk, PROPERTIES_FILE,
+		                 "it has node.id %d, but the log assigns this directory to node %d",
+		                 disk->node.id, rightful);
 		return;
 	}
 	add_verdicts(&q->replicas, disk, findings);

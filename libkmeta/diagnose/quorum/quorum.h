@@ -13,7 +13,7 @@
 #include "diagnose/node/replicas.h"
 #include "diagnose/quorum/history.h"
 
-#define EMPTY_VOLUME "nothing of Kafka is here: see whether the right volume is mounted"
+#define EMPTY_VOLUME "no Kafka files found: check that the right volume is mounted"
 
 /* What the other disks lose if a node is elected, the worst last. */
 enum records_loss {
@@ -99,8 +99,9 @@ struct proof {
 	bool may_be_copies; /* of running nodes, from different moments: that would explain the trouble */
 };
 
-#define IF_COPIES \
-	"copies of running nodes differ like this too: if these are such copies, and all their nodes still run, the cluster needs nothing"
+#define IF_COPIES                                                                              \
+	"copies taken from running nodes also differ like this: if that is the case, and all " \
+	"nodes are still running, no action is needed"
 
 /* Begin with { 0 }, and set what is asked. */
 struct quorum {

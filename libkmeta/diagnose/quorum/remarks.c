@@ -69,7 +69,7 @@ static void remark_voter_sets(struct quorum *q, const struct kmeta_info *info)
 	    is_same_set(&info->file_voters, &info->elected_voters))
 		return;
 	info_put_name(&q->remarks, info);
-	REMARK(q, ": quorum-state names the voters ");
+	REMARK(q, ": quorum-state lists the voters ");
 	info_put_voter_ids(&q->remarks, &info->file_voters);
 	REMARK(q, ", the last election in the log ");
 	info_put_voter_ids(&q->remarks, &info->elected_voters);
@@ -85,7 +85,8 @@ static void remark_voter_directory(struct quorum *q, const struct kmeta_info *in
 			continue;
 		info_put_name(&q->remarks, info);
 		REMARK(q,
-		       ": its directory.id is %s, but the log has voter %d with %s: it only observes\n",
+		       ": its directory.id is %s, but the log has voter %d with %s: it is only "
+		       "an observer\n",
 		       info->directory_id, voter->id, voter->directory);
 	}
 }
@@ -123,7 +124,7 @@ static void remark_election(struct quorum *q, const struct kmeta_info *info,
 		REMARK(q, ": its log is empty, %s%s\n",
 		       info->damage[0] ? "once Kafka has truncated it"
 		       : info->kind == KMETA_INFO_PARTITIONS
-		               ? "unless it is in a directory that is not given"
+		               ? "unless it is in a directory that was not passed"
 		               : "as after formatting",
 		       standing->is_voter
 		               ? ": it votes for any candidate, even one that lacks records"
@@ -131,14 +132,14 @@ static void remark_election(struct quorum *q, const struct kmeta_info *info,
 	}
 	if (standing->leads_alone)
 		REMARK(q, "node %d: %s it as the only voter, so it elects itself\n", info->node_id,
-		       info->log_voters.known ? "its own log names"
-		                              : "controller.quorum.voters may name");
+		       info->log_voters.known ? "its own log lists"
+		                              : "controller.quorum.voters may list");
 	if (standing->apart_at < 0)
 		return;
 	info_put_name(&q->remarks, info);
 	REMARK(q,
 	       standing->ends_in_batch ? ": its log ends at offset %lld, inside a batch of "
-	                               : ": at offset %lld it has another batch than ",
+	                               : ": at offset %lld it has a different batch from ",
 	       (long long)standing->apart_at);
 	info_put_name(&q->remarks, q->at[standing->apart_from]);
 	REMARK(q, standing->ends_in_batch ? "\n" : ", in the same epoch\n");
@@ -225,14 +226,14 @@ static void remark_findings(struct quorum *q, size_t n)
 	remark_files(q, n, KMETA_BAD_OFFSETS_FILE, "corrupt");
 	remark_files(q, n, KMETA_BAD_PARTITION_FILE, "corrupt");
 	remark_files(q, n, KMETA_STRAY_PARTITION,
-	             "the next start renames to NAME-stray, or deletes");
-	remark_files(q, n, KMETA_PUT_ASIDE, "put aside by an earlier start");
+	             "the next startup renames to NAME-stray, or deletes");
+	remark_files(q, n, KMETA_PUT_ASIDE, "set aside on an earlier startup");
 	remark_files(q, n, KMETA_MISSING_PARTITION,
 	             "acknowledged records are missing, or the partition directory is gone");
 	remark_files(q, n, KMETA_ODD_PARTITION_FILE, "Kafka expects an offset in the name of");
 	remark_files(q, n, KMETA_PARTITION_TWICE, "in another log directory too");
 	remark_files(q, n, KMETA_UNUSED_PARTITION,
-	             "not served, since the state does not give them to this node");
+	             "not served, since they are not assigned to this node");
 	remark_message(q, n, faults, KMETA_READ_ONLY);
 	remark_message(q, n, faults, KMETA_NOT_WRITABLE);
 	if (q->histories.count < 2 && q->disks.at[n]->home)
@@ -271,7 +272,7 @@ static void remark_one(struct quorum *q, size_t n)
 	remark_election(q, info, standing);
 	if (standing->has_other_state) {
 		info_put_name(&q->remarks, info);
-		REMARK(q, ": its checkpoint gives it another state than ");
+		REMARK(q, ": its snapshot gives it a different state from ");
 		info_put_name(&q->remarks, q->at[standing->apart_from]);
 		REMARK(q, " has\n");
 	}
@@ -279,12 +280,13 @@ static void remark_one(struct quorum *q, size_t n)
 	if (info->damage[0]) {
 		info_put_name(&q->remarks, info);
 		if (info->damage_offset < 0)
-			REMARK(q, ": the log is damaged from its first batch on: %s\n",
+			REMARK(q, ": the log is corrupt from its first batch on: %s\n",
 			       info->damage);
 		else
-			REMARK(q, ": the log is damaged at offset %lld, %s: %s\n",
+			REMARK(q, ": the log is corrupt at offset %lld, %s: %s\n",
 			       (long long)info->damage_offset,
-			       info->is_cut ? "where Kafka cuts it" : "where Kafka does not cut it",
+			       info->is_cut ? "where Kafka truncates it"
+			                    : "where Kafka does not truncate it",
 			       info->damage);
 	}
 	if (info->state_fault[0]) {
@@ -316,8 +318,8 @@ static void remark_leaders(struct quorum *q)
 			    x->leader_id == y->leader_id)
 				continue;
 			info_put_name(&q->remarks, x);
-			REMARK(q, ": it names node %d the leader of epoch %d, but ", x->leader_id,
-			       x->leader_epoch);
+			REMARK(q, ": it records node %d as the leader of epoch %d, but ",
+			       x->leader_id, x->leader_epoch);
 			info_put_name(&q->remarks, y);
 			REMARK(q, " names node %d\n", y->leader_id);
 		}
@@ -361,14 +363,14 @@ static void remark_brokers(struct quorum *q)
 	}
 	node_set_sort(&running);
 	if (node_set_count(&running)) {
-		kmeta_buffer_format(&q->asides, "Kafka runs on ");
+		kmeta_buffer_format(&q->asides, "Kafka is running on ");
 		node_set_put(&q->asides, "node", &running);
 		kmeta_buffer_format(&q->asides, "\n");
 	}
 	if (q->nodes > 1 && node_set_count(&q->unseen)) {
 		buffer_text(
 			&q->asides,
-			"not checked, since not all log directories are given: the replicas on ");
+			"not checked, since not all log directories were passed: the replicas on ");
 		node_set_put(&q->asides, "broker", &q->unseen);
 		buffer_text(&q->asides, ", which may lead or have more\n");
 	}
@@ -392,7 +394,8 @@ static void remark_observers(struct quorum *q, const struct kmeta_info *log)
 			node_set_add(&observers, id);
 	}
 	if (node_set_count(&observers) && q->voters->count == 1) {
-		kmeta_buffer_format(&q->asides, "registered, but no voter until add-controller: ");
+		kmeta_buffer_format(&q->asides,
+		                    "registered, but not a voter until you run add-controller: ");
 		node_set_put(&q->asides, "controller", &observers);
 		kmeta_buffer_format(&q->asides, "\n");
 	}
@@ -413,7 +416,8 @@ void quorum_remark(struct quorum *q)
 		info_put_name(&q->asides, q->at[n]);
 		kmeta_buffer_format(
 			&q->asides,
-			": only checksums were checked before the checkpoint; kmeta verify checks the records too\n");
+			": only checksums were checked before the snapshot; kmeta verify checks "
+			"the records too\n");
 	}
 	remark_brokers(q);
 	remark_cluster_notes(q, quorum_newest_log(q));

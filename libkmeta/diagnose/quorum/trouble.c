@@ -222,8 +222,9 @@ static void say_of_voters(struct quorum *q)
 {
 	if (q->trouble == TROUBLE_VOTERS)
 		HEADLINE(q, q->recorded
-		                    ? "at risk: the settings name other voters than the disks"
-		                    : "at risk: the settings of the nodes name different voters");
+		                    ? "at risk: the configured voters differ from those on the "
+		                      "disks"
+		                    : "at risk: the nodes are configured with different voters");
 }
 
 static void say_fault(struct quorum *q)
@@ -247,7 +248,7 @@ static void say_partitions(struct quorum *q)
 static void say_election(struct quorum *q)
 {
 	if (q->trouble == TROUBLE_RIVAL)
-		HEADLINE(q, "at risk: the log has two branches, which can each get a leader");
+		HEADLINE(q, "at risk: the log has two branches, which can each elect a leader");
 	else if (q->trouble == TROUBLE_MOVED)
 		HEADLINE(
 			q,
@@ -256,7 +257,7 @@ static void say_election(struct quorum *q)
 		HEADLINE(q, "at risk: node %d can be elected %s, and the others then lose records",
 		         q->at[q->worst]->node_id,
 		         q->standings[q->worst].is_blank ? "with an empty log"
-		                                         : "without all of the log");
+		                                         : "with an incomplete log");
 	else if (quorum_has_voters_to_compare(q) && q->worst < 0)
 		HEADLINE(q, "no majority: these disks alone cannot elect a leader");
 }
@@ -329,16 +330,16 @@ static void say_ends_of_texts(const struct quorum *q, struct kmeta_buffer *line)
 		buffer_format(line, "%c %s ", memchr(line->at, ':', line->size) ? ';' : ':',
 		              q->opened > 1 ? quote_path(disk->info.address).at : "the text");
 		if (disk->text.end_offset)
-			buffer_format(line, "goes up to offset %lld, and the log may go on",
+			buffer_format(line, "ends at offset %lld, and the log may continue",
 			              (long long)disk->text.end_offset - 1);
 		else
-			buffer_text(line, "does not show up to which offset it goes");
+			buffer_text(line, "does not show its end offset");
 	}
 }
 
 void quorum_complete_headline(const struct quorum *q, struct kmeta_buffer *line)
 {
-	const char *between = "; damage in ";
+	const char *between = "; corruption in ";
 
 	for (size_t n = 0; line->size && q->opened > 1 && n < q->opened; n++) {
 		const struct disk *disk = q->disks.at[n];
@@ -353,11 +354,11 @@ void quorum_complete_headline(const struct quorum *q, struct kmeta_buffer *line)
 	if (line->size && q->nodes > 1 && node_set_count(&q->held_back)) {
 		buffer_text(line, "; do not start ");
 		node_set_put(line, "node", &q->held_back);
-		buffer_text(
-			line,
-			q->is_loss_past
-				? ": a node that has more than its leader drops that when it starts"
-				: "");
+		buffer_text(line,
+		            q->is_loss_past
+		                    ? ": a node that is ahead of its leader truncates its log on "
+		                      "startup"
+		                    : "");
 	}
 }
 

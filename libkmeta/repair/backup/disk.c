@@ -83,9 +83,9 @@ enum kmeta_status copy_make(struct copy *c, struct kmeta_finding *why)
 	if (c->lock >= 0)
 		return KMETA_OK;
 	if (mkdir(c->root, 0700) < 0 && errno != EEXIST)
-		return copy_fault(why, c->root, "cannot make the directory", errno);
+		return copy_fault(why, c->root, "cannot create the directory", errno);
 	if (mkdir(c->directory, 0700) < 0 && errno != EEXIST)
-		return copy_fault(why, c->directory, "cannot make the directory", errno);
+		return copy_fault(why, c->directory, "cannot create the directory", errno);
 	return copy_lock(c, why);
 }
 
@@ -144,7 +144,7 @@ static enum kmeta_status fill_part(struct copy_part *part, copy_fill *fill, void
 
 	part->fd = open(part->path, O_RDWR | O_CREAT | O_TRUNC | O_CLOEXEC, 0600);
 	if (part->fd < 0)
-		return copy_fault(why, part->path, "cannot make it", errno);
+		return copy_fault(why, part->path, "cannot create it", errno);
 	status = fill(context, part, why);
 	if (part->error)
 		status = copy_fault(why, part->path, "cannot write", part->error);
@@ -416,12 +416,11 @@ static enum kmeta_status scan_segment(const char *path, int64_t first, struct se
 		if (status != KMETA_OK)
 			break;
 		if (is_damaged || batch.base_offset != (end->offset < 0 ? first : end->offset)) {
-			status =
-				finding_refuse(why, KMETA_CANNOT_WRITE, NULL,
-			                       "%s: byte %lld: the copy is damaged before its end, "
-			                       "and was not changed: see kmeta verify, and fetch "
-			                       "into another directory",
-			                       path, (long long)end->position);
+			status = finding_refuse(why, KMETA_CANNOT_WRITE, NULL,
+			                        "%s: byte %lld: the copy is corrupt before its "
+			                        "end, and was not changed: see kmeta verify, and "
+			                        "fetch into another directory",
+			                        path, (long long)end->position);
 			break;
 		}
 		end->before = end->epoch;
@@ -447,12 +446,12 @@ static enum kmeta_status cut_segment(struct copy *c, const char *path, int64_t p
 	struct stat st;
 
 	if (stat(path, &st) < 0)
-		return copy_fault(why, path, "cannot examine it", errno);
+		return copy_fault(why, path, "cannot stat it", errno);
 	c->cut = st.st_size - position;
 	if (!c->cut)
 		return KMETA_OK;
 	grow_last_segment(c, -c->cut);
-	return truncate(path, position) < 0 ? copy_fault(why, path, "cannot cut it", errno)
+	return truncate(path, position) < 0 ? copy_fault(why, path, "cannot truncate it", errno)
 	                                    : KMETA_OK;
 }
 
@@ -537,10 +536,10 @@ enum kmeta_status copy_open(struct copy *c, struct kmeta_finding *why)
 	c->offset = -1;
 	c->directory = logdir_join(c->root, "__cluster_metadata-0");
 	if (!c->directory)
-		return copy_fault(why, c->root, "cannot look there", ENOMEM);
+		return copy_fault(why, c->root, "cannot access it", ENOMEM);
 	if (stat(c->directory, &st) < 0) {
 		if (errno != ENOENT)
-			return copy_fault(why, c->directory, "cannot look there", errno);
+			return copy_fault(why, c->directory, "cannot access it", errno);
 		return KMETA_OK;
 	}
 	status = copy_lock(c, why);

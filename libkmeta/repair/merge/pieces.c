@@ -50,7 +50,7 @@ enum kmeta_status pieces_add(struct kmeta_merge *m, const struct copy_file *file
 	if (!p || is_cut || opens_epoch || p->file != file || p->end_position != batch->position ||
 	    p->base.value < 0 || piece_end(p) != base || p->epoch.value != batch->epoch) {
 		if (m->pieces_count / m->count == PIECES_LIMIT)
-			return finding_set(why, KMETA_TOO_LARGE, "the logs are in too many pieces");
+			return finding_set(why, KMETA_TOO_LARGE, "the logs are too fragmented");
 		p = array_room(m->pieces, &m->pieces_capacity, m->pieces_count + 1, sizeof(*p));
 		if (!p)
 			return finding_memory(why);

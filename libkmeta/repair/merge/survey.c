@@ -94,8 +94,7 @@ static enum kmeta_status survey_batches(struct kmeta_merge *m, struct copy_file 
 	while ((status = kmeta_source_next(source, &batch, why)) != KMETA_END) {
 		if (status == KMETA_OK &&
 		    (batch.count <= 0 || batch.last_offset_delta != batch.count - 1)) {
-			status = finding_set(why, KMETA_BAD_BASE,
-			                     "a batch with an impossible header");
+			status = finding_set(why, KMETA_BAD_BASE, "a batch with an invalid header");
 			why->position = batch.position;
 		}
 		if (status == KMETA_OK && kmeta_seam_take(&seam, &batch) == KMETA_SIDE_CHECKPOINT)

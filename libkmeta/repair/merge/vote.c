@@ -259,7 +259,7 @@ enum kmeta_status vote_on_pieces(struct kmeta_merge *m, struct kmeta_finding *wh
 			p->base.value = -1;
 			blame_piece(
 				m, p,
-				"the evidence for the base offset of the batch is even, so it is left out");
+				"cannot determine the base offset of the batch, so it is skipped");
 		} else {
 			p->copy->tail = p;
 		}

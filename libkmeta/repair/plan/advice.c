@@ -13,7 +13,8 @@
 
 #define SAY(p, ...) kmeta_buffer_format(&plan_last(p)->text, __VA_ARGS__)
 
-#define IF_LOST "if a majority of the voters is lost for good, stop all nodes, and write a new log"
+#define IF_LOST \
+	"if a majority of the voters is permanently lost, stop all nodes, and write a new log"
 
 static void say_path(struct plan *p, const char *path, const char *after)
 {
@@ -37,7 +38,7 @@ static void advise_recovery(struct plan *p, const struct quorum *q, enum plan_ki
 		return;
 	plan_add(p, kind, -1, "%s%s", sentence,
 	         q->given < q->voters->count
-	                 ? ". Take a voter out of --voters only if its host is gone"
+	                 ? ". Remove a voter from --voters only if its host is gone"
 	                 : "");
 	cure_put_recovery(p, q, q->histories.at->newest);
 	cure_run_script(p);
@@ -55,7 +56,7 @@ static void advise_histories(struct plan *p, const struct quorum *q, size_t n)
 {
 	(void)n;
 	plan_add(p, DO_INVESTIGATE, -1,
-	         "start nothing yet, and find out which log is that of your cluster");
+	         "start nothing yet, and find out which log belongs to your cluster");
 	plan_choose_history(p, &q->histories, q->disks,
 	                    (struct history_choice){ "kmeta snapshot --out=new", true, q->flags });
 }
@@ -64,19 +65,19 @@ static void advise_histories(struct plan *p, const struct quorum *q, size_t n)
 static void advise_voters(struct plan *p, const struct quorum *q, size_t n)
 {
 	if (!q->recorded) {
-		plan_add(
-			p, DO_ALIGN_VOTERS, -1,
-			"change nothing on the disk, and give all nodes the same controller.quorum.voters");
+		plan_add(p, DO_ALIGN_VOTERS, -1,
+		         "change nothing on the disk, and set the same controller.quorum.voters "
+		         "on all nodes");
 		return;
 	}
-	plan_add(
-		p, DO_RESTORE_VOTERS, q->at[n]->node_id,
-		"change nothing on the disk, and give controller.quorum.voters the earlier voters again: ");
+	plan_add(p, DO_RESTORE_VOTERS, q->at[n]->node_id,
+	         "change nothing on the disk, and restore the previous controller.quorum.voters: ");
 	info_put_voter_ids(&plan_last(p)->text, q->recorded);
 	info_put_voter_ids(plan_detail(p, "voters"), q->recorded);
 	advise_recovery(
 		p, q, DO_RECOVER,
-		"if other voters are meant, stop all nodes, and name the disks of all of them, the brokers too");
+		"if you intend to change the voters, stop all nodes, and pass all their disks, "
+		"including the brokers'");
 }
 
 static void advise_stranger(struct plan *p, const struct quorum *q, size_t first)
@@ -112,9 +113,9 @@ static void advise_twin(struct plan *p, const struct quorum *q, size_t n)
 static void advise_alone(struct plan *p, const struct quorum *q, size_t n)
 {
 	plan_add(p, DO_KEEP_STOPPED, q->at[n]->node_id,
-	         "do not start node %d, which would lead a quorum of its own%s", q->at[n]->node_id,
+	         "do not start node %d, which would lead a separate quorum%s", q->at[n]->node_id,
 	         q->standings[n].has_log ? ": move its metadata directory away"
-	                                 : " while controller.quorum.voters names only it");
+	                                 : " while controller.quorum.voters lists only this node");
 	if (!cure_move_log_aside(p, q->disks.at[n]))
 		return;
 	plan_last(p)->kind = DO_CHANGE_FILES;
@@ -122,7 +123,8 @@ static void advise_alone(struct plan *p, const struct quorum *q, size_t n)
 		return;
 	plan_clear(p);
 	advise_recovery(p, q, DO_RECOVER,
-	                "start nothing yet: to keep all records, give every node one log");
+	                "start nothing yet: to keep all records, install the same log on every "
+	                "node");
 }
 
 /* A node without its log votes for anybody, so an old voter that cannot win now may win afterwards. */
@@ -141,7 +143,8 @@ static void advise_rival(struct plan *p, const struct quorum *q, size_t best)
 	const size_t newest = (size_t)q->newest;
 	struct plan_step *step =
 		plan_add(p, DO_CHANGE_FILES, -1,
-	                 "node %d has other voters, as after a restore: move away the old logs of ",
+	                 "node %d has different voters, for example after a restore: move away "
+	                 "the old logs of ",
 	                 q->at[newest]->node_id);
 
 	for (size_t n = 0; n < q->count; n++) {
@@ -172,9 +175,9 @@ static void advise_difference(struct plan *p, const struct quorum *q, size_t n)
 	struct kmeta_buffer *command;
 
 	info_put_name(&plan_add(p, DO_COMPARE, -1, "%s", "")->text, q->at[n]);
-	SAY(p, is_log ? " cannot follow " : " has another state than ");
+	SAY(p, is_log ? " cannot follow " : " has a different state from ");
 	info_put_name(&plan_last(p)->text, q->at[other]);
-	SAY(p, ": see which log is right");
+	SAY(p, ": check which log is correct");
 	command = plan_command(p);
 	if (is_log)
 		buffer_text(command, "kmeta diff --log ");
@@ -185,10 +188,10 @@ static void advise_difference(struct plan *p, const struct quorum *q, size_t n)
 	buffer_char(command, ' ');
 	plan_put_address(command, q->disks.at[n]);
 	if (quorum_is_odd_one_out(q, n))
-		plan_add(
-			p, DO_BY_HAND, -1,
-			"if the majority is right, stop the node of %s, and move its metadata directory away",
-			quote_path(q->at[n]->address).at);
+		plan_add(p, DO_BY_HAND, -1,
+		         "if the majority is right, stop the node that owns %s, and move its "
+		         "metadata directory away",
+		         quote_path(q->at[n]->address).at);
 	else
 		plan_add(p, DO_BY_HAND, -1,
 		         "move the other metadata directory away so that its node is empty");
@@ -217,7 +220,7 @@ static void advise_closer_look(struct plan *p, const struct quorum *q, size_t n)
 	}
 	if (q->standings[n].contradictions.severities[KMETA_ERROR]) {
 		plan_add(p, DO_CORRECT_CONFIG, disk->node.id,
-		         "correct its settings, and change nothing on the disk");
+		         "fix its configuration, and do not change the disk");
 		return;
 	}
 	if (cure_is_needed(&q->standings[n], CURE_RELEASE)) {
@@ -234,8 +237,8 @@ static void advise_closer_look(struct plan *p, const struct quorum *q, size_t n)
 			return;
 		}
 	plan_add(p, DO_INVESTIGATE, -1,
-	         is_damaged ? "name the log directory that it is from, or copy the sound part"
-	                    : "do not start it yet, and see what is wrong");
+	         is_damaged ? "pass the log directory that contains it, or copy the valid part"
+	                    : "do not start it yet, and find out what is wrong");
 	buffer_text(plan_command(p), is_damaged ? "kmeta salvage --out=new " : "kmeta verify ");
 	plan_put_address(&plan_last(p)->command, disk);
 }
@@ -259,17 +262,18 @@ static void advise_faulty(struct plan *p, const struct quorum *q, size_t n)
 	    !cure_is_needed(&q->standings[n], CURE_REPLICA))
 		p->asks_again = true;
 	else if (q->has_order)
-		say_order(p, q, "; if they are lost for good, ");
+		say_order(p, q, "; if they are permanently lost, ");
 	else if (q->is_decisive)
 		advise_recovery(p, q, DO_RECOVER,
-		                "if they are lost for good, give every voter the newest log");
+		                "if they are permanently lost, install the newest log on every "
+		                "voter");
 }
 
 static void advise_torn(struct plan *p, const struct quorum *q, size_t n)
 {
-	plan_add(
-		p, DO_START, q->at[n]->node_id,
-		"Kafka drops that batch, which was never acknowledged unless somebody cut the file: start it");
+	plan_add(p, DO_START, q->at[n]->node_id,
+	         "Kafka drops that batch, which was never acknowledged unless the file was "
+	         "truncated later: start it");
 }
 
 /* ---- risks of the quorum ---- */
@@ -294,7 +298,7 @@ static void advise_no_majority(struct plan *p, const struct quorum *q, size_t n)
 {
 	(void)n;
 	plan_add(p, DO_NAME_MORE, -1,
-	         "no majority: %zu of %zu voters are given and %zu are needed; ", q->given,
+	         "no majority: %zu of %zu voters were passed, and %zu are needed; ", q->given,
 	         q->voters->count, q->majority);
 	say_missing(p, q);
 	SAY(p, " before anything is formatted");
@@ -304,19 +308,20 @@ static void advise_moved(struct plan *p, const struct quorum *q, size_t n)
 {
 	(void)n;
 	plan_add(p, DO_CORRECT_CONFIG, -1,
-	         "change nothing on the disks, and give the voters their old addresses again");
+	         "change nothing on the disks, and restore the voters' old addresses");
 	advise_recovery(p, q, DO_RECOVER,
-	                "if the new ones are meant, stop all nodes, and write them into the log");
+	                "if the new ones are intended, stop all nodes, and write them into the "
+	                "log");
 }
 
 static void advise_no_order(struct plan *p, const struct quorum *q, size_t n)
 {
 	(void)n;
 	plan_add(p, DO_KEEP_STOPPED, -1,
-	         "start nothing yet: no order elects the newest log, that of ");
+	         "start nothing yet: no start order elects the newest log, which is on ");
 	say_path(p, quorum_newest_log(q)->address,
 	         q->is_assumed ? "; --static-voters may show one" : "");
-	advise_recovery(p, q, DO_RECOVER, "to give every voter that log");
+	advise_recovery(p, q, DO_RECOVER, "to install that log on every voter");
 }
 
 static void advise_order(struct plan *p, const struct quorum *q, size_t n)
@@ -366,7 +371,7 @@ static void say_all_well(struct plan *p, const struct quorum *q, enum plan_kind 
 	    : q->has_doubts ? " on the disks"
 	    : q->count > 1  ? " with the disks"
 	                    : " with the disk",
-	    is_unknown ? " if the cluster runs such software (if not, take the log of another node)"
+	    is_unknown ? " if the cluster runs such software (if not, use the log of another node)"
 	    : needs_setting ? " if Kafka has unstable.feature.versions.enable=true"
 	    : needs_mount   ? " once Kafka can write there"
 	                    : "");
@@ -378,7 +383,8 @@ static void say_sound_log(struct plan *p, const struct quorum *q, size_t n)
 
 	if (q->disks.at[n]->is_backup) {
 		SAY(p,
-		    "it is a copy by kmeta-fetch; to make a node's directory of it, add the disks of the brokers to this");
+		    "it is a kmeta-fetch copy; to turn it into a log directory, add the brokers' "
+		    "disks to this command");
 		plan_last(p)->kind = DO_RECOVER_IF_LOST;
 		cure_put_recovery(p, q, n);
 		return;
@@ -393,7 +399,7 @@ static void say_sound_log(struct plan *p, const struct quorum *q, size_t n)
 	else if (s->verdict.outlook == OUTLOOK_UNKNOWN)
 		SAY(p, "use only the software that wrote it");
 	else if (!q->voters)
-		SAY(p, "only controller.quorum.voters says whether it is a voter");
+		SAY(p, "only controller.quorum.voters determines whether it is a voter");
 	else if (s->is_broker)
 		SAY(p, "it is the disk of a broker, which follows the quorum");
 	else if (!s->is_voter)
@@ -403,7 +409,8 @@ static void say_sound_log(struct plan *p, const struct quorum *q, size_t n)
 		    q->voters->count);
 	else
 		SAY(p, "it is the only voter and can start alone%s",
-		    q->is_assumed ? ", if controller.quorum.voters still says so" : "");
+		    q->is_assumed ? ", if controller.quorum.voters still lists only this node"
+		                  : "");
 }
 
 static void say_no_kafka(struct plan *p, const struct kmeta_info *info)
@@ -411,14 +418,14 @@ static void say_no_kafka(struct plan *p, const struct kmeta_info *info)
 	struct kmeta_finding what;
 
 	if (info->below) {
-		SAY(p, "look below it: kmeta ");
+		SAY(p, "check its subdirectories: kmeta ");
 		say_path(p, info->below, "");
 	} else if (info->log_directory) {
 		SAY(p, EMPTY_VOLUME);
 	} else if (source_is_foreign(info->address, &what)) {
 		SAY(p, "%s", what.message);
 	} else {
-		SAY(p, "name the log directory that it is from");
+		SAY(p, "pass the log directory that contains it");
 	}
 }
 
@@ -431,19 +438,19 @@ static void advise_well(struct plan *p, const struct quorum *q, size_t n)
 			q->at[n]->node_id,
 			q->voters && !q->is_assumed
 				? ""
-				: "; its configuration must still name those voters");
+				: "; its configuration must still list those voters");
 		return;
 	}
 	plan_add(p, DO_NAME_MORE, -1, "%s", "");
 	if (quorum_has_voters_to_compare(q)) {
 		say_all_well(p, q, DO_ALL_WELL);
 		if (quorum_may_drop_tail(q)) {
-			SAY(p,
-			    "an older log can win. That loses nothing, unless a voter's disk was restored from a copy");
+			SAY(p, "a node with an older log may be elected. This is safe unless a "
+			       "voter's disk was restored from a backup");
 			say_order(p, q, ". To elect the newest, ");
 		} else if (quorum_runs(q)) {
-			SAY(p,
-			    "a majority of the voters runs; while it has a leader, any other node can start");
+			SAY(p, "a majority of the voters is running; while it has a leader, any "
+			       "other node can start");
 		} else {
 			SAY(p,
 			    q->has_doubts ? "check the notes above, then start the %scontrollers"
@@ -457,22 +464,22 @@ static void advise_well(struct plan *p, const struct quorum *q, size_t n)
 		say_no_kafka(p, q->at[n]);
 		break;
 	case KMETA_INFO_TOPIC:
-		SAY(p,
-		    "name the directory above it: the metadata log is in __cluster_metadata-0 there, or in that of metadata.log.dir");
+		SAY(p, "pass its parent directory: the metadata log is in __cluster_metadata-0 "
+		       "there, or under metadata.log.dir");
 		break;
 	case KMETA_INFO_PARTITIONS:
-		SAY(p,
-		    q->at[n]->properties_version == 0
-		            ? CURE_MIGRATE
-		            : "the metadata log is in another directory of this node (metadata.log.dir, or the first of log.dirs): name that one");
+		SAY(p, q->at[n]->properties_version == 0
+		               ? CURE_MIGRATE
+		               : "the metadata log is in another directory of this node "
+		                 "(metadata.log.dir, or the first of log.dirs): pass that one");
 		break;
 	case KMETA_INFO_FORMATTED:
 		say_all_well(p, q, DO_DISK_WELL);
-		SAY(p,
-		    "it was only formatted; if the cluster is not new, name the other controllers too before you start it");
+		SAY(p, "it was only formatted; if the cluster is not new, pass the other "
+		       "controllers' disks too before you start it");
 		break;
 	case KMETA_INFO_FILE:
-		SAY(p, "name the directory that it is from, to see whose it is");
+		SAY(p, "pass the directory that contains it to identify the node");
 		break;
 	case KMETA_INFO_METADATA:
 		say_sound_log(p, q, n);
@@ -499,9 +506,10 @@ static void ask_for_leaders_first(struct plan *p, const struct quorum *q)
 	if (!q->proof.may_follow || !p->count || p->changes_count)
 		return;
 	buffer_text(&p->steps->before, "otherwise");
-	plan_add(
-		p, DO_START_IF_LED, -1,
-		"if other brokers lead all of these partitions now, a start is enough: a follower fetches the records again. To see the leaders, with HOST:PORT of a running broker as SERVER");
+	plan_add(p, DO_START_IF_LED, -1,
+	         "if other brokers lead all of these partitions now, just start the node: a "
+	         "follower fetches the records again. To see the leaders, with HOST:PORT of a "
+	         "running broker as SERVER");
 	buffer_text(plan_command(p), "kafka-topics.sh --bootstrap-server \"$SERVER\" --describe");
 	first = p->steps[p->count - 1];
 	memmove(p->steps + 1, p->steps, (p->count - 1) * sizeof(first));
@@ -523,8 +531,9 @@ static void spare_running_nodes(struct plan *p, const struct quorum *q)
 	    (p->changes_count || q->trouble == TROUBLE_DAMAGED || q->trouble == TROUBLE_FAULTY ||
 	     q->trouble == TROUBLE_PARTITIONS)) {
 		plan_clear(p);
-		node_set_put(&plan_add(p, DO_STOP, -1, "Kafka runs on ")->text, "node", &running);
-		SAY(p, ", so change no file there; if this stays, stop %s",
+		node_set_put(&plan_add(p, DO_STOP, -1, "Kafka is running on ")->text, "node",
+		             &running);
+		SAY(p, ", so do not change any file there; if this persists, stop %s",
 		    node_set_count(&q->held_back) ? "all nodes" : "it");
 		if (!node_set_count(&q->held_back))
 			buffer_add(&plan_last(p)->nodes.ids, running.ids.at, running.ids.size);
@@ -570,7 +579,7 @@ void plan_advise(struct plan *p, struct quorum *q)
 		advise_recovery(p, q, DO_RECOVER_IF_LOST, IF_LOST);
 	if (!p->count)
 		plan_add(p, DO_INVESTIGATE, -1,
-		         "change nothing, since no safe fix is known; name the disks of all nodes");
+		         "change nothing, since no safe fix is known; pass the disks of all nodes");
 	ask_for_leaders_first(p, q);
 	spare_running_nodes(p, q);
 	p->asks_again |= p->changes_count > 0;

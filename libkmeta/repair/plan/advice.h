@@ -8,11 +8,13 @@
 #include "kmeta/merge.h"
 #include "repair/plan/plan.h"
 
-#define CURE_FIND_PROPERTIES \
-	"find its meta.properties, one directory above the log: only this file says which node it is"
+#define CURE_FIND_PROPERTIES                                                                    \
+	"find its meta.properties, one directory above the log: only this file identifies the " \
+	"node"
 
-#define CURE_MIGRATE \
-	"this is the disk of a broker of ZooKeeper: migrate its cluster before it starts in KRaft mode, which would put its partitions aside"
+#define CURE_MIGRATE                                                                            \
+	"this is the disk of a ZooKeeper-mode broker: migrate its cluster before it starts in " \
+	"KRaft mode, which would set its partitions aside"
 
 /* ---- cures.c: the steps that cure disk "n" ---- */
 

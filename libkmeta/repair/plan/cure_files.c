@@ -24,7 +24,7 @@ static bool is_curable(const struct quorum *q, size_t n)
 static void cure_full_disk(struct plan *p, const struct disk *disk)
 {
 	plan_add(p, DO_MAKE_ROOM, disk->node.id,
-	         "make room, but delete nothing in a metadata directory or a partition");
+	         "free up space, but do not delete anything in a metadata or partition directory");
 	buffer_text(plan_command(p), "df -h ");
 	plan_put_address(&plan_last(p)->command, disk);
 	plan_join_last(p);
@@ -32,7 +32,8 @@ static void cure_full_disk(struct plan *p, const struct disk *disk)
 
 static void cure_owner(struct plan *p, const struct disk *disk)
 {
-	plan_add(p, DO_CHANGE_OWNER, disk->node.id, "if Kafka runs as user %u, give it the files",
+	plan_add(p, DO_CHANGE_OWNER, disk->node.id,
+	         "if Kafka runs as user %u, chown the files to that user",
 	         (unsigned)disk->owner.user);
 	buffer_format(plan_command(p), "chown -R -H %u:%u ", (unsigned)disk->owner.user,
 	              (unsigned)disk->owner.group);
@@ -140,25 +141,26 @@ static bool cure_properties(struct plan *p, const struct quorum *q, const struct
 		plan_add(p, DO_NAME_MORE, -1, CURE_FIND_PROPERTIES);
 	if (!has_id && q->voters && log && !is_only_node(q, log, node.id)) {
 		plan_add(p, DO_NAME_MORE, -1,
-		         "%sname the disk of another node too: only that has the cluster id",
+		         "%salso pass the disk of another node, which has the cluster id",
 		         is_copy ? "if it is lost, " : "");
 		plan_join_last(p);
 		return false;
 	}
 	if (!has_id)
-		plan_add(
-			p, DO_NOTE, -1,
-			"the cluster id is lost, and a new one stands below: put the old one there if CLUSTER_ID, server.log or another node has it");
+		plan_add(p, DO_NOTE, -1,
+		         "the cluster id is lost, so the command below uses a new one: replace it "
+		         "with the old one if CLUSTER_ID, server.log or another node has it");
 	if (node.id < 0) {
 		plan_add(p, DO_CHANGE_FILES, -1, "move " PROPERTIES_FILE " away");
 		plan_change(p, plan_on_disk(disk), PLAN_ASIDE, PROPERTIES_FILE, NULL);
 		plan_add(p, DO_FORMAT, -1,
-		         "as Kafka's user, with its server.properties as CONFIG, write a new one");
+		         "as the Kafka user, with its server.properties as CONFIG, create a new "
+		         "one");
 		plan_format_node(p, node.cluster_id, q->is_dynamic);
 		return false;
 	}
 	plan_add(p, DO_CHANGE_FILES, -1,
-	         "%s" PROPERTIES_FILE " for node %d, which must be node.id in its settings too",
+	         "%s" PROPERTIES_FILE " for node %d, which must match node.id in its configuration",
 	         is_copy ? "if it is lost, write " : "write ", node.id);
 	cure_write_properties(p, disk, &node);
 	/* The other cures depend on which node it is. */
@@ -176,7 +178,8 @@ static bool cure_inner_cluster(struct plan *p, const struct disk *disk, const ch
 	if (is_cluster) {
 		struct plan_step *step = plan_add(
 			p, DO_CHECK, disk->node.id,
-			"the cluster lies one folder deeper, as after a change of the image: check that one, and make it log.dirs");
+			"the cluster's data is one directory deeper, for example after an image "
+			"change: check that directory, and set log.dirs to it");
 
 		buffer_text(&step->command, "kmeta ");
 		quote_shell(&step->command, bytes_of(path_for_people(inner)));
@@ -192,9 +195,9 @@ void cure_foreign_folders(struct plan *p, const struct disk *disk)
 
 	if (!names->size)
 		return;
-	plan_add(
-		p, DO_CHANGE_FILES, -1,
-		"move away the directories that are not partitions; at a mount point, set log.dirs to a directory below it");
+	plan_add(p, DO_CHANGE_FILES, -1,
+	         "move away the directories that are not partitions; at a mount point, set "
+	         "log.dirs to a subdirectory");
 	for (size_t at = 0; at < names->size; at += strlen(names->at + at) + 1)
 		plan_change(p, plan_on_disk(disk), PLAN_ASIDE, names->at + at, NULL);
 	plan_join_last(p);
@@ -289,7 +292,7 @@ static void cure_vote(struct plan *p, const struct quorum *q, size_t n)
 	const struct disk *disk = q->disks.at[n];
 	char *name = disk->metadata_name ? logdir_join(disk->metadata_name, "quorum-state") : NULL;
 
-	plan_add(p, DO_CHANGE_FILES, -1, "move quorum-state away: Kafka writes it again");
+	plan_add(p, DO_CHANGE_FILES, -1, "move quorum-state away: Kafka recreates it");
 	cure_say_static_voters(p, q, n);
 	if (q->standings[n].is_voter && q->voters->count > 1)
 		plan_await_leader(p, disk->node.id);
@@ -306,10 +309,11 @@ static bool ask_about_twins(struct plan *p, const struct quorum *q)
 {
 	for (size_t n = 0; n < q->count; n++)
 		if (is_curable(q, n) && cure_is_needed(&q->standings[n], CURE_TWIN)) {
-			plan_add(
-				p, DO_COMPARE, q->at[n]->node_id,
-				"change nothing yet, and leave out any directory that is in no log.dirs of node %d; if both are, move the folder with fewer records out of its log directory",
-				q->at[n]->node_id);
+			plan_add(p, DO_COMPARE, q->at[n]->node_id,
+			         "change nothing yet, and omit any directory that is not in "
+			         "log.dirs of node %d; if both are, move the directory with fewer "
+			         "records out of its log directory",
+			         q->at[n]->node_id);
 			return false;
 		}
 	return true;
@@ -347,17 +351,20 @@ void cure_votes_and_replicas(struct plan *p, const struct quorum *q, const struc
 		    cure_is_needed(&q->standings[n], CURE_VOTE))
 			cure_vote(p, q, n);
 	if (q->has_no_whole_replica)
-		plan_add(
-			p, DO_RESTORE_SEGMENTS, -1,
-			"no replica has all records: put the deleted segments back if you still have them. If not, move the other replicas of these partitions out of their log directories, and keep them: only they have the older records");
+		plan_add(p, DO_RESTORE_SEGMENTS, -1,
+		         "no replica has all records: restore the deleted segments if you still "
+		         "have them. If not, move the other replicas of these partitions out of "
+		         "their log directories, and keep them: only they have the older records");
 	for (size_t n = 0; !node_set_count(&q->held_back) && n < q->count; n++) {
 		if (!is_curable(q, n) || !cure_is_needed(&q->standings[n], CURE_REPLICA))
 			continue;
-		plan_add(
-			p, DO_RESTORE_PARTITIONS, q->at[n]->node_id,
-			node_set_count(&q->unseen)
-				? "put these folders back if you still have them, or name the disks of other brokers that have the records: else a start may serve only what is left"
-				: "no given disk has these records: they are lost, unless you can put their folders back");
+		plan_add(p, DO_RESTORE_PARTITIONS, q->at[n]->node_id,
+		         node_set_count(&q->unseen)
+		                 ? "restore these directories if you still have them, or pass the "
+		                   "disks of other brokers that have the records: otherwise the "
+		                   "broker may serve only what is left"
+		                 : "none of these disks has these records: they are lost, unless "
+		                   "you can restore their directories");
 		plan_join_last(p);
 	}
 }

@@ -212,14 +212,14 @@ static void ask_for_other_logs(struct plan *p, const struct quorum *q, size_t n,
 {
 	if (q->at[n]->properties_version == 0 && !q->standings[n].has_log)
 		plan_add(p, DO_NOTE, -1, CURE_MIGRATE);
-	plan_add(
-		p, DO_NAME_MORE, -1,
-		"start nothing yet: if metadata.log.dir, another of log.dirs or another node has %s, name that too",
-		is_bad ? "this log" : "a log with these topics");
+	plan_add(p, DO_NAME_MORE, -1,
+	         "start nothing yet: if metadata.log.dir, another log directory or another node "
+	         "has %s, pass that too",
+	         is_bad ? "this log" : "a log with these topics");
 	if (!is_bad && may_have_quorum_elsewhere(q))
-		plan_add(
-			p, DO_START_IF_LED, -1,
-			"if a quorum with a leader has them, a start is enough: a node fetches its log again");
+		plan_add(p, DO_START_IF_LED, -1,
+		         "if a quorum with a leader has them, just start the node: it fetches its "
+		         "log again");
 }
 
 static void cure_by_recovery(struct plan *p, const struct quorum *q, size_t n)
@@ -231,11 +231,11 @@ static void cure_by_recovery(struct plan *p, const struct quorum *q, size_t n)
 
 	if (may_be_elsewhere)
 		ask_for_other_logs(p, q, n, is_bad);
-	plan_add(p, DO_RECOVER, -1, "%sstop all nodes, and %s; name the disks of all brokers",
+	plan_add(p, DO_RECOVER, -1, "%sstop all nodes, and %s; pass the disks of all brokers",
 	         may_be_elsewhere ? "if none has, " : "",
 	         has_only_wrong_snapshots(q)
-	                 ? "write the state that the log has, since a snapshot differs from it"
-	         : is_bad ? "salvage what can be read, with the partitions that the disks have"
+	                 ? "rebuild the state from the log, since a snapshot differs from it"
+	         : is_bad       ? "salvage what can be read, with the partitions found on the disks"
 	         : lacks_topics ? "write a log that has the partitions"
 	                        : "write a log in which only the replicas with the records lead");
 	if (!knows_voters(q) && q->nodes > 1)
@@ -265,9 +265,9 @@ static bool cure_from_leader(struct plan *p, const struct quorum *q, size_t n)
 	if (!q->voters && !has_followed && q->nodes < 2 && q->disks.at[n]->folders.count)
 		return false;
 	if (!q->voters && !has_followed)
-		plan_add(
-			p, DO_NOTE, -1,
-			"the log no longer says who votes: if this is the only voter, say so with --static-voters");
+		plan_add(p, DO_NOTE, -1,
+		         "the log no longer lists the voters: if this is the only one, specify it "
+		         "with --static-voters");
 	plan_add(p, DO_CHANGE_FILES, id, "move that node's metadata log aside");
 	plan_await_leader(p, id);
 	cure_say_static_voters(p, q, n);

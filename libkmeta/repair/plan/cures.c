@@ -22,7 +22,7 @@ void cure_say_static_voters(struct plan *p, const struct quorum *q, size_t n)
 {
 	if (!q->is_assumed || !q->recorded || q->recorded->count < 2 || !q->standings[n].is_voter)
 		return;
-	buffer_text(&plan_last(p)->text, "; its controller.quorum.voters must still name ");
+	buffer_text(&plan_last(p)->text, "; its controller.quorum.voters must still list ");
 	info_put_voter_ids(&plan_last(p)->text, q->recorded);
 	info_put_voter_ids(plan_detail(p, "voters"), q->recorded);
 }
@@ -44,12 +44,12 @@ static bool recover_instead(struct plan *p, struct disk_list disks)
 		has_partitions |= disks.at[n]->home && info_has_partitions(disks.at[n]->home);
 	if (!has_partitions)
 		return false;
-	plan_add(
-		p, DO_KEEP_STOPPED, -1,
-		"do not start a broker with this log: it would drop the partitions that the lost records made");
-	plan_add(
-		p, DO_RECOVER_IF_LOST, -1,
-		"if no leader has the whole log, write one that follows the partitions; name the disks of all brokers");
+	plan_add(p, DO_KEEP_STOPPED, -1,
+	         "do not start a broker with this log: it would drop the partitions that the lost "
+	         "records created");
+	plan_add(p, DO_RECOVER_IF_LOST, -1,
+	         "if no leader has the whole log, write one that matches the partitions; pass the "
+	         "disks of all brokers");
 	p->recovers = true;
 	buffer_text(plan_command(p), "kmeta snapshot --out=recovered --past-holes");
 	for (size_t n = 0; n < disks.count; n++) {
@@ -71,7 +71,7 @@ void cure_by_salvaged_log(struct plan *p, struct disk_list disks, const char *so
 		return;
 	if (id < 0) {
 		plan_add(p, DO_BY_HAND, -1,
-		         "put a meta.properties into it: the first input has none");
+		         "add a meta.properties to it: the first input has none");
 		return;
 	}
 	plan_add(p, DO_STOP, id, "stop node %d", id);
@@ -80,7 +80,7 @@ void cure_by_salvaged_log(struct plan *p, struct disk_list disks, const char *so
 	            disk->metadata_name ? disk->metadata_name : METADATA_DIRECTORY, NULL);
 	plan_change(p, place, PLAN_INSTALL, METADATA_DIRECTORY, METADATA_DIRECTORY);
 	plan_add(p, DO_ASK_AGAIN, id,
-	         "run kmeta on the disks of all nodes, which says who may start");
+	         "run kmeta on the disks of all nodes to see which are safe to start");
 }
 
 const char *cure_cluster_id(const struct quorum *q)
@@ -147,11 +147,12 @@ void cure_stranger(struct plan *p, const struct quorum *q, size_t n)
 		p->asks_again = true;
 		return;
 	}
-	plan_add(
-		p, DO_CHANGE_FILES, node.id,
-		is_ours ? "keep node %d stopped, and give it the id of the cluster that its partitions belong to"
-			: "if node %d should join the others, keep it stopped, and give it their cluster id",
-		node.id);
+	plan_add(p, DO_CHANGE_FILES, node.id,
+	         is_ours ? "keep node %d stopped, and set cluster.id to that of the cluster that "
+	                   "its partitions belong to"
+	                 : "if node %d should join the others, keep it stopped, and set its "
+	                   "cluster.id to theirs",
+	         node.id);
 	snprintf(node.cluster_id, sizeof(node.cluster_id), "%s", cluster_id);
 	cure_write_properties(p, disk, &node);
 	if (!is_ours || (!disk->info.topics && disk_has_records(disk)))
@@ -202,7 +203,7 @@ void cure_folders(struct plan *p, const struct replicas *replicas)
 		first++;
 	if (first == end)
 		return;
-	plan_add(p, DO_CHANGE_FILES, -1, "give these partitions their names and topic ids back");
+	plan_add(p, DO_CHANGE_FILES, -1, "restore the names and topic ids of these partitions");
 	for (const struct replica *at = replicas->at; at < end; at++)
 		if (at->is_displaced && !at->is_used)
 			plan_change(p, plan_on_disk(at->disk), PLAN_ASIDE, at->folder->name, NULL);

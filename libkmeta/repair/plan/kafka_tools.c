@@ -29,9 +29,9 @@ void plan_change_voters(struct plan *p, struct kmeta_bytes controllers, int prot
 	/* By Kafka's SecurityProtocol. */
 	static const char *const needs[] = {
 		NULL,
-		"SSL and the ssl. settings",
+		"SSL and the ssl. configs",
 		"SASL_PLAINTEXT, and the sasl.mechanism and sasl.jaas.config",
-		"SASL_SSL, and the ssl. settings, sasl.mechanism and sasl.jaas.config",
+		"SASL_SSL, and the ssl. configs, sasl.mechanism and sasl.jaas.config",
 	};
 	const char *need = protocol >= 0 && (size_t)protocol < sizeof(needs) / sizeof(*needs)
 	                           ? needs[protocol]

@@ -8,14 +8,15 @@
 static const struct {
 	const char *name, *verdict, *unknown;
 } fates[] = {
-	[SERVER_WELL] = { "started", "started", "it reports no fault that kmeta knows" },
+	[SERVER_WELL] = { "started", "started", "it reports no known errors" },
 	[SERVER_SILENT] = { "silent", "no error",
-	                    "these lines report no fault, but they are only a piece of the output" },
+	                    "these lines report no errors, but they are only part of the output" },
 	[SERVER_UNFINISHED] = { "silent", "unfinished",
-	                        "no line shows that it has started and has a leader of the quorum" },
+	                        "no line shows that it has started and found a quorum leader" },
 	[SERVER_WAITS] = { "waits", "waiting", NULL },
-	[SERVER_REPORTS] = { "reports", "at risk", "it reports an error that kmeta does not know" },
-	[SERVER_CRASHED] = { "crashed", "crashed", "kmeta does not know this error" },
+	[SERVER_REPORTS] = { "reports", "at risk",
+	                     "it reports an error that kmeta does not recognize" },
+	[SERVER_CRASHED] = { "crashed", "crashed", "kmeta does not recognize this error" },
 };
 
 const char *server_fate_name(enum server_fate fate)
@@ -48,7 +49,7 @@ void server_put_verdict(struct kmeta_buffer *out, const struct server_output *o)
 		buffer_format(out, "%s; it is in %s", fates[o->fate].unknown,
 		              area_facts(area_of(o))->place);
 	else if (!o->decisive && o->unknown->count && o->fate <= SERVER_SILENT)
-		buffer_format(out, "it reports %lld error%s that kmeta does not know",
+		buffer_format(out, "it reports %lld error%s that kmeta does not recognize",
 		              (long long)o->unknown->count, o->unknown->count > 1 ? "s" : "");
 	else
 		buffer_text(out, fates[o->fate].unknown);
@@ -90,16 +91,17 @@ void plan_advise_on_output(struct plan *p, const struct server_output *o)
 	const bool has_harm = o->earlier && o->earlier->failure->kind == FAILURE_HARMS;
 
 	if (o->fate == SERVER_SILENT || o->fate == SERVER_UNFINISHED)
-		plan_add(
-			p, DO_NOTE, o->node,
-			"if it was killed, as for lack of memory, only the system says so; if it was restarted, read the output before (kubectl logs --previous)");
+		plan_add(p, DO_NOTE, o->node,
+		         "if it was killed, for example by the OOM killer, only the system log "
+		         "shows it; if it was restarted, read the previous output (kubectl logs "
+		         "--previous)");
 	if (o->decisive && area < AREA_DIRECTORY)
 		plan_add(p, DO_BY_HAND, o->node, "%s",
 		         failure ? failure->cure : area_facts(area)->step);
 	if (area == AREA_SETTINGS) {
-		plan_add(
-			p, DO_CHECK, o->node,
-			"to see the line and what to write there, run this; CONFIG is the server.properties, or a file with what env prints");
+		plan_add(p, DO_CHECK, o->node,
+		         "to see the line and how to fix it, run this; CONFIG is the "
+		         "server.properties, or a file with the output of env");
 		buffer_text(plan_command(p), "kmeta \"$CONFIG\"");
 	}
 	if (o->decisive && area < AREA_DIRECTORY && !has_harm)

@@ -85,7 +85,7 @@ void plan_put_step(struct kmeta_buffer *out, const struct plan *p, size_t number
 			              p->aside);
 		put_step_commands(&lines, p, number, !is_whole);
 	} else if (number == last_changing_step(p)) {
-		buffer_text(out, "; a script makes all changes of files, so read it first");
+		buffer_text(out, "; a script makes all file changes, so read it first");
 		buffer_add(&lines, p->script_call.at, p->script_call.size);
 		buffer_text(&lines, " >plan.sh\nsh plan.sh");
 	}

@@ -103,23 +103,23 @@ may_be_at() {
 }
 
 has_changed() {
-	fail "$DIR has changed since the plan was made: stop Kafka, and make the plan again"
+	fail "$DIR has changed since the plan was made: stop Kafka, and regenerate the plan"
 }
 
 is_unknown() {
-	fail "$DIR is no directory that this plan was made for (an empty one needs NODE=ID)"
+	fail "$DIR is not a directory that this plan was generated for (an empty one needs NODE=ID)"
 }
 
 # Kafka locks .lock while it runs. The list has only the processes that this shell can see.
 refuse_if_running() {
 	[ -f "$DIR/.lock" ] || return 0
 	if [ ! -r /proc/locks ]; then
-		[ "${STOPPED-}" = yes ] || fail "cannot see whether Kafka runs on $DIR: if not, set STOPPED=yes"
+		[ "${STOPPED-}" = yes ] || fail "cannot determine whether Kafka is running on $DIR: if not, set STOPPED=yes"
 		return
 	fi
 	inode=$(inode_of "$DIR/.lock")
 	while read -r line; do
-		case $line in *:*:*:"$inode "*) fail "Kafka runs on $DIR: stop it first" ;; esac
+		case $line in *:*:*:"$inode "*) fail "Kafka is running on $DIR: stop it first" ;; esac
 	done </proc/locks
 }
 
@@ -149,7 +149,7 @@ needs_new() {
 	from=$NEW${2-}
 	if ! error=$(ls -L -- "$from" 2>&1 >/dev/null); then
 		case $error in *"No such file"*)
-			fail "$from is missing: bring the new files to this host, and set NEW to their path" ;;
+			fail "$from is missing: copy the new files to this host, and set NEW to their path" ;;
 		esac
 		fail "$from cannot be read: run this as root, or let this user read it ($error)"
 	fi
@@ -157,16 +157,16 @@ needs_new() {
 		[ ! -e "$file" ] || [ -r "$file" ] || fail "$file cannot be read: run this as root, or let this user read it"
 	done
 	[ -n "$SUMS" ] || take_sums "$from"
-	has_sums "$from" || fail "$from is not what this plan was made with: it was cut short, or is that of another plan"
+	has_sums "$from" || fail "$from does not match this plan: it is truncated, or belongs to another plan"
 	# A single file, bootstrap.checkpoint, goes to any number of nodes.
 	case $installing in *" $part "*)
-		fail "only one directory of a node gets the new files: name metadata.log.dir, or else the first of log.dirs" ;;
+		fail "only one directory of a node gets the new files: pass metadata.log.dir, or else the first of log.dirs" ;;
 	esac
 	[ -z "${2-}" ] || installing="$installing $part "
 }
 
 needs_path() {
-	may_be_at "$1" || fail "the settings expect the metadata log in $1, not in $DIR: make the plan again, and name that first"
+	may_be_at "$1" || fail "the configuration expects the metadata log in $1, not in $DIR: regenerate the plan, and pass that directory first"
 }
 
 # ---- the journal: each line has the part of the plan, and how many of its changes are complete ----
@@ -215,7 +215,7 @@ back() {
 only() {
 	printf '%s: do this %s\n' "$DIR" "$1"
 	[ -t 0 ] || return 0
-	printf 'Is that so? Type yes: '
+	printf 'Is that correct? Type yes: '
 	read -r answer
 	[ "$answer" = yes ] || fail "stopped"
 }
@@ -333,7 +333,7 @@ has_lines() {
 
 # check TEST NAME...
 check() {
-	"$@" || fail "$DIR/$2 is not as planned, since Kafka or another plan has run in between: undo this one, and make it again"
+	"$@" || fail "$DIR/$2 is not as planned, since Kafka or another plan has run in between: undo this one, and regenerate it"
 }
 
 # Undo compares the directory with the line in "done".
@@ -350,14 +350,14 @@ refuse_if_written() {
 	read -r sizes <"$aside/done"
 	[ "$sizes" != "$(log_bytes) $(partition_sizes)" ] || return 0
 	fail "Kafka has written to $DIR since this script ran, and undo would lose that." \
-		"To change the state again, recover from the disks as they are: kmeta snapshot --out=new DIR...;" \
+		"To change the state again, recover from the disks as they are: kmeta recover --out=new DIR...;" \
 		"or set LOSE_WRITES=yes"
 }
 
 # ---- the run: nothing changes unless every directory is right ----
 
 prepare() {
-	[ -d "$1" ] || fail "$1 is no directory"
+	[ -d "$1" ] || fail "$1 is not a directory"
 	DIR=$(cd -- "$1" && pwd)
 	refuse_if_running
 	open_journal
@@ -375,7 +375,7 @@ if [ "${1-}" = undo ]; then
 	shift
 fi
 [ $# != 0 ] || eval "set -- $DIRECTORIES"
-[ $# != 0 ] || [ -z "$HAS_CHANGES" ] || fail "name the log directory of this node: sh $0 [undo] DIR..."
+[ $# != 0 ] || [ -z "$HAS_CHANGES" ] || fail "pass the log directory of this node: sh $0 [undo] DIR..."
 for directory; do
 	prepare "$directory"
 	if [ "$way" = undo ]; then

@@ -22,13 +22,15 @@ static enum kmeta_status find_bootstrap_file(struct recovery *s, struct kmeta_fi
 	if (s->bootstrap_disk->is_directory && disk_has_records(s->bootstrap_disk))
 		return finding_refuse(
 			why, KMETA_BAD_ARGUMENT, s->bootstrap,
-			"it has a log already, and Kafka reads the bootstrap records only for a new cluster");
+			"it already has a log, and Kafka reads the bootstrap records only for a "
+			"new cluster");
 	s->bootstrap_name = recovery_find_first_records(s->bootstrap_disk->home);
 	if (s->bootstrap_name)
 		return KMETA_OK;
 	return finding_refuse(
 		why, KMETA_BAD_ARGUMENT, s->bootstrap,
-		"no bootstrap.checkpoint is found there: --bootstrap takes a controller's directory after kafka-storage.sh format");
+		"bootstrap.checkpoint not found: --bootstrap expects a controller's directory "
+		"after kafka-storage.sh format");
 }
 
 static enum kmeta_status load_bootstrap(const struct recovery *s, struct kmeta_image **image,
@@ -98,7 +100,7 @@ enum kmeta_status recovery_make_bootstrap(struct recovery *s, struct kmeta_findi
 	    kmeta_diff(formatted, s->state, transfer_entity, &t, why) != KMETA_OK)
 		t.status = KMETA_FAILED;
 	say_passed_over(s, "has its own", &t.passed_over);
-	say_passed_over(s, "does not know their operation", &t.unknown);
+	say_passed_over(s, "does not support their operation", &t.unknown);
 	kmeta_image_free(formatted);
 	kmeta_image_free(s->state);
 	s->state = t.result;

@@ -147,7 +147,7 @@ static void list_disks(struct recovery *s)
 		else
 			buffer_text(&s->text, " has no metadata records");
 		buffer_format(&s->text, "%s%s\n",
-		              copy->damage.code == KMETA_SOUND ? "" : ", and has damage",
+		              copy->damage.code == KMETA_SOUND ? "" : ", and is corrupt",
 		              is_most_advanced(s, copy) ? ": the most advanced log" : "");
 	}
 }
@@ -181,7 +181,8 @@ static void explain_doubts(struct recovery *s)
 	    m->gaps[m->gaps_count - 1].last == INT64_MAX)
 		buffer_format(
 			&s->text,
-			"lost: the log went on at offset %lld, but no disk has a sound batch there\n",
+			"lost: the log continued at offset %lld, but no disk has a valid batch "
+			"there\n",
 			(long long)m->gaps[m->gaps_count - 1].first);
 	for (size_t i = 0; i < m->checkpoints_count; i++)
 		if (m->checkpoints[i].contradicts) {
@@ -216,12 +217,15 @@ static enum kmeta_status explain_going_back(struct recovery *s, struct kmeta_fin
 	end_with_differences(&s->text, &d);
 	buffer_format(
 		&s->text,
-		"if the quorum still runs, this undoes settings, ACLs and quotas without a stop: kmeta diff -o sh DIR@AFTER DIR@%lld, where AFTER is the point after the mistake\n",
+		"if the quorum is still running, this undoes configs, ACLs and quotas without "
+		"downtime: kmeta diff -o sh DIR@AFTER DIR@%lld, where AFTER is the point after "
+		"the mistake\n",
 		(long long)s->moment.end_offset);
 	if (d.only_undone)
-		buffer_text(
-			&s->text,
-			"kept as at the end of the log, since the brokers' data does not go back: topics, partitions, brokers, features and producer ids; --topics=NAME brings a deleted topic back\n");
+		buffer_text(&s->text,
+		            "kept as at the end of the log, since the brokers' data is not rolled "
+		            "back: topics, partitions, brokers, features and producer ids; "
+		            "--topics=NAME restores a deleted topic\n");
 	return status;
 }
 
@@ -233,7 +237,7 @@ static void explain_logs_left_out(struct recovery *s)
 		if (used < s->logs.count && s->logs.at[used] == disk) {
 			used++;
 		} else if (disk_has_records(disk)) {
-			buffer_text(&s->text, "left out, as --log-of asks: the log of ");
+			buffer_text(&s->text, "left out, because of --log-of: the log of ");
 			names_put_word(&s->text, disk->info.address);
 			buffer_text(&s->text, ", with ");
 			names_put_count(&s->text, (int64_t)disk->info.topics, "topic", "topics");

@@ -176,14 +176,14 @@ static void say_age(struct recovery *s)
 	for (size_t n = 0; n < s->replicas.count; n++)
 		if (s->replicas.at[n].folder->tail.time > newest)
 			newest = s->replicas.at[n].folder->tail.time;
-	buffer_format(&s->text, "old: the settings are of %s",
+	buffer_format(&s->text, "old: the configs date from %s",
 	              s->settings_time > 0 ? time_text(s->settings_time).at : "an unknown time");
 	if (s->settings_time > 0 && newest > s->settings_time) {
 		buffer_text(&s->text, ", ");
 		names_put_span(&s->text, newest - s->settings_time);
 		buffer_text(&s->text, " before the newest record on the disks");
 	}
-	buffer_text(&s->text, "; settings, ACLs, users and quotas go back to then\n");
+	buffer_text(&s->text, "; configs, ACLs, users and quotas revert to that time\n");
 }
 
 static void say_hold(struct holding *h)
@@ -193,17 +193,19 @@ static void say_hold(struct holding *h)
 	s->lost |= (s->no_hold && h->held.count) || h->untiered.count;
 	name_list_say(s,
 	              "at risk: without " TIERED_SETTING
-	              ", which no hold makes up for, Kafka drops the remote segments of topics ",
+	              ", which the hold does not replace, Kafka drops the remote segments of "
+	              "topics ",
 	              &h->untiered, "");
 	if (s->no_hold)
 		name_list_say(
 			s,
 			"at risk: without the hold, retention and the cleaner may delete records of topics ",
-			&h->held, " at the first start");
+			&h->held, " on first startup");
 	else
 		name_list_say(
-			s, "held, so that the first start deletes nothing: topics ", &h->held,
-			"; they have endless retention, no compaction and no unclean election. Disks grow until the last step releases them");
+			s, "held, so that the first startup deletes nothing: topics ", &h->held,
+			"; they have unlimited retention, no compaction and no unclean election. "
+			"Disk usage grows until the last step releases them");
 }
 
 /* ---- all of it ---- */

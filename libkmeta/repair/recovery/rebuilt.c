@@ -31,7 +31,8 @@ static void say_features(struct recovery *s)
 		buffer_text(
 			&s->text,
 			"left out: the feature " ELR_FEATURE
-			", with which no replica could lead at the first start; switch it on when all brokers run\n");
+			", with which no replica could lead on first startup; enable it once all "
+			"brokers are running\n");
 }
 
 static void say_rights(struct recovery *s)
@@ -40,20 +41,21 @@ static void say_rights(struct recovery *s)
 	const enum configured allows =
 		recovery_configured_switch(s, "allow.everyone.if.no.acl.found");
 
-	buffer_format(&s->text, "lost: settings, ACLs, quotas and %susers. ",
+	buffer_format(&s->text, "lost: configs, ACLs, quotas and %susers. ",
 	              s->state->counts[KMETA_SCRAM] ? "all but the first " : "");
 	if (authorizer.data && !authorizer.size)
 		buffer_text(&s->text, "The brokers have no authorizer, so they need no ACLs\n");
 	else if (allows == CONFIGURED_UNKNOWN)
-		buffer_text(
-			&s->text,
-			"With an authorizer, only super.users have rights until you add ACLs; with allow.everyone.if.no.acl.found=true, everyone has all\n");
+		buffer_text(&s->text,
+		            "With an authorizer, only super.users have access until you add ACLs; "
+		            "with allow.everyone.if.no.acl.found=true, everyone has full access\n");
 	else if (allows == CONFIGURED_OFF)
-		buffer_text(&s->text, "Only super.users have rights until you add ACLs\n");
+		buffer_text(&s->text, "Only super.users have access until you add ACLs\n");
 	else
 		buffer_text(
 			&s->text,
-			"Everyone has all rights until you add ACLs, since allow.everyone.if.no.acl.found is true: keep clients out until then\n");
+			"Everyone has full access until you add ACLs, since "
+			"allow.everyone.if.no.acl.found is true: keep clients out until then\n");
 }
 
 /* No broker serves before it can log in, so no tool can add its user afterwards. */
@@ -64,21 +66,25 @@ static void say_users(struct recovery *s)
 		value_of_brokers(s, "sasl.mechanism.inter.broker.protocol");
 	const char *mechanism = mechanisms[bytes_are(value, mechanisms[1])];
 
-	buffer_text(
-		&s->text,
-		"  kafka-configs.sh --alter --add-config 'SCRAM-SHA-256=[password=...]' --user NAME brings a user back\n");
+	buffer_text(&s->text,
+	            "  kafka-configs.sh --alter --add-config 'SCRAM-SHA-256=[password=...]' --user "
+	            "NAME recreates a user\n");
 	if (s->users_of || (value.data && !bytes_are(value, mechanism)))
 		return;
-	buffer_format(
-		&s->text,
-		"beware: %s by SCRAM, %sthey need their user at the first start. %s a spare directory with it, and run this again with --users-of=spare:\n"
-		"     printf '%%s\\n' process.roles=controller node.id=1 controller.quorum.voters=1@localhost:1 controller.listener.names=C listeners=C://localhost:1 log.dirs=spare >spare.properties\n"
-		"     kafka-storage.sh format -t SpareSpareSpareSpareAA -c spare.properties --add-scram \"%s=[name=$NAME,password=$PASSWORD]\"\n",
-		value.data ? "the brokers log in" : "if the brokers log in",
-		value.data ? "so " : "",
-		s->state->counts[KMETA_SCRAM] ? "Unless the first users include it, format"
-					      : "Format",
-		mechanism);
+	buffer_format(&s->text,
+	              "warning: %s with SCRAM, %sthey need their user on first startup. %s a spare "
+	              "directory with it, and run this again with --users-of=spare:\n"
+	              "     printf '%%s\\n"
+	              "' process.roles=controller node.id=1 controller.quorum.voters=1@localhost:1 "
+	              "controller.listener.names=C listeners=C://localhost:1 log.dirs=spare "
+	              ">spare.properties\n"
+	              "     kafka-storage.sh format -t SpareSpareSpareSpareAA -c spare.properties "
+	              "--add-scram \"%s=[name=$NAME,password=$PASSWORD]\"\n",
+	              value.data ? "the brokers log in" : "if the brokers log in",
+	              value.data ? "so " : "",
+	              s->state->counts[KMETA_SCRAM] ? "Unless the first users include it, format"
+	                                            : "Format",
+	              mechanism);
 }
 
 void recovery_explain_rebuilt(struct recovery *s)
@@ -87,7 +93,7 @@ void recovery_explain_rebuilt(struct recovery *s)
 	say_features(s);
 	say_rights(s);
 	say_users(s);
-	buffer_text(
-		&s->text,
-		"beware: name every log directory of every broker: one that is left out may have newer records, and puts its partitions aside\n");
+	buffer_text(&s->text,
+	            "warning: pass every log directory of every broker: one that is left out may "
+	            "have newer records, and sets its partitions aside\n");
 }

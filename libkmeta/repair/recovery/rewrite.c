@@ -9,18 +9,20 @@
 static const struct {
 	const char *before, *after;
 } rewrite_lines[] = {
-	[KMETA_REWRITE_UNKNOWN] = { "left out, since the older release does not know them: ", "" },
-	[KMETA_REWRITE_UNSTABLE] = { "left out, since the older release calls the level unstable: ",
+	[KMETA_REWRITE_UNKNOWN] = { "left out, since the older release does not support them: ",
+	                            "" },
+	[KMETA_REWRITE_UNSTABLE] = { "left out, since the older release considers the level unstable: ",
 	                             "" },
 	[KMETA_REWRITE_LOWERED] = { "lowered to the highest level of the older release: ", "" },
 	[KMETA_REWRITE_UNCORDONED] = { "changed: no directory of ", " is cordoned any more" },
-	[KMETA_REWRITE_DIRECTORIES] = { "beware: several log directories need metadata.version 3.7-IV2: ",
+	[KMETA_REWRITE_DIRECTORIES] = { "warning: several log directories need metadata.version 3.7-IV2: ",
 	                                "" },
 	[KMETA_REWRITE_GONE] = { "left out: ", "" },
 	[KMETA_REWRITE_CUT] = { "changed: replicas, ISR and leader of ",
-	                        " are cut to the kept brokers; kafka-reassign-partitions.sh adds replicas again" },
+	                        " are reduced to the kept brokers; kafka-reassign-partitions.sh "
+	                        "adds replicas again" },
 	[KMETA_REWRITE_ELIGIBLE] = { "changed: the members of the ELR become the ISR of ", "" },
-	[KMETA_REWRITE_UNCLEAN] = { "beware: a replica that was not in sync will lead, and may lack records: ",
+	[KMETA_REWRITE_UNCLEAN] = { "warning: a replica that was not in sync will lead, and may lack records: ",
 	                            "" },
 	[KMETA_REWRITE_NO_COPY] = { "lost: no kept broker has a copy, so there is no leader for ",
 	                            "" },
@@ -78,17 +80,19 @@ enum kmeta_status recovery_check_acls(struct recovery *s, int64_t level, struct 
 	else if (m.denying.count && !s->force)
 		status = finding_set(
 			why, KMETA_BAD_ARGUMENT,
-			"a release before 4.4 takes a network (CIDR) for a host name, so these ACLs would stop denying, and refused users would get in (--force writes it nevertheless): %.*s",
+			"a release before 4.4 treats a network (CIDR) as a host name, so these "
+			"ACLs would stop denying, and denied users would gain access (--force "
+			"writes it anyway): %.*s",
 			(int)m.denying.names.size, m.denying.names.at);
 	s->lost |= m.denying.count || m.allowing.count;
-	name_list_say(
-		s,
-		"lost: a release before 4.4 takes a network for a host name, so these stop denying: ",
-		&m.denying, "");
-	name_list_say(
-		s,
-		"lost: a release before 4.4 takes a network for a host name, so these stop allowing: ",
-		&m.allowing, "");
+	name_list_say(s,
+	              "lost: a release before 4.4 treats a network as a host name, so these stop "
+	              "denying: ",
+	              &m.denying, "");
+	name_list_say(s,
+	              "lost: a release before 4.4 treats a network as a host name, so these stop "
+	              "allowing: ",
+	              &m.allowing, "");
 	return status;
 }
 

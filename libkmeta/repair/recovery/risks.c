@@ -39,10 +39,10 @@ static bool explain_strays_of(struct recovery *s, const struct disk *disk)
 	}
 	has_strays = unknown.count > 0;
 	say_of_disk(s, "strays", disk,
-	            " has partitions that the new state does not know there: ", &unknown);
+	            " has partitions that the new state does not assign to it: ", &unknown);
 	say_of_disk(s, "not checked", disk, " has partitions that cannot be read: ", &unread);
 	say_of_disk(
-		s, "beware", disk,
+		s, "warning", disk,
 		" stops its broker if it is in log.dirs, until you move out the partitions that another directory has too: ",
 		&twice);
 	return has_strays;
@@ -58,11 +58,13 @@ static void explain_strays(struct recovery *s)
 		return;
 	s->lost |= recovery_is_shaped(s);
 	s->warns_of_loss = true;
-	buffer_text(
-		&s->text,
-		s->moment.level > kmeta_metadata_version_find("3.6")
-			? "beware: when it starts, a broker of 3.7 or later renames these directories to NAME-stray and no longer serves their records\n"
-			: "beware: when it starts, a broker of 3.6 or older deletes these directories, so copy them first; a later one renames them to NAME-stray\n");
+	buffer_text(&s->text,
+	            s->moment.level > kmeta_metadata_version_find("3.6")
+	                    ? "warning: on startup, a broker of 3.7 or later renames these "
+	                      "directories to NAME-stray and no longer serves their records\n"
+	                    : "warning: on startup, a broker of 3.6 or older deletes these "
+	                      "directories, so copy them first; a later one renames them to "
+	                      "NAME-stray\n");
 }
 
 /* ---- other disks ---- */
@@ -88,9 +90,10 @@ static void say_missing_nodes(struct recovery *s, const struct node_set *control
 		node_set_put(out, "broker", brokers);
 	buffer_format(
 		out,
-		", which may be ahead. On each host that is left, run this with its log directory:\n"
+		", which may be ahead. On each remaining host, run this with its log directory:\n"
 		"     kmeta info -v \"$DIR\"\n"
-		"  If the log there ends after epoch %d, or in it after offset %lld, copy the directory and name it too.\n",
+		"  If the log there ends after epoch %d, or in it after offset %lld, copy the "
+		"directory and pass it too.\n",
 		end.epoch, (long long)end.end_offset - 1);
 }
 
@@ -114,7 +117,9 @@ static void explain_missing(struct recovery *s)
 	    !(s->left_out_kinds & 1u << KMETA_PARTITION))
 		buffer_text(
 			&s->text,
-			"beware: if a broker has lost its disk, name the others with --keep-brokers; else its partitions may stay without a leader, or follow its empty copy\n");
+			"warning: if a broker has lost its disk, list the others with "
+			"--keep-brokers; otherwise its partitions may stay without a leader, or "
+			"follow its empty copy\n");
 	s->text.failed |= controllers.ids.failed || brokers.ids.failed;
 	node_set_release(&controllers);
 	node_set_release(&brokers);
@@ -126,8 +131,8 @@ static void say_right_call(struct recovery *s)
 {
 	const struct disk *disk = s->disks.at[0];
 
-	buffer_text(&s->text, " To undo settings, ACLs, users and quotas, and keep all records:\n"
-	                      "     kmeta snapshot --out=new --voters=");
+	buffer_text(&s->text, " To undo configs, ACLs, users and quotas, and keep all records:\n"
+	                      "     kmeta recover --out=new --voters=");
 	for (size_t v = 0; v < s->old_voters->count; v++)
 		buffer_format(&s->text, "%s%d", v ? "," : "", s->old_voters->at[v].id);
 	if (!s->old_voters->count)
@@ -150,8 +155,10 @@ static void explain_old_state(struct recovery *s)
 	s->warns_of_loss = true;
 	buffer_format(
 		&s->text,
-		"beware: %s, a replica that is behind may lead, leader epochs may be too low for any write, and producer ids are given out again: acknowledged records are then lost. Retention and the cleaner act on the old settings.",
-		is_earlier ? "do not start this state beside brokers' data. There"
+		"warning: %s, a replica that is behind may lead, leader epochs may be too low "
+		"for any write, and producer ids are reused: acknowledged records are then lost. "
+		"Retention and the cleaner act on the old configs.",
+		is_earlier ? "do not use this state with existing broker data. If you do"
 			   : "the state is written as it was. If the brokers have moved on since");
 	if (recovery_restarts_cluster(s))
 		buffer_char(&s->text, '\n');
@@ -165,9 +172,9 @@ static void explain_unheld_backup(struct recovery *s)
 	    !kmeta_image_count(s->state, KMETA_PARTITION))
 		return;
 	s->warns_of_loss = true;
-	buffer_text(
-		&s->text,
-		"beware: if the backup is not current, its leaders and its retention delete records; with --voters=IDS and the brokers' disks, they do not\n");
+	buffer_text(&s->text,
+	            "warning: if the backup is not current, its leaders and its retention delete "
+	            "records; with --voters=IDS and the brokers' disks, they do not\n");
 }
 
 void recovery_explain_risks(struct recovery *s)
@@ -182,7 +189,11 @@ void recovery_explain_risks(struct recovery *s)
 	    !voters_find(s->old_voters, s->node.id))
 		buffer_format(
 			&s->text,
-			"beware: the disks do not say which nodes are controllers, so node %d is the only voter. Kafka refuses a controller that is no voter, and a voter that is only a broker: name all controllers with --voters=IDS, also those that have lost their disks, or give their settings with --config\n",
+			"warning: the disks do not show which nodes are controllers, so node %d "
+			"is the only voter. Kafka rejects a controller that is not a voter, and "
+			"a voter that is only a broker: list all controllers with --voters=IDS, "
+			"including those that have lost their disks, or pass their configuration "
+			"with --config\n",
 			s->node.id);
 	explain_unheld_backup(s);
 	explain_missing(s);
@@ -230,12 +241,14 @@ enum kmeta_status recovery_guard(struct recovery *s, struct kmeta_finding *why)
 		return KMETA_OK;
 	after = trial_apply(&s->plan, s->disks);
 	guard_check(&s->replicas, after, s->state, take_risk_of_start, &all);
-	name_list_say(s, "at risk: a start can lose acknowledged records of ", &all.partitions, "");
+	name_list_say(s, "at risk: starting can lose acknowledged records of ", &all.partitions,
+	              "");
 	trial_release(after);
 	if (!all.last || s->force)
 		name_list_say(
 			s,
-			"at risk: a broker that may lead has lost records, and a disk that is not given may have those of ",
+			"at risk: a broker that may lead has lost records, and a disk that was "
+			"not passed may have those of ",
 			&s->unsettled, "");
 	s->lost |= s->text.size > start && (s->force || s->edit.text);
 	s->warns_of_loss |= s->text.size > start;
@@ -244,6 +257,7 @@ enum kmeta_status recovery_guard(struct recovery *s, struct kmeta_finding *why)
 		return KMETA_OK;
 	return finding_set(
 		why, KMETA_MISSING_PARTITION,
-		"nothing was written: name all log directories of all brokers, or with --keep-brokers those whose records count (--force writes it nevertheless); %.*s",
+		"nothing was written: pass all log directories of all brokers, or list those "
+		"whose records matter with --keep-brokers (--force writes it anyway); %.*s",
 		(int)(s->text.size - start - 1), s->text.at + start);
 }

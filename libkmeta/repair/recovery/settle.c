@@ -15,12 +15,14 @@ static enum kmeta_status settle_higher_epoch(struct recovery *s, struct kmeta_fi
 	if (s->epoch >= 0 && s->epoch <= s->highest_epoch && !s->force)
 		return finding_set(
 			why, KMETA_BAD_ARGUMENT,
-			"--epoch %d is not above %d, which a disk has seen (--force writes it nevertheless)",
+			"--epoch %d is not above %d, which a disk has seen (--force writes it "
+			"anyway)",
 			s->epoch, s->highest_epoch);
 	if (s->epoch < 0 && s->highest_epoch >= INT32_MAX - EPOCH_MARGIN)
 		return finding_set(
 			why, KMETA_BAD_ARGUMENT,
-			"a disk has seen epoch %d, and hardly any is left above it: name one with --epoch",
+			"a disk has seen epoch %d, which is close to the maximum: specify one "
+			"with --epoch",
 			s->highest_epoch);
 	s->epoch_written = s->epoch >= 0 ? s->epoch : s->highest_epoch + EPOCH_MARGIN;
 	return KMETA_OK;
@@ -35,7 +37,7 @@ static enum kmeta_status settle_epoch(struct recovery *s, struct kmeta_finding *
 		                   s->epoch, s->moment.epoch);
 	if (s->epoch < 0 && s->moment.epoch < 0 && s->moment.end_offset > 0)
 		return finding_set(why, KMETA_BAD_ARGUMENT,
-		                   "the epoch of the state is unknown: name it with --epoch");
+		                   "the epoch of the state is unknown: specify it with --epoch");
 	if (s->merge || s->is_rebuilt || s->level || node_set_count(&s->kept) ||
 	    s->left_out_paths.size || (s->edit.state && s->out_kind == OUT_DIRECTORY))
 		return settle_higher_epoch(s, why);
@@ -57,14 +59,14 @@ static enum kmeta_status settle_name(struct recovery *s, struct kmeta_finding *w
 {
 	if (s->moment.end_offset <= 0)
 		return finding_set(why, KMETA_BAD_ARGUMENT,
-		                   "it is the state @0, or a checkpoint whose name has no end "
-		                   "offset: Kafka starts from no checkpoint at offset 0");
+		                   "it is the state @0, or a snapshot whose name has no end "
+		                   "offset: Kafka cannot start from a snapshot at offset 0");
 	snprintf(s->name, sizeof(s->name), CHECKPOINT_NAME, (long long)s->moment.end_offset,
 	         s->epoch_written);
 	if (s->out_kind == OUT_FILE && names_another_state(s))
-		return finding_refuse(
-			why, KMETA_BAD_ARGUMENT, s->out,
-			"Kafka would read another state from that name: this one is %s", s->name);
+		return finding_refuse(why, KMETA_BAD_ARGUMENT, s->out,
+		                      "the file name does not match the state: expected %s",
+		                      s->name);
 	return KMETA_OK;
 }
 
@@ -131,7 +133,7 @@ enum kmeta_status recovery_check_node(const struct recovery *s, struct kmeta_fin
 		*why = s->disks.at[0]->fault;
 		return KMETA_FAILED;
 	}
-	return finding_set(why, KMETA_BAD_ARGUMENT, "there is no meta.properties: name %s%s%s",
+	return finding_set(why, KMETA_BAD_ARGUMENT, "there is no meta.properties: specify %s%s%s",
 	                   lacks_node ? "the node with --node-id" : "",
 	                   lacks_node && lacks_cluster ? " and " : "",
 	                   lacks_cluster ? "the cluster with --cluster-id" : "");
@@ -154,7 +156,7 @@ static enum kmeta_status settle_node(struct recovery *s, struct kmeta_finding *w
 	         s->cluster_id ? s->cluster_id : s->cluster_of_disks);
 	if (!is_plain_id(node->cluster_id))
 		return finding_set(why, KMETA_BAD_ARGUMENT,
-		                   "the source's cluster.id is not valid: name it with "
+		                   "the source's cluster.id is invalid: specify it with "
 		                   "--cluster-id");
 	return KMETA_OK;
 }
@@ -168,12 +170,12 @@ static enum kmeta_status check_leadership(struct recovery *s, struct kmeta_findi
 
 	recovery_put_obstacle(s, &obstacle);
 	if (obstacle.size && (s->force || s->out_kind != OUT_DIRECTORY))
-		buffer_format(&s->text, "beware: no node can become leader from it: %.*s\n",
+		buffer_format(&s->text,
+		              "warning: no node can be elected with this snapshot: %.*s\n",
 		              (int)obstacle.size, obstacle.at);
 	else if (obstacle.size)
-		status = finding_set(why, KMETA_BAD_ARGUMENT,
-		                     "%.*s (--force writes it nevertheless)", (int)obstacle.size,
-		                     obstacle.at);
+		status = finding_set(why, KMETA_BAD_ARGUMENT, "%.*s (--force writes it anyway)",
+		                     (int)obstacle.size, obstacle.at);
 	s->text.failed |= obstacle.failed;
 	kmeta_buffer_release(&obstacle);
 	return status;

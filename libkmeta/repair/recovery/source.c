@@ -107,7 +107,7 @@ static enum kmeta_status take_chosen_logs(struct recovery *s, struct kmeta_findi
 		chosen++;
 	if (chosen == s->disks.count || !disk_has_records(s->disks.at[chosen]))
 		return finding_set(why, KMETA_BAD_ARGUMENT,
-		                   "--log-of takes one of the inputs that have a log, not '%s'",
+		                   "--log-of expects one of the inputs that have a log, got '%s'",
 		                   s->log_of);
 	for (size_t n = 0; n < s->disks.count; n++)
 		if (disk_read(s->disks.at[n], DISK_LOG, NULL, NULL, why) != KMETA_OK)
@@ -181,10 +181,10 @@ static void disown_copy(struct recovery *s, struct disk *a, struct disk *b)
 
 	buffer_text(&s->text, "copy: ");
 	quote_terminal(&s->text, bytes_of(copy->info.address));
-	buffer_format(
-		&s->text,
-		" has the directory id of another disk of node %d; only its metadata log counts\n",
-		copy->node.id);
+	buffer_format(&s->text,
+	              " has the directory id of another disk of node %d; only its metadata log is "
+	              "used\n",
+	              copy->node.id);
 	copy->node.id = -1;
 }
 
@@ -295,7 +295,8 @@ static enum kmeta_status load_all_that_is_sound(struct recovery *s, struct kmeta
 		buffer_format(&s->text, "doubtful: %lld more, which -v shows\n",
 		              (long long)(doubts.count - recovery_names_shown(s)));
 	buffer_text(&s->text,
-	            "lost: what the damaged parts of the log had; all sound records are kept\n");
+	            "lost: the records in the corrupt parts of the log; all valid records are "
+	            "kept\n");
 	s->lost = s->has_lost_records = true;
 	return status;
 }
@@ -313,9 +314,9 @@ static enum kmeta_status load_merged_state(struct recovery *s, struct kmeta_find
 		return load_all_that_is_sound(s, why);
 	size = strlen(why->message);
 	if (why->code == KMETA_MISSING_RECORDS && kmeta_merge_outcome(s->merge)->gaps_count)
-		snprintf(
-			why->message + size, sizeof(why->message) - size,
-			": name more disks, or an earlier point, or keep what is sound with --past-holes");
+		snprintf(why->message + size, sizeof(why->message) - size,
+		         ": pass more disks or an earlier point, or keep what is valid with "
+		         "--past-holes");
 	return KMETA_FAILED;
 }
 
@@ -445,9 +446,10 @@ enum kmeta_status recovery_lend_users(struct recovery *s, struct kmeta_finding *
 	if (status != KMETA_OK)
 		why->file = s->users_of;
 	else if (!lent->counts[KMETA_SCRAM])
-		status = finding_refuse(
-			why, KMETA_BAD_ARGUMENT, s->users_of,
-			"it has no SCRAM user: --users-of takes a directory after kafka-storage.sh format --add-scram");
+		status =
+			finding_refuse(why, KMETA_BAD_ARGUMENT, s->users_of,
+		                       "it has no SCRAM user: --users-of expects a directory after "
+		                       "kafka-storage.sh format --add-scram");
 	else if (!entities_copy(s->state, lent, KMETA_SCRAM))
 		status = finding_memory(why);
 	kmeta_image_free(lent);

@@ -111,14 +111,14 @@ static void step_set_aside(struct planning *t)
 	const struct recovery *s = t->s;
 	bool has_one = false;
 
-	plan_add(t->p, DO_STOP, -1, "stop every node, the brokers too");
+	plan_add(t->p, DO_STOP, -1, "stop every node, including the brokers");
 	if (leaves_empty_majority(t)) {
 		buffer_text(&plan_last(t->p)->text,
-		            ", and let nothing, such as systemd or Kubernetes, start ");
+		            ", and do not let systemd, Kubernetes or anything else start ");
 		node_set_put(&plan_last(t->p)->text, "node", &t->others);
-		buffer_text(
-			&plan_last(t->p)->text,
-			" again: once empty, they elect each other and put their partitions aside. With all voters in --voters, that cannot happen");
+		buffer_text(&plan_last(t->p)->text,
+		            " again: once empty, they elect each other and set their partitions "
+		            "aside. With all voters in --voters, that cannot happen");
 	}
 	for (size_t n = 0; n < s->disks.count; n++) {
 		const struct disk *disk = s->disks.at[n];
@@ -151,9 +151,9 @@ static void step_leave_out(const struct planning *t)
 		if (!recovery_leaves_out(t->s, at) && !(at->is_used && at->is_displaced))
 			continue;
 		if (t->p->count == before)
-			plan_add(
-				t->p, DO_CHANGE_FILES, -1,
-				"move aside the folders of deleted topics, and corrupt or incomplete ones that a sound replica replaces");
+			plan_add(t->p, DO_CHANGE_FILES, -1,
+			         "move aside the directories of deleted topics, and corrupt or "
+			         "incomplete ones that a valid replica replaces");
 		plan_change(t->p, plan_on_disk(at->disk), PLAN_ASIDE, at->folder->name, NULL);
 	}
 }
@@ -196,10 +196,10 @@ static void step_new_log(struct planning *t, const struct kmeta_voter *voter)
 		    memcmp(s->node.directory_id, place.disk->node.directory_id, IMAGE_ID) != 0)
 			put_properties_of(t, place, voter, PLAN_WRITE);
 	} else {
-		plan_add(
-			t->p, DO_CHANGE_FILES, voter->id,
-			"on node %d, put the new log in place. DIR may be empty, and must belong to Kafka's user",
-			voter->id);
+		plan_add(t->p, DO_CHANGE_FILES, voter->id,
+		         "on node %d, put the new log in place. DIR may be empty, and must belong "
+		         "to the Kafka user",
+		         voter->id);
 		move_old_files(t, place);
 		put_properties_of(t, place, voter, s->is_dynamic ? PLAN_WRITE : PLAN_SUPPLY);
 	}
@@ -230,18 +230,18 @@ static void step_configure(struct planning *t)
 
 	if (s->is_dynamic || has_lost_voters(s)) {
 		plan_add(t->p, DO_SET_QUORUM, -1,
-		         "make sure that every node has this setting, and no controller.quorum.%s",
+		         "make sure that every node has this config, and no controller.quorum.%s",
 		         s->is_dynamic ? "voters" : "bootstrap.servers");
 		put_quorum_setting(t, true);
 		return;
 	}
 	if (keeps_static_setting(s) && !recovery_changes_voters(s))
 		return;
-	add_step_for(t, DO_SET_VOTERS, "give ", &s->voter_ids, " this setting");
+	add_step_for(t, DO_SET_VOTERS, "give ", &s->voter_ids, " this config");
 	put_quorum_setting(t, false);
 	if (keeps_static_setting(s))
 		return;
-	plan_add(t->p, DO_SET_VOTERS, -1, "give every other node this setting");
+	plan_add(t->p, DO_SET_VOTERS, -1, "set this config on every other node");
 	put_quorum_setting(t, true);
 }
 
@@ -290,11 +290,11 @@ static void steps_add_dynamic(struct planning *t)
 	struct kmeta_buffer address = { 0 };
 
 	add_step_for(t, DO_FORMAT_AND_START,
-	             "to get the other voters back, run this as Kafka's user on ", &t->others,
+	             "to restore the other voters, run this as the Kafka user on ", &t->others,
 	             ", and start them");
 	plan_format_node(t->p, t->s->node.cluster_id, true);
 	add_step_for(t, DO_ADD_VOTER, "run this on ", &t->others,
-	             ", one after the other, when each has started");
+	             ", one at a time, after each has started");
 	put_voter_address(&address, leader);
 	say_listener(t);
 	plan_change_voters(t->p, kmeta_buffer_bytes(&address),
@@ -309,7 +309,7 @@ static void steps_add_static(struct planning *t)
 {
 	const struct recovery *s = t->s;
 
-	buffer_format(&add_step_for(t, DO_WIDEN_VOTERS, "to get the other voters back, stop ",
+	buffer_format(&add_step_for(t, DO_WIDEN_VOTERS, "to restore the other voters, stop ",
 	                            &s->voter_ids, ", and there ")
 	                       ->text,
 	              "set controller.quorum.voters %s, and rename the file that lists the voters",
@@ -317,8 +317,8 @@ static void steps_add_static(struct planning *t)
 	buffer_text(plan_command(t->p),
 	            "(cd \"$DIR\"/" METADATA_DIRECTORY " && mv quorum-state quorum-state.before)");
 	plan_add(t->p, DO_COPY_LOG, -1,
-	         "bring a copy of the last leader's " METADATA_DIRECTORY
-	         ", COPY, to each other voter, and run this there as Kafka's user");
+	         "transfer a copy of the last leader's " METADATA_DIRECTORY
+	         ", COPY, to each other voter, and run this there as the Kafka user");
 	plan_format_node(t->p, s->node.cluster_id, false);
 	/* A kept log may have the snapshot at offset 0, which 4.4 has just written read-only. */
 	buffer_format(plan_command(t->p),
@@ -339,14 +339,17 @@ static void step_release(struct recovery *s, struct plan *p)
 	if (!s->release.calls)
 		return;
 	if (s->out_kind != OUT_DIRECTORY) {
-		plan_add(
-			p, DO_BY_HAND, -1,
-			"before the start, write the state again with --no-hold. kmeta diff -o sh from the first to the second prints the script that releases the hold");
+		plan_add(p, DO_BY_HAND, -1,
+		         "before startup, write the state again with --no-hold. kmeta diff -o sh "
+		         "from the first to the second prints the script that releases the hold");
 		return;
 	}
 	step = plan_add(
 		p, DO_RELEASE_HOLD, -1,
-		"when the cluster serves, release the hold. This lists the values that each topic gets back. Where another is right, set that on the cluster. Then run it again with MAY_DELETE=yes, or for single topics with ALLOW=configs/topic/NAME: Kafka then deletes what the values do not keep");
+		"once the cluster is serving clients, release the hold. This lists the values "
+		"that each topic gets back. If a value is wrong, set the right one on the "
+		"cluster. Then run it again with MAY_DELETE=yes, or for individual topics with "
+		"ALLOW=configs/topic/NAME: Kafka then deletes what the values do not retain");
 	name_list_put(s, &step->text, ". It does not restore these former values: ", &s->former);
 	command = plan_command(p);
 	buffer_text(command, "BOOTSTRAP=\"${BROKER:?}\" sh ");
@@ -365,9 +368,12 @@ static void steps_for_directory(struct planning *t)
 			node_set_add(&t->others, s->old_voters->at[i].id);
 	node_set_sort(&t->others);
 	t->p->preface =
-		"do each step on the node's own host. DIR is its metadata.log.dir, or else the first of its log.dirs;\n"
-		"  CONFIG is its configuration file. Where you named a copy of a disk, use the node's DIR instead.\n"
-		"  With -o sh, a script makes the changes of files: it checks first, and can undo them.";
+		"do each step on the node's own host. DIR is its metadata.log.dir, or else the "
+		"first of its log.dirs;\n"
+		"  CONFIG is its configuration file. Where you passed a copy of a disk, use the "
+		"node's DIR instead.\n"
+		"  With -o sh, a script makes the file changes: it checks first, and can undo "
+		"them.";
 	if (!s->is_other_cluster)
 		step_set_aside(t);
 	step_leave_out(t);
@@ -392,7 +398,7 @@ static void steps_for_bootstrap(const struct recovery *s, struct plan *p)
 {
 	const struct plan_place places[] = { plan_on_disk(s->bootstrap_disk), { .node = -1 } };
 
-	p->preface = "start no node of the new cluster yet.";
+	p->preface = "do not start any node of the new cluster yet.";
 	p->cluster_id = s->bootstrap_disk->node.cluster_id;
 	plan_choose_aside(p, (struct disk_list){ (struct disk **)&s->bootstrap_disk, 1 }, 1);
 	for (size_t n = 0; n < 2; n++) {
@@ -421,7 +427,7 @@ void recovery_make_plan(struct recovery *s)
 	} else {
 		plan_add(t.p, DO_BY_HAND, -1,
 		         s->out_kind == OUT_FILE
-		                 ? "put it alone into an empty " METADATA_DIRECTORY
+		                 ? "make it the only file in an empty " METADATA_DIRECTORY
 		                   ", as %s, in a log directory with meta.properties"
 		                 : "keep its name, %s: Kafka needs it",
 		         s->name);

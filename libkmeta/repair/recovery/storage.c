@@ -181,10 +181,10 @@ static enum kmeta_status take_storage_names(struct storage *t, const char *optio
 	     typed_item(&list, &name);) {
 		const bool is_tiered = topic_is_tiered(t->s->state, name);
 		const char *fault = !image_topic_named(t->s->state, name)
-		                            ? "neither the state nor a given disk has"
+		                            ? "neither the state nor any of these disks has"
 		                    : recovery_is_kafkas_own(name)         ? "Kafka never tiers"
 		                    : names != &t->named_local             ? NULL
-		                    : byte_set_has(&t->named_tiered, name) ? "--tiered also names"
+		                    : byte_set_has(&t->named_tiered, name) ? "--tiered also lists"
 		                    : is_tiered ? "the state has tiered storage for"
 		                                : NULL;
 
@@ -246,23 +246,23 @@ static void say_storage(struct storage *t)
 	s->warns_of_loss |= t->cleaned.count || t->compacted.count;
 	name_list_say(s, "tiered: " TIERED_SETTING "=true is written for topics ", &t->tiered,
 	              "; a broker without " TIERED_SYSTEM
-	              "=true refuses them, and --not-tiered=NAME leaves it out");
+	              "=true rejects them, and --not-tiered=NAME leaves it out");
 	name_list_say(
 		s,
-		"at risk: the disks do not decide whether tiered storage has old records of topics ",
+		"at risk: the disks do not show whether tiered storage has old records of topics ",
 		&t->doubted,
-		". Say it before the start, with --tiered=NAME,... or --not-tiered=NAME,...: if you set " TIERED_SETTING
-		" after it, Kafka deletes the remote segments");
+		". Specify this before startup, with --tiered=NAME,... or --not-tiered=NAME,...: "
+		"if you set " TIERED_SETTING " afterwards, Kafka deletes the remote segments");
 	if (is_refused)
-		buffer_text(&s->text, "beware: a broker's settings lack " TIERED_SYSTEM
-		                      "=true, so it refuses tiered topics\n");
+		buffer_text(&s->text, "warning: a broker's configuration lacks " TIERED_SYSTEM
+		                      "=true, so it rejects tiered topics\n");
 	name_list_say(s, "compacted, by their names or by cleaner-offset-checkpoint: topics ",
-	              &t->compacted, "; both can mislead, so check them before the cleaner runs");
-	name_list_say(
-		s,
-		"beware: cleaner-offset-checkpoint lists topics that the state does not compact: ",
-		&t->cleaned,
-		"; if they became compacted since, set cleanup.policy before retention");
+	              &t->compacted, "; both can be wrong, so check them before the cleaner runs");
+	name_list_say(s,
+	              "warning: cleaner-offset-checkpoint lists topics that the state does not "
+	              "compact: ",
+	              &t->cleaned,
+	              "; if they became compacted since, set cleanup.policy before retention");
 }
 
 enum kmeta_status recovery_follow_storage(struct recovery *s, struct kmeta_finding *why)

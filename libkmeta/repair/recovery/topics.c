@@ -166,7 +166,9 @@ static enum kmeta_status check_decided(const struct recovery *s, size_t first, s
 	*uuid_print(ids[1], other ? other->topic_id : known ? known->id : chosen->topic_id) = '\0';
 	return finding_set(
 		why, KMETA_BAD_ARGUMENT,
-		"no log tells which topic had the name %.*s last: add the disks of the other nodes, or choose with --topics=%s or --topics=%s; kmeta info --partitions shows the ids of the folders",
+		"no log shows which topic had the name %.*s last: add the disks of the other "
+		"nodes, or choose with --topics=%s or --topics=%s; kmeta info --partitions shows "
+		"the ids of the directories",
 		(int)s->replicas.at[first].topic.size,
 		(const char *)s->replicas.at[first].topic.data, ids[0], ids[1]);
 }
@@ -199,7 +201,8 @@ static enum kmeta_status check_named_topics(const struct recovery *s, struct kme
 		      image_topic(s->state, id)))
 			return finding_set(
 				why, KMETA_BAD_ARGUMENT,
-				"--topics: neither the state nor a given disk has a topic '%.*s'",
+				"--topics: neither the state nor any of these disks has a topic "
+				"'%.*s'",
 				(int)name.size, (const char *)name.data);
 	return KMETA_OK;
 }
@@ -217,11 +220,13 @@ static void say_doubtful_names(struct recovery *s)
 	s->lost |= cut.count > 0;
 	name_list_say(
 		s,
-		"beware: Kafka has cut the names of these topics, and no file tells which is which: ",
+		"warning: Kafka has truncated the names of these topics, and no file shows which "
+		"is which: ",
 		&cut,
-		"; rename each folder to TOPIC-PARTITION, and run this again. replication-offset-checkpoint may have the names");
-	name_list_say(s, "left out, since they have the id of a topic with another name: ", &copies,
-	              "");
+		"; rename each directory to TOPIC-PARTITION, and run this again. "
+		"replication-offset-checkpoint may have the names");
+	name_list_say(s, "left out, since they have the id of a topic with a different name: ",
+	              &copies, "");
 }
 
 enum kmeta_status recovery_add_topics(struct recovery *s, struct kmeta_finding *why)
@@ -250,12 +255,12 @@ enum kmeta_status recovery_add_topics(struct recovery *s, struct kmeta_finding *
 		room = restore_topic(s->state, used) && !s->brought_back.failed;
 	}
 	s->lost |= hidden.count > 0;
-	name_list_say(
-		s, "brought back, since only the disks know them: topics ", &added,
-		"; their settings are unknown, so they keep all records until you set retention.ms, retention.bytes and cleanup.policy");
-	name_list_say(s, "brought back with Kafka's usual settings: topics ", &internal, "");
+	name_list_say(s, "restored, since they exist only on the disks: topics ", &added,
+	              "; their configs are unknown, so they keep all records until you set "
+	              "retention.ms, retention.bytes and cleanup.policy");
+	name_list_say(s, "restored with Kafka's default configs: topics ", &internal, "");
 	name_list_say(s, "left as deleted, although the disks have records: topics ", &deleted,
-	              "; --topics=NAME brings one back");
+	              "; --topics=NAME restores one");
 	name_list_say(s, "lost: another topic has records under the same name, and stays aside: ",
 	              &hidden, "");
 	say_doubtful_names(s);
@@ -319,13 +324,15 @@ static enum kmeta_status check_coordinators(struct recovery *s, const struct top
 	if (topic->partitions < (size_t)count)
 		return finding_set(
 			why, KMETA_BAD_ARGUMENT,
-			"the disks have only %zu %s of %s, and a wrong number misplaces its records: add the other disks, or say what %s was with --topics=%s:NUMBER",
+			"the disks have only %zu %s of %s, and a wrong number misplaces its "
+			"records: add the other disks, or specify %s with --topics=%s:NUMBER",
 			topic->partitions,
 			kmeta_entity_kind_noun(KMETA_PARTITION, (int64_t)topic->partitions),
 			kind->name, kind->partitions, kind->name);
 	buffer_format(
 		&s->text,
-		"beware: %s gets the %d partitions that the disks have; if %s (by default %d) was higher, use --topics=%s:NUMBER\n",
+		"warning: %s gets the %d partitions that the disks have; if %s (by default %d) "
+		"was higher, use --topics=%s:NUMBER\n",
 		kind->name, count, kind->partitions, USUAL, kind->name);
 	return KMETA_OK;
 }
@@ -371,7 +378,8 @@ enum kmeta_status recovery_fill_topics(struct recovery *s, struct kmeta_finding 
 	}
 	s->lost |= missing.count > 0;
 	name_list_say(
-		s, "missing: no given disk has ", &missing,
-		", so they start empty; add the disks of the other brokers, which would put them aside");
+		s, "missing: none of these disks has ", &missing,
+		", so they start empty; add the disks of the other brokers, which would set them "
+		"aside");
 	return status;
 }

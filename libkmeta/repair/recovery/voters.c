@@ -141,12 +141,12 @@ static enum kmeta_status take_given_voter(struct recovery *s, struct kmeta_bytes
 	free(one);
 	if (!is_valid)
 		return finding_set(why, KMETA_BAD_ARGUMENT,
-		                   "--voters takes keep, static, node ids as 1,2, or "
+		                   "--voters expects keep, static, node ids such as 1,2, or "
 		                   "ID@DIRECTORYID@HOST:PORT,..., not '%.*s': DIRECTORYID is the "
 		                   "directory.id in that node's meta.properties",
 		                   (int)item.size, (const char *)item.data);
 	if (voters_find(v, v->at[v->count - 1].id) != &v->at[v->count - 1])
-		return finding_set(why, KMETA_BAD_ARGUMENT, "--voters names node %d twice",
+		return finding_set(why, KMETA_BAD_ARGUMENT, "--voters lists node %d twice",
 		                   v->at[v->count - 1].id);
 	node_set_add(&s->voter_ids, v->at[v->count - 1].id);
 	return KMETA_OK;
@@ -398,15 +398,16 @@ static enum kmeta_status add_voter_by_id(struct recovery *s, int32_t id, struct 
 	if (directory)
 		memcpy(voter->directory, directory, sizeof(voter->directory));
 	if (s->is_dynamic && (!directory || !voters_has_address(voter)))
-		return finding_set(
-			why, KMETA_BAD_ARGUMENT,
-			"the log has no %s of a controller %d: name it as --voters=%d@DIRECTORYID@HOST:PORT",
-			voters_has_address(voter) ? "directory id" : "address", id, id);
+		return finding_set(why, KMETA_BAD_ARGUMENT,
+		                   "the log has no %s for controller %d: specify it as "
+		                   "--voters=%d@DIRECTORYID@HOST:PORT",
+		                   voters_has_address(voter) ? "directory id" : "address", id, id);
 	if (!known && s->controllers.count && !voters_find(s->old_voters, id) &&
 	    s->voters_choice == VOTERS_BY_ID)
 		return finding_set(
 			why, KMETA_BAD_ARGUMENT,
-			"the log knows no controller %d: for a new one, use --voters=static --node-id=%d",
+			"controller %d is not in the log: for a new one, use --voters=static "
+			"--node-id=%d",
 			id, id);
 	return KMETA_OK;
 }
@@ -418,7 +419,8 @@ static enum kmeta_status settle_kind_of_quorum(struct recovery *s, struct kmeta_
 	if (s->voters_choice == VOTERS_GIVEN && is_too_old)
 		return finding_set(
 			why, KMETA_BAD_ARGUMENT,
-			"voters in the log need release 3.9 or later: give --voters only node ids");
+			"a dynamic quorum needs Kafka 3.9 or later: pass only node ids to "
+			"--voters");
 	s->is_dynamic = s->voters_choice == VOTERS_GIVEN ||
 	                (s->voters_choice != VOTERS_STATIC &&
 	                 kmeta_image_quorum(s->state).kraft_version > 0);
@@ -508,7 +510,7 @@ void recovery_put_obstacle(const struct recovery *s, struct kmeta_buffer *out)
 
 	if (!s->voters->count) {
 		kmeta_buffer_format(out,
-		                    "kraft.version is %d, but there are no voters: name them "
+		                    "kraft.version is %d, but there are no voters: specify them "
 		                    "with --voters, or use --voters=static",
 		                    kmeta_image_quorum(s->state).kraft_version);
 	} else if (s->out_kind != OUT_DIRECTORY) {
@@ -516,13 +518,13 @@ void recovery_put_obstacle(const struct recovery *s, struct kmeta_buffer *out)
 	} else if (!own) {
 		kmeta_buffer_format(out, "node %d is not among the voters (", s->node.id);
 		node_set_put(out, NULL, &s->voter_ids);
-		kmeta_buffer_format(out, "): name others with --voters, or another --node-id");
+		kmeta_buffer_format(out, "): specify other --voters, or another --node-id");
 	} else if (s->is_dynamic && memcmp(own->directory, s->node.directory_id, 16) != 0) {
 		kmeta_buffer_format(out, "voter %d has the directory id ", own->id);
 		properties_put_uuid(out, own->directory);
 		kmeta_buffer_format(out, ", but directory.id of meta.properties is ");
 		properties_put_uuid(out, s->node.directory_id);
-		kmeta_buffer_format(out, ": for Kafka they are two nodes; use the same id for "
+		kmeta_buffer_format(out, ": Kafka treats them as two nodes; use the same id for "
 		                         "--voters and --directory-id");
 	}
 }

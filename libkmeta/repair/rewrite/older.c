@@ -210,7 +210,7 @@ static enum kmeta_status check_lowering(int64_t from, int64_t to, struct kmeta_f
 	if (!releases_of_level(from).unstable)
 		return finding_set(
 			why, KMETA_BAD_ARGUMENT,
-			"the state has metadata.version %lld, which this kmeta does not know",
+			"the state has metadata.version %lld, which this kmeta does not support",
 			(long long)from);
 	if (to > from)
 		return finding_set(

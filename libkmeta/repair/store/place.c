@@ -87,7 +87,7 @@ enum kmeta_status place_check(struct place *p, struct kmeta_finding *why)
 	if (lstat(p->target, &st) == 0)
 		return place_fault(p, why, EEXIST, "it was not changed");
 	if (errno != ENOENT)
-		return place_fault(p, why, errno, "cannot look there");
+		return place_fault(p, why, errno, "cannot access it");
 	if (stat(p->parent, &st) < 0)
 		return place_fault(p, why, errno, "its parent directory does not exist");
 	if (!S_ISDIR(st.st_mode))
@@ -146,7 +146,7 @@ enum kmeta_status place_check_outside(const struct place *p, const char *directo
 		status = finding_refuse(
 			why, KMETA_CANNOT_WRITE, p->path,
 			"it would be inside a log directory, and a broker does not start with an "
-			"unknown folder there");
+			"unknown directory there");
 	if (status != KMETA_OK)
 		put_outside(why, p, parent, outer);
 	free(parent);
@@ -221,7 +221,7 @@ enum kmeta_status place_make_directory(struct place *p, const char *name, struct
 	else if (mkdir(path, 0700) < 0 || chmod(path, directory_mode(p->mode)) < 0)
 		error = errno;
 	place_restore_signals(&before);
-	return error ? place_fault(p, why, error, "cannot make a directory") : KMETA_OK;
+	return error ? place_fault(p, why, error, "cannot create a directory") : KMETA_OK;
 }
 
 enum kmeta_status place_make_file(struct place *p, struct place_file *file, const char *name,
@@ -243,7 +243,7 @@ enum kmeta_status place_make_file(struct place *p, struct place_file *file, cons
 			error = errno;
 	}
 	place_restore_signals(&before);
-	return error ? place_fault(p, why, error, "cannot make a file") : KMETA_OK;
+	return error ? place_fault(p, why, error, "cannot create a file") : KMETA_OK;
 }
 
 bool place_write(struct place_file *file, const void *data, size_t size)

@@ -75,14 +75,14 @@ rows_of() {
 		done
 	done
 	press '' 80x6
-	answers '? help  Enter record  s state  d diff  / search  & filter  , . trouble  q quit'
+	answers '? help  Enter record  s state  d diff  / search  & filter  ,/. problem  q quit'
 }
 
 @test "a message covers neither the keys nor the cursor, and 80x24 has 18 records" {
 	press 'G&foo=1<Enter>' 80x12
 	shows '^ +1173 .*NO_OP'
 	shows '^Enter record  s state'
-	shows '^there is no term'
+	shows '^unknown term '
 	press 'GPG+nothing<Enter>' 80x24
 	shows '^while-12-is-down +1 '
 	press ':1017<Enter>'
@@ -183,14 +183,14 @@ rows_of() {
 	flipped "$quorum/node-3" bad
 	browse --size=100x30 "$node" "$quorum/node-2" bad
 	shows '^ offset 843 '
-	shows '^damage +843$'
-	shows 'the right log is damaged at offset 843; equal where both can be read$'
+	shows '^corrupt +843$'
+	shows 'the right log is corrupt at offset 843; equal where both can be read$'
 	browse --size=100x30 bad "$node"
-	shows 'the left log is damaged at offset 843'
+	shows 'the left log is corrupt at offset 843'
 	copy "$quorum/node-3" gap
 	rm gap/$metadata/00000000000000000310.*
 	browse --size=100x30 "$node" gap
-	shows 'the right log is damaged at offset 310'
+	shows 'the right log is corrupt at offset 310'
 	browse --size=100x30 "$node" "$quorum/node-2@1147"
 	shows '^ offset 1147 '
 }
@@ -293,7 +293,7 @@ rows_of() {
 	press '&until=soon<Enter>'
 	shows_no ' & until'
 	browse --topic=orders "$node/$middle"
-	shows '^topics from before offset 730 have no names here'
+	shows '^topics created before offset 730 have no names here'
 	browse --topic=orders "$quorum/node-11"
 	shows_no 'no names'
 }

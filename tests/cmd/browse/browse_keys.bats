@@ -42,12 +42,12 @@ names() {
 	press ':search<Enter>SCRAM<Enter>'
 	shows '^ offset 8 '
 	press ':mark<Enter>a'
-	shows 'mark a is set'
+	shows 'mark a set'
 	# The part with the focus is searched first.
 	press ':1120<Enter>:partitions<Enter>:reverse<Enter>'
 	shows '^── .*partitions'
 	press ':reverse<Enter>'
-	answers "'reverse' is unknown: use :OFFSET, :@TIME, :PERCENT%, :topics, :w FILE, :q"
+	answers "unknown command 'reverse': use :OFFSET, :@TIME, :N%, :topics, :w FILE, :q"
 }
 
 @test "a file can define keys" {
@@ -59,11 +59,11 @@ names() {
 	# An action that this view does not have does nothing.
 	echo 'x open' >keys
 	press 'x' 80x24 --keys=keys "$node"
-	answers 'x does nothing here: ? lists the keys'
+	answers 'x is not bound here: press ? for the keys'
 	press 'sx' 80x24 --keys=keys "$node"
 	shows '^── .*state'
 	press '?' 80x24 --keys=keys "$node"
-	shows '^  of your own'
+	shows '^  custom keys'
 	shows '^    x +:open'
 	# The last line for a key counts.
 	printf 'x up\nx end\n' >keys
@@ -83,7 +83,7 @@ names() {
 	said 'no-such-file: No such file'
 	browse --keys=. "$node"
 	[ "$status" -eq 2 ]
-	said 'this is not a plain file'
+	said 'not a regular file'
 	mkfifo pipe
 	browse --keys=pipe "$node"
 	[ "$status" -eq 2 ]
@@ -93,7 +93,7 @@ names() {
 	for _ in {1..200}; do echo 'x down'; done >keys
 	browse --keys=keys "$node"
 	[ "$status" -eq 2 ]
-	said 'line 129: there are too many keys'
+	said 'line 129: too many key bindings'
 }
 
 @test "without --keys, --print does not read the user's keys" {

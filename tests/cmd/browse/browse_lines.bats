@@ -15,7 +15,7 @@ load ../browse_terminal
 	screen wrapped-state ':1016<Enter>ws' 80x30
 	screen wrapped-record ':11<Enter>w<Enter>' 80x30
 	press ':1016<Enter>ww' 100x24
-	answers 'long lines are cut'
+	answers 'long lines are truncated'
 	shows '…$'
 }
 
@@ -44,7 +44,7 @@ load ../browse_terminal
 
 @test "a long message is complete, with the prompt below it" {
 	press 'G:partitions<Enter>&nocol=3<Enter>'
-	shows "^there is no column 'nocol', only topic, "
+	shows "^unknown column 'nocol'; expected topic, "
 	shows '^under-min-isr, .*, under-replicated, wrong$'
 	shows '^ offset 1173 '
 	press '&type='
@@ -165,11 +165,11 @@ load ../browse_terminal
 	send 'v:9000<Enter>'
 	sees '^ offset 9000 .*selecting'
 	send y
-	sees 'KiB are too much for a clipboard: Y writes a file'
+	sees 'KiB is too large for the clipboard: press Y to write a file'
 	send G
 	eventually says '100%.*selecting'
 	send y
-	eventually says '^more than 100000 lines are selected: kmeta dump --offset=A..B'
+	eventually says '^more than 100000 lines are selected: use kmeta dump --offset=A..B'
 }
 
 @test "the log shows where the day changes" {

@@ -28,12 +28,12 @@ ends() {
 	press G 120x24 "$quorum/node-1" "$quorum/node-2@572"
 	shows "^end +$(ends "$quorum/node-1") +572$"
 	shows '^3 +833 +-$'
-	shows 'ends @572, 602 before this log: the same from offset 0 to 571'
-	shows '^ +1173 .* - is not there$'
+	shows 'ends @572, 602 behind: offsets 0 to 571'
+	shows '^ +1173 .* - is missing$'
 	press G 120x24 testdata/cases/nodes-compared-with-first-only/node-1 \
 		testdata/cases/nodes-compared-with-first-only/node-2
-	shows "ends @22, 6 after this log's end: the same from offset"
-	shows '^ +17  is not there +\+ 5 no-ops up to offset 21$'
+	shows "ends @22, 6 ahead: offsets"
+	shows '^ +17  is missing +\+ 5 no-ops up to offset 21$'
 	shows '^ offset 17, which this log does not have '
 }
 
@@ -43,7 +43,7 @@ ends() {
 	mkdir short
 	cp "$quorum"/node-1/*/00000000000000000000.log short/
 	press G 140x40 short "$quorum/node-1@330"
-	shows '^ +370  is not there .* [+] .* after-change-9/3 replicas='
+	shows '^ +370  is missing .* [+] .* after-change-9/3 replicas='
 	# If a log begins late, its checkpoint has the names.
 	mkdir late
 	cp "$quorum"/node-1/*/00000000000000000{580-0000000002.checkpoint,730.log} late/
@@ -53,9 +53,9 @@ ends() {
 
 @test "a log that ends at an impossible offset can be shown beside another" {
 	press '' 120x24 "$node" "$faults/offset-overflow"
-	shows '^the right log is damaged at offset '
+	shows '^the right log is corrupt at offset '
 	press '' 120x24 "$faults/offset-overflow" "$node"
-	shows '^the left log is damaged at offset '
+	shows '^the left log is corrupt at offset '
 }
 
 @test "nothing is shown before the first record, even if its offset is high" {
@@ -68,7 +68,7 @@ ends() {
 
 @test "n goes to the next difference, N to the previous one" {
 	press n 120x24 "$apart/1" "$apart/2"
-	shows ': another log from offset 2 on$'
+	shows ': diverges at offset 2$'
 	shows '^ offset 2 '
 	shows '^ +2  .*user:a,client-id.* ! .*client-id:b,user:a'
 	press nn 120x24 "$apart/1" "$apart/2"
@@ -163,7 +163,7 @@ PYTHON
 	bad=$("$KMETA_BIN/kmeta-verify" -o json broken | jq -r 'select(.code == "crc-mismatch") | .offset' | head -1)
 	[ -n "$bad" ]
 	press ":$bad<Enter>" 120x24 "$quorum/node-1" broken
-	shows "^ +$bad  .* [?] cannot be read: this log is damaged here"
+	shows "^ +$bad  .* [?] cannot be read: this log is corrupt here"
 	press 'n' 120x24 "$quorum/node-1" broken
 	shows "^ offset $bad "
 }
@@ -183,12 +183,12 @@ PYTHON
 	[ "$status" -eq 2 ]
 	said 'standard input can be read only once'
 	press '=' 80x24 "$node"
-	shows 'there is no other log: kmeta browse LOG OTHER'
+	shows 'no other log to compare: run kmeta browse LOG OTHER'
 }
 
 @test "topics of other clusters, and checkpoints, cause no errors" {
 	press '3j' 100x24 "$quorum/node-1" testdata/real/kraft-3.0/node-1
-	shows ': another log from offset|they have no batch in common'
+	shows ': diverges at offset|they have no batch in common'
 	checkpoint=$(echo testdata/real/kraft-4.3-full/node-1/*/*580*.checkpoint)
 	press '=3j' 100x24 "$quorum/node-1" "$checkpoint"
 	shows '^── .* > logs side by side'

@@ -30,15 +30,15 @@ refused() {
 	browse --no-such-option "$node"
 	refused "(kmeta-browse --help)"
 	browse
-	refused "name a segment, checkpoint or directory"
+	refused "specify a segment, snapshot or directory"
 	for size in 80 80x x24 0x24 80x0 -1x24 80x24x1 1001x24 80x1001 wide ''; do
 		browse --size="$size" "$node"
-		refused "--size: '$size' is not like 80x24"
+		refused "--size: invalid size '$size'; expected COLUMNSxLINES, such as 80x24"
 	done
 	browse --theme=blue "$node"
 	refused "--theme takes auto, dark, light or none, not 'blue'"
 	browse --command 'j<NoSuchKey>' "$node"
-	refused "--command: there is no key '<NoSuchKey>'"
+	refused "--command: unknown key '<NoSuchKey>'"
 	browse "$node@soon"
 	refused soon
 }
@@ -123,7 +123,7 @@ refused() {
 	press '' 20x4 "$node" testdata/real/kraft-4.3-full/node-2
 	[ "$(wc -l <<<"$output")" -eq 4 ]
 	press 's0' 20x5
-	answers '0 does nothing here…'
+	answers '0 is not bound here…'
 }
 
 @test "consecutive screens of a view leave no gap, also if lines wrap" {
@@ -171,20 +171,20 @@ refused() {
 
 @test "wrong input is reported, and changes nothing" {
 	press '5j:here<Enter>'
-	answers "'here' is unknown: use :OFFSET, :@TIME, :PERCENT%, :topics, :w FILE, :q"
+	answers "unknown command 'here': use :OFFSET, :@TIME, :N%, :topics, :w FILE, :q"
 	shows '^ offset 5  '
 	press '5j:-3<Enter>'
-	shows "^'-3' is unknown"
+	shows "^unknown command '-3'"
 	press '5j:@soon<Enter>'
 	shows '^ offset 5  '
 	shows soon
 	press '5j:99999999999999999999<Enter>'
-	shows 'is unknown'
+	shows 'unknown command'
 	press '5j:<Enter>'
 	shows '^ offset 5  '
-	shows_no 'is no offset'
+	shows_no 'unknown command|invalid offset'
 	press 'Z'
-	answers 'Z does nothing here: ? lists the keys'
+	answers 'Z is not bound here: press ? for the keys'
 	press '5j:1017<Esc>'
 	shows '^ offset 5  '
 	press ':10<Left><Left>9<Right>7<Home><Delete>8<End><Backspace><Enter>'
@@ -213,11 +213,11 @@ refused() {
 
 @test "q asks before marks are lost" {
 	press 'ma5jq'
-	answers 'marks are lost (:session save NAME keeps them): q again quits'
+	answers 'marks will be lost (use :session save NAME to keep them): press q again to quit'
 	shows '^ offset 5  '
 	# Another key cancels it.
 	press 'maqjq'
-	answers 'marks are lost (:session save NAME keeps them): q again quits'
+	answers 'marks will be lost (use :session save NAME to keep them): press q again to quit'
 	press 'maqqj'
 	shows '^ offset 0  '
 	press 'maqQj'
@@ -232,11 +232,11 @@ refused() {
 	press "10jma5jmb'a'b"
 	shows '^ offset 15  '
 	press "'c"
-	answers 'there is no such mark'
+	answers 'mark not set'
 	press 'm5'
 	answers 'a mark is a letter from a to z'
 	press 'ma'
-	answers "mark a is set: 'a comes back, d shows what changed since"
+	answers "mark a set: 'a returns to it, d shows the changes since"
 }
 
 @test "jumps between leader changes find all that kmeta-dump prints" {
@@ -264,13 +264,13 @@ refused() {
 	shows '  DAMAGE at byte 3690: crc-mismatch: '
 	shows '^ offset 38  '
 	press '))' 80x24 00000000000000000000.log
-	answers 'no damage after here: the findings (!) list all faults'
+	answers 'no corruption after here: the findings (!) list all faults'
 	press 'G(' 80x24 00000000000000000000.log
 	shows '^ offset 38  '
 	press '(' 80x24 00000000000000000000.log
-	answers 'no damage before here: the findings (!) list all faults'
+	answers 'no corruption before here: the findings (!) list all faults'
 	press ')'
-	answers 'no damage after here'
+	answers 'no corruption after here'
 	screen damage ')<Enter>' 100x30 00000000000000000000.log
 }
 
@@ -280,7 +280,7 @@ refused() {
 	press ')' 120x24 damaged
 	shows '  DAMAGE at byte [0-9]+: '
 	press '&offset=0..3<Enter>)' 120x24 damaged
-	answers 'the filter shows no damage after here: & without terms removes it'
+	answers 'the filter shows no corruption after here: press & and Enter to clear it'
 }
 
 @test "damaged bytes have no offset, and the state there is the one before them" {
@@ -291,10 +291,10 @@ refused() {
 	shows '^  state @310 '
 	press ':400<Enter>' 80x24 "$faults/garbage-at-end/00000000000000000000.log"
 	shows '^ offset 307 '
-	answers 'there is no record 400: this is the last one before it'
+	answers 'there is no record 400: showing the previous one'
 	press ':@2030-01-01<Enter>' 80x24 "$faults/garbage-at-end/00000000000000000000.log"
 	shows '^ offset 307 '
-	answers 'the log ends before 2030-01-01T00:00:00.000Z: this is its last record'
+	answers 'the log ends before 2030-01-01T00:00:00.000Z: showing its last record'
 }
 
 @test "the fields of records begin in the same column, however long the type is" {
@@ -319,7 +319,7 @@ refused() {
 	shows "^ offset $first  "
 	press '\orders/3<Enter>'
 	shows "^ offset $last  "
-	answers 'continued at the other end'
+	answers 'search wrapped'
 	press 'G\orders/3<Enter>'
 	shows "^ offset $last  "
 	press '/orders/3<Enter>nnN'
@@ -330,7 +330,7 @@ refused() {
 	shows "^ offset $last  "
 	press 'G/orders/3<Enter>'
 	shows "^ offset $first  "
-	answers 'continued at the other end'
+	answers 'search wrapped'
 	press '5j/no such thing<Enter>'
 	shows '^ offset 5  '
 	answers 'not found: no such thing'
@@ -338,7 +338,7 @@ refused() {
 	shows '^ offset 5  '
 	shows '^\(: .*parenthesis'
 	press n
-	answers 'there was no search yet: / begins one'
+	answers 'no previous search: press / to search'
 	press '/orders/3<Enter>/<Enter>'
 	shows '^ offset 123  '
 	press '/leader=none.*ratio|PARTITION_CHANGE +orders/3 +isr=\[]<Enter>'
@@ -389,11 +389,11 @@ refused() {
 	press 'Gsz/^1 <Enter>nNn<Enter>' 120x100
 	[[ $(grep -E '^    [-+] 1 ' <<<"$output" | sed -n 2p) == '    - 1 '* ]]
 	press 'Gs/^topics <Enter>n' 120x60
-	answers 'continued at the other end'
+	answers 'search wrapped'
 	press 'Gs\^topics <Enter>' 120x60
-	answers 'continued at the other end'
+	answers 'search wrapped'
 	press 'Gs/^state @<Enter>' 120x60
-	answers 'continued at the other end'
+	answers 'search wrapped'
 	# Finds all matching partitions of a topic, one after another, and also backwards.
 	count=$("$KMETA_BIN/kmeta-image" -o json "$node" | jq '.topics.orders.partitions | length')
 	[ "$count" -ge 5 ]
@@ -425,11 +425,11 @@ refused() {
 @test "Esc cancels the current input, closes the view, and never quits" {
 	press '5j<Esc><Esc><Esc>'
 	shows '^ offset 5  '
-	answers 'q ends kmeta-browse'
+	answers 'press q to quit'
 	press '5<Esc>j'
 	shows '^ offset 1  '
 	press 'm<Esc>a'
-	answers 'a does nothing here: ? lists the keys'
+	answers 'a is not bound here: press ? for the keys'
 	press 's?<Esc>'
 	shows '^── state'
 	press 's<Tab><Esc><Esc>j'
@@ -457,7 +457,7 @@ refused() {
 	press '&control<Enter>' 80x40
 	[ "$(awk '$1 ~ /^[0-9]+$/ { print $1 }' <<<"$output" | head -n 30)" = "$(offsets --control "$node" | head -n 30)" ]
 	press '&leader=none orders/3<Enter>'
-	shows "^there is no term 'leader', only type not-type topic "
+	shows "^unknown term 'leader'; expected type not-type topic "
 	shows 'grep=leader=[.]{3} finds it as text$'
 	press '&type=NO_SUCH_TYPE<Enter>'
 	shows NO_SUCH_TYPE
@@ -688,10 +688,10 @@ actions     60j             g                       offset 0\b
 actions     60j             <Home>                  offset 0\b
 actions     -               G                       offset 1173\b
 actions     -               <End>                   offset 1173\b
-actions     2l              h                       ^TYPE +WHAT
-actions     2l              <Left>                  ^TYPE +WHAT
-actions     -               l                       ^TYPE +WHAT
-actions     -               <Right>                 ^TYPE +WHAT
+actions     2l              h                       ^TYPE +DETAILS
+actions     2l              <Left>                  ^TYPE +DETAILS
+actions     -               l                       ^TYPE +DETAILS
+actions     -               <Right>                 ^TYPE +DETAILS
 actions     s               <Tab>j                  offset 1\b
 actions     <Enter>         <S-Tab>j                offset 1\b
 actions     :1017<Enter>s<Enter> z                  ^  . payments 
@@ -721,7 +721,7 @@ actions     /SCRAM<Enter>n  N                       offset 8\b
 actions     -               &type=TOPIC<Enter>      & type=T
 actions     -               :20<Enter>              offset 20\b
 actions     -               F                       following
-actions     -               y                       ^there is no terminal with a clipboard
+actions     -               y                       ^no terminal clipboard
 actions     -               Yrecord.json<Enter>     ^written to record.json
 actions     -               v                       selecting
 actions     -               w                       ^ +eligibleLeader|^long lines are wrapped
@@ -732,7 +732,7 @@ actions     s               <F1>                    ^── keys
 actions     s               q                       ^Enter record  s state
 actions     s               <Esc>                   ^Enter record  s state
 actions     -               Qj                      offset 0\b
-actions     -               <C-c>                   ^q ends kmeta-browse
+actions     -               <C-c>                   ^press q to quit
 actions     -               .                       ^broker-shutting-down .*broker 12
 actions     :500<Enter>     ,                       offset 378\b
 log_view    -               <Enter>                 ^── record
@@ -741,7 +741,7 @@ log_view    G               {                       offset 833\b
 log_view    -               )                       ^ offset 38\b
 log_view    G               (                       ^ offset 38\b
 log_view    G               %                       offset 0\b
-log_view    11j             ma                      ^mark a is set
+log_view    11j             ma                      ^mark a set
 log_view    11jmag          'a                      offset 11\b
 log_view    -               f                       ^no-ops are shown
 record_view 11j<Enter>6j    <Enter>                 ^\+ endPoints
@@ -782,8 +782,8 @@ findings_view !             <Enter>                 ^ offset 38\b
 nodes_view  -               <Enter>                 ^── logs side by side > record
 nodes_view  -               n                       ^there is no later difference
 nodes_view  -               N                       ^there is no earlier difference
-nodes_view  -               >                       ^there is no other log
-nodes_view  -               <lt>                    ^there is no other log
+nodes_view  -               >                       ^no other log
+nodes_view  -               <lt>                    ^no other log
 events_view E               >                       offset [1-9]
 events_view E>              <lt>                    offset 16\b
 events_view EG              <Enter>                 offset [1-9]
@@ -882,9 +882,9 @@ keys_bound() {
 	press 'Wno/such/directory<Enter>'
 	answers 'no/such/directory: No such file or directory'
 	press 'W<Enter>'
-	answers 'no file: a name is needed'
+	answers 'no file: a file name is required'
 	press 'y'
-	answers 'there is no terminal with a clipboard: Y writes a file'
+	answers 'no terminal clipboard: press Y to write a file'
 }
 
 @test "secrets are hidden until X, on the screen, in bytes and in files" {
@@ -1031,7 +1031,7 @@ tame() {
 	[ "$(awk '$1 ~ /^[0-9]+$/' <<<"$output" | wc -l)" -ge 18 ]
 	press 's' 200x24 "$checkpoint"
 	shows '^  state @580$'
-	shows '^  as in the checkpoint$'
+	shows '^  as in the snapshot$'
 	[ "$(sed -nE 's/^\+ topics \((.*)\)$/\1/p' <<<"$output")" = "$("$KMETA_BIN/kmeta-image" "$checkpoint" | sed -nE 's/^topics +([0-9]+),.*/\1/p')" ]
 	press 'majd' 200x24 "$checkpoint"
 	shows 'A snapshot has only one state: '
@@ -1039,7 +1039,7 @@ tame() {
 	press s 120x24 "$faults/checkpoint-cut"
 	shows '^  the state here is unknown: .* the file ends 9747 bytes'
 	press ':topics<Enter>' 120x24 "$faults/checkpoint-no-footer"
-	answers 'the table cannot be made: 00000000000000000580-0000000002.checkpoint: the checkpoint has no footer: it is incomplete'
+	answers 'cannot load the table: 00000000000000000580-0000000002.checkpoint: the snapshot has no footer: it is incomplete'
 }
 
 @test "a single segment, whose state is unknown" {
@@ -1085,9 +1085,9 @@ tame() {
 
 @test "a message says if the wanted offset is in a folded line" {
 	press '' 80x24 "$node@600"
-	answers 'record 600 is a no-op that this line folds: f shows each'
+	answers 'record 600 is a folded no-op: press f to unfold'
 	press ':600<Enter>'
-	answers 'record 600 is a no-op that this line folds: f shows each'
+	answers 'record 600 is a folded no-op: press f to unfold'
 	press ':597<Enter>'
 	shows_no 'folds: f'
 	press 'f:600<Enter>'
@@ -1097,14 +1097,14 @@ tame() {
 
 @test "a message says if the log does not have the wanted time" {
 	press ':@2030-01-01<Enter>'
-	answers 'the log ends before 2030-01-01T00:00:00.000Z: this is its last record'
+	answers 'the log ends before 2030-01-01T00:00:00.000Z: showing its last record'
 	shows '^ offset 1173 '
 	press 'G:@2020-01-01<Enter>'
-	answers 'the log begins after 2020-01-01T00:00:00.000Z: this is its first record'
+	answers 'the log begins after 2020-01-01T00:00:00.000Z: showing its first record'
 	shows '^ offset 0 '
 	# The last day of the log with this time is the previous one.
 	press 'G:@23:59<Enter>'
-	answers 'the log begins after 2026-11-23T23:59:00.000Z: this is its first record'
+	answers 'the log begins after 2026-11-23T23:59:00.000Z: showing its first record'
 	press ':@14:15:55.049<Enter>'
 	shows_no 'the log (begins|ends)'
 }

@@ -176,7 +176,7 @@ kibibytes() {
 	press "$keys/orders/3 <Enter><Enter>" 120x24
 	shows '^        partitionId=3$'
 	press "$keys/orders/3 <Enter>n" 120x24
-	answers 'continued at the other end'
+	answers 'search wrapped'
 	press "$keys/orders/[34] <Enter>n<Enter>" 120x24
 	shows '^        partitionId=4$'
 	press "$keys/orders/[34] <Enter>nN<Enter>" 120x24

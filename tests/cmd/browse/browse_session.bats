@@ -22,10 +22,10 @@ without_message() {
 	while read -r keys; do
 		echo "$keys"
 		press "$keys:session save it<Enter>" 100x30
-		answers "the session is saved in $PWD/state/kmeta/sessions/it"
+		answers "session saved to $PWD/state/kmeta/sessions/it"
 		without_message >before
 		press ':session load it<Enter>' 100x30
-		answers 'the session is loaded'
+		answers 'session loaded'
 		without_message | diff before -
 	done <<-'END'
 		5j
@@ -55,7 +55,7 @@ without_message() {
 	answers '146 differences between @901 and @1174'
 	# It also says so after an error.
 	press ':session save<Enter>:session save it<Enter>' 100x30
-	answers "the session is saved in $PWD/state/kmeta/sessions/it"
+	answers "session saved to $PWD/state/kmeta/sessions/it"
 	# All marks are restored, including the last one.
 	press '20jma30jmbG:session save marks<Enter>'
 	press ":session load marks<Enter>'ad" 100x30
@@ -68,22 +68,22 @@ without_message() {
 	press '20jmaGs:topics<Enter>:session load it<Enter>'
 	[ ! -e state ]
 	press ':session save ./here<Enter>'
-	answers 'the session is saved in ./here'
+	answers 'session saved to ./here'
 	[ ! -e state ]
 	press '5j:session save ./here<Enter>'
-	answers 'the session is saved in ./here'
+	answers 'session saved to ./here'
 	grep -q '^at 5 ' here
 	echo precious >file
 	press ':session save ./file<Enter>'
-	answers './file: there is a file that is not a session'
+	answers './file: the file exists and is not a session'
 	[ "$(cat file)" = precious ]
 	press ':session save no/such/directory<Enter>'
 	answers 'no/such/directory: No such file or directory'
 	[ ! -e no ]
 	press ':session<Enter>' 140x24
-	answers ':session save NAME saves marks, filter, place and tables; :session load NAME loads them'
+	answers ':session save NAME saves marks, filter, position and tables; :session load NAME loads them'
 	press ':session save<Enter>' 140x24
-	answers ':session save NAME saves marks, filter, place and tables; :session load NAME loads them'
+	answers ':session save NAME saves marks, filter, position and tables; :session load NAME loads them'
 	press ':session save  <Enter>'
 	answers 'a session needs a name, or a path'
 }
@@ -106,23 +106,23 @@ refused() {
 @test "a damaged session, or one of another log, changes nothing" {
 	press '20jma:partitions leader=none<Enter>:session save ./good<Enter>' 100x30
 	: >empty
-	refused empty 'it ends early'
+	refused empty 'the file is truncated'
 	cp "$node"/*/*.log . && mv 00000000000000000000.log binary
-	refused binary 'it is not a session of kmeta-browse'
+	refused binary 'not a kmeta-browse session'
 	refused missing 'No such file or directory'
-	mkdir directory && refused directory 'it is not a plain file'
-	mkfifo pipe && refused pipe 'it is not a plain file'
+	mkdir directory && refused directory 'not a regular file'
+	mkfifo pipe && refused pipe 'not a regular file'
 	for lines in $(seq $(($(wc -l <good) - 1))); do
 		head -n "$lines" good >part
-		refused part 'it ends early'
+		refused part 'the file is truncated'
 	done
 	head -c 60 good >part
-	refused part 'line [0-9]+ is damaged'
+	refused part 'line [0-9]+ is corrupt'
 	sed 's/^view.*/view nonsense/' good >odd
-	refused odd 'line [0-9]+ is damaged, or from a later release'
+	refused odd 'line [0-9]+ is corrupt, or from a later release'
 	while read -r line; do
 		sed "2i $line" good >odd
-		refused odd 'line 2 is damaged, or from a later release'
+		refused odd 'line 2 is corrupt, or from a later release'
 	done <<-'END'
 		mark a -1 0 0
 		mark A 1 2 3
@@ -142,11 +142,11 @@ refused() {
 		run rm
 	END
 	python3 -c 'print("kmeta-browse session 1\nfilter " + "x" * 9000 + "\nend")' >long
-	refused long 'line 2 is damaged'
+	refused long 'line 2 is corrupt'
 	python3 -c 'print("kmeta-browse session 1\nfilter a\0b\nend")' >nul
-	refused nul 'line 2 is damaged'
+	refused nul 'line 2 is corrupt'
 	sed -E 's/^(mark a .*) [0-9]+$/\1 5/' good >other
-	refused other 'it belongs to another log: there is no record at offset 21 with its time'
+	refused other 'it belongs to another log: there is no record at offset 21 with the saved timestamp'
 	press ':session load ./good<Enter>' 120x24 testdata/real/kraft-3.0/node-1
 	shows 'it belongs to another log'
 }
@@ -158,14 +158,14 @@ refused() {
 	rm log/00000000000000000000.log
 	press ':session load ./it<Enter>' 100x24 log
 	shows '^ offset 500 '
-	answers 'the session is loaded, except 1 of its places, which the log no longer has'
+	answers 'session loaded; 1 of its positions are no longer in the log'
 	press ":session load ./it<Enter>'b" 100x24 log
 	shows '^ offset 400 '
 	press ":session load ./it<Enter>'a" 100x24 log
-	answers 'there is no such mark'
+	answers 'mark not set'
 	rm log/00000000000000000310.log
 	press ':session load ./it<Enter>' 100x24 log
-	answers './it: the log begins at offset 730 now, after all places of the session'
+	answers './it: the log begins at offset 730 now, after every position in the session'
 }
 
 @test "the content of a session cannot harm a terminal or a file" {
@@ -196,7 +196,7 @@ refused() {
 	press ':20<Enter>ma:1016<Enter>:partitions leader=none<Enter><Right><Right>>' 100x30
 	cat <<<"$output" >before
 	press ':session load it<Enter>' 100x30
-	answers 'the session is loaded'
+	answers 'session loaded'
 	press ':session load it<Enter><C-l>' 100x30
 	diff before - <<<"$output"
 	press ":session load it<Enter><Esc>'a" 100x30

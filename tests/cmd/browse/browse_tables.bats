@@ -25,7 +25,7 @@ rows() {
 			count=$(jq ".$kind | length" image)
 			press ":$offset<Enter>:$kind<Enter>z" 200x80
 			if [ "$count" = 0 ]; then
-				shows "^there are none yet at offset $offset: :100% goes to the end of the log$"
+				shows "^none exist yet at offset $offset; type :100% to go to the end$"
 			else
 				[ "$(rows)" = "$count" ]
 			fi
@@ -55,7 +55,7 @@ rows() {
 	press 'G:TOPIC<Enter>'
 	shows '^── topics ─'
 	press 'G:tables<Enter>'
-	answers "'tables' is unknown: use :OFFSET, :@TIME, :PERCENT%, :topics, :w FILE, :q"
+	answers "unknown command 'tables': use :OFFSET, :@TIME, :N%, :topics, :w FILE, :q"
 }
 
 # chosen TERMS: prints how many partitions match at offset 900
@@ -90,7 +90,7 @@ chosen() {
 	[ "$(chosen 'topic~bulk partition=0 isr<lt>replicas')" = "$(awk '/^bulk/ && $2 == 0 && $4 < $5' all | wc -l)" ]
 	press ':900<Enter>:partitions topic=no-such<Enter>'
 	shows '^0 of 142 rows '
-	shows '^no row matches the terms$'
+	shows '^no row matches the filter$'
 	# Empty input shows all rows again.
 	press ':900<Enter>:partitions leader=none<Enter>&<Enter>'
 	shows '^topics 43 '
@@ -113,19 +113,19 @@ chosen() {
 
 @test "an impossible term is reported, and changes nothing" {
 	press ':900<Enter>:topics<Enter>&leader=3<Enter>' 140x24
-	answers "there is no column 'leader', only topic, partitions, rf, leaderless, under-replicated, reassigning, overrides, id, wrong, settings"
+	answers "unknown column 'leader'; expected topic, partitions, rf, leaderless, under-replicated, reassigning, overrides, id, wrong, settings"
 	shows '^── topics ─'
 	press ':900<Enter>:topics<Enter>&rf<lt>many<Enter>'
-	answers "'many' is neither a number nor a column to compare rf with"
+	answers "invalid operand 'many' for rf: expected a number or a column"
 	press ':900<Enter>:partitions leader=<Enter>'
 	answers 'leader needs a value'
 	press ':900<Enter>:topics<Enter>&a b c d e f g h i j k l m n o p q<Enter>'
-	answers 'there are more than 16 terms'
+	answers 'too many terms (maximum 16)'
 	press ':900<Enter>:topics nothing=1<Enter>' 140x24
 	shows '^── topics ─'
-	answers "there is no column 'nothing', only topic, partitions, rf, leaderless, under-replicated, reassigning, overrides, id, wrong, settings"
+	answers "unknown column 'nothing'; expected topic, partitions, rf, leaderless, under-replicated, reassigning, overrides, id, wrong, settings"
 	press ':900<Enter>:topics<Enter>+nothing<Enter>' 140x24
-	answers "there is no column 'nothing', only topic, partitions, rf, leaderless, under-replicated, reassigning, overrides, id, wrong, settings"
+	answers "unknown column 'nothing'; expected topic, partitions, rf, leaderless, under-replicated, reassigning, overrides, id, wrong, settings"
 }
 
 # column NUMBER: prints this column of the rows on the screen
@@ -167,7 +167,7 @@ column() {
 	shows '^topic  +partitions  rf  leaderless '
 	press ':900<Enter>:topics<Enter>20H' 140x24
 	press ":900<Enter>:topics<Enter>$(printf 'H%.0s' {1..20})" 140x24
-	answers 'it is the last column'
+	answers 'cannot hide the last column'
 	press ':900<Enter>:partitions<Enter>+rf<Enter>' 140x24
 	shows '^topic +rf  partition  leader '
 	# The column with the name stays when the others scroll.
@@ -185,7 +185,7 @@ column() {
 	press ':900<Enter>:partitions<Enter>/^orders<Enter>nnNo'
 	shows 'history of topics/orders/1 ─'
 	press ':900<Enter>:partitions<Enter>/__trans<Enter>n'
-	answers 'continued at the other end'
+	answers 'search wrapped'
 	press ':900<Enter>:partitions<Enter>G/after-change-0<Enter>o'
 	shows 'history of topics/after-change-0/0 ─'
 	press ':900<Enter>:partitions<Enter>/no-such<Enter>'
@@ -206,11 +206,11 @@ column() {
 	after=$(sed -nE 's/^([0-9]+) of.*/\1/p' <<<"$output")
 	[ "$after" -gt "$before" ]
 	press ':partitions leader=none<Enter>'
-	shows '^there are none yet at offset 0: :100% goes to the end of the log$'
+	shows '^none exist yet at offset 0; type :100% to go to the end$'
 	press ':partitions leader=none<Enter>:100%<Enter>'
 	shows '^143 of 143 rows '
 	press 'G:scram mechanism=x<Enter>'
-	shows '^no row matches the terms$'
+	shows '^no row matches the filter$'
 	press ':partitions<Enter>G900J'
 	shows 'partitions 142 '
 }
@@ -243,7 +243,7 @@ column() {
 	press "${keys}l<Backspace><Backspace><Backspace>" 100x24
 	shows '^ offset 0  '
 	press "${keys}l<Backspace><Backspace><Backspace><Backspace>" 100x24
-	answers 'there is no earlier place to go back to'
+	answers 'no previous position'
 	# This also works from the tree of the state.
 	press ':900<Enter>s/^topics<Enter><Enter>/^orders<Enter><Enter>jb' 100x24
 	shows '^── state > state ─|^── state ─'
@@ -277,7 +277,7 @@ changes() {
 	shows '^ offset 900  '
 	# This log does not have its first records.
 	press 's/^topics<Enter>o' 100x24 "$TESTDATA/real/kraft-4.3-full/node-1/__cluster_metadata-0/00000000000000000580-0000000002.checkpoint"
-	answers 'go to a topic, a partition, a broker ... first'
+	answers 'select a topic, partition, broker or other entity first'
 	press ':topics<Enter>o<Enter>' 100x24 "$TESTDATA/real/kraft-4.3-full/node-1/__cluster_metadata-0/00000000000000000580-0000000002.checkpoint"
 	shows '[(]there at the start[)]'
 	answers 'this change has no record in the log'
@@ -311,15 +311,15 @@ changes() {
 	for row in 0 1 2 3 4 5 6; do
 		press "G:topics<Enter>${row/#0/}jkj${row/#[1-9]*/}p" 100x24 00000000000000000000.log
 		shows 'topics > partitions topic='
-		shows_no 'there is no column'
+		shows_no 'unknown column '
 	done
 }
 
 @test "unknown states, and files that are not logs" {
 	cp "$log/00000000000000000310.log" .
 	press ':topics<Enter>' 100x24 00000000000000000310.log
-	answers "the table cannot be made: 00000000000000000310.log begins at offset 310, and there is no checkpoint at or behind it" ||
-		shows '^the table cannot be made: '
+	answers "cannot load the table: 00000000000000000310.log begins at offset 310, and no usable snapshot covers the earlier records" ||
+		shows '^cannot load the table: '
 	press ':topics<Enter>' 100x24 "$faults/bitflip-crc/00000000000000000000.log"
 	shows '^── topics ─'
 	: >00000000000000000000.log
@@ -385,11 +385,11 @@ changes() {
 	press ':20<Enter><Enter>e' 100x24
 	shows '^  - orders  topicId='
 	press ':312<Enter><Enter>e' 100x24
-	answers 'this record removed topics/tiny: K goes to the state before it'
+	answers 'this record removed topics/tiny: press K for the previous state'
 	press ':312<Enter><Enter>e<Backspace>' 100x24
 	shows '^── record ─'
 	press '<Enter>e'
-	answers 'this record names no entity of the state'
+	answers 'this record does not refer to an entity'
 	# Records of all types, complete and truncated.
 	for address in testdata/generated/gen-*/*.log testdata/faults/*-cut/*.log; do
 		press "$(printf '<Enter>eqj%.0s' {1..60})" 80x24 "$address"
@@ -485,11 +485,11 @@ completes() {
 	press 'G:topic/orders/3<Enter>'
 	shows '^        partitionId=3$'
 	press 'G:brokers/99<Enter>'
-	answers 'the state here does not have brokers/99'
+	answers 'brokers/99 does not exist at this offset'
 	press ':brokers/12<Enter>' 120x24
-	answers 'the state at offset 0 does not have brokers/12: :100% goes to the end of the log'
+	answers 'at offset 0, brokers/12 does not exist; type :100% to go to the end'
 	press 'G:nothing/99<Enter>'
-	answers "'nothing/99' is unknown: use :OFFSET, :@TIME, :PERCENT%, :topics, :w FILE, :q"
+	answers "unknown command 'nothing/99': use :OFFSET, :@TIME, :N%, :topics, :w FILE, :q"
 }
 
 @test "a match far inside a cell scrolls into view" {

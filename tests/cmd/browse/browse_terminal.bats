@@ -339,7 +339,7 @@ PYTHON
 	send '5j'
 	sees '^ offset 5  '
 	mux send-keys -t browse C-c
-	sees '^q ends kmeta-browse$'
+	sees '^press q to quit$'
 	send '/no-such<Enter>'
 	sees '^not found: no-such$'
 }
@@ -387,13 +387,13 @@ typed() {
 			sees '^ +0 .*LEADER_CHANGE'
 			typed "$keys$key"
 			# The jump does not wait if the index was finished before the test.
-			sees '^(stopped|q ends kmeta-browse)$'
+			sees '^(stopped|press q to quit)$'
 			run ! says ' (searching|going) '
 		done
 		start 100 24 "$(ESCDELAY=20 within xterm-256color --command=jjj long)"
 		sees '^ +0 .*LEADER_CHANGE'
 		raw "$key"
-		sees '^q ends kmeta-browse$'
+		sees '^press q to quit$'
 		sees '^ offset [03]  '
 	done
 }
@@ -424,7 +424,7 @@ typed() {
 	same 80x24 '' "$node"
 	for _ in 1 2 3; do
 		raw $'\e'
-		sees '^q ends kmeta-browse$'
+		sees '^press q to quit$'
 		send j
 		sees '^Enter record  s state'
 	done
@@ -435,7 +435,7 @@ typed() {
 	raw '[B'
 	same 80x24 4j "$node"
 	raw $'\e'
-	sees '^q ends kmeta-browse$'
+	sees '^press q to quit$'
 	raw '[B'
 	same 80x24 5j "$node"
 	raw $'\e['
@@ -844,7 +844,7 @@ answered() {
 		    if not asked and b'\x1b]11;?' in seen:
 		        asked = True
 		        os.write(fd, answers.encode().decode('unicode_escape').encode('latin-1'))
-		    if asked and keys and b'WHAT IT SAYS' in seen:
+		    if asked and keys and b'DETAILS' in seen:
 		        os.write(fd, keys.encode())
 		        keys = ''
 		os.write(fd, b'Q')

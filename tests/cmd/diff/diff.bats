@@ -108,7 +108,7 @@ diff_states() {
 	done
 	diff_states --only=NO_OP "$log@100" "$log"
 	[ "$status" -eq 2 ]
-	said "--only: 'NO_OP' is no kind of entity: use voter, feature, "
+	said "--only: 'NO_OP' is not a valid entity kind: use voter, feature, "
 }
 
 @test "--limit: the first changes, and the number of others" {

@@ -157,7 +157,7 @@ lists() {
 	printf '#!/bin/sh\necho "Cluster ID: c"\n' >kafka-cluster
 	chmod +x kafka-cluster
 	run_script 1
-	lists 'the cluster has another topic of this name'
+	lists 'the cluster has a different topic with this name'
 }
 
 @test "partitions that somebody has added in between stay as they are" {
@@ -166,7 +166,7 @@ lists() {
 	script --only=topics --exclude='__*' "$log@100" "$log"
 	meanwhile '.ids.orders.partitions = 7'
 	run_script 1 MAY_DELETE=yes
-	lists 'topics/orders  partitions 6 -> 9: somebody has changed it to 7'
+	lists 'topics/orders  partitions 6 -> 9: it has since been changed to 7'
 	[ "$(jq .ids.orders.partitions cluster.json)" = 7 ]
 }
 
@@ -178,13 +178,13 @@ lists() {
 		said 'before the first record'
 	done
 	script "$log@580" "$log"
-	said 'This is no undo'
-	lists 'This is no undo'
+	said 'This is not an undo'
+	lists 'This is not an undo'
 }
 
 @test "the end of tiered storage is no call, since Kafka refuses it" {
 	between t/remote.storage.enable=true ""
-	said 'Kafka ends tiered storage only if'
+	said 'Kafka disables tiered storage only if'
 	[ "$(sh undo.sh)" = "There is nothing to change." ]
 }
 
@@ -193,7 +193,7 @@ lists() {
 	[ "$status" -eq 1 ]
 	sh -n undo.sh
 	[[ $output == *"--create --topic=tiny "* && $output != *"--delete "* ]]
-	for line in "topics/tiny: is created empty" "topics/end: stays with its settings" "scram/carol/SCRAM-SHA-256" \
+	for line in "topics/tiny: is created empty" "topics/end: is kept with its configs" "scram/carol/SCRAM-SHA-256" \
 		"features/metadata.version" "topics/orders: keeps its 9 partitions instead of 6" "bulk-0: the placement"; do
 		said "$line"
 		grep -q "^#  .*$line" undo.sh
@@ -252,7 +252,7 @@ lists() {
 	lists 'preallocate  unset -> true: it cannot be read'
 	meanwhile '.refuses = [] | .ignores = ["preallocate"]'
 	run_script 1
-	lists 'Kafka took the call, but does not show it'
+	lists 'Kafka accepted the request, but does not show the change'
 }
 
 @test "the script runs with BusyBox, and with the awk of BSD" {

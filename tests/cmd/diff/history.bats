@@ -138,7 +138,7 @@ history_of() {
 	mkdir late
 	cp "$log"/*730.log "$log"/*1148.log "$checkpoint" late/
 	history_of late brokers
-	said "the records 580 to 729 are missing"
+	said "records 580 to 729 are missing"
 	[ "$status" -eq 2 ]
 }
 
@@ -148,7 +148,7 @@ history_of() {
 	rm -f gap/*310.log
 	history_of gap brokers
 	[ "$status" -eq 2 ]
-	[ "$(grep -c 'the records 310 to 729 are missing' <<<"$stderr")" -eq 1 ]
+	[ "$(grep -c 'records 310 to 729 are missing' <<<"$stderr")" -eq 1 ]
 }
 
 # follow ARGUMENT...: runs it in the background, with output to "out" and "err"
@@ -312,7 +312,7 @@ followed() {
 	segment=$TESTDATA/real/kraft-4.3-full/node-1/__cluster_metadata-0/00000000000000000310.log
 	history_of "$segment" brokers
 	[ "$status" -eq 2 ]
-	said "--partial accepts this log, and marks what is unknown"
+	said "use --partial to accept this log and mark unknown values"
 	history_of --partial "$segment" brokers topics
 	[ "$status" -eq 0 ]
 	said "the history begins at offset 310"
@@ -326,7 +326,7 @@ followed() {
 	history_of "$log" ordres brokers/13 orders
 	[ "$status" -eq 1 ]
 	[ -n "$output" ]
-	[ "$stderr" = "kmeta-history: no topic is called 'ordres'; did you mean orders or orders2?
+	[ "$stderr" = "kmeta-history: no topic named 'ordres'; did you mean orders or orders2?
 kmeta-history: there is no 'brokers/13'; did you mean brokers/11 or brokers/12?" ]
 	# Removed entities did exist.
 	history_of -q "$log" no-such-topic
@@ -355,7 +355,7 @@ kmeta-history: there is no 'brokers/13'; did you mean brokers/11 or brokers/12?"
 @test "a message suggests the path for the name of a setting" {
 	run --separate-stderr "$KMETA_BIN/kmeta-history" "$log" retention.ms
 	[ "$status" -eq 1 ]
-	said "no topic is called 'retention.ms'; did you mean 'configs/*/retention.ms'?"
+	said "no topic named 'retention.ms'; did you mean 'configs/*/retention.ms'?"
 	run --separate-stderr "$KMETA_BIN/kmeta-image" "$log" retention.mss
 	[ "$status" -eq 1 ]
 	[[ $stderr != *"configs/"* ]]
@@ -395,11 +395,11 @@ kmeta-history: there is no 'brokers/13'; did you mean brokers/11 or brokers/12?"
 	said "'orders' cannot be read as a log: the INPUT comes first"
 	history_of "$log"
 	[ "$status" -eq 2 ]
-	said "name an ENTITY: orders, "
+	said "specify an ENTITY: orders, "
 	history_of "$log" orders-3 11
 	[ "$status" -eq 1 ]
-	said "no topic is called 'orders-3'; did you mean 'orders/3'?"
-	said "no topic is called '11'; did you mean 'brokers/11'?"
+	said "no topic named 'orders-3'; did you mean 'orders/3'?"
+	said "no topic named '11'; did you mean 'brokers/11'?"
 }
 
 @test "a file with the name of a checkpoint but no header has no history" {
@@ -408,7 +408,7 @@ kmeta-history: there is no 'brokers/13'; did you mean brokers/11 or brokers/12?"
 		IFS=' ' read -ra words <<<"$arguments"
 		run --separate-stderr "$KMETA_BIN/kmeta-${words[0]}" "${words[@]:1}"
 		[ "$status" -eq 2 ]
-		said "the checkpoint has no header"
+		said "the snapshot has no header"
 	done
 	"$KMETA_BIN/kmeta-history" --partial "$odd" topics | grep -q "topics/"
 }
@@ -418,5 +418,5 @@ kmeta-history: there is no 'brokers/13'; did you mean brokers/11 or brokers/12?"
 	[ "$status" -eq 2 ]
 	[ -z "$output" ]
 	[ "$(wc -l <<<"$stderr")" -eq 1 ]
-	said "the log begins at offset 730, and no usable checkpoint has the state there; --partial accepts"
+	said "the log begins at offset 730, and no usable snapshot covers the earlier records; use --partial to accept"
 }

@@ -166,11 +166,11 @@ def test_only_yes_is_consent():
 def test_a_secret_that_somebody_has_set_or_removed_stays():
     secret, key = made.config(BROKER, '', 'ssl.key.password', 'old'), ('', 'ssl.key.password')
     script([], [secret], '--show-secrets')
-    assert is_left(run({key: 'newer'}, YES), 'it has a value by now')
+    assert is_left(run({key: 'newer'}, YES), 'it now has a value')
     script([made.config(BROKER, '', 'ssl.key.password', 'new')], [secret], '--show-secrets')
-    assert is_left(run({}, YES), 'somebody has changed it to unset')
+    assert is_left(run({}, YES), 'it has since been changed to unset')
     script([secret], [])
-    assert 'does not show it' in run({key: 'old'}, YES, ignores=['--delete-config']).said
+    assert 'does not show the change' in run({key: 'old'}, YES, ignores=['--delete-config']).said
 
 
 def test_a_broker_that_does_not_answer_is_not_as_wanted():
@@ -221,7 +221,7 @@ def test_a_quota_or_a_group_that_somebody_has_changed_stays():
         script([record(name, '1024')], [record(name, '2048')])
         ran = run(**{kind: {'a': {name: '1024'}}})
         assert ran.status == 0 and ran.cluster[kind] == {'a': {name: '2048'}}
-        assert is_left(run(**{kind: {'a': {name: '4096'}}}), 'somebody has changed it to 4096')
+        assert is_left(run(**{kind: {'a': {name: '4096'}}}), 'it has since been changed to 4096')
 
 
 def test_a_quota_is_set_for_its_whole_entity_or_not_at_all():
@@ -252,13 +252,13 @@ def test_a_topic_is_created_with_its_settings_and_only_once():
     ran = run()
     assert ran.status == 0 and ran.cluster['topics']['u'] == {'retention.ms': '5'} and '--replication-factor=1' in ran.calls
     again = run({('u', 'retention.ms'): '9'}, YES, topics=('t', 'u'), ids=ran.cluster['ids'])
-    assert is_left(again, 'another topic of this name')
+    assert is_left(again, 'a different topic with this name')
 
 
 def test_a_topic_that_was_not_created_gets_no_settings():
     script([], [*topic('u', 2), made.config(TOPIC, 'u', 'leader.replication.throttled.replicas', ' 0:1')])
     assert run().cluster['topics']['u']
-    assert is_left(run({}, YES, topics=('t', 'u')), 'another topic of this name')
+    assert is_left(run({}, YES, topics=('t', 'u')), 'a different topic with this name')
     assert is_left(run(refuses=['--create']), 'Kafka refused', 2)
 
 
@@ -266,7 +266,7 @@ def test_a_namesake_gets_no_partitions():
     script(topic('u'), topic('u', 2))
     ran = run(topics=('t', 'u'))
     assert is_done(ran)
-    assert is_left(run({}, YES, ids={**ran.cluster['ids'], 'u': {'id': 'other', 'partitions': 1}}), 'another topic of this name')
+    assert is_left(run({}, YES, ids={**ran.cluster['ids'], 'u': {'id': 'other', 'partitions': 1}}), 'a different topic with this name')
 
 
 def test_a_dot_in_the_name_of_a_topic_is_no_pattern():
@@ -326,7 +326,7 @@ def test_a_denial_goes_only_after_the_allowance_that_it_limits():
 def test_an_acl_of_the_cluster_is_set_or_listed():
     for name, operation, is_set in ('kafka-cluster', ALTER, True), ('kafka-cluster', READ, False), ('other', ALTER, False):
         said = script([], [made.acl(id_of('acl'), ON_CLUSTER, name, LITERAL, 'User:a', '*', operation, ALLOW)])
-        assert (' --cluster\n' in said) == is_set != ('kafka-acls does not take' in said)
+        assert (' --cluster\n' in said) == is_set != ('kafka-acls does not accept' in said)
 
 
 def test_an_acl_whose_name_the_tool_would_trim_is_left():
@@ -352,7 +352,7 @@ def test_every_call_has_the_login():
 def test_nothing_changes_if_a_tool_is_missing_or_awk_fails():
     script([], [of_t('preallocate', 'true'), acl()])
     Path('awk').symlink_to('/bin/false')
-    assert is_left(run(), 'awk has failed', 2)
+    assert is_left(run(), 'awk failed', 2)
     Path('kafka-acls').unlink()
     assert is_left(run(), 'kafka-acls is not on the PATH', 2)
 
@@ -373,7 +373,7 @@ def test_the_tools_do_not_take_the_ports_of_the_broker():
 
 def test_a_terminal_is_asked_once_before_rights_widen():
     head = script([acl('u', DENY), acl('v')], [acl(), of_t('preallocate', 'true'), made.partition(id_of('t'), 1, [1], [1], 0)])
-    assert (head.count('widens a right:'), head.count('adds partitions:')) == (2, 1)
+    assert (head.count('widens access:'), head.count('adds partitions:')) == (2, 1)
     before = [listed('u', False), listed('v')]
     for answer, acls, partitions in (b'no\n', before, 1), (b'\4', before, 1), (b'yes\n', [listed()], 2), (b'', [listed()], 2):
         keyboard, terminal = pty.openpty()

@@ -80,7 +80,7 @@ setup() {
 	command -v script >/dev/null || skip "no script(1)"
 	run script -qec "'$KMETA_BIN/kmeta-dump' -o arrow '$node'" /dev/null </dev/null
 	[ "$status" -eq 2 ]
-	[[ $output = *"not for a terminal"* ]]
+	[[ $output = *"refusing to write Arrow to a terminal"* ]]
 	run "$KMETA_BIN/kmeta-dump" -o arrow --batch "$node"
 	[ "$status" -eq 2 ]
 	[[ $output = *"--batch cannot be used with --output=arrow"* ]]
@@ -140,7 +140,7 @@ setup() {
 	for kinds in "" --kind=broker,topic; do
 		run "$KMETA_BIN/kmeta-image" -o arrow $kinds "$node"
 		[ "$status" -eq 2 ]
-		[[ $output = *"--output=arrow is a table of one kind of entity: name it, as in --kind=partition"* ]]
+		[[ $output = *"--output=arrow requires one entity kind, as in --kind=partition"* ]]
 	done
 	run "$KMETA_BIN/kmeta-image" --kind=nothing "$node"
 	[ "$status" -eq 2 ]

@@ -101,7 +101,7 @@ unreadable() {
 	[ "$status" -eq 2 ]
 	[ "${#stderr_lines[@]}" -eq 2 ]
 	[[ ${stderr_lines[0]} =~ ^"kmeta-dump: $faults/bitflip-payload-0/00000000000000000000.log: byte 11726 (offset 138): CRC-32C is "[0-9a-f]{8}", but the batch says "[0-9a-f]{8}$ ]]
-	[ "${stderr_lines[1]}" = "kmeta-dump: stopped at the damage; --salvage continues after it" ]
+	[ "${stderr_lines[1]}" = "kmeta-dump: stopped at the corruption; --salvage continues after it" ]
 	[ "${#lines[@]}" -eq 138 ]
 }
 
@@ -119,7 +119,7 @@ unreadable() {
 	dump -o json "$faults"/count-too-high/*.log
 	[ "$status" -eq 2 ]
 	said "byte 258 (offset 4): record count 9, but the batch has 3"
-	said "stopped at the damage; --salvage continues after it"
+	said "stopped at the corruption; --salvage continues after it"
 	dump -o json --salvage "$faults"/count-too-high/*.log
 	[ "$status" -eq 2 ]
 	[ "$(jq -s 'map(.offset) | last' <<<"$output")" -eq 10 ] || [ "${#lines[@]}" -ge 5 ]
@@ -151,7 +151,7 @@ unreadable() {
 @test "missing offsets are an error" {
 	dump "$faults"/offset-gap/*.log
 	[ "$status" -eq 2 ]
-	said "byte 95 (offset 41): the records 1 to 40 are missing"
+	said "byte 95 (offset 41): records 1 to 40 are missing"
 	dump --offset=0.. "$faults"/offset-gap/*.log
 	[ "$status" -eq 2 ]
 	dump --offset=41.. "$faults"/offset-gap/*.log
@@ -165,7 +165,7 @@ unreadable() {
 	cp "$log"/00000000000000000000.log "$log"/00000000000000000730.log copy
 	dump copy
 	[ "$status" -eq 2 ]
-	said "copy/00000000000000000730.log: byte 0 (offset 730): the records 310 to 729 are missing"
+	said "copy/00000000000000000730.log: byte 0 (offset 730): records 310 to 729 are missing"
 	# All existing records were printed.
 	[ "${#lines[@]}" -eq $(("$(offsets "$log"/00000000000000000000.log | wc -l)" + "$(offsets "$log"/00000000000000000730.log | wc -l)")) ]
 }
@@ -203,8 +203,8 @@ unreadable() {
 		run --separate-stderr timeout 20 "$KMETA_BIN/kmeta-dump" -o json $option cut.gz
 		[ "$status" -eq 2 ]
 		[ "${#lines[@]}" -gt 10 ]
-		said "the compressed file ends early"
-		[ "$(grep -c 'ends early' <<<"$stderr")" -eq 1 ]
+		said "the compressed file is truncated"
+		[ "$(grep -c 'is truncated' <<<"$stderr")" -eq 1 ]
 	done
 }
 

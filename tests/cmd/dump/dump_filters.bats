@@ -202,8 +202,8 @@ names_orders='(.type == "TOPIC_RECORD" and .data.name == "orders") or (.data.top
 	[ "$stderr" = "kmeta-dump: no record matches; the log begins at @0, 2026-11-24T14:15:21.357+00:00, and ends at @1174, 2026-11-24T14:16:06.093+00:00" ]
 	dump --topic=ordres --topic=tinny "$log"
 	[ "$status" -eq 1 ]
-	said "no topic is called 'ordres'; did you mean orders or orders2?"
-	said "no topic is called 'tinny'; did you mean tiny?"
+	said "no topic named 'ordres'; did you mean orders or orders2?"
+	said "no topic named 'tinny'; did you mean tiny?"
 	for filter in --type=99 --broker=77 --offset=5000.. --time=2030-01-01.. --epoch=9 "--topic=orders --offset=1170.."; do
 		# shellcheck disable=SC2086 # words
 		dump $filter "$log"

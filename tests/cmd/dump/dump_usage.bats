@@ -49,8 +49,8 @@ refused() {
 }
 
 @test "no address" {
-	refused "name a segment, a checkpoint, a directory, or - for standard input"
-	refused "name a segment" --reverse
+	refused "specify a segment, a snapshot, a directory, or - for standard input"
+	refused "specify a segment" --reverse
 }
 
 @test "unknown options" {
@@ -73,8 +73,8 @@ refused() {
 	refused "--output takes text, json, kafka or arrow, not 'xml'" -o xml "$segment"
 	refused "--color takes auto, always or never, not 'yes'" --color=yes "$segment"
 	refused "--progress takes auto, always or never, not ''" --progress= "$segment"
-	refused "no release '5.7' is known: use 2.8 to" --dialect=5.7 "$segment"
-	refused "no release 'new' is known" --dialect=new "$segment"
+	refused "unknown release '5.7': use 2.8 to" --dialect=5.7 "$segment"
+	refused "unknown release 'new'" --dialect=new "$segment"
 }
 
 @test "limits that are not numbers" {
@@ -86,7 +86,7 @@ refused() {
 @test "wrong ranges" {
 	for option in offset epoch partition broker; do
 		refused "--$option 'x' is not a number or range: use A, A..B, A.. or ..B" --$option=x "$segment"
-		refused "--$option '9..1' begins after its end" --$option=9..1 "$segment"
+		refused "--$option '9..1' starts after it ends" --$option=9..1 "$segment"
 		refused "--$option '..' is not a number or range" --$option=.. "$segment"
 		refused "--$option needs a value" --$option= "$segment"
 	done
@@ -97,17 +97,17 @@ refused() {
 		refused "--time '$time' is not a time or range of times: use 2026-11-24T14:05[:00][Z]" \
 			--time=$time "$segment"
 	done
-	refused "--time 'now..-1h' begins after its end" --time=now..-1h "$segment"
+	refused "--time 'now..-1h' starts after it ends" --time=now..-1h "$segment"
 }
 
 @test "unknown types: the message names the first, and similar ones" {
-	refused "--type: 'TOPICZ' is no record type, see --type=list; did you mean TOPIC?" --type=TOPICZ "$segment"
-	refused "--type: 'partitoin' is no record type, see --type=list; did you mean PARTITION?" \
+	refused "--type: 'TOPICZ' is not a known record type, see --type=list; did you mean TOPIC?" --type=TOPICZ "$segment"
+	refused "--type: 'partitoin' is not a known record type, see --type=list; did you mean PARTITION?" \
 		--type=TOPIC,partitoin,nothing "$segment"
-	refused "--type: 'part' is no record type, see --type=list; did you mean PARTITION or PARTITION_CHANGE?" \
+	refused "--type: 'part' is not a known record type, see --type=list; did you mean PARTITION or PARTITION_CHANGE?" \
 		--type=part "$segment"
-	refused "--type: 'brokr' is no record type, see --type=list; did you mean broker?" --type=brokr "$segment"
-	refused "--not-type: 'x*' is no record type, see --type=list (" --not-type='topic,x*' "$segment"
+	refused "--type: 'brokr' is not a known record type, see --type=list; did you mean broker?" --type=brokr "$segment"
+	refused "--not-type: 'x*' is not a known record type, see --type=list (" --not-type='topic,x*' "$segment"
 	refused "--type needs a value" --type=, "$segment"
 }
 
@@ -124,8 +124,8 @@ refused() {
 	run -1 grep -vE '^( -|[ 0-9][0-9])  [A-Z_]+ +[a-zA-Z].{10}' <<<"$output"
 	dump --type=LIST
 	[ "$status" -eq 0 ]
-	refused "name a segment, a checkpoint, a directory, or - for standard input" --type=topic
-	refused "--not-type: 'list' is no record type" --not-type=list "$segment"
+	refused "specify a segment, a snapshot, a directory, or - for standard input" --type=topic
+	refused "--not-type: 'list' is not a known record type" --not-type=list "$segment"
 	# All numbers and names in the list are accepted as types.
 	while read -r number name _; do
 		[ "$number" = - ] || dump -q --type="$number" --limit=0 "$segment"
@@ -154,5 +154,5 @@ refused() {
 }
 
 @test "mistakes are found before anything is read" {
-	refused "--type: 'nothing' is no record type" --type=nothing nowhere
+	refused "--type: 'nothing' is not a known record type" --type=nothing nowhere
 }

@@ -89,19 +89,19 @@ load ../fetch
 	touch copy/$name/00000000000000000580-0000000002.checkpoint.part
 	fetch "$at" --out copy
 	[ "$status" -eq 0 ]
-	said "cut off "
+	said "truncated "
 	same_log
 	[ "$(ls copy/$name)" = 00000000000000000000.log ]
 	head -c 100 /dev/zero >>copy/$name/00000000000000000000.log
 	fetch "$at" --out copy
 	[ "$status" -eq 0 ]
-	said "cut off 100 bytes"
+	said "truncated 100 bytes"
 	same_log
 	printf x | dd of=copy/$name/00000000000000000000.log bs=1 seek=20000 conv=notrunc status=none
 	cp copy/$name/*.log before
 	fetch "$at" --out copy
 	[ "$status" -eq 2 ]
-	said "the copy is damaged before its end, and was not changed"
+	said "the copy is corrupt before its end, and was not changed"
 	cmp before copy/$name/*.log
 }
 
@@ -116,7 +116,7 @@ load ../fetch
 	[ "$(wc -l <full)" -eq 1 ]
 	fetch "$at" --out copy
 	[ "$status" -eq 0 ]
-	said "cut off"
+	said "truncated"
 	same_log
 }
 
@@ -281,7 +281,7 @@ restarted() {
 	cmp copy/$name/00000000000000000310.log <(cat "$log"/*{0310,0730,1148}.log)
 	[ "$(jq .gaps[].lastOffset copy/fetch.json)" = 309 ]
 	"$KMETA_BIN/kmeta-verify" -q copy
-	"$KMETA_BIN/kmeta-report" copy 2>&1 | grep "the story goes on at offset 1160"
+	"$KMETA_BIN/kmeta-report" copy 2>&1 | grep "the report resumes at offset 1160"
 }
 
 @test "a directory that is not a copy, and one that another run is writing" {
@@ -290,7 +290,7 @@ restarted() {
 	find node -type f -exec sha256sum {} + >before
 	fetch "$at" --out node
 	[ "$status" -eq 2 ]
-	said "no fetch.json, so kmeta-fetch did not make it"
+	said "no fetch.json, so kmeta-fetch did not create it"
 	find node -type f -exec sha256sum {} + | diff before -
 	fetch "$at" --out copy
 	exec 9<copy/$name
@@ -328,7 +328,7 @@ restarted() {
 	leader=$port
 	serve --node 1 --leader 2 --release 3.3
 	fetch "$at" --out copy --timeout 500ms
-	refused "names controller 2 as the leader" "(its address: not known): name all controllers"
+	refused "names controller 2 as the leader" "(its address: not known): list all controllers"
 	fetch "$at,localhost:$leader" --out copy
 	[ "$status" -eq 0 ]
 	same_log
@@ -337,7 +337,7 @@ restarted() {
 @test "without a leader, the search ends" {
 	serve --leader -1
 	fetch "$at" --out copy --timeout 500ms
-	refused "no controller leads" "does not know a leader"
+	refused "no active controller" "does not know a leader"
 }
 
 @test "a follower without a leader waits for the next one" {
@@ -389,7 +389,7 @@ restarted() {
 	serve
 	fetch --status "$at"
 	[ "$status" -eq 0 ]
-	[[ $output == *"voters          3 of 3 in step"* ]]
+	[[ $output == *"voters          3 of 3 caught up"* ]]
 	[[ $output == *"CONTROLLER://localhost:$port"* ]]
 	[[ $output == *observer* ]]
 	run -1 grep -E '[[:blank:]]$' <<<"$output"
@@ -492,7 +492,7 @@ restarted() {
 	advertised=$errors
 	serve --leader-port "$port" --faults flip
 	fetch "$at" --out copy
-	said "asking again"
+	said "retrying"
 	same_log
 	run -1 grep connection "$advertised"
 }

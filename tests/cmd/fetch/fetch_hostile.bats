@@ -17,16 +17,16 @@ load ../fetch
 	refused "$at: cannot connect: Connection refused"
 	serve --faults close
 	fetch "$at" --out copy --timeout 300ms
-	refused "closed the connection without an answer (the listener may want TLS or a login"
+	refused "closed the connection without a response (the listener may require TLS or a login"
 	serve --faults alert
 	fetch "$at" --out copy --timeout 300ms
-	refused "the listener speaks TLS: security.protocol=SSL"
+	refused "the listener uses TLS: set security.protocol=SSL"
 	serve --faults http
 	fetch "$at" --out copy --timeout 300ms
-	refused "makes no sense: this is not a listener of Kafka"
+	refused "bytes: this is not a Kafka listener"
 	serve --faults silent
 	fetch "$at" --out copy --timeout 300ms
-	refused "no answer in time"
+	refused "timed out"
 }
 
 @test "hostile responses: lengths, counts, garbage, wrong ids, endless epochs" {
@@ -36,7 +36,7 @@ load ../fetch
 		fetch "$at" --out copy --timeout 300ms
 		if [ $fault = gap ]; then
 			[ "$status" -eq 0 ]
-			said "the server skipped records; asking again"
+			said "the server skipped records; retrying"
 			same_log
 			rm -r copy
 		else

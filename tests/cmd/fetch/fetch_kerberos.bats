@@ -169,7 +169,7 @@ krb5() {
 	sed -i s/name=other/name=nobody/ client.properties
 	rm -r copy
 	fetch "$at" --out copy --command-config client.properties
-	refused "Kerberos: no login at nobody@localhost" "not found in Kerberos database"
+	refused "Kerberos: cannot log in to nobody@localhost" "not found in Kerberos database"
 }
 
 @test "no tickets, unknown principal, no key table: reported, without a retry" {
@@ -183,7 +183,7 @@ krb5() {
 	refused "Kerberos: no" "bob@$realm"
 	krb5 useKeyTab=true keyTab=/nowhere
 	fetch "$at" --out copy --command-config client.properties
-	refused "cannot read the key table /nowhere: No such file"
+	refused "cannot read the keytab /nowhere: No such file"
 	[ "$(grep -c connection "$errors")" -eq 3 ]
 }
 

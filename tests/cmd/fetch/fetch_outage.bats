@@ -66,7 +66,7 @@ scram() {
 	refused "authentication failed"
 	[ "$(cat server.*.err | grep -c connection)" -eq 1 ]
 	fetch "$first,$at" --status --command-config client.properties
-	refused "authentication failed" "logins may fail for want of a leader"
+	refused "authentication failed" "logins may fail because there is no leader"
 	[ "$(cat server.*.err | grep -c connection)" -eq 3 ]
 }
 
@@ -81,12 +81,12 @@ scram() {
 	for addresses in "$denying,$survivor" "$survivor,$denying" "$denying,$at,$at"; do
 		fetch --status --timeout 300ms --command-config client.properties "$addresses"
 		[ "$status" -eq 1 ]
-		[[ $output == "no leader: "*"for want of a leader"*"$denying  authentication failed"* ]]
+		[[ $output == "no leader: "*"because there is no leader"*"$denying  authentication failed"* ]]
 	done
 	serve --state state
 	denying=$at
 	serve --leader -1
 	fetch --status -o json --timeout 300ms "$denying,$at"
 	[ "$status" -eq 1 ]
-	jq -e '.leader == null and (.verdict | contains("want of a leader")) and all(.addresses[]; .answers)' <<<"$output"
+	jq -e '.leader == null and (.verdict | contains("because there is no leader")) and all(.addresses[]; .answers)' <<<"$output"
 }

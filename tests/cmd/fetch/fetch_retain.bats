@@ -95,7 +95,7 @@ restorable() {
 	cp "$checkpoint" copy/$name
 	fetch "$at" -q --out copy --retain 4K
 	[[ $status = 0 && ${#stderr_lines[@]} = 1 ]]
-	said "the copy exceeds --retain=4096: one checkpoint has $(stat -c %s "$checkpoint") bytes"
+	said "the copy exceeds --retain=4096: one snapshot has $(stat -c %s "$checkpoint") bytes"
 	restorable
 }
 

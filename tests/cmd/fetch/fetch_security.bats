@@ -154,10 +154,10 @@ pki=$TESTDATA/pki
 	rm -r copy
 	properties security.protocol=KERBEROS
 	fetch "$at" --out copy --command-config client.properties
-	refused "client.properties: security.protocol: it takes PLAINTEXT, SSL, SASL_PLAINTEXT or SASL_SSL, not 'KERBEROS'"
+	refused "client.properties: security.protocol: expected PLAINTEXT, SSL, SASL_PLAINTEXT or SASL_SSL, got 'KERBEROS'"
 	properties security.protocol=SASL_SSL sasl.mechanism=DIGEST-MD5
 	fetch "$at" --out copy --command-config client.properties
-	refused "sasl.mechanism: it takes PLAIN"
+	refused "sasl.mechanism: expected PLAIN"
 	properties security.protocol=SASL_SSL sasl.mechanism=PLAIN 'sasl.jaas.config=nonsense'
 	fetch "$at" --out copy --command-config client.properties
 	refused "sasl.jaas.config: it is not of the form"

@@ -69,8 +69,8 @@ count_fetches() {
 @test "verify says what it has checked" {
 	serve
 	run -0 kmeta verify "$at"
-	[ "${lines[0]}" = "clean; of $at kmeta checked the leader's committed log, and no disk" ]
-	kmeta verify --json "$at" | jq -e '.summary.verdict | test("no disk")'
+	[ "${lines[0]}" = "clean; of $at kmeta checked the leader's committed log, not the disks" ]
+	kmeta verify --json "$at" | jq -e '.summary.verdict | test("not the disks")'
 }
 
 @test "a disk beside a host is still checked for its start" {
@@ -176,7 +176,7 @@ count_fetches() {
 	run -2 kmeta salvage localhost:1 --out=new
 	[[ $output == *"kmeta fetch localhost:1 --out=DIR"* ]]
 	run -2 kmeta info localhost:1 "$log"
-	[[ $output == *"name it alone"* ]]
+	[[ $output == *"pass it as the only input"* ]]
 }
 
 @test "following keeps up, and leaves nothing after any signal" {
@@ -225,7 +225,7 @@ count_fetches() {
 	kill "$(pgrep -P "$follower" -f -- --out=)"
 	wait "$follower" || status=$?
 	[ "$status" = 2 ]
-	grep -q 'no further records' notes
+	grep -q 'no more records' notes
 }
 
 @test "no reading command links TLS or Kerberos" {
@@ -245,7 +245,7 @@ count_fetches() {
 	silent
 	serve --faults broker --release 3.3
 	run -2 --separate-stderr kmeta topics "$at"
-	said 'only from Kafka 3.9 on'
+	said 'only in Kafka 3.9 or later'
 }
 
 @test "a broker that names the controller of another cluster gets no answer from that" {
@@ -259,7 +259,7 @@ count_fetches() {
 @test "a loopback name is not followed from a broker on another address" {
 	unshare -rn ip address add 192.0.2.1/32 dev lo || skip "needs a network namespace and ip"
 	export -f serve eventually
-	export BATS_TEST_DIRNAME log PATH=$KMETA_BIN:$PATH
+	export scripts log PATH=$KMETA_BIN:$PATH
 	# shellcheck disable=SC2016 # variables of the inner shell
 	run -2 --separate-stderr unshare -rn bash -ec 'ip link set lo up; ip address add 192.0.2.1/32 dev lo
 		servers=()
@@ -306,7 +306,7 @@ count_fetches() {
 @test "a controller with two addresses counts once" {
 	serve --node 2 --leader 3 --leader-port 1
 	run -1 kmeta fetch -q --status --timeout=1s "127.0.0.1:$port"
-	[[ $output == 'no leader: 1 of 2 controllers answers'* ]]
+	[[ $output == 'no leader: 1 of 2 controllers responds'* ]]
 }
 
 @test "files of --command-config pair with the hosts in their order" {
@@ -328,5 +328,5 @@ count_fetches() {
 	serve
 	env --ignore-signal=CHLD "$KMETA_BIN/kmeta" topics "$at"
 	run -2 --separate-stderr kmeta topics "$at@snapshot-2"
-	said 'gives only its newest snapshot'
+	said 'provides only its newest snapshot'
 }

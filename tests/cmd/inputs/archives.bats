@@ -162,7 +162,7 @@ same_screens() {
 @test "a log on a pipe is read as before" {
 	gzip -c "$segment" | kmeta dump - | diff - <(kmeta dump "$segment")
 	run -2 --separate-stderr kmeta dump - < <(gzip -c "$segment" | head -c 3000)
-	said "the compressed file ends early"
+	said "the compressed file is truncated"
 }
 
 # refused TEXT ARGUMENT...
@@ -175,13 +175,13 @@ refused() {
 	tar cf whole.tar --sort=name -C "$node" .
 	for size in 1024 1500 20480; do
 		head -c $size whole.tar >cut.tar
-		refused "cut.tar: the archive is cut or damaged in or after ./" cut.tar
-		refused "-: the archive is cut or damaged" - < <(cat cut.tar)
+		refused "cut.tar: the archive is truncated or corrupt in or after ./" cut.tar
+		refused "-: the archive is truncated or corrupt" - < <(cat cut.tar)
 	done
 	gzip -c whole.tar | head -c -4 >cut.tgz
-	refused "the compressed file ends early" cut.tgz
-	refused "without -t" - < <(perl -pe 's/\n/\r\n/' whole.tar)
-	refused "several archives" - < <(cat whole.tar whole.tar)
+	refused "the compressed file is truncated" cut.tgz
+	refused "omitting -t" - < <(perl -pe 's/\n/\r\n/' whole.tar)
+	refused "several concatenated archives" - < <(cat whole.tar whole.tar)
 	run -0 kmeta verify - < <(cat whole.tar && echo 'pod "look" deleted')
 }
 
@@ -189,7 +189,7 @@ refused() {
 	tar cf other.tar -C "$project" LICENSE
 	refused "other.tar: this archive has no log directory" other.tar
 	refused "--follow waits for new records, but other.tar is an archive" dump -f other.tar
-	TMPDIR=nowhere refused "cannot make a directory in TMPDIR" other.tar
+	TMPDIR=nowhere refused "cannot create a temporary directory in TMPDIR" other.tar
 }
 
 made() {
@@ -201,7 +201,7 @@ made() {
 	echo kept >out/kept
 	made outside
 	run -0 --separate-stderr kmeta outside.tgz
-	said "names that have .. or are too long are left out, such as ../"
+	said "skipped names that contain .. or are too long, such as ../"
 	made macos
 	run -0 kmeta verify --fail-on=warning macos.tgz
 	for kind in link hard-link directory-link; do

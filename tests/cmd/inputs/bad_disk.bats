@@ -29,9 +29,9 @@ setup() {
 @test "batches before and after bad sectors are printed" {
 	on_bad_disk "$page" dump -o json --salvage node
 	[ "$status" -eq 2 ]
-	said "the disk cannot read bytes 4096 to 8191: Input/output error"
-	said "continues here"
-	lost=$(sed -n 's/.*with the offsets \([0-9]*\) to \([0-9]*\).*/.offset < \1 or .offset > \2/p' <<<"$stderr")
+	said "I/O error reading bytes 4096 to 8191: Input/output error"
+	said "resuming after"
+	lost=$(sed -n 's/.*corrupt bytes covering offsets \([0-9]*\) to \([0-9]*\).*/.offset < \1 or .offset > \2/p' <<<"$stderr")
 	[ -n "$lost" ]
 	diff <(jq -c "select($lost).offset" <<<"$output") <(dump_offsets "$lost")
 	on_bad_disk "$page" dump -o json --salvage --reverse node
@@ -47,16 +47,16 @@ dump_offsets() {
 	# There are complete batches between the first two ranges, none between the next two, and the last two
 	# are in one batch.
 	on_bad_disk "$page:16384:20480" dump -o json --salvage node
-	[ "$(grep -o 'read bytes [0-9]* to [0-9]*' <<<"$stderr" | xargs)" = "read bytes 4096 to 8191 read bytes 16384 to 20479" ]
+	[ "$(grep -o 'reading bytes [0-9]* to [0-9]*' <<<"$stderr" | xargs)" = "reading bytes 4096 to 8191 reading bytes 16384 to 20479" ]
 	between=$(jq .offset <<<"$output" | awk '$1 > 117 && $1 < 146' | wc -l)
 	[ "$between" -eq 28 ]
 	on_bad_disk "$page:8704:12288" verify node
-	[[ $output == *"read bytes 4096 to 8191: Input/output error; 5014 bytes lost, offsets 38..117"* ]]
-	[[ $output == *"read bytes 8704 to 12287: Input/output error; 3618 bytes lost, offsets 118..143"* ]]
+	[[ $output == *"reading bytes 4096 to 8191: Input/output error; 5014 bytes lost, offsets 38..117"* ]]
+	[[ $output == *"reading bytes 8704 to 12287: Input/output error; 3618 bytes lost, offsets 118..143"* ]]
 	on_bad_disk "$page:8704:12288" dump -o json --salvage node
-	said "continues here, after 8632 damaged bytes with the offsets 38 to 143"
+	said "): resuming after 8632 corrupt bytes covering offsets 38 to 143"
 	on_bad_disk 00000000000000000000.log:4096:4608:9728:10240 dump -o json --salvage node
-	[ "$(grep -c 'disk cannot read' <<<"$stderr")" -eq 2 ]
+	[ "$(grep -c 'I/O error reading' <<<"$stderr")" -eq 2 ]
 }
 
 @test "a segment that the disk cannot read at all hides no other" {
@@ -69,11 +69,11 @@ dump_offsets() {
 @test "a log with bad sectors is not clean, but Kafka does not truncate it" {
 	on_bad_disk "$page" verify node
 	[ "$status" -eq 1 ]
-	[[ $output == *"error    unreadable  "*"the disk cannot read bytes 4096 to 8191"* ]]
-	[[ ${lines[0]} == damaged*": the disk cannot read all of it: copy the readable part before you start Kafka" ]]
+	[[ $output == *"error    unreadable  "*"I/O error reading bytes 4096 to 8191"* ]]
+	[[ ${lines[0]} == damaged*": part of it is unreadable: copy the readable part before you start Kafka" ]]
 	on_bad_disk "$page" info node
-	[[ $output == *"node: 00000000000000000000.log: byte "*"the disk cannot read bytes 4096 to 8191"* ]]
-	[[ $output != *"Kafka cuts it"* ]]
+	[[ $output == *"node: 00000000000000000000.log: byte "*"I/O error reading bytes 4096 to 8191"* ]]
+	[[ $output != *"Kafka truncates it"* ]]
 }
 
 @test "another node has the records in the bad sectors" {

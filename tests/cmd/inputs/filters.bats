@@ -69,7 +69,7 @@ same() {
 		run -2 kmeta $command --since=900 --until=700 LOG
 		run -2 kmeta $command --until=700 LOG@800
 		run -1 --separate-stderr kmeta $command --since=5 --topic=paymnts LOG
-		said "no topic is called 'paymnts'; did you mean"
+		said "no topic named 'paymnts'; did you mean"
 	done
 }
 
@@ -120,7 +120,7 @@ same() {
 	[ "$(kmeta snapshots --json --sort=-offset --columns=offset LOG)" = '{"rows":[{"offset":580},{"offset":0}]}' ]
 	[ "$(kmeta topics -q -n 2 --json LOG | jq '.rows | length')" -eq 2 ]
 	run -2 --separate-stderr kmeta topics --sort=size LOG
-	[[ $stderr == "kmeta topics: there is no column 'size': use topic, "*'(kmeta topics --help)' ]]
+	[[ $stderr == "kmeta topics: unknown column 'size': use topic, "*'(kmeta topics --help)' ]]
 }
 
 @test "a state from one file of a log that goes on gets a line, and one from the whole log none" {

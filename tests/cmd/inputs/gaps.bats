@@ -25,7 +25,7 @@ record() {
 @test "the report goes on after a gap, unless its range ends there" {
 	run -2 --separate-stderr kmeta report copy
 	[[ $output == *num.io.threads* ]]
-	said "the records 3 to 99 are missing: a checkpoint after them has the state"
+	said "records 3 to 99 are missing: a later snapshot covers them"
 	run kmeta report -o json copy@50
 	[[ $output != *num.io.threads* ]]
 	rm copy/*/*.checkpoint
@@ -43,7 +43,7 @@ record() {
 		# shellcheck disable=SC2086 # words
 		run -0 --separate-stderr kmeta $command
 		[[ $output == *num.io.threads* ]]
-		said "the records 3 to 99 are not in the copy"
+		said "records 3 to 99 are not in the copy"
 	done
 	run -0 kmeta report copy
 	[[ $output == *"a gap at offset 3"* && $output != *"Nothing went wrong"* ]]

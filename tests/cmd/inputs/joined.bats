@@ -61,7 +61,7 @@ tool() {
 	[[ $status -eq 1 && $output == *behind-footer* ]]
 	tool image 00000000000000000730-0000000002.checkpoint
 	[ "$status" -eq 2 ]
-	said "the checkpoint continues after its footer"
+	said "the snapshot continues after its footer"
 }
 
 @test "its log can be compared and reported with other nodes" {
@@ -73,10 +73,10 @@ tool() {
 	[[ $output == *"  both  offsets 730 to 1173"* && $output == *"1174 records in "* ]]
 	# A single checkpoint has no log.
 	tool report state.checkpoint both
-	[[ $status -eq 0 && $output == *"  state.checkpoint  no sound batch"* ]]
+	[[ $status -eq 0 && $output == *"  state.checkpoint  no valid batch"* ]]
 	tool salvage --out=none both
 	[ "$status" -eq 2 ]
-	said "both: it begins with a checkpoint and is not a log"
+	said "both: this is a snapshot, not a log"
 }
 
 @test "only states at points after the checkpoint are known" {
@@ -84,7 +84,7 @@ tool() {
 	for point in 500 2026-11-24T14:15:30Z; do
 		tool image "early@$point"
 		[ "$status" -eq 2 ]
-		said "is unknown: this checkpoint has the state"
+		said "is unknown: this snapshot has the state"
 	done
 	tool verify early@900
 	[[ $status -eq 0 && $output == *"offsets 310..9"* ]]
@@ -111,14 +111,14 @@ tool() {
 		[[ $status -eq 1 && $output == *"1 error, "* && $output == *"offsets below 770"* ]]
 	done
 	tool info both
-	[[ $status -eq 1 && $output == *"33 topics"* && $output == *"damaged from its first batch on"* ]]
+	[[ $status -eq 1 && $output == *"33 topics"* && $output == *"corrupt from its first batch on"* ]]
 }
 
 @test "missing records between checkpoint and log are reported" {
 	cat "$checkpoint" "$log"/*{310,1148}.log >gap
 	tool image gap
 	[ "$status" -eq 2 ]
-	said "the records 730 to 1147 are missing; the state is known up to @730"
+	said "records 730 to 1147 are missing; the state is known up to @730"
 	# Here the missing records include the end of that state.
 	"$KMETA_BIN/kmeta-snapshot" -q --out=later.checkpoint "$log@900"
 	cat later.checkpoint "$log"/*{310,1148}.log >gap

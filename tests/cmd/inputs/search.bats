@@ -44,7 +44,7 @@ put() {
 	for line in 'dump all' 'image all' 'history all orders' 'diff all all'; do
 		# shellcheck disable=SC2086 # words
 		run -2 kmeta $line
-		[ "${output#*: }" = "all has 3 logs; name one of them:
+		[ "${output#*: }" = "all has 3 logs; specify one of them:
   'all/kafka 3'
   all/kafka-9/data
   all/kafka-10/data" ]

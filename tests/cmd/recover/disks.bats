@@ -57,7 +57,7 @@ state_has() {
 	take_case restored-node-and-old-majority
 	kmeta-snapshot -q --voters=1 --out=new behind
 	run -1 kmeta-info new old-2 old-3
-	[[ $output == *"can each get a leader"*"lacks records of node 2"*"--log-of=old-2"* ]]
+	[[ $output == *"can each elect a leader"*"lacks records of node 2"*"--log-of=old-2"* ]]
 }
 
 @test "two logs with other bytes at one offset are not well" {
@@ -78,14 +78,14 @@ state_has() {
 @test "a copy by kmeta-fetch leads to kmeta-snapshot" {
 	take_case backup-older-than-partitions
 	run -0 kmeta-info backup
-	[[ $output == *"copy by kmeta-fetch"*"kmeta snapshot --out=new"* && $output != *"not belong"* ]]
+	[[ $output == *"kmeta-fetch copy"*"kmeta snapshot --out=new"* && $output != *"not belong"* ]]
 }
 
 @test "records in strays come back in place of empty folders" {
 	take_case data-in-strays
 	cat node-11/early-?.*-stray/*.log >records
 	run -1 kmeta-info node-11
-	[[ $output == *"put aside by an earlier start: early-0."* ]]
+	[[ $output == *"set aside on an earlier startup: early-0."* ]]
 	kmeta-snapshot -q -o sh --voters=1 --out=new node-11 >plan.sh
 	sh plan.sh </dev/null
 	cat node-11/early-?/*.log | cmp records -
@@ -153,7 +153,7 @@ state_has() {
 	state_has new 'tostring | contains("mistake") | not'
 	state_has new '.topics.orders.partitions | all(.isr | index(3) | not) and .["2"].leaderEpoch >= 1'
 	run -0 kmeta-snapshot -n --out=alone node-1@238
-	[[ $output == *"do not start this state beside brokers' data"*"--voters=1,2,3 node-1@238"* ]]
+	[[ $output == *"do not use this state with existing broker data"*"--voters=1,2,3 node-1@238"* ]]
 }
 
 @test "voters keep all controller listeners" {

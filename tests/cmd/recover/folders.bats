@@ -48,7 +48,7 @@ hold_lock() {
 
 @test "checksums are read only for a recovery, and what is skipped is said" {
 	rm data/.kafka_cleanshutdown
-	in_each_form 0 "checksums of partitions were not checked" data more
+	in_each_form 0 "checksums were not checked" data more
 	kmeta collect -q --skip-checksums --out=skipped.tar data more
 	run kmeta snapshot -n --voters=1 skipped.tar
 	[[ $output == *"not checked: the checksums of the partitions of skipped.tar/node-1.disk1, so"* ]]
@@ -56,7 +56,7 @@ hold_lock() {
 	[[ $output != *"not checked"* ]]
 	printf x | dd of=data/orders-0/$first bs=1 seek=100 conv=notrunc status=none
 	run -1 kmeta snapshot -n --voters=1 data more
-	[[ $output == *"lost: Kafka cuts the longest replica at a corrupt batch"*": orders-0"* ]]
+	[[ $output == *"lost: Kafka truncates the longest replica at a corrupt batch"*": orders-0"* ]]
 }
 
 @test "no verdict follows the time of a file" {
@@ -67,7 +67,7 @@ hold_lock() {
 		in_each_form 1 "^at risk: the partitions are newer" lost
 	done
 	run -1 kmeta info --partitions lost
-	[[ $output == "newer "*"its producer id 0 again"*"kmeta snapshot"* ]]
+	[[ $output == "newer "*"its producer id 0 would be allocated again"*"kmeta snapshot"* ]]
 }
 
 @test "a producer that only the snapshot of a partition knows counts too" {
@@ -83,7 +83,7 @@ hold_lock() {
 
 @test "--partitions says what the first screen says, for all log directories of a node" {
 	run -0 kmeta info --partitions data more
-	[ "$output" = "all 5 directories of partitions are as in the state" ]
+	[ "$output" = "all 5 partition directories match the metadata" ]
 	cp -r more/orders-1 more/late-0
 	sed -i 's/topic_id: .*/topic_id: q9ykOvgQyJV0UudgwZStPw/' more/late-0/partition.metadata
 	run -1 kmeta info --partitions data more
@@ -114,17 +114,17 @@ hold_lock() {
 @test "one topic id under two names is one topic" {
 	cp -r data/orders-0 data/a-copy-0
 	run -0 kmeta verify data more
-	[[ $output == *"a-copy-0"*"somebody has copied or renamed it"* ]]
+	[[ $output == *"a-copy-0"*"was copied or renamed"* ]]
 	rm -r data/__cluster_metadata-0
 	run -1 kmeta snapshot --voters=1 --out=new data more
-	[[ $output == *"topics orders, state;"*"id of a topic with another name: a-copy-0"* ]]
+	[[ $output == *"topics orders, state;"*"id of a topic with a different name: a-copy-0"* ]]
 	kmeta image --strict new >/dev/null
 }
 
 @test "a name that Kafka has cut comes back, or is said to be cut" {
 	cp -r "$cases/long-topic-stray/d1" .
 	run -1 kmeta snapshot --voters=1 --out=new d1
-	[[ $output =~ Kafka\ has\ cut\ the\ names.*:\ app-x+-0.bda9.*,\ app-x+-0.be11 ]]
+	[[ $output =~ Kafka\ has\ truncated\ the\ names.*:\ app-x+-0.bda9.*,\ app-x+-0.be11 ]]
 	kmeta image new topics | grep -E '^topics/y{230} '
 	# Now the offsets tell the two apart.
 	truncate -s 170 d1/app-*be11*/$first
@@ -171,7 +171,7 @@ hold_lock() {
 	in_each_form 1 "^cannot start: .*orders-1 is in .*Duplicate log directories" data more
 	[[ $output == *"first: change nothing yet"* && $output != *"mv "* ]]
 	run -0 kmeta snapshot -n --voters=1 data more
-	[[ $output == *"beware: more stops its broker"*": orders-1"* && $output != *stray* ]]
+	[[ $output == *"warning: more stops its broker"*": orders-1"* && $output != *stray* ]]
 }
 
 @test "a folder of another topic with that name, in another log directory, stops no broker" {
@@ -199,7 +199,7 @@ hold_lock() {
 @test "--partitions names a damaged log" {
 	printf x | dd of=data/__cluster_metadata-0/$first bs=1 seek=$(($(stat -c %s data/__cluster_metadata-0/$first) - 5)) conv=notrunc status=none
 	run -2 kmeta info --partitions data more
-	[[ $output == *"damaged at offset"* && $output != *"as in the state"* ]]
+	[[ $output == *"damaged at offset"* && $output != *"match the metadata"* ]]
 }
 
 @test "a file with an odd name stops the broker, and Kafka's own folder does not" {
@@ -222,20 +222,20 @@ hold_lock() {
 @test "the disk of a broker of ZooKeeper is at risk under the settings of KRaft" {
 	printf 'version=0\nbroker.id=1\ncluster.id=dHdpbi1vZi10aGUtY2FzZQ\n' >more/meta.properties
 	run -0 kmeta more
-	[[ $output == *"broker of ZooKeeper: migrate"* ]]
+	[[ $output == *"broker: migrate"* ]]
 	sed "s|^log.dirs=.*|log.dirs=$PWD/more|" "$cases/one-voter-becomes-three/server.properties" >server.properties
 	run -1 kmeta --config=server.properties more
-	[[ $output == "at risk: "*"broker of ZooKeeper: migrate"*"kmeta snapshot"* ]]
+	[[ $output == "at risk: "*"broker: migrate"*"kmeta snapshot"* ]]
 }
 
 @test "on a running node, no step changes a file" {
 	hold_lock data
 	mv data/orders-0 data/orders-0.$id-delete
 	run -0 kmeta data more
-	[[ $output == *"Kafka runs on node 1"* ]]
+	[[ $output == *"Kafka is running on node 1"* ]]
 	rm data/orders-2/partition.metadata
 	run -1 kmeta data more
-	[[ $output == *"first: Kafka runs on node 1, so change no file there"* && $output != *"mv "* && $output != *printf* ]]
+	[[ $output == *"first: Kafka is running on node 1, so do not change any file there"* && $output != *"mv "* && $output != *printf* ]]
 }
 
 @test "an alarm needs a second look" {

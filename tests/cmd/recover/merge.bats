@@ -68,7 +68,7 @@ is_restored() {
 		spoil $name 0 0 flip
 	done
 	gives 2 report a b
-	said "the records 0 to 0 are lost in every copy"
+	said "records 0 to 0 are lost in every copy"
 }
 
 @test "a lost end is a loss, also if the damage begins before the end of another copy" {
@@ -91,7 +91,7 @@ is_restored() {
 	spoil b 1148 -3 end
 	printf '0\n2\n3 833\n4 1170\n' >b/$metadata/leader-epoch-checkpoint
 	gives 1 salvage -n a b
-	[[ $output == *"lost: "*"an input shows that the log went on"* ]]
+	[[ $output == *"lost: "*"an input shows that the log continued"* ]]
 	gives 2 report a b
 }
 
@@ -103,7 +103,7 @@ is_restored() {
 	[[ $output == *"dropped: a from offset 988 "* && $output != *doubtful* ]]
 	is_restored
 	gives 1 salvage -n a b
-	[[ $output == *"the evidence for this branch and for the chosen one is even"* ]]
+	[[ $output == *"cannot decide between this branch and the chosen one"* ]]
 }
 
 @test "a late log without its checkpoint has no complete report" {
@@ -143,7 +143,7 @@ remove_meanwhile() {
 	need_strace
 	copies a
 	run -0 --separate-stderr remove_meanwhile out
-	said "it was removed meanwhile"
+	said "the file was deleted in the meantime"
 	is_restored
 	cp "$log"/*0580-*.checkpoint a/$metadata
 	rm a/$metadata/*0000.log
@@ -190,13 +190,13 @@ remove_meanwhile() {
 	copies a b
 	spoil a 1148 -1 base
 	gives 1 salvage -n a
-	said "the evidence for the base offset of the batch is even"
+	said "cannot determine the base offset of the batch"
 	rm b/$metadata/leader-epoch-checkpoint
 	spoil b 1148 -1 epoch
 	spoil b 1148 -2 flip
 	spoil a 1148 -1 end
 	gives 1 salvage --out=out a b
-	[[ $output == *"doubtful: offset 1173 in b/"*"the evidence for the epoch of the batch is even"* ]]
+	[[ $output == *"doubtful: offset 1173 in b/"*"cannot determine the epoch of the batch"* ]]
 	is_restored
 	gives 2 report a b
 }

@@ -80,10 +80,10 @@ make_script() {
 lock = open("controller-1/.lock", "w")
 fcntl.lockf(lock, fcntl.LOCK_EX)
 sys.exit(subprocess.call(["sh", "plan.sh"]))'
-	[[ $output == *"Kafka runs on"* ]]
+	[[ $output == *"Kafka is running on"* ]]
 	mkdir other
 	run -2 sh plan.sh other
-	[[ $output == *"no directory that this plan was made for"* ]]
+	[[ $output == *"not a directory that this plan was generated for"* ]]
 	in_use | diff before -
 	echo more >>broker-11/__cluster_metadata-0/00000000000000000000.log
 	run -2 sh plan.sh

@@ -163,7 +163,7 @@ names() {
 	printf 'a secret behind the end' >>damaged.log
 	redact --out=copy.log damaged.log
 	[ "$status" -eq 1 ]
-	[[ $output == *"bytes that were not understood"* ]]
+	[[ $output == *"unrecognized bytes, which were replaced by a placeholder"* ]]
 	[ "$(stat -c %s damaged.log)" = "$(stat -c %s copy.log)" ]
 	run -1 grep -a 'a secret' copy.log
 	grep -aq 'kmeta-redact: not understood, and not copied' copy.log
@@ -201,7 +201,7 @@ names() {
 		redact --out=copy.log "$file"
 		echo "$name: $output"
 		[ "$status" -eq 1 ]
-		[[ $output == *"not understood"* ]]
+		[[ $output == *"unrecognized byte"* ]]
 	done
 }
 

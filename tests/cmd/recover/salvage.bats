@@ -189,7 +189,7 @@ meta.properties" ]
 	spoil n1 310 3 flip
 	salvage --out=out n1
 	[ "$status" -eq 1 ]
-	reported 'lost: offsets 3[0-9]*\.\.3[0-9]*, which no input has: .*a checkpoint has the state'
+	reported 'lost: offsets 3[0-9]*\.\.3[0-9]*, which no input has: .*a later snapshot covers'
 	whole out
 	[ ! -e out/$metadata/00000000000000000000.log ]
 	[ "$("$KMETA_BIN/kmeta-dump" -o json out/$metadata | jq -s '.[0].offset <= 580 and .[-1].offset == 1173')" = true ]
@@ -201,7 +201,7 @@ meta.properties" ]
 	salvage --out=out n1
 	# The checkpoint is of 580, and the log begins at 730.
 	[ "$status" -eq 2 ]
-	said "the log begins at offset 730, and no sound checkpoint has the state there"
+	said "the log begins at offset 730, and no valid snapshot has the state there"
 	[ ! -e out ]
 	cp "$log"/*0310.log n1/$metadata
 	salvage --out=out n1
@@ -339,7 +339,7 @@ meta.properties" ]
 	for file in renamed stream; do
 		salvage --out=none $file
 		[ "$status" -eq 2 ]
-		said "$file: it begins with a checkpoint and is not a log"
+		said "$file: this is a snapshot, not a log"
 		[ ! -e none ]
 	done
 }
@@ -391,7 +391,7 @@ meta.properties" ]
 	salvage --out=alone 00000000000000000000.log
 	[ "$status" -eq 0 ]
 	[ ! -e alone/meta.properties ]
-	reported 'first: put a meta.properties into it'
+	reported 'first: add a meta.properties to it'
 	cmp alone/$metadata/00000000000000000000.log "$log/00000000000000000000.log"
 }
 

@@ -67,7 +67,7 @@ directory.id=Aa1Aa1Aa1Aa1Aa1Aa1Aa1A" ]
 		[ "$status" -eq 0 ]
 		case $point in
 		@1 | '' | @end) silent ;;
-		*) said "do not start this state beside brokers' data" ;;
+		*) said "do not use this state with existing broker data" ;;
 		esac
 		[ -z "$output" ]
 		same_state "$log$point" "$n.checkpoint"
@@ -122,7 +122,7 @@ directory.id=Aa1Aa1Aa1Aa1Aa1Aa1Aa1A" ]
 	[[ $output != *"use --epoch"* ]]
 	snapshot --out=same "$TESTDATA/real/kraft-4.3-full/node-2"
 	[[ $output != *"use --epoch"* ]]
-	[[ $output == *"the voters are 2 and 3, and 2 of them have to run"* ]]
+	[[ $output == *"the voters are 2 and 3, and 2 of them must be running to elect a leader"* ]]
 }
 
 @test "a directory from which no node can lead is refused, unless --force is given" {
@@ -133,7 +133,7 @@ directory.id=Aa1Aa1Aa1Aa1Aa1Aa1Aa1A" ]
 		"$TESTDATA/real/kraft-4.3-full/node-2"
 	snapshot --force --out=new "$node"
 	[ "$status" -eq 0 ]
-	[[ $output == *"no node can become leader from it: node 1 is not among the voters"* ]]
+	[[ $output == *"no node can be elected with this snapshot: node 1 is not among the voters"* ]]
 	same_state new "$node"
 }
 
@@ -141,7 +141,7 @@ directory.id=Aa1Aa1Aa1Aa1Aa1Aa1Aa1A" ]
 	cp -r "$log" copy
 	snapshot --voters=static --out=new copy
 	[ "$status" -eq 2 ]
-	said "there is no meta.properties: name the node with --node-id and the cluster with --cluster-id"
+	said "there is no meta.properties: specify the node with --node-id and the cluster with --cluster-id"
 	# The message comes before the log is read, which may take long, or find damage.
 	snapshot --out=new "$faults/bitflip-payload-1/00000000000000000000.log"
 	said "there is no meta.properties"
@@ -186,7 +186,7 @@ cluster.id=a1B2c3D4e5F6g7H8i9J0kQ" ]
 	[[ $output == *"as 00000000000000001174-0000000003.checkpoint"* ]]
 	[ "$(stat -c %a any.checkpoint)" = 600 ]
 	rm any.checkpoint
-	refused "Kafka would read another state from that name: this one is 00000000000000001174-0000000003" \
+	refused "the file name does not match the state: expected 00000000000000001174-0000000003" \
 		--out=00000000000000001174-0000000004.checkpoint "$node"
 	refused "which only a directory has" --node-id=1 --out=any.checkpoint "$node"
 }
@@ -203,7 +203,7 @@ cluster.id=a1B2c3D4e5F6g7H8i9J0kQ" ]
 @test "standard input: a checkpoint there has no name, so its end offset is unknown" {
 	snapshot --out=x.checkpoint - <"$checkpoint"
 	[ "$status" -eq 2 ]
-	said "a checkpoint whose name has no end offset"
+	said "a snapshot whose name has no end offset"
 	cat "$log"/*.log | "$KMETA_BIN/kmeta-snapshot" -q --out=x.checkpoint -
 	same_state "$log" x.checkpoint
 }
@@ -242,7 +242,7 @@ cluster.id=a1B2c3D4e5F6g7H8i9J0kQ" ]
 	snapshot --voters=static --only=topic --out=topics "$node"
 	[[ $output == *"44 of the topics have no partitions"* ]]
 	rm -r some none topics
-	refused "--voters does" --ignore=voter --out=new "$node"
+	refused "use --voters" --ignore=voter --out=new "$node"
 	refused "cannot be combined" --ignore=acl --only=topic --out=new "$node"
 }
 
@@ -257,21 +257,21 @@ cluster.id=a1B2c3D4e5F6g7H8i9J0kQ" ]
 }
 
 @test "mistakes on the command line" {
-	refused "--out names" "$node"
-	refused "--out names" --out= "$node"
+	refused "--out is required" "$node"
+	refused "--out is required" --out= "$node"
 	refused "names a compressed file" --out=state.checkpoint.gz "$node"
-	refused "name one directory" --out=new
-	refused "--voters takes" --voters=1@short@h:1 --out=new "$node"
-	refused "--voters takes" --voters="1@Aa1Aa1Aa1Aa1Aa1Aa1Aa1A@h" --out=new "$node"
-	refused "--voters takes" --voters="1@Aa1Aa1Aa1Aa1Aa1Aa1Aa1A@h:0" --out=new "$node"
-	refused "--voters takes" --voters="1@Aa1Aa1Aa1Aa1Aa1Aa1Aa1A@h:65536" --out=new "$node"
-	refused "--voters takes" --voters=, --out=new "$node"
-	refused "--voters takes" --voters=keep,static --out=new "$node"
-	refused "names node 1 twice" --voters="$own,$own" --out=new "$node"
+	refused "specify one or more directories" --out=new
+	refused "--voters expects" --voters=1@short@h:1 --out=new "$node"
+	refused "--voters expects" --voters="1@Aa1Aa1Aa1Aa1Aa1Aa1Aa1A@h" --out=new "$node"
+	refused "--voters expects" --voters="1@Aa1Aa1Aa1Aa1Aa1Aa1Aa1A@h:0" --out=new "$node"
+	refused "--voters expects" --voters="1@Aa1Aa1Aa1Aa1Aa1Aa1Aa1A@h:65536" --out=new "$node"
+	refused "--voters expects" --voters=, --out=new "$node"
+	refused "--voters expects" --voters=keep,static --out=new "$node"
+	refused "lists node 1 twice" --voters="$own,$own" --out=new "$node"
 	refused "--directory-id takes" --directory-id=x --out=new "$node"
 	refused "--cluster-id takes" --cluster-id= --out=new "$node"
 	refused "No such file" --out=new nowhere
-	refused "Kafka starts from no checkpoint at offset 0" --voters=static --out=new "$node@0"
+	refused "Kafka cannot start from a snapshot at offset 0" --voters=static --out=new "$node@0"
 }
 
 @test "lost records are reported, and the status is 1" {

@@ -33,16 +33,16 @@ settings() {
 @test "an old backup is held, says its age, and reminds of the release" {
 	take backup-deletes-records
 	writes 0 --voters=1,2,3 backup node-?
-	says 'old: the settings are of 2026-'
-	says 'settings, ACLs, users and quotas go back to then'
+	says 'old: the configs date from 2026-'
+	says 'configs, ACLs, users and quotas revert to that time'
 	[[ ${lines[-1]} == '    BOOTSTRAP="${BROKER:?}" sh '*/new/release.sh ]]
 	has audit retention.ms -1
 	has __consumer_offsets retention.ms null
 	grep -q "audit/retention.ms =-1 =86400000 " new/release.sh
 	run kmeta-image --problems new
-	says 'a recovery holds 13 topics'
+	says 'a recovery has suspended retention for 13 topics'
 	run kmeta new
-	says 'a recovery holds 13 topics'
+	says 'a recovery has suspended retention for 13 topics'
 	[[ $output != *'unexpected files'* ]]
 }
 
@@ -60,7 +60,7 @@ settings() {
 	says 'audit/min.compaction.lag.ms  9223372036854775807 -> unset (so 0): '
 	[ ! -e calls ]
 	ALLOW=configs/topic/audit run -1 sh new/release.sh
-	says 'audit/retention.bytes  -1 -> unset (so -1): somebody has changed it to 5'
+	says 'audit/retention.bytes  -1 -> unset (so -1): it has since been changed to 5'
 	[ "$(wc -l <calls)" = 1 ]
 	[ "$(jq -c .topics.audit cluster.json)" = '{"retention.bytes":"5","retention.ms":"86400000"}' ]
 	MAY_DELETE=yes run -1 sh new/release.sh
@@ -104,7 +104,7 @@ settings() {
 	has audit retention.ms 86400000
 	[ ! -e new/release.sh ]
 	writes 0 --exact --voters=1,2,3 backup node-?
-	says 'Retention and the cleaner act on the old settings'
+	says 'Retention and the cleaner act on the old configs'
 	has audit retention.ms 86400000
 	run kmeta-image --problems new
 	[[ $output != *topics-held* ]]
@@ -133,12 +133,12 @@ settings() {
 	take tiered-topic-rebuilt
 	settings 1 broker,controller
 	writes 1 --config=1.properties node-1
-	says "a broker's settings lack remote.log.storage.system.enable=true"
+	says "a broker's configuration lacks remote.log.storage.system.enable=true"
 	has early remote.storage.enable null
 	rm -r node-1/__remote_log_metadata-*
 	writes 1 node-1
-	says 'at risk: the disks do not decide whether tiered storage has old records of topics early'
-	says 'if you set remote.storage.enable after it, Kafka deletes the remote segments'
+	says 'at risk: the disks do not show whether tiered storage has old records of topics early'
+	says 'if you set remote.storage.enable afterwards, Kafka deletes the remote segments'
 	has early remote.storage.enable null
 	writes 1 --tiered=early node-1
 	has early remote.storage.enable true
@@ -146,7 +146,7 @@ settings() {
 	[[ $output != *tiered\ storage* ]]
 	writes 2 --tiered=early --not-tiered=early node-1
 	writes 2 --tiered=earlx node-1
-	said "neither the state nor a given disk has the topic 'earlx'"
+	said "neither the state nor any of these disks has the topic 'earlx'"
 }
 
 @test "one trimmed replica is no sign of tiered storage, and is not the preferred one" {
@@ -193,7 +193,7 @@ settings() {
 		transaction.state.log.min.isr=3
 	writes 1 --config=1.properties node-?
 	says 'controller.quorum.voters=7@a:1,8@[::1]:2'
-	says 'Everyone has all rights until you add ACLs'
+	says 'Everyone has full access until you add ACLs'
 	[[ $output != *'only voter'* && $output != *--add-scram* ]]
 	has __transaction_state min.insync.replicas 3
 	for node in 1 2; do

@@ -49,7 +49,7 @@ step() {
 	writes 0 --voters=1 controller-1 broker-11
 	says "broker-11 (node 11) ends in epoch 1 at offset 91: the most advanced log"
 	says $'behind: controller-1 lacks topic late\nnot given: the logs of controllers 2 and 3, which'
-	[[ $output != *beware* && $output != *strays* ]]
+	[[ $output != *warning* && $output != *strays* ]]
 	same_state new broker-11
 	[ "$(fields KRAFT_VOTERS '.voters[] | [.voterId, .voterDirectoryId, .endpoints[0].port]')" = '[1,"Aa1Aa1Aa1Aa1Aa1Aa1Aa1A",20303]' ]
 	diff <(grep -v '^#' controller-1/meta.properties | sort) <(sort new/meta.properties)
@@ -83,7 +83,7 @@ step() {
 	says 00000000000000000092-0000000600.checkpoint
 	refused "--epoch 500 is not above 500" --epoch=500 --voters=1 controller-1 broker-11
 	sed -i 's/:500/:2147483647/' controller-1/*/quorum-state
-	refused "hardly any is left" --voters=1 controller-1 broker-11
+	refused "which is close to the maximum" --voters=1 controller-1 broker-11
 }
 
 @test "a recovered directory wins over the old disks" {
@@ -103,7 +103,7 @@ step() {
 	same_state new sound
 	truncate -s -3 "broker-11/$segment"
 	writes 1 --exact --voters=1 controller-1 broker-11
-	says "lost: the log went on at offset 91"
+	says "lost: the log continued at offset 91"
 	same_state new sound@91
 	refused "--past-holes" --voters=1 broker-11
 	writes 1 --past-holes --voters=1 broker-11
@@ -113,7 +113,7 @@ step() {
 @test "a copy by kmeta-fetch says its cluster and its epoch" {
 	mkdir backup
 	cp -r broker-11/__cluster_metadata-0 backup
-	refused "name the cluster with --cluster-id" --voters=2 backup
+	refused "specify the cluster with --cluster-id" --voters=2 backup
 	echo '{"clusterId": "of-the-backup", "leaderEpoch": 7}' >backup/fetch.json
 	writes 1 --voters=2 backup
 	says "epoch 107"
@@ -126,14 +126,14 @@ step() {
 	sed -i 's/=Aa1/=Zz9/' controller-1/meta.properties
 	writes 0 --voters=2,1 controller-1 broker-11
 	[ "$(fields KRAFT_VOTERS '.voters[].voterDirectoryId[:3]')" = '"Zz9" "Bb2"' ]
-	refused "the log has no address of a controller 11" --voters=11 broker-11
+	refused "the log has no address for controller 11" --voters=11 broker-11
 	kmeta-snapshot -q --voters=static --out=static broker-11
 	writes 0 --voters=3 static
 	says "controller.quorum.voters=3@localhost:20307"
 	[ -z "$(fields KRAFT_VOTERS .)" ]
-	refused "the log knows no controller 4" --voters=4 static
+	refused "controller 4" --voters=4 static
 	writes 0 --voters=static --node-id=4 static
-	says "give every other node this setting"
+	says "set this config on every other node"
 }
 
 @test "an earlier point: what is undone, and the strays in each directory of a broker" {
@@ -146,14 +146,14 @@ step() {
 	[[ $output != *strays:* ]]
 	run kmeta-snapshot -n --exact --voters=1 controller-1@50 broker-11 second
 	says "undone: going back from @92 to @50 loses topic late"
-	says $'strays: broker-11 has partitions that the new state does not know there: late-0\n'
-	says $'strays: second has partitions that the new state does not know there: late-1\n'
+	says $'strays: broker-11 has partitions that the new state does not assign to it: late-0\n'
+	says $'strays: second has partitions that the new state does not assign to it: late-1\n'
 	says "not checked: broker-11 has partitions that cannot be read: early-0"
 	says "renames these directories"
 	writes 1 --voters=static --metadata-version=3.6 broker-11@50
 	says "loses topic late"
 	says "deletes these directories"
-	refused "write @POINT after only one" controller-1@40 broker-11@50
+	refused "append @POINT to only one" controller-1@40 broker-11@50
 }
 
 # ---- the steps ----
@@ -182,7 +182,7 @@ step() {
 
 @test "an older release: older records, no unknown features, the ELR in the ISR" {
 	writes 0 --metadata-version=3.9 "$TESTDATA/cases/back-to-an-older-level/in"
-	says "does not know them: features eligible.leader.replicas.version, share.version"
+	says "does not support them: features eligible.leader.replicas.version, share.version"
 	says "only the metadata is rewritten"
 	[ "$(fields FEATURE_LEVEL '[.name, .featureLevel]')" = '["metadata.version",21]' ]
 	[ "$(fields PARTITION '[.isr, .leader, .eligibleLeaderReplicas, .partitionEpoch]')" = '[[1],-1,null,2]' ]
@@ -197,7 +197,7 @@ step() {
 		kmeta-verify --release=$release new
 	done
 	writes 0 --metadata-version=21 "$full/node-2"
-	says "calls the level unstable: feature transaction.version"
+	says "considers the level unstable: feature transaction.version"
 	says "config group/g1/consumer.session.timeout.ms"
 	writes 1 --metadata-version=3.3 "$full/node-2"
 	says "the voters become static"
@@ -215,7 +215,7 @@ step() {
 		refused "--metadata-version takes" --metadata-version="$level" controller-1
 	done
 	refused "is above that of the state" --metadata-version=4.4 controller-1
-	refused "need release 3.9" --metadata-version=3.8 --voters=1@Aa1Aa1Aa1Aa1Aa1Aa1Aa1A@h:1 controller-1
+	refused "needs Kafka 3.9" --metadata-version=3.8 --voters=1@Aa1Aa1Aa1Aa1Aa1Aa1Aa1A@h:1 controller-1
 }
 
 @test "fewer brokers: replicas, ISR, leaders, epochs and directories" {
@@ -260,7 +260,7 @@ step() {
 
 @test "users, ACLs and quotas for a new cluster, whose own records stay" {
 	run --separate-stderr kmeta-snapshot -n --bootstrap=controller-1 "$full/node-1"
-	said "it has a log already"
+	said "it already has a log"
 	rm controller-1/*/*.log
 	refused "--bootstrap writes one file" --bootstrap=controller-1 "$full/node-1"
 	refused "cannot be combined" --bootstrap=controller-1 --voters=1 "$full/node-1"

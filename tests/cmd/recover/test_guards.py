@@ -328,7 +328,7 @@ def test_a_directory_that_is_not_given_is_not_checked():
 def test_a_loss_in_the_past_names_the_node_with_the_records():
     log = log_of([*state(isr=[11]), made.partition_leader(UUID, 0, 11)], [1])
     disks = node(1, log), acknowledging(node(11), [6]), acknowledging(node(12), [5, 5, 5])
-    assert 'do not start node 12: a node that has more than its leader drops' in first_line(*disks)
+    assert 'do not start node 12: a node that is ahead of its leader truncates its log on startup' in first_line(*disks)
     assert 'nothing was written' in kmeta('snapshot', '--voters=1', '--out=new', *disks) and not Path('new').exists()
     for option in '--force', '--exact', '--keep-brokers=11':
         said = kmeta('snapshot', '--voters=1', f'--out=new{option}', option, *disks)
@@ -466,8 +466,8 @@ def test_remote_segments_that_the_state_does_not_know_prove_it_old():
     brokers = without_first_segment(node(11)), without_first_segment(node(12))
     unaware = node(1, log_of(records), 'unaware')
     aware = node(1, log_of([*records, made.config(2, 'orders', 'remote.storage.enable', 'true')]), 'aware')
-    assert 'old: the settings' in kmeta('snapshot', '-n', '--voters=1', '--force', unaware, *brokers)
-    assert 'old: the settings' not in kmeta('snapshot', '-n', '--voters=1', '--force', aware, *brokers)
+    assert 'old: the configs date from' in kmeta('snapshot', '-n', '--voters=1', '--force', unaware, *brokers)
+    assert 'old: the configs date from' not in kmeta('snapshot', '-n', '--voters=1', '--force', aware, *brokers)
 
 
 def test_the_records_of_a_backup_are_committed():
@@ -488,7 +488,7 @@ def test_settings_that_drop_a_voter_are_a_risk():
     for disk in disks:
         vote(disk, 1, 1)
     assert not first_line('--static-voters=1,2,3', *disks).startswith('at risk')
-    assert 'other voters than the disks' in first_line('--static-voters=1,2', *disks)
+    assert 'configured voters differ from those on the disks' in first_line('--static-voters=1,2', *disks)
 
 
 def test_a_voter_at_its_address_of_ipv6_has_not_moved():
@@ -659,9 +659,9 @@ def test_no_recovery_is_advised_beside_any_running_node():
 def test_a_running_voter_that_is_behind_raises_no_doubt():
     log = log_of([*state()[:1], made.NO_OP])
     disks = node(1, log), node(2, log[:-1]), node(3, log[:-1])
-    assert 'an older log can win' in kmeta(*disks)
+    assert 'a node with an older log may be elected' in kmeta(*disks)
     with running(disks[1]):
-        assert 'an older log can win' not in kmeta(*disks)
+        assert 'a node with an older log may be elected' not in kmeta(*disks)
 
 
 def test_a_partition_twice_gets_no_command():
@@ -818,12 +818,12 @@ def shortened(home):
 def test_a_start_is_enough_only_if_a_broker_that_may_lead_is_not_given():
     log = log_of(state(), [1])
     home = shortened(node(11, log))
-    assert summary_of(home)['first'].startswith('if other brokers lead all of these partitions now, a start is enough')
+    assert summary_of(home)['first'].startswith('if other brokers lead all of these partitions now, just start the node')
     said = kmeta(node(1, log), home, shortened(node(12, log)))
-    assert 'start is enough' not in said and 'they are lost' in said and 'start node 1' in said
+    assert 'just start the node' not in said and 'they are lost' in said and 'start node 1' in said
     wider = log_of([*state()[:-1], made.broker(13, False), made.partition(UUID, 0, [11, 12, 13], [11, 12, 13], 5)], [1])
     said = kmeta(segmented(node(11, wider, 'trimmed'), [3]), segmented(node(12, wider, 'whole'), range(4)))
-    assert 'do not start node 11' in said and 'start is enough' not in said
+    assert 'do not start node 11' in said and 'just start the node' not in said
 
 
 def test_a_watermark_speaks_for_the_records_of_other_replicas():
@@ -837,7 +837,7 @@ def test_only_a_node_without_a_clean_stop_may_be_a_copy():
     log = log_of(state(), [1])
     behind, others = acknowledging(node(11, log), [5]), (node(1, log), segmented(node(12, log), range(4)))
     for command in 'info', 'verify':
-        assert 'copies of running nodes' in kmeta(command, behind, *others).splitlines()[1]
+        assert 'copies taken from running nodes' in kmeta(command, behind, *others).splitlines()[1]
         assert status_of(command, behind, *others) == 1
     (behind / '.kafka_cleanshutdown').write_text('{"version":0,"brokerEpoch":1}')
     for home in behind, node(11, name='new'), segmented(node(11, log, 'trimmed'), [3]):
@@ -923,4 +923,4 @@ def test_much_reading_is_announced():
     for number, (words, is_said) in enumerate(((disks, True), (disks[:1], False), (['--skip-checksums', *disks], False))):
         for command in 'collect', 'snapshot':
             said = kmeta(command, f'--out={command}-{number}', *words)
-            assert ('reading 12 GiB' in said and '--skip-checksums' in said) if is_said else 'GiB to check' not in said
+            assert ('reading 12 GiB' in said and '--skip-checksums' in said) if is_said else 'GiB to verify partition' not in said

@@ -22,7 +22,7 @@ make_script() {
 @test "settings that differ from the disk are suspected first" {
 	take "$cases/one-voter-becomes-three"
 	run -1 kmeta --config=server.properties node-1
-	[[ $output == *"first: change nothing on the disk"*"[1]"*"if other voters are meant"*"--voters=1,2,3"* ]]
+	[[ $output == *"first: change nothing on the disk"*"[1]"*"if you intend to change the voters"*"--voters=1,2,3"* ]]
 	take "$cases/settings-name-one-voter"
 	run -1 kmeta --config=server.properties node
 	[[ $output == *"first: change nothing on the disk"*"[1,2,3]"* && $output != *"mv "* ]]
@@ -59,7 +59,7 @@ make_script() {
 	kmeta-snapshot -q --voters=1 --out=other controller-1
 	for NEW in short other; do
 		NEW=$NEW run -2 sh plan.sh
-		[[ $output == *"is not what this plan was made with"* ]]
+		[[ $output == *"does not match this plan"* ]]
 	done
 	[ ! -e controller-1/__cluster_metadata-101 ]
 }
@@ -77,7 +77,7 @@ make_script() {
 	sh plan.sh
 	cat "$segment" >>broker-11/late-0/00000000000000000000.log
 	run -2 sh plan.sh undo
-	[[ $output == *"undo would lose that"*"kmeta snapshot"* ]]
+	[[ $output == *"undo would lose that"*"kmeta recover"* ]]
 	diff -r {new,controller-1}/__cluster_metadata-0
 	LOSE_WRITES=yes sh plan.sh undo
 	[ -d broker-11/__cluster_metadata-0 ]

@@ -75,7 +75,7 @@ chain=$TESTDATA/real/upgrade-chain/final/node-1/__cluster_metadata-0
 	[ "$(kmeta snapshots --json young)" = '{"rows":[]}' ]
 	for input in "$segment@snapshot" -@snapshot; do
 		run -2 --separate-stderr kmeta image "$input"
-		said "only a directory"
+		said "not a directory"
 	done
 	for point in snapshot- snapshot+1 snapshot--1 snapshots snapshot-99999999999999999999; do
 		run -2 --separate-stderr kmeta image "$log@$point"

@@ -109,9 +109,9 @@ print("%064x" % (sum(int(hashlib.sha256(line.rstrip(b"\n")).hexdigest(), 16) for
 		[ -z "$output" ]
 	}
 	absent topics/no-such-topic
-	[ "$stderr" = "kmeta-image: no topic is called 'no-such-topic'" ]
+	[ "$stderr" = "kmeta-image: no topic named 'no-such-topic'" ]
 	absent ordres
-	[ "$stderr" = "kmeta-image: no topic is called 'ordres'; did you mean orders or orders2?" ]
+	[ "$stderr" = "kmeta-image: no topic named 'ordres'; did you mean orders or orders2?" ]
 	absent orders/99
 	[ "$stderr" = "kmeta-image: topic orders has no partition 99" ]
 	absent broker/13
@@ -221,7 +221,7 @@ print("%064x" % (sum(int(hashlib.sha256(line.rstrip(b"\n")).hexdigest(), 16) for
 	cp "$log"/*730.log "$log"/*1148.log "$checkpoint" late/
 	image -o hash late@100
 	[ "$status" -eq 2 ]
-	said "this is the next known state, @580"
+	said "showing the next known state, @580"
 	[ "${output%% *}" = "$(hash_of "$checkpoint")" ]
 	image --from-log late
 	[ "$status" -eq 2 ]
@@ -239,7 +239,7 @@ print("%064x" % (sum(int(hashlib.sha256(line.rstrip(b"\n")).hexdigest(), 16) for
 @test "a checkpoint has one state, and none before it" {
 	image "$checkpoint@100"
 	[ "$status" -eq 2 ]
-	said "this checkpoint has the state @580"
+	said "this snapshot has the state @580"
 }
 
 @test "a truncated checkpoint is ignored" {
@@ -260,8 +260,8 @@ print("%064x" % (sum(int(hashlib.sha256(line.rstrip(b"\n")).hexdigest(), 16) for
 		[ -z "$output" ]
 		said "$words"
 	done <<-END
-		checkpoint-empty the checkpoint has no header
-		checkpoint-no-header the checkpoint has no header
+		checkpoint-empty the snapshot has no header
+		checkpoint-no-header the snapshot has no header
 		checkpoint-batch-missing its offset 2 is followed by 181
 	END
 }
@@ -279,7 +279,7 @@ print("%064x" % (sum(int(hashlib.sha256(line.rstrip(b"\n")).hexdigest(), 16) for
 		image -o hash "$log@$point"
 		[ "$status" -eq 0 ]
 		[ "${output%% *}" = "$(hash_of "$log")" ]
-		[ "$stderr" = "kmeta-image: $log@$point is after the end of the log, @1174 at 2026-11-24T14:16:06.093+00:00: this is the end" ]
+		[ "$stderr" = "kmeta-image: $log@$point is after the end of the log, @1174 at 2026-11-24T14:16:06.093+00:00: using the end" ]
 	done
 	for point in 1174 end now; do
 		image -o hash "$log@$point"
@@ -293,9 +293,9 @@ print("%064x" % (sum(int(hashlib.sha256(line.rstrip(b"\n")).hexdigest(), 16) for
 	run --separate-stderr "$KMETA_BIN/kmeta-image" "$segment"
 	[ "$status" -eq 2 ]
 	[ -z "$output" ]
-	said "the log begins at offset 310, and no usable checkpoint has the state there"
+	said "the log begins at offset 310, and no usable snapshot covers the earlier records"
 	# First the cause, then the advice.
-	[[ $stderr == *"no usable checkpoint"*"--partial shows the state of the existing records" ]]
+	[[ $stderr == *"no usable snapshot covers"*"use --partial to show the state from the available records" ]]
 	run --separate-stderr "$KMETA_BIN/kmeta-image" --partial "$segment"
 	[ "$status" -eq 0 ]
 	[ "${lines[1]}" = "partial           from @310 on: the content of earlier records is unknown" ]
@@ -374,5 +374,5 @@ print("%064x" % (sum(int(hashlib.sha256(line.rstrip(b"\n")).hexdigest(), 16) for
 	done
 	run --separate-stderr "$KMETA_BIN/kmeta-image" stream@500
 	[ "$status" -eq 2 ]
-	said "the state @500 is unknown: this checkpoint has the state @730"
+	said "the state @500 is unknown: this snapshot has the state @730"
 }

@@ -37,7 +37,7 @@ with() {
 	run -1 --separate-stderr kmeta configs "$shop" orders.eu
 	said --all
 	run -0 --separate-stderr kmeta configs --all "$shop" orders.eu
-	said "may replace the defaults"
+	said "may override the defaults"
 	run -1 --separate-stderr kmeta configs --all "$shop" orders.e
 	said orders.eu
 	[ "$(cells resource,value configs --all "$shop" retention.ms --topic='clicks,orders*' --sort=value -n 1)" = orders.eu,3600000 ]
@@ -85,7 +85,7 @@ with() {
 	run -2 --separate-stderr kmeta access --config=file "$shop" orders.eu
 	said com.example.Other
 	run -2 --separate-stderr kmeta access --config="$shop.properties" --config=file "$shop" orders.eu
-	said "give one of the files"
+	said "pass only one of the files"
 	for word in --host=example.com grup/a cluster/mine --output=hash --partial --all; do
 		run -2 kmeta access "$shop" $word
 	done

@@ -36,7 +36,7 @@ has() {
 	has "metadata.version is 19 (3.7-IV4) and can be 19 (3.7-IV4) at most, though others support 21 (3.9-IV0); held back by controller 3 (1 to 19, no voter), controller 4 (1 to 19, no voter), controller 5 (1 to 19, no voter)"
 	has "controllers/5  controller 5 is registered, but not among the voters [90,91,92]"
 	problems "$cases/old-metadata-version-in-4x/in"
-	has "metadata.version is 5 (3.3-IV1): release 4.0 and later do not start, they need 7 (3.3-IV3)"
+	has "metadata.version is 5 (3.3-IV1): Kafka 4.0 and later will not start; they require 7 (3.3-IV3)"
 }
 
 @test "a log without records is not reported as one from before 3.3" {
@@ -53,9 +53,9 @@ has() {
 
 @test "an unfinished migration from ZooKeeper: what it waits for" {
 	problems "$cases/which-broker-is-not-migrated/in"
-	has "in the state migration; waits for broker 5, controller 3; no topic was copied"
-	has "/migration that a rollback has left  since offset 9"
-	has "brokers/5  broker 5 is still registered as a broker of ZooKeeper"
+	has "in state migration; waits for broker 5, controller 3; no topic was copied"
+	has "/migration znode left by a rollback  since offset 9"
+	has "brokers/5  broker 5 is still registered in ZooKeeper"
 }
 
 @test "the time since when a problem exists is that of the history" {
@@ -145,7 +145,7 @@ has() {
 	[[ $output != *no-op-rate* ]]
 	"$scripts/no_op_log.py" $log '100*700'
 	problems $log
-	has "10 NO_OP records a second, where 2 are usual"
+	has "10 NO_OP records per second, where 2 are usual"
 	"$scripts/no_op_log.py" $log 500 500 90000 500
 	problems $log
 	has "there was no record for 90 s after offset 2"

@@ -36,7 +36,7 @@ events() {
 	report_of --only=broker-fence "$log"
 	said "did you mean broker-fenced"
 	report_of --only= "$log"
-	said "--only names no event"
+	said "--only requires an event"
 	report_of --time=14:15-14:16 "$log"
 	said "'14:15-14:16' is not a range: use 14:15..14:16"
 	[ "$("$KMETA_BIN/kmeta-report" --offset=990 "$log")" = "$("$KMETA_BIN/kmeta-report" --offset=990..990 "$log")" ]
@@ -131,7 +131,7 @@ events() {
 	[[ "${lines[0]}" == "1 election was unclean, partitions lost their leader 149 times, brokers shut down 4 times;"* ]]
 	for part in "without leader 0 -> 143, under-replicated 0 -> 143" \
 		"! 2026-11-24T14:15:33.348Z  @378       broker-shutting-down  broker 12: 51 leaders moved (11: 51)" \
-		"back after 10 s" "Settings changed before the first bad event" "compression.type=zstd" \
+		"back after 10 s" "Configs changed before the first error" "compression.type=zstd" \
 		"Without leader" "__transaction_state/0  21 s in all, and again at the end for 11 s" "after-change-0/0  11 s, until the end" "Problems at the end" \
 		"kmeta dump --offset=378..477 $log"; do
 		grep -qF -- "$part" <<<"$output" || { echo "$part" && false; }
@@ -153,7 +153,7 @@ events() {
 	incident=$TESTDATA/incidents/kraft-4.3
 	report_of "$incident"
 	# A partition without a leader also has too few replicas in sync, which is not repeated.
-	[[ $output == *$'Below min.insync.replicas\n  the same partitions, for as long\n'* ]]
+	[[ $output == *$'Below min.insync.replicas\n  the same partitions and durations\n'* ]]
 	[[ $output == *"  5 partitions, 0 of them at the end; 56 s in total for all partitions"* ]]
 	grep -qE 'broker 11: 2 leaders moved .*, 5 partitions lost their leader, 17 ISRs shrunk; back after 14 s$' <<<"$output"
 	report_of "$TESTDATA/real/kraft-3.0/node-1"
@@ -186,7 +186,7 @@ events() {
 @test "a fenced leader is not reported as a recovery" {
 	report_of "$TESTDATA/cases/who-can-be-elected/node-1"
 	[[ "${lines[0]}" == "Nothing more went wrong: "*"; at the end 1 partition has a leader that is not in service; "*" down"* ]]
-	[[ $output == *"partitions without leader 0, with a leader that is not in service 0 -> 1, under-replicated"* ]]
+	[[ $output == *"partitions without leader 0, with an offline leader 0 -> 1, under-replicated"* ]]
 	end=$(report_of -o json --offset=0.. "$TESTDATA/cases/who-can-be-elected/node-1" && jq -c 'select(.summary) | .summary | [.before.offline, .after.offline]' <<<"$output")
 	[ "$end" = '[0,1]' ]
 	# Without events, the verdict still mentions problems.
@@ -204,7 +204,7 @@ events() {
 		report_of -q "$filter" "$log"
 		[ "$(grep '^offsets 0 to ' <<<"$output")" = "$range" ]
 		[ "$(grep -E '^  [0-9]+ partitions, .* in total for all partitions$' <<<"$output")" = "$down" ]
-		grep -qE '^1174 records in 153 events; the options choose [0-9]+ records? in [0-9]+ events?$' <<<"$output"
+		grep -qE '^1174 records in 153 events; the filters select [0-9]+ records? in [0-9]+ events?$' <<<"$output"
 	done
 	[[ $output == *$'Story\n  no event to show\n'* ]]
 	all=$("$KMETA_BIN/kmeta-report" -o json "$log" | jq -c 'select(.summary) | .summary | [.firstOffset, .lastOffset, .firstTimestamp, .lastTimestamp]')
@@ -245,14 +245,14 @@ acts() {
 @test "a log that begins late: an ISR without a known previous value changed, but neither grew nor shrank" {
 	late 251
 	report_of --verbose late-251.log
-	[[ $output == *"; what was before offset 251 is unknown"* ]]
+	[[ $output == *"; the state before offset 251 is unknown"* ]]
 	[ "$(grep -cE '@(251|253|261) +isr-changed' <<<"$output")" = 3 ]
 	run -1 grep -E "none that (is|are) known|  other  " <<<"$output"
 }
 
 @test "a broker that is fenced again during its start was neither stopped nor fenced" {
 	report_of "$TESTDATA/incidents/slow-start"/*.log
-	[[ $output == *"broker-changed  brokers 13, 11 (2 events)  fenced again while it starts"* ]]
+	[[ $output == *"broker-changed  brokers 13, 11 (2 events)  fenced again during startup"* ]]
 	[[ $output == *"broker-unfenced  brokers 13, 11 (2 events)"* ]]
 	[[ $output == *"unclean-election  topics/"*": 1 leader moved (13: 1), 1 unclean election"* ]]
 	run -1 grep -E "broker-(fenced|stopped)" <<<"$output"
@@ -314,7 +314,7 @@ acts() {
 
 @test "markdown says that there are more events, and leaves out notes" {
 	report_of -o markdown "$log"
-	grep -qE '^- \.\.\. and [0-9]+ more events, none worse; -o json has all$' <<<"$output"
+	grep -qE '^- \.\.\. and [0-9]+ more events, none more severe; -o json lists all$' <<<"$output"
 	report_of -o markdown --offset=..20 "$log"
 	grep -qxF -- '- none worse than a note' <<<"$output"
 }
@@ -349,7 +349,7 @@ acts() {
 	[ "$(summary 23:00..14:15:33)" = "$(summary ..2026-11-24T14:15:33Z)" ]
 	report_of --time=2026-11-24T14:15Z..2026-11-24T14:14Z "$log"
 	[ "$status" -eq 2 ]
-	said "begins after its end"
+	said "starts after it ends"
 }
 
 @test "filters, also without matches" {
@@ -462,7 +462,7 @@ acts() {
 	[ ! -e ./- ]
 	report_of --out= "$log"
 	[ "$status" -eq 2 ]
-	said "--out names the new file"
+	said "--out requires a file name"
 }
 
 @test "a damaged log is reported up to the damage" {
@@ -517,7 +517,7 @@ acts() {
 	said "standard input can be read only once"
 	report_of "$log/00000000000000001148.log"
 	[ "$status" -eq 0 ]
-	[[ $output == *'what was before offset 1148 is unknown'* ]]
+	[[ $output == *'the state before offset 1148 is unknown'* ]]
 	[[ $output == *'broker-shutting-down  broker 11: 6 partitions lost their leader'* ]]
 }
 
@@ -538,7 +538,7 @@ acts() {
 	# The chart of kinds has a row for each kind, which is empty for kinds that were not chosen.
 	report_of -o html --only=topic-deleted,topic-made "$log"
 	kinds=$(grep -oE '<h2>Events over time by kind</h2>|<svg[^>]*by kind".*' <<<"$output" | sed 's/<text/\n<text/g')
-	[ "$(grep -cE '>(controllers|brokers|leaders|ISRs|replicas|topics|settings|other)</text>' <<<"$kinds")" = 8 ]
+	[ "$(grep -cE '>(controllers|brokers|leaders|ISRs|replicas|topics|configs|other)</text>' <<<"$kinds")" = 8 ]
 	[ "$(grep -E '</text><rect' <<<"$kinds" | grep -oE '>[a-zA-Z]+</text>')" = '>topics</text>' ]
 }
 
@@ -680,7 +680,7 @@ acts() {
 	said ", and ends at @1174, 2026-11-24T14:16:06.093"
 	report_of --topic=order "$log"
 	[ "$status" -eq 1 ]
-	said "no topic is called 'order'; did you mean orders or orders2?"
+	said "no topic named 'order'; did you mean orders or orders2?"
 }
 
 @test "a node with misplaced batches, and one that has them in place" {

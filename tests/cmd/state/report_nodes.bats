@@ -63,7 +63,7 @@ summary() {
 	[ "$status" -eq 0 ]
 	said "CRC-32C"
 	[[ ${lines[0]} == "1 election was unclean"* ]]
-	grep -qE '^  node 1 +n1  offsets 0 to 1173; damaged \(crc-mismatch at byte [0-9]+, offset 312\)$' <<<"$output"
+	grep -qE '^  node 1 +n1  offsets 0 to 1173; corrupt \(crc-mismatch at byte [0-9]+, offset 312\)$' <<<"$output"
 	same_events n1 n2 -- "$log"
 	same_events --offset=600..900 n1 n2 -- --offset=600..900 "$log"
 	same_events --time=2026-11-24T14:15:33Z..2026-11-24T14:15:50Z n1 n2 -- \

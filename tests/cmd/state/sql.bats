@@ -225,7 +225,7 @@ needs_loading() {
 @test "words of types, NULL, and numbers of other kinds" {
 	sql -o csv "$log" "select count(*) from records where type = 'partition_change'"
 	[ "${lines[1]}" = 810 ]
-	fails "no type of record is called 'PARTITON'" "$log" "select offset from records where type = 'PARTITON'"
+	fails "unknown record type 'PARTITON'" "$log" "select offset from records where type = 'PARTITON'"
 	for condition in "offset = 5.0" "offset = '5'" "offset > 4.5 and offset < 5.5" "offset in (5, NULL, 'x')" \
 		"offset >= 5 and 5 >= offset" "offset = 5 or broker = 4711"; do
 		sql -o csv "$log" "select offset from records where $condition"
@@ -349,7 +349,7 @@ needs_loading() {
 	fails "no-such" no-such 'select * from topics'
 	sql 'select 1'
 	[ "$status" -eq 2 ]
-	said "name a directory"
+	said "specify a directory"
 }
 
 # ---- the extension ----

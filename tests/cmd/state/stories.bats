@@ -34,7 +34,7 @@ events() {
 }
 
 @test "the last leader that is back after a crash is named as that, unless it is empty" {
-	[ "$(events "$new" 450..451)" = "unclean-election error the last leader is back after what Kafka takes for a crash" ]
+	[ "$(events "$new" 450..451)" = "unclean-election error the last leader is back after what Kafka treats as a crash" ]
 	[ "$(events "$new" 181..182)" = "unclean-election error the last leader is back, but has lost a log directory: it may be empty, and records lost" ]
 	run -0 "$KMETA_BIN/kmeta-image" --problems "$TESTDATA/cases/last-leader-called-unclean/in"
 	[[ $output == *"broker 2 was the last leader, and is back"* && $output != *records-lost* ]]
@@ -89,7 +89,7 @@ events() {
 	[[ ${lines[0]} == "A controller was elected 143 times; "* ]]
 	grep -q '^!.*controller-elected .*134 events' <<<"$output"
 	run "$KMETA_BIN/kmeta-info" "$storm"
-	[[ $output == *"143 elections of a controller in 104 s"*"keep broker 31 down"* ]]
+	[[ $output == *"143 controller elections in 104 s"*"keep broker 31 down"* ]]
 	[[ $output != *"start broker"* ]]
 	run "$KMETA_BIN/kmeta-image" --problems "$storm@108"
 	[[ $output == *"start broker 31"* ]]

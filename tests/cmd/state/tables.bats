@@ -123,7 +123,7 @@ tables="topics partitions brokers controllers voters features acls configs quota
 	run -1 --separate-stderr kmeta topics "$log" order
 	said "did you mean orders"
 	run -1 --separate-stderr kmeta users "$log" nobody
-	said "has the name 'nobody'"
+	said "named 'nobody'"
 	run -2 kmeta acls --leaderless "$log"
 }
 

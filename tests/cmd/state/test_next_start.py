@@ -269,7 +269,7 @@ def test_a_quota_that_another_overrides_is_named():
     own = made.quota(json.dumps([('client-id', 'loader')]))
     for other, is_overridden in ([('user', None)], True), ([('user', 'alice')], False), ([('client-id', None)], False):
         write([*cluster('4.3'), own, made.quota(json.dumps(other))])
-        assert ('client-id:loader/producer_byte_rate never counts' in notes('quotas', 'node', 'loader')) == is_overridden
+        assert ('client-id:loader/producer_byte_rate never applies' in notes('quotas', 'node', 'loader')) == is_overridden
 
 
 # ---- a controller that is gone ----

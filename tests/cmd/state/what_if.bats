@@ -31,13 +31,13 @@ filled() {
 	diff <(kmeta image -o json --without=rack:b "$(filled "$new")") <(kmeta image -o json --without='13, 12' "$(filled "$new")")
 	run -1 kmeta image --leaderless "$(filled "$new")"
 	run -0 --separate-stderr kmeta image --leaderless --without=rack:b "$(filled "$new")"
-	[[ ${#lines[@]} = 5 && $stderr == *"a prediction"*"min.insync.replicas=1"* ]]
+	[[ ${#lines[@]} = 5 && $stderr == *"simulating the loss"*"min.insync.replicas=1"* ]]
 	run -0 kmeta image --problems --without=rack:b "$(filled "$new")"
 	[[ $output == *"rack b is down"*"5 partitions have no leader"* ]]
 	is_built sql && is_built browse || skip "built without kmeta-sql or kmeta-browse"
 	[ "$(kmeta sql -o json --without=rack:b "$(filled "$new")" 'SELECT sum(leaderless) AS n FROM partitions' | jq .n)" = 5 ]
 	run -0 kmeta browse --print --size=120x24 --without=rack:b --command=P "$(filled "$new")"
-	[[ $output == *"leaderless 5 "*"as if without rack:b"* ]]
+	[[ $output == *"leaderless 5 "*"simulating the loss of rack:b"* ]]
 }
 
 @test "--restart ends with 1 while waiting can help" {
@@ -113,6 +113,6 @@ filled() {
 		<(differences --default=cleanup.policy=compact,delete,compression.type=lz4,compression.type=zstd)
 	run -0 --separate-stderr differences --exclude='placed,plcaed,none-*,quotas/client-id:b,user:a'
 	[[ $output != *topics/placed* && $stderr != *none-* ]]
-	said "'plcaed' is not among"
-	said "'quotas/client-id:b,user:a' is not among"
+	said "'plcaed' matches nothing"
+	said "'quotas/client-id:b,user:a' matches nothing"
 }

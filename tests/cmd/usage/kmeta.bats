@@ -85,10 +85,10 @@ kmeta() {
 	done
 	diff -r by-recover by-snapshot
 	kmeta help recover
-	[[ $output == "$("$KMETA_BIN/kmeta-snapshot" --help)" && $output == *"or: kmeta recover "* ]]
+	[ "$output" = "$("$KMETA_BIN/kmeta-snapshot" --help | sed '1s/kmeta-snapshot/kmeta recover/')" ]
 	kmeta recover "$log"
 	[ "$status" -eq 2 ]
-	said --out
+	[[ $stderr == "kmeta recover: --out "*"(kmeta recover --help)" ]]
 }
 
 @test "a directory or a command in PATH that is named recover keeps its meaning" {
@@ -119,10 +119,10 @@ kmeta() {
 @test "unknown names" {
 	kmeta dmup
 	[ "$status" -eq 2 ]
-	[ "$stderr" = "kmeta: there is no command 'dmup'; did you mean dump? (kmeta help)" ]
+	[ "$stderr" = "kmeta: unknown command 'dmup'; did you mean dump? (kmeta help)" ]
 	kmeta help $'x\033[31m'
 	[ "$status" -eq 2 ]
-	[ "$stderr" = "kmeta: there is no command 'x\x1b[31m' (kmeta help)" ]
+	[ "$stderr" = "kmeta: unknown command 'x\x1b[31m' (kmeta help)" ]
 	for name in ../kmeta-dump '' kmeta- kmeta-kmeta-dump; do
 		kmeta "$name"
 		[ "$status" -eq 2 ]

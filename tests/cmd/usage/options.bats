@@ -128,10 +128,10 @@ lacks_none() {
 }
 
 @test "sets of words: the message names the first unknown word" {
-	refused kmeta-diff "--only: 'tables' is no kind of entity: use $(table kmeta-diff \
+	refused kmeta-diff "--only: 'tables' is not a valid entity kind: use $(table kmeta-diff \
 		'.options[] | select(.name == "only").words | map(.[0]) | "\(.[:-1] | join(", ")) or \(last)"')" \
 		--only=topic,tables,lists "$log" "$log"
-	refused kmeta-verify "--skip: ',' is no class of checks: use $(table kmeta-verify \
+	refused kmeta-verify "--skip: ',' is not a valid class of checks: use $(table kmeta-verify \
 		'.options[] | select(.name == "skip").words | map(.[0]) | "\(.[:-1] | join(", ")) or \(last)"')" \
 		--skip=, "$log"
 }
@@ -148,7 +148,7 @@ lacks_none() {
 
 @test "values that functions parse" {
 	refused kmeta-image "--on-directory takes an id of 22 characters, not 'short'" --on-directory=short "$log"
-	refused kmeta-dump "no release '5.7' is known: use 2.8 to 4.4.0, or auto" --dialect=5.7 "$segment"
+	refused kmeta-dump "unknown release '5.7': use 2.8 to 4.4.0, or auto" --dialect=5.7 "$segment"
 	refused kmeta-history "--leaders takes no ENTITY, but 'orders' is given" --leaders "$log" orders
 }
 
@@ -313,7 +313,7 @@ press_keys() {
 @test "a message suggests the matching option if another command has it" {
 	refused kmeta-report "unknown option '--from=14:00'; did you mean --since?" --from=14:00 "$log"
 	refused kmeta-diff "unknown option '--time=14:00'; did you mean --since?" --time=14:00 "$log"
-	refused kmeta-image "unknown option '--time': a moment is part of the input, as in DIR@14:05" --time 14:00 "$log"
+	refused kmeta-image "unknown option '--time': append the point to the input, as in DIR@14:05" --time 14:00 "$log"
 	refused kmeta-image "unknown option '--list': kmeta topics DIR lists topics, and kmeta topics DIR NAME describes one" --list "$log"
 	refused kmeta-history "unknown option '--exclude'; did you mean --not-topic?" --exclude orders "$log"
 }

@@ -138,21 +138,21 @@ times=('dump LOG --time={}..' 'dump LOG --time=..{}' 'report -o json LOG --time=
 		ends 1 "'paymnts'; did you mean payments?" "$line" 'orders,paymnts,Orders'
 		said "'Orders'; did you mean orders"
 		[[ $output == *orders* ]]
-		ends 1 'put commas between' "$line" 'orders payments'
+		ends 1 'separate names with commas' "$line" 'orders payments'
 		# One was deleted, and one is behind a pattern.
 		ends 0 tiny "$line" 'tiny,ord*,topics/orders'
 	done
 	ends 0 orders 'dump LOG -n 1 --topic=orders,last-5'
 	ends 0 "'paymnts'" 'dump LOG --follow -n 1 --topic=orders,paymnts'
-	ends 1 "no broker is called '99'" 'dump LOG --broker=11,99'
+	ends 1 "no broker named '99'" 'dump LOG --broker=11,99'
 	run -1 kmeta dump --topic=orders,paymnts - <"$segment"
 	[[ $output == *"'paymnts'"* ]]
 	for line in 'image LOG {}' 'history LOG {}'; do
 		ends 1 'did you mean orders' "$line" ORDERS
-		ends 1 'an argument of its own' "$line" orders,payments
+		ends 1 'separate names with spaces' "$line" orders,payments
 	done
 	same 'image LOG topics -o {}' json JSON
-	ends 0 'only the last --kind counts' 'image LOG --kind=topic --kind=acl'
+	ends 0 'only the last --kind is used' 'image LOG --kind=topic --kind=acl'
 }
 
 @test "times as logs and programs print them" {
@@ -182,9 +182,9 @@ times=('dump LOG --time={}..' 'dump LOG --time=..{}' 'report -o json LOG --time=
 		2026-11-24-09|mean 2026-11-24?
 	END
 	for line in 'image LOG@{}' 'history LOG orders --since={}' "sql LOG select*from(kmeta_state('LOG@{}'))"; do
-		ends 2 'write 2026-11-24T14:15:30.000Z' "$line" 1795529730
+		ends 2 'use 2026-11-24T14:15:30.000Z' "$line" 1795529730
 	done
-	ends 0 'this is the end' 'image LOG@9999999999'
+	ends 0 'using the end' 'image LOG@9999999999'
 	TZ=CET-1CEST,M3.5.0,M10.5.0/3 ends 2 'is not a time' 'dump LOG --time=2026-03-29T02:30'
 }
 
@@ -223,17 +223,17 @@ times=('dump LOG --time={}..' 'dump LOG --time=..{}' 'report -o json LOG --time=
 			'sql {} select*from(records)' 'browse --print {}' 'snapshot --out=new.checkpoint {}' 'salvage --out=new {}' \
 			'redact --out=new.log {}'; do
 			ends 2 "$what" "$line" "$file"
-			[[ $output$stderr != *damage* ]]
+			[[ $output$stderr != *damage* && $output$stderr != *corrupt* ]]
 		done
 		[ "$file" = server.log ] || ends 2 "$what" 'info {}' "$file"
 	done <<-'END'
 		node.7z 7z x node.7z
 		segment.xz xz -dk segment.xz
 		00000000000000000001.log kafka-dump-log prints
-		server.log a server's messages
-		quorum-state name its directory
-		00000000000000000000.index an index of offsets
-		00000000000000000000.log a topic's partition
+		server.log a server log
+		quorum-state pass its directory
+		00000000000000000000.index an offset index
+		00000000000000000000.log a topic partition's log
 	END
 }
 
@@ -359,7 +359,7 @@ times=('dump LOG --time={}..' 'dump LOG --time=..{}' 'report -o json LOG --time=
 }
 
 @test "too many addresses, a file of SQL, and the lists of tables" {
-	ends 2 'kmeta diff compares two' 'image LOG LOG@5'
+	ends 2 'kmeta diff to compare two' 'image LOG LOG@5'
 	ends 2 '--log expects 2 inputs, got 3' 'diff --log LOG LOG third'
 	ends 0 "$(kmeta image -o hash LOG@5 && kmeta image -o hash LOG)" 'image -o hash LOG@5 LOG'
 	ends 2 '@1174  LOG' 'image -o hash ./nowhere LOG'
@@ -367,7 +367,7 @@ times=('dump LOG --time={}..' 'dump LOG --time=..{}' 'report -o json LOG --time=
 	ends 2 'kmeta sql LOG <my.sql' 'sql LOG my.sql'
 	ends 0 $'\npartitions\n' 'sql LOG .tables'
 	ends 0 $'type\ntopics,topic,TEXT\ntopics,topic_id,TEXT' 'sql -o csv LOG {}' '.schema topics'
-	ends 2 'only .tables and .schema' 'sql LOG .mode'
+	ends 2 '; expected .tables or .schema' 'sql LOG .mode'
 }
 
 @test "kmeta-stat orders equal counts by name" {

@@ -32,7 +32,7 @@ make_situation() {
 @test "an empty volume is named, and the recovery does without it" {
 	make_situation 'cluster 1344: restore-all-logs node-3, nothing node-3'
 	run -1 kmeta node-1 node-2 node-3
-	[[ $output == *"node-3: nothing of Kafka is here"* ]]
+	[[ $output == *"node-3: no Kafka files found"* ]]
 	grep -m1 '^ *kmeta snapshot' <<<"$output" | sh || [ $? = 1 ]
 	[ -s new.sh ]
 }

@@ -69,7 +69,7 @@ quotas/user:""/producer_byte_rate  value=1000' ]
 
 @test "a checkpoint that is newer than the log: Kafka deletes the log at the next start" {
 	answers 0 verify "$cases/checkpoint-newer-than-log/in"
-	[[ $output == *"  note     log-behind  "*": Kafka deletes the log at the next start"* ]]
+	[[ $output == *"  note     log-behind  "*": Kafka deletes the log on the next startup"* ]]
 }
 
 @test "leader-epoch-checkpoint with NUL bytes after its last line" {
@@ -182,7 +182,7 @@ quotas/user:""/producer_byte_rate  value=1000' ]
 	# The log ends at 14:16:06 and has no records of the day before, so a later time means its end.
 	answers 0 dump -o json "$log@14:16:07"
 	said "2026-11-24T14:16:07.999"
-	said "this is the end"
+	said "using the end"
 	[ "$(jq .offset <<<"$output" | tail -n 1)" = 1173 ]
 	answers 0 dump -o json --time=14:15:22..14:15:23 "$log"
 	[ "$(jq .offset <<<"$output" | head -n 1)" -gt 0 ]
@@ -199,7 +199,7 @@ quotas/user:""/producer_byte_rate  value=1000' ]
 		for point in 2000 2030-01-01; do
 			# shellcheck disable=SC2086 # words
 			answers 0 $command "$log@$point"
-			said "$log@$point is after the end of the log, @1174 at 2026-11-24T14:16:06.093+00:00: this is the end"
+			said "$log@$point is after the end of the log, @1174 at 2026-11-24T14:16:06.093+00:00: using the end"
 			# shellcheck disable=SC2086 # words
 			answers 0 $command -q "$log@$point"
 			[ -z "$stderr" ]
@@ -217,7 +217,7 @@ quotas/user:""/producer_byte_rate  value=1000' ]
 	answers 0 dump "$in/fresh"
 	[[ $output == *SNAPSHOT_HEADER* ]]
 	answers 2 dump "$in/in@5"
-	said "no checkpoint up to @5"
+	said "no snapshot up to @5"
 }
 
 @test "a CLEAR_ELR record without effect is no event, and does not read each partition" {
@@ -317,7 +317,7 @@ controller-ends 508
 unknown-broker 509" ]
 	answers 2 history "$in" brokers
 	[ "$(awk '{ print $1, $4, $5, $6 }' <<<"$output")" = "508 checkpoint + brokers/2" ]
-	[[ $stderr == *"the records 300 to 499 are missing: a checkpoint after them has the state"* ]]
+	[[ $stderr == *"records 300 to 499 are missing: a later snapshot covers them"* ]]
 	[ "$(grep -c "is not registered" <<<"$stderr")" -eq 2 ]
 	answers 2 history -o json "$in" brokers
 	jq -e '.by == "checkpoint" and .offset == 508 and .epoch == 3' <<<"$output"
@@ -348,7 +348,7 @@ unknown-broker 509" ]
 		python3 "$scripts/reseal.py" other/00000000000000001338-0000000001.checkpoint \
 			'bulk-1\x0dretention.ms\x025' "$new"
 		answers 1 verify other
-		[[ $output == *"error    checkpoint-differs"*"retention.ms: only in the checkpoint"* ]]
+		[[ $output == *"error    checkpoint-differs"*"retention.ms: only in the snapshot"* ]]
 	done
 }
 
@@ -360,7 +360,7 @@ unknown-broker 509" ]
 	mkdir late
 	cp "$in"/*.log late
 	answers 2 image --from-log late
-	[[ $stderr == *"the log begins at offset 1008, and no usable checkpoint has the state there"* ]]
+	[[ $stderr == *"the log begins at offset 1008, and no usable snapshot covers the earlier records"* ]]
 	# A damaged checkpoint is skipped, and the next one is used.
 	cp "$in"/*.checkpoint late
 	printf '\245' | dd of=late/00000000000000001008-0000000001.checkpoint bs=1 seek=400 conv=notrunc status=none

@@ -63,7 +63,7 @@ PATH=$KMETA_BIN:$PATH
 @test "a running quorum" {
 	serve
 	run -0 kmeta "$at"
-	[[ $output == "running: controller 1 leads, and 3 of 3 voters are in step; but the cluster has a problem: all brokers are down"*"first: start brokers 11, 12"* ]]
+	[[ $output == "running: controller 1 leads, and 3 of 3 voters are caught up; but the cluster has a problem: all brokers are down"*"first: start brokers 11, 12"* ]]
 	kmeta -o json "$at" | jq -e '.summary | .quorum.leader == 1 and .causes[0].cause == "brokers"'
 	serve --lag 20000
 	run -1 kmeta "$at"
@@ -73,7 +73,7 @@ PATH=$KMETA_BIN:$PATH
 @test "a quorum without a leader" {
 	serve --leader -1
 	run -1 kmeta fetch --status --timeout=3s "$at"
-	[[ $output == *"no leader: 1 of 1 controllers answers; an election goes on"* && $output != *"controller 0"* ]]
+	[[ $output == *"no leader: 1 of 1 controllers responds; an election is in progress"* && $output != *"controller 0"* ]]
 	run -1 kmeta --timeout=3s "$at"
 	[[ $output == "no leader: "* ]]
 }

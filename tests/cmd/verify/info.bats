@@ -83,7 +83,7 @@ first() {
 	info "$cases"/who-can-be-elected/node-3 one
 	[ "$status" -eq 1 ]
 	has "no, 1 of 3"
-	first "no majority: 1 of 3 voters are given and 2 are needed; look for node 1, node 2 before"
+	first "no majority: 1 of 3 voters were passed, and 2 are needed; look for node 1, node 2 before"
 }
 
 @test "a record that a majority has is marked" {
@@ -113,7 +113,7 @@ first() {
 	first "node 3 has a new directory.id, so it does not vote"
 	info "$cases"/voter-directory-id-differs/node-3
 	[ "$status" -eq 1 ]
-	has "it only observes"
+	has "it is only an observer"
 }
 
 @test "voters that were formatted again can elect one another" {
@@ -134,7 +134,7 @@ first() {
 	cp -r "$cases"/who-can-be-elected/node-1 one
 	sed -i 's/{"voterId":3}/{"voterId":4}/' one/__cluster_metadata-0/quorum-state
 	info one
-	has "node 1: quorum-state names the voters [1,2,4], the last election in the log [1,2,3]"
+	has "node 1: quorum-state lists the voters [1,2,4], the last election in the log [1,2,3]"
 }
 
 @test "only checkpoints, only formatted, only bootstrap.checkpoint" {
@@ -143,7 +143,7 @@ first() {
 	has "ends @300, last epoch 2, no records after the snapshot"
 	has "there is no meta.properties, so its node is unknown"
 	info "$cases/directory-with-checkpoints-only/fresh"
-	has "formatted, and without a record of a cluster yet"
+	has "formatted, but without any records yet"
 	has "metadata.version 33 (4.4-IV2), kraft.version 1"
 	first "all is well: it was only formatted"
 	mkdir boot empty empty/__cluster_metadata-0
@@ -152,7 +152,7 @@ first() {
 	for directory in boot empty; do
 		info $directory
 		[ "$status" -eq 0 ]
-		has "formatted, and without a record"
+		has "formatted, but without any records"
 	done
 	info "$cases/empty-cluster-id/in"
 	[ "$status" -eq 0 ]
@@ -166,12 +166,12 @@ first() {
 	cp "$quorum"/node-1/meta.properties volume/data/kafka-log0
 	info bare
 	[ "$status" -eq 2 ]
-	has "nothing of Kafka"
+	has "not a Kafka directory"
 	info volume
 	has "volume/data/kafka-log0"
 	info jbod jbod
 	[ "$status" -eq 1 ]
-	has "first: start nothing yet: if metadata.log.dir, another of log.dirs or another node has a log"
+	has "first: start nothing yet: if metadata.log.dir, another log directory or another node has a log"
 	info jbod
 	has "a log directory without metadata"
 	has "partitions    1 directory"
@@ -181,7 +181,7 @@ first() {
 @test "a single file" {
 	info "$checkpoint"
 	[ "$status" -eq 0 ]
-	has "a file by itself"
+	has "a single file"
 	has "ends @580, last epoch 2"
 	info "$log/00000000000000000310.log"
 	[ "$status" -eq 0 ]
@@ -201,7 +201,7 @@ first() {
 	printf '\377' | dd of=node-1/__cluster_metadata-0/00000000000000000730.log bs=1 seek=23950 conv=notrunc status=none
 	info node-1
 	[ "$status" -eq 1 ]
-	has "the log is damaged at offset 1143, where Kafka cuts it"
+	has "the log is corrupt at offset 1143, where Kafka truncates it"
 	has "offsets 0 to 1142"
 	first "keep node 1 stopped. Once the quorum has a leader, move that node's metadata log aside"
 	info node-1 "$quorum/node-2"
@@ -213,24 +213,24 @@ first() {
 	cat "$log"/*0730.log >>twice/__cluster_metadata-0/00000000000000000310.log
 	info twice
 	[ "$status" -eq 1 ]
-	has "the log is damaged at offset 1148, where Kafka does not cut it: the next batch goes back to offsets that were before"
+	has "the log is corrupt at offset 1148, where Kafka does not truncate it: the next batch repeats earlier offsets"
 	has "offsets 0 to 1173"
 	cp -r "$quorum/node-1" hole
 	rm hole/__cluster_metadata-0/00000000000000000310.log
 	info hole
 	[ "$status" -eq 1 ]
-	has "the log is damaged at offset 310, where Kafka does not cut it: records are missing before the next batch"
+	has "the log is corrupt at offset 310, where Kafka does not truncate it: records are missing before the next batch"
 	has "offsets 0 to 1173"
 	# Damage at which Kafka truncates the log comes first.
 	printf '\377' | dd of=hole/__cluster_metadata-0/00000000000000000730.log bs=1 seek=23950 conv=notrunc status=none
 	info hole
-	has "the log is damaged at offset 1143, where Kafka cuts it"
+	has "the log is corrupt at offset 1143, where Kafka truncates it"
 }
 
 @test "a point after the input" {
 	info "$log@100"
 	[ "$status" -eq 2 ]
-	said "$log@100: kmeta info takes a whole log, without @POINT; kmeta image shows the state there"
+	said "$log@100: kmeta info does not accept @POINT; use kmeta image for the state at a point"
 	[ -z "$output" ]
 	info "$log@end"
 	[ "$status" -eq 0 ]
@@ -286,7 +286,7 @@ first() {
 	[ "$status" -eq 1 ]
 	has "no-topic          gone-3  id q9ykOvgQyJV0UudgwZStPw"
 	has "other-topic-id    orders-0  id q6useibvWd0iNr7eZ3T4Uw"
-	has "created again with the id uExfqA6ecJufAoppHWSDcg"
+	has "recreated with id uExfqA6ecJufAoppHWSDcg"
 	info --partitions -o json "$cases/stray-partition-directories/in"
 	jq -se 'length == 2 and .[1].is == "other-topic-id"' <<<"$output" >/dev/null
 	info --partitions "$cases" 
@@ -320,7 +320,7 @@ first() {
 	has "other-directory   orders-0"
 	sed -i 's/node.id=1/node.id=2/' in/meta.properties
 	info --partitions in
-	has "no-replica        orders-0  the partition has no replica on broker 2"
+	has "no-replica        orders-0  the partition no longer has a replica on broker 2"
 	echo nothing >in/orders-0/partition.metadata
 	info --partitions in
 	has "unreadable        orders-0"
@@ -343,7 +343,7 @@ first() {
 	chmod -R u+w a
 	echo nonsense >a/__cluster_metadata-0/leader-epoch-checkpoint
 	run --separate-stderr "$KMETA_BIN/kmeta-info" a
-	[[ ${lines[0]} == "damaged: no release of Kafka starts from it: leader-epoch-checkpoint: "* ]]
+	[[ ${lines[0]} == "damaged: no Kafka release starts from it: leader-epoch-checkpoint: "* ]]
 }
 
 # of_topic DIRECTORY: writes the log of a topic's partition, like a broker
@@ -357,13 +357,13 @@ of_topic() {
 	of_topic orders-0
 	info orders-0
 	[ "$status" -eq 0 ]
-	has "path          orders-0: the log of a topic's partition"
-	first "name the directory above it"
+	has "path          orders-0: a topic partition's log"
+	first "pass its parent directory"
 	for command in dump image stat report "snapshot --out=new" "salvage --out=new"; do
 		# shellcheck disable=SC2086 # a command with its option
 		run --separate-stderr "$KMETA_BIN"/kmeta-$command orders-0
 		[ "$status" -eq 2 ]
-		said "orders-0: the log of a topic's partition, as its partition.metadata says"
+		said "orders-0: a topic partition's log, according to its partition.metadata"
 		[ ! -e new ]
 	done
 	run "$KMETA_BIN/kmeta-verify" orders-0
@@ -380,20 +380,20 @@ of_topic() {
 	info "$quorum/node-1/meta.properties"
 	[ "$status" -eq 2 ]
 	has "meta.properties: neither a segment nor a snapshot"
-	first "a side file with the ids of a node"
+	first "an auxiliary file with the ids of a node"
 }
 
 @test "standard input is refused" {
 	info - <"$segment"
 	[ "$status" -eq 2 ]
-	said "standard input has neither an archive nor the output of Kafka"
+	said "standard input is not an archive"
 }
 
 @test "a log that is damaged from its first batch on" {
 	info "$faults/text-file"
 	[ "$status" -eq 1 ]
 	has "text-file: a metadata log"
-	has "the log is damaged from its first batch on: "
+	has "the log is corrupt from its first batch on: "
 }
 
 @test "a directory with nothing of Kafka below it is no log" {

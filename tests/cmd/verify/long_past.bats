@@ -20,7 +20,7 @@ setup_file() {
 @test "kmeta-info reads each file once, and says what it left out" {
 	need_strace
 	run -0 strace -f -e trace=/^open -o opened kmeta-info "$long"
-	[[ $output == *"only checksums were checked before the checkpoint"* ]]
+	[[ $output == *"only checksums were checked before the snapshot"* ]]
 	[ "$(grep -oE '[0-9]\.(log|checkpoint)"' opened | wc -l)" = "$(find "$long" -type f | wc -l)" ]
 	kmeta info -o json "$long" | head -n 1 | jq -c '[.endOffset, .lastEpoch, .topics, .partitions]' >said
 	kmeta image -o json --kind=topic,partition "$long" |
@@ -55,7 +55,7 @@ setup_file() {
 
 @test "--problems replays the past for a problem that began there" {
 	kmeta image --problems -o json "$long" 2>note | grep '"under-replicated",' >found
-	grep "older than the newest checkpoint" note
+	grep "older than the newest snapshot" note
 	kmeta image --problems -o json --from-log "$long" | grep '"under-replicated",' | diff found -
 }
 
@@ -72,5 +72,5 @@ setup_file() {
 	kmeta snapshot -q --node-id=1 --cluster-id=test --out=made quiet@299001
 	mv made/*/*.checkpoint quiet
 	run -0 --separate-stderr kmeta image --problems quiet
-	said "before the newest checkpoint are not listed"
+	said "before the newest snapshot are not listed"
 }

@@ -116,7 +116,7 @@ as_layout() {
 @test "an unknown error is shown, and called unknown" {
 	boot lost+found | sed 's/Found directory.*/The moon is full/' >server.log
 	run -1 kmeta server.log
-	[[ $output == "crashed: node 1: kmeta does not know this error"*"Encountered fatal fault"*"The moon is full"* ]]
+	[[ $output == "crashed: node 1: kmeta does not recognize this error"*"Encountered fatal fault"*"The moon is full"* ]]
 }
 
 @test "secrets are not repeated, and text stays text" {
@@ -168,7 +168,7 @@ as_layout() {
 	run -1 kmeta --explain 'the moon is full'
 	[[ $output == *"this line is unknown"* ]]
 	run -1 kmeta --explain 'ERROR [SharedServer id=1] Got exception while starting SharedServer'
-	[[ $output == *"has many causes"* ]]
+	[[ $output == *"this line is unknown or ambiguous"* ]]
 	run -0 kmeta verify --explain stray-folder
 	[[ $output == *"Kafka says:"*"is not in the form of topic-partition" ]]
 }
@@ -200,13 +200,13 @@ as_layout() {
 	[[ $output == *"b.InnerException: two"* && $output != *disk* ]]
 	for class in org.apache.kafka.{raft.KafkaRaftClient,image.loader.MetadataLoader,storage.internals.log.LogSegment}; do
 		run -1 kmeta - <<<$'ERROR Encountered fatal fault\na.NewException: one\n\tat '"$class.run()"
-		[[ $output == *"kmeta does not know this error"*"on a copy of its disk"* ]]
+		[[ $output == *"kmeta does not recognize this error"*"on a copy of its disk"* ]]
 	done
 }
 
 @test "a script that fails before Kafka is a crash, unless it goes on" {
 	run -1 kmeta - <<<$'===> Launching kafka ...\nInvalid maximum heap size: -Xmx1x\nError: Could not create the Java Virtual Machine.'
-	[[ $output == crashed:*"start of Java"*"Invalid maximum heap size"* ]]
+	[[ $output == crashed:*"JVM memory or startup"*"Invalid maximum heap size"* ]]
 	[ "$(printf '%s\n' '===> ENV' KAFKA_PROCESS_ROLES=broker 'Command [dub path /data writable] FAILED !' | told -)" = "crashed null" ]
 	[ "$(cat <(boot 'format twice') <(boot 'no roles') | told -)" = "crashed bad-settings" ]
 	[ "$(cat <(boot 'format twice') <(boot lost+found) | told -)" = "crashed stray-folder" ]
@@ -284,8 +284,8 @@ as_layout() {
 		printf '[thread-%s] ERROR [Fetcher id=%s] %s\n' a 1 'Error 1' b 2 'Error 22' c 3 Second d 4 Third e 5 Fourth
 	} >server.log
 	run -0 kmeta server.log
-	[[ $output == "started: "*"5 errors that kmeta does not know"*"Error 1"*Second*Third* ]]
-	[[ $output != *"no fault"* && $output != *earlier* && $output != *"Error 22"* && $output != *Fourth* ]]
+	[[ $output == "started: "*"5 errors that kmeta does not recognize"*"Error 1"*Second*Third* ]]
+	[[ $output != *"no known errors"* && $output != *earlier* && $output != *"Error 22"* && $output != *Fourth* ]]
 	kmeta -o json server.log | jq -e '.output.unknownErrors | .count == 5 and (.kinds | length) == 3'
 }
 

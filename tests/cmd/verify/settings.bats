@@ -47,7 +47,7 @@ codes() {
 	run -2 kmeta verify server.properties
 	[[ $output == *"/no/such/place is not here"*"kmeta --config=server.properties DIR" ]]
 	run -2 kmeta --config="$quorum/node-1/meta.properties" "$quorum/node-1"
-	[[ $output == *"this is no server.properties"* ]]
+	[[ $output == *"this is not a server.properties"* ]]
 	configure server.properties process.roles=broker 'x=\u12'
 	run -2 kmeta --config=server.properties "$quorum/node-1"
 	[[ $output == *"Kafka cannot read this file"* ]]
@@ -75,7 +75,7 @@ codes() {
 	configure server.properties process.roles=controller "node.id=$id" controller.quorum.voters=77@a:9093
 	[[ $(codes --config=server.properties "$static") == *bad-settings ]]
 	run -1 kmeta --config=server.properties "$TESTDATA/real/kraft-3.3/node-1"
-	[ "${lines[-1]}" = "first: correct its settings, and change nothing on the disk" ]
+	[ "${lines[-1]}" = "first: fix its configuration, and do not change the disk" ]
 	configure server.properties process.roles=controller "node.id=$id" "controller.quorum.voters=$id@a:22093, 77@b:9093,78@c:9093"
 	diff <(kmeta -o json --config=server.properties "$static" | tail -n 1 | sed 's/ --config=server.properties//') \
 		<(kmeta -o json --static-voters="$id,77,78" "$static" | tail -n 1 | sed 's/: Kafka/: a controller of Kafka/')
@@ -88,12 +88,12 @@ codes() {
 	[ "$(codes server.properties)" = no-properties ]
 	sed 's/^cluster.id=./cluster.id=_/; /^directory.id/d' first/meta.properties >second/meta.properties
 	run -1 kmeta verify server.properties
-	[[ $output == *"other-cluster       the settings also name second"* ]]
+	[[ $output == *"other-cluster       the configuration also lists second"* ]]
 	sed '/^directory.id/d' first/meta.properties >second/meta.properties
 	run -0 kmeta server.properties
 	echo metadata.log.dir=second >>server.properties
 	run -1 kmeta server.properties
-	[[ ${lines[0]} == *"expect the metadata log in second, but it is in first"* ]]
+	[[ ${lines[0]} == *"configuration expects the metadata log in second, but it is in first"* ]]
 }
 
 @test "roles and listeners that do not fit the voters of the log" {
@@ -131,7 +131,7 @@ codes() {
 @test "a lost mount is trouble, and other settings say that no disk was looked at" {
 	sed "s|^log.dirs=.*|log.dirs=mount/kafka/|" "$TESTDATA/advice/one-voter-becomes-three/server.properties" >server.properties
 	run -0 kmeta server.properties
-	[[ ${lines[0]} == *"no disk was looked at"* ]]
+	[[ ${lines[0]} == *"can read them; disks, keys and logins were not checked"* ]]
 	mkdir mount
 	run -2 kmeta server.properties
 	[[ $output == "not checked: "*mounted* ]]
@@ -184,8 +184,8 @@ codes() {
 @test "a refusal names the line, the setting and what to write" {
 	changed controller node.id=1 num.io.threads=four process.roles=broker,controller | sed s/^controller.listener.names/controller_listener_name/ >server.properties
 	run -1 kmeta --config=server.properties "$quorum/node-1"
-	[[ ${lines[0]} == "cannot start: "*"server.properties, line 9: num.io.threads is 'four': write a whole number, in digits alone" ]]
-	[[ $output == *"controller.listener.names is missing: write "*"; line 5 misspells it as 'controller_listener_name'"* ]]
+	[[ ${lines[0]} == "cannot start: "*"server.properties, line 9: num.io.threads is 'four': use an integer, with digits only" ]]
+	[[ $output == *"controller.listener.names is missing: set it to "*"; line 5 misspells it as 'controller_listener_name'"* ]]
 	run -0 kmeta - < <(changed single log.retention.hour=1)
 	[[ $output == *"line 8: Kafka ignores 'log.retention.hour'; did you mean log.retention.hours?"* ]]
 	run -1 kmeta - < <(changed single controller.quorum.voters=1@localhost:29093)
@@ -197,14 +197,14 @@ codes() {
 @test "a number that is too large for its type is refused" {
 	run -0 kmeta - < <(changed single socket.request.max.bytes=2147483647)
 	run -1 kmeta - < <(changed single socket.request.max.bytes=2147483648)
-	[[ $output == *"write a number up to 2147483647"* ]]
+	[[ $output == *"use a number up to 2147483647"* ]]
 }
 
 @test "what only some releases refuse narrows those that start" {
 	local disk=$TESTDATA/departures/kraft-3.9
 	configure server.properties process.roles=controller 'node.id=${ID}' 'listeners=${LISTENERS}' log.segment.bytes=1000
 	run kmeta verify --config=server.properties "$disk"
-	[[ $output == *"Kafka 3.9 can start"* && $output == *"line 7: log.segment.bytes is 1000: write 1048576 or more (for Kafka 4.0 to "* ]]
+	[[ $output == *"Kafka 3.9 can start"* && $output == *"line 7: log.segment.bytes is 1000: use 1048576 or more (for Kafka 4.0 to "* ]]
 	[[ $(codes --release=4.3 --config=server.properties "$disk") == *bad-settings* ]]
 }
 
@@ -260,7 +260,7 @@ codes() {
 	printf '%s\n' process.roles=controller node.id=1 controller.quorum.voters=1@one:9093 \
 		controller.listener.names=CONTROLLER listeners=CONTROLLER://0.0.0.0:9093 log.dirs=/no/such/data >zero.properties
 	run -0 "$KMETA_BIN/kmeta-info" zero.properties
-	[[ $output == "settings accepted, with remarks"*"line 5: Kafka 3.9.0 alone refuses 0.0.0.0"* ]]
+	[[ $output == "settings accepted, with remarks"*"line 5: Kafka 3.9.0 rejects 0.0.0.0"* ]]
 	sed -i s/0.0.0.0// zero.properties
 	run -0 "$KMETA_BIN/kmeta-info" zero.properties
 	[[ $output != *3.9.0* ]]

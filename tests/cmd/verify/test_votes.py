@@ -219,7 +219,7 @@ def hold(quorum, summary, status, accidents, knows_voters):
     assert not knows_voters or all(node in possible for node in quorum.nodes if node.id in said and node.voters), 'one cannot win'
     for node in possible:
         hold_losses(quorum, node, elections[node.id], 'restore' in accidents)
-    if quorum.is_dynamic and 'as after a restore' in summary['first']:
+    if quorum.is_dynamic and 'for example after a restore' in summary['first']:
         hold_cure(quorum, summary['steps'][0])
     if summary.get('startFirst'):
         hold_order(quorum, summary)

@@ -12,7 +12,7 @@ newer=$TESTDATA/cases/log-of-a-newer-release
 @test "unknown is not damaged, and nothing is claimed about the start" {
 	for disk in "$level" "$records" "$newer"; do
 		run -1 kmeta verify "$disk"
-		[[ ${lines[0]} == "no damage: written by a newer release or another distribution: "*"cannot tell what starts"* ]]
+		[[ ${lines[0]} == "no damage: written by a newer release or another distribution: "*"cannot tell whether Kafka starts"* ]]
 		kmeta verify -o json "$disk" | jq -es 'last.summary | .unknownWriter and (has("starts") | not)'
 		kmeta verify -q --accept-unknown "$disk"
 		run -1 kmeta verify --accept-unknown --release=4.3 "$disk"
@@ -26,7 +26,7 @@ newer=$TESTDATA/cases/log-of-a-newer-release
 	cp -r "$records" disk
 	head -c 9 /dev/zero >disk/__cluster_metadata-0/leader-epoch-checkpoint
 	run -1 kmeta verify --accept-unknown disk
-	[[ ${lines[0]} == "damaged: no release of Kafka starts"* ]]
+	[[ ${lines[0]} == "damaged: no Kafka release starts"* ]]
 	rm disk/__cluster_metadata-0/leader-epoch-checkpoint
 	printf xx | dd of=disk/__cluster_metadata-0/00000000000000000000.log bs=1 seek=3000 conv=notrunc
 	run -1 kmeta verify --accept-unknown disk
@@ -122,7 +122,7 @@ bucket='b"\1" + unsigned(600) + b"\0\0\0\0\7\7s3cret\2\0\5\0\1\0\1\3"'
 	run -1 kmeta dump --schemas="$TESTDATA/schemas" --grep=s3cret log
 	batch_of "[$bucket + b'more']" >log
 	run -2 kmeta dump --schemas="$TESTDATA/schemas" log
-	[[ $output == *"does not fit its definition"*"[hidden]"* ]]
+	[[ $output == *"does not match its definition"*"[hidden]"* ]]
 }
 
 @test "--schemas: a bad definition is refused with file, line and cause" {
@@ -133,12 +133,12 @@ bucket='b"\1" + unsigned(600) + b"\0\0\0\0\7\7s3cret\2\0\5\0\1\0\1\3"'
 		run -2 kmeta dump --schemas=bad "$records"
 		[[ $output == *"bad: a.json: line $message"* ]]
 	done <<-'END'
-		s/"int32"/"int33"/|6: Owner: "type" is neither known
-		s/"int16"/"Part"/|12: Part: "fields" are more than 256, or deeper
-		s/"0-1"/"1-0"/|4: S3BucketRecord: "validVersions" is no range
+		s/"int32"/"int33"/|6: Owner: "type" is not a known
+		s/"int16"/"Part"/|12: Part: "fields" exceed 256 in number or
+		s/"0-1"/"1-0"/|4: S3BucketRecord: "validVersions" is not a version range
 		s/600/-1/|3: S3BucketRecord: "apiKey"
 		s/"Owner"/"a b"/|6: a b: "name"
-		s/600/2/; s/Owner/Name/|6: Name: "type" is not that of this field
+		s/600/2/; s/Owner/Name/|6: Name: "type" differs from Apache Kafka's for this field
 		7s/},/}/|8: ']' expected
 	END
 }

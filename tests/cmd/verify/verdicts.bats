@@ -28,7 +28,7 @@ PATH=$KMETA_BIN:$PATH
 	cp -r "$TESTDATA"/situations/healthy-quorum/node-[23] .
 	rm -r node-3/__cluster_metadata-0
 	run -1 kmeta info node-*
-	[[ $output == *"set leaderId to -1 in the file quorum-state of node 2, "*"then start nodes 2 and 3"* ]]
+	[[ $output == *"set leaderId to -1 in the quorum-state file of node 2, "*"then start nodes 2 and 3"* ]]
 }
 
 @test "a former leader with an empty disk starts last, or the others must forget it" {
@@ -38,7 +38,7 @@ PATH=$KMETA_BIN:$PATH
 	run -1 kmeta info node-*
 	[[ ${lines[-1]} == "first: start nodes 0 and 2; start node 1 only when"* ]]
 	run -1 kmeta info node-[01]
-	[[ ${lines[-1]} == *"set leaderId to -1 in the file quorum-state of node 0, "*"then start nodes 0 and 1"* ]]
+	[[ ${lines[-1]} == *"set leaderId to -1 in the quorum-state file of node 0, "*"then start nodes 0 and 1"* ]]
 }
 
 @test "a log that ends inside a batch of another cannot follow it" {
@@ -125,7 +125,7 @@ PATH=$KMETA_BIN:$PATH
 	[[ ${lines[0]} == "no damage:"* ]]
 	truncate -s +4096 node/$metadata/*730.log
 	run -1 kmeta verify node
-	[[ ${lines[0]} == "damaged at offset 1148: a start of Kafka deletes the log"* ]]
+	[[ ${lines[0]} == "damaged at offset 1148: Kafka will truncate the log"* ]]
 }
 
 @test "a segment without an offset in its name stops Kafka" {
@@ -133,7 +133,7 @@ PATH=$KMETA_BIN:$PATH
 	touch node/$metadata/backup.log
 	run -1 kmeta verify node
 	[[ ${lines[0]} == "cannot start: "*"'backup.log': move the file away" ]]
-	[[ ${lines[-1]} == "0 errors in the log, but a start fails; 1 warning in "* ]]
+	[[ ${lines[-1]} == "0 errors in the log, but startup fails; 1 warning in "* ]]
 }
 
 @test "a segment of root stops a server of another user" {

@@ -66,7 +66,7 @@ summary() {
 @test "names in a log reach the terminal without control characters" {
 	"$scripts/hostile_log.py" 00000000000000000000.log 'compression.typ\x1b=x'
 	verify 00000000000000000000.log
-	[[ $output == *"Kafka has no setting compression.typ?, but it has compression.type"* ]]
+	[[ $output == *"Kafka has no config compression.typ?, but it has compression.type"* ]]
 	[[ $output != *$'\033'* ]]
 }
 
@@ -121,8 +121,8 @@ spoilt_node() {
 }
 
 @test "no address" {
-	refused "name a segment, a checkpoint or a directory"
-	refused "name a segment" --checksum-only
+	refused "specify a segment, a snapshot or a directory"
+	refused "specify a segment" --checksum-only
 }
 
 @test "unknown options" {
@@ -143,17 +143,17 @@ spoilt_node() {
 	refused "--fail-on takes note, warning or error, not 'errors'" --fail-on=errors "$segment"
 	refused "--color takes auto, always or never, not 'yes'" --color=yes "$segment"
 	refused "--progress takes auto, always or never, not ''" --progress= "$segment"
-	refused "no release '5.7' is known: use 2.8 to" --dialect=5.7 "$segment"
+	refused "unknown release '5.7': use 2.8 to" --dialect=5.7 "$segment"
 }
 
 @test "unknown classes" {
 	for option in only skip; do
 		for value in byte '' ',' 'bytes order'; do
-			refused "is no class of checks: use bytes, records, order, checkpoint, directory, meaning, " \
+			refused "is not a valid class of checks: use bytes, records, order, checkpoint, directory, meaning, " \
 				"--$option=$value" "$segment"
 		done
 	done
-	refused "--skip: 'byte' is no class of checks" --skip=order,byte "$segment"
+	refused "--skip: 'byte' is not a valid class of checks" --skip=order,byte "$segment"
 }
 
 @test "options that leave nothing to check" {
@@ -175,7 +175,7 @@ spoilt_node() {
 }
 
 @test "mistakes are found before anything is read" {
-	refused "--only: 'nothing' is no class" --only=nothing nowhere
+	refused "--only: 'nothing' is not a valid class" --only=nothing nowhere
 }
 
 @test "options anywhere, and shortened if unambiguous; -- ends them" {
@@ -198,7 +198,7 @@ spoilt_node() {
 		"$(sed -nE 's/^\.It Sy ([a-z-]+) Ta (error|warning|note) Ta .*/\1 \2/p' "$project/man/kmeta.7" | sort)" ]
 	run -1 grep -E '^  .{82}' <<<"$output"
 	refused "'crc-mismach' is not a finding, see --explain=all; did you mean crc-mismatch?" --explain=crc-mismach
-	refused "--explain checks nothing, but '$segment' is given" --explain=slack "$segment"
+	refused "--explain does not accept an input, but got '$segment'" --explain=slack "$segment"
 }
 
 @test "--explain takes the code of a problem" {
@@ -406,7 +406,7 @@ is_unread() {
 @test "a checkpoint is recognized under any name" {
 	cp "$checkpoint" backup
 	ends 0 backup
-	[[ ${lines[2]} == *"  odd-name  "*"the name of a checkpoint is its end offset"* ]]
+	[[ ${lines[2]} == *"  odd-name  "*"unexpected file name; expected OFFSET-EPOCH.checkpoint, with"* ]]
 	[[ $output == "clean"*" 182 records" ]]
 }
 
@@ -705,7 +705,7 @@ is_unread() {
 	jq -es 'map(select(.code == "not-checked")) | length == 3 and (.[0] |
 		.message == "replay ends here (crc-mismatch): later records may depend on lost ones" and
 		(.file | endswith("310.log")) and .position == 316 and .offset == 316) and (.[1] |
-		.message == "replay continues here, with the state of the checkpoint @580" and
+		.message == "replay continues here, with the state of the snapshot @580" and
 		(.file | endswith("310.log")) and .offset == 580) and (.[2] |
 		.message == "replay ends here (crc-mismatch): later records may depend on lost ones" and
 		(.file | endswith("730.log")))' <<<"$output"
@@ -729,7 +729,7 @@ is_unread() {
 	ends 0 --fail-on=note --skip=start b
 	poke b/*.checkpoint 400
 	ends 1 b
-	[[ $output == *"  not-checked         replay: this checkpoint has the state @580, but cannot be used: "* ]]
+	[[ $output == *"  not-checked         replay: this snapshot has the state @580, but cannot be used: "* ]]
 }
 
 @test "singular and plural match the numbers" {
@@ -750,7 +750,7 @@ is_unread() {
 	node a
 	touch a/__cluster_metadata-0/00000000000000000000.log.swap
 	ends 0 a
-	[[ $output == *"  1 file of an interrupted write"* ]]
+	[[ $output == *"  1 file left by an interrupted write"* ]]
 }
 
 # ---- order and epochs ----
@@ -783,7 +783,7 @@ is_unread() {
 	verify a
 	[[ $output == *": 10 entities differ from the state of the log at @580, shown by: kmeta diff "* ]]
 	[[ $output == *": topics/after-change-0/3: only in the log"* ]]
-	[[ $output == *": topics/aqter-change-0: only in the checkpoint"* ]]
+	[[ $output == *": topics/aqter-change-0: only in the snapshot"* ]]
 	# The message has a command to copy.
 	command=${output#*shown by: kmeta diff }
 	# shellcheck disable=SC2086 # words
@@ -804,7 +804,7 @@ is_unread() {
 	cp "$checkpoint" a/__cluster_metadata-0/00000000000000000740-0000000002.checkpoint
 	verify -o json a
 	jq -es 'map(select(.code == "not-checked").message) == ["replay ends here: records are missing, and later ones may depend on them",
-		"replay continues here, with the state of the checkpoint @740"]' <<<"$output"
+		"replay continues here, with the state of the snapshot @740"]' <<<"$output"
 }
 
 @test "leader-epoch-checkpoint has every epoch up to that of the last batch" {
@@ -861,7 +861,7 @@ is_unread() {
 	ends 1 a b
 	[[ $output == *"b/__cluster_metadata-0/00000000000000000310.log"* ]]
 	[[ $output == *"  error    nodes-differ        byte 316 (offset 316): differs from a/__cluster_metadata-0/"* ]]
-	[[ $output == *"in common up to offset 315, epoch 1"* ]]
+	[[ $output == *"identical up to offset 315, epoch 1"* ]]
 	# The batch differs in its time, which Kafka would never write.
 	[ "$(found a b)" = "bad-time nodes-differ same-directory" ]
 	[ "$(found b a)" = "bad-time nodes-differ same-directory" ]
@@ -886,7 +886,7 @@ is_unread() {
 	[[ $output == *"b/meta.properties"*"  note     same-directory "*"one is a copy of the other"* ]]
 	sed -i 's/^directory.id=.*/directory.id=Aa1Aa1Aa1Aa1Aa1Aa1Aa1A/' b/meta.properties
 	ends 1 a b
-	[[ $output == *"  warning  same-node-id  "*"node.id is 2, as in a/"* ]]
+	[[ $output == *"  warning  same-node-id  "*"duplicate node.id 2, also used by a/"* ]]
 	# A single directory is only reported as another one than the voter's.
 	ends 1 b
 	[[ $output == *"  warning  other-directory-id  voter 2 of the quorum has directory Bb2Bb2Bb2Bb2Bb2Bb2Bb2A, but directory.id is Aa1Aa1Aa1Aa1Aa1Aa1Aa1A"* ]]
@@ -953,7 +953,7 @@ is_unread() {
 	mkdir new
 	cp "$checkpoint" new
 	ends 0 --only=nodes "$quorum/node-1" new "$quorum/node-2"
-	[ "$(grep not-checked <<<"$output")" = "  note     not-checked         not compared with the others: it has no segment" ]
+	[ "$(grep not-checked <<<"$output")" = "  note     not-checked         not compared with the others: it has no segments" ]
 	ends 0 --only=nodes --fail-on=note new
 	node b
 	poke b/__cluster_metadata-0/00000000000000000730.log 12
@@ -972,7 +972,7 @@ is_unread() {
 		cp -r a b
 		poke "b/$in" $((size + at))
 		ends 1 --only=nodes a b
-		[[ $output == *"  nodes-differ        byte $size (offset "*"in common up to offset "* ]] ||
+		[[ $output == *"  nodes-differ        byte $size (offset "*"identical up to offset "* ]] ||
 			{ echo "$at: $output" && false; }
 		ends 1 --only=nodes b a
 	done
@@ -1082,7 +1082,7 @@ verify_slowly() {
 	"$KMETA_BIN/kmeta-snapshot" -q --force --out=state.checkpoint .
 	mv state.checkpoint __cluster_metadata-0/00000000000000101174-0000000003.checkpoint
 	[ "$(found .)" = other-name ]
-	"$KMETA_BIN/kmeta-verify" . | grep -qF "the log ends at 1174 and has all of it: Kafka deletes the log at the next start"
+	"$KMETA_BIN/kmeta-verify" . | grep -qF "the log ends at 1174 and has all of it: Kafka deletes the log on the next startup"
 }
 
 @test "an incomplete batch that does not grow is damage" {
@@ -1253,7 +1253,7 @@ nowhere.log
 	"$scripts/reseal.py" "$bootstrap" 'metadata.version\x00\x1b' 'metadata.version\x03\xe7'
 	verify node
 	[ "$status" -eq 1 ]
-	[[ $output == *"unknown-feature"*"no known release has metadata.version 999"* ]]
+	[[ $output == *"unknown-feature"*"no known release supports metadata.version 999"* ]]
 	cp sound "$bootstrap"
 	"$scripts/reseal.py" "$bootstrap" metadata.version metadata.versiom
 	verify node
@@ -1304,7 +1304,7 @@ nowhere.log
 	rm $in/00000000000000001148.log
 	ends 1 a
 	[[ $output == *"1148.index"*"  error    past-log  "*"(offset 1148): its segment is missing"* ]]
-	[[ $output == *"1174.snapshot"*"  note     log-was-longer      (offset 1174): the log went on to offset 1174, but ends at 1148"* ]]
+	[[ $output == *"1174.snapshot"*"  note     log-was-longer      (offset 1174): the log once reached offset 1174, but now ends at 1148"* ]]
 	# With a point, nothing after it is reported.
 	ends 0 a@1000
 	rm $in/00000000000000001148.*
@@ -1320,7 +1320,7 @@ nowhere.log
 		sed -E "s/\"${fault%:*}\":-?[0-9]+/\"${fault%:*}\":${fault#*:}/" "$quorum/node-2/$state" >a/$state
 		ends 1 a
 		[[ $output == *"  warning  odd-value  "*"${fault%:*} ${fault#*:} is not a voter"* ||
-			$output == *"  warning  odd-value  "*"the leader of epoch 3 is 2, but in the log 3"* ]] ||
+			$output == *"  warning  odd-value  "*"the leader of epoch 3 is 2, but the log says 3"* ]] ||
 			{ echo "$fault: $output" && false; }
 	done
 	# The log does not have the voters of a later epoch.
@@ -1341,23 +1341,23 @@ altered() {
 	first=00000000000000000000.log
 	altered 00000000000000000580-0000000002.checkpoint '\0\0\0\1\1\xad\x40\x6b' '\0\0\0\x09\1\xad\x40\x6b'
 	ends 1 a
-	[[ $output == *"  error    checkpoint-differs  "*"voters/9: only in the checkpoint"* ]]
+	[[ $output == *"  error    checkpoint-differs  "*"voters/9: only in the snapshot"* ]]
 	altered 00000000000000000580-0000000002.checkpoint '\0\0\0\5\x0a\0\0\0\1' '\0\0\0\5\x0a\0\0\0\0'
 	ends 1 a
-	[[ $output == *"kraft.version is 0 in the checkpoint, but 1 in the log"* ]]
+	[[ $output == *"kraft.version is 0 in the snapshot, but 1 in the log"* ]]
 	# A voter with another directory than in the checkpoint at offset 0, and a voter that is there twice.
 	altered $first '\0\0\0\1\1\xad\x40\x6b\x50' '\0\0\0\1\1\xad\x40\x6b\x51'
 	ends 1 a
-	[[ $output == *"(offset 2): KRAFT_VOTERS: the checkpoint at offset 0 has no voter 1 with this directory"* ]]
+	[[ $output == *"(offset 2): KRAFT_VOTERS: the snapshot at offset 0 has no voter 1 with this directory"* ]]
 	altered $first '\0\0\0\1\1\xad\x40\x6b' '\0\0\0\2\1\xad\x40\x6b'
 	ends 1 a
-	[[ $output == *"(offset 2): KRAFT_VOTERS: a voter is named twice"* ]]
+	[[ $output == *"(offset 2): KRAFT_VOTERS: a voter is listed twice"* ]]
 	altered $first '\0\0\0\5\x0a\0\0\0\1' '\0\0\0\5\x0a\0\0\0\2'
 	ends 1 a
 	[[ $output == *"  error    bad-value           "*"(offset 1): KRAFT_VERSION: no release knows kraft.version 2"* ]]
 	altered $first '\0\0\0\5\x0a\0\0\0\1' '\0\0\0\5\x0a\0\0\0\0'
 	ends 1 a
-	[[ $output == *"(offset 1): KRAFT_VERSION: kraft.version goes back from 1 to 0"* ]]
+	[[ $output == *"(offset 1): KRAFT_VERSION: kraft.version decreases from 1 to 0"* ]]
 	[[ $output == *"(offset 2): KRAFT_VOTERS: kraft.version 0 does not have this record"* ]]
 	# The time in a header, and the epoch in a name.
 	time=$("$KMETA_BIN/kmeta-dump" -o json --limit=1 "$checkpoint" | jq .data.lastContainedLogTimestamp)
@@ -1384,8 +1384,8 @@ altered() {
 		\x07orders|\x07or ers|TOPIC_RECORD: name should be a name that Kafka accepts
 		User:|Usur:|principal should be TYPE:NAME
 		10.1.2.3|10.1,2.3|CLIENT_QUOTA_RECORD: 10.1,2.3 is not an address
-		request_percentage|request_percentege|CLIENT_QUOTA_RECORD: key should be a quota that Kafka has
-		retention.ms|retention.mr|CONFIG_RECORD: Kafka has no setting retention.mr, but it has retention.ms
+		request_percentage|request_percentege|CLIENT_QUOTA_RECORD: key should be a quota that Kafka supports
+		retention.ms|retention.mr|CONFIG_RECORD: Kafka has no config retention.mr, but it has retention.ms
 	EOF
 	# Generated logs have random values, and are skipped.
 	ends 0 --fail-on=error "$TESTDATA/generated/image-4.3.1/__cluster_metadata-0"
@@ -1401,7 +1401,7 @@ altered() {
 	ends 1 --release 3.9 a
 	[[ $output == *"  error    wrong-release       byte 384 (offset 4): metadata.version 27 needs Kafka 4.1 or later"* ]]
 	[[ ${lines[0]} == "cannot start: Kafka 3.9 does not start from it"* ]]
-	refused "--release: no release '9.9' is known that could start: use 3.3 to 4.4" --release 9.9 a
+	refused "--release: unknown or unsupported release '9.9': use 3.3 to 4.4" --release 9.9 a
 	ends 0 "$TESTDATA/real/kraft-3.0/node-1"
 	[[ ${lines[0]} == "clean: Kafka 3.3 to 3.9 can start from "* ]]
 	# A directory that is not that of a partition, which a broker refuses.
@@ -1416,14 +1416,14 @@ altered() {
 	mv a/meta.properties kept
 	ends 1 a
 	[[ $output == *"  error    no-properties "*"No readable meta.properties files found."* ]]
-	[[ ${lines[0]} == "cannot start: no release of Kafka starts from it: "* ]]
+	[[ ${lines[0]} == "cannot start: no Kafka release starts from it: "* ]]
 	ends 0 a/__cluster_metadata-0
 	[[ $output == *"  note     not-checked         start: meta.properties is missing"* ]]
 	mv kept a/meta.properties
 	# Kafka truncates damage silently.
 	poke a/__cluster_metadata-0/00000000000000001148.log 100
 	ends 1 a
-	[[ ${lines[0]} == "damaged at offset 1148: a start of Kafka deletes the log from that offset on, so keep a copy" ]]
+	[[ ${lines[0]} == "damaged at offset 1148: Kafka will truncate the log here on startup; back it up first" ]]
 	[ "$(summary .truncatesAt a)" = 1148 ]
 	[ "$(summary .starts a)" = null ]
 }
@@ -1453,7 +1453,7 @@ altered() {
 		verify a
 		if [ "$end" = 23 ] || [ "$end" = 84 ]; then
 			[[ $output == *"  error    inside-transaction  (offset $end): end offset $end is inside the transaction that begins at offset 20: "* ]]
-			[[ ${lines[0]} == "damaged: no release of Kafka starts from it: "* ]]
+			[[ ${lines[0]} == "damaged: no Kafka release starts from it: "* ]]
 		elif [ "$end" = 20 ]; then
 			# 3.9.2 exits here too: "Unable to apply BeginTransactionRecord record at offset 20".
 			[[ $output != *"inside-transaction"* && ${lines[0]} == "damaged: a controller exits at offset 20: "* ]]
@@ -1476,14 +1476,14 @@ altered() {
 	# Kafka loads the newest checkpoint, complete or not.
 	poke $in/00000000000000000580-0000000002.checkpoint 2000
 	ends 1 a
-	[[ ${lines[0]} == "damaged: no release of Kafka starts from it: "* ]]
+	[[ ${lines[0]} == "damaged: no Kafka release starts from it: "* ]]
 	rm $in/*580-*
 	ends 0 a
 	# A log that begins late needs a checkpoint at its beginning or after it.
 	rm $in/00000000000000000000.log $in/00000000000000000000.*index
 	ends 1 a
-	[[ $output == *"  error    no-checkpoint       (offset 310): the log starts at offset 310, and no checkpoint covers the records before it: "* ]]
-	[[ ${lines[0]} == "damaged: no release of Kafka starts from it: "* ]]
+	[[ $output == *"  error    no-checkpoint       (offset 310): the log starts at offset 310, and no snapshot covers the records before it: "* ]]
+	[[ ${lines[0]} == "damaged: no Kafka release starts from it: "* ]]
 	# If a checkpoint ends inside a batch, Kafka reads records twice.
 	rm -r a
 	node a

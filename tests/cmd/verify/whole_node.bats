@@ -66,7 +66,7 @@ cured() {
 @test "a partition whose folder is gone is named before it begins empty" {
 	mv data/orders-1 elsewhere
 	run -1 kmeta data
-	[[ ${lines[0]} == "at risk: "* && $output == *"the partition directory is gone: orders-1"*"first: no given disk has these records"* ]]
+	[[ ${lines[0]} == "at risk: "* && $output == *"the partition directory is gone: orders-1"*"first: none of these disks has these records"* ]]
 	run -1 kmeta verify data
 	[[ $output == *"missing-partition"*"up to offset 9"*"no other replica"* ]]
 	tar cf data.tar data
@@ -134,15 +134,15 @@ cured() {
 @test "a disk without a log may be one of many, unless it is that of the only voter" {
 	rm -r $own
 	run -1 kmeta data
-	[[ $output == *"a start is enough"*"kmeta snapshot"* ]]
+	[[ $output == *"just start the node"*"kmeta snapshot"* ]]
 	run -1 kmeta info --static-voters=1 data
-	[[ $output != *"a start is enough"* && $output == *"kmeta snapshot"* ]]
+	[[ $output != *"just start the node"* && $output == *"kmeta snapshot"* ]]
 }
 
 @test "an edited node.id is put back" {
 	sed -i 's/^node.id=1/node.id=1001/' data/meta.properties
 	run -1 kmeta verify data
-	[[ $output == *"other-node-id"*"says node 1001"*"that of node 1"* ]]
+	[[ $output == *"other-node-id"*"has node.id 1001"*", but the log assigns this directory to node 1"* ]]
 	cured data
 	diff <(grep -v '^#' data/meta.properties | sort) <(grep -v '^#' "$TESTDATA/nodes/single/data/meta.properties" | sort)
 }
@@ -180,7 +180,7 @@ cured() {
 @test "a cluster that lies one folder deeper stays where it is" {
 	mkdir volume && cp data/{meta.properties,bootstrap.checkpoint} volume && mv data volume
 	run -1 kmeta volume
-	[[ $output == *"one folder deeper"*"kmeta volume/data"* && $output != *"mv -n"* ]]
+	[[ $output == *"one directory deeper"*"kmeta volume/data"* && $output != *"mv -n"* ]]
 }
 
 @test "Kafka may start from a bootstrap.checkpoint without its end, but not from one without its records" {
@@ -284,7 +284,7 @@ PYTHON
 @test "after a recovery, the controllers that only observe are named" {
 	kmeta snapshot -q --voters=1 --out=new "$TESTDATA/situations/healthy-quorum/node-1" >/dev/null
 	run -0 kmeta new
-	[[ $output == *"no voter until add-controller: controllers 2 and 3"* ]]
+	[[ $output == *"not a voter until you run add-controller: controllers 2 and 3"* ]]
 }
 
 @test "files that the user who asks may not write" {
@@ -294,7 +294,7 @@ PYTHON
 	cp -r data "$public"
 	chmod -R a+rX "$public"
 	run -0 as_nobody "$KMETA_BIN/kmeta-info" "$public/data"
-	[[ $output == *"you (user 65534) may not write"*"belongs to user 0"* ]]
+	[[ $output == *"you (user 65534) have no permission to write"*"belongs to user 0"* ]]
 }
 
 @test "a partition of root among the files of Kafka's user" {

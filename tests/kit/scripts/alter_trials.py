@@ -60,7 +60,7 @@ def run_script(**variables):
     script = kmeta('diff', '-q', '-o', 'sh', 'from.log', 'to.log', text=False, statuses=None).stdout
     done = subprocess.run(['sh'], input=script, capture_output=True, check=False,
                           env={**os.environ, 'PATH': f'.:{os.environ["PATH"]}', 'BOOTSTRAP': 'b:1', **variables})
-    assert b'Traceback' not in done.stderr and (b'Not as wanted' in done.stdout) == bool(done.returncode), done
+    assert b'Traceback' not in done.stderr and (b'Not applied:' in done.stdout) == bool(done.returncode), done
     seen[f'status {done.returncode}'] += 1
     return done.returncode, [json.loads(line) for line in Path('history').read_text().splitlines()]
 
