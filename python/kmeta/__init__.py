@@ -1,16 +1,15 @@
 # SPDX-License-Identifier: Apache-2.0
-"""Reads the metadata log of Apache Kafka's KRaft quorum (``__cluster_metadata-0``) with the commands of kmeta.
+"""Reads Apache Kafka's KRaft metadata log (``__cluster_metadata-0``) through the kmeta commands.
 
     import kmeta
 
     for record in kmeta.records('/var/lib/kafka/metadata', type='PARTITION_CHANGE', time='-10m..'):
         print(record.offset, record.data)
 
-A path is that of a segment, a checkpoint, the metadata directory or the log directory above it, or HOST:PORT. The commands
-come from the directory that the environment variable KMETA_BIN names, from the wheel, or from PATH. They run while an
-iterator is read, and end with it, so no log is kept in memory.
+A path is a segment, a snapshot, a metadata or log directory, or HOST:PORT. The commands are looked up in $KMETA_BIN, the
+wheel, or PATH. Iterators stream from the running command, so no log is kept in memory.
 
-After everything readable, damage raises :class:`KmetaError`.
+A corrupt log yields all readable records, and then raises :class:`KmetaError`.
 """
 
 from kmeta.errors import CommandMissing, Finding, KmetaError

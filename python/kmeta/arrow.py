@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: Apache-2.0
-"""Makes tables of pyarrow from the output of a command."""
+"""Builds pyarrow tables from a command's output."""
 
 from __future__ import annotations
 
@@ -55,7 +55,7 @@ class ArrowStream:
         self._judge(status)
 
     def messages(self) -> List[str]:
-        """What the command has said so far."""
+        """The command's messages so far."""
         said = self._said.fileno()
         # Reading would move the position at which the command writes, and Windows has no pread().
         size = os.fstat(said).st_size

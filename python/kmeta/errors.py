@@ -19,7 +19,7 @@ class Finding:
     message: str
     file: Optional[str] = None
     position: Optional[int] = None
-    """in bytes, from the begin of the file"""
+    """in bytes, from the start of the file"""
     offset: Optional[int] = None
     """of the record"""
     code: Optional[str] = None

@@ -27,12 +27,12 @@ class Record:
     """milliseconds since 1970"""
     epoch: int
     type: str
-    """as PARTITION_CHANGE_RECORD"""
+    """such as PARTITION_CHANGE_RECORD"""
     version: int
     data: Optional[Dict[str, Any]] = None
     """the fields, named and laid out as Kafka's own tools do; None where they could not be decoded"""
     batch: Optional[Dict[str, Any]] = None
-    """where the batch is, if it was asked for"""
+    """the batch's header and position, if requested"""
     error: Optional[str] = None
     """what is wrong with the record or its batch; only with salvage"""
     code: Optional[str] = None
@@ -48,10 +48,10 @@ class Change:
     change: str
     """added, removed or changed"""
     entity: str
-    """its kind, as partition"""
+    """its kind, such as partition"""
     key: Dict[str, Any]
     fields: Dict[str, Any]
-    """what it was and is: a value, or two where it changed"""
+    """a value for each field, or the old and new value if it changed"""
     offset: Optional[int] = None
     """of the record that changed it; None between two states"""
     timestamp: Optional[int] = None
@@ -108,8 +108,8 @@ class Stream(Generic[Item]):
     def to_arrow(self) -> Any:
         """Returns the remaining rows as a ``pyarrow.Table``.
 
-        Of records, it is the table that kmeta-dump writes with ``-o arrow``: with a single ``type``, the fields of that
-        type are its columns; otherwise they are in ``data``, as JSON. Of everything else, objects and lists become JSON.
+        For records, this is the output of ``kmeta-dump -o arrow``: with a single ``type``, that type's fields are the
+        columns; otherwise they are in ``data``, as JSON. In other streams, objects and lists become JSON.
         """
         import pyarrow
 
@@ -167,11 +167,11 @@ def records(path: Path, *, type: Optional[Words] = None, offset: Optional[Range]
             show_secrets: bool = False, since: Optional[Point] = None, until: Optional[Point] = None,
             not_topic: Optional[Words] = None, not_type: Optional[Words] = None, grep: Optional[str] = None,
             control: bool = False) -> Stream[Record]:
-    """The records of a log or a checkpoint, in order, as kmeta-dump reads them.
+    """The records of a log or a snapshot, in order, as kmeta-dump reads them.
 
     ``type``, ``topic`` and ``broker`` take one or several names, with globs. ``offset``, ``time`` and ``epoch`` take a
     value, a text such as ``'100..200'`` or ``'-10m..'``, or a pair whose ends may be None; both ends are included. With
-    ``salvage``, damaged records are skipped, or have ``error``; :class:`KmetaError` is still raised at the end.
+    ``salvage``, corrupt records are skipped, or have ``error``; :class:`KmetaError` is still raised at the end.
     """
     options = ['--output=json', '--utc', *_lists(type=type, not_type=not_type, partition=partition, grep=grep)]
     options += _choice(topic, not_topic, broker, since=since, until=until, offset=offset, time=time, epoch=epoch)
@@ -228,7 +228,7 @@ def _rows(options: List[str], config: Optional[Path], operands: List[str]) -> Li
 def configs(path: Path, *names: Union[str, int], at: Optional[Point] = None, config: Optional[Path] = None,
             show_secrets: bool = False, until: Optional[Point] = None, topic: Optional[Words] = None,
             not_topic: Optional[Words] = None, broker: Optional[Words] = None) -> List[Dict[str, Any]]:
-    """Every setting of topics or brokers with its source, as ``kmeta configs --all``: ``configs(log, 'orders')``.
+    """Every topic or broker config with its source, as ``kmeta configs --all``: ``configs(log, 'orders')``.
 
     ``config`` is a server.properties, which may replace the defaults.
     """
@@ -254,7 +254,7 @@ def diff(a: Path, b: Optional[Path] = None, *, only: Optional[Words] = None, ign
     """Compares two states: ``diff('log@100', 'log@-10m')``, or ``diff('log', since=100)``.
 
     ``only`` takes kinds, ``ignore`` fields.
-    ``by_name`` compares two clusters. It leaves out the patterns in ``exclude``, a ``prefix`` of topics, and settings
+    ``by_name`` compares two clusters. It ignores the patterns in ``exclude``, a topic ``prefix``, and configs
     that have the value in ``defaults``.
     """
     options = ['--output=json', '--utc'] + _lists(only=only, ignore=ignore, prefix=prefix) + ['--by-name'] * by_name

@@ -16,9 +16,9 @@ a list of paths is possible too. The text that the wildcards match names a log: 
 before it its ``cluster``; a single wildcard gives the cluster. For another order, ``names`` is a function that returns
 both for the path of a directory. ``file`` is the file or directory of a row. Each node has its own rows of a state.
 
-A damaged file does not make a job fail: its rows end at the damage, and :func:`findings` returns position and cause.
-A state is then that before the damage. :func:`cut_short` tells the driver which logs these were. Every other failure fails
-the task: a missing command or library, no memory, records of a release that this kmeta does not know.
+A corrupt file does not fail a job: its rows end at the corruption, and :func:`findings` returns the position and cause.
+A state is then the last one before it. :func:`cut_short` tells the driver which logs were affected. Any other error fails
+the task, such as a missing command or library, lack of memory, or records from an unknown release.
 
 Executors need pyarrow, and the commands, which :func:`ship` sends. A worker has one batch of whole files in memory: Spark
 ends a batch at 64 MiB (``spark.sql.execution.arrow.maxBytesPerBatch``), but it has at least one file. If Spark does not
@@ -101,11 +101,11 @@ class _Union:
 
 
 def cut_short(spark: SparkSession) -> Accumulator[Dict[str, str]]:
-    """Returns an accumulator for :func:`records` and :func:`state`. After an action it has each damaged ``file``, with the cause.
+    """Returns an accumulator for :func:`records` and :func:`state`. After an action it has each corrupt ``file``, with the cause.
 
         cut = kmeta.spark.cut_short(spark)
         kmeta.spark.state(spark, logs, cut_short=cut).write.parquet(...)
-        print(len(cut.value), 'logs are damaged')
+        print(len(cut.value), 'logs are corrupt')
     """
     union: Any = _Union()
     return spark.sparkContext.accumulator({}, union)
@@ -163,7 +163,7 @@ def state(spark: SparkSession, path: Paths, *, kind: str = 'partition', at: Opti
           names: Optional[Names] = None, cut_short: Optional[Accumulator[Dict[str, str]]] = None) -> DataFrame:
     """The entities of one kind in the state of each node: ``cluster, node, file``, and the columns of kmeta-image -o arrow.
 
-    ``at`` is a moment, as in :func:`kmeta.image`. The controllers of a cluster have the same state, so name one directory of
+    ``at`` is a point, as in :func:`kmeta.image`. The controllers of a cluster have the same state, so pass one directory of
     each cluster, or filter the rows. An executor copies the files of a node to its own disk, since a state needs all of them.
     If a log has deleted the records up to ``at``, the task fails.
     """
