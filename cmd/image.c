@@ -93,7 +93,7 @@ static const struct command_option image_options[] = {
 	{ .name = "all",
 	  .help = "show every config in effect, with its source",
 	  .manual = "List every config that is in effect for the named topics or brokers, as "
-	            "`kmeta configs --all`. See [SETTINGS IN EFFECT].",
+	            "`kmeta configs --all`. See [EFFECTIVE CONFIGS].",
 	  TO_FLAG(struct image, all),
 	  .excludes = "checkpoints access",
 	  .yields = true },
@@ -123,7 +123,7 @@ static const struct command_option image_options[] = {
 	  .help = "only partitions below min.insync.replicas",
 	  .manual =
 	          "Only partitions with fewer in-sync replicas than `min.insync.replicas`. The "
-	          "minimum is that of [SETTINGS IN EFFECT]; if the replicas' brokers or the files differ, the highest. "
+	          "minimum is that of [EFFECTIVE CONFIGS]; if the replicas' brokers or the files differ, the highest. "
 	          "The minimum is never above the number of "
 	          "replicas: brokers of 4.3 take records with acks=all there, although "
 	          "`kafka-topics.sh` lists such a partition. All other commands use this rule.",
@@ -255,7 +255,7 @@ static const struct command_option image_options[] = {
 	  .group = GROUP_OUTPUT,
 	  .help = "print each record in its newest version",
 	  .manual = "In `text`, `records` and `arrow`: print the newest version of each record, "
-	            "whatever the metadata.version is; see [WHERE KAFKA IS FOLLOWED].",
+	            "whatever the metadata.version is; see [KAFKA COMPATIBILITY].",
 	  TO_BITS(struct image, walk_flags, KMETA_WALK_NEWEST) },
 	ACCEPT_UNKNOWN_OPTION,
 	{ .name = "unavailable-partitions",

@@ -21,7 +21,7 @@ static const struct command_option sql_options[] = {
 	  .group = GROUP_READING,
 	  .help = "skip corrupt batches instead of failing",
 	  .manual = "Continue after corruption. By default, a statement fails at corruption; see "
-	            "[DAMAGE].",
+	            "[CORRUPTION].",
 	  TO_FLAG(struct asked, salvage) },
 	CONFIG_OPTION,
 	WITHOUT_OPTION(struct asked, without),

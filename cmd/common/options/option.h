@@ -145,7 +145,7 @@ struct command_option {
 		.help = "also read this server.properties",                                                                                                \
 		.manual =                                                                                                                                  \
 			"Read a node's static configs, which the log does not record, from its `server.properties`. Repeat the option for several nodes. " \
-			"See SETTINGS OF A SERVER in kmeta(7).",                                                                                           \
+			"See SERVER CONFIGURATION in kmeta(7).",                                                                                           \
 		TO_FUNCTION(common_take_config), .value = "file"                                                                                           \
 	}
 
