@@ -69,8 +69,8 @@ _TROUBLE = {'cannot-read', 'cannot-write', 'out-of-memory', 'bad-argument', 'sto
 _NEWER = {'unknown-record', 'unknown-version', 'later-version'}
 _NO_CODEC = re.compile(r'compressed with \w+, .* is not (in this build|installed)')
 
-# What kmeta-image says about a point before the start of a log, and about damage.
-_TOO_EARLY = re.compile(r'the state @\S+ is unknown')
+# What kmeta-image says about a point before the oldest snapshot, and about damage.
+_TOO_EARLY = re.compile(r'the state @\S+ is unknown|some values are unknown')
 _KNOWN = re.compile(r'the state is known up to (@\d+)')
 
 # Spark reads a binary file as one value, of at most 2 GiB. Larger files are read as lines, which Spark does not change, with
@@ -175,7 +175,7 @@ def state(spark: SparkSession, path: Paths, *, kind: str = 'partition', at: Opti
         try:
             stream = ArrowStream('kmeta-image', options, [directory + until])
             for number, batch in enumerate(_rows(stream, schema, place)):
-                # The command prints the next known state instead. With a limit, Spark would not wait for its status.
+                # The command prints a partial or later state instead. With a limit, Spark would not wait for its status.
                 if not number and any(map(_TOO_EARLY.search, stream.messages())):
                     raise KmetaError('kmeta-image', pipes.TROUBLE, stream.messages())
                 yield batch

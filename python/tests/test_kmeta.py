@@ -234,3 +234,11 @@ def test_wildcards_name_cluster_and_node():
 def test_a_misspelt_name_in_a_list_warns():
     with pytest.warns(UserWarning, match="'paymnts'; did you mean payments"):
         assert len(list(kmeta.records(node, topic='orders, paymnts'))) == 70
+
+
+@pytest.mark.parametrize('offset', [100, 5200])
+def test_spark_raises_for_a_state_that_is_not_fully_known(offset, tmp_path):
+    subprocess.run(['tar', '-xf', testdata / 'aged/aged-quorum-4.3.1.tar.xz', '-C', tmp_path, 'node-1'], check=True)
+    with pytest.raises(kmeta.KmetaError) as raised:
+        kmeta.image(tmp_path / 'node-1', at=offset)
+    assert any(map(spark._is_trouble, raised.value.findings))
