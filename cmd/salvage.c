@@ -119,6 +119,22 @@ static enum kmeta_status check_inputs(const struct salvage *s, struct kmeta_find
 
 /* ---- the command ---- */
 
+/* Salvage copies a snapshot as it is, without the retention hold, so --quiet must not hide this. */
+static void warn_of_edited_snapshots(struct common *c)
+{
+	struct kmeta_finding risk;
+
+	for (const struct input *in = c->inputs; in < c->inputs + c->inputs_count; in++) {
+		if (!in->text.unchecked || !strstr(in->text.last_file, ".checkpoint"))
+			continue;
+		common_fault(&risk, KMETA_BAD_ARGUMENT, in->path,
+		             "this snapshot has no checksums; if it was edited, Kafka may delete "
+		             "records on startup: use kmeta recover instead, which protects them");
+		common_say(c, &risk);
+		c->different = true;
+	}
+}
+
 static enum kmeta_status fill_new_directory(struct salvage *s, struct kmeta_finding *why)
 {
 	if (!s->dry_run && (place_open(&s->place, why) != KMETA_OK ||
@@ -170,12 +186,8 @@ static enum kmeta_status salvage_run(struct common *c, struct kmeta_finding *why
 		                     s->is_lost && !cure_merge_keeps_state(s->merge));
 		report_made(s);
 	}
-	for (const struct input *in = c->inputs; in < c->inputs + c->inputs_count; in++)
-		if (in->text.unchecked && strstr(in->text.last_file, ".checkpoint"))
-			common_note(
-				c,
-				"%s: if you edited this snapshot, use kmeta recover, which protects the records of topics",
-				in->path);
+	if (status == KMETA_OK)
+		warn_of_edited_snapshots(c);
 	c->different |= s->is_lost;
 	place_close(&s->place);
 	return status;

@@ -50,6 +50,11 @@ def test_removed_configs_are_held_and_listed():
     assert 'ledger retention.ms=-1' in former and 'prices cleanup.policy=compact' in former
 
 
+def test_salvage_has_no_hold_and_warns_even_if_quiet():
+    edit_latest(is_config)
+    assert 'may delete records' in kmeta('salvage', '-q', '--out=new', 'edited.json', statuses=(1,)).stderr
+
+
 def test_a_harmless_edit_needs_no_hold():
     edit_latest(lambda _, data: data.get('name') == 'compression.type')
     assert not recover('-q', NODE) and not held()
