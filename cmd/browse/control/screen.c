@@ -214,7 +214,7 @@ static void put_status(struct browser *b, bool has_room, struct kmeta_buffer *te
 	if (cursor_is_last(&b->model))
 		done = total;
 	has_record = put_cursor_offset(&b->screen, text);
-	if (has_record && has_room && cursor->timestamp >= 0) {
+	if (has_record && has_room && cursor->timestamp > 0) {
 		kmeta_buffer_format(text, "  ");
 		kmeta_print_time(text, cursor->timestamp, b->model.flags);
 	}

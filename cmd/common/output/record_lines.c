@@ -60,17 +60,17 @@ static struct kmeta_bytes take_colors(struct kmeta_bytes *text)
 /* False: the line is not that of a record. */
 static bool split_line_start(struct kmeta_bytes text, struct line_start *s)
 {
-	static const char number[] = "-0123456789";
+	static const char number[] = "-0123456789?";
 
 	take_colors(&text);
 	take_any_of(&text, " ");
 	s->offset = take_any_of(&text, number);
 	take_any_of(&text, " ");
-	s->date = take_any_of(&text, "+-0123456789");
+	s->date = take_any_of(&text, "+-0123456789?");
 	if (!s->offset.size || !take_letter(&text, 'T'))
 		return false;
 	s->clock = take_front(&text, CLOCK);
-	s->zone = take_any_of(&text, "Z+-:0123456789");
+	s->zone = take_any_of(&text, "Z+-:0123456789?");
 	take_any_of(&text, " ");
 	if (!take_letter(&text, 'e'))
 		return false;

@@ -110,7 +110,7 @@ static void put_times(const struct stats_text *c)
 		most = s->times[i].records > most ? s->times[i].records : most;
 		last = s->times[i].records ? i : last;
 	}
-	if (!most)
+	if (!most || s->last_time < 0)
 		return;
 	put_title(c, "over time                          records");
 	for (size_t i = 0; i <= last; i++) {
@@ -246,11 +246,14 @@ void stats_print(const struct stats_text *c)
 
 	stats_put_size(c);
 	if (s->first_offset >= 0) {
-		PUT(c, "offsets            %lld to %lld, epochs %d to %d, ",
-		    (long long)s->first_offset, (long long)s->last_offset, s->first_epoch,
-		    s->last_epoch);
+		PUT(c, "offsets            %lld to %lld, ", (long long)s->first_offset,
+		    (long long)s->last_offset);
+		if (s->last_epoch >= 0)
+			PUT(c, "epochs %d to %d, ", s->first_epoch, s->last_epoch);
 		output_count(c->out, s->leader_changes, "leader change", "leader changes");
 		PUT(c, "\n");
+	}
+	if (s->first_offset >= 0 && s->last_time >= 0) {
 		PUT(c, "time               ");
 		kmeta_print_time(c->out, s->first_time, c->flags);
 		PUT(c, " to ");

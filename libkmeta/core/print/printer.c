@@ -66,8 +66,7 @@ static void write_text_head(struct line_head *head, struct kmeta_printer *p,
 {
 	text_offset(&p->made, head->first);
 	head->offset_end = (uint8_t)p->made.size;
-	text_time(&p->made, p->text, head->timestamp, p->flags);
-	text_epoch(&p->made, head->epoch, p->flags);
+	text_moment(&p->made, p->text, head->timestamp, head->epoch, p->flags);
 	text_type(&p->made, plan->scan.schema, p->flags);
 }
 

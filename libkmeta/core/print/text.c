@@ -39,8 +39,8 @@ static void put_fraction(struct kmeta_buffer *out, int milliseconds)
 }
 
 /* Formats only a new second, since consecutive records often have the same one. */
-void text_time(struct kmeta_buffer *out, struct kmeta_text *text, int64_t milliseconds,
-               unsigned flags)
+static void text_time(struct kmeta_buffer *out, struct kmeta_text *text, int64_t milliseconds,
+                      unsigned flags)
 {
 	const int64_t second = milliseconds / 1000 - (milliseconds % 1000 < 0);
 	const int rest = (int)(milliseconds % 1000 + (milliseconds % 1000 < 0 ? 1000 : 0));
@@ -142,7 +142,7 @@ void text_offset(struct kmeta_buffer *out, int64_t offset)
 	buffer_wrote(out, at + size);
 }
 
-void text_epoch(struct kmeta_buffer *out, int32_t epoch, unsigned flags)
+static void text_epoch(struct kmeta_buffer *out, int32_t epoch, unsigned flags)
 {
 	const size_t around = flags & KMETA_SHOW_NARROW ? 1 : 2;
 	char digits[DIGITS_ROOM];
@@ -150,8 +150,25 @@ void text_epoch(struct kmeta_buffer *out, int32_t epoch, unsigned flags)
 
 	put_blanks(out, around);
 	buffer_char(out, 'e');
-	put_padded(out, digits, size, 3);
+	if (epoch == -1)
+		put_padded(out, "?", 1, 3);
+	else
+		put_padded(out, digits, size, 3);
 	put_blanks(out, around);
+}
+
+void text_moment(struct kmeta_buffer *out, struct kmeta_text *text, int64_t timestamp,
+                 int32_t epoch, unsigned flags)
+{
+	/* A text dump of payloads alone has neither. The time keeps its width. */
+	const bool is_unknown = epoch <= 0 && timestamp <= 0;
+	const size_t start = out->size;
+
+	text_time(out, text, timestamp, flags);
+	for (size_t i = start; is_unknown && i < out->size; i++)
+		if (out->at[i] >= '0' && out->at[i] <= '9')
+			out->at[i] = '?';
+	text_epoch(out, epoch, flags);
 }
 
 void kmeta_text_head(struct kmeta_buffer *out, struct kmeta_text *text, int64_t offset,
@@ -165,8 +182,7 @@ void kmeta_text_head(struct kmeta_buffer *out, struct kmeta_text *text, int64_t 
 		text->epoch = epoch;
 		text->flags = flags;
 		text->moment.size = 0;
-		text_time(&text->moment, text, timestamp, flags);
-		text_epoch(&text->moment, epoch, flags);
+		text_moment(&text->moment, text, timestamp, epoch, flags);
 		color_put(&text->moment, flags, COLOR_PLAIN);
 		out->failed |= text->moment.failed;
 	}

@@ -6,9 +6,8 @@
 #include "kmeta/print.h"
 
 void text_offset(struct kmeta_buffer *out, int64_t offset);
-void text_time(struct kmeta_buffer *out, struct kmeta_text *text, int64_t timestamp,
-               unsigned flags);
-void text_epoch(struct kmeta_buffer *out, int32_t epoch, unsigned flags);
+void text_moment(struct kmeta_buffer *out, struct kmeta_text *text, int64_t timestamp,
+                 int32_t epoch, unsigned flags);
 void text_type(struct kmeta_buffer *out, const struct kmeta_schema *schema, unsigned flags);
 
 #endif

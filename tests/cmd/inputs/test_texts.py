@@ -150,6 +150,8 @@ def test_payloads_alone_are_dumped_as_they_are():
     got = objects_of(saved('\n'.join(payloads)))
     assert [each['data'] for each in got] == [json.loads(each)['data'] for each in payloads]
     assert {(each['epoch'], each['timestamp']) for each in got} == {(-1, -1)}
+    for words in (['dump'], ['stat'], ['browse', '--print']):
+        assert not re.search('1969|1970|00:00:00|e-1 |-1 to', printed(*words, './text'))
     assert printed('./text', statuses=(1,)).startswith('not checked')
 
 
