@@ -6,7 +6,6 @@
 #include "common/output/absent.h"
 #include "core/base/path.h"
 #include "core/base/typed.h"
-#include "core/select/filter.h"
 #include <stdlib.h>
 #include <string.h>
 
@@ -36,14 +35,11 @@ static bool is_inside_value(const char *item, const char *comma)
 
 static void add_list_item(struct common *c, struct diff_words *words, struct kmeta_bytes text)
 {
-	struct diff_word *at =
-		array_room(words->at, &words->capacity, words->count + 1, sizeof(*at));
-	char *copy = at ? strndup((const char *)text.data, text.size) : NULL;
+	char *copy = strndup((const char *)text.data, text.size);
 
-	if (!copy)
+	if (!copy || !ARRAY_RESERVE(words->at, words->capacity, words->count + 1))
 		common_usage(c, "out of memory");
-	words->at = at;
-	at[words->count++] = (struct diff_word){ .text = copy };
+	words->at[words->count++] = (struct diff_word){ .text = copy };
 }
 
 /* Adds the items of a list. "is_inside" tells the commas that belong to an item. */

@@ -55,17 +55,6 @@ static const struct command_operand stat_operands[] = {
 
 #define PUT(c, ...) kmeta_buffer_format(&(c)->common.out.buffer, __VA_ARGS__)
 
-static void print_stats(struct stat_command *c)
-{
-	const struct stats_text text = { .out = &c->common.out.buffer,
-		                         .stats = c->stats,
-		                         .top = c->top,
-		                         .width = c->width,
-		                         .flags = c->common.flags };
-
-	stats_print(&text);
-}
-
 /* ---- JSON ---- */
 
 static void put_json_lists(struct stat_command *c)
@@ -203,13 +192,19 @@ static bool stat_report(void *context, const struct kmeta_finding *finding)
 
 static void print_statistics(struct stat_command *c)
 {
+	const struct stats_text text = { .out = &c->common.out.buffer,
+		                         .stats = c->stats,
+		                         .top = c->top,
+		                         .width = c->width,
+		                         .flags = c->common.flags };
+
 	if (c->format == STAT_JSON) {
 		put_json(c);
 		return;
 	}
 	if (c->common.inputs_count > 1)
 		PUT(c, "%s%s:\n", c->sections++ ? "\n" : "", c->common.address);
-	print_stats(c);
+	stats_print(&text);
 }
 
 static enum kmeta_status count_chosen(struct common *c, struct kmeta_stats **stats,

@@ -213,8 +213,7 @@ static void add_content_row(struct lister *l, const struct kmeta_entity *entity,
 	struct content *content = l->content;
 	struct content_row row = { .kind = entity->kind,
 		                   .stored = l->stored,
-		                   .topic_name = entity->topic_name },
-			   *rows;
+		                   .topic_name = entity->topic_name };
 
 	if (row.kind == KMETA_ACL)
 		put_acl_path(&l->text, entity->fields);
@@ -227,12 +226,10 @@ static void add_content_row(struct lister *l, const struct kmeta_entity *entity,
 		row.fields[0] = content_of_field(l, entity->fields, field);
 	else if (row.kind == KMETA_TOPIC)
 		measure_topic(l, &row);
-	rows = array_room(content->rows, &content->capacity, content->count + 1, sizeof(row));
-	l->text.failed |= !rows;
-	if (!rows)
-		return;
-	content->rows = rows;
-	rows[content->count++] = row;
+	if (ARRAY_RESERVE(content->rows, content->capacity, content->count + 1))
+		content->rows[content->count++] = row;
+	else
+		l->text.failed = true;
 }
 
 static void list_entity(struct lister *l, struct kmeta_entity entity, const char *field)
@@ -272,8 +269,7 @@ static void sort_content(struct content *content)
 {
 	size_t kept = 0;
 
-	if (content->count)
-		qsort(content->rows, content->count, sizeof(*content->rows), content_order);
+	array_sort(content->rows, content->count, sizeof(*content->rows), content_order);
 	for (size_t i = 0; i < content->count; i++)
 		if (!kept || content_order(&content->rows[i], &content->rows[kept - 1]) != 0)
 			content->rows[kept++] = content->rows[i];

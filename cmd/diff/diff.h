@@ -6,7 +6,6 @@
 #include "../common.h"
 #include "cluster/changes/summary.h"
 #include "core/base/buffer.h"
-#include "core/select/filter.h"
 
 enum diff_format { DIFF_TEXT, DIFF_JSON, DIFF_SH };
 

@@ -3,6 +3,7 @@
 #include <stdlib.h>
 
 #include "../common/output/absent.h"
+#include "core/base/search.h"
 #include "diff.h"
 
 struct series_member {
@@ -14,11 +15,8 @@ static int by_series_position(const void *a, const void *b)
 {
 	const struct series_member *x = a, *y = b;
 
-	if (x->offset != y->offset)
-		return x->offset < y->offset ? -1 : 1;
-	if (x->time != y->time)
-		return x->time < y->time ? -1 : 1;
-	return (x->input > y->input) - (x->input < y->input);
+	return order_by(x->offset, y->offset,
+	                order_by(x->time, y->time, order_by(x->input - y->input, 0, 0)));
 }
 
 static struct series_member series_member_of(struct input *in)

@@ -1,7 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* summary.c: prints the heading of a diff, and its summary. */
 #include "core/base/path.h"
-#include "core/log/logdir.h"
 #include "core/print/color.h"
 #include "core/select/timestamp.h"
 #include "diff.h"

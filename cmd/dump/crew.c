@@ -10,6 +10,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "core/base/buffer.h"
 #include "core/base/threads.h"
 #include "core/select/topics.h"
 
@@ -289,21 +290,10 @@ static void hand_over(struct dump *d)
 
 static bool has_room(struct piece *piece)
 {
-	const size_t capacity = piece->capacity ? piece->capacity * 2 : 64;
-	struct printed_batch *batches;
-	struct kmeta_batch *headers;
+	size_t capacity = piece->capacity; /* of both arrays, once both have grown */
 
-	if (piece->count < piece->capacity)
-		return true;
-	batches = realloc(piece->batches, capacity * sizeof(*batches));
-	if (batches)
-		piece->batches = batches;
-	headers = realloc(piece->headers, capacity * sizeof(*headers));
-	if (headers)
-		piece->headers = headers;
-	if (batches && headers)
-		piece->capacity = capacity;
-	return batches && headers;
+	return ARRAY_RESERVE(piece->batches, capacity, piece->count + 1) &&
+	       ARRAY_RESERVE(piece->headers, piece->capacity, piece->count + 1);
 }
 
 static void add_batch(struct dump *d, const struct kmeta_batch *batch,

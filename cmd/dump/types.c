@@ -75,9 +75,8 @@ static _Noreturn void refuse_word(const struct dump *d, const struct command_opt
 		if (!is_type_name(word.word))
 			near_add(&near, word.word, strlen(word.word));
 	near_put(&near, &nearest);
-	kmeta_buffer_add(&nearest, "", 1);
 	common_usage(&d->common, "--%s: '%.*s' is not a known %s, see --type=list%s", option->name,
-	             (int)size, text, option->value, nearest.failed ? "" : nearest.at);
+	             (int)size, text, option->value, buffer_string(&nearest));
 }
 
 void dump_refuse_type(const struct dump *d, const struct option_value *term)

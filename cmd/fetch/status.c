@@ -4,6 +4,7 @@
 #include <string.h>
 
 #include "core/net/quorum.h"
+#include "core/print/scalar.h"
 #include "diagnose/node/properties.h"
 #include "fetch.h"
 
@@ -49,9 +50,7 @@ static size_t count_voters(const struct kmeta_quorum_status *s, bool in_step_onl
 
 static bool knows_directory(const struct kmeta_quorum_replica *r)
 {
-	static const uint8_t none[16];
-
-	return memcmp(r->directory, none, sizeof(none)) != 0;
+	return !bytes_are_zero(r->directory, sizeof(r->directory));
 }
 
 /* Milliseconds since "time" by the leader's clock. -1: unknown. */
@@ -107,51 +106,35 @@ static void print_status(struct fetch *f, const struct kmeta_quorum_status *s)
 
 /* ---- JSON ---- */
 
-static void put_known(struct fetch *f, const char *key, int64_t number)
-{
-	if (number < 0)
-		SAY(f, ",\"%s\":null", key);
-	else
-		SAY(f, ",\"%s\":%lld", key, (long long)number);
-}
-
-static void put_known_text(struct fetch *f, const char *key, const char *text)
-{
-	SAY(f, ",\"%s\":", key);
-	if (*text)
-		kmeta_string_json(&f->common.out.buffer, text);
-	else
-		SAY(f, "null");
-}
-
 static void put_replica_json(struct fetch *f, const struct kmeta_quorum_status *s,
                              const struct kmeta_quorum_replica *r)
 {
+	struct kmeta_buffer *out = &f->common.out.buffer;
+
 	SAY(f, "{\"id\":%d,\"voter\":%s,\"leader\":%s,\"inStep\":%s", r->id,
 	    r->is_voter ? "true" : "false", r->is_voter && r->id == s->leader ? "true" : "false",
 	    is_in_step(s, r) ? "true" : "false");
-	put_known(f, "endOffset", r->end_offset);
-	put_known(f, "lag", lag_of(s, r));
-	put_known(f, "lastFetchTimestamp", r->last_fetch);
-	put_known(f, "lastCaughtUpTimestamp", r->last_caught_up);
-	SAY(f, ",\"directoryId\":");
+	member_number_or_null(out, "endOffset", r->end_offset);
+	member_number_or_null(out, "lag", lag_of(s, r));
+	member_number_or_null(out, "lastFetchTimestamp", r->last_fetch);
+	member_number_or_null(out, "lastCaughtUpTimestamp", r->last_caught_up);
 	if (knows_directory(r)) {
-		SAY(f, "\"");
-		properties_put_uuid(&f->common.out.buffer, r->directory);
+		SAY(f, ",\"directoryId\":\"");
+		properties_put_uuid(out, r->directory);
 		SAY(f, "\"");
 	} else {
-		SAY(f, "null");
+		SAY(f, ",\"directoryId\":null");
 	}
-	put_known_text(f, "endpoints", r->endpoints);
+	member_text_or_null(out, "endpoints", r->endpoints);
 	SAY(f, "}");
 }
 
 static void print_status_json(struct fetch *f, const struct kmeta_quorum_status *s)
 {
 	SAY(f, "{\"leader\":%d,\"epoch\":%d", s->leader, s->epoch);
-	put_known_text(f, "clusterId", s->cluster_id);
-	put_known(f, "highWatermark", s->high_watermark);
-	put_known(f, "leaderTimestamp", s->leader_time);
+	member_text_or_null(&f->common.out.buffer, "clusterId", s->cluster_id);
+	member_number_or_null(&f->common.out.buffer, "highWatermark", s->high_watermark);
+	member_number_or_null(&f->common.out.buffer, "leaderTimestamp", s->leader_time);
 	SAY(f, ",\"voters\":%zu,\"votersInStep\":%zu,\"replicas\":[", count_voters(s, false),
 	    count_voters(s, true));
 	for (size_t i = 0; i < s->count; i++) {
@@ -177,8 +160,8 @@ static void put_tried_addresses(struct fetch *f)
 			continue;
 		}
 		SAY(f, "%s{\"answers\":%s", n ? "," : "", answers ? "true" : "false");
-		put_known_text(f, "address", address);
-		put_known_text(f, "reason", reason);
+		member_text_or_null(&f->common.out.buffer, "address", address);
+		member_text_or_null(&f->common.out.buffer, "reason", reason);
 		SAY(f, "}");
 	}
 }
@@ -198,8 +181,8 @@ static void print_unreached_leader(struct fetch *f, int32_t leader, const char *
 	SAY(f,
 	    "{\"leader\":null,\"verdict\":\"not checked: a follower names controller %d as the leader, which may be out of reach or down\"",
 	    leader);
-	put_known(f, "namedLeader", leader);
-	put_known_text(f, "message", message);
+	member_number_or_null(&f->common.out.buffer, "namedLeader", leader);
+	member_text_or_null(&f->common.out.buffer, "message", message);
 	SAY(f, ",\"addresses\":[");
 	put_tried_addresses(f);
 	SAY(f, "]}\n");

@@ -6,7 +6,7 @@
 
 #include "../common/output/cause.h"
 #include "cluster/state/partial.h"
-#include "core/base/path.h"
+#include "core/print/scalar.h"
 #include "image.h"
 
 /* How many problems of one kind to print without --limit. */
@@ -195,12 +195,9 @@ static void put_problem_json(struct image *i, const struct kmeta_problem *proble
 	put_json_number(out, problem->since_before ? "sinceBefore" : "since",
 	                problem->since_offset);
 	put_json_number(out, "sinceTimestamp", problem->since_time);
-	kmeta_buffer_format(out, ",\"message\":");
-	kmeta_string_json(out, problem->message);
-	kmeta_buffer_format(out, ",\"next\":");
-	kmeta_string_json(out, problem->command);
-	kmeta_buffer_format(out, ",\"cause\":");
-	kmeta_string_json(out, kmeta_problem_cause_name(problem));
+	member_text(out, "message", problem->message);
+	member_text(out, "next", problem->command);
+	member_text(out, "cause", kmeta_problem_cause_name(problem));
 	kmeta_buffer_format(out, "}\n");
 }
 

@@ -1,7 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* tables.c: makes sheets of the chosen entities, with the columns of the browser. */
 #include "cluster/state/partial.h"
-#include "cluster/state/walk.h"
 #include "sheet.h"
 
 /* The one topic of a description has its settings in a table of their own. */

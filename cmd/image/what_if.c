@@ -6,6 +6,7 @@
 #include "cluster/problems/rule.h"
 #include "cluster/state/settings.h"
 #include "core/base/buffer.h"
+#include "core/print/scalar.h"
 #include "image.h"
 
 /* In the order of the table. */
@@ -96,10 +97,8 @@ static void put_restart_json(struct image *i, const char *who, const struct kmet
 	kmeta_string_json(out, who);
 	if (r->broker >= 0)
 		buffer_format(out, ",\"broker\":%d", r->broker);
-	if (r->rack) {
-		buffer_text(out, ",\"rack\":");
-		kmeta_string_json(out, r->rack);
-	}
+	if (r->rack)
+		member_text(out, "rack", r->rack);
 	buffer_format(out, ",\"safe\":%s,\"down\":%s", r->is_safe ? "true" : "false",
 	              r->is_down ? "true" : "false");
 	for (const struct effect *e = effects; e < effects + KMETA_RESTART_EFFECTS; e++) {

@@ -3,26 +3,10 @@
 #include <stdio.h>
 
 #include "../common/output/cause.h"
+#include "core/print/scalar.h"
 #include "info.h"
 
 #define SAY(i, ...) kmeta_buffer_format(&(i)->common.out.buffer, __VA_ARGS__)
-
-static void put_info_string(struct info *i, const char *key, const char *text)
-{
-	SAY(i, ",\"%s\":", key);
-	if (text && text[0])
-		kmeta_string_json(&i->common.out.buffer, text);
-	else
-		SAY(i, "null");
-}
-
-static void put_integer(struct info *i, const char *key, int64_t number)
-{
-	if (number >= 0)
-		SAY(i, ",\"%s\":%lld", key, (long long)number);
-	else
-		SAY(i, ",\"%s\":null", key);
-}
 
 static void put_voters_json(struct info *i, const char *key, const struct kmeta_info_voters *voters)
 {
@@ -32,9 +16,11 @@ static void put_voters_json(struct info *i, const char *key, const struct kmeta_
 	for (size_t v = 0; v < voters->count; v++) {
 		SAY(i, "%s{\"id\":%d", v ? "," : "", voters->at[v].id);
 		if (voters->at[v].directory[0])
-			put_info_string(i, "directoryId", voters->at[v].directory);
+			member_text_or_null(&i->common.out.buffer, "directoryId",
+			                    voters->at[v].directory);
 		if (voters->at[v].endpoints[0])
-			put_info_string(i, "endpoints", voters->at[v].endpoints);
+			member_text_or_null(&i->common.out.buffer, "endpoints",
+			                    voters->at[v].endpoints);
 		SAY(i, "}");
 	}
 	SAY(i, "]");
@@ -71,38 +57,39 @@ static void put_directory_json(struct info *i, size_t n)
 		                             [KMETA_INFO_TOPIC] = "topic" };
 	const struct kmeta_info *info = i->q.at[n];
 	const struct standing *standing = &i->q.standings[n];
+	struct kmeta_buffer *out = &i->common.out.buffer;
 
 	SAY(i, "{\"address\":");
-	kmeta_string_json(&i->common.out.buffer, info->address);
+	kmeta_string_json(out, info->address);
 	SAY(i, ",\"kind\":\"%s\"", kinds[info->kind]);
-	put_integer(i, "nodeId", info->node_id);
-	put_info_string(i, "clusterId", info->cluster_id);
-	put_info_string(i, "directoryId", info->directory_id);
-	put_integer(i, "propertiesVersion", info->properties_version);
+	member_number_or_null(out, "nodeId", info->node_id);
+	member_text_or_null(out, "clusterId", info->cluster_id);
+	member_text_or_null(out, "directoryId", info->directory_id);
+	member_number_or_null(out, "propertiesVersion", info->properties_version);
 	if (info->has_quorum_state) {
 		SAY(i, ",\"quorumState\":{\"version\":%d,\"epoch\":%d,\"leader\":%d,\"voted\":%d",
 		    info->quorum_version, info->leader_epoch, info->leader_id, info->voted_id);
 		put_voters_json(i, "voters", &info->file_voters);
 		SAY(i, "}");
 	}
-	put_integer(i, "startOffset", info->start_offset);
-	put_integer(i, "endOffset", info->end_offset);
-	put_integer(i, "lastEpoch", info->last_epoch);
-	put_integer(i, "lastTimestamp", info->last_time);
+	member_number_or_null(out, "startOffset", info->start_offset);
+	member_number_or_null(out, "endOffset", info->end_offset);
+	member_number_or_null(out, "lastEpoch", info->last_epoch);
+	member_number_or_null(out, "lastTimestamp", info->last_time);
 	if (info->damage[0])
-		put_info_string(i, "damage", info->damage);
+		member_text_or_null(out, "damage", info->damage);
 	put_checkpoint_json(i, info);
 	if (info->has_state) {
-		put_integer(i, "metadataVersion", info->level);
-		put_integer(i, "kraftVersion", info->kraft_version);
-		put_integer(i, "zkMigrationState", info->migration);
+		member_number_or_null(out, "metadataVersion", info->level);
+		member_number_or_null(out, "kraftVersion", info->kraft_version);
+		member_number_or_null(out, "zkMigrationState", info->migration);
 		SAY(i, ",\"brokers\":%zu,\"controllers\":%zu,\"topics\":%zu,\"partitions\":%zu",
 		    info->brokers, info->controllers, info->topics, info->partitions);
 	} else if (info->state_fault[0]) {
-		put_info_string(i, "stateUnknown", info->state_fault);
+		member_text_or_null(out, "stateUnknown", info->state_fault);
 	}
 	if (standing->totals.judged)
-		verdict_put_json(&i->common.out.buffer, &standing->verdict, &standing->totals);
+		verdict_put_json(out, &standing->verdict, &standing->totals);
 	put_voters_json(i, "voters", &info->log_voters);
 	put_voters_json(i, "electedBy", &info->elected_voters);
 	SAY(i, ",\"partitionDirectories\":%zu,", info->partition_directories);
@@ -112,27 +99,22 @@ static void put_directory_json(struct info *i, size_t n)
 	    standing->can_win ? "true" : "false");
 }
 
-static const char *ended_text(struct kmeta_buffer *text)
-{
-	kmeta_buffer_add(text, "", 1);
-	return text->failed ? "" : text->at;
-}
-
 void info_end_json(struct info *i)
 {
 	struct kmeta_buffer first = { 0 };
+	struct kmeta_buffer *out = &i->common.out.buffer;
 
-	put_info_string(i, "verdict", ended_text(&i->q.headline));
+	member_text_or_null(out, "verdict", buffer_string(&i->q.headline));
 	SAY(i, ",");
 	kmeta_buffer_add(&i->q.remarks, i->q.asides.at, i->q.asides.size);
 	buffer_text(&i->q.remarks, i->q.proof.may_be_copies ? IF_COPIES "\n" : "");
 	put_lines_json(i, "remarks", kmeta_buffer_bytes(&i->q.remarks));
-	causes_put_json(&i->common.out.buffer, i->q.causes);
+	causes_put_json(out, i->q.causes);
 	SAY(i, ",\"steps\":");
-	plan_put_json(&i->common.out.buffer, &i->plan);
+	plan_put_json(out, &i->plan);
 	if (i->plan.count)
 		plan_put_sentence(&first, i->plan.steps);
-	put_info_string(i, "first", ended_text(&first));
+	member_text_or_null(out, "first", buffer_string(&first));
 	kmeta_buffer_release(&first);
 	SAY(i, "}}\n");
 }
@@ -141,6 +123,7 @@ void info_print_json(struct info *i)
 {
 	struct kmeta_buffer text = { 0 };
 	size_t count = 0;
+	struct kmeta_buffer *out = &i->common.out.buffer;
 
 	for (size_t n = 0; n < i->q.count; n++)
 		put_directory_json(i, n);
@@ -150,9 +133,9 @@ void info_print_json(struct info *i)
 		put_voters_json(i, "voters", i->q.voters);
 	SAY(i, ",\"votersAssumed\":%s", i->q.is_assumed ? "true" : "false");
 	if (i->q.has_order) {
-		quorum_put_order_json(&i->q, &i->common.out.buffer);
+		quorum_put_order_json(&i->q, out);
 		quorum_put_order(&i->q, &text);
-		put_info_string(i, "order", ended_text(&text));
+		member_text_or_null(out, "order", buffer_string(&text));
 	}
 	SAY(i, ",\"elections\":[");
 	for (size_t n = 0; n < i->q.count; n++) {
@@ -163,8 +146,8 @@ void info_print_json(struct info *i)
 		SAY(i, "%s{\"nodeId\":%d,\"canWin\":%s,\"votes\":%zu", count++ ? "," : "",
 		    i->q.at[n]->node_id, i->q.standings[n].can_win ? "true" : "false",
 		    i->q.standings[n].votes);
-		put_info_string(i, "loss", ended_text(&text));
-		quorum_put_loss_json(&i->q, n, &i->common.out.buffer);
+		member_text_or_null(out, "loss", buffer_string(&text));
+		quorum_put_loss_json(&i->q, n, out);
 		SAY(i, "}");
 	}
 	SAY(i, "]");

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* partitions.c: kmeta-info --partitions: compares partition directories with the state. */
 #include "core/base/finding.h"
+#include "core/print/scalar.h"
 #include "info.h"
 
 /* True for temporary states, which the broker ends by itself. */
@@ -22,8 +23,7 @@ static void put_place(struct info *i, const struct replica *replica,
 		kmeta_buffer_format(out, ",\"is\":\"%s\",\"topicId\":\"%s\",\"message\":",
 		                    replica_verdict_word(replica), words->topic_id);
 		kmeta_string_json(out, words->message);
-		kmeta_buffer_format(out, ",\"logDirectory\":");
-		kmeta_string_json(out, home);
+		member_text(out, "logDirectory", home);
 		kmeta_buffer_format(out, "}\n");
 	} else if (replica->verdict != FOLDER_FITS) {
 		kmeta_buffer_format(out, "%-16s  %s%s%s", replica_verdict_word(replica),

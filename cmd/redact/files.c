@@ -9,6 +9,7 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
+#include "core/base/buffer.h"
 #include "core/base/path.h"
 #include "core/base/port.h"
 #include "redact.h"
@@ -47,11 +48,6 @@ static enum kmeta_status write_if_much(struct copying *c, struct kmeta_finding *
 
 /* ---- damaged bytes ---- */
 
-static bool is_zero(const uint8_t *at, size_t size)
-{
-	return !size || (!at[0] && !memcmp(at, at + 1, size - 1));
-}
-
 /* Copies zeros, which preallocated files end with, and replaces other bytes. */
 static enum kmeta_status pass_bytes(struct copying *c, int64_t end, struct kmeta_finding *why)
 {
@@ -65,7 +61,7 @@ static enum kmeta_status pass_bytes(struct copying *c, int64_t end, struct kmeta
 		if (!n)
 			return common_fault(why, KMETA_CANNOT_READ, c->info.name,
 			                    "the file changed while it was read");
-		if (!is_zero(bytes, n))
+		if (!bytes_are_zero(bytes, n))
 			redact_fill(c->r, bytes, n);
 		kmeta_buffer_add(&c->r->buffer, bytes, n);
 		c->done += (int64_t)n;
@@ -129,11 +125,6 @@ static enum kmeta_status copy_file(struct redact *r, struct kmeta_pages *pages, 
 	return status;
 }
 
-static bool begin_stream(struct redact *r)
-{
-	return kmeta_dialect_init(&r->dialect, r->common.dialect);
-}
-
 /* Copies a single file: a checkpoint, or the file that the user named. */
 static enum kmeta_status copy_alone(struct redact *r, const char *path, const char *name,
                                     struct kmeta_finding *why)
@@ -141,7 +132,7 @@ static enum kmeta_status copy_alone(struct redact *r, const char *path, const ch
 	struct kmeta_pages *pages = NULL;
 	enum kmeta_status status = kmeta_pages_open(&pages, path, why);
 
-	if (status == KMETA_OK && begin_stream(r))
+	if (status == KMETA_OK && kmeta_dialect_init(&r->dialect, r->common.dialect))
 		status = copy_file(r, pages, 0, name, why);
 	/* Remove the borrowed file name, since the pages are closed next. */
 	if (status != KMETA_OK && why->code != KMETA_CANNOT_WRITE)
@@ -174,7 +165,7 @@ static enum kmeta_status copy_segments(struct redact *r, const char *directory,
 
 	for (size_t i = 0; status == KMETA_OK && (path = kmeta_pages_file(pages, i).name); i++)
 		r->bytes_total += kmeta_pages_file(pages, i).size;
-	if (status == KMETA_OK && !begin_stream(r))
+	if (status == KMETA_OK && !kmeta_dialect_init(&r->dialect, r->common.dialect))
 		status = KMETA_FAILED;
 	for (size_t i = 0; status == KMETA_OK && (path = kmeta_pages_file(pages, i).name); i++) {
 		int64_t end_offset;
@@ -377,11 +368,6 @@ static char *metadata_path(const char *path)
 	return strdup(path);
 }
 
-static bool is_old_name(const char *path)
-{
-	return strstr(path, "@metadata-0") != NULL;
-}
-
 static enum kmeta_status copy_beside(struct redact *r, const char *from, const char *directory,
                                      struct kmeta_finding *why)
 {
@@ -402,8 +388,9 @@ static enum kmeta_status copy_beside(struct redact *r, const char *from, const c
 static enum kmeta_status copy_directory(struct redact *r, struct kmeta_finding *why)
 {
 	char *from = metadata_path(r->path);
-	const char *directory =
-		from && is_old_name(port_basename(from)) ? "@metadata-0" : "__cluster_metadata-0";
+	const char *directory = from && strstr(port_basename(from), "@metadata-0")
+	                                ? "@metadata-0"
+	                                : "__cluster_metadata-0";
 	enum kmeta_status status = KMETA_OK;
 
 	if (!from)

@@ -106,11 +106,10 @@ static const char letters[] = "bcdfghjklmnpqrstvwxz", digits[] = "0123456789abcd
 		  plain[] = "bcdfghjklmnpqrstvwxz0123456789",
 		  wide[] = "bcdfghjklmnpqrstvwxz0123456789BCDFGHJKLMNPQRSTVWXZaeiouyAEIOUY";
 
-static void shape_plain(const uint8_t *name, uint8_t *at, size_t size, const char *alphabet)
+static void shape_plain(uint8_t *at, size_t size, const char *alphabet)
 {
 	const size_t count = strlen(alphabet);
 
-	(void)name;
 	/* Begin with a letter, so that the pseudonym does not look like a number. */
 	for (size_t i = 0; i < size; i++)
 		at[i] = (uint8_t)(i || alphabet != plain ? alphabet[at[i] % count]
@@ -175,7 +174,7 @@ static void shape(enum form form, const uint8_t *name, uint8_t *at, size_t size,
 {
 	switch (form) {
 	case FORM_PLAIN:
-		shape_plain(name, at, size, is_late ? wide : plain);
+		shape_plain(at, size, is_late ? wide : plain);
 		break;
 	case FORM_DOTTED:
 		shape_dotted(name, at, size);

@@ -2,6 +2,7 @@
 /* report.c: prints what was replaced and what cannot be hidden, and writes the map of names. */
 #include <errno.h>
 
+#include "core/print/scalar.h"
 #include "redact.h"
 
 static const struct {
@@ -117,8 +118,7 @@ static void write_pair(void *context, enum name_class class, struct kmeta_bytes 
 	if (!text.failed) {
 		kmeta_buffer_format(&w->line, "{\"class\":\"%s\",\"pseudonym\":", words[class].one);
 		kmeta_string_json(&w->line, text.at);
-		kmeta_buffer_format(&w->line, ",\"name\":");
-		kmeta_string_json(&w->line, text.at + second);
+		member_text(&w->line, "name", text.at + second);
 		kmeta_buffer_format(&w->line, "}\n");
 	}
 	if (text.failed || w->line.failed)

@@ -2,6 +2,7 @@
 /* bins.c: collects the data for the charts, in a limited number of time intervals. */
 #include <stdlib.h>
 
+#include "core/base/buffer.h"
 #include "report.h"
 
 /* Indexed by cause. New causes come at the end. */
@@ -81,16 +82,9 @@ static struct lane *lane_of(struct lanes *lanes, int32_t node)
 	return &lanes->at[lanes->count++];
 }
 
-static int order_of_lanes(const void *a, const void *b)
-{
-	const struct lane *x = a, *y = b;
-
-	return (x->node > y->node) - (x->node < y->node);
-}
-
 void lanes_sort(struct lanes *lanes)
 {
-	qsort(lanes->at, lanes->count, sizeof(lanes->at[0]), order_of_lanes);
+	qsort(lanes->at, lanes->count, sizeof(lanes->at[0]), numbers_order);
 }
 
 static void step_to(struct lanes *lanes, int32_t node, int64_t time, enum lane_state state)

@@ -1,16 +1,11 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* json.c: prints each event as a line of JSON, and a summary at the end. */
+#include "core/print/scalar.h"
 #include "report.h"
 
 static void member_number(struct kmeta_buffer *out, const char *key, int64_t number)
 {
 	kmeta_buffer_format(out, ",\"%s\":%lld", key, (long long)number);
-}
-
-static void member_text(struct kmeta_buffer *out, const char *key, const char *text)
-{
-	kmeta_buffer_format(out, ",\"%s\":", key);
-	kmeta_string_json(out, text);
 }
 
 void report_json_event(struct report *r, const struct kmeta_story_event *e)
@@ -127,7 +122,6 @@ void report_json_summary(struct report *r)
 	struct kmeta_buffer *out = &r->common.out.buffer, verdict = { 0 };
 
 	report_verdict(&verdict, r);
-	kmeta_buffer_add(&verdict, "", 1);
 	kmeta_buffer_format(out, "{\"summary\":{\"events\":%lld", (long long)r->chosen_events);
 	if (r->clusters > 1)
 		member_text(out, "address", r->common.address);
@@ -135,7 +129,7 @@ void report_json_summary(struct report *r)
 	member_number(out, "records", r->chosen_records);
 	if (r->events)
 		member_range(out, r);
-	member_text(out, "verdict", verdict.failed ? "" : verdict.at);
+	member_text(out, "verdict", buffer_string(&verdict));
 	member_counts(out, "before", &r->before, r->offline_before, r->unknown_before);
 	member_counts(out, "after", &r->after, r->offline_after, r->unknown_after);
 	if (r->complete_from)

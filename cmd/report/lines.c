@@ -285,7 +285,7 @@ void lines_add(struct lines *lines, const struct kmeta_story_event *event)
 {
 	const size_t latest = lines->latest[event->cause];
 	const bool is_rolling = goes_on_rolling(lines, event);
-	struct line *line, *at;
+	struct line *line;
 
 	line_note_back(lines, event);
 	if (latest && may_fold(lines, &lines->at[latest - 1], event, is_rolling)) {
@@ -295,12 +295,10 @@ void lines_add(struct lines *lines, const struct kmeta_story_event *event)
 	}
 	if (lines->count == LINES_KEPT)
 		lines_make_room(lines);
-	at = array_room(lines->at, &lines->capacity, lines->count + 1, sizeof(*at));
-	if (!at) {
+	if (!ARRAY_RESERVE(lines->at, lines->capacity, lines->count + 1)) {
 		lines->failed = true;
 		return;
 	}
-	lines->at = at;
 	line = &lines->at[lines->count];
 	*line = (struct line){ .event = *event,
 		               .count = 1,

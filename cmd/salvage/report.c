@@ -244,9 +244,8 @@ void report_made(struct salvage *s)
 		kmeta_buffer_format(&content, "the state as %s", s->state_name);
 	else
 		output_count(&content, (int64_t)s->checkpoints_count, "snapshot", "snapshots");
-	kmeta_buffer_add(&content, "", 1);
 	report_line(s, s->dry_run ? "would write" : "wrote", "%s%s%s%s", s->out ? s->out : "",
-	            s->out ? ": " : "", content.failed ? "" : content.at,
+	            s->out ? ": " : "", buffer_string(&content),
 	            s->dry_run     ? ""
 	            : s->no_verify ? ", not read back"
 	                           : ", read back and verified");

@@ -6,7 +6,6 @@
 #include "../common.h"
 #include "../common/open_place.h"
 #include "../common/output/plan_output.h"
-#include "core/base/file_names.h"
 #include "repair/plan/advice.h"
 #include "repair/store/new_log.h"
 

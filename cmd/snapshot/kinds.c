@@ -2,6 +2,7 @@
 /* kinds.c: chooses the entities of the result, and counts references to missing ones. */
 #include <string.h>
 
+#include "core/record/decode.h"
 #include "snapshot.h"
 
 static unsigned kind_bit(enum kmeta_entity_kind kind)
@@ -78,9 +79,8 @@ enum { OF_TOPIC = 2, OF_BROKER = 4 };
 
 static bool is_config_of(const struct kmeta_entity *entity, int64_t type)
 {
-	const struct kmeta_field *field = kmeta_fields_find(entity->fields, "resourceType");
-
-	return entity->kind == KMETA_CONFIG && field && field->value.integer == type;
+	return entity->kind == KMETA_CONFIG &&
+	       fields_integer(entity->fields, "resourceType", -1) == type;
 }
 
 static bool is_chosen(const struct kmeta_entity *entity, unsigned out)

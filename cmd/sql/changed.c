@@ -74,11 +74,6 @@ static void pull_put_change(struct pulled_cursor *c, const struct kmeta_change *
 	c->pull.rows.failed |= scratch->failed;
 }
 
-static bool is_change(const struct kmeta_change *change)
-{
-	return kmeta_change_shows(change, NULL);
-}
-
 /* ---- history ---- */
 
 static int prepare_history(struct pulled_cursor *c)
@@ -93,7 +88,7 @@ static bool pull_event(void *context, const struct kmeta_event *event)
 	struct pull *p = &c->pull;
 	const bool is_election = event->by && history_is_election(&event->change);
 
-	if ((!event->by && c->span.first_offset > 0) || !is_change(&event->change))
+	if ((!event->by && c->span.first_offset > 0) || !kmeta_change_shows(&event->change, NULL))
 		return !p->is_stopped;
 	pull_put_number(p, event->record->offset);
 	pull_put_number(p, event->record->timestamp);
@@ -177,7 +172,7 @@ static bool pull_difference(void *context, const struct kmeta_change *change)
 {
 	struct pulled_cursor *c = context;
 
-	if (!is_change(change))
+	if (!kmeta_change_shows(change, NULL))
 		return !c->pull.is_stopped;
 	pull_put_change(c, change);
 	return pull_end_row(&c->pull);

@@ -275,8 +275,7 @@ static bool open_sheet(struct sheet *sheet, sqlite3_stmt *s)
 
 		if (!name)
 			return false;
-		hold_cell(sheet, column,
-		          (struct kmeta_bytes){ (const uint8_t *)name, strlen(name) }, false);
+		hold_cell(sheet, column, bytes_of(name), false);
 	}
 	sheet->rows = 1;
 	return make_json_columns(sheet, s);

@@ -285,17 +285,10 @@ static void cell_missing(const struct table_row *row, const struct column *colum
 		cell_number(value, text, replicas > isr ? replicas - isr : 0);
 }
 
-static int nodes_by_id(const void *key, const void *node)
-{
-	const int32_t id = *(const int32_t *)key, other = ((const struct table_node *)node)->id;
-
-	return (id > other) - (id < other);
-}
-
 const struct table_node *table_node(const struct entity_table *t, int32_t id)
 {
 	return t->nodes_count
-	               ? bsearch(&id, t->nodes, t->nodes_count, sizeof(*t->nodes), nodes_by_id)
+	               ? bsearch(&id, t->nodes, t->nodes_count, sizeof(*t->nodes), numbers_order)
 	               : NULL;
 }
 

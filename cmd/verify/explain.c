@@ -60,9 +60,8 @@ static _Noreturn void refuse_code(const struct common *c, const struct command_o
 	for (size_t n = 0; n < CODES; n++)
 		near_add(&near, explanation_at(n).name, strlen(explanation_at(n).name));
 	near_put(&near, &nearest);
-	kmeta_buffer_add(&nearest, "", 1);
 	common_usage(c, "--%s: '%s' is not a finding, see --explain=all%s", option->name, name,
-	             nearest.failed ? "" : nearest.at);
+	             buffer_string(&nearest));
 }
 
 void verify_take_code(struct common *c, const struct command_option *option, const char *name)
@@ -136,13 +135,6 @@ static void put_explanation(struct verify *v, size_t number)
 
 /* ---- JSON ---- */
 
-static void put_explained_member(struct kmeta_buffer *out, const char *before, const char *key,
-                                 const char *value)
-{
-	buffer_format(out, "%s\"%s\":", before, key);
-	scalar_string(out, bytes_of(value));
-}
-
 /* "only" may be NULL. */
 static void put_explanation_json(struct kmeta_buffer *out, size_t number,
                                  const struct failure *only)
@@ -151,22 +143,23 @@ static void put_explanation_json(struct kmeta_buffer *out, size_t number,
 	const struct failure *failure;
 	const char *before = "{";
 
-	put_explained_member(out, "{", "code", e.name);
-	put_explained_member(out, ",", "severity", kmeta_severity_name(e.severity));
-	put_explained_member(out, ",", "meaning", e.meaning);
-	put_explained_member(out, ",", "cause", e.cause);
-	put_explained_member(out, ",", "advice", e.advice);
+	buffer_format(out, "{\"code\":\"%s\"", e.name);
+	member_text(out, "severity", kmeta_severity_name(e.severity));
+	member_text(out, "meaning", e.meaning);
+	member_text(out, "cause", e.cause);
+	member_text(out, "advice", e.advice);
 	buffer_text(out, ",\"kafkaSays\":[");
 	for (size_t row = 0; (failure = next_failure(number, &row));) {
 		if (only && failure != only)
 			continue;
-		put_explained_member(out, before, "words", failure->words);
-		put_explained_member(out, ",", "releases", failure->releases);
-		put_explained_member(out, ",", "cause", failure->cause);
-		put_explained_member(out, ",", "cure", failure->cure);
-		put_explained_member(out, ",", "area", area_facts(failure->area)->name);
+		buffer_format(out, "%s\"words\":", before);
+		kmeta_string_json(out, failure->words);
+		member_text(out, "releases", failure->releases);
+		member_text(out, "cause", failure->cause);
+		member_text(out, "cure", failure->cure);
+		member_text(out, "area", area_facts(failure->area)->name);
 		if (failure->with)
-			put_explained_member(out, ",", "with", failure->with);
+			member_text(out, "with", failure->with);
 		buffer_char(out, '}');
 		before = ",{";
 	}

@@ -1,6 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* summary.c: prints the verdict and the counts of kmeta-verify. */
-#include "../common/output/plan_output.h"
 #include "verify.h"
 
 /* After more findings than this, the verdict may have left the screen. */

@@ -81,11 +81,7 @@ enum kmeta_status browser_open(struct browser *b, struct kmeta_finding *why)
 	b->model.flags = b->common.flags;
 	if (new_states(s))
 		return model_open(&b->model, why);
-	*why = (struct kmeta_finding){ .code = KMETA_OUT_OF_MEMORY,
-		                       .position = -1,
-		                       .offset = -1,
-		                       .message = "out of memory" };
-	return KMETA_FAILED;
+	return finding_memory(why);
 }
 
 /* Stop the task first, since it may use the memory of a view. */

@@ -88,26 +88,18 @@ struct topic_names {
 	size_t count, capacity;
 };
 
-static int compare_topic_names(const void *a, const void *b)
-{
-	return kmeta_bytes_compare(*(const struct kmeta_bytes *)a, *(const struct kmeta_bytes *)b);
-}
-
 /* The names are borrowed while the topics are locked. */
 static void list_topic_names(const struct kmeta_topics *topics, struct topic_names *names)
 {
-	struct kmeta_bytes id, name, *grown;
+	struct kmeta_bytes id, name;
 	size_t at = 0;
 
 	while (kmeta_topics_next(topics, &at, &id, &name)) {
-		grown = array_room(names->at, &names->capacity, names->count + 1, sizeof(*grown));
-		if (!grown)
+		if (!ARRAY_RESERVE(names->at, names->capacity, names->count + 1))
 			break;
-		names->at = grown;
 		names->at[names->count++] = name;
 	}
-	if (names->count)
-		qsort(names->at, names->count, sizeof(*names->at), compare_topic_names);
+	array_sort(names->at, names->count, sizeof(*names->at), bytes_order);
 }
 
 /* Offers paths in the state, without their first "cut" bytes. */
@@ -122,7 +114,7 @@ static void offer_topics_of_log(struct browser *b, struct completion *c, size_t 
 	list_topic_names(kmeta_timeline_lock_topics(timeline), &names);
 	for (size_t i = 0; i < names.count; i++) {
 		/* The name of a topic that was created again is listed twice. */
-		if (i && !compare_topic_names(&names.at[i - 1], &names.at[i]))
+		if (i && !bytes_order(&names.at[i - 1], &names.at[i]))
 			continue;
 		topic.topic_name = names.at[i];
 		path.size = 0;

@@ -5,6 +5,8 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "core/base/finding.h"
+
 /*
  * How much memory the intermediate states may take from which others are computed: half of the
  * default.
@@ -20,10 +22,7 @@ struct index *index_new(const struct kmeta_pages *pages, const char *address, co
 		                                        .load_flags = KMETA_LOAD_REWIND };
 	struct index *index = calloc(1, sizeof(*index));
 
-	*why = (struct kmeta_finding){ .code = KMETA_OUT_OF_MEMORY,
-		                       .position = -1,
-		                       .offset = -1,
-		                       .message = "out of memory" };
+	finding_memory(why);
 	if (!index)
 		return NULL;
 	pthread_mutex_init(&index->lock, NULL);

@@ -9,7 +9,6 @@
 #include "../../common.h"
 #include "core/base/path.h"
 #include "core/base/port.h"
-#include "core/log/logdir.h"
 
 /* How often to check the files for changes, in milliseconds. */
 enum { REFRESH_EVERY = 500 };
@@ -240,13 +239,8 @@ enum kmeta_status model_open(struct model *m, struct kmeta_finding *why)
 	if (!m->index)
 		return KMETA_FAILED;
 	m->rows = rows_new(m->pages, m->index);
-	if (!m->rows || port_pipe(m->wake, O_NONBLOCK) < 0) {
-		*why = (struct kmeta_finding){ .code = KMETA_OUT_OF_MEMORY,
-			                       .position = -1,
-			                       .offset = -1,
-			                       .message = "out of memory" };
-		return KMETA_FAILED;
-	}
+	if (!m->rows || port_pipe(m->wake, O_NONBLOCK) < 0)
+		return finding_memory(why);
 	rows_set(m->rows, &options);
 	m->is_checkpoint = tell_checkpoint(m);
 	if (!index_start(m->index, m->wake[1]))

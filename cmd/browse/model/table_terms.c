@@ -8,6 +8,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "core/base/buffer.h"
 #include "core/base/wire.h"
 #include "table.h"
 #include "table_judge.h"
@@ -60,9 +61,8 @@ static bool say_unknown_column(const struct table_kind *kind, const char *name, 
 	struct kmeta_buffer known = { 0 };
 
 	table_terms_known(&known, kind);
-	kmeta_buffer_add(&known, "", 1);
 	snprintf(why, why_size, "unknown column '%.*s'; expected %s", (int)size, name,
-	         known.failed ? "" : known.at);
+	         buffer_string(&known));
 	kmeta_buffer_release(&known);
 	return false;
 }
@@ -244,8 +244,7 @@ static const char *cell_of(const struct table_row *row, const struct column *col
 {
 	text->size = 0;
 	table_cell(row, column, value, text);
-	kmeta_buffer_add(text, "", 1);
-	return text->failed ? "" : text->at;
+	return buffer_string(text);
 }
 
 static bool any_has(struct table_term *term, const struct table_row *row)

@@ -8,6 +8,7 @@
 #include <string.h>
 
 #include "../../common/output/columns.h"
+#include "core/base/chars.h"
 
 enum { LINE_LIMIT = 1024, CUT_MARK = 0x2026 };
 
@@ -50,26 +51,9 @@ void grid_clear(struct grid *g)
 
 void grid_add_character(struct kmeta_buffer *out, wchar_t c)
 {
-	const uint32_t u = (uint32_t)c;
-	uint8_t bytes[4];
-	size_t size;
+	char bytes[UTF8_MOST];
 
-	if (u < 0x80) {
-		bytes[0] = (uint8_t)u;
-		size = 1;
-	} else if (u < 0x800) {
-		bytes[0] = (uint8_t)(0xc0 | u >> 6);
-		size = 2;
-	} else if (u < 0x10000) {
-		bytes[0] = (uint8_t)(0xe0 | u >> 12);
-		size = 3;
-	} else {
-		bytes[0] = (uint8_t)(0xf0 | u >> 18);
-		size = 4;
-	}
-	for (size_t i = 1; i < size; i++)
-		bytes[i] = (uint8_t)(0x80 | (u >> (6 * (size - 1 - i)) & 0x3f));
-	kmeta_buffer_add(out, bytes, size);
+	kmeta_buffer_add(out, bytes, utf8_put(bytes, (int32_t)c));
 }
 
 /*

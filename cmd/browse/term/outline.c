@@ -26,7 +26,8 @@ void content_release(struct content *content)
 	*content = (struct content){ 0 };
 }
 
-bool content_add(struct content *content, const struct outline_line *line)
+/* Adds a line whose text and key the content's bytes have already. False: out of memory. */
+static bool content_add(struct content *content, const struct outline_line *line)
 {
 	if (!ARRAY_RESERVE(content->lines, content->capacity, content->count + 1))
 		return false;
@@ -62,8 +63,7 @@ struct outline_line *content_line(struct content *content, int depth, const char
 {
 	char text[LINE_LIMIT];
 	va_list arguments;
-	struct outline_line *line = content_begin(
-		content, depth, (struct kmeta_bytes){ (const uint8_t *)key, strlen(key) });
+	struct outline_line *line = content_begin(content, depth, bytes_of(key));
 
 	if (!line)
 		return NULL;
@@ -112,8 +112,7 @@ struct kmeta_bytes content_key_of(const struct content *content, const struct ou
 
 static int compare(const char *have, struct kmeta_bytes key)
 {
-	return kmeta_bytes_compare((struct kmeta_bytes){ (const uint8_t *)have, strlen(have) },
-	                           key);
+	return kmeta_bytes_compare(bytes_of(have), key);
 }
 
 static size_t keys_before(const struct key_set *set, struct kmeta_bytes key)

@@ -36,9 +36,6 @@ void content_release(struct content *content);
 struct outline_line *content_begin(struct content *content, int depth, struct kmeta_bytes key);
 void content_end(struct content *content);
 
-/* Adds a line whose text and key the content's bytes have already. False: out of memory. */
-bool content_add(struct content *content, const struct outline_line *line);
-
 __attribute__((format(printf, 4, 5))) struct outline_line *content_line(struct content *content,
                                                                         int depth, const char *key,
                                                                         const char *format, ...);

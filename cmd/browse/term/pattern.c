@@ -136,13 +136,7 @@ bool pattern_names(const struct pattern *pattern, struct kmeta_bytes path)
 /* Returns how many columns the text takes between two bytes. */
 static int columns(struct kmeta_bytes text, size_t from, size_t end)
 {
-	int count = 0;
-
-	text.data += from;
-	text.size = end - from;
-	while (text.size)
-		count += wcwidth(columns_next_character(&text)) == 2 ? 2 : 1;
-	return count;
+	return grid_text_width((struct kmeta_bytes){ text.data + from, end - from });
 }
 
 bool pattern_columns(const struct pattern *pattern, struct kmeta_bytes text, int *from, int *end)

@@ -7,6 +7,8 @@
 #include <string.h>
 #include <unistd.h>
 
+#include "core/log/spool.h"
+
 bool user_file_path(struct kmeta_buffer *path, const char *variable, const char *below_home,
                     const char *name)
 {
@@ -56,19 +58,6 @@ void user_file_directories(char *path)
 	}
 }
 
-static bool write_all(int file, struct kmeta_bytes text)
-{
-	while (text.size) {
-		const ssize_t written = write(file, text.data, text.size);
-
-		if (written < 0)
-			return false;
-		text.data += written;
-		text.size -= (size_t)written;
-	}
-	return true;
-}
-
 bool user_file_write(const char *path, struct kmeta_bytes text)
 {
 	struct kmeta_buffer part = { 0 };
@@ -80,7 +69,7 @@ bool user_file_write(const char *path, struct kmeta_bytes text)
 	if (!part.failed)
 		file = open(part.at, O_WRONLY | O_CREAT | O_TRUNC | O_NOFOLLOW | O_CLOEXEC, 0600);
 	if (file >= 0) {
-		written = write_all(file, text);
+		written = spool_write(file, text.data, text.size, 0);
 		written &= close(file) == 0;
 		written = written && rename(part.at, path) == 0;
 		if (!written)

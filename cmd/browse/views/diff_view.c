@@ -299,7 +299,7 @@ static void diff_explain(struct screen *s, const char *text)
 {
 	struct content content = { 0 };
 
-	content_text(&content, (struct kmeta_bytes){ (const uint8_t *)text, strlen(text) });
+	content_text(&content, bytes_of(text));
 	outline_take(&diff_of(s)->outline, &content);
 }
 

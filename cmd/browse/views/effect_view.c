@@ -7,7 +7,6 @@
 #include "core/base/finding.h"
 #include "core/base/quote.h"
 #include "state.h"
-#include "way.h"
 
 /* The cells that a view shows; the title has the topic. */
 struct effect_column {

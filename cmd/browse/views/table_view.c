@@ -5,6 +5,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "core/base/buffer.h"
 #include "way.h"
 
 /* ---- columns ---- */
@@ -353,9 +354,8 @@ static void add_column(struct screen *s, const char *name)
 	}
 	if (!table_column(about, name, strlen(name), &column)) {
 		table_terms_known(&known, about);
-		kmeta_buffer_add(&known, "", 1);
 		model_complain(s->model, "unknown column '%s'; expected %s", name,
-		               known.failed ? "" : known.at);
+		               buffer_string(&known));
 		kmeta_buffer_release(&known);
 		return;
 	}

@@ -92,13 +92,13 @@ void tree_end_line(struct tree *t)
 }
 
 /* True if the record under the cursor changed this path, or one below it. */
-static bool is_changed(const struct tree *t, struct kmeta_bytes key, bool below)
+static bool is_changed(const struct tree *t, struct kmeta_bytes key)
 {
 	const struct key_set *changed = &t->view->changed;
 
 	for (size_t i = 0; i < changed->count; i++)
 		if (!strncmp(changed->keys[i], (const char *)key.data, key.size) &&
-		    (!changed->keys[i][key.size] || (below && changed->keys[i][key.size] == '/')))
+		    (!changed->keys[i][key.size] || changed->keys[i][key.size] == '/'))
 			return true;
 	return false;
 }
@@ -112,7 +112,7 @@ bool tree_branch(struct tree *t, int depth, struct kmeta_bytes path, const char 
 		return false;
 	line->foldable = foldable;
 	line->open = foldable && is_open(t, path);
-	if (is_changed(t, path, true))
+	if (is_changed(t, path))
 		line->style = STYLE_BOLD | (unsigned)CYAN;
 	kmeta_buffer_add(&t->content->bytes, name, name_size);
 	return line->open;

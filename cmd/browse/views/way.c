@@ -6,6 +6,7 @@
 #include <string.h>
 
 #include "../model/table_terms.h"
+#include "core/base/buffer.h"
 
 void wish_release(struct wish *wish)
 {
@@ -196,8 +197,7 @@ void jump_to_leader(struct screen *s)
 
 static void show_partitions(struct screen *s, struct kmeta_buffer *terms)
 {
-	kmeta_buffer_add(terms, "", 1);
-	way_open_table(s, KMETA_PARTITION, terms->failed ? "" : terms->at);
+	way_open_table(s, KMETA_PARTITION, buffer_string(terms));
 }
 
 void jump_to_partitions(struct screen *s)
@@ -209,8 +209,7 @@ void jump_to_partitions(struct screen *s)
 		return;
 	if (choice.topic) {
 		kmeta_buffer_format(&terms, "topic=");
-		table_terms_quote(&terms, (struct kmeta_bytes){ (const uint8_t *)choice.topic,
-		                                                strlen(choice.topic) });
+		table_terms_quote(&terms, bytes_of(choice.topic));
 		show_partitions(s, &terms);
 	} else if (choice.kind == KMETA_BROKER) {
 		kmeta_buffer_format(&terms, "replicas=%lld", (long long)choice.node);

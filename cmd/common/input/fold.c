@@ -15,9 +15,7 @@
 /* The size of a path up to its last slash, with it. */
 static size_t folder_size(const char *path)
 {
-	const char *slash = strrchr(path, '/');
-
-	return slash ? (size_t)(slash + 1 - path) : 0;
+	return (size_t)(port_basename(path) - path);
 }
 
 static void put_folder(char folder[PATH_MAX], const char *path)

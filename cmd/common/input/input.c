@@ -7,7 +7,6 @@
 
 #include "../command.h"
 #include "cluster/state/image.h"
-#include "core/base/buffer.h"
 #include "core/base/path.h"
 #include "core/log/foreign.h"
 #include "core/log/search.h"

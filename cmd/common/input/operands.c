@@ -114,19 +114,15 @@ static bool find_configured_places(struct configs *configs, struct search_result
 	const size_t last = configs->count - 1;
 
 	for (const char *at = NULL; (at = config_next_directory(&configs->at[last], at));) {
-		struct search_place *places;
-
 		/* The checks of the settings name a further one that is not formatted. */
 		if (access(at, F_OK) < 0 || found->count == SEARCH_FOUND ||
 		    (found->count && !search_ends_at(at)))
 			continue;
-		places = array_room(found->at, &found->capacity, found->count + 1, sizeof(*places));
-		if (!places)
+		if (!ARRAY_RESERVE(found->at, found->capacity, found->count + 1))
 			return false;
-		found->at = places;
-		places[found->count++] =
+		found->at[found->count++] =
 			(struct search_place){ strdup(at), identity_has(at, METADATA_DIRECTORY) };
-		if (!places[found->count - 1].path || !configs_use(configs, last, at))
+		if (!found->at[found->count - 1].path || !configs_use(configs, last, at))
 			return false;
 	}
 	return true;

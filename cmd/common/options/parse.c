@@ -272,8 +272,7 @@ static _Noreturn void refuse_name(const struct common *c, const struct parse *p,
 		near_add(&near, name, strlen(name));
 	}
 	near_put(&near, &nearest);
-	kmeta_buffer_add(&nearest, "", 1);
-	common_usage(c, "unknown option '%s'%s", word, nearest.failed ? "" : nearest.at);
+	common_usage(c, "unknown option '%s'%s", word, buffer_string(&nearest));
 }
 
 /* Abbreviations that people type when they mean something else. */

@@ -3,13 +3,12 @@
 #include <stdio.h>
 
 #include "../command.h"
+#include "core/print/scalar.h"
 
 static void table_put_string(struct kmeta_buffer *out, const char *name, const char *text)
 {
-	if (!text)
-		return;
-	kmeta_buffer_format(out, ",\"%s\":", name);
-	kmeta_string_json(out, text);
+	if (text)
+		member_text(out, name, text);
 }
 
 static void table_put_true(struct kmeta_buffer *out, const char *name, bool value)

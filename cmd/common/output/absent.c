@@ -8,6 +8,7 @@
 #include <string.h>
 
 #include "cluster/state/partial.h"
+#include "core/base/buffer.h"
 #include "core/base/entity_path.h"
 #include "core/select/learn_names.h"
 #include "core/select/timestamp.h"
@@ -102,12 +103,6 @@ static void offer_kind(struct near *near, const struct kmeta_image *state,
 	kmeta_buffer_release(&path);
 }
 
-/* Adds the topics of a state to the suggestions. */
-static void absent_near_topics(struct near *near, const struct kmeta_image *state)
-{
-	offer_kind(near, state, KMETA_TOPIC, NULL);
-}
-
 bool absent_is_in_state(const struct kmeta_image *state, const char *word)
 {
 	struct kmeta_buffer wanted = { 0 }, path = { 0 };
@@ -161,8 +156,7 @@ static bool lacks_partition(struct kmeta_buffer *out, const struct kmeta_image *
 	if (!slash)
 		return false;
 	*slash = '\0';
-	if (!kmeta_image_topic_id(state,
-	                          (struct kmeta_bytes){ (const uint8_t *)name, strlen(name) }, id))
+	if (!kmeta_image_topic_id(state, bytes_of(name), id))
 		return false;
 	kmeta_buffer_format(out, "topic %s has no partition %s", name, slash + 1);
 	return true;
@@ -236,7 +230,7 @@ static void put_absence(struct kmeta_buffer *out, const struct kmeta_image *stat
 			return;
 		near_begin(&near, path + sizeof(topics) - 1, strlen(path) - (sizeof(topics) - 1));
 		if (state)
-			absent_near_topics(&near, state);
+			offer_kind(&near, state, KMETA_TOPIC, NULL);
 		kmeta_buffer_format(out, "no topic named '%s'", path + sizeof(topics) - 1);
 		if (state && put_other_meaning(out, state, word))
 			return;

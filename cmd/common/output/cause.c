@@ -3,6 +3,7 @@
 #include "cause.h"
 
 #include "core/base/buffer.h"
+#include "core/print/scalar.h"
 
 void cause_put(struct kmeta_buffer *out, const struct kmeta_problem_cause *cause, unsigned flags)
 {
@@ -17,17 +18,12 @@ void cause_put(struct kmeta_buffer *out, const struct kmeta_problem_cause *cause
 
 static void put_cause_json(struct kmeta_buffer *out, const struct kmeta_problem_cause *cause)
 {
-	const char *const texts[][2] = { { "cause", cause->name },
-		                         { "message", cause->message },
-		                         { "effects", cause->effects },
-		                         { "next", cause->next },
-		                         { "command", cause->command } };
-
 	buffer_format(out, "{\"severity\":\"%s\"", kmeta_severity_name(cause->severity));
-	for (size_t t = 0; t < sizeof(texts) / sizeof(texts[0]); t++) {
-		buffer_format(out, ",\"%s\":", texts[t][0]);
-		kmeta_string_json(out, texts[t][1]);
-	}
+	member_text(out, "cause", cause->name);
+	member_text(out, "message", cause->message);
+	member_text(out, "effects", cause->effects);
+	member_text(out, "next", cause->next);
+	member_text(out, "command", cause->command);
 	if (cause->since_time >= 0)
 		buffer_format(out, ",\"sinceTimestamp\":%lld", (long long)cause->since_time);
 	cause_put_counts_json(out, cause->counts);

@@ -461,8 +461,7 @@ void alter_settings(struct alter *a)
 	alter_pairs(a, KMETA_CONFIG, see_setting, &edits);
 	if (alter_has_kind(a, KMETA_QUOTA))
 		alter_pairs(a, KMETA_QUOTA, see_quota, &edits);
-	if (edits.count)
-		qsort(edits.at, edits.count, sizeof(*edits.at), edit_order);
+	array_sort(edits.at, edits.count, sizeof(*edits.at), edit_order);
 	for (size_t first = 0, end = 0; first < edits.count; first = end) {
 		if (!first || edits.at[first].stage != edits.at[first - 1].stage)
 			alter_stage(a);

@@ -301,8 +301,7 @@ static enum kmeta_status look_at_clearing(struct changes *c, struct kmeta_bytes 
 	for (size_t i = 0; !name.size && i < c->image->topics.capacity && status == KMETA_OK; i++)
 		if (c->image->topics.slots[i].value)
 			status = look_at_elr(c, c->image->topics.slots[i].value, why);
-	if (c->looks_count)
-		qsort(c->looks, c->looks_count, sizeof(*c->looks), by_key);
+	array_sort(c->looks, c->looks_count, sizeof(*c->looks), by_key);
 	return status;
 }
 

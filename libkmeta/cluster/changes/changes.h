@@ -4,7 +4,6 @@
 #define KMETA_CHANGES_CHANGES_H
 
 #include "cluster/state/image.h"
-#include "kmeta/state.h"
 
 /*
  * Does the same as kmeta_image_watch(), only for entities that "filter" wants. NULL: all. The

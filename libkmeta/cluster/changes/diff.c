@@ -201,8 +201,7 @@ static int pair_by_name(const void *a, const void *b)
 
 static void sort_pairs(struct pairs *pairs, int (*order)(const void *, const void *))
 {
-	if (pairs->count)
-		qsort(pairs->at, pairs->count, sizeof(*pairs->at), order);
+	array_sort(pairs->at, pairs->count, sizeof(*pairs->at), order);
 }
 
 /* ---- reporting ---- */

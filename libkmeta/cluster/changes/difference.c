@@ -87,11 +87,6 @@ static bool tells_by_value(const struct kmeta_field *field)
 	return field->schema->kind <= KMETA_INT64 || field->schema->kind == KMETA_UUID;
 }
 
-static bool same_bytes(struct kmeta_bytes a, struct kmeta_bytes b)
-{
-	return a.size == b.size && (!a.size || !memcmp(a.data, b.data, a.size));
-}
-
 static bool same_plain_value(const struct kmeta_field *a, const struct kmeta_field *b)
 {
 	const unsigned null = (a->flags | b->flags) & KMETA_VALUE_NULL;
@@ -99,7 +94,7 @@ static bool same_plain_value(const struct kmeta_field *a, const struct kmeta_fie
 	if (null)
 		return a->flags & b->flags & KMETA_VALUE_NULL;
 	return a->schema->kind == KMETA_UUID || a->schema->flags & KMETA_FIELD_ARRAY
-	               ? same_bytes(a->value.bytes, b->value.bytes)
+	               ? bytes_equal(a->value.bytes, b->value.bytes)
 	               : a->value.integer == b->value.integer;
 }
 
@@ -123,11 +118,6 @@ static const struct kmeta_field *side_take(struct side *side,
 		return NULL;
 	side->at += field->span;
 	return field;
-}
-
-static int by_member_bytes(const void *a, const void *b)
-{
-	return kmeta_bytes_compare(*(const struct kmeta_bytes *)a, *(const struct kmeta_bytes *)b);
 }
 
 /* Returns the sorted members of a list of structs, strings or UUIDs. The caller frees them. */
@@ -156,7 +146,7 @@ static struct kmeta_bytes *sorted_members(const struct kmeta_fields *fields,
 	for (size_t i = 0, at = 0; members && !text->failed && i < *count; at += members[i++].size)
 		members[i].data = (const uint8_t *)text->at + at;
 	if (members && !text->failed)
-		qsort(members, *count, sizeof(*members), by_member_bytes);
+		qsort(members, *count, sizeof(*members), bytes_order);
 	return members;
 }
 
@@ -176,7 +166,7 @@ static bool is_reordered_set(const struct kmeta_change *change, const struct fie
 	after = sorted_members(change->after->fields, pair->after, &texts[1], &counts[1]);
 	same = before && after && !texts[0].failed && !texts[1].failed && counts[0] == counts[1];
 	for (size_t i = 0; same && i < counts[0]; i++)
-		same = same_bytes(before[i], after[i]);
+		same = bytes_equal(before[i], after[i]);
 	free(before);
 	free(after);
 	kmeta_buffer_release(&texts[0]);

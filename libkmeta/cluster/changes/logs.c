@@ -150,10 +150,8 @@ static enum kmeta_status check_is_log(const struct side *side, const char *path,
 {
 	if (side->seam.side != KMETA_SIDE_CHECKPOINT)
 		return KMETA_OK;
-	finding_set(why, KMETA_BAD_ARGUMENT,
-	            "a snapshot is not a log: only its state can be compared");
-	why->file = path;
-	return KMETA_FAILED;
+	return finding_refuse(why, KMETA_BAD_ARGUMENT, path,
+	                      "a snapshot is not a log: only its state can be compared");
 }
 
 enum kmeta_status kmeta_compare_logs(const char *first, const char *second,

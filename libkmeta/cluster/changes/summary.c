@@ -99,8 +99,7 @@ enum kmeta_status summary_finish(struct summary *s, struct kmeta_finding *why)
 		if (entry->sign != SIGN_COUNTED && width > s->name_width && width <= WIDEST_NAME)
 			s->name_width = width;
 	}
-	if (s->count)
-		qsort(s->entries, s->count, sizeof(struct summary_entry *), summary_order);
+	array_sort(s->entries, s->count, sizeof(struct summary_entry *), summary_order);
 	return s->text.failed || s->values[0].failed || s->values[1].failed ? finding_memory(why)
 	                                                                    : KMETA_OK;
 }

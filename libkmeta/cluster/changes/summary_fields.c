@@ -10,8 +10,6 @@
 #include "core/record/decode.h"
 #include "core/select/filter.h"
 
-#define COUNT(array) (sizeof(array) / sizeof((array)[0]))
-
 /* Fields whose values say less than the reason why they change. */
 static const struct phrase {
 	const char *field, *text, *when_false;

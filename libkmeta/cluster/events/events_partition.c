@@ -4,9 +4,7 @@
 
 #include <string.h>
 
-#include "cluster/state/partition_record.h"
 #include "core/base/wire.h"
-#include "core/record/kind.h"
 
 enum { NONE = -1, SEVERAL = -2 };
 

@@ -20,16 +20,14 @@ int32_t event_broker(const struct kmeta_fields *fields)
 
 struct kmeta_bytes event_topic_name(const struct event_record *r)
 {
-	const struct kmeta_field *name = NULL;
-
 	if (r->topic)
 		return topic_name(r->topic);
 	if (r->fields && !r->record->control && r->record->type == KMETA_TOPIC_RECORD)
-		name = kmeta_fields_find(r->fields, "name");
-	else if (r->fields && !r->record->control && r->record->type == KMETA_CONFIG_RECORD &&
-	         fields_integer(r->fields, "resourceType", 0) == RESOURCE_TOPIC)
-		name = kmeta_fields_find(r->fields, "resourceName");
-	return name ? name->value.bytes : (struct kmeta_bytes){ 0 };
+		return fields_bytes(r->fields, "name");
+	if (r->fields && !r->record->control && r->record->type == KMETA_CONFIG_RECORD &&
+	    fields_integer(r->fields, "resourceType", 0) == RESOURCE_TOPIC)
+		return fields_bytes(r->fields, "resourceName");
+	return (struct kmeta_bytes){ 0 };
 }
 
 const uint8_t *event_topic_id(const struct kmeta_fields *fields)
@@ -46,9 +44,7 @@ static bool is_same_field(const struct event_record *r, const char *name)
 	const struct kmeta_field *was = kmeta_fields_find(r->known, name),
 				 *is = kmeta_fields_find(r->fields, name);
 
-	return was && is && was->value.bytes.size == is->value.bytes.size &&
-	       (!is->value.bytes.size ||
-	        !memcmp(was->value.bytes.data, is->value.bytes.data, is->value.bytes.size));
+	return was && is && bytes_equal(was->value.bytes, is->value.bytes);
 }
 
 static bool is_registered(const struct event_record *r)

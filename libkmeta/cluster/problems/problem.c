@@ -95,19 +95,13 @@ static void keep_first_problem(struct problems *p, const struct kmeta_problem *p
 	cause->shown.message = causes_keep(p->causes, kmeta_buffer_bytes(&p->key));
 }
 
-static const char *text_of(struct kmeta_buffer *buffer)
-{
-	buffer_char(buffer, '\0');
-	return buffer->failed ? "" : buffer->at;
-}
-
 void problem_end(struct problems *p, struct since_mark since)
 {
 	const struct since_mark begin = p->since ? since_begin(p->since) : problem_always();
 	struct kmeta_problem problem = { .code = p->code,
-		                         .path = text_of(&p->path),
-		                         .message = text_of(&p->message),
-		                         .command = text_of(&p->command),
+		                         .path = buffer_string(&p->path),
+		                         .message = buffer_string(&p->message),
+		                         .command = buffer_string(&p->command),
 		                         .since_offset = since.offset,
 		                         .since_time = since.time };
 

@@ -8,7 +8,6 @@
 #include "core/base/levels.h"
 #include "core/print/names.h"
 #include "core/record/decode.h"
-#include "core/record/kind.h"
 #include "core/record/releases.h"
 
 /* Controllers register from this metadata.version on, 3.7-IV0 (KIP-919). */

@@ -307,7 +307,6 @@ static void note_state(struct counter *c, const struct kmeta_record *record,
                        const struct kmeta_fields *fields)
 {
 	struct kmeta_stats *stats = c->stats;
-	const struct kmeta_field *field;
 
 	switch (record->type) {
 	case KMETA_BEGIN_TRANSACTION_RECORD:
@@ -318,11 +317,8 @@ static void note_state(struct counter *c, const struct kmeta_record *record,
 		stats->open_transaction = -1;
 		break;
 	case KMETA_FEATURE_LEVEL_RECORD:
-		field = kmeta_fields_find(fields, "name");
-		if (bytes_are(field->value.bytes, "metadata.version")) {
-			field = kmeta_fields_find(fields, "featureLevel");
-			stats->metadata_version = field ? field->value.integer : 0;
-		}
+		if (bytes_are(fields_bytes(fields, "name"), "metadata.version"))
+			stats->metadata_version = fields_integer(fields, "featureLevel", 0);
 		break;
 	case KMETA_ZK_MIGRATION_STATE_RECORD:
 		stats->migration_state =
@@ -812,11 +808,9 @@ void kmeta_topic_json(struct kmeta_buffer *out, const struct kmeta_topic_count *
 
 static void release_counter(struct counter *c)
 {
-	for (size_t i = 0; i < c->topics.capacity; i++) {
-		struct topic_counter *topic = c->topics.slots[i].value;
+	struct topic_counter *topic;
 
-		if (!topic)
-			continue;
+	for (size_t slot = 0; (topic = table_next(&c->topics, &slot));) {
 		free((void *)(uintptr_t)topic->count.name.data);
 		free(topic->leaders);
 	}
@@ -920,9 +914,8 @@ enum kmeta_status stat_chosen(struct kmeta_stats **stats, const char *path,
 	if (status == KMETA_OK) {
 		stat_tell_times(&c.times, c.stats);
 		name_releases(&c);
-		if (c.stats->types_count)
-			qsort(c.stats->types, c.stats->types_count, sizeof(*c.stats->types),
-			      by_type_bytes);
+		array_sort(c.stats->types, c.stats->types_count, sizeof(*c.stats->types),
+		           by_type_bytes);
 		*stats = c.stats;
 	} else {
 		finding_detach(why, path);

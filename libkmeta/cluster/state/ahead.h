@@ -4,7 +4,6 @@
 #define KMETA_STATE_AHEAD_H
 
 #include "cluster/state/block.h"
-#include "kmeta/state.h"
 
 struct ahead;
 

@@ -6,7 +6,6 @@
 #include "cluster/state/expect.h"
 #include "cluster/state/partition_record.h"
 #include "core/record/no_ops.h"
-#include "kmeta/state.h"
 
 enum { BLOCK_BATCHES = 256, BLOCK_NO_OPS = 3 * NO_OPS_AT_ONCE };
 

@@ -8,7 +8,6 @@
 #include "core/base/finding.h"
 #include "core/base/options.h"
 #include "core/record/encode.h"
-#include "core/record/kind.h"
 #include "core/record/write.h"
 
 /* Kafka refuses batches above 8 MiB. */

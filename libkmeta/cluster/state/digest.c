@@ -9,7 +9,6 @@
 #include "core/base/finding.h"
 #include "core/base/port.h"
 #include "core/base/threads.h"
-#include "core/print/entity.h"
 #include "core/record/kind.h"
 
 /* WORTH_A_SHARE: start a thread only for at least so many entities. */

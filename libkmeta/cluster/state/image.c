@@ -73,11 +73,9 @@ void image_swap(struct kmeta_image *a, struct kmeta_image *b)
 /* Frees the memory of partitions that is not in the pool. */
 static void release_partitions(struct kmeta_image *image)
 {
-	for (size_t i = 0; i < image->topics.capacity; i++) {
-		struct topic *topic = image->topics.slots[i].value;
+	struct topic *topic;
 
-		if (!topic)
-			continue;
+	for (size_t slot = 0; (topic = table_next(&image->topics, &slot));) {
 		table_release(&topic->far);
 		table_release(&topic->far_notes);
 	}

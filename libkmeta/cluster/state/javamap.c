@@ -147,6 +147,5 @@ static int by_halves(const void *a, const void *b)
 
 void javamap_sort_uuids(uint8_t *uuids, size_t count)
 {
-	if (count)
-		qsort(uuids, count, UUID, by_halves);
+	array_sort(uuids, count, UUID, by_halves);
 }

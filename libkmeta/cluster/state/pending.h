@@ -4,7 +4,6 @@
 #define KMETA_STATE_PENDING_H
 
 #include "cluster/state/image.h"
-#include "kmeta/state.h"
 
 /* A record that waits for the end of its transaction. */
 struct pending {

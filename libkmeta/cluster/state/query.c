@@ -105,11 +105,10 @@ static enum kmeta_status list_in_service(const struct kmeta_image *image, struct
 		kmeta_walk_open_kind(&walk, image, KMETA_BROKER, NULL, KMETA_WALK_NEWEST, why);
 
 	while (status == KMETA_OK && (status = kmeta_walk_next(walk, &entity, why)) == KMETA_OK) {
-		const struct kmeta_field *id = kmeta_fields_find(entity.fields, "brokerId"),
-					 *fenced = kmeta_fields_find(entity.fields, "fenced");
-		const int32_t number = id ? (int32_t)id->value.integer : NO_LEADER;
+		const int32_t number =
+			(int32_t)fields_integer(entity.fields, "brokerId", NO_LEADER);
 
-		if (!fenced || !fenced->value.integer)
+		if (!fields_integer(entity.fields, "fenced", 0))
 			kmeta_buffer_add(ids, &number, sizeof(number));
 	}
 	kmeta_walk_close(walk);

@@ -4,7 +4,6 @@
 #include "cluster/state/kept_tags.h"
 #include "cluster/state/pending.h"
 #include "cluster/state/rules.h"
-#include "core/base/buffer.h"
 #include "core/record/decode.h"
 #include "core/record/kind.h"
 

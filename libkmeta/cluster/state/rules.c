@@ -48,9 +48,7 @@ int64_t rule_integer(const struct replay *r, const char *name, int64_t absent)
 
 struct kmeta_bytes rule_bytes(const struct replay *r, const char *name)
 {
-	const struct kmeta_field *field = rule_field(r, name);
-
-	return field ? field->value.bytes : (struct kmeta_bytes){ 0 };
+	return fields_bytes(r->fields, name);
 }
 
 bool rule_copy_fields(struct replay *r)

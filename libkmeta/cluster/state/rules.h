@@ -5,7 +5,6 @@
 
 #include "cluster/state/image.h"
 #include "cluster/state/partition_record.h"
-#include "kmeta/state.h"
 
 struct rule;
 

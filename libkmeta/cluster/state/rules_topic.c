@@ -5,7 +5,6 @@
 #include "cluster/state/partial.h"
 #include "cluster/state/rules.h"
 #include "core/base/finding.h"
-#include "core/record/kind.h"
 
 enum { ARRAY_LIMIT = UINT16_MAX };
 

@@ -4,7 +4,6 @@
 #define KMETA_STATE_SNAPSHOT_H
 
 #include "cluster/state/partition_record.h"
-#include "kmeta/state.h"
 
 /* No layout of a partition's record has more fields. */
 enum { SNAPSHOT_FIELDS = 24 };

@@ -4,7 +4,6 @@
 #define KMETA_STATE_WALK_H
 
 #include "cluster/state/image.h"
-#include "kmeta/state.h"
 
 /*
  * Return the items of a kind, or all topics, in the order of a walk. The caller frees them. NULL:

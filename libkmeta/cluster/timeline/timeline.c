@@ -403,16 +403,14 @@ static void note_batches(struct kmeta_timeline *t, const struct kmeta_page *page
 
 static bool add_stretch(struct kmeta_timeline *t, const struct kmeta_stretch *stretch)
 {
-	struct kmeta_stretch *stretches;
+	bool has_room;
 
 	pthread_mutex_lock(&t->lock);
-	stretches = array_room(t->stretches, &t->capacity, t->count + 1, sizeof(*stretches));
-	if (stretches) {
-		t->stretches = stretches;
+	has_room = ARRAY_RESERVE(t->stretches, t->capacity, t->count + 1);
+	if (has_room)
 		t->stretches[t->count++] = *stretch;
-	}
 	pthread_mutex_unlock(&t->lock);
-	return stretches != NULL;
+	return has_room;
 }
 
 /* False: out of memory. */

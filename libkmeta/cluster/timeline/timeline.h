@@ -7,7 +7,6 @@
 
 #include "cluster/state/partition_record.h"
 #include "cluster/timeline/kept_states.h"
-#include "kmeta/state.h"
 
 /* Bytes of the log in one stretch. */
 enum { STRETCH_BYTES = 64 << 10 };

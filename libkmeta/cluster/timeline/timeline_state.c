@@ -7,7 +7,6 @@
 #include "cluster/state/load.h"
 #include "cluster/state/rewind.h"
 #include "cluster/timeline/timeline.h"
-#include "core/base/buffer.h"
 #include "core/base/finding.h"
 #include "core/base/options.h"
 

@@ -62,7 +62,7 @@ static bool lose_directory(struct departure_broker *b, const uint8_t *id)
 /* Returns the word after the prefix. NULL: it does not have it. */
 static const char *after_prefix(const char *word, const char *prefix)
 {
-	return strncmp(word, prefix, strlen(prefix)) == 0 ? word + strlen(prefix) : NULL;
+	return text_starts_with(word, prefix) ? word + strlen(prefix) : NULL;
 }
 
 static enum kmeta_status take_leaver(struct departure *d, const char *word,
@@ -183,13 +183,12 @@ enum kmeta_status departure_replicas(const struct departure *d, const struct par
 
 	r->count = partition->counts[PARTITION_REPLICAS];
 	r->leader = r->isr = r->elr = r->usable = r->leaving = 0;
-	if (r->count > MOST_REPLICAS || partition->counts[PARTITION_ISR] > MOST_REPLICAS) {
-		finding_set(why, KMETA_BAD_ARGUMENT,
-		            "a partition has more than %d replicas, which a prediction does not "
-		            "support",
-		            MOST_REPLICAS);
-		return KMETA_FAILED;
-	}
+	if (r->count > MOST_REPLICAS || partition->counts[PARTITION_ISR] > MOST_REPLICAS)
+		return finding_refuse(
+			why, KMETA_BAD_ARGUMENT, NULL,
+			"a partition has more than %d replicas, which a prediction does not "
+			"support",
+			MOST_REPLICAS);
 	partition_unpack(&s, partition, &room);
 	for (size_t i = 0; i < r->count; i++) {
 		const struct kmeta_bytes directories = s.arrays[PARTITION_DIRECTORIES];

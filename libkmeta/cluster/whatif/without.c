@@ -12,7 +12,6 @@
 #include "core/base/port.h"
 #include "core/base/wire.h"
 #include "core/record/decode.h"
-#include "core/record/encode.h"
 #include "core/record/kind.h"
 
 /* Levels of metadata.version. */

@@ -48,6 +48,12 @@ void *array_grow(void *at, size_t *capacity, size_t wanted, size_t size)
 	return moved;
 }
 
+void array_sort(void *at, size_t count, size_t size, int (*order)(const void *, const void *))
+{
+	if (count)
+		qsort(at, count, size, order);
+}
+
 int numbers_order(const void *a, const void *b)
 {
 	const int32_t x = *(const int32_t *)a, y = *(const int32_t *)b;
@@ -57,8 +63,7 @@ int numbers_order(const void *a, const void *b)
 
 void numbers_sort(void *at, size_t count)
 {
-	if (count)
-		qsort(at, count, sizeof(int32_t), numbers_order);
+	array_sort(at, count, sizeof(int32_t), numbers_order);
 }
 
 bool numbers_have(const void *at, size_t count, int32_t number)
@@ -101,6 +106,17 @@ int kmeta_bytes_compare(struct kmeta_bytes a, struct kmeta_bytes b)
 	const int order = size ? memcmp(a.data, b.data, size) : 0;
 
 	return order ? order : (a.size > b.size) - (a.size < b.size);
+}
+
+int bytes_order(const void *a, const void *b)
+{
+	return kmeta_bytes_compare(*(const struct kmeta_bytes *)a, *(const struct kmeta_bytes *)b);
+}
+
+const char *buffer_string(struct kmeta_buffer *b)
+{
+	buffer_char(b, '\0');
+	return b->failed ? "" : b->at;
 }
 
 void kmeta_buffer_release(struct kmeta_buffer *buffer)

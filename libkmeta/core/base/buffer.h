@@ -7,6 +7,8 @@
 
 #include "kmeta/base.h"
 
+#define COUNT(array) (sizeof(array) / sizeof((array)[0]))
+
 /* Returns an array of zeros. NULL: out of memory, which calloc() may also say of no elements. */
 void *array_new(size_t count, size_t size);
 
@@ -37,6 +39,9 @@ static inline bool array_reserve(void *array, size_t *capacity, size_t wanted, s
 /* NOLINTNEXTLINE(bugprone-sizeof-expression): the elements may be pointers */
 #define ARRAY_RESERVE(at, capacity, wanted) array_reserve(&(at), &(capacity), wanted, sizeof(*(at)))
 
+/* Like qsort(), but "at" may be NULL if "count" is 0. */
+void array_sort(void *at, size_t count, size_t size, int (*order)(const void *, const void *));
+
 /* Compares two int32_t, or structs that begin with one, for qsort() and bsearch(). */
 int numbers_order(const void *a, const void *b);
 
@@ -50,6 +55,19 @@ bool numbers_have(const void *at, size_t count, int32_t number);
 static inline struct kmeta_bytes bytes_of(const char *text)
 {
 	return (struct kmeta_bytes){ (const uint8_t *)text, strlen(text) };
+}
+
+/* Compares two struct kmeta_bytes for qsort(). */
+int bytes_order(const void *a, const void *b);
+
+static inline bool bytes_equal(struct kmeta_bytes a, struct kmeta_bytes b)
+{
+	return a.size == b.size && (!a.size || !memcmp(a.data, b.data, a.size));
+}
+
+static inline bool text_starts_with(const char *text, const char *prefix)
+{
+	return !strncmp(text, prefix, strlen(prefix));
 }
 
 /* True if the bytes are this text. */
@@ -66,10 +84,7 @@ static inline bool bytes_begin_with(struct kmeta_bytes bytes, struct kmeta_bytes
 
 static inline bool bytes_are_zero(const uint8_t *at, size_t size)
 {
-	for (size_t i = 0; i < size; i++)
-		if (at[i])
-			return false;
-	return true;
+	return !size || (!*at && !memcmp(at, at + 1, size - 1));
 }
 
 /* The slow part of buffer_room(): makes the buffer larger. */
@@ -108,6 +123,9 @@ static inline void buffer_char(struct kmeta_buffer *b, char c)
 {
 	buffer_add(b, &c, 1);
 }
+
+/* Appends a NUL and returns the text, or "" if memory ran out. */
+const char *buffer_string(struct kmeta_buffer *b);
 
 /* Writes a decimal number at "at", which has room for DIGITS_ROOM bytes, and returns its end. */
 enum { DIGITS_ROOM = 20 };

@@ -76,7 +76,11 @@ bool finding_cuts_log(enum kmeta_code code)
 	return code >= KMETA_TRUNCATED && code <= KMETA_CRC_MISMATCH;
 }
 
-void finding_tame(struct kmeta_finding *finding)
+/*
+ * Replaces control characters and invalid UTF-8 in a message by question marks, since it may have
+ * names from a log. finding_set() calls it.
+ */
+static void finding_tame(struct kmeta_finding *finding)
 {
 	const size_t size = strlen(finding->message);
 

@@ -26,12 +26,6 @@ __attribute__((format(printf, 4, 5))) enum kmeta_status finding_refuse(struct km
                                                                        const char *file,
                                                                        const char *format, ...);
 
-/*
- * Replaces control characters and invalid UTF-8 in a message by question marks, since it may have
- * names from a log. finding_set() calls it.
- */
-void finding_tame(struct kmeta_finding *finding);
-
 /* True for codes after which the call cannot go on, so that the rest of the input was not read. */
 bool finding_is_fatal(enum kmeta_code code);
 

@@ -146,8 +146,7 @@ void findings_select(struct findings *f,
 
 void findings_sort(struct findings *f)
 {
-	if (f->count)
-		qsort(f->at, f->count, sizeof(*f->at), by_position);
+	array_sort(f->at, f->count, sizeof(*f->at), by_position);
 }
 
 void findings_release(struct findings *f)

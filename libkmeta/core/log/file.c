@@ -6,6 +6,7 @@
 #include <sys/stat.h>
 #include <time.h>
 
+#include "core/base/buffer.h"
 #include "core/base/finding.h"
 #include "core/base/port.h"
 #include "core/log/foreign.h"
@@ -111,11 +112,6 @@ struct scan {
 	bool given_up; /* there were too many zeros */
 };
 
-static bool is_zeros(const uint8_t *at, size_t size)
-{
-	return !size || (!*at && !memcmp(at, at + 1, size - 1));
-}
-
 /* Skips "size" zeros, and the rest of the hole if they are in one. */
 static void skip_empty(struct stream *s, size_t size, int64_t *read)
 {
@@ -164,7 +160,7 @@ static bool scan_forward(struct stream *s, size_t from, struct scan *scan)
 		magic = memchr(stream_at(s) + at + 16, 2, have - at - 16);
 		if (!magic) {
 			scan->passed += have - at - 16;
-			if (!is_zeros(stream_at(s) + at, have - at))
+			if (!bytes_are_zero(stream_at(s) + at, have - at))
 				scan->zeros = 0;
 			else if (scan->zeros > ZEROS_ENOUGH)
 				scan->given_up = true;
@@ -237,7 +233,7 @@ static enum zeros_end skip_zeros(struct stream *s)
 	while ((have = stream_need(s, SCAN_CHUNK)) > 0) {
 		const size_t keep = have == SCAN_CHUNK || !s->ended ? BATCH_HEADER : 0;
 
-		if (!is_zeros(stream_at(s), have))
+		if (!bytes_are_zero(stream_at(s), have))
 			return ZEROS_END_AT_DATA;
 		if (read > ZEROS_ENOUGH)
 			return ZEROS_WITHOUT_END;
@@ -335,7 +331,7 @@ static enum kmeta_status ends_early(struct log_file *f, const struct kmeta_batch
 	else
 		finding_set(why, KMETA_TRUNCATED, "the file ends %zu byte%s into a batch header%s",
 		            have, have == 1 ? "" : "s",
-		            is_zeros(stream_at(&f->stream), have) ? ", all zeros" : "");
+		            bytes_are_zero(stream_at(&f->stream), have) ? ", all zeros" : "");
 	return file_damaged(f, batch, left_in_file(f, have), why);
 }
 
@@ -561,7 +557,7 @@ static enum kmeta_status file_take(struct log_file *f, struct kmeta_batch *batch
 		if (have < BATCH_HEADER)
 			return ends_early(f, NULL, have, why);
 		if (batch_frame_size(stream_at(s)) == BATCH_OVERHEAD &&
-		    is_zeros(stream_at(s), BATCH_HEADER))
+		    bytes_are_zero(stream_at(s), BATCH_HEADER))
 			return zeros(f, why);
 		batch_read_header(batch, stream_at(s));
 		if (batch_check_header(batch, why) != KMETA_OK) {

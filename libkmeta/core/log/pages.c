@@ -13,7 +13,6 @@
 #include "core/log/page.h"
 #include "core/log/pages.h"
 #include "core/log/spool.h"
-#include "core/record/batch.h"
 
 /* The most bytes of records in a page: a few compressed bytes may become very many. */
 enum { PAGE_BYTES = 2 << 20 };

@@ -4,7 +4,6 @@
 #define KMETA_LOG_REVERSE_H
 
 #include "core/log/file.h"
-#include "kmeta/log.h"
 
 /*
  * A batch does not tell where the one before it begins. So the file is divided into stretches, from

@@ -180,13 +180,11 @@ static enum kmeta_status source_open_file(struct kmeta_source *s, const char *pa
 	if (s->file.is_alone && !(growing && !s->file.stream.size) &&
 	    foreign_check(&s->file.stream, why) != KMETA_OK)
 		return KMETA_FAILED;
-	if ((s->backwards || s->follow) && !s->file.stream.seekable) {
-		finding_set(why, KMETA_BAD_ARGUMENT,
-		            "only a plain file can be %s: decompress it first, or save it to one",
-		            s->backwards ? "read backwards" : "followed");
-		why->file = name;
-		return KMETA_FAILED;
-	}
+	if ((s->backwards || s->follow) && !s->file.stream.seekable)
+		return finding_refuse(
+			why, KMETA_BAD_ARGUMENT, name,
+			"only a plain file can be %s: decompress it first, or save it to one",
+			s->backwards ? "read backwards" : "followed");
 	if (s->opened)
 		s->opened(s->context, name);
 	seek_wanted(s);

@@ -6,7 +6,6 @@
 #include <limits.h>
 
 #include "core/log/names.h"
-#include "kmeta/log.h"
 
 /* Writes a template for mkstemp() or mkdtemp(), in TMPDIR or /tmp. False: errno is set. */
 KMETA_CHECKED bool spool_template(char path[PATH_MAX]);

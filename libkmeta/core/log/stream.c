@@ -303,12 +303,10 @@ static enum kmeta_status not_regular(struct kmeta_finding *why, const char *name
 {
 	if (S_ISDIR(mode))
 		return finding_system(why, name, EISDIR, "cannot read");
-	finding_set(why, KMETA_CANNOT_READ, "not a regular file but a %s",
-	            S_ISFIFO(mode)   ? "FIFO"
-	            : S_ISSOCK(mode) ? "socket"
-	                             : "device");
-	why->file = name;
-	return KMETA_FAILED;
+	return finding_refuse(why, KMETA_CANNOT_READ, name, "not a regular file but a %s",
+	                      S_ISFIFO(mode)   ? "FIFO"
+	                      : S_ISSOCK(mode) ? "socket"
+	                                       : "device");
 }
 
 /* Says why a file cannot be opened. */

@@ -14,7 +14,6 @@
 #include <strings.h>
 #include <unistd.h>
 
-#include "core/base/buffer.h"
 #include "core/base/finding.h"
 #include "core/base/library.h"
 #include "core/base/port.h"

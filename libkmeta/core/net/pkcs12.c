@@ -127,12 +127,10 @@ static enum kmeta_status check_cipher(const struct store *s, const X509_ALGOR *a
 	if (is_known)
 		return KMETA_OK;
 	OBJ_obj2txt(name, sizeof(name), algorithm->algorithm, 0);
-	finding_set(
-		why, KMETA_BAD_ARGUMENT,
+	return finding_refuse(
+		why, KMETA_BAD_ARGUMENT, s->name,
 		"the cipher %s is not supported: convert a store with keytool -importkeystore -deststoretype PKCS12, a key with openssl pkcs8 -topk8",
 		strcmp(name, "1.3.6.1.4.1.42.2.19.1") != 0 ? name : "of keys in JCEKS");
-	why->file = s->name;
-	return KMETA_FAILED;
 }
 
 enum kmeta_status pkcs12_add_key(struct store *s, const X509_SIG *sealed, struct kmeta_bytes alias,

@@ -88,11 +88,9 @@ enum kmeta_status kmeta_quorum_checkpoint(struct kmeta_quorum *quorum,
 			return status;
 		if (s.response.error)
 			return KMETA_END;
-		if (!piece_fits(&s, total)) {
-			finding_set(why, KMETA_BAD_RESPONSE,
-			            "the parts of the snapshot do not fit together");
-			return KMETA_FAILED;
-		}
+		if (!piece_fits(&s, total))
+			return finding_refuse(why, KMETA_BAD_RESPONSE, NULL,
+			                      "the parts of the snapshot do not fit together");
 		total = s.response.size;
 		if (!write(context, s.position, s.response.bytes, total))
 			return finding_stopped(why);

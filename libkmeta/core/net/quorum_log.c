@@ -103,13 +103,12 @@ static enum kmeta_status log_is_other(const struct quorum *q, const struct fetch
 static enum kmeta_status log_is_gone(const struct quorum *q, const struct fetch_response *response,
                                      struct kmeta_finding *why)
 {
-	finding_set(why, KMETA_LOG_GONE,
-	            "the leader has deleted the records after offset %lld: its log begins at "
-	            "%lld, and its newest snapshot ends at %lld",
-	            (long long)q->offset, (long long)response->log_start,
-	            (long long)response->snapshot_end);
-	why->file = q->at ? q->at->text : NULL;
-	return KMETA_FAILED;
+	return finding_refuse(
+		why, KMETA_LOG_GONE, q->at ? q->at->text : NULL,
+		"the leader has deleted the records after offset %lld: its log begins at "
+		"%lld, and its newest snapshot ends at %lld",
+		(long long)q->offset, (long long)response->log_start,
+		(long long)response->snapshot_end);
 }
 
 /*
@@ -132,13 +131,11 @@ static enum kmeta_status check_last_epoch_fetched(struct quorum *q, struct kmeta
 		return KMETA_OK;
 	if (!has_record)
 		return KMETA_END;
-	finding_set(
-		why, KMETA_DIVERGING,
+	return finding_refuse(
+		why, KMETA_DIVERGING, q->at ? q->at->text : NULL,
 		"offset %lld has epoch %d in the log of this quorum, not %d: it is another cluster, "
 		"or has lost committed records",
 		(long long)f.offset, batch.epoch, q->last_epoch);
-	why->file = q->at ? q->at->text : NULL;
-	return KMETA_FAILED;
 }
 
 /* Fetches records that the leader has, although it answered with its checkpoint. */
@@ -235,11 +232,9 @@ static enum kmeta_status judge_response(struct quorum *q, struct look *look,
 		return KMETA_OK;
 	if (now >= end && q->options.endless)
 		return KMETA_END;
-	if (now >= end) {
-		finding_set(why, KMETA_CANNOT_CONNECT,
-		            "the leader does not send the committed records");
-		return KMETA_FAILED;
-	}
+	if (now >= end)
+		return finding_refuse(why, KMETA_CANNOT_CONNECT, NULL,
+		                      "the leader does not send the committed records");
 	look->pause = look->pause * 2 < LONGEST_LOOK ? look->pause * 2 : LONGEST_LOOK;
 	return waiting_pause(q->options.stop, pause, why);
 }

@@ -11,7 +11,7 @@ static void note_error(int16_t *error, int16_t other)
 		*error = other;
 }
 
-static void take_nodes(struct wire *w, struct server_nodes *nodes, bool flexible_rack)
+static void take_nodes(struct wire *w, struct server_nodes *nodes)
 {
 	enum { SMALLEST = 4 + 1 + 4 + 1 };
 	const size_t count = packet_take_count(w, SMALLEST);
@@ -21,8 +21,7 @@ static void take_nodes(struct wire *w, struct server_nodes *nodes, bool flexible
 
 		node.host = wire_compact(w);
 		node.port = wire_int32(w);
-		if (flexible_rack)
-			wire_compact(w);
+		wire_compact(w); /* rack */
 		packet_skip_tags(w);
 		if (!w->fault && nodes->count < RESPONSE_NODES)
 			nodes->at[nodes->count++] = node;
@@ -179,7 +178,7 @@ void response_fetch(struct wire *w, struct fetch_response *r)
 	left = packet_take_tags(w);
 	while (packet_next_tag(w, &left, &tag, &value))
 		if (tag == NODES)
-			take_nodes(&value, &r->nodes, true);
+			take_nodes(&value, &r->nodes);
 	if (!w->fault && !r->error && topics != 1)
 		wire_fail(w, "it does not have exactly one partition");
 }
@@ -238,7 +237,7 @@ void response_cluster(struct wire *w, struct cluster_response *r)
 	wire_int8(w);
 	r->cluster_id = wire_compact(w);
 	r->controller = wire_int32(w);
-	take_nodes(w, &r->nodes, true);
+	take_nodes(w, &r->nodes);
 	wire_int32(w);
 	packet_skip_tags(w);
 }

@@ -104,9 +104,7 @@ void settings_clear(struct client_settings *settings)
 static enum kmeta_status refuse_property(struct kmeta_finding *why, const char *file,
                                          const char *name, const char *what)
 {
-	finding_set(why, KMETA_BAD_ARGUMENT, "%s: %s", name, what);
-	why->file = file;
-	return KMETA_FAILED;
+	return finding_refuse(why, KMETA_BAD_ARGUMENT, file, "%s: %s", name, what);
 }
 
 /* Only for values that are no secret. Stops at "=", where a continued line may have one. */
@@ -115,10 +113,8 @@ static enum kmeta_status refuse_value(struct kmeta_finding *why, const char *fil
 {
 	const int shown = (int)strcspn(value, "=");
 
-	finding_set(why, KMETA_BAD_ARGUMENT, "%s: expected %s, got '%.*s%s'", name, takes, shown,
-	            value, value[shown] ? "=..." : "");
-	why->file = file;
-	return KMETA_FAILED;
+	return finding_refuse(why, KMETA_BAD_ARGUMENT, file, "%s: expected %s, got '%.*s%s'", name,
+	                      takes, shown, value, value[shown] ? "=..." : "");
 }
 
 static enum kmeta_status check_properties_text(struct kmeta_bytes all, const char *file,
@@ -138,11 +134,6 @@ static enum kmeta_status check_properties_text(struct kmeta_bytes all, const cha
 }
 
 /* ---- properties ---- */
-
-static bool starts_with(const char *text, const char *prefix)
-{
-	return !strncmp(text, prefix, strlen(prefix));
-}
 
 static bool may_matter(const char *name)
 {
@@ -303,9 +294,9 @@ static enum kmeta_status check_token_file(struct client_settings *settings, cons
                                           struct kmeta_finding *why)
 {
 	char *url = settings->token_file;
-	const char *path = url && starts_with(url, "file:") ? url + strlen("file:") : NULL;
+	const char *path = url && text_starts_with(url, "file:") ? url + strlen("file:") : NULL;
 
-	if (path && starts_with(path, "//"))
+	if (path && text_starts_with(path, "//"))
 		path += 2;
 	if (!path || *path != '/')
 		return refuse_property(

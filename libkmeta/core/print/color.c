@@ -4,8 +4,6 @@
 
 #include <string.h>
 
-#define COUNT(array) (sizeof(array) / sizeof((array)[0]))
-
 void color_put(struct kmeta_buffer *out, unsigned flags, enum color color)
 {
 	static const char *const codes[] = {

@@ -1,7 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* quick_text.c: prints the fields of common records like text.c, but without decoding them. */
 #include "core/print/quick.h"
-#include "core/print/scalar.h"
 #include "core/print/text_values.h"
 #include "core/print/text_words.h"
 #include "core/select/needle.h"

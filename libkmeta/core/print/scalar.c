@@ -299,3 +299,25 @@ void kmeta_print_time(struct kmeta_buffer *out, int64_t milliseconds, unsigned f
 {
 	time_put(out, milliseconds, flags & KMETA_SHOW_UTC);
 }
+
+void member_text(struct kmeta_buffer *out, const char *key, const char *text)
+{
+	buffer_format(out, ",\"%s\":", key);
+	scalar_string(out, bytes_of(text));
+}
+
+void member_text_or_null(struct kmeta_buffer *out, const char *key, const char *text)
+{
+	if (text && *text)
+		member_text(out, key, text);
+	else
+		buffer_format(out, ",\"%s\":null", key);
+}
+
+void member_number_or_null(struct kmeta_buffer *out, const char *key, int64_t number)
+{
+	if (number >= 0)
+		buffer_format(out, ",\"%s\":%lld", key, (long long)number);
+	else
+		buffer_format(out, ",\"%s\":null", key);
+}

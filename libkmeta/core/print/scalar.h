@@ -17,4 +17,9 @@ void scalar_utf8(struct kmeta_buffer *out, struct kmeta_bytes text);
 /* Appends a double like Double.toString() of JDK 17, without quotes. */
 void scalar_double(struct kmeta_buffer *out, double value);
 
+/* Append a comma and a member of a JSON object. Null stands for no text, or a negative number. */
+void member_text(struct kmeta_buffer *out, const char *key, const char *text);
+void member_text_or_null(struct kmeta_buffer *out, const char *key, const char *text);
+void member_number_or_null(struct kmeta_buffer *out, const char *key, int64_t number);
+
 #endif

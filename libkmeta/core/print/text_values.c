@@ -14,8 +14,6 @@
 #include "core/print/text_words.h"
 #include "core/record/schema.h"
 
-#define COUNT(array) (sizeof(array) / sizeof((array)[0]))
-
 struct printer {
 	struct kmeta_buffer *out;
 	const struct kmeta_line *line;

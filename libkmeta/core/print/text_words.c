@@ -11,8 +11,6 @@
 #include "core/print/secret.h"
 #include "core/record/kind.h"
 
-#define COUNT(array) (sizeof(array) / sizeof((array)[0]))
-
 /*
  * The lead, which is the start of a line or of an element: for control records, and for arrays of
  * structs by the name of the array. The leads of metadata records are in record/kind.c.

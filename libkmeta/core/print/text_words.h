@@ -9,7 +9,6 @@
 #include "core/base/buffer.h"
 #include "core/base/wire.h"
 #include "core/print/scalar.h"
-#include "kmeta/print.h"
 
 /*
  * Return the lead: how the line of a record begins, or an element of the array with this name.

@@ -584,9 +584,7 @@ static enum kmeta_status unknown(const struct kmeta_record *record, struct kmeta
 
 static bool is_metadata_version(const struct kmeta_fields *fields)
 {
-	const struct kmeta_field *name = kmeta_fields_find(fields, "name");
-
-	return name && bytes_are(name->value.bytes, "metadata.version");
+	return bytes_are(fields_bytes(fields, "name"), "metadata.version");
 }
 
 static void learn(struct kmeta_dialect *dialect, const struct kmeta_record *record,

@@ -9,7 +9,6 @@
 #include <stdlib.h>
 #include <unistd.h>
 
-#include "core/base/buffer.h"
 #include "core/base/finding.h"
 #include "core/record/schema.h"
 

@@ -8,7 +8,6 @@
 
 #include <jansson.h>
 
-#include "core/base/buffer.h"
 #include "core/base/finding.h"
 #include "core/record/schema.h"
 

@@ -3,16 +3,8 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "core/base/buffer.h"
 #include "core/record/settings.h"
-
-/* Compares like strcmp(), with a name that may have any bytes and no final NUL. */
-static int compare_setting(const char *known, struct kmeta_bytes name)
-{
-	const size_t size = strlen(known), shorter = size < name.size ? size : name.size;
-	const int order = shorter ? memcmp(known, name.data, shorter) : 0;
-
-	return order ? order : (size > name.size) - (size < name.size);
-}
 
 const struct setting *setting_find(int64_t resource, struct kmeta_bytes name)
 {
@@ -21,12 +13,13 @@ const struct setting *setting_find(int64_t resource, struct kmeta_bytes name)
 	while (low < high) {
 		const size_t middle = low + (high - low) / 2;
 
-		if (compare_setting(settings[middle].name, name) < 0)
+		if (kmeta_bytes_compare(bytes_of(settings[middle].name), name) < 0)
 			low = middle + 1;
 		else
 			high = middle;
 	}
-	for (; low < settings_count && !compare_setting(settings[low].name, name); low++)
+	for (; low < settings_count && !kmeta_bytes_compare(bytes_of(settings[low].name), name);
+	     low++)
 		if (resource == SETTING_ANY || settings[low].resource == resource)
 			return &settings[low];
 	return NULL;
@@ -34,8 +27,8 @@ const struct setting *setting_find(int64_t resource, struct kmeta_bytes name)
 
 static int compare_with_server_setting(const void *name, const void *row)
 {
-	return -compare_setting(((const struct server_setting *)row)->name,
-	                        *(const struct kmeta_bytes *)name);
+	return -kmeta_bytes_compare(bytes_of(((const struct server_setting *)row)->name),
+	                            *(const struct kmeta_bytes *)name);
 }
 
 const struct server_setting *server_setting_find(struct kmeta_bytes name)

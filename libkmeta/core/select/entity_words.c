@@ -18,7 +18,7 @@ static const char user_prefix[] = "User:";
 /* A word such as User:bob, which no topic can be called. */
 static bool entity_word_is_principal(const char *word)
 {
-	return !strncmp(word, user_prefix, strlen(user_prefix));
+	return text_starts_with(word, user_prefix);
 }
 
 /* A name always matches itself, also with brackets in it. */

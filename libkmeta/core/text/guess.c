@@ -2,7 +2,6 @@
 /* guess.c: tells by its first bytes whether a file has to be unpacked or converted before it can be read. */
 #include "core/text/guess.h"
 
-#include "core/base/buffer.h"
 #include "core/log/foreign.h"
 #include "core/record/codec.h"
 #include "core/text/item.h"

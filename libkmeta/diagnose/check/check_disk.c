@@ -15,7 +15,6 @@
 #include <unistd.h>
 
 #include "core/base/finding.h"
-#include "core/base/path.h"
 #include "core/base/port.h"
 #include "core/log/spool.h"
 

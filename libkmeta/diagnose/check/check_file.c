@@ -12,7 +12,6 @@
 #include "core/base/buffer.h"
 #include "core/base/finding.h"
 #include "core/log/file.h"
-#include "core/log/logdir.h"
 #include "core/log/truncation.h"
 #include "core/print/scalar.h"
 #include "core/record/batch.h"

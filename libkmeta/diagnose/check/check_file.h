@@ -8,7 +8,6 @@
 #include "core/base/unknown.h"
 #include "diagnose/check/loss.h"
 #include "diagnose/node/disk.h"
-#include "kmeta/check.h"
 
 /* Functions that get each sound record, to replay it. */
 struct check_observer {

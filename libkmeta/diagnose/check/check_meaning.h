@@ -8,7 +8,6 @@
 
 #include "diagnose/check/check_partition.h"
 #include "diagnose/check/early_directories.h"
-#include "kmeta/state.h"
 
 struct meaning_check {
 	struct kmeta_image *image;

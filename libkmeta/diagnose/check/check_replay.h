@@ -4,12 +4,10 @@
 #define KMETA_CHECK_CHECK_REPLAY_H
 
 #include "cluster/state/rejoin.h"
-#include "core/log/logdir.h"
 #include "diagnose/check/check_file.h"
 #include "diagnose/check/check_meaning.h"
 #include "diagnose/check/check_quorum.h"
 #include "diagnose/check/start_replay.h"
-#include "kmeta/check.h"
 
 struct replay_check {
 	struct kmeta_image *image;    /* NULL: do not replay */

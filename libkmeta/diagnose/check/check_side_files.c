@@ -18,8 +18,6 @@
 #include "diagnose/node/quorum_state.h"
 #include "diagnose/node/small_files.h"
 
-#define COUNT_OF(array) (sizeof(array) / sizeof((array)[0]))
-
 /* ---- files as text ---- */
 
 /* A file to check, and the code for its findings. */
@@ -40,7 +38,7 @@ struct side_file {
 /* Keeps a path as long as the findings. NULL: out of memory. */
 static const char *keep_side_path(struct side_files *d, char *path)
 {
-	assert(d->paths_count < COUNT_OF(d->paths));
+	assert(d->paths_count < COUNT(d->paths));
 	return path ? d->paths[d->paths_count++] = path : NULL;
 }
 
@@ -188,7 +186,7 @@ static void check_quorum_voters(const struct side_file *file, const struct quoru
 	const struct quorum_end *quorum = file->of->quorum;
 	const bool is_last = quorum->is_known && state->epoch == quorum->leader_epoch;
 
-	for (size_t i = 0; i < COUNT_OF(names); i++)
+	for (size_t i = 0; i < COUNT(names); i++)
 		if (ids[i] >= 0 && ((state->voters.size && !has_voter_id(&state->voters, ids[i])) ||
 		                    (is_last && !quorum_end_is_voter(quorum, ids[i]))))
 			findings_add(file->of->findings, KMETA_ODD_VALUE, file->path, 0, -1,
@@ -330,7 +328,7 @@ static void note_leftovers(struct side_files *d)
 		findings_keep(d->findings, &why);
 	}
 	while (directory && (entry = readdir(directory)) != NULL)
-		for (size_t i = 0; i < COUNT_OF(suffixes); i++)
+		for (size_t i = 0; i < COUNT(suffixes); i++)
 			count += ends_with(entry->d_name, suffixes[i]);
 	if (directory)
 		closedir(directory);

@@ -9,7 +9,6 @@
 #include "core/log/logdir.h"
 #include "diagnose/check/check_file.h"
 #include "diagnose/check/check_quorum.h"
-#include "kmeta/check.h"
 
 /* What is known from the segments, to compare the small files with. */
 struct side_files {

@@ -80,11 +80,6 @@ struct server {
 	struct items of[SUBJECTS];
 };
 
-static bool is_same(struct kmeta_bytes a, struct kmeta_bytes b)
-{
-	return !kmeta_bytes_compare(a, b);
-}
-
 static const uint8_t *last_of(struct kmeta_bytes text, const char *mark)
 {
 	for (size_t at = text.size, size = strlen(mark); at >= size; at--)
@@ -155,7 +150,7 @@ static const struct item *item_named(const struct items *list, struct kmeta_byte
 static bool has_item(const struct items *list, struct kmeta_bytes all)
 {
 	FOR_EACH_ITEM (item, list)
-		if (is_same(item->all, all))
+		if (bytes_equal(item->all, all))
 			return true;
 	return false;
 }
@@ -362,7 +357,7 @@ RULE(has_bad_pair)
 		bool counts = true;
 
 		for (const struct item *later = pair + 1; later < list->at + list->count; later++)
-			counts &= !is_same(later->name, pair->name);
+			counts &= !bytes_equal(later->name, pair->name);
 		if (counts && !is_secure(pair->host) &&
 		    !config_is_word(pair->host, bytes_of("PLAINTEXT")))
 			return REFUSE(f,
@@ -611,7 +606,7 @@ RULE(lacks_inter_mechanism)
 	if ((own = config_entry(s->text, name)))
 		enabled = own->value;
 	while (enabled.size)
-		if (is_same(config_part(&enabled, ','), list->all))
+		if (bytes_equal(config_part(&enabled, ','), list->all))
 			return false;
 	return !(own && own->is_template) &&
 	       REFUSE(f, "%s %s, which sasl.enabled.mechanisms lacks: use one that it has",

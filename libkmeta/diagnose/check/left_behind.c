@@ -5,7 +5,6 @@
 #include <string.h>
 
 #include "cluster/state/image.h"
-#include "core/base/buffer.h"
 #include "core/base/finding.h"
 #include "core/record/decode.h"
 #include "core/record/kind.h"

@@ -5,6 +5,7 @@
 #include <string.h>
 
 #include "core/print/names.h"
+#include "core/print/scalar.h"
 
 #define SAY(v, ...) kmeta_buffer_format(&(v)->consequence, __VA_ARGS__)
 
@@ -102,9 +103,7 @@ static bool is_worst_outlook(struct verdict *v, const struct kmeta_start *start,
 	v->consequence.size = 0;
 	v->has_offset &= outlook < OUTLOOK_PARTLY;
 	if (v->names_address) {
-		kmeta_shell_word(&v->consequence,
-		                 (struct kmeta_bytes){ (const uint8_t *)start->address,
-		                                       strlen(start->address) });
+		kmeta_shell_word(&v->consequence, bytes_of(start->address));
 		SAY(v, ": ");
 	}
 	return true;
@@ -394,9 +393,7 @@ void verdict_put_json(struct kmeta_buffer *out, const struct verdict *v,
 	if (v->needs_unstable)
 		kmeta_buffer_format(out, ",\"needsUnstable\":true");
 	verdict_put(&text, v, t);
-	kmeta_buffer_add(&text, "", 1);
-	kmeta_buffer_format(out, ",\"verdict\":");
-	kmeta_string_json(out, text.failed ? "" : text.at);
+	member_text(out, "verdict", buffer_string(&text));
 	kmeta_buffer_release(&text);
 }
 

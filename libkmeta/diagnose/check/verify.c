@@ -12,7 +12,6 @@
 #include "diagnose/check/check_broker.h"
 #include "diagnose/check/check_start.h"
 #include "diagnose/node/small_files.h"
-#include "kmeta/whatif.h"
 
 /* TRIES: how often to check a directory again if Kafka deletes files meanwhile. */
 enum { FINDINGS_LIMIT = 10000, TRIES = 8 };

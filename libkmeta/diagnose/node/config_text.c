@@ -201,8 +201,7 @@ bool config_text_take(struct config_text *text, struct kmeta_bytes from)
 	if (!text->words ||
 	    !(text->form == CONFIG_PROPERTIES ? take_property_lines : take_variables)(text, from))
 		return false;
-	if (text->count)
-		qsort(text->at, text->count, sizeof(*text->at), compare_config_entries);
+	array_sort(text->at, text->count, sizeof(*text->at), compare_config_entries);
 	for (size_t i = 0; i < text->count; i++)
 		if (!kept || strcmp(text->at[kept - 1].name, text->at[i].name) != 0)
 			text->at[kept++] = text->at[i];

@@ -138,8 +138,7 @@ int64_t folder_scan_close(struct folder_scan *scan, int64_t recovery_point)
 {
 	int64_t bytes = 0;
 
-	if (scan->count)
-		qsort(scan->segments, scan->count, sizeof(*scan->segments), by_base_and_number);
+	array_sort(scan->segments, scan->count, sizeof(*scan->segments), by_base_and_number);
 	merge_indexes(scan);
 	for (size_t n = 0; n < scan->count; n++) {
 		scan->segments[n].is_to_check = is_checked(scan, n, recovery_point);

@@ -246,11 +246,9 @@ struct replica *replicas_add_missing(struct replicas *r, const struct disk *disk
 
 	if (at)
 		return at;
-	at = array_room(r->missing, &r->missing_capacity, r->missing_count + 1, sizeof(*at));
-	if (!at)
+	if (!ARRAY_RESERVE(r->missing, r->missing_capacity, r->missing_count + 1))
 		return NULL;
-	r->missing = at;
-	at += r->missing_count++;
+	at = &r->missing[r->missing_count++];
 	*at = (struct replica){ .disk = disk,
 		                .topic = replicas_keep_name(r, topic_name(partition->topic)),
 		                .partition = partition->id,
@@ -309,8 +307,7 @@ static bool look_for_folders(struct replicas *r, const struct replica_basis *bas
 				room = look_for_folder(r, r->disks.at[d], partition);
 	free(topics);
 	r->missing_sorted = room ? r->missing_count : 0;
-	if (r->missing_sorted)
-		qsort(r->missing, r->missing_sorted, sizeof(*r->missing), by_partition_and_node_id);
+	array_sort(r->missing, r->missing_sorted, sizeof(*r->missing), by_partition_and_node_id);
 	return room;
 }
 

@@ -111,8 +111,7 @@ static int by_partition_and_name(const void *a, const void *b)
 
 void folders_sort(struct folders *f)
 {
-	if (f->count)
-		qsort(f->at, f->count, sizeof(*f->at), by_partition_and_name);
+	array_sort(f->at, f->count, sizeof(*f->at), by_partition_and_name);
 }
 
 /* ---- one folder ---- */

@@ -57,8 +57,7 @@ bool offsets_read(struct offsets *o, const char *log_directory, const char *name
 		if (!take_offset_line(o, line))
 			return false;
 	o->is_whole = o->count && has_stated_count(o);
-	if (o->count)
-		qsort(o->at, o->count, sizeof(*o->at), by_topic_and_partition);
+	array_sort(o->at, o->count, sizeof(*o->at), by_topic_and_partition);
 	return true;
 }
 

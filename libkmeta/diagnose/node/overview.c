@@ -23,7 +23,6 @@
 #include "diagnose/node/disk.h"
 #include "diagnose/node/identity.h"
 #include "diagnose/node/small_files.h"
-#include "kmeta/whatif.h"
 
 static const char *const own_names[] = { "__cluster_metadata-0", "@metadata-0" };
 
@@ -44,11 +43,6 @@ struct reader {
 static bool is_directory_at(const char *path)
 {
 	return path && path_is_directory(path);
-}
-
-static void note_unread(struct kmeta_info *info, const char *path, const char *message)
-{
-	buffer_format(&info->unread, "%s: %s\n", path, message);
 }
 
 /* ---- quorum-state ---- */
@@ -537,8 +531,6 @@ static const char *const log_directory_files[] = { PROPERTIES_FILE, "bootstrap.c
 	                                           COLLECTED_FILE,  REMOTE_INDEXES_FOLDER,
 	                                           RELEASE_FILE };
 
-#define COUNT_OF(array) (sizeof(array) / sizeof((array)[0]))
-
 /* Kafka writes each small file under a temporary name first. */
 static bool is_file_or_its_draft(const char *name, const char *file)
 {
@@ -559,14 +551,14 @@ static bool belongs_to_metadata(const char *name)
 {
 	const size_t size = strlen(name);
 
-	for (size_t i = 0; i < COUNT_OF(metadata_suffixes); i++) {
+	for (size_t i = 0; i < COUNT(metadata_suffixes); i++) {
 		const size_t suffix = strlen(metadata_suffixes[i]);
 
 		if (size > suffix && name[0] >= '0' && name[0] <= '9' &&
 		    !strcmp(name + size - suffix, metadata_suffixes[i]))
 			return true;
 	}
-	return is_among(name, metadata_files, COUNT_OF(metadata_files));
+	return is_among(name, metadata_files, COUNT(metadata_files));
 }
 
 static bool belongs_to_log_directory(struct kmeta_info *info, const char *name)
@@ -577,7 +569,7 @@ static bool belongs_to_log_directory(struct kmeta_info *info, const char *name)
 		if (is_file_or_its_draft(name, *file))
 			return true;
 	if (!info_take_name(&parts, name))
-		return is_among(name, log_directory_files, COUNT_OF(log_directory_files));
+		return is_among(name, log_directory_files, COUNT(log_directory_files));
 	info->partition_directories += !folder_is_of_metadata(&parts);
 	return true;
 }
@@ -622,7 +614,7 @@ static void list_others(struct kmeta_info *info, const char *directory, bool met
 	const int count = scandir(directory, &names, NULL, alphasort);
 
 	if (count < 0)
-		note_unread(info, directory, strerror(errno));
+		buffer_format(&info->unread, "%s: %s\n", directory, strerror(errno));
 	for (int n = 0; n < count; n++) {
 		const char *name = names[n]->d_name;
 

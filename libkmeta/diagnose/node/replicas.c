@@ -104,16 +104,11 @@ const struct disk *replicas_find_twin(struct disk_list disks, const struct disk 
 	return NULL;
 }
 
-static bool have_one_topic(const struct replica *a, const struct replica *b)
-{
-	return !kmeta_bytes_compare(a->topic, b->topic);
-}
-
 size_t replicas_of_topic(const struct replicas *r, size_t first)
 {
 	size_t end = first;
 
-	while (end < r->count && have_one_topic(&r->at[first], &r->at[end]))
+	while (end < r->count && bytes_equal(r->at[first].topic, r->at[end].topic))
 		end++;
 	return end;
 }

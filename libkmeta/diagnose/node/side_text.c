@@ -24,13 +24,11 @@ static enum kmeta_status read_all(struct side_text *text, int fd, const char *pa
 	size_t capacity = 0;
 
 	while (text->size < TEXT_LIMIT) {
-		char *at = array_room(text->at, &capacity, text->size + TEXT_PIECE, 1);
 		ssize_t n;
 
-		if (!at)
+		if (!ARRAY_RESERVE(text->at, capacity, text->size + TEXT_PIECE))
 			return finding_memory(why);
-		text->at = at;
-		n = read(fd, at + text->size, TEXT_PIECE);
+		n = read(fd, text->at + text->size, TEXT_PIECE);
 		if (n < 0 && errno == EINTR)
 			continue;
 		if (n < 0)

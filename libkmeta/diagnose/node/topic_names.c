@@ -6,7 +6,6 @@
 #include <stdlib.h>
 
 #include "core/base/buffer.h"
-#include "core/base/search.h"
 #include "diagnose/node/replicas.h"
 
 /* ---- names that Kafka has cut: its LocalLog.logDirNameWithSuffixCappedLength() ---- */
@@ -142,8 +141,7 @@ static int by_id_and_place(const void *a, const void *b)
 
 static void name_unknown_topics(struct one_id all)
 {
-	if (all.count)
-		qsort(all.at, all.count, sizeof(struct replica *), by_id_and_place);
+	array_sort(all.at, all.count, sizeof(struct replica *), by_id_and_place);
 	for (size_t first = 0, end = 0; first < all.count; first = end) {
 		struct one_id id = { all.at + first, 0 };
 		struct kmeta_bytes name;

@@ -21,7 +21,6 @@
 #include "core/log/logdir.h"
 #include "core/log/members.h"
 #include "core/log/spool.h"
-#include "core/record/codec.h"
 #include "diagnose/node/collected.h"
 #include "diagnose/node/offsets.h"
 
@@ -198,9 +197,8 @@ static int create_unpacked(const struct unpacker *u, const char *path)
 /* Index files are mostly zeros, which need no space. */
 static bool write_unless_zeros(int fd, struct kmeta_bytes piece, int64_t at)
 {
-	const bool is_zeros = !piece.data[0] && !memcmp(piece.data, piece.data + 1, piece.size - 1);
-
-	return is_zeros || spool_write(fd, piece.data, piece.size, at);
+	return bytes_are_zero(piece.data, piece.size) ||
+	       spool_write(fd, piece.data, piece.size, at);
 }
 
 static enum kmeta_status fill_unpacked(struct unpacker *u, int fd, struct kmeta_bytes piece,
@@ -297,14 +295,12 @@ static struct scanned_folder *find_scanned_folder(struct unpacker *u, const char
 {
 	const size_t size = strlen(path) + 1;
 	const uint64_t hash = table_hash((uintptr_t)u, path, size);
-	struct scanned_folder *folder = table_find(&u->by_path, hash, is_folder_at, path), **all;
+	struct scanned_folder *folder = table_find(&u->by_path, hash, is_folder_at, path);
 
 	if (folder)
 		return folder;
-	all = array_room(u->folders, &u->folders_capacity, u->folders_count + 1,
-	                 sizeof(struct scanned_folder *));
-	u->folders = all ? all : u->folders;
-	folder = all ? pool_get(&u->pool, sizeof(*folder) + size) : NULL;
+	if (ARRAY_RESERVE(u->folders, u->folders_capacity, u->folders_count + 1))
+		folder = pool_get(&u->pool, sizeof(*folder) + size);
 	if (!folder || !table_add(&u->by_path, hash, folder))
 		return NULL;
 	*folder = (struct scanned_folder){ .name_at = (size_t)(port_basename(path) - path) };
@@ -504,8 +500,7 @@ static enum kmeta_status settle_partitions(struct unpacker *u)
 {
 	enum kmeta_status status = KMETA_OK;
 
-	if (u->folders_count)
-		qsort(u->folders, u->folders_count, sizeof(struct scanned_folder *), by_parent);
+	array_sort(u->folders, u->folders_count, sizeof(struct scanned_folder *), by_parent);
 	for (size_t next = 0; status == KMETA_OK && next < u->folders_count;)
 		status = settle_directory(u, &next);
 	return status;

@@ -245,7 +245,8 @@ enum kmeta_status quorum_hold_election(struct quorum *q, struct kmeta_finding *w
 	return KMETA_OK;
 }
 
-bool quorum_starts_later(const struct quorum *q, size_t n)
+/* True for a controller that can join after those that start first. */
+static bool quorum_starts_later(const struct quorum *q, size_t n)
 {
 	const struct standing *s = &q->standings[n];
 

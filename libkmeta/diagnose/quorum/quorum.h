@@ -186,9 +186,6 @@ const struct kmeta_info_voters *info_named_voters(const struct kmeta_info *info)
 /* Finds the voters, and the role of each directory. False: out of memory. */
 bool quorum_find_voters(struct quorum *q);
 
-/* Returns the ids, as int32_t, that controller.quorum.voters has for a disk. Empty: unknown. */
-struct kmeta_bytes quorum_set_voters(const struct quorum *q, size_t n);
-
 /* Returns the directory with the newest log of the cluster. NULL: there is none. */
 const struct kmeta_info *quorum_newest_log(const struct quorum *q);
 
@@ -252,9 +249,6 @@ bool quorum_is_odd_one_out(const struct quorum *q, size_t n);
 
 /* FAILED: out of memory. */
 KMETA_CHECKED enum kmeta_status quorum_hold_election(struct quorum *q, struct kmeta_finding *why);
-
-/* True for a controller that can join after those that start first. */
-bool quorum_starts_later(const struct quorum *q, size_t n);
 
 /* Appends "start nodes 0 and 1; start node 2 only when node 1 has caught up". */
 void quorum_put_order(const struct quorum *q, struct kmeta_buffer *out);

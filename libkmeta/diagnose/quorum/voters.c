@@ -183,13 +183,6 @@ static void configure_voter(struct quorum *q, int32_t id)
 	q->configured.at[q->configured.count++].id = id;
 }
 
-static int by_voter_id(const void *a, const void *b)
-{
-	const struct kmeta_info_voter *x = a, *y = b;
-
-	return (x->id > y->id) - (x->id < y->id);
-}
-
 static void assume_configured(struct quorum *q)
 {
 	for (size_t v = 0; q->recorded && v < q->recorded->count; v++)
@@ -216,11 +209,12 @@ static bool find_configured(struct quorum *q)
 		configure_voter(q, q->verifying.static_voters[v]);
 	if (!named)
 		assume_configured(q);
-	qsort(q->configured.at, q->configured.count, sizeof(*q->configured.at), by_voter_id);
+	qsort(q->configured.at, q->configured.count, sizeof(*q->configured.at), numbers_order);
 	return true;
 }
 
-struct kmeta_bytes quorum_set_voters(const struct quorum *q, size_t n)
+/* Returns the ids, as int32_t, that controller.quorum.voters has for a disk. Empty: unknown. */
+static struct kmeta_bytes quorum_set_voters(const struct quorum *q, size_t n)
 {
 	const struct config *config =
 		q->configs ? configs_of_address(q->configs, q->at[n]->address) : NULL;

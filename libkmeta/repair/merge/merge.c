@@ -6,6 +6,7 @@
 
 #include "cluster/events/events.h"
 #include "cluster/problems/since.h"
+#include "core/base/buffer.h"
 #include "core/base/finding.h"
 #include "core/base/options.h"
 #include "core/base/search.h"
@@ -212,9 +213,7 @@ static enum kmeta_status run_merge(struct kmeta_merge *m, struct kmeta_finding *
 			why->file = c->path;
 			return KMETA_FAILED;
 		}
-	if (m->checkpoints_count)
-		qsort(m->checkpoints, m->checkpoints_count, sizeof(*m->checkpoints),
-		      by_end_and_epoch);
+	array_sort(m->checkpoints, m->checkpoints_count, sizeof(*m->checkpoints), by_end_and_epoch);
 	if (pieces_cut(m, why) == KMETA_OK && vote_on_pieces(m, why) == KMETA_OK) {
 		choose_pieces(m);
 		return sum_up_merge(m, why);

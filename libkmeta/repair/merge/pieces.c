@@ -51,11 +51,9 @@ enum kmeta_status pieces_add(struct kmeta_merge *m, const struct copy_file *file
 	    p->base.value < 0 || piece_end(p) != base || p->epoch.value != batch->epoch) {
 		if (m->pieces_count / m->count == PIECES_LIMIT)
 			return finding_set(why, KMETA_TOO_LARGE, "the logs are too fragmented");
-		p = array_room(m->pieces, &m->pieces_capacity, m->pieces_count + 1, sizeof(*p));
-		if (!p)
+		if (!ARRAY_RESERVE(m->pieces, m->pieces_capacity, m->pieces_count + 1))
 			return finding_memory(why);
-		m->pieces = p;
-		p += m->pieces_count++;
+		p = &m->pieces[m->pieces_count++];
 		*p = (struct piece){ .copy = file->copy,
 			             .file = file,
 			             .position = batch->position,

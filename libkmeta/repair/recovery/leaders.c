@@ -8,7 +8,6 @@
  */
 #include <stdlib.h>
 
-#include "cluster/state/settings.h"
 #include "cluster/state/walk.h"
 #include "core/base/path.h"
 #include "core/base/search.h"
@@ -610,9 +609,8 @@ static void say_leaders(struct electing *e)
 	            ": a replica that lacks records may lead. To resolve this, add the disks of ");
 	node_set_put(&disks, "broker", &e->unseen);
 	buffer_text(&disks, " with their partitions, or their kmeta collect archives");
-	buffer_char(&disks, '\0');
 	name_list_say(s, s->is_old ? "at risk: " : "at risk if the state is not the newest: ",
-	              &e->at_risk, disks.failed ? "" : disks.at);
+	              &e->at_risk, buffer_string(&disks));
 	kmeta_buffer_release(&disks);
 }
 

@@ -26,8 +26,7 @@ static const char *current_path(struct leaving *l, unsigned flags)
 {
 	l->path.size = 0;
 	kmeta_entity_path(&l->path, &l->r.entity, flags);
-	buffer_char(&l->path, '\0');
-	return l->path.failed ? "" : l->path.at;
+	return buffer_string(&l->path);
 }
 
 static bool leave_out_entity(struct rewriter *r)

@@ -9,7 +9,6 @@
 #define KMETA_RECOVERY_RECOVERY_H
 
 #include "cluster/alter/alter.h"
-#include "core/base/file_names.h"
 #include "core/base/finding.h"
 #include "diagnose/node/replicas.h"
 #include "kmeta/merge.h"

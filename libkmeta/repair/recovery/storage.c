@@ -10,7 +10,6 @@
 
 #include "cluster/state/settings.h"
 #include "core/base/typed.h"
-#include "core/record/kind.h"
 #include "repair/recovery/recovery.h"
 #include "repair/rewrite/entities.h"
 

@@ -4,7 +4,6 @@
 #define KMETA_STORE_COMPARE_H
 
 #include "kmeta/state.h"
-#include "kmeta/state_extra.h"
 
 /* "options" are those of kmeta_write_checkpoint(). FAILED: the file differs, or cannot be read. */
 enum kmeta_status checkpoint_compare(const struct kmeta_image *state,
