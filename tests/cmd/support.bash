@@ -37,6 +37,11 @@ setup() {
 	cd "$BATS_TEST_TMPDIR" || return
 }
 
+# rounds COUNT: prints how many of its COUNT rounds a seeded sweep runs
+rounds() {
+	echo $((($1 * ${SWEEP_PERCENT:-100} + 99) / 100))
+}
+
 # nearby PATH: prints a relative name for a path in the test data, which has no blank wherever the checkout is
 nearby() {
 	[ -e testdata ] || ln -s "$TESTDATA" testdata

@@ -5,16 +5,23 @@ import os
 import random
 
 SEED = int(os.environ.get('SEED') or 1)
+SWEEP_PERCENT = int(os.environ.get('SWEEP_PERCENT') or 100)
+FEWEST = 12
 
 
-def numbers(count):
-    first = int(os.environ.get('FIRST') or 0)
-    return range(first, first + int(os.environ.get('TRIALS') or count))
+def numbers(count, is_covered=lambda: True):
+    """A shortened sweep continues, up to the full count, until is_covered() says that every situation has occurred."""
+    first, asked = (int(os.environ.get(name) or 0) for name in ('FIRST', 'TRIALS'))
+    least = asked or max(FEWEST, count * SWEEP_PERCENT // 100)
+    for done in range(asked or count):
+        if done >= least and is_covered():
+            return
+        yield first + done
 
 
-def lots(count):
+def lots(count, is_covered=lambda: True):
     """Yields the number of each trial, and its source of chance."""
-    for number in numbers(count):
+    for number in numbers(count, is_covered):
         yield number, random.Random(f'{SEED} {number}')
 
 

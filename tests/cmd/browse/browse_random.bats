@@ -13,7 +13,8 @@ pressed() {
 	local seed=${KMETA_TEST_SEED:-$((RANDOM * 32768 + RANDOM))}
 	echo "KMETA_TEST_SEED=$seed"
 	export XDG_STATE_HOME=$PWD/state
-	printf '%s\n' "$@" | xargs -P 4 -n 16 python3 "$scripts/press_by_lot.py" "$seed" "$KMETA_BIN/kmeta-browse"
+	printf '%s\n' "$@" | shuf -n "$(rounds $#)" --random-source=<(yes "$seed") |
+		xargs -P 4 -n 16 python3 "$scripts/press_by_lot.py" "$seed" "$KMETA_BIN/kmeta-browse"
 }
 
 @test "damaged logs" {

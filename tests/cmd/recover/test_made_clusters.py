@@ -43,7 +43,8 @@ def hold(cluster, person, seen):
 
 def test_whoever_follows_the_steps_is_no_worse_off_and_with_all_disks_loses_nothing(tmp_path, without_sync):
     seen = Counter()
-    for number, lot in lots(200):
+    situations = {'saved', 'all', 'ordered', 'static', 'dynamic', 'add_voters', 'name_only_itself'}
+    for number, lot in lots(200, lambda: set(+seen) >= situations):
         cluster = Cluster(lot, tmp_path / f'trial-{number}', first_id=number % 2)
         cluster.suffer()
         cluster.story.append(f'{cluster.voters} {cluster.is_dynamic=} {cluster.brokers} {cluster.accidents}')
@@ -51,7 +52,7 @@ def test_whoever_follows_the_steps_is_no_worse_off_and_with_all_disks_loses_noth
             hold(cluster, make_person(lot, cluster), seen)
         seen.update([*(name for name, _ in cluster.accidents), 'dynamic' if cluster.is_dynamic else 'static'])
         shutil.rmtree(cluster.home)
-    assert set(+seen) >= {'saved', 'all', 'ordered', 'static', 'dynamic', 'add_voters', 'name_only_itself'}
+    assert set(+seen) >= situations
 
 
 def test_the_person_knows_every_kind_of_step():

@@ -184,10 +184,11 @@ def test_no_start_loses_records_that_a_disk_has(tmp_path, without_sync):
         sources.append(tmp_path / archive.name.removesuffix('.tar.gz'))
         sources[-1].mkdir()
         run('tar', '-xf', archive, '-C', sources[-1])
-    for number, lot in lots(100):
+    situations = {'saved', 'ordered', 'asked', 'crash', 'in-turn', 'expire_log', 'expire_records', 'delete_first_segment',
+                  'delete_middle_segment', 'lose_watermarks'}
+    for number, lot in lots(100, lambda: set(seen) >= situations):
         cluster = Cluster(lot, sources[number % len(sources)], tmp_path / f'trial-{number}')
         with told(number, cluster.story):
             seen += hold(cluster)
         shutil.rmtree(cluster.home)
-    assert set(seen) >= {'saved', 'ordered', 'asked', 'crash', 'in-turn', 'expire_log', 'expire_records', 'delete_first_segment',
-                         'delete_middle_segment', 'lose_watermarks'}
+    assert set(seen) >= situations

@@ -40,7 +40,7 @@ draw_address() {
 
 @test "the diff between any two states, applied to the first one, makes the second" {
 	local first second i
-	for ((i = 0; i < 40; i++)); do
+	for ((i = $(rounds 40); i > 0; i--)); do
 		draw_address
 		first=$directory@$point
 		# Half of the pairs are two states of the same log.
@@ -78,7 +78,7 @@ untold_since() {
 		records_of "$directory@start" >start
 		"$KMETA_BIN/kmeta-history" --show-secrets -o json "$directory" "${everything[@]}" >history || [ $? -eq 1 ]
 		[ -s history ]
-		for ((i = 0; i < 4; i++)); do
+		for ((i = $(rounds 4); i > 0; i--)); do
 			draw "$end"
 			echo "$directory@$drawn"
 			until=$(untold_since "$directory@$drawn")

@@ -52,4 +52,4 @@ def test_whatever_else_is_given_a_wrong_checksum_is_in_the_first_line_with_its_n
         for line in first_lines(home, disks):
             assert 'damage' in line and re.search(rf'\b{damaged}\b|^node {own}: ', line), \
                 f'trial {number}: {damaged}, beside {cluster.accidents or (name, node)}'
-    assert 2 * tried >= len(numbers(60))
+    assert 2 * tried >= len([*numbers(60)])

@@ -227,7 +227,8 @@ def hold(quorum, summary, status, accidents, knows_voters):
 
 
 def test_each_promise_of_the_first_screen_holds_in_a_model_of_raft():
-    for number, lot in lots(150):
+    situations = {'well', 'ordered', 'cured', 'branched', 'empty', 'replace_disk', 'restore', 'away', 'static', 'dynamic'}
+    for number, lot in lots(150, lambda: set(+seen) >= situations):
         quorum = Quorum(lot)
         accidents = quorum.suffer()
         if not any(node.log for node in quorum.nodes):
@@ -243,4 +244,4 @@ def test_each_promise_of_the_first_screen_holds_in_a_model_of_raft():
                  quorum.is_dynamic or names_voters)
         seen.update([*accidents, 'dynamic' if quorum.is_dynamic else 'static'])
         shutil.rmtree(homes[0].parent)
-    assert set(+seen) >= {'well', 'ordered', 'cured', 'branched', 'empty', 'replace_disk', 'restore', 'away', 'static', 'dynamic'}
+    assert set(+seen) >= situations

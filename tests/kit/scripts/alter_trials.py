@@ -10,6 +10,7 @@ else change the cluster, refuse calls, and judge the cluster after each call. "m
 import itertools
 import json
 import os
+import py_compile
 import random
 import shlex
 import struct
@@ -21,6 +22,7 @@ from pathlib import Path
 from kit import made
 from kit.batches import batch
 from kit.commands import kmeta
+from kit.trials import numbers
 
 OPERATIONS = {'All': 2, 'Read': 3, 'Describe': 8}
 USERS = ['User:*', 'User:a', 'User:CN=o\'neil, "$HOME"\n`id` é']
@@ -153,7 +155,9 @@ def many():
 
 
 def write_tools():
-    fake = shlex.join([sys.executable, '-SB', str(Path(__file__).with_name('fake_tools.py'))])
+    # The tools start thousands of times, so they are compiled once.
+    compiled = py_compile.compile(Path(__file__).with_name('fake_tools.py'), os.path.abspath('fake_tools.pyc'), doraise=True)
+    fake = shlex.join([sys.executable, '-SI', compiled])
     for name in ('kafka-topics', 'kafka-configs.sh', 'kafka-acls'):
         Path(name).write_text(f'#!/bin/sh\nexec {fake} {name.removesuffix(".sh")} "$@"\n')
         Path(name).chmod(0o755)
@@ -175,7 +179,7 @@ def main(what, *more):
                       ids={name: {'id': t['topicId'], 'partitions': len(t['partitions'])} for name, t in image['topics'].items()})
     else:
         lot = random.Random(int(more[0]))
-        for _ in range(int(more[1])):
+        for _ in numbers(int(more[1]), lambda: len(seen) == 3):
             {'settings': settings_trial, 'acls': acls_trial}[what](lot)
         assert len(seen) == 3, seen
 
