@@ -191,8 +191,9 @@ static void say_next_steps(struct salvage *s)
 {
 	struct kmeta_buffer text = { 0 };
 
+	/* JSON keeps the released value of "what". */
 	report_line(
-		s, "warning",
+		s, is_json(s) ? "beware" : "warning",
 		"a node that lost records may help to elect a leader that lacks committed ones: "
 		"if other controllers still have a majority, let it copy their log");
 	if (s->format == PLAN_AS_SCRIPT) {
