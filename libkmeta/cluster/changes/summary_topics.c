@@ -27,15 +27,26 @@ static void add_other_brokers(struct summary_brokers *to, struct kmeta_bytes all
 static void flush_brokers(struct summary *s, const char *noun, const char *key,
                           struct summary_brokers *from)
 {
-	node_set_sort(&from->set);
 	s->text.failed |= from->set.ids.failed;
-	if (node_set_count(&from->set))
+	if (noun && node_set_count(&from->set))
 		node_set_put(&s->text, noun, &from->set);
 	buffer_format(&s->data, ",\"%s\":[", key);
 	for (size_t i = 0; i < node_set_count(&from->set); i++)
 		buffer_format(&s->data, "%s%d", i ? "," : "", node_set_ids(&from->set)[i]);
 	buffer_char(&s->data, ']');
 	from->sorted = from->set.ids.size = 0;
+}
+
+/* A rebalance moves replicas from and to the same brokers, which are then listed once. */
+static void flush_move(struct summary *s, struct summary_brokers *from, struct summary_brokers *to)
+{
+	bool is_same;
+
+	node_set_sort(&from->set);
+	node_set_sort(&to->set);
+	is_same = bytes_equal(kmeta_buffer_bytes(&from->set.ids), kmeta_buffer_bytes(&to->set.ids));
+	flush_brokers(s, is_same ? " among broker" : " from broker", "from", from);
+	flush_brokers(s, is_same ? NULL : " to broker", "to", to);
 }
 
 /* ---- the line of a topic ---- */
@@ -99,8 +110,7 @@ static void close_summary_topic(struct summary *s)
 		names_put_count(&s->text, (int64_t)t->moves[i], "partition", "partitions");
 		buffer_text(&s->text, moves[i][1]);
 		buffer_format(&s->data, "\"%s\":{\"partitions\":%zu", moves[i][0], t->moves[i]);
-		flush_brokers(s, " from broker", "from", &t->brokers[i][0]);
-		flush_brokers(s, " to broker", "to", &t->brokers[i][1]);
+		flush_move(s, &t->brokers[i][0], &t->brokers[i][1]);
 		buffer_char(&s->data, '}');
 		summary_append(s, &t->entry->clauses);
 		t->moves[i] = 0;
@@ -325,6 +335,7 @@ void summary_finish_topics(struct summary *s)
 		group->entry->number = i;
 		names_put_count(&s->text, group->roll.all, "partition", "partitions");
 		buffer_format(&s->data, "\"partitions\":%lld", (long long)group->roll.all);
+		node_set_sort(&group->brokers.set);
 		flush_brokers(s, health_words[i][1], "brokers", &group->brokers);
 		buffer_char(&s->text, ':');
 		buffer_add(&s->text, names->at, names->size);
